@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use domain::ids::StoreId;
 use hq_node::node::HqNode;
-use hq_node::settings::Settings;
+use hq_node::settings::HqSettings;
 use link::admit::StaticTokens;
 use link::settings::LinkSettings;
 use link::transport::websocket::WebSocketDial;
@@ -33,15 +33,15 @@ fn with_example<N>(mut features: Vec<Feature<N>>) -> Vec<Feature<N>> {
     features
 }
 
-fn settings(folder: &Path, section: &str) -> Result<Settings, String> {
+fn settings(folder: &Path, section: &str) -> Result<HqSettings, String> {
     let file = folder.join("hq.toml");
     std::fs::write(&file, format!("data = {folder:?}\nlisten = \"127.0.0.1:0\"\n{section}")).unwrap();
-    Settings::read(&file, &with_example(hq_node::features::all())).map_err(|error| error.to_string())
+    HqSettings::read(&file, &with_example(hq_node::features::all())).map_err(|error| error.to_string())
 }
 
 async fn shows_the_example(node: &Node, database: &Database, at: &str) {
     let warning = eventually("the actor's warning", Duration::from_secs(60), async || {
-        let watch = node.look().await?.children.into_iter().find(|child| child.path == "large/watch")?;
+        let watch = node.inspect().await?.children.into_iter().find(|child| child.path == "large/watch")?;
         watch.state?["last_error"].as_str().map(str::to_owned)
     });
     assert_eq!(warning.await, "there are receipts above 100.00");
@@ -75,11 +75,13 @@ fn one_row_adds_an_actor_a_setting_a_page_a_report_and_a_command() {
         runner.into_chain().stop().await;
 
         let settings = settings(data, "[large_receipts]\nabove = \"100\"").unwrap();
-        let (sections, features) = (settings.sections.clone(), with_example(hq_node::features::all()));
+        let sections = settings.sections.clone();
+        let features = with_example(hq_node::features::all());
         let office = HqNode::start_with(settings, Clock::system(), &features).await.unwrap();
         shows_the_example(office.node(), office.database(), &office.pages_url()).await;
 
-        let (store, token) = (StoreId::new("S1").unwrap(), "the token of store S1".to_owned());
+        let store = StoreId::new("S1").unwrap();
+        let token = "the token of store S1".to_owned();
         office.admit_store(&store, &token).await.unwrap();
         let parts = ServerParts {
             database: Location::File(nodes::server_file(data, &store)),

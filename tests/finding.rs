@@ -4,7 +4,7 @@ use chrono::TimeDelta;
 use domain::ids::StoreId;
 use domain::money::Money;
 use reqwest::Method;
-use web::rights::{Role, Stores};
+use web::rights::{Role, StoreScope};
 
 use crate::catering::visitor::{PASSWORD, Visitor};
 use crate::promoting::shop::Shop;
@@ -84,7 +84,8 @@ fn a_receipt_is_found_by_whatever_is_remembered_and_only_in_ones_own_stores() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
         shop.run(DAY).await;
-        let (admin, store) = (shop.visitor("admin").await, shop.store.clone());
+        let admin = shop.visitor("admin").await;
+        let store = shop.store.clone();
         let json: serde_json::Value =
             serde_json::from_str(&admin.page("/receipts/S1/1/2?format=json").await).expect("JSON");
         for (query, numbers) in [
@@ -129,19 +130,21 @@ fn a_receipt_is_found_by_whatever_is_remembered_and_only_in_ones_own_stores() {
             assert!(page.contains(text), "{text}: {page}");
         }
         shop.run("{\"do\":\"reprint\",\"store\":\"S1\",\"sequence\":2,\"approver\":\"9\"}\n{\"do\":\"settle\"}").await;
-        let (paper, copy) = (shop.paper(1), admin.page("/receipts/S1/1/2?copy=yes").await);
+        let paper = shop.paper(1);
+        let copy = admin.page("/receipts/S1/1/2?copy=yes").await;
         let slip =
             copy.split_once("tabindex=\"0\">").and_then(|(_, rest)| rest.split_once("</pre>")).expect("a slip").0;
-        let (slip, paper) =
-            (slip.replace("КОПИЯ 2", "КОПИЯ 1"), paper.replace("Напечатал: Anna Ivanova", "Напечатал: admin"));
+        let slip = slip.replace("КОПИЯ 2", "КОПИЯ 1");
+        let paper = paper.replace("Напечатал: Anna Ivanova", "Напечатал: admin");
         let texts = paper.lines().filter(|line| !line.starts_with("[barcode") && !line.contains("8<"));
         assert_eq!(Vec::from_iter(slip.lines().map(str::trim)), Vec::from_iter(texts.map(str::trim)));
         assert!(!admin.page("/receipts/S1/1/3?copy=yes").await.contains("<pre"));
 
         let hq = shop.chain().hq().expect("it runs").database().clone();
-        let own = Stores(vec![StoreId::new("S2").expect("a code")]);
+        let own = StoreScope(vec![StoreId::new("S2").expect("a code")]);
         access::sign_in::put_for(&hq, "nina", Role::StoreAdmin, &own, PASSWORD).await.expect("a person");
-        let (nina, local) = (shop.visitor("nina").await, Visitor::admin_of(shop.chain(), &store).await);
+        let nina = shop.visitor("nina").await;
+        let local = Visitor::admin_of(shop.chain(), &store).await;
         assert_eq!(found(&nina, "/receipts?item=MILK").await, "S2/1-1");
         assert_eq!(found(&local, "/receipts?time=13:05&item=milk").await, "S1/1-1");
         let uid = format!("/receipts?number={}", json["uid"].as_str().expect("a uid"));
@@ -166,10 +169,8 @@ fn every_total_leads_to_its_receipts() {
         shop.run(DAY).await;
         let admin = shop.visitor("admin").await;
         for by in ["day", "store", "till", "product", "hour", "tender", "vat"] {
-            let (page, rows) = (
-                admin.page(&format!("/sales?by={by}")).await,
-                admin.page(&format!("/sales/export?by={by}&format=csv")).await,
-            );
+            let page = admin.page(&format!("/sales?by={by}")).await;
+            let rows = admin.page(&format!("/sales/export?by={by}&format=csv")).await;
             let mut counted = Vec::new();
             for link in links(&page, "/receipts?").filter(|link| link.contains("kind=")) {
                 counted.push(found(&admin, &link).await.split(' ').count().to_string());
@@ -198,9 +199,10 @@ fn every_total_leads_to_its_receipts() {
 fn pages_of_a_search_miss_and_repeat_nothing_and_periods_are_compared() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
-        let (admin, monday) =
-            (shop.visitor("admin").await, "2026-05-18T10:00:00+03:00".parse::<Moment>().expect("a time"));
-        let books = Books::on(shop.chain().hq().expect("it runs").database().clone(), monday, ["X".to_owned()]).await;
+        let admin = shop.visitor("admin").await;
+        let monday = "2026-05-18T10:00:00+03:00".parse::<Moment>().expect("a time");
+        let till_state =
+            Books::on(shop.chain().hq().expect("it runs").database().clone(), monday, ["X".to_owned()]).await;
         let mut sequence = 0;
         let mut sales = |store, days, count, item: &str, minor| -> Vec<_> {
             // Seven at a time have the same moment.
@@ -219,12 +221,13 @@ fn pages_of_a_search_miss_and_repeat_nothing_and_periods_are_compared() {
         ];
         let mut all = all.concat();
         all[0].tenders[0].proof = serde_json::from_str(r#"{"reference":"1","card":"411111******1234"}"#).ok();
-        books.take(&all).await;
+        till_state.take(&all).await;
         assert_eq!(
             [found(&admin, "/receipts?card=**1234").await, found(&admin, "/receipts?card=4111").await],
             ["A/1-1", ""]
         );
-        let (mut numbers, mut next) = (Vec::new(), Some("/receipts?to=2026-05-31".to_owned()));
+        let mut numbers = Vec::new();
+        let mut next = Some("/receipts?to=2026-05-31".to_owned());
         while let Some(path) = next {
             let page = admin.page(&path).await;
             numbers.extend(links(&page, "/receipts/"));

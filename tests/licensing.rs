@@ -8,16 +8,16 @@ use std::fs;
 use std::process::ExitCode;
 
 use backups::commands::{BackupArgs, WholeTill, restore};
-use backups::machine::Machine;
+use backups::machine::BackupMachine;
 use chrono::TimeDelta;
 use domain::ids::TillId;
 use futures_util::future::join_all;
 use licence::documents::{AfterGrace, Licence, RETAIL};
-use licence::grace::Stage;
-use licence::heartbeat::{Heartbeat, Occasion, Reply};
-use licence::reason::Reason;
+use licence::grace::GraceStage;
+use licence::heartbeat::{Heartbeat, HeartbeatReason, HeartbeatReply};
+use licence::reason::LicenceReason;
 use licence::store::may_add_till;
-use link::requests::{Answer, LICENCE_HEARTBEAT};
+use link::requests::{LICENCE_HEARTBEAT, RequestHandler};
 use link::settings::LinkSettings;
 use messages::codec::{from_body, to_body};
 use messages::v1::licence::NextShift::{Marked, NeedsSupervisor, Opens, Refused};
@@ -43,17 +43,17 @@ const NOT_LICENSED: &str = "not_licensed";
 const ASKS_SUPERVISOR: &str = "asks_approval";
 
 /// Hands a heartbeat to the store's handler of link requests. Returns whether the till got a lease.
-async fn leases(store: &Store, till: u32, occasion: Occasion) -> bool {
+async fn leases(store: &Store, till: u32, occasion: HeartbeatReason) -> bool {
     let beat = Heartbeat { product: RETAIL.to_owned(), modules: Vec::new(), computer: computer(till), occasion };
-    let answer = store.agent.answer(&till_peer(&store.id, TillId(till)), LICENCE_HEARTBEAT, to_body(&beat)).await;
-    let Reply { grant, lease, .. } = from_body(&answer.unwrap()).unwrap();
+    let answer = store.agent.handle(&till_peer(&store.id, TillId(till)), LICENCE_HEARTBEAT, to_body(&beat)).await;
+    let HeartbeatReply { grant, lease, .. } = from_body(&answer.unwrap()).unwrap();
     let lease = lease.verify(&[grant.allotment.verify(&[grant.authority]).unwrap().store_key]).unwrap();
     lease.until_ms > lease.issued_ms
 }
 
 /// Those of the first `tills` that get a lease when all ask at once.
 async fn rush(store: &Store, tills: u32) -> Vec<u32> {
-    let asked = (1..=tills).map(async |till| leases(store, till, Occasion::OpeningShift).await.then_some(till));
+    let asked = (1..=tills).map(async |till| leases(store, till, HeartbeatReason::OpeningShift).await.then_some(till));
     join_all(asked).await.into_iter().flatten().collect()
 }
 
@@ -76,13 +76,13 @@ fn service_s37_200_requests_for_40_seats_give_40_leases_and_a_freed_seat_is_take
         let mut waiting = (1..=200).filter(|till| !seated.contains(till));
         let first = chain.till(&store, waiting.next().unwrap()).await;
         assert_eq!(first.open(MANAGER).await.unwrap_err(), NOT_LICENSED, "leases survive a restart");
-        leases(&store, seated[0], Occasion::Stopping).await;
+        leases(&store, seated[0], HeartbeatReason::Stopping).await;
         first.work().await;
 
         let next = waiting.next().unwrap();
-        assert!(!leases(&store, next, Occasion::Routine).await);
+        assert!(!leases(&store, next, HeartbeatReason::Routine).await);
         first.node.node.shutdown().await;
-        let is_free = async || leases(&store, next, Occasion::Routine).await.then_some(());
+        let is_free = async || leases(&store, next, HeartbeatReason::Routine).await.then_some(());
         eventually("the seat of the till that stopped", PATIENCE, is_free).await;
 
         let last = chain.till(&store, waiting.next().unwrap()).await;
@@ -106,13 +106,16 @@ async fn a_month_offline(after_grace: AfterGrace, stores: u32) {
     for day in 1..=30 {
         chain.pass(TimeDelta::days(1));
         let (stage, next_shift) = match day {
-            ..8 => (Stage::Administrator, None),
-            8..24 => (Stage::Cashier, Some(Opens)),
-            _ => (Stage::Supervisor, Some(NeedsSupervisor)),
+            ..8 => (GraceStage::Administrator, None),
+            8..24 => (GraceStage::Cashier, Some(Opens)),
+            _ => (GraceStage::Supervisor, Some(NeedsSupervisor)),
         };
         for (till, store) in &shops {
-            let banner = store.agent.trouble().unwrap();
-            assert_eq!((banner.reason, banner.stage, banner.days_left), (Reason::Overdue, stage, Some(31 - day)));
+            let banner = store.agent.fault().unwrap();
+            assert_eq!(
+                (banner.reason, banner.stage, banner.days_left),
+                (LicenceReason::Overdue, stage, Some(31 - day))
+            );
             till.heartbeat().await;
             till.shows(next_shift.map(|next_shift| ("overdue", next_shift)));
             till.open(MANAGER).await.unwrap();
@@ -183,9 +186,9 @@ fn service_s39_clocks_set_back_400_days_and_old_files_extend_nothing() {
         till.set_line(true).await;
         till.heartbeat().await;
         till.shows(Some(("expired", Refused)));
-        assert_eq!(store.agent.trouble().unwrap().stage, Stage::Refused);
+        assert_eq!(store.agent.fault().unwrap().stage, GraceStage::Refused);
         let older = chain.registry().install(&signed(&terms(1, 9))).await.unwrap_err();
-        assert_eq!(older.to_string(), Reason::Older.to_string());
+        assert_eq!(older.to_string(), LicenceReason::Older.to_string());
         till.open(MANAGER).await.unwrap();
         assert_eq!(till.add_line().await.unwrap_err(), "returns_only");
         till.refund(sale).await;
@@ -232,7 +235,7 @@ fn service_s40_a_licence_deleted_in_the_middle_of_a_receipt_stops_nothing_and_le
         till.heartbeat().await;
         till.refund(till.pay().await).await;
         till.close().await;
-        assert_eq!(store.agent.trouble().unwrap().reason, Reason::Removed);
+        assert_eq!(store.agent.fault().unwrap().reason, LicenceReason::Removed);
 
         chain.pass(TimeDelta::days(30));
         store.check_in().await;
@@ -253,7 +256,8 @@ fn service_s40_a_licence_deleted_in_the_middle_of_a_receipt_stops_nothing_and_le
         chain.hq.shutdown().await;
         (chain.folder, sale)
     });
-    let (data, out) = (folder.path().join("hq"), folder.path().join("sales.xml"));
+    let data = folder.path().join("hq");
+    let out = folder.path().join("sales.xml");
     let typed = "hq-node exchange export --format poslog --from 2027-03-01 --to 2027-04-01".split(' ');
     let typed = typed.chain(["--data", data.to_str().unwrap(), "--out", out.to_str().unwrap()]);
     let commands: Vec<_> = hq_node::features::all().iter().filter_map(|row| row.commands).collect();
@@ -267,7 +271,8 @@ fn invariant_il3_no_licence_trouble_stops_an_open_shift() {
         let chain = Chain::start(None).await;
         let store = chain.store(1, 1).await;
         let mut till = chain.till(&store, 1).await;
-        let (shifts, mut serials) = (effort::share(5, 60), 1..);
+        let shifts = effort::share(5, 60);
+        let mut serials = 1..;
         for seed in (effort::first_seed()..).take(shifts) {
             let mut random = StdRng::seed_from_u64(seed);
             // Each shift opens an hour before its licence runs out, with no grace.
@@ -316,10 +321,11 @@ fn invariant_il3_no_licence_trouble_stops_an_open_shift() {
 fn a_head_office_restored_from_yesterday_gives_no_seat_twice_and_stops_no_till() {
     in_system(async {
         let mut chain = Chain::start(Some(terms(1, 4))).await;
-        let (near, far) = (chain.store(1, 1).await, chain.store(2, 1).await);
+        let near = chain.store(1, 1).await;
+        let far = chain.store(2, 1).await;
         let root = chain.folder.path().to_owned();
         let machine =
-            |name: &str| Machine::head_office(root.join(name), Location::File(root.join(name).join("hq.sqlite")));
+            |name: &str| BackupMachine::head_office(root.join(name), Location::File(root.join(name).join("hq.sqlite")));
         BackupArgs { to: root.join("backup"), backup: None, pg_dump: false }.run(|| Ok(machine("hq"))).await.unwrap();
         chain.pass(TimeDelta::days(1));
         chain.install(terms(2, 5)).await;
@@ -363,7 +369,7 @@ fn without_a_licence_two_tills_run_in_full_and_more_are_only_marked() {
             store.check_in().await;
             store.set_line(false).await;
             chain.pass(TimeDelta::days(400));
-            assert_eq!(store.agent.trouble().map(|trouble| trouble.reason), notice.map(|_| Reason::Unlicensed));
+            assert_eq!(store.agent.fault().map(|trouble| trouble.reason), notice.map(|_| LicenceReason::Unlicensed));
             for till in &tills {
                 till.heartbeat().await;
                 till.shows(notice);
@@ -381,7 +387,8 @@ fn with_every_server_down_a_seated_till_sells_and_a_refused_one_needs_a_supervis
     in_system(async {
         let chain = Chain::start(Some(terms(1, 1))).await;
         let store = chain.store(1, 2).await;
-        let (seated, refused) = (chain.till(&store, 1).await, chain.till(&store, 2).await);
+        let seated = chain.till(&store, 1).await;
+        let refused = chain.till(&store, 2).await;
         store.node.node.shutdown().await;
         assert_eq!(refused.open(MANAGER).await.unwrap_err(), NOT_LICENSED, "pulling the cable gives no seat");
         chain.pass(TimeDelta::days(7));
@@ -427,7 +434,7 @@ fn an_administrator_drops_a_dead_machine_on_the_page_and_can_then_add_a_till() {
         assert_eq!(rush(&store, 3).await, [1, 2]);
         store.set_line(false).await;
         add(&tills, 2).expect("a replacement needs no seat");
-        assert!(add(&tills, 3).unwrap_err().to_string().contains(Reason::NoSeat.code()));
+        assert!(add(&tills, 3).unwrap_err().to_string().contains(LicenceReason::NoSeat.code()));
 
         access::sign_in::put(&store.node.database, "ann", Role::StoreAdmin, "a-long-password").await.unwrap();
         let at = serve_store("127.0.0.1:0", &LinkSettings::default(), &store.node, OpsToken::random(), false).await;
@@ -440,7 +447,7 @@ fn an_administrator_drops_a_dead_machine_on_the_page_and_can_then_add_a_till() {
         let signed_in = post("/sign-in", "", "name=ann&password=a-long-password").await;
         let session = signed_in.headers()[SET_COOKIE].to_str().unwrap().split(';').next().unwrap();
         for (path, language, text) in [
-            ("/", "en", Reason::NoSeat.code()),
+            ("/", "en", LicenceReason::NoSeat.code()),
             ("/licence", "en", "&#60;lane 2&#62;"),
             ("/licence", "ru", "занимает место"),
             ("/licence", "uk", "2 / 2"),
@@ -455,7 +462,7 @@ fn an_administrator_drops_a_dead_machine_on_the_page_and_can_then_add_a_till() {
             assert_eq!(post("/licence", session, form).await.status(), status, "{form}");
         }
         add(&tills, 3).unwrap();
-        assert!(leases(&store, 3, Occasion::Routine).await);
-        assert_eq!(store.agent.trouble(), None);
+        assert!(leases(&store, 3, HeartbeatReason::Routine).await);
+        assert_eq!(store.agent.fault(), None);
     });
 }

@@ -17,7 +17,7 @@ use migrations::database::Database;
 use migrations::writes::Writes;
 use reqwest::Method;
 use serde_json::Value;
-use web::rights::{Role, Stores};
+use web::rights::{Role, StoreScope};
 
 use crate::catering::cafe::until;
 use crate::catering::visitor::{PASSWORD, Visitor};
@@ -56,7 +56,7 @@ fn office(shop: &mut Shop) -> Database {
 }
 
 async fn user(shop: &mut Shop, name: &str, role: Role, stores: &[&str]) -> Visitor {
-    let stores = Stores(stores.iter().map(|code| store(code)).collect());
+    let stores = StoreScope(stores.iter().map(|code| store(code)).collect());
     access::sign_in::put_for(&office(shop), name, role, &stores, PASSWORD).await.expect("a user");
     shop.visitor(name).await
 }
@@ -86,7 +86,8 @@ fn between<'a>(page: &'a str, before: &str, after: &str) -> &'a str {
 
 /// Till S1/2 sends a document in another till's name, which its store parks together with the sale behind it.
 async fn park_a_document(shop: &mut Shop) {
-    let (store, at) = (store("S1"), DateTime::parse_from_rfc3339("2026-06-08T14:00:00+03:00").expect("a time"));
+    let store = store("S1");
+    let at = DateTime::parse_from_rfc3339("2026-06-08T14:00:00+03:00").expect("a time");
     let operator = OperatorNumber("2".to_owned());
     let opened = ShiftOpened {
         store: store.clone(),

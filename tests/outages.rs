@@ -11,14 +11,14 @@ use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use futures_util::future::join_all;
-use messages::v1::receipt::Tender;
+use messages::v1::receipt::ReceiptTender;
 use messages::v1::till::{TillCommand, TillReply, WholeLine, WholeReceipt};
 use messages::v1::view::TillMode;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
-use runtime::supervisor::Order;
+use runtime::supervisor::SupervisorOrder;
 use rust_decimal::Decimal;
 use store_node::chain::{Chain, ChainOptions};
 use till::SagaStep;
@@ -48,7 +48,7 @@ fn receipt() -> TillCommand {
         price: Some(Money::from_minor(PRICE)),
         vat: Some(VatRate::percent(10)),
     };
-    let tenders = vec![Tender::new(TenderKind::Cash, Money::from_minor(PRICE))];
+    let tenders = vec![ReceiptTender::new(TenderKind::Cash, Money::from_minor(PRICE))];
     TillCommand::Whole(WholeReceipt {
         kind: ReceiptKind::Sale,
         lines: vec![line],
@@ -238,7 +238,7 @@ fn retail_s59_everything_dies_at_random_and_no_receipt_is_lost_doubled_or_reorde
                 Some(Death::TillActor) => {
                     actor_deaths += 1;
                     let node = &chain.till(&store(), TILLS[1]).expect("a till").node;
-                    node.order("sales/till", Order::PanicInHandler).await.expect("it is in the tree");
+                    node.order("sales/till", SupervisorOrder::PanicInHandler).await.expect("it is in the tree");
                     let till = node.counted().iter().find(|child| child.path == "sales/till").expect("the till");
                     let fell = async || (till.stats.panics() == actor_deaths).then_some(());
                     eventually("the actor falls", PATIENCE, fell).await;
@@ -251,7 +251,7 @@ fn retail_s59_everything_dies_at_random_and_no_receipt_is_lost_doubled_or_reorde
         agree(&mut chain, RECEIPTS).await;
         let documents = TILLS.map(|till| chain.emulator(&store(), till).expect("a device").documents().len() as u64);
         assert_eq!(documents.iter().sum::<u64>(), RECEIPTS + TILLS.len() as u64, "one of each receipt and shift");
-        let tree = chain.till(&store(), TILLS[1]).expect("a till").node.look().await.expect("the tree");
+        let tree = chain.till(&store(), TILLS[1]).expect("a till").node.inspect().await.expect("the tree");
         let actor = tree.children.iter().find(|child| child.path == "sales/till").expect("the till");
         assert!(actor_deaths > 0);
         assert_eq!((actor.restarts, actor.panics), (actor_deaths, actor_deaths), "as its supervisor shows");

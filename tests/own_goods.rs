@@ -49,7 +49,7 @@ impl Shop {
     async fn import(&mut self, commands: &str) -> String {
         let mut file = tempfile::tempfile().unwrap();
         write!(file, "##@@&&\n#\n{commands}\n").unwrap();
-        let exchange = self.runner.chain().store(&self.store).unwrap().site.ground::<Exchange>().unwrap();
+        let exchange = self.runner.chain().store(&self.store).unwrap().site.app_state::<Exchange>().unwrap();
         exchange.partner("erp").unwrap().import("goods.txt", None, file).await.unwrap().answer
     }
 

@@ -130,7 +130,8 @@ fn fault_servers_killed_while_a_till_sells_lose_and_double_nothing() {
         till.shows("all sent").await;
         shop.hq_has(sold).await;
         let of_all = |minor: i64| Money::from_minor(minor * i64::try_from(sold).unwrap());
-        let (sum, vat) = (of_all(8_990), of_all(817));
+        let sum = of_all(8_990);
+        let vat = of_all(817);
         assert_eq!(shop.report(), format!("{HEAD}S1/1,{sold},{sum},0.00,{sum},{vat}\n"));
         assert_eq!(counter.fiscal.documents().len() as u64, 1 + sold);
         assert!(hq.is_running() && store.is_running());

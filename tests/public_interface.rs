@@ -23,7 +23,15 @@ const OPS_TOKEN: &str = "a-long-token-for-the-metrics-of-a-test";
 
 fn assert_golden(name: &str, lines: impl IntoIterator<Item = String>) {
     let text: String = lines.into_iter().map(|line| format!("{}\n", line.trim_end())).collect();
-    expect_file![format!("{}/public_interface/{name}.txt", env!("CARGO_MANIFEST_DIR"))].assert_eq(&text);
+    let golden = expect_file![format!("{}/public_interface/{name}.txt", env!("CARGO_MANIFEST_DIR"))];
+    // The library would print both texts whole, and the difference would be lost among them.
+    if std::env::var_os("UPDATE_EXPECT").is_none() {
+        let recorded = golden.data();
+        let recorded = BTreeSet::from_iter(recorded.lines());
+        let actual = BTreeSet::from_iter(text.lines());
+        assert!(recorded == actual, "{name}.txt: lost {:#?}, new {:#?}", &recorded - &actual, &actual - &recorded);
+    }
+    golden.assert_eq(&text);
 }
 
 /// Returns the help of a command, followed by that of its subcommands.

@@ -10,7 +10,7 @@ mod money;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use devices::sim::shtrih::{Operation as Done, StoredDocument, StoredKind};
+use devices::sim::shtrih::{RegisterOperation, StoredDocument, StoredKind};
 use devices::terminal::TerminalOperation;
 use domain::ids::{StoreId, TillId};
 use domain::money::Money;
@@ -315,7 +315,7 @@ async fn compare(chain: &mut Chain, z: BTreeMap<u32, Sums>, seed: u64) {
         assert_eq!(journal, sums, "seed {seed}: the journal of till {till} and its shifts");
         let device = of_device(&chain.emulator(&store(), TillId(till)).expect("a till").documents());
         assert_eq!(device, of_kinds(&sums), "seed {seed}: the fiscal device of till {till} and its shifts");
-        let desk = chain.desk(&store(), TillId(till)).expect("a till");
+        let desk = chain.emulated_devices(&store(), TillId(till)).expect("a till");
         for (tender, terminal) in [("card", desk.card_terminal), ("qr", desk.qr_terminal)] {
             let moved: i64 = terminal
                 .charges()
@@ -339,8 +339,8 @@ async fn compare(chain: &mut Chain, z: BTreeMap<u32, Sums>, seed: u64) {
     }
     println!("{story}");
     assert!(all.sales > 0 && all.returns > 0 && all.tenders.len() >= 3, "seed {seed}: something was sold: {story}");
-    let (hq, store_database) =
-        (chain.hq().expect("hq").database().clone(), chain.store(&store()).expect("a store").database.clone());
+    let hq = chain.hq().expect("hq").database().clone();
+    let store_database = chain.store(&store()).expect("a store").database.clone();
     for (node, database) in [("the head office", hq), ("the store", store_database)] {
         let told = of_reports(&database.reader).await;
         assert_eq!(told, all.clone().tidy(), "seed {seed}: {node} and the shifts of its tills");
@@ -401,8 +401,8 @@ fn of_device(documents: &[StoredDocument]) -> BTreeMap<&'static str, i64> {
     let mut told = BTreeMap::from([("sales", 0), ("returns", 0), ("cash", 0), ("electronic", 0), ("22", 0), ("10", 0)]);
     for document in documents {
         let (kind, way) = match document.kind {
-            StoredKind::Receipt(Done::Sale) => ("sales", 1),
-            StoredKind::Receipt(Done::SaleReturn) => ("returns", -1),
+            StoredKind::Receipt(RegisterOperation::Sale) => ("sales", 1),
+            StoredKind::Receipt(RegisterOperation::SaleReturn) => ("returns", -1),
             _ => continue,
         };
         *told.entry(kind).or_default() += document.total.minor();
@@ -417,12 +417,12 @@ fn of_device(documents: &[StoredDocument]) -> BTreeMap<&'static str, i64> {
 }
 
 async fn of_reports(database: &sea_orm::DatabaseConnection) -> Sums {
-    use backoffice::reports::{Arguments, find};
+    use backoffice::reports::{ReportArguments, find};
     use web::report::render;
     let mut sums = Sums::default();
     for by in ["tender", "vat"] {
         let report = find("sales").expect("the report");
-        let arguments = Arguments { by: Some(by.to_owned()), ..Arguments::default() };
+        let arguments = ReportArguments { by: Some(by.to_owned()), ..ReportArguments::default() };
         let rows = render::json(&report.run(database, &arguments).await.expect("rows"));
         for row in rows.as_array().expect("rows") {
             let money = |column: &str| row[column].as_str().expect("money").parse::<Money>().expect("money").minor();
@@ -445,10 +445,10 @@ async fn of_reports(database: &sea_orm::DatabaseConnection) -> Sums {
 
 /// Rows of the reconciliation that show a problem.
 async fn not_reconciled(database: &sea_orm::DatabaseConnection) -> Vec<Value> {
-    use backoffice::reports::{Arguments, find};
+    use backoffice::reports::{ReportArguments, find};
     use web::report::render;
     let report = find("reconcile").expect("the report");
-    let rows = render::json(&report.run(database, &Arguments::default()).await.expect("rows"));
+    let rows = render::json(&report.run(database, &ReportArguments::default()).await.expect("rows"));
     rows.as_array().expect("rows").iter().filter(|row| !row.to_string().contains("\"ok\"")).cloned().collect()
 }
 

@@ -12,8 +12,8 @@ use migrations::scratch;
 use runtime::clock::Clock;
 use serde_json::Value;
 use store_node::chain::{Chain, ChainOptions};
-use store_node::replay::runner::{Runner, Summary};
-use store_node::replay::script::{Operation, Reader};
+use store_node::replay::runner::{ReplaySummary, Runner};
+use store_node::replay::script::{ScriptOperation, ScriptReader};
 
 /// Goods and rules of the acceptance scenarios.
 pub(crate) const FIXTURE: &str = r#"
@@ -45,14 +45,14 @@ pub(crate) fn in_system<T>(work: impl Future<Output = T>) -> T {
     runtime::system::run(work)
 }
 
-pub(crate) fn parse(script: &str) -> Vec<Operation> {
-    Reader::new(Path::new("scenario"), script.as_bytes())
+pub(crate) fn parse(script: &str) -> Vec<ScriptOperation> {
+    ScriptReader::new(Path::new("scenario"), script.as_bytes())
         .collect::<Result<_, _>>()
         .expect("the scenario is well formed")
 }
 
 /// Run a script on a new chain under `data`. Returns the summary, the result lines, and the runner for a closer look.
-pub(crate) async fn run(data: &Path, script: &str) -> (Summary, Vec<Value>, Runner) {
+pub(crate) async fn run(data: &Path, script: &str) -> (ReplaySummary, Vec<Value>, Runner) {
     let operations = parse(script);
     let clock = Clock::by_hand(operations.first().map(|operation| operation.at).unwrap_or_default());
     run_on(options(data, clock), &operations).await
@@ -65,7 +65,7 @@ pub(crate) fn options(data: &Path, clock: Clock) -> ChainOptions {
     ChainOptions { product, ..ChainOptions::new(data.to_owned(), clock) }
 }
 
-async fn run_on(options: ChainOptions, operations: &[Operation]) -> (Summary, Vec<Value>, Runner) {
+async fn run_on(options: ChainOptions, operations: &[ScriptOperation]) -> (ReplaySummary, Vec<Value>, Runner) {
     let chain = Chain::start(options).await.expect("the chain starts");
     let mut runner = Runner::new(chain, false);
     let mut out = Vec::new();
@@ -144,7 +144,7 @@ where
 /// Wait until a store knows its current shelf labels: every later price change needs a new label.
 pub(crate) async fn labels_known(chain: &Chain, store: &StoreId) {
     eventually("the labels of the store are known", Duration::from_secs(60), async || {
-        let tree = chain.store(store).expect("a store").node.look().await.expect("the tree");
+        let tree = chain.store(store).expect("a store").node.inspect().await.expect("the tree");
         let planner = tree.children.iter().find(|child| child.path == "scales/planner").expect("a planner");
         let told = serde_json::to_value(planner).expect("JSON");
         told["state"]["labels_known"].as_bool().filter(|known| *known)

@@ -31,7 +31,8 @@ fn settings_are_read_in_unicode_and_refused_in_a_code_page() {
         std::fs::write(folder.path().join("text.json"), json).unwrap();
         hq(&["till-settings", "put", "receipt_text", "text.json", "--config", "hq.toml"])
     };
-    let (toml, json) = (notepad("data = \"Ромашка\"\nlisten = \"127.0.0.1:0\"\n"), notepad("{\"columns\": 32}\n"));
+    let toml = notepad("data = \"Ромашка\"\nlisten = \"127.0.0.1:0\"\n");
+    let json = notepad("{\"columns\": 32}\n");
     assert_eq!(put(&toml[0], &json[0]), "receipt_text: changed\n");
     assert_eq!(put(&toml[1], &json[1]), "receipt_text: unchanged\n");
     let commented = [b"# ", ANSI_NAME, "\ndata = \"Ромашка\"\nlisten = \"127.0.0.1:0\"".as_bytes()].concat();

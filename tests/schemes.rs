@@ -163,7 +163,7 @@ fn a_first_start_on_a_taken_port_does_not_lose_the_generated_password() {
     in_system(async {
         let Scheme { shipped, folder, .. } = Scheme::new("general");
         let mut settings =
-            hq_node::settings::Settings::read(&shipped.join("hq.toml"), &hq_node::features::all()).unwrap();
+            hq_node::settings::HqSettings::read(&shipped.join("hq.toml"), &hq_node::features::all()).unwrap();
         let taken = TcpListener::bind("127.0.0.1:0").unwrap();
         (settings.data, settings.listen) = (folder.path().to_owned(), taken.local_addr().unwrap().to_string());
         let first = settings.clone();
@@ -179,7 +179,8 @@ fn a_first_start_on_a_taken_port_does_not_lose_the_generated_password() {
 fn the_commands_show_a_failing_exchange_skip_its_batch_and_resend_the_day() {
     in_system(async {
         let scheme = Scheme::new("general-third-party");
-        let (mut till, out) = (scheme.first_sale().await, scheme.folder.path().join("erp/out"));
+        let mut till = scheme.first_sale().await;
+        let out = scheme.folder.path().join("erp/out");
         let status = async |text: &str, exit: i32| {
             let look =
                 async || Some(scheme.run("hq", "exchange status erp")).filter(|ran| ran.status.code() == Some(exit));
@@ -262,7 +263,8 @@ fn the_demo_shows_every_scheme_and_its_back_offices_agree() {
     let demo = |arguments: &str, tills: usize, has_third_party: bool| {
         let folder = tempfile::tempdir().unwrap();
         let log = folder.path().join("demo.log");
-        let (program, temporary) = (binary("store-node"), format!("TMPDIR={}", folder.path().display()));
+        let program = binary("store-node");
+        let temporary = format!("TMPDIR={}", folder.path().display());
         let mut line = vec![temporary.as_str(), program.to_str().unwrap(), "demo"];
         line.extend(arguments.split(' ').chain(["--listen", "127.0.0.1:0"]));
         let demo = Program::begin(Path::new("env"), &line, log);

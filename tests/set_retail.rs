@@ -31,7 +31,9 @@ fn zeep_sends_goods_and_pulls_and_receives_reports() {
     let replayed = Command::new(binary("store-node")).args(replay).current_dir(&folder).output().unwrap();
     assert!(replayed.status.success(), "{replayed:?}");
 
-    let (hq_port, erp_port, data) = (free_port(), free_port(), path("data"));
+    let hq_port = free_port();
+    let erp_port = free_port();
+    let data = path("data");
     let settings = format!(
         r#"
         data = {data:?}

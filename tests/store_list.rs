@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use business::registering::register;
+use business::registering::register_nodes;
 use domain::ids::{StoreId, TillId};
 use hq_node::node::HqNode;
-use hq_node::settings::Settings;
+use hq_node::settings::HqSettings;
 use link::admit::TokenTable;
 use link::apply::{Peer, PeerRole};
 use messages::v1::business::{StoreRecord, TillRecord};
@@ -34,7 +34,7 @@ async fn count(hq: &HqNode, table: &str) -> i64 {
 fn a_thousand_stores_of_an_earlier_release_have_records_at_the_first_start() {
     in_system(async {
         let folder = tempfile::tempdir().expect("a folder");
-        let hq = HqNode::start(Settings::in_process(folder.path())).await.expect("it starts");
+        let hq = HqNode::start(HqSettings::in_process(folder.path())).await.expect("it starts");
         let tokens = TokenTable::new(hq.database().clone());
         hq.node().shutdown().await;
         for number in 0..1_000 {
@@ -44,7 +44,7 @@ fn a_thousand_stores_of_an_earlier_release_have_records_at_the_first_start() {
         let logged = count(&hq, "change_log").await;
         hq.shutdown().await;
 
-        let hq = HqNode::start(Settings::in_process(folder.path())).await.expect("it starts");
+        let hq = HqNode::start(HqSettings::in_process(folder.path())).await.expect("it starts");
         assert_eq!(hq.site().directory().stores.len(), 999);
         assert_eq!(count(&hq, "change_log").await, logged);
 
@@ -64,7 +64,7 @@ fn registering_never_undoes_what_a_person_wrote_at_another_process() {
     in_system(async {
         let folder = tempfile::tempdir().expect("a folder");
         let database = scratch::address(folder.path(), "hq").await;
-        let settings = Settings { database, ..Settings::in_process(folder.path()) };
+        let settings = HqSettings { database, ..HqSettings::in_process(folder.path()) };
         let first = HqNode::start(settings.clone()).await.expect("it starts");
         let second = HqNode::start(settings).await.expect("it starts");
         let mut expected = BTreeMap::new();
@@ -75,9 +75,9 @@ fn registering_never_undoes_what_a_person_wrote_at_another_process() {
             // In every other round the person is first, and the other process has not heard of it yet.
             if number % 2 == 0 {
                 write.await.expect("it is stored");
-                register(second.records(), &nodes).await.expect("it is registered");
+                register_nodes(second.records(), &nodes).await.expect("it is registered");
             } else {
-                let (written, registered) = tokio::join!(write, register(second.records(), &nodes));
+                let (written, registered) = tokio::join!(write, register_nodes(second.records(), &nodes));
                 written.expect("it is stored");
                 registered.expect("it is registered");
             }
@@ -107,7 +107,7 @@ fn the_first_zone_of_a_business_moves_no_store_without_a_word() {
         assert!(page.contains(r#"name="confirmed_zone" value="Asia/Vladivostok""#), "{page}");
         admin.post("/settings/business", &[&business[..], &[("zone", "Europe/Moscow")]].concat()).await.expect("saved");
 
-        register(&records, &["S1/1000007".to_owned()]).await.expect("it is passed over");
+        register_nodes(&records, &["S1/1000007".to_owned()]).await.expect("it is passed over");
         assert!(records.directory().tills.keys().all(|till| till.till < TillId(1_000_000)));
     });
 }

@@ -8,7 +8,7 @@ mod states;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use devices::label_scale::{self, Timing, Wire};
+use devices::label_scale::{self, LabelScaleTiming, ScaleTransport};
 use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use domain::ids::{ItemCode, StoreId};
 use domain::money::Money;
@@ -53,10 +53,10 @@ fn item(number: u32, name: &str, price: i64) -> Item {
 impl Store {
     async fn open(clock: Clock) -> Store {
         let device = LabelScaleHandle::new(LabelScaleKind::ShtrihPrint, LabelScaleSettings::default());
-        Store::with_scale(clock, device, "shtrih-print", Wire::Datagram).await
+        Store::with_scale(clock, device, "shtrih-print", ScaleTransport::Datagram).await
     }
 
-    async fn with_scale(clock: Clock, device: LabelScaleHandle, protocol: &str, wire: Wire) -> Store {
+    async fn with_scale(clock: Clock, device: LabelScaleHandle, protocol: &str, wire: ScaleTransport) -> Store {
         let folder = tempfile::tempdir().expect("a folder");
         let store = StoreId::new("S1").expect("a code");
         let mut options = ChainOptions::new(folder.path().to_owned(), clock.clone());
@@ -68,13 +68,14 @@ impl Store {
             connector: device.connector(wire),
             password: None,
             articles_per_second_max: None,
-            timing: Timing::default(),
+            timing: LabelScaleTiming::default(),
         };
         options.admin_password = Some(PASSWORD.to_owned());
         options.scales = BTreeMap::from([(store.clone(), vec![scale])]);
         let mut chain = Chain::start(options).await.expect("a chain");
         chain.ensure_store(&store).await.expect("a store");
-        let (prefix, kind) = ("22".to_owned(), BarcodeKind::Weight);
+        let prefix = "22".to_owned();
+        let kind = BarcodeKind::Weight;
         let rule = BarcodeRule { prefix, length: 13, item: [2, 5], value: [7, 5], decimals: 3, kind };
         chain.put_barcode_rule(rule).await.expect("a rule");
         chain.put_items(vec![item(1, "Cheese <Old> & \"good\"", 10_000), item(2, "Ham", 20_000)]).await.expect("goods");

@@ -3,14 +3,14 @@
 use std::time::Duration;
 
 use domain::ids::{StoreId, TillId};
-use runtime::node::{Counted, Node};
-use runtime::stats::Status;
-use runtime::supervisor::Order;
+use runtime::node::{ChildCounters, Node};
+use runtime::stats::ActorStatus;
+use runtime::supervisor::SupervisorOrder;
 
 use crate::sandbox::{FIXTURE, eventually, in_system, run};
 
 /// After two panics of one actor the back-off is 0.3 seconds; a busy machine may take much longer.
-const BACK_WITHIN: Duration = Duration::from_secs(20);
+const BACK_TIMEOUT: Duration = Duration::from_secs(20);
 
 #[test]
 fn fault_f05_every_actor_of_every_tree_survives_panics() {
@@ -19,7 +19,8 @@ fn fault_f05_every_actor_of_every_tree_survives_panics() {
         let (summary, _, runner) = run(data.path(), FIXTURE).await;
         assert!(summary.all_met());
         let chain = runner.into_chain();
-        let (store, till) = (StoreId::new("S1").expect("a code"), TillId(1));
+        let store = StoreId::new("S1").expect("a code");
+        let till = TillId(1);
         let nodes = [
             chain.hq().expect("hq runs").node().clone(),
             chain.store(&store).expect("the store runs").node.clone(),
@@ -27,7 +28,7 @@ fn fault_f05_every_actor_of_every_tree_survives_panics() {
         ];
         for node in &nodes {
             for child in node.counted() {
-                for order in [Order::PanicInHandler, Order::PanicInTask] {
+                for order in [SupervisorOrder::PanicInHandler, SupervisorOrder::PanicInTask] {
                     survives(node, child, order).await;
                 }
             }
@@ -39,12 +40,13 @@ fn fault_f05_every_actor_of_every_tree_survives_panics() {
     });
 }
 
-async fn survives(node: &Node, child: &Counted, order: Order) {
+async fn survives(node: &Node, child: &ChildCounters, order: SupervisorOrder) {
     let stats = &child.stats;
-    let (generation, panics) = (stats.generation(), stats.panics());
+    let generation = stats.generation();
+    let panics = stats.panics();
     node.order(&child.path, order).await.expect("it is in the tree");
     let what = format!("{} back after {order:?}", child.path);
-    let back = || stats.generation() > generation && stats.status() == Status::Running && node.is_ready();
-    eventually(&what, BACK_WITHIN, || std::future::ready(back().then_some(()))).await;
+    let back = || stats.generation() > generation && stats.status() == ActorStatus::Running && node.is_ready();
+    eventually(&what, BACK_TIMEOUT, || std::future::ready(back().then_some(()))).await;
     assert_eq!(stats.panics(), panics + 1, "{}", child.path);
 }

@@ -4,7 +4,7 @@ mod products;
 mod sales;
 mod witnesses;
 
-use backoffice::rebuild::{Scope, rebuild};
+use backoffice::rebuild::{RebuildScope, rebuild};
 use runtime::clock::Clock;
 use serde_json::Value;
 use store_node::chain::{Chain, ChainOptions};
@@ -28,7 +28,7 @@ fn check(script: &str) {
         let results: Vec<Value> = results.collect::<Result<_, _>>().expect("results are JSON");
         let database = runner.chain().hq().expect("a head office").database().clone();
         let incidents = backoffice::incidents::newest(&database.reader, None, 10).await.expect("incidents");
-        let rebuilt = rebuild(&database, false, Scope::Everything).await.expect("the sums are checked");
+        let rebuilt = rebuild(&database, false, RebuildScope::Everything).await.expect("the sums are checked");
         runner.into_chain().stop().await;
         assert!(summary.all_met(), "not as expected:\n{}", unexpected(&results).join("\n"));
         assert!(incidents.is_empty(), "{incidents:?}");

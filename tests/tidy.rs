@@ -5,6 +5,7 @@
 mod links;
 mod manifests;
 mod papers;
+mod readability;
 pub(crate) mod source;
 mod texts;
 
@@ -94,7 +95,8 @@ fn every_file_says_what_it_is() {
 fn files_stay_short() {
     let mut findings = Vec::new();
     for source in sources() {
-        let (path, count) = (source.path.as_str(), source.lines.len());
+        let path = source.path.as_str();
+        let count = source.lines.len();
         let listed = LONG_FILES.iter().find(|(long, _)| *long == path).map(|(_, lines)| *lines);
         match listed {
             None if count > LINES_MAX => findings.push(format!(
@@ -172,7 +174,7 @@ fn failures_are_handled_not_unwrapped() {
 
 #[test]
 fn only_calls_to_c_libraries_are_unsafe() {
-    const CALLERS: &[&str] = &["migrations/src/sqlite_options.rs", "actors/program/src/memory.rs"];
+    const CALLERS: &[&str] = &["migrations/src/sqlite_options.rs", "actors/core/program/src/memory.rs"];
     none(lines(
         |source| !CALLERS.contains(&source.path.as_str()),
         |line| has_word(&line.code, "unsafe") || has_word(&line.code, "unsafe_code"),
@@ -209,7 +211,7 @@ fn bodies_are_read_within_their_limits() {
 
 #[test]
 fn money_and_quantity_know_no_floats() {
-    const EXACT: &[&str] = &["actors/domain/src/", "actors/messages/src/", "actors/till/src/"];
+    const EXACT: &[&str] = &["actors/core/domain/src/", "actors/core/messages/src/", "actors/till/src/"];
     none(lines(
         |source| EXACT.iter().any(|start| source.path.starts_with(start)),
         |line| has_word(&line.code, "f32") || has_word(&line.code, "f64"),
@@ -239,7 +241,7 @@ fn the_domain_is_pure() {
     ];
     none(IMPURE.iter().flat_map(|(what, rule)| {
         lines(
-            |source| source.path.starts_with("actors/domain/src/"),
+            |source| source.path.starts_with("actors/core/domain/src/"),
             // FxHashMap is fine: it hashes the same in every run, and is only looked up by key.
             |line| !line.is_test && line.code.replace("FxHashMap", "").contains(what),
             rule,
@@ -263,7 +265,7 @@ fn libraries_do_not_print() {
     const PRINTS: &[&str] = &["println!", "eprintln!", "print!(", "eprint!("];
     /// Files that print the output of commands.
     const COMMANDS: &[&str] = &[
-        "actors/program/src/commands.rs",
+        "actors/core/program/src/commands.rs",
         "store-node/src/demo.rs",
         "store-node/src/replay.rs",
         "store-node/src/run.rs",
@@ -291,8 +293,8 @@ fn nobody_blocks_a_thread_to_wait() {
 
 #[test]
 fn business_time_comes_from_the_clock() {
-    const OWNERS: &[&str] = &["actors/runtime/src/clock.rs", "actors/runtime/src/slot.rs"];
-    const SHELLS: &[&str] = &["actors/till/", "actors/dataserver/", "actors/backoffice/", "actors/runtime/"];
+    const OWNERS: &[&str] = &["actors/core/runtime/src/clock.rs", "actors/core/runtime/src/slot.rs"];
+    const SHELLS: &[&str] = &["actors/till/", "actors/dataserver/", "actors/backoffice/", "actors/core/runtime/"];
     none(lines(
         |source| SHELLS.iter().any(|start| source.path.starts_with(start)) && !OWNERS.contains(&source.path.as_str()),
         |line| !line.is_test && (line.code.contains("Utc::now") || line.code.contains("Local::now")),
@@ -314,7 +316,7 @@ fn only_the_clock_knows_the_zone_of_the_machine() {
         "Clock::system().now()",
     ];
     // An emulated device has a clock of its own, like the real one.
-    let may_ask = |path: &str| path == "actors/runtime/src/clock.rs" || path.starts_with("devices/src/sim/");
+    let may_ask = |path: &str| path == "actors/core/runtime/src/clock.rs" || path.starts_with("devices/src/sim/");
     none(lines(
         |source| !may_ask(&source.path),
         |line| !line.is_test && SIGNS.iter().any(|sign| line.code.contains(sign)),
@@ -325,7 +327,7 @@ fn only_the_clock_knows_the_zone_of_the_machine() {
 #[test]
 fn no_database_behind_a_screen() {
     none(lines(
-        |source| source.path.contains("/tui/") || source.path.starts_with("actors/web/"),
+        |source| source.path.contains("/tui/") || source.path.starts_with("actors/core/web/"),
         |line| line.code.contains("sea_orm"),
         "reaches into the database from a screen; ask the actor that owns the data",
     ));

@@ -12,11 +12,11 @@ use messages::v1::business::{Business, StoreRecord};
 use messages::v1::licence::Product;
 use messages::v1::receipt::Receipt;
 use messages::v1::till::{ItemChoice, TillCommand};
-use program::settings::Sections;
+use program::settings::ConfigSections;
 use reqwest::Method;
 use runtime::clock::Clock;
 use serde_json::{Value, json};
-use tickets::admission::Verdict;
+use tickets::admission::GateVerdict;
 use web::rights::Role;
 
 use crate::catering::cafe::{PATIENCE, until};
@@ -36,7 +36,7 @@ struct Venue {
 impl Venue {
     async fn open(zone: &str) -> Venue {
         let machines = Clock::machine_at("2026-01-10T12:00:00Z".parse().expect("a time"));
-        let house = House::open_with(1, 1, machines, Sections::default()).await;
+        let house = House::open_with(1, 1, machines, ConfigSections::default()).await;
         house.key(1, TillCommand::CloseShift { counted: Some(money("50000").into()) }).await.expect("the shift closes");
         let hq = house.chain.hq().expect("it runs");
         let business = Business {
@@ -231,14 +231,14 @@ fn a_session_in_kyiv_admits_for_as_long_as_it_really_runs() {
 
         let wall = |time: &str| format!("{time}:00").parse().expect("a time");
         for (utc, ticket, expected) in [
-            ("2026-03-28T23:40", &spring[0], Verdict::Early(wall("2026-03-29T01:45"))),
+            ("2026-03-28T23:40", &spring[0], GateVerdict::Early(wall("2026-03-29T01:45"))),
             // It began at 00:30 UTC and runs until 02:15 UTC.
-            ("2026-03-29T02:10", &spring[0], Verdict::Admitted(None)),
-            ("2026-03-29T02:20", &spring[1], Verdict::Late(wall("2026-03-29T05:15"))),
-            ("2026-10-24T22:40", &autumn[0], Verdict::Early(wall("2026-10-25T01:45"))),
+            ("2026-03-29T02:10", &spring[0], GateVerdict::Admitted(None)),
+            ("2026-03-29T02:20", &spring[1], GateVerdict::Late(wall("2026-03-29T05:15"))),
+            ("2026-10-24T22:40", &autumn[0], GateVerdict::Early(wall("2026-10-25T01:45"))),
             // It began at 23:30 UTC. This is 03:50 for the first time, and it runs until 03:15 for the second time.
-            ("2026-10-25T00:50", &autumn[0], Verdict::Admitted(None)),
-            ("2026-10-25T02:05", &autumn[1], Verdict::Late(wall("2026-10-25T04:00"))),
+            ("2026-10-25T00:50", &autumn[0], GateVerdict::Admitted(None)),
+            ("2026-10-25T02:05", &autumn[1], GateVerdict::Late(wall("2026-10-25T04:00"))),
         ] {
             venue.set_utc(utc);
             assert_eq!(house.scan(FIRST_GATE, ticket, false).await, expected, "at {utc}");
@@ -263,7 +263,7 @@ fn an_american_ticket_and_its_receipt_have_the_month_before_the_day() {
         let due = house.add(1, seats(1, [0])).await.expect("the seat is claimed");
         let receipt = house.pay(1, TenderKind::Cash, due).await.expect("the receipt closes");
         assert!(receipt.lines[0].name.contains("03/04 7:00 PM"), "{}", receipt.lines[0].name);
-        let printer = house.chain.desk(&house.store, receipt.till).expect("the till runs").printer;
+        let printer = house.chain.emulated_devices(&house.store, receipt.till).expect("the till runs").printer;
         until("the ticket", async || printer.paper().concat().contains("03/04/2026 7:00 PM").then_some(())).await;
         venue.house.close().await;
     });
@@ -309,7 +309,8 @@ fn an_upgraded_store_gets_the_zone_of_its_server_if_its_tills_agree() {
         );
         std::fs::write(&settings, text).expect("it is written");
         let start_in = |zone: &str| {
-            let (zone, program) = (format!("TZ={zone}"), binary("store-node"));
+            let zone = format!("TZ={zone}");
+            let program = binary("store-node");
             let arguments = [&zone, &*program.to_string_lossy(), "run", "--config", &*settings.to_string_lossy()];
             Program::begin(Path::new("env"), &arguments, folder.path().join("server.log"))
         };

@@ -77,13 +77,14 @@ fn storm(lines: &[String], seed: u64) -> String {
     const DEATHS: usize = 20;
     let mut random = StdRng::seed_from_u64(seed);
     let mut pick = |count: usize| -> Vec<usize> { (0..count).map(|_| random.random_range(0..lines.len())).collect() };
-    let (store_dies, hq_dies) = (pick(DEATHS), pick(DEATHS));
+    let store_dies = pick(DEATHS);
+    let hq_dies = pick(DEATHS);
     let mut cut = BTreeSet::new();
     let mut script = String::new();
     for (n, line) in lines.iter().enumerate() {
         let operation: Value = serde_json::from_str(line).expect("a line of the script is JSON");
-        let (store, at) =
-            (operation["store"].as_str().unwrap_or_default(), operation["at"].as_str().unwrap_or_default());
+        let store = operation["store"].as_str().unwrap_or_default();
+        let at = operation["at"].as_str().unwrap_or_default();
         let mut say = |mut act: Value| {
             act["store"] = json!(store);
             act["at"] = json!(at);

@@ -2,8 +2,8 @@
 
 mod currency;
 
-use domain::stock::document::Kind;
-use fleet::wire::Report;
+use domain::stock::document::StockDocumentKind;
+use fleet::wire::NodeReport;
 use messages::codec::to_body;
 use reqwest::Method;
 use runtime::clock::Clock;
@@ -33,7 +33,7 @@ async fn draft_a_delivery(shop: &mut Shop) {
     let stock = shop.chain().hq().expect("it runs").stock();
     stock.put_supplier(supplier()).await.expect("a supplier");
     let at = "2026-06-01T09:00:00+03:00".parse().expect("a time");
-    stock.save("test", document(Kind::Delivery, "S1", at, &[])).await.expect("a draft");
+    stock.save("test", document(StockDocumentKind::Delivery, "S1", at, &[])).await.expect("a draft");
 }
 
 #[test]
@@ -84,7 +84,7 @@ fn the_head_office_names_the_nodes_that_claim_no_abilities() {
     in_system(async {
         let mut shop = Shop::open().await;
         let earlier = to_body(&json!({ "node": "S1/7", "software": "0.1.0" }));
-        assert!(messages::codec::from_body::<Report>(&earlier).is_ok());
+        assert!(messages::codec::from_body::<NodeReport>(&earlier).is_ok());
         let office = shop.chain().hq().expect("it runs").database().clone();
         let insert = "INSERT INTO node_report VALUES ('S1/7', $1, $2)";
         migrations::run(&office.writer, insert, [Clock::system().now_ms().into(), earlier.into()])

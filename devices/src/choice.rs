@@ -14,23 +14,23 @@ pub trait Protocol: Sized + 'static {
 }
 
 /// The chosen protocol, or the default.
-pub struct Chosen<P: 'static>(pub &'static P);
+pub struct ChosenProtocol<P: 'static>(pub &'static P);
 
-impl<P> Clone for Chosen<P> {
-    fn clone(&self) -> Chosen<P> {
+impl<P> Clone for ChosenProtocol<P> {
+    fn clone(&self) -> ChosenProtocol<P> {
         *self
     }
 }
 
-impl<P> Copy for Chosen<P> {}
+impl<P> Copy for ChosenProtocol<P> {}
 
-impl<P: Protocol> Default for Chosen<P> {
-    fn default() -> Chosen<P> {
-        Chosen(&P::all()[0])
+impl<P: Protocol> Default for ChosenProtocol<P> {
+    fn default() -> ChosenProtocol<P> {
+        ChosenProtocol(&P::all()[0])
     }
 }
 
-impl<P: Protocol> fmt::Debug for Chosen<P> {
+impl<P: Protocol> fmt::Debug for ChosenProtocol<P> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.0.name())
     }
@@ -44,10 +44,10 @@ pub struct NotProtocol {
     known: String,
 }
 
-impl<P: Protocol> FromStr for Chosen<P> {
+impl<P: Protocol> FromStr for ChosenProtocol<P> {
     type Err = NotProtocol;
-    fn from_str(text: &str) -> Result<Chosen<P>, NotProtocol> {
-        P::all().iter().find(|protocol| protocol.name() == text).map(Chosen).ok_or_else(|| NotProtocol {
+    fn from_str(text: &str) -> Result<ChosenProtocol<P>, NotProtocol> {
+        P::all().iter().find(|protocol| protocol.name() == text).map(ChosenProtocol).ok_or_else(|| NotProtocol {
             text: text.to_owned(),
             device: P::DEVICE,
             known: P::all().iter().map(P::name).collect::<Vec<_>>().join(", "),

@@ -5,7 +5,7 @@
 //! before it registers anything again. Any other error means that no document was made.
 //!
 //! To add a protocol: write its driver and, beside it, its emulator, and add it to [`all`]. The emulator implements
-//! `Speech` on top of the shared `CashRegister`, and [`Emulated`] for its `RegistrarHandle`.
+//! `RegisterFrontEnd` on top of the shared `CashRegister`, and [`Emulated`] for its `RegistrarHandle`.
 
 use std::io;
 use std::path::Path;
@@ -17,12 +17,12 @@ use domain::vat::VatRate;
 use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 
-use crate::choice::{Chosen, Protocol};
+use crate::choice::{ChosenProtocol, Protocol};
 use crate::port::Connector;
 use crate::sim::EmulatorSettings;
 use crate::sim::emulator::Emulator;
 use crate::sim::listen::Emulated;
-use crate::sim::register::handle::{RegistrarHandle, Speech};
+use crate::sim::register::handle::{RegisterFrontEnd, RegistrarHandle};
 
 mod absent;
 pub mod atol;
@@ -264,7 +264,7 @@ pub struct FiscalProtocol {
 
 impl FiscalProtocol {
     /// A protocol whose emulator is `S`.
-    const fn new<S: Speech>(name: &'static str, driver: Driver) -> FiscalProtocol
+    const fn new<S: RegisterFrontEnd>(name: &'static str, driver: Driver) -> FiscalProtocol
     where
         RegistrarHandle<S>: Emulated,
     {
@@ -283,17 +283,17 @@ impl FiscalProtocol {
 /// Every supported fiscal protocol.
 pub fn all() -> &'static [FiscalProtocol] {
     const ALL: &[FiscalProtocol] = &[
-        FiscalProtocol::new::<shtrih::emulator::Shtrih>("shtrih", |connector, settings| {
+        FiscalProtocol::new::<shtrih::emulator::ShtrihFrontEnd>("shtrih", |connector, settings| {
             Box::new(shtrih::Shtrih::new(connector).with_settings(settings))
         }),
-        FiscalProtocol::new::<atol::emulator::Server>("atol", |connector, settings| {
+        FiscalProtocol::new::<atol::emulator::AtolServer>("atol", |connector, settings| {
             Box::new(atol::Atol::new(connector).with_settings(settings))
         }),
     ];
     ALL
 }
 
-pub type FiscalChoice = Chosen<FiscalProtocol>;
+pub type FiscalChoice = ChosenProtocol<FiscalProtocol>;
 
 impl Protocol for FiscalProtocol {
     const DEVICE: &'static str = "a fiscal device";

@@ -2,7 +2,7 @@
 //! unfinished frame.
 
 /// The result of decoding the start of the buffer.
-pub(crate) enum Step<I> {
+pub(crate) enum DecodeStep<I> {
     /// Skip this many bytes, which start no frame.
     Skip(usize),
     /// The frame is incomplete.
@@ -13,17 +13,17 @@ pub(crate) enum Step<I> {
 
 /// An incremental decoder, which repeatedly applies a protocol's pure `step` function to the start of the buffer.
 #[derive(Debug)]
-pub struct Frames<I> {
-    step: fn(&[u8]) -> Step<I>,
+pub struct FrameDecoder<I> {
+    step: fn(&[u8]) -> DecodeStep<I>,
     bytes: Vec<u8>,
     /// Everything before this is consumed.
     at: usize,
     skipped: usize,
 }
 
-impl<I> Frames<I> {
-    pub(crate) fn new(step: fn(&[u8]) -> Step<I>) -> Frames<I> {
-        Frames { step, bytes: Vec::new(), at: 0, skipped: 0 }
+impl<I> FrameDecoder<I> {
+    pub(crate) fn new(step: fn(&[u8]) -> DecodeStep<I>) -> FrameDecoder<I> {
+        FrameDecoder { step, bytes: Vec::new(), at: 0, skipped: 0 }
     }
 
     pub fn feed(&mut self, bytes: &[u8]) {
@@ -37,12 +37,12 @@ impl<I> Frames<I> {
         loop {
             let rest = Some(self.rest()).filter(|rest| !rest.is_empty())?;
             match (self.step)(rest) {
-                Step::Skip(count) => {
+                DecodeStep::Skip(count) => {
                     self.at += count;
                     self.skipped += count;
                 }
-                Step::Wait => return None,
-                Step::Item(item, count) => {
+                DecodeStep::Wait => return None,
+                DecodeStep::Item(item, count) => {
                     self.at += count;
                     return Some(item);
                 }
@@ -83,7 +83,7 @@ mod tests {
     use crate::terminal::zvt;
 
     /// The most that is kept of bytes that may still become a frame, after everything was taken out.
-    fn kept<I>(mut frames: Frames<I>, pieces: &[Vec<u8>]) -> usize {
+    fn kept<I>(mut frames: FrameDecoder<I>, pieces: &[Vec<u8>]) -> usize {
         let mut most = 0;
         for piece in pieces {
             frames.feed(piece);

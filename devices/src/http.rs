@@ -13,7 +13,7 @@ const HEADERS_MAX: usize = 64;
 
 /// How much of a message has arrived.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Read<T> {
+pub enum ParseProgress<T> {
     Whole(T),
     /// More bytes are needed.
     Part,
@@ -22,7 +22,7 @@ pub enum Read<T> {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Request<'a> {
+pub struct DeviceRequest<'a> {
     pub method: &'a str,
     pub path: &'a str,
     /// The `Authorization` header; empty if absent.
@@ -31,57 +31,57 @@ pub struct Request<'a> {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Response<'a> {
+pub struct DeviceResponse<'a> {
     pub status: u16,
     pub body: Cow<'a, [u8]>,
 }
 
 /// How the length of a body is given.
-enum Length {
+enum BodyLength {
     Named(usize),
     Chunks,
     ToTheEnd,
 }
 
 /// Read a request. One without a length has no body.
-pub fn read_request(bytes: &[u8], body_bytes_max: usize) -> Read<Request<'_>> {
+pub fn read_request(bytes: &[u8], body_bytes_max: usize) -> ParseProgress<DeviceRequest<'_>> {
     let mut headers = [httparse::EMPTY_HEADER; HEADERS_MAX];
     let mut head = httparse::Request::new(&mut headers);
     let length = match head.parse(bytes) {
         Ok(httparse::Status::Complete(length)) => length,
-        Ok(httparse::Status::Partial) if bytes.len() < HEAD_BYTES_MAX => return Read::Part,
-        _ => return Read::Noise,
+        Ok(httparse::Status::Partial) if bytes.len() < HEAD_BYTES_MAX => return ParseProgress::Part,
+        _ => return ParseProgress::Noise,
     };
-    let (Some(method), Some(path)) = (head.method, head.path) else { return Read::Noise };
+    let (Some(method), Some(path)) = (head.method, head.path) else { return ParseProgress::Noise };
     let authorization = head.headers.iter().find(|header| header.name.eq_ignore_ascii_case("authorization"));
     let authorization = authorization.map_or(&b""[..], |header| header.value);
     let body = match length_of_body(head.headers) {
-        Some(Length::Named(body)) => body,
-        Some(Length::ToTheEnd) => 0,
-        Some(Length::Chunks) | None => return Read::Noise,
+        Some(BodyLength::Named(body)) => body,
+        Some(BodyLength::ToTheEnd) => 0,
+        Some(BodyLength::Chunks) | None => return ParseProgress::Noise,
     };
     if body > body_bytes_max {
-        return Read::Noise;
+        return ParseProgress::Noise;
     }
     match bytes.get(length..length + body) {
-        Some(body) => Read::Whole(Request { method, path, authorization, body }),
-        None => Read::Part,
+        Some(body) => ParseProgress::Whole(DeviceRequest { method, path, authorization, body }),
+        None => ParseProgress::Part,
     }
 }
 
 /// Read a response; `is_ended` when the other side has closed the connection.
-pub fn read_response(bytes: &[u8], is_ended: bool, body_bytes_max: usize) -> Read<Response<'_>> {
+pub fn read_response(bytes: &[u8], is_ended: bool, body_bytes_max: usize) -> ParseProgress<DeviceResponse<'_>> {
     let mut bytes = bytes;
-    let part = if is_ended { Read::Noise } else { Read::Part };
+    let part = if is_ended { ParseProgress::Noise } else { ParseProgress::Part };
     loop {
         let mut headers = [httparse::EMPTY_HEADER; HEADERS_MAX];
         let mut head = httparse::Response::new(&mut headers);
         let length = match head.parse(bytes) {
             Ok(httparse::Status::Complete(length)) => length,
             Ok(httparse::Status::Partial) if bytes.len() < HEAD_BYTES_MAX => return part,
-            _ => return Read::Noise,
+            _ => return ParseProgress::Noise,
         };
-        let Some(status) = head.code else { return Read::Noise };
+        let Some(status) = head.code else { return ParseProgress::Noise };
         let rest = &bytes[length..];
         if (100..200).contains(&status) {
             // An interim response; the final one follows.
@@ -90,60 +90,60 @@ pub fn read_response(bytes: &[u8], is_ended: bool, body_bytes_max: usize) -> Rea
         }
         let body = match length_of_body(head.headers) {
             _ if matches!(status, 204 | 304) => Some(Cow::Borrowed(&rest[..0])),
-            Some(Length::Named(length)) if length <= body_bytes_max => rest.get(..length).map(Cow::Borrowed),
-            Some(Length::Chunks) => match read_chunks(rest, body_bytes_max) {
-                Read::Whole(body) => Some(Cow::Owned(body)),
-                Read::Part => None,
-                Read::Noise => return Read::Noise,
+            Some(BodyLength::Named(length)) if length <= body_bytes_max => rest.get(..length).map(Cow::Borrowed),
+            Some(BodyLength::Chunks) => match read_chunks(rest, body_bytes_max) {
+                ParseProgress::Whole(body) => Some(Cow::Owned(body)),
+                ParseProgress::Part => None,
+                ParseProgress::Noise => return ParseProgress::Noise,
             },
-            Some(Length::ToTheEnd) if rest.len() <= body_bytes_max => is_ended.then_some(Cow::Borrowed(rest)),
-            _ => return Read::Noise,
+            Some(BodyLength::ToTheEnd) if rest.len() <= body_bytes_max => is_ended.then_some(Cow::Borrowed(rest)),
+            _ => return ParseProgress::Noise,
         };
         return match body {
-            Some(body) => Read::Whole(Response { status, body }),
+            Some(body) => ParseProgress::Whole(DeviceResponse { status, body }),
             // Limit the raw size too: with tiny chunks, most of the input is chunk headers.
-            None if rest.len() > body_bytes_max => Read::Noise,
+            None if rest.len() > body_bytes_max => ParseProgress::Noise,
             None => part,
         };
     }
 }
 
 /// `None` for an unsupported transfer encoding or a malformed length.
-fn length_of_body(headers: &[httparse::Header<'_>]) -> Option<Length> {
-    let mut length = Length::ToTheEnd;
+fn length_of_body(headers: &[httparse::Header<'_>]) -> Option<BodyLength> {
+    let mut length = BodyLength::ToTheEnd;
     for header in headers {
         if header.name.eq_ignore_ascii_case("transfer-encoding") {
             let is_chunks = header.value.trim_ascii().eq_ignore_ascii_case(b"chunked");
-            return is_chunks.then_some(Length::Chunks);
+            return is_chunks.then_some(BodyLength::Chunks);
         }
         if header.name.eq_ignore_ascii_case("content-length") {
-            length = Length::Named(std::str::from_utf8(header.value).ok()?.trim().parse().ok()?);
+            length = BodyLength::Named(std::str::from_utf8(header.value).ok()?.trim().parse().ok()?);
         }
     }
     Some(length)
 }
 
-fn read_chunks(bytes: &[u8], body_bytes_max: usize) -> Read<Vec<u8>> {
+fn read_chunks(bytes: &[u8], body_bytes_max: usize) -> ParseProgress<Vec<u8>> {
     let mut body = Vec::new();
     let mut rest = bytes;
     loop {
         let (head, length) = match httparse::parse_chunk_size(rest) {
             Ok(httparse::Status::Complete((head, length))) => (head, length),
-            Ok(httparse::Status::Partial) => return Read::Part,
-            Err(_) => return Read::Noise,
+            Ok(httparse::Status::Partial) => return ParseProgress::Part,
+            Err(_) => return ParseProgress::Noise,
         };
         if length == 0 {
-            return Read::Whole(body);
+            return ParseProgress::Whole(body);
         }
         let length = match usize::try_from(length) {
             Ok(length) if length <= body_bytes_max - body.len() => length,
-            _ => return Read::Noise,
+            _ => return ParseProgress::Noise,
         };
         let end = head + length;
         match rest.get(head..end + 2) {
             Some([chunk @ .., b'\r', b'\n']) => body.extend_from_slice(chunk),
-            Some(_) => return Read::Noise,
-            None => return Read::Part,
+            Some(_) => return ParseProgress::Noise,
+            None => return ParseProgress::Part,
         }
         rest = &rest[end + 2..];
     }
@@ -178,9 +178,11 @@ mod tests {
 
     fn told(bytes: &str, is_ended: bool) -> String {
         match read_response(bytes.as_bytes(), is_ended, 16) {
-            Read::Whole(Response { status, body }) => format!("{status} {}", String::from_utf8_lossy(&body)),
-            Read::Part => "part".to_owned(),
-            Read::Noise => "noise".to_owned(),
+            ParseProgress::Whole(DeviceResponse { status, body }) => {
+                format!("{status} {}", String::from_utf8_lossy(&body))
+            }
+            ParseProgress::Part => "part".to_owned(),
+            ParseProgress::Noise => "noise".to_owned(),
         }
     }
 
@@ -218,9 +220,9 @@ mod tests {
     fn a_request_is_read_back_as_it_was_written() {
         let mut bytes = Vec::new();
         put_request("POST", "/fault", "Authorization: Basic x\r\n", b"offline", &mut bytes);
-        let request = Request { method: "POST", path: "/fault", authorization: b"Basic x", body: b"offline" };
-        assert_eq!(read_request(&bytes, 7), Read::Whole(request));
-        assert_eq!(read_request(&bytes[..bytes.len() - 1], 7), Read::Part);
-        assert_eq!(read_request(&bytes, 6), Read::Noise);
+        let request = DeviceRequest { method: "POST", path: "/fault", authorization: b"Basic x", body: b"offline" };
+        assert_eq!(read_request(&bytes, 7), ParseProgress::Whole(request));
+        assert_eq!(read_request(&bytes[..bytes.len() - 1], 7), ParseProgress::Part);
+        assert_eq!(read_request(&bytes, 6), ParseProgress::Noise);
     }
 }

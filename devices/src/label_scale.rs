@@ -15,7 +15,7 @@ use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 
 use crate::port::Connector;
-use crate::sim::label_scale::Simulated;
+use crate::sim::label_scale::ScaleFrontEnd;
 
 pub mod cas_cl5000;
 pub mod item;
@@ -31,12 +31,12 @@ use massak_vpm::MassakVpm;
 use mertech::Mertech;
 use shtrih_print::ShtrihPrint;
 
-pub use item::{Abilities, BarcodeValue, ItemUnit, PrefixRule, ScaleItem, ScaleItemRefusal};
-pub use link::Timing;
+pub use item::{BarcodeValue, ItemUnit, PrefixRule, ScaleCapabilities, ScaleItem, ScaleItemRefusal};
+pub use link::LabelScaleTiming;
 
 /// The transport, for protocols that support several.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Wire {
+pub enum ScaleTransport {
     Datagram,
     Serial,
     Tcp,
@@ -91,7 +91,7 @@ pub enum LabelScaleError {
 /// A call that failed part-way through its list.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{done} done, then: {cause}")]
-pub struct Halted {
+pub struct PartialFailure {
     /// This many from the start of the list are certainly done; nothing is known about the rest.
     pub done: usize,
     pub cause: LabelScaleError,
@@ -101,10 +101,10 @@ pub struct Halted {
 /// not support returns [`LabelScaleError::NotSupported`].
 pub trait LabelScale: Send {
     /// Its limits and features. Table sizes are more accurate after [`LabelScale::status`].
-    fn abilities(&self) -> Abilities;
+    fn abilities(&self) -> ScaleCapabilities;
 
     /// What [`LabelScale::read_back`] returns once the scale has this article: a protocol may not carry every field.
-    fn kept(&self, item: &ScaleItem) -> ScaleItem;
+    fn as_stored(&self, item: &ScaleItem) -> ScaleItem;
 
     fn status(&mut self) -> BoxFuture<'_, Result<LabelScaleStatus, LabelScaleError>>;
 
@@ -120,17 +120,17 @@ pub trait LabelScale: Send {
     /// Delete one batch of articles. One that is not there counts as deleted. Only [`LabelScale::delete`] calls this.
     fn erase<'a>(&'a mut self, batch: &'a [u32]) -> BoxFuture<'a, Result<(), LabelScaleError>>;
 
-    /// Write articles in this order. Nothing is sent if one of them does not fit, see [`Abilities::fits`].
-    fn upload<'a>(&'a mut self, items: &'a [ScaleItem]) -> BoxFuture<'a, Result<usize, Halted>> {
+    /// Write articles in this order. Nothing is sent if one of them does not fit, see [`ScaleCapabilities::fits`].
+    fn upload<'a>(&'a mut self, items: &'a [ScaleItem]) -> BoxFuture<'a, Result<usize, PartialFailure>> {
         Box::pin(async move {
             let abilities = self.abilities();
             let mut done = 0;
             for item in items {
-                let unfit = |refusal| Halted { done, cause: LabelScaleError::Unfit { plu: item.plu, refusal } };
+                let unfit = |refusal| PartialFailure { done, cause: LabelScaleError::Unfit { plu: item.plu, refusal } };
                 abilities.fits(item).map_err(unfit)?;
             }
             for batch in items.chunks(self.batch_items()) {
-                self.write(batch).await.map_err(|cause| Halted { done, cause })?;
+                self.write(batch).await.map_err(|cause| PartialFailure { done, cause })?;
                 done += batch.len();
             }
             Ok(done)
@@ -138,11 +138,11 @@ pub trait LabelScale: Send {
     }
 
     /// Delete articles, in this order.
-    fn delete<'a>(&'a mut self, plus: &'a [u32]) -> BoxFuture<'a, Result<usize, Halted>> {
+    fn delete<'a>(&'a mut self, plus: &'a [u32]) -> BoxFuture<'a, Result<usize, PartialFailure>> {
         Box::pin(async move {
             let mut done = 0;
             for batch in plus.chunks(self.batch_items()) {
-                self.erase(batch).await.map_err(|cause| Halted { done, cause })?;
+                self.erase(batch).await.map_err(|cause| PartialFailure { done, cause })?;
                 done += batch.len();
             }
             Ok(done)
@@ -179,9 +179,9 @@ pub struct LabelScaleSetup {
     /// The first two digits of printed barcodes, where a driver sets them.
     pub weight_prefix: u8,
     pub piece_prefix: u8,
-    /// What the printed barcode carries, where a driver sets it, see [`Abilities::sums`].
+    /// What the printed barcode carries, where a driver sets it, see [`ScaleCapabilities::sums`].
     pub barcode_value: BarcodeValue,
-    pub timing: Timing,
+    pub timing: LabelScaleTiming,
 }
 
 impl Default for LabelScaleSetup {
@@ -191,7 +191,7 @@ impl Default for LabelScaleSetup {
             weight_prefix: 22,
             piece_prefix: 23,
             barcode_value: BarcodeValue::default(),
-            timing: Timing::default(),
+            timing: LabelScaleTiming::default(),
         }
     }
 }
@@ -207,7 +207,7 @@ pub struct LabelScaleProtocol {
     pub address: &'static str,
     pub driver: fn(Connector, LabelScaleSetup) -> Box<dyn LabelScale>,
     /// Creates the protocol-specific part of a simulated scale.
-    pub(crate) emulator: fn() -> Box<dyn Simulated>,
+    pub(crate) emulator: fn() -> Box<dyn ScaleFrontEnd>,
 }
 
 /// Every supported label scale protocol.
@@ -217,36 +217,36 @@ pub fn all() -> &'static [LabelScaleProtocol] {
             name: "shtrih-print",
             title: "Shtrih-Print over Ethernet",
             address: "udp://192.168.1.1:1111",
-            driver: |connector, setup| Box::new(ShtrihPrint::new(connector, Wire::Datagram, setup)),
-            emulator: || Box::new(shtrih_print::emulator::Scale::default()),
+            driver: |connector, setup| Box::new(ShtrihPrint::new(connector, ScaleTransport::Datagram, setup)),
+            emulator: || Box::new(shtrih_print::emulator::EmulatedShtrihPrint::default()),
         },
         LabelScaleProtocol {
             name: "shtrih-print-serial",
             title: "Shtrih-Print over a serial line",
             address: "serial:///dev/ttyS0?baud=9600",
-            driver: |connector, setup| Box::new(ShtrihPrint::new(connector, Wire::Serial, setup)),
-            emulator: || Box::new(shtrih_print::emulator::Scale::default()),
+            driver: |connector, setup| Box::new(ShtrihPrint::new(connector, ScaleTransport::Serial, setup)),
+            emulator: || Box::new(shtrih_print::emulator::EmulatedShtrihPrint::default()),
         },
         LabelScaleProtocol {
             name: "massak-vpm",
             title: "Massa-K VPM, TB-P3",
             address: "tcp://192.168.1.1:5001",
             driver: |connector, setup| Box::new(MassakVpm::new(connector, setup)),
-            emulator: || Box::new(massak_vpm::emulator::Scale::default()),
+            emulator: || Box::new(massak_vpm::emulator::EmulatedMassak::default()),
         },
         LabelScaleProtocol {
             name: "mertech",
             title: "Mertech M-ER 725 PM and others",
             address: "tcp://192.168.1.1:1111",
             driver: |connector, setup| Box::new(Mertech::new(connector, setup)),
-            emulator: || Box::new(mertech::emulator::Scale::default()),
+            emulator: || Box::new(mertech::emulator::EmulatedMertech::default()),
         },
         LabelScaleProtocol {
             name: "cas-cl5000",
             title: "CAS CL5000",
             address: "tcp://192.168.1.1:20304",
             driver: |connector, setup| Box::new(CasCl5000::new(connector, setup)),
-            emulator: || Box::new(cas_cl5000::emulator::Scale::default()),
+            emulator: || Box::new(cas_cl5000::emulator::EmulatedCas::default()),
         },
     ]
 }

@@ -36,7 +36,7 @@ const SERIAL_LINKS: [&str; 2] = ["/dev/serial/by-id/", "/dev/serial/by-path/"];
 
 /// Data bits, parity and stop bits of a serial line.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Frame {
+pub enum SerialFraming {
     #[default]
     EightNone,
     EightEven,
@@ -45,8 +45,12 @@ pub enum Frame {
 }
 
 /// As they are written in addresses.
-const FRAMES: [(Frame, &str); 4] =
-    [(Frame::EightNone, "8n1"), (Frame::EightEven, "8e1"), (Frame::SevenEven, "7e1"), (Frame::SevenOdd, "7o1")];
+const FRAMES: [(SerialFraming, &str); 4] = [
+    (SerialFraming::EightNone, "8n1"),
+    (SerialFraming::EightEven, "8e1"),
+    (SerialFraming::SevenEven, "7e1"),
+    (SerialFraming::SevenOdd, "7o1"),
+];
 
 /// Where a device is.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -64,7 +68,7 @@ pub enum PortAddress {
     Serial {
         path: String,
         baud: u32,
-        frame: Frame,
+        frame: SerialFraming,
     },
     /// A printer on USB, which Linux offers as `/dev/usb/lp` with this number.
     UsbPrinter {
@@ -137,7 +141,7 @@ pub async fn open(address: &PortAddress) -> Result<Box<dyn BytePort>, PortError>
 }
 
 /// Discard pending input without waiting. False if there is no port, or if it turns out to be dead, which closes it.
-pub(crate) fn forget_heard(port: &mut Option<Box<dyn BytePort>>) -> bool {
+pub(crate) fn discard_input(port: &mut Option<Box<dyn BytePort>>) -> bool {
     let mut bytes = [0; FORGOTTEN_BYTES];
     while let Some(open) = port {
         match open.read(&mut bytes).now_or_never() {
@@ -177,7 +181,7 @@ impl fmt::Display for PortAddress {
             PortAddress::Udp { host, port } => write!(f, "udp://{host}:{port}"),
             PortAddress::Serial { path, baud, frame } => {
                 write!(f, "serial://{path}?baud={baud}")?;
-                let written = FRAMES.iter().find(|(known, _)| known == frame && *known != Frame::default());
+                let written = FRAMES.iter().find(|(known, _)| known == frame && *known != SerialFraming::default());
                 written.map_or(Ok(()), |(_, text)| write!(f, "&frame={text}"))
             }
             PortAddress::UsbPrinter { number } => write!(f, "{}{number}", usb::PRINTERS),
@@ -207,7 +211,7 @@ impl FromStr for PortAddress {
         let line = text.strip_prefix("serial://").unwrap_or(text);
         let (line, frame) = match line.split_once("&frame=") {
             Some((line, text)) => (line, FRAMES.iter().find(|(_, known)| *known == text).ok_or_else(refuse)?.0),
-            None => (line, Frame::default()),
+            None => (line, SerialFraming::default()),
         };
         let (path, baud) = match line.split_once("?baud=") {
             Some((path, baud)) => (path, baud.parse().map_err(|_| refuse())?),
@@ -257,7 +261,7 @@ mod tests {
         }
         assert_eq!(
             "/tmp/kkt".parse::<PortAddress>().expect("a path alone is a serial line"),
-            PortAddress::Serial { path: "/tmp/kkt".into(), baud: BAUD_DEFAULT, frame: Frame::EightNone }
+            PortAddress::Serial { path: "/tmp/kkt".into(), baud: BAUD_DEFAULT, frame: SerialFraming::EightNone }
         );
         for text in [
             "",

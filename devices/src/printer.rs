@@ -7,7 +7,7 @@ use domain::reason::{Reason, ReasonKind};
 use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 
-use crate::choice::{Chosen, Protocol};
+use crate::choice::{ChosenProtocol, Protocol};
 use crate::port::Connector;
 
 mod charset;
@@ -45,7 +45,7 @@ pub enum PrintLine {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Paper {
+pub enum PaperLevel {
     There,
     /// There is some left; how much depends on where the sensor is set.
     NearEnd,
@@ -71,7 +71,7 @@ pub enum PrinterProblem {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PrinterStatus {
-    pub paper: Paper,
+    pub paper: PaperLevel,
     pub problem: Option<PrinterProblem>,
     /// The sensor of the attached cash drawer; which level means open depends on the drawer. Unknown while out of
     /// paper.
@@ -169,7 +169,7 @@ fn escpos(connector: Connector, page: CodePage, proves: bool) -> Box<dyn Receipt
     Box::new(EscPos::with_settings(connector, EscPosSettings { page, proves, ..EscPosSettings::default() }))
 }
 
-pub type PrinterKind = Chosen<PrinterProtocol>;
+pub type PrinterKind = ChosenProtocol<PrinterProtocol>;
 
 impl Protocol for PrinterProtocol {
     const DEVICE: &'static str = "a printer";

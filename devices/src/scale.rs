@@ -6,15 +6,15 @@ use domain::quantity::{Measure, Quantity, Unit};
 use domain::reason::{Reason, ReasonKind};
 use futures_util::future::BoxFuture;
 
-use crate::choice::{Chosen, Protocol};
+use crate::choice::{ChosenProtocol, Protocol};
 use crate::port::Connector;
 use crate::sim;
 use crate::sim::scale::{Platform, ScaleEmulator};
 
-pub mod asking;
 pub mod cas;
 pub mod massa_100;
 pub mod mettler_8217;
+pub mod polling;
 pub mod pos2;
 
 /// A reading from the scale.
@@ -115,7 +115,7 @@ fn digits(text: &[u8]) -> Option<Quantity> {
     std::str::from_utf8(text).ok().filter(|_| is_number)?.parse().ok()
 }
 
-pub type ScaleKind = Chosen<ScaleProtocol>;
+pub type ScaleKind = ChosenProtocol<ScaleProtocol>;
 
 impl Protocol for ScaleProtocol {
     const DEVICE: &'static str = "a scale";

@@ -25,7 +25,7 @@ const GROUP_SEPARATOR: char = '\u{1D}';
 
 /// One key as the terminal reports it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Key {
+pub enum WedgeKey {
     Char(char),
     /// Control with a character.
     Control(char),
@@ -37,9 +37,9 @@ pub enum Key {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Input {
+pub enum WedgeInput {
     Scan(String),
-    Key(Key),
+    Key(WedgeKey),
 }
 
 /// How the scanner of a till is set up.
@@ -55,11 +55,11 @@ pub struct WedgeSettings {
 pub struct Wedge {
     settings: WedgeSettings,
     /// Keys that may be the beginning of a scan.
-    held: Vec<Key>,
+    held: Vec<WedgeKey>,
     last_ms: u64,
     /// After a scan: how long another terminator still belongs to it.
     swallow_until_ms: Option<u64>,
-    ready: VecDeque<Input>,
+    ready: VecDeque<WedgeInput>,
 }
 
 impl Wedge {
@@ -68,9 +68,9 @@ impl Wedge {
     }
 
     /// Take one key. `at_ms` is any clock that never goes back.
-    pub fn press(&mut self, key: Key, at_ms: u64) {
+    pub fn press(&mut self, key: WedgeKey, at_ms: u64) {
         self.settle(at_ms);
-        let is_end = matches!(key, Key::Enter | Key::LineFeed | Key::Tab);
+        let is_end = matches!(key, WedgeKey::Enter | WedgeKey::LineFeed | WedgeKey::Tab);
         if is_end && self.swallow_until_ms.is_some_and(|until| at_ms <= until) {
             self.last_ms = at_ms;
             return;
@@ -78,11 +78,11 @@ impl Wedge {
         self.swallow_until_ms = None;
         self.last_ms = at_ms;
         match key {
-            Key::Char(_) | Key::Control(_) if self.held.len() < BURST_KEYS_MAX => self.held.push(key),
+            WedgeKey::Char(_) | WedgeKey::Control(_) if self.held.len() < BURST_KEYS_MAX => self.held.push(key),
             _ if is_end => self.end(key, at_ms),
             _ => {
                 self.pass_held();
-                self.ready.push_back(Input::Key(key));
+                self.ready.push_back(WedgeInput::Key(key));
             }
         }
     }
@@ -100,20 +100,20 @@ impl Wedge {
     }
 
     /// The next scan or key.
-    pub fn next_input(&mut self) -> Option<Input> {
+    pub fn next_input(&mut self) -> Option<WedgeInput> {
         self.ready.pop_front()
     }
 
-    fn end(&mut self, key: Key, at_ms: u64) {
+    fn end(&mut self, key: WedgeKey, at_ms: u64) {
         match self.scanned() {
             Some(code) => {
                 self.held.clear();
-                self.ready.push_back(Input::Scan(code));
+                self.ready.push_back(WedgeInput::Scan(code));
                 self.swallow_until_ms = Some(at_ms + SECOND_END_MAX_MS);
             }
             None => {
                 self.pass_held();
-                self.ready.push_back(Input::Key(key));
+                self.ready.push_back(WedgeInput::Key(key));
             }
         }
     }
@@ -130,7 +130,7 @@ impl Wedge {
     }
 
     fn pass_held(&mut self) {
-        self.ready.extend(self.held.drain(..).map(Input::Key));
+        self.ready.extend(self.held.drain(..).map(WedgeInput::Key));
     }
 }
 
@@ -142,11 +142,11 @@ const UKRAINIAN: &str = "іїєґІЇЄҐ";
 const UKRAINIAN_LATIN: &str = "s]'`S}\"~";
 
 /// What the scanner meant, whatever layout the keyboard is set to.
-fn latin(key: Key) -> Option<char> {
+fn latin(key: WedgeKey) -> Option<char> {
     match key {
-        Key::Control(']') => Some(GROUP_SEPARATOR),
-        Key::Char(typed) if typed.is_ascii() => Some(typed),
-        Key::Char(typed) => {
+        WedgeKey::Control(']') => Some(GROUP_SEPARATOR),
+        WedgeKey::Char(typed) if typed.is_ascii() => Some(typed),
+        WedgeKey::Char(typed) => {
             let russian = RUSSIAN.chars().zip(LATIN.chars());
             let ukrainian = UKRAINIAN.chars().zip(UKRAINIAN_LATIN.chars());
             russian.chain(ukrainian).find(|(cyrillic, _)| *cyrillic == typed).map(|(_, latin)| latin)
@@ -160,15 +160,15 @@ mod tests {
     use super::*;
 
     /// Feed keys at a steady gap and return all that comes out; `\r`, `\n` and `\t` are the terminators.
-    fn typed(wedge: &mut Wedge, text: &str, from_ms: u64, gap_ms: u64) -> Vec<Input> {
+    fn typed(wedge: &mut Wedge, text: &str, from_ms: u64, gap_ms: u64) -> Vec<WedgeInput> {
         let mut at_ms = from_ms;
         for character in text.chars() {
             let key = match character {
-                '\r' => Key::Enter,
-                '\n' => Key::LineFeed,
-                '\t' => Key::Tab,
-                GROUP_SEPARATOR => Key::Control(']'),
-                character => Key::Char(character),
+                '\r' => WedgeKey::Enter,
+                '\n' => WedgeKey::LineFeed,
+                '\t' => WedgeKey::Tab,
+                GROUP_SEPARATOR => WedgeKey::Control(']'),
+                character => WedgeKey::Char(character),
             };
             wedge.press(key, at_ms);
             at_ms += gap_ms;
@@ -177,8 +177,8 @@ mod tests {
         std::iter::from_fn(|| wedge.next_input()).collect()
     }
 
-    fn scan(text: &str) -> Vec<Input> {
-        vec![Input::Scan(text.into())]
+    fn scan(text: &str) -> Vec<WedgeInput> {
+        vec![WedgeInput::Scan(text.into())]
     }
 
     fn plain() -> Wedge {
@@ -197,19 +197,26 @@ mod tests {
 
     #[test]
     fn a_person_types_keys() {
-        let keys: Vec<_> =
-            "460123".chars().map(|digit| Input::Key(Key::Char(digit))).chain([Input::Key(Key::Enter)]).collect();
+        let keys: Vec<_> = "460123"
+            .chars()
+            .map(|digit| WedgeInput::Key(WedgeKey::Char(digit)))
+            .chain([WedgeInput::Key(WedgeKey::Enter)])
+            .collect();
         assert_eq!(typed(&mut plain(), "460123\r", 0, 90), keys);
-        let quick = vec![Input::Key(Key::Char('1')), Input::Key(Key::Char('2')), Input::Key(Key::Enter)];
+        let quick = vec![
+            WedgeInput::Key(WedgeKey::Char('1')),
+            WedgeInput::Key(WedgeKey::Char('2')),
+            WedgeInput::Key(WedgeKey::Enter),
+        ];
         assert_eq!(typed(&mut plain(), "12\r", 0, 10), quick, "a short run is not a scan");
-        assert_eq!(typed(&mut plain(), "\r", 0, 10), [Input::Key(Key::Enter)]);
+        assert_eq!(typed(&mut plain(), "\r", 0, 10), [WedgeInput::Key(WedgeKey::Enter)]);
     }
 
     #[test]
     fn retail_s10_a_second_return_adds_nothing_and_a_later_one_is_a_key() {
         let mut wedge = plain();
         assert_eq!(typed(&mut wedge, "4601234567893\r\r", 0, 5), scan("4601234567893"));
-        assert_eq!(typed(&mut wedge, "\r", 5000, 5), [Input::Key(Key::Enter)]);
+        assert_eq!(typed(&mut wedge, "\r", 5000, 5), [WedgeInput::Key(WedgeKey::Enter)]);
     }
 
     #[test]
@@ -222,16 +229,16 @@ mod tests {
     fn a_burst_without_an_end_passes_as_keys() {
         let found = typed(&mut plain(), "4601234567", 0, 3);
         assert_eq!(found.len(), 10);
-        assert!(found.iter().all(|input| matches!(input, Input::Key(Key::Char(_)))));
+        assert!(found.iter().all(|input| matches!(input, WedgeInput::Key(WedgeKey::Char(_)))));
     }
 
     #[test]
     fn a_function_key_inside_a_run_is_never_held() {
         let mut wedge = plain();
-        wedge.press(Key::Char('1'), 0);
-        wedge.press(Key::Other(5), 1);
-        assert_eq!(wedge.next_input(), Some(Input::Key(Key::Char('1'))));
-        assert_eq!(wedge.next_input(), Some(Input::Key(Key::Other(5))));
+        wedge.press(WedgeKey::Char('1'), 0);
+        wedge.press(WedgeKey::Other(5), 1);
+        assert_eq!(wedge.next_input(), Some(WedgeInput::Key(WedgeKey::Char('1'))));
+        assert_eq!(wedge.next_input(), Some(WedgeInput::Key(WedgeKey::Other(5))));
         assert_eq!(wedge.waits_until_ms(), None);
     }
 

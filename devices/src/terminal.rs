@@ -41,7 +41,7 @@ pub struct TerminalRequest {
 
 /// An operation that the bank approved.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Approval {
+pub struct BankApproval {
     /// Identifies the payment for a later refund or reversal: the RRN, or the terminal's receipt number.
     pub reference: String,
     pub authorisation: String,
@@ -53,14 +53,14 @@ pub struct Approval {
 
 /// What became of a request whose answer was lost.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome {
-    Approved(Approval),
+pub enum TerminalOutcome {
+    Approved(BankApproval),
     /// Definitely not performed, so it is safe to retry.
     Nothing,
 }
 
 /// An opaque marker of the terminal's state before a request, which the caller stores.
-pub type Mark = String;
+pub type TerminalBaseline = String;
 
 /// Totals of the terminal's open day.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -103,21 +103,21 @@ impl From<TerminalError> for Reason {
 
 /// A payment terminal. One call at a time; a call may reopen a lost port by itself.
 pub trait PaymentTerminal: Send {
-    fn mark(&mut self) -> BoxFuture<'_, Result<Mark, TerminalError>>;
+    fn mark(&mut self) -> BoxFuture<'_, Result<TerminalBaseline, TerminalError>>;
 
     /// Run a payment, refund or reversal. `cancel` asks the terminal to abort, but only its answer decides the outcome.
     fn perform<'a>(
         &'a mut self,
         request: &'a TerminalRequest,
-        cancel: &'a Cancel,
-    ) -> BoxFuture<'a, Result<Approval, TerminalError>>;
+        cancel: &'a CancelSignal,
+    ) -> BoxFuture<'a, Result<BankApproval, TerminalError>>;
 
     /// What became of `request`, asked after `mark` was taken.
     fn outcome<'a>(
         &'a mut self,
         mark: &'a str,
         request: &'a TerminalRequest,
-    ) -> BoxFuture<'a, Result<Outcome, TerminalError>>;
+    ) -> BoxFuture<'a, Result<TerminalOutcome, TerminalError>>;
 
     fn totals(&mut self) -> BoxFuture<'_, Result<TerminalTotals, TerminalError>>;
 
@@ -127,16 +127,16 @@ pub trait PaymentTerminal: Send {
 
 /// Lets another task signal that the cashier wants to cancel. It wakes current waiters only and is not remembered.
 #[derive(Clone, Debug, Default)]
-pub struct Cancel {
+pub struct CancelSignal {
     wish: Arc<Notify>,
 }
 
-impl Cancel {
+impl CancelSignal {
     pub fn ask(&self) {
         self.wish.notify_waiters();
     }
 
-    pub async fn asked(&self) {
+    pub async fn requested(&self) {
         self.wish.notified().await;
     }
 }

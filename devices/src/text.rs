@@ -38,7 +38,8 @@ fn put(page: &'static Encoding, text: &str, max: usize, out: &mut Vec<u8>) {
     let begin = out.len();
     out.resize(begin + max, 0);
     let mut encoder = page.new_encoder();
-    let (mut read, mut written) = (0, begin);
+    let mut read = 0;
+    let mut written = begin;
     while written < begin + max {
         let (result, took, wrote) =
             encoder.encode_from_utf8_without_replacement(&text[read..], &mut out[written..], true);

@@ -15,7 +15,7 @@ use devices::port::{self, BytePort, Connector};
 use devices::printer::{self, Align, DrawerPin, PrintLine};
 use devices::scale;
 use devices::terminal::zvt::Zvt;
-use devices::terminal::{Approval, Cancel, PaymentTerminal, TerminalOperation, TerminalRequest};
+use devices::terminal::{BankApproval, CancelSignal, PaymentTerminal, TerminalOperation, TerminalRequest};
 use domain::money::Money;
 use futures_util::future::BoxFuture;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream};
@@ -301,8 +301,8 @@ fn set_clock(connector: Connector) -> BoxFuture<'static, String> {
 fn pay(connector: Connector) -> BoxFuture<'static, String> {
     let request = TerminalRequest { operation: TerminalOperation::Sale, amount: Money::from_minor(17_980), of: None };
     Box::pin(async move {
-        let result = Zvt::new(connector).perform(&request, &Cancel::default()).await;
-        told(result, |Approval { reference, .. }| format!("approved {reference}"))
+        let result = Zvt::new(connector).perform(&request, &CancelSignal::default()).await;
+        told(result, |BankApproval { reference, .. }| format!("approved {reference}"))
     })
 }
 

@@ -84,7 +84,8 @@ async fn lines_are_shown_cut_and_padded() {
 async fn a_lost_port_is_opened_again_and_a_missing_one_is_told() {
     let display = DisplayHandle::new();
     let opened = Arc::new(AtomicUsize::new(0));
-    let (good, count) = (display.connector(), opened.clone());
+    let good = display.connector();
+    let count = opened.clone();
     let connector: Connector = Arc::new(move || {
         let is_first = count.fetch_add(1, Ordering::SeqCst) == 0;
         let good = good.clone();

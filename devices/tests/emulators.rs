@@ -6,11 +6,11 @@ use std::process::{Child, Command, Stdio};
 
 use devices::fiscal;
 use devices::fiscal::atol::emulator::{AtolHandle, EmulatorSettings};
-use devices::label_scale::{self, LabelScaleSetup, ScaleItem, Wire};
+use devices::label_scale::{self, LabelScaleSetup, ScaleItem, ScaleTransport};
 use devices::port::{PortAddress, connector};
 use devices::scale;
 use devices::sim::cd5220::DisplayHandle;
-use devices::sim::control::{self, Controlled};
+use devices::sim::control::{self, Controllable};
 use devices::sim::escpos::PrinterHandle;
 use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use devices::sim::listen::{listen_pty, listen_tcp};
@@ -26,7 +26,7 @@ fn any() -> SocketAddr {
 }
 
 /// What a control port answers to each of these raw requests.
-async fn raw(device: impl Controlled, requests: &[&str]) -> Vec<String> {
+async fn raw(device: impl Controllable, requests: &[&str]) -> Vec<String> {
     let (address, work) = control::listen(device, any()).await.expect("a port");
     let work = tokio::spawn(work);
     let mut answers = Vec::new();
@@ -42,7 +42,7 @@ async fn raw(device: impl Controlled, requests: &[&str]) -> Vec<String> {
 }
 
 /// What a control port answers when it is sent these words.
-async fn answers(device: impl Controlled, words: &[&str]) -> Vec<String> {
+async fn answers(device: impl Controllable, words: &[&str]) -> Vec<String> {
     let post = |line: &&str| {
         let (word, rest) = line.split_once(' ').unwrap_or((line, ""));
         format!("POST /{word} HTTP/1.1\r\nContent-Length: {}\r\n\r\n{rest}", rest.len())
@@ -143,7 +143,7 @@ async fn a_control_port_is_a_page_and_survives_what_is_no_request() {
 async fn a_label_scale_shows_the_label_that_came_out() {
     let scale = LabelScaleHandle::new(LabelScaleKind::Mertech, LabelScaleSettings::default());
     let mut driver = (label_scale::find("mertech").expect("it is spoken").driver)(
-        scale.connector(Wire::Tcp),
+        scale.connector(ScaleTransport::Tcp),
         LabelScaleSetup::default(),
     );
     let item = ScaleItem { plu: 5, code: 123, name: "Сыр".into(), barcode_prefix: 22, ..ScaleItem::default() };

@@ -9,7 +9,7 @@ use devices::fiscal::atol::{self, Atol};
 use devices::fiscal::shtrih::Shtrih;
 use devices::fiscal::{FiscalDevice, FiscalKind, FiscalLine, FiscalPayments, FiscalReceipt};
 use devices::port::Connector;
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use devices::sim::listen::Emulated;
 use devices::sim::shtrih::{EmulatorHandle, EmulatorSettings, StoredDocument, StoredKind};
 use domain::money::Money;
@@ -54,7 +54,7 @@ trait Simulated: Emulated {
     /// A driver that does not wait for long.
     fn quick(connector: Connector) -> Box<dyn FiscalDevice>;
     fn connector(&self) -> Connector;
-    fn set_fault(&self, fault: Fault);
+    fn set_fault(&self, fault: InjectedFault);
     fn documents(&self) -> Vec<StoredDocument>;
     fn printed(&self) -> Vec<String>;
     fn drawer_openings(&self) -> u32;
@@ -73,7 +73,7 @@ macro_rules! controls {
         fn connector(&self) -> Connector {
             self.connector()
         }
-        fn set_fault(&self, fault: Fault) {
+        fn set_fault(&self, fault: InjectedFault) {
             self.set_fault(fault);
         }
         fn documents(&self) -> Vec<StoredDocument> {
@@ -120,7 +120,7 @@ impl Simulated for AtolHandle {
 }
 
 /// Waits short enough for a test and long enough for a busy machine.
-const QUICK_HTTP: atol::Timing = atol::Timing {
+const QUICK_HTTP: atol::AtolTiming = atol::AtolTiming {
     exchange: Duration::from_millis(300),
     poll_first: Duration::from_millis(2),
     poll_max: Duration::from_millis(20),

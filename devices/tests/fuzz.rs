@@ -10,11 +10,11 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use devices::fiscal::atol::answers as atol;
 use devices::fiscal::shtrih::codec as shtrih;
-use devices::http::{self, Read};
+use devices::http::{self, ParseProgress};
 use devices::printer::escpos::answers as escpos;
-use devices::scale::asking::{Dialogue, Step};
+use devices::scale::polling::{PollProtocol, PollStep};
 use devices::scale::{cas, massa_100, mettler_8217, pos2};
-use devices::scanner::line::Codes;
+use devices::scanner::line::CodeSplitter;
 use devices::terminal::zvt::{codec as zvt, report};
 use peak_alloc::PeakAlloc;
 
@@ -77,7 +77,7 @@ const ALL: &[Fuzzed] = &[
                 decoder.feed(piece);
                 while let Some(item) = decoder.next_item() {
                     found();
-                    assert!(item != shtrih::Item::Frame(Vec::new()));
+                    assert!(item != shtrih::ShtrihFrame::Frame(Vec::new()));
                 }
             })
         },
@@ -134,7 +134,7 @@ const ALL: &[Fuzzed] = &[
                 let is_read = [
                     atol::results(body).is_ok(),
                     atol::state(body).is_ok(),
-                    atol::made(body).is_ok(),
+                    atol::fiscal_sign(body).is_ok(),
                     atol::found(1, body).is_ok(),
                     atol::totals(body).is_ok(),
                 ];
@@ -165,7 +165,7 @@ const ALL: &[Fuzzed] = &[
                 while let Some(packet) = decoder.next_item() {
                     found();
                     // Whether it is understood is for its own tests.
-                    let _read = report::Status::parse(&packet.data).is_ok();
+                    let _read = report::StatusInformation::parse(&packet.data).is_ok();
                     lines.clear();
                     let _read = report::read_lines(&packet, 978, &mut lines).is_ok();
                 }
@@ -183,7 +183,7 @@ const ALL: &[Fuzzed] = &[
         frame_bytes: 15,
         is_stream: true,
         value_factor: 0,
-        decode: talk::<cas::Blocks>,
+        decode: talk::<cas::CasProtocol>,
     },
     Fuzzed {
         name: "mettler-8217",
@@ -191,7 +191,7 @@ const ALL: &[Fuzzed] = &[
         frame_bytes: 9,
         is_stream: true,
         value_factor: 0,
-        decode: talk::<mettler_8217::Words>,
+        decode: talk::<mettler_8217::MettlerProtocol>,
     },
     Fuzzed {
         name: "massa-100",
@@ -203,7 +203,7 @@ const ALL: &[Fuzzed] = &[
         frame_bytes: 71,
         is_stream: true,
         value_factor: 0,
-        decode: talk::<massa_100::Frames>,
+        decode: talk::<massa_100::MassaProtocol>,
     },
     Fuzzed {
         name: "escpos",
@@ -212,7 +212,7 @@ const ALL: &[Fuzzed] = &[
         is_stream: true,
         value_factor: 0,
         decode: |pieces| {
-            let mut heard = escpos::Heard::default();
+            let mut heard = escpos::ReceivedBytes::default();
             count(pieces, |piece, found| {
                 heard.feed(piece);
                 if let Some(state) = heard.state() {
@@ -236,7 +236,7 @@ const ALL: &[Fuzzed] = &[
         // A byte that no text has is replaced by three.
         value_factor: 8,
         decode: |pieces| {
-            let mut codes = Codes::default();
+            let mut codes = CodeSplitter::default();
             count(pieces, |piece, found| {
                 codes.feed(piece);
                 while let Some(code) = codes.next_code() {
@@ -252,7 +252,7 @@ const ALL: &[Fuzzed] = &[
         frame_bytes: 32,
         is_stream: true,
         value_factor: 0,
-        decode: talk::<pos2::Frames>,
+        decode: talk::<pos2::Pos2Protocol>,
     },
 ];
 
@@ -281,22 +281,22 @@ fn message(pieces: &mut dyn Iterator<Item = &[u8]>, read: fn(&[u8]) -> Option<bo
     })
 }
 
-fn is_whole<T>(read: &Read<T>) -> Option<bool> {
+fn is_whole<T>(read: &ParseProgress<T>) -> Option<bool> {
     match read {
-        Read::Whole(_) => Some(true),
-        Read::Noise => Some(false),
-        Read::Part => None,
+        ParseProgress::Whole(_) => Some(true),
+        ParseProgress::Noise => Some(false),
+        ParseProgress::Part => None,
     }
 }
 
-fn talk<D: Dialogue>(pieces: &mut dyn Iterator<Item = &[u8]>) -> usize {
+fn talk<D: PollProtocol>(pieces: &mut dyn Iterator<Item = &[u8]>) -> usize {
     let mut dialogue = D::default();
     dialogue.ask();
     count(pieces, |piece, found| {
         dialogue.feed(piece);
         while let Some(step) = dialogue.next_step() {
             found();
-            assert!(!matches!(step, Step::Say([])));
+            assert!(!matches!(step, PollStep::Say([])));
         }
     })
 }
@@ -345,7 +345,8 @@ impl Dice {
         if input.is_empty() {
             return;
         }
-        let (at, byte) = (self.place(input.len()), self.next() as u8);
+        let at = self.place(input.len());
+        let byte = self.next() as u8;
         match self.below(6) {
             0 => input[at] ^= 1 << (byte % 8),
             // Limits are where lengths go wrong.

@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use chrono::NaiveDate;
 use devices::label_scale::{
-    self, BarcodeValue, Halted, ItemUnit, LabelScale, LabelScaleError, LabelScaleSetup, PrefixRule, ScaleItem, Timing,
-    Wire, find, massak_vpm,
+    self, BarcodeValue, ItemUnit, LabelScale, LabelScaleError, LabelScaleSetup, LabelScaleTiming, PartialFailure,
+    PrefixRule, ScaleItem, ScaleTransport, find, massak_vpm,
 };
 use devices::port::Connector;
-use devices::sim::control::Controlled;
-use devices::sim::fault::Fault;
+use devices::sim::control::Controllable;
+use devices::sim::fault::InjectedFault;
 use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings, NotWeighed};
 use domain::money::Money;
 use domain::quantity::Quantity;
@@ -27,7 +27,7 @@ mod noise;
 mod picture;
 
 /// Waits short enough for a test and long enough for a busy machine.
-const QUICK: Timing = Timing {
+const QUICK: LabelScaleTiming = LabelScaleTiming {
     answer: Duration::from_millis(250),
     busy: Duration::from_millis(10),
     poll: Duration::from_millis(10),
@@ -38,7 +38,7 @@ const GOODS: u32 = 2000;
 /// A driver with its simulator. The name is that of the protocol.
 struct Pair {
     name: &'static str,
-    wire: Wire,
+    wire: ScaleTransport,
     scale: LabelScaleHandle,
     driver: Box<dyn LabelScale>,
 }
@@ -65,11 +65,11 @@ fn pairs(items_max: usize) -> Vec<Pair> {
         Pair { name, wire, scale, driver }
     };
     vec![
-        pair("shtrih-print", LabelScaleKind::ShtrihPrint, Wire::Datagram),
-        pair("shtrih-print-serial", LabelScaleKind::ShtrihPrint, Wire::Serial),
-        pair("massak-vpm", LabelScaleKind::MassakVpm, Wire::Tcp),
-        pair("mertech", LabelScaleKind::Mertech, Wire::Tcp),
-        pair("cas-cl5000", LabelScaleKind::CasCl5000, Wire::Tcp),
+        pair("shtrih-print", LabelScaleKind::ShtrihPrint, ScaleTransport::Datagram),
+        pair("shtrih-print-serial", LabelScaleKind::ShtrihPrint, ScaleTransport::Serial),
+        pair("massak-vpm", LabelScaleKind::MassakVpm, ScaleTransport::Tcp),
+        pair("mertech", LabelScaleKind::Mertech, ScaleTransport::Tcp),
+        pair("cas-cl5000", LabelScaleKind::CasCl5000, ScaleTransport::Tcp),
     ]
 }
 
@@ -102,11 +102,11 @@ fn goods(driver: &dyn LabelScale, count: u32) -> Vec<ScaleItem> {
 
 /// What the simulator should hold, according to the driver.
 fn kept(driver: &dyn LabelScale, items: &[ScaleItem]) -> Vec<ScaleItem> {
-    items.iter().map(|item| driver.kept(item)).collect()
+    items.iter().map(|item| driver.as_stored(item)).collect()
 }
 
 fn stored(pair: &Pair) -> Vec<ScaleItem> {
-    pair.scale.items().iter().map(|item| pair.driver.kept(item)).collect()
+    pair.scale.items().iter().map(|item| pair.driver.as_stored(item)).collect()
 }
 
 #[tokio::test]
@@ -135,7 +135,7 @@ async fn two_thousand_goods_are_uploaded_changed_deleted_and_read_back() {
         }
         if abilities.read_back {
             for item in items.iter().step_by(97) {
-                assert_eq!(pair.driver.read_back(item.plu).await, Ok(Some(pair.driver.kept(item))), "{name}");
+                assert_eq!(pair.driver.read_back(item.plu).await, Ok(Some(pair.driver.as_stored(item))), "{name}");
             }
             assert_eq!(pair.driver.read_back(GOODS + 1).await, Ok(None), "{name}");
         }
@@ -159,30 +159,34 @@ async fn faults_are_told_apart_and_pass() {
             [("memory_full", full), ("offline", LabelScaleError::NoAnswer), ("slow:2000", LabelScaleError::NoAnswer)]
         {
             pair.scale.set_fault(fault.parse().expect("a fault"));
-            assert_eq!(pair.driver.upload(&items[10..]).await, Err(Halted { done: 0, cause }), "{name} {fault}");
-            pair.scale.set_fault(Fault::None);
+            assert_eq!(
+                pair.driver.upload(&items[10..]).await,
+                Err(PartialFailure { done: 0, cause }),
+                "{name} {fault}"
+            );
+            pair.scale.set_fault(InjectedFault::None);
             assert_eq!(pair.driver.upload(&items[..10]).await, Ok(10), "{name} after {fault}");
         }
-        pair.scale.set_fault(Fault::Garbage);
+        pair.scale.set_fault(InjectedFault::Garbage);
         let garbled = pair.driver.upload(&items[10..]).await;
         assert!(
             matches!(
                 &garbled,
-                Err(Halted { done: 0, cause: LabelScaleError::Protocol { .. } | LabelScaleError::NoAnswer })
+                Err(PartialFailure { done: 0, cause: LabelScaleError::Protocol { .. } | LabelScaleError::NoAnswer })
             ),
             "{name}: {garbled:?}"
         );
-        pair.scale.set_fault(Fault::Refuse(97));
+        pair.scale.set_fault(InjectedFault::Refuse(97));
         let refused = pair.driver.upload(&items[10..]).await;
         assert!(
-            matches!(&refused, Err(Halted { done: 0, cause: LabelScaleError::Refused { .. } })),
+            matches!(&refused, Err(PartialFailure { done: 0, cause: LabelScaleError::Refused { .. } })),
             "{name}: {refused:?}"
         );
-        pair.scale.set_fault(Fault::NoAnswerAfterCommit);
+        pair.scale.set_fault(InjectedFault::NoAnswerAfterCommit);
         assert_eq!(pair.driver.upload(&items).await, Ok(30), "{name}: what was done twice is done once");
-        assert_eq!(pair.scale.fault(), Fault::None, "{name}");
+        assert_eq!(pair.scale.fault(), InjectedFault::None, "{name}");
         assert_eq!(stored(&pair), kept(&*pair.driver, &items), "{name}");
-        pair.scale.set_fault(Fault::PaperOut);
+        pair.scale.set_fault(InjectedFault::PaperOut);
         assert_eq!(pair.scale.weigh(1, Quantity::ONE), Err(NotWeighed::NoPaper), "{name}");
         if let Some(paper) = pair.driver.status().await.expect(name).paper {
             assert!(!paper, "{name}");
@@ -214,18 +218,18 @@ async fn an_upload_that_was_cut_goes_on_where_it_stopped() {
             while scale.count() < 300 {
                 tokio::task::yield_now().await;
             }
-            scale.set_fault(Fault::Offline);
+            scale.set_fault(InjectedFault::Offline);
             scale.cut_links();
         });
         let halted = tokio::time::timeout(Duration::from_secs(60), pair.driver.upload(&items)).await.expect(name);
         cutter.await.expect("the cutter");
-        let Err(Halted { done, .. }) = halted else { panic!("{name}: {halted:?}") };
+        let Err(PartialFailure { done, .. }) = halted else { panic!("{name}: {halted:?}") };
         assert!(done < items.len(), "{name}: {done}");
         let there = stored(&pair);
         for item in &items[..done] {
-            assert!(there.contains(&pair.driver.kept(item)), "{name}: PLU {} was said to be stored", item.plu);
+            assert!(there.contains(&pair.driver.as_stored(item)), "{name}: PLU {} was said to be stored", item.plu);
         }
-        pair.scale.set_fault(Fault::None);
+        pair.scale.set_fault(InjectedFault::None);
         assert_eq!(pair.driver.upload(&items[done..]).await, Ok(items.len() - done), "{name}");
         assert_eq!(stored(&pair), kept(&*pair.driver, &items), "{name}");
     }
@@ -267,7 +271,8 @@ async fn what_is_weighed_out_is_printed_and_counted() {
 #[tokio::test]
 async fn labels_carry_what_the_scale_was_last_set_to() {
     for mut pair in pairs(4000) {
-        let (name, abilities) = (pair.name, pair.driver.abilities());
+        let name = pair.name;
+        let abilities = pair.driver.abilities();
         let mut items = goods(&*pair.driver, 2);
         items[1].label = abilities.labels_max.min(1);
         pair.driver.upload(&items).await.expect(name);
@@ -292,7 +297,7 @@ async fn labels_carry_what_the_scale_was_last_set_to() {
 async fn a_scale_that_was_set_to_sums_by_hand_prints_them() {
     let settings = LabelScaleSettings { barcode_value: BarcodeValue::Sum, ..settings(10) };
     let scale = LabelScaleHandle::new(LabelScaleKind::CasCl5000, settings);
-    let mut driver = driver_of("cas-cl5000", scale.connector(Wire::Tcp), BarcodeValue::Sum);
+    let mut driver = driver_of("cas-cl5000", scale.connector(ScaleTransport::Tcp), BarcodeValue::Sum);
     driver.upload(&goods(&*driver, 1)).await.expect("an upload");
     let label = scale.weigh(1, Quantity::from_thousandths(535)).expect("a label");
     assert_eq!(label.barcode, "2210001053518");
@@ -304,7 +309,8 @@ async fn a_scale_that_was_set_to_sums_by_hand_prints_them() {
 async fn clock_and_keys_are_set() {
     let then = NaiveDate::from_ymd_opt(2026, 11, 23).and_then(|day| day.and_hms_opt(12, 30, 0)).expect("a time");
     for mut pair in pairs(4000) {
-        let (name, abilities) = (pair.name, pair.driver.abilities());
+        let name = pair.name;
+        let abilities = pair.driver.abilities();
         let set = pair.driver.set_time(then).await;
         if abilities.time {
             assert_eq!(set, Ok(()), "{name}");
@@ -332,13 +338,13 @@ async fn a_scale_at_whose_menu_somebody_works_is_busy() {
     pair.driver.upload(&items[..1]).await.expect("an upload");
     pair.scale.set_busy(true);
     assert!(pair.driver.status().await.is_ok_and(|status| status.busy));
-    assert_eq!(pair.driver.upload(&items).await, Err(Halted { done: 0, cause: LabelScaleError::Busy }));
+    assert_eq!(pair.driver.upload(&items).await, Err(PartialFailure { done: 0, cause: LabelScaleError::Busy }));
     assert_eq!(pair.driver.clear().await, Err(LabelScaleError::Busy));
     pair.scale.set_busy(false);
     assert_eq!(pair.driver.upload(&items).await, Ok(2));
     pair.scale.select(Some(2));
-    assert_eq!(pair.driver.upload(&items).await, Err(Halted { done: 1, cause: LabelScaleError::Busy }));
-    assert_eq!(pair.driver.delete(&[2]).await, Err(Halted { done: 0, cause: LabelScaleError::Busy }));
+    assert_eq!(pair.driver.upload(&items).await, Err(PartialFailure { done: 1, cause: LabelScaleError::Busy }));
+    assert_eq!(pair.driver.delete(&[2]).await, Err(PartialFailure { done: 0, cause: LabelScaleError::Busy }));
     pair.scale.select(None);
     assert_eq!(pair.driver.delete(&[2]).await, Ok(1));
 }
@@ -351,11 +357,11 @@ async fn a_scale_whose_goods_were_broken_is_not_said_to_keep_them() {
     // Another host begins a file and goes away.
     let mut half = Vec::new();
     massak_vpm::codec::encode(b"\x82\x01\x02\x00\x01\x00\x02\x00AB", &mut half);
-    let mut port = (pair.scale.connector(Wire::Tcp))().await.expect("a port");
+    let mut port = (pair.scale.connector(ScaleTransport::Tcp))().await.expect("a port");
     port.write_all(&half).await.expect("the scale listens");
     port.read_u8().await.expect("an answer");
     let halted = pair.driver.upload(&items[3..]).await;
-    assert!(matches!(&halted, Err(Halted { done: 0, cause: LabelScaleError::GoodsLost })), "{halted:?}");
+    assert!(matches!(&halted, Err(PartialFailure { done: 0, cause: LabelScaleError::GoodsLost })), "{halted:?}");
     assert!(pair.driver.status().await.is_ok_and(|status| status.items == Some(0)));
     pair.driver.clear().await.expect("cleared");
     assert_eq!(pair.driver.upload(&items).await, Ok(5));
@@ -429,7 +435,7 @@ async fn an_article_that_does_not_fit_stops_an_upload() {
         items[3].price = Money::from_minor(-1);
         let halted = pair.driver.upload(&items).await;
         assert!(
-            matches!(&halted, Err(Halted { done: 0, cause: LabelScaleError::Unfit { plu: 4, .. } })),
+            matches!(&halted, Err(PartialFailure { done: 0, cause: LabelScaleError::Unfit { plu: 4, .. } })),
             "{}: {halted:?}",
             pair.name
         );

@@ -5,18 +5,18 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use devices::port::{self, BytePort, Connector, PortError};
-use devices::printer::escpos::answers::{self, Heard};
-use devices::printer::escpos::{self, CodePage, EscPos, EscPosSettings, Timing, to_text};
+use devices::printer::escpos::answers::{self, ReceivedBytes};
+use devices::printer::escpos::{self, CodePage, EscPos, EscPosSettings, PrinterTiming, to_text};
 use devices::printer::{
-    self, Align, DrawerPin, Paper, PrintLine, PrinterError, PrinterProblem, PrinterStatus, ReceiptPrinter, cp866,
+    self, Align, DrawerPin, PaperLevel, PrintLine, PrinterError, PrinterProblem, PrinterStatus, ReceiptPrinter, cp866,
 };
 use devices::sim::escpos::PrinterHandle;
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use proptest::prelude::*;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream};
 
 /// Waits short enough for a test and long enough for a busy machine.
-const QUICK: Timing = Timing { state: Duration::from_millis(300), printing: Duration::from_millis(300) };
+const QUICK: PrinterTiming = PrinterTiming { state: Duration::from_millis(300), printing: Duration::from_millis(300) };
 const FISCAL_QR: &str = "t=20261123T1200&s=179.80&fn=1&i=1&fp=1&n=1";
 const BEGIN: &str = "1B 40 1C 2E 1B 74 11";
 
@@ -183,20 +183,21 @@ async fn faults_are_told_apart_and_pass() {
         assert_eq!(printer.paper(), printed, "{fault}");
         // The last of them is over by itself.
         if fault != "no_answer_after_commit" {
-            printer.set_fault(Fault::None);
+            printer.set_fault(InjectedFault::None);
         }
         assert_eq!(driver.print(&slip()).await, Ok(()), "{fault}");
         printed.extend(slip_on_paper());
         assert_eq!(printer.paper(), printed, "{fault}");
     }
-    assert!("jam".parse::<Fault>().is_err());
+    assert!("jam".parse::<InjectedFault>().is_err());
 }
 
 #[tokio::test]
 async fn a_lost_port_is_opened_again_and_a_missing_one_is_offline() {
     let printer = PrinterHandle::new();
     let opened = Arc::new(AtomicUsize::new(0));
-    let (good, count) = (printer.connector(), opened.clone());
+    let good = printer.connector();
+    let count = opened.clone();
     let connector: Connector = Arc::new(move || {
         let is_first = count.fetch_add(1, Ordering::SeqCst) == 0;
         let good = good.clone();
@@ -236,7 +237,9 @@ async fn by_hand(answers: &[(&[u8], &[u8])]) -> (Result<(), PrinterError>, Duple
 
 #[tokio::test]
 async fn the_state_of_a_printer_that_is_not_ready_is_understood() {
-    let (paper, state, cause): (&[u8], &[u8], &[u8]) = (b"\x10\x04\x04", b"\x10\x04\x01", b"\x10\x04\x02");
+    let paper: &[u8] = b"\x10\x04\x04";
+    let state: &[u8] = b"\x10\x04\x01";
+    let cause: &[u8] = b"\x10\x04\x02";
     let ask = [(paper, &b"\x1E"[..]), (state, b"\x1A"), (cause, b"\x16")];
     assert_eq!(by_hand(&ask).await.0, Err(PrinterError::Problem(PrinterProblem::CoverOpen)));
     let ask = [(paper, &b"\x10\x00\x12"[..]), (state, b"\x1A"), (cause, b"\x32")];
@@ -267,7 +270,7 @@ async fn the_state_of_a_printer_that_is_not_ready_is_understood() {
 async fn what_a_printer_tells_unasked_is_no_answer() {
     let (printer, mut driver) = device();
     printer.report();
-    printer.set_fault(Fault::NoAnswer);
+    printer.set_fault(InjectedFault::NoAnswer);
     assert_eq!(driver.print(&slip()).await, Err(PrinterError::NoAnswer));
 }
 
@@ -313,7 +316,7 @@ async fn a_printer_that_proves_is_believed_by_the_number() {
         assert_eq!(driver.print(&slip()).await, Ok(()));
     }
     assert_eq!(printer.paper().len(), 3 * slip_on_paper().len());
-    printer.set_fault(Fault::NoAnswerAfterCommit);
+    printer.set_fault(InjectedFault::NoAnswerAfterCommit);
     assert_eq!(driver.print(&slip()).await, Err(PrinterError::NoAnswer));
     assert_eq!(driver.print(&slip()).await, Ok(()));
     let asks = hex("1D 28 48 06 00 30 30 41 42 43 44");
@@ -324,7 +327,7 @@ async fn a_printer_that_proves_is_believed_by_the_number() {
     assert_eq!(&letters, b"ABPH");
     let proof = [&b"\x10\x37\x22\x37\x22"[..], &letters, b"\0"].concat();
     let heard = |bytes: &[u8]| {
-        let mut heard = Heard::default();
+        let mut heard = ReceivedBytes::default();
         bytes.chunks(2).for_each(|piece| heard.feed(piece));
         heard
     };
@@ -342,15 +345,15 @@ async fn a_drawer_is_opened_also_without_paper() {
     assert_eq!(driver.open_drawer(DrawerPin::Two).await, Ok(()));
     assert_eq!(driver.open_drawer(DrawerPin::Five).await, Ok(()));
     assert_eq!(printer.pulses(), 2);
-    printer.set_fault(Fault::PaperOut);
+    printer.set_fault(InjectedFault::PaperOut);
     assert_eq!(driver.open_drawer(DrawerPin::Two).await, Ok(()));
     assert_eq!((printer.pulses(), printer.paper()), (3, vec![]));
-    let status = PrinterStatus { paper: Paper::Out, problem: None, drawer_pin_is_high: false };
+    let status = PrinterStatus { paper: PaperLevel::Out, problem: None, drawer_pin_is_high: false };
     assert_eq!(driver.status().await, Ok(status));
-    printer.set_fault(Fault::Offline);
+    printer.set_fault(InjectedFault::Offline);
     assert!(matches!(driver.open_drawer(DrawerPin::Two).await, Err(PrinterError::Offline { .. })));
-    printer.set_fault(Fault::None);
-    assert_eq!(driver.status().await, Ok(PrinterStatus { paper: Paper::There, ..status }));
+    printer.set_fault(InjectedFault::None);
+    assert_eq!(driver.status().await, Ok(PrinterStatus { paper: PaperLevel::There, ..status }));
 }
 
 #[tokio::test]
@@ -404,7 +407,7 @@ proptest! {
 
     #[test]
     fn latin_text_is_never_a_question_mark(line in "[a-zA-ZÀ-ÖØ-öø-ſȘșȚț«»„“”’ –—…€]{0,48}") {
-        let shown = cp866::shown(&line);
+        let shown = cp866::as_printed(&line);
         prop_assert!(!shown.contains('?'), "{} {}", line, shown);
     }
 

@@ -10,7 +10,7 @@ use devices::port::{BytePort, Connector, PortAddress, connector};
 use devices::printer::{self, Align, PrintLine, PrinterError};
 use devices::scale::{self, ScaleError};
 use devices::scanner::WedgeSettings;
-use devices::scanner::line::{Heard, LineScanner};
+use devices::scanner::line::{LineScanner, ScannerEvent};
 use devices::sim::cd5220::DisplayHandle;
 use devices::sim::escpos::PrinterHandle;
 use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
@@ -54,7 +54,7 @@ impl Gun {
     }
 }
 
-async fn heard(scanner: &mut LineScanner) -> Heard {
+async fn heard(scanner: &mut LineScanner) -> ScannerEvent {
     tokio::time::timeout(PATIENCE, scanner.next()).await.expect("something is heard")
 }
 
@@ -65,18 +65,18 @@ async fn a_scanner_comes_back_and_makes_no_code_of_half_a_code() {
     let gun = Gun(broadcast::channel(8).0);
     let settings = WedgeSettings { prefix: "]E0".into(), suffix: String::new() };
     let mut scanner = LineScanner::with_patience(plug(&path), settings, Duration::from_millis(5));
-    assert!(matches!(heard(&mut scanner).await, Heard::Lost { reason } if reason.contains("scanner")));
+    assert!(matches!(heard(&mut scanner).await, ScannerEvent::Lost { reason } if reason.contains("scanner")));
     for _ in 0..TIMES {
         let line = listen_pty(&gun, Some(&path)).expect("a line");
-        assert_eq!(heard(&mut scanner).await, Heard::Back);
+        assert_eq!(heard(&mut scanner).await, ScannerEvent::Back);
         gun.shoot(b"4601234567893\r\n]E046000000\r460").await;
-        assert_eq!(heard(&mut scanner).await, Heard::Scan("4601234567893".into()));
-        assert_eq!(heard(&mut scanner).await, Heard::Scan("46000000".into()));
+        assert_eq!(heard(&mut scanner).await, ScannerEvent::Scan("4601234567893".into()));
+        assert_eq!(heard(&mut scanner).await, ScannerEvent::Scan("46000000".into()));
         // It waits for the rest, and the cable is pulled meanwhile.
         let waits = tokio::time::timeout(Duration::from_millis(50), scanner.next()).await;
         assert!(waits.is_err(), "{waits:?}");
         drop(line);
-        assert!(matches!(heard(&mut scanner).await, Heard::Lost { .. }));
+        assert!(matches!(heard(&mut scanner).await, ScannerEvent::Lost { .. }));
     }
 }
 
@@ -96,9 +96,9 @@ async fn what_a_scanner_did_not_end_is_forgotten_after_a_moment() {
         assert!(waits.is_err(), "{waits:?}");
     }
     device.write_all(b"4601234567893\r").await.expect("a line");
-    assert_eq!(scanner.next().await, Heard::Scan("4601234567893".into()));
+    assert_eq!(scanner.next().await, ScannerEvent::Scan("4601234567893".into()));
     drop(device);
-    assert!(matches!(scanner.next().await, Heard::Lost { .. }));
+    assert!(matches!(scanner.next().await, ScannerEvent::Lost { .. }));
 }
 
 /// Like a converter that serves one host at a time while another is connected.
@@ -109,8 +109,8 @@ async fn a_line_that_is_closed_at_once_is_not_opened_in_a_rush() {
     let mut scanner = LineScanner::with_patience(connector, WedgeSettings::default(), Duration::from_secs(1));
     let began = tokio::time::Instant::now();
     for _ in 0..TIMES {
-        assert!(matches!(scanner.next().await, Heard::Lost { .. }));
-        assert_eq!(scanner.next().await, Heard::Back);
+        assert!(matches!(scanner.next().await, ScannerEvent::Lost { .. }));
+        assert_eq!(scanner.next().await, ScannerEvent::Back);
     }
     assert!(began.elapsed() >= Duration::from_secs(1) * TIMES as u32, "{:?}", began.elapsed());
 }

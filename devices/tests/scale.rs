@@ -7,16 +7,16 @@ use std::time::Duration;
 
 use devices::label_scale::massak_vpm::codec::check_sum;
 use devices::port::{self, BytePort, Connector, PortError};
-use devices::scale::asking::{Asking, Dialogue, Step, Timing};
+use devices::scale::polling::{PollProtocol, PollStep, PolledScale, ScaleTiming};
 use devices::scale::{self, Scale, ScaleError, Weight, cas, massa_100, mettler_8217, pos2};
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use devices::sim::scale::Platform;
 use domain::quantity::{Quantity, Unit};
 use proptest::prelude::*;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream};
 
 /// Waits short enough for a test and long enough for a busy machine.
-const QUICK: Timing = Timing {
+const QUICK: ScaleTiming = ScaleTiming {
     first: Duration::from_millis(300),
     later: Duration::from_millis(300),
     byte: Duration::from_millis(60),
@@ -38,7 +38,7 @@ fn weight(thousandths: i64, stable: bool) -> Weight {
 }
 
 /// A talk in lines, `>` what the host says and `<` what the scale does: what the host makes of it, in a line.
-fn talk<D: Dialogue>(lines: &str, cut: impl Fn(&[u8]) -> Vec<Vec<u8>>) -> String {
+fn talk<D: PollProtocol>(lines: &str, cut: impl Fn(&[u8]) -> Vec<Vec<u8>>) -> String {
     let mut dialogue = D::default();
     let mut says = vec![dialogue.ask().to_vec()];
     let mut end = None;
@@ -53,7 +53,7 @@ fn talk<D: Dialogue>(lines: &str, cut: impl Fn(&[u8]) -> Vec<Vec<u8>>) -> String
             dialogue.feed(&piece);
             while let Some(step) = dialogue.next_step() {
                 match step {
-                    Step::Say(word) => says.push(word.to_vec()),
+                    PollStep::Say(word) => says.push(word.to_vec()),
                     step => {
                         end.get_or_insert(step);
                     }
@@ -62,18 +62,18 @@ fn talk<D: Dialogue>(lines: &str, cut: impl Fn(&[u8]) -> Vec<Vec<u8>>) -> String
         }
     }
     match end {
-        Some(Step::Weight(Weight { overload: true, .. })) => "overload".to_owned(),
-        Some(Step::Weight(Weight { mass, unit, is_net, stable, .. })) => {
+        Some(PollStep::Weight(Weight { overload: true, .. })) => "overload".to_owned(),
+        Some(PollStep::Weight(Weight { mass, unit, is_net, stable, .. })) => {
             let unit = if unit == Unit::Kilogram { String::new() } else { format!(" {unit}") };
             format!("{mass}{unit}{}{}", if is_net { " net" } else { "" }, if stable { "" } else { " moving" })
         }
-        Some(Step::Busy) => "busy".to_owned(),
-        Some(Step::Unclear(what)) => what,
-        Some(Step::Say(_)) | None => "nothing".to_owned(),
+        Some(PollStep::Busy) => "busy".to_owned(),
+        Some(PollStep::Unclear(what)) => what,
+        Some(PollStep::Say(_)) | None => "nothing".to_owned(),
     }
 }
 
-fn check<D: Dialogue>(lines: &str, expected: &str) {
+fn check<D: PollProtocol>(lines: &str, expected: &str) {
     let whole = |bytes: &[u8]| vec![bytes.to_vec()];
     assert_eq!(talk::<D>(lines, whole), expected, "{lines}");
     let longest = lines.split(['\n', '|']).map(str::len).max().unwrap_or(0);
@@ -99,51 +99,57 @@ const CAS: &str = "> 05 |< 06 |> 11 |<";
 
 #[test]
 fn cas_reads_documented_bytes() {
-    check::<cas::Blocks>(&format!("{CAS} 01 02 53 20 30 30 2E 35 33 35 6B 67 62 03 04"), "0.535");
-    check::<cas::Blocks>(&format!("{CAS} 01 02 55 46 46 46 46 46 46 46 6B 67 1F 03 04"), "overload");
-    check::<cas::Blocks>(&format!("{CAS} 01 02 53 2D 30 30 2E 30 30 35 6B 67 69 03 04"), "-0.005");
-    check::<cas::Blocks>(&format!("{CAS} 01 02 55 20 30 31 2E 32 35 30 6B 67 61 03 04"), "1.25 moving");
+    check::<cas::CasProtocol>(&format!("{CAS} 01 02 53 20 30 30 2E 35 33 35 6B 67 62 03 04"), "0.535");
+    check::<cas::CasProtocol>(&format!("{CAS} 01 02 55 46 46 46 46 46 46 46 6B 67 1F 03 04"), "overload");
+    check::<cas::CasProtocol>(&format!("{CAS} 01 02 53 2D 30 30 2E 30 30 35 6B 67 69 03 04"), "-0.005");
+    check::<cas::CasProtocol>(&format!("{CAS} 01 02 55 20 30 31 2E 32 35 30 6B 67 61 03 04"), "1.25 moving");
     // Seven digits, and no last byte.
-    check::<cas::Blocks>(&format!("{CAS} 01 02 53 20 30 30 30 2E 35 33 35 6B 67 52 03"), "0.535");
+    check::<cas::CasProtocol>(&format!("{CAS} 01 02 53 20 30 30 30 2E 35 33 35 6B 67 52 03"), "0.535");
     // Seven bits and even parity, read as eight bits.
-    check::<cas::Blocks>("> 05 |< 06 |> 11 |< 81 82 53 A0 30 30 2E 35 33 35 EB E7 E2 03 84", "0.535");
-    check::<cas::Blocks>(&format!("{CAS} 01 02 53 20 30 30 2E 35 33 35 4B 67 42 03 04"), "0.535");
-    check::<cas::Blocks>("> 05 |< 15", "busy");
-    check::<cas::Blocks>(&format!("{CAS} 01 02 53 20 30 30 2E 35 33 35 6C 62 60 03 04"), "0.535 lb");
-    check::<cas::Blocks>(
+    check::<cas::CasProtocol>("> 05 |< 06 |> 11 |< 81 82 53 A0 30 30 2E 35 33 35 EB E7 E2 03 84", "0.535");
+    check::<cas::CasProtocol>(&format!("{CAS} 01 02 53 20 30 30 2E 35 33 35 4B 67 42 03 04"), "0.535");
+    check::<cas::CasProtocol>("> 05 |< 15", "busy");
+    check::<cas::CasProtocol>(&format!("{CAS} 01 02 53 20 30 30 2E 35 33 35 6C 62 60 03 04"), "0.535 lb");
+    check::<cas::CasProtocol>(
         &format!("{CAS} 01 02 53 20 30 30 2E 35 33 35 6F 7A 7B 03 04"),
         "it weighs neither in kilograms nor in pounds",
     );
-    check::<cas::Blocks>(&format!("{CAS} 01 02 53 20 30 20 2E 35 33 35 6B 67 72 03 04"), "a block has no weight in it");
-    check::<cas::Blocks>(
+    check::<cas::CasProtocol>(
+        &format!("{CAS} 01 02 53 20 30 20 2E 35 33 35 6B 67 72 03 04"),
+        "a block has no weight in it",
+    );
+    check::<cas::CasProtocol>(
         &format!("{CAS} 01 02 53 20 30 30 2E 35 33 35 6B 67 63 03 04"),
         "a block has a wrong checksum",
     );
     // A block that comes before the acknowledgement is the answer to an earlier question.
     let late =
         "> 05 |< 01 02 53 20 30 39 2E 39 39 39 6B 67 6B 03 04 06 |> 11 |< 01 02 53 20 30 30 2E 35 33 35 6B 67 62 03 04";
-    check::<cas::Blocks>(late, "0.535");
+    check::<cas::CasProtocol>(late, "0.535");
 }
 
 #[test]
 fn mettler_8217_reads_documented_bytes() {
-    check::<mettler_8217::Words>("> 57 |< 02 30 30 2E 35 33 35 0D", "0.535");
-    check::<mettler_8217::Words>("> 57 |< 02 30 30 2E 35 33 35 4E 0D", "0.535 net");
-    check::<mettler_8217::Words>("> 57 |< 02 20 30 2E 35 33 35 0D", "0.535");
-    check::<mettler_8217::Words>("> 57 |< 02 3F 00 0D", "0");
-    check::<mettler_8217::Words>("> 57 |< 02 3F 41 0D", "0 moving");
-    check::<mettler_8217::Words>("> 57 |< 02 3F 42 0D", "overload");
-    check::<mettler_8217::Words>("> 57 |< 02 3F 44 0D", "0 moving");
-    check::<mettler_8217::Words>("> 57 |< 02 3F 50 0D", "0");
+    check::<mettler_8217::MettlerProtocol>("> 57 |< 02 30 30 2E 35 33 35 0D", "0.535");
+    check::<mettler_8217::MettlerProtocol>("> 57 |< 02 30 30 2E 35 33 35 4E 0D", "0.535 net");
+    check::<mettler_8217::MettlerProtocol>("> 57 |< 02 20 30 2E 35 33 35 0D", "0.535");
+    check::<mettler_8217::MettlerProtocol>("> 57 |< 02 3F 00 0D", "0");
+    check::<mettler_8217::MettlerProtocol>("> 57 |< 02 3F 41 0D", "0 moving");
+    check::<mettler_8217::MettlerProtocol>("> 57 |< 02 3F 42 0D", "overload");
+    check::<mettler_8217::MettlerProtocol>("> 57 |< 02 3F 44 0D", "0 moving");
+    check::<mettler_8217::MettlerProtocol>("> 57 |< 02 3F 50 0D", "0");
     // With the parity in the eighth bit.
-    check::<mettler_8217::Words>("> 57 |< 82 30 30 2E 35 33 35 8D", "0.535");
-    check::<mettler_8217::Words>("> 57 |< 02 30 31 2E 32 37 0D |> 57 |< 02 30 31 2E 32 37 0D", "1.27 lb");
+    check::<mettler_8217::MettlerProtocol>("> 57 |< 82 30 30 2E 35 33 35 8D", "0.535");
+    check::<mettler_8217::MettlerProtocol>("> 57 |< 02 30 31 2E 32 37 0D |> 57 |< 02 30 31 2E 32 37 0D", "1.27 lb");
     // Kilograms that have lost a digit are not taken for pounds.
-    check::<mettler_8217::Words>("> 57 |< 02 30 30 2E 35 33 0D |> 57 |< 02 30 30 2E 35 33 35 0D", "0.535");
-    check::<mettler_8217::Words>("> 57 |< 02 30 2E 35 33 35 0D", "an answer has no weight in it");
-    check::<mettler_8217::Words>("> 57 |< 02 30 30 30 2E 35 33 0D", "an answer has no weight in it");
+    check::<mettler_8217::MettlerProtocol>("> 57 |< 02 30 30 2E 35 33 0D |> 57 |< 02 30 30 2E 35 33 35 0D", "0.535");
+    check::<mettler_8217::MettlerProtocol>("> 57 |< 02 30 2E 35 33 35 0D", "an answer has no weight in it");
+    check::<mettler_8217::MettlerProtocol>("> 57 |< 02 30 30 30 2E 35 33 0D", "an answer has no weight in it");
     // Its end was lost, and the next one begins.
-    check::<mettler_8217::Words>("> 57 |< 02 30 30 2E 02 30 30 2E 35 33 35 0D", "an answer has no weight in it");
+    check::<mettler_8217::MettlerProtocol>(
+        "> 57 |< 02 30 30 2E 02 30 30 2E 35 33 35 0D",
+        "an answer has no weight in it",
+    );
 }
 
 const MASSA: &str = "> F8 55 CE 01 00 23 23 00 |<";
@@ -151,17 +157,20 @@ const MASSA: &str = "> F8 55 CE 01 00 23 23 00 |<";
 #[test]
 fn massa_100_reads_documented_bytes() {
     let frame = "F8 55 CE 0D 00 24 0F 00 00 00 01 01 00 00 00 00 00 00 7D 42";
-    check::<massa_100::Frames>(&format!("{MASSA} {frame}"), "0.015");
-    check::<massa_100::Frames>(&format!("{MASSA} F8 55 CE 09 00 24 17 02 00 00 01 01 00 00 66 1A"), "0.535");
-    check::<massa_100::Frames>(&format!("{MASSA} F8 55 CE 02 00 28 08 08 28"), "overload");
-    check::<massa_100::Frames>(
+    check::<massa_100::MassaProtocol>(&format!("{MASSA} {frame}"), "0.015");
+    check::<massa_100::MassaProtocol>(&format!("{MASSA} F8 55 CE 09 00 24 17 02 00 00 01 01 00 00 66 1A"), "0.535");
+    check::<massa_100::MassaProtocol>(&format!("{MASSA} F8 55 CE 02 00 28 08 08 28"), "overload");
+    check::<massa_100::MassaProtocol>(
         &format!("{MASSA} F8 55 CE 02 00 28 09 09 28"),
         "it refuses with 09h, it is not in the mode for weighing",
     );
-    check::<massa_100::Frames>(&format!("{MASSA} F8 55 CE 01 00 F0 F0 00"), "busy");
-    check::<massa_100::Frames>(&format!("{MASSA} {}", frame.replace("7D 42", "7D 43")), "a frame has a wrong checksum");
+    check::<massa_100::MassaProtocol>(&format!("{MASSA} F8 55 CE 01 00 F0 F0 00"), "busy");
+    check::<massa_100::MassaProtocol>(
+        &format!("{MASSA} {}", frame.replace("7D 42", "7D 43")),
+        "a frame has a wrong checksum",
+    );
     // A frame of another size whose rest is not a frame, and then a real one.
-    check::<massa_100::Frames>(&format!("{MASSA} F8 55 F8 55 CE FF FF {frame}"), "0.015");
+    check::<massa_100::MassaProtocol>(&format!("{MASSA} F8 55 F8 55 CE FF FF {frame}"), "0.015");
     assert_eq!(check_sum(&hex("24 0F 00 00 00 01 01 00 00 00 00 00 00")), 0x427D);
 }
 
@@ -169,28 +178,31 @@ const POS2: &str = "> 05 |< 15 |> 02 05 3A 30 30 33 30 3C |< 06";
 
 #[test]
 fn pos2_reads_documented_bytes() {
-    check::<pos2::Frames>(&format!("{POS2} |< 02 0B 3A 00 15 00 17 02 00 00 00 00 00 31 |> 06"), "0.535");
-    check::<pos2::Frames>(&format!("{POS2} |< 02 0B 3A 00 45 00 00 00 00 00 00 00 00 74 |> 06"), "overload");
-    check::<pos2::Frames>(&format!("{POS2} |< 02 0B 3A 00 04 00 FD FF FF FF 00 00 00 37 |> 06"), "-0.003 moving");
-    check::<pos2::Frames>(&format!("{POS2} |< 02 02 3A 7A 42 |> 06"), "it refuses with 122, the password is wrong");
-    check::<pos2::Frames>(&format!("{POS2} |< 02 0B 3A 00 1D 00 17 02 00 00 00 00 00 39 |> 06"), "0.535 net");
-    check::<pos2::Frames>(
+    check::<pos2::Pos2Protocol>(&format!("{POS2} |< 02 0B 3A 00 15 00 17 02 00 00 00 00 00 31 |> 06"), "0.535");
+    check::<pos2::Pos2Protocol>(&format!("{POS2} |< 02 0B 3A 00 45 00 00 00 00 00 00 00 00 74 |> 06"), "overload");
+    check::<pos2::Pos2Protocol>(&format!("{POS2} |< 02 0B 3A 00 04 00 FD FF FF FF 00 00 00 37 |> 06"), "-0.003 moving");
+    check::<pos2::Pos2Protocol>(
+        &format!("{POS2} |< 02 02 3A 7A 42 |> 06"),
+        "it refuses with 122, the password is wrong",
+    );
+    check::<pos2::Pos2Protocol>(&format!("{POS2} |< 02 0B 3A 00 1D 00 17 02 00 00 00 00 00 39 |> 06"), "0.535 net");
+    check::<pos2::Pos2Protocol>(
         &format!("{POS2} |< 02 0B 3A 00 11 00 17 02 00 00 00 00 00 35 |> 06"),
         "the scale cannot measure",
     );
-    check::<pos2::Frames>("> 05 |< 15 |> 02 05 3A 30 30 33 30 3C |< 15", "busy");
-    check::<pos2::Frames>(
+    check::<pos2::Pos2Protocol>("> 05 |< 15 |> 02 05 3A 30 30 33 30 3C |< 15", "busy");
+    check::<pos2::Pos2Protocol>(
         &format!("{POS2} |< 02 0B 3A 00 15 00 17 02 00 00 00 00 00 32"),
         "a frame has a wrong checksum",
     );
     // It still has the answer to an earlier question.
     let late = "> 05 |< 06 02 0B 3A 00 04 00 FD FF FF FF 00 00 00 37 |> 06 |> 02 05 3A 30 30 33 30 3C \
                 |< 06 02 0B 3A 00 15 00 17 02 00 00 00 00 00 31 |> 06";
-    check::<pos2::Frames>(late, "0.535");
+    check::<pos2::Pos2Protocol>(late, "0.535");
 }
 
 /// No spoilt bit of an answer with a checksum leads to another weight.
-fn spoil<D: Dialogue>(answer: &str) {
+fn spoil<D: PollProtocol>(answer: &str) {
     let good = hex(answer);
     let expected = talk::<D>(&format!("< {answer}"), |bytes| vec![bytes.to_vec()]);
     for (at, bit) in (0..good.len()).flat_map(|at| (0..8).map(move |bit| (at, bit))) {
@@ -205,9 +217,9 @@ fn spoil<D: Dialogue>(answer: &str) {
 
 #[test]
 fn a_spoilt_bit_makes_no_other_weight() {
-    spoil::<cas::Blocks>("06 01 02 53 20 30 30 2E 35 33 35 6B 67 62 03 04");
-    spoil::<massa_100::Frames>("F8 55 CE 0D 00 24 0F 00 00 00 01 01 00 00 00 00 00 00 7D 42");
-    spoil::<pos2::Frames>("15 06 02 0B 3A 00 15 00 17 02 00 00 00 00 00 31");
+    spoil::<cas::CasProtocol>("06 01 02 53 20 30 30 2E 35 33 35 6B 67 62 03 04");
+    spoil::<massa_100::MassaProtocol>("F8 55 CE 0D 00 24 0F 00 00 00 01 01 00 00 00 00 00 00 7D 42");
+    spoil::<pos2::Pos2Protocol>("15 06 02 0B 3A 00 15 00 17 02 00 00 00 00 00 31");
 }
 
 /// A driver of each protocol over its simulated scale.
@@ -263,10 +275,10 @@ async fn faults_are_told_apart_and_pass() {
         let began = tokio::time::Instant::now();
         assert_eq!(driver.weigh().await, Ok(weight(1_250, true)), "{name}");
         assert!(began.elapsed() >= Duration::from_millis(900), "{name}");
-        platform.set_fault(Fault::None);
+        platform.set_fault(InjectedFault::None);
         assert_eq!(driver.weigh().await, Ok(weight(1_250, true)), "{name}");
     }
-    assert!("smoke".parse::<Fault>().is_err());
+    assert!("smoke".parse::<InjectedFault>().is_err());
 }
 
 /// A connector that hands out one prepared port, and a scale whose answers are written by hand.
@@ -277,7 +289,7 @@ fn by_hand() -> (DuplexStream, cas::Cas) {
         let host = host.lock().expect("no test panics here").take();
         Box::pin(async { host.map(|host| Box::new(host) as Box<dyn BytePort>).ok_or(PortError::Memory) })
     });
-    (device, Asking::with_timing(connector, QUICK))
+    (device, PolledScale::with_timing(connector, QUICK))
 }
 
 async fn expect(device: &mut DuplexStream, byte: u8) {
@@ -304,7 +316,8 @@ async fn a_lost_port_is_opened_again_within_the_call() {
     let platform = Platform::new();
     platform.put(Quantity::from_thousandths(700));
     let opened = Arc::new(AtomicUsize::new(0));
-    let (good, count) = ((scale::all()[0].emulator)(&platform).connector(), opened.clone());
+    let good = (scale::all()[0].emulator)(&platform).connector();
+    let count = opened.clone();
     let connector: Connector = Arc::new(move || {
         let is_first = count.fetch_add(1, Ordering::SeqCst) == 0;
         let good = good.clone();

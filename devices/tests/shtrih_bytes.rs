@@ -5,7 +5,7 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use devices::port::BytePort;
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use devices::sim::listen::listen_pty;
 use devices::sim::shtrih::{EmulatorHandle, EmulatorSettings};
 use domain::money::Money;
@@ -159,7 +159,7 @@ async fn bad_frames_are_refused_and_a_torn_one_is_given_up() {
 #[tokio::test]
 async fn without_paper_the_status_says_so() {
     let emulator = EmulatorHandle::new(EmulatorSettings::default());
-    emulator.set_fault(Fault::PaperOut);
+    emulator.set_fault(InjectedFault::PaperOut);
     let mut port = (emulator.connector())().await.expect("a port");
     exchange(&mut port, "02 05 10 1E 00 00 00 0B", "02 10 10 00 1E 10 02 04 01 00 00 00 00 00 00 00 00 00 09").await;
 }

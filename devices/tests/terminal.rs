@@ -3,12 +3,13 @@
 use std::time::Duration;
 
 use devices::port;
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use devices::sim::listen::{listen_pty, listen_tcp};
 use devices::sim::zvt::{Charge, TerminalHandle, TerminalSettings};
 use devices::terminal::zvt::{Deadlines, Zvt};
 use devices::terminal::{
-    Approval, Cancel, Outcome, PaymentTerminal, TerminalError, TerminalOperation, TerminalRequest, TerminalTotals,
+    BankApproval, CancelSignal, PaymentTerminal, TerminalError, TerminalOperation, TerminalOutcome, TerminalRequest,
+    TerminalTotals,
 };
 use domain::money::Money;
 
@@ -45,19 +46,19 @@ fn sale(minor: i64) -> TerminalRequest {
     TerminalRequest { operation: TerminalOperation::Sale, amount: money(minor), of: None }
 }
 
-fn refund(minor: i64, of: &Approval) -> TerminalRequest {
+fn refund(minor: i64, of: &BankApproval) -> TerminalRequest {
     TerminalRequest { operation: TerminalOperation::Refund, amount: money(minor), of: Some(of.reference.clone()) }
 }
 
-fn reversal(minor: i64, of: &Approval) -> TerminalRequest {
+fn reversal(minor: i64, of: &BankApproval) -> TerminalRequest {
     TerminalRequest { operation: TerminalOperation::Reverse, ..refund(minor, of) }
 }
 
-async fn perform(driver: &mut dyn PaymentTerminal, request: &TerminalRequest) -> Result<Approval, TerminalError> {
-    driver.perform(request, &Cancel::default()).await
+async fn perform(driver: &mut dyn PaymentTerminal, request: &TerminalRequest) -> Result<BankApproval, TerminalError> {
+    driver.perform(request, &CancelSignal::default()).await
 }
 
-fn declined(result: Result<Approval, TerminalError>) -> u8 {
+fn declined(result: Result<BankApproval, TerminalError>) -> u8 {
     match result {
         Err(TerminalError::Declined { code, text }) => {
             assert!(!text.is_empty());
@@ -147,8 +148,8 @@ async fn a_decline_moves_no_money_and_is_no_outcome() {
     assert_eq!(declined(perform(&mut driver, &sale(100)).await), 51);
     assert_eq!(terminal.charges(), []);
     assert_ne!(driver.mark().await.expect("a mark"), mark);
-    assert_eq!(driver.outcome(&mark, &sale(100)).await, Ok(Outcome::Nothing));
-    terminal.set_fault(Fault::None);
+    assert_eq!(driver.outcome(&mark, &sale(100)).await, Ok(TerminalOutcome::Nothing));
+    terminal.set_fault(InjectedFault::None);
     perform(&mut driver, &sale(100)).await.expect("a sale");
 }
 
@@ -158,10 +159,10 @@ async fn a_request_without_an_answer_that_did_nothing() {
     for before in [0, 1] {
         assert_eq!(terminal.charges().len(), before);
         let mark = driver.mark().await.expect("a mark");
-        terminal.set_fault(Fault::NoAnswer);
+        terminal.set_fault(InjectedFault::NoAnswer);
         assert_eq!(perform(&mut driver, &sale(100)).await, Err(TerminalError::NoAnswer));
-        assert_eq!(terminal.fault(), Fault::None);
-        assert_eq!(driver.outcome(&mark, &sale(100)).await, Ok(Outcome::Nothing));
+        assert_eq!(terminal.fault(), InjectedFault::None);
+        assert_eq!(driver.outcome(&mark, &sale(100)).await, Ok(TerminalOutcome::Nothing));
         perform(&mut driver, &sale(100)).await.expect("asked again");
     }
 }
@@ -172,11 +173,11 @@ async fn an_approval_whose_answer_was_lost_is_found_and_charged_once() {
     let paid = perform(&mut driver, &sale(300)).await.expect("a sale");
     for (request, charges) in [(sale(100), 2), (refund(50, &paid), 3)] {
         let mark = driver.mark().await.expect("a mark");
-        terminal.set_fault(Fault::NoAnswerAfterCommit);
+        terminal.set_fault(InjectedFault::NoAnswerAfterCommit);
         assert_eq!(perform(&mut driver, &request).await, Err(TerminalError::NoAnswer));
         // Another driver, as after a restart of the till.
         let mut driver = Zvt::with_deadlines(terminal.connector(), QUICK);
-        let Ok(Outcome::Approved(found)) = driver.outcome(&mark, &request).await else { panic!("not found") };
+        let Ok(TerminalOutcome::Approved(found)) = driver.outcome(&mark, &request).await else { panic!("not found") };
         let booked = terminal.charges();
         assert_eq!((booked.len(), booked.last().map(|charge| &charge.reference)), (charges, Some(&found.reference)));
         assert!(found.slip.iter().any(|line| line == "ОДОБРЕНО"), "{:?}", found.slip);
@@ -184,7 +185,7 @@ async fn an_approval_whose_answer_was_lost_is_found_and_charged_once() {
     }
     let other = perform(&mut driver, &sale(700)).await.expect("a sale");
     let mark = driver.mark().await.expect("a mark");
-    terminal.set_fault(Fault::NoAnswerAfterCommit);
+    terminal.set_fault(InjectedFault::NoAnswerAfterCommit);
     let undo = reversal(700, &other);
     assert_eq!(perform(&mut driver, &undo).await, Err(TerminalError::NoAnswer));
     // The last operation is a reversal of 7.00: it is not the outcome of anything else.
@@ -194,7 +195,7 @@ async fn an_approval_whose_answer_was_lost_is_found_and_charged_once() {
             found => panic!("{found:?}"),
         }
     }
-    assert!(matches!(driver.outcome(&mark, &undo).await, Ok(Outcome::Approved(_))));
+    assert!(matches!(driver.outcome(&mark, &undo).await, Ok(TerminalOutcome::Approved(_))));
     assert_eq!(terminal.charges().len(), 5);
 }
 
@@ -202,11 +203,11 @@ async fn an_approval_whose_answer_was_lost_is_found_and_charged_once() {
 async fn a_terminal_that_is_off_is_known_before_money_is_asked_for() {
     let (terminal, mut driver) = device();
     perform(&mut driver, &sale(100)).await.expect("a sale");
-    terminal.set_fault(Fault::Offline);
+    terminal.set_fault(InjectedFault::Offline);
     assert!(matches!(driver.mark().await, Err(TerminalError::Offline { .. })));
     assert!(matches!(perform(&mut driver, &sale(100)).await, Err(TerminalError::Offline { .. })));
     assert!(matches!(driver.totals().await, Err(TerminalError::Offline { .. })));
-    terminal.set_fault(Fault::None);
+    terminal.set_fault(InjectedFault::None);
     perform(&mut driver, &sale(100)).await.expect("it is on again");
     terminal.cut_links();
     perform(&mut driver, &sale(100)).await.expect("the cable is back");
@@ -214,8 +215,8 @@ async fn a_terminal_that_is_off_is_known_before_money_is_asked_for() {
 }
 
 /// Ask for a sale, and call it off when the terminal waits for the customer.
-async fn cancelled(terminal: &TerminalHandle, driver: &mut Zvt) -> Result<Approval, TerminalError> {
-    let cancel = Cancel::default();
+async fn cancelled(terminal: &TerminalHandle, driver: &mut Zvt) -> Result<BankApproval, TerminalError> {
+    let cancel = CancelSignal::default();
     let request = sale(100);
     let (result, ()) = tokio::join!(driver.perform(&request, &cancel), async {
         terminal.begins_work().await;
@@ -234,7 +235,7 @@ async fn a_cashier_calls_a_payment_off() {
     }
     assert_eq!(terminal.charges(), []);
     assert_eq!(driver.mark().await.as_deref(), Ok("none"));
-    terminal.set_fault(Fault::None);
+    terminal.set_fault(InjectedFault::None);
     perform(&mut driver, &sale(100)).await.expect("a sale");
 }
 
@@ -250,12 +251,12 @@ async fn a_slow_terminal_is_waited_for() {
 #[tokio::test]
 async fn a_payment_that_still_runs_is_stopped_before_its_outcome_is_told() {
     let (terminal, mut driver) = device();
-    terminal.set_fault(Fault::Hang);
+    terminal.set_fault(InjectedFault::Hang);
     assert_eq!(perform(&mut driver, &sale(100)).await, Err(TerminalError::NoAnswer));
     // The customer could still pay: nothing new may begin, and "nothing" may not be said.
     assert!(matches!(perform(&mut driver, &sale(100)).await, Err(TerminalError::Offline { .. })));
-    assert_eq!(driver.outcome("none", &sale(100)).await, Ok(Outcome::Nothing));
-    terminal.set_fault(Fault::None);
+    assert_eq!(driver.outcome("none", &sale(100)).await, Ok(TerminalOutcome::Nothing));
+    terminal.set_fault(InjectedFault::None);
     perform(&mut driver, &sale(100)).await.expect("a sale");
     assert_eq!(terminal.charges().len(), 1);
 }
@@ -272,7 +273,8 @@ async fn the_ledger_survives_a_restart() {
     perform(&mut driver, &refund(400, &paid)).await.expect("a part back");
     terminal.set_fault("declined".parse().expect("a fault"));
     assert_eq!(declined(perform(&mut driver, &sale(5)).await), 5);
-    let (charges, mark) = (terminal.charges(), driver.mark().await);
+    let charges = terminal.charges();
+    let mark = driver.mark().await;
     drop((terminal, driver));
 
     let terminal = start();

@@ -6,23 +6,23 @@
 use std::collections::BTreeMap;
 
 use chrono::NaiveDate;
-use domain::loyalty::{Expiry, Programme, programme_on};
+use domain::loyalty::{Expiry, LoyaltyProgramme, programme_on};
 use messages::v1::settings::Loyalty;
-use processing::machine::given::Limited;
+use processing::machine::award_history::LimitedRules;
 use processing::machine::root::Root;
-use processing::machine::root::terms::{PAID_FOR, Terms};
+use processing::machine::root::terms::{LoyaltyTerms, PAID_FOR};
 
 /// The campaigns of one programme.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Campaigns {
-    pub limited: Limited,
+    pub limited: LimitedRules,
     /// Total points, in minor units, of each campaign that has a budget.
     pub budgets: BTreeMap<u32, i64>,
 }
 
 /// By programme number: budgets of the version that applies today, but limits of all versions, so that a new version
 /// knows what was given before it.
-pub fn campaigns(programmes: &[Programme], day: NaiveDate) -> BTreeMap<u32, Campaigns> {
+pub fn campaigns(programmes: &[LoyaltyProgramme], day: NaiveDate) -> BTreeMap<u32, Campaigns> {
     let mut all: BTreeMap<u32, Campaigns> = BTreeMap::new();
     for programme in programmes {
         let of = all.entry(programme.asset).or_default();
@@ -39,7 +39,7 @@ pub fn campaigns(programmes: &[Programme], day: NaiveDate) -> BTreeMap<u32, Camp
 }
 
 /// By campaign: for how many days after the customer's last purchase its points can be spent.
-fn activity_days(programme: &Programme) -> BTreeMap<u32, u32> {
+fn activity_days(programme: &LoyaltyProgramme) -> BTreeMap<u32, u32> {
     let rules = programme.earn.iter().map(|rule| (rule.campaign, rule.expiry.as_ref().unwrap_or(&programme.expiry)));
     let days = |(campaign, expiry): (u32, &Expiry)| match expiry {
         Expiry::AfterActivityDays(days) => Some((campaign, *days)),
@@ -49,12 +49,12 @@ fn activity_days(programme: &Programme) -> BTreeMap<u32, u32> {
 }
 
 /// Tell the root what it does not know yet. `loyalty` is `None` if the chain has no such settings.
-pub fn tell(root: &mut Root, loyalty: Option<&Loyalty>, day: NaiveDate) {
+pub fn sync_to_root(root: &mut Root, loyalty: Option<&Loyalty>, day: NaiveDate) {
     let programmes = loyalty.map_or(&[][..], |loyalty| &loyalty.programmes);
     let all = campaigns(programmes, day);
     let today = all.keys().filter_map(|asset| programme_on(programmes, *asset, day));
     let days = today.map(|programme| (programme.asset, activity_days(programme))).filter(|(_, days)| !days.is_empty());
-    root.set_terms(Terms { gift: loyalty.map(|loyalty| loyalty.gift.clone()), activity_days: days.collect() });
+    root.set_terms(LoyaltyTerms { gift: loyalty.map(|loyalty| loyalty.gift.clone()), activity_days: days.collect() });
     for (asset, of) in &all {
         root.set_limited(*asset, of.limited.clone());
         for (campaign, budget) in &of.budgets {

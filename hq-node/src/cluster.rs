@@ -41,12 +41,12 @@ const STREAM_BYTES_MAX: i64 = 256 * 1024 * 1024;
 const STREAM_AGE_MAX: Duration = Duration::from_secs(600);
 /// Wait before renewing a subscription that ended.
 const AGAIN: Duration = Duration::from_secs(1);
-const CONNECT_WITHIN: Duration = Duration::from_secs(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// JetStream answers within milliseconds, or is unavailable.
-const BROKER_WITHIN: Duration = Duration::from_secs(3);
+const BROKER_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Partitions that this process owns, with the fence of each.
-pub type Owned = Arc<BTreeMap<u8, Fence>>;
+pub type OwnedPartitions = Arc<BTreeMap<u8, Fence>>;
 
 /// The connection to the other processes. Cheap to clone.
 #[derive(Clone)]
@@ -54,9 +54,9 @@ pub struct Cluster {
     /// Identifies this run of this process.
     id: Arc<str>,
     client: Client,
-    owned: watch::Sender<Owned>,
+    owned: watch::Sender<OwnedPartitions>,
     /// What the other processes reported about their links.
-    pub links: links::Elsewhere,
+    pub links: links::RemoteLinks,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -73,16 +73,16 @@ impl Cluster {
     /// Connect to NATS at `address`. It need not be available: the connection is retried for ever.
     pub async fn connect(address: &str, listen: &str) -> Result<Cluster, ClusterError> {
         let id = format!("process {} at {listen} ({:08x})", std::process::id(), rand::random::<u32>());
-        let failed = |reason: String| ClusterError::Connect { address: shown(address), reason };
+        let failed = |reason: String| ClusterError::Connect { address: redacted_address(address), reason };
         let client = ConnectOptions::new()
             .name(&id)
-            .connection_timeout(CONNECT_WITHIN)
-            .request_timeout(Some(BROKER_WITHIN))
+            .connection_timeout(CONNECT_TIMEOUT)
+            .request_timeout(Some(BROKER_TIMEOUT))
             .retry_on_initial_connect()
             .connect(address)
             .await
             .map_err(|error| failed(error.to_string()))?;
-        Ok(Cluster { id: id.into(), client, owned: watch::Sender::default(), links: links::Elsewhere::default() })
+        Ok(Cluster { id: id.into(), client, owned: watch::Sender::default(), links: links::RemoteLinks::default() })
     }
 
     /// The name of this process, for operators and for leases.
@@ -139,7 +139,7 @@ impl Cluster {
 
     fn jetstream(&self) -> jetstream::Context {
         let mut context = jetstream::new(self.client.clone());
-        context.set_timeout(BROKER_WITHIN);
+        context.set_timeout(BROKER_TIMEOUT);
         context
     }
 
@@ -170,7 +170,7 @@ impl std::fmt::Debug for Cluster {
 }
 
 /// An address without user and password.
-pub fn shown(address: &str) -> String {
+pub fn redacted_address(address: &str) -> String {
     address.rsplit_once('@').map_or(address, |(_, place)| place).to_owned()
 }
 

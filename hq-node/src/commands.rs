@@ -8,23 +8,23 @@ mod stores;
 use std::process::ExitCode;
 
 use clap::Subcommand;
-use program::commands::Run;
+use program::commands::RunCommand;
 
 #[derive(Debug, Subcommand)]
 pub enum OfficeCommand {
     /// Run the head office: pages, API, and the stores' links.
-    Serve(serve::Serve),
+    Serve(serve::ServeArgs),
     /// Manage which stores may link.
-    Store(stores::Store),
+    Store(stores::StoreArgs),
     /// Manage which nodes may link with a key.
-    Node(nodes::Node),
+    Node(nodes::HqNodeArgs),
     /// Copy the data folder while the head office runs. `backup verify FOLDER` checks a copy.
-    Backup(backup::Backup),
+    Backup(backup::HqBackupArgs),
     /// Restore a copy while the head office is stopped.
-    Restore(backup::Restore),
+    Restore(backup::HqRestoreArgs),
 }
 
-impl Run for OfficeCommand {
+impl RunCommand for OfficeCommand {
     async fn run(self) -> anyhow::Result<ExitCode> {
         match self {
             OfficeCommand::Serve(command) => serve::run(command).await,

@@ -9,67 +9,67 @@ use anyhow::Context;
 use backoffice::now::TradeNow;
 use business::admission::{self, OpenShifts};
 use business::devices::{DeviceKind, DevicePorts, OrderRefused};
-use business::records::Records;
-use business::stores::Estate;
-use business::stores::ports::{Allowance, ChainPorts, Contact, Machine, TillState, TillTrade};
+use business::records::BusinessRecords;
+use business::stores::StoresState;
+use business::stores::ports::{ChainPorts, LicenceAllowance, MachineContact, MachineStatus, TillActivity, TillTrade};
 use devices::port::PortAddress;
 use domain::ids::{StoreId, TillAddress, TillId};
 use domain::money::Money;
 use fleet::Fleet;
-use fleet::wire::{Act, Refused, Report};
+use fleet::wire::{NodeAction, NodeReport, OrderRejection};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use licence::documents::FREE_TILLS;
 use licence::registry::Registry;
 use messages::v1::business::TillRecord;
-use messages::v1::machines::{Listener, TillInvitation};
+use messages::v1::machines::{ListenAddress, TillInvitation};
 use messages::v1::view::TillMode;
 use migrations::database::Database;
-use program::feature::{Grown, Host, Links};
+use program::feature::{DownlinksHandle, NodeContext, Registration};
 use sea_orm::DbErr;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::tree::Ground;
+use crate::tree::HqDeps;
 
 /// A till that has just started is heard of at the head office within this time.
-const FIRST_REPORT_WITHIN: Duration = Duration::from_secs(10);
-const LOOK_FOR_REPORT_EVERY: Duration = Duration::from_millis(200);
+const FIRST_REPORT_TIMEOUT: Duration = Duration::from_secs(10);
+const REPORT_POLL_INTERVAL: Duration = Duration::from_millis(200);
 
-pub(crate) fn grow(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
-    let open_shifts = open_shifts(&host.database);
-    admission::grow(host, links, None, open_shifts);
-    let chain = Chain {
-        fleet: listening_fleet(ground)?,
-        trade: ground.trade.subscribe(),
-        database: host.database.clone(),
-        registry: Registry::new(host.database.clone(), host.clock.clone()),
+pub(crate) fn register(context: &mut NodeContext, deps: &HqDeps, links: &DownlinksHandle) -> Registration {
+    let open_shifts = open_shifts(&context.database);
+    admission::register(context, links, None, open_shifts);
+    let chain = ChainMachines {
+        fleet: listening_fleet(deps)?,
+        trade: deps.trade.subscribe(),
+        database: context.database.clone(),
+        registry: Registry::new(context.database.clone(), context.clock.clone()),
     };
-    Ok(Some(business::stores::pages(Estate {
-        records: Records::new(host, ground.published.clone()),
-        database: host.database.clone(),
-        clock: host.clock.clone(),
+    Ok(Some(business::stores::pages(StoresState {
+        records: BusinessRecords::new(context, deps.published.clone()),
+        database: context.database.clone(),
+        clock: context.clock.clone(),
         chain: Arc::new(chain),
-        devices: device_ports(ground)?,
-        listener: listener(&ground.settings.listen, ground.settings.link.is_encrypted()),
+        devices: device_ports(deps)?,
+        listener: listener(&deps.settings.listen, deps.settings.link.is_encrypted()),
         editing: Arc::default(),
     })))
 }
 
 /// For a feature that grows after the links, when the fleet listens.
-pub fn device_ports(ground: &Ground) -> anyhow::Result<Arc<dyn DevicePorts>> {
-    Ok(Arc::new(Drivers { fleet: listening_fleet(ground)? }))
+pub fn device_ports(deps: &HqDeps) -> anyhow::Result<Arc<dyn DevicePorts>> {
+    Ok(Arc::new(Drivers { fleet: listening_fleet(deps)? }))
 }
 
-fn listening_fleet(ground: &Ground) -> anyhow::Result<Fleet> {
-    ground.fleet.get().cloned().context("the fleet must listen before the pages of tills are made")
+fn listening_fleet(deps: &HqDeps) -> anyhow::Result<Fleet> {
+    deps.fleet.get().cloned().context("the fleet must listen before the pages of tills are made")
 }
 
 /// Where other machines reach a server with the setting `listen`, as its network is now.
-pub fn listener(listen: &str, is_encrypted: bool) -> Listener {
+pub fn listener(listen: &str, is_encrypted: bool) -> ListenAddress {
     let port = listen.rsplit(':').next().and_then(|port| port.parse().ok()).unwrap_or_default();
     let addresses = link::addresses::reachable(listen).into_iter().map(|ip| SocketAddr::new(ip, port).to_string());
-    Listener { addresses: addresses.collect(), is_encrypted }
+    ListenAddress { addresses: addresses.collect(), is_encrypted }
 }
 
 /// It serves a store's database as well as the head office's.
@@ -92,21 +92,21 @@ fn till_number(stored: i64) -> Option<TillId> {
     u32::try_from(stored).ok().map(TillId)
 }
 
-fn order_refused(Refused { code, text }: Refused) -> OrderRefused {
+fn order_refused(OrderRejection { code, text }: OrderRejection) -> OrderRefused {
     OrderRefused { code, text }
 }
 
-struct Chain {
+struct ChainMachines {
     fleet: Fleet,
     trade: watch::Receiver<Arc<TradeNow>>,
     database: Database,
     registry: Registry,
 }
 
-fn till_state(report: &Report) -> Option<TillState> {
+fn till_state(report: &NodeReport) -> Option<TillActivity> {
     let facts = report.till.as_ref()?;
     let has_lost_terminal = facts.mode == TillMode::WaitingForTerminal && facts.device_fault.is_some();
-    Some(TillState {
+    Some(TillActivity {
         mode: facts.mode,
         cashier: facts.cashier.clone(),
         has_open_shift: facts.shift.is_some(),
@@ -116,16 +116,16 @@ fn till_state(report: &Report) -> Option<TillState> {
     })
 }
 
-impl ChainPorts for Chain {
-    fn machine(&self, name: &str) -> Option<Machine> {
+impl ChainPorts for ChainMachines {
+    fn machine(&self, name: &str) -> Option<MachineStatus> {
         let now = self.fleet.now();
         let node = now.node(name)?;
         let report = node.report.as_deref();
-        Some(Machine {
+        Some(MachineStatus {
             contact: match node.contact {
-                fleet::view::Contact::Online => Contact::Online,
-                fleet::view::Contact::Offline => Contact::Offline,
-                fleet::view::Contact::Unknown => Contact::Unknown,
+                fleet::view::NodeContact::Online => MachineContact::Online,
+                fleet::view::NodeContact::Offline => MachineContact::Offline,
+                fleet::view::NodeContact::Unknown => MachineContact::Unknown,
             },
             silent_since_ms: node.silent_since_ms,
             unsent: report.map_or(0, |report| report.unsent),
@@ -154,14 +154,14 @@ impl ChainPorts for Chain {
         })
     }
 
-    fn allowance(&self) -> BoxFuture<'_, anyhow::Result<Allowance>> {
+    fn allowance(&self) -> BoxFuture<'_, anyhow::Result<LicenceAllowance>> {
         Box::pin(async move {
             let pool = self.registry.pool().await?;
             let Some(terms) = pool.terms() else {
-                return Ok(Allowance { is_licensed: false, stores: Some(1), tills: FREE_TILLS });
+                return Ok(LicenceAllowance { is_licensed: false, stores: Some(1), tills: FREE_TILLS });
             };
             let tills = terms.products.keys().map(|product| terms.ceiling(product)).fold(0, u32::saturating_add);
-            Ok(Allowance { is_licensed: true, stores: terms.sites, tills })
+            Ok(LicenceAllowance { is_licensed: true, stores: terms.sites, tills })
         })
     }
 
@@ -172,7 +172,7 @@ impl ChainPorts for Chain {
         who: &'a str,
     ) -> BoxFuture<'a, Result<(), OrderRefused>> {
         Box::pin(async move {
-            let outcome = self.fleet.order(store.as_str(), Act::InviteTill(invitation), who, "").await;
+            let outcome = self.fleet.order(store.as_str(), NodeAction::InviteTill(invitation), who, "").await;
             outcome.map(drop).map_err(order_refused)
         })
     }
@@ -184,19 +184,19 @@ struct Drivers {
 
 impl Drivers {
     /// The report of a till that is online. It waits only for one that may have started a moment ago.
-    async fn report(&self, node: &str) -> Result<Arc<Report>, Refused> {
-        let deadline = Instant::now() + FIRST_REPORT_WITHIN;
+    async fn report(&self, node: &str) -> Result<Arc<NodeReport>, OrderRejection> {
+        let deadline = Instant::now() + FIRST_REPORT_TIMEOUT;
         loop {
             let seen = self.fleet.now().node(node).map(|node| (node.contact, node.report.clone()));
             let is_known_offline = match seen {
-                Some((fleet::view::Contact::Online, Some(report))) => return Ok(report),
-                Some((contact, _)) => contact == fleet::view::Contact::Offline,
+                Some((fleet::view::NodeContact::Online, Some(report))) => return Ok(report),
+                Some((contact, _)) => contact == fleet::view::NodeContact::Offline,
                 None => false,
             };
             if is_known_offline || Instant::now() >= deadline {
-                return Err(Refused::new("offline", "the till is not connected"));
+                return Err(OrderRejection::new("offline", "the till is not connected"));
             }
-            tokio::time::sleep(LOOK_FOR_REPORT_EVERY).await;
+            tokio::time::sleep(REPORT_POLL_INTERVAL).await;
         }
     }
 }
@@ -219,9 +219,9 @@ impl DevicePorts for Drivers {
         let printing = async move {
             let node = till.address().to_string();
             if self.report(&node).await?.till_setup.is_some() {
-                self.fleet.order(&node, Act::AwaitDevices(Box::new(till.devices.clone())), who, "").await?;
+                self.fleet.order(&node, NodeAction::AwaitDevices(Box::new(till.devices.clone())), who, "").await?;
             }
-            self.fleet.order(&node, Act::TestPrint, who, "").await.map(drop)
+            self.fleet.order(&node, NodeAction::TestPrint, who, "").await.map(drop)
         };
         Box::pin(printing.map(|printed| printed.map_err(order_refused)))
     }

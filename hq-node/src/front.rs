@@ -3,34 +3,34 @@
 use access::sign_in::PeopleTable;
 use actix_web::web::{Data, ServiceConfig};
 use link::enrolment;
-use link::gate::Gate;
+use link::gate::LinkGate;
 use link::transport::{Acceptor, websocket};
 use runtime::concerns::Concerns;
-use web::doors::{ApiToken, Doors};
+use web::authentication::{ApiToken, Authenticator};
 use web::ops::{self, OpsState};
-use web::routes::Limits;
+use web::routes::BodyLimits;
 use web::site::Site;
 
-use crate::settings::{ProcessRole, Settings};
+use crate::settings::{HqSettings, ProcessRole};
 
 /// A JSON body has room for ten thousand items; a form for a template of 20,000 bytes, all of them escaped, and two
 /// hundred keys, with their old values.
-const LIMITS: Limits = Limits { json_bytes_max: 16 * 1024 * 1024, form_bytes_max: 1024 * 1024 };
+const LIMITS: BodyLimits = BodyLimits { json_bytes_max: 16 * 1024 * 1024, form_bytes_max: 1024 * 1024 };
 /// The session cookie for this kind of node.
 const COOKIE: &str = "openstore_hq";
 
 #[derive(Clone)]
-pub(crate) struct Front {
-    pub(crate) settings: Settings,
+pub(crate) struct HttpFront {
+    pub(crate) settings: HqSettings,
     pub(crate) ops: OpsState,
-    pub(crate) gate: Gate,
+    pub(crate) gate: LinkGate,
     pub(crate) acceptor: Acceptor,
     pub(crate) site: Site,
     pub(crate) people: PeopleTable,
     pub(crate) concerns: Concerns,
 }
 
-impl Front {
+impl HttpFront {
     /// Whether people reach the pages over TLS, its own or a proxy's.
     pub(crate) fn is_https(&self) -> bool {
         self.settings.https || self.settings.link.is_encrypted()
@@ -40,10 +40,10 @@ impl Front {
         let machines = self.settings.machines.iter();
         let tokens = machines
             .map(|known| ApiToken::new(&known.machine, &known.token, known.role).bound_to(known.stores.clone()));
-        let doors =
-            Doors::new(self.people.clone(), tokens.collect(), COOKIE, self.is_https()).reporting_to(&self.concerns);
+        let authenticator = Authenticator::new(self.people.clone(), tokens.collect(), COOKIE, self.is_https())
+            .reporting_to(&self.concerns);
         move |config| {
-            config.app_data(Data::new(doors.clone()));
+            config.app_data(Data::new(authenticator.clone()));
             ops::configure(config, self.ops.clone());
             if self.settings.does(ProcessRole::Gateway) {
                 enrolment::serve::configure(config, self.gate.clone());

@@ -3,74 +3,75 @@
 use std::sync::Arc;
 
 use anyhow::Context;
-use dispatch::saved::{Query, Reports};
-use dispatch::{Alarm, Outbox};
-use fleet::alarms::Notice;
+use dispatch::saved::{ReportParameters, ReportSource};
+use dispatch::{AlarmNotification, DeliveryQueue};
+use fleet::alarms::AlarmNotice;
 use fleet::wire::OFFICE;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use migrations::database::Database;
-use program::feature::{Grown, Host, Links};
-use web::doors::Visitor;
-use web::refusal::Refusal;
-use web::report::Table;
+use program::feature::{DownlinksHandle, NodeContext, Registration};
+use web::authentication::Principal;
+use web::http_error::HttpError;
+use web::report::ReportTable;
 
 use crate::settings::ProcessRole;
-use crate::tree::Ground;
+use crate::tree::HqDeps;
 
-pub(crate) fn receipts(host: &mut Host, _: &Ground) -> Grown {
-    let outbox = Outbox::of(host);
-    let mail = outbox.sends_mail().then(|| -> receipts::Mail {
+pub(crate) fn receipts(context: &mut NodeContext, _: &HqDeps) -> Registration {
+    let outbox = DeliveryQueue::of(context);
+    let mail = outbox.sends_mail().then(|| -> receipts::MailSender {
         Arc::new(move |language, to, subject, text| {
             let outbox = outbox.clone();
             async move { outbox.send_mail(language, &to, &subject, text).await }.boxed()
         })
     });
-    receipts::grow(host, till::receipt_text::plain, mail)
+    receipts::register(context, till::receipt_text::plain, mail)
 }
 
-struct Trade(Database);
+struct TradeReports(Database);
 
-impl Reports for Trade {
-    fn user<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Option<Visitor>, String>> {
-        access::sign_in::visitor(&self.0, name).boxed()
+impl ReportSource for TradeReports {
+    fn user<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Option<Principal>, String>> {
+        access::sign_in::principal(&self.0, name).boxed()
     }
 
     fn run<'a>(
         &'a self,
-        visitor: &'a Visitor,
+        principal: &'a Principal,
         report: &'a str,
-        query: Query,
-    ) -> BoxFuture<'a, Result<(String, Table), Refusal>> {
-        backoffice::pages::query::run_for(&self.0.reader, visitor, report, query).boxed()
+        query: ReportParameters,
+    ) -> BoxFuture<'a, Result<(String, ReportTable), HttpError>> {
+        backoffice::pages::query::run_for(&self.0.reader, principal, report, query).boxed()
     }
 }
 
-pub(crate) fn dispatch(host: &mut Host, ground: &Ground) -> Grown {
-    dispatch::grow(host, Arc::new(Trade(host.database.clone())), ground.settings.does(ProcessRole::Web))
+pub(crate) fn dispatch(context: &mut NodeContext, deps: &HqDeps) -> Registration {
+    dispatch::register(context, Arc::new(TradeReports(context.database.clone())), deps.settings.does(ProcessRole::Web))
 }
 
-pub(crate) fn listen(host: &mut Host, ground: &Ground) -> Grown {
-    let (outbox, cluster) = (Outbox::of(host), ground.cluster.clone());
-    let alarm = |Notice { event, store, lines, data }| Alarm { event, store, lines, data };
+pub(crate) fn listen(context: &mut NodeContext, deps: &HqDeps) -> Registration {
+    let outbox = DeliveryQueue::of(context);
+    let cluster = deps.cluster.clone();
+    let alarm = |AlarmNotice { event, store, lines, data }| AlarmNotification { event, store, lines, data };
     // Processes on different machines may have the same address in `listen`.
     let machine = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
     let direct = outbox.clone();
-    let ports = fleet::Ports {
+    let ports = fleet::FleetPorts {
         name: if cluster.is_some() {
-            format!("{OFFICE} {} {}", machine.trim(), ground.settings.listen)
+            format!("{OFFICE} {} {}", machine.trim(), deps.settings.listen)
         } else {
             OFFICE.to_owned()
         },
         elsewhere: cluster.map(|cluster| Arc::new(move || cluster.links.peers()) as _),
         announce: Some(Arc::new(move |notices| outbox.alarms(&Vec::from_iter(notices.into_iter().map(alarm))))),
         announce_at_once: Some(Arc::new(move |notice| direct.clone().send_at_once(alarm(notice)).boxed())),
-        ..fleet::Ports::default()
+        ..fleet::FleetPorts::default()
     };
-    ground.fleet.get_or_init(|| fleet::listen(host, ports));
+    deps.fleet.get_or_init(|| fleet::listen(context, ports));
     Ok(None)
 }
 
-pub(crate) fn fleet(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
-    fleet::grow(host, ground.fleet.get().context("the fleet must listen before the links start")?, links)
+pub(crate) fn fleet(context: &mut NodeContext, deps: &HqDeps, links: &DownlinksHandle) -> Registration {
+    fleet::register(context, deps.fleet.get().context("the fleet must listen before the links start")?, links)
 }

@@ -7,16 +7,16 @@ use std::time::Duration;
 
 use access::sign_in::{self, PeopleTable};
 use anyhow::Context;
-use dataserver::pages::{Catalogue, Changes};
+use dataserver::pages::{CatalogueState, PublisherHandle};
 use link::admit::{KeysAndTokens, TokenTable};
 use link::apply::{Peer, PeerRole};
-use link::gate::Gate;
+use link::gate::LinkGate;
 use link::transport::Acceptor;
 use link::trust::browsers::BrowserCertificate;
-use link::trust::{self, authority::Authority};
+use link::trust::{self, authority::CertificateAuthority};
 use migrations::ServerMigrator;
 use migrations::database::{Database, Location, RESTORE_ADVICE};
-use processing::keeper::Door;
+use processing::ledger_writer::LedgerHandle;
 use processing::machine::root::Root;
 use program::feature::Feature;
 use runtime::clock::Clock;
@@ -28,14 +28,14 @@ use web::server::{Routes, Serve};
 use web::site::{Site, StoreSite};
 
 use crate::features;
-use crate::front::Front;
-use crate::settings::{ProcessRole, Settings};
-use crate::tree::{self, Ground, Parts};
+use crate::front::HttpFront;
+use crate::settings::{HqSettings, ProcessRole};
+use crate::tree::{self, HqDeps, HqHandles};
 
 /// Threads that serve pages. Most of the work is committing, which a single writer does.
 const HTTP_THREADS: usize = 2;
 /// If the accounts are not open by then, another process keeps them, or they will open later.
-const ACCOUNTS_WITHIN: Duration = Duration::from_secs(3);
+const ACCOUNTS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Access to the head office for other code in this process. Cheap to clone.
 #[derive(Clone)]
@@ -43,9 +43,9 @@ pub struct HqNode {
     node: Node,
     address: SocketAddr,
     database: Database,
-    parts: Parts,
+    parts: HqHandles,
     first_password: Option<String>,
-    front: Arc<Front>,
+    front: Arc<HttpFront>,
     routes: Routes,
     /// `None` without TLS.
     browsers: Option<Arc<BrowserCertificate>>,
@@ -53,17 +53,21 @@ pub struct HqNode {
 
 impl HqNode {
     /// Start on the machine's clock. Call this on a thread that runs an actix system; the actors live there.
-    pub async fn start(settings: Settings) -> anyhow::Result<HqNode> {
+    pub async fn start(settings: HqSettings) -> anyhow::Result<HqNode> {
         HqNode::start_at(settings, Clock::system()).await
     }
 
     /// Start with `clock` as the shop's clock.
-    pub async fn start_at(settings: Settings, clock: Clock) -> anyhow::Result<HqNode> {
+    pub async fn start_at(settings: HqSettings, clock: Clock) -> anyhow::Result<HqNode> {
         HqNode::start_with(settings, clock, &features::all()).await
     }
 
     /// Start with another list of features than [`features::all`].
-    pub async fn start_with(settings: Settings, clock: Clock, features: &[Feature<Ground>]) -> anyhow::Result<HqNode> {
+    pub async fn start_with(
+        settings: HqSettings,
+        clock: Clock,
+        features: &[Feature<HqDeps>],
+    ) -> anyhow::Result<HqNode> {
         let data = &settings.data;
         std::fs::create_dir_all(data)
             .with_context(|| format!("the data folder {} cannot be created", data.display()))?;
@@ -81,15 +85,15 @@ impl HqNode {
             tokens.add(&peer, &store.token).await?;
         }
 
-        let authority = Authority::open_or_make(&data.join(trust::FOLDER))?;
-        let gate = Gate::new(database.clone(), authority, tree::me())?;
+        let authority = CertificateAuthority::open_or_make(&data.join(trust::FOLDER))?;
+        let gate = LinkGate::new(database.clone(), authority, tree::me())?;
         let tls = settings.link.listener(&settings.listen, &gate)?;
         let admit = Arc::new(KeysAndTokens { gate: gate.clone(), tokens: settings.link.admitting(tokens) });
         let (tree, parts) = tree::tree(&settings, features, &database, clock, admit).await?;
         let node = tree.start().await;
         if settings.does(ProcessRole::Root) {
             // They are loaded in the background, or another process keeps them.
-            parts.accounts.opens_within(ACCOUNTS_WITHIN).await;
+            parts.accounts.opens_within(ACCOUNTS_TIMEOUT).await;
         }
         let ops_token = match &settings.ops_token {
             Some(token) => OpsToken::new(token).context("\"ops_token\" in the settings")?,
@@ -103,7 +107,7 @@ impl HqNode {
             None => parts.site.clone(),
         };
         let people = PeopleTable::new(database.clone());
-        let front = Front {
+        let front = HttpFront {
             settings: settings.clone(),
             ops,
             gate,
@@ -153,7 +157,7 @@ impl HqNode {
     pub fn serve_store_pages(&self, store: &StoreSite<'_>, admits_staff: bool) {
         let site = self.front.site.with_store(store);
         let people = self.front.people.clone().with_waiters(admits_staff.then(|| store.store.clone()));
-        self.routes.replace(Front { site, people, ..Front::clone(&self.front) }.routes());
+        self.routes.replace(HttpFront { site, people, ..HttpFront::clone(&self.front) }.routes());
     }
 
     /// The actor that accepts the links of stores in this process.
@@ -180,18 +184,18 @@ impl HqNode {
     }
 
     /// The root of customer accounts.
-    pub fn accounts(&self) -> &Door<Root> {
+    pub fn accounts(&self) -> &LedgerHandle<Root> {
         &self.parts.accounts
     }
 
     /// Changes what it publishes to the tills.
-    pub fn changes(&self) -> Changes {
-        self.site().ground::<Catalogue>().expect("a head office has a catalogue").change.clone()
+    pub fn changes(&self) -> PublisherHandle {
+        self.site().app_state::<CatalogueState>().expect("a head office has a catalogue").change.clone()
     }
 
     /// Its promotions and price documents.
-    pub fn promotions(&self) -> promotions::book::Book {
-        self.site().ground::<promotions::book::Book>().expect("a head office has promotions").clone()
+    pub fn promotions(&self) -> promotions::book::PromotionBook {
+        self.site().app_state::<promotions::book::PromotionBook>().expect("a head office has promotions").clone()
     }
 
     /// Its stock ledger.
@@ -203,11 +207,11 @@ impl HqNode {
     pub async fn admit_store(&self, store: &domain::ids::StoreId, token: &str) -> anyhow::Result<()> {
         let peer = Peer { name: store.as_str().to_owned(), role: PeerRole::Store };
         TokenTable::new(self.database.clone()).add(&peer, token).await?;
-        Ok(business::registering::register(self.records(), &[peer.name]).await?)
+        Ok(business::registering::register_nodes(self.records(), &[peer.name]).await?)
     }
 
     /// The records of the business, its stores and their tills.
-    pub fn records(&self) -> &business::records::Records {
+    pub fn records(&self) -> &business::records::BusinessRecords {
         &self.parts.records
     }
 

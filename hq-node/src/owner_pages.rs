@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use anyhow::Context;
-use business::records::Records;
+use business::records::BusinessRecords;
 use business::registering::zone::{LastShift, last_shifts};
 use business::settings::BusinessSettings;
-use business::settings::ports::{Example, NewCashier, Outcome, PaperLine, TillData};
-use business::setup::{Owner, Setup};
-use dataserver::pages::{Catalogue, Changes};
+use business::settings::ports::{ExampleReceipt, NewCashier, PaperLine, SettingsResult, TillData};
+use business::setup::{OwnerCredentials, SetupState};
+use dataserver::pages::{CatalogueState, PublisherHandle};
 use dataserver::publisher::edits::RowEdit;
 use dataserver::requests::{NewOperator, PutTillSettings, SettingsKey};
 use dataserver::{browse, sections};
@@ -16,52 +16,52 @@ use devices::printer::{Align, PrintLine};
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
 use domain::tax::TaxClassId;
 use futures_util::FutureExt;
-use messages::v1::catalogue::{Item, Operator, Role};
+use messages::v1::catalogue::{Item, Operator, OperatorRole};
 use migrations::database::Database;
-use program::feature::{Grown, Host, Links};
+use program::feature::{DownlinksHandle, NodeContext, Registration};
 use serde_json::Value;
-use web::doors::Visitor;
-use web::page::Ground as _;
-use web::refusal::Refusal;
-use web::texts::Words;
+use web::authentication::Principal;
+use web::http_error::HttpError;
+use web::page::AppState as _;
+use web::texts::Localizer;
 
-use crate::tree::Ground;
+use crate::tree::HqDeps;
 
 /// The pages Business, Taxes and Receipt.
-pub(crate) fn settings(host: &mut Host, ground: &Ground) -> Grown {
-    Ok(Some(business::settings::pages(business_settings(host, ground)?)))
+pub(crate) fn settings(context: &mut NodeContext, deps: &HqDeps) -> Registration {
+    Ok(Some(business::settings::pages(business_settings(context, deps)?)))
 }
 
 /// The steps of the first run, which only the process of a single shop has.
-pub(crate) fn setup(host: &mut Host, ground: &Ground, _: &Links) -> Grown {
-    let Some(first_run) = ground.settings.first_run.clone() else { return Ok(None) };
-    let database = host.database.clone();
-    Ok(Some(business::setup::pages(Setup {
-        settings: business_settings(host, ground)?,
+pub(crate) fn setup(context: &mut NodeContext, deps: &HqDeps, _: &DownlinksHandle) -> Registration {
+    let Some(first_run) = deps.settings.first_run.clone() else { return Ok(None) };
+    let database = context.database.clone();
+    Ok(Some(business::setup::pages(SetupState {
+        settings: business_settings(context, deps)?,
         first_run,
-        drivers: crate::estate::device_ports(ground)?,
+        drivers: crate::estate::device_ports(deps)?,
         add_owner: Arc::new(move |owner| add_owner(database.clone(), owner).boxed()),
     })))
 }
 
-fn business_settings(host: &Host, ground: &Ground) -> anyhow::Result<BusinessSettings> {
-    let importer = ground.importer.get().context("the owner's settings need the catalogue")?;
+fn business_settings(context: &NodeContext, deps: &HqDeps) -> anyhow::Result<BusinessSettings> {
+    let importer = deps.importer.get().context("the owner's settings need the catalogue")?;
     Ok(BusinessSettings {
-        records: Records::new(host, ground.published.clone()),
-        tills: Arc::new(Published { database: host.database.clone(), changes: importer.changes() }),
+        records: BusinessRecords::new(context, deps.published.clone()),
+        tills: Arc::new(PublishedCatalogue { database: context.database.clone(), changes: importer.changes() }),
         draw_example,
     })
 }
 
-async fn add_owner(database: Database, owner: Owner) -> Result<bool, Refusal> {
-    if access::people::count(&database.reader).await.map_err(Refusal::failed)? > 0 {
+async fn add_owner(database: Database, owner: OwnerCredentials) -> Result<bool, HttpError> {
+    if access::people::count(&database.reader).await.map_err(HttpError::internal)? > 0 {
         return Ok(false);
     }
     let added = access::sign_in::put(&database, &owner.name, web::rights::Role::HqAdmin, &owner.password).await;
-    added.map(|()| true).map_err(Refusal::failed)
+    added.map(|()| true).map_err(HttpError::internal)
 }
 
-fn draw_example(example: &Example) -> Vec<PaperLine> {
+fn draw_example(example: &ExampleReceipt) -> Vec<PaperLine> {
     let columns = example.text.columns as usize;
     let on_paper = |line: PrintLine| match line {
         PrintLine::Text { text, align, bold, double } => {
@@ -81,33 +81,33 @@ fn draw_example(example: &Example) -> Vec<PaperLine> {
 }
 
 /// What the catalogue's publisher has published.
-struct Published {
+struct PublishedCatalogue {
     database: Database,
-    changes: Changes,
+    changes: PublisherHandle,
 }
 
-impl Published {
-    async fn edit(&self, who: &Visitor, edit: RowEdit) -> Result<(), Refusal> {
-        let words = Words::new(Catalogue::texts(), who.language);
-        self.changes.edit(&words, who, None, edit).await.map(drop)
+impl PublishedCatalogue {
+    async fn edit(&self, who: &Principal, edit: RowEdit) -> Result<(), HttpError> {
+        let l10n = Localizer::new(CatalogueState::texts(), who.language);
+        self.changes.edit(&l10n, who, None, edit).await.map(drop)
     }
 }
 
-impl TillData for Published {
-    fn section<'a>(&'a self, name: &'static str, store: Option<&'a StoreId>) -> Outcome<'a, Option<Value>> {
+impl TillData for PublishedCatalogue {
+    fn section<'a>(&'a self, name: &'static str, store: Option<&'a StoreId>) -> SettingsResult<'a, Option<Value>> {
         Box::pin(async move {
-            let kind = sections::find(name).map_err(Refusal::failed)?;
-            browse::till_section(&self.database.reader, kind, store).await.map_err(Refusal::failed)
+            let kind = sections::find(name).map_err(HttpError::internal)?;
+            browse::till_section(&self.database.reader, kind, store).await.map_err(HttpError::internal)
         })
     }
 
     fn put_section<'a>(
         &'a self,
-        who: &'a Visitor,
+        who: &'a Principal,
         name: &'static str,
         store: Option<&'a StoreId>,
         section: Option<Value>,
-    ) -> Outcome<'a, ()> {
+    ) -> SettingsResult<'a, ()> {
         let key = SettingsKey { section: name.to_owned(), store: store.cloned() };
         let edit = match section {
             Some(section) => RowEdit::PutSettings(PutTillSettings { key, json: section.to_string() }),
@@ -116,33 +116,33 @@ impl TillData for Published {
         Box::pin(self.edit(who, edit))
     }
 
-    fn stores_with_section(&self, name: &'static str, limit: u64) -> Outcome<'_, Vec<String>> {
+    fn stores_with_section(&self, name: &'static str, limit: u64) -> SettingsResult<'_, Vec<String>> {
         Box::pin(async move {
-            browse::stores_with_section(&self.database.reader, name, limit).await.map_err(Refusal::failed)
+            browse::stores_with_section(&self.database.reader, name, limit).await.map_err(HttpError::internal)
         })
     }
 
-    fn item<'a>(&'a self, code: &'a ItemCode) -> Outcome<'a, Option<Item>> {
-        Box::pin(async move { browse::item(&self.database.reader, &code.0).await.map_err(Refusal::failed) })
+    fn item<'a>(&'a self, code: &'a ItemCode) -> SettingsResult<'a, Option<Item>> {
+        Box::pin(async move { browse::item(&self.database.reader, &code.0).await.map_err(HttpError::internal) })
     }
 
-    fn remove_item<'a>(&'a self, who: &'a Visitor, code: ItemCode) -> Outcome<'a, ()> {
+    fn remove_item<'a>(&'a self, who: &'a Principal, code: ItemCode) -> SettingsResult<'a, ()> {
         Box::pin(self.edit(who, RowEdit::RemoveItem(code)))
     }
 
-    fn first_items(&self, limit: usize) -> Outcome<'_, Vec<Item>> {
+    fn first_items(&self, limit: usize) -> SettingsResult<'_, Vec<Item>> {
         Box::pin(async move {
-            Ok(browse::items(&self.database.reader, "", "", None, limit).await.map_err(Refusal::failed)?.items)
+            Ok(browse::items(&self.database.reader, "", "", None, limit).await.map_err(HttpError::internal)?.items)
         })
     }
 
-    fn item_taxed_by<'a>(&'a self, classes: &'a [TaxClassId]) -> Outcome<'a, Option<Item>> {
+    fn item_taxed_by<'a>(&'a self, classes: &'a [TaxClassId]) -> SettingsResult<'a, Option<Item>> {
         Box::pin(async move {
             let is_taxed = |item: &Item| item.tax_class.as_ref().is_some_and(|class| classes.contains(class));
             let mut after = None;
             loop {
                 let page = browse::items(&self.database.reader, "", "", after.as_deref(), browse::PAGE_ROWS_MAX).await;
-                let page = page.map_err(Refusal::failed)?;
+                let page = page.map_err(HttpError::internal)?;
                 let found = page.items.into_iter().find(is_taxed);
                 if found.is_some() || page.next_after.is_none() {
                     return Ok(found);
@@ -152,37 +152,37 @@ impl TillData for Published {
         })
     }
 
-    fn put_items<'a>(&'a self, who: &'a Visitor, items: Vec<Item>) -> Outcome<'a, ()> {
+    fn put_items<'a>(&'a self, who: &'a Principal, items: Vec<Item>) -> SettingsResult<'a, ()> {
         Box::pin(self.edit(who, RowEdit::PutItems(items)))
     }
 
-    fn first_cashier(&self) -> Outcome<'_, Option<Operator>> {
+    fn first_cashier(&self) -> SettingsResult<'_, Option<Operator>> {
         Box::pin(async move {
-            let cashiers = browse::operators(&self.database.reader, None, 1).await.map_err(Refusal::failed)?;
+            let cashiers = browse::operators(&self.database.reader, None, 1).await.map_err(HttpError::internal)?;
             Ok(cashiers.into_iter().next())
         })
     }
 
-    fn put_head_cashier<'a>(&'a self, who: &'a Visitor, cashier: NewCashier) -> Outcome<'a, ()> {
+    fn put_head_cashier<'a>(&'a self, who: &'a Principal, cashier: NewCashier) -> SettingsResult<'a, ()> {
         let operator = NewOperator {
             number: OperatorNumber(cashier.number),
             name: cashier.name,
             pin: Some(cashier.pin),
-            role: Role::StoreAdmin,
+            role: OperatorRole::StoreAdmin,
             card: None,
             stores: None,
         };
         Box::pin(self.edit(who, RowEdit::PutOperator(operator)))
     }
 
-    fn last_shifts(&self) -> Outcome<'_, Vec<LastShift>> {
-        Box::pin(async move { last_shifts(&self.database.reader).await.map_err(Refusal::failed) })
+    fn last_shifts(&self) -> SettingsResult<'_, Vec<LastShift>> {
+        Box::pin(async move { last_shifts(&self.database.reader).await.map_err(HttpError::internal) })
     }
 
-    fn has_sales(&self) -> Outcome<'_, bool> {
+    fn has_sales(&self) -> SettingsResult<'_, bool> {
         Box::pin(async move {
             let found = migrations::rows::<(String,)>(&self.database.reader, "SELECT store FROM receipt LIMIT 1", []);
-            Ok(!found.await.map_err(Refusal::failed)?.is_empty())
+            Ok(!found.await.map_err(HttpError::internal)?.is_empty())
         })
     }
 }

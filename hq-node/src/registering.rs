@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use backoffice::now::TradeNow;
-use business::records::Records;
+use business::records::BusinessRecords;
 use futures_util::FutureExt;
 use migrations::database::Database;
-use program::feature::{Grown, Host};
+use program::feature::{NodeContext, Registration};
 use sea_orm::DbErr;
 
-use crate::tree::Ground;
+use crate::tree::HqDeps;
 
 /// Tokens, trade, documents of any kind, seats, and stock, which also has warehouses. A token that was revoked does not
 /// count by itself, since it may have been made by mistake.
@@ -19,12 +19,12 @@ const KNOWN_NODES: &str = "SELECT name FROM link_peer WHERE role = 'store' AND N
     UNION SELECT store FROM licence_store WHERE until_ms IS NOT NULL \
     UNION SELECT store FROM stock_store";
 
-pub(crate) fn grow(host: &mut Host, ground: &Ground) -> Grown {
-    let database = host.database.clone();
-    let trade = ground.trade.clone();
+pub(crate) fn register(context: &mut NodeContext, deps: &HqDeps) -> Registration {
+    let database = context.database.clone();
+    let trade = deps.trade.clone();
     let known = move || known_nodes(database.clone(), trade.borrow().clone()).boxed();
-    let records = Records::new(host, ground.published.clone());
-    business::registering::grow(host, records, Arc::new(known))
+    let records = BusinessRecords::new(context, deps.published.clone());
+    business::registering::register(context, records, Arc::new(known))
 }
 
 /// `trade` adds the tills that have linked to their store and sold nothing yet.

@@ -7,15 +7,15 @@ use link::settings::LinkSettings;
 use migrations::database::{Location, NotPostgres};
 use processing::port::AccountsPort;
 use program::feature::Feature;
-use program::office::{DATABASE_FILE, PREFIX};
-use program::settings::{self, Sections, SettingsError};
+use program::hq_location::{DATABASE_FILE, PREFIX};
+use program::settings::{self, ConfigSections, SettingsError};
 use serde::de::{Error as _, IntoDeserializer as _};
 use serde::{Deserialize, Deserializer};
-use web::doors::Machine;
+use web::authentication::ApiClient;
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Settings {
+pub struct HqSettings {
     /// Folder of the database and of files that are being imported.
     pub data: PathBuf,
     /// Address of its PostgreSQL database. Without it the database is a file in the data folder.
@@ -40,7 +40,7 @@ pub struct Settings {
     pub admin_password: Option<String>,
     /// Machines that use the API.
     #[serde(default)]
-    pub machines: Vec<Machine>,
+    pub machines: Vec<ApiClient>,
     /// Stores that may link. Others can be added with `hq-node store add`.
     #[serde(default)]
     pub stores: Vec<StoreToken>,
@@ -49,7 +49,7 @@ pub struct Settings {
     pub link: LinkSettings,
     /// The sections that belong to features.
     #[serde(skip)]
-    pub sections: Sections,
+    pub sections: ConfigSections,
     /// Set by the process of a single shop that is set up in a browser. No password is then made for "admin".
     #[serde(skip)]
     pub first_run: Option<business::setup::FirstRun>,
@@ -100,19 +100,19 @@ fn default_name() -> String {
     "Head office".to_owned()
 }
 
-impl Settings {
+impl HqSettings {
     /// Settings for a node that runs on `data` within another node's process and listens on a free local port.
-    pub fn in_process(data: impl Into<PathBuf>) -> Settings {
+    pub fn in_process(data: impl Into<PathBuf>) -> HqSettings {
         let settings = serde_json::json!({ "data": "", "listen": "127.0.0.1:0" });
-        let settings: Settings = serde_json::from_value(settings).expect("everything else has a default");
-        Settings { data: data.into(), ..settings }
+        let settings: HqSettings = serde_json::from_value(settings).expect("everything else has a default");
+        HqSettings { data: data.into(), ..settings }
     }
 
     /// Read `file`, then variables such as `OPENSTORE_HQ__LISTEN`.
-    pub fn read<N>(file: &Path, features: &[Feature<N>]) -> Result<Settings, SettingsError> {
+    pub fn read<N>(file: &Path, features: &[Feature<N>]) -> Result<HqSettings, SettingsError> {
         let sections: Vec<_> = features.iter().filter_map(|feature| feature.section).collect();
         let (own, sections) = settings::read(file, PREFIX, &sections)?;
-        let settings = Settings { sections, ..own };
+        let settings = HqSettings { sections, ..own };
         let machines = settings.machines.iter().map(|known| (known.machine.as_str(), &known.token));
         let port = settings.sections.get::<AccountsPort>().map(|port| ("accounts_port", &port.token));
         if let Some((machine, _)) = machines.chain(port).find(|(_, token)| token.chars().count() < TOKEN_CHARS_MIN) {

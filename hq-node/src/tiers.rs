@@ -15,12 +15,12 @@ use backoffice::customers::{self, MONEY};
 use backoffice::today;
 use chrono::{FixedOffset, NaiveDate};
 use dataserver::{browse, sections};
-use domain::loyalty::{Programme, TierBasis, TierNow, Tiers, phone, programme_on, tier};
+use domain::loyalty::{LoyaltyProgramme, TierBasis, TierNow, Tiers, phone, programme_on, tier};
 use domain::money::Money;
-use link::bell::Bell;
-use messages::v1::settings::{Loyalty, Section};
+use link::notifier::Notifier;
+use messages::v1::settings::{Loyalty, SettingsSection};
 use migrations::database::Database;
-use processing::keeper::{Door, DoorError};
+use processing::ledger_writer::{LedgerHandle, LedgerUnavailable};
 use processing::machine::customer::Customer;
 use processing::machine::day_of;
 use processing::machine::root::Root;
@@ -34,7 +34,7 @@ use tokio::sync::watch;
 use crate::campaigns;
 
 /// Checked even if nothing was committed, so that a new day begins also when nobody sells.
-const LOOK_EVERY: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// Pause between checks, so that several commits are handled together.
 const GATHER: Duration = Duration::from_millis(500);
 /// Customers, or changed sums, in one step: this many numbers fit into one statement.
@@ -46,8 +46,8 @@ const SCAN_MAX: usize = 20_000;
 pub struct TierPorts {
     pub database: Database,
     pub clock: Clock,
-    pub accounts: Door<Root>,
-    pub committed: Bell,
+    pub accounts: LedgerHandle<Root>,
+    pub committed: Notifier,
     /// The time zone in which the chain's day ends last; accounts use it.
     pub last_zone: watch::Sender<Option<FixedOffset>>,
 }
@@ -74,7 +74,7 @@ pub enum TierError {
     #[error(transparent)]
     Database(#[from] DbErr),
     #[error(transparent)]
-    Door(#[from] DoorError),
+    Door(#[from] LedgerUnavailable),
     #[error("the published programmes cannot be read: {0}")]
     Programmes(#[from] serde_json::Error),
 }
@@ -100,11 +100,11 @@ pub async fn tiers_of(database: &DatabaseConnection, day: NaiveDate) -> Result<O
     Ok(published(database).await?.and_then(|loyalty| tiers_among(&loyalty.programmes, day)))
 }
 
-fn tiers_among(programmes: &[Programme], day: NaiveDate) -> Option<TiersToday> {
+fn tiers_among(programmes: &[LoyaltyProgramme], day: NaiveDate) -> Option<TiersToday> {
     let mut assets: Vec<u32> = programmes.iter().map(|programme| programme.asset).collect();
     assets.sort_unstable();
     let today = assets.into_iter().filter_map(|asset| programme_on(programmes, asset, day));
-    let with_tiers = |Programme { asset, tiers, .. }: &Programme| TiersToday {
+    let with_tiers = |LoyaltyProgramme { asset, tiers, .. }: &LoyaltyProgramme| TiersToday {
         asset: if tiers.by == TierBasis::Turnover { MONEY } else { i64::from(*asset) },
         tiers: tiers.clone(),
         day,
@@ -149,9 +149,10 @@ pub async fn tier_now(
 }
 
 /// Gives the account pages a customer's tier.
-pub fn port(database: DatabaseConnection, clock: Clock) -> processing::pages::Tier {
+pub fn port(database: DatabaseConnection, clock: Clock) -> processing::pages::TierLookup {
     Arc::new(move |customer| {
-        let (database, day) = (database.clone(), clock.now().date_naive());
+        let database = database.clone();
+        let day = clock.now().date_naive();
         Box::pin(async move { tier_now(&database, day, &customer).await.map_err(|error| error.to_string()) })
     })
 }
@@ -188,14 +189,18 @@ impl TierWatch {
             return Ok(());
         }
         let now = self.ports.clock.now();
-        let (day, hour) = (now.date_naive(), now.timestamp() / 3600);
+        let day = now.date_naive();
+        let hour = now.timestamp() / 3600;
         if self.zone_of != Some(hour) {
             self.ports.see_last_zone().await?;
             self.zone_of = Some(hour);
         }
         let loyalty = published(&self.ports.database.reader).await?;
         let today = loyalty.as_ref().and_then(|loyalty| tiers_among(&loyalty.programmes, day));
-        self.ports.accounts.ask(Vec::new(), move |root, _| campaigns::tell(root, loyalty.as_ref(), day)).await?;
+        self.ports
+            .accounts
+            .ask(Vec::new(), move |root, _| campaigns::sync_to_root(root, loyalty.as_ref(), day))
+            .await?;
         let Some(today) = today else { return Ok(()) };
         if self.done.as_ref() != Some(&today) {
             self.all(&today).await?;
@@ -227,7 +232,7 @@ impl TierWatch {
             }
             let numbers: Vec<String> = rows.iter().map(|row| row.number.clone()).collect();
             let whose = move |root: &mut Root, _| {
-                let known = numbers.iter().filter_map(|number| root.whose(number));
+                let known = numbers.iter().filter_map(|number| root.owner_of_number(number));
                 known.map(|customer| (customer.owner, customer.clone())).collect::<BTreeMap<_, _>>()
             };
             let customers = self.ports.accounts.ask(Vec::new(), whose).await?;
@@ -265,7 +270,7 @@ impl Actor for TierWatch {
 
     async fn started(&mut self, scope: &Scope<TierWatch>) -> Result<(), StartError> {
         let mut looking = self.clone();
-        let mut ear = self.ports.committed.ear();
+        let mut listener = self.ports.committed.listen();
         scope.spawn(async move {
             loop {
                 if let Err(error) = looking.look().await {
@@ -273,7 +278,7 @@ impl Actor for TierWatch {
                     looking.state.send_modify(|state| state.last_error = Some(error.to_string()));
                 }
                 tokio::time::sleep(GATHER).await;
-                tokio::time::timeout(LOOK_EVERY, ear.heard()).await.ok();
+                tokio::time::timeout(POLL_INTERVAL, listener.notified()).await.ok();
             }
         });
         Ok(())

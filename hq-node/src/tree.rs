@@ -25,23 +25,23 @@ use std::time::Duration;
 use backoffice::answers::TradeAnswers;
 use backoffice::ledger::TradeLedger;
 use backoffice::now::TradeNow;
-use business::records::Records;
-use business::registering::register;
+use business::records::BusinessRecords;
+use business::registering::register_nodes;
 use chrono::FixedOffset;
-use dataserver::import::records::Importer;
+use dataserver::import::records::RecordImporter;
 use link::admit::Admit;
 use link::apply::{Peer, PeerRole};
-use link::bell::Bell;
 use link::datasets::table::TableDatasets;
 use link::downlinks::{DownlinkSettings, Downlinks};
-use link::intake::{Here, Intake};
+use link::intake::{DocumentIntake, LocalIntake};
+use link::notifier::Notifier;
 use link::transport::Acceptor;
 use messages::v1::catalogue::DATASETS;
 use migrations::database::Database;
-use processing::keeper::Door;
+use processing::ledger_writer::LedgerHandle;
 use processing::machine::root::Root;
 use program::directory::DirectoryCache;
-use program::feature::{Feature, Host, housekeeping};
+use program::feature::{Feature, NodeContext, housekeeping};
 use program::recovery::{self, RestoreSteps, TrailWriter};
 use program::storage::StorageCheck;
 use runtime::clock::Clock;
@@ -53,19 +53,19 @@ use web::server::Serve;
 use web::site::Site;
 
 use crate::cluster::Cluster;
-use crate::cluster::bells::Bells;
-use crate::cluster::gateway::{Answers, Courier};
+use crate::cluster::bells::NotificationRelay;
+use crate::cluster::gateway::{Courier, ResponseRouter};
 use crate::cluster::ingest::{Ingest, IngestPorts};
-use crate::cluster::links::{Links, Others};
+use crate::cluster::links::{GatewayProbe, LinkSharing};
 use crate::cluster::partitions::Partitions;
 use crate::cluster::root::{AnyRoot, RootService};
 use crate::registering::known_nodes;
-use crate::settings::{ProcessRole, Settings};
+use crate::settings::{HqSettings, ProcessRole};
 
 /// Connections that arrive at once when the head office restarts and every store dials.
 const LINK_MAILBOX: usize = 1_024;
 /// Long enough to finish a batch that is being committed.
-const LINK_STOPS_WITHIN: Duration = Duration::from_secs(10);
+const LINK_STOP_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The head office as the nodes below see it.
 pub fn me() -> Peer {
@@ -73,49 +73,49 @@ pub fn me() -> Peer {
 }
 
 /// What the features of a head office share.
-pub struct Ground {
-    pub settings: Settings,
+pub struct HqDeps {
+    pub settings: HqSettings,
     /// The other processes of this head office, if it has several.
     pub cluster: Option<Cluster>,
     /// Rung when this process has published a dataset.
-    pub published: Bell,
+    pub published: Notifier,
     pub trade: watch::Sender<Arc<TradeNow>>,
     /// The time zone in which the chain's day ends last.
     pub last_zone: watch::Sender<Option<FixedOffset>>,
-    pub accounts: Door<Root>,
+    pub accounts: LedgerHandle<Root>,
     /// Set by the catalogue, for the features after it.
-    pub importer: OnceLock<Importer>,
-    pub fleet: fleet::Listening,
+    pub importer: OnceLock<RecordImporter>,
+    pub fleet: fleet::PendingFleet,
 }
 
 /// How the tree is reached from outside.
 #[derive(Clone)]
-pub struct Parts {
+pub struct HqHandles {
     pub http: ActorRef<Serve>,
     pub acceptor: Acceptor,
-    pub accounts: Door<Root>,
+    pub accounts: LedgerHandle<Root>,
     pub site: Site,
-    pub records: Records,
+    pub records: BusinessRecords,
     pub storage: StorageCheck,
 }
 
 /// `admit` decides which stores may link. Fails if NATS cannot be reached or a feature cannot be set up.
 pub async fn tree(
-    settings: &Settings,
-    features: &[Feature<Ground>],
+    settings: &HqSettings,
+    features: &[Feature<HqDeps>],
     database: &Database,
     clock: Clock,
     admit: Arc<dyn Admit>,
-) -> anyhow::Result<(Tree, Parts)> {
+) -> anyhow::Result<(Tree, HqHandles)> {
     let cluster = match &settings.nats {
         Some(nats) => Some(Cluster::connect(nats, &settings.listen).await?),
         None => None,
     };
     let (trade, last_zone, accounts, importer, fleet) = Default::default();
-    let ground = Ground {
+    let deps = HqDeps {
         settings: settings.clone(),
         cluster,
-        published: Bell::new(),
+        published: Notifier::new(),
         trade,
         last_zone,
         accounts,
@@ -125,7 +125,7 @@ pub async fn tree(
     let datasets = Arc::new(TableDatasets::new(database.clone()));
     let directory = DirectoryCache::open(datasets.clone()).await?;
     let clock = clock.following(directory.subscribe());
-    let mut host = Host {
+    let mut context = NodeContext {
         trail: TrailWriter::new(database.clone()),
         restore_steps: RestoreSteps::default(),
         recoveries: Vec::new(),
@@ -133,70 +133,76 @@ pub async fn tree(
         folder: settings.data.clone(),
         database: database.clone(),
         sections: settings.sections.clone(),
-        committed: Bell::new(),
+        committed: Notifier::new(),
         directory,
         datasets,
-        datasets_changed: Bell::new(),
-        apply: Arc::new(TradeLedger::new(false).tells_last_zone(ground.last_zone.clone())),
+        datasets_changed: Notifier::new(),
+        apply: Arc::new(TradeLedger::new(false).tells_last_zone(deps.last_zone.clone())),
         answer: Arc::new(TradeAnswers::new(database.clone(), clock.clone())),
         clock,
     };
-    let http = web::server::grow(&mut host.tree);
-    recovery::datasets::take_part(&host, &DATASETS, ground.published.clone());
-    let storage = housekeeping(&mut host.tree, &settings.data, database);
-    host.tree.child(host.directory.follower(&host.datasets_changed));
-    let (links, site) = host.grow(&settings.name, features, &ground, |host| links(host, &ground, admit))?;
-    let records = Records::new(&host, ground.published.clone());
+    let http = web::server::register(&mut context.tree);
+    recovery::datasets::take_part(&context, &DATASETS, deps.published.clone());
+    let storage = housekeeping(&mut context.tree, &settings.data, database);
+    context.tree.child(context.directory.follower(&context.datasets_changed));
+    let (links, site) = context.register(&settings.name, features, &deps, |context| links(context, &deps, admit))?;
+    let records = BusinessRecords::new(&context, deps.published.clone());
     // The first page after an upgrade already has the whole list of stores.
-    register(&records, &known_nodes(database.clone(), Arc::default()).await?).await?;
-    Ok((host.tree, Parts { http, acceptor: links.reference(), accounts: ground.accounts, site, records, storage }))
+    register_nodes(&records, &known_nodes(database.clone(), Arc::default()).await?).await?;
+    Ok((context.tree, HqHandles { http, acceptor: links.reference(), accounts: deps.accounts, site, records, storage }))
 }
 
-fn links(host: &mut Host, ground: &Ground, admit: Arc<dyn Admit>) -> ChildRef<Downlinks> {
-    let intake: Arc<dyn Intake> = match &ground.cluster {
-        Some(cluster) => Arc::new(processes(host, ground, cluster)),
-        None => Arc::new(Here { database: host.database.clone(), apply: host.apply.clone() }),
+fn links(context: &mut NodeContext, deps: &HqDeps, admit: Arc<dyn Admit>) -> ChildRef<Downlinks> {
+    let intake: Arc<dyn DocumentIntake> = match &deps.cluster {
+        Some(cluster) => Arc::new(processes(context, deps, cluster)),
+        None => Arc::new(LocalIntake { database: context.database.clone(), apply: context.apply.clone() }),
     };
-    let (build, cluster) =
-        (host.downlinks(DownlinkSettings::new(me()).datasets(&DATASETS), admit), ground.cluster.clone());
+    let build = context.downlinks(DownlinkSettings::new(me()).datasets(&DATASETS), admit);
+    let cluster = deps.cluster.clone();
     let downlinks = ChildSpec::of("link/down", "downlinks", move || {
-        let downlinks = build().taken_by(intake.clone());
+        let downlinks = build().with_intake(intake.clone());
         match &cluster {
-            Some(cluster) => downlinks.beside(Arc::new(Others(cluster.clone()))),
+            Some(cluster) => downlinks.with_remote_sessions(Arc::new(GatewayProbe(cluster.clone()))),
             None => downlinks,
         }
     });
-    let tree = host.tree.group("link", Strategy::OneForOne);
-    let downlinks = tree.child(downlinks.mailbox(LINK_MAILBOX, Overflow::Refuse).shutdown_timeout(LINK_STOPS_WITHIN));
-    if let Some(cluster) = ground.cluster.clone() {
-        let links = Links { cluster, own: downlinks.reference(), lives: downlinks.reference() };
+    let tree = context.tree.group("link", Strategy::OneForOne);
+    let downlinks = tree.child(downlinks.mailbox(LINK_MAILBOX, Overflow::Refuse).shutdown_timeout(LINK_STOP_TIMEOUT));
+    if let Some(cluster) = deps.cluster.clone() {
+        let links = LinkSharing { cluster, own: downlinks.reference(), lives: downlinks.reference() };
         tree.child(ChildSpec::of("link/processes", "links", move || links.clone()));
     }
     downlinks
 }
 
 /// Connects this process to the others: requests go to the one that keeps the accounts, documents to the courier.
-fn processes(host: &mut Host, ground: &Ground, cluster: &Cluster) -> Courier {
-    let Host { tree, database, committed, datasets_changed, apply, answer, .. } = host;
+fn processes(context: &mut NodeContext, deps: &HqDeps, cluster: &Cluster) -> Courier {
+    let NodeContext { tree, database, committed, datasets_changed, apply, answer, .. } = context;
     tree.group("processes", Strategy::OneForOne);
-    let bells =
-        Bells { cluster: cluster.clone(), published: ground.published.clone(), changed: datasets_changed.clone() };
+    let bells = NotificationRelay {
+        cluster: cluster.clone(),
+        published: deps.published.clone(),
+        changed: datasets_changed.clone(),
+    };
     tree.child(ChildSpec::of("processes/bells", "bells", move || bells.clone()));
-    if ground.settings.does(ProcessRole::Root) {
-        let (cluster, door, answer) = (cluster.clone(), ground.accounts.clone(), answer.clone());
-        let service = move || RootService::new(cluster.clone(), door.clone(), answer.clone());
+    if deps.settings.does(ProcessRole::Root) {
+        let cluster = cluster.clone();
+        let handle = deps.accounts.clone();
+        let answer = answer.clone();
+        let service = move || RootService::new(cluster.clone(), handle.clone(), answer.clone());
         tree.child(ChildSpec::of("processes/root", "root_service", service));
     }
-    if ground.settings.does(ProcessRole::Ingest) {
-        let (cluster, database) = (cluster.clone(), database.clone());
+    if deps.settings.does(ProcessRole::Ingest) {
+        let cluster = cluster.clone();
+        let database = database.clone();
         let partitions = Partitions { database: database.clone(), cluster: cluster.clone() };
         tree.child(ChildSpec::of("processes/partitions", "partitions", move || partitions.clone()));
         let ports = IngestPorts { cluster, database, apply: apply.clone(), committed: committed.clone() };
         tree.child(ChildSpec::of("processes/ingest", "ingest", move || Ingest::new(ports.clone())));
     }
     let courier = Courier::new(cluster.clone(), database.clone(), apply.clone());
-    let answers = Answers(courier.clone());
+    let answers = ResponseRouter(courier.clone());
     tree.child(ChildSpec::of("processes/answers", "gateway_answers", move || answers.clone()));
-    *answer = Arc::new(AnyRoot::new(cluster.clone(), ground.accounts.clone(), answer.clone()));
+    *answer = Arc::new(AnyRoot::new(cluster.clone(), deps.accounts.clone(), answer.clone()));
     courier
 }

@@ -70,7 +70,8 @@ fn export(count: usize) -> usize {
 
 /// The smaller count must fill every block and buffer.
 fn assert_flat(what: &str, counts: [usize; 2], peak: impl Fn(usize) -> usize) {
-    let ([small, large], added) = (counts.map(peak), (counts[1] - counts[0]) * NAME_BYTES);
+    let [small, large] = counts.map(peak);
+    let added = (counts[1] - counts[0]) * NAME_BYTES;
     assert!(large < small + added / 2, "{what}: {added} more bytes of names took the heap from {small} to {large}");
 }
 

@@ -10,7 +10,7 @@ use sea_orm::{DatabaseConnection, DbErr};
 pub const BEFORE_UPGRADE: &str = ".before-upgrade";
 
 /// `file` with `end` appended to its name.
-pub(crate) fn beside(file: &Path, end: &str) -> PathBuf {
+pub(crate) fn with_suffix(file: &Path, end: &str) -> PathBuf {
     let mut name = file.as_os_str().to_owned();
     name.push(end);
     PathBuf::from(name)
@@ -19,7 +19,7 @@ pub(crate) fn beside(file: &Path, end: &str) -> PathBuf {
 /// Writes a snapshot of a database to a file that only its owner can read, atomically.
 pub async fn copy_database(database: &DatabaseConnection, to: &Path) -> Result<(), DbErr> {
     use std::os::unix::fs::OpenOptionsExt;
-    let begun = beside(to, ".new");
+    let begun = with_suffix(to, ".new");
     let failed = |error: io::Error| DbErr::Custom(format!("{}: {error}", to.display()));
     File::options().write(true).create(true).truncate(true).mode(0o600).open(&begun).map_err(failed)?;
     crate::run(database, "VACUUM INTO $1", [begun.display().to_string().into()]).await?;

@@ -18,7 +18,7 @@ const PADDED_ROWS: [usize; 3] = [1, 16, INSERT_ROWS_MAX];
 /// Describes an insert or upsert. A row's values come in the order `key`, `new`, `add`, `replace`. Table and column
 /// names are constants in the source, never outside input.
 #[derive(Debug)]
-pub struct Shape {
+pub struct UpsertSpec {
     pub table: &'static str,
     /// The conflict key. If empty, a duplicate row is an error.
     pub key: &'static [&'static str],
@@ -30,15 +30,15 @@ pub struct Shape {
     pub replace: &'static [&'static str],
 }
 
-impl Shape {
+impl UpsertSpec {
     /// A plain insert.
-    pub const fn new(table: &'static str, new: &'static [&'static str]) -> Shape {
-        Shape { table, key: &[], new, add: &[], replace: &[] }
+    pub const fn new(table: &'static str, new: &'static [&'static str]) -> UpsertSpec {
+        UpsertSpec { table, key: &[], new, add: &[], replace: &[] }
     }
 
     /// An upsert that adds to existing totals.
-    pub const fn sums(table: &'static str, key: &'static [&'static str], add: &'static [&'static str]) -> Shape {
-        Shape { table, key, new: &[], add, replace: &[] }
+    pub const fn sums(table: &'static str, key: &'static [&'static str], add: &'static [&'static str]) -> UpsertSpec {
+        UpsertSpec { table, key, new: &[], add, replace: &[] }
     }
 
     /// The number of values in a row.
@@ -83,14 +83,14 @@ pub fn places(sql: &mut String, backend: DbBackend, rows: usize, width: usize) {
 }
 
 /// Write rows, given as a flat list of values in column order.
-pub async fn write(transaction: &DatabaseTransaction, shape: &Shape, values: Vec<Value>) -> Result<(), DbErr> {
+pub async fn write(transaction: &DatabaseTransaction, shape: &UpsertSpec, values: Vec<Value>) -> Result<(), DbErr> {
     let mut writes = Writes::new(transaction);
     add(&mut writes, shape, values).await?;
     writes.flush().await
 }
 
 /// Like [`write`], as part of a batch of writes.
-pub async fn add(writes: &mut Writes<'_>, shape: &Shape, values: Vec<Value>) -> Result<(), DbErr> {
+pub async fn add(writes: &mut Writes<'_>, shape: &UpsertSpec, values: Vec<Value>) -> Result<(), DbErr> {
     let width = shape.width();
     let backend = writes.transaction().get_database_backend();
     if backend == DbBackend::Postgres {
@@ -111,7 +111,7 @@ pub async fn add(writes: &mut Writes<'_>, shape: &Shape, values: Vec<Value>) -> 
 
 /// Rows are padded to one of a few counts. A batch then has a text that SQLite has compiled before, though no two
 /// receipts have the same number of lines.
-fn by_rows(shape: &Shape, mut values: Vec<Value>, width: usize) -> Statement {
+fn by_rows(shape: &UpsertSpec, mut values: Vec<Value>, width: usize) -> Statement {
     dates_as_text(&mut values);
     let count = values.len() / width;
     let padded = PADDED_ROWS.into_iter().find(|padded| *padded >= count).unwrap_or(count);
@@ -138,13 +138,16 @@ fn dates_as_text(values: &mut [Value]) {
     }
 }
 
-fn by_columns(shape: &Shape, values: Vec<Value>) -> Result<Statement, DbErr> {
+fn by_columns(shape: &UpsertSpec, values: Vec<Value>) -> Result<Statement, DbErr> {
     let width = shape.width();
     let mut columns: Vec<Vec<Value>> = (0..width).map(|_| Vec::with_capacity(values.len() / width)).collect();
     for (place, value) in values.into_iter().enumerate() {
         columns[place % width].push(value);
     }
-    let (mut picked, mut arrays, mut named, mut bound) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+    let mut picked = Vec::new();
+    let mut arrays = Vec::new();
+    let mut named = Vec::new();
+    let mut bound = Vec::new();
     let mut bind = |name: String, column: Vec<Value>| {
         let (kind, word) = kind_of(&column[0])?;
         bound.push(Value::Array(kind, Some(Box::new(column))));
@@ -164,7 +167,9 @@ fn by_columns(shape: &Shape, values: Vec<Value>) -> Result<Statement, DbErr> {
         }
         bind(format!("c{number}"), column)?;
     }
-    let (picked, arrays, named) = (picked.join(","), arrays.join(","), named.join(","));
+    let picked = picked.join(",");
+    let arrays = arrays.join(",");
+    let named = named.join(",");
     let rows = format!("SELECT {picked} FROM UNNEST({arrays}) AS r({named})");
     Ok(Statement::from_sql_and_values(DbBackend::Postgres, shape.sql(&rows), bound))
 }

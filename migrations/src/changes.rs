@@ -6,8 +6,8 @@ use sea_orm::{DatabaseTransaction, DbErr, Value as SqlValue};
 use serde_json::{Map, Value, json};
 use uuid::Uuid;
 
-use crate::bulk::{self, Shape};
-use crate::trail::{self, Action, Logged, Redo};
+use crate::bulk::{self, UpsertSpec};
+use crate::trail::{self, LogColumns, Redo, TrailAction};
 
 /// Stands for a value whose name ends in `_hash`.
 pub const HIDDEN: &str = "••••";
@@ -16,7 +16,7 @@ pub const HIDDEN: &str = "••••";
 pub const LISTED_MAX: usize = 50;
 
 #[derive(Clone, Debug, Default)]
-pub struct Change {
+pub struct LoggedChange {
     /// "items", "users" and so on. It decides who may read the entry.
     pub area: &'static str,
     /// The key of what was changed.
@@ -34,9 +34,9 @@ pub struct Change {
     pub trail_fields: Map<String, Value>,
 }
 
-impl Change {
+impl LoggedChange {
     /// Compares two JSON objects; null stands for a record that does not exist.
-    pub fn between(area: &'static str, subject: &str, before: &Value, after: &Value) -> Change {
+    pub fn between(area: &'static str, subject: &str, before: &Value, after: &Value) -> LoggedChange {
         let names = [before, after].into_iter().filter_map(Value::as_object).flat_map(Map::keys);
         let field = |name: &String| match name.strip_suffix("_hash") {
             Some(secret) => (secret.to_owned(), json!([before, after].map(|it| it[name].as_str().map(|_| HIDDEN)))),
@@ -49,19 +49,20 @@ impl Change {
         };
         let name = after["name"].as_str().or(before["name"].as_str()).unwrap_or_default().to_owned();
         let fields = names.filter(|name| before[name] != after[name]).map(field).collect();
-        Change { area, subject: subject.to_owned(), name, action, fields, ..Change::default() }
+        LoggedChange { area, subject: subject.to_owned(), name, action, fields, ..LoggedChange::default() }
     }
 
     #[must_use]
-    pub fn redone_by(self, redo: Redo) -> Change {
-        Change { redo: Some(redo), ..self }
+    pub fn redone_by(self, redo: Redo) -> LoggedChange {
+        LoggedChange { redo: Some(redo), ..self }
     }
 
-    fn as_action(&self, who: &str) -> Action {
+    fn as_action(&self, who: &str) -> TrailAction {
         let subject = format!("{} {}", self.subject, self.name);
-        let action = Action::new(self.area, self.action, subject.trim()).by(who);
-        let logged = || Logged { subject: self.subject.clone(), name: self.name.clone(), store: self.store.clone() };
-        Action {
+        let action = TrailAction::new(self.area, self.action, subject.trim()).by(who);
+        let logged =
+            || LogColumns { subject: self.subject.clone(), name: self.name.clone(), store: self.store.clone() };
+        TrailAction {
             redo: self.redo.clone(),
             logged: self.redo.is_some().then(logged),
             ..action.with_fields(&self.fields).with_fields(&self.trail_fields)
@@ -69,17 +70,17 @@ impl Change {
     }
 
     /// The same for a record with a list `stores`. The change is a store's if that was its only one, before and after.
-    pub fn among_stores(area: &'static str, subject: &str, before: &Value, after: &Value) -> Change {
-        let mut lists = [before, after].into_iter().filter(|it| !it.is_null()).map(|it| &it["stores"]);
+    pub fn among_stores(area: &'static str, subject: &str, before: &Value, after: &Value) -> LoggedChange {
+        let mut lists = [before, after].into_iter().filter(|value| !value.is_null()).map(|value| &value["stores"]);
         let only = lists.next().filter(|first| first[1].is_null() && lists.all(|other| other == *first));
         let store = only.and_then(|only| only[0].as_str()).unwrap_or_default().to_owned();
-        Change { store, ..Change::between(area, subject, before, after) }
+        LoggedChange { store, ..LoggedChange::between(area, subject, before, after) }
     }
 }
 
 /// Puts an action that was redone after a restore back into the log, if it was there.
-pub async fn write_again(db: &impl sea_orm::ConnectionTrait, action: &Action) -> Result<(), DbErr> {
-    let Some(Logged { subject, name, store }) = &action.logged else { return Ok(()) };
+pub async fn write_again(db: &impl sea_orm::ConnectionTrait, action: &TrailAction) -> Result<(), DbErr> {
+    let Some(LogColumns { subject, name, store }) = &action.logged else { return Ok(()) };
     let insert = "INSERT INTO change_log (id, at_ms, who, area, subject, name, store, action, fields) \
                   VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT DO NOTHING";
     let fields = json!(action.fields).to_string();
@@ -95,24 +96,25 @@ pub async fn write(
     transaction: &DatabaseTransaction,
     who: &str,
     at_ms: i64,
-    changes: impl IntoIterator<Item = Change>,
+    changes: impl IntoIterator<Item = LoggedChange>,
 ) -> Result<(), DbErr> {
     let mut rows: Vec<SqlValue> = Vec::new();
     let mut counted: BTreeMap<&str, usize> = BTreeMap::new();
-    let changes = Vec::from_iter(changes.into_iter().filter(|it| it.action != "changed" || !it.fields.is_empty()));
+    let changes =
+        Vec::from_iter(changes.into_iter().filter(|change| change.action != "changed" || !change.fields.is_empty()));
     for (nth, change) in changes.into_iter().enumerate() {
         if nth < LISTED_MAX || change.redo.is_some() {
             trail::write(transaction, &change.as_action(who)).await?;
         } else {
             *counted.entry(change.area).or_default() += 1;
         }
-        let Change { area, subject, name, store, action, fields, .. } = change;
+        let LoggedChange { area, subject, name, store, action, fields, .. } = change;
         rows.extend([Uuid::now_v7().simple().to_string().into(), at_ms.into()]);
         let texts = [who, area, &subject, &name, &store, action, &Value::Object(fields).to_string()];
         rows.extend(texts.map(|text| crate::storable(text.into())));
     }
     for (area, count) in counted {
-        trail::write(transaction, &Action::new(area, "more_of_the_same", &count.to_string()).by(who)).await?;
+        trail::write(transaction, &TrailAction::new(area, "more_of_the_same", &count.to_string()).by(who)).await?;
     }
     bulk::write(transaction, &CHANGE_LOG, rows).await
 }
@@ -142,5 +144,5 @@ pub fn undone(current: &Value, fields: &Map<String, Value>) -> Option<Value> {
     Some(record.into())
 }
 
-const CHANGE_LOG: Shape =
-    Shape::new("change_log", &["id", "at_ms", "who", "area", "subject", "name", "store", "action", "fields"]);
+const CHANGE_LOG: UpsertSpec =
+    UpsertSpec::new("change_log", &["id", "at_ms", "who", "area", "subject", "name", "store", "action", "fields"]);

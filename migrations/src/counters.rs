@@ -6,16 +6,16 @@
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr};
 use serde::{Deserialize, Serialize};
 
-use crate::trail::{self, Action, Redo};
+use crate::trail::{self, Redo, TrailAction};
 use crate::{rows, run};
 
-/// The kind of [`Redo`] whose state is a [`Taken`].
+/// The kind of [`Redo`] whose state is a [`TakenNumber`].
 pub const REDO: &str = "counter";
 /// How many numbers a restore leaves out.
 pub const JUMP: u32 = 1_000;
 
 #[derive(Debug, Serialize, Deserialize)]
-pub struct Taken {
+pub struct TakenNumber {
     name: String,
     number: i64,
 }
@@ -30,12 +30,13 @@ pub async fn next(transaction: &DatabaseTransaction, name: &str, highest_used: i
     let upsert = "INSERT INTO counter VALUES ($1, $2, $3) \
                   ON CONFLICT (name) DO UPDATE SET last = excluded.last, restores = excluded.restores";
     run(transaction, upsert, [name.into(), number.into(), restores.into()]).await?;
-    trail::write(transaction, &Action::unlisted(Redo::step(REDO, &Taken { name: name.to_owned(), number }))).await?;
+    trail::write(transaction, &TrailAction::unlisted(Redo::step(REDO, &TakenNumber { name: name.to_owned(), number })))
+        .await?;
     Ok(number)
 }
 
 /// Moves a counter past a number that it gave before a restore.
-pub async fn take_again(db: &impl ConnectionTrait, taken: Taken) -> Result<(), DbErr> {
+pub async fn take_again(db: &impl ConnectionTrait, taken: TakenNumber) -> Result<(), DbErr> {
     let upsert = "INSERT INTO counter VALUES ($1, $2, 0) \
                   ON CONFLICT (name) DO UPDATE SET last = excluded.last WHERE counter.last < excluded.last";
     run(db, upsert, [taken.name.into(), taken.number.into()]).await.map(drop)

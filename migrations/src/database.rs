@@ -31,8 +31,8 @@ const MIGRATE: &str = "migrate";
 /// How long others wait for a process that died while it held the lease.
 const MIGRATE_LEASE: Duration = Duration::from_secs(10);
 /// How long a start waits while another process brings the schema up to date.
-const MIGRATE_WITHIN: Duration = Duration::from_secs(120);
-const MIGRATE_LOOKS: Duration = Duration::from_millis(200);
+const MIGRATE_TIMEOUT: Duration = Duration::from_secs(120);
+const MIGRATE_POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// What an operator is told to do about a server's damaged database.
 pub const RESTORE_ADVICE: &str =
@@ -111,7 +111,7 @@ impl Database {
 
     /// Open for a command that may run alongside a node of another version. A missing database is created; an older one
     /// is not upgraded, and gives an error.
-    pub async fn open_beside<M: NodeSchema>(at: &Location) -> Result<Database, DbErr> {
+    pub async fn open_without_upgrade<M: NodeSchema>(at: &Location) -> Result<Database, DbErr> {
         let pool = match at {
             Location::File(file) if !file.is_file() => return Database::open::<M>(at).await,
             Location::File(file) => connect_file::<M>(file, WRITER).await.map_err(explain_damage)?,
@@ -265,7 +265,7 @@ async fn connect_file<M: NodeSchema>(file: &Path, pool: PoolSize) -> Result<Data
 
 /// Copy the database so that the upgrade can be rolled back. The node starts even if there is no room for the copy.
 async fn keep_copy(writer: &DatabaseConnection, file: &Path) {
-    let copy = backup::beside(file, backup::BEFORE_UPGRADE);
+    let copy = backup::with_suffix(file, backup::BEFORE_UPGRADE);
     match backup::copy_database(writer, &copy).await {
         Ok(()) => tracing::info!(copy = %copy.display(), "upgrading the database; a backup is kept beside it"),
         Err(error) => tracing::error!(%error, "upgrading the database without a backup"),
@@ -336,7 +336,7 @@ async fn migrate<M: NodeSchema>(pool: &DatabaseConnection) -> Result<(), DbErr> 
     lease::make_table(pool).await?;
     lease::offer(pool, &[MIGRATE.to_owned()]).await?;
     let holder = format!("process {} ({:016x})", std::process::id(), rand::random::<u64>());
-    let until = Instant::now() + MIGRATE_WITHIN;
+    let until = Instant::now() + MIGRATE_TIMEOUT;
     loop {
         if let Some(fence) = lease::take(pool, MIGRATE, &holder, MIGRATE_LEASE, 1).await?.into_iter().next() {
             let done = upgrade::<M>(pool, Some(&fence)).await;
@@ -348,10 +348,10 @@ async fn migrate<M: NodeSchema>(pool: &DatabaseConnection) -> Result<(), DbErr> 
             let holder = held.map_or_else(String::new, |lease| lease.holder);
             return Err(DbErr::Custom(format!(
                 "{holder} has been upgrading the database for {} seconds: check what it waits for, then start again",
-                MIGRATE_WITHIN.as_secs()
+                MIGRATE_TIMEOUT.as_secs()
             )));
         }
-        tokio::time::sleep(MIGRATE_LOOKS).await;
+        tokio::time::sleep(MIGRATE_POLL_INTERVAL).await;
     }
 }
 

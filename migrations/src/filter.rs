@@ -5,18 +5,18 @@ use sea_orm::{ConnectionTrait, DbBackend, Value};
 const SEARCH_CHARS_MAX: usize = 200;
 
 #[derive(Debug)]
-pub struct Filter {
+pub struct SqlFilter {
     pub sql: String,
     pub values: Vec<Value>,
 }
 
-impl Default for Filter {
-    fn default() -> Filter {
-        Filter { sql: "1 = 1".to_owned(), values: Vec::new() }
+impl Default for SqlFilter {
+    fn default() -> SqlFilter {
+        SqlFilter { sql: "1 = 1".to_owned(), values: Vec::new() }
     }
 }
 
-impl Filter {
+impl SqlFilter {
     /// Binds a value, and returns its placeholder.
     pub fn bind(&mut self, value: impl Into<Value>) -> String {
         self.values.push(value.into());

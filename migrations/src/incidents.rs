@@ -3,7 +3,7 @@
 use sea_orm::{DatabaseTransaction, DbErr, Value};
 use uuid::Uuid;
 
-use crate::bulk::{self, Shape};
+use crate::bulk::{self, UpsertSpec};
 
 /// An incident's row. The id is derived from the kind, subject and cause, which makes the insert idempotent. Store,
 /// till and `at_ms` are those of the cause, such as a receipt.
@@ -23,4 +23,5 @@ pub async fn write(transaction: &DatabaseTransaction, rows: Vec<Value>) -> Resul
     bulk::write(transaction, &INCIDENT, rows).await
 }
 
-const INCIDENT: Shape = Shape { key: &["id"], ..Shape::new("incident", &["at_ms", "store", "till", "kind", "text"]) };
+const INCIDENT: UpsertSpec =
+    UpsertSpec { key: &["id"], ..UpsertSpec::new("incident", &["at_ms", "store", "till", "kind", "text"]) };

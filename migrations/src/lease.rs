@@ -41,14 +41,14 @@ pub struct Lease {
 /// Another process holds the lease by now.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the lease \"{role}\" has gone to another process: nothing is written under the old one")]
-pub struct Fenced {
+pub struct LeaseLost {
     pub role: String,
 }
 
 #[derive(Debug, thiserror::Error)]
 pub enum FenceError {
     #[error(transparent)]
-    Fenced(#[from] Fenced),
+    Fenced(#[from] LeaseLost),
     #[error(transparent)]
     Database(#[from] DbErr),
 }
@@ -62,7 +62,7 @@ impl Fence {
         let sql = format!("SELECT 1 AS one FROM lease WHERE role = $1 AND fence = $2{lock}");
         let values = [Value::from(self.role.as_str()), self.fence.into()];
         let held = transaction.query_one_raw(Statement::from_sql_and_values(backend, sql, values)).await?;
-        held.map(|_| ()).ok_or_else(|| Fenced { role: self.role.clone() }.into())
+        held.map(|_| ()).ok_or_else(|| LeaseLost { role: self.role.clone() }.into())
     }
 }
 
@@ -101,7 +101,8 @@ pub async fn take(
     max: u64,
 ) -> Result<Vec<Fence>, DbErr> {
     let backend = database.get_database_backend();
-    let (now, lock) = (now(backend), if backend == DbBackend::Postgres { " FOR UPDATE SKIP LOCKED" } else { "" });
+    let now = now(backend);
+    let lock = if backend == DbBackend::Postgres { " FOR UPDATE SKIP LOCKED" } else { "" };
     let sql = format!(
         "UPDATE lease SET holder = $1, fence = fence + 1, expires_ms = {now} + $2 WHERE role IN (SELECT role FROM lease \
          WHERE substr(role, 1, {length}) = $3 AND expires_ms <= {now} ORDER BY role LIMIT {max}{lock}) \

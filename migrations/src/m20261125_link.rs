@@ -1,4 +1,4 @@
-//! Tables of the link: the outbox, what was received, datasets, and who may link. The rules are in `actors/link`.
+//! Tables of the link: the outbox, what was received, datasets, and who may link. The rules are in `actors/core/link`.
 
 use sea_orm_migration::prelude::*;
 use sea_orm_migration::schema::{

@@ -1,6 +1,6 @@
 //! What a node needs when a database was restored from an older copy: documents that were acknowledged or received,
 //! kept for a while in compressed blocks; which databases a peer had; and how far a recovery has come. The rules are in
-//! `actors/link`.
+//! `actors/core/link`.
 
 use sea_orm_migration::prelude::*;
 use sea_orm_migration::schema::{big_integer, big_integer_null, binary, boolean, integer, string};

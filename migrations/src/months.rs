@@ -22,9 +22,9 @@ const STORE_PARTS: u32 = 4;
 /// How many months back get partitions of their own when a database is converted.
 const CONVERTED_MAX: u32 = 120;
 /// Limits how long writers are blocked. After a timeout the next run tries again.
-const LOCK_WITHIN: &str = "SET LOCAL lock_timeout = '5s'";
+const LOCK_TIMEOUT: &str = "SET LOCAL lock_timeout = '5s'";
 
-struct Table {
+struct MonthlyTable {
     name: &'static str,
     key: &'static str,
     by_store: bool,
@@ -32,8 +32,8 @@ struct Table {
     indexes: &'static [(&'static str, &'static str, &'static str)],
 }
 
-const TABLES: [Table; 6] = [
-    Table {
+const TABLES: [MonthlyTable; 6] = [
+    MonthlyTable {
         name: "receipt",
         key: "uid, store, business_day",
         by_store: true,
@@ -51,15 +51,15 @@ const TABLES: [Table; 6] = [
     sums("sales_customer", "number, asset, business_day, store"),
 ];
 
-const fn sums(name: &'static str, key: &'static str) -> Table {
-    Table { name, key, by_store: false, indexes: &[] }
+const fn sums(name: &'static str, key: &'static str) -> MonthlyTable {
+    MonthlyTable { name, key, by_store: false, indexes: &[] }
 }
 
 /// Convert the unpartitioned tables into partitioned ones, keeping their rows.
 pub async fn convert(connection: &impl ConnectionTrait) -> Result<(), DbErr> {
     let today = today(connection).await?;
     for table in &TABLES {
-        let Table { name, key, indexes, .. } = table;
+        let MonthlyTable { name, key, indexes, .. } = table;
         let mut steps = vec![
             format!("ALTER TABLE {name} RENAME TO {name}_before"),
             format!("ALTER TABLE {name}_before DROP CONSTRAINT {name}_pkey"),
@@ -91,16 +91,16 @@ pub async fn convert(connection: &impl ConnectionTrait) -> Result<(), DbErr> {
 }
 
 /// Create the missing months around today. Returns how many partitions were created.
-pub async fn keep(database: &DatabaseConnection) -> Result<u32, DbErr> {
+pub async fn create_partitions(database: &DatabaseConnection) -> Result<u32, DbErr> {
     if database.get_database_backend() != DbBackend::Postgres {
         return Ok(0);
     }
     let today = today(database).await?;
-    keep_around(database, today).await
+    create_partitions_around(database, today).await
 }
 
-/// Like [`keep`], for a given date.
-pub async fn keep_around(database: &DatabaseConnection, today: NaiveDate) -> Result<u32, DbErr> {
+/// Like [`create_partitions`], for a given date.
+pub async fn create_partitions_around(database: &DatabaseConnection, today: NaiveDate) -> Result<u32, DbErr> {
     let mut made = 0;
     for table in &TABLES {
         for month in around(today) {
@@ -112,11 +112,11 @@ pub async fn keep_around(database: &DatabaseConnection, today: NaiveDate) -> Res
     Ok(made)
 }
 
-async fn make(database: &DatabaseConnection, table: &Table, month: NaiveDate) -> Result<bool, DbErr> {
+async fn make(database: &DatabaseConnection, table: &MonthlyTable, month: NaiveDate) -> Result<bool, DbErr> {
     let name = table.name;
     let transaction = begin_deferred(database).await?;
     // One process at a time, and in the order in which writers lock.
-    run(&transaction, &[LOCK_WITHIN.to_owned(), format!("LOCK TABLE ONLY {name} IN ACCESS EXCLUSIVE MODE")]).await?;
+    run(&transaction, &[LOCK_TIMEOUT.to_owned(), format!("LOCK TABLE ONLY {name} IN ACCESS EXCLUSIVE MODE")]).await?;
     if is_there(&transaction, table, month).await? {
         return Ok(false);
     }
@@ -144,13 +144,13 @@ fn word(month: NaiveDate) -> String {
     format!("{:04}_{:02}", month.year(), month.month())
 }
 
-fn month_part(table: &Table, month: NaiveDate) -> Vec<String> {
+fn month_part(table: &MonthlyTable, month: NaiveDate) -> Vec<String> {
     let bounds = format!("FOR VALUES FROM ('{month}') TO ('{}')", month + Months::new(1));
     part(table, &word(month), &bounds)
 }
 
-fn part(table: &Table, which: &str, bounds: &str) -> Vec<String> {
-    let Table { name, by_store, .. } = table;
+fn part(table: &MonthlyTable, which: &str, bounds: &str) -> Vec<String> {
+    let MonthlyTable { name, by_store, .. } = table;
     if !by_store {
         return vec![format!("CREATE TABLE {name}_{which} PARTITION OF {name} {bounds}")];
     }
@@ -164,7 +164,7 @@ fn part(table: &Table, which: &str, bounds: &str) -> Vec<String> {
     std::iter::once(whole).chain(by_store).collect()
 }
 
-async fn is_there(connection: &impl ConnectionTrait, table: &Table, month: NaiveDate) -> Result<bool, DbErr> {
+async fn is_there(connection: &impl ConnectionTrait, table: &MonthlyTable, month: NaiveDate) -> Result<bool, DbErr> {
     let asked = format!("SELECT to_regclass('{}_{}') IS NOT NULL", table.name, word(month));
     one(connection, &asked).await
 }

@@ -19,7 +19,7 @@ pub const LOG_ONLY: &str = "log_only";
 /// Nodes read the actions of their earlier versions, so fields may only be added, with defaults.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Action {
+pub struct TrailAction {
     /// Ids sort by time.
     pub id: String,
     /// By the machine's clock.
@@ -38,13 +38,13 @@ pub struct Action {
     pub fields: Map<String, Value>,
     /// An action that was in the log of changes goes there again when it is redone.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub logged: Option<Logged>,
+    pub logged: Option<LogColumns>,
     pub redo: Option<Redo>,
 }
 
-/// The columns of the log of changes that an [`Action`] does not have.
+/// The columns of the log of changes that an [`TrailAction`] does not have.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Logged {
+pub struct LogColumns {
     pub subject: String,
     pub name: String,
     pub store: String,
@@ -90,37 +90,37 @@ fn abridged(value: &Value) -> Value {
     }
 }
 
-impl Action {
+impl TrailAction {
     /// Texts are cut to 2,000 characters.
-    pub fn new(area: &str, verb: &str, subject: &str) -> Action {
-        Action {
+    pub fn new(area: &str, verb: &str, subject: &str) -> TrailAction {
+        TrailAction {
             id: Uuid::now_v7().simple().to_string(),
             at_ms: chrono::Utc::now().timestamp_millis(),
             area: area.to_owned(),
             verb: shortened(verb),
             subject: shortened(subject),
-            ..Action::default()
+            ..TrailAction::default()
         }
     }
 
     /// Bookkeeping that is redone without a word.
-    pub fn unlisted(redo: Redo) -> Action {
-        Action::new("", "", "").redone_by(redo)
+    pub fn unlisted(redo: Redo) -> TrailAction {
+        TrailAction::new("", "", "").redone_by(redo)
     }
 
     #[must_use]
-    pub fn by(self, who: &str) -> Action {
-        Action { who: shortened(who), ..self }
+    pub fn by(self, who: &str) -> TrailAction {
+        TrailAction { who: shortened(who), ..self }
     }
 
     #[must_use]
-    pub fn with_details(self, details: &str) -> Action {
-        Action { details: shortened(details), ..self }
+    pub fn with_details(self, details: &str) -> TrailAction {
+        TrailAction { details: shortened(details), ..self }
     }
 
     /// Lists are cut to 200 items.
     #[must_use]
-    pub fn with_fields(mut self, fields: &Map<String, Value>) -> Action {
+    pub fn with_fields(mut self, fields: &Map<String, Value>) -> TrailAction {
         self.fields.extend(fields.iter().map(|(name, values)| (name.clone(), abridged(values))));
         self
     }
@@ -130,7 +130,7 @@ impl Action {
     }
 
     /// What is too large is left out.
-    fn fitted(&self) -> Action {
+    fn fitted(&self) -> TrailAction {
         let mut action = self.clone();
         action.redo.take_if(|redo| redo.state.get().len() > ACTION_BYTES_MAX);
         if action.to_json().len() > ACTION_BYTES_MAX {
@@ -143,14 +143,14 @@ impl Action {
     }
 
     #[must_use]
-    pub fn redone_by(self, redo: Redo) -> Action {
-        Action { redo: Some(redo), ..self }
+    pub fn redone_by(self, redo: Redo) -> TrailAction {
+        TrailAction { redo: Some(redo), ..self }
     }
 }
 
 /// Call it in the transaction of the action itself, or after that has been committed. Returns false if the trail has
 /// the action already.
-pub async fn write(db: &impl ConnectionTrait, action: &Action) -> Result<bool, DbErr> {
+pub async fn write(db: &impl ConnectionTrait, action: &TrailAction) -> Result<bool, DbErr> {
     let mut body = action.to_json();
     let fitted = (body.len() > ACTION_BYTES_MAX).then(|| action.fitted());
     if let Some(fitted) = &fitted {

@@ -48,7 +48,8 @@ impl<'t> Writes<'t> {
             return Ok(());
         }
         self.waiting = 0;
-        let (sql, values) = (std::mem::take(&mut self.sql), std::mem::take(&mut self.values));
+        let sql = std::mem::take(&mut self.sql);
+        let values = std::mem::take(&mut self.values);
         self.transaction.execute_raw(Statement::from_sql_and_values(DbBackend::Sqlite, sql, values)).await.map(|_| ())
     }
 }

@@ -2,7 +2,7 @@
 
 #![allow(clippy::unwrap_used, reason = "a test binary: a failed step is a failed test")]
 
-use migrations::bulk::{self, Shape};
+use migrations::bulk::{self, UpsertSpec};
 use migrations::database::Database;
 use migrations::writes::Writes;
 use migrations::{AccountsMigrator, m20261126_accounts};
@@ -116,7 +116,7 @@ async fn an_account_book_of_the_first_release_is_kept_to_go_back_to() {
 
 #[tokio::test]
 async fn a_bulk_write_stores_its_rows_and_none_of_their_padding() {
-    const SUMS: Shape = Shape::sums("sums", &["id"], &["amount"]);
+    const SUMS: UpsertSpec = UpsertSpec::sums("sums", &["id"], &["amount"]);
     let folder = tempfile::tempdir().unwrap();
     let database = Database::open_sqlite::<migrations::TillMigrator>(&folder.path().join("till.sqlite")).await.unwrap();
     let transaction = database.begin().await.unwrap();

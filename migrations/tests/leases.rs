@@ -151,7 +151,7 @@ async fn fault_f32_two_that_start_together_migrate_once() {
     let folder = tempfile::tempdir().unwrap();
     let at = scratch::location(folder.path(), "together.sqlite").await;
     if matches!(at, Location::File(_)) {
-        // A file is opened by one process: `runtime::claim`.
+        // A file is opened by one process: `runtime::node_lock`.
         return;
     }
     let starts = (0..4).map(|_| async { Database::open::<ServerMigrator>(&at).await });

@@ -68,8 +68,8 @@ async fn what_was_in_one_piece_is_put_into_months_and_what_comes_later_finds_its
     // A till whose clock is wrong, and then the month comes.
     sell(&database, "S2", 1, "2099-06-30").await;
     sell(&database, "S2", 2, "2099-08-01").await;
-    assert_eq!(months::keep_around(&database, day("2099-04-30")).await.unwrap(), 6 * 5);
-    assert_eq!(months::keep_around(&database, day("2099-04-30")).await.unwrap(), 0, "they are there");
+    assert_eq!(months::create_partitions_around(&database, day("2099-04-30")).await.unwrap(), 6 * 5);
+    assert_eq!(months::create_partitions_around(&database, day("2099-04-30")).await.unwrap(), 0, "they are there");
     let moved = "receipt_2025_12 1\nreceipt_2026_01 2\nreceipt_2099_05 1\nreceipt_2099_06 1\nreceipt_other 1\n";
     assert_eq!(lie(&database).await, moved);
     database.close().await.unwrap();
@@ -79,7 +79,7 @@ async fn what_was_in_one_piece_is_put_into_months_and_what_comes_later_finds_its
 async fn a_day_is_read_from_its_month_and_a_store_from_its_part() {
     let folder = tempfile::tempdir().unwrap();
     let Some(database) = in_months(&folder).await else { return };
-    months::keep_around(&database, day("2026-03-15")).await.unwrap();
+    months::create_partitions_around(&database, day("2026-03-15")).await.unwrap();
     let read = async |condition: &str| {
         let sql = format!("EXPLAIN SELECT count(*) FROM receipt WHERE {condition}");
         let plan = database.query_all_raw(Statement::from_string(DbBackend::Postgres, sql)).await.unwrap();
@@ -98,7 +98,10 @@ async fn processes_that_make_months_together_make_each_once() {
     let folder = tempfile::tempdir().unwrap();
     let Some(database) = in_months(&folder).await else { return };
     let today = day("2031-07-31");
-    let (one, two) = tokio::join!(months::keep_around(&database, today), months::keep_around(&database, today));
+    let (one, two) = tokio::join!(
+        months::create_partitions_around(&database, today),
+        months::create_partitions_around(&database, today)
+    );
     assert_eq!(one.unwrap() + two.unwrap(), 6 * 5);
     database.close().await.unwrap();
 }
@@ -107,6 +110,6 @@ async fn processes_that_make_months_together_make_each_once() {
 async fn a_file_has_no_months() {
     let folder = tempfile::tempdir().unwrap();
     let database = Database::open_sqlite::<ServerMigrator>(&folder.path().join("file.sqlite")).await.unwrap();
-    assert_eq!(months::keep(&database.writer).await.unwrap(), 0);
+    assert_eq!(months::create_partitions(&database.writer).await.unwrap(), 0);
     database.close().await.unwrap();
 }

@@ -5,7 +5,7 @@
 //! devices are not nodes and survive that, like devices on a counter.
 
 pub mod accounts;
-pub mod desk;
+pub mod emulated_devices;
 pub mod hq;
 pub mod look;
 mod options;
@@ -36,7 +36,7 @@ use runtime::reference::{ActorRef, SendError};
 use till::{SagaStep, StepHook, TillSettings};
 use tokio_util::sync::CancellationToken;
 
-use desk::Desk;
+use emulated_devices::EmulatedDevices;
 pub use options::ChainOptions;
 
 use crate::node_thread::NodeThread;
@@ -47,7 +47,7 @@ pub const HQ: &str = "hq";
 /// Lines within one process are redialled almost at once.
 const RECONNECT: (Duration, Duration) = (Duration::from_millis(20), Duration::from_millis(500));
 /// A new till learns within this time what its store knows about it, if the store is running.
-const COMPARED_WITHIN: Duration = Duration::from_secs(10);
+const COMPARISON_TIMEOUT: Duration = Duration::from_secs(10);
 /// A killed till comes back within this time, including asking its device what happened.
 const REVIVE_DEADLINE: Duration = Duration::from_secs(60);
 
@@ -69,7 +69,7 @@ struct TillPlace {
     /// None only while it is being restarted.
     thread: Option<NodeThread<TillNode>>,
     emulator: EmulatorHandle,
-    desk: Desk,
+    desk: EmulatedDevices,
     dies_at: DeathStep,
     line_up: bool,
 }
@@ -137,8 +137,13 @@ impl Chain {
             return Ok(false);
         }
         let emulator = device(&self.options.data, store, till, self.options.devices_remember)?;
-        let place =
-            TillPlace { thread: None, emulator, desk: Desk::new(), dies_at: DeathStep::default(), line_up: true };
+        let place = TillPlace {
+            thread: None,
+            emulator,
+            desk: EmulatedDevices::new(),
+            dies_at: DeathStep::default(),
+            line_up: true,
+        };
         self.place_mut(store)?.tills.insert(till, place);
         self.start_till(store, till).await?;
         Ok(true)
@@ -192,7 +197,8 @@ impl Chain {
 
     async fn start_till(&mut self, store: &StoreId, till: TillId) -> anyhow::Result<()> {
         let place = self.till_place(store, till)?;
-        let (emulator, dies_at) = (place.emulator.clone(), place.dies_at.clone());
+        let emulator = place.emulator.clone();
+        let dies_at = place.dies_at.clone();
         let mut parts = TillParts {
             settings: TillSettings::new(store.clone(), till),
             data: self.options.data.clone(),
@@ -230,7 +236,7 @@ impl Chain {
         let mut compared = thread.handle().compared.clone();
         self.till_place_mut(store, till)?.thread = Some(thread);
         // Without its store a new till does not sell, and says so.
-        tokio::time::timeout(COMPARED_WITHIN, compared.wait_for(|compared| *compared)).await.ok();
+        tokio::time::timeout(COMPARISON_TIMEOUT, compared.wait_for(|compared| *compared)).await.ok();
         Ok(())
     }
 

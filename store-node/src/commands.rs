@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use clap::Subcommand;
 use messages::v1::licence::Product;
-use program::commands::{Run, one_of};
+use program::commands::{RunCommand, one_of};
 
 use crate::tui::Language;
 use crate::{demo, replay, settings};
@@ -51,20 +51,20 @@ pub enum MachineCommand {
         listen: String,
     },
     /// Make this empty folder a store or a till with a code from the head office, and run it.
-    Join(join::Join),
+    Join(join::JoinArgs),
     /// Give this machine a key, using the token that the node above has printed for it.
-    Enrol(enrol::Enrol),
+    Enrol(enrol::EnrolArgs),
     /// Manage which tills may link to this store's server with a key.
-    Node(nodes::Node),
+    Node(nodes::StoreNodeArgs),
     /// Copy the databases of this machine while it runs. `backup verify FOLDER` checks a copy.
-    Backup(backup::Backup),
+    Backup(backup::StoreBackupArgs),
     /// Restore a copy while this machine's nodes are stopped.
-    Restore(backup::Restore),
+    Restore(backup::StoreRestoreArgs),
     /// Run a till script (docs/reference/till-script.md).
-    Replay(replay::Arguments),
+    Replay(replay::ReplayScriptArgs),
 }
 
-impl Run for MachineCommand {
+impl RunCommand for MachineCommand {
     async fn run(self) -> anyhow::Result<ExitCode> {
         match self {
             MachineCommand::Run(command) => run::run(command).await,

@@ -8,24 +8,24 @@ use devices::sim::escpos::PrinterHandle;
 use devices::sim::scale::Platform;
 use devices::sim::zvt::{TerminalHandle, TerminalSettings};
 use devices::{display, terminal};
-use till::{Counter, TerminalFactory};
+use till::{Peripherals, TerminalFactory};
 
 use crate::pole::DisplayFactory;
 use crate::settings::TillNodeSettings;
 
 /// Terminals, scale and printer of a till.
-pub fn counter(settings: &TillNodeSettings) -> Counter {
-    let (scales, printers) =
-        (settings.scale_protocol.unwrap_or_default().0, settings.printer_protocol.unwrap_or_default().0.driver);
+pub fn counter(settings: &TillNodeSettings) -> Peripherals {
+    let scales = settings.scale_protocol.unwrap_or_default().0;
+    let printers = settings.printer_protocol.unwrap_or_default().0.driver;
     let scale = at(settings.scale.as_ref(), || (scales.emulator)(&Platform::new()).connector());
     let printer = at(settings.printer.as_ref(), || PrinterHandle::new().connector());
     let currency = settings.terminal_currency.unwrap_or(terminal::ROUBLE);
-    Counter {
+    Peripherals {
         card_terminal: terminal(settings.card_terminal.as_ref(), currency),
         qr_terminal: terminal(settings.qr_terminal.as_ref(), currency),
         scale: scale.map(|connector| Arc::new(move || (scales.driver)(connector.clone())) as till::ScaleFactory),
         printer: printer.map(|connector| Arc::new(move || printers(connector.clone())) as till::PrinterFactory),
-        ..Counter::default()
+        ..Peripherals::default()
     }
 }
 

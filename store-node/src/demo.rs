@@ -23,9 +23,9 @@ use link::settings::LinkSettings;
 use messages::v1::business::StoreRecord;
 use messages::v1::licence::Product;
 use migrations::database::Database;
-use runtime::claim::Claim;
 use runtime::clock::Clock;
 use runtime::logging::{self, LogForm, LogTo};
+use runtime::node_lock::NodeLock;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use till::UnknownOperators;
@@ -34,8 +34,8 @@ use web::ops::OpsToken;
 
 use crate::chain::{Chain, ChainOptions, HQ};
 use crate::nodes;
-use crate::settings::Settings;
-use shopper::Pace;
+use crate::settings::StoreSettings;
+use shopper::DemoPace;
 use third_party::ThirdParty;
 
 const STORES: [&str; 2] = ["S0001", "S0002"];
@@ -50,11 +50,11 @@ const ANY_PORT: &str = "127.0.0.1:0";
 const PASSWORD: &str = "openstore-demo";
 const ADMIN: &str = "admin";
 /// How much faster the shoppers are than in a real shop.
-const PACE: Pace = Pace(6);
+const PACE: DemoPace = DemoPace(6);
 /// How long to wait at the end until everything has arrived.
 const SETTLE_DEADLINE: Duration = Duration::from_secs(60);
 const LOG_FILTER: &str = "warn";
-const LOOK_EVERY: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The ways to deploy, named like the folders of `deploy/schemes`.
 #[derive(Clone, Copy, Debug, Default, clap::ValueEnum)]
@@ -121,7 +121,7 @@ impl Invitation {
     }
 
     /// Settings for a till that accepts it.
-    pub fn settings(self, data: Option<PathBuf>) -> anyhow::Result<Settings> {
+    pub fn settings(self, data: Option<PathBuf>) -> anyhow::Result<StoreSettings> {
         let settings = json!({
             "roles": ["till"],
             "product": self.product,
@@ -142,8 +142,8 @@ impl Invitation {
                 "printer": "memory",
             },
         });
-        let settings: Settings = serde_json::from_value(settings)?;
-        Ok(Settings { data: data.unwrap_or_else(|| settings.data.clone()), ..settings })
+        let settings: StoreSettings = serde_json::from_value(settings)?;
+        Ok(StoreSettings { data: data.unwrap_or_else(|| settings.data.clone()), ..settings })
     }
 }
 
@@ -162,9 +162,10 @@ pub async fn run(
         Product::Service => (cafe::FOLDER, (&STORES[..1], cafe::SIZE), cafe::items()),
         Product::Show => (cinema::FOLDER, (&STORES[..1], cinema::SIZE), cinema::items()),
     };
-    let (data, is_retail) = (data.unwrap_or_else(|| std::env::temp_dir().join(folder)), product == Product::Store);
+    let data = data.unwrap_or_else(|| std::env::temp_dir().join(folder));
+    let is_retail = product == Product::Store;
     let ops_token = OpsToken::random();
-    let _claim = Claim::take(&data.join("demo"))?;
+    let _claim = NodeLock::take(&data.join("demo"))?;
     println!("OpenStore is starting: {size}, with databases in {}", data.display());
     let mut options = ChainOptions::new(data.clone(), Clock::system());
     options.hq_listen = listen.to_owned();
@@ -240,7 +241,7 @@ pub async fn run(
     };
     tokio::select! {
         () = stop => {}
-        asked = runtime::shutdown::asked_to_stop() => { asked?; }
+        asked = runtime::shutdown::stop_signal() => { asked?; }
     }
     sold.abort();
     taking.inspect(|taking| taking.abort());
@@ -267,9 +268,10 @@ async fn tell_first_receipt(till: Database) {
     let newest = async || records::last_receipt(&till).await.ok().flatten().filter(EndedReceipt::is_closed);
     let before = newest().await.map_or(0, |ended| ended.receipt.sequence);
     loop {
-        tokio::time::sleep(LOOK_EVERY).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
         if let Some(EndedReceipt { receipt, .. }) = newest().await.filter(|ended| ended.receipt.sequence > before) {
-            let (lines, total) = (receipt.lines.len(), receipt.total);
+            let lines = receipt.lines.len();
+            let total = receipt.total;
             return println!("\nThe first receipt: {}, till {}, {lines} lines, {total}", receipt.store, receipt.till);
         }
     }

@@ -4,121 +4,139 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use anyhow::Context;
-use backoffice::pages::days::{self, Days};
-use dataserver::owner::{self, CatalogueSettings, Owner};
-use exchange::commands::{ExchangeCommand, Opened};
-use exchange::settings::Settings as Partners;
-use hq_node::intake::Writers;
+use backoffice::pages::days::{self, BusinessDaysState};
+use dataserver::owner::{self, CatalogueOwner, CatalogueSettings};
+use exchange::commands::{ExchangeCommand, OpenedNode};
+use exchange::settings::ExchangeSettings;
+use hq_node::intake::ImportWriters;
 use licence::documents::{EXCHANGE, SCALES};
-use messages::v1::exchange::Intake;
+use messages::v1::exchange::FileIntake;
 use migrations::ServerMigrator;
 use migrations::database::{Database, Location};
 use program::directory::recorded_clock;
-use program::feature::{Feature, Grown, Host, Links};
-use program::recovery::Recovery;
+use program::feature::{DownlinksHandle, Feature, NodeContext, Registration};
+use program::recovery::FeatureRecovery;
 use runtime::spec::Strategy;
 use scales::ScalesGround;
-use scales::pages::Shelves;
+use scales::pages::ScalesState;
 
-use crate::tree::Ground;
+use crate::tree::StoreDeps;
 use crate::{catering, managing, nodes, settings, ticketing};
 
 /// One row per feature, in the order of the menu and of `--help`.
-pub fn all() -> Vec<Feature<Ground>> {
+pub fn all() -> Vec<Feature<StoreDeps>> {
     vec![
         Feature::new(processing::STORE_RECOVERY, accounts),
-        Feature::new(Recovery::stateless("promotions"), |host, ground: &Ground| {
-            promotions::store::grow(host, ground.above.clone())
+        Feature::new(FeatureRecovery::stateless("promotions"), |context, deps: &StoreDeps| {
+            promotions::store::register(context, deps.upstream.clone())
         }),
         Feature::new(restaurant::RECOVERY, catering::restaurant),
-        Feature::new(print::RECOVERY, catering::printing).section::<print::remote::Settings>("print"),
-        Feature::new(tickets::RECOVERY, ticketing::server).section::<tickets::tree::Settings>("tickets"),
+        Feature::new(print::RECOVERY, catering::printing).section::<print::remote::PrintSettings>("print"),
+        Feature::new(tickets::RECOVERY, ticketing::server).section::<tickets::tree::TicketSettings>("tickets"),
         Feature::after_links(scales::RECOVERY, scales),
         Feature::after_links(backoffice::DAYS_RECOVERY, business_days),
         Feature::new(backoffice::RECOVERY, sales),
-        Feature::new(receipts::RECOVERY, |host, _| receipts::grow(host, till::receipt_text::plain, None)),
-        Feature::new(stock::STORE_RECOVERY, |_, ground: &Ground| stock::grow_at_store(ground.above.clone())),
+        Feature::new(receipts::RECOVERY, |context, _| receipts::register(context, till::receipt_text::plain, None)),
+        Feature::new(stock::STORE_RECOVERY, |_, deps: &StoreDeps| stock::register_at_store(deps.upstream.clone())),
         // Its section is read by the line to the head office and by the exchange.
         Feature::new(dataserver::STORE_RECOVERY, |_, _| Ok(None)).section::<CatalogueSettings>("catalogue"),
         Feature::new(exchange::RECOVERY, partners)
             .commands::<ExchangeCommand<AtStore>>()
-            .section::<Partners>("exchange"),
-        Feature::new(Recovery::stateless("business"), |host, ground: &Ground| {
-            business::registering::zone::grow_at_store(host, ground.above.clone())
+            .section::<ExchangeSettings>("exchange"),
+        Feature::new(FeatureRecovery::stateless("business"), |context, deps: &StoreDeps| {
+            business::registering::zone::register_at_store(context, deps.upstream.clone())
         }),
         Feature::new(licence::RECOVERY, licensing),
-        Feature::after_links(Recovery::stateless("business"), managing::joining::admit),
+        Feature::after_links(FeatureRecovery::stateless("business"), managing::joining::admit),
         Feature::new(fleet::RECOVERY, managing::store::listen),
         Feature::after_links(fleet::RECOVERY, managing::store::fleet),
-        Feature::new(access::RECOVERY, |host, ground: &Ground| access::grow_at_store(host, ground.above.clone())),
-        Feature::new(backups::RECOVERY, backups).section::<backups::schedule::Schedule>("backup"),
+        Feature::new(access::RECOVERY, |context, deps: &StoreDeps| {
+            access::register_at_store(context, deps.upstream.clone())
+        }),
+        Feature::new(backups::RECOVERY, backups).section::<backups::schedule::BackupSchedule>("backup"),
     ]
 }
 
-fn backups(host: &mut Host, ground: &Ground) -> Grown {
-    let name = ground.parts.store.to_string();
-    backups::grow(host, backups::Ports { name, above: Some(ground.above.clone()), is_in_charge: Arc::new(|| true) })
+fn backups(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
+    let name = deps.parts.store.to_string();
+    backups::register(
+        context,
+        backups::BackupPorts { name, upstream: Some(deps.upstream.clone()), is_in_charge: Arc::new(|| true) },
+    )
 }
 
-fn accounts(host: &mut Host, ground: &Ground) -> Grown {
-    processing::tree::grow(host, &ground.parts.store, &ground.accounts)
+fn accounts(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
+    processing::tree::register(context, &deps.parts.store, &deps.accounts)
 }
 
-fn scales(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
-    let (store, clock, reader) = (ground.parts.store.clone(), host.clock.clone(), host.database.reader.clone());
+fn scales(context: &mut NodeContext, deps: &StoreDeps, links: &DownlinksHandle) -> Registration {
+    let store = deps.parts.store.clone();
+    let clock = context.clock.clone();
+    let reader = context.database.reader.clone();
     let own = ScalesGround {
         store: store.clone(),
-        database: ground.scales_database.clone(),
-        source: ground.items.clone(),
-        bell: host.datasets_changed.clone(),
+        database: deps.scales_database.clone(),
+        source: deps.items.clone(),
+        notifier: context.datasets_changed.clone(),
         clock: clock.clone(),
-        scales: ground.parts.scales.clone(),
+        scales: deps.parts.scales.clone(),
         links: links.reference(),
-        tills: ground.parts.tills.clone(),
-        view: ground.shop.clone(),
+        tills: deps.parts.tills.clone(),
+        view: deps.shop.clone(),
     };
-    let scales = scales::grow(&mut host.tree, own);
-    let items = ground.items.clone();
+    let scales = scales::register(&mut context.tree, own);
+    let items = deps.items.clone();
     let put_price_on = Arc::new(move |item: &mut _| items.put_price_on(item));
-    Ok(Some(scales::pages::pages(Shelves {
+    Ok(Some(scales::pages::pages(ScalesState {
         store,
         reader,
         put_price_on,
         clock,
-        shop: ground.shop.subscribe(),
+        shop: deps.shop.subscribe(),
         scales,
     })))
 }
 
-fn business_days(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
-    let (store, links) = (ground.parts.store.clone(), links.reference());
-    Ok(Some(days::pages(Days { store, database: host.database.clone(), clock: host.clock.clone(), links })))
+fn business_days(context: &mut NodeContext, deps: &StoreDeps, links: &DownlinksHandle) -> Registration {
+    let store = deps.parts.store.clone();
+    let links = links.reference();
+    Ok(Some(days::pages(BusinessDaysState {
+        store,
+        database: context.database.clone(),
+        clock: context.clock.clone(),
+        links,
+    })))
 }
 
-fn sales(host: &mut Host, _: &Ground) -> Grown {
-    host.tree.group("trade", Strategy::OneForOne).child(backoffice::summing::old_cashiers(host.database.clone()));
-    host.tree.child(backoffice::voids::backfill(host.database.clone()));
-    Ok(Some(backoffice::pages::at_store(host.database.reader.clone(), host.clock.clone())))
+fn sales(context: &mut NodeContext, _: &StoreDeps) -> Registration {
+    context.tree.group("trade", Strategy::OneForOne).child(backoffice::summing::old_cashiers(context.database.clone()));
+    context.tree.child(backoffice::voids::backfill(context.database.clone()));
+    Ok(Some(backoffice::pages::at_store(context.database.reader.clone(), context.clock.clone())))
 }
 
-fn licensing(host: &mut Host, ground: &Ground) -> Grown {
-    if !ground.parts.licensing {
+fn licensing(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
+    if !deps.parts.licensing {
         return Ok(None);
     }
-    let has_partners = host.sections.get::<Partners>().is_some_and(|partners| !partners.0.is_empty());
-    let modules = [(!ground.parts.scales.is_empty()).then_some(SCALES), has_partners.then_some(EXCHANGE)];
+    let has_partners = context.sections.get::<ExchangeSettings>().is_some_and(|partners| !partners.0.is_empty());
+    let modules = [(!deps.parts.scales.is_empty()).then_some(SCALES), has_partners.then_some(EXCHANGE)];
     let modules = modules.into_iter().flatten().map(str::to_owned).collect();
-    licence::store::grow(host, &ground.parts.store, &ground.parts.tills, modules, ground.above.clone())
+    licence::store::register(context, &deps.parts.store, &deps.parts.tills, modules, deps.upstream.clone())
 }
 
 /// `catalogue/publisher` writes the items of a store that owns them.
-fn partners(host: &mut Host, _: &Ground) -> Grown {
-    let changed = host.datasets_changed.clone();
-    let importer = (Owner::of(&host.sections) == Owner::Store).then(|| {
-        dataserver::tree::importer(&mut host.tree, &host.database, &host.clock, Arc::new(move || changed.ring()))
+fn partners(context: &mut NodeContext, _: &StoreDeps) -> Registration {
+    let changed = context.datasets_changed.clone();
+    let importer = (CatalogueOwner::of(&context.sections) == CatalogueOwner::Store).then(|| {
+        dataserver::tree::importer(
+            &mut context.tree,
+            &context.database,
+            &context.clock,
+            Arc::new(move || changed.notify()),
+        )
     });
-    let writers = Writers::of_store(&host.folder, importer);
-    exchange::tree::grow(host, Arc::new(writers), true)
+    let writers = ImportWriters::of_store(&context.folder, importer);
+    exchange::tree::register(context, Arc::new(writers), true)
 }
 
 #[derive(Debug, clap::Args)]
@@ -128,25 +146,28 @@ struct AtStore {
     config: PathBuf,
 }
 
-impl exchange::commands::Node for AtStore {
-    async fn open(&self, _create: bool) -> anyhow::Result<Opened> {
+impl exchange::commands::NodeSelector for AtStore {
+    async fn open(&self, _create: bool) -> anyhow::Result<OpenedNode> {
         let store = settings::read(&self.config)?;
         let at = store.server_location()?;
         let is_missing = matches!(&at, Location::File(file) if !file.is_file());
         anyhow::ensure!(!is_missing, "there is no {at}: start the store server first");
-        let database = Database::open_beside::<ServerMigrator>(&at).await;
+        let database = Database::open_without_upgrade::<ServerMigrator>(&at).await;
         let database = database.with_context(|| format!("the database {at} cannot be opened"))?;
-        let settings = store.sections.get::<Partners>().cloned().unwrap_or_default();
+        let settings = store.sections.get::<ExchangeSettings>().cloned().unwrap_or_default();
         let clock = recorded_clock(&database.reader).await?.of_store(store.store.as_str());
-        Ok(Opened { database, folder: nodes::store_folder(&store.data, &store.store), settings, clock })
+        Ok(OpenedNode { database, folder: nodes::store_folder(&store.data, &store.store), settings, clock })
     }
 
-    async fn intake(&self, Opened { database, folder, clock, .. }: &Opened) -> anyhow::Result<Arc<dyn Intake>> {
-        if Owner::of(&settings::read(&self.config)?.sections) == Owner::HeadOffice {
-            return Ok(Arc::new(Writers::of_store(folder, None)));
+    async fn intake(
+        &self,
+        OpenedNode { database, folder, clock, .. }: &OpenedNode,
+    ) -> anyhow::Result<Arc<dyn FileIntake>> {
+        if CatalogueOwner::of(&settings::read(&self.config)?.sections) == CatalogueOwner::HeadOffice {
+            return Ok(Arc::new(ImportWriters::of_store(folder, None)));
         }
         let is_in_force = owner::is_taken_over(database).await?;
         anyhow::ensure!(is_in_force, "restart the store server first, so that it takes over its items");
-        Ok(Arc::new(Writers::of_store(folder, Some(dataserver::tree::start_importer(database, clock).await))))
+        Ok(Arc::new(ImportWriters::of_store(folder, Some(dataserver::tree::start_importer(database, clock).await))))
     }
 }

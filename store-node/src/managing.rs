@@ -6,15 +6,15 @@ pub(crate) mod till;
 
 use std::time::Duration;
 
-use fleet::wire::{PRICE_DATASETS, Report};
+use fleet::wire::{NodeReport, PRICE_DATASETS};
 use link::uplink::Status;
 use runtime::reference::ActorRef;
 
-const STATUS_WITHIN: Duration = Duration::from_secs(2);
+const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// An uplink that does not answer is among the report's actors that are down.
-async fn add_link(link: &ActorRef<Status>, report: &mut Report) {
-    let Ok(status) = link.ask_within(STATUS_WITHIN, Status).await else { return };
+async fn add_link(link: &ActorRef<Status>, report: &mut NodeReport) {
+    let Ok(status) = link.ask_within(STATUS_TIMEOUT, Status).await else { return };
     let prices = status.datasets.iter().filter(|(name, _)| PRICE_DATASETS.contains(name));
     (report.unsent, report.received) =
         (status.lag, prices.map(|(name, version)| ((*name).to_owned(), *version)).collect());

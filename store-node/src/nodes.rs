@@ -14,51 +14,51 @@ use devices::port::Connector;
 use domain::ids::{StoreId, TillAddress, TillId};
 use futures_util::FutureExt;
 use licence::fingerprint::Computer;
-use licence::till::Keeper;
+use licence::till::LeaseClient;
 use link::admit::{Admit, KeysAndTokens};
 use link::apply::{Peer, PeerRole};
-use link::gate::Gate;
+use link::gate::LinkGate;
 use link::settings::LinkSettings;
 use link::transport::{Accept, Dial, websocket};
-use link::trust::authority::Authority;
+use link::trust::authority::CertificateAuthority;
 use link::trust::credentials::Credentials;
 use link::{enrolment, trust, uplink};
 use messages::v1::catalogue::Item;
 use messages::v1::licence::Product;
-use messages::v1::settings::Section;
+use messages::v1::settings::SettingsSection;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
 use migrations::database::{Database, Location};
 use migrations::{ScalesMigrator, ServerMigrator, TillMigrator};
-use processing::keeper::Door;
+use processing::ledger_writer::LedgerHandle;
 use processing::machine::subordinate::Subordinate;
 use program::feature::Feature;
-use program::settings::Sections;
+use program::settings::ConfigSections;
 use program::storage::StorageCheck;
-use restaurant::tree::{Restaurant, TillDesk};
+use restaurant::tree::{RestaurantHandle, TillDesk};
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use runtime::node::Node;
 use runtime::reference::ActorRef;
 use scales::keeper::ScaleSettings;
 use scales::shop::ShopNow;
-use tickets::office::Office;
+use tickets::office::BoxOfficeHandle;
 use tickets::tree::TicketServer;
-use till::catalogue::{Catalogue, Found};
-use till::{Counter, DeviceFactory, ShowTill, TillSettings};
+use till::catalogue::{Catalogue, LookupResult};
+use till::{DeviceFactory, Peripherals, ShowTill, TillSettings};
 use tokio::sync::watch;
+use web::authentication::Authenticator;
 use web::client::TrustedProxies;
-use web::doors::Doors;
 use web::ops::{self, OpsState, OpsToken};
 use web::server::{Routes, Serve};
 use web::site::Site;
 
-use crate::catering::Catering;
-use crate::outfit::Outfitter;
+use crate::catering::CateringDatabases;
+use crate::outfit::EquipmentFactory;
 use crate::pole::DisplayFactory;
 use crate::training;
 use crate::tree;
-use crate::tui::{Finder, ScreenOptions, Setting};
+use crate::tui::{GoodsFinder, ScreenOptions, SettingSource};
 
 /// Back-off, at least and at most, for redialling a till's line to its store. It is short because a cashier is
 /// waiting.
@@ -78,12 +78,12 @@ pub struct TillParts {
     pub clock: Clock,
     pub disk: Disk,
     pub device: DeviceFactory,
-    pub counter: Counter,
+    pub counter: Peripherals,
     pub display: Option<DisplayFactory>,
     /// The scanner for the screen, if there is one.
     pub scanner: Option<Connector>,
     /// Changes the devices above, and the language, when the till's record does. `None`: they never change.
-    pub outfitter: Option<Outfitter>,
+    pub outfitter: Option<EquipmentFactory>,
     pub dial: Arc<dyn Dial>,
     pub token: String,
     /// Used instead of the token by a till that was enrolled.
@@ -113,34 +113,35 @@ pub struct TillNode {
     pub views: watch::Receiver<Arc<TillView>>,
     pub database: Database,
     pub catalogue: Catalogue,
-    pub licence: Option<Keeper>,
+    pub licence: Option<LeaseClient>,
     /// Both are `None` unless it runs OpenService.
-    pub catering: Option<Catering>,
+    pub catering: Option<CateringDatabases>,
     pub desk: Option<TillDesk>,
     /// Both are `None` unless it runs OpenShow.
     pub tickets: Option<Database>,
-    pub office: Option<Office>,
+    pub office: Option<BoxOfficeHandle>,
 }
 
 impl TillNode {
     pub async fn start(mut parts: TillParts) -> anyhow::Result<TillNode> {
-        let (store, number) = (&parts.settings.store, parts.settings.till);
+        let store = &parts.settings.store;
+        let number = parts.settings.till;
         let folder = till_folder(&parts.data, store, number);
         std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
         let file = till_file(&parts.data, store, number);
         let database = Database::open_sqlite::<TillMigrator>(&file)
             .await
-            .map_err(|error| anyhow::anyhow!("{} ({})", till::records::sentence(&error), file.display()))?;
+            .map_err(|error| anyhow::anyhow!("{} ({})", till::records::error_message(&error), file.display()))?;
         let file = folder.join("catalogue.sqlite");
         let catalogue = Catalogue::open(&file).await.with_context(|| format!("cannot open {}", file.display()))?;
         catalogue.serve(TillAddress { store: store.clone(), till: number }).await?;
         parts.clock = parts.clock.following(catalogue.watch_directory()).of_store(store.as_str());
         let printer = parts.counter.printer.clone();
-        parts.counter.training.get_or_insert_with(|| training::ground(&folder, printer));
+        parts.counter.training.get_or_insert_with(|| training::training_setup(&folder, printer));
         parts.screen = parts
             .screen
             .map(|(options, quit)| (fitted(options, store, &catalogue, &parts.clock, &parts.counter), quit));
-        let catering = Catering::open(parts.product, &folder).await?;
+        let catering = CateringDatabases::open(parts.product, &folder).await?;
         let tickets = crate::ticketing::open(parts.product, &folder).await?;
         Ok(tree::till(parts, database, catalogue, catering, tickets).await)
     }
@@ -152,14 +153,17 @@ fn fitted(
     store: &StoreId,
     catalogue: &Catalogue,
     clock: &Clock,
-    counter: &Counter,
+    counter: &Peripherals,
 ) -> ScreenOptions {
-    fn section<S: Section>(store: &StoreId, catalogue: &Catalogue) -> Setting<S> {
-        let (store, catalogue) = (store.clone(), catalogue.clone());
+    fn section<S: SettingsSection>(store: &StoreId, catalogue: &Catalogue) -> SettingSource<S> {
+        let store = store.clone();
+        let catalogue = catalogue.clone();
         Arc::new(move || S::clone(&catalogue.section(&store)))
     }
-    let (goods, own, own_clock) = (catalogue.clone(), store.clone(), clock.clone());
-    let finder: Finder = Arc::new(move |text: String| {
+    let goods = catalogue.clone();
+    let own = store.clone();
+    let own_clock = clock.clone();
+    let finder: GoodsFinder = Arc::new(move |text: String| {
         let goods = goods.priced_at(&own, own_clock.now(), goods.price_version());
         async move {
             let found = goods.search(&text, FOUND_MAX).await;
@@ -168,7 +172,7 @@ fn fitted(
         .boxed()
     });
     let goods = catalogue.clone();
-    let look_up: Finder = Arc::new(move |code: String| {
+    let look_up: GoodsFinder = Arc::new(move |code: String| {
         let goods = goods.clone();
         async move {
             let found = goods.find(&code).await;
@@ -190,9 +194,9 @@ fn fitted(
 }
 
 /// The items that a code means.
-fn items(found: Found) -> Vec<Item> {
+fn items(found: LookupResult) -> Vec<Item> {
     match found {
-        Found::Several(all) => all.iter().filter_map(Found::item).cloned().collect(),
+        LookupResult::Several(all) => all.iter().filter_map(LookupResult::item).cloned().collect(),
         one => one.item().cloned().into_iter().collect(),
     }
 }
@@ -218,7 +222,7 @@ pub struct ServerParts {
     /// The tills of the store that its settings name.
     pub tills: Vec<String>,
     /// Also holds the [`Product`], unless that is retail.
-    pub sections: Sections,
+    pub sections: ConfigSections,
     /// False in demonstrations and replays, which need no licence.
     pub licensing: bool,
 }
@@ -232,25 +236,25 @@ pub struct ServerNode {
     pub accept: ActorRef<Accept>,
     pub line: ActorRef<uplink::SetLine>,
     pub link: ActorRef<uplink::Status>,
-    pub accounts: Door<Subordinate>,
+    pub accounts: LedgerHandle<Subordinate>,
     pub database: Database,
     /// Admits tills that were enrolled.
-    pub gate: Gate,
+    pub gate: LinkGate,
     pub storage: StorageCheck,
     pub site: Site,
     pub shop: watch::Receiver<Arc<ShopNow>>,
 }
 
 impl ServerNode {
-    pub async fn start(mut parts: ServerParts, features: Vec<Feature<tree::Ground>>) -> anyhow::Result<ServerNode> {
+    pub async fn start(mut parts: ServerParts, features: Vec<Feature<tree::StoreDeps>>) -> anyhow::Result<ServerNode> {
         let folder = store_folder(&parts.data, &parts.store);
         std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
         let at = &parts.database;
         let database =
             Database::open::<ServerMigrator>(at).await.with_context(|| format!("cannot open the database {at}"))?;
-        let authority = Authority::open_or_make(&folder.join(trust::FOLDER))?;
+        let authority = CertificateAuthority::open_or_make(&folder.join(trust::FOLDER))?;
         let me = Peer { name: parts.store.to_string(), role: PeerRole::Store };
-        let gate = Gate::new(database.clone(), authority, me)?;
+        let gate = LinkGate::new(database.clone(), authority, me)?;
         parts.tills.extend(gate.nodes().peers().await?.into_iter().map(|peer| peer.name));
         parts.tills.sort();
         parts.tills.dedup();
@@ -278,10 +282,10 @@ pub async fn serve_store(
     let waiters_of = server.node.name().parse().ok().filter(|_| has_staff_pages(&site));
     let people = PeopleTable::new(server.database.clone());
     let people = people.with_waiters(waiters_of).with_office_users(access::office_users_of(&site));
-    let doors = Doors::new(people, Vec::new(), COOKIE, https).reporting_to(server.node.concerns());
+    let authenticator = Authenticator::new(people, Vec::new(), COOKIE, https).reporting_to(server.node.concerns());
     let for_machines = machine_routes(server, token);
     let routes = Routes::new(move |config: &mut ServiceConfig| {
-        config.app_data(Data::new(doors.clone()));
+        config.app_data(Data::new(authenticator.clone()));
         for_machines(config);
         site.configure(config, scales::pages::LIMITS);
     });
@@ -293,7 +297,7 @@ pub async fn serve_store(
 
 /// Whether the store has pages for waiters or ushers.
 pub(crate) fn has_staff_pages(site: &Site) -> bool {
-    site.ground::<Restaurant>().is_some() || site.ground::<TicketServer>().is_some()
+    site.app_state::<RestaurantHandle>().is_some() || site.app_state::<TicketServer>().is_some()
 }
 
 /// What a store's own port always serves: operations and health, and the enrolment and link of its tills.

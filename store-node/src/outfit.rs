@@ -9,7 +9,7 @@ use std::io::{self, Write};
 use std::path::Path;
 
 use anyhow::Context;
-use devices::choice::{Chosen, Protocol};
+use devices::choice::{ChosenProtocol, Protocol};
 use devices::port::PortAddress;
 use domain::ids::TillAddress;
 use messages::v1::business::{DeviceRecord, Directory, TillDevices};
@@ -18,14 +18,14 @@ use till::ShiftBar;
 
 use crate::settings::{FiscalPort, TillNodeSettings};
 use crate::tui::Language;
-pub use fitter::{MakeFiscal, Outfit, Outfitter};
+pub use fitter::{Equipment, EquipmentFactory, MakeFiscal};
 
 const FILE: &str = "outfit.json";
 
 /// What a till takes from the records of the business.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-struct Recorded {
+struct RecordedSetup {
     language: Option<Language>,
     /// The business's currency as a number of ISO 4217.
     currency: Option<u16>,
@@ -35,13 +35,13 @@ struct Recorded {
     is_closed: bool,
 }
 
-impl Recorded {
+impl RecordedSetup {
     /// What was last in force in `folder`; the default before the first change.
-    fn read(folder: &Path) -> anyhow::Result<Recorded> {
+    fn read(folder: &Path) -> anyhow::Result<RecordedSetup> {
         let file = folder.join(FILE);
         let read = match std::fs::read(&file) {
             Ok(bytes) => serde_json::from_slice(&bytes).map_err(io::Error::from),
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Recorded::default()),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(RecordedSetup::default()),
             Err(error) => Err(error),
         };
         read.with_context(|| format!("cannot read {}; without it the till takes its devices anew", file.display()))
@@ -52,7 +52,7 @@ impl Recorded {
     }
 
     /// This with what `directory` says. What it lacks stays, because a catalogue may be in the middle of a reload.
-    fn following(&self, directory: &Directory, address: &TillAddress) -> Recorded {
+    fn following(&self, directory: &Directory, address: &TillAddress) -> RecordedSetup {
         let profile = directory.profile(&address.store);
         let store_language = profile.language.as_deref().and_then(Language::with_code);
         let currency = profile.currency.map(|currency| currency.number).or(self.currency);
@@ -63,7 +63,7 @@ impl Recorded {
         let needs_none = store.is_some() && profile.needs_no_fiscal_device();
         let own_language = till.map_or(self.language, |till| till.language.as_deref().and_then(Language::with_code));
         let is_store_closed = store.is_some_and(|store| store.is_closed);
-        Recorded {
+        RecordedSetup {
             language: own_language.or(store_language),
             currency,
             devices: with_devices.map_or(&self.devices, |till| &till.devices).clone(),
@@ -117,7 +117,10 @@ fn address(device: &DeviceRecord) -> anyhow::Result<PortAddress> {
     Ok(address)
 }
 
-fn protocol<P: Protocol>(own: Option<Chosen<P>>, device: &DeviceRecord) -> anyhow::Result<Option<Chosen<P>>> {
+fn protocol<P: Protocol>(
+    own: Option<ChosenProtocol<P>>,
+    device: &DeviceRecord,
+) -> anyhow::Result<Option<ChosenProtocol<P>>> {
     match own {
         Some(own) => Ok(Some(own)),
         None => Ok(device.protocol.as_deref().map(str::parse).transpose()?),

@@ -18,8 +18,8 @@ use serde::Serialize;
 use till::receipt_text::money_in;
 use tokio::sync::watch;
 
-use crate::outfit::fitter::Fitted;
-use crate::tui::texts::{Language, Texts};
+use crate::outfit::fitter::ActiveEquipment;
+use crate::tui::texts::{Language, ScreenTexts};
 
 /// Makes the driver of a customer display.
 pub type DisplayFactory = Arc<dyn Fn() -> Box<dyn CustomerDisplay> + Send + Sync>;
@@ -29,12 +29,12 @@ const CHARSET: Charset = Charset::Cyrillic;
 
 /// The display of the outfit in force, if that has one.
 pub(crate) struct FittedDisplay {
-    fitted: watch::Receiver<Fitted>,
+    fitted: watch::Receiver<ActiveEquipment>,
     display: Option<Box<dyn CustomerDisplay>>,
 }
 
 impl FittedDisplay {
-    pub(crate) fn new(mut fitted: watch::Receiver<Fitted>) -> FittedDisplay {
+    pub(crate) fn new(mut fitted: watch::Receiver<ActiveEquipment>) -> FittedDisplay {
         fitted.mark_changed();
         FittedDisplay { fitted, display: None }
     }
@@ -52,7 +52,7 @@ impl CustomerDisplay for FittedDisplay {
     }
 }
 
-pub struct Pole {
+pub struct PoleDisplay {
     display: Box<dyn CustomerDisplay>,
     views: watch::Receiver<Arc<TillView>>,
     shown: [String; 2],
@@ -70,9 +70,9 @@ pub struct PoleState {
 #[rtype(result = "()")]
 struct Changed;
 
-impl Pole {
-    pub fn new(display: Box<dyn CustomerDisplay>, views: watch::Receiver<Arc<TillView>>) -> Pole {
-        Pole { display, views, shown: Default::default(), failure: None }
+impl PoleDisplay {
+    pub fn new(display: Box<dyn CustomerDisplay>, views: watch::Receiver<Arc<TillView>>) -> PoleDisplay {
+        PoleDisplay { display, views, shown: Default::default(), failure: None }
     }
 
     async fn follow(&mut self) {
@@ -92,13 +92,15 @@ impl Pole {
 pub fn lines(view: &TillView) -> [String; 2] {
     let place = &view.place;
     let language = Language::ALL.into_iter().find(|language| Some(language.code()) == place.language.as_deref());
-    let texts = Texts::new(language.unwrap_or(Language::En));
+    let texts = ScreenTexts::new(language.unwrap_or(Language::En));
     let country = place.country.as_deref().and_then(Country::with_code);
-    let currency = place.currency.as_deref().and_then(|code| Country::all().iter().find_map(|it| it.currency(code)));
-    let figure =
-        |amount: Money| country.map_or_else(|| amount.to_string(), |it| it.formats.number(&amount.to_string()));
+    let currency =
+        place.currency.as_deref().and_then(|code| Country::all().iter().find_map(|country| country.currency(code)));
+    let figure = |amount: Money| {
+        country.map_or_else(|| amount.to_string(), |country| country.formats.number(&amount.to_string()))
+    };
     let total = |key: &str, amount: Money| {
-        let word = texts.say(key);
+        let word = texts.tr(key);
         let in_full = country.zip(currency).map(|(country, currency)| money_in(CHARSET, amount, country, currency));
         // The word matters more than the currency.
         let fitting = in_full.filter(|sum| word.chars().count() + sum.chars().count() < COLUMNS);
@@ -136,15 +138,15 @@ fn goods(line: &ReceiptLine) -> String {
 /// Words on the left, a sum on the right; the words are cut if there is not enough room.
 pub fn spread(left: &str, right: &str) -> String {
     let room = COLUMNS.saturating_sub(right.chars().count() + 1);
-    let left: String = CHARSET.shown(left).chars().take(room).collect();
+    let left: String = CHARSET.as_printed(left).chars().take(room).collect();
     let gap = COLUMNS - left.chars().count() - right.chars().count().min(COLUMNS);
     format!("{left}{}{right}", " ".repeat(gap))
 }
 
-impl Actor for Pole {
+impl Actor for PoleDisplay {
     type State = PoleState;
 
-    async fn started(&mut self, scope: &Scope<Pole>) -> Result<(), StartError> {
+    async fn started(&mut self, scope: &Scope<PoleDisplay>) -> Result<(), StartError> {
         self.follow().await;
         let me = scope.me::<Changed>();
         let mut views = self.views.clone();
@@ -162,8 +164,8 @@ impl Actor for Pole {
     }
 }
 
-impl Handle<Changed> for Pole {
-    async fn handle(&mut self, _: Changed, _: &Scope<Pole>) {
+impl Handle<Changed> for PoleDisplay {
+    async fn handle(&mut self, _: Changed, _: &Scope<PoleDisplay>) {
         self.follow().await;
     }
 }

@@ -22,7 +22,7 @@ use runner::Runner;
 const EXIT_MALFORMED: u8 = 2;
 
 #[derive(Debug, clap::Args)]
-pub struct Arguments {
+pub struct ReplayScriptArgs {
     /// The script; a name ending in .zst is decompressed.
     script: PathBuf,
     /// Where the result lines go; standard output by default.
@@ -46,7 +46,7 @@ pub struct Arguments {
 }
 
 /// Run the command. A malformed script is refused before any of it runs.
-pub async fn run(arguments: Arguments) -> ExitCode {
+pub async fn run(arguments: ReplayScriptArgs) -> ExitCode {
     let operations = match script::read(&arguments.script) {
         Ok(operations) => operations,
         Err(error) => {
@@ -56,7 +56,7 @@ pub async fn run(arguments: Arguments) -> ExitCode {
     };
     match run_operations(&arguments, operations).await {
         Ok(summary) => {
-            let runner::Summary { operations, refused, unmet } = summary;
+            let runner::ReplaySummary { operations, refused, unmet } = summary;
             eprintln!("{operations} operations, {refused} refused unexpectedly, {unmet} not as expected");
             if summary.all_met() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
         }
@@ -67,7 +67,10 @@ pub async fn run(arguments: Arguments) -> ExitCode {
     }
 }
 
-async fn run_operations(arguments: &Arguments, operations: Vec<script::Operation>) -> anyhow::Result<runner::Summary> {
+async fn run_operations(
+    arguments: &ReplayScriptArgs,
+    operations: Vec<script::ScriptOperation>,
+) -> anyhow::Result<runner::ReplaySummary> {
     let mut out: Box<dyn Write> = match &arguments.out {
         Some(file) => Box::new(BufWriter::new(File::create(file)?)),
         None => Box::new(std::io::stdout().lock()),

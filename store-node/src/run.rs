@@ -12,17 +12,17 @@ use anyhow::Context;
 use business::setup::FirstRun;
 use domain::ids::TillId;
 use hq_node::node::HqNode;
-use hq_node::settings::Settings as HqSettings;
+use hq_node::settings::HqSettings;
 use link::admit::StaticTokens;
 use link::transport::Dial;
 use link::transport::memory::MemoryHub;
 use link::transport::websocket::WebSocketDial;
 use link::trust::{self, credentials::Credentials};
-use program::office::DATABASE_FILE;
-use runtime::claim::{Claim, ClaimError};
+use program::hq_location::DATABASE_FILE;
 use runtime::clock::Clock;
 use runtime::logging::{self, LogForm, LogTo};
 use runtime::node::Node;
+use runtime::node_lock::{ClaimError, NodeLock};
 use tokio::sync::watch;
 use web::ops::OpsToken;
 
@@ -30,18 +30,18 @@ use crate::catering::print_node::{self, PrintNode};
 use crate::demo::Invitation;
 use crate::node_thread::NodeThread;
 use crate::nodes::{self, STORE_RECONNECT, ServerNode, ServerParts};
-use crate::settings::{MachineRole, ServerSettings, Settings};
+use crate::settings::{MachineRole, ServerSettings, StoreSettings};
 use crate::tree::till_peer;
 use crate::tui::{Language, ScreenOptions};
 
 /// What is logged if `RUST_LOG` is not set.
 const LOG_FILTER: &str = "info,sea_orm_migration=warn,actix_server=warn";
-/// The names of the nodes in a [`Local`] network.
+/// The names of the nodes in a [`LocalLinks`] network.
 const HQ: &str = "hq";
 const SERVER: &str = "server";
 
 /// The links between the nodes of this process. They need neither a port nor a secret in the settings.
-struct Local {
+struct LocalLinks {
     hub: MemoryHub,
     token: String,
 }
@@ -49,9 +49,9 @@ struct Local {
 /// How a node reaches the one above: the line, its token, and its key if it was enrolled.
 type WayUp = (Arc<dyn Dial>, String, Option<Arc<Credentials>>);
 
-impl Local {
-    fn new() -> Local {
-        Local { hub: MemoryHub::new(), token: OpsToken::random().reveal().to_owned() }
+impl LocalLinks {
+    fn new() -> LocalLinks {
+        LocalLinks { hub: MemoryHub::new(), token: OpsToken::random().reveal().to_owned() }
     }
 
     fn way_to(&self, node: &str) -> WayUp {
@@ -60,7 +60,7 @@ impl Local {
 }
 
 /// `folder` is that of the node that dials.
-fn way_over_network(settings: &Settings, url: &str, token: &str, folder: &Path) -> anyhow::Result<WayUp> {
+fn way_over_network(settings: &StoreSettings, url: &str, token: &str, folder: &Path) -> anyhow::Result<WayUp> {
     let credentials = Credentials::open(&folder.join(trust::FOLDER))?.map(Arc::new);
     let dial = WebSocketDial::new(url).credentials(credentials.clone()).allow_plain(settings.link.allow_plain);
     Ok((Arc::new(dial), token.to_owned(), credentials))
@@ -68,7 +68,7 @@ fn way_over_network(settings: &Settings, url: &str, token: &str, folder: &Path) 
 
 /// Run the nodes of `settings` until SIGTERM, Ctrl+C or, `with_screen`, until the cashier leaves. Each has its own
 /// thread, so that a long report does not hold up the till.
-pub async fn machine(mut settings: Settings, with_screen: bool) -> anyhow::Result<()> {
+pub async fn machine(mut settings: StoreSettings, with_screen: bool) -> anyhow::Result<()> {
     let _claims = claims(&settings)?;
     let log = match settings.own_till() {
         // The screen uses the terminal, so the log goes next to the database.
@@ -80,8 +80,11 @@ pub async fn machine(mut settings: Settings, with_screen: bool) -> anyhow::Resul
     };
     logging::start(LOG_FILTER, LogForm::Text, &log)?;
     runtime::files::allow_all();
-    let (token, local) = (ops_token(&settings)?, Local::new());
-    let (mut hq, mut server, mut till) = (None, None, None);
+    let token = ops_token(&settings)?;
+    let local = LocalLinks::new();
+    let mut hq = None;
+    let mut server = None;
+    let mut till = None;
     let machine = settings.machine()?;
     let first_run = settings.guided_setup.then(|| FirstRun::new(settings.store.clone(), with_screen));
     if let Some(own) = settings.head_office.clone() {
@@ -100,7 +103,7 @@ pub async fn machine(mut settings: Settings, with_screen: bool) -> anyhow::Resul
         };
         start.await.or_else(|error| sell_despite(error, "the head office", with_screen))?;
     }
-    let mut asked_to_stop = std::pin::pin!(runtime::shutdown::asked_to_stop());
+    let mut asked_to_stop = std::pin::pin!(runtime::shutdown::stop_signal());
     if let (Some(first_run), Some(office)) = (&first_run, &hq) {
         tokio::select! {
             guided = first_run::guide(first_run, office.handle(), &settings) => guided?,
@@ -125,7 +128,9 @@ pub async fn machine(mut settings: Settings, with_screen: bool) -> anyhow::Resul
     }
     let mut printing = None;
     if let Some(own) = settings.own_print().cloned() {
-        let (store, listen, token) = (settings.store.clone(), settings.listen.clone(), token.clone());
+        let store = settings.store.clone();
+        let listen = settings.listen.clone();
+        let token = token.clone();
         let file = print_node::file(&settings.data, &store);
         let build = move |_| async move { PrintNode::start(&file, &store, &listen, &own, token).await };
         let start = async {
@@ -211,7 +216,11 @@ fn show_first_password(password: Option<&str>, with_screen: bool) -> std::io::Re
 }
 
 /// Open a cashier's terminal alone: with the machine's settings, or as another till of the running demo.
-pub async fn till(settings: Option<Settings>, language: Option<Language>, data: Option<PathBuf>) -> anyhow::Result<()> {
+pub async fn till(
+    settings: Option<StoreSettings>,
+    language: Option<Language>,
+    data: Option<PathBuf>,
+) -> anyhow::Result<()> {
     let mut settings = match settings {
         Some(settings) => settings,
         None => Invitation::find()?.settings(data)?,
@@ -222,24 +231,24 @@ pub async fn till(settings: Option<Settings>, language: Option<Language>, data: 
         "[till] has no address `server`: add it, or start the till with its server by `store-node run --screen`"
     );
     own.language = language.or(own.language);
-    machine(Settings { roles: vec![MachineRole::Till], head_office: None, ..settings }, true).await
+    machine(StoreSettings { roles: vec![MachineRole::Till], head_office: None, ..settings }, true).await
 }
 
 /// Claims the databases of the nodes that this process runs, and no others.
-pub(crate) fn claims(settings: &Settings) -> Result<Vec<Claim>, ClaimError> {
+pub(crate) fn claims(settings: &StoreSettings) -> Result<Vec<NodeLock>, ClaimError> {
     let files = [
         settings.head_office.as_ref().map(|hq| hq.data.join(DATABASE_FILE)),
         settings.own_server().map(|_| nodes::server_file(&settings.data, &settings.store)),
         settings.own_print().map(|_| print_node::file(&settings.data, &settings.store)),
         settings.own_till().map(|own| nodes::till_file(&settings.data, &settings.store, own.number)),
     ];
-    files.iter().flatten().map(|file| Claim::take(file)).collect()
+    files.iter().flatten().map(|file| NodeLock::take(file)).collect()
 }
 
 async fn start_server(
-    settings: &Settings,
+    settings: &StoreSettings,
     own: &ServerSettings,
-    local: &Local,
+    local: &LocalLinks,
 ) -> anyhow::Result<NodeThread<ServerNode>> {
     let tills = own.tills.iter().map(|(number, token)| {
         let number = number.parse().map(TillId).with_context(|| format!("\"{number}\" is not a till's number"))?;
@@ -265,7 +274,7 @@ async fn start_server(
         admit: settings.link.admitting(StaticTokens::new(tills.clone())),
         clock: Clock::system(),
         reconnect: STORE_RECONNECT,
-        kept: settings.kept(),
+        kept: settings.retention(),
         scales: own.scales.iter().map(|scale| scale.scale().map_err(anyhow::Error::msg)).collect::<Result<_, _>>()?,
         tills: tills.into_iter().map(|(peer, _)| peer.name).collect(),
         licensing: true,
@@ -274,7 +283,7 @@ async fn start_server(
     NodeThread::start(SERVER, move |_| ServerNode::start(parts, crate::features::all())).await
 }
 
-fn ops_token(settings: &Settings) -> anyhow::Result<OpsToken> {
+fn ops_token(settings: &StoreSettings) -> anyhow::Result<OpsToken> {
     match &settings.ops_token {
         Some(token) => OpsToken::new(token).context("the setting ops_token"),
         // Nobody knows this token, so the pages stay closed.

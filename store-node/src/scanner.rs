@@ -8,33 +8,33 @@
 use actix::Message;
 use devices::port::Connector;
 use devices::scanner::WedgeSettings;
-use devices::scanner::line::{Heard, LineScanner};
+use devices::scanner::line::{LineScanner, ScannerEvent};
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::reference::ActorRef;
 use runtime::spec::StartError;
 use serde::Serialize;
 use tokio::sync::watch;
 
-use crate::outfit::fitter::Fitted;
+use crate::outfit::fitter::ActiveEquipment;
 use crate::tui::Scanned;
 
 #[derive(Clone)]
-enum Source {
+enum ScannerSource {
     Fixed(Connector),
     /// The scanner of the outfit in force, if that has one.
-    Fitted(watch::Receiver<Fitted>),
+    Fitted(watch::Receiver<ActiveEquipment>),
 }
 
-impl Source {
+impl ScannerSource {
     fn connector(&mut self) -> Option<Connector> {
         match self {
-            Source::Fixed(connector) => Some(connector.clone()),
-            Source::Fitted(fitted) => fitted.borrow_and_update().outfit.scanner.clone(),
+            ScannerSource::Fixed(connector) => Some(connector.clone()),
+            ScannerSource::Fitted(fitted) => fitted.borrow_and_update().outfit.scanner.clone(),
         }
     }
 
     async fn changed(&mut self) {
-        if let Source::Fitted(fitted) = self
+        if let ScannerSource::Fitted(fitted) = self
             && fitted.changed().await.is_ok()
         {
             return;
@@ -44,7 +44,7 @@ impl Source {
 }
 
 pub struct Scanner {
-    source: Source,
+    source: ScannerSource,
     settings: WedgeSettings,
     screen: ActorRef<Scanned>,
     state: ScannerState,
@@ -59,19 +59,19 @@ pub struct ScannerState {
 /// The scanner has read something. Sender: its own task. Answer: none. Repeat: no, an item would be sold twice.
 #[derive(Clone, Debug, Message)]
 #[rtype(result = "()")]
-struct Said(Heard);
+struct Said(ScannerEvent);
 
 impl Scanner {
     pub fn new(connector: Connector, settings: WedgeSettings, screen: ActorRef<Scanned>) -> Scanner {
-        Scanner { source: Source::Fixed(connector), settings, screen, state: ScannerState::default() }
+        Scanner { source: ScannerSource::Fixed(connector), settings, screen, state: ScannerState::default() }
     }
 
     pub(crate) fn fitted(
-        fitted: watch::Receiver<Fitted>,
+        fitted: watch::Receiver<ActiveEquipment>,
         settings: WedgeSettings,
         screen: ActorRef<Scanned>,
     ) -> Scanner {
-        Scanner { source: Source::Fitted(fitted), settings, screen, state: ScannerState::default() }
+        Scanner { source: ScannerSource::Fitted(fitted), settings, screen, state: ScannerState::default() }
     }
 }
 
@@ -110,16 +110,16 @@ impl Actor for Scanner {
 impl Handle<Said> for Scanner {
     async fn handle(&mut self, Said(heard): Said, _: &Scope<Scanner>) {
         match heard {
-            Heard::Scan(data) => {
+            ScannerEvent::Scan(data) => {
                 self.state.scans += 1;
                 // While the screen restarts, the scan waits in its mailbox. If that is full, it becomes a dead letter.
                 self.screen.tell(Scanned(data)).ok();
             }
-            Heard::Lost { reason } => {
+            ScannerEvent::Lost { reason } => {
                 tracing::warn!(reason, "the scanner is not there");
                 self.state.failure = Some(reason);
             }
-            Heard::Back => {
+            ScannerEvent::Back => {
                 tracing::info!("the scanner is back");
                 self.state.failure = None;
             }

@@ -15,20 +15,20 @@ use devices::port::PortAddress;
 use devices::printer::PrinterKind;
 use devices::scale::ScaleKind;
 use domain::ids::{StoreId, TillId};
-use exchange::settings::Settings as Partners;
-use hq_node::settings::Settings as HqSettings;
+use exchange::settings::ExchangeSettings;
+use hq_node::settings::HqSettings;
 use link::settings::LinkSettings;
 use messages::v1::licence::Product;
 use migrations::database::{Location, NotPostgres};
-use print::remote::Settings as PrintSettings;
-use program::settings::{self, Sections, SettingsError, from_text};
+use print::remote::PrintSettings;
+use program::settings::{self, ConfigSections, SettingsError, from_text};
 use scales::settings::ScaleSetting;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
 use crate::nodes;
 use crate::tui::Language;
-pub(crate) use joined::{Placement, keep_product, note_product};
+pub(crate) use joined::{Placement, note_product, save_product};
 
 /// What the first run and `join` write into their folder.
 pub(crate) const FILE_IN_FOLDER: &str = "store.toml";
@@ -43,7 +43,7 @@ pub fn default_file() -> PathBuf {
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Settings {
+pub struct StoreSettings {
     /// Where these were read from.
     #[serde(skip)]
     pub file: PathBuf,
@@ -86,12 +86,12 @@ pub struct Settings {
     pub till: Option<TillNodeSettings>,
     /// The sections that belong to features.
     #[serde(skip)]
-    pub sections: Sections,
+    pub sections: ConfigSections,
 }
 
-impl Settings {
+impl StoreSettings {
     /// How long receipts are kept here. None: for ever.
-    pub fn kept(&self) -> Option<Months> {
+    pub fn retention(&self) -> Option<Months> {
         (self.keep_years > 0).then(|| Months::new(12 * u32::from(self.keep_years)))
     }
 
@@ -134,7 +134,7 @@ impl Settings {
         if self.one_site && (hq.is_none() || self.own_server().is_none_or(|own| own.hq.is_some())) {
             return Err("one_site needs the roles \"hq\" and \"server\", and no address `hq` in [server]");
         }
-        if self.one_site && self.sections.get::<Partners>().is_some_and(|partners| !partners.0.is_empty()) {
+        if self.one_site && self.sections.get::<ExchangeSettings>().is_some_and(|partners| !partners.0.is_empty()) {
             return Err(
                 "with one_site there is one exchange: move the [exchange] tables to the head office's settings",
             );
@@ -305,13 +305,13 @@ fn default_listen() -> String {
 }
 
 /// Read `file`, then variables such as `OPENSTORE_STORE__TILL__LANGUAGE`.
-pub fn read(file: &Path) -> Result<Settings, SettingsError> {
+pub fn read(file: &Path) -> Result<StoreSettings, SettingsError> {
     let wrong = |reason: String| SettingsError::new(file, reason);
     let sections: Vec<_> = crate::features::all().iter().filter_map(|feature| feature.section).collect();
-    let (own, sections) = settings::read::<Settings>(file, "OPENSTORE_STORE", &sections)?;
+    let (own, sections) = settings::read::<StoreSettings>(file, "OPENSTORE_STORE", &sections)?;
     let product = joined::product(file, &own)?;
     let sections = sections.with(product).with(Placement::of(&own));
-    let mut settings = Settings { file: file.to_owned(), product, sections, ..own };
+    let mut settings = StoreSettings { file: file.to_owned(), product, sections, ..own };
     if settings.roles.contains(&MachineRole::Hq) {
         let beside = file.with_file_name(&settings.hq_config);
         settings.head_office = Some(HqSettings::read(&beside, &hq_node::features::all())?);

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::Context;
-use domain::country::Formats;
+use domain::country::LocalFormats;
 use domain::ids::{ItemCode, ReceiptId, StoreId};
 use domain::money::Money;
 use domain::promotion::LineFacts;
@@ -19,16 +19,16 @@ use messages::v1::licence::Product;
 use messages::v1::till::{Slip, TillError};
 use migrations::TicketsMigrator;
 use migrations::database::Database;
-use program::feature::{Grown, Host};
+use program::feature::{NodeContext, Registration};
 use rust_decimal::Decimal;
-use tickets::counter::{Ending, Wanted};
-use tickets::office::Office;
-use tickets::refusal::Refusal;
-use tickets::ticket::{self, Order, Ticket, TicketId};
-use tickets::wire::Request;
-use till::{Answer, Books, Moment, Participant, ParticipantFactory, Record};
+use tickets::office::BoxOfficeHandle;
+use tickets::ticket::{self, Ticket, TicketId, TicketOrder};
+use tickets::ticket_error::TicketError;
+use tickets::ticket_replica::{ReceiptEnding, ReceiptTickets};
+use tickets::wire::TicketRequest;
+use till::{HookResult, JournalRecord, Participant, ParticipantFactory, ReceiptHook, TillState};
 
-use crate::tree::Ground;
+use crate::tree::StoreDeps;
 use crate::tui::Language;
 
 /// The item code of every ticket, and its group in loyalty programmes.
@@ -44,26 +44,27 @@ pub async fn open(product: Product, folder: &Path) -> anyhow::Result<Option<Data
     database.map(Some).with_context(|| format!("cannot open the database {}", file.display()))
 }
 
-pub(crate) fn server(host: &mut Host, ground: &Ground) -> Grown {
-    let Some(database) = ground.tickets.clone() else { return Ok(None) };
-    Ok(Some(tickets::pages::pages(tickets::tree::grow(host, database).map_err(anyhow::Error::msg)?)))
+pub(crate) fn server(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
+    let Some(database) = deps.tickets.clone() else { return Ok(None) };
+    Ok(Some(tickets::pages::pages(tickets::tree::register(context, database).map_err(anyhow::Error::msg)?)))
 }
 
 /// `language` is that of refusals and tickets.
-pub(crate) fn participant(office: &Office, store: &StoreId, language: Language) -> ParticipantFactory {
+pub(crate) fn participant(office: &BoxOfficeHandle, store: &StoreId, language: Language) -> ParticipantFactory {
     let office = office.clone();
     let store = store.clone();
-    Arc::new(move || Box::new(Seats { office: office.clone(), store: store.clone(), language }))
+    Arc::new(move || Box::new(SeatsParticipant { office: office.clone(), store: store.clone(), language }))
 }
 
-struct Seats {
-    office: Office,
+struct SeatsParticipant {
+    office: BoxOfficeHandle,
     store: StoreId,
     language: Language,
 }
 
-fn line(ticket: &Ticket, formats: Option<&Formats>) -> NewLine {
-    let (key, group) = (Some(ticket::key(ticket.grant.id)), Some(CODE.to_owned()));
+fn line(ticket: &Ticket, formats: Option<&LocalFormats>) -> NewLine {
+    let key = Some(ticket::key(ticket.grant.id));
+    let group = Some(CODE.to_owned());
     let facts = LineFacts { tags: vec![ticket.title.clone(), ticket.tariff.clone()], ..LineFacts::default() };
     NewLine {
         code: ItemCode(CODE.to_owned()),
@@ -86,17 +87,17 @@ fn id_of(key: &Option<String>) -> Option<TicketId> {
 }
 
 /// The rounding of cash belongs to the receipt: equal tickets must show equal prices.
-fn before_rounding(amount: Money, parts: &[off::Off]) -> Money {
+fn before_rounding(amount: Money, parts: &[off::Deduction]) -> Money {
     amount + parts.iter().filter(|part| part.by == off::OffBy::Rounding).map(|part| part.amount).sum::<Money>()
 }
 
-fn wanted(books: &Books, is_paying: bool) -> Wanted {
-    let sale = books.receipt().filter(|receipt| receipt.opening().kind == ReceiptKind::Sale);
+fn wanted(till_state: &TillState, is_paying: bool) -> ReceiptTickets {
+    let sale = till_state.receipt().filter(|receipt| receipt.opening().kind == ReceiptKind::Sale);
     let kept = sale.iter().flat_map(|sale| sale.live_lines()).filter_map(|line| id_of(&line.traits.ticket)).collect();
-    let back = books.returned_lines().into_iter().filter(|_| is_paying);
+    let back = till_state.returned_lines().into_iter().filter(|_| is_paying);
     let refunds =
         back.filter_map(|line| Some((id_of(&line.traits.ticket)?, before_rounding(line.amount, line.off())))).collect();
-    Wanted { kept, refunds, is_paying, ..Wanted::default() }
+    ReceiptTickets { kept, refunds, is_paying, ..ReceiptTickets::default() }
 }
 
 /// Keeps the rest of the money. The price falls with it, so that it does not count as a discount.
@@ -107,71 +108,74 @@ fn lower(line: &mut NewLine, percent: u32) {
     line.price = (line.amount.unwrap_or_default() + off::sum(&line.off)).into();
 }
 
-impl Seats {
-    fn formats(&self) -> Option<&'static Formats> {
+impl SeatsParticipant {
+    fn formats(&self) -> Option<&'static LocalFormats> {
         self.office.clock.directory().profile(&self.store).formats()
     }
 
-    fn refused(&self, refusal: Refusal) -> TillError {
-        let text = refusal.said(&tickets::words(self.language));
+    fn refused(&self, refusal: TicketError) -> TillError {
+        let text = refusal.message(&tickets::localizer(self.language));
         TillError::Refused { code: format!("tickets_{}", refusal.code()), text, facts: Box::default() }
     }
 
     /// If the lines cannot be committed after all, the receipt's next change or its end releases the seats.
-    async fn add(&self, order: Order, books: &Books) -> Result<Vec<Record>, TillError> {
-        if books.next_kind() != ReceiptKind::Sale {
-            return Err(self.refused(Refusal::NotOnSale));
+    async fn add(&self, order: TicketOrder, till_state: &TillState) -> Result<Vec<JournalRecord>, TillError> {
+        if till_state.next_kind() != ReceiptKind::Sale {
+            return Err(self.refused(TicketError::NotOnSale));
         }
         // A receipt in payment takes no lines, and must keep its seats pinned.
-        books.adding(Vec::new())?;
-        let added = self.office.add(books.uid(), wanted(books, false), order).await;
+        till_state.adding(Vec::new())?;
+        let added = self.office.add(till_state.uid(), wanted(till_state, false), order).await;
         let tickets = added.map_err(|refusal| self.refused(refusal))?;
         let formats = self.formats();
-        let lines = tickets.iter().map(|ticket| books.with_taxes(line(ticket, formats), ticket.tax_class.as_ref()));
-        books.adding(lines.collect::<Result<_, _>>()?)
+        let lines =
+            tickets.iter().map(|ticket| till_state.with_taxes(line(ticket, formats), ticket.tax_class.as_ref()));
+        till_state.adding(lines.collect::<Result<_, _>>()?)
     }
 
-    async fn answer(&self, moment: Moment<'_>, books: &Books) -> Result<Vec<Record>, TillError> {
+    async fn answer(&self, moment: ReceiptHook<'_>, till_state: &TillState) -> Result<Vec<JournalRecord>, TillError> {
         let done = match moment {
-            Moment::Scanned(code) => match Order::read(code) {
-                Some(order) => return self.add(order, books).await,
+            ReceiptHook::Scanned(code) => match TicketOrder::read(code) {
+                Some(order) => return self.add(order, till_state).await,
                 None => Ok(()),
             },
-            Moment::Changed | Moment::Paying => {
-                let wanted = wanted(books, matches!(moment, Moment::Paying));
-                let has_hold = self.office.views.borrow().holds.contains(&books.uid());
-                if books.receipt().is_none() || (!has_hold && wanted.refunds.is_empty() && wanted.kept.is_empty()) {
+            ReceiptHook::Changed | ReceiptHook::Paying => {
+                let wanted = wanted(till_state, matches!(moment, ReceiptHook::Paying));
+                let has_hold = self.office.views.borrow().holds.contains(&till_state.uid());
+                if till_state.receipt().is_none() || (!has_hold && wanted.refunds.is_empty() && wanted.kept.is_empty())
+                {
                     return Ok(Vec::new());
                 }
-                self.office.want(books.uid(), wanted).await
+                self.office.want(till_state.uid(), wanted).await
             }
-            Moment::Ended(ended) => {
+            ReceiptHook::Ended(ended) => {
                 let lines = ended.receipt.lines.iter().filter(|line| !line.voided);
                 let amounts: BTreeMap<_, _> = lines
                     .filter_map(|line| Some((id_of(&line.ticket)?, before_rounding(line.amount, &line.off))))
                     .collect();
                 let ending = match ended.receipt.kind {
-                    _ if !ended.is_closed() => Ending::Cancelled,
-                    ReceiptKind::Sale => Ending::Sale(amounts),
-                    ReceiptKind::Return => Ending::Return(amounts),
+                    _ if !ended.is_closed() => ReceiptEnding::Cancelled,
+                    ReceiptKind::Sale => ReceiptEnding::Sale(amounts),
+                    ReceiptKind::Return => ReceiptEnding::Return(amounts),
                 };
                 self.office.end(ended.receipt.uid, ending).await
             }
-            Moment::Unknown(receipt) => self.office.end(receipt, Ending::Unknown).await,
-            Moment::Adding { .. } | Moment::Pinned => Ok(()),
+            ReceiptHook::Unknown(receipt) => self.office.end(receipt, ReceiptEnding::Unknown).await,
+            ReceiptHook::Adding { .. } | ReceiptHook::Pinned => Ok(()),
         };
         done.map(|()| Vec::new()).map_err(|refusal| self.refused(refusal))
     }
 
-    async fn quote(&self, lines: &mut [NewLine]) -> Result<(), Refusal> {
+    async fn quote(&self, lines: &mut [NewLine]) -> Result<(), TicketError> {
         let lines: Vec<_> = lines.iter_mut().filter_map(|line| Some((id_of(&line.traits.ticket)?, line))).collect();
         if lines.is_empty() {
             return Ok(());
         }
         if lines.iter().any(|(_, line)| line.quantity != Quantity::ONE) {
-            return Err(Refusal::WholeTickets);
+            return Err(TicketError::WholeTickets);
         }
-        let percents: Vec<u32> = self.office.ask(&Request::Quote(lines.iter().map(|(id, _)| *id).collect())).await?;
+        let percents: Vec<u32> =
+            self.office.ask(&TicketRequest::Quote(lines.iter().map(|(id, _)| *id).collect())).await?;
         lines
             .into_iter()
             .zip(percents)
@@ -181,9 +185,9 @@ impl Seats {
     }
 }
 
-impl Participant for Seats {
-    fn at<'a>(&'a mut self, moment: Moment<'a>, books: &'a Books) -> Answer<'a> {
-        self.answer(moment, books).boxed_local()
+impl Participant for SeatsParticipant {
+    fn at<'a>(&'a mut self, moment: ReceiptHook<'a>, till_state: &'a TillState) -> HookResult<'a> {
+        self.answer(moment, till_state).boxed_local()
     }
 
     fn holds(&mut self) -> LocalBoxFuture<'_, Vec<ReceiptId>> {
@@ -196,8 +200,8 @@ impl Participant for Seats {
 
     fn paper(&mut self) -> Option<Slip> {
         let paper = self.office.views.borrow().paper.clone()?;
-        let words = tickets::words(self.language).with_formats(self.formats());
-        Some(paper.ticket.slip(&paper.issue, paper.is_copy, &words))
+        let l10n = tickets::localizer(self.language).with_formats(self.formats());
+        Some(paper.ticket.slip(&paper.issue, paper.is_copy, &l10n))
     }
 
     fn printed(&mut self) -> LocalBoxFuture<'_, ()> {

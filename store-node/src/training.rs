@@ -9,21 +9,21 @@ use devices::sim::shtrih::{EmulatorHandle, EmulatorSettings};
 use devices::sim::zvt::{TerminalHandle, TerminalSettings};
 use devices::terminal::PaymentTerminal;
 use devices::terminal::zvt::Zvt;
-use till::{Counter, PrinterFactory, TerminalFactory, TrainingGround};
+use till::{Peripherals, PrinterFactory, TerminalFactory, TrainingGround};
 
 /// Each training starts with a new fiscal device. The paper is real, if the till has a printer.
-pub fn ground(till_folder: &Path, printer: Option<PrinterFactory>) -> TrainingGround {
+pub fn training_setup(till_folder: &Path, printer: Option<PrinterFactory>) -> TrainingGround {
     TrainingGround {
         folder: till_folder.join("training"),
         device: Arc::new(|| {
             let emulator = EmulatorHandle::new(EmulatorSettings::default());
             Box::new(Shtrih::new(emulator.connector())) as Box<dyn FiscalDevice>
         }),
-        counter: Arc::new(Counter {
+        counter: Arc::new(Peripherals {
             card_terminal: Some(terminal(TerminalHandle::new(TerminalSettings::default()))),
             qr_terminal: Some(terminal(TerminalHandle::new(TerminalSettings::default()))),
             printer,
-            ..Counter::default()
+            ..Peripherals::default()
         }),
     }
 }

@@ -8,26 +8,26 @@ use std::time::Duration;
 
 use backoffice::answers::TradeAnswers;
 use backoffice::ledger::TradeLedger;
-use dataserver::owner::{Owner, StoreDatasets};
+use dataserver::owner::{CatalogueOwner, StoreDatasets};
 use domain::ids::{StoreId, TillAddress, TillId};
 use futures_util::FutureExt;
-use licence::till::Keeper;
+use licence::till::LeaseClient;
 use link::apply::{Peer, PeerRole};
-use link::bell::Bell;
 use link::datasets::DatasetSink;
 use link::datasets::table::TableDatasets;
 use link::downlinks::DownlinkSettings;
-use link::gate::Gate;
+use link::gate::LinkGate;
 use link::identity::NOTE_FILE;
 use link::inbox::ApplyAgain;
+use link::notifier::Notifier;
 use link::requests::Question;
 use link::uplink::{Uplink, UplinkSettings};
 use messages::v1::catalogue::DATASETS;
 use migrations::database::Database;
-use processing::keeper::Door;
-use processing::line::Talk;
+use processing::ledger_writer::LedgerHandle;
+use processing::root_client::RootClient;
 use program::directory::DirectoryCache;
-use program::feature::{Feature, Host, housekeeping};
+use program::feature::{Feature, NodeContext, housekeeping};
 use program::recovery::{self, RestoreSteps, TrailWriter};
 use promotions::store::PricedItems;
 use restaurant::tree::TillDesk;
@@ -35,19 +35,19 @@ use runtime::node::Tree;
 use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, Overflow, Strategy};
 use scales::shop::ShopNow;
-use tickets::office::Office;
+use tickets::office::BoxOfficeHandle;
 use till::catalogue::Catalogue;
 use till::{Till, TillPorts, TillRestore};
 use tokio::sync::watch;
 
-use crate::catering::{self, Catering};
+use crate::catering::{self, CateringDatabases};
 use crate::nodes::{self, ServerNode, ServerParts, TillNode, TillParts};
-use crate::outfit::Outfit;
-use crate::outfit::fitter::{Fitted, Fitter, Follower, MakeParticipants};
-use crate::pole::{FittedDisplay, Pole};
+use crate::outfit::Equipment;
+use crate::outfit::fitter::{ActiveEquipment, EquipmentSync, MakeParticipants, RecordFollower};
+use crate::pole::{FittedDisplay, PoleDisplay};
 use crate::scanner::Scanner;
-use crate::tui::{CashierScreen, ScreenOptions, Setting};
-use crate::window::{self, Window};
+use crate::tui::{CashierScreen, ScreenOptions, SettingSource};
+use crate::window::{self, TerminalWindow};
 use crate::{managing, ticketing};
 
 /// Scans that may wait while a receipt is being fiscalised.
@@ -60,17 +60,19 @@ pub async fn till(
     parts: TillParts,
     database: Database,
     catalogue: Catalogue,
-    catering: Option<Catering>,
+    catering: Option<CateringDatabases>,
     tickets: Option<Database>,
 ) -> TillNode {
     let TillParts { settings, data, clock, disk, device, counter, display, scanner, .. } = parts;
     let TillParts { dial, token, credentials, reconnect, screen, product, outfitter, .. } = parts;
-    let (store, number) = (settings.store.clone(), settings.till);
+    let store = settings.store.clone();
+    let number = settings.till;
     let me = till_peer(&store, number);
     let address = TillAddress { store: store.clone(), till: number };
-    let (mut tree, name) = (Tree::new(me.name.clone()), me.name.clone());
-    let http = web::server::grow(&mut tree);
-    let outbox_bell = Bell::new();
+    let mut tree = Tree::new(me.name.clone());
+    let name = me.name.clone();
+    let http = web::server::register(&mut tree);
+    let outbox_bell = Notifier::new();
     if let Some(kept) = parts.kept {
         tree.group("database", Strategy::OneForOne).child(till::old::retention(database.clone(), clock.clone(), kept));
     }
@@ -82,23 +84,27 @@ pub async fn till(
     let folder = nodes::till_folder(&data, &store, number);
     let note = folder.join(NOTE_FILE);
     let back = Arc::new(TillRestore);
-    let (kept, bell, sink) = (database.clone(), outbox_bell.clone(), catalogue.sink());
+    let kept = database.clone();
+    let notifier = outbox_bell.clone();
+    let sink = catalogue.sink();
     let (tell, compared) = watch::channel(false);
     let uplink = tree.child(ChildSpec::of("line/uplink", "uplink", move || {
         let sink = Some(Arc::new(sink.clone()) as Arc<dyn DatasetSink>);
-        let uplink = Uplink::new(kept.clone(), dial.clone(), line.clone(), sink, bell.clone(), Bell::new());
+        let uplink = Uplink::new(kept.clone(), dial.clone(), line.clone(), sink, notifier.clone(), Notifier::new());
         uplink.restores(back.clone()).notes_in(note.clone()).tells(tell.clone())
     }));
     // It stops before the uplink, so that it can give its seat back.
     let licence =
-        parts.computer.map(|computer| Keeper::new(product, &folder, computer, clock.clone(), uplink.reference()));
+        parts.computer.map(|computer| LeaseClient::new(product, &folder, computer, clock.clone(), uplink.reference()));
     let keeper =
         licence.clone().map(|keeper| tree.child(ChildSpec::of("line/licence", "lease_keeper", move || keeper.clone())));
 
     // Orders, kitchen printers and seats fail on their own too.
-    let desk = catering.as_ref().map(|catering| catering.grow_desk(&mut tree, number, &clock, uplink.reference()));
-    let office =
-        tickets.clone().map(|it| tickets::tree::grow_office(&mut tree, number, it, &clock, uplink.reference()));
+    let desk =
+        catering.as_ref().map(|catering| catering.register_replica(&mut tree, number, &clock, uplink.reference()));
+    let office = tickets
+        .clone()
+        .map(|database| tickets::tree::register_office(&mut tree, number, database, &clock, uplink.reference()));
     let language = screen.as_ref().map(|(options, _)| options.language).unwrap_or_default();
 
     // A till that fails comes back with the same open receipt.
@@ -106,14 +112,14 @@ pub async fn till(
     let (views, raw) = till::views();
     let participants = participants(store.clone(), desk.clone(), office.clone());
     let is_turned_out = settings.is_turned_out.clone();
-    let outfit = Outfit { settings, language, device: device.clone(), counter: counter.clone(), display, scanner };
+    let outfit = Equipment { settings, language, device: device.clone(), counter: counter.clone(), display, scanner };
     let ports = TillPorts {
         database: database.clone(),
         catalogue: catalogue.clone(),
         clock: clock.clone(),
         disk,
         device,
-        above: Some(uplink.reference()),
+        upstream: Some(uplink.reference()),
         views: Some(views),
         outbox_bell: Some(outbox_bell),
         compared: Some(compared.clone()),
@@ -123,10 +129,10 @@ pub async fn till(
     };
     let has_display = outfit.display.is_some() || outfitter.is_some();
     let has_scanner = outfit.scanner.is_some() || outfitter.is_some();
-    let fitted = watch::Sender::new(Fitted { outfit, ports });
+    let fitted = watch::Sender::new(ActiveEquipment { outfit, ports });
     let in_force = fitted.clone();
     let open_till = move || {
-        let Fitted { outfit, ports } = in_force.borrow().clone();
+        let ActiveEquipment { outfit, ports } = in_force.borrow().clone();
         Till::open(outfit.settings, ports).boxed_local()
     };
     let (trouble, troubles) = watch::channel(None);
@@ -137,23 +143,25 @@ pub async fn till(
     );
     // What people see: it stays up while the till cannot start, and says why.
     tree.group("screen", Strategy::RestForOne);
-    let (shown, seen) = watch::channel(Arc::new(Window::blank(store, number)));
-    let (show, link) = (till.reference(), uplink.reference());
+    let (shown, seen) = watch::channel(Arc::new(TerminalWindow::blank(store, number)));
+    let show = till.reference();
+    let link = uplink.reference();
     let (message, told) = watch::channel(None);
-    let window = Window { told, show, link, raw, shown, clock, licence: licence.clone(), line: None, is_turned_out };
+    let window =
+        TerminalWindow { told, show, link, raw, shown, clock, licence: licence.clone(), line: None, is_turned_out };
     tree.child(ChildSpec::of("screen/window", "window", move || window.clone()));
     // A broken display does not stop anybody.
     if has_display {
         let seen = seen.clone();
         let fitted = fitted.subscribe();
-        let pole = move || Pole::new(Box::new(FittedDisplay::new(fitted.clone())), seen.clone());
+        let pole = move || PoleDisplay::new(Box::new(FittedDisplay::new(fitted.clone())), seen.clone());
         tree.child(ChildSpec::of("screen/display", "display", pole));
     }
     if let Some((options, quit)) = screen {
         let codes = options.scanner.clone();
         let office = office.clone().map(|office| (office, till.reference()));
         let in_force = fitted.subscribe();
-        let language_now: Setting<_> = Arc::new(move || in_force.borrow().outfit.language);
+        let language_now: SettingSource<_> = Arc::new(move || in_force.borrow().outfit.language);
         let language_now = Some(language_now);
         let options = ScreenOptions { trouble: Some(troubles), desk: desk.clone(), office, language_now, ..options };
         let screen = CashierScreen::spec("screen/cashier", till.reference(), seen.clone(), options, quit);
@@ -166,15 +174,16 @@ pub async fn till(
             }));
         }
     }
-    let (link, orders) = (uplink.reference(), till.reference());
-    let follower = outfitter.map(|outfitter| Follower { outfitter, address, catalogue: catalogue.clone() });
+    let link = uplink.reference();
+    let orders = till.reference();
+    let follower = outfitter.map(|outfitter| RecordFollower { outfitter, address, catalogue: catalogue.clone() });
     if let Some(follower) = follower.clone() {
-        let fitter = Fitter { follower, till: till.reference(), views: seen.clone(), fitted, participants };
+        let fitter = EquipmentSync { follower, till: till.reference(), views: seen.clone(), fitted, participants };
         tree.group("outfit", Strategy::OneForOne).child(fitter.spec("outfit/fitter"));
     }
     let local =
-        managing::till::Till { link, orders, views: seen.clone(), message, database: database.clone(), follower };
-    fleet::grow_at_till(&mut tree, name, Arc::new(local), uplink.reference());
+        managing::till::LocalTill { link, orders, views: seen.clone(), message, database: database.clone(), follower };
+    fleet::register_at_till(&mut tree, name, Arc::new(local), uplink.reference());
 
     TillNode {
         node: tree.start().await,
@@ -196,7 +205,7 @@ pub async fn till(
 }
 
 /// The checks of a restaurant and the seats of a venue take part in receipts.
-fn participants(store: StoreId, desk: Option<TillDesk>, office: Option<Office>) -> MakeParticipants {
+fn participants(store: StoreId, desk: Option<TillDesk>, office: Option<BoxOfficeHandle>) -> MakeParticipants {
     Box::new(move |language| {
         let checks = desk.iter().map(|desk| catering::participant(desk, language));
         checks.chain(office.iter().map(|office| ticketing::participant(office, &store, language))).collect()
@@ -204,19 +213,19 @@ fn participants(store: StoreId, desk: Option<TillDesk>, office: Option<Office>) 
 }
 
 /// What the features of a store server share.
-pub struct Ground {
+pub struct StoreDeps {
     pub parts: ServerParts,
     pub scales_database: Database,
     /// `None` unless the store runs OpenService.
-    pub catering: Option<Catering>,
+    pub catering: Option<CateringDatabases>,
     /// `None` unless it runs OpenShow.
     pub tickets: Option<Database>,
     /// The store's part of the account book, and its line to the head office.
-    pub accounts: Talk,
+    pub accounts: RootClient,
     /// Takes requests for the head office.
-    pub above: ActorRef<Question>,
+    pub upstream: ActorRef<Question>,
     pub link: ActorRef<link::uplink::Status>,
-    pub fleet: fleet::Listening,
+    pub fleet: fleet::PendingFleet,
     pub shop: watch::Sender<Arc<ShopNow>>,
     /// The items at the prices that are in force here.
     pub items: Arc<PricedItems>,
@@ -226,19 +235,22 @@ pub struct Ground {
 /// datasets down.
 pub async fn server(
     mut parts: ServerParts,
-    features: &[Feature<Ground>],
+    features: &[Feature<StoreDeps>],
     database: Database,
     scales_database: Database,
-    gate: Gate,
+    gate: LinkGate,
 ) -> anyhow::Result<ServerNode> {
-    let (store, dial) = (parts.store.clone(), parts.dial.clone());
+    let store = parts.store.clone();
+    let dial = parts.dial.clone();
     let folder = nodes::store_folder(&parts.data, &store);
     let me = Peer { name: store.to_string(), role: PeerRole::Store };
     let product = parts.sections.get().copied().unwrap_or_default();
-    let (catering, tickets) = (Catering::open(product, &folder).await?, ticketing::open(product, &folder).await?);
+    let catering = CateringDatabases::open(product, &folder).await?;
+    let tickets = ticketing::open(product, &folder).await?;
     let mut tree = Tree::new(me.name.clone());
-    let http = web::server::grow(&mut tree);
-    let (committed, datasets_changed) = (Bell::new(), Bell::new());
+    let http = web::server::register(&mut tree);
+    let committed = Notifier::new();
+    let datasets_changed = Notifier::new();
     let datasets = Arc::new(TableDatasets::new(database.clone()));
     let directory = DirectoryCache::open(datasets.clone()).await?;
     parts.clock = parts.clock.following(directory.subscribe()).of_store(store.as_str());
@@ -255,9 +267,11 @@ pub async fn server(
     let note = folder.join(NOTE_FILE);
     // What the head office gives back is already known there: it is applied, but not passed on.
     let back = Arc::new(ApplyAgain { me: me.clone(), apply: Arc::new(TradeLedger::new(false)) });
-    let sink = Arc::new(StoreDatasets::open(&database, datasets.clone(), Owner::of(&parts.sections)).await?);
+    let sink = Arc::new(StoreDatasets::open(&database, datasets.clone(), CatalogueOwner::of(&parts.sections)).await?);
     let own_datasets = sink.own_datasets();
-    let (kept, up, down) = (database.clone(), committed.clone(), datasets_changed.clone());
+    let kept = database.clone();
+    let up = committed.clone();
+    let down = datasets_changed.clone();
     let (tell, compared) = watch::channel(false);
     let uplink = tree.child(ChildSpec::of("hq/uplink", "uplink", move || {
         let uplink =
@@ -265,10 +279,11 @@ pub async fn server(
         uplink.restores(back.clone()).notes_in(note.clone()).tells(tell.clone())
     }));
 
-    let above = Arc::new(uplink.reference::<Question>());
-    let answer = Arc::new(TradeAnswers::new(database.clone(), clock.clone()).asks(above.clone()));
-    let (apply, sections) = (Arc::new(TradeLedger::new(true)), parts.sections.clone());
-    let mut host = Host {
+    let upstream = Arc::new(uplink.reference::<Question>());
+    let answer = Arc::new(TradeAnswers::new(database.clone(), clock.clone()).asks(upstream.clone()));
+    let apply = Arc::new(TradeLedger::new(true));
+    let sections = parts.sections.clone();
+    let mut context = NodeContext {
         trail: TrailWriter::new(database.clone()),
         restore_steps: RestoreSteps::default(),
         recoveries: Vec::new(),
@@ -284,41 +299,42 @@ pub async fn server(
         apply,
         answer,
     };
-    recovery::datasets::take_part(&host, own_datasets, Bell::new());
-    let accounts = Talk::new(Door::default(), above);
-    let ground = Ground {
+    recovery::datasets::take_part(&context, own_datasets, Notifier::new());
+    let accounts = RootClient::new(LedgerHandle::default(), upstream);
+    let deps = StoreDeps {
         parts,
         scales_database,
         catering,
         tickets,
         accounts,
-        above: uplink.reference(),
+        upstream: uplink.reference(),
         link: uplink.reference(),
-        fleet: fleet::Listening::new(),
+        fleet: fleet::PendingFleet::new(),
         shop: watch::Sender::default(),
-        items: PricedItems::new(&host, store.clone()),
+        items: PricedItems::new(&context, store.clone()),
     };
-    let (links, site) = host.grow(&format!("Store {store}"), features, &ground, |host| {
+    let (links, site) = context.register(&format!("Store {store}"), features, &deps, |context| {
         let settings = DownlinkSettings { own_datasets, ..DownlinkSettings::new(me).datasets(&DATASETS) };
-        let build = host.downlinks(settings, ground.parts.admit.clone());
-        host.tree.group("tills", Strategy::OneForOne);
-        let links =
-            host.tree.child(ChildSpec::of("tills/downlinks", "downlinks", move || build().waits_for(compared.clone())));
-        host.tree.child(link::presence::reporter(links.reference(), uplink.reference(), own_datasets));
+        let build = context.downlinks(settings, deps.parts.admit.clone());
+        context.tree.group("tills", Strategy::OneForOne);
+        let links = context
+            .tree
+            .child(ChildSpec::of("tills/downlinks", "downlinks", move || build().waits_for(compared.clone())));
+        context.tree.child(link::presence::reporter(links.reference(), uplink.reference(), own_datasets));
         links
     })?;
     Ok(ServerNode {
-        node: host.tree.start().await,
+        node: context.tree.start().await,
         http,
         accept: links.reference(),
         line: uplink.reference(),
         link: uplink.reference(),
-        accounts: ground.accounts.door,
-        database: host.database,
+        accounts: deps.accounts.handle,
+        database: context.database,
         storage,
         gate,
         site: site.of_store(store.as_str()),
-        shop: ground.shop.subscribe(),
+        shop: deps.shop.subscribe(),
     })
 }
 

@@ -32,5 +32,5 @@ pub mod texts;
 pub mod waiter;
 pub mod wedge;
 
-pub use cashier_screen::{CashierScreen, Finder, Scanned, ScreenOptions, Setting};
+pub use cashier_screen::{CashierScreen, GoodsFinder, Scanned, ScreenOptions, SettingSource};
 pub use texts::Language;

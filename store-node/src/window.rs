@@ -12,9 +12,9 @@ use domain::ids::{StoreId, TillId};
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use futures_util::future::LocalBoxFuture;
-use licence::till::Keeper;
+use licence::till::LeaseClient;
 use link::uplink::{Status, UplinkStatus};
-use messages::v1::view::{Light, TillMode, TillView};
+use messages::v1::view::{StatusLight, TillMode, TillView};
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
@@ -25,9 +25,9 @@ use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior};
 
 /// How often the line is checked; the cashier sees its state in minutes.
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// If the line does not report its state within this time, the last known state stays on the screen.
-const LOOK_WITHIN: Duration = Duration::from_secs(2);
+const LOOK_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A factory that also reports to `trouble` why it failed, and when it no longer does.
 pub fn telling<A: 'static>(
@@ -36,7 +36,8 @@ pub fn telling<A: 'static>(
 ) -> impl Fn() -> LocalBoxFuture<'static, Result<A, StartError>> + 'static {
     let trouble = Arc::new(trouble);
     move || {
-        let (built, trouble) = (factory(), trouble.clone());
+        let built = factory();
+        let trouble = trouble.clone();
         Box::pin(async move {
             let built = built.await;
             trouble.send_replace(built.as_ref().err().map(ToString::to_string));
@@ -49,14 +50,14 @@ pub fn telling<A: 'static>(
 pub type RawViews = watch::Receiver<Option<Arc<TillView>>>;
 
 #[derive(Clone)]
-pub struct Window {
+pub struct TerminalWindow {
     pub show: ActorRef<ShowTill>,
     pub link: ActorRef<Status>,
     pub raw: RawViews,
-    pub(crate) told: watch::Receiver<crate::managing::till::Message>,
+    pub(crate) told: watch::Receiver<crate::managing::till::CashierMessage>,
     pub shown: watch::Sender<Arc<TillView>>,
     pub clock: Clock,
-    pub licence: Option<Keeper>,
+    pub licence: Option<LeaseClient>,
     /// None until the line has reported its state.
     pub line: Option<UplinkStatus>,
     /// The till reads it, and only a new connection takes it back.
@@ -79,10 +80,10 @@ struct Line(Option<UplinkStatus>);
 #[rtype(result = "()")]
 struct Seen(Arc<TillView>);
 
-impl Window {
+impl TerminalWindow {
     /// What is shown before the till has shown anything.
     pub fn blank(store: StoreId, till: TillId) -> TillView {
-        let nothing_known = Light { works: false, since: None, reason: None };
+        let nothing_known = StatusLight { works: false, since: None, reason: None };
         TillView {
             version: 0,
             store,
@@ -101,7 +102,7 @@ impl Window {
             tenders: Vec::new(),
             due: Money::ZERO,
             change: None,
-            fiscal: Light { works: true, since: None, reason: None },
+            fiscal: StatusLight { works: true, since: None, reason: None },
             printer: None,
             place: Box::default(),
             server: nothing_known,
@@ -134,10 +135,10 @@ impl Window {
 
     fn lay_over(&self, view: &TillView) -> TillView {
         let mut view = view.clone();
-        view.licence = self.licence.as_ref().and_then(Keeper::notice).map(Box::new);
+        view.licence = self.licence.as_ref().and_then(LeaseClient::notice).map(Box::new);
         view.message = self.told.borrow().clone().filter(|(_, until)| Instant::now() < *until).map(|(text, _)| text);
         if let Some(line) = &self.line {
-            view.server = Light {
+            view.server = StatusLight {
                 works: line.connected,
                 since: line.since_ms.map(|at_ms| self.clock.local(at_ms)),
                 reason: if line.connected { None } else { line.last_error.as_deref().map(Into::into) },
@@ -160,21 +161,22 @@ impl Window {
     }
 }
 
-impl Actor for Window {
+impl Actor for TerminalWindow {
     type State = WindowState;
 
-    async fn started(&mut self, scope: &Scope<Window>) -> Result<(), StartError> {
-        if let Ok(view) = self.show.ask_within(LOOK_WITHIN, ShowTill).await {
+    async fn started(&mut self, scope: &Scope<TerminalWindow>) -> Result<(), StartError> {
+        if let Ok(view) = self.show.ask_within(LOOK_TIMEOUT, ShowTill).await {
             self.put_up(&view);
         }
         // In its own task, so that a slow line never delays what the till shows.
-        let (link, told) = (self.link.clone(), scope.me::<Line>());
+        let link = self.link.clone();
+        let told = scope.me::<Line>();
         scope.spawn(async move {
-            let mut ticks = tokio::time::interval(LOOK_EVERY);
+            let mut ticks = tokio::time::interval(POLL_INTERVAL);
             ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
             loop {
                 ticks.tick().await;
-                let line = link.ask_within(LOOK_WITHIN, Status).await.ok();
+                let line = link.ask_within(LOOK_TIMEOUT, Status).await.ok();
                 told.ask(Line(line)).await.ok();
             }
         });
@@ -197,14 +199,14 @@ impl Actor for Window {
     }
 }
 
-impl Handle<Seen> for Window {
-    async fn handle(&mut self, Seen(view): Seen, _: &Scope<Window>) {
+impl Handle<Seen> for TerminalWindow {
+    async fn handle(&mut self, Seen(view): Seen, _: &Scope<TerminalWindow>) {
         self.put_up(&view);
     }
 }
 
-impl Handle<Line> for Window {
-    async fn handle(&mut self, Line(line): Line, _: &Scope<Window>) {
+impl Handle<Line> for TerminalWindow {
+    async fn handle(&mut self, Line(line): Line, _: &Scope<TerminalWindow>) {
         if let Some(line) = line.as_ref().filter(|line| line.connected || line.is_turned_out()) {
             self.is_turned_out.store(!line.connected, Ordering::Relaxed);
         }

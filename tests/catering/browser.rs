@@ -31,8 +31,8 @@ impl Browser {
         let plain = ["--headless", "--no-sandbox", "--remote-debugging-pipe", "--disable-dev-shm-usage", "--lang=en"];
         // A click does not wait for smooth scrolling.
         let args = [&plain[..], &["--force-prefers-reduced-motion", &profile]].concat();
-        let (at, wanted) =
-            (format!("http://127.0.0.1:{port}/session"), json!({ "goog:chromeOptions": { "args": args } }));
+        let at = format!("http://127.0.0.1:{port}/session");
+        let wanted = json!({ "goog:chromeOptions": { "args": args } });
         let made = call(Method::POST, &at, json!({ "capabilities": { "alwaysMatch": wanted } }))
             .await
             .expect("Chromium starts");

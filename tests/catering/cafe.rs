@@ -7,29 +7,29 @@ use std::time::Duration;
 
 use chrono::{NaiveDate, TimeDelta};
 use devices::sim::escpos::PrinterHandle;
-use devices::sim::listen::{Listening, listen_tcp};
+use devices::sim::listen::{DeviceListener, listen_tcp};
 use domain::ids::{ItemCode, OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
-use messages::v1::kitchen::{OrderKind, Outlet, Printer, Route, Routing, SetRouting, TicketState};
+use messages::v1::kitchen::{KitchenPrinter, OrderKind, Outlet, Route, Routing, SetRouting, TicketState};
 use messages::v1::licence::Product;
 use messages::v1::receipt::Receipt;
 use messages::v1::till::{TillCommand, TillError, TillReply};
-use print::queue::Job;
+use print::queue::PrintJob;
 use print::spooler::ListJobs;
 use print::tree::PrintServer;
-use program::settings::Sections;
+use program::settings::ConfigSections;
 use restaurant::bill;
-use restaurant::command::{Command, Outcome, Request};
-use restaurant::menu::Choice;
+use restaurant::command::{OrderCommand, OrderResult, Request};
+use restaurant::menu::DishChoice;
 use restaurant::menu_keeper::PutSetup;
 use restaurant::order::{CheckId, Order, OrderId};
-use restaurant::reports::Report;
-use restaurant::setup::{Entry, Room, Setup};
-use restaurant::tree::{Restaurant, TillDesk};
-use restaurant::view::View;
+use restaurant::reports::RestaurantReport;
+use restaurant::setup::{MenuEntry, RestaurantSetup, Room};
+use restaurant::tree::{RestaurantHandle, TillDesk};
+use restaurant::view::RestaurantView;
 use runtime::clock::Clock;
 use serde_json::Value;
 use store_node::chain::{Chain, ChainOptions};
@@ -57,11 +57,11 @@ pub(crate) const WATER: &str = "56";
 pub(crate) struct Plan {
     pub(crate) tills: u32,
     pub(crate) items: Vec<Item>,
-    pub(crate) setup: Setup,
+    pub(crate) setup: RestaurantSetup,
     /// Each has a printer of its name.
     pub(crate) stations: Vec<String>,
     pub(crate) clock: Clock,
-    pub(crate) sections: Sections,
+    pub(crate) sections: ConfigSections,
     pub(crate) has_fiscal_devices: bool,
 }
 
@@ -74,7 +74,7 @@ impl Plan {
             setup: demo::setup(),
             stations: ["grill", "bar", "kitchen", "pass"].map(str::to_owned).into(),
             clock: Clock::by_hand("2026-06-01T12:00:00+03:00".parse().expect("a time")),
-            sections: Sections::default(),
+            sections: ConfigSections::default(),
             has_fiscal_devices: true,
         }
     }
@@ -84,9 +84,11 @@ impl Plan {
         let mut stations: Vec<String> = items.iter().filter_map(|item| item.group.clone()).collect();
         stations.sort();
         stations.dedup();
-        let entry = |name: &String| Entry { what: name.clone(), station: Some(name.clone()), ..Entry::default() };
+        let entry =
+            |name: &String| MenuEntry { what: name.clone(), station: Some(name.clone()), ..MenuEntry::default() };
         let rooms = vec![Room { name: "Hall".to_owned(), tables: (1..=50).map(|it| it.to_string()).collect() }];
-        let setup = Setup { entries: stations.iter().map(entry).collect(), rooms, ..Setup::default() };
+        let setup =
+            RestaurantSetup { entries: stations.iter().map(entry).collect(), rooms, ..RestaurantSetup::default() };
         Plan { items, setup, stations, ..Plan::cafe(tills) }
     }
 }
@@ -94,7 +96,8 @@ impl Plan {
 /// "Dish N" has the code N. Stations and two rates of VAT take turns, and prices end in odd pennies.
 pub(crate) fn numbered_dishes(count: u32, stations: u32) -> Vec<Item> {
     let dish = |number: u32| {
-        let (price, vat) = (Money::from_minor(9_001 + 137 * i64::from(number % 97)), [10, 22][number as usize % 2]);
+        let price = Money::from_minor(9_001 + 137 * i64::from(number % 97));
+        let vat = [10, 22][number as usize % 2];
         let item = Item::new(ItemCode(number.to_string()), format!("Dish {number}"), price, VatRate::percent(vat));
         Item { group: Some(format!("s{}", number % stations)), ..item }
     };
@@ -105,7 +108,7 @@ pub(crate) struct Cafe {
     pub(crate) chain: Chain,
     pub(crate) store: StoreId,
     pub(crate) line: Line,
-    pub(crate) printers: BTreeMap<String, (PrinterHandle, Listening)>,
+    pub(crate) printers: BTreeMap<String, (PrinterHandle, DeviceListener)>,
     pub(crate) folder: tempfile::TempDir,
 }
 
@@ -123,7 +126,7 @@ pub(crate) async fn until<T>(what: &str, look: impl AsyncFn() -> Option<T>) -> T
 }
 
 pub(crate) fn outlet(name: &str, address: String) -> Outlet {
-    let printer = Some(Printer { address, protocol: "escpos-epson".to_owned(), columns: 42 });
+    let printer = Some(KitchenPrinter { address, protocol: "escpos-epson".to_owned(), columns: 42 });
     Outlet { name: name.to_owned(), printer, backup: None }
 }
 
@@ -141,8 +144,10 @@ pub(crate) fn routing(outlets: Vec<Outlet>) -> Routing {
 
 impl Cafe {
     pub(crate) async fn open(plan: Plan) -> Cafe {
-        let (folder, store) = (tempfile::tempdir().expect("a folder"), StoreId::new("S1").expect("a code"));
-        let (mut options, line) = (ChainOptions::new(folder.path().to_owned(), plan.clock), Line::new());
+        let folder = tempfile::tempdir().expect("a folder");
+        let store = StoreId::new("S1").expect("a code");
+        let mut options = ChainOptions::new(folder.path().to_owned(), plan.clock);
+        let line = Line::new();
         (options.product, options.features) = (Product::Service, line::features);
         options.has_fiscal_devices = plan.has_fiscal_devices;
         options.sections.insert(store.to_string(), plan.sections.with(line.clone()));
@@ -172,7 +177,7 @@ impl Cafe {
     }
 
     pub(crate) fn outlets(&self) -> Vec<Outlet> {
-        let of = |(name, (_, port)): (&String, &(PrinterHandle, Listening))| Outlet {
+        let of = |(name, (_, port)): (&String, &(PrinterHandle, DeviceListener))| Outlet {
             backup: (name == "grill").then(|| "pass".to_owned()),
             ..outlet(name, port.address().to_string())
         };
@@ -185,16 +190,29 @@ impl Cafe {
     }
 
     pub(crate) async fn open_shift(&self, till: u32) {
-        let (operator, pin) = (OperatorNumber(till.to_string()), "1111".to_owned());
+        let operator = OperatorNumber(till.to_string());
+        let pin = "1111".to_owned();
         self.key(till, TillCommand::OpenShift { operator, pin, float: Money::ZERO }).await.expect("the shift opens");
     }
 
-    pub(crate) fn server(&self) -> Restaurant {
-        self.chain.store(&self.store).expect("the store runs").site.ground::<Restaurant>().expect("it has one").clone()
+    pub(crate) fn server(&self) -> RestaurantHandle {
+        self.chain
+            .store(&self.store)
+            .expect("the store runs")
+            .site
+            .app_state::<RestaurantHandle>()
+            .expect("it has one")
+            .clone()
     }
 
     pub(crate) fn print_server(&self) -> PrintServer {
-        self.chain.store(&self.store).expect("the store runs").site.ground::<PrintServer>().expect("it has one").clone()
+        self.chain
+            .store(&self.store)
+            .expect("the store runs")
+            .site
+            .app_state::<PrintServer>()
+            .expect("it has one")
+            .clone()
     }
 
     pub(crate) fn desk(&self, till: u32) -> &TillDesk {
@@ -202,7 +220,7 @@ impl Cafe {
     }
 
     /// Of a till; 0 is the server.
-    pub(crate) fn view(&self, till: u32) -> Arc<View> {
+    pub(crate) fn view(&self, till: u32) -> Arc<RestaurantView> {
         if till == 0 { self.server().views.borrow().clone() } else { self.desk(till).views.borrow().clone() }
     }
 
@@ -210,7 +228,7 @@ impl Cafe {
         Order::clone(self.view(till).floor.orders.get(&order).expect("the order is open"))
     }
 
-    pub(crate) async fn sees(&self, till: u32, what: &str, is_so: impl Fn(&View) -> bool) {
+    pub(crate) async fn sees(&self, till: u32, what: &str, is_so: impl Fn(&RestaurantView) -> bool) {
         until(&format!("{what} at {till}"), async || is_so(&self.view(till)).then_some(())).await;
     }
 
@@ -235,12 +253,12 @@ impl Cafe {
     }
 
     /// As "Waiter N" at that till; 0 is a phone.
-    pub(crate) async fn ask(&self, till: u32, command: Command) -> Outcome {
+    pub(crate) async fn ask(&self, till: u32, command: OrderCommand) -> OrderResult {
         let to = if till == 0 { self.server().requests } else { self.desk(till).desk.reference() };
         to.ask_within(PATIENCE, Request::new(&format!("Waiter {till}"), command)).await.expect("an answer")
     }
 
-    pub(crate) async fn run(&self, till: u32, command: Command) {
+    pub(crate) async fn run(&self, till: u32, command: OrderCommand) {
         let told = format!("{command:?}");
         self.ask(till, command).await.unwrap_or_else(|refusal| panic!("{told} at {till}: {refusal:?}"));
     }
@@ -248,7 +266,7 @@ impl Cafe {
     /// At the counter if `table` is empty.
     pub(crate) async fn seat(&self, till: u32, table: &str) -> OrderId {
         let kind = if table.is_empty() { OrderKind::Counter } else { OrderKind::Table };
-        let open = Command::Open { kind, table: Some(table.to_owned()), guests: 2 };
+        let open = OrderCommand::Open { kind, table: Some(table.to_owned()), guests: 2 };
         self.ask(till, open).await.expect("it opens").expect("it is named")
     }
 
@@ -257,7 +275,7 @@ impl Cafe {
         for dish in dishes {
             self.run(till, add(order, dish, 1)).await;
         }
-        self.run(till, Command::Send { order }).await;
+        self.run(till, OrderCommand::Send { order }).await;
     }
 
     pub(crate) async fn key(&self, till: u32, command: TillCommand) -> Result<TillReply, TillError> {
@@ -281,7 +299,7 @@ impl Cafe {
         self.cash(till, due).await.expect("the receipt closes")
     }
 
-    pub(crate) async fn jobs(&self) -> Vec<(Job, TicketState)> {
+    pub(crate) async fn jobs(&self) -> Vec<(PrintJob, TicketState)> {
         let listed = self.print_server().spooler.reference().ask_within(PATIENCE, ListJobs(JOBS_LISTED_MAX)).await;
         listed.expect("an answer").expect("a list")
     }
@@ -289,7 +307,7 @@ impl Cafe {
     /// Waits until the print server has proof of `count` tickets, and makes sure that it knows no others.
     pub(crate) async fn printed(&self, count: usize) {
         let confirmed =
-            |jobs: &Vec<(Job, TicketState)>| jobs.iter().filter(|it| it.1 == TicketState::Confirmed).count();
+            |jobs: &Vec<(PrintJob, TicketState)>| jobs.iter().filter(|it| it.1 == TicketState::Confirmed).count();
         let what = format!("{count} tickets are confirmed");
         let jobs = until(&what, async || Some(self.jobs().await).filter(|jobs| confirmed(jobs) >= count)).await;
         assert_eq!(jobs.len(), count, "{jobs:#?}");
@@ -306,7 +324,7 @@ impl Cafe {
             self.chain.tills().into_iter().map(|(store, till)| self.chain.till(&store, till).expect("the till runs"));
         nodes.extend(tills.map(|till| (&till.node, "print/spooler", "open")));
         for (node, path, count) in nodes {
-            let tree = node.look().await.expect("the tree");
+            let tree = node.inspect().await.expect("the tree");
             let child = tree.children.iter().find(|child| child.path == path).expect("the actor is in the tree");
             if serde_json::to_value(child).expect("JSON")["state"][count] != 0 {
                 return false;
@@ -328,7 +346,7 @@ impl Cafe {
     }
 
     /// Of all days.
-    pub(crate) async fn report(&self, report: Report) -> Vec<Value> {
+    pub(crate) async fn report(&self, report: RestaurantReport) -> Vec<Value> {
         let days = [2000, 2100].map(|year| NaiveDate::from_yo_opt(year, 1).expect("a day"));
         let table = report.run(&self.server().reader, days).await.expect("the report runs");
         serde_json::from_value(web::report::render::json(&table)).expect("rows")
@@ -351,6 +369,6 @@ impl Cafe {
 }
 
 /// In the first course, whatever the menu says.
-pub(crate) fn add(order: OrderId, dish: &str, count: u32) -> Command {
-    Command::Add { order, check: None, choice: Choice::plain(dish), count, seat: 0, course: Some(1) }
+pub(crate) fn add(order: OrderId, dish: &str, count: u32) -> OrderCommand {
+    OrderCommand::Add { order, check: None, choice: DishChoice::plain(dish), count, seat: 0, course: Some(1) }
 }

@@ -12,10 +12,10 @@ use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 use restaurant::bill::{self, SERVICE_CODE};
-use restaurant::command::{Command, Request, Target};
+use restaurant::command::{MoveTarget, OrderCommand, Request};
 use restaurant::order::OrderId;
-use restaurant::refusal::Refusal;
-use restaurant::reports::Report;
+use restaurant::order_error::OrderError;
+use restaurant::reports::RestaurantReport;
 use web::texts::Language;
 
 use super::cafe::*;
@@ -67,7 +67,7 @@ fn service_s14_equal_parts_add_up_to_the_penny_with_vat_and_service() {
         let split = async |table, dish, parts| {
             let order = cafe.seat(1, table).await;
             cafe.send(1, order, &[dish]).await;
-            cafe.run(1, Command::PreBill { check: cafe.order(1, order).checks[0].id, parts, print: None }).await;
+            cafe.run(1, OrderCommand::PreBill { check: cafe.order(1, order).checks[0].id, parts, print: None }).await;
             pay_all(&cafe, order).await
         };
         assert_eq!(totals(&split("", "0", 3).await), "333.34 333.33 333.33");
@@ -88,23 +88,26 @@ fn invariant_r4_however_a_check_is_split_its_receipts_add_up_to_it() {
     in_system(async {
         let cafe = Cafe::open(with_service(Plan::of(1, numbered_dishes(10, 1)))).await;
         for seed in (effort::first_seed()..).take(effort::share(6, 300)) {
-            let (mut random, order) = (StdRng::seed_from_u64(seed), cafe.seat(1, "5").await);
+            let mut random = StdRng::seed_from_u64(seed);
+            let order = cafe.seat(1, "5").await;
             for _ in 0..random.random_range(1..8) {
                 cafe.run(1, add(order, &random.random_range(0..10).to_string(), random.random_range(1..6))).await;
             }
-            let (check, hundredths) = (cafe.order(1, order).checks[0].id, random.random_range(0..5_000));
-            cafe.run(1, Command::Discount { check, hundredths, reason: String::new() }).await;
-            let whole = bill::rows(&cafe.order(1, order).checks[0], &restaurant::words(Language::default()));
+            let check = cafe.order(1, order).checks[0].id;
+            let hundredths = random.random_range(0..5_000);
+            cafe.run(1, OrderCommand::Discount { check, hundredths, reason: String::new() }).await;
+            let whole = bill::rows(&cafe.order(1, order).checks[0], &restaurant::localizer(Language::default()));
             for _ in 0..random.random_range(0..4) {
                 let now = cafe.order(1, order);
                 let (id, count) =
                     *Vec::from_iter(now.checks.iter().flat_map(|it| it.picks())).choose(&mut random).expect("a line");
                 let other = now.checks.choose(&mut random).filter(|_| random.random_bool(0.3));
-                let to = other.map_or(Target::NewCheck, |check| Target::Check(check.id));
-                cafe.run(1, Command::Move { picks: vec![(id, random.random_range(1..=count))], to }).await;
+                let to = other.map_or(MoveTarget::NewCheck, |check| MoveTarget::Check(check.id));
+                cafe.run(1, OrderCommand::Move { picks: vec![(id, random.random_range(1..=count))], to }).await;
             }
             for check in cafe.order(1, order).checks {
-                cafe.run(1, Command::PreBill { check: check.id, parts: random.random_range(1..4), print: None }).await;
+                cafe.run(1, OrderCommand::PreBill { check: check.id, parts: random.random_range(1..4), print: None })
+                    .await;
             }
             let receipts = pay_all(&cafe, order).await;
             assert_eq!(
@@ -130,17 +133,20 @@ fn service_s15_invariant_r7_a_merge_of_three_tables_is_whole_or_absent_after_a_k
                 cafe.send(0, order, &[BORSCHT, BORSCHT]).await;
                 orders.push(cafe.order(0, order));
             }
-            let (checks, reason) =
-                (Vec::from_iter(orders.iter().map(|order| order.checks[0].id)), || "Friends".to_owned());
-            cafe.run(0, Command::Discount { check: checks[1], hundredths: 1_500, reason: reason() }).await;
+            let checks = Vec::from_iter(orders.iter().map(|order| order.checks[0].id));
+            let reason = || "Friends".to_owned();
+            cafe.run(0, OrderCommand::Discount { check: checks[1], hundredths: 1_500, reason: reason() }).await;
             for check in [checks[0], checks[1]] {
-                cafe.run(0, Command::Service { check, is_charged: false, reason: reason() }).await;
+                cafe.run(0, OrderCommand::Service { check, is_charged: false, reason: reason() }).await;
             }
             cafe.printed(5 * round - 2).await;
-            let (old, into) = (cafe.view(0).floor.clone(), orders[0].head.id);
-            let merge = Request::new("Anna", Command::Merge { from: vec![orders[1].head.id, orders[2].head.id], into });
+            let old = cafe.view(0).floor.clone();
+            let into = orders[0].head.id;
+            let merge =
+                Request::new("Anna", OrderCommand::Merge { from: vec![orders[1].head.id, orders[2].head.id], into });
 
-            let (requests, request) = (cafe.server().requests, merge.clone());
+            let requests = cafe.server().requests;
+            let request = merge.clone();
             let asked = actix::spawn(async move { requests.ask(request).await });
             tokio::task::yield_now().await;
             std::thread::sleep(Duration::from_micros(random.random_range(0..4_000)));
@@ -171,10 +177,13 @@ fn service_s16_one_of_two_tills_gets_the_check_and_keeps_it_until_a_supervisor_t
         let check = cafe.order(0, order).checks[0].id;
         let claims = join_all([1, 2].map(|till| cafe.claim(till, check))).await;
         let (winner, loser) = if claims[0].is_ok() { (1, 2) } else { (2, 1) };
-        let (due, refused) =
-            (claims[winner as usize - 1].clone().expect("one wins"), claims[loser as usize - 1].clone());
+        let due = claims[winner as usize - 1].clone().expect("one wins");
+        let refused = claims[loser as usize - 1].clone();
         assert_eq!(refused.expect_err("one loses").to_string(), format!("Till {winner} is taking the payment."));
-        assert_eq!(Refusal::BeingPaid(TillId(2)).said(&restaurant::words(Language::Ru)), "Счёт оплачивает касса 2.");
+        assert_eq!(
+            OrderError::BeingPaid(TillId(2)).message(&restaurant::localizer(Language::Ru)),
+            "Счёт оплачивает касса 2."
+        );
 
         // The winner falls silent. Neither time nor a restart of the server ends its claim.
         cafe.link(winner, false).await;
@@ -185,7 +194,7 @@ fn service_s16_one_of_two_tills_gets_the_check_and_keeps_it_until_a_supervisor_t
         })
         .await;
         cafe.sees(loser, "the server", |view| view.is_online).await;
-        let take_over = Command::TakeOver { order };
+        let take_over = OrderCommand::TakeOver { order };
         assert!(take_over.needs(&cafe.view(loser).floor).is_some(), "the screen asks for a supervisor");
         cafe.run(loser, take_over).await;
         assert_eq!(cafe.pay(loser, order).await.total, due);
@@ -197,7 +206,7 @@ fn service_s16_one_of_two_tills_gets_the_check_and_keeps_it_until_a_supervisor_t
         assert_eq!(cafe.cash(winner, due).await.expect_err("its claim is stale").code(), "claim_lost");
         cafe.key(winner, TillCommand::Cancel).await.expect("the receipt is cancelled");
         assert_eq!(cafe.receipts().await.len(), 1);
-        let noted = cafe.report(Report::Incidents).await;
+        let noted = cafe.report(RestaurantReport::Incidents).await;
         assert_eq!((noted.len(), noted[0]["incident"].as_str()), (1, Some("taken_over")));
         cafe.close().await;
     });
@@ -226,24 +235,25 @@ fn invariant_r5_a_till_does_not_pay_an_order_whose_own_till_may_be_paying_it_off
 fn what_an_offline_till_voids_and_bills_is_found_although_others_have_split_and_moved_it() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::of(2, numbered_dishes(1, 1))).await;
-        let (order, other) = (cafe.seat(1, "5").await, cafe.seat(2, "6").await);
+        let order = cafe.seat(1, "5").await;
+        let other = cafe.seat(2, "6").await;
         cafe.run(1, add(order, "0", 4)).await;
         cafe.agree().await;
         cafe.link(1, false).await;
         let check = cafe.order(1, order).checks.remove(0);
         let line = check.lines[0].id;
-        cafe.run(2, Command::Move { picks: vec![(line, 3)], to: Target::Order(other) }).await;
-        cafe.run(2, Command::Merge { from: vec![order], into: other }).await;
+        cafe.run(2, OrderCommand::Move { picks: vec![(line, 3)], to: MoveTarget::Order(other) }).await;
+        cafe.run(2, OrderCommand::Merge { from: vec![order], into: other }).await;
 
-        cafe.run(1, Command::Void { picks: vec![(line, 2)], reason: String::new(), is_wasted: false }).await;
-        cafe.run(1, Command::PreBill { check: check.id, parts: 2, print: None }).await;
+        cafe.run(1, OrderCommand::Void { picks: vec![(line, 2)], reason: String::new(), is_wasted: false }).await;
+        cafe.run(1, OrderCommand::PreBill { check: check.id, parts: 2, print: None }).await;
         let first = cafe.pay(1, order).await;
         cafe.sees(1, "the payment", |view| view.floor.orders[&order].checks[0].next_part() == 1).await;
         cafe.link(1, true).await;
         cafe.agree().await;
         assert_eq!(totals(&[vec![first], pay_all(&cafe, order).await].concat()), "90.01 90.01");
         assert_eq!(cafe.order(0, other).lines().count(), 0);
-        assert_eq!(cafe.report(Report::Incidents).await, [0; 0]);
+        assert_eq!(cafe.report(RestaurantReport::Incidents).await, [0; 0]);
         cafe.printed(1).await;
         cafe.close().await;
     });
@@ -255,20 +265,20 @@ fn service_s17_three_portions_are_sold_three_times_and_an_offline_till_sells_its
         let mut cafe = Cafe::open(Plan::cafe(5)).await;
         let orders = join_all((1..=5).map(|till| cafe.seat(till, ""))).await;
         for dish in [SALMON, BURGER] {
-            cafe.run(0, Command::Stop { item: ItemCode(dish.to_owned()), left: Some(3) }).await;
+            cafe.run(0, OrderCommand::Stop { item: ItemCode(dish.to_owned()), left: Some(3) }).await;
         }
         let answers = join_all((1..=5).zip(&orders).map(|(till, order)| cafe.ask(till, add(*order, SALMON, 1)))).await;
         let refused: Vec<_> = answers.into_iter().filter_map(Result::err).collect();
-        assert_eq!(refused, vec![Refusal::Stopped("Grilled salmon".to_owned(), 0); 2]);
+        assert_eq!(refused, vec![OrderError::Stopped("Grilled salmon".to_owned(), 0); 2]);
 
         cafe.agree().await;
         cafe.link(5, false).await;
         cafe.run(5, add(orders[4], BURGER, 1)).await;
-        assert_eq!(cafe.ask(5, add(orders[4], BURGER, 1)).await, Err(Refusal::Stopped("Burger".to_owned(), 0)));
+        assert_eq!(cafe.ask(5, add(orders[4], BURGER, 1)).await, Err(OrderError::Stopped("Burger".to_owned(), 0)));
         cafe.run(1, add(orders[0], BURGER, 3)).await;
         cafe.link(5, true).await;
         cafe.agree().await;
-        let noted = &cafe.report(Report::Incidents).await[0];
+        let noted = &cafe.report(RestaurantReport::Incidents).await[0];
         assert_eq!([&noted["incident"], &noted["dish"], &noted["waiter"]], ["oversold", "Burger", "Waiter 5"]);
         assert_eq!(noted["portions"], 1);
         cafe.close().await;
@@ -282,28 +292,29 @@ fn service_s18_a_refused_service_charge_is_on_no_receipt_and_a_tip_is_no_revenue
         let order = cafe.seat(1, "5").await;
         cafe.send(1, order, &[BURGER, TEA]).await;
         let check = cafe.order(1, order).checks[0].id;
-        cafe.run(1, Command::PreBill { check, parts: 1, print: None }).await;
+        cafe.run(1, OrderCommand::PreBill { check, parts: 1, print: None }).await;
         assert_eq!(cafe.order(1, order).total().to_string(), "847.00");
         let picks = cafe.order(1, order).checks[0].picks();
         assert_eq!(
-            cafe.ask(1, Command::Void { picks, reason: "No".to_owned(), is_wasted: false }).await,
-            Err(Refusal::Locked)
+            cafe.ask(1, OrderCommand::Void { picks, reason: "No".to_owned(), is_wasted: false }).await,
+            Err(OrderError::Locked)
         );
-        let refuse = |reason: &str| Command::Service { check, is_charged: false, reason: reason.to_owned() };
-        assert_eq!(cafe.ask(1, refuse("")).await, Err(Refusal::NeedsReason));
+        let refuse = |reason: &str| OrderCommand::Service { check, is_charged: false, reason: reason.to_owned() };
+        assert_eq!(cafe.ask(1, refuse("")).await, Err(OrderError::NeedsReason));
         cafe.pass(42);
         cafe.run(1, refuse("The tea was cold")).await;
-        cafe.run(1, Command::Tip { order: Some(order), amount: Money::from_minor(5_000), is_by_card: false }).await;
+        cafe.run(1, OrderCommand::Tip { order: Some(order), amount: Money::from_minor(5_000), is_by_card: false })
+            .await;
         pay_all(&cafe, order).await;
 
         let fiscal =
             cafe.chain.emulator(&cafe.store, TillId(1)).expect("a device").documents().pop().expect("a receipt");
         assert_eq!(Vec::from_iter(fiscal.lines.iter().map(|line| line.name.as_str())), ["Burger", "Black tea"]);
         assert_eq!(fiscal.total.to_string(), "770.00");
-        let noted = &cafe.report(Report::Incidents).await[0];
+        let noted = &cafe.report(RestaurantReport::Incidents).await[0];
         let told = ["time", "incident", "waiter", "table", "amount", "reason"].map(|column| &noted[column]);
         assert_eq!(told, ["2026-06-01 12:42:00", "service_refused", "Waiter 1", "5", "77.00", "The tea was cold"]);
-        let waiter = &cafe.report(Report::Waiter).await[0];
+        let waiter = &cafe.report(RestaurantReport::Waiter).await[0];
         assert_eq!(["sales", "service", "cash_tips"].map(|column| &waiter[column]), ["770.00", "0.00", "50.00"]);
         cafe.close().await;
     });

@@ -7,7 +7,7 @@ use devices::port::BytePort;
 use devices::sim::escpos::PrinterHandle;
 use devices::sim::listen::{Emulated, listen_tcp};
 use futures_util::future::join_all;
-use messages::v1::kitchen::{Deliver, OrderKind, Outlet, Ticket, TicketId, TicketItem, TicketState};
+use messages::v1::kitchen::{Deliver, KitchenTicket, KitchenTicketId, OrderKind, Outlet, TicketItem, TicketState};
 use print::routing::PRINTERS_MAX;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::Mutex;
@@ -50,7 +50,8 @@ impl Emulated for Cable {
             *plug = self.printer.connector()().await.ok();
         }
         let printer = plug.as_mut().expect("a port in memory opens");
-        let (mut down, mut up) = ([0; 4096], [0; 4096]);
+        let mut down = [0; 4096];
+        let mut up = [0; 4096];
         loop {
             tokio::select! {
                 Ok(count @ 1..) = printer.read(&mut up) => drop(host.write_all(&up[..count]).await),
@@ -76,7 +77,8 @@ impl Emulated for Cable {
 /// Twelve printers share the `offsets`. Returns how many tickets had come out whole before they were repeated.
 async fn cut_at(offsets: Vec<usize>, cut: Cut, protocol: &str) -> usize {
     let cafe = Cafe::open(Plan { stations: Vec::new(), ..Plan::cafe(0) }).await;
-    let (mut cables, mut outlets) = (Vec::new(), Vec::<Outlet>::new());
+    let mut cables = Vec::new();
+    let mut outlets = Vec::<Outlet>::new();
     for station in 0..PRINTERS_MAX {
         let cable =
             Cable { printer: PrinterHandle::new(), cut, bytes_left: Arc::new(WHOLE.into()), plug: Arc::default() };
@@ -108,8 +110,8 @@ async fn cut_at(offsets: Vec<usize>, cut: Cut, protocol: &str) -> usize {
 async fn one_ticket(cafe: &Cafe, cable: &Cable, station: usize, offset: usize) -> bool {
     let details = vec!["без соли и перца, соус отдельно".to_owned()];
     let item = TicketItem { name: "Котлета".to_owned(), count: 1, details, seat: 0, course: 1 };
-    let ticket = Ticket {
-        id: TicketId(Uuid::now_v7()),
+    let ticket = KitchenTicket {
+        id: KitchenTicketId(Uuid::now_v7()),
         number: format!("{offset:03}-1"),
         order: Uuid::nil(),
         kind: OrderKind::Table,

@@ -12,7 +12,7 @@ use messages::v1::catalogue::Item;
 use messages::v1::till::TillCommand;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-use restaurant::reports::Report;
+use restaurant::reports::RestaurantReport;
 use runtime::clock::Clock;
 use serde_json::Value;
 
@@ -24,11 +24,15 @@ use crate::sandbox::{in_system, numbered_without_a_gap, sales};
 /// 350 orders an hour: half an hour of them, or three hours in the long run.
 #[test]
 fn service_s19_a_fast_food_day_at_four_tills_and_six_stations_loses_nothing() {
-    let (seed, rounds) = (effort::first_seed(), effort::share(44, 263));
+    let seed = effort::first_seed();
+    let rounds = effort::share(44, 263);
     in_system(async {
         let menu = numbered_dishes(30, 6);
-        let (mut cafe, mut random) = (Cafe::open(Plan::of(4, menu.clone())).await, StdRng::seed_from_u64(seed));
-        let (mut wanted, mut total, mut tickets) = (BTreeMap::new(), Money::ZERO, 0);
+        let mut cafe = Cafe::open(Plan::of(4, menu.clone())).await;
+        let mut random = StdRng::seed_from_u64(seed);
+        let mut wanted = BTreeMap::new();
+        let mut total = Money::ZERO;
+        let mut tickets = 0;
         for _ in 0..rounds {
             let mut basket =
                 || Vec::from_iter((0..random.random_range(1..=4)).map(|_| &menu[random.random_range(0..30)]));
@@ -50,7 +54,7 @@ fn service_s19_a_fast_food_day_at_four_tills_and_six_stations_loses_nothing() {
         cafe.chain.settle(PATIENCE).await.expect("all receipts arrive");
         assert_eq!(numbered_without_a_gap(&cafe.chain).await, 4 * rounds);
         assert_eq!(sales(&mut cafe.chain, "store").await["S1"].sales, total.to_decimal(), "seed {seed}");
-        assert_eq!(cafe.report(Report::Day).await[0]["sales"], total.to_string());
+        assert_eq!(cafe.report(RestaurantReport::Day).await[0]["sales"], total.to_string());
         cafe.close().await;
     });
 }
@@ -135,8 +139,9 @@ fn real_orders_are_cooked_once_and_reported_to_the_penny() {
         cafe.printed(cooked.len()).await;
         cafe.chain.settle(PATIENCE).await.expect("all receipts arrive");
 
-        let (dishes, cooked_portions) = (reference("item", 4), portions(&cooked));
-        assert_eq!(columns(&cafe.report(Report::Dish).await, ["code", "portions", "sales"]), dishes);
+        let dishes = reference("item", 4);
+        let cooked_portions = portions(&cooked);
+        assert_eq!(columns(&cafe.report(RestaurantReport::Dish).await, ["code", "portions", "sales"]), dishes);
         for dish in &menu {
             // A long name goes on in the next line.
             let printed =
@@ -149,7 +154,7 @@ fn real_orders_are_cooked_once_and_reported_to_the_penny() {
             );
         }
         // The reference also counts 27 orders without any dish, so only its money is compared.
-        for (report, by) in [(Report::Day, "day"), (Report::Hour, "hour")] {
+        for (report, by) in [(RestaurantReport::Day, "day"), (RestaurantReport::Hour, "hour")] {
             assert_eq!(money(columns(&cafe.report(report).await, [by, "orders", "sales"])), money(reference(by, 1)));
         }
         for (by, name) in [("day", "day"), ("product", "item")] {

@@ -10,7 +10,8 @@ fn an_earlier_till_is_shown_only_the_dishes_and_orders_that_it_taxes_rightly() {
         let mut dishes = numbered_dishes(2, 1);
         dishes[1].vat = "8.875".parse().expect("a rate");
         let cafe = Cafe::open(Plan::of(1, dishes)).await;
-        let (plain, fine) = (cafe.seat(0, "1").await, cafe.seat(0, "2").await);
+        let plain = cafe.seat(0, "1").await;
+        let fine = cafe.seat(0, "2").await;
         cafe.send(0, plain, &["0"]).await;
         cafe.send(0, fine, &["0", "1"]).await;
         cafe.agree().await;

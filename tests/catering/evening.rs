@@ -1,11 +1,11 @@
 //! A waiter's evening at a till in a real terminal.
 
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use domain::ids::OperatorNumber;
 use link::settings::LinkSettings;
-use messages::v1::catalogue::Role;
+use messages::v1::catalogue::OperatorRole;
 use restaurant::command::Request;
-use restaurant::reports::Report;
+use restaurant::reports::RestaurantReport;
 use runtime::clock::Clock;
 use store_node::nodes;
 use web::ops::OpsToken;
@@ -26,13 +26,15 @@ async fn serve(cafe: &Cafe, address: &str) {
 }
 
 /// With Anna's shift open. Olga, number 9, is her supervisor.
-async fn terminal(cafe: &Cafe, address: &str, role: Role, is_counter: bool) -> Terminal {
-    for (number, name, role) in [("9", "Olga", Role::StoreAdmin), ("1", "Anna", role)] {
-        let (pin, number) = (number.repeat(4), OperatorNumber(number.to_owned()));
+async fn terminal(cafe: &Cafe, address: &str, role: OperatorRole, is_counter: bool) -> Terminal {
+    for (number, name, role) in [("9", "Olga", OperatorRole::StoreAdmin), ("1", "Anna", role)] {
+        let pin = number.repeat(4);
+        let number = OperatorNumber(number.to_owned());
         cafe.chain.put_operator(number, name.to_owned(), pin, role, None).await.expect("an operator");
     }
     serve(cafe, address).await;
-    let (file, data) = (cafe.folder.path().join("till.toml"), cafe.folder.path().join("counter"));
+    let file = cafe.folder.path().join("till.toml");
+    let data = cafe.folder.path().join("counter");
     let settings = format!(
         "roles = [\"till\"]\nproduct = \"service\"\nstore = \"S1\"\ndata = {data:?}\nlisten = \"\"\nballast_mib = 0\n\
          [till]\nnumber = 1\nserver = \"ws://{address}/link\"\ntoken = \"chain\"\nfiscal = \"memory\"\ncounter = {is_counter}\n"
@@ -68,7 +70,7 @@ fn a_waiter_serves_two_tables_through_an_empty_roll_and_a_dead_server() {
     in_system(async {
         let mut cafe = Cafe::open(Plan { clock: Clock::system(), ..Plan::cafe(0) }).await;
         let address = format!("127.0.0.1:{}", free_port());
-        let mut till = terminal(&cafe, &address, Role::SeniorCashier, false).await;
+        let mut till = terminal(&cafe, &address, OperatorRole::SeniorCashier, false).await;
         till.shows("21 22 23").await;
 
         seat(&mut till, "5").await;
@@ -81,14 +83,14 @@ fn a_waiter_serves_two_tables_through_an_empty_roll_and_a_dead_server() {
         till.answer("Side: 0 to 1", "1").await;
         till.shows("‖ 1 Ribeye steak s2 c2 2,040.00").await;
 
-        cafe.printer("bar").set_fault(Fault::PaperOut);
+        cafe.printer("bar").set_fault(InjectedFault::PaperOut);
         till.press(F2).await;
         for text in ["● 2 Borscht", "! 1 Black tea", "Not printed: 1 (F10). bar: out of paper."] {
             till.shows(text).await;
         }
         till.press(F10).await;
         till.answer("bar, Table 5: not printed", ESC).await;
-        cafe.printer("bar").set_fault(Fault::None);
+        cafe.printer("bar").set_fault(InjectedFault::None);
         till.shows("● 1 Black tea").await;
         till.press(F3).await;
         till.shows("● 1 Ribeye steak").await;
@@ -129,7 +131,7 @@ fn a_waiter_serves_two_tables_through_an_empty_roll_and_a_dead_server() {
         .await;
         cafe.printed(6).await;
         assert_eq!(listed(&cafe.all_paper()), "Black tea 1, Borscht 1, Caesar salad 1/2 1, Fries 1, Ribeye steak 1");
-        let anna = &cafe.report(Report::Waiter).await[0];
+        let anna = &cafe.report(RestaurantReport::Waiter).await[0];
         assert_eq!(["waiter", "sales", "service"].map(|column| &anna[column]), ["Anna", "2610.00", "39.00"]);
         till.back_to(" ORDERS ").await;
         till.leave().await;
@@ -141,7 +143,7 @@ fn a_waiter_serves_two_tables_through_an_empty_roll_and_a_dead_server() {
 fn at_a_counter_the_first_dish_opens_an_order_and_only_a_supervisor_reopens_its_pre_bill() {
     in_system(async {
         let cafe = Cafe::open(Plan { clock: Clock::system(), ..Plan::cafe(0) }).await;
-        let mut till = terminal(&cafe, &format!("127.0.0.1:{}", free_port()), Role::Cashier, true).await;
+        let mut till = terminal(&cafe, &format!("127.0.0.1:{}", free_port()), OperatorRole::Cashier, true).await;
         till.shows("New order").await;
         enter(&mut till, "espr", "Order 101").await;
         till.shows("+ 1 Espresso").await;

@@ -4,7 +4,7 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use domain::ids::{ItemCode, TillId};
 use futures_util::future::join_all;
 use messages::v1::kitchen::{Decision, Deliver, OrderKind};
@@ -12,10 +12,10 @@ use messages::v1::till::TillCommand;
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, IteratorRandom};
 use rand::{RngExt, SeedableRng};
-use restaurant::command::{Command, Target};
+use restaurant::command::{MoveTarget, OrderCommand};
 use restaurant::order::{CheckId, Order};
-use restaurant::refusal::Refusal;
-use restaurant::reports::Report;
+use restaurant::order_error::OrderError;
+use restaurant::reports::RestaurantReport;
 
 use super::cafe::*;
 use super::line::Faults;
@@ -49,9 +49,9 @@ fn invariant_r1_r2_r3_r5_r6_r7_no_portion_is_lost_cooked_twice_unmarked_or_paid_
     for seed in (effort::first_seed()..).take(effort::setting("OPENSTORE_TEST_SEEDS").unwrap_or(effort::share(1, 100)))
     {
         in_system(async {
-            let (mut cafe, ledger) =
-                (Cafe::open(Plan::of(TILLS, numbered_dishes(SCARCE + 1, 3))).await, Ledger::default());
-            cafe.run(0, Command::Stop { item: ItemCode(SCARCE.to_string()), left: Some(SCARCE_LEFT) }).await;
+            let mut cafe = Cafe::open(Plan::of(TILLS, numbered_dishes(SCARCE + 1, 3))).await;
+            let ledger = Ledger::default();
+            cafe.run(0, OrderCommand::Stop { item: ItemCode(SCARCE.to_string()), left: Some(SCARCE_LEFT) }).await;
             storm(&mut cafe, &ledger, seed).await;
             close_all(&cafe).await;
             judge(&cafe, &ledger.into_inner(), seed).await;
@@ -72,7 +72,7 @@ async fn storm(cafe: &mut Cafe, ledger: &Ledger, seed: u64) {
         }
         .expect("the node is there");
         let (printer, _) = cafe.printers.values().choose(&mut random).expect("a printer");
-        printer.set_fault(if random.random_ratio(1, 4) { Fault::PaperOut } else { Fault::None });
+        printer.set_fault(if random.random_ratio(1, 4) { InjectedFault::PaperOut } else { InjectedFault::None });
         // A till is back online only with its next tick.
         tokio::time::sleep(std::time::Duration::from_millis(random.random_range(0..300))).await;
         let waiters = (1..=TILLS).map(|till| (till, StdRng::seed_from_u64(random.random())));
@@ -84,7 +84,7 @@ async fn storm(cafe: &mut Cafe, ledger: &Ledger, seed: u64) {
         .await;
     }
     cafe.line.set(Faults::default(), seed);
-    cafe.printers.values().for_each(|(printer, _)| printer.set_fault(Fault::None));
+    cafe.printers.values().for_each(|(printer, _)| printer.set_fault(InjectedFault::None));
     for till in 1..=TILLS {
         cafe.link(till, true).await;
     }
@@ -93,39 +93,44 @@ async fn storm(cafe: &mut Cafe, ledger: &Ledger, seed: u64) {
 
 /// One command, chosen from what the till sees. It may be refused.
 async fn act(cafe: &Cafe, ledger: &Ledger, till: u32, dish: u32, random: &mut StdRng) {
-    let (view, table) = (cafe.view(till), random.random_range(1..=8).to_string());
+    let view = cafe.view(till);
+    let table = random.random_range(1..=8).to_string();
     let orders: Vec<&Order> = view.floor.orders.values().map(|order| &**order).collect();
     let (Some(chosen), Some(other), false) = (orders.choose(random), orders.choose(random), random.random_ratio(1, 10))
     else {
-        return drop(cafe.ask(till, Command::Open { kind: OrderKind::Table, table: Some(table), guests: 2 }).await);
+        return drop(
+            cafe.ask(till, OrderCommand::Open { kind: OrderKind::Table, table: Some(table), guests: 2 }).await,
+        );
     };
-    let (order, check, count) =
-        (chosen.head.id, chosen.checks.choose(random).expect("a check"), random.random_range(1..=3));
+    let order = chosen.head.id;
+    let check = chosen.checks.choose(random).expect("a check");
+    let count = random.random_range(1..=3);
     let line = check.lines.choose(random).filter(|line| line.count > 0);
     let picks = Vec::from_iter(line.map(|line| (line.id, count.min(line.count))));
     let of_line = line.map_or(SCARCE, |line| line.portion.code.0.parse().expect("a number"));
     let command = match random.random_range(0..24) {
         0..9 => add(order, &dish.to_string(), count),
         9 => add(order, &SCARCE.to_string(), 1),
-        10..12 if of_line != SCARCE => Command::Void { picks, reason: "Mistake".to_owned(), is_wasted: false },
-        12 => Command::Move { picks, to: Target::NewCheck },
-        13 => Command::Move { picks, to: Target::Order(other.head.id) },
-        14 => Command::Transfer { order, table },
-        15 => Command::PreBill { check: check.id, parts: count as u8, print: None },
-        16 => Command::Reopen { check: check.id },
+        10..12 if of_line != SCARCE => OrderCommand::Void { picks, reason: "Mistake".to_owned(), is_wasted: false },
+        12 => OrderCommand::Move { picks, to: MoveTarget::NewCheck },
+        13 => OrderCommand::Move { picks, to: MoveTarget::Order(other.head.id) },
+        14 => OrderCommand::Transfer { order, table },
+        15 => OrderCommand::PreBill { check: check.id, parts: count as u8, print: None },
+        16 => OrderCommand::Reopen { check: check.id },
         17..20 => return pay(cafe, till, check.id).await,
-        _ => Command::Send { order },
+        _ => OrderCommand::Send { order },
     };
     let outcome = cafe.ask(till, command.clone()).await;
-    let (is_done, is_in_doubt) = (i64::from(outcome.is_ok()), i64::from(outcome == Err(Refusal::NoAnswer)));
+    let is_done = i64::from(outcome.is_ok());
+    let is_in_doubt = i64::from(outcome == Err(OrderError::NoAnswer));
     let mut ledger = ledger.borrow_mut();
     match command {
-        Command::Add { choice, count, .. } => {
+        OrderCommand::Add { choice, count, .. } => {
             let told = ledger.entry(choice.dish.0.parse().expect("a number")).or_default();
             told.added += is_done * i64::from(count);
             told.in_doubt += is_in_doubt * i64::from(count);
         }
-        Command::Void { picks, .. } => {
+        OrderCommand::Void { picks, .. } => {
             let told = ledger.entry(of_line).or_default();
             told.voided_at_most += (is_done + is_in_doubt) * i64::from(picks[0].1);
             told.voided_at_least = told.voided_at_least.max(is_done * i64::from(picks[0].1));
@@ -150,7 +155,7 @@ async fn close_all(cafe: &Cafe) {
             let till = order.head.home.map_or(1, |till| till.0);
             match order.checks.iter().find(|check| !check.lines.is_empty()) {
                 Some(check) => pay(cafe, till, check.id).await,
-                None => drop(cafe.ask(till, Command::Close { order: order.head.id }).await),
+                None => drop(cafe.ask(till, OrderCommand::Close { order: order.head.id }).await),
             }
         }
         view.floor.orders.is_empty().then_some(())
@@ -171,7 +176,9 @@ async fn judge(cafe: &Cafe, ledger: &BTreeMap<u32, Told>, seed: u64) {
     for line in cafe.receipts().await.into_iter().flat_map(|receipt| receipt.lines) {
         *thousandths.entry(line.name).or_default() += line.quantity.thousandths();
     }
-    let (paper, jobs, incidents) = (cafe.all_paper(), cafe.jobs().await, cafe.report(Report::Incidents).await);
+    let paper = cafe.all_paper();
+    let jobs = cafe.jobs().await;
+    let incidents = cafe.report(RestaurantReport::Incidents).await;
     let noted = |kind: &'static str| incidents.iter().filter(move |row| row["incident"] == kind);
     let ordered = |is_counted: fn(&super::paper::Copy) -> bool, name: &str| -> i64 {
         let items = paper.iter().filter(|copy| is_counted(copy)).flat_map(|copy| &copy.items);
@@ -180,7 +187,8 @@ async fn judge(cafe: &Cafe, ledger: &BTreeMap<u32, Told>, seed: u64) {
     let net = portions(&paper);
     for (dish, told) in ledger {
         let name = format!("Dish {dish}");
-        let (paid, most) = (thousandths.get(&name).copied().unwrap_or(0), told.added + told.in_doubt);
+        let paid = thousandths.get(&name).copied().unwrap_or(0);
+        let most = told.added + told.in_doubt;
         let about = format!("seed {seed}: {name}, {told:?}, paid {paid}");
         assert!(paid >= 1_000 * (told.added - told.voided_at_most), "I-R1, a portion is lost: {about}");
         assert!(paid <= 1_000 * most, "I-R5, a portion is paid twice: {about}");

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use devices::sim::escpos::PrinterHandle;
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use devices::sim::listen::listen_tcp;
 use messages::v1::kitchen::TicketState;
-use program::settings::Sections;
+use program::settings::ConfigSections;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use runtime::clock::Clock;
@@ -27,15 +27,18 @@ const TOKEN: &str = "token-of-the-print-server";
 fn service_s11_a_print_server_killed_twenty_times_accounts_for_two_hundred_tickets() {
     let seed = effort::first_seed();
     in_system(async {
-        let (port, mut random) = (free_port(), StdRng::seed_from_u64(seed));
+        let port = free_port();
+        let mut random = StdRng::seed_from_u64(seed);
         let at = format!("http://127.0.0.1:{port}");
         let remote =
-            print::remote::Settings { server: Some(at.clone()), token: TOKEN.to_owned(), admin_password: None };
-        let (sections, plan) = (Sections::default().with(remote), Plan::of(1, numbered_dishes(TICKETS as u32, 1)));
+            print::remote::PrintSettings { server: Some(at.clone()), token: TOKEN.to_owned(), admin_password: None };
+        let sections = ConfigSections::default().with(remote);
+        let plan = Plan::of(1, numbered_dishes(TICKETS as u32, 1));
         let cafe = Cafe::open(Plan { stations: Vec::new(), clock: Clock::system(), sections, ..plan }).await;
         cafe.sees(1, "that no print server answers", |view| view.kitchen.is_silent).await;
 
-        let (folder, file) = (cafe.folder.path().join("kitchen"), cafe.folder.path().join("print.toml"));
+        let folder = cafe.folder.path().join("kitchen");
+        let file = cafe.folder.path().join("print.toml");
         let settings = format!(
             "roles = [\"print\"]\nstore = \"S1\"\ndata = {folder:?}\nlisten = \"127.0.0.1:{port}\"\nballast_mib = 0\n\
              [print]\ntoken = {TOKEN:?}\nadmin_password = {PASSWORD:?}\n"
@@ -46,7 +49,7 @@ fn service_s11_a_print_server_killed_twenty_times_accounts_for_two_hundred_ticke
         let mut server = start();
         server.listens(port).await;
         let printer = PrinterHandle::new();
-        printer.set_fault(Fault::PaperOut);
+        printer.set_fault(InjectedFault::PaperOut);
         let cable = listen_tcp(&printer, ([127, 0, 0, 1], 0).into()).await.expect("a port");
         let admin = Visitor::sign_in(&at, "admin", PASSWORD).await.expect("a session");
         admin.save_printers(&[["s0", &cable.address().to_string(), ""]]).await.expect("it is saved");
@@ -60,7 +63,7 @@ fn service_s11_a_print_server_killed_twenty_times_accounts_for_two_hundred_ticke
         cafe.sees(1, "all tickets waiting", |view| view.kitchen.board.flagged_count == TICKETS).await;
 
         // Slow answers make it likely that a kill falls between the paper and its proof.
-        printer.set_fault(Fault::Slow(Duration::from_millis(5)));
+        printer.set_fault(InjectedFault::Slow(Duration::from_millis(5)));
         for _ in 0..KILLS {
             let before = printer.paper().len();
             until("printing goes on", async || (printer.paper().len() > before).then_some(())).await;
@@ -69,7 +72,7 @@ fn service_s11_a_print_server_killed_twenty_times_accounts_for_two_hundred_ticke
             server = start();
         }
         assert!(copies(&printer).len() < TICKETS + KILLS, "seed {seed}: the last kill came too late");
-        printer.set_fault(Fault::None);
+        printer.set_fault(InjectedFault::None);
 
         let states = until("every ticket is confirmed or flagged", async || {
             let view = cafe.view(1);
@@ -94,8 +97,8 @@ fn service_s11_a_print_server_killed_twenty_times_accounts_for_two_hundred_ticke
         }
         let unmarked = portions(paper.iter().filter(|copy| !copy.is_repeat));
         assert!(unmarked.values().all(|count| *count == 1), "seed {seed}: {unmarked:?}");
-        let (flagged, repeats) =
-            (states.values().filter(|it| it.is_flagged()).count(), paper.iter().filter(|it| it.is_repeat).count());
+        let flagged = states.values().filter(|it| it.is_flagged()).count();
+        let repeats = paper.iter().filter(|it| it.is_repeat).count();
         assert!(repeats + flagged <= KILLS, "seed {seed}: a kill puts one ticket in doubt");
         println!("{} on paper, {flagged} flagged, {repeats} marked repeats", whole.len());
         cafe.close().await;

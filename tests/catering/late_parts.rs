@@ -1,8 +1,8 @@
 //! A check is paid in equal parts while a till is cut off, and the server learns of that after other changes.
 
-use restaurant::command::{Command, Target};
-use restaurant::order::{OrderId, Pick};
-use restaurant::reports::Report;
+use restaurant::command::{MoveTarget, OrderCommand};
+use restaurant::order::{LinePick, OrderId};
+use restaurant::reports::RestaurantReport;
 
 use super::cafe::*;
 use crate::sandbox::in_system;
@@ -19,19 +19,19 @@ async fn cut_off_order(burgers: u32) -> (Cafe, OrderId) {
 }
 
 /// So many of the burgers on the order's first check, as `till` sees it.
-fn burgers(cafe: &Cafe, till: u32, order: OrderId, count: u32) -> Vec<Pick> {
+fn burgers(cafe: &Cafe, till: u32, order: OrderId, count: u32) -> Vec<LinePick> {
     let order = cafe.order(till, order);
     let line = order.checks[0].lines.iter().find(|line| line.portion.code.0 == BURGER).expect("a burger");
     vec![(line.id, count)]
 }
 
-fn void(picks: Vec<Pick>) -> Command {
-    Command::Void { picks, reason: "Mistake".to_owned(), is_wasted: false }
+fn void(picks: Vec<LinePick>) -> OrderCommand {
+    OrderCommand::Void { picks, reason: "Mistake".to_owned(), is_wasted: false }
 }
 
 async fn pay_a_third(cafe: &Cafe, till: u32, order: OrderId) {
     let check = cafe.order(till, order).checks[0].id;
-    cafe.run(till, Command::PreBill { check, parts: 3, print: None }).await;
+    cafe.run(till, OrderCommand::PreBill { check, parts: 3, print: None }).await;
     cafe.pay(till, order).await;
 }
 
@@ -55,7 +55,7 @@ async fn settle(cafe: &mut Cafe, till: u32) -> i64 {
 }
 
 async fn overpayments(cafe: &Cafe) -> usize {
-    cafe.report(Report::Incidents).await.iter().filter(|row| row["incident"] == "overpaid").count()
+    cafe.report(RestaurantReport::Incidents).await.iter().filter(|row| row["incident"] == "overpaid").count()
 }
 
 #[test]
@@ -76,9 +76,9 @@ fn the_parts_are_of_as_many_portions_as_the_till_billed() {
     in_system(async {
         let (mut cafe, order) = cut_off_order(3).await;
         // Till 1 bills one burger. By the time the server hears of it, that one is voided and a line of two stands in.
-        cafe.run(1, Command::Move { picks: burgers(&cafe, 1, order, 2), to: Target::NewCheck }).await;
+        cafe.run(1, OrderCommand::Move { picks: burgers(&cafe, 1, order, 2), to: MoveTarget::NewCheck }).await;
         pay_a_third(&cafe, 1, order).await;
-        cafe.run(2, Command::Move { picks: burgers(&cafe, 2, order, 2), to: Target::NewCheck }).await;
+        cafe.run(2, OrderCommand::Move { picks: burgers(&cafe, 2, order, 2), to: MoveTarget::NewCheck }).await;
         cafe.run(2, void(burgers(&cafe, 2, order, 1))).await;
         assert_eq!(settle(&mut cafe, 1).await, 2_000, "three burgers were ordered, and one was voided");
         assert_eq!(overpayments(&cafe).await, 0);
@@ -90,8 +90,8 @@ fn the_parts_are_of_as_many_portions_as_the_till_billed() {
 fn a_late_move_does_not_take_a_dish_off_a_partly_paid_check() {
     in_system(async {
         let (mut cafe, order) = cut_off_order(1).await;
-        cafe.run(1, Command::Move { picks: burgers(&cafe, 1, order, 1), to: Target::NewCheck }).await;
-        cafe.run(2, Command::TakeOver { order }).await;
+        cafe.run(1, OrderCommand::Move { picks: burgers(&cafe, 1, order, 1), to: MoveTarget::NewCheck }).await;
+        cafe.run(2, OrderCommand::TakeOver { order }).await;
         pay_a_third(&cafe, 2, order).await;
         assert_eq!(settle(&mut cafe, 2).await, 1_000, "the burger is paid once");
         assert_eq!(overpayments(&cafe).await, 0);

@@ -5,12 +5,12 @@ use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use link::apply::Peer;
-use link::requests::{Answer, ORDERS, TICKETS};
+use link::requests::{ORDERS, RequestHandler, TICKETS};
 use program::feature::Feature;
-use program::recovery::Recovery;
+use program::recovery::FeatureRecovery;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-use store_node::tree::Ground;
+use store_node::tree::StoreDeps;
 use tokio::time::sleep;
 
 /// A second copy arrives up to this much later, behind newer requests.
@@ -41,10 +41,10 @@ impl Line {
 }
 
 /// The features of a store server, behind the [`Line`] among its sections.
-pub(crate) fn features() -> Vec<Feature<Ground>> {
-    let spoil = Feature::new(Recovery::stateless("spoiling"), |host, _| {
-        let line = host.sections.get::<Line>().expect("the line is among the sections").clone();
-        host.answer = Arc::new(Spoiled { line, server: host.answer.clone() });
+pub(crate) fn features() -> Vec<Feature<StoreDeps>> {
+    let spoil = Feature::new(FeatureRecovery::stateless("spoiling"), |context, _| {
+        let line = context.sections.get::<Line>().expect("the line is among the sections").clone();
+        context.answer = Arc::new(Spoiled { line, server: context.answer.clone() });
         Ok(None)
     });
     store_node::features::all().into_iter().chain([spoil]).collect()
@@ -52,13 +52,13 @@ pub(crate) fn features() -> Vec<Feature<Ground>> {
 
 struct Spoiled {
     line: Line,
-    server: Arc<dyn Answer>,
+    server: Arc<dyn RequestHandler>,
 }
 
-impl Answer for Spoiled {
-    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, mut body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+impl RequestHandler for Spoiled {
+    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, mut body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         if ![ORDERS, TICKETS].contains(&type_id) {
-            return self.server.answer(from, type_id, body);
+            return self.server.handle(from, type_id, body);
         }
         let (faults, random) = &mut *self.line.0.lock().expect("no panic");
         if let Some(field) = faults.missing_field
@@ -70,10 +70,12 @@ impl Answer for Spoiled {
         let arrives = is_answered || random.random_bool(0.5);
         if random.random_ratio(if arrives { faults.doubled_percent } else { 50 }, 100) {
             let late = faults.delay + Duration::from_millis(random.random_range(0..LATE_MS_MAX));
-            let (server, from, body) = (self.server.clone(), from.clone(), body.clone());
+            let server = self.server.clone();
+            let from = from.clone();
+            let body = body.clone();
             tokio::spawn(async move {
                 sleep(late).await;
-                server.answer(&from, type_id, body).await
+                server.handle(&from, type_id, body).await
             });
         }
         let delay = faults.delay;
@@ -81,7 +83,7 @@ impl Answer for Spoiled {
             if !delay.is_zero() {
                 sleep(delay).await;
             }
-            let answer = if arrives { Some(self.server.answer(from, type_id, body).await) } else { None };
+            let answer = if arrives { Some(self.server.handle(from, type_id, body).await) } else { None };
             answer.filter(|_| is_answered).unwrap_or(Err("lost".to_owned()))
         })
     }

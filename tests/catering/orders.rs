@@ -2,15 +2,15 @@
 
 use std::time::Duration;
 
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use domain::ids::TillId;
 use futures_util::future::join_all;
-use restaurant::command::{Command, Target};
-use restaurant::menu::{Choice, Chosen};
-use restaurant::refusal::Refusal;
-use restaurant::reports::Report;
-use restaurant::view::Light;
-use store_node::tui::waiter::{Effect, Waiter};
+use restaurant::command::{MoveTarget, OrderCommand};
+use restaurant::menu::{ChosenModifier, DishChoice};
+use restaurant::order_error::OrderError;
+use restaurant::reports::RestaurantReport;
+use restaurant::view::KitchenStatus;
+use store_node::tui::waiter::{WaiterEffect, WaiterScreen};
 
 use super::cafe::*;
 use super::line::Faults;
@@ -57,7 +57,7 @@ fn service_s02_what_an_offline_waiter_adds_joins_the_others_lines_and_is_cooked_
         cafe.pass(15);
         cafe.link(1, true).await;
         cafe.agree().await;
-        cafe.run(2, Command::Send { order }).await;
+        cafe.run(2, OrderCommand::Send { order }).await;
         cafe.printed(3).await;
         assert_eq!(cafe.order(0, order).lines().count(), 10);
         let paper = cafe.all_paper();
@@ -66,7 +66,8 @@ fn service_s02_what_an_offline_waiter_adds_joins_the_others_lines_and_is_cooked_
             "Borscht 2, Burger 2, Caesar salad 1, Draught beer 0.5 l 3, Fries 1, Grilled salmon 1"
         );
         assert!(paper.iter().all(|copy| !copy.is_repeat), "{paper:?}");
-        cafe.sees(2, "a green light", |view| view.order_light(&view.floor.orders[&order]) == Some(Light::Has)).await;
+        cafe.sees(2, "a green light", |view| view.order_light(&view.floor.orders[&order]) == Some(KitchenStatus::Has))
+            .await;
         cafe.close().await;
     });
 }
@@ -98,7 +99,7 @@ fn service_s04_twelve_items_for_three_stations_are_three_tickets_however_often_s
         for dish in 0..12 {
             cafe.run(1, add(order, &dish.to_string(), 1)).await;
         }
-        join_all([1, 1, 2, 0].map(|till| cafe.run(till, Command::Send { order }))).await;
+        join_all([1, 1, 2, 0].map(|till| cafe.run(till, OrderCommand::Send { order }))).await;
         assert_eq!(cafe.order(0, order).tickets, 3);
         cafe.printed(3).await;
         assert_eq!(Vec::from_iter(cafe.all_paper().iter().map(|copy| copy.items.len())), [4, 4, 4]);
@@ -146,7 +147,7 @@ fn service_s20_tills_serve_and_print_through_half_an_hour_without_their_store() 
             cafe.pass(5);
         }
         // What a till could not print survives its restart, and is the server's to print.
-        cafe.printer("kitchen").set_fault(Fault::PaperOut);
+        cafe.printer("kitchen").set_fault(InjectedFault::PaperOut);
         let late = cafe.seat(2, "9").await;
         cafe.send(2, late, &[FRIES]).await;
         cafe.chain.crash_till(&cafe.store, TillId(2)).await.expect("it starts again");
@@ -155,7 +156,7 @@ fn service_s20_tills_serve_and_print_through_half_an_hour_without_their_store() 
         cafe.chain.crash_store(&cafe.store).await.expect("it starts again");
         cafe.agree().await;
         cafe.sees(0, "the alarm", |view| view.kitchen.board.flagged_count == 1).await;
-        cafe.printer("kitchen").set_fault(Fault::None);
+        cafe.printer("kitchen").set_fault(InjectedFault::None);
         cafe.printed(38).await;
         let paper = cafe.all_paper();
         assert_eq!((paper.len(), listed(&paper).as_str()), (38, "Black tea 18, Borscht 1, Burger 18, Fries 1"));
@@ -164,15 +165,15 @@ fn service_s20_tills_serve_and_print_through_half_an_hour_without_their_store() 
         cafe.chain.settle(PATIENCE).await.expect("all receipts arrive");
         assert_eq!(numbered_without_a_gap(&cafe.chain).await, 19);
         assert_eq!(sales(&mut cafe.chain, "store").await["S1"].sales.to_string(), "15675.00");
-        let day = &cafe.report(Report::Day).await[0];
+        let day = &cafe.report(RestaurantReport::Day).await[0];
         assert_eq!([&day["sales"], &day["service"]], ["14250.00", "1425.00"]);
-        assert!(cafe.report(Report::Incidents).await.is_empty());
+        assert!(cafe.report(RestaurantReport::Incidents).await.is_empty());
         cafe.close().await;
     });
 }
 
-fn chosen(group: &str, name: &str, nested: Vec<Chosen>) -> Chosen {
-    Chosen { group: group.to_owned(), name: name.to_owned(), nested }
+fn chosen(group: &str, name: &str, nested: Vec<ChosenModifier>) -> ChosenModifier {
+    ChosenModifier { group: group.to_owned(), name: name.to_owned(), nested }
 }
 
 #[test]
@@ -181,17 +182,17 @@ fn modifiers_combos_and_halves_are_priced_and_each_part_goes_to_its_station() {
         let cafe = Cafe::open(Plan::cafe(1)).await;
         let order = cafe.seat(1, "").await;
         let wish = async |dish, is_half, modifiers| {
-            let choice = Choice { is_half, modifiers, ..Choice::plain(dish) };
-            cafe.ask(1, Command::Add { order, check: None, choice, count: 1, seat: 0, course: Some(1) }).await
+            let choice = DishChoice { is_half, modifiers, ..DishChoice::plain(dish) };
+            cafe.ask(1, OrderCommand::Add { order, check: None, choice, count: 1, seat: 0, course: Some(1) }).await
         };
         let toppings = |names: &[&str]| names.iter().map(|name| chosen("Toppings", name, vec![])).collect::<Vec<_>>();
-        assert_eq!(wish("21", false, vec![]).await, Err(Refusal::TooFewChosen("Doneness".to_owned(), 1)));
+        assert_eq!(wish("21", false, vec![]).await, Err(OrderError::TooFewChosen("Doneness".to_owned(), 1)));
         assert_eq!(
             wish(BURGER, false, toppings(&["Bacon"; 4])).await,
-            Err(Refusal::TooManyChosen("Toppings".to_owned(), 3))
+            Err(OrderError::TooManyChosen("Toppings".to_owned(), 3))
         );
-        assert_eq!(wish(FRIES, false, toppings(&["Bacon"])).await, Err(Refusal::NotOnMenu("Bacon".to_owned())));
-        assert_eq!(wish(BURGER, true, vec![]).await, Err(Refusal::NoHalves("Burger".to_owned())));
+        assert_eq!(wish(FRIES, false, toppings(&["Bacon"])).await, Err(OrderError::NotOnMenu("Bacon".to_owned())));
+        assert_eq!(wish(BURGER, true, vec![]).await, Err(OrderError::NoHalves("Burger".to_owned())));
         let combo = vec![
             chosen("Combo burger", "Burger", toppings(&["Bacon", "Cheese"])),
             chosen("Combo drink", "Cappuccino", vec![chosen("Milk", "Oat milk", vec![])]),
@@ -219,23 +220,26 @@ fn a_course_is_held_until_it_is_fired_and_a_void_is_cancelled_in_the_kitchen() {
         let cafe = Cafe::open(Plan::cafe(1)).await;
         let order = cafe.seat(1, "5").await;
         for dish in [BORSCHT, BURGER] {
-            let choice = Choice::plain(dish);
-            cafe.run(1, Command::Add { order, check: None, choice, count: 2, seat: 1, course: None }).await;
+            let choice = DishChoice::plain(dish);
+            cafe.run(1, OrderCommand::Add { order, check: None, choice, count: 2, seat: 1, course: None }).await;
         }
-        cafe.run(1, Command::Send { order }).await;
+        cafe.run(1, OrderCommand::Send { order }).await;
         cafe.printed(1).await;
         let burgers = cafe.order(1, order).checks[0].lines[1].clone();
-        assert_eq!(cafe.view(1).light(&cafe.order(1, order), &burgers), Light::Held);
-        cafe.run(1, Command::Fire { order }).await;
-        assert_eq!(cafe.ask(1, Command::Fire { order }).await, Err(Refusal::NothingHeld));
-        let void =
-            |reason: &str| Command::Void { picks: vec![(burgers.id, 1)], reason: reason.to_owned(), is_wasted: true };
-        assert_eq!(cafe.ask(1, void(" ")).await, Err(Refusal::NeedsReason));
+        assert_eq!(cafe.view(1).light(&cafe.order(1, order), &burgers), KitchenStatus::Held);
+        cafe.run(1, OrderCommand::Fire { order }).await;
+        assert_eq!(cafe.ask(1, OrderCommand::Fire { order }).await, Err(OrderError::NothingHeld));
+        let void = |reason: &str| OrderCommand::Void {
+            picks: vec![(burgers.id, 1)],
+            reason: reason.to_owned(),
+            is_wasted: true,
+        };
+        assert_eq!(cafe.ask(1, void(" ")).await, Err(OrderError::NeedsReason));
         cafe.run(1, void("Burnt")).await;
         cafe.printed(3).await;
         let grill: Vec<_> = cafe.paper("grill").iter().map(|copy| listed([copy])).collect();
         assert_eq!(grill, ["Burger 2", "Burger -1"]);
-        let noted = &cafe.report(Report::Incidents).await[0];
+        let noted = &cafe.report(RestaurantReport::Incidents).await[0];
         assert_eq!(
             [&noted["incident"], &noted["dish"], &noted["amount"], &noted["reason"]],
             ["waste", "Burger", "590.00", "Burnt"]
@@ -251,17 +255,18 @@ fn after_one_check_is_paid_the_keys_mean_the_next_even_before_the_server_knows()
         let order = cafe.seat(1, "5").await;
         cafe.send(1, order, &[BURGER, FRIES]).await;
         let picks = vec![(cafe.order(1, order).checks[0].lines[0].id, 1)];
-        cafe.run(1, Command::Move { picks, to: Target::NewCheck }).await;
+        cafe.run(1, OrderCommand::Move { picks, to: MoveTarget::NewCheck }).await;
         let checks = cafe.order(1, order).checks;
-        cafe.run(1, Command::PreBill { check: checks[1].id, parts: 1, print: None }).await;
+        cafe.run(1, OrderCommand::PreBill { check: checks[1].id, parts: 1, print: None }).await;
 
         let view = cafe.view(1);
-        let press = |waiter: &mut Waiter, key| waiter.press(&view, store_node::tui::keys::named(key).expect("a key"));
-        let mut waiter = Waiter::new(store_node::tui::Language::En, false);
+        let press =
+            |waiter: &mut WaiterScreen, key| waiter.press(&view, store_node::tui::keys::named(key).expect("a key"));
+        let mut waiter = WaiterScreen::new(store_node::tui::Language::En, false);
         press(&mut waiter, "Enter");
-        assert_eq!(press(&mut waiter, "+"), Some(Effect::Pay(checks[1].id)));
+        assert_eq!(press(&mut waiter, "+"), Some(WaiterEffect::Pay(checks[1].id)));
         waiter.paid(&view, checks[1].id);
-        assert_eq!(press(&mut waiter, "+"), Some(Effect::Pay(checks[0].id)));
+        assert_eq!(press(&mut waiter, "+"), Some(WaiterEffect::Pay(checks[0].id)));
         cafe.close().await;
     });
 }

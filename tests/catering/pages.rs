@@ -2,8 +2,8 @@
 
 use domain::ids::OperatorNumber;
 use reqwest::StatusCode;
-use restaurant::refusal::Refusal;
-use restaurant::setup::Setup;
+use restaurant::order_error::OrderError;
+use restaurant::setup::RestaurantSetup;
 use web::rights::Role;
 
 use super::cafe::*;
@@ -13,7 +13,8 @@ use crate::sandbox::in_system;
 
 /// An operator of the tills, on a phone.
 async fn waiter(cafe: &Cafe, admin: &Visitor) -> Visitor {
-    let (number, role) = (OperatorNumber("7".to_owned()), messages::v1::catalogue::Role::Cashier);
+    let number = OperatorNumber("7".to_owned());
+    let role = messages::v1::catalogue::OperatorRole::Cashier;
     cafe.chain.put_operator(number, "Anna".to_owned(), "4711".to_owned(), role, None).await.expect("an operator");
     cafe.chain.settle(PATIENCE).await.expect("the store gets the staff list");
     assert!(Visitor::sign_in(&admin.at, "7", "4712").await.is_none());
@@ -24,7 +25,8 @@ async fn waiter(cafe: &Cafe, admin: &Visitor) -> Visitor {
 fn every_route_of_a_restaurant_asks_for_its_right() {
     in_system(async {
         let cafe = Cafe::open(Plan::cafe(0)).await;
-        let (admin, server) = (Visitor::admin(&cafe).await, cafe.chain.store(&cafe.store).expect("it runs").clone());
+        let admin = Visitor::admin(&cafe).await;
+        let server = cafe.chain.store(&cafe.store).expect("it runs").clone();
         access::sign_in::put(&server.database, "analyst", Role::HqAnalyst, PASSWORD).await.expect("a person");
         let analyst = Visitor::sign_in(&admin.at, "analyst", PASSWORD).await.expect("a session");
         let mut reached = Vec::new();
@@ -58,7 +60,7 @@ fn a_restaurant_is_set_up_on_its_pages_and_served_from_a_phone() {
         let cafe = Cafe::open(Plan::cafe(1)).await;
         cafe.server()
             .put_setup
-            .ask(restaurant::menu_keeper::PutSetup(Setup::default()))
+            .ask(restaurant::menu_keeper::PutSetup(RestaurantSetup::default()))
             .await
             .expect("an answer")
             .expect("stored");
@@ -78,7 +80,8 @@ fn a_restaurant_is_set_up_on_its_pages_and_served_from_a_phone() {
         save("modifiers", "modifiers", &columns, &[&["Extras", "<b>Egg", "45,50", "", "", ""]], &group)
             .await
             .expect("saved");
-        let (columns, grill) = (["what", "station", "course", "half", "groups"], ["Grill", "grill", "", "", "Extras"]);
+        let columns = ["what", "station", "course", "half", "groups"];
+        let grill = ["Grill", "grill", "", "", "Extras"];
         save("dishes", "entries", &columns, &[&grill, &[TEA, "bar", "", "", ""]], &[]).await.expect("saved");
         let charge = [("service", "12.5"), ("vat", "22")];
         let many = save("tables", "rooms", &["room", "tables"], &[&["Hall", "1-4000000000"]], &charge).await;
@@ -89,7 +92,8 @@ fn a_restaurant_is_set_up_on_its_pages_and_served_from_a_phone() {
         let phone = waiter(&cafe, &admin).await;
         phone.post("/tables", &[("open", "Bar")]).await.expect("the table opens");
         let id = *cafe.view(0).floor.orders.keys().next().expect("an order");
-        let (order, token) = (id.to_string(), uuid::Uuid::now_v7().to_string());
+        let order = id.to_string();
+        let token = uuid::Uuid::now_v7().to_string();
         for _double_tap in 0..2 {
             phone.post("/tables", &[("order", &order), ("token", &token), ("add", TEA)]).await.expect("added");
         }
@@ -108,7 +112,7 @@ fn a_restaurant_is_set_up_on_its_pages_and_served_from_a_phone() {
         );
 
         phone.post("/stop-list", &[("do", "stop"), ("item", TEA), ("left", "0")]).await.expect("stopped");
-        assert_eq!(cafe.ask(1, add(id, TEA, 1)).await, Err(Refusal::Stopped("Black tea".to_owned(), 0)));
+        assert_eq!(cafe.ask(1, add(id, TEA, 1)).await, Err(OrderError::Stopped("Black tea".to_owned(), 0)));
         cafe.agree().await;
         // (180 + 2 × 635.50) and 12.5 %.
         assert_eq!(cafe.pay(1, id).await.total.to_string(), "1632.38");

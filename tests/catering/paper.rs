@@ -17,7 +17,9 @@ pub(crate) struct Copy {
 }
 
 pub(crate) fn copies(printer: &PrinterHandle) -> Vec<Copy> {
-    let (mut copies, mut next, mut has_heading) = (Vec::<Copy>::new(), Copy::default(), false);
+    let mut copies = Vec::<Copy>::new();
+    let mut next = Copy::default();
+    let mut has_heading = false;
     for line in printer.paper() {
         next.is_repeat |= line.contains("ПОВТОР");
         next.is_rerouted |= line.contains("ПЕРЕАДРЕСОВАНО");

@@ -1,10 +1,10 @@
 //! Printers that are off: backups, alarms, and tickets that have become too old.
 
-use devices::sim::fault::Fault;
-use messages::v1::kitchen::{TicketState, Trouble};
+use devices::sim::fault::InjectedFault;
+use messages::v1::kitchen::{OutletFault, TicketState};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-use restaurant::view::Light;
+use restaurant::view::KitchenStatus;
 
 use super::cafe::*;
 use super::paper::{listed, portions};
@@ -16,19 +16,19 @@ use crate::sandbox::in_system;
 fn service_s07_invariant_r8_a_silent_printer_holds_up_nobody_and_its_backup_takes_over() {
     in_system(async {
         let cafe = Cafe::open(Plan::cafe(1)).await;
-        cafe.printer("grill").set_fault(Fault::Offline);
+        cafe.printer("grill").set_fault(InjectedFault::Offline);
         let order = cafe.seat(1, "5").await;
         cafe.send(1, order, &[BURGER, BORSCHT, TEA]).await;
         let others = || [cafe.paper("bar"), cafe.paper("kitchen")].concat();
         until("the others print", async || (listed(&others()) == "Black tea 1, Borscht 1").then_some(())).await;
         assert!(cafe.paper("pass").is_empty(), "they did not wait for the grill to be given up");
-        cafe.sees(1, "the red light", |view| view.kitchen.board.troubles.get("grill") == Some(&Trouble::NoAnswer))
+        cafe.sees(1, "the red light", |view| view.kitchen.board.troubles.get("grill") == Some(&OutletFault::NoAnswer))
             .await;
         cafe.printed(3).await;
         let backup = cafe.paper("pass");
         assert!(listed(&backup) == "Burger 1" && backup[0].is_rerouted && !backup[0].is_repeat, "{backup:?}");
 
-        cafe.printer("grill").set_fault(Fault::None);
+        cafe.printer("grill").set_fault(InjectedFault::None);
         cafe.sees(1, "the green light", |view| view.kitchen.board.troubles.is_empty()).await;
         cafe.send(1, order, &[SALMON]).await;
         cafe.printed(4).await;
@@ -41,12 +41,15 @@ fn service_s07_invariant_r8_a_silent_printer_holds_up_nobody_and_its_backup_take
 fn service_s08_without_printer_and_backup_the_order_stays_and_the_manager_is_alarmed() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(1)).await;
-        cafe.printer("grill").set_fault(Fault::Offline);
-        cafe.printer("pass").set_fault(Fault::PaperOut);
+        cafe.printer("grill").set_fault(InjectedFault::Offline);
+        cafe.printer("pass").set_fault(InjectedFault::PaperOut);
         let order = cafe.seat(1, "5").await;
         cafe.send(1, order, &[BURGER, SALMON]).await;
         cafe.chain.crash_store(&cafe.store).await.expect("it starts again");
-        cafe.sees(1, "the red light", |view| view.order_light(&view.floor.orders[&order]) == Some(Light::Lacks)).await;
+        cafe.sees(1, "the red light", |view| {
+            view.order_light(&view.floor.orders[&order]) == Some(KitchenStatus::Lacks)
+        })
+        .await;
         let mut manager = Visitor::admin(&cafe).await;
         manager.language = "ru";
         let alarm = "Марки, которых может не быть на кухне: 1.";
@@ -54,7 +57,7 @@ fn service_s08_without_printer_and_backup_the_order_stays_and_the_manager_is_ala
         let list = manager.page("/kitchen/tickets").await;
         assert!(list.contains(">не напечатано<") && list.contains("1 Burger, 1 Grilled salmon"), "{list}");
 
-        cafe.printer("pass").set_fault(Fault::None);
+        cafe.printer("pass").set_fault(InjectedFault::None);
         cafe.printed(1).await;
         assert_eq!(listed(&cafe.all_paper()), "Burger 1, Grilled salmon 1");
         cafe.close().await;
@@ -65,13 +68,13 @@ fn service_s08_without_printer_and_backup_the_order_stays_and_the_manager_is_ala
 fn service_s09_forty_tickets_of_eight_hours_ago_wait_for_a_person() {
     in_system(async {
         let cafe = Cafe::open(Plan::cafe(1)).await;
-        cafe.printer("kitchen").set_fault(Fault::PaperOut);
+        cafe.printer("kitchen").set_fault(InjectedFault::PaperOut);
         let order = cafe.seat(1, "5").await;
         for _ in 0..40 {
             cafe.send(1, order, &[BORSCHT]).await;
         }
         cafe.pass(8 * 60);
-        cafe.printer("kitchen").set_fault(Fault::None);
+        cafe.printer("kitchen").set_fault(InjectedFault::None);
         // Tickets come out in their order, so once this one has, the old ones were passed over.
         cafe.send(1, order, &[FRIES]).await;
         until("a new ticket is printed", async || cafe.paper("kitchen").pop().filter(|copy| copy.is_whole)).await;
@@ -106,9 +109,11 @@ fn invariant_r9_after_any_outage_exactly_the_fresh_tickets_come_out() {
     in_system(async {
         let mut items = numbered_dishes(60, 2);
         items.iter_mut().step_by(2).for_each(|item| item.group = Some("bar".to_owned()));
-        let (mut cafe, mut random) = (Cafe::open(Plan::of(1, items)).await, StdRng::seed_from_u64(seed));
-        cafe.printers.values().for_each(|(printer, _)| printer.set_fault(Fault::PaperOut));
-        let (order, mut ages) = (cafe.seat(1, "5").await, Vec::new());
+        let mut cafe = Cafe::open(Plan::of(1, items)).await;
+        let mut random = StdRng::seed_from_u64(seed);
+        cafe.printers.values().for_each(|(printer, _)| printer.set_fault(InjectedFault::PaperOut));
+        let order = cafe.seat(1, "5").await;
+        let mut ages = Vec::new();
         for dish in 0..60 {
             if random.random_ratio(1, 20) {
                 cafe.chain.crash_store(&cafe.store).await.expect("it starts again");
@@ -120,7 +125,7 @@ fn invariant_r9_after_any_outage_exactly_the_fresh_tickets_come_out() {
             ages.iter_mut().for_each(|age| *age += minutes);
         }
         until("the server has all", async || (cafe.jobs().await.len() == 60).then_some(())).await;
-        cafe.printers.values().for_each(|(printer, _)| printer.set_fault(Fault::None));
+        cafe.printers.values().for_each(|(printer, _)| printer.set_fault(InjectedFault::None));
         let is_at_rest = |(_, state): &(_, TicketState)| matches!(state, TicketState::Confirmed | TicketState::Stale);
         until("all is printed or stale", async || cafe.jobs().await.iter().all(is_at_rest).then_some(())).await;
         let fresh = ages.iter().enumerate().filter(|(dish, age)| **age <= [5, 20][dish % 2]);

@@ -1,9 +1,9 @@
 //! Kitchen screens: proof by the browser, bump and recall.
 
-use messages::v1::kitchen::{Outlet, Trouble};
-use restaurant::command::Command;
+use messages::v1::kitchen::{Outlet, OutletFault};
+use restaurant::command::OrderCommand;
 use restaurant::order::OrderId;
-use restaurant::view::Light;
+use restaurant::view::KitchenStatus;
 use serde_json::json;
 
 use super::browser::Browser;
@@ -18,7 +18,7 @@ async fn with_screen() -> (Cafe, Visitor) {
     (cafe, cook)
 }
 
-async fn light(cafe: &Cafe, order: OrderId, light: Light) {
+async fn light(cafe: &Cafe, order: OrderId, light: KitchenStatus) {
     cafe.sees(1, light.name(), |view| view.order_light(&view.floor.orders[&order]) == Some(light)).await;
 }
 
@@ -33,7 +33,7 @@ fn service_s12_a_screen_without_wifi_is_noticed_at_the_till_and_catches_up_in_or
         browser.key_in("[name=password]", &format!("{PASSWORD}\n")).await;
         let first = cafe.seat(1, "7").await;
         cafe.send(1, first, &[BORSCHT]).await;
-        light(&cafe, first, Light::Has).await;
+        light(&cafe, first, KitchenStatus::Has).await;
 
         let wifi = async |is_up: bool| {
             let line = json!({ "offline": !is_up, "latency": 0, "downloadThroughput": -1, "uploadThroughput": -1 });
@@ -47,13 +47,13 @@ fn service_s12_a_screen_without_wifi_is_noticed_at_the_till_and_catches_up_in_or
             last = cafe.seat(1, table).await;
             cafe.send(1, last, &[SALAD]).await;
         }
-        light(&cafe, last, Light::Lacks).await;
-        assert_eq!(cafe.view(1).kitchen.board.troubles["kitchen"], Trouble::ScreenSilent);
+        light(&cafe, last, KitchenStatus::Lacks).await;
+        assert_eq!(cafe.view(1).kitchen.board.troubles["kitchen"], OutletFault::ScreenSilent);
         cafe.pass(1);
         wifi(true).await;
         let headings = "[...document.querySelectorAll('.card h2')].map((it) => it.textContent).join()";
         browser.holds(&format!("{headings} == 'Table 7,Table 3,Table 9,Table 1'")).await;
-        light(&cafe, last, Light::Has).await;
+        light(&cafe, last, KitchenStatus::Has).await;
 
         for width in [1024, 390] {
             let size = json!({ "width": width, "height": 768, "deviceScaleFactor": 1, "mobile": false });
@@ -62,7 +62,7 @@ fn service_s12_a_screen_without_wifi_is_noticed_at_the_till_and_catches_up_in_or
             browser.holds("[...document.querySelectorAll('.card button')].every((it) => it.offsetHeight >= 44)").await;
         }
         browser.click(".card .bump").await;
-        light(&cafe, first, Light::Ready).await;
+        light(&cafe, first, KitchenStatus::Ready).await;
         browser.close().await;
         cafe.close().await;
     });
@@ -83,12 +83,13 @@ fn service_s13_a_recalled_ticket_keeps_its_timer_and_a_voided_item_stays_struck_
         shows("<b>1 Borscht</b>").await;
         cafe.pass(4);
         assert!(touch("bump").await.contains("Nothing to cook"));
-        light(&cafe, order, Light::Ready).await;
+        light(&cafe, order, KitchenStatus::Ready).await;
         cafe.pass(10);
         let recalled = touch("recall").await;
         assert!(recalled.contains("card slow") && recalled.contains(">14 min<"), "{recalled}");
 
-        cafe.run(1, Command::Void { picks: vec![(soup.id, 1)], reason: "Too late".to_owned(), is_wasted: false }).await;
+        cafe.run(1, OrderCommand::Void { picks: vec![(soup.id, 1)], reason: "Too late".to_owned(), is_wasted: false })
+            .await;
         shows("<s>1 Borscht</s>").await;
         cafe.pass(60);
         let later = touch("seen").await;

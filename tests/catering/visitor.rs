@@ -78,7 +78,8 @@ impl Visitor {
     /// The page that comes back; the error is that of a refusal.
     pub(crate) async fn post(&self, path: &str, form: &[(&str, &str)]) -> Result<String, String> {
         let answer = self.form(path, form).send().await.expect("an answer");
-        let (status, page) = (answer.status(), answer.text().await.expect("a page"));
+        let status = answer.status();
+        let page = answer.text().await.expect("a page");
         assert!(!status.is_server_error(), "{path}: {status} {page}");
         if status.is_client_error() { Err(page) } else { Ok(page) }
     }

@@ -101,7 +101,9 @@ async fn a_half_open_connection_takes_everything_and_stays_silent() {
 
 #[tokio::test]
 async fn messages_are_lost_doubled_swapped_and_flipped() {
-    let (a, b, c) = (message(5, "first"), message(6, "second"), message(5, "third"));
+    let a = message(5, "first");
+    let b = message(6, "second");
+    let c = message(5, "third");
     for (how, times, wanted) in [
         (Spoil::Lose, 1, vec![&b, &c]),
         (Spoil::Lose, 9, vec![&b]),

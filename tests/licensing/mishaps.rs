@@ -3,11 +3,11 @@
 use std::fs;
 
 use chrono::TimeDelta;
-use exchange::settings::Settings as Partners;
+use exchange::settings::ExchangeSettings;
 use licence::documents::{Licence, RETAIL, SCALES};
-use licence::reason::Reason;
+use licence::reason::LicenceReason;
 use messages::v1::licence::NextShift::{NeedsSupervisor, Refused};
-use program::settings::Sections;
+use program::settings::ConfigSections;
 use runtime::clock::Clock;
 use serde_json::json;
 
@@ -26,7 +26,8 @@ fn a_new_till_uses_a_spare_seat_while_the_head_office_is_away() {
         let store = chain.store(1, 1).await;
         rush(&store, 1).await;
         store.set_line(false).await;
-        let (paid, unpaid) = (chain.till(&store, 2).await, chain.till(&store, 3).await);
+        let paid = chain.till(&store, 2).await;
+        let unpaid = chain.till(&store, 3).await;
         paid.work().await;
         paid.shows(Some(("overdue", NeedsSupervisor)));
         assert_eq!(unpaid.open(MANAGER).await.unwrap_err(), NOT_LICENSED);
@@ -47,7 +48,8 @@ fn a_wrong_date_at_a_store_or_till_neither_stops_a_till_nor_gives_a_seat() {
             chain.clock = Clock::by_hand(now + TimeDelta::days(store_days));
             let store = chain.store(1, 1).await;
             chain.clock = Clock::by_hand(now + TimeDelta::days(till_days) + TimeDelta::minutes(11));
-            let (paid, unpaid) = (chain.till(&store, 1).await, chain.till(&store, 2).await);
+            let paid = chain.till(&store, 1).await;
+            let unpaid = chain.till(&store, 2).await;
             paid.work().await;
             paid.shows(None);
             unpaid.shows(Some(("no-seat", Refused)));
@@ -131,15 +133,15 @@ fn a_module_that_was_not_bought_starts_a_grace_in_the_store_that_uses_it() {
         let mut chain = Chain::start(Some(terms(1, 2))).await;
         let other = chain.store(2, 1).await;
         let partners = json!({ "erp": { "format": "poslog", "to": chain.folder.path().join("out") } });
-        chain.sections = Sections::default().with(serde_json::from_value::<Partners>(partners).unwrap());
+        chain.sections = ConfigSections::default().with(serde_json::from_value::<ExchangeSettings>(partners).unwrap());
         let store = chain.store(1, 1).await;
         let till = chain.till(&store, 1).await;
-        assert_eq!(store.agent.trouble(), None, "a licence that names no modules includes all");
+        assert_eq!(store.agent.fault(), None, "a licence that names no modules includes all");
 
         let mut limited = terms(2, 2);
         limited.products.get_mut(RETAIL).unwrap().modules = Some([SCALES.to_owned()].into());
         chain.install(limited).await;
-        assert_eq!(chain.registry().pool().await.unwrap().trouble().unwrap().reason, Reason::NoModule);
+        assert_eq!(chain.registry().pool().await.unwrap().fault().unwrap().reason, LicenceReason::NoModule);
         chain.pass(TimeDelta::days(30));
         store.check_in().await;
         other.check_in().await;
@@ -148,7 +150,7 @@ fn a_module_that_was_not_bought_starts_a_grace_in_the_store_that_uses_it() {
         assert_eq!(till.open(MANAGER).await.unwrap_err(), NOT_LICENSED);
         till.shows(Some(("no-module", Refused)));
         other.check_in().await;
-        assert_eq!(other.agent.trouble(), None);
+        assert_eq!(other.agent.fault(), None);
         till.open(MANAGER).await.unwrap();
         till.refund(sale).await;
 

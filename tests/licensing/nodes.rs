@@ -14,22 +14,22 @@ use domain::quantity::Quantity;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use hq_node::node::HqNode;
-use hq_node::settings::Settings;
+use hq_node::settings::HqSettings;
 use licence::documents::{AfterGrace, Entitlement, Licence, RETAIL};
 use licence::fingerprint::Computer;
-use licence::heartbeat::Occasion;
+use licence::heartbeat::HeartbeatReason;
 use licence::keys::SecretKey;
 use licence::registry::Registry;
 use licence::signed::Signed;
-use licence::store::Agent;
+use licence::store::StoreAgent;
 use link::admit::StaticTokens;
 use link::transport::memory::MemoryHub;
 use link::uplink::{SetLine, Status};
-use messages::v1::catalogue::Role;
+use messages::v1::catalogue::OperatorRole;
 use messages::v1::licence::NextShift;
-use messages::v1::till::{Answer, Counted, ItemChoice, TillCommand, TillReply};
+use messages::v1::till::{CountedCash, ItemChoice, PromptAnswer, TillCommand, TillReply};
 use migrations::database::Location;
-use program::settings::Sections;
+use program::settings::ConfigSections;
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use store_node::nodes::{self, ServerNode, ServerParts, TillNode, TillParts};
@@ -73,17 +73,18 @@ pub(super) struct Chain {
     pub(super) hq: HqNode,
     pub(super) folder: tempfile::TempDir,
     /// Of the stores that are started from now on.
-    pub(super) sections: Sections,
+    pub(super) sections: ConfigSections,
     hub: MemoryHub,
 }
 
 impl Chain {
     pub(super) async fn start(licence: Option<Licence>) -> Chain {
         let clock = Clock::by_hand(DateTime::parse_from_rfc3339("2027-03-01T09:00:00Z").unwrap());
-        let (folder, hub) = (tempfile::tempdir().unwrap(), MemoryHub::new());
-        let hq = HqNode::start_at(Settings::in_process(folder.path().join("hq")), clock.clone()).await.unwrap();
+        let folder = tempfile::tempdir().unwrap();
+        let hub = MemoryHub::new();
+        let hq = HqNode::start_at(HqSettings::in_process(folder.path().join("hq")), clock.clone()).await.unwrap();
         hub.up("hq", hq.acceptor());
-        let chain = Chain { clock, hq, folder, sections: Sections::default(), hub };
+        let chain = Chain { clock, hq, folder, sections: ConfigSections::default(), hub };
         if let Some(licence) = licence {
             chain.install(licence).await;
         }
@@ -94,7 +95,7 @@ impl Chain {
     pub(super) async fn restart_hq(&mut self, data: &str) {
         self.hub.down("hq");
         self.hq.clone().shutdown().await;
-        let settings = Settings::in_process(self.folder.path().join(data));
+        let settings = HqSettings::in_process(self.folder.path().join(data));
         self.hq = HqNode::start_at(settings, self.clock.clone()).await.unwrap();
         self.hub.up("hq", self.hq.acceptor());
     }
@@ -112,15 +113,19 @@ impl Chain {
     }
 
     pub(super) async fn hire_cashier(&self, till: &Till) {
-        let (number, name, pin) = (OperatorNumber(CASHIER.to_owned()), "Anna".to_owned(), Some(PIN.to_owned()));
-        let anna = NewOperator { number: number.clone(), name, pin, role: Role::Cashier, card: None, stores: None };
+        let number = OperatorNumber(CASHIER.to_owned());
+        let name = "Anna".to_owned();
+        let pin = Some(PIN.to_owned());
+        let anna =
+            NewOperator { number: number.clone(), name, pin, role: OperatorRole::Cashier, card: None, stores: None };
         self.hq.changes().put_operators.ask(PutOperators { operators: vec![anna] }).await.unwrap().unwrap();
         eventually("the cashier", PATIENCE, async || till.node.catalogue.operator(&number).await.unwrap()).await;
     }
 
     /// A store whose settings name `tills` tills. It has checked in.
     pub(super) async fn store(&self, number: u32, tills: u32) -> Store {
-        let (id, data) = (StoreId::new(&format!("S{number}")).unwrap(), self.folder.path());
+        let id = StoreId::new(&format!("S{number}")).unwrap();
+        let data = self.folder.path();
         self.hq.admit_store(&id, TOKEN).await.unwrap();
         let admitted: Vec<_> = (1..=200).map(|till| (till_peer(&id, TillId(till)), TOKEN.to_owned())).collect();
         let parts = ServerParts {
@@ -141,7 +146,7 @@ impl Chain {
         };
         let node = ServerNode::start(parts, store_node::features::all()).await.unwrap();
         self.hub.up(id.as_str(), node.accept.clone());
-        let agent = node.site.ground::<Agent>().unwrap().clone();
+        let agent = node.site.app_state::<StoreAgent>().unwrap().clone();
         let store = Store { folder: nodes::store_folder(data, &id), id, node, agent };
         store.check_in().await;
         store
@@ -169,7 +174,8 @@ impl Chain {
     }
 
     async fn start_till(&self, store: &StoreId, number: TillId, computer: Computer, device: EmulatorHandle) -> Till {
-        let (emulator, data) = (device.clone(), self.folder.path());
+        let emulator = device.clone();
+        let data = self.folder.path();
         let parts = TillParts {
             settings: TillSettings {
                 unknown_operators: UnknownOperators::Allow,
@@ -200,7 +206,7 @@ impl Chain {
 pub(super) struct Store {
     pub(super) id: StoreId,
     pub(super) node: ServerNode,
-    pub(super) agent: Agent,
+    pub(super) agent: StoreAgent,
     pub(super) folder: PathBuf,
 }
 
@@ -227,7 +233,7 @@ pub(super) struct Till {
 impl Till {
     /// What the till does by itself once a minute.
     pub(super) async fn heartbeat(&self) {
-        self.node.licence.as_ref().unwrap().renew(Occasion::Routine).await;
+        self.node.licence.as_ref().unwrap().renew(HeartbeatReason::Routine).await;
     }
 
     pub(super) async fn set_line(&self, up: bool) {
@@ -249,7 +255,7 @@ impl Till {
         let operator = OperatorNumber(operator.to_owned());
         match self.ask(TillCommand::OpenShift { operator, pin: PIN.to_owned(), float: PRICE }).await {
             // The licence must hold even if the cashier vouches for a wrong clock.
-            Err(code) if code == "asks_clock" => self.ask(TillCommand::Answer(Answer::ClockAccepted)).await,
+            Err(code) if code == "asks_clock" => self.ask(TillCommand::Answer(PromptAnswer::ClockAccepted)).await,
             opened => opened,
         }
     }
@@ -260,7 +266,8 @@ impl Till {
     }
 
     pub(super) async fn add_line(&self) -> Result<TillReply, String> {
-        let (item, vat) = (ItemChoice::Code(ItemCode("MILK".to_owned())), Some(VatRate::percent(10)));
+        let item = ItemChoice::Code(ItemCode("MILK".to_owned()));
+        let vat = Some(VatRate::percent(10));
         self.ask(TillCommand::Sell { item, quantity: Quantity::ONE, price: Some(PRICE), vat }).await
     }
 
@@ -280,7 +287,7 @@ impl Till {
     }
 
     pub(super) async fn close(&self) {
-        self.ask(TillCommand::CloseShift { counted: Some(Counted::from(PRICE)) }).await.unwrap();
+        self.ask(TillCommand::CloseShift { counted: Some(CountedCash::from(PRICE)) }).await.unwrap();
     }
 
     /// A whole shift with one sale.

@@ -1,7 +1,7 @@
 //! A head office that cannot write, and receivers that want no calls.
 
-use dispatch::settings::Settings;
-use program::settings::Sections;
+use dispatch::settings::DispatchSettings;
+use program::settings::ConfigSections;
 use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};
 
@@ -16,10 +16,13 @@ const SALE: &str = r#"{"do":"sell","code":"MILK"}
 
 async fn shop_calling(receiver: &Receiver, paths: &[&str], event: &str) -> Shop {
     let hook = |path| json!({ "name": path, "url": format!("http://{}/{path}", receiver.address), "secret": SECRET, "events": [event] });
-    let settings: Settings = serde_json::from_value(json!({ "webhooks": Value::from_iter(paths.iter().map(hook)) }))
-        .expect("they are right");
-    Shop::open_with(async |options| drop(options.sections.insert("hq".to_owned(), Sections::default().with(settings))))
-        .await
+    let settings: DispatchSettings =
+        serde_json::from_value(json!({ "webhooks": Value::from_iter(paths.iter().map(hook)) }))
+            .expect("they are right");
+    Shop::open_with(async |options| {
+        drop(options.sections.insert("hq".to_owned(), ConfigSections::default().with(settings)))
+    })
+    .await
 }
 
 /// Only root can mount a small disk, so SQLite itself is told to refuse every write.

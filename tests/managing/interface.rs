@@ -42,7 +42,8 @@ async fn is_as_described(admin: &Visitor, role: &str) {
     let issued =
         admin.post("/users/tokens", &[("do", "issue"), ("name", "fuzzer"), ("role", role)]).await.expect("a token");
     let token = between(&issued, "os_", "<").split([' ', '.']).next().expect("a token");
-    let (folder, seed) = (tempfile::tempdir().expect("a folder"), crate::effort::first_seed().to_string());
+    let folder = tempfile::tempdir().expect("a folder");
+    let seed = crate::effort::first_seed().to_string();
     let examples = crate::effort::share("8", "200");
     let checks = "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance";
     let mut command = Command::new(std::env::var("INTERFACE_PYTHON").expect("INTERFACE_PYTHON is set"));

@@ -1,8 +1,8 @@
 //! Orders from the head office reach a till through its store; troubles become alarms; a receipt is traced.
 
 use domain::ids::TillId;
-use fleet::alarms::{Alarm, Limits, Step, Waiting};
-use fleet::view::{Contact, Kind, NodeNow, Trouble};
+use fleet::alarms::{Alarm, AlarmDelays, AlarmStep, PendingFaults};
+use fleet::view::{FaultKind, NodeContact, NodeFault, NodeNow};
 use serde_json::json;
 use web::rights::Role;
 
@@ -128,22 +128,27 @@ fn troubles_become_alarms_and_a_parked_document_is_put_away() {
 
 #[test]
 fn an_alarm_waits_for_its_limit_and_does_not_end_while_its_node_is_unknown() {
-    let node = |contact, kinds: &[Kind]| {
-        let troubles = kinds.iter().map(|kind| Trouble { kind: *kind, detail: String::new() }).collect();
+    let node = |contact, kinds: &[FaultKind]| {
+        let troubles = kinds.iter().map(|kind| NodeFault { kind: *kind, detail: String::new() }).collect();
         [NodeNow { name: "S1/1".to_owned(), contact, troubles, ..NodeNow::default() }]
     };
-    let (mut waiting, limits, stuck) =
-        (Waiting::default(), Limits::default(), node(Contact::Online, &[Kind::TillStuck]));
+    let mut waiting = PendingFaults::default();
+    let limits = AlarmDelays::default();
+    let stuck = node(NodeContact::Online, &[FaultKind::TillStuck]);
     assert_eq!(waiting.decide(&stuck, &[], &limits, 0), []);
-    assert_eq!(waiting.decide(&node(Contact::Online, &[]), &[], &limits, 60_000), []);
+    assert_eq!(waiting.decide(&node(NodeContact::Online, &[]), &[], &limits, 60_000), []);
     assert_eq!(waiting.decide(&stuck, &[], &limits, 61_000), []);
     assert_eq!(waiting.decide(&stuck, &[], &limits, 180_999), [], "the pause began the wait anew");
-    let [Step::Raise(alarm)] = &waiting.decide(&stuck, &[], &limits, 181_000)[..] else { panic!("no alarm") };
-    let (raised, silenced) = ([alarm.clone()], [Alarm { silenced_until_ms: Some(i64::MAX), ..alarm.clone() }]);
+    let [AlarmStep::Raise(alarm)] = &waiting.decide(&stuck, &[], &limits, 181_000)[..] else { panic!("no alarm") };
+    let raised = [alarm.clone()];
+    let silenced = [Alarm { silenced_until_ms: Some(i64::MAX), ..alarm.clone() }];
     assert_eq!(waiting.decide(&stuck, &silenced, &limits, 182_000), []);
-    assert_eq!(waiting.decide(&stuck, &raised, &limits, 183_000), [Step::Announce(alarm.clone())]);
-    assert_eq!(waiting.decide(&node(Contact::Unknown, &[]), &silenced, &limits, 184_000), []);
-    assert_eq!(waiting.decide(&node(Contact::Online, &[]), &raised, &limits, 185_000), [Step::Clear(alarm.clone())]);
+    assert_eq!(waiting.decide(&stuck, &raised, &limits, 183_000), [AlarmStep::Announce(alarm.clone())]);
+    assert_eq!(waiting.decide(&node(NodeContact::Unknown, &[]), &silenced, &limits, 184_000), []);
+    assert_eq!(
+        waiting.decide(&node(NodeContact::Online, &[]), &raised, &limits, 185_000),
+        [AlarmStep::Clear(alarm.clone())]
+    );
 }
 
 /// The head office of a chain that was started without a password.

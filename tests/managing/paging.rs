@@ -30,7 +30,8 @@ fn bags(store: &str, day: i64, count: i64, is_return: bool) -> Vec<Receipt> {
 
 /// The rows of each page.
 async fn pages(visitor: &Visitor, path: &str) -> Vec<Vec<String>> {
-    let (mut pages, mut next) = (Vec::new(), Some(path.to_owned()));
+    let mut pages = Vec::new();
+    let mut next = Some(path.to_owned());
     while let Some(path) = next.filter(|_| pages.len() < 20) {
         let page = visitor.page(&path).await;
         let rows = between(&page, "<tbody>", "\n</tbody>").split("\n<tr>").skip(1);
@@ -46,10 +47,11 @@ fn the_pages_of_a_report_are_its_file() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
         shop.run(TWO_MONDAYS).await;
-        let (admin, database) = (shop.visitor("admin").await, office(&mut shop));
-        let books = Books::on(database.clone(), morning(), []).await;
+        let admin = shop.visitor("admin").await;
+        let database = office(&mut shop);
+        let till_state = Books::on(database.clone(), morning(), []).await;
         for (store, day, count) in [("A", 0, 200), ("B", 0, 200), ("C", 0, 200), ("A", 1, 300), ("B", 1, 1)] {
-            books.take(&bags(store, day, count, true)).await;
+            till_state.take(&bags(store, day, count, true)).await;
         }
         let days = "from=2026-06-01&to=2026-06-08";
         let all = pages(&admin, &format!("/reports/returns?{days}")).await;
@@ -91,8 +93,8 @@ fn a_browser_searches_on_by_itself_and_keeps_what_it_has_found() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
         shop.run(TWO_MONDAYS).await;
-        let books = Books::on(office(&mut shop), morning(), []).await;
-        books.take(&bags("A", 0, 3_500, false)).await;
+        let till_state = Books::on(office(&mut shop), morning(), []).await;
+        till_state.take(&bags("A", 0, 3_500, false)).await;
         let admin = user(&mut shop, "reader", Role::HqAnalyst, &[]).await;
         let search = "/receipts?item=milk";
         assert_eq!(Vec::from_iter(pages(&admin, search).await.iter().map(Vec::len)), [1, 1]);

@@ -25,7 +25,8 @@ fn codes_are_those_of_rfc_6238() {
 fn nobody_gives_more_than_they_have_and_a_token_keeps_to_its_scopes() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
-        let (admin, own) = (shop.visitor("admin").await, user(&mut shop, "own", Role::StoreAdmin, &["S1"]).await);
+        let admin = shop.visitor("admin").await;
+        let own = user(&mut shop, "own", Role::StoreAdmin, &["S1"]).await;
         // Every page then begins with a banner, as it does whenever the machine has some trouble.
         shop.run(r#"{"do":"open_shift","till":2,"operator":"2","pin":"2222"}"#).await;
         super::park_a_document(&mut shop).await;
@@ -106,12 +107,14 @@ fn with_a_second_factor_a_password_is_not_enough_and_a_code_is_good_once() {
         let mut shop = Shop::open_on_server().await;
         let own = user(&mut shop, "own", Role::HqAnalyst, &[]).await;
         let key = between(&own.page("/me").await, "name=\"secret\" value=\"", "\"").to_owned();
-        let (secret, now_ms) = (BASE32_NOPAD.decode(key.as_bytes()).expect("Base32"), Clock::system().now_ms());
+        let secret = BASE32_NOPAD.decode(key.as_bytes()).expect("Base32");
+        let now_ms = Clock::system().now_ms();
         let turn_on = [("do", "factor_on"), ("secret", &key), ("current", PASSWORD), ("code", &code(&secret, now_ms))];
         own.post("/me", &turn_on).await.expect("it is on");
-        let (next, sign_in) = (code(&secret, now_ms + 30_000), async |code: &str| {
+        let next = code(&secret, now_ms + 30_000);
+        let sign_in = async |code: &str| {
             own.post("/sign-in", &[("name", "own"), ("password", PASSWORD), ("code", code)]).await.is_ok()
-        });
+        };
         assert_eq!([sign_in("").await, sign_in(&next).await, sign_in(&next).await], [false, true, false]);
         let admin = shop.visitor("admin").await;
         admin.post("/users/user", &[("do", "drop_second_factor"), ("name", "own")]).await.expect("it is off");
@@ -124,7 +127,8 @@ fn with_a_second_factor_a_password_is_not_enough_and_a_code_is_good_once() {
 fn a_price_change_is_logged_with_before_and_after_and_undone_down_to_the_till() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
-        let (admin, editor) = (shop.visitor("admin").await, user(&mut shop, "editor", Role::HqAdmin, &[]).await);
+        let admin = shop.visitor("admin").await;
+        let editor = user(&mut shop, "editor", Role::HqAdmin, &[]).await;
         let mut milk = json(&editor, "/api/v1/items/MILK").await;
         milk["price"] = json!("99.00");
         let put = editor.ask(Method::PUT, "/api/v1/items/MILK").json(&milk).send().await.expect("an answer");
@@ -135,8 +139,8 @@ fn a_price_change_is_logged_with_before_and_after_and_undone_down_to_the_till() 
         assert_eq!(log[0]["fields"], json!({ "pin": ["••••", "••••"] }), "{log}");
         assert_eq!((&log[1]["subject"], &log[1]["fields"]), (&json!("MILK"), &json!({ "price": ["89.90", "99.00"] })));
 
-        let (analyst, undo) =
-            (user(&mut shop, "analyst", Role::HqAnalyst, &[]).await, [("id", log[1]["id"].as_str().expect("an id"))]);
+        let analyst = user(&mut shop, "analyst", Role::HqAnalyst, &[]).await;
+        let undo = [("id", log[1]["id"].as_str().expect("an id"))];
         let seen = json(&analyst, "/api/v1/changes").await["changes"].take();
         assert!(seen.as_array().is_some_and(
             |all| !all.is_empty() && all.iter().all(|it| it["area"] != "users" && it["area"] != "operators")

@@ -1,11 +1,11 @@
 //! A day beside the week before, the control of cashiers, sums made in the background, and the four-way check.
 
-use backoffice::rebuild::{Scope, rebuild};
-use backoffice::summing::{Counts, split_days, sum_chain};
+use backoffice::rebuild::{RebuildScope, rebuild};
+use backoffice::summing::{DailyReceiptCounts, split_days, sum_chain};
 use devices::fiscal::shtrih::Shtrih;
 use devices::fiscal::{FiscalDevice, FiscalKind, FiscalLine, FiscalPayments, FiscalReceipt};
 use devices::terminal::zvt::Zvt;
-use devices::terminal::{Cancel, PaymentTerminal, TerminalOperation, TerminalRequest};
+use devices::terminal::{CancelSignal, PaymentTerminal, TerminalOperation, TerminalRequest};
 use domain::ids::TillId;
 use domain::money::Money;
 use domain::vat::VatRate;
@@ -35,7 +35,8 @@ fn a_day_is_compared_by_cashier_and_group_here_and_at_the_store() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
         shop.run(TWO_MONDAYS).await;
-        let (admin, local) = (shop.visitor("admin").await, Visitor::admin_of(shop.chain(), &store("S1")).await);
+        let admin = shop.visitor("admin").await;
+        let local = Visitor::admin_of(shop.chain(), &store("S1")).await;
         for visitor in [&admin, &local] {
             let mut all = String::new();
             for report in ["cashiers?", "compare?by=cashier&", "compare?by=group&"] {
@@ -68,18 +69,19 @@ fn sums_made_in_the_background_change_no_report() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
         shop.run(TWO_MONDAYS).await;
-        let (admin, database) = (shop.visitor("admin").await, office(&mut shop));
+        let admin = shop.visitor("admin").await;
+        let database = office(&mut shop);
         let change = async |sql| run(&database.writer, sql, []).await.expect("it is done");
         let before = all_sales(&admin).await;
 
         // As the upgrade leaves it.
         change("DELETE FROM sales_cashier").await;
         change("UPDATE sales_store SET unsplit = 1").await;
-        assert_eq!(rebuild(&database, false, Scope::Everything).await.expect("a check").told, [""; 0]);
+        assert_eq!(rebuild(&database, false, RebuildScope::Everything).await.expect("a check").told, [""; 0]);
         split_days(&database).await.expect("it is done");
-        assert_eq!(rebuild(&database, false, Scope::Everything).await.expect("a check").told, [""; 0]);
+        assert_eq!(rebuild(&database, false, RebuildScope::Everything).await.expect("a check").told, [""; 0]);
 
-        let counts = sum_chain(&database, &Counts::new()).await.expect("a look");
+        let counts = sum_chain(&database, &DailyReceiptCounts::new()).await.expect("a look");
         assert_eq!(change("UPDATE sales_chain SET name = name").await, 0, "no day has been quiet yet");
         sum_chain(&database, &counts).await.expect("it is done");
         assert_eq!(all_sales(&admin).await, before);
@@ -96,7 +98,7 @@ fn sums_made_in_the_background_change_no_report() {
         let page = admin.page("/sales?by=product").await;
         assert!(page.contains("The newest receipts (1)") && page.contains("647.40"), "{page}");
         assert!(csv(&admin, "sales?by=product").await.contains("BAG,2,7.00,7.00,0.00"));
-        sum_chain(&database, &Counts::new()).await.expect("it is done");
+        sum_chain(&database, &DailyReceiptCounts::new()).await.expect("it is done");
         let page = admin.page("/sales?by=product").await;
         assert!(!page.contains("The newest receipts") && page.contains("654.40"), "{page}");
         change("UPDATE sales_store SET receipts = receipts - 5000 WHERE store = 'S2'").await;
@@ -127,8 +129,10 @@ fn the_four_way_check_names_the_document() {
         // In shift 4 somebody uses the fiscal device and the terminal without the till.
         shop.run(&[&sale("card"), r#"{"do":"sell","code":"BREAD"}"#, r#"{"do":"cancel","approver":"9"}"#].join("\n"))
             .await;
-        let (store, till) = (store("S1"), TillId(1));
-        let (price, vat) = (Money::from_minor(4_550), VatRate::percent(22));
+        let store = store("S1");
+        let till = TillId(1);
+        let price = Money::from_minor(4_550);
+        let vat = VatRate::percent(22);
         let line = FiscalLine {
             name: "Bread".to_owned(),
             quantity: pieces(1),
@@ -144,8 +148,9 @@ fn the_four_way_check_names_the_document() {
             .await
             .expect("a document");
         let payment = TerminalRequest { operation: TerminalOperation::Sale, amount: price, of: None };
-        let mut terminal = Zvt::new(shop.chain().desk(&store, till).expect("a desk").card_terminal.connector());
-        terminal.perform(&payment, &Cancel::default()).await.expect("it is approved");
+        let mut terminal =
+            Zvt::new(shop.chain().emulated_devices(&store, till).expect("a desk").card_terminal.connector());
+        terminal.perform(&payment, &CancelSignal::default()).await.expect("it is approved");
         // In shift 5 a card payment is keyed in that no terminal has seen.
         let keyed =
             r#"{"do":"receipt","lines":[{"code":"BAG","quantity":"1"}],"tenders":[{"tender":"card","amount":"7.00"}]}"#;

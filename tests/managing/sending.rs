@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use chrono::{DateTime, NaiveDate};
-use dispatch::saved::{Period, Schedule};
-use dispatch::settings::Settings;
-use program::settings::Sections;
+use dispatch::saved::{RelativePeriod, ReportSchedule};
+use dispatch::settings::DispatchSettings;
+use program::settings::ConfigSections;
 use serde_json::{Value, json};
 use web::rights::Role;
 
@@ -19,17 +19,22 @@ use crate::webhooks::SECRET;
 #[test]
 fn schedules_and_periods_cross_the_ends_of_months() {
     let now = DateTime::parse_from_rfc3339("2028-01-31T07:00:00+03:00").expect("a time");
-    let next = |schedule: Schedule, hour| {
+    let next = |schedule: ReportSchedule, hour| {
         schedule.next(hour, &runtime::clock::Clock::by_hand(now)).map(|at| at.format("%m-%d %H").to_string())
     };
-    let found =
-        [next(Schedule::Daily, 7), next(Schedule::Mondays, 8), next(Schedule::Mondays, 7), next(Schedule::Monthly, 0)];
+    let found = [
+        next(ReportSchedule::Daily, 7),
+        next(ReportSchedule::Mondays, 8),
+        next(ReportSchedule::Mondays, 7),
+        next(ReportSchedule::Monthly, 0),
+    ];
     assert_eq!(found.map(Option::unwrap_or_default), ["02-01 07", "01-31 08", "02-07 07", "02-01 00"]);
-    assert_eq!(next(Schedule::Never, 7), None);
-    let days =
-        |period: Period| period.days(NaiveDate::from_ymd_opt(2028, 3, 1).expect("a day")).map(|day| day.to_string());
-    assert_eq!(days(Period::MonthToYesterday), ["2028-02-01", "2028-02-29"]);
-    assert_eq!(days(Period::LastSevenDays), ["2028-02-23", "2028-02-29"]);
+    assert_eq!(next(ReportSchedule::Never, 7), None);
+    let days = |period: RelativePeriod| {
+        period.days(NaiveDate::from_ymd_opt(2028, 3, 1).expect("a day")).map(|day| day.to_string())
+    };
+    assert_eq!(days(RelativePeriod::MonthToYesterday), ["2028-02-01", "2028-02-29"]);
+    assert_eq!(days(RelativePeriod::LastSevenDays), ["2028-02-23", "2028-02-29"]);
 }
 
 #[test]
@@ -37,7 +42,8 @@ fn schedules_and_periods_cross_the_ends_of_months() {
 fn alarms_receipts_and_saved_reports_arrive_and_outlive_a_refusal_and_a_crash() {
     let python = std::env::var("INTERFACE_PYTHON").expect("INTERFACE_PYTHON is set");
     in_system(async {
-        let (folder, [mail, hook]) = (tempfile::tempdir().expect("a folder"), [free_port(), free_port()]);
+        let folder = tempfile::tempdir().expect("a folder");
+        let [mail, hook] = [free_port(), free_port()];
         let args = [
             concat!(env!("CARGO_MANIFEST_DIR"), "/managing/receiver.py"),
             &mail.to_string(),
@@ -52,7 +58,7 @@ fn alarms_receipts_and_saved_reports_arrive_and_outlive_a_refusal_and_a_crash() 
             until(part, async || received().into_iter().find(|it| it.to_string().contains(part))).await
         };
 
-        let settings: Settings = serde_json::from_value(json!({
+        let settings: DispatchSettings = serde_json::from_value(json!({
             "mail": { "url": format!("smtp://127.0.0.1:{mail}"), "from": "Shop <shop@example.com>" },
             "alarms": [{ "to": "ops@example.com", "language": "ru" }, { "to": "s2@example.com", "stores": ["S2"] }],
             "webhooks": [{
@@ -65,7 +71,7 @@ fn alarms_receipts_and_saved_reports_arrive_and_outlive_a_refusal_and_a_crash() 
             options
                 .databases
                 .extend(migrations::scratch::address(&options.data, "hq").await.map(|it| ("hq".to_owned(), it)));
-            options.sections.insert("hq".to_owned(), Sections::default().with(settings));
+            options.sections.insert("hq".to_owned(), ConfigSections::default().with(settings));
         })
         .await;
         shop.run(TWO_MONDAYS).await;

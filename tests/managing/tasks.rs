@@ -1,8 +1,8 @@
 //! A manager's everyday questions in Chromium: each from the first page in three clicks at most, by every role that
 //! may ask it. Typing into a field and pressing Enter is no click.
 
-use domain::stock::document::Kind;
-use fleet::wire::Report;
+use domain::stock::document::StockDocumentKind;
+use fleet::wire::NodeReport;
 use runtime::clock::Clock;
 use web::rights::Role::{self, HqAdmin, HqAnalyst, Operator, StoreAdmin};
 
@@ -124,18 +124,18 @@ fn each_role_answers_its_questions_in_three_clicks() {
         let mut shop = Shop::open().await;
         shop.run(TWO_MONDAYS).await;
         // Silence is measured by the machine's clock: the head office starts with a report that is over two hours old.
-        let (heard_ms, report) =
-            (Clock::system().now_ms() - 150 * 60_000, Report { node: "S1/7".to_owned(), ..Report::default() });
+        let heard_ms = Clock::system().now_ms() - 150 * 60_000;
+        let report = NodeReport { node: "S1/7".to_owned(), ..NodeReport::default() };
         let insert = "INSERT INTO node_report VALUES ('S1/7', $1, $2)";
         migrations::run(&office(&mut shop).writer, insert, [heard_ms.into(), messages::codec::to_body(&report).into()])
             .await
             .expect("a row");
         shop.chain().crash_hq().await.expect("it starts again");
-        let (stock, at) =
-            (shop.chain().hq().expect("it runs").stock(), "2026-06-01T08:00:00+03:00".parse().expect("a time"));
+        let stock = shop.chain().hq().expect("it runs").stock();
+        let at = "2026-06-01T08:00:00+03:00".parse().expect("a time");
         stock.put_supplier(supplier()).await.expect("a supplier");
         stock
-            .enter("editor", document(Kind::Delivery, "S1", at, &[("MILK", 12, "50.00")]))
+            .enter("editor", document(StockDocumentKind::Delivery, "S1", at, &[("MILK", 12, "50.00")]))
             .await
             .expect("it is posted");
         let editor = user(&mut shop, "editor", HqAdmin, &[]).await;
@@ -152,7 +152,8 @@ fn each_role_answers_its_questions_in_three_clicks() {
         shop.run(r#"{"do":"open_shift","operator":"1","pin":"1111","at":"2026-06-09T08:00:00+03:00"}"#).await;
         shows(&editor, "/nodes?show=silent_for_an_hour", "S1/7</a>").await;
 
-        let (browser, at) = (Browser::open(shop.folder.path()).await, editor.at.clone());
+        let browser = Browser::open(shop.folder.path()).await;
+        let at = editor.at.clone();
         for role in EVERYBODY {
             user(&mut shop, role.as_str(), *role, if *role == StoreAdmin { &["S1"] } else { &[] }).await;
             sign_in(&browser, &at, role.as_str()).await;

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::Command;
 
 use devices::sim::escpos::PrinterHandle;
-use devices::sim::listen::{Listening, listen_tcp};
+use devices::sim::listen::{DeviceListener, listen_tcp};
 use portable_pty::CommandBuilder;
 use tempfile::TempDir;
 
@@ -133,7 +133,7 @@ impl NewShop {
 
 pub(super) struct ReceiptRoll {
     printer: PrinterHandle,
-    _port: Listening,
+    _port: DeviceListener,
 }
 
 impl ReceiptRoll {

@@ -1,10 +1,10 @@
 //! Whatever a scanner sends: trade item numbers, GS1 element strings, codes of marked units and in-store labels.
 
 use chrono::NaiveDate;
-use domain::barcode::elements::{Elements, GROUP_SEPARATOR};
-use domain::barcode::in_store::{InStoreRule, InStoreRules, Label, LabelKind};
+use domain::barcode::elements::{GROUP_SEPARATOR, Gs1Elements};
+use domain::barcode::in_store::{InStoreLabel, InStoreRule, InStoreRules, LabelKind};
 use domain::barcode::mark::UnitCode;
-use domain::barcode::{self, Reading, Scanned};
+use domain::barcode::{self, BarcodeContent, ScannedCode};
 use domain::quantity::{Quantity, Unit};
 
 pub(crate) fn seeds() -> Vec<Vec<u8>> {
@@ -39,14 +39,14 @@ pub(crate) fn check(input: &[u8]) {
 }
 
 fn check_text(text: &str) {
-    match Scanned::parse(text).reading {
-        Reading::Gtin(number) => {
+    match ScannedCode::parse(text).reading {
+        BarcodeContent::Gtin(number) => {
             assert!(barcode::has_check_digit(&number));
             assert_eq!(barcode::identity(&number), number);
         }
-        Reading::BadCheckDigit { expected } => assert!(expected.is_ascii_digit()),
-        Reading::Elements(elements) => check_elements(&elements),
-        Reading::Text => {}
+        BarcodeContent::BadCheckDigit { expected } => assert!(expected.is_ascii_digit()),
+        BarcodeContent::Elements(elements) => check_elements(&elements),
+        BarcodeContent::Text => {}
     }
     if let Some(unit) = UnitCode::parse(text) {
         assert!(barcode::has_check_digit(&unit.gtin));
@@ -69,14 +69,14 @@ fn check_spellings(text: &str) {
     assert!(barcode::spellings(&key).contains(&text.to_owned()));
 }
 
-fn check_elements(elements: &Elements) {
+fn check_elements(elements: &Gs1Elements) {
     let mut written = String::new();
     for element in &elements.read {
         written.push_str(&element.identifier);
         written.push_str(&element.value);
         written.push(GROUP_SEPARATOR);
     }
-    assert_eq!(Elements::parse(&written), Elements { read: elements.read.clone(), unread: None });
+    assert_eq!(Gs1Elements::parse(&written), Gs1Elements { read: elements.read.clone(), unread: None });
 
     for unit in [Unit::Piece, Unit::Kilogram, Unit::Gram, Unit::Pound, Unit::Ounce, Unit::Metre, Unit::Litre] {
         assert!(elements.measured_in(unit).is_none_or(|amount| amount >= Quantity::ZERO));
@@ -99,9 +99,11 @@ fn check_label(text: &str) {
     let rules = InStoreRules::new(rules.map(|rule| rule.expect("a rule")).to_vec());
     let Some(Ok(label)) = rules.read(text) else { return };
     match label {
-        Label::Weight { quantity, .. } | Label::Pieces { quantity, .. } => assert!(quantity >= Quantity::ZERO),
-        Label::Price { amount, .. } => assert!(!amount.is_negative()),
-        Label::Number { number, .. } => assert!(text.ends_with(&number)),
+        InStoreLabel::Weight { quantity, .. } | InStoreLabel::Pieces { quantity, .. } => {
+            assert!(quantity >= Quantity::ZERO)
+        }
+        InStoreLabel::Price { amount, .. } => assert!(!amount.is_negative()),
+        InStoreLabel::Number { number, .. } => assert!(text.ends_with(&number)),
     }
 }
 

@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use domain::ids::StoreId;
-use domain::promotion::{Basket, Condition, Offer, Promotion, Rules};
+use domain::promotion::{Basket, Condition, Offer, Promotion, PromotionRules};
 use domain::quantity::Unit;
 use serde_json::json;
 
@@ -58,7 +58,7 @@ pub(crate) fn check(input: &[u8]) {
 fn holds(condition: &Condition) -> bool {
     let offer: Offer = serde_json::from_str(r#"{"off":{"percent":"20"}}"#).expect("an offer");
     let promotion = Promotion { when: Some(condition.clone()), ..Promotion::new(1, "A fifth off", offer) };
-    let rules = Rules { promotions: vec![promotion], ..Rules::default() };
+    let rules = PromotionRules { promotions: vec![promotion], ..PromotionRules::default() };
     let store = StoreId::new("S1").expect("a store");
     rules.apply(&store, &BASKET).takes(1)
 }
@@ -69,7 +69,7 @@ fn the_seeds_are_read_and_use_every_check() {
     for text in &texts {
         assert!(Condition::read(text).is_ok(), "{text}");
     }
-    for word in Condition::words() {
+    for word in Condition::check_names() {
         assert!(texts.iter().any(|text| text.contains(word)), "no seed has the check {word}");
     }
 }
@@ -78,5 +78,5 @@ fn the_seeds_are_read_and_use_every_check() {
 fn a_condition_that_would_be_too_long_once_stored_is_refused() {
     let typed = format!("with{}", "\"Hot drinks\"".repeat(160));
     assert!(typed.len() < 2_000);
-    assert_eq!(Condition::read(&typed).map_err(|mistake| mistake.key), Err("bad-length"));
+    assert_eq!(Condition::read(&typed).map_err(|invalid| invalid.key), Err("bad-length"));
 }

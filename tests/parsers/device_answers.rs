@@ -16,17 +16,17 @@ use devices::fiscal::shtrih::codec as shtrih;
 use devices::fiscal::{
     self, FiscalDevice, FiscalKind, FiscalLine, FiscalPayments, FiscalReceipt, FiscalTotals, LineMark,
 };
-use devices::label_scale::{self, LabelScale, ScaleItem, Wire, cas_cl5000, massak_vpm, shtrih_print};
+use devices::label_scale::{self, LabelScale, ScaleItem, ScaleTransport, cas_cl5000, massak_vpm, shtrih_print};
 use devices::port::{BytePort, Connector};
 use devices::printer::{self, PrintLine, ReceiptPrinter};
 use devices::scale::{self, Scale};
-use devices::scanner::line::{Heard, LineScanner};
+use devices::scanner::line::{LineScanner, ScannerEvent};
 use devices::sim::escpos::PrinterHandle;
 use devices::sim::label_scale::{LabelScaleHandle, LabelScaleSettings};
 use devices::sim::scale::Platform;
 use devices::sim::shtrih::EmulatorHandle;
 use devices::sim::zvt::{TerminalHandle, TerminalSettings};
-use devices::terminal::{self, Cancel, PaymentTerminal, TerminalOperation, TerminalRequest};
+use devices::terminal::{self, CancelSignal, PaymentTerminal, TerminalOperation, TerminalRequest};
 use domain::money::Money;
 use domain::quantity::{Quantity, Unit};
 use domain::vat::VatRate;
@@ -109,9 +109,9 @@ impl Device {
             Device::LabelScale(protocol) => {
                 let settings = LabelScaleSettings { clear_time: Duration::ZERO, ..Default::default() };
                 let wire = match protocol.name {
-                    "shtrih-print" => Wire::Datagram,
-                    "shtrih-print-serial" => Wire::Serial,
-                    _ => Wire::Tcp,
+                    "shtrih-print" => ScaleTransport::Datagram,
+                    "shtrih-print-serial" => ScaleTransport::Serial,
+                    _ => ScaleTransport::Tcp,
                 };
                 let scale = LabelScaleHandle::speaking(protocol, settings);
                 Arc::new(move || {
@@ -180,7 +180,7 @@ async fn fiscal_job(mut driver: Box<dyn FiscalDevice>, job: u8) -> bool {
 
 async fn terminal_job(mut driver: Box<dyn PaymentTerminal>, job: u8) -> bool {
     let sale = TerminalRequest { operation: TerminalOperation::Sale, amount: PRICE, of: None };
-    let cancel = Cancel::default();
+    let cancel = CancelSignal::default();
     match job {
         0 => driver.perform(&sale, &cancel).await.is_ok(),
         1 => driver.outcome("none", &sale).await.is_ok(),
@@ -237,7 +237,7 @@ async fn printer_job(mut driver: Box<dyn ReceiptPrinter>, job: u8) -> bool {
 async fn scanner_job(mut scanner: LineScanner) -> bool {
     let mut has_scanned = false;
     while let Ok(heard) = timeout(Duration::from_secs(5), scanner.next()).await {
-        if let Heard::Scan(code) = heard {
+        if let ScannerEvent::Scan(code) = heard {
             assert!(!code.is_empty() && !code.contains(['\r', '\n', '\t']), "{code:?} is not one code");
             has_scanned = true;
         }
@@ -255,8 +255,10 @@ fn sealed(protocol: &str, answer: &[u8]) -> Option<Vec<u8>> {
             frame.extend(&answer[..acknowledgements]);
             shtrih::encode(&body[..body.len().min(shtrih::BODY_MAX)], &mut frame);
         }
-        ("shtrih-print", [shtrih::STX, _, body @ ..]) => shtrih_print::codec::encode(Wire::Datagram, body, &mut frame),
-        ("mertech", _) => shtrih_print::codec::encode(Wire::Tcp, answer.get(6..)?, &mut frame),
+        ("shtrih-print", [shtrih::STX, _, body @ ..]) => {
+            shtrih_print::codec::encode(ScaleTransport::Datagram, body, &mut frame)
+        }
+        ("mertech", _) => shtrih_print::codec::encode(ScaleTransport::Tcp, answer.get(6..)?, &mut frame),
         ("massak-vpm" | "massa-100", [rest @ .., _, _]) => massak_vpm::codec::encode(rest.get(5..)?, &mut frame),
         ("cas-cl5000", [rest @ .., _, _, _]) => {
             cas_cl5000::codec::encode(*rest.first_chunk()?, 0, rest.get(10..)?, &mut frame);

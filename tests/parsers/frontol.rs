@@ -5,9 +5,9 @@ use std::io::Write;
 use chrono::{DateTime, NaiveDateTime};
 use domain::limits::LINES_MAX;
 use domain::money::Money;
-use exchange::format::{Options, Sink};
+use exchange::format::{FormatOptions, FormatSink};
 use exchange::formats::frontol;
-use messages::v1::exchange::{ForeignReceipt, Record};
+use messages::v1::exchange::{ForeignReceipt, ImportRecord};
 use runtime::clock::Clock;
 
 pub(crate) fn seeds() -> Vec<Vec<u8>> {
@@ -48,14 +48,14 @@ fn report(operation: u8, transactions: &[&str]) -> String {
 
 #[derive(Default)]
 struct Found {
-    records: Vec<Record>,
+    records: Vec<ImportRecord>,
     oddities: Vec<String>,
     /// The lines that records and oddities name.
     lines: Vec<u64>,
 }
 
-impl Sink for Found {
-    fn record(&mut self, line: u64, record: Record) -> anyhow::Result<()> {
+impl FormatSink for Found {
+    fn record(&mut self, line: u64, record: ImportRecord) -> anyhow::Result<()> {
         self.lines.push(line);
         self.records.push(record);
         Ok(())
@@ -78,7 +78,7 @@ impl Sink for Found {
 fn read(input: &[u8]) -> anyhow::Result<Found> {
     let mut file = tempfile::tempfile().expect("a temporary file");
     file.write_all(input).expect("room for the input");
-    let format = (frontol::KIND.make)(Options::new()).expect("no option is required");
+    let format = (frontol::KIND.make)(FormatOptions::new()).expect("no option is required");
     let mut found = Found::default();
     format.read(file, &mut found)?;
     Ok(found)
@@ -89,7 +89,7 @@ pub(crate) fn check(input: &[u8]) {
     let last_line = input.split(|byte| b"\r\n".contains(byte)).count() as u64;
     assert!(found.lines.iter().all(|line| (1..=last_line).contains(line)));
     for record in &found.records {
-        if let Record::Receipt(receipt) = record {
+        if let ImportRecord::Receipt(receipt) = record {
             check_receipt(receipt);
         }
     }

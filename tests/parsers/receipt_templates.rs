@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use devices::printer::{Charset, PrintLine};
 use messages::v1::receipt::Receipt;
 use messages::v1::settings::ReceiptText;
-use till::receipt_text::{self, Paper};
+use till::receipt_text::{self, PrintContext};
 
 const COLUMNS: [u32; 5] = [24, 25, 32, 48, 80];
 const CHARSETS: [Charset; 3] = [Charset::Cyrillic, Charset::CyrillicAndWestern, Charset::Unicode];
@@ -55,13 +55,13 @@ pub(crate) fn check(input: &[u8]) {
     let columns = COLUMNS[usize::from(*choice) % COLUMNS.len()];
     let charset = CHARSETS[usize::from(*choice) % CHARSETS.len()];
     let settings = ReceiptText { columns, language: "en".to_owned(), template: Some(template), ..Default::default() };
-    let paper = Paper { charset, copy: Some(1), ..Paper::default() };
+    let paper = PrintContext { charset, copy: Some(1), ..PrintContext::default() };
     let document = receipt_text::receipt(&settings, &RECEIPT, &paper);
 
     for line in &document {
         let PrintLine::Text { text, double, .. } = line else { continue };
         let width = if *double { columns / 2 } else { columns };
-        assert!(charset.shown(text).chars().count() <= width as usize, "RT-1: {text:?} is wider than the paper");
+        assert!(charset.as_printed(text).chars().count() <= width as usize, "RT-1: {text:?} is wider than the paper");
         assert!(!text.contains(char::is_control), "a printer would take {text:?} for a command");
     }
     let is_banner = |line: &PrintLine| matches!(line, PrintLine::Text { text, .. } if text.contains("COPY"));

@@ -1,8 +1,8 @@
 //! Seating plans. An input that begins with `{` is a file of pretix; any other has a drawn row on each line.
 
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use tickets::best::best;
-use tickets::plan::{Design, Draft, Plan, SEATS_MAX, drawn, pretix};
+use tickets::plan::{HallDesign, PlanDraft, SEATS_MAX, SeatingPlan, drawn, pretix};
 
 /// Pages and the choice of seats count on coordinates within this many pixels.
 const EXTENT_MAX: i32 = 100_000;
@@ -27,23 +27,23 @@ pub(crate) fn seeds() -> Vec<Vec<u8>> {
     plans.map(Vec::from).to_vec()
 }
 
-fn row(line: &str) -> drawn::Row {
+fn row(line: &str) -> drawn::DrawnRow {
     let field = |at: usize| line.split(';').nth(at).unwrap_or_default().to_owned();
-    drawn::Row { row: field(0), seats: field(1), zone: field(2), section: field(3) }
+    drawn::DrawnRow { row: field(0), seats: field(1), zone: field(2), section: field(3) }
 }
 
-fn read(input: &[u8]) -> Result<Draft, Mistake> {
+fn read(input: &[u8]) -> Result<PlanDraft, ValidationError> {
     if input.starts_with(b"{") {
         return pretix::read(input).map(|(_, draft)| draft);
     }
-    let rows: Vec<drawn::Row> = String::from_utf8_lossy(input).lines().map(row).collect();
+    let rows: Vec<drawn::DrawnRow> = String::from_utf8_lossy(input).lines().map(row).collect();
     drawn::draw(&rows)
 }
 
 pub(crate) fn check(input: &[u8]) {
     let Ok(draft) = read(input) else { return };
-    let design = Design { draft, ..Design::default() };
-    let Ok(plan) = Plan::default().redesigned(&design) else { return };
+    let design = HallDesign { draft, ..HallDesign::default() };
+    let Ok(plan) = SeatingPlan::default().redesigned(&design) else { return };
     assert!((1..=SEATS_MAX).contains(&plan.capacity()));
     assert_eq!(plan.redesigned(&design).as_ref(), Ok(&plan), "seats keep their numbers");
 
@@ -63,8 +63,8 @@ pub(crate) fn check(input: &[u8]) {
 #[test]
 fn the_seeds_make_plans() {
     for seed in seeds() {
-        let design = Design { draft: read(&seed).expect("a draft"), ..Design::default() };
-        Plan::default().redesigned(&design).expect("a plan");
+        let design = HallDesign { draft: read(&seed).expect("a draft"), ..HallDesign::default() };
+        SeatingPlan::default().redesigned(&design).expect("a plan");
     }
 }
 
@@ -72,7 +72,7 @@ fn the_seeds_make_plans() {
 fn imported_names_lose_their_control_characters() {
     let file = PRETIX.replace("Floor", r"Ground\nfloor\u001b").replace("Small hall", r"Small\thall");
     let (name, draft) = pretix::read(file.as_bytes()).expect("a draft");
-    let plan = Plan::default().redesigned(&Design { draft, ..Design::default() }).expect("a plan");
+    let plan = SeatingPlan::default().redesigned(&HallDesign { draft, ..HallDesign::default() }).expect("a plan");
     assert_eq!(name, "Small hall");
     assert_eq!(plan.name_of(0), "Ground floor A-1");
 }
@@ -80,5 +80,5 @@ fn imported_names_lose_their_control_characters() {
 #[test]
 fn passages_cannot_push_a_row_off_the_plan() {
     let drawing = format!("A;1;Stalls{}B;1", "\n".repeat(4_000));
-    assert_eq!(read(drawing.as_bytes()).map_err(|mistake| mistake.key), Err("bad-many-seats"));
+    assert_eq!(read(drawing.as_bytes()).map_err(|invalid| invalid.key), Err("bad-many-seats"));
 }

@@ -168,7 +168,8 @@ fn retail_s42_s49_s66_a_shift_from_its_float_to_its_count() {
         let shop = Shop::new();
         let _running = shop.start().await;
         shift::settings(&shop).await;
-        let (mut desk, mut other) = (Desk::open(&shop, 1).await, Desk::open(&shop, 2).await);
+        let mut desk = Desk::open(&shop, 1).await;
+        let mut other = Desk::open(&shop, 2).await;
         shift::set_aside_here_and_taken_up_there(&mut desk, &mut other).await;
         shift::training_leaves_nothing(&mut other).await;
         shift::goods_come_back_up_to_what_was_sold(&mut desk).await;

@@ -97,7 +97,8 @@ async fn die_at_random(shop: &Shop, until: Instant, seed: u64) {
     let tills = (1..=TILLS).map(|till| works(shop, TillId(till), seed, until, &at_work));
     let servers = async {
         let mut random = StdRng::seed_from_u64(seed);
-        let (mut deaths, mut beginning) = ([0_u32; 2], Instant::now());
+        let mut deaths = [0_u32; 2];
+        let mut beginning = Instant::now();
         while at_work.get() > 0 {
             let wait = Duration::from_millis(random.random_range(BETWEEN_MS));
             let waited = async || (at_work.get() == 0 || beginning.elapsed() >= wait).then_some(());
@@ -164,7 +165,8 @@ async fn works(
         till.pay(CASH).await;
         if dies == Some(2) {
             till = killed(till, shop, &counter);
-            let (done, open) = (next(sold + 1), "the open receipt is here");
+            let done = next(sold + 1);
+            let open = "the open receipt is here";
             let seen = |words: &str| words.contains(&done).then_some(true).or(words.contains(open).then_some(false));
             if till.look("what became of the receipt", seen).await == Some(false) {
                 till.pay(CASH).await;
@@ -201,7 +203,8 @@ async fn agree(shop: &Shop, counters: &[(Counter, u64)]) {
         assert_eq!(counter.fiscal.documents().len() as u64, 1 + sold);
         let minor = |each: u64| format!("{}.{:02}", sold * each / 100, sold * each % 100);
         // Milk at 89.90 includes 8.17 of VAT.
-        let (sum, vat) = (minor(8_990), minor(817));
+        let sum = minor(8_990);
+        let vat = minor(817);
         rows.push(format!("S1/{},{sold},{sum},0.00,{sum},{vat}\n", counter.till));
     }
     rows.sort();

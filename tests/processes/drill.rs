@@ -113,7 +113,9 @@ fn nodes_that_go_back_from_an_upgrade_one_by_one_get_back_what_was_sold_since() 
             keep(file).await;
         }
         use_earlier(false);
-        let (hq, store, mut till) = (shop.begin_hq(), shop.begin_store(), shop.till(&counter));
+        let hq = shop.begin_hq();
+        let store = shop.begin_store();
+        let mut till = shop.till(&counter);
         till.sell(2).await;
         shop.hq_has(2).await;
 

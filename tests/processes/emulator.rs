@@ -31,7 +31,8 @@ impl Emulator {
 
     /// Switch it on, with the memory that it had.
     pub(crate) async fn start(&mut self) {
-        let (tcp, control) = (format!("127.0.0.1:{}", self.port), format!("127.0.0.1:{}", self.control));
+        let tcp = format!("127.0.0.1:{}", self.port);
+        let control = format!("127.0.0.1:{}", self.control);
         let memory = self.memory.to_string_lossy();
         let mut args = vec![self.kind, "--tcp", &tcp, "--control", &control];
         // Scales need no memory file: tests that kill the store leave them switched on.

@@ -51,7 +51,8 @@ fn fault_f28_stores_and_tills_are_enrolled_and_turned_out_by_commands() {
     in_system(async {
         let folder = tempfile::tempdir().expect("a temporary folder");
         let path = |name: &str| folder.path().join(name);
-        let (hq_port, store_port) = (free_port(), free_port());
+        let hq_port = free_port();
+        let store_port = free_port();
         let hq_data = path("hq").to_string_lossy().into_owned();
         let link = "[link]\ntls = true\ntokens = false\n";
         let hq = format!("data = {hq_data:?}\nlisten = \"127.0.0.1:{hq_port}\"\n{link}");

@@ -7,11 +7,11 @@ use std::time::Duration;
 use domain::ids::{StoreId, TillId};
 use link::admit::TokenTable;
 use link::apply::{Peer, PeerRole};
-use link::bell::Bell;
-use link::chain::Place;
+use link::chain::ChainPosition;
 use link::datasets::table::TableDatasets;
 use link::datasets::version;
-use link::document::{Origin, Received};
+use link::document::{Origin, ReceivedDocument};
+use link::notifier::Notifier;
 use link::outbox;
 use link::requests::{ACCOUNTS_SYNC, AskAbove};
 use link::transport::websocket::WebSocketDial;
@@ -21,7 +21,7 @@ use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
 use migrations::ServerMigrator;
 use migrations::database::Database;
-use processing::machine::wire::Envelope;
+use processing::machine::wire::RootRequest;
 use runtime::node::{ChildRef, Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
 use sea_orm::ConnectionTrait;
@@ -32,10 +32,10 @@ use super::office::{Office, comes};
 pub(crate) struct Store {
     pub(crate) name: String,
     database: Database,
-    bell: Bell,
+    notifier: Notifier,
     pub(crate) uplink: ChildRef<Uplink>,
     _node: Node,
-    sold: Mutex<Place>,
+    sold: Mutex<ChainPosition>,
 }
 
 impl Store {
@@ -69,20 +69,29 @@ impl Store {
     async fn on(office: &Office, gateway: &str, name: String, file: &Path) -> Store {
         let peer = Peer { name: name.clone(), role: PeerRole::Store };
         let database = Database::open_sqlite::<ServerMigrator>(file).await.unwrap();
-        let bell = Bell::new();
+        let notifier = Notifier::new();
         let mut tree = Tree::new(name.clone());
         tree.group("link", Strategy::OneForOne);
         let dial = Arc::new(WebSocketDial::new(&office.link_url(gateway)));
         let settings = UplinkSettings::new(peer, "a token")
             .datasets(&DATASETS)
             .reconnect(Duration::from_millis(100), Duration::from_secs(1));
-        let (ground, rung) = (database.clone(), bell.clone());
+        let ground = database.clone();
+        let rung = notifier.clone();
         let uplink = tree.child(ChildSpec::new("link/up", "uplink", move || {
             let sink = Arc::new(TableDatasets::new(ground.clone()));
-            let (database, settings) = (ground.clone(), settings.clone());
-            std::future::ready(Ok(Uplink::new(database, dial.clone(), settings, Some(sink), rung.clone(), Bell::new())))
+            let database = ground.clone();
+            let settings = settings.clone();
+            std::future::ready(Ok(Uplink::new(
+                database,
+                dial.clone(),
+                settings,
+                Some(sink),
+                rung.clone(),
+                Notifier::new(),
+            )))
         }));
-        Store { name, database, bell, uplink, _node: tree.start().await, sold: Mutex::default() }
+        Store { name, database, notifier, uplink, _node: tree.start().await, sold: Mutex::default() }
     }
 
     /// Close `count` receipts of till 1, each in its own transaction.
@@ -101,22 +110,25 @@ impl Store {
     /// Close these receipts of till 1 in one transaction.
     pub(crate) async fn closes(&self, receipts: Vec<Receipt>) {
         let mut place = *self.sold.lock().unwrap();
-        let received: Vec<Received> = receipts
+        let received: Vec<ReceivedDocument> = receipts
             .into_iter()
             .map(|receipt| {
                 let document = Document::ReceiptClosed(Box::new(receipt));
-                let (id, body, type_id) = (uuid::Uuid::now_v7(), document.to_body(), document.type_id());
+                let id = uuid::Uuid::now_v7();
+                let body = document.to_body();
+                let type_id = document.type_id();
                 place = place.next(id, &body);
-                let (store, till) = (StoreId::new(&self.name).unwrap(), TillId(1));
+                let store = StoreId::new(&self.name).unwrap();
+                let till = TillId(1);
                 let origin = Origin { store, till, sequence: place.sequence, chain: place.chain };
-                Received { id, type_id, schema: 1, origin, created_ms: 0, body }
+                ReceivedDocument { id, type_id, schema: 1, origin, created_ms: 0, body }
             })
             .collect();
         let transaction = self.database.begin().await.unwrap();
         outbox::relay(&transaction, &received.iter().collect::<Vec<_>>()).await.unwrap();
         transaction.commit().await.unwrap();
         *self.sold.lock().unwrap() = place;
-        self.bell.ring();
+        self.notifier.notify();
     }
 
     fn receipt(&self, sequence: u64) -> Receipt {
@@ -156,7 +168,7 @@ impl Store {
     /// The outcome of a request about accounts.
     pub(crate) async fn asks_the_root(&self) -> String {
         comes("an answer of the root", async || {
-            let body = Envelope { node: 0, messages: Vec::new(), waits: false }.to_body();
+            let body = RootRequest { node: 0, messages: Vec::new(), waits: false }.to_body();
             let ask = AskAbove { type_id: ACCOUNTS_SYNC, body };
             match self.uplink.reference::<AskAbove>().ask(ask).await.unwrap() {
                 Ok(_) => Ok("answered".to_owned()),

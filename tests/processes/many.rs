@@ -17,7 +17,7 @@ use crate::sandbox::{eventually, in_system};
 const STORES: (usize, usize) = (1_100, 10_000);
 /// Stores that dial at the same time.
 const TOGETHER: usize = 50;
-const ANSWERS_WITHIN: Duration = Duration::from_secs(30);
+const ANSWERS_TIMEOUT: Duration = Duration::from_secs(30);
 const TOKEN: &str = "a long token of a machine";
 
 #[test]
@@ -25,7 +25,8 @@ fn a_head_office_takes_the_links_of_thousands_of_stores() {
     in_system(async {
         let stores = effort::share(STORES.0, STORES.1);
         let folder = tempfile::tempdir().expect("a temporary folder");
-        let (port, settings) = (free_port(), folder.path().join("hq.toml"));
+        let port = free_port();
+        let settings = folder.path().join("hq.toml");
         let admitted: String =
             (0..stores).map(|n| format!("[[stores]]\nstore = \"S{n}\"\ntoken = \"token of S{n}\"\n")).collect();
         let text = format!(
@@ -46,7 +47,7 @@ fn a_head_office_takes_the_links_of_thousands_of_stores() {
         assert_eq!(linked.len(), stores);
         let page = reqwest::Client::new().get(format!("http://127.0.0.1:{port}/")).bearer_auth(TOKEN);
         let all = format!("{stores} of {stores}");
-        eventually("all are online", ANSWERS_WITHIN, async || {
+        eventually("all are online", ANSWERS_TIMEOUT, async || {
             let page = page.try_clone().expect("it has no body").send().await.ok()?.text().await.ok()?;
             page.contains(&all).then_some(())
         })
@@ -66,7 +67,7 @@ async fn links(port: u16, n: usize) -> Duplex {
         software: "a test".to_owned(),
     };
     duplex.sender.send(Frame::Hello(hello).encode().expect("a frame")).await.expect("it listens");
-    let heard = tokio::time::timeout(ANSWERS_WITHIN, duplex.receiver.recv()).await.expect("an answer");
+    let heard = tokio::time::timeout(ANSWERS_TIMEOUT, duplex.receiver.recv()).await.expect("an answer");
     let heard = heard.map(|bytes| Frame::decode(&bytes).expect("a frame"));
     assert!(matches!(heard, Some(Frame::Welcome(_))), "S{n}: {heard:?}");
     let agreed = Frame::Agreed(Agreed { last_sequence: 0 });

@@ -18,7 +18,7 @@ use super::PATIENCE;
 use super::linked_store::Store;
 use super::program::{Program, free_port};
 
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 const OPS_TOKEN: &str = "a token of operators with more than 24 characters";
 /// All roles in one process, without NATS.
 pub(crate) const ALONE: &str = "";
@@ -48,7 +48,7 @@ pub(crate) async fn comes<T>(what: &str, mut look: impl AsyncFnMut() -> Result<T
                 Ok(found) => return found,
                 Err(why) => last = why,
             }
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     };
     match tokio::time::timeout(PATIENCE, found).await {
@@ -59,7 +59,8 @@ pub(crate) async fn comes<T>(what: &str, mut look: impl AsyncFnMut() -> Result<T
 
 /// A NATS server that keeps its streams in `folder`.
 pub(super) async fn nats_server(port: u16, folder: &Path) -> Program {
-    let (number, streams) = (port.to_string(), folder.join("nats"));
+    let number = port.to_string();
+    let streams = folder.join("nats");
     let args = ["-js", "-a", "127.0.0.1", "-p", &number, "-sd", &streams.to_string_lossy()];
     let mut nats = Program::begin("nats-server".as_ref(), &args, folder.join("nats.log"));
     nats.listens(port).await;

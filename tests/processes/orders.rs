@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use fleet::wire::{Act, Outcome, Report};
+use fleet::wire::{NodeAction, NodeOrderResult, NodeReport};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use reqwest::Method;
@@ -17,13 +17,13 @@ use crate::sandbox::in_system;
 #[derive(Default)]
 struct Parked(AtomicU64);
 
-impl fleet::Local for Parked {
-    fn report<'a>(&'a self, report: &'a mut Report) -> BoxFuture<'a, ()> {
+impl fleet::LocalNode for Parked {
+    fn report<'a>(&'a self, report: &'a mut NodeReport) -> BoxFuture<'a, ()> {
         async { report.parked = u64::from(self.0.load(Ordering::Relaxed) == 0) }.boxed()
     }
 
-    fn act<'a>(&'a self, act: &'a Act, _: &'a str) -> BoxFuture<'a, Option<Outcome>> {
-        let retried = matches!(act, Act::RetryParked).then(|| self.0.fetch_add(1, Ordering::Relaxed));
+    fn act<'a>(&'a self, act: &'a NodeAction, _: &'a str) -> BoxFuture<'a, Option<NodeOrderResult>> {
+        let retried = matches!(act, NodeAction::RetryParked).then(|| self.0.fetch_add(1, Ordering::Relaxed));
         std::future::ready(retried.map(|_| Ok(Vec::new()))).boxed()
     }
 }
@@ -36,9 +36,10 @@ fn an_alarm_is_raised_once_and_an_order_crosses_from_the_pages_to_the_gateway() 
         for (name, roles) in [("gate", "gateway"), ("one", "ingest"), ("web", "root,web")] {
             office.start(name, roles).await;
         }
-        let (store, parked) = (Store::several(&office, "gate", 1).await.remove(0), Arc::<Parked>::default());
+        let store = Store::several(&office, "gate", 1).await.remove(0);
+        let parked = Arc::<Parked>::default();
         let mut tree = Tree::new(store.name.clone());
-        fleet::grow_at_till(&mut tree, store.name.clone(), parked.clone(), store.uplink.reference());
+        fleet::register_at_till(&mut tree, store.name.clone(), parked.clone(), store.uplink.reference());
         let _node = tree.start().await;
         let count = async |path: &str, word: &str| {
             office.ask("web", Method::GET, path).send().await.unwrap().text().await.unwrap().matches(word).count()

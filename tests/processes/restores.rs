@@ -3,7 +3,7 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 
-use backups::schedule::Schedule;
+use backups::schedule::BackupSchedule;
 use domain::ids::TillId;
 use reqwest::StatusCode;
 use serde_json::{Value, json};
@@ -140,8 +140,8 @@ fn every_topic_that_a_feature_declares_has_a_text() {
 #[test]
 fn rotation_keeps_the_newest_and_the_last_of_each_day() {
     let hours = |hours: &[i64]| Vec::from_iter(hours.iter().map(|hour| hour * 3_600_000));
-    let schedule = Schedule { keep_last: 2, keep_days: 2, ..Schedule::default() };
+    let schedule = BackupSchedule { keep_last: 2, keep_days: 2, ..BackupSchedule::default() };
     assert_eq!(schedule.outdated(&hours(&[51, 50, 49, 47, 46, 23])), hours(&[49, 46, 23]));
-    let nothing = Schedule { keep_last: 0, keep_days: 0, ..Schedule::default() };
+    let nothing = BackupSchedule { keep_last: 0, keep_days: 0, ..BackupSchedule::default() };
     assert_eq!(nothing.outdated(&hours(&[2, 1])), hours(&[1]));
 }

@@ -124,7 +124,8 @@ impl Shop {
                 ),
             );
         }
-        let (links, store_port) = (shop.parts[0].port, shop.store_port);
+        let links = shop.parts[0].port;
+        let store_port = shop.store_port;
         let tills: Vec<String> = (1..=TILLS_MAX).map(|till| format!("\"{till}\" = \"token of till {till}\"")).collect();
         shop.write(
             "store.toml",
@@ -142,7 +143,8 @@ impl Shop {
     pub(crate) fn has_scales(&self, scales: &[Emulator]) {
         let mut settings = std::fs::read_to_string(self.path("store.toml")).expect("the settings are there");
         for scale in scales {
-            let (kind, address) = (scale.kind, scale.address());
+            let kind = scale.kind;
+            let address = scale.address();
             settings += &format!("[[server.scales]]\nname = {kind:?}\nprotocol = {kind:?}\naddress = {address:?}\n");
         }
         self.write("store.toml", &settings);

@@ -55,7 +55,9 @@ fn nodes_killed_while_they_make_or_upgrade_their_databases_start_again() {
             }
             let counter = shop.counter(TillId(1)).await;
             for _ in 0..IN_A_ROW {
-                let (hq, store, till) = (shop.begin_hq(), shop.begin_store(), shop.till(&counter));
+                let hq = shop.begin_hq();
+                let store = shop.begin_store();
+                let till = shop.till(&counter);
                 tokio::time::sleep(wait()).await;
                 hq.kill();
                 store.kill();

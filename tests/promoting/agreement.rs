@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use chrono::TimeDelta;
 use domain::ids::TillId;
-use domain::promotion::Share;
+use domain::promotion::PromotionShare;
 use messages::v1::promotions::{PROMOTIONS, rules_of};
 use messages::v1::receipt::Receipt;
 use migrations::entity::{dataset_row, receipt};
@@ -26,7 +26,9 @@ const CONDITIONS: [&str; 6] =
 
 fn promotion(random: &mut StdRng) -> Value {
     let mut goods = || json!({ "items": ITEMS.sample(random, 3).collect::<Vec<_>>() });
-    let (own, first, second) = (goods(), goods(), goods());
+    let own = goods();
+    let first = goods();
+    let second = goods();
     let percent = format!("{}.{}", random.random_range(1..60), random.random_range(0..10));
     let parts = json!([{ "goods": first, "count": 1 }, { "goods": second, "count": 2 }]);
     let offers = [
@@ -49,7 +51,8 @@ fn promotion(random: &mut StdRng) -> Value {
 fn basket(random: &mut StdRng) -> Vec<Value> {
     let mut steps = Vec::new();
     for _ in 0..random.random_range(1..9) {
-        let (code, count) = (*ITEMS.choose(random).expect("there are some"), random.random_range(1..5));
+        let code = *ITEMS.choose(random).expect("there are some");
+        let count = random.random_range(1..5);
         let quantity = if code == "CHEESE" { format!("0.{count}37") } else { count.to_string() };
         steps.push(json!({ "do": "sell", "code": code, "quantity": quantity }));
     }
@@ -59,13 +62,14 @@ fn basket(random: &mut StdRng) -> Vec<Value> {
         json!({ "do": "sell", "code": "BATT" }),
         json!({ "do": "void", "line": 1, "approver": "9" }),
     ];
-    let (has_several, mut is_done) = (steps.len() > 1, || random.random_ratio(1, 3));
+    let has_several = steps.len() > 1;
+    let mut is_done = || random.random_ratio(1, 3);
     steps.extend(more.into_iter().filter(|step| is_done() && (has_several || step["do"] != "void")));
     steps
 }
 
 /// Each stored sale, with what this node's own copy of the promotions takes off it.
-async fn recomputed(reader: &DatabaseConnection) -> Vec<(Receipt, Vec<Share>)> {
+async fn recomputed(reader: &DatabaseConnection) -> Vec<(Receipt, Vec<PromotionShare>)> {
     let rows = dataset_row::Entity::find().filter(dataset_row::Column::Dataset.eq(PROMOTIONS)).all(reader).await;
     let (rules, unusable) = rules_of(rows.expect("rows").into_iter().map(|row| (row.key, row.body)));
     assert_eq!(unusable, [""; 0]);
@@ -80,7 +84,8 @@ async fn recomputed(reader: &DatabaseConnection) -> Vec<(Receipt, Vec<Share>)> {
 
 #[test]
 fn till_store_and_head_office_agree_on_random_baskets() {
-    let (seed, baskets) = (effort::first_seed(), effort::share(40, 600));
+    let seed = effort::first_seed();
+    let baskets = effort::share(40, 600);
     let mut random = StdRng::seed_from_u64(seed);
     in_system(async {
         let mut shop = Shop::open().await;
@@ -112,7 +117,7 @@ fn till_store_and_head_office_agree_on_random_baskets() {
                 assert_eq!(json!(receipt.total), at_till["total"], "seed {seed}");
                 let mut given = Vec::new();
                 for line in receipt.lines.iter().filter(|line| !line.voided) {
-                    given.extend(line.promotions().map(|(promotion, amount)| Share {
+                    given.extend(line.promotions().map(|(promotion, amount)| PromotionShare {
                         line: line.line,
                         promotion,
                         amount,
@@ -161,7 +166,7 @@ fn the_engine_runs_only_when_the_basket_has_changed() {
             shop.run(script).await;
             let store = domain::ids::StoreId::new("S1").expect("a code");
             let till = shop.chain().till(&store, TillId(1)).expect("it runs");
-            let tree = till.node.look().await.expect("it answers");
+            let tree = till.node.inspect().await.expect("it answers");
             let view = tree.children.into_iter().find(|child| child.path == "sales/till").expect("a till");
             view.state.expect("it shows its state")["promotion_runs"].as_u64().expect("a number")
         };

@@ -74,7 +74,8 @@ fn two_tills_that_are_cut_off_do_not_both_take_a_coupon() {
     in_system(async {
         let mut shop = Shop::open_on_server().await;
         shop.run(&format!("{{\"do\":\"promotion\",{COUPON}}}\n{SECOND_TILL}")).await;
-        let (held, free) = (shop.coupon(1, 1).await, shop.coupon(1, 2).await);
+        let held = shop.coupon(1, 1).await;
+        let free = shop.coupon(1, 2).await;
         shop.run(&format!(
             r#"{{"do":"sell","till":1,"code":"PASTE"}}
 {{"do":"scan","data":"{held}","expect":{{"due":"70.00"}}}}
@@ -142,7 +143,8 @@ fn limits_of_a_customer_a_day_and_in_all_are_counted_over_all_tills() {
         let visits = [(1, 1, 50), (2, 1, 100), (3, 2, 50), (4, 3, 100), (17, 1, 50)];
         let later = [(41, 1, 100), (42, 3, 50), (43, 2, 50), (65, 3, 100)];
         for (nth, (hour, customer, paid)) in visits.into_iter().chain(later).enumerate() {
-            let (till, at) = (1 + nth % 2, format!("2026-06-{:02}T{:02}:00:00", 1 + (9 + hour) / 24, (9 + hour) % 24));
+            let till = 1 + nth % 2;
+            let at = format!("2026-06-{:02}T{:02}:00:00", 1 + (9 + hour) / 24, (9 + hour) % 24);
             shop.run(&format!(
                 r#"{{"do":"close_shift","till":{till},"counted":"0","approver":"9"}}
 {{"do":"open_shift","at":"{at}","operator":"1","pin":"1111"}}

@@ -61,7 +61,8 @@ async fn fill_in(browser: &Browser, field: &str) {
 
 /// The script that buys `basket`.
 fn purchase(basket: &str, coupon: &str, cost: &str) -> String {
-    let (mut steps, mut tender) = (vec![json!({ "do": "settle" })], "cash");
+    let mut steps = vec![json!({ "do": "settle" })];
+    let mut tender = "cash";
     for step in basket.split("; ") {
         match step.split_once(' ').expect("two words") {
             ("at", time) => steps[0]["at"] = json!(format!("2026-06-01T{time}:00")),

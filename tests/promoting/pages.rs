@@ -93,7 +93,8 @@ fn a_form_that_cannot_be_meant_is_refused_with_its_field_and_keeps_what_was_type
     in_system(async {
         let mut shop = Shop::open_on_server().await;
         let admin = shop.visitor("admin").await;
-        let (long, deep) = ("9".repeat(40), format!("{}member", "(".repeat(100)));
+        let long = "9".repeat(40);
+        let deep = format!("{}member", "(".repeat(100));
         for (field, text, why) in [
             ("percent", "", "Fill in exactly one of these"),
             ("percent", "120", "Per cent off"),
@@ -165,7 +166,8 @@ fn programs_publish_and_end_and_an_analyst_only_looks() {
         let mut shop = Shop::open_on_server().await;
         let hq = shop.chain().hq().expect("it runs");
         access::sign_in::put(hq.database(), "analyst", Role::HqAnalyst, PASSWORD).await.expect("a person");
-        let (admin, analyst) = (shop.visitor("admin").await, shop.visitor("analyst").await);
+        let admin = shop.visitor("admin").await;
+        let analyst = shop.visitor("analyst").await;
         let promotion = json!({ "name": "Half", "offer": { "off": { "percent": "50" } }, "when": "coupon" });
         let prices = json!({ "name": "Milk", "rows": [{ "item": "MILK", "price": "90.00" }] });
         for (path, body) in [("/api/v1/promotions", &promotion), ("/api/v1/price-documents", &prices)] {

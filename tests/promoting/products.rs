@@ -6,11 +6,11 @@ use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSett
 use domain::ids::{StoreId, TillId};
 use domain::promotion::Promotion;
 use domain::quantity::Quantity;
-use promotions::book::State;
+use promotions::book::PublishState;
 use restaurant::bill;
 use serde_json::{Value, json};
 use store_node::chain::Chain;
-use tickets::ticket::Order;
+use tickets::ticket::TicketOrder;
 
 use super::shop::Shop;
 use crate::catering::cafe::{BORSCHT, Cafe, PATIENCE, Plan, TEA};
@@ -20,7 +20,13 @@ use crate::ticketing::house::{House, RED, money, seats};
 
 async fn publish(chain: &Chain, promotion: Value) {
     let promotion: Promotion = serde_json::from_value(promotion).expect("a promotion");
-    chain.hq().expect("it runs").promotions().put("test", promotion, State::Published).await.expect("it is published");
+    chain
+        .hq()
+        .expect("it runs")
+        .promotions()
+        .put("test", promotion, PublishState::Published)
+        .await
+        .expect("it is published");
     chain.settle(PATIENCE).await.expect("the tills have it");
 }
 
@@ -28,7 +34,8 @@ async fn publish(chain: &Chain, promotion: Value) {
 fn a_drink_that_was_ordered_in_the_happy_hour_is_cheaper_whenever_it_is_paid() {
     in_system(async {
         let cafe = Cafe::open(Plan::cafe(1)).await;
-        let (goods, offer) = (json!({ "groups": ["Drinks"] }), json!({ "off": { "percent": "50" } }));
+        let goods = json!({ "groups": ["Drinks"] });
+        let offer = json!({ "off": { "percent": "50" } });
         publish(
             &cafe.chain,
             json!({ "name": "Happy hour", "goods": goods, "offer": offer, "when": "hours 12:00-13:00" }),
@@ -39,20 +46,21 @@ fn a_drink_that_was_ordered_in_the_happy_hour_is_cheaper_whenever_it_is_paid() {
         cafe.pass(70);
         cafe.send(1, order, &[TEA]).await;
 
-        let (open, words) = (cafe.order(1, order), restaurant::words(Default::default()));
+        let open = cafe.order(1, order);
+        let l10n = restaurant::localizer(Default::default());
         let menu = restaurant::menu::Menu::default();
-        let (slip, rows) =
-            (bill::pre_bill(&open.head, &open.checks[0], &menu, &words), bill::parts(&open.checks[0], &words, true));
-        cafe.key(1, bill::with_promotions(slip, &rows[0], &menu, &words)).await.expect("it is printed");
-        let paper = cafe.chain.desk(&cafe.store, TillId(1)).expect("the till runs").printer.paper();
+        let slip = bill::pre_bill(&open.head, &open.checks[0], &menu, &l10n);
+        let rows = bill::parts(&open.checks[0], &l10n, true);
+        cafe.key(1, bill::with_promotions(slip, &rows[0], &menu, &l10n)).await.expect("it is printed");
+        let paper = cafe.chain.emulated_devices(&cafe.store, TillId(1)).expect("the till runs").printer.paper();
         let has = |left: &str, right: &str| paper.iter().any(|row| row.starts_with(left) && row.ends_with(right));
-        assert!(has("Happy hour", "-90.00") && has(&words.say("bill-promoted"), "735.00"), "{paper:#?}");
+        assert!(has("Happy hour", "-90.00") && has(&l10n.tr("bill-promoted"), "735.00"), "{paper:#?}");
 
         let receipt = cafe.pay(1, order).await;
         let amounts: Vec<String> = receipt.lines.iter().map(|line| line.amount.to_string()).collect();
         assert_eq!(amounts, ["390.00", "90.00", "180.00", "75.00"]);
         cafe.sees(0, "a closed order", |view| view.floor.orders.is_empty()).await;
-        assert_eq!(cafe.report(restaurant::reports::Report::Incidents).await, [0; 0]);
+        assert_eq!(cafe.report(restaurant::reports::RestaurantReport::Incidents).await, [0; 0]);
         cafe.close().await;
     });
 }
@@ -68,7 +76,7 @@ fn tickets_get_promotions_by_tariff_and_by_number_and_are_refunded_as_they_were_
         let session = house.session(RED).await;
 
         let family = (0..).zip(["Adult", "Adult", "Child"].map(str::to_owned)).collect();
-        let (sale, _) = house.sell(1, Order::Seats { session, seats: family }).await;
+        let (sale, _) = house.sell(1, TicketOrder::Seats { session, seats: family }).await;
         let amounts: Vec<String> = sale.lines.iter().map(|line| line.amount.to_string()).collect();
         assert_eq!(amounts, ["352.17", "352.18", "195.65"], "900.00 for all three");
         assert_eq!(house.refund(1, &sale, 3).await, Ok(money("195.65")));
@@ -82,10 +90,8 @@ fn tickets_get_promotions_by_tariff_and_by_number_and_are_refunded_as_they_were_
 #[test]
 fn a_scale_gets_the_price_of_a_document_at_its_moment_and_the_shelf_label_is_outdated() {
     in_system(async {
-        let (device, store) = (
-            LabelScaleHandle::new(LabelScaleKind::ShtrihPrint, LabelScaleSettings::default()),
-            StoreId::new("S1").expect("a code"),
-        );
+        let device = LabelScaleHandle::new(LabelScaleKind::ShtrihPrint, LabelScaleSettings::default());
+        let store = StoreId::new("S1").expect("a code");
         let scales = BTreeMap::from([(store.clone(), vec![scale(1, &device)])]);
         let mut shop = Shop::open_with(async |options| options.scales = scales).await;
         labels_known(shop.chain(), &store).await;

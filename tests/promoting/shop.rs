@@ -35,7 +35,8 @@ impl Shop {
     }
 
     pub(crate) async fn open_with(fit: impl AsyncFnOnce(&mut ChainOptions)) -> Shop {
-        let (folder, store) = (tempfile::tempdir().expect("a folder"), StoreId::new("S1").expect("a code"));
+        let folder = tempfile::tempdir().expect("a folder");
+        let store = StoreId::new("S1").expect("a code");
         let mut options = options(folder.path(), Clock::by_hand(parse(FIXTURE)[0].at));
         options.admin_password = Some(PASSWORD.to_owned());
         fit(&mut options).await;
@@ -48,7 +49,8 @@ impl Shop {
     /// Every expectation must be met. Returns the result of the last line, once all linked nodes agree.
     pub(crate) async fn run(&mut self, script: &str) -> Value {
         self.script = format!("{}\n{script}", self.script);
-        let (operations, mut out) = (parse(&self.script).split_off(self.done), Vec::new());
+        let operations = parse(&self.script).split_off(self.done);
+        let mut out = Vec::new();
         self.done += operations.len();
         self.runner.run(&operations, &mut out, |_| {}).await.expect("no node fails");
         let results = serde_json::Deserializer::from_slice(&out).into_iter().collect::<Result<Vec<Value>, _>>();
@@ -68,7 +70,13 @@ impl Shop {
     }
 
     pub(crate) fn paper(&mut self, till: u32) -> String {
-        self.runner.chain().desk(&self.store, TillId(till)).expect("the till runs").printer.paper().join("\n")
+        self.runner
+            .chain()
+            .emulated_devices(&self.store, TillId(till))
+            .expect("the till runs")
+            .printer
+            .paper()
+            .join("\n")
     }
 
     /// The texts of the head office's incidents.

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use domain::ledger::{AccountId, AccountKind};
 use domain::money::Money;
 use domain::receipt::account::MovementKind;
-use processing::machine::Now;
+use processing::machine::InputTime;
 use processing::machine::root::Root;
-use processing::machine::root::looks::WalletNow;
+use processing::machine::root::views::WalletNow;
 use rand::RngExt;
 use rand::rngs::StdRng;
 use serde_json::{Value, json};
@@ -84,9 +84,10 @@ pub(super) async fn compare(chain: &Chain, seed: u64) {
     assert!(journals.values().any(|moved| *moved != 0), "seed {seed}: customers did something");
     let mut told = BTreeMap::new();
     for card in CARDS.into_iter().chain([STRANGER]) {
-        let (number, is_stranger) = (card.to_owned(), card == STRANGER);
-        let look = move |root: &mut Root, now: Now| {
-            let owner = root.whose(&number)?.owner;
+        let number = card.to_owned();
+        let is_stranger = card == STRANGER;
+        let look = move |root: &mut Root, now: InputTime| {
+            let owner = root.owner_of_number(&number)?.owner;
             let debt = |asset| {
                 let account = root.book().ledger.account(AccountId::house(AccountKind::Debt, asset, 0, owner));
                 account.map_or(0, |account| -account.balance())

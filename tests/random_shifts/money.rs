@@ -12,9 +12,9 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::receipt::account::MovementKind;
 use domain::tender::{TenderKind, Wallet};
-use messages::v1::accounts::Identified;
+use messages::v1::accounts::Identification;
 use messages::v1::receipt::Receipt;
-use messages::v1::till::{Answer, ItemChoice, ReturnLine, TillCommand, TillReply};
+use messages::v1::till::{ItemChoice, PromptAnswer, ReturnLine, TillCommand, TillReply};
 use processing::desk::changes::wallet_by_number;
 use processing::machine::root::Root;
 use rand::rngs::StdRng;
@@ -90,7 +90,8 @@ impl Trade<'_> {
     /// Tries to pay with all that a card has, up to half of what is due; offline with a penny more first. An online
     /// store waits for other stores before it declines, which is too slow for every customer.
     async fn spend(&self, number: &str, wallet: Wallet, tender: TenderKind) {
-        let (has, half) = (self.spendable(number, wallet), Money::from_minor(self.due().await.minor() / 2));
+        let has = self.spendable(number, wallet);
+        let half = Money::from_minor(self.due().await.minor() / 2);
         let pay = |amount| TillCommand::Pay { tender, amount, number: Some(number.to_owned()) };
         if self.is_offline {
             assert!(self.try_to(pay(has + Money::from_minor(1))).await.is_none(), "{number} spent more than {has}");
@@ -101,8 +102,9 @@ impl Trade<'_> {
     async fn identify(&self, number: &str) {
         self.must(TillCommand::Customer { number: number.to_owned() }).await;
         let known = async || self.chain.view(&self.store, TILL).await.ok()?.account.clone()?.known;
-        if let Identified::Customer(customer) = eventually("the customer", SETTLE_DEADLINE, known).await {
-            let (points, has) = (&customer.wallets[0], self.spendable(number, Wallet::Points));
+        if let Identification::Customer(customer) = eventually("the customer", SETTLE_DEADLINE, known).await {
+            let points = &customer.wallets[0];
+            let has = self.spendable(number, Wallet::Points);
             assert!(points.here <= has, "{number} has {has}, and the store would approve {points:?}");
             assert!(!customer.online || points.balance == has, "{number} has {has}, and is shown {points:?}");
         }
@@ -110,20 +112,22 @@ impl Trade<'_> {
 
     async fn sell(&mut self) {
         let sell = |code: &str, count: usize| {
-            let (item, quantity) =
-                (ItemChoice::Code(ItemCode(code.to_owned())), count.to_string().parse().expect("pieces"));
+            let item = ItemChoice::Code(ItemCode(code.to_owned()));
+            let quantity = count.to_string().parse().expect("pieces");
             TillCommand::Sell { item, quantity, price: None, vat: None }
         };
         let mut pieces = Vec::new();
         for _ in 0..self.pick(&[1, 2]) {
-            let (code, count) = (self.pick(&["MILK", "CHOC", "COFFEE"]), self.pick(&[1, 2, 3]));
+            let code = self.pick(&["MILK", "CHOC", "COFFEE"]);
+            let count = self.pick(&[1, 2, 3]);
             pieces.extend(vec![self.must(sell(code, count)).await.line.expect("a line"); count]);
         }
-        let (customer, gift) = (self.pick(&CUSTOMERS), gift_number("2777", self.pick(&[1, 2])));
+        let customer = self.pick(&CUSTOMERS);
+        let gift = gift_number("2777", self.pick(&[1, 2]));
         let loads = self.random.random_ratio(1, 3);
         if loads {
             self.try_to(sell("GIFT", 1)).await;
-            self.must(TillCommand::Answer(Answer::Gift(gift.clone()))).await;
+            self.must(TillCommand::Answer(PromptAnswer::Gift(gift.clone()))).await;
         }
         self.identify(customer).await;
         if self.random.random_ratio(2, 3) {
@@ -229,7 +233,8 @@ fn nobody_spends_more_than_was_given_and_every_refund_was_paid() {
     let seed = effort::setting("OPENSTORE_SHIFTS_SEED").unwrap_or_else(effort::first_seed);
     println!("seed {seed}");
     check_and(FIXTURE, async |chain| {
-        let (mut random, mut store) = (StdRng::seed_from_u64(seed), super::store());
+        let mut random = StdRng::seed_from_u64(seed);
+        let mut store = super::store();
         let (mut balances, mut sales, mut seen) = Default::default();
         for round in 1..=ROUNDS_MAX {
             let is_offline = round % 2 == 0;

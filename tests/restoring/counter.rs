@@ -20,7 +20,7 @@ use runtime::clock::Clock;
 use runtime::disk::Disk;
 use store_node::node_thread::NodeThread;
 use store_node::nodes::{TillNode, TillParts, till_folder};
-use till::{Counter, TillSettings};
+use till::{Peripherals, TillSettings};
 
 use super::company::PIN;
 use crate::catering::cafe::{PATIENCE, until};
@@ -49,9 +49,9 @@ impl Till {
             clock,
             disk: Disk::default(),
             device: Arc::new(|| Box::new(NoFiscalDevice)),
-            counter: Counter {
+            counter: Peripherals {
                 printer: Some(Arc::new(move || Box::new(EscPos::new(cable.connector())))),
-                ..Counter::default()
+                ..Peripherals::default()
             },
             display: None,
             scanner: None,

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::Command;
 
 use chrono::{Local, TimeDelta};
-use messages::v1::till::{Answer, TillCommand};
+use messages::v1::till::{PromptAnswer, TillCommand};
 use reqwest::{Method, StatusCode};
 use runtime::clock::Clock;
 use serde_json::json;
@@ -34,7 +34,7 @@ fn a_till_that_is_a_year_ahead_asks_raises_an_alarm_and_keeps_to_the_stores_day(
         let next_year = Clock::machine_at(Local::now().fixed_offset() + TimeDelta::days(365));
         let fast = Till::start(&company.enrol_till(Shop, 2), next_year).await;
         assert_eq!(fast.open_shift().await.unwrap_err().code(), "asks_clock");
-        fast.ask(TillCommand::Answer(Answer::ClockAccepted)).await.unwrap();
+        fast.ask(TillCommand::Answer(PromptAnswer::ClockAccepted)).await.unwrap();
         fast.send_all().await;
         company.till(Shop).open_shift().await.unwrap();
         for till in [company.till(Shop), &fast] {

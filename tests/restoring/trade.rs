@@ -146,7 +146,7 @@ impl Trial {
         self.history.expect_alone_on(Restaurant, "/kitchen/printers", &name);
     }
 
-    pub(super) fn floor(&self) -> std::sync::Arc<restaurant::view::View> {
+    pub(super) fn floor(&self) -> std::sync::Arc<restaurant::view::RestaurantView> {
         self.company.till(Restaurant).node().desk.as_ref().expect("it has a desk").views.borrow().clone()
     }
 

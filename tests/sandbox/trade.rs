@@ -101,7 +101,8 @@ fn receipt(
     expected: &mut BTreeMap<&'static str, BTreeMap<String, Totals>>,
 ) -> (Vec<serde_json::Value>, Decimal) {
     let mut lines = Vec::new();
-    let (mut total, mut vat_total) = (Decimal::ZERO, Decimal::ZERO);
+    let mut total = Decimal::ZERO;
+    let mut vat_total = Decimal::ZERO;
     for _ in 0..random.random_range(1..=14) {
         let product = format!("P{:03}", random.random_range(1..=60));
         let price = Decimal::new(random.random_range(1..=99_999), 2);

@@ -25,7 +25,7 @@ use crate::sandbox::{check, check_and, eventually};
 /// How long one command of a till may take here.
 const DEADLINE: Duration = Duration::from_secs(30);
 /// A connected store learns about a blocked card within this time.
-const BLOCK_WITHIN: Duration = Duration::from_secs(2);
+const BLOCK_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A point for every full 10.00 in money, up to 30 % paid with points; gift cards; a second till and a second store.
 const LOYALTY: &str = r#"
@@ -86,7 +86,8 @@ fn retail_s36_gift_card() {
         ),
         async |chain| {
             const CARD: &str = "2777000000000000000000019";
-            let (first, second) = (place("S1", 1), place("S1", 2));
+            let first = place("S1", 1);
+            let second = place("S1", 2);
             sell(chain, &first, "200.00").await;
             sell(chain, &second, "200.00").await;
             let both = futures_util::future::join(
@@ -249,7 +250,8 @@ fn retail_s40_offline_burn() {
             feed_again(chain, &place("S1", 1).0).await;
             chain.settle(DEADLINE).await.expect("settled");
             assert_eq!(balance(chain, "2900000000018").await, "400.00");
-            let (chain, till) = (&*chain, place("S1", 1));
+            let chain = &*chain;
+            let till = place("S1", 1);
             sell(chain, &till, "1000.00").await;
             let card = TillCommand::Customer { number: "2900000000018".to_owned() };
             ask(chain, &till, card).await.expect("a customer");
@@ -271,7 +273,7 @@ async fn feed_again(chain: &Chain, store: &StoreId) {
 /// Block a card at the root. Returns how much each store may still spend until it learns about it.
 async fn block_card(chain: &Chain, card: &'static str) -> Vec<(StoreId, Money)> {
     let work = move |root: &mut Root, _| {
-        let owner = root.whose(card).expect("the card is known").owner;
+        let owner = root.owner_of_number(card).expect("the card is known").owner;
         root.set_card(card, CardState::Blocked).expect("blocked");
         let names: BTreeMap<_, _> = root.stores().map(|(name, node)| (node, name.to_owned())).collect();
         let named = |(node, _, right)| Some((StoreId::new(names.get(&node)?).ok()?, Money::from_minor(right)));
@@ -407,7 +409,7 @@ fn processing_s13_block() {
                     Err(error) => break assert_eq!(error.code(), "card_blocked"),
                     Ok(_) => drop(ask(chain, &till, TillCommand::GiveBack).await.expect("given back")),
                 }
-                assert!(begun.elapsed() < BLOCK_WITHIN, "a connected store hears of it");
+                assert!(begun.elapsed() < BLOCK_TIMEOUT, "a connected store hears of it");
             }
         },
     );

@@ -30,7 +30,8 @@ fn goods(price: i64) -> Vec<Item> {
 #[test]
 fn retail_s55_a_till_that_dies_in_the_middle_of_a_price_change_has_the_old_or_the_new_prices() {
     in_system(async {
-        let (store, till) = (StoreId::new("S1").expect("a store"), TillId(1));
+        let store = StoreId::new("S1").expect("a store");
+        let till = TillId(1);
         let data = tempfile::tempdir().expect("a temporary folder");
         let clock = Clock::by_hand(parse(FIXTURE)[0].at);
         let mut chain = Chain::start(options(data.path(), clock)).await.expect("a chain");
@@ -60,7 +61,9 @@ fn retail_s55_a_till_that_dies_in_the_middle_of_a_price_change_has_the_old_or_th
 #[test]
 fn retail_s56_an_item_that_is_taken_off_sale_is_not_sold_within_five_seconds_or_after_reconnect() {
     in_system(async {
-        let (store, online, offline) = (StoreId::new("S1").expect("a store"), TillId(1), TillId(2));
+        let store = StoreId::new("S1").expect("a store");
+        let online = TillId(1);
+        let offline = TillId(2);
         let data = tempfile::tempdir().expect("a temporary folder");
         let clock = Clock::by_hand(parse(FIXTURE)[0].at);
         let mut chain = Chain::start(options(data.path(), clock)).await.expect("a chain");

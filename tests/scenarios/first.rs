@@ -221,7 +221,8 @@ fn retail_s52_a_replaced_till_goes_on_after_the_last_number_and_names_what_is_mi
         let data = tempfile::tempdir().expect("a temporary folder");
         let (summary, _, mut runner) = run(data.path(), &format!("{FIXTURE}{BEFORE}")).await;
         assert!(summary.all_met());
-        let (store, till) = (StoreId::new("S1").expect("a code"), TillId(1));
+        let store = StoreId::new("S1").expect("a code");
+        let till = TillId(1);
         runner.chain().set_till_link(&store, till, true).await.expect("there is a till");
         runner.chain().lose_till(&store, till).await.expect("another machine starts");
         let mut out = Vec::new();

@@ -19,7 +19,7 @@ fn charged(chain: &Chain) -> Money {
         TerminalOperation::Refund => -charge.amount,
         TerminalOperation::Reverse => Money::ZERO,
     };
-    chain.desk(&s1(), TillId(1)).expect("a till").card_terminal.charges().iter().map(net).sum()
+    chain.emulated_devices(&s1(), TillId(1)).expect("a till").card_terminal.charges().iter().map(net).sum()
 }
 
 fn money(text: &str) -> Money {
@@ -107,7 +107,7 @@ fn retail_s31_an_approval_whose_answer_was_lost_is_found() {
 "#,
         async |chain| {
             assert_eq!(charged(chain), money("698.00"));
-            let qr = chain.desk(&s1(), TillId(1)).expect("a till").qr_terminal;
+            let qr = chain.emulated_devices(&s1(), TillId(1)).expect("a till").qr_terminal;
             assert_eq!(qr.charges().len(), 1);
         },
     );
@@ -193,7 +193,7 @@ fn retail_s35_a_copy_is_marked_and_makes_no_document() {
 {"do":"report","name":"audit","args":{"kind":"reprinted"},"expect":{"rows.0.reason":"copy 1","rows.1":null}}
 "#,
         async |chain| {
-            let paper = chain.desk(&s1(), TillId(1)).expect("a till").printer.paper().join("\n");
+            let paper = chain.emulated_devices(&s1(), TillId(1)).expect("a till").printer.paper().join("\n");
             assert!(paper.contains("КОПИЯ"), "{paper}");
             assert!(paper.contains("89,90") || paper.contains("89.90"), "{paper}");
         },

@@ -18,7 +18,7 @@ fn retail_s15_the_free_one_of_three_is_spread_and_no_line_is_zero_at_the_fiscal_
         let amounts: Vec<String> =
             documents.iter().flat_map(|it| &it.lines).map(|line| line.amount.to_string()).collect();
         assert_eq!(amounts, ["94.94", "79.12", "204.93"]);
-        let paper = chain.desk(&store, till).expect("a till").printer.paper();
+        let paper = chain.emulated_devices(&store, till).expect("a till").printer.paper();
         assert_eq!(paper.iter().filter(|row| row.trim() == "3 for 2").count(), 3, "{paper:#?}");
     });
 }

@@ -63,7 +63,7 @@ fn retail_s44_money_of_a_card_goes_back_to_the_card() {
 "#,
         async |chain| {
             let store = StoreId::new("S1").expect("a store");
-            let charges = chain.desk(&store, TillId(1)).expect("a till").card_terminal.charges();
+            let charges = chain.emulated_devices(&store, TillId(1)).expect("a till").card_terminal.charges();
             assert_eq!(charges.len(), 2);
             assert_eq!(charges[1].of.as_deref(), Some(charges[0].reference.as_str()));
         },

@@ -119,7 +119,7 @@ fn a_customer_is_known_by_card_or_phone_and_the_display_shows_the_sale() {
 {"do":"pay","tender":"cash","amount":"100.00","expect":{"receipt.customer":"79215550123"}}
 "#,
         async |chain| {
-            let display = chain.desk(&store, TillId(1)).expect("a till").display;
+            let display = chain.emulated_devices(&store, TillId(1)).expect("a till").display;
             let lines = crate::sandbox::eventually("the change", std::time::Duration::from_secs(5), async || {
                 Some(display.lines()).filter(|lines| lines[0].contains("CHANGE"))
             });

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use devices::label_scale::{self, Timing, Wire};
-use devices::sim::fault::Fault;
+use devices::label_scale::{self, LabelScaleTiming, ScaleTransport};
+use devices::sim::fault::InjectedFault;
 use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use domain::ids::{ItemCode, OperatorNumber, StoreId, TillId};
 use domain::money::Money;
@@ -32,10 +32,10 @@ pub(crate) fn scale(number: usize, device: &LabelScaleHandle) -> ScaleSettings {
         department: String::new(),
         protocol: label_scale::find("shtrih-print").expect("it is spoken"),
         address: "memory".to_owned(),
-        connector: device.connector(Wire::Datagram),
+        connector: device.connector(ScaleTransport::Datagram),
         password: None,
         articles_per_second_max: None,
-        timing: Timing { answer: Duration::from_millis(300), ..Timing::default() },
+        timing: LabelScaleTiming { answer: Duration::from_millis(300), ..LabelScaleTiming::default() },
     }
 }
 
@@ -90,18 +90,20 @@ fn retail_s60_the_manager_sees_who_is_behind_and_an_old_label_is_sold_at_its_sum
         labels_known(&chain, &store).await;
         says(&chain, &store, "tills 3/3, scales 5/5, labels 0/0").await;
 
-        devices[1].set_fault(Fault::Offline);
+        devices[1].set_fault(InjectedFault::Offline);
         chain.put_items(goods(20_000)).await.expect("prices");
         says(&chain, &store, "tills 3/3, scales 4/5, labels 0/200").await;
         hang(&chain, &store, 2).await;
         says(&chain, &store, "tills 3/3, scales 4/5, labels 198/200").await;
         let weighed = |device: &LabelScaleHandle| device.weigh(7, Quantity::from_thousandths(1_250)).expect("a label");
-        let (old, new) = (weighed(&devices[1]), weighed(&devices[0]));
+        let old = weighed(&devices[1]);
+        let new = weighed(&devices[0]);
         assert_eq!([old.sum, new.sum].map(Money::minor), [12_509, 25_009], "scale 2 prints the old price");
 
         let till = TillId(1);
         let ask = async |command| chain.ask(&store, till, PATIENCE, command).await.expect("it answers").expect("done");
-        let (operator, pin) = (OperatorNumber("1".to_owned()), "1".to_owned());
+        let operator = OperatorNumber("1".to_owned());
+        let pin = "1".to_owned();
         ask(TillCommand::OpenShift { operator, pin, float: Money::ZERO }).await;
         for label in [&old, &new] {
             ask(TillCommand::Scan { data: label.barcode.clone(), quantity: None }).await;
@@ -116,7 +118,7 @@ fn retail_s60_the_manager_sees_who_is_behind_and_an_old_label_is_sold_at_its_sum
         let told = format!("{} {} {}", rows[0]["kind"], rows[0]["subject"], rows[0]["reason"]);
         assert_eq!(told, r#""old_label" "W007" "printed at 100.07, now 200.07""#);
 
-        devices[1].set_fault(Fault::None);
+        devices[1].set_fault(InjectedFault::None);
         says(&chain, &store, "tills 3/3, scales 5/5, labels 198/200").await;
         assert_eq!(weighed(&devices[1]).sum, new.sum);
         hang(&chain, &store, 0).await;
@@ -127,7 +129,8 @@ fn retail_s60_the_manager_sees_who_is_behind_and_an_old_label_is_sold_at_its_sum
 
 /// Hang all outdated labels except for `but` of them.
 async fn hang(chain: &Chain, store: &StoreId, but: usize) {
-    let scales = &chain.store(store).expect("a store").site.ground::<scales::pages::Shelves>().expect("pages").scales;
+    let scales =
+        &chain.store(store).expect("a store").site.app_state::<scales::pages::ScalesState>().expect("pages").scales;
     let asked = OutdatedLabels { after: String::new(), limit: u64::from(PRICES) };
     let mut items = scales.outdated_labels.ask(asked).await.expect("it listens").expect("it reads");
     items.truncate(items.len().saturating_sub(but));

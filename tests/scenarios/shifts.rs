@@ -75,7 +75,7 @@ fn retail_s66_training_leaves_nothing() {
 {"do":"report","name":"sales","args":{"by":"store"},"expect":{"rows.0.receipts":1,"rows.0.net":"89.90"}}
 "#,
         async |chain| {
-            let desk = chain.desk(&store, TillId(1)).expect("a till");
+            let desk = chain.emulated_devices(&store, TillId(1)).expect("a till");
             assert!(desk.card_terminal.charges().is_empty(), "the real terminal was not asked");
             let documents = chain.emulator(&store, TillId(1)).expect("a till").documents();
             assert_eq!(documents.len(), 2, "the opening of the shift and one sale: {documents:?}");

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use domain::ids::StoreId;
 use link::settings::LinkSettings;
-use program::settings::Sections;
+use program::settings::ConfigSections;
 use reqwest::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, COOKIE, ORIGIN, SET_COOKIE};
 use reqwest::{Client, Response, StatusCode, redirect};
 use runtime::clock::Clock;
@@ -83,8 +83,9 @@ async fn open(folder: &Path, every_s: u64) -> Runner {
         [&from, &to].iter().try_for_each(fs::create_dir_all).expect("folders");
         let erp =
             json!({ "format": "frontol", "from": from, "to": to, "every_s": every_s, "poll_s": 1, "settle_ms": 0 });
-        let settings: exchange::settings::Settings = serde_json::from_value(json!({ "erp": erp })).expect("settings");
-        options.sections.insert(node.to_owned(), Sections::default().with(settings));
+        let settings: exchange::settings::ExchangeSettings =
+            serde_json::from_value(json!({ "erp": erp })).expect("settings");
+        options.sections.insert(node.to_owned(), ConfigSections::default().with(settings));
     }
     let mut runner = Runner::new(Chain::start(options).await.expect("a chain"), false);
     play(&mut runner, &format!("{FIXTURE}{}", bags(1, "01T09:05"))).await;

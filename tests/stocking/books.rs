@@ -10,10 +10,10 @@ use domain::item::Item;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::rounding::line_amount;
-use domain::stock::document::{Document, Kind, Line};
+use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use domain::vat::VatRate;
-use link::apply::{Apply, Outcome, Peer, PeerRole};
-use link::document::{BATCH_DOCUMENTS_MAX, Origin, Received};
+use link::apply::{Apply, ApplyOutcome, Peer, PeerRole};
+use link::document::{BATCH_DOCUMENTS_MAX, Origin, ReceivedDocument};
 use messages::codec::to_body;
 use messages::v1::catalogue::ITEMS;
 use messages::v1::document::Document as Sent;
@@ -51,11 +51,13 @@ pub(crate) fn supplier() -> Supplier {
 }
 
 /// Lines are item, quantity and price; an empty price is none.
-pub(crate) fn document(kind: Kind, store: &str, at: Moment, lines: &[(&str, i64, &str)]) -> Document {
-    let lines =
-        lines.iter().map(|(item, whole, price)| Line { price: price.parse().ok(), ..Line::new(*item, pieces(*whole)) });
+pub(crate) fn document(kind: StockDocumentKind, store: &str, at: Moment, lines: &[(&str, i64, &str)]) -> StockDocument {
+    let lines = lines.iter().map(|(item, whole, price)| DocumentLine {
+        price: price.parse().ok(),
+        ..DocumentLine::new(*item, pieces(*whole))
+    });
     let party = if kind.has_supplier() { SUPPLIER } else { "" }.to_owned();
-    Document { at: Some(at), party, lines: lines.collect(), ..Document::new(kind, store) }
+    StockDocument { at: Some(at), party, lines: lines.collect(), ..StockDocument::new(kind, store) }
 }
 
 /// Lines are item, quantity and price.
@@ -66,7 +68,8 @@ pub(crate) fn receipt(
     lines: &[(String, Quantity, Money)],
 ) -> Receipt {
     let amounts = || lines.iter().map(|(_, quantity, price)| line_amount(*price, *quantity));
-    let (total, vat): (Money, Money) = (amounts().sum(), amounts().map(|amount| VAT.contained_in(amount)).sum());
+    let total: Money = amounts().sum();
+    let vat: Money = amounts().map(|amount| VAT.contained_in(amount)).sum();
     let lines = lines.iter().zip(amounts()).zip(1..).map(|(((code, quantity, price), amount), line)| {
         json!({ "line": line, "code": code, "name": code, "quantity": quantity, "unit_price": price, "discount": "0",
             "amount": amount, "vat_rate": VAT, "vat": VAT.contained_in(amount), "voided": false })
@@ -98,7 +101,7 @@ impl Books {
         Books { database, stock, clock }
     }
 
-    pub(crate) async fn enter(&self, document: Document) -> Document {
+    pub(crate) async fn enter(&self, document: StockDocument) -> StockDocument {
         self.stock.enter("test", document).await.unwrap_or_else(|error| panic!("not posted: {error}"))
     }
 
@@ -111,19 +114,21 @@ impl Books {
     /// The same for any documents, each with its id and origin.
     pub(crate) async fn apply(&self, documents: &[(uuid::Uuid, StoreId, TillId, Sent)]) {
         for batch in documents.chunks(BATCH_DOCUMENTS_MAX) {
-            let (transaction, mut received) = (self.database.begin().await.expect("a transaction"), Vec::new());
+            let transaction = self.database.begin().await.expect("a transaction");
+            let mut received = Vec::new();
             for (id, store, till, document) in batch {
                 let count = "INSERT INTO origin_head (store, till, sequence, chain) VALUES ($1, $2, 1, $3) \
                              ON CONFLICT (store, till) DO UPDATE SET sequence = origin_head.sequence + 1";
                 let values = [store.as_str().into(), i64::from(till.0).into(), vec![0_u8; 16].into()];
                 transaction.execute_raw(sql(&transaction, count, values)).await.expect("counted");
                 let origin = Origin { store: store.clone(), till: *till, sequence: 1, chain: [0; 16] };
-                let (type_id, body) = (document.type_id(), document.to_body());
-                received.push(Received { id: *id, type_id, schema: 1, origin, created_ms: 0, body });
+                let type_id = document.type_id();
+                let body = document.to_body();
+                received.push(ReceivedDocument { id: *id, type_id, schema: 1, origin, created_ms: 0, body });
             }
             let peer = Peer { name: "S1".to_owned(), role: PeerRole::Store };
             let outcomes = TradeLedger::new(false).apply(&transaction, &peer, &received).await.expect("applied");
-            assert_eq!(outcomes.iter().find(|it| !matches!(it, Outcome::Applied | Outcome::Duplicate)), None);
+            assert_eq!(outcomes.iter().find(|it| !matches!(it, ApplyOutcome::Applied | ApplyOutcome::Duplicate)), None);
             transaction.commit().await.expect("committed");
         }
     }

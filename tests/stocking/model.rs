@@ -113,7 +113,8 @@ impl Shelf {
 
 pub(crate) fn history(mut events: Vec<Event>) -> History {
     events.sort_by_key(|event| event.order);
-    let (mut shelves, mut aside) = (BTreeMap::<_, [Shelf; 2]>::new(), BTreeMap::<(i64, bool), Decimal>::new());
+    let mut shelves = BTreeMap::<_, [Shelf; 2]>::new();
+    let mut aside = BTreeMap::<(i64, bool), Decimal>::new();
     let mut history = History::new();
     for Event { order, store, item, what } in events {
         let both = shelves.entry((store.clone(), item.clone())).or_default();

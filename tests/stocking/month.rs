@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use chrono::TimeDelta;
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::stock::document::{Document, Kind, Line, State};
+use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
 use domain::stock::recipe::Recipe;
 use messages::v1::receipt::Receipt;
 use rand::rngs::StdRng;
@@ -28,10 +28,10 @@ const DAYS: i64 = 30;
 type ClosedDay = (String, String, i64, i64, i64, i64);
 
 struct Month {
-    books: Books,
+    till_state: Books,
     random: StdRng,
     start: Moment,
-    posted: BTreeMap<i64, Document>,
+    posted: BTreeMap<i64, StockDocument>,
     /// Documents are dated after it.
     open_from: Moment,
 }
@@ -46,42 +46,48 @@ impl Month {
         among[self.random.random_range(0..among.len())]
     }
 
-    fn line(&mut self, items: &[&str], most: i64) -> Line {
-        let (item, price) = (self.pick(items), Money::from_minor(self.random.random_range(1..5_000)));
+    fn line(&mut self, items: &[&str], most: i64) -> DocumentLine {
+        let item = self.pick(items);
+        let price = Money::from_minor(self.random.random_range(1..5_000));
         let quantity = self.random.random_range(1..=most * 1_000);
         let quantity =
             if item == "CHEESE" { Quantity::from_thousandths(quantity) } else { pieces(1 + quantity / 1_000) };
-        Line { price: Some(price.into()), ..Line::new(item, quantity) }
+        DocumentLine { price: Some(price.into()), ..DocumentLine::new(item, quantity) }
     }
 
-    fn some_posted(&mut self, is_fit: impl Fn(&Document) -> bool) -> Option<Document> {
+    fn some_posted(&mut self, is_fit: impl Fn(&StockDocument) -> bool) -> Option<StockDocument> {
         let fit: Vec<i64> = self.posted.values().filter(|it| is_fit(it)).map(|it| it.id).collect();
         (!fit.is_empty()).then(|| self.pick(&fit)).map(|id| self.posted[&id].clone())
     }
 
     async fn document(&mut self, today: i64) {
-        let (back, store) = (self.pick(&[0, 0, 0, 1, 3, 12]), self.pick(&STORES));
+        let back = self.pick(&[0, 0, 0, 1, 3, 12]);
+        let store = self.pick(&STORES);
         let at = self.moment((today - back).max(0)).max(self.open_from);
         let mut new = |kind, items: &[&str], most| {
             let lines = (0..self.random.random_range(1..4)).map(|_| self.line(items, most)).collect();
-            Document { lines, ..document(kind, store, at, &[]) }
+            StockDocument { lines, ..document(kind, store, at, &[]) }
         };
-        let unpriced = |mut document: Document| {
+        let unpriced = |mut document: StockDocument| {
             document.lines.iter_mut().for_each(|line| line.price = None);
             document
         };
         let all = [
-            new(Kind::Delivery, &ITEMS[..4], 60),
-            new(Kind::Delivery, &ITEMS[..4], 60),
-            new(Kind::SupplierReturn, &ITEMS[..4], 3),
-            new(Kind::WriteOff, &ITEMS[..5], 3),
-            unpriced(new(Kind::Count, &ITEMS[..5], 20)),
-            new(Kind::Production, &["CAKE"], 6),
-            Document { party: STORES[usize::from(store == "S1")].to_owned(), ..new(Kind::Transfer, &ITEMS[..5], 9) },
+            new(StockDocumentKind::Delivery, &ITEMS[..4], 60),
+            new(StockDocumentKind::Delivery, &ITEMS[..4], 60),
+            new(StockDocumentKind::SupplierReturn, &ITEMS[..4], 3),
+            new(StockDocumentKind::WriteOff, &ITEMS[..5], 3),
+            unpriced(new(StockDocumentKind::Count, &ITEMS[..5], 20)),
+            new(StockDocumentKind::Production, &["CAKE"], 6),
+            StockDocument {
+                party: STORES[usize::from(store == "S1")].to_owned(),
+                ..new(StockDocumentKind::Transfer, &ITEMS[..5], 9)
+            },
         ];
-        let (open_from, stock) = (self.open_from, self.books.stock.clone());
+        let open_from = self.open_from;
+        let stock = self.till_state.stock.clone();
         let answered: Vec<i64> = self.posted.values().map(|it| it.basis).collect();
-        let may_change = |it: &Document| it.id > 3 && it.at >= Some(open_from) && !answered.contains(&it.id);
+        let may_change = |it: &StockDocument| it.id > 3 && it.at >= Some(open_from) && !answered.contains(&it.id);
         let draft = match self.random.random_range(0..all.len() + 4) {
             nth if nth < all.len() => all[nth].clone(),
             7 => {
@@ -91,63 +97,67 @@ impl Month {
                 return;
             }
             8 => {
-                let Some(old) = self.some_posted(|it| may_change(it) && it.kind == Kind::Delivery) else { return };
+                let Some(old) = self.some_posted(|it| may_change(it) && it.kind == StockDocumentKind::Delivery) else {
+                    return;
+                };
                 let mut draft = stock.correct("test", old.id).await.expect("a draft");
                 draft.lines[0] = self.line(&ITEMS[..4], 60);
                 self.posted.remove(&old.id);
                 draft
             }
             _ => {
-                let Some(sent) = self.some_posted(|it| it.kind == Kind::Transfer) else { return };
+                let Some(sent) = self.some_posted(|it| it.kind == StockDocumentKind::Transfer) else { return };
                 let mut draft = stock.receive("test", sent.id).await.expect("a draft");
                 let Some(first) = draft.lines.first_mut() else {
                     return stock.delete("test", draft.id, draft.version).await.expect("deleted");
                 };
                 first.quantity = first.quantity.min(pieces(self.random.random_range(1..9)));
                 first.damaged = first.quantity.min(pieces(self.pick(&[0, 0, 1])));
-                Document { at: sent.at.max(Some(at)), ..draft }
+                StockDocument { at: sent.at.max(Some(at)), ..draft }
             }
         };
-        let posted = self.books.enter(draft).await;
-        assert_eq!(posted.state, State::Posted);
+        let posted = self.till_state.enter(draft).await;
+        assert_eq!(posted.state, DocumentState::Posted);
         self.posted.insert(posted.id, posted);
     }
 
     /// What the documents that stand at the end say.
     fn events(&self) -> Vec<Event> {
-        let (mut events, mut on_the_way) = (Vec::new(), BTreeMap::<i64, Decimal>::new());
+        let mut events = Vec::new();
+        let mut on_the_way = BTreeMap::<i64, Decimal>::new();
         let key = |id: i64, item: &str| {
             id * 100 + i64::try_from(ITEMS.iter().position(|it| *it == item).expect("known")).expect("small")
         };
-        let mut posted: Vec<&Document> = self.posted.values().collect();
+        let mut posted: Vec<&StockDocument> = self.posted.values().collect();
         posted.sort_by_key(|it| it.at);
         for it in posted {
             let order = (it.at.expect("dated").timestamp_millis(), 0, it.id);
             let mut add =
                 |item: &str, what| events.push(Event { order, store: it.store.clone(), item: item.to_owned(), what });
-            if it.kind == Kind::Count {
+            if it.kind == StockDocumentKind::Count {
                 it.quantities().into_iter().for_each(|(item, found)| add(item, What::Count(found.to_decimal())));
                 continue;
             }
             for (line, nth) in it.lines.iter().zip(10..) {
-                let (item, quantity) = (line.item.as_str(), line.quantity.to_decimal());
+                let item = line.item.as_str();
+                let quantity = line.quantity.to_decimal();
                 match it.kind {
-                    Kind::Delivery => {
+                    StockDocumentKind::Delivery => {
                         let amount = (quantity * line.price.expect("priced").to_decimal() + Decimal::new(5, 3))
                             .trunc_with_scale(2);
                         add(item, What::Buy { quantity, amount });
                     }
-                    Kind::Transfer => {
+                    StockDocumentKind::Transfer => {
                         *on_the_way.entry(key(it.id, item)).or_default() += quantity;
                         add(item, What::Send { key: key(it.id, item), quantity });
                     }
-                    Kind::Arrival => {
+                    StockDocumentKind::Arrival => {
                         let left = on_the_way.get_mut(&key(it.basis, item)).expect("it was sent");
                         add(item, What::Get { key: key(it.basis, item), quantity, of: *left });
                         add(item, What::Change(-line.damaged.to_decimal()));
                         *left -= quantity;
                     }
-                    Kind::Production => {
+                    StockDocumentKind::Production => {
                         let key = it.id * 100 + nth;
                         CAKE.iter().for_each(|(part, each)| {
                             add(part, What::Send { key, quantity: quantity * Decimal::new(*each, 3) })
@@ -168,27 +178,31 @@ fn recipe(is_made_to_order: bool, parts: &[(&str, i64)]) -> Recipe {
 }
 
 async fn live_through(seed: u64) {
-    let (folder, start) =
-        (tempfile::tempdir().expect("a folder"), "2026-03-01T09:00:00+02:00".parse().expect("a time"));
-    let books = Books::open(folder.path(), start, ITEMS.map(str::to_owned)).await;
-    books.stock.put_recipe("CAKE", recipe(false, &CAKE)).await.expect("a recipe");
-    books.stock.put_recipe("SANDWICH", recipe(true, &SANDWICH)).await.expect("a recipe");
+    let folder = tempfile::tempdir().expect("a folder");
+    let start = "2026-03-01T09:00:00+02:00".parse().expect("a time");
+    let till_state = Books::open(folder.path(), start, ITEMS.map(str::to_owned)).await;
+    till_state.stock.put_recipe("CAKE", recipe(false, &CAKE)).await.expect("a recipe");
+    till_state.stock.put_recipe("SANDWICH", recipe(true, &SANDWICH)).await.expect("a recipe");
     let mut month =
-        Month { books, random: StdRng::seed_from_u64(seed), start, posted: BTreeMap::new(), open_from: start };
+        Month { till_state, random: StdRng::seed_from_u64(seed), start, posted: BTreeMap::new(), open_from: start };
     for store in STORES {
         let opening = month
-            .books
-            .enter(document(Kind::Delivery, store, start, &[("BREAD", 20, "3.33"), ("MILK", 7, "1.01")]))
+            .till_state
+            .enter(document(StockDocumentKind::Delivery, store, start, &[("BREAD", 20, "3.33"), ("MILK", 7, "1.01")]))
             .await;
         month.posted.insert(opening.id, opening);
     }
-    let (mut all, mut unsent, mut sequences) = (Vec::<Receipt>::new(), Vec::<(i64, Receipt)>::new(), BTreeMap::new());
+    let mut all = Vec::<Receipt>::new();
+    let mut unsent = Vec::<(i64, Receipt)>::new();
+    let mut sequences = BTreeMap::new();
     let closed_days = "SELECT store || item || kind || about, CAST(day AS TEXT), quantity, average, fifo, revenue FROM stock_day WHERE day <= '2026-03-10' ORDER BY 1, 2";
     let mut closed = Vec::<ClosedDay>::new();
     for day in 0..DAYS + 15 {
-        month.books.clock.set(start + TimeDelta::days(day) + TimeDelta::hours(9));
+        month.till_state.clock.set(start + TimeDelta::days(day) + TimeDelta::hours(9));
         for _ in (0..month.random.random_range(5..25)).filter(|_| day < DAYS) {
-            let (store, till, at) = (month.pick(&STORES), month.pick(&[1, 2]), month.moment(day));
+            let store = month.pick(&STORES);
+            let till = month.pick(&[1, 2]);
+            let at = month.moment(day);
             let lines: Vec<_> = (0..month.random.random_range(1..4)).map(|_| month.line(&ITEMS, 3)).collect();
             let lines: Vec<_> =
                 lines.into_iter().map(|line| (line.item, line.quantity, Money::from_minor(9_900))).collect();
@@ -199,20 +213,20 @@ async fn live_through(seed: u64) {
             unsent.push((due, all[all.len() - 1].clone()));
         }
         let sent: Vec<_> = unsent.extract_if(.., |(due, _)| *due <= day).map(|(_, receipt)| receipt).collect();
-        month.books.take(&sent).await;
-        month.books.take(&sent[..sent.len().min(2)]).await;
+        month.till_state.take(&sent).await;
+        month.till_state.take(&sent[..sent.len().min(2)]).await;
         for _ in (0..4).filter(|_| day < DAYS) {
             month.document(day).await;
             if month.random.random_bool(0.4) {
-                month.books.stock.catch_up().await.expect("posted");
+                month.till_state.stock.catch_up().await.expect("posted");
             }
         }
         if day == 11 {
-            month.books.stock.close("test", "2026-03-10".parse().expect("a day")).await.expect("closed");
-            (closed, month.open_from) = (month.books.rows(closed_days).await, start + TimeDelta::days(10));
+            month.till_state.stock.close("test", "2026-03-10".parse().expect("a day")).await.expect("closed");
+            (closed, month.open_from) = (month.till_state.rows(closed_days).await, start + TimeDelta::days(10));
         }
     }
-    month.books.stock.catch_up().await.expect("posted");
+    month.till_state.stock.catch_up().await.expect("posted");
     let mut events = month.events();
     for event in all.iter().flat_map(model::sold) {
         let (What::Change(by), "SANDWICH") = (&event.what, event.item.as_str()) else {
@@ -226,21 +240,22 @@ async fn live_through(seed: u64) {
         };
         events.extend(SANDWICH.iter().map(part));
     }
-    let (expected, books) = (model::history(events), &month.books);
+    let expected = model::history(events);
+    let till_state = &month.till_state;
     let net = |it: &Receipt| {
         (it.total - it.vat[0].amount).minor() * if it.kind == domain::receipt::ReceiptKind::Sale { 1 } else { -1 }
     };
     for what in ["as it came", "rebuilt"] {
-        assert_same(&books.history().await, &expected, &format!("seed {seed}, {what}"));
+        assert_same(&till_state.history().await, &expected, &format!("seed {seed}, {what}"));
         assert!(
-            books.rows::<ClosedDay>(closed_days).await == closed && !closed.is_empty(),
+            till_state.rows::<ClosedDay>(closed_days).await == closed && !closed.is_empty(),
             "seed {seed}, {what}: a closed day changed"
         );
-        let revenue = books.rows::<i64>("SELECT CAST(SUM(revenue) AS BIGINT) FROM stock_day").await;
+        let revenue = till_state.rows::<i64>("SELECT CAST(SUM(revenue) AS BIGINT) FROM stock_day").await;
         assert_eq!(revenue, [all.iter().map(net).sum::<i64>()], "seed {seed}, {what}");
-        assert_eq!(books.stock.rebuild().await.expect("rebuilt").1, 0, "seed {seed}");
+        assert_eq!(till_state.stock.rebuild().await.expect("rebuilt").1, 0, "seed {seed}");
     }
-    month.books.database.close().await.expect("closed");
+    month.till_state.database.close().await.expect("closed");
 }
 
 #[test]

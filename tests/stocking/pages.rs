@@ -1,7 +1,7 @@
 //! The stock pages, as the head office's people and a store's use them.
 
 use chrono::TimeDelta;
-use domain::stock::document::{Document, Kind, Line};
+use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use reqwest::{Method, StatusCode};
 use serde_json::{Value, json};
 use web::rights::Role;
@@ -30,11 +30,13 @@ fn every_page_opens_in_every_language_and_a_store_sees_only_its_own() {
         let (mut shop, stock, mut admin) = open().await;
         sell(&mut shop, "09:30", "MILK", 1, "89.90").await;
         stock.add_warehouse("SECRET").await.expect("a warehouse");
-        enter(&stock, document(Kind::Delivery, "SECRET", at("09:00"), &[("MILK", 5, "777.77")])).await;
-        enter(&stock, document(Kind::Delivery, "S1", at("09:00"), &[("MILK", 5, "50.00")])).await;
-        let (store, hq) = (shop.store.clone(), shop.chain().hq().expect("it runs").database().clone());
+        enter(&stock, document(StockDocumentKind::Delivery, "SECRET", at("09:00"), &[("MILK", 5, "777.77")])).await;
+        enter(&stock, document(StockDocumentKind::Delivery, "S1", at("09:00"), &[("MILK", 5, "50.00")])).await;
+        let store = shop.store.clone();
+        let hq = shop.chain().hq().expect("it runs").database().clone();
         access::sign_in::put(&hq, "analyst", Role::HqAnalyst, PASSWORD).await.expect("a person");
-        let (analyst, mut local) = (shop.visitor("analyst").await, Visitor::admin_of(shop.chain(), &store).await);
+        let analyst = shop.visitor("analyst").await;
+        let mut local = Visitor::admin_of(shop.chain(), &store).await;
         let kinds = ["delivery", "count", "order", "write_off", "transfer", "move", "production", "supplier_return"];
         for kind in kinds {
             local.post("/stock/documents", &[("do", "create"), ("new", kind)]).await.expect("a draft");
@@ -68,7 +70,8 @@ fn every_page_opens_in_every_language_and_a_store_sees_only_its_own() {
             pages.chain((2..11).map(|id| format!("/document?id={id}"))).zip(["en", "ru", "uk"].into_iter().cycle())
         {
             (admin.language, local.language) = (language, language);
-            let (whole, own) = (admin.page(&format!("/stock{path}")).await, local.page(&format!("/stock{path}")).await);
+            let whole = admin.page(&format!("/stock{path}")).await;
+            let own = local.page(&format!("/stock{path}")).await;
             assert!(whole.contains(&format!("<html lang=\"{language}\">")) && own.contains("Store S1"), "{path}");
             // A transfer may go to any store.
             assert!(!own.contains("777") && (!own.contains("SECRET") || path.ends_with("id=7")), "{path}: {own}");
@@ -113,8 +116,9 @@ fn an_invoice_is_read_as_it_was_saved_and_its_articles_are_learned() {
         let invoice = "Накладная № 17 от 01.06.2026;;;;;;;\r\n\r\n№;Артикул;Товар;Штрихкод;Кол-во;Цена с НДС;Ставка НДС;Годен до\r\n\
             1;M-1;Молоко;4600000000015;3;55,00;10%;05.06.2026\r\n2;X-9;Сыр голландский;;1,250;660,00;10%;\r\n;;Итого;;4,25;;;\r\n";
         let file = [b"\xff\xfe".to_vec(), invoice.encode_utf16().flat_map(u16::to_le_bytes).collect()].concat();
-        let draft =
-            async || stock.save("test", document(Kind::Delivery, "S1", at("09:00"), &[])).await.expect("a draft").id;
+        let draft = async || {
+            stock.save("test", document(StockDocumentKind::Delivery, "S1", at("09:00"), &[])).await.expect("a draft").id
+        };
         upload(&admin, draft().await, file.clone()).await.expect("read");
         let read = [
             "MILK,Milk,Молоко,1,3,3,2026-06-05,50.00,150.00,10,15.00",
@@ -171,7 +175,7 @@ fn an_invoice_is_read_as_it_was_saved_and_its_articles_are_learned() {
 fn a_typed_count_is_of_when_it_was_saved_unless_it_is_dated() {
     in_system(async {
         let (mut shop, stock, admin) = open().await;
-        enter(&stock, document(Kind::Delivery, "S1", at("09:00"), &[("BAG", 20, "1.00")])).await;
+        enter(&stock, document(StockDocumentKind::Delivery, "S1", at("09:00"), &[("BAG", 20, "1.00")])).await;
         sell(&mut shop, "10:00", "BAG", 1, "7.00").await;
         admin.post("/stock/documents", &[("do", "create"), ("new", "count")]).await.expect("a draft");
         for (time, version, dated, counted) in [
@@ -195,9 +199,13 @@ fn proposals_become_orders_and_warnings_name_their_cause() {
     in_system(async {
         let (mut shop, stock, admin) = open().await;
         let long_ago = at("09:00") - TimeDelta::days(70);
-        enter(&stock, document(Kind::Delivery, "S1", long_ago, &[("BAG", 30, "1.00"), ("COFFEE", 2, "200.00")])).await;
+        enter(
+            &stock,
+            document(StockDocumentKind::Delivery, "S1", long_ago, &[("BAG", 30, "1.00"), ("COFFEE", 2, "200.00")]),
+        )
+        .await;
         stock
-            .save("test", document(Kind::Delivery, "S1", at("09:00"), &[("BREAD", 5, "20.00")]))
+            .save("test", document(StockDocumentKind::Delivery, "S1", at("09:00"), &[("BREAD", 5, "20.00")]))
             .await
             .expect("a draft");
         for (code, quantity, amount) in [("BAG", 29, "203.00"), ("BREAD", 1, "45.50"), ("PASTE", 1, "100.00")] {
@@ -221,7 +229,10 @@ fn proposals_become_orders_and_warnings_name_their_cause() {
         let order = stock.document(4).await.expect("an order");
         assert_eq!(
             (&order.lines[..], order.due),
-            (&[Line { price: "1.00".parse().ok(), ..Line::new("BAG", pieces(24)) }][..], "2026-06-03".parse().ok())
+            (
+                &[DocumentLine { price: "1.00".parse().ok(), ..DocumentLine::new("BAG", pieces(24)) }][..],
+                "2026-06-03".parse().ok()
+            )
         );
         stock.post("test", order.id, order.version).await.expect("posted");
         assert!(!rows(&admin, "/stock/orders?").await.concat().contains("BAG"));
@@ -234,8 +245,16 @@ fn a_sandwich_costs_its_bread_and_cheese_and_margin_rules_reach_the_till() {
     in_system(async {
         let (mut shop, stock, admin) = open().await;
         shop.run(r#"{"do":"item","code":"SAND","name":"Sandwich","price":"110.00","vat":"10"}"#).await;
-        enter(&stock, document(Kind::Delivery, "S1", at("09:00"), &[("BREAD", 10, "40.00"), ("CHEESE", 2, "500.00")]))
-            .await;
+        enter(
+            &stock,
+            document(
+                StockDocumentKind::Delivery,
+                "S1",
+                at("09:00"),
+                &[("BREAD", 10, "40.00"), ("CHEESE", 2, "500.00")],
+            ),
+        )
+        .await;
         let parts =
             [("parts.item", "bread"), ("parts.quantity", "1"), ("parts.item", "CHEESE"), ("parts.quantity", "0.2")];
         admin
@@ -255,7 +274,7 @@ fn a_sandwich_costs_its_bread_and_cheese_and_margin_rules_reach_the_till() {
         admin.post("/stock/margins", &[("do", "draft")]).await.expect("a draft");
         let draft = shop.chain().hq().expect("it runs").promotions();
         let (prices, _) = draft.get::<domain::prices::PriceDocument>(1).await.expect("it is in the book");
-        draft.put("test", prices, promotions::book::State::Published).await.expect("published");
+        draft.put("test", prices, promotions::book::PublishState::Published).await.expect("published");
         shop.run("{\"do\":\"settle\"}\n{\"do\":\"sell\",\"code\":\"BREAD\",\"expect\":{\"due\":\"55.90\"}}").await;
         assert_eq!(rows(&admin, "/stock/margins?").await, [""; 0]);
         shop.close().await;
@@ -269,13 +288,13 @@ fn a_closed_day_keeps_its_reports_and_late_receipts_stand_on_the_next() {
         let (mut shop, stock, _) = open().await;
         enter(
             &stock,
-            Document {
+            StockDocument {
                 reference: "<17>".to_owned(),
-                ..document(Kind::Delivery, "S1", at("09:00"), &[("PASTE", 10, "40.00")])
+                ..document(StockDocumentKind::Delivery, "S1", at("09:00"), &[("PASTE", 10, "40.00")])
             },
         )
         .await;
-        enter(&stock, document(Kind::WriteOff, "S1", at("09:00"), &[("PASTE", 1, "")])).await;
+        enter(&stock, document(StockDocumentKind::WriteOff, "S1", at("09:00"), &[("PASTE", 1, "")])).await;
         sell(&mut shop, "10:00", "PASTE", 1, "100.00").await;
         shop.run(r#"{"do":"link","between":["store","hq"],"up":false}"#).await;
         sell(&mut shop, "11:00", "PASTE", 2, "200.00").await;

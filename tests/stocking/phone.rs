@@ -1,6 +1,6 @@
 //! A stocktake and a goods receipt by phone, at a store server.
 
-use domain::stock::document::{Document, Kind};
+use domain::stock::document::{StockDocument, StockDocumentKind};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -32,9 +32,13 @@ async fn set_offline(browser: &Browser, offline: bool) {
 fn a_stocktake_on_a_phone_loses_nothing_and_counts_nothing_twice_when_the_line_is_cut() {
     in_system(async {
         let (mut shop, stock, admin) = open().await;
-        enter(&stock, document(Kind::Delivery, "S1", at("09:00"), &[("MILK", 20, "50.00"), ("BREAD", 30, "20.00")]))
-            .await;
-        let (store, browser) = (shop.store.clone(), Browser::open(shop.folder.path()).await);
+        enter(
+            &stock,
+            document(StockDocumentKind::Delivery, "S1", at("09:00"), &[("MILK", 20, "50.00"), ("BREAD", 30, "20.00")]),
+        )
+        .await;
+        let store = shop.store.clone();
+        let browser = Browser::open(shop.folder.path()).await;
         let local = Visitor::admin_of(shop.chain(), &store).await;
         let phone = json!({ "width": 390, "height": 844, "deviceScaleFactor": 3, "mobile": true });
         browser.devtools("Emulation.setDeviceMetricsOverride", phone).await;
@@ -92,10 +96,12 @@ fn a_stocktake_on_a_phone_loses_nothing_and_counts_nothing_twice_when_the_line_i
 fn a_delivery_is_typed_with_suggestions_and_scanned_by_the_camera() {
     in_system(async {
         let (shop, stock, admin) = open().await;
-        let (id, browser) = (
-            stock.save("test", document(Kind::Delivery, "S1", at("09:00"), &[])).await.expect("a draft").id,
-            Browser::open(shop.folder.path()).await,
-        );
+        let id = stock
+            .save("test", document(StockDocumentKind::Delivery, "S1", at("09:00"), &[]))
+            .await
+            .expect("a draft")
+            .id;
+        let browser = Browser::open(shop.folder.path()).await;
         browser.go(&format!("{}/stock/document?id={id}", admin.at)).await;
         browser.key_in("[name=name]", "admin").await;
         browser.key_in("[name=password]", &format!("{PASSWORD}\n")).await;
@@ -134,7 +140,11 @@ fn a_delivery_is_typed_with_suggestions_and_scanned_by_the_camera() {
 fn scans_replace_what_was_ordered_and_late_ones_go_to_a_correction() {
     in_system(async {
         let (shop, stock, admin) = open().await;
-        enter(&stock, document(Kind::Order, "S1", at("09:00"), &[("MILK", 10, "50.00"), ("BREAD", 5, "20.00")])).await;
+        enter(
+            &stock,
+            document(StockDocumentKind::Order, "S1", at("09:00"), &[("MILK", 10, "50.00"), ("BREAD", 5, "20.00")]),
+        )
+        .await;
         stock.receive("test", 1).await.expect("a draft");
         let send = async |scans: Value| -> Value {
             admin
@@ -163,7 +173,7 @@ fn scans_replace_what_was_ordered_and_late_ones_go_to_a_correction() {
         let draft = stock.document(2).await.expect("a draft");
         assert!(
             stock
-                .save("test", Document { version: 1, ..draft.clone() })
+                .save("test", StockDocument { version: 1, ..draft.clone() })
                 .await
                 .expect_err("stale")
                 .to_string()

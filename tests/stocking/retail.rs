@@ -7,7 +7,7 @@ use chrono::{Datelike, Days, NaiveDate};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::rounding::to_money;
-use domain::stock::document::{Document, Kind, Line};
+use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use messages::v1::receipt::Receipt;
 use rust_decimal::Decimal;
 
@@ -18,7 +18,7 @@ pub(crate) struct Retail {
     pub(crate) items: BTreeSet<String>,
     pub(crate) receipts: Vec<Receipt>,
     /// In the order of time.
-    pub(crate) deliveries: Vec<Document>,
+    pub(crate) deliveries: Vec<StockDocument>,
 }
 
 /// Write-offs, bad debts and invoices that add up to nothing are left out.
@@ -28,8 +28,9 @@ pub(crate) fn load(folder: &Path) -> Retail {
     let mut began = BTreeMap::new();
     for row in csv::Reader::from_reader(zstd::Decoder::new(file).expect("zstd")).into_records() {
         let row = row.expect("a row");
-        let (number, quantity, price) =
-            (&row[0], row[3].parse::<Decimal>().expect("a number"), row[5].parse::<Decimal>().expect("a price"));
+        let number = &row[0];
+        let quantity = row[3].parse::<Decimal>().expect("a number");
+        let price = row[5].parse::<Decimal>().expect("a price");
         if number.starts_with('A')
             || price < Decimal::ZERO
             || quantity.is_zero()
@@ -43,7 +44,8 @@ pub(crate) fn load(folder: &Path) -> Retail {
         invoices.entry(key).or_default().push((row[1].trim().to_uppercase(), quantity, to_money(price)));
     }
     invoices.retain(|_, lines| lines.iter().any(|line| line.2.is_positive()));
-    let (mut sequences, mut receipts) = (BTreeMap::new(), Vec::new());
+    let mut sequences = BTreeMap::new();
+    let mut receipts = Vec::new();
     let mut demand = BTreeMap::<(NaiveDate, String), BTreeMap<String, (i64, Money)>>::new();
     for ((at, number, store), lines) in invoices {
         let monday = at.date_naive() - Days::new(at.weekday().num_days_from_monday().into());
@@ -59,13 +61,16 @@ pub(crate) fn load(folder: &Path) -> Retail {
         let line = |((item, (sold, price)), nth): ((String, (i64, Money)), i64)| {
             let mix = nth * 37 + i64::from(monday.ordinal()) * 11;
             let quantity = Quantity::from_thousandths((sold * (70 + mix % 71) / 100).clamp(1, 99_999) * 1_000);
-            Line {
+            DocumentLine {
                 price: Some(Money::from_minor(price.minor() * (40 + mix % 31) / 100).into()),
-                ..Line::new(item, quantity)
+                ..DocumentLine::new(item, quantity)
             }
         };
         let at = monday.and_hms_opt(5, 0, 0).expect("a time").and_utc().fixed_offset();
-        Document { lines: items.into_iter().zip(0..).map(line).collect(), ..document(Kind::Delivery, &store, at, &[]) }
+        StockDocument {
+            lines: items.into_iter().zip(0..).map(line).collect(),
+            ..document(StockDocumentKind::Delivery, &store, at, &[])
+        }
     };
     let items = receipts.iter().flat_map(|it| &it.lines).map(|line| line.code.0.clone()).collect();
     Retail { items, receipts, deliveries: demand.into_iter().map(delivery).collect() }
@@ -93,18 +98,20 @@ impl Retail {
     }
 
     /// Week by week. Every third delivery is entered a week late. Returns the time that the stock ledger took.
-    pub(crate) async fn play(&self, books: &Books) -> std::time::Duration {
-        let (mut took, mut late, mut receipts) = (std::time::Duration::ZERO, Vec::new(), &self.receipts[..]);
+    pub(crate) async fn play(&self, till_state: &Books) -> std::time::Duration {
+        let mut took = std::time::Duration::ZERO;
+        let mut late = Vec::new();
+        let mut receipts = &self.receipts[..];
         for week in self.deliveries.chunk_by(|one, next| one.at == next.at).chain([&[][..]]) {
             let until = week.first().and_then(|it| it.at).map_or(self.end(), |monday| monday + Days::new(7));
-            books.take(receipts.split_off(..receipts.partition_point(|it| it.at < until)).expect("a part")).await;
+            till_state.take(receipts.split_off(..receipts.partition_point(|it| it.at < until)).expect("a part")).await;
             let began = std::time::Instant::now();
-            let due: Vec<&Document> = std::mem::replace(&mut late, week.iter().step_by(3).collect());
+            let due: Vec<&StockDocument> = std::mem::replace(&mut late, week.iter().step_by(3).collect());
             for delivery in due.into_iter().chain(week.iter().enumerate().filter(|(nth, _)| nth % 3 > 0).map(|it| it.1))
             {
-                books.enter(delivery.clone()).await;
+                till_state.enter(delivery.clone()).await;
             }
-            books.stock.catch_up().await.expect("posted");
+            till_state.stock.catch_up().await.expect("posted");
             took += began.elapsed();
         }
         took

@@ -1,7 +1,7 @@
 //! Scenarios 61 to 65, through tills, stores and the head office's pages. Scenario 60 is with the scales.
 
 use domain::ids::TillId;
-use domain::stock::document::{Document, Kind, Line};
+use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use sea_orm::ConnectionTrait;
 use stock::Stock;
 
@@ -23,7 +23,7 @@ pub(crate) async fn open() -> (Shop, Stock, Visitor) {
     (shop, stock, admin)
 }
 
-pub(crate) async fn enter(stock: &Stock, document: Document) -> Document {
+pub(crate) async fn enter(stock: &Stock, document: StockDocument) -> StockDocument {
     stock.enter("test", document).await.unwrap_or_else(|error| panic!("not posted: {error}"))
 }
 
@@ -56,7 +56,7 @@ fn retail_s61_a_pack_takes_its_pieces_and_its_return_brings_them_back() {
 {"do":"prices","name":"Packs","rows":[{"item":"COLA","price":"600.00","pack":{"barcode":"4600000000169","pieces":12}}]}"#,
         )
         .await;
-        enter(&stock, document(Kind::Delivery, "S1", at("09:00"), &[("COLA", 48, "30.00")])).await;
+        enter(&stock, document(StockDocumentKind::Delivery, "S1", at("09:00"), &[("COLA", 48, "30.00")])).await;
         shop.run(
             r#"{"do":"scan","data":"4600000000169"}
 {"do":"pay","id":"pack","tender":"cash","amount":"600.00"}
@@ -82,7 +82,7 @@ fn retail_s61_a_pack_takes_its_pieces_and_its_return_brings_them_back() {
 fn retail_s62_a_short_and_damaged_delivery_has_its_report_and_counts_against_the_supplier() {
     in_system(async {
         let (shop, stock, admin) = open().await;
-        enter(&stock, document(Kind::Order, "S1", at("09:00"), &[("MILK", 100, "50.00")])).await;
+        enter(&stock, document(StockDocumentKind::Order, "S1", at("09:00"), &[("MILK", 100, "50.00")])).await;
         admin.post("/stock/document?id=1", &[("do", "receive")]).await.expect("a draft");
         let line =
             [("lines.item", "MILK"), ("lines.quantity", "97"), ("lines.expected", "100"), ("lines.damaged", "2")];
@@ -113,13 +113,15 @@ fn retail_s63_what_does_not_arrive_stays_on_the_way_and_is_an_incident() {
         let (mut shop, stock, admin) = open().await;
         shop.run(r#"{"do":"open_shift","store":"S2","at":"2026-06-01T13:00:00+03:00","operator":"1","pin":"1111"}"#)
             .await;
-        enter(&stock, document(Kind::Delivery, "S1", at("09:00"), &[("MILK", 30, "50.00")])).await;
-        let sent =
-            Document { party: "S2".to_owned(), ..document(Kind::Transfer, "S1", at("10:00"), &[("MILK", 10, "")]) };
+        enter(&stock, document(StockDocumentKind::Delivery, "S1", at("09:00"), &[("MILK", 30, "50.00")])).await;
+        let sent = StockDocument {
+            party: "S2".to_owned(),
+            ..document(StockDocumentKind::Transfer, "S1", at("10:00"), &[("MILK", 10, "")])
+        };
         let arrival = stock.receive("test", enter(&stock, sent).await.id).await.expect("a draft");
-        let came = |whole| Document {
+        let came = |whole| StockDocument {
             at: Some(at("12:00")),
-            lines: vec![Line { quantity: pieces(whole), ..arrival.lines[0].clone() }],
+            lines: vec![DocumentLine { quantity: pieces(whole), ..arrival.lines[0].clone() }],
             ..arrival.clone()
         };
         assert!(stock.enter("test", came(11)).await.expect_err("too many").to_string().contains("Only 10 of “MILK”"));
@@ -157,13 +159,20 @@ fn retail_s64_a_stocktake_while_selling_goes_by_the_moment_of_each_count() {
     for is_till_late in [false, true] {
         in_system(async {
             let (mut shop, stock, admin) = open().await;
-            enter(&stock, document(Kind::Delivery, "S1", at("09:00"), &[("BAG", 100, "1.00")])).await;
+            enter(&stock, document(StockDocumentKind::Delivery, "S1", at("09:00"), &[("BAG", 100, "1.00")])).await;
             shop.run(&format!(r#"{{"do":"link","between":["till","store"],"up":{}}}"#, !is_till_late)).await;
             sell(&mut shop, "12:05", "BAG", 2, "14.00").await;
             sell(&mut shop, "12:15", "BAG", 2, "14.00").await;
             shop.chain().set_time(None, at("12:20"));
-            let line = Line { counted_ms: Some(at("12:10").timestamp_millis()), ..Line::new("BAG", pieces(97)) };
-            enter(&stock, Document { lines: vec![line], ..document(Kind::Count, "S1", at("12:00"), &[]) }).await;
+            let line = DocumentLine {
+                counted_ms: Some(at("12:10").timestamp_millis()),
+                ..DocumentLine::new("BAG", pieces(97))
+            };
+            enter(
+                &stock,
+                StockDocument { lines: vec![line], ..document(StockDocumentKind::Count, "S1", at("12:00"), &[]) },
+            )
+            .await;
             shop.run(r#"{"do":"link","between":["till","store"],"up":true}"#).await;
             sell(&mut shop, "12:25", "BAG", 2, "14.00").await;
             assert_eq!(rows(&admin, "/stock/document?id=2").await, ["BAG,Bag,2026-06-01 12:10,98,97,-1,-1.00"]);

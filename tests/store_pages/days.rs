@@ -5,7 +5,7 @@ use domain::ids::{OperatorNumber, TillId};
 use domain::quantity::Quantity;
 use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
-use messages::v1::receipt::Tender;
+use messages::v1::receipt::ReceiptTender;
 use messages::v1::till::{TillCommand, WholeLine, WholeReceipt};
 
 use super::*;
@@ -40,7 +40,8 @@ impl Store {
                 price: Some(amount),
                 vat: Some(VatRate::percent(10)),
             };
-            let (kind, tenders) = (ReceiptKind::Sale, vec![Tender::new(TenderKind::Cash, amount)]);
+            let kind = ReceiptKind::Sale;
+            let tenders = vec![ReceiptTender::new(TenderKind::Cash, amount)];
             let whole = WholeReceipt { kind, lines: vec![line], tenders, of: None, operator: None, customer: None };
             self.give(till, TillCommand::Whole(whole)).await;
         }

@@ -15,7 +15,7 @@ fn ham_by_the_pound_has_one_price_on_the_scale_the_shelf_and_the_receipt() {
         let settings = LabelScaleSettings { barcode_value: BarcodeValue::Sum, ..LabelScaleSettings::default() };
         let device = LabelScaleHandle::new(LabelScaleKind::CasCl5000, settings);
         let clock = Clock::by_hand("2027-03-04T12:00:00-05:00".parse().unwrap());
-        let mut store = Store::with_scale(clock, device, "cas-cl5000", Wire::Tcp).await;
+        let mut store = Store::with_scale(clock, device, "cas-cl5000", ScaleTransport::Tcp).await;
         store.chain.ensure_till(&store.store, TillId(1)).await.unwrap();
         let chain = &store.chain;
         labels_known(chain, &store.store).await;

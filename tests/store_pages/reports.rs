@@ -3,7 +3,7 @@
 use domain::ids::{OperatorNumber, TillId};
 use domain::quantity::Quantity;
 use domain::tender::TenderKind;
-use messages::v1::catalogue::Role as TillRole;
+use messages::v1::catalogue::OperatorRole;
 use messages::v1::till::TillCommand;
 
 use super::days::{at, row};
@@ -45,10 +45,11 @@ fn charts_keep_the_days_and_hours_without_sales() {
 fn voids_an_exchange_and_a_corrected_tender_add_up_at_the_head_office() {
     in_system(async {
         let mut store = Store::open(Clock::by_hand(at(2, 9))).await;
-        let (operator, pin) = (OperatorNumber("7".to_owned()), "4711".to_owned());
+        let operator = OperatorNumber("7".to_owned());
+        let pin = "4711".to_owned();
         store
             .chain
-            .put_operator(operator.clone(), "Anna".to_owned(), pin.clone(), TillRole::StoreAdmin, None)
+            .put_operator(operator.clone(), "Anna".to_owned(), pin.clone(), OperatorRole::StoreAdmin, None)
             .await
             .expect("a cashier");
         let tea =

@@ -1,11 +1,11 @@
 //! The pages show what is true of scales, tills and stores, and say "unknown" where nobody can know.
 
-use backoffice::now::view::Contact;
-use backoffice::pages::Trade;
+use backoffice::now::view::ContactStatus;
+use backoffice::pages::TradeState;
 use domain::ids::TillId;
-use runtime::supervisor::Order;
-use scales::view::{Phase, ScaleView};
-use web::rights::Stores;
+use runtime::supervisor::SupervisorOrder;
+use scales::view::{ScalePhase, ScaleView};
+use web::rights::StoreScope;
 
 use super::days::row;
 use super::*;
@@ -28,7 +28,7 @@ fn a_scale_is_not_up_to_date_while_its_planner_keeper_or_watch_is_stopped() {
         let node = &store.chain.store(&store.store).expect("a store").node;
         store.shows("/scales", &session, GREEN).await;
 
-        node.order("scales/planner", Order::Stop).await.expect("an actor");
+        node.order("scales/planner", SupervisorOrder::Stop).await.expect("an actor");
         store.chain.put_items(vec![item(2, "Ham", 25_000)]).await.expect("goods");
         let page = store.shows("/", &session, "have not reached the scales").await;
         assert!(page.contains("/scales\">0/1<") && page.contains("/labels\">unknown<"), "{page}");
@@ -36,13 +36,13 @@ fn a_scale_is_not_up_to_date_while_its_planner_keeper_or_watch_is_stopped() {
         for path in ["/scales", "/scales/deli", "/scales/deli/goods"] {
             assert!(!store.page(path, &session).await.contains(GREEN), "{path}");
         }
-        node.order("scales/planner", Order::Start).await.expect("an actor");
+        node.order("scales/planner", SupervisorOrder::Start).await.expect("an actor");
         assert!(store.shows("/scales", &session, GREEN).await.contains(" s ago)"));
         assert_eq!(store.device.items()[1].price.minor(), 25_000);
 
-        node.order("scale-deli/keeper", Order::Stop).await.expect("an actor");
+        node.order("scale-deli/keeper", SupervisorOrder::Stop).await.expect("an actor");
         store.shows("/scales/deli", &session, "not being monitored").await;
-        node.order("shop/watch", Order::Stop).await.expect("an actor");
+        node.order("shop/watch", SupervisorOrder::Stop).await.expect("an actor");
         assert_eq!(store.shows("/", &session, "This data is out of date").await.matches(">unknown<").count(), 3);
         store.chain.stop().await;
     });
@@ -50,17 +50,19 @@ fn a_scale_is_not_up_to_date_while_its_planner_keeper_or_watch_is_stopped() {
 
 #[test]
 fn a_scale_whose_keeper_hangs_becomes_outdated_or_unknown() {
-    let scale = ScaleView { phase: Phase::Equal, version: 5, heard_ms: Some(0), ..ScaleView::default() };
+    let scale = ScaleView { phase: ScalePhase::Equal, version: 5, heard_ms: Some(0), ..ScaleView::default() };
     let phases =
         [(5, 61_000), (6, 1_000), (5, 181_000)].map(|(version, now_ms)| scale.checked(Some(version), now_ms).phase);
-    assert_eq!(phases, [Phase::Equal, Phase::Outdated, Phase::Unknown]);
+    assert_eq!(phases, [ScalePhase::Equal, ScalePhase::Outdated, ScalePhase::Unknown]);
 }
 
 #[test]
 fn the_head_office_shows_offline_tills_and_stores_with_their_age_and_no_false_zero() {
     in_system(async {
         let mut store = Store::open(Clock::system()).await;
-        let (session, code, till) = (store.go_to_hq().await, store.store.clone(), TillId(1));
+        let session = store.go_to_hq().await;
+        let code = store.store.clone();
+        let till = TillId(1);
         store.chain.ensure_till(&code, till).await.expect("a till");
         store.open_shift(till).await;
         store.sells(till, 1).await;
@@ -87,7 +89,14 @@ fn the_head_office_shows_offline_tills_and_stores_with_their_age_and_no_false_ze
         let session = store.go_to_hq().await;
         let page = store.shows("/stores", &session, "Stores offline: 1").await;
         assert_eq!(row(&page, "S1 offline")[5..7].join(" "), received);
-        store.chain.hq().expect("a head office").node().order("trade/watch", Order::Stop).await.expect("an actor");
+        store
+            .chain
+            .hq()
+            .expect("a head office")
+            .node()
+            .order("trade/watch", SupervisorOrder::Stop)
+            .await
+            .expect("an actor");
         assert!(
             store.shows("/", &session, "This data is out of date").await.contains("Stores online</dt><dd>unknown<")
         );
@@ -97,12 +106,17 @@ fn the_head_office_shows_offline_tills_and_stores_with_their_age_and_no_false_ze
 
 /// An online till becomes unknown if the snapshot or its store's report is old, or if its store never reports.
 fn old_reports_say_nothing(store: &Store) {
-    let trade = store.chain.hq().expect("a head office").site().ground::<Trade>().expect("pages");
+    let trade = store.chain.hq().expect("a head office").site().app_state::<TradeState>().expect("pages");
     let now = trade.now.borrow().as_ref().clone();
-    let (mut late, mut earlier_version) = (now.clone(), now.clone());
+    let mut late = now.clone();
+    let mut earlier_version = now.clone();
     late.at_ms += 60_000;
     earlier_version.stores[0].link.as_mut().expect("a link").presence = None;
     let cases = [(&now, now.at_ms), (&now, now.valid_until_ms + 1), (&late, now.at_ms), (&earlier_version, now.at_ms)];
-    let contacts = cases.map(|(snapshot, now_ms)| snapshot.view(&Stores::default(), now_ms).stores[0].tills[0].contact);
-    assert_eq!(contacts, [Contact::Online, Contact::Unknown, Contact::Unknown, Contact::Unknown]);
+    let contacts =
+        cases.map(|(snapshot, now_ms)| snapshot.view(&StoreScope::default(), now_ms).stores[0].tills[0].contact);
+    assert_eq!(
+        contacts,
+        [ContactStatus::Online, ContactStatus::Unknown, ContactStatus::Unknown, ContactStatus::Unknown]
+    );
 }

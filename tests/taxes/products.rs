@@ -3,7 +3,7 @@
 use domain::ids::TillId;
 use domain::item::Item;
 use domain::stand_in::UNSELLABLE_RATE;
-use domain::stock::document::Kind;
+use domain::stock::document::StockDocumentKind;
 use domain::tax::TaxClassId;
 use domain::vat::VatRate;
 use messages::codec::{from_body, to_body};
@@ -11,7 +11,7 @@ use messages::v1::receipt::Receipt;
 use restaurant::bill;
 use serde_json::json;
 use tickets::ticket::Ticket;
-use tickets::wire::Report;
+use tickets::wire::TicketSyncRequest;
 use web::texts::Language;
 
 use crate::catering::cafe::{Cafe, PATIENCE, Plan, numbered_dishes};
@@ -57,7 +57,8 @@ fn a_pre_bill_shows_the_taxes_that_the_till_adds_to_dishes_and_service() {
         let order = cafe.seat(1, "5").await;
         cafe.send(1, order, &["0"]).await;
         let open = cafe.order(1, order);
-        let slip = bill::pre_bill(&open.head, &open.checks[0], &cafe.view(1).menu, &restaurant::words(Language::En));
+        let slip =
+            bill::pre_bill(&open.head, &open.checks[0], &cafe.view(1).menu, &restaurant::localizer(Language::En));
         let rows: Vec<String> = slip.rows.iter().map(|(left, right)| format!("{left} {right}")).collect();
         let foot = ["Subtotal 110.00", "GST 5 % 5.50", "QST 9.975 % 9.98", "TOTAL 125.48"];
         assert!(rows.windows(foot.len()).any(|rows| rows == foot), "{rows:#?}");
@@ -99,7 +100,8 @@ fn tickets_follow_the_class_of_their_show_when_its_rate_changes() {
         assert_eq!(taxes_of(&after), ["VAT 10 % of 409.09: 40.91"]);
 
         // A till of an earlier release ignores classes, so it must meet a rate that it refuses.
-        let news = house.venue(|venue, now| venue.sync(TillId(9), Report::default(), now)).await.expect("news");
+        let news =
+            house.venue(|venue, now| venue.sync(TillId(9), TicketSyncRequest::default(), now)).await.expect("news");
         let earlier_programme = news.programme.expect("a programme");
         assert_eq!(earlier_programme.setup.shows[0].vat, UNSELLABLE_RATE);
         let ticket = house.venue(|venue, _| venue.tickets().next().expect("a ticket").ticket.clone()).await;
@@ -126,11 +128,11 @@ fn a_delivery_is_booked_at_the_rate_that_its_class_has_today() {
         shop.run(&set_rate("20")).await;
         shop.run(r#"{"do":"item","code":"COLA","name":"Cola","price":"60.00","tax_class":"all"}"#).await;
         shop.run(&set_rate("22")).await;
-        let delivery = document(Kind::Delivery, "S1", scenarios::at("09:00"), &[("COLA", 1, "10.00")]);
+        let delivery = document(StockDocumentKind::Delivery, "S1", scenarios::at("09:00"), &[("COLA", 1, "10.00")]);
         assert_eq!(scenarios::enter(&stock, delivery).await.lines[0].vat, Some(VatRate::percent(22)));
 
         shop.run(&set_rate("8.875").replace(r#""classes""#, r#""price_vat":"added","classes""#)).await;
-        let for_resale = document(Kind::Delivery, "S1", scenarios::at("09:00"), &[("COLA", 2, "10.00")]);
+        let for_resale = document(StockDocumentKind::Delivery, "S1", scenarios::at("09:00"), &[("COLA", 2, "10.00")]);
         assert_eq!(scenarios::enter(&stock, for_resale).await.lines[0].vat, Some(VatRate::None));
     });
 }

@@ -7,12 +7,12 @@ use std::process::{Command, Stdio};
 use data_encoding::{BASE32_NOPAD, HEXLOWER};
 use domain::ids::OperatorNumber;
 use link::settings::LinkSettings;
-use messages::v1::catalogue::Role;
-use program::settings::Sections;
+use messages::v1::catalogue::OperatorRole;
+use program::settings::ConfigSections;
 use runtime::clock::Clock;
 use store_node::nodes;
-use tickets::reports::Report;
-use tickets::seats::{Mark, SeatState};
+use tickets::reports::TicketReport;
+use tickets::seats::{SeatMark, SeatState};
 use tokio::io::{AsyncBufReadExt, BufReader};
 use web::ops::OpsToken;
 
@@ -25,7 +25,8 @@ use crate::sandbox::in_system;
 const CTRL_R: &str = "\x12";
 
 fn terminal(house: &House, address: &str, number: u32, more: &str) -> Terminal {
-    let (file, data) = (house.folder.path().join(format!("{number}.toml")), house.folder.path().join("counter"));
+    let file = house.folder.path().join(format!("{number}.toml"));
+    let data = house.folder.path().join("counter");
     let settings = format!(
         "roles = [\"till\"]\nproduct = \"show\"\nstore = \"S1\"\ndata = {data:?}\nlisten = \"\"\nballast_mib = 0\n\
          [till]\nnumber = {number}\nserver = \"ws://{address}/link\"\ntoken = \"chain\"\nfiscal = \"memory\"\n{more}"
@@ -86,17 +87,17 @@ async fn pay(till: &mut Terminal, receipt: u64, total: &str) {
 #[ignore = "needs emupos 0.4.0: set EMUPOS_PYTHON to a Python that has it; zbarimg of zbar-tools; and openssl"]
 fn a_cashier_sells_reserves_and_refunds_and_goes_on_without_the_server() {
     in_system(async {
-        let mut house = House::open_with(0, 0, Clock::system(), Sections::default()).await;
+        let mut house = House::open_with(0, 0, Clock::system(), ConfigSections::default()).await;
         let folder = house.folder.path().to_owned();
         house.set_up(setup(1)).await;
         let session = house.session(RED).await;
         house
             .chain
-            .put_operator(OperatorNumber("1".into()), "Anna".into(), "1111".into(), Role::SeniorCashier, None)
+            .put_operator(OperatorNumber("1".into()), "Anna".into(), "1111".into(), OperatorRole::SeniorCashier, None)
             .await
             .expect("an operator");
-        let (address, server) =
-            (format!("127.0.0.1:{}", free_port()), house.chain.store(&house.store).expect("it runs"));
+        let address = format!("127.0.0.1:{}", free_port());
+        let server = house.chain.store(&house.store).expect("it runs");
         nodes::serve_store(&address, &LinkSettings::default(), server, OpsToken::random(), false)
             .await
             .expect("it listens");
@@ -121,7 +122,7 @@ fn a_cashier_sells_reserves_and_refunds_and_goes_on_without_the_server() {
         let mut gate = terminal(&house, &address, FIRST_GATE, "language = \"uk\"\n");
         house
             .venue(move |venue, now| {
-                venue.mark(session, &[0].into(), &Mark::Allotted(domain::ids::TillId(1)), "admin", now)
+                venue.mark(session, &[0].into(), &SeatMark::Allotted(domain::ids::TillId(1)), "admin", now)
             })
             .await
             .expect("free");
@@ -168,7 +169,7 @@ fn a_cashier_sells_reserves_and_refunds_and_goes_on_without_the_server() {
         gate.scan(&codes[0]).await;
         gate.shows("Квиток повернуто.").await;
         until("the refund", async || (house.count(session, SeatState::Sold).await == 4).then_some(())).await;
-        assert_eq!(house.report(Report::Till).await[0]["net"], "3800.00");
+        assert_eq!(house.report(TicketReport::Till).await[0]["net"], "3800.00");
 
         house.chain.kill_store(&house.store).await.expect("it dies");
         till.shows("No server: only this till's own seats.").await;

@@ -4,11 +4,11 @@ use data_encoding::{BASE64, HEXLOWER};
 use domain::ids::TillId;
 use futures_util::future::join_all;
 use ring::signature::{Ed25519KeyPair, KeyPair};
-use tickets::admission::Light;
-use tickets::admission::Verdict::{self, Admitted};
+use tickets::admission::GateLight;
+use tickets::admission::GateVerdict::{self, Admitted};
 use tickets::code;
-use tickets::setup::{Pretix, Setup};
-use tickets::ticket::Order;
+use tickets::setup::{PretixEvent, VenueSetup};
+use tickets::ticket::TicketOrder;
 
 use super::house::*;
 use crate::catering::cafe::until;
@@ -41,13 +41,13 @@ async fn homed(house: &House, session: u32, wanted: [usize; 2], party: u32) -> [
 fn service_s32_a_pass_of_eight_visits_at_twenty_gates_admits_eight() {
     in_system(async {
         let house = House::open(1, 20).await;
-        let code = house.sell(1, Order::Pass("Studio club".into())).await.1.remove(0);
+        let code = house.sell(1, TicketOrder::Pass("Studio club".into())).await.1.remove(0);
         let verdicts = join_all((FIRST_GATE..FIRST_GATE + 20).map(|gate| house.scan(gate, &code, false))).await;
         let mut left: Vec<_> =
             verdicts.iter().filter_map(|it| if let Admitted(left) = it { *left } else { None }).collect();
         left.sort_unstable();
         assert_eq!(left, [0, 1, 2, 3, 4, 5, 6, 7]);
-        assert_eq!(verdicts.iter().filter(|it| matches!(it, Verdict::Used(..))).count(), 12);
+        assert_eq!(verdicts.iter().filter(|it| matches!(it, GateVerdict::Used(..))).count(), 12);
         house.close().await;
     });
 }
@@ -68,7 +68,7 @@ fn service_s33_two_gates_scan_one_ticket_at_once_and_one_says_where_it_passed() 
             };
             let (at_own, at_other) = tokio::join!(later, house.scan(other, code, false));
             let (winner, loser) = if at_own == Admitted(None) { (own, at_other) } else { (other, at_own) };
-            assert_eq!(loser, Verdict::Used(now, format!("G{}", winner - FIRST_GATE + 1)));
+            assert_eq!(loser, GateVerdict::Used(now, format!("G{}", winner - FIRST_GATE + 1)));
         }
         assert_eq!(house.incidents().await, [""; 0]);
         house.close().await;
@@ -90,14 +90,15 @@ fn service_s34_a_gate_that_is_cut_off_admits_its_own_and_shows_others_in_amber()
                 house.link(SECOND_GATE, true).await;
             }
         }
-        let (cut_off, online) = (house.office(FIRST_GATE), house.office(SECOND_GATE));
-        assert!(matches!(cut_off.scan(&own[0], false).await, Verdict::Used(..)));
+        let cut_off = house.office(FIRST_GATE);
+        let online = house.office(SECOND_GATE);
+        assert!(matches!(cut_off.scan(&own[0], false).await, GateVerdict::Used(..)));
         for code in &foreign {
-            assert_eq!(cut_off.scan(code, false).await, Verdict::HomeAway("G2".into()));
+            assert_eq!(cut_off.scan(code, false).await, GateVerdict::HomeAway("G2".into()));
             assert_eq!(online.scan(code, false).await, Admitted(None));
         }
         for code in [&own[1], spare] {
-            assert_eq!(online.scan(code, false).await, Verdict::HomeAway("G1".into()));
+            assert_eq!(online.scan(code, false).await, GateVerdict::HomeAway("G1".into()));
         }
         assert_eq!(cut_off.scan(spare, false).await, Admitted(None), "the guest was sent to the right gate");
 
@@ -123,7 +124,7 @@ fn a_gate_that_is_switched_off_in_order_leaves_its_tickets_to_the_others() {
         let [own, _] = homed(&house, house.session(RED).await, [2, 0], 2).await;
         assert_eq!(house.office(FIRST_GATE).scan(&own[0], false).await, Admitted(None));
         house.chain.till(&house.store, TillId(FIRST_GATE)).expect("it runs").node.shutdown().await;
-        assert!(matches!(house.office(SECOND_GATE).scan(&own[0], false).await, Verdict::Used(..)));
+        assert!(matches!(house.office(SECOND_GATE).scan(&own[0], false).await, GateVerdict::Used(..)));
         assert_eq!(house.office(SECOND_GATE).scan(&own[1], false).await, Admitted(None));
         house.close().await;
     });
@@ -139,30 +140,32 @@ fn invariant_it8_validity_comes_before_use_and_a_guest_who_left_comes_back() {
         let session = house.plan(RED, "", [60]).await[0];
         let (sale, codes) = house.sell(1, seats(session, [0])).await;
         house.agree().await;
-        let (code, start) = (&codes[0], house.chain.clock().now().naive_local());
-        let (right, wrong) = (FIRST_GATE, SECOND_GATE);
+        let code = &codes[0];
+        let start = house.chain.clock().now().naive_local();
+        let right = FIRST_GATE;
+        let wrong = SECOND_GATE;
         let at = |minutes| start + chrono::TimeDelta::minutes(minutes);
-        assert_eq!(house.scan(wrong, code, false).await, Verdict::Early(at(15)));
+        assert_eq!(house.scan(wrong, code, false).await, GateVerdict::Early(at(15)));
         house.pass(15).await;
-        assert_eq!(house.scan(right, code, true).await, Verdict::NotInside);
+        assert_eq!(house.scan(right, code, true).await, GateVerdict::NotInside);
         assert_eq!(house.scan(right, &code.to_lowercase(), false).await, Admitted(None));
-        assert_eq!(house.scan(wrong, code, false).await, Verdict::WrongGate("Red".into()));
-        assert_eq!(house.scan(wrong, code, true).await, Verdict::Left);
+        assert_eq!(house.scan(wrong, code, false).await, GateVerdict::WrongGate("Red".into()));
+        assert_eq!(house.scan(wrong, code, true).await, GateVerdict::Left);
         assert_eq!(house.scan(right, code, false).await, Admitted(None));
-        assert_eq!(house.scan(right, code, false).await, Verdict::Used(at(15), "G1".into()));
+        assert_eq!(house.scan(right, code, false).await, GateVerdict::Used(at(15), "G1".into()));
         house.pass(150).await;
-        assert_eq!(house.scan(wrong, code, false).await, Verdict::Late(at(165)));
+        assert_eq!(house.scan(wrong, code, false).await, GateVerdict::Late(at(165)));
         let id = sale.lines[0].ticket.as_deref().and_then(tickets::ticket::read_key).expect("a ticket");
         house.venue(move |venue, _| venue.block_ticket(id, true)).await.expect("blocked");
-        assert_eq!(house.scan(wrong, code, false).await, Verdict::Blocked);
+        assert_eq!(house.scan(wrong, code, false).await, GateVerdict::Blocked);
         house.venue(move |venue, now| venue.cancel_session(session, "admin", now)).await.expect("cancelled");
-        assert_eq!(house.scan(wrong, code, false).await, Verdict::Cancelled);
+        assert_eq!(house.scan(wrong, code, false).await, GateVerdict::Cancelled);
         for place in [3, 20, 40, 100, 160] {
             let mut changed = code.clone();
             changed.replace_range(place..=place, if &code[place..=place] == "A" { "B" } else { "A" });
-            assert_eq!(house.scan(right, &changed, false).await, Verdict::Forged, "{place}");
+            assert_eq!(house.scan(right, &changed, false).await, GateVerdict::Forged, "{place}");
         }
-        assert_eq!(house.scan(right, "4600000000015", false).await, Verdict::NoTicket);
+        assert_eq!(house.scan(right, "4600000000015", false).await, GateVerdict::NoTicket);
         house.close().await;
     });
 }
@@ -176,9 +179,12 @@ fn service_s35_tickets_that_pretix_has_signed_pass_once() {
         let info =
             [&HEXLOWER.decode(b"302a300506032b6570032100").expect("hex")[..], pair.public_key().as_ref()].concat();
         let pem = format!("-----BEGIN PUBLIC KEY-----\n{}\n-----END PUBLIC KEY-----\n", BASE64.encode(&info));
-        let event =
-            Pretix { key: BASE64.encode(pem.as_bytes()), products: vec!["1".into(), "42".into()], hall: "Red".into() };
-        house.set_up(Setup { pretix: vec![event], ..setup(1) }).await;
+        let event = PretixEvent {
+            key: BASE64.encode(pem.as_bytes()),
+            products: vec!["1".into(), "42".into()],
+            hall: "Red".into(),
+        };
+        house.set_up(VenueSetup { pretix: vec![event], ..setup(1) }).await;
         until("the gate has the key", async || {
             house.office(FIRST_GATE).views.borrow().programme.setup.pretix.first().map(drop)
         })
@@ -200,13 +206,13 @@ fn service_s35_tickets_that_pretix_has_signed_pass_once() {
             (secret(b"seed00001", b"\x10\x01\x20\x0e", true), Admitted(None)),
             (secret(b"seed00002", b"\x10\x2a", true), Admitted(None)),
             (secret(b"seed00003", b"\x10\x01\x28\xf0\xa3\xf6\x9e\x06\x30\x00", true), Admitted(None)),
-            (secret(b"seed00004", b"\x10\x01\x28\x00\x30\xb0\xd2\xf3\x9e\x06", true), Verdict::Late(until_2023)),
-            (secret(b"seed00005", b"\x10\x64\x20\x0e", true), Verdict::WrongProduct),
-            (secret(b"seed00006", b"\x10\x01\x20\x0e", false), Verdict::Forged),
+            (secret(b"seed00004", b"\x10\x01\x28\x00\x30\xb0\xd2\xf3\x9e\x06", true), GateVerdict::Late(until_2023)),
+            (secret(b"seed00005", b"\x10\x64\x20\x0e", true), GateVerdict::WrongProduct),
+            (secret(b"seed00006", b"\x10\x01\x20\x0e", false), GateVerdict::Forged),
             (secret(&[b'x'; 295], b"\x10\x01", true), Admitted(None)),
         ] {
             assert_eq!(house.office(FIRST_GATE).scan(&code, false).await, verdict, "{code}");
-            assert_eq!(house.office(FIRST_GATE).scan(&code, false).await.light(), Light::Red);
+            assert_eq!(house.office(FIRST_GATE).scan(&code, false).await.light(), GateLight::Red);
         }
         house.close().await;
     });

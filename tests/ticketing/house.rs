@@ -9,26 +9,26 @@ use domain::tender::TenderKind;
 use messages::v1::licence::Product;
 use messages::v1::receipt::Receipt;
 use messages::v1::till::{ReturnLine, TillCommand, TillError, TillReply};
-use program::settings::Sections;
+use program::settings::ConfigSections;
 use runtime::clock::Clock;
 use serde_json::{Value, json};
 use store_node::chain::{Chain, ChainOptions};
 use store_node::demo::cinema as demo;
-use tickets::Now;
-use tickets::admission::{Light, Verdict};
-use tickets::counter::View;
-use tickets::office::Office;
-use tickets::plan::drawn::{self, Row};
-use tickets::plan::{Design, HallId, SeatNo};
+use tickets::VenueTime;
+use tickets::admission::{GateLight, GateVerdict};
+use tickets::office::BoxOfficeHandle;
+use tickets::plan::drawn::{self, DrawnRow};
+use tickets::plan::{HallDesign, HallId, SeatNo};
 use tickets::programme::SessionId;
-use tickets::refusal::Refusal;
-use tickets::reports::Report;
-use tickets::seats::{Mark, SeatMap, SeatState};
-use tickets::setup::{Gate, Setup};
-use tickets::ticket::Order;
+use tickets::reports::TicketReport;
+use tickets::seats::{SeatMap, SeatMark, SeatState};
+use tickets::setup::{Gate, VenueSetup};
+use tickets::ticket::TicketOrder;
+use tickets::ticket_error::TicketError;
+use tickets::ticket_replica::ReplicaView;
 use tickets::tree::TicketServer;
 use tickets::venue::Venue;
-use tickets::venue::planning::Run;
+use tickets::venue::planning::SessionSeries;
 
 use crate::catering::cafe::{PATIENCE, until};
 use crate::catering::line::{self, Line};
@@ -51,14 +51,18 @@ pub(crate) fn money(text: &str) -> Money {
 }
 
 /// A hall of equal rows in the zone Standard.
-pub(crate) fn block(name: &str, rows: u32, seats: u32) -> Design {
-    let row =
-        Row { row: format!("1-{rows}"), seats: format!("1-{seats}"), zone: "Standard".to_owned(), ..Row::default() };
-    Design {
+pub(crate) fn block(name: &str, rows: u32, seats: u32) -> HallDesign {
+    let row = DrawnRow {
+        row: format!("1-{rows}"),
+        seats: format!("1-{seats}"),
+        zone: "Standard".to_owned(),
+        ..DrawnRow::default()
+    };
+    HallDesign {
         name: name.to_owned(),
         draft: drawn::draw(std::slice::from_ref(&row)).expect("rows"),
         drawing: vec![row],
-        ..Design::default()
+        ..HallDesign::default()
     }
 }
 
@@ -78,31 +82,33 @@ pub(crate) fn plan_file(name: &str, rows: u32) -> Value {
 }
 
 /// At their first tariffs.
-pub(crate) fn seats(session: SessionId, seats: impl IntoIterator<Item = SeatNo>) -> Order {
-    Order::Seats { session, seats: seats.into_iter().map(|seat| (seat, String::new())).collect() }
+pub(crate) fn seats(session: SessionId, seats: impl IntoIterator<Item = SeatNo>) -> TicketOrder {
+    TicketOrder::Seats { session, seats: seats.into_iter().map(|seat| (seat, String::new())).collect() }
 }
 
 /// The demonstration's set-up, with that many gates.
-pub(crate) fn setup(gates: u32) -> Setup {
+pub(crate) fn setup(gates: u32) -> VenueSetup {
     let gate = |at: u32| Gate { name: format!("G{}", at + 1), till: Some(FIRST_GATE + at), admits: Vec::new() };
-    Setup { gates: (0..gates).map(gate).collect(), ..demo::setup() }
+    VenueSetup { gates: (0..gates).map(gate).collect(), ..demo::setup() }
 }
 
 /// A film in any hall but the theatre, where it is a play.
-pub(crate) fn run(hall: HallId, series: &str, starts: Vec<NaiveDateTime>) -> Run {
+pub(crate) fn run(hall: HallId, series: &str, starts: Vec<NaiveDateTime>) -> SessionSeries {
     let (show, scale) = if hall == THEATRE { ("The Seagull", "Theatre") } else { ("The Long Tide", "Cinema") };
-    Run { show: show.to_owned(), hall, scale: scale.to_owned(), series: series.to_owned(), starts }
+    SessionSeries { show: show.to_owned(), hall, scale: scale.to_owned(), series: series.to_owned(), starts }
 }
 
 impl House {
     pub(crate) async fn open(tills: u32, gates: u32) -> House {
         let clock = Clock::by_hand("2026-06-01T12:00:00+03:00".parse().expect("a time"));
-        House::open_with(tills, gates, clock, Sections::default()).await
+        House::open_with(tills, gates, clock, ConfigSections::default()).await
     }
 
-    pub(crate) async fn open_with(tills: u32, gates: u32, clock: Clock, sections: Sections) -> House {
-        let (folder, store) = (tempfile::tempdir().expect("a folder"), StoreId::new("S1").expect("a code"));
-        let (mut options, line) = (ChainOptions::new(folder.path().to_owned(), clock), Line::new());
+    pub(crate) async fn open_with(tills: u32, gates: u32, clock: Clock, sections: ConfigSections) -> House {
+        let folder = tempfile::tempdir().expect("a folder");
+        let store = StoreId::new("S1").expect("a code");
+        let mut options = ChainOptions::new(folder.path().to_owned(), clock);
+        let line = Line::new();
         (options.product, options.features) = (Product::Show, line::features);
         options.sections.insert(store.to_string(), sections.with(line.clone()));
         let mut house = House { chain: Chain::start(options).await.expect("the chain starts"), store, line, folder };
@@ -123,7 +129,8 @@ impl House {
     }
 
     pub(crate) async fn open_shift(&self, till: u32) {
-        let (operator, pin) = (OperatorNumber(till.to_string()), "1111".to_owned());
+        let operator = OperatorNumber(till.to_string());
+        let pin = "1111".to_owned();
         self.key(till, TillCommand::OpenShift { operator, pin, float: money("50000") }).await.expect("the shift opens");
     }
 
@@ -132,20 +139,23 @@ impl House {
             .store(&self.store)
             .expect("the store runs")
             .site
-            .ground::<TicketServer>()
+            .app_state::<TicketServer>()
             .expect("it has one")
             .clone()
     }
 
-    pub(crate) async fn venue<T: Send + 'static>(&self, step: impl FnOnce(&mut Venue, Now) -> T + Send + 'static) -> T {
-        self.server().venue.run(|venue, now| Ok::<_, Refusal>(step(venue, now))).await.expect("an answer")
+    pub(crate) async fn venue<T: Send + 'static>(
+        &self,
+        step: impl FnOnce(&mut Venue, VenueTime) -> T + Send + 'static,
+    ) -> T {
+        self.server().venue.run(|venue, now| Ok::<_, TicketError>(step(venue, now))).await.expect("an answer")
     }
 
-    pub(crate) async fn add_hall(&self, design: Design) -> HallId {
+    pub(crate) async fn add_hall(&self, design: HallDesign) -> HallId {
         self.venue(|venue, now| venue.put_hall(None, design, now)).await.expect("the hall is stored")
     }
 
-    pub(crate) async fn set_up(&self, setup: Setup) {
+    pub(crate) async fn set_up(&self, setup: VenueSetup) {
         self.venue(|venue, now| venue.put_setup(setup, now)).await.expect("the set-up is stored");
     }
 
@@ -171,11 +181,11 @@ impl House {
         self.plan(hall, "", [40]).await[0]
     }
 
-    pub(crate) fn office(&self, till: u32) -> &Office {
+    pub(crate) fn office(&self, till: u32) -> &BoxOfficeHandle {
         self.chain.till(&self.store, TillId(till)).expect("the till runs").office.as_ref().expect("it has an office")
     }
 
-    pub(crate) async fn sees(&self, till: u32, what: &str, is_so: impl Fn(&View) -> bool) {
+    pub(crate) async fn sees(&self, till: u32, what: &str, is_so: impl Fn(&ReplicaView) -> bool) {
         until(&format!("{what} at {till}"), async || is_so(&self.office(till).views.borrow()).then_some(())).await;
     }
 
@@ -191,7 +201,7 @@ impl House {
                     halls.iter().all(|(id, hall)| view.plans.get(id).is_some_and(|it| it.seats == hall.plan.seats));
                 let is_told = view.unsent == 0 && (has_receipt || view.holds.is_empty());
                 let is_open =
-                    office.step(|it| tickets::writer::State::observe(it)["admits_alone"] == true).await.ok()?;
+                    office.step(|it| tickets::writer::WriterState::observe(it)["admits_alone"] == true).await.ok()?;
                 let is_current = view.programme.version == programme.version && is_open == view.gate(till).is_some();
                 (view.is_online && has_plans && is_told && is_current).then_some(())?;
             }
@@ -215,7 +225,8 @@ impl House {
 
     pub(crate) async fn allot(&self, till: u32, session: SessionId, seats: impl IntoIterator<Item = SeatNo>) {
         let seats: BTreeSet<SeatNo> = seats.into_iter().collect();
-        let (mark, allotted) = (Mark::Allotted(TillId(till)), seats.clone());
+        let mark = SeatMark::Allotted(TillId(till));
+        let allotted = seats.clone();
         self.venue(move |venue, now| venue.mark(session, &allotted, &mark, "admin", now)).await.expect("they are free");
         self.sees(till, "the allotment", |view| view.allotted.get(&session).is_some_and(|own| own.is_superset(&seats)))
             .await;
@@ -240,7 +251,7 @@ impl House {
     }
 
     /// Returns what is due, or the code of the refusal.
-    pub(crate) async fn add(&self, till: u32, order: Order) -> Result<Money, String> {
+    pub(crate) async fn add(&self, till: u32, order: TicketOrder) -> Result<Money, String> {
         let reply = self.key(till, TillCommand::Scan { data: order.code(), quantity: None }).await;
         reply.map(|reply| reply.due.expect("something is due")).map_err(|error| error.code().to_owned())
     }
@@ -251,7 +262,7 @@ impl House {
     }
 
     /// Returns the receipt and the codes on the printed tickets.
-    pub(crate) async fn sell(&self, till: u32, order: Order) -> (Receipt, Vec<String>) {
+    pub(crate) async fn sell(&self, till: u32, order: TicketOrder) -> (Receipt, Vec<String>) {
         let due = self.add(till, order).await.expect("the seats are claimed");
         let receipt = self.pay(till, TenderKind::Cash, due).await.expect("the receipt closes");
         let codes = self.printed(till, receipt.lines.len()).await;
@@ -260,7 +271,7 @@ impl House {
 
     /// Waits for that many tickets, and tears them off.
     pub(crate) async fn printed(&self, till: u32, count: usize) -> Vec<String> {
-        let printer = self.chain.desk(&self.store, TillId(till)).expect("the till runs").printer;
+        let printer = self.chain.emulated_devices(&self.store, TillId(till)).expect("the till runs").printer;
         let codes = || {
             printer
                 .paper()
@@ -284,13 +295,14 @@ impl House {
     }
 
     /// On a machine that is too busy for the home gate to answer in time, the usher scans again.
-    pub(crate) async fn scan(&self, gate: u32, code: &str, is_exit: bool) -> Verdict {
-        let scan = async || Some(self.office(gate).scan(code, is_exit).await).filter(|it| it.light() != Light::Amber);
+    pub(crate) async fn scan(&self, gate: u32, code: &str, is_exit: bool) -> GateVerdict {
+        let scan =
+            async || Some(self.office(gate).scan(code, is_exit).await).filter(|it| it.light() != GateLight::Amber);
         until("green or red", scan).await
     }
 
     /// Of all days.
-    pub(crate) async fn report(&self, report: Report) -> Vec<Value> {
+    pub(crate) async fn report(&self, report: TicketReport) -> Vec<Value> {
         let days = [2000, 2100].map(|year| chrono::NaiveDate::from_yo_opt(year, 1).expect("a day"));
         let table = report.run(&self.server().database.reader, days).await.expect("the report runs");
         serde_json::from_value(web::report::render::json(&table)).expect("rows")
@@ -298,7 +310,7 @@ impl House {
 
     /// Their kinds, the oldest first.
     pub(crate) async fn incidents(&self) -> Vec<String> {
-        self.report(Report::Incidents)
+        self.report(TicketReport::Incidents)
             .await
             .iter()
             .rev()

@@ -12,17 +12,17 @@ use rand::seq::{IndexedRandom, IteratorRandom};
 use rand::{RngExt, SeedableRng};
 use serde::de::DeserializeOwned;
 use store_node::demo::cinema;
-use tickets::Now;
-use tickets::admission::{Light, Scan, Verdict};
-use tickets::counter::{Counter, Ending, Judged, Paper, Wanted};
-use tickets::plan::Plan;
-use tickets::refusal::Refusal;
-use tickets::seats::{Mark, SeatState};
-use tickets::ticket::{Order, Ticket, TicketId};
+use tickets::VenueTime;
+use tickets::admission::{GateLight, GateScan, GateVerdict};
+use tickets::plan::SeatingPlan;
+use tickets::seats::{SeatMark, SeatState};
+use tickets::ticket::{Ticket, TicketId, TicketOrder};
+use tickets::ticket_error::TicketError;
+use tickets::ticket_replica::{GateDecision, PendingPrint, ReceiptEnding, ReceiptTickets, TicketReplica};
 use tickets::venue::Venue;
-use tickets::venue::bookings::{Booking, Channel, Wish};
-use tickets::wire::{Declared, News, Request};
-use tickets::writer::State;
+use tickets::venue::bookings::{Booking, BookingChannel, BookingRequest};
+use tickets::wire::{ReceiptNeeds, TicketRequest, TicketSyncResponse};
+use tickets::writer::WriterState;
 use uuid::Uuid;
 
 use super::house::{FIRST_GATE, block, run, seats, setup};
@@ -41,8 +41,8 @@ struct Machine<S> {
     disk: BTreeMap<(&'static str, Vec<u8>), Vec<u8>>,
 }
 
-impl<S: State> Machine<S> {
-    fn restart(&mut self, now: Now) {
+impl<S: WriterState> Machine<S> {
+    fn restart(&mut self, now: VenueTime) {
         for (kind, table) in self.state.tables() {
             for (key, row) in table.changes() {
                 match row {
@@ -64,7 +64,7 @@ impl<S: State> Machine<S> {
 
 /// A customer's ticket, and what has really been done with it.
 struct Held {
-    paper: Paper,
+    paper: PendingPrint,
     entries: u32,
     exits: u32,
     is_refunded: bool,
@@ -72,28 +72,28 @@ struct Held {
 
 struct World {
     random: StdRng,
-    now: Now,
+    now: VenueTime,
     server: Machine<Venue>,
-    machines: BTreeMap<u32, Machine<Counter>>,
+    machines: BTreeMap<u32, Machine<TicketReplica>>,
     cut_off: BTreeSet<u32>,
     fault_percent: u32,
     /// Copies of requests that are still under way.
-    late: Vec<(u32, Request)>,
+    late: Vec<(u32, TicketRequest)>,
     /// Answers to reports that are still under way, with the number of facts reported.
-    news: BTreeMap<u32, (usize, News)>,
+    news: BTreeMap<u32, (usize, TicketSyncResponse)>,
     open: BTreeMap<u32, (ReceiptId, Vec<Ticket>)>,
     tickets: BTreeMap<TicketId, Held>,
 }
 
 impl World {
     fn new(seed: u64) -> World {
-        let (now, mut server): (Now, Machine<Venue>) =
-            ("2026-06-01T12:00:00+03:00".parse().expect("a time"), Machine::default());
+        let now: VenueTime = "2026-06-01T12:00:00+03:00".parse().expect("a time");
+        let mut server: Machine<Venue> = Machine::default();
         let venue = &mut server.state;
         cinema::halls().into_iter().for_each(|design| assert!(venue.put_hall(None, design, now).is_ok()));
         let hall = venue.put_hall(None, block("Small", 5, SEATS / 5), now).expect("a hall");
         // The doors are open from the first step, and the session is still ahead at the last.
-        venue.put_setup(tickets::setup::Setup { doors_minutes: 10_000, ..setup(2) }, now).expect("a set-up");
+        venue.put_setup(tickets::setup::VenueSetup { doors_minutes: 10_000, ..setup(2) }, now).expect("a set-up");
         venue
             .plan(
                 run(hall, "", vec![now.naive_local() + TimeDelta::minutes(9_000)]),
@@ -102,21 +102,19 @@ impl World {
             )
             .expect("a session");
         let machines = TILLS.into_iter().chain(GATES).map(|till| (till, Machine::default())).collect();
-        let (random, cut_off, late, news, open, tickets) = (
-            StdRng::seed_from_u64(seed),
-            BTreeSet::new(),
-            Vec::new(),
-            BTreeMap::new(),
-            BTreeMap::new(),
-            BTreeMap::new(),
-        );
+        let random = StdRng::seed_from_u64(seed);
+        let cut_off = BTreeSet::new();
+        let late = Vec::new();
+        let news = BTreeMap::new();
+        let open = BTreeMap::new();
+        let tickets = BTreeMap::new();
         let mut world = World { random, now, server, machines, cut_off, fault_percent: 0, late, news, open, tickets };
         world.machines.values_mut().for_each(|machine| machine.restart(now));
         world.settle();
         World { fault_percent: 10, ..world }
     }
 
-    fn counter(&mut self, till: u32) -> &mut Counter {
+    fn counter(&mut self, till: u32) -> &mut TicketReplica {
         &mut self.machines.get_mut(&till).expect("it exists").state
     }
 
@@ -124,31 +122,33 @@ impl World {
         self.random.random_ratio(self.fault_percent, 100)
     }
 
-    fn ask<T: DeserializeOwned>(&mut self, till: u32, request: Request) -> Result<T, Refusal> {
+    fn ask<T: DeserializeOwned>(&mut self, till: u32, request: TicketRequest) -> Result<T, TicketError> {
         if self.is_unlucky() {
             self.late.push((till, request.clone()));
         }
         if self.cut_off.contains(&till) || self.is_unlucky() {
-            return Err(Refusal::NeedsServer);
+            return Err(TicketError::NeedsServer);
         }
-        let answer = self.server.state.answer(TillId(till), request, self.now);
-        if self.is_unlucky() { Err(Refusal::NeedsServer) } else { from_body(&answer).expect("readable") }
+        let answer = self.server.state.handle_request(TillId(till), request, self.now);
+        if self.is_unlucky() { Err(TicketError::NeedsServer) } else { from_body(&answer).expect("readable") }
     }
 
     /// Half of a round: the report, or its answer. Anything may happen between the two.
     fn sync(&mut self, till: u32) {
         let now = self.now;
         if let Some((reported, news)) = self.news.remove(&till) {
-            self.counter(till).heard(reported, news, now);
+            self.counter(till).on_sync_response(reported, news, now);
             let Some(hall) = self.counter(till).lacks_plan() else { return };
-            if let Ok((version, _, plan)) = self.ask::<(u64, usize, Plan)>(till, Request::Plan { hall, from: 0 }) {
+            if let Ok((version, _, plan)) =
+                self.ask::<(u64, usize, SeatingPlan)>(till, TicketRequest::Plan { hall, from: 0 })
+            {
                 self.counter(till).put_plan(hall, version, plan);
             }
             return;
         }
         let report = self.counter(till).report();
         let reported = report.facts.len();
-        if let Ok(news) = self.ask(till, Request::Sync(Box::new(report))) {
+        if let Ok(news) = self.ask(till, TicketRequest::Sync(Box::new(report))) {
             self.news.insert(till, (reported, news));
         }
     }
@@ -158,13 +158,13 @@ impl World {
         (0..16).flat_map(|_| TILLS.into_iter().chain(GATES)).for_each(|till| self.sync(till));
     }
 
-    fn want(&mut self, till: u32, receipt: ReceiptId, wanted: Wanted) -> bool {
+    fn want(&mut self, till: u32, receipt: ReceiptId, wanted: ReceiptTickets) -> bool {
         let declared = match self.counter(till).want(receipt, wanted) {
             Ok(Some(declared)) => declared,
             settled => return settled.is_ok(),
         };
         for is_last_try in [false, false, false, true] {
-            match self.ask(till, Request::Claim(Declared { is_last_try, ..declared.clone() })) {
+            match self.ask(till, TicketRequest::Claim(ReceiptNeeds { is_last_try, ..declared.clone() })) {
                 Ok(true) => {
                     self.counter(till).granted(receipt, declared.epoch);
                     return true;
@@ -184,17 +184,21 @@ impl World {
     fn cashier(&mut self, till: u32) {
         let (receipt, mut lines) =
             self.open.remove(&till).unwrap_or_else(|| (ReceiptId(Uuid::from_u128(self.random.random())), Vec::new()));
-        let (now, step) = (self.now, self.random.random_range(0..10));
+        let now = self.now;
+        let step = self.random.random_range(0..10);
         if step == 0 {
             lines.pop();
         }
-        let mut wanted =
-            Wanted { kept: lines.iter().map(|it| it.grant.id).collect(), is_paying: step >= 6, ..Wanted::default() };
+        let mut wanted = ReceiptTickets {
+            kept: lines.iter().map(|it| it.grant.id).collect(),
+            is_paying: step >= 6,
+            ..ReceiptTickets::default()
+        };
         match step {
-            1 => return self.counter(till).end(TillId(till), receipt, Ending::Cancelled, now),
+            1 => return self.counter(till).end(TillId(till), receipt, ReceiptEnding::Cancelled, now),
             2 => {
                 let booking = self
-                    .ask::<Vec<Booking>>(till, Request::Bookings(String::new()))
+                    .ask::<Vec<Booking>>(till, TicketRequest::Bookings(String::new()))
                     .ok()
                     .and_then(|mut found| found.pop());
                 wanted.booking = booking.as_ref().map(|booking| booking.number);
@@ -210,7 +214,7 @@ impl World {
                     .into_iter()
                     .choose(&mut self.random);
                 let order = match self.random.random_range(0..10) {
-                    0 => Order::Pass("Studio club".into()),
+                    0 => TicketOrder::Pass("Studio club".into()),
                     way => {
                         seats(SESSION, [own.filter(|_| way < 6).unwrap_or_else(|| self.random.random_range(0..SEATS))])
                     }
@@ -231,7 +235,7 @@ impl World {
         self.now += TimeDelta::minutes(11);
         (0..3).for_each(|_| self.background());
         let paid = lines.iter().map(|ticket| (ticket.grant.id, ticket.price)).collect();
-        self.counter(till).end(TillId(till), receipt, Ending::Sale(paid), now);
+        self.counter(till).end(TillId(till), receipt, ReceiptEnding::Sale(paid), now);
         while let Some(paper) = self.counter(till).view().paper {
             self.counter(till).printed();
             let rival =
@@ -246,16 +250,21 @@ impl World {
     fn refund(&mut self, till: u32) {
         let live = self.tickets.iter().filter(|(_, held)| !held.is_refunded).map(|(id, _)| *id);
         let Some(id) = live.choose(&mut self.random) else { return };
-        let (receipt, refunds) =
-            (ReceiptId(Uuid::from_u128(self.random.random())), BTreeMap::from([(id, Money::from_minor(1))]));
-        let is_granted = self.ask::<Vec<u32>>(till, Request::Quote(vec![id])).is_ok()
-            && self.want(till, receipt, Wanted { refunds: refunds.clone(), is_paying: true, ..Wanted::default() });
+        let receipt = ReceiptId(Uuid::from_u128(self.random.random()));
+        let refunds = BTreeMap::from([(id, Money::from_minor(1))]);
+        let is_granted = self.ask::<Vec<u32>>(till, TicketRequest::Quote(vec![id])).is_ok()
+            && self.want(
+                till,
+                receipt,
+                ReceiptTickets { refunds: refunds.clone(), is_paying: true, ..ReceiptTickets::default() },
+            );
         self.background();
-        let (is_paid, now) = (is_granted && self.random.random_ratio(4, 5), self.now);
+        let is_paid = is_granted && self.random.random_ratio(4, 5);
+        let now = self.now;
         self.counter(till).end(
             TillId(till),
             receipt,
-            if is_paid { Ending::Return(refunds) } else { Ending::Cancelled },
+            if is_paid { ReceiptEnding::Return(refunds) } else { ReceiptEnding::Cancelled },
             now,
         );
         let held = self.tickets.get_mut(&id).expect("sold");
@@ -265,9 +274,10 @@ impl World {
 
     fn usher(&mut self, gate: u32) {
         let Some(id) = self.tickets.keys().copied().choose(&mut self.random) else { return };
-        let (code, now) = (self.tickets[&id].paper.issue.code.clone(), self.now);
+        let code = self.tickets[&id].paper.issue.code.clone();
+        let now = self.now;
         let is_exit = self.tickets[&id].entries > self.tickets[&id].exits && self.random.random_ratio(1, 4);
-        let scan = Scan {
+        let scan = GateScan {
             nonce: Uuid::from_u128(self.random.random()),
             at: now.naive_local(),
             gate: format!("G{}", gate - FIRST_GATE + 1),
@@ -275,14 +285,14 @@ impl World {
         };
         let mut judged = self.counter(gate).judge(TillId(gate), &code, &scan, now);
         for _ in 0..3 {
-            let Judged::Elsewhere(_) = judged else { break };
-            match self.ask(gate, Request::Scan { code: code.clone(), scan: scan.clone() }) {
-                Ok(Verdict::HomeAway(_)) | Err(_) => (0..3).for_each(|_| self.any_sync(&GATES)),
+            let GateDecision::Elsewhere(_) = judged else { break };
+            match self.ask(gate, TicketRequest::Scan { code: code.clone(), scan: scan.clone() }) {
+                Ok(GateVerdict::HomeAway(_)) | Err(_) => (0..3).for_each(|_| self.any_sync(&GATES)),
                 Ok(verdict) => {
-                    if verdict.light() == Light::Green {
+                    if verdict.light() == GateLight::Green {
                         self.counter(gate).remember(&code, scan.clone(), now);
                     }
-                    judged = Judged::Here(verdict);
+                    judged = GateDecision::Here(verdict);
                 }
             }
         }
@@ -290,9 +300,9 @@ impl World {
         // A guest who asks to leave does leave, whatever the gate says.
         held.exits += u32::from(is_exit);
         match judged {
-            Judged::Here(Verdict::Admitted(_)) => held.entries += 1,
-            Judged::Elsewhere(verdict) => return assert_ne!(verdict.light(), Light::Green),
-            Judged::Here(_) => return,
+            GateDecision::Here(GateVerdict::Admitted(_)) => held.entries += 1,
+            GateDecision::Elsewhere(verdict) => return assert_ne!(verdict.light(), GateLight::Green),
+            GateDecision::Here(_) => return,
         }
         let visits = u32::from(held.paper.ticket.grant.visits);
         assert!(held.entries <= if visits == 0 { held.exits + 1 } else { visits }, "I-T7, I-T11");
@@ -301,26 +311,28 @@ impl World {
 
     /// Everything but a cashier's or an usher's step.
     fn background(&mut self) {
-        let (all, now) = ([&TILLS[..], &GATES].concat(), self.now);
-        let (any, till) = (*all.choose(&mut self.random).expect("some"), TillId(self.random.random_range(1..=3)));
+        let all = [&TILLS[..], &GATES].concat();
+        let now = self.now;
+        let any = *all.choose(&mut self.random).expect("some");
+        let till = TillId(self.random.random_range(1..=3));
         let some: BTreeSet<u32> = (0..2).map(|_| self.random.random_range(0..SEATS)).collect();
         let venue = &mut self.server.state;
         match self.random.random_range(0..40) {
-            0..3 => drop(venue.mark(SESSION, &some, &Mark::Allotted(till), "admin", now)),
+            0..3 => drop(venue.mark(SESSION, &some, &SeatMark::Allotted(till), "admin", now)),
             3..6 => {
                 venue.unmark(SESSION, &(0..SEATS).filter(|_| self.random.random_ratio(1, 6)).collect(), "admin", now)
             }
-            6 => drop(venue.mark(SESSION, &some, &Mark::Blocked, "admin", now)),
+            6 => drop(venue.mark(SESSION, &some, &SeatMark::Blocked, "admin", now)),
             7 => {
-                let wish = Wish {
+                let wish = BookingRequest {
                     visitor: None,
                     id: Uuid::from_u128(self.random.random()),
                     session: SESSION,
                     count: 2,
                     name: "Vera".into(),
-                    ..Wish::default()
+                    ..BookingRequest::default()
                 };
-                venue.book(wish, Channel::Till, now).ok();
+                venue.book(wish, BookingChannel::Till, now).ok();
             }
             8 => {
                 let before = (venue.map(SESSION), venue.holdings());
@@ -339,7 +351,7 @@ impl World {
             }
             15..20 if !self.late.is_empty() => {
                 let (till, request) = self.late.swap_remove(self.random.random_range(0..self.late.len()));
-                venue.answer(TillId(till), request, now);
+                venue.handle_request(TillId(till), request, now);
             }
             _ => self.sync(any),
         }
@@ -374,7 +386,7 @@ fn invariant_it1_to_it11_hold_through_lost_doubled_and_late_requests_cuts_and_re
         (world.fault_percent, world.cut_off) = (0, BTreeSet::new());
         for (till, (receipt, _)) in std::mem::take(&mut world.open) {
             let now = world.now;
-            world.counter(till).end(TillId(till), receipt, Ending::Cancelled, now);
+            world.counter(till).end(TillId(till), receipt, ReceiptEnding::Cancelled, now);
         }
         world.settle();
         std::mem::take(&mut world.late)
@@ -388,8 +400,8 @@ fn invariant_it1_to_it11_hold_through_lost_doubled_and_late_requests_cuts_and_re
             world.tickets.iter().map(|(id, it)| (*id, (&it.paper.issue, it.is_refunded))).collect(),
             "I-T4"
         );
-        let (map, live) =
-            (venue.map(SESSION).expect("the session"), world.tickets.values().filter(|it| !it.is_refunded));
+        let map = venue.map(SESSION).expect("the session");
+        let live = world.tickets.values().filter(|it| !it.is_refunded);
         assert_eq!(map.count(SeatState::Sold), live.filter_map(|it| it.paper.ticket.place()).count());
         assert_eq!(map.count(SeatState::Held) + map.count(SeatState::Paying), 0);
         for held in world.tickets.values() {
@@ -402,16 +414,17 @@ fn invariant_it1_to_it11_hold_through_lost_doubled_and_late_requests_cuts_and_re
 #[test]
 fn an_allotment_that_was_under_way_during_a_sale_does_not_bring_the_seat_back() {
     let mut world = World { fault_percent: 0, ..World::new(1) };
-    let (now, receipt) = (world.now, ReceiptId(Uuid::nil()));
-    world.server.state.mark(SESSION, &[0].into(), &Mark::Allotted(TillId(1)), "admin", now).expect("free");
+    let now = world.now;
+    let receipt = ReceiptId(Uuid::nil());
+    world.server.state.mark(SESSION, &[0].into(), &SeatMark::Allotted(TillId(1)), "admin", now).expect("free");
     world.settle();
-    world.server.state.mark(SESSION, &[1].into(), &Mark::Allotted(TillId(1)), "admin", now).expect("free");
+    world.server.state.mark(SESSION, &[1].into(), &SeatMark::Allotted(TillId(1)), "admin", now).expect("free");
     world.sync(1);
     assert!(world.news[&1].1.allotment.is_some());
     let added = world.counter(1).price(receipt, &seats(SESSION, [0]), now).expect("a price");
     let paid = [(added[0].grant.id, added[0].price)].into();
-    assert!(world.want(1, receipt, Wanted { added, is_paying: true, ..Wanted::default() }));
-    world.counter(1).end(TillId(1), receipt, Ending::Sale(paid), now);
+    assert!(world.want(1, receipt, ReceiptTickets { added, is_paying: true, ..ReceiptTickets::default() }));
+    world.counter(1).end(TillId(1), receipt, ReceiptEnding::Sale(paid), now);
     world.sync(1);
     assert_eq!(world.counter(1).view().allotted[&SESSION], [1].into());
 }

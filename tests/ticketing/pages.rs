@@ -1,14 +1,14 @@
 //! The pages and the interface, from an empty store to a reservation that is paid at a till.
 
 use domain::ids::{OperatorNumber, TillId};
-use messages::v1::catalogue::Role;
-use program::settings::Sections;
+use messages::v1::catalogue::OperatorRole;
+use program::settings::ConfigSections;
 use reqwest::{Client, Method, StatusCode};
 use runtime::clock::Clock;
 use serde_json::{Value, json};
 use tickets::seats::SeatState::{Blocked, Free, Quota, Reserved};
-use tickets::setup::Setup;
-use tickets::ticket::Order;
+use tickets::setup::VenueSetup;
+use tickets::ticket::TicketOrder;
 
 use super::house::*;
 use crate::catering::browser::Browser;
@@ -132,16 +132,17 @@ fn a_manager_draws_a_hall_prices_it_and_plans_two_weeks() {
 #[test]
 fn a_web_site_and_an_agent_reserve_within_their_shares_and_the_till_takes_the_money() {
     in_system(async {
-        let agents = tickets::tree::Settings { agents: [("Tours".to_owned(), TOKEN.to_owned())].into() };
+        let agents = tickets::tree::TicketSettings { agents: [("Tours".to_owned(), TOKEN.to_owned())].into() };
         let house = House::open_with(
             1,
             0,
             Clock::by_hand("2026-06-01T12:00:00+03:00".parse().expect("a time")),
-            Sections::default().with(agents),
+            ConfigSections::default().with(agents),
         )
         .await;
-        house.set_up(Setup { public_percent: 3, ..setup(0) }).await;
-        let (session, admin) = (house.session(RED).await, Visitor::admin_of(&house.chain, &house.store).await);
+        house.set_up(VenueSetup { public_percent: 3, ..setup(0) }).await;
+        let session = house.session(RED).await;
+        let admin = Visitor::admin_of(&house.chain, &house.store).await;
         admin
             .post("/sessions/1", &[("do", "keep"), ("seats", "0,1,2,3"), ("for", "agent:Tours")])
             .await
@@ -182,7 +183,7 @@ fn a_web_site_and_an_agent_reserve_within_their_shares_and_the_till_takes_the_mo
         );
         assert_eq!(house.count(session, Quota).await, 4);
         assert_eq!(
-            house.sell(1, Order::Booking(booking["number"].as_u64().expect("a number") as u32)).await.0.total,
+            house.sell(1, TicketOrder::Booking(booking["number"].as_u64().expect("a number") as u32)).await.0.total,
             money("1800")
         );
         house.agree().await;
@@ -202,7 +203,8 @@ fn a_customer_chooses_seats_by_keyboard_and_an_usher_admits_them() {
         let mut gates = setup(2);
         gates.gates[1].admits = vec!["Blue".into()];
         house.set_up(gates).await;
-        let (session, admin) = (house.session(RED).await, Visitor::admin_of(&house.chain, &house.store).await);
+        let session = house.session(RED).await;
+        let admin = Visitor::admin_of(&house.chain, &house.store).await;
         let browser = Browser::open(house.folder.path()).await;
         browser.go(&format!("{}/book/{session}", admin.at)).await;
         house.sell(1, seats(session, [1])).await;
@@ -214,11 +216,11 @@ fn a_customer_chooses_seats_by_keyboard_and_an_usher_admits_them() {
         browser.holds("document.querySelector('[name=seats]').value == '21,22'").await;
         browser.key_in("[name=name]", "Vera <K>\n").await;
         browser.holds("document.querySelector('h1').textContent == 'Reservation 1001' && document.body.textContent.includes('Vera <K>')").await;
-        let (_, codes) = house.sell(1, Order::Booking(1_001)).await;
+        let (_, codes) = house.sell(1, TicketOrder::Booking(1_001)).await;
         house.agree().await;
 
         // The home gate gives the first ticket up beforehand, so that a busy machine does not turn it amber.
-        assert_eq!(house.scan(FIRST_GATE + 1, &codes[0], true).await, tickets::admission::Verdict::NotInside);
+        assert_eq!(house.scan(FIRST_GATE + 1, &codes[0], true).await, tickets::admission::GateVerdict::NotInside);
         house.link(FIRST_GATE, false).await;
         browser.go(&format!("{}/gate", admin.at)).await;
         browser.key_in("[name=name]", "admin").await;
@@ -246,12 +248,13 @@ fn a_customer_chooses_seats_by_keyboard_and_an_usher_admits_them() {
 fn an_usher_has_a_camera_and_is_the_second_person_of_a_write_off_and_nothing_more() {
     in_system(async {
         let house = House::open(1, 0).await;
-        let (session, admin) = (house.session(RED).await, Visitor::admin_of(&house.chain, &house.store).await);
+        let session = house.session(RED).await;
+        let admin = Visitor::admin_of(&house.chain, &house.store).await;
         let code = house.sell(1, seats(session, [0])).await.1.remove(0);
         house.allot(1, session, 1..4).await;
         house
             .chain
-            .put_operator(OperatorNumber("7".into()), "Anna".into(), "7777".into(), Role::Cashier, None)
+            .put_operator(OperatorNumber("7".into()), "Anna".into(), "7777".into(), OperatorRole::Cashier, None)
             .await
             .expect("an operator");
         house.chain.settle_catalogue(&house.store, TillId(1), PATIENCE).await.expect("the staff list arrives");
@@ -265,7 +268,8 @@ fn an_usher_has_a_camera_and_is_the_second_person_of_a_write_off_and_nothing_mor
         // Grey on grey, at a slant.
         let qr = qrcode::QrCode::new(&code).expect("it fits");
         let pixel = |at: usize| {
-            let (x, y) = ((at % 480) as f64 - 240.0, (at / 480) as f64 - 240.0);
+            let x = (at % 480) as f64 - 240.0;
+            let y = (at / 480) as f64 - 240.0;
             let [x, y] = [0.95 * x - 0.3 * y, 0.3 * x + 0.95 * y]
                 .map(|it| (it / 6.0 + qr.width() as f64 / 2.0).floor() as isize as usize);
             if x.max(y) < qr.width() && qr[(x, y)] == qrcode::Color::Dark { 70_u8 } else { 180 }

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use reqwest::Method;
 use serde_json::{Value, json};
-use tickets::best::{Best, best};
-use tickets::plan::Standing;
+use tickets::best::{BestSeats, best};
+use tickets::plan::StandingZone;
 use tickets::seats::SeatState::Sold;
 
 use super::house::*;
@@ -34,8 +34,8 @@ async fn import(admin: &Visitor, file: impl Into<reqwest::Body>) -> Result<Strin
 fn service_s27_the_best_four_leave_nobody_alone_unless_there_is_no_other_way() {
     in_system(async {
         let house = House::open(1, 0).await;
-        let standing = vec![Standing { zone: "Floor".into(), places: 5 }];
-        let hall = house.add_hall(tickets::plan::Design { standing, ..block("Row", 1, 20) }).await;
+        let standing = vec![StandingZone { zone: "Floor".into(), places: 5 }];
+        let hall = house.add_hall(tickets::plan::HallDesign { standing, ..block("Row", 1, 20) }).await;
         let session = house.session(hall).await;
         house.sell(1, seats(session, [0, 1, 7, 8, 9, 10, 19])).await;
         house.agree().await;
@@ -50,7 +50,7 @@ fn service_s27_the_best_four_leave_nobody_alone_unless_there_is_no_other_way() {
                 |_| true,
             )
         };
-        let found = |seats: std::ops::Range<u32>, leaves_one| Some(Best { seats: seats.collect(), leaves_one });
+        let found = |seats: std::ops::Range<u32>, leaves_one| Some(BestSeats { seats: seats.collect(), leaves_one });
         assert_eq!(four(&[], 4), found(11..15, false));
         assert_eq!(four(&[11, 12], 4), found(13..17, false));
         assert_eq!(four(&[11, 12, 13, 14], 4), found(15..19, false), "not the nearer four of five");
@@ -83,7 +83,8 @@ fn service_s28_a_plan_is_imported_again_but_never_without_a_sold_seat() {
         rows.remove(0);
         rows.reverse();
         import(&admin, plan.to_string()).await.expect("nothing is sold in the first row");
-        let (map, shorter) = (house.map(session).await, hall().await.1);
+        let map = house.map(session).await;
+        let shorter = hall().await.1;
         assert_eq!(
             (map.state(57), map.state(0), shorter.plan.name_of(57), shorter.plan.capacity()),
             (Some(Sold), None, "2-43".into(), 1_950)
@@ -102,7 +103,8 @@ fn service_s29_what_the_editor_really_writes_imports_with_warnings() {
     in_system(async {
         let house = House::open(0, 0).await;
         let admin = Visitor::admin_of(&house.chain, &house.store).await;
-        let (mut plan, category) = (plan_file("<b>Court</b>", 3), "8b91a7bf-0000-48bc-a83b-6cffc6b99548");
+        let mut plan = plan_file("<b>Court</b>", 3);
+        let category = "8b91a7bf-0000-48bc-a83b-6cffc6b99548";
         plan["categories"].as_array_mut().expect("a list").push(json!({ "name": category, "color": "\"><script>" }));
         plan["zones"][0]["areas"] = json!([
             { "shape": "circle", "position": { "x": 5, "y": 5 }, "circle": { "radius": 137.842 }, "text": { "text": "<Stage>", "position": { "x": 0, "y": 0 } } },

@@ -5,12 +5,12 @@ use domain::quantity::Quantity;
 use domain::tender::TenderKind::{Card, Cash};
 use domain::vat::VatRate;
 use messages::v1::till::{DiscountBy, ReturnLine, TillCommand};
-use tickets::admission::Verdict;
-use tickets::reports::Report;
+use tickets::admission::GateVerdict;
+use tickets::reports::TicketReport;
 use tickets::seats::SeatState::Sold;
-use tickets::setup::{Season, Setup};
-use tickets::ticket::{Order, read_key};
-use tickets::wire::Request;
+use tickets::setup::{Season, VenueSetup};
+use tickets::ticket::{TicketOrder, read_key};
+use tickets::wire::TicketRequest;
 
 use super::house::*;
 use crate::sandbox::in_system;
@@ -38,16 +38,16 @@ fn service_s30_refunds_follow_the_calendar_and_illness_gets_all() {
         }
         let sale = last.expect("a sale");
         let ticket = sale.lines[0].ticket.as_deref().and_then(read_key).expect("a ticket");
-        house.office(2).ask::<()>(&Request::Excuse { ticket, by: "Olga".into() }).await.expect("excused");
+        house.office(2).ask::<()>(&TicketRequest::Excuse { ticket, by: "Olga".into() }).await.expect("excused");
         assert_eq!(house.refund(2, &sale, 1).await, Ok(money("2500")));
         assert!(house.refund(1, &sale, 1).await.is_err(), "once only");
         house.agree().await;
-        let tariff = &house.report(Report::Tariff).await[0];
+        let tariff = &house.report(TicketReport::Tariff).await[0];
         assert_eq!(
             (&tariff["sales"], &tariff["refunds"], &tariff["net"]),
             (&"17500.00".into(), &"11500.00".into(), &"6000.00".into())
         );
-        let export = house.report(Report::BoxOffice).await;
+        let export = house.report(TicketReport::BoxOffice).await;
         assert_eq!(Vec::from_iter(export.iter().map(|row| row["what"] == "sale")), [[true; 7], [false; 7]].concat());
         house.chain.settle(crate::catering::cafe::PATIENCE).await.expect("all arrives");
         let by = [("by".to_owned(), "store".into())].into();
@@ -66,9 +66,9 @@ fn service_s30_the_money_leaves_only_after_the_gate_has_given_the_ticket_up() {
         house.agree().await;
         assert_eq!(house.refund(1, &sale, 1).await, Ok(money("450")));
         house.link(FIRST_GATE, false).await;
-        assert_eq!(house.office(FIRST_GATE).scan(&codes[0], false).await, Verdict::Refunded);
+        assert_eq!(house.office(FIRST_GATE).scan(&codes[0], false).await, GateVerdict::Refunded);
 
-        assert_eq!(house.office(FIRST_GATE).scan(&codes[1], false).await, Verdict::Admitted(None));
+        assert_eq!(house.office(FIRST_GATE).scan(&codes[1], false).await, GateVerdict::Admitted(None));
         assert_eq!(house.refund(1, &sale, 2).await, Err("tickets_gate_away".into()));
         house.key(1, TillCommand::Cancel).await.expect("no money has moved");
         house.link(FIRST_GATE, true).await;
@@ -98,9 +98,9 @@ fn an_exchange_frees_the_old_seat_and_takes_the_difference() {
         let gate = house.office(FIRST_GATE);
         assert_eq!(
             [gate.scan(&old[0], false).await, gate.scan(&new[0], false).await],
-            [Verdict::Refunded, Verdict::Admitted(None)]
+            [GateVerdict::Refunded, GateVerdict::Admitted(None)]
         );
-        assert_eq!(house.report(Report::Session).await[0]["net"], "700.00");
+        assert_eq!(house.report(TicketReport::Session).await[0]["net"], "700.00");
         assert_eq!(house.chain.next_sequence(&house.store, TillId(1)).await.expect("a number"), 4);
         house.close().await;
     });
@@ -117,11 +117,14 @@ fn service_s31_a_season_takes_its_seat_in_all_sessions_and_a_cancelled_one_refun
             zone: String::new(),
         };
         house
-            .set_up(Setup { seasons: vec![season("Ten", &["10 A"]), season("Mixed", &["3 A", "2 B"])], ..setup(0) })
+            .set_up(VenueSetup {
+                seasons: vec![season("Ten", &["10 A"]), season("Mixed", &["3 A", "2 B"])],
+                ..setup(0)
+            })
             .await;
         let a = house.plan(THEATRE, "A", (1..=10).map(|day| day * DAY)).await;
         let b = house.plan(THEATRE, "B", (11..=13).map(|day| day * DAY)).await;
-        let order = |name: &str, sessions: &[&[u32]], seat| Order::Season {
+        let order = |name: &str, sessions: &[&[u32]], seat| TicketOrder::Season {
             name: name.to_owned(),
             sessions: sessions.concat(),
             seats: vec![seat],

@@ -6,9 +6,9 @@ use domain::ids::TillId;
 use migrations::database::Database;
 use sea_orm::ConnectionTrait;
 use store_node::nodes;
-use tickets::reports::Report;
+use tickets::reports::TicketReport;
 use tickets::seats::SeatState::Allotted;
-use tickets::wire::Request;
+use tickets::wire::TicketRequest;
 
 use super::house::*;
 use crate::catering::cafe::until;
@@ -50,7 +50,8 @@ async fn back_up(database: Database, folder: PathBuf) -> impl AsyncFnOnce() {
 fn a_restored_server_learns_the_later_sales_again_and_a_restored_till_gives_its_seats_up() {
     in_system(async {
         let mut house = House::open(2, 0).await;
-        let (session, data) = (house.session(RED).await, house.folder.path().to_owned());
+        let session = house.session(RED).await;
+        let data = house.folder.path().to_owned();
         house.allot(2, session, 10..13).await;
         let server = back_up(house.server().database, nodes::store_folder(&data, &house.store)).await;
         let database = house.chain.till(&house.store, TillId(2)).expect("it runs").tickets.clone().expect("it has one");
@@ -60,13 +61,13 @@ fn a_restored_server_learns_the_later_sales_again_and_a_restored_till_gives_its_
         house.refund(1, &sale, 2).await.expect("refunded");
         house.sell(2, seats(session, [10])).await;
         house.agree().await;
-        let before = (house.map(session).await, house.report(Report::Till).await);
+        let before = (house.map(session).await, house.report(TicketReport::Till).await);
 
         house.chain.kill_store(&house.store).await.expect("it dies");
         server().await;
         house.chain.crash_store(&house.store).await.expect("it comes back");
         until("the sales are back", async || (house.map(session).await == before.0).then_some(())).await;
-        assert_eq!(house.report(Report::Till).await, before.1);
+        assert_eq!(house.report(TicketReport::Till).await, before.1);
 
         house.chain.till(&house.store, TillId(2)).expect("it runs").node.shutdown().await;
         till().await;
@@ -97,7 +98,7 @@ fn a_restored_till_sells_nothing_before_the_server_has_told_it_what_it_sold() {
         restore().await;
         // Its first report finds no line, so the cashier is quicker than its next.
         house.crash_alone(1).await;
-        until("the link", async || house.office(1).ask::<Vec<u32>>(&Request::Quote(Vec::new())).await.ok()).await;
+        until("the link", async || house.office(1).ask::<Vec<u32>>(&TicketRequest::Quote(Vec::new())).await.ok()).await;
         assert_eq!(house.add(1, seats(session, [10])).await, Err("tickets_seat_taken".into()));
         let code = house.sell(1, seats(session, [20])).await.1.remove(0);
         house.agree().await;
@@ -115,7 +116,8 @@ fn a_session_is_forgotten_after_fifteen_days_and_stays_in_the_reports() {
         house.agree().await;
         for (days, kept) in [(14, 1), (2, 0)] {
             house.pass(days * 24 * 60).await;
-            let (database, now) = (house.server().database, house.chain.clock().now());
+            let database = house.server().database;
+            let now = house.chain.clock().now();
             let stored: tickets::venue::Venue = tickets::writer::load(&database, now).await.expect("it is read");
             assert_eq!((stored.sessions().count(), stored.tickets().count()), (kept, kept));
             assert_eq!(
@@ -123,7 +125,7 @@ fn a_session_is_forgotten_after_fifteen_days_and_stays_in_the_reports() {
                 3 * kept
             );
         }
-        assert_eq!(house.report(Report::Session).await[0]["net"], "450.00");
+        assert_eq!(house.report(TicketReport::Session).await[0]["net"], "450.00");
         house.close().await;
     });
 }

@@ -13,7 +13,7 @@ use rand::rngs::StdRng;
 use rand::seq::IteratorRandom;
 use rand::{RngExt, SeedableRng};
 use tickets::programme::SessionId;
-use tickets::reports::Report;
+use tickets::reports::TicketReport;
 use tickets::seats::SeatState;
 use tokio::time::{Instant, sleep};
 
@@ -39,7 +39,10 @@ pub(crate) async fn sell_out(
     house.line.set(faults, seed);
     let tills: Vec<_> =
         (1..=TILLS).map(|till| house.chain.till(&house.store, TillId(till)).expect("it runs").clone()).collect();
-    let (sold, refused, takings, began) = (Cell::new(0), Cell::new(0), Cell::new(Money::ZERO), Instant::now());
+    let sold = Cell::new(0);
+    let refused = Cell::new(0);
+    let takings = Cell::new(Money::ZERO);
+    let began = Instant::now();
     let last_sale = Cell::new(began);
     let selling = join_all(tills.iter().map(async |till| {
         let office = till.office.as_ref().expect("it has an office");
@@ -97,7 +100,7 @@ pub(crate) async fn sell_out(
     let mut numbers = BTreeMap::<TillId, BTreeSet<u64>>::new();
     tickets.iter().for_each(|it| assert!(numbers.entry(it.issue.till).or_default().insert(it.issue.number)));
     assert!(numbers.values().all(|of_till| of_till.last() == Some(&(of_till.len() as u64))), "I-T6");
-    let report = house.report(Report::Session).await;
+    let report = house.report(TicketReport::Session).await;
     let row = report.iter().find(|row| row["hall"] == format!("Arena {kills}")).expect("the session is reported");
     assert_eq!((&row["sold"], &row["net"]), (&capacity.into(), &takings.get().to_string().into()));
     assert_eq!(house.incidents().await, [""; 0]);

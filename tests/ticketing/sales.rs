@@ -6,14 +6,14 @@ use domain::ids::TillId;
 use domain::money::Money;
 use domain::tender::TenderKind::{Card, Cash};
 use messages::v1::till::TillCommand;
-use store_node::chain::accounts::NewCustomer;
-use tickets::admission::Verdict;
-use tickets::refusal::Refusal;
-use tickets::reports::Report;
+use store_node::chain::accounts::ScriptCustomer;
+use tickets::admission::GateVerdict;
+use tickets::reports::TicketReport;
 use tickets::seats::SeatState::{Allotted, Free, Held, Paying, Reserved, Sold};
-use tickets::ticket::Order;
-use tickets::venue::bookings::{Booking, Wish};
-use tickets::wire::Request;
+use tickets::ticket::TicketOrder;
+use tickets::ticket_error::TicketError;
+use tickets::venue::bookings::{Booking, BookingRequest};
+use tickets::wire::TicketRequest;
 
 use super::house::*;
 use super::rush::{BAD_LINE, TILLS, sell_out};
@@ -88,16 +88,16 @@ fn service_s24_a_till_that_was_written_off_brings_conflicts_when_it_comes_back()
         let (late, codes) = house.sell(1, seats(session, [0, 1])).await;
         let write_off =
             async |by: &'static str| house.venue(move |venue, now| venue.write_off(TillId(1), by, now)).await;
-        assert_eq!(write_off("Anna").await, Err(Refusal::NeedsOther));
+        assert_eq!(write_off("Anna").await, Err(TicketError::NeedsOther));
         house.venue(|venue, _| venue.ask_write_off(TillId(1), Some("admin".to_owned()))).await;
-        assert_eq!((write_off("admin").await, write_off("Anna").await), (Err(Refusal::NeedsOther), Ok(())));
+        assert_eq!((write_off("admin").await, write_off("Anna").await), (Err(TicketError::NeedsOther), Ok(())));
         assert_eq!(house.count(session, Allotted).await, 0);
         let (_, rightful) = house.sell(2, seats(session, [0])).await;
 
         house.link(1, true).await;
         house.agree().await;
         assert_eq!(house.incidents().await, ["written_off", "sold_twice", "sold_late"]);
-        assert_eq!(house.report(Report::Incidents).await[2]["who"], "admin, Anna");
+        assert_eq!(house.report(TicketReport::Incidents).await[2]["who"], "admin, Anna");
         assert_eq!(house.count(session, Sold).await, 2);
         house.sees(1, "no allotment", |view| view.allotted.values().all(BTreeSet::is_empty)).await;
         assert_eq!(house.refund(1, &late, 1).await, Ok(money("450")));
@@ -107,7 +107,7 @@ fn service_s24_a_till_that_was_written_off_brings_conflicts_when_it_comes_back()
             gate.scan(&codes[1], false).await,
             gate.scan(&rightful[0], false).await,
         ];
-        assert_eq!(verdicts, [Verdict::Refunded, Verdict::Admitted(None), Verdict::Admitted(None)]);
+        assert_eq!(verdicts, [GateVerdict::Refunded, GateVerdict::Admitted(None), GateVerdict::Admitted(None)]);
         house.agree().await;
         assert_eq!(house.count(session, Sold).await, 2, "the refund frees nothing of the rightful ticket");
         house.close().await;
@@ -162,7 +162,7 @@ fn service_s26_a_sale_whose_answers_are_lost_is_one_ticket() {
             .venue(|venue, _| venue.tickets().map(|it| (it.issue.number, it.issue.code.clone())).collect::<Vec<_>>())
             .await;
         assert_eq!(tickets, [(1, code)]);
-        assert_eq!(house.report(Report::BoxOffice).await.len(), 1);
+        assert_eq!(house.report(TicketReport::BoxOffice).await.len(), 1);
         house.close().await;
     });
 }
@@ -175,11 +175,11 @@ fn service_s36_tickets_popcorn_and_points_close_once_after_the_fiscal_device_fai
     in_system(async {
         let mut house = House::open(1, 0).await;
         house.chain.put_till_settings("loyalty".to_owned(), None, LOYALTY.to_owned()).await.expect("a programme");
-        let customer = NewCustomer {
+        let customer = ScriptCustomer {
             card: "7000000001".into(),
             name: "Vera".into(),
             points: Some(money("500")),
-            ..NewCustomer::default()
+            ..ScriptCustomer::default()
         };
         house.chain.open_customer(customer).await.expect("an answer").expect("a customer");
         house
@@ -206,7 +206,7 @@ fn service_s36_tickets_popcorn_and_points_close_once_after_the_fiscal_device_fai
         house.chain.settle(crate::catering::cafe::PATIENCE).await.expect("all arrives");
         assert_eq!((receipt.sequence, receipt.total, house.count(session, Sold).await), (1, money("1130"), 2));
         let tickets: Money = receipt.lines[..2].iter().map(|line| line.amount).sum();
-        assert_eq!((tickets, &house.report(Report::Till).await[0]["net"]), (money("813.60"), &"813.60".into()));
+        assert_eq!((tickets, &house.report(TicketReport::Till).await[0]["net"]), (money("813.60"), &"813.60".into()));
         let accounts = house.chain.customer_accounts("7000000001").await.expect("an answer").expect("accounts");
         assert!(accounts.to_string().contains("380.00"), "{accounts}");
         house.close().await;
@@ -249,24 +249,24 @@ fn a_group_reserves_at_one_till_and_pays_at_another_and_what_is_not_paid_is_rele
     in_system(async {
         let house = House::open(2, 0).await;
         let session = house.session(RED).await;
-        let wish = |id: u128, count| Wish {
+        let wish = |id: u128, count| BookingRequest {
             visitor: None,
             id: uuid::Uuid::from_u128(id),
             session,
             count,
             tariff: "Group".into(),
             name: "School 5".into(),
-            ..Wish::default()
+            ..BookingRequest::default()
         };
-        let book = async |wish| house.office(1).ask::<Booking>(&Request::Book(wish)).await;
-        assert_eq!(book(wish(1, 9)).await, Err(Refusal::TooFew("Group".into(), 10)));
+        let book = async |wish| house.office(1).ask::<Booking>(&TicketRequest::Book(wish)).await;
+        assert_eq!(book(wish(1, 9)).await, Err(TicketError::TooFew("Group".into(), 10)));
         let booking = book(wish(1, 11)).await.expect("reserved");
         assert_eq!(book(wish(1, 11)).await.as_ref(), Ok(&booking));
         let first = booking.tickets[0].grant.seat;
         assert_eq!(house.add(2, seats(session, [first])).await, Err("tickets_seat_taken".into()));
 
-        assert_eq!(house.add(2, Order::Booking(booking.number)).await, Ok(money("3300")));
-        assert_eq!(house.add(1, Order::Booking(booking.number)).await, Err("tickets_seat_taken".into()));
+        assert_eq!(house.add(2, TicketOrder::Booking(booking.number)).await, Ok(money("3300")));
+        assert_eq!(house.add(1, TicketOrder::Booking(booking.number)).await, Err("tickets_seat_taken".into()));
         for line in [1, 2] {
             house.key(2, TillCommand::VoidLine { line, quantity: None }).await.expect("voided");
         }
@@ -274,7 +274,7 @@ fn a_group_reserves_at_one_till_and_pays_at_another_and_what_is_not_paid_is_rele
         house.key(2, TillCommand::Cancel).await.expect("cancelled");
         house.agree().await;
         assert_eq!(house.count(session, Reserved).await, 11);
-        house.add(2, Order::Booking(booking.number)).await.expect("still reserved");
+        house.add(2, TicketOrder::Booking(booking.number)).await.expect("still reserved");
         house.key(2, TillCommand::VoidLine { line: 1, quantity: None }).await.expect("voided");
         house.pay(2, Cash, money("3000")).await.expect("paid");
         house.agree().await;

@@ -191,7 +191,7 @@ fn keys_of(value: &Value, keys: &mut BTreeSet<String>) {
 fn every_setting_is_in_a_deployed_file_and_back() {
     let mut settings = settings_of("store-node");
     settings.extend(settings_of("hq-node"));
-    settings.extend(settings_of("actors/link"));
+    settings.extend(settings_of("actors/core/link"));
     let mut findings = Vec::new();
     let mut seen = BTreeSet::new();
     let deployed = |path: &&std::path::PathBuf| {

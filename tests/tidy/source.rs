@@ -123,10 +123,13 @@ enum Inside {
 /// The text twice, with the same lines: once only its code, once only its comments.
 fn split(text: &str) -> (String, String) {
     let chars: Vec<char> = text.chars().collect();
-    let (mut code, mut comment) = (String::new(), String::new());
-    let (mut state, mut at) = (Inside::Code, 0);
+    let mut code = String::new();
+    let mut comment = String::new();
+    let mut state = Inside::Code;
+    let mut at = 0;
     while at < chars.len() {
-        let (c, next) = (chars[at], chars.get(at + 1).copied());
+        let c = chars[at];
+        let next = chars.get(at + 1).copied();
         let mut width = 1;
         if c == '\n' {
             if state == Inside::LineComment {

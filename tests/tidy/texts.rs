@@ -4,21 +4,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use super::manifests::manifests;
 use super::none;
 use super::source::root;
 
 const LANGUAGES: [&str; 3] = ["en", "ru", "uk"];
-const KIT: &str = "actors/web";
+const KIT: &str = "actors/core/web";
 
 /// Texts by name, with the arguments that each takes.
 type Texts = BTreeMap<String, BTreeSet<String>>;
 
 fn crates_with_texts() -> Vec<String> {
-    let actors = fs::read_dir(root().join("actors"))
-        .expect("a folder")
-        .map(|entry| format!("actors/{}", entry.expect("an entry").file_name().to_string_lossy()));
-    actors
-        .chain(["store-node", "tests/example"].map(str::to_owned))
+    manifests()
+        .into_iter()
+        .map(|manifest| manifest.folder)
         .filter(|folder| root().join(folder).join("locales").is_dir())
         .collect()
 }
@@ -97,11 +96,9 @@ fn every_text_that_is_named_is_written() {
         for file in files {
             let text = fs::read_to_string(&file).expect("a source");
             let before_tests = text.split("#[cfg(test)]").next().unwrap_or_default();
-            for call in [".say(\"", ".with(\"", ".say_with(\""] {
-                for (name, after) in before_tests.split(call).skip(1).filter_map(|rest| rest.split_once('"')) {
-                    // `with` with one argument is the value of a field, not a text.
-                    let is_text = call == ".say(\"" || after.starts_with(',');
-                    if is_text && !own.contains(name) && !of_kit.contains(name) {
+            for call in [".tr(\"", ".tr_with(\""] {
+                for (name, _) in before_tests.split(call).skip(1).filter_map(|rest| rest.split_once('"')) {
+                    if !own.contains(name) && !of_kit.contains(name) {
                         findings.push(format!("{}: nobody has written the text \"{name}\"", file.display()));
                     }
                 }
@@ -113,17 +110,19 @@ fn every_text_that_is_named_is_written() {
 
 /// The feature that shows the mistakes of a file of `domain`.
 fn shown_by(file: &Path) -> &'static str {
-    let is_in = |name: &str| file.with_extension("").starts_with(root().join("actors/domain/src").join(name));
+    let is_in = |name: &str| file.with_extension("").starts_with(root().join("actors/core/domain/src").join(name));
     let owners = [("promotion", "actors/promotions"), ("prices", "actors/promotions"), ("stock", "actors/stock")];
     owners.into_iter().find(|(name, _)| is_in(name)).map_or("actors/dataserver", |(_, feature)| feature)
 }
 
 #[test]
 fn every_mistake_has_a_text() {
-    let (mut findings, of_kit) = (Vec::new(), known(KIT));
+    let mut findings = Vec::new();
+    let of_kit = known(KIT);
     for feature in ["actors/dataserver", "actors/promotions", "actors/receipts", "actors/stock"] {
-        let (mut files, own) = (Vec::new(), known(feature));
-        sources_below(&root().join("actors/domain/src"), &mut files);
+        let mut files = Vec::new();
+        let own = known(feature);
+        sources_below(&root().join("actors/core/domain/src"), &mut files);
         files.retain(|file| shown_by(file) == feature);
         sources_below(&root().join(feature).join("src"), &mut files);
         let sources = files.iter().map(fs::read_to_string).collect::<Result<String, _>>().expect("sources");

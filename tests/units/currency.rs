@@ -39,7 +39,8 @@ fn wallets_follow_the_currency_of_the_business_and_take_no_other() {
         let mut shop = Shop::open().await;
         let office = shop.chain().hq().expect("it runs").database().clone();
         access::sign_in::put(&office, "webshop", Role::Shop, PASSWORD).await.expect("a caller");
-        let (admin, webshop) = (shop.visitor("admin").await, shop.visitor("webshop").await);
+        let admin = shop.visitor("admin").await;
+        let webshop = shop.visitor("webshop").await;
         let anna = [("name", "Anna"), ("phone", "+1 212 555 0123"), ("prepaid", "true")];
         admin.post("/accounts", &anna).await.expect("a customer");
         let customer = async || -> Value {

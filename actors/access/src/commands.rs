@@ -5,18 +5,18 @@ mod users;
 use std::process::ExitCode;
 
 use clap::Subcommand;
-use program::commands::Run;
+use program::commands::RunCommand;
 
 #[derive(Debug, Subcommand)]
-pub enum Command {
+pub enum AccessCommand {
     /// Manage who may sign in to the pages.
     #[command(subcommand)]
-    User(users::What),
+    User(users::UserCommand),
 }
 
-impl Run for Command {
+impl RunCommand for AccessCommand {
     async fn run(self) -> anyhow::Result<ExitCode> {
-        let Command::User(what) = self;
+        let AccessCommand::User(what) = self;
         users::run(what).await.map(|()| ExitCode::SUCCESS)
     }
 }

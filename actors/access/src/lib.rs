@@ -20,16 +20,16 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use link::requests::Question;
-use program::feature::{Grown, Host};
-use program::recovery::Recovery;
-use runtime::chore::Chore;
+use program::feature::{NodeContext, Registration};
+use program::recovery::FeatureRecovery;
+use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::Strategy;
 
-use office_users::{OfficeUsers, SYNC_EVERY, UserOffers};
+use office_users::{OfficeUsers, SYNC_INTERVAL, UserOffers};
 pub use pages::{office_users_of, trust_pages};
 
-pub const RECOVERY: Recovery = Recovery {
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "users",
     comes_back: &["changed-users"],
     jumps: &[],
@@ -39,33 +39,42 @@ pub const RECOVERY: Recovery = Recovery {
 
 /// Three years.
 const CHANGES_KEPT_MS: i64 = 1_096 * 86_400_000;
-const PRUNE_EVERY: Duration = Duration::from_secs(3_600);
+const PRUNE_INTERVAL: Duration = Duration::from_secs(3_600);
 
 /// At the head office, which also tells its stores who may sign in there.
-pub fn grow(host: &mut Host) -> Grown {
-    let settings: office_users::Settings = host.sections.get().copied().unwrap_or_default();
-    host.answer = Arc::new(UserOffers::new(host.database.clone(), settings.users_at_stores, host.answer.clone()));
-    prune_changes(host);
-    recovery::take_part(host);
-    Ok(Some(pages::pages(host, None)))
+pub fn register(context: &mut NodeContext) -> Registration {
+    let settings: office_users::AccessSettings = context.sections.get().copied().unwrap_or_default();
+    context.answer =
+        Arc::new(UserOffers::new(context.database.clone(), settings.users_at_stores, context.answer.clone()));
+    prune_changes(context);
+    recovery::take_part(context);
+    Ok(Some(pages::pages(context, None)))
 }
 
 /// At a store server, whose own users are not bound to stores. `access/users` follows the users of the head office; while
 /// it is down, their changes arrive only when somebody signs in.
-pub fn grow_at_store(host: &mut Host, above: ActorRef<Question>) -> Grown {
-    let users = OfficeUsers::new(host.database.clone(), above);
-    prune_changes(host);
-    recovery::take_part(host);
+pub fn register_at_store(context: &mut NodeContext, upstream: ActorRef<Question>) -> Registration {
+    let users = OfficeUsers::new(context.database.clone(), upstream);
+    prune_changes(context);
+    recovery::take_part(context);
     let followed = users.clone();
-    host.tree.child(Chore::spec("access/users", Duration::ZERO, SYNC_EVERY, async move || followed.follow().await));
-    Ok(Some(pages::pages(host, Some(users))))
+    context.tree.child(PeriodicTask::spec("access/users", Duration::ZERO, SYNC_INTERVAL, async move || {
+        followed.follow().await
+    }));
+    Ok(Some(pages::pages(context, Some(users))))
 }
 
 /// `access/prune` deletes old entries of the log.
-fn prune_changes(host: &mut Host) {
-    let (database, clock) = (host.database.clone(), host.clock.clone());
+fn prune_changes(context: &mut NodeContext) {
+    let database = context.database.clone();
+    let clock = context.clock.clone();
     // The oldest 10,000 at most, so that other writers do not wait long.
     let old = "DELETE FROM change_log WHERE at_ms < $1 AND id IN (SELECT id FROM change_log ORDER BY id LIMIT 10000)";
     let prune = async move || migrations::run(&database.writer, old, [(clock.now_ms() - CHANGES_KEPT_MS).into()]).await;
-    host.tree.group("access", Strategy::OneForOne).child(Chore::spec("access/prune", PRUNE_EVERY, PRUNE_EVERY, prune));
+    context.tree.group("access", Strategy::OneForOne).child(PeriodicTask::spec(
+        "access/prune",
+        PRUNE_INTERVAL,
+        PRUNE_INTERVAL,
+        prune,
+    ));
 }

@@ -12,17 +12,17 @@ use data_encoding::HEXLOWER;
 use messages::codec::to_body;
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
-use web::doors::Visitor;
-use web::rights::{Right, Role, Scopes, Stores};
+use web::authentication::Principal;
+use web::rights::{Right, RightScopes, Role, StoreScope};
 
 pub use copy::OfficeUsers;
-pub(crate) use copy::{Copied, SYNC_EVERY};
+pub(crate) use copy::{CopiedUser, SYNC_INTERVAL};
 pub(crate) use offer::UserOffers;
 
 /// The section `[access]` of the head office's settings.
 #[derive(Clone, Copy, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct Settings {
+pub struct AccessSettings {
     pub users_at_stores: UsersAtStores,
 }
 
@@ -38,7 +38,7 @@ pub enum UsersAtStores {
 }
 
 /// The JSON of an [`OfficeUser`] by name. A store keeps the text as it came, also if a later release has added to it.
-type Records = BTreeMap<String, String>;
+type OfficeUserRecords = BTreeMap<String, String>;
 
 /// The body of the request.
 #[derive(Serialize, Deserialize)]
@@ -51,10 +51,10 @@ struct AskUsers {
 #[derive(Serialize, Deserialize)]
 struct StoreUsers {
     /// All that the store is to have; `None` if it has exactly those.
-    records: Option<Records>,
+    records: Option<OfficeUserRecords>,
 }
 
-fn digest_of(records: &Records) -> String {
+fn digest_of(records: &OfficeUserRecords) -> String {
     HEXLOWER.encode(digest(&SHA256, &to_body(records)).as_ref())
 }
 
@@ -74,11 +74,11 @@ pub(crate) struct OfficeUser {
 impl OfficeUser {
     /// With the rights that they have for this store at the head office. A store's pages know no other stores, so the
     /// limit of a user who is bound to stores becomes a list of rights.
-    pub(crate) fn visitor(&self, name: String) -> Visitor {
+    pub(crate) fn principal(&self, name: String) -> Principal {
         let narrowed = self.rights.as_deref().map(|rights| crate::sign_in::scopes(rights, true)).unwrap_or_default();
         let is_held = |right: &Right| narrowed.has(*right) && (self.stores.is_empty() || Role::StoreAdmin.may(*right));
         let held = self.role.rights().iter().copied().filter(is_held);
-        let scopes = Scopes::only(held.map(Right::id));
-        Visitor { scopes, is_from_office: true, ..Visitor::new(name, self.role, Stores::default()) }
+        let scopes = RightScopes::only(held.map(Right::id));
+        Principal { scopes, is_from_office: true, ..Principal::new(name, self.role, StoreScope::default()) }
     }
 }

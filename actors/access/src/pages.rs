@@ -10,15 +10,14 @@ mod users;
 
 use std::sync::{Arc, LazyLock};
 
-use actix_web::HttpResponse;
 use migrations::database::Database;
-use program::feature::Host;
+use program::feature::NodeContext;
 use runtime::clock::Clock;
-use web::page::{Ground, Page};
-use web::refusal::Refusal;
+use web::http_error::HttpResult;
+use web::page::{AppState, Page};
+use web::page_layout::{Flash, PageLayout, Section};
 use web::rights::Right::{KeepOwnAccount, ManageUsers, ViewStores};
-use web::routes::{Guarded, get, post};
-use web::sheet::{Section, Sheet, Told};
+use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages, Site};
 use web::texts::Texts;
 use web::throttle::Throttle;
@@ -44,7 +43,7 @@ const MENU: [MenuItem; 2] = [
 static TEXTS: LazyLock<Texts> = web::locales!("access.ftl");
 
 #[derive(Clone)]
-struct Access {
+struct AccessState {
     database: Database,
     clock: Clock,
     is_store: bool,
@@ -54,25 +53,24 @@ struct Access {
     throttle: Arc<Throttle>,
 }
 
-impl Ground for Access {
+impl AppState for AccessState {
     fn texts() -> &'static Texts {
         &TEXTS
     }
 }
 
-type Answer = Result<HttpResponse, Refusal>;
-type Admin = Page<web::rights::ManageUsers, Access>;
+type AdminPage = Page<web::rights::ManageUsers, AccessState>;
 
 /// The copy of the head office's users, if `site` is a store's.
 pub fn office_users_of(site: &Site) -> Option<OfficeUsers> {
-    site.ground::<Access>()?.office_users.clone()
+    site.app_state::<AccessState>()?.office_users.clone()
 }
 
-pub(crate) fn pages(host: &Host, office_users: Option<OfficeUsers>) -> Pages {
+pub(crate) fn pages(context: &NodeContext, office_users: Option<OfficeUsers>) -> Pages {
     let is_store = office_users.is_some();
-    let access = Access {
-        database: host.database.clone(),
-        clock: host.clock.clone(),
+    let access = AccessState {
+        database: context.database.clone(),
+        clock: context.clock.clone(),
         is_store,
         office_users,
         throttle: Arc::default(),
@@ -80,7 +78,7 @@ pub(crate) fn pages(host: &Host, office_users: Option<OfficeUsers>) -> Pages {
     Pages::new(&MENU, routes, access).described(include_str!("../openapi.json"))
 }
 
-fn routes() -> Vec<Guarded> {
+fn routes() -> Vec<GuardedRoute> {
     let routes = [
         get(CHANGES, Some(ViewStores), |route| route.to(changes::page)),
         get(CHANGE, Some(ViewStores), |route| route.to(changes::entry)),
@@ -97,10 +95,10 @@ fn routes() -> Vec<Guarded> {
         post(ME, Some(KeepOwnAccount), |route| route.to(me::change)),
     ];
     let for_everybody = post(SECOND_FACTOR, Some(ManageUsers), |route| route.to(users::require_second_factor));
-    routes.map(Guarded::for_stores).into_iter().chain([for_everybody]).collect()
+    routes.map(GuardedRoute::for_stores).into_iter().chain([for_everybody]).collect()
 }
 
-fn draw(page: &Admin, title: &str, tab: &'static str, told: Told, sections: Vec<Section>) -> Answer {
+fn render(page: &AdminPage, title: &str, tab: &'static str, flash: Flash, sections: Vec<Section>) -> HttpResult {
     let tabs = [
         (USERS, "menu-users"),
         (ROLES, "tab-roles"),
@@ -108,7 +106,7 @@ fn draw(page: &Admin, title: &str, tab: &'static str, told: Told, sections: Vec<
         ("/tills/people", "tab-cashiers"),
         (web::openapi::PAGE, "tab-interface"),
     ];
-    let tabs = tabs.into_iter().filter(|(path, _)| page.site.leads_to(path, &page.visitor));
-    let tabs = tabs.map(|(path, label)| (path, page.say(label))).collect();
-    page.draw_sheet(title, USERS, &Sheet { told, tabs, tab, sections, ..Sheet::default() })
+    let tabs = tabs.into_iter().filter(|(path, _)| page.site.leads_to(path, &page.principal));
+    let tabs = tabs.map(|(path, label)| (path, page.tr(label))).collect();
+    page.render_sheet(title, USERS, &PageLayout { flash, tabs, tab, sections, ..PageLayout::default() })
 }

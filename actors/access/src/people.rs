@@ -1,6 +1,6 @@
 //! Storage of user accounts and sessions. Passwords and tokens are checked by the pages, not here.
 
-use migrations::changes::{self, Change};
+use migrations::changes::{self, LoggedChange};
 use migrations::database::Database;
 use migrations::entity::{session, user_account};
 use migrations::trail::Redo;
@@ -44,7 +44,7 @@ pub(crate) async fn log(
     [before, after]: [Value; 2],
     redo: Option<Redo>,
 ) -> Result<(), DbErr> {
-    let change = Change { redo, ..Change::among_stores(area, name, &before, &after) };
+    let change = LoggedChange { redo, ..LoggedChange::among_stores(area, name, &before, &after) };
     changes::write(transaction, who, Clock::system().now_ms(), [change]).await
 }
 

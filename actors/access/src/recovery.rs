@@ -5,7 +5,7 @@
 use migrations::database::Database;
 use migrations::trail::Redo;
 use migrations::{node_settings, rows, run};
-use program::feature::Host;
+use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
 use sea_orm::{ConnectionTrait, DbErr};
 use serde::{Deserialize, Serialize};
@@ -67,17 +67,17 @@ pub(crate) fn of_requirement(is_required: bool) -> Redo {
     Redo::of_record(REDO, second_factor::REQUIRED, &AccessChange::SecondFactorRequired(is_required))
 }
 
-pub(crate) fn take_part(host: &Host) {
-    let writer = host.database.writer.clone();
-    host.restore_steps.prepare(REDO, async move || {
+pub(crate) fn take_part(context: &NodeContext) {
+    let writer = context.database.writer.clone();
+    context.restore_steps.prepare(REDO, async move || {
         // Nobody knows which sessions have been ended since, and a store gets the head office's users afresh.
         for table in ["session", "office_user"] {
             run(&writer, &format!("DELETE FROM {table}"), []).await?;
         }
         Ok(())
     });
-    let database = host.database.clone();
-    host.restore_steps.redo(REDO, async move |change| Ok(redo(&database, change).await?));
+    let database = context.database.clone();
+    context.restore_steps.redo(REDO, async move |change| Ok(redo(&database, change).await?));
 }
 
 async fn redo(database: &Database, change: AccessChange) -> Result<RedoOutcome, DbErr> {

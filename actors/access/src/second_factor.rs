@@ -8,7 +8,7 @@ use ring::hmac;
 use runtime::clock::Clock;
 use sea_orm::{ConnectionTrait, DbErr};
 use serde_json::json;
-use web::doors::hash_of;
+use web::authentication::hash_of;
 
 use crate::{people, recovery};
 
@@ -23,14 +23,16 @@ const RECOVERY_GROUPS: usize = 4;
 pub fn code(secret: &[u8], at_ms: i64) -> String {
     let key = hmac::Key::new(hmac::HMAC_SHA1_FOR_LEGACY_USE_ONLY, secret);
     let tag = hmac::sign(&key, &(at_ms / STEP_MS).to_be_bytes());
-    let (tag, at) = (tag.as_ref(), usize::from(tag.as_ref()[19] & 0xf));
+    let tag = tag.as_ref();
+    let at = usize::from(tag[19] & 0xf);
     let number = u32::from_be_bytes([tag[at], tag[at + 1], tag[at + 2], tag[at + 3]]) & 0x7fff_ffff;
     format!("{:06}", number % 1_000_000)
 }
 
 /// The step whose code was typed. A phone's clock may be one step off.
 pub(crate) fn step_of(secret: &[u8], typed: &str) -> Option<i64> {
-    let (typed, now) = (typed.replace(char::is_whitespace, ""), Clock::system().now_ms() / STEP_MS);
+    let typed = typed.replace(char::is_whitespace, "");
+    let now = Clock::system().now_ms() / STEP_MS;
     (now - 1..=now + 1).find(|step| code(secret, step * STEP_MS) == typed)
 }
 

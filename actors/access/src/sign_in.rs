@@ -8,11 +8,11 @@ use messages::v1::catalogue::{OPERATORS, Operator};
 use migrations::database::Database;
 use migrations::entity::dataset_row;
 use sea_orm::{DbErr, EntityTrait};
-use web::doors::{People, Person, Visitor};
+use web::authentication::{Principal, User, UserStore};
 use web::password::{self, PasswordError};
-use web::rights::{Right, Role, Scopes, Stores};
+use web::rights::{Right, RightScopes, Role, StoreScope};
 
-use crate::office_users::{Copied, OfficeUsers};
+use crate::office_users::{CopiedUser, OfficeUsers};
 use crate::people::{self, Account};
 use crate::second_factor;
 
@@ -49,10 +49,10 @@ impl PeopleTable {
         PeopleTable { office_users, ..self }
     }
 
-    async fn office_person(&self, name: &str) -> Result<Option<Person>, String> {
+    async fn office_person(&self, name: &str) -> Result<Option<User>, String> {
         let Some(office_users) = &self.office_users else { return Ok(None) };
         office_users.catch_up().await;
-        Ok(office_users.find(name).await.map_err(told)?.map(|Copied { name, user, stamp }| Person {
+        Ok(office_users.find(name).await.map_err(told)?.map(|CopiedUser { name, user, stamp }| User {
             name: format!("{OFFICE}{stamp} {name}"),
             role: user.role,
             password_hash: user.password_hash,
@@ -61,28 +61,28 @@ impl PeopleTable {
     }
 
     /// `stamped` is what follows [`OFFICE`]. `None` if the head office has changed the user since.
-    async fn office_user(&self, stamped: &str) -> Result<Option<Copied>, String> {
+    async fn office_user(&self, stamped: &str) -> Result<Option<CopiedUser>, String> {
         let (Some(office_users), Some((stamp, name))) = (&self.office_users, stamped.split_once(' ')) else {
             return Ok(None);
         };
         Ok(office_users.find(name).await.map_err(told)?.filter(|copied| copied.stamp == stamp))
     }
 
-    async fn office_visitor(&self, stamped: &str) -> Result<Option<Visitor>, String> {
-        let Some(Copied { name, user, .. }) = self.office_user(stamped).await? else { return Ok(None) };
+    async fn office_visitor(&self, stamped: &str) -> Result<Option<Principal>, String> {
+        let Some(CopiedUser { name, user, .. }) = self.office_user(stamped).await? else { return Ok(None) };
         // The log of changes must tell them from the store's own account of that name.
         let has_namesake = people::find(&self.database.reader, &name).await.map_err(told)?.is_some();
-        Ok(Some(user.visitor(if has_namesake { format!("{name} (HQ)") } else { name })))
+        Ok(Some(user.principal(if has_namesake { format!("{name} (HQ)") } else { name })))
     }
 
     /// Where a second factor is required, a user without one may do nothing but set it up.
-    async fn held_to_second_factor(&self, user: Visitor) -> Result<Visitor, DbErr> {
+    async fn held_to_second_factor(&self, user: Principal) -> Result<Principal, DbErr> {
         let reader = &self.database.reader;
         let is_required = user.may(Right::KeepOwnAccount) && second_factor::is_required(reader).await?;
         if !is_required || second_factor::secret_of(reader, &user.name).await?.is_some() {
             return Ok(user);
         }
-        Ok(Visitor { scopes: scopes("", true), must_visit: Some(crate::pages::ME), ..user })
+        Ok(Principal { scopes: scopes("", true), must_visit: Some(crate::pages::ME), ..user })
     }
 
     async fn waiter(&self, number: &str) -> Result<Option<Operator>, String> {
@@ -95,13 +95,13 @@ impl PeopleTable {
 
 /// It changes with the PIN, and so ends the sessions that the old one has opened.
 fn pin_stamp(operator: &Operator) -> String {
-    data_encoding::HEXLOWER.encode(&web::doors::hash_of(&operator.pin_hash)[..8])
+    data_encoding::HEXLOWER.encode(&web::authentication::hash_of(&operator.pin_hash)[..8])
 }
 
-fn person(account: Account) -> Option<Person> {
+fn person(account: Account) -> Option<User> {
     let Account { name, role, password_hash, enabled, .. } = account;
     match role.parse() {
-        Ok(role) => Some(Person { name, role, password_hash, enabled }),
+        Ok(role) => Some(User { name, role, password_hash, enabled }),
         Err(error) => {
             tracing::error!(name = %name, error = %error, "a person has an unknown role and cannot sign in");
             None
@@ -110,34 +110,34 @@ fn person(account: Account) -> Option<Person> {
 }
 
 /// The stores to which an account is bound. A damaged list is an error, never the whole chain.
-pub fn stores_of(account: &Account) -> serde_json::Result<Stores> {
-    account.stores.as_deref().map_or_else(|| Ok(Stores::default()), serde_json::from_str)
+pub fn stores_of(account: &Account) -> serde_json::Result<StoreScope> {
+    account.stores.as_deref().map_or_else(|| Ok(StoreScope::default()), serde_json::from_str)
 }
 
 /// `rights` are ids with commas. Users always keep their own account.
-pub(crate) fn scopes(rights: &str, is_user: bool) -> Scopes {
-    Scopes::only(rights.split(',').chain(is_user.then_some(Right::KeepOwnAccount.id())))
+pub(crate) fn scopes(rights: &str, is_user: bool) -> RightScopes {
+    RightScopes::only(rights.split(',').chain(is_user.then_some(Right::KeepOwnAccount.id())))
 }
 
 /// The user with this name, with the rights that they have now; `None` if they may not sign in.
-pub async fn visitor(database: &Database, name: &str) -> Result<Option<Visitor>, String> {
+pub async fn principal(database: &Database, name: &str) -> Result<Option<Principal>, String> {
     let account = people::find(&database.reader, name).await.map_err(told)?;
     let Some(account) = account.filter(|account| account.enabled) else { return Ok(None) };
     let stores = stores_of(&account).map_err(|error| error.to_string())?;
     let scopes = account.rights.as_deref().map(|rights| scopes(rights, true)).unwrap_or_default();
-    Ok(person(account).map(|person| Visitor { scopes, ..Visitor::new(person.name, person.role, stores) }))
+    Ok(person(account).map(|person| Principal { scopes, ..Principal::new(person.name, person.role, stores) }))
 }
 
 fn told(error: DbErr) -> String {
     error.to_string()
 }
 
-impl People for PeopleTable {
-    fn find<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Vec<Person>, String>> {
+impl UserStore for PeopleTable {
+    fn find<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Vec<User>, String>> {
         async move {
             let own = match people::find(&self.database.reader, name).await.map_err(told)? {
                 Some(account) => person(account),
-                None => self.waiter(name).await?.map(|operator| Person {
+                None => self.waiter(name).await?.map(|operator| User {
                     name: format!("{WAITER}{} {name}", pin_stamp(&operator)),
                     role: Role::Waiter,
                     password_hash: operator.pin_hash,
@@ -164,15 +164,15 @@ impl People for PeopleTable {
         .boxed()
     }
 
-    fn of_token(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Visitor>, String>> {
+    fn of_token(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Principal>, String>> {
         async move {
             let select = "SELECT name, role, stores, rights FROM api_token WHERE hash = $1 AND expires_ms > $2";
             let found =
                 migrations::rows(&self.database.reader, select, [token_hash.to_vec().into(), now_ms.into()]).await;
             Ok(found.map_err(told)?.pop().and_then(|(name, role, stores, rights): (String, String, String, String)| {
-                let visitor =
-                    Visitor::new(format!("{name} (token)"), role.parse().ok()?, serde_json::from_str(&stores).ok()?);
-                Some(Visitor { scopes: scopes(&rights, false), ..visitor })
+                let principal =
+                    Principal::new(format!("{name} (token)"), role.parse().ok()?, serde_json::from_str(&stores).ok()?);
+                Some(Principal { scopes: scopes(&rights, false), ..principal })
             }))
         }
         .boxed()
@@ -192,19 +192,19 @@ impl People for PeopleTable {
         .boxed()
     }
 
-    fn of_session(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Visitor>, String>> {
+    fn of_session(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Principal>, String>> {
         async move {
             let name = people::of_session(&self.database.reader, &token_hash, now_ms).await.map_err(told)?;
             let Some(name) = name else { return Ok(None) };
             if let Some(stamped) = name.strip_prefix(WAITER) {
                 let (stamp, number) = stamped.split_once(' ').unwrap_or_default();
                 let waiter = self.waiter(number).await?.filter(|operator| pin_stamp(operator) == stamp);
-                return Ok(waiter.map(|it| Visitor::new(it.name, Role::Waiter, Stores::default())));
+                return Ok(waiter.map(|operator| Principal::new(operator.name, Role::Waiter, StoreScope::default())));
             }
             if let Some(stamped) = name.strip_prefix(OFFICE) {
                 return self.office_visitor(stamped).await;
             }
-            let Some(user) = visitor(&self.database, &name).await? else { return Ok(None) };
+            let Some(user) = principal(&self.database, &name).await? else { return Ok(None) };
             self.held_to_second_factor(user).await.map(Some).map_err(told)
         }
         .boxed()
@@ -231,7 +231,7 @@ pub enum PutError {
 
 /// Add or change a person whose rights hold in the whole chain.
 pub async fn put(database: &Database, name: &str, role: Role, password: &str) -> Result<(), PutError> {
-    put_for(database, name, role, &Stores::default(), password).await
+    put_for(database, name, role, &StoreScope::default(), password).await
 }
 
 /// Add or change a person whose rights hold in `stores`.
@@ -239,7 +239,7 @@ pub async fn put_for(
     database: &Database,
     name: &str,
     role: Role,
-    stores: &Stores,
+    stores: &StoreScope,
     password: &str,
 ) -> Result<(), PutError> {
     let name = name.trim();
@@ -255,8 +255,8 @@ pub async fn put_for(
         // A new password must not widen somebody's rights.
         rights: people::find(&database.reader, name)
             .await?
-            .filter(|it| it.role == role.as_str())
-            .and_then(|it| it.rights),
+            .filter(|row| row.role == role.as_str())
+            .and_then(|row| row.rights),
     };
     people::put(database, "", name, Some(account)).await.map_err(PutError::NotStored)
 }

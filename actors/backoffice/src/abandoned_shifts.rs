@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use migrations::{incidents, rows};
-use program::feature::Host;
-use runtime::chore::Chore;
+use program::feature::NodeContext;
+use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::DbErr;
 use uuid::Uuid;
@@ -20,11 +20,11 @@ const UNCLOSED: &str = "SELECT s.store, s.till, s.shift, s.opened_ms, t.shift FR
                         AND s.closed_ms IS NULL AND s.opened_ms IS NOT NULL";
 
 /// Makes one incident of each such shift.
-pub fn watch(host: &Host) -> ChildSpec<Chore> {
-    let database = host.database.clone();
-    let directory = host.directory.clone();
-    let clock = host.clock.clone();
-    Chore::spec("trade/shifts", CHECK_INTERVAL, CHECK_INTERVAL, async move || {
+pub fn watch(context: &NodeContext) -> ChildSpec<PeriodicTask> {
+    let database = context.database.clone();
+    let directory = context.directory.clone();
+    let clock = context.clock.clone();
+    PeriodicTask::spec("trade/shifts", CHECK_INTERVAL, CHECK_INTERVAL, async move || {
         let directory = directory.current();
         let mut found = Vec::new();
         for (store, till, shift, opened_ms, latest) in

@@ -15,7 +15,8 @@ use std::time::Duration;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::requests::{
-    Answer, BUSINESS_DAY, CLAIM_MARK, FIND_RECEIPT, FIND_SALE, LIST_PARKED, Question, RequestError, TAKE_PARKED, put,
+    BUSINESS_DAY, CLAIM_MARK, FIND_RECEIPT, FIND_SALE, LIST_PARKED, Question, RequestError, RequestHandler,
+    TAKE_PARKED, put,
 };
 use messages::codec::{BodyError, from_body, to_body};
 use migrations::database::Database;
@@ -29,16 +30,16 @@ pub use marks::CLAIM_LAPSES;
 pub use parked::TAKE_LAPSES;
 
 /// Timeout for the head office's answer. It must be shorter than the three seconds a till waits for its store.
-const ABOVE_WITHIN: Duration = Duration::from_secs(2);
+const UPSTREAM_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The connection to the parent node.
-pub trait Above: Send + Sync + 'static {
+pub trait Upstream: Send + Sync + 'static {
     fn ask(&self, type_id: u32, body: Vec<u8>) -> BoxFuture<'_, Result<Vec<u8>, RequestError>>;
 }
 
-impl Above for ActorRef<Question> {
+impl Upstream for ActorRef<Question> {
     fn ask(&self, type_id: u32, body: Vec<u8>) -> BoxFuture<'_, Result<Vec<u8>, RequestError>> {
-        Box::pin(put(self, type_id, body, ABOVE_WITHIN))
+        Box::pin(put(self, type_id, body, UPSTREAM_TIMEOUT))
     }
 }
 
@@ -60,22 +61,22 @@ enum AnswerError {
 }
 
 /// The caller: its store, and the till if it is one.
-struct Asker<'a> {
+struct Requester<'a> {
     name: &'a str,
     store: &'a str,
     till: Option<i64>,
 }
 
-impl<'a> Asker<'a> {
-    fn of(peer: &'a Peer) -> Result<Asker<'a>, AnswerError> {
+impl<'a> Requester<'a> {
+    fn of(peer: &'a Peer) -> Result<Requester<'a>, AnswerError> {
         let name = peer.name.as_str();
         let nobody = || AnswerError::Asker(name.to_owned());
         match peer.role {
             PeerRole::Till => {
                 let (store, till) = name.rsplit_once('/').ok_or_else(nobody)?;
-                Ok(Asker { name, store, till: Some(till.parse().map_err(|_| nobody())?) })
+                Ok(Requester { name, store, till: Some(till.parse().map_err(|_| nobody())?) })
             }
-            PeerRole::Store => Ok(Asker { name, store: name, till: None }),
+            PeerRole::Store => Ok(Requester { name, store: name, till: None }),
             PeerRole::Hq => Err(nobody()),
         }
     }
@@ -90,23 +91,23 @@ impl<'a> Asker<'a> {
 pub struct TradeAnswers {
     database: Database,
     clock: Clock,
-    above: Option<Arc<dyn Above>>,
+    upstream: Option<Arc<dyn Upstream>>,
 }
 
 impl TradeAnswers {
     /// For a head office, which has no parent node.
     pub fn new(database: Database, clock: Clock) -> TradeAnswers {
-        TradeAnswers { database, clock, above: None }
+        TradeAnswers { database, clock, upstream: None }
     }
 
     /// For a store: forward requests to this parent node.
-    pub fn asks(mut self, above: Arc<dyn Above>) -> TradeAnswers {
-        self.above = Some(above);
+    pub fn asks(mut self, upstream: Arc<dyn Upstream>) -> TradeAnswers {
+        self.upstream = Some(upstream);
         self
     }
 
     async fn work(&self, from: &Peer, type_id: u32, body: Vec<u8>) -> Result<Vec<u8>, AnswerError> {
-        let asker = Asker::of(from)?;
+        let asker = Requester::of(from)?;
         Ok(match type_id {
             FIND_RECEIPT => to_body(&self.receipt(&asker, &body).await?),
             FIND_SALE => to_body(&self.sale(&asker, from_body(&body)?).await?),
@@ -119,8 +120,8 @@ impl TradeAnswers {
     }
 }
 
-impl Answer for TradeAnswers {
-    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+impl RequestHandler for TradeAnswers {
+    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         Box::pin(async move { self.work(from, type_id, body).await.map_err(|error| error.to_string()) })
     }
 }

@@ -6,17 +6,17 @@ mod report;
 use std::process::ExitCode;
 
 use clap::Subcommand;
-use program::commands::Run;
+use program::commands::RunCommand;
 
 #[derive(Debug, Subcommand)]
 pub enum TradeCommand {
     /// Print a report.
-    Report(report::Report),
+    Report(report::ReportArgs),
     /// Recompute the sums of reports from the receipts, and correct what differs.
-    Rebuild(rebuild::Rebuild),
+    Rebuild(rebuild::RebuildArgs),
 }
 
-impl Run for TradeCommand {
+impl RunCommand for TradeCommand {
     async fn run(self) -> anyhow::Result<ExitCode> {
         match self {
             TradeCommand::Report(command) => report::run(command).await,

@@ -66,7 +66,8 @@ pub async fn looked_at(database: &impl ConnectionTrait, rows: &[Model]) -> Resul
     bulk::places(&mut sql, backend, rows.len(), 5);
     sql.push(')');
     let values = rows.iter().flat_map(|row| {
-        let (number, store) = (row.number.clone(), row.store.clone());
+        let number = row.number.clone();
+        let store = row.store.clone();
         [Value::from(number), row.asset.into(), row.business_day.into(), store.into(), row.receipts.into()]
     });
     database.execute_raw(Statement::from_sql_and_values(backend, sql, values)).await?;

@@ -29,30 +29,30 @@ pub struct TillNow {
 
 /// What a till sold on a day.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize)]
-pub struct Sold {
+pub struct TillDaySales {
     pub receipts: i64,
     pub sales: i64,
     pub returns: i64,
 }
 
-impl Sold {
+impl TillDaySales {
     /// In minor units.
     pub fn net(self) -> i64 {
         self.sales - self.returns
     }
 }
 
-impl AddAssign for Sold {
-    fn add_assign(&mut self, more: Sold) {
+impl AddAssign for TillDaySales {
+    fn add_assign(&mut self, more: TillDaySales) {
         self.receipts += more.receipts;
         self.sales += more.sales;
         self.returns += more.returns;
     }
 }
 
-impl Sum for Sold {
-    fn sum<I: Iterator<Item = Sold>>(all: I) -> Sold {
-        all.fold(Sold::default(), |mut sum, one| {
+impl Sum for TillDaySales {
+    fn sum<I: Iterator<Item = TillDaySales>>(all: I) -> TillDaySales {
+        all.fold(TillDaySales::default(), |mut sum, one| {
             sum += one;
             sum
         })
@@ -64,7 +64,7 @@ pub(crate) async fn sums<A: TryGetable, B: TryGetable>(
     db: &impl ConnectionTrait,
     by: [sales_hour::Column; 2],
     of: Expr,
-) -> Result<Vec<((A, B), Sold)>, DbErr> {
+) -> Result<Vec<((A, B), TillDaySales)>, DbErr> {
     use sales_hour::Column;
     let rows: Vec<(A, B, i64, i64, i64)> = sales_hour::Entity::find()
         .select_only()
@@ -78,7 +78,8 @@ pub(crate) async fn sums<A: TryGetable, B: TryGetable>(
         .into_tuple()
         .all(db)
         .await?;
-    let sums = rows.into_iter().map(|(a, b, receipts, sales, returns)| ((a, b), Sold { receipts, sales, returns }));
+    let sums =
+        rows.into_iter().map(|(a, b, receipts, sales, returns)| ((a, b), TillDaySales { receipts, sales, returns }));
     Ok(sums.collect())
 }
 
@@ -86,8 +87,8 @@ pub(crate) async fn sums<A: TryGetable, B: TryGetable>(
 pub struct TillOfDay {
     pub till: i64,
     pub reported: bool,
-    pub at_closing: Sold,
-    pub now: Sold,
+    pub at_closing: TillDaySales,
+    pub now: TillDaySales,
 }
 
 impl TillOfDay {
@@ -154,7 +155,8 @@ pub async fn close(
     }
     let head = closed_day::Model { store: store.to_string(), day, closed_ms: at_ms, closed_by: by.to_owned() };
     closed_day::Entity::insert(head.into_active_model()).exec_without_returning(&transaction).await?;
-    for TillOfDay { till, reported, at_closing: Sold { receipts, sales, returns }, .. } in rows.iter().cloned() {
+    for TillOfDay { till, reported, at_closing: TillDaySales { receipts, sales, returns }, .. } in rows.iter().cloned()
+    {
         let row = closed_day_till::Model { store: store.to_string(), day, till, reported, receipts, sales, returns };
         closed_day_till::Entity::insert(row.into_active_model()).exec_without_returning(&transaction).await?;
     }
@@ -179,11 +181,11 @@ pub async fn newest(database: &DatabaseConnection, store: &StoreId, limit: u64) 
         .await?;
     // A till that was unknown at closing counts as not reported.
     let unknown =
-        |(day, till), now| ((day, till), TillOfDay { till, reported: false, at_closing: Sold::default(), now });
+        |(day, till), now| ((day, till), TillOfDay { till, reported: false, at_closing: TillDaySales::default(), now });
     let mut tills: BTreeMap<_, _> = sold.into_iter().map(|(key, now)| unknown(key, now)).collect();
     for closed_day_till::Model { day, till, reported, receipts, sales, returns, .. } in rows {
-        let of_day = tills.entry((day, till)).or_insert_with(|| unknown((day, till), Sold::default()).1);
-        (of_day.reported, of_day.at_closing) = (reported, Sold { receipts, sales, returns });
+        let of_day = tills.entry((day, till)).or_insert_with(|| unknown((day, till), TillDaySales::default()).1);
+        (of_day.reported, of_day.at_closing) = (reported, TillDaySales { receipts, sales, returns });
     }
     let closed = days.into_iter().map(|closed_day::Model { day, closed_ms, closed_by, .. }| {
         let of_day = tills.range((day, i64::MIN)..=(day, i64::MAX));
@@ -260,7 +262,7 @@ async fn sold(
     store: &StoreId,
     from: NaiveDate,
     to: NaiveDate,
-) -> Result<BTreeMap<(NaiveDate, i64), Sold>, DbErr> {
+) -> Result<BTreeMap<(NaiveDate, i64), TillDaySales>, DbErr> {
     use sales_hour::Column;
     let of = Column::Store.eq(store.as_str()).and(Column::BusinessDay.between(from, to));
     Ok(sums(db, [Column::BusinessDay, Column::Till], of).await?.into_iter().collect())

@@ -19,16 +19,16 @@ use std::collections::HashSet;
 
 use chrono::FixedOffset;
 use futures_util::future::BoxFuture;
-use link::apply::{Apply, Outcome, Peer};
-use link::document::Received;
+use link::apply::{Apply, ApplyOutcome, Peer};
+use link::document::ReceivedDocument;
 use messages::v1::document::{Document, DocumentError};
 use sea_orm::{DatabaseTransaction, DbErr};
 use tokio::sync::watch;
 
 use crate::today;
-use known::Known;
-use page::Page;
-use tills::Tills;
+use known::KnownReceipts;
+use page::LedgerBatch;
+use tills::TillStates;
 
 /// Applies documents. At a store it also relays them to the parent node.
 #[derive(Clone, Debug)]
@@ -48,26 +48,30 @@ impl TradeLedger {
         TradeLedger { last_zone, ..self }
     }
 
-    async fn work(&self, transaction: &DatabaseTransaction, batch: &[Received]) -> Result<Vec<Outcome>, DbErr> {
+    async fn work(
+        &self,
+        transaction: &DatabaseTransaction,
+        batch: &[ReceivedDocument],
+    ) -> Result<Vec<ApplyOutcome>, DbErr> {
         let decoded: Vec<_> =
             batch.iter().map(|received| Document::from_body(received.type_id, &received.body)).collect();
         let stores = batch.iter().map(|received| received.origin.store.as_str()).collect();
-        let mut tills = Tills::load(transaction, stores).await?;
-        let mut known = Known::load(transaction, &decoded, &tills).await?;
-        let mut page = Page::default();
+        let mut tills = TillStates::load(transaction, stores).await?;
+        let mut known = KnownReceipts::load(transaction, &decoded, &tills).await?;
+        let mut page = LedgerBatch::default();
         let mut held = HashSet::new();
         let mut outcomes = Vec::with_capacity(batch.len());
         for (received, document) in batch.iter().zip(decoded) {
             let till = (&received.origin.store, received.origin.till);
             let outcome = match document {
                 _ if held.contains(&till) => {
-                    Outcome::Park { reason: "an earlier document of the same till is parked".to_owned() }
+                    ApplyOutcome::Park { reason: "an earlier document of the same till is parked".to_owned() }
                 }
-                Err(DocumentError::UnknownType(_)) => Outcome::Unsupported,
-                Err(error) => Outcome::Park { reason: error.to_string() },
+                Err(DocumentError::UnknownType(_)) => ApplyOutcome::Unsupported,
+                Err(error) => ApplyOutcome::Park { reason: error.to_string() },
                 Ok(document) => self.one(transaction, received, document, &mut known, &mut tills, &mut page).await?,
             };
-            if let Outcome::Park { reason } = &outcome {
+            if let ApplyOutcome::Park { reason } = &outcome {
                 tracing::warn!(store = %received.origin.store, till = %received.origin.till,
                     sequence = received.origin.sequence, reason = %reason, "document parked");
                 held.insert(till);
@@ -76,8 +80,8 @@ impl TradeLedger {
         }
         page.write(transaction, tills).await?;
         if self.relay {
-            let applied = batch.iter().zip(&outcomes).filter(|(_, outcome)| **outcome == Outcome::Applied);
-            let applied: Vec<&Received> = applied.map(|(received, _)| received).collect();
+            let applied = batch.iter().zip(&outcomes).filter(|(_, outcome)| **outcome == ApplyOutcome::Applied);
+            let applied: Vec<&ReceivedDocument> = applied.map(|(received, _)| received).collect();
             link::outbox::relay(transaction, &applied).await?;
         }
         Ok(outcomes)
@@ -86,22 +90,22 @@ impl TradeLedger {
     async fn one(
         &self,
         transaction: &DatabaseTransaction,
-        received: &Received,
+        received: &ReceivedDocument,
         document: Document,
-        known: &mut Known,
-        tills: &mut Tills,
-        page: &mut Page,
-    ) -> Result<Outcome, DbErr> {
+        known: &mut KnownReceipts,
+        tills: &mut TillStates,
+        page: &mut LedgerBatch,
+    ) -> Result<ApplyOutcome, DbErr> {
         let (store, till) = place_of(&document);
         if let Err(wrong) = check::place(store, till, &received.origin) {
-            return Ok(Outcome::Park { reason: wrong.to_string() });
+            return Ok(ApplyOutcome::Park { reason: wrong.to_string() });
         }
         if let Some(receipt) = known::receipt_of(&document) {
             let is_closed = matches!(document, Document::ReceiptClosed(_));
             let sums = || if is_closed { check::sums(receipt) } else { Ok(()) };
             match check::bounds(receipt).and_then(|()| sums()).and_then(|()| known.take(receipt)) {
-                Err(wrong) => return Ok(Outcome::Park { reason: wrong.to_string() }),
-                Ok(false) => return Ok(Outcome::Duplicate),
+                Err(wrong) => return Ok(ApplyOutcome::Park { reason: wrong.to_string() }),
+                Ok(false) => return Ok(ApplyOutcome::Duplicate),
                 Ok(true) => {}
             }
         }
@@ -131,7 +135,7 @@ impl TradeLedger {
             Document::CashMoved(moved) => return shifts::cash_moved(transaction, received.id, moved).await,
             Document::AuditNoted(noted) => return audit::noted(transaction, received.id, *noted).await,
         }
-        Ok(Outcome::Applied)
+        Ok(ApplyOutcome::Applied)
     }
 }
 
@@ -155,8 +159,8 @@ impl Apply for TradeLedger {
         &'a self,
         transaction: &'a DatabaseTransaction,
         _from: &'a Peer,
-        batch: &'a [Received],
-    ) -> BoxFuture<'a, Result<Vec<Outcome>, DbErr>> {
+        batch: &'a [ReceivedDocument],
+    ) -> BoxFuture<'a, Result<Vec<ApplyOutcome>, DbErr>> {
         Box::pin(self.work(transaction, batch))
     }
 }

@@ -33,10 +33,15 @@ pub mod today;
 mod totals;
 pub mod voids;
 
-use program::recovery::Recovery;
+use program::recovery::FeatureRecovery;
 
-pub const RECOVERY: Recovery =
-    Recovery { area: "sales", comes_back: &["receipts"], jumps: &[], loses: &[], own_routes: &["/stores/compare"] };
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
+    area: "sales",
+    comes_back: &["receipts"],
+    jumps: &[],
+    loses: &[],
+    own_routes: &["/stores/compare"],
+};
 
-pub const DAYS_RECOVERY: Recovery =
-    Recovery { area: "days", comes_back: &[], jumps: &[], loses: &["closed-days"], own_routes: &[] };
+pub const DAYS_RECOVERY: FeatureRecovery =
+    FeatureRecovery { area: "days", comes_back: &[], jumps: &[], loses: &["closed-days"], own_routes: &[] };

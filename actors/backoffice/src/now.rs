@@ -11,8 +11,8 @@ use std::time::{Duration, Instant};
 
 use actix::Message;
 use chrono::NaiveDate;
-use link::bell::Bell;
 use link::downlinks::{PeerStatus, Status, refresh_peers};
+use link::notifier::Notifier;
 use link::presence::Presence;
 use messages::v1::business::Directory;
 use migrations::database::Database;
@@ -27,12 +27,12 @@ use sea_orm::{DatabaseConnection, DbErr, EntityTrait, QuerySelect};
 use serde::Serialize;
 use tokio::sync::watch;
 
-use crate::days::Sold;
+use crate::days::TillDaySales;
 use crate::tills::{self, TillState};
-use crate::today::Today;
+use crate::today::TodayByStore;
 
 /// Refresh interval when nothing is committed, so that a store going offline is noticed.
-const LOOK_EVERY: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// Minimum pause between refreshes: a replay commits hundreds of times a second.
 const GATHER: Duration = Duration::from_millis(500);
 /// Limits refreshing to a twentieth of the time, so a chain of thousands of stores is shown a few seconds late.
@@ -54,7 +54,7 @@ pub struct StoreNow {
     /// The store's current business day.
     pub day: NaiveDate,
     /// Keyed by the store's local hour.
-    pub by_hour: BTreeMap<i64, Sold>,
+    pub by_hour: BTreeMap<i64, TillDaySales>,
 }
 
 impl StoreNow {
@@ -67,7 +67,7 @@ impl StoreNow {
         self.link.as_ref().map_or(0, |link| link.lag)
     }
 
-    pub fn sold(&self) -> Sold {
+    pub fn sold(&self) -> TillDaySales {
         self.by_hour.values().copied().sum()
     }
 
@@ -92,7 +92,7 @@ pub struct TradeNow {
 }
 
 /// Returns the links held by other processes of the head office.
-pub type Elsewhere = Arc<dyn Fn() -> Vec<PeerStatus> + Send + Sync>;
+pub type RemoteLinkSource = Arc<dyn Fn() -> Vec<PeerStatus> + Send + Sync>;
 
 #[derive(Clone)]
 pub struct TradePorts {
@@ -101,14 +101,14 @@ pub struct TradePorts {
     pub directory: DirectoryCache,
     pub links: ActorRef<Status>,
     /// Links of other processes of this head office.
-    pub elsewhere: Elsewhere,
-    pub committed: Bell,
+    pub elsewhere: RemoteLinkSource,
+    pub committed: Notifier,
     pub view: watch::Sender<Arc<TradeNow>>,
 }
 
 pub struct TradeWatch {
     ports: TradePorts,
-    today: Today,
+    today: TodayByStore,
     /// The links of this process.
     links: Vec<PeerStatus>,
     looks: u64,
@@ -132,7 +132,7 @@ struct Look;
 
 impl TradeWatch {
     pub fn new(ports: TradePorts) -> TradeWatch {
-        TradeWatch { ports, today: Today::default(), links: Vec::new(), looks: 0, last_error: None }
+        TradeWatch { ports, today: TodayByStore::default(), links: Vec::new(), looks: 0, last_error: None }
     }
 }
 
@@ -141,13 +141,13 @@ impl Actor for TradeWatch {
 
     async fn started(&mut self, scope: &Scope<TradeWatch>) -> Result<(), StartError> {
         let me = scope.me::<Look>();
-        let mut ear = self.ports.committed.ear();
+        let mut listener = self.ports.committed.listen();
         scope.spawn(async move {
             loop {
                 let began = Instant::now();
                 me.ask(Look).await.ok();
                 tokio::time::sleep((began.elapsed() * PAUSE_TIMES).max(GATHER)).await;
-                tokio::time::timeout(LOOK_EVERY, ear.heard()).await.ok();
+                tokio::time::timeout(POLL_INTERVAL, listener.notified()).await.ok();
             }
         });
         Ok(())
@@ -175,7 +175,7 @@ impl Handle<Look> for TradeWatch {
         let began = Instant::now();
         self.looks += 1;
         if self.looks.is_multiple_of(ALL_AGAIN) {
-            self.today = Today::default();
+            self.today = TodayByStore::default();
         }
         if !refresh_peers(&self.ports.links, &mut self.links).await {
             self.last_error = Some("the link actor does not answer".to_owned());
@@ -197,14 +197,14 @@ impl Handle<Look> for TradeWatch {
     }
 }
 
-async fn look(ports: &TradePorts, today: &mut Today, links: Vec<PeerStatus>) -> Result<TradeNow, DbErr> {
+async fn look(ports: &TradePorts, today: &mut TodayByStore, links: Vec<PeerStatus>) -> Result<TradeNow, DbErr> {
     let TradePorts { database: Database { reader, .. }, clock, .. } = ports;
     let directory = ports.directory.current();
     let now = clock.now();
     let mut stores: BTreeMap<String, StoreNow> =
         directory.store_codes().map(|code| (code.to_owned(), StoreNow::default())).collect();
     let tills = tills::states(reader).await?;
-    today.look(reader, clock, &tills).await?;
+    today.refresh(reader, clock, &tills).await?;
     for state in tills {
         stores.entry(state.store.clone()).or_default().tills.push(state);
     }

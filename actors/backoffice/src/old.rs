@@ -6,8 +6,8 @@ use std::time::Duration;
 use chrono::{Months, NaiveDate};
 use migrations::database::Database;
 use migrations::entity::receipt::{Column, Entity};
-use runtime::chore::Chore;
 use runtime::clock::Clock;
+use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use uuid::Uuid;
@@ -15,14 +15,14 @@ use uuid::Uuid;
 use crate::tills;
 
 /// A run deletes one business day per till, so a clock that is ahead deletes little and writers do not wait long.
-const PURGE_EVERY: Duration = Duration::from_secs(6 * 3_600);
+const PURGE_INTERVAL: Duration = Duration::from_secs(6 * 3_600);
 /// More than a till sells in a day; the rest is left for the next run.
 const RECEIPTS_AT_ONCE: u64 = 2_000;
 
 /// A child that deletes receipts older than `kept`.
-pub fn retention(database: Database, clock: Clock, kept: Months) -> ChildSpec<Chore> {
+pub fn retention(database: Database, clock: Clock, kept: Months) -> ChildSpec<PeriodicTask> {
     let purge = async move || let_go(&database, clock.now().date_naive() - kept).await;
-    Chore::spec("database/retention", PURGE_EVERY, PURGE_EVERY, purge)
+    PeriodicTask::spec("database/retention", PURGE_INTERVAL, PURGE_INTERVAL, purge)
 }
 
 /// Delete the oldest business day of each till, if it is before `before`. Return how many receipts it had.

@@ -18,18 +18,18 @@ use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use sea_orm::DatabaseConnection;
 use tokio::sync::watch;
-use web::page::Ground;
+use web::page::AppState;
 use web::rights::Right::{OperateNode, ViewOverview, ViewSales, ViewStores};
-use web::routes::{Guarded, get, post};
+use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::Texts;
 
 use crate::now::TradeNow;
-use crate::reports::Arguments;
+use crate::reports::ReportArguments;
 
 /// What the pages of the head office are drawn from.
 #[derive(Clone)]
-pub struct Trade {
+pub struct TradeState {
     pub reader: DatabaseConnection,
     pub clock: Clock,
     pub now: watch::Receiver<Arc<TradeNow>>,
@@ -37,9 +37,9 @@ pub struct Trade {
     pub compare: Option<ActorRef<CompareDatasets>>,
 }
 
-impl Trade {
+impl TradeState {
     /// The date in the store that a report is about, or else in the zone of the business.
-    fn today(&self, arguments: &Arguments) -> NaiveDate {
+    fn today(&self, arguments: &ReportArguments) -> NaiveDate {
         let only_allowed = arguments.allowed.only().filter(|codes| codes.len() == 1).map(|codes| codes[0]);
         let store = arguments.store.as_deref().or(only_allowed);
         store.map_or_else(|| self.clock.now(), |store| self.clock.of_store(store).now()).date_naive()
@@ -48,19 +48,19 @@ impl Trade {
 
 static TEXTS: LazyLock<Texts> = web::locales!("trade.ftl", "reports.ftl", "days.ftl");
 
-impl Ground for Trade {
+impl AppState for TradeState {
     fn texts() -> &'static Texts {
         &TEXTS
     }
 }
 
-pub fn pages(trade: Trade) -> Pages {
+pub fn pages(trade: TradeState) -> Pages {
     Pages::new(&MENU, || sales_routes().into_iter().chain(chain_routes()).collect(), trade).described(OPENAPI)
 }
 
 /// The sales and reports of a store server's own database.
 pub fn at_store(reader: DatabaseConnection, clock: Clock) -> Pages {
-    let trade = Trade { reader, clock, now: watch::Sender::default().subscribe(), compare: None };
+    let trade = TradeState { reader, clock, now: watch::Sender::default().subscribe(), compare: None };
     Pages::new(&MENU[1..4], sales_routes, trade).described(OPENAPI)
 }
 
@@ -75,7 +75,7 @@ static MENU: [MenuItem; 6] = [
     MenuItem { href: incidents::PATH, label: "incidents-menu", right: ViewStores, group: MenuGroup::System },
 ];
 
-fn sales_routes() -> Vec<Guarded> {
+fn sales_routes() -> Vec<GuardedRoute> {
     vec![
         get(day::PATH, Some(ViewSales), |route| route.to(day::page)).for_stores(),
         get(sales::PATH, Some(ViewSales), |route| route.to(sales::page)).for_stores(),
@@ -87,7 +87,7 @@ fn sales_routes() -> Vec<Guarded> {
     ]
 }
 
-fn chain_routes() -> Vec<Guarded> {
+fn chain_routes() -> Vec<GuardedRoute> {
     vec![
         get(overview::PATH, Some(ViewOverview), |route| route.to(overview::page)).for_stores(),
         get(overview::LIVE, Some(ViewOverview), |route| route.to(overview::live)).for_stores(),

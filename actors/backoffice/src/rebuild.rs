@@ -19,7 +19,7 @@ use uuid::Uuid;
 
 use crate::find_receipt::is_closed;
 use crate::totals::taxes::{TaxKey, TaxSums};
-use crate::totals::{CashierSums, ItemSums, Sums, Totals};
+use crate::totals::{CashierSums, DayTotals, ItemSums, SalesTotals};
 
 /// Receipts read at a time.
 const PAGE_ROWS: u64 = 1_000;
@@ -35,7 +35,7 @@ pub enum RebuildError {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Scope {
+pub enum RebuildScope {
     /// Months that have receipts, of any store.
     MonthsWithReceipts,
     /// All months: a total without receipts counts as wrong.
@@ -43,7 +43,7 @@ pub enum Scope {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Rebuilt {
+pub struct RebuildSummary {
     pub receipts: u64,
     pub stores: u64,
     pub differences: u64,
@@ -53,7 +53,7 @@ pub struct Rebuilt {
     pub told: Vec<String>,
 }
 
-impl Rebuilt {
+impl RebuildSummary {
     fn tell(&mut self, sentence: String) {
         self.differences += 1;
         if self.told.len() < DIFFERENCES_TOLD_MAX {
@@ -63,13 +63,13 @@ impl Rebuilt {
 }
 
 /// Check all stores. With `repair`, replace wrong totals with the recomputed ones.
-pub async fn rebuild(database: &Database, repair: bool, scope: Scope) -> Result<Rebuilt, RebuildError> {
+pub async fn rebuild(database: &Database, repair: bool, scope: RebuildScope) -> Result<RebuildSummary, RebuildError> {
     let away = match scope {
-        Scope::MonthsWithReceipts => put_away(&database.reader).await?,
-        Scope::Everything => Vec::new(),
+        RebuildScope::MonthsWithReceipts => put_away(&database.reader).await?,
+        RebuildScope::Everything => Vec::new(),
     };
     let told = away.iter().map(|month| month.format("%Y-%m").to_string()).collect();
-    let mut rebuilt = Rebuilt { put_away: told, ..Rebuilt::default() };
+    let mut rebuilt = RebuildSummary { put_away: told, ..RebuildSummary::default() };
     let stores: Vec<String> = stores(&database.reader).await?;
     for store in stores {
         let transaction = database.begin().await?;
@@ -133,10 +133,10 @@ async fn stores(database: &impl ConnectionTrait) -> Result<Vec<String>, DbErr> {
 async fn computed(
     transaction: &DatabaseTransaction,
     store: &str,
-    rebuilt: &mut Rebuilt,
-) -> Result<Totals, RebuildError> {
+    rebuilt: &mut RebuildSummary,
+) -> Result<DayTotals, RebuildError> {
     use receipt::Column;
-    let mut totals = Totals::default();
+    let mut totals = DayTotals::default();
     let mut after = (i64::MIN, i64::MIN);
     loop {
         let page = receipt::Entity::find()
@@ -164,13 +164,13 @@ async fn computed(
 async fn compare(
     transaction: &DatabaseTransaction,
     store: &str,
-    totals: &Totals,
+    totals: &DayTotals,
     away: &[NaiveDate],
-    rebuilt: &mut Rebuilt,
+    rebuilt: &mut RebuildSummary,
 ) -> Result<(), DbErr> {
     let theirs = || of_store(store, away);
     let key = |day: NaiveDate| (day, store.to_owned());
-    let sums = |receipts, sales, returns, vat| Sums { receipts, sales, returns, vat };
+    let sums = |receipts, sales, returns, vat| SalesTotals { receipts, sales, returns, vat };
 
     let rows = sales_hour::Entity::find().filter(theirs()).all(transaction).await?.into_iter();
     let stored = rows
@@ -245,7 +245,7 @@ fn differ<K: Ord + std::fmt::Debug, V: PartialEq + std::fmt::Debug>(
     table: &str,
     stored: BTreeMap<K, V>,
     computed: &BTreeMap<K, V>,
-    rebuilt: &mut Rebuilt,
+    rebuilt: &mut RebuildSummary,
 ) {
     for (key, should) in computed {
         match stored.get(key) {

@@ -23,35 +23,35 @@ use std::collections::BTreeMap;
 use chrono::NaiveDate;
 use futures_util::future::BoxFuture;
 use sea_orm::{DatabaseConnection, DbErr};
-use web::report::Table;
-use web::rights::Stores;
+use web::report::ReportTable;
+use web::rights::StoreScope;
 
 /// Days are business days, both ends included.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Arguments {
+pub struct ReportArguments {
     pub by: Option<String>,
     pub from: Option<NaiveDate>,
     pub to: Option<NaiveDate>,
     pub store: Option<String>,
     /// The stores that the reader may see.
-    pub allowed: Stores,
+    pub allowed: StoreScope,
     /// For a page: a large chain's sales by item or group may leave out the last minutes. Files are always complete.
     pub may_lag: bool,
     /// The database is of an earlier version, and lacks the newer tables of sums.
     pub is_before_upgrade: bool,
     /// Narrows the period to one page; see [`paging::narrow`].
-    pub part: paging::Part,
-    /// Report-specific parameters; see [`Report::takes`].
+    pub part: paging::ReportRange,
+    /// Report-specific parameters; see [`ReportDefinition::takes`].
     pub more: BTreeMap<String, String>,
 }
 
-impl Arguments {
+impl ReportArguments {
     /// Neither the query nor the reader's rights leave out a store.
     fn is_whole_chain(&self) -> bool {
         self.store.is_none() && self.allowed.is_all()
     }
 
-    /// The value of one of [`Report::takes`].
+    /// The value of one of [`ReportDefinition::takes`].
     pub fn chosen(&self, name: &str) -> Option<&str> {
         self.more.get(name).map(String::as_str)
     }
@@ -59,7 +59,7 @@ impl Arguments {
 
 /// A report-specific parameter and its allowed values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Choice {
+pub struct ReportParameter {
     pub name: &'static str,
     pub values: &'static [&'static str],
 }
@@ -88,20 +88,25 @@ pub enum ReportError {
     Database(#[from] DbErr),
 }
 
-type Run = for<'a> fn(&'a DatabaseConnection, &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>>;
+type RunReport =
+    for<'a> fn(&'a DatabaseConnection, &'a ReportArguments) -> BoxFuture<'a, Result<ReportTable, ReportError>>;
 
 #[derive(Clone, Copy, Debug)]
-pub struct Report {
+pub struct ReportDefinition {
     pub name: &'static str,
     /// The supported groupings, default first; empty if there is no choice.
     pub by: &'static [&'static str],
     /// Its parameters besides the period and the store.
-    pub takes: &'static [Choice],
-    run: Run,
+    pub takes: &'static [ReportParameter],
+    run: RunReport,
 }
 
-impl Report {
-    pub async fn run(&self, database: &DatabaseConnection, arguments: &Arguments) -> Result<Table, ReportError> {
+impl ReportDefinition {
+    pub async fn run(
+        &self,
+        database: &DatabaseConnection,
+        arguments: &ReportArguments,
+    ) -> Result<ReportTable, ReportError> {
         if let (Some(from), Some(to)) = (arguments.from, arguments.to)
             && from > to
         {
@@ -111,7 +116,7 @@ impl Report {
         (self.run)(database, arguments).await
     }
 
-    fn check(&self, arguments: &Arguments) -> Result<(), ReportError> {
+    fn check(&self, arguments: &ReportArguments) -> Result<(), ReportError> {
         let report = self.name;
         if let Some(by) = arguments.by.as_ref().filter(|by| !self.by.contains(&by.as_str())) {
             if self.by.is_empty() {
@@ -133,7 +138,7 @@ impl Report {
 }
 
 /// All reports. `store_sales` is `sales` run on a store's own database.
-pub fn all() -> &'static [Report] {
+pub fn all() -> &'static [ReportDefinition] {
     &[
         sales::SALES,
         sales::STORE_SALES,
@@ -153,7 +158,7 @@ pub fn all() -> &'static [Report] {
     ]
 }
 
-pub fn find(name: &str) -> Result<&'static Report, ReportError> {
+pub fn find(name: &str) -> Result<&'static ReportDefinition, ReportError> {
     all()
         .iter()
         .find(|report| report.name == name)

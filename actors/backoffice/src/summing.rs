@@ -6,16 +6,16 @@ use std::time::Duration;
 
 use chrono::NaiveDate;
 use messages::v1::receipt::Receipt;
-use migrations::bulk::{self, Shape};
+use migrations::bulk::{self, UpsertSpec};
 use migrations::database::Database;
 use migrations::writes::Writes;
 use migrations::{rows, run};
-use runtime::chore::Chore;
+use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::{DbErr, Value};
 
-use crate::reports::sums::{LARGE_DAY_RECEIPTS, Row, SHAPES};
-use crate::totals::{Sums, Totals, write_cashiers};
+use crate::reports::sums::{LARGE_DAY_RECEIPTS, SHAPES, SumsRow};
+use crate::totals::{DayTotals, SalesTotals, write_cashiers};
 
 /// Leaves most of the time to new receipts.
 const PAUSE: Duration = Duration::from_millis(20);
@@ -25,8 +25,8 @@ const RETRY: Duration = Duration::from_secs(600);
 /// Receipts that are decoded before other actors get the thread.
 const DECODED_AT_ONCE: usize = 200;
 
-pub fn old_cashiers(database: Database) -> ChildSpec<Chore> {
-    Chore::spec("trade/old-cashiers", Duration::ZERO, RETRY, async move || split_days(&database).await)
+pub fn old_cashiers(database: Database) -> ChildSpec<PeriodicTask> {
+    PeriodicTask::spec("trade/old-cashiers", Duration::ZERO, RETRY, async move || split_days(&database).await)
 }
 
 /// Newest day first. Safe to interrupt and to run twice.
@@ -40,12 +40,13 @@ pub async fn split_days(database: &Database) -> Result<(), DbErr> {
 }
 
 async fn split(database: &Database, day: NaiveDate, store: String) -> Result<(), DbErr> {
-    let (transaction, key) = (database.begin().await?, || [Value::from(day), store.as_str().into()]);
+    let transaction = database.begin().await?;
+    let key = || [Value::from(day), store.as_str().into()];
     let lock = "UPDATE sales_store SET unsplit = 0 WHERE business_day = $1 AND store = $2 RETURNING receipts, sales, returns, vat";
     let (receipts, sales, returns, vat): (i64, i64, i64, i64) =
         rows(&transaction, lock, key()).await?.pop().unwrap_or_default();
     let select = "SELECT body FROM receipt WHERE business_day = $1 AND store = $2 AND kind IN ('sale', 'return')";
-    let mut totals = Totals::default();
+    let mut totals = DayTotals::default();
     for bodies in rows::<Vec<u8>>(&transaction, select, key()).await?.chunks(DECODED_AT_ONCE) {
         bodies.iter().filter_map(|body| Receipt::from_stored(body).ok()).for_each(|receipt| totals.add(&receipt));
         tokio::task::yield_now().await;
@@ -53,7 +54,7 @@ async fn split(database: &Database, day: NaiveDate, store: String) -> Result<(),
     // Receipts that were archived or deleted go to a cashier without a number, so that the day still adds up.
     let found = totals.stores.into_values().next().unwrap_or_default();
     if found.receipts < receipts {
-        totals.cashiers.entry(((day, store.clone()), String::new())).or_default().sums = Sums {
+        totals.cashiers.entry(((day, store.clone()), String::new())).or_default().sums = SalesTotals {
             receipts: receipts - found.receipts,
             sales: sales - found.sales,
             returns: returns - found.returns,
@@ -68,22 +69,23 @@ async fn split(database: &Database, day: NaiveDate, store: String) -> Result<(),
 }
 
 /// The number of receipts of each day.
-pub type Counts = BTreeMap<NaiveDate, i64>;
+pub type DailyReceiptCounts = BTreeMap<NaiveDate, i64>;
 
-pub fn chain(database: Database) -> ChildSpec<Chore> {
+pub fn chain(database: Database) -> ChildSpec<PeriodicTask> {
     let seen = RefCell::default();
     let look = async move || sum_chain(&database, &seen.take()).await.map(|counts| seen.replace(counts));
-    Chore::spec("trade/chain-sums", QUIET, QUIET, look)
+    PeriodicTask::spec("trade/chain-sums", QUIET, QUIET, look)
 }
 
 /// Sums the days whose counts are as `seen`, and large days that still change. Returns the counts for the next call.
 ///
 /// A day's sums are stamped with its count of receipts. Counts only grow, so a late receipt outdates the stamp.
-pub async fn sum_chain(database: &Database, seen: &Counts) -> Result<Counts, DbErr> {
+pub async fn sum_chain(database: &Database, seen: &DailyReceiptCounts) -> Result<DailyReceiptCounts, DbErr> {
     let counted = "SELECT business_day, CAST(SUM(receipts) AS BIGINT) FROM sales_store GROUP BY business_day";
-    let counts = Counts::from_iter(rows(&database.reader, counted, []).await?);
-    let stamps =
-        Counts::from_iter(rows(&database.reader, "SELECT business_day, receipts FROM sales_chain_day", []).await?);
+    let counts = DailyReceiptCounts::from_iter(rows(&database.reader, counted, []).await?);
+    let stamps = DailyReceiptCounts::from_iter(
+        rows(&database.reader, "SELECT business_day, receipts FROM sales_chain_day", []).await?,
+    );
     for (day, count) in counts.iter().rev() {
         if stamps.get(day) != Some(count) && (seen.get(day) == Some(count) || *count >= LARGE_DAY_RECEIPTS) {
             sum_day(database, *day, *count).await?;
@@ -95,7 +97,8 @@ pub async fn sum_chain(database: &Database, seen: &Counts) -> Result<Counts, DbE
 
 /// `count` was read before the sums, so a receipt that comes in between only outdates the stamp.
 async fn sum_day(database: &Database, day: NaiveDate, count: i64) -> Result<(), DbErr> {
-    let (mut values, shapes) = (Vec::<Value>::new(), SHAPES.iter().filter(|shape| shape.is_chained));
+    let mut values = Vec::<Value>::new();
+    let shapes = SHAPES.iter().filter(|shape| shape.is_chained);
     for shape in shapes.clone() {
         let select = format!(
             "SELECT {} FROM {} WHERE business_day = $1 GROUP BY {}",
@@ -103,7 +106,9 @@ async fn sum_day(database: &Database, day: NaiveDate, count: i64) -> Result<(), 
             shape.table,
             shape.group
         );
-        for (key, name, counted, sales, returns, vat) in rows::<Row>(&database.reader, &select, [day.into()]).await? {
+        for (key, name, counted, sales, returns, vat) in
+            rows::<SumsRow>(&database.reader, &select, [day.into()]).await?
+        {
             values.extend([shape.by.into(), day.into(), key.into(), name.into()]);
             values.extend([counted, sales, returns, vat].map(Value::from));
         }
@@ -123,5 +128,5 @@ async fn sum_day(database: &Database, day: NaiveDate, count: i64) -> Result<(), 
     transaction.commit().await
 }
 
-const SALES_CHAIN: Shape =
-    Shape::new("sales_chain", &["summed_by", "business_day", "key", "name", "counted", "sales", "returns", "vat"]);
+const SALES_CHAIN: UpsertSpec =
+    UpsertSpec::new("sales_chain", &["summed_by", "business_day", "key", "name", "counted", "sales", "returns", "vat"]);

@@ -6,7 +6,7 @@ use chrono::NaiveDate;
 use migrations::entity::till_state::{Column, Entity};
 use sea_orm::{DatabaseConnection, DbErr, EntityTrait, QueryOrder};
 
-use crate::days::Sold;
+use crate::days::TillDaySales;
 
 pub use migrations::entity::till_state::Model as TillState;
 
@@ -16,9 +16,16 @@ pub async fn states(database: &DatabaseConnection) -> Result<Vec<TillState>, DbE
 }
 
 /// What each till of `store` sold on a business day, by the till's number.
-pub async fn sold_on(database: &DatabaseConnection, store: &str, day: NaiveDate) -> Result<BTreeMap<i64, Sold>, DbErr> {
+pub async fn sold_on(
+    database: &DatabaseConnection,
+    store: &str,
+    day: NaiveDate,
+) -> Result<BTreeMap<i64, TillDaySales>, DbErr> {
     let select = "SELECT till, CAST(SUM(receipts) AS BIGINT), CAST(SUM(sales) AS BIGINT), CAST(SUM(returns) AS BIGINT) \
                   FROM sales_hour WHERE business_day = $1 AND store = $2 GROUP BY till";
     let rows: Vec<(i64, i64, i64, i64)> = migrations::rows(database, select, [day.into(), store.into()]).await?;
-    Ok(rows.into_iter().map(|(till, receipts, sales, returns)| (till, Sold { receipts, sales, returns })).collect())
+    Ok(rows
+        .into_iter()
+        .map(|(till, receipts, sales, returns)| (till, TillDaySales { receipts, sales, returns }))
+        .collect())
 }

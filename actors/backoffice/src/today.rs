@@ -13,7 +13,7 @@ use sea_orm::{
 };
 use tokio::sync::watch;
 
-use crate::days::{self, Sold};
+use crate::days::{self, TillDaySales};
 use crate::tills::TillState;
 
 /// Stores or shifts per query.
@@ -23,23 +23,23 @@ const AT_ONCE: usize = 200;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoreDay {
     pub day: NaiveDate,
-    pub by_hour: BTreeMap<i64, Sold>,
+    pub by_hour: BTreeMap<i64, TillDaySales>,
 }
 
 impl StoreDay {
-    pub fn sold(&self) -> Sold {
+    pub fn sold(&self) -> TillDaySales {
         self.by_hour.values().copied().sum()
     }
 }
 
 /// The current day of every store that has tills. Reset it to force a full reload.
 #[derive(Debug, Default)]
-pub struct Today {
-    stores: BTreeMap<String, Known>,
+pub struct TodayByStore {
+    stores: BTreeMap<String, CachedToday>,
 }
 
 #[derive(Debug)]
-struct Known {
+struct CachedToday {
     tills: Vec<TillState>,
     clock: StoreClock,
     today: StoreDay,
@@ -62,9 +62,9 @@ impl StoreClock {
     }
 }
 
-impl Today {
+impl TodayByStore {
     /// Refresh whatever changed since the last call. `tills` must be all tills of the chain.
-    pub async fn look(
+    pub async fn refresh(
         &mut self,
         database: &DatabaseConnection,
         clock: &Clock,
@@ -97,7 +97,7 @@ impl Today {
             for store in stores {
                 let today = StoreDay { day, by_hour: sums.remove(store).unwrap_or_default() };
                 let tills = by_store.remove(store).unwrap_or_default();
-                self.stores.insert(store.to_owned(), Known { tills, clock: clocks[store], today });
+                self.stores.insert(store.to_owned(), CachedToday { tills, clock: clocks[store], today });
             }
         }
         Ok(())
@@ -137,13 +137,13 @@ async fn sums(
     database: &DatabaseConnection,
     day: NaiveDate,
     stores: &[&str],
-) -> Result<BTreeMap<String, BTreeMap<i64, Sold>>, DbErr> {
+) -> Result<BTreeMap<String, BTreeMap<i64, TillDaySales>>, DbErr> {
     use sales_hour::Column;
-    let mut sums: BTreeMap<String, BTreeMap<i64, Sold>> = BTreeMap::new();
+    let mut sums: BTreeMap<String, BTreeMap<i64, TillDaySales>> = BTreeMap::new();
     for part in stores.chunks(AT_ONCE) {
         let of = Column::BusinessDay.eq(day).and(Column::Store.is_in(part.iter().copied()));
         for ((store, hour), sold) in days::sums(database, [Column::Store, Column::Hour], of).await? {
-            let hours: &mut BTreeMap<i64, Sold> = sums.entry(store).or_default();
+            let hours: &mut BTreeMap<i64, TillDaySales> = sums.entry(store).or_default();
             hours.insert(hour, sold);
         }
     }

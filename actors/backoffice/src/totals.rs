@@ -14,21 +14,21 @@ use domain::receipt::off::OffBy;
 use domain::tender::{TenderKind, Wallet};
 use domain::word::word_of;
 use messages::v1::receipt::{Receipt, ReceiptLine};
-use migrations::bulk::{self, Shape};
+use migrations::bulk::{self, UpsertSpec};
 use migrations::writes::Writes;
 use sea_orm::{DbErr, Value};
 
 use taxes::{TaxKey, TaxSums};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Sums {
+pub(crate) struct SalesTotals {
     pub(crate) receipts: i64,
     pub(crate) sales: i64,
     pub(crate) returns: i64,
     pub(crate) vat: i64,
 }
 
-impl Sums {
+impl SalesTotals {
     fn add(&mut self, kind: ReceiptKind, amount: i64, vat: i64) {
         match kind {
             ReceiptKind::Sale => {
@@ -48,31 +48,31 @@ pub(crate) struct ItemSums {
     pub(crate) name: String,
     pub(crate) quantity: i64,
     /// `receipts` counts lines here.
-    pub(crate) sums: Sums,
+    pub(crate) sums: SalesTotals,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct CashierSums {
-    pub(crate) sums: Sums,
+    pub(crate) sums: SalesTotals,
     /// Given by hand, on sales.
     pub(crate) discounts: i64,
     /// Paid out for returns that name no sale.
     pub(crate) without_receipt: i64,
 }
 
-pub(crate) type Day = (NaiveDate, String);
+pub(crate) type DayKey = (NaiveDate, String);
 
 #[derive(Debug, Default)]
-pub(crate) struct Totals {
-    pub(crate) stores: BTreeMap<Day, Sums>,
-    pub(crate) cashiers: BTreeMap<(Day, String), CashierSums>,
-    pub(crate) hours: BTreeMap<(Day, i64, i64), Sums>,
-    pub(crate) items: BTreeMap<Day, BTreeMap<String, ItemSums>>,
-    pub(crate) tenders: BTreeMap<(Day, String), Sums>,
-    pub(crate) rates: BTreeMap<(Day, i64), Sums>,
+pub(crate) struct DayTotals {
+    pub(crate) stores: BTreeMap<DayKey, SalesTotals>,
+    pub(crate) cashiers: BTreeMap<(DayKey, String), CashierSums>,
+    pub(crate) hours: BTreeMap<(DayKey, i64, i64), SalesTotals>,
+    pub(crate) items: BTreeMap<DayKey, BTreeMap<String, ItemSums>>,
+    pub(crate) tenders: BTreeMap<(DayKey, String), SalesTotals>,
+    pub(crate) rates: BTreeMap<(DayKey, i64), SalesTotals>,
     pub(crate) taxes: BTreeMap<TaxKey, TaxSums>,
     /// Keyed by card or phone and by asset: [`MONEY`] or a points programme.
-    pub(crate) customers: BTreeMap<(Day, String, i64), Sums>,
+    pub(crate) customers: BTreeMap<(DayKey, String, i64), SalesTotals>,
 }
 
 /// The asset number for money; all others are programmes.
@@ -83,11 +83,12 @@ fn by_hand(line: &ReceiptLine) -> i64 {
     parts.iter().filter(|part| part.by == OffBy::Hand).map(|part| part.amount.minor()).sum()
 }
 
-impl Totals {
+impl DayTotals {
     /// Add a closed receipt whose sums have been checked.
     pub(crate) fn add(&mut self, receipt: &Receipt) {
-        let day: Day = (receipt.business_day, receipt.store.as_str().to_owned());
-        let (kind, total) = (receipt.kind, receipt.total.minor());
+        let day: DayKey = (receipt.business_day, receipt.store.as_str().to_owned());
+        let kind = receipt.kind;
+        let total = receipt.total.minor();
         let vat = receipt.vat.iter().map(|sum| sum.amount.minor()).sum();
         let hour =
             self.hours.entry((day.clone(), i64::from(receipt.till.0), i64::from(receipt.at.hour()))).or_default();
@@ -133,7 +134,7 @@ impl Totals {
     }
 
     /// What a customer paid for goods, and points earned and taken back.
-    fn add_customers(&mut self, day: &Day, receipt: &Receipt) {
+    fn add_customers(&mut self, day: &DayKey, receipt: &Receipt) {
         if let Some(number) = &receipt.customer {
             let goods = receipt.lines.iter().filter(|line| !line.voided && !line.load && line.deposit_of.is_none());
             let paid = goods.map(|line| line.amount.minor()).sum();
@@ -154,7 +155,7 @@ impl Totals {
         }
     }
 
-    fn add_tenders(&mut self, day: Day, receipt: &Receipt) {
+    fn add_tenders(&mut self, day: DayKey, receipt: &Receipt) {
         let mut taken: BTreeMap<TenderKind, i64> = BTreeMap::new();
         for tender in &receipt.tenders {
             *taken.entry(tender.tender).or_default() += tender.amount.minor();
@@ -226,7 +227,7 @@ impl Totals {
 
 pub(crate) async fn write_cashiers(
     writes: &mut Writes<'_>,
-    cashiers: BTreeMap<(Day, String), CashierSums>,
+    cashiers: BTreeMap<(DayKey, String), CashierSums>,
 ) -> Result<(), DbErr> {
     let mut rows: Vec<Value> = Vec::new();
     for (((day, store), operator), CashierSums { sums, discounts, without_receipt }) in cashiers {
@@ -236,28 +237,39 @@ pub(crate) async fn write_cashiers(
     bulk::add(writes, &SALES_CASHIER, rows).await
 }
 
-const SALES_STORE: Shape =
-    Shape::sums("sales_store", &["business_day", "store"], &["receipts", "sales", "returns", "vat"]);
-const SALES_CASHIER: Shape = Shape::sums(
+const SALES_STORE: UpsertSpec =
+    UpsertSpec::sums("sales_store", &["business_day", "store"], &["receipts", "sales", "returns", "vat"]);
+const SALES_CASHIER: UpsertSpec = UpsertSpec::sums(
     "sales_cashier",
     &["business_day", "store", "operator"],
     &["receipts", "sales", "returns", "vat", "discounts", "without_receipt"],
 );
-const SALES_HOUR: Shape =
-    Shape::sums("sales_hour", &["business_day", "store", "till", "hour"], &["receipts", "sales", "returns", "vat"]);
+const SALES_HOUR: UpsertSpec = UpsertSpec::sums(
+    "sales_hour",
+    &["business_day", "store", "till", "hour"],
+    &["receipts", "sales", "returns", "vat"],
+);
 
-const SALES_ITEM: Shape = Shape {
+const SALES_ITEM: UpsertSpec = UpsertSpec {
     replace: &["name"],
-    ..Shape::sums("sales_item", &["business_day", "store", "code"], &["lines", "quantity", "sales", "returns", "vat"])
+    ..UpsertSpec::sums(
+        "sales_item",
+        &["business_day", "store", "code"],
+        &["lines", "quantity", "sales", "returns", "vat"],
+    )
 };
 
-const SALES_TENDER: Shape =
-    Shape::sums("sales_tender", &["business_day", "store", "tender"], &["receipts", "sales", "returns"]);
+const SALES_TENDER: UpsertSpec =
+    UpsertSpec::sums("sales_tender", &["business_day", "store", "tender"], &["receipts", "sales", "returns"]);
 
-const SALES_VAT: Shape =
-    Shape::sums("sales_vat", &["business_day", "store", "rate"], &["receipts", "sales", "returns", "vat"]);
+const SALES_VAT: UpsertSpec =
+    UpsertSpec::sums("sales_vat", &["business_day", "store", "rate"], &["receipts", "sales", "returns", "vat"]);
 
-const SALES_CUSTOMER: Shape = Shape {
+const SALES_CUSTOMER: UpsertSpec = UpsertSpec {
     replace: &["is_due"],
-    ..Shape::sums("sales_customer", &["number", "asset", "business_day", "store"], &["receipts", "sales", "returns"])
+    ..UpsertSpec::sums(
+        "sales_customer",
+        &["number", "asset", "business_day", "store"],
+        &["receipts", "sales", "returns"],
+    )
 };

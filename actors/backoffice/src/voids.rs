@@ -4,12 +4,12 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use domain::rights::Right;
+use domain::rights::TillRight;
 use messages::v1::receipt::Receipt;
-use migrations::bulk::{self, Shape};
+use migrations::bulk::{self, UpsertSpec};
 use migrations::database::Database;
 use migrations::entity::{receipt, void_backlog};
-use runtime::chore::Chore;
+use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QuerySelect, Value};
 
@@ -20,9 +20,9 @@ const BACKFILL_PAUSE: Duration = Duration::from_millis(20);
 /// The wait after an error, or after finding nothing to do.
 const BACKFILL_RETRY: Duration = Duration::from_secs(600);
 
-pub(crate) const VOIDED_LINE: Shape = Shape {
+pub(crate) const VOIDED_LINE: UpsertSpec = UpsertSpec {
     key: &["business_day", "store", "till", "sequence", "line", "partial"],
-    ..Shape::new(
+    ..UpsertSpec::new(
         "voided_line",
         &["at_ms", "offset_s", "kind", "operator", "approver", "code", "name", "quantity", "amount"],
     )
@@ -36,7 +36,7 @@ pub(crate) fn add_rows(rows: &mut Vec<Value>, receipt: &Receipt, kind: &str) {
         Some((line, true, less.quantity, less.amount))
     });
     for (line, is_partial, quantity, amount) in whole.chain(partial) {
-        let approvals = receipt.approvals.iter().filter(|approved| approved.right == Right::VoidLines.name());
+        let approvals = receipt.approvals.iter().filter(|approved| approved.right == TillRight::VoidLines.name());
         let approvers: BTreeSet<&str> = approvals.map(|approved| approved.approver.0.as_str()).collect();
         rows.extend([
             Value::from(receipt.business_day),
@@ -59,8 +59,8 @@ pub(crate) fn add_rows(rows: &mut Vec<Value>, receipt: &Receipt, kind: &str) {
 }
 
 /// A child that finds the voided lines of receipts that an earlier version stored.
-pub fn backfill(database: Database) -> ChildSpec<Chore> {
-    Chore::spec("trade/old-voids", Duration::ZERO, BACKFILL_RETRY, async move || read_backlog(&database).await)
+pub fn backfill(database: Database) -> ChildSpec<PeriodicTask> {
+    PeriodicTask::spec("trade/old-voids", Duration::ZERO, BACKFILL_RETRY, async move || read_backlog(&database).await)
 }
 
 /// Work through the backlog, each till in turn and its newest receipts first. Safe to interrupt and to run twice.

@@ -4,7 +4,7 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use backoffice::ledger::TradeLedger;
-use backoffice::reports::{self, Arguments};
+use backoffice::reports::{self, ReportArguments};
 use backoffice::{incidents, rebuild};
 use chrono::{DateTime, FixedOffset, TimeDelta};
 use domain::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId, TillId};
@@ -14,10 +14,10 @@ use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use expect_test::{Expect, expect};
-use link::apply::{Apply, Outcome, Peer, PeerRole};
-use link::document::{Origin, Received};
+use link::apply::{Apply, ApplyOutcome, Peer, PeerRole};
+use link::document::{Origin, ReceivedDocument};
 use messages::v1::document::Document;
-use messages::v1::receipt::{Receipt, ReceiptLine, Tender, VatSum};
+use messages::v1::receipt::{Receipt, ReceiptLine, ReceiptTender, VatSum};
 use migrations::database::{Database, Location};
 use migrations::{ServerMigrator, scratch};
 use sea_orm::ConnectionTrait;
@@ -119,7 +119,7 @@ fn sale(store: &str, sequence: u64, when: &str, tender: TenderKind, lines: &[(&s
         total,
         vat,
         tax: None,
-        tenders: vec![Tender::new(tender, total)],
+        tenders: vec![ReceiptTender::new(tender, total)],
         change: Money::ZERO,
         fiscal: None,
         of: None,
@@ -166,13 +166,13 @@ impl Shop {
         Shop { database, location, _folder: folder, sequence: AtomicU64::new(0) }
     }
 
-    fn received(&self, store: &str, document: &Document) -> Received {
+    fn received(&self, store: &str, document: &Document) -> ReceivedDocument {
         self.by_till(store, 1, document)
     }
 
-    fn by_till(&self, store: &str, till: u32, document: &Document) -> Received {
+    fn by_till(&self, store: &str, till: u32, document: &Document) -> ReceivedDocument {
         let sequence = self.sequence.fetch_add(1, Ordering::Relaxed) + 1;
-        Received {
+        ReceivedDocument {
             id: Uuid::now_v7(),
             type_id: document.type_id(),
             schema: 1,
@@ -182,7 +182,7 @@ impl Shop {
         }
     }
 
-    async fn apply(&self, batch: &[Received]) -> Vec<Outcome> {
+    async fn apply(&self, batch: &[ReceivedDocument]) -> Vec<ApplyOutcome> {
         let from = Peer { name: "S1".to_owned(), role: PeerRole::Store };
         let transaction = self.database.begin().await.unwrap();
         let outcomes = TradeLedger::new(false).apply(&transaction, &from, batch).await.unwrap();
@@ -190,8 +190,8 @@ impl Shop {
         outcomes
     }
 
-    async fn receipts(&self, receipts: &[Receipt]) -> Vec<Outcome> {
-        let batch: Vec<Received> = receipts
+    async fn receipts(&self, receipts: &[Receipt]) -> Vec<ApplyOutcome> {
+        let batch: Vec<ReceivedDocument> = receipts
             .iter()
             .map(|receipt| {
                 let document = Document::ReceiptClosed(Box::new(receipt.clone()));
@@ -204,13 +204,13 @@ impl Shop {
     /// A report as CSV.
     async fn csv(&self, name: &str, more: &[(&str, &str)]) -> String {
         let more = more.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-        let arguments = Arguments { more, ..Arguments::default() };
+        let arguments = ReportArguments { more, ..ReportArguments::default() };
         let table = reports::find(name).unwrap().run(&self.database.reader, &arguments).await.unwrap();
         String::from_utf8(render::csv(&table)).unwrap()
     }
 
     async fn report(&self, by: &str, expected: Expect) {
-        let arguments = Arguments { by: Some(by.to_owned()), ..Arguments::default() };
+        let arguments = ReportArguments { by: Some(by.to_owned()), ..ReportArguments::default() };
         let table = reports::find("sales").unwrap().run(&self.database.reader, &arguments).await.unwrap();
         expected.assert_eq(&render::text(&table));
     }
@@ -231,9 +231,9 @@ fn trade() -> Vec<Receipt> {
     vec![first, second, other, returned]
 }
 
-fn parked(outcome: &Outcome) -> &str {
+fn parked(outcome: &ApplyOutcome) -> &str {
     match outcome {
-        Outcome::Park { reason } => reason,
+        ApplyOutcome::Park { reason } => reason,
         other => panic!("not parked but {other:?}"),
     }
 }
@@ -242,11 +242,11 @@ fn parked(outcome: &Outcome) -> &str {
 async fn invariant_bo1_a_receipt_is_applied_once() {
     let shop = Shop::open().await;
     let trade = trade();
-    assert_eq!(shop.receipts(&trade).await, vec![Outcome::Applied; 4]);
-    assert_eq!(shop.receipts(&trade).await, vec![Outcome::Duplicate; 4]);
+    assert_eq!(shop.receipts(&trade).await, vec![ApplyOutcome::Applied; 4]);
+    assert_eq!(shop.receipts(&trade).await, vec![ApplyOutcome::Duplicate; 4]);
     // Twice in one batch.
     let again = sale("S1", 4, "2026-11-25T11:00:00+03:00", TenderKind::Cash, &[("10", "1", "1", "10")]);
-    assert_eq!(shop.receipts(&[again.clone(), again]).await, vec![Outcome::Applied, Outcome::Duplicate]);
+    assert_eq!(shop.receipts(&[again.clone(), again]).await, vec![ApplyOutcome::Applied, ApplyOutcome::Duplicate]);
     shop.report(
         "store",
         expect![[r#"
@@ -308,7 +308,7 @@ async fn invariant_bo3_what_does_not_add_up_is_parked_and_changes_nothing() {
     let outcomes = shop.apply(&[garbage, follower, other, newer]).await;
     assert!(parked(&outcomes[0]).starts_with("the body cannot be read"));
     assert_eq!(parked(&outcomes[1]), "an earlier document of the same till is parked");
-    assert_eq!(outcomes[2..], [Outcome::Applied, Outcome::Unsupported]);
+    assert_eq!(outcomes[2..], [ApplyOutcome::Applied, ApplyOutcome::Unsupported]);
     shop.report(
         "store",
         expect![[r#"
@@ -328,9 +328,9 @@ async fn sums_of_a_month_whose_receipts_were_put_away_stay() {
     let shop = Shop::open().await;
     shop.receipts(&trade()).await;
     shop.database.writer.execute_unprepared("DELETE FROM receipt").await.unwrap();
-    let rebuilt = rebuild::rebuild(&shop.database, true, rebuild::Scope::MonthsWithReceipts).await.unwrap();
+    let rebuilt = rebuild::rebuild(&shop.database, true, rebuild::RebuildScope::MonthsWithReceipts).await.unwrap();
     assert_eq!((rebuilt.differences, rebuilt.put_away), (0, vec!["2026-11".to_owned()]));
-    let all = rebuild::rebuild(&shop.database, false, rebuild::Scope::Everything).await.unwrap();
+    let all = rebuild::rebuild(&shop.database, false, rebuild::RebuildScope::Everything).await.unwrap();
     assert!(all.differences > 0 && all.put_away.is_empty());
 }
 
@@ -338,14 +338,17 @@ async fn sums_of_a_month_whose_receipts_were_put_away_stay() {
 async fn invariant_bo2_rebuild_finds_a_corrupted_sum_and_mends_it() {
     let shop = Shop::open().await;
     shop.receipts(&trade()).await;
-    let clean = rebuild::rebuild(&shop.database, false, rebuild::Scope::Everything).await.unwrap();
+    let clean = rebuild::rebuild(&shop.database, false, rebuild::RebuildScope::Everything).await.unwrap();
     assert_eq!((clean.receipts, clean.stores, clean.differences), (4, 2, 0), "{:?}", clean.told);
     let spoil = "UPDATE sales_item SET sales = sales + 1 WHERE store = 'S1' AND code = '20'";
     shop.database.writer.execute_unprepared(spoil).await.unwrap();
     shop.database.writer.execute_unprepared("DELETE FROM sales_tender WHERE store = 'S2'").await.unwrap();
-    let found = rebuild::rebuild(&shop.database, true, rebuild::Scope::Everything).await.unwrap();
+    let found = rebuild::rebuild(&shop.database, true, rebuild::RebuildScope::Everything).await.unwrap();
     expect![[r#"
         sales_item ((2026-11-25, "S1"), "20"): the table says ItemSums { name: "", quantity: 3000, sums: Sums { receipts: 3, sales: 2801, returns: 700, vat: 379 } }, the receipts make ItemSums { name: "", quantity: 3000, sums: Sums { receipts: 3, sales: 2800, returns: 700, vat: 379 } }
         sales_tender ((2026-11-26, "S2"), "cash"): missing, the receipts make Sums { receipts: 1, sales: 4770, returns: 0, vat: 0 }"#]].assert_eq(&found.told.join("\n"));
-    assert_eq!(rebuild::rebuild(&shop.database, false, rebuild::Scope::Everything).await.unwrap().differences, 0);
+    assert_eq!(
+        rebuild::rebuild(&shop.database, false, rebuild::RebuildScope::Everything).await.unwrap().differences,
+        0
+    );
 }

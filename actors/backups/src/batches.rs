@@ -7,13 +7,13 @@ use std::time::Duration;
 
 use anyhow::{Context, anyhow};
 use data_encoding::BASE64;
-use link::bell::Bell;
+use link::notifier::Notifier;
 use migrations::database::Database;
-use migrations::filter::Filter;
-use migrations::trail::{ACTION_BYTES_MAX, Action};
+use migrations::filter::SqlFilter;
+use migrations::trail::{ACTION_BYTES_MAX, TrailAction};
 use migrations::{rows, run};
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
-use runtime::chore::Chore;
+use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::{ConnectionTrait, DbErr};
 use serde::{Deserialize, Serialize};
@@ -31,14 +31,14 @@ pub(crate) const BATCHES_MAX: usize = 100;
 const SELF: &str = "";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct Batch {
+pub(crate) struct TrailBatch {
     pub(crate) number: i64,
     /// Lines of JSON, compressed, encrypted, and in Base64.
     body: String,
 }
 
 /// The batches of one database. A server that begins anew has another key, and so another shelf.
-pub(crate) struct Shelf<'a> {
+pub(crate) struct BatchStore<'a> {
     pub(crate) owner: &'a str,
     pub(crate) key_id: &'a str,
 }
@@ -53,7 +53,7 @@ fn fitting<T>(things: Vec<(T, String)>) -> impl Iterator<Item = (T, String)> {
     })
 }
 
-impl Shelf<'_> {
+impl BatchStore<'_> {
     /// The highest number up to `limit`, or 0.
     pub(crate) async fn newest(&self, db: &impl ConnectionTrait, limit: i64) -> Result<i64, DbErr> {
         let select = "SELECT number FROM trail_batch WHERE owner = $1 AND key_id = $2 AND number <= $3 \
@@ -62,16 +62,16 @@ impl Shelf<'_> {
     }
 
     /// As many as fit a request.
-    pub(crate) async fn after(&self, db: &impl ConnectionTrait, number: i64) -> Result<Vec<Batch>, DbErr> {
+    pub(crate) async fn after(&self, db: &impl ConnectionTrait, number: i64) -> Result<Vec<TrailBatch>, DbErr> {
         let select = format!(
             "SELECT number, body FROM trail_batch WHERE owner = $1 AND key_id = $2 AND number > $3 \
              ORDER BY number LIMIT {BATCHES_MAX}"
         );
         let found = rows(db, &select, [self.owner.into(), self.key_id.into(), number.into()]).await?;
-        Ok(fitting(found).map(|(number, body)| Batch { number, body }).collect())
+        Ok(fitting(found).map(|(number, body)| TrailBatch { number, body }).collect())
     }
 
-    pub(crate) async fn put(&self, db: &impl ConnectionTrait, batch: Batch) -> Result<(), DbErr> {
+    pub(crate) async fn put(&self, db: &impl ConnectionTrait, batch: TrailBatch) -> Result<(), DbErr> {
         let insert = "INSERT INTO trail_batch VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING";
         let values = [self.owner.into(), self.key_id.into(), batch.number.into(), now_ms().into(), batch.body.into()];
         run(db, insert, values).await.map(drop)
@@ -86,11 +86,11 @@ pub(crate) struct TrailHead {
 }
 
 impl TrailHead {
-    pub(crate) fn shelf(&self) -> Shelf<'_> {
-        Shelf { owner: SELF, key_id: &self.key_id }
+    pub(crate) fn shelf(&self) -> BatchStore<'_> {
+        BatchStore { owner: SELF, key_id: &self.key_id }
     }
 
-    fn seal(&self, number: i64, lines: &str) -> anyhow::Result<Batch> {
+    fn seal(&self, number: i64, lines: &str) -> anyhow::Result<TrailBatch> {
         let mut sealed = zstd::bulk::compress(lines.as_bytes(), 1)?;
         let nonce: [u8; NONCE_LEN] = rand::random();
         let done = self.key.seal_in_place_append_tag(
@@ -100,10 +100,10 @@ impl TrailHead {
         );
         done.map_err(|_| anyhow!("a batch of the trail cannot be sealed"))?;
         sealed.extend(nonce);
-        Ok(Batch { number, body: BASE64.encode(&sealed) })
+        Ok(TrailBatch { number, body: BASE64.encode(&sealed) })
     }
 
-    fn open(&self, batch: &Batch) -> anyhow::Result<Vec<Action>> {
+    fn open(&self, batch: &TrailBatch) -> anyhow::Result<Vec<TrailAction>> {
         let mut bytes = BASE64.decode(batch.body.as_bytes())?;
         let (sealed, nonce) = bytes.split_last_chunk_mut().context("a batch of the trail is cut short")?;
         let opened =
@@ -118,14 +118,14 @@ impl TrailHead {
 pub(crate) struct OwnTrail {
     pub(crate) database: Database,
     /// It rings when there is a new batch.
-    pub(crate) sealed: Bell,
+    pub(crate) sealed: Notifier,
     /// It rings when another server has returned actions.
-    pub(crate) returned: Bell,
+    pub(crate) returned: Notifier,
 }
 
 impl OwnTrail {
     pub(crate) fn new(database: Database) -> OwnTrail {
-        OwnTrail { database, sealed: Bell::new(), returned: Bell::new() }
+        OwnTrail { database, sealed: Notifier::new(), returned: Notifier::new() }
     }
 
     /// The key is made at the first call. It lives in the database, so every backup has it.
@@ -157,17 +157,17 @@ impl OwnTrail {
         let transaction = self.database.begin().await?;
         let last = head.shelf().newest(&transaction, i64::MAX).await?.max(head.pruned_to);
         head.shelf().put(&transaction, head.seal(now_ms().max(last + 1), &lines.join("\n"))?).await?;
-        let mut sealed = Filter::default();
+        let mut sealed = SqlFilter::default();
         sealed.among("id", Some(ids.iter().map(String::as_str).collect()));
         run(&transaction, &format!("UPDATE trail_action SET is_sealed = TRUE WHERE {}", sealed.sql), sealed.values)
             .await?;
         transaction.commit().await?;
-        self.sealed.ring();
+        self.sealed.notify();
         Ok(ids.len() < waiting_count || waiting_count == ACTIONS_MAX)
     }
 
     /// Takes back batches that this database has lost.
-    pub(crate) async fn take_back(&self, head: &TrailHead, batches: Vec<Batch>) -> anyhow::Result<()> {
+    pub(crate) async fn take_back(&self, head: &TrailHead, batches: Vec<TrailBatch>) -> anyhow::Result<()> {
         let transaction = self.database.begin().await?;
         for batch in batches.into_iter().take(BATCHES_MAX).filter(|batch| batch.number > head.pruned_to) {
             let actions = head.open(&batch)?;
@@ -178,12 +178,12 @@ impl OwnTrail {
             }
         }
         transaction.commit().await?;
-        self.returned.ring();
+        self.returned.notify();
         Ok(())
     }
 
-    pub(crate) fn pruning(self) -> ChildSpec<Chore> {
-        Chore::spec("backups/prune", PRUNE_INTERVAL, PRUNE_INTERVAL, async move || self.prune().await)
+    pub(crate) fn pruning(self) -> ChildSpec<PeriodicTask> {
+        PeriodicTask::spec("backups/prune", PRUNE_INTERVAL, PRUNE_INTERVAL, async move || self.prune().await)
     }
 
     async fn prune(&self) -> Result<(), DbErr> {

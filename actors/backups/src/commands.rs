@@ -6,13 +6,13 @@ use chrono::DateTime;
 use clap::Args;
 use migrations::database::Location;
 use web::differences::Wording;
-use web::texts::{Language, Words};
+use web::texts::{Language, Localizer};
 
-use crate::copying::{self, Postgres, dump_file};
-use crate::machine::{HEAD_OFFICE, Machine, NodeData, NodeKind};
-use crate::manifest::Verified;
+use crate::copying::{self, PostgresHandling, dump_file};
+use crate::machine::{BackupMachine, HEAD_OFFICE, NodeData, NodeKind};
+use crate::manifest::VerifiedBackup;
 pub use crate::restoring::WholeTill;
-use crate::restoring::{self, Salvaged};
+use crate::restoring::{self, SalvageSummary};
 use crate::{TEXTS, manifest, pages};
 
 #[derive(Debug, Args)]
@@ -28,7 +28,7 @@ pub struct BackupArgs {
 
 impl BackupArgs {
     /// `machine` is not called for `verify`, which needs no settings.
-    pub async fn run(self, machine: impl FnOnce() -> anyhow::Result<Machine>) -> anyhow::Result<String> {
+    pub async fn run(self, machine: impl FnOnce() -> anyhow::Result<BackupMachine>) -> anyhow::Result<String> {
         match (self.to == Path::new("verify"), &self.backup) {
             (true, Some(backup)) => verify(backup).await,
             (true, None) => {
@@ -36,7 +36,7 @@ impl BackupArgs {
             }
             (false, Some(_)) => anyhow::bail!("write `backup FOLDER` or `backup verify FOLDER`"),
             (false, None) => {
-                let postgres = if self.pg_dump { Postgres::Dumped } else { Postgres::LeftOut };
+                let postgres = if self.pg_dump { PostgresHandling::Dumped } else { PostgresHandling::LeftOut };
                 back_up(&machine()?, &self.to, postgres).await
             }
         }
@@ -47,18 +47,18 @@ pub(crate) fn time(at_ms: i64) -> String {
     DateTime::from_timestamp_millis(at_ms).unwrap_or_default().format("%Y-%m-%d %H:%M:%S UTC").to_string()
 }
 
-fn count_files(backup: &Verified) -> String {
+fn count_files(backup: &VerifiedBackup) -> String {
     match backup.files.len() {
         1 => "1 file".to_owned(),
         count => format!("{count} files"),
     }
 }
 
-async fn back_up(machine: &Machine, to: &Path, postgres: Postgres) -> anyhow::Result<String> {
+async fn back_up(machine: &BackupMachine, to: &Path, postgres: PostgresHandling) -> anyhow::Result<String> {
     let files = count_files(&copying::back_up(machine, to, postgres).await?);
     let mut report = format!("copied {files} from {} to {}\n", machine.data.display(), to.display());
     for database in machine.nodes.iter().filter_map(NodeData::location) {
-        if matches!(database, Location::Postgres(_)) && postgres == Postgres::LeftOut {
+        if matches!(database, Location::Postgres(_)) && postgres == PostgresHandling::LeftOut {
             report += &format!(
                 "its database {database} is not included: copy it with pg_dump --format=custom, or add --pg-dump\n"
             );
@@ -86,7 +86,7 @@ async fn verify(backup: &Path) -> anyhow::Result<String> {
 }
 
 /// The caller has claimed the machine's databases.
-pub async fn restore(machine: &Machine, from: &Path, whole_till: WholeTill) -> anyhow::Result<String> {
+pub async fn restore(machine: &BackupMachine, from: &Path, whole_till: WholeTill) -> anyhow::Result<String> {
     let restored = restoring::restore(machine, from, whole_till).await?;
     let mut lines = vec![format!("restored {} from {}", machine.data.display(), from.display())];
     lines.extend(restored.replaced_folder.map(|folder| format!("the replaced files are in {}", folder.display())));
@@ -119,9 +119,9 @@ pub async fn restore(machine: &Machine, from: &Path, whole_till: WholeTill) -> a
     Ok(lines.join("\n") + "\n")
 }
 
-fn losses(node: &str, salvaged: &Salvaged) -> Vec<String> {
-    let Salvaged { is_complete, lost, lost_count, redone_count } = salvaged;
-    let words = Words::new(&TEXTS, Language::En);
+fn losses(node: &str, salvaged: &SalvageSummary) -> Vec<String> {
+    let SalvageSummary { is_complete, lost, lost_count, redone_count } = salvaged;
+    let l10n = Localizer::new(&TEXTS, Language::En);
     let mut lines = Vec::new();
     if !is_complete {
         lines.push(format!("{node}: the replaced data does not tell all that was done after the backup; other servers tell what they know once they link"));
@@ -135,8 +135,8 @@ fn losses(node: &str, salvaged: &Salvaged) -> Vec<String> {
         let parts = [
             time(action.at_ms),
             pages::who(action),
-            pages::what(&words, action),
-            pages::details(Wording { words: &words, site: None }, action),
+            pages::what(&l10n, action),
+            pages::details(Wording { l10n: &l10n, site: None }, action),
         ];
         lines.push(format!("  {}", parts.join("  ").trim_end()));
     }

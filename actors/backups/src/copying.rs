@@ -13,18 +13,18 @@ use migrations::database::Location;
 use program::recovery::RESTORED_FILE;
 use tokio::task::spawn_blocking;
 
-use crate::machine::{Machine, NodeData, SETTINGS_FOLDER};
-use crate::manifest::{self, HASHES_FILE, LABEL_FILE, LIST_FILE, Label, Verified, is_database, sha256};
+use crate::machine::{BackupMachine, NodeData, SETTINGS_FOLDER};
+use crate::manifest::{self, BackupLabel, HASHES_FILE, LABEL_FILE, LIST_FILE, VerifiedBackup, is_database, sha256};
 use crate::restoring::REPLACED;
 use crate::schedule::DEFAULT_FOLDER;
 
 /// Daily reports of 5,000 stores keep two million files.
 const FILES_MAX: usize = 3_000_000;
-const DUMP_WITHIN: Duration = Duration::from_secs(6 * 3_600);
+const DUMP_TIMEOUT: Duration = Duration::from_secs(6 * 3_600);
 
 /// What becomes of a database on PostgreSQL.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Postgres {
+pub(crate) enum PostgresHandling {
     Dumped,
     LeftOut,
 }
@@ -101,7 +101,11 @@ pub(crate) fn dump_file(node: &NodeData) -> PathBuf {
 }
 
 /// Copies the machine's data into a new or empty folder, and verifies the copy.
-pub(crate) async fn back_up(machine: &Machine, to: &Path, postgres: Postgres) -> anyhow::Result<Verified> {
+pub(crate) async fn back_up(
+    machine: &BackupMachine,
+    to: &Path,
+    postgres: PostgresHandling,
+) -> anyhow::Result<VerifiedBackup> {
     let is_in_use = fs::read_dir(to).is_ok_and(|mut entries| entries.next().is_some());
     ensure!(!is_in_use, "{} is not empty: choose another folder", to.display());
     let at_ms = crate::now_ms();
@@ -123,7 +127,7 @@ pub(crate) async fn back_up(machine: &Machine, to: &Path, postgres: Postgres) ->
     fs::set_permissions(to, fs::Permissions::from_mode(0o700)).ok();
 
     let mut extras = Vec::new();
-    for node in nodes.iter().filter(|_| postgres == Postgres::Dumped) {
+    for node in nodes.iter().filter(|_| postgres == PostgresHandling::Dumped) {
         if let Some(Location::Postgres(url)) = node.location() {
             dump(url, &to.join(dump_file(node))).await?;
             extras.push(dump_file(node));
@@ -144,8 +148,8 @@ pub(crate) async fn back_up(machine: &Machine, to: &Path, postgres: Postgres) ->
     }
 
     let nodes = nodes.iter().map(|node| (node.name.clone(), node.folder().to_owned())).collect();
-    let label = Label { nodes, at_ms, bytes: 0, software: link::requests::SOFTWARE.to_owned() };
-    let mut draft = Draft { folder: to.to_owned(), label, listed: databases, extras };
+    let label = BackupLabel { nodes, at_ms, bytes: 0, software: link::requests::SOFTWARE.to_owned() };
+    let mut draft = BackupDraft { folder: to.to_owned(), label, listed: databases, extras };
     let data = machine.data.clone();
     let finish = move || {
         for file in others {
@@ -180,23 +184,23 @@ async fn dump(url: &str, to: &Path) -> anyhow::Result<()> {
     command.stdin(Stdio::null()).stdout(create_private(to)?).stderr(Stdio::piped()).kill_on_drop(true);
     let running = command.spawn().context("pg_dump cannot be run: install the client programs of PostgreSQL")?;
     let ended =
-        tokio::time::timeout(DUMP_WITHIN, running.wait_with_output()).await.context("pg_dump does not end")??;
+        tokio::time::timeout(DUMP_TIMEOUT, running.wait_with_output()).await.context("pg_dump does not end")??;
     ensure!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr).trim());
     Ok(())
 }
 
 /// A backup that has its files and lacks its manifest.
-struct Draft {
+struct BackupDraft {
     folder: PathBuf,
-    label: Label,
+    label: BackupLabel,
     /// What a restore copies into the data folder.
     listed: Vec<PathBuf>,
     extras: Vec<PathBuf>,
 }
 
-impl Draft {
+impl BackupDraft {
     fn finish(self) -> anyhow::Result<()> {
-        let Draft { folder, mut label, listed, extras } = self;
+        let BackupDraft { folder, mut label, listed, extras } = self;
         let size = |file: &PathBuf| fs::metadata(folder.join(file)).map(|found| found.len());
         let write =
             |name: &str, text: &str| anyhow::Ok(create_private(&folder.join(name))?.write_all(text.as_bytes())?);

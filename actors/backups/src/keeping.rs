@@ -10,17 +10,17 @@ use std::time::{Duration, Instant};
 use anyhow::ensure;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
-use link::requests::{Answer, KEEP_TRAIL, OFFER_TRAIL, Question, put};
+use link::requests::{KEEP_TRAIL, OFFER_TRAIL, Question, RequestHandler, put};
 use messages::codec::{from_body, to_body};
 use migrations::database::Database;
-use program::feature::Host;
-use runtime::chore::Chore;
+use program::feature::NodeContext;
+use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tokio::time::{sleep, timeout};
 
-use crate::batches::{BATCHES_MAX, Batch, OwnTrail, Shelf};
+use crate::batches::{BATCHES_MAX, BatchStore, OwnTrail, TrailBatch};
 use crate::machine::HEAD_OFFICE;
 
 /// So many stores keep the head office's trail: the first by their codes, of those that are in contact.
@@ -29,7 +29,7 @@ const KEEPERS: usize = 3;
 const IDLE_INTERVAL: Duration = Duration::from_secs(60);
 /// The head office holds a keeper's call for this long while it has nothing new.
 const HOLD: Duration = Duration::from_secs(5);
-const ANSWER_WITHIN: Duration = Duration::from_secs(60);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(60);
 const RETRY: Duration = Duration::from_secs(1);
 const KEY_ID_BYTES_MAX: usize = 64;
 
@@ -39,7 +39,7 @@ struct FromOwner {
     key_id: String,
     /// It has lost the batches after this one.
     wants_after: Option<i64>,
-    batches: Vec<Batch>,
+    batches: Vec<TrailBatch>,
     /// The store need not call again soon: others keep the trail.
     has_other_keepers: bool,
 }
@@ -55,7 +55,7 @@ impl FromOwner {
 struct FromKeeper {
     key_id: String,
     newest: i64,
-    batches: Vec<Batch>,
+    batches: Vec<TrailBatch>,
 }
 
 async fn answer_as_owner(trail: &OwnTrail, keeper: FromKeeper, has_other_keepers: bool) -> anyhow::Result<FromOwner> {
@@ -80,7 +80,7 @@ async fn answer_as_owner(trail: &OwnTrail, keeper: FromKeeper, has_other_keepers
 
 async fn answer_as_keeper(database: &Database, name: &str, owner: FromOwner) -> anyhow::Result<FromKeeper> {
     ensure!(owner.key_id.len() <= KEY_ID_BYTES_MAX && owner.batches.len() <= BATCHES_MAX, "this is no part of a trail");
-    let shelf = Shelf { owner: name, key_id: &owner.key_id };
+    let shelf = BatchStore { owner: name, key_id: &owner.key_id };
     if !owner.batches.is_empty() {
         let transaction = database.begin().await?;
         for batch in owner.batches {
@@ -95,16 +95,20 @@ async fn answer_as_keeper(database: &Database, name: &str, owner: FromOwner) -> 
     Ok(FromKeeper { newest: shelf.newest(&database.reader, i64::MAX).await?, key_id: owner.key_id, batches })
 }
 
-pub(crate) fn grow_at_store(host: &mut Host, trail: OwnTrail, above: ActorRef<Question>) {
+pub(crate) fn register_at_store(context: &mut NodeContext, trail: OwnTrail, upstream: ActorRef<Question>) {
     let database = trail.database.clone();
-    let line = above.clone();
-    host.tree.child(Chore::spec("backups/offer", Duration::ZERO, RETRY, async move || offer(&trail, &line).await));
-    host.tree.child(Chore::spec("backups/keep", Duration::ZERO, RETRY, async move || keep(&database, &above).await));
+    let line = upstream.clone();
+    context
+        .tree
+        .child(PeriodicTask::spec("backups/offer", Duration::ZERO, RETRY, async move || offer(&trail, &line).await));
+    context.tree.child(PeriodicTask::spec("backups/keep", Duration::ZERO, RETRY, async move || {
+        keep(&database, &upstream).await
+    }));
 }
 
 /// `None` if the head office is away, or is of a release that keeps no trails.
-async fn ask<T: DeserializeOwned>(above: &ActorRef<Question>, type_id: u32, message: &impl Serialize) -> Option<T> {
-    match put(above, type_id, to_body(message), ANSWER_WITHIN).await {
+async fn ask<T: DeserializeOwned>(upstream: &ActorRef<Question>, type_id: u32, message: &impl Serialize) -> Option<T> {
+    match put(upstream, type_id, to_body(message), ANSWER_TIMEOUT).await {
         Ok(answer) => from_body(&answer).ok(),
         Err(error) if error.is_unreachable() => None,
         Err(error) => {
@@ -116,22 +120,22 @@ async fn ask<T: DeserializeOwned>(above: &ActorRef<Question>, type_id: u32, mess
 }
 
 /// Goes on until the line fails. Each round begins with no batches, because the head office may have lost some.
-async fn offer(trail: &OwnTrail, above: &ActorRef<Question>) -> anyhow::Result<()> {
-    let mut sealed = trail.sealed.ear();
+async fn offer(trail: &OwnTrail, upstream: &ActorRef<Question>) -> anyhow::Result<()> {
+    let mut sealed = trail.sealed.listen();
     let mut message = answer_as_owner(trail, FromKeeper::default(), false).await?;
-    while let Some(keeper) = ask(above, OFFER_TRAIL, &message).await {
+    while let Some(keeper) = ask(upstream, OFFER_TRAIL, &message).await {
         message = answer_as_owner(trail, keeper, false).await?;
         if message.is_idle() {
-            timeout(IDLE_INTERVAL, sealed.heard()).await.ok();
+            timeout(IDLE_INTERVAL, sealed.notified()).await.ok();
         }
     }
     Ok(())
 }
 
 /// Goes on until the line fails.
-async fn keep(database: &Database, above: &ActorRef<Question>) -> anyhow::Result<()> {
+async fn keep(database: &Database, upstream: &ActorRef<Question>) -> anyhow::Result<()> {
     let mut message = FromKeeper::default();
-    while let Some(owner) = ask::<FromOwner>(above, KEEP_TRAIL, &message).await {
+    while let Some(owner) = ask::<FromOwner>(upstream, KEEP_TRAIL, &message).await {
         if owner.has_other_keepers {
             sleep(IDLE_INTERVAL).await;
         }
@@ -140,8 +144,8 @@ async fn keep(database: &Database, above: &ActorRef<Question>) -> anyhow::Result
     Ok(())
 }
 
-pub(crate) fn grow_at_office(host: &mut Host, trail: OwnTrail) {
-    host.answer = Arc::new(StoreCalls { trail, keepers: Arc::default(), next: host.answer.clone() });
+pub(crate) fn register_at_office(context: &mut NodeContext, trail: OwnTrail) {
+    context.answer = Arc::new(StoreCalls { trail, keepers: Arc::default(), next: context.answer.clone() });
 }
 
 #[derive(Clone)]
@@ -149,7 +153,7 @@ struct StoreCalls {
     trail: OwnTrail,
     /// When each has last called.
     keepers: Arc<Mutex<BTreeMap<String, Instant>>>,
-    next: Arc<dyn Answer>,
+    next: Arc<dyn RequestHandler>,
 }
 
 impl StoreCalls {
@@ -170,19 +174,19 @@ impl StoreCalls {
         }
         let keeper: FromKeeper = from_body(&body)?;
         let known_key_id = keeper.key_id.clone();
-        let mut sealed = self.trail.sealed.ear();
+        let mut sealed = self.trail.sealed.listen();
         let answer = answer_as_owner(&self.trail, keeper, !self.is_keeper(&store.name)).await?;
         if answer.is_idle() && !answer.has_other_keepers && answer.key_id == known_key_id {
-            timeout(HOLD, sealed.heard()).await.ok();
+            timeout(HOLD, sealed.notified()).await.ok();
         }
         Ok(to_body(&answer))
     }
 }
 
-impl Answer for StoreCalls {
-    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+impl RequestHandler for StoreCalls {
+    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         if ![OFFER_TRAIL, KEEP_TRAIL].contains(&type_id) {
-            return self.next.answer(from, type_id, body);
+            return self.next.handle(from, type_id, body);
         }
         // The link's session does not poll this while it waits for the database itself.
         let answering = tokio::spawn(self.clone().respond(from.clone(), type_id, body));

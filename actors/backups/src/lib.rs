@@ -29,21 +29,21 @@ use std::sync::{Arc, LazyLock};
 use link::requests::Question;
 use link::revocations;
 use migrations::counters;
-use program::feature::{Grown, Host};
-use program::recovery::{Recovery, RedoOutcome};
+use program::feature::{NodeContext, Registration};
+use program::recovery::{FeatureRecovery, RedoOutcome};
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, Strategy};
 use web::texts::Texts;
 
 use crate::batches::OwnTrail;
-use crate::machine::{Machine, RunningServer};
-use crate::recovering::Recovering;
-use crate::schedule::Scheduler;
+use crate::machine::{BackupMachine, RunningServer};
+use crate::recovering::RecoveryRunner;
+use crate::schedule::BackupScheduler;
 
 static TEXTS: LazyLock<Texts> = web::locales!("backups.ftl");
 
-pub const RECOVERY: Recovery = Recovery {
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "backups",
     comes_back: &["revoked-nodes"],
     jumps: &[],
@@ -52,11 +52,11 @@ pub const RECOVERY: Recovery = Recovery {
 };
 
 /// What a server gives the feature.
-pub struct Ports {
+pub struct BackupPorts {
     /// It is [`machine::HEAD_OFFICE`], or the code of the store.
     pub name: String,
     /// A store asks its head office through this.
-    pub above: Option<ActorRef<Question>>,
+    pub upstream: Option<ActorRef<Question>>,
     /// Of a head office's several processes, one at a time makes backups and redoes actions.
     pub is_in_charge: Arc<dyn Fn() -> bool + Send + Sync>,
 }
@@ -74,45 +74,45 @@ fn now_ms() -> i64 {
 /// | `backups/offer`, `backups/keep` | at a store: exchange trails with the head office | a lost disk loses more |
 /// | `backups/prune` | deletes actions after 35 days | they stay longer |
 /// | `backups/schedule` | makes, checks and rotates backups | none are made |
-pub fn grow(host: &mut Host, ports: Ports) -> Grown {
-    let writer = host.database.writer.clone();
-    host.restore_steps.redo(counters::REDO, async move |taken| {
+pub fn register(context: &mut NodeContext, ports: BackupPorts) -> Registration {
+    let writer = context.database.writer.clone();
+    context.restore_steps.redo(counters::REDO, async move |taken| {
         counters::take_again(&writer, taken).await?;
         Ok(RedoOutcome::Done)
     });
-    let writer = host.database.writer.clone();
-    host.restore_steps.prepare(revocations::REDO, async move || Ok(revocations::forget_invitations(&writer).await?));
-    let writer = host.database.writer.clone();
-    host.restore_steps.redo(revocations::REDO, async move |revocation| {
+    let writer = context.database.writer.clone();
+    context.restore_steps.prepare(revocations::REDO, async move || Ok(revocations::forget_invitations(&writer).await?));
+    let writer = context.database.writer.clone();
+    context.restore_steps.redo(revocations::REDO, async move |revocation| {
         revocations::redo(&writer, revocation).await?;
         Ok(RedoOutcome::Done)
     });
 
-    host.restore_steps.redo(migrations::trail::LOG_ONLY, async |()| Ok(RedoOutcome::Done));
+    context.restore_steps.redo(migrations::trail::LOG_ONLY, async |()| Ok(RedoOutcome::Done));
 
-    let trail = OwnTrail::new(host.database.clone());
-    let recovering = Recovering::new(host, trail.clone(), ports.is_in_charge.clone());
-    host.tree.group("backups", Strategy::OneForOne);
-    host.tree.child(ChildSpec::of("backups/recovery", "recovery", move || recovering.clone()));
-    host.tree.child(trail.clone().pruning());
-    match ports.above {
-        Some(above) => keeping::grow_at_store(host, trail, above),
-        None => keeping::grow_at_office(host, trail),
+    let trail = OwnTrail::new(context.database.clone());
+    let recovering = RecoveryRunner::new(context, trail.clone(), ports.is_in_charge.clone());
+    context.tree.group("backups", Strategy::OneForOne);
+    context.tree.child(ChildSpec::of("backups/recovery", "recovery", move || recovering.clone()));
+    context.tree.child(trail.clone().pruning());
+    match ports.upstream {
+        Some(upstream) => keeping::register_at_store(context, trail, upstream),
+        None => keeping::register_at_office(context, trail),
     }
 
     let server = RunningServer {
         name: ports.name,
-        database: host.database.clone(),
-        recoveries: host.recoveries.clone(),
-        concerns: host.tree.concerns(),
+        database: context.database.clone(),
+        recoveries: context.recoveries.clone(),
+        concerns: context.tree.concerns(),
     };
     let mut scheduler = None;
-    if let Some(machine) = host.sections.get::<Machine>().cloned() {
+    if let Some(machine) = context.sections.get::<BackupMachine>().cloned() {
         machine.add_running(server.clone());
         if machine.name() == server.name {
-            let own = scheduler.insert(Scheduler::new(host, machine));
-            host.tree.child(own.clone().chore(ports.is_in_charge));
+            let own = scheduler.insert(BackupScheduler::new(context, machine));
+            context.tree.child(own.clone().chore(ports.is_in_charge));
         }
     }
-    Ok(Some(pages::pages(pages::Backups { server, scheduler, clock: host.clock.clone() })))
+    Ok(Some(pages::pages(pages::BackupsState { server, scheduler, clock: context.clock.clone() })))
 }

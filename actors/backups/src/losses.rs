@@ -1,53 +1,54 @@
 //! The restores of this server, and the actions that they have undone.
 
-use migrations::trail::{self, Action};
+use migrations::trail::{self, TrailAction};
 use migrations::{node_settings, rows, run};
 use sea_orm::{ConnectionTrait, DbErr};
 use serde::Serialize;
 
 use crate::now_ms;
-use crate::restoring::Notice;
+use crate::restoring::RestoreNotice;
 
 /// The node's setting that has, for each kind of action, the last restore for which its feature has prepared.
 const PREPARED: &str = "restore_prepared";
 
 /// What has become of an action that a restore had undone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Outcome {
+pub(crate) enum UndoneOutcome {
     /// Its feature has yet to redo it.
     Waiting,
     Redone,
     Lost,
 }
 
-impl Outcome {
+impl UndoneOutcome {
     pub(crate) fn name(self) -> &'static str {
         match self {
-            Outcome::Waiting => "waiting",
-            Outcome::Redone => "redone",
-            Outcome::Lost => "lost",
+            UndoneOutcome::Waiting => "waiting",
+            UndoneOutcome::Redone => "redone",
+            UndoneOutcome::Lost => "lost",
         }
     }
 }
 
 #[derive(Clone, Debug, Serialize)]
-pub(crate) struct Restore {
+pub(crate) struct RestoreRecord {
     pub(crate) at_ms: i64,
     /// `None` if the database was restored by other means than the command.
     pub(crate) backup_ms: Option<i64>,
-    /// See [`Notice::is_complete`].
+    /// See [`RestoreNotice::is_complete`].
     pub(crate) is_complete: bool,
     pub(crate) reviewed_by: Option<String>,
 }
 
-pub(crate) async fn last_restore(db: &impl ConnectionTrait) -> Result<Option<Restore>, DbErr> {
+pub(crate) async fn last_restore(db: &impl ConnectionTrait) -> Result<Option<RestoreRecord>, DbErr> {
     let select = "SELECT at_ms, backup_ms, is_complete, reviewed_by FROM node_restore ORDER BY at_ms DESC LIMIT 1";
-    let restore = |(at_ms, backup_ms, is_complete, reviewed_by)| Restore { at_ms, backup_ms, is_complete, reviewed_by };
+    let restore =
+        |(at_ms, backup_ms, is_complete, reviewed_by)| RestoreRecord { at_ms, backup_ms, is_complete, reviewed_by };
     Ok(rows(db, select, []).await?.pop().map(restore))
 }
 
 /// Records a restore at `at_ms` or just after the one before, and returns that time.
-pub(crate) async fn add_restore(db: &impl ConnectionTrait, at_ms: i64, notice: &Notice) -> Result<i64, DbErr> {
+pub(crate) async fn add_restore(db: &impl ConnectionTrait, at_ms: i64, notice: &RestoreNotice) -> Result<i64, DbErr> {
     let before = last_restore(db).await?;
     let at_ms = before.as_ref().map_or(at_ms, |before| at_ms.max(before.at_ms + 1));
     let insert = "INSERT INTO node_restore VALUES ($1, $2, $3, NULL)";
@@ -66,7 +67,7 @@ pub(crate) async fn restore_after(db: &impl ConnectionTrait, sealed_ms: i64) -> 
         Some(restore) if restore.at_ms > sealed_ms || sealed_ms > now_ms() => Ok(restore.at_ms),
         _ => {
             tracing::error!("another server knows actions that this database lacks: it was restored from a backup");
-            add_restore(db, now_ms(), &Notice::default()).await
+            add_restore(db, now_ms(), &RestoreNotice::default()).await
         }
     }
 }
@@ -75,22 +76,27 @@ pub(crate) async fn restore_after(db: &impl ConnectionTrait, sealed_ms: i64) -> 
 pub(crate) async fn add(
     db: &impl ConnectionTrait,
     restore_ms: i64,
-    actions: impl Iterator<Item = Action>,
+    actions: impl Iterator<Item = TrailAction>,
 ) -> Result<(), DbErr> {
     for action in actions {
         if trail::write(db, &action).await? {
             let mark = "UPDATE trail_action SET restore_ms = $2 WHERE id = $1";
             run(db, mark, [(&action.id).into(), restore_ms.into()]).await?;
-            settle(db, &action, if action.redo.is_some() { Outcome::Waiting } else { Outcome::Lost }).await?;
+            settle(db, &action, if action.redo.is_some() { UndoneOutcome::Waiting } else { UndoneOutcome::Lost })
+                .await?;
         }
     }
     Ok(())
 }
 
 /// A new loss needs a new review.
-pub(crate) async fn settle(db: &impl ConnectionTrait, action: &Action, outcome: Outcome) -> Result<(), DbErr> {
+pub(crate) async fn settle(
+    db: &impl ConnectionTrait,
+    action: &TrailAction,
+    outcome: UndoneOutcome,
+) -> Result<(), DbErr> {
     run(db, "UPDATE trail_action SET outcome = $2 WHERE id = $1", [(&action.id).into(), outcome.name().into()]).await?;
-    if outcome == Outcome::Lost && !action.area.is_empty() {
+    if outcome == UndoneOutcome::Lost && !action.area.is_empty() {
         review(db, None).await?;
     }
     Ok(())
@@ -102,17 +108,17 @@ pub(crate) async fn review(db: &impl ConnectionTrait, by: Option<&str>) -> Resul
     run(db, update, [by.map(str::to_owned).into()]).await.map(drop)
 }
 
-pub(crate) type Prepared = std::collections::BTreeMap<String, i64>;
+pub(crate) type PreparedSteps = std::collections::BTreeMap<String, i64>;
 
-pub(crate) async fn prepared(db: &impl ConnectionTrait) -> Result<Prepared, DbErr> {
+pub(crate) async fn prepared(db: &impl ConnectionTrait) -> Result<PreparedSteps, DbErr> {
     node_settings::read(db, PREPARED).await
 }
 
-pub(crate) async fn set_prepared(db: &impl ConnectionTrait, prepared: &Prepared) -> Result<(), DbErr> {
+pub(crate) async fn set_prepared(db: &impl ConnectionTrait, prepared: &PreparedSteps) -> Result<(), DbErr> {
     node_settings::write(db, PREPARED, prepared).await
 }
 
-fn decode(bodies: Vec<String>) -> Result<Vec<Action>, DbErr> {
+fn decode(bodies: Vec<String>) -> Result<Vec<TrailAction>, DbErr> {
     let actions = bodies.iter().map(|body| serde_json::from_str(body)).collect::<Result<_, _>>();
     actions.map_err(|error| DbErr::Custom(format!("an action of the trail cannot be read: {error}")))
 }
@@ -122,13 +128,13 @@ pub(crate) async fn waiting_kinds(db: &impl ConnectionTrait) -> Result<Vec<Strin
 }
 
 /// Returns the oldest hundred.
-pub(crate) async fn waiting(db: &impl ConnectionTrait, kind: &str) -> Result<Vec<Action>, DbErr> {
+pub(crate) async fn waiting(db: &impl ConnectionTrait, kind: &str) -> Result<Vec<TrailAction>, DbErr> {
     let select = "SELECT body FROM trail_action WHERE outcome = 'waiting' AND redo_kind = $1 ORDER BY id LIMIT 100";
     decode(rows(db, select, [kind.into()]).await?)
 }
 
 /// Whether the record that this action has changed is in a later state by now.
-pub(crate) async fn is_overtaken(db: &impl ConnectionTrait, action: &Action) -> Result<bool, DbErr> {
+pub(crate) async fn is_overtaken(db: &impl ConnectionTrait, action: &TrailAction) -> Result<bool, DbErr> {
     let Some(trail::Redo { kind, key: Some(key), .. }) = &action.redo else { return Ok(false) };
     let select = "SELECT id FROM trail_action WHERE redo_kind = $1 AND redo_key = $2 AND id > $3 \
                   AND (outcome IS NULL OR outcome = 'redone') LIMIT 1";
@@ -137,8 +143,8 @@ pub(crate) async fn is_overtaken(db: &impl ConnectionTrait, action: &Action) -> 
 
 const LISTED: &str = "FROM trail_action WHERE outcome = $1 AND restore_ms = $2 AND area <> ''";
 
-impl Restore {
-    pub(crate) async fn count(&self, db: &impl ConnectionTrait, outcome: Outcome) -> Result<i64, DbErr> {
+impl RestoreRecord {
+    pub(crate) async fn count(&self, db: &impl ConnectionTrait, outcome: UndoneOutcome) -> Result<i64, DbErr> {
         let counted = rows(db, &format!("SELECT COUNT(*) {LISTED}"), [outcome.name().into(), self.at_ms.into()]).await;
         Ok(counted?.pop().unwrap_or(0))
     }
@@ -147,12 +153,12 @@ impl Restore {
     pub(crate) async fn list(
         &self,
         db: &impl ConnectionTrait,
-        outcome: Outcome,
+        outcome: UndoneOutcome,
         after: &str,
         limit: usize,
-    ) -> Result<Vec<Action>, DbErr> {
+    ) -> Result<Vec<TrailAction>, DbErr> {
         let select = format!("SELECT body {LISTED} AND id > $3 ORDER BY id LIMIT {limit}");
         let actions = decode(rows(db, &select, [outcome.name().into(), self.at_ms.into(), after.into()]).await?)?;
-        Ok(actions.into_iter().map(|action| Action { redo: None, ..action }).collect())
+        Ok(actions.into_iter().map(|action| TrailAction { redo: None, ..action }).collect())
     }
 }

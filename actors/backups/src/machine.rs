@@ -4,11 +4,11 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use migrations::database::{Database, Location};
-use program::office::DATABASE_FILE;
-use program::recovery::Recovery;
+use program::hq_location::DATABASE_FILE;
+use program::recovery::FeatureRecovery;
 use runtime::concerns::{Concern, Concerns};
 
-use crate::schedule::Schedule;
+use crate::schedule::BackupSchedule;
 
 /// The name of the head office among the nodes. No store's code has a space.
 pub const HEAD_OFFICE: &str = "head office";
@@ -58,7 +58,7 @@ pub const SETTINGS_FOLDER: &str = "SETTINGS";
 pub(crate) struct RunningServer {
     pub(crate) name: String,
     pub(crate) database: Database,
-    pub(crate) recoveries: Vec<Recovery>,
+    pub(crate) recoveries: Vec<FeatureRecovery>,
     pub(crate) concerns: Concerns,
 }
 
@@ -70,25 +70,25 @@ impl RunningServer {
 
 /// It travels among the sections of the settings. A server that gets none makes no backups by itself.
 #[derive(Clone, Debug)]
-pub struct Machine {
+pub struct BackupMachine {
     pub(crate) data: PathBuf,
     pub(crate) nodes: Vec<NodeData>,
     pub settings_files: Vec<SettingsFile>,
     /// The table `[backup]` of the settings, which overrules the page.
-    pub schedule: Option<Schedule>,
+    pub schedule: Option<BackupSchedule>,
     /// A single shop has two servers and one page about them.
     running: Arc<Mutex<Vec<RunningServer>>>,
 }
 
-impl Machine {
+impl BackupMachine {
     /// The first of `nodes` gives the machine its name, and makes its backups.
-    pub fn new(data: PathBuf, nodes: Vec<NodeData>) -> Machine {
-        Machine { data, nodes, settings_files: Vec::new(), schedule: None, running: Arc::default() }
+    pub fn new(data: PathBuf, nodes: Vec<NodeData>) -> BackupMachine {
+        BackupMachine { data, nodes, settings_files: Vec::new(), schedule: None, running: Arc::default() }
     }
 
     /// A head office with nothing else in its folder.
-    pub fn head_office(data: PathBuf, location: Location) -> Machine {
-        Machine::new(data, vec![NodeData::head_office(Path::new(""), location)])
+    pub fn head_office(data: PathBuf, location: Location) -> BackupMachine {
+        BackupMachine::new(data, vec![NodeData::head_office(Path::new(""), location)])
     }
 
     pub(crate) fn name(&self) -> &str {

@@ -16,13 +16,13 @@ use crate::machine::{HEAD_OFFICE, NodeData};
 
 /// It lists each file with its size. It is written last, so it marks a backup as complete.
 pub(crate) const LIST_FILE: &str = "BACKUP";
-/// The [`Label`]. Earlier releases write none, and take nothing but sizes in the list.
+/// The [`BackupLabel`]. Earlier releases write none, and take nothing but sizes in the list.
 pub(crate) const LABEL_FILE: &str = "BACKUP.json";
 /// The hashes, as `sha256sum --check` reads them.
 pub(crate) const HASHES_FILE: &str = "SHA256SUMS";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct Label {
+pub(crate) struct BackupLabel {
     /// The folder of each node within the backup, by the node's name.
     pub(crate) nodes: BTreeMap<String, PathBuf>,
     /// When the backup began, in Unix milliseconds.
@@ -31,8 +31,8 @@ pub(crate) struct Label {
     pub(crate) software: String,
 }
 
-impl Label {
-    pub(crate) fn read(backup: &Path) -> anyhow::Result<Option<Label>> {
+impl BackupLabel {
+    pub(crate) fn read(backup: &Path) -> anyhow::Result<Option<BackupLabel>> {
         match fs::read(backup.join(LABEL_FILE)) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
             read => serde_json::from_slice(&read?).with_context(|| format!("{LABEL_FILE} cannot be read")),
@@ -45,14 +45,14 @@ impl Label {
 }
 
 /// A backup whose files were all found as it lists them.
-pub(crate) struct Verified {
+pub(crate) struct VerifiedBackup {
     /// `None` for the backup of an earlier release, which has no hashes either.
-    pub(crate) label: Option<Label>,
+    pub(crate) label: Option<BackupLabel>,
     pub(crate) at_ms: i64,
     pub(crate) files: Vec<PathBuf>,
 }
 
-impl Verified {
+impl VerifiedBackup {
     /// The servers whose database is on PostgreSQL and was not dumped.
     pub(crate) fn nodes_without_database(&self, backup: &Path) -> Vec<&str> {
         let has_database = |node: &str, folder: &Path| {
@@ -123,7 +123,7 @@ pub(crate) async fn check_database(file: &Path) -> anyhow::Result<()> {
 }
 
 /// Checks the size and the hash of every file, and the structure of every SQLite database.
-pub(crate) async fn verify(backup: &Path) -> anyhow::Result<Verified> {
+pub(crate) async fn verify(backup: &Path) -> anyhow::Result<VerifiedBackup> {
     let checked = async {
         let folder = backup.to_owned();
         let verified = tokio::task::spawn_blocking(move || verify_files(&folder)).await??;
@@ -135,7 +135,7 @@ pub(crate) async fn verify(backup: &Path) -> anyhow::Result<Verified> {
     checked.await.with_context(|| format!("{} is not a whole backup", backup.display()))
 }
 
-fn verify_files(backup: &Path) -> anyhow::Result<Verified> {
+fn verify_files(backup: &Path) -> anyhow::Result<VerifiedBackup> {
     let list = fs::read_to_string(backup.join(LIST_FILE)).with_context(|| format!("it has no file {LIST_FILE}"))?;
     let mut files = Vec::new();
     for line in list.lines() {
@@ -145,13 +145,13 @@ fn verify_files(backup: &Path) -> anyhow::Result<Verified> {
         files.push(PathBuf::from(file));
     }
     ensure!(!files.is_empty(), "{LIST_FILE} lists no files");
-    let label = Label::read(backup)?;
+    let label = BackupLabel::read(backup)?;
     if label.is_some() || backup.join(HASHES_FILE).exists() {
         verify_hashes(backup)?;
     }
     let listed_at: chrono::DateTime<chrono::Utc> = fs::metadata(backup.join(LIST_FILE))?.modified()?.into();
     let at_ms = label.as_ref().map_or(listed_at.timestamp_millis(), |label| label.at_ms);
-    Ok(Verified { label, at_ms, files })
+    Ok(VerifiedBackup { label, at_ms, files })
 }
 
 fn verify_hashes(backup: &Path) -> anyhow::Result<()> {

@@ -7,16 +7,16 @@ use std::time::{Duration, Instant};
 
 use link::datasets::table::TableDatasets;
 use migrations::changes;
-use migrations::trail::{Action, Logged};
-use program::feature::Host;
-use program::recovery::{Handlers, RESTORED_FILE, RedoOutcome, RestoreSteps, TrailWriter};
+use migrations::trail::{LogColumns, TrailAction};
+use program::feature::NodeContext;
+use program::recovery::{RESTORED_FILE, RedoHandlers, RedoOutcome, RestoreSteps, TrailWriter};
 use runtime::actor::{Actor, Scope};
 use runtime::concerns::{Concern, Concerns};
 use runtime::spec::StartError;
 
 use crate::batches::{KEPT_MS, OwnTrail};
-use crate::losses::{self, Outcome, Restore};
-use crate::restoring::Notice;
+use crate::losses::{self, RestoreRecord, UndoneOutcome};
+use crate::restoring::RestoreNotice;
 use crate::{commands, now_ms, receipts};
 
 const WORK_INTERVAL: Duration = Duration::from_secs(1);
@@ -24,7 +24,7 @@ const WORK_INTERVAL: Duration = Duration::from_secs(1);
 const TURN_MAX: Duration = Duration::from_secs(5);
 
 #[derive(Clone)]
-pub(crate) struct Recovering {
+pub(crate) struct RecoveryRunner {
     trail: OwnTrail,
     writer: TrailWriter,
     steps: RestoreSteps,
@@ -34,15 +34,19 @@ pub(crate) struct Recovering {
     is_in_charge: Arc<dyn Fn() -> bool + Send + Sync>,
 }
 
-impl Recovering {
-    pub(crate) fn new(host: &Host, trail: OwnTrail, is_in_charge: Arc<dyn Fn() -> bool + Send + Sync>) -> Recovering {
-        Recovering {
+impl RecoveryRunner {
+    pub(crate) fn new(
+        context: &NodeContext,
+        trail: OwnTrail,
+        is_in_charge: Arc<dyn Fn() -> bool + Send + Sync>,
+    ) -> RecoveryRunner {
+        RecoveryRunner {
             trail,
-            writer: host.trail.clone(),
-            steps: host.restore_steps.clone(),
-            notice_file: host.folder.join(RESTORED_FILE),
-            datasets: host.datasets.clone(),
-            concerns: host.tree.concerns(),
+            writer: context.trail.clone(),
+            steps: context.restore_steps.clone(),
+            notice_file: context.folder.join(RESTORED_FILE),
+            datasets: context.datasets.clone(),
+            concerns: context.tree.concerns(),
             is_in_charge,
         }
     }
@@ -51,24 +55,25 @@ impl Recovering {
         let pruned_to = self.trail.head().await?.pruned_to;
         let database = &self.trail.database;
         if self.notice_file.exists() {
-            let mut notice = Notice::read(&self.notice_file)?;
-            let is_own = notice.created_s == Notice::created_s(&database.reader).await?;
+            let mut notice = RestoreNotice::read(&self.notice_file)?;
+            let is_own = notice.created_s == RestoreNotice::created_s(&database.reader).await?;
             notice.is_complete &= is_own;
             let transaction = database.begin().await?;
             let restore_ms = losses::add_restore(&transaction, now_ms(), &notice).await?;
-            let actions = Notice::actions(&self.notice_file)?.filter(|action| is_own && action.at_ms > pruned_to);
+            let actions =
+                RestoreNotice::actions(&self.notice_file)?.filter(|action| is_own && action.at_ms > pruned_to);
             losses::add(&transaction, restore_ms, actions).await?;
             if is_own {
                 receipts::await_again(&transaction, &notice.last_receipts).await?;
             }
-            let logged = Logged {
+            let logged = LogColumns {
                 subject: notice.backup_ms.map(commands::time).unwrap_or_default(),
                 name: String::new(),
                 store: String::new(),
             };
             changes::write_again(
                 &transaction,
-                &Action { logged: Some(logged), ..Action::new(crate::RECOVERY.area, "restored", "") },
+                &TrailAction { logged: Some(logged), ..TrailAction::new(crate::RECOVERY.area, "restored", "") },
             )
             .await?;
             transaction.commit().await?;
@@ -76,7 +81,7 @@ impl Recovering {
         }
         // A node below may not have linked since the restore, and must then be compared at once.
         if losses::last_restore(&database.reader).await?.is_some_and(|restore| now_ms() - restore.at_ms < KEPT_MS) {
-            self.datasets.look_again();
+            self.datasets.request_comparison();
         }
         Ok(())
     }
@@ -94,7 +99,8 @@ impl Recovering {
         // The alarm also lasts while anything is still to be redone, so that a recovery which is stuck is seen.
         let is_unreviewed = match restore {
             Some(restore) => {
-                restore.reviewed_by.is_none() || restore.count(&self.trail.database.reader, Outcome::Waiting).await? > 0
+                restore.reviewed_by.is_none()
+                    || restore.count(&self.trail.database.reader, UndoneOutcome::Waiting).await? > 0
             }
             None => false,
         };
@@ -103,12 +109,12 @@ impl Recovering {
     }
 
     /// A feature that fails holds up only its own actions.
-    async fn recover(&self, restore: &Restore) -> anyhow::Result<()> {
+    async fn recover(&self, restore: &RestoreRecord) -> anyhow::Result<()> {
         let database = &self.trail.database;
         let handlers = self.steps.handlers();
         let mut prepared = losses::prepared(&database.reader).await?;
         let mut unprepared = BTreeSet::new();
-        for (kind, Handlers { prepare, .. }) in &handlers {
+        for (kind, RedoHandlers { prepare, .. }) in &handlers {
             let Some(prepare) = prepare.as_ref().filter(|_| prepared.get(*kind) != Some(&restore.at_ms)) else {
                 continue;
             };
@@ -130,7 +136,7 @@ impl Recovering {
         Ok(())
     }
 
-    async fn redo_waiting(&self, kind: &str, handlers: &Handlers) -> anyhow::Result<()> {
+    async fn redo_waiting(&self, kind: &str, handlers: &RedoHandlers) -> anyhow::Result<()> {
         let database = &self.trail.database;
         let began = Instant::now();
         while began.elapsed() < TURN_MAX {
@@ -140,11 +146,11 @@ impl Recovering {
             }
             for action in &actions {
                 let outcome = match self.redo(action, handlers).await? {
-                    RedoOutcome::Done => Outcome::Redone,
-                    RedoOutcome::Lost => Outcome::Lost,
+                    RedoOutcome::Done => UndoneOutcome::Redone,
+                    RedoOutcome::Lost => UndoneOutcome::Lost,
                     RedoOutcome::NotYet => return Ok(()),
                 };
-                if outcome == Outcome::Redone {
+                if outcome == UndoneOutcome::Redone {
                     changes::write_again(&database.writer, action).await?;
                 }
                 losses::settle(&database.writer, action, outcome).await?;
@@ -153,7 +159,7 @@ impl Recovering {
         Ok(())
     }
 
-    async fn redo(&self, action: &Action, handlers: &Handlers) -> anyhow::Result<RedoOutcome> {
+    async fn redo(&self, action: &TrailAction, handlers: &RedoHandlers) -> anyhow::Result<RedoOutcome> {
         let Some((redo, handler)) = action.redo.as_ref().zip(handlers.redo.as_ref()) else {
             return Ok(RedoOutcome::Lost);
         };
@@ -173,18 +179,18 @@ impl Recovering {
     }
 }
 
-impl Actor for Recovering {
+impl Actor for RecoveryRunner {
     type State = ();
 
     /// The first round ends before the links and the pages open.
-    async fn started(&mut self, scope: &Scope<Recovering>) -> Result<(), StartError> {
+    async fn started(&mut self, scope: &Scope<RecoveryRunner>) -> Result<(), StartError> {
         self.begin().await.map_err(StartError::new)?;
-        let mut returned = self.trail.returned.ear();
+        let mut returned = self.trail.returned.listen();
         let mut last_error = self.work_or_log(None).await;
         let recovering = self.clone();
         scope.spawn(async move {
             loop {
-                tokio::time::timeout(WORK_INTERVAL, returned.heard()).await.ok();
+                tokio::time::timeout(WORK_INTERVAL, returned.notified()).await.ok();
                 last_error = recovering.work_or_log(last_error).await;
             }
         });

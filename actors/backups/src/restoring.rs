@@ -10,10 +10,10 @@ use migrations::database::Location;
 use program::recovery::RESTORED_FILE;
 
 use self::salvage::Lineage;
-pub(crate) use self::salvage::{Notice, Salvaged};
+pub(crate) use self::salvage::{RestoreNotice, SalvageSummary};
 use crate::copying::{self, copy_privately, holds_copies, make_private_folder, sync_files};
-use crate::machine::{Machine, NodeData, NodeKind};
-use crate::manifest::{self, Verified, check_database, is_database, open_to_read};
+use crate::machine::{BackupMachine, NodeData, NodeKind};
+use crate::manifest::{self, VerifiedBackup, check_database, is_database, open_to_read};
 
 /// Begins the names of the numbered folders that hold the files replaced by a restore.
 pub(crate) const REPLACED: &str = "replaced-";
@@ -28,14 +28,18 @@ pub enum WholeTill {
     Replaced,
 }
 
-pub(crate) struct Restored {
+pub(crate) struct RestoreSummary {
     pub(crate) backup_ms: i64,
     pub(crate) replaced_folder: Option<PathBuf>,
     pub(crate) spared_till: Option<String>,
-    pub(crate) servers: Vec<(NodeData, Salvaged)>,
+    pub(crate) servers: Vec<(NodeData, SalvageSummary)>,
 }
 
-pub(crate) async fn restore(machine: &Machine, from: &Path, whole_till: WholeTill) -> anyhow::Result<Restored> {
+pub(crate) async fn restore(
+    machine: &BackupMachine,
+    from: &Path,
+    whole_till: WholeTill,
+) -> anyhow::Result<RestoreSummary> {
     let backup = manifest::verify(from).await?;
     let part = part_for(machine, &backup).with_context(|| format!("{} cannot be restored here", from.display()))?;
     let files = Vec::from_iter(backup.files.iter().filter_map(|file| Some(file.strip_prefix(&part).ok()?.to_owned())));
@@ -66,7 +70,7 @@ pub(crate) async fn restore(machine: &Machine, from: &Path, whole_till: WholeTil
             let Some(current) = node.location() else { continue };
             let notice = staging.join(node.folder()).join(RESTORED_FILE);
             let earlier = machine.data.join(node.folder()).join(RESTORED_FILE);
-            let sources = salvage::Sources {
+            let sources = salvage::SalvageSources {
                 current,
                 earlier_notice: &earlier,
                 backup: &copy.join(&node.file),
@@ -78,7 +82,7 @@ pub(crate) async fn restore(machine: &Machine, from: &Path, whole_till: WholeTil
     };
     let servers = staged.await.inspect_err(|_| drop(fs::remove_dir_all(&staging)))?;
     let replaced_folder = swap(&machine.data, &staging, from)?;
-    Ok(Restored {
+    Ok(RestoreSummary {
         backup_ms: backup.at_ms,
         replaced_folder,
         spared_till: spared.map(|till| till.name.clone()),
@@ -88,7 +92,7 @@ pub(crate) async fn restore(machine: &Machine, from: &Path, whole_till: WholeTil
 
 /// The folder of the backup that becomes the data folder. It is the backup itself, except for a head office that is
 /// restored from the backup of its whole shop.
-fn part_for(machine: &Machine, backup: &Verified) -> anyhow::Result<PathBuf> {
+fn part_for(machine: &BackupMachine, backup: &VerifiedBackup) -> anyhow::Result<PathBuf> {
     let main = machine.nodes.first().context("the settings name no node")?;
     let owner =
         backup.label.as_ref().map_or_else(|| "another node".to_owned(), |label| format!("\"{}\"", label.names()));
@@ -111,7 +115,7 @@ fn part_for(machine: &Machine, backup: &Verified) -> anyhow::Result<PathBuf> {
 
 /// Once a whole shop has gone back past a backup, its store has written other account entries than the backup's head
 /// office knows. The two would never agree again.
-async fn require_same_history(machine: &Machine, backup_ms: i64) -> anyhow::Result<()> {
+async fn require_same_history(machine: &BackupMachine, backup_ms: i64) -> anyhow::Result<()> {
     let Some(location) = machine.nodes.first().and_then(NodeData::location) else { return Ok(()) };
     let Ok(database) = open_to_read(location).await else { return Ok(()) };
     let select = "SELECT at_ms FROM node_restore WHERE backup_ms < $1 AND at_ms > $1";
@@ -126,7 +130,7 @@ async fn require_same_history(machine: &Machine, backup_ms: i64) -> anyhow::Resu
 
 /// Refuses to replace a database that has receipts by that of another installation. Returns whether both are known to
 /// be of the same.
-async fn require_own(machine: &Machine, node: &NodeData, copy: &Path) -> anyhow::Result<bool> {
+async fn require_own(machine: &BackupMachine, node: &NodeData, copy: &Path) -> anyhow::Result<bool> {
     let current = Lineage::of(&Location::File(machine.data.join(&node.file))).await;
     let of_backup = Lineage::of(&Location::File(copy.join(&node.file))).await;
     let Some((current, of_backup)) = current.zip(of_backup) else { return Ok(false) };
@@ -141,7 +145,7 @@ async fn require_own(machine: &Machine, node: &NodeData, copy: &Path) -> anyhow:
     Ok(is_same)
 }
 
-async fn is_spared(machine: &Machine, till: &NodeData) -> anyhow::Result<bool> {
+async fn is_spared(machine: &BackupMachine, till: &NodeData) -> anyhow::Result<bool> {
     let folder = machine.data.join(till.folder());
     for file in copying::files(&folder)?.iter().filter(|file| is_database(file)) {
         if check_database(&folder.join(file)).await.is_err() {

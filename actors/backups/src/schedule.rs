@@ -10,18 +10,18 @@ use anyhow::{Context, ensure};
 use chrono::DateTime;
 use migrations::database::Database;
 use migrations::node_settings;
-use program::feature::Host;
-use runtime::chore::Chore;
+use program::feature::NodeContext;
 use runtime::concerns::{Concern, Concerns};
 use runtime::disk::{Disk, SCARCE_PERCENT};
+use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
 
-use crate::copying::{self, Postgres};
-use crate::machine::Machine;
-use crate::manifest::Label;
+use crate::copying::{self, PostgresHandling};
+use crate::machine::BackupMachine;
+use crate::manifest::BackupLabel;
 use crate::now_ms;
 
 /// Within the data folder.
@@ -39,7 +39,7 @@ const CROWDED_PERCENT: u64 = 90;
 /// The table `[backup]` of the settings, or what was set on the page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct Schedule {
+pub struct BackupSchedule {
     /// 0 turns it off.
     pub every_minutes: u32,
     /// It must exist, so that nothing is written under a disk that is not mounted.
@@ -52,13 +52,13 @@ pub struct Schedule {
     pub pg_dump: bool,
 }
 
-impl Default for Schedule {
-    fn default() -> Schedule {
-        Schedule { every_minutes: 60, folder: None, keep_last: 12, keep_days: 14, pg_dump: true }
+impl Default for BackupSchedule {
+    fn default() -> BackupSchedule {
+        BackupSchedule { every_minutes: 60, folder: None, keep_last: 12, keep_days: 14, pg_dump: true }
     }
 }
 
-impl Schedule {
+impl BackupSchedule {
     /// Which of the backups of these times, newest first, are no longer kept. Days are those of UTC.
     pub fn outdated(&self, times_ms: &[i64]) -> Vec<i64> {
         let mut days = BTreeSet::new();
@@ -79,37 +79,37 @@ pub(crate) struct StoredBackup {
 
 /// Clones share their state.
 #[derive(Clone)]
-pub(crate) struct Scheduler {
-    pub(crate) machine: Machine,
+pub(crate) struct BackupScheduler {
+    pub(crate) machine: BackupMachine,
     database: Database,
     concerns: Concerns,
     /// It is held while a backup is made, and has the time of the last attempt.
     last_attempt_ms: Arc<Mutex<i64>>,
 }
 
-impl Scheduler {
-    pub(crate) fn new(host: &Host, machine: Machine) -> Scheduler {
-        Scheduler {
+impl BackupScheduler {
+    pub(crate) fn new(context: &NodeContext, machine: BackupMachine) -> BackupScheduler {
+        BackupScheduler {
             machine,
-            database: host.database.clone(),
-            concerns: host.tree.concerns(),
+            database: context.database.clone(),
+            concerns: context.tree.concerns(),
             last_attempt_ms: Arc::default(),
         }
     }
 
-    pub(crate) fn chore(self, is_in_charge: Arc<dyn Fn() -> bool + Send + Sync>) -> ChildSpec<Chore> {
+    pub(crate) fn chore(self, is_in_charge: Arc<dyn Fn() -> bool + Send + Sync>) -> ChildSpec<PeriodicTask> {
         let check = async move || if is_in_charge() { self.check().await } else { Ok(()) };
-        Chore::spec("backups/schedule", FIRST_CHECK_AFTER, CHECK_INTERVAL, check)
+        PeriodicTask::spec("backups/schedule", FIRST_CHECK_AFTER, CHECK_INTERVAL, check)
     }
 
-    pub(crate) async fn schedule(&self) -> anyhow::Result<Schedule> {
+    pub(crate) async fn schedule(&self) -> anyhow::Result<BackupSchedule> {
         match &self.machine.schedule {
             Some(schedule) => Ok(schedule.clone()),
             None => Ok(node_settings::read(&self.database.reader, SETTING).await?),
         }
     }
 
-    pub(crate) fn folder(&self, schedule: &Schedule) -> PathBuf {
+    pub(crate) fn folder(&self, schedule: &BackupSchedule) -> PathBuf {
         let folder = schedule.folder.clone().unwrap_or_else(|| self.machine.data.join(DEFAULT_FOLDER));
         std::path::absolute(&folder).unwrap_or(folder)
     }
@@ -122,13 +122,13 @@ impl Scheduler {
     }
 
     /// The newest first.
-    pub(crate) async fn stored(&self, schedule: &Schedule) -> anyhow::Result<Vec<StoredBackup>> {
+    pub(crate) async fn stored(&self, schedule: &BackupSchedule) -> anyhow::Result<Vec<StoredBackup>> {
         let folder = self.folder(schedule);
         let prefix = self.prefix().await?;
         let read = move |entry: fs::DirEntry| {
             let name = entry.file_name().into_string().ok()?;
             name.strip_prefix(&prefix).filter(|time| time.ends_with('Z'))?;
-            let label = Label::read(&entry.path()).ok()??;
+            let label = BackupLabel::read(&entry.path()).ok()??;
             Some(StoredBackup { folder: entry.path(), at_ms: label.at_ms, bytes: label.bytes })
         };
         let list = move || Vec::from_iter(fs::read_dir(folder).into_iter().flatten().flatten().filter_map(read));
@@ -180,7 +180,7 @@ impl Scheduler {
         remove(unfinished.clone()).await.ok();
         self.make_room(&folder, self.stored(&schedule).await?).await?;
 
-        let postgres = if schedule.pg_dump { Postgres::Dumped } else { Postgres::LeftOut };
+        let postgres = if schedule.pg_dump { PostgresHandling::Dumped } else { PostgresHandling::LeftOut };
         let made = copying::back_up(&self.machine, &unfinished, postgres).await;
         if made.is_err() {
             remove(unfinished.clone()).await.ok();
@@ -211,7 +211,7 @@ impl Scheduler {
         let disk = Disk::of(folder);
         let percent_after = |freed: u64| {
             disk.space()
-                .and_then(|it| ((it.used + needed).saturating_sub(freed) * 100).checked_div(it.total))
+                .and_then(|space| ((space.used + needed).saturating_sub(freed) * 100).checked_div(space.total))
                 .unwrap_or(0)
         };
         let older_bytes = stored.iter().skip(1).map(|backup| backup.bytes).sum();

@@ -20,13 +20,13 @@ use messages::v1::business::{BUSINESS, Directory};
 use messages::v1::machines::TillInvitation;
 use migrations::database::Database;
 use program::directory::DirectoryCache;
-use program::feature::{Host, Links};
-use runtime::chore::Chore;
+use program::feature::{DownlinksHandle, NodeContext};
+use runtime::periodic_task::PeriodicTask;
 use runtime::spec::Strategy;
 use sea_orm::DbErr;
 use tokio::time::Instant;
 
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// A closed node must look finished for this long, because its last documents may be on their way.
 const FINISHED_FOR: Duration = Duration::from_secs(3);
 const REFUSED_FOR: Duration = Duration::from_secs(3_600);
@@ -35,19 +35,20 @@ const REFUSED_FOR: Duration = Duration::from_secs(3_600);
 pub type OpenShifts = Arc<dyn Fn() -> BoxFuture<'static, Result<Vec<TillAddress>, DbErr>> + Send + Sync>;
 
 /// Adds `admission/records`. `store` is `None` at the head office. While it is down, records change no link.
-pub fn grow(host: &mut Host, links: &Links, store: Option<StoreId>, open_shifts: OpenShifts) {
+pub fn register(context: &mut NodeContext, links: &DownlinksHandle, store: Option<StoreId>, open_shifts: OpenShifts) {
     let admission = Admission {
         store,
-        nodes: NodeTable::new(host.database.clone()),
-        directory: host.directory.clone(),
-        datasets: host.datasets.clone(),
+        nodes: NodeTable::new(context.database.clone()),
+        directory: context.directory.clone(),
+        datasets: context.datasets.clone(),
         links: links.clone(),
         open_shifts,
         revoked: RefCell::default(),
         closing: RefCell::default(),
     };
-    let look = Chore::spec("admission/records", Duration::ZERO, LOOK_EVERY, async move || admission.look().await);
-    host.tree.group("admission", Strategy::OneForOne).child(look);
+    let look =
+        PeriodicTask::spec("admission/records", Duration::ZERO, POLL_INTERVAL, async move || admission.look().await);
+    context.tree.group("admission", Strategy::OneForOne).child(look);
 }
 
 /// At a store: lets the bearer of the head office's code enrol as one of its tills.
@@ -61,7 +62,7 @@ pub async fn invite_till(database: &Database, store: &StoreId, invitation: &Till
 }
 
 #[derive(Clone, Copy)]
-enum Closing {
+enum ClosingState {
     FinishedSince(Instant),
     RefusedSince(Instant),
 }
@@ -71,12 +72,12 @@ struct Admission {
     nodes: NodeTable,
     directory: DirectoryCache,
     datasets: Arc<TableDatasets>,
-    links: Links,
+    links: DownlinksHandle,
     open_shifts: OpenShifts,
     /// The revocations that the database is known to have, which saves a write at every look.
     revoked: RefCell<BTreeMap<TillAddress, i64>>,
     /// By the node's name.
-    closing: RefCell<BTreeMap<String, Closing>>,
+    closing: RefCell<BTreeMap<String, ClosingState>>,
 }
 
 impl Admission {
@@ -107,7 +108,9 @@ impl Admission {
             Some(store) => {
                 directory.tills_of(store).filter(|till| till.is_closed).map(|till| till.address().to_string()).collect()
             }
-            None => directory.stores.values().filter(|it| it.is_closed).map(|it| it.code.to_string()).collect(),
+            None => {
+                directory.stores.values().filter(|store| store.is_closed).map(|store| store.code.to_string()).collect()
+            }
         }
     }
 
@@ -115,10 +118,12 @@ impl Admission {
         let closing = self.closing.borrow().clone();
         for (name, stage) in closing {
             match stage {
-                Closing::FinishedSince(_) if closed.contains(&name) => continue,
-                Closing::FinishedSince(_) => {}
-                Closing::RefusedSince(since) if closed.contains(&name) && since.elapsed() < REFUSED_FOR => continue,
-                Closing::RefusedSince(_) => {
+                ClosingState::FinishedSince(_) if closed.contains(&name) => continue,
+                ClosingState::FinishedSince(_) => {}
+                ClosingState::RefusedSince(since) if closed.contains(&name) && since.elapsed() < REFUSED_FOR => {
+                    continue;
+                }
+                ClosingState::RefusedSince(_) => {
                     self.links.reference().ask(SetLine { peer: name.clone(), up: true }).await?
                 }
             }
@@ -139,12 +144,12 @@ impl Admission {
             let stage = self.closing.borrow().get(&peer.name).copied();
             let next = match stage {
                 _ if !is_finished(&peer, head, &open_shifts) => None,
-                Some(Closing::FinishedSince(since)) if since.elapsed() < FINISHED_FOR => stage,
+                Some(ClosingState::FinishedSince(since)) if since.elapsed() < FINISHED_FOR => stage,
                 Some(_) => {
                     self.links.reference().ask(SetLine { peer: peer.name.clone(), up: false }).await?;
-                    Some(Closing::RefusedSince(Instant::now()))
+                    Some(ClosingState::RefusedSince(Instant::now()))
                 }
-                None => Some(Closing::FinishedSince(Instant::now())),
+                None => Some(ClosingState::FinishedSince(Instant::now())),
             };
             match next {
                 Some(next) => self.closing.borrow_mut().insert(peer.name, next),

@@ -1,8 +1,8 @@
 //! What a record must satisfy before it is published to the stores.
 
 use domain::country::Country;
-use domain::validation::{Mistake, check_text};
-use domain::{mistake, require};
+use domain::validation::{ValidationError, check_text};
+use domain::{require, validation_error};
 use messages::v1::business::{Business, Directory, StoreRecord, TillRecord};
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
 use web::texts::Language;
@@ -13,7 +13,7 @@ pub const ADDRESS_CHARS_MAX: usize = 200;
 /// Of a tax number or a phone number, with its spaces.
 pub const NUMBER_CHARS_MAX: usize = 32;
 
-pub fn check_business(business: &Business, directory: &Directory) -> Result<(), Mistake> {
+pub fn check_business(business: &Business, directory: &Directory) -> Result<(), ValidationError> {
     check_country(&business.country, &business.currency)?;
     check_text("name", &business.name, NAME_CHARS_MAX)?;
     check_optional("tax_number", &business.tax_number, NUMBER_CHARS_MAX)?;
@@ -26,7 +26,7 @@ pub fn check_business(business: &Business, directory: &Directory) -> Result<(), 
     Ok(())
 }
 
-pub fn check_store(store: &StoreRecord, directory: &Directory) -> Result<(), Mistake> {
+pub fn check_store(store: &StoreRecord, directory: &Directory) -> Result<(), ValidationError> {
     check_text("name", &store.name, NAME_CHARS_MAX)?;
     check_optional("address", &store.address, ADDRESS_CHARS_MAX)?;
     check_optional("phone", &store.phone, NUMBER_CHARS_MAX)?;
@@ -38,13 +38,14 @@ pub fn check_store(store: &StoreRecord, directory: &Directory) -> Result<(), Mis
     let is_name_free = store.is_closed || !directory.stores.values().any(is_namesake);
     require!(is_name_free, "name", "bad-store-name-taken", given = store.name);
     if let Some(country) = &store.country {
-        let business = directory.business.as_ref().ok_or_else(|| mistake!("country", "bad-business-missing"))?;
+        let business =
+            directory.business.as_ref().ok_or_else(|| validation_error!("country", "bad-business-missing"))?;
         check_country(country, &business.currency)?;
     }
     Ok(())
 }
 
-pub fn check_till(till: &TillRecord, directory: &Directory) -> Result<(), Mistake> {
+pub fn check_till(till: &TillRecord, directory: &Directory) -> Result<(), ValidationError> {
     require!(directory.stores.contains_key(&till.store), "store", "bad-store-unknown", given = till.store);
     let max = FIRST_FOREIGN_TILL.0 - 1;
     require!((1..=max).contains(&till.number.0), "till", "bad-till-number", max = max);
@@ -53,17 +54,17 @@ pub fn check_till(till: &TillRecord, directory: &Directory) -> Result<(), Mistak
 }
 
 /// BU-1: the country must be one that trades in the chain's currency.
-fn check_country(code: &str, currency: &str) -> Result<(), Mistake> {
-    let country = Country::with_code(code).ok_or_else(|| mistake!("country", "bad-country", given = code))?;
+fn check_country(code: &str, currency: &str) -> Result<(), ValidationError> {
+    let country = Country::with_code(code).ok_or_else(|| validation_error!("country", "bad-country", given = code))?;
     require!(country.currency(currency).is_some(), "country", "bad-second-currency", currency = currency);
     Ok(())
 }
 
-fn check_language(code: &str) -> Result<(), Mistake> {
+fn check_language(code: &str) -> Result<(), ValidationError> {
     require!(Language::with_code(code).is_some(), "language", "bad-record-language", given = code);
     Ok(())
 }
 
-fn check_optional(field: &str, text: &str, chars_max: usize) -> Result<(), Mistake> {
+fn check_optional(field: &str, text: &str, chars_max: usize) -> Result<(), ValidationError> {
     if text.is_empty() { Ok(()) } else { check_text(field, text, chars_max) }
 }

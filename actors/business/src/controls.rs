@@ -1,15 +1,15 @@
 //! A labelled control of a form, with its hint or error below it.
 
 use askama::Template;
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use web::console::icon;
-use web::forms::{self, Choice, Field, Filled, Kind};
-use web::texts::Words;
+use web::forms::{self, Choice, Field, FieldKind, FormData};
+use web::texts::Localizer;
 
 /// It is a list if it has choices, and text otherwise.
 #[derive(Clone, Default, Template)]
 #[template(path = "control.html")]
-pub(crate) struct Control {
+pub(crate) struct FormControl {
     pub(crate) name: String,
     pub(crate) label: String,
     /// It stands after the label in a quieter colour: "optional".
@@ -26,33 +26,38 @@ pub(crate) struct Control {
     pub(crate) class: &'static str,
 }
 
-impl Control {
-    /// It shows what `filled` has under its name.
-    pub(crate) fn new(name: &str, label: String, filled: &Filled) -> Control {
-        Control { name: name.to_owned(), label, value: forms::text(filled, name).to_owned(), ..Control::default() }
+impl FormControl {
+    /// It shows what `form_data` has under its name.
+    pub(crate) fn new(name: &str, label: String, form_data: &FormData) -> FormControl {
+        FormControl {
+            name: name.to_owned(),
+            label,
+            value: forms::text(form_data, name).to_owned(),
+            ..FormControl::default()
+        }
     }
 
-    pub(crate) fn among(self, choices: impl IntoIterator<Item = Choice>) -> Control {
-        Control { choices: choices.into_iter().collect(), ..self }
+    pub(crate) fn among(self, choices: impl IntoIterator<Item = Choice>) -> FormControl {
+        FormControl { choices: choices.into_iter().collect(), ..self }
     }
 
-    pub(crate) fn hint(self, hint: String) -> Control {
-        Control { hint, ..self }
+    pub(crate) fn hint(self, hint: String) -> FormControl {
+        FormControl { hint, ..self }
     }
 
-    pub(crate) fn placeholder(self, placeholder: impl Into<String>) -> Control {
-        Control { placeholder: placeholder.into(), ..self }
+    pub(crate) fn placeholder(self, placeholder: impl Into<String>) -> FormControl {
+        FormControl { placeholder: placeholder.into(), ..self }
     }
 
     /// Shows the one of `mistakes` that is about this control.
-    pub(crate) fn marked(self, words: &Words, mistakes: &[Mistake]) -> Control {
-        let own = mistakes.iter().find(|mistake| mistake.field == self.name);
-        Control { error: own.map(|mistake| sentence(words, mistake)), ..self }
+    pub(crate) fn marked(self, l10n: &Localizer, mistakes: &[ValidationError]) -> FormControl {
+        let own = mistakes.iter().find(|invalid| invalid.field == self.name);
+        FormControl { error: own.map(|invalid| as_sentence(l10n, invalid)), ..self }
     }
 
     /// The same control as the check for stale forms knows it.
     pub(crate) fn field(&self) -> Field {
-        let kind = if self.choices.is_empty() { Kind::Text } else { Kind::Choice(self.choices.clone()) };
+        let kind = if self.choices.is_empty() { FieldKind::Text } else { FieldKind::Choice(self.choices.clone()) };
         Field::new(&self.name, &self.label, kind)
     }
 
@@ -63,8 +68,8 @@ impl Control {
 }
 
 /// The kit's texts are written to follow a field's name. This makes one a sentence of its own.
-pub(crate) fn sentence(words: &Words, mistake: &Mistake) -> String {
-    let text = forms::explain(words, mistake);
+pub(crate) fn as_sentence(l10n: &Localizer, invalid: &ValidationError) -> String {
+    let text = forms::explain(l10n, invalid);
     let mut letters = text.trim_end_matches('.').chars();
     let capital = letters.next().into_iter().flat_map(char::to_uppercase);
     capital.chain(letters).chain(['.']).collect()

@@ -5,16 +5,16 @@
 use std::sync::LazyLock;
 
 use askama::Template;
-use domain::validation::Mistake;
-use domain::{mistake, require};
+use domain::validation::ValidationError;
+use domain::{require, validation_error};
 use futures_util::future::BoxFuture;
 use link::enrolment::code::ServerAddress;
 use messages::v1::business::{DeviceRecord, TillDevices, TillRecord};
 use web::console::icon;
-use web::forms::{Filled, choice, text};
-use web::texts::{Language, Texts, Words};
+use web::forms::{FormData, choice, text};
+use web::texts::{Language, Localizer, Texts};
 
-use crate::controls::Control;
+use crate::controls::FormControl;
 
 static TEXTS: LazyLock<Texts> = web::locales!("devices.ftl");
 
@@ -115,10 +115,10 @@ pub struct OrderRefused {
 
 impl OrderRefused {
     /// `prefix` and the code name the text. A code without one is told in the node's own words.
-    pub(crate) fn said(&self, words: &Words, prefix: &str) -> String {
+    pub(crate) fn message(&self, l10n: &Localizer, prefix: &str) -> String {
         let key = format!("{prefix}-{}", self.code.replace('_', "-"));
         let why = || [("why", self.text.as_str().into())];
-        words.find_with(&key, why()).unwrap_or_else(|| words.with(&format!("{prefix}-other"), why()))
+        l10n.find_with(&key, why()).unwrap_or_else(|| l10n.tr_with(&format!("{prefix}-other"), why()))
     }
 }
 
@@ -133,7 +133,7 @@ pub trait DevicePorts: Send + Sync + 'static {
 }
 
 /// One mistake for each device that a till could not use. Its field is the form's, such as "printer.address".
-pub fn check_devices(ports: &dyn DevicePorts, devices: &TillDevices) -> Vec<Mistake> {
+pub fn check_devices(ports: &dyn DevicePorts, devices: &TillDevices) -> Vec<ValidationError> {
     let mut lines = Vec::new();
     let mut check = |kind: DeviceKind, device: DeviceRecord| {
         check_device(ports, kind, &device)?;
@@ -147,7 +147,7 @@ pub fn check_devices(ports: &dyn DevicePorts, devices: &TillDevices) -> Vec<Mist
     DeviceKind::ALL.into_iter().filter_map(|kind| check(kind, kind.of(devices)?).err()).collect()
 }
 
-fn check_device(ports: &dyn DevicePorts, kind: DeviceKind, device: &DeviceRecord) -> Result<(), Mistake> {
+fn check_device(ports: &dyn DevicePorts, kind: DeviceKind, device: &DeviceRecord) -> Result<(), ValidationError> {
     let address = device.address.as_str();
     let field = kind.field("address");
     require!(address.len() <= ADDRESS_CHARS_MAX, field, "bad-length", max = ADDRESS_CHARS_MAX);
@@ -170,8 +170,8 @@ fn check_device(ports: &dyn DevicePorts, kind: DeviceKind, device: &DeviceRecord
 }
 
 /// The form's values for these devices.
-pub fn filled(devices: &TillDevices) -> Filled {
-    let mut filled = Filled::new();
+pub fn form_values(devices: &TillDevices) -> FormData {
+    let mut form_data = FormData::new();
     for kind in DeviceKind::ALL {
         let device = kind.of(devices);
         let whole = device.as_ref().map_or("", |device| device.address.as_str());
@@ -184,26 +184,26 @@ pub fn filled(devices: &TillDevices) -> Filled {
         };
         let protocol = device.as_ref().and_then(|device| device.protocol.as_deref()).unwrap_or_default();
         let parts = [("line", line), ("address", address), ("speed", speed), ("protocol", protocol)];
-        filled.extend(parts.map(|(part, value)| (kind.field(part), value.to_owned())));
+        form_data.extend(parts.map(|(part, value)| (kind.field(part), value.to_owned())));
     }
-    filled
+    form_data
 }
 
 /// The devices that a sent form names, or every mistake in it.
-pub fn read(ports: &dyn DevicePorts, sent: &Filled) -> Result<TillDevices, Vec<Mistake>> {
+pub fn read(ports: &dyn DevicePorts, sent: &FormData) -> Result<TillDevices, Vec<ValidationError>> {
     let mut devices = TillDevices::default();
     let mut mistakes = Vec::new();
     for kind in DeviceKind::ALL {
         match read_device(kind, sent) {
             Ok(device) => *kind.slot(&mut devices) = device,
-            Err(mistake) => mistakes.push(mistake),
+            Err(invalid) => mistakes.push(invalid),
         }
     }
     mistakes.extend(check_devices(ports, &devices));
     if mistakes.is_empty() { Ok(devices) } else { Err(mistakes) }
 }
 
-fn read_device(kind: DeviceKind, sent: &Filled) -> Result<Option<DeviceRecord>, Mistake> {
+fn read_device(kind: DeviceKind, sent: &FormData) -> Result<Option<DeviceRecord>, ValidationError> {
     let part = |name: &str| text(sent, &kind.field(name));
     let typed = part("address");
     let protocol = part("protocol");
@@ -216,7 +216,7 @@ fn read_device(kind: DeviceKind, sent: &Filled) -> Result<Option<DeviceRecord>, 
             match kind.usual_port(protocol) {
                 _ if has_port => format!("{TCP}{host}"),
                 Some(port) => format!("{TCP}{host}:{port}"),
-                None => return Err(mistake!(kind.field("address"), "bad-device-port")),
+                None => return Err(validation_error!(kind.field("address"), "bad-device-port")),
             }
         }
         CABLE if typed.starts_with(USB_PRINTER) => typed.to_owned(),
@@ -224,7 +224,7 @@ fn read_device(kind: DeviceKind, sent: &Filled) -> Result<Option<DeviceRecord>, 
             let speed = Some(part("speed")).filter(|speed| !speed.is_empty()).unwrap_or(kind.usual_speed());
             format!("{SERIAL}{typed}{BAUD}{speed}")
         }
-        _ => return Err(mistake!(kind.field("line"), "bad-device-line")),
+        _ => return Err(validation_error!(kind.field("line"), "bad-device-line")),
     };
     Ok(Some(DeviceRecord { address, protocol: (!protocol.is_empty()).then(|| protocol.to_owned()) }))
 }
@@ -236,23 +236,28 @@ struct DeviceFold {
     summary: String,
     note: Option<String>,
     is_open: bool,
-    controls: Vec<Control>,
+    controls: Vec<FormControl>,
 }
 
 /// One fold for each device, without a `<form>` around them. Put `{{ devices|safe }}` directly into a card.
 #[derive(Template)]
 #[template(path = "stores/devices.html")]
 pub struct DevicesForm {
-    words: Words,
+    l10n: Localizer,
     folds: Vec<DeviceFold>,
 }
 
 impl DevicesForm {
     /// `values` come from [`filled`] or from the browser, and `mistakes` from [`read`].
-    pub fn new(ports: &dyn DevicePorts, language: Language, values: &Filled, mistakes: &[Mistake]) -> DevicesForm {
-        let words = Words::new(&TEXTS, language);
-        let folds = DeviceKind::ALL.map(|kind| fold(ports, &words, kind, values, mistakes));
-        DevicesForm { words, folds: folds.into() }
+    pub fn new(
+        ports: &dyn DevicePorts,
+        language: Language,
+        values: &FormData,
+        mistakes: &[ValidationError],
+    ) -> DevicesForm {
+        let l10n = Localizer::new(&TEXTS, language);
+        let folds = DeviceKind::ALL.map(|kind| fold(ports, &l10n, kind, values, mistakes));
+        DevicesForm { l10n, folds: folds.into() }
     }
 
     /// For a country whose law requires a fiscal device: its fold comes first and says so.
@@ -261,7 +266,7 @@ impl DevicesForm {
         if is_required {
             self.folds.sort_by_key(|fold| fold.kind != DeviceKind::Fiscal);
             self.folds[0].is_open = true;
-            self.folds[0].note = Some(self.words.say("device-fiscal-required"));
+            self.folds[0].note = Some(self.l10n.tr("device-fiscal-required"));
         }
         self
     }
@@ -270,34 +275,42 @@ impl DevicesForm {
     #[must_use]
     pub fn overridden_by(mut self, keys: &[String]) -> DevicesForm {
         for fold in self.folds.iter_mut().filter(|fold| keys.iter().any(|key| key == fold.kind.key())) {
-            fold.summary = self.words.say("device-in-file");
-            fold.note = Some(self.words.with("device-overridden", [("key", fold.kind.key().into())]));
+            fold.summary = self.l10n.tr("device-in-file");
+            fold.note = Some(self.l10n.tr_with("device-overridden", [("key", fold.kind.key().into())]));
         }
         self
     }
 
     /// Each control, with its device in its label.
-    pub(crate) fn controls(&self) -> impl Iterator<Item = Control> {
+    pub(crate) fn controls(&self) -> impl Iterator<Item = FormControl> {
         self.folds.iter().flat_map(|fold| {
-            let named =
-                |control: &Control| Control { label: format!("{}, {}", fold.title, control.label), ..control.clone() };
+            let named = |control: &FormControl| FormControl {
+                label: format!("{}, {}", fold.title, control.label),
+                ..control.clone()
+            };
             fold.controls.iter().map(named)
         })
     }
 }
 
-fn fold(ports: &dyn DevicePorts, words: &Words, kind: DeviceKind, values: &Filled, mistakes: &[Mistake]) -> DeviceFold {
+fn fold(
+    ports: &dyn DevicePorts,
+    l10n: &Localizer,
+    kind: DeviceKind,
+    values: &FormData,
+    mistakes: &[ValidationError],
+) -> DeviceFold {
     let name = kind.key().replace('_', "-");
     let control = |part: &str, class| {
-        let label = words.say(&format!("device-{part}"));
-        Control { class, ..Control::new(&kind.field(part), label, values) }.marked(words, mistakes)
+        let label = l10n.tr(&format!("device-{part}"));
+        FormControl { class, ..FormControl::new(&kind.field(part), label, values) }.marked(l10n, mistakes)
     };
-    let none = words.find(&format!("device-{name}-none")).unwrap_or_else(|| words.say("device-none"));
+    let none = l10n.find(&format!("device-{name}-none")).unwrap_or_else(|| l10n.tr("device-none"));
     let ways = [NETWORK, CABLE, SIMULATED].into_iter().filter(|way| kind != DeviceKind::Scanner || *way != SIMULATED);
-    let ways = ways.map(|way| choice(way, words.say(&format!("device-line-{way}"))));
+    let ways = ways.map(|way| choice(way, l10n.tr(&format!("device-line-{way}"))));
     let line = control("line", "device-line").among([choice("", none)].into_iter().chain(ways));
     let hint = if kind == DeviceKind::Printer { "device-printer-hint" } else { "device-address-hint" };
-    let address = control("address", "if-wired").hint(words.say(hint));
+    let address = control("address", "if-wired").hint(l10n.tr(hint));
     let speeds = SPEEDS.map(|speed| choice(speed, speed.replace("&frame=", ", ").to_uppercase()));
     let speed = control("speed", "if-cable").among(speeds);
 
@@ -312,35 +325,35 @@ fn fold(ports: &dyn DevicePorts, words: &Words, kind: DeviceKind, values: &Fille
             protocol.value.clear();
         }
         let offer = |name: &&str| {
-            let label = words.find(&format!("protocol-{name}")).unwrap_or_else(|| (*name).to_owned());
+            let label = l10n.find(&format!("protocol-{name}")).unwrap_or_else(|| (*name).to_owned());
             choice(if name == usual { "" } else { name }, label)
         };
         controls.push(protocol.among(protocols.iter().map(offer)));
     }
     let is_open = kind == DeviceKind::Printer || controls.iter().any(|control| control.error.is_some());
-    DeviceFold { kind, title: words.say(&format!("device-{name}")), summary, note: None, is_open, controls }
+    DeviceFold { kind, title: l10n.tr(&format!("device-{name}")), summary, note: None, is_open, controls }
 }
 
 /// What came of something, as a notice: `{{ outcome|safe }}`.
 #[derive(Clone, Debug, Template)]
 #[template(path = "stores/outcome.html")]
-pub struct Outcome {
+pub struct OutcomeNotice {
     pub is_good: bool,
     pub text: String,
 }
 
 /// Orders a test print on the devices of `till`, which must be saved first, and says what came of it.
-pub async fn test_print(ports: &dyn DevicePorts, language: Language, till: &TillRecord, who: &str) -> Outcome {
-    let words = Words::new(&TEXTS, language);
+pub async fn test_print(ports: &dyn DevicePorts, language: Language, till: &TillRecord, who: &str) -> OutcomeNotice {
+    let l10n = Localizer::new(&TEXTS, language);
     let is_simulated = till.devices.printer.as_ref().is_some_and(|printer| printer.address == MEMORY);
     match ports.test_print(till, who).await {
-        Ok(()) if is_simulated => Outcome { is_good: true, text: words.say("print-simulated") },
-        Ok(()) => Outcome { is_good: true, text: words.say("print-done") },
-        Err(refused) => Outcome { is_good: false, text: refused.said(&words, "print") },
+        Ok(()) if is_simulated => OutcomeNotice { is_good: true, text: l10n.tr("print-simulated") },
+        Ok(()) => OutcomeNotice { is_good: true, text: l10n.tr("print-done") },
+        Err(refused) => OutcomeNotice { is_good: false, text: refused.message(&l10n, "print") },
     }
 }
 
 /// A mistake of [`check_devices`] in English, for the API.
-pub(crate) fn explain(mistake: &Mistake) -> String {
-    web::forms::explain(&Words::new(&TEXTS, Language::En), mistake)
+pub(crate) fn explain(invalid: &ValidationError) -> String {
+    web::forms::explain(&Localizer::new(&TEXTS, Language::En), invalid)
 }

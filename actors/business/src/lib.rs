@@ -15,9 +15,9 @@ pub mod settings;
 pub mod setup;
 pub mod stores;
 
-use program::recovery::Recovery;
+use program::recovery::FeatureRecovery;
 
-pub const RECOVERY: Recovery = Recovery {
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "business",
     comes_back: &["stores"],
     jumps: &[],

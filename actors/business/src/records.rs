@@ -5,15 +5,15 @@ mod unattended;
 use std::sync::Arc;
 
 use domain::ids::StoreId;
-use domain::validation::Mistake;
-use link::bell::Bell;
+use domain::validation::ValidationError;
 use link::datasets;
+use link::notifier::Notifier;
 use messages::codec::to_body;
 use messages::v1::business::{BUSINESS, Business, Directory, StoreRecord, TillRecord};
-use migrations::changes::{self, Change};
+use migrations::changes::{self, LoggedChange};
 use migrations::database::Database;
 use program::directory::DirectoryCache;
-use program::feature::Host;
+use program::feature::NodeContext;
 use program::recovery::datasets::redo;
 use runtime::clock::Clock;
 use sea_orm::DbErr;
@@ -25,34 +25,34 @@ use crate::checks::{check_business, check_store, check_till};
 #[derive(Debug, thiserror::Error)]
 pub enum RecordError {
     #[error("the field \"{}\" is not valid: {}", .0.field, .0.key)]
-    Invalid(Mistake),
+    Invalid(ValidationError),
     #[error(transparent)]
     Database(#[from] DbErr),
 }
 
-impl From<Mistake> for RecordError {
-    fn from(mistake: Mistake) -> RecordError {
-        RecordError::Invalid(mistake)
+impl From<ValidationError> for RecordError {
+    fn from(invalid: ValidationError) -> RecordError {
+        RecordError::Invalid(invalid)
     }
 }
 
 /// Checks, stores and publishes records. In each method `who` is the user's name, or empty for the program itself.
 #[derive(Clone)]
-pub struct Records {
+pub struct BusinessRecords {
     database: Database,
     clock: Clock,
     cache: DirectoryCache,
     /// They tell the stores' links, and the head office's other processes, about a change.
-    bells: [Bell; 2],
+    bells: [Notifier; 2],
 }
 
-impl Records {
-    pub fn new(host: &Host, published: Bell) -> Records {
-        Records {
-            database: host.database.clone(),
-            clock: host.clock.clone(),
-            cache: host.directory.clone(),
-            bells: [host.datasets_changed.clone(), published],
+impl BusinessRecords {
+    pub fn new(context: &NodeContext, published: Notifier) -> BusinessRecords {
+        BusinessRecords {
+            database: context.database.clone(),
+            clock: context.clock.clone(),
+            cache: context.directory.clone(),
+            bells: [context.datasets_changed.clone(), published],
         }
     }
 
@@ -63,7 +63,7 @@ impl Records {
     pub async fn put_business(&self, who: &str, business: &Business) -> Result<(), RecordError> {
         let directory = self.latest().await?;
         check_business(business, &directory)?;
-        let change = Change::between(BUSINESS, Business::KEY, &json(&directory.business), &json(business));
+        let change = LoggedChange::between(BUSINESS, Business::KEY, &json(&directory.business), &json(business));
         Ok(self.publish(who, to_body(business), change).await?)
     }
 
@@ -78,26 +78,26 @@ impl Records {
         Ok(self.publish(who, to_body(store), change).await?)
     }
 
-    async fn store_change(&self, store: &StoreRecord) -> Result<Change, RecordError> {
+    async fn store_change(&self, store: &StoreRecord) -> Result<LoggedChange, RecordError> {
         let directory = self.latest().await?;
         check_store(store, &directory)?;
         let before = json(&directory.stores.get(&store.code));
-        let change = Change::between(BUSINESS, &StoreRecord::key(&store.code), &before, &json(store));
-        Ok(Change { store: store.code.to_string(), ..change })
+        let change = LoggedChange::between(BUSINESS, &StoreRecord::key(&store.code), &before, &json(store));
+        Ok(LoggedChange { store: store.code.to_string(), ..change })
     }
 
     pub async fn put_till(&self, who: &str, till: &TillRecord) -> Result<(), RecordError> {
         let directory = self.latest().await?;
         check_till(till, &directory)?;
         let before = json(&directory.tills.get(&till.address()));
-        let change = Change::between(BUSINESS, &TillRecord::key(&till.address()), &before, &json(till));
-        Ok(self.publish_lasting(who, to_body(till), Change { store: till.store.to_string(), ..change }).await?)
+        let change = LoggedChange::between(BUSINESS, &TillRecord::key(&till.address()), &before, &json(till));
+        Ok(self.publish_lasting(who, to_body(till), LoggedChange { store: till.store.to_string(), ..change }).await?)
     }
 
     /// Logs something that was done to a store or till without changing its record. `key` is that of the record.
     pub async fn note(&self, who: &str, key: &str, store: &StoreId, action: &'static str) -> Result<(), DbErr> {
-        let change = Change::between(BUSINESS, key, &Value::Null, &serde_json::json!({ action: true }));
-        let change = Change { store: store.to_string(), action, ..change };
+        let change = LoggedChange::between(BUSINESS, key, &Value::Null, &serde_json::json!({ action: true }));
+        let change = LoggedChange { store: store.to_string(), action, ..change };
         let transaction = self.database.begin().await?;
         changes::write(&transaction, who, self.clock.now_ms(), [change]).await?;
         transaction.commit().await
@@ -110,13 +110,13 @@ impl Records {
     }
 
     /// A restore does this change again, because the records of stores and tills say which are closed or revoked.
-    async fn publish_lasting(&self, who: &str, body: Vec<u8>, change: Change) -> Result<(), DbErr> {
+    async fn publish_lasting(&self, who: &str, body: Vec<u8>, change: LoggedChange) -> Result<(), DbErr> {
         let redo = redo(BUSINESS, &change.subject, Some(&body));
         self.publish(who, body, change.redone_by(redo)).await
     }
 
     /// The subject of `change` is the key of the row.
-    async fn publish(&self, who: &str, body: Vec<u8>, change: Change) -> Result<(), DbErr> {
+    async fn publish(&self, who: &str, body: Vec<u8>, change: LoggedChange) -> Result<(), DbErr> {
         if change.fields.is_empty() {
             return Ok(());
         }
@@ -124,7 +124,7 @@ impl Records {
         datasets::put(&transaction, BUSINESS, vec![(change.subject.clone(), body)]).await?;
         changes::write(&transaction, who, self.clock.now_ms(), [change]).await?;
         transaction.commit().await?;
-        self.bells.iter().for_each(Bell::ring);
+        self.bells.iter().for_each(Notifier::notify);
         self.cache.refresh().await
     }
 }

@@ -14,30 +14,30 @@ use futures_util::future::BoxFuture;
 use messages::codec::to_body;
 use messages::v1::business::{Directory, StoreRecord, TillRecord};
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
-use program::feature::{Grown, Host};
-use runtime::chore::Chore;
+use program::feature::{NodeContext, Registration};
+use runtime::periodic_task::PeriodicTask;
 use runtime::spec::Strategy;
 use sea_orm::DbErr;
 
-use crate::records::Records;
+use crate::records::BusinessRecords;
 
 /// A store or till that has just appeared has its record within this time.
-const LOOK_EVERY: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Lists the stores (`S1`) and tills (`S1/2`) that other features know. Repetitions and other names do no harm.
 pub type KnownNodes = Arc<dyn Fn() -> BoxFuture<'static, Result<Vec<String>, DbErr>> + Send + Sync>;
 
 /// At the head office, in every process. While `registering/nodes` is down, new stores are missing from choices.
-pub fn grow(host: &mut Host, records: Records, known: KnownNodes) -> Grown {
-    host.answer = Arc::new(zone::ZoneOffers::new(records.clone(), host.answer.clone()));
-    let register_known = async move || register(&records, &known().await?).await;
-    host.tree.group("registering", Strategy::OneForOne);
-    host.tree.child(Chore::spec("registering/nodes", Duration::ZERO, LOOK_EVERY, register_known));
+pub fn register(context: &mut NodeContext, records: BusinessRecords, known: KnownNodes) -> Registration {
+    context.answer = Arc::new(zone::ZoneOffers::new(records.clone(), context.answer.clone()));
+    let register_known = async move || register_nodes(&records, &known().await?).await;
+    context.tree.group("registering", Strategy::OneForOne);
+    context.tree.child(PeriodicTask::spec("registering/nodes", Duration::ZERO, POLL_INTERVAL, register_known));
     Ok(None)
 }
 
 /// Gives records to those of these stores (`S1`) and tills (`S1/2`) that have none. Any other name is passed over.
-pub async fn register(records: &Records, nodes: &[String]) -> Result<(), DbErr> {
+pub async fn register_nodes(records: &BusinessRecords, nodes: &[String]) -> Result<(), DbErr> {
     let added = records.add_missing(missing_rows(&records.directory(), nodes)).await?;
     if added > 0 {
         tracing::info!(added, "stores and tills that had no record were registered");

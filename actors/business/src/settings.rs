@@ -13,39 +13,37 @@ pub(crate) mod taxes;
 
 use std::sync::{Arc, LazyLock};
 
-use actix_web::HttpResponse;
 use domain::ids::StoreId;
-use messages::v1::settings::Section;
+use messages::v1::settings::SettingsSection;
 use serde::Deserialize;
-use web::doors::Visitor;
-use web::page::{Ground, Page};
-use web::refusal::Refusal;
+use web::authentication::Principal;
+use web::http_error::HttpError;
+use web::page::{AppState, Page};
 use web::rights::{ManageBusiness, Right};
-use web::routes::{Guarded, get, post, put};
+use web::routes::{GuardedRoute, get, post, put};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::Texts;
 
-use crate::records::Records;
+use crate::records::BusinessRecords;
 use ports::{DrawExample, TillData};
 
 /// What the pages are drawn from.
 #[derive(Clone)]
 pub struct BusinessSettings {
-    pub records: Records,
+    pub records: BusinessRecords,
     pub tills: Arc<dyn TillData>,
     pub draw_example: DrawExample,
 }
 
 static TEXTS: LazyLock<Texts> = web::locales!("records.ftl", "settings.ftl", "setup.ftl");
 
-impl Ground for BusinessSettings {
+impl AppState for BusinessSettings {
     fn texts() -> &'static Texts {
         &TEXTS
     }
 }
 
 type OwnerPage = Page<ManageBusiness, BusinessSettings>;
-pub(crate) type Answer = Result<HttpResponse, Refusal>;
 
 const RIGHT: Right = Right::ManageBusiness;
 const MENU: [MenuItem; 3] = [
@@ -58,7 +56,7 @@ pub fn pages(settings: BusinessSettings) -> Pages {
     Pages::new(&MENU, routes, settings).described(include_str!("../settings.openapi.json"))
 }
 
-fn routes() -> Vec<Guarded> {
+fn routes() -> Vec<GuardedRoute> {
     vec![
         get(company::PATH, Some(RIGHT), |route| route.to(company::page)),
         post(company::PATH, Some(RIGHT), |route| route.to(company::save)),
@@ -84,26 +82,32 @@ pub(crate) struct PageQuery {
 
 impl BusinessSettings {
     /// The section that was published for exactly this store, or with `None` for the chain.
-    pub(crate) async fn own_section<S: Section>(&self, store: Option<&StoreId>) -> Result<Option<S>, Refusal> {
+    pub(crate) async fn own_section<S: SettingsSection>(
+        &self,
+        store: Option<&StoreId>,
+    ) -> Result<Option<S>, HttpError> {
         let published = self.tills.section(S::NAME, store).await?;
-        published.map(serde_json::from_value).transpose().map_err(Refusal::failed)
+        published.map(serde_json::from_value).transpose().map_err(HttpError::internal)
     }
 
     /// The section as this store's tills use it: their store's own, else the chain's. `None`: neither was published.
-    pub(crate) async fn section_in_force<S: Section>(&self, store: Option<&StoreId>) -> Result<Option<S>, Refusal> {
+    pub(crate) async fn section_in_force<S: SettingsSection>(
+        &self,
+        store: Option<&StoreId>,
+    ) -> Result<Option<S>, HttpError> {
         match self.own_section(store).await? {
             None if store.is_some() => self.own_section(None).await,
             own => Ok(own),
         }
     }
 
-    pub(crate) async fn put_section<S: Section>(
+    pub(crate) async fn put_section<S: SettingsSection>(
         &self,
-        who: &Visitor,
+        who: &Principal,
         store: Option<&StoreId>,
         section: &S,
-    ) -> Result<(), Refusal> {
-        let json = serde_json::to_value(section).map_err(Refusal::failed)?;
+    ) -> Result<(), HttpError> {
+        let json = serde_json::to_value(section).map_err(HttpError::internal)?;
         self.tills.put_section(who, S::NAME, store, Some(json)).await
     }
 }

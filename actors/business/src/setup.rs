@@ -18,155 +18,155 @@ use askama::Template;
 use futures_util::future::BoxFuture;
 use messages::v1::business::Business;
 use web::console::{self, WizardFrame, WizardStep};
-use web::page::{Ground, Page};
-use web::refusal::Refusal;
+use web::http_error::{HttpError, HttpResult};
+use web::page::{AppState, Page};
+use web::page_layout::redirect;
 use web::rights::{ManageBusiness, Right};
-use web::routes::{Guarded, get, post};
-use web::sheet::seen_at;
+use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, MenuGroup, MenuItem, Pages};
-use web::texts::{Texts, Words};
+use web::texts::{Localizer, Texts};
 
 pub use first_run::{FirstRun, RunningStore, SampleTariff, StoreSamples};
 
 use crate::devices::DevicePorts;
-use crate::settings::{Answer, BusinessSettings};
+use crate::settings::BusinessSettings;
 
 const PATH: &str = "/setup";
 const RIGHT: Right = Right::ManageBusiness;
 const MENU: [MenuItem; 1] = [MenuItem { href: PATH, label: "setup-menu", right: RIGHT, group: MenuGroup::Settings }];
 
 /// The first user's name and password.
-pub struct Owner {
+pub struct OwnerCredentials {
     pub name: String,
     pub password: String,
 }
 
 /// Adds the first user as an administrator. It answers false, and adds nobody, if there is a user already.
-pub type AddOwner = Arc<dyn Fn(Owner) -> BoxFuture<'static, Result<bool, Refusal>> + Send + Sync>;
+pub type AddOwner = Arc<dyn Fn(OwnerCredentials) -> BoxFuture<'static, Result<bool, HttpError>> + Send + Sync>;
 
 /// What the steps are drawn from.
 #[derive(Clone)]
-pub struct Setup {
+pub struct SetupState {
     pub settings: BusinessSettings,
     pub first_run: FirstRun,
     pub add_owner: AddOwner,
     pub drivers: Arc<dyn DevicePorts>,
 }
 
-impl Ground for Setup {
+impl AppState for SetupState {
     fn texts() -> &'static Texts {
         BusinessSettings::texts()
     }
 }
 
-type SetupPage = Page<ManageBusiness, Setup>;
+type SetupPage = Page<ManageBusiness, SetupState>;
 
-pub fn pages(setup: Setup) -> Pages {
+pub fn pages(setup: SetupState) -> Pages {
     let records = setup.settings.records.clone();
-    Pages::new(&MENU, routes, setup).banner(move |words, visitor| {
+    Pages::new(&MENU, routes, setup).banner(move |l10n, principal| {
         let is_pending = records.directory().business.as_ref().is_none_or(|business| business.is_setup_pending);
-        let banner = || Banner { text: words.say("setup-pending"), href: PATH, is_urgent: false };
-        (is_pending && visitor.may(RIGHT)).then(banner)
+        let banner = || Banner { text: l10n.tr("setup-pending"), href: PATH, is_urgent: false };
+        (is_pending && principal.may(RIGHT)).then(banner)
     })
 }
 
-fn routes() -> Vec<Guarded> {
+fn routes() -> Vec<GuardedRoute> {
     vec![
         // These two are open to everybody who has the key of the link.
         get(claim::PATH, None, |route| route.to(claim::page)),
         post(claim::PATH, None, |route| route.to(claim::save)),
         get(PATH, Some(RIGHT), |route| route.to(resume)),
-        get(Step::Business.path(), Some(RIGHT), |route| route.to(company::page)),
-        post(Step::Business.path(), Some(RIGHT), |route| route.to(company::save)),
-        get(Step::Items.path(), Some(RIGHT), |route| route.to(items::page)),
-        post(Step::Items.path(), Some(RIGHT), |route| route.to(items::add_samples)),
-        get(Step::Cashier.path(), Some(RIGHT), |route| route.to(cashier::page)),
-        post(Step::Cashier.path(), Some(RIGHT), |route| route.to(cashier::save)),
-        get(Step::Till.path(), Some(RIGHT), |route| route.to(till::page)),
-        post(Step::Till.path(), Some(RIGHT), |route| route.to(till::save)),
+        get(SetupStep::Business.path(), Some(RIGHT), |route| route.to(company::page)),
+        post(SetupStep::Business.path(), Some(RIGHT), |route| route.to(company::save)),
+        get(SetupStep::Items.path(), Some(RIGHT), |route| route.to(items::page)),
+        post(SetupStep::Items.path(), Some(RIGHT), |route| route.to(items::add_samples)),
+        get(SetupStep::Cashier.path(), Some(RIGHT), |route| route.to(cashier::page)),
+        post(SetupStep::Cashier.path(), Some(RIGHT), |route| route.to(cashier::save)),
+        get(SetupStep::Till.path(), Some(RIGHT), |route| route.to(till::page)),
+        post(SetupStep::Till.path(), Some(RIGHT), |route| route.to(till::save)),
     ]
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Step {
+enum SetupStep {
     Business,
     Items,
     Cashier,
     Till,
 }
 
-impl Step {
-    const ALL: [Step; 4] = [Step::Business, Step::Items, Step::Cashier, Step::Till];
+impl SetupStep {
+    const ALL: [SetupStep; 4] = [SetupStep::Business, SetupStep::Items, SetupStep::Cashier, SetupStep::Till];
 
     fn path(self) -> &'static str {
         match self {
-            Step::Business => "/setup/business",
-            Step::Items => "/setup/items",
-            Step::Cashier => "/setup/cashier",
-            Step::Till => "/setup/till",
+            SetupStep::Business => "/setup/business",
+            SetupStep::Items => "/setup/items",
+            SetupStep::Cashier => "/setup/cashier",
+            SetupStep::Till => "/setup/till",
         }
     }
 
-    fn describe(self, words: &Words) -> WizardStep {
+    fn describe(self, l10n: &Localizer) -> WizardStep {
         let key = self.path().replace('/', "-");
         WizardStep {
             href: self.path(),
-            title: words.say(&format!("step{key}")),
-            hint: words.say(&format!("step{key}-hint")),
+            title: l10n.tr(&format!("step{key}")),
+            hint: l10n.tr(&format!("step{key}-hint")),
         }
     }
 }
 
 /// Draws a step. Before the owner has signed in there is no `current` one.
-fn draw_step(words: &Words, owner: Option<&str>, current: Option<Step>, body: &impl Template) -> Answer {
+fn render_step(l10n: &Localizer, owner: Option<&str>, current: Option<SetupStep>, body: &impl Template) -> HttpResult {
     let frame = WizardFrame {
-        title: &words.say("setup-title"),
-        language: words.language(),
-        visitor: owner,
-        steps: Step::ALL.map(|step| step.describe(words)).into(),
-        current: Step::ALL.iter().position(|step| Some(*step) == current),
-        note: words.say("setup-later"),
+        title: &l10n.tr("setup-title"),
+        language: l10n.language(),
+        user_name: owner,
+        steps: SetupStep::ALL.map(|step| step.describe(l10n)).into(),
+        current: SetupStep::ALL.iter().position(|step| Some(*step) == current),
+        note: l10n.tr("setup-later"),
     };
     console::wizard(&frame, body)
 }
 
 /// How far set-up has come.
-enum Progress {
+enum SetupProgress {
     NotBegun,
     Pending(Business),
     Finished(Business),
 }
 
-impl Setup {
-    fn progress(&self) -> Progress {
+impl SetupState {
+    fn progress(&self) -> SetupProgress {
         match self.settings.records.directory().business.clone() {
-            None => Progress::NotBegun,
-            Some(business) if business.is_setup_pending => Progress::Pending(business),
-            Some(business) => Progress::Finished(business),
+            None => SetupProgress::NotBegun,
+            Some(business) if business.is_setup_pending => SetupProgress::Pending(business),
+            Some(business) => SetupProgress::Finished(business),
         }
     }
 
     /// The business, for the steps after the first. They are closed before it exists and once set-up is finished.
     fn pending_business(&self) -> Option<Business> {
         match self.progress() {
-            Progress::Pending(business) => Some(business),
-            Progress::NotBegun | Progress::Finished(_) => None,
+            SetupProgress::Pending(business) => Some(business),
+            SetupProgress::NotBegun | SetupProgress::Finished(_) => None,
         }
     }
 }
 
 fn back_to_start() -> HttpResponse {
-    seen_at(PATH)
+    redirect(PATH)
 }
 
 /// Leads to the first step that has nothing yet, or says how to make the first sale.
-async fn resume(page: SetupPage) -> Answer {
+async fn resume(page: SetupPage) -> HttpResult {
     let tills = &page.settings.tills;
     let step = match page.progress() {
-        Progress::Finished(business) => return till::ready(&page, &business).await,
-        Progress::NotBegun => Step::Business,
-        Progress::Pending(_) if tills.first_cashier().await?.is_some() => Step::Till,
-        Progress::Pending(_) => Step::Items,
+        SetupProgress::Finished(business) => return till::ready(&page, &business).await,
+        SetupProgress::NotBegun => SetupStep::Business,
+        SetupProgress::Pending(_) if tills.first_cashier().await?.is_some() => SetupStep::Till,
+        SetupProgress::Pending(_) => SetupStep::Items,
     };
-    Ok(seen_at(step.path()))
+    Ok(redirect(step.path()))
 }

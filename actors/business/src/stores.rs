@@ -10,29 +10,28 @@ mod till;
 
 use std::sync::{Arc, LazyLock};
 
-use actix_web::HttpResponse;
 use askama::Template;
 use domain::ids::{StoreId, TillAddress, TillId};
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use messages::v1::business::{StoreRecord, TillRecord};
 use messages::v1::licence::Product;
-use messages::v1::machines::Listener;
+use messages::v1::machines::ListenAddress;
 use migrations::database::Database;
 use runtime::clock::Clock;
 use serde::Deserialize;
 use tokio::sync::Mutex;
 use web::address::with_query;
-use web::forms::{Choice, Field, Filled, choice, stale, text};
-use web::page::{Ground, Page};
-use web::refusal::Refusal;
+use web::forms::{Choice, Field, FormData, choice, stale, text};
+use web::http_error::{HttpError, HttpResult};
+use web::page::{AppState, Page};
 use web::rights::Right::{ManageBusiness, OperateTills, ViewStores};
-use web::routes::{Guarded, get, post, put};
+use web::routes::{GuardedRoute, get, post, put};
 use web::site::{MenuGroup, MenuItem, Pages};
-use web::texts::{Language, Texts, Words};
+use web::texts::{Language, Localizer, Texts};
 
-use crate::controls::{Control, sentence};
-use crate::devices::{DevicePorts, Outcome};
-use crate::records::{RecordError, Records};
+use crate::controls::{FormControl, as_sentence};
+use crate::devices::{DevicePorts, OutcomeNotice};
+use crate::records::{BusinessRecords, RecordError};
 use ports::ChainPorts;
 
 pub const LIST: &str = "/business/stores";
@@ -48,33 +47,31 @@ static TEXTS: LazyLock<Texts> = web::locales!("records.ftl", "stores.ftl");
 static MENU: [MenuItem; 1] =
     [MenuItem { href: LIST, label: "stores-title", right: ViewStores, group: MenuGroup::Stores }];
 
-type Answer = Result<HttpResponse, Refusal>;
-
 /// What the pages are drawn from.
 #[derive(Clone)]
-pub struct Estate {
-    pub records: Records,
+pub struct StoresState {
+    pub records: BusinessRecords,
     pub database: Database,
     pub clock: Clock,
     pub chain: Arc<dyn ChainPorts>,
     pub devices: Arc<dyn DevicePorts>,
     /// Where stores reach the head office.
-    pub listener: Listener,
+    pub listener: ListenAddress,
     /// Held from reading a record to writing it, so that two new tills never get one number.
     pub editing: Arc<Mutex<()>>,
 }
 
-impl Ground for Estate {
+impl AppState for StoresState {
     fn texts() -> &'static Texts {
         &TEXTS
     }
 }
 
-pub fn pages(estate: Estate) -> Pages {
+pub fn pages(estate: StoresState) -> Pages {
     Pages::new(&MENU, routes, estate).described(include_str!("../openapi.json"))
 }
 
-fn routes() -> Vec<Guarded> {
+fn routes() -> Vec<GuardedRoute> {
     let for_stores = [
         get(LIST, Some(ViewStores), |route| route.to(list::page)),
         post(LIST, Some(OperateTills), |route| route.to(joining::show_code)),
@@ -97,12 +94,12 @@ fn routes() -> Vec<Guarded> {
         put("/api/v1/stores/{store}", Some(ManageBusiness), |route| route.to(api::put_store)),
         post("/api/v1/stores/{store}/code", Some(ManageBusiness), |route| route.to(api::store_code)),
     ];
-    for_stores.into_iter().map(Guarded::for_stores).chain(of_chain).collect()
+    for_stores.into_iter().map(GuardedRoute::for_stores).chain(of_chain).collect()
 }
 
 /// The store or till that an address names.
 #[derive(Debug, Deserialize)]
-struct Subject {
+struct StoreOrTill {
     store: String,
     till: Option<TillId>,
     /// What was just done, as the end of a text's key.
@@ -110,24 +107,24 @@ struct Subject {
     done: String,
 }
 
-impl Subject {
-    fn store<R>(&self, page: &Page<R, Estate>) -> Result<StoreRecord, Refusal> {
-        page.visitor.require_store(&self.store)?;
+impl StoreOrTill {
+    fn store<R>(&self, page: &Page<R, StoresState>) -> Result<StoreRecord, HttpError> {
+        page.principal.require_store(&self.store)?;
         let found = StoreId::new(&self.store).ok().and_then(|code| page.records.directory().stores.get(&code).cloned());
         found.ok_or_else(|| {
-            Refusal::not_found(page.words.with("bad-store-unknown", [("given", self.store.as_str().into())]))
+            HttpError::not_found(page.l10n.tr_with("bad-store-unknown", [("given", self.store.as_str().into())]))
         })
     }
 
-    fn till<R>(&self, page: &Page<R, Estate>) -> Result<TillRecord, Refusal> {
+    fn till<R>(&self, page: &Page<R, StoresState>) -> Result<TillRecord, HttpError> {
         let store = self.store(page)?.code;
         let found =
             self.till.and_then(|till| page.records.directory().tills.get(&TillAddress { store, till }).cloned());
-        found.ok_or_else(|| Refusal::not_found(page.say("till-unknown")))
+        found.ok_or_else(|| HttpError::not_found(page.tr("till-unknown")))
     }
 
-    fn outcome(&self, words: &Words) -> Option<Outcome> {
-        words.find(&format!("done-{}", self.done)).map(|text| Outcome { is_good: true, text })
+    fn outcome(&self, l10n: &Localizer) -> Option<OutcomeNotice> {
+        l10n.find(&format!("done-{}", self.done)).map(|text| OutcomeNotice { is_good: true, text })
     }
 }
 
@@ -139,15 +136,15 @@ fn till_address(path: &str, till: &TillRecord) -> String {
     format!("{}&till={}", store_address(path, &till.store), till.number)
 }
 
-fn till_title(words: &Words, till: &TillRecord) -> String {
+fn till_title(l10n: &Localizer, till: &TillRecord) -> String {
     match till.name.as_str() {
-        "" => words.with("till-numbered", [("number", till.number.to_string().into())]),
+        "" => l10n.tr_with("till-numbered", [("number", till.number.to_string().into())]),
         name => name.to_owned(),
     }
 }
 
 /// What was typed into a field that may be left empty.
-fn optional(sent: &Filled, name: &str) -> Option<String> {
+fn optional(sent: &FormData, name: &str) -> Option<String> {
     Some(text(sent, name).to_owned()).filter(|typed| !typed.is_empty())
 }
 
@@ -155,98 +152,104 @@ fn languages() -> [Choice; 3] {
     Language::ALL.map(|language| choice(language.code(), language.name()))
 }
 
-fn product_title(words: &Words, product: Product) -> String {
-    words.say(&format!("runs-{}", product.name()))
+fn product_title(l10n: &Localizer, product: Product) -> String {
+    l10n.tr(&format!("runs-{}", product.name()))
 }
 
-fn products(words: &Words) -> [Choice; 3] {
-    PRODUCTS.map(|product| choice(product.name(), product_title(words, product)))
+fn products(l10n: &Localizer) -> [Choice; 3] {
+    PRODUCTS.map(|product| choice(product.name(), product_title(l10n, product)))
 }
 
-fn read_product(sent: &Filled) -> Result<Option<Product>, Mistake> {
+fn read_product(sent: &FormData) -> Result<Option<Product>, ValidationError> {
     let read = |name: String| {
         let known = PRODUCTS.into_iter().find(|product| product.name() == name);
-        known.ok_or_else(|| domain::mistake!("product", "bad-product", given = name))
+        known.ok_or_else(|| domain::validation_error!("product", "bad-product", given = name))
     };
     optional(sent, "product").map(read).transpose()
 }
 
 /// Why a form was not carried out. The first two are shown with the form and what was typed.
-enum Rejected {
-    Mistakes(Vec<Mistake>),
+enum FormRejection {
+    Mistakes(Vec<ValidationError>),
     /// It concerns no single field.
-    Whole(Refusal),
-    Failed(Refusal),
+    Whole(HttpError),
+    Failed(HttpError),
 }
 
-impl From<Mistake> for Rejected {
-    fn from(mistake: Mistake) -> Rejected {
-        Rejected::Mistakes(vec![mistake])
+impl From<ValidationError> for FormRejection {
+    fn from(invalid: ValidationError) -> FormRejection {
+        FormRejection::Mistakes(vec![invalid])
     }
 }
 
-impl From<RecordError> for Rejected {
-    fn from(error: RecordError) -> Rejected {
+impl From<RecordError> for FormRejection {
+    fn from(error: RecordError) -> FormRejection {
         match error {
-            RecordError::Invalid(mistake) => mistake.into(),
-            RecordError::Database(error) => Rejected::Failed(Refusal::failed(error)),
+            RecordError::Invalid(invalid) => invalid.into(),
+            RecordError::Database(error) => FormRejection::Failed(HttpError::internal(error)),
         }
     }
 }
 
-impl From<sea_orm::DbErr> for Rejected {
-    fn from(error: sea_orm::DbErr) -> Rejected {
-        Rejected::Failed(Refusal::failed(error))
+impl From<sea_orm::DbErr> for FormRejection {
+    fn from(error: sea_orm::DbErr) -> FormRejection {
+        FormRejection::Failed(HttpError::internal(error))
     }
 }
 
-impl Rejected {
+impl FormRejection {
     /// For a caller that has no form.
-    fn refusal(self, words: &Words) -> Refusal {
+    fn refusal(self, l10n: &Localizer) -> HttpError {
         match self {
-            Rejected::Mistakes(mistakes) => {
-                let each = mistakes.iter().map(|mistake| format!("{}: {}", mistake.field, sentence(words, mistake)));
-                Refusal::against_rules(each.collect::<Vec<_>>().join(" "))
+            FormRejection::Mistakes(mistakes) => {
+                let each = mistakes.iter().map(|invalid| format!("{}: {}", invalid.field, as_sentence(l10n, invalid)));
+                HttpError::against_rules(each.collect::<Vec<_>>().join(" "))
             }
-            Rejected::Whole(refusal) | Rejected::Failed(refusal) => refusal,
+            FormRejection::Whole(refusal) | FormRejection::Failed(refusal) => refusal,
         }
     }
 }
 
 /// A form as it is to be drawn.
 #[derive(Default)]
-struct Draft {
-    values: Filled,
-    mistakes: Vec<Mistake>,
-    outcome: Option<Outcome>,
+struct FormDraft {
+    values: FormData,
+    mistakes: Vec<ValidationError>,
+    outcome: Option<OutcomeNotice>,
     /// It gives the answer its status.
-    refusal: Option<Refusal>,
+    refusal: Option<HttpError>,
 }
 
-impl Draft {
-    fn rejected(words: &Words, values: Filled, why: Rejected) -> Result<Draft, Refusal> {
+impl FormDraft {
+    fn rejected(l10n: &Localizer, values: FormData, why: FormRejection) -> Result<FormDraft, HttpError> {
         let (refusal, mistakes) = match why {
-            Rejected::Mistakes(mistakes) => (Refusal::against_rules(words.say("not-saved")), mistakes),
-            Rejected::Whole(refusal) => (refusal, Vec::new()),
-            Rejected::Failed(refusal) => return Err(refusal),
+            FormRejection::Mistakes(mistakes) => (HttpError::against_rules(l10n.tr("not-saved")), mistakes),
+            FormRejection::Whole(refusal) => (refusal, Vec::new()),
+            FormRejection::Failed(refusal) => return Err(refusal),
         };
-        let outcome = Some(Outcome { is_good: false, text: refusal.said(words) });
-        Ok(Draft { values, mistakes, outcome, refusal: Some(refusal) })
+        let outcome = Some(OutcomeNotice { is_good: false, text: refusal.message(l10n) });
+        Ok(FormDraft { values, mistakes, outcome, refusal: Some(refusal) })
     }
 
     /// The form again, if saving `sent` would undo what somebody else has changed in `current` meanwhile.
-    fn if_stale(words: &Words, controls: &[Control], current: &Filled, sent: &Filled) -> Option<Draft> {
-        let told = stale::check(words, &fields(controls), current, sent)?;
-        Draft::rejected(words, told.filled, Rejected::Whole(told.refusal?)).ok()
+    fn if_stale(l10n: &Localizer, controls: &[FormControl], current: &FormData, sent: &FormData) -> Option<FormDraft> {
+        let flash = stale::check(l10n, &fields(controls), current, sent)?;
+        FormDraft::rejected(l10n, flash.form_data, FormRejection::Whole(flash.refusal?)).ok()
     }
 
     /// The value of the hidden field that tells a stale form.
-    fn stamp(&self, controls: &[Control]) -> String {
+    fn stamp(&self, controls: &[FormControl]) -> String {
         text(&stale::stamped(&fields(controls), self.values.clone()), stale::SEEN).to_owned()
     }
 
-    fn draw<R>(&self, page: &Page<R, Estate>, title: &str, live: Option<&str>, body: &impl Template) -> Answer {
-        let mut answer = page.draw_console(title, LIST, live, body)?;
+    fn render<R>(
+        &self,
+        page: &Page<R, StoresState>,
+        title: &str,
+        live: Option<&str>,
+        body: &impl Template,
+    ) -> HttpResult {
+        let mut answer = page.render_console(title, LIST, live, body)?;
         if let Some(refusal) = &self.refusal {
             *answer.status_mut() = refusal.status();
         }
@@ -254,6 +257,6 @@ impl Draft {
     }
 }
 
-fn fields(controls: &[Control]) -> Vec<Field> {
-    controls.iter().map(Control::field).collect()
+fn fields(controls: &[FormControl]) -> Vec<Field> {
+    controls.iter().map(FormControl::field).collect()
 }

@@ -110,11 +110,11 @@ pub async fn with_barcode(db: &DatabaseConnection, wanted: &str) -> Result<Vec<I
 
 /// Reads the whole catalogue in the order of its codes, a few thousand items at a time.
 #[derive(Default)]
-pub(crate) struct Scan {
+pub(crate) struct CatalogueScan {
     after: Option<String>,
 }
 
-impl Scan {
+impl CatalogueScan {
     pub(crate) async fn next(&mut self, db: &DatabaseConnection) -> Result<Option<Vec<Item>>, DbErr> {
         self.next_where(db, |_| true).await
     }

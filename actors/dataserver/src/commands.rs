@@ -9,13 +9,13 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use clap::Subcommand;
-use program::commands::Run;
+use program::commands::RunCommand;
 use program::directory::recorded_clock;
-use program::office::Office;
+use program::hq_location::HqLocation;
 use runtime::node::Tree;
 use tokio::sync::watch;
 
-use crate::pages::Changes;
+use crate::pages::PublisherHandle;
 use crate::requests::ImportView;
 use crate::tree;
 
@@ -23,19 +23,19 @@ use crate::tree;
 pub enum CatalogueCommand {
     /// Import a file.
     #[command(subcommand)]
-    Import(import::What),
+    Import(import::ImportCommand),
     /// Write the catalogue to a file.
     #[command(subcommand)]
-    Export(export::What),
+    Export(export::ExportCommand),
     /// Manage who may sign on at the tills.
     #[command(subcommand)]
-    Operator(operators::What),
+    Operator(operators::OperatorCommand),
     /// Manage how the tills behave.
     #[command(subcommand)]
-    TillSettings(till_settings::What),
+    TillSettings(till_settings::TillSettingsCommand),
 }
 
-impl Run for CatalogueCommand {
+impl RunCommand for CatalogueCommand {
     async fn run(self) -> anyhow::Result<ExitCode> {
         match self {
             CatalogueCommand::Import(command) => import::run(command).await,
@@ -49,8 +49,8 @@ impl Run for CatalogueCommand {
 
 /// Go through the publisher even though the head office is not running, so that the same rules apply.
 async fn publish<T>(
-    at: &Office,
-    work: impl AsyncFnOnce(Changes, watch::Receiver<ImportView>) -> anyhow::Result<T>,
+    at: &HqLocation,
+    work: impl AsyncFnOnce(PublisherHandle, watch::Receiver<ImportView>) -> anyhow::Result<T>,
 ) -> anyhow::Result<T> {
     let _claim = at.claim()?;
     let database = at.open().await?;
@@ -58,7 +58,7 @@ async fn publish<T>(
     let clock = recorded_clock(&database.reader).await?;
     let (publisher, imports) = tree::publisher(&mut tree, &database, &clock, Arc::new(|| ()));
     let node = tree.start().await;
-    let done = work(Changes::of(&publisher), imports).await;
+    let done = work(PublisherHandle::of(&publisher), imports).await;
     node.shutdown().await;
     database.close().await?;
     done

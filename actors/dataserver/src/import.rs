@@ -19,12 +19,12 @@ pub mod view;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 
 use domain::hours::Hours;
-use domain::item::Kind;
+use domain::item::ItemFieldKind;
 use domain::money::{Money, Price};
 use domain::quantity::{Quantity, Unit};
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use domain::vat::VatRate;
-use domain::{mistake, require};
+use domain::{require, validation_error};
 use serde_json::Value;
 
 use crate::requests::PublishError;
@@ -46,27 +46,27 @@ pub(crate) fn in_background<T: Send + 'static>(
 }
 
 /// Parse the text of a form field into JSON.
-pub(crate) fn read(kind: Kind, text: &str, decimal_comma: bool) -> Result<Value, Mistake> {
-    let is_decimal = matches!(kind, Kind::Amount | Kind::Amounts(_) | Kind::Weight);
+pub(crate) fn read(kind: ItemFieldKind, text: &str, decimal_comma: bool) -> Result<Value, ValidationError> {
+    let is_decimal = matches!(kind, ItemFieldKind::Amount | ItemFieldKind::Amounts(_) | ItemFieldKind::Weight);
     let text = if is_decimal && decimal_comma { text.replace(',', ".") } else { text.to_owned() };
     match kind {
-        Kind::Text | Kind::TaxClass => (),
-        Kind::Amount => require!(text.parse::<Price>().is_ok(), "", "bad-amount", given = text),
-        Kind::Amounts(_) => require!(text.parse::<Money>().is_ok(), "", "bad-amount", given = text),
-        Kind::Weight => require!(text.parse::<Quantity>().is_ok(), "", "bad-quantity", given = text),
-        Kind::Vat => require!(text.parse::<VatRate>().is_ok(), "", "bad-vat", given = text),
-        Kind::Hours => require!(text.parse::<Hours>().is_ok(), "", "bad-times", given = text),
-        Kind::Unit => require!(Unit::with_symbol(&text).is_some(), "", "bad-unit", given = text),
-        Kind::Texts => return Ok(text.split('|').map(str::trim).filter(|part| !part.is_empty()).collect()),
-        Kind::Whole(largest) => {
+        ItemFieldKind::Text | ItemFieldKind::TaxClass => (),
+        ItemFieldKind::Amount => require!(text.parse::<Price>().is_ok(), "", "bad-amount", given = text),
+        ItemFieldKind::Amounts(_) => require!(text.parse::<Money>().is_ok(), "", "bad-amount", given = text),
+        ItemFieldKind::Weight => require!(text.parse::<Quantity>().is_ok(), "", "bad-quantity", given = text),
+        ItemFieldKind::Vat => require!(text.parse::<VatRate>().is_ok(), "", "bad-vat", given = text),
+        ItemFieldKind::Hours => require!(text.parse::<Hours>().is_ok(), "", "bad-times", given = text),
+        ItemFieldKind::Unit => require!(Unit::with_symbol(&text).is_some(), "", "bad-unit", given = text),
+        ItemFieldKind::Texts => return Ok(text.split('|').map(str::trim).filter(|part| !part.is_empty()).collect()),
+        ItemFieldKind::Whole(largest) => {
             let number = text.parse::<u32>().ok().filter(|number| *number <= largest);
-            return number.map(Value::from).ok_or_else(|| mistake!("", "bad-whole", given = text));
+            return number.map(Value::from).ok_or_else(|| validation_error!("", "bad-whole", given = text));
         }
-        Kind::Flag => {
+        ItemFieldKind::Flag => {
             return match text.to_ascii_lowercase().as_str() {
                 "1" | "yes" | "true" => Ok(true.into()),
                 "0" | "no" | "false" => Ok(false.into()),
-                _ => Err(mistake!("", "bad-flag", given = text)),
+                _ => Err(validation_error!("", "bad-flag", given = text)),
             };
         }
     }

@@ -1,60 +1,60 @@
 //! Input that failed validation, and how that is explained in each language.
 
 use domain::ids::{ItemCode, OperatorNumber};
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use serde::{Serialize, Serializer};
 use web::forms::explain;
-use web::page::Ground;
-use web::texts::{Language, Words};
+use web::page::AppState;
+use web::texts::{Language, Localizer};
 
-use crate::pages::Catalogue;
+use crate::pages::CatalogueState;
 
 /// A mistake and where it was found. Displayed and serialised as an English sentence.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{}", self.said(&english()))]
-pub enum Invalid {
-    Item(ItemCode, Mistake),
-    Operator(OperatorNumber, Mistake),
-    Settings { key: String, section: &'static str, mistake: Mistake },
-    Row { file: String, line: u64, mistake: Mistake },
-    Other(Mistake),
+#[error("{}", self.message(&english()))]
+pub enum InvalidRecord {
+    Item(ItemCode, ValidationError),
+    Operator(OperatorNumber, ValidationError),
+    Settings { key: String, section: &'static str, invalid: ValidationError },
+    Row { file: String, line: u64, invalid: ValidationError },
+    Other(ValidationError),
 }
 
 /// The REST API and commands always answer in English.
-pub(crate) fn english() -> Words {
-    Words::new(Catalogue::texts(), Language::En)
+pub(crate) fn english() -> Localizer {
+    Localizer::new(CatalogueState::texts(), Language::En)
 }
 
-impl Invalid {
+impl InvalidRecord {
     /// English names the record and the JSON field, as API clients need. Other languages appear only on pages, so they
     /// name the field by its label in the form.
-    pub fn said(&self, words: &Words) -> String {
-        let (record, form, mistake) = match self {
-            Invalid::Item(code, mistake) => (format!("item {code}, "), "item", mistake),
-            Invalid::Operator(number, mistake) => (format!("operator \"{number}\", "), "person", mistake),
-            Invalid::Settings { key, section, mistake } => (format!("settings {key}, "), *section, mistake),
-            Invalid::Row { file, line, mistake } => (format!("{file}:{line} "), "csv", mistake),
-            Invalid::Other(mistake) => (String::new(), "", mistake),
+    pub fn message(&self, l10n: &Localizer) -> String {
+        let (record, form, invalid) = match self {
+            InvalidRecord::Item(code, invalid) => (format!("item {code}, "), "item", invalid),
+            InvalidRecord::Operator(number, invalid) => (format!("operator \"{number}\", "), "person", invalid),
+            InvalidRecord::Settings { key, section, invalid } => (format!("settings {key}, "), *section, invalid),
+            InvalidRecord::Row { file, line, invalid } => (format!("{file}:{line} "), "csv", invalid),
+            InvalidRecord::Other(invalid) => (String::new(), "", invalid),
         };
         let place = match self {
-            _ if words.language() == Language::En => record + &mistake.field,
-            Invalid::Row { .. } => record + &label(words, form, &mistake.field),
-            _ => label(words, form, &mistake.field),
+            _ if l10n.language() == Language::En => record + &invalid.field,
+            InvalidRecord::Row { .. } => record + &label(l10n, form, &invalid.field),
+            _ => label(l10n, form, &invalid.field),
         };
-        let colon = if mistake.field.is_empty() { "" } else { ": " };
-        format!("{place}{colon}{}", explain(words, mistake))
+        let colon = if invalid.field.is_empty() { "" } else { ": " };
+        format!("{place}{colon}{}", explain(l10n, invalid))
     }
 }
 
 /// A field that has no label, such as a CSV column or a path in JSON, keeps its name.
-fn label(words: &Words, form: &str, field: &str) -> String {
+fn label(l10n: &Localizer, form: &str, field: &str) -> String {
     if let ("roles", Some((role, field))) = (form, field.split_once('.')) {
-        return format!("{}, {}", words.word(role), label(words, form, field));
+        return format!("{}, {}", l10n.word(role), label(l10n, form, field));
     }
-    words.find(&format!("{form}-{field}").replace('_', "-").to_lowercase()).unwrap_or_else(|| field.to_owned())
+    l10n.find(&format!("{form}-{field}").replace('_', "-").to_lowercase()).unwrap_or_else(|| field.to_owned())
 }
 
-impl Serialize for Invalid {
+impl Serialize for InvalidRecord {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(self)
     }

@@ -4,7 +4,7 @@ use chrono::{DateTime, FixedOffset, TimeDelta};
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::{Item, PastPrice};
 
-use crate::rows::Row;
+use crate::rows::NewRow;
 
 /// How long an old price is kept. Returns without a receipt do not come later than this.
 const PAST_PRICES_KEPT: TimeDelta = TimeDelta::days(30);
@@ -16,7 +16,7 @@ pub(crate) struct PutItem {
     pub(crate) now: DateTime<FixedOffset>,
 }
 
-impl Row for PutItem {
+impl NewRow for PutItem {
     fn key(&self) -> &str {
         &self.item.code.0
     }

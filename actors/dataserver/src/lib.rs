@@ -33,10 +33,10 @@ pub mod sections;
 mod tax_classes;
 pub mod tree;
 
-use program::recovery::Recovery;
+use program::recovery::FeatureRecovery;
 
 /// Every change goes through the publisher, which logs it.
-pub const RECOVERY: Recovery = Recovery {
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "items",
     comes_back: &["changed-cashiers"],
     jumps: &[],
@@ -44,5 +44,5 @@ pub const RECOVERY: Recovery = Recovery {
     own_routes: &["/catalogue", "/tills", "/api/v1"],
 };
 
-pub const STORE_RECOVERY: Recovery =
-    Recovery { area: "items", comes_back: &[], jumps: &[], loses: &["own-items"], own_routes: &[] };
+pub const STORE_RECOVERY: FeatureRecovery =
+    FeatureRecovery { area: "items", comes_back: &[], jumps: &[], loses: &["own-items"], own_routes: &[] };

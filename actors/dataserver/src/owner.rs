@@ -7,18 +7,18 @@
 use std::sync::Arc;
 
 use futures_util::future::BoxFuture;
-use link::datasets::digest::{Buckets, Mended, Sums};
+use link::datasets::digest::{BucketSums, Buckets, RepairSummary};
 use link::datasets::table::TableDatasets;
-use link::datasets::{self, At, Change, DatasetSink};
+use link::datasets::{self, DatasetRow, DatasetSink, Versioned};
 use messages::v1::catalogue::ITEMS;
 use migrations::database::Database;
 use migrations::entity::dataset_head;
-use program::settings::Sections;
+use program::settings::ConfigSections;
 use sea_orm::{ConnectionTrait, DbErr, EntityTrait};
 use serde::Deserialize;
 use tokio::sync::Mutex;
 
-use crate::browse::Scan;
+use crate::browse::CatalogueScan;
 use crate::rows;
 use crate::schedule::SCHEDULES;
 
@@ -31,19 +31,19 @@ const DIVERGED: &str = "own_items";
 #[derive(Clone, Copy, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct CatalogueSettings {
-    pub owner: Owner,
+    pub owner: CatalogueOwner,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Owner {
+pub enum CatalogueOwner {
     #[default]
     HeadOffice,
     Store,
 }
 
-impl Owner {
-    pub fn of(sections: &Sections) -> Owner {
+impl CatalogueOwner {
+    pub fn of(sections: &ConfigSections) -> CatalogueOwner {
         sections.get::<CatalogueSettings>().map(|settings| settings.owner).unwrap_or_default()
     }
 }
@@ -53,7 +53,7 @@ impl Owner {
 pub struct StoreDatasets {
     database: Database,
     tables: Arc<TableDatasets>,
-    owner: Owner,
+    owner: CatalogueOwner,
     has_mirror: bool,
     /// Keeps a full copy from overwriting a newer change.
     copying: Mutex<()>,
@@ -88,8 +88,12 @@ async fn take_over(database: &Database) -> Result<(), DbErr> {
 
 impl StoreDatasets {
     /// Carries out a change of the owner. If that is interrupted, the next start completes it.
-    pub async fn open(database: &Database, tables: Arc<TableDatasets>, owner: Owner) -> Result<StoreDatasets, DbErr> {
-        if owner == Owner::Store {
+    pub async fn open(
+        database: &Database,
+        tables: Arc<TableDatasets>,
+        owner: CatalogueOwner,
+    ) -> Result<StoreDatasets, DbErr> {
+        if owner == CatalogueOwner::Store {
             take_over(database).await?;
         }
         let has_mirror = exists(&database.reader, MIRROR).await?;
@@ -111,7 +115,7 @@ impl StoreDatasets {
     }
 
     fn copies(&self, dataset: &'static str) -> bool {
-        self.stored_as(dataset) == MIRROR && self.owner == Owner::HeadOffice
+        self.stored_as(dataset) == MIRROR && self.owner == CatalogueOwner::HeadOffice
     }
 
     async fn write(&self, put: Vec<(String, Vec<u8>)>, remove: Vec<String>) -> Result<(), DbErr> {
@@ -128,11 +132,11 @@ impl StoreDatasets {
             tracing::warn!("the head office has no items: the store keeps its own");
             return Ok(());
         }
-        let mut scan = Scan::default();
+        let mut scan = CatalogueScan::default();
         while let Some(page) = scan.next_rows(db, MIRROR).await? {
             self.write(page.into_iter().map(|row| (row.key, row.body)).collect(), Vec::new()).await?;
         }
-        let mut scan = Scan::default();
+        let mut scan = CatalogueScan::default();
         while let Some(page) = scan.next_rows(db, ITEMS).await? {
             let known = rows::live(db, MIRROR, page.iter().map(|row| row.key.as_str())).await?;
             let others = page.into_iter().map(|row| row.key).filter(|key| !known.contains_key(key));
@@ -149,7 +153,12 @@ impl DatasetSink for StoreDatasets {
         self.tables.version(self.stored_as(dataset))
     }
 
-    fn keep<'a>(&'a self, dataset: &'static str, changes: Vec<Change>, upto: u64) -> BoxFuture<'a, Result<(), DbErr>> {
+    fn save<'a>(
+        &'a self,
+        dataset: &'static str,
+        changes: Vec<DatasetRow>,
+        upto: u64,
+    ) -> BoxFuture<'a, Result<(), DbErr>> {
         Box::pin(async move {
             let _alone = self.copying.lock().await;
             // The mirror comes last: until its version moves, the head office sends these changes again.
@@ -159,11 +168,11 @@ impl DatasetSink for StoreDatasets {
                 let put = live.into_iter().map(|row| (row.key, row.body)).collect();
                 self.write(put, gone.into_iter().map(|row| row.key).collect()).await?;
             }
-            self.tables.keep(self.stored_as(dataset), changes, upto).await
+            self.tables.save(self.stored_as(dataset), changes, upto).await
         })
     }
 
-    fn own_digest(&self, dataset: &'static str) -> BoxFuture<'_, Result<Option<At<Sums>>, DbErr>> {
+    fn own_digest(&self, dataset: &'static str) -> BoxFuture<'_, Result<Option<Versioned<BucketSums>>, DbErr>> {
         Box::pin(async move {
             // A digest is asked for every night and after each repair, so repairs of the mirror reach the tills too.
             if self.copies(dataset) {
@@ -174,13 +183,13 @@ impl DatasetSink for StoreDatasets {
         })
     }
 
-    fn mend(
+    fn repair(
         &self,
         dataset: &'static str,
         version: u64,
         buckets: Buckets,
-        rows: Vec<Change>,
-    ) -> BoxFuture<'_, Result<Option<Mended>, DbErr>> {
-        self.tables.mend(self.stored_as(dataset), version, buckets, rows)
+        rows: Vec<DatasetRow>,
+    ) -> BoxFuture<'_, Result<Option<RepairSummary>, DbErr>> {
+        self.tables.repair(self.stored_as(dataset), version, buckets, rows)
     }
 }

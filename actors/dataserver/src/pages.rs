@@ -15,25 +15,24 @@ mod undo;
 use std::path::PathBuf;
 use std::sync::{Arc, LazyLock};
 
-use actix_web::HttpResponse;
 use sea_orm::{DatabaseConnection, DbErr};
 use tokio::sync::watch;
-use web::page::Ground;
-use web::refusal::Refusal;
+use web::http_error::HttpError;
+use web::page::AppState;
 use web::rights::Right::{ChangeCatalogue, ChangePeople, ViewCatalogue};
-use web::routes::{Guarded, delete, get, post, put};
+use web::routes::{GuardedRoute, delete, get, post, put};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::Texts;
 
-pub use changes::Changes;
+pub use changes::PublisherHandle;
 
 use crate::requests::ImportView;
 
 /// What the pages are drawn from.
 #[derive(Clone)]
-pub struct Catalogue {
+pub struct CatalogueState {
     pub reader: DatabaseConnection,
-    pub change: Changes,
+    pub change: PublisherHandle,
     pub imports: watch::Receiver<ImportView>,
     /// The folder of files that are being imported.
     pub data: Arc<PathBuf>,
@@ -41,13 +40,13 @@ pub struct Catalogue {
 
 static TEXTS: LazyLock<Texts> = web::locales!("catalogue.ftl", "edit.ftl", "import.ftl", "till-settings.ftl");
 
-impl Ground for Catalogue {
+impl AppState for CatalogueState {
     fn texts() -> &'static Texts {
         &TEXTS
     }
 }
 
-pub fn pages(catalogue: Catalogue) -> Pages {
+pub fn pages(catalogue: CatalogueState) -> Pages {
     Pages::new(&MENU, routes, catalogue).described(include_str!("../openapi.json"))
 }
 
@@ -57,7 +56,7 @@ const MENU: [MenuItem; 3] = [
     MenuItem { href: till_settings::PATH, label: "settings-menu", right: ViewCatalogue, group: MenuGroup::Stores },
 ];
 
-fn routes() -> Vec<Guarded> {
+fn routes() -> Vec<GuardedRoute> {
     let own = vec![
         get("/catalogue/export", Some(ViewCatalogue), |route| route.to(exports::page)).for_stores(),
         get(catalogue::PATH, Some(ViewCatalogue), |route| route.to(catalogue::page)).for_stores(),
@@ -100,8 +99,6 @@ fn routes() -> Vec<Guarded> {
     imports.into_iter().flatten().chain(own).collect()
 }
 
-type Answer = Result<HttpResponse, Refusal>;
-
-fn failed(error: DbErr) -> Refusal {
-    Refusal::failed(error.to_string())
+fn failed(error: DbErr) -> HttpError {
+    HttpError::internal(error.to_string())
 }

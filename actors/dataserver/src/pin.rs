@@ -4,7 +4,7 @@
 use argon2::Argon2;
 use argon2::password_hash::{PasswordHasher, PasswordVerifier};
 use domain::require;
-use domain::validation::{Mistake, check_count};
+use domain::validation::{ValidationError, check_count};
 use sha2::{Digest, Sha256};
 
 use crate::requests::NewOperator;
@@ -15,7 +15,7 @@ const STORES_MAX: usize = 1_000;
 
 /// Checks an operator entered on a page, by REST, by command or in a file. A number that `is_stored` is accepted as it
 /// is, so that its holder can still be edited. The publisher does not check this: till scripts may use any PIN.
-pub fn check(operator: &NewOperator, is_stored: bool) -> Result<(), Mistake> {
+pub fn check(operator: &NewOperator, is_stored: bool) -> Result<(), ValidationError> {
     let is_word = |part: &str| !part.is_empty() && part.chars().all(char::is_alphanumeric);
     require!(is_stored || operator.number.0.split(['-', '_', '.']).all(is_word), "number", "bad-operator-number");
     let is_pin = |pin: &str| pin.len() >= PIN_DIGITS_MIN && pin.bytes().all(|byte| byte.is_ascii_digit());

@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::fmt;
 use std::sync::Arc;
 
-use domain::mistake;
+use domain::validation_error;
 use link::datasets;
 use messages::codec::to_body;
 use messages::v1::catalogue::{BARCODE_RULES, DATASETS, ITEMS, Item};
@@ -28,12 +28,12 @@ use sea_orm::{DatabaseTransaction, DbErr};
 use serde::Serialize;
 use tokio::sync::watch;
 
-use crate::invalid::Invalid;
+use crate::invalid::InvalidRecord;
 use crate::items::PutItem;
 use crate::requests::{
-    ImportPhase, ImportView, PublishError, Published, PutBarcodeRules, PutItems, ROWS_MAX, RemoveItems,
+    ImportPhase, ImportView, PublishError, PublishSummary, PutBarcodeRules, PutItems, ROWS_MAX, RemoveItems,
 };
-use crate::rows::{self, Written};
+use crate::rows::{self, WriteSummary};
 use crate::rules;
 use crate::tax_classes::TaxClasses;
 
@@ -53,7 +53,7 @@ pub struct PublisherPorts {
 pub struct CataloguePublisher {
     ports: PublisherPorts,
     datasets: BTreeMap<&'static str, DatasetState>,
-    preview: imports::Waiting,
+    preview: imports::PendingPreview,
     /// In whose name the current request was made.
     who: String,
 }
@@ -76,7 +76,7 @@ impl CataloguePublisher {
         CataloguePublisher {
             ports,
             datasets: BTreeMap::new(),
-            preview: imports::Waiting::default(),
+            preview: imports::PendingPreview::default(),
             who: String::new(),
         }
     }
@@ -95,7 +95,7 @@ impl Actor for CataloguePublisher {
         if phase.is_running() || phase == ImportPhase::Previewed {
             self.ports.imports.send_modify(|view| {
                 view.phase = ImportPhase::Failed;
-                view.failure = Some(Invalid::Other(mistake!("", "bad-import-restarted")));
+                view.failure = Some(InvalidRecord::Other(validation_error!("", "bad-import-restarted")));
                 view.options = None;
             });
         }
@@ -111,38 +111,38 @@ impl Actor for CataloguePublisher {
 }
 
 impl Handle<PutItems> for CataloguePublisher {
-    async fn handle(&mut self, mut message: PutItems, _: &Scope<Self>) -> Result<Published, PublishError> {
+    async fn handle(&mut self, mut message: PutItems, _: &Scope<Self>) -> Result<PublishSummary, PublishError> {
         limit(message.items.len(), ROWS_MAX)?;
         message.items.iter().try_for_each(rules::refuse_item)?;
         let classes = TaxClasses::read(&self.ports.database.reader).await.map_err(not_stored)?;
         for item in &mut message.items {
-            classes.complete(item).map_err(|mistake| Invalid::Item(item.code.clone(), mistake))?;
+            classes.complete(item).map_err(|invalid| InvalidRecord::Item(item.code.clone(), invalid))?;
         }
-        self.publish(ITEMS, Change::PutItems(message.items)).await
+        self.publish(ITEMS, DatasetChange::PutItems(message.items)).await
     }
 }
 
 impl Handle<RemoveItems> for CataloguePublisher {
-    async fn handle(&mut self, message: RemoveItems, _: &Scope<Self>) -> Result<Published, PublishError> {
+    async fn handle(&mut self, message: RemoveItems, _: &Scope<Self>) -> Result<PublishSummary, PublishError> {
         limit(message.codes.len(), ROWS_MAX)?;
-        self.publish(ITEMS, Change::Remove(message.codes.into_iter().map(|code| code.0).collect())).await
+        self.publish(ITEMS, DatasetChange::Remove(message.codes.into_iter().map(|code| code.0).collect())).await
     }
 }
 
 impl Handle<PutBarcodeRules> for CataloguePublisher {
-    async fn handle(&mut self, message: PutBarcodeRules, _: &Scope<Self>) -> Result<Published, PublishError> {
+    async fn handle(&mut self, message: PutBarcodeRules, _: &Scope<Self>) -> Result<PublishSummary, PublishError> {
         limit(message.rules.len(), ROWS_MAX)?;
         message.rules.iter().try_for_each(rules::refuse_rule)?;
         let rows =
             message.rules.iter().map(|rule| (rules::rule_key(&rule.prefix, rule.length), to_body(rule))).collect();
-        self.publish(BARCODE_RULES, Change::Put(rows)).await
+        self.publish(BARCODE_RULES, DatasetChange::Put(rows)).await
     }
 }
 
 /// While it is written and logged, an item is in memory five times.
 const ITEMS_AT_ONCE: usize = 1_000;
 
-enum Change {
+enum DatasetChange {
     PutItems(Vec<Item>),
     Put(Vec<(String, Vec<u8>)>),
     Remove(Vec<String>),
@@ -150,12 +150,12 @@ enum Change {
 
 impl CataloguePublisher {
     /// Write, commit, update the counters, notify the link.
-    async fn publish(&mut self, dataset: &'static str, change: Change) -> Result<Published, PublishError> {
+    async fn publish(&mut self, dataset: &'static str, change: DatasetChange) -> Result<PublishSummary, PublishError> {
         let written = self.write(dataset, change).await.map_err(not_stored)?;
         Ok(self.committed(dataset, written))
     }
 
-    fn committed(&mut self, dataset: &'static str, written: Written) -> Published {
+    fn committed(&mut self, dataset: &'static str, written: WriteSummary) -> PublishSummary {
         let state = self.datasets.entry(dataset).or_default();
         state.version = written.published.version;
         state.rows = (state.rows + written.added).saturating_sub(written.removed);
@@ -165,10 +165,10 @@ impl CataloguePublisher {
         written.published
     }
 
-    async fn write(&self, dataset: &'static str, change: Change) -> Result<Written, DbErr> {
+    async fn write(&self, dataset: &'static str, change: DatasetChange) -> Result<WriteSummary, DbErr> {
         let transaction = self.ports.database.begin().await?;
         let written = match change {
-            Change::PutItems(items) if items.len() > ITEMS_AT_ONCE => {
+            DatasetChange::PutItems(items) if items.len() > ITEMS_AT_ONCE => {
                 self.write_many_items(&transaction, items).await?
             }
             change => self.write_logged(&transaction, dataset, change).await?,
@@ -177,7 +177,11 @@ impl CataloguePublisher {
         Ok(written)
     }
 
-    async fn write_many_items(&self, transaction: &DatabaseTransaction, items: Vec<Item>) -> Result<Written, DbErr> {
+    async fn write_many_items(
+        &self,
+        transaction: &DatabaseTransaction,
+        items: Vec<Item>,
+    ) -> Result<WriteSummary, DbErr> {
         let count = items.len() as u64;
         // If a code comes twice, the last item counts.
         let last: HashMap<_, _> = items.iter().enumerate().map(|(nth, item)| (item.code.clone(), nth)).collect();
@@ -187,11 +191,14 @@ impl CataloguePublisher {
             .filter(|(nth, item)| last[&item.code] == *nth)
             .map(|(_, item)| item)
             .peekable();
-        let mut all =
-            Written { published: Published { version: 0, changed: 0, unchanged: count }, added: 0, removed: 0 };
+        let mut all = WriteSummary {
+            published: PublishSummary { version: 0, changed: 0, unchanged: count },
+            added: 0,
+            removed: 0,
+        };
         while rest.peek().is_some() {
-            let part = Change::PutItems(rest.by_ref().take(ITEMS_AT_ONCE).collect());
-            let Written { published, added, .. } = self.write_logged(transaction, ITEMS, part).await?;
+            let part = DatasetChange::PutItems(rest.by_ref().take(ITEMS_AT_ONCE).collect());
+            let WriteSummary { published, added, .. } = self.write_logged(transaction, ITEMS, part).await?;
             all.published.version = published.version;
             all.published.changed += published.changed;
             all.published.unchanged -= published.changed;
@@ -204,22 +211,22 @@ impl CataloguePublisher {
         &self,
         transaction: &DatabaseTransaction,
         dataset: &'static str,
-        change: Change,
-    ) -> Result<Written, DbErr> {
+        change: DatasetChange,
+    ) -> Result<WriteSummary, DbErr> {
         let keys = match &change {
-            Change::PutItems(items) => items.iter().map(|item| item.code.0.clone()).collect(),
-            Change::Put(rows) => rows.iter().map(|(key, _)| key.clone()).collect(),
-            Change::Remove(keys) => keys.clone(),
+            DatasetChange::PutItems(items) => items.iter().map(|item| item.code.0.clone()).collect(),
+            DatasetChange::Put(rows) => rows.iter().map(|(key, _)| key.clone()).collect(),
+            DatasetChange::Remove(keys) => keys.clone(),
         };
-        let before = log::Before::read(transaction, dataset, keys).await?;
+        let before = log::PreviousRows::read(transaction, dataset, keys).await?;
         let written = match change {
-            Change::PutItems(items) => {
+            DatasetChange::PutItems(items) => {
                 let now = self.ports.clock.now();
                 let rows = items.into_iter().map(|item| PutItem { item, now }).collect();
                 rows::put(transaction, dataset, rows).await?
             }
-            Change::Put(rows) => rows::put(transaction, dataset, rows).await?,
-            Change::Remove(keys) => rows::remove(transaction, dataset, keys).await?,
+            DatasetChange::Put(rows) => rows::put(transaction, dataset, rows).await?,
+            DatasetChange::Remove(keys) => rows::remove(transaction, dataset, keys).await?,
         };
         before.log(transaction, &self.who, self.ports.clock.now_ms()).await?;
         Ok(written)

@@ -5,14 +5,14 @@ use std::time::Duration;
 
 use actix::Message;
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use messages::codec::BodyError;
-use messages::v1::catalogue::{BarcodeRule, ITEMS, Item, OPERATORS, Role};
+use messages::v1::catalogue::{BarcodeRule, ITEMS, Item, OPERATORS, OperatorRole};
 use serde::Serialize;
 use tokio::sync::oneshot;
 
 pub use crate::import::view::{ImportPhase, ImportView};
-use crate::invalid::Invalid;
+use crate::invalid::InvalidRecord;
 
 /// Limit per request, which is one transaction and one delta that a till applies atomically.
 pub const ROWS_MAX: usize = 10_000;
@@ -24,7 +24,7 @@ pub const OPERATORS_MAX: usize = 100;
 /// Sender: console, REST. Answer: what changed.
 /// Repeat: yes; unchanged items are not published again.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<Published, PublishError>")]
+#[rtype(result = "Result<PublishSummary, PublishError>")]
 pub struct PutItems {
     pub items: Vec<Item>,
 }
@@ -34,7 +34,7 @@ pub struct PutItems {
 /// Sender: console, REST. Answer: what changed.
 /// Repeat: yes.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<Published, PublishError>")]
+#[rtype(result = "Result<PublishSummary, PublishError>")]
 pub struct RemoveItems {
     pub codes: Vec<ItemCode>,
 }
@@ -44,7 +44,7 @@ pub struct RemoveItems {
 /// Sender: console, REST. Answer: what changed.
 /// Repeat: yes.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<Published, PublishError>")]
+#[rtype(result = "Result<PublishSummary, PublishError>")]
 pub struct PutBarcodeRules {
     pub rules: Vec<BarcodeRule>,
 }
@@ -57,7 +57,7 @@ pub struct NewOperator {
     /// `None` keeps an existing operator's PIN.
     #[debug(skip)]
     pub pin: Option<String>,
-    pub role: Role,
+    pub role: OperatorRole,
     /// The card's code. `None` keeps the current card; an empty string removes it.
     #[debug(skip)]
     pub card: Option<String>,
@@ -70,7 +70,7 @@ pub struct NewOperator {
 /// Sender: console, REST. Answer: what changed.
 /// Repeat: yes; the same PIN is not published again.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<Published, PublishError>")]
+#[rtype(result = "Result<PublishSummary, PublishError>")]
 pub struct PutOperators {
     pub operators: Vec<NewOperator>,
 }
@@ -80,7 +80,7 @@ pub struct PutOperators {
 /// Sender: console, REST. Answer: what changed.
 /// Repeat: yes.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<Published, PublishError>")]
+#[rtype(result = "Result<PublishSummary, PublishError>")]
 pub struct RemoveOperators {
     pub numbers: Vec<OperatorNumber>,
 }
@@ -107,7 +107,7 @@ impl std::fmt::Display for SettingsKey {
 /// Sender: console, REST, command. Answer: what changed.
 /// Repeat: yes; an unchanged section is not published again.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<Published, PublishError>")]
+#[rtype(result = "Result<PublishSummary, PublishError>")]
 pub struct PutTillSettings {
     pub key: SettingsKey,
     /// In the format of `docs/reference/till-settings.md`.
@@ -119,7 +119,7 @@ pub struct PutTillSettings {
 /// Sender: console, REST, command. Answer: what changed.
 /// Repeat: yes.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<Published, PublishError>")]
+#[rtype(result = "Result<PublishSummary, PublishError>")]
 pub struct RemoveTillSettings {
     pub key: SettingsKey,
 }
@@ -131,10 +131,10 @@ pub struct RemoveTillSettings {
 #[derive(Clone, Debug, Message)]
 #[rtype(result = "Result<oneshot::Receiver<ImportView>, PublishError>")]
 pub struct Import {
-    pub subject: Subject,
+    pub subject: ImportSubject,
     /// The preview or import that the sender has seen; the step is refused if there is a newer one. `None`: the latest.
     pub id: Option<String>,
-    pub step: Step,
+    pub step: ImportStep,
 }
 
 impl Import {
@@ -145,24 +145,24 @@ impl Import {
 /// What a file lists.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, clap::ValueEnum)]
 #[serde(rename_all = "snake_case")]
-pub enum Subject {
+pub enum ImportSubject {
     #[default]
     Items,
     #[value(alias = "operators")]
     Cashiers,
 }
 
-impl Subject {
+impl ImportSubject {
     pub(crate) fn dataset(self) -> &'static str {
         match self {
-            Subject::Items => ITEMS,
-            Subject::Cashiers => OPERATORS,
+            ImportSubject::Items => ITEMS,
+            ImportSubject::Cashiers => OPERATORS,
         }
     }
 }
 
 #[derive(Clone, Debug)]
-pub enum Step {
+pub enum ImportStep {
     /// Check the whole file, then publish it unless a preview is asked for. `name` is the file's name in messages;
     /// temporary files go into the folder `scratch`.
     Begin { file: PathBuf, name: String, scratch: PathBuf, options: ImportOptions },
@@ -201,7 +201,7 @@ pub struct ImportOptions {
 
 /// What a request changed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct Published {
+pub struct PublishSummary {
     /// The version of the dataset after it.
     pub version: u64,
     pub changed: u64,
@@ -212,7 +212,7 @@ pub struct Published {
 pub enum PublishError {
     /// Nothing was changed.
     #[error(transparent)]
-    Invalid(#[from] Invalid),
+    Invalid(#[from] InvalidRecord),
     /// A refusal that no form can cause, such as an unreadable file; it is not translated.
     #[error("{0}")]
     Refused(String),
@@ -243,8 +243,8 @@ impl From<std::io::Error> for PublishError {
     }
 }
 
-impl From<Mistake> for PublishError {
-    fn from(mistake: Mistake) -> PublishError {
-        Invalid::Other(mistake).into()
+impl From<ValidationError> for PublishError {
+    fn from(invalid: ValidationError) -> PublishError {
+        InvalidRecord::Other(invalid).into()
     }
 }

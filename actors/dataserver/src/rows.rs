@@ -9,28 +9,28 @@ use sea_orm::{
     ColumnTrait, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, PaginatorTrait, QueryFilter, QuerySelect,
 };
 
-use crate::requests::Published;
+use crate::requests::PublishSummary;
 
 /// Keys per query, well below SQLite's limit of 32,766 bound values.
 const KEYS_ASKED_MAX: usize = 1_000;
 
 /// The result of a write, with its effect on the number of live rows.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Written {
-    pub(crate) published: Published,
+pub(crate) struct WriteSummary {
+    pub(crate) published: PublishSummary,
     pub(crate) added: u64,
     pub(crate) removed: u64,
 }
 
 /// A row to be written.
-pub(crate) trait Row {
+pub(crate) trait NewRow {
     fn key(&self) -> &str;
 
     /// The body that replaces `old`. It must equal `old` if nothing has changed.
     fn body(&self, old: Option<&[u8]>) -> Vec<u8>;
 }
 
-impl Row for (String, Vec<u8>) {
+impl NewRow for (String, Vec<u8>) {
     fn key(&self) -> &str {
         &self.0
     }
@@ -41,19 +41,19 @@ impl Row for (String, Vec<u8>) {
 }
 
 /// Write only new and changed rows.
-pub(crate) async fn put<R: Row>(
+pub(crate) async fn put<R: NewRow>(
     transaction: &DatabaseTransaction,
     dataset: &'static str,
     rows: Vec<R>,
-) -> Result<Written, DbErr> {
+) -> Result<WriteSummary, DbErr> {
     hold(transaction, dataset).await?;
-    let olds = live(transaction, dataset, rows.iter().map(Row::key)).await?;
+    let olds = live(transaction, dataset, rows.iter().map(NewRow::key)).await?;
     let all = rows.len() as u64;
     // If a key comes twice, the last row counts.
     let newest: HashMap<&str, &R> = rows.iter().map(|row| (row.key(), row)).collect();
     let mut different = Vec::new();
     let mut seen = HashSet::with_capacity(newest.len());
-    for key in rows.iter().map(Row::key).filter(|key| seen.insert(*key)) {
+    for key in rows.iter().map(NewRow::key).filter(|key| seen.insert(*key)) {
         let old = olds.get(key).map(Vec::as_slice);
         let body = newest[key].body(old);
         if old != Some(&body) {
@@ -63,7 +63,7 @@ pub(crate) async fn put<R: Row>(
     let changed = different.len() as u64;
     let added = different.iter().filter(|(key, _)| !olds.contains_key(key)).count() as u64;
     let version = datasets::put(transaction, dataset, different).await?;
-    Ok(Written { published: Published { version, changed, unchanged: all - changed }, added, removed: 0 })
+    Ok(WriteSummary { published: PublishSummary { version, changed, unchanged: all - changed }, added, removed: 0 })
 }
 
 /// Unknown keys are skipped.
@@ -71,14 +71,18 @@ pub(crate) async fn remove(
     transaction: &DatabaseTransaction,
     dataset: &'static str,
     keys: Vec<String>,
-) -> Result<Written, DbErr> {
+) -> Result<WriteSummary, DbErr> {
     let all = keys.len() as u64;
     hold(transaction, dataset).await?;
     let there = live(transaction, dataset, keys.iter().map(String::as_str)).await?;
     let gone: Vec<String> = there.into_keys().collect();
     let changed = gone.len() as u64;
     let version = datasets::remove(transaction, dataset, gone).await?;
-    Ok(Written { published: Published { version, changed, unchanged: all - changed }, added: 0, removed: changed })
+    Ok(WriteSummary {
+        published: PublishSummary { version, changed, unchanged: all - changed },
+        added: 0,
+        removed: changed,
+    })
 }
 
 /// Leaves no tombstones, so it is only for datasets that no link carries.

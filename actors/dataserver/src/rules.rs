@@ -1,12 +1,12 @@
 //! Validates items, barcode rules and operators before they are published.
 
 use domain::item::{self};
-use domain::mistake;
 use domain::money::Price;
 use domain::validation::is_plain;
+use domain::validation_error;
 use messages::v1::catalogue::{BarcodeRule, Item};
 
-use crate::invalid::Invalid;
+use crate::invalid::InvalidRecord;
 use crate::requests::{NewOperator, PublishError};
 
 const OPERATOR_NUMBER_CHARS_MAX: usize = 20;
@@ -15,13 +15,14 @@ const PIN_CHARS_MAX: usize = 32;
 /// The longest track of a magnetic stripe has 107 characters.
 const CARD_CHARS_MAX: usize = 200;
 
-pub(crate) fn refuse_item(item: &Item) -> Result<(), Invalid> {
-    item::check(item).map_err(|mistake| Invalid::Item(item.code.clone(), mistake))
+pub(crate) fn refuse_item(item: &Item) -> Result<(), InvalidRecord> {
+    item::check(item).map_err(|invalid| InvalidRecord::Item(item.code.clone(), invalid))
 }
 
 /// Whether a price at least doubles or halves, which is more often a slip than a decision.
 pub(crate) fn price_jumps(old: Price, new: Price) -> bool {
-    let (low, high) = (old.min(new).thousandths(), old.max(new).thousandths());
+    let low = old.min(new).thousandths();
+    let high = old.max(new).thousandths();
     !old.is_zero() && high >= low.saturating_mul(2)
 }
 
@@ -36,7 +37,7 @@ pub(crate) fn rule_key(prefix: &str, length: usize) -> String {
     format!("{prefix}/{length}")
 }
 
-pub(crate) fn refuse_operator(operator: &NewOperator) -> Result<(), Invalid> {
+pub(crate) fn refuse_operator(operator: &NewOperator) -> Result<(), InvalidRecord> {
     for (field, text, max) in [
         ("number", Some(&operator.number.0), OPERATOR_NUMBER_CHARS_MAX),
         ("name", Some(&operator.name), OPERATOR_NAME_CHARS_MAX),
@@ -44,7 +45,10 @@ pub(crate) fn refuse_operator(operator: &NewOperator) -> Result<(), Invalid> {
         ("card", operator.card.as_ref().filter(|card| !card.is_empty()), CARD_CHARS_MAX),
     ] {
         if text.is_some_and(|text| !is_plain(text, max)) {
-            return Err(Invalid::Operator(operator.number.clone(), mistake!(field, "bad-text", max = max)));
+            return Err(InvalidRecord::Operator(
+                operator.number.clone(),
+                validation_error!(field, "bad-text", max = max),
+            ));
         }
     }
     Ok(())

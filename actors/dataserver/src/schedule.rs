@@ -8,14 +8,14 @@ use domain::money::Price;
 use messages::v1::exchange::PriceChange;
 use serde::{Deserialize, Serialize};
 
-/// A dataset that no link carries: a [`Schedule`] by item code.
+/// A dataset that no link carries: a [`PriceSchedule`] by item code.
 pub(crate) const SCHEDULES: &str = "price_schedules";
 const ENTRIES_MAX: usize = 100;
 /// Back-offices write "no end" as a distant date.
 const LONGEST_TERM: TimeDelta = TimeDelta::days(366);
 
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
-struct Entry {
+struct ScheduledPrice {
     /// `None` once cancelled. The entry stays, so that deleting it again does not stop the sale.
     price: Option<Price>,
     from: Option<NaiveDateTime>,
@@ -23,7 +23,7 @@ struct Entry {
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Schedule {
+pub(crate) struct PriceSchedule {
     /// Zero if there is none: the last price then outlasts its end.
     pub(crate) regular: Price,
     /// The price in force.
@@ -31,10 +31,10 @@ pub(crate) struct Schedule {
     /// The next start or end; `None` if nothing is left to do.
     pub(crate) due: Option<NaiveDateTime>,
     /// Ordered by start.
-    entries: Vec<Entry>,
+    entries: Vec<ScheduledPrice>,
 }
 
-impl Schedule {
+impl PriceSchedule {
     pub(crate) fn has_prices(&self) -> bool {
         self.entries.iter().any(|entry| entry.price.is_some())
     }
@@ -68,7 +68,7 @@ impl Schedule {
         self.cancel(|entry| entry.from > Some(now) && (start.is_none() || entry.from == start));
     }
 
-    fn cancel(&mut self, is_meant: impl Fn(&Entry) -> bool) -> bool {
+    fn cancel(&mut self, is_meant: impl Fn(&ScheduledPrice) -> bool) -> bool {
         self.entries.iter_mut().filter(|entry| is_meant(entry)).for_each(|entry| entry.price = None);
         self.entries.iter().any(is_meant)
     }
@@ -88,11 +88,12 @@ impl Schedule {
                     let oldest = self.entries.iter().position(|entry| entry.price.is_none() || entry.from <= Some(now));
                     self.entries.remove(oldest.ok_or(format!("the limit of {ENTRIES_MAX} future prices is reached"))?);
                 }
-                self.entries.push(Entry { price: Some(price), from, until });
+                self.entries.push(ScheduledPrice { price: Some(price), from, until });
                 self.entries.sort_by_key(|entry| entry.from);
             }
             PriceChange::Delete { from, until } => {
-                let (has_end, is_future) = (end(until, from)?.is_some(), from > Some(now));
+                let has_end = end(until, from)?.is_some();
+                let is_future = from > Some(now);
                 match self.cancel(|entry| entry.from == from && (entry.until.is_some() || is_future && !has_end)) {
                     true => self.price = self.regular,
                     false if is_future => return Err("the deleted future price is unknown".to_owned()),
@@ -107,7 +108,7 @@ impl Schedule {
     /// Work out the price in force.
     pub(crate) fn resolve(&mut self, now: NaiveDateTime) {
         self.entries.retain(|entry| entry.until.is_none_or(|until| until > now));
-        let latest = |entries: &[Entry], has_end: bool| {
+        let latest = |entries: &[ScheduledPrice], has_end: bool| {
             let started = entries.iter().filter(|entry| entry.from <= Some(now) && entry.until.is_some() == has_end);
             started.rev().find_map(|entry| Some((entry.price?, entry.from)))
         };

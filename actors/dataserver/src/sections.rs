@@ -5,23 +5,23 @@
 mod checks;
 mod scales;
 
-use domain::validation::Mistake;
-use domain::{mistake, require};
+use domain::validation::ValidationError;
+use domain::{require, validation_error};
 use messages::codec::{from_body, to_body};
 use messages::v1::scales::Scales;
 use messages::v1::settings::{
-    Bindings, CashRules, EntryLimits, Loyalty, QuickKeys, ReceiptText, Roles, SaleRules, Section, TaxRules,
+    CashRules, EntryLimits, KeyBindings, Loyalty, QuickKeys, ReceiptText, Roles, SaleRules, SettingsSection, TaxRules,
 };
 use serde_json::Value;
 
-use crate::invalid::Invalid;
-use checks::Check;
+use crate::invalid::InvalidRecord;
+use checks::SectionCheck;
 
 /// A section's name and its type-erased conversions.
 #[derive(Clone, Copy, Debug)]
 pub struct SectionKind {
     pub name: &'static str,
-    body: fn(&str) -> Result<Vec<u8>, Mistake>,
+    body: fn(&str) -> Result<Vec<u8>, ValidationError>,
     json: fn(&[u8]) -> Result<Value, String>,
     defaults: fn() -> Value,
 }
@@ -34,20 +34,20 @@ pub const SECTIONS: [SectionKind; 10] = [
     kind::<SaleRules>(),
     kind::<TaxRules>(),
     kind::<QuickKeys>(),
-    kind::<Bindings>(),
+    kind::<KeyBindings>(),
     kind::<ReceiptText>(),
     kind::<Loyalty>(),
     kind::<Scales>(),
 ];
 
-pub fn find(name: &str) -> Result<SectionKind, Invalid> {
+pub fn find(name: &str) -> Result<SectionKind, InvalidRecord> {
     let found = SECTIONS.into_iter().find(|kind| kind.name == name);
-    found.ok_or_else(|| Invalid::Other(mistake!("", "bad-section", given = name)))
+    found.ok_or_else(|| InvalidRecord::Other(validation_error!("", "bad-section", given = name)))
 }
 
 impl SectionKind {
     /// Validate the JSON and encode it for publishing.
-    pub fn body(self, json: &str) -> Result<Vec<u8>, Mistake> {
+    pub fn body(self, json: &str) -> Result<Vec<u8>, ValidationError> {
         (self.body)(json)
     }
 
@@ -62,12 +62,12 @@ impl SectionKind {
     }
 }
 
-const fn kind<S: Section + Check>() -> SectionKind {
+const fn kind<S: SettingsSection + SectionCheck>() -> SectionKind {
     SectionKind { name: S::NAME, body: body::<S>, json: json::<S>, defaults: || written(&S::default()) }
 }
 
-fn body<S: Section + Check>(json: &str) -> Result<Vec<u8>, Mistake> {
-    let unreadable = |error: serde_json::Error| mistake!("", "bad-json", why = error);
+fn body<S: SettingsSection + SectionCheck>(json: &str) -> Result<Vec<u8>, ValidationError> {
+    let unreadable = |error: serde_json::Error| validation_error!("", "bad-json", why = error);
     // Windows editors begin a file with a byte order mark.
     let json = json.trim_start_matches('\u{feff}');
     // Serde would read a list as the fields in their order.
@@ -80,7 +80,7 @@ fn body<S: Section + Check>(json: &str) -> Result<Vec<u8>, Mistake> {
     });
     // This comes first: a misspelt field may be why a required one is missing.
     if let Some(field) = unknown {
-        return Err(mistake!("", "bad-field", given = field));
+        return Err(validation_error!("", "bad-field", given = field));
     }
     let section: S = read.map_err(unreadable)?;
     reader.end().map_err(unreadable)?;
@@ -88,10 +88,10 @@ fn body<S: Section + Check>(json: &str) -> Result<Vec<u8>, Mistake> {
     Ok(to_body(&section))
 }
 
-fn json<S: Section>(body: &[u8]) -> Result<Value, String> {
+fn json<S: SettingsSection>(body: &[u8]) -> Result<Value, String> {
     from_body::<S>(body).map(|section| written(&section)).map_err(|error| error.to_string())
 }
 
-fn written<S: Section>(section: &S) -> Value {
+fn written<S: SettingsSection>(section: &S) -> Value {
     serde_json::to_value(section).unwrap_or_default()
 }

@@ -1,10 +1,10 @@
 //! The chain's tax classes, as items refer to them.
 
 use domain::item::{Item, search_form};
-use domain::mistake;
 use domain::receipt::PriceVat;
 use domain::tax::{TaxClass, TaxClassId};
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
+use domain::validation_error;
 use domain::vat::VatRate;
 use program::taxes::read_tax_rules;
 use sea_orm::{ConnectionTrait, DbErr};
@@ -32,13 +32,15 @@ impl TaxClasses {
     }
 
     /// The class with this id, or else with this name in any case.
-    pub(crate) fn named(&self, text: &str) -> Result<&TaxClass, Mistake> {
+    pub(crate) fn named(&self, text: &str) -> Result<&TaxClass, ValidationError> {
         let by_name = || self.classes.iter().find(|class| search_form(&class.name) == search_form(text));
         self.classes.iter().find(|class| class.id.0 == text).or_else(by_name).ok_or_else(|| {
             let names: Vec<&str> = self.classes.iter().map(|class| class.name.as_str()).collect();
             match names.is_empty() {
-                true => mistake!("", "bad-tax-no-classes", given = sheets::excerpt(text)),
-                false => mistake!("", "bad-tax-class", given = sheets::excerpt(text), known = names.join(", ")),
+                true => validation_error!("", "bad-tax-no-classes", given = sheets::excerpt(text)),
+                false => {
+                    validation_error!("", "bad-tax-class", given = sheets::excerpt(text), known = names.join(", "))
+                }
             }
         })
     }
@@ -59,9 +61,9 @@ impl TaxClasses {
     }
 
     /// Gives an item that names a class the id and the rate of that class.
-    pub(crate) fn complete(&self, item: &mut Item) -> Result<(), Mistake> {
+    pub(crate) fn complete(&self, item: &mut Item) -> Result<(), ValidationError> {
         if let Some(named) = &item.tax_class {
-            assign(item, self.named(&named.0).map_err(|mistake| mistake.within("tax_class", ""))?);
+            assign(item, self.named(&named.0).map_err(|invalid| invalid.within("tax_class", ""))?);
         }
         Ok(())
     }

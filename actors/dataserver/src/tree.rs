@@ -4,34 +4,36 @@ use std::cell::Cell;
 use std::sync::Arc;
 use std::time::Duration;
 
-use link::bell::Bell;
+use link::notifier::Notifier;
 use migrations::database::Database;
-use program::feature::Host;
-use runtime::chore::Chore;
+use program::feature::NodeContext;
 use runtime::clock::Clock;
 use runtime::node::{ChildRef, Tree};
+use runtime::periodic_task::PeriodicTask;
 use runtime::spec::{ChildSpec, Overflow, Strategy};
 use tokio::sync::watch;
 use web::site::Pages;
 
-use crate::import::records::Importer;
-use crate::pages::{Catalogue, Changes, pages};
+use crate::import::records::RecordImporter;
+use crate::pages::{CatalogueState, PublisherHandle, pages};
 use crate::publisher::{CataloguePublisher, PublisherPorts, due};
 use crate::requests::ImportView;
 
 /// Requests of people and machines that may wait for the publisher; others are told that it is busy.
 const MAILBOX: usize = 64;
 /// How late a scheduled price may be published.
-const PRICES_EVERY: Duration = Duration::from_secs(1);
+const PRICES_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Add the publisher, and return the catalogue's pages. `published` tells other processes about a new dataset version.
-pub fn grow(host: &mut Host, published: Bell) -> (Pages, Importer) {
-    let bells = [host.datasets_changed.clone(), published];
-    let bell = Arc::new(move || bells.iter().for_each(Bell::ring));
-    let importer = importer(&mut host.tree, &host.database, &host.clock, bell);
-    let (change, imports) = (Changes::of(&importer.publisher), importer.ports.imports.subscribe());
-    let (reader, data) = (host.database.reader.clone(), Arc::new(host.folder.clone()));
-    (pages(Catalogue { reader, change, imports, data }), importer)
+pub fn register(context: &mut NodeContext, published: Notifier) -> (Pages, RecordImporter) {
+    let bells = [context.datasets_changed.clone(), published];
+    let bell = Arc::new(move || bells.iter().for_each(Notifier::notify));
+    let importer = importer(&mut context.tree, &context.database, &context.clock, bell);
+    let change = PublisherHandle::of(&importer.publisher);
+    let imports = importer.ports.imports.subscribe();
+    let reader = context.database.reader.clone();
+    let data = Arc::new(context.folder.clone());
+    (pages(CatalogueState { reader, change, imports, data }), importer)
 }
 
 /// Add the publisher alone. It calls `bell` after each change. Also returns the progress of imports.
@@ -41,31 +43,42 @@ pub fn publisher(
     clock: &Clock,
     bell: Arc<dyn Fn() + Send + Sync>,
 ) -> (ChildRef<CataloguePublisher>, watch::Receiver<ImportView>) {
-    let Importer { publisher, ports, .. } = add_publisher(tree, database, clock, bell);
+    let RecordImporter { publisher, ports, .. } = add_publisher(tree, database, clock, bell);
     (publisher, ports.imports.subscribe())
 }
 
 /// Add the publisher for partners' files, and the chore that publishes their prices when they are due.
-pub fn importer(tree: &mut Tree, database: &Database, clock: &Clock, bell: Arc<dyn Fn() + Send + Sync>) -> Importer {
+pub fn importer(
+    tree: &mut Tree,
+    database: &Database,
+    clock: &Clock,
+    bell: Arc<dyn Fn() + Send + Sync>,
+) -> RecordImporter {
     let importer = add_publisher(tree, database, clock, bell);
-    let (own, idle) = (importer.clone(), Cell::default());
+    let own = importer.clone();
+    let idle = Cell::default();
     let publish = async move || due::publish(&own, &idle).await;
-    tree.child(Chore::spec("catalogue/prices", Duration::ZERO, PRICES_EVERY, publish));
+    tree.child(PeriodicTask::spec("catalogue/prices", Duration::ZERO, PRICES_INTERVAL, publish));
     importer
 }
 
-fn add_publisher(tree: &mut Tree, database: &Database, clock: &Clock, bell: Arc<dyn Fn() + Send + Sync>) -> Importer {
+fn add_publisher(
+    tree: &mut Tree,
+    database: &Database,
+    clock: &Clock,
+    bell: Arc<dyn Fn() + Send + Sync>,
+) -> RecordImporter {
     let imports = watch::Sender::default();
     let ports = PublisherPorts { database: database.clone(), clock: clock.clone(), bell, imports };
     let own = ports.clone();
     let spec = ChildSpec::of("catalogue/publisher", "publisher", move || CataloguePublisher::new(own.clone()));
     let publisher = tree.group("catalogue", Strategy::OneForOne).child(spec.mailbox(MAILBOX, Overflow::Refuse));
-    Importer { ports, publisher, _node: None }
+    RecordImporter { ports, publisher, _node: None }
 }
 
 /// Start a publisher for a command. A node that runs on the same database notices its changes within seconds.
-pub async fn start_importer(database: &Database, clock: &Clock) -> Importer {
+pub async fn start_importer(database: &Database, clock: &Clock) -> RecordImporter {
     let mut tree = Tree::new("import");
     let importer = add_publisher(&mut tree, database, clock, Arc::new(|| ()));
-    Importer { _node: Some(tree.start().await), ..importer }
+    RecordImporter { _node: Some(tree.start().await), ..importer }
 }

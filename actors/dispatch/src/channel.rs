@@ -14,7 +14,7 @@ use ring::hmac;
 
 use crate::now_ms;
 use crate::outbox::MAIL;
-use crate::settings::{Mail, Settings, Webhook};
+use crate::settings::{DispatchSettings, MailSettings, Webhook};
 
 const DEADLINE: Duration = Duration::from_secs(30);
 /// A receiver may ask for a pause of at most a day.
@@ -22,13 +22,13 @@ const PAUSE_MAX_MS: i64 = 86_400_000;
 /// These refuse our sign-in and not the mail, which goes out once the settings are mended.
 const SIGN_IN_CODES: [&str; 4] = ["530", "534", "535", "538"];
 
-pub(crate) enum Channel {
+pub(crate) enum DeliveryChannel {
     Mail(AsyncSmtpTransport<Tokio1Executor>, Address),
     Webhook(Box<Webhook>, hmac::Key),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Advice {
+pub(crate) enum RetryAdvice {
     Retry,
     /// The receiver has refused this delivery for good.
     GiveUp,
@@ -38,14 +38,14 @@ pub(crate) enum Advice {
     Stop,
 }
 
-pub(crate) struct SendError {
+pub(crate) struct DeliveryError {
     pub(crate) reason: String,
-    pub(crate) advice: Advice,
+    pub(crate) advice: RetryAdvice,
 }
 
-impl From<anyhow::Error> for SendError {
-    fn from(error: anyhow::Error) -> SendError {
-        SendError { reason: format!("{error:#}"), advice: Advice::Retry }
+impl From<anyhow::Error> for DeliveryError {
+    fn from(error: anyhow::Error) -> DeliveryError {
+        DeliveryError { reason: format!("{error:#}"), advice: RetryAdvice::Retry }
     }
 }
 
@@ -68,7 +68,7 @@ fn greeting(from: &Address) -> String {
     }
 }
 
-fn mail_channel(mail: &Mail) -> anyhow::Result<Channel> {
+fn mail_channel(mail: &MailSettings) -> anyhow::Result<DeliveryChannel> {
     let from = with_ascii_domain(&mail.from.email);
     let mut transport =
         AsyncSmtpTransport::<Tokio1Executor>::from_url(&mail.url).context("the URL of [dispatch.mail]")?;
@@ -84,7 +84,7 @@ fn mail_channel(mail: &Mail) -> anyhow::Result<Channel> {
         let tls = tls.add_root_certificate(Certificate::from_pem(&pem)?).build()?;
         transport = transport.tls(if mail.url.starts_with("smtps:") { Tls::Wrapper(tls) } else { Tls::Required(tls) });
     }
-    Ok(Channel::Mail(transport.build(), from))
+    Ok(DeliveryChannel::Mail(transport.build(), from))
 }
 
 /// Reads the header `Retry-After`, which has seconds or a date.
@@ -96,28 +96,31 @@ fn retry_at_ms(text: &str) -> Option<i64> {
     Some(now_ms() + wait_ms.clamp(0, PAUSE_MAX_MS))
 }
 
-impl Channel {
-    pub(crate) fn all(settings: &Settings) -> anyhow::Result<Vec<Channel>> {
+impl DeliveryChannel {
+    pub(crate) fn all(settings: &DispatchSettings) -> anyhow::Result<Vec<DeliveryChannel>> {
         let mut channels = Vec::from_iter(settings.mail.as_ref().map(mail_channel).transpose()?);
         for hook in &settings.webhooks {
-            channels.push(Channel::Webhook(Box::new(hook.clone()), hmac::Key::new(hmac::HMAC_SHA256, &hook.key()?)));
+            channels.push(DeliveryChannel::Webhook(
+                Box::new(hook.clone()),
+                hmac::Key::new(hmac::HMAC_SHA256, &hook.key()?),
+            ));
         }
         Ok(channels)
     }
 
     pub(crate) fn name(&self) -> String {
         match self {
-            Channel::Mail(..) => MAIL.to_owned(),
-            Channel::Webhook(hook, _) => hook.channel(),
+            DeliveryChannel::Mail(..) => MAIL.to_owned(),
+            DeliveryChannel::Webhook(hook, _) => hook.channel(),
         }
     }
 
     /// It ends within 30 seconds.
-    pub(crate) async fn send(&self, event_id: &str, target: &str, body: &[u8]) -> Result<(), SendError> {
+    pub(crate) async fn send(&self, event_id: &str, target: &str, body: &[u8]) -> Result<(), DeliveryError> {
         let sending = async {
             match self {
-                Channel::Mail(transport, from) => send_mail(transport, from, target, body).await,
-                Channel::Webhook(hook, key) => call(hook, key, event_id, body).await,
+                DeliveryChannel::Mail(transport, from) => send_mail(transport, from, target, body).await,
+                DeliveryChannel::Webhook(hook, key) => call(hook, key, event_id, body).await,
             }
         };
         tokio::time::timeout(DEADLINE, sending).await.context("no answer within 30 seconds")?
@@ -129,18 +132,21 @@ async fn send_mail(
     from: &Address,
     to: &str,
     body: &[u8],
-) -> Result<(), SendError> {
+) -> Result<(), DeliveryError> {
     let to = with_ascii_domain(&to.parse().context("the address")?);
     let needs_utf8 = !to.user().is_ascii();
     let envelope = Envelope::new(Some(from.clone()), vec![to]).context("the envelope")?;
     transport.send_raw(&envelope, body).await.map(drop).map_err(|error| {
         let is_about_sign_in = error.status().is_some_and(|code| SIGN_IN_CODES.contains(&code.to_string().as_str()));
         let is_final = (error.is_permanent() && !is_about_sign_in) || (error.is_client() && needs_utf8);
-        SendError { reason: error.to_string(), advice: if is_final { Advice::GiveUp } else { Advice::Retry } }
+        DeliveryError {
+            reason: error.to_string(),
+            advice: if is_final { RetryAdvice::GiveUp } else { RetryAdvice::Retry },
+        }
     })
 }
 
-async fn call(hook: &Webhook, key: &hmac::Key, id: &str, body: &[u8]) -> Result<(), SendError> {
+async fn call(hook: &Webhook, key: &hmac::Key, id: &str, body: &[u8]) -> Result<(), DeliveryError> {
     let timestamp = (now_ms() / 1_000).to_string();
     let signed = hmac::sign(key, &[format!("{id}.{timestamp}.").as_bytes(), body].concat());
     let signature = format!("v1,{}", BASE64.encode(signed.as_ref()));
@@ -154,8 +160,8 @@ async fn call(hook: &Webhook, key: &hmac::Key, id: &str, body: &[u8]) -> Result<
     let retry_at_ms = answer.headers().get("retry-after").and_then(|value| retry_at_ms(value.to_str().ok()?));
     let advice = match answer.status().as_u16() {
         200..300 => return Ok(()),
-        410 => Advice::Stop,
-        _ => retry_at_ms.map_or(Advice::Retry, Advice::PauseUntil),
+        410 => RetryAdvice::Stop,
+        _ => retry_at_ms.map_or(RetryAdvice::Retry, RetryAdvice::PauseUntil),
     };
-    Err(SendError { reason: format!("the answer was {}", answer.status()), advice })
+    Err(DeliveryError { reason: format!("the answer was {}", answer.status()), advice })
 }

@@ -18,18 +18,18 @@ mod trade;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
-use program::feature::{Grown, Host};
-use program::recovery::Recovery;
-use runtime::chore::Chore;
+use program::feature::{NodeContext, Registration};
+use program::recovery::FeatureRecovery;
 use runtime::clock::Clock;
 use runtime::concerns::Concern;
+use runtime::periodic_task::PeriodicTask;
 use runtime::spec::Strategy;
 use web::texts::Texts;
 
-pub use outbox::{Alarm, Outbox};
-use saved::{Reports, Saved};
+pub use outbox::{AlarmNotification, DeliveryQueue};
+use saved::{ReportSource, SavedReports};
 
-pub const RECOVERY: Recovery = Recovery {
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "saved_reports",
     comes_back: &[],
     jumps: &[],
@@ -39,9 +39,9 @@ pub const RECOVERY: Recovery = Recovery {
 
 static TEXTS: LazyLock<Texts> = web::locales!("dispatch.ftl");
 
-const LOOK_EVERY: Duration = Duration::from_secs(1);
-const SCHEDULE_EVERY: Duration = Duration::from_secs(20);
-const PRUNE_EVERY: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+const SCHEDULE_INTERVAL: Duration = Duration::from_secs(20);
+const PRUNE_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Retries go by the machine's clock, even where a script sets that of the shop.
 fn now_ms() -> i64 {
@@ -56,30 +56,37 @@ fn now_ms() -> i64 {
 /// | `dispatch/failures` | raises the alarm about deliveries that were given up | it stays as it is |
 /// | `dispatch/reports` | makes the saved reports that are due | each is made once when it is back |
 /// | `dispatch/prune` | deletes deliveries after a week | they stay longer |
-pub fn grow(host: &mut Host, reports: Arc<dyn Reports>, works: bool) -> Grown {
-    let outbox = Outbox::of(host);
+pub fn register(context: &mut NodeContext, reports: Arc<dyn ReportSource>, works: bool) -> Registration {
+    let outbox = DeliveryQueue::of(context);
     outbox.settings.check()?;
-    host.apply = trade::watching(&outbox, host.apply.clone());
-    let saved =
-        Saved { outbox: outbox.clone(), reports, folder: host.folder.join("reports"), clock: host.clock.clone() };
+    context.apply = trade::watching(&outbox, context.apply.clone());
+    let saved = SavedReports {
+        outbox: outbox.clone(),
+        reports,
+        folder: context.folder.join("reports"),
+        clock: context.clock.clone(),
+    };
     if works {
-        let tree = host.tree.group("dispatch", Strategy::OneForOne);
-        for channel in channel::Channel::all(&outbox.settings)? {
-            let (path, database) = (format!("dispatch/{}", channel.name()), outbox.database.clone());
-            tree.child(Chore::spec(&path, Duration::ZERO, LOOK_EVERY, async move || {
+        let tree = context.tree.group("dispatch", Strategy::OneForOne);
+        for channel in channel::DeliveryChannel::all(&outbox.settings)? {
+            let path = format!("dispatch/{}", channel.name());
+            let database = outbox.database.clone();
+            tree.child(PeriodicTask::spec(&path, Duration::ZERO, POLL_INTERVAL, async move || {
                 sender::send_due(&channel, &database).await
             }));
         }
         let watched = outbox.clone();
         let concerns = tree.concerns();
-        tree.child(Chore::spec("dispatch/failures", LOOK_EVERY, LOOK_EVERY * 3, async move || {
+        tree.child(PeriodicTask::spec("dispatch/failures", POLL_INTERVAL, POLL_INTERVAL * 3, async move || {
             sender::failures(&watched).await.map(|failures| concerns.set(Concern::DeliveryFailed, failures))
         }));
         let saved = saved.clone();
-        tree.child(Chore::spec("dispatch/reports", SCHEDULE_EVERY, SCHEDULE_EVERY, async move || {
+        tree.child(PeriodicTask::spec("dispatch/reports", SCHEDULE_INTERVAL, SCHEDULE_INTERVAL, async move || {
             saved.make_due().await
         }));
-        tree.child(Chore::spec("dispatch/prune", PRUNE_EVERY, PRUNE_EVERY, async move || outbox.prune().await));
+        tree.child(PeriodicTask::spec("dispatch/prune", PRUNE_INTERVAL, PRUNE_INTERVAL, async move || {
+            outbox.prune().await
+        }));
     }
     Ok(Some(pages::pages(saved)))
 }

@@ -7,15 +7,15 @@ use futures_util::future::join_all;
 use lettre::Message;
 use lettre::message::{Mailbox, MultiPart, SinglePart};
 use migrations::database::Database;
-use program::feature::Host;
+use program::feature::NodeContext;
 use sea_orm::{ConnectionTrait, DbErr, Statement};
 use serde_json::{Value, json};
 use uuid::Uuid;
-use web::refusal::Refusal;
-use web::texts::{Language, Words};
+use web::http_error::HttpError;
+use web::texts::{Language, Localizer};
 
-use crate::channel::{Channel, with_ascii_domain};
-use crate::settings::{Settings, Webhook};
+use crate::channel::{DeliveryChannel, with_ascii_domain};
+use crate::settings::{DispatchSettings, Webhook};
 use crate::{TEXTS, now_ms};
 
 pub(crate) const MAIL: &str = "mail";
@@ -28,13 +28,13 @@ const WAITING_MAX: i64 = 10_000;
 const ALARMS_LISTED_MAX: usize = 200;
 
 #[derive(Clone)]
-pub struct Outbox {
+pub struct DeliveryQueue {
     pub(crate) database: Database,
-    pub(crate) settings: Arc<Settings>,
+    pub(crate) settings: Arc<DispatchSettings>,
 }
 
 /// An alarm that began or ended.
-pub struct Alarm {
+pub struct AlarmNotification {
     pub event: &'static str,
     /// Empty for the head office.
     pub store: String,
@@ -53,14 +53,14 @@ pub(crate) struct Delivery {
 }
 
 /// What a webhook tells about.
-pub(crate) struct Event<'a> {
+pub(crate) struct WebhookEvent<'a> {
     pub(crate) kind: &'a str,
     /// The id of its document. Receivers drop repeats by the id of a call, so that must be the same after a restore.
     pub(crate) cause: Uuid,
     pub(crate) data: &'a Value,
 }
 
-impl Event<'_> {
+impl WebhookEvent<'_> {
     pub(crate) fn call(&self, hook: &Webhook) -> Delivery {
         let at =
             DateTime::from_timestamp_millis(now_ms()).unwrap_or_default().to_rfc3339_opts(SecondsFormat::Millis, true);
@@ -74,19 +74,22 @@ impl Event<'_> {
     }
 }
 
-pub(crate) fn address(words: &Words, typed: &str) -> Result<Mailbox, Refusal> {
+pub(crate) fn address(l10n: &Localizer, typed: &str) -> Result<Mailbox, HttpError> {
     let address = typed.trim().parse().ok().filter(|_| typed.len() <= ADDRESS_BYTES_MAX);
     let refused = || {
-        Refusal::against_rules(
-            words.with("not-an-address", [("given", typed.chars().take(80).collect::<String>().into())]),
+        HttpError::against_rules(
+            l10n.tr_with("not-an-address", [("given", typed.chars().take(80).collect::<String>().into())]),
         )
     };
     address.map(|address| Mailbox::new(None, address)).ok_or_else(refused)
 }
 
-impl Outbox {
-    pub fn of(host: &Host) -> Outbox {
-        Outbox { database: host.database.clone(), settings: Arc::new(host.sections.get().cloned().unwrap_or_default()) }
+impl DeliveryQueue {
+    pub fn of(context: &NodeContext) -> DeliveryQueue {
+        DeliveryQueue {
+            database: context.database.clone(),
+            settings: Arc::new(context.sections.get().cloned().unwrap_or_default()),
+        }
     }
 
     pub fn sends_mail(&self) -> bool {
@@ -124,8 +127,8 @@ impl Outbox {
         let in_ascii = |mailbox: &Mailbox| Mailbox::new(mailbox.name.clone(), with_ascii_domain(&mailbox.email));
         let from = in_ascii(&self.settings.mail.as_ref()?.from);
         let id = Uuid::now_v7();
-        let (message_id, subject) =
-            (format!("<{}@{}>", id.simple(), from.email.domain()), subject.replace(char::is_control, " "));
+        let message_id = format!("<{}@{}>", id.simple(), from.email.domain());
+        let subject = subject.replace(char::is_control, " ");
         let head = Message::builder().from(from).to(in_ascii(to)).subject(&subject).message_id(Some(message_id));
         let message = match file {
             Some(file) => head.multipart(MultiPart::mixed().singlepart(SinglePart::plain(text)).singlepart(file)),
@@ -142,51 +145,56 @@ impl Outbox {
     }
 
     /// Queues a mail to an address that somebody typed; a refusal is in their `language`.
-    pub async fn send_mail(&self, language: Language, to: &str, subject: &str, text: String) -> Result<(), Refusal> {
-        let words = Words::new(&TEXTS, language);
-        let mail = self.mail(&address(&words, to)?, subject, text, None);
-        let mail = mail.ok_or_else(|| Refusal::against_rules(words.say("no-mail")))?;
+    pub async fn send_mail(&self, language: Language, to: &str, subject: &str, text: String) -> Result<(), HttpError> {
+        let l10n = Localizer::new(&TEXTS, language);
+        let mail = self.mail(&address(&l10n, to)?, subject, text, None);
+        let mail = mail.ok_or_else(|| HttpError::against_rules(l10n.tr("no-mail")))?;
         let waiting = "SELECT COUNT(*) FROM delivery WHERE channel = $1 AND due_ms IS NOT NULL";
         let waiting: Vec<i64> =
-            migrations::rows(&self.database.reader, waiting, [MAIL.into()]).await.map_err(Refusal::failed)?;
+            migrations::rows(&self.database.reader, waiting, [MAIL.into()]).await.map_err(HttpError::internal)?;
         if waiting.iter().any(|count| *count >= WAITING_MAX) {
-            return Err(Refusal::busy(words.say("mail-queue-full")));
+            return Err(HttpError::busy(l10n.tr("mail-queue-full")));
         }
-        self.database.writer.execute_raw(mail).await.map(drop).map_err(Refusal::failed)
+        self.database.writer.execute_raw(mail).await.map(drop).map_err(HttpError::internal)
     }
 
     /// A call for each webhook that wants this event of this store.
-    pub(crate) fn calls(&self, event: &Event<'_>, store: &str) -> Vec<Delivery> {
+    pub(crate) fn calls(&self, event: &WebhookEvent<'_>, store: &str) -> Vec<Delivery> {
         let hooks = self.settings.webhooks.iter().filter(|hook| hook.wants(event.kind) && hook.stores.has(store));
         hooks.map(|hook| event.call(hook)).collect()
     }
 
-    pub fn alarms(&self, alarms: &[Alarm]) -> Vec<Statement> {
+    pub fn alarms(&self, alarms: &[AlarmNotification]) -> Vec<Statement> {
         self.about_alarms(alarms).into_iter().map(|delivery| self.queued(delivery)).collect()
     }
 
     /// Sends an alarm past the queue, for when the database takes no writes. Returns false if every attempt has failed.
-    pub async fn send_at_once(self, alarm: Alarm) -> bool {
-        let channels = Channel::all(&self.settings).unwrap_or_default();
+    pub async fn send_at_once(self, alarm: AlarmNotification) -> bool {
+        let channels = DeliveryChannel::all(&self.settings).unwrap_or_default();
         let deliveries = self.about_alarms(&[alarm]);
         let mut attempts = Vec::new();
         for Delivery { event_id, channel, target, body, .. } in &deliveries {
-            attempts.extend(channels.iter().find(|it| it.name() == *channel).map(|it| it.send(event_id, target, body)));
+            attempts.extend(
+                channels.iter().find(|it| it.name() == *channel).map(|channel| channel.send(event_id, target, body)),
+            );
         }
         attempts.is_empty() || join_all(attempts).await.iter().any(Result::is_ok)
     }
 
     /// Each recipient gets one mail for all of them, so that a cut backbone is one mail and not a thousand.
-    fn about_alarms(&self, alarms: &[Alarm]) -> Vec<Delivery> {
+    fn about_alarms(&self, alarms: &[AlarmNotification]) -> Vec<Delivery> {
         let mut deliveries = Vec::new();
-        for Alarm { event, store, data, .. } in alarms {
+        for AlarmNotification { event, store, data, .. } in alarms {
             let cause = Uuid::new_v5(&Uuid::NAMESPACE_OID, data.to_string().as_bytes());
-            deliveries.extend(self.calls(&Event { kind: event, cause, data }, store));
+            deliveries.extend(self.calls(&WebhookEvent { kind: event, cause, data }, store));
         }
         for recipient in &self.settings.alarms {
             let nth = Language::ALL.iter().position(|language| *language == recipient.language).unwrap_or_default();
             let lines = Vec::from_iter(
-                alarms.iter().filter(|it| recipient.stores.has(&it.store)).map(|it| it.lines[nth].as_str()),
+                alarms
+                    .iter()
+                    .filter(|notification| recipient.stores.has(&notification.store))
+                    .map(|notification| notification.lines[nth].as_str()),
             );
             let subject = match lines[..] {
                 [] => continue,

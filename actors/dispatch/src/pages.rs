@@ -3,27 +3,25 @@
 mod deliveries;
 mod reports;
 
-use web::page::Ground;
+use web::page::AppState;
 use web::rights::Right::{OperateNode, ViewSales};
-use web::routes::{Guarded, get, post};
+use web::routes::{GuardedRoute, get, post};
 use web::site::Pages;
 use web::texts::Texts;
 
-use crate::saved::Saved;
+use crate::saved::SavedReports;
 
-impl Ground for Saved {
+impl AppState for SavedReports {
     fn texts() -> &'static Texts {
         &crate::TEXTS
     }
 }
 
-type Answer = Result<actix_web::HttpResponse, web::refusal::Refusal>;
-
-pub(crate) fn pages(saved: Saved) -> Pages {
+pub(crate) fn pages(saved: SavedReports) -> Pages {
     Pages::new(&[], routes, saved)
 }
 
-fn routes() -> Vec<Guarded> {
+fn routes() -> Vec<GuardedRoute> {
     vec![
         get(reports::PATH, Some(ViewSales), |route| route.to(reports::page)).for_stores(),
         post(reports::PATH, Some(ViewSales), |route| route.to(reports::change)).for_stores(),

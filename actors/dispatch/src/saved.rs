@@ -13,14 +13,14 @@ use runtime::clock::Clock;
 use sea_orm::{ConnectionTrait, DbErr, Statement};
 use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantArray};
-use web::doors::Visitor;
-use web::refusal::Refusal;
-use web::report::{Table, export};
+use web::authentication::Principal;
+use web::http_error::HttpError;
+use web::report::{ReportTable, export};
 use web::rights::Right;
-use web::texts::{Language, Words};
+use web::texts::{Language, Localizer};
 
 use crate::outbox::address;
-use crate::{Outbox, TEXTS};
+use crate::{DeliveryQueue, TEXTS};
 
 /// Mail servers commonly refuse more, once it is encoded.
 const ATTACHED_BYTES_MAX: usize = 15_000_000;
@@ -30,27 +30,27 @@ const FILES_KEPT: usize = 400;
 const RETRY_MS: i64 = 15 * 60_000;
 
 /// A report's parameters by name, as in its address.
-pub type Query = BTreeMap<String, String>;
+pub type ReportParameters = BTreeMap<String, String>;
 
 /// What the node lends: its users and its reports.
-pub trait Reports: Send + Sync {
+pub trait ReportSource: Send + Sync {
     /// `None` if they may no longer sign in.
-    fn user<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Option<Visitor>, String>>;
+    fn user<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Option<Principal>, String>>;
 
     /// The title and the table, limited to the visitor's stores.
     fn run<'a>(
         &'a self,
-        visitor: &'a Visitor,
+        principal: &'a Principal,
         report: &'a str,
-        query: Query,
-    ) -> BoxFuture<'a, Result<(String, Table), Refusal>>;
+        query: ReportParameters,
+    ) -> BoxFuture<'a, Result<(String, ReportTable), HttpError>>;
 }
 
 /// All end before the day on which the report is made.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr, VariantArray)]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
-pub enum Period {
+pub enum RelativePeriod {
     Yesterday,
     LastSevenDays,
     /// On the first of a month this is the whole month before.
@@ -60,46 +60,46 @@ pub enum Period {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, IntoStaticStr, VariantArray)]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
-pub enum Schedule {
+pub enum ReportSchedule {
     Never,
     Daily,
     Mondays,
     Monthly,
 }
 
-impl Period {
+impl RelativePeriod {
     pub fn days(self, today: NaiveDate) -> [NaiveDate; 2] {
         let last = today - Days::new(1);
         let before = match self {
-            Period::Yesterday => 0,
-            Period::LastSevenDays => 6,
-            Period::MonthToYesterday => last.day0(),
+            RelativePeriod::Yesterday => 0,
+            RelativePeriod::LastSevenDays => 6,
+            RelativePeriod::MonthToYesterday => last.day0(),
         };
         [last - Days::new(before.into()), last]
     }
 }
 
-impl Schedule {
+impl ReportSchedule {
     /// The first such day's `hour` from now on. An hour that the clocks skip means the one after it.
     pub fn next(self, hour: u32, clock: &Clock) -> Option<DateTime<FixedOffset>> {
         let now = clock.now();
         let days = now.date_naive().iter_days().take(33).filter(|day| match self {
-            Schedule::Never => false,
-            Schedule::Daily => true,
-            Schedule::Mondays => day.weekday() == Weekday::Mon,
-            Schedule::Monthly => day.day() == 1,
+            ReportSchedule::Never => false,
+            ReportSchedule::Daily => true,
+            ReportSchedule::Mondays => day.weekday() == Weekday::Mon,
+            ReportSchedule::Monthly => day.day() == 1,
         });
         days.filter_map(|day| Some(clock.instant_from(day.and_hms_opt(hour, 0, 0)?))).find(|at| *at > now)
     }
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct Report {
+pub(crate) struct SavedReport {
     pub(crate) name: String,
     pub(crate) report: String,
-    pub(crate) query: Query,
-    pub(crate) period: Period,
-    pub(crate) schedule: Schedule,
+    pub(crate) query: ReportParameters,
+    pub(crate) period: RelativePeriod,
+    pub(crate) schedule: ReportSchedule,
     /// By the head office's clock.
     pub(crate) hour: u32,
     pub(crate) format: String,
@@ -108,8 +108,8 @@ pub(crate) struct Report {
     pub(crate) language: Language,
 }
 
-impl Report {
-    pub(crate) fn query_on(&self, today: NaiveDate) -> Query {
+impl SavedReport {
+    pub(crate) fn query_on(&self, today: NaiveDate) -> ReportParameters {
         let days = ["from", "to"].into_iter().zip(self.period.days(today));
         self.query.clone().into_iter().chain(days.map(|(name, day)| (name.to_owned(), day.to_string()))).collect()
     }
@@ -126,9 +126,9 @@ impl Report {
 }
 
 #[derive(Clone)]
-pub(crate) struct Saved {
-    pub(crate) outbox: Outbox,
-    pub(crate) reports: Arc<dyn Reports>,
+pub(crate) struct SavedReports {
+    pub(crate) outbox: DeliveryQueue,
+    pub(crate) reports: Arc<dyn ReportSource>,
     pub(crate) folder: PathBuf,
     pub(crate) clock: Clock,
 }
@@ -145,61 +145,74 @@ fn keep(folder: &Path, name: &str, bytes: &[u8]) -> std::io::Result<()> {
     files.iter().rev().skip(FILES_KEPT).try_for_each(std::fs::remove_file)
 }
 
-impl Saved {
+impl SavedReports {
     /// Writes the file, or returns the statements that queue the mails.
-    pub(crate) async fn make(&self, id: &str, owner: &str, saved: &Report) -> Result<Vec<Statement>, Refusal> {
-        let (words, today) = (Words::new(&TEXTS, saved.language), self.clock.now().date_naive());
-        let owner = self.reports.user(owner).await.map_err(Refusal::failed)?.filter(|it| it.may(Right::ViewSales));
-        let owner = Visitor {
+    pub(crate) async fn make(&self, id: &str, owner: &str, saved: &SavedReport) -> Result<Vec<Statement>, HttpError> {
+        let l10n = Localizer::new(&TEXTS, saved.language);
+        let today = self.clock.now().date_naive();
+        let owner = self
+            .reports
+            .user(owner)
+            .await
+            .map_err(HttpError::internal)?
+            .filter(|principal| principal.may(Right::ViewSales));
+        let owner = Principal {
             language: saved.language,
-            ..owner.ok_or_else(|| Refusal::against_rules(words.say("owner-may-not")))?
+            ..owner.ok_or_else(|| HttpError::against_rules(l10n.tr("owner-may-not")))?
         };
         let (title, table) = self.reports.run(&owner, &saved.report, saved.query_on(today)).await?;
-        let ([from, to], count, format) = (saved.period.days(today), table.rows.len(), saved.format.clone());
-        let (name, sheet) = (format!("{}-{from}-{to}.{format}", saved.report), saved.report.clone());
+        let [from, to] = saved.period.days(today);
+        let count = table.rows.len();
+        let format = saved.format.clone();
+        let name = format!("{}-{from}-{to}.{format}", saved.report);
+        let sheet = saved.report.clone();
         let written = tokio::task::spawn_blocking(move || export::file(&sheet, &format, &table));
-        let (kind, _, bytes) = written.await.map_err(Refusal::failed)??;
+        let (kind, _, bytes) = written.await.map_err(HttpError::internal)??;
         if saved.to.is_empty() {
             let folder = self.folder.join(saved.folder(id));
             let kept =
-                tokio::task::spawn_blocking(move || keep(&folder, &name, &bytes)).await.map_err(Refusal::failed)?;
-            return kept.map(|()| Vec::new()).map_err(|error| Refusal::busy(error.to_string()));
+                tokio::task::spawn_blocking(move || keep(&folder, &name, &bytes)).await.map_err(HttpError::internal)?;
+            return kept.map(|()| Vec::new()).map_err(|error| HttpError::busy(error.to_string()));
         }
         if bytes.len() > ATTACHED_BYTES_MAX {
-            return Err(Refusal::too_large(words.say("too-large-for-mail")));
+            return Err(HttpError::too_large(l10n.tr("too-large-for-mail")));
         }
-        let days = if from == to { words.day(to) } else { format!("{} – {}", words.day(from), words.day(to)) };
+        let days = if from == to { l10n.day(to) } else { format!("{} – {}", l10n.day(from), l10n.day(to)) };
         let facts = [
             ("report", title.into()),
             ("days", days.as_str().into()),
             ("rows", count.into()),
             ("owner", owner.name.into()),
         ];
-        let (subject, text) = (format!("{}, {days}", saved.name), words.with("report-mail", facts));
-        let file = Attachment::new(name).body(bytes, ContentType::parse(kind).map_err(Refusal::failed)?);
+        let subject = format!("{}, {days}", saved.name);
+        let text = l10n.tr_with("report-mail", facts);
+        let file = Attachment::new(name).body(bytes, ContentType::parse(kind).map_err(HttpError::internal)?);
         let mail = |to: &String| {
-            let mail = self.outbox.mail(&address(&words, to)?, &subject, text.clone(), Some(file.clone()));
-            mail.ok_or_else(|| Refusal::against_rules(words.say("no-mail")))
+            let mail = self.outbox.mail(&address(&l10n, to)?, &subject, text.clone(), Some(file.clone()));
+            mail.ok_or_else(|| HttpError::against_rules(l10n.tr("no-mail")))
         };
         saved.to.iter().map(mail).collect()
     }
 
     /// Of several processes, only the one that moves a report's time sends its mails.
     pub(crate) async fn make_due(&self) -> Result<(), DbErr> {
-        let (database, now) = (&self.outbox.database, self.clock.now());
+        let database = &self.outbox.database;
+        let now = self.clock.now();
         let due = "SELECT id, owner, body, due_ms FROM saved_report WHERE due_ms <= $1 ORDER BY due_ms LIMIT 100";
         for (id, owner, body, due_ms) in
             rows::<(String, String, String, i64)>(&database.reader, due, [now.timestamp_millis().into()]).await?
         {
-            let saved: Report = serde_json::from_str(&body).map_err(|error| DbErr::Json(error.to_string()))?;
+            let saved: SavedReport = serde_json::from_str(&body).map_err(|error| DbErr::Json(error.to_string()))?;
             let made = self.make(&id, &owner, &saved).await;
             let is_passing = made.as_ref().is_err_and(|refusal| refusal.status().is_server_error());
             let next_ms = if is_passing { Some(now.timestamp_millis() + RETRY_MS) } else { saved.due_ms(&self.clock) };
-            let error = made.as_ref().err().map(|it| it.said(&Words::new(&TEXTS, saved.language))).unwrap_or_default();
-            let (transaction, moved) = (
-                database.begin().await?,
-                "UPDATE saved_report SET due_ms = $1, error = $2 WHERE id = $3 AND due_ms = $4",
-            );
+            let error = made
+                .as_ref()
+                .err()
+                .map(|refusal| refusal.message(&Localizer::new(&TEXTS, saved.language)))
+                .unwrap_or_default();
+            let transaction = database.begin().await?;
+            let moved = "UPDATE saved_report SET due_ms = $1, error = $2 WHERE id = $3 AND due_ms = $4";
             if run(&transaction, moved, [next_ms.into(), error.into(), id.into(), due_ms.into()]).await? > 0 {
                 for mail in made.unwrap_or_default() {
                     transaction.execute_raw(mail).await?;

@@ -6,9 +6,9 @@ use migrations::database::Database;
 use migrations::{rows, run, sql};
 use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult};
 
-use crate::channel::{Advice, Channel, SendError};
+use crate::channel::{DeliveryChannel, DeliveryError, RetryAdvice};
 use crate::settings::Webhook;
-use crate::{Outbox, now_ms};
+use crate::{DeliveryQueue, now_ms};
 
 /// A delivery whose sender died is due again after this. It is longer than an attempt may take.
 const CLAIM_MS: i64 = 60_000;
@@ -19,7 +19,7 @@ const ERROR_CHARS_MAX: usize = 300;
 pub(crate) const GIVEN_UP: &str = "due_ms IS NULL AND error <> ''";
 
 #[derive(FromQueryResult)]
-struct Claimed {
+struct ClaimedDelivery {
     id: String,
     event_id: String,
     target: String,
@@ -29,12 +29,12 @@ struct Claimed {
 
 /// A pause holds for one URL, so a corrected one is called at once. URLs may have secrets in them.
 fn address_hash(hook: &Webhook) -> String {
-    HEXLOWER.encode(&web::doors::hash_of(&hook.url.to_string()))
+    HEXLOWER.encode(&web::authentication::hash_of(&hook.url.to_string()))
 }
 
 /// Whether the receiver wants calls now. If it wants none any more, those that wait are given up.
-async fn is_open(channel: &Channel, database: &Database) -> Result<bool, DbErr> {
-    let Channel::Webhook(hook, _) = channel else { return Ok(true) };
+async fn is_open(channel: &DeliveryChannel, database: &Database) -> Result<bool, DbErr> {
+    let DeliveryChannel::Webhook(hook, _) = channel else { return Ok(true) };
     let select = "SELECT until_ms FROM delivery_pause WHERE channel = $1 AND address_hash = $2";
     match rows::<Option<i64>>(&database.reader, select, [hook.channel().into(), address_hash(hook).into()]).await?.pop()
     {
@@ -54,9 +54,9 @@ async fn is_open(channel: &Channel, database: &Database) -> Result<bool, DbErr> 
 }
 
 /// Goes on until nothing is due, or nothing of a batch got through.
-pub(crate) async fn send_due(channel: &Channel, database: &Database) -> Result<(), DbErr> {
+pub(crate) async fn send_due(channel: &DeliveryChannel, database: &Database) -> Result<(), DbErr> {
     // Mail servers allow a client few connections.
-    let at_once = if matches!(channel, Channel::Mail(..)) { 2 } else { 32 };
+    let at_once = if matches!(channel, DeliveryChannel::Mail(..)) { 2 } else { 32 };
     let due = format!("SELECT id FROM delivery WHERE channel = $1 AND due_ms <= $2 ORDER BY due_ms LIMIT {at_once}");
     let claim = format!(
         "UPDATE delivery SET due_ms = $2 + {CLAIM_MS} WHERE due_ms <= $2 AND id IN ({due}) \
@@ -64,8 +64,11 @@ pub(crate) async fn send_due(channel: &Channel, database: &Database) -> Result<(
     );
     let now = || [channel.name().into(), now_ms().into()];
     while !rows::<String>(&database.reader, &due, now()).await?.is_empty() && is_open(channel, database).await? {
-        let batch = Claimed::find_by_statement(sql(&database.writer, &claim, now())).all(&database.writer).await?;
-        let outcomes = join_all(batch.iter().map(|it| channel.send(&it.event_id, &it.target, &it.body))).await;
+        let batch =
+            ClaimedDelivery::find_by_statement(sql(&database.writer, &claim, now())).all(&database.writer).await?;
+        let outcomes =
+            join_all(batch.iter().map(|delivery| channel.send(&delivery.event_id, &delivery.target, &delivery.body)))
+                .await;
         let transaction = database.begin().await?;
         for (delivery, outcome) in batch.iter().zip(&outcomes) {
             if let Err(error) = outcome {
@@ -85,19 +88,20 @@ pub(crate) async fn send_due(channel: &Channel, database: &Database) -> Result<(
 
 async fn note_failure(
     transaction: &DatabaseTransaction,
-    channel: &Channel,
-    delivery: &Claimed,
-    error: &SendError,
+    channel: &DeliveryChannel,
+    delivery: &ClaimedDelivery,
+    error: &DeliveryError,
 ) -> Result<(), DbErr> {
     let reason: String = error.reason.chars().take(ERROR_CHARS_MAX).collect();
     let wait_s = usize::try_from(delivery.tries).ok().and_then(|tries| WAITS_S.get(tries));
-    let wait_s = wait_s.filter(|_| !matches!(error.advice, Advice::GiveUp | Advice::Stop));
-    let pause_ms = if let Advice::PauseUntil(until_ms) = error.advice { Some(until_ms) } else { None };
+    let wait_s = wait_s.filter(|_| !matches!(error.advice, RetryAdvice::GiveUp | RetryAdvice::Stop));
+    let pause_ms = if let RetryAdvice::PauseUntil(until_ms) = error.advice { Some(until_ms) } else { None };
     let due_ms = wait_s.map(|wait_s| (now_ms() + wait_s * 1_000).max(pause_ms.unwrap_or(0)));
     if due_ms.is_none() {
         tracing::error!(channel = channel.name(), id = delivery.id, error = reason, "a delivery was given up");
     }
-    if let (Channel::Webhook(hook, _), Advice::PauseUntil(_) | Advice::Stop) = (channel, error.advice) {
+    if let (DeliveryChannel::Webhook(hook, _), RetryAdvice::PauseUntil(_) | RetryAdvice::Stop) = (channel, error.advice)
+    {
         let pause = "INSERT INTO delivery_pause VALUES ($1, $2, $3) \
                      ON CONFLICT (channel) DO UPDATE SET address_hash = $2, until_ms = $3";
         run(transaction, pause, [hook.channel().into(), address_hash(hook).into(), pause_ms.into()]).await?;
@@ -107,7 +111,7 @@ async fn note_failure(
 }
 
 /// Names the channels of the settings that have given up on a delivery.
-pub(crate) async fn failures(outbox: &Outbox) -> Result<Option<String>, DbErr> {
+pub(crate) async fn failures(outbox: &DeliveryQueue) -> Result<Option<String>, DbErr> {
     let select = format!("SELECT channel FROM delivery WHERE {GIVEN_UP} AND channel = $1 LIMIT 1");
     let mail = outbox.sends_mail().then(|| crate::outbox::MAIL.to_owned());
     let mut failed = Vec::new();

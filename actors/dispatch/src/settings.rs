@@ -9,7 +9,7 @@ use lettre::message::Mailbox;
 use program::http::Uri;
 use program::settings::from_text;
 use serde::Deserialize;
-use web::rights::Stores;
+use web::rights::StoreScope;
 use web::texts::Language;
 
 pub const EVENTS: [&str; 4] = ["alarm.raised", "alarm.cleared", "receipt.closed", "shift.closed"];
@@ -18,15 +18,15 @@ const SECRET_BYTES_MIN: usize = 24;
 
 #[derive(Clone, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct Settings {
-    pub mail: Option<Mail>,
-    pub alarms: Vec<Recipient>,
+pub struct DispatchSettings {
+    pub mail: Option<MailSettings>,
+    pub alarms: Vec<AlarmRecipient>,
     pub webhooks: Vec<Webhook>,
 }
 
 #[derive(Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Mail {
+pub struct MailSettings {
     /// `smtps://user:password@host`, or `smtp://…?tls=required` for STARTTLS.
     pub url: String,
     #[serde(deserialize_with = "from_text")]
@@ -38,11 +38,11 @@ pub struct Mail {
 /// Somebody who gets alarms by mail.
 #[derive(Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Recipient {
+pub struct AlarmRecipient {
     #[serde(deserialize_with = "from_text")]
     pub to: Mailbox,
     #[serde(default)]
-    pub stores: Stores,
+    pub stores: StoreScope,
     #[serde(default)]
     pub language: Language,
 }
@@ -57,7 +57,7 @@ pub struct Webhook {
     pub secret: String,
     pub events: Vec<String>,
     #[serde(default)]
-    pub stores: Stores,
+    pub stores: StoreScope,
     pub ca_file: Option<PathBuf>,
 }
 
@@ -87,10 +87,10 @@ impl Webhook {
     }
 }
 
-impl Settings {
+impl DispatchSettings {
     pub(crate) fn check(&self) -> anyhow::Result<()> {
         ensure!(self.mail.is_some() || self.alarms.is_empty(), "alarms by mail need [dispatch.mail]");
-        if let Some(Mail { url, .. }) = &self.mail {
+        if let Some(MailSettings { url, .. }) = &self.mail {
             let is_encrypted = url.starts_with("smtps:") || url.ends_with("?tls=required");
             ensure!(is_encrypted || !url.contains('@'), "a mail password needs smtps:// or ?tls=required");
         }

@@ -3,40 +3,40 @@
 use std::sync::Arc;
 
 use futures_util::future::BoxFuture;
-use link::apply::{Apply, Outcome, Peer};
-use link::document::Received;
+use link::apply::{Apply, ApplyOutcome, Peer};
+use link::document::ReceivedDocument;
 use messages::v1::document::{Document, RECEIPT_CLOSED, SHIFT_CLOSED};
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr};
 use serde_json::json;
 
-use crate::Outbox;
-use crate::outbox::Event;
+use crate::DeliveryQueue;
+use crate::outbox::WebhookEvent;
 
 const RECEIPT: &str = "receipt.closed";
 const SHIFT: &str = "shift.closed";
 
-struct Watching {
-    outbox: Outbox,
+struct WebhookApply {
+    outbox: DeliveryQueue,
     next: Arc<dyn Apply>,
 }
 
 /// `next` itself if no webhook wants these events.
-pub(crate) fn watching(outbox: &Outbox, next: Arc<dyn Apply>) -> Arc<dyn Apply> {
+pub(crate) fn watching(outbox: &DeliveryQueue, next: Arc<dyn Apply>) -> Arc<dyn Apply> {
     let is_wanted = outbox.settings.webhooks.iter().any(|hook| hook.wants(RECEIPT) || hook.wants(SHIFT));
-    if is_wanted { Arc::new(Watching { outbox: outbox.clone(), next }) } else { next }
+    if is_wanted { Arc::new(WebhookApply { outbox: outbox.clone(), next }) } else { next }
 }
 
-impl Apply for Watching {
+impl Apply for WebhookApply {
     fn apply<'a>(
         &'a self,
         transaction: &'a DatabaseTransaction,
         from: &'a Peer,
-        batch: &'a [Received],
-    ) -> BoxFuture<'a, Result<Vec<Outcome>, DbErr>> {
+        batch: &'a [ReceivedDocument],
+    ) -> BoxFuture<'a, Result<Vec<ApplyOutcome>, DbErr>> {
         Box::pin(async move {
             let outcomes = self.next.apply(transaction, from, batch).await?;
             for (received, outcome) in batch.iter().zip(&outcomes) {
-                if *outcome != Outcome::Applied || ![RECEIPT_CLOSED, SHIFT_CLOSED].contains(&received.type_id) {
+                if *outcome != ApplyOutcome::Applied || ![RECEIPT_CLOSED, SHIFT_CLOSED].contains(&received.type_id) {
                     continue;
                 }
                 let (event, data) = match Document::from_body(received.type_id, &received.body) {
@@ -44,7 +44,7 @@ impl Apply for Watching {
                     Ok(Document::ShiftClosed(shift)) => (SHIFT, json!(shift)),
                     _ => continue,
                 };
-                let event = Event { kind: event, cause: received.id, data: &data };
+                let event = WebhookEvent { kind: event, cause: received.id, data: &data };
                 for call in self.outbox.calls(&event, received.origin.store.as_str()) {
                     transaction.execute_raw(self.outbox.queued(call)).await?;
                 }

@@ -14,19 +14,19 @@ use crate::xml::Element;
 /// A three-letter code of ISO 4217.
 #[derive(Clone, Debug, Display, Deserialize)]
 #[serde(try_from = "String")]
-pub(crate) struct Currency(pub(crate) String);
+pub(crate) struct CurrencyCode(pub(crate) String);
 
-impl TryFrom<String> for Currency {
+impl TryFrom<String> for CurrencyCode {
     type Error = anyhow::Error;
 
-    fn try_from(code: String) -> anyhow::Result<Currency> {
+    fn try_from(code: String) -> anyhow::Result<CurrencyCode> {
         let is_code = code.len() == 3 && code.bytes().all(|letter| letter.is_ascii_alphabetic());
         ensure!(is_code, "currency must be a three-letter code such as EUR, not \"{}\"", excerpt(&code));
-        Ok(Currency(code.to_uppercase()))
+        Ok(CurrencyCode(code.to_uppercase()))
     }
 }
 
-impl Currency {
+impl CurrencyCode {
     /// Whether `name` means this currency. 1C writes whatever its user called it.
     pub(crate) fn is(&self, name: &str) -> bool {
         let name = name.trim_start_matches("ISO:").trim_end_matches('.').to_uppercase();

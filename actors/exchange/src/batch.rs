@@ -21,7 +21,7 @@ const MEMORY_BYTES_MAX: usize = 4 << 20;
 
 /// Business days, both included.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Period {
+pub struct ExportPeriod {
     pub from: NaiveDate,
     pub to: NaiveDate,
     /// Empty: all.
@@ -30,9 +30,9 @@ pub struct Period {
     pub tills: Vec<u32>,
 }
 
-impl Period {
-    pub fn days(from: NaiveDate, to: NaiveDate) -> Period {
-        Period { from, to, stores: Vec::new(), tills: Vec::new() }
+impl ExportPeriod {
+    pub fn days(from: NaiveDate, to: NaiveDate) -> ExportPeriod {
+        ExportPeriod { from, to, stores: Vec::new(), tills: Vec::new() }
     }
 
     pub(crate) fn check(&self) -> anyhow::Result<()> {
@@ -42,7 +42,7 @@ impl Period {
     }
 }
 
-impl fmt::Display for Period {
+impl fmt::Display for ExportPeriod {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} – {}", self.from, self.to)?;
         self.stores.iter().try_for_each(|store| write!(f, ", {store}"))?;
@@ -52,7 +52,7 @@ impl fmt::Display for Period {
 
 /// A document with what the ledger knows about it.
 #[derive(Clone, Debug)]
-pub struct Item {
+pub struct BatchItem {
     pub document: Document,
     /// The place of a cash movement among those of its shift, from 1; 0 for other documents.
     pub cash_number: u64,
@@ -79,7 +79,7 @@ impl Sale {
 
 /// Documents by store, till and shift: the opening, receipts and cash movements, the closing.
 #[derive(Clone, Debug)]
-pub struct Batch {
+pub struct ExportBatch {
     /// A hash of the documents and, once the batch is queued, of its partner and number.
     pub id: Uuid,
     /// Its number in the partner's journal; 0 for a period that is exported on demand.
@@ -88,15 +88,17 @@ pub struct Batch {
     pub count: u64,
     /// The time of the latest document.
     pub newest: Option<DateTime<FixedOffset>>,
-    frames: Frames,
+    frames: FrameReader,
 }
 
-impl Batch {
+impl ExportBatch {
     /// A batch in memory, as if the ledger held only `documents`.
-    pub fn of(stream: &'static str, documents: impl IntoIterator<Item = Document>) -> anyhow::Result<Batch> {
-        let (mut sales, mut movements) = (HashMap::new(), HashMap::new());
+    pub fn of(stream: &'static str, documents: impl IntoIterator<Item = Document>) -> anyhow::Result<ExportBatch> {
+        let mut sales = HashMap::new();
+        let mut movements = HashMap::new();
         let items = documents.into_iter().map(|document| {
-            let (mut cash_number, mut sale) = (0, None);
+            let mut cash_number = 0;
+            let mut sale = None;
             if let Document::CashMoved(cash) = &document {
                 let shift = movements.entry((cash.store.clone(), cash.till, cash.shift));
                 cash_number = *shift.and_modify(|count| *count += 1).or_insert(1);
@@ -104,16 +106,16 @@ impl Batch {
                 sales.insert(receipt.uid, Sale::of(receipt));
                 sale = receipt.of.and_then(|uid| sales.get(&uid).cloned());
             }
-            Ok(Item { document, cash_number, sale })
+            Ok(BatchItem { document, cash_number, sale })
         });
-        Batch::in_memory(stream, items)
+        ExportBatch::in_memory(stream, items)
     }
 
     pub(crate) fn in_memory(
         stream: &'static str,
-        mut items: impl Iterator<Item = anyhow::Result<Item>>,
-    ) -> anyhow::Result<Batch> {
-        let mut builder = Builder::new(stream, SpooledTempFile::new(usize::MAX));
+        mut items: impl Iterator<Item = anyhow::Result<BatchItem>>,
+    ) -> anyhow::Result<ExportBatch> {
+        let mut builder = BatchBuilder::new(stream, SpooledTempFile::new(usize::MAX));
         items.try_for_each(|item| builder.push(&item?))?;
         Ok(builder.finish())
     }
@@ -124,7 +126,7 @@ impl Batch {
     }
 
     /// Every call starts from the first document.
-    pub fn items(&self) -> impl Iterator<Item = anyhow::Result<Item>> + Send + use<> {
+    pub fn items(&self) -> impl Iterator<Item = anyhow::Result<BatchItem>> + Send + use<> {
         let mut frames = BufReader::new(self.frames.clone());
         (0..self.count).map(move |_| read_frame(&mut frames))
     }
@@ -133,14 +135,14 @@ impl Batch {
         self.items().map(|item| Ok(item?.document))
     }
 
-    /// Each document with its [`Item::cash_number`].
+    /// Each document with its [`BatchItem::cash_number`].
     pub fn numbered(&self) -> impl Iterator<Item = anyhow::Result<(u64, Document)>> + Send + use<> {
         self.items().map(|item| item.map(|item| (item.cash_number, item.document)))
     }
 
-    pub(crate) fn queued_as(self, partner: &str, number: i64) -> Batch {
+    pub(crate) fn queued_as(self, partner: &str, number: i64) -> ExportBatch {
         let id = Uuid::new_v5(&self.id, format!("{partner}/{number}").as_bytes());
-        Batch { id, number: number.unsigned_abs(), ..self }
+        ExportBatch { id, number: number.unsigned_abs(), ..self }
     }
 
     /// The documents, compressed for the journal.
@@ -148,15 +150,15 @@ impl Batch {
         zstd::encode_all(self.frames.clone(), 1)
     }
 
-    pub(crate) fn unpack(stream: &'static str, number: i64, id: Uuid, packed: &[u8]) -> anyhow::Result<Batch> {
+    pub(crate) fn unpack(stream: &'static str, number: i64, id: Uuid, packed: &[u8]) -> anyhow::Result<ExportBatch> {
         let bytes = zstd::decode_all(packed)?;
         let mut rest = bytes.as_slice();
         let items = std::iter::from_fn(|| (!rest.is_empty()).then(|| read_frame(&mut rest)));
-        Ok(Batch { id, number: number.unsigned_abs(), ..Batch::in_memory(stream, items)? })
+        Ok(ExportBatch { id, number: number.unsigned_abs(), ..ExportBatch::in_memory(stream, items)? })
     }
 }
 
-pub(crate) struct Builder {
+pub(crate) struct BatchBuilder {
     pub(crate) stream: &'static str,
     file: SpooledTempFile,
     hash: Sha256,
@@ -164,16 +166,16 @@ pub(crate) struct Builder {
     newest: Option<DateTime<FixedOffset>>,
 }
 
-impl Builder {
-    fn new(stream: &'static str, file: SpooledTempFile) -> Builder {
-        Builder { stream, file, hash: Sha256::new(), count: 0, newest: None }
+impl BatchBuilder {
+    fn new(stream: &'static str, file: SpooledTempFile) -> BatchBuilder {
+        BatchBuilder { stream, file, hash: Sha256::new(), count: 0, newest: None }
     }
 
-    pub(crate) fn spooled(stream: &'static str, folder: &Path) -> Builder {
-        Builder::new(stream, SpooledTempFile::new_in(MEMORY_BYTES_MAX, folder))
+    pub(crate) fn spooled(stream: &'static str, folder: &Path) -> BatchBuilder {
+        BatchBuilder::new(stream, SpooledTempFile::new_in(MEMORY_BYTES_MAX, folder))
     }
 
-    pub(crate) fn push(&mut self, Item { document, cash_number, sale }: &Item) -> anyhow::Result<()> {
+    pub(crate) fn push(&mut self, BatchItem { document, cash_number, sale }: &BatchItem) -> anyhow::Result<()> {
         let mut frame = Vec::new();
         for part in [to_body(&(document.type_id(), cash_number, sale)), document.to_body()] {
             frame.extend(u32::try_from(part.len())?.to_le_bytes());
@@ -186,21 +188,28 @@ impl Builder {
         Ok(())
     }
 
-    pub(crate) fn finish(self) -> Batch {
-        let Builder { stream, file, hash, count, newest } = self;
+    pub(crate) fn finish(self) -> ExportBatch {
+        let BatchBuilder { stream, file, hash, count, newest } = self;
         let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, &hash.finalize());
-        Batch { id, number: 0, stream, count, newest, frames: Frames { file: Arc::new(Mutex::new(file)), position: 0 } }
+        ExportBatch {
+            id,
+            number: 0,
+            stream,
+            count,
+            newest,
+            frames: FrameReader { file: Arc::new(Mutex::new(file)), position: 0 },
+        }
     }
 }
 
 /// A reader with its own position in a shared file.
 #[derive(Clone, Debug)]
-struct Frames {
+struct FrameReader {
     file: Arc<Mutex<SpooledTempFile>>,
     position: u64,
 }
 
-impl Read for Frames {
+impl Read for FrameReader {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let mut file = self.file.lock().unwrap_or_else(PoisonError::into_inner);
         file.seek(SeekFrom::Start(self.position))?;
@@ -208,14 +217,15 @@ impl Read for Frames {
     }
 }
 
-fn read_frame(input: &mut impl Read) -> anyhow::Result<Item> {
+fn read_frame(input: &mut impl Read) -> anyhow::Result<BatchItem> {
     let mut part = || {
-        let (mut length, mut bytes) = ([0; 4], Vec::new());
+        let mut length = [0; 4];
+        let mut bytes = Vec::new();
         input.read_exact(&mut length)?;
         input.by_ref().take(u32::from_le_bytes(length).into()).read_to_end(&mut bytes).map(|_| bytes)
     };
     let (type_id, cash_number, sale) = from_body(&part()?)?;
-    Ok(Item { document: Document::from_body(type_id, &part()?)?, cash_number, sale })
+    Ok(BatchItem { document: Document::from_body(type_id, &part()?)?, cash_number, sale })
 }
 
 fn time_of(document: &Document) -> DateTime<FixedOffset> {

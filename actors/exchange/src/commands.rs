@@ -13,80 +13,80 @@ use anyhow::Context;
 use chrono::NaiveDate;
 use clap::builder::PossibleValuesParser;
 use clap::{Args, Subcommand};
-use messages::v1::exchange::Intake;
+use messages::v1::exchange::FileIntake;
 use migrations::database::Database;
-use program::commands::Run;
+use program::commands::RunCommand;
 use program::directory::read_business;
 use runtime::clock::Clock;
 use serde_json::Value;
 
-use crate::batch::Period;
-use crate::format::{Format, Options};
+use crate::batch::ExportPeriod;
+use crate::format::{ExchangeFormat, FormatOptions};
 use crate::formats;
-use crate::settings::{PartnerSettings, Settings};
+use crate::settings::{ExchangeSettings, PartnerSettings};
 
 /// The global arguments that say which node a command is for.
-pub trait Node: Args + 'static {
+pub trait NodeSelector: Args + 'static {
     /// With `create` the database need not exist yet.
-    fn open(&self, create: bool) -> impl Future<Output = anyhow::Result<Opened>>;
+    fn open(&self, create: bool) -> impl Future<Output = anyhow::Result<OpenedNode>>;
 
     /// For an export, which can also read a backup or the database of an earlier version.
-    fn open_to_read(&self) -> impl Future<Output = anyhow::Result<Opened>> {
+    fn open_to_read(&self) -> impl Future<Output = anyhow::Result<OpenedNode>> {
         self.open(false)
     }
 
-    fn intake(&self, opened: &Opened) -> impl Future<Output = anyhow::Result<Arc<dyn Intake>>>;
+    fn intake(&self, opened: &OpenedNode) -> impl Future<Output = anyhow::Result<Arc<dyn FileIntake>>>;
 }
 
-pub struct Opened {
+pub struct OpenedNode {
     pub database: Database,
     /// The node's data folder.
     pub folder: PathBuf,
-    pub settings: Settings,
+    pub settings: ExchangeSettings,
     pub clock: Clock,
 }
 
 #[derive(Subcommand)]
-pub enum ExchangeCommand<N: Node> {
+pub enum ExchangeCommand<N: NodeSelector> {
     /// Exchange goods and sales with a third-party back-office.
-    Exchange(Arguments<N>),
+    Exchange(ExchangeArgs<N>),
 }
 
 #[derive(Args)]
-pub struct Arguments<N: Node> {
+pub struct ExchangeArgs<N: NodeSelector> {
     #[command(flatten)]
     node: N,
     #[command(subcommand)]
-    verb: Verb,
+    verb: ExchangeAction,
 }
 
 #[derive(Subcommand)]
-enum Verb {
+enum ExchangeAction {
     /// Write the receipts, cash movements and shifts of a period to a file.
-    Export(export::Export),
+    Export(export::ExportArgs),
     /// Take in goods, prices, cards or receipts from files.
-    Import(import::Import),
+    Import(import::ImportArgs),
     /// Show the state of all partners, or the journal of one. Exits with 1 if an exchange is failing.
-    Status(journal::Status),
+    Status(journal::StatusArgs),
     /// Send a period to a partner again.
-    Resend(journal::Resend),
+    Resend(journal::ResendArgs),
     /// Give up a batch that a partner keeps refusing, so that later ones are sent.
-    Skip(journal::Skip),
+    Skip(journal::SkipArgs),
 }
 
-impl<N: Node> Run for ExchangeCommand<N> {
+impl<N: NodeSelector> RunCommand for ExchangeCommand<N> {
     async fn run(self) -> anyhow::Result<ExitCode> {
-        let ExchangeCommand::Exchange(Arguments { node, verb }) = self;
+        let ExchangeCommand::Exchange(ExchangeArgs { node, verb }) = self;
         let opened = match verb {
-            Verb::Export(_) => node.open_to_read().await?,
-            _ => node.open(matches!(verb, Verb::Import(_))).await?,
+            ExchangeAction::Export(_) => node.open_to_read().await?,
+            _ => node.open(matches!(verb, ExchangeAction::Import(_))).await?,
         };
         match verb {
-            Verb::Export(export) => export.run(&opened).await,
-            Verb::Import(import) => import.run(&opened, &*node.intake(&opened).await?).await,
-            Verb::Status(status) => status.run(&opened).await,
-            Verb::Resend(resend) => resend.run(&opened).await,
-            Verb::Skip(skip) => skip.run(&opened).await,
+            ExchangeAction::Export(export) => export.run(&opened).await,
+            ExchangeAction::Import(import) => import.run(&opened, &*node.intake(&opened).await?).await,
+            ExchangeAction::Status(status) => status.run(&opened).await,
+            ExchangeAction::Resend(resend) => resend.run(&opened).await,
+            ExchangeAction::Skip(skip) => skip.run(&opened).await,
         }
     }
 }
@@ -105,7 +105,7 @@ struct FormatChoice {
 }
 
 impl FormatChoice {
-    async fn resolve(&self, opened: &Opened) -> anyhow::Result<(PartnerSettings, Arc<dyn Format>)> {
+    async fn resolve(&self, opened: &OpenedNode) -> anyhow::Result<(PartnerSettings, Arc<dyn ExchangeFormat>)> {
         let mut chosen = match &self.partner {
             Some(name) => opened.settings.0.get(name).cloned().with_context(|| {
                 format!("the settings have no [exchange.{name}]; check the name, and give the file with --config")
@@ -119,7 +119,7 @@ impl FormatChoice {
             set(&mut chosen.options, key, serde_json::from_str(text).unwrap_or_else(|_| text.into()));
             let mut as_text = chosen.options.clone();
             set(&mut as_text, key, text.into());
-            let is_valid = |options: &Options| formats::make(&chosen.format, options.clone()).is_ok();
+            let is_valid = |options: &FormatOptions| formats::make(&chosen.format, options.clone()).is_ok();
             if !is_valid(&chosen.options) && is_valid(&as_text) {
                 chosen.options = as_text;
             }
@@ -131,7 +131,7 @@ impl FormatChoice {
 }
 
 /// Dots in `key` lead into tables.
-fn set(options: &mut Options, key: &str, value: Value) {
+fn set(options: &mut FormatOptions, key: &str, value: Value) {
     let (key, value) = match key.split_once('.') {
         None => (key, value),
         Some((table, rest)) => {
@@ -161,14 +161,14 @@ struct PeriodChoice {
 
 impl PeriodChoice {
     /// Fails on a store that the ledger does not know: a typing error must not pass for a day without sales.
-    async fn resolve(self, opened: &Opened) -> anyhow::Result<Period> {
+    async fn resolve(self, opened: &OpenedNode) -> anyhow::Result<ExportPeriod> {
         let every = PartnerSettings { foreign: true, ..PartnerSettings::default() };
         let known = crate::source::tills(&opened.database.reader, &every, None).await?;
         for store in &self.stores {
             anyhow::ensure!(known.iter().any(|till| till.store == *store), "no store \"{store}\" has sent documents");
         }
         let period =
-            Period { from: self.from, to: self.to.unwrap_or(self.from), stores: self.stores, tills: self.tills };
+            ExportPeriod { from: self.from, to: self.to.unwrap_or(self.from), stores: self.stores, tills: self.tills };
         period.check().map(|()| period)
     }
 }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use domain::numbers::Numbers;
+use domain::numbers::NumberSet;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -11,10 +11,10 @@ use uuid::Uuid;
 const CASH_SHIFTS_KEPT: i64 = 7;
 
 #[derive(Default, Serialize, Deserialize)]
-pub(crate) struct Cursor {
-    pub(crate) receipts: Numbers,
-    pub(crate) openings: Numbers,
-    pub(crate) closings: Numbers,
+pub(crate) struct ExportCursor {
+    pub(crate) receipts: NumberSet,
+    pub(crate) openings: NumberSet,
+    pub(crate) closings: NumberSet,
     /// Cash movements have no numbers. All of them before this shift are taken.
     pub(crate) cash_from_shift: i64,
     /// Shift and id of the others that are taken.
@@ -23,20 +23,20 @@ pub(crate) struct Cursor {
 
 /// What identifies a document within its till.
 #[derive(Clone, Copy)]
-pub(crate) enum Key {
+pub(crate) enum DocumentKey {
     Opening,
     Receipt(i64),
     Cash(Uuid),
     Closing,
 }
 
-impl Cursor {
-    pub(crate) fn take(&mut self, shift: i64, key: Key) {
+impl ExportCursor {
+    pub(crate) fn take(&mut self, shift: i64, key: DocumentKey) {
         match key {
-            Key::Opening => self.openings.insert(shift),
-            Key::Receipt(sequence) => self.receipts.insert(sequence),
-            Key::Cash(id) => self.cash.extend([(shift, id)]),
-            Key::Closing => self.closings.insert(shift),
+            DocumentKey::Opening => self.openings.insert(shift),
+            DocumentKey::Receipt(sequence) => self.receipts.insert(sequence),
+            DocumentKey::Cash(id) => self.cash.extend([(shift, id)]),
+            DocumentKey::Closing => self.closings.insert(shift),
         }
     }
 

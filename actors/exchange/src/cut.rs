@@ -7,11 +7,11 @@ use chrono::NaiveDate;
 use messages::v1::document::Document;
 use sea_orm::{ConnectionTrait, Statement};
 
-use crate::batch::{Batch, Item};
-use crate::cursor::Cursor;
-use crate::journal::{Entry, EntryKind, State};
+use crate::batch::{BatchItem, ExportBatch};
+use crate::cursor::ExportCursor;
+use crate::journal::{EntryKind, ExchangeEntry, ExchangeState};
 use crate::partner::{Partner, blocking};
-use crate::source::{Till, Walk};
+use crate::source::{ExportScan, TillSnapshot};
 
 /// A cut ends after the page with which it reaches one of these.
 const DOCUMENTS_MAX: usize = 1_000;
@@ -22,7 +22,7 @@ const UNFINISHED: i64 = -1;
 /// The last day that both databases can compare.
 const LAST_DAY: NaiveDate = NaiveDate::from_ymd_opt(9_999, 12, 31).expect("a valid date");
 
-fn is_full(items: &[Item]) -> bool {
+fn is_full(items: &[BatchItem]) -> bool {
     let lines = items.iter().map(|item| match &item.document {
         Document::ReceiptClosed(receipt) => receipt.lines.len(),
         Document::ReceiptCancelled(cancelled) => cancelled.receipt.lines.len(),
@@ -33,8 +33,9 @@ fn is_full(items: &[Item]) -> bool {
 
 impl Partner {
     /// Queue the next part of `tills`, or else of a period to resend. Returns false if nothing is left of either.
-    pub(crate) async fn cut(&self, tills: &mut VecDeque<Till>) -> anyhow::Result<bool> {
-        let (cuts, mut items) = (self.journal.head().await?.cuts, Vec::new());
+    pub(crate) async fn cut(&self, tills: &mut VecDeque<TillSnapshot>) -> anyhow::Result<bool> {
+        let cuts = self.journal.head().await?.cuts;
+        let mut items = Vec::new();
         let position = if !tills.is_empty() {
             self.read_new(tills, &mut items).await?
         } else if let Some(resend) = self.journal.queue(EntryKind::Resend).await?.first() {
@@ -45,7 +46,7 @@ impl Partner {
         let format = self.format.clone();
         let batches = blocking(move || {
             let batches = format.streams().iter().map(|&stream| {
-                let batch = Batch::in_memory(
+                let batch = ExportBatch::in_memory(
                     stream,
                     items.extract_if(.., |item| format.stream(&item.document) == Some(stream)).map(Ok),
                 )?;
@@ -70,23 +71,30 @@ impl Partner {
         Ok(true)
     }
 
-    pub(crate) fn entry_of(&self, kind: EntryKind, batch: &Batch) -> Entry {
-        let (name, tag, digest) = (self.format.file_name(batch), batch.stream.to_owned(), batch.id.to_string());
-        Entry { kind, name, tag, digest, count: batch.count.cast_signed(), ..Entry::default() }
+    pub(crate) fn entry_of(&self, kind: EntryKind, batch: &ExportBatch) -> ExchangeEntry {
+        let name = self.format.file_name(batch);
+        let tag = batch.stream.to_owned();
+        let digest = batch.id.to_string();
+        ExchangeEntry { kind, name, tag, digest, count: batch.count.cast_signed(), ..ExchangeEntry::default() }
     }
 
-    async fn read_new(&self, tills: &mut VecDeque<Till>, items: &mut Vec<Item>) -> anyhow::Result<Vec<Statement>> {
+    async fn read_new(
+        &self,
+        tills: &mut VecDeque<TillSnapshot>,
+        items: &mut Vec<BatchItem>,
+    ) -> anyhow::Result<Vec<Statement>> {
         const LOAD: &str = "SELECT taken FROM exchange_cursor WHERE partner = $1 AND store = $2 AND till = $3";
         const STORE: &str = "INSERT INTO exchange_cursor (partner, store, till, version, taken) \
             VALUES ($1, $2, $3, $4, $5) ON CONFLICT (partner, store, till) DO UPDATE SET version = $4, taken = $5";
-        let (reader, mut cursors) = (&self.journal.database.reader, Vec::new());
+        let reader = &self.journal.database.reader;
+        let mut cursors = Vec::new();
         let days = self.settings.since.unwrap_or(NaiveDate::MIN)..=LAST_DAY;
         while let Some(till) = tills.front().filter(|_| cursors.len() < TILLS_MAX && !is_full(items)) {
             let mut values = vec![till.store.as_str().into(), till.till.into()];
             let mut cursor = match reader.query_one_raw(self.journal.sql(LOAD, &values)).await? {
                 Some(row) => serde_json::from_str(&row.try_get_by_index::<String>(0)?)?,
                 None if self.settings.since.is_some() => till.narrow(reader, &days).await?.1,
-                None => Cursor::default(),
+                None => ExportCursor::default(),
             };
             let mut is_finished = false;
             while !is_finished && !is_full(items) {
@@ -102,18 +110,18 @@ impl Partner {
         Ok(cursors)
     }
 
-    async fn read_again(&self, resend: &Entry, items: &mut Vec<Item>) -> anyhow::Result<Statement> {
+    async fn read_again(&self, resend: &ExchangeEntry, items: &mut Vec<BatchItem>) -> anyhow::Result<Statement> {
         const STORE: &str = "UPDATE exchange_entry SET count = count + $3, updated_ms = $4, state = $5, body = $6 \
                              WHERE partner = $1 AND number = $2 AND state <> 'failed'";
         let reader = &self.journal.database.reader;
         let stored = self.journal.body(resend.number).await?.context("the period to resend is missing")?;
-        let mut walk: Walk = serde_json::from_slice(&stored)?;
+        let mut walk: ExportScan = serde_json::from_slice(&stored)?;
         let mut tills = walk.tills(reader, &self.settings).await?;
         while !tills.is_empty() && !is_full(items) {
             walk.step(reader, &mut tills, items).await?;
         }
         items.retain(|item| self.format.stream(&item.document).is_some());
-        let state = if tills.is_empty() { State::Done } else { State::Working };
+        let state = if tills.is_empty() { ExchangeState::Done } else { ExchangeState::Working };
         let mut values = vec![resend.number.into(), i64::try_from(items.len())?.into(), self.clock.now_ms().into()];
         values.extend([state.to_string().into(), serde_json::to_vec(&walk)?.into()]);
         Ok(self.journal.sql(STORE, &values))

@@ -5,12 +5,12 @@ use std::path::Path;
 
 use anyhow::{Context, ensure};
 
-use crate::batch::{Batch, Period};
+use crate::batch::{ExportBatch, ExportPeriod};
 use crate::folder;
-use crate::journal::{Entry, EntryKind, State, WAITING_MAX};
+use crate::journal::{EntryKind, ExchangeEntry, ExchangeState, WAITING_MAX};
 use crate::partner::{Partner, blocking};
-use crate::settings::Address;
-use crate::source::{self, Source, Till};
+use crate::settings::PartnerAddress;
+use crate::source::{self, ExportSource, TillSnapshot};
 
 impl Partner {
     /// Deliver what is queued and what is new. Stops at the first batch that fails, which stays first in the queue.
@@ -18,15 +18,16 @@ impl Partner {
         self.flush(self.changed_tills().await?).await.map(drop)
     }
 
-    pub(crate) async fn changed_tills(&self) -> anyhow::Result<VecDeque<Till>> {
+    pub(crate) async fn changed_tills(&self) -> anyhow::Result<VecDeque<TillSnapshot>> {
         source::tills(&self.journal.database.reader, &self.settings, Some(&self.name)).await
     }
 
     /// Deliver the queue and what is new on `tills`, and count the batches. The next are cut only when the queue is
     /// empty, so an absent partner costs no space.
-    pub(crate) async fn flush(&self, mut tills: VecDeque<Till>) -> anyhow::Result<u64> {
+    pub(crate) async fn flush(&self, mut tills: VecDeque<TillSnapshot>) -> anyhow::Result<u64> {
         let Some(to) = &self.settings.to else { return Ok(0) };
-        let (_turn, mut delivered) = (self.sending.lock().await, 0);
+        let _turn = self.sending.lock().await;
+        let mut delivered = 0;
         self.prepare(to).await?;
         loop {
             while let Some(entry) = self.journal.queue(EntryKind::Export).await?.into_iter().next() {
@@ -40,25 +41,27 @@ impl Partner {
     }
 
     /// A folder is created only until its first use: later a missing one is a share that is away.
-    async fn prepare(&self, to: &Address) -> anyhow::Result<()> {
-        let Address::Folder(to) = to else { return Ok(()) };
+    async fn prepare(&self, to: &PartnerAddress) -> anyhow::Result<()> {
+        let PartnerAddress::Folder(to) = to else { return Ok(()) };
         match self.journal.newest("kind = 'export' AND state IN ('done', 'failed')", &[]).await? {
             Some(last) => self.on_disk(to, move |_, to| folder::unstage(to, &last.digest)).await,
             None => self.on_disk(to, |_, to| Ok(std::fs::create_dir_all(to)?)).await,
         }
     }
 
-    async fn deliver(&self, to: &Address, mut entry: Entry) -> anyhow::Result<()> {
+    async fn deliver(&self, to: &PartnerAddress, mut entry: ExchangeEntry) -> anyhow::Result<()> {
         let batch = self.queued(&entry).await?;
         entry.attempts += 1;
         let answer = match to {
-            Address::Folder(to) => {
+            PartnerAddress::Folder(to) => {
                 self.put(to, &batch, &mut entry).await.map(|()| format!("written to {}", to.display()))
             }
-            Address::Url(url) => self.in_time(self.format.deliver(self, url, &batch)).await.context(to.to_string()),
+            PartnerAddress::Url(url) => {
+                self.in_time(self.format.deliver(self, url, &batch)).await.context(to.to_string())
+            }
         };
         match &answer {
-            Ok(answer) => (entry.state, entry.answer) = (State::Done, answer.clone()),
+            Ok(answer) => (entry.state, entry.answer) = (ExchangeState::Done, answer.clone()),
             Err(error) => entry.answer = format!("{error:#}"),
         }
         self.journal.update(&entry).await?;
@@ -68,37 +71,38 @@ impl Partner {
 
     /// The journal says "working" only while a complete file is staged or was moved out of staging. After a crash an
     /// empty staging folder therefore proves delivery, even if the partner has removed the file (EX-2).
-    async fn put(&self, to: &Path, batch: &Batch, entry: &mut Entry) -> anyhow::Result<()> {
+    async fn put(&self, to: &Path, batch: &ExportBatch, entry: &mut ExchangeEntry) -> anyhow::Result<()> {
         let id = entry.digest.clone();
-        if entry.state == State::Working && !self.on_disk(to, move |_, to| folder::is_staged(to, &id)).await? {
-            entry.state = State::Waiting;
+        if entry.state == ExchangeState::Working && !self.on_disk(to, move |_, to| folder::is_staged(to, &id)).await? {
+            entry.state = ExchangeState::Waiting;
             self.journal.update(entry).await?;
         }
-        if entry.state == State::Waiting {
+        if entry.state == ExchangeState::Waiting {
             self.stage(to, batch).await?;
-            entry.state = State::Working;
+            entry.state = ExchangeState::Working;
             ensure!(self.journal.update(entry).await?, "the batch is no longer queued");
         }
         let batch = batch.clone();
         self.on_disk(to, move |format, to| folder::publish(to, format, &batch)).await
     }
 
-    async fn stage(&self, to: &Path, batch: &Batch) -> anyhow::Result<()> {
-        let (file, id) = (self.render(batch).await?, batch.id.to_string());
+    async fn stage(&self, to: &Path, batch: &ExportBatch) -> anyhow::Result<()> {
+        let file = self.render(batch).await?;
+        let id = batch.id.to_string();
         self.on_disk(to, move |_, to| folder::stage(to, &id, file)).await
     }
 
     /// Answer a request file for a period, or for what is new. A folder gets a file even if there is nothing to report,
     /// because the partner waits for one.
-    pub(crate) async fn answer(&self, period: Option<&Period>) -> anyhow::Result<()> {
+    pub(crate) async fn fulfil_request(&self, period: Option<&ExportPeriod>) -> anyhow::Result<()> {
         let address = self.settings.to.as_ref().context("the partner asks for sales, but has no `to`")?;
         let streams = self.format.streams();
         let (to, batches) = match (address, period) {
-            (Address::Url(_), Some(period)) => return self.resend(period, &self.name).await,
-            (Address::Url(_), None) => return self.run_now().await,
-            (Address::Folder(to), Some(period)) => (to, self.source().period(period, streams, drop).await?),
-            (Address::Folder(to), None) => match self.flush(self.changed_tills().await?).await {
-                Ok(0) => (to, vec![Batch::of(streams[0], [])?]),
+            (PartnerAddress::Url(_), Some(period)) => return self.resend(period, &self.name).await,
+            (PartnerAddress::Url(_), None) => return self.run_now().await,
+            (PartnerAddress::Folder(to), Some(period)) => (to, self.source().period(period, streams, drop).await?),
+            (PartnerAddress::Folder(to), None) => match self.flush(self.changed_tills().await?).await {
+                Ok(0) => (to, vec![ExportBatch::of(streams[0], [])?]),
                 sent => return sent.map(drop),
             },
         };
@@ -111,25 +115,26 @@ impl Partner {
                 folder::publish(to, format, &batch).and(folder::unstage(to, &batch.id.to_string()))
             })
             .await?;
-            self.pulled(Entry { answer: period.map(Period::to_string).unwrap_or_default(), ..entry }).await?;
+            self.pulled(ExchangeEntry { answer: period.map(ExportPeriod::to_string).unwrap_or_default(), ..entry })
+                .await?;
         }
         Ok(())
     }
 
     /// The documents of `period` in the partner's stores. Scheduled exports are not affected.
-    pub async fn period(&self, period: &Period, stream: &str) -> anyhow::Result<Batch> {
+    pub async fn period(&self, period: &ExportPeriod, stream: &str) -> anyhow::Result<ExportBatch> {
         let batch = self.source().period(period, &[self.stream(stream)?], drop).await?.remove(0);
-        self.pulled(Entry { name: period.to_string(), ..self.entry_of(EntryKind::Pull, &batch) }).await?;
+        self.pulled(ExchangeEntry { name: period.to_string(), ..self.entry_of(EntryKind::Pull, &batch) }).await?;
         Ok(batch)
     }
 
-    async fn pulled(&self, entry: Entry) -> anyhow::Result<()> {
-        let entry = self.journal.add(Entry { state: State::Done, attempts: 1, ..entry }, None).await?;
+    async fn pulled(&self, entry: ExchangeEntry) -> anyhow::Result<()> {
+        let entry = self.journal.add(ExchangeEntry { state: ExchangeState::Done, attempts: 1, ..entry }, None).await?;
         self.journal.set("last_sent_ms = $2", &[entry.created_ms.into()]).await
     }
 
     /// For a partner that pulls: the same batch until [`Partner::confirm`]; `None` if nothing is new.
-    pub async fn next_batch(&self, stream: &str) -> anyhow::Result<Option<Batch>> {
+    pub async fn next_batch(&self, stream: &str) -> anyhow::Result<Option<ExportBatch>> {
         ensure!(self.settings.to.is_none(), "new documents are sent to the partner's `to`, and cannot also be pulled");
         let _turn = self.sending.lock().await;
         let mut tills = self.changed_tills().await?;
@@ -138,7 +143,11 @@ impl Partner {
             if let Some(entry) = queue.iter().find(|entry| entry.tag == stream) {
                 let batch = self.queued(entry).await?;
                 self.journal
-                    .update(&Entry { state: State::Working, attempts: entry.attempts + 1, ..entry.clone() })
+                    .update(&ExchangeEntry {
+                        state: ExchangeState::Working,
+                        attempts: entry.attempts + 1,
+                        ..entry.clone()
+                    })
                     .await?;
                 return Ok(Some(batch));
             }
@@ -152,20 +161,22 @@ impl Partner {
     /// Returns false if no batch of `stream` was handed out since the last confirmation.
     pub async fn confirm(&self, stream: &str) -> anyhow::Result<bool> {
         let first = self.journal.queue(EntryKind::Export).await?.into_iter().find(|entry| entry.tag == stream);
-        let handed_out = first.filter(|entry| entry.state == State::Working && self.settings.to.is_none());
+        let handed_out = first.filter(|entry| entry.state == ExchangeState::Working && self.settings.to.is_none());
         let Some(entry) = handed_out else { return Ok(false) };
-        self.journal.update(&Entry { state: State::Done, answer: "confirmed".to_owned(), ..entry }).await
+        self.journal
+            .update(&ExchangeEntry { state: ExchangeState::Done, answer: "confirmed".to_owned(), ..entry })
+            .await
     }
 
     /// The batch of a journal entry; `None` if it is no export or its documents were pruned.
-    pub async fn batch(&self, number: i64) -> anyhow::Result<Option<Batch>> {
+    pub async fn batch(&self, number: i64) -> anyhow::Result<Option<ExportBatch>> {
         let export = self.entry(number).await?.filter(|entry| entry.kind == EntryKind::Export);
         let Some((entry, packed)) = export.zip(self.journal.body(number).await?) else { return Ok(None) };
         let stream = self.stream(&entry.tag).with_context(|| format!("batch {number} was cut for another format"))?;
-        blocking(move || Batch::unpack(stream, number, entry.digest.parse()?, &packed).map(Some)).await
+        blocking(move || ExportBatch::unpack(stream, number, entry.digest.parse()?, &packed).map(Some)).await
     }
 
-    async fn queued(&self, entry: &Entry) -> anyhow::Result<Batch> {
+    async fn queued(&self, entry: &ExchangeEntry) -> anyhow::Result<ExportBatch> {
         self.batch(entry.number).await?.with_context(|| format!("batch {} has no documents", entry.number))
     }
 
@@ -174,8 +185,8 @@ impl Partner {
         found.copied().with_context(|| format!("the format {} has no stream \"{name}\"", self.settings.format))
     }
 
-    fn source(&self) -> Source<'_> {
+    fn source(&self) -> ExportSource<'_> {
         let reader = &self.journal.database.reader;
-        Source { reader, settings: &self.settings, format: &*self.format, spool: &self.spool }
+        ExportSource { reader, settings: &self.settings, format: &*self.format, spool: &self.spool }
     }
 }

@@ -5,8 +5,8 @@ use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
-use crate::batch::Batch;
-use crate::format::Format;
+use crate::batch::ExportBatch;
+use crate::format::ExchangeFormat;
 
 /// Processed files that stay in `done/`.
 const ARCHIVED_MAX: usize = 100;
@@ -20,19 +20,19 @@ pub(crate) struct NotCollected(String);
 
 /// Tells one version of a file from the next.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Stamp {
+pub(crate) struct FileStamp {
     modified: Option<SystemTime>,
     pub(crate) bytes: u64,
 }
 
-impl Stamp {
-    pub(crate) fn of(metadata: &Metadata) -> Stamp {
-        Stamp { modified: metadata.modified().ok(), bytes: metadata.len() }
+impl FileStamp {
+    pub(crate) fn of(metadata: &Metadata) -> FileStamp {
+        FileStamp { modified: metadata.modified().ok(), bytes: metadata.len() }
     }
 }
 
 /// The regular files of `folder`, without hidden and temporary ones. Links are not followed.
-pub(crate) fn list(folder: &Path) -> io::Result<Vec<(Stamp, PathBuf)>> {
+pub(crate) fn list(folder: &Path) -> io::Result<Vec<(FileStamp, PathBuf)>> {
     let mut files = Vec::new();
     for entry in fs::read_dir(folder)? {
         let entry = entry?;
@@ -41,7 +41,8 @@ pub(crate) fn list(folder: &Path) -> io::Result<Vec<(Stamp, PathBuf)>> {
             continue;
         }
         // A file may vanish between the listing and this.
-        files.extend(entry.metadata().ok().filter(Metadata::is_file).map(|found| (Stamp::of(&found), entry.path())));
+        files
+            .extend(entry.metadata().ok().filter(Metadata::is_file).map(|found| (FileStamp::of(&found), entry.path())));
         if files.len() > FILES_MAX {
             return Err(io::Error::other(format!("the folder has more than {FILES_MAX} files")));
         }
@@ -50,7 +51,7 @@ pub(crate) fn list(folder: &Path) -> io::Result<Vec<(Stamp, PathBuf)>> {
 }
 
 /// Files that were written together often have the same time; then their names decide.
-pub(crate) fn oldest_first(files: &mut [(Stamp, PathBuf)]) {
+pub(crate) fn oldest_first(files: &mut [(FileStamp, PathBuf)]) {
     files.sort_by_cached_key(|(stamp, path)| (stamp.modified, path.clone()));
 }
 
@@ -86,9 +87,11 @@ pub(crate) fn is_staged(to: &Path, id: &str) -> anyhow::Result<bool> {
 }
 
 /// Move the staged file to its name, unless that has happened.
-pub(crate) fn publish(to: &Path, format: &dyn Format, batch: &Batch) -> anyhow::Result<()> {
-    let (staging, name) = (staging(to, &batch.id.to_string()), format.file_name(batch));
-    let (staged, target) = (staging.join(STAGED_FILE), to.join(&name));
+pub(crate) fn publish(to: &Path, format: &dyn ExchangeFormat, batch: &ExportBatch) -> anyhow::Result<()> {
+    let staging = staging(to, &batch.id.to_string());
+    let name = format.file_name(batch);
+    let staged = staging.join(STAGED_FILE);
+    let target = to.join(&name);
     if staged.try_exists()? {
         // A file with this batch's label holds the same documents.
         if !name.contains(&batch.label()) && target.try_exists()? && !format.is_collected(&target) {

@@ -8,11 +8,11 @@ use domain::allocation::spread;
 use domain::ids::{OperatorNumber, ReceiptId, StoreId};
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
-use domain::receipt::off::{Off, OffBy};
+use domain::receipt::off::{Deduction, OffBy};
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
-use messages::v1::receipt::{Receipt, ReceiptLine, Tender, VatSum};
+use messages::v1::receipt::{Receipt, ReceiptLine, ReceiptTender, VatSum};
 
 /// An empty sale on the day of `at`.
 pub(crate) fn receipt(uid: ReceiptId, store: StoreId, at: DateTime<FixedOffset>, operator: &str) -> Receipt {
@@ -52,15 +52,15 @@ pub(crate) fn receipt(uid: ReceiptId, store: StoreId, at: DateTime<FixedOffset>,
 
 /// Gives `receipt` its tenders and change, and returns what was paid. A payment below zero is change if it is cash,
 /// and otherwise must reverse an earlier one.
-pub(crate) fn pay(receipt: &mut Receipt, payments: Vec<Tender>, is_negated: bool) -> anyhow::Result<Money> {
+pub(crate) fn pay(receipt: &mut Receipt, payments: Vec<ReceiptTender>, is_negated: bool) -> anyhow::Result<Money> {
     for payment in payments {
         let amount = if is_negated { -payment.amount } else { payment.amount };
         if !amount.is_negative() {
-            receipt.tenders.push(Tender { amount, ..payment });
+            receipt.tenders.push(ReceiptTender { amount, ..payment });
         } else if payment.tender == TenderKind::Cash {
             receipt.change -= amount;
         } else {
-            let covers = |earlier: &Tender| earlier.tender == payment.tender && earlier.amount >= -amount;
+            let covers = |earlier: &ReceiptTender| earlier.tender == payment.tender && earlier.amount >= -amount;
             let earlier = receipt.tenders.iter().rposition(covers).context("a reversal matches no payment")?;
             receipt.tenders[earlier].amount += amount;
             receipt.tenders.retain(|tender| !tender.amount.is_zero());
@@ -102,12 +102,12 @@ pub(crate) fn take_off(receipt: &mut Receipt, total: Money, by: OffBy) -> anyhow
     for (line, amount) in shares(receipt, total).filter(|(_, amount)| !amount.is_zero()) {
         line.amount -= amount;
         line.discount += amount;
-        add_off(&mut line.off, Off { by, amount });
+        add_off(&mut line.off, Deduction { by, amount });
     }
     Ok(())
 }
 
-pub(crate) fn add_off(parts: &mut Vec<Off>, more: Off) {
+pub(crate) fn add_off(parts: &mut Vec<Deduction>, more: Deduction) {
     match parts.binary_search_by_key(&more.by, |part| part.by) {
         Ok(index) => parts[index].amount += more.amount,
         Err(index) => parts.insert(index, more),

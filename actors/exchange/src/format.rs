@@ -9,36 +9,38 @@ use std::sync::Arc;
 use chrono::NaiveDateTime;
 use futures_util::future::LocalBoxFuture;
 use messages::v1::document::Document;
-use messages::v1::exchange::Record;
+use messages::v1::exchange::ImportRecord;
 use runtime::clock::Clock;
 use serde::de::DeserializeOwned;
-use web::routes::Guarded;
+use web::routes::GuardedRoute;
 
-use crate::batch::{Batch, Period};
+use crate::batch::{ExportBatch, ExportPeriod};
 use crate::partner::Partner;
 use crate::{folder, http};
 
 /// The table `[exchange.NAME.options]`, or the `--option` arguments of a command.
-pub type Options = serde_json::Map<String, serde_json::Value>;
+pub type FormatOptions = serde_json::Map<String, serde_json::Value>;
 
 /// A row of [`crate::formats::all`].
-pub struct Kind {
+pub struct FormatDefinition {
     /// As in `format = "…"` and `--format`.
     pub name: &'static str,
-    pub make: fn(Options) -> anyhow::Result<Arc<dyn Format>>,
+    pub make: fn(FormatOptions) -> anyhow::Result<Arc<dyn ExchangeFormat>>,
     /// For partners that call us. The handlers authenticate through [`crate::serve`].
-    pub routes: fn() -> Vec<Guarded>,
+    pub routes: fn() -> Vec<GuardedRoute>,
 }
 
-/// [`Kind::make`] of a format that is its own options.
-pub fn from_options<F: Format + DeserializeOwned>(options: Options) -> anyhow::Result<Arc<dyn Format>> {
+/// [`FormatDefinition::make`] of a format that is its own options.
+pub fn from_options<F: ExchangeFormat + DeserializeOwned>(
+    options: FormatOptions,
+) -> anyhow::Result<Arc<dyn ExchangeFormat>> {
     Ok(Arc::new(serde_json::from_value::<F>(options.into())?))
 }
 
 /// Where a reader puts what it finds. Lines count from 1.
-pub trait Sink {
+pub trait FormatSink {
     /// An error ends the reading.
-    fn record(&mut self, line: u64, record: Record) -> anyhow::Result<()>;
+    fn record(&mut self, line: u64, record: ImportRecord) -> anyhow::Result<()>;
 
     /// Something was skipped or assumed.
     fn oddity(&mut self, line: u64, reason: String);
@@ -52,35 +54,35 @@ pub trait Sink {
 
 /// What a file in a partner's `from` folder is.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Incoming {
+pub enum IncomingKind {
     /// Not ours, already processed, or still waiting for its flag.
     Ignored,
     /// To be imported once it has stopped changing.
     Data,
     /// A request to send a period again.
-    Resend(Period),
+    Resend(ExportPeriod),
     /// A request to send what is new, ahead of the schedule.
     SendNew,
 }
 
 /// Synchronous methods run on a blocking thread, and know neither database nor clock.
-pub trait Format: Any + Send + Sync {
+pub trait ExchangeFormat: Any + Send + Sync {
     /// Read `input` from its start, in flat memory. After an error nothing of the file is applied; an
-    /// [`Oddity`](messages::v1::exchange::Oddity) as the error names the line.
-    fn read(&self, input: File, sink: &mut dyn Sink) -> anyhow::Result<()>;
+    /// [`ImportWarning`](messages::v1::exchange::ImportWarning) as the error names the line.
+    fn read(&self, input: File, sink: &mut dyn FormatSink) -> anyhow::Result<()>;
 
     /// The kind of file that carries `document`, such as "purchases"; `None` if the format has no place for it. A batch
     /// holds documents of one stream.
     fn stream(&self, document: &Document) -> Option<&'static str>;
 
-    /// Every stream that [`Format::stream`] names, in the order of delivery. The first carries the receipts.
+    /// Every stream that [`ExchangeFormat::stream`] names, in the order of delivery. The first carries the receipts.
     fn streams(&self) -> &'static [&'static str];
 
     /// The bytes depend only on `batch` and the options. A batch may be empty. `out` is buffered.
-    fn write(&self, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()>;
+    fn write(&self, batch: &ExportBatch, out: &mut dyn Write) -> anyhow::Result<()>;
 
-    /// Differs between streams. A name without [`Batch::label`] makes each file wait until the last was collected.
-    fn file_name(&self, batch: &Batch) -> String;
+    /// Differs between streams. A name without [`ExportBatch::label`] makes each file wait until the last was collected.
+    fn file_name(&self, batch: &ExportBatch) -> String;
 
     /// Whether the partner has marked a delivered file as read, so that the next may replace it.
     fn is_collected(&self, _file: &Path) -> bool {
@@ -95,12 +97,12 @@ pub trait Format: Any + Send + Sync {
     }
 
     /// Hidden files and names that end in `.tmp` or `.part` never get here. An error goes into the journal.
-    fn incoming(&self, _file: &Path) -> anyhow::Result<Incoming> {
-        Ok(Incoming::Data)
+    fn incoming(&self, _file: &Path) -> anyhow::Result<IncomingKind> {
+        Ok(IncomingKind::Data)
     }
 
     /// Tell the partner that a file or a request was processed. Called again after a crash, until
-    /// [`Format::incoming`] ignores the file or it is gone. A refused file stays untouched.
+    /// [`ExchangeFormat::incoming`] ignores the file or it is gone. A refused file stays untouched.
     fn acknowledge(&self, file: &Path) -> io::Result<()> {
         folder::archive(file)
     }
@@ -111,7 +113,7 @@ pub trait Format: Any + Send + Sync {
         &'a self,
         partner: &'a Partner,
         url: &'a str,
-        batch: &'a Batch,
+        batch: &'a ExportBatch,
     ) -> LocalBoxFuture<'a, anyhow::Result<String>> {
         Box::pin(http::deliver(partner, url, batch))
     }
@@ -122,7 +124,7 @@ pub trait Format: Any + Send + Sync {
         Box::pin(http::fetch(partner, url))
     }
 
-    /// How the addresses begin that [`Format::deliver`] and [`Format::fetch`] understand.
+    /// How the addresses begin that [`ExchangeFormat::deliver`] and [`ExchangeFormat::fetch`] understand.
     fn schemes(&self) -> &'static [&'static str] {
         &["http://", "https://"]
     }

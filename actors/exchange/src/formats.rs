@@ -10,10 +10,10 @@ use std::sync::Arc;
 
 use anyhow::Context;
 
-use crate::format::{Format, Kind, Options};
+use crate::format::{ExchangeFormat, FormatDefinition, FormatOptions};
 use crate::transit;
 
-pub fn all() -> Vec<Kind> {
+pub fn all() -> Vec<FormatDefinition> {
     vec![frontol::KIND, set_retail::KIND, poslog::KIND, commerceml::KIND, transit::KIND, mapped::CSV, mapped::JSON]
 }
 
@@ -27,7 +27,7 @@ pub(crate) fn has_currency(name: &str) -> bool {
 }
 
 /// Fails on an unknown name and on invalid options.
-pub fn make(name: &str, options: Options) -> anyhow::Result<Arc<dyn Format>> {
+pub fn make(name: &str, options: FormatOptions) -> anyhow::Result<Arc<dyn ExchangeFormat>> {
     let kind = all().into_iter().find(|kind| kind.name == name);
     let kind = kind.with_context(|| format!("unknown format \"{name}\", expected one of {}", names().join(", ")))?;
     (kind.make)(options).with_context(|| format!("options of the format {name}"))

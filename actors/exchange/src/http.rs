@@ -7,42 +7,48 @@ use data_encoding::BASE64;
 use http_body_util::{BodyExt, Limited};
 use hyper::body::Incoming;
 use hyper::{Method, Response, StatusCode, Uri};
-use program::http::Connection;
+use program::http::HttpConnection;
 use tokio::io::AsyncWriteExt;
 
-use crate::batch::Batch;
+use crate::batch::ExportBatch;
 use crate::journal::one_line;
 use crate::partner::Partner;
-use crate::settings::Address;
+use crate::settings::PartnerAddress;
 
 const ANSWER_BYTES_MAX: usize = 1 << 20;
 /// For a whole download or upload. The partner's timeout limits each pause in it.
-pub(crate) const TRANSFER_WITHIN: Duration = Duration::from_secs(3_600);
+pub(crate) const TRANSFER_TIMEOUT: Duration = Duration::from_secs(3_600);
 
 #[derive(Clone, Debug)]
-pub struct Answer {
+pub struct PartnerResponse {
     pub status: u16,
     pub body: Vec<u8>,
 }
 
 /// Post with the partner's credentials and timeout. Any status is `Ok`; an answer above 1 MiB is an error.
-pub async fn post(partner: &Partner, url: &str, headers: &[(&str, &str)], body: Vec<u8>) -> anyhow::Result<Answer> {
+pub async fn post(
+    partner: &Partner,
+    url: &str,
+    headers: &[(&str, &str)],
+    body: Vec<u8>,
+) -> anyhow::Result<PartnerResponse> {
     let answer = async {
         let (response, _connection) = call(partner, Method::POST, url, headers, body).await?;
         let status = response.status().as_u16();
         let body = Limited::new(response.into_body(), ANSWER_BYTES_MAX).collect().await;
         let body = body.map_err(|error| anyhow!("cannot read the answer: {error}"))?;
-        Ok(Answer { status, body: body.to_bytes().into() })
+        Ok(PartnerResponse { status, body: body.to_bytes().into() })
     };
     partner.in_time(answer).await
 }
 
 /// Post the batch as a file, with its id as `Idempotency-Key`. Any 2xx status confirms it.
-pub async fn deliver(partner: &Partner, url: &str, batch: &Batch) -> anyhow::Result<String> {
-    let (key, name) = (batch.id.to_string(), format!("attachment; filename=\"{}\"", partner.format.file_name(batch)));
+pub async fn deliver(partner: &Partner, url: &str, batch: &ExportBatch) -> anyhow::Result<String> {
+    let key = batch.id.to_string();
+    let name = format!("attachment; filename=\"{}\"", partner.format.file_name(batch));
     let headers =
         [("content-type", partner.format.content_type()), ("content-disposition", &name), ("idempotency-key", &key)];
-    let Answer { status, body } = post(partner, url, &headers, partner.bytes(batch).await?).await?;
+    let PartnerResponse { status, body } = post(partner, url, &headers, partner.bytes(batch).await?).await?;
     let answer = one_line(&format!("HTTP {status} {}", String::from_utf8_lossy(&body)));
     ensure!((200..300).contains(&status), answer);
     Ok(answer)
@@ -55,7 +61,8 @@ pub async fn fetch(partner: &Partner, url: &str) -> anyhow::Result<()> {
         return Ok(());
     }
     ensure!(response.status() == StatusCode::OK, "HTTP {}", response.status());
-    let (mut file, mut bytes) = (tokio::fs::File::from_std(partner.temp_file()?), 0);
+    let mut file = tokio::fs::File::from_std(partner.temp_file()?);
+    let mut bytes = 0;
     let download = async {
         while let Some(frame) = partner.in_time(async { Ok(response.frame().await.transpose()?) }).await? {
             let data = frame.into_data().unwrap_or_default();
@@ -66,19 +73,20 @@ pub async fn fetch(partner: &Partner, url: &str) -> anyhow::Result<()> {
         }
         Ok(file.flush().await?)
     };
-    tokio::time::timeout(TRANSFER_WITHIN, download).await.context("the download takes more than an hour")??;
+    tokio::time::timeout(TRANSFER_TIMEOUT, download).await.context("the download takes more than an hour")??;
     drop(connection);
-    let (file, mut inbox) = (file.into_std().await, partner.inbox.lock().await);
+    let file = file.into_std().await;
+    let mut inbox = partner.inbox.lock().await;
     let digest = Some(partner.digest(&file).await?);
     if inbox.fetched != digest {
-        partner.import(&Address::Url(url.to_owned()).to_string(), None, file).await?;
+        partner.import(&PartnerAddress::Url(url.to_owned()).to_string(), None, file).await?;
         inbox.fetched = digest;
     }
     Ok(())
 }
 
 pub(crate) fn parse(url: &str) -> anyhow::Result<Uri> {
-    let invalid = || format!("invalid address {}", Address::Url(url.to_owned()));
+    let invalid = || format!("invalid address {}", PartnerAddress::Url(url.to_owned()));
     let uri: Uri = url.parse().with_context(invalid)?;
     let authority = uri.authority().filter(|authority| !authority.host().is_empty()).with_context(invalid)?;
     ensure!(
@@ -96,7 +104,7 @@ async fn call(
     url: &str,
     headers: &[(&str, &str)],
     body: Vec<u8>,
-) -> anyhow::Result<(Response<Incoming>, Connection)> {
+) -> anyhow::Result<(Response<Incoming>, HttpConnection)> {
     let settings = &partner.settings;
     let basic = settings.remote_user.as_ref().map(|user| {
         let pair = format!("{user}:{}", settings.remote_password.as_deref().unwrap_or_default());

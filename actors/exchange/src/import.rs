@@ -9,26 +9,26 @@ use std::time::Duration;
 use anyhow::{Context, bail, ensure};
 use chrono::NaiveDateTime;
 use data_encoding::HEXLOWER;
-use messages::v1::exchange::{self as port, IntakeError, Observer, Oddity, Record};
+use messages::v1::exchange::{self as port, ImportObserver, ImportRecord, ImportWarning, IntakeError};
 use runtime::clock::Clock;
 use sea_orm::ConnectionTrait;
 use sha2::{Digest, Sha256};
 
-use crate::folder::Stamp;
-use crate::format::{Format, Sink};
-use crate::journal::{Entry, OPEN, State, one_line};
+use crate::folder::FileStamp;
+use crate::format::{ExchangeFormat, FormatSink};
+use crate::journal::{ExchangeEntry, ExchangeState, OPEN, one_line};
 use crate::partner::{Partner, blocking};
 use crate::settings::PartnerSettings;
 
-const ODDITIES_KEPT: usize = 1_000;
+const WARNINGS_KEPT: usize = 1_000;
 /// A running import stores its progress, which also tells it from one whose process died.
-const HEARTBEAT_EVERY: Duration = Duration::from_secs(2);
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(2);
 const ABANDONED_AFTER_MS: i64 = 60_000;
 
 impl Partner {
     /// Import `file` from its start, and return the entry: done, repeated, or failed if the file is refused. A file is
     /// repeated if it equals the previous one, or an earlier one with the same `key`. After an error, try again.
-    pub async fn import(&self, name: &str, key: Option<&str>, file: File) -> anyhow::Result<Entry> {
+    pub async fn import(&self, name: &str, key: Option<&str>, file: File) -> anyhow::Result<ExchangeEntry> {
         let (entry, stamp) = self.register(name, key.unwrap_or_default(), &file).await?;
         self.complete(entry, file, stamp).await
     }
@@ -37,7 +37,8 @@ impl Partner {
     pub async fn submit(&self, name: &str, key: &str, file: File) -> anyhow::Result<()> {
         let place = self.in_time(async { Ok(self.submitted.clone().acquire_owned().await?) }).await;
         let place = place.context("too many imports are waiting")?;
-        let ((entry, stamp), partner) = (self.register(name, key, &file).await?, self.clone());
+        let (entry, stamp) = self.register(name, key, &file).await?;
+        let partner = self.clone();
         actix_web::rt::spawn(async move {
             if let Err(error) = partner.complete(entry, file, stamp).await {
                 tracing::warn!(partner = partner.name, error = format!("{error:#}"), "import failed");
@@ -48,7 +49,7 @@ impl Partner {
     }
 
     /// The latest import with this key.
-    pub async fn import_state(&self, key: &str) -> anyhow::Result<Option<Entry>> {
+    pub async fn import_state(&self, key: &str) -> anyhow::Result<Option<ExchangeEntry>> {
         self.journal.newest("kind = 'import' AND tag = $2", &[one_line(key).into()]).await
     }
 
@@ -58,10 +59,12 @@ impl Partner {
         let mut options = serde_json::Value::from(options.clone());
         options.sort_all_objects();
         let mut hash = Sha256::new_with_prefix(serde_json::to_vec(&(format, options, default_vat, stores))?);
-        let (mut file, limit) = (file.try_clone()?, self.settings.file_bytes_max());
+        let mut file = file.try_clone()?;
+        let limit = self.settings.file_bytes_max();
         blocking(move || {
             file.rewind()?;
-            let (mut input, mut buffer) = (file.take(limit.saturating_add(1)), vec![0; 1 << 16]);
+            let mut input = file.take(limit.saturating_add(1));
+            let mut buffer = vec![0; 1 << 16];
             while let count @ 1.. = input.read(&mut buffer)? {
                 hash.update(&buffer[..count]);
             }
@@ -70,33 +73,39 @@ impl Partner {
         .await
     }
 
-    async fn register(&self, name: &str, key: &str, file: &File) -> anyhow::Result<(Entry, Stamp)> {
-        let stamp = Stamp::of(&file.metadata()?);
-        let (name, tag, digest) = (one_line(name), one_line(key), self.digest(file).await?);
+    async fn register(&self, name: &str, key: &str, file: &File) -> anyhow::Result<(ExchangeEntry, FileStamp)> {
+        let stamp = FileStamp::of(&file.metadata()?);
+        let name = one_line(name);
+        let tag = one_line(key);
+        let digest = self.digest(file).await?;
         let last = self.journal.newest("kind = 'import'", &[]).await?.filter(|last| {
-            matches!(last.state, State::Failed | State::Repeated)
+            matches!(last.state, ExchangeState::Failed | ExchangeState::Repeated)
                 && (&last.name, &last.tag, &last.digest) == (&name, &tag, &digest)
         });
-        let entry = Entry { state: State::Working, name, tag, digest, attempts: 1, ..Entry::default() };
-        let Some(Entry { number, created_ms, attempts, .. }) = last else {
+        let entry =
+            ExchangeEntry { state: ExchangeState::Working, name, tag, digest, attempts: 1, ..ExchangeEntry::default() };
+        let Some(ExchangeEntry { number, created_ms, attempts, .. }) = last else {
             return Ok((self.journal.add(entry, None).await?, stamp));
         };
         // Retries share one entry, so that they do not flood the journal.
-        let entry = Entry { number, created_ms, updated_ms: self.clock.now_ms(), attempts: attempts + 1, ..entry };
+        let entry =
+            ExchangeEntry { number, created_ms, updated_ms: self.clock.now_ms(), attempts: attempts + 1, ..entry };
         self.journal.update(&entry).await?;
         Ok((entry, stamp))
     }
 
-    async fn complete(&self, mut entry: Entry, file: File, stamp: Stamp) -> anyhow::Result<Entry> {
-        let (format, settings, now) = (self.format.clone(), self.settings.clone(), self.clock.now().naive_local());
+    async fn complete(&self, mut entry: ExchangeEntry, file: File, stamp: FileStamp) -> anyhow::Result<ExchangeEntry> {
+        let format = self.format.clone();
+        let settings = self.settings.clone();
+        let now = self.clock.now().naive_local();
         let reading =
-            Reading { format, settings, file, stamp, now, clock: self.clock.clone(), records: Arc::default() };
+            FileImport { format, settings, file, stamp, now, clock: self.clock.clone(), records: Arc::default() };
         let heartbeat = self.heartbeat(entry.number, reading.records.clone());
         let work = async {
             let _turn = self.importing.lock().await;
             let applied = self.apply(&mut entry, reading).await;
             if let Err(error) = &applied {
-                (entry.state, entry.answer) = (State::Failed, format!("{error:#}"));
+                (entry.state, entry.answer) = (ExchangeState::Failed, format!("{error:#}"));
             }
             self.journal.update(&entry).await?;
             applied.map(|()| entry)
@@ -107,18 +116,18 @@ impl Partner {
         }
     }
 
-    async fn apply(&self, entry: &mut Entry, reading: Reading) -> anyhow::Result<()> {
+    async fn apply(&self, entry: &mut ExchangeEntry, reading: FileImport) -> anyhow::Result<()> {
         if let Some(first) = self.original(entry).await? {
-            (entry.state, entry.count) = (State::Repeated, first.count);
+            (entry.state, entry.count) = (ExchangeState::Repeated, first.count);
             (entry.oddities, entry.oddity_count) = (first.oddities, first.oddity_count);
             entry.answer = match first.state {
-                State::Done => format!("already imported as entry {} ({})", first.number, first.answer),
+                ExchangeState::Done => format!("already imported as entry {} ({})", first.number, first.answer),
                 _ => first.answer,
             };
             return Ok(());
         }
-        let oddities = Arc::new(Oddities::default());
-        let incoming = port::Incoming {
+        let oddities = Arc::new(ImportWarnings::default());
+        let incoming = port::IncomingFile {
             name: format!("{}: {}", self.name, entry.name),
             source: reading.into_source(),
             preview: false,
@@ -130,10 +139,10 @@ impl Partner {
         match taken {
             Ok(outcome) => {
                 (entry.state, entry.count, entry.answer) =
-                    (State::Done, outcome.records.try_into()?, outcome.to_string());
+                    (ExchangeState::Done, outcome.records.try_into()?, outcome.to_string());
             }
             Err(IntakeError::Refused(why)) => {
-                entry.state = State::Failed;
+                entry.state = ExchangeState::Failed;
                 entry.answer = one_line(&if why.line == 0 { why.reason } else { why.to_string() });
                 tracing::warn!(partner = self.name, file = entry.name, reason = entry.answer, "file refused");
             }
@@ -143,10 +152,11 @@ impl Partner {
     }
 
     /// The import that `entry` repeats. Without a key only the previous one counts: prices A, B, A must end at A.
-    async fn original(&self, entry: &Entry) -> anyhow::Result<Option<Entry>> {
+    async fn original(&self, entry: &ExchangeEntry) -> anyhow::Result<Option<ExchangeEntry>> {
         let previous = "kind = 'import' AND state <> 'repeated' AND number < $2";
         let previous = self.journal.newest(previous, &[entry.number.into()]).await?;
-        let previous = previous.filter(|previous| previous.state == State::Done && previous.digest == entry.digest);
+        let previous =
+            previous.filter(|previous| previous.state == ExchangeState::Done && previous.digest == entry.digest);
         if previous.is_some() || entry.tag.is_empty() {
             return Ok(previous);
         }
@@ -157,7 +167,7 @@ impl Partner {
 
     async fn heartbeat(&self, number: i64, records: Arc<AtomicI64>) -> std::convert::Infallible {
         loop {
-            tokio::time::sleep(HEARTBEAT_EVERY).await;
+            tokio::time::sleep(HEARTBEAT_INTERVAL).await;
             let touch = "UPDATE exchange_entry SET updated_ms = $3, count = $4 \
                          WHERE partner = $1 AND number = $2 AND state = 'working'";
             let values = [number, self.clock.now_ms(), records.load(Ordering::Relaxed)];
@@ -180,46 +190,47 @@ impl Partner {
 }
 
 /// One reading of a file by its format.
-pub(crate) struct Reading {
-    pub(crate) format: Arc<dyn Format>,
+pub(crate) struct FileImport {
+    pub(crate) format: Arc<dyn ExchangeFormat>,
     pub(crate) settings: PartnerSettings,
     pub(crate) file: File,
     /// The file is refused if it no longer has this stamp at the end.
-    pub(crate) stamp: Stamp,
+    pub(crate) stamp: FileStamp,
     pub(crate) now: NaiveDateTime,
     pub(crate) clock: Clock,
     /// How many were read so far.
     pub(crate) records: Arc<AtomicI64>,
 }
 
-impl Reading {
-    pub(crate) fn into_source(self) -> port::Source {
+impl FileImport {
+    pub(crate) fn into_source(self) -> port::RecordSource {
         let refusal =
-            |error: anyhow::Error| error.downcast().unwrap_or_else(|error| Oddity::new(0, format!("{error:#}")));
+            |error: anyhow::Error| error.downcast().unwrap_or_else(|error| ImportWarning::new(0, format!("{error:#}")));
         Box::new(move |sink| self.read(sink).map_err(refusal))
     }
 
-    fn read(&self, sink: &mut dyn port::Sink) -> anyhow::Result<()> {
-        let (settings, mut file) = (&self.settings, self.file.try_clone()?);
+    fn read(&self, sink: &mut dyn port::RecordSink) -> anyhow::Result<()> {
+        let settings = &self.settings;
+        let mut file = self.file.try_clone()?;
         ensure!(self.stamp.bytes <= settings.file_bytes_max(), "the file is larger than {} MB", settings.file_mb_max);
         file.rewind()?;
-        self.format.read(file, &mut Forward { sink, reading: self })?;
-        ensure!(Stamp::of(&self.file.metadata()?) == self.stamp, "the file changed while it was read");
+        self.format.read(file, &mut ForwardingSink { sink, reading: self })?;
+        ensure!(FileStamp::of(&self.file.metadata()?) == self.stamp, "the file changed while it was read");
         Ok(())
     }
 }
 
 /// Passes records on to the port, except receipts of stores that are not the partner's.
-struct Forward<'a> {
-    sink: &'a mut dyn port::Sink,
-    reading: &'a Reading,
+struct ForwardingSink<'a> {
+    sink: &'a mut dyn port::RecordSink,
+    reading: &'a FileImport,
 }
 
-impl Sink for Forward<'_> {
-    fn record(&mut self, line: u64, record: Record) -> anyhow::Result<()> {
+impl FormatSink for ForwardingSink<'_> {
+    fn record(&mut self, line: u64, record: ImportRecord) -> anyhow::Result<()> {
         self.reading.records.fetch_add(1, Ordering::Relaxed);
         match record {
-            Record::Receipt(foreign) if !self.reading.settings.has_store(foreign.receipt.store.as_str()) => {
+            ImportRecord::Receipt(foreign) if !self.reading.settings.has_store(foreign.receipt.store.as_str()) => {
                 self.oddity(line, format!("receipt skipped: {} is not a store of this partner", foreign.receipt.store));
             }
             record => self.sink.record(line, record),
@@ -242,14 +253,14 @@ impl Sink for Forward<'_> {
 
 /// The first oddities of a file, and the number of all.
 #[derive(Default)]
-struct Oddities(Mutex<(Vec<(u64, String)>, i64)>);
+struct ImportWarnings(Mutex<(Vec<(u64, String)>, i64)>);
 
-impl Observer for Oddities {
-    fn oddity(&self, oddity: Oddity) {
+impl ImportObserver for ImportWarnings {
+    fn oddity(&self, warning: ImportWarning) {
         let (kept, count) = &mut *self.0.lock().unwrap_or_else(PoisonError::into_inner);
         *count += 1;
-        if kept.len() < ODDITIES_KEPT {
-            kept.push((oddity.line, one_line(&oddity.reason)));
+        if kept.len() < WARNINGS_KEPT {
+            kept.push((warning.line, one_line(&warning.reason)));
         }
     }
 }

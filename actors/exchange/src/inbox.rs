@@ -8,22 +8,22 @@ use std::time::Duration;
 use anyhow::Context;
 use tokio::time::Instant;
 
-use crate::folder::{self, Stamp};
-use crate::format::{Format, Incoming};
-use crate::journal::{Entry, State, one_line};
+use crate::folder::{self, FileStamp};
+use crate::format::{ExchangeFormat, IncomingKind};
+use crate::journal::{ExchangeEntry, ExchangeState, one_line};
 use crate::partner::Partner;
-use crate::settings::Address;
+use crate::settings::PartnerAddress;
 
 /// What earlier looks have found.
 #[derive(Default)]
 pub(crate) struct Inbox {
-    files: HashMap<PathBuf, Seen>,
+    files: HashMap<PathBuf, SeenFile>,
     /// The hash of the last download.
     pub(crate) fetched: Option<String>,
 }
 
-struct Seen {
-    stamp: Stamp,
+struct SeenFile {
+    stamp: FileStamp,
     since: Instant,
     /// Refused, or an export of ours. It is left alone until it changes.
     is_skipped: bool,
@@ -41,8 +41,8 @@ impl Partner {
     pub async fn receive(&self) -> anyhow::Result<()> {
         match &self.settings.from {
             None => Ok(()),
-            Some(Address::Folder(from)) => self.receive_files(from).await,
-            Some(from @ Address::Url(url)) => self.format.fetch(self, url).await.context(from.to_string()),
+            Some(PartnerAddress::Folder(from)) => self.receive_files(from).await,
+            Some(from @ PartnerAddress::Url(url)) => self.format.fetch(self, url).await.context(from.to_string()),
         }
     }
 
@@ -50,12 +50,14 @@ impl Partner {
         let mut inbox = self.inbox.lock().await;
         let is_unused = self.journal.head().await?.last_received_ms.is_none();
         let files = self.on_disk(from, move |format, from| list(format, from, is_unused)).await?;
-        let (mut before, now) = (std::mem::take(&mut inbox.files), Instant::now());
+        let mut before = std::mem::take(&mut inbox.files);
+        let now = Instant::now();
         for (stamp, path) in &files {
             let same = before.remove(path).filter(|seen| seen.stamp == *stamp);
-            inbox.files.insert(path.clone(), same.unwrap_or(Seen { stamp: *stamp, since: now, is_skipped: false }));
+            inbox.files.insert(path.clone(), same.unwrap_or(SeenFile { stamp: *stamp, since: now, is_skipped: false }));
         }
-        let (settle, mut answered) = (Duration::from_millis(self.settings.settle_ms), Ok(()));
+        let settle = Duration::from_millis(self.settings.settle_ms);
+        let mut answered = Ok(());
         for (stamp, path) in files {
             let ready = inbox.files.get_mut(&path).filter(|seen| !seen.is_skipped && now - seen.since >= settle);
             let Some(seen) = ready else { continue };
@@ -63,14 +65,14 @@ impl Partner {
             let task = self.on_disk(&path, move |format, path| Ok(inspect(format, path, stamp))).await?;
             let is_taken = match task {
                 Ok(None) => continue,
-                Ok(Some((Incoming::Data, file))) => {
+                Ok(Some((IncomingKind::Data, file))) => {
                     let own = self.journal.newest("kind <> 'import' AND name = $2", &[name.as_str().into()]).await?;
                     let is_own = own.is_some() && self.settings.to == self.settings.from;
-                    !is_own && self.import(&name, None, file).await?.state != State::Failed
+                    !is_own && self.import(&name, None, file).await?.state != ExchangeState::Failed
                 }
                 Ok(Some((request, _))) => {
-                    let period = if let Incoming::Resend(period) = &request { Some(period) } else { None };
-                    match self.answer(period).await {
+                    let period = if let IncomingKind::Resend(period) = &request { Some(period) } else { None };
+                    match self.fulfil_request(period).await {
                         Ok(()) => true,
                         // The file that awaits collection is what is new; the rest follows from the queue.
                         Err(error) if period.is_none() && error.is::<folder::NotCollected>() => true,
@@ -83,7 +85,13 @@ impl Partner {
                 }
                 Err(error) => {
                     let answer = format!("{error:#}");
-                    let entry = Entry { state: State::Failed, name, attempts: 1, answer, ..Entry::default() };
+                    let entry = ExchangeEntry {
+                        state: ExchangeState::Failed,
+                        name,
+                        attempts: 1,
+                        answer,
+                        ..ExchangeEntry::default()
+                    };
                     self.journal.add(entry, None).await?;
                     false
                 }
@@ -91,7 +99,7 @@ impl Partner {
             seen.is_skipped = !is_taken;
             if is_taken {
                 // A file that was replaced meanwhile is a new one.
-                let acknowledge = move |format: &dyn Format, path: &Path| match is_unchanged(path, stamp) {
+                let acknowledge = move |format: &dyn ExchangeFormat, path: &Path| match is_unchanged(path, stamp) {
                     true => Ok(format.acknowledge(path)?),
                     false => Ok(()),
                 };
@@ -102,7 +110,7 @@ impl Partner {
     }
 }
 
-fn list(format: &dyn Format, from: &Path, may_create: bool) -> anyhow::Result<Vec<(Stamp, PathBuf)>> {
+fn list(format: &dyn ExchangeFormat, from: &Path, may_create: bool) -> anyhow::Result<Vec<(FileStamp, PathBuf)>> {
     if !may_create {
         fs::metadata(from)?;
     }
@@ -115,19 +123,19 @@ fn list(format: &dyn Format, from: &Path, may_create: bool) -> anyhow::Result<Ve
     Ok(files)
 }
 
-fn is_unchanged(path: &Path, stamp: Stamp) -> bool {
-    fs::symlink_metadata(path).is_ok_and(|found| Stamp::of(&found) == stamp)
+fn is_unchanged(path: &Path, stamp: FileStamp) -> bool {
+    fs::symlink_metadata(path).is_ok_and(|found| FileStamp::of(&found) == stamp)
 }
 
 /// `None` if there is nothing to do with the file now.
-fn inspect(format: &dyn Format, path: &Path, stamp: Stamp) -> anyhow::Result<Option<(Incoming, File)>> {
-    let incoming = if is_unchanged(path, stamp) { format.incoming(path)? } else { Incoming::Ignored };
+fn inspect(format: &dyn ExchangeFormat, path: &Path, stamp: FileStamp) -> anyhow::Result<Option<(IncomingKind, File)>> {
+    let incoming = if is_unchanged(path, stamp) { format.incoming(path)? } else { IncomingKind::Ignored };
     match &incoming {
-        Incoming::Ignored => return Ok(None),
+        IncomingKind::Ignored => return Ok(None),
         // Created, but not written yet.
-        Incoming::Data if stamp.bytes == 0 => return Ok(None),
-        Incoming::Resend(period) => period.check()?,
-        Incoming::Data | Incoming::SendNew => {}
+        IncomingKind::Data if stamp.bytes == 0 => return Ok(None),
+        IncomingKind::Resend(period) => period.check()?,
+        IncomingKind::Data | IncomingKind::SendNew => {}
     }
     Ok(Some((incoming, File::open(path)?)))
 }

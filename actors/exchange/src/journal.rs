@@ -2,14 +2,14 @@
 
 use anyhow::{Context, ensure};
 use migrations::database::Database;
-use migrations::trail::{self, Action};
+use migrations::trail::{self, TrailAction};
 use migrations::{counters, sql};
 use runtime::clock::Clock;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, FromQueryResult, QueryResult, Statement, Value};
 use strum::{Display, EnumString};
 
-use crate::batch::Period;
-use crate::source::Walk;
+use crate::batch::ExportPeriod;
+use crate::source::ExportScan;
 
 const ENTRIES_KEPT: i64 = 10_000;
 /// Older entries lose their documents and their list of oddities.
@@ -36,7 +36,7 @@ pub enum EntryKind {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Display, EnumString)]
 #[strum(serialize_all = "lowercase")]
-pub enum State {
+pub enum ExchangeState {
     #[default]
     Waiting,
     /// An import is running, or a batch is being handed over.
@@ -48,10 +48,10 @@ pub enum State {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Entry {
+pub struct ExchangeEntry {
     pub number: i64,
     pub kind: EntryKind,
-    pub state: State,
+    pub state: ExchangeState,
     /// The file or the period.
     pub name: String,
     /// The stream of an export, or the partner's key of an import.
@@ -69,10 +69,11 @@ pub struct Entry {
     pub oddity_count: i64,
 }
 
-impl Entry {
-    fn of(row: &QueryResult) -> anyhow::Result<Entry> {
-        let (text, whole) = (|name| row.try_get::<String>("", name), |name| row.try_get::<i64>("", name));
-        Ok(Entry {
+impl ExchangeEntry {
+    fn of(row: &QueryResult) -> anyhow::Result<ExchangeEntry> {
+        let text = |name| row.try_get::<String>("", name);
+        let whole = |name| row.try_get::<i64>("", name);
+        Ok(ExchangeEntry {
             number: whole("number")?,
             kind: text("kind")?.parse()?,
             state: text("state")?.parse()?,
@@ -91,7 +92,7 @@ impl Entry {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Status {
+pub struct PartnerStatus {
     /// An actor, in any process, has worked for the partner within the last half minute.
     pub is_running: bool,
     /// Batches and periods in the queue.
@@ -106,7 +107,7 @@ pub struct Status {
 
 /// A partner's row, through which processes and commands coordinate.
 #[derive(Default, FromQueryResult)]
-pub(crate) struct Head {
+pub(crate) struct PartnerRow {
     /// Counts the transactions that queued batches.
     pub(crate) cuts: i64,
     pub(crate) runs_asked: i64,
@@ -128,34 +129,42 @@ pub(crate) fn one_line(text: &str) -> String {
 }
 
 /// In its statements `$1` is the partner's name, and further values count from `$2`.
-pub(crate) struct Journal {
+pub(crate) struct ExchangeJournal {
     pub(crate) partner: String,
     pub(crate) database: Database,
     pub(crate) clock: Clock,
 }
 
-impl Journal {
+impl ExchangeJournal {
     pub(crate) fn sql(&self, text: &str, values: &[Value]) -> Statement {
         sql(&self.database.reader, text, [self.partner.as_str().into()].into_iter().chain(values.iter().cloned()))
     }
 
-    pub(crate) async fn head(&self) -> anyhow::Result<Head> {
+    pub(crate) async fn head(&self) -> anyhow::Result<PartnerRow> {
         let text = format!(
             "SELECT *, (SELECT COUNT(*) FROM exchange_entry WHERE partner = $1 AND {OPEN} AND kind <> 'import') \
              AS waiting FROM exchange_partner WHERE partner = $1"
         );
-        Ok(Head::find_by_statement(self.sql(&text, &[])).one(&self.database.reader).await?.unwrap_or_default())
+        Ok(PartnerRow::find_by_statement(self.sql(&text, &[])).one(&self.database.reader).await?.unwrap_or_default())
     }
 
-    pub(crate) async fn status(&self) -> anyhow::Result<Status> {
-        let Head { waiting, last_sent_ms, last_received_ms, send_error, receive_error, retry_ms, alive_ms, .. } =
-            self.head().await?;
+    pub(crate) async fn status(&self) -> anyhow::Result<PartnerStatus> {
+        let PartnerRow {
+            waiting, last_sent_ms, last_received_ms, send_error, receive_error, retry_ms, alive_ms, ..
+        } = self.head().await?;
         // A refused file is no error of the connection, but the tills lack its prices.
-        let refused = self.newest("kind = 'import'", &[]).await?.filter(|last| last.state == State::Failed);
+        let refused = self.newest("kind = 'import'", &[]).await?.filter(|last| last.state == ExchangeState::Failed);
         let receive_error = receive_error.or(refused.map(|last| format!("{}: {}", last.name, last.answer)));
         let error = send_error.into_iter().chain(receive_error).reduce(|first, second| format!("{first}; {second}"));
         let is_running = alive_ms.is_some_and(|at_ms| Clock::system().now_ms() - at_ms < STOPPED_AFTER_MS);
-        Ok(Status { is_running, waiting: waiting.unsigned_abs(), last_sent_ms, last_received_ms, error, retry_ms })
+        Ok(PartnerStatus {
+            is_running,
+            waiting: waiting.unsigned_abs(),
+            last_sent_ms,
+            last_received_ms,
+            error,
+            retry_ms,
+        })
     }
 
     /// A transaction in which the partner's row exists and is locked.
@@ -176,25 +185,25 @@ impl Journal {
     }
 
     /// `clause` is a condition with its order.
-    pub(crate) async fn list(&self, clause: &str, values: &[Value], limit: u64) -> anyhow::Result<Vec<Entry>> {
+    pub(crate) async fn list(&self, clause: &str, values: &[Value], limit: u64) -> anyhow::Result<Vec<ExchangeEntry>> {
         let text = format!(
             "SELECT number, kind, state, name, tag, digest, created_ms, updated_ms, attempts, count, answer, oddities, \
              oddity_count FROM exchange_entry WHERE partner = $1 AND {clause} LIMIT {}",
             limit.min(ENTRIES_KEPT.unsigned_abs())
         );
-        self.database.reader.query_all_raw(self.sql(&text, values)).await?.iter().map(Entry::of).collect()
+        self.database.reader.query_all_raw(self.sql(&text, values)).await?.iter().map(ExchangeEntry::of).collect()
     }
 
-    pub(crate) async fn newest(&self, condition: &str, values: &[Value]) -> anyhow::Result<Option<Entry>> {
+    pub(crate) async fn newest(&self, condition: &str, values: &[Value]) -> anyhow::Result<Option<ExchangeEntry>> {
         Ok(self.list(&format!("{condition} ORDER BY number DESC"), values, 1).await?.pop())
     }
 
-    pub(crate) async fn page(&self, before: Option<i64>, limit: u64) -> anyhow::Result<Vec<Entry>> {
+    pub(crate) async fn page(&self, before: Option<i64>, limit: u64) -> anyhow::Result<Vec<ExchangeEntry>> {
         self.list("number < $2 ORDER BY number DESC", &[before.unwrap_or(i64::MAX).into()], limit).await
     }
 
     /// The unfinished entries of a kind, oldest first.
-    pub(crate) async fn queue(&self, kind: EntryKind) -> anyhow::Result<Vec<Entry>> {
+    pub(crate) async fn queue(&self, kind: EntryKind) -> anyhow::Result<Vec<ExchangeEntry>> {
         self.list(&format!("{OPEN} AND kind = '{kind}' ORDER BY number"), &[], u64::MAX).await
     }
 
@@ -209,9 +218,9 @@ impl Journal {
     pub(crate) async fn append(
         &self,
         transaction: &DatabaseTransaction,
-        make: impl FnOnce(i64) -> Entry,
+        make: impl FnOnce(i64) -> ExchangeEntry,
         body: Option<Vec<u8>>,
-    ) -> anyhow::Result<Entry> {
+    ) -> anyhow::Result<ExchangeEntry> {
         let next = "UPDATE exchange_partner SET last_number = last_number + 1 WHERE partner = $1 RETURNING last_number";
         let row = transaction.query_one_raw(self.sql(next, &[])).await?.context("the partner has no journal")?;
         let last = row.try_get_by_index::<i64>(0)? - 1;
@@ -221,9 +230,9 @@ impl Journal {
             .execute_raw(self.sql("UPDATE exchange_partner SET last_number = $2 WHERE partner = $1", &[number.into()]))
             .await?;
         let now_ms = self.clock.now_ms();
-        let entry = Entry { number, created_ms: now_ms, updated_ms: now_ms, ..make(number) };
+        let entry = ExchangeEntry { number, created_ms: now_ms, updated_ms: now_ms, ..make(number) };
         if entry.kind == EntryKind::Import {
-            trail::write(transaction, &Action::new("exchange", "imported", &entry.name).by(&self.partner)).await?;
+            trail::write(transaction, &TrailAction::new("exchange", "imported", &entry.name).by(&self.partner)).await?;
         }
         let insert = "INSERT INTO exchange_entry (partner, number, created_ms, updated_ms, attempts, count, kind, state, \
                       name, tag, digest, answer, body, oddity_count, oddities) \
@@ -245,7 +254,7 @@ impl Journal {
         Ok(entry)
     }
 
-    pub(crate) async fn add(&self, entry: Entry, body: Option<Vec<u8>>) -> anyhow::Result<Entry> {
+    pub(crate) async fn add(&self, entry: ExchangeEntry, body: Option<Vec<u8>>) -> anyhow::Result<ExchangeEntry> {
         let transaction = self.begin().await?;
         let entry = self.append(&transaction, |_| entry, body).await?;
         transaction.commit().await?;
@@ -253,8 +262,9 @@ impl Journal {
     }
 
     /// Store how `entry` went. Returns false, and changes nothing, for a batch that was delivered or skipped meanwhile.
-    pub(crate) async fn update(&self, entry: &Entry) -> anyhow::Result<bool> {
-        let (transaction, now_ms) = (self.begin().await?, self.clock.now_ms());
+    pub(crate) async fn update(&self, entry: &ExchangeEntry) -> anyhow::Result<bool> {
+        let transaction = self.begin().await?;
+        let now_ms = self.clock.now_ms();
         let update = "UPDATE exchange_entry SET updated_ms = $3, attempts = $4, count = $5, oddity_count = $6, \
                       state = $7, answer = $8, oddities = $9 WHERE partner = $1 AND number = $2 \
                       AND (kind = 'import' OR state IN ('waiting', 'working'))";
@@ -262,7 +272,7 @@ impl Journal {
         let texts = [entry.state.to_string(), one_line(&entry.answer), serde_json::to_string(&entry.oddities)?];
         let values = [&numbers[..], &texts.map(Value::from)].concat();
         let is_changed = transaction.execute_raw(self.sql(update, &values)).await?.rows_affected() > 0;
-        if is_changed && entry.state == State::Done {
+        if is_changed && entry.state == ExchangeState::Done {
             let column = if entry.kind == EntryKind::Import { "last_received_ms" } else { "last_sent_ms" };
             let text = format!("UPDATE exchange_partner SET {column} = $2 WHERE partner = $1");
             transaction.execute_raw(self.sql(&text, &[now_ms.into()])).await?;
@@ -277,7 +287,7 @@ impl Journal {
         let entry =
             self.newest("kind <> 'import' AND number = $2", &[number.into()]).await?.with_context(not_waiting)?;
         let answer = format!("skipped by {by}. {}", entry.answer);
-        ensure!(self.update(&Entry { state: State::Failed, answer, ..entry }).await?, not_waiting());
+        ensure!(self.update(&ExchangeEntry { state: ExchangeState::Failed, answer, ..entry }).await?, not_waiting());
         self.ask_for_run().await
     }
 
@@ -286,12 +296,18 @@ impl Journal {
     }
 
     /// Queue `period`, unless it is queued already.
-    pub(crate) async fn resend(&self, period: &Period, by: &str) -> anyhow::Result<()> {
-        let (walk, name) = (Walk::new(period)?, period.to_string());
+    pub(crate) async fn resend(&self, period: &ExportPeriod, by: &str) -> anyhow::Result<()> {
+        let walk = ExportScan::new(period)?;
+        let name = period.to_string();
         let queued = self.queue(EntryKind::Resend).await?;
         ensure!((queued.len() as u64) < WAITING_MAX, "{WAITING_MAX} periods are already waiting to be sent");
         if !queued.iter().any(|entry| entry.name == name) {
-            let entry = Entry { kind: EntryKind::Resend, name, answer: format!("ordered by {by}"), ..Entry::default() };
+            let entry = ExchangeEntry {
+                kind: EntryKind::Resend,
+                name,
+                answer: format!("ordered by {by}"),
+                ..ExchangeEntry::default()
+            };
             self.add(entry, Some(serde_json::to_vec(&walk)?)).await?;
         }
         Ok(())

@@ -1,6 +1,6 @@
 //! Exchange with third-party back-offices: goods, prices and cards come in, receipts and shifts go out.
 //!
-//! A [`format::Format`] turns bytes into records and documents into bytes. A [`partner::Partner`] does the rest: it cuts
+//! A [`format::ExchangeFormat`] turns bytes into records and documents into bytes. A [`partner::Partner`] does the rest: it cuts
 //! the ledger into batches, delivers them, takes files in, and keeps a journal of both.
 //!
 //! Invariants:
@@ -36,10 +36,10 @@ pub mod tree;
 mod values;
 pub mod xml;
 
-use program::recovery::Recovery;
+use program::recovery::FeatureRecovery;
 
 /// The journal notes each file that comes in, by whichever route. What went out after the backup goes out again.
-pub const RECOVERY: Recovery = Recovery {
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "exchange",
     comes_back: &[],
     jumps: &["partner-batches"],

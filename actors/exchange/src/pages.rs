@@ -12,22 +12,22 @@ use chrono::NaiveDate;
 use serde::Deserialize;
 use tokio::sync::watch;
 use web::address::escaped;
-use web::body::Form as Submitted;
-use web::forms::{self, Field, Filled, Form, Kind, button};
-use web::layout::Frame;
+use web::body::FormBody;
+use web::forms::{self, Field, FieldKind, Form, FormData, button};
+use web::http_error::{HttpError, HttpResult};
+use web::layout::PageFrame;
 use web::live::Fragment;
-use web::page::Ground;
-use web::refusal::Refusal;
+use web::page::AppState;
+use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::export::attachment;
 use web::rights::{OperateExchange, Right};
-use web::routes::{Guarded, get, post};
-use web::sheet::{Section, Sheet, Told, seen_at};
+use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::table::Table;
-use web::texts::{Texts, Words};
+use web::texts::{Localizer, Texts};
 
-use crate::batch::Period;
-use crate::journal::{Entry, EntryKind, State};
+use crate::batch::ExportPeriod;
+use crate::journal::{EntryKind, ExchangeEntry, ExchangeState};
 use crate::partner::{Exchange, Partner};
 use crate::{formats, serve};
 
@@ -41,14 +41,13 @@ const MENU: [MenuItem; 1] =
 /// Journal entries on one page.
 const ENTRIES_MAX: usize = 50;
 /// An open page polls the database, because another process may be doing the work.
-const REFRESH_EVERY: Duration = Duration::from_secs(2);
-const REFRESH_WITHIN: Duration = Duration::from_secs(10);
+const REFRESH_INTERVAL: Duration = Duration::from_secs(2);
+const REFRESH_TIMEOUT: Duration = Duration::from_secs(10);
 static TEXTS: LazyLock<Texts> = web::locales!("exchange.ftl");
 
-type Page = web::page::Page<OperateExchange, Exchange>;
-type Answer = Result<HttpResponse, Refusal>;
+type ExchangePage = web::page::Page<OperateExchange, Exchange>;
 
-impl Ground for Exchange {
+impl AppState for Exchange {
     fn texts() -> &'static Texts {
         &TEXTS
     }
@@ -59,7 +58,7 @@ pub fn pages(exchange: Exchange) -> Pages {
     Pages::new(&MENU, routes, exchange)
 }
 
-fn routes() -> Vec<Guarded> {
+fn routes() -> Vec<GuardedRoute> {
     let right = Some(Right::OperateExchange);
     let mut routes = vec![
         get(PATH, right, |route| route.to(overview)),
@@ -76,7 +75,7 @@ fn routes() -> Vec<Guarded> {
 /// The query of all these pages.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-struct Chosen {
+struct PartnerQuery {
     partner: String,
     number: i64,
     /// Only entries older than this one.
@@ -85,14 +84,14 @@ struct Chosen {
     done: String,
 }
 
-impl Chosen {
-    fn partner<'a>(&self, page: &'a Page) -> Result<&'a Partner, Refusal> {
-        page.partner(&self.partner).ok_or_else(|| Refusal::not_found(page.say("partner-unknown")))
+impl PartnerQuery {
+    fn partner<'a>(&self, page: &'a ExchangePage) -> Result<&'a Partner, HttpError> {
+        page.partner(&self.partner).ok_or_else(|| HttpError::not_found(page.tr("partner-unknown")))
     }
 
-    async fn entry(&self, page: &Page) -> Result<Entry, Refusal> {
-        let entry = self.partner(page)?.entry(self.number).await.map_err(Refusal::failed)?;
-        entry.ok_or_else(|| Refusal::not_found(page.say("entry-unknown")))
+    async fn entry(&self, page: &ExchangePage) -> Result<ExchangeEntry, HttpError> {
+        let entry = self.partner(page)?.entry(self.number).await.map_err(HttpError::internal)?;
+        entry.ok_or_else(|| HttpError::not_found(page.tr("entry-unknown")))
     }
 }
 
@@ -100,7 +99,7 @@ fn address(path: &str, partner: &Partner) -> String {
     format!("{path}?partner={}", escaped(&partner.name))
 }
 
-fn entry_address(path: &str, partner: &Partner, entry: &Entry) -> String {
+fn entry_address(path: &str, partner: &Partner, entry: &ExchangeEntry) -> String {
     format!("{}&number={}", address(path, partner), entry.number)
 }
 
@@ -110,24 +109,25 @@ fn section(table: Table, live: Option<&'static str>) -> Section {
     section
 }
 
-fn draw_live(page: &Page, title: &str, from: &str, sheet: &Sheet) -> Answer {
-    sheet.answer(&Frame { live: Some(from), ..page.site.frame(title, PATH, &page.visitor) })
+fn render_live(page: &ExchangePage, title: &str, from: &str, sheet: &PageLayout) -> HttpResult {
+    sheet.respond(&PageFrame { live: Some(from), ..page.site.frame(title, PATH, &page.principal) })
 }
 
-async fn overview(page: Page) -> Answer {
-    let partners = tables::partners(&page.words, page.partners()).await.map_err(Refusal::failed)?;
-    let sheet = Sheet { sections: vec![section(partners, Some("partners"))], ..Sheet::default() };
-    draw_live(&page, &page.say("exchange-title"), LIVE, &sheet)
+async fn overview(page: ExchangePage) -> HttpResult {
+    let partners = tables::partners(&page.l10n, page.partners()).await.map_err(HttpError::internal)?;
+    let sheet = PageLayout { sections: vec![section(partners, Some("partners"))], ..PageLayout::default() };
+    render_live(&page, &page.tr("exchange-title"), LIVE, &sheet)
 }
 
 /// The stream ends when the database fails, and the page then says that it is out of date.
-async fn live(page: Page, chosen: Query<Chosen>) -> Answer {
+async fn live(page: ExchangePage, chosen: Query<PartnerQuery>) -> HttpResult {
     let one = if chosen.partner.is_empty() { None } else { Some(chosen.partner(&page)?.clone()) };
-    let (words, all) = (page.words, page.partners().to_vec());
-    let (sender, receiver) = watch::channel(fragments(&words, &all, one.as_ref()).await.map_err(Refusal::failed)?);
+    let l10n = page.l10n;
+    let all = page.partners().to_vec();
+    let (sender, receiver) = watch::channel(fragments(&l10n, &all, one.as_ref()).await.map_err(HttpError::internal)?);
     actix_web::rt::spawn(async move {
-        while tokio::time::timeout(REFRESH_EVERY, sender.closed()).await.is_err()
-            && let Ok(Ok(fresh)) = tokio::time::timeout(REFRESH_WITHIN, fragments(&words, &all, one.as_ref())).await
+        while tokio::time::timeout(REFRESH_INTERVAL, sender.closed()).await.is_err()
+            && let Ok(Ok(fresh)) = tokio::time::timeout(REFRESH_TIMEOUT, fragments(&l10n, &all, one.as_ref())).await
         {
             sender.send_replace(fresh);
         }
@@ -135,122 +135,129 @@ async fn live(page: Page, chosen: Query<Chosen>) -> Answer {
     page.stream(receiver, |_, fragments| fragments.clone())
 }
 
-async fn fragments(words: &Words, all: &[Partner], one: Option<&Partner>) -> anyhow::Result<Vec<Fragment>> {
-    let partners = tables::partners(words, one.map_or(all, std::slice::from_ref)).await?;
+async fn fragments(l10n: &Localizer, all: &[Partner], one: Option<&Partner>) -> anyhow::Result<Vec<Fragment>> {
+    let partners = tables::partners(l10n, one.map_or(all, std::slice::from_ref)).await?;
     let mut fragments = vec![Fragment { name: "partners", html: partners.to_string() }];
     if let Some(partner) = one {
         let entries = partner.journal(None, ENTRIES_MAX as u64).await?;
-        fragments.push(Fragment { name: "journal", html: tables::journal(words, partner, &entries).to_string() });
+        fragments.push(Fragment { name: "journal", html: tables::journal(l10n, partner, &entries).to_string() });
     }
     Ok(fragments)
 }
 
-async fn journal(page: Page, chosen: Query<Chosen>) -> Answer {
-    draw_journal(&page, &chosen, Told::done(page.words.find(&format!("exchange-done-{}", chosen.done)))).await
+async fn journal(page: ExchangePage, chosen: Query<PartnerQuery>) -> HttpResult {
+    render_journal(&page, &chosen, Flash::done(page.l10n.find(&format!("exchange-done-{}", chosen.done)))).await
 }
 
-async fn draw_journal(page: &Page, chosen: &Chosen, told: Told) -> Answer {
-    let (words, partner) = (&page.words, chosen.partner(page)?);
+async fn render_journal(page: &ExchangePage, chosen: &PartnerQuery, flash: Flash) -> HttpResult {
+    let l10n = &page.l10n;
+    let partner = chosen.partner(page)?;
     let here = address(JOURNAL, partner);
-    let table = tables::partners(words, std::slice::from_ref(partner)).await.map_err(Refusal::failed)?;
+    let table = tables::partners(l10n, std::slice::from_ref(partner)).await.map_err(HttpError::internal)?;
     let mut state = section(table, Some("partners"));
-    state.title = words.say("exchange-state");
-    state.facts = tables::settings(words, partner);
-    let mut actions = Section::new(words.say("exchange-actions"));
+    state.title = l10n.tr("exchange-state");
+    state.facts = tables::settings(l10n, partner);
+    let mut actions = Section::new(l10n.tr("exchange-actions"));
     actions.forms = vec![
-        Form::post("", &here, vec![button("run", words.say("exchange-run"))]),
-        Form::post(words.say("resend-title"), &here, vec![button("resend", words.say("resend-button"))])
-            .note(words.say("resend-note"))
+        Form::post("", &here, vec![button("run", l10n.tr("exchange-run"))]),
+        Form::post(l10n.tr("resend-title"), &here, vec![button("resend", l10n.tr("resend-button"))])
+            .note(l10n.tr("resend-note"))
             .fields(period_fields(page)),
     ];
 
-    let entries = partner.journal(chosen.before, ENTRIES_MAX as u64).await.map_err(Refusal::failed)?;
-    let mut list = section(tables::journal(words, partner, &entries), chosen.before.is_none().then_some("journal"));
-    list.links.extend(chosen.before.map(|_| (words.say("journal-newest"), here.clone())));
+    let entries = partner.journal(chosen.before, ENTRIES_MAX as u64).await.map_err(HttpError::internal)?;
+    let mut list = section(tables::journal(l10n, partner, &entries), chosen.before.is_none().then_some("journal"));
+    list.links.extend(chosen.before.map(|_| (l10n.tr("journal-newest"), here.clone())));
     if let Some(last) = entries.get(ENTRIES_MAX - 1) {
-        list.links.push((words.say("journal-older"), format!("{here}&before={}", last.number)));
+        list.links.push((l10n.tr("journal-older"), format!("{here}&before={}", last.number)));
     }
-    let title = words.with("partner-title", [("partner", partner.name.as_str().into())]);
-    draw_live(
+    let title = l10n.tr_with("partner-title", [("partner", partner.name.as_str().into())]);
+    render_live(
         page,
         &title,
         &address(LIVE, partner),
-        &Sheet { told, sections: vec![state, actions, list], ..Sheet::default() },
+        &PageLayout { flash, sections: vec![state, actions, list], ..PageLayout::default() },
     )
 }
 
-fn period_fields(page: &Page) -> Vec<Field> {
+fn period_fields(page: &ExchangePage) -> Vec<Field> {
     let today = page.clock.now().date_naive().to_string();
     vec![
-        Field::new("from", page.say("resend-from"), Kind::Day).with(&today),
-        Field::new("to", page.say("resend-to"), Kind::Day).with(&today),
-        Field::new("store", page.say("resend-store"), Kind::Text).optional(),
+        Field::new("from", page.tr("resend-from"), FieldKind::Day).with(&today),
+        Field::new("to", page.tr("resend-to"), FieldKind::Day).with(&today),
+        Field::new("store", page.tr("resend-store"), FieldKind::Text).optional(),
     ]
 }
 
-fn period(page: &Page, filled: &Filled) -> Result<Period, Refusal> {
+fn period(page: &ExchangePage, form_data: &FormData) -> Result<ExportPeriod, HttpError> {
     #[derive(Deserialize)]
     struct Typed {
         from: NaiveDate,
         to: NaiveDate,
         store: Option<String>,
     }
-    let typed = forms::read(&page.words, &period_fields(page), filled).map_err(Refusal::bad_request)?;
-    let Typed { from, to, store } = serde_json::from_value(typed.into()).map_err(Refusal::failed)?;
+    let typed = forms::read(&page.l10n, &period_fields(page), form_data).map_err(HttpError::bad_request)?;
+    let Typed { from, to, store } = serde_json::from_value(typed.into()).map_err(HttpError::internal)?;
     if to < from {
-        return Err(Refusal::bad_request(page.say("resend-backwards")));
+        return Err(HttpError::bad_request(page.tr("resend-backwards")));
     }
-    Ok(Period { stores: store.into_iter().collect(), ..Period::days(from, to) })
+    Ok(ExportPeriod { stores: store.into_iter().collect(), ..ExportPeriod::days(from, to) })
 }
 
-async fn act(page: Page, chosen: Query<Chosen>, Submitted(filled): Submitted<Filled>) -> Answer {
-    let (partner, action) = (chosen.partner(&page)?, forms::text(&filled, forms::ACTION));
+async fn act(page: ExchangePage, chosen: Query<PartnerQuery>, FormBody(form_data): FormBody<FormData>) -> HttpResult {
+    let partner = chosen.partner(&page)?;
+    let action = forms::text(&form_data, forms::ACTION);
     let done = async {
         let done = match action {
             "run" => partner.run_now().await,
-            "resend" => partner.resend(&period(&page, &filled)?, &page.visitor.name).await,
-            "skip" => partner.skip(chosen.number, &page.visitor.name).await,
-            _ => return Err(Refusal::no_such_page()),
+            "resend" => partner.resend(&period(&page, &form_data)?, &page.principal.name).await,
+            "skip" => partner.skip(chosen.number, &page.principal.name).await,
+            _ => return Err(HttpError::no_such_page()),
         };
-        let refused = |error| page.words.with("exchange-refused", [("reason", format!("{error:#}").into())]);
-        done.map_err(|error| Refusal::against_rules(refused(error)))
+        let refused = |error| page.l10n.tr_with("exchange-refused", [("reason", format!("{error:#}").into())]);
+        done.map_err(|error| HttpError::against_rules(refused(error)))
     };
     match done.await {
-        Ok(()) => Ok(seen_at(&format!("{}&done={action}", address(JOURNAL, partner)))),
-        Err(refusal) => draw_journal(&page, &chosen, Told::refused(refusal, filled.clone())).await,
+        Ok(()) => Ok(redirect(&format!("{}&done={action}", address(JOURNAL, partner)))),
+        Err(refusal) => render_journal(&page, &chosen, Flash::refused(refusal, form_data.clone())).await,
     }
 }
 
-async fn entry(page: Page, chosen: Query<Chosen>) -> Answer {
-    let (words, partner, entry) = (&page.words, chosen.partner(&page)?, chosen.entry(&page).await?);
-    let mut about = Section::new(words.say(&format!("entry-kind-{}", entry.kind)));
-    about.facts = tables::entry(words, partner, &entry);
-    if partner.batch(entry.number).await.map_err(Refusal::failed)?.is_some() {
-        about.links.push((words.say("entry-download"), entry_address(FILE, partner, &entry)));
+async fn entry(page: ExchangePage, chosen: Query<PartnerQuery>) -> HttpResult {
+    let l10n = &page.l10n;
+    let partner = chosen.partner(&page)?;
+    let entry = chosen.entry(&page).await?;
+    let mut about = Section::new(l10n.tr(&format!("entry-kind-{}", entry.kind)));
+    about.facts = tables::entry(l10n, partner, &entry);
+    if partner.batch(entry.number).await.map_err(HttpError::internal)?.is_some() {
+        about.links.push((l10n.tr("entry-download"), entry_address(FILE, partner, &entry)));
     }
-    about.links.push((words.say("journal-title"), address(JOURNAL, partner)));
-    if matches!((entry.kind, entry.state), (EntryKind::Export | EntryKind::Resend, State::Waiting | State::Working)) {
-        let skip = button("skip", words.say("entry-skip")).asks(words.say("entry-skip-question"));
+    about.links.push((l10n.tr("journal-title"), address(JOURNAL, partner)));
+    if matches!(
+        (entry.kind, entry.state),
+        (EntryKind::Export | EntryKind::Resend, ExchangeState::Waiting | ExchangeState::Working)
+    ) {
+        let skip = button("skip", l10n.tr("entry-skip")).asks(l10n.tr("entry-skip-question"));
         about.forms.push(Form::post("", entry_address(JOURNAL, partner, &entry), vec![skip]));
     }
     let mut sections = vec![about];
     if matches!(entry.kind, EntryKind::Import) {
-        let mut oddities = section(tables::oddities(words, &entry), None);
+        let mut oddities = section(tables::oddities(l10n, &entry), None);
         if usize::try_from(entry.oddity_count).is_ok_and(|count| count > entry.oddities.len()) {
             let counts = [("shown", entry.oddities.len().into()), ("count", entry.oddity_count.into())];
-            oddities.note = words.with("oddities-cut", counts);
+            oddities.note = l10n.tr_with("oddities-cut", counts);
         }
         sections.push(oddities);
     }
     let title = [("partner", partner.name.as_str().into()), ("number", entry.number.to_string().into())];
-    page.draw_sheet(&words.with("entry-title", title), PATH, &Sheet { sections, ..Sheet::default() })
+    page.render_sheet(&l10n.tr_with("entry-title", title), PATH, &PageLayout { sections, ..PageLayout::default() })
 }
 
-async fn file(page: Page, chosen: Query<Chosen>) -> Answer {
+async fn file(page: ExchangePage, chosen: Query<PartnerQuery>) -> HttpResult {
     let partner = chosen.partner(&page)?;
-    let batch = partner.batch(chosen.number).await.map_err(Refusal::failed)?;
-    let batch = batch.ok_or_else(|| Refusal::not_found(page.say("entry-no-file")))?;
-    let file = partner.render(&batch).await.map_err(Refusal::failed)?;
+    let batch = partner.batch(chosen.number).await.map_err(HttpError::internal)?;
+    let batch = batch.ok_or_else(|| HttpError::not_found(page.tr("entry-no-file")))?;
+    let file = partner.render(&batch).await.map_err(HttpError::internal)?;
     Ok(HttpResponse::Ok()
         .content_type(partner.format.content_type())
         .insert_header(attachment(&partner.format.file_name(&batch)))

@@ -8,18 +8,18 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::Context;
-use messages::v1::exchange::Intake;
+use messages::v1::exchange::FileIntake;
 use migrations::database::Database;
 use runtime::clock::Clock;
 use tokio::sync::{Mutex, Semaphore};
 use web::throttle::Throttle;
 
-use crate::batch::{Batch, Period};
-use crate::format::Format;
+use crate::batch::{ExportBatch, ExportPeriod};
+use crate::format::ExchangeFormat;
 use crate::formats;
 use crate::inbox::Inbox;
-use crate::journal::{Entry, Journal, Status};
-use crate::settings::{PartnerSettings, Settings};
+use crate::journal::{ExchangeEntry, ExchangeJournal, PartnerStatus};
+use crate::settings::{ExchangeSettings, PartnerSettings};
 
 /// Imports of one partner that may wait for their turn in the background.
 const SUBMITTED_MAX: usize = 64;
@@ -34,22 +34,22 @@ pub struct Exchange {
 impl Exchange {
     /// Creates the partners' spools in the node's data `folder`. Nothing runs until [`crate::tree`] starts the actors.
     pub fn new(
-        settings: &Settings,
+        settings: &ExchangeSettings,
         database: &Database,
         folder: &Path,
         clock: &Clock,
-        intake: &Arc<dyn Intake>,
+        intake: &Arc<dyn FileIntake>,
     ) -> anyhow::Result<Exchange> {
         let partners = settings.0.iter().map(|(name, settings)| {
             let spool = folder.join("exchange-spool").join(name);
             std::fs::create_dir_all(&spool).with_context(|| format!("cannot create {}", spool.display()))?;
-            anyhow::Ok(Partner(Arc::new(Shared {
+            anyhow::Ok(Partner(Arc::new(PartnerInner {
                 name: name.clone(),
                 settings: settings.clone(),
                 format: formats::make(&settings.format, settings.options.clone())?,
                 clock: clock.clone(),
                 spool,
-                journal: Journal { partner: name.clone(), database: database.clone(), clock: clock.clone() },
+                journal: ExchangeJournal { partner: name.clone(), database: database.clone(), clock: clock.clone() },
                 intake: intake.clone(),
                 sending: Mutex::default(),
                 importing: Mutex::default(),
@@ -73,17 +73,17 @@ impl Exchange {
 
 /// A handle that is cheap to clone.
 #[derive(Clone)]
-pub struct Partner(Arc<Shared>);
+pub struct Partner(Arc<PartnerInner>);
 
-pub struct Shared {
+pub struct PartnerInner {
     pub name: String,
     pub settings: PartnerSettings,
-    pub format: Arc<dyn Format>,
+    pub format: Arc<dyn ExchangeFormat>,
     pub clock: Clock,
     /// A scratch folder. What lies there unchanged for a day is deleted.
     pub spool: PathBuf,
-    pub(crate) journal: Journal,
-    pub(crate) intake: Arc<dyn Intake>,
+    pub(crate) journal: ExchangeJournal,
+    pub(crate) intake: Arc<dyn FileIntake>,
     pub(crate) sending: Mutex<()>,
     pub(crate) importing: Mutex<()>,
     pub(crate) inbox: Mutex<Inbox>,
@@ -92,16 +92,16 @@ pub struct Shared {
 }
 
 impl Deref for Partner {
-    type Target = Shared;
+    type Target = PartnerInner;
 
-    fn deref(&self) -> &Shared {
+    fn deref(&self) -> &PartnerInner {
         &self.0
     }
 }
 
 impl Partner {
     /// The partner's format, if it is an `F`.
-    pub fn options<F: Format>(&self) -> Option<&F> {
+    pub fn options<F: ExchangeFormat>(&self) -> Option<&F> {
         (&*self.format as &dyn Any).downcast_ref()
     }
 
@@ -111,8 +111,9 @@ impl Partner {
     }
 
     /// `batch` in the partner's format, ready to be read.
-    pub async fn render(&self, batch: &Batch) -> anyhow::Result<File> {
-        let (partner, batch) = (self.clone(), batch.clone());
+    pub async fn render(&self, batch: &ExportBatch) -> anyhow::Result<File> {
+        let partner = self.clone();
+        let batch = batch.clone();
         blocking(move || {
             let mut file = partner.temp_file()?;
             write(&*partner.format, &batch, &file)?;
@@ -123,26 +124,28 @@ impl Partner {
     }
 
     /// Like [`Partner::render`], for queued batches: they fit in memory.
-    pub async fn bytes(&self, batch: &Batch) -> anyhow::Result<Vec<u8>> {
-        let (format, batch, mut bytes) = (self.format.clone(), batch.clone(), Vec::new());
+    pub async fn bytes(&self, batch: &ExportBatch) -> anyhow::Result<Vec<u8>> {
+        let format = self.format.clone();
+        let batch = batch.clone();
+        let mut bytes = Vec::new();
         blocking(move || format.write(&batch, &mut bytes).map(|()| bytes)).await
     }
 
-    pub async fn status(&self) -> anyhow::Result<Status> {
+    pub async fn status(&self) -> anyhow::Result<PartnerStatus> {
         self.journal.status().await
     }
 
     /// Entries with numbers below `before`, newest first.
-    pub async fn journal(&self, before: Option<i64>, limit: u64) -> anyhow::Result<Vec<Entry>> {
+    pub async fn journal(&self, before: Option<i64>, limit: u64) -> anyhow::Result<Vec<ExchangeEntry>> {
         self.journal.page(before, limit).await
     }
 
-    pub async fn entry(&self, number: i64) -> anyhow::Result<Option<Entry>> {
+    pub async fn entry(&self, number: i64) -> anyhow::Result<Option<ExchangeEntry>> {
         self.journal.newest("number = $2", &[number.into()]).await
     }
 
     /// Queue `period` again, in new batches. `by` names the person for the journal.
-    pub async fn resend(&self, period: &Period, by: &str) -> anyhow::Result<()> {
+    pub async fn resend(&self, period: &ExportPeriod, by: &str) -> anyhow::Result<()> {
         self.journal.resend(period, by).await
     }
 
@@ -161,9 +164,10 @@ impl Partner {
     pub(crate) async fn on_disk<T: Send + 'static>(
         &self,
         path: &Path,
-        work: impl FnOnce(&dyn Format, &Path) -> anyhow::Result<T> + Send + 'static,
+        work: impl FnOnce(&dyn ExchangeFormat, &Path) -> anyhow::Result<T> + Send + 'static,
     ) -> anyhow::Result<T> {
-        let (format, owned) = (self.format.clone(), path.to_owned());
+        let format = self.format.clone();
+        let owned = path.to_owned();
         let done = self.in_time(async {
             let permit = self.folders.clone().acquire_owned().await?;
             blocking(move || {
@@ -187,7 +191,7 @@ pub(crate) async fn blocking<T: Send + 'static>(
     tokio::task::spawn_blocking(work).await?
 }
 
-pub(crate) fn write(format: &dyn Format, batch: &Batch, out: impl Write) -> anyhow::Result<()> {
+pub(crate) fn write(format: &dyn ExchangeFormat, batch: &ExportBatch, out: impl Write) -> anyhow::Result<()> {
     let mut out = BufWriter::with_capacity(1 << 16, out);
     format.write(batch, &mut out)?;
     Ok(out.flush()?)

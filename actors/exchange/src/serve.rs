@@ -16,7 +16,7 @@ use tokio::io::AsyncWriteExt;
 use tokio::time::{Instant, timeout_at};
 use tokio_util::codec::{BytesCodec, FramedRead};
 
-use crate::http::TRANSFER_WITHIN;
+use crate::http::TRANSFER_TIMEOUT;
 use crate::partner::{Exchange, Partner};
 
 /// The name of the cookie that carries a [`session`].
@@ -30,7 +30,8 @@ pub fn caller(request: &HttpRequest, format: &str) -> Result<Partner, Error> {
         let challenge = (WWW_AUTHENTICATE, "Basic realm=\"exchange\", charset=\"UTF-8\"");
         refusal(HttpResponse::Unauthorized().insert_header(challenge), "wrong or missing user name and password")
     };
-    let (credentials, cookie) = (basic(request), request.cookie(COOKIE));
+    let credentials = basic(request);
+    let cookie = request.cookie(COOKIE);
     if let Some(partner) = by_address(request, format).filter(|_| credentials.is_none()) {
         return Ok(partner.clone());
     }
@@ -100,8 +101,10 @@ fn refusal(response: &mut HttpResponseBuilder, text: &'static str) -> Error {
 /// Append a request's body to `file`, and return how many bytes it had. 413 if the file outgrows the partner's limit,
 /// 408 if the body stalls; after any error the file is as before.
 pub async fn receive(partner: &Partner, mut payload: Payload, file: &mut File) -> Result<u64, Error> {
-    let (settings, deadline) = (&partner.settings, Instant::now() + TRANSFER_WITHIN);
-    let (before, mut out) = (file.seek(SeekFrom::End(0))?, tokio::fs::File::from_std(file.try_clone()?));
+    let settings = &partner.settings;
+    let deadline = Instant::now() + TRANSFER_TIMEOUT;
+    let before = file.seek(SeekFrom::End(0))?;
+    let mut out = tokio::fs::File::from_std(file.try_clone()?);
     let copy = async {
         let mut bytes = 0;
         loop {

@@ -13,7 +13,7 @@ use domain::ids::StoreId;
 use domain::vat::VatRate;
 use serde::Deserialize;
 
-use crate::format::Options;
+use crate::format::FormatOptions;
 use crate::formats;
 
 const NAME_BYTES_MAX: usize = 40;
@@ -22,26 +22,27 @@ const INTERVAL_S_MAX: u64 = 7 * 86_400;
 /// The partners by name.
 #[derive(Clone, Default, Deserialize)]
 #[serde(try_from = "BTreeMap<String, PartnerSettings>")]
-pub struct Settings(pub BTreeMap<String, PartnerSettings>);
+pub struct ExchangeSettings(pub BTreeMap<String, PartnerSettings>);
 
-impl Settings {
+impl ExchangeSettings {
     /// The partners in a node's settings file; none without a file.
-    pub fn read(file: Option<&Path>, env_prefix: &str) -> anyhow::Result<Settings> {
+    pub fn read(file: Option<&Path>, env_prefix: &str) -> anyhow::Result<ExchangeSettings> {
         #[derive(Deserialize)]
         struct Node {
             #[serde(default)]
-            exchange: Settings,
+            exchange: ExchangeSettings,
         }
-        let Some(file) = file else { return Ok(Settings::default()) };
+        let Some(file) = file else { return Ok(ExchangeSettings::default()) };
         Ok(program::settings::read::<Node>(file, env_prefix, &[])?.0.exchange)
     }
 }
 
-impl TryFrom<BTreeMap<String, PartnerSettings>> for Settings {
+impl TryFrom<BTreeMap<String, PartnerSettings>> for ExchangeSettings {
     type Error = String;
 
-    fn try_from(partners: BTreeMap<String, PartnerSettings>) -> Result<Settings, String> {
-        let (mut users, mut callers) = (BTreeMap::new(), BTreeMap::new());
+    fn try_from(partners: BTreeMap<String, PartnerSettings>) -> Result<ExchangeSettings, String> {
+        let mut users = BTreeMap::new();
+        let mut callers = BTreeMap::new();
         for (name, partner) in &partners {
             partner.check(name).map_err(|error| format!("partner \"{name}\": {error:#}"))?;
             if let Some(other) = partner.user.as_ref().and_then(|user| users.insert((&partner.format, user), name)) {
@@ -53,7 +54,7 @@ impl TryFrom<BTreeMap<String, PartnerSettings>> for Settings {
                 }
             }
         }
-        Ok(Settings(partners))
+        Ok(ExchangeSettings(partners))
     }
 }
 
@@ -62,9 +63,9 @@ impl TryFrom<BTreeMap<String, PartnerSettings>> for Settings {
 #[serde(default, deny_unknown_fields, expecting = "a table [exchange.NAME]")]
 pub struct PartnerSettings {
     pub format: String,
-    pub options: Options,
-    pub from: Option<Address>,
-    pub to: Option<Address>,
+    pub options: FormatOptions,
+    pub from: Option<PartnerAddress>,
+    pub to: Option<PartnerAddress>,
     /// Between exports; 0: only on request.
     pub every_s: u64,
     /// Local times of the daily exports, instead of `every_s`.
@@ -100,7 +101,7 @@ impl Default for PartnerSettings {
     fn default() -> PartnerSettings {
         PartnerSettings {
             format: String::new(),
-            options: Options::new(),
+            options: FormatOptions::new(),
             from: None,
             to: None,
             every_s: 60,
@@ -145,7 +146,11 @@ impl PartnerSettings {
     }
 
     pub(crate) fn poll(&self) -> Duration {
-        Duration::from_secs(self.poll_s.unwrap_or(if matches!(self.from, Some(Address::Url(_))) { 60 } else { 1 }))
+        Duration::from_secs(self.poll_s.unwrap_or(if matches!(self.from, Some(PartnerAddress::Url(_))) {
+            60
+        } else {
+            1
+        }))
     }
 
     pub(crate) fn has_store(&self, store: &str) -> bool {
@@ -169,7 +174,7 @@ impl PartnerSettings {
         let schemes = formats::make(&self.format, self.options.clone())?.schemes();
         for address in self.from.iter().chain(&self.to) {
             match address {
-                Address::Folder(folder) => {
+                PartnerAddress::Folder(folder) => {
                     ensure!(folder != Path::new(""), "`from` and `to` cannot be empty");
                     // These would be created as local folders, where no partner looks.
                     let first = folder.iter().next().unwrap_or_default().to_string_lossy();
@@ -179,7 +184,7 @@ impl PartnerSettings {
                         schemes.join(" or ")
                     );
                 }
-                Address::Url(url) => {
+                PartnerAddress::Url(url) => {
                     let is_known = schemes.iter().any(|scheme| url.starts_with(scheme));
                     ensure!(is_known, "the address {address} must begin with {}", schemes.join(" or "));
                     if url.starts_with("http") {
@@ -213,26 +218,26 @@ impl PartnerSettings {
 /// Where files come from or go. Displayed without credentials and query.
 #[derive(Clone, PartialEq, Eq, Deserialize)]
 #[serde(from = "String")]
-pub enum Address {
+pub enum PartnerAddress {
     Folder(PathBuf),
     Url(String),
 }
 
-impl From<String> for Address {
-    fn from(text: String) -> Address {
+impl From<String> for PartnerAddress {
+    fn from(text: String) -> PartnerAddress {
         if text.contains("://") || text.starts_with("sqlite:") {
-            Address::Url(text)
+            PartnerAddress::Url(text)
         } else {
-            Address::Folder(text.into())
+            PartnerAddress::Folder(text.into())
         }
     }
 }
 
-impl fmt::Display for Address {
+impl fmt::Display for PartnerAddress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Address::Folder(folder) => folder.display().fmt(f),
-            Address::Url(url) => {
+            PartnerAddress::Folder(folder) => folder.display().fmt(f),
+            PartnerAddress::Url(url) => {
                 let (url, query) = url.split_once('?').unwrap_or((url, ""));
                 // The question mark may be part of a password.
                 if query.contains('@') {

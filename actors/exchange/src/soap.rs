@@ -6,7 +6,7 @@ use actix_web::HttpResponse;
 use anyhow::{Context, ensure};
 use data_encoding::BASE64;
 
-use crate::xml::{Element, Reader, Writer};
+use crate::xml::{Element, XmlReader, XmlWriter};
 
 pub mod wsdl;
 
@@ -17,7 +17,7 @@ const PIECE_BYTES: u64 = 48 << 10;
 
 /// Reads the call, answer or fault in an envelope. The field `file_field` is decoded into `file` and left empty.
 pub fn read(input: impl Read, file_field: &str, file: &mut dyn Write) -> anyhow::Result<Element> {
-    let mut reader = Reader::new(input)?;
+    let mut reader = XmlReader::new(input)?;
     let mut message: Option<Element> = None;
     while let Some(start) = reader.next_start()? {
         match (reader.path().len(), &mut message) {
@@ -39,7 +39,7 @@ pub fn read(input: impl Read, file_field: &str, file: &mut dyn Write) -> anyhow:
     message.context("the SOAP body is empty")
 }
 
-fn decode(reader: &mut Reader, file: &mut dyn Write) -> anyhow::Result<()> {
+fn decode(reader: &mut XmlReader, file: &mut dyn Write) -> anyhow::Result<()> {
     let mut pending = Vec::new();
     reader.stream_text(|piece| {
         pending.extend(piece.iter().filter(|byte| !byte.is_ascii_whitespace()));
@@ -51,14 +51,14 @@ fn decode(reader: &mut Reader, file: &mut dyn Write) -> anyhow::Result<()> {
 }
 
 /// Starts a call or an answer; its fields follow.
-pub fn message(namespace: &str, name: &str) -> Writer {
+pub fn message(namespace: &str, name: &str) -> XmlWriter {
     let mut xml = envelope();
     xml.open(format!("m:{name}")).attribute("xmlns:m", namespace);
     xml
 }
 
 /// Adds `file` as a base64 field, and drains `xml` to `out` on the way.
-pub fn attach(xml: &mut Writer, field: &'static str, mut file: impl Read, out: &mut dyn Write) -> io::Result<()> {
+pub fn attach(xml: &mut XmlWriter, field: &'static str, mut file: impl Read, out: &mut dyn Write) -> io::Result<()> {
     xml.open(field).text("").drain_to(out)?;
     let mut piece = Vec::new();
     while file.by_ref().take(PIECE_BYTES).read_to_end(&mut piece)? > 0 {
@@ -69,29 +69,29 @@ pub fn attach(xml: &mut Writer, field: &'static str, mut file: impl Read, out: &
     Ok(())
 }
 
-pub fn answer(xml: &mut Writer) -> HttpResponse {
+pub fn response(xml: &mut XmlWriter) -> HttpResponse {
     HttpResponse::Ok().content_type(CONTENT_TYPE).body(xml.finish())
 }
 
 /// Why a call failed.
 #[derive(Debug)]
-pub enum Fault {
+pub enum SoapFault {
     /// Repeating the call will not help.
     Client(anyhow::Error),
     Server(anyhow::Error),
 }
 
-impl<E: Into<anyhow::Error>> From<E> for Fault {
-    fn from(error: E) -> Fault {
-        Fault::Server(error.into())
+impl<E: Into<anyhow::Error>> From<E> for SoapFault {
+    fn from(error: E) -> SoapFault {
+        SoapFault::Server(error.into())
     }
 }
 
-impl Fault {
+impl SoapFault {
     pub fn into_response(self) -> HttpResponse {
         let (code, error) = match self {
-            Fault::Client(error) => ("soap:Client", error),
-            Fault::Server(error) => ("soap:Server", error),
+            SoapFault::Client(error) => ("soap:Client", error),
+            SoapFault::Server(error) => ("soap:Server", error),
         };
         let mut xml = envelope();
         xml.open("soap:Fault").leaf("faultcode", code).leaf("faultstring", format!("{error:#}"));
@@ -100,8 +100,8 @@ impl Fault {
     }
 }
 
-fn envelope() -> Writer {
-    let mut xml = Writer::new();
+fn envelope() -> XmlWriter {
+    let mut xml = XmlWriter::new();
     xml.open("soap:Envelope").attribute("xmlns:soap", "http://schemas.xmlsoap.org/soap/envelope/").open("soap:Body");
     xml
 }

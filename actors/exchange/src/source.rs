@@ -8,20 +8,20 @@ use std::path::Path;
 
 use anyhow::Context;
 use chrono::NaiveDate;
-use domain::numbers::Numbers;
+use domain::numbers::NumberSet;
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
 use migrations::sql;
 use sea_orm::{ConnectionTrait, DatabaseConnection, FromQueryResult};
 use serde::{Deserialize, Serialize};
 
-use crate::batch::{Batch, Builder, Item, Period};
-use crate::cursor::{Cursor, Key};
-use crate::format::Format;
+use crate::batch::{BatchBuilder, BatchItem, ExportBatch, ExportPeriod};
+use crate::cursor::{DocumentKey, ExportCursor};
+use crate::format::ExchangeFormat;
 use crate::settings::PartnerSettings;
 
 /// A till as the ledger had it at one moment. Reading stops there, so that a Z report never overtakes its receipts.
 #[derive(Clone, Serialize, Deserialize, FromQueryResult)]
-pub(crate) struct Till {
+pub(crate) struct TillSnapshot {
     pub(crate) store: String,
     pub(crate) till: i64,
     /// Changes whenever a document of the till is applied.
@@ -39,7 +39,7 @@ pub(crate) async fn tills(
     reader: &DatabaseConnection,
     settings: &PartnerSettings,
     partner: Option<&str>,
-) -> anyhow::Result<VecDeque<Till>> {
+) -> anyhow::Result<VecDeque<TillSnapshot>> {
     const ALL: &str = "SELECT t.* FROM (SELECT s.store, s.till, s.last_sequence, s.shift, s.shift_open, \
         COALESCE(p.parked, 0) AS parked, COALESCE(h.sequence, s.last_sequence) - COALESCE(p.parked, 0) AS version \
         FROM till_state s LEFT JOIN origin_head h ON h.store = s.store AND h.till = s.till \
@@ -52,7 +52,7 @@ pub(crate) async fn tills(
         // The database of an earlier version has no cursors.
         None => sql(reader, ALL, []),
     };
-    let mut tills = Till::find_by_statement(query).all(reader).await?;
+    let mut tills = TillSnapshot::find_by_statement(query).all(reader).await?;
     tills.retain(|till| {
         settings.has_store(&till.store) && (settings.foreign || till.till < FIRST_FOREIGN_TILL.0.into())
     });
@@ -61,7 +61,7 @@ pub(crate) async fn tills(
     Ok(tills.into())
 }
 
-impl Till {
+impl TillSnapshot {
     fn key(&self) -> (&str, i64) {
         (&self.store, self.till)
     }
@@ -72,7 +72,7 @@ impl Till {
         &self,
         reader: &DatabaseConnection,
         days: &RangeInclusive<NaiveDate>,
-    ) -> anyhow::Result<(Till, Cursor)> {
+    ) -> anyhow::Result<(TillSnapshot, ExportCursor)> {
         const OF_TILL: &str = "WHERE store = $1 AND till = $2";
         let values = [self.store.as_str().into(), self.till.into(), (*days.start()).into(), (*days.end()).into()];
         let range = async |text: String| {
@@ -87,31 +87,33 @@ impl Till {
             max = i64::MAX
         ))
         .await?;
-        let (before, after) = (before.unwrap_or(0), after.unwrap_or(i64::MAX));
+        let before = before.unwrap_or(0);
+        let after = after.unwrap_or(i64::MAX);
         // The "+ 0" keeps planners from walking the till's whole history in the order of its numbers.
         let (first, last) = range(format!(
             "SELECT MIN(sequence + 0), MAX(sequence + 0) FROM receipt {OF_TILL} \
              AND shift BETWEEN {before} AND {after} AND business_day BETWEEN $3 AND $4"
         ))
         .await?;
-        let cursor = Cursor {
-            receipts: Numbers::below(first.unwrap_or(self.last_sequence)),
-            openings: Numbers::below(before),
-            closings: Numbers::below(before),
+        let cursor = ExportCursor {
+            receipts: NumberSet::below(first.unwrap_or(self.last_sequence)),
+            openings: NumberSet::below(before),
+            closings: NumberSet::below(before),
             cash_from_shift: before,
-            ..Cursor::default()
+            ..ExportCursor::default()
         };
-        let (last_sequence, shift) = (self.last_sequence.min(last.unwrap_or(0)), self.shift.min(after));
-        Ok((Till { last_sequence, shift, ..self.clone() }, cursor))
+        let last_sequence = self.last_sequence.min(last.unwrap_or(0));
+        let shift = self.shift.min(after);
+        Ok((TillSnapshot { last_sequence, shift, ..self.clone() }, cursor))
     }
 
     /// Append the next documents of `days` that `cursor` lacks, and advance it. Returns whether those were the last.
     pub(crate) async fn read_page(
         &self,
         reader: &DatabaseConnection,
-        cursor: &mut Cursor,
+        cursor: &mut ExportCursor,
         days: &RangeInclusive<NaiveDate>,
-        items: &mut Vec<Item>,
+        items: &mut Vec<BatchItem>,
     ) -> anyhow::Result<bool> {
         let queues = rows::load(reader, self, cursor).await;
         let mut queues = queues.with_context(|| format!("cannot read till {} of store {}", self.till, self.store))?;
@@ -124,8 +126,8 @@ impl Till {
             cursor.take(row.shift, row.key);
             last_shift = row.shift;
             let Some(document) = row.document.filter(|_| days.contains(&row.day)) else { continue };
-            let cash_number = if matches!(row.key, Key::Cash(_)) { cursor.cash_count(row.shift) } else { 0 };
-            items.push(Item { sale: rows::sale(reader, &document).await?, document, cash_number });
+            let cash_number = if matches!(row.key, DocumentKey::Cash(_)) { cursor.cash_count(row.shift) } else { 0 };
+            items.push(BatchItem { sale: rows::sale(reader, &document).await?, document, cash_number });
         }
         if self.parked == 0 {
             cursor.forget_cash_before(last_shift.min(self.shift));
@@ -136,15 +138,15 @@ impl Till {
 
 /// A pass over a period, which can be stored and continued.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Walk {
-    period: Period,
-    position: Option<(Till, Cursor)>,
+pub(crate) struct ExportScan {
+    period: ExportPeriod,
+    position: Option<(TillSnapshot, ExportCursor)>,
 }
 
-impl Walk {
-    pub(crate) fn new(period: &Period) -> anyhow::Result<Walk> {
+impl ExportScan {
+    pub(crate) fn new(period: &ExportPeriod) -> anyhow::Result<ExportScan> {
         period.check()?;
-        Ok(Walk { period: period.clone(), position: None })
+        Ok(ExportScan { period: period.clone(), position: None })
     }
 
     /// The tills that are left.
@@ -152,8 +154,9 @@ impl Walk {
         &self,
         reader: &DatabaseConnection,
         settings: &PartnerSettings,
-    ) -> anyhow::Result<VecDeque<Till>> {
-        let (period, mut left) = (&self.period, tills(reader, settings, None).await?);
+    ) -> anyhow::Result<VecDeque<TillSnapshot>> {
+        let period = &self.period;
+        let mut left = tills(reader, settings, None).await?;
         left.retain(|till| {
             (period.stores.is_empty() || period.stores.contains(&till.store))
                 && (period.tills.is_empty() || period.tills.iter().any(|number| i64::from(*number) == till.till))
@@ -166,8 +169,8 @@ impl Walk {
     pub(crate) async fn step(
         &mut self,
         reader: &DatabaseConnection,
-        tills: &mut VecDeque<Till>,
-        items: &mut Vec<Item>,
+        tills: &mut VecDeque<TillSnapshot>,
+        items: &mut Vec<BatchItem>,
     ) -> anyhow::Result<()> {
         let Some(next) = tills.front() else { return Ok(()) };
         let days = self.period.from..=self.period.to;
@@ -184,24 +187,25 @@ impl Walk {
 }
 
 /// What an export on demand reads from.
-pub(crate) struct Source<'a> {
+pub(crate) struct ExportSource<'a> {
     pub(crate) reader: &'a DatabaseConnection,
     pub(crate) settings: &'a PartnerSettings,
-    pub(crate) format: &'a dyn Format,
+    pub(crate) format: &'a dyn ExchangeFormat,
     pub(crate) spool: &'a Path,
 }
 
-impl Source<'_> {
+impl ExportSource<'_> {
     /// One batch for each of `streams`. `progress` hears the number of documents of each page.
     pub(crate) async fn period(
         &self,
-        period: &Period,
+        period: &ExportPeriod,
         streams: &[&'static str],
         progress: impl Fn(u64),
-    ) -> anyhow::Result<Vec<Batch>> {
-        let mut builders: Vec<_> = streams.iter().map(|stream| Builder::spooled(stream, self.spool)).collect();
-        let mut walk = Walk::new(period)?;
-        let (mut tills, mut items) = (walk.tills(self.reader, self.settings).await?, Vec::new());
+    ) -> anyhow::Result<Vec<ExportBatch>> {
+        let mut builders: Vec<_> = streams.iter().map(|stream| BatchBuilder::spooled(stream, self.spool)).collect();
+        let mut walk = ExportScan::new(period)?;
+        let mut tills = walk.tills(self.reader, self.settings).await?;
+        let mut items = Vec::new();
         while !tills.is_empty() {
             walk.step(self.reader, &mut tills, &mut items).await?;
             progress(items.len() as u64);
@@ -212,6 +216,6 @@ impl Source<'_> {
                 }
             }
         }
-        Ok(builders.into_iter().map(Builder::finish).collect())
+        Ok(builders.into_iter().map(BatchBuilder::finish).collect())
     }
 }

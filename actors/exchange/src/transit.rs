@@ -16,31 +16,31 @@ use messages::v1::document::Document;
 use migrations::database::begin_deferred;
 use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseConnection, DbErr, Statement, Value};
 
-use crate::batch::Batch;
-use crate::format::{Format, Kind, Options, Sink};
+use crate::batch::ExportBatch;
+use crate::format::{ExchangeFormat, FormatDefinition, FormatOptions, FormatSink};
 use crate::formats::mapped;
-use crate::formats::mapped::tables::{Table, Type};
+use crate::formats::mapped::tables::{ColumnType, ExportTable};
 use crate::partner::Partner;
 
-pub const KIND: Kind = Kind { name: "transit", make, routes: Vec::new };
+pub const KIND: FormatDefinition = FormatDefinition { name: "transit", make, routes: Vec::new };
 
 /// Rows of one `INSERT`; SQLite takes longer to prepare a larger one than to run it.
 const ROWS_PER_INSERT: usize = 50;
 
 struct Transit {
     /// Shows a batch as a file, for the journal and `exchange export`.
-    json: Arc<dyn Format>,
+    json: Arc<dyn ExchangeFormat>,
 }
 
-fn make(options: Options) -> anyhow::Result<Arc<dyn Format>> {
+fn make(options: FormatOptions) -> anyhow::Result<Arc<dyn ExchangeFormat>> {
     if let Some(key) = options.keys().next() {
         bail!("unknown field `{key}`, there are no options");
     }
     Ok(Arc::new(Transit { json: (mapped::JSON.make)(options)? }))
 }
 
-impl Format for Transit {
-    fn read(&self, input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
+impl ExchangeFormat for Transit {
+    fn read(&self, input: File, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
         packages::read(input, sink)
     }
 
@@ -52,11 +52,11 @@ impl Format for Transit {
         self.json.streams()
     }
 
-    fn write(&self, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
+    fn write(&self, batch: &ExportBatch, out: &mut dyn Write) -> anyhow::Result<()> {
         self.json.write(batch, out)
     }
 
-    fn file_name(&self, batch: &Batch) -> String {
+    fn file_name(&self, batch: &ExportBatch) -> String {
         self.json.file_name(batch)
     }
 
@@ -68,7 +68,7 @@ impl Format for Transit {
         &'a self,
         partner: &'a Partner,
         url: &'a str,
-        batch: &'a Batch,
+        batch: &'a ExportBatch,
     ) -> LocalBoxFuture<'a, anyhow::Result<String>> {
         Box::pin(connected(partner, url, async move |database| deliver(partner, database, batch).await))
     }
@@ -122,17 +122,20 @@ fn statement(database: &impl ConnectionTrait, sql: &str, values: impl IntoIterat
 }
 
 /// One transaction. The row in `out_batches` stops a repeat even if the partner has deleted what the batch brought.
-async fn deliver(partner: &Partner, database: &DatabaseConnection, batch: &Batch) -> anyhow::Result<String> {
+async fn deliver(partner: &Partner, database: &DatabaseConnection, batch: &ExportBatch) -> anyhow::Result<String> {
     let transaction = in_time(partner, begin_deferred(database)).await?;
     let id = [vec![batch.id.to_string()]];
-    if in_time(partner, insert(&transaction, "out_batches", &[("id", Type::Text)], &id)).await? == 0 {
+    if in_time(partner, insert(&transaction, "out_batches", &[("id", ColumnType::Text)], &id)).await? == 0 {
         in_time(partner, transaction.rollback()).await?;
         return Ok("already delivered".to_owned());
     }
     let mut counts = Vec::new();
-    for table in Table::ALL {
-        let (name, columns) = (format!("out_{}", table.name()), table.columns());
-        let (mut documents, mut rows, mut count) = (batch.numbered().peekable(), Vec::new(), 0);
+    for table in ExportTable::ALL {
+        let name = format!("out_{}", table.name());
+        let columns = table.columns();
+        let mut documents = batch.numbered().peekable();
+        let mut rows = Vec::new();
+        let mut count = 0;
         while let Some(document) = documents.next() {
             rows.extend(table.rows(&document?));
             let ready = if documents.peek().is_some() { rows.len() - rows.len() % ROWS_PER_INSERT } else { rows.len() };
@@ -149,7 +152,7 @@ async fn deliver(partner: &Partner, database: &DatabaseConnection, batch: &Batch
 async fn insert(
     database: &impl ConnectionTrait,
     table: &str,
-    columns: &[(&str, Type)],
+    columns: &[(&str, ColumnType)],
     rows: &[Vec<String>],
 ) -> Result<u64, DbErr> {
     let mut count = 0;

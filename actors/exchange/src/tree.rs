@@ -8,9 +8,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::ensure;
-use messages::v1::exchange::Intake;
+use messages::v1::exchange::FileIntake;
 use migrations::lease;
-use program::feature::{Grown, Host};
+use program::feature::{NodeContext, Registration};
 use runtime::actor::{Actor, Scope};
 use runtime::clock::Clock;
 use runtime::node::Tree;
@@ -22,27 +22,27 @@ use uuid::Uuid;
 
 use crate::journal::one_line;
 use crate::partner::{Exchange, Partner, blocking};
-use crate::settings::Settings;
+use crate::settings::ExchangeSettings;
 use crate::{folder, pages};
 
 /// How often the partner's row is read. Orders come from commands and other processes, which share only the database
 /// with the actor; a look costs one row by its key.
 const TICK: Duration = Duration::from_millis(500);
 const RETRY_MAX: Duration = Duration::from_secs(300);
-const LEASE_LASTS: Duration = Duration::from_secs(15);
-const LEASE_RENEWED_EVERY: Duration = Duration::from_secs(5);
-const SWEEP_EVERY: Duration = Duration::from_secs(30);
+const LEASE_LIFETIME: Duration = Duration::from_secs(15);
+const LEASE_RENEWAL_INTERVAL: Duration = Duration::from_secs(5);
+const SWEEP_INTERVAL: Duration = Duration::from_secs(30);
 
 /// Without `works` this process only serves pages and routes.
-pub fn grow(host: &mut Host, intake: Arc<dyn Intake>, works: bool) -> Grown {
-    let mut settings = host.sections.get::<Settings>().cloned().unwrap_or_default();
-    let currency = host.directory.current().currency();
+pub fn register(context: &mut NodeContext, intake: Arc<dyn FileIntake>, works: bool) -> Registration {
+    let mut settings = context.sections.get::<ExchangeSettings>().cloned().unwrap_or_default();
+    let currency = context.directory.current().currency();
     for (name, partner) in &mut settings.0 {
         partner.trade_in(currency).map_err(|error| error.context(format!("[exchange.{name}]")))?;
     }
-    let exchange = Exchange::new(&settings, &host.database, &host.folder, &host.clock, &intake)?;
+    let exchange = Exchange::new(&settings, &context.database, &context.folder, &context.clock, &intake)?;
     if works && !exchange.partners().is_empty() {
-        add_actors(&mut host.tree, &exchange);
+        add_actors(&mut context.tree, &exchange);
     }
     Ok(Some(pages::pages(exchange)))
 }
@@ -50,40 +50,43 @@ pub fn grow(host: &mut Host, intake: Arc<dyn Intake>, works: bool) -> Grown {
 pub fn add_actors(tree: &mut Tree, exchange: &Exchange) {
     tree.group("exchange", Strategy::OneForOne);
     for partner in exchange.partners() {
-        let (path, partner, holder) = (format!("exchange/{}", partner.name), partner.clone(), Uuid::now_v7());
-        let worker = move || Worker { partner: partner.clone(), holder, observed: Rc::default() };
+        let path = format!("exchange/{}", partner.name);
+        let partner = partner.clone();
+        let holder = Uuid::now_v7();
+        let worker = move || PartnerWorker { partner: partner.clone(), holder, observed: Rc::default() };
         tree.child(ChildSpec::of(path, "exchange_partner", worker));
     }
 }
 
 #[derive(Clone)]
-struct Worker {
+struct PartnerWorker {
     partner: Partner,
     /// Stays the same when the actor restarts, so that it keeps its lease.
     holder: Uuid,
-    observed: Rc<RefCell<Observed>>,
+    observed: Rc<RefCell<WorkerState>>,
 }
 
 #[derive(Clone, Default, Serialize)]
-struct Observed {
+struct WorkerState {
     /// False while another process works for this partner.
     is_active: bool,
     waiting: i64,
     last_error: Option<String>,
 }
 
-impl Actor for Worker {
-    type State = Observed;
+impl Actor for PartnerWorker {
+    type State = WorkerState;
 
-    async fn started(&mut self, scope: &Scope<Worker>) -> Result<(), StartError> {
-        let (worker, partner) = (self.clone(), self.partner.clone());
+    async fn started(&mut self, scope: &Scope<PartnerWorker>) -> Result<(), StartError> {
+        let worker = self.clone();
+        let partner = self.partner.clone();
         scope.spawn(async move {
             loop {
                 let Err(error) = worker.work().await;
                 let error = format!("{error:#}");
                 tracing::error!(partner = worker.partner.name, error, "exchange interrupted");
-                worker.observed.replace(Observed { last_error: Some(error), ..Observed::default() });
-                sleep(LEASE_RENEWED_EVERY).await;
+                worker.observed.replace(WorkerState { last_error: Some(error), ..WorkerState::default() });
+                sleep(LEASE_RENEWAL_INTERVAL).await;
             }
         });
         scope.spawn(async move {
@@ -92,18 +95,18 @@ impl Actor for Worker {
                 if let Err(error) = blocking(move || folder::sweep(&spool)).await.and(partner.fail_abandoned().await) {
                     tracing::warn!(partner = partner.name, %error, "abandoned imports were not cleaned up");
                 }
-                sleep(SWEEP_EVERY).await;
+                sleep(SWEEP_INTERVAL).await;
             }
         });
         Ok(())
     }
 
-    fn observe(&self) -> Observed {
+    fn observe(&self) -> WorkerState {
         self.observed.borrow().clone()
     }
 }
 
-impl Worker {
+impl PartnerWorker {
     /// Ends only when our own database fails or the lease is lost.
     async fn work(&self) -> anyhow::Result<Infallible> {
         while !self.holds_lease().await? {
@@ -112,9 +115,9 @@ impl Worker {
         let renew = async {
             loop {
                 self.partner.journal.set("alive_ms = $2", &[Clock::system().now_ms().into()]).await?;
-                sleep(LEASE_RENEWED_EVERY).await;
+                sleep(LEASE_RENEWAL_INTERVAL).await;
                 ensure!(
-                    timeout(LEASE_LASTS / 2, self.holds_lease()).await??,
+                    timeout(LEASE_LIFETIME / 2, self.holds_lease()).await??,
                     "the partner was left to another process"
                 );
             }
@@ -128,7 +131,8 @@ impl Worker {
     }
 
     async fn holds_lease(&self) -> anyhow::Result<bool> {
-        let (writer, holder) = (&self.partner.journal.database.writer, self.holder.to_string());
+        let writer = &self.partner.journal.database.writer;
+        let holder = self.holder.to_string();
         // A SQLite file has only one node.
         if writer.get_database_backend() == DbBackend::Sqlite {
             return Ok(true);
@@ -137,27 +141,31 @@ impl Worker {
         if self.partner.settings.from.is_some() && !self.partner.intake.is_ready() {
             return Ok(false);
         }
-        if !lease::renew(writer, &holder, LEASE_LASTS).await?.is_empty() {
+        if !lease::renew(writer, &holder, LEASE_LIFETIME).await?.is_empty() {
             return Ok(true);
         }
         let role = [format!("exchange/{}/", self.partner.name)];
         lease::offer(writer, &role).await?;
-        Ok(!lease::take(writer, &role[0], &holder, LEASE_LASTS, 1).await?.is_empty())
+        Ok(!lease::take(writer, &role[0], &holder, LEASE_LIFETIME, 1).await?.is_empty())
     }
 
     async fn keep_sending(&self) -> anyhow::Result<Infallible> {
-        let (partner, journal, settings) = (&self.partner, &self.partner.journal, &self.partner.settings);
+        let partner = &self.partner;
+        let journal = &self.partner.journal;
+        let settings = &self.partner.settings;
         let every =
             Some(Duration::from_secs(settings.every_s)).filter(|every| settings.at.is_empty() && !every.is_zero());
         let first = journal.head().await?;
         if first.scheduled_ms.is_none() {
             journal.set("scheduled_ms = $2", &[settings.scheduled_ms(partner.clock.now()).into()]).await?;
         }
-        let (mut pace, mut wants_new) = (Pace::new(first.runs_asked), false);
+        let mut pace = RoundTimer::new(first.runs_asked);
+        let mut wants_new = false;
         loop {
-            let (head, scheduled_ms) = (journal.head().await?, settings.scheduled_ms(partner.clock.now()));
+            let head = journal.head().await?;
+            let scheduled_ms = settings.scheduled_ms(partner.clock.now());
             let last_error = head.send_error.clone().or(head.receive_error);
-            self.observed.replace(Observed { is_active: true, waiting: head.waiting, last_error });
+            self.observed.replace(WorkerState { is_active: true, waiting: head.waiting, last_error });
             wants_new |= pace.is_asked(head.runs_asked) || scheduled_ms != head.scheduled_ms;
             wants_new |= every.is_some() && pace.is_due();
             let has_work = settings.to.is_some() && (wants_new || head.waiting > 0) || head.send_error.is_some();
@@ -183,7 +191,8 @@ impl Worker {
     }
 
     async fn keep_receiving(&self) -> anyhow::Result<Infallible> {
-        let (partner, mut pace) = (&self.partner, Pace::new(0));
+        let partner = &self.partner;
+        let mut pace = RoundTimer::new(0);
         loop {
             let head = partner.journal.head().await?;
             if pace.is_asked(head.runs_asked) {
@@ -212,15 +221,15 @@ impl Worker {
 }
 
 /// When the next round is due. It uses monotonic time, so setting the clock does not stall the exchange.
-struct Pace {
+struct RoundTimer {
     due: Instant,
     failures: u32,
     runs_asked: i64,
 }
 
-impl Pace {
-    fn new(runs_asked: i64) -> Pace {
-        Pace { due: Instant::now(), failures: 0, runs_asked }
+impl RoundTimer {
+    fn new(runs_asked: i64) -> RoundTimer {
+        RoundTimer { due: Instant::now(), failures: 0, runs_asked }
     }
 
     fn is_due(&self) -> bool {
@@ -231,7 +240,7 @@ impl Pace {
     fn is_asked(&mut self, runs_asked: i64) -> bool {
         let is_asked = runs_asked != self.runs_asked;
         if is_asked {
-            *self = Pace::new(runs_asked);
+            *self = RoundTimer::new(runs_asked);
         }
         is_asked
     }

@@ -26,14 +26,14 @@ pub(crate) fn date(text: &str) -> Option<NaiveDate> {
 /// The option `encoding`: UTF-8, or one byte a letter.
 #[derive(Clone, Copy, Debug, Deserialize)]
 #[serde(try_from = "String")]
-pub(crate) struct Charset(pub(crate) &'static Encoding);
+pub(crate) struct FileEncoding(pub(crate) &'static Encoding);
 
-impl TryFrom<String> for Charset {
+impl TryFrom<String> for FileEncoding {
     type Error = String;
 
-    fn try_from(label: String) -> Result<Charset, String> {
+    fn try_from(label: String) -> Result<FileEncoding, String> {
         match Encoding::for_label(label.as_bytes()) {
-            Some(encoding) if encoding.is_single_byte() || encoding == encoding_rs::UTF_8 => Ok(Charset(encoding)),
+            Some(encoding) if encoding.is_single_byte() || encoding == encoding_rs::UTF_8 => Ok(FileEncoding(encoding)),
             _ => Err(format!("encoding: expected a name such as windows-1251 or utf-8, found \"{label}\"")),
         }
     }

@@ -6,14 +6,14 @@ use std::io::{self, BufRead, BufReader, Cursor, Read};
 
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1251};
 use encoding_rs_io::DecodeReaderBytesBuilder;
-use messages::v1::exchange::Oddity;
+use messages::v1::exchange::ImportWarning;
 use quick_xml::XmlVersion;
 use quick_xml::events::{BytesRef, BytesStart, Event};
 use sheets::excerpt;
 
 mod writer;
 
-pub use writer::Writer;
+pub use writer::XmlWriter;
 
 /// The most that one tag, one text or one element that is read whole may take.
 const ELEMENT_BYTES_MAX: usize = 32 << 20;
@@ -62,8 +62,8 @@ impl Element {
 /// Every error means that the file is malformed, truncated or past a limit, and ends the reading.
 #[derive(derive_more::Debug)]
 #[debug("Reader({path:?})")]
-pub struct Reader<'a> {
-    parser: quick_xml::Reader<Metered<'a>>,
+pub struct XmlReader<'a> {
+    parser: quick_xml::Reader<MeteredReader<'a>>,
     buffer: Vec<u8>,
     path: Vec<String>,
     has_root: bool,
@@ -77,20 +77,20 @@ enum Token {
     Eof,
 }
 
-impl<'a> Reader<'a> {
+impl<'a> XmlReader<'a> {
     /// The encoding is that of the byte order mark or the declaration; without them, UTF-8 or else windows-1251.
-    pub fn new(mut input: impl Read + 'a) -> Result<Reader<'a>, Oddity> {
+    pub fn new(mut input: impl Read + 'a) -> Result<XmlReader<'a>, ImportWarning> {
         let mut start = Vec::new();
-        input.by_ref().take(START_BYTES).read_to_end(&mut start).map_err(|error| Oddity::new(0, error))?;
+        input.by_ref().take(START_BYTES).read_to_end(&mut start).map_err(|error| ImportWarning::new(0, error))?;
         let encoding = Some(encoding_of(&start)?).filter(|encoding| *encoding != UTF_8);
         let mut decoder = DecodeReaderBytesBuilder::new();
         let text =
             decoder.encoding(encoding).utf8_passthru(true).strip_bom(true).build(Cursor::new(start).chain(input));
-        let metered = Metered { input: BufReader::new(Box::new(text)), line: 1, bytes: 0 };
+        let metered = MeteredReader { input: BufReader::new(Box::new(text)), line: 1, bytes: 0 };
         let mut parser = quick_xml::Reader::from_reader(metered);
         parser.config_mut().expand_empty_elements = true;
         parser.config_mut().allow_dangling_amp = true;
-        Ok(Reader { parser, buffer: Vec::new(), path: Vec::new(), has_root: false })
+        Ok(XmlReader { parser, buffer: Vec::new(), path: Vec::new(), has_root: false })
     }
 
     /// The names of the open elements, from the root.
@@ -99,7 +99,7 @@ impl<'a> Reader<'a> {
     }
 
     /// The next start tag at any depth, without its content. `None` only at the end of a complete document.
-    pub fn next_start(&mut self) -> Result<Option<Element>, Oddity> {
+    pub fn next_start(&mut self) -> Result<Option<Element>, ImportWarning> {
         loop {
             match self.next_alone()? {
                 Token::Start(element) => return Ok(Some(element)),
@@ -110,14 +110,18 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads the content of the element that [`Reader::next_start`] has just returned.
-    pub fn complete(&mut self, mut element: Element) -> Result<Element, Oddity> {
-        let (mut parents, mut nodes) = (Vec::new(), 0);
+    pub fn complete(&mut self, mut element: Element) -> Result<Element, ImportWarning> {
+        let mut parents = Vec::new();
+        let mut nodes = 0;
         loop {
             match self.next_token(&mut element.text)? {
                 Token::Start(child) => {
                     nodes += 1 + child.attributes.len();
                     if nodes > NODES_MAX {
-                        return Err(Oddity::new(child.line, format!("an element has more than {NODES_MAX} parts")));
+                        return Err(ImportWarning::new(
+                            child.line,
+                            format!("an element has more than {NODES_MAX} parts"),
+                        ));
                     }
                     parents.push(std::mem::replace(&mut element, child));
                 }
@@ -133,7 +137,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Passes over the rest of the innermost open element, however large.
-    pub fn skip(&mut self) -> Result<(), Oddity> {
+    pub fn skip(&mut self) -> Result<(), ImportWarning> {
         let depth = self.path.len().max(1);
         while self.path.len() >= depth {
             self.next_alone()?;
@@ -142,7 +146,7 @@ impl<'a> Reader<'a> {
     }
 
     /// The next element at any depth that has one of these names, with its content.
-    pub fn next_named(&mut self, names: &[&str]) -> Result<Option<Element>, Oddity> {
+    pub fn next_named(&mut self, names: &[&str]) -> Result<Option<Element>, ImportWarning> {
         while let Some(start) = self.next_start()? {
             if names.contains(&start.name.as_str()) {
                 return self.complete(start).map(Some);
@@ -152,7 +156,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Hands over the text of the element that has just started in pieces, so it may be of any length.
-    pub fn stream_text(&mut self, mut take: impl FnMut(&[u8]) -> io::Result<()>) -> Result<(), Oddity> {
+    pub fn stream_text(&mut self, mut take: impl FnMut(&[u8]) -> io::Result<()>) -> Result<(), ImportWarning> {
         let depth = self.path.len().max(1);
         // The parser has read nothing past a tag or a reference. `<a/>` has no text: what follows is its parent's.
         let is_empty = self.buffer.ends_with(b"/>") || self.buffer.ends_with(b"/");
@@ -160,7 +164,7 @@ impl<'a> Reader<'a> {
             let input = self.parser.get_mut();
             input.bytes = 0;
             let line = input.line;
-            let failed = |error| Oddity::new(line, error);
+            let failed = |error| ImportWarning::new(line, error);
             let ahead = input.fill_buf().map_err(failed)?;
             let plain = ahead.iter().position(|byte| matches!(byte, b'<' | b'&')).unwrap_or(ahead.len());
             if plain > 0 && !is_empty {
@@ -176,15 +180,15 @@ impl<'a> Reader<'a> {
     }
 
     /// A token that is not kept with those before it, and so has the whole limit to itself.
-    fn next_alone(&mut self) -> Result<Token, Oddity> {
+    fn next_alone(&mut self) -> Result<Token, ImportWarning> {
         self.parser.get_mut().bytes = 0;
         self.next_token(&mut String::new())
     }
 
     /// Text is appended to `text`, without leading white space.
-    fn next_token(&mut self, text: &mut String) -> Result<Token, Oddity> {
+    fn next_token(&mut self, text: &mut String) -> Result<Token, ImportWarning> {
         let line = self.parser.get_ref().line;
-        let refuse = |reason: String| Oddity::new(line, reason);
+        let refuse = |reason: String| ImportWarning::new(line, reason);
         let mut append = |more: &str| text.push_str(if text.is_empty() { more.trim_start() } else { more });
         self.buffer.clear();
         match self.parser.read_event_into(&mut self.buffer).map_err(|error| refuse(explain(&error)))? {
@@ -208,7 +212,7 @@ impl<'a> Reader<'a> {
                 return match self.path.last() {
                     Some(open) => Err(refuse(format!("the file is truncated: <{}> is not closed", excerpt(open)))),
                     None if self.has_root => Ok(Token::Eof),
-                    None => Err(Oddity::new(0, "not an XML file: it has no elements")),
+                    None => Err(ImportWarning::new(0, "not an XML file: it has no elements")),
                 };
             }
             Event::Text(more) => append(&more.xml10_content()),
@@ -250,7 +254,7 @@ fn explain(error: &quick_xml::Error) -> String {
     }
 }
 
-fn encoding_of(start: &[u8]) -> Result<&'static Encoding, Oddity> {
+fn encoding_of(start: &[u8]) -> Result<&'static Encoding, ImportWarning> {
     match (Encoding::for_bom(start), start) {
         (Some((encoding, _)), _) => return Ok(encoding),
         (_, [b'<', 0, ..]) => return Ok(UTF_16LE),
@@ -269,17 +273,17 @@ fn encoding_of(start: &[u8]) -> Result<&'static Encoding, Oddity> {
     let Some(label) = label else { return Ok(if is_utf8 { UTF_8 } else { WINDOWS_1251 }) };
     // A declaration that reads as ASCII is not in UTF-16, whatever it says: `output_encoding` makes that UTF-8.
     let encoding = Encoding::for_label_no_replacement(label.as_bytes()).map(Encoding::output_encoding);
-    encoding.ok_or_else(|| Oddity::new(1, format!("unknown encoding \"{}\"", excerpt(&label))))
+    encoding.ok_or_else(|| ImportWarning::new(1, format!("unknown encoding \"{}\"", excerpt(&label))))
 }
 
 /// Counts lines, and stops the parser before it buffers too much.
-struct Metered<'a> {
+struct MeteredReader<'a> {
     input: BufReader<Box<dyn Read + 'a>>,
     line: u64,
     bytes: usize,
 }
 
-impl Read for Metered<'_> {
+impl Read for MeteredReader<'_> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let count = self.fill_buf()?.read(buffer)?;
         self.consume(count);
@@ -287,7 +291,7 @@ impl Read for Metered<'_> {
     }
 }
 
-impl BufRead for Metered<'_> {
+impl BufRead for MeteredReader<'_> {
     fn fill_buf(&mut self) -> io::Result<&[u8]> {
         if self.bytes > ELEMENT_BYTES_MAX {
             return Err(io::Error::other(format!("an element is larger than {} MB", ELEMENT_BYTES_MAX >> 20)));

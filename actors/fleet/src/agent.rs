@@ -2,37 +2,37 @@
 
 use std::sync::{Arc, OnceLock};
 
-use domain::ability::Ability;
+use domain::ability::Capability;
 use domain::word::word_of;
 use link::requests::SOFTWARE;
 use runtime::node::{ChildView, Node};
-use runtime::stats::Status;
+use runtime::stats::ActorStatus;
 use uuid::Uuid;
 
-use crate::Local;
-use crate::wire::Content::{Number, Text, Time, Word};
-use crate::wire::{Act, Event, Grid, Order, Outcome, Refused, Report};
+use crate::LocalNode;
+use crate::wire::GridContent::{Number, Text, Time, Word};
+use crate::wire::{Grid, NodeAction, NodeEvent, NodeOrder, NodeOrderResult, NodeReport, OrderRejection};
 
 /// Of an actor's state; the node's own `/ops` has all of it.
 const STATE_CHARS_MAX: usize = 300;
 
 #[derive(Clone)]
-pub(crate) struct Agent {
+pub(crate) struct NodeAgent {
     pub(crate) name: String,
     pub(crate) node: Arc<OnceLock<Node>>,
-    pub(crate) local: Option<Arc<dyn Local>>,
+    pub(crate) local: Option<Arc<dyn LocalNode>>,
 }
 
-impl Agent {
+impl NodeAgent {
     /// `None` while the node is starting.
-    pub(crate) async fn report(&self) -> Option<Report> {
+    pub(crate) async fn report(&self) -> Option<NodeReport> {
         let node = self.node.get()?;
         let statuses = node.counted().iter().map(|child| (child, child.stats.status()));
-        let down = statuses.filter(|(_, status)| !matches!(status, Status::Running | Status::Busy));
-        let mut report = Report {
+        let down = statuses.filter(|(_, status)| !matches!(status, ActorStatus::Running | ActorStatus::Busy));
+        let mut report = NodeReport {
             node: self.name.clone(),
             software: SOFTWARE.to_owned(),
-            abilities: Ability::ALL.map(|ability| ability.name().to_owned()).into(),
+            abilities: Capability::ALL.map(|ability| ability.name().to_owned()).into(),
             restarts: node.counted().iter().map(|child| child.stats.restarts()).sum(),
             dead_letters: node.dead_letters().newest().len(),
             concerns: node
@@ -42,7 +42,7 @@ impl Agent {
                 .map(|(it, detail)| (word_of(&it).to_owned(), detail))
                 .collect(),
             down: down.map(|(child, status)| (child.path.clone(), status.as_str().to_owned())).collect(),
-            ..Report::default()
+            ..NodeReport::default()
         };
         if let Some(local) = &self.local {
             local.report(&mut report).await;
@@ -51,33 +51,34 @@ impl Agent {
     }
 
     /// The events after number `after`, and the number of the last. An event has the same id however often it is read.
-    pub(crate) fn events(&self, after: u64) -> (Vec<Event>, u64) {
+    pub(crate) fn events(&self, after: u64) -> (Vec<NodeEvent>, u64) {
         let events = self.node.get().map(|node| node.events().after(after)).unwrap_or_default();
         let last = events.last().map_or(after, |last| last.number);
-        let event = |runtime::events::Event { number, at_ms, kind, subject, who, why }| {
+        let event = |runtime::events::RuntimeEvent { number, at_ms, kind, subject, who, why }| {
             let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, format!("{} {number} {at_ms}", self.name).as_bytes());
-            Event { id, at_ms, node: self.name.clone(), kind: String::from(kind), subject, who, why }
+            NodeEvent { id, at_ms, node: self.name.clone(), kind: String::from(kind), subject, who, why }
         };
         (events.into_iter().map(event).collect(), last)
     }
 
     /// `own` carries out what only a server can.
-    pub(crate) async fn carry_out(&self, order: &Order, own: Option<Outcome>) -> Outcome {
-        let node = self.node.get().ok_or_else(|| Refused::failed("the node is starting"))?;
+    pub(crate) async fn carry_out(&self, order: &NodeOrder, own: Option<NodeOrderResult>) -> NodeOrderResult {
+        let node = self.node.get().ok_or_else(|| OrderRejection::failed("the node is starting"))?;
         let outcome = match (&order.act, own) {
-            (Act::Look, own) => Ok([look(node).await?, own.transpose()?.unwrap_or_default()].concat()),
+            (NodeAction::Look, own) => Ok([look(node).await?, own.transpose()?.unwrap_or_default()].concat()),
             (_, Some(outcome)) => outcome,
-            (Act::Actor { path, order: name }, _) => {
+            (NodeAction::Actor { path, order: name }, _) => {
                 // Nothing could reach the node afterwards to start it again.
                 let is_way_here =
                     path.starts_with("fleet/") || ["uplink", "downlinks", "http_server"].contains(&kind(node, path));
                 if is_way_here && ["stop", "pause"].contains(&name.as_str()) {
-                    return Err(Refused::new("cuts_off", "this would cut the node off"));
+                    return Err(OrderRejection::new("cuts_off", "this would cut the node off"));
                 }
-                let done = node.order_by(path, name.parse().map_err(Refused::failed)?, &order.who, &order.why).await;
-                done.map(|()| Vec::new()).map_err(Refused::failed)
+                let done =
+                    node.order_by(path, name.parse().map_err(OrderRejection::failed)?, &order.who, &order.why).await;
+                done.map(|()| Vec::new()).map_err(OrderRejection::failed)
             }
-            (Act::PutAwayLetters, _) => {
+            (NodeAction::PutAwayLetters, _) => {
                 node.dead_letters().put_away();
                 Ok(Vec::new())
             }
@@ -86,7 +87,7 @@ impl Agent {
                     Some(local) => local.act(act, &by(order)).await,
                     None => None,
                 };
-                done.unwrap_or_else(|| Err(Refused::new("unknown_act", "this node cannot do that")))
+                done.unwrap_or_else(|| Err(OrderRejection::new("unknown_act", "this node cannot do that")))
             }
         };
         if let Some((kind, subject)) = order.act.event().filter(|_| outcome.is_ok()) {
@@ -96,7 +97,7 @@ impl Agent {
     }
 }
 
-pub(crate) fn by(order: &Order) -> String {
+pub(crate) fn by(order: &NodeOrder) -> String {
     if order.why.is_empty() { order.who.clone() } else { format!("{}: {}", order.who, order.why) }
 }
 
@@ -104,19 +105,20 @@ fn kind(node: &Node, path: &str) -> &'static str {
     node.counted().iter().find(|child| child.path == path).map_or("", |child| child.kind)
 }
 
-async fn look(node: &Node) -> Outcome {
-    let seen = node.look().await.ok_or_else(|| Refused::failed("the node is shutting down"))?;
-    let actor = |it: ChildView| {
-        let state = it
+async fn look(node: &Node) -> NodeOrderResult {
+    let seen = node.inspect().await.ok_or_else(|| OrderRejection::failed("the node is shutting down"))?;
+    let actor = |child: ChildView| {
+        let state = child
             .state
             .map(|state| state.to_string().replace('"', ""))
             .filter(|it| it != "{last_error:null}" && it != "null");
-        let state = it.last_failure.into_iter().chain(state).collect::<Vec<_>>().join(" ");
-        let numbers = [it.restarts, it.mailbox_depth as u64, it.handled].map(|number| number.to_string());
-        let ([restarts, queued, handled], rate) = (numbers, format!("{:.1}", it.rates.handled_per_s));
+        let state = child.last_failure.into_iter().chain(state).collect::<Vec<_>>().join(" ");
+        let numbers = [child.restarts, child.mailbox_depth as u64, child.handled].map(|number| number.to_string());
+        let [restarts, queued, handled] = numbers;
+        let rate = format!("{:.1}", child.rates.handled_per_s);
         [
-            it.path,
-            it.status.as_str().to_owned(),
+            child.path,
+            child.status.as_str().to_owned(),
             restarts,
             queued,
             handled,
@@ -134,7 +136,8 @@ async fn look(node: &Node) -> Outcome {
         ("state", Text),
     ];
     let letters = node.dead_letters().newest().into_iter().rev();
-    let letters = letters.map(|it| [it.at_ms.to_string(), it.to, it.message.to_owned(), it.reason.to_owned()]);
+    let letters = letters
+        .map(|letter| [letter.at_ms.to_string(), letter.to, letter.message.to_owned(), letter.reason.to_owned()]);
     Ok(vec![
         Grid::new("actors", columns, seen.children.into_iter().map(actor)),
         Grid::new("letters", [("at", Time), ("actor", Text), ("message", Text), ("why", Word)], letters),

@@ -7,22 +7,22 @@ use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use link::requests::{NODE_REPORT, Question, put};
 use messages::codec::{from_body, to_body};
-use runtime::chore::Chore;
+use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::ChildSpec;
 use sea_orm::DbErr;
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 
-use crate::agent::Agent;
-use crate::hub::{HEARTBEAT, Heard};
-use crate::wire::{Call, Event, Order, Outcome, Report};
+use crate::agent::NodeAgent;
+use crate::hub::{HEARTBEAT, ReceivedReport};
+use crate::wire::{NodeEvent, NodeOrder, NodeOrderResult, NodeReport, NodeReportRequest};
 use crate::{Fleet, events, now_ms, orders};
 
 /// How long a call is held when there are no orders, and so how old a report can be. A store's line may be metered.
 const TILL_HOLD: Duration = Duration::from_secs(1);
 const STORE_HOLD: Duration = Duration::from_secs(5);
-const ANSWER_WITHIN: Duration = Duration::from_secs(15);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(15);
 const RETRY: Duration = Duration::from_secs(1);
 /// A server of an earlier version refuses these calls.
 const REFUSED_RETRY: Duration = Duration::from_secs(30);
@@ -30,80 +30,90 @@ const REFUSED_RETRY: Duration = Duration::from_secs(30);
 const ORDERS_REMEMBERED: usize = 64;
 
 #[derive(Clone)]
-pub(crate) enum Source {
-    Till(Agent),
+pub(crate) enum ReportOrigin {
+    Till(NodeAgent),
     Store(Fleet),
 }
 
 /// What the node above has.
 #[derive(Clone, Default)]
-struct Sent {
-    reports: BTreeMap<String, (Report, i64)>,
+struct SentState {
+    reports: BTreeMap<String, (NodeReport, i64)>,
     last_event: u64,
 }
 
-impl Source {
+impl ReportOrigin {
     /// Returns what the node above will have after the call.
-    async fn news(&self, sent: &Sent, call: &mut Call) -> Result<Sent, DbErr> {
+    async fn news(&self, sent: &SentState, call: &mut NodeReportRequest) -> Result<SentState, DbErr> {
         let mut sent = sent.clone();
-        let heard: Vec<Heard> = match self {
-            Source::Till(agent) => {
+        let heard: Vec<ReceivedReport> = match self {
+            ReportOrigin::Till(agent) => {
                 (call.events, sent.last_event) = agent.events(sent.last_event);
-                Vec::from_iter(agent.report().await.map(|report| Heard { report: report.into(), at_ms: now_ms() }))
+                Vec::from_iter(
+                    agent.report().await.map(|report| ReceivedReport { report: report.into(), at_ms: now_ms() }),
+                )
             }
-            Source::Store(fleet) => {
+            ReportOrigin::Store(fleet) => {
                 call.events = events::unsent(&fleet.database).await?;
-                fleet.heard().values().cloned().collect()
+                fleet.latest_reports().values().cloned().collect()
             }
         };
-        for Heard { report, at_ms } in heard {
-            let is_known = |(known, known_ms): &(Report, i64)| {
+        for ReceivedReport { report, at_ms } in heard {
+            let is_known = |(known, known_ms): &(NodeReport, i64)| {
                 *known == *report && at_ms - known_ms < HEARTBEAT.as_millis() as i64
             };
             if !sent.reports.get(&report.node).is_some_and(is_known) {
-                call.reports.push((Report::clone(&report), now_ms() - at_ms));
-                sent.reports.insert(report.node.clone(), (Report::clone(&report), at_ms));
+                call.reports.push((NodeReport::clone(&report), now_ms() - at_ms));
+                sent.reports.insert(report.node.clone(), (NodeReport::clone(&report), at_ms));
             }
         }
         Ok(sent)
     }
 
-    async fn delivered(&self, events: &[Event]) -> Result<(), DbErr> {
+    async fn delivered(&self, events: &[NodeEvent]) -> Result<(), DbErr> {
         match self {
-            Source::Till(_) => Ok(()),
-            Source::Store(fleet) => events::mark_sent(&fleet.database, events).await,
+            ReportOrigin::Till(_) => Ok(()),
+            ReportOrigin::Store(fleet) => events::mark_sent(&fleet.database, events).await,
         }
     }
 
-    async fn obey(&self, order: Order) -> (Uuid, Outcome) {
+    async fn obey(&self, order: NodeOrder) -> (Uuid, NodeOrderResult) {
         let outcome = match self {
-            Source::Till(agent) => agent.carry_out(&order, None).await,
-            Source::Store(fleet) => fleet.give(order.clone()).await,
+            ReportOrigin::Till(agent) => agent.carry_out(&order, None).await,
+            ReportOrigin::Store(fleet) => fleet.issue(order.clone()).await,
         };
         (order.id, outcome)
     }
 }
 
-pub(crate) fn spec(source: Source, above: ActorRef<Question>) -> ChildSpec<Chore> {
-    Chore::spec("fleet/report", RETRY, RETRY, async move || keep_calling(&source, &above).await)
+pub(crate) fn spec(source: ReportOrigin, upstream: ActorRef<Question>) -> ChildSpec<PeriodicTask> {
+    PeriodicTask::spec("fleet/report", RETRY, RETRY, async move || keep_calling(&source, &upstream).await)
 }
 
 /// Ends only when this node's database fails.
-async fn keep_calling(source: &Source, above: &ActorRef<Question>) -> Result<(), DbErr> {
-    let hold = if matches!(source, Source::Till(_)) { TILL_HOLD } else { STORE_HOLD };
-    let (mut sent, mut received, mut outcomes) = (Sent::default(), VecDeque::new(), VecDeque::new());
+async fn keep_calling(source: &ReportOrigin, upstream: &ActorRef<Question>) -> Result<(), DbErr> {
+    let hold = if matches!(source, ReportOrigin::Till(_)) { TILL_HOLD } else { STORE_HOLD };
+    let mut sent = SentState::default();
+    let mut received = VecDeque::new();
+    let mut outcomes = VecDeque::new();
     let mut at_work = FuturesUnordered::new();
     loop {
         // One outcome a call, since a page of a journal fills most of a frame.
         let hold_ms = if outcomes.is_empty() { hold.as_millis() as u64 } else { 0 };
-        let (outcome, began) = (outcomes.front().cloned(), Instant::now());
-        let mut call = Call { outcomes: Vec::from_iter(outcome), hold_ms, clock_ms: Some(now_ms()), ..Call::default() };
-        received.retain(|(_, at): &(Uuid, Instant)| at.elapsed() < orders::LASTS * 2);
+        let outcome = outcomes.front().cloned();
+        let began = Instant::now();
+        let mut call = NodeReportRequest {
+            outcomes: Vec::from_iter(outcome),
+            hold_ms,
+            clock_ms: Some(now_ms()),
+            ..NodeReportRequest::default()
+        };
+        received.retain(|(_, at): &(Uuid, Instant)| at.elapsed() < orders::LIFETIME * 2);
         call.received = received.iter().map(|(id, _)| *id).collect();
         // An order may hold the database's writer, so orders go on while this waits for it.
         let calling = async {
             let will_have = source.news(&sent, &mut call).await?;
-            let answer = put(above, NODE_REPORT, to_body(&call), ANSWER_WITHIN).await;
+            let answer = put(upstream, NODE_REPORT, to_body(&call), ANSWER_TIMEOUT).await;
             match &answer {
                 Ok(_) => source.delivered(&call.events).await?,
                 Err(error) => sleep(if error.is_unreachable() { RETRY } else { REFUSED_RETRY }).await,
@@ -126,7 +136,7 @@ async fn keep_calling(source: &Source, above: &ActorRef<Question>) -> Result<(),
         };
         sent = has;
         outcomes.drain(..call.outcomes.len());
-        let orders: Vec<Order> = from_body(&answer).unwrap_or_default();
+        let orders: Vec<NodeOrder> = from_body(&answer).unwrap_or_default();
         let is_idle = orders.is_empty() && hold_ms > 0 && began.elapsed() < hold / 2;
         for order in orders.into_iter().take(ORDERS_REMEMBERED.saturating_sub(received.len())) {
             received.push_back((order.id, Instant::now()));

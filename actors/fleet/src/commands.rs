@@ -5,17 +5,17 @@ mod top;
 use std::process::ExitCode;
 
 use clap::Subcommand;
-use program::commands::Run;
+use program::commands::RunCommand;
 
 #[derive(Debug, Subcommand)]
-pub enum Command {
+pub enum FleetCommand {
     /// Watch the nodes of a running head office, or the actors of one of them.
-    Top(top::Top),
+    Top(top::TopArgs),
 }
 
-impl Run for Command {
+impl RunCommand for FleetCommand {
     async fn run(self) -> anyhow::Result<ExitCode> {
-        let Command::Top(top) = self;
+        let FleetCommand::Top(top) = self;
         top::run(top).await.map(|()| ExitCode::SUCCESS)
     }
 }

@@ -6,10 +6,10 @@ use migrations::database::Database;
 use migrations::{rows, run};
 use sea_orm::{ConnectionTrait, DbErr, Value};
 use uuid::Uuid;
-use web::rights::Stores;
+use web::rights::StoreScope;
 
 use crate::now_ms;
-use crate::wire::{Event, store_of};
+use crate::wire::{NodeEvent, store_of};
 
 const KEPT: Duration = Duration::from_secs(90 * 86_400);
 /// Of one call. A node's own list is no longer.
@@ -17,17 +17,17 @@ const AT_ONCE: usize = 500;
 const SELECT: &str = "SELECT id, at_ms, node, kind, subject, who, why FROM node_event";
 
 /// An event of the server's own, such as an alarm.
-pub(crate) fn event(node: &str, kind: &str, [subject, who, why]: [&str; 3]) -> Event {
+pub(crate) fn event(node: &str, kind: &str, [subject, who, why]: [&str; 3]) -> NodeEvent {
     let [node, kind, subject, who, why] = [node, kind, subject, who, why].map(str::to_owned);
-    Event { id: Uuid::now_v7(), at_ms: now_ms(), node, kind, subject, who, why }
+    NodeEvent { id: Uuid::now_v7(), at_ms: now_ms(), node, kind, subject, who, why }
 }
 
 /// An event that is there already is left alone. With `is_unsent` they will be passed on to the head office.
-pub(crate) async fn keep(db: &impl ConnectionTrait, events: Vec<Event>, is_unsent: bool) -> Result<(), DbErr> {
+pub(crate) async fn save(db: &impl ConnectionTrait, events: Vec<NodeEvent>, is_unsent: bool) -> Result<(), DbErr> {
     for some in events.chunks(AT_ONCE) {
         let mut insert = "INSERT INTO node_event (id, at_ms, unsent, node, store, kind, subject, who, why) ".to_owned();
         migrations::bulk::places(&mut insert, db.get_database_backend(), some.len(), 9);
-        let row = |it: &Event| {
+        let row = |it: &NodeEvent| {
             let texts = [&it.node, store_of(&it.node), &it.kind, &it.subject, &it.who, &it.why].map(Value::from);
             [it.id.to_string().into(), it.at_ms.into(), i64::from(is_unsent).into()].into_iter().chain(texts)
         };
@@ -36,10 +36,10 @@ pub(crate) async fn keep(db: &impl ConnectionTrait, events: Vec<Event>, is_unsen
     Ok(())
 }
 
-async fn read(db: &impl ConnectionTrait, rest: &str, values: Vec<Value>) -> Result<Vec<Event>, DbErr> {
+async fn read(db: &impl ConnectionTrait, rest: &str, values: Vec<Value>) -> Result<Vec<NodeEvent>, DbErr> {
     let found: Vec<(String, i64, String, String, String, String, String)> =
         rows(db, &format!("{SELECT} {rest}"), values).await?;
-    let event = |(id, at_ms, node, kind, subject, who, why): (String, _, _, _, _, _, _)| Event {
+    let event = |(id, at_ms, node, kind, subject, who, why): (String, _, _, _, _, _, _)| NodeEvent {
         id: id.parse().unwrap_or_default(),
         at_ms,
         node,
@@ -51,11 +51,11 @@ async fn read(db: &impl ConnectionTrait, rest: &str, values: Vec<Value>) -> Resu
     Ok(found.into_iter().map(event).collect())
 }
 
-pub(crate) async fn unsent(database: &Database) -> Result<Vec<Event>, DbErr> {
+pub(crate) async fn unsent(database: &Database) -> Result<Vec<NodeEvent>, DbErr> {
     read(&database.reader, "WHERE unsent = 1 ORDER BY at_ms LIMIT 100", Vec::new()).await
 }
 
-pub(crate) async fn mark_sent(database: &Database, events: &[Event]) -> Result<(), DbErr> {
+pub(crate) async fn mark_sent(database: &Database, events: &[NodeEvent]) -> Result<(), DbErr> {
     if !events.is_empty() {
         let ids: Vec<_> = events.iter().map(|event| format!("'{}'", event.id)).collect();
         run(&database.writer, &format!("UPDATE node_event SET unsent = 0 WHERE id IN ({})", ids.join(",")), []).await?;
@@ -63,8 +63,8 @@ pub(crate) async fn mark_sent(database: &Database, events: &[Event]) -> Result<(
     Ok(())
 }
 
-pub(crate) struct Wanted<'a> {
-    pub(crate) stores: &'a Stores,
+pub(crate) struct EventFilter<'a> {
+    pub(crate) stores: &'a StoreScope,
     /// With a store, its tills too. Empty: all.
     pub(crate) node: &'a str,
     /// A part of the subject, the person or the reason.
@@ -74,8 +74,8 @@ pub(crate) struct Wanted<'a> {
 }
 
 /// The newest first.
-pub(crate) async fn search(database: &Database, wanted: Wanted<'_>) -> Result<Vec<Event>, DbErr> {
-    let mut filter = migrations::filter::Filter::default();
+pub(crate) async fn search(database: &Database, wanted: EventFilter<'_>) -> Result<Vec<NodeEvent>, DbErr> {
+    let mut filter = migrations::filter::SqlFilter::default();
     filter.and("at_ms <= ?", wanted.until_ms);
     filter.among("store", wanted.stores.only());
     if !wanted.node.is_empty() {

@@ -7,20 +7,20 @@ use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
-use link::bell::Bell;
-use link::requests::{Answer, NODE_REPORT};
+use link::notifier::Notifier;
+use link::requests::{NODE_REPORT, RequestHandler};
 use messages::codec::{from_body, to_body};
 use migrations::database::Database;
 use program::directory::DirectoryCache;
-use program::feature::{Host, Links};
+use program::feature::{DownlinksHandle, NodeContext};
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use tokio::sync::watch;
 
-use crate::agent::Agent;
+use crate::agent::NodeAgent;
 use crate::view::FleetNow;
-use crate::wire::{Call, Order, Report, store_of};
-use crate::{Ports, events, now_ms, orders};
+use crate::wire::{NodeOrder, NodeReport, NodeReportRequest, store_of};
+use crate::{FleetPorts, events, now_ms, orders};
 
 /// A report that has not changed is repeated this often.
 pub(crate) const HEARTBEAT: Duration = Duration::from_secs(120);
@@ -34,65 +34,81 @@ const NODES_MAX: usize = 100_000;
 const CLOCKS_DIFFER_MINUTES_MAX: i64 = 5;
 
 #[derive(Clone, Debug)]
-pub struct Heard {
-    pub report: Arc<Report>,
+pub struct ReceivedReport {
+    pub report: Arc<NodeReport>,
     pub at_ms: i64,
 }
 
 /// The feature at a server. Cheap to clone.
 #[derive(Clone)]
-pub struct Fleet(Arc<Shared>);
+pub struct Fleet(Arc<FleetInner>);
 
-pub struct Shared {
-    pub(crate) ports: Ports,
-    pub(crate) agent: Agent,
+pub struct FleetInner {
+    pub(crate) ports: FleetPorts,
+    pub(crate) agent: NodeAgent,
     pub(crate) database: Database,
     /// The shop's, for time zones and for the ages of tills' links.
     pub(crate) clock: Clock,
     pub(crate) directory: DirectoryCache,
     pub(crate) disk: Disk,
-    pub(crate) links: OnceLock<Links>,
-    heard: Mutex<BTreeMap<String, Heard>>,
+    pub(crate) links: OnceLock<DownlinksHandle>,
+    heard: Mutex<BTreeMap<String, ReceivedReport>>,
     /// Orders for the nodes below that have no outcome yet.
-    pub(crate) pending: watch::Sender<Vec<Order>>,
+    pub(crate) pending: watch::Sender<Vec<NodeOrder>>,
     /// Rung when an order was given here.
-    pub(crate) ordered: Bell,
+    pub(crate) ordered: Notifier,
     pub(crate) now: watch::Sender<Arc<FleetNow>>,
 }
 
 impl Deref for Fleet {
-    type Target = Shared;
+    type Target = FleetInner;
 
-    fn deref(&self) -> &Shared {
+    fn deref(&self) -> &FleetInner {
         &self.0
     }
 }
 
 impl Fleet {
-    pub(crate) fn new(host: &Host, ports: Ports) -> Fleet {
-        let agent = Agent { name: ports.name.clone(), node: host.tree.node(), local: ports.local.clone() };
-        let (database, clock, disk) = (host.database.clone(), host.clock.clone(), Disk::of(&host.folder));
+    pub(crate) fn new(context: &NodeContext, ports: FleetPorts) -> Fleet {
+        let agent = NodeAgent { name: ports.name.clone(), node: context.tree.node(), local: ports.local.clone() };
+        let database = context.database.clone();
+        let clock = context.clock.clone();
+        let disk = Disk::of(&context.folder);
         let (links, heard, pending, ordered, now) = Default::default();
-        let directory = host.directory.clone();
-        Fleet(Arc::new(Shared { ports, agent, database, clock, directory, disk, links, heard, pending, ordered, now }))
+        let directory = context.directory.clone();
+        Fleet(Arc::new(FleetInner {
+            ports,
+            agent,
+            database,
+            clock,
+            directory,
+            disk,
+            links,
+            heard,
+            pending,
+            ordered,
+            now,
+        }))
     }
 
-    pub(crate) fn heard(&self) -> MutexGuard<'_, BTreeMap<String, Heard>> {
+    pub(crate) fn latest_reports(&self) -> MutexGuard<'_, BTreeMap<String, ReceivedReport>> {
         self.0.heard.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Keeps a report unless a newer one is known.
-    pub fn hear(&self, report: Report, at_ms: i64) {
-        let mut heard = self.heard();
+    pub fn receive_report(&self, report: NodeReport, at_ms: i64) {
+        let mut heard = self.latest_reports();
         if heard.get(&report.node).map_or(heard.len() < NODES_MAX, |known| known.at_ms <= at_ms) {
-            heard.insert(report.node.clone(), Heard { report: report.into(), at_ms });
+            heard.insert(report.node.clone(), ReceivedReport { report: report.into(), at_ms });
         }
     }
 
     fn compare_clock(&self, node: &str, clock_ms: i64) {
         let minutes = clock_ms.saturating_sub(now_ms()).saturating_add(30_000).div_euclid(60_000);
         let ahead = (minutes.abs() > CLOCKS_DIFFER_MINUTES_MAX).then_some(minutes);
-        if let Some(heard) = self.heard().get_mut(node).filter(|heard| heard.report.clock_ahead_minutes != ahead) {
+        if let Some(heard) =
+            self.latest_reports().get_mut(node).filter(|heard| heard.report.clock_ahead_minutes != ahead)
+        {
             Arc::make_mut(&mut heard.report).clock_ahead_minutes = ahead;
         }
     }
@@ -102,17 +118,17 @@ impl Fleet {
         self.0.now.borrow().clone()
     }
 
-    async fn answer(self, from: Peer, call: Call) -> Result<Vec<u8>, String> {
+    async fn answer(self, from: Peer, call: NodeReportRequest) -> Result<Vec<u8>, String> {
         let is_below = |node: &str| node == from.name || (from.role == PeerRole::Store && store_of(node) == from.name);
         let reports = call.reports.into_iter().take(REPORTS_MAX);
         for (report, age_ms) in reports.filter(|(it, _)| is_below(&it.node) && to_body(it).len() <= REPORT_BYTES_MAX) {
-            self.hear(report, now_ms().saturating_sub(age_ms.max(0)));
+            self.receive_report(report, now_ms().saturating_sub(age_ms.max(0)));
         }
         if let Some(clock_ms) = call.clock_ms {
             self.compare_clock(&from.name, clock_ms);
         }
         let own = call.events.into_iter().filter(|event| is_below(&event.node)).collect();
-        events::keep(&self.database.writer, own, self.ports.above.is_some())
+        events::save(&self.database.writer, own, self.ports.upstream.is_some())
             .await
             .map_err(|error| error.to_string())?;
         for (id, outcome) in &call.outcomes {
@@ -120,7 +136,7 @@ impl Fleet {
                 orders::finish(&self.database, *id, outcome).await.map_err(|error| error.to_string())?;
             }
         }
-        let is_new = |order: &Order| is_below(&order.node) && !call.received.contains(&order.id);
+        let is_new = |order: &NodeOrder| is_below(&order.node) && !call.received.contains(&order.id);
         let mut pending = self.pending.subscribe();
         let hold = Duration::from_millis(call.hold_ms).min(HOLD_MAX);
         tokio::time::timeout(hold, async { pending.wait_for(|all| all.iter().any(is_new)).await.is_ok() }).await.ok();
@@ -128,15 +144,15 @@ impl Fleet {
     }
 }
 
-pub(crate) struct Calls {
+pub(crate) struct NodeReportHandler {
     pub(crate) fleet: Fleet,
-    pub(crate) next: Arc<dyn Answer>,
+    pub(crate) next: Arc<dyn RequestHandler>,
 }
 
-impl Answer for Calls {
-    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+impl RequestHandler for NodeReportHandler {
+    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         if type_id != NODE_REPORT {
-            return self.next.answer(from, type_id, body);
+            return self.next.handle(from, type_id, body);
         }
         Box::pin(async move {
             let call = from_body(&body).map_err(|error| error.to_string())?;

@@ -32,22 +32,22 @@ use std::time::Duration;
 use futures_util::future::BoxFuture;
 use link::downlinks::PeerStatus;
 use link::requests::Question;
-use program::feature::{Grown, Host, Links};
-use program::recovery::Recovery;
-use runtime::chore::Chore;
+use program::feature::{DownlinksHandle, NodeContext, Registration};
+use program::recovery::FeatureRecovery;
 use runtime::clock::Clock;
 use runtime::node::Tree;
+use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::Strategy;
 use web::texts::Texts;
 
-use agent::Agent;
-use alarms::Announce;
+use agent::NodeAgent;
+use alarms::AlarmAnnouncer;
 pub use hub::Fleet;
 pub use metrics::register_metrics;
-use wire::{Act, Outcome, Report};
+use wire::{NodeAction, NodeOrderResult, NodeReport};
 
-pub const RECOVERY: Recovery = Recovery {
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "alarms",
     comes_back: &[],
     jumps: &[],
@@ -57,27 +57,27 @@ pub const RECOVERY: Recovery = Recovery {
 
 static TEXTS: LazyLock<Texts> = web::locales!("fleet.ftl");
 
-const PRUNE_EVERY: Duration = Duration::from_secs(6 * 3_600);
+const PRUNE_INTERVAL: Duration = Duration::from_secs(6 * 3_600);
 
 /// What only one kind of node knows and can do.
-pub trait Local: Send + Sync + 'static {
+pub trait LocalNode: Send + Sync + 'static {
     /// Adds to the node's report.
-    fn report<'a>(&'a self, report: &'a mut Report) -> BoxFuture<'a, ()>;
+    fn report<'a>(&'a self, report: &'a mut NodeReport) -> BoxFuture<'a, ()>;
     /// `None` if this node cannot do it. `by` names who gave the order, and why.
-    fn act<'a>(&'a self, act: &'a Act, by: &'a str) -> BoxFuture<'a, Option<Outcome>>;
+    fn act<'a>(&'a self, act: &'a NodeAction, by: &'a str) -> BoxFuture<'a, Option<NodeOrderResult>>;
 }
 
 /// What a server gives the feature.
 #[derive(Clone, Default)]
-pub struct Ports {
+pub struct FleetPorts {
     /// The store's code, or a name of the head office's process that begins with [`wire::OFFICE`].
     pub name: String,
-    pub local: Option<Arc<dyn Local>>,
+    pub local: Option<Arc<dyn LocalNode>>,
     /// At a store.
-    pub above: Option<ActorRef<Question>>,
+    pub upstream: Option<ActorRef<Question>>,
     /// The links of the other processes, if the head office has several.
     pub elsewhere: Option<Arc<dyn Fn() -> Vec<PeerStatus> + Send + Sync>>,
-    pub announce: Option<Announce>,
+    pub announce: Option<AlarmAnnouncer>,
     pub announce_at_once: Option<alarms::AnnounceAtOnce>,
 }
 
@@ -86,10 +86,10 @@ fn now_ms() -> i64 {
     Clock::system().now_ms()
 }
 
-/// Takes the calls of the nodes below. It must come before the links; [`grow`] finishes the feature after them.
-pub fn listen(host: &mut Host, ports: Ports) -> Fleet {
-    let fleet = Fleet::new(host, ports);
-    host.answer = Arc::new(hub::Calls { fleet: fleet.clone(), next: host.answer.clone() });
+/// Takes the calls of the nodes below. It must come before the links; [`register`] finishes the feature after them.
+pub fn listen(context: &mut NodeContext, ports: FleetPorts) -> Fleet {
+    let fleet = Fleet::new(context, ports);
+    context.answer = Arc::new(hub::NodeReportHandler { fleet: fleet.clone(), next: context.answer.clone() });
     fleet
 }
 
@@ -99,26 +99,32 @@ pub fn listen(host: &mut Host, ports: Ports) -> Fleet {
 /// | `fleet/orders` | hands orders to the nodes below, and carries out this node's | orders get no answer |
 /// | `fleet/report` | at a store: calls the head office | the head office knows only the state of the link |
 /// | `fleet/prune` | deletes old events and reports | they stay longer |
-pub fn grow(host: &mut Host, fleet: &Fleet, links: &Links) -> Grown {
+pub fn register(context: &mut NodeContext, fleet: &Fleet, links: &DownlinksHandle) -> Registration {
     fleet.links.get_or_init(|| links.clone());
-    let tree = host.tree.group("fleet", Strategy::OneForOne);
-    let watcher = watcher::Watcher::new(fleet.clone());
-    tree.child(Chore::spec("fleet/watch", Duration::ZERO, watcher::LOOK_EVERY, async move || watcher.look().await));
+    let tree = context.tree.group("fleet", Strategy::OneForOne);
+    let watcher = watcher::AlarmWatcher::new(fleet.clone());
+    tree.child(PeriodicTask::spec("fleet/watch", Duration::ZERO, watcher::POLL_INTERVAL, async move || {
+        watcher.check_nodes().await
+    }));
     let own = fleet.clone();
-    tree.child(Chore::spec("fleet/orders", Duration::ZERO, orders::RETRY, async move || orders::hand_out(&own).await));
-    if let Some(above) = fleet.ports.above.clone() {
-        tree.child(caller::spec(caller::Source::Store(fleet.clone()), above));
+    tree.child(PeriodicTask::spec("fleet/orders", Duration::ZERO, orders::RETRY, async move || {
+        orders::hand_out(&own).await
+    }));
+    if let Some(upstream) = fleet.ports.upstream.clone() {
+        tree.child(caller::spec(caller::ReportOrigin::Store(fleet.clone()), upstream));
     }
-    let database = host.database.clone();
-    tree.child(Chore::spec("fleet/prune", PRUNE_EVERY / 6, PRUNE_EVERY, async move || events::prune(&database).await));
+    let database = context.database.clone();
+    tree.child(PeriodicTask::spec("fleet/prune", PRUNE_INTERVAL / 6, PRUNE_INTERVAL, async move || {
+        events::prune(&database).await
+    }));
     Ok(Some(pages::pages(fleet.clone())))
 }
 
 /// Adds `fleet/report`, which calls the till's store.
-pub fn grow_at_till(tree: &mut Tree, name: String, local: Arc<dyn Local>, above: ActorRef<Question>) {
-    let agent = Agent { name, node: tree.node(), local: Some(local) };
-    tree.group("fleet", Strategy::OneForOne).child(caller::spec(caller::Source::Till(agent), above));
+pub fn register_at_till(tree: &mut Tree, name: String, local: Arc<dyn LocalNode>, upstream: ActorRef<Question>) {
+    let agent = NodeAgent { name, node: tree.node(), local: Some(local) };
+    tree.group("fleet", Strategy::OneForOne).child(caller::spec(caller::ReportOrigin::Till(agent), upstream));
 }
 
-/// Holds the feature between [`listen`] and [`grow`].
-pub type Listening = OnceLock<Fleet>;
+/// Holds the feature between [`listen`] and [`register`].
+pub type PendingFleet = OnceLock<Fleet>;

@@ -10,7 +10,7 @@ use prometheus_client::registry::Registry;
 use strum::VariantArray;
 use web::site::Site;
 
-use crate::view::{Contact, Kind, NodeNow};
+use crate::view::{FaultKind, NodeContact, NodeNow};
 use crate::{Fleet, now_ms};
 
 struct Metrics(Fleet);
@@ -23,7 +23,7 @@ impl fmt::Debug for Metrics {
 
 /// Adds nothing if the node runs without the feature.
 pub fn register_metrics(site: &Site, registry: &mut Registry) {
-    if let Some(fleet) = site.ground::<Fleet>() {
+    if let Some(fleet) = site.app_state::<Fleet>() {
         registry.register_collector(Box::new(Metrics(fleet.clone())));
     }
 }
@@ -44,23 +44,27 @@ fn gauges(
 impl Collector for Metrics {
     fn encode(&self, mut encoder: DescriptorEncoder) -> fmt::Result {
         let now = self.0.now();
-        let contacts = [("online", Contact::Online), ("offline", Contact::Offline), ("unknown", Contact::Unknown)];
+        let contacts =
+            [("online", NodeContact::Online), ("offline", NodeContact::Offline), ("unknown", NodeContact::Unknown)];
         let by_contact = |is: fn(&NodeNow) -> bool| {
-            contacts
-                .map(|(name, contact)| (name, now.nodes.iter().filter(|it| is(it) && it.contact == contact).count()))
+            contacts.map(|(name, contact)| {
+                (name, now.nodes.iter().filter(|node| is(node) && node.contact == contact).count())
+            })
         };
         gauges(&mut encoder, "stores", "Store servers", "contact", &by_contact(NodeNow::is_store))?;
         gauges(&mut encoder, "tills", "Tills", "contact", &by_contact(NodeNow::is_till))?;
-        let by_kind = |count: &dyn Fn(Kind) -> usize| {
-            Kind::VARIANTS.iter().map(|kind| (kind.name(), count(*kind))).collect::<Vec<_>>()
+        let by_kind = |count: &dyn Fn(FaultKind) -> usize| {
+            FaultKind::VARIANTS.iter().map(|kind| (kind.name(), count(*kind))).collect::<Vec<_>>()
         };
-        let troubles =
-            by_kind(&|kind| now.nodes.iter().flat_map(|it| &it.troubles).filter(|it| it.kind == kind).count());
+        let troubles = by_kind(&|kind| {
+            now.nodes.iter().flat_map(|node| &node.troubles).filter(|fault| fault.kind == kind).count()
+        });
         gauges(&mut encoder, "troubles", "Nodes with this trouble, however short", "kind", &troubles)?;
-        let alarms =
-            by_kind(&|kind| now.alarms.iter().filter(|it| it.kind == kind && it.silenced_until_ms.is_none()).count());
+        let alarms = by_kind(&|kind| {
+            now.alarms.iter().filter(|alarm| alarm.kind == kind && alarm.silenced_until_ms.is_none()).count()
+        });
         gauges(&mut encoder, "alarms", "Alarms that are not silenced", "kind", &alarms)?;
-        let unsent: u64 = now.nodes.iter().filter_map(|it| it.report.as_ref()).map(|it| it.unsent).sum();
+        let unsent: u64 = now.nodes.iter().filter_map(|node| node.report.as_ref()).map(|it| it.unsent).sum();
         let age_s = u64::try_from((now_ms() - now.at_ms) / 1_000).unwrap_or_default();
         for (name, help, value) in [
             ("documents_unsent", "Documents that nodes last reported as not yet delivered", unsent),

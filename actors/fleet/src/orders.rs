@@ -14,13 +14,13 @@ use tokio::time::{Instant, sleep, timeout};
 use uuid::Uuid;
 
 use crate::agent::by;
-use crate::view::Contact;
-use crate::wire::Content::{Number, Text, Time, Word};
-use crate::wire::{Act, Grid, Order, Outcome, Refused};
+use crate::view::NodeContact;
+use crate::wire::GridContent::{Number, Text, Time, Word};
+use crate::wire::{Grid, NodeAction, NodeOrder, NodeOrderResult, OrderRejection};
 use crate::{Fleet, now_ms, pages};
 
 /// Long enough for a fiscal device to print a Z report.
-pub(crate) const LASTS: Duration = Duration::from_secs(30);
+pub(crate) const LIFETIME: Duration = Duration::from_secs(30);
 /// Orders from another process or a command are noticed within this time.
 pub(crate) const RETRY: Duration = Duration::from_secs(1);
 const POLL_MAX: Duration = Duration::from_millis(200);
@@ -28,43 +28,49 @@ const PENDING_MAX: i64 = 200;
 const PARKED_SHOWN: u64 = 200;
 
 /// Stores an order and waits for its outcome. `stored` is called once it is in the database.
-pub(crate) async fn give(database: &Database, order: &Order, stored: impl FnOnce()) -> Outcome {
-    let (id, began) = (order.id.to_string(), Instant::now());
+pub(crate) async fn issue(database: &Database, order: &NodeOrder, stored: impl FnOnce()) -> NodeOrderResult {
+    let id = order.id.to_string();
+    let began = Instant::now();
     let insert = "INSERT INTO node_order (id, expires_ms, body) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING";
-    let values = [(&id).into(), (now_ms() + LASTS.as_millis() as i64).into(), to_body(order).into()];
-    run(&database.writer, insert, values).await.map_err(Refused::failed)?;
+    let values = [(&id).into(), (now_ms() + LIFETIME.as_millis() as i64).into(), to_body(order).into()];
+    run(&database.writer, insert, values).await.map_err(OrderRejection::failed)?;
     stored();
-    while began.elapsed() < LASTS {
+    while began.elapsed() < LIFETIME {
         sleep((began.elapsed() / 4).clamp(POLL_MAX / 50, POLL_MAX)).await;
         let select = "SELECT outcome FROM node_order WHERE id = $1 AND outcome IS NOT NULL";
         if let Some(body) =
-            rows::<Vec<u8>>(&database.reader, select, [(&id).into()]).await.map_err(Refused::failed)?.pop()
+            rows::<Vec<u8>>(&database.reader, select, [(&id).into()]).await.map_err(OrderRejection::failed)?.pop()
         {
-            return from_body(&body).map_err(Refused::failed)?;
+            return from_body(&body).map_err(OrderRejection::failed)?;
         }
     }
-    Err(Refused::new("no_answer", "the node did not answer in time; it may have done it"))
+    Err(OrderRejection::new("no_answer", "the node did not answer in time; it may have done it"))
 }
 
-pub(crate) async fn finish(database: &Database, id: Uuid, outcome: &Outcome) -> Result<(), DbErr> {
+pub(crate) async fn finish(database: &Database, id: Uuid, outcome: &NodeOrderResult) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
     let update = "UPDATE node_order SET outcome = $1 WHERE id = $2 AND outcome IS NULL";
     run(&transaction, update, [to_body(outcome).into(), id.to_string().into()]).await?;
-    run(&transaction, "DELETE FROM node_order WHERE expires_ms < $1", [(now_ms() - LASTS.as_millis() as i64).into()])
-        .await?;
+    run(
+        &transaction,
+        "DELETE FROM node_order WHERE expires_ms < $1",
+        [(now_ms() - LIFETIME.as_millis() as i64).into()],
+    )
+    .await?;
     transaction.commit().await
 }
 
 /// Ends only when the database fails.
 pub(crate) async fn hand_out(fleet: &Fleet) -> Result<(), DbErr> {
-    let (mut ear, mut begun) = (fleet.ordered.ear(), BTreeSet::new());
+    let mut listener = fleet.ordered.listen();
+    let mut begun = BTreeSet::new();
     // What was ordered before this start may have been carried out already.
-    let started_ms = now_ms() + LASTS.as_millis() as i64;
+    let started_ms = now_ms() + LIFETIME.as_millis() as i64;
     loop {
         let select = "SELECT body FROM node_order WHERE outcome IS NULL AND expires_ms > $1 ORDER BY id LIMIT $2";
         let bodies: Vec<Vec<u8>> =
             rows(&fleet.database.reader, select, [now_ms().max(started_ms).into(), PENDING_MAX.into()]).await?;
-        let orders = bodies.iter().filter_map(|body| from_body::<Order>(body).ok());
+        let orders = bodies.iter().filter_map(|body| from_body::<NodeOrder>(body).ok());
         let (own, below): (Vec<_>, Vec<_>) = orders.partition(|order| order.node == fleet.ports.name);
         fleet.pending.send_if_modified(|pending| std::mem::replace(pending, below) != *pending);
         begun.retain(|id| own.iter().any(|order| order.id == *id));
@@ -77,95 +83,112 @@ pub(crate) async fn hand_out(fleet: &Fleet) -> Result<(), DbErr> {
                 }
             });
         }
-        timeout(RETRY, ear.heard()).await.ok();
+        timeout(RETRY, listener.notified()).await.ok();
     }
 }
 
-fn address(till: &str) -> Result<TillAddress, Refused> {
+fn address(till: &str) -> Result<TillAddress, OrderRejection> {
     let parts = till.split_once('/').and_then(|(store, till)| StoreId::new(store).ok().zip(till.parse().ok()));
     parts
         .map(|(store, till)| TillAddress { store, till: TillId(till) })
-        .ok_or_else(|| Refused::failed("there is no such till"))
+        .ok_or_else(|| OrderRejection::failed("there is no such till"))
 }
 
 impl Fleet {
     /// Has a node carry out an act. A node that is away, or too old to take orders, is refused at once.
-    pub async fn order(&self, node: &str, act: Act, who: &str, why: &str) -> Outcome {
-        self.give(Order { id: Uuid::now_v7(), node: node.to_owned(), act, who: who.to_owned(), why: why.to_owned() })
-            .await
+    pub async fn order(&self, node: &str, act: NodeAction, who: &str, why: &str) -> NodeOrderResult {
+        self.issue(NodeOrder {
+            id: Uuid::now_v7(),
+            node: node.to_owned(),
+            act,
+            who: who.to_owned(),
+            why: why.to_owned(),
+        })
+        .await
     }
 
-    pub(crate) async fn give(&self, order: Order) -> Outcome {
+    pub(crate) async fn issue(&self, order: NodeOrder) -> NodeOrderResult {
         let fleet = self.clone();
         // A task of its own, so that a caller who gives up leaves nothing half done.
         let given = tokio::spawn(async move {
             match fleet.now().node(&order.node) {
                 _ if order.node == fleet.ports.name => fleet.carry_out(&order).await,
-                Some(node) if node.contact != Contact::Online => {
-                    Err(Refused::new("offline", "the node is not connected"))
+                Some(node) if node.contact != NodeContact::Online => {
+                    Err(OrderRejection::new("offline", "the node is not connected"))
                 }
-                Some(node) if node.report.is_some() => give(&fleet.database, &order, || fleet.ordered.ring()).await,
-                _ => Err(Refused::new("no_report", "the node has not reported yet, or its version takes no orders")),
+                Some(node) if node.report.is_some() => issue(&fleet.database, &order, || fleet.ordered.notify()).await,
+                _ => Err(OrderRejection::new(
+                    "no_report",
+                    "the node has not reported yet, or its version takes no orders",
+                )),
             }
         });
-        given.await.map_err(Refused::failed)?
+        given.await.map_err(OrderRejection::failed)?
     }
 
-    async fn carry_out(&self, order: &Order) -> Outcome {
+    async fn carry_out(&self, order: &NodeOrder) -> NodeOrderResult {
         let own = match &order.act {
-            Act::Look => Some(self.parked().await),
-            Act::Nodes => Some(Ok(vec![pages::nodes::grid(&self.now())])),
-            Act::RetryParked => Some(self.retry_parked().await),
-            Act::PutAwayParked { till, sequence } => Some(self.put_away(till, *sequence, &by(order)).await),
-            Act::SendCatalogue { node } => Some(self.send_catalogue(node).await),
-            Act::Trace { till, sequence } => Some(self.trace(till, *sequence).await),
+            NodeAction::Look => Some(self.parked().await),
+            NodeAction::Nodes => Some(Ok(vec![pages::nodes::grid(&self.now())])),
+            NodeAction::RetryParked => Some(self.retry_parked().await),
+            NodeAction::PutAwayParked { till, sequence } => Some(self.put_away(till, *sequence, &by(order)).await),
+            NodeAction::SendCatalogue { node } => Some(self.send_catalogue(node).await),
+            NodeAction::Trace { till, sequence } => Some(self.trace(till, *sequence).await),
             _ => None,
         };
         self.agent.carry_out(order, own).await
     }
 
-    fn started_links(&self) -> Result<&program::feature::Links, Refused> {
-        self.links.get().ok_or_else(|| Refused::failed("the node is starting"))
+    fn started_links(&self) -> Result<&program::feature::DownlinksHandle, OrderRejection> {
+        self.links.get().ok_or_else(|| OrderRejection::failed("the node is starting"))
     }
 
-    async fn parked(&self) -> Outcome {
-        let parked = parked::list(&self.database.reader, None, PARKED_SHOWN).await.map_err(Refused::failed)?;
-        let row = |it: parked::Parked| {
+    async fn parked(&self) -> NodeOrderResult {
+        let parked = parked::list(&self.database.reader, None, PARKED_SHOWN).await.map_err(OrderRejection::failed)?;
+        let row = |it: parked::ParkedDocument| {
             [it.origin.to_string(), it.sequence.to_string(), it.parked_ms.to_string(), it.tries.to_string(), it.reason]
         };
         let columns = [("till", Text), ("document", Number), ("since", Time), ("tries", Number), ("why", Text)];
         Ok(vec![Grid::new("parked", columns, parked.into_iter().map(row))])
     }
 
-    async fn retry_parked(&self) -> Outcome {
-        let retried = self.started_links()?.reference().ask(RetryParked).await.map_err(Refused::failed)?;
-        retried.map(|_| Vec::new()).map_err(Refused::failed)
+    async fn retry_parked(&self) -> NodeOrderResult {
+        let retried = self.started_links()?.reference().ask(RetryParked).await.map_err(OrderRejection::failed)?;
+        retried.map(|_| Vec::new()).map_err(OrderRejection::failed)
     }
 
-    async fn put_away(&self, till: &str, sequence: u64, by: &str) -> Outcome {
-        let (till, relay) = (address(till)?, self.ports.above.is_some());
-        if !parked::put_away(&self.database, (&till, sequence), relay, by).await.map_err(Refused::failed)? {
-            return Err(Refused::new("not_parked", "it is not the first parked document of its till"));
+    async fn put_away(&self, till: &str, sequence: u64, by: &str) -> NodeOrderResult {
+        let till = address(till)?;
+        let relay = self.ports.upstream.is_some();
+        if !parked::put_away(&self.database, (&till, sequence), relay, by).await.map_err(OrderRejection::failed)? {
+            return Err(OrderRejection::new("not_parked", "it is not the first parked document of its till"));
         }
         self.retry_parked().await
     }
 
-    async fn send_catalogue(&self, node: &str) -> Outcome {
-        match self.started_links()?.reference().ask(ComparePeer(node.to_owned())).await.map_err(Refused::failed)? {
+    async fn send_catalogue(&self, node: &str) -> NodeOrderResult {
+        match self
+            .started_links()?
+            .reference()
+            .ask(ComparePeer(node.to_owned()))
+            .await
+            .map_err(OrderRejection::failed)?
+        {
             true => Ok(Vec::new()),
-            false => Err(Refused::new("offline", "the node is not connected")),
+            false => Err(OrderRejection::new("offline", "the node is not connected")),
         }
     }
 
     /// One row: the state of the receipt here, and a note on it.
-    async fn trace(&self, till: &str, sequence: u64) -> Outcome {
-        let (TillAddress { store, till }, reader) = (address(till)?, &self.database.reader);
+    async fn trace(&self, till: &str, sequence: u64) -> NodeOrderResult {
+        let TillAddress { store, till } = address(till)?;
+        let reader = &self.database.reader;
         let of_till = || [store.as_str().into(), i64::from(till.0).into()];
         let stored = "SELECT kind FROM receipt WHERE store = $1 AND till = $2 AND sequence = $3";
         let values = of_till().into_iter().chain([sequence.cast_signed().into()]);
-        let stored: Vec<String> = rows(reader, stored, values).await.map_err(Refused::failed)?;
+        let stored: Vec<String> = rows(reader, stored, values).await.map_err(OrderRejection::failed)?;
         let parked = "SELECT reason FROM parked WHERE store = $1 AND till = $2 ORDER BY sequence LIMIT 1";
-        let row = match rows::<String>(reader, parked, of_till()).await.map_err(Refused::failed)?.pop() {
+        let row = match rows::<String>(reader, parked, of_till()).await.map_err(OrderRejection::failed)?.pop() {
             _ if !stored.is_empty() => ["stored".to_owned(), String::new()],
             Some(reason) => ["held_up".to_owned(), reason],
             None => ["not_here".to_owned(), String::new()],

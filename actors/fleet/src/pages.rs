@@ -10,24 +10,23 @@ pub(crate) mod nodes;
 
 use std::collections::BTreeMap;
 
-use actix_web::HttpResponse;
 use chrono::DateTime;
 use messages::v1::business::Directory;
 use runtime::clock::Clock;
 use web::address::with_query;
-use web::doors::Visitor;
-use web::page::{Ground, Page};
-use web::refusal::Refusal;
+use web::authentication::Principal;
+use web::http_error::{HttpError, HttpResult};
+use web::page::{AppState, Page};
+use web::page_layout::PageLayout;
 use web::rights::Right::{OperateNode, OperateTills, ViewSales, ViewStores};
-use web::rights::Stores;
-use web::routes::{Guarded, get, post};
-use web::sheet::Sheet;
+use web::rights::StoreScope;
+use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, Figure, MenuGroup, MenuItem, Pages};
 use web::table::{Cell, Column, Table};
-use web::texts::{NOTHING, Texts, Words};
+use web::texts::{Localizer, NOTHING, Texts};
 
-use crate::view::{FleetNow, Kind, NodeNow};
-use crate::wire::{Content, Grid, OFFICE, store_of};
+use crate::view::{FaultKind, FleetNow, NodeNow};
+use crate::wire::{Grid, GridContent, OFFICE, store_of};
 use crate::{Fleet, TEXTS};
 
 const NODES: &str = "/nodes";
@@ -48,23 +47,22 @@ const MENU: [MenuItem; 2] = [
     MenuItem { href: ALARMS, label: "menu-alarms", right: ViewStores, group: MenuGroup::System },
 ];
 
-type Answer = Result<HttpResponse, Refusal>;
-
-impl Ground for Fleet {
+impl AppState for Fleet {
     fn texts() -> &'static Texts {
         &TEXTS
     }
 }
 
 pub(crate) fn pages(fleet: Fleet) -> Pages {
-    let (for_banner, for_figures) = (fleet.clone(), fleet.clone());
+    let for_banner = fleet.clone();
+    let for_figures = fleet.clone();
     Pages::new(&MENU, routes, fleet)
         .described(include_str!("../openapi.json"))
-        .banner(move |words, visitor| banner(words, visitor, &for_banner.now()))
-        .figures(move |words, stores| figures(words, stores, &for_figures.now()))
+        .banner(move |l10n, principal| banner(l10n, principal, &for_banner.now()))
+        .figures(move |l10n, stores| figures(l10n, stores, &for_figures.now()))
 }
 
-fn routes() -> Vec<Guarded> {
+fn routes() -> Vec<GuardedRoute> {
     let for_stores = [
         get(NODES, Some(ViewStores), |route| route.to(nodes::page)),
         get(LIVE, Some(ViewStores), |route| route.to(nodes::live)),
@@ -85,19 +83,20 @@ fn routes() -> Vec<Guarded> {
         post(ACTORS, Some(OperateNode), |route| route.to(acts::at_node)),
         post(LIMITS, Some(OperateNode), |route| route.to(alarms::set_limits)),
     ];
-    for_stores.into_iter().map(Guarded::for_stores).chain(of_chain).collect()
+    for_stores.into_iter().map(GuardedRoute::for_stores).chain(of_chain).collect()
 }
 
 /// The head office itself belongs to no store.
-fn is_visible(stores: &Stores, node: &str) -> bool {
+fn is_visible(stores: &StoreScope, node: &str) -> bool {
     stores.has(store_of(node))
 }
 
 /// Troubles are named at once, and in red when one has become an alarm. Those that somebody has seen to are left out.
-fn banner(words: &Words, visitor: &Visitor, now: &FleetNow) -> Option<Banner> {
-    let is_own = |node: &str| visitor.may(ViewStores) && is_visible(&visitor.stores, node);
-    let alarms: BTreeMap<_, _> = now.alarms.iter().map(|it| ((it.node.as_str(), it.kind), it.is_new())).collect();
-    let troubles = now.nodes.iter().flat_map(|node| node.troubles.iter().map(|it| (node.name.as_str(), it.kind)));
+fn banner(l10n: &Localizer, principal: &Principal, now: &FleetNow) -> Option<Banner> {
+    let is_own = |node: &str| principal.may(ViewStores) && is_visible(&principal.stores, node);
+    let alarms: BTreeMap<_, _> =
+        now.alarms.iter().map(|alarm| ((alarm.node.as_str(), alarm.kind), alarm.is_new())).collect();
+    let troubles = now.nodes.iter().flat_map(|node| node.troubles.iter().map(|fault| (node.name.as_str(), fault.kind)));
     let early = troubles.filter(|key| !alarms.contains_key(key)).map(|(node, kind)| (true, kind, node));
     let new = alarms.iter().filter(|(_, is_new)| **is_new).map(|((node, kind), _)| (false, *kind, *node));
     let mut all = Vec::from_iter(new.chain(early).filter(|it| is_own(it.2)));
@@ -105,49 +104,49 @@ fn banner(words: &Words, visitor: &Visitor, now: &FleetNow) -> Option<Banner> {
     let named = all
         .iter()
         .take(NAMED_MAX)
-        .map(|(_, kind, node)| format!("{}: {}", called(words, &now.directory, node), words.word(kind.name())));
+        .map(|(_, kind, node)| format!("{}: {}", called(l10n, &now.directory, node), l10n.word(kind.name())));
     let named = Vec::from_iter(named).join("; ") + if all.len() > NAMED_MAX { "…" } else { "." };
     let is_urgent = !all.first()?.0;
-    let text = words.with("alarm-banner", [("count", all.len().into()), ("named", named.into())]);
+    let text = l10n.tr_with("alarm-banner", [("count", all.len().into()), ("named", named.into())]);
     Some(Banner { text, href: if is_urgent { ALARMS } else { NODES }, is_urgent })
 }
 
 /// Covers and dishes, seats and sessions. A store that is away has only the figures of an earlier day, if any.
-fn figures(words: &Words, stores: &Stores, now: &FleetNow) -> Vec<Figure> {
-    let reports = now.nodes.iter().filter(|it| it.is_store() && stores.has(&it.name));
-    let reports = reports.filter(|it| it.silent_since_ms.is_none()).filter_map(|it| it.report.as_ref());
+fn figures(l10n: &Localizer, stores: &StoreScope, now: &FleetNow) -> Vec<Figure> {
+    let reports = now.nodes.iter().filter(|node| node.is_store() && stores.has(&node.name));
+    let reports = reports.filter(|node| node.silent_since_ms.is_none()).filter_map(|node| node.report.as_ref());
     let mut sums = BTreeMap::<&str, (i64, i64)>::new();
     for figure in reports.flat_map(|report| &report.figures) {
         let sum = sums.entry(&figure.name).or_default();
         *sum = (sum.0.saturating_add(figure.today), sum.1.saturating_add(figure.week_ago));
     }
     let figure = |(name, (today, before)): (&str, (i64, i64))| {
-        (words.word(name), words.count(today), words.with("figure-week-ago", [("count", words.count(before).into())]))
+        (l10n.word(name), l10n.count(today), l10n.tr_with("figure-week-ago", [("count", l10n.count(before).into())]))
     };
     sums.into_iter().map(figure).collect()
 }
 
-pub(crate) fn called(words: &Words, directory: &Directory, node: &str) -> String {
-    node.strip_prefix(OFFICE).map_or_else(|| directory.node_name(node), |process| words.say("head-office") + process)
+pub(crate) fn called(l10n: &Localizer, directory: &Directory, node: &str) -> String {
+    node.strip_prefix(OFFICE).map_or_else(|| directory.node_name(node), |process| l10n.tr("head-office") + process)
 }
 
-pub(crate) fn trouble(words: &Words, kind: Kind, detail: &str) -> String {
-    if detail.is_empty() { words.word(kind.name()) } else { format!("{} ({detail})", words.word(kind.name())) }
+pub(crate) fn fault_text(l10n: &Localizer, kind: FaultKind, detail: &str) -> String {
+    if detail.is_empty() { l10n.word(kind.name()) } else { format!("{} ({detail})", l10n.word(kind.name())) }
 }
 
 fn address(path: &str, node: &str) -> String {
     with_query(path, [("node", node)])
 }
 
-fn node_link(words: &Words, directory: &Directory, node: &str) -> Cell {
-    Cell::link(called(words, directory, node), address(NODE, node))
+fn node_link(l10n: &Localizer, directory: &Directory, node: &str) -> Cell {
+    Cell::link(called(l10n, directory, node), address(NODE, node))
 }
 
 /// The node with this name, if the visitor may see it.
-fn find<R>(page: &Page<R, Fleet>, name: &str) -> Result<NodeNow, Refusal> {
-    let node = page.now().node(name).cloned().ok_or_else(|| Refusal::not_found(page.say("node-unknown")));
+fn find<R>(page: &Page<R, Fleet>, name: &str) -> Result<NodeNow, HttpError> {
+    let node = page.now().node(name).cloned().ok_or_else(|| HttpError::not_found(page.tr("node-unknown")));
     if !name.is_empty() {
-        page.visitor.require_store(store_of(name))?;
+        page.principal.require_store(store_of(name))?;
     }
     node
 }
@@ -157,9 +156,9 @@ fn clock_of<R>(page: &Page<R, Fleet>, node: &str) -> Clock {
     page.clock.of_store(store_of(node))
 }
 
-fn moment(words: &Words, at_ms: i64, clock: &Clock) -> String {
+fn moment(l10n: &Localizer, at_ms: i64, clock: &Clock) -> String {
     let at = DateTime::from_timestamp_millis(at_ms).map(|_| clock.local(at_ms));
-    at.map_or_else(|| NOTHING.to_owned(), |at| format!("{} {}", words.day(at.date_naive()), at.format("%H:%M:%S")))
+    at.map_or_else(|| NOTHING.to_owned(), |at| format!("{} {}", l10n.day(at.date_naive()), at.format("%H:%M:%S")))
 }
 
 /// A long text may wrap.
@@ -168,16 +167,16 @@ fn wide(text: impl Into<String>) -> Cell {
     if cell.text.chars().count() > 40 { cell.tone("wide") } else { cell }
 }
 
-pub(crate) fn table(words: &Words, grid: &Grid, clock: &Clock) -> Table {
-    let title = |prefix: &str, name: &str| words.find(&format!("{prefix}-{name}")).unwrap_or_else(|| name.to_owned());
-    let cell = |(at, (name, content)): (usize, &(String, Content)), row: &Vec<String>| {
+pub(crate) fn table(l10n: &Localizer, grid: &Grid, clock: &Clock) -> Table {
+    let title = |prefix: &str, name: &str| l10n.find(&format!("{prefix}-{name}")).unwrap_or_else(|| name.to_owned());
+    let cell = |(at, (name, content)): (usize, &(String, GridContent)), row: &Vec<String>| {
         let text = row.get(at).map_or("", String::as_str);
         match content {
-            Content::Time => Cell::text(moment(words, text.parse().unwrap_or(i64::MAX), clock)),
-            Content::Word => Cell::text(words.word(text))
+            GridContent::Time => Cell::text(moment(l10n, text.parse().unwrap_or(i64::MAX), clock)),
+            GridContent::Word => Cell::text(l10n.word(text))
                 .tone(if ["failed", "stuck", "stopped", "paused"].contains(&text) { "bad" } else { "" }),
-            Content::Text if name == "details" => Cell::text(text).tone("wide"),
-            Content::Number | Content::Text => wide(text),
+            GridContent::Text if name == "details" => Cell::text(text).tone("wide"),
+            GridContent::Number | GridContent::Text => wide(text),
         }
     };
     Table {
@@ -185,7 +184,7 @@ pub(crate) fn table(words: &Words, grid: &Grid, clock: &Clock) -> Table {
         columns: grid
             .columns
             .iter()
-            .map(|(name, content)| Column { title: title("column", name), number: *content == Content::Number })
+            .map(|(name, content)| Column { title: title("column", name), number: *content == GridContent::Number })
             .collect(),
         rows: grid
             .rows
@@ -193,11 +192,11 @@ pub(crate) fn table(words: &Words, grid: &Grid, clock: &Clock) -> Table {
             .map(|row| grid.columns.iter().enumerate().map(|column| cell(column, row)).collect())
             .collect(),
         totals: Vec::new(),
-        empty: words.say("nothing"),
+        empty: l10n.tr("nothing"),
     }
 }
 
-fn with_tabs<R>(page: &Page<R, Fleet>, tab: &'static str, sheet: Sheet) -> Sheet {
+fn with_tabs<R>(page: &Page<R, Fleet>, tab: &'static str, layout: PageLayout) -> PageLayout {
     let tabs = [
         (NODES, "menu-nodes"),
         (ALARMS, "menu-alarms"),
@@ -205,10 +204,10 @@ fn with_tabs<R>(page: &Page<R, Fleet>, tab: &'static str, sheet: Sheet) -> Sheet
         (TRACE, "tab-trace"),
         ("/deliveries", "tab-deliveries"),
     ];
-    let tabs = tabs.into_iter().filter(|(path, _)| page.site.leads_to(path, &page.visitor));
-    Sheet { tabs: tabs.map(|(path, label)| (path, page.say(label))).collect(), tab, ..sheet }
+    let tabs = tabs.into_iter().filter(|(path, _)| page.site.leads_to(path, &page.principal));
+    PageLayout { tabs: tabs.map(|(path, label)| (path, page.tr(label))).collect(), tab, ..layout }
 }
 
-fn draw<R>(page: &Page<R, Fleet>, title: &str, tab: &'static str, sheet: Sheet) -> Answer {
-    page.draw_sheet(title, if tab == ALARMS { ALARMS } else { NODES }, &with_tabs(page, tab, sheet))
+fn render<R>(page: &Page<R, Fleet>, title: &str, tab: &'static str, layout: PageLayout) -> HttpResult {
+    page.render_sheet(title, if tab == ALARMS { ALARMS } else { NODES }, &with_tabs(page, tab, layout))
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use domain::ability::Ability;
+use domain::ability::Capability;
 use link::downlinks::PeerStatus;
 use messages::v1::business::Directory;
 use messages::v1::view::TillMode;
@@ -11,8 +11,8 @@ use serde::Serialize;
 
 use crate::alarms::Alarm;
 use crate::hub::HEARTBEAT;
-pub use crate::hub::Heard;
-use crate::wire::{OFFICE, Report, Versions, store_of};
+pub use crate::hub::ReceivedReport;
+use crate::wire::{NodeReport, OFFICE, Versions, store_of};
 
 /// A node that has been silent for this long was taken out of service.
 const RETIRED_AFTER_MS: i64 = 30 * 86_400_000;
@@ -23,7 +23,7 @@ const UNSENT_MIN: u64 = 20;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Contact {
+pub enum NodeContact {
     Online,
     Offline,
     /// A till whose store is offline.
@@ -47,7 +47,7 @@ pub enum Contact {
 )]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
-pub enum Kind {
+pub enum FaultKind {
     TillStuck,
     StorageFailed,
     DocumentsParked,
@@ -69,7 +69,7 @@ pub enum Kind {
     ShiftExpired,
 }
 
-impl Kind {
+impl FaultKind {
     pub fn name(self) -> &'static str {
         self.into()
     }
@@ -77,28 +77,28 @@ impl Kind {
     /// How long it may last before it is an alarm, unless the chain has set its own limit.
     pub fn default_minutes(self) -> i64 {
         match self {
-            Kind::DocumentsParked
-            | Kind::LinkIncident
-            | Kind::DiskFull
-            | Kind::StorageFailed
-            | Kind::RestoreUnreviewed
-            | Kind::ClockWrong
-            | Kind::BackupFailed
-            | Kind::PasswordGuessing
-            | Kind::CertificateExpiring
-            | Kind::DeliveryFailed => 0,
-            Kind::TillStuck | Kind::ActorDown => 2,
-            Kind::OldPrices | Kind::DeviceFault => 5,
-            Kind::ServerSilent => 10,
-            Kind::TillSilent | Kind::DocumentsUnsent | Kind::BackupOld => 15,
-            Kind::ShiftExpired => 60,
+            FaultKind::DocumentsParked
+            | FaultKind::LinkIncident
+            | FaultKind::DiskFull
+            | FaultKind::StorageFailed
+            | FaultKind::RestoreUnreviewed
+            | FaultKind::ClockWrong
+            | FaultKind::BackupFailed
+            | FaultKind::PasswordGuessing
+            | FaultKind::CertificateExpiring
+            | FaultKind::DeliveryFailed => 0,
+            FaultKind::TillStuck | FaultKind::ActorDown => 2,
+            FaultKind::OldPrices | FaultKind::DeviceFault => 5,
+            FaultKind::ServerSilent => 10,
+            FaultKind::TillSilent | FaultKind::DocumentsUnsent | FaultKind::BackupOld => 15,
+            FaultKind::ShiftExpired => 60,
         }
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Trouble {
-    pub kind: Kind,
+pub struct NodeFault {
+    pub kind: FaultKind,
     /// In English, or just a number.
     pub detail: String,
 }
@@ -106,12 +106,12 @@ pub struct Trouble {
 #[derive(Clone, Debug, Default)]
 pub struct NodeNow {
     pub name: String,
-    pub contact: Contact,
+    pub contact: NodeContact,
     /// When it was last connected, or last heard of; `None` while it is online.
     pub silent_since_ms: Option<i64>,
     /// The last one, however old. Nodes of earlier versions send none.
-    pub report: Option<Arc<Report>>,
-    pub troubles: Vec<Trouble>,
+    pub report: Option<Arc<NodeReport>>,
+    pub troubles: Vec<NodeFault>,
 }
 
 impl NodeNow {
@@ -120,14 +120,17 @@ impl NodeNow {
     }
 
     /// What its last report does not claim; nothing while it has sent none.
-    pub fn too_old_for(&self) -> Vec<Ability> {
+    pub fn too_old_for(&self) -> Vec<Capability> {
         let Some(report) = &self.report else { return Vec::new() };
-        Ability::ALL.into_iter().filter(|ability| !report.abilities.iter().any(|name| name == ability.name())).collect()
+        Capability::ALL
+            .into_iter()
+            .filter(|ability| !report.abilities.iter().any(|name| name == ability.name()))
+            .collect()
     }
 
     /// The first release sends no reports, and neither does a node in its first seconds.
     pub fn may_be_too_old(&self) -> bool {
-        self.report.is_none() && self.contact == Contact::Online && !self.name.starts_with(OFFICE)
+        self.report.is_none() && self.contact == NodeContact::Online && !self.name.starts_with(OFFICE)
     }
 
     pub fn is_store(&self) -> bool {
@@ -158,40 +161,43 @@ impl FleetNow {
 
 /// A node that has delivered documents here at some time.
 #[derive(Clone, Debug)]
-pub struct Known {
+pub struct KnownNode {
     pub name: String,
     pub last_ms: i64,
     pub has_open_shift: bool,
 }
 
-pub struct Facts<'a> {
+pub struct FleetFacts<'a> {
     pub me: &'a str,
     pub now_ms: i64,
     /// The time by which a store's report on its tills' links is dated.
     pub shop_now_ms: i64,
     pub links: &'a [PeerStatus],
-    pub known: &'a [Known],
-    pub heard: &'a BTreeMap<String, Heard>,
+    pub known: &'a [KnownNode],
+    pub heard: &'a BTreeMap<String, ReceivedReport>,
 }
 
 #[derive(Default)]
-struct Draft<'a> {
+struct NodeDraft<'a> {
     link: Option<&'a PeerStatus>,
     /// Whether it is connected, and since when.
     line: Option<(bool, i64)>,
-    known: Option<&'a Known>,
-    heard: Option<&'a Heard>,
+    known: Option<&'a KnownNode>,
+    heard: Option<&'a ReceivedReport>,
 }
 
-pub fn assess(facts: &Facts<'_>) -> Vec<NodeNow> {
-    let (mut drafts, mut reporting) = (BTreeMap::<String, Draft<'_>>::new(), vec![facts.me]);
+pub fn assess(facts: &FleetFacts<'_>) -> Vec<NodeNow> {
+    let mut drafts = BTreeMap::<String, NodeDraft<'_>>::new();
+    let mut reporting = vec![facts.me];
     for link in facts.links {
         let draft = drafts.entry(link.name.clone()).or_default();
         // A store that moved to another gateway is reported by both.
         if draft.line < Some((link.connected, link.since_ms)) {
             (draft.link, draft.line) = (Some(link), Some((link.connected, link.since_ms)));
         }
-        if let Some(presence) = link.presence.as_ref().filter(|it| link.connected && it.is_valid(facts.shop_now_ms)) {
+        if let Some(presence) =
+            link.presence.as_ref().filter(|presence| link.connected && presence.is_valid(facts.shop_now_ms))
+        {
             reporting.push(&link.name);
             for till in &presence.tills {
                 let line = (till.connected, facts.now_ms - (facts.shop_now_ms - till.since_ms));
@@ -202,23 +208,24 @@ pub fn assess(facts: &Facts<'_>) -> Vec<NodeNow> {
     reporting.sort_unstable();
     facts.known.iter().for_each(|known| drafts.entry(known.name.clone()).or_default().known = Some(known));
     facts.heard.iter().for_each(|(name, heard)| drafts.entry(name.clone()).or_default().heard = Some(heard));
-    let node = |(name, draft): (&String, &Draft<'_>)| {
+    let node = |(name, draft): (&String, &NodeDraft<'_>)| {
         let store = store_of(name);
         let is_till = !store.is_empty() && store != name;
         let contact = match (draft.line, draft.heard) {
-            _ if name == facts.me => Contact::Online,
-            (Some((true, _)), _) => Contact::Online,
+            _ if name == facts.me => NodeContact::Online,
+            (Some((true, _)), _) => NodeContact::Online,
             (_, Some(heard)) if store.is_empty() && facts.now_ms - heard.at_ms < 2 * HEARTBEAT.as_millis() as i64 => {
-                Contact::Online
+                NodeContact::Online
             }
-            _ if is_till && reporting.binary_search(&store).is_err() => Contact::Unknown,
-            _ => Contact::Offline,
+            _ if is_till && reporting.binary_search(&store).is_err() => NodeContact::Unknown,
+            _ => NodeContact::Offline,
         };
-        let last_heard = draft.heard.map(|it| it.at_ms).max(draft.known.map(|it| it.last_ms)).filter(|ms| *ms > 0);
-        let silent_since_ms = draft.line.map(|(_, ms)| ms).or(last_heard).filter(|_| contact != Contact::Online);
+        let last_heard =
+            draft.heard.map(|report| report.at_ms).max(draft.known.map(|node| node.last_ms)).filter(|ms| *ms > 0);
+        let silent_since_ms = draft.line.map(|(_, ms)| ms).or(last_heard).filter(|_| contact != NodeContact::Online);
         let report = draft.heard.map(|heard| heard.report.clone());
         let mut node = NodeNow { name: name.clone(), contact, silent_since_ms, report, troubles: Vec::new() };
-        if contact != Contact::Unknown && silent_since_ms.is_none_or(|ms| facts.now_ms - ms < RETIRED_AFTER_MS) {
+        if contact != NodeContact::Unknown && silent_since_ms.is_none_or(|ms| facts.now_ms - ms < RETIRED_AFTER_MS) {
             let above = facts
                 .heard
                 .get(if is_till { store } else { facts.me })
@@ -238,16 +245,18 @@ fn clock_difference(minutes: i64) -> String {
     }
 }
 
-fn troubles(node: &NodeNow, draft: &Draft<'_>, served: Option<&Versions>) -> Vec<Trouble> {
-    let (mut all, report, is_online) = (Vec::new(), node.report.as_deref(), node.contact == Contact::Online);
-    let mut add = |kind, detail: Option<String>| all.extend(detail.map(|detail| Trouble { kind, detail }));
+fn troubles(node: &NodeNow, draft: &NodeDraft<'_>, served: Option<&Versions>) -> Vec<NodeFault> {
+    let mut all = Vec::new();
+    let report = node.report.as_deref();
+    let is_online = node.contact == NodeContact::Online;
+    let mut add = |kind, detail: Option<String>| all.extend(detail.map(|detail| NodeFault { kind, detail }));
     let count = |count: u64, least: u64| (count >= least).then(|| count.to_string());
     let till = report.and_then(|report| report.till.as_ref());
 
     // A till that is switched off after its shift is in order, and gets its prices when it is switched on.
-    let is_in_use = !node.is_till() || is_online || draft.known.is_some_and(|it| it.has_open_shift);
+    let is_in_use = !node.is_till() || is_online || draft.known.is_some_and(|node| node.has_open_shift);
     add(
-        if node.is_till() { Kind::TillSilent } else { Kind::ServerSilent },
+        if node.is_till() { FaultKind::TillSilent } else { FaultKind::ServerSilent },
         (!is_online && is_in_use).then(String::new),
     );
     let has = |dataset: &String| match draft.link.filter(|link| !link.datasets.is_empty()) {
@@ -257,33 +266,37 @@ fn troubles(node: &NodeNow, draft: &Draft<'_>, served: Option<&Versions>) -> Vec
     let behind = served.into_iter().flatten().filter_map(|(dataset, head)| {
         has(dataset).filter(|version| version < head).map(|version| format!("{dataset} {version}/{head}"))
     });
-    let scales =
-        report.filter(|it| is_online && it.scales_behind > 0).map(|it| format!("scales: {}", it.scales_behind));
+    let scales = report
+        .filter(|report| is_online && report.scales_behind > 0)
+        .map(|report| format!("scales: {}", report.scales_behind));
     let behind: Vec<String> = behind.chain(scales).collect();
-    add(Kind::OldPrices, (is_in_use && !behind.is_empty()).then(|| behind.join(", ")));
-    add(Kind::LinkIncident, draft.link.and_then(|link| link.incident.clone()));
+    add(FaultKind::OldPrices, (is_in_use && !behind.is_empty()).then(|| behind.join(", ")));
+    add(FaultKind::LinkIncident, draft.link.and_then(|link| link.incident.clone()));
 
     if let Some(report) = report.filter(|_| is_online) {
         let down = |(path, status): &(String, String)| format!("{path} {status}");
         let (sales, others): (Vec<_>, Vec<_>) =
             report.down.iter().partition(|(path, _)| till.is_some() && path == "sales/till");
         let is_waiting =
-            till.is_some_and(|it| matches!(it.mode, TillMode::WaitingForFiscal | TillMode::WaitingForTerminal));
-        let fault = till.and_then(|it| it.device_fault.clone());
-        add(Kind::TillStuck, sales.first().copied().map(down).or(fault.clone().filter(|_| is_waiting)));
-        add(Kind::DeviceFault, fault.filter(|_| !is_waiting).or_else(|| report.printer_fault.clone()));
-        add(Kind::ActorDown, (!others.is_empty()).then(|| others.into_iter().map(down).collect::<Vec<_>>().join(", ")));
-        add(Kind::DocumentsParked, count(report.parked, 1));
-        add(Kind::DocumentsUnsent, count(report.unsent, UNSENT_MIN));
-        add(Kind::DiskFull, report.disk_percent.map(|percent| format!("{percent} %")));
-        add(Kind::ClockWrong, report.clock_ahead_minutes.map(clock_difference));
+            till.is_some_and(|facts| matches!(facts.mode, TillMode::WaitingForFiscal | TillMode::WaitingForTerminal));
+        let fault = till.and_then(|facts| facts.device_fault.clone());
+        add(FaultKind::TillStuck, sales.first().copied().map(down).or(fault.clone().filter(|_| is_waiting)));
+        add(FaultKind::DeviceFault, fault.filter(|_| !is_waiting).or_else(|| report.printer_fault.clone()));
+        add(
+            FaultKind::ActorDown,
+            (!others.is_empty()).then(|| others.into_iter().map(down).collect::<Vec<_>>().join(", ")),
+        );
+        add(FaultKind::DocumentsParked, count(report.parked, 1));
+        add(FaultKind::DocumentsUnsent, count(report.unsent, UNSENT_MIN));
+        add(FaultKind::DiskFull, report.disk_percent.map(|percent| format!("{percent} %")));
+        add(FaultKind::ClockWrong, report.clock_ahead_minutes.map(clock_difference));
         for (name, detail) in &report.concerns {
             // A node of a later version may have kinds that this one does not know.
             if let Ok(kind) = name.parse() {
                 add(kind, Some(detail.clone()));
             }
         }
-        add(Kind::ShiftExpired, till.filter(|it| it.is_shift_expired).map(|_| String::new()));
+        add(FaultKind::ShiftExpired, till.filter(|facts| facts.is_shift_expired).map(|_| String::new()));
     }
     all.sort_by_key(|trouble| trouble.kind);
     all

@@ -9,47 +9,48 @@ use link::downlinks::{PeerStatus, refresh_peers};
 use link::inbox::parked;
 use messages::codec::{from_body, to_body};
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
-use migrations::bulk::{self, Shape};
+use migrations::bulk::{self, UpsertSpec};
 use migrations::{lease, rows};
 use sea_orm::{DbErr, Value};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
 use crate::alarms::storage::StorageAlarm;
-use crate::alarms::{self, Step, Waiting};
-use crate::view::{Facts, FleetNow, Kind, Known, assess};
+use crate::alarms::{self, AlarmStep, PendingFaults};
+use crate::view::{FaultKind, FleetFacts, FleetNow, KnownNode, assess};
 use crate::wire::{OFFICE, PRICE_DATASETS};
 use crate::{Fleet, events, now_ms};
 
-pub(crate) const LOOK_EVERY: Duration = Duration::from_secs(1);
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Limits looking to a twentieth of the time in a chain of thousands of stores.
 const PAUSE_TIMES: u32 = 20;
 /// Looks between two writes of the reports. Several processes learn of each other's reports only by them.
-const STORE_EVERY: u64 = 30;
-const SHARE_EVERY: u64 = 2;
-const READ_KNOWN_EVERY: u64 = 5;
+const STORE_INTERVAL: u64 = 30;
+const SHARE_INTERVAL: u64 = 2;
+const READ_KNOWN_INTERVAL: u64 = 5;
 /// Another process may store a report this long after it was made.
 const SHARED_WITHIN_MS: i64 = 30_000;
 /// Processes learn of a change at different moments, and would raise and clear its alarm in turn. So one decides.
 const LEASE: &str = "alarms";
 /// Longer than the longest pause between looks.
-const LEASE_LASTS: Duration = Duration::from_secs(30);
+const LEASE_LIFETIME: Duration = Duration::from_secs(30);
 
-const NODE_REPORT: Shape = Shape { key: &["node"], replace: &["heard_ms", "body"], ..Shape::new("node_report", &[]) };
+const NODE_REPORT: UpsertSpec =
+    UpsertSpec { key: &["node"], replace: &["heard_ms", "body"], ..UpsertSpec::new("node_report", &[]) };
 
-pub(crate) struct Watcher {
+pub(crate) struct AlarmWatcher {
     fleet: Fleet,
     /// The name under which this process holds the lease; new at every start.
     holder: String,
-    memory: Mutex<Memory>,
+    memory: Mutex<WatcherState>,
 }
 
 #[derive(Default)]
-struct Memory {
+struct WatcherState {
     looks: u64,
     links: Vec<PeerStatus>,
-    known: Vec<Known>,
-    waiting: Waiting,
+    known: Vec<KnownNode>,
+    waiting: PendingFaults,
     storage_alarm: StorageAlarm,
     last_event: u64,
     /// The time of each node's report in the database.
@@ -57,39 +58,44 @@ struct Memory {
     read_ms: i64,
 }
 
-impl Watcher {
-    pub(crate) fn new(fleet: Fleet) -> Watcher {
+impl AlarmWatcher {
+    pub(crate) fn new(fleet: Fleet) -> AlarmWatcher {
         let holder = format!("{} ({})", fleet.ports.name, uuid::Uuid::now_v7().simple());
-        Watcher { fleet, holder, memory: Mutex::default() }
+        AlarmWatcher { fleet, holder, memory: Mutex::default() }
     }
 
-    pub(crate) async fn look(&self) -> anyhow::Result<()> {
-        let (fleet, memory) = (&self.fleet, &mut *self.memory.lock().await);
-        let (reader, ports) = (&fleet.database.reader, &fleet.ports);
+    pub(crate) async fn check_nodes(&self) -> anyhow::Result<()> {
+        let fleet = &self.fleet;
+        let memory = &mut *self.memory.lock().await;
+        let reader = &fleet.database.reader;
+        let ports = &fleet.ports;
         if memory.looks == 0 && ports.elsewhere.is_some() {
             lease::make_table(&fleet.database.writer).await?;
             lease::offer(&fleet.database.writer, &[LEASE.to_owned()]).await?;
         }
         let Some(mut own) = fleet.agent.report().await else { return Ok(()) };
-        memory.storage_alarm.follow(fleet, own.concerns.get(Kind::StorageFailed.name()));
+        memory.storage_alarm.follow(fleet, own.concerns.get(FaultKind::StorageFailed.name()));
         for (dataset, version) in datasets::versions(reader, &PRICE_DATASETS).await? {
             own.served.insert(dataset.to_owned(), version);
         }
         (own.parked, own.disk_percent) = (parked::count(reader).await?, fleet.disk.room().worrying());
-        fleet.hear(own, now_ms());
+        fleet.receive_report(own, now_ms());
         // The view must go on while the disk is full, so a write that fails is reported only at the end.
         let stored = self.store(memory).await;
-        if memory.looks.is_multiple_of(READ_KNOWN_EVERY) {
+        if memory.looks.is_multiple_of(READ_KNOWN_INTERVAL) {
             memory.known = self.known().await?;
         }
         memory.looks += 1;
 
         let links = fleet.links.get().context("the links have not started")?.reference();
         anyhow::ensure!(refresh_peers(&links, &mut memory.links).await, "the link actor does not answer");
-        let (elsewhere, computing) = (ports.elsewhere.iter().flat_map(|links| links()), Instant::now());
+        let elsewhere = ports.elsewhere.iter().flat_map(|links| links());
+        let computing = Instant::now();
         let links: Vec<PeerStatus> = memory.links.iter().cloned().chain(elsewhere).collect();
-        let (at_ms, shop_now_ms, heard) = (now_ms(), fleet.clock.now_ms(), fleet.heard().clone());
-        let mut nodes = assess(&Facts {
+        let at_ms = now_ms();
+        let shop_now_ms = fleet.clock.now_ms();
+        let heard = fleet.latest_reports().clone();
+        let mut nodes = assess(&FleetFacts {
             me: &ports.name,
             now_ms: at_ms,
             shop_now_ms,
@@ -106,11 +112,11 @@ impl Watcher {
             }
             node.troubles.clear();
             // The last report of a till whose store has gone can never be corrected.
-            if node.contact == crate::view::Contact::Unknown {
+            if node.contact == crate::view::NodeContact::Unknown {
                 return false;
             }
             let has_open_shift =
-                |report: &crate::wire::Report| report.till.as_ref().is_some_and(|it| it.shift.is_some());
+                |report: &crate::wire::NodeReport| report.till.as_ref().is_some_and(|facts| facts.shift.is_some());
             node.report.as_deref().is_some_and(|report| report.unsent > 0 || has_open_shift(report))
         });
         let pause = computing.elapsed() * PAUSE_TIMES;
@@ -119,7 +125,9 @@ impl Watcher {
         let mut steps = memory.waiting.decide(&nodes, &alarms, &alarms::limits(reader).await?, at_ms);
         // Each process tells of its own storage, without the database.
         let is_own = |node: &str| node == ports.name || node.starts_with(OFFICE);
-        steps.retain(|step| !matches!(step, Step::Raise(it) if it.kind == Kind::StorageFailed && is_own(&it.node)));
+        steps.retain(
+            |step| !matches!(step, AlarmStep::Raise(it) if it.kind == FaultKind::StorageFailed && is_own(&it.node)),
+        );
         let decided = async {
             if self.decides().await? && !steps.is_empty() {
                 alarms::take(&fleet.database, steps, &directory, ports.announce.as_ref()).await?;
@@ -130,16 +138,16 @@ impl Watcher {
         let decided = decided.await;
         alarms.splice(..0, memory.storage_alarm.raised.clone());
         fleet.now.send_replace(Arc::new(FleetNow { at_ms, nodes, alarms, directory }));
-        tokio::time::sleep(pause.min(LOOK_EVERY * 10)).await;
+        tokio::time::sleep(pause.min(POLL_INTERVAL * 10)).await;
         Ok(stored.and(decided)?)
     }
 
-    async fn store(&self, memory: &mut Memory) -> Result<(), DbErr> {
+    async fn store(&self, memory: &mut WatcherState) -> Result<(), DbErr> {
         let ports = &self.fleet.ports;
         let (own_events, last) = self.fleet.agent.events(memory.last_event);
-        events::keep(&self.fleet.database.writer, own_events, ports.above.is_some()).await?;
+        events::save(&self.fleet.database.writer, own_events, ports.upstream.is_some()).await?;
         memory.last_event = last;
-        if memory.looks.is_multiple_of(if ports.elsewhere.is_some() { SHARE_EVERY } else { STORE_EVERY }) {
+        if memory.looks.is_multiple_of(if ports.elsewhere.is_some() { SHARE_INTERVAL } else { STORE_INTERVAL }) {
             self.store_reports(memory).await?;
         }
         Ok(())
@@ -151,25 +159,26 @@ impl Watcher {
         if self.fleet.ports.elsewhere.is_none() {
             return Ok(true);
         }
-        Ok(!lease::renew(writer, &self.holder, LEASE_LASTS).await?.is_empty()
-            || !lease::take(writer, LEASE, &self.holder, LEASE_LASTS, 1).await?.is_empty())
+        Ok(!lease::renew(writer, &self.holder, LEASE_LIFETIME).await?.is_empty()
+            || !lease::take(writer, LEASE, &self.holder, LEASE_LIFETIME, 1).await?.is_empty())
     }
 
     /// Reads the reports from before this start or from other processes, then writes those that are newer here.
-    async fn store_reports(&self, memory: &mut Memory) -> Result<(), DbErr> {
-        let (fleet, read_ms) = (&self.fleet, now_ms());
+    async fn store_reports(&self, memory: &mut WatcherState) -> Result<(), DbErr> {
+        let fleet = &self.fleet;
+        let read_ms = now_ms();
         if memory.read_ms == 0 || fleet.ports.elsewhere.is_some() {
             let select = "SELECT node, heard_ms, body FROM node_report WHERE heard_ms > $1";
             let stored: Vec<(String, i64, Vec<u8>)> =
                 rows(&fleet.database.reader, select, [(memory.read_ms - SHARED_WITHIN_MS).into()]).await?;
             for (node, at_ms, body) in stored {
                 if memory.stored.insert(node, at_ms) != Some(at_ms) {
-                    from_body(&body).into_iter().for_each(|report| fleet.hear(report, at_ms));
+                    from_body(&body).into_iter().for_each(|report| fleet.receive_report(report, at_ms));
                 }
             }
             memory.read_ms = read_ms;
         }
-        let heard = fleet.heard().clone();
+        let heard = fleet.latest_reports().clone();
         let newer: Vec<_> =
             heard.iter().filter(|(node, it)| memory.stored.get(*node).is_none_or(|ms| *ms < it.at_ms)).collect();
         let values: Vec<Value> = newer
@@ -184,18 +193,18 @@ impl Watcher {
     }
 
     /// Tills of other systems have no link, so they are left out.
-    async fn known(&self) -> Result<Vec<Known>, DbErr> {
+    async fn known(&self) -> Result<Vec<KnownNode>, DbErr> {
         let reader = &self.fleet.database.reader;
         let tills = "SELECT store, till, last_receipt_ms, shift_open FROM till_state WHERE till < $1 AND shift > 0";
         let tills: Vec<(String, i64, i64, bool)> =
             rows(reader, tills, [i64::from(FIRST_FOREIGN_TILL.0).into()]).await?;
-        let tills = tills.into_iter().map(|(store, till, last_ms, has_open_shift)| Known {
+        let tills = tills.into_iter().map(|(store, till, last_ms, has_open_shift)| KnownNode {
             name: format!("{store}/{till}"),
             last_ms,
             has_open_shift,
         });
         let peers: Vec<(String, i64)> = rows(reader, "SELECT peer, updated_ms FROM inbox_cursor", []).await?;
-        let stores = peers.into_iter().filter(|(name, _)| !name.contains('/') && self.fleet.ports.above.is_none());
-        Ok(stores.map(|(name, last_ms)| Known { name, last_ms, has_open_shift: false }).chain(tills).collect())
+        let stores = peers.into_iter().filter(|(name, _)| !name.contains('/') && self.fleet.ports.upstream.is_none());
+        Ok(stores.map(|(name, last_ms)| KnownNode { name, last_ms, has_open_shift: false }).chain(tills).collect())
     }
 }

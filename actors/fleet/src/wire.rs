@@ -12,8 +12,8 @@ use messages::v1::promotions::{PRICES, PROMOTIONS};
 use messages::v1::view::TillMode;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
-use web::report::Table;
-use web::texts::{Language, Words};
+use web::report::ReportTable;
+use web::texts::{Language, Localizer};
 
 /// Begins the name of a head office's process. No store's code has a slash.
 pub const OFFICE: &str = "/hq";
@@ -29,7 +29,7 @@ pub type Versions = BTreeMap<String, u64>;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Report {
+pub struct NodeReport {
     pub node: String,
     pub software: String,
     pub restarts: u64,
@@ -47,11 +47,11 @@ pub struct Report {
     /// Label scales with an old price.
     pub scales_behind: u64,
     pub till: Option<TillFacts>,
-    pub figures: Vec<Figure>,
+    pub figures: Vec<NodeFigure>,
     /// Of a till that follows its record.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub till_setup: Option<TillSetup>,
-    /// Of a store server that takes [`Act::InviteTill`].
+    /// Of a store server that takes [`NodeAction::InviteTill`].
     #[serde(skip_serializing_if = "Option::is_none")]
     pub server_setup: Option<ServerSetup>,
     /// Why the receipt printer of a till without a fiscal device does not print.
@@ -86,7 +86,7 @@ pub struct TillFacts {
 
 /// A count of a restaurant or a venue: "covers", "dishes", "seats" or "sessions".
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Figure {
+pub struct NodeFigure {
     pub name: String,
     pub day: NaiveDate,
     pub today: i64,
@@ -94,7 +94,7 @@ pub struct Figure {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Event {
+pub struct NodeEvent {
     pub id: Uuid,
     pub at_ms: i64,
     pub node: String,
@@ -105,17 +105,17 @@ pub struct Event {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Order {
+pub struct NodeOrder {
     pub id: Uuid,
     pub node: String,
-    pub act: Act,
+    pub act: NodeAction,
     pub who: String,
     pub why: String,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Act {
+pub enum NodeAction {
     /// Lists actors, dead letters and parked documents.
     Look,
     /// A server lists the nodes that it knows.
@@ -173,17 +173,17 @@ pub enum Act {
     Unknown,
 }
 
-impl Act {
+impl NodeAction {
     /// The kind and subject of its event; `None` if it changes nothing, or has an event of its own.
     pub(crate) fn event(&self) -> Option<(&'static str, String)> {
         Some(match self {
-            Act::PutAwayLetters => ("letters_put_away", String::new()),
-            Act::RetryParked => ("parked_retried", String::new()),
-            Act::PutAwayParked { till, sequence } => ("parked_put_away", format!("{till} #{sequence}")),
-            Act::SendCatalogue { node } => ("catalogue_sent", node.clone()),
-            Act::Message { text } => ("message_sent", text.clone()),
-            Act::Lock => ("till_locked", String::new()),
-            Act::CloseShift { shift } => ("shift_closed_remotely", shift.to_string()),
+            NodeAction::PutAwayLetters => ("letters_put_away", String::new()),
+            NodeAction::RetryParked => ("parked_retried", String::new()),
+            NodeAction::PutAwayParked { till, sequence } => ("parked_put_away", format!("{till} #{sequence}")),
+            NodeAction::SendCatalogue { node } => ("catalogue_sent", node.clone()),
+            NodeAction::Message { text } => ("message_sent", text.clone()),
+            NodeAction::Lock => ("till_locked", String::new()),
+            NodeAction::CloseShift { shift } => ("shift_closed_remotely", shift.to_string()),
             _ => return None,
         })
     }
@@ -191,39 +191,39 @@ impl Act {
 
 /// `code` chooses a translated text if there is one; `text` is in English.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Refused {
+pub struct OrderRejection {
     pub code: String,
     pub text: String,
 }
 
-impl Refused {
-    pub fn new(code: &str, text: impl ToString) -> Refused {
-        Refused { code: code.to_owned(), text: text.to_string() }
+impl OrderRejection {
+    pub fn new(code: &str, text: impl ToString) -> OrderRejection {
+        OrderRejection { code: code.to_owned(), text: text.to_string() }
     }
 
-    pub fn failed(error: impl ToString) -> Refused {
-        Refused::new("failed", error)
+    pub fn failed(error: impl ToString) -> OrderRejection {
+        OrderRejection::new("failed", error)
     }
 
-    pub(crate) fn said(&self, words: &Words) -> String {
-        let own = words.find(&format!("refused-{}", self.code.replace('_', "-")));
-        own.unwrap_or_else(|| words.with("refused-other", [("why", self.text.as_str().into())]))
+    pub(crate) fn message(&self, l10n: &Localizer) -> String {
+        let own = l10n.find(&format!("refused-{}", self.code.replace('_', "-")));
+        own.unwrap_or_else(|| l10n.tr_with("refused-other", [("why", self.text.as_str().into())]))
     }
 }
 
-pub type Outcome = Result<Vec<Grid>, Refused>;
+pub type NodeOrderResult = Result<Vec<Grid>, OrderRejection>;
 
 /// A table of texts. Titles are the keys of texts, or already in the reader's language.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Grid {
     pub title: String,
-    pub columns: Vec<(String, Content)>,
+    pub columns: Vec<(String, GridContent)>,
     pub rows: Vec<Vec<String>>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Content {
+pub enum GridContent {
     Number,
     /// Milliseconds since 1970.
     Time,
@@ -236,33 +236,37 @@ pub enum Content {
 impl Grid {
     pub fn new<const N: usize>(
         title: &str,
-        columns: [(&str, Content); N],
+        columns: [(&str, GridContent); N],
         rows: impl IntoIterator<Item = [String; N]>,
     ) -> Grid {
         let columns = columns.map(|(name, content)| (name.to_owned(), content)).into();
         Grid { title: title.to_owned(), columns, rows: rows.into_iter().map(Vec::from).collect() }
     }
 
-    /// The first rows of a report, in the language of `words`.
-    pub fn of_report(words: &Words, title: String, table: &Table) -> Grid {
-        let content = |is_number| if is_number { Content::Number } else { Content::Text };
-        let rows = table.rows.iter().take(web::sheet::ROWS_SHOWN);
+    /// The first rows of a report, in the language of `l10n`.
+    pub fn of_report(l10n: &Localizer, title: String, table: &ReportTable) -> Grid {
+        let content = |is_number| if is_number { GridContent::Number } else { GridContent::Text };
+        let rows = table.rows.iter().take(web::page_layout::ROWS_SHOWN);
         Grid {
             title,
-            columns: table.columns.iter().map(|it| (it.title(words), content(it.kind.is_number()))).collect(),
-            rows: rows.map(|row| row.iter().map(|cell| cell.shown(words)).collect()).collect(),
+            columns: table
+                .columns
+                .iter()
+                .map(|column| (column.title(l10n), content(column.kind.is_number())))
+                .collect(),
+            rows: rows.map(|row| row.iter().map(|cell| cell.display(l10n)).collect()).collect(),
         }
     }
 }
 
-/// The request `NODE_REPORT`. Its answer is a list of [`Order`]s; without any it comes after `hold_ms`.
+/// The request `NODE_REPORT`. Its answer is a list of [`NodeOrder`]s; without any it comes after `hold_ms`.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(crate) struct Call {
+pub(crate) struct NodeReportRequest {
     /// Those that changed, each with its age in milliseconds.
-    pub(crate) reports: Vec<(Report, i64)>,
-    pub(crate) events: Vec<Event>,
-    pub(crate) outcomes: Vec<(Uuid, Outcome)>,
+    pub(crate) reports: Vec<(NodeReport, i64)>,
+    pub(crate) events: Vec<NodeEvent>,
+    pub(crate) outcomes: Vec<(Uuid, NodeOrderResult)>,
     /// Orders that were received lately, and need not be sent again.
     pub(crate) received: Vec<Uuid>,
     pub(crate) hold_ms: u64,

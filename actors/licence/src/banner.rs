@@ -1,38 +1,42 @@
 //! Licence trouble in words, for pages and commands.
 
-use web::sheet::Section;
+use web::page_layout::Section;
 use web::site::Banner;
-use web::texts::Words;
+use web::texts::Localizer;
 
-use crate::grace::{Stage, Trouble};
-use crate::reason::Reason;
+use crate::grace::{GraceStage, LicenceFault};
+use crate::reason::LicenceReason;
 
 /// What is wrong and what follows from it.
-pub(crate) fn banner(words: &Words, trouble: Trouble) -> Banner {
+pub(crate) fn banner(l10n: &Localizer, trouble: LicenceFault) -> Banner {
     let consequence = match (trouble.reason, trouble.stage, trouble.days_left) {
-        (Reason::Expiring, _, Some(days)) => words.with("licence-days-left", [("days", days.into())]),
-        (_, _, Some(days)) => words.with("licence-grace-left", [("days", days.into())]),
-        (_, Stage::Marked, _) => words.say("licence-tills-marked"),
-        (_, Stage::Refused, _) => words.say("licence-shifts-refused"),
+        (LicenceReason::Expiring, _, Some(days)) => l10n.tr_with("licence-days-left", [("days", days.into())]),
+        (_, _, Some(days)) => l10n.tr_with("licence-grace-left", [("days", days.into())]),
+        (_, GraceStage::Marked, _) => l10n.tr("licence-tills-marked"),
+        (_, GraceStage::Refused, _) => l10n.tr("licence-shifts-refused"),
         _ => String::new(),
     };
-    let text = format!("{} {consequence}", headline(words, trouble.reason)).trim_end().to_owned();
-    Banner { text, href: crate::pages::STATUS, is_urgent: matches!(trouble.stage, Stage::Supervisor | Stage::Refused) }
+    let text = format!("{} {consequence}", headline(l10n, trouble.reason)).trim_end().to_owned();
+    Banner {
+        text,
+        href: crate::pages::STATUS,
+        is_urgent: matches!(trouble.stage, GraceStage::Supervisor | GraceStage::Refused),
+    }
 }
 
-pub(crate) fn advice(words: &Words, trouble: Trouble) -> Section {
-    Section::new(words.say("licence-what-to-do")).note(remedy(words, trouble.reason))
+pub(crate) fn advice(l10n: &Localizer, trouble: LicenceFault) -> Section {
+    Section::new(l10n.tr("licence-what-to-do")).note(remedy(l10n, trouble.reason))
 }
 
 /// Why a licence file was refused, and what to do.
-pub(crate) fn refusal(words: &Words, reason: Reason) -> String {
-    format!("{} {}", headline(words, reason), remedy(words, reason))
+pub(crate) fn refusal(l10n: &Localizer, reason: LicenceReason) -> String {
+    format!("{} {}", headline(l10n, reason), remedy(l10n, reason))
 }
 
-fn headline(words: &Words, reason: Reason) -> String {
-    format!("{} ({}).", words.say(&format!("licence-{}", reason.name())), reason.code())
+fn headline(l10n: &Localizer, reason: LicenceReason) -> String {
+    format!("{} ({}).", l10n.tr(&format!("licence-{}", reason.name())), reason.code())
 }
 
-pub(crate) fn remedy(words: &Words, reason: Reason) -> String {
-    words.say(&format!("remedy-{}", reason.name()))
+pub(crate) fn remedy(l10n: &Localizer, reason: LicenceReason) -> String {
+    l10n.tr(&format!("remedy-{}", reason.name()))
 }

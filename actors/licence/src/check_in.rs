@@ -3,8 +3,8 @@
 use domain::ids::TillId;
 use serde::{Deserialize, Serialize};
 
-use crate::documents::{Allotment, Licence, Release, Seats};
-use crate::keys::PublicKey;
+use crate::documents::{Allotment, Licence, SeatRelease, Seats};
+use crate::keys::LicencePublicKey;
 use crate::signed::Signed;
 
 /// Per store.
@@ -17,16 +17,16 @@ pub const NAME_BYTES_MAX: usize = 100;
 /// Sent every minute. Safe to repeat.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckIn {
-    pub store_key: PublicKey,
+    pub store_key: LicencePublicKey,
     /// What the store holds, in case the head office was restored from a backup.
     pub licence: Option<Signed<Licence>>,
     pub allotment: Option<Signed<Allotment>>,
-    pub release: Option<Signed<Release>>,
+    pub release: Option<Signed<SeatRelease>>,
     /// Live leases, plus tills that are waiting for one.
     pub needed: Seats,
     /// All the store's tills, including those that are off. Granted while no other store needs the seats.
     pub wanted: Seats,
-    pub machines: Vec<Machine>,
+    pub machines: Vec<LicensedMachine>,
     /// The retail modules that the store's settings switch on.
     pub modules: Vec<String>,
 }
@@ -49,7 +49,7 @@ pub(crate) fn is_plausible(seats: &Seats) -> bool {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Machine {
+pub struct LicensedMachine {
     pub till: TillId,
     pub product: String,
     /// Helps people recognise the computer.
@@ -61,9 +61,9 @@ pub struct Machine {
 
 /// The answer to a [`CheckIn`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Grant {
+pub struct CheckInGrant {
     /// Signs allotments.
-    pub authority: PublicKey,
+    pub authority: LicencePublicKey,
     /// The newest licence ever installed, even if it was removed since.
     pub licence: Option<Signed<Licence>>,
     pub allotment: Signed<Allotment>,

@@ -8,9 +8,9 @@ use chrono::NaiveDate;
 use domain::ids::{StoreId, TillId};
 use serde::{Deserialize, Serialize};
 
-use crate::keys::PublicKey;
-use crate::reason::Reason;
-use crate::signed::Document;
+use crate::keys::LicencePublicKey;
+use crate::reason::LicenceReason;
+use crate::signed::Signable;
 use crate::time::{DAY_MS, start_ms};
 
 /// The product of a retail till.
@@ -36,7 +36,7 @@ pub fn seats_of(seats: &Seats, product: &str) -> u32 {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Licence {
     pub customer: String,
-    /// The [`PublicKey::chain_id`] of the only head office that accepts it. `None`: any.
+    /// The [`LicencePublicKey::chain_id`] of the only head office that accepts it. `None`: any.
     pub chain: Option<String>,
     pub serial: u64,
     pub issued: NaiveDate,
@@ -89,20 +89,20 @@ impl Licence {
         self.expires.is_some_and(|last_day| now_ms >= start_ms(last_day) + DAY_MS)
     }
 
-    pub fn covers(&self, product: &str, modules: &[String]) -> Result<(), Reason> {
-        let bought = self.products.get(product).ok_or(Reason::NoProduct)?;
-        if bought.includes(modules) { Ok(()) } else { Err(Reason::NoModule) }
+    pub fn covers(&self, product: &str, modules: &[String]) -> Result<(), LicenceReason> {
+        let bought = self.products.get(product).ok_or(LicenceReason::NoProduct)?;
+        if bought.includes(modules) { Ok(()) } else { Err(LicenceReason::NoModule) }
     }
 
     /// Whether it may replace `current` in the chain whose head office has the key `authority`. The same licence may.
-    pub fn may_replace(&self, current: Option<&Licence>, authority: &PublicKey) -> Result<(), Reason> {
+    pub fn may_replace(&self, current: Option<&Licence>, authority: &LicencePublicKey) -> Result<(), LicenceReason> {
         let ours = match &self.chain {
             Some(chain) => *chain == authority.chain_id(),
             None => current.is_none_or(|current| current.customer == self.customer),
         };
         match current {
-            _ if !ours => Err(Reason::Foreign),
-            Some(current) if self.serial <= current.serial && self != current => Err(Reason::Older),
+            _ if !ours => Err(LicenceReason::Foreign),
+            Some(current) if self.serial <= current.serial && self != current => Err(LicenceReason::Older),
             _ => Ok(()),
         }
     }
@@ -113,7 +113,7 @@ impl Licence {
 pub struct Allotment {
     pub store: StoreId,
     /// Signs the store's leases and releases.
-    pub store_key: PublicKey,
+    pub store_key: LicencePublicKey,
     /// Never decreases under one authority key, even across a restore. Stays the same while the share does.
     pub serial: u64,
     /// `None`: the chain never had a licence, and `seats` sets no limit.
@@ -127,8 +127,8 @@ pub struct Allotment {
     pub seats: Seats,
     /// Seats that no store had at the time. They tell whether a new till would get one.
     pub spare: Seats,
-    /// [`Reason::Unlicensed`], [`Reason::TooManyStores`] or [`Reason::Recounting`].
-    pub remark: Option<Reason>,
+    /// [`LicenceReason::Unlicensed`], [`LicenceReason::TooManyStores`] or [`LicenceReason::Recounting`].
+    pub remark: Option<LicenceReason>,
     pub pool: Checkpoint,
 }
 
@@ -142,7 +142,7 @@ pub struct Checkpoint {
 
 /// One seat, lent by a store to a till.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Lease {
+pub struct SeatLease {
     pub store: StoreId,
     pub till: TillId,
     pub product: String,
@@ -154,7 +154,7 @@ pub struct Lease {
 
 /// A store's promise to lease no more than `keeps` until it gets another allotment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Release {
+pub struct SeatRelease {
     pub store: StoreId,
     /// Of the allotment that the store has saved.
     pub serial: u64,
@@ -162,18 +162,18 @@ pub struct Release {
     pub keeps: Seats,
 }
 
-impl Document for Licence {
+impl Signable for Licence {
     const KIND: &'static str = "licence";
 }
 
-impl Document for Allotment {
+impl Signable for Allotment {
     const KIND: &'static str = "allotment";
 }
 
-impl Document for Lease {
+impl Signable for SeatLease {
     const KIND: &'static str = "lease";
 }
 
-impl Document for Release {
+impl Signable for SeatRelease {
     const KIND: &'static str = "release";
 }

@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::check_in::{Grant, NAME_BYTES_MAX};
-use crate::documents::{Allotment, Lease, Licence, PRODUCTS};
+use crate::check_in::{CheckInGrant, NAME_BYTES_MAX};
+use crate::documents::{Allotment, Licence, PRODUCTS, SeatLease};
 use crate::fingerprint::Computer;
-use crate::grace::{self, Stage, Trouble};
+use crate::grace::{self, GraceStage, LicenceFault};
 use crate::keys::vendor_keys;
-use crate::reason::Reason;
+use crate::reason::LicenceReason;
 use crate::signed::Signed;
 use crate::time::MINUTE_MS;
 
@@ -22,18 +22,18 @@ pub(crate) const SHORT_PAUSE: Duration = Duration::from_secs(5);
 /// The same while the line is down, when trying sends nothing.
 pub(crate) const OFFLINE_PAUSE: Duration = Duration::from_secs(1);
 
-/// Safe to repeat. The answer is a [`Reply`], or nil from a store that has never heard from the head office.
+/// Safe to repeat. The answer is a [`HeartbeatReply`], or nil from a store that has never heard from the head office.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Heartbeat {
     pub product: String,
     pub modules: Vec<String>,
     pub computer: Computer,
-    pub occasion: Occasion,
+    pub occasion: HeartbeatReason,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Occasion {
+pub enum HeartbeatReason {
     Routine,
     /// A cashier is waiting, so the store tries the head office before it refuses.
     OpeningShift,
@@ -49,74 +49,75 @@ impl Heartbeat {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Reply {
-    pub grant: Grant,
+pub struct HeartbeatReply {
+    pub grant: CheckInGrant,
     /// Without a seat it ends when it begins, and only tells the store's time.
-    pub lease: Signed<Lease>,
-    /// [`Reason::Overdue`]: a seat is probably free, but the head office cannot be asked.
-    pub refusal: Option<Reason>,
+    pub lease: Signed<SeatLease>,
+    /// [`LicenceReason::Overdue`]: a seat is probably free, but the head office cannot be asked.
+    pub refusal: Option<LicenceReason>,
 }
 
-/// A [`Grant`] whose signatures are good. It is stored as signed, and checked again when it is read.
+/// A [`CheckInGrant`] whose signatures are good. It is stored as signed, and checked again when it is read.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(try_from = "Grant", into = "Grant")]
-pub(crate) struct Terms {
-    pub(crate) grant: Grant,
+#[serde(try_from = "CheckInGrant", into = "CheckInGrant")]
+pub(crate) struct VerifiedGrant {
+    pub(crate) grant: CheckInGrant,
     pub(crate) licence: Option<Licence>,
     pub(crate) allotment: Allotment,
 }
 
-impl TryFrom<Grant> for Terms {
-    type Error = Reason;
-    fn try_from(grant: Grant) -> Result<Terms, Reason> {
+impl TryFrom<CheckInGrant> for VerifiedGrant {
+    type Error = LicenceReason;
+    fn try_from(grant: CheckInGrant) -> Result<VerifiedGrant, LicenceReason> {
         let licence = grant.licence.as_ref().map(|licence| licence.verify(&vendor_keys())).transpose()?;
         let allotment = grant.allotment.verify(&[grant.authority])?;
         if allotment.licence_serial != licence.as_ref().map(|licence| licence.serial) {
-            return Err(Reason::Forged);
+            return Err(LicenceReason::Forged);
         }
-        Ok(Terms { grant, licence, allotment })
+        Ok(VerifiedGrant { grant, licence, allotment })
     }
 }
 
-impl From<Terms> for Grant {
-    fn from(terms: Terms) -> Grant {
+impl From<VerifiedGrant> for CheckInGrant {
+    fn from(terms: VerifiedGrant) -> CheckInGrant {
         terms.grant
     }
 }
 
-impl Terms {
+impl VerifiedGrant {
     /// Refuses to go back to an older licence, to an older allotment, or to no licence at all.
-    pub(crate) fn may_replace(&self, current: Option<&Terms>) -> Result<(), Reason> {
+    pub(crate) fn may_replace(&self, current: Option<&VerifiedGrant>) -> Result<(), LicenceReason> {
         let held = current.and_then(|current| current.licence.as_ref());
-        let Some(licence) = &self.licence else { return held.map_or(Ok(()), |_| Err(Reason::Removed)) };
+        let Some(licence) = &self.licence else { return held.map_or(Ok(()), |_| Err(LicenceReason::Removed)) };
         // A head office that was set up anew is another chain to the vendor, whose serials may start again.
         let current = current.filter(|current| current.grant.authority == self.grant.authority);
         licence.may_replace(current.and(held), &self.grant.authority)?;
         match current {
-            Some(current) if self.allotment.serial < current.allotment.serial => Err(Reason::Older),
+            Some(current) if self.allotment.serial < current.allotment.serial => Err(LicenceReason::Older),
             _ => Ok(()),
         }
     }
 
     /// What is wrong for all the store's tills at the trusted time `now_ms`.
-    pub(crate) fn trouble(&self, now_ms: i64) -> Option<Trouble> {
+    pub(crate) fn fault(&self, now_ms: i64) -> Option<LicenceFault> {
         let Allotment { removed_ms, module_grace_ms, issued_ms, remark, .. } = self.allotment;
         match &self.licence {
             Some(licence) => {
-                let ladder = grace::trouble(licence, removed_ms, issued_ms, now_ms);
-                Trouble::worst(ladder.into_iter().chain(grace::of_module(licence, module_grace_ms, now_ms)))
+                let ladder = grace::fault(licence, removed_ms, issued_ms, now_ms);
+                LicenceFault::worst(ladder.into_iter().chain(grace::of_module(licence, module_grace_ms, now_ms)))
             }
-            None => (remark == Some(Reason::Unlicensed)).then(|| Trouble::new(Reason::Unlicensed, Stage::Marked)),
+            None => (remark == Some(LicenceReason::Unlicensed))
+                .then(|| LicenceFault::new(LicenceReason::Unlicensed, GraceStage::Marked)),
         }
     }
 
     /// Why a till that finds no free seat is refused. It is not refused while seats cannot be counted.
-    pub(crate) fn shortage(&self, now_ms: i64) -> Option<Reason> {
+    pub(crate) fn shortage(&self, now_ms: i64) -> Option<LicenceReason> {
         match self.allotment.remark {
             _ if self.licence.is_none() || now_ms >= self.allotment.until_ms => None,
-            Some(Reason::Recounting) => None,
-            Some(Reason::TooManyStores) => Some(Reason::TooManyStores),
-            _ => Some(Reason::NoSeat),
+            Some(LicenceReason::Recounting) => None,
+            Some(LicenceReason::TooManyStores) => Some(LicenceReason::TooManyStores),
+            _ => Some(LicenceReason::NoSeat),
         }
     }
 }

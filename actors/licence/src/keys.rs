@@ -19,9 +19,9 @@ fn from_hex(text: &str) -> Result<[u8; 32], BadKey> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, derive_more::Display)]
 #[display("{}", HEX.encode(_0))]
 #[serde(try_from = "String", into = "String")]
-pub struct PublicKey(pub [u8; 32]);
+pub struct LicencePublicKey(pub [u8; 32]);
 
-impl PublicKey {
+impl LicencePublicKey {
     /// The id of the chain whose head office has this key, such as `3F2A-91C0-77DE-0B45-A6E1`.
     pub fn chain_id(&self) -> String {
         let groups: Vec<_> = Sha256::digest(self.0).chunks(2).take(5).map(|pair| HEX.encode(pair)).collect();
@@ -33,15 +33,15 @@ impl PublicKey {
     }
 }
 
-impl TryFrom<String> for PublicKey {
+impl TryFrom<String> for LicencePublicKey {
     type Error = BadKey;
-    fn try_from(text: String) -> Result<PublicKey, BadKey> {
-        from_hex(&text).map(PublicKey)
+    fn try_from(text: String) -> Result<LicencePublicKey, BadKey> {
+        from_hex(&text).map(LicencePublicKey)
     }
 }
 
-impl From<PublicKey> for String {
-    fn from(key: PublicKey) -> String {
+impl From<LicencePublicKey> for String {
+    fn from(key: LicencePublicKey) -> String {
         key.to_string()
     }
 }
@@ -61,8 +61,8 @@ impl SecretKey {
         SecretKey(Sha256::digest("OpenStore development key").into())
     }
 
-    pub fn public(&self) -> PublicKey {
-        PublicKey(self.pair().public_key().as_ref().try_into().expect("an Ed25519 public key has 32 bytes"))
+    pub fn public(&self) -> LicencePublicKey {
+        LicencePublicKey(self.pair().public_key().as_ref().try_into().expect("an Ed25519 public key has 32 bytes"))
     }
 
     /// The public key, the signature and `text`.
@@ -90,8 +90,9 @@ impl From<SecretKey> for String {
 }
 
 /// Who may sign licences. Compiled in: with a key from the settings, anyone could sign their own.
-pub fn vendor_keys() -> Vec<PublicKey> {
-    static DEVELOPMENT: LazyLock<PublicKey> = LazyLock::new(|| SecretKey::development().public());
-    let pinned = include_str!("../vendor-keys.txt").lines().filter_map(|line| from_hex(line).ok()).map(PublicKey);
+pub fn vendor_keys() -> Vec<LicencePublicKey> {
+    static DEVELOPMENT: LazyLock<LicencePublicKey> = LazyLock::new(|| SecretKey::development().public());
+    let pinned =
+        include_str!("../vendor-keys.txt").lines().filter_map(|line| from_hex(line).ok()).map(LicencePublicKey);
     pinned.chain(cfg!(debug_assertions).then(|| *DEVELOPMENT)).collect()
 }

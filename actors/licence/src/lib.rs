@@ -35,11 +35,11 @@ pub mod time;
 
 use std::sync::LazyLock;
 
-use program::recovery::Recovery;
+use program::recovery::FeatureRecovery;
 use web::texts::Texts;
 
 /// Stores hand the licence and their seats back when they check in.
-pub const RECOVERY: Recovery =
-    Recovery { area: "licence", comes_back: &["licence"], jumps: &[], loses: &[], own_routes: &["/licence"] };
+pub const RECOVERY: FeatureRecovery =
+    FeatureRecovery { area: "licence", comes_back: &["licence"], jumps: &[], loses: &[], own_routes: &["/licence"] };
 
 static TEXTS: LazyLock<Texts> = web::locales!("licence.ftl", "store.ftl");

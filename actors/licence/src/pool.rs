@@ -7,16 +7,16 @@ mod share;
 use domain::ids::TillId;
 use serde::{Deserialize, Serialize};
 
-use crate::check_in::{CheckIn, Grant, is_plausible};
+use crate::check_in::{CheckIn, CheckInGrant, is_plausible};
 use crate::documents::{Allotment, Checkpoint, FREE_TILLS, Licence, OFFLINE_DAYS_MIN, seats_of};
-use crate::grace::{self, Stage, Trouble};
+use crate::grace::{self, GraceStage, LicenceFault};
 use crate::keys::{SecretKey, vendor_keys};
-use crate::reason::Reason;
+use crate::reason::LicenceReason;
 use crate::signed::Signed;
 use crate::time::{DAY_MS, HOUR_MS, SKEW_MS, TrustedTime, start_ms};
 
 pub use recount::RECOUNT_MS;
-pub use share::{Share, Totals, Usage};
+pub use share::{PoolTotals, SeatUsage, StoreShare};
 
 /// A dropped store may still be selling offline, so drops are rationed.
 const STORE_DROPS_MAX: usize = 3;
@@ -28,9 +28,9 @@ const FRESH_LICENCE_MS: i64 = 30 * DAY_MS;
 
 /// Why an administrator's request was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Refused {
+pub enum PoolError {
     #[error(transparent)]
-    Licence(#[from] Reason),
+    Licence(#[from] LicenceReason),
     #[error("no licence is installed")]
     NoLicence,
     #[error("no such store or till has checked in")]
@@ -40,7 +40,7 @@ pub enum Refused {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Pool {
+pub struct SeatPool {
     key: SecretKey,
     licence: Option<Signed<Licence>>,
     /// Never stored, so that editing the database cannot change them.
@@ -49,16 +49,16 @@ pub struct Pool {
     removed_ms: Option<i64>,
     time: TrustedTime,
     checkpoint: Checkpoint,
-    totals: Totals,
+    totals: PoolTotals,
     modules: modules::Modules,
     recount: recount::Recount,
     store_drops_ms: Vec<i64>,
 }
 
-impl Pool {
-    pub fn new(key: SecretKey) -> Pool {
+impl SeatPool {
+    pub fn new(key: SecretKey) -> SeatPool {
         let (time, checkpoint, totals, modules, recount, store_drops_ms) = Default::default();
-        Pool {
+        SeatPool {
             key,
             licence: None,
             terms: None,
@@ -73,9 +73,9 @@ impl Pool {
     }
 
     /// Call after loading. A licence that fails the check is discarded; the stores bring their copies back.
-    pub(crate) fn verified(self) -> Pool {
+    pub(crate) fn verified(self) -> SeatPool {
         let terms = self.licence.as_ref().and_then(|licence| licence.verify(&vendor_keys()).ok());
-        Pool { licence: self.licence.filter(|_| terms.is_some()), terms, ..self }
+        SeatPool { licence: self.licence.filter(|_| terms.is_some()), terms, ..self }
     }
 
     /// Call before any other rule.
@@ -101,7 +101,7 @@ impl Pool {
         self.terms.as_ref()
     }
 
-    pub fn totals(&self) -> &Totals {
+    pub fn totals(&self) -> &PoolTotals {
         &self.totals
     }
 
@@ -114,19 +114,21 @@ impl Pool {
     }
 
     /// What the head office's banner says.
-    pub fn trouble(&self) -> Option<Trouble> {
+    pub fn fault(&self) -> Option<LicenceFault> {
         let Some(terms) = self.terms() else {
-            return self.needs_licence().then_some(Trouble::new(Reason::Unlicensed, Stage::Marked));
+            return self.needs_licence().then_some(LicenceFault::new(LicenceReason::Unlicensed, GraceStage::Marked));
         };
         let short = self.totals.products.iter().filter(|(product, usage)| usage.waiting > self.free(product));
         let lacks_sites = self.totals.uncovered > 0 || terms.sites.is_some_and(|sites| self.totals.stores > sites);
         let reasons = short
-            .map(|(product, _)| terms.covers(product, &[]).err().unwrap_or(Reason::NoSeat))
-            .chain(lacks_sites.then_some(Reason::TooManyStores))
-            .chain(self.recount.expected.map(|_| Reason::Recounting));
-        let ladder = grace::trouble(terms, self.removed_ms, self.now_ms(), self.now_ms());
+            .map(|(product, _)| terms.covers(product, &[]).err().unwrap_or(LicenceReason::NoSeat))
+            .chain(lacks_sites.then_some(LicenceReason::TooManyStores))
+            .chain(self.recount.expected.map(|_| LicenceReason::Recounting));
+        let ladder = grace::fault(terms, self.removed_ms, self.now_ms(), self.now_ms());
         let module = grace::of_module(terms, self.modules.grace_ms, self.now_ms());
-        Trouble::worst(reasons.map(|reason| Trouble::new(reason, Stage::Administrator)).chain(ladder).chain(module))
+        LicenceFault::worst(
+            reasons.map(|reason| LicenceFault::new(reason, GraceStage::Administrator)).chain(ladder).chain(module),
+        )
     }
 
     fn needs_licence(&self) -> bool {
@@ -134,13 +136,14 @@ impl Pool {
     }
 
     /// A refused licence changes nothing. Installing the current one again undoes its removal.
-    pub fn install(&mut self, licence: &Signed<Licence>, clock_ms: i64) -> Result<(), Reason> {
-        let (terms, mut time) = (self.check(licence)?, self.time);
+    pub fn install(&mut self, licence: &Signed<Licence>, clock_ms: i64) -> Result<(), LicenceReason> {
+        let terms = self.check(licence)?;
+        let mut time = self.time;
         if self.terms() != Some(&terms) {
             time.confirm(start_ms(terms.issued), clock_ms, FRESH_LICENCE_MS);
         }
         if terms.has_expired(time.now_ms()) {
-            return Err(Reason::Expired);
+            return Err(LicenceReason::Expired);
         }
         self.recount.shift(time.now_ms() - self.now_ms());
         (self.licence, self.terms, self.removed_ms, self.time) = (Some(licence.clone()), Some(terms), None, time);
@@ -148,22 +151,23 @@ impl Pool {
         Ok(())
     }
 
-    fn check(&self, licence: &Signed<Licence>) -> Result<Licence, Reason> {
+    fn check(&self, licence: &Signed<Licence>) -> Result<Licence, LicenceReason> {
         let terms = licence.verify(&vendor_keys())?;
         terms.may_replace(self.terms(), &self.key.public())?;
         Ok(terms)
     }
 
     /// Starts the licence's grace. Its terms stay in force.
-    pub fn remove(&mut self) -> Result<(), Refused> {
-        self.terms().ok_or(Refused::NoLicence)?;
+    pub fn remove(&mut self) -> Result<(), PoolError> {
+        self.terms().ok_or(PoolError::NoLicence)?;
         self.removed_ms = self.removed_ms.or(Some(self.now_ms()));
         Ok(())
     }
 
     /// Updates a store's share from its report. Save the pool and the share before sending the answer.
-    pub fn check_in(&mut self, share: &mut Share, report: &CheckIn) -> Grant {
-        let (before, authority) = (share.clone(), self.key.public());
+    pub fn check_in(&mut self, share: &mut StoreShare, report: &CheckIn) -> CheckInGrant {
+        let before = share.clone();
+        let authority = self.key.public();
         // An allotment of another key or store is no error: the store was moved or cloned, and gets a new one.
         let shown = report.allotment.as_ref().and_then(|shown| shown.verify(&[authority]).ok());
         let shown = shown.filter(|shown| shown.store == share.store);
@@ -201,14 +205,15 @@ impl Pool {
         self.review_modules();
 
         let allotment = Signed::new(&self.allotment(share, report), &self.key);
-        Grant { authority, licence: self.licence.clone(), allotment, dropped }
+        CheckInGrant { authority, licence: self.licence.clone(), allotment, dropped }
     }
 
     /// Brings `held` in line with what the store has proved it holds.
-    fn settle(&self, share: &mut Share, shown: &Allotment, report: &CheckIn) {
+    fn settle(&self, share: &mut StoreShare, shown: &Allotment, report: &CheckIn) {
         let release = report.release.as_ref().and_then(|release| release.verify(&[shown.store_key]).ok());
-        let release =
-            release.filter(|it| it.store == shown.store && it.serial == shown.serial && is_plausible(&it.keeps));
+        let release = release.filter(|release| {
+            release.store == shown.store && release.serial == shown.serial && is_plausible(&release.keeps)
+        });
         if shown.serial > share.serial && self.now_ms() <= shown.until_ms + SKEW_MS {
             share.adopt(shown, release.as_ref());
         } else if let Some(release) = release.filter(|release| release.serial == share.serial) {
@@ -219,7 +224,7 @@ impl Pool {
     }
 
     /// The totals must not include `share`.
-    fn allot(&self, share: &mut Share, report: &CheckIn) {
+    fn allot(&self, share: &mut StoreShare, report: &CheckIn) {
         let is_frozen = self.is_recounting();
         if !is_frozen || share.products.values().all(|usage| usage.allotted == 0) {
             let covered = self.totals.stores.saturating_sub(self.totals.uncovered);
@@ -238,10 +243,10 @@ impl Pool {
             usage.in_use = needed.min(usage.allotted);
             usage.waiting = needed - usage.in_use;
         }
-        share.products.retain(|_, usage| *usage != Usage::default());
+        share.products.retain(|_, usage| *usage != SeatUsage::default());
     }
 
-    fn renew(&mut self, share: &mut Share) {
+    fn renew(&mut self, share: &mut StoreShare) {
         // The store may never get this answer, so an earlier promise stands, unless a wrong clock made it.
         let promised_ms = share.until_ms.filter(|_| share.renewed_ms <= self.now_ms() + SKEW_MS);
         share.until_ms = promised_ms.max(Some(self.allotment_end_ms()));
@@ -255,14 +260,14 @@ impl Pool {
         self.now_ms() + (i64::from(days) + 1) * DAY_MS + RENEW_EVERY_MS
     }
 
-    fn allotment(&self, share: &Share, report: &CheckIn) -> Allotment {
+    fn allotment(&self, share: &StoreShare, report: &CheckIn) -> Allotment {
         // After a restore the count of free seats means nothing; after a mere restart a full pool is still full.
         let may_be_free = |product: &str| self.recount.expected.is_some() || self.free(product) > 0;
         let is_withheld = share.products.iter().any(|(product, usage)| usage.waiting > 0 && may_be_free(product));
         let remark = match self.terms() {
-            None => self.needs_licence().then_some(Reason::Unlicensed),
-            Some(_) if share.is_uncovered => Some(Reason::TooManyStores),
-            Some(_) => (self.is_recounting() && is_withheld).then_some(Reason::Recounting),
+            None => self.needs_licence().then_some(LicenceReason::Unlicensed),
+            Some(_) if share.is_uncovered => Some(LicenceReason::TooManyStores),
+            Some(_) => (self.is_recounting() && is_withheld).then_some(LicenceReason::Recounting),
         };
         let bought = self.terms().filter(|_| !share.is_uncovered).into_iter().flat_map(|terms| terms.products.keys());
         Allotment {
@@ -287,20 +292,20 @@ impl Pool {
     }
 
     /// Takes back the seats of a store whose allotment has ended.
-    pub fn sweep(&mut self, share: &mut Share) {
+    pub fn sweep(&mut self, share: &mut StoreShare) {
         if share.until_ms.is_some_and(|until_ms| until_ms < self.lapsed_before_ms()) {
             self.evict(share);
         }
     }
 
     /// Frees the seats of a store that is gone. If it does check in again, it starts as a new one.
-    pub fn drop_store(&mut self, share: &mut Share) -> Result<(), Refused> {
-        share.until_ms.ok_or(Refused::NotFound)?;
+    pub fn drop_store(&mut self, share: &mut StoreShare) -> Result<(), PoolError> {
+        share.until_ms.ok_or(PoolError::NotFound)?;
         if share.products.values().any(|usage| usage.held > 0) {
             let now_ms = self.now_ms();
             self.store_drops_ms.retain(|at_ms| (now_ms - at_ms).abs() < STORE_DROPS_PERIOD_MS);
             if self.store_drops_ms.len() >= STORE_DROPS_MAX {
-                return Err(Refused::TooManyDrops);
+                return Err(PoolError::TooManyDrops);
             }
             self.store_drops_ms.push(now_ms);
         }
@@ -309,8 +314,8 @@ impl Pool {
     }
 
     /// The store is told at its next check-in, and frees the seat.
-    pub fn drop_machine(&mut self, share: &mut Share, till: TillId) -> Result<(), Refused> {
-        share.machines.iter().find(|machine| machine.till == till).ok_or(Refused::NotFound)?;
+    pub fn drop_machine(&mut self, share: &mut StoreShare, till: TillId) -> Result<(), PoolError> {
+        share.machines.iter().find(|machine| machine.till == till).ok_or(PoolError::NotFound)?;
         self.count(share, u32::saturating_sub);
         share.machines.retain(|machine| machine.till != till);
         share.dropped.push(till);
@@ -318,10 +323,10 @@ impl Pool {
         Ok(())
     }
 
-    fn evict(&mut self, share: &mut Share) {
+    fn evict(&mut self, share: &mut StoreShare) {
         self.count(share, u32::saturating_sub);
         // The serial keeps the store's last allotment from looking like a forgotten one.
-        *share = Share { serial: self.next_revision(), ..Share::new(share.store.clone()) };
+        *share = StoreShare { serial: self.next_revision(), ..StoreShare::new(share.store.clone()) };
         self.review_modules();
         self.end_recount_if_done();
     }
@@ -331,11 +336,11 @@ impl Pool {
         self.checkpoint.revision
     }
 
-    fn is_absent(&self, share: &Share) -> bool {
+    fn is_absent(&self, share: &StoreShare) -> bool {
         share.serial <= self.recount.skipped.end
     }
 
-    fn count(&mut self, share: &Share, combine: fn(u32, u32) -> u32) {
+    fn count(&mut self, share: &StoreShare, combine: fn(u32, u32) -> u32) {
         let is_absent = self.is_absent(share);
         self.totals.count(share, is_absent, combine);
     }

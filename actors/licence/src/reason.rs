@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use strum::{EnumIter, IntoStaticStr};
 
-/// Displayed in English, for commands and logs. Pages show the text `licence-` + [`Reason::name`].
+/// Displayed in English, for commands and logs. Pages show the text `licence-` + [`LicenceReason::name`].
 #[derive(
     Clone,
     Copy,
@@ -21,7 +21,7 @@ use strum::{EnumIter, IntoStaticStr};
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "kebab-case")]
 #[error("{}: {}", self.code(), self.entry().1)]
-pub enum Reason {
+pub enum LicenceReason {
     Unreadable,
     WrongKind,
     UnknownKey,
@@ -40,7 +40,7 @@ pub enum Reason {
     Expiring,
 }
 
-impl Reason {
+impl LicenceReason {
     /// Names the reason's page in `docs/reference/errors`.
     pub fn code(self) -> &'static str {
         self.entry().0
@@ -53,22 +53,22 @@ impl Reason {
 
     fn entry(self) -> (&'static str, &'static str) {
         match self {
-            Reason::Unreadable => ("OS-6001", "this is not a licence file, or part of it is missing"),
-            Reason::WrongKind => ("OS-6002", "this is another kind of signed document"),
-            Reason::UnknownKey => ("OS-6003", "the document is signed with an unknown key"),
-            Reason::Forged => ("OS-6004", "the document was changed after it was signed"),
-            Reason::Foreign => ("OS-6005", "the licence belongs to another chain"),
-            Reason::Older => ("OS-6006", "a newer licence has already been installed"),
-            Reason::Removed => ("OS-6007", "the licence was removed"),
-            Reason::Expired => ("OS-6008", "the licence has expired"),
-            Reason::Overdue => ("OS-6009", "the head office has not confirmed the licence"),
-            Reason::TooManyStores => ("OS-6010", "the chain has more stores than the licence covers"),
-            Reason::NoProduct => ("OS-6011", "the licence does not include this product"),
-            Reason::NoModule => ("OS-6012", "the licence does not include this module"),
-            Reason::NoSeat => ("OS-6013", "all licensed seats are in use"),
-            Reason::Recounting => ("OS-6014", "the head office is recounting the seats"),
-            Reason::Unlicensed => ("OS-6015", "more than one store or two tills run without a licence"),
-            Reason::Expiring => ("OS-6016", "the licence expires soon"),
+            LicenceReason::Unreadable => ("OS-6001", "this is not a licence file, or part of it is missing"),
+            LicenceReason::WrongKind => ("OS-6002", "this is another kind of signed document"),
+            LicenceReason::UnknownKey => ("OS-6003", "the document is signed with an unknown key"),
+            LicenceReason::Forged => ("OS-6004", "the document was changed after it was signed"),
+            LicenceReason::Foreign => ("OS-6005", "the licence belongs to another chain"),
+            LicenceReason::Older => ("OS-6006", "a newer licence has already been installed"),
+            LicenceReason::Removed => ("OS-6007", "the licence was removed"),
+            LicenceReason::Expired => ("OS-6008", "the licence has expired"),
+            LicenceReason::Overdue => ("OS-6009", "the head office has not confirmed the licence"),
+            LicenceReason::TooManyStores => ("OS-6010", "the chain has more stores than the licence covers"),
+            LicenceReason::NoProduct => ("OS-6011", "the licence does not include this product"),
+            LicenceReason::NoModule => ("OS-6012", "the licence does not include this module"),
+            LicenceReason::NoSeat => ("OS-6013", "all licensed seats are in use"),
+            LicenceReason::Recounting => ("OS-6014", "the head office is recounting the seats"),
+            LicenceReason::Unlicensed => ("OS-6015", "more than one store or two tills run without a licence"),
+            LicenceReason::Expiring => ("OS-6016", "the licence expires soon"),
         }
     }
 }

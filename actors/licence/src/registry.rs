@@ -6,7 +6,7 @@ use std::sync::Arc;
 use domain::ids::{StoreId, TillId};
 use migrations::database::Database;
 use migrations::entity::licence_store::{Column, Entity, Model};
-use migrations::trail::{self, Action, Redo};
+use migrations::trail::{self, Redo, TrailAction};
 use program::recovery::RedoOutcome;
 use runtime::clock::Clock;
 use sea_orm::sea_query::OnConflict;
@@ -15,11 +15,11 @@ use sea_orm::{
 };
 use tokio::sync::Mutex;
 
-use crate::check_in::{CheckIn, Grant};
+use crate::check_in::{CheckIn, CheckInGrant};
 use crate::documents::Licence;
 use crate::keys::SecretKey;
-use crate::pool::{Pool, Refused, Share};
-use crate::reason::Reason;
+use crate::pool::{PoolError, SeatPool, StoreShare};
+use crate::reason::LicenceReason;
 use crate::signed::Signed;
 use crate::state::{self, from_json, to_json};
 
@@ -33,12 +33,12 @@ const SWEPT_MAX: u64 = 100;
 #[derive(Debug, thiserror::Error)]
 pub enum RegistryError {
     #[error(transparent)]
-    Refused(#[from] Refused),
+    Refused(#[from] PoolError),
     #[error(transparent)]
     Database(#[from] DbErr),
 }
 
-type Outcome<T> = Result<T, RegistryError>;
+type RegistryResult<T> = Result<T, RegistryError>;
 
 #[derive(Clone, Debug)]
 pub struct Registry {
@@ -54,29 +54,29 @@ impl Registry {
     }
 
     /// The pool as of now. The first call creates it, and with it the chain's id.
-    pub async fn pool(&self) -> Outcome<Pool> {
+    pub async fn pool(&self) -> RegistryResult<SeatPool> {
         self.change_pool(|_| Ok(())).await
     }
 
     /// The stores in the pool, by code.
-    pub async fn stores(&self) -> Outcome<Vec<Share>> {
+    pub async fn stores(&self) -> RegistryResult<Vec<StoreShare>> {
         self.find_stores(None, None).await
     }
 
     /// The same without reading their shares.
-    pub(crate) async fn store_codes(&self) -> Outcome<Vec<String>> {
+    pub(crate) async fn store_codes(&self) -> RegistryResult<Vec<String>> {
         let in_pool = Entity::find().filter(Column::UntilMs.is_not_null());
         Ok(in_pool.select_only().column(Column::Store).into_tuple().all(&self.database.reader).await?)
     }
 
-    pub(crate) async fn find_stores(&self, code: Option<&str>, limit: Option<u64>) -> Outcome<Vec<Share>> {
+    pub(crate) async fn find_stores(&self, code: Option<&str>, limit: Option<u64>) -> RegistryResult<Vec<StoreShare>> {
         let found = code.map_or_else(Entity::find, Entity::find_by_id).filter(Column::UntilMs.is_not_null());
         Ok(shares(&self.database.reader, found.order_by_asc(Column::Store).limit(limit)).await?)
     }
 
     /// `modules` are the head office's own, or `None` from a process that does not run them.
-    pub async fn start(&self, modules: Option<&[String]>) -> Outcome<()> {
-        let start = |pool: &mut Pool| {
+    pub async fn start(&self, modules: Option<&[String]>) -> RegistryResult<()> {
+        let start = |pool: &mut SeatPool| {
             pool.start();
             if let Some(modules) = modules {
                 pool.set_modules(modules);
@@ -86,75 +86,77 @@ impl Registry {
         self.change_pool(start).await.map(drop)
     }
 
-    pub async fn keep_alive(&self) -> Outcome<Pool> {
-        let keep_alive = |pool: &mut Pool| {
+    pub async fn keep_alive(&self) -> RegistryResult<SeatPool> {
+        let keep_alive = |pool: &mut SeatPool| {
             pool.keep_alive();
             Ok(())
         };
         self.change_pool(keep_alive).await
     }
 
-    pub async fn install(&self, licence: &Signed<Licence>) -> Outcome<Pool> {
+    pub async fn install(&self, licence: &Signed<Licence>) -> RegistryResult<SeatPool> {
         let pool = self.change_pool(|pool| Ok(pool.install(licence, self.clock.now_ms())?)).await?;
-        self.note(Action::new(AREA, "added", licensee(&pool)).redone_by(Redo::step(REDO, licence))).await?;
+        self.note(TrailAction::new(AREA, "added", licensee(&pool)).redone_by(Redo::step(REDO, licence))).await?;
         Ok(pool)
     }
 
     /// After a restore, a store may have brought this licence back already, or a newer one.
     pub(crate) async fn install_again(&self, licence: &Signed<Licence>) -> Result<RedoOutcome, DbErr> {
         match self.change_pool(|pool| Ok(pool.install(licence, self.clock.now_ms())?)).await {
-            Ok(_) | Err(RegistryError::Refused(Refused::Licence(Reason::Older))) => Ok(RedoOutcome::Done),
+            Ok(_) | Err(RegistryError::Refused(PoolError::Licence(LicenceReason::Older))) => Ok(RedoOutcome::Done),
             Err(RegistryError::Refused(_)) => Ok(RedoOutcome::Lost),
             Err(RegistryError::Database(error)) => Err(error),
         }
     }
 
-    async fn note(&self, action: Action) -> Outcome<()> {
+    async fn note(&self, action: TrailAction) -> RegistryResult<()> {
         Ok(trail::write(&self.database.writer, &action).await.map(drop)?)
     }
 
-    pub async fn remove(&self) -> Outcome<Pool> {
-        let pool = self.change_pool(Pool::remove).await?;
-        self.note(Action::new(AREA, "removed", licensee(&pool))).await?;
+    pub async fn remove(&self) -> RegistryResult<SeatPool> {
+        let pool = self.change_pool(SeatPool::remove).await?;
+        self.note(TrailAction::new(AREA, "removed", licensee(&pool))).await?;
         Ok(pool)
     }
 
     /// `report` must be [within limits](CheckIn::is_within_limits).
-    pub async fn check_in(&self, store: &StoreId, report: &CheckIn) -> Outcome<Grant> {
+    pub async fn check_in(&self, store: &StoreId, report: &CheckIn) -> RegistryResult<CheckInGrant> {
         self.change_share(store, |pool, share| Ok(pool.check_in(share, report))).await
     }
 
-    pub async fn drop_store(&self, store: &StoreId) -> Outcome<()> {
-        self.change_share(store, Pool::drop_store).await?;
-        self.note(Action::new(AREA, "removed", store.as_str())).await
+    pub async fn drop_store(&self, store: &StoreId) -> RegistryResult<()> {
+        self.change_share(store, SeatPool::drop_store).await?;
+        self.note(TrailAction::new(AREA, "removed", store.as_str())).await
     }
 
-    pub async fn drop_machine(&self, store: &StoreId, till: TillId) -> Outcome<()> {
+    pub async fn drop_machine(&self, store: &StoreId, till: TillId) -> RegistryResult<()> {
         self.change_share(store, |pool, share| pool.drop_machine(share, till)).await?;
-        self.note(Action::new(AREA, "removed", &format!("{store}/{till}"))).await
+        self.note(TrailAction::new(AREA, "removed", &format!("{store}/{till}"))).await
     }
 
-    async fn change_pool(&self, rule: impl Fn(&mut Pool) -> Result<(), Refused>) -> Outcome<Pool> {
+    async fn change_pool(&self, rule: impl Fn(&mut SeatPool) -> Result<(), PoolError>) -> RegistryResult<SeatPool> {
         self.change(None, |pool, _| rule(pool).map(|()| pool.clone())).await
     }
 
     async fn change_share<T>(
         &self,
         store: &StoreId,
-        rule: impl Fn(&mut Pool, &mut Share) -> Result<T, Refused>,
-    ) -> Outcome<T> {
-        self.change(Some(store), |pool, share| rule(pool, share.get_or_insert_with(|| Share::new(store.clone())))).await
+        rule: impl Fn(&mut SeatPool, &mut StoreShare) -> Result<T, PoolError>,
+    ) -> RegistryResult<T> {
+        self.change(Some(store), |pool, share| rule(pool, share.get_or_insert_with(|| StoreShare::new(store.clone()))))
+            .await
     }
 
     /// Most calls change nothing, so `rule` is first tried without the lock. Trusted time is saved once a minute.
     async fn change<T>(
         &self,
         store: Option<&StoreId>,
-        rule: impl Fn(&mut Pool, &mut Option<Share>) -> Result<T, Refused>,
-    ) -> Outcome<T> {
-        let (reader, clock_ms) = (&self.database.reader, self.clock.now_ms());
-        let saved = state::load::<Pool>(reader, POOL).await?.filter(|pool| !pool.is_stale(clock_ms));
-        if let Some(mut pool) = saved.map(Pool::verified) {
+        rule: impl Fn(&mut SeatPool, &mut Option<StoreShare>) -> Result<T, PoolError>,
+    ) -> RegistryResult<T> {
+        let reader = &self.database.reader;
+        let clock_ms = self.clock.now_ms();
+        let saved = state::load::<SeatPool>(reader, POOL).await?.filter(|pool| !pool.is_stale(clock_ms));
+        if let Some(mut pool) = saved.map(SeatPool::verified) {
             pool.tick(clock_ms);
             let before = (pool, share(reader, store).await?);
             let mut after = before.clone();
@@ -165,9 +167,10 @@ impl Registry {
         }
 
         let _turn = self.turn.lock().await;
-        let (transaction, initial) = (self.database.begin().await?, Pool::new(SecretKey::generate()));
+        let transaction = self.database.begin().await?;
+        let initial = SeatPool::new(SecretKey::generate());
         state::lock(&transaction, POOL, &initial).await?;
-        let mut pool = state::load(&transaction, POOL).await?.map_or(initial, Pool::verified);
+        let mut pool = state::load(&transaction, POOL).await?.map_or(initial, SeatPool::verified);
         pool.tick(self.clock.now_ms());
         // Without the order, PostgreSQL may scan every store instead of using the index.
         let lapsed = Entity::find().filter(Column::UntilMs.lt(pool.lapsed_before_ms())).order_by_asc(Column::UntilMs);
@@ -186,20 +189,20 @@ impl Registry {
     }
 }
 
-fn licensee(pool: &Pool) -> &str {
+fn licensee(pool: &SeatPool) -> &str {
     pool.terms().map_or("", |terms| &terms.customer)
 }
 
-async fn shares(db: &impl ConnectionTrait, query: Select<Entity>) -> Result<Vec<Share>, DbErr> {
+async fn shares(db: &impl ConnectionTrait, query: Select<Entity>) -> Result<Vec<StoreShare>, DbErr> {
     query.all(db).await?.iter().map(|row| from_json(&row.body)).collect()
 }
 
-async fn share(db: &impl ConnectionTrait, store: Option<&StoreId>) -> Result<Option<Share>, DbErr> {
+async fn share(db: &impl ConnectionTrait, store: Option<&StoreId>) -> Result<Option<StoreShare>, DbErr> {
     let Some(store) = store else { return Ok(None) };
     Ok(shares(db, Entity::find_by_id(store.as_str())).await?.pop())
 }
 
-async fn save(db: &impl ConnectionTrait, share: &Share) -> Result<(), DbErr> {
+async fn save(db: &impl ConnectionTrait, share: &StoreShare) -> Result<(), DbErr> {
     let row = Model { store: share.store.to_string(), until_ms: share.until_ms, body: to_json(share)? };
     let replace = OnConflict::column(Column::Store).update_columns([Column::UntilMs, Column::Body]).to_owned();
     Entity::insert(row.into_active_model()).on_conflict(replace).exec_without_returning(db).await.map(drop)

@@ -12,12 +12,12 @@ use std::time::Duration;
 use domain::ids::{StoreId, TillId};
 use futures_util::future::BoxFuture;
 use link::apply::Peer;
-use link::requests::{Answer, LICENCE_CHECK_IN, LICENCE_HEARTBEAT, Question, RequestError, put};
-use link::uplink::ASK_WITHIN;
+use link::requests::{LICENCE_CHECK_IN, LICENCE_HEARTBEAT, Question, RequestError, RequestHandler, put};
+use link::uplink::ASK_TIMEOUT;
 use messages::codec::{from_body, to_body};
 use messages::v1::licence::Product;
 use program::directory::DirectoryCache;
-use program::feature::{Grown, Host};
+use program::feature::{NodeContext, Registration};
 use runtime::actor::{Actor, Scope};
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
@@ -27,39 +27,39 @@ use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::documents::Seats;
-use crate::grace::{Stage, Trouble};
-use crate::heartbeat::{Heartbeat, OFFLINE_PAUSE, Occasion, PAUSE, Reply, SHORT_PAUSE};
-use crate::reason::Reason;
+use crate::grace::{GraceStage, LicenceFault};
+use crate::heartbeat::{Heartbeat, HeartbeatReason, HeartbeatReply, OFFLINE_PAUSE, PAUSE, SHORT_PAUSE};
+use crate::reason::LicenceReason;
 use crate::state_file::StateFile;
 use leases::Leases;
 
 /// How long a till that would be refused waits for the head office: half of what it waits for its store.
-const APPEAL_WITHIN: Duration = Duration::from_millis(1_500);
+const APPEAL_TIMEOUT: Duration = Duration::from_millis(1_500);
 
 /// `tills` are the names of those that are configured or enrolled. `modules` are those that the settings switch on.
-pub fn grow(
-    host: &mut Host,
+pub fn register(
+    context: &mut NodeContext,
     store: &StoreId,
     tills: &[String],
     modules: Vec<String>,
-    above: ActorRef<Question>,
-) -> Grown {
-    let agent = Agent {
+    upstream: ActorRef<Question>,
+) -> Registration {
+    let agent = StoreAgent {
         store: store.clone(),
         expected: Arc::new(numbers(tills)),
-        product: host.sections.get().copied().unwrap_or_default(),
+        product: context.sections.get().copied().unwrap_or_default(),
         modules,
-        clock: host.clock.clone(),
-        directory: host.directory.clone(),
-        above,
-        leases: StateFile::open(&host.folder),
+        clock: context.clock.clone(),
+        directory: context.directory.clone(),
+        upstream,
+        leases: StateFile::open(&context.folder),
         last: Arc::default(),
-        next: host.answer.clone(),
+        next: context.answer.clone(),
     };
-    host.answer = Arc::new(agent.clone());
+    context.answer = Arc::new(agent.clone());
     let pages = page::pages(agent.clone());
-    host.tree.group("licence", Strategy::OneForOne);
-    host.tree.child(ChildSpec::of("licence/agent", "licence_agent", move || agent.clone()));
+    context.tree.group("licence", Strategy::OneForOne);
+    context.tree.child(ChildSpec::of("licence/agent", "licence_agent", move || agent.clone()));
     Ok(Some(pages))
 }
 
@@ -69,7 +69,7 @@ pub fn may_add_till(folder: &Path, existing: &[String], till: TillId, clock: &Cl
     let allowed = StateFile::<Leases>::open(folder).lock().may_add(&numbers(existing), till, clock.now_ms());
     allowed.map_err(|reason| {
         let advice = match reason {
-            Reason::NoSeat => "Revoke a till that is no longer used, or install a licence with more seats",
+            LicenceReason::NoSeat => "Revoke a till that is no longer used, or install a licence with more seats",
             _ => "See the head office's Licence page",
         };
         anyhow::anyhow!("till {till} was not added. {reason}. {advice}. A new licence reaches a store within a minute")
@@ -87,30 +87,30 @@ fn numbers(names: &[String]) -> BTreeSet<TillId> {
 
 /// Clones share one state.
 #[derive(Clone)]
-pub struct Agent {
+pub struct StoreAgent {
     store: StoreId,
     expected: Arc<BTreeSet<TillId>>,
     product: Product,
     modules: Vec<String>,
     clock: Clock,
     directory: DirectoryCache,
-    above: ActorRef<Question>,
+    upstream: ActorRef<Question>,
     leases: Arc<StateFile<Leases>>,
     /// Locked during a check-in, so that answers are applied in order.
-    last: Arc<Mutex<Option<Attempt>>>,
+    last: Arc<Mutex<Option<CheckInAttempt>>>,
     /// Answers the requests of other features.
-    next: Arc<dyn Answer>,
+    next: Arc<dyn RequestHandler>,
 }
 
-struct Attempt {
+struct CheckInAttempt {
     began: Instant,
     demand: [Seats; 2],
     outcome: Result<(), RequestError>,
 }
 
-impl Agent {
-    pub fn trouble(&self) -> Option<Trouble> {
-        self.leases.lock().trouble(self.clock.now_ms())
+impl StoreAgent {
+    pub fn fault(&self) -> Option<LicenceFault> {
+        self.leases.lock().fault(self.clock.now_ms())
     }
 
     /// Checks in now. Callers that wait at the same time share one request. After an error the old allotment stays.
@@ -120,10 +120,11 @@ impl Agent {
         if let Some(attempt) = last.as_ref().filter(|attempt| attempt.began > called) {
             return attempt.outcome.clone();
         }
-        let (began, demand) = (Instant::now(), self.demand());
+        let began = Instant::now();
+        let demand = self.demand();
         let outcome = self.ask_head_office().await;
         self.leases.lock().is_cut_off = outcome.is_err();
-        last.insert(Attempt { began, demand, outcome }).outcome.clone()
+        last.insert(CheckInAttempt { began, demand, outcome }).outcome.clone()
     }
 
     async fn ask_head_office(&self) -> Result<(), RequestError> {
@@ -131,8 +132,8 @@ impl Agent {
         let mut check_in = self.leases.lock().check_in(&expected, self.product, &self.modules, self.clock.now_ms());
         // A restart must not bring back seats that were released.
         check_in.release.take_if(|_| !self.leases.is_saved());
-        let answer = put(&self.above, LICENCE_CHECK_IN, to_body(&check_in), ASK_WITHIN).await?;
-        let grant = from_body(&answer).map_err(|_| Reason::Unreadable);
+        let answer = put(&self.upstream, LICENCE_CHECK_IN, to_body(&check_in), ASK_TIMEOUT).await?;
+        let grant = from_body(&answer).map_err(|_| LicenceReason::Unreadable);
         if let Err(reason) = grant.and_then(|grant| self.leases.lock().accept(&self.store, grant, self.clock.now_ms()))
         {
             tracing::warn!(%reason, "refused an allotment from the head office");
@@ -158,7 +159,7 @@ impl Agent {
 
     async fn is_due(&self) -> bool {
         let last = self.last.lock().await;
-        let Some(Attempt { began, demand, outcome }) = &*last else { return true };
+        let Some(CheckInAttempt { began, demand, outcome }) = &*last else { return true };
         let pause = match outcome {
             Err(RequestError::NoLine) => OFFLINE_PAUSE,
             Ok(()) if *demand != self.demand() => Duration::ZERO,
@@ -168,15 +169,16 @@ impl Agent {
         began.elapsed() >= pause
     }
 
-    async fn heartbeat(&self, till: TillId, beat: &Heartbeat) -> Option<Reply> {
-        let is_urgent = beat.occasion == Occasion::OpeningShift || !self.leases.lock().knows(till);
+    async fn heartbeat(&self, till: TillId, beat: &Heartbeat) -> Option<HeartbeatReply> {
+        let is_urgent = beat.occasion == HeartbeatReason::OpeningShift || !self.leases.lock().knows(till);
         let decide = || self.leases.lock().heartbeat(till, beat, self.clock.now_ms());
         let mut reply = decide();
-        let is_severe = || self.trouble().is_some_and(|it| matches!(it.stage, Stage::Supervisor | Stage::Refused));
+        let is_severe =
+            || self.fault().is_some_and(|fault| matches!(fault.stage, GraceStage::Supervisor | GraceStage::Refused));
         if is_urgent && (reply.as_ref().is_none_or(|reply| reply.refusal.is_some()) || is_severe()) {
             // Spawned, so that a late answer is still saved.
             let agent = self.clone();
-            timeout(APPEAL_WITHIN, tokio::spawn(async move { agent.check_in().await })).await.ok();
+            timeout(APPEAL_TIMEOUT, tokio::spawn(async move { agent.check_in().await })).await.ok();
             reply = decide();
         }
         // A refusal promises nothing, and is repeated every few seconds.
@@ -187,10 +189,10 @@ impl Agent {
     }
 }
 
-impl Answer for Agent {
-    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+impl RequestHandler for StoreAgent {
+    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         if type_id != LICENCE_HEARTBEAT {
-            return self.next.answer(from, type_id, body);
+            return self.next.handle(from, type_id, body);
         }
         Box::pin(async move {
             let till = number(&from.name).ok_or("only a till can lease a seat")?;
@@ -203,10 +205,10 @@ impl Answer for Agent {
     }
 }
 
-impl Actor for Agent {
+impl Actor for StoreAgent {
     type State = Value;
 
-    async fn started(&mut self, scope: &Scope<Agent>) -> Result<(), StartError> {
+    async fn started(&mut self, scope: &Scope<StoreAgent>) -> Result<(), StartError> {
         let agent = self.clone();
         scope.spawn(async move {
             loop {
@@ -220,7 +222,7 @@ impl Actor for Agent {
     }
 
     fn observe(&self) -> Value {
-        let trouble = self.trouble();
+        let trouble = self.fault();
         json!({ "seats_in_use": self.leases.lock().in_use(), "trouble": trouble })
     }
 }

@@ -3,62 +3,62 @@
 use std::collections::BTreeSet;
 
 use runtime::clock::Clock;
-use web::report::{Rows, Table};
-use web::texts::Words;
+use web::report::{ReportBuilder, ReportTable};
+use web::texts::Localizer;
 
 use crate::documents::{AfterGrace, Licence};
-use crate::pool::{Pool, Share, Usage};
+use crate::pool::{SeatPool, SeatUsage, StoreShare};
 
 /// Labels and values.
-pub(crate) type Facts = Vec<(String, String)>;
+pub(crate) type LabelledValues = Vec<(String, String)>;
 
-pub(crate) fn terms(words: &Words, licence: &Licence) -> Facts {
+pub(crate) fn terms(l10n: &Localizer, licence: &Licence) -> LabelledValues {
     let after_grace = match licence.after_grace {
         AfterGrace::Sell => "licence-tills-marked",
         AfterGrace::Refuse => "licence-shifts-refused",
     };
     let facts = [
         ("terms-customer", licence.customer.clone()),
-        ("terms-chain", licence.chain.clone().unwrap_or_else(|| words.say("terms-any-chain"))),
+        ("terms-chain", licence.chain.clone().unwrap_or_else(|| l10n.tr("terms-any-chain"))),
         ("terms-serial", licence.serial.to_string()),
-        ("terms-issued", words.day(licence.issued)),
-        ("terms-expires", licence.expires.map_or_else(|| words.say("no-limit"), |day| words.day(day))),
-        ("terms-grace", words.count(licence.grace_days)),
-        ("terms-after-grace", words.say(after_grace)),
-        ("terms-sites", licence.sites.map_or_else(|| words.say("no-limit"), |sites| words.count(sites))),
+        ("terms-issued", l10n.day(licence.issued)),
+        ("terms-expires", licence.expires.map_or_else(|| l10n.tr("no-limit"), |day| l10n.day(day))),
+        ("terms-grace", l10n.count(licence.grace_days)),
+        ("terms-after-grace", l10n.tr(after_grace)),
+        ("terms-sites", licence.sites.map_or_else(|| l10n.tr("no-limit"), |sites| l10n.count(sites))),
     ];
-    let mut facts: Facts = facts.map(|(key, value)| (words.say(key), value)).into();
+    let mut facts: LabelledValues = facts.map(|(key, value)| (l10n.tr(key), value)).into();
     for (product, bought) in &licence.products {
-        let label = |key| words.with(key, [("product", product.as_str().into())]);
+        let label = |key| l10n.tr_with(key, [("product", product.as_str().into())]);
         let seats = match bought.overage_percent {
-            0 => words.count(bought.seats),
-            percent => format!("{} + {percent}%", words.count(bought.seats)),
+            0 => l10n.count(bought.seats),
+            percent => format!("{} + {percent}%", l10n.count(bought.seats)),
         };
         facts.push((label("terms-seats"), seats));
-        let listed = bought.modules.as_ref().map(|listed| modules(words, listed));
-        facts.push((label("terms-modules"), listed.unwrap_or_else(|| words.say("terms-all-modules"))));
+        let listed = bought.modules.as_ref().map(|listed| modules(l10n, listed));
+        facts.push((label("terms-modules"), listed.unwrap_or_else(|| l10n.tr("terms-all-modules"))));
     }
     facts
 }
 
-fn modules<'a>(words: &Words, names: impl IntoIterator<Item = &'a String>) -> String {
+fn modules<'a>(l10n: &Localizer, names: impl IntoIterator<Item = &'a String>) -> String {
     let names: Vec<_> = names.into_iter().map(String::as_str).collect();
-    if names.is_empty() { words.say("terms-no-modules") } else { names.join(", ") }
+    if names.is_empty() { l10n.tr("terms-no-modules") } else { names.join(", ") }
 }
 
-pub(crate) fn chain(words: &Words, pool: &Pool, clock: &Clock) -> Facts {
+pub(crate) fn chain(l10n: &Localizer, pool: &SeatPool, clock: &Clock) -> LabelledValues {
     vec![
-        (words.say("pool-chain-id"), pool.chain_id()),
-        (words.say("pool-time"), words.time(pool.now_ms(), clock)),
-        (words.say("pool-stores"), words.count(pool.totals().stores)),
-        (words.say("pool-machines"), words.count(pool.totals().tills)),
-        (words.say("pool-modules"), modules(words, pool.modules_in_use())),
+        (l10n.tr("pool-chain-id"), pool.chain_id()),
+        (l10n.tr("pool-time"), l10n.time(pool.now_ms(), clock)),
+        (l10n.tr("pool-stores"), l10n.count(pool.totals().stores)),
+        (l10n.tr("pool-machines"), l10n.count(pool.totals().tills)),
+        (l10n.tr("pool-modules"), modules(l10n, pool.modules_in_use())),
     ]
 }
 
-pub(crate) fn seats(pool: &Pool) -> Table {
+pub(crate) fn seats(pool: &SeatPool) -> ReportTable {
     let bought = pool.terms().into_iter().flat_map(|terms| terms.products.keys());
-    Rows::new(bought.chain(pool.totals().products.keys()).collect::<BTreeSet<_>>())
+    ReportBuilder::new(bought.chain(pool.totals().products.keys()).collect::<BTreeSet<_>>())
         .text("product", |product| *product)
         .count("limit", |product| pool.ceiling(product))
         .summed()
@@ -73,9 +73,9 @@ pub(crate) fn seats(pool: &Pool) -> Table {
         .table()
 }
 
-pub(crate) fn stores(words: &Words, shares: &[Share], clock: &Clock) -> Table {
-    let sum = |share: &Share, of: fn(&Usage) -> u32| share.products.values().map(of).sum::<u32>();
-    Rows::new(shares)
+pub(crate) fn stores(l10n: &Localizer, shares: &[StoreShare], clock: &Clock) -> ReportTable {
+    let sum = |share: &StoreShare, of: fn(&SeatUsage) -> u32| share.products.values().map(of).sum::<u32>();
+    ReportBuilder::new(shares)
         .text("store", |share| share.store.clone())
         .count("allotted", |share| sum(share, |usage| usage.held))
         .summed()
@@ -83,23 +83,23 @@ pub(crate) fn stores(words: &Words, shares: &[Share], clock: &Clock) -> Table {
         .summed()
         .count("without_seat", |share| sum(share, |usage| usage.waiting))
         .summed()
-        .text("modules", |share| modules(words, &share.modules))
-        .text("last_seen", |share| words.time(share.renewed_ms, &clock.of_store(share.store.as_str())))
+        .text("modules", |share| modules(l10n, &share.modules))
+        .text("last_seen", |share| l10n.time(share.renewed_ms, &clock.of_store(share.store.as_str())))
         .text("allotted_until", |share| match share.is_uncovered {
-            true => words.say("pool-uncovered"),
-            false => words.time(share.until_ms.unwrap_or_default(), &clock.of_store(share.store.as_str())),
+            true => l10n.tr("pool-uncovered"),
+            false => l10n.time(share.until_ms.unwrap_or_default(), &clock.of_store(share.store.as_str())),
         })
         .table()
 }
 
-pub(crate) fn machines(words: &Words, shares: &[Share], clock: &Clock) -> Table {
-    Rows::new(shares.iter().flat_map(|share| share.machines.iter().map(|machine| (&share.store, machine))))
+pub(crate) fn machines(l10n: &Localizer, shares: &[StoreShare], clock: &Clock) -> ReportTable {
+    ReportBuilder::new(shares.iter().flat_map(|share| share.machines.iter().map(|machine| (&share.store, machine))))
         .text("store", |(store, _)| *store)
         .text("till", |(_, machine)| machine.till)
         .text("machine", |(_, machine)| machine.name.clone())
         .text("product", |(_, machine)| machine.product.clone())
         .count("seats", |(_, machine)| machine.has_seat)
         .summed()
-        .text("last_seen", |(store, machine)| words.time(machine.seen_ms, &clock.of_store(store.as_str())))
+        .text("last_seen", |(store, machine)| l10n.time(machine.seen_ms, &clock.of_store(store.as_str())))
         .table()
 }

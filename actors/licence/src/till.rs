@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use link::requests::{LICENCE_HEARTBEAT, Question, RequestError, put};
-use link::uplink::ASK_WITHIN;
+use link::uplink::ASK_TIMEOUT;
 use messages::codec::{from_body, to_body};
 use messages::v1::licence::{CheckLicence, LicenceNotice, NextShift, Product};
 use runtime::actor::{Actor, Handle, Scope};
@@ -18,62 +18,69 @@ use runtime::spec::StartError;
 use serde_json::{Value, json};
 
 use crate::fingerprint::Computer;
-use crate::grace::{Stage, Trouble};
-use crate::heartbeat::{Heartbeat, OFFLINE_PAUSE, Occasion, PAUSE, Reply, SHORT_PAUSE};
+use crate::grace::{GraceStage, LicenceFault};
+use crate::heartbeat::{Heartbeat, HeartbeatReason, HeartbeatReply, OFFLINE_PAUSE, PAUSE, SHORT_PAUSE};
 use crate::state_file::StateFile;
-use seat::Seat;
+use seat::TillSeat;
 
 /// If the store does not take the seat back in this time, the lease simply runs out.
-const RELEASE_WITHIN: Duration = Duration::from_millis(500);
+const RELEASE_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// Clones share one state.
 #[derive(Clone)]
-pub struct Keeper {
+pub struct LeaseClient {
     beat: Arc<Heartbeat>,
     clock: Clock,
     store: ActorRef<Question>,
-    seat: Arc<StateFile<Seat>>,
+    seat: Arc<StateFile<TillSeat>>,
     /// Whether a heartbeat has gone out since the start. The seat may have been taken while the till was off.
     has_asked: Arc<AtomicBool>,
 }
 
-impl Keeper {
+impl LeaseClient {
     /// For a till whose files are in `folder`.
-    pub fn new(product: Product, folder: &Path, computer: Computer, clock: Clock, store: ActorRef<Question>) -> Keeper {
+    pub fn new(
+        product: Product,
+        folder: &Path,
+        computer: Computer,
+        clock: Clock,
+        store: ActorRef<Question>,
+    ) -> LeaseClient {
         let beat = Heartbeat {
             product: product.name().to_owned(),
             modules: Vec::new(),
             computer,
-            occasion: Occasion::Routine,
+            occasion: HeartbeatReason::Routine,
         };
-        Keeper { beat: Arc::new(beat), clock, store, seat: StateFile::open(folder), has_asked: Arc::default() }
+        LeaseClient { beat: Arc::new(beat), clock, store, seat: StateFile::open(folder), has_asked: Arc::default() }
     }
 
-    fn trouble(&self) -> Option<Trouble> {
-        self.seat.lock().trouble(&self.beat.computer, self.clock.now_ms())
+    fn trouble(&self) -> Option<LicenceFault> {
+        self.seat.lock().fault(&self.beat.computer, self.clock.now_ms())
     }
 
     /// What the cashier should know. Only reads memory.
     pub fn notice(&self) -> Option<LicenceNotice> {
-        let Trouble { reason, stage, days_left } = self.trouble()?;
+        let LicenceFault { reason, stage, days_left } = self.trouble()?;
         let next_shift = match stage {
-            Stage::Administrator => return None,
-            Stage::Cashier => NextShift::Opens,
-            Stage::Supervisor => NextShift::NeedsSupervisor,
-            Stage::Marked => NextShift::Marked,
-            Stage::Refused => NextShift::Refused,
+            GraceStage::Administrator => return None,
+            GraceStage::Cashier => NextShift::Opens,
+            GraceStage::Supervisor => NextShift::NeedsSupervisor,
+            GraceStage::Marked => NextShift::Marked,
+            GraceStage::Refused => NextShift::Refused,
         };
         Some(LicenceNotice { reason: reason.name().to_owned(), code: reason.code().to_owned(), days_left, next_shift })
     }
 
-    async fn send(&self, occasion: Occasion, within: Duration) -> Result<Vec<u8>, RequestError> {
+    async fn send(&self, occasion: HeartbeatReason, within: Duration) -> Result<Vec<u8>, RequestError> {
         put(&self.store, LICENCE_HEARTBEAT, to_body(&Heartbeat { occasion, ..Heartbeat::clone(&self.beat) }), within)
             .await
     }
 
     /// Sends a heartbeat and returns the pause until the next. After an error the till keeps what it has.
-    pub async fn renew(&self, occasion: Occasion) -> Duration {
-        let pause = match self.send(occasion, ASK_WITHIN).await.map(|body| from_body::<Option<Reply>>(&body)) {
+    pub async fn renew(&self, occasion: HeartbeatReason) -> Duration {
+        let pause = match self.send(occasion, ASK_TIMEOUT).await.map(|body| from_body::<Option<HeartbeatReply>>(&body))
+        {
             Err(RequestError::NoLine) => return OFFLINE_PAUSE,
             Err(RequestError::Deadline) | Ok(Ok(None)) => SHORT_PAUSE,
             // An older store does not know the request.
@@ -92,21 +99,21 @@ impl Keeper {
     }
 }
 
-impl Actor for Keeper {
+impl Actor for LeaseClient {
     type State = Value;
 
-    async fn started(&mut self, scope: &Scope<Keeper>) -> Result<(), StartError> {
+    async fn started(&mut self, scope: &Scope<LeaseClient>) -> Result<(), StartError> {
         let keeper = self.clone();
         scope.spawn(async move {
             loop {
-                tokio::time::sleep(keeper.renew(Occasion::Routine).await).await;
+                tokio::time::sleep(keeper.renew(HeartbeatReason::Routine).await).await;
             }
         });
         Ok(())
     }
 
     async fn stopping(&mut self) {
-        self.send(Occasion::Stopping, RELEASE_WITHIN).await.ok();
+        self.send(HeartbeatReason::Stopping, RELEASE_TIMEOUT).await.ok();
         self.seat.save().await;
     }
 
@@ -115,12 +122,13 @@ impl Actor for Keeper {
     }
 }
 
-impl Handle<CheckLicence> for Keeper {
-    async fn handle(&mut self, check: CheckLicence, _: &Scope<Keeper>) -> Option<LicenceNotice> {
+impl Handle<CheckLicence> for LeaseClient {
+    async fn handle(&mut self, check: CheckLicence, _: &Scope<LeaseClient>) -> Option<LicenceNotice> {
         self.seat.lock().witness(check.journal_ms.unwrap_or_default(), self.clock.now_ms());
-        let is_severe = self.trouble().is_some_and(|it| matches!(it.stage, Stage::Supervisor | Stage::Refused));
+        let is_severe =
+            self.trouble().is_some_and(|fault| matches!(fault.stage, GraceStage::Supervisor | GraceStage::Refused));
         if is_severe || !self.has_asked.load(Ordering::Acquire) {
-            self.renew(Occasion::OpeningShift).await;
+            self.renew(HeartbeatReason::OpeningShift).await;
         }
         // Offline too, so that the time that has passed survives a restart.
         self.seat.save().await;

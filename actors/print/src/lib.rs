@@ -25,10 +25,10 @@ pub mod tree;
 
 use std::sync::LazyLock;
 
-use program::recovery::Recovery;
-use web::texts::{Language, Texts, Words};
+use program::recovery::FeatureRecovery;
+use web::texts::{Language, Localizer, Texts};
 
-pub const RECOVERY: Recovery = Recovery {
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "kitchen",
     comes_back: &["kitchen-tickets"],
     jumps: &[],
@@ -42,6 +42,6 @@ pub const FILE: &str = "print.sqlite";
 static TEXTS: LazyLock<Texts> = web::locales!("print.ftl");
 
 /// The texts of tickets, their states and the troubles of printers.
-pub fn words(language: Language) -> Words {
-    Words::new(&TEXTS, language)
+pub fn localizer(language: Language) -> Localizer {
+    Localizer::new(&TEXTS, language)
 }

@@ -5,15 +5,15 @@ mod screen;
 mod tickets;
 
 use runtime::reference::SendError;
-use web::page::Ground;
-use web::refusal::Refusal;
+use web::http_error::HttpError;
+use web::page::AppState;
 use web::rights::Right::{ServeGuests, SetUpRestaurant};
-use web::routes::{Guarded, get, post};
+use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, MenuGroup, MenuItem, Pages};
-use web::texts::{Texts, Words};
+use web::texts::{Localizer, Texts};
 
 use crate::remote;
-use crate::spooler::Status;
+use crate::spooler::SpoolerStatus;
 use crate::tree::PrintServer;
 
 const MENU: [MenuItem; 3] = [
@@ -22,7 +22,7 @@ const MENU: [MenuItem; 3] = [
     MenuItem { href: printers::PATH, label: "printers-title", right: SetUpRestaurant, group: MenuGroup::Restaurant },
 ];
 
-impl Ground for PrintServer {
+impl AppState for PrintServer {
     fn texts() -> &'static Texts {
         &crate::TEXTS
     }
@@ -42,12 +42,12 @@ pub fn pages_alone(server: PrintServer) -> Pages {
     })
 }
 
-fn with_alarm(server: PrintServer, routes: fn() -> Vec<Guarded>) -> Pages {
+fn with_alarm(server: PrintServer, routes: fn() -> Vec<GuardedRoute>) -> Pages {
     let status = server.status.clone();
-    Pages::new(&MENU, routes, server).banner(move |words, _| alarm(words, &status.borrow()))
+    Pages::new(&MENU, routes, server).banner(move |l10n, _| alarm(l10n, &status.borrow()))
 }
 
-fn routes() -> Vec<Guarded> {
+fn routes() -> Vec<GuardedRoute> {
     vec![
         get(screen::PATH, Some(ServeGuests), |route| route.to(screen::list)),
         get("/kitchen/screen", Some(ServeGuests), |route| route.to(screen::page)),
@@ -61,14 +61,14 @@ fn routes() -> Vec<Guarded> {
     ]
 }
 
-fn alarm(words: &Words, status: &Status) -> Option<Banner> {
-    let flagged = (status.flagged > 0).then(|| words.with("alarm-flagged", [("count", status.flagged.into())]));
-    let troubles = status.troubles.iter().map(|(name, trouble)| format!("{name}: {}.", words.word(trouble.name())));
+fn alarm(l10n: &Localizer, status: &SpoolerStatus) -> Option<Banner> {
+    let flagged = (status.flagged > 0).then(|| l10n.tr_with("alarm-flagged", [("count", status.flagged.into())]));
+    let troubles = status.troubles.iter().map(|(name, trouble)| format!("{name}: {}.", l10n.word(trouble.name())));
     let text = flagged.into_iter().chain(troubles).collect::<Vec<_>>().join(" ");
     (!text.is_empty()).then_some(Banner { text, href: tickets::PATH, is_urgent: status.flagged > 0 })
 }
 
 /// The spooler's answer, for a page.
-pub(crate) fn answer<T>(asked: Result<Result<T, String>, SendError>) -> Result<T, Refusal> {
-    asked.map_err(|error| Refusal::busy(format!("The print server: {error}.")))?.map_err(Refusal::failed)
+pub(crate) fn ask_spooler<T>(asked: Result<Result<T, String>, SendError>) -> Result<T, HttpError> {
+    asked.map_err(|error| HttpError::busy(format!("The print server: {error}.")))?.map_err(HttpError::internal)
 }

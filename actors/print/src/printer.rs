@@ -8,9 +8,9 @@ use std::time::Duration;
 
 use actix::Message;
 use devices::port::{PortAddress, connector};
-use devices::printer::{Paper, PrinterError, PrinterKind, PrinterProblem, ReceiptPrinter};
-use link::bell::Bell;
-use messages::v1::kitchen::{Printer, Trouble};
+use devices::printer::{PaperLevel, PrinterError, PrinterKind, PrinterProblem, ReceiptPrinter};
+use link::notifier::Notifier;
+use messages::v1::kitchen::{KitchenPrinter, OutletFault};
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::node::ChildRef;
 use runtime::spec::StartError;
@@ -20,20 +20,20 @@ use tokio::time::{Instant, timeout};
 use web::texts::Language;
 
 use crate::paper;
-use crate::queue::Outcome;
-use crate::spooler::{Finished, HasWork, Spooler, Status, Take};
+use crate::queue::PrintOutcome;
+use crate::spooler::{Finished, HasWork, Spooler, SpoolerStatus, Take};
 
 /// How often an idle or broken printer is checked.
-const CHECK_EVERY: Duration = Duration::from_secs(1);
-const STATUS_WITHIN: Duration = Duration::from_secs(2);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
+const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 /// Even a slow impact printer finishes a short ticket in this time, and five lines in each further second.
-const PRINTED_WITHIN: Duration = Duration::from_secs(6);
+const PRINT_TIMEOUT: Duration = Duration::from_secs(6);
 const SHORT_TICKET_LINES: usize = 30;
 const PER_LINE: Duration = Duration::from_millis(200);
 
 /// Where the queue runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Place {
+pub enum QueueLocation {
     /// Printers are watched all the time.
     Server,
     /// Printers are left alone until there is a job, and only those on the network can be reached.
@@ -44,12 +44,12 @@ pub enum Place {
 pub(crate) struct PrinterActor {
     /// It serves the printer with this index among the outlets, if there is one.
     pub(crate) index: usize,
-    pub(crate) place: Place,
+    pub(crate) place: QueueLocation,
     pub(crate) spooler: ChildRef<Spooler>,
-    pub(crate) status: watch::Receiver<Arc<Status>>,
-    pub(crate) work: Bell,
+    pub(crate) status: watch::Receiver<Arc<SpoolerStatus>>,
+    pub(crate) work: Notifier,
     pub(crate) checked: Option<Instant>,
-    pub(crate) trouble: Option<Trouble>,
+    pub(crate) trouble: Option<OutletFault>,
 }
 
 /// Print one job, or check the printer. Sender: its own task. Answer: whether a job came out. Repeat: yes.
@@ -58,35 +58,37 @@ pub(crate) struct PrinterActor {
 struct Work;
 
 impl PrinterActor {
-    fn printer(&self) -> Option<(String, Printer)> {
+    fn printer(&self) -> Option<(String, KitchenPrinter)> {
         let status = self.status.borrow();
-        let mut printers = status.routing.outlets.iter().filter_map(|it| Some((&it.name, it.printer.as_ref()?)));
+        let mut printers =
+            status.routing.outlets.iter().filter_map(|outlet| Some((&outlet.name, outlet.printer.as_ref()?)));
         printers.nth(self.index).map(|(name, printer)| (name.clone(), printer.clone()))
     }
 
-    async fn connect(&self, printer: &Printer) -> Result<Box<dyn ReceiptPrinter>, Trouble> {
-        let address: PortAddress = printer.address.parse().map_err(|_| Trouble::Fault)?;
+    async fn connect(&self, printer: &KitchenPrinter) -> Result<Box<dyn ReceiptPrinter>, OutletFault> {
+        let address: PortAddress = printer.address.parse().map_err(|_| OutletFault::Fault)?;
         // The same serial port at a till is some other device.
-        if self.place == Place::Till && !matches!(address, PortAddress::Tcp { .. }) {
-            return Err(Trouble::NoAnswer);
+        if self.place == QueueLocation::Till && !matches!(address, PortAddress::Tcp { .. }) {
+            return Err(OutletFault::NoAnswer);
         }
-        let kind: PrinterKind = printer.protocol.parse().map_err(|_| Trouble::Fault)?;
+        let kind: PrinterKind = printer.protocol.parse().map_err(|_| OutletFault::Fault)?;
         let mut driver = (kind.0.driver)(connector(address));
-        let status = timeout(STATUS_WITHIN, driver.status()).await.ok().and_then(Result::ok);
+        let status = timeout(STATUS_TIMEOUT, driver.status()).await.ok().and_then(Result::ok);
         match status.map(|status| (status.paper, status.problem)) {
-            None => Err(Trouble::NoAnswer),
-            Some((Paper::Out, _)) => Err(Trouble::PaperOut),
-            Some((_, Some(PrinterProblem::CoverOpen))) => Err(Trouble::CoverOpen),
-            Some((_, Some(_))) => Err(Trouble::Fault),
+            None => Err(OutletFault::NoAnswer),
+            Some((PaperLevel::Out, _)) => Err(OutletFault::PaperOut),
+            Some((_, Some(PrinterProblem::CoverOpen))) => Err(OutletFault::CoverOpen),
+            Some((_, Some(_))) => Err(OutletFault::Fault),
             Some((_, None)) => Ok(driver),
         }
     }
 
-    async fn print_next(&mut self) -> Option<Outcome> {
+    async fn print_next(&mut self) -> Option<PrintOutcome> {
         let (name, printer) = self.printer()?;
-        let is_due = self.checked.is_none_or(|at| at.elapsed() >= CHECK_EVERY);
+        let is_due = self.checked.is_none_or(|at| at.elapsed() >= CHECK_INTERVAL);
         let has_work = self.spooler.reference().ask(HasWork(name.clone())).await.ok()?;
-        let connects = if has_work { is_due || self.trouble.is_none() } else { is_due && self.place == Place::Server };
+        let connects =
+            if has_work { is_due || self.trouble.is_none() } else { is_due && self.place == QueueLocation::Server };
         if !connects {
             return None;
         }
@@ -100,14 +102,14 @@ impl PrinterActor {
         let (job, proof) = self.spooler.reference().ask(Take { printer: name.clone(), trouble }).await.ok()??;
         let mut driver = driver.ok()?;
         let language = Language::with_code(&self.status.borrow().routing.language).unwrap_or_default();
-        let document = paper::document(&job, &crate::words(language), printer.columns as usize);
-        let within = PRINTED_WITHIN + PER_LINE * document.len().saturating_sub(SHORT_TICKET_LINES) as u32;
+        let document = paper::document(&job, &crate::localizer(language), printer.columns as usize);
+        let within = PRINT_TIMEOUT + PER_LINE * document.len().saturating_sub(SHORT_TICKET_LINES) as u32;
         driver.number_from(proof);
         let outcome = match timeout(within, driver.print(&document)).await {
-            Ok(Ok(())) if driver.proves() => Outcome::Proved,
-            Ok(Ok(())) => Outcome::Received,
-            Ok(Err(PrinterError::NoAnswer)) | Err(_) => Outcome::Unconfirmed,
-            Ok(Err(_)) => Outcome::NotSent,
+            Ok(Ok(())) if driver.proves() => PrintOutcome::Proved,
+            Ok(Ok(())) => PrintOutcome::Received,
+            Ok(Err(PrinterError::NoAnswer)) | Err(_) => PrintOutcome::Unconfirmed,
+            Ok(Err(_)) => PrintOutcome::NotSent,
         };
         self.spooler.reference().ask(Finished { printer: name, ticket: job.ticket.id, outcome }).await.ok()?;
         Some(outcome)
@@ -118,7 +120,9 @@ impl Actor for PrinterActor {
     type State = Value;
 
     async fn started(&mut self, scope: &Scope<PrinterActor>) -> Result<(), StartError> {
-        let (me, mut work, mut actor) = (scope.me::<Work>(), self.work.ear(), self.clone());
+        let me = scope.me::<Work>();
+        let mut work = self.work.listen();
+        let mut actor = self.clone();
         scope.spawn(async move {
             loop {
                 while actor.printer().is_none() {
@@ -127,7 +131,7 @@ impl Actor for PrinterActor {
                     }
                 }
                 if me.ask(Work).await != Ok(true) {
-                    timeout(CHECK_EVERY, work.heard()).await.ok();
+                    timeout(CHECK_INTERVAL, work.notified()).await.ok();
                 }
             }
         });
@@ -142,10 +146,10 @@ impl Actor for PrinterActor {
 impl Handle<Work> for PrinterActor {
     async fn handle(&mut self, _: Work, _: &Scope<PrinterActor>) -> bool {
         let outcome = self.print_next().await;
-        if outcome == Some(Outcome::NotSent) {
+        if outcome == Some(PrintOutcome::NotSent) {
             // It failed between the check and the job: do not try again at once.
-            self.trouble = Some(Trouble::Fault);
+            self.trouble = Some(OutletFault::Fault);
         }
-        matches!(outcome, Some(Outcome::Proved | Outcome::Received))
+        matches!(outcome, Some(PrintOutcome::Proved | PrintOutcome::Received))
     }
 }

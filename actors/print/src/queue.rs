@@ -1,4 +1,4 @@
-//! The life of print jobs. Pure: every decision returns the jobs as they are to be committed, and [`Queue::apply`]
+//! The life of print jobs. Pure: every decision returns the jobs as they are to be committed, and [`TicketQueue::apply`]
 //! takes them in afterwards.
 //!
 //! "Failed" and "stale" are never stored. They follow from the routes, the outlets' health and the time, so a job goes
@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use messages::v1::kitchen::{Decision, Outlet, Routing, Ticket, TicketId, TicketState, Trouble};
+use messages::v1::kitchen::{Decision, KitchenTicket, KitchenTicketId, Outlet, OutletFault, Routing, TicketState};
 use serde::{Deserialize, Serialize};
 
 use crate::routing;
@@ -22,10 +22,10 @@ const OFFERED_MS: i64 = 5_000;
 const ON_SCREEN_MS: i64 = 24 * 3_600_000;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Job {
+pub struct PrintJob {
     /// Its place in the order of arrival.
     pub position: i64,
-    pub ticket: Ticket,
+    pub ticket: KitchenTicket,
     /// Never a flagged state.
     pub stage: TicketState,
     /// Where it was sent last.
@@ -44,9 +44,9 @@ pub struct Job {
     pub offered_until_ms: i64,
 }
 
-impl Job {
-    pub fn new(position: i64, ticket: Ticket) -> Job {
-        Job {
+impl PrintJob {
+    pub fn new(position: i64, ticket: KitchenTicket) -> PrintJob {
+        PrintJob {
             position,
             stage: ticket.settled.filter(|state| state.is_final()).unwrap_or(TicketState::Queued),
             fresh_ms: ticket.at.timestamp_millis(),
@@ -75,13 +75,13 @@ impl Job {
         self.outlet.as_deref() == Some(outlet)
     }
 
-    fn at_stage(&self, stage: TicketState) -> Job {
-        Job { stage, ..self.clone() }
+    fn at_stage(&self, stage: TicketState) -> PrintJob {
+        PrintJob { stage, ..self.clone() }
     }
 
     /// Back in the queue after an attempt that may have reached the kitchen.
     #[must_use]
-    pub fn unconfirmed(&self) -> Job {
+    pub fn unconfirmed(&self) -> PrintJob {
         let mut job = self.at_stage(TicketState::Queued);
         (job.attempts, job.ticket.is_repeat) = (job.attempts + 1, true);
         job
@@ -90,43 +90,43 @@ impl Job {
     /// After a restore nobody knows what became of an unfinished job. A screen shows it as a repeat, and a printer
     /// waits for a person's decision.
     #[must_use]
-    pub(crate) fn after_restore(self) -> Job {
-        if self.stage.is_final() { self } else { Job { attempts: ATTEMPTS_MAX, ..self.unconfirmed() } }
+    pub(crate) fn after_restore(self) -> PrintJob {
+        if self.stage.is_final() { self } else { PrintJob { attempts: ATTEMPTS_MAX, ..self.unconfirmed() } }
     }
 
     /// The ticket that a till offers its server, and the job if the till must hold it back meanwhile. Should the server
     /// not confirm it, the till prints it after all, marked. `None` while it is being printed.
-    pub fn offered(&self, now_ms: i64) -> Option<(Ticket, Option<Job>)> {
+    pub fn offered(&self, now_ms: i64) -> Option<(KitchenTicket, Option<PrintJob>)> {
         let ticket = self.ticket.clone();
         match self.stage {
             TicketState::Sending => None,
             TicketState::Queued => {
-                let marked = Ticket { is_repeat: true, ..ticket.clone() };
-                Some((ticket, Some(Job { ticket: marked, offered_until_ms: now_ms + OFFERED_MS, ..self.clone() })))
+                let marked = KitchenTicket { is_repeat: true, ..ticket.clone() };
+                Some((ticket, Some(PrintJob { ticket: marked, offered_until_ms: now_ms + OFFERED_MS, ..self.clone() })))
             }
-            stage => Some((Ticket { settled: Some(stage), ..ticket }, None)),
+            stage => Some((KitchenTicket { settled: Some(stage), ..ticket }, None)),
         }
     }
 }
 
 /// An outlet that is down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Down {
-    pub trouble: Trouble,
+pub struct OutletOutage {
+    pub trouble: OutletFault,
     /// Long enough for its backup to take over.
     pub is_lasting: bool,
 }
 
 /// What decisions depend on besides the queue.
 #[derive(Clone, Debug, Default)]
-pub struct Now {
+pub struct QueueContext {
     pub ms: i64,
-    pub down: BTreeMap<String, Down>,
+    pub down: BTreeMap<String, OutletOutage>,
 }
 
 /// How an attempt to print ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum PrintOutcome {
     Proved,
     Received,
     /// Not a byte of it has left.
@@ -135,16 +135,16 @@ pub enum Outcome {
 }
 
 #[derive(Clone, Debug, Default)]
-pub struct Queue {
+pub struct TicketQueue {
     pub routing: Routing,
     /// The open ones, by position.
-    jobs: BTreeMap<i64, Job>,
+    jobs: BTreeMap<i64, PrintJob>,
 }
 
-impl Queue {
+impl TicketQueue {
     /// After a start nobody waits for a printer's answer any more, so what was being printed is unconfirmed.
-    pub fn restored(routing: Routing, jobs: Vec<Job>) -> Queue {
-        let mut queue = Queue { routing, jobs: BTreeMap::new() };
+    pub fn restored(routing: Routing, jobs: Vec<PrintJob>) -> TicketQueue {
+        let mut queue = TicketQueue { routing, jobs: BTreeMap::new() };
         for job in jobs {
             let is_lost = job.stage == TicketState::Sending && !queue.is_on_screen(&job);
             queue.jobs.insert(job.position, if is_lost { job.unconfirmed() } else { job });
@@ -152,41 +152,41 @@ impl Queue {
         queue
     }
 
-    pub fn apply(&mut self, jobs: Vec<Job>, now_ms: i64) {
+    pub fn apply(&mut self, jobs: Vec<PrintJob>, now_ms: i64) {
         self.jobs.extend(jobs.into_iter().map(|job| (job.position, job)));
         self.jobs.retain(|_, job| job.is_open(now_ms));
     }
 
-    pub fn forget(&mut self, ids: &[TicketId]) {
+    pub fn forget(&mut self, ids: &[KitchenTicketId]) {
         self.jobs.retain(|_, job| !ids.contains(&job.ticket.id));
     }
 
-    pub fn jobs(&self) -> impl ExactSizeIterator<Item = &Job> {
+    pub fn jobs(&self) -> impl ExactSizeIterator<Item = &PrintJob> {
         self.jobs.values()
     }
 
-    pub fn job(&self, id: TicketId) -> Option<&Job> {
+    pub fn job(&self, id: KitchenTicketId) -> Option<&PrintJob> {
         self.jobs().find(|job| job.ticket.id == id)
     }
 
-    fn is_on_screen(&self, job: &Job) -> bool {
+    fn is_on_screen(&self, job: &PrintJob) -> bool {
         let outlet = job.outlet.as_deref().and_then(|name| routing::outlet(&self.routing, name));
         outlet.is_some_and(|outlet| outlet.printer.is_none())
     }
 
     /// The outlet that a job is meant for, then its backup.
-    fn outlets(&self, job: &Job) -> [Option<&Outlet>; 2] {
+    fn outlets(&self, job: &PrintJob) -> [Option<&Outlet>; 2] {
         let routed = || routing::route(&self.routing, &job.ticket).map(|route| &route.outlet);
         let first = job.only.as_ref().or_else(routed).and_then(|name| routing::outlet(&self.routing, name));
         let backup = first.and_then(|first| first.backup.as_deref()).filter(|_| job.only.is_none());
         [first, backup.and_then(|name| routing::outlet(&self.routing, name))]
     }
 
-    fn is_stale(&self, job: &Job, now: &Now) -> bool {
+    fn is_stale(&self, job: &PrintJob, now: &QueueContext) -> bool {
         now.ms - job.fresh_ms > routing::stale_ms(&self.routing, &job.ticket)
     }
 
-    pub fn state(&self, job: &Job, now: &Now) -> TicketState {
+    pub fn state(&self, job: &PrintJob, now: &QueueContext) -> TicketState {
         let is_up = |name: &String| routing::outlet(&self.routing, name).is_some() && !now.down.contains_key(name);
         match job.stage {
             TicketState::Sending if job.attempts > 0 || !job.outlet.as_ref().is_some_and(is_up) => TicketState::Unknown,
@@ -200,7 +200,7 @@ impl Queue {
     }
 
     /// The job as `outlet` would take it now, if it may.
-    fn taken(&self, job: &Job, outlet: &Outlet, now: &Now) -> Option<Job> {
+    fn taken(&self, job: &PrintJob, outlet: &Outlet, now: &QueueContext) -> Option<PrintJob> {
         let is_lasting = |name: &String| now.down.get(name).is_some_and(|down| down.is_lasting);
         let is_stuck = job.stage == TicketState::Sending && self.is_on_screen(job) && !job.is_at(&outlet.name);
         if job.stage != TicketState::Queued && !(is_stuck && job.outlet.as_ref().is_some_and(is_lasting)) {
@@ -214,40 +214,40 @@ impl Queue {
             return None;
         }
         let job = if is_stuck { job.unconfirmed() } else { job.clone() };
-        Some(Job { stage: TicketState::Sending, outlet: Some(outlet.name.clone()), is_rerouted, ..job })
+        Some(PrintJob { stage: TicketState::Sending, outlet: Some(outlet.name.clone()), is_rerouted, ..job })
     }
 
     /// The jobs that an outlet may begin now, oldest first.
-    pub fn next<'a>(&'a self, outlet: &'a str, now: &'a Now) -> impl Iterator<Item = Job> + 'a {
+    pub fn next<'a>(&'a self, outlet: &'a str, now: &'a QueueContext) -> impl Iterator<Item = PrintJob> + 'a {
         let outlet = routing::outlet(&self.routing, outlet);
         self.jobs().filter_map(move |job| self.taken(job, outlet?, now))
     }
 
     /// What a printer's actor was given and never reported on, now that it asks for more.
-    pub fn abandoned(&self, printer: &str) -> Vec<Job> {
+    pub fn abandoned(&self, printer: &str) -> Vec<PrintJob> {
         let at_printer = self.jobs().filter(|job| job.stage == TicketState::Sending && job.is_at(printer));
-        at_printer.map(Job::unconfirmed).collect()
+        at_printer.map(PrintJob::unconfirmed).collect()
     }
 
-    pub fn finished(&self, id: TicketId, printer: &str, outcome: Outcome) -> Option<Job> {
+    pub fn finished(&self, id: KitchenTicketId, printer: &str, outcome: PrintOutcome) -> Option<PrintJob> {
         let job = self.job(id).filter(|job| job.is_at(printer))?;
         match outcome {
-            Outcome::Proved => Some(job.at_stage(TicketState::Confirmed)),
-            Outcome::Received => Some(job.at_stage(TicketState::Assumed)),
+            PrintOutcome::Proved => Some(job.at_stage(TicketState::Confirmed)),
+            PrintOutcome::Received => Some(job.at_stage(TicketState::Assumed)),
             _ if job.stage != TicketState::Sending => None,
-            Outcome::NotSent => Some(job.at_stage(TicketState::Queued)),
-            Outcome::Unconfirmed => Some(job.unconfirmed()),
+            PrintOutcome::NotSent => Some(job.at_stage(TicketState::Queued)),
+            PrintOutcome::Unconfirmed => Some(job.unconfirmed()),
         }
     }
 
     /// The job after a person's decision. One that a printer is working on is left alone.
-    pub fn decided(&self, job: &Job, decision: Decision, now_ms: i64) -> Option<Job> {
+    pub fn decided(&self, job: &PrintJob, decision: Decision, now_ms: i64) -> Option<PrintJob> {
         if job.stage == TicketState::Sending && !self.is_on_screen(job) {
             return None;
         }
         // What a screen was given may have been read, even if that was never confirmed.
         let job = &if job.stage == TicketState::Sending { job.unconfirmed() } else { job.clone() };
-        let again = |job: Job| Some(Job { attempts: 0, fresh_ms: now_ms, bumped_ms: None, ..job });
+        let again = |job: PrintJob| Some(PrintJob { attempts: 0, fresh_ms: now_ms, bumped_ms: None, ..job });
         match (decision, job.stage) {
             (Decision::Discard, TicketState::Queued) => Some(job.at_stage(TicketState::Discarded)),
             (Decision::Discard, _) => None,
@@ -257,27 +257,27 @@ impl Queue {
     }
 
     /// What the screens show that `routing` no longer has. It must come out somewhere else.
-    pub fn displaced_by(&self, routing: &Routing) -> Vec<Job> {
+    pub fn displaced_by(&self, routing: &Routing) -> Vec<PrintJob> {
         let stays = |name: &str| routing::outlet(routing, name).is_some_and(|outlet| outlet.printer.is_none());
         let shown = self.jobs().filter(|job| matches!(job.stage, TicketState::Sending | TicketState::Shown));
         let gone = shown.filter(|job| self.is_on_screen(job) && !job.outlet.as_deref().is_some_and(stays));
-        gone.map(Job::unconfirmed).collect()
+        gone.map(PrintJob::unconfirmed).collect()
     }
 
     /// What a screen shows, and what it can recall, in the order of arrival.
-    pub fn on_screen<'a>(&'a self, screen: &'a str) -> impl Iterator<Item = &'a Job> {
+    pub fn on_screen<'a>(&'a self, screen: &'a str) -> impl Iterator<Item = &'a PrintJob> {
         self.jobs().filter(move |job| job.is_at(screen) && job.stage != TicketState::Queued)
     }
 
-    pub fn touched(&self, screen: &str, id: TicketId, touch: Touch, now_ms: i64) -> Option<Job> {
+    pub fn touched(&self, screen: &str, id: KitchenTicketId, touch: ScreenAction, now_ms: i64) -> Option<PrintJob> {
         let mut job = self.on_screen(screen).find(|job| job.ticket.id == id).filter(|job| job.is_open(now_ms))?.clone();
         match (touch, job.stage) {
-            (Touch::Seen, TicketState::Sending) => job.stage = TicketState::Shown,
-            (Touch::Bump, TicketState::Sending | TicketState::Shown) => {
+            (ScreenAction::Seen, TicketState::Sending) => job.stage = TicketState::Shown,
+            (ScreenAction::Bump, TicketState::Sending | TicketState::Shown) => {
                 (job.stage, job.bumped_ms) = (TicketState::Ready, Some(now_ms));
             }
-            (Touch::Recall, TicketState::Ready) => (job.stage, job.bumped_ms) = (TicketState::Shown, None),
-            (Touch::Tick(item), _) if item < job.ticket.items.len() => {
+            (ScreenAction::Recall, TicketState::Ready) => (job.stage, job.bumped_ms) = (TicketState::Shown, None),
+            (ScreenAction::Tick(item), _) if item < job.ticket.items.len() => {
                 if !job.ticked.remove(&item) {
                     job.ticked.insert(item);
                 }
@@ -290,7 +290,7 @@ impl Queue {
 
 /// What happens to a ticket on a screen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Touch {
+pub enum ScreenAction {
     /// The browser has drawn it.
     Seen,
     /// Tick an item off by its index, or take the tick away.

@@ -3,10 +3,10 @@
 use std::path::PathBuf;
 
 use actix::Message;
-use migrations::trail::{Action, Redo};
+use migrations::trail::{Redo, TrailAction};
 use program::recovery::TrailWriter;
 
-use crate::queue::Job;
+use crate::queue::PrintJob;
 
 /// It sorts before the restaurant's kind, so the queue knows its tickets again before their orders offer them anew.
 pub(crate) const REDO: &str = "kitchen";
@@ -19,12 +19,12 @@ pub(crate) struct RecoveryPorts {
 }
 
 impl RecoveryPorts {
-    pub(crate) fn note(&self, job: &Job) {
-        self.trail.note(Action::unlisted(Redo::step(REDO, job)));
+    pub(crate) fn note(&self, job: &PrintJob) {
+        self.trail.note(TrailAction::unlisted(Redo::step(REDO, job)));
     }
 }
 
 /// Sender: the recovery after a restore. Answer: an error is a sentence. Repeat: yes.
 #[derive(Debug, Message)]
 #[rtype(result = "Result<(), String>")]
-pub(crate) struct RedoJob(pub(crate) Job);
+pub(crate) struct RedoJob(pub(crate) PrintJob);

@@ -12,12 +12,12 @@ use http_body_util::{BodyExt, Full, Limited};
 use hyper::Uri;
 use hyper::header::{AUTHORIZATION, HOST};
 use hyper_util::rt::TokioIo;
-use messages::v1::kitchen::{DELIVERED_MAX, Deliver, Delivered};
+use messages::v1::kitchen::{DELIVERED_MAX, Deliver, DeliveryResponse};
 use serde::Deserialize;
 use tokio::net::TcpStream;
 use web::body::Json;
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
 use web::rights::ServeGuests;
 
 use crate::tree::PrintServer;
@@ -25,13 +25,13 @@ use crate::tree::PrintServer;
 pub(crate) const PATH: &str = "/api/v1/print/deliver";
 /// Of a request and of its answer.
 pub const BODY_BYTES_MAX: usize = 4 << 20;
-const ANSWER_WITHIN: Duration = Duration::from_secs(3);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(3);
 const TOKEN_CHARS_MIN: usize = 16;
 
 /// The section `[print]`, on both machines.
 #[derive(Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Settings {
+pub struct PrintSettings {
     /// At the store server: where the print server listens, as `http://host:port`.
     pub server: Option<String>,
     pub token: String,
@@ -39,7 +39,7 @@ pub struct Settings {
     pub admin_password: Option<String>,
 }
 
-impl Settings {
+impl PrintSettings {
     /// The error is a sentence.
     pub fn check(&self) -> Result<(), String> {
         if self.token.len() < TOKEN_CHARS_MIN || !self.token.chars().all(|c| c.is_ascii_graphic()) {
@@ -59,12 +59,12 @@ impl Settings {
     }
 
     /// Ask the print server at `server`. The error is a sentence; the request may have been carried out all the same.
-    pub async fn deliver(&self, deliver: Deliver) -> Result<Delivered, String> {
-        let answer = tokio::time::timeout(ANSWER_WITHIN, self.post(&deliver)).await;
+    pub async fn deliver(&self, deliver: Deliver) -> Result<DeliveryResponse, String> {
+        let answer = tokio::time::timeout(ANSWER_TIMEOUT, self.post(&deliver)).await;
         answer.unwrap_or(Err(anyhow!("no answer"))).map_err(|error| format!("the print server: {error:#}"))
     }
 
-    async fn post(&self, deliver: &Deliver) -> anyhow::Result<Delivered> {
+    async fn post(&self, deliver: &Deliver) -> anyhow::Result<DeliveryResponse> {
         let address = self.address().context("no address")?;
         let request = hyper::Request::post(PATH).header(HOST, &address);
         let request = request.header(AUTHORIZATION, format!("Bearer {}", self.token));
@@ -83,13 +83,11 @@ impl Settings {
     }
 }
 
-pub(crate) async fn take(
-    page: Page<ServeGuests, PrintServer>,
-    Json(deliver): Json<Deliver>,
-) -> Result<HttpResponse, Refusal> {
+pub(crate) async fn take(page: Page<ServeGuests, PrintServer>, Json(deliver): Json<Deliver>) -> HttpResult {
     if deliver.tickets.len() > DELIVERED_MAX {
-        return Err(Refusal::too_large(format!("At most {DELIVERED_MAX} tickets are taken at once.")).as_json());
+        return Err(HttpError::too_large(format!("At most {DELIVERED_MAX} tickets are taken at once.")).as_json());
     }
-    let delivered = crate::pages::answer(page.spooler.reference().ask(deliver).await).map_err(Refusal::as_json)?;
+    let delivered =
+        crate::pages::ask_spooler(page.spooler.reference().ask(deliver).await).map_err(HttpError::as_json)?;
     Ok(HttpResponse::Ok().json(delivered))
 }

@@ -3,8 +3,8 @@
 use devices::port::PortAddress;
 use devices::printer::PrinterKind;
 use domain::require;
-use domain::validation::{Mistake, is_plain};
-use messages::v1::kitchen::{Outlet, Route, Routing, Ticket};
+use domain::validation::{ValidationError, is_plain};
+use messages::v1::kitchen::{KitchenTicket, Outlet, Route, Routing};
 
 /// Each has an actor waiting for it in the tree.
 pub const PRINTERS_MAX: usize = 12;
@@ -17,7 +17,7 @@ const BAR_STALE_MINUTES: u32 = 5;
 const STALE_MINUTES_MAX: u32 = 600;
 
 /// The first route that fits. Stations are compared without case.
-pub fn route<'a>(routing: &'a Routing, ticket: &Ticket) -> Option<&'a Route> {
+pub fn route<'a>(routing: &'a Routing, ticket: &KitchenTicket) -> Option<&'a Route> {
     let station = ticket.station.to_lowercase();
     routing.routes.iter().find(|route| {
         route.station.as_ref().is_none_or(|named| named.to_lowercase() == station)
@@ -31,13 +31,13 @@ pub fn outlet<'a>(routing: &'a Routing, name: &str) -> Option<&'a Outlet> {
 }
 
 /// The age from which a ticket is no longer printed by itself.
-pub fn stale_ms(routing: &Routing, ticket: &Ticket) -> i64 {
+pub fn stale_ms(routing: &Routing, ticket: &KitchenTicket) -> i64 {
     let is_bar = ["bar", "бар"].contains(&ticket.station.to_lowercase().as_str());
     let usual = if is_bar { BAR_STALE_MINUTES } else { STALE_MINUTES };
     i64::from(route(routing, ticket).and_then(|route| route.stale_minutes).unwrap_or(usual)) * 60_000
 }
 
-pub fn check(routing: &Routing) -> Result<(), Mistake> {
+pub fn check(routing: &Routing) -> Result<(), ValidationError> {
     let printers = routing.outlets.iter().filter(|outlet| outlet.printer.is_some()).count();
     require!(printers <= PRINTERS_MAX, "", "bad-many-printers", max = PRINTERS_MAX);
     require!(routing.outlets.len() <= OUTLETS_MAX, "", "bad-many-rows", max = OUTLETS_MAX);
@@ -59,12 +59,12 @@ pub fn check(routing: &Routing) -> Result<(), Mistake> {
     Ok(())
 }
 
-fn check_name(name: &str) -> Result<(), Mistake> {
+fn check_name(name: &str) -> Result<(), ValidationError> {
     require!(is_plain(name, NAME_CHARS_MAX), "", "bad-name", name = name, max = NAME_CHARS_MAX);
     Ok(())
 }
 
-fn check_outlet(outlet: &Outlet, before: &[Outlet]) -> Result<(), Mistake> {
+fn check_outlet(outlet: &Outlet, before: &[Outlet]) -> Result<(), ValidationError> {
     let name = &outlet.name;
     check_name(name)?;
     require!(before.iter().all(|other| other.name != *name), "", "bad-twice", name = name);

@@ -7,10 +7,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use actix::Message;
-use link::bell::Bell;
+use link::notifier::Notifier;
 use messages::v1::kitchen::{
-    Board, DELIVERED_MAX, Decision, Deliver, Delivered, HandOver, Routing, SetRouting, Ticket, TicketId, TicketState,
-    Trouble,
+    DELIVERED_MAX, Decision, Deliver, DeliveryResponse, HandOver, KitchenBoard, KitchenTicket, KitchenTicketId,
+    OutletFault, Routing, SetRouting, TicketState,
 };
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
@@ -20,10 +20,10 @@ use serde_json::{Value, json};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::queue::{Down, Job, Now, Outcome, Queue, Touch};
+use crate::queue::{OutletOutage, PrintJob, PrintOutcome, QueueContext, ScreenAction, TicketQueue};
 use crate::recovery::{RecoveryPorts, RedoJob};
 use crate::routing;
-use crate::store::Store;
+use crate::store::QueueStore;
 
 /// Open jobs; more than two hours of the busiest kitchen.
 const JOBS_MAX: usize = 5_000;
@@ -31,35 +31,35 @@ const JOBS_MAX: usize = 5_000;
 const REROUTE_AFTER: Duration = Duration::from_secs(5);
 /// A screen asks once a second.
 const SCREEN_SILENT: Duration = Duration::from_secs(3);
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// A board travels to every till, so its flagged tickets and their items are limited.
 const FLAGGED_MAX: usize = 30;
 const FLAGGED_ITEMS_MAX: usize = 12;
 
 /// What pages and printers read without asking.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Status {
+pub struct SpoolerStatus {
     pub routing: Routing,
-    pub troubles: BTreeMap<String, Trouble>,
+    pub troubles: BTreeMap<String, OutletFault>,
     pub flagged: usize,
 }
 
 #[derive(Clone)]
-pub(crate) struct Ports {
-    pub(crate) store: Store,
+pub(crate) struct SpoolerPorts {
+    pub(crate) store: QueueStore,
     pub(crate) clock: Clock,
     /// Rung when a printer may have work.
-    pub(crate) work: Bell,
-    pub(crate) status: watch::Sender<Arc<Status>>,
+    pub(crate) work: Notifier,
+    pub(crate) status: watch::Sender<Arc<SpoolerStatus>>,
     pub(crate) recovery: Option<RecoveryPorts>,
 }
 
 pub struct Spooler {
-    ports: Ports,
-    queue: Queue,
+    ports: SpoolerPorts,
+    queue: TicketQueue,
     last_position: i64,
     /// Printers that are down, and since when.
-    down: BTreeMap<String, (Trouble, Instant)>,
+    down: BTreeMap<String, (OutletFault, Instant)>,
     /// When each screen last asked.
     heard: BTreeMap<String, Instant>,
     started: Instant,
@@ -72,10 +72,10 @@ pub struct Spooler {
 /// Sender: the printer's actor. Answer: the job, committed as being sent, and its number for the proof. Repeat: yes,
 /// but a job that was given and not finished then counts as unconfirmed.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Option<(Job, u16)>")]
+#[rtype(result = "Option<(PrintJob, u16)>")]
 pub(crate) struct Take {
     pub(crate) printer: String,
-    pub(crate) trouble: Option<Trouble>,
+    pub(crate) trouble: Option<OutletFault>,
 }
 
 /// Sender: the printer's actor. Answer: none. Repeat: yes.
@@ -83,8 +83,8 @@ pub(crate) struct Take {
 #[rtype(result = "()")]
 pub(crate) struct Finished {
     pub(crate) printer: String,
-    pub(crate) ticket: TicketId,
-    pub(crate) outcome: Outcome,
+    pub(crate) ticket: KitchenTicketId,
+    pub(crate) outcome: PrintOutcome,
 }
 
 /// Is there a job for this printer? Sender: its actor, which then need not connect for nothing. Repeat: yes.
@@ -96,10 +96,10 @@ pub(crate) struct HasWork(pub(crate) String);
 ///
 /// Sender: its page. Answer: its jobs, including new ones; an error is a sentence. Repeat: yes, except for a tick.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<Vec<Job>, String>")]
+#[rtype(result = "Result<Vec<PrintJob>, String>")]
 pub struct Watch {
     pub screen: String,
-    pub touches: Vec<(TicketId, Touch)>,
+    pub touches: Vec<(KitchenTicketId, ScreenAction)>,
 }
 
 /// Queue a ticket for one outlet, whatever the routes say. Sender: a page. Answer: an error is a sentence. Repeat: no.
@@ -107,12 +107,12 @@ pub struct Watch {
 #[rtype(result = "Result<(), String>")]
 pub struct TestPrint {
     pub outlet: String,
-    pub ticket: Ticket,
+    pub ticket: KitchenTicket,
 }
 
 /// Sender: a page. Answer: all flagged jobs, oldest first, and then up to this many of the newest. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
-#[rtype(result = "Result<Vec<(Job, TicketState)>, String>")]
+#[rtype(result = "Result<Vec<(PrintJob, TicketState)>, String>")]
 pub struct ListJobs(pub u32);
 
 /// Publish the status. Sender: its own timer. Repeat: yes.
@@ -125,35 +125,36 @@ fn sentence(error: DbErr) -> String {
 }
 
 impl Spooler {
-    pub(crate) async fn open(ports: Ports) -> Result<Spooler, StartError> {
+    pub(crate) async fn open(ports: SpoolerPorts) -> Result<Spooler, StartError> {
         let (mut queue, last_position) = ports.store.load().await.map_err(StartError::new)?;
         if ports.recovery.as_ref().is_some_and(|recovery| recovery.notice_file.exists()) {
             let doubtful =
-                Vec::from_iter(queue.jobs().filter(|job| !job.stage.is_final()).cloned().map(Job::after_restore));
+                Vec::from_iter(queue.jobs().filter(|job| !job.stage.is_final()).cloned().map(PrintJob::after_restore));
             ports.store.put(&doubtful, ports.clock.now_ms()).await.map_err(StartError::new)?;
             queue.apply(doubtful, ports.clock.now_ms());
         }
         // Unlike the numbers of the last run, for which a printer may still send a proof.
         let proof = chrono::Utc::now().timestamp_millis() as u16;
-        let (down, heard) = (BTreeMap::new(), BTreeMap::new());
+        let down = BTreeMap::new();
+        let heard = BTreeMap::new();
         Ok(Spooler { ports, queue, last_position, down, heard, started: Instant::now(), proof })
     }
 
-    fn now(&self) -> Now {
+    fn now(&self) -> QueueContext {
         let down = self.queue.routing.outlets.iter().filter_map(|outlet| {
             let (trouble, lasts) = if outlet.printer.is_some() {
                 self.down.get(&outlet.name).map(|(trouble, since)| (*trouble, since.elapsed()))?
             } else {
                 let silent = self.heard.get(&outlet.name).unwrap_or(&self.started).elapsed();
-                (Trouble::ScreenSilent, silent.checked_sub(SCREEN_SILENT)?)
+                (OutletFault::ScreenSilent, silent.checked_sub(SCREEN_SILENT)?)
             };
-            Some((outlet.name.clone(), Down { trouble, is_lasting: lasts >= REROUTE_AFTER }))
+            Some((outlet.name.clone(), OutletOutage { trouble, is_lasting: lasts >= REROUTE_AFTER }))
         });
-        Now { ms: self.ports.clock.now_ms(), down: down.collect() }
+        QueueContext { ms: self.ports.clock.now_ms(), down: down.collect() }
     }
 
-    async fn commit(&mut self, jobs: Vec<Job>) -> Result<(), String> {
-        let is_news = |job: &&Job| {
+    async fn commit(&mut self, jobs: Vec<PrintJob>) -> Result<(), String> {
+        let is_news = |job: &&PrintJob| {
             self.queue.job(job.ticket.id).is_none_or(|known| known.stage.is_final() != job.stage.is_final())
         };
         let news = Vec::from_iter(jobs.iter().filter(|_| self.ports.recovery.is_some()).filter(is_news).cloned());
@@ -164,7 +165,7 @@ impl Spooler {
         Ok(())
     }
 
-    async fn store(&mut self, jobs: Vec<Job>) -> Result<(), String> {
+    async fn store(&mut self, jobs: Vec<PrintJob>) -> Result<(), String> {
         if jobs.is_empty() {
             return Ok(());
         }
@@ -176,33 +177,37 @@ impl Spooler {
             return Err(sentence(error));
         }
         if jobs.iter().any(|job| job.stage == TicketState::Queued) {
-            self.ports.work.ring();
+            self.ports.work.notify();
         }
         self.queue.apply(jobs, now_ms);
         Ok(())
     }
 
     /// Open jobs from memory, which knows more than the disk after a restart; the others from the disk.
-    async fn find(&self, ids: impl Iterator<Item = TicketId>) -> Result<BTreeMap<TicketId, Job>, String> {
-        let mut wanted: BTreeSet<TicketId> = ids.collect();
-        let mut found: Vec<Job> = self.queue.jobs().filter(|job| wanted.remove(&job.ticket.id)).cloned().collect();
+    async fn find(
+        &self,
+        ids: impl Iterator<Item = KitchenTicketId>,
+    ) -> Result<BTreeMap<KitchenTicketId, PrintJob>, String> {
+        let mut wanted: BTreeSet<KitchenTicketId> = ids.collect();
+        let mut found: Vec<PrintJob> = self.queue.jobs().filter(|job| wanted.remove(&job.ticket.id)).cloned().collect();
         found.extend(self.ports.store.find(&Vec::from_iter(wanted)).await.map_err(sentence)?);
         Ok(found.into_iter().map(|job| (job.ticket.id, job)).collect())
     }
 
-    fn new_job(&mut self, ticket: Ticket) -> Job {
+    fn new_job(&mut self, ticket: KitchenTicket) -> PrintJob {
         self.last_position += 1;
-        Job::new(self.last_position, ticket)
+        PrintJob::new(self.last_position, ticket)
     }
 
-    async fn queue_tickets(&mut self, tickets: Vec<Ticket>) -> Result<(), String> {
-        let (mut known, mut changed) = (self.find(tickets.iter().map(|ticket| ticket.id)).await?, Vec::new());
+    async fn queue_tickets(&mut self, tickets: Vec<KitchenTicket>) -> Result<(), String> {
+        let mut known = self.find(tickets.iter().map(|ticket| ticket.id)).await?;
+        let mut changed = Vec::new();
         for ticket in tickets {
             let job = match (known.get(&ticket.id), ticket.settled) {
                 (None, _) => self.new_job(ticket),
                 // The server and a till that lost its answer both made this ticket, and the till has printed it.
                 (Some(job), Some(stage)) if job.stage == TicketState::Queued && stage.is_final() => {
-                    Job { stage, ..job.clone() }
+                    PrintJob { stage, ..job.clone() }
                 }
                 (Some(_), _) => continue,
             };
@@ -212,21 +217,22 @@ impl Spooler {
         self.commit(changed).await
     }
 
-    async fn decide(&mut self, decisions: &[(TicketId, Decision)]) -> Result<(), String> {
-        let (known, now) = (self.find(decisions.iter().map(|(id, _)| *id)).await?, self.now());
+    async fn decide(&mut self, decisions: &[(KitchenTicketId, Decision)]) -> Result<(), String> {
+        let known = self.find(decisions.iter().map(|(id, _)| *id)).await?;
+        let now = self.now();
         let decided =
             decisions.iter().filter_map(|(id, decision)| self.queue.decided(known.get(id)?, *decision, now.ms));
         self.commit(decided.collect()).await
     }
 
-    fn flagged<'a>(&'a self, now: &'a Now) -> impl Iterator<Item = (&'a Job, TicketState)> {
+    fn flagged<'a>(&'a self, now: &'a QueueContext) -> impl Iterator<Item = (&'a PrintJob, TicketState)> {
         self.queue.jobs().map(|job| (job, self.queue.state(job, now))).filter(|(_, state)| state.is_flagged())
     }
 
-    fn status(&self) -> Status {
+    fn status(&self) -> SpoolerStatus {
         let now = self.now();
         let troubles = now.down.iter().map(|(name, down)| (name.clone(), down.trouble)).collect();
-        Status { routing: self.queue.routing.clone(), troubles, flagged: self.flagged(&now).count() }
+        SpoolerStatus { routing: self.queue.routing.clone(), troubles, flagged: self.flagged(&now).count() }
     }
 
     fn publish(&self) {
@@ -246,13 +252,13 @@ impl Actor for Spooler {
 
     async fn started(&mut self, scope: &Scope<Spooler>) -> Result<(), StartError> {
         self.publish();
-        self.ports.work.ring();
-        scope.every(LOOK_EVERY, || Look);
+        self.ports.work.notify();
+        scope.every(POLL_INTERVAL, || Look);
         Ok(())
     }
 
     fn observe(&self) -> Value {
-        let Status { troubles, flagged, .. } = self.status();
+        let SpoolerStatus { troubles, flagged, .. } = self.status();
         json!({ "open": self.queue.jobs().len(), "flagged": flagged, "troubles": troubles })
     }
 }
@@ -261,7 +267,7 @@ impl Handle<Look> for Spooler {
     async fn handle(&mut self, _: Look, _: &Scope<Spooler>) {
         let now = self.now();
         if now.down.values().any(|down| down.is_lasting) {
-            self.ports.work.ring();
+            self.ports.work.notify();
         }
         let expired = self.queue.jobs().filter(|job| !job.is_open(now.ms)).cloned().collect();
         self.commit(expired).await.ok();
@@ -270,23 +276,24 @@ impl Handle<Look> for Spooler {
 }
 
 impl Handle<Deliver> for Spooler {
-    async fn handle(&mut self, deliver: Deliver, _: &Scope<Spooler>) -> Result<Delivered, String> {
+    async fn handle(&mut self, deliver: Deliver, _: &Scope<Spooler>) -> Result<DeliveryResponse, String> {
         let is_taken = self.queue.jobs().len() + deliver.tickets.len() <= JOBS_MAX;
         if is_taken {
             self.queue_tickets(deliver.tickets).await?;
         }
         self.decide(&deliver.decisions).await?;
-        let (about, now) = (self.find(deliver.about.into_iter()).await?, self.now());
-        let brief = |(job, state): (&Job, TicketState)| {
-            let mut ticket = Ticket { slip: None, ..job.ticket.clone() };
+        let about = self.find(deliver.about.into_iter()).await?;
+        let now = self.now();
+        let brief = |(job, state): (&PrintJob, TicketState)| {
+            let mut ticket = KitchenTicket { slip: None, ..job.ticket.clone() };
             ticket.items.truncate(FLAGGED_ITEMS_MAX);
             ticket.items.iter_mut().for_each(|item| item.details.clear());
             (ticket, state)
         };
-        let Status { routing, troubles, flagged: flagged_count } = self.status();
+        let SpoolerStatus { routing, troubles, flagged: flagged_count } = self.status();
         let states = about.iter().map(|(id, job)| (*id, self.queue.state(job, &now))).collect();
         let flagged = self.flagged(&now).take(FLAGGED_MAX).map(brief).collect();
-        Ok(Delivered { is_taken, board: Board { states, flagged, flagged_count, troubles }, routing })
+        Ok(DeliveryResponse { is_taken, board: KitchenBoard { states, flagged, flagged_count, troubles }, routing })
     }
 }
 
@@ -294,7 +301,7 @@ impl Handle<RedoJob> for Spooler {
     async fn handle(&mut self, RedoJob(job): RedoJob, _: &Scope<Spooler>) -> Result<(), String> {
         let known = self.find([job.ticket.id].into_iter()).await?.into_values().next();
         let position = known.unwrap_or_else(|| self.new_job(job.ticket.clone())).position;
-        self.store(vec![Job { position, ..job.after_restore() }]).await
+        self.store(vec![PrintJob { position, ..job.after_restore() }]).await
     }
 }
 
@@ -305,7 +312,7 @@ impl Handle<SetRouting> for Spooler {
         let displaced = self.queue.displaced_by(&routing);
         self.queue.routing = routing;
         self.publish();
-        self.ports.work.ring();
+        self.ports.work.notify();
         self.commit(displaced).await
     }
 }
@@ -317,7 +324,7 @@ impl Handle<HasWork> for Spooler {
 }
 
 impl Handle<Take> for Spooler {
-    async fn handle(&mut self, Take { printer, trouble }: Take, _: &Scope<Spooler>) -> Option<(Job, u16)> {
+    async fn handle(&mut self, Take { printer, trouble }: Take, _: &Scope<Spooler>) -> Option<(PrintJob, u16)> {
         self.commit(self.queue.abandoned(&printer)).await.ok()?;
         if let Some(trouble) = trouble {
             self.down.entry(printer).or_insert((trouble, Instant::now())).0 = trouble;
@@ -338,7 +345,7 @@ impl Handle<Finished> for Spooler {
 }
 
 impl Handle<Watch> for Spooler {
-    async fn handle(&mut self, Watch { screen, touches }: Watch, _: &Scope<Spooler>) -> Result<Vec<Job>, String> {
+    async fn handle(&mut self, Watch { screen, touches }: Watch, _: &Scope<Spooler>) -> Result<Vec<PrintJob>, String> {
         if routing::outlet(&self.queue.routing, &screen).is_none_or(|outlet| outlet.printer.is_some()) {
             return Err(format!("there is no screen {screen}"));
         }
@@ -355,7 +362,7 @@ impl Handle<TestPrint> for Spooler {
         if self.queue.jobs().len() >= JOBS_MAX {
             return Err("the print queue is full".to_owned());
         }
-        let job = Job { only: Some(outlet), ..self.new_job(ticket) };
+        let job = PrintJob { only: Some(outlet), ..self.new_job(ticket) };
         self.commit(vec![job]).await
     }
 }
@@ -365,7 +372,7 @@ impl Handle<ListJobs> for Spooler {
         &mut self,
         ListJobs(count): ListJobs,
         _: &Scope<Spooler>,
-    ) -> Result<Vec<(Job, TicketState)>, String> {
+    ) -> Result<Vec<(PrintJob, TicketState)>, String> {
         let now = self.now();
         let newest = self.ports.store.newest(count).await.map_err(sentence)?;
         let newest = newest.iter().map(|job| self.queue.job(job.ticket.id).unwrap_or(job));
@@ -375,7 +382,7 @@ impl Handle<ListJobs> for Spooler {
 }
 
 impl Handle<HandOver> for Spooler {
-    async fn handle(&mut self, HandOver { taken }: HandOver, _: &Scope<Spooler>) -> Result<Vec<Ticket>, String> {
+    async fn handle(&mut self, HandOver { taken }: HandOver, _: &Scope<Spooler>) -> Result<Vec<KitchenTicket>, String> {
         if !taken.is_empty() {
             self.ports.store.forget(&taken).await.map_err(sentence)?;
             self.queue.forget(&taken);

@@ -1,18 +1,18 @@
 //! The queue on disk. Jobs stay after their end, so that a ticket which is delivered again is recognised.
 
 use messages::codec::{from_body, to_body};
-use messages::v1::kitchen::{Routing, TicketId};
+use messages::v1::kitchen::{KitchenTicketId, Routing};
 use migrations::database::Database;
 use sea_orm::{ConnectionTrait, DbBackend, DbErr, QueryResult, Statement, Value};
 use serde::de::DeserializeOwned;
 
-use crate::queue::{Job, Queue};
+use crate::queue::{PrintJob, TicketQueue};
 
 /// Longer than any till stays away with tickets.
 const KEPT_MS: i64 = 35 * 24 * 3_600_000;
 
 #[derive(Clone)]
-pub(crate) struct Store(pub(crate) Database);
+pub(crate) struct QueueStore(pub(crate) Database);
 
 fn sql(text: &str, values: impl IntoIterator<Item = Value>) -> Statement {
     Statement::from_sql_and_values(DbBackend::Sqlite, text, values)
@@ -22,42 +22,43 @@ fn body<T: DeserializeOwned>(row: &QueryResult) -> Result<T, DbErr> {
     from_body(&row.try_get_by_index::<Vec<u8>>(0)?).map_err(|error| DbErr::Custom(error.to_string()))
 }
 
-fn listed(ids: &[TicketId]) -> Value {
+fn listed(ids: &[KitchenTicketId]) -> Value {
     serde_json::json!(ids).to_string().into()
 }
 
-impl Store {
+impl QueueStore {
     async fn all<T: DeserializeOwned>(&self, select: Statement) -> Result<Vec<T>, DbErr> {
         self.0.reader.query_all_raw(select).await?.iter().map(body).collect()
     }
 
     /// The queue, and the last position that is in use.
-    pub(crate) async fn load(&self) -> Result<(Queue, i64), DbErr> {
+    pub(crate) async fn load(&self) -> Result<(TicketQueue, i64), DbErr> {
         let routing = self.all(sql("SELECT body FROM routing", [])).await?.pop().unwrap_or_default();
         let jobs = self.all(sql("SELECT body FROM job WHERE is_open = TRUE", [])).await?;
         let last = self.newest(1).await?.pop().map_or(0, |job| job.position);
-        Ok((Queue::restored(routing, jobs), last))
+        Ok((TicketQueue::restored(routing, jobs), last))
     }
 
-    pub(crate) async fn find(&self, ids: &[TicketId]) -> Result<Vec<Job>, DbErr> {
+    pub(crate) async fn find(&self, ids: &[KitchenTicketId]) -> Result<Vec<PrintJob>, DbErr> {
         if ids.is_empty() {
             return Ok(Vec::new());
         }
         self.all(sql("SELECT body FROM job WHERE id IN (SELECT value FROM json_each(?))", [listed(ids)])).await
     }
 
-    pub(crate) async fn newest(&self, count: u32) -> Result<Vec<Job>, DbErr> {
+    pub(crate) async fn newest(&self, count: u32) -> Result<Vec<PrintJob>, DbErr> {
         self.all(sql("SELECT body FROM job ORDER BY position DESC LIMIT ?", [count.into()])).await
     }
 
-    pub(crate) async fn oldest(&self, count: u32) -> Result<Vec<Job>, DbErr> {
+    pub(crate) async fn oldest(&self, count: u32) -> Result<Vec<PrintJob>, DbErr> {
         self.all(sql("SELECT body FROM job ORDER BY position LIMIT ?", [count.into()])).await
     }
 
     /// In one transaction.
-    pub(crate) async fn put(&self, jobs: &[Job], now_ms: i64) -> Result<(), DbErr> {
-        let put = |job: &Job| {
-            let (id, is_open) = (job.ticket.id.to_string(), job.is_open(now_ms));
+    pub(crate) async fn put(&self, jobs: &[PrintJob], now_ms: i64) -> Result<(), DbErr> {
+        let put = |job: &PrintJob| {
+            let id = job.ticket.id.to_string();
+            let is_open = job.is_open(now_ms);
             let row = [job.position.into(), id.into(), is_open.into(), now_ms.into(), to_body(job).into()];
             sql("INSERT OR REPLACE INTO job VALUES (?, ?, ?, ?, ?)", row)
         };
@@ -76,7 +77,7 @@ impl Store {
         self.0.writer.execute_raw(put).await.map(drop)
     }
 
-    pub(crate) async fn forget(&self, ids: &[TicketId]) -> Result<(), DbErr> {
+    pub(crate) async fn forget(&self, ids: &[KitchenTicketId]) -> Result<(), DbErr> {
         let forget = sql("DELETE FROM job WHERE id IN (SELECT value FROM json_each(?))", [listed(ids)]);
         self.0.writer.execute_raw(forget).await.map(drop)
     }

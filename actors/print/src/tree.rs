@@ -3,72 +3,76 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use link::bell::Bell;
+use link::notifier::Notifier;
 use migrations::database::Database;
-use program::feature::Host;
+use program::feature::NodeContext;
 use program::recovery::{RESTORED_FILE, RedoOutcome};
-use runtime::chore::Chore;
 use runtime::clock::Clock;
 use runtime::node::{ChildRef, Tree};
+use runtime::periodic_task::PeriodicTask;
 use runtime::spec::{ChildSpec, Strategy};
 use tokio::sync::watch;
 
-pub use crate::printer::Place;
 use crate::printer::PrinterActor;
+pub use crate::printer::QueueLocation;
 use crate::recovery::{self, RecoveryPorts, RedoJob};
 use crate::routing::PRINTERS_MAX;
-use crate::spooler::{Ports, Spooler, Status};
-use crate::store::Store;
+use crate::spooler::{Spooler, SpoolerPorts, SpoolerStatus};
+use crate::store::QueueStore;
 
 /// A ticket that is being printed gets its answer, so that an orderly stop causes no repeat.
 const PRINTER_SHUTDOWN: Duration = Duration::from_secs(10);
-const FORGET_EVERY: Duration = Duration::from_secs(3_600);
+const FORGET_INTERVAL: Duration = Duration::from_secs(3_600);
 
 /// How a running print server is reached.
 #[derive(Clone)]
 pub struct PrintServer {
     pub spooler: ChildRef<Spooler>,
-    pub status: watch::Receiver<Arc<Status>>,
+    pub status: watch::Receiver<Arc<SpoolerStatus>>,
     pub clock: Clock,
 }
 
 /// `database` has the schema of `PrintMigrator`.
-pub fn grow(tree: &mut Tree, database: Database, clock: &Clock, place: Place) -> PrintServer {
-    grow_children(tree, database, clock, place, None)
+pub fn register(tree: &mut Tree, database: Database, clock: &Clock, place: QueueLocation) -> PrintServer {
+    register_children(tree, database, clock, place, None)
 }
 
 /// The same within a store server, whose trail carries the queue through a restore.
-pub fn grow_at_store(host: &mut Host, database: Database) -> PrintServer {
-    let ports = RecoveryPorts { trail: host.trail.clone(), notice_file: host.folder.join(RESTORED_FILE) };
-    let server = grow_children(&mut host.tree, database, &host.clock, Place::Server, Some(ports));
+pub fn register_at_store(context: &mut NodeContext, database: Database) -> PrintServer {
+    let ports = RecoveryPorts { trail: context.trail.clone(), notice_file: context.folder.join(RESTORED_FILE) };
+    let server = register_children(&mut context.tree, database, &context.clock, QueueLocation::Server, Some(ports));
     let spooler = server.spooler.reference();
-    host.restore_steps.redo(recovery::REDO, async move |job| {
+    context.restore_steps.redo(recovery::REDO, async move |job| {
         spooler.ask(RedoJob(job)).await?.map_err(std::io::Error::other)?;
         Ok(RedoOutcome::Done)
     });
     server
 }
 
-fn grow_children(
+fn register_children(
     tree: &mut Tree,
     database: Database,
     clock: &Clock,
-    place: Place,
+    place: QueueLocation,
     recovery: Option<RecoveryPorts>,
 ) -> PrintServer {
     let (publish, status) = watch::channel(Arc::default());
-    let (store, work) = (Store(database), Bell::new());
-    let ports = Ports { store: store.clone(), clock: clock.clone(), work: work.clone(), status: publish, recovery };
+    let store = QueueStore(database);
+    let work = Notifier::new();
+    let ports =
+        SpoolerPorts { store: store.clone(), clock: clock.clone(), work: work.clone(), status: publish, recovery };
     tree.group("print", Strategy::OneForOne);
     let spooler = tree.child(ChildSpec::new("print/spooler", "spooler", move || Spooler::open(ports.clone())));
-    if place == Place::Server {
+    if place == QueueLocation::Server {
         let clock = clock.clone();
         let forget = async move || store.forget_old(clock.now_ms()).await;
-        tree.child(Chore::spec("print/retention", FORGET_EVERY, FORGET_EVERY, forget));
+        tree.child(PeriodicTask::spec("print/retention", FORGET_INTERVAL, FORGET_INTERVAL, forget));
     }
     // A tree is fixed once it runs, while printers are added on a page: an actor waits for each that may come.
     for index in 0..PRINTERS_MAX {
-        let (spooler, status, work) = (spooler.clone(), status.clone(), work.clone());
+        let spooler = spooler.clone();
+        let status = status.clone();
+        let work = work.clone();
         let printer = PrinterActor { index, place, spooler, status, work, checked: None, trouble: None };
         let group = format!("printer-{}", index + 1);
         let spec = ChildSpec::of(format!("{group}/driver"), "printer", move || printer.clone());

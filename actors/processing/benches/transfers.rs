@@ -40,10 +40,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use load::Load;
-use processing::keeper::{Book, Door, Keeper, Making, Opening};
-use processing::machine::root::{Policy, Root};
+use processing::ledger_writer::{BookLocation, LedgerFactory, LedgerHandle, LedgerWriter, OpenBookStore};
+use processing::machine::root::{Root, RootPolicy};
 use processing::root_side::RootTicks;
-use processing::store::{DatabaseStore, Store};
+use processing::store::{BookStore, DatabaseStore};
 use runtime::clock::Clock;
 use runtime::node::{Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
@@ -92,30 +92,33 @@ fn per_mille(times: &mut [Duration], per_mille: usize) -> f64 {
 }
 
 /// A root with its book in a file, or in the PostgreSQL database `OPENSTORE_POSTGRES`.
-async fn root_in(folder: &Path, clock: &Clock) -> (Door<Root>, Node) {
-    let door: Door<Root> = Door::default();
-    let making = match std::env::var("OPENSTORE_POSTGRES") {
+async fn root_in(folder: &Path, clock: &Clock) -> (LedgerHandle<Root>, Node) {
+    let handle: LedgerHandle<Root> = LedgerHandle::default();
+    let factory = match std::env::var("OPENSTORE_POSTGRES") {
         Ok(url) => {
-            let opening: Arc<Opening> = Arc::new(move || {
+            let opening: Arc<OpenBookStore> = Arc::new(move || {
                 let url = url.clone();
-                Box::pin(async move { Ok(Arc::new(DatabaseStore::open_postgres(&url).await?) as Arc<dyn Store>) })
+                Box::pin(async move { Ok(Arc::new(DatabaseStore::open_postgres(&url).await?) as Arc<dyn BookStore>) })
             });
-            Making::new(Book::Own(opening), || Root::new(Policy::default()), Root::restored)
+            LedgerFactory::new(BookLocation::Own(opening), || Root::new(RootPolicy::default()), Root::restored)
         }
-        Err(_) => Making::in_file(folder.join("root.sqlite"), || Root::new(Policy::default()), Root::restored),
+        Err(_) => {
+            LedgerFactory::in_file(folder.join("root.sqlite"), || Root::new(RootPolicy::default()), Root::restored)
+        }
     };
     let mut tree = Tree::new("bench");
     tree.group("accounts", Strategy::OneForOne);
-    let (opened, time) = (door.clone(), clock.clone());
+    let opened = handle.clone();
+    let time = clock.clone();
     tree.child(ChildSpec::new("accounts/root", "keeper", move || {
-        std::future::ready(Ok(Keeper::new(making.clone(), opened.clone(), time.clone())))
+        std::future::ready(Ok(LedgerWriter::new(factory.clone(), opened.clone(), time.clone())))
     }));
-    let ticking = door.clone();
+    let ticking = handle.clone();
     tree.child(ChildSpec::new("accounts/ticks", "root_ticks", move || {
         std::future::ready(Ok(RootTicks::new(ticking.clone())))
     }));
     let node = tree.start().await;
-    (door, node)
+    (handle, node)
 }
 
 fn middle(mut values: Vec<f64>) -> f64 {
@@ -133,13 +136,17 @@ async fn sizes() {
     let mut load = Load::connect(&server, ACCOUNTS).await;
     let bare = bare::Bare::open(&folder.path().join("bare.sqlite")).await;
     for size in SIZES {
-        let (mut ours, mut rows, mut blocks) = (vec![], vec![], vec![]);
+        let mut ours = vec![];
+        let mut rows = vec![];
+        let mut blocks = vec![];
         for _ in 0..TURNS {
             ours.push(load.run(size, TURN, load::Spread::Even).await.rate());
             rows.push(bare.rows(size, TURN).await);
             blocks.push(bare.blocks(size, TURN).await);
         }
-        let (ours, rows, blocks) = (middle(ours), middle(rows), middle(blocks));
+        let ours = middle(ours);
+        let rows = middle(rows);
+        let blocks = middle(blocks);
         println!("{size:>9}  {ours:>12.0}  {rows:>16.0}  {blocks:>16.0}  {:>7.2}", ours / rows);
     }
     println!("the last ratio is over bare rows; a longest answer at the last size took {:.1} ms", load.longest_ms());
@@ -149,12 +156,14 @@ async fn hot() {
     let folder = tempfile::tempdir().expect("a folder");
     let server = Server::start(&folder.path().join("book"), ACCOUNTS).await;
     let mut load = Load::connect(&server, ACCOUNTS).await;
-    let (mut even, mut hot) = (vec![], vec![]);
+    let mut even = vec![];
+    let mut hot = vec![];
     for _ in 0..TURNS * 2 + 1 {
         even.push(load.run(8_189, TURN, load::Spread::Even).await.rate());
         hot.push(load.run(8_189, TURN, load::Spread::Hot).await.rate());
     }
-    let (even, hot) = (middle(even), middle(hot));
+    let even = middle(even);
+    let hot = middle(hot);
     println!("one hot account: {hot:.0} transfers/s, spread ones: {even:.0}/s, ratio {:.2}", hot / even);
 }
 

@@ -3,18 +3,18 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use link::bell::{Bell, Ear};
+use link::notifier::{Listener, Notifier};
 
 /// Cheap to clone.
 #[derive(Clone, Debug, Default)]
-pub struct Blocks {
+pub struct BlockFeed {
     last: Arc<AtomicU64>,
-    bell: Bell,
+    notifier: Notifier,
 }
 
-impl Blocks {
-    pub fn from(last: u64) -> Blocks {
-        Blocks { last: Arc::new(AtomicU64::new(last)), bell: Bell::new() }
+impl BlockFeed {
+    pub fn from(last: u64) -> BlockFeed {
+        BlockFeed { last: Arc::new(AtomicU64::new(last)), notifier: Notifier::new() }
     }
 
     pub fn last(&self) -> u64 {
@@ -24,11 +24,11 @@ impl Blocks {
     /// Call once the block is durable.
     pub(crate) fn written(&self, number: u64) {
         self.last.store(number, Ordering::Release);
-        self.bell.ring();
+        self.notifier.notify();
     }
 
     /// Subscribe to all blocks after the current one.
-    pub fn ear(&self) -> Ear {
-        self.bell.ear()
+    pub fn ear(&self) -> Listener {
+        self.notifier.listen()
     }
 }

@@ -13,19 +13,19 @@ use std::process::ExitCode;
 
 use clap::{Args, Subcommand, ValueEnum};
 use domain::tender::Wallet;
-use program::commands::{Run, one_of};
-use program::office::Office;
+use program::commands::{RunCommand, one_of};
+use program::hq_location::HqLocation;
 
-use crate::desk::gift::Batch;
+use crate::desk::gift::GiftCardBatch;
 
 #[derive(Debug, Subcommand)]
 pub enum AccountsCommand {
     /// Manage customer accounts: points, prepaid money, gift cards.
     #[command(subcommand)]
-    Accounts(What),
+    Accounts(AccountsAction),
 }
 
-impl Run for AccountsCommand {
+impl RunCommand for AccountsCommand {
     async fn run(self) -> anyhow::Result<ExitCode> {
         let AccountsCommand::Accounts(command) = self;
         run(command).await?;
@@ -34,18 +34,18 @@ impl Run for AccountsCommand {
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-pub enum Form {
+pub enum OutputFormat {
     Table,
     Csv,
     Json,
 }
 
 #[derive(Clone, Debug, Args)]
-pub struct Shown {
+pub struct OutputArgs {
     #[arg(long, value_enum, default_value = "table")]
-    pub format: Form,
+    pub format: OutputFormat,
     #[command(flatten)]
-    pub at: Office,
+    pub at: HqLocation,
 }
 
 /// A wallet of the customer with this card or phone.
@@ -62,7 +62,7 @@ pub struct OfWallet {
 
 /// The requester of an action that needs a second person's approval.
 #[derive(Clone, Debug, Args)]
-pub struct Asker {
+pub struct RequesterArgs {
     /// Who makes the request; somebody else must allow it.
     #[arg(long)]
     pub by: String,
@@ -71,7 +71,7 @@ pub struct Asker {
 }
 
 #[derive(Debug, Args)]
-pub struct NewCustomer {
+pub struct NewCustomerArgs {
     #[arg(long)]
     pub name: String,
     /// May be given several times.
@@ -99,31 +99,31 @@ pub struct NewCustomer {
     #[arg(long, value_name = "LIMIT")]
     pub credit: Option<String>,
     #[command(flatten)]
-    pub at: Office,
+    pub at: HqLocation,
 }
 
 #[derive(Debug, Subcommand)]
-pub enum Customers {
+pub enum CustomerCommand {
     /// Add a customer. (Stop the head office first.)
-    Add(NewCustomer),
+    Add(NewCustomerArgs),
     /// Show a customer with cards, wallets and what stores hold.
     Show {
         /// Card or phone.
         number: String,
         #[command(flatten)]
-        shown: Shown,
+        shown: OutputArgs,
     },
     /// List all customers.
-    List(Shown),
+    List(OutputArgs),
 }
 
 #[derive(Debug, Subcommand)]
-pub enum What {
+pub enum AccountsAction {
     /// Customers: add, show, list.
     #[command(subcommand)]
-    Customer(Customers),
+    Customer(CustomerCommand),
     /// Import customers, cards and gift cards from a file. (Stop the head office first.)
-    Import(import::Import),
+    Import(import::CustomerImportArgs),
     /// Block all cards of a customer, or one card, and print what stores may still spend. (Stop the head office first.)
     Block {
         number: String,
@@ -131,7 +131,7 @@ pub enum What {
         #[arg(long)]
         card_only: bool,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Unblock a customer, or one card. (Stop the head office first.)
     Unblock {
@@ -139,27 +139,27 @@ pub enum What {
         #[arg(long)]
         card_only: bool,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Replace a lost card by a new one with the same limit. (Stop the head office first.)
     Replace {
         old: String,
         new: String,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Merge two customers: cards, money and points of FROM go to INTO. (Stop the head office first.)
     Merge {
         from: String,
         into: String,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Undo a merge by its number. (Stop the head office first.)
     Unmerge {
         merge: u64,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Request a correction, above or below zero; another person must allow it. (Stop the head office first.)
     Adjust {
@@ -169,19 +169,19 @@ pub enum What {
         #[arg(long, allow_hyphen_values = true)]
         amount: String,
         #[command(flatten)]
-        asker: Asker,
+        asker: RequesterArgs,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// List requests and their outcome.
-    Requests(Shown),
+    Requests(OutputArgs),
     /// Allow a request as the second person. (Stop the head office first.)
     Allow {
         operation: String,
         #[arg(long)]
         by: String,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Refuse a request, or withdraw your own. (Stop the head office first.)
     Refuse {
@@ -189,7 +189,7 @@ pub enum What {
         #[arg(long)]
         by: String,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Show the movements of a wallet, the newest first.
     Statement {
@@ -205,29 +205,29 @@ pub enum What {
         #[arg(long, default_value_t = 1_000)]
         lines: usize,
         #[command(flatten)]
-        shown: Shown,
+        shown: OutputArgs,
     },
     /// List open holds of web shops and apps.
-    Holds(Shown),
+    Holds(OutputArgs),
     /// List stores and what they may spend.
-    Stores(Shown),
+    Stores(OutputArgs),
     /// List alerts that need attention.
-    Alerts(Shown),
+    Alerts(OutputArgs),
     /// Request that a store be given up as lost; another person must allow it. (Stop the head office first.)
     Fence {
         store: String,
         #[command(flatten)]
-        asker: Asker,
+        asker: RequesterArgs,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Request to give back what a lost store held; another person must allow it. (Stop the head office first.)
     WriteOff {
         store: String,
         #[command(flatten)]
-        asker: Asker,
+        asker: RequesterArgs,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Show budgets of campaigns, or set one with --campaign. (To set one, stop the head office first.)
     Budget {
@@ -239,7 +239,7 @@ pub enum What {
         #[arg(long)]
         most: Option<String>,
         #[command(flatten)]
-        shown: Shown,
+        shown: OutputArgs,
     },
     /// Issue gift cards and print their numbers. (Stop the head office first.)
     IssueGift {
@@ -258,19 +258,19 @@ pub enum What {
         #[arg(long)]
         by: String,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Declare that the account book was restored from a backup: stores then report what it has lost. `hq-node restore`
     /// does this automatically. (Stop the head office first.)
     Restored {
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Write all movements with their hash chain to a file that anybody can verify.
     Export {
         file: PathBuf,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Replay a whole export, or the book itself (with --data), and report the first error.
     Verify {
@@ -286,40 +286,40 @@ pub enum What {
     },
 }
 
-async fn run(what: What) -> anyhow::Result<()> {
+async fn run(what: AccountsAction) -> anyhow::Result<()> {
     match what {
-        What::Customer(Customers::Add(new)) => change::add(new).await,
-        What::Customer(Customers::Show { number, shown }) => look::customer(&number, &shown).await,
-        What::Customer(Customers::List(shown)) => look::customers(&shown).await,
-        What::Import(file) => import::run(file).await,
-        What::Block { number, card_only, at } => change::block(&at, &number, card_only, true).await,
-        What::Unblock { number, card_only, at } => change::block(&at, &number, card_only, false).await,
-        What::Replace { old, new, at } => change::replace(&at, &old, &new).await,
-        What::Merge { from, into, at } => change::merge(&at, &from, &into).await,
-        What::Unmerge { merge, at } => change::unmerge(&at, merge).await,
-        What::Adjust { of, amount, asker, at } => change::adjust(&at, &of, &amount, asker).await,
-        What::Requests(shown) => look::requests(&shown).await,
-        What::Allow { operation, by, at } => change::judge(&at, &operation, by, true).await,
-        What::Refuse { operation, by, at } => change::judge(&at, &operation, by, false).await,
-        What::Statement { of, as_of, rights, lines, shown } => {
+        AccountsAction::Customer(CustomerCommand::Add(new)) => change::add(new).await,
+        AccountsAction::Customer(CustomerCommand::Show { number, shown }) => look::customer(&number, &shown).await,
+        AccountsAction::Customer(CustomerCommand::List(shown)) => look::customers(&shown).await,
+        AccountsAction::Import(file) => import::run(file).await,
+        AccountsAction::Block { number, card_only, at } => change::block(&at, &number, card_only, true).await,
+        AccountsAction::Unblock { number, card_only, at } => change::block(&at, &number, card_only, false).await,
+        AccountsAction::Replace { old, new, at } => change::replace(&at, &old, &new).await,
+        AccountsAction::Merge { from, into, at } => change::merge(&at, &from, &into).await,
+        AccountsAction::Unmerge { merge, at } => change::unmerge(&at, merge).await,
+        AccountsAction::Adjust { of, amount, asker, at } => change::adjust(&at, &of, &amount, asker).await,
+        AccountsAction::Requests(shown) => look::requests(&shown).await,
+        AccountsAction::Allow { operation, by, at } => change::judge(&at, &operation, by, true).await,
+        AccountsAction::Refuse { operation, by, at } => change::judge(&at, &operation, by, false).await,
+        AccountsAction::Statement { of, as_of, rights, lines, shown } => {
             look::statement(&of, as_of.as_deref(), rights, lines, &shown).await
         }
-        What::Holds(shown) => look::holds(&shown).await,
-        What::Stores(shown) => look::stores(&shown).await,
-        What::Alerts(shown) => look::alerts(&shown).await,
-        What::Fence { store, asker, at } => change::store(&at, &store, asker, true).await,
-        What::WriteOff { store, asker, at } => change::store(&at, &store, asker, false).await,
-        What::Budget { campaign: Some(campaign), asset, most, shown } => {
+        AccountsAction::Holds(shown) => look::holds(&shown).await,
+        AccountsAction::Stores(shown) => look::stores(&shown).await,
+        AccountsAction::Alerts(shown) => look::alerts(&shown).await,
+        AccountsAction::Fence { store, asker, at } => change::store(&at, &store, asker, true).await,
+        AccountsAction::WriteOff { store, asker, at } => change::store(&at, &store, asker, false).await,
+        AccountsAction::Budget { campaign: Some(campaign), asset, most, shown } => {
             change::budget(&shown.at, campaign, asset.unwrap_or_default(), most.as_deref()).await
         }
-        What::Budget { shown, .. } => look::budgets(&shown).await,
-        What::IssueGift { label, count, prefix, value, valid_days, by, at } => {
-            let batch = Batch::read(&label, &prefix, &count, &value, &valid_days)?;
+        AccountsAction::Budget { shown, .. } => look::budgets(&shown).await,
+        AccountsAction::IssueGift { label, count, prefix, value, valid_days, by, at } => {
+            let batch = GiftCardBatch::read(&label, &prefix, &count, &value, &valid_days)?;
             change::issue_gift(&at, batch, by).await
         }
-        What::Restored { at } => book::restored(&at).await,
-        What::Export { file, at } => book::export(&file, &at).await,
-        What::Verify { file: Some(file), .. } => book::verify_file(&file),
-        What::Verify { data, database, .. } => book::verify_book(&Office::of(data, database)).await,
+        AccountsAction::Restored { at } => book::restored(&at).await,
+        AccountsAction::Export { file, at } => book::export(&file, &at).await,
+        AccountsAction::Verify { file: Some(file), .. } => book::verify_file(&file),
+        AccountsAction::Verify { data, database, .. } => book::verify_book(&HqLocation::of(data, database)).await,
     }
 }

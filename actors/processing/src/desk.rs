@@ -13,11 +13,11 @@ pub mod words;
 
 use std::sync::LazyLock;
 
-use web::texts::{Language, Texts, Words};
+use web::texts::{Language, Localizer, Texts};
 
 pub static TEXTS: LazyLock<Texts> = web::locales!("accounts.ftl", "import.ftl");
 
 /// For everything that is not a page.
-pub fn english() -> Words {
-    Words::new(&TEXTS, Language::En)
+pub fn english() -> Localizer {
+    Localizer::new(&TEXTS, Language::En)
 }

@@ -3,13 +3,13 @@
 //! Pages of accounts are saved with the blocks, a few at a time in rotation, so that startup replays only the blocks
 //! since the last full round. A round is spread over enough postings to add little to their cost.
 //!
-//! Must never: answer before the block is durable. The caller of [`Writer::seal`] must ensure this.
+//! Must never: answer before the block is durable. The caller of [`BlockSealer::seal`] must ensure this.
 
 use domain::ledger::{Posting, decode, encode};
 
-use crate::machine::{Changes, Machine, Now};
+use crate::machine::{BookChanges, InputTime, LedgerMachine};
 use crate::store::rounds::Rounds;
-use crate::store::{Block, Head, Loading, Page, Row, SavedPage, StoreError};
+use crate::store::{AccountPage, Block, BookHead, BookSink, SavedPage, StateRow, StoreError};
 
 /// Every page is saved once in this many postings. A start replays two rounds at most: about two seconds.
 const ROUND_POSTINGS: u64 = 1_000_000;
@@ -22,17 +22,17 @@ const OWN: u16 = 0;
 
 /// A block to be written.
 #[derive(Clone, Debug)]
-pub struct Sealed {
+pub struct SealedBlock {
     pub block: Block,
-    pub pages: Vec<Page>,
+    pub pages: Vec<AccountPage>,
     /// The block's decoded postings, for the transfer index.
     pub postings: Vec<Posting>,
 }
 
 /// Seals a machine's changes into blocks.
 #[derive(Clone, Debug, Default)]
-pub struct Writer {
-    head: Head,
+pub struct BlockSealer {
+    head: BookHead,
     rounds: Rounds,
     /// Postings not yet matched by saved pages, multiplied by the page count.
     owed: u64,
@@ -40,8 +40,8 @@ pub struct Writer {
     elapsed_ms: u64,
 }
 
-impl Writer {
-    pub fn head(&self) -> Head {
+impl BlockSealer {
+    pub fn head(&self) -> BookHead {
         self.head
     }
 
@@ -51,8 +51,8 @@ impl Writer {
 
     /// Seal the machine's changes into the next block; `None` if there are none. The writer assumes that the block gets
     /// written: if that fails, discard both writer and machine and load them again.
-    pub fn seal<M: Machine>(&mut self, machine: &mut M, now: Now) -> Option<Sealed> {
-        let Changes { postings, mut rows } = machine.book_mut().take();
+    pub fn seal<M: LedgerMachine>(&mut self, machine: &mut M, now: InputTime) -> Option<SealedBlock> {
+        let BookChanges { postings, mut rows } = machine.book_mut().take();
         if postings.is_empty() && rows.is_empty() {
             return None;
         }
@@ -62,14 +62,15 @@ impl Writer {
         for posting in &postings {
             encode(posting, &mut bytes);
         }
-        let (elapsed_ms, day) = (now.moment.elapsed_ms, now.moment.day);
+        let elapsed_ms = now.moment.elapsed_ms;
+        let day = now.moment.day;
         let block = Block::seal(self.head, elapsed_ms, day, bytes, count, rows);
         self.head = block.head();
         self.elapsed_ms = elapsed_ms;
-        Some(Sealed { block, pages, postings })
+        Some(SealedBlock { block, pages, postings })
     }
 
-    fn pages<M: Machine>(&mut self, machine: &M, postings: u64, rows: &mut Vec<Row>) -> Vec<Page> {
+    fn pages<M: LedgerMachine>(&mut self, machine: &M, postings: u64, rows: &mut Vec<StateRow>) -> Vec<AccountPage> {
         let all = machine.book().ledger.pages();
         self.owed += postings * u64::from(all);
         let due = u32::try_from(self.owed / ROUND_POSTINGS).unwrap_or(u32::MAX).min(PAGES_PER_BLOCK_MAX).min(all);
@@ -81,31 +82,31 @@ impl Writer {
         let turn = self.rounds.turn(self.head.number + 1, all, due);
         if self.rounds.replay_from() != before {
             let value = self.rounds.to_bytes().to_vec();
-            rows.push(Row { space: OWN, key: b"pages".to_vec(), value: Some(value) });
+            rows.push(StateRow { space: OWN, key: b"pages".to_vec(), value: Some(value) });
         }
         let page = |number| {
             let mut bytes = Vec::with_capacity(4096);
             machine.book().ledger.page(number, &mut bytes);
-            Page { number, bytes }
+            AccountPage { number, bytes }
         };
         turn.map(page).collect()
     }
 }
 
 /// Loads a book from a store into a machine.
-pub struct Loader<'m, M> {
+pub struct BookLoader<'m, M> {
     machine: &'m mut M,
-    writer: Writer,
+    writer: BlockSealer,
     replayed: u64,
 }
 
-impl<'m, M: Machine> Loader<'m, M> {
-    pub fn new(machine: &'m mut M) -> Loader<'m, M> {
-        Loader { machine, writer: Writer::default(), replayed: 0 }
+impl<'m, M: LedgerMachine> BookLoader<'m, M> {
+    pub fn new(machine: &'m mut M) -> BookLoader<'m, M> {
+        BookLoader { machine, writer: BlockSealer::default(), replayed: 0 }
     }
 
     /// The writer that continues after the last block.
-    pub fn finish(mut self, head: Head) -> Writer {
+    pub fn finish(mut self, head: BookHead) -> BlockSealer {
         self.machine.loaded();
         self.writer.head = head;
         self.writer.rounds.restart(head.number);
@@ -116,7 +117,7 @@ impl<'m, M: Machine> Loader<'m, M> {
     }
 }
 
-impl<M: Machine + Send> Loading for Loader<'_, M> {
+impl<M: LedgerMachine + Send> BookSink for BookLoader<'_, M> {
     fn leaves_out(&self) -> &'static [u16] {
         self.machine.unloaded()
     }
@@ -126,7 +127,7 @@ impl<M: Machine + Send> Loading for Loader<'_, M> {
         loaded.map_err(|error| StoreError::damaged(format!("page {}: {error}", saved.page.number)))
     }
 
-    fn row(&mut self, row: Row) -> Result<(), StoreError> {
+    fn row(&mut self, row: StateRow) -> Result<(), StoreError> {
         if row.space != OWN {
             return self.machine.load_row(&row);
         }
@@ -155,19 +156,19 @@ impl<M: Machine + Send> Loading for Loader<'_, M> {
 
 #[cfg(test)]
 mod tests {
-    use domain::ledger::transfer::Moment;
+    use domain::ledger::transfer::LedgerTime;
 
     use super::*;
-    use crate::machine::root::{Policy, Root};
+    use crate::machine::root::{Root, RootPolicy};
 
     #[test]
     fn what_short_lives_did_not_save_is_saved_by_the_next_one() {
-        let mut root = Root::new(Policy::default());
+        let mut root = Root::new(RootPolicy::default());
         root.set_budget(1, 1, Some(0));
         root.book_mut().take();
-        let head = Head { number: 9, ..Head::default() };
-        let mut writer = Loader { replayed: 2 * ROUND_POSTINGS, ..Loader::new(&mut root) }.finish(head);
-        let now = Now { moment: Moment { elapsed_ms: 1, day: 20_000 }, wall_ms: 0 };
+        let head = BookHead { number: 9, ..BookHead::default() };
+        let mut writer = BookLoader { replayed: 2 * ROUND_POSTINGS, ..BookLoader::new(&mut root) }.finish(head);
+        let now = InputTime { moment: LedgerTime { elapsed_ms: 1, day: 20_000 }, wall_ms: 0 };
         for budget in 1..=2 {
             root.set_budget(1, 1, Some(budget));
             writer.seal(&mut root, now).expect("something was written");

@@ -1,15 +1,15 @@
 //! Takes the customers and cards of a partner's file into the root's book, by the rules of [`crate::desk::import`].
 
 use domain::ids::OperatorNumber;
-use messages::v1::exchange::{Counts, Feed, IntakeError, Record};
-use program::office::Office;
+use messages::v1::exchange::{ImportCounts, ImportRecord, IntakeError, RecordFeed};
+use program::hq_location::HqLocation;
 
 use crate::commands::book;
 use crate::desk::changes::ChangeError;
 use crate::desk::english;
-use crate::desk::import::{Entry, Report, explained};
-use crate::keeper::Door;
-use crate::machine::Now;
+use crate::desk::import::{CustomerEntry, CustomerImportReport, explained};
+use crate::ledger_writer::LedgerHandle;
+use crate::machine::InputTime;
 use crate::machine::root::Root;
 
 /// Records in one turn of a running writer: a few milliseconds.
@@ -18,38 +18,41 @@ const RECORDS_PER_TURN: usize = 250;
 const RECORDS_PER_BLOCK: usize = 5_000;
 
 /// How the book is reached.
-pub enum Customers {
-    Running(Door<Root>),
+pub enum CustomerIntake {
+    Running(LedgerHandle<Root>),
     /// From a command. Only a preview works while the head office runs.
-    Stopped(Office),
+    Stopped(HqLocation),
 }
 
 /// The counts so far, and the oddities that were not passed on yet.
 #[derive(Default)]
 struct Tally {
-    counts: Counts,
+    counts: ImportCounts,
     oddities: Vec<(u64, String)>,
 }
 
-impl Customers {
+impl CustomerIntake {
     /// Open or update the customers of a file, or only count them.
-    pub async fn take(&self, feed: &mut dyn Feed, preview: bool) -> Result<Counts, IntakeError> {
+    pub async fn take(&self, feed: &mut dyn RecordFeed, preview: bool) -> Result<ImportCounts, IntakeError> {
         self.import(feed, preview).await.map_err(IntakeError::unavailable)
     }
 
-    async fn import(&self, feed: &mut dyn Feed, preview: bool) -> anyhow::Result<Counts> {
+    async fn import(&self, feed: &mut dyn RecordFeed, preview: bool) -> anyhow::Result<ImportCounts> {
         let (count, mut snapshot) = match self {
-            Customers::Running(_) => (RECORDS_PER_TURN, None),
-            Customers::Stopped(at) if preview => (RECORDS_PER_BLOCK, Some(book::look_or_empty(at).await?)),
-            Customers::Stopped(_) => (RECORDS_PER_BLOCK, None),
+            CustomerIntake::Running(_) => (RECORDS_PER_TURN, None),
+            CustomerIntake::Stopped(at) if preview => (RECORDS_PER_BLOCK, Some(book::read_root_or_empty(at).await?)),
+            CustomerIntake::Stopped(_) => (RECORDS_PER_BLOCK, None),
         };
         let mut tally = Tally::default();
         while let Some(records) = feed.next(count)? {
-            let work = move |root: &mut Root, now: Option<Now>| tally.add(root, records, now.filter(|_| !preview));
+            let work =
+                move |root: &mut Root, now: Option<InputTime>| tally.add(root, records, now.filter(|_| !preview));
             tally = match (self, &mut snapshot) {
                 (_, Some(root)) => work(root, None)?,
-                (Customers::Running(door), _) => door.ask(Vec::new(), |root, now| work(root, Some(now))).await??,
-                (Customers::Stopped(at), _) => book::change(at, |root, now| work(root, Some(now))).await?,
+                (CustomerIntake::Running(handle), _) => {
+                    handle.ask(Vec::new(), |root, now| work(root, Some(now))).await??
+                }
+                (CustomerIntake::Stopped(at), _) => book::change(at, |root, now| work(root, Some(now))).await?,
             };
             tally.oddities.drain(..).for_each(|(line, reason)| feed.oddity(line, reason));
         }
@@ -59,22 +62,29 @@ impl Customers {
 
 impl Tally {
     /// Without `now` nothing is changed.
-    fn add(mut self, root: &mut Root, records: Vec<(u64, Record)>, now: Option<Now>) -> Result<Tally, ChangeError> {
-        let (words, by, programmes) = (english(), OperatorNumber("exchange".to_owned()), root.programmes());
+    fn add(
+        mut self,
+        root: &mut Root,
+        records: Vec<(u64, ImportRecord)>,
+        now: Option<InputTime>,
+    ) -> Result<Tally, ChangeError> {
+        let l10n = english();
+        let by = OperatorNumber("exchange".to_owned());
+        let programmes = root.programmes();
         for (line, record) in records {
-            let Record::Customer(change) = record else { continue };
-            let mut report = Report::default();
+            let ImportRecord::Customer(change) = record else { continue };
+            let mut report = CustomerImportReport::default();
             report.programmes.clone_from(&programmes);
-            let mut odd = |mistake, outcome| {
-                self.oddities.push((line, format!("{}; {outcome}", explained(&words, &mistake))));
+            let mut odd = |invalid, outcome| {
+                self.oddities.push((line, format!("{}; {outcome}", explained(&l10n, &invalid))));
             };
-            let entry = Entry::of(line, *change, &programmes, &mut |bad| odd(bad, "the value was left out"));
+            let entry = CustomerEntry::of(line, *change, &programmes, &mut |bad| odd(bad, "the value was left out"));
             match (entry, now) {
                 (Ok(entry), Some(now)) => report.apply(root, &[entry], &by, now)?,
                 (Ok(entry), None) => report.preview(root, &[entry]),
-                (Err(mistake), _) => report.refuse(line, mistake),
+                (Err(invalid), _) => report.refuse(line, invalid),
             }
-            report.bad.drain(..).for_each(|(_, mistake)| odd(mistake, "the customer was skipped"));
+            report.bad.drain(..).for_each(|(_, invalid)| odd(invalid, "the customer was skipped"));
             self.counts.new += report.new as u64;
             self.counts.changed += report.changed as u64;
             self.counts.unchanged += report.unchanged as u64;

@@ -6,29 +6,29 @@
 //! Must never: base a decision on the wall clock, or post to a book that has lost acknowledged operations.
 
 pub mod blocks;
+pub mod book_lease;
 pub mod commands;
 pub mod desk;
+pub mod head_note;
 pub mod host;
 pub mod intake;
-pub mod keeper;
-pub mod line;
+pub mod ledger_writer;
 pub mod machine;
 pub mod pages;
 mod personal_data;
 pub mod pipe;
 pub mod port;
 pub mod recovery;
+pub mod root_client;
 pub mod root_side;
-pub mod seen;
 pub mod statement;
 pub mod store;
 pub mod store_side;
 pub mod tree;
-pub mod turn;
 
-use program::recovery::Recovery;
+use program::recovery::FeatureRecovery;
 
-pub const RECOVERY: Recovery = Recovery {
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "accounts",
     comes_back: &["customers", "gift-cards", "account-payments"],
     jumps: &["customers"],
@@ -36,8 +36,8 @@ pub const RECOVERY: Recovery = Recovery {
     own_routes: &["/accounts", "/api/accounts"],
 };
 
-pub const STORE_RECOVERY: Recovery =
-    Recovery { area: "accounts", comes_back: &["account-payments"], jumps: &[], loses: &[], own_routes: &[] };
+pub const STORE_RECOVERY: FeatureRecovery =
+    FeatureRecovery { area: "accounts", comes_back: &["account-payments"], jumps: &[], loses: &[], own_routes: &[] };
 
 /// The name of the book's file in the folder of its node. It is separate because it has its own writer.
 pub const FILE: &str = "accounts.sqlite";

@@ -1,6 +1,6 @@
 //! The root and its subordinates (the stores) as pure state machines.
 //!
-//! A machine takes an input and a [`Now`], updates its state, collects pending writes in its [`Book`], and answers. The
+//! A machine takes an input and a [`InputTime`], updates its state, collects pending writes in its [`AccountBook`], and answers. The
 //! shell commits the writes as one block before it releases the answers. A machine rebuilt from the stored blocks
 //! equals the one that wrote them.
 //!
@@ -12,9 +12,9 @@
 //!
 //! Must never: read a clock or a random number, wait, or trust that a message arrives, arrives once, or in order.
 
+pub mod award_history;
 pub mod book;
 pub mod customer;
-pub mod given;
 pub mod log;
 pub mod root;
 pub mod subordinate;
@@ -22,12 +22,12 @@ pub mod wire;
 
 use std::collections::BTreeSet;
 
-pub use book::{Book, Changes};
+pub use book::{AccountBook, BookChanges};
 use chrono::{Datelike, NaiveDate};
 use domain::ledger::OperationId;
-use domain::ledger::transfer::{Day, Moment, NEVER, Slice};
+use domain::ledger::transfer::{Day, LedgerTime, LotSlice, NEVER};
 
-use crate::store::{Row, StoreError};
+use crate::store::{StateRow, StoreError};
 
 /// A node that keeps an account book. The root is 0.
 pub type NodeId = u32;
@@ -35,19 +35,19 @@ pub const ROOT: NodeId = 0;
 
 /// When an input came.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Now {
-    pub moment: Moment,
+pub struct InputTime {
+    pub moment: LedgerTime,
     /// Unix milliseconds by this node's clock, which may be wrong. Used for display and as the prefix of ids, so that
     /// consecutive ids are adjacent on disk. No rule depends on it.
     pub wall_ms: i64,
 }
 
 /// What the shell needs of a machine.
-pub trait Machine {
-    fn book(&self) -> &Book;
-    fn book_mut(&mut self) -> &mut Book;
+pub trait LedgerMachine {
+    fn book(&self) -> &AccountBook;
+    fn book_mut(&mut self) -> &mut AccountBook;
     /// Restore one row, as of the last block, while the book is loading.
-    fn load_row(&mut self, row: &Row) -> Result<(), StoreError>;
+    fn load_row(&mut self, row: &StateRow) -> Result<(), StoreError>;
     /// Spaces of rows that are read on demand, because they grow for ever.
     fn unloaded(&self) -> &'static [u16] {
         &[]
@@ -61,7 +61,7 @@ pub trait Machine {
 }
 
 /// The id of an operation that no till created. It is derived from its subject, so a repeat gets the same id.
-pub fn derived(now: Now, about: &[&[u8]]) -> OperationId {
+pub fn derived(now: InputTime, about: &[&[u8]]) -> OperationId {
     let time = (now.wall_ms.max(0) as u128 & 0xFFFF_FFFF_FFFF) << 80;
     OperationId::from_uuid(time | hash(about) >> 48)
 }
@@ -94,13 +94,13 @@ pub(crate) fn last_date(day: Day) -> Option<NaiveDate> {
 }
 
 /// Take slices of lots in order, up to `amount`.
-pub(crate) fn first_of(parts: impl Iterator<Item = Slice>, amount: i64) -> Vec<Slice> {
+pub(crate) fn first_of(parts: impl Iterator<Item = LotSlice>, amount: i64) -> Vec<LotSlice> {
     let mut left = amount;
     let mut chosen = Vec::new();
     for part in parts {
         let amount = part.amount.min(left);
         if amount > 0 {
-            chosen.push(Slice { amount, ..part });
+            chosen.push(LotSlice { amount, ..part });
             left -= amount;
         }
     }

@@ -21,7 +21,6 @@ mod upload;
 
 use std::sync::Arc;
 
-use actix_web::HttpResponse;
 use domain::ids::OperatorNumber;
 use domain::ledger::TransferId;
 use domain::loyalty::TierNow;
@@ -31,50 +30,50 @@ use migrations::database::Database;
 use program::recovery::TrailWriter;
 use runtime::clock::Clock;
 use serde::Deserialize;
-use web::forms::{Choice, Field, Filled, Kind, text};
-use web::page::{Ground, Page};
-use web::refusal::Refusal;
-use web::report::{Table, export};
+use web::forms::{Choice, Field, FieldKind, FormData, text};
+use web::http_error::{HttpError, HttpResult};
+use web::page::{AppState, Page};
+use web::page_layout::{Flash, PageLayout, Section};
+use web::report::{ReportTable, export};
 use web::rights::Right::{ChangeAccounts, UseAccounts, ViewAccounts};
-use web::routes::{Guarded, delete, get, post};
-use web::sheet::{Section, Sheet, Told};
+use web::routes::{GuardedRoute, delete, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
-use web::texts::{Texts, Words};
+use web::texts::{Localizer, Texts};
 
-use crate::desk::tables::Names;
+use crate::desk::tables::StoreNames;
 use crate::desk::{self, english};
-use crate::keeper::Door;
-use crate::machine::Now;
+use crate::ledger_writer::LedgerHandle;
+use crate::machine::InputTime;
 use crate::machine::customer::Customer;
 use crate::machine::root::Root;
-use api::body::{Capture, Hold, Spend, TopUp, Transfer, Void};
+use api::body::{CaptureBody, HoldBody, SpendBody, TopUp, TransferBody, VoidBody};
 use api::posts;
-pub use import::Uploads;
-use refused::Reason;
+pub use import::PendingUploads;
+use refused::LocalizedReason;
 
 /// A customer's current tier in the chain's programme; none: there are no tiers. The error is for the log.
-pub type Tier = Arc<dyn Fn(Customer) -> BoxFuture<'static, Result<Option<TierNow>, String>> + Send + Sync>;
+pub type TierLookup = Arc<dyn Fn(Customer) -> BoxFuture<'static, Result<Option<TierNow>, String>> + Send + Sync>;
 
 /// What the pages are drawn from.
 #[derive(Clone)]
-pub struct Accounts {
-    pub root: Door<Root>,
+pub struct AccountsState {
+    pub root: LedgerHandle<Root>,
     pub clock: Clock,
     /// Tiers follow from what was bought, which the trade knows.
-    pub tier: Tier,
-    pub uploads: Uploads,
+    pub tier: TierLookup,
+    pub uploads: PendingUploads,
     /// Has the log of changes.
     pub log: Database,
     pub trail: TrailWriter,
 }
 
-impl Ground for Accounts {
+impl AppState for AccountsState {
     fn texts() -> &'static Texts {
         &desk::TEXTS
     }
 }
 
-pub fn pages(accounts: Accounts) -> Pages {
+pub fn pages(accounts: AccountsState) -> Pages {
     Pages::new(&MENU, routes, accounts).described(api::OPENAPI)
 }
 
@@ -95,8 +94,10 @@ const TABS: [(&str, &str); 7] = [
     (lists::BUDGETS, "tab-budgets"),
 ];
 
-fn routes() -> Vec<Guarded> {
-    let (view, change, pay) = (Some(ViewAccounts), Some(ChangeAccounts), Some(UseAccounts));
+fn routes() -> Vec<GuardedRoute> {
+    let view = Some(ViewAccounts);
+    let change = Some(ChangeAccounts);
+    let pay = Some(UseAccounts);
     vec![
         get(PATH, view, |route| route.to(customers::page)),
         post(PATH, change, |route| route.to(customers::add)),
@@ -124,93 +125,91 @@ fn routes() -> Vec<Guarded> {
         get("/api/accounts/customers/{number}/balance", view, |route| route.to(api::balance)),
         get("/api/accounts/customers/{number}/statement", view, |route| route.to(api::statement)),
         post("/api/accounts/import", change, |route| route.to(api::import::post)),
-        post("/api/accounts/hold", pay, |route| route.to(posts::post::<Hold>)),
-        post("/api/accounts/capture", pay, |route| route.to(posts::post::<Capture>)),
-        post("/api/accounts/void", pay, |route| route.to(posts::post::<Void>)),
+        post("/api/accounts/hold", pay, |route| route.to(posts::post::<HoldBody>)),
+        post("/api/accounts/capture", pay, |route| route.to(posts::post::<CaptureBody>)),
+        post("/api/accounts/void", pay, |route| route.to(posts::post::<VoidBody>)),
         post("/api/accounts/topup", pay, |route| route.to(posts::post::<TopUp>)),
-        post("/api/accounts/spend", pay, |route| route.to(posts::post::<Spend>)),
-        post("/api/accounts/transfer", pay, |route| route.to(posts::post::<Transfer>)),
+        post("/api/accounts/spend", pay, |route| route.to(posts::post::<SpendBody>)),
+        post("/api/accounts/transfer", pay, |route| route.to(posts::post::<TransferBody>)),
     ]
 }
 
 /// Query parameters of lists.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
-struct Query {
+struct ListQuery {
     q: String,
     done: String,
     format: String,
 }
 
-type Answer = Result<HttpResponse, Refusal>;
-
 /// A page with the tabs of all accounts above it.
-fn draw<R>(page: &Page<R, Accounts>, title: &str, sheet: Sheet) -> Answer {
-    let mut tabs = TABS.map(|(href, label)| (href, page.say(label))).to_vec();
-    tabs.extend(page.may(ChangeAccounts).then(|| (import::PATH, page.say("tab-import"))));
-    page.draw_sheet(title, PATH, &Sheet { tabs, ..sheet })
+fn render<R>(page: &Page<R, AccountsState>, title: &str, layout: PageLayout) -> HttpResult {
+    let mut tabs = TABS.map(|(href, label)| (href, page.tr(label))).to_vec();
+    tabs.extend(page.may(ChangeAccounts).then(|| (import::PATH, page.tr("tab-import"))));
+    page.render_sheet(title, PATH, &PageLayout { tabs, ..layout })
 }
 
 /// A page calls stores by their names, and a file, which has a `format`, by their codes.
-fn names_for<R>(page: &Page<R, Accounts>, format: &str, codes: Names) -> Names {
+fn names_for<R>(page: &Page<R, AccountsState>, format: &str, codes: StoreNames) -> StoreNames {
     if format.is_empty() { codes.as_recorded(&page.site.directory()) } else { codes }
 }
 
 /// A list under its title; `none` stands there if it is empty.
-fn list(words: &Words, title: &str, made: &Table, none: &str) -> Section {
-    Section::new(words.say(title)).table(words, made, &words.say(none), |_| None)
+fn list(l10n: &Localizer, title: &str, made: &ReportTable, none: &str) -> Section {
+    Section::new(l10n.tr(title)).table(l10n, made, &l10n.tr(none), |_| None)
 }
 
 /// What the page says after a change, by the word in its address.
-fn told(words: &Words, done: &str) -> Told {
-    Told::done(match done {
+fn flash_for(l10n: &Localizer, done: &str) -> Flash {
+    Flash::done(match done {
         "" => None,
-        "asked" => Some(words.say("done-asked")),
-        _ => Some(words.say("done")),
+        "asked" => Some(l10n.tr("done-asked")),
+        _ => Some(l10n.tr("done")),
     })
 }
 
-fn against(words: &Words, reason: &impl Reason) -> Refusal {
-    Refusal::against_rules(reason.said(words))
+fn against(l10n: &Localizer, reason: &impl LocalizedReason) -> HttpError {
+    HttpError::against_rules(reason.message(l10n))
 }
 
 /// The language of a list: files are for machines.
-fn words_of(words: &Words, format: &str) -> Words {
-    if format.is_empty() { *words } else { english() }
+fn list_localizer(l10n: &Localizer, format: &str) -> Localizer {
+    if format.is_empty() { *l10n } else { english() }
 }
 
 /// A list as a file, if a form of files is asked for.
-fn file(name: &str, format: &str, made: &Table) -> Option<Answer> {
-    (!format.is_empty()).then(|| export::answer(name, format, made))
+fn file(name: &str, format: &str, made: &ReportTable) -> Option<HttpResult> {
+    (!format.is_empty()).then(|| export::respond(name, format, made))
 }
 
 /// Let the root's writer do `work`. `ids`: transfers that it may look up.
 async fn ask<R, T: Send + 'static>(
-    page: &Page<R, Accounts>,
+    page: &Page<R, AccountsState>,
     ids: Vec<TransferId>,
-    work: impl FnOnce(&mut Root, Now) -> T + Send + 'static,
-) -> Result<T, Refusal> {
-    page.root.ask(ids, work).await.map_err(|error| Refusal::busy(error.said(&page.words)))
+    work: impl FnOnce(&mut Root, InputTime) -> T + Send + 'static,
+) -> Result<T, HttpError> {
+    page.root.ask(ids, work).await.map_err(|error| HttpError::busy(error.message(&page.l10n)))
 }
 
 /// [`ask`] for work that a rule may refuse.
-async fn change<R, T: Send + 'static, E: Reason + Send + 'static>(
-    page: &Page<R, Accounts>,
+async fn change<R, T: Send + 'static, E: LocalizedReason + Send + 'static>(
+    page: &Page<R, AccountsState>,
     ids: Vec<TransferId>,
-    work: impl FnOnce(&mut Root, Now) -> Result<T, E> + Send + 'static,
-) -> Result<T, Refusal> {
-    ask(page, ids, work).await?.map_err(|reason| against(&page.words, &reason))
+    work: impl FnOnce(&mut Root, InputTime) -> Result<T, E> + Send + 'static,
+) -> Result<T, HttpError> {
+    ask(page, ids, work).await?.map_err(|reason| against(&page.l10n, &reason))
 }
 
-async fn look<R, T: Send + 'static>(
-    page: &Page<R, Accounts>,
-    work: impl FnOnce(&Root, Now) -> T + Send + 'static,
-) -> Result<T, Refusal> {
+async fn query_root<R, T: Send + 'static>(
+    page: &Page<R, AccountsState>,
+    work: impl FnOnce(&Root, InputTime) -> T + Send + 'static,
+) -> Result<T, HttpError> {
     ask(page, Vec::new(), |root, now| work(root, now)).await
 }
 
-fn by<R>(page: &Page<R, Accounts>) -> OperatorNumber {
-    OperatorNumber(page.visitor.name.clone())
+fn by<R>(page: &Page<R, AccountsState>) -> OperatorNumber {
+    OperatorNumber(page.principal.name.clone())
 }
 
 fn customer_path(owner: u64) -> String {
@@ -218,19 +217,19 @@ fn customer_path(owner: u64) -> String {
 }
 
 /// What was typed into a field, if anything was.
-fn given<'f>(sent: &'f Filled, name: &str) -> Option<&'f str> {
+fn field_value<'f>(sent: &'f FormData, name: &str) -> Option<&'f str> {
     Some(text(sent, name)).filter(|text| !text.is_empty())
 }
 
 /// An amount as the rules read it: people may write a comma.
-fn typed_amount(sent: &Filled, name: &str) -> String {
+fn typed_amount(sent: &FormData, name: &str) -> String {
     plain_amount(text(sent, name))
 }
 
-fn field(words: &Words, name: &str, label: &str, kind: Kind) -> Field {
-    Field::new(name, words.say(label), kind)
+fn field(l10n: &Localizer, name: &str, label: &str, kind: FieldKind) -> Field {
+    Field::new(name, l10n.tr(label), kind)
 }
 
-fn choices(choices: impl IntoIterator<Item = (String, String)>) -> Kind {
-    Kind::Choice(choices.into_iter().map(|(value, label)| Choice { value, label }).collect())
+fn choices(choices: impl IntoIterator<Item = (String, String)>) -> FieldKind {
+    FieldKind::Choice(choices.into_iter().map(|(value, label)| Choice { value, label }).collect())
 }

@@ -8,7 +8,7 @@ use messages::codec::stored::decompress_containing;
 use messages::codec::{BodyError, from_body};
 use messages::v1::receipt::Receipt;
 use migrations::database::Database;
-use migrations::trail::Action;
+use migrations::trail::TrailAction;
 use migrations::{rows, run};
 use sea_orm::{ConnectionTrait, DbErr};
 use serde_json::{Value, json};
@@ -99,7 +99,8 @@ pub(crate) async fn forget(database: &Database, records: &[Customer]) -> Result<
         let noted = "SELECT body FROM trail_action WHERE (redo_kind IN ($1, $2) AND redo_key = $3) OR (area = $4 AND body LIKE $5)";
         let values = [DESK, BLOCKS, &owner, AREA, &format!("%\"subject\":\"{owner} %")].map(Into::into);
         for body in rows::<String>(&transaction, noted, values).await? {
-            let mut action: Action = serde_json::from_str(&body).map_err(|error| DbErr::Custom(error.to_string()))?;
+            let mut action: TrailAction =
+                serde_json::from_str(&body).map_err(|error| DbErr::Custom(error.to_string()))?;
             action.subject.clone_from(&owner);
             action.details.clear();
             action.fields.clear();

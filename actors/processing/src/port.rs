@@ -11,7 +11,7 @@ use std::io;
 use std::sync::Arc;
 
 use domain::ledger::transfer::Transfer;
-use domain::ledger::{Code, TransferId, decode};
+use domain::ledger::{ResultCode, TransferId, decode};
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
 use serde::Deserialize;
@@ -20,7 +20,7 @@ use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{mpsc, oneshot};
 
-use crate::keeper::{Door, DoorError};
+use crate::ledger_writer::{LedgerHandle, LedgerUnavailable};
 use crate::machine::root::Root;
 
 /// Transfers of one question.
@@ -33,7 +33,7 @@ const HEAD_BYTES: usize = 8 + 4;
 const TOKEN_BYTES_MAX: usize = 256;
 
 #[derive(Debug, thiserror::Error)]
-pub enum PortError {
+pub enum AccountsPortError {
     #[error("the accounts port: {0}")]
     Io(#[from] std::io::Error),
     #[error("a frame of {0} bytes is too long")]
@@ -43,7 +43,7 @@ pub enum PortError {
     #[error("a question cannot be read: {0}")]
     Unreadable(String),
     #[error(transparent)]
-    Door(#[from] DoorError),
+    Door(#[from] LedgerUnavailable),
 }
 
 /// Where the port is, as the settings say.
@@ -73,7 +73,7 @@ pub struct OpenPort {
 #[derive(Clone)]
 pub struct PortServer {
     pub port: OpenPort,
-    pub door: Door<Root>,
+    pub handle: LedgerHandle<Root>,
 }
 
 impl Actor for PortServer {
@@ -81,21 +81,22 @@ impl Actor for PortServer {
 
     async fn started(&mut self, scope: &Scope<PortServer>) -> Result<(), StartError> {
         let listener = self.port.listener.try_clone().and_then(TcpListener::from_std).map_err(StartError::new)?;
-        scope.spawn(serve(listener, self.door.clone(), self.port.token.clone()));
+        scope.spawn(serve(listener, self.handle.clone(), self.port.token.clone()));
         Ok(())
     }
 
     fn observe(&self) {}
 }
 
-/// Serve `door` on `listener` until the task ends. One bad connection ends alone.
-pub async fn serve(listener: TcpListener, door: Door<Root>, token: String) {
+/// Serve `handle` on `listener` until the task ends. One bad connection ends alone.
+pub async fn serve(listener: TcpListener, handle: LedgerHandle<Root>, token: String) {
     loop {
         match listener.accept().await {
             Ok((stream, from)) => {
-                let (door, token) = (door.clone(), token.clone());
+                let handle = handle.clone();
+                let token = token.clone();
                 tokio::spawn(async move {
-                    if let Err(error) = connection(stream, door, &token).await {
+                    if let Err(error) = connection(stream, handle, &token).await {
                         tracing::warn!(%error, %from, "a connection to the accounts port ended");
                     }
                 });
@@ -108,31 +109,31 @@ pub async fn serve(listener: TcpListener, door: Door<Root>, token: String) {
     }
 }
 
-async fn connection(stream: TcpStream, door: Door<Root>, token: &str) -> Result<(), PortError> {
+async fn connection(stream: TcpStream, handle: LedgerHandle<Root>, token: &str) -> Result<(), AccountsPortError> {
     stream.set_nodelay(true)?;
     let (read, write) = stream.into_split();
     let mut read = BufReader::with_capacity(256 * 1024, read);
-    let first = frame(&mut read, TOKEN_BYTES_MAX).await?.ok_or(PortError::Token)?;
+    let first = frame(&mut read, TOKEN_BYTES_MAX).await?.ok_or(AccountsPortError::Token)?;
     // Compared whole, so that the time it takes does not tell how much of the token was right.
     let same = first.len() == token.len() && first.iter().zip(token.bytes()).fold(0, |d, (a, b)| d | (a ^ b)) == 0;
     if !same || token.is_empty() {
-        return Err(PortError::Token);
+        return Err(AccountsPortError::Token);
     }
     let (answers, waiting) = mpsc::channel(PIPELINE_MAX);
     let writer = tokio::spawn(write_answers(write, waiting));
-    let asked = ask_all(&mut read, &door, &answers).await;
+    let asked = ask_all(&mut read, &handle, &answers).await;
     drop(answers);
-    writer.await.map_err(|error| PortError::Unreadable(error.to_string()))??;
+    writer.await.map_err(|error| AccountsPortError::Unreadable(error.to_string()))??;
     asked
 }
 
-type Waiting = (u64, oneshot::Receiver<Result<Vec<Code>, DoorError>>);
+type PendingBatch = (u64, oneshot::Receiver<Result<Vec<ResultCode>, LedgerUnavailable>>);
 
 async fn ask_all(
     read: &mut BufReader<OwnedReadHalf>,
-    door: &Door<Root>,
-    answers: &mpsc::Sender<Waiting>,
-) -> Result<(), PortError> {
+    handle: &LedgerHandle<Root>,
+    answers: &mpsc::Sender<PendingBatch>,
+) -> Result<(), AccountsPortError> {
     while let Some(bytes) = frame(read, FRAME_BYTES_MAX).await? {
         let (number, transfers) = question(&bytes)?;
         let (tell, told) = oneshot::channel();
@@ -140,12 +141,12 @@ async fn ask_all(
         if answers.send((number, told)).await.is_err() {
             return Ok(());
         }
-        let door = door.clone();
+        let handle = handle.clone();
         let ids = transfers.iter().flat_map(|t| [t.id, t.pending]).filter(|id| *id != TransferId::NONE).collect();
-        let asking = door.put(ids, move |root, now| root.post_plain(&transfers, now));
+        let asking = handle.put(ids, move |root, now| root.post_plain(&transfers, now));
         match asking {
             Ok(answer) => {
-                tokio::spawn(async move { tell.send(answer.await.map_err(|_| DoorError::Interrupted)) });
+                tokio::spawn(async move { tell.send(answer.await.map_err(|_| LedgerUnavailable::Interrupted)) });
             }
             Err(error) => drop(tell.send(Err(error))),
         }
@@ -153,9 +154,12 @@ async fn ask_all(
     Ok(())
 }
 
-async fn write_answers(mut write: OwnedWriteHalf, mut waiting: mpsc::Receiver<Waiting>) -> Result<(), PortError> {
+async fn write_answers(
+    mut write: OwnedWriteHalf,
+    mut waiting: mpsc::Receiver<PendingBatch>,
+) -> Result<(), AccountsPortError> {
     while let Some((number, answer)) = waiting.recv().await {
-        let codes = answer.await.map_err(|_| DoorError::Interrupted)??;
+        let codes = answer.await.map_err(|_| LedgerUnavailable::Interrupted)??;
         let length = HEAD_BYTES + codes.len();
         let mut bytes = Vec::with_capacity(4 + length);
         bytes.extend((length as u32).to_le_bytes());
@@ -168,31 +172,31 @@ async fn write_answers(mut write: OwnedWriteHalf, mut waiting: mpsc::Receiver<Wa
 }
 
 /// The next frame; none: the other side is done.
-async fn frame(read: &mut BufReader<OwnedReadHalf>, bytes_max: usize) -> Result<Option<Vec<u8>>, PortError> {
+async fn frame(read: &mut BufReader<OwnedReadHalf>, bytes_max: usize) -> Result<Option<Vec<u8>>, AccountsPortError> {
     let length = match read.read_u32_le().await {
         Ok(length) => length as usize,
         Err(error) if error.kind() == std::io::ErrorKind::UnexpectedEof => return Ok(None),
         Err(error) => return Err(error.into()),
     };
     if length > bytes_max {
-        return Err(PortError::TooLong(length));
+        return Err(AccountsPortError::TooLong(length));
     }
     let mut bytes = vec![0; length];
     read.read_exact(&mut bytes).await?;
     Ok(Some(bytes))
 }
 
-fn question(bytes: &[u8]) -> Result<(u64, Vec<Transfer>), PortError> {
-    let short = || PortError::Unreadable("it is too short".to_owned());
+fn question(bytes: &[u8]) -> Result<(u64, Vec<Transfer>), AccountsPortError> {
+    let short = || AccountsPortError::Unreadable("it is too short".to_owned());
     let (number, rest) = bytes.split_first_chunk::<8>().ok_or_else(short)?;
     let (count, mut rest) = rest.split_first_chunk::<4>().ok_or_else(short)?;
     let count = u32::from_le_bytes(*count) as usize;
     if count > TRANSFERS_MAX {
-        return Err(PortError::Unreadable(format!("{count} transfers are more than {TRANSFERS_MAX}")));
+        return Err(AccountsPortError::Unreadable(format!("{count} transfers are more than {TRANSFERS_MAX}")));
     }
     let mut transfers = Vec::with_capacity(count);
     for _ in 0..count {
-        let (posting, after) = decode(rest).map_err(|error| PortError::Unreadable(error.to_string()))?;
+        let (posting, after) = decode(rest).map_err(|error| AccountsPortError::Unreadable(error.to_string()))?;
         transfers.push(posting.transfer);
         rest = after;
     }

@@ -6,16 +6,16 @@ use domain::ids::OperatorNumber;
 use domain::ledger::OperationId;
 use messages::codec::{from_body, to_body};
 use migrations::database::Database;
-use migrations::trail::{Action, Redo};
-use program::feature::Host;
+use migrations::trail::{Redo, TrailAction};
+use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
 use serde::{Deserialize, Serialize};
 
 use crate::desk::gift::IssuedCard;
-use crate::keeper::Door;
+use crate::ledger_writer::LedgerHandle;
 use crate::machine::book::{read, space};
 use crate::machine::customer::{CardState, Customer};
-use crate::machine::root::{Asked, AskedFor, Request, RequestState, Root};
+use crate::machine::root::{DeskAction, DeskRequest, PendingApproval, RequestState, Root};
 use crate::personal_data;
 use crate::store::Block;
 
@@ -24,14 +24,14 @@ pub(crate) const DESK: &str = "account_desk";
 /// These are redone at once.
 pub(crate) const BLOCKS: &str = "account_blocks";
 pub(crate) const AREA: &str = "accounts";
-const BOOK_OPENS_WITHIN: Duration = Duration::from_secs(3);
+const BOOK_OPEN_TIMEOUT: Duration = Duration::from_secs(3);
 
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum DeskChange {
     Edited(Customer),
     Erased { owner: u64 },
-    Asked(Asked),
+    Asked(DeskRequest),
     GiftCards(Vec<IssuedCard>),
     Judged { operation: OperationId, by: OperatorNumber, allow: bool },
 }
@@ -44,29 +44,29 @@ impl DeskChange {
     }
 
     /// What must be in force before the stores have reported, if the change has such a part.
-    pub(crate) fn urgent_part(&self) -> Option<Action> {
+    pub(crate) fn urgent_part(&self) -> Option<TrailAction> {
         let is_urgent = match self {
             DeskChange::Edited(it) => it.blocked || it.cards.iter().any(|card| card.state != CardState::Active),
             DeskChange::Erased { .. } | DeskChange::Asked(_) | DeskChange::GiftCards(_) | DeskChange::Judged { .. } => {
                 false
             }
         };
-        is_urgent.then(|| Action::unlisted(Redo { kind: BLOCKS.to_owned(), ..self.redo() }))
+        is_urgent.then(|| TrailAction::unlisted(Redo { kind: BLOCKS.to_owned(), ..self.redo() }))
     }
 }
 
-pub(crate) fn actions_of_gift_cards(who: &str, cards: &[IssuedCard]) -> Vec<Action> {
+pub(crate) fn actions_of_gift_cards(who: &str, cards: &[IssuedCard]) -> Vec<TrailAction> {
     /// So many fit an action of the trail.
     const CARDS_IN_ACTION: usize = 50;
     let action = |cards: &[IssuedCard]| {
         let subject = format!("{} × {}", cards[0].customer.name, cards.len());
-        Action::new(AREA, "issued", &subject).by(who).redone_by(DeskChange::GiftCards(cards.to_vec()).redo())
+        TrailAction::new(AREA, "issued", &subject).by(who).redone_by(DeskChange::GiftCards(cards.to_vec()).redo())
     };
     cards.chunks(CARDS_IN_ACTION).map(action).collect()
 }
 
 /// What the trail gets of the block that a command has written.
-pub(crate) fn actions_of(block: &Block) -> Vec<Action> {
+pub(crate) fn actions_of(block: &Block) -> Vec<TrailAction> {
     let rows = |space: u16| Vec::from_iter(block.rows.iter().filter(move |row| row.space == space));
     let customers = rows(space::CUSTOMER);
     if block.posting_count == 0
@@ -77,70 +77,72 @@ pub(crate) fn actions_of(block: &Block) -> Vec<Action> {
         return Vec::new();
     }
     let change = match (&customers[..], &rows(space::REQUEST)[..]) {
-        (_, [request]) => read(request).ok().and_then(|Request { operation, by, what, state, .. }| match state {
-            _ if !matches!(what, AskedFor::Adjust { .. }) => None,
-            RequestState::Waits => Some(DeskChange::Asked(Asked { operation, by, reference: 0, what })),
-            RequestState::Done { by } => Some(DeskChange::Judged { operation, by, allow: true }),
-            RequestState::Refused { by } => Some(DeskChange::Judged { operation, by, allow: false }),
-        }),
+        (_, [request]) => {
+            read(request).ok().and_then(|PendingApproval { operation, by, what, state, .. }| match state {
+                _ if !matches!(what, DeskAction::Adjust { .. }) => None,
+                RequestState::Waits => Some(DeskChange::Asked(DeskRequest { operation, by, reference: 0, what })),
+                RequestState::Done { by } => Some(DeskChange::Judged { operation, by, allow: true }),
+                RequestState::Refused { by } => Some(DeskChange::Judged { operation, by, allow: false }),
+            })
+        }
         ([customer], []) if block.posting_count == 0 => read(customer).ok().map(DeskChange::Edited),
         _ => None,
     };
     let details = format!("customers: {}; movements: {}", customers.len(), block.posting_count);
-    let action = Action::new(AREA, "changed", "hq-node accounts").with_details(&details);
+    let action = TrailAction::new(AREA, "changed", "hq-node accounts").with_details(&details);
     let urgent = change.as_ref().and_then(DeskChange::urgent_part);
-    [Action { redo: change.map(|change| change.redo()), ..action }].into_iter().chain(urgent).collect()
+    [TrailAction { redo: change.map(|change| change.redo()), ..action }].into_iter().chain(urgent).collect()
 }
 
 /// For a process that may keep the root's book.
-pub fn take_part(host: &Host, root: &Door<Root>) {
-    let door = root.clone();
-    host.restore_steps.prepare(BLOCKS, async move || {
-        door.opens_within(BOOK_OPENS_WITHIN).await;
-        Ok(door.ask(Vec::new(), |root, _| root.skip_owners()).await?)
+pub fn take_part(context: &NodeContext, root: &LedgerHandle<Root>) {
+    let handle = root.clone();
+    context.restore_steps.prepare(BLOCKS, async move || {
+        handle.opens_within(BOOK_OPEN_TIMEOUT).await;
+        Ok(handle.ask(Vec::new(), |root, _| root.skip_owners()).await?)
     });
-    let door = root.clone();
-    host.restore_steps.redo(BLOCKS, async move |body: Vec<u8>| {
+    let handle = root.clone();
+    context.restore_steps.redo(BLOCKS, async move |body: Vec<u8>| {
         if let DeskChange::Edited(later) = from_body(&body)? {
-            door.ask(Vec::new(), move |root, _| root.block_again(&later)).await?;
+            handle.ask(Vec::new(), move |root, _| root.block_again(&later)).await?;
         }
         Ok(RedoOutcome::Done)
     });
-    let door = root.clone();
-    let database = host.database.clone();
-    host.restore_steps.redo(DESK, async move |body: Vec<u8>| {
-        if door.ask(Vec::new(), |root, _| root.is_recovering()).await? {
+    let handle = root.clone();
+    let database = context.database.clone();
+    context.restore_steps.redo(DESK, async move |body: Vec<u8>| {
+        if handle.ask(Vec::new(), |root, _| root.is_recovering()).await? {
             return Ok(RedoOutcome::NotYet);
         }
-        redo(&door, &database, from_body(&body)?).await
+        redo(&handle, &database, from_body(&body)?).await
     });
 }
 
-async fn redo(door: &Door<Root>, database: &Database, change: DeskChange) -> anyhow::Result<RedoOutcome> {
+async fn redo(handle: &LedgerHandle<Root>, database: &Database, change: DeskChange) -> anyhow::Result<RedoOutcome> {
     Ok(match change {
-        DeskChange::Edited(later) => door.ask(Vec::new(), move |root, _| root.edit_again(&later)).await?,
+        DeskChange::Edited(later) => handle.ask(Vec::new(), move |root, _| root.edit_again(&later)).await?,
         DeskChange::Erased { owner } => {
-            let records = door.ask(Vec::new(), move |root, _| root.records_of(owner)).await?;
+            let records = handle.ask(Vec::new(), move |root, _| root.records_of(owner)).await?;
             personal_data::forget(database, &records).await?;
-            door.ask(Vec::new(), move |root, _| root.erase(owner)).await?;
+            handle.ask(Vec::new(), move |root, _| root.erase(owner)).await?;
             RedoOutcome::Done
         }
         DeskChange::GiftCards(cards) => {
             let ids = cards.iter().filter_map(|card| Some(card.load.as_ref()?.operation.line(1))).collect();
-            let is_done = door.ask(ids, move |root, now| {
+            let is_done = handle.ask(ids, move |root, now| {
                 cards.iter().filter(|card| !root.issue_again(&card.customer, card.load.as_ref(), now)).count() == 0
             });
             RedoOutcome::done_if(is_done.await?)
         }
         DeskChange::Asked(asked) => {
             let mut ids = vec![asked.operation.line(1)];
-            if let AskedFor::Capture { hold, .. } | AskedFor::Void { hold } = asked.what {
+            if let DeskAction::Capture { hold, .. } | DeskAction::Void { hold } = asked.what {
                 ids.push(hold.line(1));
             }
-            door.ask(ids, move |root, now| root.ask_again(&asked, now)).await?
+            handle.ask(ids, move |root, now| root.ask_again(&asked, now)).await?
         }
         DeskChange::Judged { operation, by, allow } => {
-            door.ask(vec![operation.line(1)], move |root, now| root.judge_again(operation, &by, allow, now)).await?
+            handle.ask(vec![operation.line(1)], move |root, now| root.judge_again(operation, &by, allow, now)).await?
         }
     })
 }

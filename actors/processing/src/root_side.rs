@@ -6,20 +6,20 @@ use std::time::Duration;
 use domain::ledger::{OperationId, TransferCode, TransferId};
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
-use link::requests::{ACCOUNTS_SYNC, Answer, RequestError};
+use link::requests::{ACCOUNTS_SYNC, RequestError, RequestHandler};
 use messages::codec::to_body;
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
 use serde::Serialize;
 use tokio::sync::{Semaphore, watch};
 
-use crate::keeper::{Door, DoorError};
-use crate::line::{Line, NEWS_WITHIN};
-use crate::machine::log::{Act, Document, Entry, Told};
-use crate::machine::root::{Out, PeerStanding, Root};
+use crate::ledger_writer::{LedgerHandle, LedgerUnavailable};
+use crate::machine::log::{LogEntry, RootNotice, StoreAction, StoreDocument};
+use crate::machine::root::{PeerStanding, Root, RootOutput};
 use crate::machine::subordinate::MOVED;
-use crate::machine::wire::{Answered, Envelope, Reply, Say, ToRoot};
+use crate::machine::wire::{RootReply, RootRequest, RootResponse, StoreMessage, ToRoot};
 use crate::pipe;
+use crate::root_client::{LONG_POLL_TIMEOUT, RootConnection};
 use crate::store::StoreError;
 
 const TICK: Duration = Duration::from_secs(1);
@@ -40,29 +40,29 @@ enum RootError {
     #[error("a store has at most {MESSAGES_MAX} things to say at once")]
     TooMuch,
     #[error(transparent)]
-    Door(#[from] DoorError),
+    Door(#[from] LedgerUnavailable),
     #[error(transparent)]
     Store(#[from] StoreError),
 }
 
 /// Handles the stores' account requests and passes all others to `next`.
 #[derive(Clone)]
-pub struct RootAnswers {
-    door: Door<Root>,
-    next: Option<Arc<dyn Answer>>,
+pub struct RootRequestHandler {
+    handle: LedgerHandle<Root>,
+    next: Option<Arc<dyn RequestHandler>>,
     bringing: Arc<Semaphore>,
 }
 
-impl RootAnswers {
-    pub fn new(door: Door<Root>, next: Option<Arc<dyn Answer>>) -> RootAnswers {
-        RootAnswers { door, next, bringing: Arc::new(Semaphore::new(BRINGING_MAX)) }
+impl RootRequestHandler {
+    pub fn new(handle: LedgerHandle<Root>, next: Option<Arc<dyn RequestHandler>>) -> RootRequestHandler {
+        RootRequestHandler { handle, next, bringing: Arc::new(Semaphore::new(BRINGING_MAX)) }
     }
 
     async fn work(&self, from: &Peer, body: &[u8]) -> Result<Vec<u8>, RootError> {
         if from.role != PeerRole::Store {
             return Err(RootError::Asker(from.name.clone()));
         }
-        let envelope = Envelope::from_body(body)?;
+        let envelope = RootRequest::from_body(body)?;
         if envelope.messages.len() > MESSAGES_MAX {
             return Err(RootError::TooMuch);
         }
@@ -72,11 +72,12 @@ impl RootAnswers {
             false => self.bringing.acquire().await.ok(),
         };
         // Subscribe before handling the request, so that no news is missed before the wait starts.
-        let mut ear = self.door.bell(envelope.node).ear();
-        let (name, messages) = (from.name.clone(), envelope.messages);
+        let mut listener = self.handle.bell(envelope.node).listen();
+        let name = from.name.clone();
+        let messages = envelope.messages;
         let asked = messages.clone();
         let (node, out) = self
-            .door
+            .handle
             .ask(ids, move |root, now| {
                 let node = root.number_of(&name);
                 let own = messages.into_iter().filter(|message| message.from == node);
@@ -86,31 +87,33 @@ impl RootAnswers {
         drop(turn);
         let mut replies = self.replies(out).await?;
         if envelope.waits && replies.iter().all(is_no_news) {
-            tokio::time::timeout(NEWS_WITHIN - SOONER, ear.heard()).await.ok();
+            tokio::time::timeout(LONG_POLL_TIMEOUT - SOONER, listener.notified()).await.ok();
             let again = asked.into_iter().filter(|message| message.from == node);
             let again: Vec<ToRoot> = again.collect();
             let work = move |root: &mut Root, now| again.into_iter().flat_map(|m| root.on_store(m, now)).collect();
-            replies = self.replies(self.door.ask(Vec::new(), work).await?).await?;
+            replies = self.replies(self.handle.ask(Vec::new(), work).await?).await?;
         }
-        Ok(to_body(&Answered { node, replies }))
+        Ok(to_body(&RootResponse { node, replies }))
     }
 
-    async fn replies(&self, out: Vec<Out>) -> Result<Vec<Reply>, RootError> {
-        Ok(pipe::replies(out, self.door.store()?.as_ref()).await?)
+    async fn replies(&self, out: Vec<RootOutput>) -> Result<Vec<RootReply>, RootError> {
+        Ok(pipe::replies(out, self.handle.store()?.as_ref()).await?)
     }
 }
 
-fn is_no_news(reply: &Reply) -> bool {
-    matches!(reply, Reply::Ack { .. })
+fn is_no_news(reply: &RootReply) -> bool {
+    matches!(reply, RootReply::Ack { .. })
 }
 
 /// Transfers that the root may have to look up in its book because of a message.
 fn ids_of(message: &ToRoot) -> Vec<TransferId> {
-    let documents = |entries: &[Entry]| {
-        let read = entries.iter().filter_map(|entry| entry.read::<Document>().ok());
-        let ids = |document: Document| {
+    let documents = |entries: &[LogEntry]| {
+        let read = entries.iter().filter_map(|entry| entry.read::<StoreDocument>().ok());
+        let ids = |document: StoreDocument| {
             let accrual = match &document.act {
-                Act::Move(back) if back.code == TransferCode::Clawback => Some(OperationId(back.reference).line(MOVED)),
+                StoreAction::Move(back) if back.code == TransferCode::Clawback => {
+                    Some(OperationId(back.reference).line(MOVED))
+                }
                 _ => None,
             };
             (1..=6).map(move |line| document.operation.line(line)).chain(accrual)
@@ -118,41 +121,43 @@ fn ids_of(message: &ToRoot) -> Vec<TransferId> {
         read.flat_map(ids).collect::<Vec<_>>()
     };
     match &message.say {
-        Say::Push { up, .. } => documents(up),
-        Say::Sync(sync) => {
-            let told = sync.downs.iter().filter_map(|entry| entry.read::<Told>().ok());
+        StoreMessage::Push { up, .. } => documents(up),
+        StoreMessage::Sync(sync) => {
+            let told = sync.downs.iter().filter_map(|entry| entry.read::<RootNotice>().ok());
             let told = told.flat_map(|told| match told {
-                Told::Grant { transfers } | Told::Copy { transfers } => transfers.into_iter().map(|t| t.id).collect(),
+                RootNotice::Grant { transfers } | RootNotice::Copy { transfers } => {
+                    transfers.into_iter().map(|t| t.id).collect()
+                }
                 _ => Vec::new(),
             });
             documents(&sync.ups).into_iter().chain(told).collect()
         }
-        Say::Hello | Say::Want { .. } => Vec::new(),
+        StoreMessage::Hello | StoreMessage::Want { .. } => Vec::new(),
     }
 }
 
-impl Answer for RootAnswers {
-    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+impl RequestHandler for RootRequestHandler {
+    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         if type_id == ACCOUNTS_SYNC {
             return Box::pin(async move { self.work(from, &body).await.map_err(|error| error.to_string()) });
         }
         match &self.next {
-            Some(next) => next.answer(from, type_id, body),
+            Some(next) => next.handle(from, type_id, body),
             None => Box::pin(async move { Err(format!("questions of kind {type_id} are not answered here")) }),
         }
     }
 }
 
 /// A direct connection for a store and root in the same process.
-pub struct Beside {
-    pub root: RootAnswers,
+pub struct LocalConnection {
+    pub root: RootRequestHandler,
     pub store: Peer,
 }
 
-impl Line for Beside {
+impl RootConnection for LocalConnection {
     fn exchange(&self, body: Vec<u8>, within: Duration) -> BoxFuture<'_, Result<Vec<u8>, RequestError>> {
         Box::pin(async move {
-            let answer = self.root.answer(&self.store, ACCOUNTS_SYNC, body);
+            let answer = self.root.handle(&self.store, ACCOUNTS_SYNC, body);
             match tokio::time::timeout(within, answer).await {
                 Ok(answer) => answer.map_err(RequestError::Refused),
                 Err(_) => Err(RequestError::Deadline),
@@ -173,13 +178,13 @@ pub struct RootState {
 
 /// The supervised timer of the root.
 pub struct RootTicks {
-    door: Door<Root>,
+    handle: LedgerHandle<Root>,
     state: watch::Sender<RootState>,
 }
 
 impl RootTicks {
-    pub fn new(door: Door<Root>) -> RootTicks {
-        RootTicks { door, state: watch::Sender::default() }
+    pub fn new(handle: LedgerHandle<Root>) -> RootTicks {
+        RootTicks { handle, state: watch::Sender::default() }
     }
 }
 
@@ -187,15 +192,16 @@ impl Actor for RootTicks {
     type State = RootState;
 
     async fn started(&mut self, scope: &Scope<RootTicks>) -> Result<(), StartError> {
-        let (door, state) = (self.door.clone(), self.state.clone());
+        let handle = self.handle.clone();
+        let state = self.state.clone();
         scope.spawn(async move {
             let mut ticks = tokio::time::interval(TICK);
             ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
             loop {
                 ticks.tick().await;
                 // In steps, so that requests can run in between.
-                while let Ok(true) = door.ask(Vec::new(), |root, now| root.tick(now)).await {}
-                let look = door.ask(Vec::new(), |root, _| RootState {
+                while let Ok(true) = handle.ask(Vec::new(), |root, now| root.tick(now)).await {}
+                let look = handle.ask(Vec::new(), |root, _| RootState {
                     epoch: root.epoch(),
                     recovering: root.is_recovering(),
                     customers: root.customer_count(),

@@ -7,17 +7,17 @@
 //! Must never: block the writer. It reads only committed blocks, and a large book in parts.
 
 use domain::ledger::transfer::{Day, PENDING, POST_PENDING, TransferCode, VOID_PENDING};
-use domain::ledger::{AccountId, AccountKind, Code, Posting, TransferId};
+use domain::ledger::{AccountId, AccountKind, Posting, ResultCode, TransferId};
 use messages::codec::from_body;
 
-use crate::keeper::{Door, DoorError};
-use crate::machine::Now;
+use crate::ledger_writer::{LedgerHandle, LedgerUnavailable};
+use crate::machine::InputTime;
 use crate::machine::book::space;
 use crate::machine::customer::pending_of;
 use crate::machine::root::Root;
-use crate::machine::root::looks::time_key;
+use crate::machine::root::views::time_key;
 use crate::store::index::each_posting;
-use crate::store::{Block, Store, StoreError};
+use crate::store::{Block, BookStore, StoreError};
 
 /// Blocks that are read at once.
 const BLOCKS_AT_ONCE: u64 = 256;
@@ -29,7 +29,7 @@ const TRIES: usize = 8;
 #[derive(Debug, thiserror::Error)]
 pub enum StatementError {
     #[error(transparent)]
-    Door(#[from] DoorError),
+    Door(#[from] LedgerUnavailable),
     #[error("the account book could not be read")]
     Store(#[from] StoreError),
     #[error("the wallet is changing too often to be read: try again")]
@@ -38,7 +38,7 @@ pub enum StatementError {
 
 /// A cursor from which a statement is read backwards.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Place {
+pub struct StatementCursor {
     /// The newest block to read.
     pub block: u64,
     /// The balance after that block.
@@ -48,7 +48,7 @@ pub struct Place {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub struct Wanted {
+pub struct StatementQuery {
     pub wallet: AccountId,
     /// Omit later movements. The business day is used for blocks whose time is unknown.
     pub as_of: Option<(i64, Day)>,
@@ -59,7 +59,7 @@ pub struct Wanted {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Line {
+pub struct StatementLine {
     pub block: u64,
     /// When the block was written, in Unix milliseconds; `None` if no time mark is near.
     pub at_ms: Option<i64>,
@@ -82,34 +82,34 @@ pub struct Statement {
     /// The balance at the cursor, or at `as_of`. `None` if this read did not reach back that far.
     pub balance: Option<i64>,
     /// Newest first.
-    pub lines: Vec<Line>,
+    pub lines: Vec<StatementLine>,
     /// The cursor for older movements, if there are any.
-    pub next: Option<Place>,
+    pub next: Option<StatementCursor>,
 }
 
 /// A cursor at the end of the book.
-pub async fn newest(door: &Door<Root>, wallet: AccountId) -> Result<Place, StatementError> {
+pub async fn newest(handle: &LedgerHandle<Root>, wallet: AccountId) -> Result<StatementCursor, StatementError> {
     for _ in 0..TRIES {
-        let before = door.blocks()?.last();
-        let look = move |root: &mut Root, _: Now| (root.total(wallet), root.turnover(wallet));
-        let (balance, turnover) = door.ask(Vec::new(), look).await?;
-        let block = door.blocks()?.last();
-        if !moved(door.store()?.as_ref(), wallet, before + 1, block).await? {
-            return Ok(Place { block, balance, turnover });
+        let before = handle.blocks()?.last();
+        let look = move |root: &mut Root, _: InputTime| (root.total(wallet), root.turnover(wallet));
+        let (balance, turnover) = handle.ask(Vec::new(), look).await?;
+        let block = handle.blocks()?.last();
+        if !moved(handle.store()?.as_ref(), wallet, before + 1, block).await? {
+            return Ok(StatementCursor { block, balance, turnover });
         }
     }
     Err(StatementError::Restless)
 }
 
-async fn moved(store: &dyn Store, wallet: AccountId, first: u64, last: u64) -> Result<bool, StoreError> {
+async fn moved(store: &dyn BookStore, wallet: AccountId, first: u64, last: u64) -> Result<bool, StoreError> {
     let mut moved = false;
     for block in range(store, first, last).await? {
-        each_posting(&block, |posting| moved |= Effect::of(&posting, wallet).is_some())?;
+        each_posting(&block, |posting| moved |= PostingEffect::of(&posting, wallet).is_some())?;
     }
     Ok(moved)
 }
 
-async fn range(store: &dyn Store, first: u64, last: u64) -> Result<Vec<Block>, StoreError> {
+async fn range(store: &dyn BookStore, first: u64, last: u64) -> Result<Vec<Block>, StoreError> {
     let mut blocks: Vec<Block> = Vec::new();
     let mut next = first;
     while next <= last {
@@ -125,7 +125,11 @@ async fn range(store: &dyn Store, first: u64, last: u64) -> Result<Vec<Block>, S
 }
 
 /// Read back from `place`.
-pub async fn read(store: &dyn Store, place: Place, wanted: &Wanted) -> Result<Statement, StoreError> {
+pub async fn read(
+    store: &dyn BookStore,
+    place: StatementCursor,
+    wanted: &StatementQuery,
+) -> Result<Statement, StoreError> {
     let mut place = place;
     let mut clock = None;
     let mut balance_then = None;
@@ -146,7 +150,7 @@ pub async fn read(store: &dyn Store, place: Place, wanted: &Wanted) -> Result<St
             }
             let mut effects = Vec::new();
             each_posting(block, |posting| {
-                effects.extend(Effect::of(&posting, wanted.wallet).map(|effect| (effect, posting)));
+                effects.extend(PostingEffect::of(&posting, wanted.wallet).map(|effect| (effect, posting)));
             })?;
             for (effect, posting) in effects.iter().rev() {
                 if !is_later && (wanted.with_rights || effect.is_seen()) {
@@ -170,7 +174,7 @@ pub async fn read(store: &dyn Store, place: Place, wanted: &Wanted) -> Result<St
 }
 
 /// When these transfers were posted. Only recent blocks are searched, which is enough for holds.
-pub async fn posted_at(store: &dyn Store, ids: &[TransferId]) -> Result<Vec<(TransferId, i64)>, StoreError> {
+pub async fn posted_at(store: &dyn BookStore, ids: &[TransferId]) -> Result<Vec<(TransferId, i64)>, StoreError> {
     let mut found = Vec::new();
     let mut block = store.head().await?.number;
     let mut clock = None;
@@ -235,7 +239,7 @@ fn is_the_roots(code: TransferCode) -> bool {
 }
 
 /// What a posting does to a wallet.
-struct Effect {
+struct PostingEffect {
     amount: i64,
     pending: i64,
     held: i64,
@@ -243,9 +247,9 @@ struct Effect {
     other: AccountId,
 }
 
-impl Effect {
+impl PostingEffect {
     /// `None` if the posting does not affect the wallet.
-    fn of(posting: &Posting, wallet: AccountId) -> Option<Effect> {
+    fn of(posting: &Posting, wallet: AccountId) -> Option<PostingEffect> {
         let transfer = &posting.transfer;
         let pending_account = pending_of(wallet);
         let is_whole = |id: AccountId| {
@@ -253,9 +257,10 @@ impl Effect {
             id == wallet || (is_right && id.underlying() == Some(wallet))
         };
         let is_pending = |id: AccountId| Some(id) == pending_account;
-        let (debit, credit) = (transfer.debit, transfer.credit);
+        let debit = transfer.debit;
+        let credit = transfer.credit;
         let ours = |id: AccountId| is_whole(id) || is_pending(id);
-        if posting.code != Code::Created || !(ours(debit) || ours(credit)) {
+        if posting.code != ResultCode::Created || !(ours(debit) || ours(credit)) {
             return None;
         }
         let held = match transfer.flags & (PENDING | POST_PENDING | VOID_PENDING) {
@@ -265,7 +270,7 @@ impl Effect {
         };
         let posted = if transfer.flags & (PENDING | VOID_PENDING) == 0 { transfer.amount } else { 0 };
         let on = |is: &dyn Fn(AccountId) -> bool| posted * (i64::from(is(credit)) - i64::from(is(debit)));
-        Some(Effect {
+        Some(PostingEffect {
             amount: on(&is_whole),
             pending: on(&is_pending),
             held: if is_whole(debit) { held } else { 0 },
@@ -278,8 +283,8 @@ impl Effect {
         self.amount != 0 || self.pending != 0 || self.held != 0
     }
 
-    fn line(&self, posting: &Posting, block: &Block, at_ms: Option<i64>, balance: i64) -> Line {
-        Line {
+    fn line(&self, posting: &Posting, block: &Block, at_ms: Option<i64>, balance: i64) -> StatementLine {
+        StatementLine {
             block: block.number,
             at_ms,
             day: block.day,

@@ -2,7 +2,7 @@
 //!
 //! Invariants:
 //! - Blocks are numbered from 1 without holes, and each carries the hash of the one before it.
-//! - A block, its rows and its pages are written all or none, and are durable when [`Store::append`] returns.
+//! - A block, its rows and its pages are written all or none, and are durable when [`BookStore::append`] returns.
 //! - Rows are always as of the last block. Pages may be older and record their block; they are derived, never queried.
 //!
 //! Must never: change or remove a block.
@@ -17,12 +17,12 @@ pub mod run;
 pub mod verify;
 
 use async_trait::async_trait;
-use migrations::lease::Fenced;
+use migrations::lease::LeaseLost;
 use sea_orm::{DbErr, RuntimeErr, sqlx};
 
-pub use block::{Block, Head, Page, Row};
+pub use block::{AccountPage, Block, BookHead, StateRow};
 pub use database::DatabaseStore;
-pub use index::Index;
+pub use index::TransferIndex;
 pub use rounds::Rounds;
 use run::{RunHead, RunPage};
 
@@ -32,7 +32,7 @@ const READ_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// A page as it was saved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SavedPage {
-    pub page: Page,
+    pub page: AccountPage,
     /// The block after which it was saved.
     pub as_of: u64,
 }
@@ -52,7 +52,7 @@ pub enum StoreError {
     #[error("it is not known whether block {block} was written: load the account book again")]
     Unsure { block: u64, cause: String },
     #[error(transparent)]
-    Fenced(#[from] Fenced),
+    Fenced(#[from] LeaseLost),
     #[error("the account book could not be read or written")]
     Database(#[source] DbErr),
     #[error("the account book cannot be loaded: {0}")]
@@ -78,7 +78,7 @@ impl StoreError {
 }
 
 /// Receives a book's contents in this order: pages, rows, blocks.
-pub trait Loading: Send {
+pub trait BookSink: Send {
     /// Spaces whose rows are not needed.
     fn leaves_out(&self) -> &'static [u16] {
         &[]
@@ -86,7 +86,7 @@ pub trait Loading: Send {
     /// Pages come by number.
     fn page(&mut self, page: SavedPage) -> Result<(), StoreError>;
     /// Rows come ordered by space and key, and always have a value.
-    fn row(&mut self, row: Row) -> Result<(), StoreError>;
+    fn row(&mut self, row: StateRow) -> Result<(), StoreError>;
     /// The first block that is needed, asked after pages and rows. `oldest` is the oldest `as_of` of the pages.
     ///
     /// Implementations that save pages in rotation override it with [`Rounds::replay_from`]: accounts that were opened
@@ -100,15 +100,15 @@ pub trait Loading: Send {
 
 /// One node's account book. It is shared: reading goes on while a block is written.
 #[async_trait]
-pub trait Store: Send + Sync {
+pub trait BookStore: Send + Sync {
     /// Write the next block, with the pages saved as of it. Repeating the last block changes nothing.
-    async fn append(&self, block: Block, pages: Vec<Page>) -> Result<(), StoreError>;
+    async fn append(&self, block: Block, pages: Vec<AccountPage>) -> Result<(), StoreError>;
 
     /// Stream everything needed to resume after the last block, using little memory.
-    async fn load(&self, into: &mut dyn Loading) -> Result<Head, StoreError>;
+    async fn load(&self, into: &mut dyn BookSink) -> Result<BookHead, StoreError>;
 
     /// Rows with `from <= key < to`, by key, at most `limit`.
-    async fn rows(&self, space: u16, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<Row>, StoreError>;
+    async fn rows(&self, space: u16, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<StateRow>, StoreError>;
 
     /// The spaces that have rows.
     async fn spaces(&self) -> Result<Vec<u16>, StoreError>;
@@ -120,7 +120,7 @@ pub trait Store: Send + Sync {
     async fn pages(&self, from: u32, limit: usize) -> Result<Vec<SavedPage>, StoreError>;
 
     /// The last block.
-    async fn head(&self) -> Result<Head, StoreError>;
+    async fn head(&self) -> Result<BookHead, StoreError>;
 
     // Runs of the index of old transfers: derived, see [`index`].
 

@@ -7,10 +7,11 @@ use std::time::Duration;
 use domain::ledger::{AccountId, TransferId};
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
-use link::requests::{AUTHORISE, Answer, IDENTIFY, RELEASE, TILL_OPERATIONS};
+use link::requests::{AUTHORISE, IDENTIFY, RELEASE, RequestHandler, TILL_OPERATIONS};
 use messages::codec::{from_body, to_body};
 use messages::v1::accounts::{
-    Authorisation, Authorise, DeclineCode, Declined, Identified, IdentifyCustomer, Release, Settled, TillOperations,
+    Authorisation, Authorise, DeclineCode, Declined, Identification, IdentifyCustomer, ReceiptSettlement, ReleaseHold,
+    TillOperations,
 };
 use messages::v1::receipt::Receipt;
 use migrations::database::Database;
@@ -21,47 +22,47 @@ use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySel
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::keeper::{Door, DoorError};
-use crate::line::Talk;
-use crate::machine::Now;
+use crate::ledger_writer::{LedgerHandle, LedgerUnavailable};
+use crate::machine::InputTime;
 use crate::machine::subordinate::till::operation;
-use crate::machine::subordinate::{Standing, Subordinate};
-use crate::machine::wire::{NUMBER_BYTES_MAX, Who};
+use crate::machine::subordinate::{Subordinate, SyncStatus};
+use crate::machine::wire::{NUMBER_BYTES_MAX, WantTarget};
+use crate::root_client::RootClient;
 
 /// How long a payment waits for other stores to return the rights that it needs.
-const WANTED_WITHIN: Duration = Duration::from_millis(1_500);
+const GRANT_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// How long a look-up waits for the logs to be compared. A till waits three seconds for the whole answer.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(2);
 /// How soon the root is asked again for a right that was not available.
-const WANTED_AGAIN: Duration = Duration::from_millis(100);
+const GRANT_RETRY_DELAY: Duration = Duration::from_millis(100);
 /// How often a store that is not ready checks again.
-const READY_LOOK: Duration = Duration::from_millis(50);
+const READY_POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The interval for expiring holds, returning unused rights and polling the root.
 const TICK: Duration = Duration::from_secs(1);
 /// Receipts per batch.
 const FEED_AT_ONCE: u64 = 64;
 /// The pause after a failed exchange with the root.
-const LINE_REST: Duration = Duration::from_millis(500);
+const RETRY_DELAY: Duration = Duration::from_millis(500);
 
 /// Handles the tills' account requests and passes all others to `next`.
-pub struct StoreAnswers {
-    talk: Talk,
-    next: Arc<dyn Answer>,
+pub struct AccountRequestHandler {
+    root_client: RootClient,
+    next: Arc<dyn RequestHandler>,
 }
 
-impl StoreAnswers {
-    pub fn new(talk: Talk, next: Arc<dyn Answer>) -> StoreAnswers {
-        StoreAnswers { talk, next }
+impl AccountRequestHandler {
+    pub fn new(root_client: RootClient, next: Arc<dyn RequestHandler>) -> AccountRequestHandler {
+        AccountRequestHandler { root_client, next }
     }
 
     async fn work(&self, from: &Peer, type_id: u32, body: &[u8]) -> Result<Vec<u8>, String> {
         let till = till_of(from)?;
         let unreadable = |error: messages::codec::BodyError| format!("the question cannot be read: {error}");
         Ok(match type_id {
-            IDENTIFY => to_body(&self.talk.identify(from_body(body).map_err(unreadable)?).await),
-            AUTHORISE => to_body(&self.talk.authorise(from_body(body).map_err(unreadable)?).await),
+            IDENTIFY => to_body(&self.root_client.identify(from_body(body).map_err(unreadable)?).await),
+            AUTHORISE => to_body(&self.root_client.authorise(from_body(body).map_err(unreadable)?).await),
             RELEASE => {
-                let released = self.talk.release(from_body(body).map_err(unreadable)?).await;
+                let released = self.root_client.release(from_body(body).map_err(unreadable)?).await;
                 to_body(&Authorisation::Declined(released.map_err(|error| error.to_string())?))
             }
             _ => {
@@ -69,7 +70,7 @@ impl StoreAnswers {
                 let ids = told.settled.iter().flat_map(ids_of_settled).collect::<Vec<_>>();
                 let open = told.open.iter().flat_map(|open| lines(*open));
                 let ids = ids.into_iter().chain(open).collect();
-                let answer = self.talk.door.ask(ids, move |store, now| match store.is_enrolled() {
+                let answer = self.root_client.handle.ask(ids, move |store, now| match store.is_enrolled() {
                     true => Some(store.till_operations(till, &told, now)),
                     false => None,
                 });
@@ -88,13 +89,13 @@ fn till_of(peer: &Peer) -> Result<u32, String> {
     till.ok_or_else(|| format!("\"{}\" is no till", peer.name))
 }
 
-impl Answer for StoreAnswers {
-    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+impl RequestHandler for AccountRequestHandler {
+    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         match type_id {
             IDENTIFY | AUTHORISE | RELEASE | TILL_OPERATIONS => {
                 Box::pin(async move { self.work(from, type_id, &body).await })
             }
-            _ => self.next.answer(from, type_id, body),
+            _ => self.next.handle(from, type_id, body),
         }
     }
 }
@@ -104,28 +105,32 @@ fn lines(operation: uuid::Uuid) -> [TransferId; 2] {
     [operation.line(1), operation.line(2)]
 }
 
-fn ids_of_settled(settled: &Settled) -> Vec<TransferId> {
+fn ids_of_settled(settled: &ReceiptSettlement) -> Vec<TransferId> {
     settled.operations.iter().flat_map(|what| lines(what.operation)).collect()
 }
 
-impl Talk {
+impl RootClient {
     /// Identify a customer: ask the root if it is reachable, otherwise use local data.
-    pub async fn identify(&self, asked: IdentifyCustomer) -> Identified {
+    pub async fn identify(&self, asked: IdentifyCustomer) -> Identification {
         let number = asked.number;
         if number.len() > NUMBER_BYTES_MAX {
-            return Identified::Declined(Declined { code: DeclineCode::UnknownCard, available: None, online: false });
+            return Identification::Declined(Declined {
+                code: DeclineCode::UnknownCard,
+                available: None,
+                online: false,
+            });
         }
         let online = self.fetch_customer(&number).await;
-        let known = self.door.ask(Vec::new(), move |store, now| store.identify(&number, online, now)).await;
-        known.unwrap_or_else(|error| Identified::Declined(declined(error, online)))
+        let known = self.handle.ask(Vec::new(), move |store, now| store.identify(&number, online, now)).await;
+        known.unwrap_or_else(|error| Identification::Declined(declined(error, online)))
     }
 
     /// Asks the root for a customer. Returns false if it is unreachable.
     async fn fetch_customer(&self, number: &str) -> bool {
-        let who = || Who::Number(number.to_owned());
+        let who = || WantTarget::Number(number.to_owned());
         let asked_at_once = who();
-        match self.door.ask(Vec::new(), move |store, _| store.want(asked_at_once)).await {
-            Ok(Some(question)) => self.say(vec![question], false).await.is_ok(),
+        match self.handle.ask(Vec::new(), move |store, _| store.want(asked_at_once)).await {
+            Ok(Some(question)) => self.send(vec![question], false).await.is_ok(),
             // The logs are not compared yet. The first customer after a start need not wait for the next retry.
             Ok(None) => {
                 let handshake = tokio::time::timeout(HANDSHAKE_TIMEOUT, self.handshake()).await;
@@ -136,35 +141,36 @@ impl Talk {
     }
 
     /// Ask the root for a customer or a right. Returns false if it is unreachable.
-    async fn want(&self, who: Who) -> bool {
-        let question = self.door.ask(Vec::new(), move |store, _| store.want(who)).await;
+    async fn want(&self, who: WantTarget) -> bool {
+        let question = self.handle.ask(Vec::new(), move |store, _| store.want(who)).await;
         match question {
-            Ok(Some(question)) => self.say(vec![question], false).await.is_ok(),
+            Ok(Some(question)) => self.send(vec![question], false).await.is_ok(),
             _ => false,
         }
     }
 
     pub async fn authorise(&self, asked: Authorise) -> Authorisation {
-        let until = Instant::now() + WANTED_WITHIN;
+        let until = Instant::now() + GRANT_TIMEOUT;
         let ids = lines(asked.operation).to_vec();
-        let mut looks = tokio::time::interval(READY_LOOK);
-        let (mut online, mut is_last) = (false, false);
+        let mut looks = tokio::time::interval(READY_POLL_INTERVAL);
+        let mut online = false;
+        let mut is_last = false;
         loop {
             let question = asked.clone();
             // Check and authorise in one job, or another till could take the right in between.
-            let turn = self.door.ask(ids.clone(), move |store, now| match needed(store, &question, online, now) {
+            let turn = self.handle.ask(ids.clone(), move |store, now| match needed(store, &question, online, now) {
                 Some(need) if !is_last => Err(need),
                 _ if store.is_enrolled() => Ok(store.authorise(&question, online, now)),
                 _ => Ok(Authorisation::Declined(Declined { code: DeclineCode::NotReady, available: None, online })),
             });
             match turn.await {
                 Ok(Ok(answer)) => return answer,
-                Ok(Err(Need::Ready)) => drop(looks.tick().await),
-                Ok(Err(Need::Customer)) => {
-                    online = self.want(Who::Number(asked.number.clone())).await;
+                Ok(Err(Prerequisite::Ready)) => drop(looks.tick().await),
+                Ok(Err(Prerequisite::Customer)) => {
+                    online = self.want(WantTarget::Number(asked.number.clone())).await;
                     is_last = !online;
                 }
-                Ok(Err(Need::Right { account, amount })) => {
+                Ok(Err(Prerequisite::Right { account, amount })) => {
                     online = self.want_right(account, amount, &asked).await;
                     is_last = !online;
                 }
@@ -176,12 +182,12 @@ impl Talk {
 
     /// Ask the root for a right and wait briefly for it. Returns false if the root is unreachable.
     async fn want_right(&self, account: AccountId, amount: i64, asked: &Authorise) -> bool {
-        let news = self.door.blocks().map(|blocks| blocks.ear());
-        let online = self.want(Who::Account { account, amount }).await;
+        let news = self.handle.blocks().map(|blocks| blocks.ear());
+        let online = self.want(WantTarget::Account { account, amount }).await;
         // Other stores were asked to return their rights. Any resulting grant arrives as a new block here.
-        let again = Instant::now() + WANTED_AGAIN;
+        let again = Instant::now() + GRANT_RETRY_DELAY;
         if let (true, Ok(mut news)) = (online, news) {
-            while self.is_missing(asked).await && tokio::time::timeout_at(again, news.heard()).await.is_ok() {}
+            while self.is_missing(asked).await && tokio::time::timeout_at(again, news.notified()).await.is_ok() {}
         }
         online
     }
@@ -189,14 +195,14 @@ impl Talk {
     /// Whether the right here is smaller than what is asked for.
     async fn is_missing(&self, asked: &Authorise) -> bool {
         let asked = asked.clone();
-        let missing = self.door.ask(Vec::new(), move |store, now| store.lacks(&asked, now).is_some()).await;
+        let missing = self.handle.ask(Vec::new(), move |store, now| store.lacks(&asked, now).is_some()).await;
         missing.unwrap_or(false)
     }
 
     /// Answers `OperationEnded`, or `NotReady` if the till must release it again later.
-    pub async fn release(&self, release: Release) -> Result<Declined, DoorError> {
+    pub async fn release(&self, release: ReleaseHold) -> Result<Declined, LedgerUnavailable> {
         let ids = lines(release.operation).to_vec();
-        let ended = self.door.ask(ids, move |store, now| {
+        let ended = self.handle.ask(ids, move |store, now| {
             let enrolled = store.is_enrolled();
             if enrolled {
                 store.release(&release, now);
@@ -208,14 +214,14 @@ impl Talk {
     }
 
     /// Apply a receipt's account operations. Repeat: yes.
-    pub async fn settle(&self, till: u32, settled: Settled) -> Result<(), DoorError> {
+    pub async fn settle(&self, till: u32, settled: ReceiptSettlement) -> Result<(), LedgerUnavailable> {
         let ids = ids_of_settled(&settled);
-        self.door.ask(ids, move |store, now| store.settle(till, &settled, now)).await
+        self.handle.ask(ids, move |store, now| store.settle(till, &settled, now)).await
     }
 }
 
 /// What a store needs before it can answer a till.
-enum Need {
+enum Prerequisite {
     /// Wait for the tills and the root to report after startup.
     Ready,
     /// Ask the root about an unknown card.
@@ -226,120 +232,130 @@ enum Need {
     },
 }
 
-fn needed(store: &Subordinate, asked: &Authorise, online: bool, now: Now) -> Option<Need> {
+fn needed(store: &Subordinate, asked: &Authorise, online: bool, now: InputTime) -> Option<Prerequisite> {
     if !store.may_spend() {
-        return Some(Need::Ready);
+        return Some(Prerequisite::Ready);
     }
-    if !online && store.whose(&asked.number).is_none() {
-        return Some(Need::Customer);
+    if !online && store.owner_of_number(&asked.number).is_none() {
+        return Some(Prerequisite::Customer);
     }
-    store.lacks(asked, now).map(|(account, amount)| Need::Right { account, amount })
+    store.lacks(asked, now).map(|(account, amount)| Prerequisite::Right { account, amount })
 }
 
-fn declined(error: DoorError, online: bool) -> Declined {
-    let code = if error == DoorError::Busy { DeclineCode::Busy } else { DeclineCode::NotReady };
+fn declined(error: LedgerUnavailable, online: bool) -> Declined {
+    let code = if error == LedgerUnavailable::Busy { DeclineCode::Busy } else { DeclineCode::NotReady };
     Declined { code, available: None, online }
 }
 
 /// The supervised actor that syncs a store with the root.
-pub struct StoreTalk {
-    talk: Talk,
-    standing: watch::Sender<Option<Standing>>,
+pub struct RootSync {
+    root_client: RootClient,
+    standing: watch::Sender<Option<SyncStatus>>,
 }
 
-impl StoreTalk {
-    pub fn new(talk: Talk) -> StoreTalk {
-        StoreTalk { talk, standing: watch::Sender::new(None) }
+impl RootSync {
+    pub fn new(root_client: RootClient) -> RootSync {
+        RootSync { root_client, standing: watch::Sender::new(None) }
     }
 }
 
-impl Actor for StoreTalk {
-    type State = Option<Standing>;
+impl Actor for RootSync {
+    type State = Option<SyncStatus>;
 
-    async fn started(&mut self, scope: &Scope<StoreTalk>) -> Result<(), StartError> {
-        scope.spawn(push(self.talk.clone(), self.standing.clone()));
-        scope.spawn(listen(self.talk.clone()));
+    async fn started(&mut self, scope: &Scope<RootSync>) -> Result<(), StartError> {
+        scope.spawn(push(self.root_client.clone(), self.standing.clone()));
+        scope.spawn(listen(self.root_client.clone()));
         Ok(())
     }
 
-    fn observe(&self) -> Option<Standing> {
+    fn observe(&self) -> Option<SyncStatus> {
         self.standing.borrow().clone()
     }
 }
 
 /// Sends news as soon as it is committed, and does what is due each second.
-async fn push(talk: Talk, standing: watch::Sender<Option<Standing>>) {
+async fn push(root_client: RootClient, standing: watch::Sender<Option<SyncStatus>>) {
     let mut ticks = tokio::time::interval(TICK);
     ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {
-        let news = talk.door.blocks().map(|blocks| blocks.ear());
-        let turn = talk.door.ask(Vec::new(), |store, _| {
-            let standing = store.standing();
+        let news = root_client.handle.blocks().map(|blocks| blocks.ear());
+        let turn = root_client.handle.ask(Vec::new(), |store, _| {
+            let standing = store.sync_status();
             let has_news = standing.agreed && standing.unsent > 0;
             (has_news.then(|| store.poll()), standing)
         });
         if let Ok((message, now)) = turn.await {
             let is_agreed = now.agreed;
             standing.send_replace(Some(now));
-            let exchanged =
-                if is_agreed { talk.say(Vec::from_iter(message), false).await } else { talk.handshake().await };
+            let exchanged = if is_agreed {
+                root_client.send(Vec::from_iter(message), false).await
+            } else {
+                root_client.handshake().await
+            };
             if let Err(error) = exchanged {
                 tracing::debug!(%error, "the root was not reached");
-                tokio::time::sleep(LINE_REST).await;
+                tokio::time::sleep(RETRY_DELAY).await;
                 continue;
             }
         }
         let changed = async {
             match news {
-                Ok(mut news) => news.heard().await,
+                Ok(mut news) => news.notified().await,
                 Err(_) => std::future::pending().await,
             }
         };
         tokio::select! {
             // Fixed order, so that a busy book cannot starve the tick and simulations are reproducible.
             biased;
-            _ = ticks.tick() => drop(talk.door.ask(Vec::new(), |store, now| store.tick(now)).await),
+            _ = ticks.tick() => drop(root_client.handle.ask(Vec::new(), |store, now| store.tick(now)).await),
             () = changed => {}
         }
     }
 }
 
 /// Long-polls the root for news.
-async fn listen(talk: Talk) {
+async fn listen(root_client: RootClient) {
     loop {
-        let message = talk.door.ask(Vec::new(), |store, _| store.standing().agreed.then(|| store.listen())).await;
+        let message =
+            root_client.handle.ask(Vec::new(), |store, _| store.sync_status().agreed.then(|| store.listen())).await;
         let heard = match message {
-            Ok(Some(message)) => talk.say(vec![message], true).await.is_ok(),
+            Ok(Some(message)) => root_client.send(vec![message], true).await.is_ok(),
             _ => false,
         };
         if !heard {
-            tokio::time::sleep(LINE_REST).await;
+            tokio::time::sleep(RETRY_DELAY).await;
         }
     }
 }
 
 /// Settles the account operations of this store's closed receipts, in order.
 #[derive(Clone)]
-pub struct Feed {
+pub struct SettlementFeed {
     store: String,
     database: Database,
-    door: Door<Subordinate>,
+    handle: LedgerHandle<Subordinate>,
     fed: watch::Sender<BTreeMap<u32, i64>>,
-    committed: link::bell::Bell,
+    committed: link::notifier::Notifier,
 }
 
-impl Feed {
+impl SettlementFeed {
     /// `committed` rings when documents of tills were applied.
-    pub fn new(store: String, database: Database, door: Door<Subordinate>, committed: link::bell::Bell) -> Feed {
-        Feed { store, database, door, fed: watch::Sender::default(), committed }
+    pub fn new(
+        store: String,
+        database: Database,
+        handle: LedgerHandle<Subordinate>,
+        committed: link::notifier::Notifier,
+    ) -> SettlementFeed {
+        SettlementFeed { store, database, handle, fed: watch::Sender::default(), committed }
     }
 }
 
-impl Actor for Feed {
+impl Actor for SettlementFeed {
     type State = BTreeMap<u32, i64>;
 
-    async fn started(&mut self, scope: &Scope<Feed>) -> Result<(), StartError> {
-        let (feed, mut ear) = (self.clone(), self.committed.ear());
+    async fn started(&mut self, scope: &Scope<SettlementFeed>) -> Result<(), StartError> {
+        let feed = self.clone();
+        let mut listener = self.committed.listen();
         scope.spawn(async move {
             loop {
                 match feed.turn().await {
@@ -347,7 +363,7 @@ impl Actor for Feed {
                     Ok(false) => {}
                     Err(error) => tracing::warn!(%error, "account operations of receipts could not be processed"),
                 }
-                tokio::time::timeout(link::bell::LOOK_EVERY, ear.heard()).await.ok();
+                tokio::time::timeout(link::notifier::POLL_INTERVAL, listener.notified()).await.ok();
             }
         });
         Ok(())
@@ -363,15 +379,15 @@ enum FeedError {
     #[error(transparent)]
     Database(#[from] DbErr),
     #[error(transparent)]
-    Door(#[from] DoorError),
+    Door(#[from] LedgerUnavailable),
     #[error("receipt {0} cannot be read: {1}")]
     Body(uuid::Uuid, messages::codec::BodyError),
 }
 
-impl Feed {
+impl SettlementFeed {
     /// Returns true if there may be more.
     async fn turn(&self) -> Result<bool, FeedError> {
-        if !self.door.ask(Vec::new(), |store, _| store.is_enrolled()).await? {
+        if !self.handle.ask(Vec::new(), |store, _| store.is_enrolled()).await? {
             return Ok(false);
         }
         let mut more = false;
@@ -384,7 +400,7 @@ impl Feed {
     }
 
     async fn till(&self, till: u32) -> Result<bool, FeedError> {
-        let from = self.door.ask(Vec::new(), move |store, _| store.fed(till)).await?;
+        let from = self.handle.ask(Vec::new(), move |store, _| store.fed(till)).await?;
         let rows = receipt::Entity::find()
             .filter(receipt::Column::Store.eq(self.store.clone()))
             .filter(receipt::Column::Till.eq(i64::from(till)))
@@ -403,7 +419,7 @@ impl Feed {
             }
         }
         let ids = settled.iter().flat_map(ids_of_settled).collect();
-        let door = self.door.ask(ids, move |store, now| {
+        let door = self.handle.ask(ids, move |store, now| {
             settled.iter().for_each(|settled| store.settle(till, settled, now));
             store.set_fed(till, last, !settled.is_empty());
         });
@@ -416,8 +432,8 @@ impl Feed {
 }
 
 /// The accounts' part of a receipt.
-pub fn settled_of(receipt: Receipt) -> Settled {
-    Settled {
+pub fn settled_of(receipt: Receipt) -> ReceiptSettlement {
+    ReceiptSettlement {
         receipt: receipt.uid,
         operator: receipt.operator,
         business_day: receipt.business_day,

@@ -5,49 +5,55 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use domain::ids::StoreId;
-use program::feature::{Grown, Host};
-use runtime::chore::Chore;
+use program::feature::{NodeContext, Registration};
+use runtime::periodic_task::PeriodicTask;
 use runtime::spec::{ChildSpec, Strategy};
 
-use crate::keeper::{Keeper, Making};
-use crate::line::Talk;
-use crate::machine::subordinate::{Policy, Subordinate};
-use crate::store_side::{Feed, StoreAnswers, StoreTalk};
+use crate::ledger_writer::{LedgerFactory, LedgerWriter};
+use crate::machine::subordinate::{Subordinate, SubordinatePolicy};
+use crate::root_client::RootClient;
+use crate::store_side::{AccountRequestHandler, RootSync, SettlementFeed};
 
 const RETIRED_TILLS_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Add the children to a store's tree, and answer the tills' requests. If they fail, customers can still pay in cash.
-pub fn grow(host: &mut Host, store: &StoreId, talk: &Talk) -> Grown {
-    let excusing = excuse_retired_tills(host, store.clone(), talk.clone());
-    let Host { tree, folder, database, clock, committed, answer, .. } = host;
+pub fn register(context: &mut NodeContext, store: &StoreId, root_client: &RootClient) -> Registration {
+    let excusing = excuse_retired_tills(context, store.clone(), root_client.clone());
+    let NodeContext { tree, folder, database, clock, committed, answer, .. } = context;
     tree.group("accounts", Strategy::OneForOne);
-    let empty = || Subordinate::new(0, Policy::default(), false);
-    let making = Making::in_file(folder.join(crate::FILE), empty, Subordinate::restored);
-    let (door, clock, talking) = (talk.door.clone(), clock.clone(), talk.clone());
+    let empty = || Subordinate::new(0, SubordinatePolicy::default(), false);
+    let factory = LedgerFactory::in_file(folder.join(crate::FILE), empty, Subordinate::restored);
+    let handle = root_client.handle.clone();
+    let clock = clock.clone();
+    let talking = root_client.clone();
     tree.child(ChildSpec::of("accounts/book", "keeper", move || {
-        Keeper::new(making.clone(), door.clone(), clock.clone())
+        LedgerWriter::new(factory.clone(), handle.clone(), clock.clone())
     }));
-    tree.child(ChildSpec::of("accounts/talk", "store_talk", move || StoreTalk::new(talking.clone())));
-    let (store, database, door, committed) = (store.clone(), database.clone(), talk.door.clone(), committed.clone());
+    tree.child(ChildSpec::of("accounts/talk", "store_talk", move || RootSync::new(talking.clone())));
+    let store = store.clone();
+    let database = database.clone();
+    let handle = root_client.handle.clone();
+    let committed = committed.clone();
     tree.child(ChildSpec::of("accounts/feed", "feed", move || {
-        Feed::new(store.to_string(), database.clone(), door.clone(), committed.clone())
+        SettlementFeed::new(store.to_string(), database.clone(), handle.clone(), committed.clone())
     }));
     tree.child(excusing);
-    *answer = Arc::new(StoreAnswers::new(talk.clone(), answer.clone()));
+    *answer = Arc::new(AccountRequestHandler::new(root_client.clone(), answer.clone()));
     Ok(None)
 }
 
 /// After each start the book pays nothing until its tills have reported. A stolen or scrapped one must not hold that up.
-fn excuse_retired_tills(host: &Host, store: StoreId, talk: Talk) -> ChildSpec<Chore> {
-    let reader = host.database.reader.clone();
-    let directory = host.directory.clone();
-    Chore::spec("accounts/retired", RETIRED_TILLS_INTERVAL, RETIRED_TILLS_INTERVAL, async move || {
+fn excuse_retired_tills(context: &NodeContext, store: StoreId, root_client: RootClient) -> ChildSpec<PeriodicTask> {
+    let reader = context.database.reader.clone();
+    let directory = context.directory.clone();
+    PeriodicTask::spec("accounts/retired", RETIRED_TILLS_INTERVAL, RETIRED_TILLS_INTERVAL, async move || {
         // A book that is still loading is asked the next time.
-        let unheard = talk.door.ask(Vec::new(), |book, _| Vec::from_iter(book.unheard())).await.unwrap_or_default();
+        let unheard =
+            root_client.handle.ask(Vec::new(), |book, _| Vec::from_iter(book.unheard())).await.unwrap_or_default();
         for till in unheard {
             let name = format!("{store}/{till}");
             if directory.current().is_closed(&name) || link::revocations::has_only_revoked_keys(&reader, &name).await? {
-                talk.door.ask(Vec::new(), move |book, now| book.excuse(till, now)).await?;
+                root_client.handle.ask(Vec::new(), move |book, now| book.excuse(till, now)).await?;
             }
         }
         anyhow::Ok(())

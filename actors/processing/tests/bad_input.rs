@@ -2,23 +2,23 @@
 
 use chrono::NaiveDate;
 use domain::ids::{OperatorNumber, ReceiptId};
-use domain::ledger::transfer::{Moment, Transfer, TransferCode};
+use domain::ledger::transfer::{LedgerTime, Transfer, TransferCode};
 use domain::ledger::{AccountId, AccountKind, OperationId};
 use domain::money::Money;
 use domain::tender::Wallet;
 use expect_test::{Expect, expect};
 use messages::codec::to_body;
 use messages::v1::accounts::{Authorisation, Authorise};
-use processing::machine::Now;
-use processing::machine::customer::{Card, CardState, Customer, Held};
-use processing::machine::log::{Act, Document, End, Entry, Stamp, Told};
-use processing::machine::root::{Asked, AskedFor, Policy, Root};
+use processing::machine::InputTime;
+use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
+use processing::machine::log::{LogEnd, LogEntry, OriginStamp, RootNotice, StoreAction, StoreDocument};
+use processing::machine::root::{DeskAction, DeskRequest, Root, RootPolicy};
 use processing::machine::subordinate::{self, Subordinate};
-use processing::machine::wire::{Reply, Say, ToRoot};
+use processing::machine::wire::{RootReply, StoreMessage, ToRoot};
 use uuid::Uuid;
 
 const MONEY: u32 = 643;
-const NOW: Now = Now { moment: Moment { elapsed_ms: 1_000, day: 20_000 }, wall_ms: 1_700_000_000_000 };
+const NOW: InputTime = InputTime { moment: LedgerTime { elapsed_ms: 1_000, day: 20_000 }, wall_ms: 1_700_000_000_000 };
 const STORE: u32 = 1;
 
 fn operation(number: u128) -> OperationId {
@@ -27,7 +27,7 @@ fn operation(number: u128) -> OperationId {
 
 fn customer(number: &str) -> Customer {
     let card = Card { number: number.to_owned(), state: CardState::Active, day_max: None, pin: None };
-    let wallets = vec![Held { wallet: Wallet::Prepaid, asset: MONEY, limit: 0 }];
+    let wallets = vec![CustomerWallet { wallet: Wallet::Prepaid, asset: MONEY, limit: 0 }];
     Customer { cards: vec![card], wallets, ..Customer::default() }
 }
 
@@ -41,11 +41,11 @@ fn redeemed(store: u32) -> AccountId {
 
 /// A root with two stores and a customer who has 10.00.
 fn root() -> Root {
-    let mut root = Root::new(Policy::default());
+    let mut root = Root::new(RootPolicy::default());
     assert_eq!((root.number_of("S1"), root.number_of("S2")), (STORE, 2));
     let owner = root.open_customer(customer("7001")).expect("opened");
-    let what = AskedFor::TopUp { account: prepaid(owner), amount: 1_000, tender: 0, lot: None };
-    let asked = Asked { operation: operation(1), by: OperatorNumber("1".to_owned()), reference: 0, what };
+    let what = DeskAction::TopUp { account: prepaid(owner), amount: 1_000, tender: 0, lot: None };
+    let asked = DeskRequest { operation: operation(1), by: OperatorNumber("1".to_owned()), reference: 0, what };
     root.ask(&asked, NOW).expect("topped up");
     root
 }
@@ -53,14 +53,14 @@ fn root() -> Root {
 /// A store sends this as its first document: what the root says of it to people, and what the customer has then.
 fn forged(make: impl FnOnce(OperationId) -> Transfer, expected: Expect) {
     let number = operation(9);
-    let stamp = Stamp { wall_ms: 0, day: 20_000, till: 1, operator: None, receipt: None };
-    let document = Document { operation: number, stamp, recovered: false, act: Act::Move(make(number)) };
-    pushed(End::default().entry(0, 0, to_body(&document)), expected);
+    let stamp = OriginStamp { wall_ms: 0, day: 20_000, till: 1, operator: None, receipt: None };
+    let document = StoreDocument { operation: number, stamp, recovered: false, act: StoreAction::Move(make(number)) };
+    pushed(LogEnd::default().entry(0, 0, to_body(&document)), expected);
 }
 
-fn pushed(entry: Entry, expected: Expect) {
+fn pushed(entry: LogEntry, expected: Expect) {
     let mut root = root();
-    let say = Say::Push { epoch: 0, inc: 0, up: vec![entry], down_next: 0, trusted: false, up_next: 0 };
+    let say = StoreMessage::Push { epoch: 0, inc: 0, up: vec![entry], down_next: 0, trusted: false, up_next: 0 };
     root.on_store(ToRoot { from: STORE, epoch: 0, say }, NOW);
     root.book().ledger.check().expect("the book is whole");
     let alerts: Vec<String> = root.last_alerts(usize::MAX).into_iter().rev().map(|alert| alert.sentence).collect();
@@ -132,38 +132,39 @@ fn forged_documents_post_nothing() {
 
 #[test]
 fn documents_out_of_their_place_are_not_taken() {
-    let entry = || End::default().entry(0, 0, b"not a document".to_vec());
+    let entry = || LogEnd::default().entry(0, 0, b"not a document".to_vec());
     pushed(
         entry(),
         expect![
             "a document of the store cannot be read: the body cannot be read: invalid type: integer `110`, expected struct Document; taken 1; the customer has 1000"
         ],
     );
-    pushed(Entry { body: b"another one".to_vec(), ..entry() }, expect!["; taken 0; the customer has 1000"]);
-    pushed(Entry { seq: 1, ..entry() }, expect!["; taken 0; the customer has 1000"]);
-    pushed(Entry { inc: 1, ..entry() }, expect!["; taken 0; the customer has 1000"]);
-    pushed(Entry { down_seen: 5, ..entry() }, expect!["; taken 0; the customer has 1000"]);
+    pushed(LogEntry { body: b"another one".to_vec(), ..entry() }, expect!["; taken 0; the customer has 1000"]);
+    pushed(LogEntry { seq: 1, ..entry() }, expect!["; taken 0; the customer has 1000"]);
+    pushed(LogEntry { inc: 1, ..entry() }, expect!["; taken 0; the customer has 1000"]);
+    pushed(LogEntry { down_seen: 5, ..entry() }, expect!["; taken 0; the customer has 1000"]);
 }
 
 /// A store that may spend 10.00 of a customer, who has a blocked card, too.
 fn store() -> Subordinate {
-    let mut store = Subordinate::new(STORE, subordinate::Policy::default(), false);
-    let welcome = Reply::Welcome { epoch: 0, nonce: 7, up: End::default(), down_next: 0, down_chain: [0; 32] };
+    let mut store = Subordinate::new(STORE, subordinate::SubordinatePolicy::default(), false);
+    let welcome = RootReply::Welcome { epoch: 0, nonce: 7, up: LogEnd::default(), down_next: 0, down_chain: [0; 32] };
     store.on_reply(welcome, NOW);
-    let ack = |nonce, down_next| Reply::Ack { epoch: 0, inc: 0, up_next: 0, down_next, recover: false, nonce };
+    let ack = |nonce, down_next| RootReply::Ack { epoch: 0, inc: 0, up_next: 0, down_next, recover: false, nonce };
     store.on_reply(ack(7, 0), NOW);
     let mut known = Customer { owner: 1, ..customer("7001") };
     let blocked = Card { number: "7002".to_owned(), state: CardState::Blocked, day_max: None, pin: None };
     known.cards.push(blocked);
     let right = prepaid(1).at(AccountKind::Escrow, STORE);
     let grant = Transfer::plain(operation(2).line(1), TransferCode::LeaseGrant, prepaid(1), right, 1_000);
-    let (mut downs, mut end) = (Vec::new(), End::default());
-    for told in [Told::Customer(Box::new(known)), Told::Grant { transfers: vec![grant] }] {
+    let mut downs = Vec::new();
+    let mut end = LogEnd::default();
+    for told in [RootNotice::Customer(Box::new(known)), RootNotice::Grant { transfers: vec![grant] }] {
         let entry = end.entry(0, 0, to_body(&told));
         end.advance(&entry);
         downs.push(entry);
     }
-    store.on_reply(Reply::Downs { epoch: 0, ups: Vec::new(), downs }, NOW);
+    store.on_reply(RootReply::Downs { epoch: 0, ups: Vec::new(), downs }, NOW);
     assert_eq!(store.right(prepaid(1), NOW.moment.day), 1_000);
     store
 }

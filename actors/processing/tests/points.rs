@@ -14,9 +14,9 @@ use std::sync::atomic::Ordering;
 use std::time::Instant;
 
 use domain::money::Money;
-use messages::v1::accounts::{Authorisation, DeclineCode, Declined, Identified, IdentifyCustomer};
+use messages::v1::accounts::{Authorisation, DeclineCode, Declined, Identification, IdentifyCustomer};
 
-use crate::chain::{Chain, Purchase, WITHIN};
+use crate::chain::{Chain, Purchase, TIMEOUT};
 
 /// A store whose line is cut stays so for this many purchases of the chain.
 const CUT_FOR: u64 = 60;
@@ -58,7 +58,8 @@ async fn replay(data: &Data, seed: u64) {
     chain.enrolled().await;
     chain.open(&data.opening).await;
     let mut random = Random(seed | 1);
-    let (mut later, mut declined) = (Vec::new(), 0);
+    let mut later = Vec::new();
+    let mut declined = 0;
     for (n, purchase) in (1..).zip(&data.purchases) {
         if random.below(100) < CUTS_PERCENT {
             let shop = chain.shops.get_mut(&names[random.below(names.len() as u64) as usize]).expect("a store");
@@ -84,7 +85,7 @@ async fn replay(data: &Data, seed: u64) {
     }
     chain.settled().await;
     // Customers who could not pay with points while lines were cut come again.
-    let until = Instant::now() + WITHIN;
+    let until = Instant::now() + TIMEOUT;
     while let Some(purchase) = later.first().copied() {
         if chain.spend(purchase).await {
             later.remove(0);
@@ -129,10 +130,12 @@ fn a_till_that_comes_second_is_refused_only_after_the_root_was_asked() {
         for client in opening.keys() {
             // What it may spend is here before the two ask.
             let first = chain.question(client, 5_000);
-            let (one, two) = (chain.question(client, 15_000), chain.question(client, 15_000));
-            let talk = &chain.shops[STORE].talk;
-            assert!(matches!(talk.authorise(first).await, Authorisation::Approved(_)));
-            let answers: [_; 2] = futures_util::future::join(talk.authorise(one), talk.authorise(two)).await.into();
+            let one = chain.question(client, 15_000);
+            let two = chain.question(client, 15_000);
+            let root_client = &chain.shops[STORE].root_client;
+            assert!(matches!(root_client.authorise(first).await, Authorisation::Approved(_)));
+            let answers: [_; 2] =
+                futures_util::future::join(root_client.authorise(one), root_client.authorise(two)).await.into();
             let declined: Vec<_> = answers
                 .into_iter()
                 .filter_map(|answer| match answer {
@@ -150,13 +153,13 @@ fn a_till_that_comes_second_is_refused_only_after_the_root_was_asked() {
 fn the_first_customers_of_a_store_that_has_just_started_are_all_looked_up_at_the_root() {
     in_system(async {
         let chain = Chain::start((1..=20).map(|store| format!("s{store}"))).await;
-        chain.root.opens_within(WITHIN).await;
+        chain.root.opens_within(TIMEOUT).await;
         let tills = chain.shops.values().flat_map(|shop| [shop; 4]).map(|shop| async {
-            shop.talk.door.opens_within(WITHIN).await;
-            shop.talk.identify(IdentifyCustomer { number: "5001".to_owned(), receipt: None }).await
+            shop.root_client.handle.opens_within(TIMEOUT).await;
+            shop.root_client.identify(IdentifyCustomer { number: "5001".to_owned(), receipt: None }).await
         });
         for answer in futures_util::future::join_all(tills).await {
-            assert!(matches!(answer, Identified::Declined(Declined { online: true, .. })), "{answer:?}");
+            assert!(matches!(answer, Identification::Declined(Declined { online: true, .. })), "{answer:?}");
         }
     });
 }
@@ -164,7 +167,9 @@ fn the_first_customers_of_a_store_that_has_just_started_are_all_looked_up_at_the
 #[test]
 fn made_points_move_as_they_were_made() {
     let mut random = Random(99);
-    let (mut purchases, mut running, mut lowest) = (Vec::new(), BTreeMap::new(), BTreeMap::new());
+    let mut purchases = Vec::new();
+    let mut running = BTreeMap::new();
+    let mut lowest = BTreeMap::new();
     for _ in 0..400 {
         let client = format!("c{}", random.below(30));
         let (received, spent) = match random.below(4) {

@@ -15,9 +15,9 @@ use std::time::{Duration, Instant};
 
 use client::Client;
 use domain::ledger::transfer::{Transfer, TransferCode};
-use domain::ledger::{AccountId, AccountKind, Code, OperationId};
-use processing::keeper::{Door, Keeper, Making};
-use processing::machine::root::{Policy, Root};
+use domain::ledger::{AccountId, AccountKind, OperationId, ResultCode};
+use processing::ledger_writer::{LedgerFactory, LedgerHandle, LedgerWriter};
+use processing::machine::root::{Root, RootPolicy};
 use processing::port;
 use runtime::clock::Clock;
 use runtime::node::Tree;
@@ -28,7 +28,7 @@ const TOKEN: &str = "a token of the test";
 const KILLS: u64 = 20;
 const BATCH: u64 = 4_000;
 /// A killed book serves again within this time, on an idle machine much sooner.
-const UP_WITHIN: Duration = Duration::from_secs(30);
+const UP_TIMEOUT: Duration = Duration::from_secs(30);
 const TENDER: AccountId = AccountId::house(AccountKind::TenderIn, 643, 0, 1);
 const PAID: AccountId = AccountId::house(AccountKind::Redeemed, 643, 0, 0);
 
@@ -38,22 +38,22 @@ const PAID: AccountId = AccountId::house(AccountKind::Redeemed, 643, 0, 0);
 fn keeps_the_book() {
     let Some(folder) = std::env::var_os(FOLDER) else { return };
     actix::System::new().block_on(async move {
-        let door: Door<Root> = Door::default();
+        let handle: LedgerHandle<Root> = LedgerHandle::default();
         let file = Path::new(&folder).join("accounts.sqlite");
-        let making = Making::in_file(file, || Root::new(Policy::default()), Root::restored);
+        let factory = LedgerFactory::in_file(file, || Root::new(RootPolicy::default()), Root::restored);
         let mut tree = Tree::new("power");
         tree.group("accounts", Strategy::OneForOne);
-        let opened = door.clone();
+        let opened = handle.clone();
         tree.child(ChildSpec::new("accounts/book", "keeper", move || {
-            std::future::ready(Ok(Keeper::new(making.clone(), opened.clone(), Clock::system())))
+            std::future::ready(Ok(LedgerWriter::new(factory.clone(), opened.clone(), Clock::system())))
         }));
         let _node = tree.start().await;
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
         // This line tells its reader that the server is up.
-        door.ask(Vec::new(), |_, _| ()).await.expect("it serves");
+        handle.ask(Vec::new(), |_, _| ()).await.expect("it serves");
         println!("\nat {}", listener.local_addr().expect("an address"));
         std::io::stdout().flush().expect("flushed");
-        port::serve(listener, door, TOKEN.to_owned()).await;
+        port::serve(listener, handle, TOKEN.to_owned()).await;
     });
 }
 
@@ -96,7 +96,10 @@ fn processing_s08_what_was_answered_survives_kill_9() {
     let before = number("OPENSTORE_TRANSFERS").unwrap_or(0);
     let folder = tempfile::tempdir().expect("a folder");
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
-    let (mut next, mut answered, mut longest, mut random) = (1u64, 0u64, Duration::ZERO, 88_172_645_463_325_252_u64);
+    let mut next = 1u64;
+    let mut answered = 0u64;
+    let mut longest = Duration::ZERO;
+    let mut random = 88_172_645_463_325_252_u64;
     let mut unsure: Vec<Transfer> = Vec::new();
     if before > 0 {
         let Up { mut child, address, _output, .. } = start(folder.path());
@@ -113,7 +116,7 @@ fn processing_s08_what_was_answered_survives_kill_9() {
     }
     for kill in 0..kills {
         let Up { mut child, address, after: up_after, _output } = start(folder.path());
-        assert!(up_after < UP_WITHIN, "kill {kill}: it served after {up_after:?}");
+        assert!(up_after < UP_TIMEOUT, "kill {kill}: it served after {up_after:?}");
         longest = longest.max(up_after);
         random ^= random << 13;
         random ^= random >> 7;
@@ -124,7 +127,7 @@ fn processing_s08_what_was_answered_survives_kill_9() {
             // What was not answered may have happened or not: asked again it is answered, and is there once.
             if !unsure.is_empty() {
                 let codes = client.post(&unsure).await.expect("answered");
-                let well = |code: &u8| [Code::Created as u8, Code::Exists as u8].contains(code);
+                let well = |code: &u8| [ResultCode::Created as u8, ResultCode::Exists as u8].contains(code);
                 assert!(codes.iter().all(well), "kill {kill}: {codes:?}");
                 answered += unsure.len() as u64;
             }
@@ -132,7 +135,7 @@ fn processing_s08_what_was_answered_survives_kill_9() {
             if next > 1 {
                 let last: Vec<Transfer> = (next.saturating_sub(200).max(1)..next).map(transfer).collect();
                 let codes = client.post(&last).await.expect("answered");
-                assert!(codes.iter().all(|code| *code == Code::Exists as u8), "kill {kill}: lost: {codes:?}");
+                assert!(codes.iter().all(|code| *code == ResultCode::Exists as u8), "kill {kill}: lost: {codes:?}");
             }
             let until = Instant::now() + live_for;
             let mut pid = Some(child.id());
@@ -151,7 +154,7 @@ fn processing_s08_what_was_answered_survives_kill_9() {
                 }
                 match client.answer().await {
                     Ok((_, codes)) => {
-                        assert!(codes.iter().all(|code| *code == Code::Created as u8), "kill {kill}: {codes:?}");
+                        assert!(codes.iter().all(|code| *code == ResultCode::Created as u8), "kill {kill}: {codes:?}");
                         next += size;
                         answered += size;
                         unsure.clear();
@@ -173,7 +176,7 @@ fn processing_s08_what_was_answered_survives_kill_9() {
         for first in (1 + before..next).step_by(BATCH as usize) {
             let all: Vec<Transfer> = (first..next.min(first + BATCH)).map(transfer).collect();
             let codes = client.post(&all).await.expect("answered");
-            assert!(codes.iter().all(|code| *code == Code::Exists as u8), "from {first}: something was lost");
+            assert!(codes.iter().all(|code| *code == ResultCode::Exists as u8), "from {first}: something was lost");
         }
     });
     child.kill().expect("killed");
@@ -186,17 +189,18 @@ fn processing_s08_what_was_answered_survives_kill_9() {
 
 /// What the book says, by a keeper of this process.
 async fn balance(folder: &Path) -> i64 {
-    let door: Door<Root> = Door::default();
-    let making = Making::in_file(folder.join("accounts.sqlite"), || Root::new(Policy::default()), Root::restored);
+    let handle: LedgerHandle<Root> = LedgerHandle::default();
+    let factory =
+        LedgerFactory::in_file(folder.join("accounts.sqlite"), || Root::new(RootPolicy::default()), Root::restored);
     let mut tree = Tree::new("power");
     tree.group("accounts", Strategy::OneForOne);
-    let opened = door.clone();
+    let opened = handle.clone();
     tree.child(ChildSpec::new("accounts/book", "keeper", move || {
-        std::future::ready(Ok(Keeper::new(making.clone(), opened.clone(), Clock::system())))
+        std::future::ready(Ok(LedgerWriter::new(factory.clone(), opened.clone(), Clock::system())))
     }));
     let node = tree.start().await;
     let look = |root: &mut Root, _| root.book().ledger.account(PAID).map_or(0, |account| account.balance());
-    let balance = door.ask(Vec::new(), look).await.expect("an answer");
+    let balance = handle.ask(Vec::new(), look).await.expect("an answer");
     node.shutdown().await;
     balance
 }

@@ -369,7 +369,8 @@ fn processing_live_harsh() {
 fn processing_live_the_same_seed_is_the_same_run() {
     let plan = live_plan(Work::All, 1);
     for seed in live_seeds(2) {
-        let (once, again) = (live::run(&plan, seed), live::run(&plan, seed));
+        let once = live::run(&plan, seed);
+        let again = live::run(&plan, seed);
         eprintln!("seed {seed}: {:x} and {:x}", once.hash, again.hash);
         assert_eq!(once.hash, again.hash, "seed {seed}");
     }

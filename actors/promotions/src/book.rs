@@ -10,11 +10,11 @@ use std::sync::Arc;
 
 use chrono::{Datelike, NaiveDateTime, TimeDelta, Timelike};
 use domain::prices::PriceDocument;
-use domain::promotion::{Groups, ID_MAX};
-use domain::validation::{Mistake, check_period, check_year};
-use domain::{mistake, require};
-use link::bell::Bell;
+use domain::promotion::{ID_MAX, TargetGroups};
+use domain::validation::{ValidationError, check_period, check_year};
+use domain::{require, validation_error};
 use link::datasets;
+use link::notifier::Notifier;
 use messages::codec::to_body;
 use messages::v1::business::Directory;
 use messages::v1::promotions::{GROUPS_KEY, PROMOTIONS};
@@ -27,7 +27,7 @@ use serde_json::{Value, json};
 
 use crate::{catalogue, recovery, sql};
 
-pub use records::Record;
+pub use records::BookRecord;
 
 /// Tills keep an ended promotion this long, to reprice returns.
 const KEPT_AT_TILLS: TimeDelta = TimeDelta::days(100);
@@ -40,14 +40,14 @@ pub(crate) const GROUPS: &str = "groups";
 
 #[derive(Debug)]
 pub enum BookError {
-    Invalid(Mistake),
+    Invalid(ValidationError),
     Unknown,
     Database(DbErr),
 }
 
-impl From<Mistake> for BookError {
-    fn from(mistake: Mistake) -> BookError {
-        BookError::Invalid(mistake)
+impl From<ValidationError> for BookError {
+    fn from(invalid: ValidationError) -> BookError {
+        BookError::Invalid(invalid)
     }
 }
 
@@ -59,9 +59,9 @@ impl From<DbErr> for BookError {
 
 impl BookError {
     /// In English, for scripts and programs.
-    pub fn sentence(&self) -> String {
+    pub fn english_message(&self) -> String {
         match self {
-            BookError::Invalid(mistake) => crate::pages::said(&crate::words(Default::default()), mistake),
+            BookError::Invalid(invalid) => crate::pages::error_message(&crate::localizer(Default::default()), invalid),
             BookError::Unknown => "there is no such record".to_owned(),
             BookError::Database(error) => error.to_string(),
         }
@@ -71,7 +71,7 @@ impl BookError {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, strum::Display, strum::EnumString)]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
-pub enum State {
+pub enum PublishState {
     Draft,
     Published,
     /// Ended at once, whatever the time in each store.
@@ -81,7 +81,7 @@ pub enum State {
 }
 
 #[derive(FromQueryResult)]
-pub(crate) struct Listed {
+pub(crate) struct RecordSummary {
     pub(crate) id: i64,
     pub(crate) name: String,
     pub(crate) state: String,
@@ -90,7 +90,7 @@ pub(crate) struct Listed {
 }
 
 #[derive(FromQueryResult)]
-pub(crate) struct Change {
+pub(crate) struct HistoryEntry {
     pub(crate) at: String,
     pub(crate) who: String,
     pub(crate) action: String,
@@ -99,16 +99,16 @@ pub(crate) struct Change {
 }
 
 #[derive(Clone)]
-pub struct Book {
+pub struct PromotionBook {
     pub(crate) database: Database,
     clock: Clock,
-    bells: Vec<Bell>,
+    bells: Vec<Notifier>,
 }
 
-impl Book {
+impl PromotionBook {
     /// `bells` ring after every change.
-    pub fn new(database: Database, clock: Clock, bells: Vec<Bell>) -> Book {
-        Book { database, clock, bells }
+    pub fn new(database: Database, clock: Clock, bells: Vec<Notifier>) -> PromotionBook {
+        PromotionBook { database, clock, bells }
     }
 
     pub(crate) fn directory(&self) -> Arc<Directory> {
@@ -131,32 +131,35 @@ impl Book {
 
     async fn commit(&self, transaction: DatabaseTransaction) -> Result<(), BookError> {
         transaction.commit().await?;
-        self.bells.iter().for_each(Bell::ring);
+        self.bells.iter().for_each(Notifier::notify);
         Ok(())
     }
 
     /// The newest first; at most `limit`, below the id `before`.
-    pub(crate) async fn list<R: Record>(&self, before: u32, limit: u32) -> Result<Vec<Listed>, DbErr> {
+    pub(crate) async fn list<R: BookRecord>(&self, before: u32, limit: u32) -> Result<Vec<RecordSummary>, DbErr> {
         let text = "SELECT id, name, state, from_at, until_at FROM pricing_record \
                     WHERE kind = $1 AND id < $2 AND state <> 'deleted' ORDER BY id DESC LIMIT $3";
         let values = [R::KIND.into(), i64::from(before).into(), i64::from(limit).into()];
-        Listed::find_by_statement(sql(&self.database.reader, text, values)).all(&self.database.reader).await
+        RecordSummary::find_by_statement(sql(&self.database.reader, text, values)).all(&self.database.reader).await
     }
 
-    pub async fn get<R: Record>(&self, id: u32) -> Result<(R, State), BookError> {
-        read(&self.database.reader, id).await?.filter(|(_, state)| *state != State::Deleted).ok_or(BookError::Unknown)
+    pub async fn get<R: BookRecord>(&self, id: u32) -> Result<(R, PublishState), BookError> {
+        read(&self.database.reader, id)
+            .await?
+            .filter(|(_, state)| *state != PublishState::Deleted)
+            .ok_or(BookError::Unknown)
     }
 
     /// The newest first.
-    pub(crate) async fn history(&self, kind: &str, id: u32, limit: u32) -> Result<Vec<Change>, DbErr> {
+    pub(crate) async fn history(&self, kind: &str, id: u32, limit: u32) -> Result<Vec<HistoryEntry>, DbErr> {
         let text = "SELECT at, who, action, changes FROM pricing_change WHERE kind = $1 AND id = $2 \
                     ORDER BY number DESC LIMIT $3";
         let values = [kind.into(), i64::from(id).into(), i64::from(limit).into()];
-        Change::find_by_statement(sql(&self.database.reader, text, values)).all(&self.database.reader).await
+        HistoryEntry::find_by_statement(sql(&self.database.reader, text, values)).all(&self.database.reader).await
     }
 
     /// Stores a draft, and publishes it if `state` says so. A record with id 0 gets the next one, which is returned.
-    pub async fn put<R: Record>(&self, who: &str, mut record: R, state: State) -> Result<u32, BookError> {
+    pub async fn put<R: BookRecord>(&self, who: &str, mut record: R, state: PublishState) -> Result<u32, BookError> {
         let transaction = self.begin().await?;
         if record.id() == 0 {
             let last = "SELECT COALESCE(MAX(id), 0) FROM pricing_record WHERE kind = $1";
@@ -165,34 +168,34 @@ impl Book {
             let next = counters::next(&transaction, R::KIND, last).await?;
             record.set_id(u32::try_from(next).unwrap_or(ID_MAX + 1));
         }
-        let before: Option<(R, State)> = read(&transaction, record.id()).await?;
-        if before.as_ref().is_some_and(|(_, state)| *state != State::Draft) {
-            return Err(mistake!("", "bad-published").into());
+        let before: Option<(R, PublishState)> = read(&transaction, record.id()).await?;
+        if before.as_ref().is_some_and(|(_, state)| *state != PublishState::Draft) {
+            return Err(validation_error!("", "bad-published").into());
         }
         let before = before.map(|(before, _)| before);
         record.complete(before.as_ref());
         record.check()?;
-        if state != State::Deleted {
+        if state != PublishState::Deleted {
             let (from, until) = record.period();
             // Only entries are held to sensible years. Tills must still read older records, and those ended "in 1970".
             check_period(from, until)?;
             if from.is_some_and(|from| from.year() > self.now().year() + START_YEARS_MAX) {
-                return Err(mistake!("from", "bad-years-ahead", max = START_YEARS_MAX).into());
+                return Err(validation_error!("from", "bad-years-ahead", max = START_YEARS_MAX).into());
             }
             self.check_exists("from", from, &record)?;
             self.check_exists("until", until, &record)?;
         }
-        if state == State::Published {
+        if state == PublishState::Published {
             self.may_publish(&record)?;
             record.publish(&transaction, self.now()).await?;
         }
-        let action = if state == State::Draft { "saved" } else { domain::word::word_of(&state) };
+        let action = if state == PublishState::Draft { "saved" } else { domain::word::word_of(&state) };
         self.write(&transaction, who, action, before.as_ref(), &record, state).await?;
         self.commit(transaction).await.map(|()| record.id())
     }
 
     /// The clocks of the stores where `record` holds. A price zone may have any store in it.
-    fn clocks_of(&self, record: &impl Record) -> Vec<Clock> {
+    fn clocks_of(&self, record: &impl BookRecord) -> Vec<Clock> {
         let directory = self.directory();
         let is_store = |place: &String| place.parse().is_ok_and(|code| directory.stores.contains_key(&code));
         if record.places().is_empty() || !record.places().iter().all(is_store) {
@@ -202,55 +205,62 @@ impl Book {
     }
 
     /// The earliest and the latest local time in the stores where `record` holds.
-    pub(crate) fn times_in_stores(&self, record: &impl Record) -> RangeInclusive<NaiveDateTime> {
+    pub(crate) fn times_in_stores(&self, record: &impl BookRecord) -> RangeInclusive<NaiveDateTime> {
         let times: BTreeSet<_> = self.clocks_of(record).iter().map(|clock| clock.now().naive_local()).collect();
         times.first().copied().unwrap_or(self.now())..=times.last().copied().unwrap_or(self.now())
     }
 
     /// Refuses a time that the clocks of one of the record's stores skip.
-    fn check_exists(&self, field: &str, wall: Option<NaiveDateTime>, record: &impl Record) -> Result<(), Mistake> {
+    fn check_exists(
+        &self,
+        field: &str,
+        wall: Option<NaiveDateTime>,
+        record: &impl BookRecord,
+    ) -> Result<(), ValidationError> {
         let Some(wall) = wall else { return Ok(()) };
         let skipped = self.clocks_of(record).iter().find_map(|clock| clock.instant_of(wall).err());
         skipped.map_or(Ok(()), |skipped| Err(skipped.mistake(field)))
     }
 
-    fn may_publish(&self, record: &impl Record) -> Result<(), Mistake> {
+    fn may_publish(&self, record: &impl BookRecord) -> Result<(), ValidationError> {
         // No store's clock is a day behind.
         require!(record.period().1.is_none_or(|until| until + TimeDelta::days(1) > self.now()), "until", "bad-past");
         Ok(())
     }
 
     /// Ends a published record at `until` by each store's clock, or else at once.
-    pub async fn end<R: Record>(&self, who: &str, id: u32, until: Option<NaiveDateTime>) -> Result<(), BookError> {
+    pub async fn end<R: BookRecord>(&self, who: &str, id: u32, until: Option<NaiveDateTime>) -> Result<(), BookError> {
         check_year("until", until.filter(|until| until.year() != 9999))?;
         let transaction = self.begin().await?;
-        let (before, state): (R, State) = read(&transaction, id).await?.ok_or(BookError::Unknown)?;
+        let (before, state): (R, PublishState) = read(&transaction, id).await?.ok_or(BookError::Unknown)?;
         self.check_exists("until", until, &before)?;
-        let ((from, old), new) = (before.period(), until.unwrap_or(self.now()));
-        if state != State::Published || (until.is_some() && old.is_some_and(|old| old <= new)) {
-            return Err(mistake!("until", "bad-not-earlier").into());
+        let (from, old) = before.period();
+        let new = until.unwrap_or(self.now());
+        if state != PublishState::Published || (until.is_some() && old.is_some_and(|old| old <= new)) {
+            return Err(validation_error!("until", "bad-not-earlier").into());
         }
         let is_at_once = until.is_none_or(|until| from.is_some_and(|from| until <= from));
         let mut record = before.clone();
         record.set_until(old.map_or(new, |old| old.min(new)));
         record.end(&transaction, is_at_once, self.now()).await?;
-        let state = if is_at_once { State::Stopped } else { State::Published };
+        let state = if is_at_once { PublishState::Stopped } else { PublishState::Published };
         self.write(&transaction, who, "ended", Some(&before), &record, state).await?;
         self.commit(transaction).await
     }
 
-    pub async fn groups(&self) -> Result<Groups, DbErr> {
+    pub async fn groups(&self) -> Result<TargetGroups, DbErr> {
         let mut rows = catalogue::by_keys(&self.database.reader, PROMOTIONS, [GROUPS_KEY]).await?;
         Ok(rows.remove(GROUPS_KEY).unwrap_or_default())
     }
 
     /// Replaces the zones and the groups of customers, at once.
-    pub async fn put_groups(&self, who: &str, groups: &Groups) -> Result<(), BookError> {
+    pub async fn put_groups(&self, who: &str, groups: &TargetGroups) -> Result<(), BookError> {
         groups.check()?;
-        let flat = |groups: &Groups| {
+        let flat = |groups: &TargetGroups| {
             groups.zones.iter().chain(&groups.customers).map(|(name, it)| (name.clone(), json!(it))).collect()
         };
-        let (before, transaction) = (self.groups().await?, self.begin().await?);
+        let before = self.groups().await?;
+        let transaction = self.begin().await?;
         datasets::put(&transaction, PROMOTIONS, vec![records::row(GROUPS_KEY.to_owned(), to_body(groups))?]).await?;
         let change = self.note(&transaction, (GROUPS, 0), who, "saved", &flat(&before), &flat(groups)).await?;
         changes::write(&transaction, who, self.clock.now_ms(), [change]).await?;
@@ -259,7 +269,8 @@ impl Book {
 
     pub(crate) async fn retire(&self) -> Result<(), DbErr> {
         let text = "SELECT id FROM pricing_record WHERE kind = 'promotion' AND until_at <> '' AND until_at < $1";
-        let (reader, old) = (&self.database.reader, (self.now() - KEPT_AT_TILLS).to_string());
+        let reader = &self.database.reader;
+        let old = (self.now() - KEPT_AT_TILLS).to_string();
         let rows = reader.query_all_raw(sql(reader, text, [old.into()])).await?;
         let old: BTreeSet<i64> = rows.iter().map(|row| row.try_get_by_index(0)).collect::<Result<_, _>>()?;
         let ids = catalogue::rules(reader).await?.promotions.into_iter().map(|promotion| promotion.id);
@@ -269,20 +280,22 @@ impl Book {
         transaction.commit().await
     }
 
-    async fn write<R: Record>(
+    async fn write<R: BookRecord>(
         &self,
         transaction: &DatabaseTransaction,
         who: &str,
         action: &'static str,
         before: Option<&R>,
         record: &R,
-        state: State,
+        state: PublishState,
     ) -> Result<(), DbErr> {
         let text = "INSERT INTO pricing_record (kind, id, name, state, from_at, until_at, body) \
             VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (kind, id) DO UPDATE SET name = excluded.name, \
             state = excluded.state, from_at = excluded.from_at, until_at = excluded.until_at, body = excluded.body";
         let moment = |at: Option<NaiveDateTime>| at.map(|at| at.to_string()).unwrap_or_default().into();
-        let (id, (from, until), body) = (i64::from(record.id()), record.period(), json!(record));
+        let id = i64::from(record.id());
+        let (from, until) = record.period();
+        let body = json!(record);
         let name = record.name().into();
         let state_name = state.to_string().into();
         let values =
@@ -313,7 +326,7 @@ impl Book {
         action: &'static str,
         before: &Value,
         after: &Value,
-    ) -> Result<changes::Change, DbErr> {
+    ) -> Result<changes::LoggedChange, DbErr> {
         let fields = differences(before, after);
         let text = "INSERT INTO pricing_change (kind, id, number, at, who, action, changes) \
                     SELECT $1, $2, COALESCE(MAX(number), 0) + 1, $3, $4, $5, $6 FROM pricing_change WHERE kind = $1 AND id = $2";
@@ -328,7 +341,14 @@ impl Book {
         transaction.execute_raw(sql(transaction, text, values)).await?;
         let area = if kind == PriceDocument::KIND { "prices" } else { "promotions" };
         let name = after["name"].as_str().unwrap_or(kind).to_owned();
-        Ok(changes::Change { area, subject: id.to_string(), name, action, fields, ..changes::Change::default() })
+        Ok(changes::LoggedChange {
+            area,
+            subject: id.to_string(),
+            name,
+            action,
+            fields,
+            ..changes::LoggedChange::default()
+        })
     }
 }
 
@@ -344,7 +364,7 @@ fn differences(before: &Value, after: &Value) -> serde_json::Map<String, Value> 
     changed.map(|name| (name.clone(), json!([short(&before[name]), short(&after[name])]))).collect()
 }
 
-async fn read<R: Record>(db: &impl ConnectionTrait, id: u32) -> Result<Option<(R, State)>, DbErr> {
+async fn read<R: BookRecord>(db: &impl ConnectionTrait, id: u32) -> Result<Option<(R, PublishState)>, DbErr> {
     let text = "SELECT body, state FROM pricing_record WHERE kind = $1 AND id = $2";
     let Some(row) = db.query_one_raw(sql(db, text, [R::KIND.into(), i64::from(id).into()])).await? else {
         return Ok(None);

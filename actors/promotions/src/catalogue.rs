@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use domain::item::{Item, search_form};
 use domain::prices::ItemPrices;
-use domain::promotion::Rules;
+use domain::promotion::PromotionRules;
 use link::datasets::read::live;
 pub(crate) use link::datasets::read::{by_keys, scan};
 use messages::v1::catalogue::ITEMS;
@@ -23,13 +23,13 @@ pub(crate) async fn prices(
 }
 
 /// What the tills have, or will have.
-pub(crate) async fn rules(db: &impl ConnectionTrait) -> Result<Rules, DbErr> {
+pub(crate) async fn rules(db: &impl ConnectionTrait) -> Result<PromotionRules, DbErr> {
     Ok(rules_of(live(PROMOTIONS).into_tuple::<(String, Vec<u8>)>().all(db).await?).0)
 }
 
 /// What one typed name means.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Meant {
+pub(crate) struct NameMatch {
     /// By code, or else by barcode or name.
     pub(crate) items: Vec<Item>,
     /// Groups of that name, with their paths.
@@ -39,10 +39,10 @@ pub(crate) struct Meant {
 }
 
 /// Codes are found at once; anything else takes one pass through the catalogue. `groups` are never taken for items.
-pub(crate) async fn look_up(db: &impl ConnectionTrait, names: &[&str], groups: &[&str]) -> Result<Found, DbErr> {
+pub(crate) async fn look_up(db: &impl ConnectionTrait, names: &[&str], groups: &[&str]) -> Result<FoundItems, DbErr> {
     let coded: BTreeMap<String, Item> = by_keys(db, ITEMS, names.iter().copied()).await?;
     let others = names.iter().filter(|name| !coded.contains_key(**name)).chain(groups);
-    let mut found: BTreeMap<String, Meant> = others.map(|name| (search_form(name), Meant::default())).collect();
+    let mut found: BTreeMap<String, NameMatch> = others.map(|name| (search_form(name), NameMatch::default())).collect();
     let mut room = FOUND_MAX;
     if !found.is_empty() {
         scan(db, ITEMS, |_, item: Item| {
@@ -67,18 +67,18 @@ pub(crate) async fn look_up(db: &impl ConnectionTrait, names: &[&str], groups: &
         })
         .await?;
     }
-    Ok(Found { coded, others: found })
+    Ok(FoundItems { coded, others: found })
 }
 
-pub(crate) struct Found {
+pub(crate) struct FoundItems {
     coded: BTreeMap<String, Item>,
-    others: BTreeMap<String, Meant>,
+    others: BTreeMap<String, NameMatch>,
 }
 
-impl Found {
-    pub(crate) fn meant(&self, name: &str, is_group: bool) -> Meant {
+impl FoundItems {
+    pub(crate) fn resolve(&self, name: &str, is_group: bool) -> NameMatch {
         match self.coded.get(name).filter(|_| !is_group) {
-            Some(item) => Meant { items: vec![item.clone()], ..Meant::default() },
+            Some(item) => NameMatch { items: vec![item.clone()], ..NameMatch::default() },
             None => self.others.get(&search_form(name)).cloned().unwrap_or_default(),
         }
     }

@@ -7,21 +7,21 @@ use std::process::ExitCode;
 use anyhow::{Context, ensure};
 use chrono::NaiveDate;
 use clap::{Args, Subcommand, ValueEnum};
-use domain::promotion::{Groups, ID_MAX, Promotion, Rules};
+use domain::promotion::{ID_MAX, Promotion, PromotionRules, TargetGroups};
 use indicatif::ProgressBar;
-use program::commands::Run;
-use program::office::Office;
+use program::commands::RunCommand;
+use program::hq_location::HqLocation;
 use serde::Deserialize;
-use web::report::{Table, render};
+use web::report::{ReportTable, render};
 use web::texts::Language;
 
-use crate::book::{BookError, Record};
+use crate::book::{BookError, BookRecord};
 use crate::{catalogue, explain, replay};
 
 const FILE_BYTES_MAX: u64 = 64 << 20;
 
 #[derive(Debug, Subcommand)]
-pub enum Command {
+pub enum PromotionsCommand {
     /// Say which promotions each line of a receipt got, which it did not, and why.
     Explain {
         /// Its uid, or store, till and number as in S1/2-117.
@@ -30,16 +30,16 @@ pub enum Command {
         #[arg(long, default_value = "en")]
         language: Language,
         #[arg(long, value_enum, default_value = "table")]
-        format: Format,
+        format: ReplayFormat,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Say what stored sales would have cost under other promotions.
-    ReplayPromotions(Replay),
+    ReplayPromotions(ReplayArgs),
 }
 
 #[derive(Debug, Args)]
-pub struct Replay {
+pub struct ReplayArgs {
     /// First business day, as 2026-11-25.
     #[arg(long)]
     from: NaiveDate,
@@ -54,47 +54,47 @@ pub struct Replay {
     ignore_dates: bool,
     /// Only this table; without it, all three.
     #[arg(long, value_enum)]
-    by: Option<By>,
+    by: Option<ReplayGrouping>,
     #[arg(long, value_enum, default_value = "table", requires_ifs = [("csv", "by"), ("json", "by")])]
-    format: Format,
+    format: ReplayFormat,
     #[command(flatten)]
-    at: Office,
+    at: HqLocation,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum By {
+enum ReplayGrouping {
     Promotion,
     Item,
     Store,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-pub enum Format {
+pub enum ReplayFormat {
     Table,
     Csv,
     Json,
 }
 
-impl Format {
-    fn print(self, table: &Table) -> std::io::Result<()> {
+impl ReplayFormat {
+    fn print(self, table: &ReportTable) -> std::io::Result<()> {
         std::io::stdout().write_all(&match self {
-            Format::Table => render::text(table).into_bytes(),
-            Format::Csv => render::csv(table),
-            Format::Json => format!("{:#}\n", render::json(table)).into_bytes(),
+            ReplayFormat::Table => render::text(table).into_bytes(),
+            ReplayFormat::Csv => render::csv(table),
+            ReplayFormat::Json => format!("{:#}\n", render::json(table)).into_bytes(),
         })
     }
 }
 
-impl Run for Command {
+impl RunCommand for PromotionsCommand {
     async fn run(self) -> anyhow::Result<ExitCode> {
         match self {
-            Command::Explain { receipt, language, format, at } => {
+            PromotionsCommand::Explain { receipt, language, format, at } => {
                 let found = explain::find(&at.read_only().await?, &receipt).await?;
                 let found =
                     found.with_context(|| format!("there is no receipt \"{receipt}\": give a uid, or S1/2-117"))?;
-                format.print(&explain::of_receipt(&crate::words(language), found))?;
+                format.print(&explain::of_receipt(&crate::localizer(language), found))?;
             }
-            Command::ReplayPromotions(replay) => replay.run().await?,
+            PromotionsCommand::ReplayPromotions(replay) => replay.run().await?,
         }
         Ok(ExitCode::SUCCESS)
     }
@@ -102,19 +102,19 @@ impl Run for Command {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct File {
+struct RulesFile {
     promotions: Vec<Promotion>,
     /// Without them, the published ones.
-    groups: Option<Groups>,
+    groups: Option<TargetGroups>,
 }
 
-fn read(path: &Path) -> anyhow::Result<File> {
+fn read(path: &Path) -> anyhow::Result<RulesFile> {
     let mut text = String::new();
     sheets::text::stream(std::fs::File::open(path)?.take(FILE_BYTES_MAX + 1))?.read_to_string(&mut text)?;
     ensure!(text.len() as u64 <= FILE_BYTES_MAX, "it has more than {FILE_BYTES_MAX} bytes");
     let text = text.trim_start_matches('\u{feff}');
     let mut file = match text.trim_start().starts_with('[') {
-        true => File { promotions: serde_json::from_str(text)?, groups: None },
+        true => RulesFile { promotions: serde_json::from_str(text)?, groups: None },
         false => serde_json::from_str(text)?,
     };
     let mut ids = std::collections::BTreeSet::new();
@@ -127,16 +127,21 @@ fn read(path: &Path) -> anyhow::Result<File> {
         promotion.id = if promotion.id == 0 { free.next().unwrap_or(0) } else { promotion.id };
         promotion.complete(None);
         let name = &promotion.name;
-        promotion.check().map_err(|mistake| anyhow::anyhow!("{name:?}: {}", BookError::from(mistake).sentence()))?;
+        promotion
+            .check()
+            .map_err(|invalid| anyhow::anyhow!("{name:?}: {}", BookError::from(invalid).english_message()))?;
     }
     Ok(file)
 }
 
-impl Replay {
+impl ReplayArgs {
     async fn run(self) -> anyhow::Result<()> {
         ensure!(self.from <= self.to, "--from is after --to");
-        let File { mut promotions, groups } = read(&self.with).with_context(|| self.with.display().to_string())?;
-        promotions.iter_mut().filter(|_| self.ignore_dates).for_each(|it| (it.from, it.until) = (None, None));
+        let RulesFile { mut promotions, groups } = read(&self.with).with_context(|| self.with.display().to_string())?;
+        promotions
+            .iter_mut()
+            .filter(|_| self.ignore_dates)
+            .for_each(|promotion| (promotion.from, promotion.until) = (None, None));
         let runs = |it: &&Promotion| {
             it.from.is_none_or(|at| at.date() <= self.to) && it.until.is_none_or(|at| at.date() >= self.from)
         };
@@ -147,7 +152,8 @@ impl Replay {
         }
         let reader = self.at.read_only().await?;
         let groups = groups.unwrap_or(catalogue::rules(&reader).await?.groups);
-        let (bar, mut tenths) = (ProgressBar::new(0), 0);
+        let bar = ProgressBar::new(0);
+        let mut tenths = 0;
         let progress = |done: u64, all: u64| {
             bar.set_length(all);
             bar.set_position(done);
@@ -156,22 +162,24 @@ impl Replay {
                 writeln!(std::io::stderr(), "{done} of {all} receipts").ok();
             }
         };
-        let (rules, words) = (Rules { promotions, groups }, crate::words(Language::En));
-        let replayed = replay::run(&reader, &rules, &words, self.from..=self.to, progress).await?;
+        let rules = PromotionRules { promotions, groups };
+        let l10n = crate::localizer(Language::En);
+        let replayed = replay::run(&reader, &rules, &l10n, self.from..=self.to, progress).await?;
         bar.finish_and_clear();
         let tables = [
-            (By::Promotion, replayed.by_promotion()),
-            (By::Item, replayed.by_item()),
-            (By::Store, replayed.by_store()),
+            (ReplayGrouping::Promotion, replayed.by_promotion()),
+            (ReplayGrouping::Item, replayed.by_item()),
+            (ReplayGrouping::Store, replayed.by_store()),
         ];
         for (by, table) in tables.iter().filter(|(by, _)| self.by.is_none_or(|only| only == *by)) {
             self.format.print(table)?;
-            if self.by.is_none() && *by != By::Store {
+            if self.by.is_none() && *by != ReplayGrouping::Store {
                 writeln!(std::io::stdout())?;
             }
         }
         let all = &replayed.all;
-        let (cost, would) = (all.regular - all.given, all.regular - all.would_give);
+        let cost = all.regular - all.given;
+        let would = all.regular - all.would_give;
         writeln!(
             notes,
             "{} sales cost {cost} and would have cost {would}; {} of them differ",

@@ -5,10 +5,10 @@
 
 use std::sync::Arc;
 
-use domain::promotion::Use;
+use domain::promotion::PromotionUse;
 use futures_util::future::BoxFuture;
 use link::apply::Peer;
-use link::requests::{Answer, CLAIM_USES};
+use link::requests::{CLAIM_USES, RequestHandler};
 use messages::codec::{from_body, to_body};
 use messages::v1::promotions::ClaimUses;
 use migrations::database::Database;
@@ -20,45 +20,49 @@ use crate::recovery::UseChange;
 const USES_MAX: usize = 5;
 const KEY_BYTES_MAX: usize = 100;
 
-pub(crate) struct Counters {
+pub(crate) struct UsageCounters {
     pub(crate) database: Database,
-    pub(crate) next: Arc<dyn Answer>,
+    pub(crate) next: Arc<dyn RequestHandler>,
 }
 
 /// Counts a use for the receipt, unless it has it already. Returns whether the counter is within its limit.
-pub(crate) async fn take(to: &DatabaseTransaction, receipt: &str, wanted: &Use) -> Result<bool, DbErr> {
+pub(crate) async fn take(
+    transaction: &DatabaseTransaction,
+    receipt: &str,
+    wanted: &PromotionUse,
+) -> Result<bool, DbErr> {
     let change = UseChange { receipt: receipt.to_owned(), key: wanted.key.clone(), is_held: true };
-    let Some(used) = apply(to, &change).await? else { return Ok(true) };
-    change.note(to).await?;
+    let Some(used) = apply(transaction, &change).await? else { return Ok(true) };
+    change.note(transaction).await?;
     Ok(used <= i64::from(wanted.max))
 }
 
-pub(crate) async fn release(to: &DatabaseTransaction, receipt: &str, key: &str) -> Result<(), DbErr> {
+pub(crate) async fn release(transaction: &DatabaseTransaction, receipt: &str, key: &str) -> Result<(), DbErr> {
     let change = UseChange { receipt: receipt.to_owned(), key: key.to_owned(), is_held: false };
-    apply(to, &change).await?;
-    change.note(to).await
+    apply(transaction, &change).await?;
+    change.note(transaction).await
 }
 
 /// Returns the counter's new value, or `None` if nothing has changed.
-pub(crate) async fn apply(to: &DatabaseTransaction, change: &UseChange) -> Result<Option<i64>, DbErr> {
+pub(crate) async fn apply(transaction: &DatabaseTransaction, change: &UseChange) -> Result<Option<i64>, DbErr> {
     let statement = match change.is_held {
         true => "INSERT INTO promotion_use (receipt, key, place) VALUES ($1, $2, '') ON CONFLICT DO NOTHING",
         false => "DELETE FROM promotion_use WHERE receipt = $1 AND key = $2",
     };
-    if migrations::run(to, statement, [(&change.receipt).into(), (&change.key).into()]).await? == 0 {
+    if migrations::run(transaction, statement, [(&change.receipt).into(), (&change.key).into()]).await? == 0 {
         return Ok(None);
     }
     let count = "INSERT INTO promotion_counter (key, used) VALUES ($1, $2) \
                  ON CONFLICT (key) DO UPDATE SET used = promotion_counter.used + $2 RETURNING used";
     let step: i64 = if change.is_held { 1 } else { -1 };
-    Ok(migrations::rows(to, count, [(&change.key).into(), step.into()]).await?.pop())
+    Ok(migrations::rows(transaction, count, [(&change.key).into(), step.into()]).await?.pop())
 }
 
-pub(crate) fn is_well_formed(wanted: &Use) -> bool {
+pub(crate) fn is_well_formed(wanted: &PromotionUse) -> bool {
     domain::validation::is_plain(&wanted.key, KEY_BYTES_MAX) && wanted.key.contains('/')
 }
 
-impl Counters {
+impl UsageCounters {
     async fn claim(&self, body: &[u8]) -> anyhow::Result<bool> {
         let ClaimUses { receipt, mut uses } = from_body(body)?;
         anyhow::ensure!(uses.len() <= USES_MAX && uses.iter().all(is_well_formed), "these are no uses of a promotion");
@@ -76,10 +80,10 @@ impl Counters {
     }
 }
 
-impl Answer for Counters {
-    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+impl RequestHandler for UsageCounters {
+    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         if type_id != CLAIM_USES {
-            return self.next.answer(from, type_id, body);
+            return self.next.handle(from, type_id, body);
         }
         Box::pin(async move { self.claim(&body).await.map(|it| to_body(&it)).map_err(|error| error.to_string()) })
     }

@@ -26,17 +26,17 @@ mod tally;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
-use link::bell::Bell;
+use link::notifier::Notifier;
 use migrations::sql;
-use program::feature::{Grown, Host};
-use program::recovery::Recovery;
-use runtime::chore::Chore;
+use program::feature::{NodeContext, Registration};
+use program::recovery::FeatureRecovery;
+use runtime::periodic_task::PeriodicTask;
 use runtime::spec::Strategy;
-use web::texts::{Language, Texts, Words};
+use web::texts::{Language, Localizer, Texts};
 
-use crate::book::Book;
+use crate::book::PromotionBook;
 
-pub const RECOVERY: Recovery = Recovery {
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "promotions",
     comes_back: &["ended-promotions", "coupon-uses"],
     jumps: &["promotions"],
@@ -45,23 +45,32 @@ pub const RECOVERY: Recovery = Recovery {
 };
 
 static TEXTS: LazyLock<Texts> = web::locales!("promotions.ftl");
-const RETIRE_EVERY: Duration = Duration::from_secs(24 * 3_600);
+const RETIRE_INTERVAL: Duration = Duration::from_secs(24 * 3_600);
 
-pub fn words(language: Language) -> Words {
-    Words::new(&TEXTS, language)
+pub fn localizer(language: Language) -> Localizer {
+    Localizer::new(&TEXTS, language)
 }
 
 /// At the head office. `published` tells its other processes about a new dataset version.
 ///
 /// `promotions/retire` takes promotions that ended long ago off the tills. While it is down they only stay longer.
-pub fn grow(host: &mut Host, published: Bell) -> Grown {
-    let book = Book::new(host.database.clone(), host.clock.clone(), vec![host.datasets_changed.clone(), published]);
-    host.apply = Arc::new(tally::Tally { next: host.apply.clone() });
-    host.answer = Arc::new(counters::Counters { database: host.database.clone(), next: host.answer.clone() });
-    recovery::take_part(host, &book);
+pub fn register(context: &mut NodeContext, published: Notifier) -> Registration {
+    let book = PromotionBook::new(
+        context.database.clone(),
+        context.clock.clone(),
+        vec![context.datasets_changed.clone(), published],
+    );
+    context.apply = Arc::new(tally::Tally { next: context.apply.clone() });
+    context.answer =
+        Arc::new(counters::UsageCounters { database: context.database.clone(), next: context.answer.clone() });
+    recovery::take_part(context, &book);
     let own = book.clone();
-    host.tree.group("promotions", Strategy::OneForOne);
-    host.tree
-        .child(Chore::spec("promotions/retire", RETIRE_EVERY / 24, RETIRE_EVERY, async move || own.retire().await));
+    context.tree.group("promotions", Strategy::OneForOne);
+    context.tree.child(PeriodicTask::spec(
+        "promotions/retire",
+        RETIRE_INTERVAL / 24,
+        RETIRE_INTERVAL,
+        async move || own.retire().await,
+    ));
     Ok(Some(pages::pages(book)))
 }

@@ -12,24 +12,22 @@ mod results;
 mod trial;
 mod typed;
 
-use actix_web::HttpResponse;
 use domain::prices::PriceDocument;
 use domain::promotion::Promotion;
-use domain::validation::Mistake;
-use web::page::{Ground, Page};
-use web::refusal::Refusal;
+use domain::validation::ValidationError;
+use web::http_error::{HttpError, HttpResult};
+use web::page::{AppState, Page};
+use web::page_layout::{Flash, PageLayout, Section};
 use web::rights::Right::{ChangeCatalogue as Change, ViewCatalogue as View, ViewSales};
 use web::rights::{ChangeCatalogue, ViewCatalogue};
-use web::routes::{Guarded, get, post, put};
-use web::sheet::{Section, Sheet, Told};
+use web::routes::{GuardedRoute, get, post, put};
 use web::site::{MenuGroup, MenuItem, Pages};
-use web::texts::{Texts, Words};
+use web::texts::{Localizer, Texts};
 
-use crate::book::{Book, BookError};
+use crate::book::{BookError, PromotionBook};
 
-type Viewer = Page<ViewCatalogue, Book>;
-type Editor = Page<ChangeCatalogue, Book>;
-type Answer = Result<HttpResponse, Refusal>;
+type ViewerPage = Page<ViewCatalogue, PromotionBook>;
+type EditorPage = Page<ChangeCatalogue, PromotionBook>;
 
 const PROMOTIONS: &str = "/promotions";
 const PRICES: &str = "/price-documents";
@@ -39,17 +37,17 @@ const EXPLAIN: &str = "/promotions/explain";
 const MENU: [MenuItem; 1] =
     [MenuItem { href: PROMOTIONS, label: "menu-promotions", right: View, group: MenuGroup::Promotions }];
 
-impl Ground for Book {
+impl AppState for PromotionBook {
     fn texts() -> &'static Texts {
         &crate::TEXTS
     }
 }
 
-pub(crate) fn pages(book: Book) -> Pages {
+pub(crate) fn pages(book: PromotionBook) -> Pages {
     Pages::new(&MENU, routes, book).described(include_str!("../openapi.json"))
 }
 
-fn routes() -> Vec<Guarded> {
+fn routes() -> Vec<GuardedRoute> {
     vec![
         get(PROMOTIONS, Some(View), |route| route.to(promotion::list)).for_stores(),
         get("/promotions/new", Some(Change), |route| route.to(promotion::new)),
@@ -72,28 +70,34 @@ fn routes() -> Vec<Guarded> {
     ]
 }
 
-fn label(words: &Words, field: &str) -> String {
-    words.find(&format!("field-{}", field.replace('_', "-"))).unwrap_or_else(|| field.to_owned())
+fn label(l10n: &Localizer, field: &str) -> String {
+    l10n.find(&format!("field-{}", field.replace('_', "-"))).unwrap_or_else(|| field.to_owned())
 }
 
 /// A mistake as a sentence, with the label of its field.
-pub(crate) fn said(words: &Words, mistake: &Mistake) -> String {
-    let why = web::forms::explain(words, mistake);
-    if mistake.field.is_empty() {
+pub(crate) fn error_message(l10n: &Localizer, invalid: &ValidationError) -> String {
+    let why = web::forms::explain(l10n, invalid);
+    if invalid.field.is_empty() {
         return why;
     }
-    words.with("form-field", [("field", label(words, &mistake.field).into()), ("why", why.into())])
+    l10n.tr_with("form-field", [("field", label(l10n, &invalid.field).into()), ("why", why.into())])
 }
 
-fn refusal(words: &Words, error: impl Into<BookError>) -> Refusal {
+fn refusal(l10n: &Localizer, error: impl Into<BookError>) -> HttpError {
     match error.into() {
-        BookError::Invalid(mistake) => Refusal::against_rules(said(words, &mistake)),
-        BookError::Unknown => Refusal::no_such_page(),
-        BookError::Database(error) => Refusal::failed(error),
+        BookError::Invalid(invalid) => HttpError::against_rules(error_message(l10n, &invalid)),
+        BookError::Unknown => HttpError::no_such_page(),
+        BookError::Database(error) => HttpError::internal(error),
     }
 }
 
-fn draw<R>(page: &Page<R, Book>, title: &str, tab: &'static str, told: Told, sections: Vec<Section>) -> Answer {
+fn render<R>(
+    page: &Page<R, PromotionBook>,
+    title: &str,
+    tab: &'static str,
+    flash: Flash,
+    sections: Vec<Section>,
+) -> HttpResult {
     let tabs = [
         (PROMOTIONS, "tab-promotions", View),
         (PRICES, "tab-prices", View),
@@ -103,7 +107,11 @@ fn draw<R>(page: &Page<R, Book>, title: &str, tab: &'static str, told: Told, sec
     ];
     let tabs = tabs
         .into_iter()
-        .filter(|(path, _, right)| page.may(*right) && page.site.leads_to(path, &page.visitor))
-        .map(|(path, key, _)| (path, page.say(key)));
-    page.draw_sheet(title, PROMOTIONS, &Sheet { told, tabs: tabs.collect(), tab, sections, ..Sheet::default() })
+        .filter(|(path, _, right)| page.may(*right) && page.site.leads_to(path, &page.principal))
+        .map(|(path, key, _)| (path, page.tr(key)));
+    page.render_sheet(
+        title,
+        PROMOTIONS,
+        &PageLayout { flash, tabs: tabs.collect(), tab, sections, ..PageLayout::default() },
+    )
 }

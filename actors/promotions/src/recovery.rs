@@ -3,20 +3,20 @@
 use chrono::NaiveDateTime;
 use domain::prices::PriceDocument;
 use domain::promotion::Promotion;
-use migrations::trail::{self, Action, Redo};
-use program::feature::Host;
+use migrations::trail::{self, Redo, TrailAction};
+use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde::{Deserialize, Serialize};
 
-use crate::book::{Book, BookError, Record, State};
+use crate::book::{BookError, BookRecord, PromotionBook, PublishState};
 use crate::counters;
 
 const USES: &str = "promotion_use";
 const ENDINGS: &str = "promotion_ending";
 
 #[derive(Serialize, Deserialize)]
-struct Ending {
+struct EarlyEnd {
     kind: String,
     id: u32,
     who: String,
@@ -34,16 +34,16 @@ pub(crate) struct UseChange {
 impl UseChange {
     pub(crate) async fn note(self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
         let redo = Redo::of_record(USES, &format!("{} {}", self.receipt, self.key), &self);
-        trail::write(transaction, &Action::unlisted(redo)).await.map(drop)
+        trail::write(transaction, &TrailAction::unlisted(redo)).await.map(drop)
     }
 }
 
-pub(crate) fn of_ending<R: Record>(who: &str, record: &R, state: State) -> Redo {
-    let until = record.period().1.filter(|_| state != State::Stopped);
-    Redo::step(ENDINGS, &Ending { kind: R::KIND.to_owned(), id: record.id(), who: who.to_owned(), until })
+pub(crate) fn of_ending<R: BookRecord>(who: &str, record: &R, state: PublishState) -> Redo {
+    let until = record.period().1.filter(|_| state != PublishState::Stopped);
+    Redo::step(ENDINGS, &EarlyEnd { kind: R::KIND.to_owned(), id: record.id(), who: who.to_owned(), until })
 }
 
-async fn end_again<R: Record>(book: &Book, ending: &Ending) -> anyhow::Result<RedoOutcome> {
+async fn end_again<R: BookRecord>(book: &PromotionBook, ending: &EarlyEnd) -> anyhow::Result<RedoOutcome> {
     match book.end::<R>(&ending.who, ending.id, ending.until).await {
         // It ends no later than that already.
         Ok(()) | Err(BookError::Invalid(_)) => Ok(RedoOutcome::Done),
@@ -52,14 +52,14 @@ async fn end_again<R: Record>(book: &Book, ending: &Ending) -> anyhow::Result<Re
     }
 }
 
-pub(crate) fn take_part(host: &Host, book: &Book) {
+pub(crate) fn take_part(context: &NodeContext, book: &PromotionBook) {
     let book = book.clone();
-    host.restore_steps.redo(ENDINGS, async move |ending: Ending| match ending.kind.as_str() {
+    context.restore_steps.redo(ENDINGS, async move |ending: EarlyEnd| match ending.kind.as_str() {
         PriceDocument::KIND => end_again::<PriceDocument>(&book, &ending).await,
         _ => end_again::<Promotion>(&book, &ending).await,
     });
-    let database = host.database.clone();
-    host.restore_steps.redo(USES, async move |change| {
+    let database = context.database.clone();
+    context.restore_steps.redo(USES, async move |change| {
         let transaction = database.begin().await?;
         counters::apply(&transaction, &change).await?;
         transaction.commit().await?;

@@ -8,12 +8,12 @@ use std::ops::RangeInclusive;
 use chrono::NaiveDate;
 use domain::item::Item;
 use domain::money::Money;
-use domain::promotion::{Basket, Outcome, Promotion, Rules, Verdict};
+use domain::promotion::{Basket, Promotion, PromotionOutcome, PromotionRules, PromotionVerdict};
 use messages::v1::catalogue::ITEMS;
 use messages::v1::receipt::Receipt;
 use sea_orm::{ConnectionTrait, DatabaseConnection};
-use web::report::{Rows, Table};
-use web::texts::Words;
+use web::report::{ReportBuilder, ReportTable};
+use web::texts::Localizer;
 
 use crate::explain::name_of;
 use crate::{catalogue, sql};
@@ -21,7 +21,7 @@ use crate::{catalogue, sql};
 const PAGE_RECEIPTS: i64 = 500;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Sums {
+pub struct ReplaySums {
     pub name: String,
     /// By promotion: the receipts that would have got it.
     pub receipts: u64,
@@ -32,43 +32,44 @@ pub struct Sums {
 }
 
 #[derive(Debug, Default)]
-pub struct Replayed {
-    pub all: Sums,
+pub struct ReplayResults {
+    pub all: ReplaySums,
     /// Receipts on which some line would have cost something else.
     pub changed: u64,
     /// By id and name, since a file may give an old id to a new promotion.
-    pub promotions: BTreeMap<(u32, String), Sums>,
-    pub items: BTreeMap<String, Sums>,
-    pub stores: BTreeMap<String, Sums>,
+    pub promotions: BTreeMap<(u32, String), ReplaySums>,
+    pub items: BTreeMap<String, ReplaySums>,
+    pub stores: BTreeMap<String, ReplaySums>,
 }
 
 struct Replay<'a> {
-    rules: &'a Rules,
-    words: &'a Words,
+    rules: &'a PromotionRules,
+    l10n: &'a Localizer,
     /// Those whose uses are counted.
     limited: Vec<&'a Promotion>,
     used: BTreeMap<String, u32>,
     /// For receipts that do not say it: whether each item takes discounts now.
     discountable: BTreeMap<String, bool>,
-    out: Replayed,
+    out: ReplayResults,
 }
 
 /// `progress` is told the receipts that are done and how many there may be.
 pub async fn run(
     reader: &DatabaseConnection,
-    rules: &Rules,
-    words: &Words,
+    rules: &PromotionRules,
+    l10n: &Localizer,
     days: RangeInclusive<NaiveDate>,
     mut progress: impl FnMut(u64, u64),
-) -> anyhow::Result<Replayed> {
-    let limited = rules.promotions.iter().filter(|it| !it.uses(Default::default(), "").is_empty()).collect();
+) -> anyhow::Result<ReplayResults> {
+    let limited =
+        rules.promotions.iter().filter(|promotion| !promotion.uses(Default::default(), "").is_empty()).collect();
     let mut replay = Replay {
         rules,
-        words,
+        l10n,
         limited,
         used: BTreeMap::new(),
         discountable: BTreeMap::new(),
-        out: Replayed::default(),
+        out: ReplayResults::default(),
     };
     // Receipts have no index by day, so the way to them is through the shifts. The "+ 0" keeps planners on that index.
     let shifts = "SELECT s.business_day, s.store, s.till, MIN(r.sequence + 0), MAX(r.sequence + 0) FROM shift s \
@@ -78,7 +79,8 @@ pub async fn run(
     for row in reader.query_all_raw(sql(reader, shifts, [(*days.start()).into(), (*days.end()).into()])).await? {
         runs.push(row.try_get_many_by_index()?);
     }
-    let (mut done, all) = (0, runs.iter().map(|(.., first, last)| last.abs_diff(*first) + 1).sum());
+    let mut done = 0;
+    let all = runs.iter().map(|(.., first, last)| last.abs_diff(*first) + 1).sum();
     let page = "SELECT body FROM receipt WHERE store = $1 AND till = $2 AND sequence BETWEEN $3 AND $4 \
                 AND business_day = $5 AND kind = 'sale' ORDER BY sequence";
     for (day, store, till, first, last) in runs {
@@ -102,7 +104,7 @@ impl Replay<'_> {
     async fn look_up(&mut self, reader: &DatabaseConnection, receipts: &[Receipt]) -> anyhow::Result<()> {
         let lines = receipts.iter().filter(|receipt| receipt.promotions.is_none()).flat_map(|receipt| &receipt.lines);
         let codes: BTreeSet<&str> =
-            lines.map(|it| it.code.0.as_str()).filter(|it| !self.discountable.contains_key(*it)).collect();
+            lines.map(|line| line.code.0.as_str()).filter(|it| !self.discountable.contains_key(*it)).collect();
         let items: BTreeMap<String, Item> = catalogue::by_keys(reader, ITEMS, codes.iter().copied()).await?;
         let known =
             codes.into_iter().map(|code| (code.to_owned(), items.get(code).is_none_or(|item| item.discountable)));
@@ -111,20 +113,32 @@ impl Replay<'_> {
     }
 
     /// Limits are counted day by day, and within a day till by till.
-    fn outcome(&mut self, receipt: &Receipt) -> (Basket, Outcome) {
-        let (mut basket, number) = (receipt.basket(), receipt.customer.as_deref().unwrap_or_default());
+    fn outcome(&mut self, receipt: &Receipt) -> (Basket, PromotionOutcome) {
+        let mut basket = receipt.basket();
+        let number = receipt.customer.as_deref().unwrap_or_default();
         for article in basket.articles.iter_mut().filter(|_| receipt.promotions.is_none()) {
             article.is_discountable &= self.discountable.get(&article.code.0).copied().unwrap_or(true);
         }
         let occasion = &mut basket.occasion;
-        occasion.customer.iter_mut().for_each(|it| it.groups.extend(self.rules.groups.of_customer(number).cloned()));
+        occasion
+            .customer
+            .iter_mut()
+            .for_each(|customer| customer.groups.extend(self.rules.groups.of_customer(number).cloned()));
         let at = occasion.at;
-        let is_used_up =
-            |it: &&&Promotion| it.uses(at, number).iter().any(|it| self.used.get(&it.key) >= Some(&it.max));
-        occasion.barred.retain(|(_, why)| *why == Verdict::Unchecked);
-        occasion.barred.extend(self.limited.iter().filter(is_used_up).map(|it| (it.id, Verdict::UsedUp)));
+        let is_used_up = |promotion: &&&Promotion| {
+            promotion.uses(at, number).iter().any(|usage| self.used.get(&usage.key) >= Some(&usage.max))
+        };
+        occasion.barred.retain(|(_, why)| *why == PromotionVerdict::Unchecked);
+        occasion
+            .barred
+            .extend(self.limited.iter().filter(is_used_up).map(|promotion| (promotion.id, PromotionVerdict::UsedUp)));
         let outcome = self.rules.apply(&receipt.store, &basket);
-        for used in self.limited.iter().filter(|it| outcome.takes(it.id)).flat_map(|it| it.uses(at, number)) {
+        for used in self
+            .limited
+            .iter()
+            .filter(|promotion| outcome.takes(promotion.id))
+            .flat_map(|promotion| promotion.uses(at, number))
+        {
             *self.used.entry(used.key).or_default() += 1;
         }
         (basket, outcome)
@@ -132,17 +146,27 @@ impl Replay<'_> {
 
     fn add(&mut self, receipt: &Receipt) {
         let (basket, outcome) = self.outcome(receipt);
-        let (out, words) = (&mut self.out, self.words);
+        let out = &mut self.out;
+        let l10n = self.l10n;
         let then = receipt.promotions.as_deref().map_or(&[][..], |report| &report.considered);
-        let key = |id: u32, all: &[domain::promotion::Considered]| {
-            (id, name_of(words, id, all.iter().find(|it| it.promotion == id).map(|it| it.name.as_str())))
+        let key = |id: u32, all: &[domain::promotion::ConsideredPromotion]| {
+            (
+                id,
+                name_of(
+                    l10n,
+                    id,
+                    all.iter().find(|promotion| promotion.promotion == id).map(|promotion| promotion.name.as_str()),
+                ),
+            )
         };
-        let (mut whole, mut is_changed) = (Sums { receipts: 1, ..Sums::default() }, false);
-        let (mut items, mut promotions, mut shares) =
-            (BTreeSet::new(), BTreeSet::new(), outcome.shares.iter().peekable());
+        let mut whole = ReplaySums { receipts: 1, ..ReplaySums::default() };
+        let mut is_changed = false;
+        let mut items = BTreeSet::new();
+        let mut promotions = BTreeSet::new();
+        let mut shares = outcome.shares.iter().peekable();
         for article in &basket.articles {
             let Some(line) = receipt.lines.iter().find(|line| line.line == article.line) else { continue };
-            let mut own = Sums { regular: article.regular, ..Sums::default() };
+            let mut own = ReplaySums { regular: article.regular, ..ReplaySums::default() };
             for (id, given) in line.promotions() {
                 own.given += given;
                 out.promotions.entry(key(id, then)).or_default().given += given;
@@ -150,13 +174,18 @@ impl Replay<'_> {
             while let Some(share) = shares.next_if(|share| share.line == article.line) {
                 own.would_give += share.amount;
                 let receipts = promotions.insert(share.promotion).into();
-                let sums = Sums { receipts, regular: article.regular, would_give: share.amount, ..Sums::default() };
+                let sums = ReplaySums {
+                    receipts,
+                    regular: article.regular,
+                    would_give: share.amount,
+                    ..ReplaySums::default()
+                };
                 out.promotions.entry(key(share.promotion, &outcome.considered)).or_default().add(&sums);
             }
             is_changed |= own.given != own.would_give;
             whole.add(&own);
             own.receipts = items.insert(&article.code).into();
-            let new = || Sums { name: line.name.clone(), ..Sums::default() };
+            let new = || ReplaySums { name: line.name.clone(), ..ReplaySums::default() };
             out.items.entry(article.code.0.clone()).or_insert_with(new).add(&own);
         }
         out.changed += u64::from(is_changed);
@@ -165,8 +194,8 @@ impl Replay<'_> {
     }
 }
 
-impl Sums {
-    fn add(&mut self, other: &Sums) {
+impl ReplaySums {
+    fn add(&mut self, other: &ReplaySums) {
         self.receipts += other.receipts;
         self.regular += other.regular;
         self.given += other.given;
@@ -174,9 +203,9 @@ impl Sums {
     }
 }
 
-impl Replayed {
-    pub fn by_promotion(&self) -> Table {
-        Rows::new(&self.promotions)
+impl ReplayResults {
+    pub fn by_promotion(&self) -> ReportTable {
+        ReportBuilder::new(&self.promotions)
             .count("promotion", |((id, _), _)| *id)
             .text("name", |((_, name), _)| name)
             .count("receipts", |(_, sums)| sums.receipts)
@@ -188,18 +217,18 @@ impl Replayed {
     }
 
     /// Those that would have cost something else, the largest difference first.
-    pub fn by_item(&self) -> Table {
+    pub fn by_item(&self) -> ReportTable {
         let mut items: Vec<_> = self.items.iter().filter(|(_, sums)| sums.given != sums.would_give).collect();
         items.sort_by_key(|(_, sums)| std::cmp::Reverse((sums.given - sums.would_give).abs()));
-        costs(Rows::new(items).text("item", |(code, _)| *code).text("name", |(_, sums)| &sums.name))
+        costs(ReportBuilder::new(items).text("item", |(code, _)| *code).text("name", |(_, sums)| &sums.name))
     }
 
-    pub fn by_store(&self) -> Table {
-        costs(Rows::new(&self.stores).text("store", |(code, _)| *code))
+    pub fn by_store(&self) -> ReportTable {
+        costs(ReportBuilder::new(&self.stores).text("store", |(code, _)| *code))
     }
 }
 
-fn costs(rows: Rows<(&String, &Sums)>) -> Table {
+fn costs(rows: ReportBuilder<(&String, &ReplaySums)>) -> ReportTable {
     rows.count("receipts", |(_, sums)| sums.receipts)
         .money("regular", |(_, sums)| sums.regular.minor())
         .summed()

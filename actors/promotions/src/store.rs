@@ -9,16 +9,16 @@ use chrono::NaiveDateTime;
 use domain::ids::StoreId;
 use domain::item::Item;
 use domain::money::Price;
-use domain::prices::{ItemPrices, PriceKind, Wanted};
+use domain::prices::{ItemPrices, PriceKind, PriceQuery};
 use futures_util::future::BoxFuture;
 use link::apply::Peer;
-use link::bell::Bell;
-use link::datasets::{Change, DatasetSource};
-use link::requests::{Answer, CLAIM_USES, Question, STORE_TIME, put};
+use link::datasets::{DatasetRow, DatasetSource};
+use link::notifier::Notifier;
+use link::requests::{CLAIM_USES, Question, RequestHandler, STORE_TIME, put};
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::ITEMS;
 use messages::v1::promotions::{PRICES, PROMOTIONS};
-use program::feature::{Grown, Host};
+use program::feature::{NodeContext, Registration};
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use sea_orm::{DatabaseConnection, DbErr};
@@ -26,28 +26,29 @@ use sea_orm::{DatabaseConnection, DbErr};
 use crate::catalogue;
 
 /// Shorter than the three seconds that a till waits for its store.
-const ABOVE_WITHIN: Duration = Duration::from_secs(2);
+const UPSTREAM_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Answers the tills' questions about promotions.
-pub fn grow(host: &mut Host, above: ActorRef<Question>) -> Grown {
-    host.answer = Arc::new(Answers { clock: host.clock.clone(), above, next: host.answer.clone() });
+pub fn register(context: &mut NodeContext, upstream: ActorRef<Question>) -> Registration {
+    context.answer =
+        Arc::new(PromotionRequestHandler { clock: context.clock.clone(), upstream, next: context.answer.clone() });
     Ok(None)
 }
 
-struct Answers {
+struct PromotionRequestHandler {
     clock: Clock,
-    above: ActorRef<Question>,
-    next: Arc<dyn Answer>,
+    upstream: ActorRef<Question>,
+    next: Arc<dyn RequestHandler>,
 }
 
-impl Answer for Answers {
-    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+impl RequestHandler for PromotionRequestHandler {
+    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         match type_id {
             STORE_TIME => Box::pin(std::future::ready(Ok(to_body(&self.clock.now())))),
             CLAIM_USES => Box::pin(async move {
-                put(&self.above, type_id, body, ABOVE_WITHIN).await.map_err(|error| error.to_string())
+                put(&self.upstream, type_id, body, UPSTREAM_TIMEOUT).await.map_err(|error| error.to_string())
             }),
-            _ => self.next.answer(from, type_id, body),
+            _ => self.next.handle(from, type_id, body),
         }
     }
 }
@@ -60,7 +61,7 @@ pub struct PricedItems {
     reader: DatabaseConnection,
     clock: Clock,
     datasets: Arc<dyn DatasetSource>,
-    changed: Bell,
+    changed: Notifier,
     prices: RwLock<BTreeMap<String, Price>>,
     generation: AtomicU64,
     /// What `prices` were computed from, and when the next one begins or ends.
@@ -68,13 +69,13 @@ pub struct PricedItems {
 }
 
 impl PricedItems {
-    pub fn new(host: &Host, store: StoreId) -> Arc<PricedItems> {
+    pub fn new(context: &NodeContext, store: StoreId) -> Arc<PricedItems> {
         Arc::new(PricedItems {
             store,
-            reader: host.database.reader.clone(),
-            clock: host.clock.clone(),
-            datasets: host.datasets.clone(),
-            changed: host.datasets_changed.clone(),
+            reader: context.database.reader.clone(),
+            clock: context.clock.clone(),
+            datasets: context.datasets.clone(),
+            changed: context.datasets_changed.clone(),
             prices: RwLock::default(),
             generation: AtomicU64::new(0),
             read: tokio::sync::Mutex::default(),
@@ -89,14 +90,18 @@ impl PricedItems {
 
     async fn refresh(&self) -> Result<(), DbErr> {
         let mut read = self.read.lock().await;
-        let (at, version) = (self.clock.now(), self.datasets.head(PRICES).await?);
+        let at = self.clock.now();
+        let version = self.datasets.head(PRICES).await?;
         let zones = if version > 0 { self.datasets.head(PROMOTIONS).await? } else { 0 };
-        let (now, source) = (at.naive_local(), [version, zones, self.datasets.generation()]);
+        let now = at.naive_local();
+        let source = [version, zones, self.datasets.generation()];
         if read.is_some_and(|(known, due)| known == source && due.is_none_or(|due| now < due)) {
             return Ok(());
         }
-        let (groups, mut prices, mut due) = (catalogue::rules(&self.reader).await?.groups, BTreeMap::new(), None);
-        let wanted = Wanted { places: &groups.places(&self.store), at, version };
+        let groups = catalogue::rules(&self.reader).await?.groups;
+        let mut prices = BTreeMap::new();
+        let mut due = None;
+        let wanted = PriceQuery { places: &groups.places(&self.store), at, version };
         catalogue::scan(&self.reader, PRICES, |code, all: ItemPrices| {
             due = all.moments().filter(|moment| *moment > now).chain(due).min();
             prices.extend(all.price(wanted, now, PriceKind::Retail).map(|price| (code, price)));
@@ -106,7 +111,7 @@ impl PricedItems {
         let mut known = self.prices.write().unwrap_or_else(PoisonError::into_inner);
         if std::mem::replace(&mut *known, prices) != *known && !is_first {
             self.generation.fetch_add(1, Ordering::AcqRel);
-            self.changed.ring();
+            self.changed.notify();
         }
         Ok(())
     }
@@ -122,12 +127,13 @@ impl DatasetSource for PricedItems {
         })
     }
 
-    fn changes(&self, dataset: &'static str, after: u64, limit: u64) -> BoxFuture<'_, Result<Vec<Change>, DbErr>> {
+    fn changes(&self, dataset: &'static str, after: u64, limit: u64) -> BoxFuture<'_, Result<Vec<DatasetRow>, DbErr>> {
         Box::pin(async move {
             let mut changes = self.datasets.changes(dataset, after, limit).await?;
             let prices = self.prices.read().unwrap_or_else(PoisonError::into_inner);
             for change in changes.iter_mut().filter(|_| dataset == ITEMS) {
-                if let Some((&price, Ok(item))) = prices.get(&change.key).map(|it| (it, from_body(&change.body))) {
+                if let Some((&price, Ok(item))) = prices.get(&change.key).map(|price| (price, from_body(&change.body)))
+                {
                     change.body = to_body(&Item { price, ..item });
                 }
             }

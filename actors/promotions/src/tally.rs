@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use chrono::NaiveDate;
-use domain::promotion::Use;
+use domain::promotion::PromotionUse;
 use domain::receipt::ReceiptKind;
 use futures_util::future::BoxFuture;
-use link::apply::{Apply, Outcome, Peer};
-use link::document::Received;
+use link::apply::{Apply, ApplyOutcome, Peer};
+use link::document::ReceivedDocument;
 use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
 use migrations::incidents;
@@ -30,7 +30,7 @@ pub(crate) struct Tally {
 }
 
 /// The receipt that a document ends, and whether it was paid.
-fn ended(received: &Received) -> Option<(Receipt, bool)> {
+fn ended(received: &ReceivedDocument) -> Option<(Receipt, bool)> {
     memchr::memmem::find(&received.body, WORD)?;
     match Document::from_body(received.type_id, &received.body).ok()? {
         Document::ReceiptClosed(receipt) => Some((*receipt, true)),
@@ -40,7 +40,7 @@ fn ended(received: &Received) -> Option<(Receipt, bool)> {
     }
 }
 
-async fn settle(to: &DatabaseTransaction, receipts: &[(Receipt, bool)]) -> Result<(), DbErr> {
+async fn settle(transaction: &DatabaseTransaction, receipts: &[(Receipt, bool)]) -> Result<(), DbErr> {
     let reported = || receipts.iter().filter_map(|(it, is_paid)| Some((it, it.promotions.as_deref()?, *is_paid)));
     let uids: Vec<sea_orm::Value> = reported().map(|(receipt, ..)| receipt.uid.to_string().into()).collect();
     if uids.is_empty() {
@@ -49,46 +49,55 @@ async fn settle(to: &DatabaseTransaction, receipts: &[(Receipt, bool)]) -> Resul
     let places: Vec<String> = (1..=uids.len()).map(|number| format!("${number}")).collect();
     let text = format!("SELECT receipt, key FROM promotion_use WHERE receipt IN ({})", places.join(","));
     let mut held: BTreeSet<(String, String)> = BTreeSet::new();
-    for row in to.query_all_raw(Statement::from_sql_and_values(to.get_database_backend(), text, uids)).await? {
+    for row in transaction
+        .query_all_raw(Statement::from_sql_and_values(transaction.get_database_backend(), text, uids))
+        .await?
+    {
         held.insert((row.try_get_by_index(0)?, row.try_get_by_index(1)?));
     }
     for (receipt, report, _) in reported().filter(|(.., is_paid)| *is_paid) {
         for used in report.uses.iter().filter(|used| counters::is_well_formed(used)) {
             held.remove(&(receipt.uid.to_string(), used.key.clone()));
-            confirm(to, receipt, used).await?;
+            confirm(transaction, receipt, used).await?;
         }
     }
     for (receipt, key) in held {
-        counters::release(to, &receipt, &key).await?;
+        counters::release(transaction, &receipt, &key).await?;
     }
     Ok(())
 }
 
-async fn confirm(to: &DatabaseTransaction, receipt: &Receipt, used: &Use) -> Result<(), DbErr> {
-    let (uid, key) = (receipt.uid.to_string(), used.key.as_str());
-    let is_within = counters::take(to, &uid, used).await?;
+async fn confirm(transaction: &DatabaseTransaction, receipt: &Receipt, used: &PromotionUse) -> Result<(), DbErr> {
+    let uid = receipt.uid.to_string();
+    let key = used.key.as_str();
+    let is_within = counters::take(transaction, &uid, used).await?;
     let place = format!("{}/{}-{}", receipt.store, receipt.till, receipt.sequence);
     let name = "UPDATE promotion_use SET place = $3 WHERE receipt = $1 AND key = $2";
-    to.execute_raw(sql(to, name, [uid.into(), key.into(), place.as_str().into()])).await?;
+    transaction.execute_raw(sql(transaction, name, [uid.into(), key.into(), place.as_str().into()])).await?;
     if is_within {
         return Ok(());
     }
     let others = "SELECT place FROM promotion_use WHERE key = $1 AND place <> '' AND place <> $2 LIMIT $3";
-    let others = to.query_all_raw(sql(to, others, [key.into(), place.as_str().into(), NAMED_MAX.into()])).await?;
+    let others = transaction
+        .query_all_raw(sql(transaction, others, [key.into(), place.as_str().into(), NAMED_MAX.into()]))
+        .await?;
     let others: Vec<String> = others.iter().map(|row| row.try_get_by_index(0)).collect::<Result<_, _>>()?;
     let others = if others.is_empty() { "a receipt that is still open".to_owned() } else { others.join(", ") };
     let text = format!(
         "Receipt {place} took {key} without the head office, past its limit of {}. It was also taken by {others}.",
         used.max
     );
-    let (till, at_ms) = ((receipt.store.to_string(), receipt.till.0.into()), receipt.at.timestamp_millis());
-    incidents::write(to, incidents::row("promotion_overused", receipt.uid.0, till, at_ms, key, text).into()).await
+    let till = (receipt.store.to_string(), receipt.till.0.into());
+    let at_ms = receipt.at.timestamp_millis();
+    incidents::write(transaction, incidents::row("promotion_overused", receipt.uid.0, till, at_ms, key, text).into())
+        .await
 }
 
-async fn add_up(to: &DatabaseTransaction, receipts: &[(Receipt, bool)]) -> Result<(), DbErr> {
+async fn add_up(transaction: &DatabaseTransaction, receipts: &[(Receipt, bool)]) -> Result<(), DbErr> {
     let mut sums: BTreeMap<(u32, NaiveDate, &str), [i64; 3]> = BTreeMap::new();
     for (receipt, _) in receipts.iter().filter(|(_, is_paid)| *is_paid) {
-        let (sign, mut counted) = (if receipt.kind == ReceiptKind::Sale { 1 } else { -1 }, BTreeSet::new());
+        let sign = if receipt.kind == ReceiptKind::Sale { 1 } else { -1 };
+        let mut counted = BTreeSet::new();
         for line in receipt.lines.iter().filter(|line| !line.voided) {
             for (id, given) in line.promotions() {
                 let [receipts, sales, all] =
@@ -103,10 +112,10 @@ async fn add_up(to: &DatabaseTransaction, receipts: &[(Receipt, bool)]) -> Resul
         VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT (promotion, business_day, store) DO UPDATE SET \
         receipts = sales_promotion.receipts + excluded.receipts, sales = sales_promotion.sales + excluded.sales, \
         given = sales_promotion.given + excluded.given";
-    let mut writes = Writes::new(to);
+    let mut writes = Writes::new(transaction);
     for ((id, day, store), [receipts, sales, given]) in sums {
         let values = [i64::from(id).into(), day.into(), store.into(), receipts.into(), sales.into(), given.into()];
-        writes.add(sql(to, text, values)).await?;
+        writes.add(sql(transaction, text, values)).await?;
     }
     writes.flush().await
 }
@@ -116,11 +125,11 @@ impl Apply for Tally {
         &'a self,
         transaction: &'a DatabaseTransaction,
         from: &'a Peer,
-        batch: &'a [Received],
-    ) -> BoxFuture<'a, Result<Vec<Outcome>, DbErr>> {
+        batch: &'a [ReceivedDocument],
+    ) -> BoxFuture<'a, Result<Vec<ApplyOutcome>, DbErr>> {
         Box::pin(async move {
             let outcomes = self.next.apply(transaction, from, batch).await?;
-            let applied = batch.iter().zip(&outcomes).filter(|(_, outcome)| **outcome == Outcome::Applied);
+            let applied = batch.iter().zip(&outcomes).filter(|(_, outcome)| **outcome == ApplyOutcome::Applied);
             let receipts: Vec<(Receipt, bool)> = applied.filter_map(|(received, _)| ended(received)).collect();
             settle(transaction, &receipts).await?;
             add_up(transaction, &receipts).await?;

@@ -5,26 +5,22 @@ use actix_web::web::Path;
 use serde::Deserialize;
 use serde_json::json;
 use web::body::Json;
-use web::refusal::Refusal;
+use web::http_error::{HttpError, HttpResult};
 
-use crate::Reader;
-use crate::view::{Number, find, send};
+use crate::ReceiptsPage;
+use crate::view::{ReceiptPath, find, send};
 
-pub(crate) async fn receipt(page: Reader, number: Path<Number>) -> Result<HttpResponse, Refusal> {
-    let (state, receipt) = find(&page, &number).await.map_err(Refusal::as_json)?;
+pub(crate) async fn receipt(page: ReceiptsPage, number: Path<ReceiptPath>) -> HttpResult {
+    let (state, receipt) = find(&page, &number).await.map_err(HttpError::as_json)?;
     Ok(HttpResponse::Ok().json(json!({ "state": state, "receipt": receipt })))
 }
 
 #[derive(Deserialize)]
-pub(crate) struct Recipient {
+pub(crate) struct MailBody {
     to: String,
 }
 
-pub(crate) async fn mail(
-    page: Reader,
-    number: Path<Number>,
-    recipient: Json<Recipient>,
-) -> Result<HttpResponse, Refusal> {
-    send(&page, &number, &recipient.to).await.map_err(Refusal::as_json)?;
+pub(crate) async fn mail(page: ReceiptsPage, number: Path<ReceiptPath>, recipient: Json<MailBody>) -> HttpResult {
+    send(&page, &number, &recipient.to).await.map_err(HttpError::as_json)?;
     Ok(HttpResponse::Accepted().finish())
 }

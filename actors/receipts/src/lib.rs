@@ -17,20 +17,20 @@ use messages::v1::catalogue::{OPERATORS, Operator};
 use messages::v1::receipt::Receipt;
 use messages::v1::settings::ReceiptText;
 use program::directory::DirectoryCache;
-use program::feature::{Grown, Host};
-use program::recovery::Recovery;
+use program::feature::{NodeContext, Registration};
+use program::recovery::FeatureRecovery;
 use runtime::clock::Clock;
 use sea_orm::{DatabaseConnection, DbErr};
 use web::address::escaped;
-use web::page::{Ground, Page};
-use web::refusal::Refusal;
+use web::http_error::HttpError;
+use web::page::{AppState, Page};
 use web::rights::{Right, ViewSales};
-use web::routes::{Guarded, get, post};
+use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
-use web::texts::{Language, Texts, Words};
+use web::texts::{Language, Localizer, Texts};
 
 /// A mail that was sent stays sent.
-pub const RECOVERY: Recovery = Recovery {
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "receipts",
     comes_back: &[],
     jumps: &[],
@@ -44,41 +44,43 @@ const MENU: [MenuItem; 1] =
     [MenuItem { href: PATH, label: "menu-receipts", right: Right::ViewSales, group: MenuGroup::Sales }];
 
 /// Lays a receipt out as a till does. Takes the name of who prints it, and the number of the copy.
-pub type Print = fn(&ReceiptText, &Directory, &Receipt, String, Option<u32>) -> Vec<String>;
+pub type ReceiptRenderer = fn(&ReceiptText, &Directory, &Receipt, String, Option<u32>) -> Vec<String>;
 
 /// Queues a mail. Takes the language of a refusal, the address as it was typed, the subject and the text.
-pub type Mail = Arc<dyn Fn(Language, String, String, String) -> BoxFuture<'static, Result<(), Refusal>> + Send + Sync>;
+pub type MailSender =
+    Arc<dyn Fn(Language, String, String, String) -> BoxFuture<'static, Result<(), HttpError>> + Send + Sync>;
 
 #[derive(Clone)]
-struct Archive {
-    mail: Option<Mail>,
+struct ReceiptsState {
+    mail: Option<MailSender>,
     reader: DatabaseConnection,
     clock: Clock,
     directory: DirectoryCache,
-    print: Print,
+    print: ReceiptRenderer,
 }
 
-impl Ground for Archive {
+impl AppState for ReceiptsState {
     fn texts() -> &'static Texts {
         &TEXTS
     }
 }
 
-type Reader = Page<ViewSales, Archive>;
+type ReceiptsPage = Page<ViewSales, ReceiptsState>;
 
-pub fn grow(host: &mut Host, print: Print, mail: Option<Mail>) -> Grown {
-    let archive = Archive {
-        reader: host.database.reader.clone(),
-        clock: host.clock.clone(),
-        directory: host.directory.clone(),
+pub fn register(context: &mut NodeContext, print: ReceiptRenderer, mail: Option<MailSender>) -> Registration {
+    let archive = ReceiptsState {
+        reader: context.database.reader.clone(),
+        clock: context.clock.clone(),
+        directory: context.directory.clone(),
         print,
         mail,
     };
     Ok(Some(Pages::new(&MENU, routes, archive).described(include_str!("../openapi.json"))))
 }
 
-fn routes() -> Vec<Guarded> {
-    let (right, to_mail) = (Some(Right::ViewSales), Some(Right::MailReceipts));
+fn routes() -> Vec<GuardedRoute> {
+    let right = Some(Right::ViewSales);
+    let to_mail = Some(Right::MailReceipts);
     vec![
         get(PATH, right, |route| route.to(list::page)).for_stores(),
         get("/receipts/{store}/{till}/{sequence}", right, |route| route.to(view::page)).for_stores(),
@@ -97,17 +99,20 @@ fn address(store: &str, till: impl std::fmt::Display, sequence: impl std::fmt::D
     format!("{PATH}/{}/{till}/{sequence}", escaped(store))
 }
 
-fn label(words: &Words, name: &str) -> String {
-    words.say(&format!("column-{}", name.replace('_', "-")))
+fn label(l10n: &Localizer, name: &str) -> String {
+    l10n.tr(&format!("column-{}", name.replace('_', "-")))
 }
 
 /// The names of the tills' people, by number.
-struct Staff(BTreeMap<String, String>);
+struct OperatorNames(BTreeMap<String, String>);
 
-impl Staff {
-    async fn of<'a>(db: &DatabaseConnection, numbers: impl IntoIterator<Item = &'a str>) -> Result<Staff, DbErr> {
+impl OperatorNames {
+    async fn of<'a>(
+        db: &DatabaseConnection,
+        numbers: impl IntoIterator<Item = &'a str>,
+    ) -> Result<OperatorNames, DbErr> {
         let found: BTreeMap<String, Operator> = by_keys(db, OPERATORS, BTreeSet::from_iter(numbers)).await?;
-        Ok(Staff(found.into_iter().map(|(number, operator)| (number, operator.name)).collect()))
+        Ok(OperatorNames(found.into_iter().map(|(number, operator)| (number, operator.name)).collect()))
     }
 
     /// "Anna Ivanova (1)", or the number of somebody who is not on the list.

@@ -39,7 +39,7 @@ const ROWS_MAX: u64 = 20_000;
 pub(crate) const KINDS: [&str; 7] = ["closed", "sale", "return", "cancelled", "parked", "with_voids", "with_discounts"];
 
 #[derive(Clone, Debug)]
-pub(crate) enum Goods {
+pub(crate) enum ItemFilter {
     /// Of an item in the catalogue.
     Code(String),
     /// A code, or words that a name has.
@@ -48,7 +48,7 @@ pub(crate) enum Goods {
 
 /// Everything that is given must hold.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Wanted {
+pub(crate) struct ReceiptFilter {
     pub(crate) from: NaiveDate,
     /// `None`: all.
     pub(crate) stores: Option<Vec<String>>,
@@ -60,7 +60,7 @@ pub(crate) struct Wanted {
     pub(crate) kind: &'static str,
     pub(crate) total: Option<Money>,
     pub(crate) cashiers: Option<BTreeSet<String>>,
-    pub(crate) goods: Option<Goods>,
+    pub(crate) goods: Option<ItemFilter>,
     /// The end of a bank card's number.
     pub(crate) card: Option<String>,
     pub(crate) customer: Option<String>,
@@ -72,16 +72,16 @@ pub(crate) struct Wanted {
 
 /// Where a search starts: at the receipts of `day` that are before `before_ms`.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Position {
+pub(crate) struct SearchCursor {
     pub(crate) day: NaiveDate,
     pub(crate) before_ms: i64,
 }
 
-pub(crate) struct Found {
+pub(crate) struct SearchResults {
     /// Each with its stored kind, newest first.
     pub(crate) receipts: Vec<(String, Receipt)>,
     /// `None` if all days were searched.
-    pub(crate) next: Option<Position>,
+    pub(crate) next: Option<SearchCursor>,
     /// The numbers of the receipts that were passed over because they cannot be read.
     pub(crate) damaged: Vec<String>,
 }
@@ -96,13 +96,13 @@ struct Candidate {
 
 /// The outcome of reading the receipts of a span of time.
 #[derive(Default)]
-struct Window {
+struct SearchWindow {
     rows_read: u64,
     /// The newest comes first.
     candidates: Vec<Candidate>,
 }
 
-impl Wanted {
+impl ReceiptFilter {
     /// The stores to look in on this day; `None` for all. The day's sums say which sold the item or served the customer.
     async fn stores_on(&self, db: &DatabaseConnection, day: NaiveDate) -> Result<Option<Vec<String>>, DbErr> {
         // Given the stores, a database goes straight to the item's row of each.
@@ -112,7 +112,7 @@ impl Wanted {
         let (select, key) = match (&self.customer, &self.goods) {
             _ if !matches!(self.kind, "closed" | "sale" | "return") => return Ok(self.stores.clone()),
             (Some(number), _) => (served, number),
-            (None, Some(Goods::Code(code))) if self.stores.is_none() => (sold, code),
+            (None, Some(ItemFilter::Code(code))) if self.stores.is_none() => (sold, code),
             _ => return Ok(self.stores.clone()),
         };
         let mut stores: Vec<String> = migrations::rows(db, select, [day.into(), key.into()]).await?;
@@ -125,7 +125,8 @@ impl Wanted {
         let equals =
             |column: &str, number: Option<i64>| number.map(|number| Expr::cust(format!("{column} + 0 = {number}")));
         let hours = self.times.map(|(from, to)| {
-            let (after, before) = (Column::Hour.gte(i64::from(from.hour())), Column::Hour.lte(i64::from(to.hour())));
+            let after = Column::Hour.gte(i64::from(from.hour()));
+            let before = Column::Hour.lte(i64::from(to.hour()));
             if from <= to { Condition::all() } else { Condition::any() }.add(after).add(before)
         });
         let kinds: &[&str] = match self.kind {
@@ -143,7 +144,7 @@ impl Wanted {
 
     /// Returns the texts that every receipt that is sought contains.
     fn texts(&self) -> Vec<&str> {
-        let code = if let Some(Goods::Code(code)) = &self.goods { Some(code) } else { None };
+        let code = if let Some(ItemFilter::Code(code)) = &self.goods { Some(code) } else { None };
         let texts = [code, self.card.as_ref(), self.customer.as_ref(), self.group.as_ref()];
         texts.into_iter().flatten().map(String::as_str).collect()
     }
@@ -152,8 +153,8 @@ impl Wanted {
         let lines = || receipt.lines.iter().filter(|line| !line.voided || self.kind == "with_voids");
         let is_goods = |line: &ReceiptLine| match &self.goods {
             None => true,
-            Some(Goods::Code(code)) => line.code.0 == *code,
-            Some(Goods::Text(text)) => {
+            Some(ItemFilter::Code(code)) => line.code.0 == *code,
+            Some(ItemFilter::Text(text)) => {
                 let name = search_form(&format!("{} {}", line.code, line.name));
                 text.split(' ').all(|word| name.contains(word))
             }
@@ -180,20 +181,30 @@ impl Wanted {
 }
 
 /// The last day up to `day` on which anything was stored.
-async fn last_day(db: &DatabaseConnection, wanted: &Wanted, day: Option<NaiveDate>) -> Result<Option<Position>, DbErr> {
-    let Some(day) = day.filter(|day| *day >= wanted.from) else { return Ok(None) };
-    let days =
-        Entity::find().select_only().column(Column::BusinessDay).filter(Column::BusinessDay.between(wanted.from, day));
+async fn last_day(
+    db: &DatabaseConnection,
+    receipt_filter: &ReceiptFilter,
+    day: Option<NaiveDate>,
+) -> Result<Option<SearchCursor>, DbErr> {
+    let Some(day) = day.filter(|day| *day >= receipt_filter.from) else { return Ok(None) };
+    let days = Entity::find()
+        .select_only()
+        .column(Column::BusinessDay)
+        .filter(Column::BusinessDay.between(receipt_filter.from, day));
     let day = days.order_by_desc(Column::BusinessDay).into_tuple().one(db).await?;
-    Ok(day.map(|day| Position { day, before_ms: i64::MAX }))
+    Ok(day.map(|day| SearchCursor { day, before_ms: i64::MAX }))
 }
 
 /// The rows are streamed, so that one is decompressed while the database reads the next.
-async fn read_window(db: &DatabaseConnection, wanted: &Wanted, rows: Select<Entity>) -> Result<Window, DbErr> {
-    let texts = wanted.texts();
-    let rows = rows.columns([Column::Uid, Column::AtMs, Column::Kind, Column::Body]).filter(wanted.columns());
+async fn read_window(
+    db: &DatabaseConnection,
+    receipt_filter: &ReceiptFilter,
+    rows: Select<Entity>,
+) -> Result<SearchWindow, DbErr> {
+    let texts = receipt_filter.texts();
+    let rows = rows.columns([Column::Uid, Column::AtMs, Column::Kind, Column::Body]).filter(receipt_filter.columns());
     let mut rows = rows.limit(ROWS_MAX).into_tuple::<(Uuid, i64, String, Vec<u8>)>().stream(db).await?;
-    let mut window = Window::default();
+    let mut window = SearchWindow::default();
     while let Some((uid, at_ms, kind, stored)) = rows.try_next().await? {
         window.rows_read += 1;
         if let Some(body) = decompress_containing(&stored, &texts).transpose() {
@@ -211,19 +222,20 @@ async fn number_of(db: &DatabaseConnection, uid: Uuid) -> Result<String, DbErr> 
 
 pub(crate) async fn search(
     db: &DatabaseConnection,
-    wanted: &Wanted,
-    start: Position,
+    receipt_filter: &ReceiptFilter,
+    start: SearchCursor,
     budget: u64,
-) -> Result<Found, DbErr> {
-    let mut found = Found { receipts: Vec::new(), next: Some(start), damaged: Vec::new() };
+) -> Result<SearchResults, DbErr> {
+    let mut found = SearchResults { receipts: Vec::new(), next: Some(start), damaged: Vec::new() };
     let mut window = *WINDOWS.start();
     let mut searched = 0;
-    let (mut stores_day, mut stores) = (None, None);
-    while let Some(Position { day, before_ms }) =
+    let mut stores_day = None;
+    let mut stores = None;
+    while let Some(SearchCursor { day, before_ms }) =
         found.next.filter(|_| searched < budget && found.receipts.len() < FOUND_ENOUGH)
     {
         if stores_day.replace(day) != Some(day) {
-            stores = wanted.stores_on(db, day).await?;
+            stores = receipt_filter.stores_on(db, day).await?;
         }
         let rows = Entity::find().select_only().filter(Column::BusinessDay.eq(day)).filter(Column::AtMs.lt(before_ms));
         let rows = rows.apply_if(stores.clone(), |rows, stores| rows.filter(Column::Store.is_in(stores)));
@@ -232,15 +244,16 @@ pub(crate) async fn search(
         // Receipts of one moment are never parted, so that a position is exact.
         let first_ms = moments.last().copied().filter(|_| moments.len() as u64 == window);
         let rows = rows.filter(Column::AtMs.gte(first_ms.unwrap_or(i64::MIN)));
-        let read = if moments.is_empty() { Window::default() } else { read_window(db, wanted, rows).await? };
+        let read =
+            if moments.is_empty() { SearchWindow::default() } else { read_window(db, receipt_filter, rows).await? };
         searched += WINDOW_COST + read.rows_read.max(moments.len() as u64 / SKIPPED_PER_READ);
         let mut last_ms = before_ms;
         for Candidate { uid, at_ms, kind, body } in read.candidates {
             if found.receipts.len() >= FOUND_ENOUGH && at_ms < last_ms {
-                return Ok(Found { next: Some(Position { day, before_ms: last_ms }), ..found });
+                return Ok(SearchResults { next: Some(SearchCursor { day, before_ms: last_ms }), ..found });
             }
             match body.and_then(|body| from_body(&body)) {
-                Ok(receipt) if wanted.holds_for(&receipt) => {
+                Ok(receipt) if receipt_filter.holds_for(&receipt) => {
                     last_ms = at_ms;
                     found.receipts.push((kind, receipt));
                 }
@@ -254,8 +267,8 @@ pub(crate) async fn search(
         }
         window = (window * 6).min(budget.saturating_sub(searched)).clamp(*WINDOWS.start(), *WINDOWS.end());
         found.next = match first_ms {
-            Some(before_ms) => Some(Position { day, before_ms }),
-            None => last_day(db, wanted, day.pred_opt()).await?,
+            Some(before_ms) => Some(SearchCursor { day, before_ms }),
+            None => last_day(db, receipt_filter, day.pred_opt()).await?,
         };
     }
     Ok(found)

@@ -6,17 +6,17 @@ use chrono::NaiveDateTime;
 use domain::allocation::spread;
 use domain::ids::ItemCode;
 use domain::money::Money;
-use domain::promotion::{Article, LineFacts};
+use domain::promotion::{BasketLine, LineFacts};
 use domain::quantity::Quantity;
 use domain::rounding;
 use domain::tax::TaxClassId;
 use domain::vat::VatRate;
 use messages::v1::till::{Slip, TillCommand};
 use rust_decimal::Decimal;
-use web::texts::Words;
+use web::texts::Localizer;
 
 use crate::menu::Menu;
-use crate::order::{Check, CheckId, Head, Line, Sums, grouped};
+use crate::order::{Check, CheckId, LineSums, OrderHead, OrderLine, grouped};
 
 /// The item code of the service charge on receipts.
 pub const SERVICE_CODE: &str = "SERVICE-CHARGE";
@@ -49,9 +49,10 @@ pub(crate) fn share_of(sum: Money, hundredths: u32) -> Money {
 }
 
 /// Lines that are one row of the bill.
-fn is_same_row(a: &Line, b: &Line) -> bool {
-    let key =
-        |line: &'_ Line| (line.portion.price, line.portion.vat, line.portion.is_half, line.terms.discount_hundredths);
+fn is_same_row(a: &OrderLine, b: &OrderLine) -> bool {
+    let key = |line: &'_ OrderLine| {
+        (line.portion.price, line.portion.vat, line.portion.is_half, line.terms.discount_hundredths)
+    };
     key(a) == key(b)
         && a.portion.code == b.portion.code
         && a.portion.tax_class == b.portion.tax_class
@@ -60,11 +61,11 @@ fn is_same_row(a: &Line, b: &Line) -> bool {
 
 /// For each group of lines that are the `same`: a sum that is computed from the total of their `weight`, and spread.
 fn share_out(
-    lines: &mut [Line],
-    same: impl Fn(&Line, &Line) -> bool,
-    weight: impl Fn(&Line) -> Money,
-    sum: impl Fn(&Line, Money) -> Money,
-    field: impl Fn(&mut Sums) -> &mut Money,
+    lines: &mut [OrderLine],
+    same: impl Fn(&OrderLine, &OrderLine) -> bool,
+    weight: impl Fn(&OrderLine) -> Money,
+    sum: impl Fn(&OrderLine, Money) -> Money,
+    field: impl Fn(&mut LineSums) -> &mut Money,
 ) {
     for group in grouped(lines.iter_mut(), |a, b| same(a, b)) {
         let weights: Vec<Money> = group.iter().map(|line| weight(line)).collect();
@@ -74,31 +75,32 @@ fn share_out(
 }
 
 /// Computes the sums of a check's lines anew: when what it holds has changed, but not when lines were only moved.
-pub(crate) fn reprice(lines: &mut [Line]) {
-    let discount = |line: &Line| line.terms.discount_hundredths;
-    let left = |line: &Line, regular| share_of(regular, 10_000 - discount(line));
-    share_out(lines, |a, b| discount(a) == discount(b), Line::regular, left, |sums| &mut sums.amount);
+pub(crate) fn reprice(lines: &mut [OrderLine]) {
+    let discount = |line: &OrderLine| line.terms.discount_hundredths;
+    let left = |line: &OrderLine, regular| share_of(regular, 10_000 - discount(line));
+    share_out(lines, |a, b| discount(a) == discount(b), OrderLine::regular, left, |sums| &mut sums.amount);
 
-    let amount = |line: &Line| line.sums.amount;
+    let amount = |line: &OrderLine| line.sums.amount;
     share_out(lines, is_same_row, amount, |line, sum| line.portion.vat.contained_in(sum), |sums| &mut sums.vat);
 
-    let same_service = |a: &Line, b: &Line| a.terms.service == b.terms.service;
-    let service = |line: &Line, sum| line.terms.service.map_or(Money::ZERO, |it| share_of(sum, it.hundredths));
+    let same_service = |a: &OrderLine, b: &OrderLine| a.terms.service == b.terms.service;
+    let service =
+        |line: &OrderLine, sum| line.terms.service.map_or(Money::ZERO, |charge| share_of(sum, charge.hundredths));
     share_out(lines, same_service, amount, service, |sums| &mut sums.service);
-    let vat = |line: &Line, sum| line.terms.service.map_or(Money::ZERO, |it| it.vat.contained_in(sum));
+    let vat = |line: &OrderLine, sum| line.terms.service.map_or(Money::ZERO, |charge| charge.vat.contained_in(sum));
     share_out(lines, same_service, |line| line.sums.service, vat, |sums| &mut sums.service_vat);
 }
 
-impl Sums {
+impl LineSums {
     /// Takes the share of `taken` portions away, beside `left` that stay.
-    pub(crate) fn split_off(&mut self, taken: u32, left: u32) -> Sums {
+    pub(crate) fn split_off(&mut self, taken: u32, left: u32) -> LineSums {
         let weights = [taken, left].map(|count| Money::from_minor(count.into()));
         let take = |sum: &mut Money| {
             let share = spread(*sum, &weights)[0];
             *sum -= share;
             share
         };
-        Sums {
+        LineSums {
             amount: take(&mut self.amount),
             vat: take(&mut self.vat),
             service: take(&mut self.service),
@@ -108,18 +110,19 @@ impl Sums {
 }
 
 /// The rows of the whole check, the service charge last.
-pub fn rows(check: &Check, words: &Words) -> Vec<BillRow> {
-    rows_by(check, words, false)
+pub fn rows(check: &Check, l10n: &Localizer) -> Vec<BillRow> {
+    rows_by(check, l10n, false)
 }
 
-fn rows_by(check: &Check, words: &Words, by_time: bool) -> Vec<BillRow> {
+fn rows_by(check: &Check, l10n: &Localizer, by_time: bool) -> Vec<BillRow> {
     let wanted = || check.lines.iter().filter(|line| line.count > 0);
-    let sum = |lines: &[&Line], of: fn(&Line) -> Money| lines.iter().map(|line| of(line)).sum::<Money>();
+    let sum = |lines: &[&OrderLine], of: fn(&OrderLine) -> Money| lines.iter().map(|line| of(line)).sum::<Money>();
     let dishes =
         grouped(wanted(), |a, b| is_same_row(a, b) && (!by_time || a.ordered == b.ordered)).into_iter().map(|lines| {
-            let (portion, amount) = (&lines[0].portion, sum(&lines, |line| line.sums.amount));
-            let (count, in_one) =
-                (lines.iter().map(|line| i64::from(line.count)).sum::<i64>(), 1 + i64::from(portion.is_half));
+            let portion = &lines[0].portion;
+            let amount = sum(&lines, |line| line.sums.amount);
+            let count = lines.iter().map(|line| i64::from(line.count)).sum::<i64>();
+            let in_one = 1 + i64::from(portion.is_half);
             BillRow {
                 code: portion.code.clone(),
                 name: portion.full_name(),
@@ -127,7 +130,7 @@ fn rows_by(check: &Check, words: &Words, by_time: bool) -> Vec<BillRow> {
                 is_discountable: portion.is_discountable,
                 quantity: Quantity::from_thousandths(count * 1_000 / in_one),
                 price: Money::from_minor(portion.price.minor() * in_one),
-                discount: sum(&lines, Line::regular) - amount,
+                discount: sum(&lines, OrderLine::regular) - amount,
                 amount,
                 vat_rate: portion.vat,
                 vat: sum(&lines, |line| line.sums.vat),
@@ -136,10 +139,11 @@ fn rows_by(check: &Check, words: &Words, by_time: bool) -> Vec<BillRow> {
             }
         });
     let charges = grouped(wanted(), |a, b| a.terms.service == b.terms.service).into_iter().filter_map(|lines| {
-        let (service, amount) = (lines[0].terms.service?, sum(&lines, |line| line.sums.service));
+        let service = lines[0].terms.service?;
+        let amount = sum(&lines, |line| line.sums.service);
         amount.is_positive().then(|| BillRow {
             code: ItemCode(SERVICE_CODE.to_owned()),
-            name: words.with("bill-service", [("percent", percent(service.hundredths).into())]),
+            name: l10n.tr_with("bill-service", [("percent", percent(service.hundredths).into())]),
             section: None,
             is_discountable: false,
             quantity: Quantity::ONE,
@@ -162,15 +166,17 @@ pub fn percent(hundredths: u32) -> String {
 
 /// The rows of each of the check's equal parts. Each row's odd pennies go to the parts that have had the fewest, so the
 /// totals differ by one penny at most. `by_time` keeps portions apart that were ordered at different times.
-pub fn parts(check: &Check, words: &Words, by_time: bool) -> Vec<Vec<BillRow>> {
+pub fn parts(check: &Check, l10n: &Localizer, by_time: bool) -> Vec<Vec<BillRow>> {
     let count = check.parts.len().max(1);
     let equal = vec![Money::from_minor(1); count];
-    let (mut parts, mut odd_pennies) = (vec![Vec::new(); count], 0);
-    for row in rows_by(check, words, by_time) {
+    let mut parts = vec![Vec::new(); count];
+    let mut odd_pennies = 0;
+    for row in rows_by(check, l10n, by_time) {
         let mut amounts = spread(row.amount, &equal);
         amounts.rotate_right(odd_pennies % count);
         odd_pennies += row.amount.minor().unsigned_abs() as usize % count;
-        let (vats, discounts) = (spread(row.vat, &amounts), spread(row.discount, &equal));
+        let vats = spread(row.vat, &amounts);
+        let discounts = spread(row.discount, &equal);
         let thousandths = spread(Money::from_minor(row.quantity.thousandths()), &equal);
         for (index, part) in parts.iter_mut().enumerate() {
             let quantity = Quantity::from_thousandths(thousandths[index].minor());
@@ -187,20 +193,21 @@ pub fn parts(check: &Check, words: &Words, by_time: bool) -> Vec<Vec<BillRow>> {
 }
 
 /// A row with its number, as promotions see it. They do not go on top of the check's own discount.
-pub fn article((line, row): (u32, &BillRow)) -> Article {
-    Article {
+pub fn article((line, row): (u32, &BillRow)) -> BasketLine {
+    BasketLine {
         group: row.section.clone(),
         regular: row.amount + row.discount,
         is_discountable: row.is_discountable && row.discount.is_zero(),
         facts: LineFacts { ordered: row.ordered, ..LineFacts::default() },
-        ..Article::new(line, row.code.clone(), row.price.into(), row.quantity)
+        ..BasketLine::new(line, row.code.clone(), row.price.into(), row.quantity)
     }
 }
 
 /// For a till to print `slip`, and below it what promotions take off these rows.
-pub fn with_promotions(slip: Slip, rows: &[BillRow], menu: &Menu, words: &Words) -> TillCommand {
+pub fn with_promotions(slip: Slip, rows: &[BillRow], menu: &Menu, l10n: &Localizer) -> TillCommand {
     let key = if menu.added_tax.is_some() { "bill-promoted-before-tax" } else { "bill-promoted" };
-    let (label, language) = (words.say(key), words.language().code().to_owned());
+    let label = l10n.tr(key);
+    let language = l10n.language().code().to_owned();
     TillCommand::PrintBill {
         slip,
         articles: (1..).zip(rows).map(article).collect(),
@@ -223,35 +230,36 @@ pub fn read_code(code: &str) -> Option<CheckId> {
     code.strip_prefix(CODE_PREFIX)?.parse().ok().map(CheckId)
 }
 
-pub fn pre_bill(head: &Head, check: &Check, menu: &Menu, words: &Words) -> Slip {
+pub fn pre_bill(head: &OrderHead, check: &Check, menu: &Menu, l10n: &Localizer) -> Slip {
     // Printers have no narrow spaces.
-    let money = |amount: Money| words.money(amount).replace('\u{202f}', " ").replace('\u{2212}', "-");
+    let money = |amount: Money| l10n.money(amount).replace('\u{202f}', " ").replace('\u{2212}', "-");
     let text = |text: String| (text, String::new());
-    let (all, parts) = (rows(check, words), parts(check, words, false));
+    let all = rows(check, l10n);
+    let parts = parts(check, l10n, false);
     let (charges, dishes): (Vec<_>, Vec<_>) = all.iter().partition(|row| row.code.0 == SERVICE_CODE);
     let discount: Money = dishes.iter().map(|row| row.discount).sum();
-    let mut slip = vec![text(words.say("bill-title")), (place(head, words), head.waiter.clone()), text(String::new())];
+    let mut slip = vec![text(l10n.tr("bill-title")), (place(head, l10n), head.waiter.clone()), text(String::new())];
     slip.extend(
         dishes.iter().map(|row| (format!("{} x {}", row.quantity, row.name), money(row.amount + row.discount))),
     );
-    slip.extend(discount.is_positive().then(|| (words.say("bill-discount"), money(-discount))));
+    slip.extend(discount.is_positive().then(|| (l10n.tr("bill-discount"), money(-discount))));
     slip.extend(charges.iter().map(|row| (row.name.clone(), money(row.amount))));
     slip.push(text(String::new()));
     if let Some(summary) = taxes::added_to(&all, menu) {
-        slip.push((words.say("bill-subtotal"), money(summary.subtotal)));
-        slip.extend(summary.taxes.iter().map(|tax| (taxes::label(tax, words), money(tax.amount))));
+        slip.push((l10n.tr("bill-subtotal"), money(summary.subtotal)));
+        slip.extend(summary.taxes.iter().map(|tax| (taxes::label(tax, l10n), money(tax.amount))));
     }
     let to_pay =
         |rows: &[BillRow]| total(rows) + taxes::added_to(rows, menu).map(|tax| tax.added()).unwrap_or_default();
-    slip.push((words.say("bill-total"), money(to_pay(&all))));
+    slip.push((l10n.tr("bill-total"), money(to_pay(&all))));
     for (number, part) in (1_u32..).zip(&parts).filter(|_| parts.len() > 1) {
-        slip.push((words.with("bill-part", [("number", number.into())]), money(to_pay(part))));
+        slip.push((l10n.tr_with("bill-part", [("number", number.into())]), money(to_pay(part))));
     }
-    slip.extend((!charges.is_empty()).then(|| text(words.say("bill-service-voluntary"))));
+    slip.extend((!charges.is_empty()).then(|| text(l10n.tr("bill-service-voluntary"))));
     Slip { rows: slip, code: code(check.id) }
 }
 
 /// "Table 5" or "Takeaway 112".
-pub fn place(head: &Head, words: &Words) -> String {
-    words.with(&format!("place-{}", head.kind.name()), [("place", head.place().into())])
+pub fn place(head: &OrderHead, l10n: &Localizer) -> String {
+    l10n.tr_with(&format!("place-{}", head.kind.name()), [("place", head.place().into())])
 }

@@ -5,37 +5,37 @@ use chrono::NaiveDate;
 use domain::ids::{ItemCode, ReceiptId};
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::rights::{Asked, Right};
-use messages::v1::kitchen::{Decision, OrderKind, TicketId};
+use domain::rights::{RightRequest, TillRight};
+use messages::v1::kitchen::{Decision, KitchenTicketId, OrderKind};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use web::texts::Language;
 
 use crate::floor::Floor;
-use crate::menu::Choice;
-use crate::order::{CheckId, Head, LineId, OrderId, Pick};
-use crate::refusal::Refusal;
+use crate::menu::DishChoice;
+use crate::order::{CheckId, LineId, LinePick, OrderHead, OrderId};
+use crate::order_error::OrderError;
 
 /// Sender: a waiter's screen, to its desk; a page, to the server. Answer: the order that an `Open` led to. Repeat: yes
 /// at the server, which carries an id out once; no at a desk.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, Message)]
-#[rtype(result = "Outcome")]
+#[rtype(result = "OrderResult")]
 pub struct Request {
     pub id: Uuid,
     pub waiter: String,
-    pub command: Command,
+    pub command: OrderCommand,
 }
 
-pub type Outcome = Result<Option<OrderId>, Refusal>;
+pub type OrderResult = Result<Option<OrderId>, OrderError>;
 
 impl Request {
-    pub fn new(waiter: &str, command: Command) -> Request {
+    pub fn new(waiter: &str, command: OrderCommand) -> Request {
         Request { id: Uuid::now_v7(), waiter: waiter.to_owned(), command }
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Command {
+pub enum OrderCommand {
     /// At a table that has an order already, that one is answered.
     Open {
         kind: OrderKind,
@@ -64,7 +64,7 @@ pub enum Command {
     Add {
         order: OrderId,
         check: Option<CheckId>,
-        choice: Choice,
+        choice: DishChoice,
         count: u32,
         seat: u8,
         course: Option<u8>,
@@ -76,7 +76,7 @@ pub enum Command {
     },
     /// What the kitchen has needs a reason, and is cancelled there at once. `is_wasted`: it had been cooked.
     Void {
-        picks: Vec<Pick>,
+        picks: Vec<LinePick>,
         reason: String,
         is_wasted: bool,
     },
@@ -89,8 +89,8 @@ pub enum Command {
         order: OrderId,
     },
     Move {
-        picks: Vec<Pick>,
-        to: Target,
+        picks: Vec<LinePick>,
+        to: MoveTarget,
     },
     /// A check for each seat.
     SplitBySeat {
@@ -145,7 +145,7 @@ pub enum Command {
         receipt: ReceiptId,
     },
     /// The receipt is closed. Never refused.
-    Settle(Box<Payment>),
+    Settle(Box<CheckPayment>),
     /// Credited to the order's waiter or, without an order, to the sender. It is not revenue.
     Tip {
         order: Option<OrderId>,
@@ -160,7 +160,7 @@ pub enum Command {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Target {
+pub enum MoveTarget {
     /// In the lines' own order.
     NewCheck,
     Check(CheckId),
@@ -170,26 +170,26 @@ pub enum Target {
 
 /// What a receipt is to pay for. The till keeps it until the receipt ends, whatever becomes of the check.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Hold {
+pub struct CheckHold {
     pub receipt: ReceiptId,
-    pub head: Head,
+    pub head: OrderHead,
     pub check: CheckId,
     pub part: usize,
     pub parts: usize,
-    pub lines: Vec<Pick>,
+    pub lines: Vec<LinePick>,
     pub is_pinned: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Payment {
-    pub hold: Hold,
+pub struct CheckPayment {
+    pub hold: CheckHold,
     pub business_day: NaiveDate,
     /// The lines of the receipt, so that reports agree with it to the penny.
-    pub sold: Vec<Sold>,
+    pub sold: Vec<SoldDish>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Sold {
+pub struct SoldDish {
     pub code: ItemCode,
     pub name: String,
     pub quantity: Quantity,
@@ -199,21 +199,23 @@ pub struct Sold {
 /// Sender: a waiter's screen, to its desk. Answer: none; the board shows what followed. Repeat: no.
 #[derive(Clone, Copy, Debug, Message)]
 #[rtype(result = "()")]
-pub struct DecideTicket(pub TicketId, pub Decision);
+pub struct DecideTicket(pub KitchenTicketId, pub Decision);
 
-impl Command {
+impl OrderCommand {
     /// The right that the till must grant first. A phone offers no such command.
-    pub fn needs(&self, floor: &Floor) -> Option<Asked> {
+    pub fn needs(&self, floor: &Floor) -> Option<RightRequest> {
         match self {
-            Command::Void { picks, .. } => {
+            OrderCommand::Void { picks, .. } => {
                 let lines = picks.iter().filter_map(|(id, count)| Some((floor.line(*id)?.2, i64::from(*count))));
                 let sent: Vec<_> = lines.filter(|(line, _)| line.sent > 0).collect();
                 let sum = sent.iter().map(|(line, count)| Money::from_minor(line.portion.price.minor() * count)).sum();
-                (!sent.is_empty()).then_some(Asked::Voids { sum })
+                (!sent.is_empty()).then_some(RightRequest::Voids { sum })
             }
-            Command::Discount { hundredths: hundredths @ 1.., .. } => Some(Asked::Discount { hundredths: *hundredths }),
-            Command::Reopen { .. } => Some(Asked::Right(Right::CancelReceipt)),
-            Command::TakeOver { .. } => Some(Asked::Right(Right::Approve)),
+            OrderCommand::Discount { hundredths: hundredths @ 1.., .. } => {
+                Some(RightRequest::Discount { hundredths: *hundredths })
+            }
+            OrderCommand::Reopen { .. } => Some(RightRequest::Right(TillRight::CancelReceipt)),
+            OrderCommand::TakeOver { .. } => Some(RightRequest::Right(TillRight::Approve)),
             _ => None,
         }
     }

@@ -13,12 +13,12 @@ use domain::limits::AMOUNT_MAX;
 use messages::v1::kitchen::OrderKind;
 use uuid::Uuid;
 
-use crate::command::{Command, Request};
-use crate::event::{Destination, Event, Fact, Incident, IncidentKind};
+use crate::command::{OrderCommand, Request};
+use crate::event::{Destination, IncidentKind, OrderEvent, OrderFact, OrderIncident};
 use crate::floor::Floor;
 use crate::menu::Menu;
-use crate::order::{Check, CheckId, Head, Order, OrderId, Terms, derived};
-use crate::refusal::Refusal;
+use crate::order::{Check, CheckId, LineTerms, Order, OrderHead, OrderId, derived};
+use crate::order_error::OrderError;
 
 const ORDERS_MAX: usize = 1_000;
 const GUESTS_MAX: u32 = 99;
@@ -28,7 +28,7 @@ const TEXT_CHARS_MAX: u32 = 100;
 
 /// What a decision depends on besides the floor.
 #[derive(Clone, Copy)]
-pub(crate) struct Context<'a> {
+pub(crate) struct DecisionContext<'a> {
     pub(crate) menu: &'a Menu,
     pub(crate) at: DateTime<FixedOffset>,
     /// `None`: a phone or a page.
@@ -40,43 +40,46 @@ pub(crate) struct Context<'a> {
 }
 
 /// A command half decided: each event is applied at once, so that the next rule sees it.
-struct Draft<'a> {
+struct DecisionDraft<'a> {
     floor: Floor,
-    context: Context<'a>,
-    fact: Fact,
+    context: DecisionContext<'a>,
+    fact: OrderFact,
 }
 
-impl<'a> Draft<'a> {
-    fn new(floor: &Floor, context: Context<'a>, id: Uuid, waiter: &str) -> Draft<'a> {
-        Draft {
+impl<'a> DecisionDraft<'a> {
+    fn new(floor: &Floor, context: DecisionContext<'a>, id: Uuid, waiter: &str) -> DecisionDraft<'a> {
+        DecisionDraft {
             floor: floor.clone(),
             context,
-            fact: Fact { id, at: context.at, waiter: waiter.to_owned(), events: Vec::new() },
+            fact: OrderFact { id, at: context.at, waiter: waiter.to_owned(), events: Vec::new() },
         }
     }
 
-    fn push(&mut self, event: Event) {
+    fn push(&mut self, event: OrderEvent) {
         self.floor.apply(&event, self.context.sequence.unwrap_or(0));
         self.fact.events.push(event);
     }
 
-    fn order(&self, id: OrderId) -> Result<&Order, Refusal> {
-        self.floor.orders.get(&id).map(|order| &**order).ok_or(Refusal::Changed)
+    fn order(&self, id: OrderId) -> Result<&Order, OrderError> {
+        self.floor.orders.get(&id).map(|order| &**order).ok_or(OrderError::Changed)
     }
 
-    fn check(&self, id: CheckId) -> Result<(&Order, &Check), Refusal> {
-        self.floor.check(id).ok_or(Refusal::Changed)
+    fn check(&self, id: CheckId) -> Result<(&Order, &Check), OrderError> {
+        self.floor.check(id).ok_or(OrderError::Changed)
     }
 
     /// Without its server a till rearranges and bills only its own orders: others may be doing so with theirs.
-    fn require_own(&self, order: &Order) -> Result<(), Refusal> {
+    fn require_own(&self, order: &Order) -> Result<(), OrderError> {
         let is_own = order.head.home == self.context.till;
-        if is_own || self.context.sequence.is_some() { Ok(()) } else { Err(Refusal::NeedsServer) }
+        if is_own || self.context.sequence.is_some() { Ok(()) } else { Err(OrderError::NeedsServer) }
     }
 
     /// What a new check of an order begins with.
-    fn terms(&self, head: &Head) -> Terms {
-        Terms { discount_hundredths: 0, service: self.context.menu.service.filter(|_| head.kind == OrderKind::Table) }
+    fn terms(&self, head: &OrderHead) -> LineTerms {
+        LineTerms {
+            discount_hundredths: 0,
+            service: self.context.menu.service.filter(|_| head.kind == OrderKind::Table),
+        }
     }
 
     /// The check `wanted` if it is open, else the first open one, else a new one.
@@ -88,23 +91,27 @@ impl<'a> Draft<'a> {
         Destination { head: order.head.clone(), check, terms }
     }
 
-    fn table(&self, typed: &str) -> Result<String, Refusal> {
-        self.context.menu.table(typed).cloned().ok_or_else(|| Refusal::NoTable(typed.chars().take(20).collect()))
+    fn table(&self, typed: &str) -> Result<String, OrderError> {
+        self.context.menu.table(typed).cloned().ok_or_else(|| OrderError::NoTable(typed.chars().take(20).collect()))
     }
 
-    fn open(&mut self, kind: OrderKind, table: Option<&str>, guests: u8) -> Result<OrderId, Refusal> {
+    fn open(&mut self, kind: OrderKind, table: Option<&str>, guests: u8) -> Result<OrderId, OrderError> {
         let table = (kind == OrderKind::Table).then(|| self.table(table.unwrap_or_default())).transpose()?;
         if let Some(order) = table.as_deref().and_then(|table| self.floor.at_table(table).next()) {
             return Ok(order.head.id);
         }
         require_number(guests.into(), GUESTS_MAX)?;
         if self.floor.orders.len() >= ORDERS_MAX {
-            return Err(Refusal::TooManyOrders);
+            return Err(OrderError::TooManyOrders);
         }
-        let (id, home, waiter) = (OrderId(self.fact.id), self.context.till, self.fact.waiter.clone());
-        let head = Head { id, number: self.next_number(), kind, table, guests, waiter, home, opened: self.context.at };
-        let (check, terms) = (CheckId(derived(id.0, "check")), self.terms(&head));
-        self.push(Event::Opened(Destination { head, check, terms }));
+        let id = OrderId(self.fact.id);
+        let home = self.context.till;
+        let waiter = self.fact.waiter.clone();
+        let head =
+            OrderHead { id, number: self.next_number(), kind, table, guests, waiter, home, opened: self.context.at };
+        let check = CheckId(derived(id.0, "check"));
+        let terms = self.terms(&head);
+        self.push(OrderEvent::Opened(Destination { head, check, terms }));
         Ok(id)
     }
 
@@ -117,71 +124,75 @@ impl<'a> Draft<'a> {
         (0..99).map(next).find(is_free).unwrap_or(next(0))
     }
 
-    fn carry_out(&mut self, command: &Command) -> Result<Option<OrderId>, Refusal> {
+    fn carry_out(&mut self, command: &OrderCommand) -> Result<Option<OrderId>, OrderError> {
         match command {
-            Command::Open { kind, table, guests } => return self.open(*kind, table.as_deref(), *guests).map(Some),
-            Command::Close { order } if self.order(*order)?.lines().next().is_some() => return Err(Refusal::NotEmpty),
-            Command::Close { order } => self.push(Event::Closed(*order)),
-            Command::Guests { order, guests } => {
+            OrderCommand::Open { kind, table, guests } => return self.open(*kind, table.as_deref(), *guests).map(Some),
+            OrderCommand::Close { order } if self.order(*order)?.lines().next().is_some() => {
+                return Err(OrderError::NotEmpty);
+            }
+            OrderCommand::Close { order } => self.push(OrderEvent::Closed(*order)),
+            OrderCommand::Guests { order, guests } => {
                 self.order(*order).and(require_number((*guests).into(), GUESTS_MAX))?;
-                self.push(Event::Guests { order: *order, guests: *guests });
+                self.push(OrderEvent::Guests { order: *order, guests: *guests });
             }
-            Command::Takeaway { order, .. } if self.order(*order)?.head.table.is_some() => {
-                return Err(Refusal::Changed);
+            OrderCommand::Takeaway { order, .. } if self.order(*order)?.head.table.is_some() => {
+                return Err(OrderError::Changed);
             }
-            Command::Takeaway { order, is_takeaway } => {
+            OrderCommand::Takeaway { order, is_takeaway } => {
                 let kind = if *is_takeaway { OrderKind::Takeaway } else { OrderKind::Counter };
-                self.push(Event::Seated { order: *order, kind, table: None });
+                self.push(OrderEvent::Seated { order: *order, kind, table: None });
             }
-            Command::Adopt { order } => {
-                self.push(Event::Adopted { order: self.order(*order)?.head.id, waiter: self.fact.waiter.clone() });
+            OrderCommand::Adopt { order } => {
+                self.push(OrderEvent::Adopted { order: self.order(*order)?.head.id, waiter: self.fact.waiter.clone() });
             }
-            Command::Add { order, check, choice, count, seat, course } => {
+            OrderCommand::Add { order, check, choice, count, seat, course } => {
                 self.add(self.destination(self.order(*order)?, *check), choice, *count, *seat, *course)?;
             }
-            Command::Repeat { line, count } => self.repeat(*line, *count)?,
-            Command::Void { picks, reason, is_wasted } => self.void(picks, reason, *is_wasted)?,
-            Command::Send { order } => self.send(*order)?,
-            Command::Fire { order } => {
-                self.push(Event::Fired {
+            OrderCommand::Repeat { line, count } => self.repeat(*line, *count)?,
+            OrderCommand::Void { picks, reason, is_wasted } => self.void(picks, reason, *is_wasted)?,
+            OrderCommand::Send { order } => self.send(*order)?,
+            OrderCommand::Fire { order } => {
+                self.push(OrderEvent::Fired {
                     order: *order,
-                    course: self.order(*order)?.held().ok_or(Refusal::NothingHeld)?,
+                    course: self.order(*order)?.held().ok_or(OrderError::NothingHeld)?,
                 });
                 self.send(*order)?;
             }
-            Command::Move { picks, to } => self.move_lines(picks, *to)?,
-            Command::SplitBySeat { check } => self.split_by_seat(*check)?,
-            Command::Transfer { order, table } => self.transfer(*order, table)?,
-            Command::Merge { from, into } => from.iter().try_for_each(|from| self.merge(*from, *into))?,
-            Command::Discount { check, hundredths, reason } => self.discount(*check, *hundredths, reason)?,
-            Command::Service { check, is_charged, reason } => self.service(*check, *is_charged, reason)?,
-            Command::PreBill { check, parts, print } => self.pre_bill(*check, *parts, *print)?,
-            Command::Reopen { check } => self.reopen(*check)?,
-            Command::TakeOver { order } => {
+            OrderCommand::Move { picks, to } => self.move_lines(picks, *to)?,
+            OrderCommand::SplitBySeat { check } => self.split_by_seat(*check)?,
+            OrderCommand::Transfer { order, table } => self.transfer(*order, table)?,
+            OrderCommand::Merge { from, into } => from.iter().try_for_each(|from| self.merge(*from, *into))?,
+            OrderCommand::Discount { check, hundredths, reason } => self.discount(*check, *hundredths, reason)?,
+            OrderCommand::Service { check, is_charged, reason } => self.service(*check, *is_charged, reason)?,
+            OrderCommand::PreBill { check, parts, print } => self.pre_bill(*check, *parts, *print)?,
+            OrderCommand::Reopen { check } => self.reopen(*check)?,
+            OrderCommand::TakeOver { order } => {
                 let (head, amount) = self.order(*order).map(|order| (&order.head, order.total()))?;
-                let noted = Incident { amount, ..Incident::new(IncidentKind::TakenOver, head.place()) };
-                self.push(Event::TakenOver { order: *order, till: self.context.till.ok_or(Refusal::Changed)? });
-                self.push(Event::Noted(noted));
+                let noted = OrderIncident { amount, ..OrderIncident::new(IncidentKind::TakenOver, head.place()) };
+                self.push(OrderEvent::TakenOver { order: *order, till: self.context.till.ok_or(OrderError::Changed)? });
+                self.push(OrderEvent::Noted(noted));
             }
-            Command::Claim { check, part, receipt } => self.claim(*check, *part, *receipt)?,
-            Command::Pin { receipt } => self.pin(*receipt)?,
-            Command::Release { receipt } => self.release(*receipt),
-            Command::Settle(payment) => self.settle(payment),
-            Command::Tip { amount, .. } if !amount.is_positive() || *amount > AMOUNT_MAX => {
-                return Err(Refusal::BadAmount);
+            OrderCommand::Claim { check, part, receipt } => self.claim(*check, *part, *receipt)?,
+            OrderCommand::Pin { receipt } => self.pin(*receipt)?,
+            OrderCommand::Release { receipt } => self.release(*receipt),
+            OrderCommand::Settle(payment) => self.settle(payment),
+            OrderCommand::Tip { amount, .. } if !amount.is_positive() || *amount > AMOUNT_MAX => {
+                return Err(OrderError::BadAmount);
             }
-            Command::Tip { order, amount, is_by_card } => {
+            OrderCommand::Tip { order, amount, is_by_card } => {
                 let head = order.map(|order| self.order(order)).transpose()?.map(|order| &order.head);
                 let (waiter, place) =
-                    head.map_or((self.fact.waiter.clone(), String::new()), |it| (it.waiter.clone(), it.place()));
-                self.push(Event::Tipped { waiter, place, amount: *amount, is_by_card: *is_by_card });
+                    head.map_or((self.fact.waiter.clone(), String::new()), |head| (head.waiter.clone(), head.place()));
+                self.push(OrderEvent::Tipped { waiter, place, amount: *amount, is_by_card: *is_by_card });
             }
-            Command::Stop { .. } if self.context.sequence.is_none() => return Err(Refusal::NeedsServer),
-            Command::Stop { left: Some(left), .. } if *left > STOCK_MAX => return Err(Refusal::BadNumber(STOCK_MAX)),
-            Command::Stop { item, left: Some(_) } if self.context.menu.name_of(item).is_none() => {
-                return Err(Refusal::NotOnMenu(item.0.chars().take(20).collect()));
+            OrderCommand::Stop { .. } if self.context.sequence.is_none() => return Err(OrderError::NeedsServer),
+            OrderCommand::Stop { left: Some(left), .. } if *left > STOCK_MAX => {
+                return Err(OrderError::BadNumber(STOCK_MAX));
             }
-            Command::Stop { item, left } => self.push(Event::Stopped { item: item.clone(), left: *left }),
+            OrderCommand::Stop { item, left: Some(_) } if self.context.menu.name_of(item).is_none() => {
+                return Err(OrderError::NotOnMenu(item.0.chars().take(20).collect()));
+            }
+            OrderCommand::Stop { item, left } => self.push(OrderEvent::Stopped { item: item.clone(), left: *left }),
         }
         Ok(None)
     }
@@ -190,45 +201,45 @@ impl<'a> Draft<'a> {
 /// The events of a request, and the order that an `Open` led to.
 pub(crate) fn decide(
     floor: &Floor,
-    context: Context<'_>,
+    context: DecisionContext<'_>,
     request: &Request,
-) -> Result<(Fact, Option<OrderId>), Refusal> {
-    let mut draft = Draft::new(floor, context, request.id, &request.waiter);
+) -> Result<(OrderFact, Option<OrderId>), OrderError> {
+    let mut draft = DecisionDraft::new(floor, context, request.id, &request.waiter);
     let order = draft.carry_out(&request.command)?;
     Ok((draft.fact, order))
 }
 
 /// Cancels in the kitchen what a till without its server has voided, believing that it had not been sent.
-pub(crate) fn catch_up(floor: &Floor, context: Context<'_>, after: &Fact) -> Fact {
-    let mut draft = Draft::new(floor, context, derived(after.id, "cancellations"), &after.waiter);
+pub(crate) fn catch_up(floor: &Floor, context: DecisionContext<'_>, after: &OrderFact) -> OrderFact {
+    let mut draft = DecisionDraft::new(floor, context, derived(after.id, "cancellations"), &after.waiter);
     draft.cancel_voided();
     draft.fact
 }
 
-fn require_number(number: u32, max: u32) -> Result<(), Refusal> {
-    if (1..=max).contains(&number) { Ok(()) } else { Err(Refusal::BadNumber(max)) }
+fn require_number(number: u32, max: u32) -> Result<(), OrderError> {
+    if (1..=max).contains(&number) { Ok(()) } else { Err(OrderError::BadNumber(max)) }
 }
 
 /// It may be empty.
-fn require_text(text: &str) -> Result<(), Refusal> {
+fn require_text(text: &str) -> Result<(), OrderError> {
     let is_plain = text.chars().count() <= TEXT_CHARS_MAX as usize && !text.chars().any(char::is_control);
-    if is_plain { Ok(()) } else { Err(Refusal::BadText(TEXT_CHARS_MAX)) }
+    if is_plain { Ok(()) } else { Err(OrderError::BadText(TEXT_CHARS_MAX)) }
 }
 
-fn require_reason(reason: &str) -> Result<(), Refusal> {
-    if reason.trim().is_empty() { Err(Refusal::NeedsReason) } else { require_text(reason) }
+fn require_reason(reason: &str) -> Result<(), OrderError> {
+    if reason.trim().is_empty() { Err(OrderError::NeedsReason) } else { require_text(reason) }
 }
 
 /// Refuses if a till has claimed the check or paid a part of it.
-fn require_unpaid(check: &Check) -> Result<(), Refusal> {
+fn require_unpaid(check: &Check) -> Result<(), OrderError> {
     match check.claims().next() {
-        Some((_, claim)) => Err(Refusal::BeingPaid(claim.till)),
-        None if check.has_money() => Err(Refusal::PartlyPaid),
+        Some((_, claim)) => Err(OrderError::BeingPaid(claim.till)),
+        None if check.has_money() => Err(OrderError::PartlyPaid),
         None => Ok(()),
     }
 }
 
-fn require_open(check: &Check) -> Result<(), Refusal> {
+fn require_open(check: &Check) -> Result<(), OrderError> {
     require_unpaid(check)?;
-    if check.is_locked() { Err(Refusal::Locked) } else { Ok(()) }
+    if check.is_locked() { Err(OrderError::Locked) } else { Ok(()) }
 }

@@ -9,7 +9,7 @@ use domain::stand_in::is_known_rate;
 use uuid::Uuid;
 
 use crate::menu::{Dish, Menu};
-use crate::order::{Check, Line, Order, Terms};
+use crate::order::{Check, LineTerms, Order, OrderLine};
 use crate::wire::version;
 
 /// The part of a menu that earlier tills can sell.
@@ -21,7 +21,8 @@ pub struct EarlierMenu {
 
 impl EarlierMenu {
     pub(crate) fn of(menu: &Menu) -> EarlierMenu {
-        let is_service_known = menu.service.is_none_or(|it| menu.service_tax_class.is_none() && is_known_rate(it.vat));
+        let is_service_known =
+            menu.service.is_none_or(|charge| menu.service_tax_class.is_none() && is_known_rate(charge.vat));
         // Any dish may come to a table, where the service is charged on it.
         let is_known = |dish: &&Dish| is_service_known && dish.tax_class.is_none() && is_known_rate(dish.vat);
         let earlier = Menu {
@@ -37,9 +38,10 @@ impl EarlierMenu {
 
 /// Whether an earlier till can read the order and would tax all of it rightly.
 pub(crate) fn can_serve(order: &Order, menu: &Menu) -> bool {
-    let are_known =
-        |terms: Terms| terms.service.is_none_or(|it| menu.service_tax_class.is_none() && is_known_rate(it.vat));
+    let are_known = |terms: LineTerms| {
+        terms.service.is_none_or(|charge| menu.service_tax_class.is_none() && is_known_rate(charge.vat))
+    };
     let is_known_line =
-        |line: &Line| line.portion.tax_class.is_none() && is_known_rate(line.portion.vat) && are_known(line.terms);
+        |line: &OrderLine| line.portion.tax_class.is_none() && is_known_rate(line.portion.vat) && are_known(line.terms);
     order.checks.iter().all(|check: &Check| are_known(check.terms) && check.lines.iter().all(is_known_line))
 }

@@ -4,35 +4,35 @@
 use chrono::{DateTime, FixedOffset};
 use domain::ids::{ItemCode, ReceiptId, TillId};
 use domain::money::Money;
-use messages::v1::kitchen::{OrderKind, Ticket, TicketId};
+use messages::v1::kitchen::{KitchenTicket, KitchenTicketId, OrderKind};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use crate::command::Payment;
-use crate::order::{CheckId, Claim, Head, Line, LineId, OrderId, Pick, Terms};
-use crate::setup::Service;
+use crate::command::CheckPayment;
+use crate::order::{CheckId, LineId, LinePick, LineTerms, OrderHead, OrderId, OrderLine, PaymentClaim};
+use crate::setup::ServiceCharge;
 
 /// The events of one command.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Fact {
+pub struct OrderFact {
     /// That of the request.
     pub id: Uuid,
     pub at: DateTime<FixedOffset>,
     pub waiter: String,
-    pub events: Vec<Event>,
+    pub events: Vec<OrderEvent>,
 }
 
 /// Where lines go. If that check is locked or gone when the event arrives, they go to another one, never nowhere.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Destination {
-    pub head: Head,
+    pub head: OrderHead,
     pub check: CheckId,
     /// Of the check, if it has to be made.
-    pub terms: Terms,
+    pub terms: LineTerms,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Event {
+pub enum OrderEvent {
     Opened(Destination),
     /// Takes effect only while the order has no lines.
     Closed(OrderId),
@@ -55,12 +55,12 @@ pub enum Event {
     },
     Added {
         to: Destination,
-        line: Box<Line>,
+        line: Box<OrderLine>,
     },
-    Voided(Pick, About),
+    Voided(LinePick, LineLabel),
     /// `split` names the moved portions if others stay behind. Their seat number grows by `seats`.
     Moved {
-        pick: Pick,
+        pick: LinePick,
         split: LineId,
         to: Destination,
         seats: u8,
@@ -73,22 +73,22 @@ pub enum Event {
     Told {
         line: LineId,
         by: i32,
-        tickets: Vec<TicketId>,
-        about: About,
+        tickets: Vec<KitchenTicketId>,
+        about: LineLabel,
     },
-    Ticketed(Box<Ticket>),
+    Ticketed(Box<KitchenTicket>),
     Discounted {
         check: CheckId,
         hundredths: u32,
     },
     Charged {
         check: CheckId,
-        service: Option<Service>,
+        service: Option<ServiceCharge>,
     },
     /// The check becomes what the till saw: `lines` come back to it, and others go to another one.
     Locked {
         check: Destination,
-        lines: Vec<Pick>,
+        lines: Vec<LinePick>,
         parts: usize,
         is_prebilled: bool,
     },
@@ -97,10 +97,10 @@ pub enum Event {
     Claimed {
         check: CheckId,
         index: usize,
-        claim: Claim,
+        claim: PaymentClaim,
     },
     Released(ReceiptId),
-    Paid(Box<Payment>),
+    Paid(Box<CheckPayment>),
     Tipped {
         waiter: String,
         place: String,
@@ -111,29 +111,29 @@ pub enum Event {
         item: ItemCode,
         left: Option<u32>,
     },
-    Noted(Incident),
+    Noted(OrderIncident),
 }
 
 /// Names a line in an incident, should it be gone when its event arrives.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct About {
+pub struct LineLabel {
     pub place: String,
     pub name: String,
 }
 
-impl About {
-    pub(crate) fn of(head: &Head, line: &Line) -> About {
-        About { place: head.place(), name: line.portion.full_name() }
+impl LineLabel {
+    pub(crate) fn of(head: &OrderHead, line: &OrderLine) -> LineLabel {
+        LineLabel { place: head.place(), name: line.portion.full_name() }
     }
 
-    pub(crate) fn incident(&self, kind: IncidentKind, count: u32) -> Incident {
-        Incident { name: self.name.clone(), count, ..Incident::new(kind, self.place.clone()) }
+    pub(crate) fn incident(&self, kind: IncidentKind, count: u32) -> OrderIncident {
+        OrderIncident { name: self.name.clone(), count, ..OrderIncident::new(kind, self.place.clone()) }
     }
 }
 
-/// Something for the manager to look at. Who and when is in its [`Fact`].
+/// Something for the manager to look at. Who and when is in its [`OrderFact`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Incident {
+pub struct OrderIncident {
     pub kind: IncidentKind,
     pub place: String,
     /// Of the dish, if it is about one.
@@ -163,8 +163,8 @@ pub enum IncidentKind {
     VoidMissed,
 }
 
-impl Incident {
-    pub(crate) fn new(kind: IncidentKind, place: String) -> Incident {
-        Incident { kind, place, name: String::new(), count: 0, amount: Money::ZERO, reason: String::new() }
+impl OrderIncident {
+    pub(crate) fn new(kind: IncidentKind, place: String) -> OrderIncident {
+        OrderIncident { kind, place, name: String::new(), count: 0, amount: Money::ZERO, reason: String::new() }
     }
 }

@@ -7,31 +7,34 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use domain::ids::{ItemCode, ReceiptId, TillId};
-use messages::v1::kitchen::TicketId;
+use messages::v1::kitchen::KitchenTicketId;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use crate::bill::reprice;
-use crate::command::Payment;
-use crate::event::{About, Destination, Event, Incident, IncidentKind};
-use crate::order::{Check, CheckId, Claim, Head, Line, LineId, Order, OrderId, Part, Pick, Terms, derived, portions};
+use crate::command::CheckPayment;
+use crate::event::{Destination, IncidentKind, LineLabel, OrderEvent, OrderIncident};
+use crate::order::{
+    Check, CheckId, CheckPart, LineId, LinePick, LineTerms, Order, OrderHead, OrderId, OrderLine, PaymentClaim,
+    derived, portions,
+};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Floor {
     pub orders: BTreeMap<OrderId, Arc<Order>>,
-    pub counts: Counts,
+    pub counts: FloorCounts,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Counts {
-    pub stop_list: BTreeMap<ItemCode, Stock>,
+pub struct FloorCounts {
+    pub stop_list: BTreeMap<ItemCode, PortionsLeft>,
     /// The last order number of each till; 0 stands for the phones.
     pub numbers: BTreeMap<u32, u64>,
 }
 
 /// In portions; half a portion counts as one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Stock {
+pub struct PortionsLeft {
     pub left: u32,
     /// What the kitchen said. Voids give portions back, but never more than this.
     pub most: u32,
@@ -46,12 +49,12 @@ impl Floor {
         self.orders.values().flat_map(|order| order.checks.iter().map(move |check| (&**order, check)))
     }
 
-    pub fn line(&self, id: LineId) -> Option<(&Order, &Check, &Line)> {
+    pub fn line(&self, id: LineId) -> Option<(&Order, &Check, &OrderLine)> {
         self.checks().find_map(|(order, check)| Some((order, check, check.lines.iter().find(|line| line.id == id)?)))
     }
 
     /// With the index of the part.
-    pub fn claim(&self, receipt: ReceiptId) -> Option<(&Order, &Check, usize, Claim)> {
+    pub fn claim(&self, receipt: ReceiptId) -> Option<(&Order, &Check, usize, PaymentClaim)> {
         self.checks().find_map(|(order, check)| {
             check
                 .claims()
@@ -83,82 +86,88 @@ impl Floor {
     }
 
     /// `sequence` is the number of the event's command at the server.
-    pub fn apply(&mut self, event: &Event, sequence: u64) -> Vec<Incident> {
+    pub fn apply(&mut self, event: &OrderEvent, sequence: u64) -> Vec<OrderIncident> {
         match event {
-            Event::Added { to, line } => return self.add(to, line),
-            Event::Told { line, by: by @ 1.., tickets, about } => {
+            OrderEvent::Added { to, line } => return self.add(to, line),
+            OrderEvent::Told { line, by: by @ 1.., tickets, about } => {
                 let unbilled = self.mark_sent((*line, by.unsigned_abs()), tickets);
                 return Vec::from_iter((unbilled > 0).then(|| about.incident(IncidentKind::Unbilled, unbilled)));
             }
-            Event::Voided(pick, about) => {
+            OrderEvent::Voided(pick, about) => {
                 let found = self.trace(&[*pick], |check| !check.has_money());
                 let missed =
                     pick.1 - found.into_iter().filter_map(|pick| self.void(pick).map(|()| pick.1)).sum::<u32>();
                 return Vec::from_iter((missed > 0).then(|| about.incident(IncidentKind::VoidMissed, missed)));
             }
-            Event::Paid(payment) => return Vec::from_iter(self.pay(payment)),
-            Event::Noted(incident) => return vec![incident.clone()],
+            OrderEvent::Paid(payment) => return Vec::from_iter(self.pay(payment)),
+            OrderEvent::Noted(incident) => return vec![incident.clone()],
             _ => self.change(event, sequence),
         };
         Vec::new()
     }
 
     /// `None` if what the event is about is gone.
-    fn change(&mut self, event: &Event, sequence: u64) -> Option<()> {
+    fn change(&mut self, event: &OrderEvent, sequence: u64) -> Option<()> {
         match event {
-            Event::Opened(to) => {
+            OrderEvent::Opened(to) => {
                 self.counts.numbers.insert(to.head.home.map_or(0, |till| till.0), to.head.number);
                 self.destination(to, to.check.0);
             }
-            Event::Closed(order) => self.remove_if_empty(*order),
-            Event::Seated { order, kind, table } => {
+            OrderEvent::Closed(order) => self.remove_if_empty(*order),
+            OrderEvent::Seated { order, kind, table } => {
                 let head = &mut self.order_mut(*order)?.head;
                 (head.kind, head.table) = (*kind, table.clone());
             }
-            Event::Guests { order, guests } => self.order_mut(*order)?.head.guests = *guests,
-            Event::Adopted { order, waiter } => self.order_mut(*order)?.head.waiter.clone_from(waiter),
-            Event::TakenOver { order, till } => self.order_mut(*order)?.take_over(*till),
-            Event::Moved { pick, split, to, seats } => {
+            OrderEvent::Guests { order, guests } => self.order_mut(*order)?.head.guests = *guests,
+            OrderEvent::Adopted { order, waiter } => self.order_mut(*order)?.head.waiter.clone_from(waiter),
+            OrderEvent::TakenOver { order, till } => self.order_mut(*order)?.take_over(*till),
+            OrderEvent::Moved { pick, split, to, seats } => {
                 // A part of every portion may be paid already. On another check it would be paid in full again.
                 self.line(pick.0).filter(|(_, check, _)| !(check.has_money() && check.parts.len() > 1))?;
                 self.relocate(*pick, *split, to, *seats, sequence)?
             }
-            Event::Fired { order, course } => {
+            OrderEvent::Fired { order, course } => {
                 let order = self.order_mut(*order)?;
                 order.fired = order.fired.max(*course);
             }
-            Event::Told { line, by, tickets, .. } => {
+            OrderEvent::Told { line, by, tickets, .. } => {
                 let (check, index) = self.line_mut(*line)?;
                 let line = &mut check.lines[index];
                 line.sent = line.sent.saturating_sub(by.unsigned_abs()).max(line.count.min(line.sent));
                 line.tickets.extend(tickets);
                 check.lines.retain(|line| line.count > 0 || line.sent > 0);
             }
-            Event::Ticketed(ticket) => self.order_mut(OrderId(ticket.order))?.tickets += 1,
-            Event::Discounted { check, hundredths } => {
+            OrderEvent::Ticketed(ticket) => self.order_mut(OrderId(ticket.order))?.tickets += 1,
+            OrderEvent::Discounted { check, hundredths } => {
                 let check = self.check_mut(*check)?;
                 check.set_terms(|terms, is_discountable| {
                     terms.discount_hundredths = if is_discountable { *hundredths } else { 0 }
                 });
             }
-            Event::Charged { check, service } => self.check_mut(*check)?.set_terms(|terms, _| terms.service = *service),
-            Event::Locked { check, lines, parts, is_prebilled } => {
+            OrderEvent::Charged { check, service } => {
+                self.check_mut(*check)?.set_terms(|terms, _| terms.service = *service)
+            }
+            OrderEvent::Locked { check, lines, parts, is_prebilled } => {
                 self.lock(check, lines, *parts, *is_prebilled, sequence)?
             }
-            Event::Unlocked(check) => self.check_mut(*check)?.unlock(),
-            Event::Released(receipt) => {
+            OrderEvent::Unlocked(check) => self.check_mut(*check)?.unlock(),
+            OrderEvent::Released(receipt) => {
                 let (_, check, index, _) = self.claim(*receipt)?;
                 self.check_mut(check.id)?.release(index);
             }
-            Event::Claimed { check, index, claim } => {
-                let slot = self.check_mut(*check)?.parts.get_mut(*index).filter(|slot| **slot != Part::Paid)?;
-                *slot = Part::Claimed(*claim);
+            OrderEvent::Claimed { check, index, claim } => {
+                let slot = self.check_mut(*check)?.parts.get_mut(*index).filter(|slot| **slot != CheckPart::Paid)?;
+                *slot = CheckPart::Claimed(*claim);
             }
-            Event::Stopped { item, left: Some(left) } => {
-                self.counts.stop_list.insert(item.clone(), Stock { left: *left, most: *left });
+            OrderEvent::Stopped { item, left: Some(left) } => {
+                self.counts.stop_list.insert(item.clone(), PortionsLeft { left: *left, most: *left });
             }
-            Event::Stopped { item, left: None } => drop(self.counts.stop_list.remove(item)),
-            Event::Added { .. } | Event::Voided(..) | Event::Paid(_) | Event::Noted(_) | Event::Tipped { .. } => {}
+            OrderEvent::Stopped { item, left: None } => drop(self.counts.stop_list.remove(item)),
+            OrderEvent::Added { .. }
+            | OrderEvent::Voided(..)
+            | OrderEvent::Paid(_)
+            | OrderEvent::Noted(_)
+            | OrderEvent::Tipped { .. } => {}
         }
         Some(())
     }
@@ -168,7 +177,7 @@ impl Floor {
         let order = Arc::make_mut(self.orders.entry(head.id).or_insert_with(|| Arc::new(Order::new(head.clone()))));
         let index = match order.checks.iter().position(|it| it.id == *check) {
             Some(index) if !order.checks[index].is_locked() => Ok(index),
-            Some(_) => order.checks.iter().position(|it| !it.is_locked()).ok_or(CheckId(derived(seed, "check"))),
+            Some(_) => order.checks.iter().position(|check| !check.is_locked()).ok_or(CheckId(derived(seed, "check"))),
             None => Err(*check),
         };
         let index = index.unwrap_or_else(|id| {
@@ -178,7 +187,7 @@ impl Floor {
         &mut order.checks[index]
     }
 
-    fn add(&mut self, to: &Destination, line: &Line) -> Vec<Incident> {
+    fn add(&mut self, to: &Destination, line: &OrderLine) -> Vec<OrderIncident> {
         let check = self.destination(to, line.id.seed());
         check.lines.push(line.clone());
         reprice(&mut check.lines);
@@ -186,13 +195,13 @@ impl Floor {
             let stock = self.counts.stop_list.get_mut(item)?;
             let count = line.count.saturating_sub(stock.left);
             stock.left = stock.left.saturating_sub(line.count);
-            (count > 0).then(|| About::of(&to.head, line).incident(IncidentKind::Oversold, count))
+            (count > 0).then(|| LineLabel::of(&to.head, line).incident(IncidentKind::Oversold, count))
         });
         oversold.collect()
     }
 
     /// Returns how many of the portions are on no check, and cannot be cancelled either.
-    fn mark_sent(&mut self, (id, count): Pick, tickets: &[TicketId]) -> u32 {
+    fn mark_sent(&mut self, (id, count): LinePick, tickets: &[KitchenTicketId]) -> u32 {
         let mut found = self.trace(&[(id, count)], |_| true);
         let voided = count - found.iter().map(|(_, count)| count).sum::<u32>();
         // What was voided meanwhile counts as sent too, so that it is cancelled.
@@ -208,7 +217,7 @@ impl Floor {
     }
 
     /// `None` if the line is gone.
-    fn void(&mut self, (id, count): Pick) -> Option<()> {
+    fn void(&mut self, (id, count): LinePick) -> Option<()> {
         let (check, index) = self.line_mut(id)?;
         let line = &mut check.lines[index];
         let unsent = count.min(line.count.saturating_sub(line.sent));
@@ -224,7 +233,7 @@ impl Floor {
     }
 
     /// Takes portions out of their check, with their share of its sums. They are named `split` if others stay.
-    fn take(&mut self, (id, count): Pick, split: LineId) -> Option<Line> {
+    fn take(&mut self, (id, count): LinePick, split: LineId) -> Option<OrderLine> {
         let (check, index) = self.line_mut(id)?;
         let line = &mut check.lines[index];
         if count >= line.count {
@@ -233,12 +242,15 @@ impl Floor {
         let sent = line.sent.min(count);
         (line.count, line.sent) = (line.count - count, line.sent - sent);
         let sums = line.sums.split_off(count, line.count);
-        Some(Line { id: split, count, sent, sums, ..line.clone() })
+        Some(OrderLine { id: split, count, sent, sums, ..line.clone() })
     }
 
-    fn relocate(&mut self, pick: Pick, split: LineId, to: &Destination, seats: u8, sequence: u64) -> Option<()> {
+    fn relocate(&mut self, pick: LinePick, split: LineId, to: &Destination, seats: u8, sequence: u64) -> Option<()> {
         let (from, check, _) = self.line(pick.0)?;
-        let (from, check, mut homes, home) = (from.head.id, check.id, from.former_homes.clone(), from.head.home);
+        let mut homes = from.former_homes.clone();
+        let home = from.head.home;
+        let from = from.head.id;
+        let check = check.id;
         let mut line = self.take(pick, split)?;
         line.seat = if line.seat == 0 { 0 } else { line.seat.saturating_add(seats) };
         self.destination(to, line.id.seed()).lines.push(line);
@@ -254,10 +266,11 @@ impl Floor {
 
     /// Where the portions of `picks` are by now, in the checks that count. What a line lacks is found in others of its
     /// origin.
-    fn trace(&self, picks: &[Pick], counts: impl Fn(&Check) -> bool) -> Vec<Pick> {
+    fn trace(&self, picks: &[LinePick], counts: impl Fn(&Check) -> bool) -> Vec<LinePick> {
         let lines = self.checks().filter(|(_, check)| counts(check)).flat_map(|(_, check)| &check.lines);
         let lines = lines.filter(|line| picks.iter().any(|(id, _)| id.origin == line.id.origin));
-        let (mut there, mut wanted) = (Vec::from_iter(lines.map(|line| (line.id, line.count))), picks.to_vec());
+        let mut there = Vec::from_iter(lines.map(|line| (line.id, line.count)));
+        let mut wanted = picks.to_vec();
         let mut found = Vec::new();
         for is_exact in [true, false] {
             for (id, wanted) in &mut wanted {
@@ -275,7 +288,7 @@ impl Floor {
     fn lock(
         &mut self,
         to: &Destination,
-        lines: &[Pick],
+        lines: &[LinePick],
         parts: usize,
         is_prebilled: bool,
         sequence: u64,
@@ -296,7 +309,7 @@ impl Floor {
         let mut others = self.check(id).filter(|_| !lines.is_empty())?.1.picks();
         others.retain(|(line, _)| lines.iter().all(|(it, _)| it != line));
         let check = self.check_mut(id)?;
-        (check.parts, check.is_prebilled) = (vec![Part::Due; parts], is_prebilled);
+        (check.parts, check.is_prebilled) = (vec![CheckPart::Due; parts], is_prebilled);
         for pick in &others {
             let line = self.take(*pick, pick.0)?;
             let other = self.destination(to, line.id.seed());
@@ -322,18 +335,19 @@ impl Floor {
     }
 
     /// The lines leave with the last part, wherever they are by then.
-    fn pay(&mut self, Payment { hold, sold, .. }: &Payment) -> Option<Incident> {
+    fn pay(&mut self, CheckPayment { hold, sold, .. }: &CheckPayment) -> Option<OrderIncident> {
         let amount = sold.iter().map(|sold| sold.amount).sum();
-        let overpaid = Incident { amount, ..Incident::new(IncidentKind::Overpaid, hold.head.place()) };
+        let overpaid = OrderIncident { amount, ..OrderIncident::new(IncidentKind::Overpaid, hold.head.place()) };
         if hold.parts > 1 {
             let check = self.check_mut(hold.check).filter(|check| check.parts.len() == hold.parts);
-            let Some(check) = check.filter(|check| check.parts.get(hold.part).is_some_and(|it| *it != Part::Paid))
+            let Some(check) =
+                check.filter(|check| check.parts.get(hold.part).is_some_and(|part| *part != CheckPart::Paid))
             else {
-                self.change(&Event::Released(hold.receipt), 0);
+                self.change(&OrderEvent::Released(hold.receipt), 0);
                 return Some(overpaid);
             };
-            check.parts[hold.part] = Part::Paid;
-            if check.parts.iter().any(|part| *part != Part::Paid) {
+            check.parts[hold.part] = CheckPart::Paid;
+            if check.parts.iter().any(|part| *part != CheckPart::Paid) {
                 // The later parts are made from the check as it is now, so they will not show what this one paid for.
                 let owed = portions(&check.picks());
                 let is_owed = |(origin, count): (&Uuid, &u32)| owed.get(origin) >= Some(count);
@@ -347,7 +361,7 @@ impl Floor {
             self.take(*pick, pick.0);
         }
         for (order, check) in places {
-            if let Some(check) = self.check_mut(check).filter(|it| it.id == hold.check || !it.has_money()) {
+            if let Some(check) = self.check_mut(check).filter(|check| check.id == hold.check || !check.has_money()) {
                 (check.parts, check.is_prebilled) = (Vec::new(), false);
             }
             self.order_mut(order).into_iter().for_each(|order| order.drop_if_empty(check));
@@ -364,7 +378,7 @@ impl Floor {
 }
 
 impl Order {
-    fn new(head: Head) -> Order {
+    fn new(head: OrderHead) -> Order {
         Order { head, checks: Vec::new(), fired: 1, tickets: 0, former_homes: BTreeMap::new(), version: Uuid::nil() }
     }
 
@@ -386,7 +400,7 @@ impl Order {
 
 impl Check {
     fn release(&mut self, index: usize) {
-        self.parts[index] = Part::Due;
+        self.parts[index] = CheckPart::Due;
         if !self.is_prebilled {
             self.unlock();
         }
@@ -400,7 +414,7 @@ impl Check {
     }
 
     /// `change` is also told whether a discount may apply.
-    fn set_terms(&mut self, change: impl Fn(&mut Terms, bool)) {
+    fn set_terms(&mut self, change: impl Fn(&mut LineTerms, bool)) {
         change(&mut self.terms, true);
         self.lines.iter_mut().for_each(|line| change(&mut line.terms, line.portion.is_discountable));
         reprice(&mut self.lines);

@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use messages::v1::kitchen::{Board, DELIVERED_MAX, Decision, Deliver, Delivered, Ticket, TicketId, TicketState};
+use messages::v1::kitchen::{
+    DELIVERED_MAX, Decision, Deliver, DeliveryResponse, KitchenBoard, KitchenTicket, KitchenTicketId, TicketState,
+};
 use serde::{Deserialize, Serialize};
 
 use crate::floor::Floor;
@@ -16,33 +18,33 @@ const NAMED_MAX: usize = 30;
 
 /// What waiters are shown of the kitchen.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Kitchen {
+pub struct KitchenView {
     /// Its states are those of the open orders' tickets.
-    pub board: Board,
+    pub board: KitchenBoard,
     /// The print server does not answer.
     pub is_silent: bool,
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct Outgoing {
+pub(crate) struct OutgoingTickets {
     /// Committed with their commands, oldest first.
-    pub(crate) tickets: VecDeque<Ticket>,
+    pub(crate) tickets: VecDeque<KitchenTicket>,
     /// Still on disk; they are deleted with the next commit, because delivering them again does no harm.
-    pub(crate) delivered: Vec<TicketId>,
-    decisions: Vec<(TicketId, Decision)>,
-    pub(crate) kitchen: Kitchen,
+    pub(crate) delivered: Vec<KitchenTicketId>,
+    decisions: Vec<(KitchenTicketId, Decision)>,
+    pub(crate) kitchen: KitchenView,
 }
 
-impl Outgoing {
-    pub(crate) fn of(tickets: Vec<Ticket>) -> Outgoing {
-        Outgoing { tickets: tickets.into(), ..Outgoing::default() }
+impl OutgoingTickets {
+    pub(crate) fn of(tickets: Vec<KitchenTicket>) -> OutgoingTickets {
+        OutgoingTickets { tickets: tickets.into(), ..OutgoingTickets::default() }
     }
 
     pub(crate) fn is_full(&self) -> bool {
         self.tickets.len() >= WAITING_MAX
     }
 
-    pub(crate) fn decide(&mut self, decisions: impl IntoIterator<Item = (TicketId, Decision)>) {
+    pub(crate) fn decide(&mut self, decisions: impl IntoIterator<Item = (KitchenTicketId, Decision)>) {
         self.decisions.extend(decisions);
         self.decisions.truncate(DECISIONS_MAX);
     }
@@ -50,7 +52,7 @@ impl Outgoing {
     /// Decisions are offered once: one that is carried out much later would surprise the kitchen.
     pub(crate) fn next(&mut self, floor: &Floor) -> Deliver {
         let states = &mut self.kitchen.board.states;
-        let open: BTreeSet<TicketId> =
+        let open: BTreeSet<KitchenTicketId> =
             floor.orders.values().flat_map(|order| order.lines()).flat_map(|line| &line.tickets).copied().collect();
         states.retain(|id, _| open.contains(id));
         Deliver {
@@ -61,7 +63,7 @@ impl Outgoing {
     }
 
     /// `offered` are the tickets of the request; `answer` is `None` if there was none.
-    pub(crate) fn heard(&mut self, offered: &[TicketId], answer: Option<&Delivered>) {
+    pub(crate) fn on_delivery(&mut self, offered: &[KitchenTicketId], answer: Option<&DeliveryResponse>) {
         let mut states = std::mem::take(&mut self.kitchen.board.states);
         states.retain(|_, state| state.is_final());
         let mut board = answer.map(|answer| answer.board.clone()).unwrap_or_default();
@@ -77,6 +79,6 @@ impl Outgoing {
                 .extend(fitting(unprinted().take(NAMED_MAX).map(|ticket| (ticket.clone(), TicketState::Failed))));
             board.flagged_count += unprinted().count();
         }
-        self.kitchen = Kitchen { board, is_silent: answer.is_none() };
+        self.kitchen = KitchenView { board, is_silent: answer.is_none() };
     }
 }

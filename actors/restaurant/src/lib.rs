@@ -1,7 +1,7 @@
 //! The restaurant server, and the desk that stands in for it at each till.
 //!
-//! A [`Command`](command::Command) is decided against the [`Floor`](floor::Floor) and yields events. While a till has
-//! its [`server`], the server decides. Without it the till's [`desk`] decides on its own copy and sends the events
+//! A [`OrderCommand`](command::OrderCommand) is decided against the [`Floor`](floor::Floor) and yields events. While a till has
+//! its [`server`], the server decides. Without it the till's [`order_replica`] decides on its own copy and sends the events
 //! later, as facts that the server cannot refuse. Lines are only added, reduced and moved, so facts from any number of
 //! devices fit together in any order; what does not fit is reported as an incident.
 //!
@@ -18,7 +18,6 @@
 pub mod bill;
 pub mod command;
 mod decide;
-pub mod desk;
 pub mod earlier_tills;
 pub mod event;
 pub mod floor;
@@ -26,8 +25,9 @@ pub mod kitchen;
 pub mod menu;
 pub mod menu_keeper;
 pub mod order;
+pub mod order_error;
+pub mod order_replica;
 pub mod pages;
-pub mod refusal;
 pub mod reports;
 pub mod server;
 pub mod setup;
@@ -38,10 +38,10 @@ mod wire;
 
 use std::sync::LazyLock;
 
-use program::recovery::Recovery;
-use web::texts::{Language, Texts, Words};
+use program::recovery::FeatureRecovery;
+use web::texts::{Language, Localizer, Texts};
 
-pub const RECOVERY: Recovery = Recovery {
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "restaurant",
     comes_back: &["orders"],
     jumps: &[],
@@ -55,6 +55,6 @@ pub const FILE: &str = "restaurant.sqlite";
 static TEXTS: LazyLock<Texts> = web::locales!("restaurant.ftl");
 
 /// The texts of refusals and pre-bills.
-pub fn words(language: Language) -> Words {
-    Words::new(&TEXTS, language)
+pub fn localizer(language: Language) -> Localizer {
+    Localizer::new(&TEXTS, language)
 }

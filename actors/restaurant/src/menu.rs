@@ -12,12 +12,12 @@ use domain::tax::TaxClassId;
 use domain::vat::VatRate;
 use messages::v1::settings::TaxRules;
 use serde::{Deserialize, Serialize};
-use web::texts::Words;
+use web::texts::Localizer;
 
 use crate::bill::share_of;
-use crate::order::{Cooked, Portion};
-use crate::refusal::Refusal;
-use crate::setup::{ALL_ITEMS, Entry, Group, Modifier, Room, Service, Setup};
+use crate::order::{KitchenItem, Portion};
+use crate::order_error::OrderError;
+use crate::setup::{ALL_ITEMS, MenuEntry, Modifier, ModifierGroup, RestaurantSetup, Room, ServiceCharge};
 
 /// The menu travels to the tills in one answer.
 pub const DISHES_MAX: usize = 1_500;
@@ -28,9 +28,9 @@ const CHOSEN_MAX: usize = 40;
 pub struct Menu {
     /// In the order of the entries, then by group and name.
     pub dishes: Vec<Dish>,
-    pub groups: BTreeMap<String, Group>,
+    pub groups: BTreeMap<String, ModifierGroup>,
     pub rooms: Vec<Room>,
-    pub service: Option<Service>,
+    pub service: Option<ServiceCharge>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub service_tax_class: Option<TaxClassId>,
     /// The store's rules if it adds tax to its prices, so that pre-bills can show it.
@@ -59,30 +59,34 @@ pub struct Dish {
 
 /// What a guest wants.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Choice {
+pub struct DishChoice {
     pub dish: ItemCode,
     pub is_half: bool,
-    pub modifiers: Vec<Chosen>,
+    pub modifiers: Vec<ChosenModifier>,
     /// For the kitchen only.
     pub note: String,
 }
 
 /// A modifier by its names; it may be chosen more than once.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Chosen {
+pub struct ChosenModifier {
     pub group: String,
     pub name: String,
-    pub nested: Vec<Chosen>,
+    pub nested: Vec<ChosenModifier>,
 }
 
-impl Choice {
-    pub fn plain(dish: &str) -> Choice {
-        Choice { dish: ItemCode(dish.to_owned()), is_half: false, modifiers: Vec::new(), note: String::new() }
+impl DishChoice {
+    pub fn plain(dish: &str) -> DishChoice {
+        DishChoice { dish: ItemCode(dish.to_owned()), is_half: false, modifiers: Vec::new(), note: String::new() }
     }
 }
 
 /// The entry that puts an item on the menu, with its index.
-pub fn entry_of<'a>(setup: &'a Setup, code: &ItemCode, group: Option<&String>) -> Option<(usize, &'a Entry)> {
+pub fn entry_of<'a>(
+    setup: &'a RestaurantSetup,
+    code: &ItemCode,
+    group: Option<&String>,
+) -> Option<(usize, &'a MenuEntry)> {
     let entries = || setup.entries.iter().enumerate();
     let by_group = || entries().find(|(_, entry)| group == Some(&entry.what));
     let for_all = || entries().find(|(_, entry)| entry.what == ALL_ITEMS);
@@ -96,13 +100,13 @@ pub fn can_be_ordered(item: &Item) -> bool {
 }
 
 impl Menu {
-    pub fn of<'a>(setup: &Setup, items: impl Iterator<Item = &'a Item>) -> Menu {
+    pub fn of<'a>(setup: &RestaurantSetup, items: impl Iterator<Item = &'a Item>) -> Menu {
         let mut listed: Vec<_> = items
             .filter(|item| can_be_ordered(item))
             .filter_map(|item| Some((entry_of(setup, &item.code, item.group.as_ref())?, item)))
             .collect();
         listed.sort_by_key(|((index, _), item)| (*index, &item.group, &item.name));
-        let dish = |((_, entry), item): ((usize, &Entry), &Item)| Dish {
+        let dish = |((_, entry), item): ((usize, &MenuEntry), &Item)| Dish {
             code: item.code.clone(),
             name: item.name.clone(),
             price: item.price.rounded(),
@@ -146,7 +150,8 @@ impl Menu {
     pub fn search(&self, text: &str) -> Vec<&Dish> {
         let wanted = search_form(text);
         let rank = |dish: &Dish| {
-            let (name, section) = (search_form(&dish.name), search_form(dish.section.as_deref().unwrap_or_default()));
+            let name = search_form(&dish.name);
+            let section = search_form(dish.section.as_deref().unwrap_or_default());
             let has_words = wanted.split(' ').all(|word| name.contains(word) || section.contains(word));
             // "tea" means the tea before the steak.
             let begins_words = wanted.split(' ').all(|word| name.split(' ').any(|it| it.starts_with(word)));
@@ -164,11 +169,11 @@ impl Menu {
         self.rooms.iter().flat_map(|room| &room.tables).find(|table| table.to_lowercase() == typed.to_lowercase())
     }
 
-    pub fn portion(&self, dish: &Dish, choice: &Choice) -> Result<Portion, Refusal> {
+    pub fn portion(&self, dish: &Dish, choice: &DishChoice) -> Result<Portion, OrderError> {
         let (name, price) = match dish.half_percent {
             _ if !choice.is_half => (dish.name.clone(), dish.price),
             Some(percent) => (format!("{} 1/2", dish.name), share_of(dish.price, percent * 100)),
-            None => return Err(Refusal::NoHalves(dish.name.clone())),
+            None => return Err(OrderError::NoHalves(dish.name.clone())),
         };
         let mut portion = Portion {
             code: dish.code.clone(),
@@ -198,19 +203,19 @@ impl Menu {
         portion: &mut Portion,
         within: Option<usize>,
         groups: &[String],
-        chosen: &[Chosen],
-    ) -> Result<(), Refusal> {
+        chosen: &[ChosenModifier],
+    ) -> Result<(), OrderError> {
         if let Some(stranger) = chosen.iter().find(|one| !groups.contains(&one.group)) {
-            return Err(Refusal::NotOnMenu(stranger.name.clone()));
+            return Err(OrderError::NotOnMenu(stranger.name.clone()));
         }
         for group in groups.iter().filter_map(|name| self.groups.get(name)) {
             let mut prices = Vec::new();
             for one in chosen.iter().filter(|one| one.group == group.name) {
                 let modifier = group.modifiers.iter().find(|modifier| modifier.name == one.name);
                 let Modifier { name, price, station, item, groups } =
-                    modifier.ok_or_else(|| Refusal::NotOnMenu(one.name.clone()))?;
+                    modifier.ok_or_else(|| OrderError::NotOnMenu(one.name.clone()))?;
                 if prices.len() == group.most as usize || portion.modifiers.len() == CHOSEN_MAX {
-                    return Err(Refusal::TooManyChosen(group.name.clone(), group.most));
+                    return Err(OrderError::TooManyChosen(group.name.clone(), group.most));
                 }
                 prices.push(*price);
                 portion.modifiers.push(name.clone());
@@ -222,7 +227,7 @@ impl Menu {
                 self.choose(portion, apart.or(within), groups, &one.nested)?;
             }
             if prices.len() < group.least as usize {
-                return Err(Refusal::TooFewChosen(group.name.clone(), group.least));
+                return Err(OrderError::TooFewChosen(group.name.clone(), group.least));
             }
             prices.sort();
             portion.price += prices.into_iter().skip(group.free as usize).sum();
@@ -231,15 +236,15 @@ impl Menu {
     }
 }
 
-impl Group {
-    /// "choose 1", "0 to 3, 1 free". `words` are those of [`crate::words`].
-    pub fn rule(&self, words: &Words) -> String {
+impl ModifierGroup {
+    /// "choose 1", "0 to 3, 1 free". `l10n` are those of [`crate::words`].
+    pub fn rule(&self, l10n: &Localizer) -> String {
         let key = if self.least == self.most { "group-exactly" } else { "group-between" };
-        let rule = words.with(key, [("least", self.least.into()), ("most", self.most.into())]);
+        let rule = l10n.tr_with(key, [("least", self.least.into()), ("most", self.most.into())]);
         if self.free == 0 {
             rule
         } else {
-            format!("{rule}, {}", words.with("group-free", [("free", self.free.into())]))
+            format!("{rule}, {}", l10n.tr_with("group-free", [("free", self.free.into())]))
         }
     }
 }
@@ -247,7 +252,7 @@ impl Group {
 impl Portion {
     /// The index of the new item, if there is a station for it.
     fn cook(&mut self, station: Option<&String>, name: &str) -> Option<usize> {
-        self.cooked.push(Cooked { station: station?.clone(), name: name.to_owned(), details: Vec::new() });
+        self.cooked.push(KitchenItem { station: station?.clone(), name: name.to_owned(), details: Vec::new() });
         Some(self.cooked.len() - 1)
     }
 }

@@ -8,8 +8,8 @@ use actix::Message;
 use domain::ids::StoreId;
 use domain::item::Item;
 use domain::receipt::PriceVat;
-use link::bell::{Bell, LOOK_EVERY};
 use link::datasets::DatasetSource;
+use link::notifier::{Notifier, POLL_INTERVAL};
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::ITEMS;
 use messages::v1::settings::TaxRules;
@@ -24,8 +24,8 @@ use uuid::Uuid;
 
 use crate::earlier_tills::EarlierMenu;
 use crate::menu::{DISHES_MAX, Menu, entry_of};
-use crate::setup::Setup;
-use crate::store::{Batch, Kind, ONLY, Store};
+use crate::setup::RestaurantSetup;
+use crate::store::{ONLY, OrderStore, RowKind, WriteBatch};
 use crate::wire::version;
 
 const PAGE_ROWS: u64 = 2_000;
@@ -35,8 +35,8 @@ const MENU_BYTES_MAX: usize = 900_000;
 const REST: Duration = Duration::from_millis(100);
 
 #[derive(Clone, Debug, Default)]
-pub struct Published {
-    pub setup: Setup,
+pub struct PublishedMenu {
+    pub setup: RestaurantSetup,
     pub menu: Arc<Menu>,
     pub version: Uuid,
     pub for_earlier_tills: EarlierMenu,
@@ -47,19 +47,19 @@ pub struct Published {
 }
 
 #[derive(Clone)]
-pub(crate) struct Ports {
-    pub(crate) store: Store,
+pub(crate) struct MenuPorts {
+    pub(crate) store: OrderStore,
     pub(crate) catalogue: Arc<dyn DatasetSource>,
-    pub(crate) changed: Bell,
+    pub(crate) changed: Notifier,
     /// The store server's database, which has the till settings, and the store's code.
     pub(crate) settings: DatabaseConnection,
     pub(crate) store_code: StoreId,
-    pub(crate) published: watch::Sender<Arc<Published>>,
+    pub(crate) published: watch::Sender<Arc<PublishedMenu>>,
 }
 
 pub struct MenuKeeper {
-    ports: Ports,
-    setup: Setup,
+    ports: MenuPorts,
+    setup: RestaurantSetup,
     /// Those that an entry names, by code.
     items: BTreeMap<String, Item>,
     /// The generation and the version of the catalogue that `items` are of; `None` if they must be read anew.
@@ -67,12 +67,12 @@ pub struct MenuKeeper {
     tax: TaxRules,
 }
 
-/// Replace the set-up, which has passed [`Setup::check`].
+/// Replace the set-up, which has passed [`RestaurantSetup::check`].
 ///
 /// Sender: a page. Answer: none, once the menu is published; an error is a sentence. Repeat: yes.
 #[derive(Clone, Debug, Message)]
 #[rtype(result = "Result<(), String>")]
-pub struct PutSetup(pub Setup);
+pub struct PutSetup(pub RestaurantSetup);
 
 /// Sender: its own task. Answer: none. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
@@ -80,8 +80,8 @@ pub struct PutSetup(pub Setup);
 struct Refresh;
 
 impl MenuKeeper {
-    pub(crate) async fn open(ports: Ports) -> Result<MenuKeeper, StartError> {
-        let setup = ports.store.only(Kind::Setup).await.map_err(StartError::new)?;
+    pub(crate) async fn open(ports: MenuPorts) -> Result<MenuKeeper, StartError> {
+        let setup = ports.store.only(RowKind::Setup).await.map_err(StartError::new)?;
         let mut keeper = MenuKeeper { ports, setup, items: BTreeMap::new(), read: None, tax: TaxRules::default() };
         // Before the server starts, or tills would be given an empty menu.
         keeper.refresh().await.map_err(StartError::new)?;
@@ -131,7 +131,7 @@ impl MenuKeeper {
         }
         let left_out =
             self.items.values().filter(|item| menu.dish(&item.code).is_none()).map(|item| item.name.clone()).collect();
-        let published = Published {
+        let published = PublishedMenu {
             setup: self.setup.clone(),
             version: version(&menu),
             for_earlier_tills: EarlierMenu::of(&menu),
@@ -147,12 +147,13 @@ impl Actor for MenuKeeper {
     type State = Value;
 
     async fn started(&mut self, scope: &Scope<MenuKeeper>) -> Result<(), StartError> {
-        let (me, mut changed) = (scope.me::<Refresh>(), self.ports.changed.ear());
+        let me = scope.me::<Refresh>();
+        let mut changed = self.ports.changed.listen();
         scope.spawn(async move {
             loop {
                 me.ask(Refresh).await.ok();
                 tokio::time::sleep(REST).await;
-                timeout(LOOK_EVERY, changed.heard()).await.ok();
+                timeout(POLL_INTERVAL, changed.notified()).await.ok();
             }
         });
         Ok(())
@@ -173,8 +174,8 @@ impl Handle<Refresh> for MenuKeeper {
 
 impl Handle<PutSetup> for MenuKeeper {
     async fn handle(&mut self, PutSetup(setup): PutSetup, _: &Scope<MenuKeeper>) -> Result<(), String> {
-        let mut batch = Batch::default();
-        batch.put(Kind::Setup, ONLY, &setup);
+        let mut batch = WriteBatch::default();
+        batch.put(RowKind::Setup, ONLY, &setup);
         self.ports.store.commit(batch).await.map_err(|error| error.to_string())?;
         (self.setup, self.read) = (setup, None);
         self.refresh().await.map_err(|error| error.to_string())

@@ -8,11 +8,11 @@ use domain::ids::{ItemCode, ReceiptId, TillId};
 use domain::money::Money;
 use domain::tax::TaxClassId;
 use domain::vat::VatRate;
-use messages::v1::kitchen::{OrderKind, TicketId};
+use messages::v1::kitchen::{KitchenTicketId, OrderKind};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use crate::setup::Service;
+use crate::setup::ServiceCharge;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Display)]
 pub struct OrderId(pub Uuid);
@@ -37,10 +37,10 @@ impl LineId {
 }
 
 /// A line and a number of its portions.
-pub type Pick = (LineId, u32);
+pub type LinePick = (LineId, u32);
 
 /// By origin.
-pub(crate) fn portions(picks: &[Pick]) -> BTreeMap<Uuid, u32> {
+pub(crate) fn portions(picks: &[LinePick]) -> BTreeMap<Uuid, u32> {
     let mut portions = BTreeMap::new();
     picks.iter().for_each(|(line, count)| *portions.entry(line.origin).or_default() += count);
     portions
@@ -53,7 +53,7 @@ pub(crate) fn derived(from: Uuid, purpose: impl std::fmt::Display) -> Uuid {
 
 /// Enough about an order to open it again, should a late fact find it closed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Head {
+pub struct OrderHead {
     pub id: OrderId,
     /// What is called out: the till's number, then two digits.
     pub number: u64,
@@ -66,7 +66,7 @@ pub struct Head {
     pub opened: DateTime<FixedOffset>,
 }
 
-impl Head {
+impl OrderHead {
     /// The table, or else the number.
     pub fn place(&self) -> String {
         self.table.clone().unwrap_or_else(|| self.number.to_string())
@@ -76,7 +76,7 @@ impl Head {
 /// One visit.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Order {
-    pub head: Head,
+    pub head: OrderHead,
     /// Never empty.
     pub checks: Vec<Check>,
     /// Later courses are held.
@@ -93,33 +93,33 @@ pub struct Order {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Check {
     pub id: CheckId,
-    pub lines: Vec<Line>,
+    pub lines: Vec<OrderLine>,
     /// For lines that are added from now on.
-    pub terms: Terms,
+    pub terms: LineTerms,
     /// The equal parts in which it is paid, usually one. While there are any, it is locked.
-    pub parts: Vec<Part>,
+    pub parts: Vec<CheckPart>,
     /// It stays locked when a payment is given up.
     pub is_prebilled: bool,
 }
 
 /// Each line has its own, so that it costs the same wherever it is moved.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Terms {
+pub struct LineTerms {
     /// Of a per cent.
     pub discount_hundredths: u32,
-    pub service: Option<Service>,
+    pub service: Option<ServiceCharge>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Part {
+pub enum CheckPart {
     Due,
-    Claimed(Claim),
+    Claimed(PaymentClaim),
     Paid,
 }
 
 /// A till's right to take the payment. It never lapses: only that till or a supervisor ends it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Claim {
+pub struct PaymentClaim {
     pub till: TillId,
     pub receipt: ReceiptId,
     /// The sequence number of its command.
@@ -144,7 +144,7 @@ pub struct Portion {
     pub is_discountable: bool,
     pub note: String,
     /// What each station makes for it.
-    pub cooked: Vec<Cooked>,
+    pub cooked: Vec<KitchenItem>,
     /// The items that it takes off the stop list.
     pub uses: Vec<ItemCode>,
 }
@@ -161,7 +161,7 @@ impl Portion {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Cooked {
+pub struct KitchenItem {
     pub station: String,
     pub name: String,
     pub details: Vec<String>,
@@ -169,19 +169,19 @@ pub struct Cooked {
 
 /// Its count never grows: more of the same is another line. That is why changes from two devices never collide.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Line {
+pub struct OrderLine {
     pub id: LineId,
     pub portion: Portion,
     /// Portions that are wanted.
     pub count: u32,
     /// Portions that the kitchen has been told to make.
     pub sent: u32,
-    pub tickets: Vec<TicketId>,
+    pub tickets: Vec<KitchenTicketId>,
     /// 0: for the whole table.
     pub seat: u8,
     pub course: u8,
-    pub terms: Terms,
-    pub sums: Sums,
+    pub terms: LineTerms,
+    pub sums: LineSums,
     /// The minute in which it was ordered, for happy hours.
     #[serde(default)]
     pub ordered: Option<NaiveDateTime>,
@@ -189,7 +189,7 @@ pub struct Line {
 
 /// A line's shares of what is rounded once for its check. They move with it, so a split changes no total (I-R4).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Sums {
+pub struct LineSums {
     /// After the discount.
     pub amount: Money,
     pub vat: Money,
@@ -197,7 +197,7 @@ pub struct Sums {
     pub service_vat: Money,
 }
 
-impl Line {
+impl OrderLine {
     /// Before the discount.
     pub fn regular(&self) -> Money {
         Money::from_minor(self.portion.price.minor() * i64::from(self.count))
@@ -218,10 +218,10 @@ pub(crate) fn grouped<T>(things: impl IntoIterator<Item = T>, same: impl Fn(&T, 
 
 /// Lines that a waiter sees as one.
 #[derive(Clone, Debug)]
-pub struct Row<'a>(Vec<&'a Line>);
+pub struct OrderRow<'a>(Vec<&'a OrderLine>);
 
-impl<'a> Row<'a> {
-    pub fn line(&self) -> &'a Line {
+impl<'a> OrderRow<'a> {
+    pub fn line(&self) -> &'a OrderLine {
         self.0[0]
     }
 
@@ -234,8 +234,8 @@ impl<'a> Row<'a> {
     }
 
     /// Up to `count` of its portions, the newest first.
-    pub fn pick(&self, mut count: u32) -> Vec<Pick> {
-        let take = |line: &&Line| {
+    pub fn pick(&self, mut count: u32) -> Vec<LinePick> {
+        let take = |line: &&OrderLine| {
             let taken = count.min(line.count);
             count -= taken;
             (line.id, taken)
@@ -245,7 +245,7 @@ impl<'a> Row<'a> {
 }
 
 impl Check {
-    pub(crate) fn new(id: CheckId, terms: Terms) -> Check {
+    pub(crate) fn new(id: CheckId, terms: LineTerms) -> Check {
         Check { id, lines: Vec::new(), terms, parts: Vec::new(), is_prebilled: false }
     }
 
@@ -258,41 +258,41 @@ impl Check {
         self.lines.iter().map(|line| line.sums.amount + line.sums.service).sum()
     }
 
-    pub fn rows(&self) -> Vec<Row<'_>> {
-        let same = |a: &&Line, b: &&Line| {
+    pub fn rows(&self) -> Vec<OrderRow<'_>> {
+        let same = |a: &&OrderLine, b: &&OrderLine| {
             (&a.portion, a.seat, a.course, a.terms, a.sent > 0, &a.tickets)
                 == (&b.portion, b.seat, b.course, b.terms, b.sent > 0, &b.tickets)
         };
-        grouped(&self.lines, same).into_iter().map(Row).collect()
+        grouped(&self.lines, same).into_iter().map(OrderRow).collect()
     }
 
     /// All of it.
-    pub fn picks(&self) -> Vec<Pick> {
+    pub fn picks(&self) -> Vec<LinePick> {
         self.lines.iter().filter(|line| line.count > 0).map(|line| (line.id, line.count)).collect()
     }
 
     /// With the index of each part.
-    pub fn claims(&self) -> impl Iterator<Item = (usize, Claim)> {
+    pub fn claims(&self) -> impl Iterator<Item = (usize, PaymentClaim)> {
         self.parts.iter().enumerate().filter_map(|(index, part)| match part {
-            Part::Claimed(claim) => Some((index, *claim)),
+            CheckPart::Claimed(claim) => Some((index, *claim)),
             _ => None,
         })
     }
 
     /// The part to pay next. If all that are left are claimed, the first of those, whose refusal then names the till.
     pub fn next_part(&self) -> usize {
-        let due = self.parts.iter().position(|part| *part == Part::Due);
+        let due = self.parts.iter().position(|part| *part == CheckPart::Due);
         due.or(self.claims().next().map(|(index, _)| index)).unwrap_or(0)
     }
 
     /// Whether money has been taken for it, or may have been.
     pub(crate) fn has_money(&self) -> bool {
-        self.parts.contains(&Part::Paid) || self.claims().any(|(_, claim)| claim.is_pinned)
+        self.parts.contains(&CheckPart::Paid) || self.claims().any(|(_, claim)| claim.is_pinned)
     }
 }
 
 impl Order {
-    pub fn lines(&self) -> impl Iterator<Item = &Line> {
+    pub fn lines(&self) -> impl Iterator<Item = &OrderLine> {
         self.checks.iter().flat_map(|check| &check.lines)
     }
 

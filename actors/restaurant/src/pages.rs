@@ -7,17 +7,17 @@ mod setup;
 mod stop_list;
 
 use uuid::Uuid;
-use web::forms::{Filled, text};
-use web::page::{Ground, Page};
+use web::forms::{FormData, text};
+use web::page::{AppState, Page};
 use web::rights::Right::{ServeGuests, SetUpRestaurant, ViewSales};
-use web::routes::{Guarded, get, post};
+use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, MenuGroup, MenuItem, Pages};
 use web::texts::Texts;
 
-use crate::command::{Command, Outcome, Request};
+use crate::command::{OrderCommand, OrderResult, Request};
 use crate::order::derived;
-use crate::refusal::Refusal;
-use crate::tree::Restaurant;
+use crate::order_error::OrderError;
+use crate::tree::RestaurantHandle;
 
 const MENU: [MenuItem; 4] = [
     MenuItem { href: phone::PATH, label: "tables-title", right: ServeGuests, group: MenuGroup::Restaurant },
@@ -26,27 +26,27 @@ const MENU: [MenuItem; 4] = [
     MenuItem { href: setup::PATH, label: "menu-title", right: SetUpRestaurant, group: MenuGroup::Restaurant },
 ];
 
-impl Ground for Restaurant {
+impl AppState for RestaurantHandle {
     fn texts() -> &'static Texts {
         &crate::TEXTS
     }
 }
 
 /// A print server on another machine cannot put its alarm on this node's pages, so with `repeats_alarm` these do.
-pub fn pages(restaurant: Restaurant, repeats_alarm: bool) -> Pages {
+pub fn pages(restaurant: RestaurantHandle, repeats_alarm: bool) -> Pages {
     let views = restaurant.views.clone();
-    Pages::new(&MENU, routes, restaurant).banner(move |words, _| {
+    Pages::new(&MENU, routes, restaurant).banner(move |l10n, _| {
         let kitchen = &views.borrow().kitchen;
         let count = kitchen.board.flagged_count;
-        let silent = kitchen.is_silent.then(|| words.say("alarm-silent"));
+        let silent = kitchen.is_silent.then(|| l10n.tr("alarm-silent"));
         let flagged = (count > 0 && (repeats_alarm || kitchen.is_silent))
-            .then(|| words.with("alarm-flagged", [("count", count.into())]));
+            .then(|| l10n.tr_with("alarm-flagged", [("count", count.into())]));
         let text = silent.into_iter().chain(flagged).collect::<Vec<_>>().join(" ");
         (!text.is_empty()).then_some(Banner { text, href: phone::PATH, is_urgent: true })
     })
 }
 
-fn routes() -> Vec<Guarded> {
+fn routes() -> Vec<GuardedRoute> {
     vec![
         get(phone::PATH, Some(ServeGuests), |route| route.to(phone::page)),
         post(phone::PATH, Some(ServeGuests), |route| route.to(phone::act)),
@@ -64,13 +64,13 @@ fn routes() -> Vec<Guarded> {
 
 /// Carries out what a form asks. A form with a `token` that is sent twice, by a double tap or a reload over bad Wi-Fi,
 /// is carried out once.
-async fn run<R>(page: &Page<R, Restaurant>, sent: &Filled, command: Command) -> Outcome {
+async fn run<R>(page: &Page<R, RestaurantHandle>, sent: &FormData, command: OrderCommand) -> OrderResult {
     let token = text(sent, "token").parse();
     let id = token.map_or_else(|_| Uuid::now_v7(), |token| derived(token, format!("{sent:?}")));
-    let request = Request { id, waiter: page.visitor.name.clone(), command };
-    page.requests.ask(request).await.unwrap_or(Err(Refusal::NoAnswer))
+    let request = Request { id, waiter: page.principal.name.clone(), command };
+    page.requests.ask(request).await.unwrap_or(Err(OrderError::NoAnswer))
 }
 
-fn refused<R>(page: &Page<R, Restaurant>, refusal: &Refusal) -> web::refusal::Refusal {
-    web::refusal::Refusal::against_rules(refusal.said(&page.words))
+fn refused<R>(page: &Page<R, RestaurantHandle>, refusal: &OrderError) -> web::http_error::HttpError {
+    web::http_error::HttpError::against_rules(refusal.message(&page.l10n))
 }

@@ -4,20 +4,21 @@ use chrono::{NaiveDate, Timelike};
 use domain::quantity::Quantity;
 use domain::word::word_of;
 use sea_orm::{ConnectionTrait, DatabaseConnection, DbErr, QueryResult, Value};
-use web::report::{Cell, Column, Kind, Rows, Table};
+use web::report::{ColumnKind, ReportBuilder, ReportCell, ReportColumn, ReportTable};
 
 use crate::bill::SERVICE_CODE;
-use crate::event::{Event, Fact, Incident};
-use crate::store::{Batch, sql};
+use crate::event::{OrderEvent, OrderFact, OrderIncident};
+use crate::store::{WriteBatch, sql};
 
 /// Of one report; far more than a year has.
 const ROWS_MAX: u32 = 100_000;
 
 /// Adds the rows that an event and its incidents leave for the reports.
-pub(crate) fn note(batch: &mut Batch, fact: &Fact, event: &Event, incidents: &[Incident]) {
+pub(crate) fn note(batch: &mut WriteBatch, fact: &OrderFact, event: &OrderEvent, incidents: &[OrderIncident]) {
     const SALE: &str = "INSERT INTO sale VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)";
-    let (day, time) = (fact.at.date_naive().to_string(), fact.at.format("%H:%M:%S").to_string());
-    if let Event::Paid(payment) = event {
+    let day = fact.at.date_naive().to_string();
+    let time = fact.at.format("%H:%M:%S").to_string();
+    if let OrderEvent::Paid(payment) = event {
         let head = &payment.hold.head;
         let place = head.table.as_deref().unwrap_or(head.kind.name());
         let of_order: [Value; 6] = [
@@ -30,20 +31,22 @@ pub(crate) fn note(batch: &mut Batch, fact: &Fact, event: &Event, incidents: &[I
         ];
         for sold in &payment.sold {
             let kind = if sold.code.0 == SERVICE_CODE { "service" } else { "dish" };
-            let (quantity, amount) = (sold.quantity.thousandths(), sold.amount.minor());
+            let quantity = sold.quantity.thousandths();
+            let amount = sold.amount.minor();
             let own = [kind.into(), (&sold.code.0).into(), (&sold.name).into(), quantity.into(), amount.into()];
             batch.0.push(sql(SALE, of_order.iter().cloned().chain(own)));
         }
     }
-    if let Event::Tipped { waiter, place, amount, is_by_card } = event {
-        let (kind, none) = (if *is_by_card { "card_tip" } else { "cash_tip" }, || Value::from(""));
+    if let OrderEvent::Tipped { waiter, place, amount, is_by_card } = event {
+        let kind = if *is_by_card { "card_tip" } else { "cash_tip" };
+        let none = || Value::from("");
         let of_order = [(&day).into(), fact.at.hour().into(), none(), waiter.into(), place.into(), 0.into()];
         batch.0.push(sql(
             SALE,
             of_order.into_iter().chain([kind.into(), none(), none(), 0.into(), amount.minor().into()]),
         ));
     }
-    for Incident { kind, place, name, count, amount, reason } in incidents {
+    for OrderIncident { kind, place, name, count, amount, reason } in incidents {
         let who = [(&day).into(), (&time).into(), word_of(kind).into(), (&fact.waiter).into()];
         let what = [place.into(), name.into(), (*count).into(), amount.minor().into(), reason.into()];
         batch.0.push(sql("INSERT INTO incident VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", who.into_iter().chain(what)));
@@ -52,7 +55,7 @@ pub(crate) fn note(batch: &mut Batch, fact: &Fact, event: &Event, incidents: &[I
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::EnumString, strum::IntoStaticStr, strum::VariantArray)]
 #[strum(serialize_all = "snake_case")]
-pub enum Report {
+pub enum RestaurantReport {
     Waiter,
     Table,
     /// In which the order was opened.
@@ -71,25 +74,27 @@ fn number(row: &QueryResult, index: usize) -> i64 {
     row.try_get_by_index(index).unwrap_or_default()
 }
 
-impl Report {
+impl RestaurantReport {
     /// `days` are the first and the last. Sales count on the business day of their receipt, the rest on the calendar's.
-    pub async fn run(self, reader: &DatabaseConnection, days: [NaiveDate; 2]) -> Result<Table, DbErr> {
+    pub async fn run(self, reader: &DatabaseConnection, days: [NaiveDate; 2]) -> Result<ReportTable, DbErr> {
         let all = async |select: &str| {
             let select = format!("{select} LIMIT {ROWS_MAX}").replace("IN_PERIOD", "day BETWEEN ? AND ?");
-            reader.query_all_raw(sql(&select, days.map(|day| day.to_string().into()))).await.map(Rows::new)
+            reader.query_all_raw(sql(&select, days.map(|day| day.to_string().into()))).await.map(ReportBuilder::new)
         };
         let key = match self {
-            Report::Waiter => "waiter",
-            Report::Table => "place",
-            Report::Hour => "printf('%02d:00', hour)",
-            Report::Day => "day",
-            Report::Dish => return Ok(dishes(all(DISHES).await?)),
-            Report::Incidents => return Ok(incidents(all(INCIDENTS).await?)),
+            RestaurantReport::Waiter => "waiter",
+            RestaurantReport::Table => "place",
+            RestaurantReport::Hour => "printf('%02d:00', hour)",
+            RestaurantReport::Day => "day",
+            RestaurantReport::Dish => return Ok(dishes(all(DISHES).await?)),
+            RestaurantReport::Incidents => return Ok(incidents(all(INCIDENTS).await?)),
         };
         let rows = all(&SALES.replace("KEY", key)).await?;
-        let rows = rows.column(Column::text(self.into()), |row| match text(row, 0) {
-            kind if self == Report::Table && ["counter", "takeaway"].contains(&kind.as_str()) => Cell::Word(kind),
-            key => Cell::Text(key),
+        let rows = rows.column(ReportColumn::text(self.into()), |row| match text(row, 0) {
+            kind if self == RestaurantReport::Table && ["counter", "takeaway"].contains(&kind.as_str()) => {
+                ReportCell::Word(kind)
+            }
+            key => ReportCell::Text(key),
         });
         let rows = rows.count("orders", |row| number(row, 1)).summed().count("guests", |row| number(row, 2)).summed();
         let sums = (3..).zip(["sales", "service", "cash_tips", "card_tips"]);
@@ -112,17 +117,17 @@ const DISHES: &str = "SELECT code, name, SUM(quantity), SUM(amount), MIN(LENGTH(
 const INCIDENTS: &str = "SELECT day || ' ' || time, kind, waiter, place, name, count, amount, reason FROM incident
     WHERE IN_PERIOD ORDER BY day DESC, time DESC, rowid DESC";
 
-fn dishes(rows: Rows<QueryResult>) -> Table {
-    let portions = Column { name: "portions", kind: Kind::Quantity, summed: true };
+fn dishes(rows: ReportBuilder<QueryResult>) -> ReportTable {
+    let portions = ReportColumn { name: "portions", kind: ColumnKind::Quantity, summed: true };
     rows.text("dish", |row| text(row, 1))
         .text("code", |row| text(row, 0))
-        .column(portions, |row| Cell::Quantity(Quantity::from_thousandths(number(row, 2))))
+        .column(portions, |row| ReportCell::Quantity(Quantity::from_thousandths(number(row, 2))))
         .money("sales", |row| number(row, 3))
         .summed()
         .table()
 }
 
-fn incidents(rows: Rows<QueryResult>) -> Table {
+fn incidents(rows: ReportBuilder<QueryResult>) -> ReportTable {
     rows.text("time", |row| text(row, 0))
         .word("incident", |row| text(row, 1))
         .text("waiter", |row| text(row, 2))

@@ -10,9 +10,9 @@ use std::time::Duration;
 use actix::Message;
 use domain::ids::TillId;
 use futures_util::future::BoxFuture;
-use link::bell::Bell;
-use messages::v1::kitchen::{Deliver, Delivered, Routing, Ticket, TicketId};
-use migrations::trail::{Action, Redo};
+use link::notifier::Notifier;
+use messages::v1::kitchen::{Deliver, DeliveryResponse, KitchenTicket, KitchenTicketId, Routing};
+use migrations::trail::{Redo, TrailAction};
 use program::recovery::TrailWriter;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
@@ -23,56 +23,56 @@ use tokio::sync::watch;
 use tokio::time::timeout;
 use uuid::Uuid;
 
-use crate::command::{Command, Outcome, Request};
-use crate::decide::{Context, catch_up, decide};
+use crate::command::{OrderCommand, OrderResult, Request};
+use crate::decide::{DecisionContext, catch_up, decide};
 use crate::earlier_tills::can_serve;
-use crate::event::{Event, Fact};
+use crate::event::{OrderEvent, OrderFact};
 use crate::floor::Floor;
-use crate::kitchen::Outgoing;
-use crate::menu_keeper::Published;
+use crate::kitchen::OutgoingTickets;
+use crate::menu_keeper::PublishedMenu;
 use crate::order::Order;
-use crate::refusal::Refusal;
+use crate::order_error::OrderError;
 use crate::reports;
-use crate::store::{Batch, Kind, Store};
-use crate::view::View;
-use crate::wire::{News, Report, fitting, version};
+use crate::store::{OrderStore, RowKind, WriteBatch};
+use crate::view::RestaurantView;
+use crate::wire::{OrderSyncRequest, OrderSyncResponse, fitting, version};
 
 /// How often the print server is asked about the tickets.
-const ASK_PRINT_EVERY: Duration = Duration::from_millis(250);
+const ASK_PRINT_INTERVAL: Duration = Duration::from_millis(250);
 
-/// The kind of [`Redo`] whose state is a [`Fact`].
+/// The kind of [`Redo`] whose state is a [`OrderFact`].
 pub(crate) const REDO: &str = "restaurant";
 
 /// Reaches the print server, in this process or another. It has a deadline of its own; the error is a sentence.
-pub type PrintLine = Arc<dyn Fn(Deliver) -> BoxFuture<'static, Result<Delivered, String>> + Send + Sync>;
+pub type PrintConnection = Arc<dyn Fn(Deliver) -> BoxFuture<'static, Result<DeliveryResponse, String>> + Send + Sync>;
 
 #[derive(Clone)]
-pub(crate) struct Ports {
-    pub(crate) store: Store,
+pub(crate) struct RestaurantPorts {
+    pub(crate) store: OrderStore,
     pub(crate) clock: Clock,
-    pub(crate) menu: watch::Receiver<Arc<Published>>,
-    pub(crate) print: PrintLine,
+    pub(crate) menu: watch::Receiver<Arc<PublishedMenu>>,
+    pub(crate) print: PrintConnection,
     pub(crate) trail: TrailWriter,
-    pub(crate) views: watch::Sender<Arc<View>>,
+    pub(crate) views: watch::Sender<Arc<RestaurantView>>,
 }
 
-pub struct Server {
-    ports: Ports,
+pub struct RestaurantServer {
+    ports: RestaurantPorts,
     floor: Floor,
     /// Of the last accepted command.
     sequence: u64,
     seen: BTreeMap<TillId, u64>,
-    outgoing: Outgoing,
+    outgoing: OutgoingTickets,
     /// The print server's, with its version, for tills that must print alone. `None` until it has answered.
     routing: Option<(Routing, Uuid)>,
     /// Rung when there is something for the print server.
-    to_print: Bell,
+    to_print: Notifier,
 }
 
 /// Sender: a till, through the link. Answer: what it lacks, after the commit. Repeat: yes.
 #[derive(Debug, Message)]
-#[rtype(result = "Result<News, Refusal>")]
-pub(crate) struct FromTill(pub(crate) TillId, pub(crate) Report);
+#[rtype(result = "Result<OrderSyncResponse, OrderError>")]
+pub(crate) struct FromTill(pub(crate) TillId, pub(crate) OrderSyncRequest);
 
 /// Sender: its own task. Answer: what to offer next. Repeat: yes.
 #[derive(Debug, Message)]
@@ -82,28 +82,28 @@ struct NextDelivery;
 /// Sender: its own task, with the tickets that it offered. Answer: whether more should go at once. Repeat: yes.
 #[derive(Debug, Message)]
 #[rtype(result = "bool")]
-struct Answered(Vec<TicketId>, Result<Delivered, String>);
+struct Answered(Vec<KitchenTicketId>, Result<DeliveryResponse, String>);
 
 /// Sender: the recovery after a restore. Answer: after the commit. Repeat: yes.
 #[derive(Debug, Message)]
 #[rtype(result = "Result<(), DbErr>")]
-pub(crate) struct RedoFact(pub(crate) Fact);
+pub(crate) struct RedoFact(pub(crate) OrderFact);
 
 /// One transaction in the making.
-struct Change {
+struct PendingCommit {
     floor: Floor,
     sequence: u64,
-    tickets: Vec<Ticket>,
-    batch: Batch,
+    tickets: Vec<KitchenTicket>,
+    batch: WriteBatch,
     /// The last command in it.
     version: Option<Uuid>,
     /// They go to the trail after the commit.
-    facts: Vec<Fact>,
+    facts: Vec<OrderFact>,
 }
 
-impl Change {
+impl PendingCommit {
     /// `is_printed`: its tickets are in a till's own queue, and come from there.
-    fn accept(&mut self, fact: &Fact, outcome: &Outcome, is_printed: bool, now_ms: i64) {
+    fn accept(&mut self, fact: &OrderFact, outcome: &OrderResult, is_printed: bool, now_ms: i64) {
         self.sequence += 1;
         self.version = Some(fact.id);
         self.facts.push(fact.clone());
@@ -111,37 +111,43 @@ impl Change {
         for event in &fact.events {
             let incidents = self.floor.apply(event, self.sequence);
             reports::note(&mut self.batch, fact, event, &incidents);
-            if let (Event::Ticketed(ticket), false) = (event, is_printed) {
-                self.tickets.push(Ticket::clone(ticket));
+            if let (OrderEvent::Ticketed(ticket), false) = (event, is_printed) {
+                self.tickets.push(KitchenTicket::clone(ticket));
             }
         }
     }
 }
 
-impl Server {
-    pub(crate) async fn open(ports: Ports) -> Result<Server, StartError> {
+impl RestaurantServer {
+    pub(crate) async fn open(ports: RestaurantPorts) -> Result<RestaurantServer, StartError> {
         let store = &ports.store;
         let loaded = async {
-            Ok((store.floor().await?, store.last_sequence().await?, store.records(Kind::Ticket, None).await?))
+            Ok((store.floor().await?, store.last_sequence().await?, store.records(RowKind::Ticket, None).await?))
         };
         let (floor, sequence, tickets) = loaded.await.map_err(|error: DbErr| StartError::new(error))?;
-        let (seen, outgoing) = (BTreeMap::new(), Outgoing::of(tickets));
-        Ok(Server { ports, floor, sequence, seen, outgoing, routing: None, to_print: Bell::new() })
+        let seen = BTreeMap::new();
+        let outgoing = OutgoingTickets::of(tickets);
+        Ok(RestaurantServer { ports, floor, sequence, seen, outgoing, routing: None, to_print: Notifier::new() })
     }
 
-    fn change(&self) -> Change {
-        Change {
+    fn change(&self) -> PendingCommit {
+        PendingCommit {
             floor: self.floor.clone(),
             sequence: self.sequence,
             tickets: Vec::new(),
-            batch: Batch::default(),
+            batch: WriteBatch::default(),
             version: None,
             facts: Vec::new(),
         }
     }
 
-    fn context<'a>(&'a self, change: &Change, menu: &'a Published, till: Option<TillId>) -> Context<'a> {
-        Context {
+    fn context<'a>(
+        &'a self,
+        change: &PendingCommit,
+        menu: &'a PublishedMenu,
+        till: Option<TillId>,
+    ) -> DecisionContext<'a> {
+        DecisionContext {
             menu: &menu.menu,
             at: self.ports.clock.now(),
             till,
@@ -151,8 +157,9 @@ impl Server {
     }
 
     /// A fact is skipped if its command was accepted before: then the till had only missed the answer.
-    async fn take_facts(&self, change: &mut Change, facts: &[Fact]) -> Result<(), DbErr> {
-        let (menu, now_ms) = (self.ports.menu.borrow().clone(), self.ports.clock.now_ms());
+    async fn take_facts(&self, change: &mut PendingCommit, facts: &[OrderFact]) -> Result<(), DbErr> {
+        let menu = self.ports.menu.borrow().clone();
+        let now_ms = self.ports.clock.now_ms();
         for fact in facts {
             if !matches!(self.ports.store.outcome(fact.id).await?, Some(Ok(_))) {
                 change.accept(fact, &Ok(None), true, now_ms);
@@ -167,19 +174,22 @@ impl Server {
 
     async fn take_request(
         &self,
-        change: &mut Change,
+        change: &mut PendingCommit,
         request: &Request,
         till: Option<TillId>,
-    ) -> Result<Outcome, DbErr> {
+    ) -> Result<OrderResult, DbErr> {
         if let Some(outcome) = self.ports.store.outcome(request.id).await? {
             return Ok(outcome);
         }
-        let (menu, now_ms) = (self.ports.menu.borrow().clone(), self.ports.clock.now_ms());
+        let menu = self.ports.menu.borrow().clone();
+        let now_ms = self.ports.clock.now_ms();
         let decided = match request.command {
-            Command::Add { .. } | Command::Repeat { .. } if self.outgoing.is_full() => Err(Refusal::Backlog),
+            OrderCommand::Add { .. } | OrderCommand::Repeat { .. } if self.outgoing.is_full() => {
+                Err(OrderError::Backlog)
+            }
             _ => decide(&change.floor, self.context(change, &menu, till), request),
         };
-        let outcome = decided.as_ref().map(|(_, order)| *order).map_err(Refusal::clone);
+        let outcome = decided.as_ref().map(|(_, order)| *order).map_err(OrderError::clone);
         match decided {
             Ok((fact, _)) => change.accept(&fact, &outcome, false, now_ms),
             // Remembered, so that a late copy is not accepted after the waiter has been told no.
@@ -190,7 +200,7 @@ impl Server {
 
     async fn commit(
         &mut self,
-        Change { mut floor, sequence, tickets, mut batch, version, facts }: Change,
+        PendingCommit { mut floor, sequence, tickets, mut batch, version, facts }: PendingCommit,
     ) -> Result<(), DbErr> {
         if batch.0.is_empty() && tickets.is_empty() {
             return Ok(());
@@ -201,30 +211,31 @@ impl Server {
         (self.floor, self.sequence) = (floor, sequence);
         self.outgoing.delivered.clear();
         for fact in &facts {
-            self.ports.trail.note(Action::unlisted(Redo::step(REDO, fact)));
+            self.ports.trail.note(TrailAction::unlisted(Redo::step(REDO, fact)));
         }
         if !tickets.is_empty() {
             self.outgoing.tickets.extend(tickets);
-            self.to_print.ring();
+            self.to_print.notify();
         }
         self.publish();
         Ok(())
     }
 
     fn publish(&self) {
-        let (floor, menu, kitchen) =
-            (self.floor.clone(), self.ports.menu.borrow().menu.clone(), self.outgoing.kitchen.clone());
-        self.ports.views.send_replace(Arc::new(View { floor, menu, kitchen, is_online: true, unsent: 0 }));
+        let floor = self.floor.clone();
+        let menu = self.ports.menu.borrow().menu.clone();
+        let kitchen = self.outgoing.kitchen.clone();
+        self.ports.views.send_replace(Arc::new(RestaurantView { floor, menu, kitchen, is_online: true, unsent: 0 }));
     }
 
     /// An earlier till could never release its claim on an order that it is not shown.
     fn claims_hidden_check(&self, floor: &Floor, request: &Request) -> bool {
-        let Command::Claim { check, .. } = request.command else { return false };
+        let OrderCommand::Claim { check, .. } = request.command else { return false };
         floor.check(check).is_some_and(|(order, _)| !can_serve(order, &self.ports.menu.borrow().menu))
     }
 
     /// The menu travels alone, because it may fill most of an answer.
-    fn news(&self, report: &Report) -> News {
+    fn news(&self, report: &OrderSyncRequest) -> OrderSyncResponse {
         let published = self.ports.menu.borrow().clone();
         let (menu, menu_version) = if report.has_named_taxes {
             (&published.menu, published.version)
@@ -232,13 +243,13 @@ impl Server {
             (&published.for_earlier_tills.menu, published.for_earlier_tills.version)
         };
         if report.menu != menu_version {
-            return News { menu: Some(menu.clone()), ..News::default() };
+            return OrderSyncResponse { menu: Some(menu.clone()), ..OrderSyncResponse::default() };
         }
         let is_shown = |order: &&Arc<Order>| report.has_named_taxes || can_serve(order, &published.menu);
         let shown = self.floor.orders.values().filter(is_shown);
         let changed = shown.filter(|order| report.orders.get(&order.head.id) != Some(&order.version));
         let orders = fitting(changed.clone().cloned());
-        News {
+        OrderSyncResponse {
             sequence: (orders.len() == changed.count()).then_some(self.sequence),
             orders,
             gone: report
@@ -251,18 +262,20 @@ impl Server {
             counts: self.floor.counts.clone(),
             seen: self.seen.clone(),
             kitchen: self.outgoing.kitchen.clone(),
-            ..News::default()
+            ..OrderSyncResponse::default()
         }
     }
 }
 
-impl Actor for Server {
+impl Actor for RestaurantServer {
     type State = Value;
 
-    async fn started(&mut self, scope: &Scope<Server>) -> Result<(), StartError> {
+    async fn started(&mut self, scope: &Scope<RestaurantServer>) -> Result<(), StartError> {
         self.publish();
-        let (next, answered) = (scope.me::<NextDelivery>(), scope.me::<Answered>());
-        let (print, mut to_print) = (self.ports.print.clone(), self.to_print.ear());
+        let next = scope.me::<NextDelivery>();
+        let answered = scope.me::<Answered>();
+        let print = self.ports.print.clone();
+        let mut to_print = self.to_print.listen();
         // In a task, so that no waiter waits for a print server.
         scope.spawn(async move {
             loop {
@@ -272,7 +285,7 @@ impl Actor for Server {
                     has_more = answered.ask(Answered(offered, print(deliver).await)).await == Ok(true);
                 }
                 if !has_more {
-                    timeout(ASK_PRINT_EVERY, to_print.heard()).await.ok();
+                    timeout(ASK_PRINT_INTERVAL, to_print.notified()).await.ok();
                 }
             }
         });
@@ -289,8 +302,8 @@ impl Actor for Server {
     }
 }
 
-impl Handle<Request> for Server {
-    async fn handle(&mut self, request: Request, _: &Scope<Server>) -> Outcome {
+impl Handle<Request> for RestaurantServer {
+    async fn handle(&mut self, request: Request, _: &Scope<RestaurantServer>) -> OrderResult {
         let mut change = self.change();
         let outcome = self.take_request(&mut change, &request, None).await?;
         self.commit(change).await?;
@@ -298,8 +311,12 @@ impl Handle<Request> for Server {
     }
 }
 
-impl Handle<FromTill> for Server {
-    async fn handle(&mut self, FromTill(till, mut report): FromTill, _: &Scope<Server>) -> Result<News, Refusal> {
+impl Handle<FromTill> for RestaurantServer {
+    async fn handle(
+        &mut self,
+        FromTill(till, mut report): FromTill,
+        _: &Scope<RestaurantServer>,
+    ) -> Result<OrderSyncResponse, OrderError> {
         let mut change = self.change();
         self.take_facts(&mut change, &report.facts).await?;
         let has_tickets = !self.outgoing.is_full();
@@ -307,7 +324,7 @@ impl Handle<FromTill> for Server {
         let mut outcome = None;
         if let Some(request) = &report.request {
             outcome = Some(if !report.has_named_taxes && self.claims_hidden_check(&change.floor, request) {
-                Err(Refusal::Changed)
+                Err(OrderError::Changed)
             } else {
                 self.take_request(&mut change, request, Some(till)).await?
             });
@@ -315,20 +332,20 @@ impl Handle<FromTill> for Server {
         self.commit(change).await?;
         if !report.decisions.is_empty() {
             self.outgoing.decide(std::mem::take(&mut report.decisions));
-            self.to_print.ring();
+            self.to_print.notify();
         }
         if report.has_more {
-            return Ok(News { has_tickets, ..News::default() });
+            return Ok(OrderSyncResponse { has_tickets, ..OrderSyncResponse::default() });
         }
         // A number from the future is that of a database which has since been replaced by a backup.
         let seen = self.seen.entry(till).or_default();
         *seen = if report.seen > self.sequence { 0 } else { report.seen.max(*seen) };
-        Ok(News { outcome, has_tickets, ..self.news(&report) })
+        Ok(OrderSyncResponse { outcome, has_tickets, ..self.news(&report) })
     }
 }
 
-impl Handle<RedoFact> for Server {
-    async fn handle(&mut self, RedoFact(fact): RedoFact, _: &Scope<Server>) -> Result<(), DbErr> {
+impl Handle<RedoFact> for RestaurantServer {
+    async fn handle(&mut self, RedoFact(fact): RedoFact, _: &Scope<RestaurantServer>) -> Result<(), DbErr> {
         if matches!(self.ports.store.outcome(fact.id).await?, Some(Ok(_))) {
             return Ok(());
         }
@@ -342,21 +359,21 @@ impl Handle<RedoFact> for Server {
     }
 }
 
-impl Handle<NextDelivery> for Server {
-    async fn handle(&mut self, _: NextDelivery, _: &Scope<Server>) -> Deliver {
+impl Handle<NextDelivery> for RestaurantServer {
+    async fn handle(&mut self, _: NextDelivery, _: &Scope<RestaurantServer>) -> Deliver {
         self.outgoing.next(&self.floor)
     }
 }
 
-impl Handle<Answered> for Server {
-    async fn handle(&mut self, Answered(offered, answer): Answered, _: &Scope<Server>) -> bool {
+impl Handle<Answered> for RestaurantServer {
+    async fn handle(&mut self, Answered(offered, answer): Answered, _: &Scope<RestaurantServer>) -> bool {
         if let (Err(error), false) = (&answer, self.outgoing.kitchen.is_silent) {
             tracing::error!(error, "kitchen tickets cannot be handed to the print server");
         }
         let answer = answer.ok();
-        self.outgoing.heard(&offered, answer.as_ref());
+        self.outgoing.on_delivery(&offered, answer.as_ref());
         self.publish();
-        let Some(Delivered { is_taken, routing, .. }) = answer else { return false };
+        let Some(DeliveryResponse { is_taken, routing, .. }) = answer else { return false };
         if self.routing.as_ref().is_none_or(|(known, _)| *known != routing) {
             self.routing = Some((routing.clone(), version(&routing)));
         }

@@ -7,7 +7,7 @@ use domain::ids::ItemCode;
 use domain::money::Money;
 use domain::require;
 use domain::tax::TaxClassId;
-use domain::validation::{Mistake, is_plain};
+use domain::validation::{ValidationError, is_plain};
 use domain::vat::VatRate;
 use serde::{Deserialize, Serialize};
 
@@ -26,11 +26,11 @@ const SERVICE_HUNDREDTHS_MAX: u32 = 3_000;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Setup {
-    pub entries: Vec<Entry>,
-    pub groups: Vec<Group>,
+pub struct RestaurantSetup {
+    pub entries: Vec<MenuEntry>,
+    pub groups: Vec<ModifierGroup>,
     pub rooms: Vec<Room>,
-    pub service: Option<Service>,
+    pub service: Option<ServiceCharge>,
     /// With a class, tills tax the service charge by it and not by its rate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service_tax_class: Option<TaxClassId>,
@@ -42,7 +42,7 @@ pub const ALL_ITEMS: &str = "*";
 /// Puts an item, or all items of a catalogue group, on the menu.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Entry {
+pub struct MenuEntry {
     /// An item's code, the name of a group, or [`ALL_ITEMS`]. The narrowest entry wins.
     pub what: String,
     /// `None`: nobody prepares it, like a bottle of water, or a combo apart from its dishes.
@@ -58,7 +58,7 @@ pub struct Entry {
 /// Modifiers to choose from.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Group {
+pub struct ModifierGroup {
     pub name: String,
     pub least: u32,
     pub most: u32,
@@ -89,18 +89,18 @@ pub struct Room {
 
 /// The service charge that orders at tables begin with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Service {
+pub struct ServiceCharge {
     /// Of a per cent.
     pub hundredths: u32,
     pub vat: VatRate,
 }
 
-fn check_name(name: &str, chars_max: usize) -> Result<(), Mistake> {
+fn check_name(name: &str, chars_max: usize) -> Result<(), ValidationError> {
     require!(is_plain(name, chars_max), "", "bad-name", name = name, max = chars_max);
     Ok(())
 }
 
-fn check_unique<'a>(names: impl Iterator<Item = &'a String>, chars_max: usize) -> Result<(), Mistake> {
+fn check_unique<'a>(names: impl Iterator<Item = &'a String>, chars_max: usize) -> Result<(), ValidationError> {
     let mut seen = BTreeSet::new();
     for name in names {
         check_name(name, chars_max)?;
@@ -109,8 +109,8 @@ fn check_unique<'a>(names: impl Iterator<Item = &'a String>, chars_max: usize) -
     Ok(())
 }
 
-impl Setup {
-    pub fn check(&self) -> Result<(), Mistake> {
+impl RestaurantSetup {
+    pub fn check(&self) -> Result<(), ValidationError> {
         let modifiers = self.groups.iter().flat_map(|group| &group.modifiers);
         let tables = self.rooms.iter().flat_map(|room| &room.tables);
         let rows = [self.entries.len(), self.groups.len(), modifiers.count(), self.rooms.len()];
@@ -120,7 +120,7 @@ impl Setup {
         check_unique(self.rooms.iter().map(|room| &room.name), NAME_CHARS_MAX)?;
         check_unique(self.entries.iter().map(|entry| &entry.what), domain::item::GROUP_CHARS_MAX)?;
         check_unique(self.groups.iter().map(|group| &group.name), NAME_CHARS_MAX)?;
-        for Entry { what, station, course, half_percent, groups } in &self.entries {
+        for MenuEntry { what, station, course, half_percent, groups } in &self.entries {
             self.check_use(station.as_deref(), groups)?;
             require!(course.is_none_or(|course| (1..=COURSE_MAX).contains(&course)), "", "bad-course", name = what);
             require!(half_percent.is_none_or(|percent| (1..=100).contains(&percent)), "", "bad-half", name = what);
@@ -131,7 +131,7 @@ impl Setup {
         self.check_depth()
     }
 
-    fn check_use(&self, station: Option<&str>, groups: &[String]) -> Result<(), Mistake> {
+    fn check_use(&self, station: Option<&str>, groups: &[String]) -> Result<(), ValidationError> {
         station.map_or(Ok(()), |station| check_name(station, NAME_CHARS_MAX))?;
         for name in groups {
             require!(self.groups.iter().any(|group| group.name == *name), "", "bad-no-group", name = name);
@@ -139,8 +139,8 @@ impl Setup {
         check_unique(groups.iter(), NAME_CHARS_MAX)
     }
 
-    fn check_group(&self, group: &Group) -> Result<(), Mistake> {
-        let Group { name, least, most, free, modifiers } = group;
+    fn check_group(&self, group: &ModifierGroup) -> Result<(), ValidationError> {
+        let ModifierGroup { name, least, most, free, modifiers } = group;
         let fits = (1..=CHOICES_MAX).contains(most) && least <= most && free <= most;
         require!(fits, "", "bad-choices", name = name, max = CHOICES_MAX);
         require!(!modifiers.is_empty(), "", "bad-empty-group", name = name);
@@ -156,12 +156,14 @@ impl Setup {
     }
 
     /// Also refuses a group that contains itself.
-    fn check_depth(&self) -> Result<(), Mistake> {
+    fn check_depth(&self) -> Result<(), ValidationError> {
         let mut level: BTreeSet<&String> = self.groups.iter().map(|group| &group.name).collect();
         for _ in 0..DEPTH_MAX {
             let reached = self.groups.iter().filter(|group| level.contains(&group.name));
             level = reached.flat_map(|group| &group.modifiers).flat_map(|modifier| &modifier.groups).collect();
         }
-        level.first().map_or(Ok(()), |name| Err(domain::mistake!("", "bad-depth", name = name, max = DEPTH_MAX)))
+        level
+            .first()
+            .map_or(Ok(()), |name| Err(domain::validation_error!("", "bad-depth", name = name, max = DEPTH_MAX)))
     }
 }

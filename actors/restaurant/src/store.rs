@@ -4,14 +4,14 @@ use std::fmt::Display;
 use std::sync::Arc;
 
 use messages::codec::to_body;
-use messages::v1::kitchen::{Ticket, TicketId};
+use messages::v1::kitchen::{KitchenTicket, KitchenTicketId};
 use migrations::database::Database;
 use sea_orm::{ConnectionTrait, DbBackend, DbErr, QueryResult, Statement, Value};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use uuid::Uuid;
 
-use crate::command::Outcome;
+use crate::command::OrderResult;
 use crate::floor::Floor;
 use crate::order::Order;
 
@@ -22,7 +22,7 @@ pub(crate) const ONLY: &str = "";
 
 #[derive(Clone, Copy, Debug, strum::IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
-pub(crate) enum Kind {
+pub(crate) enum RowKind {
     Order,
     Counts,
     /// For the print server.
@@ -37,8 +37,8 @@ pub(crate) enum Kind {
     Payment,
 }
 
-impl From<Kind> for Value {
-    fn from(kind: Kind) -> Value {
+impl From<RowKind> for Value {
+    fn from(kind: RowKind) -> Value {
         <&str>::from(kind).into()
     }
 }
@@ -53,50 +53,54 @@ fn body<T: DeserializeOwned>(row: &QueryResult) -> Result<T, DbErr> {
 
 /// The statements of one transaction.
 #[derive(Debug, Default)]
-pub(crate) struct Batch(pub(crate) Vec<Statement>);
+pub(crate) struct WriteBatch(pub(crate) Vec<Statement>);
 
-impl Batch {
-    pub(crate) fn put(&mut self, kind: Kind, id: impl Display, record: &impl Serialize) {
+impl WriteBatch {
+    pub(crate) fn put(&mut self, kind: RowKind, id: impl Display, record: &impl Serialize) {
         let text = "INSERT INTO record (kind, id, body) VALUES (?, ?, ?) ON CONFLICT (kind, id) DO UPDATE SET body = excluded.body";
         self.0.push(sql(text, [kind.into(), id.to_string().into(), to_body(record).into()]));
     }
 
-    pub(crate) fn delete(&mut self, kind: Kind, id: impl Display) {
+    pub(crate) fn delete(&mut self, kind: RowKind, id: impl Display) {
         self.0.push(sql("DELETE FROM record WHERE kind = ? AND id = ?", [kind.into(), id.to_string().into()]));
     }
 
     /// Stores what differs between two floors. With a `version`, the changed orders get it.
     pub(crate) fn floor(&mut self, before: &Floor, after: &mut Floor, version: Option<Uuid>) {
-        before.orders.keys().filter(|id| !after.orders.contains_key(id)).for_each(|id| self.delete(Kind::Order, id));
+        before.orders.keys().filter(|id| !after.orders.contains_key(id)).for_each(|id| self.delete(RowKind::Order, id));
         for (id, order) in &mut after.orders {
             if !before.orders.get(id).is_some_and(|old| Arc::ptr_eq(old, order)) {
                 version.into_iter().for_each(|version| Arc::make_mut(order).version = version);
-                self.put(Kind::Order, id, order);
+                self.put(RowKind::Order, id, order);
             }
         }
         if before.counts != after.counts {
-            self.put(Kind::Counts, ONLY, &after.counts);
+            self.put(RowKind::Counts, ONLY, &after.counts);
         }
     }
 
-    pub(crate) fn tickets(&mut self, delivered: &[TicketId], new: &[Ticket]) {
-        delivered.iter().for_each(|id| self.delete(Kind::Ticket, id));
-        new.iter().for_each(|ticket| self.put(Kind::Ticket, ticket.id, ticket));
+    pub(crate) fn tickets(&mut self, delivered: &[KitchenTicketId], new: &[KitchenTicket]) {
+        delivered.iter().for_each(|id| self.delete(RowKind::Ticket, id));
+        new.iter().for_each(|ticket| self.put(RowKind::Ticket, ticket.id, ticket));
     }
 
     /// A refused command has no `sequence`.
-    pub(crate) fn command(&mut self, id: Uuid, sequence: Option<u64>, at_ms: i64, outcome: &Outcome) {
+    pub(crate) fn command(&mut self, id: Uuid, sequence: Option<u64>, at_ms: i64, outcome: &OrderResult) {
         let row = [id.to_string().into(), sequence.map(|it| it as i64).into(), at_ms.into(), to_body(outcome).into()];
         self.0.push(sql("INSERT OR REPLACE INTO command VALUES (?, ?, ?, ?)", row));
     }
 }
 
 #[derive(Clone, Debug)]
-pub(crate) struct Store(pub(crate) Database);
+pub(crate) struct OrderStore(pub(crate) Database);
 
-impl Store {
+impl OrderStore {
     /// The oldest records of a kind; all if `limit` is `None`.
-    pub(crate) async fn records<T: DeserializeOwned>(&self, kind: Kind, limit: Option<i64>) -> Result<Vec<T>, DbErr> {
+    pub(crate) async fn records<T: DeserializeOwned>(
+        &self,
+        kind: RowKind,
+        limit: Option<i64>,
+    ) -> Result<Vec<T>, DbErr> {
         // The plus keeps SQLite on the order of positions, so that it stops at the limit instead of sorting a backlog.
         let select = sql(
             "SELECT body FROM record WHERE +kind = ? ORDER BY position LIMIT ?",
@@ -105,14 +109,14 @@ impl Store {
         self.0.reader.query_all_raw(select).await?.iter().map(body).collect()
     }
 
-    pub(crate) async fn only<T: DeserializeOwned + Default>(&self, kind: Kind) -> Result<T, DbErr> {
+    pub(crate) async fn only<T: DeserializeOwned + Default>(&self, kind: RowKind) -> Result<T, DbErr> {
         Ok(self.records(kind, Some(1)).await?.pop().unwrap_or_default())
     }
 
     pub(crate) async fn floor(&self) -> Result<Floor, DbErr> {
-        let orders = self.records::<Order>(Kind::Order, None).await?;
+        let orders = self.records::<Order>(RowKind::Order, None).await?;
         let orders = orders.into_iter().map(|order| (order.head.id, Arc::new(order))).collect();
-        Ok(Floor { orders, counts: self.only(Kind::Counts).await? })
+        Ok(Floor { orders, counts: self.only(RowKind::Counts).await? })
     }
 
     async fn number(&self, select: Statement) -> Result<u64, DbErr> {
@@ -120,7 +124,7 @@ impl Store {
         Ok(row.map(|row| row.try_get_by_index::<Option<i64>>(0)).transpose()?.flatten().unwrap_or(0).unsigned_abs())
     }
 
-    pub(crate) async fn count(&self, kind: Kind) -> Result<u64, DbErr> {
+    pub(crate) async fn count(&self, kind: RowKind) -> Result<u64, DbErr> {
         self.number(sql("SELECT COUNT(*) FROM record WHERE kind = ?", [kind.into()])).await
     }
 
@@ -129,7 +133,7 @@ impl Store {
     }
 
     /// How the command with this id ended, if it is known.
-    pub(crate) async fn outcome(&self, id: Uuid) -> Result<Option<Outcome>, DbErr> {
+    pub(crate) async fn outcome(&self, id: Uuid) -> Result<Option<OrderResult>, DbErr> {
         let select = sql("SELECT outcome FROM command WHERE id = ?", [id.to_string().into()]);
         self.0.reader.query_one_raw(select).await?.as_ref().map(body).transpose()
     }
@@ -144,7 +148,7 @@ impl Store {
     ///
     /// # Panics
     /// If that is not certain: the actor is then rebuilt from what the database really holds.
-    pub(crate) async fn commit(&self, batch: Batch) -> Result<(), DbErr> {
+    pub(crate) async fn commit(&self, batch: WriteBatch) -> Result<(), DbErr> {
         if batch.0.is_empty() {
             return Ok(());
         }

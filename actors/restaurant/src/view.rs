@@ -3,19 +3,19 @@
 use std::sync::Arc;
 
 use messages::v1::kitchen::TicketState;
-use web::texts::Words;
+use web::texts::Localizer;
 
 use crate::floor::Floor;
-use crate::kitchen::Kitchen;
+use crate::kitchen::KitchenView;
 use crate::menu::Menu;
-use crate::order::{Line, Order};
+use crate::order::{Order, OrderLine};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct View {
+pub struct RestaurantView {
     /// At a till without its server, the stop list holds that till's shares.
     pub floor: Floor,
     pub menu: Arc<Menu>,
-    pub kitchen: Kitchen,
+    pub kitchen: KitchenView,
     /// False at a till that decides alone.
     pub is_online: bool,
     /// Commands that the server does not have yet.
@@ -24,7 +24,7 @@ pub struct View {
 
 /// Whether the kitchen has something, from the best to the worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Light {
+pub enum KitchenStatus {
     Ready,
     /// On paper or on a screen, with proof; or there is nothing to cook.
     Has,
@@ -38,34 +38,34 @@ pub enum Light {
     Lacks,
 }
 
-impl Light {
+impl KitchenStatus {
     pub fn name(self) -> &'static str {
         ["ready", "has", "probably", "held", "on-its-way", "new", "lacks"][self as usize]
     }
 
-    /// `words` are those of [`crate::words`].
-    pub fn said(self, words: &Words) -> String {
-        words.say(&format!("light-{}", self.name()))
+    /// `l10n` are those of [`crate::words`].
+    pub fn message(self, l10n: &Localizer) -> String {
+        l10n.tr(&format!("light-{}", self.name()))
     }
 }
 
-impl View {
-    pub fn light(&self, order: &Order, line: &Line) -> Light {
+impl RestaurantView {
+    pub fn light(&self, order: &Order, line: &OrderLine) -> KitchenStatus {
         if line.sent < line.count {
-            return if line.course > order.fired { Light::Held } else { Light::New };
+            return if line.course > order.fired { KitchenStatus::Held } else { KitchenStatus::New };
         }
         let of_ticket = |id| match self.kitchen.board.states.get(id) {
-            Some(TicketState::Ready) => Light::Ready,
-            Some(TicketState::Confirmed | TicketState::Shown) => Light::Has,
-            Some(TicketState::Assumed | TicketState::Discarded) => Light::Probably,
-            Some(TicketState::Queued | TicketState::Sending) | None => Light::OnItsWay,
-            Some(TicketState::Unknown | TicketState::Failed | TicketState::Stale) => Light::Lacks,
+            Some(TicketState::Ready) => KitchenStatus::Ready,
+            Some(TicketState::Confirmed | TicketState::Shown) => KitchenStatus::Has,
+            Some(TicketState::Assumed | TicketState::Discarded) => KitchenStatus::Probably,
+            Some(TicketState::Queued | TicketState::Sending) | None => KitchenStatus::OnItsWay,
+            Some(TicketState::Unknown | TicketState::Failed | TicketState::Stale) => KitchenStatus::Lacks,
         };
-        line.tickets.iter().map(of_ticket).max().unwrap_or(Light::Has)
+        line.tickets.iter().map(of_ticket).max().unwrap_or(KitchenStatus::Has)
     }
 
     /// The worst of its lines; `None` if it has none.
-    pub fn order_light(&self, order: &Order) -> Option<Light> {
+    pub fn order_light(&self, order: &Order) -> Option<KitchenStatus> {
         order.lines().map(|line| self.light(order, line)).max()
     }
 }

@@ -6,14 +6,14 @@ use std::sync::Arc;
 
 use domain::ids::TillId;
 use messages::codec::to_body;
-use messages::v1::kitchen::{Decision, Routing, Ticket, TicketId};
+use messages::v1::kitchen::{Decision, KitchenTicket, KitchenTicketId, Routing};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use crate::command::{Outcome, Request};
-use crate::event::Fact;
-use crate::floor::Counts;
-use crate::kitchen::Kitchen;
+use crate::command::{OrderResult, Request};
+use crate::event::OrderFact;
+use crate::floor::FloorCounts;
+use crate::kitchen::KitchenView;
 use crate::menu::Menu;
 use crate::order::{Order, OrderId};
 
@@ -23,15 +23,15 @@ const LIST_BYTES_MAX: usize = 128 * 1024;
 /// May be repeated: the server knows facts, requests and tickets by their ids.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(crate) struct Report {
+pub(crate) struct OrderSyncRequest {
     /// What the till has decided alone, oldest first.
-    pub(crate) facts: Vec<Fact>,
+    pub(crate) facts: Vec<OrderFact>,
     /// More facts follow. Until they are in, the till wants no orders and has seen nothing.
     pub(crate) has_more: bool,
     pub(crate) request: Option<Request>,
     /// What the till's own print queue has done or given up.
-    pub(crate) tickets: Vec<Ticket>,
-    pub(crate) decisions: Vec<(TicketId, Decision)>,
+    pub(crate) tickets: Vec<KitchenTicket>,
+    pub(crate) decisions: Vec<(KitchenTicketId, Decision)>,
     /// The versions of what the till has.
     pub(crate) orders: BTreeMap<OrderId, Uuid>,
     pub(crate) menu: Uuid,
@@ -44,8 +44,8 @@ pub(crate) struct Report {
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub(crate) struct News {
-    pub(crate) outcome: Option<Outcome>,
+pub(crate) struct OrderSyncResponse {
+    pub(crate) outcome: Option<OrderResult>,
     /// False if the server had no room for the report's tickets.
     pub(crate) has_tickets: bool,
     /// Those that the till lacks or has in another version.
@@ -55,10 +55,10 @@ pub(crate) struct News {
     pub(crate) routing: Option<Routing>,
     /// The last command, if the till now has everything up to it. `None`: it must ask again.
     pub(crate) sequence: Option<u64>,
-    pub(crate) counts: Counts,
+    pub(crate) counts: FloorCounts,
     /// The last command that each till has stored.
     pub(crate) seen: BTreeMap<TillId, u64>,
-    pub(crate) kitchen: Kitchen,
+    pub(crate) kitchen: KitchenView,
 }
 
 /// A version that follows from the content.

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use counter::{Counter, PATIENCE, Place, all_priced, is_equal, place, priced, prices};
 use devices::label_scale::LabelScaleSetup;
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use scales::plan;
 
 const GOODS: u32 = 2_000;
@@ -44,7 +44,7 @@ fn row(what: &str, took: Duration, documents: u64) {
 
 fn one(number: usize, protocol: usize) -> Place {
     let place = place(&format!("scale-{number:02}"), protocol);
-    place.device.set_fault(Fault::Slow(ANSWERS_AFTER));
+    place.device.set_fault(InjectedFault::Slow(ANSWERS_AFTER));
     place
 }
 
@@ -53,7 +53,7 @@ async fn bare(protocol: usize) -> Duration {
     let Place { device, settings } = one(0, protocol);
     let mut driver = (settings.protocol.driver)(settings.connector.clone(), LabelScaleSetup::default());
     let goods = priced(1, GOODS, 1_000);
-    let wanted = plan::wanted(&goods, &goods.department("").expect("a plan"), &driver.abilities());
+    let wanted = plan::plan_for(&goods, &goods.department("").expect("a plan"), &driver.abilities());
     let items: Vec<_> = wanted.items.into_values().map(|article| article.item).collect();
     let began = Instant::now();
     driver.upload(&items).await.expect("they are taken");
@@ -82,9 +82,9 @@ async fn shop() {
     counter.all_equal(1).await;
     for (number, Place { device, .. }) in places.iter().enumerate().take(BROKEN) {
         device.set_fault(match number {
-            0..5 => Fault::Offline,
-            5..8 => Fault::Slow(ANSWERS_AFTER * 20),
-            _ => Fault::Garbage,
+            0..5 => InjectedFault::Offline,
+            5..8 => InjectedFault::Slow(ANSWERS_AFTER * 20),
+            _ => InjectedFault::Garbage,
         });
     }
     let began = Instant::now();
@@ -100,7 +100,7 @@ async fn shop() {
 
     let began = Instant::now();
     for Place { device, .. } in places.iter().take(BROKEN) {
-        device.set_fault(Fault::Slow(ANSWERS_AFTER));
+        device.set_fault(InjectedFault::Slow(ANSWERS_AFTER));
     }
     counter.all_equal(1 + DOCUMENTS).await;
     row("the other 10, by themselves, once mended", began.elapsed(), 1);

@@ -2,18 +2,18 @@
 
 use serde::Serialize;
 
-use crate::view::{Phase, ScaleView};
+use crate::view::{ScalePhase, ScaleView};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, derive_more::Display)]
 #[display("{right}/{of}")]
-pub struct Share {
+pub struct CorrectShare {
     pub right: u64,
     pub of: u64,
 }
 
-impl Share {
-    fn of(right: impl Iterator<Item = bool>) -> Share {
-        right.fold(Share::default(), |share, is_right| Share {
+impl CorrectShare {
+    fn of(right: impl Iterator<Item = bool>) -> CorrectShare {
+        right.fold(CorrectShare::default(), |share, is_right| CorrectShare {
             right: share.right + u64::from(is_right),
             of: share.of + 1,
         })
@@ -29,10 +29,10 @@ impl Share {
 pub struct Coherence {
     /// The version of the catalogue that all are compared with.
     pub version: u64,
-    pub tills: Share,
-    pub scales: Share,
+    pub tills: CorrectShare,
+    pub scales: CorrectShare,
     /// How many of the labels outdated by recent price changes have been replaced.
-    pub labels: Share,
+    pub labels: CorrectShare,
 }
 
 impl Coherence {
@@ -41,18 +41,18 @@ impl Coherence {
         version: u64,
         tills: impl Iterator<Item = u64>,
         scales: impl Iterator<Item = &'a ScaleView>,
-        labels: Share,
+        labels: CorrectShare,
     ) -> Coherence {
         let is_counted = |scale: &ScaleView| {
-            !matches!(scale.phase, Phase::NoPlan | Phase::Paused | Phase::Outdated | Phase::Unknown)
+            !matches!(scale.phase, ScalePhase::NoPlan | ScalePhase::Paused | ScalePhase::Outdated | ScalePhase::Unknown)
         };
         Coherence {
             version,
-            tills: Share::of(tills.map(|has| has >= version)),
+            tills: CorrectShare::of(tills.map(|has| has >= version)),
             // Skip an empty scale: it cannot sell at an old price.
-            scales: Share::of(
+            scales: CorrectShare::of(
                 scales
-                    .filter(|scale| scale.sells || !matches!(scale.phase, Phase::NoPlan | Phase::Paused))
+                    .filter(|scale| scale.sells || !matches!(scale.phase, ScalePhase::NoPlan | ScalePhase::Paused))
                     .map(|scale| scale.version >= version && is_counted(scale)),
             ),
             labels,
@@ -60,6 +60,6 @@ impl Coherence {
     }
 
     pub fn is_whole(&self) -> bool {
-        self.version > 0 && [self.tills, self.scales, self.labels].into_iter().all(Share::is_whole)
+        self.version > 0 && [self.tills, self.scales, self.labels].into_iter().all(CorrectShare::is_whole)
     }
 }

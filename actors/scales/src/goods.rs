@@ -11,7 +11,7 @@ use messages::v1::scales::{ScaleDepartment, Scales};
 use crate::planner::DATASETS;
 
 #[derive(Clone, Debug, Default)]
-pub struct Goods {
+pub struct ScaleGoods {
     /// The version of the items dataset.
     pub version: u64,
     /// The versions of all datasets that it was made from.
@@ -25,7 +25,7 @@ pub struct Goods {
     pub plan: Scales,
 }
 
-impl Goods {
+impl ScaleGoods {
     /// Look for numbers that several items share; call it when items have changed.
     pub fn find_shared_numbers(&mut self) {
         let mut seen = BTreeSet::new();

@@ -9,8 +9,8 @@ use std::time::Duration;
 use actix::Message;
 use chrono::TimeDelta;
 use devices::label_scale::{
-    Abilities, Halted, LabelScale, LabelScaleError, LabelScaleProtocol, LabelScaleSetup, LabelScaleStatus, ScaleItem,
-    ScaleTotal, Timing,
+    LabelScale, LabelScaleError, LabelScaleProtocol, LabelScaleSetup, LabelScaleStatus, LabelScaleTiming,
+    PartialFailure, ScaleCapabilities, ScaleItem, ScaleTotal,
 };
 use devices::port::Connector;
 use migrations::database::Database;
@@ -21,18 +21,18 @@ use sea_orm::DbErr;
 use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
 
-use crate::goods::Goods;
+use crate::goods::ScaleGoods;
 use crate::plan;
-use crate::reconciler::{Compared, Known, Note, Outcome, Reconciler, Step};
-use crate::records::Records;
-use crate::requests::{Command, Do, NotDone, ReadBack, Shelf, ShowShelf, TOTALS_MAX, Totals};
-use crate::view::{Board, Phase, ScaleView};
+use crate::reconciler::{ContentsChange, ReadBackResult, Reconciler, ScaleContents, StepOutcome, SyncStep};
+use crate::records::ScaleRecords;
+use crate::requests::{Do, ReadBack, ScaleAssortment, ScaleCommand, ScaleCommandError, ShowShelf, TOTALS_MAX, Totals};
+use crate::view::{ScaleBoard, ScalePhase, ScaleView};
 
 /// Articles in the first batch; later batches are as large as fits into a second.
 const BATCH_FIRST: usize = 16;
 const BATCH_MAX: usize = 512;
 /// The batch size is halved if a batch takes longer than this, and doubled if it takes less than half.
-const BATCH_LASTS: Duration = Duration::from_secs(1);
+const BATCH_LIFETIME: Duration = Duration::from_secs(1);
 /// A clock that is further off prints wrong dates around midnight.
 const CLOCK_OFF_MAX: TimeDelta = TimeDelta::seconds(60);
 /// Timeout of a step. Clearing a scale takes about a minute.
@@ -54,33 +54,33 @@ pub struct ScaleSettings {
     pub password: Option<[u8; 4]>,
     /// A rate limit, for a line shared with other devices.
     pub articles_per_second_max: Option<u32>,
-    pub timing: Timing,
+    pub timing: LabelScaleTiming,
 }
 
 /// What the keepers of a store share.
 #[derive(Clone, Debug)]
 pub struct KeeperPorts {
     pub database: Database,
-    pub goods: watch::Receiver<Arc<Goods>>,
-    pub board: Board,
+    pub goods: watch::Receiver<Arc<ScaleGoods>>,
+    pub board: ScaleBoard,
     pub clock: Clock,
 }
 
 pub struct ScaleKeeper {
     settings: ScaleSettings,
     ports: KeeperPorts,
-    records: Records,
+    records: ScaleRecords,
     reconciler: Reconciler,
     driver: Box<dyn LabelScale>,
     /// The driver's current configuration.
     setup: LabelScaleSetup,
-    abilities: Abilities,
+    abilities: ScaleCapabilities,
     batch: usize,
     started: Instant,
     poke: Arc<Notify>,
     view: ScaleView,
     /// Notes whose write failed. They are retried before anything else.
-    unsaved: Vec<Note>,
+    unsaved: Vec<ContentsChange>,
 }
 
 /// Do one step. Sender: its own task. Answer: the pause before the next step. Repeat: yes.
@@ -91,8 +91,8 @@ struct Turn;
 impl ScaleKeeper {
     pub async fn new(settings: ScaleSettings, ports: KeeperPorts) -> Result<ScaleKeeper, StartError> {
         let device = format!("{} {}", settings.protocol.name, settings.address);
-        let opened = Records::open(ports.database.clone(), &settings.name, &device).await;
-        let (records, known): (Records, Known) = opened.map_err(StartError::new)?;
+        let opened = ScaleRecords::open(ports.database.clone(), &settings.name, &device).await;
+        let (records, known): (ScaleRecords, ScaleContents) = opened.map_err(StartError::new)?;
         let setup =
             LabelScaleSetup { password: settings.password, timing: settings.timing, ..LabelScaleSetup::default() };
         let driver = (settings.protocol.driver)(settings.connector.clone(), setup);
@@ -134,7 +134,7 @@ impl ScaleKeeper {
                 self.setup = setup;
                 self.reconciler.lose_contact();
             }
-            Arc::new(plan::wanted(&goods, &department, &self.abilities))
+            Arc::new(plan::plan_for(&goods, &department, &self.abilities))
         });
         self.reconciler.want(wanted, &self.abilities);
     }
@@ -148,7 +148,7 @@ impl ScaleKeeper {
         let notes = self.reconciler.check_if_due(clock_ms);
         self.note(notes).await?;
         let step = self.reconciler.next(self.batch, self.started.elapsed(), clock_ms);
-        if let Step::Rest(rest) = step {
+        if let SyncStep::Rest(rest) = step {
             self.show();
             return Ok(rest);
         }
@@ -161,7 +161,7 @@ impl ScaleKeeper {
         let began = Instant::now();
         let outcome = self.act(&step).await;
         let took = began.elapsed();
-        if let Outcome::Greeted { status, .. } = &outcome {
+        if let StepOutcome::Greeted { status, .. } = &outcome {
             self.view.model.clone_from(&status.model);
         }
         let notes = self.reconciler.after(&step, outcome, self.started.elapsed());
@@ -185,11 +185,11 @@ impl ScaleKeeper {
     }
 
     /// Persist notes, then apply them (SC-1). If the write fails, they are kept for the next attempt.
-    async fn note(&mut self, notes: Vec<Note>) -> Result<(), DbErr> {
+    async fn note(&mut self, notes: Vec<ContentsChange>) -> Result<(), DbErr> {
         self.unsaved.extend(notes);
-        self.records.keep(&self.unsaved).await?;
+        self.records.save(&self.unsaved).await?;
         for note in self.unsaved.drain(..) {
-            if let Note::There(items) = &note {
+            if let ContentsChange::There(items) = &note {
                 self.view.written += items.len() as u64;
             }
             self.reconciler.apply(&note);
@@ -197,26 +197,26 @@ impl ScaleKeeper {
         Ok(())
     }
 
-    async fn act(&mut self, step: &Step) -> Outcome {
-        let done = |done: Result<(), LabelScaleError>| done.map_or_else(Outcome::Failed, |()| Outcome::Done);
+    async fn act(&mut self, step: &SyncStep) -> StepOutcome {
+        let done = |done: Result<(), LabelScaleError>| done.map_or_else(StepOutcome::Failed, |()| StepOutcome::Done);
         match step {
-            Step::Greet => match self.driver.status().await {
-                Ok(status) => Outcome::Greeted { clock_is_off: self.clock_is_off(&status), status },
-                Err(error) => Outcome::Failed(error),
+            SyncStep::Greet => match self.driver.status().await {
+                Ok(status) => StepOutcome::Greeted { clock_is_off: self.clock_is_off(&status), status },
+                Err(error) => StepOutcome::Failed(error),
             },
-            Step::SetTime => done(self.driver.set_time(self.ports.clock.now().naive_local()).await),
-            Step::Clear => done(self.driver.clear().await),
-            Step::Keys(keys) => done(self.driver.set_hot_keys(keys).await),
-            Step::Erase(plus) => {
+            SyncStep::SetTime => done(self.driver.set_time(self.ports.clock.now().naive_local()).await),
+            SyncStep::Clear => done(self.driver.clear().await),
+            SyncStep::Keys(keys) => done(self.driver.set_hot_keys(keys).await),
+            SyncStep::Erase(plus) => {
                 let erased = self.driver.delete(plus).await;
                 self.of_list(erased)
             }
-            Step::Write(items) => {
+            SyncStep::Write(items) => {
                 let written = self.driver.upload(items).await;
                 self.of_list(written)
             }
-            Step::ReadBack(items) => self.read_back(items).await,
-            Step::Rest(_) => Outcome::Done,
+            SyncStep::ReadBack(items) => self.read_back(items).await,
+            SyncStep::Rest(_) => StepOutcome::Done,
         }
     }
 
@@ -230,40 +230,40 @@ impl ScaleKeeper {
             }
     }
 
-    fn of_list(&self, done: Result<usize, Halted>) -> Outcome {
+    fn of_list(&self, done: Result<usize, PartialFailure>) -> StepOutcome {
         match done {
-            Ok(_) => Outcome::Done,
-            Err(halted) => Outcome::Halted { halted, batch_items: self.driver.batch_items() },
+            Ok(_) => StepOutcome::Done,
+            Err(halted) => StepOutcome::Halted { halted, batch_items: self.driver.batch_items() },
         }
     }
 
-    async fn read_back(&mut self, items: &[ScaleItem]) -> Outcome {
+    async fn read_back(&mut self, items: &[ScaleItem]) -> StepOutcome {
         let mut read = Vec::with_capacity(items.len());
         for item in items {
             match self.driver.read_back(item.plu).await {
-                Ok(found) => read.push(Compared { kept: self.driver.kept(item), found }),
+                Ok(found) => read.push(ReadBackResult { kept: self.driver.as_stored(item), found }),
                 // An unreadable article counts as a mismatch.
                 Err(LabelScaleError::Refused { .. } | LabelScaleError::Protocol { .. }) => {
-                    read.push(Compared { kept: self.driver.kept(item), found: None });
+                    read.push(ReadBackResult { kept: self.driver.as_stored(item), found: None });
                 }
-                Err(error) if read.is_empty() => return Outcome::Failed(error),
+                Err(error) if read.is_empty() => return StepOutcome::Failed(error),
                 // The next step will hit the same error and report it.
                 Err(_) => break,
             }
         }
-        Outcome::Read(read)
+        StepOutcome::Read(read)
     }
 
     /// Adjust the batch size, and return the pause that the rate limit requires.
-    fn pace(&mut self, step: &Step, took: Duration) -> Duration {
+    fn pace(&mut self, step: &SyncStep, took: Duration) -> Duration {
         let count = match step {
-            Step::Write(items) | Step::ReadBack(items) => items.len(),
-            Step::Erase(plus) => plus.len(),
+            SyncStep::Write(items) | SyncStep::ReadBack(items) => items.len(),
+            SyncStep::Erase(plus) => plus.len(),
             _ => return Duration::ZERO,
         };
-        if took > BATCH_LASTS {
+        if took > BATCH_LIFETIME {
             self.batch = (self.batch / 2).max(1);
-        } else if took < BATCH_LASTS / 2 && count >= self.batch {
+        } else if took < BATCH_LIFETIME / 2 && count >= self.batch {
             self.batch = (self.batch * 2).min(BATCH_MAX);
         }
         let Some(limit) = self.settings.articles_per_second_max.filter(|limit| *limit > 0) else {
@@ -275,15 +275,15 @@ impl ScaleKeeper {
 
     fn show(&mut self) {
         let reconciler = &self.reconciler;
-        let known = reconciler.known();
-        let wanted_version = reconciler.wanted().map_or(0, |wanted| wanted.version);
+        let known = reconciler.contents();
+        let wanted_version = reconciler.plan().map_or(0, |wanted| wanted.version);
         let has_all = reconciler.is_equal() && reconciler.set_aside_count() == 0;
         let view = ScaleView {
             phase: self.phase(),
-            wanted: reconciler.wanted().map_or(0, |wanted| wanted.items.len()),
+            wanted: reconciler.plan().map_or(0, |wanted| wanted.items.len()),
             waiting: reconciler.waiting(),
             reading: reconciler.reading(),
-            left_out: reconciler.wanted().map_or(0, |wanted| wanted.left_out.len()),
+            left_out: reconciler.plan().map_or(0, |wanted| wanted.left_out.len()),
             set_aside: reconciler.set_aside_count(),
             version: if has_all { wanted_version } else { self.view.version.min(wanted_version.saturating_sub(1)) },
             sells: !known.begun || !known.items.is_empty(),
@@ -296,17 +296,17 @@ impl ScaleKeeper {
         self.view = view;
     }
 
-    fn phase(&self) -> Phase {
+    fn phase(&self) -> ScalePhase {
         let reconciler = &self.reconciler;
         match () {
-            () if reconciler.failure().is_some() => Phase::Failing,
-            () if reconciler.known().paused => Phase::Paused,
-            () if reconciler.wanted().is_none() => Phase::NoPlan,
-            () if reconciler.is_held() => Phase::Held,
-            () if !reconciler.is_equal() => Phase::Writing,
-            () if self.view.heard_ms.is_none() => Phase::Waiting,
-            () if reconciler.reading() > 0 => Phase::Checking,
-            () => Phase::Equal,
+            () if reconciler.failure().is_some() => ScalePhase::Failing,
+            () if reconciler.contents().paused => ScalePhase::Paused,
+            () if reconciler.plan().is_none() => ScalePhase::NoPlan,
+            () if reconciler.is_held() => ScalePhase::Held,
+            () if !reconciler.is_equal() => ScalePhase::Writing,
+            () if self.view.heard_ms.is_none() => ScalePhase::Waiting,
+            () if reconciler.reading() > 0 => ScalePhase::Checking,
+            () => ScalePhase::Equal,
         }
     }
 }
@@ -317,7 +317,9 @@ impl Actor for ScaleKeeper {
     async fn started(&mut self, scope: &Scope<ScaleKeeper>) -> Result<(), StartError> {
         self.plan();
         self.show();
-        let (me, poke, mut goods) = (scope.me::<Turn>(), self.poke.clone(), self.ports.goods.clone());
+        let me = scope.me::<Turn>();
+        let poke = self.poke.clone();
+        let mut goods = self.ports.goods.clone();
         goods.mark_unchanged();
         scope.spawn(async move {
             loop {
@@ -338,7 +340,7 @@ impl Actor for ScaleKeeper {
     }
 
     async fn stopping(&mut self) {
-        self.ports.board.put(&self.settings.name, ScaleView { phase: Phase::Unknown, ..self.view.clone() });
+        self.ports.board.put(&self.settings.name, ScaleView { phase: ScalePhase::Unknown, ..self.view.clone() });
     }
 
     fn observe(&self) -> ScaleView {
@@ -359,20 +361,20 @@ impl Handle<Turn> for ScaleKeeper {
 }
 
 impl Handle<Do> for ScaleKeeper {
-    async fn handle(&mut self, message: Do, _: &Scope<ScaleKeeper>) -> Result<(), NotDone> {
+    async fn handle(&mut self, message: Do, _: &Scope<ScaleKeeper>) -> Result<(), ScaleCommandError> {
         tracing::info!(scale = %self.settings.name, command = ?message.command, "scale command received");
         let notes = match message.command {
-            Command::Load => self.reconciler.load(),
-            Command::WriteAll => self.reconciler.write_all(),
-            Command::Check => self.reconciler.check(self.ports.clock.now_ms()),
-            Command::Clear => self.reconciler.clear(),
-            Command::SetTime if !self.abilities.time => return Err(NotDone::NoClock),
-            Command::SetTime => {
+            ScaleCommand::Load => self.reconciler.load(),
+            ScaleCommand::WriteAll => self.reconciler.write_all(),
+            ScaleCommand::Check => self.reconciler.check(self.ports.clock.now_ms()),
+            ScaleCommand::Clear => self.reconciler.clear(),
+            ScaleCommand::SetTime if !self.abilities.time => return Err(ScaleCommandError::NoClock),
+            ScaleCommand::SetTime => {
                 self.reconciler.set_time();
                 Vec::new()
             }
         };
-        self.note(notes).await.map_err(NotDone::NotSaved)?;
+        self.note(notes).await.map_err(ScaleCommandError::NotSaved)?;
         self.show();
         self.poke.notify_one();
         Ok(())
@@ -380,31 +382,31 @@ impl Handle<Do> for ScaleKeeper {
 }
 
 impl Handle<ReadBack> for ScaleKeeper {
-    async fn handle(&mut self, message: ReadBack, _: &Scope<ScaleKeeper>) -> Result<Compared, LabelScaleError> {
+    async fn handle(&mut self, message: ReadBack, _: &Scope<ScaleKeeper>) -> Result<ReadBackResult, LabelScaleError> {
         // Refresh the driver's cache: somebody may have just changed the article at the scale.
         self.driver.status().await?;
         let found = self.driver.read_back(message.plu).await?;
-        let wanted = self.reconciler.wanted().and_then(|wanted| wanted.items.get(&message.plu));
-        let kept = wanted.map(|article| self.driver.kept(&article.item)).unwrap_or_default();
-        Ok(Compared { kept, found })
+        let wanted = self.reconciler.plan().and_then(|wanted| wanted.items.get(&message.plu));
+        let kept = wanted.map(|article| self.driver.as_stored(&article.item)).unwrap_or_default();
+        Ok(ReadBackResult { kept, found })
     }
 }
 
 impl Handle<Totals> for ScaleKeeper {
     async fn handle(&mut self, _: Totals, _: &Scope<ScaleKeeper>) -> Result<Vec<ScaleTotal>, LabelScaleError> {
-        let plus: Vec<u32> = self.reconciler.known().items.keys().copied().take(TOTALS_MAX).collect();
+        let plus: Vec<u32> = self.reconciler.contents().items.keys().copied().take(TOTALS_MAX).collect();
         self.driver.totals(&plus).await
     }
 }
 
 impl Handle<ShowShelf> for ScaleKeeper {
-    async fn handle(&mut self, _: ShowShelf, _: &Scope<ScaleKeeper>) -> Shelf {
-        let Some(wanted) = self.reconciler.wanted().cloned() else { return Shelf::default() };
-        let mut shelf = Shelf::default();
+    async fn handle(&mut self, _: ShowShelf, _: &Scope<ScaleKeeper>) -> ScaleAssortment {
+        let Some(wanted) = self.reconciler.plan().cloned() else { return ScaleAssortment::default() };
+        let mut shelf = ScaleAssortment::default();
         for (plu, article) in &wanted.items {
             if let Some(why) = self.reconciler.why_set_aside(*plu) {
                 shelf.set_aside.push((*plu, article.code.clone(), why.to_owned()));
-            } else if self.reconciler.known().items.get(plu) != Some(&Some(article.digest)) {
+            } else if self.reconciler.contents().items.get(plu) != Some(&Some(article.digest)) {
                 shelf.waiting.push(*plu);
             }
         }

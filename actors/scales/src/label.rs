@@ -2,7 +2,7 @@
 
 use devices::label_scale::picture::barcode;
 use devices::label_scale::{BarcodeValue, ItemUnit, ScaleItem};
-use domain::barcode::in_store::{InStoreRules, Label};
+use domain::barcode::in_store::{InStoreLabel, InStoreRules};
 use domain::quantity::Quantity;
 use domain::rounding::line_amount;
 
@@ -41,11 +41,11 @@ pub(crate) fn check(item: &ScaleItem, value: BarcodeValue, rules: &InStoreRules)
             Some(Err(_)) | None => return Err(UnreadableLabel::NoRule { prefix }),
         };
         let (code, is_right) = match (&read, value, item.unit) {
-            (Label::Weight { item, quantity: read }, BarcodeValue::Amount, ItemUnit::Weight)
-            | (Label::Pieces { item, quantity: read }, BarcodeValue::Amount, ItemUnit::Piece) => {
+            (InStoreLabel::Weight { item, quantity: read }, BarcodeValue::Amount, ItemUnit::Weight)
+            | (InStoreLabel::Pieces { item, quantity: read }, BarcodeValue::Amount, ItemUnit::Piece) => {
                 (item, *read == quantity)
             }
-            (Label::Price { item: code, amount }, BarcodeValue::Sum, _) => {
+            (InStoreLabel::Price { item: code, amount }, BarcodeValue::Sum, _) => {
                 (code, *amount == line_amount(item.price, quantity))
             }
             _ => return Err(UnreadableLabel::OtherKind { prefix, kind: kind(&read) }),
@@ -60,19 +60,19 @@ pub(crate) fn check(item: &ScaleItem, value: BarcodeValue, rules: &InStoreRules)
     if has_label { Ok(()) } else { Err(UnreadableLabel::TooMuch) }
 }
 
-fn value_of(label: &Label) -> String {
+fn value_of(label: &InStoreLabel) -> String {
     match label {
-        Label::Weight { quantity, .. } | Label::Pieces { quantity, .. } => quantity.to_string(),
-        Label::Price { amount, .. } => amount.to_string(),
-        Label::Number { number, .. } => number.clone(),
+        InStoreLabel::Weight { quantity, .. } | InStoreLabel::Pieces { quantity, .. } => quantity.to_string(),
+        InStoreLabel::Price { amount, .. } => amount.to_string(),
+        InStoreLabel::Number { number, .. } => number.clone(),
     }
 }
 
-fn kind(label: &Label) -> &'static str {
+fn kind(label: &InStoreLabel) -> &'static str {
     match label {
-        Label::Weight { .. } => "weighed goods",
-        Label::Price { .. } => "goods with their sum",
-        Label::Pieces { .. } => "pieces",
-        Label::Number { .. } => "coupons or cards",
+        InStoreLabel::Weight { .. } => "weighed goods",
+        InStoreLabel::Price { .. } => "goods with their sum",
+        InStoreLabel::Pieces { .. } => "pieces",
+        InStoreLabel::Number { .. } => "coupons or cards",
     }
 }

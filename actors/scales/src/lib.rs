@@ -4,7 +4,7 @@
 //! Goods, barcode rules and the department plan arrive over the link. The [`Planner`](planner::Planner) holds the part
 //! that concerns scales. Each scale has a [`ScaleKeeper`](keeper::ScaleKeeper), which compares the desired contents
 //! with the confirmed ones and sends the difference. The [`ShopWatch`](shop::ShopWatch) tracks the whole shop's
-//! progress. [`grow`] adds these actors to a store's tree, and [`pages`] shows their state.
+//! progress. [`register`] adds these actors to a store's tree, and [`pages`] shows their state.
 //!
 //! Invariants:
 //! - SC-1 An article is recorded as unknown before it is sent, and as known once the scale confirms it. A crash at any
@@ -32,9 +32,9 @@ pub mod shop;
 mod tree;
 pub mod view;
 
-use program::recovery::Recovery;
+use program::recovery::FeatureRecovery;
 
-pub use tree::{ScalesGround, StoreScales, grow};
+pub use tree::{ScalesGround, StoreScales, register};
 
-pub const RECOVERY: Recovery =
-    Recovery { area: "scales", comes_back: &[], jumps: &[], loses: &["scales"], own_routes: &[] };
+pub const RECOVERY: FeatureRecovery =
+    FeatureRecovery { area: "scales", comes_back: &[], jumps: &[], loses: &["scales"], own_routes: &[] };

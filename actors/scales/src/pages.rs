@@ -11,24 +11,24 @@ use runtime::clock::Clock;
 use runtime::reference::SendError;
 use sea_orm::DatabaseConnection;
 use tokio::sync::watch;
-use web::page::Ground;
-use web::refusal::Refusal;
+use web::http_error::HttpError;
+use web::page::AppState;
+use web::page_layout::Section;
 use web::rights::Right::{OperateScales, ViewStores};
-use web::routes::{Guarded, Limits, get, post};
-use web::sheet::Section;
+use web::routes::{BodyLimits, GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::table::Table;
-use web::texts::{Texts, Words};
+use web::texts::{Localizer, Texts};
 
 use crate::StoreScales;
 use crate::shop::ShopNow;
 
 /// For the whole store server: nothing there takes JSON, and the largest form holds a restaurant's modifiers.
-pub const LIMITS: Limits = Limits { json_bytes_max: 16 * 1024, form_bytes_max: 1024 * 1024 };
+pub const LIMITS: BodyLimits = BodyLimits { json_bytes_max: 16 * 1024, form_bytes_max: 1024 * 1024 };
 
 /// What the pages are drawn from.
 #[derive(Clone)]
-pub struct Shelves {
+pub struct ScalesState {
     pub store: StoreId,
     /// Of the store's catalogue.
     pub reader: DatabaseConnection,
@@ -41,13 +41,13 @@ pub struct Shelves {
 
 static TEXTS: LazyLock<Texts> = web::locales!("scales.ftl");
 
-impl Ground for Shelves {
+impl AppState for ScalesState {
     fn texts() -> &'static Texts {
         &TEXTS
     }
 }
 
-pub fn pages(shelves: Shelves) -> Pages {
+pub fn pages(shelves: ScalesState) -> Pages {
     Pages::new(&MENU, routes, shelves)
 }
 
@@ -57,7 +57,7 @@ const MENU: [MenuItem; 3] = [
     MenuItem { href: labels::PATH, label: labels::TITLE, right: OperateScales, group: MenuGroup::Items },
 ];
 
-fn routes() -> Vec<Guarded> {
+fn routes() -> Vec<GuardedRoute> {
     vec![
         get("/", Some(ViewStores), |route| route.to(prices::page)),
         get(prices::PATH, Some(ViewStores), |route| route.to(prices::page)),
@@ -79,8 +79,8 @@ fn routes() -> Vec<Guarded> {
 }
 
 /// An actor did not answer.
-fn busy(words: &Words) -> impl Fn(SendError) -> Refusal {
-    move |error| Refusal::busy(words.say(if error == SendError::Stopped { "stopped" } else { "busy" }))
+fn busy(l10n: &Localizer) -> impl Fn(SendError) -> HttpError {
+    move |error| HttpError::busy(l10n.tr(if error == SendError::Stopped { "stopped" } else { "busy" }))
 }
 
 /// A part of a page: a table under its caption, and where to go from it.

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use devices::label_scale::{Abilities, BarcodeValue, ItemUnit, ScaleItem, ScaleItemRefusal};
+use devices::label_scale::{BarcodeValue, ItemUnit, ScaleCapabilities, ScaleItem, ScaleItemRefusal};
 use domain::ids::ItemCode;
 use domain::money::Money;
 use domain::quantity::{Measure, Quantity};
@@ -11,14 +11,14 @@ use messages::v1::catalogue::{Item, Unit};
 use messages::v1::scales::{LabelValue, ScaleDepartment, WeightUnit};
 use sha2::{Digest as _, Sha256};
 
-use crate::goods::Goods;
+use crate::goods::ScaleGoods;
 use crate::label::{self, UnreadableLabel};
 
 /// A hash of an article's contents.
-pub type Digest = i64;
+pub type ArticleDigest = i64;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Wanted {
+pub struct ScalePlan {
     /// The catalogue version it was computed from.
     pub version: u64,
     /// Whether barcodes encode the quantity or the sum.
@@ -38,7 +38,7 @@ pub struct Article {
     /// Its code in the catalogue.
     pub code: ItemCode,
     pub item: ScaleItem,
-    pub digest: Digest,
+    pub digest: ArticleDigest,
 }
 
 /// An item of the department that cannot be on this scale.
@@ -82,15 +82,15 @@ pub enum WhyNot {
 }
 
 /// What should be on a scale of this department with these abilities.
-pub fn wanted(goods: &Goods, department: &ScaleDepartment, abilities: &Abilities) -> Wanted {
-    let mut wanted = Wanted {
+pub fn plan_for(goods: &ScaleGoods, department: &ScaleDepartment, abilities: &ScaleCapabilities) -> ScalePlan {
+    let mut wanted = ScalePlan {
         version: goods.version,
         value: value(department),
         weight_unit: department.weight_unit,
         items_max: abilities.items_max,
-        ..Wanted::default()
+        ..ScalePlan::default()
     };
-    let members = Members::of(department);
+    let members = DepartmentIndex::of(department);
     for item in goods.items.values().filter(|item| members.include(item)) {
         let leave = |why| LeftOut { code: item.code.clone(), name: item.name.clone(), why };
         match article(item, department, &members, abilities, goods) {
@@ -115,15 +115,15 @@ pub fn wanted(goods: &Goods, department: &ScaleDepartment, abilities: &Abilities
 }
 
 /// A department's lists, indexed for lookup.
-struct Members<'a> {
+struct DepartmentIndex<'a> {
     groups: BTreeSet<&'a str>,
     items: BTreeSet<&'a ItemCode>,
     numbers: BTreeMap<&'a ItemCode, u32>,
 }
 
-impl<'a> Members<'a> {
-    fn of(department: &'a ScaleDepartment) -> Members<'a> {
-        Members {
+impl<'a> DepartmentIndex<'a> {
+    fn of(department: &'a ScaleDepartment) -> DepartmentIndex<'a> {
+        DepartmentIndex {
             groups: department.groups.iter().map(String::as_str).collect(),
             items: department.items.iter().collect(),
             numbers: department.numbers.iter().map(|own| (&own.item, own.plu)).collect(),
@@ -140,9 +140,9 @@ impl<'a> Members<'a> {
 fn article(
     item: &Item,
     department: &ScaleDepartment,
-    members: &Members<'_>,
-    abilities: &Abilities,
-    goods: &Goods,
+    members: &DepartmentIndex<'_>,
+    abilities: &ScaleCapabilities,
+    goods: &ScaleGoods,
 ) -> Result<Article, WhyNot> {
     match item {
         Item { open_price: Some(_), .. } => return Err(WhyNot::OpenPrice),
@@ -190,7 +190,7 @@ fn article(
     Ok(Article { code: item.code.clone(), digest: digest(&(&article, department.value)), item: article })
 }
 
-fn check_pounds(item: &Item, abilities: &Abilities) -> Result<(), WhyNot> {
+fn check_pounds(item: &Item, abilities: &ScaleCapabilities) -> Result<(), WhyNot> {
     if !abilities.pounds {
         return Err(WhyNot::NoPounds);
     }
@@ -230,14 +230,14 @@ fn shortened(name: &str, chars_max: usize) -> String {
     short.trim_end().to_owned()
 }
 
-fn hot_keys(wanted: &Wanted, department: &ScaleDepartment, abilities: &Abilities) -> Vec<(u16, u32)> {
+fn hot_keys(wanted: &ScalePlan, department: &ScaleDepartment, abilities: &ScaleCapabilities) -> Vec<(u16, u32)> {
     let plus: BTreeMap<&ItemCode, u32> = wanted.items.iter().map(|(plu, article)| (&article.code, *plu)).collect();
     let there = department.hot_keys.iter().filter(|key| key.key <= abilities.hot_keys_max);
     there.filter_map(|key| Some((key.key, *plus.get(&key.item)?))).collect()
 }
 
 /// Stable across processes of the same program version.
-pub fn digest(item: &impl serde::Serialize) -> Digest {
+pub fn digest(item: &impl serde::Serialize) -> ArticleDigest {
     let bytes = serde_json::to_vec(item).unwrap_or_default();
     let hash = Sha256::digest(&bytes);
     hash.first_chunk().map_or(0, |first| i64::from_be_bytes(*first))

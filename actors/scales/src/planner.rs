@@ -1,6 +1,6 @@
 //! The planner: reads the store's datasets for scales and shelf labels, and publishes the result to the keepers.
 //!
-//! It persists only the shelf label records; the rest is reread after a restart. Keepers see an immutable [`Goods`],
+//! It persists only the shelf label records; the rest is reread after a restart. Keepers see an immutable [`ScaleGoods`],
 //! which is replaced when changes arrive over the link.
 
 use std::collections::BTreeMap;
@@ -10,12 +10,12 @@ use std::time::Duration;
 use actix::Message;
 use domain::barcode::in_store::InStoreRules;
 use domain::ids::{ItemCode, StoreId};
-use link::bell::{Bell, LOOK_EVERY};
-use link::datasets::{Change, DatasetSource};
+use link::datasets::{DatasetRow, DatasetSource};
+use link::notifier::{Notifier, POLL_INTERVAL};
 use messages::codec::from_body;
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS, Item};
 use messages::v1::scales::Scales;
-use messages::v1::settings::{Section, TILL_SETTINGS};
+use messages::v1::settings::{SettingsSection, TILL_SETTINGS};
 use migrations::database::Database;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::spec::StartError;
@@ -25,8 +25,8 @@ use serde::de::DeserializeOwned;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::coherence::Share;
-use crate::goods::Goods;
+use crate::coherence::CorrectShare;
+use crate::goods::ScaleGoods;
 use crate::requests::{CloseChange, HangLabels, LabelsChangedSince, OutdatedLabels};
 use crate::shelf_labels::ShelfLabels;
 
@@ -44,7 +44,7 @@ pub struct Planner {
     generation: u64,
     /// Up to which version each dataset was read.
     read: [u64; DATASETS.len()],
-    goods: Goods,
+    goods: ScaleGoods,
     /// The section of the chain and that of the store.
     plans: [Option<Scales>; 2],
     rules: BTreeMap<String, BarcodeRule>,
@@ -62,9 +62,9 @@ pub struct PlannerPorts {
     pub database: Database,
     pub source: Arc<dyn DatasetSource>,
     /// Rung when a dataset changes.
-    pub bell: Bell,
-    pub goods: watch::Sender<Arc<Goods>>,
-    pub labels: watch::Sender<Share>,
+    pub notifier: Notifier,
+    pub goods: watch::Sender<Arc<ScaleGoods>>,
+    pub labels: watch::Sender<CorrectShare>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -87,7 +87,7 @@ impl Planner {
         Ok(Planner {
             generation: ports.source.generation(),
             read: [0; DATASETS.len()],
-            goods: Goods::default(),
+            goods: ScaleGoods::default(),
             plans: [None, None],
             rules: BTreeMap::new(),
             labels: ShelfLabels::open(ports.database.clone()).await.map_err(StartError::new)?,
@@ -133,7 +133,7 @@ impl Planner {
         }
         // A store's initial catalogue arrives in parts, and all of it is assumed to be labelled already.
         if version > 0 && (self.labels.has_begun() || self.changed.elapsed() > FIRST_GOODS_QUIET) {
-            self.labels.keep(version).await?;
+            self.labels.save(version).await?;
             self.count_labels().await?;
         }
         Ok(())
@@ -148,7 +148,7 @@ impl Planner {
     }
 
     /// A row that cannot be read changes nothing: its last value is closer to the truth than no row at all.
-    fn take(&mut self, dataset: &str, change: Change) {
+    fn take(&mut self, dataset: &str, change: DatasetRow) {
         let key = change.key.clone();
         let taken = match dataset {
             ITEMS => read::<Item>(&change).map(|item| {
@@ -192,7 +192,7 @@ impl Planner {
 }
 
 /// `None` if the row was deleted.
-fn read<T: DeserializeOwned>(change: &Change) -> Result<Option<T>, String> {
+fn read<T: DeserializeOwned>(change: &DatasetRow) -> Result<Option<T>, String> {
     if change.deleted {
         return Ok(None);
     }
@@ -203,12 +203,12 @@ impl Actor for Planner {
     type State = PlannerState;
 
     async fn started(&mut self, scope: &Scope<Planner>) -> Result<(), StartError> {
-        let mut ear = self.ports.bell.ear();
+        let mut listener = self.ports.notifier.listen();
         self.look().await.map_err(StartError::new)?;
         let me = scope.me::<Look>();
         scope.spawn(async move {
             loop {
-                tokio::time::timeout(LOOK_EVERY, ear.heard()).await.ok();
+                tokio::time::timeout(POLL_INTERVAL, listener.notified()).await.ok();
                 tokio::time::sleep(GATHER).await;
                 me.ask(Look).await.ok();
             }

@@ -1,6 +1,6 @@
 //! A pure state machine that decides the next step for one scale, from its desired and its confirmed contents.
 //!
-//! It proposes one step at a time, takes the outcome, and returns notes to persist. [`Known`] is the persisted state;
+//! It proposes one step at a time, takes the outcome, and returns notes to persist. [`ScaleContents`] is the persisted state;
 //! everything else may be lost in a crash and is rediscovered.
 
 mod known;
@@ -10,16 +10,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use devices::label_scale::{Abilities, ScaleItem};
+use devices::label_scale::{ScaleCapabilities, ScaleItem};
 use runtime::spec::Backoff;
 
-pub use known::{Known, Note};
-pub use outcome::{Compared, Outcome};
+pub use known::{ContentsChange, ScaleContents};
+pub use outcome::{ReadBackResult, StepOutcome};
 
-use crate::plan::{Digest, Wanted, digest};
+use crate::plan::{ArticleDigest, ScalePlan, digest};
 
 /// How often a scale is asked for its state while there is nothing to do.
-pub const LOOK_EVERY: Duration = Duration::from_secs(60);
+pub const POLL_INTERVAL: Duration = Duration::from_secs(60);
 /// Back-off for a scale that cannot be reached.
 const RETRY: Backoff =
     Backoff { min: Duration::from_secs(1), max: Duration::from_secs(60), factor: 2, jitter_percent: 20 };
@@ -38,7 +38,7 @@ const PROBES: usize = 3;
 const DIFFERENCES_MAX: usize = 50;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Step {
+pub enum SyncStep {
     /// Ask for its state.
     Greet,
     SetTime,
@@ -56,15 +56,15 @@ pub enum Step {
 /// An article that the scale refused.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct SetAside {
-    digest: Digest,
+    digest: ArticleDigest,
     why: String,
     until: Duration,
 }
 
 #[derive(Debug, Default)]
 pub struct Reconciler {
-    known: Known,
-    wanted: Option<Arc<Wanted>>,
+    known: ScaleContents,
+    wanted: Option<Arc<ScalePlan>>,
     set_aside: BTreeMap<u32, SetAside>,
     /// To be compared with what the scale has.
     to_read: BTreeSet<u32>,
@@ -86,12 +86,12 @@ pub struct Reconciler {
 }
 
 impl Reconciler {
-    pub fn new(known: Known) -> Reconciler {
+    pub fn new(known: ScaleContents) -> Reconciler {
         Reconciler { known, ..Reconciler::default() }
     }
 
     /// Set the desired contents. `None` leaves the scale as it is.
-    pub fn want(&mut self, wanted: Option<Arc<Wanted>>, abilities: &Abilities) {
+    pub fn want(&mut self, wanted: Option<Arc<ScalePlan>>, abilities: &ScaleCapabilities) {
         self.reads_back = abilities.read_back;
         self.set_aside.retain(|plu, aside| {
             let article = wanted.as_ref().and_then(|wanted| wanted.items.get(plu));
@@ -102,19 +102,21 @@ impl Reconciler {
 
     /// The next step, with at most `articles_max` articles. `now` is time since startup; `clock_ms` is the shop's
     /// clock.
-    pub fn next(&mut self, articles_max: usize, now: Duration, clock_ms: i64) -> Step {
+    pub fn next(&mut self, articles_max: usize, now: Duration, clock_ms: i64) -> SyncStep {
         if let Some(at) = self.retry_at.filter(|at| *at > now) {
-            return Step::Rest(at - now);
+            return SyncStep::Rest(at - now);
         }
-        let Some(greeted) = self.greeted.filter(|greeted| now < *greeted + LOOK_EVERY) else { return Step::Greet };
+        let Some(greeted) = self.greeted.filter(|greeted| now < *greeted + POLL_INTERVAL) else {
+            return SyncStep::Greet;
+        };
         self.set_aside.retain(|_, aside| aside.until > now);
-        let look = greeted + LOOK_EVERY - now;
+        let look = greeted + POLL_INTERVAL - now;
         if !self.known.begun && (self.known.paused || self.wanted.is_some()) && !self.is_held() {
-            return Step::Clear;
+            return SyncStep::Clear;
         }
         let Some(wanted) = self.wanted.clone().filter(|_| !self.known.paused && self.known.begun) else {
             self.is_well();
-            return if self.clock_is_off { Step::SetTime } else { Step::Rest(look) };
+            return if self.clock_is_off { SyncStep::SetTime } else { SyncStep::Rest(look) };
         };
         let room = articles_max.max(1);
         let surplus: Vec<u32> = if self.is_held() { Vec::new() } else { self.surplus(&wanted).take(room).collect() };
@@ -123,18 +125,18 @@ impl Reconciler {
         // New prices come before removing what is no longer sold, unless there is no room for them.
         let is_full = self.known.items.len() + write.len() > wanted.items_max;
         if !surplus.is_empty() && (write.is_empty() || is_full) {
-            return Step::Erase(surplus);
+            return SyncStep::Erase(surplus);
         }
         if !write.is_empty() {
-            return Step::Write(write);
+            return SyncStep::Write(write);
         }
         if self.known.keys != Some(digest(&wanted.hot_keys))
             && !(wanted.hot_keys.is_empty() && self.known.keys.is_none())
         {
-            return Step::Keys(wanted.hot_keys.clone());
+            return SyncStep::Keys(wanted.hot_keys.clone());
         }
         if self.clock_is_off {
-            return Step::SetTime;
+            return SyncStep::SetTime;
         }
         let read: Vec<ScaleItem> = self
             .to_read
@@ -144,13 +146,13 @@ impl Reconciler {
             .take(room)
             .collect();
         if !read.is_empty() {
-            return Step::ReadBack(read);
+            return SyncStep::ReadBack(read);
         }
         self.to_read.clear();
         self.is_well();
         let until_check =
             self.known.checked_ms.map_or(0, |at| (at + CHECK_EVERY_MS - clock_ms).clamp(0, CHECK_EVERY_MS));
-        Step::Rest(look.min(Duration::from_millis(until_check.unsigned_abs()).max(Duration::from_secs(1))))
+        SyncStep::Rest(look.min(Duration::from_millis(until_check.unsigned_abs()).max(Duration::from_secs(1))))
     }
 
     /// No planned item fits. That points to a mistake in the plan or the barcode rules, so the scale is not emptied.
@@ -166,8 +168,9 @@ impl Reconciler {
     }
 
     /// Unconfirmed articles that are not set aside, in PLU order, starting after the last failure.
-    fn missing<'a>(&'a self, wanted: &'a Wanted) -> impl Iterator<Item = &'a ScaleItem> {
-        let (behind, before) = (wanted.items.range(self.behind..), wanted.items.range(..self.behind));
+    fn missing<'a>(&'a self, wanted: &'a ScalePlan) -> impl Iterator<Item = &'a ScaleItem> {
+        let behind = wanted.items.range(self.behind..);
+        let before = wanted.items.range(..self.behind);
         behind.chain(before).filter_map(|(plu, article)| {
             let is_there = self.known.items.get(plu) == Some(&Some(article.digest));
             (!is_there && !self.set_aside.contains_key(plu)).then_some(&article.item)
@@ -175,34 +178,34 @@ impl Reconciler {
     }
 
     /// PLUs to erase: those no longer wanted, and refused ones that may still have an old price.
-    fn surplus(&self, wanted: &Wanted) -> impl Iterator<Item = u32> {
+    fn surplus(&self, wanted: &ScalePlan) -> impl Iterator<Item = u32> {
         let is_wanted = |plu: &u32| wanted.items.contains_key(plu) && !self.set_aside.contains_key(plu);
         self.known.items.keys().copied().filter(move |plu| !is_wanted(plu))
     }
 
     /// The notes to persist before a step (SC-1). All pending articles are noted at once, so that a long upload costs
     /// one note instead of one per batch.
-    pub fn before(&self, step: &Step) -> Vec<Note> {
+    pub fn before(&self, step: &SyncStep) -> Vec<ContentsChange> {
         let doubtful: Vec<u32> = match (step, &self.wanted) {
-            (Step::Write(_), Some(wanted)) => self.missing(wanted).map(|item| item.plu).collect(),
-            (Step::Erase(_), Some(wanted)) => self.surplus(wanted).collect(),
+            (SyncStep::Write(_), Some(wanted)) => self.missing(wanted).map(|item| item.plu).collect(),
+            (SyncStep::Erase(_), Some(wanted)) => self.surplus(wanted).collect(),
             _ => Vec::new(),
         };
         let news: Vec<u32> = doubtful.into_iter().filter(|plu| self.known.items.get(plu) != Some(&None)).collect();
-        if news.is_empty() { Vec::new() } else { vec![Note::Unknown(news)] }
+        if news.is_empty() { Vec::new() } else { vec![ContentsChange::Unknown(news)] }
     }
 
     /// Apply a note after it has been persisted.
-    pub fn apply(&mut self, note: &Note) {
+    pub fn apply(&mut self, note: &ContentsChange) {
         self.known.apply(note);
     }
 
     /// Start the daily check of an up-to-date scale, and return the notes to persist. A freshly loaded scale was just
     /// read back, so it counts as checked.
-    pub fn check_if_due(&mut self, clock_ms: i64) -> Vec<Note> {
+    pub fn check_if_due(&mut self, clock_ms: i64) -> Vec<ContentsChange> {
         match self.known.checked_ms {
             _ if !self.is_equal() || self.greeted.is_none() || self.reading() > 0 => Vec::new(),
-            None => vec![Note::Checked(clock_ms)],
+            None => vec![ContentsChange::Checked(clock_ms)],
             // A clock that was once ahead must not stop the checks for good.
             Some(at) if clock_ms >= at + CHECK_EVERY_MS || clock_ms < at => self.check(clock_ms),
             Some(_) => Vec::new(),
@@ -210,14 +213,14 @@ impl Reconciler {
     }
 
     /// Check the whole scale: read every article back, or rewrite them all if the scale cannot be read.
-    pub fn check(&mut self, clock_ms: i64) -> Vec<Note> {
+    pub fn check(&mut self, clock_ms: i64) -> Vec<ContentsChange> {
         self.differences.clear();
         self.doubts.clear();
         self.set_aside.clear();
         // Refresh the driver's cache, and set the clock in case it cannot be read.
         self.greeted = None;
         self.clock_is_off = true;
-        let mut notes = vec![Note::Checked(clock_ms)];
+        let mut notes = vec![ContentsChange::Checked(clock_ms)];
         if self.reads_back {
             self.to_read = self.known.items.keys().copied().collect();
         } else {
@@ -227,24 +230,24 @@ impl Reconciler {
     }
 
     /// Write everything again.
-    pub fn write_all(&mut self) -> Vec<Note> {
+    pub fn write_all(&mut self) -> Vec<ContentsChange> {
         self.set_aside.clear();
         self.try_again();
         let known: Vec<u32> = self.known.items.keys().copied().collect();
-        vec![Note::Unknown(known)]
+        vec![ContentsChange::Unknown(known)]
     }
 
     /// Remove everything, and leave the scale empty until it is loaded again.
-    pub fn clear(&mut self) -> Vec<Note> {
+    pub fn clear(&mut self) -> Vec<ContentsChange> {
         self.try_again();
-        vec![Note::Strange, Note::Paused(true)]
+        vec![ContentsChange::Strange, ContentsChange::Paused(true)]
     }
 
     /// Resume loading at once.
-    pub fn load(&mut self) -> Vec<Note> {
+    pub fn load(&mut self) -> Vec<ContentsChange> {
         self.set_aside.clear();
         self.try_again();
-        vec![Note::Paused(false)]
+        vec![ContentsChange::Paused(false)]
     }
 
     pub fn set_time(&mut self) {
@@ -277,11 +280,11 @@ impl Reconciler {
         self.greeted.is_some()
     }
 
-    pub fn known(&self) -> &Known {
+    pub fn contents(&self) -> &ScaleContents {
         &self.known
     }
 
-    pub fn wanted(&self) -> Option<&Arc<Wanted>> {
+    pub fn plan(&self) -> Option<&Arc<ScalePlan>> {
         self.wanted.as_ref()
     }
 

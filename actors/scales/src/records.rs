@@ -5,34 +5,38 @@ use migrations::entity::{scale, scale_article};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ActiveValue::Set, ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, IntoActiveModel, QueryFilter};
 
-use crate::plan::Digest;
-use crate::reconciler::{Known, Note};
+use crate::plan::ArticleDigest;
+use crate::reconciler::{ContentsChange, ScaleContents};
 
 /// Rows per statement, within SQLite's limit of 32,766 bound values.
 const ROWS_MAX: usize = 5_000;
 
 /// The records of one scale.
 #[derive(Clone, Debug)]
-pub(crate) struct Records {
+pub(crate) struct ScaleRecords {
     database: Database,
     scale: String,
 }
 
-impl Records {
+impl ScaleRecords {
     /// Load the records. If they belong to a different `device`, they are discarded.
-    pub(crate) async fn open(database: Database, scale: &str, device: &str) -> Result<(Records, Known), DbErr> {
-        let records = Records { database, scale: scale.to_owned() };
+    pub(crate) async fn open(
+        database: Database,
+        scale: &str,
+        device: &str,
+    ) -> Result<(ScaleRecords, ScaleContents), DbErr> {
+        let records = ScaleRecords { database, scale: scale.to_owned() };
         let row = scale::Entity::find_by_id(scale).one(&records.database.reader).await?;
         let Some(row) = row.filter(|row| row.device == device) else {
             records.start(device).await?;
-            return Ok((records, Known::default()));
+            return Ok((records, ScaleContents::default()));
         };
         let articles = scale_article::Entity::find()
             .filter(scale_article::Column::Scale.eq(scale))
             .all(&records.database.reader)
             .await?;
         let items = articles.into_iter().filter_map(|article| Some((article.plu.try_into().ok()?, article.digest)));
-        let known = Known {
+        let known = ScaleContents {
             begun: row.begun,
             items: items.collect(),
             keys: row.keys_digest,
@@ -59,7 +63,7 @@ impl Records {
     }
 
     /// Persist the notes in one transaction.
-    pub(crate) async fn keep(&self, notes: &[Note]) -> Result<(), DbErr> {
+    pub(crate) async fn save(&self, notes: &[ContentsChange]) -> Result<(), DbErr> {
         if notes.is_empty() {
             return Ok(());
         }
@@ -70,9 +74,9 @@ impl Records {
         transaction.commit().await
     }
 
-    async fn keep_one(&self, transaction: &DatabaseTransaction, note: &Note) -> Result<(), DbErr> {
+    async fn keep_one(&self, transaction: &DatabaseTransaction, note: &ContentsChange) -> Result<(), DbErr> {
         let row = match note {
-            Note::Strange => {
+            ContentsChange::Strange => {
                 scale_article::Entity::update_many()
                     .col_expr(scale_article::Column::Digest, Expr::value(None::<i64>))
                     .filter(scale_article::Column::Scale.eq(&self.scale))
@@ -80,15 +84,15 @@ impl Records {
                     .await?;
                 scale::ActiveModel { begun: Set(false), ..Default::default() }
             }
-            Note::Emptied => {
+            ContentsChange::Emptied => {
                 self.forget_articles(transaction).await?;
                 scale::ActiveModel { begun: Set(true), keys_digest: Set(None), ..Default::default() }
             }
-            Note::Unknown(plus) => return self.put(transaction, plus.iter().map(|plu| (*plu, None))).await,
-            Note::There(items) => {
+            ContentsChange::Unknown(plus) => return self.put(transaction, plus.iter().map(|plu| (*plu, None))).await,
+            ContentsChange::There(items) => {
                 return self.put(transaction, items.iter().map(|(plu, digest)| (*plu, Some(*digest)))).await;
             }
-            Note::Gone(plus) => {
+            ContentsChange::Gone(plus) => {
                 for plus in plus.chunks(ROWS_MAX) {
                     scale_article::Entity::delete_many()
                         .filter(scale_article::Column::Scale.eq(&self.scale))
@@ -98,9 +102,13 @@ impl Records {
                 }
                 return Ok(());
             }
-            Note::Keys(digest) => scale::ActiveModel { keys_digest: Set(Some(*digest)), ..Default::default() },
-            Note::Checked(at_ms) => scale::ActiveModel { checked_ms: Set(Some(*at_ms)), ..Default::default() },
-            Note::Paused(is_paused) => scale::ActiveModel { paused: Set(*is_paused), ..Default::default() },
+            ContentsChange::Keys(digest) => {
+                scale::ActiveModel { keys_digest: Set(Some(*digest)), ..Default::default() }
+            }
+            ContentsChange::Checked(at_ms) => {
+                scale::ActiveModel { checked_ms: Set(Some(*at_ms)), ..Default::default() }
+            }
+            ContentsChange::Paused(is_paused) => scale::ActiveModel { paused: Set(*is_paused), ..Default::default() },
         };
         scale::Entity::update_many().set(row).filter(scale::Column::Name.eq(&self.scale)).exec(transaction).await?;
         Ok(())
@@ -109,7 +117,7 @@ impl Records {
     async fn put(
         &self,
         transaction: &DatabaseTransaction,
-        items: impl Iterator<Item = (u32, Option<Digest>)>,
+        items: impl Iterator<Item = (u32, Option<ArticleDigest>)>,
     ) -> Result<(), DbErr> {
         let rows: Vec<_> = items
             .map(|(plu, digest)| scale_article::Model { scale: self.scale.clone(), plu: plu.into(), digest })

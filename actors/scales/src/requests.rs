@@ -7,8 +7,8 @@ use devices::label_scale::{LabelScaleError, ScaleTotal};
 use domain::ids::ItemCode;
 use serde::Deserialize;
 
-use crate::plan::Wanted;
-use crate::reconciler::Compared;
+use crate::plan::ScalePlan;
+use crate::reconciler::ReadBackResult;
 
 /// Articles whose totals are asked for at once.
 pub const TOTALS_MAX: usize = 20_000;
@@ -16,7 +16,7 @@ pub const TOTALS_MAX: usize = 20_000;
 /// A user's command to a scale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Command {
+pub enum ScaleCommand {
     /// Send missing articles now, even if the scale was emptied or unreachable, and retry refused ones.
     Load,
     /// Write every article again.
@@ -28,22 +28,22 @@ pub enum Command {
     SetTime,
 }
 
-impl Command {
+impl ScaleCommand {
     /// Parse a name as used in forms and URLs: "write_all".
-    pub fn named(name: &str) -> Option<Command> {
+    pub fn named(name: &str) -> Option<ScaleCommand> {
         serde_json::from_value(name.into()).ok()
     }
 }
 
 /// Sender: pages, operators. Answer: it was accepted; the outcome appears in the view. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
-#[rtype(result = "Result<(), NotDone>")]
+#[rtype(result = "Result<(), ScaleCommandError>")]
 pub struct Do {
-    pub command: Command,
+    pub command: ScaleCommand,
 }
 
 #[derive(Debug)]
-pub enum NotDone {
+pub enum ScaleCommandError {
     NoClock,
     NotSaved(sea_orm::DbErr),
 }
@@ -51,7 +51,7 @@ pub enum NotDone {
 /// Read this PLU from the scale, along with the expected article as its protocol would store it (empty if none is
 /// expected). Sender: pages. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
-#[rtype(result = "Result<Compared, LabelScaleError>")]
+#[rtype(result = "Result<ReadBackResult, LabelScaleError>")]
 pub struct ReadBack {
     pub plu: u32,
 }
@@ -63,13 +63,13 @@ pub struct Totals;
 
 /// Get the desired articles and the status of each. Sender: pages. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
-#[rtype(result = "Shelf")]
+#[rtype(result = "ScaleAssortment")]
 pub struct ShowShelf;
 
 #[derive(Clone, Debug, Default)]
-pub struct Shelf {
+pub struct ScaleAssortment {
     /// `None` if its department has no plan.
-    pub wanted: Option<Arc<Wanted>>,
+    pub wanted: Option<Arc<ScalePlan>>,
     /// PLUs that the scale has not confirmed yet.
     pub waiting: Vec<u32>,
     /// What the scale refused, and why.

@@ -1,6 +1,6 @@
 //! The section of a store's settings that names its label scales.
 
-use devices::label_scale::{self, LabelScaleProtocol, Timing};
+use devices::label_scale::{self, LabelScaleProtocol, LabelScaleTiming};
 use devices::port::{PortAddress, connector};
 use program::settings::from_text;
 use serde::de::Error as _;
@@ -53,7 +53,7 @@ impl ScaleSetting {
             connector: connector(self.address.clone()),
             password,
             articles_per_second_max: self.articles_per_second_max,
-            timing: Timing::default(),
+            timing: LabelScaleTiming::default(),
         })
     }
 }

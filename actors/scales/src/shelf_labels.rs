@@ -15,7 +15,7 @@ use sea_orm::{
     ActiveValue::Set, ColumnTrait, DbErr, EntityTrait, ExprTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect,
 };
 
-use crate::coherence::Share;
+use crate::coherence::CorrectShare;
 
 /// Rows per statement, within SQLite's limit of 32,766 bound values.
 const ROWS_MAX: usize = 5_000;
@@ -69,7 +69,7 @@ impl ShelfLabels {
     }
 
     /// Persist the changes seen up to this catalogue version.
-    pub(crate) async fn keep(&mut self, version: u64) -> Result<(), DbErr> {
+    pub(crate) async fn save(&mut self, version: u64) -> Result<(), DbErr> {
         if self.noted == Some(version) && self.changed.is_empty() {
             return Ok(());
         }
@@ -101,10 +101,10 @@ impl ShelfLabels {
     }
 
     /// How many of the changed labels have been replaced.
-    pub(crate) async fn count(&self) -> Result<Share, DbErr> {
+    pub(crate) async fn count(&self) -> Result<CorrectShare, DbErr> {
         let of = shelf_label::Entity::find().count(&self.database.reader).await?;
         let hung = shelf_label::Entity::find().filter(shelf_label::Column::Hung.eq(true));
-        Ok(Share { right: hung.count(&self.database.reader).await?, of })
+        Ok(CorrectShare { right: hung.count(&self.database.reader).await?, of })
     }
 
     /// Items whose label must be replaced, in the order of their codes.

@@ -19,18 +19,18 @@ use sea_orm::DbErr;
 use serde::Serialize;
 use tokio::sync::watch;
 
-use crate::coherence::{Coherence, Share};
-use crate::goods::Goods;
+use crate::coherence::{Coherence, CorrectShare};
+use crate::goods::ScaleGoods;
 use crate::planner::DATASETS;
 use crate::requests::CloseChange;
-use crate::view::{Board, ScaleView};
+use crate::view::{ScaleBoard, ScaleView};
 
 /// Nobody reads a page faster.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// A snapshot of this age no longer says what is true.
 const VALID_MS: i64 = 10_000;
 /// A planner that is paused must not hold up the refresh.
-const ASK_WITHIN: Duration = Duration::from_secs(1);
+const ASK_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A snapshot of the shop.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -62,9 +62,9 @@ pub struct ShopPorts {
     pub links: ActorRef<Status>,
     /// All configured tills, including those that have never connected.
     pub tills: Vec<String>,
-    pub board: Board,
-    pub goods: watch::Receiver<Arc<Goods>>,
-    pub labels: watch::Receiver<Share>,
+    pub board: ScaleBoard,
+    pub goods: watch::Receiver<Arc<ScaleGoods>>,
+    pub labels: watch::Receiver<CorrectShare>,
     pub close: ActorRef<CloseChange>,
     pub view: watch::Sender<Arc<ShopNow>>,
 }
@@ -115,9 +115,10 @@ impl ShopWatch {
         let coherence = Coherence::new(version, versions, scales.values(), labels);
         if is_planned && labels.is_whole() && labels.of > 0 {
             // If this fails, the next refresh tries again.
-            self.ports.close.ask_within(ASK_WITHIN, CloseChange { version }).await.ok();
+            self.ports.close.ask_within(ASK_TIMEOUT, CloseChange { version }).await.ok();
         }
-        let (scales, at_ms) = (Arc::new(scales), Utc::now().timestamp_millis());
+        let scales = Arc::new(scales);
+        let at_ms = Utc::now().timestamp_millis();
         let now = ShopNow { tills, scales, coherence, absent, is_planned, at_ms, valid_until_ms: at_ms + VALID_MS };
         self.ports.view.send_replace(Arc::new(now));
     }
@@ -128,7 +129,7 @@ impl Actor for ShopWatch {
 
     async fn started(&mut self, scope: &Scope<ShopWatch>) -> Result<(), StartError> {
         self.look().await;
-        scope.every(LOOK_EVERY, || Look);
+        scope.every(POLL_INTERVAL, || Look);
         Ok(())
     }
 

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use domain::ids::StoreId;
-use link::bell::Bell;
 use link::datasets::DatasetSource;
 use link::downlinks::Status;
+use link::notifier::Notifier;
 use migrations::database::Database;
 use runtime::clock::Clock;
 use runtime::node::{ChildRef, Tree};
@@ -16,13 +16,13 @@ use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, Strategy};
 use tokio::sync::watch;
 
-use crate::coherence::Share;
-use crate::goods::Goods;
+use crate::coherence::CorrectShare;
+use crate::goods::ScaleGoods;
 use crate::keeper::{KeeperPorts, ScaleKeeper, ScaleSettings};
 use crate::planner::{Planner, PlannerPorts};
 use crate::requests::{HangLabels, LabelsChangedSince, OutdatedLabels};
 use crate::shop::{ShopNow, ShopPorts, ShopWatch};
-use crate::view::{Board, ScaleView};
+use crate::view::{ScaleBoard, ScaleView};
 
 /// A scale may take this long to finish the articles in progress.
 const SCALE_SHUTDOWN: Duration = Duration::from_secs(10);
@@ -35,7 +35,7 @@ pub struct ScalesGround {
     /// The datasets of the store.
     pub source: Arc<dyn DatasetSource>,
     /// Rung when one of them changes.
-    pub bell: Bell,
+    pub notifier: Notifier,
     pub clock: Clock,
     pub scales: Vec<ScaleSettings>,
     /// Knows the links to the tills.
@@ -50,26 +50,26 @@ pub struct ScalesGround {
 #[derive(Clone)]
 pub struct StoreScales {
     pub keepers: Arc<BTreeMap<String, ChildRef<ScaleKeeper>>>,
-    pub goods: watch::Receiver<Arc<Goods>>,
+    pub goods: watch::Receiver<Arc<ScaleGoods>>,
     pub outdated_labels: ActorRef<OutdatedLabels>,
     pub hang_labels: ActorRef<HangLabels>,
     pub changed_labels: ActorRef<LabelsChangedSince>,
 }
 
 /// Add the children to a store's tree.
-pub fn grow(tree: &mut Tree, ground: ScalesGround) -> StoreScales {
-    let ScalesGround { store, database, source, bell, clock, scales, links, tills, view } = ground;
+pub fn register(tree: &mut Tree, ground: ScalesGround) -> StoreScales {
+    let ScalesGround { store, database, source, notifier, clock, scales, links, tills, view } = ground;
     let (show_goods, goods) = watch::channel(Arc::default());
-    let (show_labels, labels) = watch::channel(Share::default());
+    let (show_labels, labels) = watch::channel(CorrectShare::default());
     let planning = PlannerPorts {
         store,
         database: database.clone(),
         source: source.clone(),
-        bell,
+        notifier,
         goods: show_goods,
         labels: show_labels,
     };
-    let keeping = KeeperPorts { database, goods: goods.clone(), board: Board::default(), clock };
+    let keeping = KeeperPorts { database, goods: goods.clone(), board: ScaleBoard::default(), clock };
 
     tree.group("scales", Strategy::OneForOne);
     let planner = tree.child(ChildSpec::new("scales/planner", "planner", move || Planner::new(planning.clone())));
@@ -99,7 +99,8 @@ pub fn grow(tree: &mut Tree, ground: ScalesGround) -> StoreScales {
 }
 
 fn keeper(tree: &mut Tree, settings: ScaleSettings, keeping: &KeeperPorts) -> ChildRef<ScaleKeeper> {
-    let (name, keeping) = (settings.name.clone(), keeping.clone());
+    let name = settings.name.clone();
+    let keeping = keeping.clone();
     // A scale whose keeper cannot start counts as behind, not as absent.
     keeping
         .board

@@ -6,15 +6,15 @@ use std::sync::Arc;
 use serde::Serialize;
 use tokio::sync::watch;
 
-use crate::reconciler::LOOK_EVERY;
+use crate::reconciler::POLL_INTERVAL;
 
 /// Three missed status requests.
-const SILENT_MS: i64 = 3 * LOOK_EVERY.as_secs().cast_signed() * 1_000;
+const SILENT_MS: i64 = 3 * POLL_INTERVAL.as_secs().cast_signed() * 1_000;
 
 /// What a scale is doing.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Phase {
+pub enum ScalePhase {
     /// No contact since the start.
     #[default]
     Waiting,
@@ -43,7 +43,7 @@ pub struct ScaleView {
     pub title: &'static str,
     pub address: String,
     pub model: String,
-    pub phase: Phase,
+    pub phase: ScalePhase,
     /// Articles that should be on it.
     pub wanted: usize,
     /// Articles that wait to be written or removed.
@@ -78,8 +78,8 @@ impl ScaleView {
         let is_silent = self.heard_ms.is_some_and(|heard_ms| now_ms - heard_ms > SILENT_MS);
         let is_behind = planned.is_none_or(|version| self.version < version && self.set_aside == 0);
         let phase = match self.phase {
-            Phase::Equal | Phase::Checking | Phase::Writing if is_silent => Phase::Unknown,
-            Phase::Equal | Phase::Checking if is_behind => Phase::Outdated,
+            ScalePhase::Equal | ScalePhase::Checking | ScalePhase::Writing if is_silent => ScalePhase::Unknown,
+            ScalePhase::Equal | ScalePhase::Checking if is_behind => ScalePhase::Outdated,
             phase => phase,
         };
         ScaleView { phase, ..self.clone() }
@@ -88,11 +88,11 @@ impl ScaleView {
 
 /// The views of all scales, by name. Clones share the same state.
 #[derive(Clone, Debug, Default)]
-pub struct Board {
+pub struct ScaleBoard {
     views: watch::Sender<Arc<BTreeMap<String, ScaleView>>>,
 }
 
-impl Board {
+impl ScaleBoard {
     pub fn watch(&self) -> watch::Receiver<Arc<BTreeMap<String, ScaleView>>> {
         self.views.subscribe()
     }

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::NaiveDate;
-use domain::barcode::in_store::{InStoreRules, Label};
-use domain::barcode::{self, Reading, Scanned};
+use domain::barcode::in_store::{InStoreLabel, InStoreRules};
+use domain::barcode::{self, BarcodeContent, ScannedCode};
 use domain::item::{Item, search_form};
 use domain::prices::ItemPrices;
 use domain::quantity::{Measure, Quantity, Unit};
@@ -16,7 +16,7 @@ use messages::codec::from_body;
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS};
 use messages::v1::promotions::PRICES;
 use messages::v1::settings::TaxRules;
-use migrations::bulk::{self, Shape};
+use migrations::bulk::{self, UpsertSpec};
 use sea_orm::{ConnectionTrait, DbErr};
 
 use crate::Stock;
@@ -26,8 +26,8 @@ const VERSION: &str = "catalogue";
 const STEP_ITEMS: i64 = 2_000;
 /// Ten million items.
 const STEPS_MAX: usize = 5_000;
-const ITEM: Shape = Shape::new("stock_item", &["code", "name", "search", "item_group", "barcodes"]);
-const BARCODE: Shape = Shape::new("stock_barcode", &["item", "barcode"]);
+const ITEM: UpsertSpec = UpsertSpec::new("stock_item", &["code", "name", "search", "item_group", "barcodes"]);
+const BARCODE: UpsertSpec = UpsertSpec::new("stock_barcode", &["item", "barcode"]);
 
 impl Stock {
     /// Brings the index up to the catalogue's version.
@@ -37,15 +37,26 @@ impl Stock {
             if rows::setting::<u64>(reader, VERSION).await? >= link::datasets::version(reader, ITEMS).await? {
                 break;
             }
-            let to = self.begin().await?.to;
-            let head = i64::try_from(link::datasets::version(&to, ITEMS).await?).unwrap_or(i64::MAX);
+            let transaction = self.begin().await?.transaction;
+            let head = i64::try_from(link::datasets::version(&transaction, ITEMS).await?).unwrap_or(i64::MAX);
             let text = "SELECT key, version, deleted, body FROM dataset_row WHERE dataset = ? AND version > ? ORDER BY version LIMIT ?";
-            let changed: Vec<(String, i64, bool, Vec<u8>)> =
-                rows::all(&to, text, values![ITEMS, rows::setting::<i64>(&to, VERSION).await?, STEP_ITEMS]).await?;
+            let changed: Vec<(String, i64, bool, Vec<u8>)> = rows::all(
+                &transaction,
+                text,
+                values![ITEMS, rows::setting::<i64>(&transaction, VERSION).await?, STEP_ITEMS],
+            )
+            .await?;
             for text in ["DELETE FROM stock_item WHERE code IN", "DELETE FROM stock_barcode WHERE item IN"] {
-                rows::among::<String>(&to, text, values![], changed.iter().map(|row| row.0.as_str()).collect()).await?;
+                rows::among::<String>(
+                    &transaction,
+                    text,
+                    values![],
+                    changed.iter().map(|row| row.0.as_str()).collect(),
+                )
+                .await?;
             }
-            let (mut items, mut barcodes) = (Vec::new(), Vec::new());
+            let mut items = Vec::new();
+            let mut barcodes = Vec::new();
             for (code, _, _, body) in changed.iter().filter(|row| !row.2) {
                 let item: Item = from_body(body).map_err(unreadable)?;
                 let keys = item
@@ -64,10 +75,10 @@ impl Stock {
                     item.barcodes.join("\n")
                 ]);
             }
-            bulk::write(&to, &ITEM, items).await?;
-            bulk::write(&to, &BARCODE, barcodes).await?;
-            rows::set(&to, VERSION, changed.last().map_or(head, |row| row.1).to_string()).await?;
-            to.commit().await?;
+            bulk::write(&transaction, &ITEM, items).await?;
+            bulk::write(&transaction, &BARCODE, barcodes).await?;
+            rows::set(&transaction, VERSION, changed.last().map_or(head, |row| row.1).to_string()).await?;
+            transaction.commit().await?;
         }
         Ok(())
     }
@@ -100,13 +111,13 @@ pub(crate) fn purchase_rate(item: &Item, rules: &TaxRules) -> VatRate {
 
 /// Names by code.
 #[derive(serde::Serialize)]
-pub(crate) struct Names(BTreeMap<String, String>);
+pub(crate) struct NamesByCode(BTreeMap<String, String>);
 
-impl Names {
-    pub(crate) async fn of(db: &impl ConnectionTrait, codes: Vec<&str>) -> Result<Names, DbErr> {
+impl NamesByCode {
+    pub(crate) async fn of(db: &impl ConnectionTrait, codes: Vec<&str>) -> Result<NamesByCode, DbErr> {
         let found =
             rows::among::<(String, String)>(db, "SELECT code, name FROM stock_item WHERE code IN", values![], codes);
-        Ok(Names(found.await?.into_iter().collect()))
+        Ok(NamesByCode(found.await?.into_iter().collect()))
     }
 
     /// Empty if the item is not in the catalogue.
@@ -117,30 +128,30 @@ impl Names {
 
 /// What a code, a barcode or a whole name stands for.
 #[derive(Clone, Debug)]
-pub(crate) struct Meant {
+pub(crate) struct ItemMatch {
     pub(crate) item: String,
     /// The pieces of a pack, or the weight on a label in the item's unit.
     pub(crate) each: Quantity,
     pub(crate) expires: Option<NaiveDate>,
 }
 
-impl Meant {
-    pub(crate) fn one(item: impl Into<String>) -> Meant {
-        Meant { item: item.into(), each: Quantity::ONE, expires: None }
+impl ItemMatch {
+    pub(crate) fn one(item: impl Into<String>) -> ItemMatch {
+        ItemMatch { item: item.into(), each: Quantity::ONE, expires: None }
     }
 }
 
-pub(crate) struct Finder<'a, C> {
+pub(crate) struct ItemFinder<'a, C> {
     db: &'a C,
     rules: InStoreRules,
     today: NaiveDate,
 }
 
-impl<'a, C: ConnectionTrait> Finder<'a, C> {
-    pub(crate) async fn new(db: &'a C, today: NaiveDate) -> Result<Finder<'a, C>, DbErr> {
+impl<'a, C: ConnectionTrait> ItemFinder<'a, C> {
+    pub(crate) async fn new(db: &'a C, today: NaiveDate) -> Result<ItemFinder<'a, C>, DbErr> {
         let mut rules = Vec::new();
         scan(db, BARCODE_RULES, |_, rule: BarcodeRule| rules.extend(rule.checked())).await?;
-        Ok(Finder { db, rules: InStoreRules::new(rules), today })
+        Ok(ItemFinder { db, rules: InStoreRules::new(rules), today })
     }
 
     /// `None` if no item has the key, or several have.
@@ -154,18 +165,18 @@ impl<'a, C: ConnectionTrait> Finder<'a, C> {
         rows::one(self.db, "SELECT code FROM stock_item WHERE code = ?", values![code]).await
     }
 
-    pub(crate) async fn find(&self, text: &str) -> Result<Option<Meant>, DbErr> {
+    pub(crate) async fn find(&self, text: &str) -> Result<Option<ItemMatch>, DbErr> {
         let text = text.replace('\0', "");
         if let Some(item) = self.coded(&text).await? {
-            return Ok(Some(Meant::one(item)));
+            return Ok(Some(ItemMatch::one(item)));
         }
-        let scanned = Scanned::parse(&text);
+        let scanned = ScannedCode::parse(&text);
         let (code, elements, expires) = match &scanned.reading {
-            Reading::Elements(read) => {
+            BarcodeContent::Elements(read) => {
                 let expires = read.date("17", self.today).or(read.date("15", self.today));
                 (read.gtin().unwrap_or(&scanned.text), Some(read), expires)
             }
-            Reading::Gtin(gtin) => (gtin.as_str(), None, None),
+            BarcodeContent::Gtin(gtin) => (gtin.as_str(), None, None),
             _ => (scanned.text.as_str(), None, None),
         };
         let key = barcode::key(code);
@@ -173,7 +184,7 @@ impl<'a, C: ConnectionTrait> Finder<'a, C> {
             let prices: BTreeMap<String, ItemPrices> = by_keys(self.db, PRICES, [item.as_str()]).await?;
             let packs = prices
                 .values()
-                .flat_map(|it| &it.entries)
+                .flat_map(|prices| &prices.entries)
                 .filter_map(|entry| Some((entry.version, entry.pack.as_ref()?)));
             let pack = packs.filter(|(_, pack)| barcode::key(&pack.barcode) == key).max();
             let pieces = pack.map(|(_, pack)| Quantity::from_thousandths(i64::from(pack.pieces) * 1_000));
@@ -184,39 +195,41 @@ impl<'a, C: ConnectionTrait> Finder<'a, C> {
                 }
                 None => None,
             };
-            return Ok(Some(Meant { item, each: each.or(pieces).unwrap_or(Quantity::ONE), expires }));
+            return Ok(Some(ItemMatch { item, each: each.or(pieces).unwrap_or(Quantity::ONE), expires }));
         }
         match self.rules.read(&scanned.text) {
             Some(Ok(label)) => self.labelled(label).await,
-            _ => Ok(self.only(name_key(&text)).await?.map(Meant::one)),
+            _ => Ok(self.only(name_key(&text)).await?.map(ItemMatch::one)),
         }
     }
 
     /// The same for what our own staff have typed, which may also be a PLU. In a supplier's file such a number would
     /// be the supplier's.
-    pub(crate) async fn find_typed(&self, text: &str) -> Result<Option<Meant>, DbErr> {
+    pub(crate) async fn find_typed(&self, text: &str) -> Result<Option<ItemMatch>, DbErr> {
         match self.find(text).await? {
-            None if text.parse::<u32>().is_ok() => Ok(self.only(plu_key(text)).await?.map(Meant::one)),
+            None if text.parse::<u32>().is_ok() => Ok(self.only(plu_key(text)).await?.map(ItemMatch::one)),
             found => Ok(found),
         }
     }
 
-    async fn labelled(&self, label: Label) -> Result<Option<Meant>, DbErr> {
-        let (Label::Weight { item, .. } | Label::Pieces { item, .. } | Label::Price { item, .. }) = &label else {
+    async fn labelled(&self, label: InStoreLabel) -> Result<Option<ItemMatch>, DbErr> {
+        let (InStoreLabel::Weight { item, .. } | InStoreLabel::Pieces { item, .. } | InStoreLabel::Price { item, .. }) =
+            &label
+        else {
             return Ok(None);
         };
         let Some(item) = self.only(plu_key(item)).await?.or(self.coded(item).await?) else { return Ok(None) };
         let each = match label {
-            Label::Weight { quantity, .. } => {
+            InStoreLabel::Weight { quantity, .. } => {
                 let unit = unit_of(self.db, &item).await?;
                 Measure::new(quantity, unit.on_labels()).in_unit(unit)
             }
-            Label::Pieces { quantity, .. } => Some(quantity),
-            Label::Price { amount, .. } => {
-                items(self.db, vec![&item]).await?.get(&item).and_then(|it| quantity_for(amount, it.price))
+            InStoreLabel::Pieces { quantity, .. } => Some(quantity),
+            InStoreLabel::Price { amount, .. } => {
+                items(self.db, vec![&item]).await?.get(&item).and_then(|item| quantity_for(amount, item.price))
             }
-            Label::Number { .. } => None,
+            InStoreLabel::Number { .. } => None,
         };
-        Ok(each.map(|each| Meant { item, each, expires: None }))
+        Ok(each.map(|each| ItemMatch { item, each, expires: None }))
     }
 }

@@ -2,11 +2,11 @@
 
 use chrono::{Datelike, NaiveDate};
 use domain::require;
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use sea_orm::{ConnectionTrait, DbErr};
 
 use crate::rows::{self, sum, to_json, values};
-use crate::{Error, Stock, documents};
+use crate::{Stock, StockError, documents};
 
 const KEY: &str = "closed";
 
@@ -19,7 +19,8 @@ pub(crate) async fn closed(db: &impl ConnectionTrait) -> Result<Option<NaiveDate
 /// late for closed days are rows of the first open day.
 pub(crate) fn open_vat(closed: Option<NaiveDate>) -> (String, Vec<sea_orm::Value>) {
     let closed = closed.unwrap_or_default();
-    let (gross, vat) = (sum("gross"), sum("vat"));
+    let gross = sum("gross");
+    let vat = sum("vat");
     let text = format!(
         "SELECT store, business_day AS day, rate, CAST(0 AS BIGINT) AS late, sales - returns AS gross, vat \
          FROM sales_vat WHERE business_day > ? \
@@ -31,7 +32,7 @@ pub(crate) fn open_vat(closed: Option<NaiveDate>) -> (String, Vec<sea_orm::Value
     (text, values![closed, closed.succ_opt(), closed])
 }
 
-fn check(day: NaiveDate, today: NaiveDate) -> Result<(), Mistake> {
+fn check(day: NaiveDate, today: NaiveDate) -> Result<(), ValidationError> {
     require!(day < today, "until", "bad-not-over");
     require!(day.year() >= 2000, "until", "bad-year");
     Ok(())
@@ -39,21 +40,21 @@ fn check(day: NaiveDate, today: NaiveDate) -> Result<(), Mistake> {
 
 impl Stock {
     /// Closes all days up to `day` for the whole chain. A day before the last closed one opens those after it again.
-    pub async fn close(&self, who: &str, day: NaiveDate) -> Result<(), Error> {
+    pub async fn close(&self, who: &str, day: NaiveDate) -> Result<(), StockError> {
         // A day is over when it has ended in every store.
         self.clock.of_every_zone().iter().try_for_each(|clock| check(day, clock.now().date_naive()))?;
         self.catch_up().await?;
         let change = self.begin().await?;
         let opens = change.closed.is_some_and(|closed| day < closed);
         if opens {
-            rows::run(&change.to, "DELETE FROM stock_vat WHERE day > ?", values![day]).await?;
+            rows::run(&change.transaction, "DELETE FROM stock_vat WHERE day > ?", values![day]).await?;
         } else {
             let (open, values) = open_vat(change.closed);
             let text = format!("INSERT INTO stock_vat SELECT * FROM ({open}) unfixed WHERE day <= ?");
-            rows::run(&change.to, &text, [values, values![day]].concat()).await?;
+            rows::run(&change.transaction, &text, [values, values![day]].concat()).await?;
         }
-        rows::set(&change.to, KEY, to_json(&day)).await?;
+        rows::set(&change.transaction, KEY, to_json(&day)).await?;
         documents::note(&change, 0, who, if opens { "reopened" } else { "closed" }, day.to_string()).await?;
-        Ok(change.to.commit().await?)
+        Ok(change.transaction.commit().await?)
     }
 }

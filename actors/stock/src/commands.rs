@@ -4,28 +4,28 @@ use std::io::Write;
 use std::process::ExitCode;
 
 use clap::Subcommand;
-use program::commands::Run;
+use program::commands::RunCommand;
 use program::directory::recorded_clock;
-use program::office::Office;
+use program::hq_location::HqLocation;
 
 use crate::Stock;
 
 #[derive(Debug, Subcommand)]
-pub enum Command {
+pub enum StockCommand {
     /// The stock ledger.
     #[command(subcommand)]
-    Stock(Action),
+    Stock(StockAction),
 }
 
 #[derive(Debug, Subcommand)]
-pub enum Action {
+pub enum StockAction {
     /// Compute stock and cost again from receipts and documents, and say what differed. Stop the head office first.
-    Rebuild(Office),
+    Rebuild(HqLocation),
 }
 
-impl Run for Command {
+impl RunCommand for StockCommand {
     async fn run(self) -> anyhow::Result<ExitCode> {
-        let Command::Stock(Action::Rebuild(at)) = self;
+        let StockCommand::Stock(StockAction::Rebuild(at)) = self;
         let database = at.existing().await?;
         let _claim = at.claim()?;
         let clock = recorded_clock(&database.reader).await?;

@@ -4,19 +4,19 @@ use std::io::{Seek, Write};
 
 use domain::money::{Money, Price};
 use domain::quantity::{Quantity, Unit};
-use domain::stock::document::{Document, Kind, LINES_MAX, Line};
-use domain::validation::{Mistake, check_count};
+use domain::stock::document::{DocumentLine, LINES_MAX, StockDocument, StockDocumentKind};
+use domain::validation::{ValidationError, check_count};
 use domain::vat::VatRate;
-use domain::{mistake, require};
+use domain::{require, validation_error};
 use program::directory::read_business;
 use program::taxes::read_tax_rules;
 use sea_orm::{ConnectionTrait, DbErr};
 use sheets::cell::{DateOrder, StatedQuantity};
-use sheets::{Decimals, Options, Row, Sheet, cell, find_column, is_named};
+use sheets::{DecimalMark, Row, Sheet, SheetOptions, cell, find_column, is_named};
 
-use crate::catalogue::{self, Finder};
+use crate::catalogue::{self, ItemFinder};
 use crate::rows::{self, values};
-use crate::{Error, Stock};
+use crate::{Stock, StockError};
 
 /// Lines of "field: name | name", the best name first.
 const COLUMNS: &str = include_str!("invoice-columns.txt");
@@ -28,26 +28,26 @@ fn aliases(field: &str) -> Vec<&'static str> {
 }
 
 /// A row as the file has it.
-struct Given {
+struct InvoiceRow {
     barcode: String,
     code: String,
     row: u64,
     stated: StatedQuantity,
     /// From a column of units. Only weights count: "box" or "pc" there says nothing about the item's unit.
     weight_unit: Option<Unit>,
-    line: Line,
+    line: DocumentLine,
 }
 
-impl Given {
+impl InvoiceRow {
     /// The row's quantity for an item that is kept in `unit`.
-    fn quantity_in(&self, unit: Unit) -> Result<Quantity, Mistake> {
+    fn quantity_in(&self, unit: Unit) -> Result<Quantity, ValidationError> {
         let stated_unit = self.stated.unit.or(self.weight_unit.filter(|_| unit.is_weight()));
         let quantity = StatedQuantity { unit: stated_unit, ..self.stated }.in_unit(unit);
-        quantity.map_err(|mistake| mistake.within("quantity", ".").within(&self.row.to_string(), "."))
+        quantity.map_err(|invalid| invalid.within("quantity", ".").within(&self.row.to_string(), "."))
     }
 
     /// The quantity in the unit that the row's price is for. Beside "500 g" stands the price of a kilogram.
-    fn priced_quantity(&self, unit: Unit) -> Result<Quantity, Mistake> {
+    fn priced_quantity(&self, unit: Unit) -> Result<Quantity, ValidationError> {
         match self.stated.unit {
             Some(Unit::Gram) if unit != Unit::Gram => self.quantity_in(Unit::Kilogram),
             _ => Ok(self.line.quantity),
@@ -56,7 +56,7 @@ impl Given {
 }
 
 /// Where a file has what.
-struct Layout {
+struct InvoiceLayout {
     barcode: Option<usize>,
     code: Option<usize>,
     name: Option<usize>,
@@ -71,26 +71,27 @@ struct Layout {
     currency_column: Option<usize>,
     /// The chain's, once the business is set up.
     currency: Option<&'static str>,
-    decimals: Decimals,
+    decimals: DecimalMark,
     date_order: DateOrder,
 }
 
-impl Layout {
-    fn of(sheet: &Sheet, currency: Option<&'static str>) -> Result<Layout, Mistake> {
+impl InvoiceLayout {
+    fn of(sheet: &Sheet, currency: Option<&'static str>) -> Result<InvoiceLayout, ValidationError> {
         let column = |field| find_column(sheet.header(), &aliases(field));
-        let flagged = |field, flag| Ok::<_, Mistake>(column(field)?.map(|at| (at, flag)));
+        let flagged = |field, flag| Ok::<_, ValidationError>(column(field)?.map(|at| (at, flag)));
         // "Price, incl. VAT" also passes for "price", since what follows a comma is taken for a remark.
         let bare = |field, gross: Option<(usize, bool)>| {
-            Ok::<_, Mistake>(column(field)?.filter(|at| gross != Some((*at, true))))
+            Ok::<_, ValidationError>(column(field)?.filter(|at| gross != Some((*at, true))))
         };
-        let (gross_price, gross_sum) = (flagged("gross_price", true)?, flagged("gross_sum", true)?);
+        let gross_price = flagged("gross_price", true)?;
+        let gross_sum = flagged("gross_sum", true)?;
         let price = flagged("net_price", false)?.or(bare("price", gross_price)?.map(|at| (at, false))).or(gross_price);
         let is_gross = gross_sum.is_none() && price.is_some_and(|(_, is_gross)| is_gross);
-        let layout = Layout {
+        let layout = InvoiceLayout {
             barcode: column("barcode")?,
             code: column("code")?,
             name: column("name")?,
-            quantity: column("quantity")?.ok_or_else(|| mistake!("quantity", "bad-column-missing"))?,
+            quantity: column("quantity")?.ok_or_else(|| validation_error!("quantity", "bad-column-missing"))?,
             // Forms such as the УПД have two such columns, for the code and the symbol.
             unit: column("unit").unwrap_or_default(),
             price,
@@ -108,26 +109,26 @@ impl Layout {
     }
 
     /// Refuses a row, or the header, that mentions another currency where it has money.
-    fn require_currency<'a>(&self, cell_at: impl Fn(usize) -> &'a str) -> Result<(), Mistake> {
+    fn require_currency<'a>(&self, cell_at: impl Fn(usize) -> &'a str) -> Result<(), ValidationError> {
         let columns = [self.price.map(|it| it.0), self.sum.map(|it| it.0), self.currency_column];
         let checked =
             columns.into_iter().flatten().try_for_each(|at| cell::require_currency(cell_at(at), self.currency));
-        checked.map_err(|mistake| mistake.within("price", "."))
+        checked.map_err(|invalid| invalid.within("price", "."))
     }
 
     /// `None` for totals, signatures, headings of groups, and goods that were not delivered.
-    fn read(&mut self, row: &Row) -> Result<Option<Given>, Mistake> {
+    fn read(&mut self, row: &Row) -> Result<Option<InvoiceRow>, ValidationError> {
         fn read<'a, T>(
             field: &str,
             cell: Option<&'a str>,
-            by: impl Fn(&'a str) -> Result<T, Mistake>,
-        ) -> Result<Option<T>, Mistake> {
-            cell.map(by).transpose().map_err(|mistake| mistake.within(field, "."))
+            by: impl Fn(&'a str) -> Result<T, ValidationError>,
+        ) -> Result<Option<T>, ValidationError> {
+            cell.map(by).transpose().map_err(|invalid| invalid.within(field, "."))
         }
         let at = |column: Option<usize>| column.map(|column| row.cell(column)).filter(|cell| !cell.is_empty());
         let [price, sum, vat] = [self.price, self.sum, self.vat].map(|column| at(column.map(|it| it.0)));
-        let numbers_columns =
-            row.filled() > 3 && row.cells().filter(|it| !it.is_empty()).zip(1..).all(|(it, n)| it.parse() == Ok(n));
+        let numbers_columns = row.filled_cells() > 3
+            && row.cells().filter(|it| !it.is_empty()).zip(1..).all(|(it, n)| it.parse() == Ok(n));
         if row.is_total() || numbers_columns || at(self.barcode).or(at(self.code)).or(at(self.name)).is_none() {
             return Ok(None);
         }
@@ -140,7 +141,7 @@ impl Layout {
         };
         row.check_width()?;
         self.require_currency(|at| row.cell(at))?;
-        let mut line = Line::new("-", stated.in_unit(stated.unit.unwrap_or_default())?);
+        let mut line = DocumentLine::new("-", stated.in_unit(stated.unit.unwrap_or_default())?);
         line.invoiced = read("amount", sum, |it| cell::money(it, decimals))?;
         let price = read("price", price, |it| cell::price(it, decimals));
         // A price with four decimals cannot be kept, but its sum says all.
@@ -157,7 +158,7 @@ impl Layout {
         line.description = read("name", at(self.name), cell::text)?.unwrap_or_default().into_owned();
         line.check()?;
         let barcode = read("item", at(self.barcode), cell::barcodes)?.into_iter().flatten().next().unwrap_or_default();
-        Ok(Some(Given {
+        Ok(Some(InvoiceRow {
             barcode,
             code: read("item", at(self.code), cell::code)?.unwrap_or_default().into_owned(),
             row: row.number(),
@@ -168,7 +169,7 @@ impl Layout {
     }
 
     /// Whether what was read as the line's rate is the amount of VAT at the catalogue's rate.
-    fn has_vat_amount(&self, line: &Line, own: VatRate) -> bool {
+    fn has_vat_amount(&self, line: &DocumentLine, own: VatRate) -> bool {
         let (Some((_, false)), Some(hundredths)) = (self.vat, line.vat.and_then(VatRate::hundredths)) else {
             return false;
         };
@@ -178,39 +179,44 @@ impl Layout {
     }
 
     /// Gives the line its sum without VAT, by the file's sum or price.
-    fn make_net(&self, line: &mut Line) {
-        let (rate, by_price) = (line.vat.unwrap_or(VatRate::None), line.price.map(|_| line.amount()));
+    fn make_net(&self, line: &mut DocumentLine) {
+        let rate = line.vat.unwrap_or(VatRate::None);
+        let by_price = line.price.map(|_| line.amount());
         let net = |sum: Money, column: Option<(usize, bool)>| match column {
             Some((_, true)) => sum - rate.contained_in(sum),
             _ => sum,
         };
         // A bare "Total" beside a price without VAT may have the VAT in it.
-        let is_gross =
-            |sum: &Money| by_price.is_some_and(|it| it != *sum && (it + rate.added_to(it) - *sum).minor().abs() <= 1);
+        let is_gross = |sum: &Money| {
+            by_price.is_some_and(|amount| amount != *sum && (amount + rate.added_to(amount) - *sum).minor().abs() <= 1)
+        };
         let by_sum = line.invoiced.filter(|sum| !is_gross(sum)).map(|sum| net(sum, self.sum));
         line.invoiced = by_sum.or(by_price.map(|sum| net(sum, self.price)));
     }
 }
 
 /// "1.200" in a file with decimal commas may be a weight or twelve hundred pieces.
-fn quantity(text: &str, decimals: Decimals) -> Result<StatedQuantity, Mistake> {
+fn quantity(text: &str, decimals: DecimalMark) -> Result<StatedQuantity, ValidationError> {
     match cell::price(text, decimals) {
         Err(doubt) if doubt.key == "bad-cell-thousands" => Err(doubt),
         _ => cell::quantity(text, decimals),
     }
 }
 
-fn read(bytes: &[u8], currency: Option<&'static str>) -> Result<(Layout, Vec<Given>), Mistake> {
+fn read(bytes: &[u8], currency: Option<&'static str>) -> Result<(InvoiceLayout, Vec<InvoiceRow>), ValidationError> {
     let spool = || {
         let mut file = tempfile::tempfile()?;
         file.write_all(bytes)?;
         file.rewind().map(|()| file)
     };
-    let (file, known) = (spool().map_err(|error| mistake!("", "bad-sheet-unreadable", why = error))?, aliases(""));
-    let mut sheet = Sheet::read(file, &Options::default(), &|name| is_named(name, &known))?;
-    let (mut layout, mut all, mut row) = (Layout::of(&sheet, currency)?, Vec::new(), Row::default());
+    let file = spool().map_err(|error| validation_error!("", "bad-sheet-unreadable", why = error))?;
+    let known = aliases("");
+    let mut sheet = Sheet::read(file, &SheetOptions::default(), &|name| is_named(name, &known))?;
+    let mut layout = InvoiceLayout::of(&sheet, currency)?;
+    let mut all = Vec::new();
+    let mut row = Row::default();
     while sheet.next_row(&mut row)? {
-        all.extend(layout.read(&row).map_err(|mistake| mistake.within(&row.number().to_string(), "."))?);
+        all.extend(layout.read(&row).map_err(|invalid| invalid.within(&row.number().to_string(), "."))?);
         check_count("lines", all.len(), LINES_MAX)?;
     }
     require!(!all.is_empty(), "", "bad-no-lines");
@@ -221,9 +227,9 @@ fn read(bytes: &[u8], currency: Option<&'static str>) -> Result<(Layout, Vec<Giv
 /// Returns the pieces in one unit of the line.
 async fn identify(
     db: &impl ConnectionTrait,
-    finder: &Finder<'_, impl ConnectionTrait>,
+    finder: &ItemFinder<'_, impl ConnectionTrait>,
     supplier: &str,
-    given: &mut Given,
+    given: &mut InvoiceRow,
 ) -> Result<Quantity, DbErr> {
     let line = &mut given.line;
     let names = [&given.code, &given.barcode, &line.description];
@@ -248,25 +254,27 @@ fn unit_price(sum: Money, quantity: Quantity) -> Option<Price> {
 
 impl Stock {
     /// Replaces the lines of a draft by those of a CSV or Excel file.
-    pub(crate) async fn read_lines(&self, document: &mut Document, file: Vec<u8>) -> Result<(), Error> {
+    pub(crate) async fn read_lines(&self, document: &mut StockDocument, file: Vec<u8>) -> Result<(), StockError> {
         let currency = read_business(&self.database.reader).await?.currency().map(|currency| currency.code.as_str());
         let read = tokio::task::spawn_blocking(move || read(&file, currency)).await;
-        let ((layout, mut all), reader) = (read.map_err(rows::unreadable)??, &self.database.reader);
-        let (finder, mut packs) = (Finder::new(reader, self.clock.now().date_naive()).await?, Vec::new());
+        let (layout, mut all) = read.map_err(rows::unreadable)??;
+        let reader = &self.database.reader;
+        let finder = ItemFinder::new(reader, self.clock.now().date_naive()).await?;
+        let mut packs = Vec::new();
         for given in &mut all {
             packs.push(identify(reader, &finder, &document.party, given).await?);
         }
         let items = catalogue::items(reader, all.iter().map(|given| given.line.item.as_str()).collect()).await?;
         let tax = read_tax_rules(reader, Some(&document.store)).await?;
-        let own_rate = |line: &Line| items.get(&line.item).map(|item| catalogue::purchase_rate(item, &tax));
+        let own_rate = |line: &DocumentLine| items.get(&line.item).map(|item| catalogue::purchase_rate(item, &tax));
         let has_amounts =
-            all.iter().any(|it| own_rate(&it.line).is_some_and(|own| layout.has_vat_amount(&it.line, own)));
+            all.iter().any(|row| own_rate(&row.line).is_some_and(|own| layout.has_vat_amount(&row.line, own)));
         let lines = all.into_iter().zip(packs).map(|(given, pieces)| {
             // An item that nobody has named yet may be in any unit.
             let unit = items.get(&given.line.item).map(|item| item.unit);
             let unit = unit.or(given.stated.unit.map(Unit::on_labels)).unwrap_or_default();
             let quantity = given.quantity_in(unit)?;
-            let mut line = Line { quantity: given.priced_quantity(unit)?, ..given.line };
+            let mut line = DocumentLine { quantity: given.priced_quantity(unit)?, ..given.line };
             line.vat = line.vat.filter(|_| layout.vat.is_some() && !has_amounts).or(own_rate(&line));
             layout.make_net(&mut line);
             line.quantity = pieces.times(quantity);
@@ -274,10 +282,10 @@ impl Stock {
             line.price =
                 line.invoiced.filter(|_| !is_exact).and_then(|sum| unit_price(sum, line.quantity)).or(line.price);
             line.expected = Some(line.quantity).filter(|_| document.kind.receives());
-            line.invoiced = line.invoiced.filter(|_| document.kind == Kind::Delivery);
+            line.invoiced = line.invoiced.filter(|_| document.kind == StockDocumentKind::Delivery);
             Ok(line)
         });
-        (document.lines, document.is_scanned) = (lines.collect::<Result<_, Mistake>>()?, false);
+        (document.lines, document.is_scanned) = (lines.collect::<Result<_, ValidationError>>()?, false);
         Ok(())
     }
 }

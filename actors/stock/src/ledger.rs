@@ -8,17 +8,17 @@ use std::mem::take;
 use chrono::NaiveDate;
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::stock::{Balance, Effect, Kind, Movement, Value};
+use domain::stock::{MovementEffect, MovementType, StockBalance, StockMovement, StockValue};
 use messages::codec::{from_body, to_body};
-use migrations::bulk::{self, Shape};
+use migrations::bulk::{self, UpsertSpec};
 use sea_orm::{ConnectionTrait, DbErr};
 
-use crate::Change;
+use crate::StockTransaction;
 use crate::rows::{self, unreadable, values};
-pub(crate) use stored::{Stored, of_document, read};
+pub(crate) use stored::{StoredMovement, of_document, read};
 
 /// Every so many movements of an item carry the balance after them, from which a late one is folded in.
-const CHECKPOINT_EVERY: u64 = 32;
+const CHECKPOINT_INTERVAL: u64 = 32;
 /// Tills of one store report in no order. Receipts that are later than this are logged as a revaluation.
 const LATE_MS: i64 = 3_600_000;
 /// Values that wait to be written.
@@ -30,7 +30,7 @@ pub(crate) const SHORTFALL: &str = "shortfall";
 
 /// Why movements are booked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Cause {
+pub(crate) enum PostingCause {
     Document(i64),
     Receipts,
     /// No revaluation is logged.
@@ -41,22 +41,22 @@ pub(crate) enum Cause {
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 struct DaySums {
     quantity: Quantity,
-    value: Value,
+    value: StockValue,
     sold: Quantity,
     revenue: Money,
 }
 
-/// One store's part of a change. Nothing counts before [`Booking::write`].
-pub(crate) struct Booking<'a> {
-    change: &'a Change,
+/// One store's part of a change. Nothing counts before [`StorePosting::write`].
+pub(crate) struct StorePosting<'a> {
+    change: &'a StockTransaction,
     store: &'a str,
-    cause: Cause,
+    cause: PostingCause,
     movements: Vec<sea_orm::Value>,
     balances: Vec<sea_orm::Value>,
     revaluations: Vec<sea_orm::Value>,
     days: BTreeMap<(NaiveDate, &'static str, String, String), DaySums>,
     /// Of the store: its value, and how many items are in stock and negative.
-    totals: (Value, i64, i64),
+    totals: (StockValue, i64, i64),
     /// Transfers and productions whose outgoing value has changed.
     sources: BTreeSet<i64>,
 }
@@ -65,16 +65,16 @@ pub(crate) async fn balances(
     db: &impl ConnectionTrait,
     store: &str,
     items: Vec<&str>,
-) -> Result<BTreeMap<String, Balance>, DbErr> {
+) -> Result<BTreeMap<String, StockBalance>, DbErr> {
     let text = "SELECT item, balance FROM stock_balance WHERE store = ? AND item IN";
     let found: Vec<(String, Vec<u8>)> = rows::among(db, text, values![store], items).await?;
     found.into_iter().map(|(item, body)| Ok((item, from_body(&body).map_err(unreadable)?))).collect()
 }
 
-impl<'a> Booking<'a> {
-    pub(crate) fn new(change: &'a Change, store: &'a str, cause: Cause) -> Booking<'a> {
+impl<'a> StorePosting<'a> {
+    pub(crate) fn new(change: &'a StockTransaction, store: &'a str, cause: PostingCause) -> StorePosting<'a> {
         let (movements, balances, revaluations, days, totals, sources) = Default::default();
-        Booking { change, store, cause, movements, balances, revaluations, days, totals, sources }
+        StorePosting { change, store, cause, movements, balances, revaluations, days, totals, sources }
     }
 
     fn day(&mut self, day: NaiveDate, kind: &'static str, item: &str, about: &str) -> &mut DaySums {
@@ -83,20 +83,20 @@ impl<'a> Booking<'a> {
     }
 
     /// What a line of a receipt brought in, without VAT. Negative for a return.
-    pub(crate) fn sold(&mut self, day: NaiveDate, kind: Kind, item: &str, quantity: Quantity, revenue: Money) {
+    pub(crate) fn sold(&mut self, day: NaiveDate, kind: MovementType, item: &str, quantity: Quantity, revenue: Money) {
         let sums = self.day(day, kind.into(), item, "");
         (sums.sold, sums.revenue) = (sums.sold + quantity, sums.revenue + revenue);
     }
 
     /// A movement with a known key replaces the cost of that one. Returns the documents on which others must follow.
-    pub(crate) async fn write(mut self, movements: Vec<Movement>) -> Result<BTreeSet<i64>, DbErr> {
+    pub(crate) async fn write(mut self, movements: Vec<StockMovement>) -> Result<BTreeSet<i64>, DbErr> {
         let mut sorted = Vec::from_iter(movements.iter().rev());
-        sorted.sort_by_key(|it| (&it.item, it.key));
+        sorted.sort_by_key(|movement| (&movement.item, movement.key));
         sorted.dedup_by_key(|it| (&it.item, it.key));
         let by_item = Vec::from_iter(sorted.chunk_by(|one, other| one.item == other.item));
         for items in by_item.chunks(ITEMS_AT_ONCE) {
             let codes = items.iter().map(|new| new[0].item.as_str()).collect();
-            let mut known = balances(&self.change.to, self.store, codes).await?;
+            let mut known = balances(&self.change.transaction, self.store, codes).await?;
             for new in items {
                 let item = &new[0].item;
                 self.fold(item, known.remove(item).unwrap_or_default(), new).await?;
@@ -130,29 +130,32 @@ impl<'a> Booking<'a> {
             (&STORE, totals),
         ];
         for (shape, values) in all {
-            bulk::write(&self.change.to, shape, values).await?;
+            bulk::write(&self.change.transaction, shape, values).await?;
         }
         Ok(())
     }
 
     /// `new` is in the order of its keys.
-    async fn fold(&mut self, item: &str, before: Balance, new: &[&Movement]) -> Result<(), DbErr> {
+    async fn fold(&mut self, item: &str, before: StockBalance, new: &[&StockMovement]) -> Result<(), DbErr> {
         let first_ms = new.iter().map(|movement| movement.key.at_ms).min().unwrap_or_default();
         let is_late = before.movements > 0 && first_ms <= before.last_ms;
         let (mut balance, old) = match is_late {
-            true => stored::since_checkpoint(&self.change.to, self.store, item, first_ms).await?,
-            false => (before.clone(), stored::Tail::default()),
+            true => stored::since_checkpoint(&self.change.transaction, self.store, item, first_ms).await?,
+            false => (before.clone(), stored::MovementTail::default()),
         };
         let mut reversed = old.reversed;
-        reversed.extend(new.iter().filter(|it| it.kind == Kind::Reversal).map(|it| it.key.number));
+        reversed.extend(
+            new.iter().filter(|movement| movement.kind == MovementType::Reversal).map(|movement| movement.key.number),
+        );
 
-        let (mut revalued, mut difference) = (0_i64, Value::default());
+        let mut revalued = 0_i64;
+        let mut difference = StockValue::default();
         for (movement, known) in merged(old.rows, new) {
             let key = movement.key;
             let is_void = key.till == 0 && reversed.contains(&key.number);
             let effect = if is_void { balance.skip(&movement) } else { balance.apply(&movement) };
-            let checkpoint = balance.movements.is_multiple_of(CHECKPOINT_EVERY).then(|| to_body(&balance));
-            let row = Stored { movement, effect, checkpoint };
+            let checkpoint = balance.movements.is_multiple_of(CHECKPOINT_INTERVAL).then(|| to_body(&balance));
+            let row = StoredMovement { movement, effect, checkpoint };
             if known.as_ref() == Some(&row) {
                 continue;
             }
@@ -165,17 +168,17 @@ impl<'a> Booking<'a> {
             }
             row.add_to(&mut self.movements);
             if self.movements.len() > WAITING_MAX {
-                bulk::write(&self.change.to, &stored::SHAPE, take(&mut self.movements)).await?;
+                bulk::write(&self.change.transaction, &stored::SHAPE, take(&mut self.movements)).await?;
             }
         }
         let document = match self.cause {
-            Cause::Document(id) => Some(id),
-            Cause::Receipts => (before.last_ms - first_ms > LATE_MS).then_some(0),
-            Cause::Rebuild => None,
+            PostingCause::Document(id) => Some(id),
+            PostingCause::Receipts => (before.last_ms - first_ms > LATE_MS).then_some(0),
+            PostingCause::Rebuild => None,
         };
         if let Some(document) = document.filter(|_| revalued > 0) {
             let today = self.change.clock.of_store(self.store).now().date_naive();
-            let Value { average, fifo } = difference;
+            let StockValue { average, fifo } = difference;
             self.revaluations.extend(values![
                 self.store,
                 today,
@@ -190,7 +193,7 @@ impl<'a> Booking<'a> {
         Ok(())
     }
 
-    fn add_to_sums(&mut self, movement: &Movement, was: Effect, effect: Effect) {
+    fn add_to_sums(&mut self, movement: &StockMovement, was: MovementEffect, effect: MovementEffect) {
         let sums = self.day(movement.day, movement.kind.into(), &movement.item, &movement.about);
         sums.quantity = sums.quantity + effect.quantity - was.quantity;
         sums.value = sums.value + effect.value - was.value;
@@ -198,13 +201,15 @@ impl<'a> Booking<'a> {
             let sums = self.day(movement.day, SHORTFALL, &movement.item, "");
             sums.value = sums.value + effect.shortfall - was.shortfall;
         }
-        if matches!(movement.kind, Kind::Dispatch | Kind::Ingredient) {
+        if matches!(movement.kind, MovementType::Dispatch | MovementType::Ingredient) {
             self.sources.insert(movement.key.number);
         }
     }
 
-    fn keep(&mut self, item: &str, before: &Balance, balance: &Balance) {
-        let (quantity, had, value) = (balance.quantity(), before.quantity(), balance.value());
+    fn keep(&mut self, item: &str, before: &StockBalance, balance: &StockBalance) {
+        let quantity = balance.quantity();
+        let had = before.quantity();
+        let value = balance.value();
         let (total, in_stock, negative) = &mut self.totals;
         *total = *total + value - before.value();
         *in_stock += i64::from(quantity.is_positive()) - i64::from(had.is_positive());
@@ -222,9 +227,9 @@ impl<'a> Booking<'a> {
 
 /// Gives the stored and the new movements in the order of their keys, each with the row that has its key.
 fn merged<'a>(
-    mut rows: Vec<Stored>,
-    new: &'a [&Movement],
-) -> impl Iterator<Item = (Movement, Option<Stored>)> + Send + 'a {
+    mut rows: Vec<StoredMovement>,
+    new: &'a [&StockMovement],
+) -> impl Iterator<Item = (StockMovement, Option<StoredMovement>)> + Send + 'a {
     rows.sort_unstable_by_key(|row| row.movement.key);
     let mut rows = rows.into_iter().peekable();
     let mut new = new.iter().peekable();
@@ -233,20 +238,21 @@ fn merged<'a>(
             let replacing = new.next_if(|next| next.key == row.movement.key);
             Some((replacing.copied().unwrap_or(&row.movement).clone(), Some(row)))
         }
-        None => Some((Movement::clone(new.next()?), None)),
+        None => Some((StockMovement::clone(new.next()?), None)),
     })
 }
 
-const BALANCE: Shape = Shape {
+const BALANCE: UpsertSpec = UpsertSpec {
     key: &["store", "item"],
     replace: &["quantity", "average", "fifo", "idle_since_ms", "expires", "balance"],
-    ..Shape::new("stock_balance", &[])
+    ..UpsertSpec::new("stock_balance", &[])
 };
-const DAY: Shape = Shape::sums(
+const DAY: UpsertSpec = UpsertSpec::sums(
     "stock_day",
     &["store", "day", "kind", "item", "about"],
     &["quantity", "average", "fifo", "sold", "revenue"],
 );
-const REVALUATION: Shape =
-    Shape::sums("stock_revaluation", &["store", "day", "item", "document"], &["movements", "average", "fifo"]);
-pub(crate) const STORE: Shape = Shape::sums("stock_store", &["store"], &["average", "fifo", "in_stock", "negative"]);
+const REVALUATION: UpsertSpec =
+    UpsertSpec::sums("stock_revaluation", &["store", "day", "item", "document"], &["movements", "average", "fifo"]);
+pub(crate) const STORE: UpsertSpec =
+    UpsertSpec::sums("stock_store", &["store"], &["average", "fifo", "in_stock", "negative"]);

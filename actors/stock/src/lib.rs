@@ -31,24 +31,24 @@ use std::time::Duration;
 
 use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime};
 use domain::prices::PriceDocument;
-use domain::stock::document::Document;
-use domain::validation::Mistake;
+use domain::stock::document::StockDocument;
+use domain::validation::ValidationError;
 use futures_util::future::BoxFuture;
 use link::requests::Question;
-use messages::v1::exchange::StockDocument;
+use messages::v1::exchange::ExchangedStockDocument;
 use migrations::database::Database;
-use program::feature::{Grown, Host};
-use program::recovery::Recovery;
-use runtime::chore::Chore;
+use program::feature::{NodeContext, Registration};
+use program::recovery::FeatureRecovery;
 use runtime::clock::Clock;
+use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::Strategy;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr};
-use web::texts::{Language, Texts, Words};
+use web::texts::{Language, Localizer, Texts};
 
-use crate::pages::{Desk, Office};
+use crate::pages::{BackendLocation, StockBackend};
 
-pub const RECOVERY: Recovery = Recovery {
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "stock",
     comes_back: &[],
     jumps: &["stock-documents"],
@@ -56,71 +56,78 @@ pub const RECOVERY: Recovery = Recovery {
     own_routes: &["/stock", "/api/v1/stock"],
 };
 /// A store only passes visits on.
-pub const STORE_RECOVERY: Recovery = Recovery { jumps: &[], loses: &[], ..RECOVERY };
+pub const STORE_RECOVERY: FeatureRecovery = FeatureRecovery { jumps: &[], loses: &[], ..RECOVERY };
 
 static TEXTS: LazyLock<Texts> = web::locales!("stock.ftl");
-const FOLLOW_EVERY: Duration = Duration::from_secs(2);
+const FOLLOW_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Takes who asks and the prices. Gives the id of the draft, or a sentence.
 pub type DraftPrices = Arc<dyn Fn(String, PriceDocument) -> BoxFuture<'static, Result<u32, String>> + Send + Sync>;
 
 /// What other features do for this one.
 #[derive(Clone)]
-pub struct Ports {
+pub struct StockPorts {
     pub draft_prices: DraftPrices,
     /// Takes the documents, their currency and the time.
-    pub commerceml: fn(&[StockDocument], &str, NaiveDateTime) -> String,
+    pub commerceml: fn(&[ExchangedStockDocument], &str, NaiveDateTime) -> String,
 }
 
 /// At the head office. In a process that `follows`, `stock/sales` posts receipts; while it is down, stock only lags.
-pub fn grow(host: &mut Host, ports: Ports, follows: bool) -> Grown {
-    let office =
-        Office { stock: Stock::new(host.database.clone(), host.clock.clone()), ports, trail: host.trail.clone() };
-    host.answer = Arc::new(pages::relay::Answers { office: office.clone(), next: host.answer.clone() });
+pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> Registration {
+    let office = StockBackend {
+        stock: Stock::new(context.database.clone(), context.clock.clone()),
+        ports,
+        trail: context.trail.clone(),
+    };
+    context.answer = Arc::new(pages::relay::RelayHandler { office: office.clone(), next: context.answer.clone() });
     if follows {
         let stock = office.stock.clone();
-        host.tree.group("stock", Strategy::OneForOne);
-        host.tree.child(Chore::spec("stock/sales", FOLLOW_EVERY, FOLLOW_EVERY, async move || stock.follow().await));
+        context.tree.group("stock", Strategy::OneForOne);
+        context.tree.child(PeriodicTask::spec("stock/sales", FOLLOW_INTERVAL, FOLLOW_INTERVAL, async move || {
+            stock.follow().await
+        }));
     }
-    Ok(Some(pages::pages(Desk::Here(Box::new(office)))))
+    Ok(Some(pages::pages(BackendLocation::Here(Box::new(office)))))
 }
 
 /// At a store server.
-pub fn grow_at_store(above: ActorRef<Question>) -> Grown {
-    Ok(Some(pages::pages(Desk::Above(above))))
+pub fn register_at_store(upstream: ActorRef<Question>) -> Registration {
+    Ok(Some(pages::pages(BackendLocation::Above(upstream))))
 }
 
 #[derive(Debug)]
-pub enum Error {
-    Invalid(Mistake),
+pub enum StockError {
+    Invalid(ValidationError),
     /// There is no such document, or it is another store's.
     Unknown,
     Database(DbErr),
 }
 
-impl From<Mistake> for Error {
-    fn from(mistake: Mistake) -> Error {
-        Error::Invalid(mistake)
+impl From<ValidationError> for StockError {
+    fn from(invalid: ValidationError) -> StockError {
+        StockError::Invalid(invalid)
     }
 }
 
-impl From<DbErr> for Error {
-    fn from(error: DbErr) -> Error {
-        Error::Database(error)
+impl From<DbErr> for StockError {
+    fn from(error: DbErr) -> StockError {
+        StockError::Database(error)
     }
 }
 
-impl std::fmt::Display for Error {
+impl std::fmt::Display for StockError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Error::Invalid(mistake) => f.write_str(&pages::said(&Words::new(&TEXTS, Language::En), mistake)),
-            Error::Unknown => f.write_str("there is no such document"),
-            Error::Database(error) => error.fmt(f),
+            StockError::Invalid(invalid) => {
+                f.write_str(&pages::error_message(&Localizer::new(&TEXTS, Language::En), invalid))
+            }
+            StockError::Unknown => f.write_str("there is no such document"),
+            StockError::Database(error) => error.fmt(f),
         }
     }
 }
 
-impl std::error::Error for Error {}
+impl std::error::Error for StockError {}
 
 /// The ledger. It has no actor: every change is a transaction that first takes its lock, so any process may make it.
 #[derive(Clone)]
@@ -130,23 +137,23 @@ pub struct Stock {
 }
 
 /// One change of the ledger.
-struct Change {
-    to: DatabaseTransaction,
+struct StockTransaction {
+    transaction: DatabaseTransaction,
     now: DateTime<FixedOffset>,
     clock: Clock,
     /// The last day of the closed periods.
     closed: Option<NaiveDate>,
 }
 
-impl Change {
+impl StockTransaction {
     /// The document's time, or now, in its store's recorded zone. Without such a zone it keeps the offset it has.
-    fn time_of(&self, document: &Document) -> DateTime<FixedOffset> {
+    fn time_of(&self, document: &StockDocument) -> DateTime<FixedOffset> {
         let at = document.at.unwrap_or(self.now);
         self.clock.of_store(&document.store).zone().map_or(at, |zone| zone.local(&at))
     }
 
     /// Fixes the times of a document that is being posted, so that its days stay the same if a zone changes later.
-    fn date(&self, document: &mut Document) {
+    fn date(&self, document: &mut StockDocument) {
         let at = self.time_of(document);
         let clock = self.clock.of_store(&document.store);
         // A clock that disagrees about the document's own time hangs in another zone, and knows nothing of its lines.
@@ -164,11 +171,16 @@ impl Stock {
         Stock { database, clock }
     }
 
-    async fn begin(&self) -> Result<Change, DbErr> {
-        let to = self.database.begin().await?;
+    async fn begin(&self) -> Result<StockTransaction, DbErr> {
+        let transaction = self.database.begin().await?;
         let lock =
             "INSERT INTO stock_setting (key, body) VALUES ('lock', '') ON CONFLICT (key) DO UPDATE SET body = ''";
-        to.execute_unprepared(lock).await?;
-        Ok(Change { closed: closing::closed(&to).await?, to, now: self.clock.now(), clock: self.clock.clone() })
+        transaction.execute_unprepared(lock).await?;
+        Ok(StockTransaction {
+            closed: closing::closed(&transaction).await?,
+            transaction,
+            now: self.clock.now(),
+            clock: self.clock.clone(),
+        })
     }
 }

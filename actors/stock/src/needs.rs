@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use chrono::{DateTime, Days, FixedOffset, NaiveDate};
 use domain::quantity::Quantity;
-use domain::stock::document::Kind;
-use domain::stock::supply::{DEMAND_DAYS, Need};
+use domain::stock::document::StockDocumentKind;
+use domain::stock::supply::{DEMAND_DAYS, ItemDemand};
 use sea_orm::{ConnectionTrait, DbErr};
 
 use crate::rows::{self, sum, values};
-use crate::setup::{self, Terms};
+use crate::setup::{self, SupplyTerms};
 use crate::{documents, ledger};
 
 const DAY_MS: i64 = 86_400_000;
@@ -20,8 +20,8 @@ const OPEN_MAX: i64 = 2_000;
 
 #[derive(Default)]
 pub(crate) struct ItemNeed {
-    pub(crate) need: Need,
-    pub(crate) terms: Terms,
+    pub(crate) need: ItemDemand,
+    pub(crate) terms: SupplyTerms,
     /// The earliest day on which an open order is due.
     pub(crate) due: Option<NaiveDate>,
     pub(crate) is_on_the_way: bool,
@@ -38,7 +38,7 @@ impl ItemNeed {
 pub(crate) async fn of_store(
     db: &impl ConnectionTrait,
     store: &str,
-    reader_stores: &web::rights::Stores,
+    reader_stores: &web::rights::StoreScope,
     now: DateTime<FixedOffset>,
 ) -> Result<BTreeMap<String, ItemNeed>, DbErr> {
     let mut all = BTreeMap::<String, ItemNeed>::new();
@@ -59,7 +59,7 @@ pub(crate) async fn of_store(
     for (item, used) in
         rows::all::<(String, i64)>(db, &text, values![store, today - Days::new(DEMAND_DAYS.unsigned_abs())]).await?
     {
-        all.get_mut(&item).into_iter().for_each(|it| it.need.used = Quantity::from_thousandths(used));
+        all.get_mut(&item).into_iter().for_each(|need| need.need.used = Quantity::from_thousandths(used));
     }
     let open =
         "is_open AND ((store = ? AND kind = 'order') OR (party = ? AND kind = 'transfer')) ORDER BY id DESC LIMIT ?";
@@ -68,7 +68,7 @@ pub(crate) async fn of_store(
             let it = all.entry(line.item).or_default();
             it.need.coming = it.need.coming + line.quantity;
             it.due = it.due.into_iter().chain(document.due).min();
-            it.is_on_the_way |= document.kind == Kind::Transfer;
+            it.is_on_the_way |= document.kind == StockDocumentKind::Transfer;
         }
     }
     let mut terms = setup::terms(db, store, None, reader_stores).await?;
@@ -76,7 +76,7 @@ pub(crate) async fn of_store(
     for (item, ItemNeed { need, terms: own, .. }) in &mut all {
         *own = terms.remove(item).unwrap_or_default();
         let supplier = own.supplier.as_ref().and_then(|id| suppliers.get(id));
-        let (lead, interval) = supplier.map_or(DEFAULT_DAYS, |it| (it.lead_days, it.interval_days));
+        let (lead, interval) = supplier.map_or(DEFAULT_DAYS, |supplier| (supplier.lead_days, supplier.interval_days));
         (need.days, need.lead_days, need.interval_days) = (days, lead.into(), interval.into());
         (need.least, need.pack) = (own.least.unwrap_or_default(), own.pack.unwrap_or_default());
     }
@@ -94,18 +94,18 @@ pub(crate) async fn causes(
         "store = ? AND state = 'draft' AND kind IN ('delivery', 'arrival', 'production') ORDER BY id DESC LIMIT ?";
     let drafts = documents::find(db, drafts, values![store, OPEN_MAX]).await?;
     let drafted: std::collections::BTreeSet<&String> =
-        drafts.iter().flat_map(|it| &it.lines).map(|line| &line.item).collect();
+        drafts.iter().flat_map(|document| &document.lines).map(|line| &line.item).collect();
     let recipes = setup::recipes_of(db, codes().collect()).await?;
     let text = "SELECT DISTINCT item FROM stock_movement WHERE store = ? AND till = 0 AND quantity > 0 AND item IN";
     let stocked: Vec<String> = rows::among(db, text, values![store], codes().collect()).await?;
     let stocked = std::collections::BTreeSet::from_iter(stocked);
     let balances = ledger::balances(db, store, codes().collect()).await?;
-    let cause = |(item, it): &(&String, &ItemNeed)| match () {
+    let cause = |(item, need): &(&String, &ItemNeed)| match () {
         () if drafted.contains(item) => "cause_draft",
-        () if it.is_on_the_way => "cause_transfer",
-        () if it.need.coming.is_positive() => "cause_order",
+        () if need.is_on_the_way => "cause_transfer",
+        () if need.need.coming.is_positive() => "cause_order",
         () if recipes.of(item, i64::MAX).is_some_and(|recipe| !recipe.parts.is_empty()) => "cause_production",
-        () if balances.get(*item).is_some_and(|it| it.places.values().any(|there| there.is_positive())) => {
+        () if balances.get(*item).is_some_and(|balance| balance.places.values().any(|there| there.is_positive())) => {
             "cause_place"
         }
         () if !stocked.contains(*item) => "cause_never",

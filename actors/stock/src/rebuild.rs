@@ -4,55 +4,62 @@ use std::collections::BTreeMap;
 
 use sea_orm::DbErr;
 
-use crate::ledger::Cause;
+use crate::ledger::PostingCause;
 use crate::rows::{self, sum, values};
 use crate::sales::{STEPS_MAX, post_store};
-use crate::{Change, Error, Stock, documents};
+use crate::{Stock, StockError, StockTransaction, documents};
 
 /// Posts a store's receipts until they are past `at_ms`. `reached_ms` is `None` once all are posted.
-async fn advance(change: &Change, store: &str, reached_ms: &mut Option<i64>, at_ms: i64) -> Result<(), DbErr> {
+async fn advance(
+    change: &StockTransaction,
+    store: &str,
+    reached_ms: &mut Option<i64>,
+    at_ms: i64,
+) -> Result<(), DbErr> {
     for _ in 0..STEPS_MAX {
         if reached_ms.is_none_or(|reached_ms| reached_ms > at_ms) {
             break;
         }
-        *reached_ms = post_store(change, store, Cause::Rebuild).await?.1;
+        *reached_ms = post_store(change, store, PostingCause::Rebuild).await?.1;
     }
     Ok(())
 }
 
 /// Computes one store again, or all. Closed days stay.
-pub(crate) async fn compute(change: &Change, only: Option<&str>) -> Result<(), Error> {
+pub(crate) async fn compute(change: &StockTransaction, only: Option<&str>) -> Result<(), StockError> {
     // No store has an empty code, so the second condition takes them all, with the same number of values.
     let chosen = if only.is_some() { "store = ?" } else { "store <> ?" };
     let store = only.unwrap_or_default();
-    let to = &change.to;
+    let transaction = &change.transaction;
     let closed = change.closed.unwrap_or_default();
     for table in ["stock_movement", "stock_balance", "stock_cursor"] {
-        rows::run(to, &format!("DELETE FROM {table} WHERE {chosen}"), values![store]).await?;
+        rows::run(transaction, &format!("DELETE FROM {table} WHERE {chosen}"), values![store]).await?;
     }
     let reset = format!("UPDATE stock_store SET average = 0, fifo = 0, in_stock = 0, negative = 0 WHERE {chosen}");
-    rows::run(to, &reset, values![store]).await?;
-    rows::run(to, &format!("DELETE FROM stock_day WHERE day > ? AND {chosen}"), values![closed, store]).await?;
+    rows::run(transaction, &reset, values![store]).await?;
+    rows::run(transaction, &format!("DELETE FROM stock_day WHERE day > ? AND {chosen}"), values![closed, store])
+        .await?;
     // Movements of closed days are booked to the first open day, so that day starts with their opposite.
     let sums = ["quantity", "average", "fifo", "sold", "revenue"].map(|column| format!("-{}", sum(column))).join(", ");
     let text = format!(
         "INSERT INTO stock_day SELECT store, ?, kind, item, about, {sums} FROM stock_day WHERE {chosen} \
          GROUP BY store, kind, item, about"
     );
-    rows::run(to, &text, values![closed.succ_opt(), store]).await?;
+    rows::run(transaction, &text, values![closed.succ_opt(), store]).await?;
     // Documents and receipts go in together, in about the order of time. Either first would make all of the other late.
     let stores =
-        rows::all::<String>(to, &format!("SELECT store FROM stock_store WHERE {chosen}"), values![store]).await?;
+        rows::all::<String>(transaction, &format!("SELECT store FROM stock_store WHERE {chosen}"), values![store])
+            .await?;
     let mut reached: BTreeMap<String, Option<i64>> = stores.into_iter().map(|store| (store, Some(i64::MIN))).collect();
     let posted = format!(
         "SELECT id FROM stock_document WHERE state = 'posted' AND kind <> 'order' AND {chosen} ORDER BY day, id"
     );
-    for id in rows::all::<i64>(to, &posted, values![store]).await? {
-        let document = documents::get(to, id).await?;
+    for id in rows::all::<i64>(transaction, &posted, values![store]).await? {
+        let document = documents::get(transaction, id).await?;
         let store = &document.store;
         let at_ms = document.at.unwrap_or_default().timestamp_millis();
         advance(change, store, reached.entry(store.clone()).or_default(), at_ms).await?;
-        documents::posting::book(change, &document, document.movements(), Cause::Rebuild).await?;
+        documents::posting::book(change, &document, document.movements(), PostingCause::Rebuild).await?;
     }
     for (store, reached_ms) in &mut reached {
         advance(change, store, reached_ms, i64::MAX).await?;
@@ -62,12 +69,12 @@ pub(crate) async fn compute(change: &Change, only: Option<&str>) -> Result<(), E
 
 impl Stock {
     /// Closed days stay. Returns how many balances there are, and how many of them differ from before.
-    pub async fn rebuild(&self) -> Result<(usize, usize), Error> {
+    pub async fn rebuild(&self) -> Result<(usize, usize), StockError> {
         self.catch_up().await?;
         let before = self.fingerprints().await?;
         let change = self.begin().await?;
         compute(&change, None).await?;
-        change.to.commit().await?;
+        change.transaction.commit().await?;
         let after = self.fingerprints().await?;
         let gone = before.keys().filter(|key| !after.contains_key(*key)).count();
         Ok((after.len(), gone + after.iter().filter(|(key, it)| before.get(*key) != Some(it)).count()))

@@ -5,17 +5,17 @@ use std::collections::BTreeMap;
 use chrono::NaiveDate;
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::stock::document::{Document, Kind, Line};
-use domain::stock::{PER_LINE, Value};
+use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
+use domain::stock::{PER_LINE, StockValue};
 use domain::validation::check_count;
 use domain::vat::VatRate;
-use messages::v1::exchange::StockDocument;
+use messages::v1::exchange::ExchangedStockDocument;
 use sea_orm::{DatabaseConnection, DbErr};
-use web::report::{Cell, Column, Rows, Table, percent};
+use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable, percent};
 
-use crate::catalogue::{self, Names};
+use crate::catalogue::{self, NamesByCode};
 use crate::rows::{self, sum, values};
-use crate::{Error, closing, documents, ledger, setup};
+use crate::{StockError, closing, documents, ledger, setup};
 
 pub(crate) const NAMES: [&str; 8] =
     ["margin", "turnover", "losses", "suppliers", "vat_sales", "vat_purchases", "on_the_way", "revaluations"];
@@ -31,25 +31,25 @@ const ROWS_MAX: usize = 1_000_000;
 /// How stock is valued; also the name of its column.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, strum::Display, strum::EnumString, strum::VariantArray)]
 #[strum(serialize_all = "snake_case")]
-pub(crate) enum Method {
+pub(crate) enum CostMethod {
     #[default]
     Average,
     Fifo,
 }
 
-impl Method {
-    pub(crate) fn of(self, value: Value) -> Money {
-        if self == Method::Average { value.average } else { value.fifo }
+impl CostMethod {
+    pub(crate) fn of(self, value: StockValue) -> Money {
+        if self == CostMethod::Average { value.average } else { value.fifo }
     }
 }
 
-pub(crate) struct Period<'a> {
+pub(crate) struct StockPeriod<'a> {
     pub(crate) db: &'a DatabaseConnection,
     /// `None`: the whole chain.
     pub(crate) stores: Option<Vec<String>>,
     pub(crate) from: NaiveDate,
     pub(crate) to: NaiveDate,
-    pub(crate) method: Method,
+    pub(crate) method: CostMethod,
 }
 
 /// A condition on the column `store`, with its values. Every key begins with the store, so the chain is a list too.
@@ -62,13 +62,13 @@ pub(crate) fn in_stores(stores: Option<&[String]>) -> (String, Vec<sea_orm::Valu
     }
 }
 
-impl Period<'_> {
+impl StockPeriod<'_> {
     fn filter(&self) -> (String, Vec<sea_orm::Value>) {
         let (stores, values) = in_stores(self.stores.as_deref());
         (format!("{stores} AND day BETWEEN ? AND ?"), [values, values![self.from, self.to]].concat())
     }
 
-    pub(crate) async fn report(&self, name: &str, by: &str) -> Result<Table, Error> {
+    pub(crate) async fn report(&self, name: &str, by: &str) -> Result<ReportTable, StockError> {
         Ok(match name {
             "turnover" => self.turnover().await?,
             "losses" => self.losses().await?,
@@ -81,7 +81,7 @@ impl Period<'_> {
         })
     }
 
-    async fn margin(&self, by: &str) -> Result<Table, DbErr> {
+    async fn margin(&self, by: &str) -> Result<ReportTable, DbErr> {
         const SOLD: &str = "CASE WHEN about = '' THEN item ELSE about END";
         let (by, key) = match by {
             "store" => ("store", "store".to_owned()),
@@ -89,17 +89,19 @@ impl Period<'_> {
             "group" => ("group", format!("COALESCE((SELECT item_group FROM stock_item WHERE code = {SOLD}), '')")),
             _ => ("item", SOLD.to_owned()),
         };
-        let ((filter, values), cost) = (self.filter(), sum(&format!("-{}", self.method)));
-        let (sold, revenue) = (sum("sold"), sum("revenue"));
+        let (filter, values) = self.filter();
+        let cost = sum(&format!("-{}", self.method));
+        let sold = sum("sold");
+        let revenue = sum("revenue");
         let text = format!(
             "SELECT {key}, {sold}, {revenue}, {cost} FROM stock_day WHERE {filter} AND kind IN ('sale', 'return', 'shortfall') \
              GROUP BY 1 HAVING {sold} <> 0 OR {revenue} <> 0 OR {cost} <> 0"
         );
         let mut found: Vec<(String, i64, i64, i64)> = rows::all(self.db, &text, values).await?;
         found.sort_by_cached_key(|it| (if by == "day" { 0 } else { it.3 - it.2 }, it.0.clone()));
-        let mut rows = Rows::new(&found).text(by, |it| &it.0);
+        let mut rows = ReportBuilder::new(&found).text(by, |it| &it.0);
         if by == "item" {
-            let names = Names::of(self.db, found.iter().map(|it| it.0.as_str()).collect()).await?;
+            let names = NamesByCode::of(self.db, found.iter().map(|it| it.0.as_str()).collect()).await?;
             rows = rows.text("name", |it| names.get(&it.0)).quantity("sold", |it| Quantity::from_thousandths(it.1));
         }
         let rows = rows.money("revenue", |it| it.2).summed().money("cost", |it| it.3).summed();
@@ -111,7 +113,7 @@ impl Period<'_> {
     }
 
     /// Each store's value from the start of the period to its end.
-    async fn turnover(&self) -> Result<Table, DbErr> {
+    async fn turnover(&self) -> Result<ReportTable, DbErr> {
         const COLUMNS: [(&str, &str); 7] = [
             ("delivered", "'delivery', 'supplier_return'"),
             ("transferred_in", "'arrival'"),
@@ -121,7 +123,8 @@ impl Period<'_> {
             ("written_off", "'write_off'"),
             ("stocktakes", "'count'"),
         ];
-        let (method, (stores, values)) = (self.method, in_stores(self.stores.as_deref()));
+        let method = self.method;
+        let (stores, values) = in_stores(self.stores.as_deref());
         let sums =
             COLUMNS.map(|(_, kinds)| sum(&format!("CASE WHEN day <= ? AND kind IN ({kinds}) THEN d.{method} END")));
         let text = format!(
@@ -133,23 +136,27 @@ impl Period<'_> {
         let values = [vec![self.to.into(); COLUMNS.len()], values, values![self.from]].concat();
         let found = rows::all::<(String, i64, i64, i64, i64, i64, i64, i64, i64)>(self.db, &text, values).await?;
         let found = found.into_iter().map(|it| (it.0, it.1, [it.2, it.3, it.4, it.5, it.6, it.7, it.8]));
-        let mut rows = Rows::new(found).text("store", |it| it.0.clone()).money("opening", |it| it.1).summed();
+        let mut rows = ReportBuilder::new(found).text("store", |it| it.0.clone()).money("opening", |it| it.1).summed();
         for (nth, (name, _)) in COLUMNS.into_iter().enumerate() {
             rows = rows.money(name, |it| it.2[nth]).summed();
         }
         Ok(rows.money("closing", |it| it.1 + it.2.iter().sum::<i64>()).summed().table())
     }
 
-    async fn losses(&self) -> Result<Table, DbErr> {
-        let ((filter, values), quantity, value) = (self.filter(), sum("quantity"), sum(&self.method.to_string()));
+    async fn losses(&self) -> Result<ReportTable, DbErr> {
+        let (filter, values) = self.filter();
+        let quantity = sum("quantity");
+        let value = sum(&self.method.to_string());
         let text = format!(
             "SELECT item, CASE WHEN kind = 'count' THEN kind ELSE about END, {quantity}, {value} FROM stock_day \
              WHERE {filter} AND kind IN ('write_off', 'count') GROUP BY 1, 2 HAVING {quantity} <> 0 OR {value} <> 0 ORDER BY 4, 1, 2"
         );
         let found: Vec<(String, String, i64, i64)> = rows::all(self.db, &text, values).await?;
-        let names = Names::of(self.db, found.iter().map(|it| it.0.as_str()).collect()).await?;
-        let rows =
-            Rows::new(&found).text("item", |it| &it.0).text("name", |it| names.get(&it.0)).word("reason", |it| &it.1);
+        let names = NamesByCode::of(self.db, found.iter().map(|it| it.0.as_str()).collect()).await?;
+        let rows = ReportBuilder::new(&found)
+            .text("item", |it| &it.0)
+            .text("name", |it| names.get(&it.0))
+            .word("reason", |it| &it.1);
         Ok(rows.quantity("quantity", |it| Quantity::from_thousandths(it.2)).money("value", |it| it.3).summed().table())
     }
 
@@ -157,8 +164,8 @@ impl Period<'_> {
     async fn each_document(
         &self,
         kinds: &str,
-        mut see: impl FnMut(Document) -> Result<(), Error>,
-    ) -> Result<(), Error> {
+        mut see: impl FnMut(StockDocument) -> Result<(), StockError>,
+    ) -> Result<(), StockError> {
         let (filter, values) = self.filter();
         let text = format!(
             "SELECT id FROM stock_document WHERE {filter} AND state = 'posted' AND kind IN ({kinds}) ORDER BY day, id"
@@ -175,7 +182,7 @@ impl Period<'_> {
         Ok(())
     }
 
-    async fn suppliers(&self) -> Result<Table, Error> {
+    async fn suppliers(&self) -> Result<ReportTable, StockError> {
         #[derive(Default)]
         struct Record {
             deliveries: i64,
@@ -187,14 +194,14 @@ impl Period<'_> {
             returned: Money,
         }
         let mut all = BTreeMap::<String, Record>::new();
-        let add = |document: Document| {
+        let add = |document: StockDocument| {
             let it = all.entry(document.party.clone()).or_default();
-            if document.kind == Kind::SupplierReturn {
+            if document.kind == StockDocumentKind::SupplierReturn {
                 it.returned += document.amount();
                 return Ok(());
             }
             (it.deliveries, it.bought) = (it.deliveries + 1, it.bought + document.amount());
-            it.differing += i64::from(document.lines.iter().any(Line::differs));
+            it.differing += i64::from(document.lines.iter().any(DocumentLine::differs));
             for line in &document.lines {
                 let expected = line.expected.unwrap_or(line.quantity);
                 (it.expected, it.damaged) = (it.expected + expected, it.damaged + line.damaged);
@@ -206,7 +213,7 @@ impl Period<'_> {
         let suppliers = setup::suppliers(self.db).await?;
         let filled =
             |it: &Record| percent((it.expected - it.missing - it.damaged).thousandths(), it.expected.thousandths());
-        let rows = Rows::new(all).text("supplier", |it| suppliers.get(&it.0).map_or("", |known| &known.name));
+        let rows = ReportBuilder::new(all).text("supplier", |it| suppliers.get(&it.0).map_or("", |known| &known.name));
         let rows =
             rows.count("deliveries", |it| it.1.deliveries).summed().count("differing", |it| it.1.differing).summed();
         let rows = rows.quantity("expected", |it| it.1.expected).quantity("missing", |it| it.1.missing);
@@ -219,7 +226,7 @@ impl Period<'_> {
             .table())
     }
 
-    async fn vat_sales(&self) -> Result<Table, Error> {
+    async fn vat_sales(&self) -> Result<ReportTable, StockError> {
         let (open, values) = closing::open_vat(closing::closed(self.db).await?);
         // Stores that keep no stock pay VAT too.
         let (stores, named) =
@@ -231,16 +238,17 @@ impl Period<'_> {
         let values = [values, named, values![self.from, self.to, ROWS_MAX as i64 + 1]].concat();
         let found: Vec<(NaiveDate, String, i64, i64, i64, i64)> = rows::all(self.db, &text, values).await?;
         check_count("lines", found.len(), ROWS_MAX)?;
-        let rows = Rows::new(&found).text("day", |it| it.0).text("store", |it| &it.1);
+        let rows = ReportBuilder::new(&found).text("day", |it| it.0).text("store", |it| &it.1);
         let rows = rows.word("entry", |it| if it.3 == 0 { "receipts" } else { "late_receipts" });
         Ok(vat_columns(rows, |it| (VatRate::from_number(it.2), it.4 - it.5, it.5)))
     }
 
-    async fn vat_purchases(&self) -> Result<Table, Error> {
-        let (suppliers, mut all) = (setup::suppliers(self.db).await?, Vec::new());
-        let add = |mut document: Document| {
-            let (mut rates, sign) =
-                (BTreeMap::<VatRate, [i64; 2]>::new(), if document.kind == Kind::Delivery { 1 } else { -1 });
+    async fn vat_purchases(&self) -> Result<ReportTable, StockError> {
+        let suppliers = setup::suppliers(self.db).await?;
+        let mut all = Vec::new();
+        let add = |mut document: StockDocument| {
+            let mut rates = BTreeMap::<VatRate, [i64; 2]>::new();
+            let sign = if document.kind == StockDocumentKind::Delivery { 1 } else { -1 };
             for line in std::mem::take(&mut document.lines) {
                 let [net, vat] = rates.entry(line.vat.unwrap_or(VatRate::None)).or_default();
                 (*net, *vat) = (*net + sign * line.amount().minor(), *vat + sign * line.vat_amount().minor());
@@ -249,15 +257,15 @@ impl Period<'_> {
             Ok(())
         };
         self.each_document("'delivery', 'supplier_return'", add).await?;
-        let supplier = |document: &Document| suppliers.get(&document.party).cloned().unwrap_or_default();
-        let rows = Rows::new(&all).text("day", |it| it.0.at.unwrap_or_default().date_naive());
+        let supplier = |document: &StockDocument| suppliers.get(&document.party).cloned().unwrap_or_default();
+        let rows = ReportBuilder::new(&all).text("day", |it| it.0.at.unwrap_or_default().date_naive());
         let rows = rows.word("entry", |it| domain::word::word_of(&it.0.kind)).text("number", |it| number(&it.0));
         let rows = rows.text("reference", |it| &it.0.reference).text("supplier", |it| supplier(&it.0).name);
         Ok(vat_columns(rows.text("tax_number", |it| supplier(&it.0).tax_number), |it| it.1))
     }
 
     /// What has been sent and has not arrived, now.
-    async fn on_the_way(&self) -> Result<Table, DbErr> {
+    async fn on_the_way(&self) -> Result<ReportTable, DbErr> {
         let mut all = Vec::new();
         for transfer in documents::find(self.db, "is_open AND kind = 'transfer' ORDER BY id", values![]).await? {
             if self
@@ -267,35 +275,37 @@ impl Period<'_> {
             {
                 continue;
             }
-            let (arrivals, mut values) =
-                (documents::answers(self.db, transfer.id).await?, BTreeMap::<String, Value>::new());
-            for id in arrivals.iter().map(|it| it.id).chain([transfer.id]) {
+            let arrivals = documents::answers(self.db, transfer.id).await?;
+            let mut values = BTreeMap::<String, StockValue>::new();
+            for id in arrivals.iter().map(|document| document.id).chain([transfer.id]) {
                 let rows = ledger::of_document(self.db, id).await?.into_iter();
-                for row in rows.filter(|row| row.movement.kind != domain::stock::Kind::WriteOff) {
+                for row in rows.filter(|row| row.movement.kind != domain::stock::MovementType::WriteOff) {
                     let value = values.entry(row.movement.item).or_default();
                     *value = *value - row.effect.value;
                 }
             }
-            let heading = Document { lines: Vec::new(), ..transfer.clone() };
+            let heading = StockDocument { lines: Vec::new(), ..transfer.clone() };
             let lines = transfer.outstanding(&arrivals).into_iter();
             all.extend(lines.map(|line| (heading.clone(), values.remove(&line.item).unwrap_or_default(), line)));
         }
-        let names = Names::of(self.db, all.iter().map(|it| it.2.item.as_str()).collect()).await?;
-        let rows = Rows::new(&all).text("item", |it| &it.2.item).text("name", |it| names.get(&it.2.item));
+        let names = NamesByCode::of(self.db, all.iter().map(|it| it.2.item.as_str()).collect()).await?;
+        let rows = ReportBuilder::new(&all).text("item", |it| &it.2.item).text("name", |it| names.get(&it.2.item));
         let rows = rows.text("number", |it| number(&it.0)).text("day", |it| it.0.at.unwrap_or_default().date_naive());
         let rows = rows.text("to_store", |it| &it.0.party).quantity("quantity", |it| it.2.quantity);
         Ok(rows.money("value", |it| self.method.of(it.1).minor()).summed().table())
     }
 
-    async fn revaluations(&self) -> Result<Table, Error> {
+    async fn revaluations(&self) -> Result<ReportTable, StockError> {
         let (filter, values) = self.filter();
         revaluations(self.db, self.method, &filter, values).await
     }
 
     /// The period's documents that change the value of stock. Goods that leave have their cost by the method.
-    pub(crate) async fn for_accountant(&self) -> Result<Vec<StockDocument>, Error> {
-        let (mut found, mut lines, mut all) = (Vec::new(), 0, Vec::new());
-        let add = |document: Document| {
+    pub(crate) async fn for_accountant(&self) -> Result<Vec<ExchangedStockDocument>, StockError> {
+        let mut found = Vec::new();
+        let mut lines = 0;
+        let mut all = Vec::new();
+        let add = |document: StockDocument| {
             lines += document.lines.len();
             found.push(document);
             Ok(check_count("lines", lines, EXPORTED_LINES_MAX)?)
@@ -310,12 +320,12 @@ impl Period<'_> {
             let items =
                 catalogue::items(self.db, document.lines.iter().map(|line| line.item.as_str()).collect()).await?;
             let effects = line_effects(self.db, &document).await?;
-            let line = |(line, (quantity, value)): (&Line, (Quantity, Value))| {
+            let line = |(line, (quantity, value)): (&DocumentLine, (Quantity, StockValue))| {
                 let (name, unit) = items
                     .get(&line.item)
-                    .map_or((line.item.clone(), Default::default()), |it| (it.name.clone(), it.unit));
+                    .map_or((line.item.clone(), Default::default()), |item| (item.name.clone(), item.unit));
                 match document.kind {
-                    Kind::Count => (name, unit, quantity, self.method.of(value)),
+                    StockDocumentKind::Count => (name, unit, quantity, self.method.of(value)),
                     kind if kind.has_supplier() => (name, unit, line.accepted(), line.amount()),
                     _ => (name, unit, line.quantity, self.method.of(value).abs()),
                 }
@@ -323,32 +333,38 @@ impl Period<'_> {
             let lines = document.lines.iter().zip(effects).map(line).collect();
             let supplier =
                 suppliers.get(&document.party).filter(|_| document.kind.has_supplier()).cloned().unwrap_or_default();
-            all.push(StockDocument { document, supplier_name: supplier.name, tax_number: supplier.tax_number, lines });
+            all.push(ExchangedStockDocument {
+                document,
+                supplier_name: supplier.name,
+                tax_number: supplier.tax_number,
+                lines,
+            });
         }
         Ok(all)
     }
 }
 
-fn vat_columns<T>(rows: Rows<T>, of: impl Fn(&T) -> (VatRate, i64, i64)) -> Table {
+fn vat_columns<T>(rows: ReportBuilder<T>, of: impl Fn(&T) -> (VatRate, i64, i64)) -> ReportTable {
     let rows =
         rows.text("vat_rate", |it| of(it).0).money("net", |it| of(it).1).summed().money("vat", |it| of(it).2).summed();
     rows.money("gross", |it| of(it).1 + of(it).2).summed().table()
 }
 
 /// As people say it: "S1-12". Empty for a draft.
-pub(crate) fn number(document: &Document) -> String {
+pub(crate) fn number(document: &StockDocument) -> String {
     if document.number == 0 { String::new() } else { format!("{}-{}", document.store, document.number) }
 }
 
 /// What each line of a posted document did to its own item.
 pub(crate) async fn line_effects(
     db: &DatabaseConnection,
-    document: &Document,
-) -> Result<Vec<(Quantity, Value)>, DbErr> {
+    document: &StockDocument,
+) -> Result<Vec<(Quantity, StockValue)>, DbErr> {
     let mut effects = vec![Default::default(); document.lines.len()];
     for row in ledger::of_document(db, document.id).await? {
-        let (nth, part) = (row.movement.key.line / PER_LINE - 1, row.movement.key.line % PER_LINE);
-        let is_own = if document.kind == Kind::Production { part == PER_LINE - 1 } else { part == 0 };
+        let nth = row.movement.key.line / PER_LINE - 1;
+        let part = row.movement.key.line % PER_LINE;
+        let is_own = if document.kind == StockDocumentKind::Production { part == PER_LINE - 1 } else { part == 0 };
         let effect = usize::try_from(nth).ok().filter(|_| is_own).and_then(|nth| effects.get_mut(nth));
         effect.into_iter().for_each(|effect| *effect = (row.effect.quantity, row.effect.value));
     }
@@ -358,10 +374,10 @@ pub(crate) async fn line_effects(
 /// What late documents and receipts changed in the movements after them. `filter` follows `WHERE`.
 pub(crate) async fn revaluations(
     db: &DatabaseConnection,
-    method: Method,
+    method: CostMethod,
     filter: &str,
     values: Vec<sea_orm::Value>,
-) -> Result<Table, Error> {
+) -> Result<ReportTable, StockError> {
     let text = format!(
         "SELECT r.item, r.day, r.store, COALESCE(d.kind, 'late_receipts'), COALESCE(d.store || '-' || CAST(d.number AS TEXT), ''), \
          r.movements, r.{method} FROM (SELECT * FROM stock_revaluation WHERE {filter}) r \
@@ -369,7 +385,10 @@ pub(crate) async fn revaluations(
     );
     let found: Vec<(String, NaiveDate, String, String, String, i64, i64)> = rows::all(db, &text, values).await?;
     check_count("lines", found.len(), ROWS_MAX)?;
-    let rows = Rows::new(&found).text("item", |it| &it.0).text("day", |it| it.1).text("store", |it| &it.2);
+    let rows = ReportBuilder::new(&found).text("item", |it| &it.0).text("day", |it| it.1).text("store", |it| &it.2);
     let rows = rows.word("cause", |it| &it.3).text("number", |it| &it.4).count("movements", |it| it.5).summed();
-    Ok(rows.column(Column::money("value_change"), |it| Cell::Money(Money::from_minor(it.6))).summed().table())
+    Ok(rows
+        .column(ReportColumn::money("value_change"), |it| ReportCell::Money(Money::from_minor(it.6)))
+        .summed()
+        .table())
 }

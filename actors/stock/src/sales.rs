@@ -3,18 +3,18 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use chrono::{DateTime, NaiveDate, NaiveTime};
-use domain::numbers::Numbers;
+use domain::numbers::NumberSet;
 use domain::receipt::ReceiptKind;
 use domain::stock::recipe::Recipes;
-use domain::stock::{Key, Kind, Movement, PER_LINE};
+use domain::stock::{MovementKey, MovementType, PER_LINE, StockMovement};
 use messages::v1::receipt::Receipt;
-use migrations::bulk::{self, Shape};
+use migrations::bulk::{self, UpsertSpec};
 use sea_orm::DbErr;
 use tokio::time::{Duration, Instant, sleep};
 
-use crate::ledger::{Booking, Cause};
+use crate::ledger::{PostingCause, StorePosting};
 use crate::rows::{self, from_json, sum, to_json, unreadable, values};
-use crate::{Change, Stock, documents, setup};
+use crate::{Stock, StockTransaction, documents, setup};
 
 /// Of one transaction. Incoming receipts wait for it if the database is a file.
 const STEP_RECEIPTS: usize = 500;
@@ -45,17 +45,20 @@ const CHANGED: &str = "SELECT t.store, t.till, t.since_ms, t.last_sequence, t.ve
      ON p.store = s.store AND p.till = s.till WHERE k.since_ms IS NOT NULL) t \
     LEFT JOIN stock_cursor c ON c.store = t.store AND c.till = t.till \
     WHERE (c.version IS NULL OR c.version <> t.version)";
-const CURSOR: Shape =
-    Shape { key: &["store", "till"], replace: &["version", "seen", "posted"], ..Shape::new("stock_cursor", &[]) };
+const CURSOR: UpsertSpec = UpsertSpec {
+    key: &["store", "till"],
+    replace: &["version", "seen", "posted"],
+    ..UpsertSpec::new("stock_cursor", &[])
+};
 
-type Changed = (String, i64, i64, i64, i64, Option<i64>, Option<String>, Option<String>);
+type ChangedTillRow = (String, i64, i64, i64, i64, Option<i64>, Option<String>, Option<String>);
 
-struct Till {
+struct TillCursor {
     number: i64,
     version: i64,
     /// Posted, or from before the store kept stock.
-    seen: Numbers,
-    posted: Numbers,
+    seen: NumberSet,
+    posted: NumberSet,
     /// Number, moment, kind and body.
     receipts: Vec<(i64, i64, String, Vec<u8>)>,
     has_more: bool,
@@ -87,14 +90,15 @@ impl Stock {
             if gives_way {
                 inflow = Some(self.give_way(inflow).await?);
             }
-            let (change, mut receipts) = (self.begin().await?, 0);
+            let change = self.begin().await?;
+            let mut receipts = 0;
             for _ in 0..STEP_STORES {
                 let Some(store) = stores.pop_front_if(|_| receipts < STEP_RECEIPTS) else { break };
-                let (count, reached_ms) = post_store(&change, &store, Cause::Receipts).await?;
+                let (count, reached_ms) = post_store(&change, &store, PostingCause::Receipts).await?;
                 receipts += count;
                 stores.extend(reached_ms.map(|_| store));
             }
-            change.to.commit().await?;
+            change.transaction.commit().await?;
         }
         Ok(())
     }
@@ -106,7 +110,8 @@ impl Stock {
             let arrived = rows::one::<i64>(&self.database.reader, &text, values![]).await?;
             Ok::<_, DbErr>((Instant::now(), arrived.unwrap_or_default()))
         };
-        let (is_first, mut last) = (last.is_none(), if let Some(last) = last { last } else { count().await? });
+        let is_first = last.is_none();
+        let mut last = if let Some(last) = last { last } else { count().await? };
         if is_first {
             sleep(WATCH).await;
         }
@@ -124,17 +129,25 @@ impl Stock {
 }
 
 /// Returns how many receipts were read and, if there are more, up to which moment they are posted.
-pub(crate) async fn post_store(change: &Change, store: &str, cause: Cause) -> Result<(usize, Option<i64>), DbErr> {
-    let changed: Vec<Changed> = rows::all(&change.to, &format!("{CHANGED} AND t.store = ?"), values![store]).await?;
+pub(crate) async fn post_store(
+    change: &StockTransaction,
+    store: &str,
+    cause: PostingCause,
+) -> Result<(usize, Option<i64>), DbErr> {
+    let changed: Vec<ChangedTillRow> =
+        rows::all(&change.transaction, &format!("{CHANGED} AND t.store = ?"), values![store]).await?;
     let Some(since_ms) = changed.first().map(|till| till.2) else { return Ok((0, None)) };
-    let (limit, mut tills) = ((STEP_RECEIPTS / changed.len()).max(TILL_RECEIPTS_MIN), Vec::new());
+    let limit = (STEP_RECEIPTS / changed.len()).max(TILL_RECEIPTS_MIN);
+    let mut tills = Vec::new();
     for till in changed {
         tills.push(read_till(change, till, limit).await?);
     }
     // All tills advance together. One that ran ahead would make every receipt of the others a late one.
     let ends = tills.iter().filter(|till| till.has_more).filter_map(|till| till.receipts.iter().map(|it| it.1).max());
     let until_ms = ends.min().unwrap_or(i64::MAX);
-    let (mut receipts, mut cursors, mut count) = (Vec::new(), Vec::new(), 0);
+    let mut receipts = Vec::new();
+    let mut cursors = Vec::new();
+    let mut count = 0;
     let mut has_more = false;
     for mut till in tills {
         for (sequence, at_ms, kind, body) in till.receipts {
@@ -155,15 +168,17 @@ pub(crate) async fn post_store(change: &Change, store: &str, cause: Cause) -> Re
         let version = if till.has_more { BEHIND } else { till.version };
         cursors.extend(values![store, till.number, version, to_json(&till.seen), to_json(&till.posted)]);
     }
-    let codes: BTreeSet<&str> = receipts.iter().flat_map(|it| &it.lines).map(|line| line.code.0.as_str()).collect();
-    let recipes = setup::recipes_of(&change.to, codes).await?;
-    let (mut booking, mut movements) = (Booking::new(change, store, cause), Vec::new());
+    let codes: BTreeSet<&str> =
+        receipts.iter().flat_map(|receipt| &receipt.lines).map(|line| line.code.0.as_str()).collect();
+    let recipes = setup::recipes_of(&change.transaction, codes).await?;
+    let mut booking = StorePosting::new(change, store, cause);
+    let mut movements = Vec::new();
     for receipt in &receipts {
         add_receipt(receipt, &recipes, &mut booking, &mut movements);
     }
     let sources = booking.write(movements).await?;
     documents::posting::follow_sources(change, sources, cause).await?;
-    bulk::write(&change.to, &CURSOR, cursors).await?;
+    bulk::write(&change.transaction, &CURSOR, cursors).await?;
     Ok((count, has_more.then_some(until_ms)))
 }
 
@@ -176,13 +191,19 @@ fn corrected_ms(at_ms: i64, business_day: NaiveDate, now_ms: i64) -> Option<i64>
     is_wrong.then(|| now_ms.min(day_ms + 2 * DAY_MS))
 }
 
-async fn read_till(change: &Change, changed: Changed, limit: usize) -> Result<Till, DbErr> {
-    let db = &change.to;
+async fn read_till(change: &StockTransaction, changed: ChangedTillRow, limit: usize) -> Result<TillCursor, DbErr> {
+    let db = &change.transaction;
     let now_ms = change.now.timestamp_millis();
     let (store, number, since_ms, last, version, known, seen, posted) = changed;
-    let numbers = |text: Option<String>| text.map_or_else(|| Ok(Numbers::default()), |text| from_json(&text));
-    let mut till =
-        Till { number, version, seen: numbers(seen)?, posted: numbers(posted)?, receipts: Vec::new(), has_more: false };
+    let numbers = |text: Option<String>| text.map_or_else(|| Ok(NumberSet::default()), |text| from_json(&text));
+    let mut till = TillCursor {
+        number,
+        version,
+        seen: numbers(seen)?,
+        posted: numbers(posted)?,
+        receipts: Vec::new(),
+        has_more: false,
+    };
     if known.is_none_or(|known| known == FRESH) {
         // No index has a till's receipts by time, so the shifts say where to begin.
         let text = "SELECT MAX(sequence + 0) FROM receipt WHERE store = ? AND till = ? AND shift = \
@@ -229,23 +250,31 @@ fn dated(receipt: Receipt, at_ms: i64) -> Receipt {
     Receipt { at, business_day: receipt.business_day.min(at.date_naive()), ..receipt }
 }
 
-fn add_receipt(receipt: &Receipt, recipes: &Recipes, booking: &mut Booking<'_>, movements: &mut Vec<Movement>) {
-    let (at_ms, day, is_sale) =
-        (receipt.at.timestamp_millis(), receipt.business_day, receipt.kind == ReceiptKind::Sale);
-    let kind = if is_sale { Kind::Sale } else { Kind::Return };
-    let (till, number) = (i64::from(receipt.till.0) + 1, i64::try_from(receipt.sequence).unwrap_or(i64::MAX));
+fn add_receipt(
+    receipt: &Receipt,
+    recipes: &Recipes,
+    booking: &mut StorePosting<'_>,
+    movements: &mut Vec<StockMovement>,
+) {
+    let at_ms = receipt.at.timestamp_millis();
+    let day = receipt.business_day;
+    let is_sale = receipt.kind == ReceiptKind::Sale;
+    let kind = if is_sale { MovementType::Sale } else { MovementType::Return };
+    let till = i64::from(receipt.till.0) + 1;
+    let number = i64::try_from(receipt.sequence).unwrap_or(i64::MAX);
     for line in receipt.lines.iter().filter(|line| !line.voided && !line.load && line.ticket.is_none()) {
-        let (code, revenue) = (line.code.0.as_str(), line.amount - line.vat);
+        let code = line.code.0.as_str();
+        let revenue = line.amount - line.vat;
         let (sold, revenue) = if is_sale { (line.quantity, revenue) } else { (-line.quantity, -revenue) };
         booking.sold(day, kind, code, sold, revenue);
         let (parts, about) = match recipes.is_made_to_order(code, at_ms) {
             true => (recipes.parts(code, sold, at_ms), code),
             false => (vec![(code.to_owned(), sold)], ""),
         };
-        movements.extend(parts.into_iter().zip(0..).map(|((item, quantity), part)| Movement {
+        movements.extend(parts.into_iter().zip(0..).map(|((item, quantity), part)| StockMovement {
             store: receipt.store.to_string(),
             item,
-            key: Key { at_ms, till, number, line: i64::from(line.line) * PER_LINE + part },
+            key: MovementKey { at_ms, till, number, line: i64::from(line.line) * PER_LINE + part },
             kind,
             day,
             place: String::new(),

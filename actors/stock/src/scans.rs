@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 
 use chrono::{DateTime, FixedOffset, TimeDelta};
 use domain::quantity::Quantity;
-use domain::stock::document::{Document, Kind, LINES_MAX, Line, State};
-use domain::validation::{Mistake, check_count, check_text};
+use domain::stock::document::{DocumentLine, DocumentState, LINES_MAX, StockDocument, StockDocumentKind};
+use domain::validation::{ValidationError, check_count, check_text};
 use sea_orm::DbErr;
 use serde::Deserialize;
-use web::rights::Stores;
+use web::rights::StoreScope;
 
-use crate::catalogue::{Finder, Meant};
+use crate::catalogue::{ItemFinder, ItemMatch};
 use crate::rows::{self, values};
-use crate::{Change, Error, Stock, documents, setup};
+use crate::{Stock, StockError, StockTransaction, documents, setup};
 
 pub(crate) const BATCH_MAX: usize = 200;
 const ID_CHARS_MAX: usize = 64;
@@ -25,7 +25,7 @@ const CORRECTIONS_MAX: usize = 1_000;
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-pub struct Scan {
+pub struct CountScan {
     /// Made by the phone; a second scan with it changes nothing.
     pub id: String,
     pub document: i64,
@@ -41,7 +41,7 @@ pub struct Scan {
 
 /// What became of a scan.
 #[derive(Debug)]
-pub struct Taken {
+pub struct ScanOutcome {
     /// The item's code, or the scanned one if no item has it.
     pub item: String,
     /// Of the item on the document.
@@ -51,32 +51,40 @@ pub struct Taken {
 }
 
 /// The draft that takes scans for the document `id`: itself, or its correction.
-async fn draft_for(change: &Change, id: i64, stores: &Stores) -> Result<Document, Error> {
-    let mut document = documents::get(&change.to, id).await?;
+async fn draft_for(change: &StockTransaction, id: i64, stores: &StoreScope) -> Result<StockDocument, StockError> {
+    let mut document = documents::get(&change.transaction, id).await?;
     if !stores.has(&document.store) {
-        return Err(Error::Unknown);
+        return Err(StockError::Unknown);
     }
     for _ in 0..CORRECTIONS_MAX {
         let filter = "replaces = ? AND state <> 'deleted' ORDER BY id DESC LIMIT 1";
-        let Some(next) = documents::find(&change.to, filter, values![document.id]).await?.pop() else { break };
+        let Some(next) = documents::find(&change.transaction, filter, values![document.id]).await?.pop() else { break };
         document = next;
     }
     Ok(match document.state {
-        State::Draft | State::Deleted => Document { state: State::Draft, ..document },
-        State::Posted | State::Reversed => Document { is_scanned: true, ..documents::correction(document) },
+        DocumentState::Draft | DocumentState::Deleted => StockDocument { state: DocumentState::Draft, ..document },
+        DocumentState::Posted | DocumentState::Reversed => {
+            StockDocument { is_scanned: true, ..documents::correction(document) }
+        }
     })
 }
 
 /// Leaves the document as it was if the scan is refused.
-fn add(document: &mut Document, scan: &Scan, meant: &Meant, at: DateTime<FixedOffset>) -> Result<(), Mistake> {
+fn add(
+    document: &mut StockDocument,
+    scan: &CountScan,
+    meant: &ItemMatch,
+    at: DateTime<FixedOffset>,
+) -> Result<(), ValidationError> {
     let amount = meant.each.times(scan.quantity);
-    Line::new(&meant.item, amount).check()?;
-    let is_meant = |line: &Line| line.item == meant.item;
+    DocumentLine::new(&meant.item, amount).check()?;
+    let is_meant = |line: &DocumentLine| line.item == meant.item;
     let dated = document.lines.iter().position(|line| is_meant(line) && line.expires == meant.expires);
     let nth = dated
         .or_else(|| document.lines.iter().position(|line| is_meant(line) && line.expires.zip(meant.expires).is_none()));
     let resets = document.kind.receives() && !document.is_scanned;
-    let mut line = nth.map_or_else(|| Line::new(&meant.item, Quantity::ZERO), |nth| document.lines[nth].clone());
+    let mut line =
+        nth.map_or_else(|| DocumentLine::new(&meant.item, Quantity::ZERO), |nth| document.lines[nth].clone());
     if resets && line.expected.is_some() {
         (line.quantity, line.damaged) = (Quantity::ZERO, Quantity::ZERO);
     }
@@ -88,7 +96,7 @@ fn add(document: &mut Document, scan: &Scan, meant: &Meant, at: DateTime<FixedOf
     line.damaged = line.damaged.clamp(Quantity::ZERO, line.quantity);
     line.scans = if scan.is_undo { line.scans.saturating_sub(1) } else { line.scans + 1 };
     line.expires = line.expires.or(meant.expires);
-    if document.kind == Kind::Count && !scan.is_undo {
+    if document.kind == StockDocumentKind::Count && !scan.is_undo {
         line.counted_ms = line.counted_ms.max(Some(at.timestamp_millis()));
     }
     line.check()?;
@@ -112,70 +120,72 @@ impl Stock {
     pub async fn take_scans(
         &self,
         who: &str,
-        stores: &Stores,
+        stores: &StoreScope,
         now: DateTime<FixedOffset>,
-        scans: &[Scan],
-    ) -> Result<Vec<Result<Taken, Error>>, DbErr> {
+        scans: &[CountScan],
+    ) -> Result<Vec<Result<ScanOutcome, StockError>>, DbErr> {
         self.index_catalogue().await?;
         let change = self.begin().await?;
-        let (finder, mut results) = (Finder::new(&change.to, now.date_naive()).await?, Vec::new());
+        let finder = ItemFinder::new(&change.transaction, now.date_naive()).await?;
+        let mut results = Vec::new();
         for scans in scans.chunk_by(|one, next| one.document == next.document) {
             let mut document = match draft_for(&change, scans[0].document, stores).await {
                 Ok(document) => document,
-                Err(Error::Database(error)) => return Err(error),
+                Err(StockError::Database(error)) => return Err(error),
                 Err(_) => {
-                    results.extend(scans.iter().map(|_| Err(Error::Unknown)));
+                    results.extend(scans.iter().map(|_| Err(StockError::Unknown)));
                     continue;
                 }
             };
             let mut added = 0;
             for scan in scans {
                 match take(&change, &finder, &mut document, who, now, scan).await {
-                    Err(Error::Database(error)) => return Err(error),
+                    Err(StockError::Database(error)) => return Err(error),
                     Err(refused) => results.push(Err(refused)),
                     Ok((item, is_new)) => {
                         added += usize::from(is_new);
                         let total =
                             document.lines.iter().filter(|line| line.item == item).map(|line| line.quantity).sum();
-                        results.push(Ok(Taken { item, total, is_late: is_new && document.id != scan.document }));
+                        results.push(Ok(ScanOutcome { item, total, is_late: is_new && document.id != scan.document }));
                     }
                 }
             }
             if added > 0 {
-                fill_prices(&change.to, &mut document, stores).await?;
+                fill_prices(&change.transaction, &mut document, stores).await?;
                 documents::note_in_trail(&change, who, "saved", &document).await?;
                 documents::store(&change, &mut document).await?;
                 note_once(&change, document.id, who).await?;
             }
         }
-        change.to.commit().await?;
+        change.transaction.commit().await?;
         Ok(results)
     }
 }
 
 /// Returns the item, and whether the scan is new.
 async fn take(
-    change: &Change,
-    finder: &Finder<'_, impl sea_orm::ConnectionTrait>,
-    document: &mut Document,
+    change: &StockTransaction,
+    finder: &ItemFinder<'_, impl sea_orm::ConnectionTrait>,
+    document: &mut StockDocument,
     who: &str,
     now: DateTime<FixedOffset>,
-    scan: &Scan,
-) -> Result<(String, bool), Error> {
+    scan: &CountScan,
+) -> Result<(String, bool), StockError> {
     check_text("", &scan.id, ID_CHARS_MAX)?;
     // GS1 codes have a control character as their separator.
     let code: String = scan.code.chars().filter(|letter| !letter.is_control()).collect();
     check_text("item", code.trim(), CODE_CHARS_MAX)?;
-    Line::new("-", scan.quantity).check()?;
-    let meant = finder.find(scan.code.trim()).await?.unwrap_or_else(|| Meant::one(code.trim()));
-    let is_new =
-        rows::one::<String>(&change.to, "SELECT id FROM stock_scan WHERE id = ?", values![&scan.id]).await?.is_none();
+    DocumentLine::new("-", scan.quantity).check()?;
+    let meant = finder.find(scan.code.trim()).await?.unwrap_or_else(|| ItemMatch::one(code.trim()));
+    let is_new = rows::one::<String>(&change.transaction, "SELECT id FROM stock_scan WHERE id = ?", values![&scan.id])
+        .await?
+        .is_none();
     if is_new {
         let at = now - TimeDelta::milliseconds(scan.age_ms.clamp(0, AGE_MAX.num_milliseconds()));
         add(document, scan, &meant, at)?;
         let quantity = if scan.is_undo { -scan.quantity } else { scan.quantity }.thousandths();
         let row = values![&scan.id, scan.document, code, quantity, at.timestamp_millis(), who];
-        rows::run(&change.to, "INSERT INTO stock_scan VALUES (?, ?, ?, ?, ?, ?)", row).await?;
+        rows::run(&change.transaction, "INSERT INTO stock_scan VALUES (?, ?, ?, ?, ?, ?)", row).await?;
     }
     Ok((meant.item, is_new))
 }
@@ -183,8 +193,8 @@ async fn take(
 /// Lines without a price get that of the item's last delivery.
 pub(crate) async fn fill_prices(
     db: &impl sea_orm::ConnectionTrait,
-    document: &mut Document,
-    reader_stores: &Stores,
+    document: &mut StockDocument,
+    reader_stores: &StoreScope,
 ) -> Result<(), DbErr> {
     let unpriced = document.lines.iter().filter(|line| document.kind.has_supplier() && line.price.is_none());
     let terms: BTreeMap<_, _> =
@@ -197,9 +207,9 @@ pub(crate) async fn fill_prices(
 }
 
 /// The history names everybody who scanned, but not every scan.
-async fn note_once(change: &Change, id: i64, who: &str) -> Result<(), DbErr> {
+async fn note_once(change: &StockTransaction, id: i64, who: &str) -> Result<(), DbErr> {
     let text = "SELECT who FROM stock_change WHERE document = ? AND who = ? AND action = 'scanned'";
-    match rows::one::<String>(&change.to, text, values![id, who]).await? {
+    match rows::one::<String>(&change.transaction, text, values![id, who]).await? {
         Some(_) => Ok(()),
         None => documents::note(change, id, who, "scanned", String::new()).await,
     }

@@ -8,17 +8,17 @@ use domain::money::Price;
 use domain::promotion::Percent;
 use domain::quantity::Quantity;
 use domain::require;
-use domain::stock::document::{Document, Kind, Line, TEXT_CHARS_MAX};
+use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind, TEXT_CHARS_MAX};
 use domain::stock::recipe::{Recipe, Recipes};
 use domain::stock::supply::MarginRule;
-use domain::validation::{Mistake, check_count, check_range, check_text};
+use domain::validation::{ValidationError, check_count, check_range, check_text};
 use messages::v1::business::Directory;
-use migrations::bulk::{self, Shape};
+use migrations::bulk::{self, UpsertSpec};
 use sea_orm::{ConnectionTrait, DbErr};
-use web::rights::Stores;
+use web::rights::StoreScope;
 
 use crate::rows::{self, from_json, to_json, values};
-use crate::{Change, Error, Stock, ledger};
+use crate::{Stock, StockError, StockTransaction, ledger};
 
 const SUPPLIERS_MAX: usize = 10_000;
 const NAME_CHARS_MAX: usize = 200;
@@ -28,16 +28,21 @@ const MARGINS: &str = "margins";
 /// Recipes within recipes that are looked up; [`Recipes::put`] allows no more.
 const DEPTH_MAX: usize = 1_000;
 
-const SUPPLIER: Shape = Shape {
+const SUPPLIER: UpsertSpec = UpsertSpec {
     key: &["id"],
     replace: &["name", "tax_number", "contact", "lead_days", "interval_days"],
-    ..Shape::new("stock_supplier", &[])
+    ..UpsertSpec::new("stock_supplier", &[])
 };
-const TERMS: Shape =
-    Shape { key: &["store", "item"], replace: &["supplier", "pack", "least_stock"], ..Shape::new("stock_terms", &[]) };
-const LEARNED: Shape = Shape { replace: &["price"], new: &["supplier"], ..TERMS };
-const ARTICLE: Shape = Shape { key: &["supplier", "article"], replace: &["item"], ..Shape::new("stock_article", &[]) };
-const RECIPE: Shape = Shape { key: &["item", "from_ms"], replace: &["body"], ..Shape::new("stock_recipe", &[]) };
+const TERMS: UpsertSpec = UpsertSpec {
+    key: &["store", "item"],
+    replace: &["supplier", "pack", "least_stock"],
+    ..UpsertSpec::new("stock_terms", &[])
+};
+const LEARNED: UpsertSpec = UpsertSpec { replace: &["price"], new: &["supplier"], ..TERMS };
+const ARTICLE: UpsertSpec =
+    UpsertSpec { key: &["supplier", "article"], replace: &["item"], ..UpsertSpec::new("stock_article", &[]) };
+const RECIPE: UpsertSpec =
+    UpsertSpec { key: &["item", "from_ms"], replace: &["body"], ..UpsertSpec::new("stock_recipe", &[]) };
 
 #[derive(Clone, Debug, Default)]
 pub struct Supplier {
@@ -53,7 +58,7 @@ pub struct Supplier {
 }
 
 impl Supplier {
-    fn check(&self, all: &BTreeMap<String, Supplier>) -> Result<(), Mistake> {
+    fn check(&self, all: &BTreeMap<String, Supplier>) -> Result<(), ValidationError> {
         check_text("name", &self.name, NAME_CHARS_MAX)?;
         for (field, text) in [("tax_number", &self.tax_number), ("contact", &self.contact)] {
             Some(text)
@@ -72,7 +77,7 @@ impl Supplier {
 
 /// How an item is bought. What a store leaves open is taken from the chain's terms.
 #[derive(Clone, Debug, Default)]
-pub struct Terms {
+pub struct SupplyTerms {
     pub supplier: Option<String>,
     /// Of the last delivery.
     pub price: Option<Price>,
@@ -80,9 +85,9 @@ pub struct Terms {
     pub least: Option<Quantity>,
 }
 
-impl Terms {
-    fn or(self, other: Terms) -> Terms {
-        Terms {
+impl SupplyTerms {
+    fn or(self, other: SupplyTerms) -> SupplyTerms {
+        SupplyTerms {
             supplier: self.supplier.or(other.supplier),
             price: self.price.or(other.price),
             pack: self.pack.or(other.pack),
@@ -114,35 +119,43 @@ pub(crate) async fn terms(
     db: &impl ConnectionTrait,
     store: &str,
     items: Option<Vec<&str>>,
-    reader_stores: &Stores,
-) -> Result<BTreeMap<String, Terms>, DbErr> {
+    reader_stores: &StoreScope,
+) -> Result<BTreeMap<String, SupplyTerms>, DbErr> {
     let text = "SELECT store, item, supplier, price, pack, least_stock FROM stock_terms WHERE store IN ('', ?)";
     type Row = (String, String, Option<String>, Option<i64>, Option<i64>, Option<i64>);
     let found: Vec<Row> = match items {
         Some(items) => rows::among(db, &format!("{text} AND item IN"), values![store], items).await?,
         None => rows::all(db, text, values![store]).await?,
     };
-    let mut all = BTreeMap::<String, Terms>::new();
+    let mut all = BTreeMap::<String, SupplyTerms>::new();
     for (of, item, supplier, price, pack, least) in found {
         let [pack, least] = [pack, least].map(|it| it.map(Quantity::from_thousandths));
         // The chain's last price is what some store has paid, which users of other stores must not learn.
         let price = price.filter(|_| !of.is_empty() || reader_stores.is_all());
         // Both have three decimals.
         let price = price.and_then(|it| Price::from_decimal_exact(Quantity::from_thousandths(it).to_decimal()));
-        let (new, known) = (Terms { supplier, price, pack, least }, all.remove(&item).unwrap_or_default());
+        let new = SupplyTerms { supplier, price, pack, least };
+        let known = all.remove(&item).unwrap_or_default();
         all.insert(item, if of.is_empty() { known.or(new) } else { new.or(known) });
     }
     Ok(all)
 }
 
 /// A delivery teaches the last price, the supplier of an item that had none, and the supplier's articles.
-pub(crate) async fn learn(change: &Change, document: &Document, lines: &[Line]) -> Result<(), DbErr> {
-    let lines = || lines.iter().filter(|line| document.kind == Kind::Delivery && line.quantity.is_positive());
+pub(crate) async fn learn(
+    change: &StockTransaction,
+    document: &StockDocument,
+    lines: &[DocumentLine],
+) -> Result<(), DbErr> {
+    let lines =
+        || lines.iter().filter(|line| document.kind == StockDocumentKind::Delivery && line.quantity.is_positive());
     let prices: BTreeMap<_, _> = lines().filter_map(|line| Some((&line.item, line.price?.thousandths()))).collect();
     let articles: BTreeMap<_, _> =
-        lines().filter(|it| !it.article.is_empty()).map(|it| (&it.article, &it.item)).collect();
-    let (to, supplier) = (&change.to, &document.party);
-    let chain = terms(to, "", Some(prices.keys().map(|item| item.as_str()).collect()), &Stores::default()).await?;
+        lines().filter(|line| !line.article.is_empty()).map(|line| (&line.article, &line.item)).collect();
+    let transaction = &change.transaction;
+    let supplier = &document.party;
+    let chain =
+        terms(transaction, "", Some(prices.keys().map(|item| item.as_str()).collect()), &StoreScope::default()).await?;
     let mut learned = Vec::new();
     for (item, price) in prices {
         // A store names its supplier only if that is not the chain's, so that a change for the chain reaches it.
@@ -150,9 +163,9 @@ pub(crate) async fn learn(change: &Change, document: &Document, lines: &[Line]) 
         learned.extend(values!["", item, Some(supplier.clone()), price]);
         learned.extend(values![&document.store, item, is_other.then(|| supplier.clone()), price]);
     }
-    bulk::write(to, &LEARNED, learned).await?;
+    bulk::write(transaction, &LEARNED, learned).await?;
     bulk::write(
-        to,
+        transaction,
         &ARTICLE,
         articles.into_iter().flat_map(|(article, item)| values![supplier, article, item]).collect(),
     )
@@ -191,7 +204,7 @@ pub(crate) async fn margin_rules(db: &impl ConnectionTrait) -> Result<(Vec<Margi
     rows::setting(db, MARGINS).await
 }
 
-fn check_rules(rules: &[MarginRule]) -> Result<(), Mistake> {
+fn check_rules(rules: &[MarginRule]) -> Result<(), ValidationError> {
     check_count("rules", rules.len(), RULES_MAX)?;
     let mut seen = BTreeSet::new();
     for rule in rules {
@@ -216,7 +229,7 @@ fn check_rules(rules: &[MarginRule]) -> Result<(), Mistake> {
     Ok(())
 }
 
-fn check_terms(item: &str, terms: &Terms) -> Result<(), Mistake> {
+fn check_terms(item: &str, terms: &SupplyTerms) -> Result<(), ValidationError> {
     domain::item::check_code("item", &domain::ids::ItemCode(item.to_owned()))?;
     for (field, given) in [("pack", terms.pack.unwrap_or_default()), ("least", terms.least.unwrap_or_default())] {
         require!(
@@ -233,54 +246,62 @@ fn check_terms(item: &str, terms: &Terms) -> Result<(), Mistake> {
 
 impl Stock {
     /// Returns its id.
-    pub async fn put_supplier(&self, supplier: Supplier) -> Result<String, Error> {
-        let to = self.begin().await?.to;
-        let all = suppliers(&to).await?;
+    pub async fn put_supplier(&self, supplier: Supplier) -> Result<String, StockError> {
+        let transaction = self.begin().await?.transaction;
+        let all = suppliers(&transaction).await?;
         supplier.check(&all)?;
         let Supplier { id, name, tax_number, contact, lead_days, interval_days } = supplier;
         let highest = all.keys().filter_map(|id| id.parse().ok()).max().unwrap_or(0);
-        let id =
-            if id.is_empty() { migrations::counters::next(&to, "supplier", highest).await?.to_string() } else { id };
+        let id = if id.is_empty() {
+            migrations::counters::next(&transaction, "supplier", highest).await?.to_string()
+        } else {
+            id
+        };
         bulk::write(
-            &to,
+            &transaction,
             &SUPPLIER,
             values![&id, name, tax_number, contact, i64::from(lead_days), i64::from(interval_days)],
         )
         .await?;
-        to.commit().await?;
+        transaction.commit().await?;
         Ok(id)
     }
 
     /// For a store, or with an empty one for the chain. The price stays.
-    pub async fn put_terms(&self, store: &str, item: &str, terms: Terms) -> Result<(), Error> {
+    pub async fn put_terms(&self, store: &str, item: &str, terms: SupplyTerms) -> Result<(), StockError> {
         check_terms(item, &terms)?;
-        let (to, [pack, least]) =
-            (self.begin().await?.to, [terms.pack, terms.least].map(|it| it.map(Quantity::thousandths)));
-        bulk::write(&to, &TERMS, values![store, item, terms.supplier, pack, least]).await?;
-        Ok(to.commit().await?)
+        let transaction = self.begin().await?.transaction;
+        let [pack, least] = [terms.pack, terms.least].map(|it| it.map(Quantity::thousandths));
+        bulk::write(&transaction, &TERMS, values![store, item, terms.supplier, pack, least]).await?;
+        Ok(transaction.commit().await?)
     }
 
     /// It holds from now on; what was sold before keeps its recipe.
-    pub async fn put_recipe(&self, item: &str, recipe: Recipe) -> Result<(), Error> {
-        check_terms(item, &Terms::default())?;
-        let Change { to, now, .. } = self.begin().await?;
-        let (mut recipes, from_ms, body) = (Recipes::default(), now.timestamp_millis(), to_json(&recipe));
-        add_recipes(&mut recipes, rows::all(&to, "SELECT item, from_ms, body FROM stock_recipe", values![]).await?)?;
+    pub async fn put_recipe(&self, item: &str, recipe: Recipe) -> Result<(), StockError> {
+        check_terms(item, &SupplyTerms::default())?;
+        let StockTransaction { transaction, now, .. } = self.begin().await?;
+        let mut recipes = Recipes::default();
+        let from_ms = now.timestamp_millis();
+        let body = to_json(&recipe);
+        add_recipes(
+            &mut recipes,
+            rows::all(&transaction, "SELECT item, from_ms, body FROM stock_recipe", values![]).await?,
+        )?;
         recipes.put(item, from_ms, recipe)?;
-        bulk::write(&to, &RECIPE, values![item, from_ms, body]).await?;
-        Ok(to.commit().await?)
+        bulk::write(&transaction, &RECIPE, values![item, from_ms, body]).await?;
+        Ok(transaction.commit().await?)
     }
 
-    pub async fn put_margin_rules(&self, rules: Vec<MarginRule>, is_vat_on_top: bool) -> Result<(), Error> {
+    pub async fn put_margin_rules(&self, rules: Vec<MarginRule>, is_vat_on_top: bool) -> Result<(), StockError> {
         check_rules(&rules)?;
         Ok(rows::set(&self.database.writer, MARGINS, to_json(&(rules, is_vat_on_top))).await?)
     }
 
     /// A store without tills.
-    pub async fn add_warehouse(&self, code: &str) -> Result<(), Error> {
-        StoreId::new(code).map_err(|_| domain::mistake!("warehouse", "bad-store", given = code))?;
-        let to = self.begin().await?.to;
-        bulk::write(&to, &ledger::STORE, values![code, 0_i64, 0_i64, 0_i64, 0_i64]).await?;
-        Ok(to.commit().await?)
+    pub async fn add_warehouse(&self, code: &str) -> Result<(), StockError> {
+        StoreId::new(code).map_err(|_| domain::validation_error!("warehouse", "bad-store", given = code))?;
+        let transaction = self.begin().await?.transaction;
+        bulk::write(&transaction, &ledger::STORE, values![code, 0_i64, 0_i64, 0_i64, 0_i64]).await?;
+        Ok(transaction.commit().await?)
     }
 }

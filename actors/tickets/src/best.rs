@@ -1,9 +1,9 @@
 //! The best free seats side by side.
 
-use crate::plan::{Plan, Seat, SeatNo};
+use crate::plan::{Seat, SeatNo, SeatingPlan};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Best {
+pub struct BestSeats {
     pub seats: Vec<SeatNo>,
     /// A single seat stays free beside them. That is offered only if there is no other way.
     pub leaves_one: bool,
@@ -12,11 +12,11 @@ pub struct Best {
 /// `count` neighbours of one zone that `is_wanted`, nearest to the middle of the hall; failing that, standing places.
 /// Seats that are free but not wanted still keep their neighbours company.
 pub fn best(
-    plan: &Plan,
+    plan: &SeatingPlan,
     count: usize,
     is_free: impl Fn(SeatNo) -> bool,
     is_wanted: impl Fn(&Seat) -> bool,
-) -> Option<Best> {
+) -> Option<BestSeats> {
     if count == 0 {
         return None;
     }
@@ -25,7 +25,8 @@ pub fn best(
         let all = || plan.seats.iter().filter(|seat| seat.is_drawn()).map(of);
         i64::from(all().min().unwrap_or(0) + all().max().unwrap_or(0))
     };
-    let (x, y) = (middle(|seat| seat.x), middle(|seat| seat.y));
+    let x = middle(|seat| seat.x);
+    let y = middle(|seat| seat.y);
     let fits = |it: &SeatNo| is_free(*it) && is_wanted(seat(it));
     let mut choices = Vec::new();
     for stretch in plan.runs.iter().flat_map(|run| run.split(|number| !is_free(*number))) {
@@ -35,18 +36,19 @@ pub fn best(
             together = if fits(number) { if goes_on { together + 1 } else { 1 } } else { 0 };
             if together >= count {
                 let seats = &stretch[at + 1 - count..=at];
-                let (first, last) = (seat(&seats[0]), seat(number));
+                let first = seat(&seats[0]);
+                let last = seat(number);
                 let off = (i64::from(first.x + last.x) - x).pow(2) + (i64::from(first.y + last.y) - y).pow(2);
                 choices.push((at == count || stretch.len() - at == 2, off, seats));
             }
         }
     }
     if let Some((leaves_one, _, seats)) = choices.into_iter().min() {
-        return Some(Best { seats: seats.to_vec(), leaves_one });
+        return Some(BestSeats { seats: seats.to_vec(), leaves_one });
     }
     let standing =
         (0..plan.seats.len() as SeatNo).filter(|it| plan.seat(*it).is_some_and(Seat::is_standing) && fits(it));
     let standing: Vec<SeatNo> = standing.collect();
     let enough = standing.chunk_by(|a, b| seat(a).zone == seat(b).zone).find(|zone| zone.len() >= count)?;
-    Some(Best { seats: enough[..count].to_vec(), leaves_one: false })
+    Some(BestSeats { seats: enough[..count].to_vec(), leaves_one: false })
 }

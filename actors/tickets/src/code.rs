@@ -19,11 +19,11 @@ const CONTEXT: &[u8] = b"os-ticket1/";
 const PAYLOAD_BYTES: usize = 36;
 
 /// Ed25519.
-pub type PublicKey = [u8; 32];
+pub type TicketPublicKey = [u8; 32];
 
 /// What a code allows: all that a gate needs to know about a ticket.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Grant {
+pub struct TicketGrant {
     pub id: TicketId,
     /// 0 for a pass.
     pub session: SessionId,
@@ -46,11 +46,11 @@ impl Signer {
         Signer(Ed25519KeyPair::from_seed_unchecked(seed).expect("any 32 bytes are a seed"))
     }
 
-    pub(crate) fn key(&self) -> PublicKey {
+    pub(crate) fn key(&self) -> TicketPublicKey {
         self.0.public_key().as_ref().try_into().expect("an Ed25519 public key has 32 bytes")
     }
 
-    pub(crate) fn code(&self, grant: &Grant) -> String {
+    pub(crate) fn code(&self, grant: &TicketGrant) -> String {
         let minutes = |at: NaiveDateTime| u32::try_from(at.and_utc().timestamp() / 60).unwrap_or(0).to_be_bytes();
         let payload = [
             &self.key()[..4],
@@ -70,28 +70,28 @@ impl Signer {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Unread {
+pub enum CodeError {
     /// It is not one of our codes at all.
     Foreign,
     UnknownKey,
     Forged,
 }
 
-pub fn read(code: &str, keys: &[PublicKey]) -> Result<Grant, Unread> {
+pub fn read(code: &str, keys: &[TicketPublicKey]) -> Result<TicketGrant, CodeError> {
     // Caps Lock must not keep a guest out.
     let code = code.trim().to_ascii_uppercase();
-    let bytes = BASE32_NOPAD.decode(code.strip_prefix(PREFIX).ok_or(Unread::Foreign)?.as_bytes());
-    let bytes = bytes.map_err(|_| Unread::Forged)?;
-    let (payload, signature) = bytes.split_at_checked(PAYLOAD_BYTES).ok_or(Unread::Forged)?;
+    let bytes = BASE32_NOPAD.decode(code.strip_prefix(PREFIX).ok_or(CodeError::Foreign)?.as_bytes());
+    let bytes = bytes.map_err(|_| CodeError::Forged)?;
+    let (payload, signature) = bytes.split_at_checked(PAYLOAD_BYTES).ok_or(CodeError::Forged)?;
     let mut keys = keys.iter().filter(|key| key[..4] == payload[..4]).peekable();
-    keys.peek().ok_or(Unread::UnknownKey)?;
+    keys.peek().ok_or(CodeError::UnknownKey)?;
     let signed = [CONTEXT, payload].concat();
     if !keys.any(|key| UnparsedPublicKey::new(&ED25519, key).verify(&signed, signature).is_ok()) {
-        return Err(Unread::Forged);
+        return Err(CodeError::Forged);
     }
     let number = |at: usize, bytes: usize| payload[at..at + bytes].iter().fold(0, |sum, it| sum << 8 | u64::from(*it));
     let time = |at| DateTime::from_timestamp(number(at, 4) as i64 * 60, 0).unwrap_or_default().naive_utc();
-    Ok(Grant {
+    Ok(TicketGrant {
         id: number(4, 8),
         session: number(12, 4) as u32,
         seat: number(16, 4) as u32,

@@ -9,12 +9,12 @@ use domain::stand_in::{self, HasStandIn, UNSELLABLE_RATE, is_known_rate};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::programme::Programme;
-use crate::setup::Setup;
+use crate::setup::VenueSetup;
 use crate::ticket::Ticket;
 
 /// The result has a version of its own if it differs, so that a till fetches the real programme once it is updated.
 pub(crate) fn programme(actual: &Programme) -> Programme {
-    let mut setup = Setup::clone(&actual.setup);
+    let mut setup = VenueSetup::clone(&actual.setup);
     let shows = setup.shows.iter_mut().map(|show| (&mut show.vat, &mut show.tax_class));
     let passes = setup.passes.iter_mut().map(|pass| (&mut pass.vat, &mut pass.tax_class));
     for (rate, class) in shows.chain(passes) {

@@ -22,19 +22,19 @@
 pub mod admission;
 pub mod best;
 pub mod code;
-pub mod counter;
 mod earlier_tills;
-mod line;
 pub mod office;
 pub mod pages;
 pub mod plan;
 pub mod programme;
-pub mod refusal;
 pub mod reports;
 pub mod seats;
+mod server_sync;
 pub mod setup;
 mod tables;
 pub mod ticket;
+pub mod ticket_error;
+pub mod ticket_replica;
 pub mod tree;
 pub mod venue;
 pub mod wire;
@@ -42,10 +42,10 @@ pub mod writer;
 
 use std::sync::LazyLock;
 
-use program::recovery::Recovery;
-use web::texts::{Language, Texts, Words};
+use program::recovery::FeatureRecovery;
+use web::texts::{Language, Localizer, Texts};
 
-pub const RECOVERY: Recovery = Recovery {
+pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "tickets",
     comes_back: &["venue", "sessions"],
     jumps: &["sessions"],
@@ -57,13 +57,13 @@ pub const RECOVERY: Recovery = Recovery {
 pub const FILE: &str = "tickets.sqlite";
 
 /// The venue's wall clock. Sessions keep their local times across a change to summer time.
-pub type Now = chrono::DateTime<chrono::FixedOffset>;
+pub type VenueTime = chrono::DateTime<chrono::FixedOffset>;
 
 static TEXTS: LazyLock<Texts> = web::locales!("tickets.ftl");
 
 /// The texts of refusals, verdicts and tickets.
-pub fn words(language: Language) -> Words {
-    Words::new(&TEXTS, language)
+pub fn localizer(language: Language) -> Localizer {
+    Localizer::new(&TEXTS, language)
 }
 
 /// A number that follows from the content, for versions and ids.

@@ -1,4 +1,4 @@
-//! The box office of one till or gate: steps of its [`Counter`], with questions to the server between them.
+//! The box office of one till or gate: steps of its [`TicketReplica`], with questions to the server between them.
 //!
 //! The counter never waits for the server, so a gate goes on giving up tickets while it waits for another gate.
 
@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use domain::ids::{ReceiptId, TillId};
-use link::bell::Bell;
+use link::notifier::Notifier;
 use link::requests::{self, Question, RequestError, TICKETS};
 use messages::codec::{from_body, to_body};
 use runtime::clock::Clock;
@@ -16,75 +16,82 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 use uuid::Uuid;
 
-use crate::admission::{Light, Scan, Verdict};
-use crate::counter::{Counter, Ending, Judged, View, Wanted};
+use crate::admission::{GateLight, GateScan, GateVerdict};
 use crate::programme::SessionId;
-use crate::refusal::Refusal;
-use crate::ticket::{Order, Ticket};
+use crate::ticket::{Ticket, TicketOrder};
+use crate::ticket_error::TicketError;
+use crate::ticket_replica::{GateDecision, ReceiptEnding, ReceiptTickets, ReplicaView, TicketReplica};
 use crate::venue::bookings::Booking;
-use crate::wire::{Declared, Request};
-use crate::writer::Door;
+use crate::wire::{ReceiptNeeds, TicketRequest};
+use crate::writer::WriterHandle;
 
 /// For one request, with all its tries.
-const ANSWER_WITHIN: Duration = Duration::from_secs(4);
-const TRY_WITHIN: Duration = Duration::from_millis(1_500);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(4);
+const TRY_TIMEOUT: Duration = Duration::from_millis(1_500);
 const TRIES_MAX: usize = 8;
 /// For a gate to give up a ticket that is refunded (I-T9).
-const REVOKED_WITHIN: Duration = Duration::from_secs(5);
+const REVOKED_TIMEOUT: Duration = Duration::from_secs(5);
 /// For a gate to give up a ticket whose holder stands at another one.
-pub(crate) const RECALLED_WITHIN: Duration = Duration::from_millis(1_500);
+pub(crate) const RECALLED_TIMEOUT: Duration = Duration::from_millis(1_500);
 pub(crate) const ASK_AGAIN_AFTER: Duration = Duration::from_millis(40);
 
 #[derive(Clone)]
-pub struct Office {
+pub struct BoxOfficeHandle {
     pub till: TillId,
-    pub counter: Door<Counter>,
-    pub views: watch::Receiver<Arc<View>>,
+    pub counter: WriterHandle<TicketReplica>,
+    pub views: watch::Receiver<Arc<ReplicaView>>,
     pub clock: Clock,
     pub(crate) server: ActorRef<Question>,
     /// Rung when the server should hear from this till at once.
-    pub(crate) bell: Bell,
+    pub(crate) notifier: Notifier,
 }
 
-impl Office {
+impl BoxOfficeHandle {
     /// A step that cannot be refused.
     pub async fn step<T: Send + 'static>(
         &self,
-        step: impl FnOnce(&mut Counter) -> T + Send + 'static,
-    ) -> Result<T, Refusal> {
+        step: impl FnOnce(&mut TicketReplica) -> T + Send + 'static,
+    ) -> Result<T, TicketError> {
         self.counter.run(move |counter, _| Ok(step(counter))).await
     }
 
-    /// `T` is the answer that [`Request`] names. Without one the error is [`Refusal::NeedsServer`].
-    pub async fn ask<T: DeserializeOwned>(&self, request: &Request) -> Result<T, Refusal> {
-        let (body, deadline) = (to_body(request), Instant::now() + ANSWER_WITHIN);
+    /// `T` is the answer that [`TicketRequest`] names. Without one the error is [`TicketError::NeedsServer`].
+    pub async fn ask<T: DeserializeOwned>(&self, request: &TicketRequest) -> Result<T, TicketError> {
+        let body = to_body(request);
+        let deadline = Instant::now() + ANSWER_TIMEOUT;
         for _ in 0..TRIES_MAX {
-            let within = TRY_WITHIN.min(deadline.saturating_duration_since(Instant::now()));
+            let within = TRY_TIMEOUT.min(deadline.saturating_duration_since(Instant::now()));
             match requests::put(&self.server, TICKETS, body.clone(), within).await {
-                Ok(answer) => return from_body(&answer).unwrap_or(Err(Refusal::NeedsServer)),
+                Ok(answer) => return from_body(&answer).unwrap_or(Err(TicketError::NeedsServer)),
                 Err(error) if error == RequestError::NoLine || Instant::now() >= deadline => break,
                 Err(_) => {}
             }
         }
-        Err(Refusal::NeedsServer)
+        Err(TicketError::NeedsServer)
     }
 
-    /// Keeps [`View::map`] fresh for this session, and waits a moment for the first one.
-    pub async fn watch(&self, session: Option<SessionId>) -> Result<(), Refusal> {
+    /// Keeps [`ReplicaView::map`] fresh for this session, and waits a moment for the first one.
+    pub async fn watch(&self, session: Option<SessionId>) -> Result<(), TicketError> {
         self.step(move |counter| counter.watch(session)).await?;
-        self.bell.ring();
-        let is_there =
-            |view: &Arc<View>| !view.is_online || session.is_none() || view.map.as_ref().map(|it| it.0) == session;
-        timeout(TRY_WITHIN, self.views.clone().wait_for(is_there)).await.ok();
+        self.notifier.notify();
+        let is_there = |view: &Arc<ReplicaView>| {
+            !view.is_online || session.is_none() || view.map.as_ref().map(|it| it.0) == session
+        };
+        timeout(TRY_TIMEOUT, self.views.clone().wait_for(is_there)).await.ok();
         Ok(())
     }
 
     /// Claims the seats of an order for a receipt. Returns their tickets, which have no numbers yet.
-    pub async fn add(&self, receipt: ReceiptId, mut wanted: Wanted, order: Order) -> Result<Vec<Ticket>, Refusal> {
+    pub async fn add(
+        &self,
+        receipt: ReceiptId,
+        mut wanted: ReceiptTickets,
+        order: TicketOrder,
+    ) -> Result<Vec<Ticket>, TicketError> {
         self.await_first_report().await?;
-        if let Order::Booking(number) = order {
-            let found: Vec<Booking> = self.ask(&Request::Bookings(number.to_string())).await?;
-            let booking = found.into_iter().find(|booking| booking.number == number).ok_or(Refusal::NoBooking)?;
+        if let TicketOrder::Booking(number) = order {
+            let found: Vec<Booking> = self.ask(&TicketRequest::Bookings(number.to_string())).await?;
+            let booking = found.into_iter().find(|booking| booking.number == number).ok_or(TicketError::NoBooking)?;
             // A ticket's id belongs to one sale, even if that is cancelled.
             let renewed = |mut ticket: Ticket| {
                 ticket.grant.id = rand::random();
@@ -100,75 +107,80 @@ impl Office {
 
     /// A till learns from its first report that it was restored, and so which numbers and allotted seats it has used
     /// since the backup. It waits for that only if the server answers.
-    async fn await_first_report(&self) -> Result<(), Refusal> {
+    async fn await_first_report(&self) -> Result<(), TicketError> {
         if self.views.borrow().has_heard {
             return Ok(());
         }
-        let probe = to_body(&Request::Quote(Vec::new()));
-        if requests::put(&self.server, TICKETS, probe, TRY_WITHIN).await.is_err() {
+        let probe = to_body(&TicketRequest::Quote(Vec::new()));
+        if requests::put(&self.server, TICKETS, probe, TRY_TIMEOUT).await.is_err() {
             return Ok(());
         }
-        self.bell.ring();
+        self.notifier.notify();
         let mut views = self.views.clone();
-        let heard = timeout(ANSWER_WITHIN, views.wait_for(|view| view.has_heard)).await;
-        heard.map(drop).map_err(|_| Refusal::NoAnswer)
+        let heard = timeout(ANSWER_TIMEOUT, views.wait_for(|view| view.has_heard)).await;
+        heard.map(drop).map_err(|_| TicketError::NoAnswer)
     }
 
     /// Brings the receipt's claim in line with its lines. Once that succeeds with `is_paying`, money may move.
-    pub async fn want(&self, receipt: ReceiptId, wanted: Wanted) -> Result<(), Refusal> {
+    pub async fn want(&self, receipt: ReceiptId, wanted: ReceiptTickets) -> Result<(), TicketError> {
         let Some(declared) = self.counter.run(move |counter, _| counter.want(receipt, wanted)).await? else {
             return Ok(());
         };
-        let (began, needs_nothing) = (Instant::now(), declared.seats.is_empty() && declared.refunds.is_empty());
+        let began = Instant::now();
+        let needs_nothing = declared.seats.is_empty() && declared.refunds.is_empty();
         loop {
-            let is_last_try = began.elapsed() >= REVOKED_WITHIN;
-            match self.ask(&Request::Claim(Declared { is_last_try, ..declared.clone() })).await {
+            let is_last_try = began.elapsed() >= REVOKED_TIMEOUT;
+            match self.ask(&TicketRequest::Claim(ReceiptNeeds { is_last_try, ..declared.clone() })).await {
                 Ok(true) => break,
                 Ok(false) if !is_last_try => sleep(ASK_AGAIN_AFTER).await,
                 // The end of the receipt releases the rest.
                 _ if needs_nothing => return Ok(()),
-                answer => return Err(answer.err().unwrap_or(Refusal::NoAnswer)),
+                answer => return Err(answer.err().unwrap_or(TicketError::NoAnswer)),
             }
         }
         self.step(move |counter| counter.granted(receipt, declared.epoch)).await
     }
 
-    pub async fn end(&self, receipt: ReceiptId, ending: Ending) -> Result<(), Refusal> {
+    pub async fn end(&self, receipt: ReceiptId, ending: ReceiptEnding) -> Result<(), TicketError> {
         let till = self.till;
         let ended = self.counter.run(move |counter, now| {
             counter.end(till, receipt, ending, now);
             Ok(())
         });
-        ended.await.inspect(|()| self.bell.ring())
+        ended.await.inspect(|()| self.notifier.notify())
     }
 
-    fn new_scan(&self, is_exit: bool) -> Scan {
+    fn new_scan(&self, is_exit: bool) -> GateScan {
         let gate = self.views.borrow().gate(self.till).map_or_else(|| format!("#{}", self.till), str::to_owned);
-        Scan { nonce: Uuid::now_v7(), at: self.clock.now().naive_local(), gate, is_exit }
+        GateScan { nonce: Uuid::now_v7(), at: self.clock.now().naive_local(), gate, is_exit }
     }
 
-    pub async fn scan(&self, code: &str, is_exit: bool) -> Verdict {
-        let (till, code, scan) = (self.till, code.to_owned(), self.new_scan(is_exit));
-        let (text, new) = (code.clone(), scan.clone());
+    pub async fn scan(&self, code: &str, is_exit: bool) -> GateVerdict {
+        let till = self.till;
+        let code = code.to_owned();
+        let scan = self.new_scan(is_exit);
+        let text = code.clone();
+        let new = scan.clone();
         let alone = match self.counter.run(move |counter, now| Ok(counter.judge(till, &text, &new, now))).await {
-            Ok(Judged::Here(verdict)) => {
-                self.bell.ring();
+            Ok(GateDecision::Here(verdict)) => {
+                self.notifier.notify();
                 return verdict;
             }
-            Ok(Judged::Elsewhere(verdict)) => verdict,
-            Err(_) => Verdict::NoLine,
+            Ok(GateDecision::Elsewhere(verdict)) => verdict,
+            Err(_) => GateVerdict::NoLine,
         };
-        let (began, request) = (Instant::now(), Request::Scan { code: code.clone(), scan: scan.clone() });
+        let began = Instant::now();
+        let request = TicketRequest::Scan { code: code.clone(), scan: scan.clone() };
         let verdict = loop {
             // A line that is known to be dead must not keep a queue waiting.
             let is_online = self.views.borrow().is_online;
-            match if is_online { self.ask(&request).await } else { Err(Refusal::NeedsServer) } {
-                Ok(Verdict::HomeAway(_)) if began.elapsed() < RECALLED_WITHIN => sleep(ASK_AGAIN_AFTER).await,
+            match if is_online { self.ask(&request).await } else { Err(TicketError::NeedsServer) } {
+                Ok(GateVerdict::HomeAway(_)) if began.elapsed() < RECALLED_TIMEOUT => sleep(ASK_AGAIN_AFTER).await,
                 Ok(verdict) => break verdict,
                 Err(_) => return alone,
             }
         };
-        if verdict.light() == Light::Green {
+        if verdict.light() == GateLight::Green {
             let remembered = self.counter.run(move |counter, now| {
                 counter.remember(&code, scan, now);
                 Ok(())
@@ -179,9 +191,10 @@ impl Office {
     }
 
     /// The usher lets a guest pass on amber. If the ticket was used elsewhere, the server reports an incident.
-    pub async fn wave_through(&self, code: &str, is_exit: bool) -> Verdict {
-        let (code, scan) = (code.to_owned(), self.new_scan(is_exit));
+    pub async fn wave_through(&self, code: &str, is_exit: bool) -> GateVerdict {
+        let code = code.to_owned();
+        let scan = self.new_scan(is_exit);
         let verdict = self.counter.run(move |counter, now| Ok(counter.wave_through(&code, scan, now))).await;
-        verdict.unwrap_or(Verdict::NoLine)
+        verdict.unwrap_or(GateVerdict::NoLine)
     }
 }

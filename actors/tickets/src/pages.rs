@@ -14,25 +14,24 @@ mod usher;
 
 use actix_web::HttpResponse;
 use domain::money::plain_amount;
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
-use web::forms::{self, Field, Kind, cell, choice};
-use web::page::{Ground, Page};
-use web::refusal::Refusal;
+use web::forms::{self, Field, FieldKind, cell, choice};
+use web::http_error::HttpError;
+use web::page::{AppState, Page};
 use web::rights::ManageTickets;
 use web::rights::Right::{AdmitGuests, ManageTickets as Manage, ViewSales};
-use web::routes::{Guarded, delete, get, post};
+use web::routes::{GuardedRoute, delete, get, post};
 use web::site::{Banner, MenuGroup, MenuItem, Pages};
-use web::texts::{Texts, Words};
+use web::texts::{Localizer, Texts};
 
-use crate::Now;
-use crate::refusal::Refusal as Refused;
+use crate::VenueTime;
+use crate::ticket_error::TicketError;
 use crate::tree::TicketServer;
 use crate::venue::Venue;
 
-type Manager = Page<ManageTickets, TicketServer>;
-type Answer = Result<HttpResponse, Refusal>;
+type ManagerPage = Page<ManageTickets, TicketServer>;
 
 const MENU: [MenuItem; 6] = [
     MenuItem { href: usher::PATH, label: "gate-title", right: AdmitGuests, group: MenuGroup::Tickets },
@@ -43,7 +42,7 @@ const MENU: [MenuItem; 6] = [
     MenuItem { href: tills::PATH, label: "tills-title", right: AdmitGuests, group: MenuGroup::Tickets },
 ];
 
-impl Ground for TicketServer {
+impl AppState for TicketServer {
     fn texts() -> &'static Texts {
         &crate::TEXTS
     }
@@ -51,17 +50,17 @@ impl Ground for TicketServer {
 
 pub fn pages(server: TicketServer) -> Pages {
     let awaited = server.awaited.clone();
-    Pages::new(&MENU, routes, server).described(include_str!("../openapi.json")).banner(move |words, _| {
+    Pages::new(&MENU, routes, server).described(include_str!("../openapi.json")).banner(move |l10n, _| {
         let numbers = Vec::from_iter(awaited.borrow().iter().map(ToString::to_string)).join(", ");
         (!numbers.is_empty()).then(|| Banner {
-            text: words.with("tills-awaited", [("name", numbers.into())]),
+            text: l10n.tr_with("tills-awaited", [("name", numbers.into())]),
             href: tills::PATH,
             is_urgent: true,
         })
     })
 }
 
-fn routes() -> Vec<Guarded> {
+fn routes() -> Vec<GuardedRoute> {
     vec![
         get(usher::PATH, Some(AdmitGuests), |route| route.to(usher::page)),
         post(usher::PATH, Some(AdmitGuests), |route| route.to(usher::scan)),
@@ -112,38 +111,40 @@ impl TicketServer {
     /// A step of the server, with its refusal as that of a page.
     async fn run<T: Send + 'static>(
         &self,
-        words: &Words,
-        step: impl FnOnce(&mut Venue, Now) -> Result<T, Refused> + Send + 'static,
-    ) -> Result<T, Refusal> {
+        l10n: &Localizer,
+        step: impl FnOnce(&mut Venue, VenueTime) -> Result<T, TicketError> + Send + 'static,
+    ) -> Result<T, HttpError> {
         self.venue.run(step).await.map_err(|refused| match refused {
-            Refused::NoSession | Refused::NoBooking | Refused::NoTicket => Refusal::not_found(refused.said(words)),
-            Refused::SeatTaken(_) => Refusal::conflict(refused.said(words)),
-            Refused::NoAnswer | Refused::TillsAwaited(_) => Refusal::busy(refused.said(words)),
-            _ => Refusal::against_rules(refused.said(words)),
+            TicketError::NoSession | TicketError::NoBooking | TicketError::NoTicket => {
+                HttpError::not_found(refused.message(l10n))
+            }
+            TicketError::SeatTaken(_) => HttpError::conflict(refused.message(l10n)),
+            TicketError::NoAnswer | TicketError::TillsAwaited(_) => HttpError::busy(refused.message(l10n)),
+            _ => HttpError::against_rules(refused.message(l10n)),
         })
     }
 
     /// The same for a step that checks what the manager has entered.
     async fn change<T: Send + 'static>(
         &self,
-        words: &Words,
-        step: impl FnOnce(&mut Venue, Now) -> Result<T, Mistake> + Send + 'static,
-    ) -> Result<T, Refusal> {
-        self.run(words, |venue, now| Ok(step(venue, now))).await?.map_err(|mistake| mistaken(words, &mistake))
+        l10n: &Localizer,
+        step: impl FnOnce(&mut Venue, VenueTime) -> Result<T, ValidationError> + Send + 'static,
+    ) -> Result<T, HttpError> {
+        self.run(l10n, |venue, now| Ok(step(venue, now))).await?.map_err(|invalid| mistaken(l10n, &invalid))
     }
 }
 
-fn mistaken(words: &Words, mistake: &Mistake) -> Refusal {
-    Refusal::against_rules(forms::explain(words, mistake))
+fn mistaken(l10n: &Localizer, invalid: &ValidationError) -> HttpError {
+    HttpError::against_rules(forms::explain(l10n, invalid))
 }
 
-fn read(words: &Words, fields: &[Field], sent: &forms::Filled) -> Result<Value, Refusal> {
-    forms::read(words, fields, sent).map(Value::from).map_err(Refusal::against_rules)
+fn read(l10n: &Localizer, fields: &[Field], sent: &forms::FormData) -> Result<Value, HttpError> {
+    forms::read(l10n, fields, sent).map(Value::from).map_err(HttpError::against_rules)
 }
 
 /// How the text in a cell becomes JSON.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Is {
+enum CellKind {
     Text,
     Whole,
     /// With a decimal point or comma.
@@ -153,12 +154,12 @@ enum Is {
 }
 
 /// A table of inputs whose rows are structs: its name, and their fields.
-type Grid = (&'static str, &'static [(&'static str, Is)]);
+type InputGrid = (&'static str, &'static [(&'static str, CellKind)]);
 
-fn grid_field(words: &Words, (name, columns): Grid) -> Field {
-    let columns = columns.iter().map(|(column, _)| choice(*column, words.say(&format!("column-{column}")))).collect();
-    let title = words.say(&format!("grid-{name}"));
-    Field::new(name, &title, Kind::Rows(columns)).heading(title).help(words.say(&format!("grid-{name}-help")))
+fn grid_field(l10n: &Localizer, (name, columns): InputGrid) -> Field {
+    let columns = columns.iter().map(|(column, _)| choice(*column, l10n.tr(&format!("column-{column}")))).collect();
+    let title = l10n.tr(&format!("grid-{name}"));
+    Field::new(name, &title, FieldKind::Rows(columns)).heading(title).help(l10n.tr(&format!("grid-{name}-help")))
 }
 
 /// Rows as a form shows them.
@@ -171,34 +172,38 @@ fn grid_values(rows: &Value) -> Value {
     rows
 }
 
-fn read_grid<T: DeserializeOwned>(words: &Words, (name, columns): Grid, values: &Value) -> Result<Vec<T>, Refusal> {
+fn read_grid<T: DeserializeOwned>(
+    l10n: &Localizer,
+    (name, columns): InputGrid,
+    values: &Value,
+) -> Result<Vec<T>, HttpError> {
     let read = |(number, row): (usize, &Value)| {
-        let value = |text: String, is: Is| match is {
-            Is::Text => text.into(),
-            Is::Whole => {
+        let value = |text: String, is: CellKind| match is {
+            CellKind::Text => text.into(),
+            CellKind::Whole => {
                 text.trim_end_matches(['%', '+', ' ']).parse::<u32>().map_or(Value::from(text.as_str()), Value::from)
             }
-            Is::Decimal => plain_amount(&text.replace([' ', '\u{a0}', '%'], "")).into(),
-            Is::List => text.split(',').map(str::trim).filter(|it| !it.is_empty()).collect(),
+            CellKind::Decimal => plain_amount(&text.replace([' ', '\u{a0}', '%'], "")).into(),
+            CellKind::List => text.split(',').map(str::trim).filter(|it| !it.is_empty()).collect(),
         };
         let cells =
             columns.iter().filter_map(|(column, is)| Some(((*column).to_owned(), value(cell(row, column)?, *is))));
         serde_json::from_value(cells.collect()).map_err(|error| {
-            let grid = words.say(&format!("grid-{name}"));
+            let grid = l10n.tr(&format!("grid-{name}"));
             let missing = columns.iter().find(|(column, _)| error.to_string() == format!("missing field `{column}`"));
             let (key, column) = missing.map_or(("bad-row", ""), |(column, _)| ("bad-row-empty", column));
-            let column = words.say(&format!("column-{column}"));
-            Refusal::against_rules(
-                words.with(key, [("name", grid.into()), ("row", number.into()), ("column", column.into())]),
+            let column = l10n.tr(&format!("column-{column}"));
+            HttpError::against_rules(
+                l10n.tr_with(key, [("name", grid.into()), ("row", number.into()), ("column", column.into())]),
             )
         })
     };
     (1..).zip(forms::rows_of(values, name)).map(read).collect()
 }
 
-fn choices<S: AsRef<str>>(names: impl IntoIterator<Item = S>) -> Kind {
+fn choices<S: AsRef<str>>(names: impl IntoIterator<Item = S>) -> FieldKind {
     let mut names: Vec<String> = names.into_iter().map(|name| name.as_ref().to_owned()).collect();
     let mut seen = std::collections::BTreeSet::new();
     names.retain(|name| seen.insert(name.clone()));
-    Kind::Choice(names.iter().map(|name| choice(name, name)).collect())
+    FieldKind::Choice(names.iter().map(|name| choice(name, name)).collect())
 }

@@ -9,10 +9,10 @@ pub mod pretix;
 use std::collections::BTreeMap;
 
 use domain::require;
-use domain::validation::{Mistake, is_plain};
+use domain::validation::{ValidationError, is_plain};
 use serde::{Deserialize, Serialize};
 
-/// An index into [`Plan::seats`].
+/// An index into [`SeatingPlan::seats`].
 pub type SeatNo = u32;
 pub type HallId = u16;
 
@@ -52,7 +52,7 @@ impl Seat {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Zone {
+pub struct PriceZone {
     /// What the imported file or the drawing calls it.
     pub key: String,
     /// What prices, tickets and people call it.
@@ -70,9 +70,9 @@ pub struct Caption {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Plan {
+pub struct SeatingPlan {
     pub sections: Vec<String>,
-    pub zones: Vec<Zone>,
+    pub zones: Vec<PriceZone>,
     pub seats: Vec<Seat>,
     /// Seats side by side, from one aisle to the next.
     pub runs: Vec<Vec<SeatNo>>,
@@ -81,9 +81,9 @@ pub struct Plan {
 
 /// A plan as it was imported or drawn. The `section` and `zone` of its seats index its own lists.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Draft {
+pub struct PlanDraft {
     pub(crate) sections: Vec<String>,
-    pub(crate) zones: Vec<Zone>,
+    pub(crate) zones: Vec<PriceZone>,
     pub(crate) rows: Vec<Vec<Seat>>,
     pub(crate) captions: Vec<Caption>,
     /// Keys of texts, each with the seats or names that it is about.
@@ -92,19 +92,19 @@ pub struct Draft {
 
 /// General admission: a zone without seats.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Standing {
+pub struct StandingZone {
     pub zone: String,
     pub places: u32,
 }
 
 /// All that a plan is built from.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Design {
+pub struct HallDesign {
     pub name: String,
-    pub draft: Draft,
+    pub draft: PlanDraft,
     /// What the draft was drawn from; empty if it was imported.
-    pub drawing: Vec<drawn::Row>,
-    pub standing: Vec<Standing>,
+    pub drawing: Vec<drawn::DrawnRow>,
+    pub standing: Vec<StandingZone>,
     /// Names of zones, by their keys.
     pub names: BTreeMap<String, String>,
 }
@@ -117,17 +117,17 @@ fn place_in<T>(list: &mut Vec<T>, is_it: impl Fn(&T) -> bool, new: impl FnOnce()
     })
 }
 
-impl Plan {
+impl SeatingPlan {
     pub fn seat(&self, seat: SeatNo) -> Option<&Seat> {
         self.seats.get(seat as usize).filter(|seat| !seat.is_removed)
     }
 
-    pub fn zone_of(&self, seat: &Seat) -> &Zone {
+    pub fn zone_of(&self, seat: &Seat) -> &PriceZone {
         &self.zones[usize::from(seat.zone)]
     }
 
     /// With their indexes. The zones of earlier versions stay in the list, and have no places.
-    pub fn zones_in_use(&self) -> impl Iterator<Item = (u8, &Zone)> {
+    pub fn zones_in_use(&self) -> impl Iterator<Item = (u8, &PriceZone)> {
         (0..).zip(&self.zones).filter(|(at, _)| self.seats.iter().any(|seat| !seat.is_removed && seat.zone == *at))
     }
 
@@ -150,15 +150,18 @@ impl Plan {
     }
 
     /// The next version of this plan.
-    pub fn redesigned(&self, Design { draft, standing, names, .. }: &Design) -> Result<Plan, Mistake> {
+    pub fn redesigned(
+        &self,
+        HallDesign { draft, standing, names, .. }: &HallDesign,
+    ) -> Result<SeatingPlan, ValidationError> {
         let count = draft.rows.iter().map(Vec::len).sum::<usize>();
         let count = standing.iter().fold(count, |count, it| count.saturating_add(it.places as usize));
         require!(count > 0, "", "bad-no-seats");
         require!(count <= SEATS_MAX, "", "bad-many-seats", max = SEATS_MAX);
-        let mut plan = Plan { runs: Vec::new(), captions: draft.captions.clone(), ..self.clone() };
+        let mut plan = SeatingPlan { runs: Vec::new(), captions: draft.captions.clone(), ..self.clone() };
         plan.seats.iter_mut().for_each(|seat| seat.is_removed = true);
         let mut numbers: BTreeMap<u64, usize> = self.seats.iter().map(|seat| seat.id).zip(0..).collect();
-        let mut put = |plan: &mut Plan, seat: Seat| {
+        let mut put = |plan: &mut SeatingPlan, seat: Seat| {
             let number = *numbers.entry(seat.id).or_insert(plan.seats.len());
             plan.seats.resize(plan.seats.len().max(number + 1), Seat { is_removed: true, ..Seat::default() });
             let is_new = std::mem::replace(&mut plan.seats[number], seat).is_removed;
@@ -175,13 +178,14 @@ impl Plan {
                 for label in [&seat.row, &seat.number].into_iter().filter(|label| !label.is_empty()) {
                     require!(is_plain(label, LABEL_CHARS_MAX), "", "bad-name", name = label, max = LABEL_CHARS_MAX);
                 }
-                let (zone, section) = (zones[usize::from(seat.zone)], sections[usize::from(seat.section)] as u16);
+                let zone = zones[usize::from(seat.zone)];
+                let section = sections[usize::from(seat.section)] as u16;
                 placed.push((put(&mut plan, Seat { zone, section, ..seat.clone() })?, seat));
             }
             plan.runs.extend(runs(placed));
         }
-        for Standing { zone: name, places } in standing {
-            let zone = plan.zone(&Zone { key: name.clone(), name: name.clone(), colour: String::new() }, names)?;
+        for StandingZone { zone: name, places } in standing {
+            let zone = plan.zone(&PriceZone { key: name.clone(), name: name.clone(), colour: String::new() }, names)?;
             for place in 0..*places {
                 put(&mut plan, Seat { id: crate::digest(&(name, place)), zone, ..Seat::default() })?;
             }
@@ -190,13 +194,13 @@ impl Plan {
         Ok(plan)
     }
 
-    fn zone(&mut self, zone: &Zone, names: &BTreeMap<String, String>) -> Result<u8, Mistake> {
-        let at = place_in(&mut self.zones, |it| it.key == zone.key, Zone::default);
+    fn zone(&mut self, zone: &PriceZone, names: &BTreeMap<String, String>) -> Result<u8, ValidationError> {
+        let at = place_in(&mut self.zones, |it| it.key == zone.key, PriceZone::default);
         let name = names.get(&zone.key).unwrap_or(&zone.name).clone();
         require!(at < ZONES_MAX, "", "bad-many-zones", max = ZONES_MAX);
         require!(is_plain(&name, NAME_CHARS_MAX), "", "bad-name", name = name, max = NAME_CHARS_MAX);
         let colour = if zone.colour.is_empty() { COLOURS[at % COLOURS.len()] } else { &zone.colour };
-        self.zones[at] = Zone { key: zone.key.clone(), name, colour: colour.to_owned() };
+        self.zones[at] = PriceZone { key: zone.key.clone(), name, colour: colour.to_owned() };
         Ok(at as u8)
     }
 }

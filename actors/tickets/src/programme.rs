@@ -6,11 +6,11 @@ use std::sync::Arc;
 use chrono::NaiveDateTime;
 use serde::{Deserialize, Serialize};
 
-use crate::Now;
-use crate::code::PublicKey;
+use crate::VenueTime;
+use crate::code::TicketPublicKey;
 use crate::plan::HallId;
-use crate::refusal::{Refusal, ensure};
-use crate::setup::Setup;
+use crate::setup::VenueSetup;
+use crate::ticket_error::{TicketError, ensure};
 
 /// From 1.
 pub type SessionId = u32;
@@ -30,7 +30,7 @@ pub struct Session {
 
 impl Session {
     /// Latecomers and museum visitors buy after the start.
-    pub fn is_on_sale(&self, now: Now) -> bool {
+    pub fn is_on_sale(&self, now: VenueTime) -> bool {
         !self.is_cancelled && now.naive_local() < self.ends
     }
 }
@@ -46,20 +46,20 @@ pub struct HallHead {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Programme {
     pub version: u64,
-    pub setup: Arc<Setup>,
+    pub setup: Arc<VenueSetup>,
     pub sessions: BTreeMap<SessionId, Session>,
     pub halls: BTreeMap<HallId, HallHead>,
-    pub keys: Vec<PublicKey>,
+    pub keys: Vec<TicketPublicKey>,
 }
 
 impl Programme {
-    pub fn on_sale(&self, id: SessionId, now: Now) -> Result<&Session, Refusal> {
-        let session = self.sessions.get(&id).ok_or(Refusal::NoSession)?;
-        ensure(session.is_on_sale(now), Refusal::NotOnSale).map(|()| session)
+    pub fn on_sale(&self, id: SessionId, now: VenueTime) -> Result<&Session, TicketError> {
+        let session = self.sessions.get(&id).ok_or(TicketError::NoSession)?;
+        ensure(session.is_on_sale(now), TicketError::NotOnSale).map(|()| session)
     }
 
     /// The sessions that are on sale, the earliest first.
-    pub fn coming(&self, now: Now) -> Vec<(SessionId, &Session)> {
+    pub fn coming(&self, now: VenueTime) -> Vec<(SessionId, &Session)> {
         let mut coming: Vec<_> =
             self.sessions.iter().filter(|(_, it)| it.is_on_sale(now)).map(|(id, it)| (*id, it)).collect();
         coming.sort_by_key(|(_, session)| (session.starts, session.hall));

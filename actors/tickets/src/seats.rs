@@ -14,7 +14,7 @@ pub type BookingNo = u32;
 /// Who a seat is kept for. It outlasts a claim, and ends with the sale.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Mark {
+pub enum SeatMark {
     Blocked,
     Allotted(TillId),
     /// An agent's.
@@ -24,16 +24,16 @@ pub enum Mark {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum Taker {
+pub(crate) enum SeatHolder {
     Claim(Uuid),
     Ticket(TicketId),
 }
 
 /// A free seat has the default, which is not stored.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Slot {
-    pub(crate) mark: Option<Mark>,
-    pub(crate) taker: Option<Taker>,
+pub(crate) struct SeatSlot {
+    pub(crate) mark: Option<SeatMark>,
+    pub(crate) taker: Option<SeatHolder>,
 }
 
 /// In a [`SeatMap`] each is the first letter of its name.

@@ -8,7 +8,7 @@ use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
 use domain::require;
 use domain::tax::TaxClassId;
-use domain::validation::{Mistake, is_plain};
+use domain::validation::{ValidationError, is_plain};
 use domain::vat::VatRate;
 use serde::{Deserialize, Serialize};
 
@@ -39,7 +39,7 @@ pub struct Show {
 
 /// A seat that no price of its session's scale fits is not for sale.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Price {
+pub struct TicketPrice {
     pub scale: String,
     /// Empty: every zone that has no price of its own in this scale.
     #[serde(default)]
@@ -71,7 +71,7 @@ pub struct Season {
 }
 
 impl Season {
-    /// Series with their counts. What cannot be read is left out, and refused by [`Setup::check`].
+    /// Series with their counts. What cannot be read is left out, and refused by [`VenueSetup::check`].
     pub fn groups(&self) -> Vec<(&str, u32)> {
         let groups = self.sessions.iter().filter_map(|text| text.split_once(' '));
         groups.filter_map(|(count, series)| Some((series.trim(), count.parse().ok().filter(|it| *it > 0)?))).collect()
@@ -115,7 +115,7 @@ impl Gate {
 
 /// An event in pretix whose signed tickets the gates accept.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Pretix {
+pub struct PretixEvent {
     /// As pretix's interface gives it.
     pub key: String,
     /// Ids of the products that admit.
@@ -125,14 +125,14 @@ pub struct Pretix {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Setup {
+pub struct VenueSetup {
     pub shows: Vec<Show>,
-    pub prices: Vec<Price>,
+    pub prices: Vec<TicketPrice>,
     pub refunds: Vec<RefundRule>,
     pub seasons: Vec<Season>,
     pub passes: Vec<Pass>,
     pub gates: Vec<Gate>,
-    pub pretix: Vec<Pretix>,
+    pub pretix: Vec<PretixEvent>,
     /// How long seats in an open receipt are held, until its payment begins.
     pub hold_minutes: u32,
     /// Reservations and agents' quotas end this long before the start.
@@ -146,9 +146,9 @@ pub struct Setup {
     pub collect_hours: u32,
 }
 
-impl Default for Setup {
-    fn default() -> Setup {
-        Setup {
+impl Default for VenueSetup {
+    fn default() -> VenueSetup {
+        VenueSetup {
             shows: Vec::new(),
             prices: Vec::new(),
             refunds: Vec::new(),
@@ -166,23 +166,23 @@ impl Default for Setup {
     }
 }
 
-fn within(name: &str, number: u32, least: u32, most: u32) -> Result<(), Mistake> {
+fn within(name: &str, number: u32, least: u32, most: u32) -> Result<(), ValidationError> {
     require!((least..=most).contains(&number), "", "bad-range", name = name, given = number, min = least, max = most);
     Ok(())
 }
 
-fn priced(name: &str, price: Money) -> Result<(), Mistake> {
+fn priced(name: &str, price: Money) -> Result<(), ValidationError> {
     let is_right = (Money::ZERO..=AMOUNT_MAX).contains(&price);
     require!(is_right, "", "bad-range", name = name, given = price, min = 0, max = AMOUNT_MAX);
     Ok(())
 }
 
-pub(crate) fn named(name: &str) -> Result<(), Mistake> {
+pub(crate) fn named(name: &str) -> Result<(), ValidationError> {
     require!(is_plain(name, NAME_CHARS_MAX), "", "bad-name", name = name, max = NAME_CHARS_MAX);
     Ok(())
 }
 
-fn distinct(names: impl Iterator<Item = String>) -> Result<(), Mistake> {
+fn distinct(names: impl Iterator<Item = String>) -> Result<(), ValidationError> {
     let mut seen = BTreeSet::new();
     for name in names {
         require!(seen.len() < ROWS_MAX, "", "bad-many-rows", max = ROWS_MAX);
@@ -191,14 +191,16 @@ fn distinct(names: impl Iterator<Item = String>) -> Result<(), Mistake> {
     Ok(())
 }
 
-impl Setup {
+impl VenueSetup {
     pub fn show(&self, name: &str) -> Option<&Show> {
         self.shows.iter().find(|show| show.name == name)
     }
 
     /// The tariffs of a zone, the usual one first.
-    pub fn tariffs(&self, scale: &str, zone: &str) -> Vec<&Price> {
-        let of = |zone: &str| self.prices.iter().filter(|it| it.scale == scale && it.zone == zone).collect::<Vec<_>>();
+    pub fn tariffs(&self, scale: &str, zone: &str) -> Vec<&TicketPrice> {
+        let of = |zone: &str| {
+            self.prices.iter().filter(|price| price.scale == scale && price.zone == zone).collect::<Vec<_>>()
+        };
         Some(of(zone)).filter(|own| !own.is_empty()).unwrap_or_else(|| of(""))
     }
 
@@ -214,7 +216,7 @@ impl Setup {
     }
 
     /// When a reservation ends that the public page takes now.
-    pub(crate) fn collected_by(&self, session: &Session, now: crate::Now) -> NaiveDateTime {
+    pub(crate) fn collected_by(&self, session: &Session, now: crate::VenueTime) -> NaiveDateTime {
         let term = now.naive_local().trunc_subsecs(0) + TimeDelta::hours(self.collect_hours.into());
         if self.collect_hours == 0 { self.released(session) } else { term.min(self.released(session)) }
     }
@@ -223,13 +225,18 @@ impl Setup {
         self.gates.iter().find(|gate| gate.till() == Some(till))
     }
 
-    pub(crate) fn check(&self) -> Result<(), Mistake> {
-        distinct(self.shows.iter().map(|it| it.name.clone()))?;
-        distinct(self.prices.iter().map(|it| format!("{}, {}, {}", it.scale, it.zone, it.tariff)))?;
-        distinct(self.refunds.iter().map(|it| format!("{}, {}", it.rules, it.days)))?;
-        distinct(self.seasons.iter().map(|it| it.name.clone()).chain(self.passes.iter().map(|it| it.name.clone())))?;
-        distinct(self.gates.iter().map(|it| it.name.clone()))?;
-        distinct(self.gates.iter().filter_map(|it| it.till.map(|till| till.to_string())))?;
+    pub(crate) fn check(&self) -> Result<(), ValidationError> {
+        distinct(self.shows.iter().map(|show| show.name.clone()))?;
+        distinct(self.prices.iter().map(|price| format!("{}, {}, {}", price.scale, price.zone, price.tariff)))?;
+        distinct(self.refunds.iter().map(|rule| format!("{}, {}", rule.rules, rule.days)))?;
+        distinct(
+            self.seasons
+                .iter()
+                .map(|season| season.name.clone())
+                .chain(self.passes.iter().map(|pass| pass.name.clone())),
+        )?;
+        distinct(self.gates.iter().map(|gate| gate.name.clone()))?;
+        distinct(self.gates.iter().filter_map(|gate| gate.till.map(|till| till.to_string())))?;
         for Show { name, minutes, rules, certificate, .. } in &self.shows {
             named(name).and(within(name, *minutes, 1, MINUTES_MAX))?;
             Some(certificate).filter(|it| !it.is_empty()).map_or(Ok(()), |it| named(it))?;
@@ -240,7 +247,7 @@ impl Setup {
                 name = rules
             );
         }
-        for Price { scale, tariff, price, least, .. } in &self.prices {
+        for TicketPrice { scale, tariff, price, least, .. } in &self.prices {
             named(scale).and(named(tariff)).and(priced(tariff, *price))?;
             within(tariff, least.unwrap_or(1), 1, TICKETS_MAX as u32)?;
         }

@@ -7,33 +7,33 @@ use messages::codec::{DecodeError, decode, to_body};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-/// What a [`Writer`](crate::writer::Writer) stores. Keys and rows are MessagePack.
-pub trait Stored {
+/// What a [`StateWriter`](crate::writer::StateWriter) stores. Keys and rows are MessagePack.
+pub trait StoredTable {
     /// The rows that changed since the last call; `None` for one that was removed.
     fn changes(&mut self) -> Vec<(Vec<u8>, Option<Vec<u8>>)>;
     fn load(&mut self, key: &[u8], row: &[u8]) -> Result<(), DecodeError>;
 }
 
 #[derive(Debug, PartialEq)]
-pub(crate) struct Table<K, V> {
+pub(crate) struct RecordTable<K, V> {
     rows: BTreeMap<K, V>,
     changed: BTreeSet<K>,
 }
 
-impl<K, V> Default for Table<K, V> {
-    fn default() -> Table<K, V> {
-        Table { rows: BTreeMap::new(), changed: BTreeSet::new() }
+impl<K, V> Default for RecordTable<K, V> {
+    fn default() -> RecordTable<K, V> {
+        RecordTable { rows: BTreeMap::new(), changed: BTreeSet::new() }
     }
 }
 
-impl<K, V> Deref for Table<K, V> {
+impl<K, V> Deref for RecordTable<K, V> {
     type Target = BTreeMap<K, V>;
     fn deref(&self) -> &BTreeMap<K, V> {
         &self.rows
     }
 }
 
-impl<K: Ord + Copy, V> Table<K, V> {
+impl<K: Ord + Copy, V> RecordTable<K, V> {
     pub(crate) fn insert(&mut self, key: K, row: V) -> Option<V> {
         self.changed.insert(key);
         self.rows.insert(key, row)
@@ -58,7 +58,7 @@ impl<K: Ord + Copy, V> Table<K, V> {
     }
 }
 
-impl<K: Ord + Serialize + DeserializeOwned, V: Serialize + DeserializeOwned> Stored for Table<K, V> {
+impl<K: Ord + Serialize + DeserializeOwned, V: Serialize + DeserializeOwned> StoredTable for RecordTable<K, V> {
     fn changes(&mut self) -> Vec<(Vec<u8>, Option<Vec<u8>>)> {
         let changed = std::mem::take(&mut self.changed).into_iter();
         changed.map(|key| (to_body(&key), self.rows.get(&key).map(to_body))).collect()
@@ -72,26 +72,26 @@ impl<K: Ord + Serialize + DeserializeOwned, V: Serialize + DeserializeOwned> Sto
 
 /// A table of one row. Any mutable access counts as a change.
 #[derive(Debug, Default, PartialEq)]
-pub(crate) struct One<V> {
+pub(crate) struct SingleRecord<V> {
     row: V,
     is_changed: bool,
 }
 
-impl<V> Deref for One<V> {
+impl<V> Deref for SingleRecord<V> {
     type Target = V;
     fn deref(&self) -> &V {
         &self.row
     }
 }
 
-impl<V> DerefMut for One<V> {
+impl<V> DerefMut for SingleRecord<V> {
     fn deref_mut(&mut self) -> &mut V {
         self.is_changed = true;
         &mut self.row
     }
 }
 
-impl<V: Serialize + DeserializeOwned> Stored for One<V> {
+impl<V: Serialize + DeserializeOwned> StoredTable for SingleRecord<V> {
     fn changes(&mut self) -> Vec<(Vec<u8>, Option<Vec<u8>>)> {
         Vec::from_iter(std::mem::take(&mut self.is_changed).then(|| (to_body(&()), Some(to_body(&self.row)))))
     }

@@ -2,21 +2,21 @@
 
 use chrono::{NaiveDateTime, NaiveTime, TimeDelta};
 use domain::allocation::spread;
-use domain::country::{Formats, day_and_time};
+use domain::country::{LocalFormats, day_and_time};
 use domain::ids::{ReceiptId, TillId};
 use domain::money::Money;
 use domain::tax::TaxClassId;
 use domain::vat::VatRate;
 use messages::v1::till::Slip;
 use serde::{Deserialize, Serialize};
-use web::texts::{Language, Words};
+use web::texts::{Language, Localizer};
 
-use crate::Now;
-use crate::code::Grant;
-use crate::plan::{Plan, SeatNo};
+use crate::VenueTime;
+use crate::code::TicketGrant;
+use crate::plan::{SeatNo, SeatingPlan};
 use crate::programme::{Programme, SessionId};
-use crate::refusal::{Refusal, ensure};
 use crate::seats::{BookingNo, SeatRef};
+use crate::ticket_error::{TicketError, ensure};
 
 /// Random, and never printed: people use the number.
 pub type TicketId = u64;
@@ -28,7 +28,7 @@ const ORDER_PREFIX: &str = "tickets:";
 /// What to add to a receipt. It reaches the till as a scanned code, so screens and scripts use the same way.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Order {
+pub enum TicketOrder {
     /// Each seat with its tariff; an empty one is the zone's first.
     Seats {
         session: SessionId,
@@ -43,19 +43,19 @@ pub enum Order {
     Booking(BookingNo),
 }
 
-impl Order {
+impl TicketOrder {
     pub fn code(&self) -> String {
         format!("{ORDER_PREFIX}{}", serde_json::json!(self))
     }
 
-    pub fn read(code: &str) -> Option<Order> {
+    pub fn read(code: &str) -> Option<TicketOrder> {
         serde_json::from_str(code.strip_prefix(ORDER_PREFIX)?).ok()
     }
 }
 
 /// What a ticket gets when its receipt closes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Issue {
+pub struct TicketIssue {
     /// The series of its number.
     pub till: TillId,
     pub number: u64,
@@ -71,7 +71,7 @@ pub struct Issue {
 // The derived code becomes plain functions, which `earlier_tills` calls.
 #[serde(remote = "Self")]
 pub struct Ticket {
-    pub grant: Grant,
+    pub grant: TicketGrant,
     pub title: String,
     pub age: Option<u8>,
     pub hall: String,
@@ -107,17 +107,17 @@ impl Ticket {
     }
 
     /// "C-12 Adult, 2027-01-31 19:00, Hamlet", for pages and screens.
-    pub fn name(&self, words: &Words) -> String {
-        self.name_starting(&words.moment(self.starts))
+    pub fn name(&self, l10n: &Localizer) -> String {
+        self.name_starting(&l10n.moment(self.starts))
     }
 
     /// The same in English, in which incidents are stored.
     pub fn logged_name(&self) -> String {
-        self.name(&crate::words(Language::En))
+        self.name(&crate::localizer(Language::En))
     }
 
     /// The same without the year, for a line of a receipt.
-    pub fn line_name(&self, formats: Option<&Formats>) -> String {
+    pub fn line_name(&self, formats: Option<&LocalFormats>) -> String {
         self.name_starting(&day_and_time(formats, self.starts))
     }
 
@@ -130,24 +130,24 @@ impl Ticket {
     }
 
     /// What is printed, and shown to cashiers and ushers.
-    pub fn rows(&self, words: &Words) -> Vec<(String, String)> {
+    pub fn rows(&self, l10n: &Localizer) -> Vec<(String, String)> {
         let age = self.age.map(|age| format!("{age}+")).unwrap_or_default();
         let when = match self.place() {
-            Some(_) => (words.moment(self.starts), String::new()),
-            None => (words.say("ticket-until"), words.day((self.grant.until - TimeDelta::minutes(1)).date())),
+            Some(_) => (l10n.moment(self.starts), String::new()),
+            None => (l10n.tr("ticket-until"), l10n.day((self.grant.until - TimeDelta::minutes(1)).date())),
         };
         let visits = Some(self.grant.visits).filter(|it| *it > 0).map(|it| it.to_string()).unwrap_or_default();
         let facts = [("row", &self.row), ("seat", &self.seat), ("visits", &visits), ("gate", &self.gate)];
         let facts = facts.into_iter().filter(|(_, value)| !value.is_empty());
         let hall = [self.hall.as_str(), &self.section].into_iter().filter(|it| !it.is_empty()).collect::<Vec<_>>();
         let head = [(self.title.clone(), age), when, (hall.join(", "), String::new())];
-        head.into_iter().chain(facts.map(|(key, value)| (words.say(&format!("ticket-{key}")), value.clone()))).collect()
+        head.into_iter().chain(facts.map(|(key, value)| (l10n.tr(&format!("ticket-{key}")), value.clone()))).collect()
     }
 
-    pub fn slip(&self, issue: &Issue, is_copy: bool, words: &Words) -> Slip {
-        let kind = if is_copy { words.say("ticket-copy") } else { words.say("ticket") };
+    pub fn slip(&self, issue: &TicketIssue, is_copy: bool, l10n: &Localizer) -> Slip {
+        let kind = if is_copy { l10n.tr("ticket-copy") } else { l10n.tr("ticket") };
         let mut rows = vec![(kind, format!("{}-{}", issue.till, issue.number))];
-        rows.extend(self.rows(words));
+        rows.extend(self.rows(l10n));
         rows.push((self.tariff.clone(), issue.paid.to_string()));
         Slip { rows, code: issue.code.clone() }
     }
@@ -163,31 +163,34 @@ impl Ticket {
 }
 
 /// Prices seats. Tickets with the same `party` get the same gate, so that a family stays together.
-pub(crate) struct Pricing<'a> {
+pub(crate) struct SeatPricing<'a> {
     pub(crate) programme: &'a Programme,
-    pub(crate) plan: &'a dyn Fn(SessionId) -> Option<&'a Plan>,
+    pub(crate) plan: &'a dyn Fn(SessionId) -> Option<&'a SeatingPlan>,
     pub(crate) party: u64,
-    pub(crate) now: Now,
+    pub(crate) now: VenueTime,
 }
 
-impl Pricing<'_> {
-    pub(crate) fn seat(&self, (id, number): SeatRef, tariff: &str) -> Result<Ticket, Refusal> {
-        let (setup, session) = (&self.programme.setup, self.programme.on_sale(id, self.now)?);
-        let (show, plan) = setup.show(&session.show).zip((self.plan)(id)).ok_or(Refusal::NoSession)?;
-        let seat = plan.seat(number).ok_or(Refusal::NoSeat)?;
+impl SeatPricing<'_> {
+    pub(crate) fn seat(&self, (id, number): SeatRef, tariff: &str) -> Result<Ticket, TicketError> {
+        let setup = &self.programme.setup;
+        let session = self.programme.on_sale(id, self.now)?;
+        let (show, plan) = setup.show(&session.show).zip((self.plan)(id)).ok_or(TicketError::NoSession)?;
+        let seat = plan.seat(number).ok_or(TicketError::NoSeat)?;
         let zone = &plan.zone_of(seat).name;
-        let price = setup.tariffs(&session.scale, zone).into_iter().find(|it| tariff.is_empty() || it.tariff == tariff);
-        let price = price.ok_or_else(|| Refusal::NoPrice(format!("{zone} {tariff}").trim_end().to_owned()))?;
-        let (from, until) = (session.starts - TimeDelta::minutes(setup.doors_minutes.into()), session.ends);
+        let price =
+            setup.tariffs(&session.scale, zone).into_iter().find(|price| tariff.is_empty() || price.tariff == tariff);
+        let price = price.ok_or_else(|| TicketError::NoPrice(format!("{zone} {tariff}").trim_end().to_owned()))?;
+        let from = session.starts - TimeDelta::minutes(setup.doors_minutes.into());
+        let until = session.ends;
         let ticket = Ticket {
-            grant: Grant {
+            grant: TicketGrant {
                 session: id,
                 seat: number,
                 hall: session.hall,
                 zone: seat.zone,
                 from,
                 until,
-                ..Grant::default()
+                ..TicketGrant::default()
             },
             title: show.name.clone(),
             age: show.age,
@@ -207,36 +210,37 @@ impl Pricing<'_> {
     }
 
     /// A ticket for each session, with an equal share of the price.
-    pub(crate) fn season(&self, name: &str, sessions: &[SessionId], seat: SeatNo) -> Result<Vec<Ticket>, Refusal> {
-        let season = self.programme.setup.seasons.iter().find(|it| it.name == name);
-        let season = season.ok_or_else(|| Refusal::NoPrice(name.to_owned()))?;
+    pub(crate) fn season(&self, name: &str, sessions: &[SessionId], seat: SeatNo) -> Result<Vec<Ticket>, TicketError> {
+        let season = self.programme.setup.seasons.iter().find(|season| season.name == name);
+        let season = season.ok_or_else(|| TicketError::NoPrice(name.to_owned()))?;
         let chosen: Vec<_> =
             sessions.iter().map(|id| self.programme.on_sale(*id, self.now)).collect::<Result<_, _>>()?;
         let groups = season.groups();
         for (series, count) in &groups {
-            let has = chosen.iter().filter(|it| it.series == *series && it.hall == chosen[0].hall).count();
-            ensure(has == *count as usize, Refusal::SeasonNeeds((*series).to_owned(), *count))?;
+            let has =
+                chosen.iter().filter(|session| session.series == *series && session.hall == chosen[0].hall).count();
+            ensure(has == *count as usize, TicketError::SeasonNeeds((*series).to_owned(), *count))?;
         }
-        ensure(groups.iter().map(|(_, count)| *count as usize).sum::<usize>() == chosen.len(), Refusal::NoSession)?;
+        ensure(groups.iter().map(|(_, count)| *count as usize).sum::<usize>() == chosen.len(), TicketError::NoSession)?;
         let shares = spread(season.price, &vec![Money::from_minor(1); sessions.len()]);
         let bundle = Some((rand::random(), sessions.len() as u32));
         let ticket = |(session, price): (&SessionId, Money)| {
             let ticket = self.seat((*session, seat), "")?;
             let zone = self.programme.zone_name(ticket.grant.hall, ticket.grant.zone);
-            ensure(season.zone.is_empty() || season.zone == zone, Refusal::NoPrice(format!("{zone} {name}")))?;
+            ensure(season.zone.is_empty() || season.zone == zone, TicketError::NoPrice(format!("{zone} {name}")))?;
             Ok(Ticket { tariff: name.to_owned(), price, bundle, ..ticket })
         };
         sessions.iter().zip(shares).map(ticket).collect()
     }
 
-    pub(crate) fn pass(&self, name: &str) -> Result<Ticket, Refusal> {
-        let pass = self.programme.setup.passes.iter().find(|it| it.name == name);
+    pub(crate) fn pass(&self, name: &str) -> Result<Ticket, TicketError> {
+        let pass = self.programme.setup.passes.iter().find(|pass| pass.name == name);
         let found = pass.and_then(|pass| Some((pass, self.programme.hall_named(&pass.hall)?)));
-        let (pass, hall) = found.ok_or_else(|| Refusal::NoPrice(name.to_owned()))?;
+        let (pass, hall) = found.ok_or_else(|| TicketError::NoPrice(name.to_owned()))?;
         let from = self.now.date_naive().and_time(NaiveTime::MIN);
         let until = from + TimeDelta::days(pass.days.into());
         let ticket = Ticket {
-            grant: Grant { hall, zone: u8::MAX, visits: pass.visits, from, until, ..Grant::default() },
+            grant: TicketGrant { hall, zone: u8::MAX, visits: pass.visits, from, until, ..TicketGrant::default() },
             title: name.to_owned(),
             age: None,
             hall: pass.hall.clone(),
@@ -256,10 +260,10 @@ impl Pricing<'_> {
 }
 
 /// Refuses a part of a season, and a group that is too small for its tariff.
-pub(crate) fn check_bundles(tickets: &[Ticket]) -> Result<(), Refusal> {
+pub(crate) fn check_bundles(tickets: &[Ticket]) -> Result<(), TicketError> {
     tickets.iter().try_for_each(|ticket| {
         let Some((_, least)) = ticket.bundle else { return Ok(()) };
         let count = tickets.iter().filter(|it| it.bundle == ticket.bundle).count();
-        ensure(count >= least as usize, Refusal::TooFew(ticket.tariff.clone(), least))
+        ensure(count >= least as usize, TicketError::TooFew(ticket.tariff.clone(), least))
     })
 }

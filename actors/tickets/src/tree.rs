@@ -7,33 +7,33 @@ use std::time::Duration;
 use domain::ids::TillId;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
-use link::bell::Bell;
-use link::requests::{Answer, Question, TICKETS};
+use link::notifier::Notifier;
+use link::requests::{Question, RequestHandler, TICKETS};
 use migrations::database::Database;
-use program::feature::Host;
+use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
-use runtime::chore::Chore;
 use runtime::clock::Clock;
 use runtime::node::Tree;
+use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, Strategy};
 use serde::Deserialize;
 use tokio::sync::watch;
 
-use crate::counter::Counter;
-use crate::line::Line;
-use crate::office::Office;
-use crate::refusal::Refusal;
+use crate::office::BoxOfficeHandle;
+use crate::server_sync::ServerSync;
+use crate::ticket_error::TicketError;
+use crate::ticket_replica::TicketReplica;
 use crate::venue::{Venue, recovery};
-use crate::writer::Door;
+use crate::writer::WriterHandle;
 
-const TICK_EVERY: Duration = Duration::from_secs(1);
+const TICK_INTERVAL: Duration = Duration::from_secs(1);
 const TOKEN_CHARS_MIN: usize = 16;
 
 /// The section `[tickets]` of a store server.
 #[derive(Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Settings {
+pub struct TicketSettings {
     /// The token of each agent, by name.
     pub agents: BTreeMap<String, String>,
 }
@@ -41,7 +41,7 @@ pub struct Settings {
 /// How a running ticket server is reached.
 #[derive(Clone)]
 pub struct TicketServer {
-    pub venue: Door<Venue>,
+    pub venue: WriterHandle<Venue>,
     /// For reports.
     pub database: Database,
     /// After a restore, the tills that have yet to report their sales.
@@ -54,96 +54,98 @@ pub struct TicketServer {
 }
 
 /// `database` has the schema of `TicketsMigrator`. The error is a sentence about the settings.
-pub fn grow(host: &mut Host, database: Database) -> Result<TicketServer, String> {
-    let Settings { agents } = host.sections.get().cloned().unwrap_or_default();
+pub fn register(context: &mut NodeContext, database: Database) -> Result<TicketServer, String> {
+    let TicketSettings { agents } = context.sections.get().cloned().unwrap_or_default();
     if let Some((name, _)) = agents.iter().find(|(_, token)| token.len() < TOKEN_CHARS_MIN) {
         return Err(format!("[tickets.agents] {name} needs a token of at least {TOKEN_CHARS_MIN} characters"));
     }
     let agents = Arc::new(agents.into_iter().map(|(name, token)| (name, blake3::hash(token.as_bytes()))).collect());
-    let (tree, clock) = (host.tree.group("tickets", Strategy::OneForOne), host.clock.clone());
+    let tree = context.tree.group("tickets", Strategy::OneForOne);
+    let clock = context.clock.clone();
     let (publish, awaited) = watch::channel(Vec::new());
     let publish = move |venue: &Venue| drop(publish.send_replace(venue.awaited()));
-    let venue: Door<Venue> = Door::grow(
+    let venue: WriterHandle<Venue> = WriterHandle::register(
         tree,
         ["tickets/server", "ticket_server"],
         database.clone(),
         clock.clone(),
-        Some(host.trail.clone()),
+        Some(context.trail.clone()),
         publish,
     );
     let ticked = venue.clone();
-    tree.child(Chore::spec("tickets/expiry", TICK_EVERY, TICK_EVERY, async move || {
+    tree.child(PeriodicTask::spec("tickets/expiry", TICK_INTERVAL, TICK_INTERVAL, async move || {
         let tick = ticked.run(|venue, now| {
             venue.tick(now);
             Ok(())
         });
-        tick.await.map_err(|refusal: Refusal| refusal.code())
+        tick.await.map_err(|refusal: TicketError| refusal.code())
     }));
-    take_part_in_restores(host, &venue);
-    host.answer = Arc::new(Machines { venue: venue.clone(), next: host.answer.clone() });
-    Ok(TicketServer { settings: host.database.clone(), venue, database, awaited, clock, agents })
+    take_part_in_restores(context, &venue);
+    context.answer = Arc::new(TicketRequestHandler { venue: venue.clone(), next: context.answer.clone() });
+    Ok(TicketServer { settings: context.database.clone(), venue, database, awaited, clock, agents })
 }
 
-fn take_part_in_restores(host: &Host, venue: &Door<Venue>) {
-    let failed = |refusal: Refusal| std::io::Error::other(refusal.code());
-    let door = venue.clone();
-    host.restore_steps.prepare(recovery::REDO, async move || {
-        let prepared = door.run(|venue, _| {
+fn take_part_in_restores(context: &NodeContext, venue: &WriterHandle<Venue>) {
+    let failed = |refusal: TicketError| std::io::Error::other(refusal.code());
+    let handle = venue.clone();
+    context.restore_steps.prepare(recovery::REDO, async move || {
+        let prepared = handle.run(|venue, _| {
             venue.restored(Clock::system().now_ms().unsigned_abs());
             Ok(())
         });
         Ok(prepared.await.map_err(failed)?)
     });
-    let door = venue.clone();
-    host.restore_steps.redo(recovery::REDO, async move |change| {
-        Ok(RedoOutcome::done_if(door.run(|venue, now| Ok(venue.redo(change, now))).await.map_err(failed)?))
+    let handle = venue.clone();
+    context.restore_steps.redo(recovery::REDO, async move |change| {
+        Ok(RedoOutcome::done_if(handle.run(|venue, now| Ok(venue.redo(change, now))).await.map_err(failed)?))
     });
 }
 
 /// Takes the requests of tills and gates off the link.
-struct Machines {
-    venue: Door<Venue>,
+struct TicketRequestHandler {
+    venue: WriterHandle<Venue>,
     /// Answers the requests of other features.
-    next: Arc<dyn Answer>,
+    next: Arc<dyn RequestHandler>,
 }
 
-impl Answer for Machines {
-    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+impl RequestHandler for TicketRequestHandler {
+    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         if type_id != TICKETS {
-            return self.next.answer(from, type_id, body);
+            return self.next.handle(from, type_id, body);
         }
         Box::pin(async move {
             let till = from.name.rsplit('/').next().and_then(|number| number.parse().ok()).map(TillId);
             let till = till.filter(|_| from.role == PeerRole::Till).ok_or("only a till sells tickets")?;
             let request = messages::codec::from_body(&body).map_err(|error| error.to_string())?;
-            let answer = self.venue.run(move |venue, now| Ok(venue.answer(till, request, now))).await;
+            let answer = self.venue.run(move |venue, now| Ok(venue.handle_request(till, request, now))).await;
             answer.map_err(|refusal| refusal.code().to_owned())
         })
     }
 }
 
 /// `server` is the till's uplink.
-pub fn grow_office(
+pub fn register_office(
     tree: &mut Tree,
     till: TillId,
     database: Database,
     clock: &Clock,
     server: ActorRef<Question>,
-) -> Office {
-    let (tree, (publish, views)) = (tree.group("tickets", Strategy::OneForOne), watch::channel(Arc::default()));
-    let counter = Door::grow(
+) -> BoxOfficeHandle {
+    let tree = tree.group("tickets", Strategy::OneForOne);
+    let (publish, views) = watch::channel(Arc::default());
+    let counter = WriterHandle::register(
         tree,
         ["tickets/counter", "ticket_counter"],
         database,
         clock.clone(),
         None,
-        move |counter: &Counter| {
+        move |counter: &TicketReplica| {
             let view = Arc::new(counter.view());
             publish.send_if_modified(|shown| std::mem::replace(shown, view) != *shown);
         },
     );
-    let office = Office { till, counter, views, clock: clock.clone(), server, bell: Bell::new() };
+    let office = BoxOfficeHandle { till, counter, views, clock: clock.clone(), server, notifier: Notifier::new() };
     let own = office.clone();
-    tree.child(ChildSpec::of("tickets/line", "ticket_line", move || Line { office: own.clone(), task: None }));
+    tree.child(ChildSpec::of("tickets/line", "ticket_line", move || ServerSync { office: own.clone(), task: None }));
     office
 }

@@ -1,4 +1,4 @@
-//! The ticket server's state and rules. Each method is one step of its [`Door`](crate::writer::Door).
+//! The ticket server's state and rules. Each method is one step of its [`WriterHandle`](crate::writer::WriterHandle).
 //!
 //! A step checks everything before it changes anything. Sessions and their tickets stay here until [`KEPT`] after
 //! their end, for late refunds; after that only the reports have them.
@@ -17,47 +17,47 @@ use std::sync::Arc;
 
 use chrono::TimeDelta;
 use domain::ids::TillId;
-use migrations::trail::Action;
+use migrations::trail::TrailAction;
 use sea_orm::Statement;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::Now;
-use crate::admission::Usage;
-use crate::code::PublicKey;
+use crate::VenueTime;
+use crate::admission::TicketUsage;
+use crate::code::TicketPublicKey;
 use crate::earlier_tills;
-use crate::plan::{Design, HallId, Plan};
+use crate::plan::{HallDesign, HallId, SeatingPlan};
 use crate::programme::{HallHead, Programme, Session, SessionId};
-use crate::refusal::Refusal;
-use crate::reports::Log;
-use crate::seats::{BookingNo, Mark, SeatMap, SeatRef, SeatState, Slot, Taker};
-use crate::setup::Setup;
-use crate::tables::{One, Stored, Table};
+use crate::reports::ReportLog;
+use crate::seats::{BookingNo, SeatHolder, SeatMap, SeatMark, SeatRef, SeatSlot, SeatState};
+use crate::setup::VenueSetup;
+use crate::tables::{RecordTable, SingleRecord, StoredTable};
 use crate::ticket::TicketId;
-use crate::writer::State;
+use crate::ticket_error::TicketError;
+use crate::writer::WriterState;
 use bookings::Booking;
-use claims::Claim;
+use claims::SeatClaim;
 pub use marks::Holdings;
-use sales::Sold;
+use sales::SoldTicket;
 
 /// Documents that excuse a visitor may follow within 14 days.
 pub const KEPT: TimeDelta = TimeDelta::days(15);
-const SWEEP_EVERY: TimeDelta = TimeDelta::minutes(1);
+const SWEEP_INTERVAL: TimeDelta = TimeDelta::minutes(1);
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Hall {
-    pub design: Design,
-    pub plan: Arc<Plan>,
+    pub design: HallDesign,
+    pub plan: Arc<SeatingPlan>,
     pub version: u64,
 }
 
 /// A till or a gate, as the server knows it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-struct Machine {
+struct VenueMachine {
     /// The last is in use. A machine that has lost its database makes a new one.
-    keys: Vec<PublicKey>,
+    keys: Vec<TicketPublicKey>,
     /// The version of its allotment.
     allotment: u64,
     /// Allotted seats that it must give back, each with the version that first left it out.
@@ -72,7 +72,7 @@ struct Machine {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-struct Counters {
+struct VenueCounters {
     session: SessionId,
     booking: BookingNo,
     /// Of usages and allotments.
@@ -83,18 +83,18 @@ struct Counters {
 
 #[derive(Debug, Default)]
 pub struct Venue {
-    setup: One<Arc<Setup>>,
-    counters: One<Counters>,
-    halls: Table<HallId, Arc<Hall>>,
-    sessions: Table<SessionId, Session>,
-    seats: Table<SeatRef, Slot>,
-    claims: Table<Uuid, Claim>,
+    setup: SingleRecord<Arc<VenueSetup>>,
+    counters: SingleRecord<VenueCounters>,
+    halls: RecordTable<HallId, Arc<Hall>>,
+    sessions: RecordTable<SessionId, Session>,
+    seats: RecordTable<SeatRef, SeatSlot>,
+    claims: RecordTable<Uuid, SeatClaim>,
     /// When claims and bookings ended, in Unix milliseconds: a late copy of a request must not revive one.
-    ended: Table<Uuid, i64>,
-    bookings: Table<BookingNo, Booking>,
-    tickets: Table<TicketId, Sold>,
-    usages: Table<TicketId, Usage>,
-    machines: Table<TillId, Machine>,
+    ended: RecordTable<Uuid, i64>,
+    bookings: RecordTable<BookingNo, Booking>,
+    tickets: RecordTable<TicketId, SoldTicket>,
+    usages: RecordTable<TicketId, TicketUsage>,
+    machines: RecordTable<TillId, VenueMachine>,
     // The rest is not stored.
     programme: Arc<Programme>,
     /// For the tills of earlier releases.
@@ -105,19 +105,19 @@ pub struct Venue {
     changes: BTreeMap<(TillId, u64), TicketId>,
     /// The version up to which each gate has stored its usages, and has reported all that it did before.
     acknowledged: BTreeMap<TillId, u64>,
-    swept: Option<Now>,
-    /// See [`News::run`](crate::wire::News::run).
+    swept: Option<VenueTime>,
+    /// See [`TicketSyncResponse::run`](crate::wire::TicketSyncResponse::run).
     run: u64,
-    log: Log,
+    log: ReportLog,
     /// The machines that have been told of this run.
     informed: BTreeSet<TillId>,
     /// For the trail, after the next commit.
-    actions: Vec<Action>,
+    actions: Vec<TrailAction>,
     is_redoing: bool,
 }
 
-impl State for Venue {
-    fn tables(&mut self) -> Vec<(&'static str, &mut dyn Stored)> {
+impl WriterState for Venue {
+    fn tables(&mut self) -> Vec<(&'static str, &mut dyn StoredTable)> {
         vec![
             ("setup", &mut self.setup),
             ("counters", &mut self.counters),
@@ -133,7 +133,7 @@ impl State for Venue {
         ]
     }
 
-    fn loaded(&mut self, now: Now) {
+    fn loaded(&mut self, now: VenueTime) {
         self.run = rand::random();
         self.index();
         self.publish(now);
@@ -143,7 +143,7 @@ impl State for Venue {
         std::mem::take(&mut self.log).statements()
     }
 
-    fn actions(&mut self) -> Vec<Action> {
+    fn actions(&mut self) -> Vec<TrailAction> {
         std::mem::take(&mut self.actions)
     }
 
@@ -161,11 +161,11 @@ impl Venue {
     fn index(&mut self) {
         self.taken.clear();
         self.seats.keys().for_each(|(session, _)| *self.taken.entry(*session).or_default() += 1);
-        let homed = self.usages.values().filter_map(|it| Some(((it.grant.home?, it.version), it.grant.id)));
+        let homed = self.usages.values().filter_map(|usage| Some(((usage.grant.home?, usage.version), usage.grant.id)));
         self.changes = homed.collect();
     }
 
-    fn programme_of(&self, setup: &Arc<Setup>, now: Now) -> Programme {
+    fn programme_of(&self, setup: &Arc<VenueSetup>, now: VenueTime) -> Programme {
         let head = |Hall { design, plan, version }: &Hall| HallHead {
             name: design.name.clone(),
             version: *version,
@@ -183,7 +183,7 @@ impl Venue {
         Programme { version: crate::digest(&programme), ..programme }
     }
 
-    fn publish(&mut self, now: Now) {
+    fn publish(&mut self, now: VenueTime) {
         self.programme = Arc::new(self.programme_of(&self.setup, now));
         self.earlier_programme = Arc::new(earlier_tills::programme(&self.programme));
     }
@@ -206,63 +206,63 @@ impl Venue {
         self.sessions.iter().map(|(id, session)| (*id, session, self.taken.get(id).copied().unwrap_or(0)))
     }
 
-    pub fn session(&self, id: SessionId) -> Result<(&Session, &Arc<Plan>), Refusal> {
-        let session = self.sessions.get(&id).ok_or(Refusal::NoSession)?;
-        Ok((session, &self.halls.get(&session.hall).ok_or(Refusal::NoSession)?.plan))
+    pub fn session(&self, id: SessionId) -> Result<(&Session, &Arc<SeatingPlan>), TicketError> {
+        let session = self.sessions.get(&id).ok_or(TicketError::NoSession)?;
+        Ok((session, &self.halls.get(&session.hall).ok_or(TicketError::NoSession)?.plan))
     }
 
-    fn slots(&self, session: SessionId) -> impl Iterator<Item = (&SeatRef, &Slot)> {
+    fn slots(&self, session: SessionId) -> impl Iterator<Item = (&SeatRef, &SeatSlot)> {
         self.seats.range((session, 0)..=(session, u32::MAX))
     }
 
-    fn state_of(&self, slot: &Slot) -> SeatState {
+    fn state_of(&self, slot: &SeatSlot) -> SeatState {
         match (slot.taker, &slot.mark) {
-            (Some(Taker::Ticket(_)), _) => SeatState::Sold,
-            (Some(Taker::Claim(id)), _) if self.claims.get(&id).is_some_and(|it| it.declared.is_paying) => {
+            (Some(SeatHolder::Ticket(_)), _) => SeatState::Sold,
+            (Some(SeatHolder::Claim(id)), _) if self.claims.get(&id).is_some_and(|claim| claim.declared.is_paying) => {
                 SeatState::Paying
             }
-            (Some(Taker::Claim(_)), _) => SeatState::Held,
-            (None, Some(Mark::Blocked)) => SeatState::Blocked,
-            (None, Some(Mark::Allotted(_))) => SeatState::Allotted,
-            (None, Some(Mark::Quota(_))) => SeatState::Quota,
-            (None, Some(Mark::Reserved(_))) => SeatState::Reserved,
+            (Some(SeatHolder::Claim(_)), _) => SeatState::Held,
+            (None, Some(SeatMark::Blocked)) => SeatState::Blocked,
+            (None, Some(SeatMark::Allotted(_))) => SeatState::Allotted,
+            (None, Some(SeatMark::Quota(_))) => SeatState::Quota,
+            (None, Some(SeatMark::Reserved(_))) => SeatState::Reserved,
             (None, None) => SeatState::Free,
         }
     }
 
-    pub fn map(&self, session: SessionId) -> Result<SeatMap, Refusal> {
+    pub fn map(&self, session: SessionId) -> Result<SeatMap, TicketError> {
         let seats = &self.session(session)?.1.seats;
-        let mut letters: Vec<char> = seats.iter().map(|it| if it.is_removed { '-' } else { 'f' }).collect();
+        let mut letters: Vec<char> = seats.iter().map(|seat| if seat.is_removed { '-' } else { 'f' }).collect();
         for ((_, seat), slot) in self.slots(session).filter(|((_, seat), _)| !seats[*seat as usize].is_removed) {
             letters[*seat as usize] = self.state_of(slot).letter();
         }
         Ok(SeatMap(letters.into_iter().collect()))
     }
 
-    fn slot(&self, seat: SeatRef) -> Slot {
+    fn slot(&self, seat: SeatRef) -> SeatSlot {
         self.seats.get(&seat).cloned().unwrap_or_default()
     }
 
     /// Refuses a seat that does not exist, or whose slot is not one that `may_take`.
-    fn check_seat(&self, seat: SeatRef, may_take: impl FnOnce(Slot) -> bool) -> Result<(), Refusal> {
+    fn check_seat(&self, seat: SeatRef, may_take: impl FnOnce(SeatSlot) -> bool) -> Result<(), TicketError> {
         let plan = self.session(seat.0)?.1;
-        plan.seat(seat.1).ok_or(Refusal::NoSeat)?;
-        if may_take(self.slot(seat)) { Ok(()) } else { Err(Refusal::SeatTaken(plan.name_of(seat.1))) }
+        plan.seat(seat.1).ok_or(TicketError::NoSeat)?;
+        if may_take(self.slot(seat)) { Ok(()) } else { Err(TicketError::SeatTaken(plan.name_of(seat.1))) }
     }
 
     /// Every change of a seat goes through here, and into its history.
-    fn put(&mut self, seat: SeatRef, slot: Slot, who: &str, now: Now) {
+    fn put(&mut self, seat: SeatRef, slot: SeatSlot, who: &str, now: VenueTime) {
         self.log.seat(now, seat, self.state_of(&slot), who);
-        let is_taken = slot != Slot::default();
+        let is_taken = slot != SeatSlot::default();
         let was_taken = if is_taken { self.seats.insert(seat, slot) } else { self.seats.remove(seat) }.is_some();
         let taken = self.taken.entry(seat.0).or_default();
         *taken = *taken + u32::from(is_taken) - u32::from(was_taken);
     }
 
     /// Ends what has run out. To be called every second or so.
-    pub fn tick(&mut self, now: Now) {
+    pub fn tick(&mut self, now: VenueTime) {
         self.expire_claims(now);
-        if self.swept.is_some_and(|swept| (now - swept).abs() < SWEEP_EVERY) {
+        if self.swept.is_some_and(|swept| (now - swept).abs() < SWEEP_INTERVAL) {
             return;
         }
         self.expire_bookings(now);
@@ -271,7 +271,7 @@ impl Venue {
         }
     }
 
-    fn forget_old(&mut self, now: Now) {
+    fn forget_old(&mut self, now: VenueTime) {
         let oldest = now.naive_local() - KEPT;
         self.sessions.iter().filter(|(_, it)| it.ends <= oldest).for_each(|(id, _)| self.log.forget_history(*id));
         self.sessions.retain(|_, session| session.ends > oldest);
@@ -281,7 +281,10 @@ impl Venue {
         self.usages.retain(|_, usage| usage.grant.until > oldest);
         self.ended.retain(|_, at_ms| *at_ms > (now - TimeDelta::days(1)).timestamp_millis());
         for till in Vec::from_iter(self.machines.keys().copied()) {
-            self.machines.or_insert(till, Machine::default).recalled.retain(|(session, _), _| live.contains(session));
+            self.machines
+                .or_insert(till, VenueMachine::default)
+                .recalled
+                .retain(|(session, _), _| live.contains(session));
         }
         self.index();
         self.publish(now);

@@ -1,5 +1,5 @@
 //! What a till or a gate asks its server (`link::requests::TICKETS`). Each answer is a `Result` with a
-//! [`Refusal`](crate::refusal::Refusal). Every request may be lost, repeated or late. Fields may only be added.
+//! [`TicketError`](crate::refusal::TicketError). Every request may be lost, repeated or late. Fields may only be added.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -8,45 +8,45 @@ use domain::money::Money;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
-use crate::admission::{Scan, Usage};
-use crate::code::{Grant, PublicKey};
+use crate::admission::{GateScan, TicketUsage};
+use crate::code::{TicketGrant, TicketPublicKey};
 use crate::plan::{HallId, SeatNo};
 use crate::programme::{Programme, SessionId};
 use crate::seats::{BookingNo, SeatMap, SeatRef};
-use crate::ticket::{Issue, Ticket, TicketId};
-use crate::venue::bookings::Wish;
+use crate::ticket::{Ticket, TicketId, TicketIssue};
+use crate::venue::bookings::BookingRequest;
 
 /// What one list in a request or an answer may take, beyond its first member. A link carries 1 MiB.
 const LIST_BYTES_MAX: usize = 200 * 1024;
 
-pub type Allotment = BTreeMap<SessionId, BTreeSet<SeatNo>>;
+pub type SeatAllotment = BTreeMap<SessionId, BTreeSet<SeatNo>>;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Request {
-    /// Answer: [`News`].
-    Sync(Box<Report>),
+pub enum TicketRequest {
+    /// Answer: [`TicketSyncResponse`].
+    Sync(Box<TicketSyncRequest>),
     /// Answer: the plan's version, its number of seats, and the plan with the seats from `from` on that fit.
     Plan { hall: HallId, from: SeatNo },
     /// Answer: `false` while a gate has yet to give up a ticket that is to be refunded.
-    Claim(Declared),
+    Claim(ReceiptNeeds),
     /// Answer: the refund of each, in per cent.
     Quote(Vec<TicketId>),
-    /// Answer: a [`Verdict`](crate::admission::Verdict). While that is `HomeAway`, asking again may change it.
-    Scan { code: String, scan: Scan },
-    /// By its code or its number. Answer: [`Found`](crate::venue::sales::Found).
+    /// Answer: a [`GateVerdict`](crate::admission::GateVerdict). While that is `HomeAway`, asking again may change it.
+    Scan { code: String, scan: GateScan },
+    /// By its code or its number. Answer: [`FoundTicket`](crate::venue::sales::FoundTicket).
     Find(String),
     /// A supervisor allows a full refund. Answer: nothing.
     Excuse { ticket: TicketId, by: String },
     /// Answer: the [`Booking`](crate::venue::bookings::Booking).
-    Book(Wish),
+    Book(BookingRequest),
     /// By number or name. Answer: a few bookings.
     Bookings(String),
 }
 
 /// Everything that one receipt needs from the server. It replaces what was declared with a lower `epoch`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Declared {
+pub struct ReceiptNeeds {
     pub claim: Uuid,
     pub epoch: u32,
     pub seats: BTreeSet<SeatRef>,
@@ -61,22 +61,22 @@ pub struct Declared {
 /// What a till or a gate has done. The server cannot refuse it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Fact {
+pub enum TicketFact {
     /// A receipt has ended. Whatever else its claim holds is released.
     Ended {
         claim: Uuid,
-        sold: Vec<(Ticket, Issue)>,
+        sold: Vec<(Ticket, TicketIssue)>,
         refunded: Vec<(TicketId, Money)>,
     },
-    Scanned(Grant, Scan),
+    Scanned(TicketGrant, GateScan),
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Report {
-    pub key: PublicKey,
+pub struct TicketSyncRequest {
+    pub key: TicketPublicKey,
     /// Oldest first.
-    pub facts: Vec<Fact>,
+    pub facts: Vec<TicketFact>,
     /// More facts follow. Until they are in, the till has given nothing up.
     pub has_more: bool,
     /// The versions that it has stored.
@@ -90,23 +90,23 @@ pub struct Report {
     pub watching: Option<SessionId>,
     /// False from the tills of earlier releases, which get a programme of their own.
     pub has_named_taxes: bool,
-    /// The last [`News::run`] that it has heard of. Tills of earlier releases do not say.
+    /// The last [`TicketSyncResponse::run`] that it has heard of. Tills of earlier releases do not say.
     pub run: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
-pub struct News {
+pub struct TicketSyncResponse {
     /// If it has changed. It then travels alone.
     pub programme: Option<Arc<Programme>>,
     /// Differs after each start of the server, which may have been restored from a backup.
     pub run: u64,
-    pub allotment: Option<(u64, Allotment)>,
+    pub allotment: Option<(u64, SeatAllotment)>,
     /// Changes of the tickets whose home it is, up to the version `usages_to`.
-    pub usages: Vec<Usage>,
+    pub usages: Vec<TicketUsage>,
     pub usages_to: u64,
     pub has_more: bool,
-    /// What the server has stored of [`Report::gate`].
+    /// What the server has stored of [`TicketSyncRequest::gate`].
     pub gate: (u64, bool),
     /// Of the tickets that the server has from this till.
     pub last_number: u64,

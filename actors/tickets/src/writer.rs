@@ -8,7 +8,7 @@ use std::sync::Arc;
 use actix::Message;
 use futures_util::TryStreamExt;
 use migrations::database::Database;
-use migrations::trail::Action;
+use migrations::trail::TrailAction;
 use program::recovery::TrailWriter;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
@@ -18,37 +18,37 @@ use runtime::spec::{ChildSpec, Overflow, StartError};
 use sea_orm::{ConnectionTrait, DbBackend, DbErr, Statement, StreamTrait, Value};
 use tokio::sync::oneshot;
 
-use crate::Now;
-use crate::refusal::Refusal;
-use crate::tables::Stored;
+use crate::VenueTime;
+use crate::tables::StoredTable;
+use crate::ticket_error::TicketError;
 
 /// Several requests from each of a few hundred tills and gates.
 const MAILBOX: usize = 2_048;
 /// Rows of one statement; SQLite takes 32,766 values.
 const ROWS_AT_ONCE_MAX: usize = 500;
 
-pub trait State: Default + Unpin + 'static {
+pub trait WriterState: Default + Unpin + 'static {
     /// Each with its kind in the database.
-    fn tables(&mut self) -> Vec<(&'static str, &mut dyn Stored)>;
+    fn tables(&mut self) -> Vec<(&'static str, &mut dyn StoredTable)>;
     /// The tables have been read: build what follows from them.
-    fn loaded(&mut self, now: Now);
+    fn loaded(&mut self, now: VenueTime);
     /// What else belongs in the next commit.
     fn statements(&mut self) -> Vec<Statement> {
         Vec::new()
     }
     /// What the trail gets after that commit.
-    fn actions(&mut self) -> Vec<Action> {
+    fn actions(&mut self) -> Vec<TrailAction> {
         Vec::new()
     }
 
     fn observe(&self) -> serde_json::Value;
 }
 
-type Reply = Box<dyn FnOnce()>;
-type Work<S> = Box<dyn FnOnce(&mut S, Now) -> Reply + Send>;
+type DeferredReply = Box<dyn FnOnce()>;
+type Work<S> = Box<dyn FnOnce(&mut S, VenueTime) -> DeferredReply + Send>;
 type Publish<S> = Arc<dyn Fn(&S)>;
 
-/// Sender: [`Door::run`]. Answer: through the step itself, after the commit. Repeat: as the step allows.
+/// Sender: [`WriterHandle::run`]. Answer: through the step itself, after the commit. Repeat: as the step allows.
 struct Step<S>(Work<S>);
 
 impl<S> Message for Step<S> {
@@ -60,60 +60,62 @@ impl<S> Message for Step<S> {
 #[rtype(result = "()")]
 struct Commit;
 
-struct Writer<S> {
+struct StateWriter<S> {
     database: Database,
     clock: Clock,
     state: S,
-    replies: Vec<Reply>,
+    replies: Vec<DeferredReply>,
     publish: Publish<S>,
     trail: Option<TrailWriter>,
 }
 
 /// How a writer is reached.
-pub struct Door<S: State>(ActorRef<Step<S>>);
+pub struct WriterHandle<S: WriterState>(ActorRef<Step<S>>);
 
-impl<S: State> Clone for Door<S> {
-    fn clone(&self) -> Door<S> {
-        Door(self.0.clone())
+impl<S: WriterState> Clone for WriterHandle<S> {
+    fn clone(&self) -> WriterHandle<S> {
+        WriterHandle(self.0.clone())
     }
 }
 
-impl<S: State> Door<S> {
+impl<S: WriterState> WriterHandle<S> {
     /// `publish` gets the state after each commit, before anybody is answered.
-    pub(crate) fn grow(
+    pub(crate) fn register(
         tree: &mut Tree,
         [path, kind]: [&'static str; 2],
         database: Database,
         clock: Clock,
         trail: Option<TrailWriter>,
         publish: impl Fn(&S) + 'static,
-    ) -> Door<S> {
+    ) -> WriterHandle<S> {
         let publish: Publish<S> = Arc::new(publish);
         let open = move || {
-            let (database, clock, publish) = (database.clone(), clock.clone(), publish.clone());
+            let database = database.clone();
+            let clock = clock.clone();
+            let publish = publish.clone();
             let trail = trail.clone();
             async move {
                 let state = load(&database, clock.now()).await.map_err(StartError::new)?;
                 publish(&state);
-                Ok(Writer { database, clock, state, replies: Vec::new(), publish, trail })
+                Ok(StateWriter { database, clock, state, replies: Vec::new(), publish, trail })
             }
         };
-        Door(tree.child(ChildSpec::new(path, kind, open).mailbox(MAILBOX, Overflow::Refuse)).reference())
+        WriterHandle(tree.child(ChildSpec::new(path, kind, open).mailbox(MAILBOX, Overflow::Refuse)).reference())
     }
 
-    /// Returns once the step's changes are stored. After [`Refusal::NoAnswer`] they may or may not be.
+    /// Returns once the step's changes are stored. After [`TicketError::NoAnswer`] they may or may not be.
     pub async fn run<T: Send + 'static>(
         &self,
-        step: impl FnOnce(&mut S, Now) -> Result<T, Refusal> + Send + 'static,
-    ) -> Result<T, Refusal> {
+        step: impl FnOnce(&mut S, VenueTime) -> Result<T, TicketError> + Send + 'static,
+    ) -> Result<T, TicketError> {
         let (reply, replied) = oneshot::channel();
         let step = Step(Box::new(move |state, now| {
             let result = step(state, now);
             Box::new(move || drop(reply.send(result)))
         }));
-        self.0.tell(step).map_err(|_| Refusal::NoAnswer)?;
+        self.0.tell(step).map_err(|_| TicketError::NoAnswer)?;
         let replied = tokio::time::timeout(runtime::reference::ASK_DEADLINE, replied).await;
-        replied.ok().and_then(Result::ok).unwrap_or(Err(Refusal::NoAnswer))
+        replied.ok().and_then(Result::ok).unwrap_or(Err(TicketError::NoAnswer))
     }
 }
 
@@ -131,7 +133,7 @@ pub(crate) fn inserts<const N: usize>(head: &str, rows: Vec<[Value; N]>) -> Vec<
 }
 
 /// What the database holds.
-pub async fn load<S: State>(database: &Database, now: Now) -> Result<S, DbErr> {
+pub async fn load<S: WriterState>(database: &Database, now: VenueTime) -> Result<S, DbErr> {
     let mut state = S::default();
     for (kind, table) in state.tables() {
         let mut rows =
@@ -145,9 +147,10 @@ pub async fn load<S: State>(database: &Database, now: Now) -> Result<S, DbErr> {
     Ok(state)
 }
 
-impl<S: State> Writer<S> {
+impl<S: WriterState> StateWriter<S> {
     async fn store(&mut self) -> Result<(), DbErr> {
-        let (mut statements, mut rows) = (self.state.statements(), Vec::new());
+        let mut statements = self.state.statements();
+        let mut rows = Vec::new();
         for (kind, table) in self.state.tables() {
             for (id, body) in table.changes() {
                 match body {
@@ -183,7 +186,7 @@ impl<S: State> Writer<S> {
     }
 }
 
-impl<S: State> Actor for Writer<S> {
+impl<S: WriterState> Actor for StateWriter<S> {
     type State = serde_json::Value;
 
     fn observe(&self) -> serde_json::Value {
@@ -191,8 +194,8 @@ impl<S: State> Actor for Writer<S> {
     }
 }
 
-impl<S: State> Handle<Step<S>> for Writer<S> {
-    async fn handle(&mut self, Step(step): Step<S>, scope: &Scope<Writer<S>>) {
+impl<S: WriterState> Handle<Step<S>> for StateWriter<S> {
+    async fn handle(&mut self, Step(step): Step<S>, scope: &Scope<StateWriter<S>>) {
         self.replies.push(step(&mut self.state, self.clock.now()));
         if self.replies.len() == 1 && scope.me().tell(Commit).is_err() {
             self.commit().await;
@@ -200,8 +203,8 @@ impl<S: State> Handle<Step<S>> for Writer<S> {
     }
 }
 
-impl<S: State> Handle<Commit> for Writer<S> {
-    async fn handle(&mut self, _: Commit, _: &Scope<Writer<S>>) {
+impl<S: WriterState> Handle<Commit> for StateWriter<S> {
+    async fn handle(&mut self, _: Commit, _: &Scope<StateWriter<S>>) {
         self.commit().await;
     }
 }

@@ -12,14 +12,14 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use actix::Message;
-use domain::loyalty::{self, Programme};
+use domain::loyalty::{self, LoyaltyProgramme};
 use link::requests::AskAbove;
 use messages::v1::settings::Loyalty;
 use runtime::actor::Scope;
 use runtime::reference::ActorRef;
 
-use crate::books::Books;
 use crate::till::Till;
+use crate::till_state::TillState;
 
 mod authorise;
 mod change;
@@ -33,16 +33,16 @@ mod witness;
 
 pub(crate) use gift::{check_load, check_loads};
 pub(crate) use identify::{CustomerAnswered, customer_digits};
-pub(crate) use limits::{permit_given, permit_given_by};
+pub(crate) use limits::{check_cashier_limits, check_cashier_limits_of};
 pub(crate) use release::Released;
 pub(crate) use settles::{refund_to_accounts, settle, settled_without, settles, settling};
+use witness::OperationReporter;
 pub(crate) use witness::Told;
-use witness::Witness;
 
 /// The asset of gift cards and money accounts. It stands for the chain's currency, whichever that is.
 const MONEY_ASSET: u32 = 643;
 /// How often the till checks for something to send to the store, and so how soon it notices a restored connection.
-const LOOK_EVERY: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// A customer at the counter waits this long for the answer about an account.
 const COUNTER_DEADLINE: Duration = Duration::from_secs(3);
 /// Deadline for account requests that nobody at the counter waits for.
@@ -57,7 +57,7 @@ pub(crate) struct LookAtAccounts;
 
 /// What the till knows about customer accounts, and the state of its background requests.
 #[derive(Default)]
-pub(crate) struct Accounts {
+pub(crate) struct TillAccounts {
     /// The last answer about a customer. It holds for one receipt, which changes the balances.
     customer: Option<CustomerAnswered>,
     /// `None` in training, where nothing is sent.
@@ -65,34 +65,34 @@ pub(crate) struct Accounts {
     /// The receipt's sequence and the number that is being looked up for it.
     identifying: Rc<RefCell<Option<(u64, String)>>>,
     releasing: Rc<Cell<bool>>,
-    witness: Witness,
+    witness: OperationReporter,
 }
 
-impl Accounts {
-    pub(crate) fn started(&mut self, books: &Books, scope: &Scope<Till>) {
+impl TillAccounts {
+    pub(crate) fn started(&mut self, till_state: &TillState, scope: &Scope<Till>) {
         self.scope = Some(scope.clone());
-        if books.above.is_some() {
-            scope.every(LOOK_EVERY, || LookAtAccounts);
-            scope.me::<LookAtAccounts>().nudge(LookAtAccounts);
+        if till_state.upstream.is_some() {
+            scope.every(POLL_INTERVAL, || LookAtAccounts);
+            scope.me::<LookAtAccounts>().tell_lossy(LookAtAccounts);
         }
     }
 
     /// The scope in which to spawn a background request, and the node to send it to.
-    fn beside(&self, books: &Books) -> Option<(Scope<Till>, ActorRef<AskAbove>)> {
-        Some((self.scope.clone()?, books.above.clone()?))
+    fn background_link(&self, till_state: &TillState) -> Option<(Scope<Till>, ActorRef<AskAbove>)> {
+        Some((self.scope.clone()?, till_state.upstream.clone()?))
     }
 
-    pub(crate) async fn look(&mut self, books: &Books) {
-        self.identify_again(books);
-        self.release_held(books);
-        self.tell_operations(books).await;
+    pub(crate) async fn send_pending(&mut self, till_state: &TillState) {
+        self.identify_again(till_state);
+        self.release_held(till_state);
+        self.report_operations(till_state).await;
     }
 }
 
 /// The version of each programme that is in force today.
-fn programmes(books: &Books) -> Vec<Programme> {
-    let Ok(day) = books.shift().map(|shift| shift.business_day) else { return Vec::new() };
-    let loyalty = books.section::<Loyalty>();
+fn programmes(till_state: &TillState) -> Vec<LoyaltyProgramme> {
+    let Ok(day) = till_state.shift().map(|shift| shift.business_day) else { return Vec::new() };
+    let loyalty = till_state.section::<Loyalty>();
     let all = &loyalty.programmes;
     let mut assets: Vec<u32> = all.iter().map(|programme| programme.asset).collect();
     assets.sort_unstable();

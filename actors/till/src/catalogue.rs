@@ -7,9 +7,9 @@
 //! different items, all are returned: the catalogue never guesses. A number with a wrong check digit is refused only if
 //! nothing matches it, because catalogues contain misprinted codes that scanners do read.
 
+mod dataset_repair;
 mod directory;
 mod items;
-mod mending;
 mod prices;
 mod rows;
 mod settings;
@@ -19,24 +19,24 @@ use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 
-use domain::barcode::elements::Elements;
-use domain::barcode::in_store::{InStoreRules, Label, LabelKind};
+use domain::barcode::elements::Gs1Elements;
+use domain::barcode::in_store::{InStoreLabel, InStoreRules, LabelKind};
 use domain::barcode::{
-    Reading, Scanned, expected_check_digit, has_check_digit, is_gtin_length, spellings, upc_a_of_bare_upc_e,
+    BarcodeContent, ScannedCode, expected_check_digit, has_check_digit, is_gtin_length, spellings, upc_a_of_bare_upc_e,
 };
 use domain::ids::{ItemCode, StoreId, TillAddress};
 use domain::money::{Money, Price};
-use domain::promotion::Rules;
+use domain::promotion::PromotionRules;
 use domain::quantity::{Measure, Quantity};
 use domain::rounding;
 use messages::v1::business::Directory;
 use messages::v1::catalogue::{ITEMS, Item, Unit};
 use messages::v1::promotions::PRICES;
-use messages::v1::settings::Section;
+use messages::v1::settings::SettingsSection;
 use migrations::CatalogueMigrator;
 use migrations::database::Database;
 use sea_orm::{ConnectionTrait, DbErr};
-use settings::Settings;
+use settings::SettingsSnapshot;
 use tokio::sync::watch;
 
 pub use sink::CatalogueSink;
@@ -56,7 +56,7 @@ const LAYOUT: i64 = 1;
 
 /// What an input turned out to be.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Found {
+pub enum LookupResult {
     /// An item; the cashier or the scale supplies the quantity.
     Item(Item),
     /// A label with a weight, length or volume, here in the item's unit.
@@ -78,7 +78,7 @@ pub enum Found {
         quantity: Quantity,
     },
     /// Two to nine different items, each as one of the variants above.
-    Several(Vec<Found>),
+    Several(Vec<LookupResult>),
     /// Misread or mistyped: the last digit should have been `expected`.
     BadCheckDigit {
         expected: char,
@@ -91,46 +91,49 @@ pub enum Found {
     },
 }
 
-impl Found {
+impl LookupResult {
     /// The item, if the input means exactly one.
     pub fn item(&self) -> Option<&Item> {
         match self {
-            Found::Item(item)
-            | Found::Weighed { item, .. }
-            | Found::Priced { item, .. }
-            | Found::Pieces { item, .. } => Some(item),
-            Found::Several(_) | Found::BadCheckDigit { .. } | Found::Unknown | Found::NotForSale { .. } => None,
+            LookupResult::Item(item)
+            | LookupResult::Weighed { item, .. }
+            | LookupResult::Priced { item, .. }
+            | LookupResult::Pieces { item, .. } => Some(item),
+            LookupResult::Several(_)
+            | LookupResult::BadCheckDigit { .. }
+            | LookupResult::Unknown
+            | LookupResult::NotForSale { .. } => None,
         }
     }
 
     /// What the input says about the item with this code, if that is among the items it may mean.
-    pub fn of_item(&self, code: &ItemCode) -> Option<&Found> {
+    pub fn of_item(&self, code: &ItemCode) -> Option<&LookupResult> {
         match self {
-            Found::Several(all) => all.iter().find_map(|found| found.of_item(code)),
+            LookupResult::Several(all) => all.iter().find_map(|found| found.of_item(code)),
             one => one.item().is_some_and(|item| item.code == *code).then_some(one),
         }
     }
 
-    fn any_of(all: impl IntoIterator<Item = Found>) -> Option<Found> {
-        let mut all: Vec<Found> = all.into_iter().take(CHOICES_MAX).collect();
-        if all.len() > 1 { Some(Found::Several(all)) } else { all.pop() }
+    fn any_of(all: impl IntoIterator<Item = LookupResult>) -> Option<LookupResult> {
+        let mut all: Vec<LookupResult> = all.into_iter().take(CHOICES_MAX).collect();
+        if all.len() > 1 { Some(LookupResult::Several(all)) } else { all.pop() }
     }
 }
 
 /// Cheap to clone; all clones and the [`CatalogueSink`] made from them are one catalogue.
 #[derive(Clone, Debug)]
 pub struct Catalogue {
-    shared: Arc<Shared>,
+    shared: Arc<CatalogueInner>,
     /// Without it, items have their own prices.
-    pricing: Option<Box<prices::Pricing>>,
+    pricing: Option<Box<prices::PriceContext>>,
 }
 
 #[derive(Debug)]
-struct Shared {
+struct CatalogueInner {
     database: Database,
     rules: RwLock<Arc<InStoreRules>>,
-    settings: RwLock<Arc<Settings>>,
-    promotions: RwLock<Arc<Rules>>,
+    settings: RwLock<Arc<SettingsSnapshot>>,
+    promotions: RwLock<Arc<PromotionRules>>,
     items_version: AtomicU64,
     price_version: AtomicU64,
     till: OnceLock<TillAddress>,
@@ -145,8 +148,8 @@ impl Catalogue {
         rows::load_again_unless(&database.writer, LAYOUT).await?;
         let rules = rows::rules(&database.reader).await?;
         let items_version = rows::cursor(&database.reader, ITEMS).await?;
-        let settings = Settings::new(rows::bodies(&database.reader, "till_setting").await?);
-        let shared = Shared {
+        let settings = SettingsSnapshot::new(rows::bodies(&database.reader, "till_setting").await?);
+        let shared = CatalogueInner {
             promotions: RwLock::new(prices::rules(&database.reader).await?),
             price_version: AtomicU64::new(rows::cursor(&database.reader, PRICES).await?),
             database,
@@ -174,35 +177,35 @@ impl Catalogue {
     }
 
     /// Looks up what was scanned or typed.
-    pub async fn find(&self, scanned: &str) -> Result<Found, DbErr> {
-        let Scanned { text, reading } = Scanned::parse(scanned);
+    pub async fn find(&self, scanned: &str) -> Result<LookupResult, DbErr> {
+        let ScannedCode { text, reading } = ScannedCode::parse(scanned);
         if text.is_empty() {
-            return Ok(Found::Unknown);
+            return Ok(LookupResult::Unknown);
         }
-        if let Reading::Elements(elements) = &reading
+        if let BarcodeContent::Elements(elements) = &reading
             && let Some(gtin) = elements.gtin()
         {
             return self.find_elements(elements, gtin).await;
         }
         // An add-on after an EAN-13, such as a magazine's issue, is not part of the barcode.
         let barcode = match &reading {
-            Reading::Gtin(identity) if !is_gtin_length(text.len()) => identity,
+            BarcodeContent::Gtin(identity) if !is_gtin_length(text.len()) => identity,
             _ => &text,
         };
         let known = self.known(&text, barcode).await?;
         let mut labels = Vec::new();
         let otherwise = match (self.rules().read(&text), reading) {
-            (Some(Ok(Label::Number { kind, number })), _) => Found::NotForSale { kind, value: number },
+            (Some(Ok(InStoreLabel::Number { kind, number })), _) => LookupResult::NotForSale { kind, value: number },
             (Some(Ok(label)), _) => {
                 let others = self.labelled(&label).await?.into_iter().filter(|item| !known.contains(item));
                 labels.extend(others.map(|item| with_label(item, &label)));
-                Found::Unknown
+                LookupResult::Unknown
             }
-            (Some(Err(wrong)), _) => Found::BadCheckDigit { expected: wrong.expected },
-            (None, Reading::BadCheckDigit { expected }) => Found::BadCheckDigit { expected },
-            (None, _) => Found::Unknown,
+            (Some(Err(wrong)), _) => LookupResult::BadCheckDigit { expected: wrong.expected },
+            (None, BarcodeContent::BadCheckDigit { expected }) => LookupResult::BadCheckDigit { expected },
+            (None, _) => LookupResult::Unknown,
         };
-        Ok(Found::any_of(known.into_iter().map(Found::Item).chain(labels)).unwrap_or(otherwise))
+        Ok(LookupResult::any_of(known.into_iter().map(LookupResult::Item).chain(labels)).unwrap_or(otherwise))
     }
 
     pub async fn by_code(&self, code: &ItemCode) -> Result<Option<Item>, DbErr> {
@@ -224,13 +227,13 @@ impl Catalogue {
     }
 
     /// A section of the till settings: the store's own, else the chain's, else the default.
-    pub fn section<S: Section>(&self, store: &StoreId) -> Arc<S> {
+    pub fn section<S: SettingsSection>(&self, store: &StoreId) -> Arc<S> {
         let settings = self.shared.settings.read().unwrap_or_else(PoisonError::into_inner).clone();
         settings.section(store)
     }
 
     /// A section as the chain has it, whatever a store has of its own.
-    pub(crate) fn chain_section<S: Section>(&self) -> Arc<S> {
+    pub(crate) fn chain_section<S: SettingsSection>(&self) -> Arc<S> {
         self.shared.settings.read().unwrap_or_else(PoisonError::into_inner).chain_section()
     }
 
@@ -253,19 +256,19 @@ impl Catalogue {
         self.items(&loose).await
     }
 
-    async fn find_elements(&self, elements: &Elements, gtin: &str) -> Result<Found, DbErr> {
+    async fn find_elements(&self, elements: &Gs1Elements, gtin: &str) -> Result<LookupResult, DbErr> {
         if let Some(expected) = expected_check_digit(gtin).filter(|_| !has_check_digit(gtin)) {
-            return Ok(Found::BadCheckDigit { expected });
+            return Ok(LookupResult::BadCheckDigit { expected });
         }
         let read = |item| with_elements(item, elements);
-        Ok(Found::any_of(self.known(gtin, gtin).await?.into_iter().map(read)).unwrap_or(Found::Unknown))
+        Ok(LookupResult::any_of(self.known(gtin, gtin).await?.into_iter().map(read)).unwrap_or(LookupResult::Unknown))
     }
 
     /// The items that a label's number refers to. Scales print PLUs, so item codes count only if no item has that PLU.
-    async fn labelled(&self, label: &Label) -> Result<Vec<Item>, DbErr> {
-        let (Label::Weight { item: number, .. }
-        | Label::Price { item: number, .. }
-        | Label::Pieces { item: number, .. }) = label
+    async fn labelled(&self, label: &InStoreLabel) -> Result<Vec<Item>, DbErr> {
+        let (InStoreLabel::Weight { item: number, .. }
+        | InStoreLabel::Price { item: number, .. }
+        | InStoreLabel::Pieces { item: number, .. }) = label
         else {
             return Ok(Vec::new());
         };
@@ -293,9 +296,9 @@ impl Catalogue {
     }
 }
 
-impl Shared {
+impl CatalogueInner {
     async fn reload_settings(&self) -> Result<(), DbErr> {
-        let settings = Arc::new(Settings::new(rows::bodies(&self.database.reader, "till_setting").await?));
+        let settings = Arc::new(SettingsSnapshot::new(rows::bodies(&self.database.reader, "till_setting").await?));
         *self.settings.write().unwrap_or_else(PoisonError::into_inner) = settings;
         Ok(())
     }
@@ -313,41 +316,41 @@ impl Shared {
     }
 }
 
-fn with_elements(item: Item, elements: &Elements) -> Found {
+fn with_elements(item: Item, elements: &Gs1Elements) -> LookupResult {
     let measured = elements.measured_in(item.unit).filter(|quantity| quantity.is_positive());
     // The number of pieces in a pack says nothing about its weight or length.
     let count = elements.count().filter(|count| count.is_positive() && item.unit.is_piece());
     match (elements.price().filter(|price| price.is_positive()), measured, count) {
         (Some(amount), measured, count) => priced(item, amount, measured.or(count)),
-        (None, Some(quantity), _) => Found::Weighed { item, quantity },
-        (None, None, Some(quantity)) => Found::Pieces { item, quantity },
-        (None, None, None) => Found::Item(item),
+        (None, Some(quantity), _) => LookupResult::Weighed { item, quantity },
+        (None, None, Some(quantity)) => LookupResult::Pieces { item, quantity },
+        (None, None, None) => LookupResult::Item(item),
     }
 }
 
-fn with_label(item: Item, label: &Label) -> Found {
+fn with_label(item: Item, label: &InStoreLabel) -> LookupResult {
     match *label {
-        Label::Weight { quantity, .. } if quantity.is_positive() => {
+        InStoreLabel::Weight { quantity, .. } if quantity.is_positive() => {
             match Measure::new(quantity, item.unit.on_labels()).in_unit(item.unit) {
-                Some(quantity) => Found::Weighed { item, quantity },
-                None => Found::Item(item),
+                Some(quantity) => LookupResult::Weighed { item, quantity },
+                None => LookupResult::Item(item),
             }
         }
-        Label::Pieces { quantity, .. } if quantity.is_positive() => Found::Pieces { item, quantity },
-        Label::Price { amount, .. } if amount.is_positive() => priced(item, amount, None),
+        InStoreLabel::Pieces { quantity, .. } if quantity.is_positive() => LookupResult::Pieces { item, quantity },
+        InStoreLabel::Price { amount, .. } if amount.is_positive() => priced(item, amount, None),
         // A label with a value of zero is for goods that are weighed or counted at the till.
-        _ => Found::Item(item),
+        _ => LookupResult::Item(item),
     }
 }
 
 /// A label with a sum: the sum is final, and the weight follows from the price at which the label was printed.
-fn priced(item: Item, amount: Money, printed: Option<Quantity>) -> Found {
+fn priced(item: Item, amount: Money, printed: Option<Quantity>) -> LookupResult {
     let prices = std::iter::once(item.price).chain(item.past_prices.iter().map(|past| past.price));
     let price = rounding::printed_price(amount, printed, item.unit == Unit::Piece, prices);
     let derived =
         || rounding::quantity_for(amount, price.unwrap_or(item.price)).map(|quantity| quantity.max(QUANTITY_MIN));
     let quantity = printed.or_else(derived).unwrap_or(Quantity::ONE);
-    Found::Priced { item, amount, quantity, price }
+    LookupResult::Priced { item, amount, quantity, price }
 }
 
 #[cfg(test)]

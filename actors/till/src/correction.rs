@@ -1,30 +1,30 @@
 //! Corrects the tender of a closed sale. A fiscal document never changes, so the sale is returned as it was paid, and
-//! the same goods are sold again as a [`Linked`] receipt. All totals follow from these two ordinary documents.
+//! the same goods are sold again as a [`LinkedReceipt`] receipt. All totals follow from these two ordinary documents.
 
-use domain::loyalty::{self, Programme};
+use domain::loyalty::{self, LoyaltyProgramme};
 use domain::receipt::account::{KnownCustomer, MovementKind, PointsGiven};
 use domain::receipt::off::{self, OffBy};
-use domain::receipt::{Input, LineSource, PriceVat, ReceiptKind, VatRounding};
-use domain::refusal::Refusal;
+use domain::receipt::{LineSource, PriceVat, ReceiptInput, ReceiptKind, VatRounding};
+use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use messages::v1::document::{AuditKind, AuditNoted};
 use messages::v1::receipt::{FoundReceipt, Receipt as Sale};
 use messages::v1::settings::Loyalty;
 use messages::v1::till::{TillError, TillReply};
 
-use crate::books::{Books, not_read, refused};
-use crate::draft::Draft;
-use crate::linked::Linked;
+use crate::draft::ReceiptDraft;
+use crate::linked::LinkedReceipt;
 use crate::returns::AS_PAID;
-use crate::store::{self, Changes};
+use crate::store::{self, TillChanges};
 use crate::till::Till;
+use crate::till_state::{TillState, not_read, refused};
 use crate::{finding, unsettled, wire};
 
-impl Books {
+impl TillState {
     /// The return of a correction must keep all its lines, since the new sale has them all.
     pub(crate) fn require_no_correction(&self) -> Result<(), TillError> {
-        match self.desk().linked.as_deref() {
-            Some(linked) if linked.opening.kind == ReceiptKind::Sale => Err(refused(Refusal::ReceiptOpen)),
+        match self.status().linked.as_deref() {
+            Some(linked) if linked.opening.kind == ReceiptKind::Sale => Err(refused(SaleError::ReceiptOpen)),
             _ => Ok(()),
         }
     }
@@ -36,25 +36,26 @@ impl Till {
         sequence: Option<u64>,
         tender: TenderKind,
     ) -> Result<TillReply, TillError> {
-        let books = &self.books;
-        books.may_sell()?;
-        if books.receipt().is_some() {
-            return Err(refused(Refusal::ReceiptOpen));
+        let till_state = &self.till_state;
+        till_state.may_sell()?;
+        if till_state.receipt().is_some() {
+            return Err(refused(SaleError::ReceiptOpen));
         }
         if !is_money(tender) || (tender.needs_terminal() && !self.devices.has_terminal(tender)) {
-            return Err(refused(Refusal::TenderNotTaken(tender)));
+            return Err(refused(SaleError::TenderNotTaken(tender)));
         }
-        unsettled::terminal_is_free(books, tender)?;
-        let found = correctable(books, sequence).await?;
+        unsettled::terminal_is_free(till_state, tender)?;
+        let found = correctable(till_state, sequence).await?;
         let sale = &found.receipt;
         if sale.tenders.iter().all(|paid| paid.tender == tender) {
-            return Err(refused(Refusal::SameTender));
+            return Err(refused(SaleError::SameTender));
         }
         let before: Vec<&str> = sale.tenders.iter().map(|paid| paid.tender.name()).collect();
         let reason = format!("{} → {}", before.join(" + "), tender.name());
-        let note = books.audit(AuditKind::TenderCorrected, sale.sequence.to_string(), reason);
+        let note = till_state.audit(AuditKind::TenderCorrected, sale.sequence.to_string(), reason);
         let note = note.map(|note| AuditNoted { receipt: Some(sale.uid), amount: Some(sale.total), ..note });
-        let linked = Changes::of(vec![Linked::record(&sold_again(books, &found)?, tender)?]).noting(note);
+        let linked =
+            TillChanges::of(vec![LinkedReceipt::record(&sold_again(till_state, &found)?, tender)?]).noting(note);
         Box::pin(self.begin_return(&found, &[], AS_PAID, linked)).await
     }
 }
@@ -63,13 +64,13 @@ fn is_money(tender: TenderKind) -> bool {
     tender == TenderKind::Cash || tender.is_electronic()
 }
 
-async fn correctable(books: &Books, sequence: Option<u64>) -> Result<FoundReceipt, TillError> {
-    let database = &books.database.reader;
+async fn correctable(till_state: &TillState, sequence: Option<u64>) -> Result<FoundReceipt, TillError> {
+    let database = &till_state.database.reader;
     let own = match sequence {
         Some(sequence) => store::receipt_by_number(database, sequence).await.map_err(not_read)?,
         None => store::last_closed(database, 1).await.map_err(not_read)?.pop(),
     };
-    let shift = books.shift()?.number;
+    let shift = till_state.shift()?.number;
     let own = own.filter(|sale| {
         (sale.kind, sale.shift) == (ReceiptKind::Sale, shift)
             && sale.tenders.iter().all(|paid| is_money(paid.tender))
@@ -77,14 +78,14 @@ async fn correctable(books: &Books, sequence: Option<u64>) -> Result<FoundReceip
             && sale.lines.iter().all(|line| line.voided || line.ticket.is_none())
             && sale.accounts.iter().all(|moved| moved.kind == MovementKind::Earn)
     });
-    let found = finding::sale(books, own.ok_or_else(|| refused(Refusal::NotCorrectable))?.uid).await?;
-    if found.returned.is_empty() { Ok(found) } else { Err(refused(Refusal::NotCorrectable)) }
+    let found = finding::sale(till_state, own.ok_or_else(|| refused(SaleError::NotCorrectable))?.uid).await?;
+    if found.returned.is_empty() { Ok(found) } else { Err(refused(SaleError::NotCorrectable)) }
 }
 
 /// The same goods at the same sums, less the rounding of cash.
-fn sold_again(books: &Books, found: &FoundReceipt) -> Result<Draft, TillError> {
+fn sold_again(till_state: &TillState, found: &FoundReceipt) -> Result<ReceiptDraft, TillError> {
     let sale = &found.receipt;
-    let mut opening = books.opening(ReceiptKind::Sale, books.signed_on()?.number.clone(), None)?;
+    let mut opening = till_state.opening(ReceiptKind::Sale, till_state.signed_on()?.number.clone(), None)?;
     // The lines bring their VAT with them.
     (opening.price_vat, opening.vat_rounding) = (sale.price_vat(), VatRounding::Line);
     let sold = wire::sold(found);
@@ -101,10 +102,10 @@ fn sold_again(books: &Books, found: &FoundReceipt) -> Result<Draft, TillError> {
         (new.traits.group, new.traits.deposit_of) = (before.group.clone(), before.deposit_of.and_then(renumbered));
         lines.push(new);
     }
-    let customer = sale.customer.clone().map(|number| Input::Customer { number });
-    let known = customer_then(books, sale).map(|known| Input::Known(Box::new(known)));
-    let mut draft = Draft::open(opening);
-    for input in std::iter::once(Input::Add(lines)).chain(customer).chain(known) {
+    let customer = sale.customer.clone().map(|number| ReceiptInput::Customer { number });
+    let known = customer_then(till_state, sale).map(|known| ReceiptInput::Known(Box::new(known)));
+    let mut draft = ReceiptDraft::open(opening);
+    for input in std::iter::once(ReceiptInput::Add(lines)).chain(customer).chain(known) {
         draft.decide(&input).map_err(refused)?;
     }
     draft.exempt_as(sale).map_err(refused)?;
@@ -113,17 +114,18 @@ fn sold_again(books: &Books, found: &FoundReceipt) -> Result<Draft, TillError> {
 
 /// The customer as the sale knew them, so that the new sale earns what the return takes back: a daily cap leaves the
 /// same room, and a one-off campaign that gave nothing then gives nothing now.
-fn customer_then(books: &Books, sale: &Sale) -> Option<KnownCustomer> {
-    let (points, day) = (sale.customer.as_ref().and(sale.points.as_deref())?, sale.business_day);
+fn customer_then(till_state: &TillState, sale: &Sale) -> Option<KnownCustomer> {
+    let points = sale.customer.as_ref().and(sale.points.as_deref())?;
+    let day = sale.business_day;
     let own = || sale.accounts.iter().filter(|earned| !earned.number.is_empty());
-    let given = |programme: &Programme| {
+    let given = |programme: &LoyaltyProgramme| {
         let asset = programme.asset;
         let earned = own().filter(|earned| earned.asset == asset).map(|earned| earned.amount).sum();
         let gave = |campaign| points.awards.iter().any(|award| (award.asset, award.campaign) == (asset, campaign));
         let campaigns = programme.earn.iter().filter(|rule| !gave(rule.campaign)).map(|rule| (rule.campaign, day));
         PointsGiven { asset, earned: programme.day_max.map(|max| (day, max - earned)), campaigns: campaigns.collect() }
     };
-    let all = &books.section::<Loyalty>().programmes;
+    let all = &till_state.section::<Loyalty>().programmes;
     Some(KnownCustomer {
         owner: own().next().map_or(0, |earned| earned.owner),
         tier: points.tier.clone(),

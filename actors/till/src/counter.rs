@@ -3,19 +3,19 @@
 use chrono::{DateTime, FixedOffset};
 use devices::fiscal::{FiscalDevice, FiscalError};
 use devices::scale::Scale;
-use devices::terminal::{Cancel, PaymentTerminal};
+use devices::terminal::{CancelSignal, PaymentTerminal};
 use domain::quantity::Quantity;
 use domain::reason::{Reason, ReasonKind};
-use domain::refusal::Refusal;
+use domain::sale_error::SaleError;
 use messages::v1::catalogue::Item;
 use messages::v1::till::TillError;
 
-use crate::books::{Books, refused};
-use crate::counter::fiscal::NotDone;
+use crate::counter::fiscal::FiscalFailure;
 use crate::counter::printing::PrintQueue;
-use crate::desk::Record;
 use crate::settings::TillPorts;
-use crate::store::Changes;
+use crate::store::TillChanges;
+use crate::till_state::{TillState, refused};
+use crate::till_status::JournalRecord;
 
 pub(crate) mod fiscal;
 pub(crate) mod light;
@@ -26,7 +26,7 @@ mod totals;
 
 /// Why the till waits for its device.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Trouble {
+pub(crate) struct DeviceFault {
     pub(crate) reason: Reason,
     /// The device recorded something that this till did not request; a person must resolve it.
     pub(crate) conflict: bool,
@@ -38,14 +38,14 @@ pub(crate) struct Devices {
     card_terminal: Option<Box<dyn PaymentTerminal>>,
     qr_terminal: Option<Box<dyn PaymentTerminal>>,
     /// Signalled when the cashier wants a terminal to stop.
-    pub(crate) cancel: Cancel,
+    pub(crate) cancel: CancelSignal,
     /// When the current terminal request began.
     pub(crate) terminal_since: Option<DateTime<FixedOffset>>,
     scale: Option<Box<dyn Scale>>,
     pub(crate) printer: Option<PrintQueue>,
-    pub(crate) trouble: Option<Trouble>,
+    pub(crate) trouble: Option<DeviceFault>,
     /// Why the fiscal device failed its last check. Nothing waits for it yet.
-    pub(crate) silent: Option<Trouble>,
+    pub(crate) silent: Option<DeviceFault>,
 }
 
 impl Devices {
@@ -67,82 +67,83 @@ impl Devices {
     /// The weight on the scale, less tare. The result and `tare` are in the item's unit.
     pub(crate) async fn net_weight(&mut self, item: &Item, tare: Option<Quantity>) -> Result<Quantity, TillError> {
         let Some(scale) = &mut self.scale else {
-            return Err(refused(Refusal::Scale(Reason::new(ReasonKind::NoneHere, "there is none at this till"))));
+            return Err(refused(SaleError::Scale(Reason::new(ReasonKind::NoneHere, "there is none at this till"))));
         };
-        let weight = scale.weigh().await.map_err(|error| refused(Refusal::Scale(error.into())))?;
+        let weight = scale.weigh().await.map_err(|error| refused(SaleError::Scale(error.into())))?;
         if weight.overload {
-            return Err(refused(Refusal::ScaleOverload));
+            return Err(refused(SaleError::ScaleOverload));
         }
         if !weight.stable {
-            return Err(refused(Refusal::WeightUnstable));
+            return Err(refused(SaleError::WeightUnstable));
         }
         // A tare set at the scale replaces the item's own.
         let wrapping = if weight.is_net { Quantity::ZERO } else { item.tare.unwrap_or(Quantity::ZERO) };
-        let gross = weight.in_unit(item.unit).ok_or_else(|| refused(Refusal::NotWeighed))?;
+        let gross = weight.in_unit(item.unit).ok_or_else(|| refused(SaleError::NotWeighed))?;
         let net = gross - wrapping - tare.unwrap_or(Quantity::ZERO);
-        if net.is_positive() { Ok(net) } else { Err(refused(Refusal::NoWeight)) }
+        if net.is_positive() { Ok(net) } else { Err(refused(SaleError::NoWeight)) }
     }
 
     /// Has the fiscal device check the code of a marked unit and keep it for the receipt. If the device cannot check
     /// codes or is offline, the sale continues: it gets the code again with the receipt.
-    pub(crate) async fn check_mark(&mut self, books: &Books, code: &str) -> Result<(), TillError> {
-        if !books.is_fiscal() {
+    pub(crate) async fn check_mark(&mut self, till_state: &TillState, code: &str) -> Result<(), TillError> {
+        if !till_state.is_fiscal() {
             return Ok(());
         }
-        match self.fiscal.check_mark(fiscal::kind(books.next_kind()), code).await {
-            Ok(check) if check.is_refused() => Err(refused(Refusal::MarkRefused)),
+        match self.fiscal.check_mark(fiscal::kind(till_state.next_kind()), code).await {
+            Ok(check) if check.is_refused() => Err(refused(SaleError::MarkRefused)),
             Ok(_) => Ok(()),
             Err(error) => {
-                tracing::info!(till = %books.settings.till, %error, "cannot check a marking code on the fiscal device");
+                tracing::info!(till = %till_state.settings.till, %error, "cannot check a marking code on the fiscal device");
                 Ok(())
             }
         }
     }
 
     /// Makes the till wait until the device works again. Returns the error for the caller.
-    pub(crate) fn wait(&mut self, books: &Books, reason: Reason) -> TillError {
-        tracing::warn!(till = %books.settings.till, %reason, "waiting for the fiscal device");
-        self.trouble_is(books, &reason);
+    pub(crate) fn wait(&mut self, till_state: &TillState, reason: Reason) -> TillError {
+        tracing::warn!(till = %till_state.settings.till, %reason, "waiting for the fiscal device");
+        self.set_fault(till_state, &reason);
         TillError::Waiting { reason }
     }
 
-    fn trouble_is(&mut self, books: &Books, reason: &Reason) {
-        let since = self.trouble.as_ref().map_or_else(|| books.now(), |trouble| trouble.since);
-        self.trouble = Some(Trouble { reason: reason.clone(), conflict: false, since });
+    fn set_fault(&mut self, till_state: &TillState, reason: &Reason) {
+        let since = self.trouble.as_ref().map_or_else(|| till_state.now(), |trouble| trouble.since);
+        self.trouble = Some(DeviceFault { reason: reason.clone(), conflict: false, since });
     }
 
     /// Record why the device did not do its part. Returns the error for the caller.
-    pub(crate) async fn not_done(&mut self, books: &mut Books, why: NotDone) -> TillError {
+    pub(crate) async fn record_failure(&mut self, till_state: &mut TillState, why: FiscalFailure) -> TillError {
         match why {
-            NotDone::Refused(reason) => {
-                let given_up = Record::DeviceGivenUp { reason: reason.to_string() };
-                if let Err(error) = books.commit(Changes::of(vec![given_up])).await {
+            FiscalFailure::Refused(reason) => {
+                let given_up = JournalRecord::DeviceGivenUp { reason: reason.to_string() };
+                if let Err(error) = till_state.commit(TillChanges::of(vec![given_up])).await {
                     return error;
                 }
                 self.trouble = None;
-                refused(Refusal::Fiscal(reason))
+                refused(SaleError::Fiscal(reason))
             }
-            NotDone::Conflict(text) => self.conflict(books, text).await,
-            NotDone::NotKnown(reason) => self.wait(books, reason),
+            FiscalFailure::Conflict(text) => self.conflict(till_state, text).await,
+            FiscalFailure::NotKnown(reason) => self.wait(till_state, reason),
         }
     }
 
     /// Stops until a supervisor resolves the conflict. It is journalled once, however often it is detected.
-    async fn conflict(&mut self, books: &mut Books, text: String) -> TillError {
-        tracing::error!(till = %books.settings.till, text, "the fiscal device's records differ from the till's");
+    async fn conflict(&mut self, till_state: &mut TillState, text: String) -> TillError {
+        tracing::error!(till = %till_state.settings.till, text, "the fiscal device's records differ from the till's");
         let known = self.trouble.as_ref().is_some_and(|trouble| trouble.conflict && trouble.reason.text == text);
         if !known {
-            self.trouble = Some(Trouble { reason: text.as_str().into(), conflict: true, since: books.now() });
-            let noted = books.commit(Changes::of(vec![Record::FiscalConflict { text: text.clone() }])).await;
+            self.trouble = Some(DeviceFault { reason: text.as_str().into(), conflict: true, since: till_state.now() });
+            let noted =
+                till_state.commit(TillChanges::of(vec![JournalRecord::FiscalConflict { text: text.clone() }])).await;
             if let Err(error) = noted {
                 return error;
             }
         }
-        refused(Refusal::FiscalConflict(text))
+        refused(SaleError::FiscalConflict(text))
     }
 }
 
 /// The refusal for a request that the device did not carry out.
-pub(crate) fn device_says(error: FiscalError) -> TillError {
-    refused(Refusal::Fiscal(error.into()))
+pub(crate) fn device_error(error: FiscalError) -> TillError {
+    refused(SaleError::Fiscal(error.into()))
 }

@@ -3,35 +3,35 @@
 use domain::ids::{ItemCode, OperatorNumber};
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::receipt::{Receipt, ReceiptKind};
-use domain::refusal::Refusal;
-use domain::rights::Asked;
+use domain::receipt::{OpenReceipt, ReceiptKind};
+use domain::rights::RightRequest;
+use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use messages::v1::document::AuditKind;
 use messages::v1::receipt as v1;
-use messages::v1::till::{Answer, Ask, ItemChoice, TillCommand, TillError, TillReply};
+use messages::v1::till::{ItemChoice, PromptAnswer, TillCommand, TillError, TillPrompt, TillReply};
 use messages::v1::view::ApprovalShown;
 use sea_orm::DbErr;
 
-use crate::books::{Books, not_read, refused};
-use crate::desk::Record;
 use crate::selling::identify;
-use crate::store::{self, Changes};
+use crate::store::{self, TillChanges};
 use crate::till::Till;
+use crate::till_state::{TillState, not_read, refused};
+use crate::till_status::JournalRecord;
 
 /// A command that waits for an answer.
 #[derive(Clone, Debug)]
-struct Pending {
+struct PendingCommand {
     command: TillCommand,
-    answers: Answers,
-    ask: Ask,
+    answers: PromptAnswers,
+    ask: TillPrompt,
     /// The missing right, if the prompt is for an approval.
     wanted: Option<ApprovalShown>,
 }
 
 /// The answers given so far for the current command.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Answers {
+pub(crate) struct PromptAnswers {
     pub(crate) item: Option<ItemCode>,
     pub(crate) old_enough: Option<bool>,
     pub(crate) mark: Option<String>,
@@ -44,8 +44,8 @@ pub(crate) struct Answers {
 
 #[derive(Default)]
 pub(crate) struct Dialogue {
-    pending: Option<Pending>,
-    pub(crate) answers: Answers,
+    pending: Option<PendingCommand>,
+    pub(crate) answers: PromptAnswers,
     pub(crate) last_line: Option<u32>,
     /// The receipt that was closed last, until the next one begins. Of an exchange, the sale.
     pub(crate) closed: Option<Box<v1::Receipt>>,
@@ -58,7 +58,7 @@ pub(crate) struct Dialogue {
 }
 
 impl Dialogue {
-    pub(crate) fn asks(&self) -> Option<&Ask> {
+    pub(crate) fn asks(&self) -> Option<&TillPrompt> {
         self.pending.as_ref().map(|pending| &pending.ask)
     }
 
@@ -76,10 +76,10 @@ impl Dialogue {
     }
 
     /// Reads back the last receipt of the open shift, unless another customer's has begun: its change may still be owed.
-    pub(crate) async fn restore_closed(&mut self, books: &Books) -> Result<(), DbErr> {
-        let last = store::last_closed(&books.database.reader, 2).await?;
-        let next = books.desk().next_sequence - u64::from(books.receipt().is_some_and(ends_exchange));
-        let shift = books.shift().ok().map(|shift| shift.number);
+    pub(crate) async fn restore_closed(&mut self, till_state: &TillState) -> Result<(), DbErr> {
+        let last = store::last_closed(&till_state.database.reader, 2).await?;
+        let next = till_state.status().next_sequence - u64::from(till_state.receipt().is_some_and(ends_exchange));
+        let shift = till_state.shift().ok().map(|shift| shift.number);
         if last.first().is_some_and(|last| last.sequence + 1 == next && Some(last.shift) == shift) {
             last.into_iter().rev().for_each(|receipt| self.note_closed(receipt));
         }
@@ -97,40 +97,40 @@ impl Dialogue {
     }
 
     /// Makes `line` the current line.
-    pub(crate) fn at_line(&mut self, books: &Books, line: Option<u32>) -> TillReply {
+    pub(crate) fn at_line(&mut self, till_state: &TillState, line: Option<u32>) -> TillReply {
         self.last_line = line;
-        TillReply { line, ..books.due_reply() }
+        TillReply { line, ..till_state.due_reply() }
     }
 
     /// The same for a new line, which also clears the change from the previous sale.
-    pub(crate) fn added(&mut self, books: &Books, line: Option<u32>) -> TillReply {
+    pub(crate) fn added(&mut self, till_state: &TillState, line: Option<u32>) -> TillReply {
         (self.closed, self.returned) = (None, None);
-        self.at_line(books, line)
+        self.at_line(till_state, line)
     }
 
     /// Drops the pending command. An unconfirmed age check is recorded.
-    pub(crate) async fn decline(&mut self, books: &mut Books) -> Result<(), TillError> {
+    pub(crate) async fn decline(&mut self, till_state: &mut TillState) -> Result<(), TillError> {
         match self.pending.take() {
-            Some(Pending { ask: Ask::Age { name, .. }, .. }) => note_age_declined(books, name).await,
+            Some(PendingCommand { ask: TillPrompt::Age { name, .. }, .. }) => note_age_declined(till_state, name).await,
             _ => Ok(()),
         }
     }
 }
 
 /// Whether this is the return of an exchange, whose sale is closed.
-pub(crate) fn ends_exchange(receipt: &Receipt) -> bool {
+pub(crate) fn ends_exchange(receipt: &OpenReceipt) -> bool {
     receipt.opening().kind == ReceiptKind::Return && receipt.tendered_as(TenderKind::Exchange).is_positive()
 }
 
 /// What a supervisor needs to know about `command`, if it lacks a right.
 async fn to_approve(
-    books: &Books,
+    till_state: &TillState,
     command: &TillCommand,
-    answers: &Answers,
+    answers: &PromptAnswers,
 ) -> Result<Option<ApprovalShown>, TillError> {
     use TillCommand as Do;
-    let Some((asked, at_stake)) = books.lacks else { return Ok(None) };
-    let receipt = books.receipt();
+    let Some((asked, at_stake)) = till_state.lacks else { return Ok(None) };
+    let receipt = till_state.receipt();
     let (item, amount) = match command {
         Do::ChangeQuantity { line, .. }
         | Do::VoidLine { line, .. }
@@ -142,79 +142,83 @@ async fn to_approve(
         }
         Do::Sell { item: ItemChoice::Name(name), price, .. } => (Some(name.clone()), price.or(answers.price)),
         Do::Sell { item: ItemChoice::Code(code), price, .. } => {
-            let item = books.goods().by_code(code).await.map_err(not_read)?;
+            let item = till_state.goods().by_code(code).await.map_err(not_read)?;
             (Some(item.map_or_else(|| code.0.clone(), |item| item.name)), price.or(answers.price))
         }
         Do::Scan { data, .. } | Do::Weigh { data, .. } => {
-            (identify(books, answers, data).await?.item().map(|item| item.name.clone()), answers.price)
+            (identify(till_state, answers, data).await?.item().map(|item| item.name.clone()), answers.price)
         }
         Do::MoveCash { amount, .. } | Do::Pay { amount, .. } => (None, Some(*amount)),
-        _ if asked == Asked::SettleBySlip => (None, receipt.and_then(Receipt::asked).map(|asked| asked.amount)),
-        Do::Cancel | Do::SettleConflict { .. } | Do::Return { .. } => (None, receipt.map(Receipt::total)),
+        _ if asked == RightRequest::SettleBySlip => {
+            (None, receipt.and_then(OpenReceipt::pending_payment).map(|asked| asked.amount))
+        }
+        Do::Cancel | Do::SettleConflict { .. } | Do::Return { .. } => (None, receipt.map(OpenReceipt::total)),
         _ => (None, None),
     };
-    let limit = match &books.desk().operator {
-        Some(operator) => books.permissions(&operator.number).await?.limit(asked),
+    let limit = match &till_state.status().operator {
+        Some(operator) => till_state.permissions(&operator.number).await?.limit(asked),
         None => None,
     };
     Ok(Some(ApprovalShown { asked, limit, item, amount: at_stake.or(amount) }))
 }
 
-async fn note_age_declined(books: &mut Books, name: String) -> Result<(), TillError> {
-    let note = books.audit(AuditKind::Declined, "age".to_owned(), name.clone());
-    let rejected = Record::InputRejected { data: name, code: "declined_age".to_owned() };
-    books.commit(Changes::of(vec![rejected]).noting(note)).await
+async fn note_age_declined(till_state: &mut TillState, name: String) -> Result<(), TillError> {
+    let note = till_state.audit(AuditKind::Declined, "age".to_owned(), name.clone());
+    let rejected = JournalRecord::InputRejected { data: name, code: "declined_age".to_owned() };
+    till_state.commit(TillChanges::of(vec![rejected]).noting(note)).await
 }
 
 impl Till {
     /// Runs a command; if it needs an answer first, it is left pending.
-    pub(crate) async fn run(&mut self, command: TillCommand, answers: Answers) -> Result<TillReply, TillError> {
+    pub(crate) async fn run(&mut self, command: TillCommand, answers: PromptAnswers) -> Result<TillReply, TillError> {
         self.dialogue.answers = answers.clone();
-        self.books.lacks = None;
+        self.till_state.lacks = None;
         let mut done = self.perform(command.clone()).await;
         if let Err(TillError::Asks(ask)) = &done {
-            let wanted = to_approve(&self.books, &command, &answers).await?;
-            self.dialogue.pending = Some(Pending { command, answers, ask: ask.clone(), wanted });
+            let wanted = to_approve(&self.till_state, &command, &answers).await?;
+            self.dialogue.pending = Some(PendingCommand { command, answers, ask: ask.clone(), wanted });
         }
-        self.books.withdraw_credit().await;
+        self.till_state.withdraw_credit().await;
         if let (true, Ok(reply)) = (self.promote().await, &mut done) {
-            reply.due = self.books.due();
+            reply.due = self.till_state.due();
         }
         Box::pin(self.follow_up(done)).await
     }
 
-    async fn go_on(&mut self, pending: Pending) -> Result<TillReply, TillError> {
+    async fn go_on(&mut self, pending: PendingCommand) -> Result<TillReply, TillError> {
         self.dialogue.pending = None;
         Box::pin(self.run(pending.command, pending.answers)).await
     }
 
-    pub(crate) async fn answered(&mut self, answer: Answer) -> Result<TillReply, TillError> {
-        let Some(mut pending) = self.dialogue.pending.take() else { return Err(refused(Refusal::NothingAsked)) };
+    pub(crate) async fn answered(&mut self, answer: PromptAnswer) -> Result<TillReply, TillError> {
+        let Some(mut pending) = self.dialogue.pending.take() else { return Err(refused(SaleError::NothingAsked)) };
         match (&pending.ask, answer) {
-            (Ask::Age { name, .. }, Answer::OldEnough(false)) => {
-                note_age_declined(&mut self.books, name.clone()).await?;
-                return Err(refused(Refusal::TooYoung(name.clone())));
+            (TillPrompt::Age { name, .. }, PromptAnswer::OldEnough(false)) => {
+                note_age_declined(&mut self.till_state, name.clone()).await?;
+                return Err(refused(SaleError::TooYoung(name.clone())));
             }
-            (Ask::Age { .. }, Answer::OldEnough(true)) => pending.answers.old_enough = Some(true),
-            (Ask::Clock { .. }, Answer::ClockAccepted) => pending.answers.is_clock_accepted = true,
-            (Ask::Item { .. }, Answer::Item(code)) => pending.answers.item = Some(code),
-            (Ask::Mark { .. }, Answer::Mark(code)) => pending.answers.mark = Some(code),
-            (Ask::Price { .. }, Answer::Price(price)) => pending.answers.price = Some(price),
-            (Ask::Quantity { .. }, Answer::Quantity(quantity)) => pending.answers.quantity = Some(quantity),
-            (Ask::Gift { .. }, Answer::Gift(number)) => pending.answers.gift = Some(number),
-            (Ask::Pin { .. }, Answer::Pin(pin)) => {
+            (TillPrompt::Age { .. }, PromptAnswer::OldEnough(true)) => pending.answers.old_enough = Some(true),
+            (TillPrompt::Clock { .. }, PromptAnswer::ClockAccepted) => pending.answers.is_clock_accepted = true,
+            (TillPrompt::Item { .. }, PromptAnswer::Item(code)) => pending.answers.item = Some(code),
+            (TillPrompt::Mark { .. }, PromptAnswer::Mark(code)) => pending.answers.mark = Some(code),
+            (TillPrompt::Price { .. }, PromptAnswer::Price(price)) => pending.answers.price = Some(price),
+            (TillPrompt::Quantity { .. }, PromptAnswer::Quantity(quantity)) => {
+                pending.answers.quantity = Some(quantity)
+            }
+            (TillPrompt::Gift { .. }, PromptAnswer::Gift(number)) => pending.answers.gift = Some(number),
+            (TillPrompt::Pin { .. }, PromptAnswer::Pin(pin)) => {
                 // An empty PIN does not count as an attempt.
                 pending.answers.pin = Some(pin).filter(|pin| !pin.is_empty());
             }
             _ => {
                 self.dialogue.pending = Some(pending);
-                return Err(refused(Refusal::NothingAsked));
+                return Err(refused(SaleError::NothingAsked));
             }
         }
         let before = pending.clone();
         let done = self.go_on(pending).await;
         if let Err(TillError::Refused { code, .. }) = &done
-            && !matches!(before.ask, Ask::Age { .. } | Ask::Approval { .. })
+            && !matches!(before.ask, TillPrompt::Age { .. } | TillPrompt::Approval { .. })
             && matches!(
                 code.as_str(),
                 "not_the_mark"
@@ -227,12 +231,12 @@ impl Till {
             )
         {
             // Probably a typing mistake: prompt again.
-            let answers = Answers {
+            let answers = PromptAnswers {
                 item: before.answers.item.clone(),
                 old_enough: before.answers.old_enough,
-                ..Answers::default()
+                ..PromptAnswers::default()
             };
-            self.dialogue.pending = Some(Pending { answers, ..before });
+            self.dialogue.pending = Some(PendingCommand { answers, ..before });
         }
         done
     }
@@ -244,11 +248,11 @@ impl Till {
         pin: String,
         reason: String,
     ) -> Result<TillReply, TillError> {
-        let Some(pending) = self.dialogue.pending.clone() else { return Err(refused(Refusal::NothingAsked)) };
-        let (Ask::Approval { .. }, Some(wanted)) = (&pending.ask, &pending.wanted) else {
-            return Err(refused(Refusal::NothingAsked));
+        let Some(pending) = self.dialogue.pending.clone() else { return Err(refused(SaleError::NothingAsked)) };
+        let (TillPrompt::Approval { .. }, Some(wanted)) = (&pending.ask, &pending.wanted) else {
+            return Err(refused(SaleError::NothingAsked));
         };
-        self.books.grant(wanted.asked, number, pin, reason).await?;
+        self.till_state.grant(wanted.asked, number, pin, reason).await?;
         self.go_on(pending).await
     }
 }

@@ -5,28 +5,28 @@ use std::time::Duration;
 use domain::fiscal_code::FiscalCode;
 use domain::ids::{ReceiptId, TillId};
 use domain::receipt::ReceiptKind;
-use domain::refusal::Refusal;
+use domain::sale_error::SaleError;
 use link::requests::{AskAbove, FIND_SALE};
 use messages::codec::{from_body, to_body};
 use messages::v1::receipt::{FoundReceipt, Receipt as Closed, ReturnedLine};
 use messages::v1::requests::SaleBy;
 use messages::v1::till::{TillError, TillReply};
 
-use crate::books::{Books, not_read, refused};
 use crate::store;
+use crate::till_state::{TillState, not_read, refused};
 
 /// A customer at the counter waits this long for the store's answer.
 const FIND_DEADLINE: Duration = Duration::from_secs(5);
 
-pub(crate) async fn find_sale(books: &Books, text: String) -> Result<TillReply, TillError> {
-    books.may_sell()?;
-    let by = sale_by(books, &text)?;
-    let found = found(books, &by, &text).await?;
+pub(crate) async fn find_sale(till_state: &TillState, text: String) -> Result<TillReply, TillError> {
+    till_state.may_sell()?;
+    let by = sale_by(till_state, &text)?;
+    let found = found(till_state, &by, &text).await?;
     Ok(TillReply { found: Some(Box::new(found)), ..TillReply::default() })
 }
 
 /// A number of this till ("117"), of another one ("2-117", "S1/2-117"), a uid, or the text of a QR code.
-fn sale_by(books: &Books, text: &str) -> Result<SaleBy, TillError> {
+fn sale_by(till_state: &TillState, text: &str) -> Result<SaleBy, TillError> {
     let text = text.trim();
     if text.contains("fn=") {
         return fiscal_code(text).map(SaleBy::Fiscal);
@@ -40,22 +40,22 @@ fn sale_by(books: &Books, text: &str) -> Result<SaleBy, TillError> {
     };
     let (till, number) = match rest.split_once('-') {
         Some((till, number)) => (till.parse().map(TillId).ok(), number),
-        None => (Some(books.settings.till), rest),
+        None => (Some(till_state.settings.till), rest),
     };
     match (till, number.parse()) {
         (Some(till), Ok(sequence)) => Ok(SaleBy::Number { store, till, sequence }),
-        _ => Err(refused(Refusal::SaleNotFound(text.to_owned()))),
+        _ => Err(refused(SaleError::SaleNotFound(text.to_owned()))),
     }
 }
 
 pub(crate) fn fiscal_code(text: &str) -> Result<FiscalCode, TillError> {
-    text.parse::<FiscalCode>().map_err(|error| refused(Refusal::NotFiscalCode(error.to_string())))
+    text.parse::<FiscalCode>().map_err(|error| refused(SaleError::NotFiscalCode(error.to_string())))
 }
 
 /// The sale and its returns so far, at this till and, as far as the nodes above know, at others.
-async fn found(books: &Books, by: &SaleBy, text: &str) -> Result<FoundReceipt, TillError> {
-    let own = own_sale(books, by).await.map_err(not_read)?;
-    let above = ask_above(books, by).await;
+async fn found(till_state: &TillState, by: &SaleBy, text: &str) -> Result<FoundReceipt, TillError> {
+    let own = own_sale(till_state, by).await.map_err(not_read)?;
+    let above = ask_upstream(till_state, by).await;
     let (receipt, mut returned) = match (own, above) {
         // Returns at other tills count too, but an unreachable store does not hold up the customer.
         (Some(own), Ok(Some(found))) => (own, found.returned),
@@ -63,38 +63,38 @@ async fn found(books: &Books, by: &SaleBy, text: &str) -> Result<FoundReceipt, T
         (None, Ok(Some(found))) => (found.receipt, found.returned),
         (None, above) => {
             return Err(refused(match (by, above) {
-                (SaleBy::Uid(uid), Ok(_)) => Refusal::UnknownReceipt(*uid),
-                (SaleBy::Uid(uid), Err(())) => Refusal::StoreUnreachable(*uid),
-                (SaleBy::Number { .. } | SaleBy::Fiscal(_), Ok(_)) => Refusal::SaleNotFound(text.to_owned()),
-                (SaleBy::Number { .. } | SaleBy::Fiscal(_), Err(())) => Refusal::SaleUnreachable(text.to_owned()),
+                (SaleBy::Uid(uid), Ok(_)) => SaleError::UnknownReceipt(*uid),
+                (SaleBy::Uid(uid), Err(())) => SaleError::StoreUnreachable(*uid),
+                (SaleBy::Number { .. } | SaleBy::Fiscal(_), Ok(_)) => SaleError::SaleNotFound(text.to_owned()),
+                (SaleBy::Number { .. } | SaleBy::Fiscal(_), Err(())) => SaleError::SaleUnreachable(text.to_owned()),
             }));
         }
     };
-    merge(&mut returned, store::returned(&books.database.reader, receipt.uid).await.map_err(not_read)?);
+    merge(&mut returned, store::returned(&till_state.database.reader, receipt.uid).await.map_err(not_read)?);
     if receipt.kind != ReceiptKind::Sale {
-        return Err(refused(Refusal::NotASale));
+        return Err(refused(SaleError::NotASale));
     }
     Ok(FoundReceipt { receipt, returned })
 }
 
-async fn own_sale(books: &Books, by: &SaleBy) -> Result<Option<Closed>, sea_orm::DbErr> {
-    let database = &books.database.reader;
+async fn own_sale(till_state: &TillState, by: &SaleBy) -> Result<Option<Closed>, sea_orm::DbErr> {
+    let database = &till_state.database.reader;
     match by {
         SaleBy::Uid(uid) => store::receipt(database, *uid).await,
         SaleBy::Fiscal(code) => store::receipt_by_fiscal(database, &code.device, code.number).await,
         SaleBy::Number { store, till, sequence } => {
-            let here = *till == books.settings.till
-                && store.as_deref().is_none_or(|store| store == books.settings.store.as_str());
+            let here = *till == till_state.settings.till
+                && store.as_deref().is_none_or(|store| store == till_state.settings.store.as_str());
             if here { store::receipt_by_number(database, *sequence).await } else { Ok(None) }
         }
     }
 }
 
 /// `Ok(None)`: no node above knows the sale. `Err`: there was no usable answer.
-pub(crate) async fn ask_above(books: &Books, by: &SaleBy) -> Result<Option<FoundReceipt>, ()> {
-    let Some(above) = &books.above else { return Ok(None) };
+pub(crate) async fn ask_upstream(till_state: &TillState, by: &SaleBy) -> Result<Option<FoundReceipt>, ()> {
+    let Some(upstream) = &till_state.upstream else { return Ok(None) };
     let question = AskAbove { type_id: FIND_SALE, body: to_body(by) };
-    match above.ask_within(FIND_DEADLINE, question).await {
+    match upstream.ask_within(FIND_DEADLINE, question).await {
         Ok(Ok(body)) => from_body(&body)
             .map(Some)
             .map_err(|error| tracing::error!(%error, "cannot decode the answer to a sale look-up")),
@@ -104,8 +104,8 @@ pub(crate) async fn ask_above(books: &Books, by: &SaleBy) -> Result<Option<Found
     }
 }
 
-pub(crate) async fn sale(books: &Books, of: ReceiptId) -> Result<FoundReceipt, TillError> {
-    found(books, &SaleBy::Uid(of), &of.to_string()).await
+pub(crate) async fn sale(till_state: &TillState, of: ReceiptId) -> Result<FoundReceipt, TillError> {
+    found(till_state, &SaleBy::Uid(of), &of.to_string()).await
 }
 
 /// A return that is in both lists counts once.

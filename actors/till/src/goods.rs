@@ -1,30 +1,30 @@
 //! Builds the line for an item, after checking its sale hours, the buyer's age, the price and the marking code.
 
 use chrono::TimeDelta;
-use domain::barcode::Scanned;
+use domain::barcode::ScannedCode;
 use domain::barcode::mark::UnitCode;
 use domain::ids::ItemCode;
 use domain::loyalty::{gift, phone};
 use domain::money::Price;
 use domain::quantity::Quantity;
-use domain::receipt::account::Load;
-use domain::receipt::{Event, LineSource, LineTraits, Mark, NewLine, Receipt, ReceiptKind};
-use domain::refusal::Refusal;
-use domain::rights::{Asked, Right};
+use domain::receipt::account::AccountLoad;
+use domain::receipt::{LineSource, LineTraits, NewLine, OpenReceipt, ReceiptEvent, ReceiptKind, UnitMark};
+use domain::rights::{RightRequest, TillRight};
 use domain::rounding::line_amount;
+use domain::sale_error::SaleError;
 use domain::tender::Wallet;
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
 use messages::v1::document::AuditKind;
 use messages::v1::settings::Loyalty;
-use messages::v1::till::{Ask, ItemShown, TillError, WholeLine};
+use messages::v1::till::{ItemShown, TillError, TillPrompt, WholeLine};
 
 use crate::accounts::check_load;
-use crate::books::{Books, not_read, refused};
-use crate::catalogue::Found;
-use crate::desk::Record;
-use crate::dialogue::Answers;
-use crate::store::Changes;
+use crate::catalogue::LookupResult;
+use crate::dialogue::PromptAnswers;
+use crate::store::TillChanges;
+use crate::till_state::{TillState, not_read, refused};
+use crate::till_status::JournalRecord;
 
 /// How far back a return without receipt looks for a lower price.
 const PAST_PRICES: TimeDelta = TimeDelta::days(30);
@@ -34,41 +34,42 @@ const LOADS_MAX: usize = 32;
 const GIFT_DIGITS: std::ops::RangeInclusive<usize> = 8..=40;
 
 /// A line that has passed its checks, and what is committed with it.
-pub(crate) struct Ready {
+pub(crate) struct CheckedLine {
     pub(crate) line: NewLine,
     /// Records of the prompts that were answered.
-    pub(crate) answers: Vec<Record>,
+    pub(crate) answers: Vec<JournalRecord>,
     /// The supervisor's grant that it uses, if any.
-    pub(crate) permitted: Changes,
+    pub(crate) permitted: TillChanges,
 }
 
 /// The item and the line that an input means.
-pub(crate) fn meant(
-    books: &Books,
-    answers: &Answers,
-    found: Found,
+pub(crate) fn resolve_input(
+    till_state: &TillState,
+    answers: &PromptAnswers,
+    found: LookupResult,
     quantity: Option<Quantity>,
     data: &str,
 ) -> Result<(Item, NewLine), TillError> {
-    let label = matches!(found, Found::Weighed { .. } | Found::Priced { .. } | Found::Pieces { .. });
+    let label =
+        matches!(found, LookupResult::Weighed { .. } | LookupResult::Priced { .. } | LookupResult::Pieces { .. });
     if label && quantity.is_some() {
-        return Err(refused(Refusal::LabelQuantity));
+        return Err(refused(SaleError::LabelQuantity));
     }
     match found {
-        Found::Item(item) => {
+        LookupResult::Item(item) => {
             let quantity = match quantity.or(answers.quantity) {
                 None if !item.unit.is_piece() => {
-                    return Err(TillError::Asks(Ask::Quantity { name: item.name, unit: item.unit }));
+                    return Err(TillError::Asks(TillPrompt::Quantity { name: item.name, unit: item.unit }));
                 }
                 quantity => quantity.unwrap_or(Quantity::ONE),
             };
-            Ok((item.clone(), line_of(books, item, quantity)?))
+            Ok((item.clone(), line_of(till_state, item, quantity)?))
         }
-        Found::Weighed { item, quantity } | Found::Pieces { item, quantity } => {
-            Ok((item.clone(), line_of(books, item, quantity)?))
+        LookupResult::Weighed { item, quantity } | LookupResult::Pieces { item, quantity } => {
+            Ok((item.clone(), line_of(till_state, item, quantity)?))
         }
-        Found::Priced { item, amount, quantity, price } => {
-            let mut line = line_of(books, item.clone(), quantity)?;
+        LookupResult::Priced { item, amount, quantity, price } => {
+            let mut line = line_of(till_state, item.clone(), quantity)?;
             line.price = price.unwrap_or(line.price);
             Ok((item, NewLine { amount: Some(amount), source: LineSource::Label, ..line }))
         }
@@ -77,50 +78,50 @@ pub(crate) fn meant(
 }
 
 /// The question or the refusal for an input that does not mean exactly one item.
-pub(crate) fn not_one_item(found: Found, data: &str) -> TillError {
+pub(crate) fn not_one_item(found: LookupResult, data: &str) -> TillError {
     match found {
-        Found::Several(all) => TillError::Asks(Ask::Item {
-            code: Scanned::parse(data).text,
-            items: all.iter().filter_map(shown).collect(),
+        LookupResult::Several(all) => TillError::Asks(TillPrompt::Item {
+            code: ScannedCode::parse(data).text,
+            items: all.iter().filter_map(item_view).collect(),
         }),
-        Found::BadCheckDigit { expected } => refused(Refusal::BadCheckDigit { expected }),
-        Found::NotForSale { value, .. } => refused(Refusal::NotForSale(value)),
-        _ => refused(Refusal::UnknownCode(data.to_owned())),
+        LookupResult::BadCheckDigit { expected } => refused(SaleError::BadCheckDigit { expected }),
+        LookupResult::NotForSale { value, .. } => refused(SaleError::NotForSale(value)),
+        _ => refused(SaleError::UnknownCode(data.to_owned())),
     }
 }
 
 /// The item with its price, or with the sum on its label.
-pub(crate) fn shown(found: &Found) -> Option<ItemShown> {
+pub(crate) fn item_view(found: &LookupResult) -> Option<ItemShown> {
     let item = found.item()?;
-    let price = if let Found::Priced { amount, .. } = found { Price::from(*amount) } else { item.price };
+    let price = if let LookupResult::Priced { amount, .. } = found { Price::from(*amount) } else { item.price };
     let barcode = item.barcodes.first().cloned().unwrap_or_default();
     Some(ItemShown { code: item.code.clone(), name: item.name.clone(), price, unit: item.unit, barcode })
 }
 
 /// Checks that the line may be sold now, and completes it.
 pub(crate) async fn ready(
-    books: &mut Books,
-    answered: &Answers,
+    till_state: &mut TillState,
+    answered: &PromptAnswers,
     item: &Item,
     mut line: NewLine,
     unit: Option<UnitCode>,
-) -> Result<Ready, TillError> {
+) -> Result<CheckedLine, TillError> {
     let mut answers = Vec::new();
-    let returns = books.next_kind() == ReceiptKind::Return;
-    if let Some(hours) = item.no_sale.filter(|hours| !returns && hours.contain(books.now().time())) {
-        return Err(refused(Refusal::NoSaleNow { name: item.name.clone(), hours }));
+    let returns = till_state.next_kind() == ReceiptKind::Return;
+    if let Some(hours) = item.no_sale.filter(|hours| !returns && hours.contain(till_state.now().time())) {
+        return Err(refused(SaleError::NoSaleNow { name: item.name.clone(), hours }));
     }
-    let confirmed = books.receipt().map_or(0, Receipt::age_confirmed);
+    let confirmed = till_state.receipt().map_or(0, OpenReceipt::age_confirmed);
     if let Some(years) = item.min_age.filter(|years| !returns && *years > confirmed) {
         if answered.old_enough != Some(true) {
-            return Err(TillError::Asks(Ask::Age { years, name: item.name.clone() }));
+            return Err(TillError::Asks(TillPrompt::Age { years, name: item.name.clone() }));
         }
-        answers.push(Record::Receipt(Event::AgeConfirmed { years }));
+        answers.push(JournalRecord::Receipt(ReceiptEvent::AgeConfirmed { years }));
     }
     if item.gift_card {
-        line = loading(books, answered, item, line)?;
+        line = loading(till_state, answered, item, line)?;
     }
-    let mut permitted = Changes::default();
+    let mut permitted = TillChanges::default();
     if let (LineSource::Label, Some(amount)) = (line.source, line.amount)
         && !line.traits.facts.is_pack
         && (line.price != item.price || line_amount(line.price, line.quantity) != amount)
@@ -130,131 +131,150 @@ pub(crate) async fn ready(
         let printed =
             if line.price == item.price { "no price that is known".to_owned() } else { line.price.to_string() };
         let reason = format!("printed at {printed}, now {}", item.price);
-        permitted = permitted.noting(books.audit(AuditKind::OldLabel, item.code.0.clone(), reason));
+        permitted = permitted.noting(till_state.audit(AuditKind::OldLabel, item.code.0.clone(), reason));
     }
     if line.source == LineSource::OpenPrice {
-        permitted = permit_price(books, Some(item), line.price).await?;
+        permitted = permit_price(till_state, Some(item), line.price).await?;
     } else if let Some([from, to]) = item.open_price {
         let Some(price) = answered.price else {
-            return Err(TillError::Asks(Ask::Price { name: item.name.clone(), from, to }));
+            return Err(TillError::Asks(TillPrompt::Price { name: item.name.clone(), from, to }));
         };
         if price < from || price > to {
-            return Err(refused(Refusal::PriceOutOfRange { from, to }));
+            return Err(refused(SaleError::PriceOutOfRange { from, to }));
         }
-        permitted = permit_price(books, Some(item), price.into()).await?;
+        permitted = permit_price(till_state, Some(item), price.into()).await?;
         (line.price, line.source) = (price.into(), LineSource::OpenPrice);
     }
     if returns && item.open_price.is_none() && !line.traits.facts.is_pack {
-        line.price = lowest_price(books, item, line.price);
+        line.price = lowest_price(till_state, item, line.price);
     }
     if item.marked {
         if line.quantity != Quantity::ONE {
-            return Err(refused(one_unit(books)));
+            return Err(refused(one_unit(till_state)));
         }
-        line.traits.mark = Some(unit_of(books, answered, item, unit).await?);
+        line.traits.mark = Some(unit_of(till_state, answered, item, unit).await?);
     }
-    check_load(books, &mut line).await?;
-    Ok(Ready { line, answers, permitted })
+    check_load(till_state, &mut line).await?;
+    Ok(CheckedLine { line, answers, permitted })
 }
 
 /// The deposit of `item`, for the line that is added next.
-pub(crate) async fn deposit_of(books: &Books, item: &Item, quantity: Quantity) -> Result<Option<NewLine>, TillError> {
+pub(crate) async fn deposit_of(
+    till_state: &TillState,
+    item: &Item,
+    quantity: Quantity,
+) -> Result<Option<NewLine>, TillError> {
     let Some(code) = &item.deposit else { return Ok(None) };
-    let deposit = books.goods().by_code(code).await.map_err(not_read)?;
-    let deposit = deposit.ok_or_else(|| refused(Refusal::UnknownCode(code.0.clone())))?;
-    let mut deposit = line_of(books, deposit, quantity)?;
-    deposit.traits.deposit_of = Some(next_line(books));
+    let deposit = till_state.goods().by_code(code).await.map_err(not_read)?;
+    let deposit = deposit.ok_or_else(|| refused(SaleError::UnknownCode(code.0.clone())))?;
+    let mut deposit = line_of(till_state, deposit, quantity)?;
+    deposit.traits.deposit_of = Some(next_line(till_state));
     Ok(Some(deposit))
 }
 
-pub(crate) fn next_line(books: &Books) -> u32 {
-    books.receipt().map_or(1, Receipt::next_line)
+pub(crate) fn next_line(till_state: &TillState) -> u32 {
+    till_state.receipt().map_or(1, OpenReceipt::next_line)
 }
 
-fn one_unit(books: &Books) -> Refusal {
-    Refusal::OneUnit(next_line(books))
+fn one_unit(till_state: &TillState) -> SaleError {
+    SaleError::OneUnit(next_line(till_state))
 }
 
 /// A line that loads a gift card or the customer's prepaid account; prompts for its number. It is a prepayment, so it
 /// has no VAT, no discount and no points.
-fn loading(books: &Books, answered: &Answers, item: &Item, mut line: NewLine) -> Result<NewLine, TillError> {
-    if books.next_kind() == ReceiptKind::Return {
-        return Err(refused(Refusal::LoadNotReturned));
+fn loading(
+    till_state: &TillState,
+    answered: &PromptAnswers,
+    item: &Item,
+    mut line: NewLine,
+) -> Result<NewLine, TillError> {
+    if till_state.next_kind() == ReceiptKind::Return {
+        return Err(refused(SaleError::LoadNotReturned));
     }
     if line.quantity != Quantity::ONE {
-        return Err(refused(one_unit(books)));
+        return Err(refused(one_unit(till_state)));
     }
-    let loads = books.receipt().into_iter().flat_map(Receipt::live_lines).filter(|line| line.traits.load.is_some());
+    let loads =
+        till_state.receipt().into_iter().flat_map(OpenReceipt::live_lines).filter(|line| line.traits.load.is_some());
     if loads.count() >= LOADS_MAX {
-        return Err(refused(Refusal::TooManyLines));
+        return Err(refused(SaleError::TooManyLines));
     }
     let Some(number) = &answered.gift else {
-        return Err(TillError::Asks(Ask::Gift { name: item.name.clone() }));
+        return Err(TillError::Asks(TillPrompt::Gift { name: item.name.clone() }));
     };
     let number = number.trim().to_owned();
-    let customer = books.receipt().and_then(Receipt::customer);
+    let customer = till_state.receipt().and_then(OpenReceipt::customer);
     let (wallet, number) = match customer.filter(|customer| phone::same(customer, &number)) {
         Some(customer) => (Wallet::Prepaid, customer.to_owned()),
         None => (Wallet::Gift, number),
     };
-    let loyalty = books.section::<Loyalty>();
+    let loyalty = till_state.section::<Loyalty>();
     let prefix = &loyalty.gift.prefix;
     let digits = GIFT_DIGITS.contains(&number.len()) && number.bytes().all(|byte| byte.is_ascii_digit());
     let well_formed = prefix.is_empty() || gift::number_is_well_formed(prefix, &number);
     if wallet == Wallet::Gift && !(digits && well_formed) {
-        return Err(refused(Refusal::NotAGiftCard));
+        return Err(refused(SaleError::NotAGiftCard));
     }
     line.vat_rate = VatRate::None;
     line.taxes.clear();
     line.traits.no_discount = true;
-    line.traits.load = Some(Load { wallet, number, points: None, valid_until: None });
+    line.traits.load = Some(AccountLoad { wallet, number, points: None, valid_until: None });
     Ok(line)
 }
 
 /// An entered price needs `EnterPrice` if it is within the item's range or the item is not in the catalogue, and
 /// `ChangePrice` otherwise.
-pub(crate) async fn permit_price(books: &mut Books, item: Option<&Item>, price: Price) -> Result<Changes, TillError> {
+pub(crate) async fn permit_price(
+    till_state: &mut TillState,
+    item: Option<&Item>,
+    price: Price,
+) -> Result<TillChanges, TillError> {
     let right = match item.map(|item| item.open_price) {
-        Some(None) => Right::ChangePrice,
-        Some(Some([from, to])) if !(from..=to).contains(&price.rounded()) => Right::ChangePrice,
-        Some(Some(_)) | None => Right::EnterPrice,
+        Some(None) => TillRight::ChangePrice,
+        Some(Some([from, to])) if !(from..=to).contains(&price.rounded()) => TillRight::ChangePrice,
+        Some(Some(_)) | None => TillRight::EnterPrice,
     };
-    books.permit(Asked::Right(right)).await
+    till_state.permit(RightRequest::Right(right)).await
 }
 
 /// The marked unit that was scanned; prompts for its code if there is none.
-async fn unit_of(books: &Books, answered: &Answers, item: &Item, unit: Option<UnitCode>) -> Result<Mark, TillError> {
+async fn unit_of(
+    till_state: &TillState,
+    answered: &PromptAnswers,
+    item: &Item,
+    unit: Option<UnitCode>,
+) -> Result<UnitMark, TillError> {
     let unit = match (unit, &answered.mark) {
         (Some(unit), _) => unit,
-        (None, None) => return Err(TillError::Asks(Ask::Mark { name: item.name.clone() })),
+        (None, None) => return Err(TillError::Asks(TillPrompt::Mark { name: item.name.clone() })),
         (None, Some(code)) => {
-            let unit = UnitCode::parse(code).ok_or_else(|| refused(Refusal::NotTheMark(item.name.clone())))?;
-            match books.goods().find(code).await.map_err(not_read)?.of_item(&item.code) {
-                Some(Found::Item(_)) => unit,
-                _ => return Err(refused(Refusal::NotTheMark(item.name.clone()))),
+            let unit = UnitCode::parse(code).ok_or_else(|| refused(SaleError::NotTheMark(item.name.clone())))?;
+            match till_state.goods().find(code).await.map_err(not_read)?.of_item(&item.code) {
+                Some(LookupResult::Item(_)) => unit,
+                _ => return Err(refused(SaleError::NotTheMark(item.name.clone()))),
             }
         }
     };
-    Ok(Mark { identity: unit.identity, code: unit.code })
+    Ok(UnitMark { identity: unit.identity, code: unit.code })
 }
 
 /// Goods returned without a receipt are refunded at their lowest recent price; those that the shop buys back, at
 /// the current one.
-pub(crate) fn lowest_price(books: &Books, item: &Item, price: Price) -> Price {
+pub(crate) fn lowest_price(till_state: &TillState, item: &Item, price: Price) -> Price {
     if item.buy_back {
         return price.min(item.price);
     }
-    let since = books.now() - PAST_PRICES;
+    let since = till_state.now() - PAST_PRICES;
     let of_late = item.past_prices.iter().filter(|past| past.until >= since).map(|past| past.price);
     of_late.fold(price.min(item.price), Price::min)
 }
 
 /// A line for a catalogue item or, if a price is given, for any item.
-pub(crate) fn line(books: &Books, line: WholeLine, item: Option<Item>) -> Result<NewLine, TillError> {
+pub(crate) fn line(till_state: &TillState, line: WholeLine, item: Option<Item>) -> Result<NewLine, TillError> {
     let WholeLine { code, name, quantity, price, vat } = line;
     match (price, item) {
-        (None, Some(item)) => line_of(books, item, quantity),
-        (None, None) => Err(refused(Refusal::UnknownCode(code.0))),
+        (None, Some(item)) => line_of(till_state, item, quantity),
+        (None, None) => Err(refused(SaleError::UnknownCode(code.0))),
         (Some(price), item) => {
             let name = name.or_else(|| item.as_ref().map(|item| item.name.clone())).unwrap_or_else(|| code.0.clone());
             let traits = item.as_ref().map(traits_of).unwrap_or_default();
@@ -262,8 +282,10 @@ pub(crate) fn line(books: &Books, line: WholeLine, item: Option<Item>) -> Result
             let line = NewLine { traits, ..entered(code, name, price, quantity, VatRate::None) };
             match (vat, item) {
                 (Some(vat_rate), _) => Ok(NewLine { vat_rate, ..line }),
-                (None, Some(item)) => books.with_taxes(NewLine { vat_rate: item.vat, ..line }, item.tax_class.as_ref()),
-                (None, None) => Ok(books.with_default_taxes(line)),
+                (None, Some(item)) => {
+                    till_state.with_taxes(NewLine { vat_rate: item.vat, ..line }, item.tax_class.as_ref())
+                }
+                (None, None) => Ok(till_state.with_default_taxes(line)),
             }
         }
     }
@@ -280,10 +302,11 @@ pub(crate) fn traits_of(item: &Item) -> LineTraits {
     }
 }
 
-pub(crate) fn line_of(books: &Books, item: Item, quantity: Quantity) -> Result<NewLine, TillError> {
-    let (traits, source) = (traits_of(&item), LineSource::Catalogue);
+pub(crate) fn line_of(till_state: &TillState, item: Item, quantity: Quantity) -> Result<NewLine, TillError> {
+    let traits = traits_of(&item);
+    let source = LineSource::Catalogue;
     let line = NewLine { traits, source, ..entered(item.code, item.name, item.price, quantity, item.vat) };
-    books.with_taxes(line, item.tax_class.as_ref())
+    till_state.with_taxes(line, item.tax_class.as_ref())
 }
 
 /// A line with a manually entered price.

@@ -17,7 +17,7 @@
 //! - TL-6 A receipt, the shift's totals and the document for the store change in one transaction.
 //!
 //! Each part has its own module; `till` owns the parts and routes messages to them:
-//! - `books`: the till's state and its open receipt. All commits happen here; `staff` adds permissions.
+//! - `till_state`: the till's state and its open receipt. All commits happen here; `staff` adds permissions.
 //! - `counter`: the fiscal device, terminals, scale and printer.
 //! - `dialogue`: prompts to the cashier, and the last results.
 //! - `linked`: pairs of receipts, for `exchange` and `correction`.
@@ -29,15 +29,12 @@
 //!
 //! Must never: decide a price, a limit or a tax outside `domain`, or wait for the store in order to sell.
 
-mod above;
 mod accounts;
-mod books;
 pub mod catalogue;
 mod changing;
 mod commands;
 mod correction;
 mod counter;
-mod desk;
 mod dialogue;
 mod draft;
 mod exchange;
@@ -67,22 +64,25 @@ mod staff;
 mod store;
 mod taxes;
 mod till;
+mod till_state;
+mod till_status;
 mod training;
 mod unsettled;
+mod upstream;
 mod vat_rates;
 mod view;
 mod whole;
 mod wire;
 
-pub use books::Books;
 pub use counter::light::FiscalLight;
-pub use desk::Record;
-pub use participants::{Answer, Moment, Participant, TellEnds};
+pub use participants::{HookResult, Participant, ReceiptHook, TellEnds};
 pub use recovery::TillRestore;
 pub use refitting::{Refit, ShiftBar};
 pub use remote::RemoteOrder;
 pub use settings::{
-    COMMAND_DEADLINE, Counter, DeviceFactory, ParticipantFactory, PrinterFactory, SagaStep, ScaleFactory, StepHook,
+    COMMAND_DEADLINE, DeviceFactory, ParticipantFactory, Peripherals, PrinterFactory, SagaStep, ScaleFactory, StepHook,
     TerminalFactory, TillPorts, TillSettings, TrainingGround, UnknownOperators, ViewSender, views,
 };
-pub use till::{ShowTill, Till, TillState};
+pub use till::{ShowTill, Till, TillMonitorView};
+pub use till_state::TillState;
+pub use till_status::JournalRecord;

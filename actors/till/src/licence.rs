@@ -3,18 +3,18 @@
 
 use std::time::Duration;
 
-use domain::refusal::Refusal;
-use domain::rights::Asked;
+use domain::rights::RightRequest;
+use domain::sale_error::SaleError;
 use messages::v1::licence::{CheckLicence, NextShift};
 use messages::v1::till::TillError;
 use runtime::reference::ActorRef;
 
-use crate::books::{Books, refused};
-use crate::desk::{Record, SignedOn};
-use crate::store::Changes;
+use crate::store::TillChanges;
+use crate::till_state::{TillState, refused};
+use crate::till_status::{JournalRecord, SignedOn};
 
 /// Long enough for a till without a seat to ask its store for one.
-const CHECK_WITHIN: Duration = Duration::from_secs(6);
+const CHECK_TIMEOUT: Duration = Duration::from_secs(6);
 
 pub(crate) struct Licensing {
     keeper: Option<ActorRef<CheckLicence>>,
@@ -28,24 +28,28 @@ impl Licensing {
     }
 
     /// Whether the shift that `operator` opens may sell. If not, it is for returns only.
-    pub(crate) async fn may_sell(&mut self, books: &mut Books, operator: &SignedOn) -> Result<bool, TillError> {
+    pub(crate) async fn may_sell(
+        &mut self,
+        till_state: &mut TillState,
+        operator: &SignedOn,
+    ) -> Result<bool, TillError> {
         let Some(keeper) = &self.keeper else { return Ok(true) };
         let returns_offered = std::mem::take(&mut self.returns_offered);
-        let answer = keeper.ask_within(CHECK_WITHIN, CheckLicence { journal_ms: books.latest_ms() }).await;
+        let answer = keeper.ask_within(CHECK_TIMEOUT, CheckLicence { journal_ms: till_state.latest_ms() }).await;
         let Ok(Some(notice)) = answer else { return Ok(true) };
         match notice.next_shift {
             NextShift::Opens | NextShift::Marked => Ok(true),
             NextShift::NeedsSupervisor => {
                 // A grant goes to whoever is signed on.
-                if books.desk().operator.as_ref() != Some(operator) {
-                    books.commit(Changes::of(vec![Record::SignedOn(operator.clone())])).await?;
+                if till_state.status().operator.as_ref() != Some(operator) {
+                    till_state.commit(TillChanges::of(vec![JournalRecord::SignedOn(operator.clone())])).await?;
                 }
-                books.require(Asked::ShiftInGrace).await.map(|()| true)
+                till_state.require(RightRequest::ShiftInGrace).await.map(|()| true)
             }
             NextShift::Refused if returns_offered => Ok(false),
             NextShift::Refused => {
                 self.returns_offered = true;
-                Err(refused(Refusal::NotLicensed(notice.code)))
+                Err(refused(SaleError::NotLicensed(notice.code)))
             }
         }
     }

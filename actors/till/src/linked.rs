@@ -4,73 +4,73 @@
 //! the open receipt makes it due, and from then on the till does nothing else until it is opened, even after a crash.
 
 use domain::money::Money;
-use domain::receipt::{Event, Input, Opening, Receipt, Tender};
-use domain::refusal::Refusal;
+use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptInput, ReceiptOpening, Tender};
+use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use messages::codec::{BODY_BYTES_MAX, to_body};
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use serde::{Deserialize, Serialize};
 
-use crate::books::{Books, refused};
-use crate::desk::Record;
-use crate::dialogue::Answers;
-use crate::draft::Draft;
+use crate::dialogue::PromptAnswers;
+use crate::draft::ReceiptDraft;
 use crate::paying::due_by;
-use crate::store::Changes;
+use crate::store::TillChanges;
 use crate::till::Till;
+use crate::till_state::{TillState, refused};
+use crate::till_status::JournalRecord;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Linked {
-    pub(crate) opening: Opening,
+pub struct LinkedReceipt {
+    pub(crate) opening: ReceiptOpening,
     /// What follows the opening.
-    events: Vec<Event>,
+    events: Vec<ReceiptEvent>,
     /// How what is due of it is paid.
     tender: TenderKind,
     /// Set when the first receipt closes: how much of that one was paid in exchanged goods.
     pub(crate) offset: Option<Money>,
 }
 
-impl Linked {
+impl LinkedReceipt {
     /// The record that makes `draft` follow the open receipt.
-    pub(crate) fn record(draft: &Draft, tender: TenderKind) -> Result<Record, TillError> {
-        let events = draft.records.iter().filter_map(Record::event).skip(1).cloned().collect();
-        let linked = Linked { opening: draft.receipt.opening().clone(), events, tender, offset: None };
+    pub(crate) fn record(draft: &ReceiptDraft, tender: TenderKind) -> Result<JournalRecord, TillError> {
+        let events = draft.records.iter().filter_map(JournalRecord::event).skip(1).cloned().collect();
+        let linked = LinkedReceipt { opening: draft.receipt.opening().clone(), events, tender, offset: None };
         // The desk is read back as one body.
         if to_body(&linked).len() > BODY_BYTES_MAX / 2 {
-            return Err(refused(Refusal::TooManyLines));
+            return Err(refused(SaleError::TooManyLines));
         }
-        Ok(Record::Linked(Box::new(linked)))
+        Ok(JournalRecord::Linked(Box::new(linked)))
     }
 
-    pub(crate) fn draft(&self) -> Draft {
-        Draft::replay(self.opening.clone(), &self.events)
+    pub(crate) fn draft(&self) -> ReceiptDraft {
+        ReceiptDraft::replay(self.opening.clone(), &self.events)
     }
 }
 
-impl Books {
-    pub(crate) fn linked_due(&self) -> Option<&Linked> {
-        self.desk().linked.as_deref().filter(|linked| linked.offset.is_some())
+impl TillState {
+    pub(crate) fn linked_due(&self) -> Option<&LinkedReceipt> {
+        self.status().linked.as_deref().filter(|linked| linked.offset.is_some())
     }
 
     /// Opens the linked receipt if it is due, and returns the command that finishes it.
     pub(crate) async fn open_linked(&mut self) -> Result<Option<TillCommand>, TillError> {
         let Some(linked) = self.linked_due() else { return Ok(None) };
-        let mut draft = Draft::replay(self.reopening(&linked.opening)?, &linked.events);
+        let mut draft = ReceiptDraft::replay(self.reopening(&linked.opening)?, &linked.events);
         if let Some(offset) = linked.offset.filter(|offset| offset.is_positive()) {
             let tender = Tender::new(TenderKind::Exchange, offset);
-            draft.decide(&Input::Tender { tender, rounding: None }).map_err(refused)?;
+            draft.decide(&ReceiptInput::Tender { tender, rounding: None }).map_err(refused)?;
         }
         let command = finishing(self, &draft.receipt, linked.tender);
-        self.commit(Changes::of(draft.records)).await?;
+        self.commit(TillChanges::of(draft.records)).await?;
         Ok(Some(command))
     }
 }
 
-fn finishing(books: &Books, receipt: &Receipt, tender: TenderKind) -> TillCommand {
+fn finishing(till_state: &TillState, receipt: &OpenReceipt, tender: TenderKind) -> TillCommand {
     match receipt.opening().of {
         _ if receipt.is_unfinished() => TillCommand::Resume,
         Some(of) => TillCommand::Return { of: Some(of), lines: Vec::new(), tender },
-        None => TillCommand::Pay { tender, amount: due_by(books, receipt, tender), number: None },
+        None => TillCommand::Pay { tender, amount: due_by(till_state, receipt, tender), number: None },
     }
 }
 
@@ -78,15 +78,15 @@ impl Till {
     /// Goes on with the linked receipt if the command that gave `done` made it due. The reply to a pair has the sale
     /// as its `receipt` and the return as `returned`, whichever closed last.
     pub(crate) async fn follow_up(&mut self, done: Result<TillReply, TillError>) -> Result<TillReply, TillError> {
-        let opened = self.books.open_linked().await;
-        match opened.map_err(|error| self.devices.wait(&self.books, error.to_string().into()))? {
+        let opened = self.till_state.open_linked().await;
+        match opened.map_err(|error| self.devices.wait(&self.till_state, error.to_string().into()))? {
             None => done.map(|reply| self.dialogue.with_sale(reply)),
             Some(command) => {
                 self.devices.trouble = None;
-                if let Some(number) = self.books.receipt().and_then(Receipt::customer) {
-                    self.accounts.fetch_balances(&self.books, number.to_owned()).await;
+                if let Some(number) = self.till_state.receipt().and_then(OpenReceipt::customer) {
+                    self.accounts.fetch_balances(&self.till_state, number.to_owned()).await;
                 }
-                let second = Box::pin(self.run(command, Answers::default())).await?;
+                let second = Box::pin(self.run(command, PromptAnswers::default())).await?;
                 let first = done?;
                 let notes = [first.notes, second.notes].concat();
                 Ok(TillReply { returned: second.returned.or(first.receipt), notes, ..second })

@@ -7,35 +7,35 @@ use std::time::Duration;
 
 use domain::claims::ClaimKind;
 use domain::receipt::ReceiptKind;
-use domain::refusal::Refusal;
+use domain::sale_error::SaleError;
 use link::requests::CLAIM_MARK;
 use messages::v1::requests::{ClaimMark, MarkClaimed};
 use messages::v1::settings::SaleRules;
 use messages::v1::till::TillError;
 
-use crate::above::ask;
-use crate::books::{Books, not_read, refused};
-use crate::desk::Record;
-use crate::participants::{Answer, Moment, Participant};
+use crate::participants::{HookResult, Participant, ReceiptHook};
 use crate::store;
+use crate::till_state::{TillState, not_read, refused};
+use crate::till_status::JournalRecord;
+use crate::upstream::ask;
 
 /// A customer at the counter waits this long for the answer about a unit.
 const CLAIM_DEADLINE: Duration = Duration::from_secs(2);
 /// The time of the store's last answer is journalled at most once in this many minutes.
 const ANSWERED_EVERY_MIN: i64 = 10;
 
-pub(crate) struct Marks;
+pub(crate) struct MarksParticipant;
 
-impl Participant for Marks {
-    fn at<'a>(&'a mut self, moment: Moment<'a>, books: &'a Books) -> Answer<'a> {
+impl Participant for MarksParticipant {
+    fn at<'a>(&'a mut self, moment: ReceiptHook<'a>, till_state: &'a TillState) -> HookResult<'a> {
         let mark = match moment {
-            Moment::Adding { line, kind: ReceiptKind::Sale } => line.traits.mark.as_ref(),
+            ReceiptHook::Adding { line, kind: ReceiptKind::Sale } => line.traits.mark.as_ref(),
             // The store learns how the receipt ended from its document.
             _ => None,
         };
         Box::pin(async move {
             match mark {
-                Some(mark) => Ok(claim(books, &mark.identity).await?.into_iter().collect()),
+                Some(mark) => Ok(claim(till_state, &mark.identity).await?.into_iter().collect()),
                 None => Ok(Vec::new()),
             }
         })
@@ -43,33 +43,33 @@ impl Participant for Marks {
 }
 
 /// Claims a unit for the open receipt. Returns the record to journal, if any.
-async fn claim(books: &Books, identity: &str) -> Result<Option<Record>, TillError> {
-    if books.receipt().is_some_and(|receipt| receipt.claims().holds(ClaimKind::Mark, identity)) {
-        return Err(refused(Refusal::MarkTwice));
+async fn claim(till_state: &TillState, identity: &str) -> Result<Option<JournalRecord>, TillError> {
+    if till_state.receipt().is_some_and(|receipt| receipt.claims().holds(ClaimKind::Mark, identity)) {
+        return Err(refused(SaleError::MarkTwice));
     }
-    if store::mark_sold(&books.database.reader, identity).await.map_err(not_read)?.is_some() {
-        return Err(refused(Refusal::MarkSold));
+    if store::mark_sold(&till_state.database.reader, identity).await.map_err(not_read)?.is_some() {
+        return Err(refused(SaleError::MarkSold));
     }
-    let now = books.now();
-    let answered = books.desk().marks_answered;
-    let question = ClaimMark { identity: identity.to_owned(), receipt: books.uid(), returns: false };
-    let claimed = ask(books.above.as_ref(), CLAIM_MARK, &question, CLAIM_DEADLINE).await;
-    if claimed.is_none() && books.above.is_some() {
+    let now = till_state.now();
+    let answered = till_state.status().marks_answered;
+    let question = ClaimMark { identity: identity.to_owned(), receipt: till_state.uid(), returns: false };
+    let claimed = ask(till_state.upstream.as_ref(), CLAIM_MARK, &question, CLAIM_DEADLINE).await;
+    if claimed.is_none() && till_state.upstream.is_some() {
         tracing::warn!("cannot check a marked unit: the node above does not answer");
     }
     match claimed {
         Some(MarkClaimed::Yes) => {
             let fresh = answered.is_some_and(|at| (now - at).num_minutes() < ANSWERED_EVERY_MIN);
-            Ok((!fresh).then_some(Record::MarksAnswered { at: now }))
+            Ok((!fresh).then_some(JournalRecord::MarksAnswered { at: now }))
         }
-        Some(MarkClaimed::Taken { .. }) => Err(refused(Refusal::MarkSold)),
+        Some(MarkClaimed::Taken { .. }) => Err(refused(SaleError::MarkSold)),
         None => match answered {
             // The hours are counted from the first time that nobody answered.
-            None => Ok(Some(Record::MarksAnswered { at: now })),
+            None => Ok(Some(JournalRecord::MarksAnswered { at: now })),
             Some(at) => {
                 let hours = (now - at).num_hours();
-                if hours >= i64::from(books.section::<SaleRules>().marks_unchecked_hours_max) {
-                    return Err(refused(Refusal::MarksUnchecked { hours }));
+                if hours >= i64::from(till_state.section::<SaleRules>().marks_unchecked_hours_max) {
+                    return Err(refused(SaleError::MarksUnchecked { hours }));
                 }
                 Ok(None)
             }

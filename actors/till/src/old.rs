@@ -7,14 +7,14 @@ use std::time::Duration;
 use chrono::{DateTime, Months, TimeDelta, Utc};
 use migrations::database::Database;
 use migrations::writes::Writes;
-use runtime::chore::Chore;
 use runtime::clock::Clock;
+use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::{ConnectionTrait, DbErr};
 
 use crate::store::{self, statement};
 
-const PURGE_EVERY: Duration = Duration::from_secs(3_600);
+const PURGE_INTERVAL: Duration = Duration::from_secs(3_600);
 /// The longest span that one run deletes, so that a clock that is ahead deletes little. A till that is on for ten hours
 /// a day still keeps up.
 const SPAN_AT_ONCE: TimeDelta = TimeDelta::hours(6);
@@ -23,9 +23,9 @@ const ENTRIES_AT_ONCE: i64 = 5_000;
 const RECEIPTS_AT_ONCE: i64 = 500;
 
 /// A child that deletes journal entries and receipts older than `kept`.
-pub fn retention(database: Database, clock: Clock, kept: Months) -> ChildSpec<Chore> {
+pub fn retention(database: Database, clock: Clock, kept: Months) -> ChildSpec<PeriodicTask> {
     let purge = async move || let_go(&database, clock.now().to_utc() - kept).await;
-    Chore::spec("database/retention", PURGE_EVERY, PURGE_EVERY, purge)
+    PeriodicTask::spec("database/retention", PURGE_INTERVAL, PURGE_INTERVAL, purge)
 }
 
 /// Delete the oldest records before `before`. The last entry and receipt always stay: numbering continues from them.

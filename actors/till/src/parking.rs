@@ -10,27 +10,27 @@ use std::time::Duration;
 
 use domain::ids::ReceiptId;
 use domain::promotion::LineFacts;
-use domain::receipt::{Input, LineSource, Mark, NewLine, PriceVat, ReceiptKind, VatRounding};
-use domain::refusal::Refusal;
+use domain::receipt::{LineSource, NewLine, PriceVat, ReceiptInput, ReceiptKind, UnitMark, VatRounding};
+use domain::sale_error::SaleError;
 use domain::tax::LineTax;
 use domain::vat::VatRate;
 use link::requests::{LIST_PARKED, TAKE_PARKED};
 use messages::v1::catalogue::Item;
 use messages::v1::document::{Document, ParkedRecalled, ReceiptParked};
 use messages::v1::receipt::{Receipt as Parked, ReceiptLine};
-use messages::v1::requests::{ListParked, ParkedList, ParkedReceipt, TakeParked, Taken};
+use messages::v1::requests::{ListParked, ParkedList, ParkedReceipt, RecallOutcome, TakeParked};
 use messages::v1::settings::SaleRules;
 use messages::v1::till::{TillError, TillReply};
 
-use crate::above::ask;
-use crate::books::{Books, not_read, refused};
-use crate::counter::terminal::asked;
-use crate::desk::Record;
-use crate::draft::Draft;
+use crate::counter::terminal::pending_request;
+use crate::draft::ReceiptDraft;
 use crate::goods::{entered, line_of, traits_of};
 use crate::participants::Participants;
-use crate::store::{self, Changes, Ended, How};
+use crate::store::{self, ReceiptEnd, ReceiptOutcome, TillChanges};
 use crate::till::Till;
+use crate::till_state::{TillState, not_read, refused};
+use crate::till_status::JournalRecord;
+use crate::upstream::ask;
 use crate::wire;
 
 /// A customer at the counter waits this long for the store's answer.
@@ -38,140 +38,146 @@ const PARKED_DEADLINE: Duration = Duration::from_secs(3);
 
 impl Till {
     pub(crate) async fn park(&mut self, name: String) -> Result<TillReply, TillError> {
-        self.books.may_sell()?;
-        if self.books.desk().linked.is_some() {
-            return Err(refused(Refusal::ExchangeOpen));
+        self.till_state.may_sell()?;
+        if self.till_state.status().linked.is_some() {
+            return Err(refused(SaleError::ExchangeOpen));
         }
-        if self.books.receipt().is_some_and(|open| open.live_lines().any(|line| line.source == LineSource::Ordered)) {
+        if self
+            .till_state
+            .receipt()
+            .is_some_and(|open| open.live_lines().any(|line| line.source == LineSource::Ordered))
+        {
             // Parking frees the check, which could then be paid twice.
-            return Err(refused(Refusal::OnCheck));
+            return Err(refused(SaleError::OnCheck));
         }
-        if self.books.receipt().is_some_and(|open| open.live_lines().any(|line| line.traits.ticket.is_some())) {
-            return Err(refused(Refusal::HasTickets));
+        if self.till_state.receipt().is_some_and(|open| open.live_lines().any(|line| line.traits.ticket.is_some())) {
+            return Err(refused(SaleError::HasTickets));
         }
-        if asked(&self.books).is_some() {
+        if pending_request(&self.till_state).is_some() {
             return self.park_unsettled(name).await;
         }
-        let Till { books, dialogue, accounts, .. } = self;
-        let at = books.now();
-        let input = Input::Park { at, name: name.clone() };
-        let records = books.decide(&input)?;
+        let Till { till_state, dialogue, accounts, .. } = self;
+        let at = till_state.now();
+        let input = ReceiptInput::Park { at, name: name.clone() };
+        let records = till_state.decide(&input)?;
         // Parking releases any redeemed points.
-        let parked = books.after_input(&input)?;
-        let mut ended = wire::receipt(&books.settings, books.shift()?.business_day, &parked, at, None);
+        let parked = till_state.after_input(&input)?;
+        let mut ended = wire::receipt(&till_state.settings, till_state.shift()?.business_day, &parked, at, None);
         for (stored, line) in ended.lines.iter_mut().zip(parked.lines()) {
             stored.of_line = line.of_line;
         }
         let document = ReceiptParked { receipt: ended.clone(), name: name.clone() };
-        let changes = Changes {
+        let changes = TillChanges {
             records,
-            ended: Some(Ended { receipt: ended.clone(), how: How::Parked(name) }),
+            ended: Some(ReceiptOutcome { receipt: ended.clone(), how: ReceiptEnd::Parked(name) }),
             documents: vec![Document::ReceiptParked(Box::new(document))],
-            ..Changes::default()
+            ..TillChanges::default()
         };
-        books.commit(changes).await?;
-        books.parked += 1;
-        accounts.release_held(books);
-        dialogue.added(books, None);
+        till_state.commit(changes).await?;
+        till_state.parked += 1;
+        accounts.release_held(till_state);
+        dialogue.added(till_state, None);
         Ok(TillReply { receipt: Some(Box::new(ended)), ..TillReply::default() })
     }
 
     pub(crate) async fn recall(&mut self, parked: Option<ReceiptId>) -> Result<TillReply, TillError> {
-        let Till { books, dialogue, accounts, participants, .. } = self;
-        books.may_sell()?;
-        if books.receipt().is_some() {
-            return Err(refused(Refusal::ReceiptOpen));
+        let Till { till_state, dialogue, accounts, participants, .. } = self;
+        till_state.may_sell()?;
+        if till_state.receipt().is_some() {
+            return Err(refused(SaleError::ReceiptOpen));
         }
         let uid = match parked {
             Some(uid) => uid,
-            None => match all_parked(books).await?.as_slice() {
-                [] => return Err(refused(Refusal::NothingParked)),
+            None => match all_parked(till_state).await?.as_slice() {
+                [] => return Err(refused(SaleError::NothingParked)),
                 [only] => only.uid,
-                _ => return Err(refused(Refusal::ChooseParked)),
+                _ => return Err(refused(SaleError::ChooseParked)),
             },
         };
-        if let Some(unsettled) = books.desk().unsettled.clone().filter(|unsettled| unsettled.parked.uid == uid) {
+        if let Some(unsettled) = till_state.status().unsettled.clone().filter(|unsettled| unsettled.parked.uid == uid) {
             return self.recall_unsettled(&unsettled).await;
         }
-        if store::taken_up(&books.database.reader, uid).await.map_err(not_read)? {
-            return Err(refused(Refusal::ParkedTaken(books.settings.till)));
+        if store::was_recalled(&till_state.database.reader, uid).await.map_err(not_read)? {
+            return Err(refused(SaleError::ParkedTaken(till_state.settings.till)));
         }
-        books.shift_allows(ReceiptKind::Sale)?;
-        let parked = take_parked(books, uid).await?;
-        let notes = go_on_with(books, participants, parked).await?;
-        accounts.ask_who(books);
-        let last = books.receipt().and_then(|receipt| receipt.lines().last()).map(|line| line.number);
-        Ok(TillReply { notes, ..dialogue.added(books, last) })
+        till_state.shift_allows(ReceiptKind::Sale)?;
+        let parked = take_parked(till_state, uid).await?;
+        let notes = go_on_with(till_state, participants, parked).await?;
+        accounts.ask_who(till_state);
+        let last = till_state.receipt().and_then(|receipt| receipt.lines().last()).map(|line| line.number);
+        Ok(TillReply { notes, ..dialogue.added(till_state, last) })
     }
 }
 
-pub(crate) async fn list_parked(books: &mut Books) -> Result<TillReply, TillError> {
-    books.signed_on()?;
-    let parked = all_parked(books).await?;
+pub(crate) async fn list_parked(till_state: &mut TillState) -> Result<TillReply, TillError> {
+    till_state.signed_on()?;
+    let parked = all_parked(till_state).await?;
     Ok(TillReply { parked: Some(parked), ..TillReply::default() })
 }
 
 /// The store's parked receipts, plus this till's that have not reached it yet.
-async fn all_parked(books: &mut Books) -> Result<Vec<ParkedReceipt>, TillError> {
-    let own = store::parked(&books.database.reader).await.map_err(not_read)?;
+async fn all_parked(till_state: &mut TillState) -> Result<Vec<ParkedReceipt>, TillError> {
+    let own = store::parked(&till_state.database.reader).await.map_err(not_read)?;
     let question = ListParked { own: own.iter().map(|(_, receipt)| receipt.uid).collect() };
-    let above = ask(books.above.as_ref(), LIST_PARKED, &question, PARKED_DEADLINE).await;
+    let above = ask(till_state.upstream.as_ref(), LIST_PARKED, &question, PARKED_DEADLINE).await;
     let ParkedList { parked: mut all, gone } = above.unwrap_or_default();
     let own = own.into_iter().filter(|(_, receipt)| !gone.contains(&receipt.uid));
     let own: Vec<ParkedReceipt> = own.map(|(name, receipt)| listed(&name, &receipt)).collect();
-    books.parked = u32::try_from(own.len()).unwrap_or(u32::MAX);
-    for parked in own.into_iter().chain(books.desk().unsettled.iter().map(|unsettled| unsettled.parked.clone())) {
+    till_state.parked = u32::try_from(own.len()).unwrap_or(u32::MAX);
+    for parked in own.into_iter().chain(till_state.status().unsettled.iter().map(|unsettled| unsettled.parked.clone()))
+    {
         if all.iter().all(|known| known.uid != parked.uid) {
             all.push(parked);
         }
     }
     for uid in gone {
-        books.commit(Changes { taken: Some(uid), ..Changes::default() }).await?;
+        till_state.commit(TillChanges { taken: Some(uid), ..TillChanges::default() }).await?;
     }
     all.sort_by_key(|parked| (parked.at, parked.uid));
     Ok(all)
 }
 
 /// The parked receipt, from the store, or this till's own while the store does not answer or does not have it yet.
-async fn take_parked(books: &Books, uid: ReceiptId) -> Result<Parked, TillError> {
-    let own = store::parked(&books.database.reader).await.map_err(not_read)?;
+async fn take_parked(till_state: &TillState, uid: ReceiptId) -> Result<Parked, TillError> {
+    let own = store::parked(&till_state.database.reader).await.map_err(not_read)?;
     let own = own.into_iter().map(|(_, receipt)| receipt).find(|receipt| receipt.uid == uid);
     let above =
-        ask(books.above.as_ref(), TAKE_PARKED, &TakeParked { uid, has_named_taxes: true }, PARKED_DEADLINE).await;
+        ask(till_state.upstream.as_ref(), TAKE_PARKED, &TakeParked { uid, has_named_taxes: true }, PARKED_DEADLINE)
+            .await;
     match (above, own) {
-        (Some(Taken::Yes(receipt)), _) => Ok(*receipt),
-        (Some(Taken::Gone { till }), _) => Err(refused(Refusal::ParkedTaken(till))),
-        (Some(Taken::Unknown) | None, Some(own)) => Ok(own),
-        (Some(Taken::Unknown), None) => Err(refused(Refusal::NothingParked)),
-        (None, None) => Err(refused(Refusal::ParkedUnreachable)),
+        (Some(RecallOutcome::Yes(receipt)), _) => Ok(*receipt),
+        (Some(RecallOutcome::Gone { till }), _) => Err(refused(SaleError::ParkedTaken(till))),
+        (Some(RecallOutcome::Unknown) | None, Some(own)) => Ok(own),
+        (Some(RecallOutcome::Unknown), None) => Err(refused(SaleError::NothingParked)),
+        (None, None) => Err(refused(SaleError::ParkedUnreachable)),
     }
 }
 
 /// Opens a receipt with the goods of the parked one, at current prices unless the shop keeps the old ones. Returns
 /// notes for the cashier.
 async fn go_on_with(
-    books: &mut Books,
+    till_state: &mut TillState,
     participants: &mut Participants,
     parked: Parked,
 ) -> Result<Vec<String>, TillError> {
-    let keep = books.section::<SaleRules>().parked_keep_prices;
-    let operator = books.signed_on()?.number.clone();
-    let mut opening = books.opening(ReceiptKind::Sale, operator, None)?;
+    let keep = till_state.section::<SaleRules>().parked_keep_prices;
+    let operator = till_state.signed_on()?.number.clone();
+    let mut opening = till_state.opening(ReceiptKind::Sale, operator, None)?;
     opening.recalled = Some(parked.uid);
     if parked.lines.iter().any(|line| line.of_line.is_some() && !line.voided) {
         (opening.price_vat, opening.vat_rounding) = (parked.price_vat(), VatRounding::Line);
     }
     let recalled = ParkedRecalled {
-        store: books.settings.store.clone(),
-        till: books.settings.till,
-        at: books.now(),
+        store: till_state.settings.store.clone(),
+        till: till_state.settings.till,
+        at: till_state.now(),
         parked: parked.uid,
         by: opening.uid,
         by_sequence: opening.sequence,
     };
-    let mut draft = Draft::open(opening);
+    let mut draft = ReceiptDraft::open(opening);
     let mut notes = Vec::new();
-    let mut answered: Vec<Record> = Vec::new();
+    let mut answered: Vec<JournalRecord> = Vec::new();
     // Voided lines are dropped, so line numbers change. Discounts still refer to the old ones.
     let mut numbers = BTreeMap::new();
     for line in parked.lines.iter().filter(|line| !line.voided) {
@@ -180,7 +186,7 @@ async fn go_on_with(
             notes.push(format!("{} is left out: sell the card again", line.name));
             continue;
         }
-        let mut new = match taken_up(books, line, parked.price_vat(), keep, &mut notes).await {
+        let mut new = match taken_up(till_state, line, parked.price_vat(), keep, &mut notes).await {
             Ok(new) => new,
             Err(error @ TillError::Refused { .. }) => {
                 notes.push(format!("{} is left out: {error}", line.name));
@@ -193,8 +199,8 @@ async fn go_on_with(
             let Some(parent) = numbers.get(&parent).copied() else { continue };
             new.traits.deposit_of = Some(parent);
         }
-        let claimed = match books.require_vat_rate(&new.code, &new.name, new.vat_rate).await {
-            Ok(()) => participants.claim(books, &new, ReceiptKind::Sale).await,
+        let claimed = match till_state.require_vat_rate(&new.code, &new.name, new.vat_rate).await {
+            Ok(()) => participants.claim(till_state, &new, ReceiptKind::Sale).await,
             Err(error) => Err(error),
         };
         match claimed {
@@ -205,50 +211,51 @@ async fn go_on_with(
             }
         }
         numbers.insert(line.line, draft.receipt.next_line());
-        draft.decide(&Input::Add(vec![new])).map_err(refused)?;
+        draft.decide(&ReceiptInput::Add(vec![new])).map_err(refused)?;
     }
     let discounts = parked.discounts.iter().filter_map(wire::discount_of).filter_map(|mut discount| {
         if let Some(line) = discount.line {
             discount.line = Some(*numbers.get(&line)?);
         }
-        Some(Input::Discount(discount))
+        Some(ReceiptInput::Discount(discount))
     });
-    let customer = parked.customer.clone().map(|number| Input::Customer { number });
-    let codes = parked.promotions.iter().flat_map(|report| &report.occasion.codes).cloned().map(Input::ShowCode);
-    let exemption = parked.tax_summary().exemption.map(|exemption| Input::Exempt(Some(exemption)));
+    let customer = parked.customer.clone().map(|number| ReceiptInput::Customer { number });
+    let codes = parked.promotions.iter().flat_map(|report| &report.occasion.codes).cloned().map(ReceiptInput::ShowCode);
+    let exemption = parked.tax_summary().exemption.map(|exemption| ReceiptInput::Exempt(Some(exemption)));
     for input in discounts.chain(customer).chain(exemption).chain(codes) {
         if let Err(refusal) = draft.decide(&input) {
             notes.push(refusal.to_string());
         }
     }
-    let changes = Changes {
+    let changes = TillChanges {
         records: draft.records.into_iter().chain(answered).collect(),
         documents: vec![Document::ParkedRecalled(recalled)],
         taken: Some(parked.uid),
-        ..Changes::default()
+        ..TillChanges::default()
     };
-    books.commit(changes).await?;
-    if parked.till == books.settings.till {
-        books.parked = books.parked.saturating_sub(1);
+    till_state.commit(changes).await?;
+    if parked.till == till_state.settings.till {
+        till_state.parked = till_state.parked.saturating_sub(1);
     }
     Ok(notes)
 }
 
 /// A parked line as it is sold now.
 async fn taken_up(
-    books: &Books,
+    till_state: &TillState,
     line: &ReceiptLine,
     prices: PriceVat,
     keep: bool,
     notes: &mut Vec<String>,
 ) -> Result<NewLine, TillError> {
-    let item = books.goods().by_code(&line.code).await.map_err(not_read)?;
-    let mark = line.mark.as_ref().map(|mark| Mark { identity: mark.clone(), code: mark.clone() });
+    let item = till_state.goods().by_code(&line.code).await.map_err(not_read)?;
+    let mark = line.mark.as_ref().map(|mark| UnitMark { identity: mark.clone(), code: mark.clone() });
     // Its tax was already added or waived if a payment was undone before it was parked.
     let regular = line.shelf_amount(prices) + line.discount;
     let by_price = domain::rounding::line_amount(line.unit_price, line.quantity) == regular && !line.facts.is_pack;
     let kept = |amount, source| {
-        let (code, name) = (line.code.clone(), line.name.clone());
+        let code = line.code.clone();
+        let name = line.name.clone();
         let taxes: Vec<LineTax> = line.taxed().each_tax().iter().map(LineTax::unsettled).collect();
         let rate = VatRate::sum(taxes.iter().map(|tax| tax.rate));
         let taxes = taxes.into_iter().filter(|tax| !tax.name.is_empty()).collect();
@@ -256,7 +263,7 @@ async fn taken_up(
     };
     // Tax is owed at the rates of the day of the sale, whichever price is kept.
     let kept_of = |item: &Item, amount, source| {
-        books.with_taxes(NewLine { traits: traits_of(item), ..kept(amount, source) }, item.tax_class.as_ref())
+        till_state.with_taxes(NewLine { traits: traits_of(item), ..kept(amount, source) }, item.tax_class.as_ref())
     };
     let mut new = match item {
         _ if line.of_line.is_some() => {
@@ -280,7 +287,7 @@ async fn taken_up(
             if item.price != line.unit_price {
                 notes.push(format!("{}: {} is now {}", line.name, line.unit_price, item.price));
             }
-            line_of(books, item, line.quantity)?
+            line_of(till_state, item, line.quantity)?
         }
         Some(item) => kept_of(&item, None, LineSource::OpenPrice)?,
         None => kept(None, LineSource::OpenPrice),
@@ -288,7 +295,7 @@ async fn taken_up(
     new.traits.mark = mark;
     let is_overridden = line.facts.is_overridden && new.source != LineSource::Catalogue;
     new.traits.facts = LineFacts { entered_s: None, is_overridden, ..line.facts.clone() };
-    books.note_facts(&mut new).await?;
+    till_state.note_facts(&mut new).await?;
     Ok(new)
 }
 

@@ -9,31 +9,31 @@ use std::time::Duration;
 
 use actix::Message;
 use domain::ids::ReceiptId;
-use domain::receipt::{NewLine, ReceiptKind, State};
+use domain::receipt::{NewLine, ReceiptKind, ReceiptState};
 use futures_util::future::LocalBoxFuture;
 use messages::v1::till::{Slip, TillError};
 use runtime::actor::Scope;
 
-use crate::books::{Books, not_read};
 use crate::counter::Devices;
-use crate::desk::Record;
-use crate::marks::Marks;
+use crate::marks::MarksParticipant;
 use crate::records::{self, EndedReceipt};
 use crate::settings::ParticipantFactory;
-use crate::store::Changes;
+use crate::store::TillChanges;
 use crate::till::Till;
+use crate::till_state::{TillState, not_read};
+use crate::till_status::JournalRecord;
 
 /// How often an unconfirmed end is reported again.
-const TELL_EVERY: Duration = Duration::from_secs(5);
+const REPORT_INTERVAL: Duration = Duration::from_secs(5);
 /// Commands get their turn after this many papers.
 const PAPERS_AT_ONCE_MAX: usize = 4;
 
 /// The points at which a participant is called. Any call may be repeated.
 #[derive(Clone, Copy, Debug)]
-pub enum Moment<'a> {
+pub enum ReceiptHook<'a> {
     /// A scanned code is not in the catalogue: a participant that recognises it adds its lines.
     Scanned(&'a str),
-    /// This line is about to be added to the receipt [`Books::uid`]: claim anything scarce on it.
+    /// This line is about to be added to the receipt [`TillState::uid`]: claim anything scarce on it.
     Adding { line: &'a NewLine, kind: ReceiptKind },
     /// The lines have changed: add lines, apply discounts, release what was voided.
     Changed,
@@ -49,12 +49,12 @@ pub enum Moment<'a> {
     Unknown(ReceiptId),
 }
 
-/// The records to commit, from [`Books::adding`] and [`Books::decide`], or a refusal.
-pub type Answer<'a> = LocalBoxFuture<'a, Result<Vec<Record>, TillError>>;
+/// The records to commit, from [`TillState::adding`] and [`TillState::decide`], or a refusal.
+pub type HookResult<'a> = LocalBoxFuture<'a, Result<Vec<JournalRecord>, TillError>>;
 
 /// A feature that takes part in receipts. The cashier waits while it answers.
 pub trait Participant {
-    fn at<'a>(&'a mut self, moment: Moment<'a>, books: &'a Books) -> Answer<'a>;
+    fn at<'a>(&'a mut self, moment: ReceiptHook<'a>, till_state: &'a TillState) -> HookResult<'a>;
 
     /// Receipts for which something is held, as far as its owner knows now.
     fn holds(&mut self) -> LocalBoxFuture<'_, Vec<ReceiptId>> {
@@ -91,7 +91,7 @@ pub(crate) struct Participants {
 
 impl Participants {
     pub(crate) fn new(given: &[ParticipantFactory]) -> Participants {
-        let marks: Box<dyn Participant> = Box::new(Marks);
+        let marks: Box<dyn Participant> = Box::new(MarksParticipant);
         let all = std::iter::once(marks).chain(given.iter().map(|make| make())).collect();
         Participants { all, is_printer_down: false }
     }
@@ -103,45 +103,49 @@ impl Participants {
 
     pub(crate) fn started(&self, scope: &Scope<Till>) {
         if self.wait_for_ends() {
-            scope.every(TELL_EVERY, || TellEnds);
+            scope.every(REPORT_INTERVAL, || TellEnds);
             self.receipt_ended(scope);
         }
     }
 
     pub(crate) fn receipt_ended(&self, scope: &Scope<Till>) {
         if self.wait_for_ends() {
-            scope.me::<TellEnds>().nudge(TellEnds);
+            scope.me::<TellEnds>().tell_lossy(TellEnds);
         }
     }
 
     /// Called before a line is added. The returned records are committed with the line.
     pub(crate) async fn claim(
         &mut self,
-        books: &Books,
+        till_state: &TillState,
         line: &NewLine,
         kind: ReceiptKind,
-    ) -> Result<Vec<Record>, TillError> {
+    ) -> Result<Vec<JournalRecord>, TillError> {
         let mut records = Vec::new();
         for one in &mut self.all {
-            records.extend(one.at(Moment::Adding { line, kind }, books).await?);
+            records.extend(one.at(ReceiptHook::Adding { line, kind }, till_state).await?);
         }
         Ok(records)
     }
 
     /// Calls each participant and commits its records before calling the next. Returns whether anything changed.
-    pub(crate) async fn change(&mut self, books: &mut Books, moment: Moment<'_>) -> Result<bool, TillError> {
+    pub(crate) async fn change(
+        &mut self,
+        till_state: &mut TillState,
+        moment: ReceiptHook<'_>,
+    ) -> Result<bool, TillError> {
         let mut changed = false;
         for one in &mut self.all {
-            let records = one.at(moment, books).await?;
+            let records = one.at(moment, till_state).await?;
             changed |= !records.is_empty();
-            books.commit_if_any(Changes::of(records)).await?;
+            till_state.commit_if_any(TillChanges::of(records)).await?;
         }
         Ok(changed)
     }
 
-    pub(crate) async fn lines_changed(&mut self, books: &mut Books) -> Result<bool, TillError> {
-        match books.receipt().map(|receipt| receipt.state()) {
-            Some(State::Open) => self.change(books, Moment::Changed).await,
+    pub(crate) async fn lines_changed(&mut self, till_state: &mut TillState) -> Result<bool, TillError> {
+        match till_state.receipt().map(|receipt| receipt.state()) {
+            Some(ReceiptState::Open) => self.change(till_state, ReceiptHook::Changed).await,
             _ => Ok(false),
         }
     }
@@ -155,15 +159,15 @@ impl Participants {
 
     /// Returns whether more can be printed at once. A printer that has failed is tried again only between receipts,
     /// since the cashier would have to wait for it.
-    pub(crate) async fn print_papers(&mut self, books: &Books, devices: &mut Devices) -> bool {
-        if self.is_printer_down && books.receipt().is_some() {
+    pub(crate) async fn print_papers(&mut self, till_state: &TillState, devices: &mut Devices) -> bool {
+        if self.is_printer_down && till_state.receipt().is_some() {
             return false;
         }
         for _ in 0..PAPERS_AT_ONCE_MAX {
             let Some((slip, one)) = self.all.iter_mut().find_map(|one| Some((one.paper()?, one))) else { return false };
-            let printed = devices.print_with_code(books, &slip).await;
+            let printed = devices.print_with_code(till_state, &slip).await;
             if let (Err(error), false) = (&printed, self.is_printer_down) {
-                tracing::warn!(till = %books.settings.till, error, "papers wait for the printer");
+                tracing::warn!(till = %till_state.settings.till, error, "papers wait for the printer");
             }
             self.is_printer_down = printed.is_err();
             if self.is_printer_down {
@@ -175,24 +179,26 @@ impl Participants {
     }
 
     /// Money has been taken, so the receipt continues even if a participant fails.
-    pub(crate) async fn pin(&mut self, books: &Books) {
+    pub(crate) async fn pin(&mut self, till_state: &TillState) {
         for one in &mut self.all {
-            if let Err(error) = one.at(Moment::Pinned, books).await {
-                tracing::warn!(till = %books.settings.till, %error, "cannot pin the claims of a paid receipt");
+            if let Err(error) = one.at(ReceiptHook::Pinned, till_state).await {
+                tracing::warn!(till = %till_state.settings.till, %error, "cannot pin the claims of a paid receipt");
             }
         }
     }
 
-    pub(crate) async fn tell_ends(&mut self, books: &Books) {
+    pub(crate) async fn notify_ends(&mut self, till_state: &TillState) {
         for one in &mut self.all {
-            for uid in one.holds().await.into_iter().filter(|uid| books.receipt().is_none() || *uid != books.uid()) {
-                let told = match records::ended(&books.database, uid).await.map_err(not_read) {
-                    Ok(Some(ended)) => one.at(Moment::Ended(&ended), books).await.map(drop),
-                    Ok(None) => one.at(Moment::Unknown(uid), books).await.map(drop),
+            for uid in
+                one.holds().await.into_iter().filter(|uid| till_state.receipt().is_none() || *uid != till_state.uid())
+            {
+                let told = match records::ended(&till_state.database, uid).await.map_err(not_read) {
+                    Ok(Some(ended)) => one.at(ReceiptHook::Ended(&ended), till_state).await.map(drop),
+                    Ok(None) => one.at(ReceiptHook::Unknown(uid), till_state).await.map(drop),
                     Err(error) => Err(error),
                 };
                 if let Err(error) = told {
-                    tracing::warn!(till = %books.settings.till, %uid, %error, "will retry reporting a receipt's end");
+                    tracing::warn!(till = %till_state.settings.till, %uid, %error, "will retry reporting a receipt's end");
                 }
             }
         }

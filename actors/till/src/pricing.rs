@@ -5,30 +5,30 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use chrono::{DateTime, FixedOffset, TimeDelta};
-use domain::barcode::{Reading, Scanned, spellings};
+use domain::barcode::{BarcodeContent, ScannedCode, spellings};
 use domain::item::Item;
 use domain::money::Money;
 use domain::promotion::Promotion;
 use domain::quantity::Quantity;
 use domain::receipt::{LineSource, NewLine};
-use domain::refusal::Refusal;
 use domain::rounding::{line_amount, to_money};
+use domain::sale_error::SaleError;
 use link::requests::STORE_TIME;
 use messages::v1::document::AuditKind;
 use messages::v1::till::TillError;
 use runtime::actor::Scope;
 use tokio::time::Instant;
 
-use crate::above::ask;
-use crate::books::{Books, not_read, refused};
 use crate::catalogue::Catalogue;
-use crate::store::Changes;
+use crate::store::TillChanges;
 use crate::till::Till;
+use crate::till_state::{TillState, not_read, refused};
+use crate::upstream::ask;
 
-const ASK_TIME_EVERY: Duration = Duration::from_secs(10);
-const ASK_TIME_WITHIN: Duration = Duration::from_secs(2);
+const ASK_TIME_INTERVAL: Duration = Duration::from_secs(10);
+const ASK_TIME_TIMEOUT: Duration = Duration::from_secs(2);
 /// Clocks that are closer than this agree: an answer takes time.
-const AGREE_WITHIN: TimeDelta = TimeDelta::seconds(5);
+const AGREEMENT_TOLERANCE: TimeDelta = TimeDelta::seconds(5);
 
 /// Clocks that are set by hand may differ by this much without an alarm.
 const ALARM_FROM: TimeDelta = TimeDelta::minutes(2);
@@ -42,24 +42,26 @@ pub(crate) struct StoreClock {
     is_reported: bool,
 }
 
-impl Books {
+impl TillState {
     /// Asks in the background, if anything depends on the answer.
     pub(crate) fn ask_store_time(&mut self, scope: &Scope<Till>) {
         let matters = self.catalogue.price_version() > 0 || !self.catalogue.promotions().promotions.is_empty();
-        if !matters || self.store_clock.asked.is_some_and(|at| at.elapsed() < ASK_TIME_EVERY) {
+        if !matters || self.store_clock.asked.is_some_and(|at| at.elapsed() < ASK_TIME_INTERVAL) {
             return;
         }
         self.store_clock.asked = Some(Instant::now());
-        let (above, clock, differs) = (self.above.clone(), self.clock.clone(), self.store_clock.differs.clone());
+        let upstream = self.upstream.clone();
+        let clock = self.clock.clone();
+        let differs = self.store_clock.differs.clone();
         scope.spawn(async move {
             let before = clock.now();
-            let there: Option<DateTime<FixedOffset>> = ask(above.as_ref(), STORE_TIME, &(), ASK_TIME_WITHIN).await;
+            let there: Option<DateTime<FixedOffset>> = ask(upstream.as_ref(), STORE_TIME, &(), ASK_TIME_TIMEOUT).await;
             let here = clock.now();
             // A clock that was set meanwhile says nothing.
             if let Some(there) =
-                there.filter(|_| (here - before).abs() < AGREE_WITHIN && here.offset() == before.offset())
+                there.filter(|_| (here - before).abs() < AGREEMENT_TOLERANCE && here.offset() == before.offset())
             {
-                let agree = (there - here).abs() < AGREE_WITHIN && there.offset() == here.offset();
+                let agree = (there - here).abs() < AGREEMENT_TOLERANCE && there.offset() == here.offset();
                 differs.set((!agree).then_some((there - here, *there.offset())));
             }
         });
@@ -72,7 +74,8 @@ impl Books {
         if let Some(behind) = behind.filter(|_| !was_reported) {
             let minutes = format!("{:+}", (30 - behind.num_seconds()).div_euclid(60));
             let note = self.audit(AuditKind::ClockWrong, minutes, String::new());
-            self.store_clock.is_reported = note.is_some() && self.commit(Changes::default().noting(note)).await.is_ok();
+            self.store_clock.is_reported =
+                note.is_some() && self.commit(TillChanges::default().noting(note)).await.is_ok();
         }
     }
 
@@ -104,7 +107,7 @@ impl Books {
 
     /// Notes what the engine needs to know of any new line.
     pub(crate) async fn note_facts(&self, line: &mut NewLine) -> Result<(), TillError> {
-        if let Some(receipt) = self.receipt().filter(|_| self.any_promotion(|it| it.line_time)) {
+        if let Some(receipt) = self.receipt().filter(|_| self.any_promotion(|promotion| promotion.line_time)) {
             line.traits.facts.entered_s = (self.now() - receipt.opening().at).num_seconds().try_into().ok();
         }
         self.goods().note_prices(&line.code, &mut line.traits.facts).await.map_err(not_read)
@@ -112,11 +115,11 @@ impl Books {
 
     /// Takes from the scanned code what promotions ask about, and makes the line a pack if the barcode is one's.
     pub(crate) async fn read_code(&self, item: &Item, line: &mut NewLine, data: &str) -> Result<(), TillError> {
-        let Scanned { text, reading } = Scanned::parse(data);
-        let elements = if let Reading::Elements(elements) = &reading { Some(elements) } else { None };
+        let ScannedCode { text, reading } = ScannedCode::parse(data);
+        let elements = if let BarcodeContent::Elements(elements) = &reading { Some(elements) } else { None };
         let forms = spellings(elements.and_then(|elements| elements.gtin()).unwrap_or(&text));
         let facts = &mut line.traits.facts;
-        if self.any_promotion(|it| ["expires", "batch", "barcode"].iter().any(|word| it.asks(word))) {
+        if self.any_promotion(|promotion| ["expires", "batch", "barcode"].iter().any(|word| promotion.asks(word))) {
             let date = |identifier| elements?.date(identifier, self.now().date_naive());
             facts.expires = date("17").or_else(|| date("15"));
             facts.batch = elements.and_then(|elements| elements.get("10")).map(str::to_owned);
@@ -126,8 +129,8 @@ impl Books {
         let pack = self.goods().pack(&item.code, &forms).await.map_err(not_read)?;
         let Some((pieces, price)) = pack.filter(|_| line.source == LineSource::Catalogue) else { return Ok(()) };
         let quantity = line.quantity.thousandths().checked_mul(pieces.into()).map(Quantity::from_thousandths);
-        let quantity = quantity.filter(|it| *it <= domain::limits::QUANTITY_MAX);
-        let quantity = quantity.ok_or_else(|| refused(Refusal::AmountTooLarge))?;
+        let quantity = quantity.filter(|quantity| *quantity <= domain::limits::QUANTITY_MAX);
+        let quantity = quantity.ok_or_else(|| refused(SaleError::AmountTooLarge))?;
         let each: Money =
             to_money(price.to_decimal() / Quantity::from_thousandths(i64::from(pieces) * 1_000).to_decimal());
         (line.amount, line.source, facts.is_pack) = (Some(line_amount(price, line.quantity)), LineSource::Label, true);

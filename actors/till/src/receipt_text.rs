@@ -24,11 +24,11 @@ use messages::v1::settings::ReceiptText;
 
 pub use example::example;
 pub(crate) use example::example_at;
-use fields::Slip;
-use layout::{Sheet, Style};
+use fields::SlipData;
+use layout::{SlipLayout, Style};
 pub(crate) use reports::{DrawerCount, ShiftReport, cash_slip, shift_report};
 pub use template::{Problem, TemplateError};
-use words::{CHANGE_IN_POINTS, COPY, NO_RECEIPT, NOT_FISCAL, TEMPLATE, TEST, TRAINING, Text, Words};
+use words::{CHANGE_IN_POINTS, COPY, NO_RECEIPT, NOT_FISCAL, SlipLocalizer, TEMPLATE, TEST, TRAINING, Translations};
 
 mod example;
 mod fields;
@@ -48,7 +48,7 @@ const COLUMNS_MAX: u32 = 80;
 
 /// What a printout shows besides the receipt itself.
 #[derive(Clone, Debug, Default)]
-pub struct Paper {
+pub struct PrintContext {
     /// The number of the copy, from 1; `None` for the original.
     pub copy: Option<u32>,
     pub training: bool,
@@ -63,24 +63,24 @@ pub struct Paper {
     pub charset: Charset,
 }
 
-impl Paper {
+impl PrintContext {
     /// An original with what the records say about a till and its store.
-    pub fn of_till(directory: &Directory, till: &TillAddress) -> Paper {
-        Paper {
+    pub fn of_till(directory: &Directory, till: &TillAddress) -> PrintContext {
+        PrintContext {
             store: Some(directory.profile(&till.store)),
             till_name: directory.till_name(till).map(str::to_owned),
-            ..Paper::default()
+            ..PrintContext::default()
         }
     }
 
-    fn words(&self, settings: &ReceiptText) -> Words {
+    fn localizer(&self, settings: &ReceiptText) -> SlipLocalizer {
         let store = self.store.as_ref();
-        let words = Words::of(settings.language_at(store));
-        words.in_country(store.and_then(|store| store.country))
+        let l10n = SlipLocalizer::of(settings.language_at(store));
+        l10n.in_country(store.and_then(|store| store.country))
     }
 
-    fn sheet(&self, settings: &ReceiptText) -> Sheet {
-        Sheet::new(columns(settings), self.charset)
+    fn sheet(&self, settings: &ReceiptText) -> SlipLayout {
+        SlipLayout::new(columns(settings), self.charset)
     }
 
     /// Whether the law of the store's country asks for a fiscal device.
@@ -90,16 +90,16 @@ impl Paper {
     }
 
     /// An amount with the currency's symbol, or with its letters where the paper cannot show the symbol.
-    fn with_currency(&self, words: Words, amount: Money) -> String {
+    fn with_currency(&self, l10n: SlipLocalizer, amount: Money) -> String {
         let store = self.store.as_ref();
         let written = store.and_then(|store| Some(money_in(self.charset, amount, store.country?, store.currency?)));
-        written.map_or_else(|| words.figure(amount), |written| written.replace(' ', "\u{A0}"))
+        written.map_or_else(|| l10n.figure(amount), |written| written.replace(' ', "\u{A0}"))
     }
 }
 
 /// An amount as its country writes it, for a device that may lack the symbol: "£16.80", or else "GBP 16.80".
 pub fn money_in(charset: Charset, amount: Money, country: &Country, currency: &Currency) -> String {
-    let shown = charset.shown(&currency.symbol);
+    let shown = charset.as_printed(&currency.symbol);
     let mut symbol = if shown.contains('?') { currency.code.clone() } else { shown };
     if symbol != currency.symbol && country.formats.money.contains("{symbol}{amount}") {
         symbol.push(' ');
@@ -112,8 +112,8 @@ fn columns(settings: &ReceiptText) -> usize {
 }
 
 /// The lines to print. A template that cannot be read is logged once.
-pub fn receipt(settings: &ReceiptText, receipt: &Receipt, paper: &Paper) -> Vec<PrintLine> {
-    let words = paper.words(settings);
+pub fn receipt(settings: &ReceiptText, receipt: &Receipt, paper: &PrintContext) -> Vec<PrintLine> {
+    let l10n = paper.localizer(settings);
     let template = settings.template.as_deref().and_then(|text| match template::parse(text) {
         Ok(template) => Some(template),
         Err(error) => {
@@ -122,14 +122,14 @@ pub fn receipt(settings: &ReceiptText, receipt: &Receipt, paper: &Paper) -> Vec<
         }
     });
     let template = template.unwrap_or_else(|| {
-        template::parse(words.say(TEMPLATE)).expect("the built-in templates can be read: a test reads them all")
+        template::parse(l10n.tr(TEMPLATE)).expect("the built-in templates can be read: a test reads them all")
     });
-    let slip = Slip { receipt, tax: receipt.tax_summary(), settings, paper, words };
+    let slip = SlipData { receipt, tax: receipt.tax_summary(), settings, paper, l10n };
     let is_not_fiscal = slip.fiscal().is_none() && (receipt.fiscal.is_some() || paper.needs_fiscal_device());
     marked(writing::write(&template, &slip), settings, paper, is_not_fiscal.then_some(NOT_FISCAL))
 }
 
-/// Its text without logo and barcodes, for a page or a mail. The last two are those of [`Paper`].
+/// Its text without logo and barcodes, for a page or a mail. The last two are those of [`PrintContext`].
 pub fn plain(
     settings: &ReceiptText,
     directory: &Directory,
@@ -138,7 +138,7 @@ pub fn plain(
     copy: Option<u32>,
 ) -> Vec<String> {
     let till = TillAddress { store: shown.store.clone(), till: shown.till };
-    let paper = Paper { copy, operator, charset: Charset::Unicode, ..Paper::of_till(directory, &till) };
+    let paper = PrintContext { copy, operator, charset: Charset::Unicode, ..PrintContext::of_till(directory, &till) };
     let mut document = receipt(settings, shown, &paper);
     document.retain(|line| matches!(line, PrintLine::Text { .. }));
     paper.charset.to_text(&document, columns(settings))
@@ -146,12 +146,12 @@ pub fn plain(
 
 /// Name of the line that sells points for change.
 pub(crate) fn change_in_points(language: &str) -> &'static str {
-    Words::of(language).say(CHANGE_IN_POINTS)
+    SlipLocalizer::of(language).tr(CHANGE_IN_POINTS)
 }
 
 /// An amount as receipts print it, for a slip.
 pub(crate) fn figure(language: &str, amount: Money) -> String {
-    Words::of(language).figure(amount).replace(char::is_whitespace, " ")
+    SlipLocalizer::of(language).figure(amount).replace(char::is_whitespace, " ")
 }
 
 /// Can receipts be printed with this template?
@@ -161,22 +161,27 @@ pub fn check(template: &str) -> Result<(), TemplateError> {
 
 /// The template for a shop that has none of its own. Unknown languages fall back to English.
 pub fn built_in(language: &str) -> &'static str {
-    Words::of(language).say(TEMPLATE)
+    SlipLocalizer::of(language).tr(TEMPLATE)
 }
 
 /// Puts the banners around each slip between cuts. `warning` is left out where another banner says more.
-fn marked(document: Vec<PrintLine>, settings: &ReceiptText, paper: &Paper, warning: Option<Text>) -> Vec<PrintLine> {
-    let words = paper.words(settings);
+fn marked(
+    document: Vec<PrintLine>,
+    settings: &ReceiptText,
+    paper: &PrintContext,
+    warning: Option<Translations>,
+) -> Vec<PrintLine> {
+    let l10n = paper.localizer(settings);
     let mark = |text: &str, double| {
         let mut sheet = paper.sheet(settings);
         sheet.text(text, 0, Style { centre: true, bold: true, double });
         sheet.lines
     };
-    let copy = paper.copy.map(|copy| mark(&format!("{} {copy}", words.say(COPY)), true)).unwrap_or_default();
+    let copy = paper.copy.map(|copy| mark(&format!("{} {copy}", l10n.tr(COPY)), true)).unwrap_or_default();
     let unreal = if paper.is_test { Some(TEST) } else { paper.training.then_some(TRAINING) };
     let banner = match unreal {
-        Some(word) => [mark(words.say(word), true), mark(words.say(NO_RECEIPT), false)].concat(),
-        None => warning.map(|warning| mark(words.say(warning), false)).unwrap_or_default(),
+        Some(word) => [mark(l10n.tr(word), true), mark(l10n.tr(NO_RECEIPT), false)].concat(),
+        None => warning.map(|warning| mark(l10n.tr(warning), false)).unwrap_or_default(),
     };
     if copy.is_empty() && banner.is_empty() {
         return document;

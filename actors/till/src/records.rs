@@ -1,17 +1,17 @@
 //! Reads a till's database without running the till: for reports, tests and audits.
 
 use domain::ids::ReceiptId;
-use domain::journal::{self, Broken, Entry, Head};
-use domain::receipt::Event;
+use domain::journal::{self, JournalDamage, JournalEntry, JournalHead};
+use domain::receipt::ReceiptEvent;
 use messages::codec::from_body;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
 use migrations::database::Database;
 use sea_orm::{ConnectionTrait, DbErr, QueryResult};
 
-use crate::desk::Record;
-pub use crate::store::sentence;
+pub use crate::store::error_message;
 use crate::store::{self, body, statement, unreadable};
+use crate::till_status::JournalRecord;
 use crate::wire;
 
 /// Entries or receipts read at once.
@@ -20,7 +20,7 @@ const PAGE: u64 = 500;
 #[derive(Debug, thiserror::Error)]
 pub enum JournalError {
     #[error(transparent)]
-    Broken(#[from] Broken),
+    Broken(#[from] JournalDamage),
     #[error("the journal cannot be read: {0}")]
     Unreadable(#[from] DbErr),
 }
@@ -40,21 +40,25 @@ impl EndedReceipt {
 }
 
 /// Verifies the journal's hash chain and that its end is not cut off. Returns the head.
-pub async fn verify_journal(database: &Database) -> Result<Head, JournalError> {
+pub async fn verify_journal(database: &Database) -> Result<JournalHead, JournalError> {
     verify_after(database, store::journal_begins_after(&database.reader).await?).await
 }
 
 /// The same for the entries since the last shift was closed.
-pub(crate) async fn verify_shift(database: &Database) -> Result<Head, JournalError> {
+pub(crate) async fn verify_shift(database: &Database) -> Result<JournalHead, JournalError> {
     let sql = "SELECT seq FROM journal WHERE kind = 'closing_shift' ORDER BY seq DESC LIMIT 1";
     let Some(closed) = database.reader.query_one_raw(statement(sql, [])).await? else {
         return verify_journal(database).await;
     };
     let closed = store::entries(&database.reader, closed.try_get_by_index::<i64>(0)?.unsigned_abs(), 1).await?;
-    verify_after(database, closed.first().map_or(Head::START, |it| Head { sequence: it.sequence, hash: it.hash })).await
+    verify_after(
+        database,
+        closed.first().map_or(JournalHead::START, |entry| JournalHead { sequence: entry.sequence, hash: entry.hash }),
+    )
+    .await
 }
 
-async fn verify_after(database: &Database, mut head: Head) -> Result<Head, JournalError> {
+async fn verify_after(database: &Database, mut head: JournalHead) -> Result<JournalHead, JournalError> {
     let written = store::written_head(&database.reader).await?;
     loop {
         let entries = store::entries(&database.reader, head.sequence + 1, PAGE).await?;
@@ -75,12 +79,12 @@ async fn verify_after(database: &Database, mut head: Head) -> Result<Head, Journ
 }
 
 /// Up to `limit` entries of the journal from number `from` on.
-pub async fn journal(database: &Database, from: u64, limit: u64) -> Result<Vec<Entry>, DbErr> {
+pub async fn journal(database: &Database, from: u64, limit: u64) -> Result<Vec<JournalEntry>, DbErr> {
     store::entries(&database.reader, from, limit).await
 }
 
 /// The last `limit` entries before number `before`, oldest first.
-pub async fn journal_before(database: &Database, before: u64, limit: u64) -> Result<Vec<Entry>, DbErr> {
+pub async fn journal_before(database: &Database, before: u64, limit: u64) -> Result<Vec<JournalEntry>, DbErr> {
     let last: Vec<Option<i64>> = migrations::rows(&database.reader, "SELECT MAX(seq) FROM journal", []).await?;
     let before = before.min(last.into_iter().flatten().next().unwrap_or(0).unsigned_abs() + 1);
     let from = before.saturating_sub(limit);
@@ -88,23 +92,26 @@ pub async fn journal_before(database: &Database, before: u64, limit: u64) -> Res
 }
 
 /// The entries from the opening of a receipt to its end, `limit` at most. Empty if the journal no longer has them.
-pub async fn steps(database: &Database, sequence: u64, limit: u64) -> Result<Vec<Entry>, DbErr> {
+pub async fn steps(database: &Database, sequence: u64, limit: u64) -> Result<Vec<JournalEntry>, DbErr> {
     // Receipts open in the order of their numbers, so the journal can be bisected.
     let opening = "SELECT seq FROM journal WHERE seq >= $1 AND kind = $2 ORDER BY seq LIMIT 1";
-    let (mut low, mut high) = (0, journal_before(database, u64::MAX, 1).await?.pop().map_or(0, |last| last.sequence));
+    let mut low = 0;
+    let mut high = journal_before(database, u64::MAX, 1).await?.pop().map_or(0, |last| last.sequence);
     while low <= high {
         let middle = low.midpoint(high);
         let values = [middle.cast_signed().into(), "receipt_opened".into()];
         let found = migrations::rows::<i64>(&database.reader, opening, values).await?.pop().map(i64::unsigned_abs);
         let first = journal(database, found.unwrap_or(high + 1), u64::from(found.is_some())).await?.pop();
         match first.as_ref().map(record).transpose()?.zip(found) {
-            Some((Record::Receipt(Event::Opened(it)), at)) if it.sequence < sequence => low = at + 1,
-            Some((Record::Receipt(Event::Opened(it)), at)) if it.sequence == sequence => {
+            Some((JournalRecord::Receipt(ReceiptEvent::Opened(it)), at)) if it.sequence < sequence => low = at + 1,
+            Some((JournalRecord::Receipt(ReceiptEvent::Opened(it)), at)) if it.sequence == sequence => {
                 let mut entries = journal(database, at, limit).await?;
-                let is_end = |entry: &Entry| {
+                let is_end = |entry: &JournalEntry| {
                     matches!(
                         record(entry),
-                        Ok(Record::Receipt(Event::Closed { .. } | Event::Cancelled { .. } | Event::Parked { .. }))
+                        Ok(JournalRecord::Receipt(
+                            ReceiptEvent::Closed { .. } | ReceiptEvent::Cancelled { .. } | ReceiptEvent::Parked { .. }
+                        ))
                     )
                 };
                 entries.truncate(entries.iter().position(is_end).map_or(entries.len(), |end| end + 1));
@@ -118,7 +125,7 @@ pub async fn steps(database: &Database, sequence: u64, limit: u64) -> Result<Vec
 }
 
 /// Decodes an entry.
-pub fn record(entry: &Entry) -> Result<Record, DbErr> {
+pub fn record(entry: &JournalEntry) -> Result<JournalRecord, DbErr> {
     from_body(&entry.body).map_err(unreadable)
 }
 
@@ -153,5 +160,5 @@ pub async fn last_receipt(database: &Database) -> Result<Option<EndedReceipt>, D
 /// Totals of the open shift. None if it is closed.
 pub async fn shift(database: &Database) -> Result<Option<ShiftTotals>, DbErr> {
     let (standing, _) = store::load(&database.reader).await?;
-    Ok(standing.desk.shift.as_ref().map(|shift| wire::totals(shift, standing.head)))
+    Ok(standing.status.shift.as_ref().map(|shift| wire::totals(shift, standing.head)))
 }

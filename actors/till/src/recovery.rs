@@ -10,12 +10,12 @@ use std::time::Duration;
 use devices::fiscal::{FiscalDevice, FiscalDocument, FiscalDocumentKind, FiscalError};
 use domain::ids::{OperatorNumber, ReceiptId};
 use domain::receipt::ReceiptKind;
-use domain::refusal::Refusal;
-use domain::shift::{Counted, Shift};
+use domain::sale_error::SaleError;
+use domain::shift::{Shift, ShiftContribution};
 use futures_util::future::BoxFuture;
 use futures_util::{FutureExt, TryFutureExt};
-use link::document::Received;
-use link::recovery::Restore;
+use link::document::ReceivedDocument;
+use link::recovery::RestoreDocuments;
 use messages::v1::document::{AuditKind, AuditNoted, Document, ShiftOpened};
 use messages::v1::receipt as v1;
 use messages::v1::till::TillError;
@@ -25,22 +25,22 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::books::{Books, not_read, refused};
 use crate::counter::Devices;
-use crate::desk::{Desk, Record};
-use crate::store::{self, Changes, Ended, How, Standing};
+use crate::store::{self, PersistedState, ReceiptEnd, ReceiptOutcome, TillChanges};
+use crate::till_state::{TillState, not_read, refused};
+use crate::till_status::{JournalRecord, TillStatus};
 
 /// Most fiscal documents to check: more than a till makes in a week offline.
 const LOOKED_AT_MAX: u32 = 20_000;
 /// How long a starting till waits for the store to confirm its state: a little longer than the link waits.
-const TOLD_WITHIN: Duration = Duration::from_secs(4);
+const TOLD_TIMEOUT: Duration = Duration::from_secs(4);
 /// Two series of receipts cannot be merged: each number is on a customer's paper.
 const NUMBERS_USED_TWICE: &str = "receipt numbers were used twice, by this till and by a copy of it: \
                                   move its data folder aside and start it with an empty one";
 
 /// What was restored from the store and not yet compared with the fiscal device.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct TakenBack {
+pub(crate) struct RecoveredDocuments {
     pub(crate) documents: u64,
     /// The last fiscal document that is known: its storage and its number.
     pub(crate) fiscal: Option<(String, u32)>,
@@ -48,7 +48,7 @@ pub(crate) struct TakenBack {
 
 /// What the fiscal device recorded after the last restored document.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Missing {
+struct MissingDocuments {
     receipts: Vec<FiscalDocument>,
     shift_closed: bool,
 }
@@ -57,44 +57,44 @@ struct Missing {
 #[derive(Clone, Copy, Debug)]
 pub struct TillRestore;
 
-async fn put_back(transaction: &DatabaseTransaction, documents: &[Received]) -> Result<(), DbErr> {
+async fn put_back(transaction: &DatabaseTransaction, documents: &[ReceivedDocument]) -> Result<(), DbErr> {
     let (mut standing, open) = store::load(transaction).await?;
     let mut open = open.map(|receipt| receipt.opening().uid);
-    let mut taken = store::taken_back(transaction).await?.unwrap_or_default();
+    let mut taken = store::recovered_documents(transaction).await?.unwrap_or_default();
     let mut writes = Writes::new(transaction);
     for received in documents {
         let document = Document::from_body(received.type_id, &received.body)
             .map_err(|error| DbErr::Custom(format!("document {} of this till: {error}", received.origin.sequence)))?;
         taken.documents += 1;
-        let desk = &mut standing.desk;
+        let status = &mut standing.status;
         // An operation that is pending in an old backup was finished after the backup was made.
-        desk.begun = None;
+        status.begun = None;
         match document {
             Document::ReceiptClosed(receipt) => {
-                count(desk, &receipt)?;
+                count(status, &receipt)?;
                 let fiscal = receipt.fiscal.as_ref().map(|fiscal| (fiscal.device.clone(), fiscal.number));
                 taken.fiscal = fiscal.or(taken.fiscal);
-                end(&mut writes, &mut standing, &mut open, *receipt, How::Closed).await?;
+                end(&mut writes, &mut standing, &mut open, *receipt, ReceiptEnd::Closed).await?;
             }
             Document::ReceiptCancelled(cancelled) => {
-                if let Some(shift) = desk.shift.as_mut().filter(|shift| shift.number == cancelled.receipt.shift) {
+                if let Some(shift) = status.shift.as_mut().filter(|shift| shift.number == cancelled.receipt.shift) {
                     shift.count_cancelled(cancelled.receipt.total);
                 }
-                end(&mut writes, &mut standing, &mut open, cancelled.receipt, How::Cancelled).await?;
+                end(&mut writes, &mut standing, &mut open, cancelled.receipt, ReceiptEnd::Cancelled).await?;
             }
             Document::ReceiptParked(parked) => {
-                end(&mut writes, &mut standing, &mut open, parked.receipt, How::Parked(parked.name)).await?;
+                end(&mut writes, &mut standing, &mut open, parked.receipt, ReceiptEnd::Parked(parked.name)).await?;
             }
             Document::ParkedRecalled(recalled) => {
                 store::take_up(&mut writes, recalled.parked, recalled.at.timestamp_millis()).await?;
             }
-            Document::ShiftOpened(opened) => open_shift(desk, opened)?,
+            Document::ShiftOpened(opened) => open_shift(status, opened)?,
             Document::ShiftClosed(_) => {
-                desk.close_shift();
-                (desk.operator, desk.locked) = (None, None);
+                status.close_shift();
+                (status.operator, status.locked) = (None, None);
             }
             Document::CashMoved(moved) => {
-                if let Some(shift) = desk.shift.as_mut().filter(|shift| shift.number == moved.shift) {
+                if let Some(shift) = status.shift.as_mut().filter(|shift| shift.number == moved.shift) {
                     shift.move_cash(moved.amount);
                 }
             }
@@ -105,37 +105,37 @@ async fn put_back(transaction: &DatabaseTransaction, documents: &[Received]) -> 
     if taken.fiscal.is_none() {
         taken.fiscal = store::last_fiscal(transaction).await?;
     }
-    if taken == TakenBack::default() {
+    if taken == RecoveredDocuments::default() {
         return Ok(());
     }
-    store::write_standing(&mut writes, &standing).await?;
-    store::keep_taken_back(&mut writes, &taken).await?;
+    store::write_state(&mut writes, &standing).await?;
+    store::save_recovered(&mut writes, &taken).await?;
     writes.flush().await
 }
 
 async fn end(
     writes: &mut Writes<'_>,
-    standing: &mut Standing,
+    standing: &mut PersistedState,
     open: &mut Option<ReceiptId>,
     receipt: v1::Receipt,
-    how: How,
+    how: ReceiptEnd,
 ) -> Result<(), DbErr> {
-    let desk = &mut standing.desk;
-    desk.next_sequence = desk.next_sequence.max(receipt.sequence + 1);
-    desk.unsettled.take_if(|unsettled| receipt.recalled == Some(unsettled.parked.uid));
+    let status = &mut standing.status;
+    status.next_sequence = status.next_sequence.max(receipt.sequence + 1);
+    status.unsettled.take_if(|unsettled| receipt.recalled == Some(unsettled.parked.uid));
     // A linked receipt in an old backup was made or dropped after the backup.
-    desk.linked = None;
+    status.linked = None;
     if *open == Some(receipt.uid) {
         (standing.receipt_from, *open) = (None, None);
     }
-    store::write_ended(writes, &Ended { receipt, how }).await
+    store::write_ended(writes, &ReceiptOutcome { receipt, how }).await
 }
 
-impl Restore for TillRestore {
+impl RestoreDocuments for TillRestore {
     fn restore<'a>(
         &'a self,
         transaction: &'a DatabaseTransaction,
-        documents: &'a [Received],
+        documents: &'a [ReceivedDocument],
     ) -> BoxFuture<'a, Result<(), DbErr>> {
         let explained = |error: DbErr| match error.sql_err() {
             Some(SqlErr::UniqueConstraintViolation(_)) => DbErr::Custom(format!("{NUMBERS_USED_TWICE} ({error})")),
@@ -146,18 +146,18 @@ impl Restore for TillRestore {
 }
 
 /// Adds a receipt to its shift's totals, unless the opening of that shift is no longer kept.
-fn count(desk: &mut Desk, receipt: &v1::Receipt) -> Result<(), DbErr> {
-    let Some(shift) = desk.shift.as_mut().filter(|shift| shift.number == receipt.shift) else { return Ok(()) };
+fn count(status: &mut TillStatus, receipt: &v1::Receipt) -> Result<(), DbErr> {
+    let Some(shift) = status.shift.as_mut().filter(|shift| shift.number == receipt.shift) else { return Ok(()) };
     shift
         .count(&counted(receipt))
         .map_err(|error| DbErr::Custom(format!("receipt {} of this till does not add up: {error}", receipt.sequence)))
 }
 
-fn counted(receipt: &v1::Receipt) -> Counted {
+fn counted(receipt: &v1::Receipt) -> ShiftContribution {
     let live = || receipt.lines.iter().filter(|line| !line.voided);
     let tenders = receipt.tenders.iter().map(|tender| (tender.tender, tender.amount));
     let kind = receipt.kind;
-    Counted {
+    ShiftContribution {
         kind,
         total: receipt.total,
         without_receipt: kind == ReceiptKind::Return && receipt.of.is_none() && receipt.of_fiscal.is_none(),
@@ -169,11 +169,11 @@ fn counted(receipt: &v1::Receipt) -> Counted {
     }
 }
 
-fn open_shift(desk: &mut Desk, opened: ShiftOpened) -> Result<(), DbErr> {
+fn open_shift(status: &mut TillStatus, opened: ShiftOpened) -> Result<(), DbErr> {
     let ShiftOpened { shift, business_day, at, operator, float, .. } = opened;
     let open = Shift::open(shift, at, business_day, operator, float);
-    desk.shift = Some(open.map_err(|refusal| DbErr::Custom(format!("shift {shift} of this till: {refusal}")))?);
-    desk.last_shift = desk.last_shift.max(shift);
+    status.shift = Some(open.map_err(|refusal| DbErr::Custom(format!("shift {shift} of this till: {refusal}")))?);
+    status.last_shift = status.last_shift.max(shift);
     Ok(())
 }
 
@@ -189,21 +189,21 @@ pub(crate) struct Comparison {
 
 impl Comparison {
     pub(crate) fn new(compared: Option<watch::Receiver<bool>>) -> Comparison {
-        Comparison { compared, told_until: Instant::now() + TOLD_WITHIN, settled: false }
+        Comparison { compared, told_until: Instant::now() + TOLD_TIMEOUT, settled: false }
     }
 
     /// Refuses until the database has been compared with the store's. Reloads the state if documents were restored.
-    pub(crate) async fn settle(&mut self, books: &mut Books, devices: &mut Devices) -> Result<(), TillError> {
+    pub(crate) async fn settle(&mut self, till_state: &mut TillState, devices: &mut Devices) -> Result<(), TillError> {
         if !self.is_compared().await {
             self.settled = false;
-            return Err(refused(Refusal::NotCompared));
+            return Err(refused(SaleError::NotCompared));
         }
         if self.settled {
             return Ok(());
         }
-        if let Some(taken) = store::taken_back(&books.database.writer).await.map_err(not_read)? {
-            books.read_again().await.map_err(not_read)?;
-            look_for_missing(books, devices, &taken).await?;
+        if let Some(taken) = store::recovered_documents(&till_state.database.writer).await.map_err(not_read)? {
+            till_state.read_again().await.map_err(not_read)?;
+            look_for_missing(till_state, devices, &taken).await?;
         }
         self.settled = true;
         Ok(())
@@ -217,22 +217,29 @@ impl Comparison {
     }
 }
 
-async fn look_for_missing(books: &mut Books, devices: &mut Devices, taken: &TakenBack) -> Result<(), TillError> {
+async fn look_for_missing(
+    till_state: &mut TillState,
+    devices: &mut Devices,
+    taken: &RecoveredDocuments,
+) -> Result<(), TillError> {
     let missing = missing(&mut *devices.fiscal, taken).await.map_err(|error| {
         tracing::warn!(%error, "cannot check the fiscal device for unsent receipts yet");
-        refused(Refusal::WaitingForFiscal)
+        refused(SaleError::WaitingForFiscal)
     })?;
-    let (first, count) = (books.desk().next_sequence, missing.receipts.len() as u64);
-    let documents = missing.receipts.iter().zip(first..).map(|(document, sequence)| lost(books, document, sequence));
+    let first = till_state.status().next_sequence;
+    let count = missing.receipts.len() as u64;
+    let documents =
+        missing.receipts.iter().zip(first..).map(|(document, sequence)| lost(till_state, document, sequence));
     let documents = documents.collect();
     tracing::warn!(documents = taken.documents, missing = count, "restored lost documents from the store");
-    let (documents_back, shift_closed) = (taken.documents, missing.shift_closed);
-    let record = Record::TakenBack { documents: documents_back, missing: count, shift_closed };
-    books.commit(Changes { documents, ..Changes::of(vec![record]) }).await
+    let documents_back = taken.documents;
+    let shift_closed = missing.shift_closed;
+    let record = JournalRecord::TakenBack { documents: documents_back, missing: count, shift_closed };
+    till_state.commit(TillChanges { documents, ..TillChanges::of(vec![record]) }).await
 }
 
-async fn missing(device: &mut dyn FiscalDevice, taken: &TakenBack) -> Result<Missing, FiscalError> {
-    let mut missing = Missing::default();
+async fn missing(device: &mut dyn FiscalDevice, taken: &RecoveredDocuments) -> Result<MissingDocuments, FiscalError> {
+    let mut missing = MissingDocuments::default();
     if !device.is_present() {
         return Ok(missing);
     }
@@ -256,16 +263,16 @@ async fn missing(device: &mut dyn FiscalDevice, taken: &TakenBack) -> Result<Mis
     Ok(missing)
 }
 
-fn lost(books: &Books, document: &FiscalDocument, sequence: u64) -> Document {
-    let desk = books.desk();
+fn lost(till_state: &TillState, document: &FiscalDocument, sequence: u64) -> Document {
+    let status = till_state.status();
     let what = if document.kind == FiscalDocumentKind::Sale { "sale" } else { "return" };
     Document::AuditNoted(Box::new(AuditNoted {
-        store: books.settings.store.clone(),
-        till: books.settings.till,
-        shift: desk.shift.as_ref().map_or(desk.last_shift, |shift| shift.number),
-        at: books.now(),
+        store: till_state.settings.store.clone(),
+        till: till_state.settings.till,
+        shift: status.shift.as_ref().map_or(status.last_shift, |shift| shift.number),
+        at: till_state.now(),
         kind: AuditKind::ReceiptMissing,
-        operator: desk
+        operator: status
             .shift
             .as_ref()
             .map(|shift| shift.operator.clone())

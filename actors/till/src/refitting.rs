@@ -52,7 +52,9 @@ pub struct Refit {
 
 impl Till {
     fn is_between_receipts(&self) -> bool {
-        let has_work = self.books.receipt().is_some() || self.books.owes() || self.books.desk().unsettled.is_some();
+        let has_work = self.till_state.receipt().is_some()
+            || self.till_state.owes()
+            || self.till_state.status().unsettled.is_some();
         !has_work && self.dialogue.asks().is_none() && self.training.till().is_none()
     }
 }
@@ -60,7 +62,7 @@ impl Till {
 impl Handle<Refit> for Till {
     async fn handle(&mut self, refit: Refit, scope: &Scope<Till>) -> io::Result<bool> {
         let Refit { settings, ports, changes_fiscal_device, changes_printer, commit } = refit;
-        if !self.is_between_receipts() || (changes_fiscal_device && self.books.desk().shift.is_some()) {
+        if !self.is_between_receipts() || (changes_fiscal_device && self.till_state.status().shift.is_some()) {
             return Ok(false);
         }
         commit()?;
@@ -73,9 +75,9 @@ impl Handle<Refit> for Till {
         if !changes_printer {
             self.devices.printer = previous.printer;
         }
-        self.books.settings = settings;
-        self.books.has_fiscal_device = self.devices.fiscal.is_present();
-        self.books.vat_rates.of_driver = self.devices.fiscal.vat_rates();
+        self.till_state.settings = settings;
+        self.till_state.has_fiscal_device = self.devices.fiscal.is_present();
+        self.till_state.vat_rates.of_driver = self.devices.fiscal.vat_rates();
         self.participants = Participants::new(&ports.participants);
         self.training = Training::new(ports.counter.training);
         if changes_fiscal_device || changes_printer {

@@ -5,32 +5,32 @@ use std::collections::BTreeSet;
 use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::receipt::account::MovementKind;
-use domain::receipt::{AskedFor, Input, Receipt, State, Tender};
+use domain::receipt::{OpenReceipt, PendingPaymentKind, ReceiptInput, ReceiptState, Tender};
 use domain::refund::{Refundable, rounding_of};
-use domain::refusal::Refusal;
-use domain::rights::{Asked, Right};
+use domain::rights::{RightRequest, TillRight};
+use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use messages::v1::receipt::{self as v1, FoundReceipt};
 use messages::v1::requests::SaleBy;
 use messages::v1::settings::CashRules;
 use messages::v1::till::{TillError, TillReply};
 
-use crate::accounts::{permit_given, refund_to_accounts, settle, settling};
-use crate::books::{Books, not_read, refused};
-use crate::draft::Draft;
-use crate::finding::{ask_above, sale};
-use crate::participants::Moment;
+use crate::accounts::{check_cashier_limits, refund_to_accounts, settle, settling};
+use crate::draft::ReceiptDraft;
+use crate::finding::{ask_upstream, sale};
+use crate::participants::ReceiptHook;
 use crate::paying::SEEN_ON_SLIP;
 use crate::promoting::returns::withheld;
 use crate::returns::still_returnable;
-use crate::store::{self, Changes};
+use crate::store::{self, TillChanges};
 use crate::till::Till;
+use crate::till_state::{TillState, not_read, refused};
 use crate::wire::sold;
 
 impl Till {
     /// What this till can still refund to each payment of a sale, after its earlier returns and the open one.
     pub(crate) async fn refundable(&mut self, found: &FoundReceipt) -> Result<Refundable, TillError> {
-        let mut left = refundable(&self.books, found).await?;
+        let mut left = refundable(&self.till_state, found).await?;
         for &kind in TenderKind::ALL.iter().filter(|kind| kind.needs_terminal()) {
             if !self.devices.has_terminal(kind) {
                 left.deduct(Some(kind), left.left(kind));
@@ -44,49 +44,49 @@ impl Till {
         &mut self,
         of: ReceiptId,
         tender: Tender,
-        permitted: Changes,
+        permitted: TillChanges,
     ) -> Result<TillReply, TillError> {
         if tender.kind.needs_terminal() && !self.devices.has_terminal(tender.kind) {
-            return Err(refused(Refusal::NoTerminal));
+            return Err(refused(SaleError::NoTerminal));
         }
-        let begun = self.books.receipt().is_some_and(|receipt| *receipt.state() == State::Paying);
-        let found = match sale(&self.books, of).await {
+        let begun = self.till_state.receipt().is_some_and(|receipt| *receipt.state() == ReceiptState::Paying);
+        let found = match sale(&self.till_state, of).await {
             // A half-paid return must not wait for the store.
             Err(_) if begun && tender.kind == TenderKind::Cash => {
-                self.books.require(Asked::Right(Right::RefundInCash)).await?;
-                self.books.record(&Input::Tender { tender, rounding: None }).await?;
+                self.till_state.require(RightRequest::Right(TillRight::RefundInCash)).await?;
+                self.till_state.record(&ReceiptInput::Tender { tender, rounding: None }).await?;
                 return self.paid_or_paying().await;
             }
             found => found?,
         };
-        still_returnable(self.books.receipt(), &found)?;
+        still_returnable(self.till_state.receipt(), &found)?;
         let left = self.refundable(&found).await?;
         let mut parts = left.only_to(tender.kind, tender.amount).map_err(refused)?;
         parts.iter_mut().for_each(|part| part.number.clone_from(&tender.number));
-        let Till { books, accounts, .. } = self;
-        let permitted = permitted.and(permit_cash(books, &left, &parts).await?);
-        let settling = settling(books, accounts, &found).await;
-        let permitted = permitted.and(permit_given(books, &settling.movements).await?);
-        books.commit_if_any(permitted).await?;
-        settle(books, settling).await?;
+        let Till { till_state, accounts, .. } = self;
+        let permitted = permitted.and(permit_cash(till_state, &left, &parts).await?);
+        let settling = settling(till_state, accounts, &found).await;
+        let permitted = permitted.and(check_cashier_limits(till_state, &settling.movements).await?);
+        till_state.commit_if_any(permitted).await?;
+        settle(till_state, settling).await?;
         self.pay_back(&found, parts).await
     }
 
     /// Pays `parts` one after another. If one fails, the return stays open with the rest due.
     pub(crate) async fn pay_back(&mut self, found: &FoundReceipt, parts: Vec<Tender>) -> Result<TillReply, TillError> {
-        self.participants.change(&mut self.books, Moment::Paying).await?;
+        self.participants.change(&mut self.till_state, ReceiptHook::Paying).await?;
         // The whole refund may have been withheld for points.
-        let is_paid = self.books.receipt().is_some_and(Receipt::is_unfinished);
+        let is_paid = self.till_state.receipt().is_some_and(OpenReceipt::is_unfinished);
         for part in parts.into_iter().filter(|_| !is_paid) {
             if self.devices.has_terminal(part.kind) && part.amount.is_positive() {
                 let of = part.proof.map(|proof| proof.reference).filter(|of| !of.starts_with(SEEN_ON_SLIP));
-                let reply = self.ask_terminal(part.kind, part.amount, AskedFor::Refund { of }).await?;
+                let reply = self.ask_terminal(part.kind, part.amount, PendingPaymentKind::Refund { of }).await?;
                 if reply.receipt.is_some() {
                     return Ok(reply);
                 }
             } else {
-                for tender in refund_to_accounts(&self.books, found, Tender { proof: None, ..part }).await? {
-                    self.books.record(&Input::Tender { tender, rounding: None }).await?;
+                for tender in refund_to_accounts(&self.till_state, found, Tender { proof: None, ..part }).await? {
+                    self.till_state.record(&ReceiptInput::Tender { tender, rounding: None }).await?;
                 }
             }
         }
@@ -94,15 +94,16 @@ impl Till {
     }
 }
 
-pub(crate) async fn refundable(books: &Books, found: &FoundReceipt) -> Result<Refundable, TillError> {
+pub(crate) async fn refundable(till_state: &TillState, found: &FoundReceipt) -> Result<Refundable, TillError> {
     let sale = &found.receipt;
-    let can_take = |paid: &&v1::Tender| {
+    let can_take = |paid: &&v1::ReceiptTender| {
         paid.tender.wallet().is_none() || paid.tender == TenderKind::Credit || was_debited(sale, paid.tender)
     };
-    let payment = |paid: &v1::Tender| Tender { proof: paid.proof.clone(), ..Tender::new(paid.tender, paid.amount) };
+    let payment =
+        |paid: &v1::ReceiptTender| Tender { proof: paid.proof.clone(), ..Tender::new(paid.tender, paid.amount) };
     let mut left = Refundable::new(sale.tenders.iter().filter(can_take).map(payment), sale.change);
     let mut unexplained: Money = sold(found).iter().map(|line| line.amount_up_to(line.returned)).sum();
-    let returns = earlier_returns(books, found).await?;
+    let returns = earlier_returns(till_state, found).await?;
     unexplained -= withheld(found, &returns);
     unexplained += rounding_added(&returns);
     for paid in returns.iter().flat_map(|earlier| &earlier.tenders) {
@@ -111,8 +112,8 @@ pub(crate) async fn refundable(books: &Books, found: &FoundReceipt) -> Result<Re
     }
     // A return that cannot be read now is taken to have gone back as the sale was paid.
     left.deduct(None, unexplained);
-    let open = books.receipt().filter(|receipt| receipt.opening().of == Some(sale.uid));
-    for paid in open.into_iter().flat_map(Receipt::tenders) {
+    let open = till_state.receipt().filter(|receipt| receipt.opening().of == Some(sale.uid));
+    for paid in open.into_iter().flat_map(OpenReceipt::tenders) {
         left.deduct(Some(paid.kind), paid.amount);
     }
     Ok(left)
@@ -125,36 +126,38 @@ fn rounding_added(returns: &[v1::Receipt]) -> Money {
 /// The parts in which `draft` is refunded when the cashier chooses `kind`. Where the store asks for it, the return is
 /// first rounded so that there are coins for its cash.
 pub(crate) async fn plan_refund(
-    books: &Books,
+    till_state: &TillState,
     found: &FoundReceipt,
     left: &Refundable,
-    draft: &mut Draft,
+    draft: &mut ReceiptDraft,
     kind: TenderKind,
 ) -> Result<Vec<Tender>, TillError> {
     let exact = left.plan(kind, draft.receipt.due()).map_err(refused)?;
-    let Some(rounding) = refund_rounding(books, found, left, &draft.receipt, &exact).await? else { return Ok(exact) };
+    let Some(rounding) = refund_rounding(till_state, found, left, &draft.receipt, &exact).await? else {
+        return Ok(exact);
+    };
     draft.decide(&rounding).map_err(refused)?;
     left.plan(kind, draft.receipt.due()).map_err(refused)
 }
 
 /// What rounds the cash among `parts`, in which the return `back` would be refunded. It is `None` once that is done.
 pub(crate) async fn refund_rounding(
-    books: &Books,
+    till_state: &TillState,
     found: &FoundReceipt,
     left: &Refundable,
-    back: &Receipt,
+    back: &OpenReceipt,
     parts: &[Tender],
-) -> Result<Option<Input>, TillError> {
-    let rules = books.section::<CashRules>();
+) -> Result<Option<ReceiptInput>, TillError> {
+    let rules = till_state.section::<CashRules>();
     let cash = cash_of(parts);
     if !rules.round_refunds || cash.is_zero() {
         return Ok(None);
     }
-    let added_before = rounding_added(&earlier_returns(books, found).await?) + back.rounding();
+    let added_before = rounding_added(&earlier_returns(till_state, found).await?) + back.rounding();
     let by = rounding_of(cash, added_before, rules.round_to);
     // Rounding alone never makes a refund exceed the sale's cash, which would need a supervisor.
     let would_exceed = (cash..cash + by).contains(&left.left(TenderKind::Cash));
-    Ok((!by.is_zero() && !would_exceed).then_some(Input::RoundRefund(by)))
+    Ok((!by.is_zero() && !would_exceed).then_some(ReceiptInput::RoundRefund(by)))
 }
 
 /// Whether an account of this kind paid. A replayed receipt may name such a tender without an account behind it.
@@ -163,11 +166,15 @@ pub(crate) fn was_debited(sale: &v1::Receipt, kind: TenderKind) -> bool {
 }
 
 /// The returns of a sale that can be read, here or above. The customer waits for at most one unanswered request.
-pub(crate) async fn earlier_returns(books: &Books, found: &FoundReceipt) -> Result<Vec<v1::Receipt>, TillError> {
-    let (mut returns, mut reachable) = (Vec::new(), true);
+pub(crate) async fn earlier_returns(
+    till_state: &TillState,
+    found: &FoundReceipt,
+) -> Result<Vec<v1::Receipt>, TillError> {
+    let mut returns = Vec::new();
+    let mut reachable = true;
     for uid in found.returned.iter().map(|returned| returned.by).collect::<BTreeSet<_>>() {
-        match store::receipt(&books.database.reader, uid).await.map_err(not_read)? {
-            None if reachable => match ask_above(books, &SaleBy::Uid(uid)).await {
+        match store::receipt(&till_state.database.reader, uid).await.map_err(not_read)? {
+            None if reachable => match ask_upstream(till_state, &SaleBy::Uid(uid)).await {
                 Ok(above) => returns.extend(above.map(|found| found.receipt)),
                 Err(()) => reachable = false,
             },
@@ -182,11 +189,15 @@ pub(crate) fn cash_of(parts: &[Tender]) -> Money {
 }
 
 /// The drawer must hold the cash among `parts`, and more cash than is left of the sale's needs a right.
-pub(crate) async fn permit_cash(books: &mut Books, left: &Refundable, parts: &[Tender]) -> Result<Changes, TillError> {
+pub(crate) async fn permit_cash(
+    till_state: &mut TillState,
+    left: &Refundable,
+    parts: &[Tender],
+) -> Result<TillChanges, TillError> {
     let cash = cash_of(parts);
-    books.shift()?.decide_drawer(cash).map_err(refused)?;
+    till_state.shift()?.decide_drawer(cash).map_err(refused)?;
     if cash > left.left(TenderKind::Cash) {
-        return books.permit_for(Asked::Right(Right::RefundInCash), cash).await;
+        return till_state.permit_for(RightRequest::Right(TillRight::RefundInCash), cash).await;
     }
-    Ok(Changes::default())
+    Ok(TillChanges::default())
 }

@@ -1,13 +1,13 @@
 //! Orders of an administrator who is not at the till. The server that sends them has checked the right.
 
 use actix::Message;
-use domain::refusal::Refusal;
+use domain::sale_error::SaleError;
 use messages::v1::till::TillError;
 use runtime::actor::{Handle, Scope};
 
-use crate::books::refused;
 use crate::operations::close_remotely;
 use crate::till::Till;
+use crate::till_state::refused;
 
 /// Sender: the node's agent. Answer: committed, or why not. Repeat: yes.
 #[derive(Clone, Debug, Message)]
@@ -28,33 +28,34 @@ pub enum RemoteOrder {
 impl Till {
     async fn obey(&mut self, order: RemoteOrder) -> Result<(), TillError> {
         match order {
-            RemoteOrder::TestPrint => self.devices.print_test(&self.books).await,
+            RemoteOrder::TestPrint => self.devices.print_test(&self.till_state).await,
             RemoteOrder::Lock { by } => {
                 self.ready_for_order().await?;
-                if self.books.desk().locked.is_some() {
+                if self.till_state.status().locked.is_some() {
                     return Ok(());
                 }
-                self.dialogue.decline(&mut self.books).await?;
-                self.books.lock(false, by).await.map(drop)
+                self.dialogue.decline(&mut self.till_state).await?;
+                self.till_state.lock(false, by).await.map(drop)
             }
             RemoteOrder::CloseShift { shift, by } => {
                 self.ready_for_order().await?;
-                if self.books.shift()?.number != shift {
+                if self.till_state.shift()?.number != shift {
                     return Ok(());
                 }
-                close_remotely(&mut self.books, &mut self.devices, by).await.map(drop)
+                close_remotely(&mut self.till_state, &mut self.devices, by).await.map(drop)
             }
         }
     }
 
     async fn ready_for_order(&mut self) -> Result<(), TillError> {
         if self.training.till().is_some() {
-            let (code, text) = ("in_training".to_owned(), "the till is in training mode".to_owned());
+            let code = "in_training".to_owned();
+            let text = "the till is in training mode".to_owned();
             return Err(TillError::Refused { code, text, facts: Box::default() });
         }
-        self.comparison.settle(&mut self.books, &mut self.devices).await?;
-        if self.books.owes() {
-            return Err(refused(Refusal::WaitingForFiscal));
+        self.comparison.settle(&mut self.till_state, &mut self.devices).await?;
+        if self.till_state.owes() {
+            return Err(refused(SaleError::WaitingForFiscal));
         }
         Ok(())
     }

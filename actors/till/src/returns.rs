@@ -5,28 +5,28 @@ use domain::barcode::mark::UnitCode;
 use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::quantity::{Quantity, Unit};
-use domain::receipt::{Input, Receipt, ReceiptKind, Tender};
-use domain::refusal::Refusal;
+use domain::receipt::{OpenReceipt, ReceiptInput, ReceiptKind, Tender};
 use domain::returns::{self, SoldLine};
-use domain::rights::{Asked, Right};
+use domain::rights::{RightRequest, TillRight};
+use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use messages::v1::receipt::FoundReceipt;
 use messages::v1::settings::SaleRules;
 use messages::v1::till::{ReturnLine, TillError, TillReply};
 
-use crate::accounts::{permit_given, permit_given_by, settle, settles, settling};
-use crate::books::{Books, refused};
-use crate::catalogue::Found;
-use crate::desk::Record;
-use crate::dialogue::Answers;
-use crate::draft::Draft;
+use crate::accounts::{check_cashier_limits, check_cashier_limits_of, settle, settles, settling};
+use crate::catalogue::LookupResult;
+use crate::dialogue::PromptAnswers;
+use crate::draft::ReceiptDraft;
 use crate::finding::{fiscal_code, sale};
 use crate::goods::not_one_item;
 use crate::refunds::{permit_cash, plan_refund, refund_rounding};
 use crate::selling::identify;
 use crate::staff::noted_grants;
-use crate::store::Changes;
+use crate::store::TillChanges;
 use crate::till::Till;
+use crate::till_state::{TillState, refused};
+use crate::till_status::JournalRecord;
 use crate::wire::{self, sold};
 
 /// The choice of tender that refunds a sale the way it was paid.
@@ -41,27 +41,27 @@ impl Till {
         lines: Vec<ReturnLine>,
         kind: TenderKind,
     ) -> Result<TillReply, TillError> {
-        self.books.may_sell()?;
-        if self.books.receipt().is_some_and(|receipt| receipt.opening().of != Some(of)) {
-            return Err(refused(Refusal::ReceiptOpen));
+        self.till_state.may_sell()?;
+        if self.till_state.receipt().is_some_and(|receipt| receipt.opening().of != Some(of)) {
+            return Err(refused(SaleError::ReceiptOpen));
         }
-        let found = sale(&self.books, of).await?;
-        let Some(back) = self.books.receipt().cloned() else {
-            return Box::pin(self.begin_return(&found, &lines, kind, Changes::default())).await;
+        let found = sale(&self.till_state, of).await?;
+        let Some(back) = self.till_state.receipt().cloned() else {
+            return Box::pin(self.begin_return(&found, &lines, kind, TillChanges::default())).await;
         };
-        still_returnable(self.books.receipt(), &found)?;
+        still_returnable(self.till_state.receipt(), &found)?;
         let left = self.refundable(&found).await?;
-        let Till { books, accounts, .. } = self;
-        let settling = settling(books, accounts, &found).await;
+        let Till { till_state, accounts, .. } = self;
+        let settling = settling(till_state, accounts, &found).await;
         let mut parts = left.plan(kind, back.due() - settling.kept).map_err(refused)?;
-        if let Some(rounding) = refund_rounding(books, &found, &left, &back, &parts).await? {
-            parts = left.plan(kind, books.after_input(&rounding)?.due() - settling.kept).map_err(refused)?;
-            books.commit_if_any(Changes::of(books.decide(&rounding)?)).await?;
+        if let Some(rounding) = refund_rounding(till_state, &found, &left, &back, &parts).await? {
+            parts = left.plan(kind, till_state.after_input(&rounding)?.due() - settling.kept).map_err(refused)?;
+            till_state.commit_if_any(TillChanges::of(till_state.decide(&rounding)?)).await?;
         }
-        let permitted = permit_cash(books, &left, &parts).await?;
-        let permitted = permitted.and(permit_given(books, &settling.movements).await?);
-        books.commit_if_any(permitted).await?;
-        settle(books, settling).await?;
+        let permitted = permit_cash(till_state, &left, &parts).await?;
+        let permitted = permitted.and(check_cashier_limits(till_state, &settling.movements).await?);
+        till_state.commit_if_any(permitted).await?;
+        settle(till_state, settling).await?;
         Box::pin(self.pay_back(&found, parts)).await
     }
 
@@ -71,15 +71,16 @@ impl Till {
         found: &FoundReceipt,
         lines: &[ReturnLine],
         kind: TenderKind,
-        also: Changes,
+        also: TillChanges,
     ) -> Result<TillReply, TillError> {
         let mut draft = self.draft_return(found, lines).await?;
         let left = self.refundable(found).await?;
-        let parts = plan_refund(&self.books, found, &left, &mut draft, kind).await?;
-        let books = &mut self.books;
-        let permitted = permit_return(books, &draft.receipt).await?.and(permit_cash(books, &left, &parts).await?);
+        let parts = plan_refund(&self.till_state, found, &left, &mut draft, kind).await?;
+        let till_state = &mut self.till_state;
+        let permitted =
+            permit_return(till_state, &draft.receipt).await?.and(permit_cash(till_state, &left, &parts).await?);
         noted_grants(&permitted).into_iter().for_each(|event| draft.note(event));
-        books.commit(permitted.and(Changes::of(draft.records)).and(also)).await?;
+        till_state.commit(permitted.and(TillChanges::of(draft.records)).and(also)).await?;
         Box::pin(self.pay_back(found, parts)).await
     }
 
@@ -88,20 +89,21 @@ impl Till {
         &mut self,
         found: &FoundReceipt,
         lines: &[ReturnLine],
-    ) -> Result<Draft, TillError> {
-        let (books, sale) = (&self.books, &found.receipt);
-        not_too_late(books, books.now() - sale.at)?;
+    ) -> Result<ReceiptDraft, TillError> {
+        let till_state = &self.till_state;
+        let sale = &found.receipt;
+        not_too_late(till_state, till_state.now() - sale.at)?;
         if lines.iter().any(|asked| sale.lines.iter().any(|sold| sold.line == asked.line && sold.load)) {
-            return Err(refused(Refusal::LoadNotReturned));
+            return Err(refused(SaleError::LoadNotReturned));
         }
         let mut sold = sold(found);
         let asked: Vec<_> = lines.iter().map(|line| (line.line, line.quantity)).collect();
         let back = if asked.is_empty() { returns::everything(&sold) } else { returns::by_line(&mut sold, &asked) };
-        let operator = books.signed_on()?.number.clone();
-        let mut draft = Draft::open(books.opening(ReceiptKind::Return, operator, Some(sale))?);
+        let operator = till_state.signed_on()?.number.clone();
+        let mut draft = ReceiptDraft::open(till_state.opening(ReceiptKind::Return, operator, Some(sale))?);
         // Points and money go to the customer of the sale.
         if let Some(number) = sale.customer.clone() {
-            draft.decide(&Input::Customer { number }).map_err(refused)?;
+            draft.decide(&ReceiptInput::Customer { number }).map_err(refused)?;
         }
         draft.exempt_as(sale).map_err(refused)?;
         let mut back = back.map_err(refused)?;
@@ -111,25 +113,25 @@ impl Till {
         }
         Box::pin(self.reprice_return(found, &mut back)).await?;
         self.participants.price_return(&mut back).await?;
-        draft.decide(&Input::Add(back)).map_err(refused)?;
-        let customer = self.accounts.owner_of(books, found).await;
-        let settling = settles(books, &draft.receipt, found, customer.as_ref());
+        draft.decide(&ReceiptInput::Add(back)).map_err(refused)?;
+        let customer = self.accounts.owner_of(till_state, found).await;
+        let settling = settles(till_state, &draft.receipt, found, customer.as_ref());
         if !settling.movements.is_empty() {
-            draft.decide(&Input::Settle(settling.movements)).map_err(refused)?;
+            draft.decide(&ReceiptInput::Settle(settling.movements)).map_err(refused)?;
         }
         if settling.kept.is_positive() {
             let tender = Tender::new(TenderKind::Points, settling.kept);
-            draft.decide(&Input::Tender { tender, rounding: None }).map_err(refused)?;
+            draft.decide(&ReceiptInput::Tender { tender, rounding: None }).map_err(refused)?;
         }
         Ok(draft)
     }
 
     pub(crate) async fn plan_return(&mut self, of: ReceiptId, lines: &[ReturnLine]) -> Result<TillReply, TillError> {
-        self.books.may_sell()?;
-        let found = sale(&self.books, of).await?;
+        self.till_state.may_sell()?;
+        let found = sale(&self.till_state, of).await?;
         let mut draft = self.draft_return(&found, lines).await?;
         let left = self.refundable(&found).await?;
-        let parts = plan_refund(&self.books, &found, &left, &mut draft, AS_PAID).await?;
+        let parts = plan_refund(&self.till_state, &found, &left, &mut draft, AS_PAID).await?;
         let back = draft.receipt;
         let refund = back.tenders().iter().chain(&parts).filter(|part| part.amount.is_positive()).map(wire::tender);
         Ok(TillReply { refund: Some(refund.collect()), ..TillReply::default() })
@@ -137,35 +139,40 @@ impl Till {
 }
 
 /// Refuses a waiting return whose goods another till has taken back since. Once its refund has begun it must finish.
-pub(crate) fn still_returnable(back: Option<&Receipt>, found: &FoundReceipt) -> Result<(), TillError> {
+pub(crate) fn still_returnable(back: Option<&OpenReceipt>, found: &FoundReceipt) -> Result<(), TillError> {
     let unpaid = back.filter(|back| back.paid().iter().all(|(kind, _)| *kind == TenderKind::Points));
-    let lines = unpaid.into_iter().flat_map(Receipt::live_lines);
+    let lines = unpaid.into_iter().flat_map(OpenReceipt::live_lines);
     let asked: Vec<_> = lines.filter_map(|line| Some((line.of_line?, line.quantity))).collect();
     returns::by_line(&mut sold(found), &asked).map(drop).map_err(refused)
 }
 
 /// The rights that a return against a sale needs, however it is paid.
-pub(crate) async fn permit_return(books: &mut Books, back: &Receipt) -> Result<Changes, TillError> {
-    let permitted = books.permit_for(Asked::Right(Right::ReturnByReceipt), back.total()).await?;
-    Ok(permitted.and(permit_given_by(books, back, &back.movements()).await?))
+pub(crate) async fn permit_return(till_state: &mut TillState, back: &OpenReceipt) -> Result<TillChanges, TillError> {
+    let permitted = till_state.permit_for(RightRequest::Right(TillRight::ReturnByReceipt), back.total()).await?;
+    Ok(permitted.and(check_cashier_limits_of(till_state, back, &back.movements()).await?))
 }
 
 /// The lines of the sale `of` that `data` means and that can still be returned.
-pub(crate) async fn pick(books: &Books, answers: &Answers, of: ReceiptId, data: &str) -> Result<TillReply, TillError> {
-    books.may_sell()?;
-    let scanned = identify(books, answers, data).await?;
+pub(crate) async fn pick(
+    till_state: &TillState,
+    answers: &PromptAnswers,
+    of: ReceiptId,
+    data: &str,
+) -> Result<TillReply, TillError> {
+    till_state.may_sell()?;
+    let scanned = identify(till_state, answers, data).await?;
     let Some(code) = scanned.item().map(|item| item.code.clone()) else { return Err(not_one_item(scanned, data)) };
     let (label_quantity, label_amount) = match scanned {
-        Found::Weighed { quantity, .. } | Found::Pieces { quantity, .. } => (Some(quantity), None),
-        Found::Priced { amount, .. } => (None, Some(amount)),
+        LookupResult::Weighed { quantity, .. } | LookupResult::Pieces { quantity, .. } => (Some(quantity), None),
+        LookupResult::Priced { amount, .. } => (None, Some(amount)),
         _ => (None, None),
     };
     let unit = UnitCode::parse(data).map(|unit| unit.identity);
-    let mut lines = sold(&sale(books, of).await?);
+    let mut lines = sold(&sale(till_state, of).await?);
     lines.retain(|line| line.code == code && line.left().is_positive());
     lines.retain(|line| unit.is_none() || line.mark.is_none() || line.mark == unit);
     if lines.is_empty() {
-        return Err(refused(Refusal::NotOnReceipt(code)));
+        return Err(refused(SaleError::NotOnReceipt(code)));
     }
     let regular = |line: &SoldLine| line.amount + line.off.iter().map(|off| off.amount).sum::<Money>();
     lines.sort_by_key(|line| label_quantity != Some(line.quantity) && label_amount != Some(regular(line)));
@@ -176,10 +183,10 @@ pub(crate) async fn pick(books: &Books, answers: &Answers, of: ReceiptId, data: 
     Ok(TillReply { picked: Some(picked.collect()), ..TillReply::default() })
 }
 
-fn not_too_late(books: &Books, age: TimeDelta) -> Result<(), TillError> {
-    let days = books.section::<SaleRules>().return_days_max;
+fn not_too_late(till_state: &TillState, age: TimeDelta) -> Result<(), TillError> {
+    let days = till_state.section::<SaleRules>().return_days_max;
     if days > 0 && age > TimeDelta::days(i64::from(days)) {
-        return Err(refused(Refusal::ReturnTooLate { days }));
+        return Err(refused(SaleError::ReturnTooLate { days }));
     }
     Ok(())
 }
@@ -187,20 +194,20 @@ fn not_too_late(books: &Books, age: TimeDelta) -> Result<(), TillError> {
 /// Switches the next receipt between a sale and a return without a receipt. With the fiscal `code` of a sale that
 /// cannot be found now, it is a return against that sale: the cashier enters the goods, and the head office matches
 /// them later.
-pub(crate) async fn choose_next(books: &mut Books, code: Option<String>) -> Result<TillReply, TillError> {
-    books.may_sell()?;
-    if books.receipt().is_some() {
-        return Err(refused(Refusal::ReceiptOpen));
+pub(crate) async fn choose_next(till_state: &mut TillState, code: Option<String>) -> Result<TillReply, TillError> {
+    till_state.may_sell()?;
+    if till_state.receipt().is_some() {
+        return Err(refused(SaleError::ReceiptOpen));
     }
-    let chosen = match (code, books.desk().kind) {
+    let chosen = match (code, till_state.status().kind) {
         (Some(code), _) => {
             let code = fiscal_code(&code)?;
-            not_too_late(books, code.day.map_or(TimeDelta::zero(), |day| books.now().date_naive() - day))?;
-            Record::FiscalCodeChosen { code }
+            not_too_late(till_state, code.day.map_or(TimeDelta::zero(), |day| till_state.now().date_naive() - day))?;
+            JournalRecord::FiscalCodeChosen { code }
         }
-        (None, ReceiptKind::Sale) => Record::KindChosen { kind: ReceiptKind::Return },
-        (None, ReceiptKind::Return) => Record::KindChosen { kind: ReceiptKind::Sale },
+        (None, ReceiptKind::Sale) => JournalRecord::KindChosen { kind: ReceiptKind::Return },
+        (None, ReceiptKind::Return) => JournalRecord::KindChosen { kind: ReceiptKind::Sale },
     };
-    books.commit(Changes::of(vec![chosen])).await?;
+    till_state.commit(TillChanges::of(vec![chosen])).await?;
     Ok(TillReply::default())
 }

@@ -3,52 +3,54 @@
 
 use devices::fiscal::{FiscalError, FiscalReceipt};
 use domain::money::Money;
-use domain::receipt::{Baseline, Event, Input, Line, LineSource, Receipt, Sign, State};
-use domain::refusal::Refusal;
-use domain::rights::{Asked, Right};
+use domain::receipt::{
+    FiscalBaseline, FiscalProof, Line, LineSource, OpenReceipt, ReceiptEvent, ReceiptInput, ReceiptState,
+};
+use domain::rights::{RightRequest, TillRight};
+use domain::sale_error::SaleError;
 use messages::v1::document::{AuditKind, Document, ReceiptCancelled};
 use messages::v1::receipt as v1;
 use messages::v1::till::{TillError, TillReply};
 
-use crate::books::refused;
-use crate::counter::device_says;
+use crate::counter::device_error;
 use crate::counter::fiscal::{self, TRIES_MAX};
-use crate::counter::terminal::asked;
-use crate::desk::Record;
+use crate::counter::terminal::pending_request;
 use crate::dialogue::ends_exchange;
 use crate::operations::{finish_operation, settle_operation};
 use crate::settings::SagaStep;
-use crate::store::{Changes, Ended, How};
+use crate::store::{ReceiptEnd, ReceiptOutcome, TillChanges};
 use crate::till::Till;
+use crate::till_state::refused;
+use crate::till_status::JournalRecord;
 use crate::wire;
 
 impl Till {
     /// Completes the paid receipt from whichever step it has reached.
     pub(crate) async fn finish_receipt(&mut self) -> Result<TillReply, TillError> {
-        let Till { books, devices, .. } = self;
-        let Some(receipt) = books.receipt() else { return Err(refused(Refusal::NothingWaits)) };
-        let Some(document) = fiscal::document(books, receipt, &books.operator_name()) else {
-            if matches!(receipt.state(), State::Fiscalising(_)) {
+        let Till { till_state, devices, .. } = self;
+        let Some(receipt) = till_state.receipt() else { return Err(refused(SaleError::NothingWaits)) };
+        let Some(document) = fiscal::document(till_state, receipt, &till_state.operator_name()) else {
+            if matches!(receipt.state(), ReceiptState::Fiscalising(_)) {
                 tracing::warn!(
                     "the fiscal device was removed before it confirmed a receipt; closing it without a sign"
                 );
             }
-            if !books.is_fiscal() {
-                self.participants.pin(&self.books).await;
+            if !till_state.is_fiscal() {
+                self.participants.pin(&self.till_state).await;
             }
             return self.close(None).await;
         };
         match receipt.state().clone() {
-            State::Paid => {
+            ReceiptState::Paid => {
                 let baseline = fiscal::baseline(&mut *devices.fiscal).await;
-                let baseline = baseline.map_err(|error| devices.wait(books, error.into()))?;
-                let decided = books.decide(&Input::Fiscalise(baseline.clone()))?;
-                let stored = books.commit(Changes::of(decided)).await;
-                stored.map_err(|error| devices.wait(books, error.to_string().into()))?;
+                let baseline = baseline.map_err(|error| devices.wait(till_state, error.into()))?;
+                let decided = till_state.decide(&ReceiptInput::Fiscalise(baseline.clone()))?;
+                let stored = till_state.commit(TillChanges::of(decided)).await;
+                stored.map_err(|error| devices.wait(till_state, error.to_string().into()))?;
                 self.register(&document, &baseline, true).await
             }
-            State::Fiscalising(baseline) => self.register(&document, &baseline, false).await,
-            _ => Err(refused(Refusal::NothingWaits)),
+            ReceiptState::Fiscalising(baseline) => self.register(&document, &baseline, false).await,
+            _ => Err(refused(SaleError::NothingWaits)),
         }
     }
 
@@ -56,15 +58,15 @@ impl Till {
     pub(crate) async fn register(
         &mut self,
         document: &FiscalReceipt,
-        baseline: &Baseline,
+        baseline: &FiscalBaseline,
         first: bool,
     ) -> Result<TillReply, TillError> {
-        self.participants.pin(&self.books).await;
-        let marks = self.books.receipt().map(fiscal::marks).unwrap_or_default();
+        self.participants.pin(&self.till_state).await;
+        let marks = self.till_state.receipt().map(fiscal::marks).unwrap_or_default();
         let mut look = !first;
         for _ in 0..TRIES_MAX {
-            let Till { books, devices, .. } = self;
-            let till = books.settings.till;
+            let Till { till_state, devices, .. } = self;
+            let till = till_state.settings.till;
             if look {
                 match fiscal::inquire(&mut *devices.fiscal, baseline, document).await {
                     Ok(None) => {}
@@ -72,12 +74,12 @@ impl Till {
                         tracing::info!(%till, document = sign.number, "the receipt was already fiscalised");
                         return self.close(Some(sign)).await;
                     }
-                    Err(why) => return Err(devices.not_done(books, why).await),
+                    Err(why) => return Err(devices.record_failure(till_state, why).await),
                 }
             }
             match devices.fiscal.register_marked(document, &marks).await {
                 Ok(made) => {
-                    books.step(SagaStep::Registered);
+                    till_state.step(SagaStep::Registered);
                     let mut reply = self.close(Some(fiscal::sign(made))).await?;
                     if self.devices.fiscal.is_unprinted() {
                         reply
@@ -90,19 +92,19 @@ impl Till {
                     tracing::warn!(%till, %error, "checking whether the receipt was fiscalised");
                     look = true;
                 }
-                Err(error) => return Err(devices.wait(books, error.into())),
+                Err(error) => return Err(devices.wait(till_state, error.into())),
             }
         }
-        Err(self.devices.wait(&self.books, fiscal::no_answer()))
+        Err(self.devices.wait(&self.till_state, fiscal::no_answer()))
     }
 
     /// Stores the fiscal sign, the receipt and its document for the store in one commit.
-    async fn close(&mut self, sign: Option<Sign>) -> Result<TillReply, TillError> {
-        let Some(receipt) = self.books.receipt() else { return Err(refused(Refusal::NothingWaits)) };
+    async fn close(&mut self, sign: Option<FiscalProof>) -> Result<TillReply, TillError> {
+        let Some(receipt) = self.till_state.receipt() else { return Err(refused(SaleError::NothingWaits)) };
         let (changes, closed) = self.closing(receipt, sign)?;
-        let stored = self.books.commit(changes).await;
+        let stored = self.till_state.commit(changes).await;
         // The document is registered; the till queries the device again when it resumes.
-        stored.map_err(|error| self.devices.wait(&self.books, error.to_string().into()))?;
+        stored.map_err(|error| self.devices.wait(&self.till_state, error.to_string().into()))?;
         self.devices.trouble = None;
         self.devices.silent.take_if(|_| closed.fiscal.is_some());
         self.dialogue.note_closed(closed.clone());
@@ -110,19 +112,26 @@ impl Till {
     }
 
     /// The changes that close a paid receipt.
-    pub(crate) fn closing(&self, receipt: &Receipt, sign: Option<Sign>) -> Result<(Changes, v1::Receipt), TillError> {
-        let at = self.books.now();
-        let business_day = self.books.shift()?.business_day;
-        let mut closed = wire::receipt(&self.books.settings, business_day, receipt, at, sign.as_ref());
-        let (movements, points) = self.accounts.movements(&self.books, receipt);
+    pub(crate) fn closing(
+        &self,
+        receipt: &OpenReceipt,
+        sign: Option<FiscalProof>,
+    ) -> Result<(TillChanges, v1::Receipt), TillError> {
+        let at = self.till_state.now();
+        let business_day = self.till_state.shift()?.business_day;
+        let mut closed = wire::receipt(&self.till_state.settings, business_day, receipt, at, sign.as_ref());
+        let (movements, points) = self.accounts.movements(&self.till_state, receipt);
         closed.accounts = movements.iter().map(wire::operation).collect();
         closed.points = points;
         closed.promotions = receipt.report().cloned().map(Box::new);
-        let changes = Changes {
-            records: vec![Record::Receipt(Event::Fiscalised { sign }), Record::Receipt(Event::Closed { at })],
-            ended: Some(Ended { receipt: closed.clone(), how: How::Closed }),
+        let changes = TillChanges {
+            records: vec![
+                JournalRecord::Receipt(ReceiptEvent::Fiscalised { sign }),
+                JournalRecord::Receipt(ReceiptEvent::Closed { at }),
+            ],
+            ended: Some(ReceiptOutcome { receipt: closed.clone(), how: ReceiptEnd::Closed }),
             documents: vec![Document::ReceiptClosed(Box::new(closed.clone()))],
-            ..Changes::default()
+            ..TillChanges::default()
         };
         Ok((changes, closed))
     }
@@ -130,129 +139,133 @@ impl Till {
     /// Cancels the open receipt; a paid one only if it is certainly not fiscalised. Terminal payments are reversed
     /// first.
     pub(crate) async fn cancel(&mut self) -> Result<TillReply, TillError> {
-        let Some(receipt) = self.books.receipt() else { return Err(refused(Refusal::NoReceipt)) };
+        let Some(receipt) = self.till_state.receipt() else { return Err(refused(SaleError::NoReceipt)) };
         // The lines of a check are still owed afterwards, so cancelling hides nothing.
         let is_check = |line: &Line| line.source == LineSource::Ordered;
         let untouched = receipt.lines().iter().all(is_check) && receipt.tenders().is_empty();
         // The goods of such a return have already paid for a sale: without it the books do not balance.
-        let right = if ends_exchange(receipt) { Right::ResolveConflict } else { Right::CancelReceipt };
+        let right = if ends_exchange(receipt) { TillRight::ResolveConflict } else { TillRight::CancelReceipt };
         self.device_did_nothing().await?;
         if !untouched {
             // Use up the grant before money moves, so that it cannot be used for anything else.
-            self.books.require(Asked::Right(right)).await?;
+            self.till_state.require(RightRequest::Right(right)).await?;
         }
         self.reverse_payments().await?;
-        let Till { books, devices, dialogue, accounts, .. } = self;
-        let at = books.now();
-        let records = books.decide(&Input::Cancel { at })?;
-        let Some(receipt) = books.receipt() else { return Err(refused(Refusal::NoReceipt)) };
-        let ended = wire::receipt(&books.settings, books.shift()?.business_day, receipt, at, None);
-        let cancelled = Changes {
+        let Till { till_state, devices, dialogue, accounts, .. } = self;
+        let at = till_state.now();
+        let records = till_state.decide(&ReceiptInput::Cancel { at })?;
+        let Some(receipt) = till_state.receipt() else { return Err(refused(SaleError::NoReceipt)) };
+        let ended = wire::receipt(&till_state.settings, till_state.shift()?.business_day, receipt, at, None);
+        let cancelled = TillChanges {
             records,
-            ended: Some(Ended { receipt: ended.clone(), how: How::Cancelled }),
+            ended: Some(ReceiptOutcome { receipt: ended.clone(), how: ReceiptEnd::Cancelled }),
             documents: vec![Document::ReceiptCancelled(Box::new(ReceiptCancelled { receipt: ended.clone() }))],
-            ..Changes::default()
+            ..TillChanges::default()
         };
-        books.commit(cancelled).await?;
+        till_state.commit(cancelled).await?;
         devices.trouble = None;
-        dialogue.added(books, None);
-        accounts.release_held(books);
+        dialogue.added(till_state, None);
+        accounts.release_held(till_state);
         Ok(TillReply { receipt: Some(Box::new(ended)), ..TillReply::default() })
     }
 
     /// Checks that the device has not registered the receipt. If it has, closes the receipt and refuses.
     pub(crate) async fn device_did_nothing(&mut self) -> Result<(), TillError> {
-        let Till { books, devices, .. } = self;
-        let Some(receipt) = books.receipt() else { return Ok(()) };
-        let State::Fiscalising(baseline) = receipt.state().clone() else { return Ok(()) };
-        let Some(document) = fiscal::document(books, receipt, &books.operator_name()) else { return Ok(()) };
+        let Till { till_state, devices, .. } = self;
+        let Some(receipt) = till_state.receipt() else { return Ok(()) };
+        let ReceiptState::Fiscalising(baseline) = receipt.state().clone() else { return Ok(()) };
+        let Some(document) = fiscal::document(till_state, receipt, &till_state.operator_name()) else { return Ok(()) };
         match fiscal::inquire(&mut *devices.fiscal, &baseline, &document).await {
             Ok(None) => Ok(()),
             Ok(Some(sign)) => {
                 self.close(Some(sign)).await?;
-                Err(refused(Refusal::Paid))
+                Err(refused(SaleError::Paid))
             }
-            Err(why) => Err(devices.not_done(books, why).await),
+            Err(why) => Err(devices.record_failure(till_state, why).await),
         }
     }
 
     /// A supervisor has checked the fiscal printout or the terminal's slip, and says whether the operation went
     /// through.
     pub(crate) async fn settle_conflict(&mut self, made: bool, reason: String) -> Result<TillReply, TillError> {
-        let Till { books, devices, .. } = self;
-        let asked = asked(books).is_some();
+        let Till { till_state, devices, .. } = self;
+        let asked = pending_request(till_state).is_some();
         if !devices.trouble.as_ref().is_some_and(|trouble| trouble.conflict) && !asked {
-            return Err(refused(Refusal::NothingWaits));
+            return Err(refused(SaleError::NothingWaits));
         }
-        books.require(if asked { Asked::SettleBySlip } else { Asked::Right(Right::ResolveConflict) }).await?;
+        till_state
+            .require(if asked { RightRequest::SettleBySlip } else { RightRequest::Right(TillRight::ResolveConflict) })
+            .await?;
         let word = if made { "made" } else { "not made" };
-        let note = books.audit(AuditKind::ConflictSettled, word.to_owned(), reason.clone());
-        let settled = Record::ConflictSettled { made, reason: reason.clone() };
-        books.commit(Changes::of(vec![settled]).noting(note)).await?;
+        let note = till_state.audit(AuditKind::ConflictSettled, word.to_owned(), reason.clone());
+        let settled = JournalRecord::ConflictSettled { made, reason: reason.clone() };
+        till_state.commit(TillChanges::of(vec![settled]).noting(note)).await?;
         devices.trouble = None;
         if asked {
-            return self.settle_asked(made, reason).await;
+            return self.resolve_terminal_request(made, reason).await;
         }
-        if let Some(begun) = books.desk().begun.clone() {
-            return settle_operation(books, devices, begun, made, reason).await;
+        if let Some(begun) = till_state.status().begun.clone() {
+            return settle_operation(till_state, devices, begun, made, reason).await;
         }
-        let Some(receipt) = books.receipt() else { return Err(refused(Refusal::NothingWaits)) };
+        let Some(receipt) = till_state.receipt() else { return Err(refused(SaleError::NothingWaits)) };
         if made {
-            let state = devices.fiscal.state().await.map_err(device_says)?;
-            let found = devices.fiscal.find_document(state.last_document).await.map_err(device_says)?;
+            let state = devices.fiscal.state().await.map_err(device_error)?;
+            let found = devices.fiscal.find_document(state.last_document).await.map_err(device_error)?;
             let sign = found.map_or_else(String::new, |document| document.sign);
-            let sign = Sign { device: state.device, number: state.last_document, sign };
+            let sign = FiscalProof { device: state.device, number: state.last_document, sign };
             return self.close(Some(sign)).await;
         }
-        let Some(document) = fiscal::document(books, receipt, &books.operator_name()) else {
+        let Some(document) = fiscal::document(till_state, receipt, &till_state.operator_name()) else {
             return self.close(None).await;
         };
         // Start again from the device's current state.
         let baseline = fiscal::baseline(&mut *devices.fiscal).await;
-        let baseline = baseline.map_err(|error| devices.wait(books, error.into()))?;
-        books.commit(Changes::of(vec![Record::Receipt(Event::Fiscalising(baseline.clone()))])).await?;
+        let baseline = baseline.map_err(|error| devices.wait(till_state, error.into()))?;
+        till_state
+            .commit(TillChanges::of(vec![JournalRecord::Receipt(ReceiptEvent::Fiscalising(baseline.clone()))]))
+            .await?;
         self.register(&document, &baseline, true).await
     }
 
     pub(crate) async fn resume(&mut self) -> Result<TillReply, TillError> {
-        if asked(&self.books).is_some() {
+        if pending_request(&self.till_state).is_some() {
             return self.finish_asking().await;
         }
-        if self.books.receipt().is_some_and(Receipt::is_unfinished) {
+        if self.till_state.receipt().is_some_and(OpenReceipt::is_unfinished) {
             let reply = self.finish_and_hand_over().await?;
             self.dialogue.restored = None;
             return Ok(reply);
         }
-        if self.books.desk().begun.is_some() {
-            return finish_operation(&mut self.books, &mut self.devices).await;
+        if self.till_state.status().begun.is_some() {
+            return finish_operation(&mut self.till_state, &mut self.devices).await;
         }
-        if self.books.linked_due().is_some() {
+        if self.till_state.linked_due().is_some() {
             // It is opened after every command.
             return Ok(TillReply::default());
         }
-        self.dialogue.finished.take().map(closed_reply).ok_or_else(|| refused(Refusal::NothingWaits))
+        self.dialogue.finished.take().map(closed_reply).ok_or_else(|| refused(SaleError::NothingWaits))
     }
 
     /// Makes the documents that are owed. Paying a linked receipt is left to the cashier, who may not be there yet.
     async fn finish_owed(&mut self) -> Result<TillReply, TillError> {
-        let reply = match self.books.receipt() {
-            Some(receipt) if receipt.asked().is_some() => self.finish_asking().await?,
+        let reply = match self.till_state.receipt() {
+            Some(receipt) if receipt.pending_payment().is_some() => self.finish_asking().await?,
             Some(receipt) if receipt.is_unfinished() => self.finish_unattended().await?,
-            None if self.books.linked_due().is_some() => TillReply::default(),
-            _ => finish_operation(&mut self.books, &mut self.devices).await?,
+            None if self.till_state.linked_due().is_some() => TillReply::default(),
+            _ => finish_operation(&mut self.till_state, &mut self.devices).await?,
         };
-        match self.books.open_linked().await? {
+        match self.till_state.open_linked().await? {
             None => Ok(reply),
-            Some(_) if self.books.owes() => self.finish_unattended().await,
-            Some(_) => Ok(self.books.due_reply()),
+            Some(_) if self.till_state.owes() => self.finish_unattended().await,
+            Some(_) => Ok(self.till_state.due_reply()),
         }
     }
 
     /// Finishes the receipt and has it printed, as a fiscal device would. The drawer stays shut.
     async fn finish_unattended(&mut self) -> Result<TillReply, TillError> {
         let reply = self.finish_receipt().await?;
-        if let Some(receipt) = reply.receipt.as_deref().filter(|_| !self.books.is_fiscal()) {
-            self.devices.queue_receipt(&self.books, receipt, false);
+        if let Some(receipt) = reply.receipt.as_deref().filter(|_| !self.till_state.is_fiscal()) {
+            self.devices.queue_receipt(&self.till_state, receipt, false);
         }
         Ok(reply)
     }
@@ -261,7 +274,7 @@ impl Till {
     pub(crate) async fn finish_what_was_begun(&mut self) {
         match self.finish_owed().await {
             Ok(reply) => {
-                self.dialogue.restored = Some(match (&reply.receipt, self.books.receipt()) {
+                self.dialogue.restored = Some(match (&reply.receipt, self.till_state.receipt()) {
                     (Some(_), _) => "finished_receipt",
                     (None, Some(_)) => "restored_open_receipt",
                     (None, None) => "finished_operation",
@@ -269,12 +282,12 @@ impl Till {
                 self.dialogue.finished = reply.receipt.map(|receipt| *receipt);
             }
             Err(error) => {
-                let till = self.books.settings.till;
+                let till = self.till_state.settings.till;
                 tracing::warn!(%till, reason = %error, "cannot finish the interrupted operation yet");
                 self.dialogue.restored = Some(match error {
                     TillError::WaitingForTerminal { .. } => "waiting_for_terminal",
                     // The terminal certainly did nothing: the receipt is as it was before the request.
-                    _ if !self.books.owes() => "restored_open_receipt",
+                    _ if !self.till_state.owes() => "restored_open_receipt",
                     _ => "waiting_for_fiscal",
                 });
             }
@@ -283,6 +296,7 @@ impl Till {
 }
 
 pub(crate) fn closed_reply(closed: v1::Receipt) -> TillReply {
-    let (change, due) = (Some(closed.change), Some(Money::ZERO));
+    let change = Some(closed.change);
+    let due = Some(Money::ZERO);
     TillReply { change, due, receipt: Some(Box::new(closed)), ..TillReply::default() }
 }

@@ -6,34 +6,34 @@ use domain::barcode::spellings;
 use domain::ids::ItemCode;
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::receipt::{LineSource, LineTraits, NewLine, Receipt};
-use domain::refusal::Refusal;
+use domain::receipt::{LineSource, LineTraits, NewLine, OpenReceipt};
+use domain::sale_error::SaleError;
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
-use messages::v1::till::{Ask, ItemChoice, TillError, TillReply, WholeLine};
+use messages::v1::till::{ItemChoice, TillError, TillPrompt, TillReply, WholeLine};
 
-use crate::books::{Books, not_read, refused};
-use crate::catalogue::Found;
-use crate::desk::Record;
-use crate::dialogue::Answers;
-use crate::goods::{self, Ready, line_of};
-use crate::participants::Moment;
+use crate::catalogue::LookupResult;
+use crate::dialogue::PromptAnswers;
+use crate::goods::{self, CheckedLine, line_of};
+use crate::participants::ReceiptHook;
 use crate::staff::noted_grants;
-use crate::store::Changes;
+use crate::store::TillChanges;
 use crate::till::Till;
+use crate::till_state::{TillState, not_read, refused};
+use crate::till_status::JournalRecord;
 
 /// How many search results are checked for an exact match of the name.
 const NAMES_MAX: usize = 50;
 
 impl Till {
     pub(crate) async fn scan(&mut self, data: String, quantity: Option<Quantity>) -> Result<TillReply, TillError> {
-        self.books.may_sell()?;
-        let found = identify(&self.books, &self.dialogue.answers, &data).await?;
-        if let Found::NotForSale { kind: LabelKind::Card, value } = found {
-            return self.accounts.customer(&mut self.books, &value).await;
+        self.till_state.may_sell()?;
+        let found = identify(&self.till_state, &self.dialogue.answers, &data).await?;
+        if let LookupResult::NotForSale { kind: LabelKind::Card, value } = found {
+            return self.accounts.customer(&mut self.till_state, &value).await;
         }
         let code = match &found {
-            Found::NotForSale { kind: LabelKind::Coupon, value } => Some(value),
+            LookupResult::NotForSale { kind: LabelKind::Coupon, value } => Some(value),
             found => found.item().is_none().then_some(&data),
         };
         if let Some(code) = code
@@ -41,18 +41,20 @@ impl Till {
         {
             return Ok(reply);
         }
-        if found == Found::Unknown && self.participants.change(&mut self.books, Moment::Scanned(&data)).await? {
-            let line = self.books.receipt().and_then(|receipt| receipt.lines().last()).map(|line| line.number);
-            return Ok(self.dialogue.added(&self.books, line));
+        if found == LookupResult::Unknown
+            && self.participants.change(&mut self.till_state, ReceiptHook::Scanned(&data)).await?
+        {
+            let line = self.till_state.receipt().and_then(|receipt| receipt.lines().last()).map(|line| line.number);
+            return Ok(self.dialogue.added(&self.till_state, line));
         }
-        match goods::meant(&self.books, &self.dialogue.answers, found, quantity, &data) {
+        match goods::resolve_input(&self.till_state, &self.dialogue.answers, found, quantity, &data) {
             Ok((item, mut line)) => {
-                self.books.read_code(&item, &mut line, &data).await?;
+                self.till_state.read_code(&item, &mut line, &data).await?;
                 self.offer(Some(item), line, UnitCode::parse(&data)).await
             }
             Err(TillError::Refused { code, text, facts }) => {
-                let rejected = Record::InputRejected { data, code: code.clone() };
-                self.books.commit(Changes::of(vec![rejected])).await?;
+                let rejected = JournalRecord::InputRejected { data, code: code.clone() };
+                self.till_state.commit(TillChanges::of(vec![rejected])).await?;
                 Err(TillError::Refused { code, text, facts })
             }
             Err(other) => Err(other),
@@ -60,42 +62,43 @@ impl Till {
     }
 
     pub(crate) async fn weigh(&mut self, data: String, tare: Option<Quantity>) -> Result<TillReply, TillError> {
-        self.books.may_sell()?;
-        let Found::Item(item) = identify(&self.books, &self.dialogue.answers, &data).await? else {
-            return Err(refused(Refusal::UnknownCode(data)));
+        self.till_state.may_sell()?;
+        let LookupResult::Item(item) = identify(&self.till_state, &self.dialogue.answers, &data).await? else {
+            return Err(refused(SaleError::UnknownCode(data)));
         };
         if !item.unit.is_weight() {
-            return Err(refused(Refusal::NotWeighed));
+            return Err(refused(SaleError::NotWeighed));
         }
         let net = self.devices.net_weight(&item, tare).await?;
-        let line = line_of(&self.books, item.clone(), net)?;
+        let line = line_of(&self.till_state, item.clone(), net)?;
         self.offer(Some(item), line, None).await
     }
 
     /// Repeats the last item that is not voided, at its price on this receipt.
     pub(crate) async fn repeat_last(&mut self) -> Result<TillReply, TillError> {
-        self.books.may_sell()?;
-        let goods =
-            |receipt: &Receipt| receipt.live_lines().filter(|line| line.traits.deposit_of.is_none()).last().cloned();
-        let last = self.books.receipt().and_then(goods).filter(|line| line.source != LineSource::Returned);
-        let Some(last) = last else { return Err(refused(Refusal::NothingToRepeat)) };
+        self.till_state.may_sell()?;
+        let goods = |receipt: &OpenReceipt| {
+            receipt.live_lines().filter(|line| line.traits.deposit_of.is_none()).last().cloned()
+        };
+        let last = self.till_state.receipt().and_then(goods).filter(|line| line.source != LineSource::Returned);
+        let Some(last) = last else { return Err(refused(SaleError::NothingToRepeat)) };
         if last.source == LineSource::Label {
             // A label belongs to one pack.
-            return Err(refused(Refusal::LabelQuantity));
+            return Err(refused(SaleError::LabelQuantity));
         }
-        let item = self.books.goods().by_code(&last.code).await.map_err(not_read)?;
+        let item = self.till_state.goods().by_code(&last.code).await.map_err(not_read)?;
         if last.source == LineSource::OpenPrice {
             // Repeat the entered price, without the traits that belong to that one piece.
             let traits = LineTraits { mark: None, deposit_of: None, load: None, ..last.traits };
             let line = goods::entered(last.code, last.name, last.price, Quantity::ONE, last.vat_rate);
             return self.offer(item, NewLine { traits, taxes: last.taxes, ..line }, None).await;
         }
-        let item = item.ok_or_else(|| refused(Refusal::UnknownCode(last.code.0.clone())))?;
+        let item = item.ok_or_else(|| refused(SaleError::UnknownCode(last.code.0.clone())))?;
         let quantity = self.dialogue.answers.quantity;
         if !item.unit.is_piece() && quantity.is_none() {
-            return Err(TillError::Asks(Ask::Quantity { name: item.name, unit: item.unit }));
+            return Err(TillError::Asks(TillPrompt::Quantity { name: item.name, unit: item.unit }));
         }
-        let line = line_of(&self.books, item.clone(), quantity.unwrap_or(Quantity::ONE))?;
+        let line = line_of(&self.till_state, item.clone(), quantity.unwrap_or(Quantity::ONE))?;
         self.offer(Some(item), line, None).await
     }
 
@@ -106,9 +109,9 @@ impl Till {
         price: Option<Money>,
         vat: Option<VatRate>,
     ) -> Result<TillReply, TillError> {
-        self.books.may_sell()?;
-        let (code, item) = chosen(&self.books, choice).await?;
-        let line = goods::line(&self.books, WholeLine { code, name: None, quantity, price, vat }, item.clone())?;
+        self.till_state.may_sell()?;
+        let (code, item) = chosen(&self.till_state, choice).await?;
+        let line = goods::line(&self.till_state, WholeLine { code, name: None, quantity, price, vat }, item.clone())?;
         self.offer(item, line, None).await
     }
 
@@ -119,81 +122,90 @@ impl Till {
         line: NewLine,
         unit: Option<UnitCode>,
     ) -> Result<TillReply, TillError> {
-        let Till { books, devices, dialogue, participants, .. } = self;
-        books.shift_allows(books.next_kind())?;
-        if books.receipt().is_some_and(|receipt| receipt.opening().of.is_some()) {
+        let Till { till_state, devices, dialogue, participants, .. } = self;
+        till_state.shift_allows(till_state.next_kind())?;
+        if till_state.receipt().is_some_and(|receipt| receipt.opening().of.is_some()) {
             // The return of a sale stays open when its refund fails. It must not take goods that were never sold.
-            return Err(refused(Refusal::ReceiptOpen));
+            return Err(refused(SaleError::ReceiptOpen));
         }
         if !line.price.is_zero() && item.as_ref().is_none_or(|item| !item.gift_card) {
             // The commit would refuse it too, but only after the cashier was asked for an age or a supervisor.
-            books.require_one_tax(&line.name, &line.taxes)?;
-            books.require_vat_rate(&line.code, &line.name, line.vat_rate).await?;
+            till_state.require_one_tax(&line.name, &line.taxes)?;
+            till_state.require_vat_rate(&line.code, &line.name, line.vat_rate).await?;
         }
-        let Ready { mut line, mut answers, permitted } = match &item {
-            Some(item) => goods::ready(books, &dialogue.answers, item, line, unit).await?,
+        let CheckedLine { mut line, mut answers, permitted } = match &item {
+            Some(item) => goods::ready(till_state, &dialogue.answers, item, line, unit).await?,
             None => {
-                let permitted = goods::permit_price(books, None, line.price).await?;
-                Ready { line, answers: Vec::new(), permitted }
+                let permitted = goods::permit_price(till_state, None, line.price).await?;
+                CheckedLine { line, answers: Vec::new(), permitted }
             }
         };
-        books.note_facts(&mut line).await?;
-        answers.extend(participants.claim(books, &line, books.next_kind()).await?);
+        till_state.note_facts(&mut line).await?;
+        answers.extend(participants.claim(till_state, &line, till_state.next_kind()).await?);
         if let Some(mark) = &line.traits.mark {
-            devices.check_mark(books, &mark.code).await?;
+            devices.check_mark(till_state, &mark.code).await?;
         }
-        let (number, quantity) = (goods::next_line(books), line.quantity);
+        let number = goods::next_line(till_state);
+        let quantity = line.quantity;
         let mut lines = vec![line];
         if let Some(item) = &item {
-            lines.extend(goods::deposit_of(books, item, quantity).await?);
+            lines.extend(goods::deposit_of(till_state, item, quantity).await?);
         }
-        let mut records = books.adding(lines)?;
-        if books.receipt().is_none() {
-            records.splice(1..1, noted_grants(&permitted).into_iter().map(Record::Receipt));
+        let mut records = till_state.adding(lines)?;
+        if till_state.receipt().is_none() {
+            records.splice(1..1, noted_grants(&permitted).into_iter().map(JournalRecord::Receipt));
         }
         records.extend(answers);
-        books.commit(permitted.and(Changes::of(records))).await?;
-        Ok(dialogue.added(books, Some(number)))
+        till_state.commit(permitted.and(TillChanges::of(records))).await?;
+        Ok(dialogue.added(till_state, Some(number)))
     }
 }
 
 /// What `data` means. If it means several items, asks which until the answer names one of them.
-pub(crate) async fn identify(books: &Books, answers: &Answers, data: &str) -> Result<Found, TillError> {
-    let found = books.goods().find(data).await.map_err(not_read)?;
+pub(crate) async fn identify(
+    till_state: &TillState,
+    answers: &PromptAnswers,
+    data: &str,
+) -> Result<LookupResult, TillError> {
+    let found = till_state.goods().find(data).await.map_err(not_read)?;
     if let Some(chosen) = answers.item.as_ref().and_then(|code| found.of_item(code)) {
         return Ok(chosen.clone());
     }
     // If the chosen item lost the code while the cashier was choosing, the remaining one is not sold in its place.
-    if answers.item.is_some() || matches!(found, Found::Several(_)) {
+    if answers.item.is_some() || matches!(found, LookupResult::Several(_)) {
         return Err(goods::not_one_item(found, data));
     }
     Ok(found)
 }
 
-pub(crate) async fn check_price(books: &Books, answers: &Answers, data: String) -> Result<TillReply, TillError> {
-    books.signed_on()?;
-    let found = identify(books, answers, &data).await?;
-    let Some(mut item) = goods::shown(&found) else { return Err(goods::not_one_item(found, &data)) };
-    let pack = books.goods().pack(&item.code, &spellings(data.trim())).await.map_err(not_read)?;
+pub(crate) async fn check_price(
+    till_state: &TillState,
+    answers: &PromptAnswers,
+    data: String,
+) -> Result<TillReply, TillError> {
+    till_state.signed_on()?;
+    let found = identify(till_state, answers, &data).await?;
+    let Some(mut item) = goods::item_view(&found) else { return Err(goods::not_one_item(found, &data)) };
+    let pack = till_state.goods().pack(&item.code, &spellings(data.trim())).await.map_err(not_read)?;
     item.price = pack.map_or(item.price, |(_, price)| price.into());
     Ok(TillReply { item: Some(Box::new(item)), ..TillReply::default() })
 }
 
-async fn chosen(books: &Books, choice: ItemChoice) -> Result<(ItemCode, Option<Item>), TillError> {
+async fn chosen(till_state: &TillState, choice: ItemChoice) -> Result<(ItemCode, Option<Item>), TillError> {
     match choice {
         ItemChoice::Code(code) => {
-            let item = books.goods().by_code(&code).await.map_err(not_read)?;
+            let item = till_state.goods().by_code(&code).await.map_err(not_read)?;
             Ok((code, item))
         }
         ItemChoice::Name(name) => {
-            let items = books.goods().by_name(&name, NAMES_MAX).await.map_err(not_read)?;
+            let items = till_state.goods().by_name(&name, NAMES_MAX).await.map_err(not_read)?;
             // Nobody can see or type the difference between kinds of spaces.
             let is_verbatim = items.iter().any(|item| item.name == name);
             let mut exact = items.into_iter().filter(|item| {
                 if is_verbatim { item.name == name } else { item.name.split_whitespace().eq(name.split_whitespace()) }
             });
             match (exact.next(), exact.next()) {
-                (Some(_), Some(_)) => Err(refused(Refusal::AmbiguousName(name))),
+                (Some(_), Some(_)) => Err(refused(SaleError::AmbiguousName(name))),
                 (item, _) => Ok((ItemCode(name), item)),
             }
         }

@@ -9,9 +9,9 @@ use std::time::Duration;
 use devices::fiscal::FiscalDevice;
 use devices::printer::ReceiptPrinter;
 use devices::scale::Scale;
-use devices::terminal::{Cancel, PaymentTerminal};
+use devices::terminal::{CancelSignal, PaymentTerminal};
 use domain::ids::{StoreId, TillId};
-use link::bell::Bell;
+use link::notifier::Notifier;
 use link::requests::AskAbove;
 use messages::v1::licence::CheckLicence;
 use messages::v1::view::TillView;
@@ -164,12 +164,12 @@ pub type ParticipantFactory = Arc<dyn Fn() -> Box<dyn Participant> + Send + Sync
 
 /// Optional devices. A till can sell without any of them.
 #[derive(Clone, Default)]
-pub struct Counter {
+pub struct Peripherals {
     /// Without one, the cashier vouches for card payments.
     pub card_terminal: Option<TerminalFactory>,
     pub qr_terminal: Option<TerminalFactory>,
     /// Signalled when the cashier wants a terminal to stop.
-    pub cancel: Cancel,
+    pub cancel: CancelSignal,
     pub scale: Option<ScaleFactory>,
     /// Without one, copies are printed by the fiscal device.
     pub printer: Option<PrinterFactory>,
@@ -182,7 +182,7 @@ pub struct TrainingGround {
     /// Emptied at the beginning and at the end.
     pub folder: PathBuf,
     pub device: DeviceFactory,
-    pub counter: Arc<Counter>,
+    pub counter: Arc<Peripherals>,
 }
 
 #[derive(Clone)]
@@ -194,13 +194,13 @@ pub struct TillPorts {
     pub disk: Disk,
     pub device: DeviceFactory,
     /// The node above, for receipts of other tills. None: returns by receipt are of this till's receipts only.
-    pub above: Option<ActorRef<AskAbove>>,
+    pub upstream: Option<ActorRef<AskAbove>>,
     pub views: Option<ViewSender>,
     /// Rung when a document for the node above was committed.
-    pub outbox_bell: Option<Bell>,
+    pub outbox_bell: Option<Notifier>,
     /// Whether this till's database has been compared with the store's. `None`: there is no store.
     pub compared: Option<watch::Receiver<bool>>,
-    pub counter: Counter,
+    pub counter: Peripherals,
     /// Features that take part in receipts.
     pub participants: Vec<ParticipantFactory>,
     /// Asked only when a shift opens. `None`: every shift may open.

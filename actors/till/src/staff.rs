@@ -6,19 +6,19 @@ use argon2::password_hash::phc::PasswordHash;
 use chrono::TimeDelta;
 use domain::ids::OperatorNumber;
 use domain::money::Money;
-use domain::receipt::{Approval, Event};
-use domain::refusal::Refusal;
-use domain::rights::{Asked, GRANT_LASTS, Grant, Permissions, Right};
+use domain::receipt::{ReceiptEvent, SupervisorApproval};
+use domain::rights::{GRANT_LIFETIME, Permissions, RightGrant, RightRequest, TillRight};
+use domain::sale_error::SaleError;
 use messages::v1::catalogue::Operator;
 use messages::v1::document::{AuditKind, AuditNoted};
 use messages::v1::settings::Roles;
-use messages::v1::till::{Ask, TillError, TillReply};
+use messages::v1::till::{TillError, TillPrompt, TillReply};
 use sha2::{Digest, Sha256};
 
-use crate::books::{Books, not_read, refused};
-use crate::desk::{Record, SignedOn};
 use crate::settings::UnknownOperators;
-use crate::store::Changes;
+use crate::store::TillChanges;
+use crate::till_state::{TillState, not_read, refused};
+use crate::till_status::{JournalRecord, SignedOn};
 
 /// After this many wrong PINs in a row, the next attempt must wait.
 const PINS_FREE: u32 = 3;
@@ -29,30 +29,30 @@ const PIN_WAIT_S: i64 = 5;
 /// The longest wait, so that a forgetful cashier is not locked out for long.
 const PIN_WAIT_MAX_S: i64 = 300;
 
-impl Books {
+impl TillState {
     pub(crate) async fn sign_on(&mut self, number: OperatorNumber, pin: String) -> Result<TillReply, TillError> {
         let operator = self.identify(number, pin).await?;
-        let desk = self.desk();
-        let other = desk.operator.as_ref().is_some_and(|before| before.number != operator.number);
+        let status = self.status();
+        let other = status.operator.as_ref().is_some_and(|before| before.number != operator.number);
         if other && self.receipt().is_some() {
             // Only a supervisor may take over somebody else's open receipt.
             let permissions = self.permissions(&operator.number).await?;
-            if !permissions.allow(Asked::Right(Right::Approve)) {
-                return Err(refused(Refusal::Locked(self.operator_name())));
+            if !permissions.allow(RightRequest::Right(TillRight::Approve)) {
+                return Err(refused(SaleError::Locked(self.operator_name())));
             }
         }
         let note = self.audit(AuditKind::Unlocked, operator.number.0.clone(), String::new());
-        let note = note.filter(|_| self.desk().locked.is_some());
-        self.commit(Changes::of(vec![Record::SignedOn(operator)]).noting(note)).await?;
+        let note = note.filter(|_| self.status().locked.is_some());
+        self.commit(TillChanges::of(vec![JournalRecord::SignedOn(operator)]).noting(note)).await?;
         Ok(TillReply::default())
     }
 
     pub(crate) async fn sign_off(&mut self) -> Result<TillReply, TillError> {
         if self.receipt().is_some() {
-            return Err(refused(Refusal::ReceiptOpen));
+            return Err(refused(SaleError::ReceiptOpen));
         }
         self.signed_on()?;
-        self.commit(Changes::of(vec![Record::SignedOff])).await?;
+        self.commit(TillChanges::of(vec![JournalRecord::SignedOff])).await?;
         Ok(TillReply::default())
     }
 
@@ -60,7 +60,7 @@ impl Books {
         self.signed_on()?;
         let word = if break_ { "break" } else { "locked" };
         let note = self.audit(AuditKind::Locked, word.to_owned(), reason);
-        self.commit(Changes::of(vec![Record::Locked { at: self.now(), break_ }]).noting(note)).await?;
+        self.commit(TillChanges::of(vec![JournalRecord::Locked { at: self.now(), break_ }]).noting(note)).await?;
         Ok(TillReply::default())
     }
 
@@ -79,18 +79,19 @@ impl Books {
         if is_pin(pin, operator.pin_hash).await {
             return Ok(person);
         }
-        let before = self.desk().wrong_pins.get(&number).map_or(0, |wrong| wrong.count);
+        let before = self.status().wrong_pins.get(&number).map_or(0, |wrong| wrong.count);
         let note = self.audit(AuditKind::PinBlocked, number.0.clone(), String::new());
         let note = note.filter(|_| before + 1 == PINS_MAX);
-        let (data, code) = (format!("sign on {number}"), Refusal::WrongPin.code().to_owned());
-        let wrong = Record::PinWrong { operator: number, at: self.now() };
-        self.commit(Changes::of(vec![wrong, Record::InputRejected { data, code }]).noting(note)).await?;
-        Err(refused(Refusal::WrongPin))
+        let data = format!("sign on {number}");
+        let code = SaleError::WrongPin.code().to_owned();
+        let wrong = JournalRecord::PinWrong { operator: number, at: self.now() };
+        self.commit(TillChanges::of(vec![wrong, JournalRecord::InputRejected { data, code }]).noting(note)).await?;
+        Err(refused(SaleError::WrongPin))
     }
 
     fn of_this_store(&self, operator: &Operator) -> Result<SignedOn, TillError> {
         if !operator.works_in(&self.settings.store) {
-            return Err(refused(Refusal::UnknownOperator(operator.number.clone())));
+            return Err(refused(SaleError::UnknownOperator(operator.number.clone())));
         }
         Ok(SignedOn { number: operator.number.clone(), name: operator.name.clone() })
     }
@@ -105,23 +106,24 @@ impl Books {
             Err(refusal) => refusal,
         };
         let code = refusal.code().to_owned();
-        self.commit(Changes::of(vec![Record::InputRejected { data: format!("sign on {number}"), code }])).await?;
+        self.commit(TillChanges::of(vec![JournalRecord::InputRejected { data: format!("sign on {number}"), code }]))
+            .await?;
         Err(refused(refusal))
     }
 
     /// Enforces the wait after a few wrong PINs, and a supervisor's approval after many.
     async fn may_try(&mut self, number: &OperatorNumber) -> Result<(), TillError> {
-        let Some(wrong) = self.desk().wrong_pins.get(number).copied() else { return Ok(()) };
+        let Some(wrong) = self.status().wrong_pins.get(number).copied() else { return Ok(()) };
         if wrong.count >= PINS_MAX {
-            let granted = self.granted(Asked::Right(Right::Approve))?;
-            let forgiven = Changes::of(vec![Record::PinForgiven { operator: number.clone() }]);
+            let granted = self.granted(RightRequest::Right(TillRight::Approve))?;
+            let forgiven = TillChanges::of(vec![JournalRecord::PinForgiven { operator: number.clone() }]);
             return self.commit(granted.and(forgiven)).await;
         }
         let Some(over) = wrong.count.checked_sub(PINS_FREE) else { return Ok(()) };
         let wait = (PIN_WAIT_S << over.min(10)).min(PIN_WAIT_MAX_S);
         let left = TimeDelta::seconds(wait) - (self.now() - wrong.last);
         if left > TimeDelta::zero() {
-            return Err(refused(Refusal::PinWait { seconds: left.num_seconds() + 1 }));
+            return Err(refused(SaleError::PinWait { seconds: left.num_seconds() + 1 }));
         }
         Ok(())
     }
@@ -134,10 +136,10 @@ impl Books {
         }
     }
 
-    fn let_in(&self, number: OperatorNumber) -> Result<SignedOn, Refusal> {
+    fn let_in(&self, number: OperatorNumber) -> Result<SignedOn, SaleError> {
         match self.settings.unknown_operators {
             UnknownOperators::Allow => Ok(SignedOn { name: number.to_string(), number }),
-            UnknownOperators::Refuse => Err(Refusal::UnknownOperator(number)),
+            UnknownOperators::Refuse => Err(SaleError::UnknownOperator(number)),
         }
     }
 
@@ -153,89 +155,92 @@ impl Books {
 
     /// Checks that the operator has the right or a supervisor's grant; otherwise asks for a supervisor. The returned
     /// changes use up the grant and must be committed with the action.
-    pub(crate) async fn permit(&mut self, asked: Asked) -> Result<Changes, TillError> {
+    pub(crate) async fn permit(&mut self, asked: RightRequest) -> Result<TillChanges, TillError> {
         let number = self.signed_on()?.number.clone();
         if self.permissions(&number).await?.allow(asked) {
-            return Ok(Changes::default());
+            return Ok(TillChanges::default());
         }
         self.granted(asked)
     }
 
-    /// Like [`Books::permit`], and shows the supervisor `amount` as the money at stake.
-    pub(crate) async fn permit_for(&mut self, asked: Asked, amount: Money) -> Result<Changes, TillError> {
+    /// Like [`TillState::permit`], and shows the supervisor `amount` as the money at stake.
+    pub(crate) async fn permit_for(&mut self, asked: RightRequest, amount: Money) -> Result<TillChanges, TillError> {
         self.permit(asked).await.inspect_err(|_| self.lacks = Some((asked, Some(amount))))
     }
 
-    /// Like [`Books::permit`], but commits the use of a grant at once.
-    pub(crate) async fn require(&mut self, asked: Asked) -> Result<(), TillError> {
+    /// Like [`TillState::permit`], but commits the use of a grant at once.
+    pub(crate) async fn require(&mut self, asked: RightRequest) -> Result<(), TillError> {
         let permitted = self.permit(asked).await?;
         self.commit_if_any(permitted).await
     }
 
-    fn use_grant(&self, grant: Grant) -> Changes {
-        let mut records = vec![Record::GrantUsed(grant.clone())];
+    fn use_grant(&self, grant: RightGrant) -> TillChanges {
+        let mut records = vec![JournalRecord::GrantUsed(grant.clone())];
         if self.receipt().is_some_and(|receipt| receipt.sign().is_none()) {
-            records.push(Record::Receipt(approved(&grant)));
+            records.push(JournalRecord::Receipt(approved(&grant)));
         }
         let amount = match grant.asked {
-            Asked::Voids { sum } | Asked::ReturnsWithoutReceipt { sum } => Some(sum),
-            Asked::Given { put_back, gift_load, .. } => Some(put_back + gift_load),
-            Asked::Right(_)
-            | Asked::Discount { .. }
-            | Asked::SettleBySlip
-            | Asked::ShiftInGrace
-            | Asked::FullRefund => None,
+            RightRequest::Voids { sum } | RightRequest::ReturnsWithoutReceipt { sum } => Some(sum),
+            RightRequest::Given { put_back, gift_load, .. } => Some(put_back + gift_load),
+            RightRequest::Right(_)
+            | RightRequest::Discount { .. }
+            | RightRequest::SettleBySlip
+            | RightRequest::ShiftInGrace
+            | RightRequest::FullRefund => None,
         };
         let note = self.audit(AuditKind::Approved, grant.asked.right().name().to_owned(), grant.reason.clone());
-        let (operator, approver) = (grant.requester, Some(grant.approver));
-        Changes::of(records).noting(note.map(|note| AuditNoted { operator, approver, amount, ..note }))
+        let operator = grant.requester;
+        let approver = Some(grant.approver);
+        TillChanges::of(records).noting(note.map(|note| AuditNoted { operator, approver, amount, ..note }))
     }
 
     /// Uses a grant that covers `asked`, or asks for a supervisor.
-    fn granted(&mut self, asked: Asked) -> Result<Changes, TillError> {
+    fn granted(&mut self, asked: RightRequest) -> Result<TillChanges, TillError> {
         let now = self.now();
-        if let Some(grant) = self.desk().grants.iter().find(|grant| grant.covers(asked, now)) {
+        if let Some(grant) = self.status().grants.iter().find(|grant| grant.covers(asked, now)) {
             return Ok(self.use_grant(grant.clone()));
         }
         self.lacks = Some((asked, None));
-        Err(TillError::Asks(Ask::Approval { right: asked.right().name().to_owned() }))
+        Err(TillError::Asks(TillPrompt::Approval { right: asked.right().name().to_owned() }))
     }
 
     /// Records a supervisor's grant of `asked`.
     pub(crate) async fn grant(
         &mut self,
-        asked: Asked,
+        asked: RightRequest,
         number: OperatorNumber,
         pin: String,
         reason: String,
     ) -> Result<(), TillError> {
         let approver = self.identify(number, pin).await?;
-        let requester = self.desk().operator.clone().unwrap_or_else(|| approver.clone());
-        if requester.number == approver.number && self.desk().operator.is_some() {
-            return Err(refused(Refusal::OwnApproval));
+        let requester = self.status().operator.clone().unwrap_or_else(|| approver.clone());
+        if requester.number == approver.number && self.status().operator.is_some() {
+            return Err(refused(SaleError::OwnApproval));
         }
         let permissions = self.permissions(&approver.number).await?;
-        if let Some(lacked) = [Asked::Right(Right::Approve), asked].into_iter().find(|one| !permissions.allow(*one)) {
-            return Err(refused(Refusal::MissingRight { name: approver.name, right: lacked.right() }));
+        if let Some(lacked) =
+            [RightRequest::Right(TillRight::Approve), asked].into_iter().find(|one| !permissions.allow(*one))
+        {
+            return Err(refused(SaleError::MissingRight { name: approver.name, right: lacked.right() }));
         }
-        let grant = Grant {
+        let grant = RightGrant {
             asked,
             requester: requester.number,
             requester_name: requester.name,
             approver: approver.number,
             approver_name: approver.name,
             reason,
-            expires_at: self.now() + GRANT_LASTS,
+            expires_at: self.now() + GRANT_LIFETIME,
         };
-        self.commit(Changes::of(vec![Record::Granted(grant)])).await
+        self.commit(TillChanges::of(vec![JournalRecord::Granted(grant)])).await
     }
 
     /// A note for the loss-prevention reports. None while no shift is open: then there is nothing to lose.
     pub(crate) fn audit(&self, kind: AuditKind, subject: String, reason: String) -> Option<AuditNoted> {
-        let desk = self.desk();
-        let shift = desk.shift.as_ref()?;
+        let status = self.status();
+        let shift = status.shift.as_ref()?;
         let operator =
-            desk.operator.as_ref().map_or_else(|| shift.operator.clone(), |operator| operator.number.clone());
+            status.operator.as_ref().map_or_else(|| shift.operator.clone(), |operator| operator.number.clone());
         Some(AuditNoted {
             store: self.settings.store.clone(),
             till: self.settings.till,
@@ -253,15 +258,15 @@ impl Books {
 }
 
 /// The event that records a grant on the receipt.
-fn approved(grant: &Grant) -> Event {
-    let Grant { asked, requester, approver, reason, .. } = grant.clone();
-    Event::Approved(Approval { right: asked.right(), requester, approver, reason })
+fn approved(grant: &RightGrant) -> ReceiptEvent {
+    let RightGrant { asked, requester, approver, reason, .. } = grant.clone();
+    ReceiptEvent::Approved(SupervisorApproval { right: asked.right(), requester, approver, reason })
 }
 
 /// Grants that were used before there was a receipt to note them on.
-pub(crate) fn noted_grants(permitted: &Changes) -> Vec<Event> {
+pub(crate) fn noted_grants(permitted: &TillChanges) -> Vec<ReceiptEvent> {
     let used = permitted.records.iter().filter_map(|record| match record {
-        Record::GrantUsed(grant) => Some(approved(grant)),
+        JournalRecord::GrantUsed(grant) => Some(approved(grant)),
         _ => None,
     });
     used.collect()

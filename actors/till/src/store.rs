@@ -2,9 +2,9 @@
 
 use chrono::{DateTime, FixedOffset};
 use domain::ids::ReceiptId;
-use domain::journal::{Entry, Hash, Head};
+use domain::journal::{Hash, JournalEntry, JournalHead};
 use domain::quantity::Quantity;
-use domain::receipt::{Event, Receipt, ReceiptKind};
+use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptKind};
 use link::outbox;
 use messages::codec::stored::{compress, decompress_chained, from_stored};
 use messages::codec::{from_body, to_body};
@@ -16,9 +16,9 @@ use sea_orm::{ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, QueryResul
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::desk::{Desk, Record};
-use crate::recovery::TakenBack;
+use crate::recovery::RecoveredDocuments;
 use crate::settings::TillSettings;
+use crate::till_status::{JournalRecord, TillStatus};
 
 mod kept;
 
@@ -35,11 +35,11 @@ const INSERT_ROWS_MAX: usize = 8;
 
 /// The till's persistent state. Its row is written only when more than the journal's head changes.
 #[derive(Clone, Debug)]
-pub(crate) struct Standing {
-    pub(crate) head: Head,
+pub(crate) struct PersistedState {
+    pub(crate) head: JournalHead,
     /// The entry at which the open receipt begins.
     pub(crate) receipt_from: Option<u64>,
-    pub(crate) desk: Desk,
+    pub(crate) status: TillStatus,
     /// The latest time of any entry, in milliseconds since 1970. The clock must not be behind it.
     pub(crate) latest_ms: Option<i64>,
 }
@@ -49,20 +49,21 @@ struct StandingRow {
     sequence: u64,
     hash: [u8; 32],
     receipt_from: Option<u64>,
-    desk: Desk,
+    /// The name of this field is stored.
+    desk: TillStatus,
     #[serde(default)]
     latest_ms: Option<i64>,
 }
 
 /// A receipt that has ended, and how.
 #[derive(Clone, Debug)]
-pub(crate) struct Ended {
+pub(crate) struct ReceiptOutcome {
     pub(crate) receipt: v1::Receipt,
-    pub(crate) how: How,
+    pub(crate) how: ReceiptEnd,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum How {
+pub(crate) enum ReceiptEnd {
     Closed,
     Cancelled,
     /// Parked under this name.
@@ -71,9 +72,9 @@ pub(crate) enum How {
 
 /// All that one command stores.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Changes {
-    pub(crate) records: Vec<Record>,
-    pub(crate) ended: Option<Ended>,
+pub(crate) struct TillChanges {
+    pub(crate) records: Vec<JournalRecord>,
+    pub(crate) ended: Option<ReceiptOutcome>,
     pub(crate) documents: Vec<Document>,
     /// A parked receipt that was recalled.
     pub(crate) taken: Option<ReceiptId>,
@@ -81,19 +82,19 @@ pub(crate) struct Changes {
     pub(crate) copied: Option<u64>,
 }
 
-impl Changes {
-    pub(crate) fn of(records: Vec<Record>) -> Changes {
-        Changes { records, ..Changes::default() }
+impl TillChanges {
+    pub(crate) fn of(records: Vec<JournalRecord>) -> TillChanges {
+        TillChanges { records, ..TillChanges::default() }
     }
 
     /// With a note for the loss-prevention reports.
-    pub(crate) fn noting(mut self, note: Option<AuditNoted>) -> Changes {
+    pub(crate) fn noting(mut self, note: Option<AuditNoted>) -> TillChanges {
         self.documents.extend(note.map(|note| Document::AuditNoted(Box::new(note))));
         self
     }
 
     /// Appends `then`.
-    pub(crate) fn and(mut self, then: Changes) -> Changes {
+    pub(crate) fn and(mut self, then: TillChanges) -> TillChanges {
         self.records.extend(then.records);
         self.documents.extend(then.documents);
         self.ended = then.ended.or(self.ended);
@@ -119,15 +120,15 @@ async fn last_at_ms(connection: &impl ConnectionTrait) -> Result<Option<i64>, Db
     connection.query_one_raw(statement(sql, [])).await?.map(|row| row.try_get("", "at_ms")).transpose()
 }
 
-pub(crate) async fn load(connection: &impl ConnectionTrait) -> Result<(Standing, Option<Receipt>), DbErr> {
+pub(crate) async fn load(connection: &impl ConnectionTrait) -> Result<(PersistedState, Option<OpenReceipt>), DbErr> {
     let head = last_head(connection).await?;
     let last_ms = last_at_ms(connection).await?;
     // The journal may have entries before there is a state row, for example after closing a stray shift.
     let Some(row) = state::<StandingRow>(connection, 1).await? else {
-        return Ok((Standing { head, receipt_from: None, desk: Desk::new(), latest_ms: last_ms }, None));
+        return Ok((PersistedState { head, receipt_from: None, status: TillStatus::new(), latest_ms: last_ms }, None));
     };
     let latest_ms = row.latest_ms.max(last_ms);
-    let standing = Standing { head, receipt_from: row.receipt_from, desk: row.desk, latest_ms };
+    let standing = PersistedState { head, receipt_from: row.receipt_from, status: row.desk, latest_ms };
     let receipt = match standing.receipt_from {
         Some(from) => Some(rebuild(connection, from).await?),
         None => None,
@@ -135,12 +136,12 @@ pub(crate) async fn load(connection: &impl ConnectionTrait) -> Result<(Standing,
     Ok((standing, receipt))
 }
 
-async fn rebuild(connection: &impl ConnectionTrait, from: u64) -> Result<Receipt, DbErr> {
+async fn rebuild(connection: &impl ConnectionTrait, from: u64) -> Result<OpenReceipt, DbErr> {
     let mut receipt = None;
     for entry in entries(connection, from, u64::MAX).await? {
-        if let Record::Receipt(event) = from_body(&entry.body).map_err(unreadable)? {
+        if let JournalRecord::Receipt(event) = from_body(&entry.body).map_err(unreadable)? {
             match (&event, &mut receipt) {
-                (Event::Opened(opening), _) => receipt = Some(Receipt::new(opening.clone())),
+                (ReceiptEvent::Opened(opening), _) => receipt = Some(OpenReceipt::new(opening.clone())),
                 (event, Some(receipt)) => receipt.apply(event),
                 (_, None) => {}
             }
@@ -154,9 +155,9 @@ pub(crate) async fn commit(
     database: &Database,
     settings: &TillSettings,
     at: DateTime<FixedOffset>,
-    entries: &[Entry],
-    standing: Option<&Standing>,
-    changes: &Changes,
+    entries: &[JournalEntry],
+    standing: Option<&PersistedState>,
+    changes: &TillChanges,
 ) -> Result<(), CommitError> {
     let more = standing.is_some()
         || changes.ended.is_some()
@@ -189,9 +190,9 @@ async fn write(
     transaction: &DatabaseTransaction,
     settings: &TillSettings,
     at: DateTime<FixedOffset>,
-    entries: &[Entry],
-    standing: Option<&Standing>,
-    changes: &Changes,
+    entries: &[JournalEntry],
+    standing: Option<&PersistedState>,
+    changes: &TillChanges,
 ) -> Result<(), DbErr> {
     let mut writes = Writes::new(transaction);
     for document in &changes.documents {
@@ -206,7 +207,7 @@ async fn write(
     if let Some(taken) = changes.taken {
         take_up(&mut writes, taken, at.timestamp_millis()).await?;
     }
-    if changes.records.iter().any(|record| matches!(record, Record::TakenBack { .. })) {
+    if changes.records.iter().any(|record| matches!(record, JournalRecord::TakenBack { .. })) {
         writes.add(statement("DELETE FROM till_state WHERE id = 2", [])).await?;
     }
     if let Some(sequence) = changes.copied {
@@ -214,28 +215,30 @@ async fn write(
         writes.add(statement(sql, [signed(sequence)?.into()])).await?;
     }
     if let Some(standing) = standing {
-        write_standing(&mut writes, standing).await?;
+        write_state(&mut writes, standing).await?;
     }
     writes.flush().await
 }
 
-pub(crate) async fn write_standing(writes: &mut Writes<'_>, standing: &Standing) -> Result<(), DbErr> {
+pub(crate) async fn write_state(writes: &mut Writes<'_>, standing: &PersistedState) -> Result<(), DbErr> {
     let row = StandingRow {
         sequence: standing.head.sequence,
         hash: standing.head.hash.0,
         receipt_from: standing.receipt_from,
-        desk: standing.desk.clone(),
+        desk: standing.status.clone(),
         latest_ms: standing.latest_ms,
     };
-    write_state(writes, 1, to_body(&row)).await
+    write_state_row(writes, 1, to_body(&row)).await
 }
 
 /// Notes that documents were restored and the fiscal device has not been checked yet.
-pub(crate) async fn keep_taken_back(writes: &mut Writes<'_>, taken: &TakenBack) -> Result<(), DbErr> {
-    write_state(writes, 2, to_body(taken)).await
+pub(crate) async fn save_recovered(writes: &mut Writes<'_>, taken: &RecoveredDocuments) -> Result<(), DbErr> {
+    write_state_row(writes, 2, to_body(taken)).await
 }
 
-pub(crate) async fn taken_back(connection: &impl ConnectionTrait) -> Result<Option<TakenBack>, DbErr> {
+pub(crate) async fn recovered_documents(
+    connection: &impl ConnectionTrait,
+) -> Result<Option<RecoveredDocuments>, DbErr> {
     state(connection, 2).await
 }
 
@@ -244,7 +247,7 @@ async fn state<T: DeserializeOwned>(connection: &impl ConnectionTrait, id: i64) 
     connection.query_one_raw(statement(sql, [id.into()])).await?.map(|row| body(&row)).transpose()
 }
 
-async fn write_state(writes: &mut Writes<'_>, id: i64, body: Vec<u8>) -> Result<(), DbErr> {
+async fn write_state_row(writes: &mut Writes<'_>, id: i64, body: Vec<u8>) -> Result<(), DbErr> {
     let sql = "INSERT INTO till_state (id, body) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET body = excluded.body";
     writes.add(statement(sql, [id.into(), body.into()])).await
 }
@@ -257,7 +260,7 @@ pub(crate) async fn take_up(writes: &mut Writes<'_>, taken: ReceiptId, at_ms: i6
 }
 
 /// Describes a database failure to the cashier, with what to do about it.
-pub fn sentence(error: &DbErr) -> String {
+pub fn error_message(error: &DbErr) -> String {
     match primary_code(error) {
         Some(SQLITE_FULL) => {
             "the disk of this till is full: call support to free space; what was stored is safe".to_owned()
@@ -285,7 +288,7 @@ fn primary_code(error: &DbErr) -> Option<i32> {
     error.as_database_error()?.code()?.parse::<i32>().ok().map(|code| code & 0xff)
 }
 
-fn insert_entries(rows: &[Entry]) -> Result<Statement, DbErr> {
+fn insert_entries(rows: &[JournalEntry]) -> Result<Statement, DbErr> {
     let places = vec!["(?, ?, ?, ?, ?, ?)"; rows.len()].join(", ");
     let sql = format!("INSERT INTO journal (seq, at_ms, kind, body, prev, hash) VALUES {places}");
     let mut values: Vec<Value> = Vec::with_capacity(rows.len() * 6);
@@ -302,13 +305,13 @@ fn insert_entries(rows: &[Entry]) -> Result<Statement, DbErr> {
     Ok(statement(&sql, values))
 }
 
-pub(crate) async fn write_ended(writes: &mut Writes<'_>, ended: &Ended) -> Result<(), DbErr> {
+pub(crate) async fn write_ended(writes: &mut Writes<'_>, ended: &ReceiptOutcome) -> Result<(), DbErr> {
     let receipt = &ended.receipt;
     let kind = match (&ended.how, receipt.kind) {
-        (How::Cancelled, _) => "cancelled",
-        (How::Parked(_), _) => "parked",
-        (How::Closed, ReceiptKind::Sale) => "sale",
-        (How::Closed, ReceiptKind::Return) => "return",
+        (ReceiptEnd::Cancelled, _) => "cancelled",
+        (ReceiptEnd::Parked(_), _) => "parked",
+        (ReceiptEnd::Closed, ReceiptKind::Sale) => "sale",
+        (ReceiptEnd::Closed, ReceiptKind::Return) => "return",
     };
     let sql = "INSERT INTO receipt (sequence, uid, shift, kind, at_ms, total, body, fiscal_device, fiscal_number) \
                VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)";
@@ -326,9 +329,9 @@ pub(crate) async fn write_ended(writes: &mut Writes<'_>, ended: &Ended) -> Resul
     ];
     writes.add(statement(sql, values)).await?;
     match &ended.how {
-        How::Closed => write_marks(writes, receipt).await?,
-        How::Cancelled => return Ok(()),
-        How::Parked(name) => {
+        ReceiptEnd::Closed => write_marks(writes, receipt).await?,
+        ReceiptEnd::Cancelled => return Ok(()),
+        ReceiptEnd::Parked(name) => {
             let sql = "INSERT INTO put_aside (uid, taken, at_ms, name, body) VALUES ($1, 0, $2, $3, $4) \
                        ON CONFLICT (uid) DO NOTHING";
             let values = [
@@ -378,16 +381,20 @@ async fn write_marks(writes: &mut Writes<'_>, receipt: &v1::Receipt) -> Result<(
 }
 
 /// Entries from number `from` on, `limit` at most.
-pub(crate) async fn entries(connection: &impl ConnectionTrait, from: u64, limit: u64) -> Result<Vec<Entry>, DbErr> {
+pub(crate) async fn entries(
+    connection: &impl ConnectionTrait,
+    from: u64,
+    limit: u64,
+) -> Result<Vec<JournalEntry>, DbErr> {
     let sql = "SELECT seq, at_ms, kind, body, prev, hash FROM journal WHERE seq >= $1 ORDER BY seq LIMIT $2";
     let values = [signed(from)?.into(), signed(limit.min(1 << 40))?.into()];
     connection.query_all_raw(statement(sql, values)).await?.iter().map(entry).collect()
 }
 
-fn entry(row: &QueryResult) -> Result<Entry, DbErr> {
+fn entry(row: &QueryResult) -> Result<JournalEntry, DbErr> {
     let stored: Vec<u8> = row.try_get("", "body")?;
     let body = decompress_chained(&stored);
-    Ok(Entry {
+    Ok(JournalEntry {
         sequence: unsigned(row.try_get("", "seq")?)?,
         at_ms: row.try_get("", "at_ms")?,
         kind: row.try_get::<String>("", "kind")?.into(),
@@ -398,19 +405,19 @@ fn entry(row: &QueryResult) -> Result<Entry, DbErr> {
 }
 
 /// The head of the journal as stored.
-async fn last_head(connection: &impl ConnectionTrait) -> Result<Head, DbErr> {
+async fn last_head(connection: &impl ConnectionTrait) -> Result<JournalHead, DbErr> {
     let sql = "SELECT seq, hash FROM journal ORDER BY seq DESC LIMIT 1";
     let row = connection.query_one_raw(statement(sql, [])).await?;
-    row.map_or(Ok(Head::START), |row| head_of(&row))
+    row.map_or(Ok(JournalHead::START), |row| head_of(&row))
 }
 
-pub(crate) fn head_of(row: &QueryResult) -> Result<Head, DbErr> {
-    Ok(Head { sequence: unsigned(row.try_get("", "seq")?)?, hash: hash(row.try_get("", "hash")?)? })
+pub(crate) fn head_of(row: &QueryResult) -> Result<JournalHead, DbErr> {
+    Ok(JournalHead { sequence: unsigned(row.try_get("", "seq")?)?, hash: hash(row.try_get("", "hash")?)? })
 }
 
 /// Remove the entries up to `last` from the journal. Its chain is checked from there on.
-pub(crate) async fn begin_journal_after(writes: &mut Writes<'_>, last: Head) -> Result<(), DbErr> {
-    write_state(writes, 3, to_body(&(last.sequence, last.hash.0))).await?;
+pub(crate) async fn begin_journal_after(writes: &mut Writes<'_>, last: JournalHead) -> Result<(), DbErr> {
+    write_state_row(writes, 3, to_body(&(last.sequence, last.hash.0))).await?;
     writes.add(statement("DELETE FROM journal WHERE seq <= $1", [signed(last.sequence)?.into()])).await
 }
 
@@ -422,15 +429,15 @@ pub(crate) async fn receipt_from(connection: &impl ConnectionTrait) -> Result<Op
 }
 
 /// The head before the oldest entry that is still kept.
-pub(crate) async fn journal_begins_after(connection: &impl ConnectionTrait) -> Result<Head, DbErr> {
+pub(crate) async fn journal_begins_after(connection: &impl ConnectionTrait) -> Result<JournalHead, DbErr> {
     let row: Option<(u64, [u8; 32])> = state(connection, 3).await?;
-    Ok(row.map_or(Head::START, |(sequence, hash)| Head { sequence, hash: Hash(hash) }))
+    Ok(row.map_or(JournalHead::START, |(sequence, hash)| JournalHead { sequence, hash: Hash(hash) }))
 }
 
 /// The head saved in the state row. The journal reached at least this far, which reveals a truncated end.
-pub(crate) async fn written_head(connection: &impl ConnectionTrait) -> Result<Head, DbErr> {
+pub(crate) async fn written_head(connection: &impl ConnectionTrait) -> Result<JournalHead, DbErr> {
     let row: Option<StandingRow> = state(connection, 1).await?;
-    Ok(row.map_or(Head::START, |row| Head { sequence: row.sequence, hash: Hash(row.hash) }))
+    Ok(row.map_or(JournalHead::START, |row| JournalHead { sequence: row.sequence, hash: Hash(row.hash) }))
 }
 
 /// A till's databases are always SQLite.

@@ -1,16 +1,16 @@
 //! Gives lines the taxes that their class has in this store, and exempts a buyer from them.
 
-use domain::receipt::{Input, NewLine, Receipt};
-use domain::refusal::Refusal;
-use domain::rights::{Asked, Right};
+use domain::receipt::{NewLine, OpenReceipt, ReceiptInput};
+use domain::rights::{RightRequest, TillRight};
+use domain::sale_error::SaleError;
 use domain::tax::{ExemptBy, Exemption, TaxClass, TaxClassId};
 use messages::v1::settings::TaxRules;
 use messages::v1::till::{TillError, TillReply};
 
-use crate::books::{Books, refused};
-use crate::store::Changes;
+use crate::store::TillChanges;
+use crate::till_state::{TillState, refused};
 
-impl Books {
+impl TillState {
     /// `line` with the taxes that `class` has in this store, or else in the chain. Without a class it keeps its rate.
     ///
     /// # Errors
@@ -21,7 +21,7 @@ impl Books {
         let chain = self.catalogue.chain_section::<TaxRules>();
         match own.class(id).or_else(|| chain.class(id)) {
             Some(class) => Ok(taxed_as(line, class)),
-            None => Err(refused(Refusal::UnknownTaxClass { name: line.name, class: id.clone() })),
+            None => Err(refused(SaleError::UnknownTaxClass { name: line.name, class: id.clone() })),
         }
     }
 
@@ -42,33 +42,34 @@ fn taxed_as(line: NewLine, class: &TaxClass) -> NewLine {
 }
 
 /// A return gives back the tax that its sale took, and a corrected sale takes the same again.
-fn repeats_a_sale(receipt: &Receipt) -> bool {
+fn repeats_a_sale(receipt: &OpenReceipt) -> bool {
     receipt.opening().of.is_some() || receipt.live_lines().any(|line| line.of_line.is_some())
 }
 
 /// Exempts the buyer of the open receipt for `reason`; without one, takes the exemption back, which needs no right.
-pub(crate) async fn exempt(books: &mut Books, reason: Option<String>) -> Result<TillReply, TillError> {
-    books.may_sell()?;
-    if books.receipt().is_some_and(repeats_a_sale) {
-        return Err(refused(Refusal::NotOfAReturn));
+pub(crate) async fn exempt(till_state: &mut TillState, reason: Option<String>) -> Result<TillReply, TillError> {
+    till_state.may_sell()?;
+    if till_state.receipt().is_some_and(repeats_a_sale) {
+        return Err(refused(SaleError::NotOfAReturn));
     }
     let exemption = reason.map(|reason| Exemption { reason: reason.trim().to_owned(), by: ExemptBy::Cashier });
     let is_granted = exemption.is_some();
-    let input = Input::Exempt(exemption);
-    let saved = books.receipt().map(Receipt::total).unwrap_or_default() - books.after_input(&input)?.total();
-    let mut permitted = Changes::default();
+    let input = ReceiptInput::Exempt(exemption);
+    let saved =
+        till_state.receipt().map(OpenReceipt::total).unwrap_or_default() - till_state.after_input(&input)?.total();
+    let mut permitted = TillChanges::default();
     if is_granted {
-        permitted = books.permit_for(Asked::Right(Right::ExemptFromTax), saved).await?;
+        permitted = till_state.permit_for(RightRequest::Right(TillRight::ExemptFromTax), saved).await?;
     }
-    books.commit(permitted.and(Changes::of(books.decide(&input)?))).await?;
-    Ok(books.due_reply())
+    till_state.commit(permitted.and(TillChanges::of(till_state.decide(&input)?))).await?;
+    Ok(till_state.due_reply())
 }
 
 /// Exempts the open receipt if its customer has a certificate. Once payment has begun, the total stays as it is.
-pub(crate) async fn exempt_customer(books: &mut Books, certificate: Option<&str>) -> Result<(), TillError> {
-    let is_open = books.receipt().is_some_and(|receipt| !repeats_a_sale(receipt) && receipt.exemption().is_none());
+pub(crate) async fn exempt_customer(till_state: &mut TillState, certificate: Option<&str>) -> Result<(), TillError> {
+    let is_open = till_state.receipt().is_some_and(|receipt| !repeats_a_sale(receipt) && receipt.exemption().is_none());
     let Some(certificate) = certificate.filter(|_| is_open) else { return Ok(()) };
     let exemption = Exemption { reason: certificate.to_owned(), by: ExemptBy::Customer };
-    let Ok(records) = books.decide(&Input::Exempt(Some(exemption))) else { return Ok(()) };
-    books.commit(Changes::of(records)).await
+    let Ok(records) = till_state.decide(&ReceiptInput::Exempt(Some(exemption))) else { return Ok(()) };
+    till_state.commit(TillChanges::of(records)).await
 }

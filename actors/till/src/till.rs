@@ -15,18 +15,18 @@ use runtime::spec::StartError;
 use serde::Serialize;
 use tokio::sync::watch;
 
-use crate::accounts::{Accounts, CustomerAnswered, LookAtAccounts, Released, Told};
-use crate::books::Books;
+use crate::accounts::{CustomerAnswered, LookAtAccounts, Released, TillAccounts, Told};
 use crate::counter::Devices;
 use crate::counter::light::FiscalLight;
-use crate::counter::printing::Job;
+use crate::counter::printing::PrinterJob;
 use crate::dialogue::Dialogue;
 use crate::licence::Licensing;
 use crate::participants::{Participants, TellEnds};
-use crate::promoting::Promoting;
+use crate::promoting::PromotionState;
 use crate::recovery::Comparison;
 use crate::settings::{TillPorts, TillSettings, ViewSender};
 use crate::store;
+use crate::till_state::TillState;
 use crate::training::Training;
 use crate::view::mode;
 
@@ -60,17 +60,17 @@ struct CheckFiscal;
 struct ShowAgain;
 
 /// How long a till that stops lets its printer finish.
-const PRINTER_FINISHES_WITHIN: Duration = Duration::from_secs(5);
+const PRINTER_FINISH_TIMEOUT: Duration = Duration::from_secs(5);
 /// Rare, because commands wait while a silent device is asked.
-const CHECK_FISCAL_EVERY: Duration = Duration::from_secs(30);
+const CHECK_FISCAL_INTERVAL: Duration = Duration::from_secs(30);
 
 pub struct Till {
-    pub(crate) books: Books,
+    pub(crate) till_state: TillState,
     pub(crate) devices: Devices,
     pub(crate) dialogue: Dialogue,
-    pub(crate) accounts: Accounts,
+    pub(crate) accounts: TillAccounts,
     pub(crate) participants: Participants,
-    pub(crate) promoting: Promoting,
+    pub(crate) promoting: PromotionState,
     pub(crate) comparison: Comparison,
     pub(crate) training: Training,
     pub(crate) licensing: Licensing,
@@ -81,7 +81,7 @@ pub struct Till {
 
 /// What monitoring shows of a till: no names, no goods.
 #[derive(Clone, Debug, Serialize)]
-pub struct TillState {
+pub struct TillMonitorView {
     pub mode: TillMode,
     pub shift: Option<u32>,
     pub next_sequence: u64,
@@ -100,34 +100,36 @@ impl Till {
         ports: TillPorts,
     ) -> impl Fn() -> LocalBoxFuture<'static, Result<Till, StartError>> + 'static {
         move || {
-            let (settings, ports) = (settings.clone(), ports.clone());
+            let settings = settings.clone();
+            let ports = ports.clone();
             Box::pin(Till::open(settings, ports))
         }
     }
 
     /// Loads the till's state. A pending device operation is finished by the first message.
     pub async fn open(settings: TillSettings, ports: TillPorts) -> Result<Till, StartError> {
-        let books = Books::open(settings, &ports).await.map_err(|error| StartError::new(store::sentence(&error)))?;
+        let till_state =
+            TillState::open(settings, &ports).await.map_err(|error| StartError::new(store::error_message(&error)))?;
         let mut till = Till {
-            version: books.head().sequence,
-            books,
+            version: till_state.head().sequence,
+            till_state,
             devices: Devices::new(&ports),
             dialogue: Dialogue::default(),
-            accounts: Accounts::default(),
+            accounts: TillAccounts::default(),
             participants: Participants::new(&ports.participants),
-            promoting: Promoting::default(),
+            promoting: PromotionState::default(),
             comparison: Comparison::new(ports.compared),
             training: Training::new(ports.counter.training),
             licensing: Licensing::new(ports.licence),
             views: ports.views,
         };
-        till.books.has_fiscal_device = till.devices.fiscal.is_present();
-        till.books.vat_rates.of_driver = till.devices.fiscal.vat_rates();
-        if let Some(receipt) = till.books.receipt().filter(|receipt| !receipt.is_unfinished()) {
+        till.till_state.has_fiscal_device = till.devices.fiscal.is_present();
+        till.till_state.vat_rates.of_driver = till.devices.fiscal.vat_rates();
+        if let Some(receipt) = till.till_state.receipt().filter(|receipt| !receipt.is_unfinished()) {
             till.dialogue.last_line = receipt.lines().last().map(|line| line.number);
             till.dialogue.restored = Some("restored_open_receipt");
         }
-        if let Err(error) = till.dialogue.restore_closed(&till.books).await {
+        if let Err(error) = till.dialogue.restore_closed(&till.till_state).await {
             tracing::warn!(%error, "cannot show the last receipt");
         }
         till.show();
@@ -136,48 +138,48 @@ impl Till {
 
     /// Finds out whether devices that are new to this actor work, so that their lights are right.
     pub(crate) fn greet_devices(&self, scope: &Scope<Till>) {
-        if self.books.settings.fiscal_light == FiscalLight::Checked {
-            scope.me::<CheckFiscal>().nudge(CheckFiscal);
+        if self.till_state.settings.fiscal_light == FiscalLight::Checked {
+            scope.me::<CheckFiscal>().tell_lossy(CheckFiscal);
         }
-        if let Some(printer) = self.devices.printer.as_ref().filter(|_| !self.books.is_fiscal()) {
+        if let Some(printer) = self.devices.printer.as_ref().filter(|_| !self.till_state.is_fiscal()) {
             show_changes(scope, printer.watch());
-            printer.leave(Job::default());
+            printer.leave(PrinterJob::default());
         }
     }
 }
 
 impl Actor for Till {
-    type State = TillState;
+    type State = TillMonitorView;
 
     async fn started(&mut self, scope: &Scope<Till>) -> Result<(), StartError> {
-        if self.books.owes() || self.books.receipt().is_some() {
-            scope.me::<FinishBegun>().nudge(FinishBegun);
+        if self.till_state.owes() || self.till_state.receipt().is_some() {
+            scope.me::<FinishBegun>().tell_lossy(FinishBegun);
         }
         // A till may get a fiscal device while it runs.
-        scope.every(CHECK_FISCAL_EVERY, || CheckFiscal);
-        show_changes(scope, self.books.catalogue.watch_directory());
+        scope.every(CHECK_FISCAL_INTERVAL, || CheckFiscal);
+        show_changes(scope, self.till_state.catalogue.watch_directory());
         self.greet_devices(scope);
-        self.accounts.started(&self.books, scope);
+        self.accounts.started(&self.till_state, scope);
         self.participants.started(scope);
         Ok(())
     }
 
     async fn stopping(&mut self) {
-        let Some(printer) = self.devices.printer.as_ref().filter(|_| !self.books.is_fiscal()) else { return };
+        let Some(printer) = self.devices.printer.as_ref().filter(|_| !self.till_state.is_fiscal()) else { return };
         if printer.state().fault.is_none() {
-            tokio::time::timeout(PRINTER_FINISHES_WITHIN, printer.submit(Job::default())).await.ok();
+            tokio::time::timeout(PRINTER_FINISH_TIMEOUT, printer.submit(PrinterJob::default())).await.ok();
         }
     }
 
-    fn observe(&self) -> TillState {
-        let desk = self.books.desk();
-        TillState {
-            mode: mode(&self.books),
-            shift: desk.shift.as_ref().map(|shift| shift.number),
-            next_sequence: desk.next_sequence,
-            lines: self.books.receipt().map_or(0, |receipt| receipt.lines().len()),
-            journal: self.books.head().sequence,
-            commits: self.books.commits(),
+    fn observe(&self) -> TillMonitorView {
+        let status = self.till_state.status();
+        TillMonitorView {
+            mode: mode(&self.till_state),
+            shift: status.shift.as_ref().map(|shift| shift.number),
+            next_sequence: status.next_sequence,
+            lines: self.till_state.receipt().map_or(0, |receipt| receipt.lines().len()),
+            journal: self.till_state.head().sequence,
+            commits: self.till_state.commits(),
             promotion_runs: self.promoting.outcomes.engine_runs(),
             waits_for: self.devices.trouble.as_ref().map(|trouble| trouble.reason.to_string()),
         }
@@ -188,7 +190,7 @@ fn show_changes<T: Send + Sync + 'static>(scope: &Scope<Till>, mut changes: watc
     let till = scope.me::<ShowAgain>();
     scope.spawn(async move {
         while changes.changed().await.is_ok() {
-            till.nudge(ShowAgain);
+            till.tell_lossy(ShowAgain);
         }
     });
 }
@@ -201,19 +203,19 @@ impl Handle<ShowAgain> for Till {
 
 impl Handle<FinishBegun> for Till {
     async fn handle(&mut self, _: FinishBegun, _: &Scope<Till>) {
-        if self.comparison.settle(&mut self.books, &mut self.devices).await.is_err() {
+        if self.comparison.settle(&mut self.till_state, &mut self.devices).await.is_err() {
             // The database may be an old backup, whose pending work was finished long ago.
             return;
         }
-        if let Err(error) = self.accounts.settle_asked(&mut self.books).await {
+        if let Err(error) = self.accounts.release_interrupted(&mut self.till_state).await {
             tracing::warn!(%error, "cannot release an interrupted authorisation yet");
         }
-        if self.books.owes() {
+        if self.till_state.owes() {
             self.finish_what_was_begun().await;
         }
-        self.books.withdraw_credit().await;
+        self.till_state.withdraw_credit().await;
         // The till may have stopped after adding a line but before participants reacted to it.
-        if let Err(error) = self.participants.lines_changed(&mut self.books).await {
+        if let Err(error) = self.participants.lines_changed(&mut self.till_state).await {
             tracing::warn!(%error, "a participant failed to process the open receipt");
         }
         self.promote().await;
@@ -223,9 +225,9 @@ impl Handle<FinishBegun> for Till {
 
 impl Handle<CheckFiscal> for Till {
     async fn handle(&mut self, _: CheckFiscal, _: &Scope<Till>) {
-        let idle = self.books.receipt().is_none() && !self.books.owes() && self.training.till().is_none();
-        let is_checked = self.books.settings.fiscal_light == FiscalLight::Checked;
-        if is_checked && idle && self.devices.check_fiscal(&self.books).await {
+        let idle = self.till_state.receipt().is_none() && !self.till_state.owes() && self.training.till().is_none();
+        let is_checked = self.till_state.settings.fiscal_light == FiscalLight::Checked;
+        if is_checked && idle && self.devices.check_fiscal(&self.till_state).await {
             self.show();
         }
     }
@@ -233,15 +235,15 @@ impl Handle<CheckFiscal> for Till {
 
 impl Handle<LookAtAccounts> for Till {
     async fn handle(&mut self, _: LookAtAccounts, _: &Scope<Till>) {
-        if self.comparison.settle(&mut self.books, &mut self.devices).await.is_ok() {
-            self.accounts.look(&self.books).await;
+        if self.comparison.settle(&mut self.till_state, &mut self.devices).await.is_ok() {
+            self.accounts.send_pending(&self.till_state).await;
         }
     }
 }
 
 impl Handle<CustomerAnswered> for Till {
     async fn handle(&mut self, answered: CustomerAnswered, _: &Scope<Till>) {
-        if self.accounts.customer_answered(&mut self.books, answered).await {
+        if self.accounts.customer_answered(&mut self.till_state, answered).await {
             self.promote().await;
             self.show();
         }
@@ -250,33 +252,33 @@ impl Handle<CustomerAnswered> for Till {
 
 impl Handle<Released> for Till {
     async fn handle(&mut self, Released { operations }: Released, _: &Scope<Till>) {
-        self.accounts.released(&mut self.books, operations).await;
+        self.accounts.released(&mut self.till_state, operations).await;
     }
 }
 
 impl Handle<Told> for Till {
     async fn handle(&mut self, told: Told, _: &Scope<Till>) {
-        self.accounts.told(&mut self.books, told).await;
+        self.accounts.on_reported(&mut self.till_state, told).await;
     }
 }
 
 impl Handle<TellEnds> for Till {
     async fn handle(&mut self, _: TellEnds, scope: &Scope<Till>) {
-        self.participants.tell_ends(&self.books).await;
-        if self.participants.print_papers(&self.books, &mut self.devices).await {
-            scope.me::<TellEnds>().nudge(TellEnds);
+        self.participants.notify_ends(&self.till_state).await;
+        if self.participants.print_papers(&self.till_state, &mut self.devices).await {
+            scope.me::<TellEnds>().tell_lossy(TellEnds);
         }
     }
 }
 
 impl Handle<TillCommand> for Till {
     async fn handle(&mut self, command: TillCommand, scope: &Scope<Till>) -> Result<TillReply, TillError> {
-        let receipt = self.books.uid();
+        let receipt = self.till_state.uid();
         let done = self.execute(command).await;
         self.show();
-        self.books.ask_store_time(scope);
-        Box::pin(self.books.report_wrong_clock()).await;
-        if self.books.uid() != receipt {
+        self.till_state.ask_store_time(scope);
+        Box::pin(self.till_state.report_wrong_clock()).await;
+        if self.till_state.uid() != receipt {
             self.participants.receipt_ended(scope);
         }
         done

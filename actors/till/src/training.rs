@@ -5,18 +5,18 @@
 use std::sync::Arc;
 
 use devices::fiscal::NoFiscalDevice;
-use domain::refusal::Refusal;
-use domain::rights::{Asked, Right};
+use domain::rights::{RightRequest, TillRight};
+use domain::sale_error::SaleError;
 use messages::v1::document::AuditKind;
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use migrations::TillMigrator;
 use migrations::database::Database;
 
-use crate::books::{Books, refused};
-use crate::desk::Record;
-use crate::settings::{Counter, DeviceFactory, TillPorts, TillSettings, TrainingGround};
-use crate::store::Changes;
+use crate::settings::{DeviceFactory, Peripherals, TillPorts, TillSettings, TrainingGround};
+use crate::store::TillChanges;
 use crate::till::Till;
+use crate::till_state::{TillState, refused};
+use crate::till_status::JournalRecord;
 
 pub(crate) struct Training {
     ground: Option<TrainingGround>,
@@ -48,26 +48,27 @@ impl Training {
 impl Till {
     pub(crate) async fn in_training(&mut self, command: TillCommand) -> Result<TillReply, TillError> {
         match (command, &mut self.training.till) {
-            (TillCommand::Train { on: true }, Some(_)) => Err(refused(Refusal::Training)),
+            (TillCommand::Train { on: true }, Some(_)) => Err(refused(SaleError::Training)),
             (TillCommand::Train { on: false }, Some(_)) => self.end_training().await,
             (command, Some(till)) => Box::pin(till.execute(command)).await,
-            (_, None) => Err(refused(Refusal::NothingAsked)),
+            (_, None) => Err(refused(SaleError::NothingAsked)),
         }
     }
 
     pub(crate) async fn begin_training(&mut self) -> Result<TillReply, TillError> {
-        let books = &mut self.books;
-        if books.receipt().is_some() || books.owes() {
-            return Err(refused(Refusal::ReceiptOpen));
+        let till_state = &mut self.till_state;
+        if till_state.receipt().is_some() || till_state.owes() {
+            return Err(refused(SaleError::ReceiptOpen));
         }
-        let Some(ground) = &self.training.ground else { return Err(refused(Refusal::NoTraining)) };
-        let permitted = books.permit(Asked::Right(Right::Train)).await?;
-        let note = books.audit(AuditKind::TrainingBegan, String::new(), String::new());
-        books.commit(permitted.and(Changes::of(vec![Record::TrainingBegan]).noting(note))).await?;
+        let Some(ground) = &self.training.ground else { return Err(refused(SaleError::NoTraining)) };
+        let permitted = till_state.permit(RightRequest::Right(TillRight::Train)).await?;
+        let note = till_state.audit(AuditKind::TrainingBegan, String::new(), String::new());
+        till_state.commit(permitted.and(TillChanges::of(vec![JournalRecord::TrainingBegan]).noting(note))).await?;
         // The same cancel key must stop the simulated terminals.
         let counter =
-            Counter { cancel: self.devices.cancel.clone(), training: None, ..ground.counter.as_ref().clone() };
-        let mut till = training_till(books, ground, counter).await.map_err(|reason| TillError::NotStored { reason })?;
+            Peripherals { cancel: self.devices.cancel.clone(), training: None, ..ground.counter.as_ref().clone() };
+        let mut till =
+            training_till(till_state, ground, counter).await.map_err(|reason| TillError::NotStored { reason })?;
         if till.devices.printer.is_some() && self.devices.printer.is_some() {
             // A printer takes one connection at a time.
             till.devices.printer.clone_from(&self.devices.printer);
@@ -78,30 +79,30 @@ impl Till {
 
     /// Discards any open or parked training receipts.
     async fn end_training(&mut self) -> Result<TillReply, TillError> {
-        let note = self.books.audit(AuditKind::TrainingEnded, String::new(), String::new());
-        self.books.commit(Changes::of(vec![Record::TrainingEnded]).noting(note)).await?;
+        let note = self.till_state.audit(AuditKind::TrainingEnded, String::new(), String::new());
+        self.till_state.commit(TillChanges::of(vec![JournalRecord::TrainingEnded]).noting(note)).await?;
         if let Some(till) = self.training.till.take() {
-            till.books.database.close().await.ok();
+            till.till_state.database.close().await.ok();
         }
         self.training.clear();
         Ok(TillReply::default())
     }
 }
 
-async fn training_till(books: &Books, ground: &TrainingGround, counter: Counter) -> Result<Till, String> {
+async fn training_till(till_state: &TillState, ground: &TrainingGround, counter: Peripherals) -> Result<Till, String> {
     empty(ground)?;
     std::fs::create_dir_all(&ground.folder).map_err(|error| error.to_string())?;
     let file = ground.folder.join("training.sqlite");
     let database = Database::open_sqlite::<TillMigrator>(&file).await.map_err(|error| error.to_string())?;
-    let settings = TillSettings { training: true, on_step: None, ..books.settings.clone() };
+    let settings = TillSettings { training: true, on_step: None, ..till_state.settings.clone() };
     let no_device: DeviceFactory = Arc::new(|| Box::new(NoFiscalDevice));
     let ports = TillPorts {
         database,
-        catalogue: books.catalogue.clone(),
-        clock: books.clock.clone(),
-        disk: books.disk.clone(),
-        device: if books.is_fiscal() { ground.device.clone() } else { no_device },
-        above: None,
+        catalogue: till_state.catalogue.clone(),
+        clock: till_state.clock.clone(),
+        disk: till_state.disk.clone(),
+        device: if till_state.is_fiscal() { ground.device.clone() } else { no_device },
+        upstream: None,
         views: None,
         outbox_bell: None,
         compared: None,
@@ -110,9 +111,9 @@ async fn training_till(books: &Books, ground: &TrainingGround, counter: Counter)
         licence: None,
     };
     let mut till = Till::open(settings, ports).await.map_err(|error| error.to_string())?;
-    if let Some(operator) = books.desk().operator.clone() {
-        let signed_on = Changes::of(vec![Record::SignedOn(operator)]);
-        till.books.commit(signed_on).await.map_err(|error| error.to_string())?;
+    if let Some(operator) = till_state.status().operator.clone() {
+        let signed_on = TillChanges::of(vec![JournalRecord::SignedOn(operator)]);
+        till.till_state.commit(signed_on).await.map_err(|error| error.to_string())?;
     }
     Ok(till)
 }

@@ -4,8 +4,8 @@
 //! was, with its request and its account holds. Until then that terminal takes no other request: it can only tell what
 //! became of its last one.
 
-use domain::receipt::{AskedFor, Event, Opening};
-use domain::refusal::Refusal;
+use domain::receipt::{PendingPaymentKind, ReceiptEvent, ReceiptOpening};
+use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use messages::v1::document::{Document, ParkedRecalled, ReceiptParked};
 use messages::v1::requests::ParkedReceipt;
@@ -13,16 +13,16 @@ use messages::v1::till::{TillError, TillReply};
 use messages::v1::view::TerminalWork;
 use serde::{Deserialize, Serialize};
 
-use crate::books::{Books, not_read, refused};
-use crate::desk::Record;
-use crate::draft::Draft;
+use crate::draft::ReceiptDraft;
 use crate::parking::listed;
-use crate::store::{self, Changes, Ended, How};
+use crate::store::{self, ReceiptEnd, ReceiptOutcome, TillChanges};
 use crate::till::Till;
+use crate::till_state::{TillState, not_read, refused};
+use crate::till_status::JournalRecord;
 use crate::{records, wire};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Unsettled {
+pub struct UnsettledWork {
     pub(crate) parked: ParkedReceipt,
     pub(crate) payment: TerminalWork,
     /// The journal entries that hold the receipt, both inclusive.
@@ -30,61 +30,77 @@ pub struct Unsettled {
     last_entry: u64,
 }
 
-pub(crate) fn terminal_is_free(books: &Books, kind: TenderKind) -> Result<(), TillError> {
-    match &books.desk().unsettled {
-        Some(unsettled) if unsettled.payment.tender == kind => Err(refused(Refusal::PaymentParked)),
+pub(crate) fn terminal_is_free(till_state: &TillState, kind: TenderKind) -> Result<(), TillError> {
+    match &till_state.status().unsettled {
+        Some(unsettled) if unsettled.payment.tender == kind => Err(refused(SaleError::PaymentParked)),
         _ => Ok(()),
     }
 }
 
 impl Till {
     pub(crate) async fn park_unsettled(&mut self, name: String) -> Result<TillReply, TillError> {
-        let Till { books, devices, dialogue, .. } = self;
-        let Some((receipt, first_entry)) = books.receipt().zip(books.receipt_from()) else {
-            return Err(refused(Refusal::NoReceipt));
+        let Till { till_state, devices, dialogue, .. } = self;
+        let Some((receipt, first_entry)) = till_state.receipt().zip(till_state.receipt_from()) else {
+            return Err(refused(SaleError::NoReceipt));
         };
-        let asked = receipt.asked().filter(|asked| asked.for_what == AskedFor::Payment);
-        let Some(asked) = asked else { return Err(refused(Refusal::TerminalAsked)) };
-        if books.desk().unsettled.is_some() {
-            return Err(refused(Refusal::PaymentParked));
+        let asked = receipt.pending_payment().filter(|asked| asked.for_what == PendingPaymentKind::Payment);
+        let Some(asked) = asked else { return Err(refused(SaleError::TerminalAsked)) };
+        if till_state.status().unsettled.is_some() {
+            return Err(refused(SaleError::PaymentParked));
         }
-        let at = books.now();
-        let ended = wire::receipt(&books.settings, books.shift()?.business_day, receipt, at, None);
+        let at = till_state.now();
+        let ended = wire::receipt(&till_state.settings, till_state.shift()?.business_day, receipt, at, None);
         let payment = TerminalWork { tender: asked.kind, amount: asked.amount, since: at, gives_back: false };
-        let unsettled =
-            Unsettled { parked: listed(&name, &ended), payment, first_entry, last_entry: books.head().sequence };
+        let unsettled = UnsettledWork {
+            parked: listed(&name, &ended),
+            payment,
+            first_entry,
+            last_entry: till_state.head().sequence,
+        };
         // Recalled by itself: the store counts its number and offers it to no other till.
-        let (store, till, uid) = (ended.store.clone(), ended.till, ended.uid);
+        let store = ended.store.clone();
+        let till = ended.till;
+        let uid = ended.uid;
         let kept_here = ParkedRecalled { store, till, at, parked: uid, by: uid, by_sequence: ended.sequence };
         let mut parked = ReceiptParked { receipt: ended.clone(), name: name.clone() };
         // The recalled sale reports the voids.
         parked.receipt.lines.retain(|line| !line.voided);
         parked.receipt.reductions.clear();
-        let changes = Changes {
-            ended: Some(Ended { receipt: ended.clone(), how: How::Parked(name.clone()) }),
-            records: vec![Record::PaymentParked(Box::new(unsettled)), Record::Receipt(Event::Parked { at, name })],
+        let changes = TillChanges {
+            ended: Some(ReceiptOutcome { receipt: ended.clone(), how: ReceiptEnd::Parked(name.clone()) }),
+            records: vec![
+                JournalRecord::PaymentParked(Box::new(unsettled)),
+                JournalRecord::Receipt(ReceiptEvent::Parked { at, name }),
+            ],
             documents: vec![Document::ParkedRecalled(kept_here), Document::ReceiptParked(Box::new(parked))],
             taken: Some(uid),
-            ..Changes::default()
+            ..TillChanges::default()
         };
-        books.commit(changes).await?;
+        till_state.commit(changes).await?;
         (devices.trouble, devices.terminal_since) = (None, None);
-        dialogue.added(books, None);
+        dialogue.added(till_state, None);
         Ok(TillReply { receipt: Some(Box::new(ended)), ..TillReply::default() })
     }
 
     /// Reopens the sale under a new number, and asks the terminal again what it did.
-    pub(crate) async fn recall_unsettled(&mut self, unsettled: &Unsettled) -> Result<TillReply, TillError> {
-        let Till { books, dialogue, .. } = self;
+    pub(crate) async fn recall_unsettled(&mut self, unsettled: &UnsettledWork) -> Result<TillReply, TillError> {
+        let Till { till_state, dialogue, .. } = self;
         let count = unsettled.last_entry - unsettled.first_entry + 1;
         let mut events = Vec::new();
-        for entry in store::entries(&books.database.reader, unsettled.first_entry, count).await.map_err(not_read)? {
+        for entry in
+            store::entries(&till_state.database.reader, unsettled.first_entry, count).await.map_err(not_read)?
+        {
             events.extend(records::record(&entry).map_err(not_read)?.event().cloned());
         }
-        let [Event::Opened(opening), events @ ..] = &events[..] else { return Err(refused(Refusal::NothingParked)) };
-        let draft = Draft::replay(Opening { recalled: Some(opening.uid), ..books.reopening(opening)? }, events);
-        books.commit(Changes::of(draft.records)).await?;
-        dialogue.added(books, draft.receipt.lines().last().map(|line| line.number));
+        let [ReceiptEvent::Opened(opening), events @ ..] = &events[..] else {
+            return Err(refused(SaleError::NothingParked));
+        };
+        let draft = ReceiptDraft::replay(
+            ReceiptOpening { recalled: Some(opening.uid), ..till_state.reopening(opening)? },
+            events,
+        );
+        till_state.commit(TillChanges::of(draft.records)).await?;
+        dialogue.added(till_state, draft.receipt.lines().last().map(|line| line.number));
         self.finish_asking().await
     }
 }

@@ -6,17 +6,17 @@
 use std::collections::BTreeSet;
 
 use domain::ids::ItemCode;
-use domain::receipt::{Event, Line, Receipt};
-use domain::refusal::Refusal;
+use domain::receipt::{Line, OpenReceipt, ReceiptEvent};
+use domain::sale_error::SaleError;
 use domain::tax::LineTax;
 use domain::vat::VatRate;
 use messages::v1::document::AuditKind;
 use messages::v1::settings::TaxRules;
 use messages::v1::till::TillError;
 
-use crate::books::{Books, refused};
-use crate::desk::Record;
-use crate::store::Changes;
+use crate::store::TillChanges;
+use crate::till_state::{TillState, refused};
+use crate::till_status::JournalRecord;
 
 /// How many reports are remembered. When the limit is reached, items are reported again.
 const REPORTED_MAX: usize = 1_000;
@@ -29,7 +29,7 @@ pub(crate) struct VatRates {
     reported: BTreeSet<(u32, ItemCode, VatRate)>,
 }
 
-impl Books {
+impl TillState {
     fn has_vat_rate(&self, rate: VatRate) -> bool {
         if !self.is_fiscal() {
             return true;
@@ -50,13 +50,13 @@ impl Books {
         if self.has_vat_rate(rate) {
             return Ok(());
         }
-        let refusal = Refusal::VatRateMissing { name: name.to_owned(), rate };
-        let report = (self.desk().last_shift, code.clone(), rate);
+        let refusal = SaleError::VatRateMissing { name: name.to_owned(), rate };
+        let report = (self.status().last_shift, code.clone(), rate);
         let note = self.audit(AuditKind::VatRateMissing, code.0.clone(), rate.to_string());
         let note = note.filter(|_| !self.vat_rates.reported.contains(&report));
-        let rejected = Record::InputRejected { data: code.0.clone(), code: refusal.code().to_owned() };
+        let rejected = JournalRecord::InputRejected { data: code.0.clone(), code: refusal.code().to_owned() };
         // Boxed because every commit comes back here.
-        Box::pin(self.commit(Changes::of(vec![rejected]).noting(note))).await?;
+        Box::pin(self.commit(TillChanges::of(vec![rejected]).noting(note))).await?;
         if self.vat_rates.reported.len() >= REPORTED_MAX {
             self.vat_rates.reported.clear();
         }
@@ -65,9 +65,9 @@ impl Books {
     }
 
     /// Checks the lines that `records` add.
-    pub(crate) async fn require_vat_rates_of(&mut self, records: &[Record]) -> Result<(), TillError> {
+    pub(crate) async fn require_vat_rates_of(&mut self, records: &[JournalRecord]) -> Result<(), TillError> {
         let mut added = records.iter().flat_map(|record| match record.event() {
-            Some(Event::LinesAdded { lines }) => lines.as_slice(),
+            Some(ReceiptEvent::LinesAdded { lines }) => lines.as_slice(),
             _ => &[],
         });
         let Some(line) = added.find(|line| self.cannot_register(line)) else { return Ok(()) };
@@ -76,7 +76,7 @@ impl Books {
 
     /// Checks the lines of the open receipt.
     pub(crate) async fn require_vat_rates_to_pay(&mut self) -> Result<(), TillError> {
-        let line = self.receipt().into_iter().flat_map(Receipt::live_lines).find(|line| self.cannot_register(line));
+        let line = self.receipt().into_iter().flat_map(OpenReceipt::live_lines).find(|line| self.cannot_register(line));
         let Some(line) = line.cloned() else { return Ok(()) };
         self.refuse_line(&line).await
     }
@@ -90,7 +90,7 @@ impl Books {
     /// it is not.
     pub(crate) fn require_one_tax(&self, name: &str, taxes: &[LineTax]) -> Result<(), TillError> {
         if taxes.len() > 1 && self.vat_rates.of_driver.is_some() {
-            return Err(refused(Refusal::SeveralTaxes { name: name.to_owned() }));
+            return Err(refused(SaleError::SeveralTaxes { name: name.to_owned() }));
         }
         Ok(())
     }

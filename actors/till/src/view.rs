@@ -4,37 +4,38 @@ use std::sync::Arc;
 
 use domain::ids::TillAddress;
 use domain::money::Money;
-use domain::receipt::{AskedFor, Receipt, State};
+use domain::receipt::{OpenReceipt, PendingPaymentKind, ReceiptState};
 use domain::tender::TenderKind;
-use messages::v1::view::{Light, Locked, PlaceShown, TerminalWork, TillMode, TillView};
+use messages::v1::view::{PlaceShown, StatusLight, TerminalWork, TillLock, TillMode, TillView};
 
-use crate::books::Books;
 use crate::paying::due_by;
 use crate::till::Till;
+use crate::till_state::TillState;
 use crate::{exchange, wire};
 
-pub(crate) fn mode(books: &Books) -> TillMode {
-    let (desk, receipt) = (books.desk(), books.receipt());
-    if receipt.is_some_and(|receipt| receipt.asked().is_some()) {
+pub(crate) fn mode(till_state: &TillState) -> TillMode {
+    let status = till_state.status();
+    let receipt = till_state.receipt();
+    if receipt.is_some_and(|receipt| receipt.pending_payment().is_some()) {
         TillMode::WaitingForTerminal
-    } else if books.owes() {
+    } else if till_state.owes() {
         TillMode::WaitingForFiscal
-    } else if desk.operator.is_some() && desk.locked.is_some() {
+    } else if status.operator.is_some() && status.locked.is_some() {
         TillMode::Locked
-    } else if desk.operator.is_none() {
+    } else if status.operator.is_none() {
         TillMode::SignedOff
-    } else if desk.shift.is_none() {
+    } else if status.shift.is_none() {
         TillMode::ShiftClosed
-    } else if receipt.is_some_and(|receipt| *receipt.state() == State::Paying) {
+    } else if receipt.is_some_and(|receipt| *receipt.state() == ReceiptState::Paying) {
         TillMode::Paying
     } else {
         TillMode::Selling
     }
 }
 
-fn place(books: &Books) -> Box<PlaceShown> {
-    let directory = books.catalogue.directory();
-    let address = TillAddress { store: books.settings.store.clone(), till: books.settings.till };
+fn place(till_state: &TillState) -> Box<PlaceShown> {
+    let directory = till_state.catalogue.directory();
+    let address = TillAddress { store: till_state.settings.store.clone(), till: till_state.settings.till };
     let store = directory.profile(&address.store);
     Box::new(PlaceShown {
         store_name: directory.stores.contains_key(&address.store).then_some(store.name),
@@ -61,67 +62,72 @@ impl Till {
             // Keep the real till's version, so that no screen mistakes this for an old view.
             return TillView { version: self.version, training: true, ..training.view() };
         }
-        let (books, dialogue) = (&self.books, &self.dialogue);
-        let (desk, receipt, now) = (books.desk(), books.receipt(), books.now());
-        let closed =
-            dialogue.closed.as_ref().filter(|closed| books.shift().is_ok_and(|shift| shift.number == closed.shift));
-        let nothing_known = Light { works: false, since: None, reason: None };
+        let till_state = &self.till_state;
+        let dialogue = &self.dialogue;
+        let status = till_state.status();
+        let receipt = till_state.receipt();
+        let now = till_state.now();
+        let closed = dialogue
+            .closed
+            .as_ref()
+            .filter(|closed| till_state.shift().is_ok_and(|shift| shift.number == closed.shift));
+        let nothing_known = StatusLight { works: false, since: None, reason: None };
         TillView {
             version: self.version,
-            store: books.settings.store.clone(),
-            till: books.settings.till,
-            operator: desk.operator.as_ref().map(|operator| operator.name.clone()),
-            shift: desk.shift.as_ref().map(|shift| shift.number),
-            shift_expired: desk.shift.as_ref().is_some_and(|shift| shift.is_expired(now)),
-            sequence: receipt.map_or(desk.next_sequence, |receipt| receipt.opening().sequence),
-            mode: mode(books),
-            kind: books.next_kind(),
+            store: till_state.settings.store.clone(),
+            till: till_state.settings.till,
+            operator: status.operator.as_ref().map(|operator| operator.name.clone()),
+            shift: status.shift.as_ref().map(|shift| shift.number),
+            shift_expired: status.shift.as_ref().is_some_and(|shift| shift.is_expired(now)),
+            sequence: receipt.map_or(status.next_sequence, |receipt| receipt.opening().sequence),
+            mode: mode(till_state),
+            kind: till_state.next_kind(),
             lines: receipt.map(|receipt| receipt.lines().iter().map(wire::line).collect()).unwrap_or_default(),
             last_line: receipt.and(dialogue.last_line),
-            total: receipt.map_or(Money::ZERO, Receipt::total),
-            discount: receipt.map_or(Money::ZERO, Receipt::discount),
-            tax: receipt.map(Receipt::tax_summary).unwrap_or_default(),
+            total: receipt.map_or(Money::ZERO, OpenReceipt::total),
+            discount: receipt.map_or(Money::ZERO, OpenReceipt::discount),
+            tax: receipt.map(OpenReceipt::tax_summary).unwrap_or_default(),
             tenders: receipt.map(wire::tenders).unwrap_or_default(),
-            due: books.due().unwrap_or_default(),
+            due: till_state.due().unwrap_or_default(),
             change: closed.map(|closed| closed.change),
-            fiscal: self.devices.fiscal_light(books),
-            printer: self.devices.printer_shown(books),
-            place: place(books),
+            fiscal: self.devices.fiscal_light(till_state),
+            printer: self.devices.printer_view(till_state),
+            place: place(till_state),
             // Filled in by the node that shows the view, which knows the state of the connection.
             server: nothing_known,
             unsent: 0,
             oldest_unsent: None,
             licence: None,
             restored: dialogue.restored.map(str::to_owned),
-            catalogue_version: books.catalogue.version(),
+            catalogue_version: till_state.catalogue.version(),
             asks: dialogue.asks().cloned(),
-            training: books.settings.training,
+            training: till_state.settings.training,
             customer: receipt.and_then(|receipt| receipt.customer().map(str::to_owned)),
             discounts: receipt.map(wire::discounts).unwrap_or_default(),
-            due_in_cash: receipt.map_or(Money::ZERO, |receipt| due_by(books, receipt, TenderKind::Cash)),
-            locked: desk.locked.zip(desk.operator.as_ref()).map(|((since, break_), by)| Locked {
+            due_in_cash: receipt.map_or(Money::ZERO, |receipt| due_by(till_state, receipt, TenderKind::Cash)),
+            locked: status.locked.zip(status.operator.as_ref()).map(|((since, break_), by)| TillLock {
                 operator: by.name.clone(),
                 number: by.number.clone(),
                 since,
                 break_,
             }),
-            terminal: receipt.and_then(Receipt::asked).map(|asked| TerminalWork {
+            terminal: receipt.and_then(OpenReceipt::pending_payment).map(|asked| TerminalWork {
                 tender: asked.kind,
                 amount: asked.amount,
                 since: self.devices.terminal_since.unwrap_or(now),
-                gives_back: !matches!(asked.for_what, AskedFor::Payment),
+                gives_back: !matches!(asked.for_what, PendingPaymentKind::Payment),
             }),
-            parked: books.parked.saturating_add(u32::from(desk.unsettled.is_some())),
+            parked: till_state.parked.saturating_add(u32::from(status.unsettled.is_some())),
             account: receipt
                 .filter(|receipt| receipt.customer().is_some())
-                .map(|receipt| Box::new(self.accounts.shown(books, receipt))),
-            disk_percent: books.disk.room().worrying(),
+                .map(|receipt| Box::new(self.accounts.customer_view(till_state, receipt))),
+            disk_percent: till_state.disk.room().worrying(),
             closed: closed.filter(|_| receipt.is_none()).cloned(),
             returned: closed.and(dialogue.returned.as_ref()).filter(|_| receipt.is_none()).cloned(),
-            exchange: exchange::shown(books),
+            exchange: exchange::exchange_view(till_state),
             approval: dialogue.approval().cloned().map(Box::new),
-            unsettled: desk.unsettled.as_ref().map(|unsettled| unsettled.payment.clone()),
-            returns_only: desk.returns_only,
+            unsettled: status.unsettled.as_ref().map(|unsettled| unsettled.payment.clone()),
+            returns_only: status.returns_only,
             promotions: self.promotion_names(),
             due_by_tender: self.due_by_tender(),
             message: None,

@@ -3,30 +3,30 @@
 
 use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
-use domain::receipt::{Input, NewLine, ReceiptKind, State, Tender};
-use domain::refusal::Refusal;
+use domain::receipt::{NewLine, ReceiptInput, ReceiptKind, ReceiptState, Tender};
 use domain::returns;
+use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use messages::v1::receipt::FoundReceipt;
 use messages::v1::till::{TillError, TillReply, WholeLine, WholeReceipt};
 
-use crate::accounts::{customer_digits, permit_given_by, refund_to_accounts, settles};
-use crate::books::{Books, not_read, refused};
+use crate::accounts::{check_cashier_limits_of, customer_digits, refund_to_accounts, settles};
 use crate::counter::fiscal;
-use crate::desk::SignedOn;
-use crate::draft::Draft;
+use crate::draft::ReceiptDraft;
 use crate::finding::sale;
 use crate::goods;
 use crate::paying::drawer_holds;
 use crate::refunds::{refundable, was_debited};
 use crate::saga::closed_reply;
 use crate::staff::noted_grants;
-use crate::store::Changes;
+use crate::store::TillChanges;
 use crate::till::Till;
+use crate::till_state::{TillState, not_read, refused};
+use crate::till_status::SignedOn;
 use crate::wire::sold;
 
 /// The contents of a whole receipt.
-struct Goods {
+struct ReceiptContents {
     /// The sale that is being returned.
     sale: Option<FoundReceipt>,
     lines: Vec<NewLine>,
@@ -36,16 +36,16 @@ struct Goods {
 impl Till {
     pub(crate) async fn whole(&mut self, whole: WholeReceipt) -> Result<TillReply, TillError> {
         let WholeReceipt { kind, lines, tenders, of, operator, customer } = whole;
-        let books = &self.books;
-        books.may_sell()?;
+        let till_state = &self.till_state;
+        till_state.may_sell()?;
         let operator = match operator {
-            Some(number) => books.name_of(number).await?,
-            None => books.signed_on()?.clone(),
+            Some(number) => till_state.name_of(number).await?,
+            None => till_state.signed_on()?.clone(),
         };
         let mut back_of = None;
         let lines = match of {
             Some(of) => {
-                let found = sale(books, of).await?;
+                let found = sale(till_state, of).await?;
                 let mut sold = sold(&found);
                 let asked: Vec<_> = lines.into_iter().map(|line| (line.code, line.quantity)).collect();
                 let back =
@@ -54,21 +54,21 @@ impl Till {
                 back_of = Some(found);
                 back
             }
-            None => whole_lines(books, lines).await?,
+            None => whole_lines(till_state, lines).await?,
         };
         let kind = if of.is_some() { ReceiptKind::Return } else { kind };
         // No terminal is used: the script says that the receipt was paid.
         let mut tenders: Vec<_> = tenders.into_iter().map(|tender| Tender::new(tender.tender, tender.amount)).collect();
         if tenders.iter().any(|tender| tender.kind == TenderKind::Exchange) {
-            return Err(refused(Refusal::TenderNotTaken(TenderKind::Exchange)));
+            return Err(refused(SaleError::TenderNotTaken(TenderKind::Exchange)));
         }
         if let Some(found) = &back_of {
-            tenders = refunds(books, found, tenders).await?;
+            tenders = refunds(till_state, found, tenders).await?;
         }
         let customer = customer.map(|number| customer_digits(&number)).transpose().map_err(refused)?;
-        let goods = Goods { sale: back_of, lines, customer };
+        let goods = ReceiptContents { sale: back_of, lines, customer };
         let reply = self.at_once(kind, operator, goods, tenders).await?;
-        self.devices.hand_over(&self.books, &reply).await;
+        self.devices.hand_over(&self.till_state, &reply).await;
         Ok(reply)
     }
 
@@ -77,63 +77,64 @@ impl Till {
         &mut self,
         kind: ReceiptKind,
         operator: SignedOn,
-        goods: Goods,
+        goods: ReceiptContents,
         mut tenders: Vec<Tender>,
     ) -> Result<TillReply, TillError> {
-        let books = &self.books;
-        if books.receipt().is_some() {
-            return Err(refused(Refusal::ReceiptOpen));
+        let till_state = &self.till_state;
+        if till_state.receipt().is_some() {
+            return Err(refused(SaleError::ReceiptOpen));
         }
-        let Goods { sale, lines, customer } = goods;
+        let ReceiptContents { sale, lines, customer } = goods;
         let of = sale.as_ref().map(|found| &found.receipt);
-        let mut draft = Draft::open(books.opening(kind, operator.number, of)?);
-        draft.decide(&Input::Add(lines)).map_err(refused)?;
+        let mut draft = ReceiptDraft::open(till_state.opening(kind, operator.number, of)?);
+        draft.decide(&ReceiptInput::Add(lines)).map_err(refused)?;
         if let Some(number) = customer {
-            draft.decide(&Input::Customer { number }).map_err(refused)?;
+            draft.decide(&ReceiptInput::Customer { number }).map_err(refused)?;
         }
         of.map_or(Ok(()), |sale| draft.exempt_as(sale)).map_err(refused)?;
         let first = tenders.first().map(|tender| tender.kind);
         self.promote_whole(&mut draft, first.filter(|kind| tenders.iter().all(|tender| tender.kind == *kind)))?;
-        let Till { books, devices, .. } = self;
-        let settles = sale.as_ref().map(|found| settles(books, &draft.receipt, found, None).movements);
+        let Till { till_state, devices, .. } = self;
+        let settles = sale.as_ref().map(|found| settles(till_state, &draft.receipt, found, None).movements);
         let settles = settles.unwrap_or_default();
-        let permitted = permit_given_by(books, &draft.receipt, &settles).await?;
+        let permitted = check_cashier_limits_of(till_state, &draft.receipt, &settles).await?;
         noted_grants(&permitted).into_iter().for_each(|event| draft.note(event));
         if !settles.is_empty() {
-            draft.decide(&Input::Settle(settles)).map_err(refused)?;
+            draft.decide(&ReceiptInput::Settle(settles)).map_err(refused)?;
         }
         if tenders.is_empty() && draft.receipt.total().is_zero() {
             tenders.push(Tender::new(TenderKind::Cash, Money::ZERO));
         }
         for tender in tenders {
-            drawer_holds(books, kind, &tender)?;
-            draft.decide(&Input::Tender { tender, rounding: None }).map_err(refused)?;
+            drawer_holds(till_state, kind, &tender)?;
+            draft.decide(&ReceiptInput::Tender { tender, rounding: None }).map_err(refused)?;
         }
-        if *draft.receipt.state() != State::Paid {
-            return Err(refused(Refusal::NotCovered { due: draft.receipt.due() }));
+        if *draft.receipt.state() != ReceiptState::Paid {
+            return Err(refused(SaleError::NotCovered { due: draft.receipt.due() }));
         }
-        let Some(document) = fiscal::document(books, &draft.receipt, &operator.name) else {
+        let Some(document) = fiscal::document(till_state, &draft.receipt, &operator.name) else {
             // Nothing goes to the fiscal device, so one commit is enough.
             let (closing, closed) = self.closing(&draft.receipt, None)?;
-            self.books.commit(Changes::of(draft.records).and(permitted).and(closing)).await?;
+            self.till_state.commit(TillChanges::of(draft.records).and(permitted).and(closing)).await?;
             self.dialogue.note_closed(closed.clone());
             return Ok(closed_reply(closed));
         };
         let baseline = fiscal::baseline(&mut *devices.fiscal).await;
         if let Ok(baseline) = &baseline {
-            draft.decide(&Input::Fiscalise(baseline.clone())).map_err(refused)?;
+            draft.decide(&ReceiptInput::Fiscalise(baseline.clone())).map_err(refused)?;
         }
-        books.commit(permitted.and(Changes::of(draft.records))).await?;
+        till_state.commit(permitted.and(TillChanges::of(draft.records))).await?;
         match baseline {
             Ok(baseline) => self.register(&document, &baseline, true).await,
-            Err(error) => Err(devices.wait(books, error.into())),
+            Err(error) => Err(devices.wait(till_state, error.into())),
         }
     }
 }
 
 /// The tenders of a return. A card or an account that paid gets no more than is left of its payment.
-async fn refunds(books: &Books, found: &FoundReceipt, tenders: Vec<Tender>) -> Result<Vec<Tender>, TillError> {
-    let (sale, left) = (&found.receipt, refundable(books, found).await?);
+async fn refunds(till_state: &TillState, found: &FoundReceipt, tenders: Vec<Tender>) -> Result<Vec<Tender>, TillError> {
+    let sale = &found.receipt;
+    let left = refundable(till_state, found).await?;
     let mut refunds: Vec<Tender> = Vec::new();
     for tender in tenders {
         let adds_up = tender.amount.is_positive() && tender.amount <= AMOUNT_MAX;
@@ -144,12 +145,13 @@ async fn refunds(books: &Books, found: &FoundReceipt, tenders: Vec<Tender>) -> R
     }
     let mut parts = Vec::new();
     for refund in refunds {
-        let (kind, amount) = (refund.kind, refund.amount);
+        let kind = refund.kind;
+        let amount = refund.amount;
         if kind.is_electronic() && sale.tenders.iter().any(|paid| paid.tender == kind) {
             left.only_to(kind, amount).map_err(refused)?;
         }
         parts.extend(if was_debited(sale, kind) {
-            refund_to_accounts(books, found, refund).await?
+            refund_to_accounts(till_state, found, refund).await?
         } else {
             vec![refund]
         });
@@ -157,17 +159,17 @@ async fn refunds(books: &Books, found: &FoundReceipt, tenders: Vec<Tender>) -> R
     Ok(parts)
 }
 
-async fn whole_lines(books: &Books, lines: Vec<WholeLine>) -> Result<Vec<NewLine>, TillError> {
+async fn whole_lines(till_state: &TillState, lines: Vec<WholeLine>) -> Result<Vec<NewLine>, TillError> {
     let mut made = Vec::with_capacity(lines.len());
     for line in lines {
         let complete = line.price.is_some() && line.name.is_some() && line.vat.is_some();
-        let item = if complete { None } else { books.goods().by_code(&line.code).await.map_err(not_read)? };
+        let item = if complete { None } else { till_state.goods().by_code(&line.code).await.map_err(not_read)? };
         if item.as_ref().is_some_and(|item| item.gift_card) {
             // A whole receipt has no field for the gift card's number.
-            return Err(refused(Refusal::NoGiftCard));
+            return Err(refused(SaleError::NoGiftCard));
         }
-        let mut line = goods::line(books, line, item)?;
-        books.note_facts(&mut line).await?;
+        let mut line = goods::line(till_state, line, item)?;
+        till_state.note_facts(&mut line).await?;
         made.push(line);
     }
     Ok(made)

@@ -1,12 +1,12 @@
 //! Converts domain values to and from the forms that are stored and sent.
 
 use chrono::{DateTime, FixedOffset, NaiveDate};
-use domain::journal::Head;
-use domain::promotion::{Occasion, Report};
+use domain::journal::JournalHead;
+use domain::promotion::{PromotionSummary, SaleContext};
 use domain::quantity::{Quantity, Unit};
-use domain::receipt::account::Movement;
+use domain::receipt::account::AccountMovement;
 use domain::receipt::off::parts_of;
-use domain::receipt::{Discount, DiscountBy, Line, LineSource, Receipt, Sign, Tender};
+use domain::receipt::{Discount, DiscountBy, FiscalProof, Line, LineSource, OpenReceipt, Tender};
 use domain::returns::SoldLine;
 use domain::shift::Shift;
 use domain::vat::VatRate;
@@ -15,17 +15,17 @@ use messages::v1::{accounts, receipt as v1};
 
 use crate::settings::TillSettings;
 
-pub(crate) fn tender(tender: &Tender) -> v1::Tender {
-    v1::Tender { tender: tender.kind, amount: tender.amount, proof: tender.proof.clone() }
+pub(crate) fn tender(tender: &Tender) -> v1::ReceiptTender {
+    v1::ReceiptTender { tender: tender.kind, amount: tender.amount, proof: tender.proof.clone() }
 }
 
 /// Tenders that were not reversed.
-pub(crate) fn tenders(receipt: &Receipt) -> Vec<v1::Tender> {
+pub(crate) fn tenders(receipt: &OpenReceipt) -> Vec<v1::ReceiptTender> {
     let stands = |tender: &&Tender| !tender.amount.is_zero() || receipt.total().is_zero();
     receipt.tenders().iter().filter(stands).map(tender).collect()
 }
 
-pub(crate) fn discounts(receipt: &Receipt) -> Vec<v1::ManualDiscount> {
+pub(crate) fn discounts(receipt: &OpenReceipt) -> Vec<v1::ManualDiscount> {
     receipt
         .discounts()
         .iter()
@@ -81,7 +81,7 @@ pub(crate) fn line(line: &Line) -> v1::ReceiptLine {
     }
 }
 
-pub(crate) fn operation(movement: &Movement) -> accounts::AccountOperation {
+pub(crate) fn operation(movement: &AccountMovement) -> accounts::AccountOperation {
     accounts::AccountOperation {
         operation: movement.operation,
         kind: movement.kind,
@@ -100,9 +100,9 @@ pub(crate) fn operation(movement: &Movement) -> accounts::AccountOperation {
 pub(crate) fn receipt(
     settings: &TillSettings,
     business_day: NaiveDate,
-    receipt: &Receipt,
+    receipt: &OpenReceipt,
     at: DateTime<FixedOffset>,
-    sign: Option<&Sign>,
+    sign: Option<&FiscalProof>,
 ) -> v1::Receipt {
     let opening = receipt.opening();
     v1::Receipt {
@@ -132,12 +132,12 @@ pub(crate) fn receipt(
         reductions: receipt
             .reductions()
             .iter()
-            .map(|(&line, &(quantity, amount))| v1::Reduction { line, quantity, amount })
+            .map(|(&line, &(quantity, amount))| v1::QuantityReduction { line, quantity, amount })
             .collect(),
         approvals: receipt
             .approvals()
             .iter()
-            .map(|approval| v1::Approved {
+            .map(|approval| v1::ApprovedAction {
                 right: approval.right.name().to_owned(),
                 requester: approval.requester.clone(),
                 approver: approval.approver.clone(),
@@ -153,10 +153,10 @@ pub(crate) fn receipt(
 }
 
 /// The report of a receipt that ends unpaid: it has earned no coupon, and a parked one needs its codes again.
-fn unpaid_report(receipt: &Receipt) -> Option<Box<Report>> {
-    let occasion = Occasion { codes: receipt.codes().to_vec(), ..Occasion::default() };
+fn unpaid_report(receipt: &OpenReceipt) -> Option<Box<PromotionSummary>> {
+    let occasion = SaleContext { codes: receipt.codes().to_vec(), ..SaleContext::default() };
     (receipt.report().is_some() || !occasion.codes.is_empty())
-        .then(|| Box::new(Report { occasion, ..Report::default() }))
+        .then(|| Box::new(PromotionSummary { occasion, ..PromotionSummary::default() }))
 }
 
 /// The lines of a sale, with the quantity already returned of each.
@@ -198,7 +198,7 @@ pub(crate) fn returned(found: &v1::FoundReceipt, line: u32) -> Quantity {
 }
 
 /// Totals of a shift whose journal is at `head`.
-pub(crate) fn totals(shift: &Shift, head: Head) -> ShiftTotals {
+pub(crate) fn totals(shift: &Shift, head: JournalHead) -> ShiftTotals {
     ShiftTotals {
         shift: shift.number,
         business_day: shift.business_day,

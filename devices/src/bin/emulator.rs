@@ -21,7 +21,7 @@ use tokio::signal::unix::{SignalKind, signal};
 
 /// A simulated device.
 #[derive(Parser)]
-struct Arguments {
+struct EmulatorArgs {
     #[arg(help = format!(
         "{} (fiscal registrars), zvt (bank terminal), escpos (printer), cd5220 (display), the protocol of a label \
          scale: shtrih-print, massak-vpm, mertech, cas-cl5000, or that of a checkout scale: cas, mettler-8217, \
@@ -57,7 +57,7 @@ fn registrars(separator: &str) -> String {
 #[tokio::main]
 async fn main() -> Result<()> {
     tracing_subscriber::fmt().with_writer(std::io::stderr).init();
-    let arguments = Arguments::parse();
+    let arguments = EmulatorArgs::parse();
     // Watch the signals before any address is printed: a script may stop the process as soon as it has read one.
     let mut interrupt = signal(SignalKind::interrupt())?;
     let mut terminate = signal(SignalKind::terminate())?;
@@ -96,8 +96,9 @@ async fn main() -> Result<()> {
     }
 }
 
-fn device(arguments: &Arguments) -> Result<Box<dyn Emulator>> {
-    let (kind, memory) = (arguments.kind.as_str(), arguments.memory.as_deref());
+fn device(arguments: &EmulatorArgs) -> Result<Box<dyn Emulator>> {
+    let kind = arguments.kind.as_str();
+    let memory = arguments.memory.as_deref();
     let no_memory = || format!("cannot open the memory file {memory:?}");
     if let Ok(protocol) = kind.parse::<FiscalChoice>() {
         let default = EmulatorSettings::default();

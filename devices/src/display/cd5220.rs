@@ -45,7 +45,7 @@ impl Cd5220 {
 
     /// Open the port if it is closed. Reading shows whether the other end is gone.
     async fn open(&mut self) -> Result<(), DisplayError> {
-        if port::forget_heard(&mut self.port) {
+        if port::discard_input(&mut self.port) {
             return Ok(());
         }
         let port = (self.connector)().await.map_err(|error| DisplayError { reason: error.to_string() })?;

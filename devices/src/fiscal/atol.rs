@@ -28,9 +28,9 @@ use super::{
     LineMark, TaxSystem,
 };
 use crate::port::Connector;
-use answers::{ShiftState, Status, Storage, TaskResult};
+use answers::{ShiftState, Storage, TaskResult, TaskStatus};
 pub use link::BODY_BYTES_MAX;
-use link::{Answer, Lost, exchange};
+use link::{AtolResponse, NoResponse, exchange};
 use tasks::REQUESTS;
 
 pub mod answers;
@@ -51,7 +51,7 @@ const SELL: &str = "register the receipt";
 
 /// How long to wait for the device.
 #[derive(Clone, Copy, Debug)]
-pub struct Timing {
+pub struct AtolTiming {
     /// For one HTTP request and its response.
     pub exchange: Duration,
     /// The initial and the maximum interval between polls for a result.
@@ -63,9 +63,9 @@ pub struct Timing {
     pub shift: Duration,
 }
 
-impl Default for Timing {
-    fn default() -> Timing {
-        Timing {
+impl Default for AtolTiming {
+    fn default() -> AtolTiming {
+        AtolTiming {
             exchange: Duration::from_secs(3),
             poll_first: Duration::from_millis(40),
             poll_max: Duration::from_millis(700),
@@ -76,16 +76,16 @@ impl Default for Timing {
 }
 
 /// The source of ids for requests that do not make documents.
-type Ids = Box<dyn FnMut() -> Uuid + Send + Sync>;
+type RequestIds = Box<dyn FnMut() -> Uuid + Send + Sync>;
 
 pub struct Atol {
     connector: Connector,
-    timing: Timing,
-    ids: Ids,
+    timing: AtolTiming,
+    ids: RequestIds,
     /// A request that changes the device and whose outcome is unknown.
-    doubtful: Option<Request>,
+    doubtful: Option<TaskRequest>,
     /// A doubtful request that the server turned out never to have received.
-    unheard: Option<Request>,
+    unheard: Option<TaskRequest>,
     /// The last document that was refused: its first id, and the attempts that it has used up.
     refused: Option<(Uuid, u32)>,
     tax_system: TaxSystem,
@@ -95,7 +95,7 @@ pub struct Atol {
 }
 
 #[derive(Clone, Debug)]
-struct Request {
+struct TaskRequest {
     id: Uuid,
     name: &'static str,
     tasks: Vec<Value>,
@@ -103,7 +103,7 @@ struct Request {
 }
 
 /// A finished request.
-struct Finished {
+struct FinishedRequest {
     results: Vec<TaskResult>,
     /// The whole answer.
     body: Vec<u8>,
@@ -112,7 +112,7 @@ struct Finished {
 }
 
 /// How the wait for a result ended.
-enum Waited {
+enum WaitOutcome {
     Finished(Vec<TaskResult>, Vec<u8>),
     /// The server never received the request.
     Unheard,
@@ -120,7 +120,7 @@ enum Waited {
 }
 
 /// Why there are no results.
-enum Trouble {
+enum RequestFailure {
     /// Certainly nothing was done.
     NotDone(FiscalError),
     NotKnown,
@@ -128,12 +128,16 @@ enum Trouble {
 
 impl Atol {
     pub fn new(connector: Connector) -> Atol {
-        Atol::with_timing(connector, Timing::default(), Box::new(Uuid::now_v7))
+        Atol::with_timing(connector, AtolTiming::default(), Box::new(Uuid::now_v7))
     }
 
-    pub fn with_timing(connector: Connector, timing: Timing, ids: Ids) -> Atol {
-        let (tax_system, headers) = (TaxSystem::default(), String::new());
-        let (doubtful, unheard, refused, is_unprinted) = (None, None, None, false);
+    pub fn with_timing(connector: Connector, timing: AtolTiming, ids: RequestIds) -> Atol {
+        let tax_system = TaxSystem::default();
+        let headers = String::new();
+        let doubtful = None;
+        let unheard = None;
+        let refused = None;
+        let is_unprinted = false;
         Atol { connector, timing, ids, doubtful, unheard, refused, tax_system, headers, is_unprinted }
     }
 
@@ -145,11 +149,11 @@ impl Atol {
     /// Run read-only tasks.
     async fn ask(&mut self, name: &'static str, tasks: Vec<Value>) -> Result<Vec<u8>, FiscalError> {
         self.settle().await?;
-        let request = Request { id: (self.ids)(), name, tasks, patience: self.timing.result };
+        let request = TaskRequest { id: (self.ids)(), name, tasks, patience: self.timing.result };
         match self.run(&request).await {
             Ok(finished) => Ok(finished.body),
-            Err(Trouble::NotDone(error)) => Err(error),
-            Err(Trouble::NotKnown) => {
+            Err(RequestFailure::NotDone(error)) => Err(error),
+            Err(RequestFailure::NotKnown) => {
                 Err(FiscalError::Offline { reason: format!("no answer to \"{name}\"; no document was made") })
             }
         }
@@ -158,7 +162,7 @@ impl Atol {
     /// Run a task that changes the device but makes no fiscal document.
     async fn act(&mut self, name: &'static str, task: Value) -> Result<(), FiscalError> {
         self.settle().await?;
-        let mut request = Request { id: (self.ids)(), name, tasks: vec![task], patience: self.timing.result };
+        let mut request = TaskRequest { id: (self.ids)(), name, tasks: vec![task], patience: self.timing.result };
         if let Some(unheard) = self.unheard.take().filter(|unheard| unheard.tasks == request.tasks) {
             // The earlier request may still arrive, so reuse its id.
             request.id = unheard.id;
@@ -185,9 +189,9 @@ impl Atol {
         let used_up = self.refused.take_if(|(id, _)| *id == first_id).map_or(0, |(_, used_up)| used_up);
         for attempt in used_up..used_up + ATTEMPTS_MAX {
             let id = tasks::document_id(&before, attempt, &task);
-            let request = Request { id, name, tasks: vec![task.clone()], patience };
+            let request = TaskRequest { id, name, tasks: vec![task.clone()], patience };
             let finished = self.change(&request).await?;
-            let made = answers::made(&finished.body);
+            let made = answers::fiscal_sign(&finished.body);
             self.is_unprinted = answers::is_unprinted(&finished.body);
             if made.is_ok() && !finished.was_known {
                 return made;
@@ -225,19 +229,19 @@ impl Atol {
 
     /// Run a request that changes the device. It stays doubtful until its outcome is known, even if the call is
     /// cancelled.
-    async fn change(&mut self, request: &Request) -> Result<Finished, FiscalError> {
+    async fn change(&mut self, request: &TaskRequest) -> Result<FinishedRequest, FiscalError> {
         self.doubtful = Some(request.clone());
         let outcome = self.run(request).await;
-        if !matches!(outcome, Err(Trouble::NotKnown)) {
+        if !matches!(outcome, Err(RequestFailure::NotKnown)) {
             self.doubtful = None;
         }
         match outcome {
-            Ok(finished) if finished.results.iter().any(|result| result.status == Status::Unknown) => {
+            Ok(finished) if finished.results.iter().any(|result| result.status == TaskStatus::Unknown) => {
                 Err(FiscalError::NoAnswer { command: request.name })
             }
             Ok(finished) => Ok(finished),
-            Err(Trouble::NotDone(error)) => Err(error),
-            Err(Trouble::NotKnown) => Err(FiscalError::NoAnswer { command: request.name }),
+            Err(RequestFailure::NotDone(error)) => Err(error),
+            Err(RequestFailure::NotKnown) => Err(FiscalError::NoAnswer { command: request.name }),
         }
     }
 
@@ -245,9 +249,9 @@ impl Atol {
     async fn settle(&mut self) -> Result<(), FiscalError> {
         let Some(doubtful) = self.doubtful.clone() else { return Ok(()) };
         match self.wait(&doubtful, Instant::now() + doubtful.patience, 0).await {
-            Waited::Finished(..) => self.doubtful = None,
-            Waited::Unheard => self.unheard = self.doubtful.take(),
-            Waited::NotKnown => {
+            WaitOutcome::Finished(..) => self.doubtful = None,
+            WaitOutcome::Unheard => self.unheard = self.doubtful.take(),
+            WaitOutcome::NotKnown => {
                 let reason = format!("it does not say what became of \"{}\"", doubtful.name);
                 return Err(FiscalError::Offline { reason });
             }
@@ -256,60 +260,63 @@ impl Atol {
     }
 
     /// Send a request and wait until it is finished.
-    async fn run(&mut self, request: &Request) -> Result<Finished, Trouble> {
+    async fn run(&mut self, request: &TaskRequest) -> Result<FinishedRequest, RequestFailure> {
         let body = tasks::request(request.id, &request.tasks);
         if body.len() > BODY_BYTES_MAX {
             let what = format!("\"{}\" is longer than {BODY_BYTES_MAX} bytes", request.name);
-            return Err(Trouble::NotDone(FiscalError::Protocol { what }));
+            return Err(RequestFailure::NotDone(FiscalError::Protocol { what }));
         }
         let deadline = Instant::now() + request.patience;
-        let (mut was_sent, mut was_known) = (false, false);
+        let mut was_sent = false;
+        let mut was_known = false;
         for _ in 0..SENT_MAX {
-            let (mut was_taken, mut failures) = (false, 0);
+            let mut was_taken = false;
+            let mut failures = 0;
             match self.exchange("POST", REQUESTS, &body).await {
-                Ok(Answer { status: 200..=299, .. }) => was_taken = true,
-                Ok(Answer { status: 409, .. }) => {
+                Ok(AtolResponse { status: 200..=299, .. }) => was_taken = true,
+                Ok(AtolResponse { status: 409, .. }) => {
                     was_taken = true;
                     was_known = !was_sent;
                 }
-                Ok(Answer { status: status @ 400..=499, body: told }) => {
+                Ok(AtolResponse { status: status @ 400..=499, body: told }) => {
                     let what = match answers::reason(&told) {
                         _ if status == 413 => "take this much at once: split the sale into two receipts".to_owned(),
                         Some(reason) => format!("\"{}\": its web server says \"{reason}\"", request.name),
                         None => format!("\"{}\": its web server answers with HTTP {status}", request.name),
                     };
-                    return Err(Trouble::NotDone(FiscalError::Protocol { what }));
+                    return Err(RequestFailure::NotDone(FiscalError::Protocol { what }));
                 }
-                Ok(_) | Err(Lost::Unanswered) => failures = 1,
-                Err(Lost::Unreached(reason)) if !was_sent => {
-                    return Err(Trouble::NotDone(FiscalError::Offline { reason }));
+                Ok(_) | Err(NoResponse::Unanswered) => failures = 1,
+                Err(NoResponse::Unreached(reason)) if !was_sent => {
+                    return Err(RequestFailure::NotDone(FiscalError::Offline { reason }));
                 }
-                Err(Lost::Unreached(_)) => return Err(Trouble::NotKnown),
+                Err(NoResponse::Unreached(_)) => return Err(RequestFailure::NotKnown),
             }
             was_sent = true;
             match self.wait(request, deadline, failures).await {
-                Waited::Finished(results, body) => return Ok(Finished { results, body, was_known }),
-                Waited::Unheard if !was_taken => {
+                WaitOutcome::Finished(results, body) => return Ok(FinishedRequest { results, body, was_known }),
+                WaitOutcome::Unheard if !was_taken => {
                     tracing::warn!(name = request.name, "the request never reached the server")
                 }
-                _ => return Err(Trouble::NotKnown),
+                _ => return Err(RequestFailure::NotKnown),
             }
         }
-        Err(Trouble::NotKnown)
+        Err(RequestFailure::NotKnown)
     }
 
     /// Poll for the result until every task is finished.
-    async fn wait(&mut self, request: &Request, deadline: Instant, failures: u32) -> Waited {
+    async fn wait(&mut self, request: &TaskRequest, deadline: Instant, failures: u32) -> WaitOutcome {
         let path = format!("{REQUESTS}/{}", request.id);
-        let (mut failures, mut pause) = (failures, self.timing.poll_first);
+        let mut failures = failures;
+        let mut pause = self.timing.poll_first;
         loop {
             match self.exchange("GET", &path, b"").await {
-                Ok(Answer { status: 404, .. }) => return Waited::Unheard,
-                Ok(Answer { status: 200, body }) => match answers::results(&body) {
+                Ok(AtolResponse { status: 404, .. }) => return WaitOutcome::Unheard,
+                Ok(AtolResponse { status: 200, body }) => match answers::results(&body) {
                     Ok(results) if results.len() == request.tasks.len() => {
                         failures = 0;
                         if !results.iter().any(|result| is_going_on(result.status)) {
-                            return Waited::Finished(results, body);
+                            return WaitOutcome::Finished(results, body);
                         }
                     }
                     _ => failures += 1,
@@ -317,20 +324,20 @@ impl Atol {
                 _ => failures += 1,
             }
             if failures >= FAILURES_MAX || Instant::now() + pause > deadline {
-                return Waited::NotKnown;
+                return WaitOutcome::NotKnown;
             }
             tokio::time::sleep(pause).await;
             pause = (pause * 2).min(self.timing.poll_max);
         }
     }
 
-    async fn exchange(&self, method: &str, path: &str, body: &[u8]) -> Result<Answer, Lost> {
+    async fn exchange(&self, method: &str, path: &str, body: &[u8]) -> Result<AtolResponse, NoResponse> {
         exchange(&self.connector, self.timing.exchange, &self.headers, [method, path], body).await
     }
 }
 
-fn is_going_on(status: Status) -> bool {
-    matches!(status, Status::Wait | Status::InProgress | Status::Blocked)
+fn is_going_on(status: TaskStatus) -> bool {
+    matches!(status, TaskStatus::Wait | TaskStatus::InProgress | TaskStatus::Blocked)
 }
 
 impl FiscalDevice for Atol {

@@ -10,7 +10,8 @@ const APART_MAX: i64 = 1;
 
 /// What one unit costs after discounts: the shelf price, if it gives the amount.
 pub(super) fn paid_price(line: &FiscalLine) -> Money {
-    let (amount, quantity) = (i128::from(line.amount.minor()) * 1000, i128::from(line.quantity.thousandths()));
+    let amount = i128::from(line.amount.minor()) * 1000;
+    let quantity = i128::from(line.quantity.thousandths());
     if quantity <= 0 || fits(line.price, line.quantity, line.amount) {
         return line.price;
     }
@@ -25,7 +26,8 @@ pub(super) fn multiplied(line: &FiscalLine) -> Vec<FiscalLine> {
     if fits(price, line.quantity, line.amount) {
         return vec![FiscalLine { price, ..line.clone() }];
     }
-    let (amount, quantity) = (line.amount.minor(), line.quantity.thousandths());
+    let amount = line.amount.minor();
+    let quantity = line.quantity.thousandths();
     let exact = i128::from(amount) * 1000;
     let lower =
         i64::try_from(exact / i128::from(quantity)).expect("a price exceeds its amount only for less than one unit");

@@ -18,9 +18,9 @@ use super::{
     FiscalSign, FiscalState, FiscalTotals, LineMark, MarkCheck, TaxSystem, prices,
 };
 use crate::port::Connector;
-use commands::{Answer, Command};
-use link::Link;
-pub use link::Timing;
+use commands::{ResponseReader, ShtrihCommand};
+use link::ShtrihLink;
+pub use link::ShtrihTiming;
 
 pub mod codec;
 mod commands;
@@ -52,7 +52,7 @@ const SALE: u16 = 0;
 const SALE_RETURN: u16 = 2;
 
 pub struct Shtrih {
-    link: Link,
+    link: ShtrihLink,
     body: Vec<u8>,
     /// Number of the fiscal storage, asked once after the port is opened.
     storage: Option<(u64, String)>,
@@ -61,27 +61,28 @@ pub struct Shtrih {
 }
 
 /// A line as the device accepts it, and the code of its unit if the unit is marked.
-struct Part<'a> {
+struct DeviceLine<'a> {
     line: FiscalLine,
     mark: Option<&'a LineMark>,
 }
 
-fn parts<'a>(receipt: &FiscalReceipt, marks: &'a [LineMark]) -> Vec<Part<'a>> {
+fn parts<'a>(receipt: &FiscalReceipt, marks: &'a [LineMark]) -> Vec<DeviceLine<'a>> {
     let parts = receipt.lines.iter().enumerate().flat_map(|(place, line)| {
         let mark = marks.iter().find(|mark| mark.line == place);
-        prices::multiplied(line).into_iter().map(move |line| Part { line, mark })
+        prices::multiplied(line).into_iter().map(move |line| DeviceLine { line, mark })
     });
     parts.collect()
 }
 
 impl Shtrih {
     pub fn new(connector: Connector) -> Shtrih {
-        Shtrih::with_timing(connector, Timing::default())
+        Shtrih::with_timing(connector, ShtrihTiming::default())
     }
 
-    pub fn with_timing(connector: Connector, timing: Timing) -> Shtrih {
-        let (tax_system, is_unprinted) = (TaxSystem::default(), false);
-        Shtrih { link: Link::new(connector, timing), body: Vec::new(), storage: None, tax_system, is_unprinted }
+    pub fn with_timing(connector: Connector, timing: ShtrihTiming) -> Shtrih {
+        let tax_system = TaxSystem::default();
+        let is_unprinted = false;
+        Shtrih { link: ShtrihLink::new(connector, timing), body: Vec::new(), storage: None, tax_system, is_unprinted }
     }
 
     pub fn with_settings(self, settings: FiscalSettings) -> Shtrih {
@@ -89,22 +90,26 @@ impl Shtrih {
     }
 
     /// A command without parameters.
-    async fn ask(&mut self, command: &'static Command) -> Result<Answer<'_>, FiscalError> {
+    async fn ask(&mut self, command: &'static ShtrihCommand) -> Result<ResponseReader<'_>, FiscalError> {
         self.send(command, |_| {}).await
     }
 
     async fn send(
         &mut self,
-        command: &'static Command,
+        command: &'static ShtrihCommand,
         write: impl FnOnce(&mut Vec<u8>),
-    ) -> Result<Answer<'_>, FiscalError> {
+    ) -> Result<ResponseReader<'_>, FiscalError> {
         commands::begin(command, &mut self.body);
         write(&mut self.body);
         self.link.ask(command, &self.body).await
     }
 
     /// A command whose answer says only that it was done.
-    async fn act(&mut self, command: &'static Command, write: impl FnOnce(&mut Vec<u8>)) -> Result<(), FiscalError> {
+    async fn act(
+        &mut self,
+        command: &'static ShtrihCommand,
+        write: impl FnOnce(&mut Vec<u8>),
+    ) -> Result<(), FiscalError> {
         self.send(command, write).await.map(drop)
     }
 
@@ -118,7 +123,7 @@ impl Shtrih {
         Ok(self.storage_status().await?.number)
     }
 
-    async fn storage_status(&mut self) -> Result<Storage, FiscalError> {
+    async fn storage_status(&mut self) -> Result<StorageStatus, FiscalError> {
         let mut answer = self.ask(&commands::STORAGE_STATUS).await?;
         answer.byte()?;
         let document = answer.byte()?;
@@ -129,17 +134,17 @@ impl Shtrih {
         let number = String::from_utf8_lossy(answer.bytes(16)?).trim().to_owned();
         let last_document = answer.long()?;
         self.storage = Some((self.link.opened(), number.clone()));
-        Ok(Storage { document_open: document != 0, shift_open, warnings, number, last_document })
+        Ok(StorageStatus { document_open: document != 0, shift_open, warnings, number, last_document })
     }
 
-    async fn short_status(&mut self) -> Result<Status, FiscalError> {
+    async fn short_status(&mut self) -> Result<DeviceStatus, FiscalError> {
         let mut answer = self.ask(&commands::SHORT_STATUS).await?;
         answer.byte()?;
         let flags = answer.short()?;
         let mode = answer.byte()? & 0x0F;
         let submode = answer.byte()?;
         let paper = flags & FLAG_RECEIPT_SENSOR != 0 && !matches!(submode, 1 | SUBMODE_STOPPED);
-        Ok(Status { mode, paper, waits_to_print: matches!(submode, SUBMODE_STOPPED | SUBMODE_PAPER_LOADED) })
+        Ok(DeviceStatus { mode, paper, waits_to_print: matches!(submode, SUBMODE_STOPPED | SUBMODE_PAPER_LOADED) })
     }
 
     async fn give_cashier(&mut self, operator: &str) -> Result<(), FiscalError> {
@@ -149,8 +154,8 @@ impl Shtrih {
     /// Open or close the shift: begin, name the cashier, finish.
     async fn turn_shift(
         &mut self,
-        begin: &'static Command,
-        finish: &'static Command,
+        begin: &'static ShtrihCommand,
+        finish: &'static ShtrihCommand,
         operator: &str,
     ) -> Result<FiscalSign, FiscalError> {
         let device = self.storage_number().await.map_err(not_made)?;
@@ -174,11 +179,11 @@ impl Shtrih {
     }
 
     /// Everything between opening and closing. It cannot make a document.
-    async fn fill(&mut self, receipt: &FiscalReceipt, parts: &[Part<'_>]) -> Result<(), FiscalError> {
+    async fn fill(&mut self, receipt: &FiscalReceipt, parts: &[DeviceLine<'_>]) -> Result<(), FiscalError> {
         if !receipt.operator.is_empty() {
             self.give_cashier(&receipt.operator).await?;
         }
-        for Part { line, mark } in parts {
+        for DeviceLine { line, mark } in parts {
             commands::begin(&commands::OPERATION, &mut self.body);
             commands::put_line(receipt.kind, line, mark.is_some(), &mut self.body)?;
             self.link.ask(&commands::OPERATION, &self.body).await?;
@@ -190,7 +195,8 @@ impl Shtrih {
         }
         let mut answer = self.ask(&commands::SUBTOTAL).await?;
         answer.byte()?;
-        let (subtotal, total) = (answer.money(5)?, receipt.total());
+        let subtotal = answer.money(5)?;
+        let total = receipt.total();
         if subtotal == total {
             Ok(())
         } else {
@@ -216,7 +222,7 @@ impl Shtrih {
     async fn close_receipt(
         &mut self,
         paid: FiscalPayments,
-        parts: &[Part<'_>],
+        parts: &[DeviceLine<'_>],
         device: String,
     ) -> Result<FiscalSign, FiscalError> {
         let lines = parts.iter().map(|part| &part.line);
@@ -300,13 +306,13 @@ impl Shtrih {
         Ok(u32::from(answer.short()?))
     }
 
-    async fn move_cash(&mut self, command: &'static Command, amount: Money) -> Result<(), FiscalError> {
+    async fn move_cash(&mut self, command: &'static ShtrihCommand, amount: Money) -> Result<(), FiscalError> {
         commands::check_money(amount)?;
         self.act(command, |body| commands::put_money(amount, body)).await
     }
 }
 
-struct Storage {
+struct StorageStatus {
     document_open: bool,
     shift_open: bool,
     /// One bit per warning.
@@ -315,7 +321,7 @@ struct Storage {
     last_document: u32,
 }
 
-struct Status {
+struct DeviceStatus {
     mode: u8,
     paper: bool,
     /// The paper ran out during printing.

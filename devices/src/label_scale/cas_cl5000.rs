@@ -8,10 +8,10 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use futures_util::future::BoxFuture;
 
-use super::link::{Link, TRIES_MAX, Trouble};
-use super::{Abilities, LabelScale, LabelScaleError, LabelScaleSetup, LabelScaleStatus, PrefixRule, ScaleItem};
+use super::link::{AttemptError, ScaleLink, TRIES_MAX};
+use super::{LabelScale, LabelScaleError, LabelScaleSetup, LabelScaleStatus, PrefixRule, ScaleCapabilities, ScaleItem};
 use crate::port::Connector;
-use codec::Item;
+use codec::CasFrame;
 
 pub mod codec;
 pub(crate) mod emulator;
@@ -34,12 +34,12 @@ pub(crate) const BAD_LENGTH: u8 = 97;
 pub(crate) const NO_DATA: u8 = 98;
 
 pub struct CasCl5000 {
-    link: Link<Item>,
+    link: ScaleLink<CasFrame>,
 }
 
 impl CasCl5000 {
     pub fn new(connector: Connector, setup: LabelScaleSetup) -> CasCl5000 {
-        CasCl5000 { link: Link::new(connector, setup.timing, codec::decoder()) }
+        CasCl5000 { link: ScaleLink::new(connector, setup.timing, codec::decoder()) }
     }
 
     /// Delete; "no such article" counts as success.
@@ -68,16 +68,16 @@ impl CasCl5000 {
     }
 
     /// Returns the answer's error code, or zero.
-    async fn try_once(&mut self, frame: &[u8], number: u32) -> Result<u8, Trouble> {
+    async fn try_once(&mut self, frame: &[u8], number: u32) -> Result<u8, AttemptError> {
         self.link.begin().await?;
         let answer = self.link.ask_once(frame, |item| match item {
-            Item::Frame { operation: [codec::GOOD, ARTICLE], data } if data == number.to_le_bytes() => Some(Ok(0)),
-            Item::Frame { operation: [codec::BAD, ARTICLE], data } => {
+            CasFrame::Frame { operation: [codec::GOOD, ARTICLE], data } if data == number.to_le_bytes() => Some(Ok(0)),
+            CasFrame::Frame { operation: [codec::BAD, ARTICLE], data } => {
                 let error = data.get(4).copied().filter(|error| *error != 0);
-                Some(error.ok_or_else(|| Trouble::Unclear("it refuses without a reason".into())))
+                Some(error.ok_or_else(|| AttemptError::Unclear("it refuses without a reason".into())))
             }
-            Item::Frame { .. } => None,
-            Item::BadFrame { .. } => Some(Err(Trouble::Unclear("an answer has a wrong sum".into()))),
+            CasFrame::Frame { .. } => None,
+            CasFrame::BadFrame { .. } => Some(Err(AttemptError::Unclear("an answer has a wrong sum".into()))),
         });
         answer.await
     }
@@ -93,8 +93,8 @@ impl CasCl5000 {
 }
 
 impl LabelScale for CasCl5000 {
-    fn abilities(&self) -> Abilities {
-        Abilities {
+    fn abilities(&self) -> ScaleCapabilities {
+        ScaleCapabilities {
             // The capacity is not documented; a full scale reports an error.
             items_max: PLU_MAX as usize,
             plu_max: PLU_MAX,
@@ -123,7 +123,7 @@ impl LabelScale for CasCl5000 {
         }
     }
 
-    fn kept(&self, item: &ScaleItem) -> ScaleItem {
+    fn as_stored(&self, item: &ScaleItem) -> ScaleItem {
         let mut record = Vec::new();
         record::put_article(item, &mut record);
         record::article(&record).unwrap_or_default()

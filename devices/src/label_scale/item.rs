@@ -61,7 +61,7 @@ pub enum PrefixRule {
 
 /// A scale's limits and features. Texts are counted in bytes of its code page, which has one byte per character.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Abilities {
+pub struct ScaleCapabilities {
     /// Articles in memory at once.
     pub items_max: usize,
     pub plu_max: u32,
@@ -128,11 +128,12 @@ pub enum ScaleItemRefusal {
 /// Two digits.
 pub(super) const PREFIX_MAX: u8 = 99;
 
-impl Abilities {
+impl ScaleCapabilities {
     /// Check the article against the scale's limits, ignoring free memory.
     pub fn fits(&self, item: &ScaleItem) -> Result<(), ScaleItemRefusal> {
         let check = |good: bool, refusal| if good { Ok(()) } else { Err(refusal) };
-        let (name, text) = (item.name.chars().count(), item.text.chars().count());
+        let name = item.name.chars().count();
+        let text = item.text.chars().count();
         check((1..=self.plu_max).contains(&item.plu), ScaleItemRefusal::Plu { max: self.plu_max })?;
         check((1..=self.code_max).contains(&item.code), ScaleItemRefusal::Code { max: self.code_max })?;
         check(!item.name.trim().is_empty(), ScaleItemRefusal::NoName)?;

@@ -10,7 +10,7 @@ use tokio::io::AsyncReadExt;
 use tokio::time::{Instant, timeout_at};
 
 use super::LabelScaleError;
-use crate::frames::Frames;
+use crate::frames::FrameDecoder;
 use crate::port::{self, BytePort, Connector};
 
 /// Attempts per request when there is no answer.
@@ -22,7 +22,7 @@ const READ_BYTES: usize = 4096;
 
 /// How long to wait for a scale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Timing {
+pub struct LabelScaleTiming {
     /// For an answer.
     pub answer: Duration,
     /// Before a scale that is busy is asked again.
@@ -33,9 +33,9 @@ pub struct Timing {
     pub clear: Duration,
 }
 
-impl Default for Timing {
-    fn default() -> Timing {
-        Timing {
+impl Default for LabelScaleTiming {
+    fn default() -> LabelScaleTiming {
+        LabelScaleTiming {
             // The makers' own programs wait from 5 s to 30 s.
             answer: Duration::from_secs(10),
             busy: Duration::from_secs(2),
@@ -47,7 +47,7 @@ impl Default for Timing {
 
 /// Why one try failed.
 #[derive(Debug)]
-pub(super) enum Trouble {
+pub(super) enum AttemptError {
     NotOpened(String),
     /// The port is gone.
     Lost,
@@ -57,18 +57,18 @@ pub(super) enum Trouble {
     Refused(LabelScaleError),
 }
 
-pub(super) struct Link<I> {
+pub(super) struct ScaleLink<I> {
     connector: Connector,
-    pub(super) timing: Timing,
+    pub(super) timing: LabelScaleTiming,
     port: Option<Box<dyn BytePort>>,
-    decoder: Frames<I>,
+    decoder: FrameDecoder<I>,
     /// A request is still unanswered.
     owes: bool,
 }
 
-impl<I> Link<I> {
-    pub(super) fn new(connector: Connector, timing: Timing, decoder: Frames<I>) -> Link<I> {
-        Link { connector, timing, port: None, decoder, owes: false }
+impl<I> ScaleLink<I> {
+    pub(super) fn new(connector: Connector, timing: LabelScaleTiming, decoder: FrameDecoder<I>) -> ScaleLink<I> {
+        ScaleLink { connector, timing, port: None, decoder, owes: false }
     }
 
     pub(super) fn close(&mut self) {
@@ -76,13 +76,13 @@ impl<I> Link<I> {
     }
 
     /// Prepare for a request: open a port with no outstanding answer, and discard unsolicited input.
-    pub(super) async fn begin(&mut self) -> Result<(), Trouble> {
+    pub(super) async fn begin(&mut self) -> Result<(), AttemptError> {
         self.decoder.clear();
         if self.owes {
             self.port = None;
         }
-        if !port::forget_heard(&mut self.port) {
-            self.port = Some((self.connector)().await.map_err(|error| Trouble::NotOpened(error.to_string()))?);
+        if !port::discard_input(&mut self.port) {
+            self.port = Some((self.connector)().await.map_err(|error| AttemptError::NotOpened(error.to_string()))?);
             self.owes = false;
         }
         Ok(())
@@ -92,54 +92,58 @@ impl<I> Link<I> {
     pub(super) async fn ask_once<A>(
         &mut self,
         frame: &[u8],
-        pick: impl Fn(I) -> Option<Result<A, Trouble>>,
-    ) -> Result<A, Trouble> {
+        pick: impl Fn(I) -> Option<Result<A, AttemptError>>,
+    ) -> Result<A, AttemptError> {
         self.owes = true;
         self.write(frame).await?;
         let deadline = Instant::now() + self.timing.answer;
         loop {
-            if let Some(picked) = pick(self.hear(deadline).await?) {
+            if let Some(picked) = pick(self.read_frame(deadline).await?) {
                 self.owes = picked.is_err();
                 return picked;
             }
         }
     }
 
-    pub(super) async fn write(&mut self, bytes: &[u8]) -> Result<(), Trouble> {
-        if port::send_or_close(&mut self.port, bytes, self.timing.answer).await { Ok(()) } else { Err(Trouble::Lost) }
+    pub(super) async fn write(&mut self, bytes: &[u8]) -> Result<(), AttemptError> {
+        if port::send_or_close(&mut self.port, bytes, self.timing.answer).await {
+            Ok(())
+        } else {
+            Err(AttemptError::Lost)
+        }
     }
 
-    pub(super) async fn hear(&mut self, deadline: Instant) -> Result<I, Trouble> {
+    pub(super) async fn read_frame(&mut self, deadline: Instant) -> Result<I, AttemptError> {
         let mut bytes = [0; READ_BYTES];
         // The deadline also applies when noise keeps arriving.
         while Instant::now() < deadline {
             if let Some(item) = self.decoder.next_item() {
                 return Ok(item);
             }
-            let port = self.port.as_mut().ok_or(Trouble::Lost)?;
+            let port = self.port.as_mut().ok_or(AttemptError::Lost)?;
             match timeout_at(deadline, port.read(&mut bytes)).await {
                 Ok(Ok(count)) if count > 0 => self.decoder.feed(&bytes[..count]),
-                Ok(_) => return Err(Trouble::Lost),
+                Ok(_) => return Err(AttemptError::Lost),
                 Err(_) => break,
             }
         }
-        Err(Trouble::Silent)
+        Err(AttemptError::Silent)
     }
 
     /// Close the port after a failed attempt, pausing if the scale is busy. Returns the error: in `Ok` if a retry may
     /// help, in `Err` if not.
-    pub(super) async fn failed(&mut self, trouble: Trouble) -> Result<LabelScaleError, LabelScaleError> {
+    pub(super) async fn failed(&mut self, trouble: AttemptError) -> Result<LabelScaleError, LabelScaleError> {
         self.port = None;
         match trouble {
-            Trouble::NotOpened(reason) => Err(LabelScaleError::Offline { reason }),
-            Trouble::Lost => Ok(LabelScaleError::Offline { reason: "the line is closed".into() }),
-            Trouble::Silent => Ok(LabelScaleError::NoAnswer),
-            Trouble::Busy => {
+            AttemptError::NotOpened(reason) => Err(LabelScaleError::Offline { reason }),
+            AttemptError::Lost => Ok(LabelScaleError::Offline { reason: "the line is closed".into() }),
+            AttemptError::Silent => Ok(LabelScaleError::NoAnswer),
+            AttemptError::Busy => {
                 tokio::time::sleep(self.timing.busy).await;
                 Ok(LabelScaleError::Busy)
             }
-            Trouble::Refused(error) => Ok(error),
-            Trouble::Unclear(what) => {
+            AttemptError::Refused(error) => Ok(error),
+            AttemptError::Unclear(what) => {
                 tracing::warn!(what, "retrying a request to the scale");
                 Ok(LabelScaleError::Protocol { what })
             }

@@ -16,13 +16,13 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use futures_util::future::BoxFuture;
 
-use super::link::{Link, TRIES_MAX, Trouble};
+use super::link::{AttemptError, ScaleLink, TRIES_MAX};
 use super::{
-    Abilities, BarcodeValue, LabelScale, LabelScaleError, LabelScaleSetup, LabelScaleStatus, PrefixRule, ScaleItem,
-    ScaleTotal,
+    BarcodeValue, LabelScale, LabelScaleError, LabelScaleSetup, LabelScaleStatus, PrefixRule, ScaleCapabilities,
+    ScaleItem, ScaleTotal,
 };
 use crate::port::Connector;
-use codec::Item;
+use codec::MassakFrame;
 
 pub mod codec;
 pub(crate) mod emulator;
@@ -59,7 +59,7 @@ const KEYS_MAX: u16 = 100;
 const LABELS_MAX: u8 = 10;
 
 pub struct MassakVpm {
-    link: Link<Item>,
+    link: ScaleLink<MassakFrame>,
     /// The barcode prefix for articles that have none.
     prefix: u8,
     barcode_value: BarcodeValue,
@@ -73,7 +73,7 @@ pub struct MassakVpm {
 
 impl MassakVpm {
     pub fn new(connector: Connector, setup: LabelScaleSetup) -> MassakVpm {
-        let link = Link::new(connector, setup.timing, codec::decoder());
+        let link = ScaleLink::new(connector, setup.timing, codec::decoder());
         MassakVpm {
             link,
             prefix: setup.weight_prefix,
@@ -190,7 +190,7 @@ impl MassakVpm {
     }
 
     /// After a lost or refused part the file is sent again from the start.
-    async fn send_parts(&mut self, kind: u8, file: &[u8]) -> Result<(), Trouble> {
+    async fn send_parts(&mut self, kind: u8, file: &[u8]) -> Result<(), AttemptError> {
         let parts = file.len().div_ceil(codec::PART_BYTES_MAX) as u16;
         for (number, part) in (1_u16..).zip(file.chunks(codec::PART_BYTES_MAX)) {
             let mut body = vec![PART, kind];
@@ -206,8 +206,8 @@ impl MassakVpm {
             })
             .await
             .and_then(|answer| match answer[..] {
-                [PART_REFUSED, 0, ..] => Err(Trouble::Refused(LabelScaleError::NotSupported)),
-                [PART_REFUSED, ..] => Err(Trouble::Refused(refused(PART_REFUSED, "it does not take the file"))),
+                [PART_REFUSED, 0, ..] => Err(AttemptError::Refused(LabelScaleError::NotSupported)),
+                [PART_REFUSED, ..] => Err(AttemptError::Refused(refused(PART_REFUSED, "it does not take the file"))),
                 _ => Ok(()),
             })?;
         }
@@ -254,25 +254,25 @@ impl MassakVpm {
         Err(error)
     }
 
-    async fn exchange(&mut self, body: &[u8], is_ours: impl Fn(&[u8]) -> bool) -> Result<Vec<u8>, Trouble> {
+    async fn exchange(&mut self, body: &[u8], is_ours: impl Fn(&[u8]) -> bool) -> Result<Vec<u8>, AttemptError> {
         let mut frame = Vec::new();
         codec::encode(body, &mut frame);
         self.link.begin().await?;
         let answer = self.link.ask_once(&frame, |item| match item {
-            Item::Body(body) if is_ours(&body) => Some(Ok(body)),
-            Item::Body(body) if body == [BAD_SUM] => {
-                Some(Err(Trouble::Unclear("the question reached it with a wrong checksum".into())))
+            MassakFrame::Body(body) if is_ours(&body) => Some(Ok(body)),
+            MassakFrame::Body(body) if body == [BAD_SUM] => {
+                Some(Err(AttemptError::Unclear("the question reached it with a wrong checksum".into())))
             }
-            Item::Body(_) => None,
-            Item::BadFrame => Some(Err(Trouble::Unclear("an answer has a wrong checksum".into()))),
+            MassakFrame::Body(_) => None,
+            MassakFrame::BadFrame => Some(Err(AttemptError::Unclear("an answer has a wrong checksum".into()))),
         });
         answer.await
     }
 }
 
 impl LabelScale for MassakVpm {
-    fn abilities(&self) -> Abilities {
-        Abilities {
+    fn abilities(&self) -> ScaleCapabilities {
+        ScaleCapabilities {
             items_max: ITEMS_MAX,
             plu_max: 999_999,
             // Five digits of the barcode.
@@ -300,7 +300,7 @@ impl LabelScale for MassakVpm {
         }
     }
 
-    fn kept(&self, item: &ScaleItem) -> ScaleItem {
+    fn as_stored(&self, item: &ScaleItem) -> ScaleItem {
         let mut record = Vec::new();
         record::put_article(item, &mut record);
         record::article(&record).unwrap_or_default()

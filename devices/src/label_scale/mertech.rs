@@ -15,10 +15,13 @@ use md5::{Digest, Md5};
 use serde::Deserialize;
 use tokio::time::Instant;
 
-use super::link::{Link, TRIES_MAX, Trouble};
-use super::shtrih_print::codec::{self, Item};
+use super::link::{AttemptError, ScaleLink, TRIES_MAX};
+use super::shtrih_print::codec::{self, ShtrihPrintFrame};
 use super::shtrih_print::{PREFIX_PIECE, PREFIX_WEIGHT, SET_PREFIX, clock_commands, errors};
-use super::{Abilities, LabelScale, LabelScaleError, LabelScaleSetup, LabelScaleStatus, PrefixRule, ScaleItem, Wire};
+use super::{
+    LabelScale, LabelScaleError, LabelScaleSetup, LabelScaleStatus, PrefixRule, ScaleCapabilities, ScaleItem,
+    ScaleTransport,
+};
 use crate::port::Connector;
 
 pub(crate) mod emulator;
@@ -52,7 +55,7 @@ pub const PASSWORD: [u8; 4] = *b"1234";
 const NO_GOODS: &[u8] = b"{}";
 
 pub struct Mertech {
-    link: Link<Item>,
+    link: ScaleLink<ShtrihPrintFrame>,
     setup: LabelScaleSetup,
     /// The prefixes were set.
     is_prepared: bool,
@@ -67,7 +70,11 @@ struct Info {
 
 impl Mertech {
     pub fn new(connector: Connector, setup: LabelScaleSetup) -> Mertech {
-        Mertech { link: Link::new(connector, setup.timing, codec::decoder(Wire::Tcp)), setup, is_prepared: false }
+        Mertech {
+            link: ScaleLink::new(connector, setup.timing, codec::decoder(ScaleTransport::Tcp)),
+            setup,
+            is_prepared: false,
+        }
     }
 
     async fn info(&mut self) -> Result<LabelScaleStatus, LabelScaleError> {
@@ -109,7 +116,7 @@ impl Mertech {
         Err(error)
     }
 
-    async fn send(&mut self, file: &[u8], keeps: bool) -> Result<(), Trouble> {
+    async fn send(&mut self, file: &[u8], keeps: bool) -> Result<(), AttemptError> {
         let mut hash = vec![STEP_HASH];
         hash.extend(Md5::digest(file));
         hash.push(VALUE_SIZE);
@@ -129,10 +136,10 @@ impl Mertech {
         Ok(())
     }
 
-    async fn try_step(&mut self, step: &[u8]) -> Result<(), Trouble> {
+    async fn try_step(&mut self, step: &[u8]) -> Result<(), AttemptError> {
         let body = [&[LONG, PRODUCTS], &self.setup.password.unwrap_or(PASSWORD)[..], step].concat();
         let (error, _) = self.try_once(&[LONG, PRODUCTS], &body).await?;
-        if error == 0 { Ok(()) } else { Err(Trouble::Refused(refused(error))) }
+        if error == 0 { Ok(()) } else { Err(AttemptError::Refused(refused(error))) }
     }
 
     async fn wait_loaded(&mut self) -> Result<(), LabelScaleError> {
@@ -175,16 +182,18 @@ impl Mertech {
     }
 
     /// The error and the data of the answer.
-    async fn try_once(&mut self, command: &[u8], body: &[u8]) -> Result<(u8, Vec<u8>), Trouble> {
+    async fn try_once(&mut self, command: &[u8], body: &[u8]) -> Result<(u8, Vec<u8>), AttemptError> {
         let mut frame = Vec::new();
-        codec::encode(Wire::Tcp, body, &mut frame);
+        codec::encode(ScaleTransport::Tcp, body, &mut frame);
         self.link.begin().await?;
         let answer = self.link.ask_once(&frame, |item| match item {
-            Item::Body(answer) => match answer.strip_prefix(command)? {
+            ShtrihPrintFrame::Body(answer) => match answer.strip_prefix(command)? {
                 [error, data @ ..] => Some(Ok((*error, data.to_vec()))),
                 [] => None,
             },
-            Item::Garbage => Some(Err(Trouble::Unclear("it is not an answer of this protocol".into()))),
+            ShtrihPrintFrame::Garbage => {
+                Some(Err(AttemptError::Unclear("it is not an answer of this protocol".into())))
+            }
             _ => None,
         });
         answer.await
@@ -192,9 +201,9 @@ impl Mertech {
 }
 
 impl LabelScale for Mertech {
-    fn abilities(&self) -> Abilities {
+    fn abilities(&self) -> ScaleCapabilities {
         let LabelScaleSetup { weight_prefix: weight, piece_prefix: piece, .. } = self.setup;
-        Abilities {
+        ScaleCapabilities {
             items_max: 65_535,
             plu_max: 65_535,
             // Five digits of the barcode.
@@ -221,7 +230,7 @@ impl LabelScale for Mertech {
         }
     }
 
-    fn kept(&self, item: &ScaleItem) -> ScaleItem {
+    fn as_stored(&self, item: &ScaleItem) -> ScaleItem {
         let file = products::file(std::slice::from_ref(item));
         products::articles(&file).and_then(|mut articles| articles.pop()).unwrap_or_default()
     }
@@ -267,6 +276,6 @@ impl LabelScale for Mertech {
 fn refused(code: u8) -> LabelScaleError {
     match code {
         DISK_FULL => LabelScaleError::MemoryFull,
-        code => LabelScaleError::Refused { code: code.into(), sentence: errors::sentence(code).to_owned() },
+        code => LabelScaleError::Refused { code: code.into(), sentence: errors::message(code).to_owned() },
     }
 }

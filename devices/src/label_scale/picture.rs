@@ -134,27 +134,34 @@ pub fn sell_by(item: &ScaleItem, packed_on: NaiveDate) -> Option<NaiveDate> {
 /// the label has room for.
 pub fn svg(label: &PrintedLabel<'_>) -> String {
     let PrintedLabel { item, quantity, packed_on, wording, .. } = *label;
-    let mut page = Page { out: String::new(), y_mm: MARGIN_MM };
+    let mut page = LabelCanvas { out: String::new(), y_mm: MARGIN_MM };
     for line in wrap(label.shop, WORDS_COLUMNS, 1) {
-        page.line(WORDS_MM, &[(Column::Middle, &line)]);
+        page.line(WORDS_MM, &[(TextPosition::Middle, &line)]);
     }
     for line in wrap(&item.name, NAME_COLUMNS, NAME_LINES_MAX) {
-        page.line(NAME_MM, &[(Column::Left, &line)]);
+        page.line(NAME_MM, &[(TextPosition::Left, &line)]);
     }
     let (price_of, amount_of, amount) = match item.unit {
         ItemUnit::Weight => (wording.price_of_weight, wording.weight, format!("{:.3}", quantity.to_decimal())),
         ItemUnit::Piece => (wording.price_of_piece, wording.pieces, quantity.to_string()),
     };
-    let (price, sum) = (item.price.to_string(), line_amount(item.price, quantity).to_string());
-    page.line(WORDS_MM, &[(Column::Left, price_of), (Column::Middle, amount_of), (Column::Right, wording.sum)]);
-    page.line(FIGURES_MM, &[(Column::Left, &price), (Column::Middle, &amount), (Column::Right, &sum)]);
+    let price = item.price.to_string();
+    let sum = line_amount(item.price, quantity).to_string();
+    page.line(
+        WORDS_MM,
+        &[(TextPosition::Left, price_of), (TextPosition::Middle, amount_of), (TextPosition::Right, wording.sum)],
+    );
+    page.line(
+        FIGURES_MM,
+        &[(TextPosition::Left, &price), (TextPosition::Middle, &amount), (TextPosition::Right, &sum)],
+    );
     let packed = packed_on.format(wording.packed_on).to_string();
-    page.line(WORDS_MM, &[(Column::Left, &packed), (Column::Right, &format!("PLU {}", item.plu))]);
+    page.line(WORDS_MM, &[(TextPosition::Left, &packed), (TextPosition::Right, &format!("PLU {}", item.plu))]);
     if let Some(day) = sell_by(item, packed_on) {
-        page.line(WORDS_MM, &[(Column::Left, &day.format(wording.sell_by).to_string())]);
+        page.line(WORDS_MM, &[(TextPosition::Left, &day.format(wording.sell_by).to_string())]);
     }
     for line in wrap(&item.text, TEXT_COLUMNS, page.room(TEXT_MM)) {
-        page.line(TEXT_MM, &[(Column::Left, &line)]);
+        page.line(TEXT_MM, &[(TextPosition::Left, &line)]);
     }
     page.bars(label.barcode);
     format!(
@@ -167,25 +174,25 @@ pub fn svg(label: &PrintedLabel<'_>) -> String {
 
 /// The position of a text in its line.
 #[derive(Clone, Copy)]
-enum Column {
+enum TextPosition {
     Left,
     Middle,
     Right,
 }
 
-struct Page {
+struct LabelCanvas {
     out: String,
     /// Where the next line begins.
     y_mm: f64,
 }
 
-impl Page {
-    fn line(&mut self, letters_mm: f64, texts: &[(Column, &str)]) {
+impl LabelCanvas {
+    fn line(&mut self, letters_mm: f64, texts: &[(TextPosition, &str)]) {
         for (column, text) in texts {
             let (x_mm, anchor) = match column {
-                Column::Left => (MARGIN_MM, "start"),
-                Column::Middle => (WIDTH_MM / 2.0, "middle"),
-                Column::Right => (WIDTH_MM - MARGIN_MM, "end"),
+                TextPosition::Left => (MARGIN_MM, "start"),
+                TextPosition::Middle => (WIDTH_MM / 2.0, "middle"),
+                TextPosition::Right => (WIDTH_MM - MARGIN_MM, "end"),
             };
             let baseline_mm = self.y_mm + letters_mm;
             self.out.push_str(&format!(
@@ -216,7 +223,8 @@ impl Page {
 pub fn bars(digits: &str) -> Option<String> {
     let modules = EAN13::new(digits).ok().filter(|_| digits.len() == DIGITS)?.encode();
     let mut out = String::new();
-    let (mut path, mut at) = (String::new(), 0);
+    let mut path = String::new();
+    let mut at = 0;
     for run in modules.chunk_by(|a, b| a == b) {
         if run[0] == 1 {
             let is_guard = GUARDS.iter().any(|(from, to)| (*from..*to).contains(&at));

@@ -14,14 +14,14 @@ use domain::quantity::Quantity;
 use futures_util::future::BoxFuture;
 use tokio::time::Instant;
 
-use super::link::{BUSY_TRIES_MAX, Link, TRIES_MAX, Trouble};
+use super::link::{AttemptError, BUSY_TRIES_MAX, ScaleLink, TRIES_MAX};
 use super::{
-    Abilities, BarcodeValue, ItemUnit, LabelScale, LabelScaleError, LabelScaleSetup, LabelScaleStatus, PrefixRule,
-    ScaleItem, ScaleTotal, Wire,
+    BarcodeValue, ItemUnit, LabelScale, LabelScaleError, LabelScaleSetup, LabelScaleStatus, PrefixRule,
+    ScaleCapabilities, ScaleItem, ScaleTotal, ScaleTransport,
 };
 use crate::port::Connector;
-use codec::Item;
-use record::State;
+use codec::ShtrihPrintFrame;
+use record::ShtrihPrintState;
 
 pub mod codec;
 pub(crate) mod emulator;
@@ -68,10 +68,10 @@ const OLD_ANSWERS_MAX: u32 = 3;
 const PASSWORD: [u8; 4] = *b"0030";
 
 pub struct ShtrihPrint {
-    link: Link<Item>,
-    wire: Wire,
+    link: ScaleLink<ShtrihPrintFrame>,
+    wire: ScaleTransport,
     setup: LabelScaleSetup,
-    tables: Tables,
+    tables: TableSizes,
     /// The barcode format has been set and the table sizes read.
     is_prepared: bool,
     frame: Vec<u8>,
@@ -79,7 +79,7 @@ pub struct ShtrihPrint {
 
 /// The scale's capacities.
 #[derive(Clone, Copy)]
-struct Tables {
+struct TableSizes {
     articles: u16,
     texts: u16,
     text_lines: u8,
@@ -88,18 +88,19 @@ struct Tables {
 }
 
 /// Typical capacities, assumed until the scale reports its own.
-const TABLES: Tables = Tables { articles: 4000, texts: 1000, text_lines: 8, hot_keys: 36, capacity_kg: 15 };
+const TABLES: TableSizes = TableSizes { articles: 4000, texts: 1000, text_lines: 8, hot_keys: 36, capacity_kg: 15 };
 
 impl ShtrihPrint {
-    pub fn new(connector: Connector, wire: Wire, setup: LabelScaleSetup) -> ShtrihPrint {
-        let link = Link::new(connector, setup.timing, codec::decoder(wire));
+    pub fn new(connector: Connector, wire: ScaleTransport, setup: LabelScaleSetup) -> ShtrihPrint {
+        let link = ScaleLink::new(connector, setup.timing, codec::decoder(wire));
         ShtrihPrint { link, wire, setup, tables: TABLES, is_prepared: false, frame: Vec::new() }
     }
 
-    async fn state(&mut self) -> Result<State, LabelScaleError> {
+    async fn state(&mut self) -> Result<ShtrihPrintState, LabelScaleError> {
         let data = self.ask_unsigned(STATE).await?;
-        let state = State::parse(&data).ok_or_else(|| unclear("its state is shorter than the protocol says"))?;
-        self.tables = Tables {
+        let state =
+            ShtrihPrintState::parse(&data).ok_or_else(|| unclear("its state is shorter than the protocol says"))?;
+        self.tables = TableSizes {
             articles: state.articles_max,
             texts: state.texts_max,
             text_lines: state.text_lines,
@@ -227,7 +228,7 @@ impl ShtrihPrint {
                 code => {
                     return Err(LabelScaleError::Refused {
                         code: code.into(),
-                        sentence: errors::sentence(code).to_owned(),
+                        sentence: errors::message(code).to_owned(),
                     });
                 }
             }
@@ -247,22 +248,24 @@ impl ShtrihPrint {
         Err(error)
     }
 
-    async fn try_once(&mut self, body: &[u8]) -> Result<Vec<u8>, Trouble> {
+    async fn try_once(&mut self, body: &[u8]) -> Result<Vec<u8>, AttemptError> {
         self.link.begin().await?;
-        if self.wire == Wire::Serial {
+        if self.wire == ScaleTransport::Serial {
             self.reach_idle().await?;
         }
         self.frame.clear();
         codec::encode(self.wire, body, &mut self.frame);
-        let is_serial = self.wire == Wire::Serial;
+        let is_serial = self.wire == ScaleTransport::Serial;
         let answer = self.link.ask_once(&self.frame, |item| match item {
-            Item::Body(answer) if answer.len() >= 2 && answer[0] == body[0] => Some(Ok(answer)),
+            ShtrihPrintFrame::Body(answer) if answer.len() >= 2 && answer[0] == body[0] => Some(Ok(answer)),
             // A datagram is refused while another host holds the scale.
-            Item::Nak if !is_serial => Some(Err(Trouble::Busy)),
-            Item::Busy => Some(Err(Trouble::Busy)),
-            Item::Nak => Some(Err(Trouble::Unclear("it did not understand the command".into()))),
-            Item::Garbage => Some(Err(Trouble::Unclear("it is not an answer of this protocol".into()))),
-            Item::Ack | Item::Enq | Item::Body(_) => None,
+            ShtrihPrintFrame::Nak if !is_serial => Some(Err(AttemptError::Busy)),
+            ShtrihPrintFrame::Busy => Some(Err(AttemptError::Busy)),
+            ShtrihPrintFrame::Nak => Some(Err(AttemptError::Unclear("it did not understand the command".into()))),
+            ShtrihPrintFrame::Garbage => {
+                Some(Err(AttemptError::Unclear("it is not an answer of this protocol".into())))
+            }
+            ShtrihPrintFrame::Ack | ShtrihPrintFrame::Enq | ShtrihPrintFrame::Body(_) => None,
         });
         let answer = answer.await?;
         if is_serial {
@@ -273,14 +276,14 @@ impl ShtrihPrint {
     }
 
     /// Make sure that a serial line holds no answer to an earlier command.
-    async fn reach_idle(&mut self) -> Result<(), Trouble> {
+    async fn reach_idle(&mut self) -> Result<(), AttemptError> {
         for _ in 0..OLD_ANSWERS_MAX {
             self.link.write(&[codec::ENQ]).await?;
             let deadline = Instant::now() + self.setup.timing.answer;
             loop {
-                match self.link.hear(deadline).await? {
-                    Item::Nak => return Ok(()),
-                    Item::Body(_) => {
+                match self.link.read_frame(deadline).await? {
+                    ShtrihPrintFrame::Nak => return Ok(()),
+                    ShtrihPrintFrame::Body(_) => {
                         self.link.write(&[codec::ACK]).await?;
                         break;
                     }
@@ -288,15 +291,15 @@ impl ShtrihPrint {
                 }
             }
         }
-        Err(Trouble::Busy)
+        Err(AttemptError::Busy)
     }
 }
 
 impl LabelScale for ShtrihPrint {
-    fn abilities(&self) -> Abilities {
-        let Tables { articles, texts, text_lines, hot_keys, capacity_kg } = self.tables;
+    fn abilities(&self) -> ScaleCapabilities {
+        let TableSizes { articles, texts, text_lines, hot_keys, capacity_kg } = self.tables;
         let LabelScaleSetup { weight_prefix: weight, piece_prefix: piece, .. } = self.setup;
-        Abilities {
+        ScaleCapabilities {
             items_max: articles.into(),
             plu_max: articles.into(),
             code_max: CODE_MAX,
@@ -317,11 +320,11 @@ impl LabelScale for ShtrihPrint {
             clear: true,
             time: true,
             totals: true,
-            line_bytes_per_second: (self.wire == Wire::Serial).then_some(SERIAL_BYTES_PER_SECOND),
+            line_bytes_per_second: (self.wire == ScaleTransport::Serial).then_some(SERIAL_BYTES_PER_SECOND),
         }
     }
 
-    fn kept(&self, item: &ScaleItem) -> ScaleItem {
+    fn as_stored(&self, item: &ScaleItem) -> ScaleItem {
         let mut bytes = Vec::new();
         record::put_article(item, 0, &mut bytes);
         let mut kept = record::article(item.plu, &bytes).map_or_else(ScaleItem::default, |(kept, _)| kept);

@@ -14,7 +14,7 @@ use serialport::{ClearBuffer, DataBits, Parity, SerialPort as _, TTYPort};
 use tokio::io::unix::AsyncFd;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-use super::Frame;
+use super::SerialFraming;
 
 /// The baud rates that the supported protocols use.
 const BAUDS: [u32; 10] = [2_400, 4_800, 9_600, 19_200, 38_400, 57_600, 115_200, 230_400, 460_800, 921_600];
@@ -33,12 +33,12 @@ pub(crate) fn raw(line: impl AsFd) -> io::Result<()> {
 }
 
 /// Open a device's line: one stop bit, no flow control.
-pub(super) fn open(path: &str, baud: u32, frame: Frame) -> io::Result<SerialPort<TTYPort>> {
+pub(super) fn open(path: &str, baud: u32, frame: SerialFraming) -> io::Result<SerialPort<TTYPort>> {
     let (bits, parity) = match frame {
-        Frame::EightNone => (DataBits::Eight, Parity::None),
-        Frame::EightEven => (DataBits::Eight, Parity::Even),
-        Frame::SevenEven => (DataBits::Seven, Parity::Even),
-        Frame::SevenOdd => (DataBits::Seven, Parity::Odd),
+        SerialFraming::EightNone => (DataBits::Eight, Parity::None),
+        SerialFraming::EightEven => (DataBits::Eight, Parity::Even),
+        SerialFraming::SevenEven => (DataBits::Seven, Parity::Even),
+        SerialFraming::SevenOdd => (DataBits::Seven, Parity::Odd),
     };
     let line = serialport::new(path, baud).data_bits(bits).parity(parity);
     // The runtime says when there is something to read, so the port itself must never wait for it.

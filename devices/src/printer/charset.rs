@@ -18,11 +18,11 @@ pub enum Charset {
 
 impl Charset {
     /// The text as it is shown, one character for each column. Control characters become spaces.
-    pub fn shown(self, text: &str) -> String {
+    pub fn as_printed(self, text: &str) -> String {
         match self {
-            Charset::Cyrillic => cp866::shown(text),
+            Charset::Cyrillic => cp866::as_printed(text),
             Charset::CyrillicAndWestern => runs(text)
-                .map(|run| if run.starts_with(is_western) { run.to_owned() } else { cp866::shown(run) })
+                .map(|run| if run.starts_with(is_western) { run.to_owned() } else { cp866::as_printed(run) })
                 .collect(),
             Charset::Unicode => text.replace(|letter: char| letter.is_control() || letter == '\u{A0}', " "),
         }
@@ -31,7 +31,7 @@ impl Charset {
     /// A document as plain text. Bold and double letters look like any other.
     pub fn to_text(self, document: &[PrintLine], columns: usize) -> Vec<String> {
         let aligned = |text: &str, align| {
-            let text = self.shown(text);
+            let text = self.as_printed(text);
             let free = columns.saturating_sub(text.chars().count());
             let before = match align {
                 Align::Left => 0,

@@ -17,7 +17,7 @@ const LATIN_ADDITIONAL: &str = "\
     AaAaAaAaAaAaAaAaAaAaAaAaEeEeEeEeEeEeEeEeIiIiOoOoOoOoOoOoOoOoOoOoOoOoUuUuUuUuUuUuUuYyYyYyYy";
 
 /// The text as a device shows it: one character per column.
-pub fn shown(text: &str) -> String {
+pub fn as_printed(text: &str) -> String {
     let mut bytes = Vec::with_capacity(text.len());
     encode(text, &mut bytes);
     decode(&bytes)
@@ -54,7 +54,8 @@ fn byte(page: &'static Encoding, letter: char) -> Option<u8> {
     if letter.is_control() || letter == '\u{A0}' {
         return Some(b' ');
     }
-    let (mut utf8, mut out) = ([0; 4], [0]);
+    let mut utf8 = [0; 4];
+    let mut out = [0];
     let letter = letter.encode_utf8(&mut utf8);
     let (result, _, written) = page.new_encoder().encode_from_utf8_without_replacement(letter, &mut out, true);
     (result == EncoderResult::InputEmpty && written == 1).then_some(out[0])
@@ -172,7 +173,7 @@ mod tests {
             ("a\tb\nc\u{1B}@\u{0}d\u{7F}\u{9B}", "a b c @ d  "),
             ("№ 1 °C 茶🍵", "№ 1 °C ??"),
         ] {
-            assert_eq!(shown(text), as_shown, "{text}");
+            assert_eq!(as_printed(text), as_shown, "{text}");
         }
     }
 
@@ -181,7 +182,7 @@ mod tests {
         assert_eq!((LATIN.len(), LATIN_ADDITIONAL.len()), (0x180 - 0xC0, 0x1EFA - 0x1EA0));
         for letter in ('À'..='ſ').chain('Ạ'..='ỹ').chain('А'..='я').chain("ЁёЄєЇїІіҐґЎўƠơȘșȚț".chars())
         {
-            let as_shown = shown(&letter.to_string());
+            let as_shown = as_printed(&letter.to_string());
             assert!(!as_shown.is_empty() && !as_shown.contains('?'), "{letter} {as_shown}");
             if !matches!(letter, '×' | '÷') {
                 assert!(as_shown.chars().all(char::is_alphabetic), "{letter} {as_shown}");
@@ -190,6 +191,6 @@ mod tests {
             }
         }
         let ascii: String = (' '..='~').collect();
-        assert_eq!(shown(&ascii), ascii);
+        assert_eq!(as_printed(&ascii), ascii);
     }
 }

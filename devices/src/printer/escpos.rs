@@ -13,9 +13,9 @@ use futures_util::future::BoxFuture;
 use tokio::io::AsyncReadExt;
 use tokio::time::{Instant, timeout_at};
 
-use super::{Charset, DrawerPin, Paper, PrintLine, PrinterError, PrinterStatus, ReceiptPrinter};
+use super::{Charset, DrawerPin, PaperLevel, PrintLine, PrinterError, PrinterStatus, ReceiptPrinter};
 use crate::port::{self, BytePort, Connector};
-use answers::{Heard, StateBytes};
+use answers::{ReceivedBytes, StateBytes};
 pub use encoder::{CodePage, encode, to_text};
 
 pub mod answers;
@@ -44,16 +44,16 @@ const PULSE_NOW_TIME: u8 = 1;
 
 /// How long to wait for the printer.
 #[derive(Clone, Copy, Debug)]
-pub struct Timing {
+pub struct PrinterTiming {
     /// For the answer about its state, which it gives at once.
     pub state: Duration,
     /// For taking a document and for printing it; a metre of paper takes less.
     pub printing: Duration,
 }
 
-impl Default for Timing {
-    fn default() -> Timing {
-        Timing { state: Duration::from_secs(2), printing: Duration::from_secs(30) }
+impl Default for PrinterTiming {
+    fn default() -> PrinterTiming {
+        PrinterTiming { state: Duration::from_secs(2), printing: Duration::from_secs(30) }
     }
 }
 
@@ -63,7 +63,7 @@ pub struct EscPosSettings {
     pub page: CodePage,
     /// The printer confirms each printed job by number. Most printers ignore that request and carry on.
     pub proves: bool,
-    pub timing: Timing,
+    pub timing: PrinterTiming,
 }
 
 pub struct EscPos {
@@ -77,7 +77,7 @@ pub struct EscPos {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Trouble {
+enum ConnectionFault {
     /// The port is gone.
     Lost,
     Silent,
@@ -94,13 +94,14 @@ impl EscPos {
 
     async fn print_document(&mut self, document: &[PrintLine]) -> Result<(), PrinterError> {
         let state = self.state().await?;
-        if state.paper() == Paper::Out {
+        if state.paper() == PaperLevel::Out {
             return Err(PrinterError::PaperOut);
         }
         if let Some(problem) = state.problem() {
             return Err(PrinterError::Problem(problem));
         }
-        let (padding, encoded) = (vec![0; self.unconfirmed_bytes], encode(document, self.settings.page));
+        let padding = vec![0; self.unconfirmed_bytes];
+        let encoded = encode(document, self.settings.page);
         let mut bytes = [&padding, REPORT_NOTHING, &encoded].concat();
         self.unconfirmed_bytes = self.unconfirmed_bytes.max(encoded.len());
         let patience = self.settings.timing.printing;
@@ -128,7 +129,7 @@ impl EscPos {
             DrawerPin::Five => 1,
         };
         // A printer that cannot print obeys only real-time commands.
-        let bytes = if state.is_offline() || state.paper() == Paper::Out {
+        let bytes = if state.is_offline() || state.paper() == PaperLevel::Out {
             [PULSE_NOW, &[pin, PULSE_NOW_TIME]].concat()
         } else {
             [PULSE, &[pin], &PULSE_TIMES].concat()
@@ -153,13 +154,13 @@ impl EscPos {
     async fn asked_state(&mut self) -> Result<StateBytes, PrinterError> {
         let first = if self.open().await? { NO_LENGTH } else { &[] };
         let mut paper = self.ask_state(&[first, ASK_PAPER].concat()).await;
-        if paper == Err(Trouble::Lost) {
+        if paper == Err(ConnectionFault::Lost) {
             self.port = None;
             self.open().await?;
             paper = self.ask_state(&[NO_LENGTH, ASK_PAPER].concat()).await;
         }
         let mut state = StateBytes { paper: paper.map_err(silent)?, ..StateBytes::default() };
-        if state.paper() == Paper::Out {
+        if state.paper() == PaperLevel::Out {
             return Ok(state);
         }
         state.printer = self.ask_state(ASK_PRINTER).await.map_err(silent)?;
@@ -172,25 +173,26 @@ impl EscPos {
         Ok(state)
     }
 
-    async fn ask_state(&mut self, question: &[u8]) -> Result<u8, Trouble> {
-        self.ask(question, Heard::state, self.settings.timing.state).await
+    async fn ask_state(&mut self, question: &[u8]) -> Result<u8, ConnectionFault> {
+        self.ask(question, ReceivedBytes::state, self.settings.timing.state).await
     }
 
     /// Send bytes and wait until `find` sees the answer; unrelated bytes may come first.
     async fn ask<T>(
         &mut self,
         bytes: &[u8],
-        find: impl Fn(&Heard) -> Option<T>,
+        find: impl Fn(&ReceivedBytes) -> Option<T>,
         patience: Duration,
-    ) -> Result<T, Trouble> {
-        let port = self.port.as_mut().ok_or(Trouble::Lost)?;
+    ) -> Result<T, ConnectionFault> {
+        let port = self.port.as_mut().ok_or(ConnectionFault::Lost)?;
         match timeout_at(Instant::now() + patience, port::send(port, bytes)).await {
             Ok(Ok(())) => {}
-            Ok(Err(_)) => return Err(Trouble::Lost),
-            Err(_) => return Err(Trouble::Silent),
+            Ok(Err(_)) => return Err(ConnectionFault::Lost),
+            Err(_) => return Err(ConnectionFault::Silent),
         }
         let deadline = Instant::now() + patience;
-        let (mut bytes, mut heard) = ([0; READ_BYTES], Heard::default());
+        let mut bytes = [0; READ_BYTES];
+        let mut heard = ReceivedBytes::default();
         loop {
             match timeout_at(deadline, port.read(&mut bytes)).await {
                 Ok(Ok(count)) if count > 0 => {
@@ -199,15 +201,15 @@ impl EscPos {
                         return Ok(answer);
                     }
                 }
-                Ok(_) => return Err(Trouble::Lost),
-                Err(_) => return Err(Trouble::Silent),
+                Ok(_) => return Err(ConnectionFault::Lost),
+                Err(_) => return Err(ConnectionFault::Silent),
             }
         }
     }
 
     /// Open the port if it is closed, and discard what has come since the last answer. Returns whether it was closed.
     async fn open(&mut self) -> Result<bool, PrinterError> {
-        if port::forget_heard(&mut self.port) {
+        if port::discard_input(&mut self.port) {
             return Ok(false);
         }
         let port = (self.connector)().await.map_err(|error| PrinterError::Offline { reason: error.to_string() })?;
@@ -225,7 +227,8 @@ impl ReceiptPrinter for EscPos {
     fn status(&mut self) -> BoxFuture<'_, Result<PrinterStatus, PrinterError>> {
         Box::pin(async {
             let state = self.state().await?;
-            let (paper, problem) = (state.paper(), state.problem());
+            let paper = state.paper();
+            let problem = state.problem();
             Ok(PrinterStatus { paper, problem, drawer_pin_is_high: state.drawer_pin_is_high() })
         })
     }
@@ -247,6 +250,6 @@ impl ReceiptPrinter for EscPos {
     }
 }
 
-fn silent(_: Trouble) -> PrinterError {
+fn silent(_: ConnectionFault) -> PrinterError {
     PrinterError::Offline { reason: "it does not answer".into() }
 }

@@ -7,10 +7,10 @@ use std::ops::Range;
 
 use domain::quantity::Unit;
 
-use super::asking::{Asking, Dialogue, Heard, Step};
+use super::polling::{InputBuffer, PollProtocol, PollStep, PolledScale};
 use super::{Weight, digits};
 
-pub type Cas = Asking<Blocks>;
+pub type Cas = PolledScale<CasProtocol>;
 
 const ENQ: &[u8] = &[0x05];
 const DC1: &[u8] = &[0x11];
@@ -26,15 +26,15 @@ const BLOCK_BYTES: usize = 15;
 const DATA_BITS: u8 = 0x7F;
 
 #[derive(Debug, Default)]
-pub struct Blocks {
-    heard: Heard,
+pub struct CasProtocol {
+    heard: InputBuffer,
     /// ENQ was acknowledged: a block that came before is the answer to an earlier call.
     is_asked: bool,
 }
 
-impl Dialogue for Blocks {
+impl PollProtocol for CasProtocol {
     fn ask(&mut self) -> &'static [u8] {
-        *self = Blocks::default();
+        *self = CasProtocol::default();
         ENQ
     }
 
@@ -42,19 +42,19 @@ impl Dialogue for Blocks {
         self.heard.feed(bytes.iter().map(|byte| byte & DATA_BITS));
     }
 
-    fn next_step(&mut self) -> Option<Step> {
+    fn next_step(&mut self) -> Option<PollStep> {
         while self.heard.find(|byte| [SOH, ACK, NAK].contains(&byte)) {
             let rest = self.heard.rest();
             match rest[0] {
                 ACK => {
                     self.heard.skip(1);
                     if !std::mem::replace(&mut self.is_asked, true) {
-                        return Some(Step::Say(DC1));
+                        return Some(PollStep::Say(DC1));
                     }
                 }
                 NAK => {
                     self.heard.skip(1);
-                    return Some(Step::Busy);
+                    return Some(PollStep::Busy);
                 }
                 _ if *rest.get(1)? != STX => self.heard.skip(1),
                 _ => {
@@ -62,7 +62,7 @@ impl Dialogue for Blocks {
                     let (weight, bytes) = block_of(block);
                     self.heard.skip(bytes);
                     if self.is_asked {
-                        return Some(weight.map_or_else(|what| Step::Unclear(what.into()), Step::Weight));
+                        return Some(weight.map_or_else(|what| PollStep::Unclear(what.into()), PollStep::Weight));
                     }
                 }
             }

@@ -5,11 +5,11 @@
 use domain::quantity::{Quantity, Unit};
 
 use super::Weight;
-use super::asking::{Asking, Dialogue, Step};
+use super::polling::{PollProtocol, PollStep, PolledScale};
 use crate::frames;
-use crate::label_scale::massak_vpm::codec::{self, Item};
+use crate::label_scale::massak_vpm::codec::{self, MassakFrame};
 
-pub type Massa100 = Asking<Frames>;
+pub type Massa100 = PolledScale<MassaProtocol>;
 
 /// Frame of the command 23h, whose CRC is the command itself.
 const ASK: &[u8] = &[0xF8, 0x55, 0xCE, 0x01, 0x00, 0x23, 0x23, 0x00];
@@ -22,17 +22,17 @@ const BODY_BYTES_MAX: usize = 64;
 
 /// The same frames as those of the maker's label scales.
 #[derive(Debug)]
-pub struct Frames {
-    heard: frames::Frames<Item>,
+pub struct MassaProtocol {
+    heard: frames::FrameDecoder<MassakFrame>,
 }
 
-impl Default for Frames {
-    fn default() -> Frames {
-        Frames { heard: frames::Frames::new(codec::step::<BODY_BYTES_MAX>) }
+impl Default for MassaProtocol {
+    fn default() -> MassaProtocol {
+        MassaProtocol { heard: frames::FrameDecoder::new(codec::step::<BODY_BYTES_MAX>) }
     }
 }
 
-impl Dialogue for Frames {
+impl PollProtocol for MassaProtocol {
     fn ask(&mut self) -> &'static [u8] {
         self.heard.clear();
         ASK
@@ -42,27 +42,27 @@ impl Dialogue for Frames {
         self.heard.feed(bytes);
     }
 
-    fn next_step(&mut self) -> Option<Step> {
+    fn next_step(&mut self) -> Option<PollStep> {
         Some(match self.heard.next_item()? {
-            Item::Body(body) => step_of(&body),
-            Item::BadFrame => Step::Unclear("a frame has a wrong checksum".into()),
+            MassakFrame::Body(body) => step_of(&body),
+            MassakFrame::BadFrame => PollStep::Unclear("a frame has a wrong checksum".into()),
         })
     }
 }
 
-fn step_of(body: &[u8]) -> Step {
+fn step_of(body: &[u8]) -> PollStep {
     match *body {
         [WEIGHT, a, b, c, d, division, stable, net, _zero, ..] => {
             weight_of(i32::from_le_bytes([a, b, c, d]), division, stable, net != 0)
         }
-        [ERROR, OVERLOAD, ..] => Step::Weight(Weight::OVERLOAD),
-        [ERROR, code, ..] => Step::Unclear(format!("it refuses with {code:02X}h, {}", error_of(code))),
-        [NOT_READ, ..] => Step::Busy,
-        _ => Step::Unclear("a frame is not a weight".into()),
+        [ERROR, OVERLOAD, ..] => PollStep::Weight(Weight::OVERLOAD),
+        [ERROR, code, ..] => PollStep::Unclear(format!("it refuses with {code:02X}h, {}", error_of(code))),
+        [NOT_READ, ..] => PollStep::Busy,
+        _ => PollStep::Unclear("a frame is not a weight".into()),
     }
 }
 
-fn weight_of(value: i32, division: u8, stable: u8, is_net: bool) -> Step {
+fn weight_of(value: i32, division: u8, stable: u8, is_net: bool) -> PollStep {
     let value = i64::from(value);
     let grams = match division {
         // Tenths of a gram, rounded half away from zero.
@@ -71,9 +71,9 @@ fn weight_of(value: i32, division: u8, stable: u8, is_net: bool) -> Step {
         2 => value * 10,
         3 => value * 100,
         4 => value * 1_000,
-        _ => return Step::Unclear("the scale has an unknown division".into()),
+        _ => return PollStep::Unclear("the scale has an unknown division".into()),
     };
-    Step::Weight(Weight {
+    PollStep::Weight(Weight {
         mass: Quantity::from_thousandths(grams),
         unit: Unit::Kilogram,
         is_net,

@@ -8,10 +8,10 @@
 
 use domain::quantity::Unit;
 
-use super::asking::{Asking, Dialogue, Heard, Step};
+use super::polling::{InputBuffer, PollProtocol, PollStep, PolledScale};
 use super::{Weight, digits};
 
-pub type Mettler8217 = Asking<Words>;
+pub type Mettler8217 = PolledScale<MettlerProtocol>;
 
 const ASK: &[u8] = b"W";
 const STX: u8 = 0x02;
@@ -25,13 +25,13 @@ const OVER: u8 = 0x02;
 const UNDER: u8 = 0x04;
 
 #[derive(Debug, Default)]
-pub struct Words {
-    heard: Heard,
+pub struct MettlerProtocol {
+    heard: InputBuffer,
     /// The answer before this one was in pounds.
     has_heard_pounds: bool,
 }
 
-impl Dialogue for Words {
+impl PollProtocol for MettlerProtocol {
     fn ask(&mut self) -> &'static [u8] {
         self.heard.clear();
         self.has_heard_pounds = false;
@@ -42,7 +42,7 @@ impl Dialogue for Words {
         self.heard.feed(bytes.iter().map(|byte| byte & DATA_BITS));
     }
 
-    fn next_step(&mut self) -> Option<Step> {
+    fn next_step(&mut self) -> Option<PollStep> {
         while self.heard.find(|byte| byte == STX) {
             let rest = self.heard.rest();
             // The status byte can have any value, including STX and CR.
@@ -66,22 +66,22 @@ impl Dialogue for Words {
             let weight = (rest[end] == CR).then(|| weight_of(&rest[1..end])).flatten();
             self.heard.skip(if rest[end] == CR { end + 1 } else { end });
             return Some(match weight {
-                None => Step::Unclear("an answer has no weight in it".into()),
+                None => PollStep::Unclear("an answer has no weight in it".into()),
                 Some(Weight { unit: Unit::Pound, .. }) if !self.has_heard_pounds => {
                     self.has_heard_pounds = true;
-                    Step::Say(ASK)
+                    PollStep::Say(ASK)
                 }
-                Some(weight) => Step::Weight(weight),
+                Some(weight) => PollStep::Weight(weight),
             });
         }
         None
     }
 }
 
-fn status_of(status: u8) -> Step {
+fn status_of(status: u8) -> PollStep {
     // Below zero no digits are sent.
     let stable = status & (MOVING | OVER | UNDER) == 0;
-    Step::Weight(Weight { stable, overload: status & OVER != 0, ..Weight::OVERLOAD })
+    PollStep::Weight(Weight { stable, overload: status & OVER != 0, ..Weight::OVERLOAD })
 }
 
 fn weight_of(text: &[u8]) -> Option<Weight> {

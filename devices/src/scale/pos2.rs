@@ -9,9 +9,9 @@
 use domain::quantity::{Quantity, Unit};
 
 use super::Weight;
-use super::asking::{Asking, Dialogue, Heard, Step};
+use super::polling::{InputBuffer, PollProtocol, PollStep, PolledScale};
 
-pub type Pos2 = Asking<Frames>;
+pub type Pos2 = PolledScale<Pos2Protocol>;
 
 const STX: u8 = 0x02;
 const ENQ: &[u8] = &[0x05];
@@ -32,7 +32,7 @@ const UNDER: u16 = 1 << 8;
 
 /// The progress of a request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Stage {
+enum RequestStage {
     /// ENQ has been sent.
     #[default]
     Greeted,
@@ -44,16 +44,16 @@ enum Stage {
 }
 
 #[derive(Debug, Default)]
-pub struct Frames {
-    heard: Heard,
-    stage: Stage,
+pub struct Pos2Protocol {
+    heard: InputBuffer,
+    stage: RequestStage,
     /// What follows once the frame that was received is acknowledged.
-    next: Option<Step>,
+    next: Option<PollStep>,
 }
 
-impl Dialogue for Frames {
+impl PollProtocol for Pos2Protocol {
     fn ask(&mut self) -> &'static [u8] {
-        *self = Frames::default();
+        *self = Pos2Protocol::default();
         ENQ
     }
 
@@ -61,7 +61,7 @@ impl Dialogue for Frames {
         self.heard.feed(bytes.iter().copied());
     }
 
-    fn next_step(&mut self) -> Option<Step> {
+    fn next_step(&mut self) -> Option<PollStep> {
         if let Some(next) = self.next.take() {
             return Some(next);
         }
@@ -70,15 +70,16 @@ impl Dialogue for Frames {
             match rest[0] {
                 ACK => {
                     self.heard.skip(1);
-                    self.stage = if self.stage == Stage::Greeted { Stage::HasOld } else { Stage::Taken };
+                    self.stage =
+                        if self.stage == RequestStage::Greeted { RequestStage::HasOld } else { RequestStage::Taken };
                 }
                 NAK => {
                     self.heard.skip(1);
-                    if self.stage != Stage::Greeted {
-                        return Some(Step::Busy);
+                    if self.stage != RequestStage::Greeted {
+                        return Some(PollStep::Busy);
                     }
-                    self.stage = Stage::Asked;
-                    return Some(Step::Say(ASK));
+                    self.stage = RequestStage::Asked;
+                    return Some(PollStep::Say(ASK));
                 }
                 _ => {
                     let size = usize::from(*rest.get(1)?);
@@ -91,19 +92,19 @@ impl Dialogue for Frames {
                     if sum != 0 {
                         // A byte was lost or added: the next frame may have begun inside this one.
                         self.heard.skip(1);
-                        return Some(Step::Unclear("a frame has a wrong checksum".into()));
+                        return Some(PollStep::Unclear("a frame has a wrong checksum".into()));
                     }
                     let step = step_of(&frame[1..=size]);
                     self.heard.skip(size + 3);
                     match self.stage {
-                        Stage::Greeted | Stage::Asked => continue,
-                        Stage::HasOld => {
-                            self.stage = Stage::Asked;
-                            self.next = Some(Step::Say(ASK));
+                        RequestStage::Greeted | RequestStage::Asked => continue,
+                        RequestStage::HasOld => {
+                            self.stage = RequestStage::Asked;
+                            self.next = Some(PollStep::Say(ASK));
                         }
-                        Stage::Taken => self.next = Some(step),
+                        RequestStage::Taken => self.next = Some(step),
                     }
-                    return Some(Step::Say(&[ACK]));
+                    return Some(PollStep::Say(&[ACK]));
                 }
             }
         }
@@ -112,21 +113,21 @@ impl Dialogue for Frames {
 }
 
 /// Interpret a body: command, error code and data.
-fn step_of(body: &[u8]) -> Step {
-    let [STATE, error, data @ ..] = body else { return Step::Unclear("an answer is to another command".into()) };
+fn step_of(body: &[u8]) -> PollStep {
+    let [STATE, error, data @ ..] = body else { return PollStep::Unclear("an answer is to another command".into()) };
     if *error != 0 {
-        return Step::Unclear(format!("it refuses with {error}, {}", error_of(*error)));
+        return PollStep::Unclear(format!("it refuses with {error}, {}", error_of(*error)));
     }
-    let [low, high, a, b, c, d, ..] = *data else { return Step::Unclear("an answer is too short".into()) };
+    let [low, high, a, b, c, d, ..] = *data else { return PollStep::Unclear("an answer is too short".into()) };
     let state = u16::from_le_bytes([low, high]);
     if state & NOT_MEASURED != 0 || state & WORKS == 0 {
-        return Step::Unclear("the scale cannot measure".into());
+        return PollStep::Unclear("the scale cannot measure".into());
     }
     let overload = state & OVERLOAD != 0;
     let grams = if overload { 0 } else { i64::from(i32::from_le_bytes([a, b, c, d])) };
     let stable = state & STABLE != 0 && state & (OVERLOAD | UNDER) == 0;
     let is_net = state & TARE != 0;
-    Step::Weight(Weight { mass: Quantity::from_thousandths(grams), unit: Unit::Kilogram, is_net, stable, overload })
+    PollStep::Weight(Weight { mass: Quantity::from_thousandths(grams), unit: Unit::Kilogram, is_net, stable, overload })
 }
 
 fn error_of(code: u8) -> &'static str {

@@ -22,7 +22,7 @@ const REOPEN_AFTER: Duration = Duration::from_secs(1);
 const READ_BYTES: usize = 256;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Heard {
+pub enum ScannerEvent {
     Scan(String),
     /// The scanner is not there; the reason is for a person to read.
     Lost {
@@ -33,7 +33,7 @@ pub enum Heard {
 
 /// Codes in a stream of bytes: each ends with CR, LF or a tab, or several of them. Pure.
 #[derive(Debug, Default)]
-pub struct Codes {
+pub struct CodeSplitter {
     bytes: Vec<u8>,
     /// What came was too long to be a code: everything up to its end is skipped.
     skips: bool,
@@ -46,7 +46,7 @@ pub struct LineScanner {
     port: Option<Box<dyn BytePort>>,
     /// When a line that is gone is tried again.
     reopen_at: Instant,
-    codes: Codes,
+    codes: CodeSplitter,
     /// When an incomplete code is dropped.
     torn_at: Instant,
     is_lost: bool,
@@ -58,7 +58,8 @@ impl LineScanner {
     }
 
     pub fn with_patience(connector: Connector, settings: WedgeSettings, reopen_after: Duration) -> LineScanner {
-        let (codes, now) = (Codes::default(), Instant::now());
+        let codes = CodeSplitter::default();
+        let now = Instant::now();
         LineScanner {
             connector,
             settings,
@@ -72,10 +73,10 @@ impl LineScanner {
     }
 
     /// The next code, or that the scanner went away or came back.
-    pub async fn next(&mut self) -> Heard {
+    pub async fn next(&mut self) -> ScannerEvent {
         loop {
             if let Some(code) = self.codes.next_code() {
-                return Heard::Scan(self.bare(&code).to_owned());
+                return ScannerEvent::Scan(self.bare(&code).to_owned());
             }
             let Some(port) = &mut self.port else {
                 sleep_until(self.reopen_at).await;
@@ -83,7 +84,7 @@ impl LineScanner {
                     Ok(port) => {
                         self.port = Some(port);
                         if std::mem::take(&mut self.is_lost) {
-                            return Heard::Back;
+                            return ScannerEvent::Back;
                         }
                     }
                     Err(error) if !self.is_lost => return self.lose(error.to_string()),
@@ -104,17 +105,17 @@ impl LineScanner {
                 }
                 Ok(Ok(_)) => return self.lose("the line is closed".into()),
                 Ok(Err(error)) => return self.lose(error.to_string()),
-                Err(_) => self.codes = Codes::default(),
+                Err(_) => self.codes = CodeSplitter::default(),
             }
         }
     }
 
-    fn lose(&mut self, reason: String) -> Heard {
+    fn lose(&mut self, reason: String) -> ScannerEvent {
         self.port = None;
         self.reopen_at = Instant::now() + self.reopen_after;
-        self.codes = Codes::default();
+        self.codes = CodeSplitter::default();
         self.is_lost = true;
-        Heard::Lost { reason }
+        ScannerEvent::Lost { reason }
     }
 
     /// A code without what the scanner is set to send around it.
@@ -125,7 +126,7 @@ impl LineScanner {
     }
 }
 
-impl Codes {
+impl CodeSplitter {
     pub fn feed(&mut self, bytes: &[u8]) {
         self.bytes.extend_from_slice(bytes);
     }
@@ -161,7 +162,7 @@ mod tests {
     use super::*;
 
     fn codes(pieces: &[&[u8]]) -> Vec<String> {
-        let mut codes = Codes::default();
+        let mut codes = CodeSplitter::default();
         let mut found = Vec::new();
         for piece in pieces {
             codes.feed(piece);

@@ -6,18 +6,18 @@
 use encoding_rs::IBM866;
 use serde_json::{Value, json};
 
-use super::control::Controlled;
-use super::link::{AtOnce, Machine};
+use super::control::Controllable;
+use super::link::{AtOnce, DeviceMachine};
 
 const COLUMNS: usize = 20;
 const ROWS: usize = 2;
 /// The longest unfinished command: a line of forty characters to scroll, with its head.
 const COMMAND_BYTES_MAX: usize = 43;
 
-pub type DisplayHandle = AtOnce<Display>;
+pub type DisplayHandle = AtOnce<EmulatedDisplay>;
 
 #[derive(Debug)]
-pub struct Display {
+pub struct EmulatedDisplay {
     grid: [[u8; COLUMNS]; ROWS],
     column: usize,
     row: usize,
@@ -27,9 +27,9 @@ pub struct Display {
     command: Vec<u8>,
 }
 
-impl Default for Display {
-    fn default() -> Display {
-        Display { grid: [[b' '; COLUMNS]; ROWS], column: 0, row: 0, is_selected: true, command: Vec::new() }
+impl Default for EmulatedDisplay {
+    fn default() -> EmulatedDisplay {
+        EmulatedDisplay { grid: [[b' '; COLUMNS]; ROWS], column: 0, row: 0, is_selected: true, command: Vec::new() }
     }
 }
 
@@ -40,7 +40,7 @@ impl DisplayHandle {
     }
 }
 
-impl Controlled for DisplayHandle {
+impl Controllable for DisplayHandle {
     const WORDS: &'static str = "lines";
 
     const SHOWN: &'static [&'static str] = &["lines"];
@@ -50,7 +50,7 @@ impl Controlled for DisplayHandle {
     }
 }
 
-impl Machine for Display {
+impl DeviceMachine for EmulatedDisplay {
     fn feed(&mut self, bytes: &[u8], _out: &mut Vec<u8>) {
         for byte in bytes {
             self.command.push(*byte);
@@ -68,7 +68,7 @@ impl Machine for Display {
     }
 }
 
-impl Display {
+impl EmulatedDisplay {
     /// True if the bytes so far are a complete command.
     fn is_whole(&self) -> bool {
         let length = match self.command[..] {
@@ -92,7 +92,7 @@ impl Display {
             return;
         }
         match *command {
-            [0x1B, 0x40] => *self = Display::default(),
+            [0x1B, 0x40] => *self = EmulatedDisplay::default(),
             [0x0C] => {
                 self.grid = [[b' '; COLUMNS]; ROWS];
                 (self.column, self.row) = (0, 0);
@@ -108,7 +108,8 @@ impl Display {
                 row.iter_mut().zip(text).for_each(|(cell, byte)| *cell = *byte);
             }
             [0x1B, 0x6C, column, row] | [0x1F, 0x24, column, row] => {
-                let (column, row) = (usize::from(column), usize::from(row));
+                let column = usize::from(column);
+                let row = usize::from(row);
                 if (1..=COLUMNS).contains(&column) && (1..=ROWS).contains(&row) {
                     (self.column, self.row) = (column - 1, row - 1);
                 }

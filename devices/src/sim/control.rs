@@ -16,8 +16,8 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
-use super::fault::{self, Fault};
-use crate::http::{self, Read, Request};
+use super::fault::{self, InjectedFault};
+use crate::http::{self, DeviceRequest, ParseProgress};
 
 /// A browser sends less than a kilobyte; a request that is longer is refused.
 const REQUEST_BYTES_MAX: usize = 8192;
@@ -29,7 +29,7 @@ const CONTROLLERS_MAX: usize = 8;
 const SEE_PAGE: &str = "303 See Other";
 
 /// A device that supports fault injection and inspection.
-pub trait Controlled: Clone + Send + Sync + 'static {
+pub trait Controllable: Clone + Send + Sync + 'static {
     /// Its commands, as help text: `fault WORD, put KILOGRAMS, stable or unstable`.
     const WORDS: &'static str;
     /// The read-only commands, whose results the page shows.
@@ -48,7 +48,7 @@ pub trait Controlled: Clone + Send + Sync + 'static {
 
 /// Bind the control port. Returns its address and the server future, which ends only on an error.
 pub async fn listen(
-    device: impl Controlled,
+    device: impl Controllable,
     address: SocketAddr,
 ) -> io::Result<(SocketAddr, impl Future<Output = io::Error> + Send)> {
     if !address.ip().is_loopback() {
@@ -84,13 +84,13 @@ pub(super) fn set<T: std::str::FromStr<Err: std::fmt::Display>>(
 }
 
 /// Set a fault that the device knows.
-pub(super) fn set_fault<D: Controlled>(text: &str, set: impl FnOnce(Fault)) -> Result<Value, String> {
-    set(Fault::of(text, D::FAULTS).map_err(|error| error.to_string())?);
+pub(super) fn set_fault<D: Controllable>(text: &str, set: impl FnOnce(InjectedFault)) -> Result<Value, String> {
+    set(InjectedFault::of(text, D::FAULTS).map_err(|error| error.to_string())?);
     Ok(Value::Null)
 }
 
 /// One request and its answer; then the connection is closed.
-async fn serve<D: Controlled>(device: D, mut stream: TcpStream) -> io::Result<()> {
+async fn serve<D: Controllable>(device: D, mut stream: TcpStream) -> io::Result<()> {
     let mut bytes = Vec::new();
     let answer = loop {
         let room = (REQUEST_BYTES_MAX - bytes.len()) as u64;
@@ -98,28 +98,30 @@ async fn serve<D: Controlled>(device: D, mut stream: TcpStream) -> io::Result<()
             return Ok(());
         }
         match http::read_request(&bytes, REQUEST_BYTES_MAX) {
-            Read::Whole(request) => break answer(&device, &request),
-            Read::Part if bytes.len() < REQUEST_BYTES_MAX => {}
-            Read::Part | Read::Noise => break refusal("400 Bad Request", "the request cannot be read"),
+            ParseProgress::Whole(request) => break answer(&device, &request),
+            ParseProgress::Part if bytes.len() < REQUEST_BYTES_MAX => {}
+            ParseProgress::Part | ParseProgress::Noise => {
+                break refusal("400 Bad Request", "the request cannot be read");
+            }
         }
     };
     stream.write_all(&answer.bytes()).await?;
     stream.shutdown().await
 }
 
-struct Answer {
+struct ControlResponse {
     status: &'static str,
     content_type: &'static str,
     body: String,
 }
 
-impl Answer {
-    fn json(status: &'static str, value: &Value) -> Answer {
-        Answer { status, content_type: "application/json", body: format!("{value}\n") }
+impl ControlResponse {
+    fn json(status: &'static str, value: &Value) -> ControlResponse {
+        ControlResponse { status, content_type: "application/json", body: format!("{value}\n") }
     }
 
     fn bytes(&self) -> Vec<u8> {
-        let Answer { status, content_type, body } = self;
+        let ControlResponse { status, content_type, body } = self;
         let location = if *status == SEE_PAGE { "Location: /\r\n" } else { "" };
         let mut bytes = Vec::new();
         http::put_response(status, content_type, location, body.as_bytes(), &mut bytes);
@@ -127,19 +129,19 @@ impl Answer {
     }
 }
 
-fn refusal(status: &'static str, text: &str) -> Answer {
-    Answer::json(status, &json!({ "error": text }))
+fn refusal(status: &'static str, text: &str) -> ControlResponse {
+    ControlResponse::json(status, &json!({ "error": text }))
 }
 
-fn answer<D: Controlled>(device: &D, request: &Request<'_>) -> Answer {
+fn answer<D: Controllable>(device: &D, request: &DeviceRequest<'_>) -> ControlResponse {
     let word = request.path.trim_start_matches('/');
     let status = match request.method {
         "GET" if word.is_empty() => {
-            return Answer { status: "200 OK", content_type: "text/html; charset=utf-8", body: page(device) };
+            return ControlResponse { status: "200 OK", content_type: "text/html; charset=utf-8", body: page(device) };
         }
         "GET" if word == "picture" => {
             return match device.picture() {
-                Some(body) => Answer { status: "200 OK", content_type: "image/svg+xml", body },
+                Some(body) => ControlResponse { status: "200 OK", content_type: "image/svg+xml", body },
                 None => refusal("404 Not Found", "nothing came out of it yet"),
             };
         }
@@ -148,7 +150,7 @@ fn answer<D: Controlled>(device: &D, request: &Request<'_>) -> Answer {
         _ => return refusal("405 Method Not Allowed", "GET shows, POST tells"),
     };
     match device.obey(word, &rest(&String::from_utf8_lossy(request.body))) {
-        Some(Ok(value)) => Answer::json(status, &json!({ "ok": value })),
+        Some(Ok(value)) => ControlResponse::json(status, &json!({ "ok": value })),
         Some(Err(problem)) => refusal("400 Bad Request", &problem),
         None => refusal("404 Not Found", &format!("\"{word}\" is not a command: {} is expected", D::WORDS)),
     }
@@ -163,7 +165,7 @@ fn rest(body: &str) -> String {
     values.collect::<Vec<_>>().join(" ")
 }
 
-fn page<D: Controlled>(device: &D) -> String {
+fn page<D: Controllable>(device: &D) -> String {
     let faults = ["none"].iter().chain(D::FAULTS).map(|word| fault_form(word));
     let faults = if D::FAULTS.is_empty() { String::new() } else { faults.collect() };
     let words = D::WORDS.split(", ").flat_map(|words| words.split(" or "));

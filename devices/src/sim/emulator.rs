@@ -7,33 +7,33 @@ use std::path::Path;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 
-use super::control::{self, Controlled};
-use super::listen::{Emulated, Listening, listen_pty, listen_tcp};
+use super::control::{self, Controllable};
+use super::listen::{DeviceListener, Emulated, listen_pty, listen_tcp};
 
 /// The bound address of a control port, and the future that serves it until it fails.
 pub type ControlPort = (SocketAddr, BoxFuture<'static, io::Error>);
 
-/// The dyn-compatible form of [`Emulated`] and [`Controlled`]. Every device that has both implements it.
+/// The dyn-compatible form of [`Emulated`] and [`Controllable`]. Every device that has both implements it.
 pub trait Emulator: Send + Sync {
     /// `None` if the device does not use datagrams.
-    fn udp(&self, address: SocketAddr) -> BoxFuture<'_, io::Result<Option<Listening>>>;
-    fn tcp(&self, address: SocketAddr) -> BoxFuture<'_, io::Result<Listening>>;
-    fn pty(&self, link: &Path) -> io::Result<Listening>;
+    fn udp(&self, address: SocketAddr) -> BoxFuture<'_, io::Result<Option<DeviceListener>>>;
+    fn tcp(&self, address: SocketAddr) -> BoxFuture<'_, io::Result<DeviceListener>>;
+    fn pty(&self, link: &Path) -> io::Result<DeviceListener>;
     fn control(&self, address: SocketAddr) -> BoxFuture<'_, io::Result<ControlPort>>;
     /// Set a fault given as text, such as `slow 5s`.
     fn inject(&self, fault: &str) -> Result<(), String>;
 }
 
-impl<D: Emulated + Controlled> Emulator for D {
-    fn udp(&self, address: SocketAddr) -> BoxFuture<'_, io::Result<Option<Listening>>> {
+impl<D: Emulated + Controllable> Emulator for D {
+    fn udp(&self, address: SocketAddr) -> BoxFuture<'_, io::Result<Option<DeviceListener>>> {
         self.listen_datagrams(address).boxed()
     }
 
-    fn tcp(&self, address: SocketAddr) -> BoxFuture<'_, io::Result<Listening>> {
+    fn tcp(&self, address: SocketAddr) -> BoxFuture<'_, io::Result<DeviceListener>> {
         listen_tcp(self, address).boxed()
     }
 
-    fn pty(&self, link: &Path) -> io::Result<Listening> {
+    fn pty(&self, link: &Path) -> io::Result<DeviceListener> {
         listen_pty(self, Some(link))
     }
 

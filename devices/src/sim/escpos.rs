@@ -8,10 +8,10 @@ use std::collections::VecDeque;
 use encoding_rs::{Encoding, IBM866, WINDOWS_1251, WINDOWS_1252};
 use serde_json::{Value, json};
 
-use super::control::{Controlled, set_fault};
-use super::fault::Fault;
-use super::link::{AtOnce, Machine};
-use parser::Command;
+use super::control::{Controllable, set_fault};
+use super::fault::InjectedFault;
+use super::link::{AtOnce, DeviceMachine};
+use parser::EscposCommand;
 
 mod parser;
 
@@ -24,17 +24,17 @@ const PAPER_LINES_MAX: usize = 10_000;
 pub const FAULTS: &[&str] = &["paper_out", "offline", "no_answer", "no_answer_after_commit", "slow"];
 
 /// A handle for controlling and inspecting the simulated printer.
-pub type PrinterHandle = AtOnce<Printer>;
+pub type PrinterHandle = AtOnce<PrinterModel>;
 
 #[derive(Debug, Default)]
-pub struct Printer {
+pub struct PrinterModel {
     paper: VecDeque<String>,
-    fault: Fault,
+    fault: InjectedFault,
     /// Pulses that were given to drawers.
     pulses: usize,
     /// Automatic status reports are on.
     reports: bool,
-    settings: Settings,
+    settings: PrintModes,
     line: String,
     /// Columns that the line takes.
     line_columns: usize,
@@ -46,7 +46,7 @@ pub struct Printer {
 
 /// What "initialise" resets.
 #[derive(Debug)]
-struct Settings {
+struct PrintModes {
     is_kanji: bool,
     /// None is page 437, of which only the ASCII half is known here.
     page: Option<&'static Encoding>,
@@ -54,9 +54,9 @@ struct Settings {
     width: usize,
 }
 
-impl Default for Settings {
-    fn default() -> Settings {
-        Settings { is_kanji: true, page: None, width: 1 }
+impl Default for PrintModes {
+    fn default() -> PrintModes {
+        PrintModes { is_kanji: true, page: None, width: 1 }
     }
 }
 
@@ -82,16 +82,16 @@ impl PrinterHandle {
         self.lock().reports = true;
     }
 
-    pub fn set_fault(&self, fault: Fault) {
+    pub fn set_fault(&self, fault: InjectedFault) {
         self.lock().fault = fault;
     }
 
-    pub fn fault(&self) -> Fault {
+    pub fn fault(&self) -> InjectedFault {
         self.lock().fault
     }
 }
 
-impl Controlled for PrinterHandle {
+impl Controllable for PrinterHandle {
     const WORDS: &'static str = "fault WORD, paper or pulses";
 
     const SHOWN: &'static [&'static str] = &["paper", "pulses"];
@@ -107,7 +107,7 @@ impl Controlled for PrinterHandle {
     }
 }
 
-impl Machine for Printer {
+impl DeviceMachine for PrinterModel {
     fn feed(&mut self, bytes: &[u8], out: &mut Vec<u8>) {
         let mut received = std::mem::take(&mut self.received);
         received.extend_from_slice(bytes);
@@ -130,40 +130,42 @@ impl Machine for Printer {
         self.line_columns = 0;
     }
 
-    fn fault(&self) -> Fault {
+    fn fault(&self) -> InjectedFault {
         self.fault
     }
 }
 
-impl Printer {
-    fn run(&mut self, command: Command<'_>, out: &mut Vec<u8>) {
-        let has_paper = self.fault != Fault::PaperOut;
+impl PrinterModel {
+    fn run(&mut self, command: EscposCommand<'_>, out: &mut Vec<u8>) {
+        let has_paper = self.fault != InjectedFault::PaperOut;
         match command {
-            Command::State(question) => out.push(match (question, has_paper) {
+            EscposCommand::State(question) => out.push(match (question, has_paper) {
                 (1, false) => 0x1A,
                 (2, false) => 0x32,
                 (4, false) => 0x72,
                 _ => 0x12,
             }),
-            Command::AutoState(kinds) => {
+            EscposCommand::AutoState(kinds) => {
                 self.reports = kinds != 0;
                 self.tell_state(out);
             }
-            Command::Identity(0x42) => out.extend_from_slice(b"_EPSON\0"),
-            Command::Identity(0x43) => out.extend_from_slice(b"_TM-T20II\0"),
-            Command::PulseNow => self.pulses += 1,
+            EscposCommand::Identity(0x42) => out.extend_from_slice(b"_EPSON\0"),
+            EscposCommand::Identity(0x43) => out.extend_from_slice(b"_TM-T20II\0"),
+            EscposCommand::PulseNow => self.pulses += 1,
             _ if !has_paper => {}
-            Command::Pulse => self.pulses += 1,
+            EscposCommand::Pulse => self.pulses += 1,
             // Send a status report instead, as if somebody had moved the paper lever.
-            Command::Printed(_) | Command::Proof(_) if self.fault == Fault::NoAnswer => self.tell_state(out),
-            Command::Printed(_) | Command::Proof(_) if self.fault == Fault::NoAnswerAfterCommit => {
-                self.fault = Fault::None;
+            EscposCommand::Printed(_) | EscposCommand::Proof(_) if self.fault == InjectedFault::NoAnswer => {
+                self.tell_state(out)
             }
-            Command::Printed(_) => out.push(0),
-            Command::Proof(letters) => out.extend([&[0x37, 0x22], &letters[..], &[0]].concat()),
-            Command::Text(byte) => self.put(byte),
-            Command::LineFeed => self.end_line(),
-            Command::Feed(lines) => {
+            EscposCommand::Printed(_) | EscposCommand::Proof(_) if self.fault == InjectedFault::NoAnswerAfterCommit => {
+                self.fault = InjectedFault::None;
+            }
+            EscposCommand::Printed(_) => out.push(0),
+            EscposCommand::Proof(letters) => out.extend([&[0x37, 0x22], &letters[..], &[0]].concat()),
+            EscposCommand::Text(byte) => self.put(byte),
+            EscposCommand::LineFeed => self.end_line(),
+            EscposCommand::Feed(lines) => {
                 let mut lines = lines;
                 if !self.line.is_empty() {
                     self.end_line();
@@ -171,13 +173,13 @@ impl Printer {
                 }
                 (0..lines).for_each(|_| self.print(String::new()));
             }
-            Command::Initialise => {
-                self.settings = Settings::default();
+            EscposCommand::Initialise => {
+                self.settings = PrintModes::default();
                 self.line.clear();
                 self.line_columns = 0;
                 self.qr.clear();
             }
-            Command::CodePage(page) => {
+            EscposCommand::CodePage(page) => {
                 self.settings.page = match page {
                     16 => Some(WINDOWS_1252),
                     17 => Some(IBM866),
@@ -185,24 +187,26 @@ impl Printer {
                     _ => None,
                 }
             }
-            Command::Kanji(is_kanji) => self.settings.is_kanji = is_kanji,
-            Command::Width(width) => self.settings.width = usize::from(width),
-            Command::Qr(0x50, [0x30, data @ ..]) => self.qr = data.to_vec(),
-            Command::Qr(0x51, [0x30]) => {
+            EscposCommand::Kanji(is_kanji) => self.settings.is_kanji = is_kanji,
+            EscposCommand::Width(width) => self.settings.width = usize::from(width),
+            EscposCommand::Qr(0x50, [0x30, data @ ..]) => self.qr = data.to_vec(),
+            EscposCommand::Qr(0x51, [0x30]) => {
                 let text = format!("[QR: {}]", String::from_utf8_lossy(&self.qr));
                 self.print_apart(text);
             }
-            Command::Barcode(data) => self.print_apart(format!("[barcode: {}]", data.escape_ascii())),
-            Command::Picture { columns, rows } => self.print_apart(format!("[picture: {} x {rows}]", columns * 8)),
-            Command::Cut => self.print_apart("----8<----".to_owned()),
-            Command::Qr(..) | Command::Identity(_) | Command::Ignored => {}
+            EscposCommand::Barcode(data) => self.print_apart(format!("[barcode: {}]", data.escape_ascii())),
+            EscposCommand::Picture { columns, rows } => {
+                self.print_apart(format!("[picture: {} x {rows}]", columns * 8))
+            }
+            EscposCommand::Cut => self.print_apart("----8<----".to_owned()),
+            EscposCommand::Qr(..) | EscposCommand::Identity(_) | EscposCommand::Ignored => {}
         }
     }
 
     fn tell_state(&self, out: &mut Vec<u8>) {
         match self.fault {
             _ if !self.reports => {}
-            Fault::PaperOut => out.extend_from_slice(&[0x18, 0x00, 0x0C, 0x0F]),
+            InjectedFault::PaperOut => out.extend_from_slice(&[0x18, 0x00, 0x0C, 0x0F]),
             _ => out.extend_from_slice(&[0x10, 0x00, 0x00, 0x0F]),
         }
     }

@@ -1,7 +1,7 @@
 //! Faults that can be injected into simulated devices, with the same names for all of them.
 //!
 //! A fault lasts until another is set, unless its description says that it ends by itself. Each simulator lists the
-//! faults that it supports, and user input is checked against that list: see [`Fault::of`].
+//! faults that it supports, and user input is checked against that list: see [`InjectedFault::of`].
 
 use std::fmt;
 use std::str::FromStr;
@@ -16,7 +16,7 @@ const DECLINED_CODE: &str = "05";
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, strum::EnumIter, strum::IntoStaticStr, VariantNames)]
 #[strum(serialize_all = "snake_case")]
-pub enum Fault {
+pub enum InjectedFault {
     #[default]
     None,
     /// Nothing is answered and nothing is done.
@@ -52,12 +52,14 @@ pub struct NotFault {
     known: String,
 }
 
-impl Fault {
+impl InjectedFault {
     /// Parse a fault for a device that supports only the `known` ones. `none` is always accepted.
-    pub fn of(text: &str, known: &[&str]) -> Result<Fault, NotFault> {
-        read(text).filter(|fault| *fault == Fault::None || known.contains(&fault.word())).ok_or_else(|| NotFault {
-            text: text.to_owned(),
-            known: [&["none"], known].concat().into_iter().map(with_value).collect::<Vec<_>>().join(", "),
+    pub fn of(text: &str, known: &[&str]) -> Result<InjectedFault, NotFault> {
+        read(text).filter(|fault| *fault == InjectedFault::None || known.contains(&fault.word())).ok_or_else(|| {
+            NotFault {
+                text: text.to_owned(),
+                known: [&["none"], known].concat().into_iter().map(with_value).collect::<Vec<_>>().join(", "),
+            }
         })
     }
 
@@ -67,21 +69,23 @@ impl Fault {
     }
 }
 
-impl fmt::Display for Fault {
+impl fmt::Display for InjectedFault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Fault::Slow(delay) | Fault::Deaf(delay) => write!(f, "{} {}ms", self.word(), delay.as_millis()),
-            Fault::Loses(count) => write!(f, "loses {count}"),
-            Fault::Refuse(code) => write!(f, "refuse {code:02X}"),
+            InjectedFault::Slow(delay) | InjectedFault::Deaf(delay) => {
+                write!(f, "{} {}ms", self.word(), delay.as_millis())
+            }
+            InjectedFault::Loses(count) => write!(f, "loses {count}"),
+            InjectedFault::Refuse(code) => write!(f, "refuse {code:02X}"),
             fault => f.write_str(fault.word()),
         }
     }
 }
 
-impl FromStr for Fault {
+impl FromStr for InjectedFault {
     type Err = NotFault;
-    fn from_str(text: &str) -> Result<Fault, NotFault> {
-        Fault::of(text, &Fault::VARIANTS[1..])
+    fn from_str(text: &str) -> Result<InjectedFault, NotFault> {
+        InjectedFault::of(text, &InjectedFault::VARIANTS[1..])
     }
 }
 
@@ -97,7 +101,7 @@ pub fn with_value(word: &str) -> &str {
 }
 
 /// Parse a name and an optional argument, separated by a space or a colon. Older names are accepted for scripts.
-fn read(text: &str) -> Option<Fault> {
+fn read(text: &str) -> Option<InjectedFault> {
     let (word, value) = match text.trim().split_once([' ', ':']) {
         Some((word, value)) => (word, Some(value.trim())),
         None => (text.trim(), None),
@@ -108,14 +112,16 @@ fn read(text: &str) -> Option<Fault> {
         ("declined", value) => ("refuse", value.or(Some(DECLINED_CODE))),
         known => known,
     };
-    let fault = Fault::iter().find(|fault| fault.word() == word)?;
+    let fault = InjectedFault::iter().find(|fault| fault.word() == word)?;
     Some(match (fault, value) {
-        (Fault::Slow(_), time) => Fault::Slow(read_time(time?)?),
-        (Fault::Deaf(_), time) => Fault::Deaf(read_time(time?)?),
+        (InjectedFault::Slow(_), time) => InjectedFault::Slow(read_time(time?)?),
+        (InjectedFault::Deaf(_), time) => InjectedFault::Deaf(read_time(time?)?),
         // Losing every exchange would be `offline`.
-        (Fault::Loses(_), count) => Fault::Loses(count?.parse().ok().filter(|count| *count > 1)?),
+        (InjectedFault::Loses(_), count) => InjectedFault::Loses(count?.parse().ok().filter(|count| *count > 1)?),
         // Code 00 means success.
-        (Fault::Refuse(_), code) => Fault::Refuse(u8::from_str_radix(code?, 16).ok().filter(|code| *code != 0)?),
+        (InjectedFault::Refuse(_), code) => {
+            InjectedFault::Refuse(u8::from_str_radix(code?, 16).ok().filter(|code| *code != 0)?)
+        }
         (fault, None) => fault,
         (_, Some(_)) => return None,
     })
@@ -145,8 +151,8 @@ mod tests {
             "refuse" => "refuse 3C".to_owned(),
             word => word.to_owned(),
         };
-        for text in Fault::iter().map(Fault::word).map(values) {
-            assert_eq!(text.parse::<Fault>().expect("a fault").to_string(), text);
+        for text in InjectedFault::iter().map(InjectedFault::word).map(values) {
+            assert_eq!(text.parse::<InjectedFault>().expect("a fault").to_string(), text);
         }
         for (text, meant) in [
             ("slow 5s", "slow 5000ms"),
@@ -158,7 +164,7 @@ mod tests {
             ("declined:33", "refuse 33"),
             (" none ", "none"),
         ] {
-            assert_eq!(text.parse::<Fault>().expect("a fault").to_string(), meant, "{text}");
+            assert_eq!(text.parse::<InjectedFault>().expect("a fault").to_string(), meant, "{text}");
         }
         for text in [
             "",
@@ -176,16 +182,16 @@ mod tests {
             "none:1",
             "paper_out now",
         ] {
-            assert!(text.parse::<Fault>().is_err(), "{text}");
+            assert!(text.parse::<InjectedFault>().is_err(), "{text}");
         }
     }
 
     #[test]
     fn a_device_knows_its_own_faults() {
-        assert_eq!(Fault::of("none", &[]), Ok(Fault::None));
-        assert_eq!(Fault::of("slow 1s", &["slow"]), Ok(Fault::Slow(Duration::from_secs(1))));
+        assert_eq!(InjectedFault::of("none", &[]), Ok(InjectedFault::None));
+        assert_eq!(InjectedFault::of("slow 1s", &["slow"]), Ok(InjectedFault::Slow(Duration::from_secs(1))));
         assert_eq!(
-            Fault::of("paper_out", &["offline", "refuse"]).expect_err("not its own").to_string(),
+            InjectedFault::of("paper_out", &["offline", "refuse"]).expect_err("not its own").to_string(),
             "\"paper_out\" is not a fault: none, offline, refuse CODE is expected"
         );
     }

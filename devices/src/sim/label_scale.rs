@@ -15,11 +15,11 @@ use chrono::{Local, NaiveDateTime};
 use domain::quantity::Quantity;
 use tokio::sync::watch;
 
-use crate::frames::Frames;
-use crate::label_scale::{self, BarcodeValue, LabelScaleProtocol, ScaleItem, ScaleTotal, Wire};
-use crate::sim::fault::Fault;
-pub(crate) use shelf::Shelf;
-pub use shelf::{Label, LabelScaleSettings, NotWeighed};
+use crate::frames::FrameDecoder;
+use crate::label_scale::{self, BarcodeValue, LabelScaleProtocol, ScaleItem, ScaleTotal, ScaleTransport};
+use crate::sim::fault::InjectedFault;
+pub(crate) use shelf::ScaleModel;
+pub use shelf::{EmulatedLabel, LabelScaleSettings, NotWeighed};
 
 mod control;
 mod listen;
@@ -39,7 +39,7 @@ pub enum LabelScaleKind {
 pub struct LabelScaleHandle {
     shared: Arc<Shared>,
     /// The transport of the connections that this handle serves.
-    wire: Wire,
+    wire: ScaleTransport,
 }
 
 #[derive(Debug)]
@@ -51,28 +51,28 @@ struct Shared {
 
 #[derive(Debug)]
 struct Device {
-    shelf: Shelf,
-    scale: Box<dyn Simulated>,
+    shelf: ScaleModel,
+    scale: Box<dyn ScaleFrontEnd>,
 }
 
 /// The protocol-specific part of a simulated scale.
-pub(crate) trait Simulated: Debug + Send {
+pub(crate) trait ScaleFrontEnd: Debug + Send {
     fn item(&self, plu: u32) -> Option<ScaleItem>;
 
     fn plus(&self) -> Vec<u32>;
 
     /// What this article's barcode encodes; `None` if the layout is not simulated. On most scales this is set by hand.
-    fn barcode_value(&self, _item: &ScaleItem, shelf: &Shelf) -> Option<BarcodeValue> {
+    fn barcode_value(&self, _item: &ScaleItem, shelf: &ScaleModel) -> Option<BarcodeValue> {
         Some(shelf.settings.barcode_value)
     }
 
     /// Take bytes of one host and append the answers.
-    fn hear(&mut self, talk: &mut Talk, shelf: &mut Shelf, bytes: &[u8], out: &mut Vec<u8>);
+    fn hear(&mut self, root_client: &mut HostConnection, shelf: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>);
 }
 
 /// The state of one host's connection.
-pub(crate) struct Talk {
-    pub(crate) wire: Wire,
+pub(crate) struct HostConnection {
+    pub(crate) wire: ScaleTransport,
     /// The sender's address, when hosts share a socket.
     pub(crate) peer: Option<SocketAddr>,
     /// On a serial line: an answer that was not acknowledged.
@@ -81,13 +81,13 @@ pub(crate) struct Talk {
     begun: Vec<u8>,
 }
 
-impl Talk {
-    fn new(wire: Wire, peer: Option<SocketAddr>) -> Talk {
-        Talk { wire, peer, unread: None, begun: Vec::new() }
+impl HostConnection {
+    fn new(wire: ScaleTransport, peer: Option<SocketAddr>) -> HostConnection {
+        HostConnection { wire, peer, unread: None, begun: Vec::new() }
     }
 
     /// Decode the complete frames received so far.
-    pub(crate) fn items<I>(&mut self, mut decoder: Frames<I>, bytes: &[u8]) -> Vec<I> {
+    pub(crate) fn items<I>(&mut self, mut decoder: FrameDecoder<I>, bytes: &[u8]) -> Vec<I> {
         decoder.feed(&self.begun);
         decoder.feed(bytes);
         let items = std::iter::from_fn(|| decoder.next_item()).collect();
@@ -108,15 +108,15 @@ impl LabelScaleHandle {
     }
 
     pub fn speaking(protocol: &LabelScaleProtocol, settings: LabelScaleSettings) -> LabelScaleHandle {
-        let device = Mutex::new(Device { shelf: Shelf::new(settings), scale: (protocol.emulator)() });
-        LabelScaleHandle { shared: Arc::new(Shared { device, cut: watch::Sender::new(0) }), wire: Wire::Tcp }
+        let device = Mutex::new(Device { shelf: ScaleModel::new(settings), scale: (protocol.emulator)() });
+        LabelScaleHandle { shared: Arc::new(Shared { device, cut: watch::Sender::new(0) }), wire: ScaleTransport::Tcp }
     }
 
-    pub fn set_fault(&self, fault: Fault) {
+    pub fn set_fault(&self, fault: InjectedFault) {
         self.device().shelf.fault = fault;
     }
 
-    pub fn fault(&self) -> Fault {
+    pub fn fault(&self) -> InjectedFault {
         self.device().shelf.fault
     }
 
@@ -136,7 +136,7 @@ impl LabelScaleHandle {
     }
 
     /// Select an article, weigh or count it, and take the label.
-    pub fn weigh(&self, plu: u32, quantity: Quantity) -> Result<Label, NotWeighed> {
+    pub fn weigh(&self, plu: u32, quantity: Quantity) -> Result<EmulatedLabel, NotWeighed> {
         let mut device = self.device();
         let item = device.scale.item(plu).ok_or(NotWeighed::NoPlu { plu })?;
         let value = device.scale.barcode_value(&item, &device.shelf).ok_or(NotWeighed::Layout)?;
@@ -161,7 +161,7 @@ impl LabelScaleHandle {
     }
 
     /// The last ten thousand printed labels.
-    pub fn labels(&self) -> Vec<Label> {
+    pub fn labels(&self) -> Vec<EmulatedLabel> {
         self.device().shelf.labels.iter().cloned().collect()
     }
 
@@ -191,28 +191,28 @@ impl LabelScaleHandle {
     }
 
     /// Process input and append the reply to `out`. Returns how long to delay the reply.
-    fn feed(&self, talk: &mut Talk, bytes: &[u8], out: &mut Vec<u8>) -> Duration {
+    fn feed(&self, root_client: &mut HostConnection, bytes: &[u8], out: &mut Vec<u8>) -> Duration {
         let mut device = self.device();
         let Device { shelf, scale } = &mut *device;
         shelf.heard = shelf.heard.wrapping_add(1);
         let loses = match shelf.fault {
-            Fault::Loses(count) if shelf.heard.is_multiple_of(count) => Some(shelf.heard / count),
+            InjectedFault::Loses(count) if shelf.heard.is_multiple_of(count) => Some(shelf.heard / count),
             _ => None,
         };
         let is_lost = loses.is_some_and(|times| times % 2 == 1);
-        if shelf.fault == Fault::Offline || is_lost {
+        if shelf.fault == InjectedFault::Offline || is_lost {
             return Duration::ZERO;
         }
         shelf.committed = false;
-        scale.hear(talk, shelf, bytes, out);
+        scale.hear(root_client, shelf, bytes, out);
         match shelf.fault {
-            Fault::NoAnswerAfterCommit if shelf.committed => {
-                shelf.fault = Fault::None;
+            InjectedFault::NoAnswerAfterCommit if shelf.committed => {
+                shelf.fault = InjectedFault::None;
                 out.clear();
             }
-            Fault::Loses(_) if loses.is_some() => out.clear(),
-            Fault::Garbage => out.iter_mut().for_each(|byte| *byte = !*byte),
-            Fault::Slow(delay) => return delay,
+            InjectedFault::Loses(_) if loses.is_some() => out.clear(),
+            InjectedFault::Garbage => out.iter_mut().for_each(|byte| *byte = !*byte),
+            InjectedFault::Slow(delay) => return delay,
             _ => {}
         }
         Duration::ZERO

@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
-use super::fault::Fault;
+use super::fault::InjectedFault;
 use super::listen::{self, Emulated};
 use crate::port::{BytePort, Connector};
 
@@ -12,13 +12,13 @@ use crate::port::{BytePort, Connector};
 const READ_BYTES: usize = 4096;
 
 /// A device as a pure machine: bytes in, bytes out.
-pub trait Machine: Send + 'static {
+pub trait DeviceMachine: Send + 'static {
     /// Take bytes and append the bytes that go out.
     fn feed(&mut self, bytes: &[u8], out: &mut Vec<u8>);
     /// Discard a partly received command, because a new host connected or the device is offline.
     fn begin_link(&mut self) {}
-    fn fault(&self) -> Fault {
-        Fault::None
+    fn fault(&self) -> InjectedFault {
+        InjectedFault::None
     }
 }
 
@@ -34,13 +34,13 @@ impl<M> Clone for AtOnce<M> {
     }
 }
 
-impl<M: Machine + Default> AtOnce<M> {
+impl<M: DeviceMachine + Default> AtOnce<M> {
     pub fn new() -> AtOnce<M> {
         AtOnce::default()
     }
 }
 
-impl<M: Machine> AtOnce<M> {
+impl<M: DeviceMachine> AtOnce<M> {
     /// Opens a new link in memory each time. Must be used inside a runtime, which then serves the link.
     pub fn connector(&self) -> Connector {
         listen::connector(self)
@@ -51,7 +51,7 @@ impl<M: Machine> AtOnce<M> {
     }
 }
 
-impl<M: Machine> Emulated for AtOnce<M> {
+impl<M: DeviceMachine> Emulated for AtOnce<M> {
     async fn serve(&self, mut port: impl BytePort + 'static) {
         self.lock().begin_link();
         let mut bytes = [0; READ_BYTES];
@@ -62,10 +62,10 @@ impl<M: Machine> Emulated for AtOnce<M> {
             out.clear();
             let fault = self.lock().fault();
             match fault {
-                Fault::Offline => self.lock().begin_link(),
+                InjectedFault::Offline => self.lock().begin_link(),
                 _ => self.lock().feed(&bytes[..count], &mut out),
             }
-            if let Fault::Slow(delay) = fault {
+            if let InjectedFault::Slow(delay) = fault {
                 tokio::time::sleep(delay).await;
             }
             if port.write_all(&out).await.is_err() {

@@ -11,8 +11,8 @@ use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use tokio::net::TcpListener;
 use tokio::task::{AbortHandle, JoinSet};
 
-use crate::label_scale::Wire;
-use crate::port::{self, BytePort, Connector, Frame, PortAddress, SerialPort};
+use crate::label_scale::ScaleTransport;
+use crate::port::{self, BytePort, Connector, PortAddress, SerialFraming, SerialPort};
 
 /// The limit on concurrent connections. A real device has one, but a reconnecting test briefly has two.
 const LINKS_MAX: usize = 8;
@@ -24,28 +24,28 @@ pub trait Emulated: Clone + Send + Sync + 'static {
     fn serve(&self, port: impl BytePort + 'static) -> impl Future<Output = ()> + Send;
 
     /// A handle to the same device for this transport, if its framing depends on that.
-    fn over(&self, _: Wire) -> Self {
+    fn over(&self, _: ScaleTransport) -> Self {
         self.clone()
     }
 
     /// Listen for datagrams; `None` if the device does not use them.
-    fn listen_datagrams(&self, _: SocketAddr) -> impl Future<Output = io::Result<Option<Listening>>> + Send {
+    fn listen_datagrams(&self, _: SocketAddr) -> impl Future<Output = io::Result<Option<DeviceListener>>> + Send {
         std::future::ready(Ok(None))
     }
 }
 
 /// A listener, closed on drop.
 #[derive(Debug)]
-pub struct Listening {
+pub struct DeviceListener {
     address: PortAddress,
     task: AbortHandle,
     /// The symbolic link to a pseudo-terminal.
     link: Option<PathBuf>,
 }
 
-impl Listening {
-    pub(super) fn new(address: PortAddress, task: AbortHandle) -> Listening {
-        Listening { address, task, link: None }
+impl DeviceListener {
+    pub(super) fn new(address: PortAddress, task: AbortHandle) -> DeviceListener {
+        DeviceListener { address, task, link: None }
     }
 
     /// Where a host connects.
@@ -54,7 +54,7 @@ impl Listening {
     }
 }
 
-impl Drop for Listening {
+impl Drop for DeviceListener {
     fn drop(&mut self) {
         self.task.abort();
         if let Some(link) = &self.link
@@ -78,15 +78,15 @@ pub(super) fn connector(device: &impl Emulated) -> Connector {
     })
 }
 
-pub async fn listen_tcp(device: &impl Emulated, address: SocketAddr) -> io::Result<Listening> {
+pub async fn listen_tcp(device: &impl Emulated, address: SocketAddr) -> io::Result<DeviceListener> {
     let listener = TcpListener::bind(address).await?;
     let bound = listener.local_addr()?;
-    let task = tokio::spawn(accept(device.over(Wire::Tcp), listener)).abort_handle();
-    Ok(Listening::new(PortAddress::Tcp { host: bound.ip().to_string(), port: bound.port() }, task))
+    let task = tokio::spawn(accept(device.over(ScaleTransport::Tcp), listener)).abort_handle();
+    Ok(DeviceListener::new(PortAddress::Tcp { host: bound.ip().to_string(), port: bound.port() }, task))
 }
 
 /// Open a pseudo-terminal, with a symbolic link to it if a path is given.
-pub fn listen_pty(device: &impl Emulated, link: Option<&Path>) -> io::Result<Listening> {
+pub fn listen_pty(device: &impl Emulated, link: Option<&Path>) -> io::Result<DeviceListener> {
     let pty = nix::pty::openpty(None, None)?;
     port::raw(&pty.master)?;
     port::raw(&pty.slave)?;
@@ -99,10 +99,10 @@ pub fn listen_pty(device: &impl Emulated, link: Option<&Path>) -> io::Result<Lis
     }
     let flags = OFlag::from_bits_retain(fcntl(pty.master.as_fd(), FcntlArg::F_GETFL)?);
     fcntl(pty.master.as_fd(), FcntlArg::F_SETFL(flags | OFlag::O_NONBLOCK))?;
-    let task = tokio::spawn(serve_pty(device.over(Wire::Serial), pty.master, pty.slave)).abort_handle();
+    let task = tokio::spawn(serve_pty(device.over(ScaleTransport::Serial), pty.master, pty.slave)).abort_handle();
     let path = link.unwrap_or(&path).to_string_lossy().into_owned();
-    Ok(Listening {
-        address: PortAddress::Serial { path, baud: PTY_BAUD, frame: Frame::default() },
+    Ok(DeviceListener {
+        address: PortAddress::Serial { path, baud: PTY_BAUD, frame: SerialFraming::default() },
         task,
         link: link.map(Path::to_owned),
     })

@@ -1,6 +1,6 @@
 //! What every simulated fiscal registrar does, whatever it speaks: shifts, receipts, cash in and out, the printed roll.
 //!
-//! Pure, except that it owns its memory. A protocol reads its own commands, calls one method here, and turns [`Denied`]
+//! Pure, except that it owns its memory. A protocol reads its own commands, calls one method here, and turns [`RegisterError`]
 //! into its own error number.
 
 use std::collections::VecDeque;
@@ -9,9 +9,12 @@ use chrono::{NaiveDateTime, TimeDelta};
 use domain::money::Money;
 use domain::vat::VatRate;
 
-use super::fault::Fault;
+use super::fault::InjectedFault;
 use crate::fiscal::{Login, TaxSystem};
-use memory::{DOCUMENTS_MAX, Event, Memory, Operation, PAYMENT_TYPES, StoredDocument, StoredKind, StoredLine};
+use memory::{
+    DOCUMENTS_MAX, PAYMENT_TYPES, RegisterEvent, RegisterMemory, RegisterOperation, StoredDocument, StoredKind,
+    StoredLine,
+};
 
 pub(crate) mod handle;
 pub(crate) mod memory;
@@ -42,7 +45,7 @@ impl Default for EmulatorSettings {
 
 /// Why a registrar refuses a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Denied {
+pub(crate) enum RegisterError {
     /// Opening a shift that is already open, or closing one that is closed.
     WrongShiftState,
     ShiftClosed,
@@ -57,7 +60,7 @@ pub(crate) enum Denied {
 /// A receipt before final validation. Payments are by type, with cash as tendered.
 #[derive(Debug)]
 pub(crate) struct NewReceipt {
-    pub(crate) operation: Operation,
+    pub(crate) operation: RegisterOperation,
     pub(crate) lines: Vec<StoredLine>,
     pub(crate) payments: [Money; PAYMENT_TYPES],
     pub(crate) total: Money,
@@ -65,7 +68,7 @@ pub(crate) struct NewReceipt {
 
 /// The result of storing a document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Made {
+pub(crate) struct StoreOutcome {
     pub(crate) number: u32,
     pub(crate) sign: u32,
     pub(crate) change: Money,
@@ -74,14 +77,14 @@ pub(crate) struct Made {
 #[derive(Debug, Default)]
 pub struct CashRegister {
     pub(crate) settings: EmulatorSettings,
-    pub(crate) memory: Memory,
+    pub(crate) memory: RegisterMemory,
     /// Events not yet saved to the memory file; `None` if there is no file.
-    pub(crate) unsaved: Option<Vec<Event>>,
+    pub(crate) unsaved: Option<Vec<RegisterEvent>>,
     /// Name of the cashier for the next document.
     pub(crate) cashier: String,
     pub(crate) printed: VecDeque<String>,
     pub(crate) drawer_openings: u32,
-    pub(crate) fault: Fault,
+    pub(crate) fault: InjectedFault,
     /// The real time, set before each command.
     pub(crate) now: NaiveDateTime,
     /// How far the device's clock is from the real one.
@@ -91,7 +94,7 @@ pub struct CashRegister {
 }
 
 impl CashRegister {
-    pub(crate) fn new(settings: EmulatorSettings, memory: Memory, is_saved: bool) -> CashRegister {
+    pub(crate) fn new(settings: EmulatorSettings, memory: RegisterMemory, is_saved: bool) -> CashRegister {
         CashRegister { settings, memory, unsaved: is_saved.then(Vec::new), ..CashRegister::default() }
     }
 
@@ -100,9 +103,9 @@ impl CashRegister {
         self.now + self.clock_offset
     }
 
-    pub(crate) fn open_shift(&mut self) -> Result<Made, Denied> {
+    pub(crate) fn open_shift(&mut self) -> Result<StoreOutcome, RegisterError> {
         if self.memory.is_shift_open() {
-            return Err(Denied::WrongShiftState);
+            return Err(RegisterError::WrongShiftState);
         }
         let shift = self.memory.shift.wrapping_add(1);
         let made = self.store(shift, |document| document.kind = StoredKind::OpenShift)?;
@@ -110,9 +113,9 @@ impl CashRegister {
         Ok(made)
     }
 
-    pub(crate) fn close_shift(&mut self) -> Result<Made, Denied> {
+    pub(crate) fn close_shift(&mut self) -> Result<StoreOutcome, RegisterError> {
         if !self.memory.is_shift_open() {
-            return Err(Denied::WrongShiftState);
+            return Err(RegisterError::WrongShiftState);
         }
         let report = self.report_lines();
         let made = self.store(self.memory.shift, |document| document.kind = StoredKind::CloseShift)?;
@@ -122,29 +125,29 @@ impl CashRegister {
     }
 
     /// Validate a receipt as [`CashRegister::register`] would, and return the change due.
-    pub(crate) fn check(&self, receipt: &NewReceipt) -> Result<Money, Denied> {
+    pub(crate) fn check(&self, receipt: &NewReceipt) -> Result<Money, RegisterError> {
         self.working_shift()?;
         let NewReceipt { operation, lines, payments, total } = receipt;
         if lines.is_empty() || total.is_zero() {
-            return Err(Denied::NothingSold);
+            return Err(RegisterError::NothingSold);
         }
         let paid: Money = payments.iter().copied().sum();
         if paid < *total {
-            return Err(Denied::PaidTooLittle);
+            return Err(RegisterError::PaidTooLittle);
         }
         if paid - payments[0] > *total {
-            return Err(Denied::NonCashTooMuch);
+            return Err(RegisterError::NonCashTooMuch);
         }
         let change = paid - *total;
         if !operation.brings_cash() && payments[0] - change > self.memory.cash {
-            return Err(Denied::NotEnoughCash);
+            return Err(RegisterError::NotEnoughCash);
         }
         self.storage_has_room()?;
         Ok(change)
     }
 
     /// Check the payments, store the document, print it.
-    pub(crate) fn register(&mut self, receipt: NewReceipt) -> Result<Made, Denied> {
+    pub(crate) fn register(&mut self, receipt: NewReceipt) -> Result<StoreOutcome, RegisterError> {
         let change = self.check(&receipt)?;
         let NewReceipt { operation, lines, mut payments, total } = receipt;
         payments[0] -= change;
@@ -160,14 +163,14 @@ impl CashRegister {
         Ok(made)
     }
 
-    pub(crate) fn move_cash(&mut self, into: bool, amount: Money) -> Result<(), Denied> {
+    pub(crate) fn move_cash(&mut self, into: bool, amount: Money) -> Result<(), RegisterError> {
         if self.is_shift_expired() {
-            return Err(Denied::ShiftExpired);
+            return Err(RegisterError::ShiftExpired);
         }
         if !into && amount > self.memory.cash {
-            return Err(Denied::NotEnoughCash);
+            return Err(RegisterError::NotEnoughCash);
         }
-        self.record(if into { Event::CashIn(amount) } else { Event::CashOut(amount) });
+        self.record(if into { RegisterEvent::CashIn(amount) } else { RegisterEvent::CashOut(amount) });
         self.print(format!("{} {amount}", if into { "ВНЕСЕНИЕ" } else { "ВЫПЛАТА" }));
         Ok(())
     }
@@ -185,11 +188,11 @@ impl CashRegister {
     }
 
     /// Check that the shift is open and has not expired.
-    pub(crate) fn working_shift(&self) -> Result<(), Denied> {
+    pub(crate) fn working_shift(&self) -> Result<(), RegisterError> {
         if !self.memory.is_shift_open() {
-            return Err(Denied::ShiftClosed);
+            return Err(RegisterError::ShiftClosed);
         }
-        if self.is_shift_expired() { Err(Denied::ShiftExpired) } else { Ok(()) }
+        if self.is_shift_expired() { Err(RegisterError::ShiftExpired) } else { Ok(()) }
     }
 
     pub(crate) fn is_shift_expired(&self) -> bool {
@@ -207,7 +210,7 @@ impl CashRegister {
         }
     }
 
-    pub(crate) fn record(&mut self, event: Event) {
+    pub(crate) fn record(&mut self, event: RegisterEvent) {
         if let Some(unsaved) = &mut self.unsaved {
             unsaved.push(event.clone());
         }
@@ -215,7 +218,7 @@ impl CashRegister {
     }
 
     /// Store a document under the next number.
-    fn store(&mut self, shift: u16, fill: impl FnOnce(&mut StoredDocument)) -> Result<Made, Denied> {
+    fn store(&mut self, shift: u16, fill: impl FnOnce(&mut StoredDocument)) -> Result<StoreOutcome, RegisterError> {
         self.storage_has_room()?;
         let mut document = StoredDocument {
             number: self.memory.last_number() + 1,
@@ -231,8 +234,8 @@ impl CashRegister {
         };
         fill(&mut document);
         document.sign = self.sign(&document);
-        let made = Made { number: document.number, sign: document.sign, change: document.change };
-        self.record(Event::Stored(Box::new(document)));
+        let made = StoreOutcome { number: document.number, sign: document.sign, change: document.change };
+        self.record(RegisterEvent::Stored(Box::new(document)));
         self.stored = true;
         Ok(made)
     }
@@ -252,16 +255,16 @@ impl CashRegister {
             .fold(0x811C_9DC5, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193))
     }
 
-    fn storage_has_room(&self) -> Result<(), Denied> {
-        if self.memory.documents.len() < DOCUMENTS_MAX { Ok(()) } else { Err(Denied::StorageFull) }
+    fn storage_has_room(&self) -> Result<(), RegisterError> {
+        if self.memory.documents.len() < DOCUMENTS_MAX { Ok(()) } else { Err(RegisterError::StorageFull) }
     }
 
-    fn print_receipt(&mut self, operation: Operation, lines: &[StoredLine], total: Money, change: Money) {
+    fn print_receipt(&mut self, operation: RegisterOperation, lines: &[StoredLine], total: Money, change: Money) {
         let title = match operation {
-            Operation::Sale => "ПРИХОД",
-            Operation::Buy => "РАСХОД",
-            Operation::SaleReturn => "ВОЗВРАТ ПРИХОДА",
-            Operation::BuyReturn => "ВОЗВРАТ РАСХОДА",
+            RegisterOperation::Sale => "ПРИХОД",
+            RegisterOperation::Buy => "РАСХОД",
+            RegisterOperation::SaleReturn => "ВОЗВРАТ ПРИХОДА",
+            RegisterOperation::BuyReturn => "ВОЗВРАТ РАСХОДА",
         };
         self.print(title.into());
         for line in lines {
@@ -276,13 +279,13 @@ impl CashRegister {
     /// The lines of an X or Z report.
     fn report_lines(&self) -> Vec<String> {
         let totals = &self.memory.totals;
-        let line = |title: &str, operation: Operation| {
+        let line = |title: &str, operation: RegisterOperation| {
             let paid: Money = totals.payments.iter().map(|sums| sums[operation as usize]).sum();
             format!("{title} {} НА {paid}", totals.receipts[operation as usize])
         };
         vec![
-            line("ПРИХОД", Operation::Sale),
-            line("ВОЗВРАТ ПРИХОДА", Operation::SaleReturn),
+            line("ПРИХОД", RegisterOperation::Sale),
+            line("ВОЗВРАТ ПРИХОДА", RegisterOperation::SaleReturn),
             format!("НАЛИЧНЫХ В КАССЕ {}", self.memory.cash),
         ]
     }

@@ -8,9 +8,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use domain::quantity::{Measure, Quantity, Unit};
 use serde_json::{Value, json};
 
-use super::control::{Controlled, set, set_fault};
-use super::fault::Fault;
-use super::link::{AtOnce, Machine};
+use super::control::{Controllable, set, set_fault};
+use super::fault::InjectedFault;
+use super::link::{AtOnce, DeviceMachine};
 use super::listen::{self, Emulated};
 use crate::label_scale::massak_vpm::codec;
 use crate::port::{BytePort, Connector};
@@ -26,23 +26,29 @@ pub const FAULTS: &[&str] = &["offline", "garbage", "overload", "slow"];
 /// A handle for controlling the load on a scale. Clones share the platform.
 #[derive(Clone, Debug, Default)]
 pub struct Platform {
-    load: Arc<Mutex<Load>>,
+    load: Arc<Mutex<PlatformLoad>>,
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Load {
+pub(crate) struct PlatformLoad {
     gross: Quantity,
     /// Set with the scale's tare key, and deducted from every weight until it is zero again.
     tare: Quantity,
     /// Of both weights above.
     unit: Unit,
     is_stable: bool,
-    fault: Fault,
+    fault: InjectedFault,
 }
 
-impl Default for Load {
-    fn default() -> Load {
-        Load { gross: Quantity::ZERO, tare: Quantity::ZERO, unit: Unit::Kilogram, is_stable: true, fault: Fault::None }
+impl Default for PlatformLoad {
+    fn default() -> PlatformLoad {
+        PlatformLoad {
+            gross: Quantity::ZERO,
+            tare: Quantity::ZERO,
+            unit: Unit::Kilogram,
+            is_stable: true,
+            fault: InjectedFault::None,
+        }
     }
 }
 
@@ -71,27 +77,27 @@ impl Platform {
         self.load().is_stable = is_stable;
     }
 
-    pub fn set_fault(&self, fault: Fault) {
+    pub fn set_fault(&self, fault: InjectedFault) {
         self.load().fault = fault;
     }
 
-    pub fn fault(&self) -> Fault {
+    pub fn fault(&self) -> InjectedFault {
         self.load().fault
     }
 
-    fn load(&self) -> MutexGuard<'_, Load> {
+    fn load(&self) -> MutexGuard<'_, PlatformLoad> {
         self.load.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Load {
+impl PlatformLoad {
     fn is_over(&self) -> bool {
-        self.fault == Fault::Overload || self.gross > CAPACITY || -self.gross > CAPACITY
+        self.fault == InjectedFault::Overload || self.gross > CAPACITY || -self.gross > CAPACITY
     }
 
     /// The checksum to send, which is wrong if the fault says so.
     fn spoils(&self, sum: u8) -> u8 {
-        if self.fault == Fault::Garbage { sum ^ 0x40 } else { sum }
+        if self.fault == InjectedFault::Garbage { sum ^ 0x40 } else { sum }
     }
 
     /// The net weight in thousandths of the scale's unit.
@@ -112,11 +118,11 @@ impl Load {
 
 /// A protocol: appends its answer to the input and returns the number of bytes consumed. The flag is the protocol's own
 /// state, false at power-on.
-pub(crate) type Speech = fn(&Load, &mut bool, &[u8], &mut Vec<u8>) -> usize;
+pub(crate) type ScaleResponder = fn(&PlatformLoad, &mut bool, &[u8], &mut Vec<u8>) -> usize;
 
 struct Device {
     platform: Platform,
-    speech: Speech,
+    speech: ScaleResponder,
     is_greeted: bool,
     heard: Vec<u8>,
 }
@@ -125,11 +131,11 @@ struct Device {
 #[derive(Clone)]
 pub struct ScaleEmulator {
     platform: Platform,
-    speech: Speech,
+    speech: ScaleResponder,
 }
 
 impl ScaleEmulator {
-    pub(crate) fn new(platform: &Platform, speech: Speech) -> ScaleEmulator {
+    pub(crate) fn new(platform: &Platform, speech: ScaleResponder) -> ScaleEmulator {
         ScaleEmulator { platform: platform.clone(), speech }
     }
 
@@ -147,7 +153,7 @@ impl Emulated for ScaleEmulator {
     }
 }
 
-impl Controlled for ScaleEmulator {
+impl Controllable for ScaleEmulator {
     const WORDS: &'static str = "fault WORD, put WEIGHT, tare WEIGHT, pounds, kilograms, stable, unstable or platform";
     const SHOWN: &'static [&'static str] = &["platform"];
     const FAULTS: &'static [&'static str] = FAULTS;
@@ -168,7 +174,7 @@ impl Controlled for ScaleEmulator {
     }
 }
 
-impl Machine for Device {
+impl DeviceMachine for Device {
     fn feed(&mut self, bytes: &[u8], out: &mut Vec<u8>) {
         let load = *self.platform.load();
         self.heard.extend_from_slice(bytes);
@@ -188,13 +194,13 @@ impl Machine for Device {
         self.heard.clear();
     }
 
-    fn fault(&self) -> Fault {
+    fn fault(&self) -> InjectedFault {
         self.platform.fault()
     }
 }
 
 /// ENQ is acknowledged at once, and answered when DC1 has followed.
-pub(crate) fn cas(load: &Load, _: &mut bool, heard: &[u8], out: &mut Vec<u8>) -> usize {
+pub(crate) fn cas(load: &PlatformLoad, _: &mut bool, heard: &[u8], out: &mut Vec<u8>) -> usize {
     match heard[0] {
         0x05 => out.push(0x06),
         0x11 => {
@@ -216,7 +222,7 @@ pub(crate) fn cas(load: &Load, _: &mut bool, heard: &[u8], out: &mut Vec<u8>) ->
     1
 }
 
-pub(crate) fn mettler_8217(load: &Load, _: &mut bool, heard: &[u8], out: &mut Vec<u8>) -> usize {
+pub(crate) fn mettler_8217(load: &PlatformLoad, _: &mut bool, heard: &[u8], out: &mut Vec<u8>) -> usize {
     if heard[0] & 0x7F != b'W' {
         return 1;
     }
@@ -231,7 +237,8 @@ pub(crate) fn mettler_8217(load: &Load, _: &mut bool, heard: &[u8], out: &mut Ve
         Some(status) => out.extend_from_slice(&[b'?', status]),
         None => {
             let net = if load.is_net() { "N" } else { "" };
-            let (whole, thousandths) = (load.shown() / 1000, load.shown() % 1000);
+            let whole = load.shown() / 1000;
+            let thousandths = load.shown() % 1000;
             let weight = match load.unit {
                 Unit::Pound => format!("{whole:02}.{:02}{net}", thousandths / 10),
                 _ => format!("{whole:02}.{thousandths:03}{net}"),
@@ -239,14 +246,14 @@ pub(crate) fn mettler_8217(load: &Load, _: &mut bool, heard: &[u8], out: &mut Ve
             out.extend_from_slice(weight.as_bytes());
         }
     }
-    if load.fault == Fault::Garbage {
+    if load.fault == InjectedFault::Garbage {
         out.truncate(out.len() - 2);
     }
     out.push(0x0D);
     1
 }
 
-pub(crate) fn massa_100(load: &Load, _: &mut bool, heard: &[u8], out: &mut Vec<u8>) -> usize {
+pub(crate) fn massa_100(load: &PlatformLoad, _: &mut bool, heard: &[u8], out: &mut Vec<u8>) -> usize {
     const ASKED: [u8; 8] = [0xF8, 0x55, 0xCE, 0x01, 0x00, 0x23, 0x23, 0x00];
     let begun = heard.len().min(ASKED.len());
     if heard[..begun] != ASKED[..begun] {
@@ -273,7 +280,7 @@ pub(crate) fn massa_100(load: &Load, _: &mut bool, heard: &[u8], out: &mut Vec<u
 }
 
 /// Requests are ignored until the first ENQ.
-pub(crate) fn pos2(load: &Load, is_greeted: &mut bool, heard: &[u8], out: &mut Vec<u8>) -> usize {
+pub(crate) fn pos2(load: &PlatformLoad, is_greeted: &mut bool, heard: &[u8], out: &mut Vec<u8>) -> usize {
     match heard {
         [0x05, ..] => {
             *is_greeted = true;
@@ -305,7 +312,7 @@ pub(crate) fn pos2(load: &Load, is_greeted: &mut bool, heard: &[u8], out: &mut V
     1
 }
 
-fn answer_of_pos2(load: &Load, asked: &[u8]) -> Vec<u8> {
+fn answer_of_pos2(load: &PlatformLoad, asked: &[u8]) -> Vec<u8> {
     match asked {
         [0x3A, b'0', b'0', b'3', b'0'] => {
             let stable = load.is_stable && !load.is_over();

@@ -15,12 +15,12 @@ use std::time::Instant;
 use chrono::Local;
 use tokio::sync::watch;
 
-use super::fault::Fault;
+use super::fault::InjectedFault;
 use super::journal;
 use crate::terminal::{ROUBLE, TerminalTotals};
+use ledger::BankLedger;
 pub use ledger::Charge;
-use ledger::Ledger;
-use machine::{Conversation, Machine, Now};
+use machine::{Conversation, TerminalMachine, TerminalTime};
 
 mod answer;
 mod control;
@@ -64,7 +64,7 @@ struct Shared {
 
 #[derive(Debug)]
 struct Device {
-    machine: Machine,
+    machine: TerminalMachine,
     file: Option<File>,
     /// How many links there have been.
     links: u64,
@@ -72,18 +72,18 @@ struct Device {
 
 impl TerminalHandle {
     pub fn new(settings: TerminalSettings) -> TerminalHandle {
-        TerminalHandle::start(settings, Ledger::default(), None)
+        TerminalHandle::start(settings, BankLedger::default(), None)
     }
 
     /// A device that remembers its ledger in a file, one event per line.
     pub fn with_memory(settings: TerminalSettings, path: &Path) -> io::Result<TerminalHandle> {
-        let mut ledger = Ledger::default();
+        let mut ledger = BankLedger::default();
         let file = journal::restore(path, |event| ledger.apply(event))?;
         Ok(TerminalHandle::start(settings, ledger, Some(file)))
     }
 
-    fn start(settings: TerminalSettings, ledger: Ledger, file: Option<File>) -> TerminalHandle {
-        let device = Device { machine: Machine::new(settings, ledger), file, links: 0 };
+    fn start(settings: TerminalSettings, ledger: BankLedger, file: Option<File>) -> TerminalHandle {
+        let device = Device { machine: TerminalMachine::new(settings, ledger), file, links: 0 };
         TerminalHandle {
             shared: Arc::new(Shared {
                 device: Mutex::new(device),
@@ -93,11 +93,11 @@ impl TerminalHandle {
         }
     }
 
-    pub fn set_fault(&self, fault: Fault) {
+    pub fn set_fault(&self, fault: InjectedFault) {
         self.with(|machine, _| machine.fault = fault);
     }
 
-    pub fn fault(&self) -> Fault {
+    pub fn fault(&self) -> InjectedFault {
         self.with(|machine, _| machine.fault)
     }
 
@@ -134,10 +134,10 @@ impl TerminalHandle {
     }
 
     /// Finish any work that is due, run `act`, and save the resulting events.
-    fn with<T>(&self, act: impl FnOnce(&mut Machine, Now) -> T) -> T {
+    fn with<T>(&self, act: impl FnOnce(&mut TerminalMachine, TerminalTime) -> T) -> T {
         let mut device = self.device();
         let Device { machine, file, .. } = &mut *device;
-        let now = Now { clock: Local::now().naive_local(), instant: Instant::now() };
+        let now = TerminalTime { clock: Local::now().naive_local(), instant: Instant::now() };
         machine.finish_due(now);
         let value = act(machine, now);
         match file {

@@ -18,13 +18,13 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 
 use super::{
-    Approval, Cancel, Mark, Outcome, PaymentTerminal, ROUBLE, TerminalError, TerminalOperation, TerminalRequest,
-    TerminalTotals,
+    BankApproval, CancelSignal, PaymentTerminal, ROUBLE, TerminalBaseline, TerminalError, TerminalOperation,
+    TerminalOutcome, TerminalRequest, TerminalTotals,
 };
 use crate::port::Connector;
 use codec::Packet;
-use link::{Link, PASSWORD, Report, Trouble};
-use report::Status;
+use link::{PASSWORD, ZvtFailure, ZvtLink, ZvtReport};
+use report::StatusInformation;
 
 pub mod codec;
 pub(crate) mod errors;
@@ -62,12 +62,12 @@ impl Default for Deadlines {
 }
 
 pub struct Zvt {
-    link: Link,
+    link: ZvtLink,
 }
 
 /// The last operation of the terminal.
-struct Last {
-    status: Status,
+struct LastOperation {
+    status: StatusInformation,
     slip: Vec<String>,
 }
 
@@ -77,7 +77,7 @@ impl Zvt {
     }
 
     pub fn with_deadlines(connector: Connector, deadlines: Deadlines) -> Zvt {
-        Zvt { link: Link::new(connector, deadlines, ROUBLE) }
+        Zvt { link: ZvtLink::new(connector, deadlines, ROUBLE) }
     }
 
     /// For a terminal whose currency has this ISO 4217 number.
@@ -86,21 +86,21 @@ impl Zvt {
         self
     }
 
-    async fn last(&mut self, service: u8) -> Result<Option<Last>, Trouble> {
+    async fn last(&mut self, service: u8) -> Result<Option<LastOperation>, ZvtFailure> {
         let mut data = PASSWORD.to_vec();
         fields::put(fields::SERVICE, &[service], &mut data);
         let report = self.link.query(&Packet::new(codec::REPEAT_RECEIPT, data)).await?;
         match (report.status, report.abort) {
-            (Some(status), _) if mark_of(&status) != NO_MARK => Ok(Some(Last { status, slip: report.slip })),
+            (Some(status), _) if mark_of(&status) != NO_MARK => Ok(Some(LastOperation { status, slip: report.slip })),
             (Some(_), _) | (None, Some(errors::NOT_POSSIBLE)) => Ok(None),
-            (None, Some(code)) => Err(Trouble::Refused(code)),
-            (None, None) => Err(Trouble::Lost),
+            (None, Some(code)) => Err(ZvtFailure::Refused(code)),
+            (None, None) => Err(ZvtFailure::Lost),
         }
     }
 
-    async fn ask(&mut self, request: &TerminalRequest, cancel: &Cancel) -> Result<Approval, TerminalError> {
+    async fn ask(&mut self, request: &TerminalRequest, cancel: &CancelSignal) -> Result<BankApproval, TerminalError> {
         // Subscribe now, so that a cancellation while connecting is not missed.
-        let mut asked = pin!(cancel.asked());
+        let mut asked = pin!(cancel.requested());
         let mut is_asked = (&mut asked).now_or_never().is_some();
         let packet = request::packet(request, self.link.currency)?;
         self.link.reach().await.map_err(before_asked)?;
@@ -112,21 +112,21 @@ impl Zvt {
         judge(report, request, self.link.currency)
     }
 
-    async fn find_outcome(&mut self, mark: &str, request: &TerminalRequest) -> Result<Outcome, TerminalError> {
+    async fn find_outcome(&mut self, mark: &str, request: &TerminalRequest) -> Result<TerminalOutcome, TerminalError> {
         self.link.wait_idle().await.map_err(unclear)?;
         let Some(last) = self.last(SERVICE_STATUS).await.map_err(unclear)? else {
             return self.without_last(mark).await;
         };
         if mark_of(&last.status) == mark {
-            return Ok(Outcome::Nothing);
+            return Ok(TerminalOutcome::Nothing);
         }
         let status = &last.status;
         if status.result != 0 {
-            return Ok(Outcome::Nothing);
+            return Ok(TerminalOutcome::Nothing);
         }
         match (status.receipt, differs(status, request, self.link.currency)) {
             (Some(receipt), false) if status.is_of(request.operation) && status.amount.is_some() => {
-                Ok(Outcome::Approved(approval(receipt, last.status, last.slip)))
+                Ok(TerminalOutcome::Approved(approval(receipt, last.status, last.slip)))
             }
             _ => Err(TerminalError::Protocol {
                 what: format!(
@@ -140,9 +140,9 @@ impl Zvt {
     }
 
     /// A terminal that reports no last operation has either done none or cannot report it. Its totals show which.
-    async fn without_last(&mut self, mark: &str) -> Result<Outcome, TerminalError> {
+    async fn without_last(&mut self, mark: &str) -> Result<TerminalOutcome, TerminalError> {
         if mark == NO_MARK && self.day_sums().await? == TerminalTotals::default() {
-            return Ok(Outcome::Nothing);
+            return Ok(TerminalOutcome::Nothing);
         }
         Err(TerminalError::Protocol { what: "tell its last operation; compare its slips".into() })
     }
@@ -154,7 +154,7 @@ impl Zvt {
 }
 
 impl PaymentTerminal for Zvt {
-    fn mark(&mut self) -> BoxFuture<'_, Result<Mark, TerminalError>> {
+    fn mark(&mut self) -> BoxFuture<'_, Result<TerminalBaseline, TerminalError>> {
         async {
             let last = self.last(SERVICE_STATUS | SERVICE_NO_SLIP).await.map_err(before_asked)?;
             Ok(last.map_or(NO_MARK.to_owned(), |last| mark_of(&last.status)))
@@ -165,8 +165,8 @@ impl PaymentTerminal for Zvt {
     fn perform<'a>(
         &'a mut self,
         request: &'a TerminalRequest,
-        cancel: &'a Cancel,
-    ) -> BoxFuture<'a, Result<Approval, TerminalError>> {
+        cancel: &'a CancelSignal,
+    ) -> BoxFuture<'a, Result<BankApproval, TerminalError>> {
         self.ask(request, cancel).boxed()
     }
 
@@ -174,7 +174,7 @@ impl PaymentTerminal for Zvt {
         &'a mut self,
         mark: &'a str,
         request: &'a TerminalRequest,
-    ) -> BoxFuture<'a, Result<Outcome, TerminalError>> {
+    ) -> BoxFuture<'a, Result<TerminalOutcome, TerminalError>> {
         self.find_outcome(mark, request).boxed()
     }
 
@@ -194,7 +194,7 @@ impl PaymentTerminal for Zvt {
 }
 
 /// What a report means for the request that it answers.
-fn judge(report: Report, request: &TerminalRequest, currency: u16) -> Result<Approval, TerminalError> {
+fn judge(report: ZvtReport, request: &TerminalRequest, currency: u16) -> Result<BankApproval, TerminalError> {
     let result = report.status.as_ref().map(|status| status.result);
     let code = match (result, report.abort) {
         (Some(0), None) => 0,
@@ -218,8 +218,8 @@ fn judge(report: Report, request: &TerminalRequest, currency: u16) -> Result<App
     }
 }
 
-fn approval(receipt: u16, status: Status, slip: Vec<String>) -> Approval {
-    Approval {
+fn approval(receipt: u16, status: StatusInformation, slip: Vec<String>) -> BankApproval {
+    BankApproval {
         reference: report::reference(receipt, status.trace),
         authorisation: status.authorisation,
         card: status.card,
@@ -228,12 +228,12 @@ fn approval(receipt: u16, status: Status, slip: Vec<String>) -> Approval {
 }
 
 /// Whether the terminal reports an amount or currency other than the requested one.
-fn differs(status: &Status, request: &TerminalRequest, asked: u16) -> bool {
+fn differs(status: &StatusInformation, request: &TerminalRequest, asked: u16) -> bool {
     status.amount.is_some_and(|amount| amount != request.amount)
         || status.currency.is_some_and(|currency| currency != u64::from(asked))
 }
 
-fn mark_of(status: &Status) -> Mark {
+fn mark_of(status: &StatusInformation) -> TerminalBaseline {
     match (status.receipt, status.trace) {
         (Some(receipt), trace) => report::reference(receipt, trace),
         // The closing of a day has no receipt number.
@@ -242,7 +242,7 @@ fn mark_of(status: &Status) -> Mark {
     }
 }
 
-fn kind(status: &Status) -> &'static str {
+fn kind(status: &StatusInformation) -> &'static str {
     if status.is_of(TerminalOperation::Reverse) {
         "a reversal"
     } else if status.is_of(TerminalOperation::Sale) {
@@ -252,7 +252,7 @@ fn kind(status: &Status) -> &'static str {
     }
 }
 
-fn sums(report: Report) -> Result<TerminalTotals, TerminalError> {
+fn sums(report: ZvtReport) -> Result<TerminalTotals, TerminalError> {
     if let Some(code) = report.abort.filter(|code| *code != 0) {
         return Err(TerminalError::Protocol { what: errors::text(code) });
     }
@@ -268,27 +268,27 @@ fn no_totals() -> TerminalError {
 }
 
 /// The error for a failure before any payment request was sent.
-fn before_asked(trouble: Trouble) -> TerminalError {
+fn before_asked(trouble: ZvtFailure) -> TerminalError {
     match trouble {
-        Trouble::Lost => TerminalError::Offline { reason: "it does not answer".into() },
+        ZvtFailure::Lost => TerminalError::Offline { reason: "it does not answer".into() },
         other => after_asked(other),
     }
 }
 
 /// The error for a failure when the request may have been sent.
-fn after_asked(trouble: Trouble) -> TerminalError {
+fn after_asked(trouble: ZvtFailure) -> TerminalError {
     match trouble {
-        Trouble::Unreachable(reason) => TerminalError::Offline { reason },
-        Trouble::Busy => TerminalError::Offline { reason: "it is busy with another operation".into() },
-        Trouble::Refused(code) => TerminalError::Protocol { what: errors::text(code) },
-        Trouble::Lost => TerminalError::NoAnswer,
+        ZvtFailure::Unreachable(reason) => TerminalError::Offline { reason },
+        ZvtFailure::Busy => TerminalError::Offline { reason: "it is busy with another operation".into() },
+        ZvtFailure::Refused(code) => TerminalError::Protocol { what: errors::text(code) },
+        ZvtFailure::Lost => TerminalError::NoAnswer,
     }
 }
 
 /// The error for a failure while querying an operation's outcome.
-fn unclear(trouble: Trouble) -> TerminalError {
+fn unclear(trouble: ZvtFailure) -> TerminalError {
     match trouble {
-        Trouble::Busy => TerminalError::NoAnswer,
+        ZvtFailure::Busy => TerminalError::NoAnswer,
         other => after_asked(other),
     }
 }
@@ -302,17 +302,27 @@ mod tests {
     #[test]
     fn only_a_whole_yes_is_a_yes() {
         let sale = TerminalRequest { operation: TerminalOperation::Sale, amount: Money::from_minor(17_980), of: None };
-        let status = Status { amount: Some(sale.amount), receipt: Some(123), trace: Some(1), ..Status::default() };
-        let with = |status: Option<Status>, abort| judge(Report { status, abort, slip: Vec::new() }, &sale, ROUBLE);
+        let status = StatusInformation {
+            amount: Some(sale.amount),
+            receipt: Some(123),
+            trace: Some(1),
+            ..StatusInformation::default()
+        };
+        let with = |status: Option<StatusInformation>, abort| {
+            judge(ZvtReport { status, abort, slip: Vec::new() }, &sale, ROUBLE)
+        };
         assert_eq!(with(Some(status.clone()), None).map(|yes| yes.reference), Ok("0123/000001".to_owned()));
         assert_eq!(with(None, None), Err(TerminalError::NoAnswer));
         assert_eq!(with(Some(status.clone()), Some(0xCC)), Err(TerminalError::NoAnswer));
-        assert_eq!(with(Some(Status { receipt: None, ..status.clone() }), None), Err(TerminalError::NoAnswer));
-        let other = Status { amount: Some(Money::from_minor(1)), ..status.clone() };
+        assert_eq!(
+            with(Some(StatusInformation { receipt: None, ..status.clone() }), None),
+            Err(TerminalError::NoAnswer)
+        );
+        let other = StatusInformation { amount: Some(Money::from_minor(1)), ..status.clone() };
         assert_eq!(with(Some(other), None), Err(TerminalError::NoAnswer));
-        let euro = Status { currency: Some(978), ..status.clone() };
+        let euro = StatusInformation { currency: Some(978), ..status.clone() };
         assert_eq!(with(Some(euro), None), Err(TerminalError::NoAnswer));
-        let declined = Status { result: 51, ..status };
+        let declined = StatusInformation { result: 51, ..status };
         assert_eq!(with(Some(declined.clone()), None), Err(TerminalError::NoAnswer));
         assert!(matches!(with(Some(declined), Some(51)), Err(TerminalError::Declined { code: 51, .. })));
         assert_eq!(with(None, Some(0x6C)), Err(TerminalError::Cancelled));

@@ -4,7 +4,7 @@ use std::fmt::Write;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use devices::fiscal::atol::{Atol, Timing};
+use devices::fiscal::atol::{Atol, AtolTiming};
 use devices::fiscal::{FiscalDevice, FiscalSign};
 use devices::port::Connector;
 use futures_util::future::BoxFuture;
@@ -60,7 +60,7 @@ fn hex(text: &str) -> String {
 fn driver(connector: Connector) -> Atol {
     let count = AtomicU64::new(0);
     let ids = move || Uuid::from_u128(u128::from(count.fetch_add(1, Ordering::Relaxed) + 1));
-    Atol::with_timing(connector, Timing::default(), Box::new(ids))
+    Atol::with_timing(connector, AtolTiming::default(), Box::new(ids))
 }
 
 fn state(connector: Connector) -> BoxFuture<'static, String> {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::{Exchange, check_mark, fiscal_state, open_drawer, open_shift, pay, print, set_clock, show, weigh};
 
 const SILENT_SCALE: &str = "the scale did not answer";
-const SCALE_PATIENCE: Duration = Duration::from_secs(4);
+const SCALE_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// The defaults of an exchange with a scale.
 const SCALE: Exchange = Exchange {
@@ -16,7 +16,7 @@ const SCALE: Exchange = Exchange {
     in_doubt: None,
     silent: &[SILENT_SCALE],
     spoilt: None,
-    within: SCALE_PATIENCE,
+    within: SCALE_TIMEOUT,
 };
 
 #[test]

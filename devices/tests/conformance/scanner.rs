@@ -1,6 +1,6 @@
 //! The scanner that types: keys as they come, and what a till makes of them.
 
-use devices::scanner::{Input, Key, Wedge, WedgeSettings};
+use devices::scanner::{Wedge, WedgeInput, WedgeKey, WedgeSettings};
 
 const CODE: &str = "4601234567893";
 /// Between the keys of a scanner, and of a person.
@@ -13,13 +13,13 @@ fn typed(keys: impl Iterator<Item = (char, u64)>) -> String {
     let mut at_ms = 0;
     for (key, pause_ms) in keys {
         at_ms += pause_ms;
-        wedge.press(if key == '\r' { Key::Enter } else { Key::Char(key) }, at_ms);
+        wedge.press(if key == '\r' { WedgeKey::Enter } else { WedgeKey::Char(key) }, at_ms);
     }
     wedge.settle(at_ms + SLOW_MS);
     let told = std::iter::from_fn(|| wedge.next_input()).map(|input| match input {
-        Input::Scan(code) => format!("[{code}]"),
-        Input::Key(Key::Char(key)) => key.to_string(),
-        Input::Key(key) => format!("{key:?}"),
+        WedgeInput::Scan(code) => format!("[{code}]"),
+        WedgeInput::Key(WedgeKey::Char(key)) => key.to_string(),
+        WedgeInput::Key(key) => format!("{key:?}"),
     });
     told.collect()
 }

@@ -5,11 +5,11 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use devices::fiscal::atol::emulator::{AtolHandle, EmulatorSettings};
-use devices::fiscal::atol::{Atol, Timing};
+use devices::fiscal::atol::{Atol, AtolTiming};
 use devices::fiscal::{FiscalDevice, FiscalError, FiscalKind, FiscalReceipt, FiscalSettings, Login};
-use devices::http::{self, Read};
+use devices::http::{self, ParseProgress};
 use devices::port::{self, BytePort, Connector};
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::watch;
 use uuid::Uuid;
@@ -17,7 +17,7 @@ use uuid::Uuid;
 use super::scripts::{finds, trade};
 use super::{QUICK_HTTP, TOTAL, groceries, money, receipts};
 
-fn driver(connector: Connector, timing: Timing) -> Atol {
+fn driver(connector: Connector, timing: AtolTiming) -> Atol {
     Atol::with_timing(connector, timing, Box::new(Uuid::now_v7))
 }
 
@@ -36,7 +36,7 @@ async fn raw(emulator: &AtolHandle, head: &str, body: &str) -> (u16, String) {
     let mut answer = Vec::new();
     port.read_to_end(&mut answer).await.expect("it answers");
     match http::read_response(&answer, true, 1 << 16) {
-        Read::Whole(response) => (response.status, String::from_utf8_lossy(&response.body).into_owned()),
+        ParseProgress::Whole(response) => (response.status, String::from_utf8_lossy(&response.body).into_owned()),
         other => panic!("{other:?}"),
     }
 }
@@ -103,11 +103,11 @@ async fn the_server_does_an_id_once() {
 #[tokio::test]
 async fn a_lost_answer_is_asked_for_under_the_same_id() {
     let (emulator, mut driver) = with_shift().await;
-    emulator.set_fault(Fault::NoAnswerAfterCommit);
+    emulator.set_fault(InjectedFault::NoAnswerAfterCommit);
     let made = driver.register(&groceries(FiscalKind::Sale, TOTAL, 0)).await.expect("its result is asked for");
     assert_eq!((made.number, made.sign), (2, emulator.documents()[1].sign.to_string()));
     assert_eq!(receipts(&emulator), 1);
-    emulator.set_fault(Fault::NoAnswerAfterCommit);
+    emulator.set_fault(InjectedFault::NoAnswerAfterCommit);
     driver.cash_in(money(100)).await.expect("cash in");
     assert_eq!(driver.totals().await.expect("totals").cash_in, money(100));
 }
@@ -116,7 +116,8 @@ async fn a_lost_answer_is_asked_for_under_the_same_id() {
 fn keeping(inner: Connector, at: usize, kept: watch::Sender<Vec<u8>>) -> Connector {
     let connections = Arc::new(AtomicUsize::new(0));
     Arc::new(move || {
-        let (inner, kept) = (inner.clone(), kept.clone());
+        let inner = inner.clone();
+        let kept = kept.clone();
         let is_kept = connections.fetch_add(1, Ordering::Relaxed) == at;
         Box::pin(async move {
             if !is_kept {
@@ -125,7 +126,7 @@ fn keeping(inner: Connector, at: usize, kept: watch::Sender<Vec<u8>>) -> Connect
             let (host, mut wire) = port::memory();
             tokio::spawn(async move {
                 let mut bytes = Vec::new();
-                while http::read_request(&bytes, 1 << 16) == Read::Part {
+                while http::read_request(&bytes, 1 << 16) == ParseProgress::Part {
                     assert!(wire.read_buf(&mut bytes).await.is_ok_and(|count| count > 0), "the request is whole");
                 }
                 kept.send_replace(bytes);
@@ -176,20 +177,20 @@ async fn a_request_that_arrives_after_the_till_was_restarted_makes_no_second_doc
 #[tokio::test]
 async fn a_document_whose_result_never_comes_is_looked_for_before_anything_else_is_asked() {
     let (emulator, _) = with_shift().await;
-    let impatient = Timing { result: Duration::from_millis(100), ..QUICK_HTTP };
+    let impatient = AtolTiming { result: Duration::from_millis(100), ..QUICK_HTTP };
     let mut driver = driver(emulator.connector(), impatient);
     let baseline = driver.state().await.expect("state").last_document;
     let sale = groceries(FiscalKind::Sale, TOTAL, 0);
     let control = emulator.clone();
     // The storage is asked for before the sale, so its results are held back only from then on.
-    emulator.set_fault(Fault::Slow(Duration::from_millis(30)));
+    emulator.set_fault(InjectedFault::Slow(Duration::from_millis(30)));
     let held = tokio::spawn(async move {
         control.documents_reach(2).await;
         control.hold_answers();
     });
     let lost = driver.register(&sale).await.expect_err("no result");
     held.await.expect("held");
-    emulator.set_fault(Fault::None);
+    emulator.set_fault(InjectedFault::None);
     assert!(matches!(lost, FiscalError::NoAnswer { .. }), "{lost}");
     for _ in 0..2 {
         let closed = driver.register(&sale).await.expect_err("nothing is done while that is not known");
@@ -206,13 +207,13 @@ async fn a_document_whose_result_never_comes_is_looked_for_before_anything_else_
 async fn a_refused_receipt_is_asked_for_under_another_id_also_after_a_restart() {
     let (emulator, mut first) = with_shift().await;
     let sale = groceries(FiscalKind::Sale, TOTAL, 0);
-    emulator.set_fault(Fault::PaperOut);
+    emulator.set_fault(InjectedFault::PaperOut);
     for _ in 0..3 {
         assert!(matches!(first.register(&sale).await, Err(FiscalError::Refused { code: 44, .. })));
     }
     let mut second = driver(emulator.connector(), QUICK_HTTP);
     assert!(matches!(second.register(&sale).await, Err(FiscalError::Refused { code: 44, .. })));
-    emulator.set_fault(Fault::None);
+    emulator.set_fault(InjectedFault::None);
     let mut third = driver(emulator.connector(), QUICK_HTTP);
     assert_eq!(third.register(&sale).await.expect("paper is loaded").number, 2);
     assert_eq!(first.register(&sale).await.expect("the same sale again").number, 3);
@@ -223,7 +224,7 @@ async fn a_refused_receipt_is_asked_for_under_another_id_also_after_a_restart() 
 async fn a_day_of_trade_goes_on_while_requests_are_lost() {
     for count in 2..12 {
         let emulator = AtolHandle::new(EmulatorSettings::default());
-        emulator.set_fault(Fault::Loses(count));
+        emulator.set_fault(InjectedFault::Loses(count));
         trade(&emulator, &mut driver(emulator.connector(), QUICK_HTTP)).await;
         assert_eq!(receipts(&emulator), 3, "one of {count} is lost");
     }
@@ -232,10 +233,10 @@ async fn a_day_of_trade_goes_on_while_requests_are_lost() {
 #[tokio::test]
 async fn what_is_no_http_is_no_answer() {
     let (emulator, mut driver) = with_shift().await;
-    emulator.set_fault(Fault::Garbage);
+    emulator.set_fault(InjectedFault::Garbage);
     let offline = driver.register(&groceries(FiscalKind::Sale, TOTAL, 0)).await.expect_err("garbage");
     assert!(matches!(offline, FiscalError::Offline { .. }), "{offline}");
-    emulator.set_fault(Fault::None);
+    emulator.set_fault(InjectedFault::None);
     assert_eq!(receipts(&emulator), 0);
 }
 

@@ -5,8 +5,8 @@ use devices::fiscal::shtrih::Shtrih;
 use devices::fiscal::{
     FiscalDetails, FiscalDevice, FiscalError, FiscalKind, FiscalReceipt, LineMark, MarkCheck, SalePermission,
 };
-use devices::sim::control::Controlled;
-use devices::sim::fault::Fault;
+use devices::sim::control::Controllable;
+use devices::sim::fault::InjectedFault;
 use devices::sim::shtrih::{EmulatorHandle, EmulatorSettings};
 
 use super::over_line::with_shift;
@@ -161,9 +161,9 @@ async fn a_code_that_nobody_signed_is_kept_and_one_that_belongs_to_no_unit_is_no
 #[tokio::test]
 async fn a_check_at_a_silent_registrar_can_be_made_again() {
     let (emulator, mut driver) = with_shift().await;
-    emulator.set_fault(Fault::Offline);
+    emulator.set_fault(InjectedFault::Offline);
     let lost = driver.check_mark(FiscalKind::Sale, UNIT).await;
     assert!(matches!(lost, Err(FiscalError::Offline { .. })), "{lost:?}");
-    emulator.set_fault(Fault::None);
+    emulator.set_fault(InjectedFault::None);
     assert_eq!(driver.check_mark(FiscalKind::Sale, UNIT).await, Ok(GOOD));
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use devices::fiscal::shtrih::{Shtrih, Timing};
+use devices::fiscal::shtrih::{Shtrih, ShtrihTiming};
 use devices::fiscal::{FiscalDevice, FiscalError, FiscalKind, FiscalPayments, FiscalReceipt};
 use devices::port::{self, BytePort, Connector};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -26,7 +26,8 @@ enum Damage {
 /// A port in memory whose n-th byte, counted over both directions, is damaged.
 fn noisy(inner: Connector, at: usize, damage: Damage, passed: Arc<AtomicUsize>) -> Connector {
     Arc::new(move || {
-        let (inner, passed) = (inner.clone(), passed.clone());
+        let inner = inner.clone();
+        let passed = passed.clone();
         Box::pin(async move {
             let device = inner().await?;
             let (host, wire) = port::memory();
@@ -56,7 +57,8 @@ async fn pass(
         }
         carried
     };
-    let (mut from_device, mut from_host) = ([0; 512], [0; 512]);
+    let mut from_device = [0; 512];
+    let mut from_host = [0; 512];
     loop {
         tokio::select! {
             Ok(count @ 1..) = device.read(&mut from_device) => {
@@ -76,7 +78,7 @@ async fn pass(
 
 #[tokio::test]
 async fn a_bit_turned_or_a_byte_lost_anywhere_never_makes_a_wrong_or_a_second_document() {
-    let fast = Timing {
+    let fast = ShtrihTiming {
         enquiry: Duration::from_millis(120),
         look: Duration::from_millis(120),
         byte: Duration::from_millis(55),
@@ -97,7 +99,8 @@ async fn a_bit_turned_or_a_byte_lost_anywhere_never_makes_a_wrong_or_a_second_do
         passed.load(Ordering::Relaxed)
     };
     let mut tries = JoinSet::new();
-    let (mut registered, mut reported) = (0, 0);
+    let mut registered = 0;
+    let mut reported = 0;
     for case in 0..count * DAMAGES {
         if tries.len() == TRIES_AT_ONCE {
             count_one(tries.join_next().await, &mut registered, &mut reported);

@@ -8,9 +8,9 @@ use devices::fiscal::{
     FiscalSettings, TaxSystem,
 };
 use devices::port;
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use devices::sim::listen::listen_tcp;
-use devices::sim::shtrih::{EmulatorSettings, Operation, StoredKind};
+use devices::sim::shtrih::{EmulatorSettings, RegisterOperation, StoredKind};
 use domain::money::Money;
 use domain::quantity::{Quantity, Unit};
 use domain::vat::VatRate;
@@ -79,7 +79,7 @@ pub(crate) async fn trade(emulator: &impl Simulated, driver: &mut dyn FiscalDevi
 
     let documents = emulator.documents();
     let sale = &documents[1];
-    assert_eq!(sale.kind, StoredKind::Receipt(Operation::Sale));
+    assert_eq!(sale.kind, StoredKind::Receipt(RegisterOperation::Sale));
     assert_eq!(sale.operator, "Иванова");
     assert_eq!((sale.change, sale.payments[0]), (money(50_000 - TOTAL), money(TOTAL)));
     assert_eq!(sale.lines[1].name, "Сыр");
@@ -153,12 +153,12 @@ pub(crate) async fn without_a_shift_or_after_24_hours_nothing_is_sold<S: Simulat
 
 pub(crate) async fn without_paper_nothing_is_registered_until_it_is_loaded<S: Simulated>() {
     let (emulator, mut driver) = with_shift::<S>().await;
-    emulator.set_fault(Fault::PaperOut);
+    emulator.set_fault(InjectedFault::PaperOut);
     assert!(!driver.state().await.expect("state").paper);
     let sale = groceries(FiscalKind::Sale, TOTAL, 0);
     let refused = driver.register(&sale).await.expect_err("no paper");
     assert_eq!(code(&refused), S::CODES.no_paper, "{refused}");
-    emulator.set_fault(Fault::None);
+    emulator.set_fault(InjectedFault::None);
     driver.register(&sale).await.expect("paper is loaded");
     assert_eq!(receipts(&emulator), 1);
 }
@@ -173,11 +173,11 @@ pub(crate) async fn a_refusal_names_its_code_and_leaves_no_document<S: Simulated
 
 pub(crate) async fn a_silent_device_is_offline_and_comes_back<S: Simulated>() {
     let (emulator, mut driver) = with_shift::<S>().await;
-    emulator.set_fault(Fault::Offline);
+    emulator.set_fault(InjectedFault::Offline);
     let sale = groceries(FiscalKind::Sale, TOTAL, 0);
     let offline = driver.register(&sale).await.expect_err("silence");
     assert!(matches!(offline, FiscalError::Offline { .. }), "{offline}");
-    emulator.set_fault(Fault::None);
+    emulator.set_fault(InjectedFault::None);
     driver.register(&sale).await.expect("it is back");
     assert_eq!(receipts(&emulator), 1);
 }
@@ -190,7 +190,7 @@ pub(crate) async fn a_port_that_nobody_listens_on_is_offline_at_once<S: Simulate
 
 pub(crate) async fn a_slow_device_is_waited_for<S: Simulated>() {
     let (emulator, mut driver) = with_shift::<S>().await;
-    emulator.set_fault(Fault::Slow(Duration::from_millis(350)));
+    emulator.set_fault(InjectedFault::Slow(Duration::from_millis(350)));
     let sale = FiscalReceipt { operator: String::new(), ..groceries(FiscalKind::Sale, TOTAL, 0) };
     driver.register(&sale).await.expect("a sale, later than the driver looks");
     assert_eq!(receipts(&emulator), 1);
@@ -214,7 +214,8 @@ pub(crate) async fn a_receipt_of_many_lines_is_one_document<S: Simulated>() {
 
 pub(crate) async fn goods_are_sold_at_what_they_cost_after_discounts<S: Simulated>() {
     let (emulator, mut driver) = with_shift::<S>().await;
-    let (food, other) = (VatRate::percent(10), VatRate::percent(22));
+    let food = VatRate::percent(10);
+    let other = VatRate::percent(22);
     let receipt = sale_of(vec![
         line("Ten per cent off", 1000, 10_000, 9_000, other),
         line("Points", 7000, 150, 1_003, food),

@@ -2,10 +2,10 @@
 
 use std::time::{Duration, Instant};
 
-use devices::fiscal::shtrih::{Shtrih, Timing};
+use devices::fiscal::shtrih::{Shtrih, ShtrihTiming};
 use devices::fiscal::{FiscalDevice, FiscalError, FiscalKind, FiscalPayments, FiscalReceipt};
 use devices::port;
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use devices::sim::listen::{listen_pty, listen_tcp};
 use devices::sim::shtrih::{EmulatorHandle, EmulatorSettings};
 use domain::vat::VatRate;
@@ -18,7 +18,7 @@ use super::{TOTAL, groceries, line, money, receipts};
 mod noise;
 
 /// Waits short enough for a test and long enough for a busy machine.
-pub(crate) const QUICK: Timing = Timing {
+pub(crate) const QUICK: ShtrihTiming = ShtrihTiming {
     enquiry: Duration::from_millis(200),
     look: Duration::from_millis(200),
     byte: Duration::from_millis(60),
@@ -69,7 +69,7 @@ async fn payments_less_than_the_total_are_refused_and_the_receipt_is_cancelled()
 async fn a_lost_answer_is_said_to_be_unknown_and_the_document_is_found() {
     let (emulator, mut driver) = with_shift().await;
     let baseline = driver.state().await.expect("state").last_document;
-    emulator.set_fault(Fault::NoAnswerAfterCommit);
+    emulator.set_fault(InjectedFault::NoAnswerAfterCommit);
     let sale = groceries(FiscalKind::Sale, TOTAL, 0);
     let lost = driver.register(&sale).await.expect_err("no answer");
     assert!(matches!(lost, FiscalError::NoAnswer { .. }), "{lost}");
@@ -92,7 +92,7 @@ async fn a_cut_link_is_opened_again_by_itself() {
 #[tokio::test]
 async fn an_answer_is_fetched_over_a_new_link_when_the_old_one_is_cut_before_it() {
     let (emulator, mut driver) = with_shift().await;
-    emulator.set_fault(Fault::Slow(Duration::from_millis(40)));
+    emulator.set_fault(InjectedFault::Slow(Duration::from_millis(40)));
     let control = emulator.clone();
     // The cable is pulled after the document is stored and before its answer is sent.
     let pulled = tokio::spawn(async move {
@@ -121,14 +121,14 @@ async fn an_answer_held_back_is_waited_for() {
 #[tokio::test]
 async fn a_device_that_says_nothing_while_it_prints_is_waited_for() {
     let (emulator, mut driver) = with_shift().await;
-    emulator.set_fault(Fault::Deaf(Duration::from_millis(1200)));
+    emulator.set_fault(InjectedFault::Deaf(Duration::from_millis(1200)));
     assert_eq!(driver.close_shift("").await.expect("a long report").number, 2);
 }
 
 #[tokio::test]
 async fn garbled_answers_are_asked_for_again() {
     let (emulator, mut driver) = with_shift().await;
-    emulator.set_fault(Fault::Garbage);
+    emulator.set_fault(InjectedFault::Garbage);
     let sale = FiscalReceipt { operator: String::new(), ..groceries(FiscalKind::Sale, TOTAL, 0) };
     let made = driver.register(&sale).await.expect("a sale");
     assert_eq!(made.number, 2);

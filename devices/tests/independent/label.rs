@@ -14,7 +14,8 @@ const DOTS_PER_INCH: &str = "203";
 
 /// The image of a picture, in this folder.
 fn draw(svg: &str, folder: &Path) -> PathBuf {
-    let (picture, image) = (folder.join("label.svg"), folder.join("label.png"));
+    let picture = folder.join("label.svg");
+    let image = folder.join("label.png");
     std::fs::write(&picture, svg).expect("a file");
     let mut command = Command::new("rsvg-convert");
     command.args(["--dpi-x", DOTS_PER_INCH, "--dpi-y", DOTS_PER_INCH, "--output"]).arg(&image).arg(&picture);

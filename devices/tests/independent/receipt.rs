@@ -7,7 +7,7 @@ use std::process::{ExitStatus, Stdio};
 use devices::port;
 use devices::printer::escpos::{CodePage, encode};
 use devices::printer::{
-    self, Align, DrawerPin, Paper, Picture, PrintLine, PrinterError, PrinterProblem, PrinterStatus, ReceiptPrinter,
+    self, Align, DrawerPin, PaperLevel, Picture, PrintLine, PrinterError, PrinterProblem, PrinterStatus, ReceiptPrinter,
 };
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
@@ -32,7 +32,8 @@ impl Peer {
         let mut command = Command::new(python);
         command.arg(script).arg(folder).stdin(Stdio::piped()).stdout(Stdio::piped()).kill_on_drop(true);
         let mut child = command.spawn().expect("the printer starts");
-        let (said, told) = (child.stdout.take().expect("it is piped"), child.stdin.take().expect("it is piped"));
+        let said = child.stdout.take().expect("it is piped");
+        let told = child.stdin.take().expect("it is piped");
         let mut peer = Peer { child, said: BufReader::new(said), told, port: 0 };
         peer.port = peer.line().await.parse().expect("a port");
         peer
@@ -130,13 +131,13 @@ async fn its_states_and_its_drawer_are_understood() {
     let folder = tempfile::tempdir().expect("a folder");
     let mut peer = Peer::start(folder.path()).await;
     let mut driver = peer.driver("escpos");
-    let ready = PrinterStatus { paper: Paper::There, problem: None, drawer_pin_is_high: false };
+    let ready = PrinterStatus { paper: PaperLevel::There, problem: None, drawer_pin_is_high: false };
     assert_eq!(driver.status().await, Ok(ready));
     assert_eq!(driver.open_drawer(DrawerPin::Five).await, Ok(()));
     assert_eq!(driver.status().await, Ok(PrinterStatus { drawer_pin_is_high: true, ..ready }));
     for (fault, status, printed) in [
-        ("paper-near-end", PrinterStatus { paper: Paper::NearEnd, drawer_pin_is_high: true, ..ready }, Ok(())),
-        ("paper-out", PrinterStatus { paper: Paper::Out, ..ready }, Err(PrinterError::PaperOut)),
+        ("paper-near-end", PrinterStatus { paper: PaperLevel::NearEnd, drawer_pin_is_high: true, ..ready }, Ok(())),
+        ("paper-out", PrinterStatus { paper: PaperLevel::Out, ..ready }, Err(PrinterError::PaperOut)),
         (
             "cover-open",
             PrinterStatus { problem: Some(PrinterProblem::CoverOpen), drawer_pin_is_high: true, ..ready },

@@ -3,9 +3,9 @@
 use chrono::NaiveDate;
 use devices::label_scale::cas_cl5000 as cas;
 use devices::label_scale::massak_vpm as massak;
-use devices::label_scale::shtrih_print::codec::{Item, decoder};
-use devices::label_scale::shtrih_print::record::{self, State};
-use devices::label_scale::{BarcodeValue, ItemUnit, ScaleItem, Wire};
+use devices::label_scale::shtrih_print::codec::{ShtrihPrintFrame, decoder};
+use devices::label_scale::shtrih_print::record::{self, ShtrihPrintState};
+use devices::label_scale::{BarcodeValue, ItemUnit, ScaleItem, ScaleTransport};
 use devices::port::BytePort;
 use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind};
 use domain::money::Money;
@@ -45,7 +45,7 @@ const LOAF: &str = "7C 00 00 00 C1 E0 F2 EE ED 20*51 AC 0D 00 00 03 00 00 00 02 
 async fn shtrih_print_answers_its_examples() {
     let scale = LabelScaleHandle::new(LabelScaleKind::ShtrihPrint, settings(4000));
     scale.put(Quantity::from_thousandths(535));
-    let mut port = (scale.connector(Wire::Datagram))().await.expect("a port");
+    let mut port = (scale.connector(ScaleTransport::Datagram))().await.expect("a port");
     let examples: &[(&str, &str)] = &[
         ("05", "06"),
         ("02 01 12", "02 05 12 00 00 00 00"),
@@ -121,7 +121,7 @@ async fn shtrih_print_answers_its_examples() {
 async fn shtrih_print_answers_its_examples_on_a_serial_line() {
     let scale = LabelScaleHandle::new(LabelScaleKind::ShtrihPrint, settings(4000));
     scale.put(Quantity::from_thousandths(535));
-    let mut port = (scale.connector(Wire::Serial))().await.expect("a port");
+    let mut port = (scale.connector(ScaleTransport::Serial))().await.expect("a port");
     exchange(&mut port, "05", "15").await;
     exchange(&mut port, "02 01 12 13", "06 02 05 12 00 00 00 00 17").await;
     exchange(&mut port, "05", "06 02 05 12 00 00 00 00 17").await;
@@ -136,7 +136,8 @@ async fn a_host_holds_shtrih_print_until_it_acknowledges() {
     let listening = scale.listen_udp(([127, 0, 0, 1], 0).into()).await.expect("a socket");
     let address = listening.address().to_string();
     let address = address.strip_prefix("udp://").expect("an address of datagrams");
-    let (first, second) = (host(address).await, host(address).await);
+    let first = host(address).await;
+    let second = host(address).await;
     let ask = async |socket: &UdpSocket, question: &str| {
         socket.send(&hex(question)).await.expect(question);
         let mut answer = [0; 100];
@@ -157,7 +158,7 @@ async fn a_host_holds_shtrih_print_until_it_acknowledges() {
 #[tokio::test]
 async fn massak_vpm_answers_its_examples() {
     let scale = LabelScaleHandle::new(LabelScaleKind::MassakVpm, settings(4000));
-    let mut port = (scale.connector(Wire::Tcp))().await.expect("a port");
+    let mut port = (scale.connector(ScaleTransport::Tcp))().await.expect("a port");
     for (question, answer) in MASSAK {
         exchange(&mut port, question, answer).await;
     }
@@ -240,7 +241,8 @@ fn massak_vpm_files_are_the_documented_bytes() {
     let data = |number: usize, from: usize| {
         hex(MASSAK[number].0)[from..].split_last_chunk::<2>().map(|(data, _)| data.to_vec())
     };
-    let (amount, sum) = (BarcodeValue::Amount, BarcodeValue::Sum);
+    let amount = BarcodeValue::Amount;
+    let sum = BarcodeValue::Sum;
     assert_eq!(Some(massak::record::simple_mode_file(22, amount)), data(6, 13));
     assert_eq!(Some(massak::record::key_file(&[(1, 1)])), data(9, 13));
     assert_eq!(Some(massak::record::barcode_file(amount)), data(10, 13));
@@ -267,7 +269,8 @@ const MASSAK_SUMS: [&str; 2] = [
 #[test]
 fn massak_vpm_layouts_of_ours_are_replaced_and_those_of_a_shop_are_not() {
     use massak::record::{barcode_file, barcode_file_instead, simple_mode_file, simple_mode_file_instead};
-    let (amount, sum) = (BarcodeValue::Amount, BarcodeValue::Sum);
+    let amount = BarcodeValue::Amount;
+    let sum = BarcodeValue::Sum;
     let shop = |file: Vec<u8>, at: usize| {
         let mut file = file;
         file[at] ^= 1;
@@ -314,7 +317,7 @@ async fn massak_vpm_scales_are_found() {
 #[tokio::test]
 async fn cas_cl5000_answers_its_examples() {
     let scale = LabelScaleHandle::new(LabelScaleKind::CasCl5000, settings(4000));
-    let mut port = (scale.connector(Wire::Tcp))().await.expect("a port");
+    let mut port = (scale.connector(ScaleTransport::Tcp))().await.expect("a port");
     let good = "47 4C 01 00 00 00 2C 04 00 3A BB 42 0F 00 3A B1 0D";
     for (question, answer) in [
         (
@@ -382,7 +385,7 @@ fn cas_cl5000_articles_are_the_documented_bytes() {
 #[tokio::test]
 async fn mertech_answers_its_examples() {
     let scale = LabelScaleHandle::new(LabelScaleKind::Mertech, settings(4000));
-    let mut port = (scale.connector(Wire::Tcp))().await.expect("a port");
+    let mut port = (scale.connector(ScaleTransport::Tcp))().await.expect("a port");
     for (question, answer) in [
         ("09 00 00 00 02 07 77 31 32 33 34 00 16", "04 00 00 00 02 02 77 00"),
         (
@@ -421,10 +424,10 @@ fn the_documented_state_of_shtrih_print_is_read() {
         "02 4A 11 00 34 35 00 00 01 06 0C A0 0F E8 03 08 0F 06 01 0C 00 00 00 00 00 17 0B 1A 0C 00 00 00 01 00 02 00 01 \
          01 14 00 05 15 17 02 00*31 01",
     );
-    let mut decoder = decoder(Wire::Datagram);
+    let mut decoder = decoder(ScaleTransport::Datagram);
     decoder.feed(&datagram);
-    let Some(Item::Body(body)) = decoder.next_item() else { panic!("a body") };
-    let state = State::parse(&body[2..]).expect("a state");
+    let Some(ShtrihPrintFrame::Body(body)) = decoder.next_item() else { panic!("a body") };
+    let state = ShtrihPrintState::parse(&body[2..]).expect("a state");
     assert_eq!((state.articles_max, state.texts_max, state.text_lines, state.capacity_kg), (4000, 1000, 8, 15));
     assert_eq!((state.model().as_str(), state.paper, state.mode), ("Shtrih-Print 4.5", true, 0));
     assert_eq!(state.clock, NaiveDate::from_ymd_opt(2026, 11, 23).and_then(|day| day.and_hms_opt(12, 0, 0)));

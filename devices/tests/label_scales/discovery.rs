@@ -5,7 +5,7 @@ use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
-use devices::label_scale::massak_vpm::codec::{self, Item};
+use devices::label_scale::massak_vpm::codec::{self, MassakFrame};
 use tokio::net::UdpSocket;
 use tokio::time::{Instant, timeout_at};
 
@@ -52,7 +52,7 @@ pub(crate) async fn discover(target: SocketAddr, wait: Duration) -> io::Result<V
 fn serial(datagram: &[u8]) -> Option<String> {
     let mut decoder = codec::decoder();
     decoder.feed(datagram);
-    let Some(Item::Body(body)) = decoder.next_item() else { return None };
+    let Some(MassakFrame::Body(body)) = decoder.next_item() else { return None };
     let [DISCOVERED, 1, 0, rest @ ..] = &body[..] else { return None };
     let serial = rest.get(..SERIAL_BYTES)?;
     let end = serial.iter().position(|byte| *byte == 0).unwrap_or(SERIAL_BYTES);

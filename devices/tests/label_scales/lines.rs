@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use devices::label_scale::{self, LabelScale, LabelScaleError, LabelScaleSetup, Wire};
+use devices::label_scale::{self, LabelScale, LabelScaleError, LabelScaleSetup, ScaleTransport};
 use devices::port::{self, BytePort, Connector, PortError};
 use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind};
 use devices::sim::listen::{listen_pty, listen_tcp};
@@ -22,7 +22,7 @@ struct Recorded {
     name: &'static str,
     /// Every answer ends with a checksum, and a frame is found again after noise.
     has_sum: bool,
-    wire: Wire,
+    wire: ScaleTransport,
     /// What the host says, and what the scale answers.
     dialogue: Vec<(Vec<u8>, Vec<u8>)>,
     ask: for<'a> fn(&'a mut dyn LabelScale) -> BoxFuture<'a, Result<String, LabelScaleError>>,
@@ -64,7 +64,7 @@ fn recorded() -> Vec<Recorded> {
         Recorded {
             name: "shtrih-print",
             has_sum: false,
-            wire: Wire::Datagram,
+            wire: ScaleTransport::Datagram,
             dialogue: vec![(hex("02 01 11"), hex(state))],
             ask: status,
             result: "Shtrih-Print 4.5 2026-11-23 12:00:00 None Some(true)",
@@ -72,7 +72,7 @@ fn recorded() -> Vec<Recorded> {
         Recorded {
             name: "shtrih-print-serial",
             has_sum: true,
-            wire: Wire::Serial,
+            wire: ScaleTransport::Serial,
             dialogue: vec![(hex("05"), hex("15")), (hex("02 01 11 10"), serial_state), (hex("06"), Vec::new())],
             ask: status,
             result: "Shtrih-Print 4.5 2026-11-23 12:00:00 None Some(true)",
@@ -80,7 +80,7 @@ fn recorded() -> Vec<Recorded> {
         Recorded {
             name: "massak-vpm",
             has_sum: true,
-            wire: Wire::Tcp,
+            wire: ScaleTransport::Tcp,
             dialogue: vec![(hex("F8 55 CE 01 00 80 80 00"), hex("F8 55 CE 05 00 40 01 01 00 00 BD 3E"))],
             ask: status,
             result: "Massa-K VPM no clock Some(0) None",
@@ -88,7 +88,7 @@ fn recorded() -> Vec<Recorded> {
         Recorded {
             name: "mertech",
             has_sum: false,
-            wire: Wire::Tcp,
+            wire: ScaleTransport::Tcp,
             dialogue: vec![(hex("04 00 00 00 02 02 FF 17"), [hex("28 00 00 00 02 26 FF 17 00 21 00"), info].concat())],
             ask: status,
             result: "M-ER 725 PM-15.2 no clock None None",
@@ -96,7 +96,7 @@ fn recorded() -> Vec<Recorded> {
         Recorded {
             name: "cas-cl5000",
             has_sum: true,
-            wire: Wire::Tcp,
+            wire: ScaleTransport::Tcp,
             dialogue: vec![(
                 hex("57 4C 00 00 00 00 2C 06 00 3A 01 00 7B 00 00 00 3A 22 0D"),
                 hex("47 4C 01 00 00 00 2C 04 00 3A BB 42 0F 00 3A B1 0D"),
@@ -178,13 +178,13 @@ async fn what_was_recorded_is_understood_on_a_clean_line_and_on_a_bad_one() {
 
 #[tokio::test]
 async fn a_stream_may_be_cut_at_any_byte_and_begin_with_noise() {
-    for recorded in recorded().iter().filter(|recorded| recorded.wire != Wire::Datagram) {
+    for recorded in recorded().iter().filter(|recorded| recorded.wire != ScaleTransport::Datagram) {
         let longest = recorded.dialogue.iter().map(|(_, answer)| answer.len()).max().unwrap_or(0);
         for at in 1..longest {
             check(recorded, Damage::Split(at)).await;
         }
     }
-    for recorded in recorded().iter().filter(|recorded| recorded.wire == Wire::Tcp && recorded.has_sum) {
+    for recorded in recorded().iter().filter(|recorded| recorded.wire == ScaleTransport::Tcp && recorded.has_sum) {
         for noise in [&b"\x00"[..], b"\xFF\xFF\xFF", b"\xF8\x55\x00", b"GG", b"\x33\x15\x06"] {
             check(recorded, Damage::Noise(noise)).await;
         }
@@ -217,7 +217,8 @@ async fn a_late_answer_is_not_taken_for_an_answer_to_the_next_question() {
     let address = socket.local_addr().expect("an address");
     let scale = tokio::spawn(async move {
         let mut bytes = [0; 200];
-        let (mut delayed, mut answered) = (None, 0);
+        let mut delayed = None;
+        let mut answered = 0;
         while answered < 2 {
             let (_, host) = socket.recv_from(&mut bytes).await.expect("a question");
             match delayed {
@@ -256,11 +257,11 @@ async fn a_scale_on_a_pseudo_terminal_is_loaded() {
     let scale = LabelScaleHandle::new(LabelScaleKind::ShtrihPrint, settings(4000));
     let listening = listen_pty(&scale, None).expect("a pseudo-terminal");
     let driver = driver("shtrih-print-serial", port::connector(listening.address().clone()));
-    let mut pair = Pair { name: "shtrih-print-serial", wire: Wire::Serial, scale, driver };
+    let mut pair = Pair { name: "shtrih-print-serial", wire: ScaleTransport::Serial, scale, driver };
     let items = goods(&*pair.driver, 100);
     assert_eq!(pair.driver.upload(&items).await, Ok(100));
     assert_eq!(stored(&pair), kept(&*pair.driver, &items));
-    assert_eq!(pair.driver.read_back(51).await, Ok(Some(pair.driver.kept(&items[50]))));
+    assert_eq!(pair.driver.read_back(51).await, Ok(Some(pair.driver.as_stored(&items[50]))));
 }
 
 /// The bench of the scales server: this many scales in one process, each with its own socket.

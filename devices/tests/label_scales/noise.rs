@@ -1,7 +1,9 @@
 //! Bytes that nobody wrote: every decoder survives them.
 
-use devices::frames::Frames;
-use devices::label_scale::{BarcodeValue, ItemUnit, ScaleItem, Wire, cas_cl5000, massak_vpm, mertech, shtrih_print};
+use devices::frames::FrameDecoder;
+use devices::label_scale::{
+    BarcodeValue, ItemUnit, ScaleItem, ScaleTransport, cas_cl5000, massak_vpm, mertech, shtrih_print,
+};
 use domain::money::Money;
 use proptest::prelude::Rng;
 use proptest::test_runner::{RngAlgorithm, TestRng};
@@ -35,7 +37,7 @@ fn input(random: &mut TestRng, frames: &[Vec<u8>]) -> Vec<u8> {
 }
 
 /// Feed a decoder in pieces, with a fresh start now and then, and give whatever it finds to `look`.
-fn fuzz<I>(seed: u8, mut decoder: Frames<I>, frames: &[Vec<u8>], mut look: impl FnMut(I) -> bool) {
+fn fuzz<I>(seed: u8, mut decoder: FrameDecoder<I>, frames: &[Vec<u8>], mut look: impl FnMut(I) -> bool) {
     let mut random = TestRng::from_seed(RngAlgorithm::XorShift, &[seed; 16]);
     let mut good = 0;
     for number in 0..INPUTS {
@@ -73,13 +75,13 @@ fn article() -> ScaleItem {
 
 #[test]
 fn shtrih_print_survives_any_bytes() {
-    use shtrih_print::codec::{Item, decoder, encode};
+    use shtrih_print::codec::{ShtrihPrintFrame, decoder, encode};
     use shtrih_print::record;
     let mut data = vec![0x58, 0];
     record::put_article(&article(), 5, &mut data);
     let state = [&[0x11, 0][..], &[0; record::STATE_BYTES]].concat();
     let bodies = [vec![0x12, 0, 0, 0, 1], vec![0x57, 0], data, state];
-    for (seed, wire) in (1..).zip([Wire::Datagram, Wire::Serial, Wire::Tcp]) {
+    for (seed, wire) in (1..).zip([ScaleTransport::Datagram, ScaleTransport::Serial, ScaleTransport::Tcp]) {
         let mut frames: Vec<Vec<u8>> = bodies
             .iter()
             .map(|body| {
@@ -90,10 +92,10 @@ fn shtrih_print_survives_any_bytes() {
             .collect();
         frames.extend([vec![0x05], vec![0x06], vec![0x15]]);
         fuzz(seed, decoder(wire), &frames, |item| {
-            let Item::Body(body) = item else { return false };
+            let ShtrihPrintFrame::Body(body) = item else { return false };
             assert!(body.len() <= 4096);
             let data = body.get(2..).unwrap_or_default();
-            record::State::parse(data).map(|state| (state.model(), state.hot_keys_max()));
+            record::ShtrihPrintState::parse(data).map(|state| (state.model(), state.hot_keys_max()));
             if let Some((read, _)) = record::article(5, data) {
                 assert!(read.name.chars().count() <= 57);
             }
@@ -105,7 +107,7 @@ fn shtrih_print_survives_any_bytes() {
 
 #[test]
 fn massak_vpm_survives_any_bytes() {
-    use massak_vpm::codec::{BODY_BYTES_MAX, Item, decoder, encode};
+    use massak_vpm::codec::{BODY_BYTES_MAX, MassakFrame, decoder, encode};
     use massak_vpm::record;
     let layout = record::barcode_file(BarcodeValue::Sum);
     let mut file = Vec::new();
@@ -125,7 +127,7 @@ fn massak_vpm_survives_any_bytes() {
         .collect();
     let mut random = TestRng::from_seed(RngAlgorithm::XorShift, &[9; 16]);
     fuzz(4, decoder(), &frames, |item| {
-        let Item::Body(body) = item else { return false };
+        let MassakFrame::Body(body) = item else { return false };
         assert!(body.len() <= BODY_BYTES_MAX);
         // A good sum over a bad file: what the frame's sum lets through must be survived too.
         let mut file = body.get(8..).unwrap_or_default().to_vec();
@@ -163,7 +165,7 @@ fn mertech_files_survive_any_bytes() {
 
 #[test]
 fn cas_cl5000_survives_any_bytes() {
-    use cas_cl5000::codec::{DATA_BYTES_MAX, Item, decoder, encode};
+    use cas_cl5000::codec::{CasFrame, DATA_BYTES_MAX, decoder, encode};
     use cas_cl5000::record;
     let mut data = Vec::new();
     record::put_article(&article(), &mut data);
@@ -176,7 +178,7 @@ fn cas_cl5000_survives_any_bytes() {
         })
         .collect();
     fuzz(5, decoder(), &frames, |item| {
-        let Item::Frame { data, .. } = item else { return false };
+        let CasFrame::Frame { data, .. } = item else { return false };
         assert!(data.len() <= DATA_BYTES_MAX);
         record::article(&data);
         true

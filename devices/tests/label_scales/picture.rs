@@ -123,7 +123,8 @@ proptest! {
         let svg = svg(&label);
         let y_mm = |line: &str| line.split(" y=\"").nth(1)?.split('"').next()?.parse::<f64>().ok();
         for line in svg.lines() {
-            let (open, close) = (line.matches('<').count(), line.matches('>').count());
+            let open = line.matches('<').count();
+            let close = line.matches('>').count();
             prop_assert!(open == close && open <= 2, "{}", line);
             prop_assert!(!line.starts_with("<text x=\"2\"") || y_mm(line).is_some_and(|y_mm| y_mm <= 58.53), "{}", line);
         }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use devices::port::{self, BytePort, Connector};
 use devices::sim::zvt::{TerminalHandle, TerminalSettings};
 use devices::terminal::zvt::{Deadlines, Zvt};
-use devices::terminal::{Outcome, PaymentTerminal, TerminalError};
+use devices::terminal::{PaymentTerminal, TerminalError, TerminalOutcome};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream};
 use tokio::task::JoinSet;
 
@@ -28,7 +28,8 @@ enum Damage {
 
 fn noisy(inner: Connector, damage: Damage, passed: Arc<AtomicUsize>) -> Connector {
     Arc::new(move || {
-        let (inner, passed) = (inner.clone(), passed.clone());
+        let inner = inner.clone();
+        let passed = passed.clone();
         Box::pin(async move {
             let device = inner().await?;
             let (host, wire) = port::memory();
@@ -55,7 +56,8 @@ async fn pass(mut device: Box<dyn BytePort>, mut wire: DuplexStream, damage: Dam
         }
         carried
     };
-    let (mut from_device, mut from_host) = ([0; 2048], [0; 2048]);
+    let mut from_device = [0; 2048];
+    let mut from_host = [0; 2048];
     loop {
         let written = tokio::select! {
             Ok(count @ 1..) = device.read(&mut from_device) => wire.write_all(&carry(&from_device[..count], true)).await,
@@ -95,8 +97,8 @@ async fn is_never_wrong(damage: Damage, deadlines: Deadlines) -> bool {
         Err(TerminalError::NoAnswer) => {
             let mut driver = Zvt::with_deadlines(terminal.connector(), PATIENT);
             match driver.outcome("none", &request).await {
-                Ok(Outcome::Approved(_)) => assert_eq!((charges.len(), whole), (1, true), "{damage:?}"),
-                Ok(Outcome::Nothing) => assert_eq!(charges, [], "{damage:?}"),
+                Ok(TerminalOutcome::Approved(_)) => assert_eq!((charges.len(), whole), (1, true), "{damage:?}"),
+                Ok(TerminalOutcome::Nothing) => assert_eq!(charges, [], "{damage:?}"),
                 Err(error) => assert!(!whole, "{damage:?}: {error}"),
             }
         }
@@ -121,7 +123,8 @@ async fn a_byte_turned_or_lost_anywhere_is_never_taken_for_another_answer() {
     // digit of a receipt number has turned into another digit.
     let damages = (0..passed.load(Ordering::Relaxed)).flat_map(|at| [Damage::Turn(at, 0xA0), Damage::Lose(at)]);
     let mut tries = JoinSet::new();
-    let (mut paid, mut all) = (0, 0);
+    let mut paid = 0;
+    let mut all = 0;
     for damage in damages {
         if tries.len() == TRIES_AT_ONCE
             && let Some(tried) = tries.join_next().await

@@ -5,9 +5,11 @@ use std::time::Duration;
 
 use devices::port::{self, BytePort, Connector};
 use devices::terminal::zvt::codec::{self, Packet};
-use devices::terminal::zvt::report::Status;
+use devices::terminal::zvt::report::StatusInformation;
 use devices::terminal::zvt::{Deadlines, Zvt};
-use devices::terminal::{Cancel, Outcome, PaymentTerminal, TerminalError, TerminalOperation, TerminalRequest};
+use devices::terminal::{
+    CancelSignal, PaymentTerminal, TerminalError, TerminalOperation, TerminalOutcome, TerminalRequest,
+};
 use domain::money::Money;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream};
 
@@ -41,14 +43,14 @@ fn status(text: &str) -> Packet {
 
 #[test]
 fn recorded_reports_are_read() {
-    let paid = Status::parse(&hex(PAID)).expect("a payment");
+    let paid = StatusInformation::parse(&hex(PAID)).expect("a payment");
     assert_eq!((paid.result, paid.amount, paid.currency), (0, Some(Money::from_minor(2_040)), Some(978)));
     assert_eq!((paid.receipt, paid.trace, paid.card.as_str()), (Some(470), Some(470), "************4771"));
     assert!(!paid.is_cut && paid.is_of(TerminalOperation::Sale));
-    let reversed = Status::parse(&hex(REVERSED)).expect("a reversal");
+    let reversed = StatusInformation::parse(&hex(REVERSED)).expect("a reversal");
     assert_eq!((reversed.trace, reversed.original_trace), (Some(607), Some(606)));
     assert!(!reversed.is_cut && reversed.is_of(TerminalOperation::Reverse));
-    assert_eq!(Status::parse(&hex(STOPPED)).expect("a stop").result, 0x6C);
+    assert_eq!(StatusInformation::parse(&hex(STOPPED)).expect("a stop").result, 0x6C);
 }
 
 /// A terminal that says what was recorded, and whose line is cut once, after this many messages about a payment.
@@ -87,7 +89,8 @@ impl Recorded {
 }
 
 async fn speak(terminal: Shared, mut line: DuplexStream) {
-    let (mut decoder, mut bytes) = (codec::decoder(), [0; 256]);
+    let mut decoder = codec::decoder();
+    let mut bytes = [0; 256];
     let mut waiting: Vec<Packet> = Vec::new();
     let mut left = usize::MAX;
     while let Ok(count @ 1..) = line.read(&mut bytes).await {
@@ -141,10 +144,12 @@ async fn a_customer_is_charged_once_wherever_the_line_is_cut() {
         let mut till = driver();
         let mark = till.mark().await.expect("a mark");
         assert_eq!(mark, "0463/000463");
-        let paid = match till.perform(&request, &Cancel::default()).await {
+        let paid = match till.perform(&request, &CancelSignal::default()).await {
             Err(TerminalError::NoAnswer) => match driver().outcome(&mark, &request).await.expect("it tells") {
-                Outcome::Approved(paid) => paid,
-                Outcome::Nothing => till.perform(&request, &Cancel::default()).await.expect("asked again"),
+                TerminalOutcome::Approved(paid) => paid,
+                TerminalOutcome::Nothing => {
+                    till.perform(&request, &CancelSignal::default()).await.expect("asked again")
+                }
             },
             result => result.expect("a payment"),
         };

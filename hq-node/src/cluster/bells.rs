@@ -1,7 +1,7 @@
 //! Tells all gateways at once when one process publishes datasets. If NATS loses the signal, they notice a few seconds
 //! later on their own.
 
-use link::bell::Bell;
+use link::notifier::Notifier;
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
 use serde::Serialize;
@@ -12,12 +12,12 @@ const SUBJECT: &str = "os1.datasets";
 
 /// The supervised actor.
 #[derive(Clone)]
-pub struct Bells {
+pub struct NotificationRelay {
     pub cluster: Cluster,
     /// Rung by the publisher of this process.
-    pub published: Bell,
+    pub published: Notifier,
     /// Heard by the sessions of this process.
-    pub changed: Bell,
+    pub changed: Notifier,
 }
 
 /// What an operator sees of it.
@@ -26,21 +26,23 @@ pub struct BellsState {
     pub nats: bool,
 }
 
-impl Actor for Bells {
+impl Actor for NotificationRelay {
     type State = BellsState;
 
-    async fn started(&mut self, scope: &Scope<Bells>) -> Result<(), StartError> {
-        let (client, mut ear) = (self.cluster.client.clone(), self.published.ear());
+    async fn started(&mut self, scope: &Scope<NotificationRelay>) -> Result<(), StartError> {
+        let client = self.cluster.client.clone();
+        let mut listener = self.published.listen();
         scope.spawn(async move {
             loop {
-                ear.heard().await;
+                listener.notified().await;
                 if client.publish(SUBJECT, bytes::Bytes::new()).await.is_err() {
                     tokio::time::sleep(AGAIN).await;
                 }
             }
         });
-        let (cluster, changed) = (self.cluster.clone(), self.changed.clone());
-        scope.spawn(async move { cluster.listen(SUBJECT.to_owned(), |_| changed.ring()).await });
+        let cluster = self.cluster.clone();
+        let changed = self.changed.clone();
+        scope.spawn(async move { cluster.listen(SUBJECT.to_owned(), |_| changed.notify()).await });
         Ok(())
     }
 

@@ -12,11 +12,11 @@ use async_nats::Message;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use link::apply::{Apply, Peer};
-use link::chain::Place;
-use link::document::{DOCUMENTS, ENVELOPE_BYTES_MAX, Numbered};
+use link::chain::ChainPosition;
+use link::document::{DOCUMENTS, ENVELOPE_BYTES_MAX, NumberedDocument};
 use link::frame::{Data, Frame};
-use link::inbox::{self, TakeError, Taken};
-use link::intake::Intake;
+use link::inbox::{self, CommittedBatch, TakeError};
+use link::intake::DocumentIntake;
 use messages::codec::from_body;
 use migrations::database::Database;
 use runtime::actor::{Actor, Scope};
@@ -24,15 +24,15 @@ use runtime::spec::StartError;
 use serde::Serialize;
 use tokio::sync::oneshot;
 
-use super::wire::{Answered, Label, Outcome};
+use super::wire::{BatchHeaders, BatchOutcome, OfferResponse};
 use super::{Cluster, partition_of, up};
 
 /// Without an answer to a batch by then, the cursor is checked.
-const ANSWER_WITHIN: Duration = Duration::from_secs(10);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(10);
 /// Largest message, leaving room for headers below the megabyte that a NATS server accepts. Any single document fits.
 const MESSAGE_BYTES_MAX: usize = 900 * 1024;
 
-type Waiting = Arc<Mutex<HashMap<u64, oneshot::Sender<Outcome>>>>;
+type PendingOffers = Arc<Mutex<HashMap<u64, oneshot::Sender<BatchOutcome>>>>;
 
 /// Delivers documents to the owner of their partition.
 #[derive(Clone)]
@@ -40,13 +40,13 @@ pub struct Courier {
     cluster: Cluster,
     database: Database,
     apply: Arc<dyn Apply>,
-    waiting: Waiting,
+    waiting: PendingOffers,
     numbers: Arc<AtomicU64>,
-    counts: Arc<Counts>,
+    counts: Arc<GatewayCounts>,
 }
 
 #[derive(Debug, Default)]
-struct Counts {
+struct GatewayCounts {
     own: AtomicU64,
     offered: AtomicU64,
     unanswered: AtomicU64,
@@ -63,11 +63,16 @@ impl Courier {
         Cluster::subject_of(self.cluster.id(), "ack")
     }
 
-    fn forget(&self, number: u64) -> Option<oneshot::Sender<Outcome>> {
+    fn forget(&self, number: u64) -> Option<oneshot::Sender<BatchOutcome>> {
         self.waiting.lock().expect("nothing panics while it holds the waiting").remove(&number)
     }
 
-    async fn bring(&self, peer: &Peer, before: Place, batch: &[Numbered]) -> Result<Taken, TakeError> {
+    async fn bring(
+        &self,
+        peer: &Peer,
+        before: ChainPosition,
+        batch: &[NumberedDocument],
+    ) -> Result<CommittedBatch, TakeError> {
         if let Some(fence) = self.cluster.owns(&peer.name) {
             self.counts.own.fetch_add(1, Ordering::Relaxed);
             let apply = self.apply.as_ref();
@@ -77,10 +82,10 @@ impl Courier {
                 result => result,
             };
         }
-        let mut all = Taken { place: before, ..Taken::default() };
+        let mut all = CommittedBatch { place: before, ..CommittedBatch::default() };
         for part in parts(batch) {
             let taken = self.offer(peer, all.place, part).await;
-            let Taken { place, applied, duplicate, parked } = match taken {
+            let CommittedBatch { place, applied, duplicate, parked } = match taken {
                 // The batch cannot be offered again as a whole once part of it is committed: the store resumes at the
                 // cursor.
                 Err(TakeError::Nobody(_)) if all.place != before => return Err(TakeError::Overtaken),
@@ -94,7 +99,12 @@ impl Courier {
         Ok(all)
     }
 
-    async fn offer(&self, peer: &Peer, before: Place, part: &[Numbered]) -> Result<Taken, TakeError> {
+    async fn offer(
+        &self,
+        peer: &Peer,
+        before: ChainPosition,
+        part: &[NumberedDocument],
+    ) -> Result<CommittedBatch, TakeError> {
         if !self.cluster.is_connected() {
             self.counts.not_taken.fetch_add(1, Ordering::Relaxed);
             return Err(TakeError::Nobody("NATS is unavailable".to_owned()));
@@ -103,8 +113,8 @@ impl Courier {
         let frame = Frame::Data(data).encode().map_err(|error| TakeError::Nobody(error.to_string()))?;
         let number = self.numbers.fetch_add(1, Ordering::Relaxed);
         let (tell, told) = oneshot::channel();
-        let _place = Waits::new(&self.waiting, number, tell);
-        let label = Label { peer: peer.clone(), gateway: self.subject(), number };
+        let _place = PendingOffer::new(&self.waiting, number, tell);
+        let label = BatchHeaders { peer: peer.clone(), gateway: self.subject(), number };
         let subject = up(partition_of(&peer.name));
         let sent = self.cluster.jetstream().publish_with_headers(subject, label.headers(), frame.into()).await;
         let kept = match sent {
@@ -118,11 +128,11 @@ impl Courier {
             return Err(TakeError::Nobody(format!("NATS did not keep them: {reason}")));
         }
         self.counts.offered.fetch_add(1, Ordering::Relaxed);
-        match tokio::time::timeout(ANSWER_WITHIN, told).await {
+        match tokio::time::timeout(ANSWER_TIMEOUT, told).await {
             Ok(Ok(outcome)) => outcome.into_result(),
             _ => {
                 self.counts.unanswered.fetch_add(1, Ordering::Relaxed);
-                let seconds = ANSWER_WITHIN.as_secs();
+                let seconds = ANSWER_TIMEOUT.as_secs();
                 let nobody = TakeError::Nobody(format!("no process took them within {seconds} seconds"));
                 self.look(peer, before, part, nobody).await
             }
@@ -133,13 +143,13 @@ impl Courier {
     async fn look(
         &self,
         peer: &Peer,
-        before: Place,
-        batch: &[Numbered],
+        before: ChainPosition,
+        batch: &[NumberedDocument],
         otherwise: TakeError,
-    ) -> Result<Taken, TakeError> {
+    ) -> Result<CommittedBatch, TakeError> {
         let cursor = inbox::cursor(&self.database.reader, &peer.name).await?;
         match batch.last() {
-            Some(last) if last.place == cursor => Ok(Taken { place: cursor, ..Taken::default() }),
+            Some(last) if last.place == cursor => Ok(CommittedBatch { place: cursor, ..CommittedBatch::default() }),
             _ if cursor == before => Err(otherwise),
             _ => Err(TakeError::Overtaken),
         }
@@ -147,7 +157,7 @@ impl Courier {
 }
 
 /// The batch in parts small enough for NATS.
-fn parts(batch: &[Numbered]) -> impl Iterator<Item = &[Numbered]> {
+fn parts(batch: &[NumberedDocument]) -> impl Iterator<Item = &[NumberedDocument]> {
     let mut rest = batch;
     std::iter::from_fn(move || {
         let mut bytes = 0;
@@ -163,38 +173,38 @@ fn parts(batch: &[Numbered]) -> impl Iterator<Item = &[Numbered]> {
 }
 
 /// An entry in the list of waiting offers, removed when dropped.
-struct Waits<'a> {
-    waiting: &'a Waiting,
+struct PendingOffer<'a> {
+    waiting: &'a PendingOffers,
     number: u64,
 }
 
-impl<'a> Waits<'a> {
-    fn new(waiting: &'a Waiting, number: u64, tell: oneshot::Sender<Outcome>) -> Waits<'a> {
+impl<'a> PendingOffer<'a> {
+    fn new(waiting: &'a PendingOffers, number: u64, tell: oneshot::Sender<BatchOutcome>) -> PendingOffer<'a> {
         waiting.lock().expect("nothing panics while it holds the waiting").insert(number, tell);
-        Waits { waiting, number }
+        PendingOffer { waiting, number }
     }
 }
 
-impl Drop for Waits<'_> {
+impl Drop for PendingOffer<'_> {
     fn drop(&mut self) {
         self.waiting.lock().expect("nothing panics while it holds the waiting").remove(&self.number);
     }
 }
 
-impl Intake for Courier {
+impl DocumentIntake for Courier {
     fn take<'a>(
         &'a self,
         peer: &'a Peer,
-        before: Place,
-        batch: &'a [Numbered],
-    ) -> BoxFuture<'a, Result<Taken, TakeError>> {
+        before: ChainPosition,
+        batch: &'a [NumberedDocument],
+    ) -> BoxFuture<'a, Result<CommittedBatch, TakeError>> {
         self.bring(peer, before, batch).boxed()
     }
 }
 
 /// The supervised actor that passes answers on to waiting offers.
 #[derive(Clone)]
-pub struct Answers(pub Courier);
+pub struct ResponseRouter(pub Courier);
 
 /// What an operator sees of a gateway.
 #[derive(Clone, Debug, Serialize)]
@@ -209,14 +219,14 @@ pub struct GatewayState {
     pub not_taken: u64,
 }
 
-impl Actor for Answers {
+impl Actor for ResponseRouter {
     type State = GatewayState;
 
-    async fn started(&mut self, scope: &Scope<Answers>) -> Result<(), StartError> {
+    async fn started(&mut self, scope: &Scope<ResponseRouter>) -> Result<(), StartError> {
         let courier = self.0.clone();
         scope.spawn(async move {
             let hear = |message: Message| {
-                let Ok(Answered { number, outcome }) = from_body(&message.payload) else { return };
+                let Ok(OfferResponse { number, outcome }) = from_body(&message.payload) else { return };
                 // The offer may have given up and checked the cursor meanwhile.
                 if let Some(tell) = courier.forget(number) {
                     tell.send(outcome).ok();
@@ -228,7 +238,7 @@ impl Actor for Answers {
     }
 
     fn observe(&self) -> GatewayState {
-        let Counts { own, offered, unanswered, not_taken } = self.0.counts.as_ref();
+        let GatewayCounts { own, offered, unanswered, not_taken } = self.0.counts.as_ref();
         let now = |count: &AtomicU64| count.load(Ordering::Relaxed);
         GatewayState {
             nats: self.0.cluster.is_connected(),

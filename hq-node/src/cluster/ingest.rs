@@ -9,11 +9,11 @@ use std::time::Duration;
 use async_nats::jetstream::{self, AckKind, consumer};
 use futures_util::StreamExt;
 use link::apply::{Apply, Peer};
-use link::bell::Bell;
-use link::document::Numbered;
+use link::document::NumberedDocument;
 use link::frame::Frame;
-use link::inbox::{self, TakeError, Taken};
-use link::session::Incident;
+use link::inbox::{self, CommittedBatch, TakeError};
+use link::notifier::Notifier;
+use link::session::LinkIncident;
 use messages::codec::to_body;
 use migrations::database::Database;
 use migrations::lease::Fence;
@@ -23,14 +23,14 @@ use serde::Serialize;
 use tokio::sync::Semaphore;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
-use super::wire::{Answered, Label, Outcome};
+use super::wire::{BatchHeaders, BatchOutcome, OfferResponse};
 use super::{Cluster, ClusterError, up};
 
 /// Concurrent batches, each of a different store. They use half of the connections; the others answer requests.
 const AT_ONCE: usize = 8;
 /// Messages per pull. They are held in memory: at most 8 MiB for each busy partition.
 const PULL_MESSAGES: usize = 8;
-const PULL_WAITS: Duration = Duration::from_secs(2);
+const PULL_TIMEOUT: Duration = Duration::from_secs(2);
 /// After this many empty pulls the stream is looked up again: its folder may be gone.
 const PULLS_FOR_NOTHING: u32 = 3;
 /// A message that was pulled but not answered is redelivered after this time, here or to the next owner.
@@ -45,12 +45,12 @@ pub struct IngestPorts {
     pub cluster: Cluster,
     pub database: Database,
     pub apply: Arc<dyn Apply>,
-    pub committed: Bell,
+    pub committed: Notifier,
 }
 
 /// The supervised actor.
 pub struct Ingest {
-    pulling: Pulling,
+    pulling: PullLoop,
     /// Ends the tasks of this object whenever it is dropped.
     all: CancellationToken,
     _all: DropGuard,
@@ -70,7 +70,7 @@ pub struct IngestState {
 impl Ingest {
     pub fn new(ports: IngestPorts) -> Ingest {
         let all = CancellationToken::new();
-        let pulling = Pulling { ports, state: Rc::default(), turns: Arc::new(Semaphore::new(AT_ONCE)) };
+        let pulling = PullLoop { ports, state: Rc::default(), turns: Arc::new(Semaphore::new(AT_ONCE)) };
         Ingest { pulling, _all: all.clone().drop_guard(), all }
     }
 }
@@ -81,7 +81,8 @@ impl Actor for Ingest {
     async fn started(&mut self, scope: &Scope<Ingest>) -> Result<(), StartError> {
         let mut owned = self.pulling.ports.cluster.owned.subscribe();
         owned.mark_changed();
-        let (pulling, all) = (self.pulling.clone(), self.all.clone());
+        let pulling = self.pulling.clone();
+        let all = self.all.clone();
         scope.spawn(async move {
             let mut running: BTreeMap<u8, (Fence, CancellationToken)> = BTreeMap::new();
             while owned.changed().await.is_ok() {
@@ -99,7 +100,9 @@ impl Actor for Ingest {
                     }
                     let stop = all.child_token();
                     running.insert(*partition, (fence.clone(), stop.clone()));
-                    let (pulling, partition, fence) = (pulling.clone(), *partition, fence.clone());
+                    let pulling = pulling.clone();
+                    let partition = *partition;
+                    let fence = fence.clone();
                     tokio::task::spawn_local(async move {
                         stop.run_until_cancelled(pulling.partition(partition, fence)).await;
                     });
@@ -115,13 +118,13 @@ impl Actor for Ingest {
 }
 
 #[derive(Clone)]
-struct Pulling {
+struct PullLoop {
     ports: IngestPorts,
     state: Rc<RefCell<IngestState>>,
     turns: Arc<Semaphore>,
 }
 
-impl Pulling {
+impl PullLoop {
     async fn partition(self, partition: u8, fence: Fence) {
         loop {
             if let Err(error) = self.pull(partition, &fence).await {
@@ -147,7 +150,7 @@ impl Pulling {
         let consumer = stream.get_or_create_consumer(&name, config).await.map_err(failed)?;
         let mut for_nothing = 0;
         while for_nothing < PULLS_FOR_NOTHING {
-            let pull = consumer.batch().max_messages(PULL_MESSAGES).expires(PULL_WAITS).messages();
+            let pull = consumer.batch().max_messages(PULL_MESSAGES).expires(PULL_TIMEOUT).messages();
             let mut messages = pull.await.map_err(failed)?;
             for_nothing += 1;
             while let Some(message) = messages.next().await {
@@ -159,7 +162,7 @@ impl Pulling {
     }
 
     async fn message(&self, message: jetstream::Message, fence: &Fence) {
-        let read = Label::read(message.headers.as_ref()).zip(Frame::decode(&message.payload).ok());
+        let read = BatchHeaders::read(message.headers.as_ref()).zip(Frame::decode(&message.payload).ok());
         let Some((label, Frame::Data(data))) = read else {
             tracing::error!(subject = %message.subject, "a batch from a gateway cannot be read and is dropped");
             message.ack().await.ok();
@@ -175,15 +178,15 @@ impl Pulling {
                 Ok((_, false)) => {
                     state.batches += 1;
                     state.documents += count;
-                    self.ports.committed.ring();
+                    self.ports.committed.notify();
                 }
                 Err(TakeError::Fenced(_)) => state.fenced += 1,
                 Err(error) => state.last_error = Some(error.to_string()),
             }
         }
-        match Outcome::of(result.map(|(taken, _)| taken)) {
+        match BatchOutcome::of(result.map(|(taken, _)| taken)) {
             Some(outcome) => {
-                let answered = Answered { number: label.number, outcome };
+                let answered = OfferResponse { number: label.number, outcome };
                 // A gateway that misses this checks the cursor.
                 self.ports.cluster.client.publish(label.gateway, to_body(&answered).into()).await.ok();
                 message.ack().await.ok();
@@ -195,7 +198,12 @@ impl Pulling {
     }
 
     /// The flag is true if everything was already committed.
-    async fn take(&self, peer: &Peer, documents: Vec<Numbered>, fence: &Fence) -> Result<(Taken, bool), TakeError> {
+    async fn take(
+        &self,
+        peer: &Peer,
+        documents: Vec<NumberedDocument>,
+        fence: &Fence,
+    ) -> Result<(CommittedBatch, bool), TakeError> {
         let IngestPorts { database, apply, .. } = &self.ports;
         let last = documents.last().map(|last| last.place).unwrap_or_default();
         let mut looks = 0;
@@ -203,21 +211,23 @@ impl Pulling {
             looks += 1;
             let cursor = inbox::cursor(&database.writer, &peer.name).await?;
             if cursor == last {
-                return Ok((Taken { place: last, ..Taken::default() }, true));
+                return Ok((CommittedBatch { place: last, ..CommittedBatch::default() }, true));
             }
             let rest = documents.iter().filter(|numbered| numbered.place.sequence > cursor.sequence);
-            let rest: Vec<Numbered> = rest.cloned().collect();
+            let rest: Vec<NumberedDocument> = rest.cloned().collect();
             let mut place = cursor;
-            for Numbered { place: theirs, document } in &rest {
+            for NumberedDocument { place: theirs, document } in &rest {
                 if theirs.sequence != place.sequence + 1 {
                     // An earlier part was lost: the store resumes at the cursor.
                     return Err(TakeError::Overtaken);
                 }
                 place = place.next(document.id, &document.body);
                 if place.chain != theirs.chain {
-                    let (whose, sequence) = (peer.name.clone(), place.sequence);
-                    let (ours, theirs) = (place.chain, theirs.chain);
-                    return Err(Incident::Fork { whose, sequence, ours, theirs }.into());
+                    let whose = peer.name.clone();
+                    let sequence = place.sequence;
+                    let ours = place.chain;
+                    let theirs = theirs.chain;
+                    return Err(LinkIncident::Fork { whose, sequence, ours, theirs }.into());
                 }
             }
             if rest.is_empty() {

@@ -21,7 +21,7 @@ use tokio::time::Instant;
 use super::Cluster;
 
 const SUBJECT: &str = "os1.links";
-const TELL_EVERY: Duration = Duration::from_secs(2);
+const REPORT_INTERVAL: Duration = Duration::from_secs(2);
 /// A gateway that has been silent for this long has no links.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(10);
 /// Links per message: about 200 KB.
@@ -31,27 +31,27 @@ const TILLS_MAX: usize = 10_000;
 /// Most messages that are remembered, of all gateways together: 128,000 links.
 const PARTS_MAX: usize = 256;
 /// Longer than the two seconds for which the other gateway waits for the node.
-const LIVES_WITHIN: Duration = Duration::from_secs(3);
+const LIVENESS_TIMEOUT: Duration = Duration::from_secs(3);
 /// Concurrent requests of other gateways: after an outage, many stores may dial a different gateway at once.
 const QUESTIONS_MAX: usize = 1_024;
 const LIVES: &[u8] = b"1";
 const IS_GONE: &[u8] = b"0";
 
 #[derive(Serialize, Deserialize)]
-struct Told {
+struct GatewayReport {
     gateway: String,
     part: usize,
     peers: Vec<PeerStatus>,
 }
 
-type Parts = BTreeMap<(String, usize), (Instant, Vec<PeerStatus>)>;
+type ReportParts = BTreeMap<(String, usize), (Instant, Vec<PeerStatus>)>;
 
 /// What other gateways reported. Cheap to clone.
 #[derive(Clone, Debug, Default)]
-pub struct Elsewhere(Arc<Mutex<Parts>>);
+pub struct RemoteLinks(Arc<Mutex<ReportParts>>);
 
-impl Elsewhere {
-    fn keep(&self, told: Told) {
+impl RemoteLinks {
+    fn keep(&self, told: GatewayReport) {
         let mut parts = self.0.lock().expect("nothing panics while it holds the links");
         let now = Instant::now();
         parts.retain(|_, (heard, _)| now.duration_since(*heard) < FORGOTTEN_AFTER);
@@ -80,14 +80,14 @@ impl Elsewhere {
 }
 
 /// Asks the gateways that have a node whether it still answers.
-pub struct Others(pub Cluster);
+pub struct GatewayProbe(pub Cluster);
 
-impl link::downlinks::Elsewhere for Others {
-    fn lives<'a>(&'a self, peer: &'a str) -> BoxFuture<'a, bool> {
+impl link::downlinks::RemoteSessions for GatewayProbe {
+    fn is_peer_alive<'a>(&'a self, peer: &'a str) -> BoxFuture<'a, bool> {
         async move {
             for gateway in self.0.links.holders(peer) {
                 let subject = Cluster::subject_of(&gateway, "lives");
-                let request = Request::new().payload(peer.to_owned().into()).timeout(Some(LIVES_WITHIN));
+                let request = Request::new().payload(peer.to_owned().into()).timeout(Some(LIVENESS_TIMEOUT));
                 // A gateway that is gone has no listener, and one that is stuck has lost the node.
                 let answer = self.0.client.send_request(subject, request).await;
                 if answer.is_ok_and(|answer| *answer.payload == *LIVES) {
@@ -102,7 +102,7 @@ impl link::downlinks::Elsewhere for Others {
 
 /// The supervised actor.
 #[derive(Clone)]
-pub struct Links {
+pub struct LinkSharing {
     pub cluster: Cluster,
     pub own: ActorRef<Status>,
     pub lives: ActorRef<Lives>,
@@ -114,17 +114,18 @@ pub struct LinksState {
     pub elsewhere: usize,
 }
 
-impl Actor for Links {
+impl Actor for LinkSharing {
     type State = LinksState;
 
-    async fn started(&mut self, scope: &Scope<Links>) -> Result<(), StartError> {
-        let (cluster, own) = (self.cluster.clone(), self.own.clone());
+    async fn started(&mut self, scope: &Scope<LinkSharing>) -> Result<(), StartError> {
+        let cluster = self.cluster.clone();
+        let own = self.own.clone();
         scope.spawn(async move {
             loop {
-                tokio::time::sleep(TELL_EVERY).await;
+                tokio::time::sleep(REPORT_INTERVAL).await;
                 let Ok(status) = own.ask(Status).await else { continue };
                 for (part, peers) in parts(&status.peers).enumerate() {
-                    let told = Told { gateway: cluster.id().to_owned(), part, peers: peers.to_vec() };
+                    let told = GatewayReport { gateway: cluster.id().to_owned(), part, peers: peers.to_vec() };
                     // If it is lost, the next report repeats it.
                     cluster.client.publish(SUBJECT, to_body(&told).into()).await.ok();
                 }
@@ -132,16 +133,17 @@ impl Actor for Links {
         });
         let cluster = self.cluster.clone();
         scope.spawn(async move {
-            let hear = |message: Message| match from_body::<Told>(&message.payload) {
+            let hear = |message: Message| match from_body::<GatewayReport>(&message.payload) {
                 Ok(told) if told.gateway != cluster.id() => cluster.links.keep(told),
                 _ => {}
             };
             cluster.listen(SUBJECT.to_owned(), hear).await;
         });
-        let (cluster, lives) = (self.cluster.clone(), self.lives.clone());
+        let cluster = self.cluster.clone();
+        let lives = self.lives.clone();
         scope.spawn(async move {
-            let (subject, turns) =
-                (Cluster::subject_of(cluster.id(), "lives"), Arc::new(Semaphore::new(QUESTIONS_MAX)));
+            let subject = Cluster::subject_of(cluster.id(), "lives");
+            let turns = Arc::new(Semaphore::new(QUESTIONS_MAX));
             cluster.serve(subject, turns, |question| Some(answer(lives.clone(), question))).await;
         });
         Ok(())

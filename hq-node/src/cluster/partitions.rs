@@ -11,12 +11,12 @@ use sea_orm::DbErr;
 use serde::Serialize;
 use tokio::time::Instant;
 
-use super::{Cluster, Owned, PARTITIONS};
+use super::{Cluster, OwnedPartitions, PARTITIONS};
 
 /// A process that does not renew its leases for this long loses its partitions.
-const LEASE_LASTS: Duration = Duration::from_secs(10);
+const LEASE_LIFETIME: Duration = Duration::from_secs(10);
 /// Three renewals may fail before that.
-const RENEW_EVERY: Duration = Duration::from_secs(3);
+const RENEW_INTERVAL: Duration = Duration::from_secs(3);
 /// A process that has been gone for this long is forgotten.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(3_600);
 /// Prefixes of the leases of partitions, and of those through which processes know about each other.
@@ -54,14 +54,15 @@ impl Actor for Partitions {
         lease::forget(writer, MEMBER, FORGOTTEN_AFTER).await.map_err(StartError::new)?;
         let roles: Vec<String> = (0..PARTITIONS).map(role).collect();
         lease::offer(writer, &roles).await.map_err(StartError::new)?;
-        let (database, cluster) = (self.database.clone(), self.cluster.clone());
+        let database = self.database.clone();
+        let cluster = self.cluster.clone();
         scope.spawn(async move {
             let mut held_until = Instant::now();
             loop {
                 let asked = Instant::now();
                 match look(&database, cluster.id()).await {
                     Ok(owned) => {
-                        held_until = asked + LEASE_LASTS;
+                        held_until = asked + LEASE_LIFETIME;
                         cluster.owned.send_if_modified(|before| {
                             let is_new = **before != *owned;
                             if is_new {
@@ -75,11 +76,11 @@ impl Actor for Partitions {
                         tracing::warn!(%error, "the leases of partitions could not be renewed");
                         // Another process may have taken them by now.
                         if Instant::now() >= held_until {
-                            cluster.owned.send_replace(Owned::default());
+                            cluster.owned.send_replace(OwnedPartitions::default());
                         }
                     }
                 }
-                tokio::time::sleep(RENEW_EVERY).await;
+                tokio::time::sleep(RENEW_INTERVAL).await;
             }
         });
         Ok(())
@@ -87,8 +88,9 @@ impl Actor for Partitions {
 
     /// Release the leases, so that another process can take over at once.
     async fn stopping(&mut self) {
-        self.cluster.owned.send_replace(Owned::default());
-        let mut fences = lease::renew(&self.database.writer, self.cluster.id(), LEASE_LASTS).await.unwrap_or_default();
+        self.cluster.owned.send_replace(OwnedPartitions::default());
+        let mut fences =
+            lease::renew(&self.database.writer, self.cluster.id(), LEASE_LIFETIME).await.unwrap_or_default();
         fences.sort();
         if let Err(error) = lease::release(&self.database.writer, &fences).await {
             tracing::warn!(%error, "the leases of partitions could not be given back: they expire");
@@ -102,14 +104,14 @@ impl Actor for Partitions {
 }
 
 /// Renew what this process holds, release what exceeds its share, take what is missing.
-async fn look(database: &Database, id: &str) -> Result<Owned, DbErr> {
+async fn look(database: &Database, id: &str) -> Result<OwnedPartitions, DbErr> {
     let writer = &database.writer;
-    let mut held: Vec<Fence> = lease::renew(writer, id, LEASE_LASTS).await?;
+    let mut held: Vec<Fence> = lease::renew(writer, id, LEASE_LIFETIME).await?;
     // Not only at the start: another process may forget this one before its lease is taken, or after a long outage.
     let me = format!("{MEMBER}{id}");
     if held.iter().all(|fence| fence.role != me) {
         lease::offer(writer, std::slice::from_ref(&me)).await?;
-        lease::take(writer, &me, id, LEASE_LASTS, 1).await?;
+        lease::take(writer, &me, id, LEASE_LIFETIME, 1).await?;
     }
     held.retain(|fence| partition(fence).is_some());
     held.sort();
@@ -121,7 +123,7 @@ async fn look(database: &Database, id: &str) -> Result<Owned, DbErr> {
         lease::release(writer, &above).await?;
     } else if held.len() < share {
         let wanted = (share - held.len()) as u64;
-        held.extend(lease::take(writer, PARTITION, id, LEASE_LASTS, wanted).await?);
+        held.extend(lease::take(writer, PARTITION, id, LEASE_LIFETIME, wanted).await?);
     }
     Ok(Arc::new(held.into_iter().filter_map(|fence| Some((partition(&fence)?, fence))).collect()))
 }

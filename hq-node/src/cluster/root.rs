@@ -6,8 +6,8 @@ use std::time::Duration;
 use async_nats::{Message, Request, RequestErrorKind};
 use futures_util::future::BoxFuture;
 use link::apply::Peer;
-use link::requests::{ACCOUNTS_SYNC, Answer, UNREACHABLE};
-use processing::keeper::Door;
+use link::requests::{ACCOUNTS_SYNC, RequestHandler, UNREACHABLE};
+use processing::ledger_writer::LedgerHandle;
 use processing::machine::root::Root;
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
@@ -19,7 +19,7 @@ use super::wire::{asked, question};
 
 const SUBJECT: &str = "os1.root";
 /// Longer than any caller waits.
-const ANSWER_WITHIN: Duration = Duration::from_secs(60);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(60);
 /// Concurrent requests: each store uses one of them to wait for news.
 const QUESTIONS_MAX: usize = 4_096;
 /// First byte of an answer.
@@ -29,17 +29,18 @@ const REFUSED: u8 = 1;
 /// Answers with the root in this process if it is open, or passes the request to the process that keeps the accounts.
 pub struct AnyRoot {
     cluster: Cluster,
-    door: Door<Root>,
-    here: Arc<dyn Answer>,
+    handle: LedgerHandle<Root>,
+    here: Arc<dyn RequestHandler>,
 }
 
 impl AnyRoot {
-    pub fn new(cluster: Cluster, door: Door<Root>, here: Arc<dyn Answer>) -> AnyRoot {
-        AnyRoot { cluster, door, here }
+    pub fn new(cluster: Cluster, handle: LedgerHandle<Root>, here: Arc<dyn RequestHandler>) -> AnyRoot {
+        AnyRoot { cluster, handle, here }
     }
 
     async fn there(&self, from: &Peer, type_id: u32, body: Vec<u8>) -> Result<Vec<u8>, String> {
-        let request = Request::new().headers(question(from, type_id)).payload(body.into()).timeout(Some(ANSWER_WITHIN));
+        let request =
+            Request::new().headers(question(from, type_id)).payload(body.into()).timeout(Some(ANSWER_TIMEOUT));
         let reply = self.cluster.client.send_request(SUBJECT, request).await.map_err(|error| match error.kind() {
             RequestErrorKind::NoResponders => format!("{UNREACHABLE}: no process keeps the accounts just now"),
             _ => format!("{UNREACHABLE}: the process that keeps the accounts did not answer: {error}"),
@@ -52,12 +53,12 @@ impl AnyRoot {
     }
 }
 
-impl Answer for AnyRoot {
-    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        if type_id == ACCOUNTS_SYNC && !self.door.is_open() {
+impl RequestHandler for AnyRoot {
+    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+        if type_id == ACCOUNTS_SYNC && !self.handle.is_open() {
             Box::pin(self.there(from, type_id, body))
         } else {
-            self.here.answer(from, type_id, body)
+            self.here.handle(from, type_id, body)
         }
     }
 }
@@ -66,8 +67,8 @@ impl Answer for AnyRoot {
 /// processes. While another process keeps the accounts it stays silent and lets that one answer.
 pub struct RootService {
     cluster: Cluster,
-    door: Door<Root>,
-    answer: Arc<dyn Answer>,
+    handle: LedgerHandle<Root>,
+    answer: Arc<dyn RequestHandler>,
     turns: Arc<Semaphore>,
 }
 
@@ -79,8 +80,8 @@ pub struct RootServiceState {
 }
 
 impl RootService {
-    pub fn new(cluster: Cluster, door: Door<Root>, answer: Arc<dyn Answer>) -> RootService {
-        RootService { cluster, door, answer, turns: Arc::new(Semaphore::new(QUESTIONS_MAX)) }
+    pub fn new(cluster: Cluster, handle: LedgerHandle<Root>, answer: Arc<dyn RequestHandler>) -> RootService {
+        RootService { cluster, handle, answer, turns: Arc::new(Semaphore::new(QUESTIONS_MAX)) }
     }
 }
 
@@ -88,23 +89,25 @@ impl Actor for RootService {
     type State = RootServiceState;
 
     async fn started(&mut self, scope: &Scope<RootService>) -> Result<(), StartError> {
-        let (cluster, door) = (self.cluster.clone(), self.door.clone());
-        let (answer, turns) = (self.answer.clone(), self.turns.clone());
+        let cluster = self.cluster.clone();
+        let handle = self.handle.clone();
+        let answer = self.answer.clone();
+        let turns = self.turns.clone();
         scope.spawn(async move {
-            let asked = |question| door.is_open().then(|| reply(answer.clone(), question));
+            let asked = |question| handle.is_open().then(|| reply(answer.clone(), question));
             cluster.serve(SUBJECT.to_owned(), turns, asked).await;
         });
         Ok(())
     }
 
     fn observe(&self) -> RootServiceState {
-        RootServiceState { keeps: self.door.is_open(), questions: QUESTIONS_MAX - self.turns.available_permits() }
+        RootServiceState { keeps: self.handle.is_open(), questions: QUESTIONS_MAX - self.turns.available_permits() }
     }
 }
 
-async fn reply(answer: Arc<dyn Answer>, question: Message) -> Vec<u8> {
+async fn reply(answer: Arc<dyn RequestHandler>, question: Message) -> Vec<u8> {
     let answered = match asked(question.headers.as_ref()) {
-        Some((from, type_id)) => answer.answer(&from, type_id, question.payload.to_vec()).await,
+        Some((from, type_id)) => answer.handle(&from, type_id, question.payload.to_vec()).await,
         None => Err("the question of another process cannot be read".to_owned()),
     };
     match answered {

@@ -2,9 +2,9 @@
 
 use async_nats::HeaderMap;
 use link::apply::{Peer, PeerRole};
-use link::chain::Place;
-use link::inbox::{TakeError, Taken};
-use link::session::Incident;
+use link::chain::ChainPosition;
+use link::inbox::{CommittedBatch, TakeError};
+use link::session::LinkIncident;
 use sea_orm::DbErr;
 use serde::{Deserialize, Serialize};
 
@@ -16,7 +16,7 @@ const TYPE: &str = "Os-Type";
 
 /// Headers of a batch: who sent it, and where to send the answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Label {
+pub(super) struct BatchHeaders {
     pub(super) peer: Peer,
     /// The subject of the gateway.
     pub(super) gateway: String,
@@ -24,7 +24,7 @@ pub(super) struct Label {
     pub(super) number: u64,
 }
 
-impl Label {
+impl BatchHeaders {
     pub(super) fn headers(&self) -> HeaderMap {
         let mut headers = of_peer(&self.peer);
         headers.insert(GATEWAY, self.gateway.as_str());
@@ -32,11 +32,11 @@ impl Label {
         headers
     }
 
-    pub(super) fn read(headers: Option<&HeaderMap>) -> Option<Label> {
+    pub(super) fn read(headers: Option<&HeaderMap>) -> Option<BatchHeaders> {
         let headers = headers?;
         let gateway = headers.get(GATEWAY)?.as_str().to_owned();
         let number = headers.get(NUMBER)?.as_str().parse().ok()?;
-        Some(Label { peer: peer(headers)?, gateway, number })
+        Some(BatchHeaders { peer: peer(headers)?, gateway, number })
     }
 }
 
@@ -66,42 +66,42 @@ pub(super) fn asked(headers: Option<&HeaderMap>) -> Option<(Peer, u32)> {
 
 /// What happened to a batch.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) enum Outcome {
+pub(super) enum BatchOutcome {
     Taken { sequence: u64, chain: [u8; 16], applied: u64, duplicate: u64, parked: u64 },
     Overtaken,
-    Incident(Incident),
+    Incident(LinkIncident),
     Database(String),
 }
 
 /// The outcome of the offer with this number.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Answered {
+pub(super) struct OfferResponse {
     pub(super) number: u64,
-    pub(super) outcome: Outcome,
+    pub(super) outcome: BatchOutcome,
 }
 
-impl Outcome {
+impl BatchOutcome {
     /// None: it could not be taken here, but another process may take it.
-    pub(super) fn of(result: Result<Taken, TakeError>) -> Option<Outcome> {
+    pub(super) fn of(result: Result<CommittedBatch, TakeError>) -> Option<BatchOutcome> {
         Some(match result {
-            Ok(Taken { place: Place { sequence, chain }, applied, duplicate, parked }) => {
-                Outcome::Taken { sequence, chain, applied, duplicate, parked }
+            Ok(CommittedBatch { place: ChainPosition { sequence, chain }, applied, duplicate, parked }) => {
+                BatchOutcome::Taken { sequence, chain, applied, duplicate, parked }
             }
-            Err(TakeError::Overtaken) => Outcome::Overtaken,
-            Err(TakeError::Incident(incident)) => Outcome::Incident(incident),
-            Err(TakeError::Database(error)) => Outcome::Database(error.to_string()),
+            Err(TakeError::Overtaken) => BatchOutcome::Overtaken,
+            Err(TakeError::Incident(incident)) => BatchOutcome::Incident(incident),
+            Err(TakeError::Database(error)) => BatchOutcome::Database(error.to_string()),
             Err(TakeError::Fenced(_) | TakeError::Nobody(_)) => return None,
         })
     }
 
-    pub(super) fn into_result(self) -> Result<Taken, TakeError> {
+    pub(super) fn into_result(self) -> Result<CommittedBatch, TakeError> {
         match self {
-            Outcome::Taken { sequence, chain, applied, duplicate, parked } => {
-                Ok(Taken { place: Place { sequence, chain }, applied, duplicate, parked })
+            BatchOutcome::Taken { sequence, chain, applied, duplicate, parked } => {
+                Ok(CommittedBatch { place: ChainPosition { sequence, chain }, applied, duplicate, parked })
             }
-            Outcome::Overtaken => Err(TakeError::Overtaken),
-            Outcome::Incident(incident) => Err(incident.into()),
-            Outcome::Database(text) => Err(DbErr::Custom(text).into()),
+            BatchOutcome::Overtaken => Err(TakeError::Overtaken),
+            BatchOutcome::Incident(incident) => Err(incident.into()),
+            BatchOutcome::Database(text) => Err(DbErr::Custom(text).into()),
         }
     }
 }

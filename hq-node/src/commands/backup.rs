@@ -4,40 +4,40 @@
 use std::path::PathBuf;
 
 use backups::commands::{self, BackupArgs, WholeTill};
-use backups::machine::Machine;
+use backups::machine::BackupMachine;
 use clap::Args;
-use processing::seen::Seen;
-use program::office::{DATABASE_FILE, Office};
-use runtime::claim::Claim;
+use processing::head_note::HeadNote;
+use program::hq_location::{DATABASE_FILE, HqLocation};
+use runtime::node_lock::NodeLock;
 
 #[derive(Debug, Args)]
-pub struct Backup {
+pub struct HqBackupArgs {
     #[command(flatten)]
     pub backup: BackupArgs,
     #[command(flatten)]
-    pub at: Office,
+    pub at: HqLocation,
 }
 
 #[derive(Debug, Args)]
-pub struct Restore {
+pub struct HqRestoreArgs {
     /// A folder that `backup` has written.
     pub from: PathBuf,
     #[command(flatten)]
-    pub at: Office,
+    pub at: HqLocation,
 }
 
-pub(super) async fn back_up(Backup { backup, at }: Backup) -> anyhow::Result<()> {
-    print!("{}", backup.run(|| Ok(Machine::head_office(at.folder()?, at.location()?))).await?);
+pub(super) async fn back_up(HqBackupArgs { backup, at }: HqBackupArgs) -> anyhow::Result<()> {
+    print!("{}", backup.run(|| Ok(BackupMachine::head_office(at.folder()?, at.location()?))).await?);
     Ok(())
 }
 
-pub(super) async fn restore(Restore { from, at }: Restore) -> anyhow::Result<()> {
+pub(super) async fn restore(HqRestoreArgs { from, at }: HqRestoreArgs) -> anyhow::Result<()> {
     let data = at.folder()?;
-    let _claim = Claim::take(&data.join(DATABASE_FILE))?;
-    let machine = Machine::head_office(data.clone(), at.location()?);
+    let _claim = NodeLock::take(&data.join(DATABASE_FILE))?;
+    let machine = BackupMachine::head_office(data.clone(), at.location()?);
     let report = commands::restore(&machine, &from, WholeTill::Spared).await?;
     // Stores report what it has given since the backup.
-    Seen::beside(&data.join(processing::FILE)).declare_restored()?;
+    HeadNote::beside(&data.join(processing::FILE)).declare_restored()?;
     print!("{report}");
     Ok(())
 }

@@ -4,19 +4,19 @@ use clap::{Args, Subcommand};
 use domain::ids::StoreId;
 use link::apply::{Peer, PeerRole};
 use link::below;
-use link::trust::{self, authority::Authority};
-use program::office::Office;
+use link::trust::{self, authority::CertificateAuthority};
+use program::hq_location::HqLocation;
 
 #[derive(Debug, Args)]
-pub struct Node {
+pub struct HqNodeArgs {
     #[command(subcommand)]
-    pub what: What,
+    pub what: HqNodeCommand,
     #[command(flatten)]
-    pub at: Office,
+    pub at: HqLocation,
 }
 
 #[derive(Debug, Subcommand)]
-pub enum What {
+pub enum HqNodeCommand {
     /// Print a token with which a store can be enrolled once, within a day.
     Add {
         #[arg(value_parser = ["store"])]
@@ -40,26 +40,26 @@ pub enum What {
     },
 }
 
-pub(super) async fn run(Node { what, at }: Node) -> anyhow::Result<()> {
+pub(super) async fn run(HqNodeArgs { what, at }: HqNodeArgs) -> anyhow::Result<()> {
     let database = at.open().await?;
     match what {
-        What::Add { store, .. } => {
+        HqNodeCommand::Add { store, .. } => {
             let peer = Peer { name: store.as_str().to_owned(), role: PeerRole::Store };
             let (token, how) = below::invite(&database, &at.folder()?.join(trust::FOLDER), &peer).await?;
             println!("{token}");
             eprint!("{how}");
         }
-        What::List => print!("{}", below::list(&database).await?),
-        What::Revoke { name } if name.contains('/') => anyhow::bail!(
+        HqNodeCommand::List => print!("{}", below::list(&database).await?),
+        HqNodeCommand::Revoke { name } if name.contains('/') => anyhow::bail!(
             "nothing was revoked: a till links to its store. Revoke {name} on its page under \"Stores and tills\", or at \
              its store with `store-node node revoke {name}`"
         ),
-        What::Revoke { name } => print!("{}", below::revoke(&database, &name).await?),
-        What::Trust { name } => print!("{}", below::trust(&database, &name).await?),
-        What::Refused => print!("{}", below::refused(&database).await?),
-        What::ChangeAuthority { forget_old } => {
+        HqNodeCommand::Revoke { name } => print!("{}", below::revoke(&database, &name).await?),
+        HqNodeCommand::Trust { name } => print!("{}", below::trust(&database, &name).await?),
+        HqNodeCommand::Refused => print!("{}", below::refused(&database).await?),
+        HqNodeCommand::ChangeAuthority { forget_old } => {
             let _claim = at.claim()?;
-            let authority = Authority::change(&at.folder()?.join(trust::FOLDER), forget_old)?;
+            let authority = CertificateAuthority::change(&at.folder()?.join(trust::FOLDER), forget_old)?;
             println!("The authority is now {authority:?}");
         }
     }

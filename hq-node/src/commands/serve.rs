@@ -4,41 +4,41 @@ use std::path::PathBuf;
 
 use access::sign_in::FIRST_NAME;
 use anyhow::Context;
-use backups::machine::Machine;
+use backups::machine::BackupMachine;
 use clap::Args;
-use program::office::DATABASE_FILE;
-use runtime::claim::Claim;
+use program::hq_location::DATABASE_FILE;
 use runtime::logging::{self, LogForm, LogTo};
+use runtime::node_lock::NodeLock;
 use runtime::shutdown;
 
 use crate::node::HqNode;
-use crate::settings::Settings;
+use crate::settings::HqSettings;
 
 /// Migrations and the HTTP server are logged only when something is wrong.
 const LOG_FILTER: &str = "info,sea_orm_migration=warn,actix_server=warn";
 
 #[derive(Debug, Args)]
-pub struct Serve {
+pub struct ServeArgs {
     /// Settings; see deploy/hq.toml.
     #[arg(long, env = "OPENSTORE_HQ_CONFIG", default_value = "deploy/hq.toml")]
     pub config: PathBuf,
 }
 
-pub(super) async fn run(command: Serve) -> anyhow::Result<()> {
-    let mut settings = Settings::read(&command.config, &crate::features::all())?;
-    let mut machine = Machine::head_office(settings.data.clone(), settings.location()?);
+pub(super) async fn run(command: ServeArgs) -> anyhow::Result<()> {
+    let mut settings = HqSettings::read(&command.config, &crate::features::all())?;
+    let mut machine = BackupMachine::head_office(settings.data.clone(), settings.location()?);
     machine.schedule = settings.sections.get().cloned();
     settings.sections = settings.sections.with(machine);
     logging::start(LOG_FILTER, LogForm::Text, &LogTo::Stderr)?;
     runtime::files::allow_all();
     // Needed even if the database is elsewhere: imports are kept in the folder.
-    let _claim = Claim::take(&settings.data.join(DATABASE_FILE))?;
+    let _claim = NodeLock::take(&settings.data.join(DATABASE_FILE))?;
     let node = HqNode::start(settings).await?;
     println!("The head office is at {}", node.pages_url());
     if let Some(password) = node.first_password() {
         println!("First start: sign in as \"{FIRST_NAME}\" with the password {password} (shown only this once)");
     }
-    let signal = shutdown::asked_to_stop().await.context("cannot listen for signals")?;
+    let signal = shutdown::stop_signal().await.context("cannot listen for signals")?;
     tracing::info!(signal, "asked to stop");
     node.shutdown().await;
     Ok(())

@@ -4,34 +4,34 @@ use clap::{Args, Subcommand};
 use domain::ids::StoreId;
 use link::admit::TokenTable;
 use link::apply::{Peer, PeerRole};
-use program::office::Office;
+use program::hq_location::HqLocation;
 use web::ops::OpsToken;
 
 #[derive(Debug, Args)]
-pub struct Store {
+pub struct StoreArgs {
     #[command(subcommand)]
-    pub what: What,
+    pub what: StoreCommand,
 }
 
 #[derive(Debug, Subcommand)]
-pub enum What {
+pub enum StoreCommand {
     /// Let a store link. Prints its new token, once; an earlier token becomes invalid.
     Add {
         store: StoreId,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Refuse a store, starting with its next connection.
     Revoke {
         store: StoreId,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
 }
 
-pub(super) async fn run(Store { what }: Store) -> anyhow::Result<()> {
+pub(super) async fn run(StoreArgs { what }: StoreArgs) -> anyhow::Result<()> {
     match what {
-        What::Add { store, at } => {
+        StoreCommand::Add { store, at } => {
             let database = at.open().await?;
             let token = OpsToken::random();
             let peer = Peer { name: store.as_str().to_owned(), role: PeerRole::Store };
@@ -39,7 +39,7 @@ pub(super) async fn run(Store { what }: Store) -> anyhow::Result<()> {
             println!("{store} may link with the token {}", token.reveal());
             Ok(database.close().await?)
         }
-        What::Revoke { store, at } => {
+        StoreCommand::Revoke { store, at } => {
             let database = at.open().await?;
             link::below::revoke(&database, store.as_str()).await?;
             println!("{store} will be refused when it next connects");

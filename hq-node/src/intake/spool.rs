@@ -6,39 +6,41 @@ use std::io::{self, BufRead, BufReader, BufWriter, Read, Seek, Write};
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use messages::v1::exchange::{Feed, IntakeError, Observer, Oddity, Record, Sink, Source};
+use messages::v1::exchange::{
+    ImportObserver, ImportRecord, ImportWarning, IntakeError, RecordFeed, RecordSink, RecordSource,
+};
 
 /// A batch of long records ends early.
 const BATCH_BYTES_MAX: usize = 4 << 20;
 
 /// In the order in which they are applied. Customers come first: their writer is the likeliest to be unavailable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Kind {
+pub(super) enum SpoolKind {
     Customers,
     Items,
     Cashiers,
     Receipts,
 }
 
-impl Kind {
-    fn of(record: &Record) -> Kind {
+impl SpoolKind {
+    fn of(record: &ImportRecord) -> SpoolKind {
         match record {
-            Record::Customer(_) => Kind::Customers,
-            Record::Cashier(_) | Record::RemoveCashier { .. } => Kind::Cashiers,
-            Record::Receipt(_) => Kind::Receipts,
-            Record::Item(_)
-            | Record::Group { .. }
-            | Record::RemoveItem { .. }
-            | Record::RemoveVariants { .. }
-            | Record::RemoveBarcode { .. }
-            | Record::CancelFuturePrices
-            | Record::ReplaceItems
-            | Record::ReplaceBarcodes => Kind::Items,
+            ImportRecord::Customer(_) => SpoolKind::Customers,
+            ImportRecord::Cashier(_) | ImportRecord::RemoveCashier { .. } => SpoolKind::Cashiers,
+            ImportRecord::Receipt(_) => SpoolKind::Receipts,
+            ImportRecord::Item(_)
+            | ImportRecord::Group { .. }
+            | ImportRecord::RemoveItem { .. }
+            | ImportRecord::RemoveVariants { .. }
+            | ImportRecord::RemoveBarcode { .. }
+            | ImportRecord::CancelFuturePrices
+            | ImportRecord::ReplaceItems
+            | ImportRecord::ReplaceBarcodes => SpoolKind::Items,
         }
     }
 }
 
-struct Written {
+struct SpoolFile {
     file: BufWriter<File>,
     count: u64,
     first_line: u64,
@@ -46,16 +48,16 @@ struct Written {
 
 pub(super) struct Spool {
     folder: PathBuf,
-    observer: Arc<dyn Observer>,
-    parts: BTreeMap<Kind, Written>,
+    observer: Arc<dyn ImportObserver>,
+    parts: BTreeMap<SpoolKind, SpoolFile>,
     failure: Option<io::Error>,
     steps: u64,
     steps_done: u64,
 }
 
 /// The records of one kind.
-pub(super) struct Part<'a> {
-    pub(super) kind: Kind,
+pub(super) struct SpoolPart<'a> {
+    pub(super) kind: SpoolKind,
     pub(super) count: u64,
     pub(super) first_line: u64,
     file: BufReader<File>,
@@ -68,57 +70,63 @@ fn failed(error: io::Error) -> IntakeError {
 
 impl Spool {
     /// Blocks until the whole file is read.
-    pub(super) fn read(source: Source, folder: PathBuf, observer: Arc<dyn Observer>) -> Result<Spool, IntakeError> {
+    pub(super) fn read(
+        source: RecordSource,
+        folder: PathBuf,
+        observer: Arc<dyn ImportObserver>,
+    ) -> Result<Spool, IntakeError> {
         let mut spool = Spool { folder, observer, parts: BTreeMap::new(), failure: None, steps: 0, steps_done: 0 };
         source(&mut spool).map_err(IntakeError::Refused)?;
         spool.failure.take().map_or(Ok(spool), |error| Err(failed(error)))
     }
 
-    fn write(&mut self, line: u64, record: &Record) -> io::Result<()> {
-        let kind = Kind::of(record);
+    fn write(&mut self, line: u64, record: &ImportRecord) -> io::Result<()> {
+        let kind = SpoolKind::of(record);
         let part = match self.parts.entry(kind) {
             Entry::Occupied(part) => part.into_mut(),
             Entry::Vacant(place) => {
                 let file = BufWriter::new(tempfile::tempfile_in(&self.folder)?);
-                place.insert(Written { file, count: 0, first_line: line })
+                place.insert(SpoolFile { file, count: 0, first_line: line })
             }
         };
         part.count += 1;
         // An item is merged, compared and written.
-        self.steps += if kind == Kind::Items { 3 } else { 1 };
+        self.steps += if kind == SpoolKind::Items { 3 } else { 1 };
         // Names of fields would triple the size of the others, but a receipt leaves fields out and needs them.
-        let encode = if kind == Kind::Receipts { rmp_serde::to_vec_named } else { rmp_serde::to_vec };
+        let encode = if kind == SpoolKind::Receipts { rmp_serde::to_vec_named } else { rmp_serde::to_vec };
         let body = encode(&(line, record)).map_err(io::Error::other)?;
         part.file.write_all(&body.len().to_le_bytes())?;
         part.file.write_all(&body)
     }
 
-    pub(super) fn next_part(&mut self) -> Result<Option<Part<'_>>, IntakeError> {
-        let Some((kind, Written { file, count, first_line })) = self.parts.pop_first() else {
+    pub(super) fn next_part(&mut self) -> Result<Option<SpoolPart<'_>>, IntakeError> {
+        let Some((kind, SpoolFile { file, count, first_line })) = self.parts.pop_first() else {
             self.observer.progress(self.steps, self.steps);
             return Ok(None);
         };
         let mut file = file.into_inner().map_err(|error| failed(error.into_error()))?;
         file.rewind().map_err(failed)?;
-        Ok(Some(Part { kind, count, first_line, file: BufReader::new(file), spool: self }))
+        Ok(Some(SpoolPart { kind, count, first_line, file: BufReader::new(file), spool: self }))
     }
 }
 
-impl Sink for Spool {
-    fn record(&mut self, line: u64, record: Record) {
+impl RecordSink for Spool {
+    fn record(&mut self, line: u64, record: ImportRecord) {
         if self.failure.is_none() {
             self.failure = self.write(line, &record).err();
         }
     }
 
     fn oddity(&mut self, line: u64, reason: String) {
-        self.observer.oddity(Oddity { line, reason });
+        self.observer.oddity(ImportWarning { line, reason });
     }
 }
 
-impl Part<'_> {
-    fn read(&mut self, count_max: usize) -> io::Result<Vec<(u64, Record)>> {
-        let (mut records, mut body, mut bytes) = (Vec::new(), Vec::new(), 0);
+impl SpoolPart<'_> {
+    fn read(&mut self, count_max: usize) -> io::Result<Vec<(u64, ImportRecord)>> {
+        let mut records = Vec::new();
+        let mut body = Vec::new();
+        let mut bytes = 0;
         while records.len() < count_max && bytes < BATCH_BYTES_MAX && !self.file.fill_buf()?.is_empty() {
             let mut length = [0; size_of::<usize>()];
             self.file.read_exact(&mut length)?;
@@ -131,15 +139,15 @@ impl Part<'_> {
     }
 }
 
-impl Feed for Part<'_> {
-    fn next(&mut self, count_max: usize) -> Result<Option<Vec<(u64, Record)>>, IntakeError> {
+impl RecordFeed for SpoolPart<'_> {
+    fn next(&mut self, count_max: usize) -> Result<Option<Vec<(u64, ImportRecord)>>, IntakeError> {
         let records = self.read(count_max).map_err(failed)?;
         self.advance(records.len() as u64);
         Ok(Some(records).filter(|records| !records.is_empty()))
     }
 
     fn oddity(&self, line: u64, reason: String) {
-        self.spool.observer.oddity(Oddity { line, reason });
+        self.spool.observer.oddity(ImportWarning { line, reason });
     }
 
     fn advance(&mut self, count: u64) {

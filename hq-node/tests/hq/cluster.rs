@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use hq_node::cluster::{PARTITIONS, partition_of, shown};
+use hq_node::cluster::{PARTITIONS, partition_of, redacted_address};
 
 #[test]
 fn a_store_stays_in_its_partition_for_ever() {
@@ -14,5 +14,5 @@ fn a_store_stays_in_its_partition_for_ever() {
 
 #[test]
 fn a_password_is_not_shown() {
-    assert_eq!(shown("nats://hq:secret@10.0.0.1:4222"), "10.0.0.1:4222");
+    assert_eq!(redacted_address("nats://hq:secret@10.0.0.1:4222"), "10.0.0.1:4222");
 }

@@ -1,7 +1,7 @@
 //! A head office whose database file was damaged while it was stopped.
 
 use hq_node::node::HqNode;
-use hq_node::settings::Settings;
+use hq_node::settings::HqSettings;
 
 #[actix::test]
 async fn a_cut_or_emptied_database_is_refused_with_advice_and_left_as_it_is() {
@@ -9,7 +9,7 @@ async fn a_cut_or_emptied_database_is_refused_with_advice_and_left_as_it_is() {
     let settings_for = |data: &str| {
         let file = folder.path().join("hq.toml");
         std::fs::write(&file, format!("data = {:?}\nlisten = \"127.0.0.1:0\"", folder.path().join(data))).unwrap();
-        Settings::read(&file, &hq_node::features::all()).unwrap()
+        HqSettings::read(&file, &hq_node::features::all()).unwrap()
     };
     let node = HqNode::start(settings_for("whole")).await.unwrap();
     let copy = folder.path().join("copy.sqlite");

@@ -10,25 +10,25 @@ mod receipts;
 use std::sync::{Arc, Mutex};
 
 use domain::vat::VatRate;
-use hq_node::intake::{ChainWriters, Writers};
+use hq_node::intake::{ChainWriters, ImportWriters};
 use hq_node::node::HqNode;
-use hq_node::settings::Settings;
-use link::bell::Bell;
-use messages::v1::exchange::{Incoming, Intake, Observer, Oddity, Record, Source};
-use processing::intake::Customers;
+use hq_node::settings::HqSettings;
+use link::notifier::Notifier;
+use messages::v1::exchange::{FileIntake, ImportObserver, ImportRecord, ImportWarning, IncomingFile, RecordSource};
+use processing::intake::CustomerIntake;
 
 #[derive(Default)]
 struct Heard(Mutex<Vec<String>>);
 
-impl Observer for Heard {
-    fn oddity(&self, oddity: Oddity) {
-        self.0.lock().unwrap().push(oddity.to_string());
+impl ImportObserver for Heard {
+    fn oddity(&self, warning: ImportWarning) {
+        self.0.lock().unwrap().push(warning.to_string());
     }
 }
 
 struct Office {
     node: HqNode,
-    writers: Writers,
+    writers: ImportWriters,
     default_vat: Option<VatRate>,
 }
 
@@ -36,12 +36,12 @@ struct Office {
 fn with_office(test: impl AsyncFnOnce(&mut Office)) {
     let folder = tempfile::tempdir().unwrap();
     runtime::system::run(async {
-        let mut settings = Settings::in_process(folder.path());
+        let mut settings = HqSettings::in_process(folder.path());
         settings.database = migrations::scratch::address(folder.path(), "hq").await;
         let node = HqNode::start(settings).await.unwrap();
-        let customers = Customers::Running(node.accounts().clone());
-        let chain = ChainWriters { customers, ledger: node.database().clone(), committed: Bell::new() };
-        let writers = Writers::of_office(
+        let customers = CustomerIntake::Running(node.accounts().clone());
+        let chain = ChainWriters { customers, ledger: node.database().clone(), committed: Notifier::new() };
+        let writers = ImportWriters::of_office(
             folder.path(),
             dataserver::tree::start_importer(node.database(), &node.site().clock).await,
             chain,
@@ -53,7 +53,7 @@ fn with_office(test: impl AsyncFnOnce(&mut Office)) {
 }
 
 /// One record a line.
-fn file(records: &[Record]) -> Source {
+fn file(records: &[ImportRecord]) -> RecordSource {
     let records = records.to_vec();
     Box::new(move |sink| {
         (1..).zip(records).for_each(|(line, record)| sink.record(line, record));
@@ -63,9 +63,10 @@ fn file(records: &[Record]) -> Source {
 
 impl Office {
     /// The oddities and then the outcome, a line each.
-    async fn read(&self, source: Source, preview: bool) -> String {
-        let (heard, default_vat) = (Arc::new(Heard::default()), self.default_vat);
-        let incoming = Incoming { name: "goods.txt".into(), source, preview, default_vat, observer: heard.clone() };
+    async fn read(&self, source: RecordSource, preview: bool) -> String {
+        let heard = Arc::new(Heard::default());
+        let default_vat = self.default_vat;
+        let incoming = IncomingFile { name: "goods.txt".into(), source, preview, default_vat, observer: heard.clone() };
         let taken = self.writers.take(incoming).await;
         let mut lines = heard.0.lock().unwrap();
         lines.push(taken.map_or_else(|error| format!("failed: {error}"), |outcome| outcome.to_string()));
@@ -73,7 +74,7 @@ impl Office {
     }
 
     /// Also checks that a preview foretells the import, which it could not if it had changed anything.
-    async fn take(&self, records: &[Record]) -> String {
+    async fn take(&self, records: &[ImportRecord]) -> String {
         let foretold = self.read(file(records), true).await;
         assert_eq!(self.read(file(records), false).await, foretold);
         foretold

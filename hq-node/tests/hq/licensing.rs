@@ -4,14 +4,14 @@ use std::process::Command;
 
 use domain::ids::TillId;
 use hq_node::node::HqNode;
-use hq_node::settings::Settings;
-use licence::check_in::{CheckIn, Machine};
+use hq_node::settings::HqSettings;
+use licence::check_in::{CheckIn, LicensedMachine};
 use licence::documents::{RETAIL, Seats};
 use licence::keys::SecretKey;
 use licence::registry::Registry;
 use reqwest::{Client, StatusCode};
 use runtime::clock::Clock;
-use web::rights::{Role, Stores};
+use web::rights::{Role, StoreScope};
 
 const TOKEN: &str = "a-long-token-of-the-administrator";
 const ISSUE: &str = "issue --customer Acme --seats store=3";
@@ -24,10 +24,11 @@ struct Office {
 impl Office {
     async fn open() -> Office {
         let folder = tempfile::tempdir().unwrap();
-        let mut settings = Settings::in_process(folder.path().join("data"));
-        let (machine, token) = ("admin".to_owned(), TOKEN.to_owned());
+        let mut settings = HqSettings::in_process(folder.path().join("data"));
+        let machine = "admin".to_owned();
+        let token = TOKEN.to_owned();
         settings.machines =
-            vec![web::doors::Machine { machine, token, role: Role::HqAdmin, stores: Stores::default() }];
+            vec![web::authentication::ApiClient { machine, token, role: Role::HqAdmin, stores: StoreScope::default() }];
         let office = Office { node: HqNode::start(settings).await.unwrap(), folder };
         office.licence("keygen --development --out key").await.unwrap();
         office
@@ -53,9 +54,15 @@ impl Office {
 
     /// Store S1 reports three tills.
     async fn check_in(&self) {
-        let (product, name) = (|| RETAIL.to_owned(), |till| format!("<pos-{till}>"));
-        let machine =
-            |till| Machine { till: TillId(till), product: product(), name: name(till), seen_ms: 1, has_seat: true };
+        let product = || RETAIL.to_owned();
+        let name = |till| format!("<pos-{till}>");
+        let machine = |till| LicensedMachine {
+            till: TillId(till),
+            product: product(),
+            name: name(till),
+            seen_ms: 1,
+            has_seat: true,
+        };
         let report = CheckIn {
             modules: Vec::new(),
             store_key: SecretKey([1; 32]).public(),

@@ -5,22 +5,22 @@ use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use expect_test::expect;
 use hq_node::node::HqNode;
-use hq_node::settings::Settings;
-use link::apply::{Apply, Outcome, Peer, PeerRole};
-use link::document::{Origin, Received};
+use hq_node::settings::HqSettings;
+use link::apply::{Apply, ApplyOutcome, Peer, PeerRole};
+use link::document::{Origin, ReceivedDocument};
 use messages::v1::document::{Document, ShiftOpened};
 use messages::v1::receipt::Receipt;
 use migrations::scratch;
 use processing::machine::date_of;
-use program::office::DATABASE_FILE;
+use program::hq_location::DATABASE_FILE;
 use reqwest::header::{COOKIE, LOCATION, ORIGIN, SET_COOKIE};
 use reqwest::{Client, Method, RequestBuilder, Response, StatusCode, redirect};
 use runtime::clock::Clock;
-use runtime::stats::Status;
-use runtime::supervisor::Order;
+use runtime::stats::ActorStatus;
+use runtime::supervisor::SupervisorOrder;
 use serde_json::{Value, json};
-use web::doors::Machine;
-use web::rights::{Right, Role, Stores};
+use web::authentication::ApiClient;
+use web::rights::{Right, Role, StoreScope};
 
 const PASSWORD: &str = "correct horse battery";
 
@@ -37,16 +37,16 @@ fn token(role: Role) -> String {
 impl Office {
     async fn open() -> Office {
         let folder = tempfile::tempdir().unwrap();
-        let mut settings = Settings::in_process(folder.path());
+        let mut settings = HqSettings::in_process(folder.path());
         settings.database = scratch::address(folder.path(), DATABASE_FILE).await;
         settings.admin_password = Some(PASSWORD.to_owned());
         settings.machines = Role::ALL
             .into_iter()
-            .map(|role| Machine {
+            .map(|role| ApiClient {
                 machine: format!("a machine as {role}"),
                 token: token(role),
                 role,
-                stores: Stores::default(),
+                stores: StoreScope::default(),
             })
             .collect();
         let node = HqNode::start(settings).await.unwrap();
@@ -94,7 +94,7 @@ pub(crate) async fn sell(node: &HqNode, store: &str, at: DateTime<FixedOffset>, 
 
 /// A document of till 1 arrives from `store`.
 pub(crate) async fn apply(node: &HqNode, store: &str, sequence: u64, document: &Document) {
-    let received = Received {
+    let received = ReceivedDocument {
         id: uuid::Uuid::now_v7(),
         type_id: document.type_id(),
         schema: 1,
@@ -105,7 +105,7 @@ pub(crate) async fn apply(node: &HqNode, store: &str, sequence: u64, document: &
     let from = Peer { name: store.to_owned(), role: PeerRole::Store };
     let transaction = node.database().begin().await.unwrap();
     let ledger = backoffice::ledger::TradeLedger::new(false);
-    assert_eq!(ledger.apply(&transaction, &from, &[received]).await.unwrap(), [Outcome::Applied]);
+    assert_eq!(ledger.apply(&transaction, &from, &[received]).await.unwrap(), [ApplyOutcome::Applied]);
     transaction.commit().await.unwrap();
 }
 
@@ -397,11 +397,11 @@ async fn a_server_that_fails_is_back_at_its_address() {
     let office = Office::open().await;
     let node = office.node.node();
     let server = node.counted().iter().find(|child| child.path == "http/server").unwrap().stats.clone();
-    for order in [Order::PanicInTask, Order::PanicInHandler] {
+    for order in [SupervisorOrder::PanicInTask, SupervisorOrder::PanicInHandler] {
         let failed = server.generation();
         node.order("http/server", order).await.unwrap();
         let back = async {
-            while server.generation() == failed || server.status() != Status::Running {
+            while server.generation() == failed || server.status() != ActorStatus::Running {
                 tokio::time::sleep(std::time::Duration::from_millis(10)).await;
             }
         };
@@ -416,7 +416,7 @@ async fn a_server_that_fails_is_back_at_its_address() {
 async fn the_accounts_day_ends_where_the_chain_sells_last() {
     let at = |text: &str| DateTime::parse_from_rfc3339(text).unwrap();
     let folder = tempfile::tempdir().unwrap();
-    let mut settings = Settings::in_process(folder.path());
+    let mut settings = HqSettings::in_process(folder.path());
     settings.database = scratch::address(folder.path(), DATABASE_FILE).await;
     // In Vladivostok it is tomorrow already.
     let clock = Clock::by_hand(at("2026-12-20T01:40:00+10:00"));
@@ -445,7 +445,7 @@ async fn the_accounts_day_ends_where_the_chain_sells_last() {
 #[actix_web::test]
 async fn the_first_start_makes_up_a_password_and_the_second_does_not() {
     let folder = tempfile::tempdir().unwrap();
-    let mut settings = Settings::in_process(folder.path());
+    let mut settings = HqSettings::in_process(folder.path());
     settings.database = scratch::address(folder.path(), DATABASE_FILE).await;
     let first = HqNode::start(settings.clone()).await.unwrap();
     assert!(first.first_password().is_some_and(|password| password.len() >= 16));

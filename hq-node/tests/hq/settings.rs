@@ -1,7 +1,7 @@
 //! The settings file of a head office.
 
 use expect_test::expect;
-use hq_node::settings::{ProcessRole, Settings};
+use hq_node::settings::{HqSettings, ProcessRole};
 
 #[test]
 fn settings_refuse_an_unknown_key_in_one_sentence() {
@@ -9,7 +9,7 @@ fn settings_refuse_an_unknown_key_in_one_sentence() {
     let file = folder.path().join("hq.toml");
     let read = |text: &str| {
         std::fs::write(&file, text).unwrap();
-        Settings::read(&file, &hq_node::features::all())
+        HqSettings::read(&file, &hq_node::features::all())
             .map_err(|error| error.to_string().replace(&file.display().to_string(), "hq.toml"))
     };
     let unknown = read("data = \"data\"\nlisten_on = \"127.0.0.1:1\"\n").unwrap_err();
@@ -42,7 +42,7 @@ fn settings_refuse_an_unknown_key_in_one_sentence() {
     let part =
         "data = \"d\"\ndatabase = \"postgres://10.0.0.2/hq\"\nnats = \"nats://10.0.0.2\"\nroles = \"root, web\"\n";
     assert_eq!(read(part).unwrap().roles, [ProcessRole::Root, ProcessRole::Web]);
-    let good = Settings::read(
+    let good = HqSettings::read(
         std::path::Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../deploy/hq.toml")),
         &hq_node::features::all(),
     )

@@ -19,18 +19,18 @@ use std::process::Command;
 
 use dataserver::{browse, pin, sections};
 use domain::ids::StoreId;
-use domain::rights::{Permissions, Right};
+use domain::rights::{Permissions, TillRight};
 use hq_node::node::HqNode;
-use hq_node::settings::Settings;
+use hq_node::settings::HqSettings;
 use messages::v1::catalogue;
 use messages::v1::settings::Roles;
 use migrations::scratch;
-use program::office::DATABASE_FILE;
+use program::hq_location::DATABASE_FILE;
 use reqwest::header::LOCATION;
 use reqwest::{Client, Method, RequestBuilder, StatusCode, redirect};
 use serde_json::{Value, json};
-use web::doors::Machine;
-use web::rights::{Role, Stores};
+use web::authentication::ApiClient;
+use web::rights::{Role, StoreScope};
 
 /// The token of an `hq_admin` that is bound to the store North.
 const NORTH_TOKEN: &str = "a-long-token-of-north";
@@ -59,14 +59,14 @@ fn encoded(fields: &[(&str, &str)]) -> String {
 impl Office {
     async fn open() -> Office {
         let folder = tempfile::tempdir().unwrap();
-        let mut settings = Settings::in_process(folder.path());
+        let mut settings = HqSettings::in_process(folder.path());
         settings.database = scratch::address(folder.path(), DATABASE_FILE).await;
         settings.admin_password = Some("correct horse battery".to_owned());
-        let machine = |role| Machine {
+        let machine = |role| ApiClient {
             machine: format!("a machine as {role}"),
             token: token(role),
             role,
-            stores: Stores::default(),
+            stores: StoreScope::default(),
         };
         settings.machines = Role::ALL.into_iter().map(machine).collect();
         let of_north = json!({"machine": "north", "token": NORTH_TOKEN, "role": "hq_admin", "stores": ["North"]});
@@ -194,18 +194,18 @@ async fn roles_keys_and_templates_by_pages() {
         ("store_admin.voids_max", "9999999999.99"),
         ("store_admin.returns_without_receipt_max", "9999999999.99"),
     ];
-    for right in Right::ALL {
+    for right in TillRight::ALL {
         form.push(("store_admin.rights", right.name()));
-        if right != Right::ResolveConflict {
+        if right != TillRight::ResolveConflict {
             form.push(("senior_cashier.rights", right.name()));
         }
     }
     office.send("/tills/settings/roles", &form).await.unwrap();
     let roles: Roles = serde_json::from_value(read("roles").await).unwrap();
     assert_eq!(roles.roles.len(), 1, "what is as built in stays built in: {roles:?}");
-    let cashier = roles.permissions(catalogue::Role::Cashier);
+    let cashier = roles.permissions(catalogue::OperatorRole::Cashier);
     assert_eq!((cashier.discount_hundredths_max, cashier.rights.len()), (750, 2));
-    assert_eq!(roles.permissions(catalogue::Role::SeniorCashier), Permissions::senior_cashier());
+    assert_eq!(roles.permissions(catalogue::OperatorRole::SeniorCashier), Permissions::senior_cashier());
 
     let limit = form.iter().position(|(name, _)| *name == "senior_cashier.voids_max").unwrap();
     form[limit].1 = "";

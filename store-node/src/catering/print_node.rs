@@ -10,19 +10,19 @@ use domain::ids::StoreId;
 use migrations::database::Database;
 use migrations::{PrintMigrator, ServerMigrator};
 use print::remote::{self, BODY_BYTES_MAX};
-use print::tree::Place;
+use print::tree::QueueLocation;
 use runtime::clock::Clock;
 use runtime::node::{Node, Tree};
-use web::doors::{ApiToken, Doors};
+use web::authentication::{ApiToken, Authenticator};
 use web::ops::{self, OpsState, OpsToken};
 use web::rights::Role;
-use web::routes::Limits;
+use web::routes::BodyLimits;
 use web::server::{Routes, Serve};
 use web::site::Site;
 
 use crate::nodes;
 
-const LIMITS: Limits = Limits { json_bytes_max: BODY_BYTES_MAX, form_bytes_max: 256 * 1024 };
+const LIMITS: BodyLimits = BodyLimits { json_bytes_max: BODY_BYTES_MAX, form_bytes_max: 256 * 1024 };
 
 pub struct PrintNode {
     pub node: Node,
@@ -41,7 +41,7 @@ impl PrintNode {
         file: &Path,
         store: &StoreId,
         listen: &str,
-        settings: &remote::Settings,
+        settings: &remote::PrintSettings,
         token: OpsToken,
     ) -> anyhow::Result<PrintNode> {
         let failed = || format!("cannot open the databases beside {}", file.display());
@@ -53,15 +53,17 @@ impl PrintNode {
         let first_password = sign_in::first(&people, Role::StoreAdmin, settings.admin_password.as_deref()).await?;
 
         let mut tree = Tree::new(format!("{store}/print"));
-        let (http, clock) = (web::server::grow(&mut tree), Clock::system());
-        let pages = print::pages::pages_alone(print::tree::grow(&mut tree, queue, &clock, Place::Server));
-        let (node, site) = (tree.start().await, Site::new(&format!("Kitchen {store}"), clock, vec![pages]));
+        let http = web::server::register(&mut tree);
+        let clock = Clock::system();
+        let pages = print::pages::pages_alone(print::tree::register(&mut tree, queue, &clock, QueueLocation::Server));
+        let node = tree.start().await;
+        let site = Site::new(&format!("Kitchen {store}"), clock, vec![pages]);
 
         let store_server = ApiToken::new("store server", &settings.token, Role::Waiter);
-        let doors = Doors::new(PeopleTable::new(people), vec![store_server], "openstore_print", false);
+        let authenticator = Authenticator::new(PeopleTable::new(people), vec![store_server], "openstore_print", false);
         let ops = OpsState::new(node.clone(), token, |_| {});
         let routes = Routes::new(move |config: &mut ServiceConfig| {
-            config.app_data(Data::new(doors.clone()));
+            config.app_data(Data::new(authenticator.clone()));
             ops::configure(config, ops.clone());
             site.configure(config, LIMITS);
         });

@@ -6,9 +6,9 @@ use domain::ledger::{AccountId, AccountKind};
 use domain::money::Money;
 use domain::tender::Wallet;
 use hq_node::{campaigns, tiers};
-use processing::machine::customer::{Card, CardState, Customer, Held, kind_of};
+use processing::machine::customer::{Card, CardState, Customer, CustomerWallet, kind_of};
 use processing::machine::derived;
-use processing::machine::root::{Asked, AskedFor, Root};
+use processing::machine::root::{DeskAction, DeskRequest, Root};
 use processing::machine::subordinate::limits::pin_of;
 use sea_orm::{ConnectionTrait, Statement};
 use serde_json::{Value, json};
@@ -22,7 +22,7 @@ pub const MONEY: u32 = 643;
 
 /// A customer as described in a script.
 #[derive(Clone, Debug, Default)]
-pub struct NewCustomer {
+pub struct ScriptCustomer {
     pub card: String,
     pub name: String,
     pub pin: Option<String>,
@@ -37,7 +37,7 @@ pub struct NewCustomer {
 
 impl Chain {
     /// Open a customer at the root. The inner error says what is wrong with the request.
-    pub async fn open_customer(&self, new: NewCustomer) -> anyhow::Result<Result<(), String>> {
+    pub async fn open_customer(&self, new: ScriptCustomer) -> anyhow::Result<Result<(), String>> {
         let opened = self.hq()?.accounts().ask(Vec::new(), move |root, now| open(root, &new, now)).await?;
         Ok(opened)
     }
@@ -46,7 +46,7 @@ impl Chain {
     pub async fn customer_accounts(&self, card: &str) -> anyhow::Result<Result<Value, String>> {
         let card = card.to_owned();
         let work = move |root: &mut Root, _| {
-            let customer = root.whose(&card).ok_or_else(|| format!("the card {card} is not known"))?.clone();
+            let customer = root.owner_of_number(&card).ok_or_else(|| format!("the card {card} is not known"))?.clone();
             let rows = customer.wallets.iter().map(|held| {
                 let account = customer.account(held.wallet, held.asset);
                 let pending = AccountId::wallet(AccountKind::BonusPending, held.asset, customer.owner);
@@ -67,9 +67,10 @@ impl Chain {
     pub(super) async fn accounts_turn(&self) -> anyhow::Result<bool> {
         let Ok(hq) = self.hq() else { return Ok(false) };
         // The head office looks at the settings every few seconds, and a script does not wait that long.
-        let (loyalty, day) = (tiers::published(&hq.database().reader).await?, self.clock().now().date_naive());
+        let loyalty = tiers::published(&hq.database().reader).await?;
+        let day = self.clock().now().date_naive();
         let turn = move |root: &mut Root, now| {
-            campaigns::tell(root, loyalty.as_ref(), day);
+            campaigns::sync_to_root(root, loyalty.as_ref(), day);
             root.tick(now)
         };
         Ok(hq.accounts().ask(Vec::new(), turn).await.unwrap_or(false))
@@ -89,7 +90,8 @@ impl Chain {
         let values = [store.as_str().into()];
         let rows = reader.query_all_raw(Statement::from_sql_and_values(reader.get_database_backend(), last, values));
         for row in rows.await? {
-            let (till, last): (i64, i64) = (row.try_get("", "till")?, row.try_get("", "last")?);
+            let till: i64 = row.try_get("", "till")?;
+            let last: i64 = row.try_get("", "last")?;
             let till = u32::try_from(till)?;
             if node.accounts.ask(Vec::new(), move |store, _| store.fed(till)).await? < last {
                 return Ok(false);
@@ -98,7 +100,7 @@ impl Chain {
         if !line_up {
             return Ok(true);
         }
-        let standing = node.accounts.ask(Vec::new(), |store, _| store.standing()).await?;
+        let standing = node.accounts.ask(Vec::new(), |store, _| store.sync_status()).await?;
         if !standing.agreed || standing.unsent > 0 || standing.waiting > 0 {
             return Ok(false);
         }
@@ -107,7 +109,7 @@ impl Chain {
         let Ok(peers) = hq.accounts().ask(Vec::new(), |root, _| root.peers()).await else { return Ok(false) };
         // With the last store, check all: its documents may have made the root recall a right from an earlier one.
         for (other, _) in self.stores.iter().filter(|(_, place)| place.line_up) {
-            let here = self.store(other)?.accounts.ask(Vec::new(), |store, _| store.standing()).await?;
+            let here = self.store(other)?.accounts.ask(Vec::new(), |store, _| store.sync_status()).await?;
             let ends = (here.up_next, here.down_next);
             if peers.iter().any(|peer| peer.store == here.node && (peer.up_next, peer.down_next) != ends) {
                 return Ok(false);
@@ -117,7 +119,7 @@ impl Chain {
     }
 }
 
-fn open(root: &mut Root, new: &NewCustomer, now: processing::machine::Now) -> Result<(), String> {
+fn open(root: &mut Root, new: &ScriptCustomer, now: processing::machine::InputTime) -> Result<(), String> {
     let wallets = [
         (Wallet::Points, POINTS, new.points),
         (Wallet::Gift, MONEY, new.gift),
@@ -127,8 +129,11 @@ fn open(root: &mut Root, new: &NewCustomer, now: processing::machine::Now) -> Re
     let wallets = wallets.into_iter().filter_map(|(wallet, asset, opening)| Some((wallet, asset, opening?)));
     let wallets: Vec<(Wallet, u32, Money)> = wallets.collect();
     let limit = |wallet: Wallet, sum: Money| if wallet == Wallet::Credit { sum.minor() } else { 0 };
-    let held =
-        wallets.iter().map(|(wallet, asset, sum)| Held { wallet: *wallet, asset: *asset, limit: limit(*wallet, *sum) });
+    let held = wallets.iter().map(|(wallet, asset, sum)| CustomerWallet {
+        wallet: *wallet,
+        asset: *asset,
+        limit: limit(*wallet, *sum),
+    });
     let pin = new.pin.as_ref().map(|pin| pin_of(&new.card, pin));
     let card = Card { number: new.card.clone(), state: CardState::Active, day_max: None, pin };
     let customer = Customer {
@@ -145,12 +150,12 @@ fn open(root: &mut Root, new: &NewCustomer, now: processing::machine::Now) -> Re
         }
         let account = AccountId::wallet(kind_of(wallet), asset, owner);
         let what = match wallet {
-            Wallet::Points => AskedFor::Give { account, amount: sum.minor(), campaign: 0, lot: Some(LotTerms::NONE) },
-            _ => AskedFor::TopUp { account, amount: sum.minor(), tender: 1, lot: Some(LotTerms::NONE) },
+            Wallet::Points => DeskAction::Give { account, amount: sum.minor(), campaign: 0, lot: Some(LotTerms::NONE) },
+            _ => DeskAction::TopUp { account, amount: sum.minor(), tender: 1, lot: Some(LotTerms::NONE) },
         };
         let operation = derived(now, &[b"opening", &account.0.to_le_bytes()]);
         let by = domain::ids::OperatorNumber("script".to_owned());
-        root.ask(&Asked { operation, by, reference: 0, what }, now).map_err(|error| error.to_string())?;
+        root.ask(&DeskRequest { operation, by, reference: 0, what }, now).map_err(|error| error.to_string())?;
     }
     Ok(())
 }

@@ -1,14 +1,14 @@
 //! The head office of a chain: started, killed, and asked to publish.
 
-use dataserver::pages::Changes;
+use dataserver::pages::PublisherHandle;
 use dataserver::requests::{
-    NewOperator, PublishError, Published, PutBarcodeRules, PutItems, PutOperators, PutTillSettings, RemoveItems,
+    NewOperator, PublishError, PublishSummary, PutBarcodeRules, PutItems, PutOperators, PutTillSettings, RemoveItems,
     SettingsKey,
 };
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
 use hq_node::node::HqNode;
-use hq_node::settings::Settings;
-use messages::v1::catalogue::{BarcodeRule, Item, Role};
+use hq_node::settings::HqSettings;
+use messages::v1::catalogue::{BarcodeRule, Item, OperatorRole};
 use migrations::database::Database;
 use runtime::reference::SendError;
 
@@ -20,7 +20,7 @@ const NAME: &str = "Head office";
 
 impl Chain {
     pub(super) async fn start_hq(&mut self) -> anyhow::Result<()> {
-        let mut settings = Settings::in_process(&self.options.data);
+        let mut settings = HqSettings::in_process(&self.options.data);
         settings.name = NAME.to_owned();
         settings.database = self.options.databases.get(HQ).cloned();
         settings.sections = self.options.sections.get(HQ).cloned().unwrap_or_default();
@@ -85,7 +85,7 @@ impl Chain {
         number: OperatorNumber,
         name: String,
         pin: String,
-        role: Role,
+        role: OperatorRole,
         card: Option<String>,
     ) -> Result<(), String> {
         let operators = vec![NewOperator { number, name, pin: Some(pin), role, card, stores: None }];
@@ -98,12 +98,12 @@ impl Chain {
         said(self.changes()?.put_till_settings.ask(put).await)
     }
 
-    fn changes(&self) -> Result<Changes, String> {
+    fn changes(&self) -> Result<PublisherHandle, String> {
         self.hq().map(HqNode::changes).map_err(|error| error.to_string())
     }
 }
 
-fn said(answer: Result<Result<Published, PublishError>, SendError>) -> Result<(), String> {
+fn said(answer: Result<Result<PublishSummary, PublishError>, SendError>) -> Result<(), String> {
     match answer {
         Ok(Ok(_)) => Ok(()),
         Ok(Err(refused)) => Err(refused.to_string()),

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
-use backoffice::reports::{self, Arguments};
-use dataserver::owner::Owner;
+use backoffice::reports::{self, ReportArguments};
+use dataserver::owner::CatalogueOwner;
 use domain::ids::{StoreId, TillId};
 use link::uplink::{Status, UplinkStatus};
 use messages::v1::catalogue::{DATASETS, ITEMS};
@@ -18,7 +18,7 @@ use till::{ShowTill, records};
 use super::Chain;
 
 /// How often a state is checked while waiting for it.
-const LOOK_EVERY: Duration = Duration::from_millis(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 impl Chain {
     pub async fn view(&self, store: &StoreId, till: TillId) -> anyhow::Result<Arc<TillView>> {
@@ -49,9 +49,9 @@ impl Chain {
             while self.accounts_turn().await? {}
             // Only a store that is behind is asked again and again. In the end all must agree in one pass.
             while let Some(store) = self.first_unsettled().await? {
-                tokio::time::sleep(LOOK_EVERY).await;
+                tokio::time::sleep(POLL_INTERVAL).await;
                 while !self.is_settled(store).await? {
-                    tokio::time::sleep(LOOK_EVERY).await;
+                    tokio::time::sleep(POLL_INTERVAL).await;
                 }
             }
             Ok(())
@@ -98,7 +98,7 @@ impl Chain {
                 if wanted.iter().all(|(dataset, version)| has.get(dataset).is_some_and(|has| has >= version)) {
                     return anyhow::Ok(());
                 }
-                tokio::time::sleep(LOOK_EVERY).await;
+                tokio::time::sleep(POLL_INTERVAL).await;
             }
         };
         tokio::time::timeout(deadline, has_it).await.context("the catalogue did not reach the till in time")?
@@ -113,7 +113,10 @@ impl Chain {
     }
 
     fn owns_items(&self, store: &StoreId) -> bool {
-        self.options.sections.get(store.as_str()).is_some_and(|sections| Owner::of(sections) == Owner::Store)
+        self.options
+            .sections
+            .get(store.as_str())
+            .is_some_and(|sections| CatalogueOwner::of(sections) == CatalogueOwner::Store)
     }
 
     /// The dataset versions that the tills of a store should have.
@@ -186,8 +189,8 @@ fn agrees(line: &UplinkStatus, wanted: &BTreeMap<&'static str, u64>) -> bool {
         && wanted.iter().all(|(dataset, version)| line.datasets.get(dataset).is_some_and(|has| has >= version))
 }
 
-fn arguments(args: &BTreeMap<String, Value>) -> Result<Arguments, String> {
-    let mut arguments = Arguments::default();
+fn arguments(args: &BTreeMap<String, Value>) -> Result<ReportArguments, String> {
+    let mut arguments = ReportArguments::default();
     for (name, value) in args {
         let text = value.as_str().ok_or_else(|| format!("\"{name}\" of a report must be text"))?;
         let day = || text.parse().map_err(|_| format!("\"{name}\": \"{text}\" is not a day like 2026-01-31"));

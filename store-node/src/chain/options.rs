@@ -6,12 +6,12 @@ use std::path::PathBuf;
 use domain::ids::{StoreId, TillId};
 use messages::v1::licence::Product;
 use program::feature::Feature;
-use program::settings::Sections;
+use program::settings::ConfigSections;
 use runtime::clock::Clock;
 use scales::keeper::ScaleSettings;
 use till::UnknownOperators;
 
-use crate::tree::Ground;
+use crate::tree::StoreDeps;
 
 pub struct ChainOptions {
     pub data: PathBuf,
@@ -39,11 +39,11 @@ pub struct ChainOptions {
     /// Addresses of PostgreSQL databases, by store code or "hq"; the others are files.
     pub databases: BTreeMap<String, String>,
     /// Settings of features, by store code or "hq".
-    pub sections: BTreeMap<String, Sections>,
+    pub sections: BTreeMap<String, ConfigSections>,
     /// What every store and till runs.
     pub product: Product,
     /// The features of each store server.
-    pub features: fn() -> Vec<Feature<Ground>>,
+    pub features: fn() -> Vec<Feature<StoreDeps>>,
 }
 
 impl ChainOptions {

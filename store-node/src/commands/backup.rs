@@ -8,13 +8,13 @@ use anyhow::Context;
 use backups::commands::{self, BackupArgs, WholeTill};
 use backups::machine::SETTINGS_FOLDER;
 use clap::Args;
-use processing::seen::Seen;
+use processing::head_note::HeadNote;
 
 use crate::settings::{FILE_IN_FOLDER, HEAD_OFFICE_FILE};
 use crate::{nodes, run, settings};
 
 #[derive(Debug, Args)]
-pub struct Backup {
+pub struct StoreBackupArgs {
     #[command(flatten)]
     pub backup: BackupArgs,
     #[arg(long, default_value_os_t = settings::default_file())]
@@ -22,7 +22,7 @@ pub struct Backup {
 }
 
 #[derive(Debug, Args)]
-pub struct Restore {
+pub struct StoreRestoreArgs {
     /// A folder that `backup` has written.
     pub from: PathBuf,
     /// Replace the till's data even if it is whole. Receipts that only the till has are then lost.
@@ -32,14 +32,14 @@ pub struct Restore {
     pub config: PathBuf,
 }
 
-pub(super) async fn back_up(Backup { backup, config }: Backup) -> anyhow::Result<()> {
+pub(super) async fn back_up(StoreBackupArgs { backup, config }: StoreBackupArgs) -> anyhow::Result<()> {
     print!("{}", backup.run(|| settings::read(&config)?.machine()).await?);
     Ok(())
 }
 
 /// On a new machine the settings come from the backup too. They are taken away again if the restore fails, because
 /// `run` would begin a new shop with them.
-pub(super) async fn restore(Restore { from, replace_till, config }: Restore) -> anyhow::Result<()> {
+pub(super) async fn restore(StoreRestoreArgs { from, replace_till, config }: StoreRestoreArgs) -> anyhow::Result<()> {
     let mut brought_back = Vec::new();
     if !config.exists() {
         for (name, file) in
@@ -68,10 +68,10 @@ async fn restore_data(from: &Path, config: &Path, whole_till: WholeTill) -> anyh
     drop(claims);
     let accounts = nodes::store_folder(&settings.data, &settings.store).join(processing::FILE);
     if accounts.is_file() {
-        Seen::beside(&accounts).declare_restored()?;
+        HeadNote::beside(&accounts).declare_restored()?;
     }
     if let Some(hq) = settings.head_office.filter(|hq| hq.data.is_dir()) {
-        Seen::beside(&hq.data.join(processing::FILE)).declare_restored()?;
+        HeadNote::beside(&hq.data.join(processing::FILE)).declare_restored()?;
     }
     print!("{report}");
     Ok(())

@@ -6,7 +6,7 @@ use anyhow::Context;
 use clap::Args;
 use link::apply::{Peer, PeerRole};
 use link::enrolment::ask::enrol;
-use link::enrolment::token::Token;
+use link::enrolment::token::EnrolmentToken;
 use link::trust;
 
 use crate::nodes;
@@ -14,11 +14,11 @@ use crate::settings::{self, MachineRole};
 use crate::tree::till_peer;
 
 #[derive(Debug, Args)]
-pub struct Enrol {
+pub struct EnrolArgs {
     /// The node above: wss://HOST:PORT of the head office, or of the store's server for a till.
     pub url: String,
     /// The token that `hq-node node add`, or `store-node node add` for a till, has printed.
-    pub token: Token,
+    pub token: EnrolmentToken,
     #[arg(long, default_value_os_t = settings::default_file())]
     pub config: PathBuf,
     /// Enrol the till of a machine that is both server and till.
@@ -26,7 +26,7 @@ pub struct Enrol {
     pub till: bool,
 }
 
-pub(super) async fn run(Enrol { url, token, config, till }: Enrol) -> anyhow::Result<()> {
+pub(super) async fn run(EnrolArgs { url, token, config, till }: EnrolArgs) -> anyhow::Result<()> {
     let settings = settings::read(&config)?;
     let (me, folder) = if settings.roles.contains(&MachineRole::Server) && !till {
         let me = Peer { name: settings.store.to_string(), role: PeerRole::Store };

@@ -20,7 +20,7 @@ use crate::{nodes, run, settings};
 const SERVER_LISTEN: &str = "0.0.0.0:7800";
 
 #[derive(Debug, Args)]
-pub struct Join {
+pub struct JoinArgs {
     /// The code from "Add a store" or "Add a till" on the head office's page "Stores and tills".
     #[arg(required = true)]
     pub code: Vec<String>,
@@ -30,14 +30,14 @@ pub struct Join {
 }
 
 /// What the code makes of this machine. A store's machine runs its server and till 1.
-struct Machine {
+struct JoinedMachine {
     store: StoreId,
     /// `None` for a store's machine.
     till: Option<TillId>,
 }
 
-impl Machine {
-    fn of(me: &Peer) -> Option<Machine> {
+impl JoinedMachine {
+    fn of(me: &Peer) -> Option<JoinedMachine> {
         let (store, till) = match me.role {
             PeerRole::Store => (me.name.as_str(), None),
             PeerRole::Till => {
@@ -48,7 +48,7 @@ impl Machine {
         };
         // The code becomes the name of a folder.
         let store = StoreId::new(store).ok().filter(|_| ![".", ".."].contains(&store))?;
-        Some(Machine { store, till })
+        Some(JoinedMachine { store, till })
     }
 
     /// An empty `listen` means that a till serves nothing.
@@ -84,7 +84,7 @@ impl Machine {
     }
 }
 
-pub(super) async fn run(Join { code, listen }: Join) -> anyhow::Result<()> {
+pub(super) async fn run(JoinArgs { code, listen }: JoinArgs) -> anyhow::Result<()> {
     let code: JoinCode = code.join(" ").parse()?;
     for name in [FILE_IN_FOLDER, DATA_FOLDER] {
         anyhow::ensure!(
@@ -94,7 +94,7 @@ pub(super) async fn run(Join { code, listen }: Join) -> anyhow::Result<()> {
     }
     let introduction = introduce(&code).await?;
     let Introduction { me, .. } = &introduction;
-    let machine = Machine::of(me).with_context(|| format!("no machine can be the {} {:?}", me.role, me.name))?;
+    let machine = JoinedMachine::of(me).with_context(|| format!("no machine can be the {} {:?}", me.role, me.name))?;
     let listen = listen.unwrap_or_else(|| if machine.till.is_none() { SERVER_LISTEN } else { "" }.to_owned());
     // Whatever may fail here fails before the code is used up.
     if !listen.is_empty() || machine.till.is_none() {
@@ -119,7 +119,7 @@ pub(super) async fn run(Join { code, listen }: Join) -> anyhow::Result<()> {
 async fn settle(
     mut file: fs::File,
     settings: &str,
-    machine: &Machine,
+    machine: &JoinedMachine,
     code: &JoinCode,
     introduction: &Introduction,
 ) -> anyhow::Result<()> {
@@ -128,7 +128,7 @@ async fn settle(
     let data = Path::new(DATA_FOLDER);
     let store_folder = nodes::store_folder(data, &machine.store);
     fs::create_dir_all(&store_folder).with_context(|| format!("cannot make the folder {}", store_folder.display()))?;
-    settings::keep_product(&store_folder, code.product)?;
+    settings::save_product(&store_folder, code.product)?;
     let folder = machine.till.map_or(store_folder, |number| nodes::till_folder(data, &machine.store, number));
     let Introduction { me, token } = introduction;
     enrol(&code.server.url(), !code.server.is_encrypted, token, me, &folder.join(trust::FOLDER)).await?;

@@ -13,15 +13,15 @@ use crate::settings;
 use crate::tree::till_peer;
 
 #[derive(Debug, Args)]
-pub struct Node {
+pub struct StoreNodeArgs {
     #[command(subcommand)]
-    pub what: What,
+    pub what: NodeCommand,
     #[arg(long, default_value_os_t = settings::default_file(), global = true)]
     pub config: PathBuf,
 }
 
 #[derive(Debug, Subcommand)]
-pub enum What {
+pub enum NodeCommand {
     /// Print a token with which a till can be enrolled once, within a day.
     Add {
         #[arg(value_parser = ["till"])]
@@ -39,16 +39,17 @@ pub enum What {
     Refused,
 }
 
-pub(super) async fn run(Node { what, config }: Node) -> anyhow::Result<()> {
+pub(super) async fn run(StoreNodeArgs { what, config }: StoreNodeArgs) -> anyhow::Result<()> {
     let settings = settings::read(&config)?;
-    let (data, store) = (&settings.data, &settings.store);
+    let data = &settings.data;
+    let store = &settings.store;
     let folder = crate::nodes::store_folder(data, store);
     std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
     let at = settings.server_location()?;
-    let database = Database::open_beside::<ServerMigrator>(&at).await;
+    let database = Database::open_without_upgrade::<ServerMigrator>(&at).await;
     let database = database.with_context(|| format!("cannot open the database {at}"))?;
     match what {
-        What::Add { number, .. } => {
+        NodeCommand::Add { number, .. } => {
             let configured = settings.server.iter().flat_map(|server| server.tills.keys().cloned());
             let local = settings.own_till().filter(|till| till.server.is_none()).map(|till| till.number.to_string());
             let tills: Vec<String> = configured.chain(local).chain(below::expected(&database).await?).collect();
@@ -58,10 +59,10 @@ pub(super) async fn run(Node { what, config }: Node) -> anyhow::Result<()> {
             println!("{token}");
             eprint!("{how}");
         }
-        What::List => print!("{}", below::list(&database).await?),
-        What::Revoke { name } => print!("{}", below::revoke(&database, &name).await?),
-        What::Trust { name } => print!("{}", below::trust(&database, &name).await?),
-        What::Refused => print!("{}", below::refused(&database).await?),
+        NodeCommand::List => print!("{}", below::list(&database).await?),
+        NodeCommand::Revoke { name } => print!("{}", below::revoke(&database, &name).await?),
+        NodeCommand::Trust { name } => print!("{}", below::trust(&database, &name).await?),
+        NodeCommand::Refused => print!("{}", below::refused(&database).await?),
     }
     Ok(database.close().await?)
 }

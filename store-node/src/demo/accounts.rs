@@ -21,14 +21,14 @@ const PAGE: u64 = 500;
 
 /// Sums of everything that receipts did to accounts, less what returns undid.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Sums {
+struct AccountSums {
     earned: Money,
     burned: Money,
     loaded: Money,
     paid: Money,
 }
 
-impl Sums {
+impl AccountSums {
     fn add(&mut self, what: &AccountOperation) {
         match (what.kind, what.wallet) {
             (MovementKind::Earn, _) => self.earned += what.amount,
@@ -66,9 +66,11 @@ pub(super) async fn of(chain: &Chain) -> anyhow::Result<(String, bool)> {
 }
 
 /// Sums of all receipts at the head office, including those of tills in other processes, and how many had a customer.
-async fn receipts(chain: &Chain) -> anyhow::Result<(Sums, u64)> {
+async fn receipts(chain: &Chain) -> anyhow::Result<(AccountSums, u64)> {
     let database = chain.hq()?.database();
-    let (mut sums, mut with_card, mut read) = (Sums::default(), 0, 0);
+    let mut sums = AccountSums::default();
+    let mut with_card = 0;
+    let mut read = 0;
     loop {
         let page = receipt::Entity::find().order_by_asc(receipt::Column::Uid).offset(read).limit(PAGE);
         let page = page.all(&database.reader).await?;
@@ -86,14 +88,14 @@ async fn receipts(chain: &Chain) -> anyhow::Result<(Sums, u64)> {
     }
 }
 
-fn booked(root: &mut Root) -> Sums {
+fn booked(root: &mut Root) -> AccountSums {
     let stores: Vec<_> = root.stores().map(|(_, node)| node).collect();
     let balance = |kind, asset, node, owner| {
         let account = root.book().ledger.account(AccountId::house(kind, asset, node, owner));
         Money::from_minor(account.map_or(0, |account| account.balance()))
     };
     let at_stores = |kind, asset| stores.iter().map(|node| balance(kind, asset, *node, 0)).sum::<Money>();
-    Sums {
+    AccountSums {
         earned: -balance(AccountKind::Expense, POINTS, 0, CAMPAIGN),
         burned: at_stores(AccountKind::Redeemed, POINTS),
         loaded: -at_stores(AccountKind::TenderIn, MONEY),

@@ -8,19 +8,19 @@ use std::time::Duration;
 
 use anyhow::Context;
 use devices::sim::escpos::PrinterHandle;
-use devices::sim::fault::Fault;
-use devices::sim::listen::{Listening, listen_tcp};
+use devices::sim::fault::InjectedFault;
+use devices::sim::listen::{DeviceListener, listen_tcp};
 use domain::ids::StoreId;
-use messages::v1::kitchen::{Outlet, Printer, Route, Routing, SetRouting, TicketState};
-use print::queue::Touch;
+use messages::v1::kitchen::{KitchenPrinter, Outlet, Route, Routing, SetRouting, TicketState};
+use print::queue::ScreenAction;
 use print::spooler::{ListJobs, Watch};
 use print::tree::PrintServer;
 use restaurant::menu_keeper::PutSetup;
-use restaurant::tree::Restaurant;
+use restaurant::tree::RestaurantHandle;
 use tokio::task::JoinHandle;
 use tokio::time::sleep;
 
-use super::shopper::Pace;
+use super::shopper::DemoPace;
 use crate::chain::Chain;
 pub use menu::{items, setup};
 
@@ -30,7 +30,7 @@ const SCREEN: &str = "Kitchen";
 /// Name, protocol and backup. The bar has a cheap printer that gives no proof.
 const PRINTERS: [(&str, &str, Option<&str>); 3] =
     [("Grill", "escpos-epson", Some("Pass")), ("Bar", "escpos", Some("Pass")), ("Pass", "escpos-epson", None)];
-const PAPER_LASTS: Duration = Duration::from_secs(20);
+const PAPER_LIFETIME: Duration = Duration::from_secs(20);
 /// Long enough for the backup to take over.
 const ROLL_TAKES: Duration = Duration::from_secs(9);
 const COOKS_FOR_MS: i64 = 30_000;
@@ -40,7 +40,7 @@ const COUNTED_MAX: u32 = 10_000;
 
 pub(super) struct Cafe {
     print: PrintServer,
-    printers: Vec<(PrinterHandle, Listening)>,
+    printers: Vec<(PrinterHandle, DeviceListener)>,
     cook: JoinHandle<()>,
     /// The tasks of the waiters, and the one that empties the paper rolls.
     busy: Vec<JoinHandle<()>>,
@@ -56,21 +56,24 @@ pub(super) fn pages(door: &str) -> String {
 }
 
 impl Cafe {
-    pub(super) async fn open(chain: &Chain, store: &StoreId, pace: Pace) -> anyhow::Result<Cafe> {
+    pub(super) async fn open(chain: &Chain, store: &StoreId, pace: DemoPace) -> anyhow::Result<Cafe> {
         let site = &chain.store(store)?.site;
         let (restaurant, print) =
-            site.ground::<Restaurant>().zip(site.ground::<PrintServer>()).context("no restaurant runs")?;
+            site.app_state::<RestaurantHandle>().zip(site.app_state::<PrintServer>()).context("no restaurant runs")?;
         // What a visitor has changed in an earlier run stays.
         if restaurant.menu.borrow().setup.entries.is_empty() {
             restaurant.put_setup.ask(PutSetup(setup())).await?.map_err(anyhow::Error::msg)?;
         }
-        let (mut printers, mut outlets) =
-            (Vec::new(), vec![Outlet { name: SCREEN.to_owned(), printer: None, backup: Some("Pass".to_owned()) }]);
+        let mut printers = Vec::new();
+        let mut outlets = vec![Outlet { name: SCREEN.to_owned(), printer: None, backup: Some("Pass".to_owned()) }];
         for (name, protocol, backup) in PRINTERS {
             let device = PrinterHandle::new();
             let port = listen_tcp(&device, ([127, 0, 0, 1], 0).into()).await?;
-            let printer =
-                Some(Printer { address: port.address().to_string(), protocol: protocol.to_owned(), columns: 42 });
+            let printer = Some(KitchenPrinter {
+                address: port.address().to_string(),
+                protocol: protocol.to_owned(),
+                columns: 42,
+            });
             outlets.push(Outlet { name: name.to_owned(), printer, backup: backup.map(str::to_owned) });
             printers.push((device, port));
         }
@@ -96,7 +99,7 @@ impl Cafe {
     /// Sends the waiters home. Returns what became of the tickets, and whether the kitchen has them all.
     pub(super) async fn close(&self) -> anyhow::Result<(String, bool)> {
         self.busy.iter().for_each(JoinHandle::abort);
-        self.printers.iter().for_each(|(device, _)| device.set_fault(Fault::None));
+        self.printers.iter().for_each(|(device, _)| device.set_fault(InjectedFault::None));
         sleep(CLOSING).await;
         self.cook.abort();
         let jobs = self.print.spooler.reference().ask(ListJobs(COUNTED_MAX)).await?.map_err(anyhow::Error::msg)?;
@@ -112,10 +115,10 @@ impl Cafe {
 
 async fn use_up_paper(printers: [PrinterHandle; 2]) {
     for printer in printers.iter().cycle() {
-        sleep(PAPER_LASTS).await;
-        printer.set_fault(Fault::PaperOut);
+        sleep(PAPER_LIFETIME).await;
+        printer.set_fault(InjectedFault::PaperOut);
         sleep(ROLL_TAKES).await;
-        printer.set_fault(Fault::None);
+        printer.set_fault(InjectedFault::None);
     }
 }
 
@@ -124,10 +127,10 @@ async fn cook(print: PrintServer) {
     let mut touches = Vec::new();
     loop {
         let jobs = print.spooler.reference().ask(Watch { screen: SCREEN.to_owned(), touches }).await;
-        let touch = |job: print::queue::Job| match job.stage {
-            TicketState::Sending => Some((job.ticket.id, Touch::Seen)),
+        let touch = |job: print::queue::PrintJob| match job.stage {
+            TicketState::Sending => Some((job.ticket.id, ScreenAction::Seen)),
             TicketState::Shown if print.clock.now_ms() - job.fresh_ms > COOKS_FOR_MS => {
-                Some((job.ticket.id, Touch::Bump))
+                Some((job.ticket.id, ScreenAction::Bump))
             }
             _ => None,
         };

@@ -15,17 +15,17 @@ use messages::v1::till::{TillCommand, TillReply};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
-use tickets::admission::Light;
+use tickets::admission::GateLight;
 use tickets::best::best;
-use tickets::office::Office;
+use tickets::office::BoxOfficeHandle;
 use tickets::seats::SeatState;
-use tickets::ticket::Order;
+use tickets::ticket::TicketOrder;
 use tickets::tree::TicketServer;
 use tokio::task::JoinHandle;
 use tokio::time::sleep;
 
 use super::goods;
-use super::shopper::Pace;
+use super::shopper::DemoPace;
 use crate::chain::Chain;
 use crate::nodes::TillNode;
 pub use bill::{GATE, halls, items, setup};
@@ -66,15 +66,17 @@ pub(super) fn pages(door: &str) -> String {
 }
 
 impl Cinema {
-    pub(super) async fn open(chain: &mut Chain, store: &StoreId, pace: Pace) -> anyhow::Result<Cinema> {
-        let server = chain.store(store)?.site.ground::<TicketServer>().context("no ticket server runs")?.clone();
+    pub(super) async fn open(chain: &mut Chain, store: &StoreId, pace: DemoPace) -> anyhow::Result<Cinema> {
+        let server = chain.store(store)?.site.app_state::<TicketServer>().context("no ticket server runs")?.clone();
         let filled = server.venue.run(|venue, now| Ok(bill::fill(venue, now))).await;
-        filled.map_err(|refusal| anyhow::anyhow!(refusal.code()))?.map_err(|mistake| anyhow::anyhow!(mistake.key))?;
-        let (foyer, mut busy) = (Rc::<RefCell<Foyer>>::default(), Vec::new());
+        filled.map_err(|refusal| anyhow::anyhow!(refusal.code()))?.map_err(|invalid| anyhow::anyhow!(invalid.key))?;
+        let foyer = Rc::<RefCell<Foyer>>::default();
+        let mut busy = Vec::new();
         for (store, till) in chain.tills() {
-            let (node, printer) = (chain.till(&store, till)?.clone(), chain.desk(&store, till)?.printer);
-            let (cashier, foyer) =
-                (Cashier { node, random: StdRng::seed_from_u64(till.0.into()), pace }, foyer.clone());
+            let node = chain.till(&store, till)?.clone();
+            let printer = chain.emulated_devices(&store, till)?.printer;
+            let cashier = Cashier { node, random: StdRng::seed_from_u64(till.0.into()), pace };
+            let foyer = foyer.clone();
             busy.push(actix::spawn(cashier.work(till, move || {
                 let paper = printer.paper();
                 printer.tear_off();
@@ -111,12 +113,12 @@ impl Cinema {
 }
 
 /// Some guests come too early, and every tenth hands the ticket back over the barrier.
-async fn admit(gate: Office, foyer: Rc<RefCell<Foyer>>) {
+async fn admit(gate: BoxOfficeHandle, foyer: Rc<RefCell<Foyer>>) {
     for guest in 0_u64.. {
         sleep(Duration::from_millis(400)).await;
         let Some(code) = foyer.borrow_mut().queue.pop_front() else { continue };
         for _ in 0..=u8::from(guest % 10 == 0) {
-            let is_admitted = gate.scan(&code, false).await.light() == Light::Green;
+            let is_admitted = gate.scan(&code, false).await.light() == GateLight::Green;
             let foyer = &mut *foyer.borrow_mut();
             *if is_admitted { &mut foyer.admitted } else { &mut foyer.refused } += 1;
         }
@@ -126,7 +128,7 @@ async fn admit(gate: Office, foyer: Rc<RefCell<Foyer>>) {
 struct Cashier {
     node: TillNode,
     random: StdRng,
-    pace: Pace,
+    pace: DemoPace,
 }
 
 impl Cashier {
@@ -166,11 +168,13 @@ impl Cashier {
         let coming: Vec<_> = coming.filter(|id| view.free(*id) > LEFT_FREE).take(CHOICE).collect();
         let session = *coming.choose(&mut self.random)?;
         office.watch(Some(session)).await.ok()?;
-        let (view, count) = (office.views.borrow().clone(), self.random.random_range(1..=4));
+        let view = office.views.borrow().clone();
+        let count = self.random.random_range(1..=4);
         let seats =
             best(view.plan(session)?, count, |seat| view.state(session, seat) == Some(SeatState::Free), |_| true)?
                 .seats;
-        let order = Order::Seats { session, seats: seats.into_iter().map(|seat| (seat, String::new())).collect() };
+        let order =
+            TicketOrder::Seats { session, seats: seats.into_iter().map(|seat| (seat, String::new())).collect() };
         let mut due = self.key(TillCommand::Scan { data: order.code(), quantity: None }).await?.due?;
         self.pause(12_000).await;
         for item in items().sample(&mut self.random, count / 2) {

@@ -7,7 +7,7 @@ use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
 
 use crate::chain::Chain;
-use crate::chain::accounts::NewCustomer;
+use crate::chain::accounts::ScriptCustomer;
 
 /// Number of customers.
 pub(super) const CUSTOMERS: u32 = 30;
@@ -60,12 +60,12 @@ pub(super) async fn open(chain: &Chain) -> Result<(), String> {
         if chain.customer_accounts(&card).await.map_err(failed)?.is_ok() {
             continue;
         }
-        let new = NewCustomer {
+        let new = ScriptCustomer {
             card,
             name: format!("{} {}.", NAMES[n % NAMES.len()], INITIALS[n / NAMES.len() % INITIALS.len()]),
             points: Some(Money::from_minor(POINTS_STEP * i64::from(1 + number % 10))),
             prepaid: number.is_multiple_of(3).then_some(PREPAID),
-            ..NewCustomer::default()
+            ..ScriptCustomer::default()
         };
         chain.open_customer(new).await.map_err(failed)??;
     }

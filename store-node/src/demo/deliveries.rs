@@ -4,7 +4,7 @@ use chrono::{Days, TimeDelta};
 use domain::item::Item;
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::stock::document::{Document, Kind, Line};
+use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use stock::setup::Supplier;
 
 use super::goods;
@@ -12,7 +12,8 @@ use crate::chain::Chain;
 
 /// A demo that has run before keeps its stock.
 pub(super) async fn enter(chain: &Chain, stores: &[&str]) -> anyhow::Result<()> {
-    let (stock, now) = (chain.hq()?.stock(), chain.clock().now());
+    let stock = chain.hq()?.stock();
+    let now = chain.clock().now();
     if stock.document(1).await.is_ok() {
         return Ok(());
     }
@@ -23,12 +24,25 @@ pub(super) async fn enter(chain: &Chain, stores: &[&str]) -> anyhow::Result<()> 
         let price = Some(Money::from_minor(net.minor() * (65 + nth % 20) / 100).into());
         // The first goods are dairy.
         let expires = (nth < 4).then(|| now.date_naive() + Days::new(3 + 2 * nth.unsigned_abs()));
-        Line { price, expires, ..Line::new(item.code.0, Quantity::from_thousandths((40 + nth % 7 * 20) * 1_000)) }
+        DocumentLine {
+            price,
+            expires,
+            ..DocumentLine::new(item.code.0, Quantity::from_thousandths((40 + nth % 7 * 20) * 1_000))
+        }
     };
     for store in stores {
-        let (lines, at) = (goods::items().into_iter().zip(0..).map(line).collect(), Some(now - TimeDelta::hours(1)));
+        let lines = goods::items().into_iter().zip(0..).map(line).collect();
+        let at = Some(now - TimeDelta::hours(1));
         stock
-            .enter("demo", Document { party: party.clone(), at, lines, ..Document::new(Kind::Delivery, *store) })
+            .enter(
+                "demo",
+                StockDocument {
+                    party: party.clone(),
+                    at,
+                    lines,
+                    ..StockDocument::new(StockDocumentKind::Delivery, *store)
+                },
+            )
             .await?;
     }
     Ok(())

@@ -4,7 +4,7 @@ use domain::barcode::expected_check_digit;
 use domain::ids::{ItemCode, OperatorNumber};
 use domain::money::Money;
 use domain::vat::VatRate;
-use messages::v1::catalogue::{BarcodeKind, BarcodeRule, Item, Role, Unit};
+use messages::v1::catalogue::{BarcodeKind, BarcodeRule, Item, OperatorRole, Unit};
 
 /// Name, price in minor units, VAT per cent, true if sold by weight.
 const GOODS: [(&str, i64, u32, bool); 48] = [
@@ -115,11 +115,11 @@ pub(super) fn barcode_rules() -> Vec<BarcodeRule> {
 }
 
 /// Number, name, PIN, role.
-pub(super) fn operators() -> Vec<(OperatorNumber, &'static str, &'static str, Role)> {
+pub(super) fn operators() -> Vec<(OperatorNumber, &'static str, &'static str, OperatorRole)> {
     [
-        ("1", "Anna Ivanova", "1111", Role::Cashier),
-        ("2", "Pavel Smirnov", "2222", Role::SeniorCashier),
-        ("9", "Olga Petrova", "9999", Role::StoreAdmin),
+        ("1", "Anna Ivanova", "1111", OperatorRole::Cashier),
+        ("2", "Pavel Smirnov", "2222", OperatorRole::SeniorCashier),
+        ("9", "Olga Petrova", "9999", OperatorRole::StoreAdmin),
     ]
     .into_iter()
     .map(|(number, name, pin, role)| (OperatorNumber(number.to_owned()), name, pin, role))

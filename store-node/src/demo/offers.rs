@@ -1,14 +1,15 @@
 //! The promotions of the demonstration's grocery.
 
 use domain::promotion::Promotion;
-use promotions::book::{BookError, State};
+use promotions::book::{BookError, PublishState};
 use serde_json::json;
 
 use crate::chain::Chain;
 
 /// A demo that has run before keeps what its visitor has made of them.
 pub(super) async fn publish(chain: &Chain) -> anyhow::Result<()> {
-    let (coffee, chocolate) = (json!({ "items": ["0033"] }), json!({ "items": ["0035"] }));
+    let coffee = json!({ "items": ["0033"] });
+    let chocolate = json!({ "items": ["0035"] });
     let kit = json!({ "parts": [{ "goods": coffee, "count": 1 }, { "goods": chocolate, "count": 1 }], "by": { "price": "399" } });
     let all: Vec<Promotion> = serde_json::from_value(json!([
         { "name": "Yoghurt: 3 for 2", "goods": { "items": ["0006"] }, "offer": { "x_for_y": { "count": 3, "paid": 2 } } },
@@ -19,7 +20,9 @@ pub(super) async fn publish(chain: &Chain) -> anyhow::Result<()> {
     let book = chain.hq()?.promotions();
     if matches!(book.get::<Promotion>(1).await, Err(BookError::Unknown)) {
         for promotion in all {
-            book.put("demo", promotion, State::Published).await.map_err(|error| anyhow::anyhow!(error.sentence()))?;
+            book.put("demo", promotion, PublishState::Published)
+                .await
+                .map_err(|error| anyhow::anyhow!(error.english_message()))?;
         }
     }
     Ok(())

@@ -1,12 +1,12 @@
 //! Label scales of the demonstration: simulators that speak the real protocols, one for each manufacturer.
 
-use devices::label_scale::{self, Timing, Wire};
+use devices::label_scale::{self, LabelScaleTiming, ScaleTransport};
 use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use scales::keeper::ScaleSettings;
 
-const SCALES: [(&str, &str, LabelScaleKind, Wire); 2] = [
-    ("cheese", "shtrih-print", LabelScaleKind::ShtrihPrint, Wire::Datagram),
-    ("vegetables", "massak-vpm", LabelScaleKind::MassakVpm, Wire::Tcp),
+const SCALES: [(&str, &str, LabelScaleKind, ScaleTransport); 2] = [
+    ("cheese", "shtrih-print", LabelScaleKind::ShtrihPrint, ScaleTransport::Datagram),
+    ("vegetables", "massak-vpm", LabelScaleKind::MassakVpm, ScaleTransport::Tcp),
 ];
 
 /// The scales of one store. The devices live as long as the settings.
@@ -21,7 +21,7 @@ pub(super) fn of_store() -> Vec<ScaleSettings> {
             connector: device.connector(wire),
             password: None,
             articles_per_second_max: None,
-            timing: Timing::default(),
+            timing: LabelScaleTiming::default(),
         })
     };
     SCALES.into_iter().filter_map(scale).collect()

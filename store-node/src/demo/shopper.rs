@@ -8,7 +8,7 @@ use domain::quantity::Quantity;
 use domain::tender::TenderKind;
 use messages::v1::catalogue::Item;
 use messages::v1::receipt::Receipt;
-use messages::v1::till::{Answer, Ask, ReturnLine, TillCommand, TillError, TillReply};
+use messages::v1::till::{PromptAnswer, ReturnLine, TillCommand, TillError, TillPrompt, TillReply};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use runtime::reference::{ActorRef, SendError};
@@ -22,10 +22,10 @@ const BASKET_LINES_MAX: usize = 12;
 
 /// How many seconds of shop time pass in one second of the demonstration: every pause is divided by this.
 #[derive(Clone, Copy, Debug)]
-pub struct Pace(pub u32);
+pub struct DemoPace(pub u32);
 
 /// Work the till until the task is dropped. Returns only if the till has a problem that a shopper cannot resolve.
-pub async fn work(till: ActorRef<TillCommand>, seed: u64, pace: Pace) -> anyhow::Error {
+pub async fn work(till: ActorRef<TillCommand>, seed: u64, pace: DemoPace) -> anyhow::Error {
     let random = StdRng::seed_from_u64(seed);
     let mut shopper = Shopper { till, random, pace, goods: goods::items(), last: None, gift: None };
     loop {
@@ -36,7 +36,7 @@ pub async fn work(till: ActorRef<TillCommand>, seed: u64, pace: Pace) -> anyhow:
         }
         match shopper.serve().await {
             Ok(()) => {}
-            Err(Trouble::Till(error)) if error.code() == "shift_expired" => shopper.close_expired_shift().await,
+            Err(ShopperError::Till(error)) if error.code() == "shift_expired" => shopper.close_expired_shift().await,
             Err(error) if error.passes() => shopper.pause(2_000).await,
             Err(error) => return error.into(),
         }
@@ -44,24 +44,24 @@ pub async fn work(till: ActorRef<TillCommand>, seed: u64, pace: Pace) -> anyhow:
 }
 
 #[derive(Debug, thiserror::Error)]
-enum Trouble {
+enum ShopperError {
     #[error("the till does not answer: {0}")]
     Send(#[from] SendError),
     #[error(transparent)]
     Till(#[from] TillError),
 }
 
-impl Trouble {
+impl ShopperError {
     /// True for problems that pass or can be ignored: a restart, a store that is down, a rule that says no.
     fn passes(&self) -> bool {
-        !matches!(self, Trouble::Send(SendError::Stopped))
+        !matches!(self, ShopperError::Send(SendError::Stopped))
     }
 }
 
 struct Shopper {
     till: ActorRef<TillCommand>,
     random: StdRng,
-    pace: Pace,
+    pace: DemoPace,
     goods: Vec<Item>,
     last: Option<Box<Receipt>>,
     /// A gift card that somebody bought here, and its amount.
@@ -69,7 +69,7 @@ struct Shopper {
 }
 
 impl Shopper {
-    async fn ask(&self, command: TillCommand) -> Result<TillReply, Trouble> {
+    async fn ask(&self, command: TillCommand) -> Result<TillReply, ShopperError> {
         Ok(self.till.ask_within(Duration::from_secs(30), command).await??)
     }
 
@@ -79,11 +79,11 @@ impl Shopper {
         tokio::time::sleep(Duration::from_millis(ms)).await;
     }
 
-    async fn open_shift(&mut self) -> Result<(), Trouble> {
+    async fn open_shift(&mut self) -> Result<(), ShopperError> {
         let operator = OperatorNumber("2".to_owned());
         match self.ask(TillCommand::OpenShift { operator, pin: "2222".to_owned(), float: FLOAT }).await {
             Ok(_) => Ok(()),
-            Err(Trouble::Till(TillError::Refused { code, .. })) if code == "shift_open" => Ok(()),
+            Err(ShopperError::Till(TillError::Refused { code, .. })) if code == "shift_open" => Ok(()),
             Err(error) => Err(error),
         }
     }
@@ -96,7 +96,7 @@ impl Shopper {
         }
     }
 
-    async fn serve(&mut self) -> Result<(), Trouble> {
+    async fn serve(&mut self) -> Result<(), ShopperError> {
         self.pause(12_000).await;
         if let Some(sold) = self.last.take()
             && sold.lines.len() > 1
@@ -160,28 +160,28 @@ impl Shopper {
     }
 
     /// If a rule refuses this, the shopper does not mind: the receipt continues without it.
-    async fn mind(&self, command: TillCommand) -> Result<Option<TillReply>, Trouble> {
+    async fn mind(&self, command: TillCommand) -> Result<Option<TillReply>, ShopperError> {
         match self.ask(command).await {
             Ok(reply) => Ok(Some(reply)),
-            Err(Trouble::Till(TillError::Refused { .. })) => Ok(None),
+            Err(ShopperError::Till(TillError::Refused { .. })) => Ok(None),
             Err(error) => Err(error),
         }
     }
 
     /// Returns the card's number and the till's reply.
-    async fn buy_gift_card(&mut self) -> Result<Option<(String, TillReply)>, Trouble> {
+    async fn buy_gift_card(&mut self) -> Result<Option<(String, TillReply)>, ShopperError> {
         let data = customers::GIFT_ITEM.to_owned();
         match self.ask(TillCommand::Scan { data, quantity: None }).await {
-            Err(Trouble::Till(TillError::Asks(Ask::Gift { .. }))) => {}
+            Err(ShopperError::Till(TillError::Asks(TillPrompt::Gift { .. }))) => {}
             other => return other.map(|_| None),
         }
         let number = customers::gift_card(self.random.random());
-        let reply = self.mind(TillCommand::Answer(Answer::Gift(number.clone()))).await?;
+        let reply = self.mind(TillCommand::Answer(PromptAnswer::Gift(number.clone()))).await?;
         Ok(reply.map(|reply| (number, reply)))
     }
 
     /// A customer of the chain; some pay with points, too.
-    async fn show_card(&mut self) -> Result<Option<TillReply>, Trouble> {
+    async fn show_card(&mut self) -> Result<Option<TillReply>, ShopperError> {
         let number = customers::card(self.random.random_range(1..=customers::CUSTOMERS));
         self.mind(TillCommand::Customer { number }).await?;
         self.pause(2_000).await;
@@ -197,7 +197,7 @@ impl Shopper {
         Money::from_minor((due.minor() + notes - 1) / notes * notes)
     }
 
-    async fn bring_back(&mut self, of: ReceiptId, sold: &Receipt) -> Result<(), Trouble> {
+    async fn bring_back(&mut self, of: ReceiptId, sold: &Receipt) -> Result<(), ShopperError> {
         let Some(line) = sold.lines.iter().find(|line| !line.voided && !line.load && line.amount.is_positive()) else {
             return Ok(());
         };

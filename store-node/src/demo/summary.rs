@@ -21,11 +21,14 @@ pub(super) async fn of(
     settle_within: Duration,
 ) -> anyhow::Result<(String, bool)> {
     let settled = chain.settle(settle_within).await;
-    let (mut receipts, mut net) = (0_u64, Money::ZERO);
+    let mut receipts = 0_u64;
+    let mut net = Money::ZERO;
     let mut text = format!("\n{:<12}{:>10}{:>16}{:>12}\n", "till", "receipts", "net", "journal");
     for (store, till) in chain.tills() {
         let database = &chain.till(&store, till)?.database;
-        let (mut own, mut sum, mut after) = (0_u64, Money::ZERO, 0);
+        let mut own = 0_u64;
+        let mut sum = Money::ZERO;
+        let mut after = 0;
         loop {
             let page = records::receipts(database, after, PAGE).await?;
             let Some(last) = page.last() else { break };
@@ -50,7 +53,8 @@ pub(super) async fn of(
     let rows = chain.report("sales", &args, None, None).await?.map_err(|text| anyhow::anyhow!(text))?;
     // Tills in other processes may have joined; they are not compared.
     let ours: Vec<String> = chain.tills().iter().map(|(store, till)| format!("{store}/{till}")).collect();
-    let (mut hq_receipts, mut hq_net) = (0_u64, Money::ZERO);
+    let mut hq_receipts = 0_u64;
+    let mut hq_net = Money::ZERO;
     for row in rows.as_array().into_iter().flatten() {
         let till = row["till"].as_str().unwrap_or_default();
         if ours.iter().any(|ours| ours == till) {

@@ -10,11 +10,11 @@ use anyhow::Context;
 use domain::money::Money;
 use domain::vat::VatRate;
 use messages::v1::catalogue::{Item, Unit};
-use program::settings::Sections;
+use program::settings::ConfigSections;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 
-use super::LOOK_EVERY;
+use super::POLL_INTERVAL;
 
 /// Its folders: goods for the chain, sales from it, and the sales that it has taken.
 const IN: &str = "in";
@@ -39,8 +39,8 @@ impl ThirdParty {
     }
 
     /// The head office's table `[exchange.erp]`.
-    pub(super) fn exchange_settings(&self) -> anyhow::Result<Sections> {
-        let settings: exchange::settings::Settings = serde_json::from_value(json!({ "erp": {
+    pub(super) fn exchange_settings(&self) -> anyhow::Result<ConfigSections> {
+        let settings: exchange::settings::ExchangeSettings = serde_json::from_value(json!({ "erp": {
             "format": "frontol",
             "from": self.folder.join(IN),
             "poll_s": 1,
@@ -49,7 +49,7 @@ impl ThirdParty {
             "every_s": EXPORT_EVERY_S,
             "options": { "load_flag": GOODS_FLAG, "tax_groups": { TAX_GROUP_10: "10", TAX_GROUP_22: "22" } },
         }}))?;
-        Ok(Sections::default().with(settings))
+        Ok(ConfigSections::default().with(settings))
     }
 
     /// Write a load file and wait until the head office removes its flag.
@@ -57,17 +57,19 @@ impl ThirdParty {
         let mut text = "##@@&&\r\n#\r\n$$$ADDQUANTITY\r\n".to_owned();
         for item in items {
             let Item { code, name, price, .. } = item;
-            let (barcodes, is_weighed) = (item.barcodes.join(","), u8::from(item.unit == Unit::Kilogram));
+            let barcodes = item.barcodes.join(",");
+            let is_weighed = u8::from(item.unit == Unit::Kilogram);
             let tax_group = if item.vat == VatRate::percent(10) { TAX_GROUP_10 } else { TAX_GROUP_22 };
             let plu = item.plu.map(|plu| plu.to_string()).unwrap_or_default();
             write!(text, "{code};{barcodes};{name};;{price};;;{is_weighed};;;;;;;;;1;;;;;;{tax_group};;{plu};\r\n")?;
         }
-        let (flag, deadline) = (self.folder.join(IN).join(GOODS_FLAG), Instant::now() + within);
+        let flag = self.folder.join(IN).join(GOODS_FLAG);
+        let deadline = Instant::now() + within;
         fs::write(flag.with_file_name("goods.txt"), text)?;
         fs::write(&flag, "")?;
         while flag.exists() {
             anyhow::ensure!(Instant::now() < deadline, "the head office did not take the goods in time");
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
         Ok(())
     }
@@ -109,12 +111,13 @@ impl ThirdParty {
             if totals.0 >= receipts || Instant::now() >= deadline {
                 return Ok(totals);
             }
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
     fn totals(&self, tills: &[String]) -> anyhow::Result<(u64, Money)> {
-        let (mut receipts, mut net) = (0, Money::ZERO);
+        let mut receipts = 0;
+        let mut net = Money::ZERO;
         for file in fs::read_dir(self.folder.join(BOOKED))? {
             for line in String::from_utf8_lossy(&fs::read(file?.path())?).lines() {
                 let field = |number: usize| line.split(';').nth(number - 1).unwrap_or_default();

@@ -4,28 +4,28 @@ use std::path::PathBuf;
 
 use business::admission;
 use domain::ids::{StoreId, TillId};
-use fleet::wire::Refused;
+use fleet::wire::OrderRejection;
 use link::gate::nodes::NodeTable;
 use link::{below, enrolment};
 use messages::v1::licence::Product;
 use messages::v1::machines::{ServerSetup, TillInvitation};
 use migrations::database::Database;
 use program::directory::DirectoryCache;
-use program::feature::{Grown, Host, Links};
+use program::feature::{DownlinksHandle, NodeContext, Registration};
 use runtime::clock::Clock;
 use sea_orm::DbErr;
 
 use crate::settings::{self, Placement};
-use crate::tree::Ground;
+use crate::tree::StoreDeps;
 
 /// Carries out what the records say about the store's tills.
-pub(crate) fn admit(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
-    let open_shifts = hq_node::estate::open_shifts(&host.database);
-    admission::grow(host, links, Some(ground.parts.store.clone()), open_shifts);
+pub(crate) fn admit(context: &mut NodeContext, deps: &StoreDeps, links: &DownlinksHandle) -> Registration {
+    let open_shifts = hq_node::estate::open_shifts(&context.database);
+    admission::register(context, links, Some(deps.parts.store.clone()), open_shifts);
     Ok(None)
 }
 
-pub(super) struct Joining {
+pub(super) struct JoinSettings {
     store: StoreId,
     placement: Placement,
     product: Product,
@@ -35,17 +35,17 @@ pub(super) struct Joining {
     clock: Clock,
 }
 
-impl Joining {
+impl JoinSettings {
     /// `None` for a server that was not started from a settings file, as in a demo or a replay.
-    pub(super) fn new(host: &Host, store: &StoreId) -> Option<Joining> {
-        Some(Joining {
+    pub(super) fn new(context: &NodeContext, store: &StoreId) -> Option<JoinSettings> {
+        Some(JoinSettings {
             store: store.clone(),
-            placement: host.sections.get::<Placement>()?.clone(),
-            product: host.sections.get().copied().unwrap_or_default(),
-            folder: host.folder.clone(),
-            database: host.database.clone(),
-            directory: host.directory.clone(),
-            clock: host.clock.clone(),
+            placement: context.sections.get::<Placement>()?.clone(),
+            product: context.sections.get().copied().unwrap_or_default(),
+            folder: context.folder.clone(),
+            database: context.database.clone(),
+            directory: context.directory.clone(),
+            clock: context.clock.clone(),
         })
     }
 
@@ -62,15 +62,15 @@ impl Joining {
             enrolled_tills: nodes.peers().await?.iter().filter_map(|peer| number(&peer.name)).collect(),
             last_revocation_ms: nodes.last_revocation_ms().await?,
             is_local: self.placement.is_beside_head_office,
-            used_codes: enrolment::lately_used(&self.database).await?,
+            used_codes: enrolment::recently_used(&self.database).await?,
         })
     }
 
-    pub(super) async fn invite(&self, invitation: &TillInvitation) -> Result<(), Refused> {
-        let mut tills = below::expected(&self.database).await.map_err(Refused::failed)?;
+    pub(super) async fn invite(&self, invitation: &TillInvitation) -> Result<(), OrderRejection> {
+        let mut tills = below::expected(&self.database).await.map_err(OrderRejection::failed)?;
         tills.extend(self.placement.local_tills.iter().map(TillId::to_string));
         licence::store::may_add_till(&self.folder, &tills, invitation.till, &self.clock)
-            .map_err(|error| Refused::new("licence", error))?;
-        admission::invite_till(&self.database, &self.store, invitation).await.map_err(Refused::failed)
+            .map_err(|error| OrderRejection::new("licence", error))?;
+        admission::invite_till(&self.database, &self.store, invitation).await.map_err(OrderRejection::failed)
     }
 }

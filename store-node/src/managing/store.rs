@@ -5,113 +5,115 @@ use std::time::Duration;
 
 use anyhow::Context;
 use chrono::{Days, NaiveDate};
-use fleet::wire::{Act, Figure, Grid, Outcome, Refused, Report};
+use fleet::wire::{Grid, NodeAction, NodeFigure, NodeOrderResult, NodeReport, OrderRejection};
 use futures_util::future::BoxFuture;
 use link::uplink::Status;
-use program::feature::{Grown, Host, Links};
+use program::feature::{DownlinksHandle, NodeContext, Registration};
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use scales::shop::ShopNow;
 use sea_orm::{DatabaseConnection, DbErr};
 use tokio::sync::{Mutex, watch};
 use tokio::time::Instant;
-use web::report::{Cell, Table};
+use web::report::{ReportCell, ReportTable};
 use web::texts::Language;
 
-use super::joining::Joining;
-use crate::tree::Ground;
+use super::joining::JoinSettings;
+use crate::tree::StoreDeps;
 
-const FIGURES_EVERY: Duration = Duration::from_secs(15);
+const FIGURES_INTERVAL: Duration = Duration::from_secs(15);
 
-struct Store {
+struct LocalStore {
     link: ActorRef<Status>,
     shop: watch::Receiver<Arc<ShopNow>>,
     clock: Clock,
     orders: Option<DatabaseConnection>,
     tickets: Option<DatabaseConnection>,
-    figures: Mutex<Option<(Instant, Vec<Figure>)>>,
-    joining: Option<Joining>,
+    figures: Mutex<Option<(Instant, Vec<NodeFigure>)>>,
+    joining: Option<JoinSettings>,
 }
 
-pub(crate) fn listen(host: &mut Host, ground: &Ground) -> Grown {
-    let local = Store {
-        link: ground.link.clone(),
-        shop: ground.shop.subscribe(),
-        clock: host.clock.clone(),
-        orders: ground.catering.as_ref().map(|catering| catering.orders.reader.clone()),
-        tickets: ground.tickets.as_ref().map(|tickets| tickets.reader.clone()),
+pub(crate) fn listen(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
+    let local = LocalStore {
+        link: deps.link.clone(),
+        shop: deps.shop.subscribe(),
+        clock: context.clock.clone(),
+        orders: deps.catering.as_ref().map(|catering| catering.orders.reader.clone()),
+        tickets: deps.tickets.as_ref().map(|tickets| tickets.reader.clone()),
         figures: Mutex::default(),
-        joining: Joining::new(host, &ground.parts.store),
+        joining: JoinSettings::new(context, &deps.parts.store),
     };
-    let (name, above) = (ground.parts.store.to_string(), Some(ground.above.clone()));
-    let ports = fleet::Ports { name, above, local: Some(Arc::new(local)), ..fleet::Ports::default() };
-    ground.fleet.get_or_init(|| fleet::listen(host, ports));
+    let name = deps.parts.store.to_string();
+    let upstream = Some(deps.upstream.clone());
+    let ports = fleet::FleetPorts { name, upstream, local: Some(Arc::new(local)), ..fleet::FleetPorts::default() };
+    deps.fleet.get_or_init(|| fleet::listen(context, ports));
     Ok(None)
 }
 
-pub(crate) fn fleet(host: &mut Host, ground: &Ground, links: &Links) -> Grown {
-    fleet::grow(host, ground.fleet.get().context("the fleet must listen before the links start")?, links)
+pub(crate) fn fleet(context: &mut NodeContext, deps: &StoreDeps, links: &DownlinksHandle) -> Registration {
+    fleet::register(context, deps.fleet.get().context("the fleet must listen before the links start")?, links)
 }
 
 /// In whole units.
-fn total(table: &Table, column: &str) -> i64 {
+fn total(table: &ReportTable, column: &str) -> i64 {
     match table.column(column).and_then(|at| table.totals().swap_remove(at)) {
-        Some(Cell::Count(count)) => count,
-        Some(Cell::Quantity(quantity)) => quantity.thousandths() / 1_000,
+        Some(ReportCell::Count(count)) => count,
+        Some(ReportCell::Quantity(quantity)) => quantity.thousandths() / 1_000,
         _ => 0,
     }
 }
 
-impl Store {
+impl LocalStore {
     async fn counts(&self, day: NaiveDate) -> Result<Vec<(&'static str, i64)>, DbErr> {
         let mut counts = Vec::new();
         if let Some(orders) = &self.orders {
-            use restaurant::reports::Report::{Day, Dish};
+            use restaurant::reports::RestaurantReport::{Day, Dish};
             counts.push(("covers", total(&Day.run(orders, [day; 2]).await?, "guests")));
             counts.push(("dishes", total(&Dish.run(orders, [day; 2]).await?, "portions")));
         }
         if let Some(tickets) = &self.tickets {
-            let sessions = tickets::reports::Report::Session.run(tickets, [day; 2]).await?;
+            let sessions = tickets::reports::TicketReport::Session.run(tickets, [day; 2]).await?;
             counts.push(("seats", total(&sessions, "sold") - total(&sessions, "refunded")));
             counts.push(("sessions", i64::try_from(sessions.rows.len()).unwrap_or_default()));
         }
         Ok(counts)
     }
 
-    async fn figures(&self) -> Result<Vec<Figure>, DbErr> {
+    async fn figures(&self) -> Result<Vec<NodeFigure>, DbErr> {
         let mut known = self.figures.lock().await;
-        if let Some((_, figures)) = known.as_ref().filter(|(at, _)| at.elapsed() < FIGURES_EVERY) {
+        if let Some((_, figures)) = known.as_ref().filter(|(at, _)| at.elapsed() < FIGURES_INTERVAL) {
             return Ok(figures.clone());
         }
         let day = self.clock.now().date_naive();
         let both = self.counts(day).await?.into_iter().zip(self.counts(day - Days::new(7)).await?);
-        let figures = both.map(|((name, today), (_, week_ago))| Figure { name: name.to_owned(), day, today, week_ago });
+        let figures =
+            both.map(|((name, today), (_, week_ago))| NodeFigure { name: name.to_owned(), day, today, week_ago });
         Ok(known.insert((Instant::now(), figures.collect())).1.clone())
     }
 
     async fn sales(&self, language: Language, days: [NaiveDate; 2]) -> Result<Vec<Grid>, DbErr> {
         let mut tables = Vec::new();
         if let Some(orders) = &self.orders {
-            use restaurant::reports::Report::{Dish, Hour, Waiter};
+            use restaurant::reports::RestaurantReport::{Dish, Hour, Waiter};
             for report in [Dish, Waiter, Hour] {
-                tables.push((restaurant::words(language), <&str>::from(report), report.run(orders, days).await?));
+                tables.push((restaurant::localizer(language), <&str>::from(report), report.run(orders, days).await?));
             }
         }
         if let Some(tickets) = &self.tickets {
-            use tickets::reports::Report::{Session, Tariff};
+            use tickets::reports::TicketReport::{Session, Tariff};
             for report in [Session, Tariff] {
-                tables.push((tickets::words(language), report.into(), report.run(tickets, days).await?));
+                tables.push((tickets::localizer(language), report.into(), report.run(tickets, days).await?));
             }
         }
         Ok(tables
             .iter()
-            .map(|(words, name, table)| Grid::of_report(words, words.say(&format!("sales-{name}")), table))
+            .map(|(l10n, name, table)| Grid::of_report(l10n, l10n.tr(&format!("sales-{name}")), table))
             .collect())
     }
 }
 
-impl fleet::Local for Store {
-    fn report<'a>(&'a self, report: &'a mut Report) -> BoxFuture<'a, ()> {
+impl fleet::LocalNode for LocalStore {
+    fn report<'a>(&'a self, report: &'a mut NodeReport) -> BoxFuture<'a, ()> {
         Box::pin(async move {
             super::add_link(&self.link, report).await;
             let scales = self.shop.borrow().coherence.scales;
@@ -126,11 +128,13 @@ impl fleet::Local for Store {
         })
     }
 
-    fn act<'a>(&'a self, act: &'a Act, _: &'a str) -> BoxFuture<'a, Option<Outcome>> {
+    fn act<'a>(&'a self, act: &'a NodeAction, _: &'a str) -> BoxFuture<'a, Option<NodeOrderResult>> {
         Box::pin(async move {
             match act {
-                Act::Sales { language, days } => Some(self.sales(*language, *days).await.map_err(Refused::failed)),
-                Act::InviteTill(invitation) => {
+                NodeAction::Sales { language, days } => {
+                    Some(self.sales(*language, *days).await.map_err(OrderRejection::failed))
+                }
+                NodeAction::InviteTill(invitation) => {
                     Some(self.joining.as_ref()?.invite(invitation).await.map(|()| Vec::new()))
                 }
                 _ => None,

@@ -3,41 +3,41 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use domain::journal::Entry;
+use domain::journal::JournalEntry;
 use domain::loyalty::phone;
 use domain::reason::ReasonKind;
-use domain::receipt::{Event, Line};
-use fleet::wire::Content::{Number, Text, Time, Word};
-use fleet::wire::{Act, Grid, Outcome, Refused, Report, TillFacts};
+use domain::receipt::{Line, ReceiptEvent};
+use fleet::wire::GridContent::{Number, Text, Time, Word};
+use fleet::wire::{Grid, NodeAction, NodeOrderResult, NodeReport, OrderRejection, TillFacts};
 use futures_util::future::BoxFuture;
 use link::uplink::Status;
 use messages::v1::view::TillView;
 use migrations::database::Database;
 use runtime::reference::ActorRef;
 use sea_orm::DbErr;
-use till::{Record, RemoteOrder, records};
+use till::{JournalRecord, RemoteOrder, records};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::outfit::fitter::Follower;
+use crate::outfit::fitter::RecordFollower;
 
 /// With [`DETAILS_BYTES_MAX`] an answer stays below the link's limit for a request.
 const ENTRIES_MAX: u64 = 1_000;
 const DETAILS_BYTES_MAX: usize = 500;
 /// A changed record reaches an idle till within seconds.
-const DEVICES_WITHIN: Duration = Duration::from_secs(10);
+const DEVICES_TIMEOUT: Duration = Duration::from_secs(10);
 const MESSAGE_SHOWN_FOR: Duration = Duration::from_secs(600);
 
 /// A message for the cashier, and until when it is shown.
-pub(crate) type Message = Option<(String, Instant)>;
+pub(crate) type CashierMessage = Option<(String, Instant)>;
 
-pub(crate) struct Till {
+pub(crate) struct LocalTill {
     pub(crate) link: ActorRef<Status>,
     pub(crate) orders: ActorRef<RemoteOrder>,
     pub(crate) views: watch::Receiver<Arc<TillView>>,
-    pub(crate) message: watch::Sender<Message>,
+    pub(crate) message: watch::Sender<CashierMessage>,
     pub(crate) database: Database,
-    pub(crate) follower: Option<Follower>,
+    pub(crate) follower: Option<RecordFollower>,
 }
 
 fn facts(view: &TillView) -> TillFacts {
@@ -58,11 +58,15 @@ fn facts(view: &TillView) -> TillFacts {
     }
 }
 
-fn listed(title: &str, entries: Result<Vec<Entry>, DbErr>, say: fn(&Record) -> String) -> Outcome {
-    let row = |entry: Entry| {
+fn listed(
+    title: &str,
+    entries: Result<Vec<JournalEntry>, DbErr>,
+    say: fn(&JournalRecord) -> String,
+) -> NodeOrderResult {
+    let row = |entry: JournalEntry| {
         let record = records::record(&entry);
         // The journal has this step also for a receipt that went to no fiscal device.
-        let has_no_document = matches!(record, Ok(Record::Receipt(Event::Fiscalised { sign: None })));
+        let has_no_document = matches!(record, Ok(JournalRecord::Receipt(ReceiptEvent::Fiscalised { sign: None })));
         let step = if has_no_document { "receipt_completed".to_owned() } else { entry.kind.to_string() };
         let mut details = record.map_or_else(|error| error.to_string(), |record| say(&record));
         if details.len() > DETAILS_BYTES_MAX {
@@ -71,37 +75,37 @@ fn listed(title: &str, entries: Result<Vec<Entry>, DbErr>, say: fn(&Record) -> S
         [entry.sequence.to_string(), entry.at_ms.to_string(), step, details]
     };
     let columns = [("entry", Number), ("at", Time), ("step", Word), ("details", Text)];
-    Ok(vec![Grid::new(title, columns, entries.map_err(Refused::failed)?.into_iter().map(row))])
+    Ok(vec![Grid::new(title, columns, entries.map_err(OrderRejection::failed)?.into_iter().map(row))])
 }
 
-fn in_full(record: &Record) -> String {
+fn in_full(record: &JournalRecord) -> String {
     match record {
         // The customer may have been erased since, so only the account's own page says who it is.
-        Record::Receipt(Event::CustomerKnown(known)) => format!("owner: {}", known.owner),
+        JournalRecord::Receipt(ReceiptEvent::CustomerKnown(known)) => format!("owner: {}", known.owner),
         _ => outline(&serde_json::json!(record)),
     }
 }
 
 /// What a manager wants to know of a receipt's step. It has no words, so it suits every language. "#2" is a line.
-fn in_brief(record: &Record) -> String {
-    let Record::Receipt(event) = record else { return String::new() };
+fn in_brief(record: &JournalRecord) -> String {
+    let JournalRecord::Receipt(event) = record else { return String::new() };
     let added = |line: &Line| format!("#{} {} × {} = {}", line.number, line.name, line.quantity, line.amount);
     let brief = match event {
-        Event::LinesAdded { lines } => Vec::from_iter(lines.iter().map(added)).join("; "),
-        Event::QuantityChanged { line, quantity, amount, .. }
-        | Event::LinePartVoided { line, quantity, amount, .. } => {
+        ReceiptEvent::LinesAdded { lines } => Vec::from_iter(lines.iter().map(added)).join("; "),
+        ReceiptEvent::QuantityChanged { line, quantity, amount, .. }
+        | ReceiptEvent::LinePartVoided { line, quantity, amount, .. } => {
             format!("#{line} × {quantity} = {amount}")
         }
-        Event::LineVoided { line } => format!("#{line}"),
-        Event::Discounted(it) => it.line.map(|line| format!("#{line} ")).unwrap_or_default() + &it.reason,
-        Event::PriceChanged { line, price, reason, .. } => format!("#{line} {price} {reason}"),
-        Event::Approved(it) => format!("{} {}", it.approver, it.reason),
-        Event::TerminalAsked(it) => it.amount.to_string(),
-        Event::AccountAsked(it) => it.amount.to_string(),
-        Event::Tendered(it) => it.amount.to_string(),
-        Event::TenderReversed { amount, .. } => amount.to_string(),
-        Event::TerminalRefused { reason } => reason.clone(),
-        Event::Fiscalised { sign: Some(sign) } => sign.number.to_string(),
+        ReceiptEvent::LineVoided { line } => format!("#{line}"),
+        ReceiptEvent::Discounted(it) => it.line.map(|line| format!("#{line} ")).unwrap_or_default() + &it.reason,
+        ReceiptEvent::PriceChanged { line, price, reason, .. } => format!("#{line} {price} {reason}"),
+        ReceiptEvent::Approved(it) => format!("{} {}", it.approver, it.reason),
+        ReceiptEvent::TerminalAsked(it) => it.amount.to_string(),
+        ReceiptEvent::AccountAsked(it) => it.amount.to_string(),
+        ReceiptEvent::Tendered(it) => it.amount.to_string(),
+        ReceiptEvent::TenderReversed { amount, .. } => amount.to_string(),
+        ReceiptEvent::TerminalRefused { reason } => reason.clone(),
+        ReceiptEvent::Fiscalised { sign: Some(sign) } => sign.number.to_string(),
         _ => String::new(),
     };
     brief.replace(char::is_control, " ")
@@ -131,46 +135,47 @@ fn outline(value: &serde_json::Value) -> String {
     Vec::from_iter(parts.into_iter().filter(|part| !part.is_empty())).join(", ")
 }
 
-impl fleet::Local for Till {
-    fn report<'a>(&'a self, report: &'a mut Report) -> BoxFuture<'a, ()> {
+impl fleet::LocalNode for LocalTill {
+    fn report<'a>(&'a self, report: &'a mut NodeReport) -> BoxFuture<'a, ()> {
         Box::pin(async move {
             super::add_link(&self.link, report).await;
             let view = self.views.borrow().clone();
             (report.till, report.disk_percent) = (Some(facts(&view)), view.disk_percent);
-            report.till_setup = self.follower.as_ref().map(Follower::setup);
+            report.till_setup = self.follower.as_ref().map(RecordFollower::setup);
             let failed_printer = view.printer.as_ref().filter(|printer| !printer.light.works);
             report.printer_fault = failed_printer.and_then(|printer| Some(printer.light.reason.as_ref()?.to_string()));
             report.has_unsettled_payment = view.unsettled.is_some();
         })
     }
 
-    fn act<'a>(&'a self, act: &'a Act, by: &'a str) -> BoxFuture<'a, Option<Outcome>> {
+    fn act<'a>(&'a self, act: &'a NodeAction, by: &'a str) -> BoxFuture<'a, Option<NodeOrderResult>> {
         let order = async |order| {
-            let done = self.orders.ask(order).await.map_err(Refused::failed)?;
-            done.map(|()| Vec::new()).map_err(|error| Refused::new(error.code(), &error))
+            let done = self.orders.ask(order).await.map_err(OrderRejection::failed)?;
+            done.map(|()| Vec::new()).map_err(|error| OrderRejection::new(error.code(), &error))
         };
         Box::pin(async move {
             Some(match *act {
-                Act::Message { ref text } => {
+                NodeAction::Message { ref text } => {
                     let text = Some(text.replace(char::is_control, " ")).filter(|text| !text.is_empty());
                     self.message.send_replace(text.map(|text| (text, Instant::now() + MESSAGE_SHOWN_FOR)));
                     Ok(Vec::new())
                 }
-                Act::AwaitDevices(ref devices) => {
-                    let waited = tokio::time::timeout(DEVICES_WITHIN, self.follower.as_ref()?.prints_on(devices)).await;
+                NodeAction::AwaitDevices(ref devices) => {
+                    let waited =
+                        tokio::time::timeout(DEVICES_TIMEOUT, self.follower.as_ref()?.prints_on(devices)).await;
                     waited
                         .map(|()| Vec::new())
-                        .map_err(|_| Refused::new("change_waits", "the till has its old devices"))
+                        .map_err(|_| OrderRejection::new("change_waits", "the till has its old devices"))
                 }
-                Act::Lock => order(RemoteOrder::Lock { by: by.to_owned() }).await,
-                Act::CloseShift { shift } => order(RemoteOrder::CloseShift { shift, by: by.to_owned() }).await,
-                Act::TestPrint => order(RemoteOrder::TestPrint).await,
-                Act::Journal { before, limit } => listed(
+                NodeAction::Lock => order(RemoteOrder::Lock { by: by.to_owned() }).await,
+                NodeAction::CloseShift { shift } => order(RemoteOrder::CloseShift { shift, by: by.to_owned() }).await,
+                NodeAction::TestPrint => order(RemoteOrder::TestPrint).await,
+                NodeAction::Journal { before, limit } => listed(
                     "journal",
                     records::journal_before(&self.database, before, limit.min(ENTRIES_MAX)).await,
                     in_full,
                 ),
-                Act::Steps { sequence } => {
+                NodeAction::Steps { sequence } => {
                     listed("steps", records::steps(&self.database, sequence, ENTRIES_MAX).await, in_brief)
                 }
                 _ => return None,

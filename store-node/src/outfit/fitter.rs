@@ -9,21 +9,21 @@ use domain::ids::TillAddress;
 use messages::v1::business::{Directory, TillDevices};
 use messages::v1::machines::TillSetup;
 use messages::v1::view::{TillMode, TillView};
-use runtime::chore::Chore;
+use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::ChildSpec;
 use till::catalogue::Catalogue;
-use till::{COMMAND_DEADLINE, Counter, DeviceFactory, ParticipantFactory, Refit, TillPorts, TillSettings};
+use till::{COMMAND_DEADLINE, DeviceFactory, ParticipantFactory, Peripherals, Refit, TillPorts, TillSettings};
 use tokio::sync::watch;
 
-use super::{Recorded, overridden};
+use super::{RecordedSetup, overridden};
 use crate::pole::DisplayFactory;
 use crate::settings::{self, TillNodeSettings};
 use crate::tui::Language;
 use crate::{counter, training};
 
 /// How often the record is compared with what is in force. That reads only memory.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// After a failure, so that a record which cannot be used does not flood the log.
 const RETRY_AFTER: Duration = Duration::from_secs(10);
 
@@ -34,53 +34,53 @@ pub(crate) type MakeParticipants = Box<dyn Fn(Language) -> Vec<ParticipantFactor
 
 /// What a till works with at one time.
 #[derive(Clone)]
-pub struct Outfit {
+pub struct Equipment {
     pub settings: TillSettings,
     pub language: Language,
     pub device: DeviceFactory,
-    pub counter: Counter,
+    pub counter: Peripherals,
     pub display: Option<DisplayFactory>,
     pub scanner: Option<Connector>,
 }
 
 /// Makes the outfits of one till.
 #[derive(Clone)]
-pub struct Outfitter {
+pub struct EquipmentFactory {
     file: TillNodeSettings,
     folder: PathBuf,
     /// The store's folder, which keeps the product for the next start.
     store_folder: PathBuf,
     make_fiscal: MakeFiscal,
-    in_force: watch::Sender<Recorded>,
+    in_force: watch::Sender<RecordedSetup>,
 }
 
-impl Outfitter {
+impl EquipmentFactory {
     /// `folder` is the till's, inside that of its store.
-    pub fn open(file: &TillNodeSettings, folder: PathBuf, make_fiscal: MakeFiscal) -> anyhow::Result<Outfitter> {
-        let in_force = watch::Sender::new(Recorded::read(&folder)?);
+    pub fn open(file: &TillNodeSettings, folder: PathBuf, make_fiscal: MakeFiscal) -> anyhow::Result<EquipmentFactory> {
+        let in_force = watch::Sender::new(RecordedSetup::read(&folder)?);
         let store_folder = folder.parent().unwrap_or(&folder).to_owned();
-        Ok(Outfitter { file: file.clone(), folder, store_folder, make_fiscal, in_force })
+        Ok(EquipmentFactory { file: file.clone(), folder, store_folder, make_fiscal, in_force })
     }
 
     /// The outfit with which the till starts: the one that it had when it stopped.
-    pub fn first(&self, settings: TillSettings) -> anyhow::Result<Outfit> {
+    pub fn first(&self, settings: TillSettings) -> anyhow::Result<Equipment> {
         self.outfit(&self.in_force.borrow(), settings, None)
     }
 
     /// `same_device` is the fiscal device, if that stays.
     fn outfit(
         &self,
-        recorded: &Recorded,
+        recorded: &RecordedSetup,
         mut settings: TillSettings,
         same_device: Option<DeviceFactory>,
-    ) -> anyhow::Result<Outfit> {
+    ) -> anyhow::Result<Equipment> {
         let own = recorded.complete(&self.file)?;
         settings.shift_bar = recorded.shift_bar(&self.file);
         let device = match same_device {
             Some(device) => device,
             None => (self.make_fiscal)(&own, &mut settings)?,
         };
-        Ok(Outfit {
+        Ok(Equipment {
             settings,
             language: own.language.unwrap_or_default(),
             device,
@@ -93,13 +93,13 @@ impl Outfitter {
 
 /// A till that follows its record.
 #[derive(Clone)]
-pub(crate) struct Follower {
-    pub(crate) outfitter: Outfitter,
+pub(crate) struct RecordFollower {
+    pub(crate) outfitter: EquipmentFactory,
     pub(crate) address: TillAddress,
     pub(crate) catalogue: Catalogue,
 }
 
-impl Follower {
+impl RecordFollower {
     pub(crate) fn setup(&self) -> TillSetup {
         let in_force = self.outfitter.in_force.borrow();
         let is_change_waiting = in_force.following(&self.catalogue.directory(), &self.address) != *in_force;
@@ -108,7 +108,7 @@ impl Follower {
 
     /// Completes when paper comes from the device that `wanted` names for it.
     pub(crate) async fn prints_on(&self, wanted: &TillDevices) {
-        let is_in_force = |recorded: &Recorded| {
+        let is_in_force = |recorded: &RecordedSetup| {
             let devices = &recorded.devices;
             devices.printer == wanted.printer && (wanted.printer.is_some() || devices.fiscal == wanted.fiscal)
         };
@@ -118,23 +118,23 @@ impl Follower {
 
 /// The outfit in force, with the ports that are made of it. A till that restarts is built from this.
 #[derive(Clone)]
-pub(crate) struct Fitted {
-    pub(crate) outfit: Outfit,
+pub(crate) struct ActiveEquipment {
+    pub(crate) outfit: Equipment,
     pub(crate) ports: TillPorts,
 }
 
-pub(crate) struct Fitter {
-    pub(crate) follower: Follower,
+pub(crate) struct EquipmentSync {
+    pub(crate) follower: RecordFollower,
     pub(crate) till: ActorRef<Refit>,
     pub(crate) views: watch::Receiver<Arc<TillView>>,
-    pub(crate) fitted: watch::Sender<Fitted>,
+    pub(crate) fitted: watch::Sender<ActiveEquipment>,
     pub(crate) participants: MakeParticipants,
 }
 
-impl Fitter {
+impl EquipmentSync {
     /// While it is down, the till keeps its devices.
-    pub(crate) fn spec(self, path: &str) -> ChildSpec<Chore> {
-        Chore::spec(path, Duration::ZERO, RETRY_AFTER, async move || self.follow().await)
+    pub(crate) fn spec(self, path: &str) -> ChildSpec<PeriodicTask> {
+        PeriodicTask::spec(path, Duration::ZERO, RETRY_AFTER, async move || self.follow().await)
     }
 
     /// Ends only with an error.
@@ -152,7 +152,7 @@ impl Fitter {
                 )?;
             }
             self.refit(&directory).await?;
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -190,17 +190,17 @@ impl Fitter {
         Ok(())
     }
 
-    fn fit(&self, wanted: &Recorded, changes_fiscal_device: bool) -> anyhow::Result<Fitted> {
-        let Fitted { outfit: previous, mut ports } = self.fitted.borrow().clone();
+    fn fit(&self, wanted: &RecordedSetup, changes_fiscal_device: bool) -> anyhow::Result<ActiveEquipment> {
+        let ActiveEquipment { outfit: previous, mut ports } = self.fitted.borrow().clone();
         let same_device = (!changes_fiscal_device).then_some(previous.device);
         let mut outfit = self.follower.outfitter.outfit(wanted, previous.settings, same_device)?;
         // The screen holds the other end of this signal.
         outfit.counter.cancel = ports.counter.cancel.clone();
         outfit.counter.training =
-            Some(training::ground(&self.follower.outfitter.folder, outfit.counter.printer.clone()));
+            Some(training::training_setup(&self.follower.outfitter.folder, outfit.counter.printer.clone()));
         ports.device = outfit.device.clone();
         ports.counter = outfit.counter.clone();
         ports.participants = (self.participants)(outfit.language);
-        Ok(Fitted { outfit, ports })
+        Ok(ActiveEquipment { outfit, ports })
     }
 }

@@ -3,20 +3,22 @@
 use domain::receipt::ReceiptKind;
 use domain::vat::VatRate;
 use messages::v1::document::CashKind;
-use messages::v1::receipt::Tender;
-use messages::v1::till::{Answer, Counted, DiscountBy, ItemChoice, ReturnLine, TillCommand, WholeLine, WholeReceipt};
+use messages::v1::receipt::ReceiptTender;
+use messages::v1::till::{
+    CountedCash, DiscountBy, ItemChoice, PromptAnswer, ReturnLine, TillCommand, WholeLine, WholeReceipt,
+};
 
-use super::runner::{Failure, Runner, refuse};
-use super::script::{Act, ReturnLineAct};
+use super::runner::{OperationError, Runner, refuse};
+use super::script::{ReturnLineAct, ScriptAction};
 
 impl Runner {
-    pub(super) fn command(&self, act: &Act) -> Result<TillCommand, Failure> {
+    pub(super) fn command(&self, act: &ScriptAction) -> Result<TillCommand, OperationError> {
         Ok(match act {
-            Act::OpenShift { operator, pin, float } => {
+            ScriptAction::OpenShift { operator, pin, float } => {
                 TillCommand::OpenShift { operator: operator.clone(), pin: pin.clone(), float: *float }
             }
-            Act::Scan { data } => TillCommand::Scan { data: data.clone(), quantity: None },
-            Act::Sell { code, name, quantity, price, vat } => {
+            ScriptAction::Scan { data } => TillCommand::Scan { data: data.clone(), quantity: None },
+            ScriptAction::Sell { code, name, quantity, price, vat } => {
                 let item = match (code, name) {
                     (Some(code), _) => ItemChoice::Code(code.clone()),
                     (None, Some(name)) => ItemChoice::Name(name.clone()),
@@ -24,12 +26,14 @@ impl Runner {
                 };
                 TillCommand::Sell { item, quantity: *quantity, price: *price, vat: *vat }
             }
-            Act::Quantity { line, quantity } => TillCommand::ChangeQuantity { line: *line, quantity: *quantity },
-            Act::Void { line, quantity } => TillCommand::VoidLine { line: *line, quantity: *quantity },
-            Act::Pay { tender, amount, number } => {
+            ScriptAction::Quantity { line, quantity } => {
+                TillCommand::ChangeQuantity { line: *line, quantity: *quantity }
+            }
+            ScriptAction::Void { line, quantity } => TillCommand::VoidLine { line: *line, quantity: *quantity },
+            ScriptAction::Pay { tender, amount, number } => {
                 TillCommand::Pay { tender: *tender, amount: *amount, number: number.clone() }
             }
-            Act::Receipt { lines, tenders, operator, card, kind, of } => TillCommand::Whole(WholeReceipt {
+            ScriptAction::Receipt { lines, tenders, operator, card, kind, of } => TillCommand::Whole(WholeReceipt {
                 kind: kind.unwrap_or(ReceiptKind::Sale),
                 lines: lines
                     .iter()
@@ -41,66 +45,74 @@ impl Runner {
                         vat: line.vat,
                     })
                     .collect(),
-                tenders: tenders.iter().map(|given| Tender::new(given.tender, given.amount)).collect(),
+                tenders: tenders.iter().map(|given| ReceiptTender::new(given.tender, given.amount)).collect(),
                 of: of.as_deref().map(|of| self.receipt_of(of)).transpose()?,
                 operator: operator.clone(),
                 customer: card.clone(),
             }),
-            Act::Return { of, lines, tender } => TillCommand::Return {
+            ScriptAction::Return { of, lines, tender } => TillCommand::Return {
                 of: of.as_deref().map(|of| self.receipt_of(of)).transpose()?,
                 lines: returned(lines),
                 tender: *tender,
             },
-            Act::PlanReturn { of, lines } => {
+            ScriptAction::PlanReturn { of, lines } => {
                 TillCommand::PlanReturn { of: self.receipt_of(of)?, lines: returned(lines) }
             }
-            Act::Exchange { of, lines } => TillCommand::Exchange { of: self.receipt_of(of)?, lines: returned(lines) },
-            Act::BuyBack { data, quantity } => TillCommand::BuyBack { data: data.clone(), quantity: *quantity },
-            Act::CancelExchange {} => TillCommand::CancelExchange,
-            Act::CorrectTender { sequence, tender } => {
+            ScriptAction::Exchange { of, lines } => {
+                TillCommand::Exchange { of: self.receipt_of(of)?, lines: returned(lines) }
+            }
+            ScriptAction::BuyBack { data, quantity } => {
+                TillCommand::BuyBack { data: data.clone(), quantity: *quantity }
+            }
+            ScriptAction::CancelExchange {} => TillCommand::CancelExchange,
+            ScriptAction::CorrectTender { sequence, tender } => {
                 TillCommand::CorrectTender { sequence: *sequence, tender: *tender }
             }
-            Act::RemoveDiscount { line } => TillCommand::RemoveDiscount { line: *line },
-            Act::Exempt { reason } => TillCommand::Exempt { reason: Some(reason.clone()) },
-            Act::RemoveExemption {} => TillCommand::Exempt { reason: None },
-            Act::UndoTender {} => TillCommand::UndoTender,
-            Act::Cancel {} => TillCommand::Cancel,
-            Act::CashIn { amount, reason, kind } => {
+            ScriptAction::RemoveDiscount { line } => TillCommand::RemoveDiscount { line: *line },
+            ScriptAction::Exempt { reason } => TillCommand::Exempt { reason: Some(reason.clone()) },
+            ScriptAction::RemoveExemption {} => TillCommand::Exempt { reason: None },
+            ScriptAction::UndoTender {} => TillCommand::UndoTender,
+            ScriptAction::Cancel {} => TillCommand::Cancel,
+            ScriptAction::CashIn { amount, reason, kind } => {
                 TillCommand::MoveCash { kind: kind.unwrap_or(CashKind::Loan), amount: *amount, reason: reason.clone() }
             }
-            Act::CashOut { amount, reason, kind } => TillCommand::MoveCash {
+            ScriptAction::CashOut { amount, reason, kind } => TillCommand::MoveCash {
                 kind: kind.unwrap_or(CashKind::Pickup),
                 amount: *amount,
                 reason: reason.clone(),
             },
-            Act::XReport {} => TillCommand::ReportX,
-            Act::Count { counted } => TillCommand::Count { counted: sum(counted)? },
-            Act::CloseShift { counted } => TillCommand::CloseShift { counted: counted.as_ref().map(sum).transpose()? },
-            Act::SignOn { operator, pin } => TillCommand::SignOn { operator: operator.clone(), pin: pin.clone() },
-            Act::SignOff {} => TillCommand::SignOff,
-            Act::Lock { r#break } => TillCommand::Lock { break_: *r#break },
-            Act::Answer { old_enough, mark, price, quantity, gift, item, pin } => TillCommand::Answer(
+            ScriptAction::XReport {} => TillCommand::ReportX,
+            ScriptAction::Count { counted } => TillCommand::Count { counted: sum(counted)? },
+            ScriptAction::CloseShift { counted } => {
+                TillCommand::CloseShift { counted: counted.as_ref().map(sum).transpose()? }
+            }
+            ScriptAction::SignOn { operator, pin } => {
+                TillCommand::SignOn { operator: operator.clone(), pin: pin.clone() }
+            }
+            ScriptAction::SignOff {} => TillCommand::SignOff,
+            ScriptAction::Lock { r#break } => TillCommand::Lock { break_: *r#break },
+            ScriptAction::Answer { old_enough, mark, price, quantity, gift, item, pin } => TillCommand::Answer(
                 old_enough
-                    .map(Answer::OldEnough)
-                    .or_else(|| mark.clone().map(Answer::Mark))
-                    .or_else(|| price.map(Answer::Price))
-                    .or_else(|| quantity.map(Answer::Quantity))
-                    .or_else(|| gift.clone().map(Answer::Gift))
-                    .or_else(|| item.clone().map(Answer::Item))
-                    .or_else(|| pin.clone().map(Answer::Pin))
+                    .map(PromptAnswer::OldEnough)
+                    .or_else(|| mark.clone().map(PromptAnswer::Mark))
+                    .or_else(|| price.map(PromptAnswer::Price))
+                    .or_else(|| quantity.map(PromptAnswer::Quantity))
+                    .or_else(|| gift.clone().map(PromptAnswer::Gift))
+                    .or_else(|| item.clone().map(PromptAnswer::Item))
+                    .or_else(|| pin.clone().map(PromptAnswer::Pin))
                     .ok_or_else(|| {
                         refuse("no_answer", "\"answer\" needs old_enough, mark, price, quantity, gift, item or pin")
                     })?,
             ),
-            Act::Approve { operator, pin, reason } => {
+            ScriptAction::Approve { operator, pin, reason } => {
                 TillCommand::Approve { operator: operator.clone(), pin: pin.clone(), reason: reason.clone() }
             }
-            Act::Decline {} => TillCommand::Decline,
-            Act::Weigh { data, tare } => TillCommand::Weigh { data: data.clone(), tare: *tare },
-            Act::Explain {} => TillCommand::Explain,
-            Act::Repeat {} => TillCommand::RepeatLast,
-            Act::PriceCheck { data } => TillCommand::CheckPrice { data: data.clone() },
-            Act::Discount { line, percent, amount, reason } => {
+            ScriptAction::Decline {} => TillCommand::Decline,
+            ScriptAction::Weigh { data, tare } => TillCommand::Weigh { data: data.clone(), tare: *tare },
+            ScriptAction::Explain {} => TillCommand::Explain,
+            ScriptAction::Repeat {} => TillCommand::RepeatLast,
+            ScriptAction::PriceCheck { data } => TillCommand::CheckPrice { data: data.clone() },
+            ScriptAction::Discount { line, percent, amount, reason } => {
                 let by = match (percent, amount) {
                     (Some(percent), None) => match VatRate::hundredths(*percent) {
                         Some(hundredths) => DiscountBy::Percent { hundredths },
@@ -113,24 +125,26 @@ impl Runner {
                 };
                 TillCommand::Discount { line: *line, by, reason: reason.clone() }
             }
-            Act::Price { line, price, reason } => {
+            ScriptAction::Price { line, price, reason } => {
                 TillCommand::ChangePrice { line: *line, price: *price, reason: reason.clone() }
             }
-            Act::Card { number } => TillCommand::Customer { number: number.clone() },
-            Act::Burn { points } => TillCommand::Burn { points: *points },
-            Act::ChangeToPoints { cash } => TillCommand::ChangeToPoints { cash: *cash },
-            Act::GiveBack {} => TillCommand::GiveBack,
-            Act::Park { name } => TillCommand::Park { name: name.clone() },
-            Act::Recall { .. } => TillCommand::Recall { parked: None },
-            Act::Find { text } => TillCommand::FindSale { text: text.clone() },
-            Act::ReturnMode { code: None } => TillCommand::ToggleReturn,
-            Act::ReturnMode { code: Some(code) } => TillCommand::ReturnByFiscalCode { code: code.clone() },
-            Act::Resume {} => TillCommand::Resume,
-            Act::TakeOut { line } => TillCommand::TakeOut { line: *line },
-            Act::SettleConflict { made, reason } => TillCommand::SettleConflict { made: *made, reason: reason.clone() },
-            Act::Reprint { sequence } => TillCommand::Reprint { sequence: *sequence },
-            Act::OpenDrawer { reason } => TillCommand::OpenDrawer { reason: reason.clone() },
-            Act::Train { on } => TillCommand::Train { on: *on },
+            ScriptAction::Card { number } => TillCommand::Customer { number: number.clone() },
+            ScriptAction::Burn { points } => TillCommand::Burn { points: *points },
+            ScriptAction::ChangeToPoints { cash } => TillCommand::ChangeToPoints { cash: *cash },
+            ScriptAction::GiveBack {} => TillCommand::GiveBack,
+            ScriptAction::Park { name } => TillCommand::Park { name: name.clone() },
+            ScriptAction::Recall { .. } => TillCommand::Recall { parked: None },
+            ScriptAction::Find { text } => TillCommand::FindSale { text: text.clone() },
+            ScriptAction::ReturnMode { code: None } => TillCommand::ToggleReturn,
+            ScriptAction::ReturnMode { code: Some(code) } => TillCommand::ReturnByFiscalCode { code: code.clone() },
+            ScriptAction::Resume {} => TillCommand::Resume,
+            ScriptAction::TakeOut { line } => TillCommand::TakeOut { line: *line },
+            ScriptAction::SettleConflict { made, reason } => {
+                TillCommand::SettleConflict { made: *made, reason: reason.clone() }
+            }
+            ScriptAction::Reprint { sequence } => TillCommand::Reprint { sequence: *sequence },
+            ScriptAction::OpenDrawer { reason } => TillCommand::OpenDrawer { reason: reason.clone() },
+            ScriptAction::Train { on } => TillCommand::Train { on: *on },
             other => return Err(refuse("not_of_a_till", format!("{other:?} is not an operation of a till"))),
         })
     }
@@ -140,6 +154,6 @@ fn returned(lines: &[ReturnLineAct]) -> Vec<ReturnLine> {
     lines.iter().map(|line| ReturnLine { line: line.line, quantity: line.quantity }).collect()
 }
 
-fn sum(counted: &super::script::Counted) -> Result<Counted, Failure> {
+fn sum(counted: &super::script::ScriptCount) -> Result<CountedCash, OperationError> {
     counted.counted().map_err(|text| refuse("bad_count", text))
 }

@@ -3,14 +3,14 @@
 use domain::item::{FIELDS, Item};
 use domain::money::Money;
 use domain::promotion::Promotion;
-use promotions::book::State;
+use promotions::book::PublishState;
 use serde::Deserialize;
 use serde::de::Error as _;
 use serde_json::{Map, Value};
 
-use super::runner::{Failure, Runner, refuse};
-use super::script::Act;
-use crate::chain::accounts::NewCustomer;
+use super::runner::{OperationError, Runner, refuse};
+use super::script::ScriptAction;
+use crate::chain::accounts::ScriptCustomer;
 
 /// An item with its fields as the catalogue has them. Without a name it is called by its code.
 #[derive(Clone, Debug, Deserialize)]
@@ -57,13 +57,13 @@ pub struct AccountAct {
     pub pin: Option<String>,
     pub tax_certificate: Option<String>,
     #[serde(default)]
-    pub opening: Opening,
+    pub opening: OpeningBalances,
 }
 
 /// Opening balances of the wallets. A wallet that is not named is not opened; `credit` is how much may be owed.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-pub struct Opening {
+pub struct OpeningBalances {
     pub points: Option<Money>,
     pub gift: Option<Money>,
     pub prepaid: Option<Money>,
@@ -72,10 +72,13 @@ pub struct Opening {
 
 impl Runner {
     /// None: the operation is not for the head office.
-    pub(super) async fn head_office(&mut self, act: &Act) -> Option<Result<Map<String, Value>, Failure>> {
+    pub(super) async fn head_office(
+        &mut self,
+        act: &ScriptAction,
+    ) -> Option<Result<Map<String, Value>, OperationError>> {
         let done = match act {
-            Act::Item(item) => self.item(item).await,
-            Act::BarcodeRule { prefix, length, item, value, decimals, kind } => {
+            ScriptAction::Item(item) => self.item(item).await,
+            ScriptAction::BarcodeRule { prefix, length, item, value, decimals, kind } => {
                 let rule = messages::v1::catalogue::BarcodeRule {
                     prefix: prefix.clone(),
                     length: *length,
@@ -87,21 +90,21 @@ impl Runner {
                 self.catalogue_changed = true;
                 self.chain().put_barcode_rule(rule).await.map_err(|text| refuse("bad_barcode_rule", text))
             }
-            Act::Operator { number, name, pin, role, card } => {
+            ScriptAction::Operator { number, name, pin, role, card } => {
                 self.catalogue_changed = true;
                 self.pins.insert(number.clone(), pin.clone());
                 let put =
                     self.chain().put_operator(number.clone(), name.clone(), pin.clone(), *role, card.clone()).await;
                 put.map_err(|text| refuse("bad_operator", text))
             }
-            Act::Settings { section, value, r#for } => {
+            ScriptAction::Settings { section, value, r#for } => {
                 self.catalogue_changed = true;
                 let put = self.chain().put_till_settings(section.clone(), r#for.clone(), value.to_string()).await;
                 put.map_err(|text| refuse("bad_settings", text))
             }
-            Act::Account(AccountAct { card, name, pin, tax_certificate, opening }) => {
-                let Opening { points, gift, prepaid, credit } = opening.clone();
-                let new = NewCustomer {
+            ScriptAction::Account(AccountAct { card, name, pin, tax_certificate, opening }) => {
+                let OpeningBalances { points, gift, prepaid, credit } = opening.clone();
+                let new = ScriptCustomer {
                     card: card.clone(),
                     name: name.clone(),
                     pin: pin.clone(),
@@ -113,30 +116,35 @@ impl Runner {
                 };
                 match self.chain().open_customer(new).await {
                     Ok(opened) => opened.map_err(|text| refuse("bad_account", text)),
-                    Err(error) => Err(Failure::Node(error)),
+                    Err(error) => Err(OperationError::Node(error)),
                 }
             }
-            Act::Promotion(_) | Act::Prices(_) | Act::Groups(_) | Act::EndPromotion { .. } => self.publish(act).await,
+            ScriptAction::Promotion(_)
+            | ScriptAction::Prices(_)
+            | ScriptAction::Groups(_)
+            | ScriptAction::EndPromotion { .. } => self.publish(act).await,
             _ => return None,
         };
         Some(done.map(|()| Map::new()))
     }
 
-    async fn publish(&mut self, act: &Act) -> Result<(), Failure> {
+    async fn publish(&mut self, act: &ScriptAction) -> Result<(), OperationError> {
         const WHO: &str = "script";
         self.catalogue_changed = true;
         let book = self.chain().hq()?.promotions();
         let done = match act {
-            Act::Promotion(promotion) => book.put(WHO, Promotion::clone(promotion), State::Published).await.map(drop),
-            Act::Prices(document) => book.put(WHO, document.clone(), State::Published).await.map(drop),
-            Act::Groups(groups) => book.put_groups(WHO, groups).await,
-            Act::EndPromotion { number, until } => book.end::<Promotion>(WHO, *number, *until).await,
+            ScriptAction::Promotion(promotion) => {
+                book.put(WHO, Promotion::clone(promotion), PublishState::Published).await.map(drop)
+            }
+            ScriptAction::Prices(document) => book.put(WHO, document.clone(), PublishState::Published).await.map(drop),
+            ScriptAction::Groups(groups) => book.put_groups(WHO, groups).await,
+            ScriptAction::EndPromotion { number, until } => book.end::<Promotion>(WHO, *number, *until).await,
             _ => Ok(()),
         };
-        done.map_err(|error| refuse("bad_promotion", error.sentence()))
+        done.map_err(|error| refuse("bad_promotion", error.english_message()))
     }
 
-    async fn item(&mut self, ItemAct { item, deleted, is_priced }: &ItemAct) -> Result<(), Failure> {
+    async fn item(&mut self, ItemAct { item, deleted, is_priced }: &ItemAct) -> Result<(), OperationError> {
         self.catalogue_changed = true;
         let done = match (deleted, is_priced) {
             (true, _) => self.chain().remove_item(item.code.clone()).await,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::tender::TenderKind;
-use messages::v1::document::Pieces;
+use messages::v1::document::DenominationCount;
 use messages::v1::till;
 use serde::Deserialize;
 
@@ -18,27 +18,27 @@ pub struct TenderAct {
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(untagged)]
-pub enum Counted {
+pub enum ScriptCount {
     Amount(Money),
     Pieces(BTreeMap<String, u32>),
 }
 
-impl Counted {
+impl ScriptCount {
     /// The total that was counted.
-    pub fn counted(&self) -> Result<till::Counted, String> {
+    pub fn counted(&self) -> Result<till::CountedCash, String> {
         match self {
-            Counted::Amount(amount) => Ok(till::Counted::from(*amount)),
-            Counted::Pieces(pieces) => {
+            ScriptCount::Amount(amount) => Ok(till::CountedCash::from(*amount)),
+            ScriptCount::Pieces(pieces) => {
                 let piece = |(worth, count): (&String, &u32)| {
                     let worth: Money = worth.parse().map_err(|error| format!("counted: {error}"))?;
-                    Ok(Pieces { worth, count: *count })
+                    Ok(DenominationCount { worth, count: *count })
                 };
                 let pieces = pieces.iter().map(piece).collect::<Result<Vec<_>, String>>()?;
-                let worth = |pieces: &Pieces| {
+                let worth = |pieces: &DenominationCount| {
                     let count = Quantity::from_thousandths(i64::from(pieces.count) * 1000);
                     domain::rounding::line_amount(pieces.worth, count)
                 };
-                Ok(till::Counted { amount: pieces.iter().map(worth).sum(), pieces })
+                Ok(till::CountedCash { amount: pieces.iter().map(worth).sum(), pieces })
             }
         }
     }
@@ -47,7 +47,7 @@ impl Counted {
 /// A node, as named in scripts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum End {
+pub enum ScriptNode {
     Till,
     Store,
     Hq,

@@ -9,9 +9,9 @@ use messages::v1::till::{TillCommand, TillError, TillReply};
 use serde_json::{Map, Value, json};
 
 use super::expect::{expects_refusal, unmet};
-use super::script::{Act, End, Operation};
+use super::script::{ScriptAction, ScriptNode, ScriptOperation};
 use crate::chain::Chain;
-use crate::tui::keys::{Keyboard, Outcome};
+use crate::tui::keys::{KeyOutcome, Keyboard};
 
 /// How long one operation may take; a receipt of 2,000 lines on a slow fiscal device takes a minute.
 const OPERATION_DEADLINE: Duration = Duration::from_secs(120);
@@ -22,7 +22,7 @@ const ATTEMPTS_MAX: u32 = 5;
 /// How long a script waits for the store to say who a customer is.
 const CUSTOMER_DEADLINE: Duration = Duration::from_secs(6);
 /// How often it checks.
-const LOOK_EVERY: Duration = Duration::from_millis(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// Most approvals that one operation may need.
 const APPROVALS_MAX: u32 = 4;
 /// The till's code for something that a supervisor must approve.
@@ -30,13 +30,13 @@ const ASKS_APPROVAL: &str = "asks_approval";
 
 /// The outcome of a whole run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Summary {
+pub struct ReplaySummary {
     pub operations: u64,
     pub refused: u64,
     pub unmet: u64,
 }
 
-impl Summary {
+impl ReplaySummary {
     pub fn all_met(&self) -> bool {
         self.refused == 0 && self.unmet == 0
     }
@@ -50,7 +50,7 @@ pub struct NodeFailed {
     error: anyhow::Error,
 }
 
-pub(super) enum Failure {
+pub(super) enum OperationError {
     /// Shown in the result line.
     Refused {
         code: String,
@@ -59,20 +59,20 @@ pub(super) enum Failure {
     Node(anyhow::Error),
 }
 
-impl From<anyhow::Error> for Failure {
-    fn from(error: anyhow::Error) -> Failure {
-        Failure::Node(error)
+impl From<anyhow::Error> for OperationError {
+    fn from(error: anyhow::Error) -> OperationError {
+        OperationError::Node(error)
     }
 }
 
-impl From<TillError> for Failure {
-    fn from(error: TillError) -> Failure {
-        Failure::Refused { code: error.code().to_owned(), text: error.to_string() }
+impl From<TillError> for OperationError {
+    fn from(error: TillError) -> OperationError {
+        OperationError::Refused { code: error.code().to_owned(), text: error.to_string() }
     }
 }
 
-pub(super) fn refuse(code: &str, text: impl Into<String>) -> Failure {
-    Failure::Refused { code: code.to_owned(), text: text.into() }
+pub(super) fn refuse(code: &str, text: impl Into<String>) -> OperationError {
+    OperationError::Refused { code: code.to_owned(), text: text.into() }
 }
 
 /// The state of a run: the chain of nodes, and everything that later lines may refer to.
@@ -110,11 +110,11 @@ impl Runner {
     /// Run all operations, write one result line for each, and finally wait until all connected nodes agree.
     pub async fn run(
         &mut self,
-        operations: &[Operation],
+        operations: &[ScriptOperation],
         out: &mut dyn Write,
         mut done: impl FnMut(usize),
-    ) -> Result<Summary, NodeFailed> {
-        let mut summary = Summary::default();
+    ) -> Result<ReplaySummary, NodeFailed> {
+        let mut summary = ReplaySummary::default();
         for operation in operations {
             let failed = |error: anyhow::Error| NodeFailed { n: operation.n, name: operation.name.clone(), error };
             let (result, refused) = self.step(operation).await.map_err(failed)?;
@@ -143,7 +143,7 @@ impl Runner {
     }
 
     /// Run one operation. Returns its result, and whether it was refused.
-    pub async fn step(&mut self, operation: &Operation) -> anyhow::Result<(Map<String, Value>, bool)> {
+    pub async fn step(&mut self, operation: &ScriptOperation) -> anyhow::Result<(Map<String, Value>, bool)> {
         if self.realtime {
             self.chain.wait_until(operation.at).await;
         }
@@ -160,50 +160,55 @@ impl Runner {
                 result.extend(fields);
                 Ok((result, false))
             }
-            Err(Failure::Refused { code, text }) => {
+            Err(OperationError::Refused { code, text }) => {
                 result.insert("ok".to_owned(), json!(false));
                 result.insert("error".to_owned(), json!({"code": code, "text": text}));
                 Ok((result, true))
             }
-            Err(Failure::Node(error)) => Err(error),
+            Err(OperationError::Node(error)) => Err(error),
         }
     }
 
-    async fn act(&mut self, operation: &Operation) -> Result<Map<String, Value>, Failure> {
+    async fn act(&mut self, operation: &ScriptOperation) -> Result<Map<String, Value>, OperationError> {
         if let Some(done) = self.head_office(&operation.act).await {
             return done;
         }
         match &operation.act {
-            Act::Link { between, up } => self.link(operation, *between, *up).await.map(|()| Map::new()),
-            Act::Crash { node, when } => self.crash(operation, *node, when.as_deref()).await.map(|()| Map::new()),
-            Act::Device { device, fault } => {
+            ScriptAction::Link { between, up } => self.link(operation, *between, *up).await.map(|()| Map::new()),
+            ScriptAction::Crash { node, when } => {
+                self.crash(operation, *node, when.as_deref()).await.map(|()| Map::new())
+            }
+            ScriptAction::Device { device, fault } => {
                 let (store, till) = self.place(operation).await?;
                 self.chain.set_fault(&store, till, device, fault).map_err(|text| refuse("bad_fault", text))?;
                 Ok(Map::new())
             }
-            Act::Settle {} => {
+            ScriptAction::Settle {} => {
                 self.chain.settle(SETTLE_DEADLINE).await?;
                 Ok(Map::new())
             }
-            Act::Report { name, args } => {
+            ScriptAction::Report { name, args } => {
                 let rows = self.chain.report(name, args, operation.store.as_ref(), operation.till).await;
                 let rows = rows?.map_err(|text| refuse("bad_report", text))?;
                 Ok(Map::from_iter([("rows".to_owned(), rows)]))
             }
-            Act::Keys { text } => self.keys(operation, text).await,
+            ScriptAction::Keys { text } => self.keys(operation, text).await,
             _ => {
                 let (store, till) = self.place(operation).await?;
                 let command = match &operation.act {
-                    Act::Recall { name: Some(name) } => self.recall(&store, till, name).await?,
+                    ScriptAction::Recall { name: Some(name) } => self.recall(&store, till, name).await?,
                     act => self.command(act)?,
                 };
                 let identifies = matches!(command, TillCommand::Customer { .. });
                 let reply = match self.ask(&store, till, command).await {
                     // A script states its times itself.
-                    Err(Failure::Refused { code, .. }) if code == "asks_clock" => {
-                        self.ask(&store, till, TillCommand::Answer(messages::v1::till::Answer::ClockAccepted)).await?
+                    Err(OperationError::Refused { code, .. }) if code == "asks_clock" => {
+                        self.ask(&store, till, TillCommand::Answer(messages::v1::till::PromptAnswer::ClockAccepted))
+                            .await?
                     }
-                    Err(Failure::Refused { code, .. }) if code == ASKS_APPROVAL && operation.approver.is_some() => {
+                    Err(OperationError::Refused { code, .. })
+                        if code == ASKS_APPROVAL && operation.approver.is_some() =>
+                    {
                         self.approve(&store, till, operation).await?
                     }
                     other => other?,
@@ -217,7 +222,7 @@ impl Runner {
     }
 
     /// The till of an operation. It is started on first use and, if connected, has the current catalogue.
-    async fn place(&mut self, operation: &Operation) -> Result<(StoreId, TillId), Failure> {
+    async fn place(&mut self, operation: &ScriptOperation) -> Result<(StoreId, TillId), OperationError> {
         let store = operation.store.clone().ok_or_else(|| refuse("no_store", "the operation names no store"))?;
         let till = operation.till.unwrap_or(TillId(1));
         let new = self.chain.ensure_till(&store, till).await?;
@@ -228,39 +233,53 @@ impl Runner {
         Ok((store, till))
     }
 
-    async fn link(&mut self, operation: &Operation, between: [End; 2], up: bool) -> Result<(), Failure> {
+    async fn link(
+        &mut self,
+        operation: &ScriptOperation,
+        between: [ScriptNode; 2],
+        up: bool,
+    ) -> Result<(), OperationError> {
         let (store, till) = self.place(operation).await?;
         match between {
-            [End::Till, End::Store] | [End::Store, End::Till] => self.chain.set_till_link(&store, till, up).await?,
-            [End::Store, End::Hq] | [End::Hq, End::Store] => self.chain.set_store_link(&store, up).await?,
+            [ScriptNode::Till, ScriptNode::Store] | [ScriptNode::Store, ScriptNode::Till] => {
+                self.chain.set_till_link(&store, till, up).await?
+            }
+            [ScriptNode::Store, ScriptNode::Hq] | [ScriptNode::Hq, ScriptNode::Store] => {
+                self.chain.set_store_link(&store, up).await?
+            }
             _ => return Err(refuse("no_such_link", "there are links between till and store, and store and hq")),
         }
         Ok(())
     }
 
-    async fn crash(&mut self, operation: &Operation, node: End, when: Option<&str>) -> Result<(), Failure> {
+    async fn crash(
+        &mut self,
+        operation: &ScriptOperation,
+        node: ScriptNode,
+        when: Option<&str>,
+    ) -> Result<(), OperationError> {
         match (node, when) {
-            (End::Hq, None) => self.chain.crash_hq().await?,
-            (End::Store, None) => {
+            (ScriptNode::Hq, None) => self.chain.crash_hq().await?,
+            (ScriptNode::Store, None) => {
                 let (store, _) = self.place(operation).await?;
                 self.chain.crash_store(&store).await?;
             }
-            (End::Till, None) => {
+            (ScriptNode::Till, None) => {
                 let (store, till) = self.place(operation).await?;
                 self.chain.crash_till(&store, till).await?;
             }
-            (End::Till, Some(step)) => {
+            (ScriptNode::Till, Some(step)) => {
                 let (store, till) = self.place(operation).await?;
                 self.chain.crash_till_at(&store, till, step).map_err(|text| refuse("no_such_step", text))?;
             }
-            (End::Store | End::Hq, Some(_)) => {
+            (ScriptNode::Store | ScriptNode::Hq, Some(_)) => {
                 return Err(refuse("no_such_step", "the steps of \"when\" are those of a till"));
             }
         }
         Ok(())
     }
 
-    async fn keys(&mut self, operation: &Operation, text: &str) -> Result<Map<String, Value>, Failure> {
+    async fn keys(&mut self, operation: &ScriptOperation, text: &str) -> Result<Map<String, Value>, OperationError> {
         let (store, till) = self.place(operation).await?;
         let keys = crate::tui::keys::parse(text).map_err(|error| refuse("bad_keys", error.to_string()))?;
         let mut keyboard = self.keyboards.remove(&(store.clone(), till)).unwrap_or_default();
@@ -286,9 +305,9 @@ impl Runner {
         let mut last = TillReply::default();
         for outcome in outcomes {
             match outcome {
-                Outcome::Answered { answer, .. } => last = answer?,
-                Outcome::Refused { code, text } => return Err(refuse(&code, text)),
-                Outcome::Left => return Err(refuse("left", "the keys leave the screen")),
+                KeyOutcome::Answered { answer, .. } => last = answer?,
+                KeyOutcome::Refused { code, text } => return Err(refuse(&code, text)),
+                KeyOutcome::Left => return Err(refuse("left", "the keys leave the screen")),
             }
         }
         Ok(self.fields(operation, last))
@@ -296,20 +315,25 @@ impl Runner {
 
     /// A cashier who has scanned a card looks at the screen before continuing: wait until the store has identified the
     /// customer, or until it is clear that nobody answers.
-    async fn customer_answered(&self, store: &StoreId, till: TillId) -> Result<(), Failure> {
+    async fn customer_answered(&self, store: &StoreId, till: TillId) -> Result<(), OperationError> {
         let begun = std::time::Instant::now();
         while begun.elapsed() < CUSTOMER_DEADLINE {
             let view = self.chain.view(store, till).await?;
             if view.account.as_ref().is_none_or(|account| !account.asking) {
                 break;
             }
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
         Ok(())
     }
 
     /// Let the supervisor of the operation approve everything that the till asks for.
-    async fn approve(&mut self, store: &StoreId, till: TillId, operation: &Operation) -> Result<TillReply, Failure> {
+    async fn approve(
+        &mut self,
+        store: &StoreId,
+        till: TillId,
+        operation: &ScriptOperation,
+    ) -> Result<TillReply, OperationError> {
         let Some((operator, pin)) = operation.approver.clone() else {
             return Err(refuse(ASKS_APPROVAL, "no approver"));
         };
@@ -317,7 +341,7 @@ impl Runner {
         let approve = TillCommand::Approve { operator, pin, reason: "approved".to_owned() };
         for _ in 0..APPROVALS_MAX {
             match self.ask(store, till, approve.clone()).await {
-                Err(Failure::Refused { code, .. }) if code == ASKS_APPROVAL => {}
+                Err(OperationError::Refused { code, .. }) if code == ASKS_APPROVAL => {}
                 other => return other,
             }
         }
@@ -325,7 +349,7 @@ impl Runner {
     }
 
     /// The parked receipt with this name.
-    async fn recall(&mut self, store: &StoreId, till: TillId, name: &str) -> Result<TillCommand, Failure> {
+    async fn recall(&mut self, store: &StoreId, till: TillId, name: &str) -> Result<TillCommand, OperationError> {
         let parked = self.ask(store, till, TillCommand::ListParked).await?.parked.unwrap_or_default();
         let found = parked.iter().find(|parked| parked.name == name);
         let found = found.ok_or_else(|| refuse("nothing_parked", format!("no receipt \"{name}\" is put aside")))?;
@@ -333,7 +357,7 @@ impl Runner {
     }
 
     /// Ask a till; if it dies while handling the command, restart it and let it finish what it had begun.
-    async fn ask(&mut self, store: &StoreId, till: TillId, command: TillCommand) -> Result<TillReply, Failure> {
+    async fn ask(&mut self, store: &StoreId, till: TillId, command: TillCommand) -> Result<TillReply, OperationError> {
         for _ in 0..ATTEMPTS_MAX {
             let before = if self.chain.may_die(store, till)? {
                 Some(self.chain.next_sequence(store, till).await?)
@@ -362,10 +386,10 @@ impl Runner {
                 return Ok(TillReply { receipt: Some(Box::new(receipt)), returned, change, ..TillReply::default() });
             }
         }
-        Err(Failure::Node(anyhow::anyhow!("till {store}/{till} died {ATTEMPTS_MAX} times during one operation")))
+        Err(OperationError::Node(anyhow::anyhow!("till {store}/{till} died {ATTEMPTS_MAX} times during one operation")))
     }
 
-    pub(super) fn receipt_of(&self, of: &str) -> Result<ReceiptId, Failure> {
+    pub(super) fn receipt_of(&self, of: &str) -> Result<ReceiptId, OperationError> {
         match of.strip_prefix('@') {
             Some(id) => self.closed_by_id.get(id).copied().ok_or_else(|| {
                 refuse("no_such_receipt", format!("no operation with the id \"{id}\" has closed a receipt"))
@@ -377,7 +401,7 @@ impl Runner {
         }
     }
 
-    fn fields(&mut self, operation: &Operation, reply: TillReply) -> Map<String, Value> {
+    fn fields(&mut self, operation: &ScriptOperation, reply: TillReply) -> Map<String, Value> {
         if let (Some(id), Some(receipt)) = (&operation.id, &reply.receipt) {
             self.closed_by_id.insert(id.clone(), receipt.uid);
         }

@@ -9,18 +9,18 @@ use chrono::{DateTime, Duration, FixedOffset, NaiveDateTime};
 use domain::ids::{ItemCode, OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use domain::prices::PriceDocument;
-use domain::promotion::{Groups, Promotion};
+use domain::promotion::{Promotion, TargetGroups};
 use domain::quantity::Quantity;
 use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
-use messages::v1::catalogue::{BarcodeKind, Role};
+use messages::v1::catalogue::{BarcodeKind, OperatorRole};
 use messages::v1::document::CashKind;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
 use super::head_office::{AccountAct, ItemAct};
-pub use super::parts::{Counted, End, TenderAct};
+pub use super::parts::{ScriptCount, ScriptNode, TenderAct};
 
 /// Longest line of a script, in bytes: a receipt of 2,000 lines takes about 300 kB.
 const LINE_BYTES_MAX: usize = 4 << 20;
@@ -38,7 +38,7 @@ pub struct ScriptError {
 
 /// One line: when, where, what, and the expected result.
 #[derive(Clone, Debug)]
-pub struct Operation {
+pub struct ScriptOperation {
     pub n: usize,
     pub id: Option<String>,
     pub name: String,
@@ -48,18 +48,18 @@ pub struct Operation {
     pub expect: Map<String, Value>,
     /// The supervisor who approves it if the till asks, with the PIN.
     pub approver: Option<(OperatorNumber, Option<String>)>,
-    pub act: Act,
+    pub act: ScriptAction,
 }
 
 #[derive(Clone, Debug, Deserialize)]
 #[serde(tag = "do", rename_all = "snake_case", deny_unknown_fields)]
-pub enum Act {
+pub enum ScriptAction {
     Item(ItemAct),
     Account(AccountAct),
     /// Its `id` is the promotion's number, not a name for the result.
     Promotion(Box<Promotion>),
     Prices(PriceDocument),
-    Groups(Groups),
+    Groups(TargetGroups),
     EndPromotion {
         number: u32,
         until: Option<NaiveDateTime>,
@@ -78,7 +78,7 @@ pub enum Act {
         number: OperatorNumber,
         name: String,
         pin: String,
-        role: Role,
+        role: OperatorRole,
         card: Option<String>,
     },
     /// A section of the tills' settings, as for `hq-node till-settings`; `for` is a store's code.
@@ -275,18 +275,18 @@ pub enum Act {
     },
     XReport {},
     Count {
-        counted: Counted,
+        counted: ScriptCount,
     },
     /// Without `counted`, only a shift that is too old can be closed.
     CloseShift {
-        counted: Option<Counted>,
+        counted: Option<ScriptCount>,
     },
     Link {
-        between: [End; 2],
+        between: [ScriptNode; 2],
         up: bool,
     },
     Crash {
-        node: End,
+        node: ScriptNode,
         when: Option<String>,
     },
     Device {
@@ -324,7 +324,7 @@ fn one() -> Quantity {
 
 /// Reads a script line by line; each line inherits place and time from the previous one.
 #[derive(Debug)]
-pub struct Reader<R> {
+pub struct ScriptReader<R> {
     file: PathBuf,
     lines: R,
     n: usize,
@@ -333,16 +333,16 @@ pub struct Reader<R> {
     at: Option<DateTime<FixedOffset>>,
 }
 
-impl<R: BufRead> Reader<R> {
-    pub fn new(file: &Path, lines: R) -> Reader<R> {
-        Reader { file: file.to_owned(), lines, n: 0, store: None, till: None, at: None }
+impl<R: BufRead> ScriptReader<R> {
+    pub fn new(file: &Path, lines: R) -> ScriptReader<R> {
+        ScriptReader { file: file.to_owned(), lines, n: 0, store: None, till: None, at: None }
     }
 
     fn refuse(&self, reason: impl Into<String>) -> ScriptError {
         ScriptError { file: self.file.clone(), line: Some(self.n), reason: reason.into() }
     }
 
-    fn parse(&mut self, text: &str) -> Result<Operation, ScriptError> {
+    fn parse(&mut self, text: &str) -> Result<ScriptOperation, ScriptError> {
         let value: Value = serde_json::from_str(text).map_err(|error| self.refuse(not_json(text, &error)))?;
         let Value::Object(mut fields) = value else { return Err(self.refuse("an operation is a JSON object")) };
         let name = match fields.get("do") {
@@ -368,13 +368,22 @@ impl<R: BufRead> Reader<R> {
         let approver = self.field::<OperatorNumber>(&mut fields, "approver")?;
         let approver_pin = self.field::<String>(&mut fields, "approver_pin")?;
         let approver = approver.map(|number| (number, approver_pin));
-        let act =
-            serde_json::from_value::<Act>(Value::Object(fields)).map_err(|error| self.refuse(error.to_string()))?;
-        if let Act::Count { counted } | Act::CloseShift { counted: Some(counted) } = &act {
+        let act = serde_json::from_value::<ScriptAction>(Value::Object(fields))
+            .map_err(|error| self.refuse(error.to_string()))?;
+        if let ScriptAction::Count { counted } | ScriptAction::CloseShift { counted: Some(counted) } = &act {
             counted.counted().map_err(|reason| self.refuse(reason))?;
         }
-        let operation =
-            Operation { n: self.n, id, name, store: self.store.clone(), till: self.till, at, expect, approver, act };
+        let operation = ScriptOperation {
+            n: self.n,
+            id,
+            name,
+            store: self.store.clone(),
+            till: self.till,
+            at,
+            expect,
+            approver,
+            act,
+        };
         if operation.needs_store() && operation.store.is_none() {
             return Err(self.refuse("no \"store\" here or on a line before"));
         }
@@ -408,29 +417,29 @@ impl<R: BufRead> Reader<R> {
     }
 }
 
-impl Operation {
+impl ScriptOperation {
     fn needs_store(&self) -> bool {
         !matches!(
             self.act,
-            Act::Item(_)
-                | Act::Account(_)
-                | Act::Promotion(_)
-                | Act::Prices(_)
-                | Act::Groups(_)
-                | Act::EndPromotion { .. }
-                | Act::BarcodeRule { .. }
-                | Act::Operator { .. }
-                | Act::Settings { .. }
-                | Act::Settle {}
-                | Act::Report { .. }
-        ) && !matches!(self.act, Act::Crash { node: End::Hq, .. })
+            ScriptAction::Item(_)
+                | ScriptAction::Account(_)
+                | ScriptAction::Promotion(_)
+                | ScriptAction::Prices(_)
+                | ScriptAction::Groups(_)
+                | ScriptAction::EndPromotion { .. }
+                | ScriptAction::BarcodeRule { .. }
+                | ScriptAction::Operator { .. }
+                | ScriptAction::Settings { .. }
+                | ScriptAction::Settle {}
+                | ScriptAction::Report { .. }
+        ) && !matches!(self.act, ScriptAction::Crash { node: ScriptNode::Hq, .. })
     }
 }
 
-impl<R: BufRead> Iterator for Reader<R> {
-    type Item = Result<Operation, ScriptError>;
+impl<R: BufRead> Iterator for ScriptReader<R> {
+    type Item = Result<ScriptOperation, ScriptError>;
 
-    fn next(&mut self) -> Option<Result<Operation, ScriptError>> {
+    fn next(&mut self) -> Option<Result<ScriptOperation, ScriptError>> {
         loop {
             self.n += 1;
             let mut line = Vec::new();
@@ -472,13 +481,13 @@ fn not_json(line: &str, error: &serde_json::Error) -> String {
 }
 
 /// Read a whole script, so that nothing runs if it is malformed. A name ending in `.zst` is decompressed.
-pub fn read(file: &Path) -> Result<Vec<Operation>, ScriptError> {
+pub fn read(file: &Path) -> Result<Vec<ScriptOperation>, ScriptError> {
     let cannot = |error: std::io::Error| ScriptError { file: file.to_owned(), line: None, reason: error.to_string() };
     let open = std::fs::File::open(file).map_err(cannot)?;
     if file.extension().is_some_and(|extension| extension == "zst") {
         let unpacked = zstd::Decoder::new(open).map_err(cannot)?;
-        Reader::new(file, sheets::text::stream(unpacked).map_err(cannot)?).collect()
+        ScriptReader::new(file, sheets::text::stream(unpacked).map_err(cannot)?).collect()
     } else {
-        Reader::new(file, sheets::text::stream(open).map_err(cannot)?).collect()
+        ScriptReader::new(file, sheets::text::stream(open).map_err(cannot)?).collect()
     }
 }

@@ -11,10 +11,10 @@ use hq_node::node::HqNode;
 use messages::v1::licence::Product;
 
 use crate::nodes::{self, ServerNode};
-use crate::settings::{self, Settings};
+use crate::settings::{self, StoreSettings};
 
 /// Says where to go on in a browser, and returns when the store server can start.
-pub(super) async fn guide(first_run: &FirstRun, head_office: &HqNode, settings: &Settings) -> anyhow::Result<()> {
+pub(super) async fn guide(first_run: &FirstRun, head_office: &HqNode, settings: &StoreSettings) -> anyhow::Result<()> {
     let is_claimed = access::people::count(&head_office.database().reader).await? > 0;
     let path = if is_claimed { "/".to_owned() } else { first_run.issue_link() };
     // The till's screen covers the invitation, and is of no use before there is a cashier.
@@ -23,7 +23,7 @@ pub(super) async fn guide(first_run: &FirstRun, head_office: &HqNode, settings: 
     let can_sell = directory.business.as_ref().is_some_and(|business| has_cashier || !business.is_setup_pending);
     eprintln!("{}", invitation(is_claimed, can_sell, &addresses(head_office, settings), &path));
     if !can_sell {
-        first_run.store_wanted().await;
+        first_run.wait_until_store_needed().await;
     }
     Ok(())
 }
@@ -34,7 +34,7 @@ struct Addresses {
     elsewhere: Option<String>,
 }
 
-fn addresses(head_office: &HqNode, settings: &Settings) -> Addresses {
+fn addresses(head_office: &HqNode, settings: &StoreSettings) -> Addresses {
     let listener = head_office.addr();
     let link = settings.head_office.as_ref().map(|office| office.link.clone()).unwrap_or_default();
     let scheme = if link.is_encrypted() { "https" } else { "http" };
@@ -65,7 +65,7 @@ fn invitation(is_claimed: bool, can_sell: bool, addresses: &Addresses, path: &st
 }
 
 /// The settings with the kind of business that the owner has chosen, unless their file names one.
-pub(super) fn with_chosen_product(settings: &Settings, head_office: &HqNode) -> anyhow::Result<Settings> {
+pub(super) fn with_chosen_product(settings: &StoreSettings, head_office: &HqNode) -> anyhow::Result<StoreSettings> {
     let folder = nodes::store_folder(&settings.data, &settings.store);
     std::fs::create_dir_all(&folder)?;
     settings::note_product(&folder, &head_office.site().directory(), &settings.store)?;

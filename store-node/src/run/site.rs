@@ -9,17 +9,17 @@ use actix_web::{HttpRequest, HttpResponse};
 use anyhow::Context;
 use hq_node::node::HqNode;
 use link::transport::tls;
-use web::channel::asked_host;
+use web::channel::requested_host;
 use web::ops::OpsToken;
 use web::rights::Role;
 use web::server::{Routes, Serve};
 use web::site::StoreSite;
 
 use crate::nodes::{self, ServerNode};
-use crate::settings::{ServerSettings, Settings};
+use crate::settings::{ServerSettings, StoreSettings};
 
 /// How it went.
-pub(super) struct Served {
+pub(super) struct ServeOutcome {
     /// A sentence for the operator that says where the store is, or why it cannot listen.
     pub(super) announcement: anyhow::Result<String>,
     /// Of "admin", if this start has made it. It must be shown even after an error: the next start no longer knows it.
@@ -28,12 +28,12 @@ pub(super) struct Served {
 
 /// `hq` is the head office in this process, if there is one.
 pub(super) async fn serve(
-    settings: &Settings,
+    settings: &StoreSettings,
     own: &ServerSettings,
     server: &ServerNode,
     hq: Option<&HqNode>,
     token: OpsToken,
-) -> anyhow::Result<Served> {
+) -> anyhow::Result<ServeOutcome> {
     let store = &settings.store;
     let is_encrypted = settings.link.is_encrypted();
     let (http, ws) = if is_encrypted { ("https", "wss") } else { ("http", "ws") };
@@ -41,7 +41,7 @@ pub(super) async fn serve(
     if settings.one_site {
         let address = share_site(settings, server, hq, token).await;
         let announcement = address.map(|address| format!("store {store} serves {}", rest(address)));
-        return Ok(Served { announcement, first_password: None });
+        return Ok(ServeOutcome { announcement, first_password: None });
     }
     let first_password = if own.own_admin || own.admin_password.is_some() {
         sign_in::first(&server.database, Role::StoreAdmin, own.admin_password.as_deref()).await?
@@ -51,12 +51,12 @@ pub(super) async fn serve(
     let address = nodes::serve_store(&settings.listen, &settings.link, server, token, own.https || is_encrypted).await;
     let announcement =
         address.map(|address| format!("store {store} serves its pages at {http}://{address}/, {}", rest(address)));
-    Ok(Served { announcement, first_password })
+    Ok(ServeOutcome { announcement, first_password })
 }
 
 /// Gives the store's pages to the head office, and serves the rest at the store's own address, which it returns.
 async fn share_site(
-    settings: &Settings,
+    settings: &StoreSettings,
     server: &ServerNode,
     hq: Option<&HqNode>,
     token: OpsToken,
@@ -73,7 +73,7 @@ async fn share_site(
             tls = Some(tls::server(&server.gate, browsers).context("the store's TLS cannot be set up")?);
         }
     }
-    let office = hq.map(|hq| Office { address: hq.addr(), is_encrypted: office_link.is_encrypted() });
+    let office = hq.map(|hq| SiteLocation { address: hq.addr(), is_encrypted: office_link.is_encrypted() });
     let for_machines = nodes::machine_routes(server, token);
     let routes = Routes::new(move |config: &mut ServiceConfig| {
         for_machines(config);
@@ -88,17 +88,17 @@ async fn share_site(
 
 /// Where the one site is.
 #[derive(Clone, Copy)]
-struct Office {
+struct SiteLocation {
     address: SocketAddr,
     is_encrypted: bool,
 }
 
-impl Office {
+impl SiteLocation {
     /// A plain request stays plain: the head office knows who may go on like that.
     fn redirect(self, request: &HttpRequest) -> HttpResponse {
         let is_https = self.is_encrypted && request.connection_info().scheme() == "https";
         let scheme = if is_https { "https" } else { "http" };
-        let host = match asked_host(request).filter(|_| self.address.ip().is_unspecified()) {
+        let host = match requested_host(request).filter(|_| self.address.ip().is_unspecified()) {
             Some(asked) => format!("{}:{}", asked.host(), self.address.port()),
             None => self.address.to_string(),
         };

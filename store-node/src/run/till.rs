@@ -12,17 +12,17 @@ use runtime::disk::Disk;
 use till::{DeviceFactory, FiscalLight, SagaStep, StepHook, TillSettings, UnknownOperators};
 use tokio::sync::watch;
 
-use super::{Local, SERVER, way_over_network};
+use super::{LocalLinks, SERVER, way_over_network};
 use crate::chain;
 use crate::nodes::{self, TILL_RECONNECT, TillNode, TillParts};
-use crate::outfit::{MakeFiscal, Outfitter};
-use crate::settings::{FiscalPort, Settings, TillNodeSettings};
+use crate::outfit::{EquipmentFactory, MakeFiscal};
+use crate::settings::{FiscalPort, StoreSettings, TillNodeSettings};
 use crate::tui::ScreenOptions;
 
 pub(super) async fn start_till(
-    settings: &Settings,
+    settings: &StoreSettings,
     own: &TillNodeSettings,
-    local: &Local,
+    local: &LocalLinks,
     screen: Option<(ScreenOptions, watch::Sender<bool>)>,
 ) -> anyhow::Result<TillNode> {
     let mut till = TillSettings::new(settings.store.clone(), own.number);
@@ -44,7 +44,7 @@ pub(super) async fn start_till(
         till.fiscal_light = fiscal_light(own);
         fiscal_device(&machine, own)
     });
-    let outfitter = Outfitter::open(own, folder, make_fiscal)?;
+    let outfitter = EquipmentFactory::open(own, folder, make_fiscal)?;
     let outfit = outfitter.first(till)?;
     let screen = screen.map(|(options, quit)| (ScreenOptions { language: outfit.language, ..options }, quit));
     TillNode::start(TillParts {
@@ -61,7 +61,7 @@ pub(super) async fn start_till(
         token,
         credentials,
         reconnect: TILL_RECONNECT,
-        kept: settings.kept(),
+        kept: settings.retention(),
         screen,
         computer: Some(Computer::this()),
         product: settings.product,
@@ -76,7 +76,7 @@ fn fiscal_light(own: &TillNodeSettings) -> FiscalLight {
     }
 }
 
-fn fiscal_device(settings: &Settings, own: &TillNodeSettings) -> anyhow::Result<DeviceFactory> {
+fn fiscal_device(settings: &StoreSettings, own: &TillNodeSettings) -> anyhow::Result<DeviceFactory> {
     let protocol = own.fiscal_protocol.unwrap_or_default().0;
     let connector = match own.fiscal.clone().unwrap_or(FiscalPort::None) {
         FiscalPort::None => return Ok(Arc::new(|| Box::new(NoFiscalDevice))),

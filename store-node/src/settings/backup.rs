@@ -2,14 +2,14 @@
 
 use std::path::{Path, absolute};
 
-use backups::machine::{Machine, NodeData, NodeKind, SettingsFile};
+use backups::machine::{BackupMachine, NodeData, NodeKind, SettingsFile};
 
-use super::{FILE_IN_FOLDER, HEAD_OFFICE_FILE, Settings};
+use super::{FILE_IN_FOLDER, HEAD_OFFICE_FILE, StoreSettings};
 use crate::catering::print_node;
 use crate::nodes;
 
-impl Settings {
-    pub fn machine(&self) -> anyhow::Result<Machine> {
+impl StoreSettings {
+    pub fn machine(&self) -> anyhow::Result<BackupMachine> {
         let store = &self.store;
         let top = Path::new("");
         let mut all = Vec::new();
@@ -31,7 +31,7 @@ impl Settings {
                 file: print_node::file(top, store),
             });
         }
-        let mut machine = Machine::new(self.data.clone(), all);
+        let mut machine = BackupMachine::new(self.data.clone(), all);
         machine.schedule = self.sections.get().or_else(|| self.head_office.as_ref()?.sections.get()).cloned();
         // The first run and `join` write the settings of their folder.
         if self.is_self_contained() {

@@ -9,7 +9,7 @@ use messages::v1::licence::Product;
 use program::settings::{self, SettingsError};
 use serde::Deserialize;
 
-use super::Settings;
+use super::StoreSettings;
 use crate::nodes;
 use crate::outfit::replace_file;
 
@@ -22,7 +22,7 @@ struct NamedProduct {
 }
 
 /// The product that `file` names, or else the one that was kept for this start.
-pub(super) fn product(file: &Path, own: &Settings) -> Result<Product, SettingsError> {
+pub(super) fn product(file: &Path, own: &StoreSettings) -> Result<Product, SettingsError> {
     let (named, _) = settings::read::<NamedProduct>(file, "OPENSTORE_STORE", &[])?;
     Ok(named.product.or_else(|| kept_product(&nodes::store_folder(&own.data, &own.store))).unwrap_or_default())
 }
@@ -31,14 +31,14 @@ fn kept_product(store_folder: &Path) -> Option<Product> {
     serde_json::from_slice(&std::fs::read(store_folder.join(PRODUCT_FILE)).ok()?).ok()
 }
 
-pub(crate) fn keep_product(store_folder: &Path, product: Product) -> io::Result<()> {
+pub(crate) fn save_product(store_folder: &Path, product: Product) -> io::Result<()> {
     replace_file(&store_folder.join(PRODUCT_FILE), &serde_json::to_vec(&product)?)
 }
 
 /// Keeps the product of the store's own record for the next start. The business's is only a default for new stores.
 pub(crate) fn note_product(store_folder: &Path, directory: &Directory, store: &StoreId) -> io::Result<()> {
     match directory.stores.get(store).and_then(|store| store.product) {
-        Some(product) if kept_product(store_folder) != Some(product) => keep_product(store_folder, product),
+        Some(product) if kept_product(store_folder) != Some(product) => save_product(store_folder, product),
         _ => Ok(()),
     }
 }
@@ -54,7 +54,7 @@ pub(crate) struct Placement {
 }
 
 impl Placement {
-    pub(super) fn of(settings: &Settings) -> Placement {
+    pub(super) fn of(settings: &StoreSettings) -> Placement {
         let server = settings.own_server();
         let with_token = server.iter().flat_map(|server| server.tills.keys()).filter_map(|number| number.parse().ok());
         let in_process = settings.own_till().filter(|till| till.server.is_none()).map(|till| till.number);

@@ -7,7 +7,7 @@
 use domain::tender::TenderKind;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Act {
+pub enum CashierAction {
     Total,
     Void,
     Quantity,
@@ -62,23 +62,23 @@ pub enum Act {
 
 /// Where an action is possible.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum On {
+pub enum ActionScope {
     Sale,
     Payment,
     Both,
 }
 
-impl On {
-    pub fn includes(self, place: On) -> bool {
-        self == On::Both || self == place
+impl ActionScope {
+    pub fn includes(self, place: ActionScope) -> bool {
+        self == ActionScope::Both || self == place
     }
 }
 
-pub struct Known {
-    pub act: Act,
+pub struct ActionDefinition {
+    pub act: CashierAction,
     /// The name used in the shop's key bindings.
     pub name: &'static str,
-    pub on: On,
+    pub on: ActionScope,
     pub keys: &'static [&'static str],
     /// Its digit in the cashier's menu. Never change one: cashiers know them by heart.
     pub digit: Option<char>,
@@ -88,101 +88,108 @@ pub struct Known {
 }
 
 const fn known(
-    act: Act,
+    act: CashierAction,
     name: &'static str,
-    on: On,
+    on: ActionScope,
     keys: &'static [&'static str],
     words: &'static [&'static str],
     text: &'static str,
-) -> Known {
-    Known { act, name, on, keys, digit: None, words, text }
+) -> ActionDefinition {
+    ActionDefinition { act, name, on, keys, digit: None, words, text }
 }
 
 const fn in_menu(
-    act: Act,
+    act: CashierAction,
     name: &'static str,
     digit: char,
     words: &'static [&'static str],
     text: &'static str,
-) -> Known {
-    Known { act, name, on: On::Both, keys: &[], digit: Some(digit), words, text }
+) -> ActionDefinition {
+    ActionDefinition { act, name, on: ActionScope::Both, keys: &[], digit: Some(digit), words, text }
 }
 
-use On::{Both, Payment, Sale};
+use ActionScope::{Both, Payment, Sale};
 
-pub const ALL: &[Known] = &[
-    known(Act::Total, "total", Sale, &["+", "F12"], &["TL", "ИТ"], "key-total"),
-    known(Act::Void, "void", Sale, &["-", "Del"], &["VD", "СТ"], "key-void"),
-    known(Act::Quantity, "quantity", Sale, &["*"], &["KOL", "X", "Х"], "key-quantity"),
-    known(Act::Weigh, "weigh", Sale, &["/"], &["TW", "ВЕС", "ВАГА"], "key-weigh"),
-    known(Act::Search, "search", Sale, &["F2"], &["PV", "ПОИСК", "ПОШУК"], "key-search"),
-    known(Act::CheckPrice, "check_price", Sale, &["F3"], &["PC", "ЦЕНА", "ЦІНА"], "key-price"),
-    known(Act::Customer, "customer", Sale, &["F4"], &["ID", "КАРТА", "КАРТКА"], "key-customer"),
-    known(Act::Discount, "discount", Sale, &["F5"], &["DI", "DA", "СК", "ЗН"], "key-discount"),
-    known(Act::PercentOff, "percent_off", Sale, &["%", "F10"], &[], "key-percent"),
-    known(Act::Repeat, "repeat", Sale, &["F6"], &["RI", "ЕЩЁ", "ЕЩЕ", "ЩЕ"], "key-repeat"),
-    known(Act::Park, "park", Sale, &["F7"], &["SU", "RC", "ОТЛ", "ВІД"], "key-park"),
-    known(Act::Return, "return", Sale, &["F8"], &["RF", "ВЗ", "ПВ"], "key-return"),
-    known(Act::BuyBack, "buy_back", Sale, &["Ctrl+B"], &[], "key-buy-back"),
-    known(Act::Explain, "explain", Both, &["Ctrl+E"], &["WHY", "ПОЧЕМУ", "ЧОМУ"], "key-explain"),
-    known(Act::CorrectTender, "correct_tender", Sale, &["Ctrl+T"], &[], "key-correct"),
-    known(Act::QuickKeys, "quick_keys", Sale, &["Ins"], &["QK", "БК", "ШК"], "key-quick"),
-    known(Act::Pay(TenderKind::Cash), "cash", Payment, &["+", "F12"], &["CA", "НАЛ", "ГОТ"], "key-cash"),
-    known(Act::Pay(TenderKind::Card), "card", Payment, &["F2"], &["CC", "БН", "КРТ"], "key-card"),
-    known(Act::Pay(TenderKind::Qr), "qr", Payment, &["F3"], &["QR", "СБП"], "key-qr"),
-    known(Act::Burn, "points", Payment, &["F4"], &["BON", "БОН"], "key-points"),
-    known(Act::Pay(TenderKind::Gift), "gift", Payment, &["F5"], &["GC", "ПК"], "key-gift"),
-    known(Act::Pay(TenderKind::Credit), "credit", Payment, &["F6"], &["CH", "КР"], "key-credit"),
-    known(Act::Pay(TenderKind::Prepaid), "prepaid", Payment, &[], &["PRE", "ЛС", "ОР"], "key-prepaid"),
-    known(Act::GiveBack, "give_back", Payment, &["F8", "Del"], &["GB", "ВЕРН", "ПОВЕРН"], "key-give-back"),
-    known(Act::ChangeToPoints, "change_to_points", Payment, &["F11"], &["CTP", "СДАЧА", "РЕШТА"], "key-change-points"),
-    known(Act::ToReceipt, "to_receipt", Payment, &["F7"], &["BACK", "НАЗАД"], "key-to-receipt"),
-    known(Act::Menu, "menu", Both, &["F9"], &["MG", "МЕНЮ"], "key-menu"),
-    in_menu(Act::CashIn, "cash_in", '1', &["RA", "ВН"], "menu-cash-in"),
-    in_menu(Act::CashOut, "cash_out", '2', &["PO", "ИЗ", "ВЛ"], "menu-cash-out"),
-    in_menu(Act::ReportX, "report_x", '3', &["XR", "ХО"], "menu-x"),
-    in_menu(Act::CloseShift, "close_shift", '4', &["ZR", "ЗО"], "menu-z"),
-    in_menu(Act::Count, "count", '5', &["CNT", "СЧЁТ", "СЧЕТ", "ЛІК"], "menu-count"),
-    in_menu(Act::Reprint, "reprint", '6', &["RP", "ПЕЧ", "ДРУК"], "menu-reprint"),
-    in_menu(Act::Journal, "journal", '7', &["JR", "ЖУР"], "menu-journal"),
-    in_menu(Act::Train, "train", '8', &["TR", "УЧ", "НАВ"], "menu-train"),
-    in_menu(Act::CancelReceipt, "cancel_receipt", '9', &["CN", "ОТМ", "СКАС"], "menu-cancel"),
-    in_menu(Act::Away, "away", '0', &["AW", "УХОД", "ВІДІЙ"], "menu-away"),
-    known(Act::Lock, "lock", Both, &["Ctrl+L"], &["LOCK", "БЛОК"], "key-lock"),
-    known(Act::Break, "break", Both, &[], &["BRK", "ПЕРЕРЫВ", "ПЕРЕРВА"], "menu-break"),
-    known(Act::SignOff, "sign_off", Both, &[], &["SO", "ВЫХОД", "ВИХІД"], "menu-sign-off"),
-    known(Act::Copy, "copy", Both, &["Ctrl+P"], &["COPY", "КОПИЯ", "КОПІЯ"], "key-copy"),
-    known(Act::Drawer, "drawer", Both, &["Ctrl+O"], &["NS", "ЯЩИК", "СКР"], "key-drawer"),
-    known(Act::Clear, "clear", Both, &["Esc"], &["CL", "НЕТ", "НІ"], "key-clear"),
-    known(Act::Leave, "leave", Both, &["Ctrl+Q"], &[], "key-leave"),
-    known(Act::Help, "help", Both, &["F1"], &["HELP", "ПОМ", "ДОП"], "key-help"),
+pub const ALL: &[ActionDefinition] = &[
+    known(CashierAction::Total, "total", Sale, &["+", "F12"], &["TL", "ИТ"], "key-total"),
+    known(CashierAction::Void, "void", Sale, &["-", "Del"], &["VD", "СТ"], "key-void"),
+    known(CashierAction::Quantity, "quantity", Sale, &["*"], &["KOL", "X", "Х"], "key-quantity"),
+    known(CashierAction::Weigh, "weigh", Sale, &["/"], &["TW", "ВЕС", "ВАГА"], "key-weigh"),
+    known(CashierAction::Search, "search", Sale, &["F2"], &["PV", "ПОИСК", "ПОШУК"], "key-search"),
+    known(CashierAction::CheckPrice, "check_price", Sale, &["F3"], &["PC", "ЦЕНА", "ЦІНА"], "key-price"),
+    known(CashierAction::Customer, "customer", Sale, &["F4"], &["ID", "КАРТА", "КАРТКА"], "key-customer"),
+    known(CashierAction::Discount, "discount", Sale, &["F5"], &["DI", "DA", "СК", "ЗН"], "key-discount"),
+    known(CashierAction::PercentOff, "percent_off", Sale, &["%", "F10"], &[], "key-percent"),
+    known(CashierAction::Repeat, "repeat", Sale, &["F6"], &["RI", "ЕЩЁ", "ЕЩЕ", "ЩЕ"], "key-repeat"),
+    known(CashierAction::Park, "park", Sale, &["F7"], &["SU", "RC", "ОТЛ", "ВІД"], "key-park"),
+    known(CashierAction::Return, "return", Sale, &["F8"], &["RF", "ВЗ", "ПВ"], "key-return"),
+    known(CashierAction::BuyBack, "buy_back", Sale, &["Ctrl+B"], &[], "key-buy-back"),
+    known(CashierAction::Explain, "explain", Both, &["Ctrl+E"], &["WHY", "ПОЧЕМУ", "ЧОМУ"], "key-explain"),
+    known(CashierAction::CorrectTender, "correct_tender", Sale, &["Ctrl+T"], &[], "key-correct"),
+    known(CashierAction::QuickKeys, "quick_keys", Sale, &["Ins"], &["QK", "БК", "ШК"], "key-quick"),
+    known(CashierAction::Pay(TenderKind::Cash), "cash", Payment, &["+", "F12"], &["CA", "НАЛ", "ГОТ"], "key-cash"),
+    known(CashierAction::Pay(TenderKind::Card), "card", Payment, &["F2"], &["CC", "БН", "КРТ"], "key-card"),
+    known(CashierAction::Pay(TenderKind::Qr), "qr", Payment, &["F3"], &["QR", "СБП"], "key-qr"),
+    known(CashierAction::Burn, "points", Payment, &["F4"], &["BON", "БОН"], "key-points"),
+    known(CashierAction::Pay(TenderKind::Gift), "gift", Payment, &["F5"], &["GC", "ПК"], "key-gift"),
+    known(CashierAction::Pay(TenderKind::Credit), "credit", Payment, &["F6"], &["CH", "КР"], "key-credit"),
+    known(CashierAction::Pay(TenderKind::Prepaid), "prepaid", Payment, &[], &["PRE", "ЛС", "ОР"], "key-prepaid"),
+    known(CashierAction::GiveBack, "give_back", Payment, &["F8", "Del"], &["GB", "ВЕРН", "ПОВЕРН"], "key-give-back"),
+    known(
+        CashierAction::ChangeToPoints,
+        "change_to_points",
+        Payment,
+        &["F11"],
+        &["CTP", "СДАЧА", "РЕШТА"],
+        "key-change-points",
+    ),
+    known(CashierAction::ToReceipt, "to_receipt", Payment, &["F7"], &["BACK", "НАЗАД"], "key-to-receipt"),
+    known(CashierAction::Menu, "menu", Both, &["F9"], &["MG", "МЕНЮ"], "key-menu"),
+    in_menu(CashierAction::CashIn, "cash_in", '1', &["RA", "ВН"], "menu-cash-in"),
+    in_menu(CashierAction::CashOut, "cash_out", '2', &["PO", "ИЗ", "ВЛ"], "menu-cash-out"),
+    in_menu(CashierAction::ReportX, "report_x", '3', &["XR", "ХО"], "menu-x"),
+    in_menu(CashierAction::CloseShift, "close_shift", '4', &["ZR", "ЗО"], "menu-z"),
+    in_menu(CashierAction::Count, "count", '5', &["CNT", "СЧЁТ", "СЧЕТ", "ЛІК"], "menu-count"),
+    in_menu(CashierAction::Reprint, "reprint", '6', &["RP", "ПЕЧ", "ДРУК"], "menu-reprint"),
+    in_menu(CashierAction::Journal, "journal", '7', &["JR", "ЖУР"], "menu-journal"),
+    in_menu(CashierAction::Train, "train", '8', &["TR", "УЧ", "НАВ"], "menu-train"),
+    in_menu(CashierAction::CancelReceipt, "cancel_receipt", '9', &["CN", "ОТМ", "СКАС"], "menu-cancel"),
+    in_menu(CashierAction::Away, "away", '0', &["AW", "УХОД", "ВІДІЙ"], "menu-away"),
+    known(CashierAction::Lock, "lock", Both, &["Ctrl+L"], &["LOCK", "БЛОК"], "key-lock"),
+    known(CashierAction::Break, "break", Both, &[], &["BRK", "ПЕРЕРЫВ", "ПЕРЕРВА"], "menu-break"),
+    known(CashierAction::SignOff, "sign_off", Both, &[], &["SO", "ВЫХОД", "ВИХІД"], "menu-sign-off"),
+    known(CashierAction::Copy, "copy", Both, &["Ctrl+P"], &["COPY", "КОПИЯ", "КОПІЯ"], "key-copy"),
+    known(CashierAction::Drawer, "drawer", Both, &["Ctrl+O"], &["NS", "ЯЩИК", "СКР"], "key-drawer"),
+    known(CashierAction::Clear, "clear", Both, &["Esc"], &["CL", "НЕТ", "НІ"], "key-clear"),
+    known(CashierAction::Leave, "leave", Both, &["Ctrl+Q"], &[], "key-leave"),
+    known(CashierAction::Help, "help", Both, &["F1"], &["HELP", "ПОМ", "ДОП"], "key-help"),
 ];
 
-pub fn of(act: Act) -> &'static Known {
+pub fn of(act: CashierAction) -> &'static ActionDefinition {
     ALL.iter().find(|known| known.act == act).expect("every action is in the list")
 }
 
 /// The tenders offered for a refund: those that have a built-in payment key, on the same keys.
-pub fn refunds() -> impl Iterator<Item = (TenderKind, &'static Known)> {
+pub fn refunds() -> impl Iterator<Item = (TenderKind, &'static ActionDefinition)> {
     ALL.iter().filter(|known| !known.keys.is_empty()).filter_map(|known| match known.act {
-        Act::Pay(tender) => Some((tender, known)),
-        Act::Burn => Some((TenderKind::Points, known)),
+        CashierAction::Pay(tender) => Some((tender, known)),
+        CashierAction::Burn => Some((TenderKind::Points, known)),
         _ => None,
     })
 }
 
-pub fn by_name(name: &str) -> Option<Act> {
+pub fn by_name(name: &str) -> Option<CashierAction> {
     ALL.iter().find(|known| known.name == name).map(|known| known.act)
 }
 
 /// The built-in action of a key.
-pub fn by_key(name: &str, place: On) -> Option<Act> {
-    let has = |known: &&Known| known.on.includes(place) && known.keys.contains(&name);
+pub fn by_key(name: &str, place: ActionScope) -> Option<CashierAction> {
+    let has = |known: &&ActionDefinition| known.on.includes(place) && known.keys.contains(&name);
     ALL.iter().find(has).map(|known| known.act)
 }
 
 /// The built-in action of a word in capitals.
-pub fn by_word(word: &str, place: On) -> Option<Act> {
-    let has = |known: &&Known| known.on.includes(place) && known.words.contains(&word);
+pub fn by_word(word: &str, place: ActionScope) -> Option<CashierAction> {
+    let has = |known: &&ActionDefinition| known.on.includes(place) && known.words.contains(&word);
     ALL.iter().find(has).map(|known| known.act)
 }

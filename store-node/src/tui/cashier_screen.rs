@@ -17,11 +17,11 @@ use std::time::Instant;
 use actix::Message;
 use crossterm::event::{Event, EventStream, KeyEvent};
 use devices::scanner::WedgeSettings;
-use devices::terminal::Cancel;
+use devices::terminal::CancelSignal;
 use futures_util::future::BoxFuture;
 use futures_util::stream::{self, Stream, StreamExt};
 use messages::v1::catalogue::Item;
-use messages::v1::settings::{Bindings, CashRules, EntryLimits, QuickKeys};
+use messages::v1::settings::{CashRules, EntryLimits, KeyBindings, QuickKeys};
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
 use restaurant::tree::TillDesk;
@@ -30,13 +30,13 @@ use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, StartError};
 use serde::Serialize;
-use tickets::office::Office;
+use tickets::office::BoxOfficeHandle;
 use till::TellEnds;
 use tokio::sync::{Mutex, mpsc, watch};
 
-use super::display::{Console, Display, TimedKey};
+use super::display::{Console, ScreenOutput, TimedKey};
 use super::texts::Language;
-use session::Session;
+use session::ScreenSession;
 
 /// Capacity of the scan channel from the mailbox to the session, which drains it at once.
 const SCANS_MAX: usize = 16;
@@ -45,29 +45,29 @@ const SCANS_MAX: usize = 16;
 const EVENTS_AT_ONCE_MAX: usize = 512;
 
 /// Finds goods by a text.
-pub type Finder = Arc<dyn Fn(String) -> BoxFuture<'static, Vec<Item>> + Send + Sync>;
+pub type GoodsFinder = Arc<dyn Fn(String) -> BoxFuture<'static, Vec<Item>> + Send + Sync>;
 /// Returns the current value of a settings section; polled about once a second.
-pub type Setting<S> = Arc<dyn Fn() -> S + Send + Sync>;
+pub type SettingSource<S> = Arc<dyn Fn() -> S + Send + Sync>;
 
 /// The screen's settings, and what it uses besides the till.
 #[derive(Clone)]
 pub struct ScreenOptions {
     pub language: Language,
     /// For a screen whose language may change while it runs.
-    pub language_now: Option<Setting<Language>>,
+    pub language_now: Option<SettingSource<Language>>,
     pub scanner: WedgeSettings,
     /// The till's own.
     pub clock: Clock,
     /// Rung when the cashier wants the payment terminal to stop.
-    pub cancel: Cancel,
+    pub cancel: CancelSignal,
     /// Finds goods by a part of their name or the beginning of their code. None: there is no search.
-    pub finder: Option<Finder>,
+    pub finder: Option<GoodsFinder>,
     /// Finds the goods that a whole code means. None: no code is known.
-    pub look_up: Option<Finder>,
-    pub limits: Setting<EntryLimits>,
-    pub bindings: Setting<Bindings>,
-    pub quick_keys: Setting<QuickKeys>,
-    pub cash: Setting<CashRules>,
+    pub look_up: Option<GoodsFinder>,
+    pub limits: SettingSource<EntryLimits>,
+    pub bindings: SettingSource<KeyBindings>,
+    pub quick_keys: SettingSource<QuickKeys>,
+    pub cash: SettingSource<CashRules>,
     /// Why the till cannot start; none while it can.
     pub trouble: Option<watch::Receiver<Option<String>>>,
     /// In a restaurant, what the waiter's screen works with.
@@ -77,7 +77,7 @@ pub struct ScreenOptions {
     /// The store's server runs in this process, and stops when the cashier leaves.
     pub has_server: bool,
     /// At a venue, what the box office's screen works with, and how it has the till print tickets.
-    pub office: Option<(Office, ActorRef<TellEnds>)>,
+    pub office: Option<(BoxOfficeHandle, ActorRef<TellEnds>)>,
 }
 
 impl Default for ScreenOptions {
@@ -87,11 +87,11 @@ impl Default for ScreenOptions {
             language_now: None,
             scanner: WedgeSettings::default(),
             clock: Clock::system(),
-            cancel: Cancel::default(),
+            cancel: CancelSignal::default(),
             finder: None,
             look_up: None,
             limits: Arc::new(EntryLimits::default),
-            bindings: Arc::new(Bindings::default),
+            bindings: Arc::new(KeyBindings::default),
             quick_keys: Arc::new(QuickKeys::default),
             cash: Arc::new(CashRules::default),
             trouble: None,
@@ -105,7 +105,7 @@ impl Default for ScreenOptions {
 
 /// The screen's connections.
 #[derive(Clone)]
-struct Wires {
+struct ScreenPorts {
     till: ActorRef<TillCommand>,
     views: watch::Receiver<Arc<TillView>>,
     /// Set to true when the cashier leaves.
@@ -115,13 +115,13 @@ struct Wires {
 
 /// An event from the terminal or from a separate scanner.
 #[derive(Clone, Debug)]
-enum Heard {
+enum InputEvent {
     Key(KeyEvent, Instant),
     Scan(String),
     Resized,
 }
 
-type Keys = Pin<Box<dyn Stream<Item = io::Result<Heard>>>>;
+type InputStream = Pin<Box<dyn Stream<Item = io::Result<InputEvent>>>>;
 
 /// A code from a scanner that is not a keyboard wedge. Sender: [`crate::scanner`]. Answer: none. Repeat: no, it would
 /// be a second scan.
@@ -130,7 +130,7 @@ type Keys = Pin<Box<dyn Stream<Item = io::Result<Heard>>>>;
 pub struct Scanned(pub String);
 
 pub struct CashierScreen {
-    session: Option<Session>,
+    session: Option<ScreenSession>,
     scans: mpsc::Sender<String>,
     state: Rc<RefCell<ScreenState>>,
 }
@@ -158,9 +158,9 @@ impl CashierScreen {
         options: ScreenOptions,
         quit: watch::Sender<bool>,
     ) -> ChildSpec<CashierScreen> {
-        let wires = Wires { till, views, quit, options };
-        let display = || Console::open().map(|console| Box::new(console) as Box<dyn Display>);
-        CashierScreen::child(path, wires, display, || timed(EventStream::new()))
+        let ports = ScreenPorts { till, views, quit, options };
+        let display = || Console::open().map(|console| Box::new(console) as Box<dyn ScreenOutput>);
+        CashierScreen::child(path, ports, display, || timed(EventStream::new()))
     }
 
     /// A screen without a terminal: keys come from a channel, frames go to what `display` makes.
@@ -171,35 +171,35 @@ impl CashierScreen {
         options: ScreenOptions,
         quit: watch::Sender<bool>,
         keys: mpsc::Receiver<TimedKey>,
-        display: impl Fn() -> Box<dyn Display> + 'static,
+        display: impl Fn() -> Box<dyn ScreenOutput> + 'static,
     ) -> ChildSpec<CashierScreen> {
-        let wires = Wires { till, views, quit, options };
+        let ports = ScreenPorts { till, views, quit, options };
         // The channel outlives a crash of the screen: keys pressed meanwhile wait in it.
         let keys = Arc::new(Mutex::new(keys));
         let typed = move || {
             let next = |keys: Arc<Mutex<mpsc::Receiver<TimedKey>>>| async move {
                 let (key, at) = keys.lock().await.recv().await?;
-                Some((Ok(Heard::Key(key, at)), keys))
+                Some((Ok(InputEvent::Key(key, at)), keys))
             };
             stream::unfold(keys.clone(), next).boxed_local()
         };
-        CashierScreen::child(path, wires, move || Ok(display()), typed)
+        CashierScreen::child(path, ports, move || Ok(display()), typed)
     }
 
     fn child(
         path: impl Into<String>,
-        wires: Wires,
-        display: impl Fn() -> io::Result<Box<dyn Display>> + 'static,
-        keys: impl Fn() -> Keys + 'static,
+        ports: ScreenPorts,
+        display: impl Fn() -> io::Result<Box<dyn ScreenOutput>> + 'static,
+        keys: impl Fn() -> InputStream + 'static,
     ) -> ChildSpec<CashierScreen> {
         let started_before = Cell::new(false);
         ChildSpec::new(path, "cashier_screen", move || {
             let built = display().map_err(StartError::new).map(|display| {
                 let state =
-                    Rc::new(RefCell::new(ScreenState { language: wires.options.language, ..ScreenState::default() }));
+                    Rc::new(RefCell::new(ScreenState { language: ports.options.language, ..ScreenState::default() }));
                 let again = started_before.replace(true);
                 let (scans, scanned) = mpsc::channel(SCANS_MAX);
-                let session = Session::new(wires.clone(), display, keys(), scanned, state.clone(), again);
+                let session = ScreenSession::new(ports.clone(), display, keys(), scanned, state.clone(), again);
                 CashierScreen { session: Some(session), scans, state }
             });
             std::future::ready(built)
@@ -208,7 +208,7 @@ impl CashierScreen {
 }
 
 /// Events that wait together get one time, so a stall of this process while it reads them does not split a scan.
-fn timed(events: EventStream) -> Keys {
+fn timed(events: EventStream) -> InputStream {
     let stamp = |waiting: Vec<io::Result<Event>>| {
         let now = Instant::now();
         stream::iter(waiting.into_iter().filter_map(move |event| heard(event, now)))
@@ -217,10 +217,10 @@ fn timed(events: EventStream) -> Keys {
 }
 
 /// Keeps key and resize events, and drops the rest.
-fn heard(event: io::Result<Event>, at: Instant) -> Option<io::Result<Heard>> {
+fn heard(event: io::Result<Event>, at: Instant) -> Option<io::Result<InputEvent>> {
     match event {
-        Ok(Event::Key(key)) => Some(Ok(Heard::Key(key, at))),
-        Ok(Event::Resize(..)) => Some(Ok(Heard::Resized)),
+        Ok(Event::Key(key)) => Some(Ok(InputEvent::Key(key, at))),
+        Ok(Event::Resize(..)) => Some(Ok(InputEvent::Resized)),
         Ok(Event::FocusGained | Event::FocusLost | Event::Mouse(_) | Event::Paste(_)) => None,
         Err(error) => Some(Err(error)),
     }

@@ -13,7 +13,7 @@ use tokio::sync::watch;
 use super::draw;
 use super::model::ViewModel;
 
-pub trait Display {
+pub trait ScreenOutput {
     fn draw(&mut self, model: &ViewModel) -> io::Result<()>;
     fn bell(&mut self) -> io::Result<()>;
 }
@@ -53,7 +53,7 @@ fn give_back() {
     terminal::disable_raw_mode().ok();
 }
 
-impl Display for Console {
+impl ScreenOutput for Console {
     fn draw(&mut self, model: &ViewModel) -> io::Result<()> {
         self.terminal.draw(|frame| draw::draw(model, frame)).map(|_| ())
     }
@@ -67,13 +67,13 @@ impl Display for Console {
 
 /// What a headless screen shows.
 #[derive(Clone, Debug)]
-pub struct Shown {
+pub struct HeadlessContents {
     pub buffer: Buffer,
     pub frames: u64,
     pub bells: u64,
 }
 
-impl Shown {
+impl HeadlessContents {
     /// The frame as lines of text, without spaces at their ends.
     pub fn text(&self) -> String {
         let width = usize::from(self.buffer.area.width).max(1);
@@ -100,19 +100,19 @@ pub type TimedKey = (KeyEvent, std::time::Instant);
 #[derive(Clone, Debug)]
 pub struct Headless {
     terminal: Terminal<TestBackend>,
-    shown: Arc<watch::Sender<Shown>>,
+    shown: Arc<watch::Sender<HeadlessContents>>,
 }
 
 impl Headless {
-    pub fn new(width: u16, height: u16) -> (Headless, watch::Receiver<Shown>) {
+    pub fn new(width: u16, height: u16) -> (Headless, watch::Receiver<HeadlessContents>) {
         let terminal = Terminal::new(TestBackend::new(width, height)).expect("a buffer in memory can be opened");
-        let shown = Shown { buffer: terminal.backend().buffer().clone(), frames: 0, bells: 0 };
+        let shown = HeadlessContents { buffer: terminal.backend().buffer().clone(), frames: 0, bells: 0 };
         let (sender, receiver) = watch::channel(shown);
         (Headless { terminal, shown: Arc::new(sender) }, receiver)
     }
 }
 
-impl Display for Headless {
+impl ScreenOutput for Headless {
     fn draw(&mut self, model: &ViewModel) -> io::Result<()> {
         self.terminal.draw(|frame| draw::draw(model, frame)).map_err(io::Error::other)?;
         self.shown.send_modify(|shown| {

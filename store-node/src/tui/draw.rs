@@ -16,7 +16,7 @@ use ratatui::symbols::border;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Clear, Paragraph, Widget, Wrap};
 
-use super::model::{Cover, LightModel, Message, MessageKind, Mood, Prompt, ViewModel};
+use super::model::{FrameMode, LightModel, MessageKind, Overlay, Prompt, ScreenMessage, ViewModel};
 
 /// The smallest supported size: the default window of a terminal.
 pub const WIDTH_MIN: u16 = 80;
@@ -37,7 +37,7 @@ pub(super) const QUIET: Style = Style::new().fg(Color::Reset);
 pub(super) const STRONG: Style = QUIET.add_modifier(Modifier::BOLD);
 
 /// Where the parts are. Columns inside keep one cell free at each border.
-struct Places {
+struct ScreenAreas {
     table: Rect,
     first_rule: u16,
     last: Rect,
@@ -49,8 +49,8 @@ struct Places {
     status: Rect,
 }
 
-impl Places {
-    fn of(area: Rect) -> Places {
+impl ScreenAreas {
+    fn of(area: Rect) -> ScreenAreas {
         let row = |y, height| Rect { x: area.x + 2, y, width: area.width - 4, height };
         let large = area.width >= LARGE_FROM.width && area.height >= LARGE_FROM.height;
         let (last_rows, total_rows) = if large { (6, 10) } else { (3, 5) };
@@ -58,7 +58,7 @@ impl Places {
         let last = row(first_rule + 1, last_rows);
         let total = row(last.bottom(), total_rows);
         let second_rule = total.bottom();
-        Places {
+        ScreenAreas {
             table: row(area.y + 1, first_rule - area.y - 1),
             first_rule,
             last,
@@ -78,15 +78,15 @@ pub fn draw(model: &ViewModel, frame: &mut Frame<'_>) {
         let says = Paragraph::new(model.too_small.as_str()).style(STRONG).wrap(Wrap { trim: true });
         return frame.render_widget(says, area);
     }
-    let places = Places::of(area);
+    let places = ScreenAreas::of(area);
     let buffer = frame.buffer_mut();
     self::frame(model, area, &places, buffer);
     let over = Rect { y: area.y + 1, height: places.second_rule - area.y - 1, ..places.table };
     match &model.cover {
-        Some(Cover::Panes(shown)) => panes::draw(shown, over, buffer),
-        Some(Cover::List(shown)) => panes::pane(shown, over, buffer),
-        Some(Cover::Hall { pane, lines, cursor }) => venue::hall(pane, lines, *cursor, over, buffer),
-        Some(Cover::Answer(tone, lines)) => venue::answer(*tone, lines, over, buffer),
+        Some(Overlay::Panes(shown)) => panes::draw(shown, over, buffer),
+        Some(Overlay::List(shown)) => panes::pane(shown, over, buffer),
+        Some(Overlay::Hall { pane, lines, cursor }) => venue::hall(pane, lines, *cursor, over, buffer),
+        Some(Overlay::Answer(tone, lines)) => venue::answer(*tone, lines, over, buffer),
         None => receipt(model, area, &places, buffer),
     }
     status(model, places.status, buffer);
@@ -104,7 +104,7 @@ pub fn draw(model: &ViewModel, frame: &mut Frame<'_>) {
     }
 }
 
-fn receipt(model: &ViewModel, area: Rect, places: &Places, buffer: &mut Buffer) {
+fn receipt(model: &ViewModel, area: Rect, places: &ScreenAreas, buffer: &mut Buffer) {
     let panel = if area.width >= PANEL_FROM { PANEL } else { 0 };
     let receipt = Rect { width: places.table.width - panel, ..places.table };
     table::draw(&model.table, receipt, buffer);
@@ -115,12 +115,12 @@ fn receipt(model: &ViewModel, area: Rect, places: &Places, buffer: &mut Buffer) 
     figures::total(&model.total, places.total, buffer);
 }
 
-fn frame(model: &ViewModel, area: Rect, places: &Places, buffer: &mut Buffer) {
+fn frame(model: &ViewModel, area: Rect, places: &ScreenAreas, buffer: &mut Buffer) {
     let (set, [left, right]) = match model.mood {
-        Mood::Sale => (border::PLAIN, ["├", "┤"]),
-        Mood::Return => (border::DOUBLE, ["╟", "╢"]),
-        Mood::Training => (border::QUADRANT_OUTSIDE, ["▌", "▐"]),
-        Mood::Stopped => (border::THICK, ["┠", "┨"]),
+        FrameMode::Sale => (border::PLAIN, ["├", "┤"]),
+        FrameMode::Return => (border::DOUBLE, ["╟", "╢"]),
+        FrameMode::Training => (border::QUADRANT_OUTSIDE, ["▌", "▐"]),
+        FrameMode::Stopped => (border::THICK, ["┠", "┨"]),
     };
     let style = Style::new().fg(colours(model.mood)[0]);
     let document = format!(" {} ", model.document);
@@ -187,7 +187,7 @@ fn panel(model: &ViewModel, area: Rect, buffer: &mut Buffer) {
 }
 
 /// A text that is too long for the line goes into a box that ends above row `box_end`.
-fn message(message: &Message, area: Rect, box_end: u16, buffer: &mut Buffer) {
+fn message(message: &ScreenMessage, area: Rect, box_end: u16, buffer: &mut Buffer) {
     let (mark, style) = match message.kind {
         MessageKind::Refusal => ("!", Style::new().fg(Color::White).bg(Color::Red).add_modifier(Modifier::BOLD)),
         MessageKind::Notice => ("✓", Style::new().fg(Color::Green).add_modifier(Modifier::BOLD)),
@@ -244,12 +244,12 @@ fn prompt(prompt: &Prompt, area: Rect, buffer: &mut Buffer) -> Option<Position> 
 }
 
 /// The colour of a mood, and the colour of text on it.
-fn colours(mood: Mood) -> [Color; 2] {
+fn colours(mood: FrameMode) -> [Color; 2] {
     match mood {
-        Mood::Sale => [Color::Cyan, Color::Black],
-        Mood::Return => [Color::Yellow, Color::Black],
-        Mood::Training => [Color::Magenta, Color::White],
-        Mood::Stopped => [Color::Red, Color::White],
+        FrameMode::Sale => [Color::Cyan, Color::Black],
+        FrameMode::Return => [Color::Yellow, Color::Black],
+        FrameMode::Training => [Color::Magenta, Color::White],
+        FrameMode::Stopped => [Color::Red, Color::White],
     }
 }
 

@@ -9,9 +9,9 @@ pub const ENTRY_CHARS_MAX: usize = 256;
 
 /// A line being typed. Edited only at its end: a cashier corrects by erasing, not by moving in the line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Entry(String);
+pub struct InputLine(String);
 
-impl Entry {
+impl InputLine {
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -53,7 +53,7 @@ impl Entry {
 
 /// A parsed input line of the sale screen.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Keyed {
+pub enum ParsedInput {
     /// `3*`: a new quantity for an existing line.
     Quantity(Quantity),
     /// `code` or `3*code`.
@@ -62,15 +62,15 @@ pub enum Keyed {
     BadQuantity,
 }
 
-impl Keyed {
-    pub fn read(text: &str) -> Keyed {
+impl ParsedInput {
+    pub fn read(text: &str) -> ParsedInput {
         let Some((before, data)) = text.split_once('*') else {
-            return Keyed::Code { data: text.to_owned(), quantity: None };
+            return ParsedInput::Code { data: text.to_owned(), quantity: None };
         };
         match quantity(before) {
-            None => Keyed::BadQuantity,
-            Some(quantity) if data.is_empty() => Keyed::Quantity(quantity),
-            Some(quantity) => Keyed::Code { data: data.to_owned(), quantity: Some(quantity) },
+            None => ParsedInput::BadQuantity,
+            Some(quantity) if data.is_empty() => ParsedInput::Quantity(quantity),
+            Some(quantity) => ParsedInput::Code { data: data.to_owned(), quantity: Some(quantity) },
         }
     }
 }

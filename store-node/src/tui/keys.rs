@@ -8,8 +8,8 @@ use messages::v1::catalogue::Item;
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use messages::v1::view::TillView;
 
-use super::screen::{Action, Failure, Input, Screen};
-use super::texts::{Language, Texts};
+use super::screen::{CommandFailure, Screen, ScreenEffect, ScreenInput};
+use super::texts::{Language, ScreenTexts};
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum KeysError {
@@ -93,7 +93,7 @@ pub fn name_of(key: &KeyEvent) -> String {
 /// What pressing keys led to, in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::large_enum_variant, reason = "a few of them at a time, and nearly all are answers")]
-pub enum Outcome {
+pub enum KeyOutcome {
     /// The till was asked and answered.
     Answered { command: TillCommand, answer: Result<TillReply, TillError> },
     /// The screen itself refused; the till was not asked.
@@ -138,11 +138,11 @@ impl Keyboard {
         view: Arc<TillView>,
         keys: impl IntoIterator<Item = KeyEvent>,
         send: impl FnMut(TillCommand) -> Sent,
-    ) -> Vec<Outcome>
+    ) -> Vec<KeyOutcome>
     where
         Sent: Future<Output = (Result<TillReply, TillError>, Arc<TillView>)>,
     {
-        self.take(view, keys.into_iter().map(Input::Key).collect(), send).await
+        self.take(view, keys.into_iter().map(ScreenInput::Key).collect(), send).await
     }
 
     /// What a scanner sent.
@@ -151,24 +151,24 @@ impl Keyboard {
         view: Arc<TillView>,
         data: impl Into<String>,
         send: impl FnMut(TillCommand) -> Sent,
-    ) -> Vec<Outcome>
+    ) -> Vec<KeyOutcome>
     where
         Sent: Future<Output = (Result<TillReply, TillError>, Arc<TillView>)>,
     {
-        self.take(view, VecDeque::from([Input::Scan(data.into())]), send).await
+        self.take(view, VecDeque::from([ScreenInput::Scan(data.into())]), send).await
     }
 
     /// Keys and scans in any order.
     pub async fn take<Sent>(
         &mut self,
         mut view: Arc<TillView>,
-        inputs: VecDeque<Input>,
+        inputs: VecDeque<ScreenInput>,
         mut send: impl FnMut(TillCommand) -> Sent,
-    ) -> Vec<Outcome>
+    ) -> Vec<KeyOutcome>
     where
         Sent: Future<Output = (Result<TillReply, TillError>, Arc<TillView>)>,
     {
-        let english = Texts::new(Language::En);
+        let english = ScreenTexts::new(Language::En);
         let mut outcomes = Vec::new();
         for input in inputs {
             let newest = self.screen.refusal().cloned();
@@ -176,23 +176,25 @@ impl Keyboard {
             while let Some(action) = next.take() {
                 match action {
                     // Nothing runs in the background here: no search is answered and no terminal is stopped.
-                    Action::Search(_) | Action::CancelTerminal => {}
-                    Action::LookUp(code) => next = self.screen.reduce(&view, Input::Known((self.look_up)(&code))),
-                    Action::Leave => outcomes.push(Outcome::Left),
-                    Action::Bell => {
+                    ScreenEffect::Search(_) | ScreenEffect::CancelTerminal => {}
+                    ScreenEffect::LookUp(code) => {
+                        next = self.screen.reduce(&view, ScreenInput::Known((self.look_up)(&code)))
+                    }
+                    ScreenEffect::Leave => outcomes.push(KeyOutcome::Left),
+                    ScreenEffect::Bell => {
                         let new = self.screen.refusal().filter(|refusal| Some(*refusal) != newest.as_ref());
-                        outcomes.extend(new.map(|refusal| Outcome::Refused {
+                        outcomes.extend(new.map(|refusal| KeyOutcome::Refused {
                             code: refusal.code.clone(),
                             text: english.refusal(refusal),
                         }));
                     }
-                    Action::Send(command) => {
+                    ScreenEffect::Send(command) => {
                         let (answer, after) = send(command.clone()).await;
                         view = after;
-                        match self.screen.answered(&view, &command, answer.clone().map_err(Failure::Till)) {
+                        match self.screen.answered(&view, &command, answer.clone().map_err(CommandFailure::Till)) {
                             // The screen knows the answer to the till's question.
-                            Some(Action::Send(answer)) => next = Some(Action::Send(answer)),
-                            _ => outcomes.push(Outcome::Answered { command, answer }),
+                            Some(ScreenEffect::Send(answer)) => next = Some(ScreenEffect::Send(answer)),
+                            _ => outcomes.push(KeyOutcome::Answered { command, answer }),
                         }
                     }
                 }

@@ -13,14 +13,14 @@ use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use messages::v1::view::{TillMode, TillView};
 
-use super::actions::{self, Act};
-use super::screen::{Screen, Stage};
-use super::shop::Shop;
-use super::texts::Texts;
+use super::actions::{self, CashierAction};
+use super::screen::{Screen, ScreenStage};
+use super::shop::ShopKeys;
+use super::texts::ScreenTexts;
 
 /// The mode that the frame's border, colour and label show from a distance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mood {
+pub enum FrameMode {
     Sale,
     Return,
     Training,
@@ -30,21 +30,21 @@ pub enum Mood {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ViewModel {
-    pub mood: Mood,
+    pub mood: FrameMode,
     /// Store, till, operator.
     pub place: String,
     /// Shift, receipt, time of day.
     pub document: String,
-    pub table: Table,
-    pub last: Figure,
+    pub table: ReceiptTable,
+    pub last: LargeFigure,
     /// The change, shown beside `last` while paying.
-    pub change: Option<Figure>,
-    pub total: Figure,
+    pub change: Option<LargeFigure>,
+    pub total: LargeFigure,
     /// Shown instead of the table and the figures.
-    pub cover: Option<Cover>,
+    pub cover: Option<Overlay>,
     /// A box over the receipt.
     pub dialog: Option<Dialog>,
-    pub message: Option<Message>,
+    pub message: Option<ScreenMessage>,
     pub prompt: Prompt,
     pub mode: String,
     pub lights: Vec<LightModel>,
@@ -61,15 +61,15 @@ pub struct ViewModel {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Table {
-    pub heads: Row,
-    pub rows: Vec<Row>,
+pub struct ReceiptTable {
+    pub heads: ReceiptRow,
+    pub rows: Vec<ReceiptRow>,
     /// Index of the row that must be seen.
     pub in_sight: usize,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Row {
+pub struct ReceiptRow {
     pub number: String,
     pub name: String,
     pub quantity: String,
@@ -83,7 +83,7 @@ pub struct Row {
 
 /// The screen of a waiter, a box office or an usher.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Cover {
+pub enum Overlay {
     Panes([Pane; 2]),
     List(Pane),
     /// Rows of seats with their labels, in place of the pane's rows. The cursor is a line and a column.
@@ -132,7 +132,7 @@ pub enum Tone {
 
 /// A figure that is readable from two metres, with its captions.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Figure {
+pub struct LargeFigure {
     pub label: String,
     pub first: String,
     pub second: String,
@@ -200,7 +200,7 @@ pub enum MessageKind {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Message {
+pub struct ScreenMessage {
     pub kind: MessageKind,
     pub text: String,
     pub way_out: String,
@@ -230,7 +230,7 @@ impl ViewModel {
     pub fn of(
         screen: &Screen,
         view: &TillView,
-        texts: &Texts,
+        texts: &ScreenTexts,
         now: DateTime<FixedOffset>,
         busy: Option<Duration>,
     ) -> ViewModel {
@@ -239,14 +239,14 @@ impl ViewModel {
         let (last, change, total) = figures::figures(screen, view, stage, texts);
         ViewModel {
             mood: match view.mode {
-                _ if stage == Stage::Stopped => Mood::Stopped,
-                _ if view.training => Mood::Training,
-                _ if stage == Stage::Back => Mood::Return,
+                _ if stage == ScreenStage::Stopped => FrameMode::Stopped,
+                _ if view.training => FrameMode::Training,
+                _ if stage == ScreenStage::Back => FrameMode::Return,
                 TillMode::Selling | TillMode::Paying if !view.shift_expired => match view.kind {
-                    ReceiptKind::Sale => Mood::Sale,
-                    ReceiptKind::Return => Mood::Return,
+                    ReceiptKind::Sale => FrameMode::Sale,
+                    ReceiptKind::Return => FrameMode::Return,
                 },
-                _ => Mood::Stopped,
+                _ => FrameMode::Stopped,
             },
             place: frame::place(view, texts),
             document: frame::document(view, texts, now),
@@ -260,59 +260,68 @@ impl ViewModel {
             prompt: frame::prompt(screen, view, stage, texts, busy),
             mode: frame::mode(view, stage, texts),
             lights: frame::lights(view, texts, now),
-            unsent: frame::kept(view, texts, now),
+            unsent: frame::backlog_text(view, texts, now),
             keys: match screen.help {
-                Some(_) => vec![("Esc".to_owned(), texts.say("key-close"))],
+                Some(_) => vec![("Esc".to_owned(), texts.tr("key-close"))],
                 None => frame::keys(screen, view, stage, texts),
             },
             panel: frame::panel(screen, stage, texts),
-            training: if view.training { texts.say("mode-training") } else { String::new() },
+            training: if view.training { texts.tr("mode-training") } else { String::new() },
             banner: frame::banner(view, texts),
-            too_small: texts.say("too-small"),
+            too_small: texts.tr("too-small"),
         }
     }
 }
 
 /// The keys in the bottom line, with the Fluent keys of their words.
-pub(crate) fn keys_of(stage: Stage, shop: &Shop) -> Vec<(String, &'static str)> {
-    use Act::Pay;
+pub(crate) fn keys_of(stage: ScreenStage, shop: &ShopKeys) -> Vec<(String, &'static str)> {
+    use CashierAction::Pay;
     use TenderKind::{Card, Cash, Gift, Qr};
-    const SALE: [Act; 10] = [
-        Act::Total,
-        Act::Void,
-        Act::Quantity,
-        Act::Search,
-        Act::Menu,
-        Act::Help,
-        Act::Weigh,
-        Act::Return,
-        Act::Customer,
-        Act::Park,
+    const SALE: [CashierAction; 10] = [
+        CashierAction::Total,
+        CashierAction::Void,
+        CashierAction::Quantity,
+        CashierAction::Search,
+        CashierAction::Menu,
+        CashierAction::Help,
+        CashierAction::Weigh,
+        CashierAction::Return,
+        CashierAction::Customer,
+        CashierAction::Park,
     ];
-    const PAYMENT: [Act; 9] =
-        [Pay(Cash), Pay(Card), Pay(Qr), Act::ToReceipt, Act::GiveBack, Act::Menu, Act::Help, Act::Burn, Pay(Gift)];
+    const PAYMENT: [CashierAction; 9] = [
+        Pay(Cash),
+        Pay(Card),
+        Pay(Qr),
+        CashierAction::ToReceipt,
+        CashierAction::GiveBack,
+        CashierAction::Menu,
+        CashierAction::Help,
+        CashierAction::Burn,
+        Pay(Gift),
+    ];
     const GO_ON: &[(&str, &str)] = &[("Enter", "key-next"), ("Esc", "key-back"), ("F1", "key-help")];
     const CHOOSE: &[(&str, &str)] = &[("1-9", "key-choose"), ("Esc", "key-back"), ("F1", "key-help")];
     let keys: &[(&str, &str)] = match stage {
-        Stage::Sale => return acts(SALE.iter(), shop),
-        Stage::Payment { begun } => {
-            let useless = if begun { Act::ToReceipt } else { Act::GiveBack };
+        ScreenStage::Sale => return acts(SALE.iter(), shop),
+        ScreenStage::Payment { begun } => {
+            let useless = if begun { CashierAction::ToReceipt } else { CashierAction::GiveBack };
             return acts(PAYMENT.iter().filter(|act| **act != useless), shop);
         }
-        Stage::SignOn => &[
+        ScreenStage::SignOn => &[
             ("Enter", "key-next"),
             ("Esc", "key-back"),
             ("F9", "key-menu"),
             ("F1", "key-help"),
             ("Ctrl+Q", "key-leave"),
         ],
-        Stage::Stopped => &[("Ctrl+Q", "key-leave")],
-        Stage::Expired => &[("Z", "key-close-shift"), ("F9", "key-menu"), ("Ctrl+Q", "key-leave")],
-        Stage::Terminal { lost: false } => &[("Esc", "key-stop")],
-        Stage::Terminal { lost: true } => {
+        ScreenStage::Stopped => &[("Ctrl+Q", "key-leave")],
+        ScreenStage::Expired => &[("Z", "key-close-shift"), ("F9", "key-menu"), ("Ctrl+Q", "key-leave")],
+        ScreenStage::Terminal { lost: false } => &[("Esc", "key-stop")],
+        ScreenStage::Terminal { lost: true } => {
             &[("R", "key-resume"), ("S", "key-settle"), ("F7", "key-park"), ("F1", "key-help"), ("Ctrl+Q", "key-leave")]
         }
-        Stage::Waiting => &[
+        ScreenStage::Waiting => &[
             ("R", "key-resume"),
             ("T", "key-take-out"),
             ("9", "key-give-up"),
@@ -320,18 +329,18 @@ pub(crate) fn keys_of(stage: Stage, shop: &Shop) -> Vec<(String, &'static str)> 
             ("F1", "key-help"),
             ("Ctrl+Q", "key-leave"),
         ],
-        Stage::Asking | Stage::Form | Stage::Count => GO_ON,
-        Stage::Menu | Stage::List | Stage::QuickKeys => CHOOSE,
-        Stage::Search => &[("Enter", "key-choose"), ("Esc", "key-back")],
-        Stage::Back => {
+        ScreenStage::Asking | ScreenStage::Form | ScreenStage::Count => GO_ON,
+        ScreenStage::Menu | ScreenStage::List | ScreenStage::QuickKeys => CHOOSE,
+        ScreenStage::Search => &[("Enter", "key-choose"), ("Esc", "key-back")],
+        ScreenStage::Back => {
             &[("+", "key-next"), ("*", "key-all"), ("-", "key-none"), ("F8", "key-exchange"), ("Esc", "key-back")]
         }
-        Stage::Ask => &[("Enter", "key-yes"), ("Esc", "key-no")],
-        Stage::Report => &[("Esc", "key-close")],
+        ScreenStage::Ask => &[("Enter", "key-yes"), ("Esc", "key-no")],
+        ScreenStage::Report => &[("Esc", "key-close")],
     };
     keys.iter().map(|(key, text)| ((*key).to_owned(), *text)).collect()
 }
 
-fn acts<'act>(acts: impl Iterator<Item = &'act Act>, shop: &Shop) -> Vec<(String, &'static str)> {
+fn acts<'act>(acts: impl Iterator<Item = &'act CashierAction>, shop: &ShopKeys) -> Vec<(String, &'static str)> {
     acts.filter_map(|act| Some((shop.keys_of(*act).next()?.to_owned(), actions::of(*act).text))).collect()
 }

@@ -4,8 +4,6 @@
 //! [`Screen::reduce`] takes one input, [`Screen::answered`] one answer. Both are pure and are given the current view.
 
 mod answer;
-mod asking;
-mod back;
 mod count;
 mod form;
 mod limits;
@@ -13,7 +11,9 @@ mod list;
 mod menu;
 mod page;
 mod payment;
+mod prompt_dialog;
 mod refusals;
+mod return_dialog;
 mod run;
 mod sale;
 mod search;
@@ -30,36 +30,36 @@ use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 use messages::v1::catalogue::Item;
 use messages::v1::receipt::Receipt;
 use messages::v1::settings::EntryLimits;
-use messages::v1::till::{Ask, TillCommand, TillError};
+use messages::v1::till::{TillCommand, TillError, TillPrompt};
 use messages::v1::view::{TillMode, TillView};
 use runtime::reference::SendError;
 
-use super::entry::Entry;
-use super::shop::Shop;
-use typing::{Doubt, Typing};
+use super::entry::InputLine;
+use super::shop::ShopKeys;
+use typing::{PendingLookup, TypingState};
 
-pub use asking::Asking;
-pub use back::Back;
-pub use count::Count;
-pub use form::{Field, FieldKind, Form, FormKind};
-pub(super) use limits::Unusual;
-pub use list::{Choices, List, Purpose};
+pub use count::CountDialog;
+pub use form::{DialogField, DialogFieldKind, FormDialog, FormKind};
+pub(super) use limits::UnusualNumber;
+pub use list::{ListChoices, ListDialog, ListPurpose};
 pub(super) use list::{by_digit, moved};
-pub use menu::{Menu, MenuRow, rows};
-pub use page::{Notice, Report};
-pub(super) use page::{Page, Question};
-pub use refusals::Refusal;
-pub use search::{FOUND_MAX, Search};
-pub use stage::Stage;
+pub use menu::{CashierMenu, MenuRow, rows};
+pub(super) use page::{Confirmation, ScreenPage};
+pub use page::{InfoDialog, Notice};
+pub use prompt_dialog::PromptDialog;
+pub use refusals::UnreadError;
+pub use return_dialog::ReturnDialog;
+pub use search::{FOUND_MAX, SearchDialog};
+pub use stage::ScreenStage;
 
 /// A key press, a complete scan, or an answer of the catalogue.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Input {
+pub enum ScreenInput {
     Key(KeyEvent),
     /// A character or Enter that came while no key could act. It counts only as a part of a barcode.
     Early(KeyEvent),
     Scan(String),
-    /// The answer to [`Action::LookUp`].
+    /// The answer to [`ScreenEffect::LookUp`].
     Known(Vec<Item>),
     Found {
         text: String,
@@ -69,11 +69,11 @@ pub enum Input {
 
 /// What an input or an answer leads to, at most one.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Action {
+pub enum ScreenEffect {
     Send(TillCommand),
-    /// Look for goods; the answer is an [`Input::Found`] with the same text.
+    /// Look for goods; the answer is an [`ScreenInput::Found`] with the same text.
     Search(String),
-    /// Find the items that a code means. The next input must be [`Input::Known`].
+    /// Find the items that a code means. The next input must be [`ScreenInput::Known`].
     LookUp(String),
     /// Ask the payment terminal to stop. Only its answer decides.
     CancelTerminal,
@@ -83,7 +83,7 @@ pub enum Action {
 
 /// Why a command was not done.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Failure {
+pub enum CommandFailure {
     #[error(transparent)]
     Till(#[from] TillError),
     #[error("the till: {0}")]
@@ -92,19 +92,19 @@ pub enum Failure {
 
 #[derive(Clone, Debug, Default)]
 pub struct Screen {
-    pub(super) shop: Arc<Shop>,
+    pub(super) shop: Arc<ShopKeys>,
     pub(super) limits: EntryLimits,
     /// Leaving stops the store's server too.
     pub(super) has_server: bool,
-    pub(super) page: Page,
+    pub(super) page: ScreenPage,
     /// The scroll position of the help, while it is open.
     pub(super) help: Option<usize>,
-    pub(super) entry: Entry,
+    pub(super) entry: InputLine,
     /// The line selected with the arrow keys; `None` means the last one.
     pub(super) selected: Option<u32>,
-    pub(super) sign_on: Form,
-    pub(super) asking: Option<Asking>,
-    pub(super) refusals: VecDeque<Refusal>,
+    pub(super) sign_on: FormDialog,
+    pub(super) asking: Option<PromptDialog>,
+    pub(super) refusals: VecDeque<UnreadError>,
     pub(super) notice: Option<Notice>,
     /// The receipt that was closed last, until the next key.
     pub(super) closed: Option<Box<Receipt>>,
@@ -115,7 +115,7 @@ pub struct Screen {
     /// The cashier asked the terminal to stop.
     pub(super) cancelling: bool,
     /// A prompt that came in an answer, and the view's version at the time. A newer view overrides it.
-    said: Option<(Ask, u64)>,
+    said: Option<(TillPrompt, u64)>,
     /// The command that caused the prompt.
     asked_for: Option<TillCommand>,
     /// A command is in flight.
@@ -123,11 +123,11 @@ pub struct Screen {
     /// The command in flight was typed, not scanned, so its success dismisses earlier refusals.
     by_hand: bool,
     /// What the list of receipts is wanted for.
-    purpose: Purpose,
+    purpose: ListPurpose,
     /// The first view of a started till has been seen.
     started: bool,
-    typing: Typing,
-    doubt: Option<Doubt>,
+    typing: TypingState,
+    doubt: Option<PendingLookup>,
     /// The number in the command that is about to be sent needs no question any more.
     confirmed: bool,
     /// The item that the cashier has picked; it answers the till's question about a code that several items share.
@@ -151,17 +151,17 @@ impl Screen {
     }
 
     /// Replaces the shop's key bindings, command words and quick keys.
-    pub fn set_shop(&mut self, shop: Arc<Shop>) {
+    pub fn set_shop(&mut self, shop: Arc<ShopKeys>) {
         self.shop = shop;
     }
 
     /// Why the till cannot start; `None` once it has started.
-    pub fn set_trouble(&mut self, trouble: Option<String>) {
+    pub fn set_start_error(&mut self, trouble: Option<String>) {
         self.trouble = trouble;
     }
 
     /// The newest unread refusal.
-    pub fn refusal(&self) -> Option<&Refusal> {
+    pub fn refusal(&self) -> Option<&UnreadError> {
         self.refusals.back()
     }
 
@@ -175,25 +175,25 @@ impl Screen {
     }
 
     /// Handles one input against the current view.
-    pub fn reduce(&mut self, view: &TillView, input: Input) -> Option<Action> {
+    pub fn reduce(&mut self, view: &TillView, input: ScreenInput) -> Option<ScreenEffect> {
         self.follow(view);
         let action = match input {
-            Input::Key(key) if key.kind == KeyEventKind::Release => None,
-            Input::Key(key) => self.typed(view, key, false),
-            Input::Early(key) => self.typed(view, key, true),
-            Input::Scan(data) => self.burst(view, data),
-            Input::Known(items) => self.looked_up(view, &items),
-            Input::Found { text, items } => {
+            ScreenInput::Key(key) if key.kind == KeyEventKind::Release => None,
+            ScreenInput::Key(key) => self.typed(view, key, false),
+            ScreenInput::Early(key) => self.typed(view, key, true),
+            ScreenInput::Scan(data) => self.burst(view, data),
+            ScreenInput::Known(items) => self.looked_up(view, &items),
+            ScreenInput::Found { text, items } => {
                 self.found(&text, items);
                 None
             }
         };
         let checked = std::mem::take(&mut self.confirmed) || self.scripted;
         let action = match action {
-            Some(Action::Send(command)) if !checked => self.check_limits(view, command),
+            Some(ScreenEffect::Send(command)) if !checked => self.check_limits(view, command),
             action => action,
         };
-        if matches!(action, Some(Action::Send(_))) {
+        if matches!(action, Some(ScreenEffect::Send(_))) {
             self.restored_read = true;
             self.sent = true;
         }
@@ -207,7 +207,7 @@ impl Screen {
             _ => FormKind::OpenShift,
         };
         if self.sign_on.kind != kind {
-            self.sign_on = Form::new(kind);
+            self.sign_on = FormDialog::new(kind);
         }
         // After a crash the customer may still be waiting for the change.
         if !self.started && view.version > 0 && !self.scripted {
@@ -216,15 +216,15 @@ impl Screen {
         }
         // At a locked till cashiers type the PIN first, so focus the PIN field.
         if let Some(locked) = view.locked.as_ref().filter(|_| !self.lock_seen && !self.scripted) {
-            self.sign_on = Form::filled(kind, &locked.number.0);
-            self.sign_on.go_to(FieldKind::Pin);
+            self.sign_on = FormDialog::prefilled(kind, &locked.number.0);
+            self.sign_on.go_to(DialogFieldKind::Pin);
         }
         self.lock_seen = view.locked.is_some();
         if self.selected.is_some_and(|selected| view.lines.iter().all(|line| line.line != selected)) {
             self.selected = None;
         }
-        if self.page == Page::Payment && view.lines.is_empty() && view.exchange.is_none() {
-            self.page = Page::Base;
+        if self.page == ScreenPage::Payment && view.lines.is_empty() && view.exchange.is_none() {
+            self.page = ScreenPage::Base;
             self.entry.clear();
         }
         if view.mode != TillMode::WaitingForTerminal {
@@ -233,15 +233,18 @@ impl Screen {
         self.follow_asks(view);
     }
 
-    fn pressed(&mut self, view: &TillView, key: KeyEvent) -> Option<Action> {
+    fn pressed(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
         let control = key.modifiers.contains(KeyModifiers::CONTROL);
-        if key.code == KeyCode::Esc && self.stage(view) == (Stage::Terminal { lost: false }) {
+        if key.code == KeyCode::Esc && self.stage(view) == (ScreenStage::Terminal { lost: false }) {
             self.cancelling = true;
-            return Some(Action::CancelTerminal);
+            return Some(ScreenEffect::CancelTerminal);
         }
-        let confirms = matches!(self.stage(view), Stage::Payment { .. } | Stage::Ask | Stage::Back | Stage::Report);
+        let confirms = matches!(
+            self.stage(view),
+            ScreenStage::Payment { .. } | ScreenStage::Ask | ScreenStage::Back | ScreenStage::Report
+        );
         if key.kind == KeyEventKind::Repeat && (confirms || self.asks_yes_or_no() || self.closed.is_some()) {
-            return Some(Action::Bell);
+            return Some(ScreenEffect::Bell);
         }
         // A notice is newer than the refusals and covers them, so Esc uncovers them first.
         let covered = self.notice.take().is_some() && !self.refusals.is_empty();
@@ -251,7 +254,7 @@ impl Screen {
         if control && matches!(key.code, KeyCode::Char('c' | 'q')) {
             self.help = None;
             self.closed = None;
-            return self.turn_to(Page::Ask(Question::Leave));
+            return self.turn_to(ScreenPage::Ask(Confirmation::Leave));
         }
         if let Some(from) = self.help {
             self.help = scrolled(from, key.code);
@@ -265,62 +268,62 @@ impl Screen {
             return None;
         }
         match self.stage(view) {
-            Stage::Stopped => Some(Action::Bell),
-            Stage::SignOn => self.key_on_sign_on(view, key),
-            Stage::Sale => self.key_on_sale(view, key),
-            Stage::Payment { begun } => self.key_on_payment(view, key, begun),
-            Stage::Expired => self.key_on_expired(key),
-            Stage::Terminal { lost } => self.key_on_terminal(key, lost),
-            Stage::Waiting => self.key_on_waiting(view, key),
-            Stage::Asking => self.key_on_asking(view, key),
-            Stage::Menu => self.key_on_menu(view, key),
-            Stage::Form => self.key_on_form(key),
-            Stage::Ask => self.key_on_question(key),
-            Stage::List => self.key_on_list(view, key),
-            Stage::Back => self.key_on_back(key),
-            Stage::Search => self.key_on_search(key),
-            Stage::Count => self.key_on_count(key),
-            Stage::QuickKeys => self.key_on_quick_keys(key),
-            Stage::Report => self.key_on_report(key),
+            ScreenStage::Stopped => Some(ScreenEffect::Bell),
+            ScreenStage::SignOn => self.key_on_sign_on(view, key),
+            ScreenStage::Sale => self.key_on_sale(view, key),
+            ScreenStage::Payment { begun } => self.key_on_payment(view, key, begun),
+            ScreenStage::Expired => self.key_on_expired(key),
+            ScreenStage::Terminal { lost } => self.key_on_terminal(key, lost),
+            ScreenStage::Waiting => self.key_on_waiting(view, key),
+            ScreenStage::Asking => self.key_on_asking(view, key),
+            ScreenStage::Menu => self.key_on_menu(view, key),
+            ScreenStage::Form => self.key_on_form(key),
+            ScreenStage::Ask => self.key_on_question(key),
+            ScreenStage::List => self.key_on_list(view, key),
+            ScreenStage::Back => self.key_on_back(key),
+            ScreenStage::Search => self.key_on_search(key),
+            ScreenStage::Count => self.key_on_count(key),
+            ScreenStage::QuickKeys => self.key_on_quick_keys(key),
+            ScreenStage::Report => self.key_on_report(key),
         }
     }
 
-    fn key_on_report(&mut self, key: KeyEvent) -> Option<Action> {
-        if matches!(self.page, Page::Report { report: Report::Count { .. }, .. }) && count::is_recount(key) {
-            return self.open(Page::Count(Count::new(false, &self.shop.cash)));
+    fn key_on_report(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
+        if matches!(self.page, ScreenPage::Report { report: InfoDialog::Count { .. }, .. }) && count::is_recount(key) {
+            return self.open(ScreenPage::Count(CountDialog::new(false, &self.shop.cash)));
         }
-        if let Page::Report { from, .. } = &mut self.page {
+        if let ScreenPage::Report { from, .. } = &mut self.page {
             match scrolled(*from, key.code) {
                 Some(to) => *from = to,
-                None => self.page = Page::Base,
+                None => self.page = ScreenPage::Base,
             }
         }
         None
     }
 
-    fn scanned(&mut self, view: &TillView, data: String) -> Option<Action> {
+    fn scanned(&mut self, view: &TillView, data: String) -> Option<ScreenEffect> {
         match self.stage(view) {
-            Stage::Stopped => return self.refuse("till_restarting", Some(data)),
-            Stage::SignOn => return self.scan_on_sign_on(view, data),
-            Stage::Asking => return self.scan_on_asking(data),
-            Stage::Form => return self.scan_on_form(data),
-            Stage::Back => return self.scan_on_back(data),
-            Stage::Sale => {}
+            ScreenStage::Stopped => return self.refuse("till_restarting", Some(data)),
+            ScreenStage::SignOn => return self.scan_on_sign_on(view, data),
+            ScreenStage::Asking => return self.scan_on_asking(data),
+            ScreenStage::Form => return self.scan_on_form(data),
+            ScreenStage::Back => return self.scan_on_back(data),
+            ScreenStage::Sale => {}
             // A new item changes the total, so clear the typed amount.
-            Stage::Payment { begun: false } => self.entry.clear(),
-            Stage::Report if view.mode == TillMode::Selling => self.page = Page::Base,
-            Stage::Payment { begun: true } | Stage::Terminal { .. } => {
+            ScreenStage::Payment { begun: false } => self.entry.clear(),
+            ScreenStage::Report if view.mode == TillMode::Selling => self.page = ScreenPage::Base,
+            ScreenStage::Payment { begun: true } | ScreenStage::Terminal { .. } => {
                 return self.refuse("scan_while_paying", Some(data));
             }
-            Stage::Waiting => return self.refuse("scan_while_waiting", Some(data)),
-            Stage::Expired => return self.refuse("shift_expired", Some(data)),
-            Stage::Menu
-            | Stage::Ask
-            | Stage::List
-            | Stage::Search
-            | Stage::Count
-            | Stage::QuickKeys
-            | Stage::Report => return self.refuse("scan_not_here", Some(data)),
+            ScreenStage::Waiting => return self.refuse("scan_while_waiting", Some(data)),
+            ScreenStage::Expired => return self.refuse("shift_expired", Some(data)),
+            ScreenStage::Menu
+            | ScreenStage::Ask
+            | ScreenStage::List
+            | ScreenStage::Search
+            | ScreenStage::Count
+            | ScreenStage::QuickKeys
+            | ScreenStage::Report => return self.refuse("scan_not_here", Some(data)),
         }
         self.help = None;
         self.closed = None;
@@ -328,29 +331,29 @@ impl Screen {
         self.scan_on_sale(data)
     }
 
-    fn open(&mut self, page: Page) -> Option<Action> {
+    fn open(&mut self, page: ScreenPage) -> Option<ScreenEffect> {
         self.entry.clear();
         self.turn_to(page)
     }
 
     /// Unlike `open`, keeps the input line.
-    fn turn_to(&mut self, page: Page) -> Option<Action> {
+    fn turn_to(&mut self, page: ScreenPage) -> Option<ScreenEffect> {
         self.page = page;
         None
     }
 
-    fn open_form(&mut self, kind: FormKind) -> Option<Action> {
-        self.open(Page::Form(Form::new(kind)))
+    fn open_form(&mut self, kind: FormKind) -> Option<ScreenEffect> {
+        self.open(ScreenPage::Form(FormDialog::new(kind)))
     }
 
-    fn send_by_hand(&mut self, command: TillCommand) -> Option<Action> {
+    fn send_by_hand(&mut self, command: TillCommand) -> Option<ScreenEffect> {
         self.by_hand = true;
-        Some(Action::Send(command))
+        Some(ScreenEffect::Send(command))
     }
 
-    fn send_scanned(&mut self, command: TillCommand) -> Option<Action> {
+    fn send_scanned(&mut self, command: TillCommand) -> Option<ScreenEffect> {
         self.by_hand = false;
-        Some(Action::Send(command))
+        Some(ScreenEffect::Send(command))
     }
 }
 

@@ -3,16 +3,16 @@
 use std::sync::LazyLock;
 
 use chrono::{DateTime, FixedOffset, NaiveDateTime, NaiveTime, TimeDelta};
-use domain::country::{Country, Formats, day_and_time};
+use domain::country::{Country, LocalFormats, day_and_time};
 use domain::money::Price;
 use domain::quantity::{Quantity, Unit};
 use domain::reason::{Reason, ReasonKind};
-use domain::refusal::Facts;
+use domain::sale_error::ErrorDetails;
 use messages::v1::view::PlaceShown;
 pub use web::texts::Language;
-use web::texts::{FluentValue, Texts as Files, Words, grouped};
+use web::texts::{FluentValue, Localizer, Texts as Files, grouped};
 
-use super::screen::Refusal;
+use super::screen::UnreadError;
 
 static FILES: LazyLock<Files> = web::locales!("till.ftl");
 
@@ -36,22 +36,22 @@ const DETAILED: [&str; 11] = [
 
 /// The texts of one language.
 #[derive(Clone, Copy, Debug)]
-pub struct Texts {
+pub struct ScreenTexts {
     language: Language,
     /// `None`: figures are written as usual in the language.
-    formats: Option<&'static Formats>,
+    formats: Option<&'static LocalFormats>,
 }
 
-impl Texts {
-    pub fn new(language: Language) -> Texts {
-        Texts { language, formats: None }
+impl ScreenTexts {
+    pub fn new(language: Language) -> ScreenTexts {
+        ScreenTexts { language, formats: None }
     }
 
     /// The same texts with the figures, dates and times of the till's country, if its records name one.
     #[must_use]
-    pub fn at(&self, place: &PlaceShown) -> Texts {
+    pub fn at(&self, place: &PlaceShown) -> ScreenTexts {
         let country = place.country.as_deref().and_then(Country::with_code);
-        Texts { formats: country.map(|country| &country.formats), ..*self }
+        ScreenTexts { formats: country.map(|country| &country.formats), ..*self }
     }
 
     pub fn time(&self, at: NaiveTime) -> String {
@@ -59,7 +59,8 @@ impl Texts {
     }
 
     pub fn date_and_time(&self, at: DateTime<FixedOffset>) -> String {
-        let date = self.formats.map_or_else(|| at.format("%d.%m.%Y").to_string(), |it| it.date(at.date_naive()));
+        let date =
+            self.formats.map_or_else(|| at.format("%d.%m.%Y").to_string(), |formats| formats.date(at.date_naive()));
         format!("{date} {}", self.time(at.time()))
     }
 
@@ -68,7 +69,7 @@ impl Texts {
         day_and_time(self.formats, at)
     }
 
-    pub fn formats(&self) -> Option<&'static Formats> {
+    pub fn formats(&self) -> Option<&'static LocalFormats> {
         self.formats
     }
 
@@ -84,16 +85,16 @@ impl Texts {
         self.language
     }
 
-    fn words(&self) -> Words {
-        Words::new(&FILES, self.language)
+    fn words(&self) -> Localizer {
+        Localizer::new(&FILES, self.language)
     }
 
-    pub fn say(&self, key: &str) -> String {
-        self.words().say(key)
+    pub fn tr(&self, key: &str) -> String {
+        self.words().tr(key)
     }
 
-    pub fn say_with<const N: usize>(&self, key: &str, args: [(&'static str, FluentValue<'_>); N]) -> String {
-        self.words().with(key, args)
+    pub fn tr_with<const N: usize>(&self, key: &str, args: [(&'static str, FluentValue<'_>); N]) -> String {
+        self.words().tr_with(key, args)
     }
 
     /// The text of `key`, if this language or English has it.
@@ -102,7 +103,7 @@ impl Texts {
     }
 
     /// The message for a refusal: translated by its code, or the till's own, more detailed text in English.
-    pub fn refusal(&self, refusal: &Refusal) -> String {
+    pub fn refusal(&self, refusal: &UnreadError) -> String {
         let sentence = match self.language {
             Language::En if DETAILED.contains(&refusal.code.as_str()) && !refusal.text.is_empty() => {
                 refusal.text.clone()
@@ -119,12 +120,12 @@ impl Texts {
         }
     }
 
-    fn refusal_by_code(&self, refusal: &Refusal) -> Option<String> {
-        let Facts { amount, number, reason, name } = &refusal.facts;
+    fn refusal_by_code(&self, refusal: &UnreadError) -> Option<String> {
+        let ErrorDetails { amount, number, reason, name } = &refusal.facts;
         if let Some(Reason { kind: ReasonKind::Declined, detail, .. }) = reason {
             // The bank's own words help only if the cashier can read them.
             let readable = !detail.is_empty() && detail.is_ascii() == (self.language == Language::En);
-            let said = self.say("refusal-card-declined");
+            let said = self.tr("refusal-card-declined");
             return Some(if readable { format!("{said} ({detail})") } else { said });
         }
         let detail = reason.as_ref().map(|reason| self.reason(reason)).unwrap_or_default();
@@ -146,10 +147,10 @@ impl Texts {
             let (name, prices) = note.rsplit_once(": ")?;
             let (old, new) = prices.split_once(" is now ")?;
             let args = [("name", name.into()), ("old", self.grouped(old).into()), ("new", self.grouped(new).into())];
-            Some(self.say_with("notes-price", args))
+            Some(self.tr_with("notes-price", args))
         };
         match note.split_once(" is left out").filter(|_| self.language != Language::En) {
-            Some((name, _)) => self.say_with("notes-left-out", [("name", name.into())]),
+            Some((name, _)) => self.tr_with("notes-left-out", [("name", name.into())]),
             None => repriced().unwrap_or_else(|| note.to_owned()),
         }
     }
@@ -161,7 +162,7 @@ impl Texts {
             return reason.text.clone();
         }
         let key = format!("reason-{}", reason.kind.code().replace('_', "-"));
-        self.say_with(&key, [("detail", reason.detail.as_str().into())])
+        self.tr_with(&key, [("detail", reason.detail.as_str().into())])
     }
 
     /// 1,234.56 or 1 234,56.
@@ -197,7 +198,7 @@ impl Texts {
         let mut words = Vec::new();
         for (order, key) in ORDERS {
             if rest >= order {
-                words.push(self.say_with(key, [("n", (rest / order).into())]));
+                words.push(self.tr_with(key, [("n", (rest / order).into())]));
             }
             rest %= order;
         }
@@ -229,6 +230,6 @@ impl Texts {
             3_600..86_400 => ("age-hours", seconds / 3_600),
             _ => ("age-days", seconds / 86_400),
         };
-        self.say_with(key, [("n", n.into())])
+        self.tr_with(key, [("n", n.into())])
     }
 }

@@ -1,8 +1,8 @@
 //! The waiter's screen: tables or order numbers, one order, and the menu. It stands in front of the cashier's screen
 //! while no receipt is open; payments, shifts and supervisors' approvals are that screen's.
 //!
-//! Pure, like the cashier's: [`Waiter::press`] and [`Waiter::done`] take the current view and ask for at most one
-//! [`Effect`]. It knows only what is selected and half typed.
+//! Pure, like the cashier's: [`WaiterScreen::press`] and [`WaiterScreen::on_result`] take the current view and ask for at most one
+//! [`WaiterEffect`]. It knows only what is selected and half typed.
 
 mod dialogs;
 mod model;
@@ -12,28 +12,28 @@ mod picker;
 use std::sync::LazyLock;
 
 use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
-use messages::v1::kitchen::{Decision, OrderKind, TicketId};
+use messages::v1::kitchen::{Decision, KitchenTicketId, OrderKind};
 use messages::v1::till::TillCommand;
 use restaurant::bill;
-use restaurant::command::{Command, Outcome, Target};
-use restaurant::order::{CheckId, Order, OrderId, Pick};
-use restaurant::refusal::Refusal;
-use restaurant::view::View;
-use web::texts::{Texts, Words};
+use restaurant::command::{MoveTarget, OrderCommand, OrderResult};
+use restaurant::order::{CheckId, LinePick, Order, OrderId};
+use restaurant::order_error::OrderError;
+use restaurant::view::RestaurantView;
+use web::texts::{Localizer, Texts};
 
-use super::entry::Entry;
-use super::model::{Message, MessageKind};
+use super::entry::InputLine;
+use super::model::{MessageKind, ScreenMessage};
 use super::texts::Language;
-use dialogs::{Dialog, Question};
-use picker::Wish;
+use dialogs::{WaiterDialog, WaiterPrompt};
+use picker::DishRequest;
 
 static TEXTS: LazyLock<Texts> = web::locales!("waiter.ftl");
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Effect {
-    /// For the desk, once the till has granted what it needs. The answer goes to [`Waiter::done`].
-    Run(Command),
-    Decide(TicketId, Decision),
+pub enum WaiterEffect {
+    /// For the desk, once the till has granted what it needs. The answer goes to [`WaiterScreen::on_result`].
+    Run(OrderCommand),
+    Decide(KitchenTicketId, Decision),
     /// Open a receipt for the check.
     Pay(CheckId),
     Print(TillCommand),
@@ -44,23 +44,23 @@ pub enum Effect {
 
 /// What follows once an order is open.
 #[derive(Clone, Debug, Default)]
-enum Then {
+enum AfterOpening {
     #[default]
     Show,
-    Add(Wish),
-    MoveThere(Vec<Pick>),
+    Add(DishRequest),
+    MoveThere(Vec<LinePick>),
 }
 
 #[derive(Clone, Debug)]
-pub struct Waiter {
+pub struct WaiterScreen {
     language: Language,
     /// It writes sums, dates and times as the till's country does.
-    pub(super) figures: super::texts::Texts,
+    pub(super) figures: super::texts::ScreenTexts,
     /// The till is set to work by order numbers even if there are tables.
     is_counter: bool,
     /// Which order is shown, and `None` within it for the one that the first dish will open. `None`: the list.
     order: Option<Option<OrderId>>,
-    entry: Entry,
+    entry: InputLine,
     /// In the list of orders.
     listed: Option<OrderId>,
     /// Among the rows of the order's checks; `None` is the last.
@@ -72,21 +72,21 @@ pub struct Waiter {
     /// For the dishes that are added next; 0 is the whole table.
     seat: u8,
     course: Option<u8>,
-    dialog: Option<Dialog>,
-    then: Then,
-    message: Option<Message>,
+    dialog: Option<WaiterDialog>,
+    then: AfterOpening,
+    message: Option<ScreenMessage>,
     /// The waiter has asked for the list, so a counter does not go straight to a new order.
     wants_list: bool,
 }
 
-impl Waiter {
-    pub fn new(language: Language, is_counter: bool) -> Waiter {
-        Waiter {
+impl WaiterScreen {
+    pub fn new(language: Language, is_counter: bool) -> WaiterScreen {
+        WaiterScreen {
             language,
-            figures: super::texts::Texts::new(language),
+            figures: super::texts::ScreenTexts::new(language),
             is_counter,
             order: None,
-            entry: Entry::default(),
+            entry: InputLine::default(),
             listed: None,
             row: None,
             paid_check: None,
@@ -94,21 +94,21 @@ impl Waiter {
             seat: 0,
             course: None,
             dialog: None,
-            then: Then::Show,
+            then: AfterOpening::Show,
             message: None,
             wants_list: false,
         }
     }
 
-    pub fn words(&self) -> Words {
-        Words::new(&TEXTS, self.language)
+    pub fn localizer(&self) -> Localizer {
+        Localizer::new(&TEXTS, self.language)
     }
 
-    fn is_counter(&self, view: &View) -> bool {
+    fn is_counter(&self, view: &RestaurantView) -> bool {
         self.is_counter || view.menu.rooms.is_empty()
     }
 
-    fn shown<'a>(&self, view: &'a View) -> Option<&'a Order> {
+    fn current_order<'a>(&self, view: &'a RestaurantView) -> Option<&'a Order> {
         view.floor.orders.get(&self.order??).map(|order| &**order)
     }
 
@@ -120,9 +120,9 @@ impl Waiter {
     }
 
     /// Leaves an order that has been paid or merged, here or elsewhere.
-    pub fn follow(&mut self, view: &View) {
+    pub fn follow(&mut self, view: &RestaurantView) {
         self.paid_check.take_if(|paid| view.floor.check(*paid).is_none_or(|(_, check)| !check.is_locked()));
-        if self.order.flatten().is_some() && self.shown(view).is_none() {
+        if self.order.flatten().is_some() && self.current_order(view).is_none() {
             let typed = self.entry.take();
             self.show(None);
             // At a counter the next order may be half typed by the time the last one is settled.
@@ -134,26 +134,27 @@ impl Waiter {
     }
 
     /// A receipt has paid the check. What is typed from now on must not go to its order, if nothing is left of that.
-    pub fn paid(&mut self, view: &View, check: CheckId) {
+    pub fn paid(&mut self, view: &RestaurantView, check: CheckId) {
         let is_undivided = view.floor.check(check).is_some_and(|(_, paid)| paid.parts.len() <= 1);
         self.paid_check = is_undivided.then_some(check);
         let is_last = |order: &Order| order.checks.len() == 1 && order.checks[0].parts.len() <= 1;
-        if self.shown(view).is_some_and(|order| order.checks[0].id == check && is_last(order)) {
+        if self.current_order(view).is_some_and(|order| order.checks[0].id == check && is_last(order)) {
             self.show(None);
         }
     }
 
-    pub fn refuse(&mut self, text: String) -> Option<Effect> {
-        self.message = Some(Message { kind: MessageKind::Refusal, text, way_out: String::new() });
-        Some(Effect::Bell)
+    pub fn refuse(&mut self, text: String) -> Option<WaiterEffect> {
+        self.message = Some(ScreenMessage { kind: MessageKind::Refusal, text, way_out: String::new() });
+        Some(WaiterEffect::Bell)
     }
 
-    fn refused(&mut self, refusal: &Refusal) -> Option<Effect> {
-        self.refuse(refusal.said(&restaurant::words(self.language)))
+    fn refused(&mut self, refusal: &OrderError) -> Option<WaiterEffect> {
+        self.refuse(refusal.message(&restaurant::localizer(self.language)))
     }
 
     fn tell(&mut self, key: &str) {
-        self.message = Some(Message { kind: MessageKind::Notice, text: self.words().say(key), way_out: String::new() });
+        self.message =
+            Some(ScreenMessage { kind: MessageKind::Notice, text: self.localizer().tr(key), way_out: String::new() });
     }
 
     /// Whether a barcode should be sold on the cashier's screen instead of being typed here.
@@ -165,7 +166,7 @@ impl Waiter {
         self.dialog.is_some()
     }
 
-    pub fn press(&mut self, view: &View, key: KeyEvent) -> Option<Effect> {
+    pub fn press(&mut self, view: &RestaurantView, key: KeyEvent) -> Option<WaiterEffect> {
         self.follow(view);
         // A bouncing key must not pay, void or fire twice.
         let is_repeat = key.kind == KeyEventKind::Repeat && self.dialog.is_none() && self.entry.is_empty();
@@ -176,11 +177,11 @@ impl Waiter {
             return None;
         }
         if key.modifiers.contains(KeyModifiers::CONTROL) || key.code == KeyCode::F(9) {
-            return Some(Effect::Pass(key));
+            return Some(WaiterEffect::Pass(key));
         }
         match (self.dialog.take(), key.code) {
             (Some(dialog), _) => self.key_in_dialog(view, dialog, key.code),
-            (None, KeyCode::F(1)) => self.open(Dialog::Help),
+            (None, KeyCode::F(1)) => self.open(WaiterDialog::Help),
             (None, KeyCode::F(10)) => self.list_tickets(view),
             (None, KeyCode::Esc) if !self.entry.is_empty() || self.dish.is_some() => {
                 self.entry.clear();
@@ -192,21 +193,21 @@ impl Waiter {
         }
     }
 
-    fn open(&mut self, dialog: Dialog) -> Option<Effect> {
+    fn open(&mut self, dialog: WaiterDialog) -> Option<WaiterEffect> {
         self.dialog = Some(dialog);
         None
     }
 
-    fn edit(&mut self, code: KeyCode) -> Option<Effect> {
+    fn edit(&mut self, code: KeyCode) -> Option<WaiterEffect> {
         match code {
             KeyCode::Backspace => self.entry.erase(),
-            KeyCode::Char(c) if !self.entry.push(c) => return Some(Effect::Bell),
+            KeyCode::Char(c) if !self.entry.push(c) => return Some(WaiterEffect::Bell),
             _ => {}
         }
         None
     }
 
-    fn key_in_list(&mut self, view: &View, code: KeyCode) -> Option<Effect> {
+    fn key_in_list(&mut self, view: &RestaurantView, code: KeyCode) -> Option<WaiterEffect> {
         let orders = listed(view);
         let at = orders.iter().position(|order| Some(order.head.id) == self.listed).unwrap_or(0);
         match code {
@@ -227,59 +228,70 @@ impl Waiter {
     }
 
     /// A table, or the number of an order.
-    fn go_to(&mut self, view: &View, typed: &str) -> Option<Effect> {
+    fn go_to(&mut self, view: &RestaurantView, typed: &str) -> Option<WaiterEffect> {
         let table = view.menu.table(typed);
         let is_meant = |order: &&Order| {
             table.map_or(order.head.number.to_string() == typed, |it| order.head.table.as_ref() == Some(it))
         };
         match (listed(view).into_iter().find(is_meant), table) {
             (Some(order), _) => self.show(Some(Some(order.head.id))),
-            (None, Some(table)) => return self.open(Dialog::Ask(Question::NewGuests(table.clone()))),
-            (None, None) => return self.refused(&Refusal::NoTable(typed.to_owned())),
+            (None, Some(table)) => return self.open(WaiterDialog::Ask(WaiterPrompt::NewGuests(table.clone()))),
+            (None, None) => return self.refused(&OrderError::NoTable(typed.to_owned())),
         }
         None
     }
 
-    fn open_order(&mut self, kind: OrderKind, table: Option<String>, guests: u8, then: Then) -> Option<Effect> {
+    fn open_order(
+        &mut self,
+        kind: OrderKind,
+        table: Option<String>,
+        guests: u8,
+        then: AfterOpening,
+    ) -> Option<WaiterEffect> {
         self.then = then;
-        Some(Effect::Run(Command::Open { kind, table, guests }))
+        Some(WaiterEffect::Run(OrderCommand::Open { kind, table, guests }))
     }
 
-    /// Takes the answer to [`Effect::Run`], with the view that follows it.
-    pub fn done(&mut self, view: &View, command: &Command, outcome: Outcome) -> Option<Effect> {
+    /// Takes the answer to [`WaiterEffect::Run`], with the view that follows it.
+    pub fn on_result(
+        &mut self,
+        view: &RestaurantView,
+        command: &OrderCommand,
+        outcome: OrderResult,
+    ) -> Option<WaiterEffect> {
         let then = std::mem::take(&mut self.then);
         let opened = match outcome {
             Ok(opened) => opened,
             Err(refusal) => return self.refused(&refusal),
         };
         match (command, opened, then) {
-            (_, Some(order), Then::MoveThere(picks)) => {
-                return Some(Effect::Run(Command::Move { picks, to: Target::Order(order) }));
+            (_, Some(order), AfterOpening::MoveThere(picks)) => {
+                return Some(WaiterEffect::Run(OrderCommand::Move { picks, to: MoveTarget::Order(order) }));
             }
-            (_, Some(order), Then::Add(wish)) => {
+            (_, Some(order), AfterOpening::Add(wish)) => {
                 self.order = Some(Some(order));
                 return self.add(view, wish);
             }
-            (_, Some(order), Then::Show) => self.show(Some(Some(order))),
-            (Command::Add { .. } | Command::Repeat { .. }, ..) => self.select_newest(view),
-            (Command::Send { .. } | Command::Fire { .. }, ..) => self.tell("done-sent"),
-            (Command::Transfer { table, .. }, ..) => {
+            (_, Some(order), AfterOpening::Show) => self.show(Some(Some(order))),
+            (OrderCommand::Add { .. } | OrderCommand::Repeat { .. }, ..) => self.select_newest(view),
+            (OrderCommand::Send { .. } | OrderCommand::Fire { .. }, ..) => self.tell("done-sent"),
+            (OrderCommand::Transfer { table, .. }, ..) => {
                 let there = view.menu.table(table).and_then(|table| view.floor.at_table(table).next());
                 self.show(there.map(|order| Some(order.head.id)));
                 self.tell("done-moved");
             }
-            (Command::PreBill { check, .. }, ..) => {
+            (OrderCommand::PreBill { check, .. }, ..) => {
                 let (order, check) = view.floor.check(*check)?;
-                let words = restaurant::words(self.language).with_formats(self.figures.formats());
-                let (slip, rows) =
-                    (bill::pre_bill(&order.head, check, &view.menu, &words), bill::parts(check, &words, true));
+                let l10n = restaurant::localizer(self.language).with_formats(self.figures.formats());
+                let slip = bill::pre_bill(&order.head, check, &view.menu, &l10n);
+                let rows = bill::parts(check, &l10n, true);
                 self.tell("done-pre-bill");
-                return Some(Effect::Print(match &rows[..] {
-                    [rows] => bill::with_promotions(slip, rows, &view.menu, &words),
+                return Some(WaiterEffect::Print(match &rows[..] {
+                    [rows] => bill::with_promotions(slip, rows, &view.menu, &l10n),
                     _ => TillCommand::PrintSlip(slip),
                 }));
             }
-            (Command::Close { .. }, ..) => {}
+            (OrderCommand::Close { .. }, ..) => {}
             _ => self.tell("done-done"),
         }
         self.follow(view);
@@ -288,7 +300,7 @@ impl Waiter {
 }
 
 /// The open orders: tables in the order of the rooms, then the others by age.
-fn listed(view: &View) -> Vec<&Order> {
+fn listed(view: &RestaurantView) -> Vec<&Order> {
     let tables: Vec<&String> = view.menu.rooms.iter().flat_map(|room| &room.tables).collect();
     let mut orders: Vec<&Order> = view.floor.orders.values().map(|order| &**order).collect();
     orders.sort_by_cached_key(|order| {

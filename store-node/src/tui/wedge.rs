@@ -10,7 +10,7 @@ use crossterm::event::{KeyCode, KeyEvent, KeyEventKind, KeyModifiers};
 use devices::scanner::{self, WedgeSettings};
 
 use super::layout;
-use super::screen::Input;
+use super::screen::ScreenInput;
 
 /// The same action key again within this time is contact bounce: nobody presses `+` twice that fast.
 pub const BOUNCE: Duration = Duration::from_millis(30);
@@ -22,7 +22,7 @@ pub const REPEAT: Duration = Duration::from_millis(300);
 const GROUP_SEPARATOR: char = '\u{1D}';
 
 #[derive(Debug)]
-pub struct Wedge {
+pub struct KeyboardWedge {
     framing: scanner::Wedge,
     settings: WedgeSettings,
     /// The origin of the framing's clock.
@@ -32,10 +32,10 @@ pub struct Wedge {
     acted: Option<(KeyCode, Instant)>,
 }
 
-impl Wedge {
-    pub fn new(settings: WedgeSettings, since: Instant) -> Wedge {
+impl KeyboardWedge {
+    pub fn new(settings: WedgeSettings, since: Instant) -> KeyboardWedge {
         let framing = scanner::Wedge::new(settings.clone());
-        Wedge { framing, settings, since, held: VecDeque::new(), acted: None }
+        KeyboardWedge { framing, settings, since, held: VecDeque::new(), acted: None }
     }
 
     /// When [`Wedge::settle`] must be called if no key comes before.
@@ -43,14 +43,14 @@ impl Wedge {
         self.framing.waits_until_ms().map(|until| self.since + Duration::from_millis(until + 1))
     }
 
-    pub fn press(&mut self, key: KeyEvent, at: Instant, out: &mut VecDeque<Input>) {
+    pub fn press(&mut self, key: KeyEvent, at: Instant, out: &mut VecDeque<ScreenInput>) {
         if key.kind == KeyEventKind::Release {
             return;
         }
         // Keys that have timed out go first: they were typed earlier.
         self.settle(at, out);
         if let Some((key, framed)) = understood(&key) {
-            if matches!(framed, scanner::Key::Char(_) | scanner::Key::Control(_)) {
+            if matches!(framed, scanner::WedgeKey::Char(_) | scanner::WedgeKey::Control(_)) {
                 self.held.push_back((key, at));
             }
             self.framing.press(framed, self.ms(at));
@@ -59,32 +59,32 @@ impl Wedge {
     }
 
     /// Takes a whole code from a scanner that is not a keyboard wedge.
-    pub fn scanned(&mut self, data: String, at: Instant, out: &mut VecDeque<Input>) {
+    pub fn scanned(&mut self, data: String, at: Instant, out: &mut VecDeque<ScreenInput>) {
         self.settle(at, out);
         self.acted = None;
-        out.push_back(Input::Scan(data));
+        out.push_back(ScreenInput::Scan(data));
     }
 
     /// Releases buffered keys that came too slowly to be a scan.
-    pub fn settle(&mut self, now: Instant, out: &mut VecDeque<Input>) {
+    pub fn settle(&mut self, now: Instant, out: &mut VecDeque<ScreenInput>) {
         self.framing.settle(self.ms(now));
         self.drain(now, None, out);
     }
 
     /// `pressed` is the key being handled now.
-    fn drain(&mut self, now: Instant, pressed: Option<KeyEvent>, out: &mut VecDeque<Input>) {
+    fn drain(&mut self, now: Instant, pressed: Option<KeyEvent>, out: &mut VecDeque<ScreenInput>) {
         while let Some(input) = self.framing.next_input() {
             match input {
-                scanner::Input::Scan(data) => {
+                scanner::WedgeInput::Scan(data) => {
                     let typed: String = self.held.drain(..).filter_map(|(key, _)| character(&key)).collect();
                     self.acted = None;
-                    out.push_back(Input::Scan(self.meant(&typed, data)));
+                    out.push_back(ScreenInput::Scan(self.meant(&typed, data)));
                 }
-                scanner::Input::Key(key) => {
+                scanner::WedgeInput::Key(key) => {
                     // Only what a scanner may type is held; every other key passes at once.
-                    let is_held = matches!(key, scanner::Key::Char(_) | scanner::Key::Control(_));
+                    let is_held = matches!(key, scanner::WedgeKey::Char(_) | scanner::WedgeKey::Control(_));
                     let key = if is_held { self.held.pop_front() } else { pressed.map(|key| (key, now)) };
-                    out.extend(key.and_then(|(key, at)| self.debounced(key, at)).map(Input::Key));
+                    out.extend(key.and_then(|(key, at)| self.debounced(key, at)).map(ScreenInput::Key));
                 }
             }
         }
@@ -116,25 +116,25 @@ impl Wedge {
 }
 
 /// A key in the screen's form and in the framing's; `None` if it is ignored.
-fn understood(key: &KeyEvent) -> Option<(KeyEvent, scanner::Key)> {
-    let control = |c| (KeyEvent::new(KeyCode::Char(c), KeyModifiers::CONTROL), scanner::Key::Control(c));
+fn understood(key: &KeyEvent) -> Option<(KeyEvent, scanner::WedgeKey)> {
+    let control = |c| (KeyEvent::new(KeyCode::Char(c), KeyModifiers::CONTROL), scanner::WedgeKey::Control(c));
     let plain = KeyEvent::from(key.code);
     Some(match key.code {
         // A terminal gives the byte 0x1D as Ctrl+5.
         KeyCode::Char('5') if key.modifiers.contains(KeyModifiers::CONTROL) => control(']'),
         // And LF, which ends the line of some scanners, as Ctrl+J.
         KeyCode::Char('j') if key.modifiers.contains(KeyModifiers::CONTROL) => {
-            (KeyEvent::from(KeyCode::Enter), scanner::Key::LineFeed)
+            (KeyEvent::from(KeyCode::Enter), scanner::WedgeKey::LineFeed)
         }
         KeyCode::Char(c) if key.modifiers.contains(KeyModifiers::CONTROL) => control(c),
-        KeyCode::Char(c) => (plain, scanner::Key::Char(c)),
-        KeyCode::Enter => (plain, scanner::Key::Enter),
-        KeyCode::Tab => (plain, scanner::Key::Tab),
+        KeyCode::Char(c) => (plain, scanner::WedgeKey::Char(c)),
+        KeyCode::Enter => (plain, scanner::WedgeKey::Enter),
+        KeyCode::Tab => (plain, scanner::WedgeKey::Tab),
         KeyCode::Esc | KeyCode::Backspace | KeyCode::Delete | KeyCode::Insert | KeyCode::F(_) => {
-            (plain, scanner::Key::Other(0))
+            (plain, scanner::WedgeKey::Other(0))
         }
-        KeyCode::Up | KeyCode::Down | KeyCode::Left | KeyCode::Right => (plain, scanner::Key::Other(0)),
-        KeyCode::PageUp | KeyCode::PageDown | KeyCode::Home | KeyCode::End => (plain, scanner::Key::Other(0)),
+        KeyCode::Up | KeyCode::Down | KeyCode::Left | KeyCode::Right => (plain, scanner::WedgeKey::Other(0)),
+        KeyCode::PageUp | KeyCode::PageDown | KeyCode::Home | KeyCode::End => (plain, scanner::WedgeKey::Other(0)),
         _ => return None,
     })
 }

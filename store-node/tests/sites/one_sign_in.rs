@@ -19,7 +19,8 @@ struct Chain {
 
 impl Chain {
     fn start(office_settings: &str, server_settings: &str) -> Chain {
-        let (office_port, store_port) = (free_port(), free_port());
+        let office_port = free_port();
+        let store_port = free_port();
         let stores = format!("stores = [{{ store = \"S1\", token = \"{TOKEN}\" }}]");
         let mut office = Machine::new("roles = [\"hq\"]\nstore = \"HQ\"\n")
             .with_head_office(office_port, &format!("admin_password = \"{PASSWORD}\"\n{stores}\n{office_settings}"));

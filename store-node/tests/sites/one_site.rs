@@ -10,7 +10,8 @@ fn menu_of(browser: &Browser, path: &str) -> Vec<String> {
 
 #[test]
 fn a_restaurant_has_one_address_for_its_owner_and_its_waiters() {
-    let (office_port, store_port) = (free_port(), free_port());
+    let office_port = free_port();
+    let store_port = free_port();
     let mut machine = Machine::new(&format!(
         "roles = [\"hq\", \"server\"]\nproduct = \"service\"\nstore = \"S1\"\none_site = true\n\
          listen = \"127.0.0.1:{store_port}\"\n[link]\ntls = true\n[server]\n"

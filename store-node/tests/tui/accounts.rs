@@ -3,15 +3,17 @@
 use domain::money::Money;
 use domain::receipt::account::MovementKind;
 use domain::tender::{TenderKind, Wallet};
-use messages::v1::accounts::{AccountOperation, Customer, DeclineCode, Declined, Identified, WalletState};
-use messages::v1::receipt::{ReceiptPoints, Tender};
-use messages::v1::till::{Answer, Ask, Taken, TillCommand, TillReply};
+use messages::v1::accounts::{
+    AccountOperation, DeclineCode, Declined, Identification, IdentifiedCustomer, WalletState,
+};
+use messages::v1::receipt::{ReceiptPoints, ReceiptTender};
+use messages::v1::till::{AccountDebit, PromptAnswer, TillCommand, TillPrompt, TillReply};
 use messages::v1::view::{CustomerAccount, TillView};
 
 use super::fixture::{Fingers, asks, closed, empty, money, sale};
 use super::frames::check;
 
-fn customer(online: bool) -> Identified {
+fn customer(online: bool) -> Identification {
     let points = WalletState {
         wallet: Wallet::Points,
         asset: 1,
@@ -25,7 +27,7 @@ fn customer(online: bool) -> Identified {
         loaded: false,
         valid_until: None,
     };
-    Identified::Customer(Box::new(Customer {
+    Identification::Customer(Box::new(IdentifiedCustomer {
         owner: 5,
         number: "79161234417".into(),
         name: "Анна Петровна".into(),
@@ -40,7 +42,7 @@ fn customer(online: bool) -> Identified {
     }))
 }
 
-fn known(known: Option<Identified>) -> TillView {
+fn known(known: Option<Identification>) -> TillView {
     let account =
         CustomerAccount { known, points_max: money("174.30"), earns: money("58"), ..CustomerAccount::default() };
     TillView { customer: Some("79161234417".into()), account: Some(Box::new(account)), ..sale() }
@@ -52,7 +54,7 @@ async fn the_customer_is_seen_beside_the_total() {
     check("customer_known_offline", &Fingers::on(known(Some(customer(false)))));
     check("customer_not_heard", &Fingers::on(known(None)));
     let blocked = Declined { code: DeclineCode::CardBlocked, available: None, online: true };
-    check("customer_blocked", &Fingers::on(known(Some(Identified::Declined(blocked)))));
+    check("customer_blocked", &Fingers::on(known(Some(Identification::Declined(blocked)))));
 }
 
 #[tokio::test]
@@ -68,7 +70,7 @@ async fn points_and_what_the_account_said() {
     let mut fingers = Fingers::on(known(Some(customer(true))));
     fingers.press("<+><F4>").await;
     check("points_form", &fingers);
-    let taken = Taken { amount: money("174.30"), online: false, here: money("325.70") };
+    let taken = AccountDebit { amount: money("174.30"), online: false, here: money("325.70") };
     let reply = TillReply { taken: Some(taken), ..TillReply::default() };
     fingers.press_with("<Enter>", Ok(reply)).await;
     check("points_taken", &fingers);
@@ -76,12 +78,12 @@ async fn points_and_what_the_account_said() {
 
 #[tokio::test]
 async fn a_gift_card_that_is_sold_has_its_number() {
-    let ask = Ask::Gift { name: "Подарочная карта 1000".into() };
+    let ask = TillPrompt::Gift { name: "Подарочная карта 1000".into() };
     let mut fingers = Fingers::on(sale());
     fingers.scan_with("GIFTCARD", asks(ask.clone())).await;
     check("asks_gift", &fingers);
     let view = TillView { asks: Some(ask), ..sale() };
-    let answer = |number: &str| TillCommand::Answer(Answer::Gift(number.into()));
+    let answer = |number: &str| TillCommand::Answer(PromptAnswer::Gift(number.into()));
     assert_eq!(Fingers::on(view).press("9900000000000001<Enter>").await, [answer("9900000000000001")]);
     let gift = TillCommand::Pay { tender: TenderKind::Gift, amount: money("581.08"), number: Some("99".into()) };
     assert_eq!(Fingers::on(sale()).press("<+><F5>99<Enter>").await, [gift]);
@@ -90,7 +92,8 @@ async fn a_gift_card_that_is_sold_has_its_number() {
 #[tokio::test]
 async fn the_closing_screen_names_the_tenders_the_points_and_what_is_left_on_a_gift_card() {
     let mut receipt = closed(&sale(), "600");
-    receipt.tenders = vec![Tender::new(TenderKind::Gift, money("500")), Tender::new(TenderKind::Cash, money("100"))];
+    receipt.tenders =
+        vec![ReceiptTender::new(TenderKind::Gift, money("500")), ReceiptTender::new(TenderKind::Cash, money("100"))];
     let points = ReceiptPoints { earned: money("58"), balance: Some(money("1298")), ..ReceiptPoints::default() };
     receipt.points = Some(Box::new(points));
     receipt.accounts = vec![AccountOperation {

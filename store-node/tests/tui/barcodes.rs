@@ -8,13 +8,13 @@ use devices::scanner::WedgeSettings;
 use domain::barcode::expected_check_digit;
 use domain::tender::TenderKind;
 use messages::v1::catalogue::Item;
-use messages::v1::till::{Ask, TillCommand, TillReply};
+use messages::v1::till::{TillCommand, TillPrompt, TillReply};
 use messages::v1::view::{TillMode, TillView};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use store_node::tui::keys::{Keyboard, parse};
-use store_node::tui::screen::Input;
-use store_node::tui::wedge::Wedge;
+use store_node::tui::screen::ScreenInput;
+use store_node::tui::wedge::KeyboardWedge;
 
 use super::fixture::{Fingers, SHORT_BARCODE, command, empty, found, item, money, quantity, sale, shop, two_items};
 
@@ -49,9 +49,10 @@ fn any_code(random: &mut StdRng) -> String {
 }
 
 /// What the wedge makes of keys that stall now and then, for up to three seconds.
-fn uneven(random: &mut StdRng, keys: &str) -> VecDeque<Input> {
+fn uneven(random: &mut StdRng, keys: &str) -> VecDeque<ScreenInput> {
     let mut at = Instant::now();
-    let (mut wedge, mut inputs) = (Wedge::new(WedgeSettings::default(), at), VecDeque::new());
+    let mut wedge = KeyboardWedge::new(WedgeSettings::default(), at);
+    let mut inputs = VecDeque::new();
     let stalls = [1, 3, 10][random.random_range(0..3)];
     for key in parse(keys).unwrap() {
         at += Duration::from_millis(if random.random_ratio(stalls, 10) { random.random_range(36..3_000) } else { 2 });
@@ -61,15 +62,15 @@ fn uneven(random: &mut StdRng, keys: &str) -> VecDeque<Input> {
     inputs
 }
 
-async fn sent(fingers: &mut Fingers, inputs: VecDeque<Input>) -> Vec<TillCommand> {
+async fn sent(fingers: &mut Fingers, inputs: VecDeque<ScreenInput>) -> Vec<TillCommand> {
     let reply = TillReply { line: Some(5), found: Some(Box::new(found())), ..TillReply::default() };
     let view = fingers.view.clone();
     let send = |_| std::future::ready((Ok(reply.clone()), view.clone()));
     fingers.keyboard.take(view.clone(), inputs, send).await.into_iter().filter_map(command).collect()
 }
 
-fn keys(text: &str) -> VecDeque<Input> {
-    parse(text).unwrap().into_iter().map(Input::Key).collect()
+fn keys(text: &str) -> VecDeque<ScreenInput> {
+    parse(text).unwrap().into_iter().map(ScreenInput::Key).collect()
 }
 
 fn scan(data: &str) -> TillCommand {
@@ -83,9 +84,9 @@ fn places() -> Vec<(TillView, &'static str)> {
         (TillView { mode: TillMode::Paying, ..sale() }, ""),
         (TillView { mode: TillMode::WaitingForFiscal, ..sale() }, ""),
         (TillView { mode: TillMode::ShiftClosed, shift: None, ..empty() }, "7<Enter>1234<Enter>"),
-        asked(Ask::Quantity { name: "Сыр".into(), unit: Unit::Kilogram }),
-        asked(Ask::Price { name: "Букет".into(), from: money("1"), to: money("99999999") }),
-        asked(Ask::Age { years: 18, name: "Пиво".into() }),
+        asked(TillPrompt::Quantity { name: "Сыр".into(), unit: Unit::Kilogram }),
+        asked(TillPrompt::Price { name: "Букет".into(), from: money("1"), to: money("99999999") }),
+        asked(TillPrompt::Age { years: 18, name: "Пиво".into() }),
         asked(two_items()),
     ];
     let paths = "<Esc> + +500 +5, +90000<Enter> - <F5> <F5>2 <F5>4 <F5>7 <F10> <F9> <F9>1 <F9>11 <F9>22 <F9>4 <F9>9 \
@@ -128,7 +129,8 @@ async fn a_slow_barcode_is_sold_once_and_whole() {
     for seed in seeds(200) {
         let mut random = StdRng::seed_from_u64(seed);
         for (path, digits, pieces) in [("", 13, None), ("+", 8, None), ("+500", 13, None), ("3*", 13, Some("3"))] {
-            let (mut fingers, data) = (Fingers::on(sale()), gtin(&mut random, "46", digits));
+            let mut fingers = Fingers::on(sale());
+            let data = gtin(&mut random, "46", digits);
             fingers.press(path).await;
             let commands = sent(&mut fingers, uneven(&mut random, &format!("{data}<Enter>"))).await;
             assert_eq!(commands, [TillCommand::Scan { data, quantity: pieces.map(quantity) }], "seed {seed}, {path}");
@@ -142,7 +144,7 @@ async fn the_end_of_a_barcode_that_began_while_the_till_was_busy_is_no_amount() 
     for (head, expected) in [("460000", vec![scan("46000019")]), ("7777", vec![])] {
         let mut fingers = Fingers::on(sale());
         fingers.press("+").await;
-        sent(&mut fingers, parse(head).unwrap().into_iter().map(Input::Early).collect()).await;
+        sent(&mut fingers, parse(head).unwrap().into_iter().map(ScreenInput::Early).collect()).await;
         assert_eq!(fingers.press("19<Enter>").await, expected);
     }
 }

@@ -7,18 +7,18 @@ use domain::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId, TillId};
 use domain::money::Money;
 use domain::quantity::{Quantity, Unit};
 use domain::receipt::ReceiptKind;
-use domain::refusal::Refusal;
 use domain::rounding::line_amount;
+use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
 use messages::v1::document::{ShiftTotals, TenderTotal};
-use messages::v1::receipt::{FoundReceipt, Receipt, ReceiptLine, ReturnedLine, Tender};
-use messages::v1::settings::{Bindings, CashRules, QuickKey, QuickKeys};
-use messages::v1::till::{Ask, ItemShown, TillCommand, TillError, TillReply};
-use messages::v1::view::{Light, TillMode, TillView};
-use store_node::tui::keys::{self, Keyboard, Outcome};
-use store_node::tui::shop::Shop;
+use messages::v1::receipt::{FoundReceipt, Receipt, ReceiptLine, ReceiptTender, ReturnedLine};
+use messages::v1::settings::{CashRules, KeyBindings, QuickKey, QuickKeys};
+use messages::v1::till::{ItemShown, TillCommand, TillError, TillPrompt, TillReply};
+use messages::v1::view::{StatusLight, TillMode, TillView};
+use store_node::tui::keys::{self, KeyOutcome, Keyboard};
+use store_node::tui::shop::ShopKeys;
 
 pub(crate) fn money(text: &str) -> Money {
     text.parse().unwrap()
@@ -37,7 +37,8 @@ pub(crate) fn now() -> DateTime<FixedOffset> {
 }
 
 pub(crate) fn line(number: u32, name: &str, of: &str, price: &str) -> ReceiptLine {
-    let (unit_price, quantity) = (money(price), quantity(of));
+    let unit_price = money(price);
+    let quantity = quantity(of);
     ReceiptLine {
         line: number,
         code: ItemCode(format!("{number:06}")),
@@ -64,7 +65,7 @@ pub(crate) fn line(number: u32, name: &str, of: &str, price: &str) -> ReceiptLin
 }
 
 pub(crate) fn empty() -> TillView {
-    let works = Light { works: true, since: None, reason: None };
+    let works = StatusLight { works: true, since: None, reason: None };
     TillView {
         version: 1,
         store: StoreId::new("S0012").unwrap(),
@@ -124,7 +125,7 @@ pub(crate) fn sale() -> TillView {
         line(4, "Сыр «Российский»", "0.475", "749.00"),
     ];
     view.lines[2].voided = true;
-    view.server = Light { works: false, since: Some(at("2026-11-25T13:53:00+03:00")), reason: None };
+    view.server = StatusLight { works: false, since: Some(at("2026-11-25T13:53:00+03:00")), reason: None };
     view.unsent = 7;
     view.oldest_unsent = Some(at("2026-11-25T13:53:10+03:00"));
     sum(&mut view);
@@ -157,7 +158,7 @@ pub(crate) fn closed(view: &TillView, given: &str) -> Receipt {
         total: view.total,
         vat: Vec::new(),
         tax: None,
-        tenders: vec![Tender::new(TenderKind::Cash, money(given))],
+        tenders: vec![ReceiptTender::new(TenderKind::Cash, money(given))],
         change: money(given) - view.total,
         fiscal: None,
         of: None,
@@ -207,7 +208,7 @@ pub(crate) fn refused(code: &str, text: &str) -> Result<TillReply, TillError> {
 }
 
 /// What a rule says, as the till sends it.
-pub(crate) fn refused_by(rule: Refusal) -> Result<TillReply, TillError> {
+pub(crate) fn refused_by(rule: SaleError) -> Result<TillReply, TillError> {
     Err(TillError::Refused { code: rule.code().into(), text: rule.to_string(), facts: Box::new(rule.facts()) })
 }
 
@@ -223,14 +224,14 @@ impl Fingers {
     }
 
     /// Press keys; every command is answered with `answer`.
-    pub(crate) async fn press_with(&mut self, text: &str, answer: Result<TillReply, TillError>) -> Vec<Outcome> {
+    pub(crate) async fn press_with(&mut self, text: &str, answer: Result<TillReply, TillError>) -> Vec<KeyOutcome> {
         let keys = keys::parse(text).unwrap();
         let view = self.view.clone();
         let send = |_| std::future::ready((answer.clone(), view.clone()));
         self.keyboard.press(self.view.clone(), keys, send).await
     }
 
-    pub(crate) async fn scan_with(&mut self, data: &str, answer: Result<TillReply, TillError>) -> Vec<Outcome> {
+    pub(crate) async fn scan_with(&mut self, data: &str, answer: Result<TillReply, TillError>) -> Vec<KeyOutcome> {
         let view = self.view.clone();
         let send = |_| std::future::ready((answer.clone(), view.clone()));
         self.keyboard.scan(self.view.clone(), data, send).await
@@ -247,22 +248,22 @@ impl Fingers {
         outcomes
             .into_iter()
             .filter_map(|outcome| match outcome {
-                Outcome::Refused { code, .. } => Some(code),
-                Outcome::Answered { .. } | Outcome::Left => None,
+                KeyOutcome::Refused { code, .. } => Some(code),
+                KeyOutcome::Answered { .. } | KeyOutcome::Left => None,
             })
             .collect()
     }
 }
 
-pub(crate) fn command(outcome: Outcome) -> Option<TillCommand> {
+pub(crate) fn command(outcome: KeyOutcome) -> Option<TillCommand> {
     match outcome {
-        Outcome::Answered { command, .. } => Some(command),
-        Outcome::Refused { .. } | Outcome::Left => None,
+        KeyOutcome::Answered { command, .. } => Some(command),
+        KeyOutcome::Refused { .. } | KeyOutcome::Left => None,
     }
 }
 
 /// What the till says when it must be told something first.
-pub(crate) fn asks(ask: Ask) -> Result<TillReply, TillError> {
+pub(crate) fn asks(ask: TillPrompt) -> Result<TillReply, TillError> {
     Err(TillError::Asks(ask))
 }
 
@@ -289,7 +290,7 @@ pub(crate) fn look_up(code: &str) -> Vec<Item> {
 }
 
 /// The question about a code that is also another item's barcode.
-pub(crate) fn two_items() -> Ask {
+pub(crate) fn two_items() -> TillPrompt {
     let shown = |code: &str, name: &str, price: &str| ItemShown {
         code: ItemCode(code.into()),
         name: name.into(),
@@ -297,8 +298,9 @@ pub(crate) fn two_items() -> Ask {
         unit: Unit::Piece,
         barcode: String::new(),
     };
-    Ask::Item {
-        code: "000101".into(), items: vec![shown("000101", "Пакет", "7"), shown("SCREW", "Шуруп", "1.195")]
+    TillPrompt::Item {
+        code: "000101".into(),
+        items: vec![shown("000101", "Пакет", "7"), shown("SCREW", "Шуруп", "1.195")],
     }
 }
 
@@ -310,10 +312,10 @@ pub(crate) fn found() -> FoundReceipt {
 }
 
 /// What a shop may set for its screens.
-pub(crate) fn shop() -> Arc<Shop> {
+pub(crate) fn shop() -> Arc<ShopKeys> {
     let bindings = [("F6", "search"), ("ё", "customer"), ("хлеб", "quick_keys"), ("F3", "no_such_action")];
-    let bindings = Bindings { bindings: bindings.map(|(key, name)| (key.to_owned(), name.to_owned())).into() };
+    let bindings = KeyBindings { bindings: bindings.map(|(key, name)| (key.to_owned(), name.to_owned())).into() };
     let key = |item: &str, label: &str| QuickKey { item: ItemCode(item.to_owned()), label: label.to_owned() };
     let keys = vec![key("000101", "Пакет майка"), key("000102", "Хлеб ржаной"), key("000103", "Кофе с собой")];
-    Arc::new(Shop::new(bindings, QuickKeys { keys }, CashRules::default()))
+    Arc::new(ShopKeys::new(bindings, QuickKeys { keys }, CashRules::default()))
 }

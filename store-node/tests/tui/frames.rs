@@ -6,19 +6,19 @@ use std::time::Duration;
 
 use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
-use messages::v1::receipt::Tender;
+use messages::v1::receipt::ReceiptTender;
 use messages::v1::till::{TillError, TillReply};
-use messages::v1::view::{Light, TillMode, TillView};
+use messages::v1::view::{StatusLight, TillMode, TillView};
 use ratatui::style::{Color, Modifier};
-use store_node::tui::display::{Display, Headless, Shown};
+use store_node::tui::display::{Headless, HeadlessContents, ScreenOutput};
 use store_node::tui::model::ViewModel;
-use store_node::tui::texts::{Language, Texts};
+use store_node::tui::texts::{Language, ScreenTexts};
 
 use super::fixture::{Fingers, at, closed, empty, line, money, now, refused, sale, sum, totals};
 
-fn shown(fingers: &Fingers, language: Language, width: u16, height: u16, busy: Option<Duration>) -> Shown {
+fn shown(fingers: &Fingers, language: Language, width: u16, height: u16, busy: Option<Duration>) -> HeadlessContents {
     let (mut display, frames) = Headless::new(width, height);
-    let model = ViewModel::of(fingers.keyboard.screen(), &fingers.view, &Texts::new(language), now(), busy);
+    let model = ViewModel::of(fingers.keyboard.screen(), &fingers.view, &ScreenTexts::new(language), now(), busy);
     display.draw(&model).unwrap();
     frames.borrow().clone()
 }
@@ -75,7 +75,7 @@ async fn the_sale() {
     check_sized("busy", &Fingers::on(sale()), 80, 25, Some(Duration::from_secs(3)));
     let mut dark = sale();
     dark.fiscal =
-        Light { works: false, since: Some(at("2026-11-25T14:04:50+03:00")), reason: Some("paper_out".into()) };
+        StatusLight { works: false, since: Some(at("2026-11-25T14:04:50+03:00")), reason: Some("paper_out".into()) };
     check("lights_out", &Fingers::on(dark));
 }
 
@@ -101,7 +101,7 @@ async fn payment() {
     check("payment", &pressed(sale(), "<+>").await);
     check("payment_typed", &pressed(sale(), "<+>1000").await);
     let mut part = TillView { mode: TillMode::Paying, ..sale() };
-    part.tenders = vec![Tender::new(TenderKind::Card, money("300"))];
+    part.tenders = vec![ReceiptTender::new(TenderKind::Card, money("300"))];
     sum(&mut part);
     check("payment_part", &pressed(part, "50").await);
 }
@@ -205,7 +205,7 @@ async fn nothing_is_white_or_grey_on_the_terminals_own_background() {
 
 #[test]
 fn a_till_without_a_fiscal_device_does_not_show_a_working_one() {
-    let fiscal = Light { works: true, since: None, reason: Some("none_here".into()) };
+    let fiscal = StatusLight { works: true, since: None, reason: Some("none_here".into()) };
     assert!(text(&Fingers::on(TillView { fiscal, ..sale() }), Language::Uk).contains("РРО ○ немає"));
 }
 

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use futures_util::FutureExt;
-use messages::v1::till::{Answer, TillCommand};
+use messages::v1::till::{PromptAnswer, TillCommand};
 use messages::v1::view::TillView;
 use store_node::tui::ScreenOptions;
 use tokio::sync::watch;
@@ -60,7 +60,7 @@ fn an_age_is_confirmed_and_the_next_scan_is_sold() {
         till.sees("Beer").await;
         till.scanner("4600000000015<Enter>").await;
         till.sees("Item 4600000000015").await;
-        assert!(till.commands.borrow().contains(&TillCommand::Answer(Answer::OldEnough(true))));
+        assert!(till.commands.borrow().contains(&TillCommand::Answer(PromptAnswer::OldEnough(true))));
         till.node.shutdown().await;
     });
 }
@@ -104,7 +104,8 @@ fn a_search_never_piles_up_and_shows_what_was_typed_last() {
         let counted = running.clone();
         let (go, gate) = watch::channel(false);
         let finder = move |text: String| {
-            let (running, mut gate) = (counted.clone(), gate.clone());
+            let running = counted.clone();
+            let mut gate = gate.clone();
             async move {
                 assert_eq!(running.fetch_add(1, Ordering::AcqRel), 0, "one query at a time");
                 gate.wait_for(|open| *open).await.unwrap();

@@ -7,10 +7,10 @@ use std::sync::Arc;
 use domain::ids::OperatorNumber;
 use domain::tender::TenderKind;
 use messages::v1::document::CashKind;
-use messages::v1::receipt::Tender;
+use messages::v1::receipt::ReceiptTender;
 use messages::v1::till::{TillCommand, TillReply};
 use messages::v1::view::{TillMode, TillView};
-use store_node::tui::keys::{Keyboard, KeysError, Outcome, parse};
+use store_node::tui::keys::{KeyOutcome, Keyboard, KeysError, parse};
 
 use super::fixture::{Fingers, closed, command, empty, line, money, quantity, refused, sale, sum};
 
@@ -107,7 +107,7 @@ async fn payment_by_keys() {
     assert_eq!(Fingers::on(sale()).press("<+>300,50<F2>").await, [card("300.50")]);
     assert_eq!(Fingers::on(sale()).press("<+><F7>4601<Enter>").await, [scan("4601", None)], "back to the receipt");
     let mut begun = TillView { mode: TillMode::Paying, ..sale() };
-    begun.tenders = vec![Tender::new(TenderKind::Card, money("300"))];
+    begun.tenders = vec![ReceiptTender::new(TenderKind::Card, money("300"))];
     sum(&mut begun);
     assert_eq!(Fingers::on(begun.clone()).press("<+>").await, [cash("281.08")]);
     assert_eq!(Fingers::on(begun.clone()).refused("<Esc>").await, ["payment_begun"]);
@@ -116,7 +116,8 @@ async fn payment_by_keys() {
 
 #[tokio::test]
 async fn sign_on_and_shift() {
-    let (operator, pin) = (OperatorNumber("7".into()), "1234".to_owned());
+    let operator = OperatorNumber("7".into());
+    let pin = "1234".to_owned();
     let signed_off = TillView { mode: TillMode::SignedOff, operator: None, ..empty() };
     let sign_on = TillCommand::SignOn { operator: operator.clone(), pin: pin.clone() };
     assert_eq!(Fingers::on(signed_off.clone()).press("7<Enter>1234<Enter>").await, [sign_on]);
@@ -167,7 +168,7 @@ async fn leaving_is_asked() {
     let mut fingers = Fingers::on(sale());
     let reply = || Ok(TillReply::default());
     assert_eq!(fingers.press_with("<Ctrl+C><Esc>", reply()).await, []);
-    assert_eq!(fingers.press_with("<Ctrl+Q><Enter>", reply()).await, [Outcome::Left]);
+    assert_eq!(fingers.press_with("<Ctrl+Q><Enter>", reply()).await, [KeyOutcome::Left]);
 }
 
 #[tokio::test]
@@ -175,7 +176,7 @@ async fn leaving_is_possible_while_the_change_is_shown() {
     let mut fingers = Fingers::on(sale());
     let reply = TillReply { receipt: Some(Box::new(closed(&sale(), "1000"))), ..TillReply::default() };
     fingers.press_with("<+>1000<Enter>", Ok(reply)).await;
-    assert_eq!(fingers.press_with("<Ctrl+Q><Enter>", Ok(TillReply::default())).await, [Outcome::Left]);
+    assert_eq!(fingers.press_with("<Ctrl+Q><Enter>", Ok(TillReply::default())).await, [KeyOutcome::Left]);
 }
 
 #[tokio::test]
@@ -203,7 +204,7 @@ async fn a_scan_confirms_nothing_anywhere() {
         let mut fingers = Fingers::on(view);
         fingers.press(keys).await;
         let outcomes = fingers.scan_with("4600000000015", Ok(TillReply::default())).await;
-        assert!(matches!(&outcomes[..], [Outcome::Refused { code: of, .. }] if of == code), "{keys}: {outcomes:?}");
+        assert!(matches!(&outcomes[..], [KeyOutcome::Refused { code: of, .. }] if of == code), "{keys}: {outcomes:?}");
     }
 }
 
@@ -240,7 +241,8 @@ async fn keys_see_what_the_keys_before_them_did() {
     let till = Rc::new(RefCell::new(empty()));
     let sent = Rc::new(RefCell::new(Vec::new()));
     let send = |command: TillCommand| {
-        let (till, sent) = (till.clone(), sent.clone());
+        let till = till.clone();
+        let sent = sent.clone();
         async move {
             sent.borrow_mut().push(command.clone());
             let mut view = till.borrow_mut();

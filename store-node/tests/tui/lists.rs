@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use domain::ids::ReceiptId;
 use domain::tender::TenderKind;
-use messages::v1::document::Pieces;
+use messages::v1::document::DenominationCount;
 use messages::v1::requests::ParkedReceipt;
-use messages::v1::till::{Counted, ReturnLine, TillCommand, TillReply};
+use messages::v1::till::{CountedCash, ReturnLine, TillCommand, TillReply};
 use store_node::tui::keys::parse;
-use store_node::tui::screen::{Action, Input, Screen};
+use store_node::tui::screen::{Screen, ScreenEffect, ScreenInput};
 
 use super::fixture::{Fingers, at, closed, command, done, empty, found, item, money, quantity, refused, sale};
 
@@ -99,28 +99,29 @@ async fn parked_and_past_receipts_are_chosen_by_digit_or_arrows() {
     assert_eq!(fingers.keyboard.screen().refusal().unwrap().code, "nothing_parked");
 }
 
-fn typed(screen: &mut Screen, keys: &str) -> Vec<Action> {
+fn typed(screen: &mut Screen, keys: &str) -> Vec<ScreenEffect> {
     let view = Arc::new(empty());
-    parse(keys).unwrap().into_iter().filter_map(|key| screen.reduce(&view, Input::Key(key))).collect()
+    parse(keys).unwrap().into_iter().filter_map(|key| screen.reduce(&view, ScreenInput::Key(key))).collect()
 }
 
 #[test]
 fn a_search_is_asked_while_typing_and_late_answers_are_dropped() {
     let view = empty();
     let mut screen = Screen::default();
-    let search = |text: &str| Action::Search(text.to_owned());
+    let search = |text: &str| ScreenEffect::Search(text.to_owned());
     assert_eq!(typed(&mut screen, "<F2>хле"), [search("хл"), search("хле")], "one letter is no question");
-    let found = |text: &str, names: &[&str]| Input::Found {
+    let found = |text: &str, names: &[&str]| ScreenInput::Found {
         text: text.to_owned(),
         items: names.iter().enumerate().map(|(n, name)| item(&format!("00010{n}"), name, "45.50")).collect(),
     };
     screen.reduce(&view, found("хл", &["Хлопья", "Хлорка"]));
-    assert_eq!(typed(&mut screen, "<Down>"), [Action::Bell], "that was for another text");
+    assert_eq!(typed(&mut screen, "<Down>"), [ScreenEffect::Bell], "that was for another text");
     screen.reduce(&view, found("хле", &["Хлеб ржаной", "Хлеб белый"]));
     assert_eq!(typed(&mut screen, "2"), [search("хле2")], "digits belong to the text");
     assert_eq!(typed(&mut screen, "<BS>"), [search("хле")]);
     screen.reduce(&view, found("хле", &["Хлеб ржаной", "Хлеб белый"]));
-    let scan = |of: Option<&str>| Action::Send(TillCommand::Scan { data: "000101".into(), quantity: of.map(quantity) });
+    let scan =
+        |of: Option<&str>| ScreenEffect::Send(TillCommand::Scan { data: "000101".into(), quantity: of.map(quantity) });
     assert_eq!(typed(&mut screen, "<Enter>2"), [scan(None)], "and after Enter to the list");
     let mut screen = Screen::default();
     assert_eq!(typed(&mut screen, "3*<F2>хле").len(), 2);
@@ -130,8 +131,8 @@ fn a_search_is_asked_while_typing_and_late_answers_are_dropped() {
 
 #[tokio::test]
 async fn a_drawer_is_counted_piece_by_piece_or_as_a_sum() {
-    let pieces = |worth: &str, count| Pieces { worth: money(worth), count };
-    let counted = Counted { amount: money("11500"), pieces: vec![pieces("5000", 2), pieces("500", 3)] };
+    let pieces = |worth: &str, count| DenominationCount { worth: money(worth), count };
+    let counted = CountedCash { amount: money("11500"), pieces: vec![pieces("5000", 2), pieces("500", 3)] };
     let keys = "<F9>5<Down>2<Enter><Enter><Enter>3<Enter><+><Enter>";
     assert_eq!(Fingers::on(empty()).press(keys).await, [TillCommand::Count { counted: counted.clone() }]);
     let keys = "<F9>4<Down>2<Down><Down><Down>3<Home><Enter>z";

@@ -109,7 +109,8 @@ fn a_scan_is_a_line_on_the_screen_at_once() {
             took.push_back(began.elapsed());
         }
         took.make_contiguous().sort();
-        let (median, worst) = (took[25], took[49]);
+        let median = took[25];
+        let worst = took[49];
         println!("scan to line on the screen: median {median:?}, worst {worst:?}");
         assert!(median < Duration::from_millis(100), "median {median:?}, worst {worst:?}");
         till.node.shutdown().await;

@@ -2,13 +2,13 @@
 
 use domain::ids::{ItemCode, OperatorNumber};
 use domain::quantity::Unit;
-use domain::refusal::Refusal;
-use domain::rights::{Asked, Right};
+use domain::rights::{RightRequest, TillRight};
+use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
-use messages::v1::till::{Answer, Ask, TillCommand, TillReply};
+use messages::v1::till::{PromptAnswer, TillCommand, TillPrompt, TillReply};
 use messages::v1::view::{ApprovalShown, TillMode, TillView};
 use store_node::tui::keys::Keyboard;
-use store_node::tui::screen::{Action, Input, Stage};
+use store_node::tui::screen::{ScreenEffect, ScreenInput, ScreenStage};
 use store_node::tui::{Language, ScreenOptions};
 
 use super::fixture::{
@@ -18,7 +18,7 @@ use super::frames::{check, text};
 use super::scripted::{Till, run};
 use super::terminals::locked;
 
-fn asked(ask: Ask) -> TillView {
+fn asked(ask: TillPrompt) -> TillView {
     TillView { asks: Some(ask), ..sale() }
 }
 
@@ -27,11 +27,17 @@ async fn a_number_over_its_limit_is_asked_about_and_one_at_the_limit_is_not() {
     let mut cheese = sale();
     cheese.lines[3].unit = Unit::Kilogram;
     let no_shift = TillView { mode: TillMode::ShiftClosed, shift: None, ..empty() };
-    let price = asked(Ask::Price { name: "Букет".into(), from: money("1"), to: money("900000") });
+    let price = asked(TillPrompt::Price { name: "Букет".into(), from: money("1"), to: money("900000") });
     for (view, keys, most, over, words) in [
         (sale(), "+#<Enter>", "5581.08", "5581.09", "give 5 thousand 581.09?"),
         (sale(), "+#<F11>", "5581", "50000", "give 50 thousand?"),
-        (asked(Ask::Quantity { name: "Сыр".into(), unit: Unit::Kilogram }), "#<Enter>", "30", "350", "350 kilograms?"),
+        (
+            asked(TillPrompt::Quantity { name: "Сыр".into(), unit: Unit::Kilogram }),
+            "#<Enter>",
+            "30",
+            "350",
+            "350 kilograms?",
+        ),
         (sale(), "#*CHEESE<Enter>", "30", "31", "31 kilograms?"),
         (cheese, "#*<Enter>", "30", "350", "key 0.35."),
         (sale(), "#*4600000000015<Enter>", "100", "101", "101 pieces?"),
@@ -60,8 +66,8 @@ async fn a_number_over_its_limit_is_asked_about_and_one_at_the_limit_is_not() {
 
 #[tokio::test]
 async fn after_a_no_only_the_number_is_typed_again() {
-    let mut fingers = Fingers::on(asked(Ask::Quantity { name: "Сыр".into(), unit: Unit::Kilogram }));
-    let weight = TillCommand::Answer(Answer::Quantity(quantity("0.35")));
+    let mut fingers = Fingers::on(asked(TillPrompt::Quantity { name: "Сыр".into(), unit: Unit::Kilogram }));
+    let weight = TillCommand::Answer(PromptAnswer::Quantity(quantity("0.35")));
     assert_eq!(fingers.press("350<Enter><Esc>0.35<Enter>").await, [weight]);
     let mut fingers = Fingers::on(sale());
     fingers.press("+2100000<Enter>").await;
@@ -115,7 +121,7 @@ async fn the_newest_refusal_is_shown_and_a_long_one_is_whole() {
         fingers.scan_with(&format!("code{n}"), refused("not_for_sale", "")).await;
     }
     let long = "the printer of the fiscal device reports that its cutter is jammed: open the cover and turn the wheel";
-    fingers.press_with("<Ctrl+P>", refused_by(Refusal::Printer(long.into()))).await;
+    fingers.press_with("<Ctrl+P>", refused_by(SaleError::Printer(long.into()))).await;
     let frame = text(&fingers, Language::En);
     assert!(long.split(' ').all(|word| frame.contains(word)) && frame.contains("TOTAL"), "{frame}");
     let places = ["wheel", "code39:", "code38:"].map(|word| frame.find(word).unwrap());
@@ -145,7 +151,9 @@ async fn after_a_good_scan_only_unsold_goods_are_still_mentioned() {
 
 #[tokio::test]
 async fn only_a_scan_that_is_sold_leaves_the_payment() {
-    for (answer, stage) in [(refused("unknown_code", ""), Stage::Payment { begun: false }), (done(), Stage::Sale)] {
+    for (answer, stage) in
+        [(refused("unknown_code", ""), ScreenStage::Payment { begun: false }), (done(), ScreenStage::Sale)]
+    {
         let mut fingers = Fingers::on(sale());
         fingers.press("+").await;
         fingers.scan_with("4600000000992", answer).await;
@@ -156,16 +164,17 @@ async fn only_a_scan_that_is_sold_leaves_the_payment() {
 #[tokio::test]
 async fn an_approved_form_closes_even_if_the_view_comes_before_the_reply() {
     let mut fingers = Fingers::on(empty());
-    fingers.press_with("<F9>21500<Enter><Enter>", asks(Ask::Approval { right: "move_cash".into() })).await;
-    let (screen, after) = (fingers.keyboard.screen_mut(), TillView { version: 9, ..empty() });
-    screen.reduce(&fingers.view, Input::Scan("BADGE-2".into()));
-    let Some(Action::Send(approve)) = screen.reduce(&fingers.view, Input::Known(Vec::new())) else {
+    fingers.press_with("<F9>21500<Enter><Enter>", asks(TillPrompt::Approval { right: "move_cash".into() })).await;
+    let screen = fingers.keyboard.screen_mut();
+    let after = TillView { version: 9, ..empty() };
+    screen.reduce(&fingers.view, ScreenInput::Scan("BADGE-2".into()));
+    let Some(ScreenEffect::Send(approve)) = screen.reduce(&fingers.view, ScreenInput::Known(Vec::new())) else {
         panic!("no approval")
     };
     // Like a frame, this only makes the screen look at the view.
-    screen.reduce(&after, Input::Found { text: String::new(), items: Vec::new() });
+    screen.reduce(&after, ScreenInput::Found { text: String::new(), items: Vec::new() });
     screen.answered(&after, &approve, Ok(TillReply::default()));
-    assert_eq!(screen.stage(&after), Stage::Sale);
+    assert_eq!(screen.stage(&after), ScreenStage::Sale);
 }
 
 #[tokio::test]
@@ -177,14 +186,15 @@ async fn a_slow_barcode_at_a_locked_till_is_a_badge_or_goods_but_no_pin() {
 #[tokio::test]
 async fn a_supervisor_sees_what_is_approved_and_a_refused_approval_is_left_with_two_keys() {
     let approval = ApprovalShown {
-        asked: Asked::Discount { hundredths: 5_000 },
-        limit: Some(Asked::Discount { hundredths: 500 }),
+        asked: RightRequest::Discount { hundredths: 5_000 },
+        limit: Some(RightRequest::Discount { hundredths: 500 }),
         item: Some("Сыр «Российский»".into()),
         amount: Some(money("177.89")),
     };
-    let view = TillView { approval: Some(Box::new(approval)), ..asked(Ask::Approval { right: "discount".into() }) };
+    let view =
+        TillView { approval: Some(Box::new(approval)), ..asked(TillPrompt::Approval { right: "discount".into() }) };
     let mut fingers = Fingers::on(view);
-    let no = refused_by(Refusal::MissingRight { name: "Pavel".into(), right: Right::Discount });
+    let no = refused_by(SaleError::MissingRight { name: "Pavel".into(), right: TillRight::Discount });
     fingers.press_with("2<Enter>2222<Enter>old<Enter>", no).await;
     check("asks_approval", &fingers);
     assert_eq!(fingers.press("<Esc><Esc>").await, [TillCommand::Decline]);
@@ -202,7 +212,7 @@ async fn a_pin_typed_at_a_locked_till_is_hidden_and_unlocks_it() {
 
 #[tokio::test]
 async fn a_code_of_two_items_is_asked_about_unless_the_item_was_picked() {
-    let item = |code: &str| TillCommand::Answer(Answer::Item(ItemCode(code.into())));
+    let item = |code: &str| TillCommand::Answer(PromptAnswer::Item(ItemCode(code.into())));
     let mut script = Fingers { keyboard: Keyboard::default(), ..Fingers::on(asked(two_items())) };
     assert_eq!(script.press("22<Enter><Esc><Enter>").await, [], "the code typed again picks nothing");
     let mut fingers = Fingers::on(asked(two_items()));

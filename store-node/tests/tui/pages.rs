@@ -3,20 +3,20 @@
 use devices::terminal::TerminalError;
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
-use domain::refusal::Refusal;
+use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use messages::v1::catalogue::Unit;
-use messages::v1::receipt::{ManualDiscount, Tender};
-use messages::v1::till::{Ask, ItemShown, TillReply};
+use messages::v1::receipt::{ManualDiscount, ReceiptTender};
+use messages::v1::till::{ItemShown, TillPrompt, TillReply};
 use messages::v1::view::{TillMode, TillView};
-use store_node::tui::screen::Input;
+use store_node::tui::screen::ScreenInput;
 
 use super::fixture::{Fingers, asks, empty, item, money, refused_by, sale, shop, sum};
 use super::frames::{check, check_sized, pressed};
 use super::lists::{with_parked, with_receipts, with_sale};
 use super::terminals::{at_work, locked, lost};
 
-async fn asked(ask: Ask) -> Fingers {
+async fn asked(ask: TillPrompt) -> Fingers {
     let mut fingers = Fingers::on(sale());
     fingers.scan_with("4600000000015", asks(ask)).await;
     fingers
@@ -24,12 +24,12 @@ async fn asked(ask: Ask) -> Fingers {
 
 #[tokio::test]
 async fn questions_of_the_till() {
-    check("asks_age", &asked(Ask::Age { years: 18, name: "Пиво светлое 0,5 л".into() }).await);
-    check("asks_mark", &asked(Ask::Mark { name: "Вода питьевая 1,5 л".into() }).await);
-    let range = Ask::Price { name: "Букет".into(), from: money("100"), to: money("9000") };
+    check("asks_age", &asked(TillPrompt::Age { years: 18, name: "Пиво светлое 0,5 л".into() }).await);
+    check("asks_mark", &asked(TillPrompt::Mark { name: "Вода питьевая 1,5 л".into() }).await);
+    let range = TillPrompt::Price { name: "Букет".into(), from: money("100"), to: money("9000") };
     check("asks_price", &asked(range).await);
-    check("asks_quantity", &asked(Ask::Quantity { name: "Яблоки".into(), unit: Unit::Kilogram }).await);
-    let mut fingers = asked(Ask::Age { years: 18, name: "Пиво светлое 0,5 л".into() }).await;
+    check("asks_quantity", &asked(TillPrompt::Quantity { name: "Яблоки".into(), unit: Unit::Kilogram }).await);
+    let mut fingers = asked(TillPrompt::Age { years: 18, name: "Пиво светлое 0,5 л".into() }).await;
     fingers.scan_with("4600000000022", Ok(TillReply::default())).await;
     check("asks_age_scanned", &fingers);
 }
@@ -45,7 +45,7 @@ async fn terminals_and_devices() {
     check("expired_open", &Fingers::on(TillView { shift_expired: true, ..sale() }));
     check("ask_close_expired", &pressed(TillView { shift_expired: true, ..empty() }, "z").await);
     let mut stopped = Fingers::on(empty());
-    stopped.keyboard.screen_mut().set_trouble(Some("the database is damaged at page 12".into()));
+    stopped.keyboard.screen_mut().set_start_error(Some("the database is damaged at page 12".into()));
     check("stopped", &stopped);
 }
 
@@ -85,7 +85,8 @@ async fn lists_and_figures() {
     let mut back = with_sale().await;
     back.press("<Enter>1").await;
     check("back", &back);
-    let refund = vec![Tender::new(TenderKind::Card, money("55")), Tender::new(TenderKind::Cash, money("34.90"))];
+    let refund =
+        vec![ReceiptTender::new(TenderKind::Card, money("55")), ReceiptTender::new(TenderKind::Cash, money("34.90"))];
     back.press_with("<Esc><+>", Ok(TillReply { refund: Some(refund), ..TillReply::default() })).await;
     check("back_pay", &back);
     check("count_pieces", &pressed(empty(), "<F9>5<Down>2<Enter><Enter><Enter>3").await);
@@ -111,12 +112,12 @@ async fn search_and_quick_keys() {
     let mut fingers = pressed(sale(), "<F2>хлеб").await;
     let items = vec![item("000102", "Хлеб ржаной", "45.50"), item("000103", "Хлеб белый нарезной 400 г", "52")];
     let view = fingers.view.clone();
-    fingers.keyboard.screen_mut().reduce(&view, Input::Found { text: "хлеб".into(), items });
+    fingers.keyboard.screen_mut().reduce(&view, ScreenInput::Found { text: "хлеб".into(), items });
     check("search", &fingers);
     fingers.press("<Down><Down>").await;
     check("search_list", &fingers);
     let mut nothing = pressed(sale(), "<F2>щщщ").await;
-    nothing.keyboard.screen_mut().reduce(&view, Input::Found { text: "щщщ".into(), items: Vec::new() });
+    nothing.keyboard.screen_mut().reduce(&view, ScreenInput::Found { text: "щщщ".into(), items: Vec::new() });
     check("search_nothing", &nothing);
     let mut quick = Fingers::on(sale());
     quick.keyboard.screen_mut().set_shop(shop());
@@ -149,7 +150,7 @@ async fn training_customer_discounts_and_parked_are_seen() {
 #[tokio::test]
 async fn a_refusal_of_a_device_says_what_it_said() {
     let mut fingers = Fingers::on(sale());
-    let declined = refused_by(Refusal::Terminal(TerminalError::Declined { code: 51, text: "code 51".into() }.into()));
+    let declined = refused_by(SaleError::Terminal(TerminalError::Declined { code: 51, text: "code 51".into() }.into()));
     fingers.press_with("<+><F2>", declined).await;
     check("terminal_refused", &fingers);
 }

@@ -2,7 +2,7 @@
 
 use domain::reason::{Reason, ReasonKind};
 use messages::v1::till::{Printout, TillCommand, TillReply};
-use messages::v1::view::{Light, PlaceShown, PrinterShown, TillView};
+use messages::v1::view::{PlaceShown, PrinterShown, StatusLight, TillView};
 use store_node::pole;
 use store_node::tui::texts::Language;
 
@@ -11,7 +11,8 @@ use super::frames::text;
 
 fn with_printer(fault: Option<ReasonKind>, unprinted: Option<u64>) -> TillView {
     let works = fault.is_none_or(|kind| kind == ReasonKind::NoneHere);
-    let light = Light { works, since: None, reason: fault.map(|kind| Reason::new(kind, "the driver's sentence")) };
+    let light =
+        StatusLight { works, since: None, reason: fault.map(|kind| Reason::new(kind, "the driver's sentence")) };
     TillView { printer: Some(Box::new(PrinterShown { light, unprinted })), ..empty() }
 }
 

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use domain::promotion::{Considered, Verdict};
-use domain::receipt::off::{Off, OffBy};
+use domain::promotion::{ConsideredPromotion, PromotionVerdict};
+use domain::receipt::off::{Deduction, OffBy};
 use domain::tender::TenderKind;
-use messages::v1::till::{Explained, TillCommand, TillReply};
+use messages::v1::till::{PriceExplanation, TillCommand, TillReply};
 use messages::v1::view::TillView;
 
 use super::fixture::{Fingers, closed, command, empty, line, money, sum};
@@ -14,8 +14,9 @@ use super::frames::{check, pressed};
 fn promoted() -> TillView {
     let mut view = empty();
     view.lines = vec![line(1, "Хлеб ржаной", "1", "45.50"), line(2, "Йогурт", "3", "39.90")];
-    let (yoghurt, saved) = (&mut view.lines[1], money("39.90"));
-    yoghurt.off = vec![Off { by: OffBy::Promotion(7), amount: saved }];
+    let yoghurt = &mut view.lines[1];
+    let saved = money("39.90");
+    yoghurt.off = vec![Deduction { by: OffBy::Promotion(7), amount: saved }];
     (yoghurt.discount, yoghurt.amount) = (saved, money("79.80"));
     (view.discount, view.promotions) = (saved, vec![(7, "3 = 2".to_owned())]);
     sum(&mut view);
@@ -47,13 +48,17 @@ async fn the_card_key_asks_for_the_sum_with_the_cards_promotion() {
 #[tokio::test]
 async fn a_key_says_why_each_line_costs_what_it_does() {
     let considered = [
-        (7, "3 = 2", Verdict::Taken, vec![2]),
-        (8, "-10 %", Verdict::Worse { than: 7 }, vec![2]),
-        (9, "-5 %", Verdict::Unmet { check: "tender".to_owned(), given: "card".to_owned() }, vec![1, 2]),
+        (7, "3 = 2", PromotionVerdict::Taken, vec![2]),
+        (8, "-10 %", PromotionVerdict::Worse { than: 7 }, vec![2]),
+        (9, "-5 %", PromotionVerdict::Unmet { check: "tender".to_owned(), given: "card".to_owned() }, vec![1, 2]),
     ];
-    let considered =
-        considered.map(|(promotion, name, verdict, lines)| Considered { promotion, name: name.into(), verdict, lines });
-    let explained = Some(Box::new(Explained { lines: promoted().lines, considered: considered.into() }));
+    let considered = considered.map(|(promotion, name, verdict, lines)| ConsideredPromotion {
+        promotion,
+        name: name.into(),
+        verdict,
+        lines,
+    });
+    let explained = Some(Box::new(PriceExplanation { lines: promoted().lines, considered: considered.into() }));
     let mut fingers = Fingers::on(promoted());
     let sent = fingers.press_with("<Ctrl+E>", Ok(TillReply { explained, ..TillReply::default() })).await;
     assert!(matches!(sent.into_iter().find_map(command), Some(TillCommand::Explain)));

@@ -4,7 +4,7 @@ use devices::port::{BytePort, PortAddress, connector};
 use devices::scanner::WedgeSettings;
 use devices::sim::listen::{Emulated, listen_pty};
 use domain::tender::TenderKind;
-use messages::v1::till::{Answer, Ask, TillCommand};
+use messages::v1::till::{PromptAnswer, TillCommand, TillPrompt};
 use messages::v1::view::{TillMode, TillView};
 use runtime::node::{Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
@@ -45,7 +45,7 @@ fn scan(pieces: Option<&str>) -> TillCommand {
     TillCommand::Scan { data: CODE.to_owned(), quantity: pieces.map(quantity) }
 }
 
-fn asking(ask: Ask) -> TillView {
+fn asking(ask: TillPrompt) -> TillView {
     TillView { asks: Some(ask), ..sale() }
 }
 
@@ -65,11 +65,23 @@ fn a_code_is_sold_where_a_burst_would_be() {
 fn a_code_answers_what_a_burst_would_answer_and_nothing_else() {
     let name = || "Вода".to_owned();
     let answer = |answer| [TillCommand::Answer(answer)];
-    check(asking(Ask::Mark { name: name() }), ("", "Marked goods"), "", READY, &answer(Answer::Mark(CODE.into())));
-    check(asking(Ask::Gift { name: name() }), ("", "Gift card"), "", READY, &answer(Answer::Gift(CODE.into())));
+    check(
+        asking(TillPrompt::Mark { name: name() }),
+        ("", "Marked goods"),
+        "",
+        READY,
+        &answer(PromptAnswer::Mark(CODE.into())),
+    );
+    check(
+        asking(TillPrompt::Gift { name: name() }),
+        ("", "Gift card"),
+        "",
+        READY,
+        &answer(PromptAnswer::Gift(CODE.into())),
+    );
     let refused = "NOT added: answer first";
-    check(asking(Ask::Age { years: 18, name: name() }), ("", "Age 18+"), "", refused, &[]);
-    let approval = || asking(Ask::Approval { right: "cancel_receipt".into() });
+    check(asking(TillPrompt::Age { years: 18, name: name() }), ("", "Age 18+"), "", refused, &[]);
+    let approval = || asking(TillPrompt::Approval { right: "cancel_receipt".into() });
     check(approval(), ("", "A supervisor must allow this"), "", refused, &[]);
     check(sale(), ("<+><F5>", "gift card"), "", CODE, &[]);
     check(sale(), ("<Ctrl+O>", "Open the drawer"), "", "NOT added", &[]);
@@ -100,7 +112,7 @@ impl Emulated for Gun {
 async fn state(node: &Node, is: impl Fn(&Value) -> bool) -> Value {
     let seen = async {
         loop {
-            let view = node.look().await.expect("the node looks at itself");
+            let view = node.inspect().await.expect("the node looks at itself");
             if let Some(state) = view.children[0].state.clone().filter(|state| is(state)) {
                 return state;
             }
@@ -118,7 +130,8 @@ fn a_scanner_is_pulled_and_plugged_in_while_the_till_sells() {
         let gun = Gun(broadcast::channel(8).0);
         let mut till = Till::open().await;
         let address: PortAddress = path.to_str().unwrap().parse().unwrap();
-        let (port, screen) = (connector(address), till.scans_in.clone());
+        let port = connector(address);
+        let screen = till.scans_in.clone();
         let mut tree = Tree::new("counter");
         tree.group("screen", Strategy::OneForOne);
         tree.child(ChildSpec::new("screen/scanner", "scanner", move || {

@@ -1,7 +1,7 @@
 //! A screen under a supervisor with a till that answers by a script, and the fingers and scanners before it.
 
 use devices::terminal::TerminalError;
-use domain::refusal::Refusal;
+use domain::sale_error::SaleError;
 use std::cell::{Cell, RefCell};
 use std::io;
 use std::rc::Rc;
@@ -10,15 +10,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use chrono::Local;
-use devices::terminal::Cancel;
+use devices::terminal::CancelSignal;
 use domain::tender::TenderKind;
-use messages::v1::till::{Answer, Ask, TillCommand, TillError, TillReply};
+use messages::v1::till::{PromptAnswer, TillCommand, TillError, TillPrompt, TillReply};
 use messages::v1::view::{TerminalWork, TillMode, TillView};
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::node::{Node, Tree};
 use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, Strategy};
-use store_node::tui::display::{Display, Headless, Shown, TimedKey};
+use store_node::tui::display::{Headless, HeadlessContents, ScreenOutput, TimedKey};
 use store_node::tui::keys::parse;
 use store_node::tui::model::ViewModel;
 use store_node::tui::{CashierScreen, Language, Scanned, ScreenOptions};
@@ -39,7 +39,7 @@ pub(crate) struct ScriptedTill {
     views: Rc<Views>,
     commands: Rc<RefCell<Vec<TillCommand>>>,
     /// By which a card payment ends.
-    cancel: Cancel,
+    cancel: CancelSignal,
 }
 
 impl Actor for ScriptedTill {
@@ -60,14 +60,14 @@ impl Handle<TillCommand> for ScriptedTill {
         let asked = self.view.asks.take();
         match command {
             TillCommand::Scan { data, .. } if data.starts_with("88") || data.starts_with("77") => {
-                let age = Ask::Age { years: 18, name: format!("Item {data}") };
-                let approval = Ask::Approval { right: "discount".into() };
+                let age = TillPrompt::Age { years: 18, name: format!("Item {data}") };
+                let approval = TillPrompt::Approval { right: "discount".into() };
                 let ask = if data.starts_with("88") { age } else { approval };
                 self.view.asks = Some(ask.clone());
                 self.show();
                 return Err(TillError::Asks(ask));
             }
-            TillCommand::Answer(Answer::OldEnough(true)) if asked.is_some() => {
+            TillCommand::Answer(PromptAnswer::OldEnough(true)) if asked.is_some() => {
                 let number = u32::try_from(self.view.lines.len()).unwrap() + 1;
                 self.view.lines.push(line(number, "Beer", "1", "10.00"));
                 sum(&mut self.view);
@@ -84,12 +84,12 @@ impl Handle<TillCommand> for ScriptedTill {
                 self.show();
                 // A terminal that is deaf at first.
                 tokio::task::yield_now().await;
-                self.cancel.asked().await;
+                self.cancel.requested().await;
                 self.view.mode = TillMode::Selling;
                 self.view.terminal = None;
                 self.version += 1;
                 self.show();
-                return refused_by(Refusal::Terminal(TerminalError::Cancelled.into()));
+                return refused_by(SaleError::Terminal(TerminalError::Cancelled.into()));
             }
             TillCommand::Scan { data, .. } if data.starts_with("99") => {
                 self.show();
@@ -124,7 +124,7 @@ struct Fragile {
     breaks: Arc<AtomicBool>,
 }
 
-impl Display for Fragile {
+impl ScreenOutput for Fragile {
     fn draw(&mut self, model: &ViewModel) -> io::Result<()> {
         assert!(!self.breaks.swap(false, Ordering::AcqRel), "the display breaks, as the test asked");
         self.inner.draw(model)
@@ -140,7 +140,7 @@ pub(crate) struct Till {
     pub(crate) keys: mpsc::Sender<TimedKey>,
     /// Where a scanner that does not type is heard.
     pub(crate) scans_in: ActorRef<Scanned>,
-    pub(crate) frames: watch::Receiver<Shown>,
+    pub(crate) frames: watch::Receiver<HeadlessContents>,
     pub(crate) commands: Rc<RefCell<Vec<TillCommand>>>,
     pub(crate) quit: watch::Receiver<bool>,
     pub(crate) breaks: Arc<AtomicBool>,
@@ -156,14 +156,16 @@ impl Till {
     /// With what the screen reaches beside the till, and what it shows at first.
     pub(crate) async fn open_with(options: ScreenOptions, first: TillView) -> Till {
         let (views, seen) = watch::channel(Arc::new(first));
-        let (views, commands) = (Rc::new(views), Rc::new(RefCell::new(Vec::new())));
+        let views = Rc::new(views);
+        let commands = Rc::new(RefCell::new(Vec::new()));
         let (keys, typed) = mpsc::channel(1_024);
         let (quit_sender, quit) = watch::channel(false);
         let (headless, frames) = Headless::new(80, 25);
         let breaks = Arc::new(AtomicBool::new(false));
         let mut tree = Tree::new("store");
         tree.group("till/3", Strategy::OneForOne);
-        let (kept, cancel) = (commands.clone(), options.cancel.clone());
+        let kept = commands.clone();
+        let cancel = options.cancel.clone();
         let till = tree.child(ChildSpec::new("till/3/session", "till", move || {
             std::future::ready(Ok(ScriptedTill {
                 view: empty(),

@@ -8,7 +8,7 @@ use runtime::clock::Clock;
 use runtime::node::{Node, Tree};
 use runtime::spec::Strategy;
 use store_node::chain::{Chain, ChainOptions};
-use store_node::tui::display::{Headless, Shown, TimedKey};
+use store_node::tui::display::{Headless, HeadlessContents, TimedKey};
 use store_node::tui::keys::parse;
 use store_node::tui::{CashierScreen, Language, ScreenOptions};
 use tokio::sync::{mpsc, watch};
@@ -25,13 +25,14 @@ struct Counter {
     till: TillId,
     screen: Node,
     keys: mpsc::Sender<TimedKey>,
-    frames: watch::Receiver<Shown>,
+    frames: watch::Receiver<HeadlessContents>,
     pressed_until: Instant,
 }
 
 impl Counter {
     async fn open(folder: &std::path::Path) -> Counter {
-        let (store, till) = (StoreId::new("S0012").unwrap(), TillId(3));
+        let store = StoreId::new("S0012").unwrap();
+        let till = TillId(3);
         let mut chain = Chain::start(ChainOptions::new(folder.to_owned(), Clock::system())).await.unwrap();
         chain.ensure_till(&store, till).await.unwrap();
         let (keys, typed) = mpsc::channel(1_024);

@@ -9,7 +9,7 @@ use runtime::node::Tree;
 use runtime::spec::{ChildSpec, StartError, Strategy};
 use store_node::tui::display::Headless;
 use store_node::tui::{CashierScreen, Language, ScreenOptions};
-use store_node::window::{Window, telling};
+use store_node::window::{TerminalWindow, telling};
 use tokio::sync::{mpsc, watch};
 
 use super::scripted::{PATIENCE, run};
@@ -32,7 +32,7 @@ impl Handle<TillCommand> for Broken {
 #[test]
 fn a_till_that_cannot_start_does_not_take_its_screen_with_it() {
     run(async {
-        let blank = Window::blank(StoreId::new("S0012").unwrap(), TillId(3));
+        let blank = TerminalWindow::blank(StoreId::new("S0012").unwrap(), TillId(3));
         let (_views, seen) = watch::channel(Arc::new(blank));
         let (trouble, troubles) = watch::channel(None);
         let (_keys, typed) = mpsc::channel(16);

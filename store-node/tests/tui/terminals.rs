@@ -2,9 +2,9 @@
 
 use domain::tender::TenderKind;
 use messages::v1::till::{TillCommand, TillError, TillReply};
-use messages::v1::view::{Light, Locked, TerminalWork, TillMode, TillView};
-use store_node::tui::keys::{Outcome, parse};
-use store_node::tui::screen::{Action, Input, Screen};
+use messages::v1::view::{StatusLight, TerminalWork, TillLock, TillMode, TillView};
+use store_node::tui::keys::{KeyOutcome, parse};
+use store_node::tui::screen::{Screen, ScreenEffect, ScreenInput};
 
 use super::fixture::{Fingers, at, done, empty, money, sale};
 
@@ -19,12 +19,12 @@ pub(crate) fn at_work() -> TillView {
 }
 
 pub(crate) fn lost() -> TillView {
-    let fiscal = Light { works: false, since: None, reason: Some("no_answer".into()) };
+    let fiscal = StatusLight { works: false, since: None, reason: Some("no_answer".into()) };
     TillView { fiscal, ..at_work() }
 }
 
 pub(crate) fn locked(break_: bool) -> TillView {
-    let locked = Locked {
+    let locked = TillLock {
         operator: "Иванова А.".into(),
         number: domain::ids::OperatorNumber("7".into()),
         since: at("2026-11-25T13:53:00+03:00"),
@@ -38,13 +38,17 @@ fn only_esc_means_something_while_a_terminal_is_at_work() {
     let view = at_work();
     let mut screen = Screen::default();
     for key in parse("<Enter><+>500<Enter>rs9<F2><F9><F12><Del>").unwrap() {
-        assert_eq!(screen.reduce(&view, Input::Key(key)), Some(Action::Bell), "{key:?}");
+        assert_eq!(screen.reduce(&view, ScreenInput::Key(key)), Some(ScreenEffect::Bell), "{key:?}");
     }
     let escape = parse("<Esc>").unwrap().remove(0);
-    assert_eq!(screen.reduce(&view, Input::Key(escape)), Some(Action::CancelTerminal));
-    assert_eq!(screen.reduce(&view, Input::Scan("4600000000015".into())), Some(Action::Bell));
+    assert_eq!(screen.reduce(&view, ScreenInput::Key(escape)), Some(ScreenEffect::CancelTerminal));
+    assert_eq!(screen.reduce(&view, ScreenInput::Scan("4600000000015".into())), Some(ScreenEffect::Bell));
     assert_eq!(screen.refusal().unwrap().code, "scan_while_paying");
-    assert_eq!(screen.reduce(&view, Input::Key(escape)), Some(Action::CancelTerminal), "before any refusal is read");
+    assert_eq!(
+        screen.reduce(&view, ScreenInput::Key(escape)),
+        Some(ScreenEffect::CancelTerminal),
+        "before any refusal is read"
+    );
 }
 
 #[tokio::test]
@@ -81,7 +85,7 @@ async fn a_shift_that_is_too_old_is_closed_with_one_key_and_one_yes() {
     let open = TillView { shift_expired: true, ..sale() };
     assert_eq!(Fingers::on(open).press("<F9>9<Enter>").await, [TillCommand::Cancel]);
     let outcomes = Fingers::on(expired()).scan_with("4600000000015", done()).await;
-    assert!(matches!(&outcomes[..], [Outcome::Refused { code, .. }] if code == "shift_expired"), "{outcomes:?}");
+    assert!(matches!(&outcomes[..], [KeyOutcome::Refused { code, .. }] if code == "shift_expired"), "{outcomes:?}");
 }
 
 #[tokio::test]

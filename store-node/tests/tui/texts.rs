@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 
 use chrono::TimeDelta;
 use devices::terminal::TerminalError;
-use domain::refusal::Refusal;
+use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use messages::v1::accounts::DeclineCode;
-use store_node::tui::actions::{self, Act};
-use store_node::tui::texts::{Language, Texts};
+use store_node::tui::actions::{self, CashierAction};
+use store_node::tui::texts::{Language, ScreenTexts};
 
 use super::fixture::{money, quantity};
 
@@ -59,7 +59,8 @@ fn every_text_is_said_somewhere_and_nothing_is_said_without_a_text() {
 
 #[test]
 fn figures_are_written_as_the_language_writes_them() {
-    let (en, ru) = (Texts::new(Language::En), Texts::new(Language::Ru));
+    let en = ScreenTexts::new(Language::En);
+    let ru = ScreenTexts::new(Language::Ru);
     for (amount, english, russian) in [
         ("0", "0.00", "0,00"),
         ("999.99", "999.99", "999,99"),
@@ -75,7 +76,7 @@ fn figures_are_written_as_the_language_writes_them() {
     assert_eq!(en.age(TimeDelta::seconds(-5)), "0 s");
     for (n, text) in [(1u64, "1 позиция"), (3, "3 позиции"), (11, "11 позиций"), (21, "21 позиция")]
     {
-        assert_eq!(ru.say_with("lines", [("n", n.into())]), text);
+        assert_eq!(ru.tr_with("lines", [("n", n.into())]), text);
     }
 }
 
@@ -84,7 +85,7 @@ fn figures_are_written_as_the_language_writes_them() {
 fn every_refusal_of_the_rules_has_its_text() {
     let known = keys("en");
     // Serde lists all variants when it does not know one.
-    let of_rules = serde_json::from_str::<Refusal>("\"?\"").unwrap_err().to_string();
+    let of_rules = serde_json::from_str::<SaleError>("\"?\"").unwrap_err().to_string();
     let of_accounts = serde_json::from_str::<DeclineCode>("\"?\"").unwrap_err().to_string();
     let codes: Vec<&str> =
         [&of_rules, &of_accounts].into_iter().flat_map(|listed| listed.split('`').skip(3).step_by(2)).collect();
@@ -100,7 +101,11 @@ fn every_tender_has_an_action_and_its_texts_in_every_language() {
     for language in ["en", "ru", "uk"] {
         let known = keys(language);
         for &tender in TenderKind::ALL.iter().filter(|tender| **tender != TenderKind::Exchange) {
-            let action = actions::of(if tender == TenderKind::Points { Act::Burn } else { Act::Pay(tender) });
+            let action = actions::of(if tender == TenderKind::Points {
+                CashierAction::Burn
+            } else {
+                CashierAction::Pay(tender)
+            });
             for key in [format!("tender-{}", tender.name().replace('_', "-")), action.text.to_owned()] {
                 assert!(known.contains(&key), "{key} has no text in {language}");
             }
@@ -111,7 +116,7 @@ fn every_tender_has_an_action_and_its_texts_in_every_language() {
 #[test]
 fn every_right_has_its_words() {
     let known = keys("en");
-    for right in domain::rights::Right::ALL {
+    for right in domain::rights::TillRight::ALL {
         let key = format!("right-{}", right.name().replace('_', "-"));
         assert!(known.contains(&key), "{key} has no text");
     }
@@ -119,25 +124,25 @@ fn every_right_has_its_words() {
 
 #[test]
 fn what_a_device_said_is_said_on() {
-    let refusal = |rule: Refusal| store_node::tui::screen::Refusal {
+    let refusal = |rule: SaleError| store_node::tui::screen::UnreadError {
         code: rule.code().to_owned(),
         text: rule.to_string(),
         facts: rule.facts(),
         subject: None,
         keyed: false,
     };
-    let uk = Texts::new(Language::Uk);
-    assert_eq!(uk.refusal(&refusal(Refusal::Scale("no answer on COM3".into()))), "ваги: no answer on COM3");
-    let ru = Texts::new(Language::Ru);
+    let uk = ScreenTexts::new(Language::Uk);
+    assert_eq!(uk.refusal(&refusal(SaleError::Scale("no answer on COM3".into()))), "ваги: no answer on COM3");
+    let ru = ScreenTexts::new(Language::Ru);
     assert_eq!(ru.reason(&TerminalError::NoAnswer.into()), "не отвечает");
     let declined = TerminalError::Declined { code: 51, text: "not enough money".to_owned() };
     assert_eq!(
-        ru.refusal(&refusal(Refusal::Terminal(declined.into()))),
+        ru.refusal(&refusal(SaleError::Terminal(declined.into()))),
         "Банк отклонил карту. Попросите другую или наличные"
     );
-    let wait = refusal(Refusal::PinWait { seconds: 40 });
+    let wait = refusal(SaleError::PinWait { seconds: 40 });
     assert_eq!(uk.refusal(&wait), "забагато хибних паролів: зачекайте 40 с");
-    let most = refusal(Refusal::BurnTooMuch { max: money("1234.50") });
+    let most = refusal(SaleError::BurnTooMuch { max: money("1234.50") });
     assert_eq!(ru.refusal(&most), "слишком много баллов: не больше 1 234,50");
 }
 
@@ -159,12 +164,12 @@ fn a_refusal_fits_its_line() {
         "till-busy",
     ];
     for language in [Language::En, Language::Ru, Language::Uk] {
-        let texts = Texts::new(language);
-        let way_out = texts.say("way-out").chars().count();
+        let texts = ScreenTexts::new(language);
+        let way_out = texts.tr("way-out").chars().count();
         for key in keys("en").iter().filter(|key| key.starts_with("refusal-")) {
             let with_code = WITH_CODE.iter().any(|code| key.ends_with(code));
             let room = ROOM - way_out - if with_code { "4600000000015: ".len() } else { 0 };
-            let text = texts.say(key);
+            let text = texts.tr(key);
             assert!(text.chars().count() <= room, "{key} has {} of {room}: {text}", text.chars().count());
         }
     }

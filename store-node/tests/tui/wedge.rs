@@ -5,13 +5,13 @@ use std::time::{Duration, Instant};
 
 use devices::scanner::WedgeSettings;
 use store_node::tui::keys::parse;
-use store_node::tui::screen::Input;
-use store_node::tui::wedge::Wedge;
+use store_node::tui::screen::ScreenInput;
+use store_node::tui::wedge::KeyboardWedge;
 
 /// Keys at a steady pace; what comes out.
-fn typed(text: &str, gap: Duration) -> Vec<Input> {
+fn typed(text: &str, gap: Duration) -> Vec<ScreenInput> {
     let began = Instant::now();
-    let mut wedge = Wedge::new(WedgeSettings::default(), began);
+    let mut wedge = KeyboardWedge::new(WedgeSettings::default(), began);
     let mut out = VecDeque::new();
     let mut at = began;
     for key in parse(text).unwrap() {
@@ -24,14 +24,15 @@ fn typed(text: &str, gap: Duration) -> Vec<Input> {
     out.into()
 }
 
-fn keys(text: &str) -> Vec<Input> {
-    parse(text).unwrap().into_iter().map(Input::Key).collect()
+fn keys(text: &str) -> Vec<ScreenInput> {
+    parse(text).unwrap().into_iter().map(ScreenInput::Key).collect()
 }
 
 #[test]
 fn a_burst_is_one_scan_and_fingers_are_keys() {
-    let (fast, slow) = (Duration::from_millis(3), Duration::from_millis(90));
-    assert_eq!(typed("4600000000015<Enter>", fast), [Input::Scan("4600000000015".into())]);
+    let fast = Duration::from_millis(3);
+    let slow = Duration::from_millis(90);
+    assert_eq!(typed("4600000000015<Enter>", fast), [ScreenInput::Scan("4600000000015".into())]);
     assert_eq!(typed("4600000000015<Enter>", slow), keys("4600000000015<Enter>"));
     assert_eq!(typed("500<Enter>", fast), keys("500<Enter>"));
     assert_eq!(typed("<+>500<Enter>", slow), keys("<+>500<Enter>"));
@@ -45,14 +46,14 @@ fn every_key_of_the_map_passes_the_framing() {
 
 #[test]
 fn a_second_return_of_a_scanner_is_not_a_key() {
-    let scan = [Input::Scan("4600000000015".into())];
+    let scan = [ScreenInput::Scan("4600000000015".into())];
     assert_eq!(typed("4600000000015<Enter><Enter>", Duration::from_millis(3)), scan);
     assert_eq!(typed("4600000000015<Enter><Ctrl+J>", Duration::from_millis(3)), scan);
 }
 
 #[test]
 fn a_group_separator_stays_in_the_code() {
-    let expected = [Input::Scan("0104600000000015\u{1d}91ab".into())];
+    let expected = [ScreenInput::Scan("0104600000000015\u{1d}91ab".into())];
     assert_eq!(typed("0104600000000015<Ctrl+5>91ab<Enter>", Duration::from_millis(3)), expected);
 }
 
@@ -63,7 +64,7 @@ fn a_bouncing_contact_is_one_press_and_a_held_arrow_is_many() {
     assert_eq!(typed("<Enter><Enter>", bounce), keys("<Enter>"));
     assert_eq!(typed("<Down><Down>", bounce), keys("<Down><Down>"));
     let quick = typed("<+><+>", Duration::from_millis(300));
-    assert!(matches!(quick[..], [_, Input::Key(second)] if second.is_repeat()), "{quick:?}");
+    assert!(matches!(quick[..], [_, ScreenInput::Key(second)] if second.is_repeat()), "{quick:?}");
     assert_eq!(typed("<+><+>", Duration::from_millis(301)), keys("<+><+>"));
 }
 
@@ -75,7 +76,7 @@ fn a_scanner_on_a_cyrillic_layout_is_read_as_it_was_meant() {
         ("0104600000000015215Шф<Ctrl+5>93їєі.<Enter>", "0104600000000015215Ia\u{1d}93]'s/"),
         ("4600000000015<Enter>", "4600000000015"),
     ] {
-        assert_eq!(typed(typed_as, fast), [Input::Scan(meant.into())], "{typed_as}");
+        assert_eq!(typed(typed_as, fast), [ScreenInput::Scan(meant.into())], "{typed_as}");
     }
     let slow = Duration::from_millis(90);
     assert_eq!(typed("хлеб ржаной<Enter>", slow), keys("хлеб ржаной<Enter>"), "what fingers type stays");
@@ -83,7 +84,7 @@ fn a_scanner_on_a_cyrillic_layout_is_read_as_it_was_meant() {
 
 #[test]
 fn signs_inside_a_code_are_not_a_bouncing_contact() {
-    let scan = [Input::Scan("AB++12--34".into())];
+    let scan = [ScreenInput::Scan("AB++12--34".into())];
     assert_eq!(typed("AB++12--34<Enter>", Duration::from_millis(3)), scan);
 }
 
@@ -92,11 +93,11 @@ fn prefix_and_suffix_of_a_scanner_are_taken_off_in_any_layout() {
     let settings = WedgeSettings { prefix: "]C1".into(), suffix: "#".into() };
     let began = Instant::now();
     for text in ["]C1ABC123#<Enter>", "ъС1ФИС123№<Enter>"] {
-        let mut wedge = Wedge::new(settings.clone(), began);
+        let mut wedge = KeyboardWedge::new(settings.clone(), began);
         let mut out = VecDeque::new();
         for (n, key) in parse(text).unwrap().into_iter().enumerate() {
             wedge.press(key, began + Duration::from_millis(2) * u32::try_from(n).unwrap(), &mut out);
         }
-        assert_eq!(Vec::from(out), [Input::Scan("ABC123".into())], "{text}");
+        assert_eq!(Vec::from(out), [ScreenInput::Scan("ABC123".into())], "{text}");
     }
 }

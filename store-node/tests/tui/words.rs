@@ -24,7 +24,7 @@ fn percent(line: Option<u32>, hundredths: u32) -> TillCommand {
 
 #[test]
 fn no_two_actions_of_a_place_share_a_name_a_key_or_a_word() {
-    for place in [actions::On::Sale, actions::On::Payment] {
+    for place in [actions::ActionScope::Sale, actions::ActionScope::Payment] {
         let here: Vec<_> = actions::ALL.iter().filter(|known| known.on.includes(place)).collect();
         let all: Vec<&str> = here.iter().flat_map(|known| known.keys.iter().chain(known.words)).copied().collect();
         assert_eq!(all.len(), all.iter().collect::<BTreeSet<_>>().len(), "{all:?}");

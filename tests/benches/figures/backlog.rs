@@ -8,7 +8,7 @@ use messages::codec::stored::decompress;
 use runtime::clock::Clock;
 use store_node::chain::{Chain, ChainOptions};
 use store_node::replay::runner::{Runner, SETTLE_DEADLINE};
-use store_node::replay::script::{Operation, Reader};
+use store_node::replay::script::{ScriptOperation, ScriptReader};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
@@ -23,8 +23,8 @@ const RECEIPTS_A_DAY: u32 = 400;
 pub(crate) async fn measure(table: &mut Table) {
     let folder = tempfile::tempdir().expect("a folder");
     let made = trade::make(1, STORES, DAYS, RECEIPTS_A_DAY, trade::Weather::Fine);
-    let script = Reader::new(Path::new("made"), made.script.as_bytes());
-    let operations: Vec<Operation> = script.collect::<Result<_, _>>().expect("a script");
+    let script = ScriptReader::new(Path::new("made"), made.script.as_bytes());
+    let operations: Vec<ScriptOperation> = script.collect::<Result<_, _>>().expect("a script");
     let clock = Clock::by_hand(operations[0].at);
     let chain = Chain::start(ChainOptions::new(folder.path().join("chain"), clock)).await.expect("a chain");
     let mut runner = Runner::new(chain, false);
@@ -37,7 +37,8 @@ pub(crate) async fn measure(table: &mut Table) {
     sell(&mut runner, rest).await;
 
     let chain = runner.chain();
-    let (mut documents, mut bytes) = (0, 0);
+    let mut documents = 0;
+    let mut bytes = 0;
     for (store, till) in &tills {
         let database = &chain.till(store, *till).expect("a till").database;
         let bodies: Vec<Vec<u8>> =
@@ -66,7 +67,7 @@ pub(crate) async fn measure(table: &mut Table) {
     ));
 }
 
-async fn sell(runner: &mut Runner, operations: &[Operation]) {
+async fn sell(runner: &mut Runner, operations: &[ScriptOperation]) {
     runner.run(operations, &mut std::io::sink(), |_| {}).await.expect("no node fails");
 }
 
@@ -76,7 +77,8 @@ async fn socket(bytes: usize) -> Duration {
     let address = listener.local_addr().expect("an address");
     let taking = tokio::spawn(async move {
         let (mut socket, _) = listener.accept().await.expect("a connection");
-        let (mut left, mut buffer) = (bytes, vec![0; 64 * 1024]);
+        let mut left = bytes;
+        let mut buffer = vec![0; 64 * 1024];
         while left > 0 {
             left -= socket.read(&mut buffer).await.expect("bytes").min(left);
         }

@@ -53,7 +53,8 @@ fn body(bytes: usize) -> Vec<u8> {
 }
 
 async fn insert(connection: &impl ConnectionTrait, body: &[u8]) {
-    let (backend, row) = (connection.get_database_backend(), [Value::from(body.to_vec())]);
+    let backend = connection.get_database_backend();
+    let row = [Value::from(body.to_vec())];
     let insert = Statement::from_sql_and_values(backend, "INSERT INTO bare (body) VALUES ($1)", row);
     connection.execute_raw(insert).await.expect("inserted");
 }

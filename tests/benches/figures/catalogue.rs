@@ -14,7 +14,7 @@ use migrations::database::Database;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use sea_orm::{ConnectionTrait, Statement};
-use till::catalogue::{Catalogue, Found};
+use till::catalogue::{Catalogue, LookupResult};
 
 use crate::counter::{barcode, item, load, name};
 use crate::table::{Table, Times, memory_mb, ms, rate};
@@ -52,7 +52,8 @@ async fn figures(table: &mut Table, what: &str, goods: Vec<(String, String)>) {
     let catalogue = Catalogue::open(&file).await.expect("a catalogue");
     let opening = began.elapsed();
     let database = Database::open_sqlite::<CatalogueMigrator>(&file).await.expect("a database");
-    let (mut found, mut bare) = (Times::default(), Times::default());
+    let mut found = Times::default();
+    let mut bare = Times::default();
     let mut random = StdRng::seed_from_u64(1);
     let select_one = async |id: i64| {
         let select = "SELECT body FROM item WHERE id = $1";
@@ -68,7 +69,7 @@ async fn figures(table: &mut Table, what: &str, goods: Vec<(String, String)>) {
         let began = Instant::now();
         let answer = catalogue.find(scanned).await.expect("an answer");
         found.add(began.elapsed());
-        assert!(matches!(answer, Found::Item(_)), "{scanned} was found as {answer:?}");
+        assert!(matches!(answer, LookupResult::Item(_)), "{scanned} was found as {answer:?}");
         let id = i64::try_from(random.random_range(1..=count)).expect("small");
         bare.add(select_one(id).await.0);
     }

@@ -5,7 +5,7 @@
 use std::time::{Duration, Instant};
 
 use link::apply::{Peer, PeerRole};
-use link::chain::Place;
+use link::chain::ChainPosition;
 use link::document::BATCH_DOCUMENTS_MAX;
 use link::uplink::SetLine;
 use migrations::{ServerMigrator, scratch};
@@ -19,8 +19,8 @@ const STORES: usize = 8;
 /// Full batches per store and turn.
 const BATCHES: usize = 2;
 const TURNS: usize = 5;
-const LOOK_EVERY: Duration = Duration::from_millis(20);
-const TURN_WITHIN: Duration = Duration::from_secs(300);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+const TURN_TIMEOUT: Duration = Duration::from_secs(300);
 
 pub(crate) async fn measure(table: &mut Table) {
     if std::env::var_os(scratch::SERVER).is_none() {
@@ -36,8 +36,12 @@ pub(crate) async fn measure(table: &mut Table) {
     let bare = scratch::open::<ServerMigrator>(folder.path(), "bare.sqlite").await;
     let scratch = scratch::open::<ServerMigrator>(folder.path(), "scratch.sqlite").await;
     let peer = Peer { name: "S1".to_owned(), role: PeerRole::Store };
-    let (mut place, mut number, mut name) = (Place::default(), 0, 0);
-    let (mut office_s, mut bare_s, mut ratios) = (vec![], vec![], vec![]);
+    let mut place = ChainPosition::default();
+    let mut number = 0;
+    let mut name = 0;
+    let mut office_s = vec![];
+    let mut bare_s = vec![];
+    let mut ratios = vec![];
     let count = (STORES * BATCHES * BATCH_DOCUMENTS_MAX) as u64;
     for _ in 0..TURNS {
         for store in &stores {
@@ -50,7 +54,7 @@ pub(crate) async fn measure(table: &mut Table) {
         for store in &stores {
             line(store, true).await;
         }
-        tokio::time::timeout(TURN_WITHIN, all_sent(&stores)).await.expect("a turn ends");
+        tokio::time::timeout(TURN_TIMEOUT, all_sent(&stores)).await.expect("a turn ends");
         let by_office = began.elapsed();
 
         let mut by_inserts = Duration::ZERO;
@@ -85,7 +89,7 @@ async fn line(store: &Store, up: bool) {
 async fn all_sent(stores: &[Store]) {
     for store in stores {
         while store.unsent().await > 0 {
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 }

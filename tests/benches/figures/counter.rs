@@ -20,7 +20,7 @@ use domain::vat::VatRate;
 use futures_util::future::BoxFuture;
 use link::admit::StaticTokens;
 use link::apply::{Peer, PeerRole};
-use link::datasets::{Change, DatasetSink};
+use link::datasets::{DatasetRow, DatasetSink};
 use link::downlinks::{DownlinkSettings, Downlinks};
 use link::transport::Acceptor;
 use link::transport::memory::MemoryHub;
@@ -63,16 +63,22 @@ pub(crate) fn item(number: u64, barcode: String, name: String) -> Item {
 /// Load goods into a catalogue in deliveries. Returns how much of the time the catalogue took.
 pub(crate) async fn load(catalogue: &Catalogue, mut goods: impl Iterator<Item = Item>) -> Duration {
     let sink = catalogue.sink();
-    let (mut version, mut took) = (0, Duration::ZERO);
+    let mut version = 0;
+    let mut took = Duration::ZERO;
     loop {
-        let delivery: Vec<Change> = (version + 1..=version + DELIVERY_ROWS)
+        let delivery: Vec<DatasetRow> = (version + 1..=version + DELIVERY_ROWS)
             .zip(&mut goods)
-            .map(|(version, item)| Change { key: item.code.0.clone(), version, deleted: false, body: to_body(&item) })
+            .map(|(version, item)| DatasetRow {
+                key: item.code.0.clone(),
+                version,
+                deleted: false,
+                body: to_body(&item),
+            })
             .collect();
         let Some(last) = delivery.last() else { return took };
         version = last.version;
         let began = Instant::now();
-        sink.keep(ITEMS, delivery, version).await.expect("rows kept");
+        sink.save(ITEMS, delivery, version).await.expect("rows kept");
         took += began.elapsed();
     }
 }
@@ -111,7 +117,8 @@ impl Counter {
         let emulator = EmulatorHandle::new(EmulatorSettings::default());
         let in_device = Arc::new(AtomicU64::new(0));
         let spent = in_device.clone();
-        let (hub, store) = (MemoryHub::new(), store(folder).await);
+        let hub = MemoryHub::new();
+        let store = store(folder).await;
         hub.up(STORE, store.acceptor.clone());
         let till = TillNode::start(TillParts {
             settings,
@@ -180,7 +187,7 @@ impl Counter {
 }
 
 pub(crate) async fn commits(till: &TillNode) -> u64 {
-    let tree = till.node.look().await.expect("the tree");
+    let tree = till.node.inspect().await.expect("the tree");
     let state = tree.children.iter().find(|child| child.path == "sales/till").and_then(|child| child.state.clone());
     state.expect("a till that shows its state")["commits"].as_u64().expect("a number")
 }

@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use business::registering::register;
+use business::registering::register_nodes;
 use domain::ids::StoreId;
 use messages::v1::business::StoreRecord;
 
@@ -20,7 +20,7 @@ pub(crate) async fn measure(table: &mut Table) {
         let hq = visits::office(folder.path()).await;
         let reader = &hq.node.database().reader;
         let tills = (0..stores).flat_map(|store| (1..=TILLS).map(move |till| format!("S{store}/{till}")));
-        register(hq.node.records(), &Vec::from_iter(tills)).await.expect("they are registered");
+        register_nodes(hq.node.records(), &Vec::from_iter(tills)).await.expect("they are registered");
         visits::measure(table, &hq, &format!("{stores} stores: their list"), "/business/stores", ALL_RECORDS).await;
         visits::measure(table, &hq, "  a till's page", "/business/till?store=S500&till=2", ALL_RECORDS).await;
 

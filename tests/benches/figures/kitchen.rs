@@ -4,12 +4,12 @@
 use std::cell::RefCell;
 use std::time::{Duration, Instant};
 
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use domain::ids::TillId;
 use futures_util::future::join_all;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-use restaurant::command::Command;
+use restaurant::command::OrderCommand;
 use runtime::clock::Clock;
 use tokio::time::sleep;
 
@@ -28,17 +28,19 @@ const COMMIT_BYTES: usize = 3_000;
 
 /// Serves `orders` of three dishes at each till, one in every `period` at a random moment. Returns the times of the sends.
 async fn serve(cafe: &Cafe, orders: u32, period: Duration) -> Times {
-    let (sends, began) = (RefCell::new(Times::default()), tokio::time::Instant::now());
+    let sends = RefCell::new(Times::default());
+    let began = tokio::time::Instant::now();
     join_all((1..=TILLS).map(async |till| {
         let mut random = StdRng::seed_from_u64((till * orders).into());
         for nth in 0..orders {
             tokio::time::sleep_until(began + period * nth + period.mul_f64(random.random())).await;
-            let (order, first) = (cafe.seat(till, "").await, random.random_range(0..DISHES));
+            let order = cafe.seat(till, "").await;
+            let first = random.random_range(0..DISHES);
             for dish in first..first + 3 {
                 cafe.run(till, add(order, &(dish % DISHES).to_string(), 1)).await;
             }
             let pressed = Instant::now();
-            cafe.run(till, Command::Send { order }).await;
+            cafe.run(till, OrderCommand::Send { order }).await;
             sends.borrow_mut().add(pressed.elapsed());
             cafe.pay(till, order).await;
         }
@@ -62,7 +64,7 @@ async fn to_paper(cafe: &Cafe, printer: &str, dishes: &[&str]) -> Duration {
     }
     cafe.printer(printer).tear_off();
     let pressed = Instant::now();
-    cafe.run(1, Command::Send { order }).await;
+    cafe.run(1, OrderCommand::Send { order }).await;
     while !cafe.paper(printer).iter().any(|copy| copy.is_whole) && pressed.elapsed() < crate::PATIENCE {
         sleep(Duration::from_millis(1)).await;
     }
@@ -72,7 +74,9 @@ async fn to_paper(cafe: &Cafe, printer: &str, dishes: &[&str]) -> Duration {
 /// The store server runs in a process of its own, so that tills and emulators do not count.
 pub(crate) async fn measure_memory(table: &mut Table) {
     let mut cafe = Cafe::open(Plan { clock: Clock::system(), ..Plan::of(0, numbered_dishes(DISHES, 6)) }).await;
-    let (port, data, hq) = (free_port(), cafe.folder.path().to_owned(), cafe.chain.hq().expect("it runs").addr());
+    let port = free_port();
+    let data = cafe.folder.path().to_owned();
+    let hq = cafe.chain.hq().expect("it runs").addr();
     cafe.chain.move_store(&cafe.store, format!("ws://127.0.0.1:{port}/link")).await.expect("it stops");
     let tills: String = (1..=TILLS).map(|till| format!("{till} = \"chain\"\n")).collect();
     let settings = format!(
@@ -95,7 +99,8 @@ pub(crate) async fn measure_memory(table: &mut Table) {
         collect(&cafe, 3 * 1_050).await;
         memory.push(server.memory_mib());
     }
-    let (half, last) = (memory[memory.len() / 2 - 1], memory[memory.len() - 1]);
+    let half = memory[memory.len() / 2 - 1];
+    let last = memory[memory.len() - 1];
     table.row(
         "server after 21,000 orders",
         format!("{last} MiB"),
@@ -109,10 +114,11 @@ pub(crate) async fn measure_memory(table: &mut Table) {
 
 pub(crate) async fn measure(table: &mut Table) {
     let cafe = Cafe::open(Plan { clock: Clock::system(), ..Plan::of(TILLS, numbered_dishes(DISHES, 6)) }).await;
-    let (bare, period) =
-        (Bare::open(&cafe.folder.path().join("bare.sqlite")).await, Duration::from_secs(3_600) / ORDERS_AN_HOUR);
+    let bare = Bare::open(&cafe.folder.path().join("bare.sqlite")).await;
+    let period = Duration::from_secs(3_600) / ORDERS_AN_HOUR;
     for (times, orders) in [(1, 20), (10, 50)] {
-        let (mut commits, count) = (Times::default(), TILLS * orders);
+        let mut commits = Times::default();
+        let count = TILLS * orders;
         let beside = async {
             for _ in 0..count {
                 sleep(period / times / TILLS).await;
@@ -145,7 +151,7 @@ pub(crate) async fn measure(table: &mut Table) {
     outlets[0].backup = Some("s5".to_owned());
     cafe.route(outlets).await;
     let mut times = [Times::default(), Times::default()];
-    for (fault, times) in [Fault::None, Fault::Offline].into_iter().zip(&mut times) {
+    for (fault, times) in [InjectedFault::None, InjectedFault::Offline].into_iter().zip(&mut times) {
         cafe.printer("s0").set_fault(fault);
         for _ in 0..20 {
             times.add(to_paper(&cafe, "s1", &["0", "1"]).await);
@@ -159,12 +165,12 @@ pub(crate) async fn measure(table: &mut Table) {
         format!("with all printers well, {well:.1} ms"),
         dead / well,
     );
-    let is_well = |view: &restaurant::view::View| view.kitchen.board.troubles.is_empty();
+    let is_well = |view: &restaurant::view::RestaurantView| view.kitchen.board.troubles.is_empty();
     cafe.sees(1, "the alarm", |view| !is_well(view)).await;
-    cafe.printer("s0").set_fault(Fault::None);
+    cafe.printer("s0").set_fault(InjectedFault::None);
     cafe.sees(1, "its end", is_well).await;
     sleep(Duration::from_secs(2)).await;
-    cafe.printer("s0").set_fault(Fault::Offline);
+    cafe.printer("s0").set_fault(InjectedFault::Offline);
     let died = Instant::now();
     let alarm = async {
         cafe.sees(1, "the alarm", |view| !is_well(view)).await;

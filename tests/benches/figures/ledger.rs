@@ -11,11 +11,11 @@ use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use link::apply::{Peer, PeerRole};
-use link::chain::Place;
-use link::document::{BATCH_DOCUMENTS_MAX, Numbered, Origin, Received};
+use link::chain::ChainPosition;
+use link::document::{BATCH_DOCUMENTS_MAX, NumberedDocument, Origin, ReceivedDocument};
 use link::inbox;
 use messages::v1::document::Document;
-use messages::v1::receipt::{Receipt, ReceiptLine, Tender, VatSum};
+use messages::v1::receipt::{Receipt, ReceiptLine, ReceiptTender, VatSum};
 use migrations::database::Database;
 use migrations::entity::{
     inbox_cursor, origin_head, receipt, sales_hour, sales_item, sales_tender, sales_vat, till_state,
@@ -35,12 +35,18 @@ const VALUES_MAX: usize = 32_766;
 pub(crate) async fn measure(table: &mut Table) {
     let folder = tempfile::tempdir().expect("a folder");
     let open = async |name: &str| scratch::open::<ServerMigrator>(folder.path(), name).await;
-    let (ledger, bare, scratch) =
-        (open("ledger.sqlite").await, open("bare.sqlite").await, open("scratch.sqlite").await);
+    let ledger = open("ledger.sqlite").await;
+    let bare = open("bare.sqlite").await;
+    let scratch = open("scratch.sqlite").await;
     let peer = Peer { name: "S1".to_owned(), role: PeerRole::Store };
-    let (mut place, mut number, mut rows_in_all) = (Place::default(), 0, 0);
-    let (mut ledger_s, mut bare_s, mut ratios) = (vec![], vec![], vec![]);
-    let (mut ledger_worked, mut bare_worked) = (Duration::ZERO, Duration::ZERO);
+    let mut place = ChainPosition::default();
+    let mut number = 0;
+    let mut rows_in_all = 0;
+    let mut ledger_s = vec![];
+    let mut bare_s = vec![];
+    let mut ratios = vec![];
+    let mut ledger_worked = Duration::ZERO;
+    let mut bare_worked = Duration::ZERO;
     let count = BATCH_DOCUMENTS_MAX as u64;
     for n in 0..BATCHES {
         let before = place;
@@ -48,13 +54,15 @@ pub(crate) async fn measure(table: &mut Table) {
         let rows = rows_of(&scratch, &peer, &batch, n).await;
         rows_in_all += rows.iter().map(|rows| rows.values.len() / rows.columns.len()).sum::<usize>();
 
-        let (began, worked_before) = (Instant::now(), worked());
+        let began = Instant::now();
+        let worked_before = worked();
         let taken = inbox::take(&ledger, &TradeLedger::new(false), &peer, before, &batch).await.expect("taken");
         let by_ledger = began.elapsed();
         ledger_worked += worked() - worked_before;
         assert_eq!(taken.applied, count);
 
-        let (began, worked_before) = (Instant::now(), worked());
+        let began = Instant::now();
+        let worked_before = worked();
         insert(&bare, rows).await;
         let by_inserts = began.elapsed();
         bare_worked += worked() - worked_before;
@@ -63,7 +71,8 @@ pub(crate) async fn measure(table: &mut Table) {
         ratios.push(by_inserts.as_secs_f64() / by_ledger.as_secs_f64());
     }
     let receipts = BATCHES * count;
-    let (first, last) = (ledger_s[1], ledger_s[ledger_s.len() - 1]);
+    let first = ledger_s[1];
+    let last = ledger_s[ledger_s.len() - 1];
     table.row(
         "head office: receipts applied",
         format!("{:.0} /s", median(ledger_s)),
@@ -85,7 +94,7 @@ pub(crate) async fn measure(table: &mut Table) {
 }
 
 /// A full batch of receipts that follow `place` and `number`, as received from the link.
-pub(crate) fn batch(place: &mut Place, number: &mut u64) -> Vec<Numbered> {
+pub(crate) fn batch(place: &mut ChainPosition, number: &mut u64) -> Vec<NumberedDocument> {
     (0..BATCH_DOCUMENTS_MAX)
         .map(|_| {
             *number += 1;
@@ -96,14 +105,16 @@ pub(crate) fn batch(place: &mut Place, number: &mut u64) -> Vec<Numbered> {
         .collect()
 }
 
-fn numbered(before: Place, number: u64) -> Numbered {
+fn numbered(before: ChainPosition, number: u64) -> NumberedDocument {
     let document = Document::ReceiptClosed(Box::new(receipt("S1", number)));
-    let (id, body, type_id) = (Uuid::now_v7(), document.to_body(), document.type_id());
+    let id = Uuid::now_v7();
+    let body = document.to_body();
+    let type_id = document.type_id();
     let place = before.next(id, &body);
     let store = StoreId::new("S1").expect("a code");
     // The store has only one till, whose chain is also the store's.
     let origin = Origin { store, till: TillId(1), sequence: place.sequence, chain: place.chain };
-    Numbered { place, document: Received { id, type_id, schema: 1, origin, created_ms: 0, body } }
+    NumberedDocument { place, document: ReceivedDocument { id, type_id, schema: 1, origin, created_ms: 0, body } }
 }
 
 /// The receipt with this number in a store.
@@ -164,7 +175,7 @@ pub(crate) fn receipt(store: &str, number: u64) -> Receipt {
         vat,
         tax: None,
         lines,
-        tenders: vec![Tender::new(TenderKind::Cash, total)],
+        tenders: vec![ReceiptTender::new(TenderKind::Cash, total)],
         change: Money::ZERO,
         fiscal: None,
         of: None,
@@ -190,10 +201,10 @@ pub(crate) struct Rows {
 }
 
 /// The rows that a batch creates or changes, under a new store name, so that plain inserts never hit an existing row.
-pub(crate) async fn rows_of(scratch: &Database, peer: &Peer, batch: &[Numbered], n: u64) -> Vec<Rows> {
-    let before = Place { sequence: batch[0].place.sequence - 1, ..Place::default() };
+pub(crate) async fn rows_of(scratch: &Database, peer: &Peer, batch: &[NumberedDocument], n: u64) -> Vec<Rows> {
+    let before = ChainPosition { sequence: batch[0].place.sequence - 1, ..ChainPosition::default() };
     let transaction = scratch.begin().await.expect("a transaction");
-    let received: Vec<Received> = batch.iter().map(|numbered| numbered.document.clone()).collect();
+    let received: Vec<ReceivedDocument> = batch.iter().map(|numbered| numbered.document.clone()).collect();
     let outcomes = link::apply::Apply::apply(&TradeLedger::new(false), &transaction, peer, &received).await;
     outcomes.expect("applied");
     transaction.commit().await.expect("committed");

@@ -7,10 +7,10 @@ use backoffice::ledger::TradeLedger;
 use chrono::NaiveDate;
 use domain::ids::{ItemCode, StoreId};
 use domain::money::Price;
-use domain::promotion::{Article, Basket, Promotion, Rules};
+use domain::promotion::{Basket, BasketLine, Promotion, PromotionRules};
 use domain::quantity::Quantity;
 use link::apply::{Peer, PeerRole};
-use link::chain::Place;
+use link::chain::ChainPosition;
 use messages::v1::receipt::Receipt;
 use migrations::{ServerMigrator, scratch};
 use sea_orm::{ConnectionTrait, DatabaseConnection, Statement};
@@ -28,11 +28,11 @@ const SHIFTS: &str = "INSERT INTO shift (store, till, shift, business_day, opera
 const RECEIPTS: [u64; 2] = [10_000, 100_000];
 
 /// Of all kinds, over a range of `items`: most name ten items, a fifth a group, and five all goods.
-fn rules(items: u32) -> Rules {
+fn rules(items: u32) -> PromotionRules {
     let promotion = |id: u32| {
         let some = |from: u32| json!({ "items": (0..10).map(|nth| format!("{:05}", (from * 37 + nth * 101) % items)).collect::<Vec<_>>() });
-        let (percent, parts) =
-            ((5 + id % 30).to_string(), [id, id + 1].map(|at| json!({ "goods": some(at), "count": 1 })));
+        let percent = (5 + id % 30).to_string();
+        let parts = [id, id + 1].map(|at| json!({ "goods": some(at), "count": 1 }));
         let offer = match id % 7 {
             _ if id.is_multiple_of(100) => json!({ "threshold": [{ "from": (id * 10).to_string(), "percent": "2" }] }),
             0 => json!({ "price": "19.90" }),
@@ -54,33 +54,39 @@ fn rules(items: u32) -> Rules {
         let promotion: Promotion = serde_json::from_value(all).expect("a promotion");
         promotion.check().map(|()| promotion).expect("it is valid")
     };
-    Rules { promotions: (1..=PROMOTIONS).map(promotion).collect(), ..Rules::default() }
+    PromotionRules { promotions: (1..=PROMOTIONS).map(promotion).collect(), ..PromotionRules::default() }
 }
 
 fn basket(number: u32, items: u32) -> Basket {
     let article = |line: u32| {
         let item = (number * 31 + line * 977) % items;
-        let (price, quantity) = (Price::from_minor((2_000 + item * 7).into()), [1, 1, 1, 2, 3][(line % 5) as usize]);
+        let price = Price::from_minor((2_000 + item * 7).into());
+        let quantity = [1, 1, 1, 2, 3][(line % 5) as usize];
         let plain =
-            Article::new(line, ItemCode(format!("{item:05}")), price, Quantity::from_thousandths(quantity * 1_000));
-        Article { group: Some(format!("G{}", item % GROUPS)), ..plain }
+            BasketLine::new(line, ItemCode(format!("{item:05}")), price, Quantity::from_thousandths(quantity * 1_000));
+        BasketLine { group: Some(format!("G{}", item % GROUPS)), ..plain }
     };
     Basket { articles: (1..=LINES).map(article).collect(), ..Basket::default() }
 }
 
 fn engine(table: &mut Table, what: &str, items: u32) {
-    let (store, all) = (StoreId::new("S1").expect("a code"), rules(items));
-    let (mut with, mut without, mut considered, mut cheapest) = (Times::default(), Times::default(), 0, 0);
+    let store = StoreId::new("S1").expect("a code");
+    let all = rules(items);
+    let mut with = Times::default();
+    let mut without = Times::default();
+    let mut considered = 0;
+    let mut cheapest = 0;
     for basket in (0..BASKETS).map(|number| basket(number, items)) {
         let began = Instant::now();
-        black_box(Rules::default().apply(&store, black_box(&basket)));
+        black_box(PromotionRules::default().apply(&store, black_box(&basket)));
         without.add(began.elapsed());
         let began = Instant::now();
         let outcome = all.apply(&store, &basket);
         with.add(began.elapsed());
         (considered, cheapest) = (considered + outcome.considered.len(), cheapest + u32::from(outcome.is_cheapest));
     }
-    let (time, bare) = (ms(with.median()), ms(without.median()));
+    let time = ms(with.median());
+    let bare = ms(without.median());
     table.row(what, format!("{time:.2} ms"), format!("the same basket under none: {bare:.4} ms"), time / bare);
     table.note(format!(
         "{LINES} lines, {PROMOTIONS} promotions, {items} items: {}; {} verdicts a basket; {cheapest} of {BASKETS} proved cheapest",
@@ -109,22 +115,29 @@ pub(crate) async fn measure(table: &mut Table) {
 
     let folder = tempfile::tempdir().expect("a folder");
     let database = scratch::open::<ServerMigrator>(folder.path(), "hq.sqlite").await;
-    let (peer, rules) = (Peer { name: "S1".to_owned(), role: PeerRole::Store }, rules(5_000));
-    let (mut place, mut stored) = (Place::default(), 0);
+    let peer = Peer { name: "S1".to_owned(), role: PeerRole::Store };
+    let rules = rules(5_000);
+    let mut place = ChainPosition::default();
+    let mut stored = 0;
     for count in RECEIPTS {
         while stored < count {
-            let (before, batch) = (place, ledger::batch(&mut place, &mut stored));
+            let before = place;
+            let batch = ledger::batch(&mut place, &mut stored);
             link::inbox::take(&database, &TradeLedger::new(false), &peer, before, &batch).await.expect("taken");
         }
         database.writer.execute_unprepared(SHIFTS).await.expect("each day has a shift");
         let began = Instant::now();
         read_all(&database.reader, stored).await;
-        let (reading, before_mb, began) = (began.elapsed(), memory_mb("VmRSS"), Instant::now());
-        let (words, mut most_mb) = (promotions::words(Default::default()), before_mb);
+        let reading = began.elapsed();
+        let before_mb = memory_mb("VmRSS");
+        let began = Instant::now();
+        let l10n = promotions::localizer(Default::default());
+        let mut most_mb = before_mb;
         let days = [2000, 2100].map(|year| NaiveDate::from_yo_opt(year, 1).expect("a day"));
         let watch = |_, _| most_mb = memory_mb("VmRSS").max(most_mb);
-        let replayed = promotions::replay::run(&database.reader, &rules, &words, days[0]..=days[1], watch).await;
-        let (replayed, time) = (replayed.expect("it is replayed"), began.elapsed());
+        let replayed = promotions::replay::run(&database.reader, &rules, &l10n, days[0]..=days[1], watch).await;
+        let replayed = replayed.expect("it is replayed");
+        let time = began.elapsed();
         assert_eq!(replayed.all.receipts, stored);
         table.row(
             &format!("replay of {stored} receipts"),

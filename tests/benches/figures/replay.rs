@@ -8,7 +8,7 @@ use domain::ids::StoreId;
 use runtime::clock::Clock;
 use store_node::chain::{Chain, ChainOptions};
 use store_node::replay::runner::Runner;
-use store_node::replay::script::{Operation, Reader};
+use store_node::replay::script::{ScriptOperation, ScriptReader};
 
 use crate::bare::Bare;
 use crate::counter::{bytes_written, commits};
@@ -22,8 +22,8 @@ const RECEIPTS_A_DAY: u32 = 60;
 pub(crate) async fn measure(table: &mut Table) {
     let folder = tempfile::tempdir().expect("a folder");
     let made = trade::make(1, STORES, DAYS, RECEIPTS_A_DAY, trade::Weather::Fine);
-    let script = Reader::new(Path::new("made"), made.script.as_bytes());
-    let operations: Vec<Operation> = script.collect::<Result<_, _>>().expect("a script");
+    let script = ScriptReader::new(Path::new("made"), made.script.as_bytes());
+    let operations: Vec<ScriptOperation> = script.collect::<Result<_, _>>().expect("a script");
     let clock = Clock::by_hand(operations[0].at);
     let chain = Chain::start(ChainOptions::new(folder.path().join("chain"), clock)).await.expect("a chain");
     let mut runner = Runner::new(chain, false);
@@ -45,7 +45,8 @@ pub(crate) async fn measure(table: &mut Table) {
     let limit = bare.commits(steps, bytes_each).await;
     bare.close().await;
 
-    let (count, receipts) = (rest.len() as u64, made.receipts - refused);
+    let count = rest.len() as u64;
+    let receipts = made.receipts - refused;
     table.row(
         "replay: operations",
         format!("{:.0} /s", rate(count, settled)),
@@ -65,7 +66,7 @@ pub(crate) async fn measure(table: &mut Table) {
 
 /// Run operations. Returns the time until the last one was done, the time until everything was at the head office, and
 /// how many were refused: a generated return may need more cash than the drawer has.
-async fn run(runner: &mut Runner, operations: &[Operation]) -> (Duration, Duration, u64) {
+async fn run(runner: &mut Runner, operations: &[ScriptOperation]) -> (Duration, Duration, u64) {
     let began = Instant::now();
     let mut sold = Duration::ZERO;
     let summary =
@@ -76,7 +77,8 @@ async fn run(runner: &mut Runner, operations: &[Operation]) -> (Duration, Durati
 /// Commits of all tills and the bytes they wrote.
 async fn in_all(runner: &mut Runner) -> (u64, u64) {
     let chain = runner.chain();
-    let (mut all, mut bytes) = (0, 0);
+    let mut all = 0;
+    let mut bytes = 0;
     for (store, till) in chain.tills() {
         let store: StoreId = store;
         let node = chain.till(&store, till).expect("a till");

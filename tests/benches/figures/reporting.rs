@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use domain::money::Money;
-use fleet::wire::{Report, TillFacts};
+use fleet::wire::{NodeReport, TillFacts};
 use hq_node::node::HqNode;
 use link::apply::PeerRole;
 use link::frame::{Agreed, Frame, Hello, Pong, Request};
@@ -19,7 +19,7 @@ const HOLD_MS: u64 = 5_000;
 
 #[derive(serde::Serialize)]
 struct Call {
-    reports: Vec<(Report, i64)>,
+    reports: Vec<(NodeReport, i64)>,
     hold_ms: u64,
 }
 
@@ -34,8 +34,9 @@ fn call(store: &str, tills: u32, id: u64) -> Frame {
         has_fiscal_device: true,
         message: None,
     };
-    let till = |till| Report { node: format!("{store}/{till}"), till: Some(facts.clone()), ..Report::default() };
-    let reports = (1..=tills).map(till).chain([Report { node: store.to_owned(), ..Report::default() }]);
+    let till =
+        |till| NodeReport { node: format!("{store}/{till}"), till: Some(facts.clone()), ..NodeReport::default() };
+    let reports = (1..=tills).map(till).chain([NodeReport { node: store.to_owned(), ..NodeReport::default() }]);
     let body = messages::codec::to_body(&Call { reports: reports.map(|it| (it, 0)).collect(), hold_ms: HOLD_MS });
     Frame::Request(Request { id, ttl_ms: 15_000, type_id: NODE_REPORT, body })
 }
@@ -75,7 +76,8 @@ async fn report(url: String, name: String, tills: u32) {
 /// Stores "S0" and so on. They report until the result is dropped.
 pub(crate) async fn stores(hq: &HqNode, count: u64, tills: u32) -> JoinSet<()> {
     runtime::files::allow_all();
-    let (url, mut all) = (hq.pages_url().replace("http", "ws") + "/link", JoinSet::new());
+    let url = hq.pages_url().replace("http", "ws") + "/link";
+    let mut all = JoinSet::new();
     for name in (0..count).map(|store| format!("S{store}")) {
         hq.admit_store(&name.parse().expect("a code"), TOKEN).await.expect("it is admitted");
         all.spawn_local(report(url.clone(), name, tills));

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use domain::money::Money;
 use runtime::node::Tree;
 use runtime::spec::Strategy;
-use store_node::tui::display::{Headless, Shown, TimedKey};
+use store_node::tui::display::{Headless, HeadlessContents, TimedKey};
 use store_node::tui::keys::parse;
 use store_node::tui::{CashierScreen, Language, ScreenOptions};
 use tokio::sync::{mpsc, watch};
@@ -29,7 +29,7 @@ const PATIENCE: Duration = Duration::from_secs(10);
 struct Desk {
     counter: Counter,
     keys: mpsc::Sender<TimedKey>,
-    frames: watch::Receiver<Shown>,
+    frames: watch::Receiver<HeadlessContents>,
 }
 
 pub(crate) async fn measure(table: &mut Table) {
@@ -52,10 +52,12 @@ pub(crate) async fn measure(table: &mut Table) {
     let node = tree.start().await;
     let mut desk = Desk { counter, keys, frames };
 
-    let (mut lines, mut answers) = (Times::default(), Times::default());
+    let mut lines = Times::default();
+    let mut answers = Times::default();
     let mut pace = tokio::time::interval(PACE);
     pace.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    let (mut due, mut frames) = (Money::ZERO, 0);
+    let mut due = Money::ZERO;
+    let mut frames = 0;
     for n in 1..=SCANS {
         pace.tick().await;
         let drawn = desk.frames.borrow().frames;

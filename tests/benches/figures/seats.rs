@@ -7,9 +7,9 @@ use futures_util::future::join_all;
 use migrations::TicketsMigrator;
 use migrations::database::Database;
 use sea_orm::{ConnectionTrait, DbBackend, Statement};
-use tickets::admission::Verdict;
-use tickets::plan::{Design, pretix};
-use tickets::wire::{Declared, Request};
+use tickets::admission::GateVerdict;
+use tickets::plan::{HallDesign, pretix};
+use tickets::wire::{ReceiptNeeds, TicketRequest};
 use uuid::Uuid;
 
 use crate::bare::Bare;
@@ -46,18 +46,25 @@ async fn bare_claims(house: &House) -> f64 {
 
 async fn claims(house: &House, table: &mut Table, count: u32) {
     let session = house.session(house.add_hall(block(&format!("Claims {count}"), count / 100, 100)).await).await;
-    let (times, began) = (RefCell::new(Times::default()), Instant::now());
+    let times = RefCell::new(Times::default());
+    let began = Instant::now();
     join_all((1..=TILLS).map(async |till| {
         for seat in (till - 1..count).step_by(TILLS as usize) {
-            let declared =
-                Declared { claim: Uuid::now_v7(), epoch: 1, seats: [(session, seat)].into(), ..Declared::default() };
+            let declared = ReceiptNeeds {
+                claim: Uuid::now_v7(),
+                epoch: 1,
+                seats: [(session, seat)].into(),
+                ..ReceiptNeeds::default()
+            };
             let asked = Instant::now();
-            assert_eq!(house.office(till).ask(&Request::Claim(declared)).await, Ok(true));
+            assert_eq!(house.office(till).ask(&TicketRequest::Claim(declared)).await, Ok(true));
             times.borrow_mut().add(asked.elapsed());
         }
     }))
     .await;
-    let (ours, mut times, bare) = (rate(count.into(), began.elapsed()), times.into_inner(), bare_claims(house).await);
+    let ours = rate(count.into(), began.elapsed());
+    let mut times = times.into_inner();
+    let bare = bare_claims(house).await;
     table.row(
         &format!("{count} claims by {TILLS} tills"),
         format!("{ours:.0} a second"),
@@ -70,13 +77,18 @@ async fn claims(house: &House, table: &mut Table, count: u32) {
 
 async fn admissions(house: &House, table: &mut Table) {
     let session = house.session(house.add_hall(block("Gates", 4, 100)).await).await;
-    let (codes, mut times) = (house.sell(1, seats(session, 0..400)).await.1, [Times::default(), Times::default()]);
+    let codes = house.sell(1, seats(session, 0..400)).await.1;
+    let mut times = [Times::default(), Times::default()];
     let bare = Bare::open(&house.folder.path().join("bare.sqlite")).await;
-    let (keys, mut commits) = (house.office(1).views.borrow().programme.keys.clone(), Times::default());
+    let keys = house.office(1).views.borrow().programme.keys.clone();
+    let mut commits = Times::default();
     for (at, code) in codes.iter().enumerate() {
         let home = tickets::code::read(code, &keys).expect("signed").home.expect("it has one").0 - FIRST_GATE;
         let scanned = Instant::now();
-        assert_eq!(house.office(FIRST_GATE + (home + at as u32) % 2).scan(code, false).await, Verdict::Admitted(None));
+        assert_eq!(
+            house.office(FIRST_GATE + (home + at as u32) % 2).scan(code, false).await,
+            GateVerdict::Admitted(None)
+        );
         times[at % 2].add(scanned.elapsed());
         commits.add(bare.commits(1, 300).await);
         tokio::time::sleep(Duration::from_millis(at as u64 % 23)).await;
@@ -110,11 +122,13 @@ pub(crate) async fn measure(table: &mut Table) {
         std::fs::remove_file(house.folder.path().join("claims.sqlite")).expect("it is closed");
     }
     for rows in [40, 400] {
-        let (file, began) = (plan_file(&format!("Import {rows}"), rows).to_string(), Instant::now());
+        let file = plan_file(&format!("Import {rows}"), rows).to_string();
+        let began = Instant::now();
         serde_json::from_str::<serde_json::Value>(&file).expect("JSON");
-        let (bare, began) = (ms(began.elapsed()), Instant::now());
+        let bare = ms(began.elapsed());
+        let began = Instant::now();
         let (name, draft) = pretix::read(file.as_bytes()).expect("a plan");
-        house.add_hall(Design { name, draft, ..Design::default() }).await;
+        house.add_hall(HallDesign { name, draft, ..HallDesign::default() }).await;
         let ours = ms(began.elapsed());
         table.row(
             &format!("import of {} seats", rows * 50),

@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 use backoffice::ledger::TradeLedger;
 use chrono::{Days, TimeDelta};
 use domain::money::Money;
-use domain::stock::document::{Document, Kind, Line};
+use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use link::apply::{Peer, PeerRole};
-use link::chain::Place;
-use migrations::bulk::{self, Shape};
+use link::chain::ChainPosition;
+use migrations::bulk::{self, UpsertSpec};
 use migrations::{ServerMigrator, scratch};
 use sea_orm::{ConnectionTrait, Value};
 
@@ -39,23 +39,25 @@ fn start() -> Moment {
     "2025-11-01T00:00:00Z".parse().expect("a time")
 }
 
-fn delivery(store: &str, items: impl Iterator<Item = String>) -> Document {
-    let lines = items.map(|item| Line { price: "0.70".parse().ok(), ..Line::new(item, pieces(500)) });
-    Document { lines: lines.collect(), ..document(Kind::Delivery, store, start(), &[]) }
+fn delivery(store: &str, items: impl Iterator<Item = String>) -> StockDocument {
+    let lines = items.map(|item| DocumentLine { price: "0.70".parse().ok(), ..DocumentLine::new(item, pieces(500)) });
+    StockDocument { lines: lines.collect(), ..document(StockDocumentKind::Delivery, store, start(), &[]) }
 }
 
 /// A backlog of receipts: the time to take it in, and then to finish posting it.
 async fn take_backlog(keeps_stock: bool) -> (Duration, Duration) {
-    let (folder, codes) = (tempfile::tempdir().expect("a folder"), || (0..5_000).map(|item| format!("{item:05}")));
-    let books = Books::open(folder.path(), start(), codes()).await;
-    let (mut place, mut number) = (Place::default(), 0);
+    let folder = tempfile::tempdir().expect("a folder");
+    let codes = || (0..5_000).map(|item| format!("{item:05}"));
+    let till_state = Books::open(folder.path(), start(), codes()).await;
+    let mut place = ChainPosition::default();
+    let mut number = 0;
     let batches: Vec<_> = (0..BATCHES).map(|_| (place, ledger::batch(&mut place, &mut number))).collect();
-    let stock = books.stock.clone();
+    let stock = till_state.stock.clone();
     if keeps_stock {
-        books.enter(delivery("S1", codes())).await;
+        till_state.enter(delivery("S1", codes())).await;
     } else {
         // Only the search for receipts needs it, and its cost counts here too.
-        books.database.writer.execute_unprepared("DROP INDEX receipt_day").await.expect("dropped");
+        till_state.database.writer.execute_unprepared("DROP INDEX receipt_day").await.expect("dropped");
     }
     // As the head office's chore, but without its pause.
     let follow = async move {
@@ -65,22 +67,25 @@ async fn take_backlog(keeps_stock: bool) -> (Duration, Duration) {
         }
     };
     let follower = keeps_stock.then(|| actix::spawn(follow));
-    let (peer, began) = (Peer { name: "S1".to_owned(), role: PeerRole::Store }, Instant::now());
+    let peer = Peer { name: "S1".to_owned(), role: PeerRole::Store };
+    let began = Instant::now();
     for (before, batch) in &batches {
-        link::inbox::take(&books.database, &TradeLedger::new(false), &peer, *before, batch).await.expect("taken");
+        link::inbox::take(&till_state.database, &TradeLedger::new(false), &peer, *before, batch).await.expect("taken");
     }
     let taken = began.elapsed();
-    books.stock.catch_up().await.expect("posted");
+    till_state.stock.catch_up().await.expect("posted");
     follower.inspect(|follower| follower.abort());
-    let sold = books.rows::<i64>("SELECT COUNT(*) FROM stock_movement WHERE till > 0").await;
+    let sold = till_state.rows::<i64>("SELECT COUNT(*) FROM stock_movement WHERE till > 0").await;
     assert_eq!(sold[0].unsigned_abs(), if keeps_stock { number * 10 } else { 0 });
     (taken, began.elapsed() - taken)
 }
 
 async fn intake(table: &mut Table) {
-    let (count, mut turns) = (BATCHES as u64 * 500, Vec::new());
+    let count = BATCHES as u64 * 500;
+    let mut turns = Vec::new();
     for _ in 0..TURNS {
-        let ((without, _), (with, rest)) = (take_backlog(false).await, take_backlog(true).await);
+        let (without, _) = take_backlog(false).await;
+        let (with, rest) = take_backlog(true).await;
         turns.push([
             rate(count, with),
             rate(count, without),
@@ -106,27 +111,28 @@ async fn intake(table: &mut Table) {
 async fn growth(table: &mut Table) {
     let mut took = Vec::new();
     for days in [60, 600] {
-        let (folder, codes) = (tempfile::tempdir().expect("a folder"), || (0..300).map(|item| format!("{item:05}")));
-        let books = Books::open(folder.path(), start() + Days::new(days), codes()).await;
+        let folder = tempfile::tempdir().expect("a folder");
+        let codes = || (0..300).map(|item| format!("{item:05}"));
+        let till_state = Books::open(folder.path(), start() + Days::new(days), codes()).await;
         for day in 0..days {
             let at = start() + Days::new(day);
-            let mut delivery = Document {
+            let mut delivery = StockDocument {
                 at: Some(at),
                 ..delivery("S1", codes().skip(usize::try_from(day % 5).expect("small")).step_by(5))
             };
             delivery.lines.iter_mut().for_each(|line| line.quantity = pieces(5));
-            books.enter(delivery).await;
+            till_state.enter(delivery).await;
             let sale = |nth: u64| {
                 let lines = [0, 1, 2]
                     .map(|line| (format!("{:05}", (nth * 7 + line * 101) % 300), pieces(1), Money::from_minor(100)));
                 let at = at + TimeDelta::minutes(i64::try_from(nth).expect("small"));
                 receipt(("S1", 1 + u32::from(nth % 2 == 1), day * 50 + nth / 2 + 1), at, false, &lines)
             };
-            books.take(&(0..100).map(sale).collect::<Vec<_>>()).await;
-            books.stock.catch_up().await.expect("posted");
+            till_state.take(&(0..100).map(sale).collect::<Vec<_>>()).await;
+            till_state.stock.catch_up().await.expect("posted");
         }
         let began = Instant::now();
-        assert_eq!(books.stock.rebuild().await.expect("rebuilt").1, 0);
+        assert_eq!(till_state.stock.rebuild().await.expect("rebuilt").1, 0);
         took.push(began.elapsed().as_secs_f64());
     }
     table.row(
@@ -156,20 +162,21 @@ async fn real_sales(table: &mut Table, data: &Path) {
         "shortfall_average",
         "shortfall_fifo",
     ];
-    let (folder, retail) = (tempfile::tempdir().expect("a folder"), retail::load(data));
-    let books = Books::open(folder.path(), retail.end(), retail.items.clone()).await;
-    let played = retail.play(&books).await;
+    let folder = tempfile::tempdir().expect("a folder");
+    let retail = retail::load(data);
+    let till_state = Books::open(folder.path(), retail.end(), retail.items.clone()).await;
+    let played = retail.play(&till_state).await;
     let expected = model::history(retail.events());
-    assert_same(&books.history().await, &expected, "as it came");
+    assert_same(&till_state.history().await, &expected, "as it came");
     let began = Instant::now();
-    let (balances, differed) = books.stock.rebuild().await.expect("rebuilt");
+    let (balances, differed) = till_state.stock.rebuild().await.expect("rebuilt");
     let rebuilt = began.elapsed();
-    assert_same(&books.history().await, &expected, "rebuilt");
+    assert_same(&till_state.history().await, &expected, "rebuilt");
 
     type Row = (String, String, i64, i64, i64, i64, String, chrono::NaiveDate, i64, i64, i64);
     let text = "SELECT store, item, at_ms, till, number, line, kind, day, quantity, average, fifo FROM stock_movement ORDER BY at_ms";
-    let (movements, bare) =
-        (books.rows::<Row>(text).await, scratch::open::<ServerMigrator>(folder.path(), "bare.sqlite").await);
+    let movements = till_state.rows::<Row>(text).await;
+    let bare = scratch::open::<ServerMigrator>(folder.path(), "bare.sqlite").await;
     let began = Instant::now();
     // As many rows as 500 receipts have.
     for some in movements.chunks(10_000) {
@@ -195,7 +202,7 @@ async fn real_sales(table: &mut Table, data: &Path) {
             ]
         };
         let transaction = bare.begin().await.expect("a transaction");
-        bulk::write(&transaction, &Shape::new("stock_movement", COLUMNS), some.iter().flat_map(row).collect())
+        bulk::write(&transaction, &UpsertSpec::new("stock_movement", COLUMNS), some.iter().flat_map(row).collect())
             .await
             .expect("inserted");
         transaction.commit().await.expect("committed");
@@ -205,8 +212,9 @@ async fn real_sales(table: &mut Table, data: &Path) {
         let limit = format!("bare inserts of the movements: {inserted:.1} s");
         table.row(what, format!("{:.1} s", took.as_secs_f64()), limit, took.as_secs_f64() / inserted);
     }
-    let (items, receipts, stores) =
-        (retail.items.len(), retail.receipts.len(), books.rows::<String>("SELECT store FROM stock_store").await.len());
+    let items = retail.items.len();
+    let receipts = retail.receipts.len();
+    let stores = till_state.rows::<String>("SELECT store FROM stock_store").await.len();
     table.note(format!(
         "{receipts} receipts, {items} items, {stores} stores, {} movements: all equal the model",
         movements.len()
@@ -218,15 +226,15 @@ async fn pages(table: &mut Table) {
     let folder = tempfile::tempdir().expect("a folder");
     let hq = visits::office(folder.path()).await;
     let codes = |count: usize| (0..count).map(|item| format!("{item:06}"));
-    let books = Books::on(hq.node.database().clone(), start(), codes(100_000)).await;
+    let till_state = Books::on(hq.node.database().clone(), start(), codes(100_000)).await;
     let began = Instant::now();
-    books.enter(delivery("S0", codes(100_000))).await;
+    till_state.enter(delivery("S0", codes(100_000))).await;
     table.note(format!(
         "a catalogue of 100,000 items is indexed, and a document with all of them posted, in {:.1} s",
         began.elapsed().as_secs_f64()
     ));
     for store in 1..1_000 {
-        books.enter(delivery(&format!("S{store}"), codes(1_000))).await;
+        till_state.enter(delivery(&format!("S{store}"), codes(1_000))).await;
     }
     let list = "SELECT item, quantity, average FROM stock_balance WHERE store = 'S0' ORDER BY item";
     let of_item = "SELECT store, quantity, average FROM stock_balance WHERE item = '000500' AND store IN (SELECT store FROM stock_store)";

@@ -10,7 +10,9 @@ pub(crate) struct Table;
 
 impl Table {
     pub(crate) fn open() -> Table {
-        let (what, shown, limit) = ("figure", "measured", "limit, measured in the same run");
+        let what = "figure";
+        let shown = "measured";
+        let limit = "limit, measured in the same run";
         println!("{what:WHAT_WIDTH$}{shown:SHOWN_WIDTH$}{limit:LIMIT_WIDTH$}ratio");
         Table
     }

@@ -17,7 +17,9 @@ pub(crate) async fn measure(table: &mut Table) {
     let folder = tempfile::tempdir().expect("a folder");
     let counter = Counter::open(folder.path(), 10).await;
     run(&counter).await;
-    let (mut alone_s, mut looked_s, mut ratios) = (vec![], vec![], vec![]);
+    let mut alone_s = vec![];
+    let mut looked_s = vec![];
+    let mut ratios = vec![];
     for round in 0..ROUNDS {
         // Alternate the order, so that neither always comes second.
         let (alone, looked) = if round % 2 == 0 {

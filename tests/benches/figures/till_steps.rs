@@ -27,12 +27,20 @@ pub(crate) async fn measure(table: &mut Table) {
     let bytes_each = usize::try_from(bytes).expect("small");
     bare.commits(RECEIPTS, bytes_each).await;
 
-    let (mut scans, mut steps_s, mut bare_s, mut ratios, mut ratios_alone) =
-        (Times::default(), vec![], vec![], vec![], vec![]);
-    let (mut in_device, mut in_all) = (Duration::ZERO, Duration::ZERO);
-    let (mut till_worked, mut bare_worked, mut steps) = (Duration::ZERO, Duration::ZERO, 0);
+    let mut scans = Times::default();
+    let mut steps_s = vec![];
+    let mut bare_s = vec![];
+    let mut ratios = vec![];
+    let mut ratios_alone = vec![];
+    let mut in_device = Duration::ZERO;
+    let mut in_all = Duration::ZERO;
+    let mut till_worked = Duration::ZERO;
+    let mut bare_worked = Duration::ZERO;
+    let mut steps = 0;
     for _ in 0..ROUNDS {
-        let (before, device_before, worked_before) = (counter.commits().await, counter.in_device(), worked());
+        let before = counter.commits().await;
+        let device_before = counter.in_device();
+        let worked_before = worked();
         let took = round(&counter, &mut next, &mut scans).await;
         till_worked += worked() - worked_before;
         let count = counter.commits().await - before;

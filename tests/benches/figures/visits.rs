@@ -51,7 +51,10 @@ pub(crate) async fn office(folder: &Path) -> Office {
 }
 
 pub(crate) async fn measure(table: &mut Table, hq: &Office, what: &str, path: &str, bare: &str) {
-    let (client, reader, mut page, mut query) = (reqwest::Client::new(), &hq.bare, Times::default(), Times::default());
+    let client = reqwest::Client::new();
+    let reader = &hq.bare;
+    let mut page = Times::default();
+    let mut query = Times::default();
     for _ in 0..VISITS {
         let began = Instant::now();
         let answer =
@@ -76,7 +79,10 @@ pub(crate) async fn measure(table: &mut Table, hq: &Office, what: &str, path: &s
 
 /// Follows the links to next pages, as a browser does while it finds nothing.
 async fn all_pages(table: &mut Table, hq: &Office, what: &str, path: String, bare: &str) {
-    let (client, reader, mut next, mut pages) = (reqwest::Client::new(), &hq.bare, Some(path), 0);
+    let client = reqwest::Client::new();
+    let reader = &hq.bare;
+    let mut next = Some(path);
+    let mut pages = 0;
     let began = Instant::now();
     while let Some(path) = next {
         let answer =
@@ -86,7 +92,8 @@ async fn all_pages(table: &mut Table, hq: &Office, what: &str, path: String, bar
         let link = page.split_once("rel=\"next\" href=\"").and_then(|(_, rest)| rest.split_once('"'));
         (next, pages) = (link.map(|it| it.0.replace("&#38;", "&")), pages + 1);
     }
-    let (took, began) = (ms(began.elapsed()), Instant::now());
+    let took = ms(began.elapsed());
+    let began = Instant::now();
     reader.query_all_raw(sql(reader, bare, [])).await.expect(bare);
     let bare = ms(began.elapsed());
     table.row(
@@ -103,7 +110,7 @@ async fn hear_nodes(folder: &Path) {
     let transaction = database.begin().await.expect("a transaction");
     for (store, till) in (0..STORES).flat_map(|store| (0..=TILLS).map(move |till| (store, till))) {
         let node = if till == 0 { format!("S{store}") } else { format!("S{store}/{till}") };
-        let report = messages::codec::to_body(&fleet::wire::Report { node: node.clone(), ..Default::default() });
+        let report = messages::codec::to_body(&fleet::wire::NodeReport { node: node.clone(), ..Default::default() });
         let values = [node.into(), chrono::Utc::now().timestamp_millis().into(), report.into()];
         migrations::run(&transaction, "INSERT INTO node_report VALUES ($1, $2, $3)", values).await.expect("a row");
     }
@@ -118,7 +125,8 @@ fn shift(sold: &[Receipt], till: TillId, is_closed: bool) -> (Uuid, StoreId, Til
     let both = |part: &dyn Fn(&Receipt) -> Money| {
         [ReceiptKind::Sale, ReceiptKind::Return].map(|kind| of(kind).map(|it| part(it)).sum::<Money>())
     };
-    let ([sales, returns], first) = (both(&|it| it.total), own[0]);
+    let [sales, returns] = both(&|it| it.total);
+    let first = own[0];
     let vat = [10, 22].map(VatRate::percent).map(|rate| {
         let [sales, returns] = both(&|it| {
             it.lines.iter().filter(|line| line.vat_rate == rate && !line.voided).map(|line| line.amount).sum()
@@ -143,11 +151,11 @@ fn shift(sold: &[Receipt], till: TillId, is_closed: bool) -> (Uuid, StoreId, Til
 }
 
 pub(crate) async fn receipts(table: &mut Table) {
-    let (folder, start) =
-        (tempfile::tempdir().expect("a folder"), DateTime::parse_from_rfc3339("2026-03-02T08:00:00Z").expect("a time"));
+    let folder = tempfile::tempdir().expect("a folder");
+    let start = DateTime::parse_from_rfc3339("2026-03-02T08:00:00Z").expect("a time");
     hear_nodes(folder.path()).await;
     let hq = office(folder.path()).await;
-    let books = Books::on(hq.node.database().clone(), start, (0..5_000).map(|item| format!("{item:05}"))).await;
+    let till_state = Books::on(hq.node.database().clone(), start, (0..5_000).map(|item| format!("{item:05}"))).await;
     for (day, store) in (0..DAYS).flat_map(|day| (0..STORES).map(move |store| (day, store))) {
         let sale = |nth: u64| {
             let at = start + TimeDelta::seconds(i64::try_from(day * 86_400 + nth * 420 + store).expect("small"));
@@ -169,15 +177,15 @@ pub(crate) async fn receipts(table: &mut Table) {
             receipt
         };
         let sold = Vec::from_iter((0..RECEIPTS).map(sale));
-        books.take(&sold).await;
-        books.apply(&Vec::from_iter((1..=TILLS).map(|till| shift(&sold, TillId(till), day + 1 < DAYS)))).await;
+        till_state.take(&sold).await;
+        till_state.apply(&Vec::from_iter((1..=TILLS).map(|till| shift(&sold, TillId(till), day + 1 < DAYS)))).await;
     }
     let at = start + TimeDelta::days(7);
-    books.take(&[Receipt { at, business_day: at.date_naive(), ..ledger::receipt("NEW", 1) }]).await;
+    till_state.take(&[Receipt { at, business_day: at.date_naive(), ..ledger::receipt("NEW", 1) }]).await;
     // The last day is still going on, so its sums for the chain are outdated.
     sum_chain(hq.node.database(), &Default::default()).await.expect("the sums");
     let at = start + TimeDelta::days(9);
-    books
+    till_state
         .take(&[Receipt {
             at,
             business_day: at.date_naive(),
@@ -186,7 +194,8 @@ pub(crate) async fn receipts(table: &mut Table) {
             ..ledger::receipt("S1", 1)
         }])
         .await;
-    let (day, days) = ("business_day = '2026-03-09'", "from=2026-03-09&to=2026-03-09");
+    let day = "business_day = '2026-03-09'";
+    let days = "from=2026-03-09&to=2026-03-09";
     let newest = format!("SELECT body FROM receipt WHERE {day} ORDER BY at_ms DESC LIMIT 50");
     let of_store = format!("SELECT body FROM receipt WHERE {day} AND store = 'S500'");
     let sums = |key: &str, table: &str| {

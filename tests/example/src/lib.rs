@@ -6,25 +6,24 @@ use std::process::ExitCode;
 use std::sync::LazyLock;
 use std::time::Duration;
 
-use actix_web::HttpResponse;
 use actix_web::web::Query;
 use clap::Subcommand;
 use domain::money::Money;
 use migrations::entity::receipt::{Column, Entity};
-use program::commands::Run;
-use program::feature::{Feature, Grown, Host};
-use program::office::Office;
-use program::recovery::Recovery;
-use runtime::chore::Chore;
+use program::commands::RunCommand;
+use program::feature::{Feature, NodeContext, Registration};
+use program::hq_location::HqLocation;
+use program::recovery::FeatureRecovery;
+use runtime::periodic_task::PeriodicTask;
 use runtime::spec::Strategy;
 use sea_orm::{ColumnTrait, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use serde::Deserialize;
-use web::page::{Ground, Page};
-use web::refusal::Refusal;
-use web::report::{Rows, Table, export, render};
+use web::http_error::{HttpError, HttpResult};
+use web::page::{AppState, Page};
+use web::page_layout::{PageLayout, Section};
+use web::report::{ReportBuilder, ReportTable, export, render};
 use web::rights::{Right, ViewSales};
 use web::routes::get;
-use web::sheet::{Section, Sheet};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::Texts;
 
@@ -32,11 +31,11 @@ const PATH: &str = "/large-receipts";
 const MENU: [MenuItem; 1] =
     [MenuItem { href: PATH, label: "large-title", right: Right::ViewSales, group: MenuGroup::Sales }];
 const ROWS_MAX: u64 = 100;
-const CHECK_EVERY: Duration = Duration::from_secs(3_600);
+const CHECK_INTERVAL: Duration = Duration::from_secs(3_600);
 static TEXTS: LazyLock<Texts> = web::locales!("example.ftl");
 
 pub fn feature<N>() -> Feature<N> {
-    Feature::new(Recovery::stateless("large_receipts"), |host, _| grow(host))
+    Feature::new(FeatureRecovery::stateless("large_receipts"), |context, _| register(context))
         .section::<Settings>("large_receipts")
         .commands::<Command>()
 }
@@ -48,12 +47,12 @@ struct Settings {
     above: Money,
 }
 
-fn grow(host: &mut Host) -> Grown {
-    let Some(&Settings { above }) = host.sections.get() else { return Ok(None) };
-    let large = Large { reader: host.database.reader.clone(), above };
+fn register(context: &mut NodeContext) -> Registration {
+    let Some(&Settings { above }) = context.sections.get() else { return Ok(None) };
+    let large = Large { reader: context.database.reader.clone(), above };
     let watched = large.clone();
-    host.tree.group("large", Strategy::OneForOne);
-    host.tree.child(Chore::spec("large/watch", Duration::ZERO, CHECK_EVERY, async move || {
+    context.tree.group("large", Strategy::OneForOne);
+    context.tree.child(PeriodicTask::spec("large/watch", Duration::ZERO, CHECK_INTERVAL, async move || {
         anyhow::ensure!(watched.report().await?.rows.is_empty(), "there are receipts above {above}");
         Ok(())
     }));
@@ -68,14 +67,14 @@ struct Large {
 
 impl Large {
     /// Scans all receipts. A real report reads sums or an index.
-    async fn report(&self) -> Result<Table, DbErr> {
+    async fn report(&self) -> Result<ReportTable, DbErr> {
         let large = Entity::find().filter(Column::Total.gt(self.above.minor())).order_by_desc(Column::Total);
-        let rows = Rows::new(large.limit(ROWS_MAX).all(&self.reader).await?);
+        let rows = ReportBuilder::new(large.limit(ROWS_MAX).all(&self.reader).await?);
         Ok(rows.text("store", |receipt| receipt.store.clone()).money("total", |receipt| receipt.total).table())
     }
 }
 
-impl Ground for Large {
+impl AppState for Large {
     fn texts() -> &'static Texts {
         &TEXTS
     }
@@ -86,14 +85,14 @@ struct Download {
     format: Option<String>,
 }
 
-async fn page(page: Page<ViewSales, Large>, download: Query<Download>) -> Result<HttpResponse, Refusal> {
-    let report = page.report().await.map_err(Refusal::failed)?;
+async fn page(page: Page<ViewSales, Large>, download: Query<Download>) -> HttpResult {
+    let report = page.report().await.map_err(HttpError::internal)?;
     if let Some(format) = &download.format {
-        return export::answer("large-receipts", format, &report);
+        return export::respond("large-receipts", format, &report);
     }
-    let title = page.say("large-title");
-    let list = Section::new(&title).table(&page.words, &report, &page.say("large-none"), |_| None).files(PATH);
-    page.draw_sheet(&title, PATH, &Sheet { sections: vec![list], ..Sheet::default() })
+    let title = page.tr("large-title");
+    let list = Section::new(&title).table(&page.l10n, &report, &page.tr("large-none"), |_| None).files(PATH);
+    page.render_sheet(&title, PATH, &PageLayout { sections: vec![list], ..PageLayout::default() })
 }
 
 #[derive(Subcommand)]
@@ -102,11 +101,11 @@ enum Command {
     LargeReceipts {
         above: Money,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
 }
 
-impl Run for Command {
+impl RunCommand for Command {
     async fn run(self) -> anyhow::Result<ExitCode> {
         let Command::LargeReceipts { above, at } = self;
         let report = Large { reader: at.read_only().await?, above }.report().await?;

@@ -2,7 +2,7 @@
 
 use domain::money::Money;
 use serde_json::json;
-use store_node::tui::texts::Texts;
+use store_node::tui::texts::ScreenTexts;
 use till::SagaStep;
 
 use crate::processes::shop::{Counter, Shop};
@@ -28,17 +28,17 @@ pub(super) async fn settings(shop: &Shop) {
 pub(super) struct Day {
     counter: Counter,
     till: Terminal,
-    texts: Texts,
+    texts: ScreenTexts,
 }
 
 impl Day {
     /// Opens the shift and sells gum; the till dies as that receipt closes, and then shows its change.
     pub(super) async fn begin(shop: &Shop, counter: Counter) -> Day {
-        let texts = Texts::new(counter.language.parse().expect("a language"));
+        let texts = ScreenTexts::new(counter.language.parse().expect("a language"));
         let mut day = Day { till: shop.mortal_till(&counter, SagaStep::Closed), counter, texts };
         day.says("form-open-shift").await;
         day.till.press("1\r").await;
-        day.until_loaded(&["1111\r", "5000\r"], &texts.say("hint-sale")).await;
+        day.until_loaded(&["1111\r", "5000\r"], &texts.tr("hint-sale")).await;
         day.until_loaded(&[&format!("{GUM}\r")], "1 Gum").await;
         day.total().await;
         day.till.press("100\r").await;
@@ -53,7 +53,7 @@ impl Day {
 
     /// Repeats the keys while the till refuses them for want of its staff list or catalogue.
     async fn until_loaded(&mut self, keys: &[&str], seen: &str) {
-        let refused = self.texts.say("way-out");
+        let refused = self.texts.tr("way-out");
         let look = |words: &str| words.contains(seen).then_some(true).or(words.contains(&refused).then_some(false));
         for _ in 0..200 {
             self.keys(keys).await;
@@ -72,7 +72,7 @@ impl Day {
     }
 
     async fn says(&mut self, key: &str) {
-        self.till.shows(&self.texts.say(key)).await;
+        self.till.shows(&self.texts.tr(key)).await;
     }
 
     async fn after(&mut self, key: &str, says: &str) {
@@ -82,14 +82,14 @@ impl Day {
 
     async fn sum(&mut self, key: &str, amount: &str) {
         let amount: Money = amount.parse().expect("an amount");
-        self.till.shows(&format!("{} {}", self.texts.say(key), self.texts.money(amount))).await;
+        self.till.shows(&format!("{} {}", self.texts.tr(key), self.texts.money(amount))).await;
     }
 
     /// Esc, which takes the text `key` off the screen.
     async fn escape(&mut self, key: &str) {
         self.says(key).await;
         self.till.press(ESC).await;
-        self.till.hides(&self.texts.say(key)).await;
+        self.till.hides(&self.texts.tr(key)).await;
     }
 
     async fn dismiss(&mut self) {
@@ -102,7 +102,7 @@ impl Day {
 
     async fn scan(&mut self, code: &str, row: &str) {
         self.till.scan(code).await;
-        self.till.hides(&self.texts.say("hint-next-customer")).await;
+        self.till.hides(&self.texts.tr("hint-next-customer")).await;
         self.till.shows(row).await;
     }
 
@@ -111,7 +111,7 @@ impl Day {
     }
 
     async fn closed(&mut self, sequence: u64, tender: &str, amount: &str) {
-        self.till.shows(&self.texts.say_with("closed", [("n", format!("{sequence:08}").into())])).await;
+        self.till.shows(&self.texts.tr_with("closed", [("n", format!("{sequence:08}").into())])).await;
         self.sum(tender, amount).await;
     }
 
@@ -181,12 +181,12 @@ impl Day {
         self.after("20%", "asks-approval-title").await;
         self.sum("field-amount", "69.80").await;
         self.till.scan(BADGE).await;
-        self.till.hides(&self.texts.say("asks-approval-title")).await;
+        self.till.hides(&self.texts.tr("asks-approval-title")).await;
         self.total().await;
         self.till.press(CASH).await;
         self.closed(6, "tender-cash", "279.20").await;
         self.keys(&[F8, "5"]).await;
-        self.till.hides(&self.texts.say("menu-buy-back")).await;
+        self.till.hides(&self.texts.tr("menu-buy-back")).await;
         self.after("\r", "ask-correct-what").await;
         self.till.press(CARD).await;
         self.closed(8, "tender-card", "279.20").await;

@@ -7,7 +7,8 @@ use crate::processes::terminal::{BAG, CARD};
 /// Each stroke is one key or one scan, with what is on the screen after it.
 pub(super) async fn usual_receipts(desk: &mut Desk) {
     let badge = format!("{BADGE}\r");
-    let (total, cash) = (("+", " PAYMENT "), ("+", "paid: cash"));
+    let total = ("+", " PAYMENT ");
+    let cash = ("+", "paid: cash");
     let approved =
         [("2", "▸ 2"), ("0", "▸ 20"), ("%", "Over your limit of 5 %"), (&badge, "3 Bag 1 7.00 5.60"), total, cash];
     for (items, strokes, count, sum) in [

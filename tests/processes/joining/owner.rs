@@ -48,8 +48,9 @@ fn start_in(folder: &Path, args: &[&str], log: PathBuf) -> Program {
 
 async fn found_business(data: &Path) {
     std::fs::create_dir_all(data).unwrap();
-    let database =
-        Database::open::<ServerMigrator>(&Location::File(data.join(program::office::DATABASE_FILE))).await.unwrap();
+    let database = Database::open::<ServerMigrator>(&Location::File(data.join(program::hq_location::DATABASE_FILE)))
+        .await
+        .unwrap();
     let business = json!({
         "name": "Corner Grocer", "country": "GB", "currency": "GBP", "zone": "Europe/London", "language": "en", "product": "store",
     });
@@ -96,7 +97,7 @@ impl Owner {
 
     /// Ages the head office's codes, in place of waiting.
     pub(super) async fn lets_pass(&self, minutes: i64) {
-        let file = self.folder("shop").join("data/hq").join(program::office::DATABASE_FILE);
+        let file = self.folder("shop").join("data/hq").join(program::hq_location::DATABASE_FILE);
         let database = Database::open::<ServerMigrator>(&Location::File(file)).await.unwrap();
         let age = "UPDATE enrolment SET expires_ms = expires_ms - $1";
         migrations::run(&database.writer, age, [(minutes * 60_000).into()]).await.unwrap();

@@ -4,10 +4,10 @@ use domain::ids::OperatorNumber;
 use domain::ledger::{AccountId, OperationId};
 use domain::loyalty::gift::GiftRefusal;
 use domain::tender::Wallet;
-use processing::desk::changes::{asked, wallet_by_number};
-use processing::desk::gift::{Batch, issue};
-use processing::machine::Now;
-use processing::machine::root::{AskedFor, DeskError, Root};
+use processing::desk::changes::{submit, wallet_by_number};
+use processing::desk::gift::{GiftCardBatch, issue};
+use processing::machine::InputTime;
+use processing::machine::root::{DeskAction, DeskError, Root};
 use serde_json::{Value, json};
 
 use super::money;
@@ -122,21 +122,21 @@ fn a_top_up_opens_the_prepaid_wallet_that_the_customer_lacked() {
 #[test]
 fn the_head_office_keeps_to_the_rules_of_gift_cards() {
     let gift = json!({"valid_days": 10, "load_min": "50", "balance_max": "300", "remainder_to_breakage": true});
-    let work = |root: &mut Root, now: Now| {
+    let work = |root: &mut Root, now: InputTime| {
         let by = OperatorNumber("anna".to_owned());
-        let batch = |value| Batch::read("June", "2777", "1", value, "").expect("a batch");
+        let batch = |value| GiftCardBatch::read("June", "2777", "1", value, "").expect("a batch");
         let too_high = issue(root, &batch("300.01"), &[1], &by, now).expect_err("above the limit");
         assert_eq!(too_high.to_string(), "a gift card may hold at most 300.00");
         issue(root, &batch("0"), &[1], &by, now).expect("a blank card");
         let account: AccountId = wallet_by_number(root, GIFT, Wallet::Gift, None).expect("its wallet");
-        let ask = |root: &mut Root, n: u128, what| asked(root, OperationId(n << 4), by.clone(), what, now).map(drop);
-        let top_up = |amount| AskedFor::TopUp { account, amount, tender: 0, lot: None };
+        let ask = |root: &mut Root, n: u128, what| submit(root, OperationId(n << 4), by.clone(), what, now).map(drop);
+        let top_up = |amount| DeskAction::TopUp { account, amount, tender: 0, lot: None };
         assert_eq!(ask(root, 1, top_up(4_999)), Err(GiftRefusal::LoadTooSmall { min: money("50") }.into()));
         assert_eq!([ask(root, 2, top_up(20_000)), ask(root, 2, top_up(20_000))], [Ok(()), Ok(())], "a repeat");
         assert_eq!(ask(root, 3, top_up(5_000)), Err(DeskError::Gift(GiftRefusal::Sold)));
         let today = now.moment.day;
         assert_eq!(root.wallets_now(account.owner(), today)[0].expiring(today), Some((20_000, today + 10)));
-        assert_eq!(ask(root, 4, AskedFor::Spend { account, amount: 100 }), Ok(()));
+        assert_eq!(ask(root, 4, DeskAction::Spend { account, amount: 100 }), Ok(()));
         assert_eq!((root.total(account), root.net_balance(account)), (0, 0));
     };
     check_and(&rules(json!({}), gift), async |chain| {

@@ -1,7 +1,7 @@
 //! One phone number, however it was stored and however it is typed.
 
 use domain::tender::TenderKind;
-use messages::v1::till::{Answer, TillCommand};
+use messages::v1::till::{PromptAnswer, TillCommand};
 use processing::machine::root::Root;
 use serde_json::json;
 
@@ -44,7 +44,7 @@ fn a_replaced_phone_is_refused_in_every_form_and_the_new_card_keeps_its_pin() {
             let refused = ask(chain, &till, pay(TenderKind::Prepaid, "100", number)).await.expect_err(code);
             assert_eq!(refused.code(), code);
         }
-        ask(chain, &till, TillCommand::Answer(Answer::Pin("4711".to_owned()))).await.expect("paid");
+        ask(chain, &till, TillCommand::Answer(PromptAnswer::Pin("4711".to_owned()))).await.expect("paid");
     });
 }
 

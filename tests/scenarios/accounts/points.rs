@@ -2,7 +2,7 @@
 
 use domain::tender::TenderKind;
 use messages::v1::till::TillCommand;
-use processing::machine::Now;
+use processing::machine::InputTime;
 use processing::machine::root::{PeopleError, Root};
 use serde_json::{Value, json};
 
@@ -89,7 +89,8 @@ fn an_offline_store_rewards_a_first_purchase_once() {
 fn a_return_finds_the_points_after_a_merge_which_can_be_undone_for_30_days() {
     let other = step(json!({"do": "account", "card": "5001", "opening": {"points": "7"}}));
     check_and(&(earned(json!({}), "150") + &other), async |chain| {
-        let (accounts, till) = (chain.hq().expect("hq").accounts(), place("S1", 1));
+        let accounts = chain.hq().expect("hq").accounts();
+        let till = place("S1", 1);
         let merge = accounts.ask(Vec::new(), |root, now| root.merge_customers(1, 2, now)).await;
         let merge = merge.expect("an answer").expect("merged");
         let sales = till::records::receipts(&chain.till(&till.0, till.1).expect("a till").database, 0, 1).await;
@@ -98,7 +99,7 @@ fn a_return_finds_the_points_after_a_merge_which_can_be_undone_for_30_days() {
         chain.settle(DEADLINE).await.expect("settled");
         assert_eq!(balance(chain, "5001").await, "57.00");
         for (days, expected) in [(31, Err(PeopleError::TooLate)), (30, Ok(()))] {
-            let undo = move |root: &mut Root, mut now: Now| {
+            let undo = move |root: &mut Root, mut now: InputTime| {
                 now.moment.day += days;
                 root.unmerge(merge, now)
             };

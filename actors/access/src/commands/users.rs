@@ -2,14 +2,14 @@
 
 use clap::Subcommand;
 use domain::ids::StoreId;
-use program::office::Office;
+use program::hq_location::HqLocation;
 use web::password;
-use web::rights::{Role, Stores};
+use web::rights::{Role, StoreScope};
 
 use crate::{people, sign_in};
 
 #[derive(Debug, Subcommand)]
-pub enum What {
+pub enum UserCommand {
     /// Add a person or change one; their open sessions end. Without --password one is generated and printed.
     Add {
         name: String,
@@ -30,22 +30,22 @@ pub enum What {
         #[arg(long, env = "OPENSTORE_PASSWORD", hide_env_values = true)]
         password: Option<String>,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// List everybody.
     List {
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
 }
 
-fn role_in(role: &str, stores: &Stores) -> String {
+fn role_in(role: &str, stores: &StoreScope) -> String {
     if stores.is_all() { role.to_owned() } else { format!("{role} of {stores}") }
 }
 
-pub(super) async fn run(what: What) -> anyhow::Result<()> {
+pub(super) async fn run(what: UserCommand) -> anyhow::Result<()> {
     match what {
-        What::Add { name, role, stores, all_stores, no_second_factor, password, at } => {
+        UserCommand::Add { name, role, stores, all_stores, no_second_factor, password, at } => {
             let database = at.open().await?;
             let made_up = if password.is_none() { Some(password::random()) } else { None };
             let secret = password.or(made_up.clone()).unwrap_or_default();
@@ -56,7 +56,7 @@ pub(super) async fn run(what: What) -> anyhow::Result<()> {
             );
             let stores = match known {
                 Some(known) if stores.is_empty() && !all_stores => sign_in::stores_of(&known)?,
-                _ => Stores(stores),
+                _ => StoreScope(stores),
             };
             sign_in::put_for(&database, &name, role, &stores, &secret).await?;
             if no_second_factor {
@@ -72,7 +72,7 @@ pub(super) async fn run(what: What) -> anyhow::Result<()> {
             }
             Ok(database.close().await?)
         }
-        What::List { at } => {
+        UserCommand::List { at } => {
             let database = at.open().await?;
             for person in people::all(&database.reader).await? {
                 let role = role_in(&person.role, &sign_in::stores_of(&person)?);

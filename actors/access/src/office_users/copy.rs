@@ -12,32 +12,32 @@ use runtime::reference::ActorRef;
 use sea_orm::DbErr;
 use tokio::sync::Mutex;
 
-use super::{AskUsers, OfficeUser, Records, StoreUsers, digest_of};
+use super::{AskUsers, OfficeUser, OfficeUserRecords, StoreUsers, digest_of};
 use crate::second_factor;
 
 /// How long a change at the head office takes at most to arrive, while the line is up.
-pub(crate) const SYNC_EVERY: Duration = Duration::from_secs(10);
+pub(crate) const SYNC_INTERVAL: Duration = Duration::from_secs(10);
 /// A line that has just come up should bring the users at once: it may not last.
 const NO_LINE_RETRY: Duration = Duration::from_secs(1);
 const NO_LINE_TRIES: u32 = 600;
 /// A head office of an earlier release refuses the request.
 const REFUSED_PAUSE: Duration = Duration::from_secs(50);
-const ANSWER_WITHIN: Duration = Duration::from_secs(30);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
 /// Somebody who signs in waits this long for a line that hangs.
-const SIGN_IN_WAITS: Duration = Duration::from_secs(3);
+const SIGN_IN_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Clones share one copy.
 #[derive(Clone, derive_more::Debug)]
 #[debug("OfficeUsers")]
 pub struct OfficeUsers {
     database: Database,
-    above: ActorRef<Question>,
+    upstream: ActorRef<Question>,
     /// Keeps an older answer from replacing a newer one.
     syncing: Arc<Mutex<()>>,
 }
 
 /// A user as the store has them now.
-pub(crate) struct Copied {
+pub(crate) struct CopiedUser {
     pub(crate) name: String,
     pub(crate) user: OfficeUser,
     /// It is random, and new whenever the record changes. A session names it, and so ends with the change.
@@ -55,8 +55,8 @@ pub(crate) enum SyncError {
 }
 
 impl OfficeUsers {
-    pub(crate) fn new(database: Database, above: ActorRef<Question>) -> OfficeUsers {
-        OfficeUsers { database, above, syncing: Arc::default() }
+    pub(crate) fn new(database: Database, upstream: ActorRef<Question>) -> OfficeUsers {
+        OfficeUsers { database, upstream, syncing: Arc::default() }
     }
 
     /// One round of `access/users`. A line that is down is no error.
@@ -82,7 +82,7 @@ impl OfficeUsers {
 
     /// Before a sign-in, so that a password that was changed a moment ago is already the right one.
     pub(crate) async fn catch_up(&self) {
-        if let Ok(Err(error)) = tokio::time::timeout(SIGN_IN_WAITS, self.sync()).await {
+        if let Ok(Err(error)) = tokio::time::timeout(SIGN_IN_TIMEOUT, self.sync()).await {
             tracing::debug!(%error, "a sign-in uses the last copy of the head office's users");
         }
     }
@@ -90,9 +90,9 @@ impl OfficeUsers {
     async fn sync(&self) -> Result<(), SyncError> {
         let _turn = self.syncing.lock().await;
         let known = rows::<(String, String)>(&self.database.reader, "SELECT name, record FROM office_user", []).await?;
-        let known: Records = known.into_iter().collect();
+        let known: OfficeUserRecords = known.into_iter().collect();
         let asked = to_body(&AskUsers { digest: digest_of(&known) });
-        let answer = put(&self.above, OFFICE_USERS, asked, ANSWER_WITHIN).await?;
+        let answer = put(&self.upstream, OFFICE_USERS, asked, ANSWER_TIMEOUT).await?;
         let answer: StoreUsers = from_body(&answer).map_err(|error| SyncError::Unreadable(error.to_string()))?;
         if let Some(records) = answer.records {
             self.replace(&known, &records).await?;
@@ -101,7 +101,7 @@ impl OfficeUsers {
         Ok(())
     }
 
-    async fn replace(&self, known: &Records, records: &Records) -> Result<(), DbErr> {
+    async fn replace(&self, known: &OfficeUserRecords, records: &OfficeUserRecords) -> Result<(), DbErr> {
         let transaction = self.database.begin().await?;
         for name in known.keys().filter(|name| !records.contains_key(*name)) {
             run(&transaction, "DELETE FROM office_user WHERE name = $1", [name.into()]).await?;
@@ -115,18 +115,18 @@ impl OfficeUsers {
         transaction.commit().await
     }
 
-    pub(crate) async fn all(&self) -> Result<Vec<Copied>, DbErr> {
+    pub(crate) async fn all(&self) -> Result<Vec<CopiedUser>, DbErr> {
         let select = "SELECT name, record, stamp FROM office_user ORDER BY name";
         Ok(rows(&self.database.reader, select, []).await?.into_iter().filter_map(copied).collect())
     }
 
-    pub(crate) async fn find(&self, name: &str) -> Result<Option<Copied>, DbErr> {
+    pub(crate) async fn find(&self, name: &str) -> Result<Option<CopiedUser>, DbErr> {
         let select = "SELECT name, record, stamp FROM office_user WHERE name = $1";
         Ok(rows(&self.database.reader, select, [name.into()]).await?.pop().and_then(copied))
     }
 
     /// True also for a user without a second factor. A code is good only once at this store.
-    pub(crate) async fn passes_second_factor(&self, copied: &Copied, typed: &str) -> Result<bool, DbErr> {
+    pub(crate) async fn passes_second_factor(&self, copied: &CopiedUser, typed: &str) -> Result<bool, DbErr> {
         let Some(key) = &copied.user.second_factor else { return Ok(true) };
         let step = HEXLOWER.decode(key.as_bytes()).ok().and_then(|key| second_factor::step_of(&key, typed));
         let Some(step) = step else { return Ok(false) };
@@ -136,6 +136,6 @@ impl OfficeUsers {
 }
 
 /// `None` for a role that only a later release knows.
-fn copied((name, record, stamp): (String, String, String)) -> Option<Copied> {
-    Some(Copied { name, user: serde_json::from_str(&record).ok()?, stamp })
+fn copied((name, record, stamp): (String, String, String)) -> Option<CopiedUser> {
+    Some(CopiedUser { name, user: serde_json::from_str(&record).ok()?, stamp })
 }

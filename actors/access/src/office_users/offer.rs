@@ -7,14 +7,14 @@ use std::time::Duration;
 use data_encoding::HEXLOWER;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
-use link::requests::{Answer, OFFICE_USERS};
+use link::requests::{OFFICE_USERS, RequestHandler};
 use messages::codec::{from_body, to_body};
 use migrations::database::Database;
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 use web::rights::{Right, Role};
 
-use super::{AskUsers, OfficeUser, Records, StoreUsers, UsersAtStores, digest_of};
+use super::{AskUsers, OfficeUser, OfficeUserRecords, StoreUsers, UsersAtStores, digest_of};
 use crate::{people, sign_in};
 
 /// So many records fit one frame of the link.
@@ -28,11 +28,11 @@ const REUSE_MAX: Duration = Duration::from_secs(10);
 pub(crate) struct UserOffers {
     database: Database,
     policy: UsersAtStores,
-    latest: Arc<Mutex<Option<Reading>>>,
-    next: Arc<dyn Answer>,
+    latest: Arc<Mutex<Option<CachedRoster>>>,
+    next: Arc<dyn RequestHandler>,
 }
 
-struct Reading {
+struct CachedRoster {
     roster: Arc<Roster>,
     serves_until: Instant,
     /// The stores that have been answered from it.
@@ -42,13 +42,13 @@ struct Reading {
 /// All users who may enter some store.
 #[derive(Default)]
 struct Roster {
-    of_chain: Records,
-    by_store: HashMap<String, Records>,
+    of_chain: OfficeUserRecords,
+    by_store: HashMap<String, OfficeUserRecords>,
 }
 
 impl Roster {
     /// If they are too many, the store's own people come first. An error instead would keep removals from arriving.
-    fn of_store(&self, store: &str) -> Records {
+    fn of_store(&self, store: &str) -> OfficeUserRecords {
         let own = self.by_store.get(store).into_iter().flatten();
         own.chain(&self.of_chain).take(USERS_MAX).map(|(name, record)| (name.clone(), record.clone())).collect()
     }
@@ -56,7 +56,7 @@ impl Roster {
 
 impl UserOffers {
     /// Other requests go to `next`.
-    pub(crate) fn new(database: Database, policy: UsersAtStores, next: Arc<dyn Answer>) -> UserOffers {
+    pub(crate) fn new(database: Database, policy: UsersAtStores, next: Arc<dyn RequestHandler>) -> UserOffers {
         UserOffers { database, policy, latest: Arc::default(), next }
     }
 
@@ -82,7 +82,7 @@ impl UserOffers {
         }
         let roster = Arc::new(self.read().await?);
         let serves_until = Instant::now() + (began.elapsed() * REUSE_FACTOR).min(REUSE_MAX);
-        *latest = Some(Reading { roster: roster.clone(), serves_until, served: [store.to_owned()].into() });
+        *latest = Some(CachedRoster { roster: roster.clone(), serves_until, served: [store.to_owned()].into() });
         Ok(roster)
     }
 
@@ -123,10 +123,10 @@ impl UserOffers {
     }
 }
 
-impl Answer for UserOffers {
-    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+impl RequestHandler for UserOffers {
+    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         if type_id != OFFICE_USERS {
-            return self.next.answer(from, type_id, body);
+            return self.next.handle(from, type_id, body);
         }
         Box::pin(async move {
             if from.role != PeerRole::Store {

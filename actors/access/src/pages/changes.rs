@@ -3,22 +3,22 @@
 use actix_web::HttpResponse;
 use actix_web::web::Query;
 use migrations::changes::HIDDEN;
-use migrations::filter::Filter;
+use migrations::filter::SqlFilter;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 use web::address::{escaped, with_query};
 use web::differences::{Difference, Wording};
-use web::forms::{Field, Filled, Form, Kind, button, choice, text};
+use web::forms::{Field, FieldKind, Form, FormData, button, choice, text};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
+use web::page_layout::{PageLayout, Section};
 use web::rights::{Right, ViewStores};
-use web::sheet::{Section, Sheet};
 use web::table::{Cell, TableOf};
-use web::texts::Words;
+use web::texts::Localizer;
 
-use super::{Access, Answer, CHANGE, CHANGES, UNDO};
+use super::{AccessState, CHANGE, CHANGES, UNDO};
 
-type Reader = Page<ViewStores, Access>;
+type ChangeLogPage = Page<ViewStores, AccessState>;
 
 const ENTRIES_SHOWN: usize = 100;
 /// Entries that one search for a text reads; the next page goes on from there.
@@ -47,7 +47,7 @@ const AREAS: [(&str, Right, bool, &str); 13] = [
 ];
 
 #[derive(Serialize)]
-struct Entry {
+struct ChangeLogEntry {
     id: String,
     at_ms: i64,
     who: String,
@@ -58,13 +58,14 @@ struct Entry {
     fields: Map<String, Value>,
 }
 
-fn areas(page: &Reader) -> impl Iterator<Item = (&'static str, bool)> {
+fn areas(page: &ChangeLogPage) -> impl Iterator<Item = (&'static str, bool)> {
     AREAS.into_iter().filter(|(_, right, ..)| page.may(*right)).map(|(area, _, is_shared, _)| (area, is_shared))
 }
 
 /// The newest first, and the id before which the next page begins.
-async fn search(page: &Reader, query: &Filled) -> Result<(Vec<Entry>, Option<String>), Refusal> {
-    let (mut filter, reader) = (Filter::default(), &page.database.reader);
+async fn search(page: &ChangeLogPage, query: &FormData) -> Result<(Vec<ChangeLogEntry>, Option<String>), HttpError> {
+    let mut filter = SqlFilter::default();
+    let reader = &page.database.reader;
     let [id, area, subject, before, wanted] = ["id", "area", "subject", "before", "text"].map(|name| text(query, name));
     for (condition, value) in [("id = ?", id), ("area = ?", area), ("subject = ?", subject), ("id < ?", before)] {
         if !value.is_empty() {
@@ -73,7 +74,7 @@ async fn search(page: &Reader, query: &Filled) -> Result<(Vec<Entry>, Option<Str
     }
     // The empty text keeps the planner from the index of areas, which would have to sort them all.
     filter.among("area || ''", Some(areas(page).map(|(area, _)| area).collect()));
-    if let Some(stores) = page.visitor.stores.only() {
+    if let Some(stores) = page.principal.stores.only() {
         let shared: Vec<_> = areas(page).filter(|it| it.1).map(|(area, _)| format!("'{area}'")).collect();
         let own: Vec<_> = stores.into_iter().map(|store| filter.bind(store)).collect();
         filter.sql +=
@@ -84,7 +85,7 @@ async fn search(page: &Reader, query: &Filled) -> Result<(Vec<Entry>, Option<Str
         let last =
             format!("SELECT id FROM change_log WHERE {} ORDER BY id DESC LIMIT 1 OFFSET {SEARCHED_MAX}", filter.sql);
         searched_to =
-            migrations::rows::<String>(reader, &last, filter.values.clone()).await.map_err(Refusal::failed)?.pop();
+            migrations::rows::<String>(reader, &last, filter.values.clone()).await.map_err(HttpError::internal)?.pop();
         filter.and("id >= ?", searched_to.clone().unwrap_or_default());
         filter.contains(reader, &["subject", "name", "who"], wanted);
     }
@@ -92,7 +93,7 @@ async fn search(page: &Reader, query: &Filled) -> Result<(Vec<Entry>, Option<Str
         "SELECT id, at_ms, who, area, subject, name, action, fields FROM change_log WHERE {} ORDER BY id DESC LIMIT {ENTRIES_SHOWN}",
         filter.sql
     );
-    let entry = |(id, at_ms, who, area, subject, name, action, fields): (_, _, _, _, _, _, _, String)| Entry {
+    let entry = |(id, at_ms, who, area, subject, name, action, fields): (_, _, _, _, _, _, _, String)| ChangeLogEntry {
         id,
         at_ms,
         who,
@@ -102,9 +103,9 @@ async fn search(page: &Reader, query: &Filled) -> Result<(Vec<Entry>, Option<Str
         action,
         fields: serde_json::from_str(&fields).unwrap_or_default(),
     };
-    let entries: Vec<Entry> = migrations::rows(reader, &select, filter.values)
+    let entries: Vec<ChangeLogEntry> = migrations::rows(reader, &select, filter.values)
         .await
-        .map_err(Refusal::failed)?
+        .map_err(HttpError::internal)?
         .into_iter()
         .map(entry)
         .collect();
@@ -116,26 +117,26 @@ fn cut(text: &str, chars_max: usize) -> String {
     text.chars().take(chars_max).chain(text.chars().nth(chars_max).map(|_| '…')).collect()
 }
 
-impl Entry {
-    fn differences(&self, words: &Words) -> Vec<Difference> {
-        let mut all = Wording { words, site: None }.differences(&self.fields);
-        all.retain(|it| it.before != it.after || it.before == HIDDEN);
+impl ChangeLogEntry {
+    fn differences(&self, l10n: &Localizer) -> Vec<Difference> {
+        let mut all = Wording { l10n, site: None }.differences(&self.fields);
+        all.retain(|difference| difference.before != difference.after || difference.before == HIDDEN);
         all
     }
 
-    fn who(&self, words: &Words) -> String {
-        if self.who.is_empty() { words.say("by-command") } else { self.who.clone() }
+    fn who(&self, l10n: &Localizer) -> String {
+        if self.who.is_empty() { l10n.tr("by-command") } else { self.who.clone() }
     }
 
-    fn title(&self, words: &Words) -> String {
+    fn title(&self, l10n: &Localizer) -> String {
         format!(
             "{}: {}",
-            words.say(&format!("area-{}", self.area.replace('_', "-"))),
+            l10n.tr(&format!("area-{}", self.area.replace('_', "-"))),
             [self.subject.as_str(), &self.name].join(" · ").trim_end_matches([' ', '·'])
         )
     }
 
-    fn record(&self, page: &Reader) -> Option<String> {
+    fn record(&self, page: &ChangeLogPage) -> Option<String> {
         let (route, address) = match (self.area.as_str(), escaped(&self.subject)) {
             _ if matches!(self.action.as_str(), "removed" | "imported") => return None,
             ("items", code) => ("/catalogue/items/{code:.+}", format!("/catalogue/items/{code}")),
@@ -146,63 +147,63 @@ impl Entry {
             }
             _ => return None,
         };
-        page.site.leads_to(route, &page.visitor).then_some(address)
+        page.site.leads_to(route, &page.principal).then_some(address)
     }
 }
 
-pub(super) async fn page(page: Reader, query: Query<Filled>) -> Answer {
-    let (words, clock, (entries, next)) = (&page.words, &page.clock, search(&page, &query).await?);
-    let summary = |entry: &Entry| {
-        let all = entry.differences(words);
+pub(super) async fn page(page: ChangeLogPage, query: Query<FormData>) -> HttpResult {
+    let l10n = &page.l10n;
+    let clock = &page.clock;
+    let (entries, next) = search(&page, &query).await?;
+    let summary = |entry: &ChangeLogEntry| {
+        let all = entry.differences(l10n);
         let listed = all.iter().take(FIELDS_LISTED).map(|Difference { label, before, after }| {
             format!("{label}: {} → {}", cut(before, LISTED_CHARS_MAX), cut(after, LISTED_CHARS_MAX))
         });
         let more = all.len().checked_sub(FIELDS_LISTED).filter(|more| *more > 0).map(|more| format!("+{more}"));
         Cell::text(listed.chain(more).collect::<Vec<_>>().join("; ")).tone("wide")
     };
-    let table = TableOf::new(words.say("menu-changes"), &entries)
-        .text(words.say("column-at"), |it| {
-            Cell::link(words.time(it.at_ms, clock), with_query(CHANGE, [("id", it.id.as_str())]))
+    let table = TableOf::new(l10n.tr("menu-changes"), &entries)
+        .text(l10n.tr("column-at"), |entry| {
+            Cell::link(l10n.time(entry.at_ms, clock), with_query(CHANGE, [("id", entry.id.as_str())]))
         })
-        .text(words.say("column-who"), |it| it.who(words))
-        .text(words.say("column-what"), |it| Cell {
-            link: it.record(&page),
-            ..Cell::text(it.title(words)).tone("wide")
+        .text(l10n.tr("column-who"), |entry| entry.who(l10n))
+        .text(l10n.tr("column-what"), |entry| Cell {
+            link: entry.record(&page),
+            ..Cell::text(entry.title(l10n)).tone("wide")
         })
-        .text(words.say("column-action"), |it| words.word(&it.action))
-        .text(words.say("column-change"), |it| summary(it));
+        .text(l10n.tr("column-action"), |entry| l10n.word(&entry.action))
+        .text(l10n.tr("column-change"), |entry| summary(entry));
     let given = ["area", "subject", "text"].map(|name| (name, text(&query, name)));
-    let choices = areas(&page).map(|(area, _)| choice(area, words.say(&format!("area-{}", area.replace('_', "-")))));
-    let choices = Kind::Choice([choice("", words.say("area-all"))].into_iter().chain(choices).collect());
-    let kinds = given.into_iter().zip([choices, Kind::Text, Kind::Search]);
+    let choices = areas(&page).map(|(area, _)| choice(area, l10n.tr(&format!("area-{}", area.replace('_', "-")))));
+    let choices = FieldKind::Choice([choice("", l10n.tr("area-all"))].into_iter().chain(choices).collect());
+    let kinds = given.into_iter().zip([choices, FieldKind::Text, FieldKind::Search]);
     let fields = kinds.map(|((name, value), kind)| {
-        Field::new(name, words.say(&format!("changes-{name}")), kind).optional().with(value)
+        Field::new(name, l10n.tr(&format!("changes-{name}")), kind).optional().with(value)
     });
-    let mut list = Section::of(table.or(words.say("changes-none"))).note(words.say("changes-note"));
-    list.filter = Some(Form::get(CHANGES, fields.collect(), words.say("search")));
+    let mut list = Section::of(table.or(l10n.tr("changes-none"))).note(l10n.tr("changes-note"));
+    list.filter = Some(Form::get(CHANGES, fields.collect(), l10n.tr("search")));
     list.links.extend(
-        next.map(|id| (words.say("older"), with_query(CHANGES, given.into_iter().chain([("before", id.as_str())])))),
+        next.map(|id| (l10n.tr("older"), with_query(CHANGES, given.into_iter().chain([("before", id.as_str())])))),
     );
-    page.draw_sheet(&words.say("menu-changes"), CHANGES, &Sheet { sections: vec![list], ..Sheet::default() })
+    page.render_sheet(&l10n.tr("menu-changes"), CHANGES, &PageLayout { sections: vec![list], ..PageLayout::default() })
 }
 
-pub(super) async fn entry(page: Reader, query: Query<Filled>) -> Answer {
+pub(super) async fn entry(page: ChangeLogPage, query: Query<FormData>) -> HttpResult {
     let found = search(&page, &query).await?.0.pop().filter(|entry| entry.id == text(&query, "id"));
-    let (words, entry) = (&page.words, found.ok_or_else(Refusal::no_such_page)?);
-    let table = TableOf::new(words.word(&entry.action), entry.differences(words))
-        .text(words.say("column-field"), |it| it.label.clone())
-        .text(words.say("column-before"), |it| Cell::text(cut(&it.before, VALUE_CHARS_MAX)).tone("wide"))
-        .text(words.say("column-after"), |it| Cell::text(cut(&it.after, VALUE_CHARS_MAX)).tone("wide"));
-    let mut section = Section::of(table.or(words.say("nothing")));
-    section.facts = vec![
-        (words.say("column-at"), words.time(entry.at_ms, &page.clock)),
-        (words.say("column-who"), entry.who(words)),
-    ];
-    section.links.push((
-        words.say("history"),
-        with_query(CHANGES, [("area", entry.area.as_str()), ("subject", &entry.subject)]),
-    ));
-    section.links.extend(entry.record(&page).map(|address| (words.say("open-record"), address)));
+    let l10n = &page.l10n;
+    let entry = found.ok_or_else(HttpError::no_such_page)?;
+    let table = TableOf::new(l10n.word(&entry.action), entry.differences(l10n))
+        .text(l10n.tr("column-field"), |difference| difference.label.clone())
+        .text(l10n.tr("column-before"), |difference| Cell::text(cut(&difference.before, VALUE_CHARS_MAX)).tone("wide"))
+        .text(l10n.tr("column-after"), |difference| Cell::text(cut(&difference.after, VALUE_CHARS_MAX)).tone("wide"));
+    let mut section = Section::of(table.or(l10n.tr("nothing")));
+    section.facts =
+        vec![(l10n.tr("column-at"), l10n.time(entry.at_ms, &page.clock)), (l10n.tr("column-who"), entry.who(l10n))];
+    section
+        .links
+        .push((l10n.tr("history"), with_query(CHANGES, [("area", entry.area.as_str()), ("subject", &entry.subject)])));
+    section.links.extend(entry.record(&page).map(|address| (l10n.tr("open-record"), address)));
     let is_hidden = entry
         .fields
         .iter()
@@ -212,18 +213,18 @@ pub(super) async fn entry(page: Reader, query: Query<Filled>) -> Answer {
         .into_iter()
         .find(|it| it.0 == entry.area)
         .map(|it| it.3)
-        .filter(|route| is_possible && page.site.leads_to(route, &page.visitor));
+        .filter(|route| is_possible && page.site.leads_to(route, &page.principal));
     match route {
         Some(route) => section.forms.push(
-            Form::post("", route, vec![button("undo", words.say("undo")).asks(words.say("undo-sure"))])
+            Form::post("", route, vec![button("undo", l10n.tr("undo")).asks(l10n.tr("undo-sure"))])
                 .hidden("id", &entry.id),
         ),
-        None => section.note = words.say("undo-not-here"),
+        None => section.note = l10n.tr("undo-not-here"),
     }
-    page.draw_sheet(&entry.title(words), CHANGES, &Sheet { sections: vec![section], ..Sheet::default() })
+    page.render_sheet(&entry.title(l10n), CHANGES, &PageLayout { sections: vec![section], ..PageLayout::default() })
 }
 
-pub(super) async fn api(page: Reader, query: Query<Filled>) -> Answer {
-    let (entries, next) = search(&page, &query).await.map_err(Refusal::as_json)?;
+pub(super) async fn api(page: ChangeLogPage, query: Query<FormData>) -> HttpResult {
+    let (entries, next) = search(&page, &query).await.map_err(HttpError::as_json)?;
     Ok(HttpResponse::Ok().json(json!({ "changes": entries, "next_before": next })))
 }

@@ -3,21 +3,21 @@
 use domain::ids::StoreId;
 use messages::v1::business::Directory;
 use serde::{Deserialize, Serialize};
-use web::doors::Visitor;
-use web::forms::{Field, Filled, Kind, choice, text, texts};
+use web::authentication::Principal;
+use web::forms::{Field, FieldKind, FormData, choice, text, texts};
+use web::http_error::{HttpError, HttpResult};
+use web::page_layout::{Flash, Section};
 use web::places::store_names;
-use web::refusal::Refusal;
 use web::rights::{Right, Role};
-use web::sheet::{Section, Told};
 use web::table::{Cell, TableOf};
-use web::texts::{NOTHING, Words};
+use web::texts::{Localizer, NOTHING};
 
-use super::{Admin, Answer, ROLES, draw};
+use super::{AdminPage, ROLES, render};
 
 const NAME_CHARS_MAX: usize = 60;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(super) struct Grant {
+pub(super) struct AccessGrant {
     pub(super) role: Role,
     /// Empty: the whole chain.
     pub(super) stores: Vec<StoreId>,
@@ -25,11 +25,11 @@ pub(super) struct Grant {
     pub(super) rights: Vec<String>,
 }
 
-pub(super) fn role_name(words: &Words, role: Role) -> String {
-    words.say(&format!("role-{}", role.as_str().replace('_', "-")))
+pub(super) fn role_name(l10n: &Localizer, role: Role) -> String {
+    l10n.tr(&format!("role-{}", role.as_str().replace('_', "-")))
 }
 
-impl Grant {
+impl AccessGrant {
     pub(super) fn rights(&self) -> impl Iterator<Item = Right> {
         self.role
             .rights()
@@ -38,20 +38,20 @@ impl Grant {
             .filter(|right| self.rights.is_empty() || self.rights.iter().any(|id| id == right.id()))
     }
 
-    pub(super) fn is_within(&self, giver: &Visitor) -> bool {
+    pub(super) fn is_within(&self, giver: &Principal) -> bool {
         giver.stores.cover(&self.stores) && self.rights().all(|right| giver.may(right))
     }
 
-    pub(super) fn require_within(&self, giver: &Visitor) -> Result<(), Refusal> {
+    pub(super) fn require_within(&self, giver: &Principal) -> Result<(), HttpError> {
         match self.rights().find(|right| !giver.may(*right)) {
-            _ if !giver.stores.cover(&self.stores) => Err(Refusal::other_stores(giver)),
-            Some(right) => Err(Refusal::right_missing(giver, right)),
+            _ if !giver.stores.cover(&self.stores) => Err(HttpError::other_stores(giver)),
+            Some(right) => Err(HttpError::right_missing(giver, right)),
             None => Ok(()),
         }
     }
 
-    pub(super) fn read(page: &Admin, sent: &Filled) -> Result<Grant, Refusal> {
-        let wrong = |key, given: &str| Refusal::against_rules(page.words.with(key, [("given", given.into())]));
+    pub(super) fn read(page: &AdminPage, sent: &FormData) -> Result<AccessGrant, HttpError> {
+        let wrong = |key, given: &str| HttpError::against_rules(page.l10n.tr_with(key, [("given", given.into())]));
         let role: Role = text(sent, "role").parse().map_err(|_| wrong("form-not-choice", text(sent, "role")))?;
         let codes = text(sent, "stores").lines().map(str::trim).filter(|code| !code.is_empty() && !page.is_store);
         let directory = page.site.directory();
@@ -62,69 +62,70 @@ impl Grant {
         let rights: Vec<_> =
             role.rights().iter().map(|right| right.id()).filter(|id| ticked.contains(id)).map(str::to_owned).collect();
         if rights.is_empty() && !ticked.is_empty() {
-            return Err(Refusal::against_rules(page.say("no-right-of-role")));
+            return Err(HttpError::against_rules(page.tr("no-right-of-role")));
         }
-        let grant = Grant { role, stores, rights };
-        grant.require_within(&page.visitor).map(|()| grant)
+        let grant = AccessGrant { role, stores, rights };
+        grant.require_within(&page.principal).map(|()| grant)
     }
 
-    pub(super) fn stores_text(&self, words: &Words, directory: &Directory) -> String {
+    pub(super) fn stores_text(&self, l10n: &Localizer, directory: &Directory) -> String {
         let codes = self.stores.iter().map(StoreId::as_str);
-        if self.stores.is_empty() { words.say("all-stores") } else { store_names(directory, codes) }
+        if self.stores.is_empty() { l10n.tr("all-stores") } else { store_names(directory, codes) }
     }
 
-    pub(super) fn rights_text(&self, words: &Words) -> Cell {
-        let names: Vec<_> = self.rights().map(|right| right.said(words)).collect();
-        Cell::text(if self.rights.is_empty() { words.say("rights-of-role") } else { names.join(", ") }).tone("wide")
+    pub(super) fn rights_text(&self, l10n: &Localizer) -> Cell {
+        let names: Vec<_> = self.rights().map(|right| right.label(l10n)).collect();
+        Cell::text(if self.rights.is_empty() { l10n.tr("rights-of-role") } else { names.join(", ") }).tone("wide")
     }
 }
 
 /// `current` is offered even if the visitor could give it only narrowed.
-pub(super) fn fields(page: &Admin, current: Option<Role>) -> Vec<Field> {
-    let (words, own) = (&page.words, |right: &Right| page.may(*right));
+pub(super) fn fields(page: &AdminPage, current: Option<Role>) -> Vec<Field> {
+    let l10n = &page.l10n;
+    let own = |right: &Right| page.may(*right);
     let roles = Role::ALL
         .into_iter()
-        .filter(|role| Some(*role) == current || *role == page.visitor.role || role.rights().iter().all(own));
+        .filter(|role| Some(*role) == current || *role == page.principal.role || role.rights().iter().all(own));
     let rights = Role::HqAdmin.rights().iter().filter(|right| own(right) && **right != Right::KeepOwnAccount);
-    let stores = Field::new("stores", words.say("field-stores"), Kind::Texts).help(words.say("stores-help"));
+    let stores = Field::new("stores", l10n.tr("field-stores"), FieldKind::Texts).help(l10n.tr("stores-help"));
     let fields = [
         Some(Field::new(
             "role",
-            words.say("field-role"),
-            Kind::Choice(roles.map(|it| choice(it.as_str(), role_name(words, it))).collect()),
+            l10n.tr("field-role"),
+            FieldKind::Choice(roles.map(|role| choice(role.as_str(), role_name(l10n, role))).collect()),
         )),
-        (!page.is_store).then(|| stores.with(page.visitor.stores.only().unwrap_or_default().join("\n"))),
+        (!page.is_store).then(|| stores.with(page.principal.stores.only().unwrap_or_default().join("\n"))),
         Some(
             Field::new(
                 "rights",
-                words.say("rights-only"),
-                Kind::Words(rights.map(|it| choice(it.id(), it.said(words))).collect()),
+                l10n.tr("rights-only"),
+                FieldKind::Words(rights.map(|right| choice(right.id(), right.label(l10n))).collect()),
             )
-            .help(words.say("rights-help")),
+            .help(l10n.tr("rights-help")),
         ),
     ];
     fields.into_iter().flatten().collect()
 }
 
-pub(super) fn name<'a>(words: &Words, sent: &'a Filled) -> Result<&'a str, Refusal> {
+pub(super) fn name<'a>(l10n: &Localizer, sent: &'a FormData) -> Result<&'a str, HttpError> {
     let name = text(sent, "name");
     let is_usable =
         (1..=NAME_CHARS_MAX).contains(&name.chars().count()) && !name.contains(|it: char| it.is_control() || it == '(');
     is_usable
         .then_some(name)
-        .ok_or_else(|| Refusal::against_rules(words.with("not-a-name", [("max", NAME_CHARS_MAX.into())])))
+        .ok_or_else(|| HttpError::against_rules(l10n.tr_with("not-a-name", [("max", NAME_CHARS_MAX.into())])))
 }
 
-pub(super) async fn roles(page: Admin) -> Answer {
-    let words = &page.words;
-    let mut table = TableOf::new(words.say("tab-roles"), Role::HqAdmin.rights())
-        .text(words.say("column-right"), |it| it.said(words));
+pub(super) async fn roles(page: AdminPage) -> HttpResult {
+    let l10n = &page.l10n;
+    let mut table = TableOf::new(l10n.tr("tab-roles"), Role::HqAdmin.rights())
+        .text(l10n.tr("column-right"), |right| right.label(l10n));
     for role in Role::ALL {
         let cell = |right: &&Right| {
-            if role.may(**right) { Cell::text(words.say("yes")).tone("good") } else { Cell::text(NOTHING) }
+            if role.may(**right) { Cell::text(l10n.tr("yes")).tone("good") } else { Cell::text(NOTHING) }
         };
-        table = table.text(role_name(words, role), cell);
+        table = table.text(role_name(l10n, role), cell);
     }
-    let section = Section::of(table.or(String::new())).note(words.say("roles-note"));
-    draw(&page, &words.say("tab-roles"), ROLES, Told::default(), vec![section])
+    let section = Section::of(table.or(String::new())).note(l10n.tr("roles-note"));
+    render(&page, &l10n.tr("tab-roles"), ROLES, Flash::default(), vec![section])
 }

@@ -11,7 +11,7 @@ const MARGIN: usize = 4;
     ext = "html",
     source = r##"<svg class="qr" role="img" aria-label="{{ label }}" width="208" height="208" viewBox="0 0 {{ size }} {{ size }}" shape-rendering="crispEdges"><rect width="100%" height="100%" fill="#fff"/><path d="{{ path }}"/></svg>"##
 )]
-struct Picture {
+struct QrTemplate {
     label: String,
     size: usize,
     path: String,
@@ -23,5 +23,5 @@ pub(super) fn picture(label: String, text: &str) -> Option<String> {
     let dark = code.to_colors().into_iter().enumerate().filter(|(_, color)| *color == Color::Dark);
     let path =
         dark.map(|(at, _)| format!("M{} {}h1v1h-1z", at % code.width() + MARGIN, at / code.width() + MARGIN)).collect();
-    Picture { label, size: code.width() + 2 * MARGIN, path }.render().ok()
+    QrTemplate { label, size: code.width() + 2 * MARGIN, path }.render().ok()
 }

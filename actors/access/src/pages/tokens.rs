@@ -3,90 +3,100 @@
 use migrations::{rows, run};
 use runtime::clock::Clock;
 use serde_json::{Value, json};
-use web::body::Form as Sent;
-use web::doors::{hash_of, random_token};
-use web::forms::{ACTION, Field, Filled, Form, Kind, button, choice, text};
-use web::refusal::Refusal;
+use web::authentication::{hash_of, random_token};
+use web::body::FormBody;
+use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, choice, text};
+use web::http_error::{HttpError, HttpResult};
+use web::page_layout::{Flash, Section};
 use web::rights::Right;
-use web::sheet::{Section, Told};
 use web::table::{Cell, TableOf};
 
-use super::grants::{self, Grant, role_name};
-use super::{Admin, Answer, TOKENS, draw};
+use super::grants::{self, AccessGrant, role_name};
+use super::{AdminPage, TOKENS, render};
 use crate::people::log;
 
 const DAYS: [i64; 4] = [365, 30, 90, 1_825];
 const TOKENS_MAX: usize = 2_000;
 
-struct Token {
+struct TokenRow {
     name: String,
-    grant: Grant,
+    grant: AccessGrant,
     issued_by: String,
     expires_ms: i64,
 }
 
-async fn all(page: &Admin) -> Result<Vec<Token>, Refusal> {
+async fn all(page: &AdminPage) -> Result<Vec<TokenRow>, HttpError> {
     let select = "SELECT name, role, stores, rights, issued_by, expires_ms FROM api_token ORDER BY name";
     let token = |(name, role, stores, rights, issued_by, expires_ms): (_, String, String, String, _, _)| {
         let rights = rights.split(',').map(str::to_owned).collect();
-        let grant = Grant { role: role.parse().ok()?, stores: serde_json::from_str(&stores).ok()?, rights };
-        Some(Token { name, grant, issued_by, expires_ms })
+        let grant = AccessGrant { role: role.parse().ok()?, stores: serde_json::from_str(&stores).ok()?, rights };
+        Some(TokenRow { name, grant, issued_by, expires_ms })
     };
-    Ok(rows(&page.database.reader, select, []).await.map_err(Refusal::failed)?.into_iter().filter_map(token).collect())
+    Ok(rows(&page.database.reader, select, [])
+        .await
+        .map_err(HttpError::internal)?
+        .into_iter()
+        .filter_map(token)
+        .collect())
 }
 
-async fn shown(page: &Admin, told: Told) -> Answer {
-    let (words, mut tokens, clock) = (&page.words, all(page).await?, &page.clock);
-    tokens.retain(|token| token.grant.is_within(&page.visitor));
-    let tone = |token: &Token| if token.expires_ms < Clock::system().now_ms() { "bad" } else { "" };
-    let table = TableOf::new(words.say("tab-tokens"), &tokens)
-        .text(words.say("field-name"), |it| it.name.clone())
-        .text(words.say("field-role"), |it| role_name(words, it.grant.role))
-        .text(words.say("field-stores"), |it| it.grant.stores_text(words, &page.site.directory()))
-        .text(words.say("field-rights"), |it| it.grant.rights_text(words))
-        .text(words.say("token-issued-by"), |it| it.issued_by.clone())
-        .text(words.say("token-expires"), |it| Cell::text(words.time(it.expires_ms, clock)).tone(tone(it)));
-    let mut list = Section::of(table.or(words.say("nothing"))).note(words.say("tokens-note"));
-    let days = DAYS.map(|days| choice(days.to_string(), words.with("ago-days", [("n", days.into())])));
+async fn shown(page: &AdminPage, flash: Flash) -> HttpResult {
+    let l10n = &page.l10n;
+    let mut tokens = all(page).await?;
+    let clock = &page.clock;
+    tokens.retain(|token| token.grant.is_within(&page.principal));
+    let tone = |token: &TokenRow| if token.expires_ms < Clock::system().now_ms() { "bad" } else { "" };
+    let table = TableOf::new(l10n.tr("tab-tokens"), &tokens)
+        .text(l10n.tr("field-name"), |row| row.name.clone())
+        .text(l10n.tr("field-role"), |row| role_name(l10n, row.grant.role))
+        .text(l10n.tr("field-stores"), |row| row.grant.stores_text(l10n, &page.site.directory()))
+        .text(l10n.tr("field-rights"), |row| row.grant.rights_text(l10n))
+        .text(l10n.tr("token-issued-by"), |row| row.issued_by.clone())
+        .text(l10n.tr("token-expires"), |row| Cell::text(l10n.time(row.expires_ms, clock)).tone(tone(row)));
+    let mut list = Section::of(table.or(l10n.tr("nothing"))).note(l10n.tr("tokens-note"));
+    let days = DAYS.map(|days| choice(days.to_string(), l10n.tr_with("ago-days", [("n", days.into())])));
     let own = vec![
-        Field::new("name", words.say("field-name"), Kind::Text).heading(words.say("token-new")),
-        Field::new("days", words.say("token-lasts"), Kind::Choice(days.into())),
+        Field::new("name", l10n.tr("field-name"), FieldKind::Text).heading(l10n.tr("token-new")),
+        Field::new("days", l10n.tr("token-lasts"), FieldKind::Choice(days.into())),
     ];
-    let issue = Form::post(words.say("token-issue"), TOKENS, vec![button("issue", words.say("token-issue"))]);
+    let issue = Form::post(l10n.tr("token-issue"), TOKENS, vec![button("issue", l10n.tr("token-issue"))]);
     list.forms.push(issue.fields([own, grants::fields(page, None)].concat()));
     if !tokens.is_empty() {
         let which = Field::new(
             "name",
-            words.say("field-name"),
-            Kind::Choice(tokens.iter().map(|it| choice(&it.name, &it.name)).collect()),
+            l10n.tr("field-name"),
+            FieldKind::Choice(tokens.iter().map(|row| choice(&row.name, &row.name)).collect()),
         );
-        let revoke = button("revoke", words.say("token-revoke")).asks(words.say("token-revoke-sure"));
-        list.forms.push(Form::post(words.say("token-revoke"), TOKENS, vec![revoke]).fields(vec![which]));
+        let revoke = button("revoke", l10n.tr("token-revoke")).asks(l10n.tr("token-revoke-sure"));
+        list.forms.push(Form::post(l10n.tr("token-revoke"), TOKENS, vec![revoke]).fields(vec![which]));
     }
-    draw(page, &words.say("tab-tokens"), TOKENS, told, vec![list])
+    render(page, &l10n.tr("tab-tokens"), TOKENS, flash, vec![list])
 }
 
-pub(super) async fn page(page: Admin) -> Answer {
-    shown(&page, Told::default()).await
+pub(super) async fn page(page: AdminPage) -> HttpResult {
+    shown(&page, Flash::default()).await
 }
 
 /// The sentence that says what was done.
-async fn changed(page: &Admin, sent: &Filled) -> Result<String, Refusal> {
-    let (who, name, tokens) = (&page.visitor.name, grants::name(&page.words, sent)?, all(page).await?);
+async fn changed(page: &AdminPage, sent: &FormData) -> Result<String, HttpError> {
+    let who = &page.principal.name;
+    let name = grants::name(&page.l10n, sent)?;
+    let tokens = all(page).await?;
     let known = tokens.iter().find(|token| token.name == name);
     let (statement, values, records, done) = if text(sent, ACTION) == "revoke" {
-        let grant = &known.ok_or_else(Refusal::no_such_page)?.grant;
-        grant.require_within(&page.visitor)?;
-        ("DELETE FROM api_token WHERE name = $1", vec![name.into()], [json!(grant), Value::Null], page.say("done"))
+        let grant = &known.ok_or_else(HttpError::no_such_page)?.grant;
+        grant.require_within(&page.principal)?;
+        ("DELETE FROM api_token WHERE name = $1", vec![name.into()], [json!(grant), Value::Null], page.tr("done"))
     } else if known.is_some() || tokens.len() >= TOKENS_MAX {
-        return Err(Refusal::conflict(page.say(if known.is_some() { "name-taken" } else { "tokens-limit" })));
+        return Err(HttpError::conflict(page.tr(if known.is_some() { "name-taken" } else { "tokens-limit" })));
     } else {
-        let (mut grant, token) = (Grant::read(page, sent)?, format!("os_{}", random_token()));
+        let mut grant = AccessGrant::read(page, sent)?;
+        let token = format!("os_{}", random_token());
         // A token that could issue tokens would never expire.
         let rights = grant.rights().filter(|right| ![Right::ManageUsers, Right::KeepOwnAccount].contains(right));
         grant.rights = rights.map(|right| right.id().to_owned()).collect();
         if grant.rights.is_empty() {
-            return Err(Refusal::against_rules(page.say("no-right-of-role")));
+            return Err(HttpError::against_rules(page.tr("no-right-of-role")));
         }
         let days = text(sent, "days").parse().ok().filter(|days| DAYS.contains(days)).unwrap_or(DAYS[0]);
         let values = vec![
@@ -98,7 +108,7 @@ async fn changed(page: &Admin, sent: &Filled) -> Result<String, Refusal> {
             who.into(),
             (Clock::system().now_ms() + days * 86_400_000).into(),
         ];
-        let done = page.words.with("token-is", [("token", token.into())]);
+        let done = page.l10n.tr_with("token-is", [("token", token.into())]);
         ("INSERT INTO api_token VALUES ($1, $2, $3, $4, $5, $6, $7)", values, [Value::Null, json!(grant)], done)
     };
     let stored = async {
@@ -108,12 +118,12 @@ async fn changed(page: &Admin, sent: &Filled) -> Result<String, Refusal> {
         log(&transaction, who, "tokens", name, records, redo).await?;
         transaction.commit().await
     };
-    stored.await.map(|()| done).map_err(Refusal::failed)
+    stored.await.map(|()| done).map_err(HttpError::internal)
 }
 
-pub(super) async fn change(page: Admin, Sent(sent): Sent<Filled>) -> Answer {
-    let told = changed(&page, &sent)
+pub(super) async fn change(page: AdminPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+    let flash = changed(&page, &sent)
         .await
-        .map_or_else(|refusal| Told::refused(refusal, sent.clone()), |done| Told::done(Some(done)));
-    shown(&page, told).await
+        .map_or_else(|refusal| Flash::refused(refusal, sent.clone()), |done| Flash::done(Some(done)));
+    shown(&page, flash).await
 }

@@ -10,17 +10,17 @@ use askama::Template;
 use link::addresses::HostName;
 use link::trust::browsers::{BrowserCertificate, PublicAuthority};
 use runtime::concerns::{Concern, Concerns};
-use web::channel::{TRUST_PAGE, asked_host, is_loopback};
+use web::authentication::Authenticator;
+use web::channel::{TRUST_PAGE, is_loopback, requested_host};
 use web::console::{self, icon};
-use web::doors::Doors;
-use web::page::Ground;
-use web::refusal::Refusal;
+use web::http_error::{HttpError, HttpResult};
+use web::page::AppState;
 use web::rights::Right;
-use web::routes::{Guarded, get};
+use web::routes::{GuardedRoute, get};
 use web::site::{Banner, MenuGroup, MenuItem, Pages, Site};
-use web::texts::{Language, Texts, Words};
+use web::texts::{Language, Localizer, Texts};
 
-use super::{Answer, qr};
+use super::qr;
 
 const DOWNLOAD: &str = "/trust/openstore.crt";
 const HTTPS_PORT: u16 = 443;
@@ -31,11 +31,11 @@ const MENU: [MenuItem; 1] =
 static TEXTS: LazyLock<Texts> = web::locales!("trust.ftl");
 
 #[derive(Clone)]
-struct Trust {
+struct TrustPageState {
     certificate: Arc<BrowserCertificate>,
 }
 
-impl Ground for Trust {
+impl AppState for TrustPageState {
     fn texts() -> &'static Texts {
         &TEXTS
     }
@@ -46,13 +46,13 @@ impl Ground for Trust {
 pub fn trust_pages(certificate: Arc<BrowserCertificate>, concerns: &Concerns) -> Pages {
     let watched = certificate.clone();
     concerns.watch(Concern::CertificateExpiring, move || watched.expiry_warning());
-    Pages::new(&MENU, routes, Trust { certificate: certificate.clone() }).banner(move |words, visitor| {
-        certificate.problem().filter(|_| visitor.may(Right::ViewStores))?;
-        Some(Banner { text: words.say("trust-not-renewed"), href: TRUST_PAGE, is_urgent: false })
+    Pages::new(&MENU, routes, TrustPageState { certificate: certificate.clone() }).banner(move |l10n, principal| {
+        certificate.problem().filter(|_| principal.may(Right::ViewStores))?;
+        Some(Banner { text: l10n.tr("trust-not-renewed"), href: TRUST_PAGE, is_urgent: false })
     })
 }
 
-fn routes() -> Vec<Guarded> {
+fn routes() -> Vec<GuardedRoute> {
     vec![
         get(TRUST_PAGE, None, |route| route.to(page)).for_stores(),
         get(DOWNLOAD, None, |route| route.to(download)).for_stores(),
@@ -62,7 +62,7 @@ fn routes() -> Vec<Guarded> {
 #[derive(Template)]
 #[template(path = "trust.html")]
 struct TrustPage {
-    words: Words,
+    l10n: Localizer,
     /// `None` if the certificate was issued by somebody else.
     authority: Option<PublicAuthority>,
     /// `None` if no other machine can reach the server.
@@ -83,7 +83,7 @@ struct PhoneAddress {
 
 /// The host and port under which phones reach the server: those of this request, unless they mean "this machine".
 fn host_for_phones(request: &HttpRequest, addresses: &[IpAddr]) -> Option<String> {
-    let asked = asked_host(request)?;
+    let asked = requested_host(request)?;
     let port = asked.port_u16().unwrap_or(HTTPS_PORT);
     if !is_loopback(&asked) {
         return Some(format!("{}:{port}", asked.host()));
@@ -103,35 +103,40 @@ fn listed(names: &[HostName]) -> String {
     names.iter().map(HostName::to_string).collect::<Vec<_>>().join(", ")
 }
 
-async fn page(request: HttpRequest, trust: Data<Trust>, site: Data<Site>, doors: Data<Doors>) -> Answer {
-    let visitor = doors.visitor(&request).await?;
-    let words = Words::new(&TEXTS, Language::of(&request));
+async fn page(
+    request: HttpRequest,
+    trust: Data<TrustPageState>,
+    site: Data<Site>,
+    authenticator: Data<Authenticator>,
+) -> HttpResult {
+    let principal = authenticator.authenticate(&request).await?;
+    let l10n = Localizer::new(&TEXTS, Language::of(&request));
     let status = trust.certificate.status();
     let for_phones = host_for_phones(&request, &trust.certificate.addresses()).map(|host| {
         let trust_page = format!("http://{host}{TRUST_PAGE}");
-        let qr_code = qr::picture(words.say("trust-qr"), &trust_page).unwrap_or_default();
+        let qr_code = qr::picture(l10n.tr("trust-qr"), &trust_page).unwrap_or_default();
         PhoneAddress { trust_page, qr_code, first_page: format!("https://{host}/") }
     });
-    let looks_after_server = visitor.as_ref().is_some_and(|visitor| visitor.may(Right::ViewStores));
+    let looks_after_server = principal.as_ref().is_some_and(|principal| principal.may(Right::ViewStores));
     let body = TrustPage {
-        words,
+        l10n,
         authority: status.authority,
         for_phones,
         names: listed(&status.names),
         left_out: if looks_after_server { listed(&status.left_out) } else { String::new() },
         problem: status.problem.filter(|_| looks_after_server),
     };
-    let title = words.say("trust-title");
-    match &visitor {
-        Some(visitor) => console::page(&site.frame(&title, TRUST_PAGE, visitor), &body),
-        None => console::open_page(&site, &title, words.language(), &body),
+    let title = l10n.tr("trust-title");
+    match &principal {
+        Some(principal) => console::page(&site.frame(&title, TRUST_PAGE, principal), &body),
+        None => console::open_page(&site, &title, l10n.language(), &body),
     }
 }
 
 /// Safari offers to install a file of this type, unless it comes as an attachment.
-async fn download(request: HttpRequest, trust: Data<Trust>) -> Answer {
+async fn download(request: HttpRequest, trust: Data<TrustPageState>) -> HttpResult {
     let authority =
-        trust.certificate.status().authority.ok_or_else(|| Refusal::no_such_page().for_request(&request))?;
+        trust.certificate.status().authority.ok_or_else(|| HttpError::no_such_page().for_request(&request))?;
     Ok(HttpResponse::Ok()
         .content_type("application/x-x509-ca-cert")
         .insert_header((header::CACHE_CONTROL, "no-store"))

@@ -6,14 +6,14 @@ use messages::v1::requests::{AskBusinessDay, BusinessDay};
 use migrations::entity::shift::{Column, Entity};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 
-use super::{AnswerError, Asker, TradeAnswers};
+use super::{AnswerError, Requester, TradeAnswers};
 
 const CLOCKS_DIFFER_MAX: chrono::TimeDelta = chrono::TimeDelta::minutes(10);
 
 impl TradeAnswers {
     pub(super) async fn business_day(
         &self,
-        asker: &Asker<'_>,
+        asker: &Requester<'_>,
         question: AskBusinessDay,
     ) -> Result<BusinessDay, AnswerError> {
         // Only the zone is taken from the till, for a store that has none on record.

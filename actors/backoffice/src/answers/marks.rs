@@ -13,13 +13,13 @@ use migrations::entity::mark_claim::{ActiveModel, Column, Entity};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, ExprTrait, QueryFilter, Set};
 
-use super::{AnswerError, Asker, TradeAnswers};
+use super::{AnswerError, Requester, TradeAnswers};
 use crate::marks::{RETURNED, SOLD};
 
 /// A claim expires after this long. A till whose receipt is still open claims again before payment.
 pub const CLAIM_LAPSES: TimeDelta = TimeDelta::minutes(30);
 
-enum Here {
+enum LocalClaim {
     Yes,
     /// Claimed by another open receipt.
     Held(ReceiptId),
@@ -28,17 +28,17 @@ enum Here {
 }
 
 impl TradeAnswers {
-    pub(super) async fn claim_mark(&self, asker: &Asker<'_>, claim: ClaimMark) -> Result<MarkClaimed, AnswerError> {
+    pub(super) async fn claim_mark(&self, asker: &Requester<'_>, claim: ClaimMark) -> Result<MarkClaimed, AnswerError> {
         match self.claim_here(asker, &claim, false).await? {
-            Here::Held(receipt) => Ok(MarkClaimed::Taken { receipt }),
-            Here::Yes => match self.claim_above(&claim).await {
+            LocalClaim::Held(receipt) => Ok(MarkClaimed::Taken { receipt }),
+            LocalClaim::Yes => match self.claim_above(&claim).await {
                 Some(MarkClaimed::Taken { receipt }) => {
                     self.release(&claim).await?;
                     Ok(MarkClaimed::Taken { receipt })
                 }
                 Some(MarkClaimed::Yes) | None => Ok(MarkClaimed::Yes),
             },
-            Here::Settled(receipt) => {
+            LocalClaim::Settled(receipt) => {
                 let all_is_above = link::outbox::unsent(&self.database.reader).await?.count == 0;
                 let above = if all_is_above { self.claim_above(&claim).await } else { None };
                 match above {
@@ -47,8 +47,8 @@ impl TradeAnswers {
                     None => return Ok(MarkClaimed::Taken { receipt }),
                 }
                 match self.claim_here(asker, &claim, true).await? {
-                    Here::Yes => Ok(MarkClaimed::Yes),
-                    Here::Held(receipt) | Here::Settled(receipt) => Ok(MarkClaimed::Taken { receipt }),
+                    LocalClaim::Yes => Ok(MarkClaimed::Yes),
+                    LocalClaim::Held(receipt) | LocalClaim::Settled(receipt) => Ok(MarkClaimed::Taken { receipt }),
                 }
             }
         }
@@ -56,7 +56,7 @@ impl TradeAnswers {
 
     /// `None` if there is no parent node or it does not answer.
     async fn claim_above(&self, claim: &ClaimMark) -> Option<MarkClaimed> {
-        let answer = self.above.as_ref()?.ask(CLAIM_MARK, to_body(claim)).await;
+        let answer = self.upstream.as_ref()?.ask(CLAIM_MARK, to_body(claim)).await;
         match answer.map(|body| from_body(&body)) {
             Ok(Ok(claimed)) => Some(claimed),
             Ok(Err(error)) => {
@@ -71,7 +71,12 @@ impl TradeAnswers {
     }
 
     /// `settled_above`: the parent node says the unit is available, which overrides closed receipts stored here.
-    async fn claim_here(&self, asker: &Asker<'_>, claim: &ClaimMark, settled_above: bool) -> Result<Here, AnswerError> {
+    async fn claim_here(
+        &self,
+        asker: &Requester<'_>,
+        claim: &ClaimMark,
+        settled_above: bool,
+    ) -> Result<LocalClaim, AnswerError> {
         let transaction = self.database.begin().await?;
         let here = hold(&transaction, asker, claim, settled_above, self.clock.now_ms()).await?;
         transaction.commit().await?;
@@ -87,17 +92,17 @@ impl TradeAnswers {
 
 async fn hold(
     transaction: &DatabaseTransaction,
-    asker: &Asker<'_>,
+    asker: &Requester<'_>,
     claim: &ClaimMark,
     settled_above: bool,
     now_ms: i64,
-) -> Result<Here, DbErr> {
+) -> Result<LocalClaim, DbErr> {
     let done = if claim.returns { RETURNED } else { SOLD };
     let mark = mark::Entity::find_by_id(claim.identity.clone()).one(transaction).await?;
     match mark.filter(|mark| mark.state == done) {
         // The closed receipt arrived before this repeated request.
-        Some(mark) if mark.receipt == claim.receipt.0 => return Ok(Here::Yes),
-        Some(mark) if !settled_above => return Ok(Here::Settled(ReceiptId(mark.receipt))),
+        Some(mark) if mark.receipt == claim.receipt.0 => return Ok(LocalClaim::Yes),
+        Some(mark) if !settled_above => return Ok(LocalClaim::Settled(ReceiptId(mark.receipt))),
         _ => {}
     }
     let row = ActiveModel {
@@ -112,10 +117,10 @@ async fn hold(
     or_else.update_columns([Column::Receipt, Column::ByPeer, Column::ClaimedMs]).action_and_where(is_own.or(lapsed));
     let written = Entity::insert(row).on_conflict(or_else).exec_without_returning(transaction).await;
     match written {
-        Ok(rows) if rows > 0 => return Ok(Here::Yes),
+        Ok(rows) if rows > 0 => return Ok(LocalClaim::Yes),
         Ok(_) | Err(DbErr::RecordNotInserted) => {}
         Err(error) => return Err(error),
     }
     let holder = Entity::find_by_id(claim.identity.clone()).one(transaction).await?;
-    Ok(holder.map_or(Here::Yes, |holder| Here::Held(ReceiptId(holder.receipt))))
+    Ok(holder.map_or(LocalClaim::Yes, |holder| LocalClaim::Held(ReceiptId(holder.receipt))))
 }

@@ -7,13 +7,13 @@ use domain::quantity::Unit;
 use domain::stand_in::is_known_rate;
 use messages::codec::from_body;
 use messages::v1::receipt::{Receipt, ReceiptLine};
-use messages::v1::requests::{ListParked, ParkedList, ParkedReceipt, TakeParked, Taken};
+use messages::v1::requests::{ListParked, ParkedList, ParkedReceipt, RecallOutcome, TakeParked};
 use migrations::entity::parked_recall;
 use migrations::entity::parked_receipt::{Column, Entity, Model};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 
-use super::{AnswerError, Asker, TradeAnswers};
+use super::{AnswerError, Requester, TradeAnswers};
 use crate::parked::{PARKED, RECALLED, TAKEN};
 
 /// If a till takes a receipt and reports nothing for this long, it is assumed dead and another till may take it.
@@ -25,7 +25,11 @@ const OWN_MAX: usize = 200;
 
 impl TradeAnswers {
     /// Newest first: cashiers usually want the one just parked.
-    pub(super) async fn list_parked(&self, asker: &Asker<'_>, asked: ListParked) -> Result<ParkedList, AnswerError> {
+    pub(super) async fn list_parked(
+        &self,
+        asker: &Requester<'_>,
+        asked: ListParked,
+    ) -> Result<ParkedList, AnswerError> {
         let rows = Entity::find()
             .filter(Column::Store.eq(asker.store))
             .filter(self.is_free())
@@ -53,15 +57,19 @@ impl TradeAnswers {
     }
 
     /// A single UPDATE decides which of two competing tills wins.
-    pub(super) async fn take_parked(&self, asker: &Asker<'_>, question: TakeParked) -> Result<Taken, AnswerError> {
+    pub(super) async fn take_parked(
+        &self,
+        asker: &Requester<'_>,
+        question: TakeParked,
+    ) -> Result<RecallOutcome, AnswerError> {
         let till = asker.till()?;
         let uid = question.uid.0;
         let own = Condition::all().add(Column::State.eq(TAKEN)).add(Column::TakenBy.eq(till));
         // Check first, or a receipt that arrives just after the UPDATE would be reported as taken by another till.
         let find = || Entity::find_by_id(uid).filter(Column::Store.eq(asker.store)).one(&self.database.writer);
-        let Some(row) = find().await? else { return Ok(Taken::Unknown) };
+        let Some(row) = find().await? else { return Ok(RecallOutcome::Unknown) };
         if !question.has_named_taxes && !suits_earlier_tills(&receipt_of(&row)?) {
-            return Ok(Taken::Unknown);
+            return Ok(RecallOutcome::Unknown);
         }
         let taken = Entity::update_many()
             .col_expr(Column::State, Expr::value(TAKEN))
@@ -72,15 +80,15 @@ impl TradeAnswers {
             .filter(self.is_free().add(own))
             .exec(&self.database.writer)
             .await?;
-        let Some(row) = find().await? else { return Ok(Taken::Unknown) };
+        let Some(row) = find().await? else { return Ok(RecallOutcome::Unknown) };
         if taken.rows_affected > 0 {
-            return Ok(Taken::Yes(Box::new(receipt_of(&row)?)));
+            return Ok(RecallOutcome::Yes(Box::new(receipt_of(&row)?)));
         }
         let holder = match row.state.as_str() {
             RECALLED => self.recalled_by(&row).await?,
             _ => row.taken_by,
         };
-        Ok(Taken::Gone { till: TillId(narrow(holder.unwrap_or(row.till))) })
+        Ok(RecallOutcome::Gone { till: TillId(narrow(holder.unwrap_or(row.till))) })
     }
 
     async fn recalled_by(&self, row: &Model) -> Result<Option<i64>, DbErr> {

@@ -7,11 +7,11 @@ use messages::v1::receipt::{FoundReceipt, ReturnedLine};
 use messages::v1::requests::SaleBy;
 use uuid::Uuid;
 
-use super::{AnswerError, Asker, TradeAnswers};
+use super::{AnswerError, Requester, TradeAnswers};
 use crate::find_receipt::{FindError, find_sale, returned_of};
 
 /// The parent node's answer.
-enum Heard {
+enum UpstreamResponse {
     Found(Box<FoundReceipt>),
     NotKnown,
     /// It is unreachable, or there is none.
@@ -21,13 +21,13 @@ enum Heard {
 
 impl TradeAnswers {
     /// The legacy request, whose body is the uid as text.
-    pub(super) async fn receipt(&self, asker: &Asker<'_>, body: &[u8]) -> Result<FoundReceipt, AnswerError> {
+    pub(super) async fn receipt(&self, asker: &Requester<'_>, body: &[u8]) -> Result<FoundReceipt, AnswerError> {
         let text = String::from_utf8_lossy(body);
         let uid = Uuid::parse_str(text.trim()).map_err(|_| FindError::NotUid { text: text.clone().into_owned() })?;
         self.found(asker, &SaleBy::Uid(ReceiptId(uid)), FIND_RECEIPT, body.to_vec()).await
     }
 
-    pub(super) async fn sale(&self, asker: &Asker<'_>, mut by: SaleBy) -> Result<FoundReceipt, AnswerError> {
+    pub(super) async fn sale(&self, asker: &Requester<'_>, mut by: SaleBy) -> Result<FoundReceipt, AnswerError> {
         if let SaleBy::Number { store, .. } = &mut by {
             store.get_or_insert_with(|| asker.store.to_owned());
         }
@@ -37,7 +37,7 @@ impl TradeAnswers {
 
     async fn found(
         &self,
-        asker: &Asker<'_>,
+        asker: &Requester<'_>,
         by: &SaleBy,
         type_id: u32,
         body: Vec<u8>,
@@ -46,7 +46,7 @@ impl TradeAnswers {
         let what = match own {
             // Ask anyway: goods sold here may have been returned at another store.
             Ok(mut own) => {
-                if let Heard::Found(above) = self.hear(type_id, body).await {
+                if let UpstreamResponse::Found(above) = self.hear(type_id, body).await {
                     merge(&mut own.returned, above.returned);
                 }
                 return Ok(own);
@@ -55,34 +55,34 @@ impl TradeAnswers {
             Err(other) => return Err(other.into()),
         };
         match self.hear(type_id, body).await {
-            Heard::Found(mut above) => {
+            UpstreamResponse::Found(mut above) => {
                 // Add local returns that have not reached the parent yet.
                 let own = returned_of(&self.database.reader, above.receipt.uid.0).await?;
                 merge(&mut above.returned, own);
                 Ok(*above)
             }
-            Heard::Nothing if self.above.is_some() => Err(AnswerError::Above(format!(
+            UpstreamResponse::Nothing if self.upstream.is_some() => Err(AnswerError::Above(format!(
                 "{UNREACHABLE}: there is no {what} here, and the head office cannot be asked now"
             ))),
-            Heard::NotKnown | Heard::Nothing => Err(FindError::Unknown { what }.into()),
-            Heard::Refused(text) => Err(AnswerError::Above(text)),
+            UpstreamResponse::NotKnown | UpstreamResponse::Nothing => Err(FindError::Unknown { what }.into()),
+            UpstreamResponse::Refused(text) => Err(AnswerError::Above(text)),
         }
     }
 
-    async fn hear(&self, type_id: u32, body: Vec<u8>) -> Heard {
-        let Some(above) = &self.above else { return Heard::Nothing };
-        match above.ask(type_id, body).await {
+    async fn hear(&self, type_id: u32, body: Vec<u8>) -> UpstreamResponse {
+        let Some(upstream) = &self.upstream else { return UpstreamResponse::Nothing };
+        match upstream.ask(type_id, body).await {
             Ok(body) => match from_body(&body) {
-                Ok(found) => Heard::Found(Box::new(found)),
+                Ok(found) => UpstreamResponse::Found(Box::new(found)),
                 Err(error) => {
                     tracing::error!(error = %error, "the answer about a sale cannot be read");
-                    Heard::Nothing
+                    UpstreamResponse::Nothing
                 }
             },
-            Err(error) if error.is_not_known() => Heard::NotKnown,
-            Err(error) if error.is_unreachable() => Heard::Nothing,
-            Err(RequestError::Refused(text)) => Heard::Refused(text),
-            Err(_) => Heard::Nothing,
+            Err(error) if error.is_not_known() => UpstreamResponse::NotKnown,
+            Err(error) if error.is_unreachable() => UpstreamResponse::Nothing,
+            Err(RequestError::Refused(text)) => UpstreamResponse::Refused(text),
+            Err(_) => UpstreamResponse::Nothing,
         }
     }
 }

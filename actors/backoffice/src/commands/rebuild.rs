@@ -2,12 +2,12 @@
 
 use anyhow::bail;
 use clap::Args;
-use program::office::Office;
+use program::hq_location::HqLocation;
 
-use crate::rebuild::{Scope, rebuild};
+use crate::rebuild::{RebuildScope, rebuild};
 
 #[derive(Debug, Args)]
-pub struct Rebuild {
+pub struct RebuildArgs {
     /// Only compare: change nothing, and fail if something differs.
     #[arg(long)]
     pub check: bool,
@@ -15,12 +15,12 @@ pub struct Rebuild {
     #[arg(long)]
     pub also_without_receipts: bool,
     #[command(flatten)]
-    pub at: Office,
+    pub at: HqLocation,
 }
 
-pub(super) async fn run(command: Rebuild) -> anyhow::Result<()> {
+pub(super) async fn run(command: RebuildArgs) -> anyhow::Result<()> {
     let database = command.at.existing().await?;
-    let scope = if command.also_without_receipts { Scope::Everything } else { Scope::MonthsWithReceipts };
+    let scope = if command.also_without_receipts { RebuildScope::Everything } else { RebuildScope::MonthsWithReceipts };
     let rebuilt = rebuild(&database, !command.check, scope).await?;
     database.close().await?;
     if !rebuilt.put_away.is_empty() {

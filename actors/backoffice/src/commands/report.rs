@@ -7,13 +7,13 @@ use chrono::NaiveDate;
 use clap::{Args, ValueEnum};
 use migrations::ServerMigrator;
 use migrations::database::Database;
-use program::office::Office;
+use program::hq_location::HqLocation;
 use web::report::render;
 
-use crate::reports::{self, Arguments, ReportError};
+use crate::reports::{self, ReportArguments, ReportError};
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-pub enum Form {
+pub enum ReportFormat {
     Table,
     Csv,
     Json,
@@ -21,7 +21,7 @@ pub enum Form {
 }
 
 #[derive(Debug, Args)]
-pub struct Report {
+pub struct ReportArgs {
     #[arg(help = format!("The report: one of {}", reports::names()))]
     pub name: String,
     /// Filters that only some reports have, as kind=approved or without_receipt=yes.
@@ -31,7 +31,7 @@ pub struct Report {
     #[arg(long)]
     pub by: Option<String>,
     #[arg(long, value_enum, default_value = "table")]
-    pub format: Form,
+    pub format: ReportFormat,
     /// First business day, as 2026-11-25.
     #[arg(long)]
     pub from: Option<NaiveDate>,
@@ -42,7 +42,7 @@ pub struct Report {
     #[arg(long)]
     pub store: Option<String>,
     #[command(flatten)]
-    pub at: Office,
+    pub at: HqLocation,
 }
 
 fn pair(text: &str) -> Result<(String, String), String> {
@@ -50,12 +50,13 @@ fn pair(text: &str) -> Result<(String, String), String> {
     Ok((name.to_owned(), value.to_owned()))
 }
 
-pub(super) async fn run(command: Report) -> anyhow::Result<()> {
+pub(super) async fn run(command: ReportArgs) -> anyhow::Result<()> {
     let database = command.at.read_only().await?;
-    let Report { by, from, to, store, .. } = command;
+    let ReportArgs { by, from, to, store, .. } = command;
     let upgraded = Database::require_upgraded::<ServerMigrator>(&database).await;
-    let (more, is_before_upgrade) = (command.more.into_iter().collect(), upgraded.is_err());
-    let arguments = Arguments { by, from, to, store, more, is_before_upgrade, ..Arguments::default() };
+    let more = command.more.into_iter().collect();
+    let is_before_upgrade = upgraded.is_err();
+    let arguments = ReportArguments { by, from, to, store, more, is_before_upgrade, ..ReportArguments::default() };
     let report = reports::find(&command.name)?;
     let table = report.run(&database, &arguments).await;
     // Most reports can read a database that is not upgraded yet, so that matters only after a failure.
@@ -64,10 +65,10 @@ pub(super) async fn run(command: Report) -> anyhow::Result<()> {
     }
     let table = table?;
     let bytes = match command.format {
-        Form::Table => render::text(&table).into_bytes(),
-        Form::Csv => render::csv(&table),
-        Form::Json => format!("{:#}\n", render::json(&table)).into_bytes(),
-        Form::Xlsx => render::xlsx(report.name, &table)?,
+        ReportFormat::Table => render::text(&table).into_bytes(),
+        ReportFormat::Csv => render::csv(&table),
+        ReportFormat::Json => format!("{:#}\n", render::json(&table)).into_bytes(),
+        ReportFormat::Xlsx => render::xlsx(report.name, &table)?,
     };
     let mut out = BufWriter::new(std::io::stdout().lock());
     out.write_all(&bytes)?;

@@ -1,7 +1,7 @@
 //! Loss prevention events. They are rare, so they are inserted one by one, keyed by document id.
 
 use domain::word::word_of;
-use link::apply::Outcome;
+use link::apply::ApplyOutcome;
 use messages::v1::document::{AuditKind, AuditNoted};
 use migrations::entity::{audit, shift};
 use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, Set};
@@ -13,13 +13,16 @@ pub(super) async fn noted(
     transaction: &DatabaseTransaction,
     document: Uuid,
     noted: AuditNoted,
-) -> Result<Outcome, DbErr> {
+) -> Result<ApplyOutcome, DbErr> {
     if audit::Entity::find_by_id(document).one(transaction).await?.is_some() {
-        return Ok(Outcome::Duplicate);
+        return Ok(ApplyOutcome::Duplicate);
     }
-    let (store, till, number) = (noted.store.to_string(), i64::from(noted.till.0), i64::from(noted.shift));
+    let store = noted.store.to_string();
+    let till = i64::from(noted.till.0);
+    let number = i64::from(noted.shift);
     let shift = shift::Entity::find_by_id((store.clone(), till, number)).one(transaction).await?;
-    let (subject, reason) = (&noted.subject, &noted.reason);
+    let subject = &noted.subject;
+    let reason = &noted.reason;
     let alarm = match noted.kind {
         AuditKind::VatRateMissing => Some((
             VAT_RATE_MISSING,
@@ -35,7 +38,8 @@ pub(super) async fn noted(
         _ => None,
     };
     if let Some((kind, text)) = alarm {
-        let (about, at_ms) = (format!("{store}/{till}/{number} {subject} {reason}"), noted.at.timestamp_millis());
+        let about = format!("{store}/{till}/{number} {subject} {reason}");
+        let at_ms = noted.at.timestamp_millis();
         incident::write(
             transaction,
             incident::row(kind, Uuid::nil(), (store.clone(), till), at_ms, &about, text).into(),
@@ -60,5 +64,5 @@ pub(super) async fn noted(
         receipt: Set(noted.receipt.map(|receipt| receipt.0)),
     };
     audit::Entity::insert(row).exec_without_returning(transaction).await?;
-    Ok(Outcome::Applied)
+    Ok(ApplyOutcome::Applied)
 }

@@ -20,7 +20,7 @@ const AMOUNT_MINOR_MAX: i64 = 1_000_000_000_000;
 const QUANTITY_THOUSANDTHS_MAX: i64 = 1_000_000_000_000;
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Wrong {
+pub(crate) enum InvalidDocument {
     #[error("it says it was made at {says}, but it came from {came}")]
     Place { says: String, came: String },
     #[error("it has {lines} lines, more than the {LINES_MAX} that a receipt may have")]
@@ -43,32 +43,32 @@ pub(crate) enum Wrong {
     NumberTaken { sequence: u64, place: String, uid: String },
 }
 
-pub(crate) fn place(store: &str, till: u32, origin: &Origin) -> Result<(), Wrong> {
+pub(crate) fn place(store: &str, till: u32, origin: &Origin) -> Result<(), InvalidDocument> {
     if store == origin.store.as_str() && till == origin.till.0 {
         return Ok(());
     }
-    Err(Wrong::Place { says: format!("{store}/{till}"), came: format!("{}/{}", origin.store, origin.till) })
+    Err(InvalidDocument::Place { says: format!("{store}/{till}"), came: format!("{}/{}", origin.store, origin.till) })
 }
 
-fn in_range(what: impl Fn() -> String, amount: Money) -> Result<i64, Wrong> {
+fn in_range(what: impl Fn() -> String, amount: Money) -> Result<i64, InvalidDocument> {
     if (0..=AMOUNT_MINOR_MAX).contains(&amount.minor()) {
         Ok(amount.minor())
     } else {
-        Err(Wrong::OutOfRange { what: what(), amount: amount.to_string() })
+        Err(InvalidDocument::OutOfRange { what: what(), amount: amount.to_string() })
     }
 }
 
 /// Range checks on every value that will be summed. They apply to cancelled receipts too.
-pub(crate) fn bounds(receipt: &Receipt) -> Result<(), Wrong> {
+pub(crate) fn bounds(receipt: &Receipt) -> Result<(), InvalidDocument> {
     if receipt.lines.len() > LINES_MAX {
-        return Err(Wrong::TooLong { lines: receipt.lines.len() });
+        return Err(InvalidDocument::TooLong { lines: receipt.lines.len() });
     }
     for line in &receipt.lines {
         in_range(|| format!("the amount of line {}", line.line), line.amount)?;
         in_range(|| format!("the VAT of line {}", line.line), line.vat)?;
         tax_bounds(line)?;
         if !(0..=QUANTITY_THOUSANDTHS_MAX).contains(&line.quantity.thousandths()) {
-            return Err(Wrong::OutOfRange {
+            return Err(InvalidDocument::OutOfRange {
                 what: format!("the quantity of line {}", line.line),
                 amount: line.quantity.to_string(),
             });
@@ -89,10 +89,10 @@ pub(crate) fn bounds(receipt: &Receipt) -> Result<(), Wrong> {
     Ok(())
 }
 
-fn tax_bounds(line: &ReceiptLine) -> Result<(), Wrong> {
+fn tax_bounds(line: &ReceiptLine) -> Result<(), InvalidDocument> {
     let is_named_well = |tax: &LineTax| tax.name.is_empty() || is_plain(&tax.name, tax::NAME_CHARS_MAX);
     if line.taxes.len() > TAXES_MAX || !line.taxes.iter().all(is_named_well) {
-        return Err(Wrong::TaxList { line: line.line });
+        return Err(InvalidDocument::TaxList { line: line.line });
     }
     for amount in line.taxes.iter().flat_map(|tax| [tax.amount, tax.waived]) {
         in_range(|| format!("a tax of line {}", line.line), amount)?;
@@ -107,24 +107,24 @@ fn tax_bounds(line: &ReceiptLine) -> Result<(), Wrong> {
 }
 
 /// Check that a closed receipt adds up. It must have passed [`bounds`].
-pub(crate) fn sums(receipt: &Receipt) -> Result<(), Wrong> {
+pub(crate) fn sums(receipt: &Receipt) -> Result<(), InvalidDocument> {
     let kept = || receipt.lines.iter().filter(|line| !line.voided);
     let total = receipt.total;
     let lines: Money = kept().map(|line| line.amount).sum();
     // Rounding is already included in the lines.
     if lines != total {
-        return Err(Wrong::Total { lines, total });
+        return Err(InvalidDocument::Total { lines, total });
     }
     let given: Money = receipt.tenders.iter().map(|tender| tender.amount).sum();
     let tenders = given - receipt.change;
     if tenders != total {
-        return Err(Wrong::Tenders { tenders, total });
+        return Err(InvalidDocument::Tenders { tenders, total });
     }
     let mut rates: BTreeMap<VatRate, (Money, Money, i64)> = BTreeMap::new();
     for line in kept() {
         let taxes: Money = line.taxes.iter().map(|tax| tax.amount).sum();
         if !line.taxes.is_empty() && taxes != line.vat {
-            return Err(Wrong::Taxes { line: line.line, taxes, vat: line.vat });
+            return Err(InvalidDocument::Taxes { line: line.line, taxes, vat: line.vat });
         }
         let rate = rates.entry(line.vat_rate).or_default();
         rate.0 += line.vat;
@@ -136,7 +136,7 @@ pub(crate) fn sums(receipt: &Receipt) -> Result<(), Wrong> {
     for (rate, (lines, vat, count)) in rates {
         // VAT may be rounded per rate instead of per line, which differs by at most half a minor unit per line.
         if (lines - vat).abs().minor() > (count + 1) / 2 {
-            return Err(Wrong::Vat { rate, lines, vat });
+            return Err(InvalidDocument::Vat { rate, lines, vat });
         }
     }
     Ok(())

@@ -9,7 +9,7 @@ use chrono::Datelike;
 use domain::ids::TillId;
 use domain::money::Money;
 use messages::codec::to_body;
-use messages::v1::exchange::{Counts, FIRST_FOREIGN_TILL, Feed, ForeignReceipt, IntakeError, Record};
+use messages::v1::exchange::{FIRST_FOREIGN_TILL, ForeignReceipt, ImportCounts, ImportRecord, IntakeError, RecordFeed};
 use messages::v1::receipt::Receipt;
 use migrations::database::Database;
 use migrations::entity::receipt::{Column, Entity};
@@ -17,8 +17,8 @@ use sea_orm::{ColumnTrait, ConnectionTrait, DbBackend, DbErr, EntityTrait, Query
 use uuid::{Uuid, Version};
 
 use super::check;
-use super::page::Page;
-use super::tills::Tills;
+use super::page::LedgerBatch;
+use super::tills::TillStates;
 
 /// Receipts of one transaction.
 const BATCH_RECEIPTS: usize = 500;
@@ -28,11 +28,11 @@ const KEY_BYTES_MAX: usize = 512;
 const LOCK: &str = "SELECT pg_advisory_xact_lock(5065495436903579649)";
 
 /// Book the new receipts of a file, or only count them.
-pub async fn take(database: &Database, feed: &mut dyn Feed, preview: bool) -> Result<Counts, IntakeError> {
-    let mut counts = Counts::default();
+pub async fn take(database: &Database, feed: &mut dyn RecordFeed, preview: bool) -> Result<ImportCounts, IntakeError> {
+    let mut counts = ImportCounts::default();
     while let Some(records) = feed.next(BATCH_RECEIPTS)? {
         let receipts = records.into_iter().filter_map(|(line, record)| match record {
-            Record::Receipt(foreign) => Some((line, *foreign)),
+            ImportRecord::Receipt(foreign) => Some((line, *foreign)),
             _ => None,
         });
         book(database, receipts.collect(), feed, preview, &mut counts).await.map_err(IntakeError::unavailable)?;
@@ -50,22 +50,23 @@ fn till_of(workstation: &str) -> TillId {
 async fn book(
     database: &Database,
     receipts: Vec<(u64, ForeignReceipt)>,
-    feed: &dyn Feed,
+    feed: &dyn RecordFeed,
     preview: bool,
-    counts: &mut Counts,
+    counts: &mut ImportCounts,
 ) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
     if transaction.get_database_backend() == DbBackend::Postgres {
         transaction.execute_unprepared(LOCK).await?;
     }
     let all = || receipts.iter().map(|(_, foreign)| &foreign.receipt);
-    let mut tills = Tills::load(&transaction, all().map(|receipt| receipt.store.as_str()).collect()).await?;
+    let mut tills = TillStates::load(&transaction, all().map(|receipt| receipt.store.as_str()).collect()).await?;
     let stored = Entity::find().filter(Column::Uid.is_in(all().map(|receipt| receipt.uid.0)));
     let totals = stored.select_only().columns([Column::Uid, Column::Total]).into_tuple().all(&transaction).await?;
     let mut known: HashMap<Uuid, i64> = totals.into_iter().collect();
-    let mut page = Page::default();
+    let mut page = LedgerBatch::default();
     for (line, mut foreign) in receipts {
-        let (uid, total) = (foreign.receipt.uid.0, foreign.receipt.total.minor());
+        let uid = foreign.receipt.uid.0;
+        let total = foreign.receipt.total.minor();
         let checked = match known.get(&uid) {
             Some(booked) if *booked == total => {
                 counts.unchanged += 1;
@@ -98,8 +99,9 @@ async fn book(
     transaction.commit().await
 }
 
-fn number(ForeignReceipt { workstation, receipt, .. }: &mut ForeignReceipt, tills: &Tills) -> Result<(), String> {
-    let (store, till) = (receipt.store.as_str(), till_of(workstation));
+fn number(ForeignReceipt { workstation, receipt, .. }: &mut ForeignReceipt, tills: &TillStates) -> Result<(), String> {
+    let store = receipt.store.as_str();
+    let till = till_of(workstation);
     // A store's export can overtake its link, which would then find the id taken and hold back the till's documents.
     let has_our_id = receipt.uid.0.get_version() == Some(Version::SortRand);
     if has_our_id && workstation.parse().is_ok_and(|own| tills.is_own(store, own)) || tills.is_own(store, till.0) {

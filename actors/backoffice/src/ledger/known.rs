@@ -12,22 +12,22 @@ use sea_orm::{
 };
 use uuid::Uuid;
 
-use super::check::Wrong;
+use super::check::InvalidDocument;
 use super::page::whole;
-use super::tills::Tills;
+use super::tills::TillStates;
 
 /// Leaves half of the bound values for days: a batch has at most one day per receipt.
 const UIDS_MAX: usize = VARIABLES_MAX / 2;
 
-type Number = (String, i64, i64);
+type ReceiptKey = (String, i64, i64);
 
 #[derive(Default)]
-pub(super) struct Known {
-    uids: HashMap<Uuid, Number>,
-    numbers: HashMap<Number, Uuid>,
+pub(super) struct KnownReceipts {
+    uids: HashMap<Uuid, ReceiptKey>,
+    numbers: HashMap<ReceiptKey, Uuid>,
 }
 
-fn number(receipt: &Receipt) -> Number {
+fn number(receipt: &Receipt) -> ReceiptKey {
     (receipt.store.as_str().to_owned(), i64::from(receipt.till.0), whole(receipt.sequence))
 }
 
@@ -40,14 +40,15 @@ pub(super) fn receipt_of(document: &Document) -> Option<&Receipt> {
     }
 }
 
-impl Known {
+impl KnownReceipts {
     pub(super) async fn load(
         transaction: &DatabaseTransaction,
         batch: &[Result<Document, DocumentError>],
-        tills: &Tills,
-    ) -> Result<Known, DbErr> {
-        let mut known = Known::default();
-        let (mut uids, mut days) = (Vec::new(), BTreeSet::new());
+        tills: &TillStates,
+    ) -> Result<KnownReceipts, DbErr> {
+        let mut known = KnownReceipts::default();
+        let mut uids = Vec::new();
+        let mut days = BTreeSet::new();
         let mut sequences: BTreeMap<(String, i64), Vec<i64>> = BTreeMap::new();
         for receipt in batch.iter().flatten().filter_map(receipt_of) {
             let (store, till, sequence) = number(receipt);
@@ -90,17 +91,17 @@ impl Known {
     }
 
     /// Remember the receipt. Returns false for a duplicate.
-    pub(super) fn take(&mut self, receipt: &Receipt) -> Result<bool, Wrong> {
+    pub(super) fn take(&mut self, receipt: &Receipt) -> Result<bool, InvalidDocument> {
         let number = number(receipt);
         if let Some(before) = self.uids.get(&receipt.uid.0) {
             return if *before == number {
                 Ok(false)
             } else {
-                Err(Wrong::NumberChanged { uid: receipt.uid.to_string() })
+                Err(InvalidDocument::NumberChanged { uid: receipt.uid.to_string() })
             };
         }
         if let Some(uid) = self.numbers.get(&number) {
-            return Err(Wrong::NumberTaken {
+            return Err(InvalidDocument::NumberTaken {
                 sequence: receipt.sequence,
                 place: format!("{}/{}", receipt.store, receipt.till),
                 uid: uid.to_string(),

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use domain::receipt::ReceiptKind;
 use messages::v1::receipt::Receipt;
-use migrations::bulk::{self, Shape, VARIABLES_MAX};
+use migrations::bulk::{self, UpsertSpec, VARIABLES_MAX};
 use migrations::entity::mark::{Column, Entity, Model};
 use migrations::entity::mark_claim;
 use migrations::writes::Writes;
@@ -21,13 +21,13 @@ use crate::marks::{RETURNED, SOLD};
 const CLAIM_IDS_MIN: usize = 16;
 
 #[derive(Default)]
-pub(super) struct Marks {
+pub(super) struct MarkChanges {
     /// Finished receipts, whose claims are to be removed.
     ended: Vec<Uuid>,
     events: Vec<Model>,
 }
 
-impl Marks {
+impl MarkChanges {
     pub(super) fn ended(&mut self, receipt: &Receipt) {
         self.ended.push(receipt.uid.0);
     }
@@ -114,8 +114,8 @@ fn twice(before: &Model, event: &Model) -> [Value; 6] {
     incident::row(MARK_SOLD_TWICE, event.receipt, place, event.at_ms, &event.identity, text)
 }
 
-const MARK: Shape = Shape {
+const MARK: UpsertSpec = UpsertSpec {
     key: &["identity"],
     replace: &["state", "receipt", "store", "till", "sequence", "at_ms"],
-    ..Shape::new("mark", &[])
+    ..UpsertSpec::new("mark", &[])
 };

@@ -6,32 +6,32 @@ use messages::codec::stored::compress;
 use messages::codec::to_body;
 use messages::v1::document::ReceiptParked;
 use messages::v1::receipt::Receipt;
-use migrations::bulk::{self, Shape};
+use migrations::bulk::{self, UpsertSpec};
 use migrations::writes::Writes;
 use sea_orm::{DatabaseTransaction, DbErr, Value};
 
-use super::marks::Marks;
-use super::parked::Parked;
-use super::returned::Returned;
-use super::tills::Tills;
-use crate::totals::Totals;
+use super::marks::MarkChanges;
+use super::parked::ParkedChanges;
+use super::returned::ReturnChanges;
+use super::tills::TillStates;
+use crate::totals::DayTotals;
 use crate::voids::{self, VOIDED_LINE};
 
 /// From this many receipts on, compressing them takes longer than handing them to another thread.
 const LARGE_BATCH_RECEIPTS: usize = 64;
 
 #[derive(Default)]
-pub(super) struct Page {
+pub(super) struct LedgerBatch {
     /// The bodies are still plain.
     rows: Vec<Value>,
     voids: Vec<Value>,
-    totals: Totals,
-    returned: Returned,
-    marks: Marks,
-    parked: Parked,
+    totals: DayTotals,
+    returned: ReturnChanges,
+    marks: MarkChanges,
+    parked: ParkedChanges,
 }
 
-impl Page {
+impl LedgerBatch {
     pub(super) fn closed(&mut self, receipt: Receipt, body: &[u8]) {
         self.row(&receipt, word_of(&receipt.kind), body);
         self.totals.add(&receipt);
@@ -71,7 +71,7 @@ impl Page {
         ]);
     }
 
-    pub(super) async fn write(self, transaction: &DatabaseTransaction, tills: Tills) -> Result<(), DbErr> {
+    pub(super) async fn write(self, transaction: &DatabaseTransaction, tills: TillStates) -> Result<(), DbErr> {
         let mut writes = Writes::new(transaction);
         let (rows, ()) = tokio::try_join!(biased; with_compressed_bodies(self.rows), self.totals.write(&mut writes))?;
         bulk::add(&mut writes, &RECEIPT, rows).await?;
@@ -107,7 +107,7 @@ pub(super) fn whole(sequence: u64) -> i64 {
     i64::try_from(sequence).unwrap_or(i64::MAX)
 }
 
-const RECEIPT: Shape = Shape::new(
+const RECEIPT: UpsertSpec = UpsertSpec::new(
     "receipt",
     &[
         "uid",

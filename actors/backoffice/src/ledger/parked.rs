@@ -1,8 +1,8 @@
 //! Parked receipts and their recalls. The two may come from different tills, in either order.
 
-use link::apply::Outcome;
+use link::apply::ApplyOutcome;
 use messages::v1::document::{ParkedRecalled, ReceiptParked};
-use migrations::bulk::{self, Shape, VARIABLES_MAX};
+use migrations::bulk::{self, UpsertSpec, VARIABLES_MAX};
 use migrations::entity::{parked_recall, parked_receipt};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QueryOrder, Set, Value};
@@ -13,12 +13,12 @@ use super::page::whole;
 use crate::parked::{PARKED, RECALLED};
 
 #[derive(Default)]
-pub(super) struct Parked {
+pub(super) struct ParkedChanges {
     rows: Vec<Value>,
     uids: Vec<Uuid>,
 }
 
-impl Parked {
+impl ParkedChanges {
     pub(super) fn add(&mut self, parked: &ReceiptParked, body: Vec<u8>) {
         let receipt = &parked.receipt;
         let lines = receipt.lines.iter().filter(|line| !line.voided).count();
@@ -63,7 +63,10 @@ async fn settle(transaction: &DatabaseTransaction, parked: Uuid) -> Result<(), D
 }
 
 /// Recalls are rare, so they are inserted one by one.
-pub(super) async fn recalled(transaction: &DatabaseTransaction, recalled: ParkedRecalled) -> Result<Outcome, DbErr> {
+pub(super) async fn recalled(
+    transaction: &DatabaseTransaction,
+    recalled: ParkedRecalled,
+) -> Result<ApplyOutcome, DbErr> {
     use parked_recall::Column;
     let before = parked_recall::Entity::find()
         .filter(Column::Parked.eq(recalled.parked.0))
@@ -72,7 +75,7 @@ pub(super) async fn recalled(transaction: &DatabaseTransaction, recalled: Parked
         .all(transaction)
         .await?;
     if before.iter().any(|known| known.by_receipt == recalled.by.0) {
-        return Ok(Outcome::Duplicate);
+        return Ok(ApplyOutcome::Duplicate);
     }
     let row = parked_recall::ActiveModel {
         parked: Set(recalled.parked.0),
@@ -87,7 +90,7 @@ pub(super) async fn recalled(transaction: &DatabaseTransaction, recalled: Parked
     if let Some(first) = before.first() {
         twice(transaction, &recalled, first).await?;
     }
-    Ok(Outcome::Applied)
+    Ok(ApplyOutcome::Applied)
 }
 
 async fn twice(
@@ -105,13 +108,14 @@ async fn twice(
          goods they are.",
         first.sequence, first.store, first.till, recalled.by_sequence, recalled.store, recalled.till,
     );
-    let (place, at_ms) = ((recalled.store.to_string(), i64::from(recalled.till.0)), recalled.at.timestamp_millis());
+    let place = (recalled.store.to_string(), i64::from(recalled.till.0));
+    let at_ms = recalled.at.timestamp_millis();
     let about = recalled.parked.to_string();
     let row = incident::row(PARKED_RECALLED_TWICE, recalled.by.0, place, at_ms, &about, text);
     incident::write(transaction, row.to_vec()).await
 }
 
-const PARKED_RECEIPT: Shape = Shape::new(
+const PARKED_RECEIPT: UpsertSpec = UpsertSpec::new(
     "parked_receipt",
     &["uid", "store", "till", "sequence", "name", "at_ms", "total", "lines", "state", "body"],
 );

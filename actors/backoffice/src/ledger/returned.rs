@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use domain::receipt::ReceiptKind;
 use messages::v1::receipt::Receipt;
-use migrations::bulk::{self, Shape, VARIABLES_MAX};
+use migrations::bulk::{self, UpsertSpec, VARIABLES_MAX};
 use migrations::entity::returned_line;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
 use uuid::Uuid;
@@ -18,31 +18,31 @@ use uuid::Uuid;
 use super::incident;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Back {
+struct ReturnedTotal {
     quantity: i64,
     amount: i64,
 }
 
-impl std::ops::AddAssign for Back {
-    fn add_assign(&mut self, other: Back) {
+impl std::ops::AddAssign for ReturnedTotal {
+    fn add_assign(&mut self, other: ReturnedTotal) {
         self.quantity += other.quantity;
         self.amount += other.amount;
     }
 }
 
 #[derive(Default)]
-pub(super) struct Returned {
+pub(super) struct ReturnChanges {
     /// The sales in this batch, and those that its returns refer to.
     sales: HashMap<Uuid, Receipt>,
     /// Keyed by sale, line and return.
-    back: BTreeMap<(Uuid, i64, Uuid), Back>,
+    back: BTreeMap<(Uuid, i64, Uuid), ReturnedTotal>,
     /// The latest return of each sale.
     brought_by: HashMap<Uuid, Receipt>,
     /// Returns that name their sale by its fiscal document.
     by_fiscal: Vec<Receipt>,
 }
 
-impl Returned {
+impl ReturnChanges {
     pub(super) fn add(&mut self, receipt: Receipt) {
         match (receipt.kind, receipt.of) {
             (ReceiptKind::Sale, _) => {
@@ -60,7 +60,7 @@ impl Returned {
                     } else {
                         line.amount
                     };
-                    let back = Back { quantity: line.quantity.thousandths(), amount: amount.minor() };
+                    let back = ReturnedTotal { quantity: line.quantity.thousandths(), amount: amount.minor() };
                     *self.back.entry((of.0, i64::from(of_line), receipt.uid.0)).or_default() += back;
                 }
                 self.brought_by.insert(of.0, receipt);
@@ -94,9 +94,10 @@ impl Returned {
             return Ok(());
         }
         let sales: BTreeSet<Uuid> = pairs.keys().map(|(sale, _)| *sale).collect();
-        let mut already: BTreeMap<(Uuid, i64), Back> = BTreeMap::new();
+        let mut already: BTreeMap<(Uuid, i64), ReturnedTotal> = BTreeMap::new();
         for row in rows_of(transaction, sales.into_iter().collect()).await? {
-            *already.entry((row.receipt, row.line)).or_default() += Back { quantity: row.quantity, amount: row.amount };
+            *already.entry((row.receipt, row.line)).or_default() +=
+                ReturnedTotal { quantity: row.quantity, amount: row.amount };
         }
         for ((sale, line, _), back) in &self.back {
             *already.entry((*sale, *line)).or_default() += *back;
@@ -160,4 +161,5 @@ async fn load(transaction: &DatabaseTransaction, uids: Vec<Uuid>) -> Result<Hash
     Ok(receipts)
 }
 
-const RETURNED_LINE: Shape = Shape::new("returned_line", &["receipt", "line", "by_receipt", "quantity", "amount"]);
+const RETURNED_LINE: UpsertSpec =
+    UpsertSpec::new("returned_line", &["receipt", "line", "by_receipt", "quantity", "amount"]);

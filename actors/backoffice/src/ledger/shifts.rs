@@ -2,7 +2,7 @@
 
 use chrono::{DateTime, FixedOffset};
 use domain::word::word_of;
-use link::apply::Outcome;
+use link::apply::ApplyOutcome;
 use messages::codec::to_body;
 use messages::v1::document::{CashMoved, ShiftClosed, ShiftOpened};
 use migrations::entity::{cash_movement, shift};
@@ -17,11 +17,11 @@ fn offset(at: DateTime<FixedOffset>) -> i64 {
     i64::from(at.offset().local_minus_utc())
 }
 
-pub(super) async fn opened(transaction: &DatabaseTransaction, opened: ShiftOpened) -> Result<Outcome, DbErr> {
+pub(super) async fn opened(transaction: &DatabaseTransaction, opened: ShiftOpened) -> Result<ApplyOutcome, DbErr> {
     let (store, till, number) = key(opened.store.as_str(), opened.till.0, opened.shift);
     let found = shift::Entity::find_by_id((store.clone(), till, number)).one(transaction).await?;
     if found.as_ref().is_some_and(|row| row.opened_ms.is_some()) {
-        return Ok(Outcome::Duplicate);
+        return Ok(ApplyOutcome::Duplicate);
     }
     if let Some(row) = found {
         let mut row = row.into_active_model();
@@ -29,7 +29,7 @@ pub(super) async fn opened(transaction: &DatabaseTransaction, opened: ShiftOpene
         row.offset_s = Set(offset(opened.at));
         row.drawer_float = Set(opened.float.minor());
         row.update(transaction).await?;
-        return Ok(Outcome::Applied);
+        return Ok(ApplyOutcome::Applied);
     }
     let row = shift::ActiveModel {
         store: Set(store),
@@ -49,15 +49,15 @@ pub(super) async fn opened(transaction: &DatabaseTransaction, opened: ShiftOpene
         closing: Set(None),
     };
     shift::Entity::insert(row).exec_without_returning(transaction).await?;
-    Ok(Outcome::Applied)
+    Ok(ApplyOutcome::Applied)
 }
 
-pub(super) async fn closed(transaction: &DatabaseTransaction, closed: ShiftClosed) -> Result<Outcome, DbErr> {
+pub(super) async fn closed(transaction: &DatabaseTransaction, closed: ShiftClosed) -> Result<ApplyOutcome, DbErr> {
     let totals = &closed.totals;
     let (store, till, number) = key(closed.store.as_str(), closed.till.0, totals.shift);
     let found = shift::Entity::find_by_id((store.clone(), till, number)).one(transaction).await?;
     if found.as_ref().is_some_and(|row| row.closed_ms.is_some()) {
-        return Ok(Outcome::Duplicate);
+        return Ok(ApplyOutcome::Duplicate);
     }
     let is_new = found.is_none();
     let row = shift::ActiveModel {
@@ -82,7 +82,7 @@ pub(super) async fn closed(transaction: &DatabaseTransaction, closed: ShiftClose
     } else {
         row.update(transaction).await?;
     }
-    Ok(Outcome::Applied)
+    Ok(ApplyOutcome::Applied)
 }
 
 /// A movement has no number of its own: the id of its document is its key.
@@ -90,9 +90,9 @@ pub(super) async fn cash_moved(
     transaction: &DatabaseTransaction,
     document: Uuid,
     moved: CashMoved,
-) -> Result<Outcome, DbErr> {
+) -> Result<ApplyOutcome, DbErr> {
     if cash_movement::Entity::find_by_id(document).one(transaction).await?.is_some() {
-        return Ok(Outcome::Duplicate);
+        return Ok(ApplyOutcome::Duplicate);
     }
     let (store, till, number) = key(moved.store.as_str(), moved.till.0, moved.shift);
     let row = cash_movement::ActiveModel {
@@ -108,5 +108,5 @@ pub(super) async fn cash_moved(
         offset_s: Set(offset(moved.at)),
     };
     cash_movement::Entity::insert(row).exec_without_returning(transaction).await?;
-    Ok(Outcome::Applied)
+    Ok(ApplyOutcome::Applied)
 }

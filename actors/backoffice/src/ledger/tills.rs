@@ -6,27 +6,27 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use messages::v1::document::{ShiftClosed, ShiftOpened};
 use messages::v1::receipt::Receipt;
-use migrations::bulk::{self, Shape};
+use migrations::bulk::{self, UpsertSpec};
 use migrations::entity::till_state::{Column, Entity, Model};
 use migrations::writes::Writes;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
 
 use super::page::whole;
 
-pub(super) struct Tills {
+pub(super) struct TillStates {
     states: BTreeMap<(String, i64), Model>,
     changed: BTreeSet<(String, i64)>,
 }
 
-impl Tills {
-    pub(super) async fn load(transaction: &DatabaseTransaction, stores: BTreeSet<&str>) -> Result<Tills, DbErr> {
+impl TillStates {
+    pub(super) async fn load(transaction: &DatabaseTransaction, stores: BTreeSet<&str>) -> Result<TillStates, DbErr> {
         let mut states = BTreeMap::new();
         for store in stores {
             for row in Entity::find().filter(Column::Store.eq(store)).all(transaction).await? {
                 states.insert((row.store.clone(), row.till), row);
             }
         }
-        Ok(Tills { states, changed: BTreeSet::new() })
+        Ok(TillStates { states, changed: BTreeSet::new() })
     }
 
     /// The till's highest known receipt number.
@@ -102,8 +102,8 @@ impl Tills {
     }
 }
 
-const TILL_STATE: Shape = Shape {
+const TILL_STATE: UpsertSpec = UpsertSpec {
     key: &["store", "till"],
     replace: &["last_sequence", "last_receipt_ms", "last_total", "shift", "shift_open", "operator"],
-    ..Shape::new("till_state", &[])
+    ..UpsertSpec::new("till_state", &[])
 };

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
-use web::rights::Stores;
+use web::rights::StoreScope;
 
 use super::{StoreNow, TradeNow};
 use crate::tills::TillState;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Contact {
+pub enum ContactStatus {
     Online,
     Offline,
     Unknown,
@@ -18,11 +18,11 @@ pub enum Contact {
 }
 
 #[derive(Debug)]
-pub struct TillView<'a> {
+pub struct TillOverview<'a> {
     pub number: i64,
     /// `None` before its first document.
     pub state: Option<&'a TillState>,
-    pub contact: Contact,
+    pub contact: ContactStatus,
     /// When `contact` began, if that is known.
     pub since_ms: Option<i64>,
 }
@@ -31,20 +31,20 @@ pub struct TillView<'a> {
 pub struct StoreView<'a> {
     pub now: &'a StoreNow,
     pub name: &'a str,
-    pub contact: Contact,
+    pub contact: ContactStatus,
     /// When `contact` began, if that is known.
     pub since_ms: Option<i64>,
-    pub tills: Vec<TillView<'a>>,
+    pub tills: Vec<TillOverview<'a>>,
 }
 
 impl StoreView<'_> {
     pub fn tills_online(&self) -> usize {
-        self.tills.iter().filter(|till| till.contact == Contact::Online).count()
+        self.tills.iter().filter(|till| till.contact == ContactStatus::Online).count()
     }
 
     /// Neither the store nor any of its tills can be selling unseen.
     pub fn is_complete(&self) -> bool {
-        matches!(self.contact, Contact::Online | Contact::Closed) && self.tills_online() == self.tills.len()
+        matches!(self.contact, ContactStatus::Online | ContactStatus::Closed) && self.tills_online() == self.tills.len()
     }
 }
 
@@ -59,7 +59,7 @@ pub struct ChainView<'a> {
 }
 
 impl TradeNow {
-    pub fn view(&self, allowed: &Stores, now_ms: i64) -> ChainView<'_> {
+    pub fn view(&self, allowed: &StoreScope, now_ms: i64) -> ChainView<'_> {
         let stale_ms = (now_ms > self.valid_until_ms).then_some(self.at_ms);
         let stores = self.stores.iter().filter(|store| allowed.has(&store.code));
         let sum = |counts: &[(String, i64)]| {
@@ -79,14 +79,14 @@ impl TradeNow {
     }
 
     fn store_view<'a>(&'a self, now: &'a StoreNow, is_stale: bool) -> StoreView<'a> {
-        let known = |is_online| if is_online { Contact::Online } else { Contact::Offline };
+        let known = |is_online| if is_online { ContactStatus::Online } else { ContactStatus::Offline };
         let (contact, since_ms) = match is_stale {
-            true => (Contact::Unknown, Some(self.at_ms)),
-            false if self.is_wound_up(now) => (Contact::Closed, None),
+            true => (ContactStatus::Unknown, Some(self.at_ms)),
+            false if self.is_wound_up(now) => (ContactStatus::Closed, None),
             false => (known(now.is_online()), now.link.as_ref().map(|link| link.since_ms)),
         };
         let report = now.presence();
-        let is_reported = contact == Contact::Online && report.is_some_and(|report| report.is_valid(self.at_ms));
+        let is_reported = contact == ContactStatus::Online && report.is_some_and(|report| report.is_valid(self.at_ms));
         let links = report.map_or(&[][..], |report| &report.tills);
         // Tills of other systems have no link, so they are never offline.
         let own = now.tills.iter().filter(|till| till.till < i64::from(FIRST_FOREIGN_TILL.0));
@@ -96,9 +96,9 @@ impl TradeNow {
             let link = links.iter().find(|link| i64::from(link.till) == number);
             let (contact, since_ms) = match is_reported {
                 true => (known(link.is_some_and(|link| link.connected)), link.map(|link| link.since_ms)),
-                false => (Contact::Unknown, report.map(|report| report.at_ms)),
+                false => (ContactStatus::Unknown, report.map(|report| report.at_ms)),
             };
-            TillView { number, state: now.tills.iter().find(|till| till.till == number), contact, since_ms }
+            TillOverview { number, state: now.tills.iter().find(|till| till.till == number), contact, since_ms }
         };
         let tills = numbers.collect::<BTreeSet<_>>().into_iter().map(till).collect();
         StoreView { now, name: self.directory.store_name(&now.code), contact, since_ms, tills }

@@ -1,10 +1,10 @@
 //! Links from the rows of a report to the receipts that they sum up.
 
 use web::address::{escaped, with_query};
-use web::report::Table as Made;
+use web::report::ReportTable;
 use web::table::Table;
 
-use crate::reports::Arguments;
+use crate::reports::ReportArguments;
 
 const RECEIPTS: &str = "/receipts";
 /// Columns that narrow down receipts, and the search's name for each.
@@ -25,7 +25,7 @@ const KEYS: [(&str, &str); 11] = [
 const LINKED: [&str; 7] = ["number", "receipt", "receipts", "lines", "net", "shift", "hour"];
 
 /// The receipts of the report's days and store. Of two values of a name the first counts.
-pub(super) fn receipts(arguments: &Arguments, mut pairs: Vec<(&str, String)>) -> String {
+pub(super) fn receipts(arguments: &ReportArguments, mut pairs: Vec<(&str, String)>) -> String {
     let period =
         [("from", arguments.from), ("to", arguments.to)].map(|(name, day)| (name, day.map(|day| day.to_string())));
     for (name, value) in period.into_iter().chain([("store", arguments.store.clone())]) {
@@ -39,7 +39,7 @@ pub(super) fn receipts(arguments: &Arguments, mut pairs: Vec<(&str, String)>) ->
 const KINDS: [(&str, &str); 3] =
     [("hand_discounts", "with_discounts"), ("without_receipt", "return"), ("voided_lines", "with_voids")];
 
-pub(super) fn link_rows(table: &mut Table, report: &str, made: &Made, arguments: &Arguments) {
+pub(super) fn link_rows(table: &mut Table, report: &str, made: &ReportTable, arguments: &ReportArguments) {
     for (column, kind) in KINDS.into_iter().filter_map(|(name, kind)| Some((made.column(name)?, kind))) {
         for (drawn, row) in table.rows.iter_mut().zip(&made.rows) {
             drawn[column].link =

@@ -3,23 +3,22 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use actix_web::HttpResponse;
 use actix_web::web::Query;
 use chrono::NaiveDate;
 use domain::money::Money;
 use web::address::escaped;
 use web::charts;
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
-use web::report::{Cell as ReportCell, Table as Made};
+use web::report::{ReportCell, ReportTable};
 use web::rights::ViewSales;
 use web::table::Cell;
-use web::texts::{Language, Words};
+use web::texts::{Language, Localizer};
 
 use super::query::{self, last_days, link, refused_in};
-use super::reports::{Body, Choice, ROWS_SHOWN, table};
-use super::{Trade, drill};
-use crate::reports::Arguments;
+use super::reports::{ROWS_SHOWN, ReportTemplate, SwitchLink, table};
+use super::{TradeState, drill};
+use crate::reports::ReportArguments;
 use crate::reports::gaps::with_gaps;
 use crate::reports::sales::{ItemNames, SALES, names, newest_day};
 
@@ -31,10 +30,10 @@ const LARGEST_SHOWN: usize = 12;
 /// A longer name would leave no room for its bar.
 const LABEL_CHARS_MAX: usize = 28;
 
-pub async fn page(page: Page<ViewSales, Trade>, query: Query<query::Query>) -> Result<HttpResponse, Refusal> {
-    let refused = |error| refused_in(&page.words, error);
-    let words = &page.words;
-    let mut arguments = query.arguments(&page.visitor);
+pub async fn page(page: Page<ViewSales, TradeState>, query: Query<query::ReportQuery>) -> HttpResult {
+    let refused = |error| refused_in(&page.l10n, error);
+    let l10n = &page.l10n;
+    let mut arguments = query.arguments(&page.principal);
     if arguments.from.or(arguments.to).is_none() {
         let newest = newest_day(&page.reader, &arguments).await.map_err(refused)?;
         let last = newest.unwrap_or_else(|| page.today(&arguments));
@@ -45,57 +44,58 @@ pub async fn page(page: Page<ViewSales, Trade>, query: Query<query::Query>) -> R
     arguments.by.take_if(|by| !SALES.by.contains(&by.as_str()));
     let by = arguments.by.get_or_insert_with(|| SALES.by[0].to_owned()).clone();
     let names = item_names(&page, &arguments, &made).await?;
-    let title_of = |by: &str| words.say(&format!("by-{by}"));
+    let title_of = |by: &str| l10n.tr(&format!("by-{by}"));
 
     let key = |cell: &ReportCell| match (by.as_str(), cell) {
-        ("vat", ReportCell::Text(rate)) => Some(Cell::text(format!("{} %", words.number(rate)))),
+        ("vat", ReportCell::Text(rate)) => Some(Cell::text(format!("{} %", l10n.number(rate)))),
         _ => item_cell(&page, &names, cell),
     };
-    let caption = words.with("sales-by-what", [("by", title_of(&by).into())]);
-    let choice = |each: &&str| Choice {
+    let caption = l10n.tr_with("sales-by-what", [("by", title_of(&by).into())]);
+    let choice = |each: &&str| SwitchLink {
         label: title_of(each),
-        href: link(PATH, &Arguments { by: Some((*each).to_owned()), ..arguments.clone() }, None),
+        href: link(PATH, &ReportArguments { by: Some((*each).to_owned()), ..arguments.clone() }, None),
         here: **each == by,
     };
     let named = made.with_names(&page.site.directory());
-    let mut table = table(words, caption, "sales-empty", &named, key);
+    let mut table = table(l10n, caption, "sales-empty", &named, key);
     drill::link_rows(&mut table, SALES.name, &made, &arguments);
-    let body = Body {
-        switch_of: words.say("sales-by"),
+    let body = ReportTemplate {
+        switch_of: l10n.tr("sales-by"),
         switch: SALES.by.iter().map(choice).collect(),
-        chart: chart(words, &by, &with_gaps(&named, &arguments, page.today(&arguments)), &names.by_code),
-        note: query::with_lag(&page, &arguments, words.say("sales-note")).await?,
+        chart: chart(l10n, &by, &with_gaps(&named, &arguments, page.today(&arguments)), &names.by_code),
+        note: query::with_lag(&page, &arguments, l10n.tr("sales-note")).await?,
         refusal,
-        ..Body::new(&page, PATH, &arguments, &made, table)
+        ..ReportTemplate::new(&page, PATH, &arguments, &made, table)
     };
-    body.answer(&page, &words.say("sales-menu"), PATH)
+    body.respond(&page, &l10n.tr("sales-menu"), PATH)
 }
 
 /// Reads the names that a sales report by item shows. Any other report needs none.
 pub(super) async fn item_names(
-    page: &Page<ViewSales, Trade>,
-    arguments: &Arguments,
-    made: &Made,
-) -> Result<ItemNames, Refusal> {
+    page: &Page<ViewSales, TradeState>,
+    arguments: &ReportArguments,
+    made: &ReportTable,
+) -> Result<ItemNames, HttpError> {
     let lacks_names = made.column("product") == Some(0) && made.column("item_name").is_none();
     if !lacks_names {
         return Ok(ItemNames::default());
     }
-    names(&page.reader, arguments, shown(made)).await.map_err(|error| refused_in(&page.words, error))
+    names(&page.reader, arguments, shown(made)).await.map_err(|error| refused_in(&page.l10n, error))
 }
 
 /// Shows an item's code with its name, and links to the item's page if there is one.
-pub(super) fn item_cell(page: &Page<ViewSales, Trade>, names: &ItemNames, key: &ReportCell) -> Option<Cell> {
+pub(super) fn item_cell(page: &Page<ViewSales, TradeState>, names: &ItemNames, key: &ReportCell) -> Option<Cell> {
     let ReportCell::Text(code) = key else { return None };
     let name = names.by_code.get(code)?;
-    let has_page = names.in_catalogue.contains(code) && page.site.leads_to("/catalogue", &page.visitor);
+    let has_page = names.in_catalogue.contains(code) && page.site.leads_to("/catalogue", &page.principal);
     let link = has_page.then(|| format!("/catalogue/items/{}", escaped(code)));
     Some(Cell { link, ..Cell::text(format!("{code} {name}")) })
 }
 
 /// The keys that the table or the chart shows.
-fn shown(made: &Made) -> Vec<String> {
-    let (mut largest, net) = (Vec::from_iter(&made.rows), made.column("net").unwrap_or_default());
+fn shown(made: &ReportTable) -> Vec<String> {
+    let mut largest = Vec::from_iter(&made.rows);
+    let net = made.column("net").unwrap_or_default();
     largest.sort_by_key(|row| Reverse(if let ReportCell::Money(net) = row[net] { net } else { Money::ZERO }));
     made.rows
         .iter()
@@ -107,9 +107,9 @@ fn shown(made: &Made) -> Vec<String> {
 
 /// The SVG, and a note if bars were left out.
 pub(super) fn chart(
-    words: &Words,
+    l10n: &Localizer,
     by: &str,
-    made: &Made,
+    made: &ReportTable,
     names: &BTreeMap<String, String>,
 ) -> Option<(String, Option<String>)> {
     let net = made.column("net")?;
@@ -129,32 +129,32 @@ pub(super) fn chart(
     }
     let note = match bars.len() {
         shown if !in_time && shown < all => {
-            Some(words.with("chart-largest", [("shown", shown.into()), ("all", all.into())]))
+            Some(l10n.tr_with("chart-largest", [("shown", shown.into()), ("all", all.into())]))
         }
-        shown if shown > charts::BARS_MAX => Some(words.with("chart-last", [("days", charts::BARS_MAX.into())])),
+        shown if shown > charts::BARS_MAX => Some(l10n.tr_with("chart-last", [("days", charts::BARS_MAX.into())])),
         _ => None,
     };
     let label = |key: &ReportCell| match (by, key) {
-        ("day", ReportCell::Text(day)) => short_day(words, day),
+        ("day", ReportCell::Text(day)) => short_day(l10n, day),
         (_, ReportCell::Text(key)) if names.contains_key(key) => names[key].chars().take(LABEL_CHARS_MAX).collect(),
-        _ => key.shown(words),
+        _ => key.display(l10n),
     };
     let labels = bars.iter().map(|(key, _)| label(key)).collect();
     let amounts: Vec<Money> = bars.iter().map(|(_, amount)| *amount).collect();
     let drawn = if in_time {
-        charts::standing(words, labels, &amounts, 1_160, 280)
+        charts::vertical_bars(l10n, labels, &amounts, 1_160, 280)
     } else {
-        charts::lying(words, labels, &amounts, 1_160)
+        charts::horizontal_bars(l10n, labels, &amounts, 1_160)
     };
     Some((drawn?, note))
 }
 
 /// The date without the year, for a bar's label.
-fn short_day(words: &Words, day: &str) -> String {
-    let form = if words.language() == Language::En { "%m-%d" } else { "%d.%m" };
+fn short_day(l10n: &Localizer, day: &str) -> String {
+    let form = if l10n.language() == Language::En { "%m-%d" } else { "%d.%m" };
     day.parse::<NaiveDate>().map_or_else(|_| day.to_owned(), |day| day.format(form).to_string())
 }
 
-pub async fn export(page: Page<ViewSales, Trade>, query: Query<query::Query>) -> Result<HttpResponse, Refusal> {
+pub async fn export(page: Page<ViewSales, TradeState>, query: Query<query::ReportQuery>) -> HttpResult {
     query.into_inner().export(&page, SALES.name, false).await
 }

@@ -4,12 +4,12 @@ use futures_util::future::BoxFuture;
 use migrations::entity::audit::{Column as AuditColumn, Entity};
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, QueryFilter, QuerySelect};
 use uuid::Uuid;
-use web::report::{Column, Rows, Table};
+use web::report::{ReportBuilder, ReportColumn, ReportTable};
 
 use super::rows::{DOCUMENTS_MAX, local_ms, not_too_many, numbers, text, within, word};
-use super::{Arguments, Choice, Report, ReportError};
+use super::{ReportArguments, ReportDefinition, ReportError, ReportParameter};
 
-const KIND: Choice = Choice {
+const KIND: ReportParameter = ReportParameter {
     name: "kind",
     values: &[
         "approved",
@@ -33,9 +33,12 @@ const KIND: Choice = Choice {
 /// Kinds whose subject is translatable, such as a right. Other subjects are codes or numbers.
 const SUBJECT_IS_WORD: [&str; 5] = ["approved", "drawer_opened", "declined", "locked", "conflict_settled"];
 
-pub const AUDIT: Report = Report { name: "audit", by: &[], takes: &[KIND], run };
+pub const AUDIT: ReportDefinition = ReportDefinition { name: "audit", by: &[], takes: &[KIND], run };
 
-fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
+fn run<'a>(
+    database: &'a DatabaseConnection,
+    arguments: &'a ReportArguments,
+) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
     Box::pin(async move {
         let kind = arguments.chosen(KIND.name).map(|kind| AuditColumn::Kind.eq(kind));
         let rows = Entity::find()
@@ -52,15 +55,15 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
             true => word(subject),
             false => text(subject),
         };
-        let made = Rows::new(rows)
+        let made = ReportBuilder::new(rows)
             .text("day", |row| row.business_day)
             .text("store", |row| row.store.clone())
             .text("till", |row| row.till)
             .text("shift", |row| row.shift)
-            .column(Column::text("at"), |row| local_ms(row.at_ms, row.offset_s))
+            .column(ReportColumn::text("at"), |row| local_ms(row.at_ms, row.offset_s))
             .word("kind", |row| row.kind.clone())
             .text("operator", |row| row.operator.clone())
-            .column(Column::text("subject"), |row| subject(&row.kind, &row.subject))
+            .column(ReportColumn::text("subject"), |row| subject(&row.kind, &row.subject))
             .text("reason", |row| row.reason.clone())
             .text("approver", |row| row.approver.clone().unwrap_or_default())
             .money("amount", |row| row.amount)

@@ -2,22 +2,25 @@
 //! a movement's reason or a count's denominations.
 
 use futures_util::future::BoxFuture;
-use messages::v1::document::{Pieces, ShiftClosed};
+use messages::v1::document::{DenominationCount, ShiftClosed};
 use migrations::entity::cash_movement::{Column as MovementColumn, Entity as Movement};
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, QueryFilter, QueryOrder};
-use web::report::{Cell, Column, Table};
+use web::report::{ReportCell, ReportColumn, ReportTable};
 
 use super::rows::{local, local_ms, of_shifts, opening_time, read_of, shifts};
-use super::{Arguments, Report, ReportError};
+use super::{ReportArguments, ReportDefinition, ReportError};
 
-pub const CASH: Report = Report { name: "cash", by: &[], takes: &[], run };
+pub const CASH: ReportDefinition = ReportDefinition { name: "cash", by: &[], takes: &[], run };
 
-fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
+fn run<'a>(
+    database: &'a DatabaseConnection,
+    arguments: &'a ReportArguments,
+) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
     Box::pin(async move {
         let shifts = shifts(database, arguments, Condition::all()).await?;
         let mut rows = Vec::new();
         for shift in &shifts {
-            let mut row = |at: Cell, kind: &str, operator: &str, amount: i64, note: String| {
+            let mut row = |at: ReportCell, kind: &str, operator: &str, amount: i64, note: String| {
                 rows.push((shift, at, kind.to_owned(), operator.to_owned(), amount, note));
             };
             row(opening_time(shift), "float", "", shift.drawer_float, String::new());
@@ -46,7 +49,7 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
             }
         }
         let made = of_shifts(rows, |(shift, ..)| shift)
-            .column(Column::text("at"), |(_, at, ..)| at.clone())
+            .column(ReportColumn::text("at"), |(_, at, ..)| at.clone())
             .word("kind", |(_, _, kind, ..)| kind.clone())
             .text("operator", |(_, _, _, operator, ..)| operator.clone())
             // Not summed: the rows are of different kinds.
@@ -57,7 +60,7 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
 }
 
 /// "2 x 5000.00, 3 x 100.00"
-fn pieces(pieces: &[Pieces]) -> String {
+fn pieces(pieces: &[DenominationCount]) -> String {
     let parts: Vec<String> = pieces.iter().map(|part| format!("{} x {}", part.count, part.worth)).collect();
     parts.join(", ")
 }

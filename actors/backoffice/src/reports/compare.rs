@@ -10,24 +10,24 @@ use domain::rounding::worth;
 use futures_util::future::BoxFuture;
 use futures_util::try_join;
 use sea_orm::DatabaseConnection;
-use web::report::{Cell, Column, Rows, Table, percent};
-use web::rights::Stores;
+use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable, percent};
+use web::rights::StoreScope;
 
 use super::rows::operator_names;
 use super::sales::newest_day;
-use super::sums::{Sold, summed, summed_without};
-use super::{Arguments, Choice, Report, ReportError};
+use super::sums::{SalesSums, summed, summed_without};
+use super::{ReportArguments, ReportDefinition, ReportError, ReportParameter};
 
 /// Without it, the same weekdays in the weeks just before.
-const WITH: Choice = Choice { name: "with", values: &["days_before", "year_before"] };
+const WITH: ReportParameter = ReportParameter { name: "with", values: &["days_before", "year_before"] };
 /// Only stores that sold in both periods.
-const LIKE_FOR_LIKE: Choice = Choice { name: "like_for_like", values: &["yes"] };
+const LIKE_FOR_LIKE: ReportParameter = ReportParameter { name: "like_for_like", values: &["yes"] };
 /// Without it, the largest gains.
-const FIRST: Choice = Choice { name: "first", values: &["losses"] };
+const FIRST: ReportParameter = ReportParameter { name: "first", values: &["losses"] };
 /// Whole weeks, so that weekdays match.
 const YEAR: TimeDelta = TimeDelta::weeks(52);
 
-pub const COMPARE: Report = Report {
+pub const COMPARE: ReportDefinition = ReportDefinition {
     name: "compare",
     by: &["store", "day", "hour", "till", "product", "group", "cashier"],
     takes: &[WITH, LIKE_FOR_LIKE, FIRST],
@@ -35,7 +35,7 @@ pub const COMPARE: Report = Report {
 };
 
 /// How long ago the other period was.
-pub fn distance(arguments: &Arguments) -> Option<TimeDelta> {
+pub fn distance(arguments: &ReportArguments) -> Option<TimeDelta> {
     let days = (arguments.to? - arguments.from?).num_days() + 1;
     Some(match arguments.chosen(WITH.name) {
         Some("year_before") => YEAR,
@@ -44,42 +44,45 @@ pub fn distance(arguments: &Arguments) -> Option<TimeDelta> {
     })
 }
 
-pub fn is_like_for_like(arguments: &Arguments) -> bool {
+pub fn is_like_for_like(arguments: &ReportArguments) -> bool {
     arguments.chosen(LIKE_FOR_LIKE.name).is_some()
 }
 
-async fn stores_of(database: &DatabaseConnection, period: &Arguments) -> Result<BTreeSet<StoreId>, ReportError> {
+async fn stores_of(database: &DatabaseConnection, period: &ReportArguments) -> Result<BTreeSet<StoreId>, ReportError> {
     Ok(summed(database, period, "store", false).await?.keys().filter_map(|code| code.parse().ok()).collect())
 }
 
 /// The sums of the stores that sold in this period and in the other.
 async fn in_both(
     database: &DatabaseConnection,
-    period: &Arguments,
+    period: &ReportArguments,
     [own, others]: [&BTreeSet<StoreId>; 2],
     by: &str,
-) -> Result<BTreeMap<String, Sold>, ReportError> {
+) -> Result<BTreeMap<String, SalesSums>, ReportError> {
     let (both, rest): (Vec<_>, Vec<_>) = own.iter().cloned().partition(|store| others.contains(store));
     if both.is_empty() {
         Ok(BTreeMap::new())
     } else if period.is_whole_chain() && rest.len() <= both.len() {
-        summed_without(database, period, Stores(rest), by, by == "product").await
+        summed_without(database, period, StoreScope(rest), by, by == "product").await
     } else {
-        summed(database, &Arguments { allowed: Stores(both), ..period.clone() }, by, by == "product").await
+        summed(database, &ReportArguments { allowed: StoreScope(both), ..period.clone() }, by, by == "product").await
     }
 }
 
-fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
+fn run<'a>(
+    database: &'a DatabaseConnection,
+    arguments: &'a ReportArguments,
+) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
     Box::pin(async move {
         let by = COMPARE.by.iter().find(|by| Some(**by) == arguments.by.as_deref()).unwrap_or(&COMPARE.by[0]);
         let to = match arguments.to {
             Some(to) => to,
             None => newest_day(database, arguments).await?.or(arguments.from).unwrap_or_default(),
         };
-        let now = Arguments { from: arguments.from.or(Some(to)), to: Some(to), ..arguments.clone() };
+        let now = ReportArguments { from: arguments.from.or(Some(to)), to: Some(to), ..arguments.clone() };
         let distance = distance(&now).unwrap_or(YEAR);
         let earlier = |day: Option<NaiveDate>| day.map(|day| day.checked_sub_signed(distance).unwrap_or(day));
-        let before = Arguments { from: earlier(now.from), to: earlier(now.to), ..now.clone() };
+        let before = ReportArguments { from: earlier(now.from), to: earlier(now.to), ..now.clone() };
         let periods = if is_like_for_like(arguments) {
             let (these, those) = try_join!(stores_of(database, &now), stores_of(database, &before))?;
             try_join!(in_both(database, &now, [&these, &those], by), in_both(database, &before, [&those, &these], by))?
@@ -87,7 +90,8 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
             try_join!(summed(database, &now, by, *by == "product"), summed(database, &before, by, *by == "product"))?
         };
         // Receipts or lines, and net sales, of both periods.
-        let (mut all, mut names) = (BTreeMap::<String, [(i64, i64); 2]>::new(), HashMap::new());
+        let mut all = BTreeMap::<String, [(i64, i64); 2]>::new();
+        let mut names = HashMap::new();
         for (nth, period) in [periods.0, periods.1].into_iter().enumerate() {
             for (key, sold) in period {
                 names.entry(key.clone()).or_insert(sold.name);
@@ -104,7 +108,7 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
         if *by == "cashier" {
             names = operator_names(database, all.iter().map(|it| it.0.as_str()).collect()).await?;
         }
-        let mut rows = Rows::new(all).column(Column::text(by), |it| Cell::Text(it.0.clone()));
+        let mut rows = ReportBuilder::new(all).column(ReportColumn::text(by), |it| ReportCell::Text(it.0.clone()));
         if matches!(*by, "product" | "cashier") {
             let column = if *by == "product" { "item_name" } else { "operator_name" };
             rows = rows.text(column, |it| names.get(&it.0).cloned().unwrap_or_default());

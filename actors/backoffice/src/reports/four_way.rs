@@ -14,15 +14,15 @@ use messages::v1::receipt::Receipt;
 use migrations::entity::shift;
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{ColumnTrait, Condition, ConnectionTrait, DatabaseConnection, EntityTrait};
-use web::report::Table;
+use web::report::ReportTable;
 
 use super::reconcile;
 use super::rows::{DOCUMENTS_MAX, not_too_many, of_shifts, read_of, shifts, within};
-use super::{Arguments, Choice, Report, ReportError};
+use super::{ReportArguments, ReportDefinition, ReportError, ReportParameter};
 use crate::find_receipt::is_closed;
 
-const ONLY: Choice = Choice { name: "only", values: &["differences"] };
-pub const FOUR_WAY: Report = Report { name: "four_way", by: &[], takes: &[ONLY], run };
+const ONLY: ReportParameter = ReportParameter { name: "only", values: &["differences"] };
+pub const FOUR_WAY: ReportDefinition = ReportDefinition { name: "four_way", by: &[], takes: &[ONLY], run };
 
 /// Documents that are named for one difference.
 const NAMED_MAX: usize = 10;
@@ -30,7 +30,7 @@ const NAMED_MAX: usize = 10;
 /// A word for what differs, and the documents: receipts by their numbers, fiscal ones after "#".
 type Finding = (&'static str, Vec<String>);
 
-struct Counted {
+struct ShiftCounts {
     shift: shift::Model,
     totals: ShiftTotals,
     /// The count and net sum of the stored sales and returns.
@@ -43,7 +43,7 @@ fn devices_of(shift: &shift::Model) -> Result<Option<DeviceTotals>, ReportError>
     Ok(closed.and_then(|closed| closed.devices).map(|devices| *devices))
 }
 
-impl Counted {
+impl ShiftCounts {
     fn journal(&self) -> Money {
         self.totals.sales - self.totals.returns
     }
@@ -53,7 +53,7 @@ impl Counted {
     }
 
     fn paid_by(&self, kind: TenderKind) -> Money {
-        self.totals.tenders.iter().filter(|it| it.tender == kind).map(|it| it.sales - it.returns).sum()
+        self.totals.tenders.iter().filter(|total| total.tender == kind).map(|total| total.sales - total.returns).sum()
     }
 
     fn terminals(&self) -> impl Iterator<Item = (TenderKind, Option<Money>)> {
@@ -97,14 +97,19 @@ impl Counted {
     /// A terminal counts from its last settlement, which may be before this shift. Of the two ways to read it, the one
     /// that is nearer to the journal is taken.
     async fn leave_out_earlier_payments(&mut self, database: &DatabaseConnection) -> Result<(), ReportError> {
-        if self.terminals().all(|(kind, reading)| reading.is_none_or(|it| it == self.paid_by(kind))) {
+        if self.terminals().all(|(kind, reading)| reading.is_none_or(|amount| amount == self.paid_by(kind))) {
             return Ok(());
         }
         let before = shift::Entity::find_by_id((self.shift.store.clone(), self.shift.till, self.shift.shift - 1));
         let before = before.one(database).await?.as_ref().map(devices_of).transpose()?.flatten().unwrap_or_default();
         let own = |(kind, reading): (TenderKind, Option<Money>)| {
             let before = before.terminals.iter().find(|it| it.0 == kind).and_then(|it| it.1).unwrap_or_default();
-            (kind, reading.map(|it| std::cmp::min_by_key(it, it - before, |way| (*way - self.paid_by(kind)).abs())))
+            (
+                kind,
+                reading.map(|amount| {
+                    std::cmp::min_by_key(amount, amount - before, |way| (*way - self.paid_by(kind)).abs())
+                }),
+            )
         };
         let terminals = self.terminals().map(own).collect();
         self.devices.get_or_insert_default().terminals = terminals;
@@ -120,8 +125,8 @@ impl Counted {
         let gap = (reading - self.paid_by(kind)).abs();
         // A payment without the terminal's proof, or any receipt with just the sum that is missing.
         let is_suspect = |(is_closed, receipt): &&(bool, Receipt)| {
-            let mut paid = receipt.tenders.iter().filter(|it| it.tender == kind);
-            paid.any(|it| it.proof.is_none() || it.amount == gap)
+            let mut paid = receipt.tenders.iter().filter(|tender| tender.tender == kind);
+            paid.any(|tender| tender.proof.is_none() || tender.amount == gap)
                 || (!is_closed && receipt.kind == ReceiptKind::Sale && receipt.total == gap)
         };
         let receipts = self.receipts(database).await?;
@@ -129,7 +134,10 @@ impl Counted {
     }
 }
 
-fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
+fn run<'a>(
+    database: &'a DatabaseConnection,
+    arguments: &'a ReportArguments,
+) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
     Box::pin(async move {
         let closed = shifts(database, arguments, Condition::all().add(shift::Column::ClosedMs.is_not_null())).await?;
         let sums = "COUNT(*), CAST(SUM(CASE WHEN kind = 'sale' THEN total ELSE -total END) AS BIGINT)";
@@ -145,10 +153,10 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
         }
         let mut all = Vec::new();
         for shift in closed {
-            let (totals, devices) =
-                (read_of(&shift, shift.totals.as_deref().unwrap_or_default())?, devices_of(&shift)?);
+            let totals = read_of(&shift, shift.totals.as_deref().unwrap_or_default())?;
+            let devices = devices_of(&shift)?;
             let stored = stored.remove(&(shift.store.clone(), shift.till, shift.shift)).unwrap_or_default();
-            let mut counted = Counted { shift, totals, stored, devices };
+            let mut counted = ShiftCounts { shift, totals, stored, devices };
             counted.leave_out_earlier_payments(database).await?;
             let mut findings = counted.findings(database).await?;
             if findings.is_empty() && arguments.chosen(ONLY.name).is_none() {

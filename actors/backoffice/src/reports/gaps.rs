@@ -5,24 +5,32 @@ use std::borrow::Cow;
 use chrono::NaiveDate;
 use domain::money::Money;
 use web::charts::BARS_MAX;
-use web::report::{Cell, Kind, Table};
+use web::report::{ColumnKind, ReportCell, ReportTable};
 
-use super::Arguments;
+use super::ReportArguments;
 
 /// `made` with a row for each day of the period up to `today`, or for each hour from the first sale to the last. A long
 /// period is cut to one day more than a chart shows. Other groupings are returned as they are.
-pub(crate) fn with_gaps<'a>(made: &'a Table, arguments: &Arguments, today: NaiveDate) -> Cow<'a, Table> {
+pub(crate) fn with_gaps<'a>(
+    made: &'a ReportTable,
+    arguments: &ReportArguments,
+    today: NaiveDate,
+) -> Cow<'a, ReportTable> {
     let Some(keys) = axis(made, arguments, today) else { return Cow::Borrowed(made) };
-    let zero = |kind| if kind == Kind::Money { Cell::Money(Money::ZERO) } else { Cell::Count(0) };
-    let row = |key: Cell| match made.rows.iter().find(|row| row[0] == key) {
+    let zero = |kind| if kind == ColumnKind::Money { ReportCell::Money(Money::ZERO) } else { ReportCell::Count(0) };
+    let row = |key: ReportCell| match made.rows.iter().find(|row| row[0] == key) {
         Some(row) => row.clone(),
         None => std::iter::once(key).chain(made.columns[1..].iter().map(|column| zero(column.kind))).collect(),
     };
-    Cow::Owned(Table { columns: made.columns.clone(), rows: keys.into_iter().map(Cell::Text).map(row).collect() })
+    Cow::Owned(ReportTable {
+        columns: made.columns.clone(),
+        rows: keys.into_iter().map(ReportCell::Text).map(row).collect(),
+    })
 }
 
-fn axis(made: &Table, arguments: &Arguments, today: NaiveDate) -> Option<Vec<String>> {
-    let (first, last) = (made.rows.first()?[0].to_string(), made.rows.last()?[0].to_string());
+fn axis(made: &ReportTable, arguments: &ReportArguments, today: NaiveDate) -> Option<Vec<String>> {
+    let first = made.rows.first()?[0].to_string();
+    let last = made.rows.last()?[0].to_string();
     match made.columns.first()?.name {
         "hour" => Some((first.parse::<u8>().ok()?..=last.parse().ok()?).map(|hour| format!("{hour:02}")).collect()),
         "day" => {

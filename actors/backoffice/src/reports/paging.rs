@@ -6,23 +6,24 @@ use chrono::NaiveDate;
 use sea_orm::sea_query::{Expr, Order, Query};
 use sea_orm::{Condition, ConnectionTrait, DatabaseConnection, DbErr, ExprTrait};
 
-use super::Arguments;
+use super::ReportArguments;
 use super::rows::within;
 
 /// A business day of a store.
-pub type Key = (NaiveDate, String);
+pub type PagingKey = (NaiveDate, String);
 
 /// `None` leaves that end as the period has it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Part {
-    pub after: Option<Key>,
-    pub last: Option<Key>,
+pub struct ReportRange {
+    pub after: Option<PagingKey>,
+    pub last: Option<PagingKey>,
 }
 
-impl Part {
+impl ReportRange {
     /// The days themselves are narrowed by [`narrow`], so that any index of days serves.
     pub(super) fn condition(&self) -> Condition {
-        let (day, store) = (|| Expr::col("business_day"), || Expr::col("store"));
+        let day = || Expr::col("business_day");
+        let store = || Expr::col("store");
         Condition::all()
             .add_option(self.after.as_ref().map(|key| day().gt(key.0).or(store().gt(&key.1))))
             .add_option(self.last.as_ref().map(|key| day().lt(key.0).or(store().lte(&key.1))))
@@ -50,12 +51,12 @@ const COSTS: [(&str, &str, &str, &str); 8] = [
 pub async fn narrow(
     database: &DatabaseConnection,
     report: &str,
-    mut arguments: Arguments,
-    after: Option<Key>,
-) -> Result<Arguments, DbErr> {
+    mut arguments: ReportArguments,
+    after: Option<PagingKey>,
+) -> Result<ReportArguments, DbErr> {
     let Some((_, table, counted, cost)) = COSTS.into_iter().find(|it| it.0 == report) else { return Ok(arguments) };
     let is_within =
-        |key: &Key| arguments.from.is_none_or(|from| from <= key.0) && arguments.to.is_none_or(|to| key.0 <= to);
+        |key: &PagingKey| arguments.from.is_none_or(|from| from <= key.0) && arguments.to.is_none_or(|to| key.0 <= to);
     arguments.part.after = after.filter(is_within);
     arguments.from = arguments.part.after.as_ref().map(|key| key.0).or(arguments.from);
     let mut select = Query::select();
@@ -69,7 +70,7 @@ pub async fn narrow(
 }
 
 /// `rows` are the first of those that are left, one more than the budget at most. `None` if nothing is left over.
-fn last_key(rows: &[(Key, i64)]) -> Option<Key> {
+fn last_key(rows: &[(PagingKey, i64)]) -> Option<PagingKey> {
     let mut spent = 0;
     let (over, _) = rows.iter().find(|(_, cost)| {
         spent += cost;

@@ -9,15 +9,15 @@ use messages::v1::receipt::Receipt;
 use migrations::entity::receipt::{Column as ReceiptColumn, Entity, Model};
 use migrations::entity::shift;
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
-use web::report::{Column, Table};
+use web::report::{ReportColumn, ReportTable};
 
 use super::rows::{of_shifts, read_of, shifts, text, word};
-use super::{Arguments, Report, ReportError};
+use super::{ReportArguments, ReportDefinition, ReportError};
 use crate::find_receipt::is_closed;
 use crate::ledger::check;
-use sums::Sums;
+use sums::ShiftSums;
 
-pub const RECONCILE: Report = Report { name: "reconcile", by: &[], takes: &[], run };
+pub const RECONCILE: ReportDefinition = ReportDefinition { name: "reconcile", by: &[], takes: &[], run };
 
 /// Receipts read at a time.
 const PAGE_ROWS: u64 = 1_000;
@@ -33,7 +33,10 @@ struct Finding {
     text: String,
 }
 
-fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
+fn run<'a>(
+    database: &'a DatabaseConnection,
+    arguments: &'a ReportArguments,
+) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
     Box::pin(async move {
         let mut rows = Vec::new();
         for shift in shifts(database, arguments, Condition::all().add(shift::Column::ClosedMs.is_not_null())).await? {
@@ -48,7 +51,7 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
         let made = of_shifts(rows, |(shift, ..)| shift)
             .count("receipts", |(_, receipts, _)| *receipts)
             .text("number", |(.., finding)| finding.number.clone())
-            .column(Column::text("result"), |(.., finding)| result(&finding.text));
+            .column(ReportColumn::text("result"), |(.., finding)| result(&finding.text));
         Ok(made.table())
     })
 }
@@ -56,7 +59,8 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
 /// The numbers of the shift's receipts that are missing or wrong. Without any, the ones that are missing are its last.
 pub(super) async fn suspects(database: &DatabaseConnection, shift: &shift::Model) -> Result<Vec<String>, ReportError> {
     let findings = look(database, shift).await?.1;
-    let numbers = Vec::from_iter(findings.into_iter().map(|it| it.number).filter(|number| !number.is_empty()));
+    let numbers =
+        Vec::from_iter(findings.into_iter().map(|finding| finding.number).filter(|number| !number.is_empty()));
     if !numbers.is_empty() {
         return Ok(numbers);
     }
@@ -70,7 +74,7 @@ pub(super) async fn suspects(database: &DatabaseConnection, shift: &shift::Model
 /// The shift's receipt count and findings.
 async fn look(database: &DatabaseConnection, shift: &shift::Model) -> Result<(i64, Vec<Finding>), ReportError> {
     let mut findings = Vec::new();
-    let mut sums = Sums::default();
+    let mut sums = ShiftSums::default();
     let mut receipts = 0;
     let mut last: Option<i64> = None;
     loop {

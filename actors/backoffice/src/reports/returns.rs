@@ -1,23 +1,30 @@
 //! Returns, each with its original sale if known.
 
-use domain::rights::Right;
+use domain::rights::TillRight;
 use futures_util::future::BoxFuture;
 use messages::v1::receipt::Receipt;
 use sea_orm::DatabaseConnection;
-use web::report::Table;
+use web::report::ReportTable;
 
 use super::rows::{allowed, numbers, of_receipts, receipts};
-use super::{Arguments, Choice, Report, ReportError};
+use super::{ReportArguments, ReportDefinition, ReportError, ReportParameter};
 
-const WITHOUT_RECEIPT: Choice = Choice { name: "without_receipt", values: &["yes"] };
+const WITHOUT_RECEIPT: ReportParameter = ReportParameter { name: "without_receipt", values: &["yes"] };
 
-pub const RETURNS: Report = Report { name: "returns", by: &[], takes: &[WITHOUT_RECEIPT], run };
+pub const RETURNS: ReportDefinition = ReportDefinition { name: "returns", by: &[], takes: &[WITHOUT_RECEIPT], run };
 
 /// The rights that a return may need a supervisor for.
-const RIGHTS: [Right; 4] =
-    [Right::ReturnByReceipt, Right::ReturnWithoutReceipt, Right::ReturnByFiscalCode, Right::RefundInCash];
+const RIGHTS: [TillRight; 4] = [
+    TillRight::ReturnByReceipt,
+    TillRight::ReturnWithoutReceipt,
+    TillRight::ReturnByFiscalCode,
+    TillRight::RefundInCash,
+];
 
-fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
+fn run<'a>(
+    database: &'a DatabaseConnection,
+    arguments: &'a ReportArguments,
+) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
     Box::pin(async move {
         let mut found = receipts(database, "return", arguments).await?;
         if arguments.chosen(WITHOUT_RECEIPT.name).is_some() {

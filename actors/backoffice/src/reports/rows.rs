@@ -3,21 +3,21 @@
 use std::collections::{BTreeSet, HashMap};
 
 use chrono::{DateTime, FixedOffset};
-use domain::rights::Right;
+use domain::rights::TillRight;
 use link::datasets::read::by_keys;
 use messages::codec::from_body;
 use messages::codec::stored::from_stored;
 use messages::v1::catalogue::{OPERATORS, Operator};
-use messages::v1::receipt::{Approved, Receipt};
+use messages::v1::receipt::{ApprovedAction, Receipt};
 use migrations::entity::receipt::{Column as ReceiptColumn, Entity as ReceiptEntity, Model};
 use migrations::entity::shift;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
 use serde::de::DeserializeOwned;
 use uuid::Uuid;
-use web::report::{Cell, Column, Rows, Table};
+use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable};
 
-use super::{Arguments, ReportError};
+use super::{ReportArguments, ReportError};
 
 /// Limit per report: each document is decoded in full, and nobody reads a longer list.
 pub(super) const DOCUMENTS_MAX: usize = 20_000;
@@ -27,22 +27,22 @@ pub(super) const SHIFTS_MAX: usize = 5_000;
 const UIDS_MAX: usize = 1_000;
 const DAYS_LISTED_MAX: i64 = 400;
 
-pub(super) fn text(text: impl Into<String>) -> Cell {
-    Cell::Text(text.into())
+pub(super) fn text(text: impl Into<String>) -> ReportCell {
+    ReportCell::Text(text.into())
 }
 
 /// A value that pages translate.
-pub(super) fn word(word: impl Into<String>) -> Cell {
-    Cell::Word(word.into())
+pub(super) fn word(word: impl Into<String>) -> ReportCell {
+    ReportCell::Word(word.into())
 }
 
 /// Local time of the till.
-pub(super) fn local(at: DateTime<FixedOffset>) -> Cell {
+pub(super) fn local(at: DateTime<FixedOffset>) -> ReportCell {
     text(at.format("%Y-%m-%d %H:%M:%S").to_string())
 }
 
 /// When a shift opened. The row of a closed one has the offset of its closing, which differs after a clock change.
-pub(super) fn opening_time(shift: &shift::Model) -> Cell {
+pub(super) fn opening_time(shift: &shift::Model) -> ReportCell {
     #[derive(serde::Deserialize)]
     struct Opening {
         opened_at: DateTime<FixedOffset>,
@@ -54,7 +54,7 @@ pub(super) fn opening_time(shift: &shift::Model) -> Cell {
 }
 
 /// Local time of the till; empty if there is none.
-pub(super) fn local_ms(at_ms: impl Into<Option<i64>>, offset_s: i64) -> Cell {
+pub(super) fn local_ms(at_ms: impl Into<Option<i64>>, offset_s: i64) -> ReportCell {
     let offset = i32::try_from(offset_s).ok().and_then(FixedOffset::east_opt);
     match (at_ms.into().and_then(DateTime::from_timestamp_millis), offset) {
         (Some(at), Some(offset)) => local(at.with_timezone(&offset)),
@@ -64,8 +64,9 @@ pub(super) fn local_ms(at_ms: impl Into<Option<i64>>, offset_s: i64) -> Cell {
 }
 
 /// Filter by period and store. All document and total tables use these column names.
-pub(super) fn within(arguments: &Arguments) -> Condition {
-    let (day, store) = (|| Expr::col("business_day"), Expr::col("store"));
+pub(super) fn within(arguments: &ReportArguments) -> Condition {
+    let day = || Expr::col("business_day");
+    let store = Expr::col("store");
     // Keys begin with the day. Given a list of days, a database goes straight to the store's rows of each.
     let period = arguments.from.zip(arguments.to).filter(|(from, to)| (*to - *from).num_days() < DAYS_LISTED_MAX);
     let period = period.filter(|_| !arguments.is_whole_chain());
@@ -95,7 +96,7 @@ pub(super) fn read_of<T: DeserializeOwned>(shift: &shift::Model, body: &[u8]) ->
 pub(super) async fn receipts(
     database: &DatabaseConnection,
     kind: &str,
-    arguments: &Arguments,
+    arguments: &ReportArguments,
 ) -> Result<Vec<(Model, Receipt)>, ReportError> {
     let rows = ReceiptEntity::find()
         .filter(within(arguments))
@@ -116,19 +117,19 @@ pub(super) async fn receipts(
 }
 
 /// The leading columns of every receipt report.
-pub(super) fn of_receipts(found: Vec<(Model, Receipt)>) -> Rows<(Model, Receipt)> {
-    Rows::new(found)
+pub(super) fn of_receipts(found: Vec<(Model, Receipt)>) -> ReportBuilder<(Model, Receipt)> {
+    ReportBuilder::new(found)
         .text("day", |(row, _)| row.business_day)
         .text("store", |(row, _)| row.store.clone())
         .text("till", |(row, _)| row.till)
         .text("number", |(row, _)| row.sequence)
-        .column(Column::text("at"), |(_, receipt)| local(receipt.at))
+        .column(ReportColumn::text("at"), |(_, receipt)| local(receipt.at))
         .text("operator", |(_, receipt)| receipt.operator.0.clone())
 }
 
 /// The trailing columns of a receipt report: the total, and who approved any of `rights` and why.
-pub(super) fn allowed(report: Rows<(Model, Receipt)>, rights: &[Right]) -> Table {
-    let joined = |receipt: &Receipt, part: fn(&Approved) -> &str| {
+pub(super) fn allowed(report: ReportBuilder<(Model, Receipt)>, rights: &[TillRight]) -> ReportTable {
+    let joined = |receipt: &Receipt, part: fn(&ApprovedAction) -> &str| {
         let of = receipt.approvals.iter().filter(|approved| rights.iter().any(|right| approved.right == right.name()));
         let mut parts: Vec<&str> = of.map(part).filter(|part| !part.is_empty()).collect();
         parts.dedup();
@@ -164,7 +165,7 @@ pub(super) async fn numbers(
 /// Shifts by day, store, till and number.
 pub(super) async fn shifts(
     database: &DatabaseConnection,
-    arguments: &Arguments,
+    arguments: &ReportArguments,
     also: Condition,
 ) -> Result<Vec<shift::Model>, ReportError> {
     let rows =
@@ -175,8 +176,8 @@ pub(super) async fn shifts(
 }
 
 /// The leading columns of every shift report.
-pub(super) fn of_shifts<T>(rows: Vec<T>, shift: fn(&T) -> &shift::Model) -> Rows<T> {
-    Rows::new(rows)
+pub(super) fn of_shifts<T>(rows: Vec<T>, shift: fn(&T) -> &shift::Model) -> ReportBuilder<T> {
+    ReportBuilder::new(rows)
         .text("day", |row| shift(row).business_day)
         .text("store", |row| shift(row).store.clone())
         .text("till", |row| shift(row).till)

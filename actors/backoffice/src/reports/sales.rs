@@ -14,18 +14,21 @@ use link::datasets::read::by_keys;
 use messages::v1::catalogue::{ITEMS, Item};
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{ConnectionTrait, DatabaseConnection, ExprTrait};
-use web::report::{Cell, Column, Rows, Table};
+use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable};
 
 use super::rows::{operator_names, within};
 use super::sums::summed;
-use super::{Arguments, Report, ReportError};
+use super::{ReportArguments, ReportDefinition, ReportError};
 
 const BY: [&str; 9] = ["day", "store", "till", "product", "hour", "tender", "vat", "group", "cashier"];
 
-pub const SALES: Report = Report { name: "sales", by: &BY, takes: &[], run };
-pub const STORE_SALES: Report = Report { name: "store_sales", by: &BY, takes: &[], run };
+pub const SALES: ReportDefinition = ReportDefinition { name: "sales", by: &BY, takes: &[], run };
+pub const STORE_SALES: ReportDefinition = ReportDefinition { name: "store_sales", by: &BY, takes: &[], run };
 
-fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
+fn run<'a>(
+    database: &'a DatabaseConnection,
+    arguments: &'a ReportArguments,
+) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
     Box::pin(async move {
         let by = BY.into_iter().find(|by| Some(*by) == arguments.by.as_deref()).unwrap_or(BY[0]);
         let mut rows = Vec::from_iter(summed(database, arguments, by, false).await?);
@@ -34,20 +37,21 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
             rows.sort_by_key(|(key, _)| rate(key));
         }
         let key = |key: &str| match by {
-            "tender" => Cell::Word(key.to_owned()),
-            "vat" if rate(key) == VatRate::None => Cell::Word(rate(key).to_string()),
-            "vat" => Cell::Text(rate(key).to_string()),
-            _ => Cell::Text(key.to_owned()),
+            "tender" => ReportCell::Word(key.to_owned()),
+            "vat" if rate(key) == VatRate::None => ReportCell::Word(rate(key).to_string()),
+            "vat" => ReportCell::Text(rate(key).to_string()),
+            _ => ReportCell::Text(key.to_owned()),
         };
-        let mut made = Rows::new(&rows).column(Column::text(by), |row| key(&row.0));
+        let mut made = ReportBuilder::new(&rows).column(ReportColumn::text(by), |row| key(&row.0));
         if by == "cashier" {
             let names = operator_names(database, rows.iter().map(|row| row.0.as_str()).collect()).await?;
             made = made.text("operator_name", |row| names.get(&row.0).cloned().unwrap_or_default());
         }
         // Receipt counts by tender or rate cannot be summed: a receipt may have several of each.
-        let counted = Column::count(if matches!(by, "product" | "group") { "lines" } else { "receipts" });
-        let made = made
-            .column(Column { summed: !matches!(by, "tender" | "vat"), ..counted }, |row| Cell::Count(row.1.counted));
+        let counted = ReportColumn::count(if matches!(by, "product" | "group") { "lines" } else { "receipts" });
+        let made = made.column(ReportColumn { summed: !matches!(by, "tender" | "vat"), ..counted }, |row| {
+            ReportCell::Count(row.1.counted)
+        });
         let made = made.money("sales", |row| row.1.sales).summed().money("returns", |row| row.1.returns).summed();
         let made = made.money("net", |row| row.1.sales - row.1.returns).summed();
         // When grouping by rate the key column is named "vat", so the amount needs another name.
@@ -67,14 +71,14 @@ pub struct ItemNames {
 /// The names of these items in the catalogue, or else on the receipts of the period.
 pub async fn names(
     database: &DatabaseConnection,
-    arguments: &Arguments,
+    arguments: &ReportArguments,
     codes: Vec<String>,
 ) -> Result<ItemNames, ReportError> {
     let known: BTreeMap<String, Item> =
         by_keys(database, ITEMS, Vec::from_iter(codes.iter().map(String::as_str))).await?;
     let mut names = BTreeMap::new();
     if codes.iter().any(|code| !known.contains_key(code)) {
-        let sold = summed(database, &Arguments { may_lag: true, ..arguments.clone() }, "product", true).await?;
+        let sold = summed(database, &ReportArguments { may_lag: true, ..arguments.clone() }, "product", true).await?;
         names.extend(sold.into_iter().map(|(code, sold)| (code, sold.name)));
     }
     let in_catalogue = known.keys().cloned().collect();
@@ -85,7 +89,7 @@ pub async fn names(
 /// The newest business day on which anything was sold.
 pub async fn newest_day(
     database: &DatabaseConnection,
-    arguments: &Arguments,
+    arguments: &ReportArguments,
 ) -> Result<Option<NaiveDate>, ReportError> {
     let newest =
         Query::select().expr(Expr::col("business_day").max()).from("sales_hour").cond_where(within(arguments)).take();

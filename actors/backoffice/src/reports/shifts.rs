@@ -6,16 +6,20 @@ use futures_util::future::BoxFuture;
 use messages::v1::document::ShiftTotals;
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{Condition, ConnectionTrait, DatabaseConnection, ExprTrait};
-use web::report::{Column, Table};
+use web::report::{ReportColumn, ReportTable};
 
 use super::rows::{local_ms, of_shifts, opening_time, read_of, shifts, within};
-use super::{Arguments, Report, ReportError};
+use super::{ReportArguments, ReportDefinition, ReportError};
 
-pub const SHIFTS: Report = Report { name: "shifts", by: &[], takes: &[], run };
+pub const SHIFTS: ReportDefinition = ReportDefinition { name: "shifts", by: &[], takes: &[], run };
 
-fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
+fn run<'a>(
+    database: &'a DatabaseConnection,
+    arguments: &'a ReportArguments,
+) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
     Box::pin(async move {
-        let (mut rows, shifts) = (Vec::new(), shifts(database, arguments, Condition::all()).await?);
+        let mut rows = Vec::new();
+        let shifts = shifts(database, arguments, Condition::all()).await?;
         let mut open = so_far(database, arguments).await?;
         for shift in shifts {
             let figures = match &shift.totals {
@@ -25,8 +29,8 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
             rows.push((shift, figures));
         }
         let made = of_shifts(rows, |(shift, _)| shift)
-            .column(Column::text("opened"), |(shift, _)| opening_time(shift))
-            .column(Column::text("closed"), |(shift, _)| local_ms(shift.closed_ms, shift.offset_s))
+            .column(ReportColumn::text("opened"), |(shift, _)| opening_time(shift))
+            .column(ReportColumn::text("closed"), |(shift, _)| local_ms(shift.closed_ms, shift.offset_s))
             .text("operator", |(shift, _)| shift.operator.clone())
             .count("receipts", |(_, made)| made.receipts)
             .summed()
@@ -51,7 +55,7 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
 }
 
 #[derive(Default)]
-struct Figures {
+struct ShiftFigures {
     receipts: i64,
     sales: i64,
     returns: i64,
@@ -60,9 +64,9 @@ struct Figures {
     expected: Option<i64>,
 }
 
-fn closed(totals: &ShiftTotals) -> Figures {
+fn closed(totals: &ShiftTotals) -> ShiftFigures {
     let count = |count: u64| i64::try_from(count).unwrap_or(i64::MAX);
-    Figures {
+    ShiftFigures {
         receipts: count(totals.sales_count.saturating_add(totals.returns_count)),
         sales: totals.sales.minor(),
         returns: totals.returns.minor(),
@@ -75,8 +79,8 @@ fn closed(totals: &ShiftTotals) -> Figures {
 /// Running totals of open shifts, keyed by store, till and shift number.
 async fn so_far(
     database: &DatabaseConnection,
-    arguments: &Arguments,
-) -> Result<HashMap<(String, i64, i64), Figures>, ReportError> {
+    arguments: &ReportArguments,
+) -> Result<HashMap<(String, i64, i64), ShiftFigures>, ReportError> {
     let mut open = Query::select();
     open.columns(["store", "till", "shift"])
         .from("shift")
@@ -93,7 +97,7 @@ async fn so_far(
     for row in database.query_all(&select).await? {
         let (store, till, shift, kind, count, total): (String, i64, i64, String, i64, i64) =
             row.try_get_many_by_index()?;
-        let figures: &mut Figures = all.entry((store, till, shift)).or_default();
+        let figures: &mut ShiftFigures = all.entry((store, till, shift)).or_default();
         match kind.as_str() {
             "sale" => (figures.receipts, figures.sales) = (figures.receipts + count, total),
             "return" => (figures.receipts, figures.returns) = (figures.receipts + count, total),

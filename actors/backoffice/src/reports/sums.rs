@@ -9,22 +9,22 @@ use messages::v1::catalogue::ITEMS;
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{Condition, ConnectionTrait, DatabaseConnection, DbErr, ExprTrait};
 use serde::Deserialize;
-use web::rights::Stores;
+use web::rights::StoreScope;
 
 use super::rows::{not_too_many, within};
-use super::{Arguments, ReportError};
+use super::{ReportArguments, ReportError};
 
 /// A report with more rows than this is of no use to a person, and would fill the memory of a node.
 const ROWS_MAX: usize = 200_000;
 
-/// Summing such a day by item takes longer than a page may; see [`Arguments::may_lag`].
+/// Summing such a day by item takes longer than a page may; see [`ReportArguments::may_lag`].
 pub(crate) const LARGE_DAY_RECEIPTS: i64 = 5_000;
 
-/// The values of [`Shape::columns`].
-pub(crate) type Row = (String, String, i64, i64, i64, i64);
+/// The values of [`Grouping::columns`].
+pub(crate) type SumsRow = (String, String, i64, i64, i64, i64);
 
 #[derive(Clone, Copy)]
-pub(crate) struct Shape {
+pub(crate) struct Grouping {
     pub(crate) by: &'static str,
     pub(crate) table: &'static str,
     /// The columns of the key.
@@ -33,30 +33,30 @@ pub(crate) struct Shape {
     pub(crate) is_chained: bool,
 }
 
-pub(crate) const SHAPES: [Shape; 9] = [
-    Shape { by: "day", table: "sales_store", group: "business_day", is_chained: false },
-    Shape { by: "store", table: "sales_store", group: "store", is_chained: false },
-    Shape { by: "till", table: "sales_hour", group: "store, till", is_chained: true },
-    Shape { by: "product", table: "sales_item", group: "code", is_chained: true },
-    Shape { by: "hour", table: "sales_hour", group: "hour", is_chained: true },
-    Shape { by: "day_hour", table: "sales_hour", group: "business_day, hour", is_chained: true },
-    Shape { by: "tender", table: "sales_tender", group: "tender", is_chained: true },
-    Shape { by: "vat", table: "sales_vat", group: "rate", is_chained: true },
-    Shape { by: "cashier", table: "sales_cashier", group: "operator", is_chained: false },
+pub(crate) const SHAPES: [Grouping; 9] = [
+    Grouping { by: "day", table: "sales_store", group: "business_day", is_chained: false },
+    Grouping { by: "store", table: "sales_store", group: "store", is_chained: false },
+    Grouping { by: "till", table: "sales_hour", group: "store, till", is_chained: true },
+    Grouping { by: "product", table: "sales_item", group: "code", is_chained: true },
+    Grouping { by: "hour", table: "sales_hour", group: "hour", is_chained: true },
+    Grouping { by: "day_hour", table: "sales_hour", group: "business_day, hour", is_chained: true },
+    Grouping { by: "tender", table: "sales_tender", group: "tender", is_chained: true },
+    Grouping { by: "vat", table: "sales_vat", group: "rate", is_chained: true },
+    Grouping { by: "cashier", table: "sales_cashier", group: "operator", is_chained: false },
 ];
 
 fn sums(columns: [&str; 4]) -> String {
     columns.map(|column| format!("CAST(SUM({column}) AS BIGINT)")).join(", ")
 }
 
-impl Shape {
-    /// The key as text, a name, and the four sums of [`Sold`].
+impl Grouping {
+    /// The key as text, a name, and the four sums of [`SalesSums`].
     pub(crate) fn columns(&self, is_named: bool) -> String {
         let key =
             Vec::from_iter(self.group.split(", ").map(|column| format!("CAST({column} AS TEXT)"))).join(" || '/' || ");
         let is_items = self.table == "sales_item";
-        let (counted, vat) =
-            (if is_items { "lines" } else { "receipts" }, if self.by == "tender" { "0" } else { "vat" });
+        let counted = if is_items { "lines" } else { "receipts" };
+        let vat = if self.by == "tender" { "0" } else { "vat" };
         format!(
             "{key}, {}, {}",
             if is_items && is_named { "MAX(name)" } else { "''" },
@@ -66,7 +66,7 @@ impl Shape {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Sold {
+pub(crate) struct SalesSums {
     /// Of an item, as on a receipt.
     pub(crate) name: String,
     /// Receipts, or lines of items.
@@ -76,8 +76,8 @@ pub(crate) struct Sold {
     pub(crate) vat: i64,
 }
 
-impl Sold {
-    fn add(&mut self, other: Sold) {
+impl SalesSums {
+    fn add(&mut self, other: SalesSums) {
         self.name = Ord::max(other.name, std::mem::take(&mut self.name));
         self.counted += other.counted;
         self.sales += other.sales;
@@ -89,14 +89,14 @@ impl Sold {
 /// Hours are two digits, and rates are the numbers that they are stored as. Without `is_named`, names are empty.
 pub(crate) async fn summed(
     database: &impl ConnectionTrait,
-    arguments: &Arguments,
+    arguments: &ReportArguments,
     by: &str,
     is_named: bool,
-) -> Result<BTreeMap<String, Sold>, ReportError> {
+) -> Result<BTreeMap<String, SalesSums>, ReportError> {
     let of = if by == "group" { "product" } else { by };
     let mut shape = *SHAPES.iter().find(|shape| shape.by == of).unwrap_or(&SHAPES[0]);
     if arguments.is_before_upgrade {
-        shape = Shape {
+        shape = Grouping {
             table: if shape.table == "sales_store" { "sales_hour" } else { shape.table },
             is_chained: false,
             ..shape
@@ -104,7 +104,7 @@ pub(crate) async fn summed(
     }
     let mut parts = vec![(shape.table, shape.columns(is_named), shape.group, within(arguments))];
     if shape.is_chained {
-        let Days { chained, others, .. } = days(database, arguments, by).await?;
+        let DaySources { chained, others, .. } = days(database, arguments, by).await?;
         let on = |days| Condition::all().add(Expr::col("business_day").is_in(days));
         if !chained.is_empty() {
             let columns = format!(
@@ -123,12 +123,12 @@ pub(crate) async fn summed(
         select.expr(Expr::cust(columns)).from(table).cond_where(condition).add_group_by([Expr::cust(group)]);
         selects.push(select.limit(ROWS_MAX as u64 + 1).take());
     }
-    let mut all = BTreeMap::<String, Sold>::new();
+    let mut all = BTreeMap::<String, SalesSums>::new();
     for rows in try_join_all(selects.iter().map(|select| database.query_all(select))).await? {
         for row in not_too_many(rows, ROWS_MAX)? {
-            let (key, name, counted, sales, returns, vat): Row = row.try_get_many_by_index()?;
+            let (key, name, counted, sales, returns, vat): SumsRow = row.try_get_many_by_index()?;
             let key = if by == "hour" { format!("{key:0>2}") } else { key };
-            all.entry(key).or_default().add(Sold { name, counted, sales, returns, vat });
+            all.entry(key).or_default().add(SalesSums { name, counted, sales, returns, vat });
         }
     }
     Ok(if by == "group" { grouped(database, all).await? } else { all })
@@ -137,20 +137,20 @@ pub(crate) async fn summed(
 /// Like [`summed`] for the whole chain without these stores, which is much quicker than adding up all the others.
 pub(crate) async fn summed_without(
     database: &DatabaseConnection,
-    arguments: &Arguments,
-    stores: Stores,
+    arguments: &ReportArguments,
+    stores: StoreScope,
     by: &str,
     is_named: bool,
-) -> Result<BTreeMap<String, Sold>, ReportError> {
+) -> Result<BTreeMap<String, SalesSums>, ReportError> {
     // Both sums must be of one moment.
     let snapshot = migrations::database::snapshot(database).await?;
-    let exact = Arguments { may_lag: false, ..arguments.clone() };
+    let exact = ReportArguments { may_lag: false, ..arguments.clone() };
     let mut all = summed(&snapshot, &exact, by, is_named).await?;
     if !stores.0.is_empty() {
-        for (key, Sold { counted, sales, returns, vat, .. }) in
-            summed(&snapshot, &Arguments { allowed: stores, ..exact }, by, false).await?
+        for (key, SalesSums { counted, sales, returns, vat, .. }) in
+            summed(&snapshot, &ReportArguments { allowed: stores, ..exact }, by, false).await?
         {
-            all.entry(key).or_default().add(Sold {
+            all.entry(key).or_default().add(SalesSums {
                 name: String::new(),
                 counted: -counted,
                 sales: -sales,
@@ -165,7 +165,7 @@ pub(crate) async fn summed_without(
 }
 
 #[derive(Default)]
-pub(crate) struct Days {
+pub(crate) struct DaySources {
     /// Those that are read from the chain's sums.
     chained: Vec<NaiveDate>,
     others: Vec<NaiveDate>,
@@ -174,8 +174,12 @@ pub(crate) struct Days {
 }
 
 /// Empty unless the report is of the whole chain.
-pub(crate) async fn days(database: &impl ConnectionTrait, arguments: &Arguments, by: &str) -> Result<Days, DbErr> {
-    let mut days = Days::default();
+pub(crate) async fn days(
+    database: &impl ConnectionTrait,
+    arguments: &ReportArguments,
+    by: &str,
+) -> Result<DaySources, DbErr> {
+    let mut days = DaySources::default();
     if !arguments.is_whole_chain() {
         return Ok(days);
     }
@@ -199,15 +203,15 @@ pub(crate) async fn days(database: &impl ConnectionTrait, arguments: &Arguments,
 /// By the group that each item has in the catalogue now; the key is empty for an item without one.
 async fn grouped(
     database: &impl ConnectionTrait,
-    items: BTreeMap<String, Sold>,
-) -> Result<BTreeMap<String, Sold>, DbErr> {
+    items: BTreeMap<String, SalesSums>,
+) -> Result<BTreeMap<String, SalesSums>, DbErr> {
     #[derive(Deserialize)]
     struct Grouped {
         group: Option<String>,
     }
     let mut known: BTreeMap<String, Grouped> =
         by_keys(database, ITEMS, Vec::from_iter(items.keys().map(String::as_str))).await?;
-    let mut groups = BTreeMap::<String, Sold>::new();
+    let mut groups = BTreeMap::<String, SalesSums>::new();
     for (code, sold) in items {
         groups.entry(known.remove(&code).and_then(|item| item.group).unwrap_or_default()).or_default().add(sold);
     }

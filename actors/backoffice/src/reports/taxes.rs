@@ -6,12 +6,12 @@ use domain::vat::VatRate;
 use futures_util::future::BoxFuture;
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{ConnectionTrait, DatabaseConnection};
-use web::report::{Cell, Column, Rows, Table};
+use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable};
 
 use super::rows::{DOCUMENTS_MAX, not_too_many, within};
-use super::{Arguments, Report, ReportError};
+use super::{ReportArguments, ReportDefinition, ReportError};
 
-pub const TAXES: Report = Report { name: "taxes", by: &["tax", "store", "day"], takes: &[], run };
+pub const TAXES: ReportDefinition = ReportDefinition { name: "taxes", by: &["tax", "store", "day"], takes: &[], run };
 
 /// Amounts are in minor units.
 struct TaxRow {
@@ -25,19 +25,22 @@ struct TaxRow {
     tax: i64,
 }
 
-fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
+fn run<'a>(
+    database: &'a DatabaseConnection,
+    arguments: &'a ReportArguments,
+) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
     Box::pin(async move {
         let by = TAXES.by.iter().copied().find(|by| Some(*by) == arguments.by.as_deref()).filter(|by| *by != "tax");
         let mut found = read(database, arguments, by).await?;
         found.sort_by_key(|row| (row.key.clone(), row.rate == VatRate::None, row.name.clone(), row.rate));
-        let mut rows = Rows::new(&found);
+        let mut rows = ReportBuilder::new(&found);
         if let Some(by) = by {
             rows = rows.text(by, |row| row.key.clone());
         }
-        let rows = rows.column(Column::text("tax_name"), |row| match (row.name.as_str(), row.rate) {
-            ("", VatRate::None) => Cell::Word("untaxed".to_owned()),
-            ("", _) => Cell::Word("unnamed_tax".to_owned()),
-            (name, _) => Cell::Text(name.to_owned()),
+        let rows = rows.column(ReportColumn::text("tax_name"), |row| match (row.name.as_str(), row.rate) {
+            ("", VatRate::None) => ReportCell::Word("untaxed".to_owned()),
+            ("", _) => ReportCell::Word("unnamed_tax".to_owned()),
+            (name, _) => ReportCell::Text(name.to_owned()),
         });
         let percent = |rate: VatRate| if rate == VatRate::None { String::new() } else { rate.to_string() };
         let rows = rows.text("tax_rate", |row| percent(row.rate)).count("tax_receipts", |row| row.receipts);
@@ -48,7 +51,7 @@ fn run<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFut
 
 async fn read(
     database: &DatabaseConnection,
-    arguments: &Arguments,
+    arguments: &ReportArguments,
     by: Option<&str>,
 ) -> Result<Vec<TaxRow>, ReportError> {
     let column = by.map(|by| if by == "day" { "business_day" } else { "store" });

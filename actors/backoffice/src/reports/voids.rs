@@ -6,15 +6,19 @@ use domain::quantity::Quantity;
 use futures_util::future::BoxFuture;
 use migrations::entity::voided_line::{Column as VoidColumn, Entity};
 use sea_orm::{ColumnTrait, DatabaseConnection, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
-use web::report::{Cell, Column, Kind, Rows, Table};
+use web::report::{ColumnKind, ReportBuilder, ReportCell, ReportColumn, ReportTable};
 
 use super::rows::{DOCUMENTS_MAX, local_ms, not_too_many, operator_names, within};
-use super::{Arguments, Report, ReportError};
+use super::{ReportArguments, ReportDefinition, ReportError};
 
-pub const VOIDS: Report = Report { name: "voids", by: &[], takes: &[], run: lines };
-pub const VOIDS_BY_CASHIER: Report = Report { name: "voids_by_cashier", by: &[], takes: &[], run: by_cashier };
+pub const VOIDS: ReportDefinition = ReportDefinition { name: "voids", by: &[], takes: &[], run: lines };
+pub const VOIDS_BY_CASHIER: ReportDefinition =
+    ReportDefinition { name: "voids_by_cashier", by: &[], takes: &[], run: by_cashier };
 
-fn lines<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxFuture<'a, Result<Table, ReportError>> {
+fn lines<'a>(
+    database: &'a DatabaseConnection,
+    arguments: &'a ReportArguments,
+) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
     Box::pin(async move {
         let rows = Entity::find().filter(within(arguments)).limit(DOCUMENTS_MAX as u64 + 1).all(database).await?;
         let mut rows = not_too_many(rows, DOCUMENTS_MAX)?;
@@ -22,19 +26,19 @@ fn lines<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxF
             (row.business_day, row.store.clone(), row.till, row.sequence, row.line, !row.partial)
         });
         let names = operator_names(database, rows.iter().map(|row| row.operator.as_str()).collect()).await?;
-        let quantity = Column { name: "quantity", kind: Kind::Quantity, summed: false };
-        let made = Rows::new(rows)
+        let quantity = ReportColumn { name: "quantity", kind: ColumnKind::Quantity, summed: false };
+        let made = ReportBuilder::new(rows)
             .text("day", |row| row.business_day)
             .text("store", |row| row.store.clone())
             .text("till", |row| row.till)
             .text("number", |row| row.sequence)
-            .column(Column::text("at"), |row| local_ms(row.at_ms, row.offset_s))
+            .column(ReportColumn::text("at"), |row| local_ms(row.at_ms, row.offset_s))
             .word("kind", |row| row.kind.clone())
             .text("operator", |row| row.operator.clone())
             .text("operator_name", |row| names.get(&row.operator).cloned().unwrap_or_default())
             .text("code", |row| row.code.clone())
             .text("product", |row| row.name.clone())
-            .column(quantity, |row| Cell::Quantity(Quantity::from_thousandths(row.quantity)))
+            .column(quantity, |row| ReportCell::Quantity(Quantity::from_thousandths(row.quantity)))
             .money("amount", |row| row.amount)
             .summed()
             .text("approver", |row| row.approver.clone());
@@ -44,8 +48,8 @@ fn lines<'a>(database: &'a DatabaseConnection, arguments: &'a Arguments) -> BoxF
 
 fn by_cashier<'a>(
     database: &'a DatabaseConnection,
-    arguments: &'a Arguments,
-) -> BoxFuture<'a, Result<Table, ReportError>> {
+    arguments: &'a ReportArguments,
+) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
     Box::pin(async move {
         let rows: Vec<(String, i64, i64)> = Entity::find()
             .select_only()
@@ -61,7 +65,7 @@ fn by_cashier<'a>(
         let mut rows = not_too_many(rows, DOCUMENTS_MAX)?;
         rows.sort_by_cached_key(|(operator, _, amount)| (Reverse(*amount), operator.clone()));
         let names = operator_names(database, rows.iter().map(|(operator, ..)| operator.as_str()).collect()).await?;
-        let made = Rows::new(rows)
+        let made = ReportBuilder::new(rows)
             .text("operator", |(operator, ..)| operator.clone())
             .text("operator_name", |(operator, ..)| names.get(operator).cloned().unwrap_or_default())
             .count("lines", |(_, lines, _)| *lines)

@@ -7,19 +7,19 @@ use domain::receipt::ReceiptKind;
 use domain::tax::{TaxSum, TaxSummary};
 use domain::vat::VatRate;
 use messages::v1::receipt::{Receipt, ReceiptLine};
-use migrations::bulk::{self, Shape};
+use migrations::bulk::{self, UpsertSpec};
 use migrations::writes::Writes;
 use sea_orm::{DbErr, Value};
 
-use super::Day;
+use super::DayKey;
 
-const SALES_TAX: Shape =
-    Shape::sums("sales_tax", &["business_day", "store", "name", "rate"], &["receipts", "base", "exempt", "tax"]);
+const SALES_TAX: UpsertSpec =
+    UpsertSpec::sums("sales_tax", &["business_day", "store", "name", "rate"], &["receipts", "base", "exempt", "tax"]);
 
 /// Goods without tax stand under an empty name and the number of [`VatRate::None`].
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct TaxKey {
-    pub(crate) day: Day,
+    pub(crate) day: DayKey,
     pub(crate) name: String,
     pub(crate) rate: i64,
 }
@@ -33,7 +33,7 @@ pub(crate) struct TaxSums {
     pub(crate) tax: i64,
 }
 
-pub(super) fn add(totals: &mut BTreeMap<TaxKey, TaxSums>, day: &Day, receipt: &Receipt) {
+pub(super) fn add(totals: &mut BTreeMap<TaxKey, TaxSums>, day: &DayKey, receipt: &Receipt) {
     let sign = match receipt.kind {
         ReceiptKind::Sale => 1,
         ReceiptKind::Return => -1,

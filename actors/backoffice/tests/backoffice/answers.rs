@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use backoffice::answers::{Above, TradeAnswers};
+use backoffice::answers::{TradeAnswers, Upstream};
 use futures_util::future::BoxFuture;
-use link::requests::{Answer, BUSINESS_DAY, FIND_RECEIPT, FIND_SALE, RequestError};
+use link::requests::{BUSINESS_DAY, FIND_RECEIPT, FIND_SALE, RequestError, RequestHandler};
 use messages::codec::{from_body, to_body};
 use messages::v1::document::ShiftOpened;
-use messages::v1::receipt::{Fiscal, FiscalCode, FoundReceipt};
+use messages::v1::receipt::{FiscalCode, FiscalProof, FoundReceipt};
 use messages::v1::requests::{AskBusinessDay, BusinessDay, MarkClaimed, SaleBy};
 use runtime::clock::Clock;
 
@@ -21,14 +21,14 @@ struct Office {
     line: AtomicBool,
 }
 
-impl Above for Office {
+impl Upstream for Office {
     fn ask(&self, type_id: u32, body: Vec<u8>) -> BoxFuture<'_, Result<Vec<u8>, RequestError>> {
         Box::pin(async move {
             if !self.line.load(Ordering::Relaxed) {
                 return Err(RequestError::NoLine);
             }
             let store = Peer { name: "S1".to_owned(), role: PeerRole::Store };
-            self.answers.answer(&store, type_id, body).await.map_err(RequestError::Refused)
+            self.answers.handle(&store, type_id, body).await.map_err(RequestError::Refused)
         })
     }
 }
@@ -42,7 +42,8 @@ struct Chain {
 
 impl Chain {
     async fn open() -> Chain {
-        let (store, hq) = (Shop::open().await, Shop::open().await);
+        let store = Shop::open().await;
+        let hq = Shop::open().await;
         let answers = TradeAnswers::new(hq.database.clone(), Clock::system());
         let office = Arc::new(Office { answers, line: AtomicBool::new(true) });
         let answers = TradeAnswers::new(store.database.clone(), Clock::system()).asks(office.clone());
@@ -51,7 +52,7 @@ impl Chain {
 
     async fn ask(&self, type_id: u32, body: Vec<u8>) -> Result<FoundReceipt, RequestError> {
         let till = Peer { name: "S1/2".to_owned(), role: PeerRole::Till };
-        let answer = self.answers.answer(&till, type_id, body).await;
+        let answer = self.answers.handle(&till, type_id, body).await;
         answer.map(|body| from_body(&body).unwrap()).map_err(RequestError::Refused)
     }
 
@@ -67,7 +68,7 @@ impl Chain {
 fn sold_at(store: &str, number: u32) -> Receipt {
     let lines = [("10", "2", "10.00", "10")];
     let mut sold = sale(store, 4, "2026-11-25T09:15:00+03:00", TenderKind::Cash, &lines);
-    sold.fiscal = Some(Fiscal { device: "9960".to_owned(), number, sign: "17".to_owned() });
+    sold.fiscal = Some(FiscalProof { device: "9960".to_owned(), number, sign: "17".to_owned() });
     sold
 }
 
@@ -130,7 +131,8 @@ async fn what_came_back_in_another_store_counts_for_a_sale_that_is_known_here() 
 #[tokio::test]
 async fn a_marked_unit_is_claimed_in_the_whole_chain() {
     let chain = Chain::open().await;
-    let (mine, other) = (sold_at("S1", 1), sold_at("S2", 2));
+    let mine = sold_at("S1", 1);
+    let other = sold_at("S2", 2);
     assert_eq!(claim(&chain.office.answers, "S2", &other, false).await, MarkClaimed::Yes);
     let taken = MarkClaimed::Taken { receipt: other.uid };
     assert_eq!(claim(&chain.answers, "S1/1", &mine, false).await, taken);
@@ -171,7 +173,7 @@ async fn a_shift_that_opens_after_midnight_joins_the_day_of_the_others() {
         let when = &when.replace("2026", "2027");
         let from = Peer { name: till.to_owned(), role: PeerRole::Till };
         let body = to_body(&AskBusinessDay { at: at(when) });
-        let day: BusinessDay = from_body(&answers.answer(&from, BUSINESS_DAY, body).await.unwrap()).unwrap();
+        let day: BusinessDay = from_body(&answers.handle(&from, BUSINESS_DAY, body).await.unwrap()).unwrap();
         day.day.to_string()
     };
     assert_eq!(ask("S1/2", "2026-11-26T00:30:00+03:00").await, "2026-11-26");

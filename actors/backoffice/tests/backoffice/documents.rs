@@ -1,13 +1,15 @@
 //! Reports of single documents: cancelled receipts, returns, the audit, cash and shifts.
 
-use messages::v1::document::{AuditKind, AuditNoted, CashKind, CashMoved, Pieces, ReceiptCancelled, ShiftClosed};
-use messages::v1::receipt::{Approved, FiscalCode};
+use messages::v1::document::{
+    AuditKind, AuditNoted, CashKind, CashMoved, DenominationCount, ReceiptCancelled, ShiftClosed,
+};
+use messages::v1::receipt::{ApprovedAction, FiscalCode};
 
 use super::reconcile::{closing, opening};
 use super::*;
 
-fn approved(right: &str, reason: &str) -> Approved {
-    Approved {
+fn approved(right: &str, reason: &str) -> ApprovedAction {
+    ApprovedAction {
         right: right.to_owned(),
         requester: OperatorNumber("7".to_owned()),
         approver: OperatorNumber("1".to_owned()),
@@ -76,9 +78,9 @@ async fn the_audit_by_kind() {
         Document::AuditNoted(Box::new(noted(AuditKind::DrawerOpened, "2026-11-25T09:00:00+03:00", ""))),
         Document::AuditNoted(Box::new(allowed)),
     ];
-    let batch: Vec<Received> = documents.iter().map(|document| shop.received("S1", document)).collect();
-    assert_eq!(shop.apply(&batch).await, vec![Outcome::Applied; 3]);
-    assert_eq!(shop.apply(&batch).await, vec![Outcome::Duplicate; 3]);
+    let batch: Vec<ReceivedDocument> = documents.iter().map(|document| shop.received("S1", document)).collect();
+    assert_eq!(shop.apply(&batch).await, vec![ApplyOutcome::Applied; 3]);
+    assert_eq!(shop.apply(&batch).await, vec![ApplyOutcome::Duplicate; 3]);
     expect![[r#"
         day,store,till,shift,at,kind,operator,subject,reason,approver,amount,receipt
         2026-11-25,S1,1,1,2026-11-25 09:00:00,drawer_opened,7,,asked,1,,
@@ -92,7 +94,7 @@ async fn the_audit_by_kind() {
     .assert_eq(&shop.csv("audit", &[("kind", "drawer_opened")]).await);
     let refusal = async |name: &str, more: (&str, &str)| {
         let more = [(more.0.to_owned(), more.1.to_owned())].into();
-        let arguments = Arguments { more, ..Arguments::default() };
+        let arguments = ReportArguments { more, ..ReportArguments::default() };
         reports::find(name).unwrap().run(&shop.database.reader, &arguments).await.unwrap_err().to_string()
     };
     expect![[r#"report "cash" takes no "kind""#]].assert_eq(&refusal("cash", ("kind", "loan")).await);
@@ -142,7 +144,10 @@ async fn cash_and_shifts() {
         })
     };
     let closed = ShiftClosed {
-        pieces: vec![Pieces { worth: money("50.00"), count: 1 }, Pieces { worth: money("10.00"), count: 2 }],
+        pieces: vec![
+            DenominationCount { worth: money("50.00"), count: 1 },
+            DenominationCount { worth: money("10.00"), count: 2 },
+        ],
         counted: money("70.00"),
         over_short: money("-30.00"),
         approver: Some(OperatorNumber("1".to_owned())),
@@ -159,9 +164,9 @@ async fn cash_and_shifts() {
         Document::ShiftOpened(opening("S1", 1, 2, "2026-11-26T08:00:00+03:00")),
         Document::ReceiptClosed(Box::new(later)),
     ];
-    let batch: Vec<Received> = documents.iter().map(|document| shop.received("S1", document)).collect();
-    assert_eq!(shop.apply(&batch).await, vec![Outcome::Applied; 7]);
-    assert_eq!(shop.apply(&batch).await, vec![Outcome::Duplicate; 7]);
+    let batch: Vec<ReceivedDocument> = documents.iter().map(|document| shop.received("S1", document)).collect();
+    assert_eq!(shop.apply(&batch).await, vec![ApplyOutcome::Applied; 7]);
+    assert_eq!(shop.apply(&batch).await, vec![ApplyOutcome::Duplicate; 7]);
     expect![[r#"
         day,store,till,shift,at,kind,operator,amount,note
         2026-11-25,S1,1,1,2026-11-25 08:00:00,float,,100.00,

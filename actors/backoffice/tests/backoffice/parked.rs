@@ -1,10 +1,10 @@
 //! Receipts that were put aside: listed, taken by one till, taken up by one receipt.
 
 use backoffice::answers::{TAKE_LAPSES, TradeAnswers};
-use link::requests::{Answer, LIST_PARKED, TAKE_PARKED};
+use link::requests::{LIST_PARKED, RequestHandler, TAKE_PARKED};
 use messages::codec::{from_body, to_body};
 use messages::v1::document::{ParkedRecalled, ReceiptParked};
-use messages::v1::requests::{ListParked, ParkedList, ParkedReceipt, TakeParked, Taken};
+use messages::v1::requests::{ListParked, ParkedList, ParkedReceipt, RecallOutcome, TakeParked};
 use runtime::clock::Clock;
 
 use super::*;
@@ -28,11 +28,11 @@ fn recall(parked: &ReceiptParked, till: u32, by_sequence: u64) -> ParkedRecalled
 }
 
 impl Shop {
-    async fn park(&self, parked: &ReceiptParked) -> Vec<Outcome> {
+    async fn park(&self, parked: &ReceiptParked) -> Vec<ApplyOutcome> {
         self.apply(&[self.received("S1", &Document::ReceiptParked(Box::new(parked.clone())))]).await
     }
 
-    async fn recall(&self, recalled: &ParkedRecalled) -> Vec<Outcome> {
+    async fn recall(&self, recalled: &ParkedRecalled) -> Vec<ApplyOutcome> {
         self.apply(&[self.by_till("S1", recalled.till.0, &Document::ParkedRecalled(recalled.clone()))]).await
     }
 }
@@ -51,14 +51,14 @@ impl Tills {
     async fn list(&self, till: &str) -> Vec<ParkedReceipt> {
         let from = Peer { name: till.to_owned(), role: PeerRole::Till };
         let body = to_body(&ListParked::default());
-        let list: ParkedList = from_body(&self.answers.answer(&from, LIST_PARKED, body).await.unwrap()).unwrap();
+        let list: ParkedList = from_body(&self.answers.handle(&from, LIST_PARKED, body).await.unwrap()).unwrap();
         list.parked
     }
 
-    async fn take(&self, till: &str, parked: &ReceiptParked) -> Taken {
+    async fn take(&self, till: &str, parked: &ReceiptParked) -> RecallOutcome {
         let from = Peer { name: till.to_owned(), role: PeerRole::Till };
         let body = to_body(&TakeParked { uid: parked.receipt.uid, has_named_taxes: true });
-        from_body(&self.answers.answer(&from, TAKE_PARKED, body).await.unwrap()).unwrap()
+        from_body(&self.answers.handle(&from, TAKE_PARKED, body).await.unwrap()).unwrap()
     }
 }
 
@@ -66,8 +66,8 @@ impl Tills {
 async fn a_parked_receipt_spends_its_number_and_changes_no_total() {
     let shop = Shop::open().await;
     let parked = aside(1, "the lady with the dog");
-    assert_eq!(shop.park(&parked).await, [Outcome::Applied]);
-    assert_eq!(shop.park(&parked).await, [Outcome::Duplicate]);
+    assert_eq!(shop.park(&parked).await, [ApplyOutcome::Applied]);
+    assert_eq!(shop.park(&parked).await, [ApplyOutcome::Duplicate]);
     let next = sale("S1", 2, "2026-11-25T09:16:00+03:00", TenderKind::Cash, &[("10", "1", "10.00", "10")]);
     let mut taken = next.clone();
     (taken.sequence, taken.uid) = (1, ReceiptId(Uuid::now_v7()));
@@ -84,7 +84,10 @@ async fn a_parked_receipt_spends_its_number_and_changes_no_total() {
         "#]],
     )
     .await;
-    assert_eq!(rebuild::rebuild(&shop.database, false, rebuild::Scope::Everything).await.unwrap().differences, 0);
+    assert_eq!(
+        rebuild::rebuild(&shop.database, false, rebuild::RebuildScope::Everything).await.unwrap().differences,
+        0
+    );
     let error = backoffice::find_receipt::find(&shop.database.reader, parked.receipt.uid.0).await.unwrap_err();
     assert!(error.to_string().ends_with("was put aside: nothing was sold by it"), "{error}");
 }
@@ -99,24 +102,24 @@ async fn one_till_takes_a_parked_receipt_until_it_is_taken_up_or_the_till_is_sil
     assert_eq!((list.len(), list[0].name.as_str(), list[0].lines), (1, "the lady with the dog", 2));
     assert_eq!((list[0].sequence, list[0].total, list[0].at), (1, money("25.00"), parked.receipt.at));
     assert_eq!(tills.list("S2/2").await, [], "each store has its own");
-    assert_eq!(tills.take("S2/2", &parked).await, Taken::Unknown);
-    assert_eq!(tills.take("S1/2", &aside(9, "")).await, Taken::Unknown);
+    assert_eq!(tills.take("S2/2", &parked).await, RecallOutcome::Unknown);
+    assert_eq!(tills.take("S1/2", &aside(9, "")).await, RecallOutcome::Unknown);
 
-    let yes = Taken::Yes(Box::new(parked.receipt.clone()));
+    let yes = RecallOutcome::Yes(Box::new(parked.receipt.clone()));
     assert_eq!(tills.take("S1/2", &parked).await, yes);
     assert_eq!(tills.take("S1/2", &parked).await, yes, "asked again");
-    assert_eq!(tills.take("S1/3", &parked).await, Taken::Gone { till: TillId(2) });
+    assert_eq!(tills.take("S1/3", &parked).await, RecallOutcome::Gone { till: TillId(2) });
     assert_eq!(tills.list("S1/3").await, []);
 
     tills.clock.set(tills.clock.now() + TAKE_LAPSES);
     assert_eq!(tills.list("S1/3").await.len(), 1);
     assert_eq!(tills.take("S1/3", &parked).await, yes, "till 2 was not heard of again");
-    assert_eq!(tills.take("S1/2", &parked).await, Taken::Gone { till: TillId(3) });
+    assert_eq!(tills.take("S1/2", &parked).await, RecallOutcome::Gone { till: TillId(3) });
 
-    assert_eq!(shop.recall(&recall(&parked, 3, 7)).await, [Outcome::Applied]);
+    assert_eq!(shop.recall(&recall(&parked, 3, 7)).await, [ApplyOutcome::Applied]);
     tills.clock.set(tills.clock.now() + TAKE_LAPSES);
     assert_eq!(tills.list("S1/3").await, []);
-    assert_eq!(tills.take("S1/2", &parked).await, Taken::Gone { till: TillId(3) });
+    assert_eq!(tills.take("S1/2", &parked).await, RecallOutcome::Gone { till: TillId(3) });
 }
 
 #[tokio::test]
@@ -125,14 +128,14 @@ async fn a_receipt_that_was_taken_up_twice_is_an_incident_and_a_recall_may_come_
     let tills = Tills::of(&shop);
     let parked = aside(1, "");
     let first = recall(&parked, 2, 7);
-    assert_eq!(shop.recall(&first).await, [Outcome::Applied], "before what it recalls");
+    assert_eq!(shop.recall(&first).await, [ApplyOutcome::Applied], "before what it recalls");
     shop.park(&parked).await;
     assert_eq!(tills.list("S1/2").await, []);
-    assert_eq!(shop.recall(&first).await, [Outcome::Duplicate]);
+    assert_eq!(shop.recall(&first).await, [ApplyOutcome::Duplicate]);
     assert_eq!(shop.incidents().await, Vec::<String>::new());
     let second = recall(&parked, 1, 8);
-    assert_eq!(shop.recall(&second).await, [Outcome::Applied]);
-    assert_eq!(shop.recall(&second).await, [Outcome::Duplicate]);
+    assert_eq!(shop.recall(&second).await, [ApplyOutcome::Applied]);
+    assert_eq!(shop.recall(&second).await, [ApplyOutcome::Duplicate]);
     expect!["Parked receipt 1 of S1/1 was taken up twice: by receipt 7 of S1/2 and by receipt 8 of S1/1. Both are kept: see whose goods they are."].assert_eq(&shop.incidents().await.join("\n"));
 }
 
@@ -145,12 +148,12 @@ async fn a_till_of_an_earlier_release_cannot_take_what_it_would_sell_wrongly() {
     by_the_pound.receipt.lines[0].unit = domain::quantity::Unit::Pound;
     shop.park(&plain).await;
     shop.park(&by_the_pound).await;
-    let take_at_earlier_till = async |parked: &ReceiptParked| -> Taken {
+    let take_at_earlier_till = async |parked: &ReceiptParked| -> RecallOutcome {
         let from = Peer { name: "S1/2".to_owned(), role: PeerRole::Till };
         let body = to_body(&TakeParked { uid: parked.receipt.uid, has_named_taxes: false });
-        from_body(&tills.answers.answer(&from, TAKE_PARKED, body).await.unwrap()).unwrap()
+        from_body(&tills.answers.handle(&from, TAKE_PARKED, body).await.unwrap()).unwrap()
     };
-    assert!(matches!(take_at_earlier_till(&plain).await, Taken::Yes(_)));
-    assert_eq!(take_at_earlier_till(&by_the_pound).await, Taken::Unknown);
-    assert!(matches!(tills.take("S1/3", &by_the_pound).await, Taken::Yes(_)), "it was left for the others");
+    assert!(matches!(take_at_earlier_till(&plain).await, RecallOutcome::Yes(_)));
+    assert_eq!(take_at_earlier_till(&by_the_pound).await, RecallOutcome::Unknown);
+    assert!(matches!(tills.take("S1/3", &by_the_pound).await, RecallOutcome::Yes(_)), "it was left for the others");
 }

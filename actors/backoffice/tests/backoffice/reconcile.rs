@@ -93,8 +93,8 @@ async fn a_shift_that_is_as_its_receipts_is_ok() {
         Document::ReceiptCancelled(Box::new(ReceiptCancelled { receipt: given_up })),
         Document::ShiftClosed(Box::new(closed)),
     ];
-    let batch: Vec<Received> = rest.iter().map(|document| shop.received("S1", document)).collect();
-    assert_eq!(shop.apply(&batch).await, vec![Outcome::Applied; 2]);
+    let batch: Vec<ReceivedDocument> = rest.iter().map(|document| shop.received("S1", document)).collect();
+    assert_eq!(shop.apply(&batch).await, vec![ApplyOutcome::Applied; 2]);
     expect![[r#"
         day,store,till,shift,receipts,number,result
         2026-11-25,S1,1,1,5,,ok

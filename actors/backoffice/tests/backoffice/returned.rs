@@ -1,7 +1,7 @@
 //! What came back of a sale, by its receipt and by its fiscal document, and the incident when it is too much.
 
 use backoffice::find_receipt::find;
-use messages::v1::receipt::{Fiscal, FiscalCode};
+use messages::v1::receipt::{FiscalCode, FiscalProof};
 
 use super::*;
 
@@ -12,9 +12,9 @@ async fn invariant_bo4_more_returned_than_sold_is_kept_and_becomes_an_incident()
     let first = back(&sold, 2);
     let mut second = back(&sold, 1);
     second.store = StoreId::new("S2").unwrap();
-    assert_eq!(shop.receipts(&[sold.clone(), first]).await, vec![Outcome::Applied; 2]);
+    assert_eq!(shop.receipts(&[sold.clone(), first]).await, vec![ApplyOutcome::Applied; 2]);
     assert_eq!(shop.incidents().await, Vec::<String>::new());
-    assert_eq!(shop.receipts(&[second]).await, vec![Outcome::Applied]);
+    assert_eq!(shop.receipts(&[second]).await, vec![ApplyOutcome::Applied]);
     expect!["Line 1 of receipt 1 of S1/1 was sold as 2 for 20.00, and 4 for 40.00 came back: 2 by receipt 2 of S1/1, 2 by receipt 1 of S2/1. All of it is kept: see who allowed it."].assert_eq(&shop.incidents().await.join("\n"));
     let found = find(&shop.database.reader, sold.uid.0).await.unwrap();
     assert_eq!(found.receipt, sold);
@@ -39,7 +39,7 @@ async fn a_return_that_arrives_before_its_sale_is_compared_when_the_sale_comes()
 fn fiscal(number: u32, quantities: &[(&str, &str)]) -> (Receipt, Receipt) {
     let lines = [("10", "2", "10.00", "10"), ("20", "1", "5.00", "22"), ("10", "1", "10.00", "10")];
     let mut sold = sale("S1", u64::from(number), "2026-11-25T09:15:00+03:00", TenderKind::Cash, &lines);
-    sold.fiscal = Some(Fiscal { device: "9960440300".to_owned(), number, sign: "17".to_owned() });
+    sold.fiscal = Some(FiscalProof { device: "9960440300".to_owned(), number, sign: "17".to_owned() });
     let back: Vec<_> = quantities
         .iter()
         .map(|(code, quantity)| (*code, *quantity, if *code == "10" { "10.00" } else { "5.00" }, "10"))
@@ -66,7 +66,7 @@ async fn a_return_by_a_fiscal_document_counts_whichever_comes_first() {
     let shop = Shop::open().await;
     let (sold, returned) = fiscal(1, &[("10", "2.5"), ("20", "1")]);
     shop.receipts(std::slice::from_ref(&sold)).await;
-    assert_eq!(shop.receipts(std::slice::from_ref(&returned)).await, [Outcome::Applied]);
+    assert_eq!(shop.receipts(std::slice::from_ref(&returned)).await, [ApplyOutcome::Applied]);
     let expected = [(1, "2".to_owned()), (2, "1".to_owned()), (3, "0.5".to_owned())];
     assert_eq!(lines_back(&shop, &sold).await, expected);
 
@@ -74,7 +74,7 @@ async fn a_return_by_a_fiscal_document_counts_whichever_comes_first() {
     shop.receipts(std::slice::from_ref(&returned)).await;
     shop.receipts(std::slice::from_ref(&sold)).await;
     assert_eq!(lines_back(&shop, &sold).await, expected);
-    assert_eq!(shop.receipts(&[sold.clone(), returned]).await, vec![Outcome::Duplicate; 2]);
+    assert_eq!(shop.receipts(&[sold.clone(), returned]).await, vec![ApplyOutcome::Duplicate; 2]);
     assert_eq!(lines_back(&shop, &sold).await, expected, "once");
 
     let (sold, returned) = fiscal(3, &[("10", "3")]);
@@ -95,11 +95,11 @@ async fn too_much_by_a_fiscal_document_is_an_incident() {
         line.vat = line.vat_rate.contained_in(line.amount);
         one.vat = vec![VatSum { rate: line.vat_rate, amount: line.vat }];
         one.total = money("10.00");
-        one.tenders = vec![Tender::new(TenderKind::Cash, one.total)];
+        one.tenders = vec![ReceiptTender::new(TenderKind::Cash, one.total)];
         one
     };
     let outcomes = shop.receipts(&[sold, by_receipt, returned]).await;
-    assert_eq!(outcomes, vec![Outcome::Applied; 3]);
+    assert_eq!(outcomes, vec![ApplyOutcome::Applied; 3]);
     let mut incidents = shop.incidents().await;
     incidents.sort();
     expect![[r#"
@@ -117,7 +117,7 @@ async fn an_incident_is_told_once_and_only_of_the_line_that_came_back() {
         part.lines = vec![part.lines[line].clone()];
         part.total = part.lines[0].amount;
         part.vat.retain(|sum| sum.rate == part.lines[0].vat_rate);
-        part.tenders = vec![Tender::new(TenderKind::Cash, part.total)];
+        part.tenders = vec![ReceiptTender::new(TenderKind::Cash, part.total)];
         part
     };
     shop.receipts(&[sold.clone(), part(2, 0), part(3, 0)]).await;

@@ -1,6 +1,6 @@
 //! The sales report by everything, and what it refuses.
 
-use backoffice::today::{self, StoreDay, Today};
+use backoffice::today::{self, StoreDay, TodayByStore};
 use backoffice::{old, tills};
 use messages::v1::document::ShiftOpened;
 
@@ -91,12 +91,12 @@ async fn a_report_takes_days_and_a_store_and_refuses_what_it_does_not_know() {
     let shop = Shop::open().await;
     shop.receipts(&trade()).await;
     let run = async |by: &str, from: &str, to: &str, store: Option<&str>| {
-        let arguments = Arguments {
+        let arguments = ReportArguments {
             by: Some(by.to_owned()),
             from: Some(from.parse().unwrap()),
             to: Some(to.parse().unwrap()),
             store: store.map(str::to_owned),
-            ..Arguments::default()
+            ..ReportArguments::default()
         };
         reports::find("store_sales").unwrap().run(&shop.database.reader, &arguments).await
     };
@@ -141,11 +141,11 @@ async fn each_store_shows_the_day_that_runs_there() {
     let east = [opened("S2", "2026-12-19", "2026-12-19T08:00:00+10:00"), sold("S2", 1, "2026-12-19T20:00:00+10:00")];
     shop.apply(&[moscow, east].concat()).await;
 
-    let mut today = Today::default();
+    let mut today = TodayByStore::default();
     let mut seen = async |now: &str| {
         let reader = &shop.database.reader;
         let tills = tills::states(reader).await.unwrap();
-        today.look(reader, &runtime::clock::Clock::by_hand(at(now)), &tills).await.unwrap();
+        today.refresh(reader, &runtime::clock::Clock::by_hand(at(now)), &tills).await.unwrap();
         let shown = |(store, now): (&str, &StoreDay)| format!("{store} {} {}", now.day, now.sold().net());
         today.stores().map(shown).collect::<Vec<_>>()
     };
@@ -164,7 +164,8 @@ async fn receipts_that_a_store_keeps_no_longer_leave_their_sums() {
     let shop = Shop::open().await;
     shop.receipts(&trade()).await;
     let before = shop.csv("sales", &[]).await;
-    let (first, third) = (at("2026-11-25T00:00:00+03:00").date_naive(), at("2026-11-27T00:00:00+03:00").date_naive());
+    let first = at("2026-11-25T00:00:00+03:00").date_naive();
+    let third = at("2026-11-27T00:00:00+03:00").date_naive();
     // Of each till the oldest day: three receipts of S1, one of S2.
     for (day, gone) in [(first, 0), (third, 4), (third, 0)] {
         assert_eq!(old::let_go(&shop.database, day).await.unwrap(), gone);

@@ -11,7 +11,8 @@ use super::*;
 async fn shifts_cash_and_cancelled_receipts() {
     let shop = Shop::open().await;
     let store = StoreId::new("S1").unwrap();
-    let (till, operator) = (TillId(1), OperatorNumber("7".to_owned()));
+    let till = TillId(1);
+    let operator = OperatorNumber("7".to_owned());
     let opened = ShiftOpened {
         store: store.clone(),
         till,
@@ -74,9 +75,9 @@ async fn shifts_cash_and_cancelled_receipts() {
         Document::CashMoved(moved),
         Document::ShiftClosed(Box::new(closed)),
     ];
-    let batch: Vec<Received> = documents.iter().map(|document| shop.received("S1", document)).collect();
-    assert_eq!(shop.apply(&batch).await, vec![Outcome::Applied; 5]);
-    assert_eq!(shop.apply(&batch).await, vec![Outcome::Duplicate; 5]);
+    let batch: Vec<ReceivedDocument> = documents.iter().map(|document| shop.received("S1", document)).collect();
+    assert_eq!(shop.apply(&batch).await, vec![ApplyOutcome::Applied; 5]);
+    assert_eq!(shop.apply(&batch).await, vec![ApplyOutcome::Duplicate; 5]);
     let states = tills::states(&shop.database.reader).await.unwrap();
     assert_eq!((states[0].last_sequence, states[0].shift, states[0].shift_open), (2, 1, false));
     assert_eq!(states[0].last_total, 17980, "a cancelled receipt is not the last sale");

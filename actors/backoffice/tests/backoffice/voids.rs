@@ -1,8 +1,8 @@
 //! Voided lines in their reports, for new receipts and for those that an earlier version stored.
 
 use messages::v1::document::ReceiptCancelled;
-use messages::v1::receipt::{Approved, Reduction};
-use web::rights::Stores;
+use messages::v1::receipt::{ApprovedAction, QuantityReduction};
+use web::rights::StoreScope;
 
 use super::*;
 
@@ -17,9 +17,11 @@ fn with_void(store: &str, sequence: u64, operator: &str, price: &str) -> Receipt
 async fn voided_lines_are_listed_once_and_summed_by_cashier() {
     let shop = Shop::open().await;
     let mut first = with_void("S1", 1, "7", "10");
-    first.reductions = vec![Reduction { line: 1, quantity: "4".parse().unwrap(), amount: money("40") }];
-    let (requester, approver) = (first.operator.clone(), OperatorNumber("1".to_owned()));
-    first.approvals = vec![Approved { right: "void_lines".to_owned(), requester, approver, reason: String::new() }];
+    first.reductions = vec![QuantityReduction { line: 1, quantity: "4".parse().unwrap(), amount: money("40") }];
+    let requester = first.operator.clone();
+    let approver = OperatorNumber("1".to_owned());
+    first.approvals =
+        vec![ApprovedAction { right: "void_lines".to_owned(), requester, approver, reason: String::new() }];
     shop.receipts(&[first.clone(), with_void("S2", 1, "8", "99.90"), first]).await;
     let cancelled = Document::ReceiptCancelled(Box::new(ReceiptCancelled { receipt: with_void("S1", 2, "7", "5") }));
     shop.apply(&[shop.received("S1", &cancelled)]).await;
@@ -35,7 +37,7 @@ async fn voided_lines_are_listed_once_and_summed_by_cashier() {
         shop.csv("voids_by_cashier", &[]).await,
         "operator,operator_name,lines,amount\n8,,1,99.90\n7,,3,55.00\n"
     );
-    let own = Arguments { allowed: Stores(vec![StoreId::new("S2").unwrap()]), ..Arguments::default() };
+    let own = ReportArguments { allowed: StoreScope(vec![StoreId::new("S2").unwrap()]), ..ReportArguments::default() };
     for name in ["voids", "voids_by_cashier"] {
         assert_eq!(reports::find(name).unwrap().run(&shop.database.reader, &own).await.unwrap().rows.len(), 1);
     }

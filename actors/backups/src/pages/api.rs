@@ -2,26 +2,26 @@
 
 use actix_web::HttpResponse;
 use actix_web::web::Query;
-use migrations::trail::Action;
+use migrations::trail::TrailAction;
 use serde_json::json;
 use web::differences::Wording;
-use web::forms::{Filled, text};
+use web::forms::{FormData, text};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
 use web::rights::{OperateNode, ViewStores};
-use web::texts::{Language, Words};
+use web::texts::{Language, Localizer};
 
-use super::{Admin, Answer, Backups, details, restores, scheduling};
-use crate::losses::{self, Outcome};
+use super::{BackupsPage, BackupsState, details, restores, scheduling};
+use crate::losses::{self, UndoneOutcome};
 use crate::receipts;
 
 const ACTIONS_MAX: usize = 1_000;
 
-fn answer(body: anyhow::Result<serde_json::Value>) -> Answer {
-    body.map(|body| HttpResponse::Ok().json(body)).map_err(|error| Refusal::failed(error).as_json())
+fn answer(body: anyhow::Result<serde_json::Value>) -> HttpResult {
+    body.map(|body| HttpResponse::Ok().json(body)).map_err(|error| HttpError::internal(error).as_json())
 }
 
-pub(super) async fn status(page: Page<ViewStores, Backups>) -> Answer {
+pub(super) async fn status(page: Page<ViewStores, BackupsState>) -> HttpResult {
     let status = async {
         let backups = match &page.scheduler {
             Some(scheduler) => scheduler.stored(&scheduler.schedule().await?).await?,
@@ -32,7 +32,7 @@ pub(super) async fn status(page: Page<ViewStores, Backups>) -> Answer {
             let Some(restore) = losses::last_restore(&server.database.reader).await? else { continue };
             let mut about = json!(restore);
             about["node"] = json!(server.name);
-            about["lost"] = json!(restore.count(&server.database.reader, Outcome::Lost).await?);
+            about["lost"] = json!(restore.count(&server.database.reader, UndoneOutcome::Lost).await?);
             about["is_redoing"] = json!(!losses::waiting_kinds(&server.database.reader).await?.is_empty());
             about["missing_receipts"] = json!(receipts::missing(&server.database.reader).await?);
             restores.push(about);
@@ -42,12 +42,12 @@ pub(super) async fn status(page: Page<ViewStores, Backups>) -> Answer {
     answer(status.await)
 }
 
-pub(super) async fn back_up(page: Page<OperateNode, Backups>) -> Answer {
-    let is_made = scheduling::back_up(&page).await.map_err(Refusal::as_json)?;
+pub(super) async fn back_up(page: Page<OperateNode, BackupsState>) -> HttpResult {
+    let is_made = scheduling::back_up(&page).await.map_err(HttpError::as_json)?;
     Ok(HttpResponse::Ok().json(json!({ "is_made": is_made })))
 }
 
-pub(super) async fn undone(page: Admin, query: Query<Filled>) -> Answer {
+pub(super) async fn undone(page: BackupsPage, query: Query<FormData>) -> HttpResult {
     let listed = async {
         let mut actions = Vec::new();
         for server in page.servers() {
@@ -61,10 +61,10 @@ pub(super) async fn undone(page: Admin, query: Query<Filled>) -> Answer {
         actions.sort_by(|one, other| one.id.cmp(&other.id));
         actions.truncate(ACTIONS_MAX);
         let next_after = actions.get(ACTIONS_MAX - 1).map(|last| last.id.clone());
-        let english = Words::new(&crate::TEXTS, Language::En);
-        let shown = |action: Action| {
-            let details = details(Wording { words: &english, site: Some(&page.site) }, &action);
-            let Action { id, at_ms, who, area, verb, subject, .. } = action;
+        let english = Localizer::new(&crate::TEXTS, Language::En);
+        let shown = |action: TrailAction| {
+            let details = details(Wording { l10n: &english, site: Some(&page.site) }, &action);
+            let TrailAction { id, at_ms, who, area, verb, subject, .. } = action;
             json!({
                 "id": id, "at_ms": at_ms, "who": who, "area": area, "action": verb, "subject": subject,
                 "details": details,

@@ -1,109 +1,115 @@
 //! The parts of the page that tell about restores: the last one, and what any would do.
 
-use program::recovery::Recovery;
+use program::recovery::FeatureRecovery;
 use runtime::concerns::Concern;
 use sea_orm::DbErr;
 use web::address::with_query;
 use web::differences::Wording;
-use web::forms::{Filled, Form, button, text};
-use web::refusal::Refusal;
-use web::sheet::{ROWS_SHOWN, Section};
+use web::forms::{Form, FormData, button, text};
+use web::http_error::HttpError;
+use web::page_layout::{ROWS_SHOWN, Section};
 use web::table::{Cell, TableOf};
 
-use super::{Admin, PATH, details, what, who};
+use super::{BackupsPage, PATH, details, what, who};
 use crate::batches::KEPT_MS;
-use crate::losses::{self, Outcome};
+use crate::losses::{self, UndoneOutcome};
 use crate::machine::{HEAD_OFFICE, RunningServer};
 use crate::receipts;
 
-const OUTCOMES: [Outcome; 3] = [Outcome::Lost, Outcome::Redone, Outcome::Waiting];
+const OUTCOMES: [UndoneOutcome; 3] = [UndoneOutcome::Lost, UndoneOutcome::Redone, UndoneOutcome::Waiting];
 
 /// Without a choice, people see what is lost.
-pub(super) fn chosen_outcome(query: &Filled) -> Outcome {
-    OUTCOMES.into_iter().find(|outcome| outcome.name() == text(query, "outcome")).unwrap_or(Outcome::Lost)
+pub(super) fn chosen_outcome(query: &FormData) -> UndoneOutcome {
+    OUTCOMES.into_iter().find(|outcome| outcome.name() == text(query, "outcome")).unwrap_or(UndoneOutcome::Lost)
 }
 
-pub(super) async fn section(page: &Admin, server: &RunningServer, query: &Filled) -> Result<Option<Section>, DbErr> {
-    let words = &page.words;
+pub(super) async fn section(
+    page: &BackupsPage,
+    server: &RunningServer,
+    query: &FormData,
+) -> Result<Option<Section>, DbErr> {
+    let l10n = &page.l10n;
     let reader = &server.database.reader;
     let restore = losses::last_restore(reader).await?;
-    let Some(restore) = restore.filter(|it| it.reviewed_by.is_none() || crate::now_ms() - it.at_ms < KEPT_MS) else {
+    let Some(restore) =
+        restore.filter(|restore| restore.reviewed_by.is_none() || crate::now_ms() - restore.at_ms < KEPT_MS)
+    else {
         return Ok(None);
     };
-    let no_choice = Filled::new();
+    let no_choice = FormData::new();
     let query = if text(query, "node") == server.name { query } else { &no_choice };
     let outcome = chosen_outcome(query);
-    let address = |outcome: Outcome, after: &str| {
+    let address = |outcome: UndoneOutcome, after: &str| {
         with_query(PATH, [("node", server.name.as_str()), ("outcome", outcome.name()), ("after", after)])
     };
     let title = match server.name.as_str() {
-        HEAD_OFFICE => words.say("restored-office"),
-        code => words.with("restored-store", [("name", page.site.directory().store_name(code).into())]),
+        HEAD_OFFICE => l10n.tr("restored-office"),
+        code => l10n.tr_with("restored-store", [("name", page.site.directory().store_name(code).into())]),
     };
 
     let actions = restore.list(reader, outcome, text(query, "after"), ROWS_SHOWN).await?;
     let table = TableOf::new(title, &actions)
-        .text(words.say("column-at"), |it| words.time(it.at_ms, &page.clock))
-        .text(words.say("column-who"), |it| who(it))
-        .text(words.say("column-what"), |it| Cell::text(what(words, it)).tone("wide"))
-        .text(words.say("column-details"), |it| {
-            Cell::text(details(Wording { words, site: Some(&page.site) }, it)).tone("wide")
+        .text(l10n.tr("column-at"), |action| l10n.time(action.at_ms, &page.clock))
+        .text(l10n.tr("column-who"), |action| who(action))
+        .text(l10n.tr("column-what"), |action| Cell::text(what(l10n, action)).tone("wide"))
+        .text(l10n.tr("column-details"), |action| {
+            Cell::text(details(Wording { l10n, site: Some(&page.site) }, action)).tone("wide")
         });
-    let mut section = Section::of(table.or(words.say("actions-none")));
-    section.note = words.say(match outcome {
-        Outcome::Waiting => "list-waiting",
-        Outcome::Redone => "list-redone",
-        Outcome::Lost if restore.is_complete && actions.is_empty() => "list-empty",
-        Outcome::Lost if restore.is_complete => "list-complete",
-        Outcome::Lost => "list-incomplete",
+    let mut section = Section::of(table.or(l10n.tr("actions-none")));
+    section.note = l10n.tr(match outcome {
+        UndoneOutcome::Waiting => "list-waiting",
+        UndoneOutcome::Redone => "list-redone",
+        UndoneOutcome::Lost if restore.is_complete && actions.is_empty() => "list-empty",
+        UndoneOutcome::Lost if restore.is_complete => "list-complete",
+        UndoneOutcome::Lost => "list-incomplete",
     });
     for other in OUTCOMES {
         let count = restore.count(reader, other).await?;
-        if count > 0 || other != Outcome::Waiting {
-            let label = format!("{} ({})", words.say(&format!("outcome-{}", other.name())), words.count(count));
+        if count > 0 || other != UndoneOutcome::Waiting {
+            let label = format!("{} ({})", l10n.tr(&format!("outcome-{}", other.name())), l10n.count(count));
             section.switch.push((label, address(other, ""), other == outcome));
         }
     }
-    section.facts.push((words.say("restored-at"), words.time(restore.at_ms, &page.clock)));
-    section.facts.extend(restore.backup_ms.map(|at_ms| (words.say("backup-of"), words.time(at_ms, &page.clock))));
+    section.facts.push((l10n.tr("restored-at"), l10n.time(restore.at_ms, &page.clock)));
+    section.facts.extend(restore.backup_ms.map(|at_ms| (l10n.tr("backup-of"), l10n.time(at_ms, &page.clock))));
     section
         .links
-        .extend(actions.get(ROWS_SHOWN - 1).map(|last| (words.say("actions-later"), address(outcome, &last.id))));
+        .extend(actions.get(ROWS_SHOWN - 1).map(|last| (l10n.tr("actions-later"), address(outcome, &last.id))));
     match restore.reviewed_by {
-        Some(name) => section.facts.push((words.say("reviewed-by"), name)),
+        Some(name) => section.facts.push((l10n.tr("reviewed-by"), name)),
         None => section
             .forms
-            .push(Form::post("", PATH, vec![button("review", words.say("review"))]).hidden("node", &server.name)),
+            .push(Form::post("", PATH, vec![button("review", l10n.tr("review"))]).hidden("node", &server.name)),
     }
     Ok(Some(section))
 }
 
-pub(super) async fn missing_receipts(page: &Admin, server: &RunningServer) -> Result<Option<Section>, DbErr> {
+pub(super) async fn missing_receipts(page: &BackupsPage, server: &RunningServer) -> Result<Option<Section>, DbErr> {
     let missing = receipts::missing(&server.database.reader).await?;
     let directory = page.site.directory();
-    let table = TableOf::new(page.say("missing-receipts"), missing.iter().take(ROWS_SHOWN))
-        .text(page.say("missing-till"), |it| directory.node_name(&it.till))
-        .number(page.say("missing-first"), |it| it.first.to_string())
-        .number(page.say("missing-last"), |it| it.last.to_string());
-    Ok((!missing.is_empty()).then(|| Section::of(table.or(String::new())).note(page.say("missing-receipts-note"))))
+    let table = TableOf::new(page.tr("missing-receipts"), missing.iter().take(ROWS_SHOWN))
+        .text(page.tr("missing-till"), |receipts| directory.node_name(&receipts.till))
+        .number(page.tr("missing-first"), |receipts| receipts.first.to_string())
+        .number(page.tr("missing-last"), |receipts| receipts.last.to_string());
+    Ok((!missing.is_empty()).then(|| Section::of(table.or(String::new())).note(page.tr("missing-receipts-note"))))
 }
 
-pub(super) async fn review(page: &Admin, node: &str) -> Result<(), Refusal> {
-    let server = page.servers().into_iter().find(|server| server.name == node).ok_or_else(Refusal::no_such_page)?;
-    losses::review(&server.database.writer, Some(&page.visitor.name)).await.map_err(Refusal::failed)?;
+pub(super) async fn review(page: &BackupsPage, node: &str) -> Result<(), HttpError> {
+    let server = page.servers().into_iter().find(|server| server.name == node).ok_or_else(HttpError::no_such_page)?;
+    losses::review(&server.database.writer, Some(&page.principal.name)).await.map_err(HttpError::internal)?;
     server.concerns.set(Concern::RestoreUnreviewed, None);
     Ok(())
 }
 
 /// What the features have declared.
-pub(super) fn declarations(page: &Admin) -> Section {
+pub(super) fn declarations(page: &BackupsPage) -> Section {
     let recoveries = Vec::from_iter(page.servers().into_iter().flat_map(|server| server.recoveries));
-    let row = |title: &str, topics: fn(&Recovery) -> &'static [&'static str]| {
+    let row = |title: &str, topics: fn(&FeatureRecovery) -> &'static [&'static str]| {
         let mut seen = std::collections::BTreeSet::new();
         let topics = recoveries.iter().flat_map(topics).filter(|topic| seen.insert(**topic));
-        (page.say(title), Vec::from_iter(topics.map(|topic| page.say(&format!("topic-{topic}")))).join("; "))
+        (page.tr(title), Vec::from_iter(topics.map(|topic| page.tr(&format!("topic-{topic}")))).join("; "))
     };
-    let mut section = Section::new(page.say("declared")).note(page.say("declared-note"));
+    let mut section = Section::new(page.tr("declared")).note(page.tr("declared-note"));
     section.facts = vec![
         row("declared-back", |it| it.comes_back),
         row("declared-jumps", |it| it.jumps),

@@ -1,6 +1,6 @@
 //! Saves the trail of a database that is about to be replaced, as a notice for the server's next start.
 //!
-//! The notice has a line of JSON for each action, and then one with the [`Notice`] itself.
+//! The notice has a line of JSON for each action, and then one with the [`RestoreNotice`] itself.
 
 use std::collections::HashSet;
 use std::fs::File;
@@ -9,7 +9,7 @@ use std::path::Path;
 
 use migrations::database::Location;
 use migrations::rows;
-use migrations::trail::Action;
+use migrations::trail::TrailAction;
 use sea_orm::{DatabaseConnection, DbErr};
 use serde::{Deserialize, Serialize};
 
@@ -22,7 +22,7 @@ const ACTIONS_AT_ONCE: usize = 500;
 const PRINTED_MAX: usize = 200;
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Notice {
+pub(crate) struct RestoreNotice {
     pub(crate) backup_ms: Option<i64>,
     /// The replaced trail was read whole, and reached back to the backup.
     pub(crate) is_complete: bool,
@@ -32,16 +32,18 @@ pub(crate) struct Notice {
     pub(crate) last_receipts: LastReceipts,
 }
 
-impl Notice {
+impl RestoreNotice {
     /// A notice that is empty or cut short says only that there was a restore.
-    pub(crate) fn read(file: &Path) -> std::io::Result<Notice> {
+    pub(crate) fn read(file: &Path) -> std::io::Result<RestoreNotice> {
         let last = BufReader::new(File::open(file)?).lines().map_while(Result::ok).last();
         Ok(last.and_then(|line| serde_json::from_str(&line).ok()).unwrap_or_default())
     }
 
-    pub(crate) fn actions(file: &Path) -> std::io::Result<impl Iterator<Item = Action>> {
+    pub(crate) fn actions(file: &Path) -> std::io::Result<impl Iterator<Item = TrailAction>> {
         let lines = BufReader::new(File::open(file)?).lines().map_while(Result::ok);
-        Ok(lines.filter_map(|line| serde_json::from_str::<Action>(&line).ok()).filter(|action| !action.id.is_empty()))
+        Ok(lines
+            .filter_map(|line| serde_json::from_str::<TrailAction>(&line).ok())
+            .filter(|action| !action.id.is_empty()))
     }
 
     /// When the database was made, in Unix seconds. Every release records that.
@@ -63,7 +65,7 @@ impl Lineage {
     /// `None` if the database is missing or cannot be read.
     pub(super) async fn of(location: &Location) -> Option<Lineage> {
         let database = open_to_read(location).await.ok()?;
-        let created_s = Notice::created_s(&database).await;
+        let created_s = RestoreNotice::created_s(&database).await;
         let head = rows::<(String, i64)>(&database, "SELECT key_id, pruned_to FROM trail_head", []).await;
         let (key_id, pruned_to_ms) = head.unwrap_or_default().pop().unzip();
         let has_receipts =
@@ -78,7 +80,7 @@ impl Lineage {
     }
 }
 
-pub(super) struct Sources<'a> {
+pub(super) struct SalvageSources<'a> {
     pub(super) current: &'a Location,
     /// It exists if the server has not started since the restore before this one.
     pub(super) earlier_notice: &'a Path,
@@ -89,10 +91,10 @@ pub(super) struct Sources<'a> {
 
 /// What was done after the backup, for the operator.
 #[derive(Default)]
-pub(crate) struct Salvaged {
+pub(crate) struct SalvageSummary {
     pub(crate) is_complete: bool,
     /// The first of those that are lost.
-    pub(crate) lost: Vec<Action>,
+    pub(crate) lost: Vec<TrailAction>,
     pub(crate) lost_count: usize,
     pub(crate) redone_count: usize,
 }
@@ -101,12 +103,12 @@ struct Salvage {
     notice: BufWriter<File>,
     backup: Option<DatabaseConnection>,
     backup_ms: i64,
-    found: Salvaged,
+    found: SalvageSummary,
 }
 
 impl Salvage {
     /// `actions` are in the order of their ids.
-    async fn add(&mut self, actions: Vec<Action>) -> anyhow::Result<()> {
+    async fn add(&mut self, actions: Vec<TrailAction>) -> anyhow::Result<()> {
         let Some((first, last)) = actions.first().zip(actions.last()) else { return Ok(()) };
         let mut known = HashSet::new();
         if let Some(backup) = &self.backup {
@@ -147,16 +149,17 @@ impl Salvage {
     }
 }
 
-pub(super) async fn write_notice(sources: &Sources<'_>, to: &Path) -> anyhow::Result<Salvaged> {
+pub(super) async fn write_notice(sources: &SalvageSources<'_>, to: &Path) -> anyhow::Result<SalvageSummary> {
     let in_backup = Location::File(sources.backup.to_owned());
     let of_backup = Lineage::of(&in_backup).await;
-    let current =
-        Lineage::of(sources.current).await.filter(|it| of_backup.as_ref().is_none_or(|other| it.is_same_as(other)));
+    let current = Lineage::of(sources.current)
+        .await
+        .filter(|lineage| of_backup.as_ref().is_none_or(|other| lineage.is_same_as(other)));
     let mut salvage = Salvage {
         notice: BufWriter::new(create_private(to)?),
         backup: open_to_read(&in_backup).await.ok(),
         backup_ms: sources.backup_ms,
-        found: Salvaged::default(),
+        found: SalvageSummary::default(),
     };
     let mut is_complete = false;
     let mut last_receipts = LastReceipts::new();
@@ -164,21 +167,21 @@ pub(super) async fn write_notice(sources: &Sources<'_>, to: &Path) -> anyhow::Re
         let database = open_to_read(sources.current).await?;
         let had_trail = of_backup.is_none_or(|backup| backup.key_id.is_some());
         is_complete = salvage.add_trail(&database).await? && had_trail && current.pruned_to_ms <= sources.backup_ms;
-        last_receipts = receipts::known(&database).await;
+        last_receipts = receipts::last_known(&database).await;
         database.close().await?;
         if sources.earlier_notice.exists() {
-            let earlier = Notice::read(sources.earlier_notice)?;
+            let earlier = RestoreNotice::read(sources.earlier_notice)?;
             is_complete &= earlier.is_complete;
             receipts::merge(&mut last_receipts, earlier.last_receipts);
-            for action in Notice::actions(sources.earlier_notice)? {
+            for action in RestoreNotice::actions(sources.earlier_notice)? {
                 salvage.add(vec![action]).await?;
             }
         }
     }
-    let notice = Notice {
+    let notice = RestoreNotice {
         backup_ms: Some(sources.backup_ms),
         is_complete,
-        created_s: current.map(|it| it.created_s),
+        created_s: current.map(|lineage| lineage.created_s),
         last_receipts,
     };
     writeln!(salvage.notice, "{}", serde_json::json!(notice))?;
@@ -186,5 +189,5 @@ pub(super) async fn write_notice(sources: &Sources<'_>, to: &Path) -> anyhow::Re
     if let Some(backup) = salvage.backup {
         backup.close().await?;
     }
-    Ok(Salvaged { is_complete, ..salvage.found })
+    Ok(SalvageSummary { is_complete, ..salvage.found })
 }

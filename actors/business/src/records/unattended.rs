@@ -5,22 +5,22 @@ use std::collections::BTreeMap;
 
 use domain::ids::StoreId;
 use domain::zone::Zone;
-use link::bell::Bell;
 use link::datasets::{self, read::by_keys};
+use link::notifier::Notifier;
 use messages::codec::to_body;
 use messages::v1::business::{BUSINESS, Business, StoreRecord};
-use migrations::changes::{self, Change};
+use migrations::changes::{self, LoggedChange};
 use migrations::trail::Redo;
 use program::recovery::datasets::redo;
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde::de::IgnoredAny;
 
-use super::{Records, json};
+use super::{BusinessRecords, json};
 
 /// Receipts wait for the same writer, so a very large chain is registered in several transactions.
 const ROWS_AT_ONCE: usize = 5_000;
 
-impl Records {
+impl BusinessRecords {
     /// Stores those of these bodies whose keys have no record, and returns how many that were.
     pub(crate) async fn add_missing(&self, rows: BTreeMap<String, Vec<u8>>) -> Result<usize, DbErr> {
         let mut rows = rows.into_iter().peekable();
@@ -49,8 +49,10 @@ impl Records {
             return transaction.rollback().await;
         }
         let after = StoreRecord { zone: Some(zone), ..before.clone() };
-        let change =
-            Change { store: code.to_string(), ..Change::between(BUSINESS, &key, &json(&before), &json(&after)) };
+        let change = LoggedChange {
+            store: code.to_string(),
+            ..LoggedChange::between(BUSINESS, &key, &json(&before), &json(&after))
+        };
         // Without a key it does not count as a later change, which would keep the owner's own from being redone.
         let change = change.redone_by(Redo { key: None, ..redo(BUSINESS, &key, Some(&to_body(&after))) });
         datasets::put(&transaction, BUSINESS, vec![(key, to_body(&after))]).await?;
@@ -69,7 +71,7 @@ impl Records {
 
     async fn commit_and_tell(&self, transaction: DatabaseTransaction) -> Result<(), DbErr> {
         transaction.commit().await?;
-        self.bells.iter().for_each(Bell::ring);
+        self.bells.iter().for_each(Notifier::notify);
         self.cache.refresh().await
     }
 }

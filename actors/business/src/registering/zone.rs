@@ -14,38 +14,38 @@ use domain::zone::Zone;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
-use link::requests::{Answer, OFFER_ZONE, Question, put};
-use link::uplink::ASK_WITHIN;
+use link::requests::{OFFER_ZONE, Question, RequestHandler, put};
+use link::uplink::ASK_TIMEOUT;
 use messages::codec::{from_body, to_body};
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
-use program::feature::{Grown, Host};
-use runtime::chore::Chore;
+use program::feature::{NodeContext, Registration};
 use runtime::clock::Clock;
+use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::Strategy;
 use sea_orm::{DatabaseConnection, DbErr};
 
-use crate::records::Records;
+use crate::records::BusinessRecords;
 
 /// The pause between attempts while the store has no shift or no line.
-const OFFER_EVERY: Duration = Duration::from_secs(2);
+const OFFER_INTERVAL: Duration = Duration::from_secs(2);
 
 /// At a store server: `registering/zone` offers the machine's zone until the head office has answered once.
-pub fn grow_at_store(host: &mut Host, above: ActorRef<Question>) -> Grown {
-    let Some(zone) = machine_zone().filter(|_| host.clock.is_system()) else { return Ok(None) };
-    let clock = host.clock.clone();
-    let reader = host.database.reader.clone();
+pub fn register_at_store(context: &mut NodeContext, upstream: ActorRef<Question>) -> Registration {
+    let Some(zone) = machine_zone().filter(|_| context.clock.is_system()) else { return Ok(None) };
+    let clock = context.clock.clone();
+    let reader = context.database.reader.clone();
     let is_answered = Cell::new(false);
     let offer = async move || {
         if !is_answered.get() && is_worth_offering(&zone, &clock, &reader).await? {
             // A head office of an earlier release refuses the request, which is an answer too.
-            let answer = put(&above, OFFER_ZONE, to_body(&zone), ASK_WITHIN).await;
+            let answer = put(&upstream, OFFER_ZONE, to_body(&zone), ASK_TIMEOUT).await;
             is_answered.set(!answer.is_err_and(|error| error.is_unreachable()));
         }
         Ok::<(), DbErr>(())
     };
-    host.tree.group("registering", Strategy::OneForOne);
-    host.tree.child(Chore::spec("registering/zone", Duration::ZERO, OFFER_EVERY, offer));
+    context.tree.group("registering", Strategy::OneForOne);
+    context.tree.child(PeriodicTask::spec("registering/zone", Duration::ZERO, OFFER_INTERVAL, offer));
     Ok(None)
 }
 
@@ -88,12 +88,12 @@ pub async fn last_shifts(reader: &DatabaseConnection) -> Result<Vec<LastShift>, 
 
 /// Takes the offers at the head office.
 pub(super) struct ZoneOffers {
-    records: Records,
-    next: Arc<dyn Answer>,
+    records: BusinessRecords,
+    next: Arc<dyn RequestHandler>,
 }
 
 impl ZoneOffers {
-    pub(super) fn new(records: Records, next: Arc<dyn Answer>) -> ZoneOffers {
+    pub(super) fn new(records: BusinessRecords, next: Arc<dyn RequestHandler>) -> ZoneOffers {
         ZoneOffers { records, next }
     }
 
@@ -109,10 +109,10 @@ impl ZoneOffers {
     }
 }
 
-impl Answer for ZoneOffers {
-    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+impl RequestHandler for ZoneOffers {
+    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         if type_id != OFFER_ZONE {
-            return self.next.answer(from, type_id, body);
+            return self.next.handle(from, type_id, body);
         }
         self.take(from, body).map(|taken| taken.map(|()| Vec::new()).map_err(|error| error.to_string())).boxed()
     }

@@ -6,22 +6,22 @@ use actix_web::HttpResponse;
 use actix_web::web::Query;
 use askama::Template;
 use domain::country::{Country, FiscalLaw};
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use domain::zone::Zone;
-use domain::{mistake, require};
+use domain::{require, validation_error};
 use messages::v1::business::{Business, StoreRecord};
 use messages::v1::licence::Product;
-use web::body::{Form, Json};
-use web::doors::Visitor;
-use web::forms::{Choice, Filled, choice};
+use web::authentication::Principal;
+use web::body::{FormBody, Json};
+use web::forms::{Choice, FormData, choice};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
+use web::page_layout::redirect;
 use web::rights::ViewStores;
-use web::sheet::seen_at;
-use web::texts::{Language, Words};
+use web::texts::{Language, Localizer};
 
 use super::form::{FormError, FormState};
-use super::{Answer, BusinessSettings, OwnerPage, PageQuery, preview};
+use super::{BusinessSettings, OwnerPage, PageQuery, preview};
 use crate::checks::check_business;
 use crate::registering::zone::machine_zone;
 
@@ -38,24 +38,24 @@ const BROWSER_ZONE: &str = "browser_zone";
 const NAMED_STORES_MAX: usize = 10;
 
 /// The kinds of business, in the order in which they are offered.
-pub(crate) const KINDS: [Kind; 3] = [
-    Kind { product: Product::Store, icon: "basket" },
-    Kind { product: Product::Service, icon: "dish" },
-    Kind { product: Product::Show, icon: "ticket" },
+pub(crate) const KINDS: [ProductChoice; 3] = [
+    ProductChoice { product: Product::Store, icon: "basket" },
+    ProductChoice { product: Product::Service, icon: "dish" },
+    ProductChoice { product: Product::Show, icon: "ticket" },
 ];
 
-pub(crate) struct Kind {
+pub(crate) struct ProductChoice {
     pub product: Product,
     pub icon: &'static str,
 }
 
-impl Kind {
-    pub(crate) fn label(&self, words: &Words) -> String {
-        words.say(&format!("kind-{}", self.product.name()))
+impl ProductChoice {
+    pub(crate) fn label(&self, l10n: &Localizer) -> String {
+        l10n.tr(&format!("kind-{}", self.product.name()))
     }
 
-    pub(crate) fn hint(&self, words: &Words) -> String {
-        words.say(&format!("kind-{}-hint", self.product.name()))
+    pub(crate) fn hint(&self, l10n: &Localizer) -> String {
+        l10n.tr(&format!("kind-{}-hint", self.product.name()))
     }
 }
 
@@ -104,11 +104,14 @@ impl FormState {
         self.set("language", &country.language);
     }
 
-    pub(crate) fn read_business(&self) -> Result<Business, Mistake> {
+    pub(crate) fn read_business(&self) -> Result<Business, ValidationError> {
         require!(self.country().is_some(), "country", "bad-not-chosen");
         require!(!self.value("currency").is_empty(), "currency", "bad-not-chosen");
         require!(!self.value("zone").is_empty(), "zone", "bad-not-chosen");
-        let zone = self.value("zone").parse().map_err(|_| mistake!("zone", "bad-zone", given = self.value("zone")))?;
+        let zone = self
+            .value("zone")
+            .parse()
+            .map_err(|_| validation_error!("zone", "bad-zone", given = self.value("zone")))?;
         let kind = KINDS.iter().find(|kind| kind.product.name() == self.value("product"));
         Ok(Business {
             name: self.value("name").to_owned(),
@@ -116,7 +119,7 @@ impl FormState {
             currency: self.value("currency").to_owned(),
             zone,
             language: self.value("language").to_owned(),
-            product: kind.ok_or_else(|| mistake!("product", "bad-not-chosen"))?.product,
+            product: kind.ok_or_else(|| validation_error!("product", "bad-not-chosen"))?.product,
             address: self.value("address").to_owned(),
             tax_number: self.value("tax_number").to_owned(),
             is_setup_pending: false,
@@ -125,7 +128,7 @@ impl FormState {
 
     pub(crate) fn country_options(&self) -> Vec<Choice> {
         let option = |country: &Country| {
-            choice(&country.code, country.names.in_language(self.words.language().code()).unwrap_or_default())
+            choice(&country.code, country.names.in_language(self.l10n.language().code()).unwrap_or_default())
         };
         let mut options: Vec<Choice> = Country::all().iter().map(option).collect();
         // The last file is the one for all other countries, and it stays last.
@@ -138,7 +141,7 @@ impl FormState {
     pub(crate) fn currency_options(&self) -> Vec<Choice> {
         let currencies = self.country().into_iter().flat_map(|country| &country.currencies);
         let options = currencies.map(|currency| {
-            let name = currency.names.in_language(self.words.language().code()).unwrap_or(&currency.code);
+            let name = currency.names.in_language(self.l10n.language().code()).unwrap_or(&currency.code);
             let label = if name == currency.symbol { name.to_owned() } else { format!("{name} ({})", currency.symbol) };
             choice(&currency.code, label)
         });
@@ -161,9 +164,9 @@ impl FormState {
     pub(crate) fn law_warning(&self) -> Option<String> {
         match self.country()?.fiscal_law {
             FiscalLaw::NoDevice => None,
-            FiscalLaw::DevicePartial => Some(self.words.say("law-device-partial")),
-            FiscalLaw::DeviceMissing => Some(self.words.say("law-device-missing")),
-            FiscalLaw::Unknown => Some(self.words.say("law-unknown")),
+            FiscalLaw::DevicePartial => Some(self.l10n.tr("law-device-partial")),
+            FiscalLaw::DeviceMissing => Some(self.l10n.tr("law-device-missing")),
+            FiscalLaw::Unknown => Some(self.l10n.tr("law-unknown")),
         }
     }
 }
@@ -186,12 +189,12 @@ impl BusinessSettings {
         if let Some(previous) = previous
             && self.tills.has_sales().await?
         {
-            return Err(mistake!("currency", "bad-currency-in-use", currency = previous.currency).into());
+            return Err(validation_error!("currency", "bad-currency-in-use", currency = previous.currency).into());
         }
         Ok(())
     }
 
-    pub(crate) async fn save_business(&self, who: &Visitor, business: &Business) -> Result<(), FormError> {
+    pub(crate) async fn save_business(&self, who: &Principal, business: &Business) -> Result<(), FormError> {
         self.check_business(business).await?;
         let directory = self.records.directory();
         let previous = directory.business.as_ref().and_then(|previous| Country::with_code(&previous.country));
@@ -210,30 +213,30 @@ impl BusinessSettings {
 
 #[derive(Template)]
 #[template(path = "settings_business.html")]
-struct Body<'a> {
+struct CompanyTemplate<'a> {
     form: &'a FormState,
     is_saved: bool,
     preview: String,
 }
 
-async fn draw(page: &OwnerPage, form: &FormState, is_saved: bool) -> Answer {
-    let body = Body { form, is_saved, preview: preview::html(page, &page.site, form).await? };
-    Ok(form.with_status(page.draw_console(&page.say("business-title"), PATH, None, &body)?))
+async fn render(page: &OwnerPage, form: &FormState, is_saved: bool) -> HttpResult {
+    let body = CompanyTemplate { form, is_saved, preview: preview::html(page, &page.site, form).await? };
+    Ok(form.with_status(page.render_console(&page.tr("business-title"), PATH, None, &body)?))
 }
 
-pub(super) async fn page(page: OwnerPage, query: Query<PageQuery>) -> Answer {
+pub(super) async fn page(page: OwnerPage, query: Query<PageQuery>) -> HttpResult {
     let directory = page.records.directory();
-    let mut form = FormState::new(page.words, Filled::new());
+    let mut form = FormState::new(page.l10n, FormData::new());
     form.fill_business(directory.business.as_ref());
     form.stamp(&directory.business);
-    draw(&page, &form, query.saved).await
+    render(&page, &form, query.saved).await
 }
 
-pub(super) async fn save(page: OwnerPage, Form(sent): Form<Filled>) -> Answer {
-    let mut form = FormState::new(page.words, sent);
+pub(super) async fn save(page: OwnerPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+    let mut form = FormState::new(page.l10n, sent);
     if form.has_new_country() {
         form.fill_from_country();
-        return draw(&page, &form, false).await;
+        return render(&page, &form, false).await;
     }
     let saving = async {
         form.require_fresh(&page.records.directory().business)?;
@@ -242,8 +245,8 @@ pub(super) async fn save(page: OwnerPage, Form(sent): Form<Filled>) -> Answer {
         save_as_owner(&page, business).await
     };
     match saving.await {
-        Ok(()) => Ok(seen_at(&format!("{PATH}?saved=true"))),
-        Err(error) => draw(&page, &FormState { error: Some(error), ..form }, false).await,
+        Ok(()) => Ok(redirect(&format!("{PATH}?saved=true"))),
+        Err(error) => render(&page, &FormState { error: Some(error), ..form }, false).await,
     }
 }
 
@@ -268,29 +271,29 @@ async fn confirm_zone(page: &OwnerPage, form: &mut FormState, zone: &Zone) -> Re
         names.push("…");
     }
     form.set(CONFIRMED_ZONE, zone.name());
-    Err(mistake!("zone", "bad-zone-differs", stores = names.join(", ")).into())
+    Err(validation_error!("zone", "bad-zone-differs", stores = names.join(", ")).into())
 }
 
 /// Only set-up itself says whether it is finished.
 async fn save_as_owner(page: &OwnerPage, business: Business) -> Result<(), FormError> {
     let is_setup_pending = page.records.directory().business.as_ref().is_some_and(|stored| stored.is_setup_pending);
-    page.save_business(&page.visitor, &Business { is_setup_pending, ..business }).await
+    page.save_business(&page.principal, &Business { is_setup_pending, ..business }).await
 }
 
-pub(super) async fn show_json(page: Page<ViewStores, BusinessSettings>) -> Answer {
+pub(super) async fn show_json(page: Page<ViewStores, BusinessSettings>) -> HttpResult {
     match &page.records.directory().business {
         Some(business) => Ok(HttpResponse::Ok().json(business)),
-        None => Err(Refusal::not_found("The business has not been set up.").as_json()),
+        None => Err(HttpError::not_found("The business has not been set up.").as_json()),
     }
 }
 
-pub(super) async fn put_json(page: OwnerPage, Json(business): Json<Business>) -> Answer {
+pub(super) async fn put_json(page: OwnerPage, Json(business): Json<Business>) -> HttpResult {
     match save_as_owner(&page, business).await {
         Ok(()) => Ok(HttpResponse::Ok().json(&page.records.directory().business)),
         Err(FormError::Refused(refusal)) => Err(refusal.as_json()),
-        Err(FormError::Field(mistake)) => {
-            let why = web::forms::explain(&page.words, &mistake);
-            Err(Refusal::against_rules(format!("{}: {why}", mistake.field)).as_json())
+        Err(FormError::Field(invalid)) => {
+            let why = web::forms::explain(&page.l10n, &invalid);
+            Err(HttpError::against_rules(format!("{}: {why}", invalid.field)).as_json())
         }
     }
 }

@@ -1,9 +1,9 @@
 //! The sections of the till settings with which a business in a country starts.
 
 use domain::country::Country;
-use messages::v1::settings::{CashRules, EntryLimits, Section, TaxRules};
-use web::doors::Visitor;
-use web::refusal::Refusal;
+use messages::v1::settings::{CashRules, EntryLimits, SettingsSection, TaxRules};
+use web::authentication::Principal;
+use web::http_error::HttpError;
 
 use super::BusinessSettings;
 
@@ -39,20 +39,20 @@ impl BusinessSettings {
     /// Publishes the notes, coins and limits of `country`. A section that the owner has changed stays as it is.
     pub(crate) async fn adopt_country(
         &self,
-        who: &Visitor,
+        who: &Principal,
         previous: Option<&Country>,
         country: &Country,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), HttpError> {
         self.replace_default(who, previous.map(cash_rules), cash_rules(country)).await?;
         self.replace_default(who, previous.map(entry_limits), entry_limits(country)).await
     }
 
-    async fn replace_default<S: Section + PartialEq>(
+    async fn replace_default<S: SettingsSection + PartialEq>(
         &self,
-        who: &Visitor,
+        who: &Principal,
         previous: Option<S>,
         next: S,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), HttpError> {
         let published = self.own_section::<S>(None).await?;
         if published.is_none() || published == previous { self.put_section(who, None, &next).await } else { Ok(()) }
     }

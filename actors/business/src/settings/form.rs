@@ -2,32 +2,32 @@
 
 use actix_web::HttpResponse;
 use actix_web::http::StatusCode;
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use serde::Serialize;
-use web::forms::{self, Choice, Filled, choice, stale};
-use web::refusal::Refusal;
-use web::texts::Words;
+use web::forms::{self, Choice, FormData, choice, stale};
+use web::http_error::HttpError;
+use web::texts::Localizer;
 
-use crate::controls::{Control, sentence};
+use crate::controls::{FormControl, as_sentence};
 use crate::records::RecordError;
 
 /// Why a form was not saved.
 #[derive(Debug)]
 pub(crate) enum FormError {
     /// It is explained under the field that it names.
-    Field(Mistake),
+    Field(ValidationError),
     /// It is explained above the form.
-    Refused(Refusal),
+    Refused(HttpError),
 }
 
-impl From<Mistake> for FormError {
-    fn from(mistake: Mistake) -> FormError {
-        FormError::Field(mistake)
+impl From<ValidationError> for FormError {
+    fn from(invalid: ValidationError) -> FormError {
+        FormError::Field(invalid)
     }
 }
 
-impl From<Refusal> for FormError {
-    fn from(refusal: Refusal) -> FormError {
+impl From<HttpError> for FormError {
+    fn from(refusal: HttpError) -> FormError {
         FormError::Refused(refusal)
     }
 }
@@ -35,21 +35,21 @@ impl From<Refusal> for FormError {
 impl From<RecordError> for FormError {
     fn from(error: RecordError) -> FormError {
         match error {
-            RecordError::Invalid(mistake) => FormError::Field(mistake),
-            RecordError::Database(error) => FormError::Refused(Refusal::failed(error)),
+            RecordError::Invalid(invalid) => FormError::Field(invalid),
+            RecordError::Database(error) => FormError::Refused(HttpError::internal(error)),
         }
     }
 }
 
 pub(crate) struct FormState {
-    pub words: Words,
-    pub values: Filled,
+    pub l10n: Localizer,
+    pub values: FormData,
     pub error: Option<FormError>,
 }
 
 impl FormState {
-    pub(crate) fn new(words: Words, values: Filled) -> FormState {
-        FormState { words, values, error: None }
+    pub(crate) fn new(l10n: Localizer, values: FormData) -> FormState {
+        FormState { l10n, values, error: None }
     }
 
     /// The text of a field without spaces at its ends; empty if the form has no such field.
@@ -79,7 +79,7 @@ impl FormState {
     /// The sentence that stands under this field.
     pub(crate) fn error_of(&self, name: &str) -> Option<String> {
         match &self.error {
-            Some(FormError::Field(mistake)) if mistake.field == name => Some(sentence(&self.words, mistake)),
+            Some(FormError::Field(invalid)) if invalid.field == name => Some(as_sentence(&self.l10n, invalid)),
             _ => None,
         }
     }
@@ -87,37 +87,37 @@ impl FormState {
     /// The sentence above the form. It also repeats a field's, which may be folded away or off the screen.
     pub(crate) fn notice(&self) -> Option<String> {
         self.error.as_ref().map(|error| match error {
-            FormError::Field(mistake) => {
-                self.words.with("form-not-saved", [("why", sentence(&self.words, mistake).into())])
+            FormError::Field(invalid) => {
+                self.l10n.tr_with("form-not-saved", [("why", as_sentence(&self.l10n, invalid).into())])
             }
-            FormError::Refused(refusal) => refusal.said(&self.words),
+            FormError::Refused(refusal) => refusal.message(&self.l10n),
         })
     }
 
-    fn control(&self, name: &str, label: &str) -> Control {
-        Control { error: self.error_of(name), ..Control::new(name, self.words.say(label), &self.values) }
+    fn control(&self, name: &str, label: &str) -> FormControl {
+        FormControl { error: self.error_of(name), ..FormControl::new(name, self.l10n.tr(label), &self.values) }
     }
 
     /// `label` is the key of a text, here and in the other controls.
-    pub(crate) fn required_text(&self, name: &str, label: &str) -> Control {
-        Control { is_required: true, ..self.control(name, label) }
+    pub(crate) fn required_text(&self, name: &str, label: &str) -> FormControl {
+        FormControl { is_required: true, ..self.control(name, label) }
     }
 
-    pub(crate) fn optional_text(&self, name: &str, label: &str) -> Control {
-        Control { aside: self.words.say("field-optional"), ..self.control(name, label) }
+    pub(crate) fn optional_text(&self, name: &str, label: &str) -> FormControl {
+        FormControl { aside: self.l10n.tr("field-optional"), ..self.control(name, label) }
     }
 
-    pub(crate) fn optional_lines(&self, name: &str, label: &str) -> Control {
-        Control { is_multiline: true, ..self.optional_text(name, label) }
+    pub(crate) fn optional_lines(&self, name: &str, label: &str) -> FormControl {
+        FormControl { is_multiline: true, ..self.optional_text(name, label) }
     }
 
-    pub(crate) fn select(&self, name: &str, label: &str, choices: Vec<Choice>) -> Control {
+    pub(crate) fn select(&self, name: &str, label: &str, choices: Vec<Choice>) -> FormControl {
         self.required_text(name, label).among(self.until_chosen(name, choices))
     }
 
     /// The choices of a list, after "Choose…" while it has no value.
     pub(crate) fn until_chosen(&self, name: &str, choices: Vec<Choice>) -> Vec<Choice> {
-        let prompt = self.value(name).is_empty().then(|| choice("", self.words.say("field-choose")));
+        let prompt = self.value(name).is_empty().then(|| choice("", self.l10n.tr("field-choose")));
         prompt.into_iter().chain(choices).collect()
     }
 
@@ -134,19 +134,19 @@ impl FormState {
     /// Remembers in the form what was stored when it was opened.
     pub(crate) fn stamp(&mut self, stored: &impl Serialize) {
         let json = serde_json::to_string(stored).unwrap_or_default();
-        self.set(stale::SEEN, data_encoding::HEXLOWER.encode(&web::doors::hash_of(&json)));
+        self.set(stale::SEEN, data_encoding::HEXLOWER.encode(&web::authentication::hash_of(&json)));
     }
 
     /// Refuses once if somebody has changed `stored` since the form was opened; saving again then overwrites it.
     ///
     /// [`stale::check`] would merge the two, but it needs fixed fields that are small enough to be sent twice. The rows
     /// of taxes and a logo are neither.
-    pub(crate) fn require_fresh(&mut self, stored: &impl Serialize) -> Result<(), Refusal> {
+    pub(crate) fn require_fresh(&mut self, stored: &impl Serialize) -> Result<(), HttpError> {
         let seen = self.value(stale::SEEN).to_owned();
         self.stamp(stored);
         if seen.is_empty() || seen == self.value(stale::SEEN) {
             return Ok(());
         }
-        Err(Refusal::conflict(self.words.say("form-stale")))
+        Err(HttpError::conflict(self.l10n.tr("form-stale")))
     }
 }

@@ -8,16 +8,16 @@ use std::time::Duration;
 use actix_web::web::Payload;
 use actix_web::{HttpRequest, HttpResponse};
 use data_encoding::BASE64;
-use domain::validation::Mistake;
-use domain::{mistake, require};
+use domain::validation::ValidationError;
+use domain::{require, validation_error};
 use image::imageops::{BiLevel, dither};
 use image::{DynamicImage, GrayImage, ImageDecoder, ImageError, ImageFormat, ImageReader, Limits, Luma};
 use messages::v1::settings::Logo;
-use web::refusal::Refusal;
+use web::http_error::{HttpError, HttpResult};
 use web::routes::announces_more_than;
-use web::texts::Words;
+use web::texts::Localizer;
 
-use super::{Answer, OwnerPage};
+use super::OwnerPage;
 
 pub(crate) const PATH: &str = "/settings/logo";
 const FILE_MEGABYTES_MAX: usize = 5;
@@ -33,31 +33,31 @@ const HEIGHT_DOTS: u32 = 200;
 const FLAT_SHADES: u8 = 64;
 
 /// The sentence that refuses a file over the limit. The page says it too, before it sends anything.
-pub(crate) fn too_large(words: &Words) -> String {
-    words.with("logo-too-large", [("max", FILE_MEGABYTES_MAX.into())])
+pub(crate) fn too_large(l10n: &Localizer) -> String {
+    l10n.tr_with("logo-too-large", [("max", FILE_MEGABYTES_MAX.into())])
 }
 
-pub(super) async fn upload(page: OwnerPage, request: HttpRequest, body: Payload) -> Answer {
-    let too_large = || Refusal::too_large(too_large(&page.words)).as_json();
+pub(super) async fn upload(page: OwnerPage, request: HttpRequest, body: Payload) -> HttpResult {
+    let too_large = || HttpError::too_large(too_large(&page.l10n)).as_json();
     if announces_more_than(&request, FILE_BYTES_MAX as u64) {
         return Err(too_large());
     }
     let file = match tokio::time::timeout(UPLOAD_DEADLINE, body.to_bytes_limited(FILE_BYTES_MAX)).await {
         Ok(Ok(Ok(file))) => file,
         Ok(Err(_)) => return Err(too_large()),
-        Ok(Ok(Err(_))) | Err(_) => return Err(Refusal::bad_request(page.say("logo-broken-off")).as_json()),
+        Ok(Ok(Err(_))) | Err(_) => return Err(HttpError::bad_request(page.tr("logo-broken-off")).as_json()),
     };
-    let converted = tokio::task::spawn_blocking(move || from_picture(&file)).await.map_err(Refusal::failed)?;
+    let converted = tokio::task::spawn_blocking(move || from_picture(&file)).await.map_err(HttpError::internal)?;
     match converted {
         Ok(logo) => Ok(HttpResponse::Ok().json(serde_json::json!({ "value": to_field(&logo) }))),
-        Err(mistake) => Err(Refusal::against_rules(web::forms::explain(&page.words, &mistake)).as_json()),
+        Err(invalid) => Err(HttpError::against_rules(web::forms::explain(&page.l10n, &invalid)).as_json()),
     }
 }
 
-fn from_picture(file: &[u8]) -> Result<Logo, Mistake> {
+fn from_picture(file: &[u8]) -> Result<Logo, ValidationError> {
     let picture = decode(file).map_err(|error| match error {
-        ImageError::Limits(_) => mistake!("logo", "bad-logo-pixels", max = SIDE_PIXELS_MAX),
-        _ => mistake!("logo", "bad-logo-format"),
+        ImageError::Limits(_) => validation_error!("logo", "bad-logo-pixels", max = SIDE_PIXELS_MAX),
+        _ => validation_error!("logo", "bad-logo-format"),
     })?;
     let fits = picture.width() <= WIDTH_DOTS && picture.height() <= HEIGHT_DOTS;
     let picture = if fits { picture } else { picture.thumbnail(WIDTH_DOTS, HEIGHT_DOTS) };
@@ -108,14 +108,14 @@ pub(super) fn to_field(logo: &Logo) -> String {
     format!("{} {} {}", logo.width, logo.height, logo.dots)
 }
 
-pub(super) fn from_field(text: &str) -> Result<Logo, Mistake> {
+pub(super) fn from_field(text: &str) -> Result<Logo, ValidationError> {
     let read = || {
         let mut parts = text.splitn(3, ' ');
         let width = parts.next()?.parse().ok()?;
         let height = parts.next()?.parse().ok()?;
         Some(Logo { width, height, dots: parts.next()?.to_owned() })
     };
-    read().filter(|logo| logo.rows().is_ok()).ok_or_else(|| mistake!("logo", "bad-logo-format"))
+    read().filter(|logo| logo.rows().is_ok()).ok_or_else(|| validation_error!("logo", "bad-logo-format"))
 }
 
 /// The address of a picture that shows the dots; `None` if they do not fill the logo's size.

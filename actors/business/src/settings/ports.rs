@@ -8,53 +8,53 @@ use messages::v1::business::StoreProfile;
 use messages::v1::catalogue::{Item, Operator};
 use messages::v1::settings::{ReceiptText, TaxRules};
 use serde_json::Value;
-use web::doors::Visitor;
-use web::refusal::Refusal;
+use web::authentication::Principal;
+use web::http_error::HttpError;
 
 use crate::registering::zone::LastShift;
 
 /// A refusal is worded in the language of the visitor who asked.
-pub type Outcome<'a, T> = BoxFuture<'a, Result<T, Refusal>>;
+pub type SettingsResult<'a, T> = BoxFuture<'a, Result<T, HttpError>>;
 
 /// The settings, items and cashiers that the head office publishes to the tills.
 pub trait TillData: Send + Sync + 'static {
     /// The section that was published for exactly this store, or with `None` for the chain.
-    fn section<'a>(&'a self, name: &'static str, store: Option<&'a StoreId>) -> Outcome<'a, Option<Value>>;
+    fn section<'a>(&'a self, name: &'static str, store: Option<&'a StoreId>) -> SettingsResult<'a, Option<Value>>;
 
     /// Checks and publishes a section, or with `None` removes it.
     fn put_section<'a>(
         &'a self,
-        who: &'a Visitor,
+        who: &'a Principal,
         name: &'static str,
         store: Option<&'a StoreId>,
         section: Option<Value>,
-    ) -> Outcome<'a, ()>;
+    ) -> SettingsResult<'a, ()>;
 
     /// The codes of the first `limit` stores that have this section of their own.
-    fn stores_with_section(&self, name: &'static str, limit: u64) -> Outcome<'_, Vec<String>>;
+    fn stores_with_section(&self, name: &'static str, limit: u64) -> SettingsResult<'_, Vec<String>>;
 
-    fn item<'a>(&'a self, code: &'a ItemCode) -> Outcome<'a, Option<Item>>;
+    fn item<'a>(&'a self, code: &'a ItemCode) -> SettingsResult<'a, Option<Item>>;
 
-    fn remove_item<'a>(&'a self, who: &'a Visitor, code: ItemCode) -> Outcome<'a, ()>;
+    fn remove_item<'a>(&'a self, who: &'a Principal, code: ItemCode) -> SettingsResult<'a, ()>;
 
     /// The first `limit` items in the order of their codes.
-    fn first_items(&self, limit: usize) -> Outcome<'_, Vec<Item>>;
+    fn first_items(&self, limit: usize) -> SettingsResult<'_, Vec<Item>>;
 
     /// Any one item that is taxed by one of these classes. It may read the whole catalogue.
-    fn item_taxed_by<'a>(&'a self, classes: &'a [TaxClassId]) -> Outcome<'a, Option<Item>>;
+    fn item_taxed_by<'a>(&'a self, classes: &'a [TaxClassId]) -> SettingsResult<'a, Option<Item>>;
 
-    fn put_items<'a>(&'a self, who: &'a Visitor, items: Vec<Item>) -> Outcome<'a, ()>;
+    fn put_items<'a>(&'a self, who: &'a Principal, items: Vec<Item>) -> SettingsResult<'a, ()>;
 
     /// The cashier with the lowest number.
-    fn first_cashier(&self) -> Outcome<'_, Option<Operator>>;
+    fn first_cashier(&self) -> SettingsResult<'_, Option<Operator>>;
 
     /// Adds or replaces a cashier who has every right at the till.
-    fn put_head_cashier<'a>(&'a self, who: &'a Visitor, cashier: NewCashier) -> Outcome<'a, ()>;
+    fn put_head_cashier<'a>(&'a self, who: &'a Principal, cashier: NewCashier) -> SettingsResult<'a, ()>;
 
     /// Whether any receipt has arrived.
-    fn has_sales(&self) -> Outcome<'_, bool>;
+    fn has_sales(&self) -> SettingsResult<'_, bool>;
 
-    fn last_shifts(&self) -> Outcome<'_, Vec<LastShift>>;
+    fn last_shifts(&self) -> SettingsResult<'_, Vec<LastShift>>;
 }
 
 pub struct NewCashier {
@@ -64,7 +64,7 @@ pub struct NewCashier {
 }
 
 /// What an example receipt is drawn from.
-pub struct Example {
+pub struct ExampleReceipt {
     pub profile: StoreProfile,
     pub text: ReceiptText,
     pub taxes: TaxRules,
@@ -83,4 +83,4 @@ pub enum PaperLine {
 }
 
 /// Draws an example by the till's own code. The logo is not among the lines.
-pub type DrawExample = fn(&Example) -> Vec<PaperLine>;
+pub type DrawExample = fn(&ExampleReceipt) -> Vec<PaperLine>;

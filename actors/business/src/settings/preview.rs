@@ -6,33 +6,33 @@ use askama::Template;
 use domain::ids::StoreId;
 use domain::vat::VatRate;
 use messages::v1::business::{Directory, StoreRecord};
-use web::body::Form;
-use web::forms::Filled;
-use web::refusal::Refusal;
+use web::body::FormBody;
+use web::forms::FormData;
+use web::http_error::{HttpError, HttpResult};
 use web::site::Site;
-use web::texts::Words;
+use web::texts::Localizer;
 
 use super::form::FormState;
-use super::ports::{Example, PaperLine};
+use super::ports::{ExampleReceipt, PaperLine};
 use super::tax_form::TaxForm;
-use super::{Answer, BusinessSettings, OwnerPage, company, defaults, logo};
+use super::{BusinessSettings, OwnerPage, company, defaults, logo};
 
 pub(crate) const PATH: &str = "/settings/preview";
 
 #[derive(Template)]
 #[template(path = "settings_preview.html")]
-struct Preview<'a> {
-    words: &'a Words,
+struct PreviewTemplate<'a> {
+    l10n: &'a Localizer,
     logo: Option<String>,
     lines: Vec<PaperLine>,
 }
 
-pub(super) async fn fragment(page: OwnerPage, Form(sent): Form<Filled>) -> Answer {
-    let preview = html(&page, &page.site, &FormState::new(page.words, sent)).await?;
+pub(super) async fn fragment(page: OwnerPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+    let preview = html(&page, &page.site, &FormState::new(page.l10n, sent)).await?;
     Ok(HttpResponse::Ok().insert_header(ContentType::html()).body(preview))
 }
 
-pub(crate) async fn html(settings: &BusinessSettings, site: &Site, form: &FormState) -> Result<String, Refusal> {
+pub(crate) async fn html(settings: &BusinessSettings, site: &Site, form: &FormState) -> Result<String, HttpError> {
     html_with_taxes(settings, site, form, TaxForm::sent(form).as_ref()).await
 }
 
@@ -42,13 +42,13 @@ pub(crate) async fn html_with_taxes(
     site: &Site,
     form: &FormState,
     typed_taxes: Option<&TaxForm>,
-) -> Result<String, Refusal> {
+) -> Result<String, HttpError> {
     let chosen_store = StoreId::new(form.value("store")).ok();
     let (store, directory) = draft_directory(&settings.records.directory(), form, chosen_store.as_ref());
     let mut profile = directory.profile(&store);
     if form.has("country") {
         // Until the form is complete, the receipt is in the language of the page.
-        profile.language.get_or_insert_with(|| form.words.language().code().to_owned());
+        profile.language.get_or_insert_with(|| form.l10n.language().code().to_owned());
     }
 
     let mut taxes = settings.tax_rules(chosen_store.as_ref()).await?;
@@ -66,8 +66,8 @@ pub(crate) async fn html_with_taxes(
     let now = site.clock.now();
     let now = profile.zone.as_ref().map_or(now, |zone| zone.local(&now));
     let logo = text.logo.as_ref().and_then(logo::data_url);
-    let lines = (settings.draw_example)(&Example { profile, text, taxes, now });
-    Preview { words: &form.words, logo, lines }.render().map_err(Refusal::failed)
+    let lines = (settings.draw_example)(&ExampleReceipt { profile, text, taxes, now });
+    PreviewTemplate { l10n: &form.l10n, logo, lines }.render().map_err(HttpError::internal)
 }
 
 /// The store whose receipt is shown, and the records as they would be after saving the form.
@@ -76,12 +76,12 @@ fn draft_directory(stored: &Directory, form: &FormState, chosen: Option<&StoreId
     let stored_store = stored.stores.values().find(is_shown).cloned();
     let mut business = form.read_business().ok().or_else(|| stored.business.clone());
     if let Some(business) = business.as_mut().filter(|business| business.name.is_empty()) {
-        business.name = form.words.say("preview-name");
+        business.name = form.l10n.tr("preview-name");
     }
     let mut store = stored_store.clone().unwrap_or_else(|| StoreRecord::new(example_store()));
     // Set-up asks for the business and its first store in one form.
     if stored_store.is_none() || form.is_checked("is_first_store") {
-        store.name = business.as_ref().map_or_else(|| form.words.say("preview-name"), |business| business.name.clone());
+        store.name = business.as_ref().map_or_else(|| form.l10n.tr("preview-name"), |business| business.name.clone());
         store.address = form.value("address").to_owned();
     } else if let Some(business) = &business {
         store = company::following(&store, stored.business.as_ref(), business).unwrap_or(store);

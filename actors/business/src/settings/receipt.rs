@@ -3,27 +3,27 @@
 use actix_web::web::Query;
 use askama::Template;
 use domain::ids::StoreId;
-use domain::validation::Mistake;
-use domain::{mistake, require};
-use messages::v1::settings::{ReceiptText, Section};
-use web::body::Form;
-use web::forms::{Choice, Filled, choice};
-use web::refusal::Refusal;
-use web::sheet::seen_at;
+use domain::validation::ValidationError;
+use domain::{require, validation_error};
+use messages::v1::settings::{ReceiptText, SettingsSection};
+use web::body::FormBody;
+use web::forms::{Choice, FormData, choice};
+use web::http_error::{HttpError, HttpResult};
+use web::page_layout::redirect;
 
 use super::form::{FormError, FormState};
-use super::scope::Scope;
-use super::{Answer, BusinessSettings, OwnerPage, PageQuery, logo, preview};
+use super::scope::SettingsScope;
+use super::{BusinessSettings, OwnerPage, PageQuery, logo, preview};
 
 pub(super) const PATH: &str = "/settings/receipt";
 /// The usual rolls, by the number of letters in a line.
-const PAPERS: [Paper; 3] = [
-    Paper { columns: 32, millimetres: 58 },
-    Paper { columns: 42, millimetres: 80 },
-    Paper { columns: 48, millimetres: 80 },
+const PAPERS: [PaperWidth; 3] = [
+    PaperWidth { columns: 32, millimetres: 58 },
+    PaperWidth { columns: 42, millimetres: 80 },
+    PaperWidth { columns: 48, millimetres: 80 },
 ];
 
-struct Paper {
+struct PaperWidth {
     columns: u32,
     millimetres: u32,
 }
@@ -38,7 +38,7 @@ impl FormState {
     }
 
     /// `base` with the fields of this form, if it has them.
-    pub(crate) fn read_receipt(&self, base: &ReceiptText) -> Result<ReceiptText, Mistake> {
+    pub(crate) fn read_receipt(&self, base: &ReceiptText) -> Result<ReceiptText, ValidationError> {
         if !self.has("columns") {
             return Ok(base.clone());
         }
@@ -49,13 +49,13 @@ impl FormState {
         Ok(ReceiptText {
             header: self.read_note("header")?,
             footer: self.read_note("footer")?,
-            columns: columns.ok_or_else(|| mistake!("columns", "bad-not-chosen"))?,
+            columns: columns.ok_or_else(|| validation_error!("columns", "bad-not-chosen"))?,
             logo: keeps_logo.then(|| logo::from_field(self.value("logo"))).transpose()?,
             ..base.clone()
         })
     }
 
-    fn read_note(&self, name: &str) -> Result<String, Mistake> {
+    fn read_note(&self, name: &str) -> Result<String, ValidationError> {
         let lines: Vec<&str> = self.value(name).lines().map(str::trim).collect();
         require!(lines.len() <= ReceiptText::NOTE_LINES_MAX, name, "bad-note-lines", max = ReceiptText::NOTE_LINES_MAX);
         require!(!lines.iter().any(|line| line.contains(char::is_control)), name, "bad-control");
@@ -67,14 +67,14 @@ impl FormState {
 
     /// The usual papers, and the present width if the till settings name another.
     pub(crate) fn paper_options(&self) -> Vec<Choice> {
-        let option = |paper: &Paper| {
+        let option = |paper: &PaperWidth| {
             let sizes = [("millimetres", paper.millimetres.into()), ("columns", paper.columns.into())];
-            choice(paper.columns.to_string(), self.words.with("receipt-paper-roll", sizes))
+            choice(paper.columns.to_string(), self.l10n.tr_with("receipt-paper-roll", sizes))
         };
         let mut options: Vec<Choice> = PAPERS.iter().map(option).collect();
         let present = self.value("columns");
         if options.iter().all(|option| option.value != present) {
-            let label = self.words.with("receipt-paper-other", [("columns", present.into())]);
+            let label = self.l10n.tr_with("receipt-paper-other", [("columns", present.into())]);
             options.push(choice(present, label));
         }
         options
@@ -83,50 +83,56 @@ impl FormState {
 
 impl BusinessSettings {
     /// The section in force at a store.
-    pub(crate) async fn receipt_text(&self, store: Option<&StoreId>) -> Result<ReceiptText, Refusal> {
+    pub(crate) async fn receipt_text(&self, store: Option<&StoreId>) -> Result<ReceiptText, HttpError> {
         Ok(self.section_in_force(store).await?.unwrap_or_default())
     }
 }
 
 #[derive(Template)]
 #[template(path = "settings_receipt.html")]
-struct Body<'a> {
+struct ReceiptSettingsTemplate<'a> {
     form: &'a FormState,
-    scope: &'a Scope,
+    scope: &'a SettingsScope,
     has_own_template: bool,
     is_saved: bool,
     preview: String,
 }
 
-async fn draw(page: &OwnerPage, form: &FormState, scope: &Scope, is_saved: bool) -> Answer {
+async fn render(page: &OwnerPage, form: &FormState, scope: &SettingsScope, is_saved: bool) -> HttpResult {
     let has_own_template = page.receipt_text(scope.store.as_ref()).await?.template.is_some();
-    let body = Body { form, scope, has_own_template, is_saved, preview: preview::html(page, &page.site, form).await? };
-    Ok(form.with_status(page.draw_console(&page.say("receipt-title"), PATH, None, &body)?))
+    let body = ReceiptSettingsTemplate {
+        form,
+        scope,
+        has_own_template,
+        is_saved,
+        preview: preview::html(page, &page.site, form).await?,
+    };
+    Ok(form.with_status(page.render_console(&page.tr("receipt-title"), PATH, None, &body)?))
 }
 
-pub(super) async fn page(page: OwnerPage, query: Query<PageQuery>) -> Answer {
-    let scope = Scope::read::<ReceiptText>(&page, PATH, &query.store).await?;
+pub(super) async fn page(page: OwnerPage, query: Query<PageQuery>) -> HttpResult {
+    let scope = SettingsScope::read::<ReceiptText>(&page, PATH, &query.store).await?;
     let text = page.receipt_text(scope.store.as_ref()).await?;
-    let mut form = FormState::new(page.words, vec![("store".to_owned(), query.store.clone())]);
+    let mut form = FormState::new(page.l10n, vec![("store".to_owned(), query.store.clone())]);
     form.fill_receipt(&text);
     form.stamp(&text);
-    draw(&page, &form, &scope, query.saved).await
+    render(&page, &form, &scope, query.saved).await
 }
 
-pub(super) async fn save(page: OwnerPage, Form(sent): Form<Filled>) -> Answer {
-    let mut form = FormState::new(page.words, sent);
-    let scope = Scope::read::<ReceiptText>(&page, PATH, form.value("store")).await?;
+pub(super) async fn save(page: OwnerPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+    let mut form = FormState::new(page.l10n, sent);
+    let scope = SettingsScope::read::<ReceiptText>(&page, PATH, form.value("store")).await?;
     match publish(&page, &mut form, scope.store.as_ref()).await {
-        Ok(()) => Ok(seen_at(&scope.saved_address())),
-        Err(error) => draw(&page, &FormState { error: Some(error), ..form }, &scope, false).await,
+        Ok(()) => Ok(redirect(&scope.saved_address())),
+        Err(error) => render(&page, &FormState { error: Some(error), ..form }, &scope, false).await,
     }
 }
 
 async fn publish(page: &OwnerPage, form: &mut FormState, store: Option<&StoreId>) -> Result<(), FormError> {
     let stored = page.receipt_text(store).await?;
     form.require_fresh(&stored)?;
-    if store.is_some() && form.action() == Scope::RESET {
-        return Ok(page.tills.put_section(&page.visitor, ReceiptText::NAME, store, None).await?);
+    if store.is_some() && form.action() == SettingsScope::RESET {
+        return Ok(page.tills.put_section(&page.principal, ReceiptText::NAME, store, None).await?);
     }
-    Ok(page.put_section(&page.visitor, store, &form.read_receipt(&stored)?).await?)
+    Ok(page.put_section(&page.principal, store, &form.read_receipt(&stored)?).await?)
 }

@@ -1,14 +1,14 @@
 //! Whether a settings page is about the whole business or about one store, and the list that switches between them.
 
 use domain::ids::StoreId;
-use messages::v1::settings::Section;
+use messages::v1::settings::SettingsSection;
 use web::address::with_query;
 use web::forms::{Choice, choice};
-use web::refusal::Refusal;
+use web::http_error::HttpError;
 
 use super::OwnerPage;
 
-pub(super) struct Scope {
+pub(super) struct SettingsScope {
     pub path: &'static str,
     /// `None`: the whole business.
     pub store: Option<StoreId>,
@@ -18,16 +18,20 @@ pub(super) struct Scope {
     pub stores: Vec<Choice>,
 }
 
-impl Scope {
+impl SettingsScope {
     /// The button that makes a store follow the business again.
     pub(super) const RESET: &str = "reset";
 
     /// `code` is that of a store, or empty. An unknown one is a 404.
-    pub(super) async fn read<S: Section>(page: &OwnerPage, path: &'static str, code: &str) -> Result<Scope, Refusal> {
+    pub(super) async fn read<S: SettingsSection>(
+        page: &OwnerPage,
+        path: &'static str,
+        code: &str,
+    ) -> Result<SettingsScope, HttpError> {
         let directory = page.records.directory();
         let store = directory.stores.keys().find(|store| store.as_str() == code).cloned();
         if store.is_none() && !code.is_empty() {
-            return Err(Refusal::not_found(page.words.with("bad-store-unknown", [("given", code.into())])));
+            return Err(HttpError::not_found(page.l10n.tr_with("bad-store-unknown", [("given", code.into())])));
         }
         let open = directory.stores.values().filter(|store| !store.is_closed);
         let mut stores: Vec<_> = open.map(|store| choice(store.code.as_str(), &store.name)).collect();
@@ -36,7 +40,7 @@ impl Scope {
             stores.clear();
         }
         let has_own_section = store.is_some() && page.own_section::<S>(store.as_ref()).await?.is_some();
-        Ok(Scope { path, store, has_own_section, stores })
+        Ok(SettingsScope { path, store, has_own_section, stores })
     }
 
     pub(super) fn code(&self) -> &str {

@@ -1,13 +1,13 @@
 //! The editor of tax classes, which the page Taxes and set-up share. It holds what was typed, valid or not.
 
-use domain::mistake;
 use domain::receipt::PriceVat;
 use domain::require;
 use domain::tax::{NAME_CHARS_MAX, Tax, TaxClass, TaxClassId};
-use domain::validation::{Mistake, check_text};
+use domain::validation::{ValidationError, check_text};
+use domain::validation_error;
 use domain::vat::VatRate;
 use messages::v1::settings::TaxRules;
-use web::forms::{self, Filled};
+use web::forms::{self, FormData};
 
 use super::form::FormState;
 
@@ -27,18 +27,18 @@ pub(crate) struct ClassRow {
     /// Empty for a class that is not saved yet.
     pub id: String,
     pub name: String,
-    pub taxes: Vec<TaxRow>,
+    pub taxes: Vec<TaxFormRow>,
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct TaxRow {
+pub(crate) struct TaxFormRow {
     pub name: String,
     pub rate: String,
 }
 
 impl TaxForm {
     pub(crate) fn of(rules: &TaxRules) -> TaxForm {
-        let tax_row = |tax: &Tax| TaxRow { name: tax.name.clone(), rate: tax.rate.to_string() };
+        let tax_row = |tax: &Tax| TaxFormRow { name: tax.name.clone(), rate: tax.rate.to_string() };
         let class_row = |class: &TaxClass| ClassRow {
             id: class.id.0.clone(),
             name: class.name.clone(),
@@ -93,11 +93,11 @@ impl TaxForm {
         let class_after = |prefix: &str| action.strip_prefix(prefix)?.parse::<usize>().ok();
         let class_after = |prefix: &str| class_after(prefix).filter(|index| *index < self.classes.len());
         if let Some(index) = class_after("add-tax-") {
-            self.classes[index].taxes.push(TaxRow::default());
+            self.classes[index].taxes.push(TaxFormRow::default());
         } else if let Some(index) = class_after("remove-class-").filter(|_| self.classes.len() > 1) {
             self.classes.remove(index);
         } else if action == "add-class" {
-            self.classes.push(ClassRow { taxes: vec![TaxRow::default()], ..ClassRow::default() });
+            self.classes.push(ClassRow { taxes: vec![TaxFormRow::default()], ..ClassRow::default() });
         } else if action != "expand-taxes" {
             return false;
         }
@@ -106,7 +106,7 @@ impl TaxForm {
     }
 
     /// `base` with the classes and the kind of prices of this editor. Rows that were left empty are dropped.
-    pub(crate) fn read(&self, base: &TaxRules) -> Result<TaxRules, Mistake> {
+    pub(crate) fn read(&self, base: &TaxRules) -> Result<TaxRules, ValidationError> {
         let mut classes: Vec<TaxClass> = Vec::new();
         for (index, row) in self.classes.iter().enumerate() {
             let taxes = read_taxes(index, &row.taxes)?;
@@ -134,20 +134,20 @@ impl TaxForm {
     }
 }
 
-fn tax_rows(sent: &Filled, class: usize) -> Vec<TaxRow> {
+fn tax_rows(sent: &FormData, class: usize) -> Vec<TaxFormRow> {
     let field = |index: usize, part: &str| format!("class-{class}-tax-{index}-{part}");
     let is_sent = |index: &usize| {
         let rate_field = field(*index, "rate");
         sent.iter().any(|(name, _)| *name == rate_field)
     };
-    let row = |index: usize| TaxRow {
+    let row = |index: usize| TaxFormRow {
         name: forms::text(sent, &field(index, "name")).to_owned(),
         rate: forms::text(sent, &field(index, "rate")).to_owned(),
     };
     (0..ROWS_MAX).take_while(is_sent).map(row).collect()
 }
 
-fn read_taxes(class: usize, rows: &[TaxRow]) -> Result<Vec<Tax>, Mistake> {
+fn read_taxes(class: usize, rows: &[TaxFormRow]) -> Result<Vec<Tax>, ValidationError> {
     let mut taxes: Vec<Tax> = Vec::new();
     for (index, row) in rows.iter().enumerate().filter(|(_, row)| !row.name.is_empty() || !row.rate.is_empty()) {
         let name_field = format!("class-{class}-tax-{index}-name");
@@ -157,7 +157,7 @@ fn read_taxes(class: usize, rows: &[TaxRow]) -> Result<Vec<Tax>, Mistake> {
         require!(!row.rate.is_empty(), rate_field, "bad-rate-missing", name = row.name);
         let digits = row.rate.trim_end_matches('%').trim_end().replace(',', ".");
         let rate = digits.parse().ok().filter(|rate| *rate != VatRate::None);
-        let rate = rate.ok_or_else(|| mistake!(rate_field, "bad-tax-rate", given = row.rate))?;
+        let rate = rate.ok_or_else(|| validation_error!(rate_field, "bad-tax-rate", given = row.rate))?;
         taxes.push(Tax { name: row.name.clone(), rate });
     }
     Ok(taxes)

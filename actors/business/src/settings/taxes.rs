@@ -4,27 +4,27 @@ use actix_web::web::Query;
 use askama::Template;
 use domain::ids::StoreId;
 use domain::tax::TaxClassId;
-use messages::v1::settings::{Section, TaxRules};
+use messages::v1::settings::{SettingsSection, TaxRules};
 use program::taxes::rules_at_store;
-use web::body::Form;
-use web::forms::Filled;
-use web::refusal::Refusal;
-use web::sheet::seen_at;
+use web::body::FormBody;
+use web::forms::FormData;
+use web::http_error::{HttpError, HttpResult};
+use web::page_layout::redirect;
 
 use super::form::{FormError, FormState};
-use super::scope::Scope;
+use super::scope::SettingsScope;
 use super::tax_form::TaxForm;
-use super::{Answer, BusinessSettings, OwnerPage, PageQuery, defaults, preview};
+use super::{BusinessSettings, OwnerPage, PageQuery, defaults, preview};
 
 pub(crate) const PATH: &str = "/settings/taxes";
 const NAMED_STORES_MAX: u64 = 10;
 
 #[derive(Template)]
 #[template(path = "settings_taxes.html")]
-struct Body<'a> {
+struct TaxesTemplate<'a> {
     form: &'a FormState,
     taxes: &'a TaxForm,
-    scope: &'a Scope,
+    scope: &'a SettingsScope,
     /// A store changes the rates of the business's classes, never the classes themselves.
     has_fixed_classes: bool,
     /// It names the stores that have rates of their own.
@@ -35,14 +35,14 @@ struct Body<'a> {
 
 impl BusinessSettings {
     /// The rules in force at a store: every class of the business, each with the store's own taxes if it has any.
-    pub(crate) async fn tax_rules(&self, store: Option<&StoreId>) -> Result<TaxRules, Refusal> {
+    pub(crate) async fn tax_rules(&self, store: Option<&StoreId>) -> Result<TaxRules, HttpError> {
         let chain = self.own_section::<TaxRules>(None).await?.unwrap_or_default();
         let own = if store.is_some() { self.own_section::<TaxRules>(store).await? } else { None };
         Ok(rules_at_store(chain, own))
     }
 
     /// Refuses `rules` if they lack a class that items are taxed by.
-    pub(crate) async fn require_used_classes(&self, form: &FormState, rules: &TaxRules) -> Result<(), Refusal> {
+    pub(crate) async fn require_used_classes(&self, form: &FormState, rules: &TaxRules) -> Result<(), HttpError> {
         let before = self.tax_rules(None).await?.classes;
         let is_removed = |id: &TaxClassId| rules.classes.iter().all(|class| class.id != *id);
         let removed: Vec<TaxClassId> = before.iter().map(|class| class.id.clone()).filter(is_removed).collect();
@@ -50,11 +50,11 @@ impl BusinessSettings {
         let Some(item) = item else { return Ok(()) };
         let class = before.iter().find(|class| Some(&class.id) == item.tax_class.as_ref());
         let names = [("class", class.map_or("", |class| &class.name).into()), ("item", item.name.as_str().into())];
-        Err(Refusal::against_rules(form.words.with("taxes-class-in-use", names)))
+        Err(HttpError::against_rules(form.l10n.tr_with("taxes-class-in-use", names)))
     }
 }
 
-async fn own_rates_warning(page: &OwnerPage) -> Result<Option<String>, Refusal> {
+async fn own_rates_warning(page: &OwnerPage) -> Result<Option<String>, HttpError> {
     let codes = page.tills.stores_with_section(TaxRules::NAME, NAMED_STORES_MAX + 1).await?;
     let directory = page.records.directory();
     let names: Vec<&str> = codes
@@ -62,24 +62,31 @@ async fn own_rates_warning(page: &OwnerPage) -> Result<Option<String>, Refusal> 
         .zip(0..)
         .map(|(code, index)| if index < NAMED_STORES_MAX { directory.store_name(code) } else { "…" })
         .collect();
-    Ok((!names.is_empty()).then(|| page.words.with("taxes-own-rates", [("stores", names.join(", ").into())])))
+    Ok((!names.is_empty()).then(|| page.l10n.tr_with("taxes-own-rates", [("stores", names.join(", ").into())])))
 }
 
-async fn draw(page: &OwnerPage, form: &FormState, taxes: &TaxForm, scope: &Scope, is_saved: bool) -> Answer {
+async fn render(
+    page: &OwnerPage,
+    form: &FormState,
+    taxes: &TaxForm,
+    scope: &SettingsScope,
+    is_saved: bool,
+) -> HttpResult {
     let preview = preview::html_with_taxes(page, &page.site, form, Some(taxes)).await?;
     let warning = if scope.store.is_none() { own_rates_warning(page).await? } else { None };
-    let body = Body { warning, form, taxes, scope, has_fixed_classes: scope.store.is_some(), is_saved, preview };
-    Ok(form.with_status(page.draw_console(&page.say("taxes-title"), PATH, None, &body)?))
+    let body =
+        TaxesTemplate { warning, form, taxes, scope, has_fixed_classes: scope.store.is_some(), is_saved, preview };
+    Ok(form.with_status(page.render_console(&page.tr("taxes-title"), PATH, None, &body)?))
 }
 
-pub(super) async fn page(page: OwnerPage, query: Query<PageQuery>) -> Answer {
-    let scope = Scope::read::<TaxRules>(&page, PATH, &query.store).await?;
+pub(super) async fn page(page: OwnerPage, query: Query<PageQuery>) -> HttpResult {
+    let scope = SettingsScope::read::<TaxRules>(&page, PATH, &query.store).await?;
     let rules = page.tax_rules(scope.store.as_ref()).await?;
     if rules.classes.is_empty() && scope.store.is_some() {
         // The classes of the business come first.
-        return Ok(seen_at(PATH));
+        return Ok(redirect(PATH));
     }
-    let mut form = FormState::new(page.words, vec![("store".to_owned(), query.store.clone())]);
+    let mut form = FormState::new(page.l10n, vec![("store".to_owned(), query.store.clone())]);
     form.stamp(&rules);
     let country = page.records.directory().country();
     let mut taxes = match country.filter(|_| rules.classes.is_empty()) {
@@ -89,23 +96,23 @@ pub(super) async fn page(page: OwnerPage, query: Query<PageQuery>) -> Answer {
         None => TaxForm::of(&rules),
     };
     taxes.press(if taxes.classes.is_empty() { "add-class" } else { "expand-taxes" });
-    draw(&page, &form, &taxes, &scope, query.saved).await
+    render(&page, &form, &taxes, &scope, query.saved).await
 }
 
-pub(super) async fn save(page: OwnerPage, Form(sent): Form<Filled>) -> Answer {
-    let mut form = FormState::new(page.words, sent);
-    let scope = Scope::read::<TaxRules>(&page, PATH, form.value("store")).await?;
-    let mut taxes = TaxForm::sent(&form).ok_or_else(|| Refusal::bad_request(page.say("taxes-none-sent")))?;
+pub(super) async fn save(page: OwnerPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+    let mut form = FormState::new(page.l10n, sent);
+    let scope = SettingsScope::read::<TaxRules>(&page, PATH, form.value("store")).await?;
+    let mut taxes = TaxForm::sent(&form).ok_or_else(|| HttpError::bad_request(page.tr("taxes-none-sent")))?;
     if taxes.press(form.action()) {
-        return draw(&page, &form, &taxes, &scope, false).await;
+        return render(&page, &form, &taxes, &scope, false).await;
     }
     match publish(&page, &mut form, &taxes, scope.store.as_ref()).await {
-        Ok(()) => Ok(seen_at(&scope.saved_address())),
+        Ok(()) => Ok(redirect(&scope.saved_address())),
         Err(error) => {
             if matches!(error, FormError::Refused(_)) {
                 taxes.bring_back(&page.tax_rules(scope.store.as_ref()).await?);
             }
-            draw(&page, &FormState { error: Some(error), ..form }, &taxes, &scope, false).await
+            render(&page, &FormState { error: Some(error), ..form }, &taxes, &scope, false).await
         }
     }
 }
@@ -118,8 +125,8 @@ async fn publish(
 ) -> Result<(), FormError> {
     let stored = page.tax_rules(store).await?;
     form.require_fresh(&stored)?;
-    if store.is_some() && form.action() == Scope::RESET {
-        return Ok(page.tills.put_section(&page.visitor, TaxRules::NAME, store, None).await?);
+    if store.is_some() && form.action() == SettingsScope::RESET {
+        return Ok(page.tills.put_section(&page.principal, TaxRules::NAME, store, None).await?);
     }
     let mut rules = taxes.read(&stored)?;
     if store.is_some() {
@@ -129,5 +136,5 @@ async fn publish(
     } else {
         page.require_used_classes(form, &rules).await?;
     }
-    Ok(page.put_section(&page.visitor, store, &rules).await?)
+    Ok(page.put_section(&page.principal, store, &rules).await?)
 }

@@ -3,70 +3,71 @@
 use askama::Template;
 use domain::ids::TillId;
 use messages::v1::business::{Business, StoreRecord, TillRecord};
-use web::body::Form;
-use web::forms::Filled;
-use web::sheet::seen_at;
+use web::body::FormBody;
+use web::forms::FormData;
+use web::http_error::HttpResult;
+use web::page_layout::redirect;
 
-use super::{Progress, SetupPage, Step, back_to_start, draw_step, items};
+use super::{SetupPage, SetupProgress, SetupStep, back_to_start, items, render_step};
 use crate::settings::form::{FormError, FormState};
 use crate::settings::tax_form::TaxForm;
-use crate::settings::{Answer, defaults, preview};
+use crate::settings::{defaults, preview};
 
 #[derive(Template)]
 #[template(path = "setup_business.html")]
-struct Body<'a> {
+struct CompanyStepTemplate<'a> {
     form: &'a FormState,
     taxes: &'a TaxForm,
     has_fixed_classes: bool,
     preview: String,
 }
 
-async fn draw(page: &SetupPage, form: &FormState, taxes: &TaxForm) -> Answer {
+async fn render(page: &SetupPage, form: &FormState, taxes: &TaxForm) -> HttpResult {
     let preview = preview::html_with_taxes(&page.settings, &page.site, form, Some(taxes)).await?;
-    let body = Body { form, taxes, has_fixed_classes: false, preview };
-    Ok(form.with_status(draw_step(&page.words, Some(&page.visitor.name), Some(Step::Business), &body)?))
+    let body = CompanyStepTemplate { form, taxes, has_fixed_classes: false, preview };
+    Ok(form.with_status(render_step(&page.l10n, Some(&page.principal.name), Some(SetupStep::Business), &body)?))
 }
 
 fn suggested_taxes(form: &FormState) -> TaxForm {
     form.country().map(|country| TaxForm::suggesting(&defaults::tax_rules(country))).unwrap_or_default()
 }
 
-pub(super) async fn page(page: SetupPage) -> Answer {
-    let mut form = FormState::new(page.words, vec![("is_first_store".to_owned(), "true".to_owned())]);
+pub(super) async fn page(page: SetupPage) -> HttpResult {
+    let mut form = FormState::new(page.l10n, vec![("is_first_store".to_owned(), "true".to_owned())]);
     form.fill_receipt(&page.settings.receipt_text(None).await?);
     let taxes = match page.progress() {
-        Progress::Finished(_) => return Ok(back_to_start()),
-        Progress::NotBegun => {
+        SetupProgress::Finished(_) => return Ok(back_to_start()),
+        SetupProgress::NotBegun => {
             form.fill_business(None);
             suggested_taxes(&form)
         }
-        Progress::Pending(business) => {
+        SetupProgress::Pending(business) => {
             form.fill_business(Some(&business));
             TaxForm::of(&page.settings.tax_rules(None).await?)
         }
     };
-    draw(&page, &form, &taxes).await
+    render(&page, &form, &taxes).await
 }
 
-pub(super) async fn save(page: SetupPage, Form(sent): Form<Filled>) -> Answer {
-    if matches!(page.progress(), Progress::Finished(_)) {
+pub(super) async fn save(page: SetupPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+    if matches!(page.progress(), SetupProgress::Finished(_)) {
         return Ok(back_to_start());
     }
-    let mut form = FormState::new(page.words, sent);
+    let mut form = FormState::new(page.l10n, sent);
     if form.has_new_country() {
         form.fill_from_country();
-        return draw(&page, &form, &suggested_taxes(&form)).await;
+        return render(&page, &form, &suggested_taxes(&form)).await;
     }
     let mut taxes = TaxForm::sent(&form).unwrap_or_else(|| suggested_taxes(&form));
     if taxes.press(form.action()) {
-        return draw(&page, &form, &taxes).await;
+        return render(&page, &form, &taxes).await;
     }
     match publish(&page, &form, &taxes).await {
-        Ok(()) => Ok(seen_at(Step::Items.path())),
+        Ok(()) => Ok(redirect(SetupStep::Items.path())),
         Err(error) => {
             // The field that is at fault may be a name, which the short form hides.
-            taxes.is_expanded |= matches!(&error, FormError::Field(mistake) if mistake.field.ends_with("-name"));
-            draw(&page, &FormState { error: Some(error), ..form }, &taxes).await
+            taxes.is_expanded |= matches!(&error, FormError::Field(invalid) if invalid.field.ends_with("-name"));
+            render(&page, &FormState { error: Some(error), ..form }, &taxes).await
         }
     }
 }
@@ -74,7 +75,7 @@ pub(super) async fn save(page: SetupPage, Form(sent): Form<Filled>) -> Answer {
 /// The records come last: while there is no business, this step is shown again and writes everything anew.
 async fn publish(page: &SetupPage, form: &FormState, taxes: &TaxForm) -> Result<(), FormError> {
     let settings = &page.settings;
-    let owner = &page.visitor;
+    let owner = &page.principal;
     let business = Business { is_setup_pending: true, ..form.read_business()? };
     settings.check_business(&business).await?;
     let country_rules = form.country().map(defaults::tax_rules).unwrap_or_default();

@@ -9,7 +9,7 @@ use domain::tax::TaxClass;
 use futures_util::future::BoxFuture;
 use messages::v1::licence::Product;
 use tokio::sync::watch;
-use web::doors::hash_of;
+use web::authentication::hash_of;
 
 /// A store server and a till create their databases at the first start, which takes seconds on cheap flash.
 const STORE_START_DEADLINE: Duration = Duration::from_secs(60);
@@ -85,7 +85,7 @@ impl FirstRun {
     }
 
     /// Waits until a step needs the store server. Until then the owner can still change the kind of business.
-    pub async fn store_wanted(&self) {
+    pub async fn wait_until_store_needed(&self) {
         self.is_store_wanted.subscribe().wait_for(|is_wanted| *is_wanted).await.ok();
     }
 

@@ -7,14 +7,13 @@ use domain::item::Item;
 use domain::word::word_of;
 use messages::v1::business::Business;
 use messages::v1::licence::Product;
-use web::forms::Filled;
-use web::page::Ground;
-use web::refusal::Refusal;
-use web::sheet::seen_at;
-use web::texts::{Language, Words};
+use web::forms::FormData;
+use web::http_error::{HttpError, HttpResult};
+use web::page::AppState;
+use web::page_layout::redirect;
+use web::texts::{Language, Localizer};
 
-use super::{SampleTariff, Setup, SetupPage, Step, StoreSamples, back_to_start, draw_step, samples};
-use crate::settings::Answer;
+use super::{SampleTariff, SetupPage, SetupState, SetupStep, StoreSamples, back_to_start, render_step, samples};
 use crate::settings::form::FormState;
 
 /// Enough to see that the names and prices have come in right.
@@ -24,7 +23,7 @@ const CHILD_CENTS: i64 = 800;
 
 #[derive(Template)]
 #[template(path = "setup_items.html")]
-struct Body<'a> {
+struct ItemsStepTemplate<'a> {
     form: &'a FormState,
     samples_help: String,
     items: Vec<ItemRow>,
@@ -39,7 +38,7 @@ struct ItemRow {
     unit: Option<String>,
 }
 
-async fn draw(page: &SetupPage, business: &Business, form: &FormState) -> Answer {
+async fn render(page: &SetupPage, business: &Business, form: &FormState) -> HttpResult {
     let mut items = page.settings.tills.first_items(ITEMS_SHOWN + 1).await?;
     let has_more = items.len() > ITEMS_SHOWN;
     items.truncate(ITEMS_SHOWN);
@@ -47,54 +46,54 @@ async fn draw(page: &SetupPage, business: &Business, form: &FormState) -> Answer
     let country = country_of(business)?;
     let row = |item: Item| ItemRow {
         price: country.formats.number(&item.price.to_string()),
-        unit: (!item.unit.is_piece()).then(|| page.words.word(word_of(&item.unit))),
+        unit: (!item.unit.is_piece()).then(|| page.l10n.word(word_of(&item.unit))),
         code: item.plu.map_or(item.code.0, |plu| plu.to_string()),
         name: item.name,
     };
-    let samples_help = page.say(&format!("setup-samples-{}", business.product.name()));
-    let body = Body { form, samples_help, items: items.into_iter().map(row).collect(), has_more };
-    Ok(form.with_status(draw_step(&page.words, Some(&page.visitor.name), Some(Step::Items), &body)?))
+    let samples_help = page.tr(&format!("setup-samples-{}", business.product.name()));
+    let body = ItemsStepTemplate { form, samples_help, items: items.into_iter().map(row).collect(), has_more };
+    Ok(form.with_status(render_step(&page.l10n, Some(&page.principal.name), Some(SetupStep::Items), &body)?))
 }
 
-fn country_of(business: &Business) -> Result<&'static Country, Refusal> {
-    Country::with_code(&business.country).ok_or_else(|| Refusal::failed("the business's country is unknown"))
+fn country_of(business: &Business) -> Result<&'static Country, HttpError> {
+    Country::with_code(&business.country).ok_or_else(|| HttpError::internal("the business's country is unknown"))
 }
 
-pub(super) async fn page(page: SetupPage) -> Answer {
+pub(super) async fn page(page: SetupPage) -> HttpResult {
     let Some(business) = page.pending_business() else { return Ok(back_to_start()) };
-    draw(&page, &business, &FormState::new(page.words, Filled::new())).await
+    render(&page, &business, &FormState::new(page.l10n, FormData::new())).await
 }
 
-pub(super) async fn add_samples(page: SetupPage) -> Answer {
+pub(super) async fn add_samples(page: SetupPage) -> HttpResult {
     let Some(business) = page.pending_business() else { return Ok(back_to_start()) };
     match publish_samples(&page, &business).await {
-        Ok(()) => Ok(seen_at(Step::Items.path())),
+        Ok(()) => Ok(redirect(SetupStep::Items.path())),
         Err(refusal) => {
-            let form = FormState { error: Some(refusal.into()), ..FormState::new(page.words, Filled::new()) };
-            draw(&page, &business, &form).await
+            let form = FormState { error: Some(refusal.into()), ..FormState::new(page.l10n, FormData::new()) };
+            render(&page, &business, &form).await
         }
     }
 }
 
-async fn publish_samples(page: &SetupPage, business: &Business) -> Result<(), Refusal> {
+async fn publish_samples(page: &SetupPage, business: &Business) -> Result<(), HttpError> {
     // Their codes could be those of the owner's own items.
     if !page.settings.tills.first_items(1).await?.is_empty() {
-        return Err(Refusal::conflict(page.say("samples-not-empty")));
+        return Err(HttpError::conflict(page.tr("samples-not-empty")));
     }
-    page.settings.tills.put_items(&page.visitor, sample_items(page, business).await?).await
+    page.settings.tills.put_items(&page.principal, sample_items(page, business).await?).await
 }
 
-fn customers_words(business: &Business) -> Words {
-    Words::new(Setup::texts(), Language::with_code(&business.language).unwrap_or_default())
+fn customers_words(business: &Business) -> Localizer {
+    Localizer::new(SetupState::texts(), Language::with_code(&business.language).unwrap_or_default())
 }
 
-async fn sample_items(page: &SetupPage, business: &Business) -> Result<Vec<Item>, Refusal> {
+async fn sample_items(page: &SetupPage, business: &Business) -> Result<Vec<Item>, HttpError> {
     let rules = page.settings.tax_rules(None).await?;
     Ok(samples::items(business.product, country_of(business)?, &rules, &customers_words(business)))
 }
 
 /// The codes of the samples of `business` whose names and prices the owner has left as they were.
-async fn untouched_samples(page: &SetupPage, business: &Business) -> Result<Vec<ItemCode>, Refusal> {
+async fn untouched_samples(page: &SetupPage, business: &Business) -> Result<Vec<ItemCode>, HttpError> {
     let mut codes = Vec::new();
     for sample in sample_items(page, business).await? {
         let stored = page.settings.tills.item(&sample.code).await?;
@@ -106,35 +105,35 @@ async fn untouched_samples(page: &SetupPage, business: &Business) -> Result<Vec<
 }
 
 /// Removes samples that were made for another country, language or kind of business.
-pub(super) async fn remove_outdated_samples(page: &SetupPage, business: &Business) -> Result<(), Refusal> {
+pub(super) async fn remove_outdated_samples(page: &SetupPage, business: &Business) -> Result<(), HttpError> {
     let Some(before) = page.pending_business() else { return Ok(()) };
     if before.country == business.country && before.language == business.language && before.product == business.product
     {
         return Ok(());
     }
     for code in untouched_samples(page, &before).await? {
-        page.settings.tills.remove_item(&page.visitor, code).await?;
+        page.settings.tills.remove_item(&page.principal, code).await?;
     }
     Ok(())
 }
 
 /// Every restaurant gets a menu and tables. A venue gets a hall only if its owner has asked for samples.
-pub(super) async fn store_samples(page: &SetupPage, business: &Business) -> Result<Option<StoreSamples>, Refusal> {
-    let words = customers_words(business);
+pub(super) async fn store_samples(page: &SetupPage, business: &Business) -> Result<Option<StoreSamples>, HttpError> {
+    let l10n = customers_words(business);
     let country = country_of(business)?;
     let rules = page.settings.tax_rules(None).await?;
     Ok(match business.product {
         Product::Store => None,
-        Product::Service => Some(StoreSamples::Restaurant { room: words.say("sample-room") }),
+        Product::Service => Some(StoreSamples::Restaurant { room: l10n.tr("sample-room") }),
         Product::Show if untouched_samples(page, business).await?.is_empty() => None,
         Product::Show => Some(StoreSamples::Venue {
-            hall: words.say("sample-hall"),
-            zone: words.say("sample-zone"),
-            show: words.say("sample-show"),
+            hall: l10n.tr("sample-hall"),
+            zone: l10n.tr("sample-zone"),
+            show: l10n.tr("sample-show"),
             tax_class: samples::class_or_first(&rules, &country.samples.tickets).cloned(),
             tariffs: vec![
-                SampleTariff { name: words.say("sample-adult"), price: samples::price(country, ADULT_CENTS) },
-                SampleTariff { name: words.say("sample-child"), price: samples::price(country, CHILD_CENTS) },
+                SampleTariff { name: l10n.tr("sample-adult"), price: samples::price(country, ADULT_CENTS) },
+                SampleTariff { name: l10n.tr("sample-child"), price: samples::price(country, CHILD_CENTS) },
             ],
         }),
     })

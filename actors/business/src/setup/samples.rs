@@ -9,87 +9,87 @@ use domain::tax::{TaxClass, TaxClassId};
 use domain::vat::VatRate;
 use messages::v1::licence::Product;
 use messages::v1::settings::TaxRules;
-use web::texts::Words;
+use web::texts::Localizer;
 
 /// What the law of a country usually tells apart.
 #[derive(Clone, Copy)]
-enum Taxed {
+enum TaxCategory {
     AsGroceries,
     AsMeals,
     Generally,
 }
 
 #[derive(Clone, Copy)]
-struct Sample {
+struct SampleItem {
     /// Its name is the text "sample-KEY".
     key: &'static str,
     /// Its group is the text "sample-group-GROUP".
     group: &'static str,
     /// In cents, where the country's price level is 1.
     cents: i64,
-    taxed: Taxed,
+    taxed: TaxCategory,
     is_weighed: bool,
 }
 
-const fn piece(key: &'static str, group: &'static str, cents: i64, taxed: Taxed) -> Sample {
-    Sample { key, group, cents, taxed, is_weighed: false }
+const fn piece(key: &'static str, group: &'static str, cents: i64, taxed: TaxCategory) -> SampleItem {
+    SampleItem { key, group, cents, taxed, is_weighed: false }
 }
 
-const fn weighed(key: &'static str, cents: i64) -> Sample {
-    Sample { is_weighed: true, ..piece(key, "produce", cents, Taxed::AsGroceries) }
+const fn weighed(key: &'static str, cents: i64) -> SampleItem {
+    SampleItem { is_weighed: true, ..piece(key, "produce", cents, TaxCategory::AsGroceries) }
 }
 
-const SHOP: [Sample; 12] = [
-    piece("bread", "groceries", 340, Taxed::AsGroceries),
-    piece("milk", "groceries", 135, Taxed::AsGroceries),
-    piece("towels", "household", 249, Taxed::Generally),
-    piece("batteries", "household", 599, Taxed::Generally),
+const SHOP: [SampleItem; 12] = [
+    piece("bread", "groceries", 340, TaxCategory::AsGroceries),
+    piece("milk", "groceries", 135, TaxCategory::AsGroceries),
+    piece("towels", "household", 249, TaxCategory::Generally),
+    piece("batteries", "household", 599, TaxCategory::Generally),
     weighed("bananas", 69),
     weighed("apples", 199),
     weighed("tomatoes", 279),
-    piece("eggs", "groceries", 329, Taxed::AsGroceries),
-    piece("rice", "groceries", 215, Taxed::AsGroceries),
-    piece("cola", "drinks", 189, Taxed::Generally),
-    piece("soap", "household", 175, Taxed::Generally),
-    piece("toothpaste", "household", 310, Taxed::Generally),
+    piece("eggs", "groceries", 329, TaxCategory::AsGroceries),
+    piece("rice", "groceries", 215, TaxCategory::AsGroceries),
+    piece("cola", "drinks", 189, TaxCategory::Generally),
+    piece("soap", "household", 175, TaxCategory::Generally),
+    piece("toothpaste", "household", 310, TaxCategory::Generally),
 ];
 
-const RESTAURANT: [Sample; 9] = [
-    piece("cappuccino", "drinks", 360, Taxed::AsMeals),
-    piece("soup", "kitchen", 650, Taxed::AsMeals),
-    piece("cheesecake", "desserts", 480, Taxed::AsMeals),
-    piece("cola", "drinks", 280, Taxed::Generally),
-    piece("espresso", "drinks", 260, Taxed::AsMeals),
-    piece("tea", "drinks", 240, Taxed::AsMeals),
-    piece("burger", "kitchen", 1250, Taxed::AsMeals),
-    piece("salad", "kitchen", 890, Taxed::AsMeals),
-    piece("croissant", "desserts", 290, Taxed::AsMeals),
+const RESTAURANT: [SampleItem; 9] = [
+    piece("cappuccino", "drinks", 360, TaxCategory::AsMeals),
+    piece("soup", "kitchen", 650, TaxCategory::AsMeals),
+    piece("cheesecake", "desserts", 480, TaxCategory::AsMeals),
+    piece("cola", "drinks", 280, TaxCategory::Generally),
+    piece("espresso", "drinks", 260, TaxCategory::AsMeals),
+    piece("tea", "drinks", 240, TaxCategory::AsMeals),
+    piece("burger", "kitchen", 1250, TaxCategory::AsMeals),
+    piece("salad", "kitchen", 890, TaxCategory::AsMeals),
+    piece("croissant", "desserts", 290, TaxCategory::AsMeals),
 ];
 
-const VENUE: [Sample; 4] = [
-    piece("popcorn", "snacks", 550, Taxed::Generally),
-    piece("cola", "snacks", 350, Taxed::Generally),
-    piece("nachos", "snacks", 600, Taxed::Generally),
-    piece("programme", "snacks", 300, Taxed::Generally),
+const VENUE: [SampleItem; 4] = [
+    piece("popcorn", "snacks", 550, TaxCategory::Generally),
+    piece("cola", "snacks", 350, TaxCategory::Generally),
+    piece("nachos", "snacks", 600, TaxCategory::Generally),
+    piece("programme", "snacks", 300, TaxCategory::Generally),
 ];
 
-/// The samples, with the codes 1, 2, 3 and so on. `words` are in the language of the receipts.
-pub(super) fn items(product: Product, country: &Country, rules: &TaxRules, words: &Words) -> Vec<Item> {
-    let samples: &[Sample] = match product {
+/// The samples, with the codes 1, 2, 3 and so on. `l10n` are in the language of the receipts.
+pub(super) fn items(product: Product, country: &Country, rules: &TaxRules, l10n: &Localizer) -> Vec<Item> {
+    let samples: &[SampleItem] = match product {
         Product::Store => &SHOP,
         Product::Service => &RESTAURANT,
         Product::Show => &VENUE,
     };
-    let item = |(sample, code): (&Sample, u32)| {
+    let item = |(sample, code): (&SampleItem, u32)| {
         let class = match sample.taxed {
-            Taxed::AsGroceries => class_or_first(rules, &country.samples.groceries),
-            Taxed::AsMeals => class_or_first(rules, &country.samples.meals),
-            Taxed::Generally => rules.classes.first(),
+            TaxCategory::AsGroceries => class_or_first(rules, &country.samples.groceries),
+            TaxCategory::AsMeals => class_or_first(rules, &country.samples.meals),
+            TaxCategory::Generally => rules.classes.first(),
         };
-        let name = words.say(&format!("sample-{}", sample.key));
+        let name = l10n.tr(&format!("sample-{}", sample.key));
         let rate = class.map_or(VatRate::None, TaxClass::rate);
         Item {
-            group: Some(words.say(&format!("sample-group-{}", sample.group))),
+            group: Some(l10n.tr(&format!("sample-group-{}", sample.group))),
             unit: if sample.is_weighed { country.weight_unit } else { Unit::Piece },
             tax_class: class.map(|class| class.id.clone()),
             ..Item::new(ItemCode(code.to_string()), name, price(country, sample.cents), rate)

@@ -3,27 +3,26 @@
 use askama::Template;
 use domain::country::Country;
 use domain::ids::{TillAddress, TillId};
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use messages::v1::business::{Business, TillRecord};
 use messages::v1::licence::Product;
-use web::body::Form;
-use web::forms::Filled;
-use web::refusal::Refusal;
-use web::sheet::seen_at;
+use web::body::FormBody;
+use web::forms::FormData;
+use web::http_error::{HttpError, HttpResult};
+use web::page_layout::redirect;
 
-use super::{PATH, SetupPage, Step, back_to_start, draw_step, items};
-use crate::devices::{self, DevicesForm, Outcome};
-use crate::settings::Answer;
+use super::{PATH, SetupPage, SetupStep, back_to_start, items, render_step};
+use crate::devices::{self, DevicesForm, OutcomeNotice};
 use crate::settings::form::{FormError, FormState};
 
 const TEST_PRINT: &str = "test-print";
 
 #[derive(Template)]
 #[template(path = "setup_till.html")]
-struct Body<'a> {
+struct TillStepTemplate<'a> {
     form: &'a FormState,
     devices: DevicesForm,
-    test_print: Option<Outcome>,
+    test_print: Option<OutcomeNotice>,
 }
 
 fn stored_till(page: &SetupPage) -> TillRecord {
@@ -32,62 +31,62 @@ fn stored_till(page: &SetupPage) -> TillRecord {
     stored.unwrap_or_else(|| TillRecord::new(address.store, address.till))
 }
 
-fn draw(
+fn render(
     page: &SetupPage,
     business: &Business,
     form: &FormState,
-    mistakes: &[Mistake],
-    test_print: Option<Outcome>,
-) -> Answer {
+    mistakes: &[ValidationError],
+    test_print: Option<OutcomeNotice>,
+) -> HttpResult {
     let is_required = Country::with_code(&business.country).is_some_and(|country| country.fiscal_law.requires_device());
-    let devices = DevicesForm::new(&*page.drivers, page.words.language(), &form.values, mistakes);
-    let body = Body { form, devices: devices.requiring_fiscal(is_required), test_print };
-    Ok(form.with_status(draw_step(&page.words, Some(&page.visitor.name), Some(Step::Till), &body)?))
+    let devices = DevicesForm::new(&*page.drivers, page.l10n.language(), &form.values, mistakes);
+    let body = TillStepTemplate { form, devices: devices.requiring_fiscal(is_required), test_print };
+    Ok(form.with_status(render_step(&page.l10n, Some(&page.principal.name), Some(SetupStep::Till), &body)?))
 }
 
-pub(super) async fn page(page: SetupPage) -> Answer {
+pub(super) async fn page(page: SetupPage) -> HttpResult {
     let Some(business) = page.pending_business() else { return Ok(back_to_start()) };
-    let form = FormState::new(page.words, devices::filled(&stored_till(&page).devices));
-    draw(&page, &business, &form, &[], None)
+    let form = FormState::new(page.l10n, devices::form_values(&stored_till(&page).devices));
+    render(&page, &business, &form, &[], None)
 }
 
-pub(super) async fn save(page: SetupPage, Form(sent): Form<Filled>) -> Answer {
+pub(super) async fn save(page: SetupPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
     let Some(business) = page.pending_business() else { return Ok(back_to_start()) };
-    let mut form = FormState::new(page.words, sent);
+    let mut form = FormState::new(page.l10n, sent);
     let till = match devices::read(&*page.drivers, &form.values) {
         Ok(devices) => stored_till(&page).with_devices(devices),
         Err(mistakes) => {
-            form.error = Some(Refusal::against_rules(page.say("setup-devices-invalid")).into());
-            return draw(&page, &business, &form, &mistakes, None);
+            form.error = Some(HttpError::against_rules(page.tr("setup-devices-invalid")).into());
+            return render(&page, &business, &form, &mistakes, None);
         }
     };
     if let Err(error) = start_till(&page, &business, &till).await {
-        return draw(&page, &business, &FormState { error: Some(error), ..form }, &[], None);
+        return render(&page, &business, &FormState { error: Some(error), ..form }, &[], None);
     }
     if form.action() == TEST_PRINT {
-        let outcome = devices::test_print(&*page.drivers, page.words.language(), &till, &page.visitor.name).await;
-        return draw(&page, &business, &form, &[], Some(outcome));
+        let outcome = devices::test_print(&*page.drivers, page.l10n.language(), &till, &page.principal.name).await;
+        return render(&page, &business, &form, &[], Some(outcome));
     }
     let finished = Business { is_setup_pending: false, ..business };
-    page.settings.records.put_business(&page.visitor.name, &finished).await.map_err(Refusal::failed)?;
-    Ok(seen_at(PATH))
+    page.settings.records.put_business(&page.principal.name, &finished).await.map_err(HttpError::internal)?;
+    Ok(redirect(PATH))
 }
 
 async fn start_till(page: &SetupPage, business: &Business, till: &TillRecord) -> Result<(), FormError> {
-    page.settings.records.put_till(&page.visitor.name, till).await?;
-    let store = page.first_run.start_store().await.ok_or_else(|| Refusal::busy(page.say("setup-store-slow")))?;
+    page.settings.records.put_till(&page.principal.name, till).await?;
+    let store = page.first_run.start_store().await.ok_or_else(|| HttpError::busy(page.tr("setup-store-slow")))?;
     let Some(samples) = items::store_samples(page, business).await? else { return Ok(()) };
     if store.product != business.product {
-        return Err(Refusal::conflict(page.say("setup-restart-for-kind")).into());
+        return Err(HttpError::conflict(page.tr("setup-restart-for-kind")).into());
     }
-    (store.add_samples)(samples).await.map_err(|error| Refusal::failed(format!("{error:#}")))?;
+    (store.add_samples)(samples).await.map_err(|error| HttpError::internal(format!("{error:#}")))?;
     Ok(())
 }
 
 #[derive(Template)]
 #[template(path = "setup_ready.html")]
-struct Ready {
-    words: web::texts::Words,
+struct ReadyTemplate {
+    l10n: web::texts::Localizer,
     title: String,
     needs_restart: bool,
     steps: Vec<String>,
@@ -99,24 +98,24 @@ struct NextLink {
     label: String,
 }
 
-pub(super) async fn ready(page: &SetupPage, business: &Business) -> Answer {
-    let words = page.words;
+pub(super) async fn ready(page: &SetupPage, business: &Business) -> HttpResult {
+    let l10n = page.l10n;
     let product = page.site.directory().profile(&page.first_run.store).product.unwrap_or(business.product);
     let cashier = page.settings.tills.first_cashier().await?;
     let mut steps = vec![
-        words.say(if page.first_run.has_screen { "ready-screen" } else { "ready-no-screen" }),
+        l10n.tr(if page.first_run.has_screen { "ready-screen" } else { "ready-no-screen" }),
         match cashier {
-            Some(cashier) => words.with("ready-sign-on", [("number", cashier.number.0.into())]),
-            None => words.say("ready-link-cashiers"),
+            Some(cashier) => l10n.tr_with("ready-sign-on", [("number", cashier.number.0.into())]),
+            None => l10n.tr("ready-link-cashiers"),
         },
-        words.say(&format!("ready-sell-{}", product.name())),
-        words.say("ready-pay"),
-        words.say("ready-close"),
+        l10n.tr(&format!("ready-sell-{}", product.name())),
+        l10n.tr("ready-pay"),
+        l10n.tr("ready-close"),
     ];
     if business.product == Product::Show && items::store_samples(page, business).await?.is_none() {
-        steps.insert(0, words.say("ready-plan-first"));
+        steps.insert(0, l10n.tr("ready-plan-first"));
     }
-    let link = |href, label| NextLink { href, label: words.say(label) };
+    let link = |href, label| NextLink { href, label: l10n.tr(label) };
     let mut links = vec![link("/", "ready-link-home"), link("/catalogue", "ready-link-items")];
     match product {
         Product::Store => {}
@@ -125,12 +124,12 @@ pub(super) async fn ready(page: &SetupPage, business: &Business) -> Answer {
     }
     links.push(link("/tills/people", "ready-link-cashiers"));
     links.push(link(crate::stores::LIST, "ready-link-tills"));
-    let body = Ready {
-        words,
-        title: words.with("ready-title", [("name", business.name.as_str().into())]),
+    let body = ReadyTemplate {
+        l10n,
+        title: l10n.tr_with("ready-title", [("name", business.name.as_str().into())]),
         needs_restart: page.first_run.running_product().is_some_and(|running| running != product),
         steps,
         links,
     };
-    page.draw_console(&page.say("setup-menu"), PATH, None, &body)
+    page.render_console(&page.tr("setup-menu"), PATH, None, &body)
 }

@@ -9,12 +9,12 @@ use messages::v1::licence::Product;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use web::body::Json;
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
 use web::rights::{ManageBusiness, OperateTills, ViewStores};
 
 use super::joining::{self, IssuedCode};
-use super::{Answer, Estate, Rejected, Subject, till};
+use super::{FormRejection, StoreOrTill, StoresState, till};
 use crate::devices;
 
 #[derive(Serialize)]
@@ -60,68 +60,68 @@ pub(super) struct CodeOptions {
     server: String,
 }
 
-fn refusal<R>(page: &Page<R, Estate>, why: impl Into<Rejected>) -> Refusal {
-    why.into().refusal(&page.words)
+fn refusal<R>(page: &Page<R, StoresState>, why: impl Into<FormRejection>) -> HttpError {
+    why.into().refusal(&page.l10n)
 }
 
 /// Every refusal of the API is JSON.
-fn in_json(answer: Result<impl Serialize, Refusal>) -> Answer {
-    answer.map(|body| HttpResponse::Ok().json(body)).map_err(Refusal::as_json)
+fn in_json(answer: Result<impl Serialize, HttpError>) -> HttpResult {
+    answer.map(|body| HttpResponse::Ok().json(body)).map_err(HttpError::as_json)
 }
 
-pub(super) async fn stores(page: Page<ViewStores, Estate>) -> HttpResponse {
+pub(super) async fn stores(page: Page<ViewStores, StoresState>) -> HttpResponse {
     let directory = page.records.directory();
-    let own = directory.stores.values().filter(|store| page.visitor.stores.has(store.code.as_str()));
+    let own = directory.stores.values().filter(|store| page.principal.stores.has(store.code.as_str()));
     HttpResponse::Ok().json(own.map(|store| StoreWithTills::of(&directory, store)).collect::<Vec<_>>())
 }
 
-pub(super) async fn store(page: Page<ViewStores, Estate>, subject: Path<Subject>) -> Answer {
-    let store = subject.store(&page).map_err(Refusal::as_json)?;
+pub(super) async fn store(page: Page<ViewStores, StoresState>, subject: Path<StoreOrTill>) -> HttpResult {
+    let store = subject.store(&page).map_err(HttpError::as_json)?;
     Ok(HttpResponse::Ok().json(StoreWithTills::of(&page.records.directory(), &store)))
 }
 
 pub(super) async fn put_store(
-    page: Page<ManageBusiness, Estate>,
-    subject: Path<Subject>,
+    page: Page<ManageBusiness, StoresState>,
+    subject: Path<StoreOrTill>,
     Json(fields): Json<StoreFields>,
-) -> Answer {
+) -> HttpResult {
     let _editing = page.editing.lock().await;
     let putting = async {
         let known = subject.store(&page).map(|store| store.code);
         let code = known.or_else(|_| joining::new_store_code(&subject.store)).map_err(|why| refusal(&page, why))?;
         let StoreFields { name, address, phone, tax_number, country, language, zone, product, is_closed } = fields;
         let store = StoreRecord { code, name, address, phone, tax_number, country, language, zone, product, is_closed };
-        page.records.put_store(&page.visitor.name, &store).await.map_err(|why| refusal(&page, why))?;
+        page.records.put_store(&page.principal.name, &store).await.map_err(|why| refusal(&page, why))?;
         Ok(store)
     };
     in_json(putting.await)
 }
 
 fn read_devices(
-    page: &Page<OperateTills, Estate>,
+    page: &Page<OperateTills, StoresState>,
     given: serde_json::Map<String, Value>,
-) -> Result<TillDevices, Refusal> {
+) -> Result<TillDevices, HttpError> {
     let kinds = json!(TillDevices::default());
     if let Some(unknown) = given.keys().find(|kind| kinds.get(kind).is_none()) {
-        return Err(Refusal::bad_request(format!("\"{unknown}\" is not a kind of device.")));
+        return Err(HttpError::bad_request(format!("\"{unknown}\" is not a kind of device.")));
     }
     let read: TillDevices =
-        serde_json::from_value(given.into()).map_err(|error| Refusal::bad_request(format!("devices: {error}.")))?;
+        serde_json::from_value(given.into()).map_err(|error| HttpError::bad_request(format!("devices: {error}.")))?;
     match devices::check_devices(&*page.devices, &read).first() {
-        Some(mistake) => Err(Refusal::against_rules(format!("{}: {}", mistake.field, devices::explain(mistake)))),
+        Some(invalid) => Err(HttpError::against_rules(format!("{}: {}", invalid.field, devices::explain(invalid)))),
         None => Ok(read),
     }
 }
 
 pub(super) async fn put_till(
-    page: Page<OperateTills, Estate>,
-    subject: Path<Subject>,
+    page: Page<OperateTills, StoresState>,
+    subject: Path<StoreOrTill>,
     Json(fields): Json<TillFields>,
-) -> Answer {
+) -> HttpResult {
     let _editing = page.editing.lock().await;
     let putting = async {
         let store = subject.store(&page)?.code;
-        let number = subject.till.ok_or_else(Refusal::no_such_page)?;
+        let number = subject.till.ok_or_else(HttpError::no_such_page)?;
         let address = TillAddress { store: store.clone(), till: number };
         let known = page.records.directory().tills.get(&address).cloned();
         let till = TillRecord {
@@ -131,17 +131,17 @@ pub(super) async fn put_till(
             ..known.unwrap_or_else(|| TillRecord::new(store, number))
         };
         let till = till.with_devices(read_devices(&page, fields.devices)?);
-        page.records.put_till(&page.visitor.name, &till).await.map_err(|why| refusal(&page, why))?;
+        page.records.put_till(&page.principal.name, &till).await.map_err(|why| refusal(&page, why))?;
         Ok(till)
     };
     in_json(putting.await)
 }
 
-pub(super) async fn revoke_till(page: Page<OperateTills, Estate>, subject: Path<Subject>) -> Answer {
+pub(super) async fn revoke_till(page: Page<OperateTills, StoresState>, subject: Path<StoreOrTill>) -> HttpResult {
     let _editing = page.editing.lock().await;
     let revoking = async {
         let till = till::revoked(&page, &subject.till(&page)?).map_err(|why| refusal(&page, why))?;
-        page.records.put_till(&page.visitor.name, &till).await.map_err(|why| refusal(&page, why))?;
+        page.records.put_till(&page.principal.name, &till).await.map_err(|why| refusal(&page, why))?;
         Ok(till)
     };
     in_json(revoking.await)
@@ -152,24 +152,24 @@ fn code_body(IssuedCode { code, expires_ms, .. }: IssuedCode) -> Value {
 }
 
 pub(super) async fn store_code(
-    page: Page<ManageBusiness, Estate>,
+    page: Page<ManageBusiness, StoresState>,
     request: HttpRequest,
-    subject: Path<Subject>,
+    subject: Path<StoreOrTill>,
     options: Query<CodeOptions>,
-) -> Answer {
-    let store = subject.store(&page).map_err(Refusal::as_json)?;
+) -> HttpResult {
+    let store = subject.store(&page).map_err(HttpError::as_json)?;
     let issued =
         joining::issue_for_store(&page, &store, &joining::office_listener(&page, &request), &options.server).await;
     in_json(issued.map(code_body).map_err(|why| refusal(&page, why)))
 }
 
 pub(super) async fn till_code(
-    page: Page<OperateTills, Estate>,
-    subject: Path<Subject>,
+    page: Page<OperateTills, StoresState>,
+    subject: Path<StoreOrTill>,
     options: Query<CodeOptions>,
-) -> Answer {
-    let store = subject.store(&page).map_err(Refusal::as_json)?;
-    let till = subject.till(&page).map_err(Refusal::as_json)?;
+) -> HttpResult {
+    let store = subject.store(&page).map_err(HttpError::as_json)?;
+    let till = subject.till(&page).map_err(HttpError::as_json)?;
     let issued = joining::issue_for_till(&page, &store, &till, &options.server).await;
     in_json(issued.map(code_body).map_err(|why| refusal(&page, why)))
 }

@@ -12,17 +12,17 @@ use sea_orm::DbErr;
 use web::console::icon;
 use web::page::Page;
 use web::rights::Right;
-use web::texts::{NOTHING, Words};
+use web::texts::{Localizer, NOTHING};
 
-use super::ports::{Contact, Machine, TillTrade};
-use super::{Estate, STORE, TILL, store_address, till_address, till_title};
+use super::ports::{MachineContact, MachineStatus, TillTrade};
+use super::{STORE, StoresState, TILL, store_address, till_address, till_title};
 
 const MINUTE_MS: i64 = 60_000;
 /// An older sale is shown by its time.
 const RECENT_MINUTES: i64 = 60;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum TillStatus {
+pub(super) enum TillSummary {
     Selling,
     /// The shift is open, and the cashier has locked the till or signed off.
     Paused,
@@ -43,40 +43,45 @@ pub(super) enum TillStatus {
     Closed,
 }
 
-impl TillStatus {
+impl TillSummary {
     /// `server` is the machine of the till's store.
-    pub(super) fn of(till: &TillRecord, machine: Option<&Machine>, server: Option<&Machine>) -> TillStatus {
+    pub(super) fn of(
+        till: &TillRecord,
+        machine: Option<&MachineStatus>,
+        server: Option<&MachineStatus>,
+    ) -> TillSummary {
         let setup = server.and_then(|server| server.server.as_ref());
         // Nothing is known of the server of a store that has finished closing.
         let is_gone = till.is_closed && server.is_none();
         if !is_gone && till.revoked_ms > setup.and_then(|setup| setup.last_revocation_ms) {
-            return TillStatus::BeingRevoked;
+            return TillSummary::BeingRevoked;
         }
         let state = machine.and_then(|machine| machine.till.as_ref());
         let has_open_shift = state.is_some_and(|state| state.has_open_shift);
-        let is_admitted =
-            setup.is_some_and(|it| it.enrolled_tills.contains(&till.number) || it.local_tills.contains(&till.number));
+        let is_admitted = setup.is_some_and(|setup| {
+            setup.enrolled_tills.contains(&till.number) || setup.local_tills.contains(&till.number)
+        });
         let is_revoked = till.revoked_ms.is_some() && !is_admitted;
         if till.is_closed {
             let has_work = has_open_shift || machine.is_some_and(|machine| machine.unsent > 0);
-            return if has_work && !is_revoked { TillStatus::Closing } else { TillStatus::Closed };
+            return if has_work && !is_revoked { TillSummary::Closing } else { TillSummary::Closed };
         }
         match (machine.map(|machine| machine.contact), state.map(|state| state.mode)) {
-            _ if is_revoked => TillStatus::Revoked,
-            (None, _) => TillStatus::NotJoined,
-            (Some(Contact::Unknown), _) => TillStatus::Unknown,
-            (Some(Contact::Offline), _) if has_open_shift => TillStatus::Offline,
-            (Some(Contact::Offline), _) => TillStatus::SwitchedOff,
-            (Some(Contact::Online), None) => TillStatus::Online,
-            _ if !has_open_shift => TillStatus::ShiftClosed,
-            (_, Some(TillMode::Locked | TillMode::SignedOff)) => TillStatus::Paused,
-            _ => TillStatus::Selling,
+            _ if is_revoked => TillSummary::Revoked,
+            (None, _) => TillSummary::NotJoined,
+            (Some(MachineContact::Unknown), _) => TillSummary::Unknown,
+            (Some(MachineContact::Offline), _) if has_open_shift => TillSummary::Offline,
+            (Some(MachineContact::Offline), _) => TillSummary::SwitchedOff,
+            (Some(MachineContact::Online), None) => TillSummary::Online,
+            _ if !has_open_shift => TillSummary::ShiftClosed,
+            (_, Some(TillMode::Locked | TillMode::SignedOff)) => TillSummary::Paused,
+            _ => TillSummary::Selling,
         }
     }
 }
 
 /// A word with the class that colours it.
-pub(super) struct Toned {
+pub(super) struct StatusLabel {
     pub(super) text: String,
     pub(super) tone: &'static str,
 }
@@ -84,11 +89,11 @@ pub(super) struct Toned {
 pub(super) struct TillRow {
     pub(super) title: String,
     pub(super) address: String,
-    pub(super) kind: TillStatus,
-    pub(super) status: Toned,
+    pub(super) kind: TillSummary,
+    pub(super) status: StatusLabel,
     pub(super) cashier: Option<String>,
     /// It has a tone only if something is wrong.
-    pub(super) devices: Toned,
+    pub(super) devices: StatusLabel,
     pub(super) last_sale: String,
     pub(super) sales: Option<String>,
 }
@@ -96,10 +101,10 @@ pub(super) struct TillRow {
 #[derive(Template)]
 #[template(path = "stores/card.html")]
 pub(super) struct StoreCard {
-    words: Words,
+    l10n: Localizer,
     name: String,
     address: String,
-    pub(super) badge: Toned,
+    pub(super) badge: StatusLabel,
     receipts: String,
     /// `None` for a visitor who may not see sales.
     sales: Option<String>,
@@ -108,39 +113,41 @@ pub(super) struct StoreCard {
 
 /// What one visitor sees. It outlives the request, for a live page.
 #[derive(Clone)]
-pub(super) struct Board {
-    pub(super) estate: Estate,
-    pub(super) words: Words,
+pub(super) struct StoreBoard {
+    pub(super) estate: StoresState,
+    pub(super) l10n: Localizer,
     shows_sales: bool,
 }
 
-impl Board {
-    pub(super) fn new<R>(page: &Page<R, Estate>) -> Board {
-        Board { estate: Estate::clone(page), words: page.words, shows_sales: page.may(Right::ViewSales) }
+impl StoreBoard {
+    pub(super) fn new<R>(page: &Page<R, StoresState>) -> StoreBoard {
+        StoreBoard { estate: StoresState::clone(page), l10n: page.l10n, shows_sales: page.may(Right::ViewSales) }
     }
 
     pub(super) fn directory(&self) -> Arc<Directory> {
         self.estate.records.directory()
     }
 
-    pub(super) fn server(&self, store: &StoreId) -> Option<Machine> {
+    pub(super) fn server(&self, store: &StoreId) -> Option<MachineStatus> {
         self.estate.chain.machine(store.as_str())
     }
 
-    pub(super) fn machine(&self, till: &TillRecord) -> Option<Machine> {
+    pub(super) fn machine(&self, till: &TillRecord) -> Option<MachineStatus> {
         self.estate.chain.machine(&till.address().to_string())
     }
 
     /// A server of an earlier release does not read the records.
     pub(super) fn old_server_warning(&self, store: &StoreId) -> Option<String> {
-        let is_old = self.server(store).is_some_and(|it| it.contact == Contact::Online && it.server.is_none());
-        is_old.then(|| self.words.say("store-too-old"))
+        let is_old = self
+            .server(store)
+            .is_some_and(|status| status.contact == MachineContact::Online && status.server.is_none());
+        is_old.then(|| self.l10n.tr("store-too-old"))
     }
 
     /// Where the law may require a fiscal device, a till waits until somebody has said whether it has one.
     pub(super) fn devices_warning(&self, till: &TillRecord) -> Option<String> {
         let is_waiting = !till.has_chosen_devices && !self.directory().profile(&till.store).needs_no_fiscal_device();
-        is_waiting.then(|| self.words.say("till-choose-devices"))
+        is_waiting.then(|| self.l10n.tr("till-choose-devices"))
     }
 
     /// It has every till of the store, closed ones too.
@@ -154,56 +161,58 @@ impl Board {
         let tills: Vec<TillRow> = directory.tills_of(&store.code).map(row).collect();
         let receipts: i64 = trade.values().map(|till| till.receipts).sum();
         Ok(StoreCard {
-            words: self.words,
+            l10n: self.l10n,
             name: store.name.clone(),
             address: store_address(STORE, &store.code),
             badge: self.badge(store, server.as_ref(), &tills),
-            receipts: self.words.with("stores-receipts", [("count", receipts.into())]),
+            receipts: self.l10n.tr_with("stores-receipts", [("count", receipts.into())]),
             sales: self.money(trade.values().map(|till| till.net_sales).sum()),
             tills,
         })
     }
 
-    fn badge(&self, store: &StoreRecord, server: Option<&Machine>, tills: &[TillRow]) -> Toned {
-        let words = &self.words;
-        let offline = tills.iter().filter(|till| till.kind == TillStatus::Offline).count();
-        let has_work =
-            tills.iter().any(|till| till.kind == TillStatus::Closing) || server.is_some_and(|it| it.unsent > 0);
+    fn badge(&self, store: &StoreRecord, server: Option<&MachineStatus>, tills: &[TillRow]) -> StatusLabel {
+        let l10n = &self.l10n;
+        let offline = tills.iter().filter(|till| till.kind == TillSummary::Offline).count();
+        let has_work = tills.iter().any(|till| till.kind == TillSummary::Closing)
+            || server.is_some_and(|status| status.unsent > 0);
         let (text, tone) = match server {
-            _ if store.is_closed && has_work => (words.say("status-closing"), "is-warn"),
-            _ if store.is_closed => (words.say("status-closed"), ""),
-            None => (words.say("status-not-joined"), ""),
-            Some(server) if server.contact != Contact::Online => (self.offline(&store.code, Some(server)), "is-bad"),
-            Some(_) if offline > 0 => (words.with("stores-tills-offline", [("count", offline.into())]), "is-bad"),
-            Some(_) => (words.say("status-online"), "is-good"),
+            _ if store.is_closed && has_work => (l10n.tr("status-closing"), "is-warn"),
+            _ if store.is_closed => (l10n.tr("status-closed"), ""),
+            None => (l10n.tr("status-not-joined"), ""),
+            Some(server) if server.contact != MachineContact::Online => {
+                (self.offline(&store.code, Some(server)), "is-bad")
+            }
+            Some(_) if offline > 0 => (l10n.tr_with("stores-tills-offline", [("count", offline.into())]), "is-bad"),
+            Some(_) => (l10n.tr("status-online"), "is-good"),
         };
-        Toned { text, tone }
+        StatusLabel { text, tone }
     }
 
-    fn row(&self, till: &TillRecord, store: &StoreRecord, server: Option<&Machine>, trade: TillTrade) -> TillRow {
-        let words = &self.words;
+    fn row(&self, till: &TillRecord, store: &StoreRecord, server: Option<&MachineStatus>, trade: TillTrade) -> TillRow {
+        let l10n = &self.l10n;
         let machine = self.machine(till);
         let in_effect = TillRecord { is_closed: till.is_closed || store.is_closed, ..till.clone() };
-        let kind = TillStatus::of(&in_effect, machine.as_ref(), server);
+        let kind = TillSummary::of(&in_effect, machine.as_ref(), server);
         let (text, tone) = match kind {
-            TillStatus::Selling => (words.say("status-selling"), "is-good"),
-            TillStatus::Paused => (words.say("status-paused"), "is-info"),
-            TillStatus::ShiftClosed => (words.say("status-shift-closed"), ""),
-            TillStatus::Online => (words.say("status-online"), "is-good"),
-            TillStatus::SwitchedOff => (words.say("status-switched-off"), ""),
-            TillStatus::Offline => (self.offline(&till.store, machine.as_ref()), "is-bad bad"),
-            TillStatus::Unknown => (words.say("status-unknown"), ""),
-            TillStatus::NotJoined => (words.say("status-not-joined"), ""),
-            TillStatus::BeingRevoked => (words.say("status-being-revoked"), "is-warn"),
-            TillStatus::Revoked => (words.say("status-revoked"), ""),
-            TillStatus::Closing => (words.say("status-closing"), "is-warn"),
-            TillStatus::Closed => (words.say("status-closed"), ""),
+            TillSummary::Selling => (l10n.tr("status-selling"), "is-good"),
+            TillSummary::Paused => (l10n.tr("status-paused"), "is-info"),
+            TillSummary::ShiftClosed => (l10n.tr("status-shift-closed"), ""),
+            TillSummary::Online => (l10n.tr("status-online"), "is-good"),
+            TillSummary::SwitchedOff => (l10n.tr("status-switched-off"), ""),
+            TillSummary::Offline => (self.offline(&till.store, machine.as_ref()), "is-bad bad"),
+            TillSummary::Unknown => (l10n.tr("status-unknown"), ""),
+            TillSummary::NotJoined => (l10n.tr("status-not-joined"), ""),
+            TillSummary::BeingRevoked => (l10n.tr("status-being-revoked"), "is-warn"),
+            TillSummary::Revoked => (l10n.tr("status-revoked"), ""),
+            TillSummary::Closing => (l10n.tr("status-closing"), "is-warn"),
+            TillSummary::Closed => (l10n.tr("status-closed"), ""),
         };
         TillRow {
-            title: till_title(words, till),
+            title: till_title(l10n, till),
             address: till_address(TILL, till),
             kind,
-            status: Toned { text, tone },
+            status: StatusLabel { text, tone },
             cashier: machine.as_ref().and_then(|machine| machine.till.as_ref()?.cashier.clone()),
             devices: self.devices(till, machine.as_ref()),
             last_sale: trade
@@ -213,13 +222,13 @@ impl Board {
         }
     }
 
-    fn devices(&self, till: &TillRecord, machine: Option<&Machine>) -> Toned {
-        let online = machine.filter(|machine| machine.contact == Contact::Online);
+    fn devices(&self, till: &TillRecord, machine: Option<&MachineStatus>) -> StatusLabel {
+        let online = machine.filter(|machine| machine.contact == MachineContact::Online);
         let Some(state) = online.and_then(|machine| machine.till.as_ref()) else {
-            return Toned { text: self.words.say("status-unknown"), tone: "" };
+            return StatusLabel { text: self.l10n.tr("status-unknown"), tone: "" };
         };
-        let is_bare =
-            till.devices == TillDevices::default() && state.setup.as_ref().is_some_and(|it| it.overridden.is_empty());
+        let is_bare = till.devices == TillDevices::default()
+            && state.setup.as_ref().is_some_and(|setup| setup.overridden.is_empty());
         let (key, tone) = match &state.setup {
             _ if state.has_payment_to_check => ("devices-payment", "is-bad"),
             _ if state.device_fault.is_some() => ("devices-fault", "is-bad"),
@@ -227,13 +236,15 @@ impl Board {
             _ if is_bare => ("devices-none", ""),
             _ => ("devices-no-fault", ""),
         };
-        Toned { text: self.words.say(key), tone }
+        StatusLabel { text: self.l10n.tr(key), tone }
     }
 
-    fn offline(&self, store: &StoreId, machine: Option<&Machine>) -> String {
+    fn offline(&self, store: &StoreId, machine: Option<&MachineStatus>) -> String {
         match machine.and_then(|machine| machine.silent_since_ms) {
-            Some(since_ms) => self.words.with("status-offline-since", [("time", self.moment(store, since_ms).into())]),
-            None => self.words.say("status-offline"),
+            Some(since_ms) => {
+                self.l10n.tr_with("status-offline-since", [("time", self.moment(store, since_ms).into())])
+            }
+            None => self.l10n.tr("status-offline"),
         }
     }
 
@@ -242,14 +253,14 @@ impl Board {
         let country = directory.business.as_ref().and_then(|business| Country::with_code(&business.country));
         self.shows_sales.then(|| match country.zip(directory.currency()) {
             Some((country, currency)) => country.formats.money(amount, currency),
-            None => self.words.money(amount),
+            None => self.l10n.money(amount),
         })
     }
 
     fn recency(&self, store: &StoreId, at_ms: i64) -> String {
         match (self.estate.clock.now_ms() - at_ms) / MINUTE_MS {
-            0 => self.words.say("stores-just-now"),
-            minutes @ 1..RECENT_MINUTES => self.words.with("stores-minutes-ago", [("count", minutes.into())]),
+            0 => self.l10n.tr("stores-just-now"),
+            minutes @ 1..RECENT_MINUTES => self.l10n.tr_with("stores-minutes-ago", [("count", minutes.into())]),
             _ => self.moment(store, at_ms),
         }
     }
@@ -264,6 +275,6 @@ impl Board {
         if day == clock.now().date_naive() {
             return time;
         }
-        format!("{} {time}", formats.map_or_else(|| self.words.day(day), |formats| formats.date(day)))
+        format!("{} {time}", formats.map_or_else(|| self.l10n.day(day), |formats| formats.date(day)))
     }
 }

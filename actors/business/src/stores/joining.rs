@@ -8,31 +8,31 @@ use actix_web::web::Query;
 use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use domain::ids::{StoreId, TillId};
-use domain::validation::Mistake;
-use domain::{mistake, require};
+use domain::validation::ValidationError;
+use domain::{require, validation_error};
 use link::apply::{Peer, PeerRole};
 use link::enrolment::code::{JoinCode, ServerAddress};
-use link::enrolment::token::Token;
+use link::enrolment::token::EnrolmentToken;
 use link::enrolment::{self, CODE_LIFE_MS};
 use messages::v1::business::{Directory, StoreRecord, TillRecord};
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
-use messages::v1::machines::{Listener, ServerSetup, TillInvitation};
+use messages::v1::machines::{ListenAddress, ServerSetup, TillInvitation};
 use sea_orm::DbErr;
-use web::body::Form;
+use web::body::FormBody;
 use web::console::icon;
-use web::forms::{Filled, choice, text};
+use web::forms::{FormData, choice, text};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
 use web::rights::{ManageBusiness, OperateTills, Right};
-use web::texts::Words;
+use web::texts::Localizer;
 
-use super::board::Board;
-use super::list::{self, Filter};
-use super::ports::Contact;
-use super::{ADD_STORE, ADD_TILL, Answer, Draft, Estate, LIST, Rejected, Subject};
+use super::board::StoreBoard;
+use super::list::{self, StoreFilter};
+use super::ports::MachineContact;
+use super::{ADD_STORE, ADD_TILL, FormDraft, FormRejection, LIST, StoreOrTill, StoresState};
 use super::{optional, products, store_address, till_address, till_title};
-use crate::controls::Control;
-use crate::devices::Outcome;
+use crate::controls::FormControl;
+use crate::devices::OutcomeNotice;
 use crate::settings::taxes;
 
 /// The field in which the owner corrects the server's address.
@@ -40,16 +40,16 @@ const SERVER: &str = "server";
 
 #[derive(Template)]
 #[template(path = "stores/dialog.html")]
-pub(super) struct Dialog {
-    words: Words,
+pub(super) struct JoinDialog {
+    l10n: Localizer,
     title: String,
     action: String,
-    outcome: Option<Outcome>,
+    outcome: Option<OutcomeNotice>,
     /// About the licence and the address.
     warnings: Vec<String>,
-    controls: Vec<Control>,
+    controls: Vec<FormControl>,
     /// The rare controls, under the label and value of the first.
-    folded: Vec<Control>,
+    folded: Vec<FormControl>,
     code: Option<ShownCode>,
 }
 
@@ -59,21 +59,21 @@ struct ShownCode {
     valid_until: String,
     /// The page of a store's tax rates; `None` for a till.
     taxes_address: Option<String>,
-    progress: Progress,
+    progress: JoinProgress,
 }
 
 /// The foot of the dialog while it shows a code.
 #[derive(Template)]
 #[template(path = "stores/progress.html")]
-pub(super) struct Progress {
-    words: Words,
+pub(super) struct JoinProgress {
+    l10n: Localizer,
     has_joined: bool,
 }
 
-pub(super) async fn progress(board: &Board, code_id: &str, store: &str) -> Result<Progress, DbErr> {
+pub(super) async fn progress(board: &StoreBoard, code_id: &str, store: &str) -> Result<JoinProgress, DbErr> {
     let at_store = board.estate.chain.machine(store).and_then(|machine| machine.server).unwrap_or_default().used_codes;
-    let here = enrolment::lately_used(&board.estate.database).await?;
-    Ok(Progress { words: board.words, has_joined: at_store.iter().chain(&here).any(|used| used == code_id) })
+    let here = enrolment::recently_used(&board.estate.database).await?;
+    Ok(JoinProgress { l10n: board.l10n, has_joined: at_store.iter().chain(&here).any(|used| used == code_id) })
 }
 
 /// A code that its server has been told of.
@@ -84,18 +84,18 @@ pub(super) struct IssuedCode {
 }
 
 /// What the owner typed, or else the likeliest address of `listener`. A host alone gets the listener's port.
-fn server_address(listener: &Listener, typed: &str) -> Result<ServerAddress, Mistake> {
+fn server_address(listener: &ListenAddress, typed: &str) -> Result<ServerAddress, ValidationError> {
     let likeliest = listener.addresses.first().map_or("", String::as_str);
     let port = likeliest.rsplit(':').next().unwrap_or_default();
     let read = |address: &str| ServerAddress::new(address, listener.is_encrypted);
     let address =
         if typed.is_empty() { read(likeliest) } else { read(typed).or_else(|_| read(&format!("{typed}:{port}"))) };
-    address.map_err(|_| mistake!(SERVER, "bad-server-address"))
+    address.map_err(|_| validation_error!(SERVER, "bad-server-address"))
 }
 
 /// The name under which the owner's browser has reached the head office is likelier to work for a store than the
 /// machine's own addresses, which may be behind a router.
-pub(super) fn office_listener(estate: &Estate, request: &HttpRequest) -> Listener {
+pub(super) fn office_listener(estate: &StoresState, request: &HttpRequest) -> ListenAddress {
     let mut listener = estate.listener.clone();
     let is_public = |address: &ServerAddress| !address.is_loopback();
     let listens_to_others = server_address(&listener, "").is_ok_and(|address| is_public(&address));
@@ -107,27 +107,29 @@ pub(super) fn office_listener(estate: &Estate, request: &HttpRequest) -> Listene
     listener
 }
 
-async fn token_of(code: &JoinCode) -> Result<Token, Rejected> {
+async fn token_of(code: &JoinCode) -> Result<EnrolmentToken, FormRejection> {
     let code = code.clone();
-    tokio::task::spawn_blocking(move || code.token()).await.map_err(|error| Rejected::Failed(Refusal::failed(error)))
+    tokio::task::spawn_blocking(move || code.token())
+        .await
+        .map_err(|error| FormRejection::Failed(HttpError::internal(error)))
 }
 
-fn conflict(words: &Words, key: &str) -> Rejected {
-    Rejected::Whole(Refusal::conflict(words.say(key)))
+fn conflict(l10n: &Localizer, key: &str) -> FormRejection {
+    FormRejection::Whole(HttpError::conflict(l10n.tr(key)))
 }
 
 pub(super) async fn issue_for_store<R>(
-    page: &Page<R, Estate>,
+    page: &Page<R, StoresState>,
     store: &StoreRecord,
-    listener: &Listener,
+    listener: &ListenAddress,
     typed_address: &str,
-) -> Result<IssuedCode, Rejected> {
+) -> Result<IssuedCode, FormRejection> {
     let running = page.chain.machine(store.code.as_str()).and_then(|machine| machine.server);
     if store.is_closed {
-        return Err(conflict(&page.words, "join-closed"));
+        return Err(conflict(&page.l10n, "join-closed"));
     }
     if running.as_ref().is_some_and(|server| server.is_local) {
-        return Err(conflict(&page.words, "join-store-is-local"));
+        return Err(conflict(&page.l10n, "join-store-is-local"));
     }
     let of_business = page.records.directory().profile(&store.code).product;
     let product = store.product.or(running.map(|server| server.product)).or(of_business).unwrap_or_default();
@@ -136,35 +138,35 @@ pub(super) async fn issue_for_store<R>(
     let peer = Peer { name: store.code.to_string(), role: PeerRole::Store };
     enrolment::invite_by_code(&page.database, &peer, &token.id_text(), token.proving_key()).await?;
     let key = StoreRecord::key(&store.code);
-    page.records.note(&page.visitor.name, &key, &store.code, "code_made").await?;
+    page.records.note(&page.principal.name, &key, &store.code, "code_made").await?;
     Ok(IssuedCode { code, id: token.id_text(), expires_ms: page.clock.now_ms() + CODE_LIFE_MS })
 }
 
 /// The set-up of a store's server that can take a new till now.
-fn ready_server<R>(page: &Page<R, Estate>, store: &StoreRecord) -> Result<ServerSetup, Rejected> {
-    let refuse = |key| conflict(&page.words, key);
+fn ready_server<R>(page: &Page<R, StoresState>, store: &StoreRecord) -> Result<ServerSetup, FormRejection> {
+    let refuse = |key| conflict(&page.l10n, key);
     if store.is_closed {
         return Err(refuse("join-closed"));
     }
     let machine = page.chain.machine(store.code.as_str()).ok_or_else(|| refuse("join-store-not-joined"))?;
-    if machine.contact != Contact::Online {
+    if machine.contact != MachineContact::Online {
         return Err(refuse("join-offline"));
     }
     machine.server.ok_or_else(|| refuse("join-no-report"))
 }
 
 pub(super) async fn issue_for_till<R>(
-    page: &Page<R, Estate>,
+    page: &Page<R, StoresState>,
     store: &StoreRecord,
     till: &TillRecord,
     typed_address: &str,
-) -> Result<IssuedCode, Rejected> {
+) -> Result<IssuedCode, FormRejection> {
     let server = ready_server(page, store)?;
     if till.is_closed {
-        return Err(conflict(&page.words, "join-closed"));
+        return Err(conflict(&page.l10n, "join-closed"));
     }
     if server.local_tills.contains(&till.number) {
-        return Err(conflict(&page.words, "till-is-local"));
+        return Err(conflict(&page.l10n, "till-is-local"));
     }
     let code = JoinCode::draw(server_address(&server.listener, typed_address)?, server.product);
     let token = token_of(&code).await?;
@@ -174,20 +176,20 @@ pub(super) async fn issue_for_till<R>(
         proving_key: token.proving_key(),
         revoked_ms: till.revoked_ms,
     };
-    let invited = page.chain.invite_till(&store.code, invitation, &page.visitor.name).await;
-    invited.map_err(|refused| Rejected::Whole(Refusal::conflict(refused.said(&page.words, "join"))))?;
-    page.records.note(&page.visitor.name, &TillRecord::key(&till.address()), &store.code, "code_made").await?;
+    let invited = page.chain.invite_till(&store.code, invitation, &page.principal.name).await;
+    invited.map_err(|refused| FormRejection::Whole(HttpError::conflict(refused.message(&page.l10n, "join"))))?;
+    page.records.note(&page.principal.name, &TillRecord::key(&till.address()), &store.code, "code_made").await?;
     Ok(IssuedCode { code, id: token.id_text(), expires_ms: page.clock.now_ms() + CODE_LIFE_MS })
 }
 
 /// What the licence says to the open stores and tills, with those that are about to be added.
 async fn licence_warning(
-    estate: &Estate,
-    words: &Words,
+    estate: &StoresState,
+    l10n: &Localizer,
     new_stores: usize,
     new_tills: usize,
-) -> Result<Option<String>, Refusal> {
-    let allowance = estate.chain.allowance().await.map_err(Refusal::failed)?;
+) -> Result<Option<String>, HttpError> {
+    let allowance = estate.chain.allowance().await.map_err(HttpError::internal)?;
     let directory = estate.records.directory();
     let open: Vec<&StoreRecord> = directory.stores.values().filter(|store| !store.is_closed).collect();
     let tills = open.iter().flat_map(|store| directory.tills_of(&store.code)).filter(|till| !till.is_closed).count();
@@ -195,9 +197,9 @@ async fn licence_warning(
     let lacks_tills = tills + new_tills > allowance.tills as usize;
     Ok(match allowance.is_licensed {
         _ if !lacks_stores && !lacks_tills => None,
-        false => Some(words.with("licence-needed", [("tills", allowance.tills.into())])),
-        true if lacks_stores => Some(words.say("licence-lacks-stores")),
-        true => Some(words.with("licence-lacks-tills", [("tills", allowance.tills.into())])),
+        false => Some(l10n.tr_with("licence-needed", [("tills", allowance.tills.into())])),
+        true if lacks_stores => Some(l10n.tr("licence-lacks-stores")),
+        true => Some(l10n.tr_with("licence-lacks-tills", [("tills", allowance.tills.into())])),
     })
 }
 
@@ -207,12 +209,12 @@ fn sent_on(address: String) -> HttpResponse {
 }
 
 /// A code is also the name of a folder and a part of addresses, so new ones are kept plain.
-pub(super) fn new_store_code(typed: &str) -> Result<StoreId, Mistake> {
+pub(super) fn new_store_code(typed: &str) -> Result<StoreId, ValidationError> {
     let is_plain = typed.chars().all(|letter| letter.is_alphanumeric() || "-_".contains(letter));
-    StoreId::new(typed).ok().filter(|_| is_plain).ok_or_else(|| mistake!("code", "bad-store-code"))
+    StoreId::new(typed).ok().filter(|_| is_plain).ok_or_else(|| validation_error!("code", "bad-store-code"))
 }
 
-fn free_store_code(directory: &Directory, typed: &str) -> Result<StoreId, Mistake> {
+fn free_store_code(directory: &Directory, typed: &str) -> Result<StoreId, ValidationError> {
     let is_taken = |code: &str| directory.stores.keys().any(|known| known.as_str().eq_ignore_ascii_case(code));
     if typed.is_empty() {
         let mut numbered = (directory.stores.len() + 1..).map(|number| format!("S{number:04}"));
@@ -222,78 +224,81 @@ fn free_store_code(directory: &Directory, typed: &str) -> Result<StoreId, Mistak
     new_store_code(typed)
 }
 
-pub(super) async fn ask_store(page: Page<ManageBusiness, Estate>) -> Answer {
+pub(super) async fn ask_store(page: Page<ManageBusiness, StoresState>) -> HttpResult {
     let product = page.records.directory().business.as_ref().map(|business| business.product).unwrap_or_default();
     let values = vec![("product".to_owned(), product.name().to_owned())];
-    store_dialog(&page, Draft { values, ..Draft::default() }).await
+    store_dialog(&page, FormDraft { values, ..FormDraft::default() }).await
 }
 
-async fn store_dialog(page: &Page<ManageBusiness, Estate>, draft: Draft) -> Answer {
-    let words = page.words;
-    let control = |name, label| Control::new(name, words.say(label), &draft.values).marked(&words, &draft.mistakes);
+async fn store_dialog(page: &Page<ManageBusiness, StoresState>, draft: FormDraft) -> HttpResult {
+    let l10n = page.l10n;
+    let control = |name, label| FormControl::new(name, l10n.tr(label), &draft.values).marked(&l10n, &draft.mistakes);
     let suggested = free_store_code(&page.records.directory(), "").map(|code| code.to_string()).unwrap_or_default();
     // The zone cannot wait for the store's page: a shift keeps the day on which it was opened.
     let mut controls = super::store::controls(page, &draft.values, &draft.mistakes);
     controls.retain(|control| ["name", "address", "zone"].contains(&control.name.as_str()));
-    controls.push(control("product", "store-product").among(products(&words)));
-    let dialog = Dialog {
-        words,
-        title: words.say("add-store"),
+    controls.push(control("product", "store-product").among(products(&l10n)));
+    let dialog = JoinDialog {
+        l10n,
+        title: l10n.tr("add-store"),
         action: ADD_STORE.to_owned(),
         outcome: draft.outcome.clone(),
-        warnings: licence_warning(page, &words, 1, 1).await?.into_iter().collect(),
+        warnings: licence_warning(page, &l10n, 1, 1).await?.into_iter().collect(),
         controls,
-        folded: vec![control("code", "store-code").placeholder(suggested).hint(words.say("store-code-hint"))],
+        folded: vec![control("code", "store-code").placeholder(suggested).hint(l10n.tr("store-code-hint"))],
         code: None,
     };
-    list::draw(page, &Filter::default(), &draft, Some(dialog)).await
+    list::render(page, &StoreFilter::default(), &draft, Some(dialog)).await
 }
 
-pub(super) async fn add_store(page: Page<ManageBusiness, Estate>, Form(sent): Form<Filled>) -> Answer {
+pub(super) async fn add_store(
+    page: Page<ManageBusiness, StoresState>,
+    FormBody(sent): FormBody<FormData>,
+) -> HttpResult {
     let adding = async {
         let _editing = page.editing.lock().await;
         let code = free_store_code(&page.records.directory(), text(&sent, "code"))?;
         let store = super::store::read(&StoreRecord::new(code.clone()), &sent)?;
-        page.records.put_store(&page.visitor.name, &store).await?;
-        page.records.put_till(&page.visitor.name, &TillRecord::new(code.clone(), TillId(1))).await?;
+        page.records.put_store(&page.principal.name, &store).await?;
+        page.records.put_till(&page.principal.name, &TillRecord::new(code.clone(), TillId(1))).await?;
         Ok(code)
     };
     match adding.await {
         Ok(code) => Ok(sent_on(store_address(LIST, &code))),
-        Err(why) => store_dialog(&page, Draft::rejected(&page.words, sent, why)?).await,
+        Err(why) => store_dialog(&page, FormDraft::rejected(&page.l10n, sent, why)?).await,
     }
 }
 
-pub(super) async fn ask_till(page: Page<OperateTills, Estate>, Query(values): Query<Filled>) -> Answer {
-    till_dialog(&page, Draft { values, ..Draft::default() }).await
+pub(super) async fn ask_till(page: Page<OperateTills, StoresState>, Query(values): Query<FormData>) -> HttpResult {
+    till_dialog(&page, FormDraft { values, ..FormDraft::default() }).await
 }
 
-async fn till_dialog(page: &Page<OperateTills, Estate>, draft: Draft) -> Answer {
-    let words = page.words;
-    let control = |name, label| Control::new(name, words.say(label), &draft.values).marked(&words, &draft.mistakes);
+async fn till_dialog(page: &Page<OperateTills, StoresState>, draft: FormDraft) -> HttpResult {
+    let l10n = page.l10n;
+    let control = |name, label| FormControl::new(name, l10n.tr(label), &draft.values).marked(&l10n, &draft.mistakes);
     let directory = page.records.directory();
     let own =
-        directory.stores.values().filter(|store| !store.is_closed && page.visitor.stores.has(store.code.as_str()));
+        directory.stores.values().filter(|store| !store.is_closed && page.principal.stores.has(store.code.as_str()));
     let mut stores: Vec<_> = own.map(|store| choice(store.code.as_str(), &store.name)).collect();
     stores.sort_by_cached_key(|store| store.label.to_lowercase());
-    let dialog = Dialog {
-        words,
-        title: words.say("add-till"),
+    let dialog = JoinDialog {
+        l10n,
+        title: l10n.tr("add-till"),
         action: ADD_TILL.to_owned(),
         outcome: draft.outcome.clone(),
-        warnings: licence_warning(page, &words, 0, 1).await?.into_iter().collect(),
+        warnings: licence_warning(page, &l10n, 0, 1).await?.into_iter().collect(),
         controls: vec![
             control("store", "till-store").among(stores),
-            control("name", "till-name").placeholder(words.say("till-name-optional")),
+            control("name", "till-name").placeholder(l10n.tr("till-name-optional")),
         ],
         folded: Vec::new(),
         code: None,
     };
-    list::draw(page, &Filter::default(), &draft, Some(dialog)).await
+    list::render(page, &StoreFilter::default(), &draft, Some(dialog)).await
 }
 
-pub(super) async fn add_till(page: Page<OperateTills, Estate>, Form(sent): Form<Filled>) -> Answer {
-    let store = Subject { store: text(&sent, "store").to_owned(), till: None, done: String::new() }.store(&page)?;
+pub(super) async fn add_till(page: Page<OperateTills, StoresState>, FormBody(sent): FormBody<FormData>) -> HttpResult {
+    let store = StoreOrTill { store: text(&sent, "store").to_owned(), till: None, done: String::new() }.store(&page)?;
     let adding = async {
         let server = ready_server(&page, &store)?;
         let _editing = page.editing.lock().await;
@@ -302,26 +307,26 @@ pub(super) async fn add_till(page: Page<OperateTills, Estate>, Form(sent): Form<
         let last = [recorded, server.local_tills, server.enrolled_tills].into_iter().flatten().max();
         let number = Some(last.map_or(1, |last| last.0.saturating_add(1)))
             .filter(|number| *number < FIRST_FOREIGN_TILL.0)
-            .ok_or_else(|| conflict(&page.words, "join-no-number"))?;
+            .ok_or_else(|| conflict(&page.l10n, "join-no-number"))?;
         let name = optional(&sent, "name").unwrap_or_default();
         let till = TillRecord { name, ..TillRecord::new(store.code.clone(), TillId(number)) };
-        page.records.put_till(&page.visitor.name, &till).await?;
+        page.records.put_till(&page.principal.name, &till).await?;
         Ok(till)
     };
     match adding.await {
         Ok(till) => Ok(sent_on(till_address(LIST, &till))),
-        Err(why) => till_dialog(&page, Draft::rejected(&page.words, sent, why)?).await,
+        Err(why) => till_dialog(&page, FormDraft::rejected(&page.l10n, sent, why)?).await,
     }
 }
 
 /// Makes a code for the store or till that the address names, and shows it above the list.
 pub(super) async fn show_code(
-    page: Page<OperateTills, Estate>,
+    page: Page<OperateTills, StoresState>,
     request: HttpRequest,
-    Query(subject): Query<Subject>,
-    Form(sent): Form<Filled>,
-) -> Answer {
-    let words = page.words;
+    Query(subject): Query<StoreOrTill>,
+    FormBody(sent): FormBody<FormData>,
+) -> HttpResult {
+    let l10n = page.l10n;
     let store = subject.store(&page)?;
     let till = subject.till.map(|_| subject.till(&page)).transpose()?;
     let typed = text(&sent, SERVER);
@@ -330,18 +335,18 @@ pub(super) async fn show_code(
         None if page.may(Right::ManageBusiness) => {
             issue_for_store(&page, &store, &office_listener(&page, &request), typed).await
         }
-        None => return Err(Refusal::right_missing(&page.visitor, Right::ManageBusiness)),
+        None => return Err(HttpError::right_missing(&page.principal, Right::ManageBusiness)),
     };
-    let label = words.say(if till.is_some() { "join-store-address" } else { "join-office-address" });
-    let address = Control::new(SERVER, label, &sent).hint(words.say("join-address-hint"));
-    let mut dialog = Dialog {
-        words,
+    let label = l10n.tr(if till.is_some() { "join-store-address" } else { "join-office-address" });
+    let address = FormControl::new(SERVER, label, &sent).hint(l10n.tr("join-address-hint"));
+    let mut dialog = JoinDialog {
+        l10n,
         title: till
             .as_ref()
-            .map_or_else(|| store.name.clone(), |till| format!("{}, {}", till_title(&words, till), store.name)),
+            .map_or_else(|| store.name.clone(), |till| format!("{}, {}", till_title(&l10n, till), store.name)),
         action: till.as_ref().map_or_else(|| store_address(LIST, &store.code), |till| till_address(LIST, till)),
         outcome: None,
-        warnings: licence_warning(&page, &words, 0, 0).await?.into_iter().collect(),
+        warnings: licence_warning(&page, &l10n, 0, 0).await?.into_iter().collect(),
         controls: Vec::new(),
         folded: Vec::new(),
         code: None,
@@ -349,24 +354,26 @@ pub(super) async fn show_code(
     let IssuedCode { code, id, expires_ms } = match issued {
         Ok(issued) => issued,
         Err(why) => {
-            let draft = Draft::rejected(&words, sent, why)?;
+            let draft = FormDraft::rejected(&l10n, sent, why)?;
             dialog.outcome.clone_from(&draft.outcome);
-            dialog.controls.extend(Some(address.marked(&words, &draft.mistakes)).filter(|it| it.error.is_some()));
-            return list::draw(&page, &Filter::default(), &draft, Some(dialog)).await;
+            dialog
+                .controls
+                .extend(Some(address.marked(&l10n, &draft.mistakes)).filter(|control| control.error.is_some()));
+            return list::render(&page, &StoreFilter::default(), &draft, Some(dialog)).await;
         }
     };
-    let board = Board::new(&page);
+    let board = StoreBoard::new(&page);
     let valid_until = board.moment(&store.code, expires_ms);
     let first_till = || board.directory().tills_of(&store.code).next().cloned();
     dialog.warnings.extend(till.clone().or_else(first_till).and_then(|till| board.devices_warning(&till)));
-    dialog.warnings.extend(code.server.is_loopback().then(|| words.say("join-loopback")));
-    dialog.folded.push(Control { value: code.server.to_string(), ..address });
+    dialog.warnings.extend(code.server.is_loopback().then(|| l10n.tr("join-loopback")));
+    dialog.folded.push(FormControl { value: code.server.to_string(), ..address });
     dialog.code = Some(ShownCode {
         text: code.to_string(),
-        first_step: words.say(if till.is_some() { "join-step-till" } else { "join-step-store" }),
-        valid_until: words.with("join-valid-until", [("time", valid_until.into())]),
+        first_step: l10n.tr(if till.is_some() { "join-step-till" } else { "join-step-store" }),
+        valid_until: l10n.tr_with("join-valid-until", [("time", valid_until.into())]),
         taxes_address: till.is_none().then(|| store_address(taxes::PATH, &store.code)),
-        progress: Progress { words, has_joined: false },
+        progress: JoinProgress { l10n, has_joined: false },
     });
-    list::draw(&page, &Filter::awaiting(&id, store.code.as_str()), &Draft::default(), Some(dialog)).await
+    list::render(&page, &StoreFilter::awaiting(&id, store.code.as_str()), &FormDraft::default(), Some(dialog)).await
 }

@@ -10,24 +10,24 @@ use serde::Deserialize;
 use tokio::sync::watch;
 use web::address::with_query;
 use web::console::icon;
+use web::http_error::{HttpError, HttpResult};
 use web::live::Fragment;
 use web::page::Page;
-use web::refusal::Refusal;
-use web::rights::{Right, Stores, ViewStores};
-use web::texts::Words;
+use web::rights::{Right, StoreScope, ViewStores};
+use web::texts::Localizer;
 
-use super::board::{Board, StoreCard, TillStatus};
-use super::joining::{self, Dialog};
-use super::{ADD_STORE, ADD_TILL, Answer, Draft, Estate, LIST, LIVE};
+use super::board::{StoreBoard, StoreCard, TillSummary};
+use super::joining::{self, JoinDialog};
+use super::{ADD_STORE, ADD_TILL, FormDraft, LIST, LIVE, StoresState};
 
 const STORES_PER_PAGE: usize = 20;
 /// A shorter list needs no search field.
 const SEARCHABLE_FROM: usize = 6;
-const REDRAW_EVERY: Duration = Duration::from_secs(1);
+const REDRAW_INTERVAL: Duration = Duration::from_secs(1);
 
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default)]
-pub(super) struct Filter {
+pub(super) struct StoreFilter {
     /// A part of a store's name, code or address.
     q: String,
     /// Not empty for the closed stores instead of the open ones.
@@ -39,9 +39,9 @@ pub(super) struct Filter {
     pub(super) code_store: String,
 }
 
-impl Filter {
-    pub(super) fn awaiting(code: &str, store: &str) -> Filter {
-        Filter { code: code.to_owned(), code_store: store.to_owned(), ..Filter::default() }
+impl StoreFilter {
+    pub(super) fn awaiting(code: &str, store: &str) -> StoreFilter {
+        StoreFilter { code: code.to_owned(), code_store: store.to_owned(), ..StoreFilter::default() }
     }
 
     fn address(&self, path: &str, skip: usize) -> String {
@@ -52,7 +52,7 @@ impl Filter {
     }
 
     /// The matching stores by name.
-    fn stores<'a>(&self, directory: &'a Directory, visible: &Stores) -> Vec<&'a StoreRecord> {
+    fn stores<'a>(&self, directory: &'a Directory, visible: &StoreScope) -> Vec<&'a StoreRecord> {
         let sought = self.q.trim().to_lowercase();
         let is_found = |store: &StoreRecord| {
             [store.name.as_str(), store.code.as_str(), &store.address]
@@ -68,8 +68,8 @@ impl Filter {
 
 #[derive(Template)]
 #[template(path = "stores/cards.html")]
-struct Cards {
-    words: Words,
+struct CardsTemplate {
+    l10n: Localizer,
     cards: Vec<StoreCard>,
     /// What is said in place of the cards, if there are none.
     empty: String,
@@ -82,20 +82,20 @@ struct Cards {
 
 #[derive(Template)]
 #[template(path = "stores/list.html")]
-struct List<'a> {
-    words: Words,
-    filter: &'a Filter,
+struct StoreListTemplate<'a> {
+    l10n: Localizer,
+    filter: &'a StoreFilter,
     summary: String,
-    cards: Cards,
+    cards: CardsTemplate,
     is_searchable: bool,
     closed_stores: usize,
     may_add_store: bool,
     may_add_till: bool,
-    dialog: Option<Dialog>,
+    dialog: Option<JoinDialog>,
 }
 
-async fn cards(board: &Board, visible: &Stores, filter: &Filter) -> Result<Cards, DbErr> {
-    let words = board.words;
+async fn cards(board: &StoreBoard, visible: &StoreScope, filter: &StoreFilter) -> Result<CardsTemplate, DbErr> {
+    let l10n = board.l10n;
     let directory = board.directory();
     let found = filter.stores(&directory, visible);
     let skip = if filter.skip < found.len() { filter.skip } else { 0 };
@@ -103,73 +103,78 @@ async fn cards(board: &Board, visible: &Stores, filter: &Filter) -> Result<Cards
     let mut cards = Vec::new();
     for store in &found[skip..end] {
         let mut card = board.card(store).await?;
-        card.tills.retain(|till| till.kind != TillStatus::Closed);
+        card.tills.retain(|till| till.kind != TillSummary::Closed);
         cards.push(card);
     }
     let is_filtered = !filter.q.is_empty() || !filter.closed.is_empty();
     let range = [("first", (skip + 1).into()), ("last", end.into()), ("count", found.len().into())];
-    Ok(Cards {
-        words,
+    Ok(CardsTemplate {
+        l10n,
         cards,
         empty: match filter.q.as_str() {
-            "" => words.say("stores-none"),
-            sought => words.with("stores-none-found", [("sought", sought.into())]),
+            "" => l10n.tr("stores-none"),
+            sought => l10n.tr_with("stores-none-found", [("sought", sought.into())]),
         },
         is_filtered,
-        range: (found.len() > STORES_PER_PAGE).then(|| words.with("stores-range", range)),
+        range: (found.len() > STORES_PER_PAGE).then(|| l10n.tr_with("stores-range", range)),
         previous: (skip > 0).then(|| filter.address(LIST, skip.saturating_sub(STORES_PER_PAGE))),
         next: (end < found.len()).then(|| filter.address(LIST, end)),
     })
 }
 
 /// It counts the tills of every open store that the visitor may see, not only those of this page.
-fn summary(board: &Board, visible: &Stores) -> String {
+fn summary(board: &StoreBoard, visible: &StoreScope) -> String {
     let directory = board.directory();
     let mut statuses = Vec::new();
     for store in directory.stores.values().filter(|store| !store.is_closed && visible.has(store.code.as_str())) {
         let server = board.server(&store.code);
         let open = directory.tills_of(&store.code).filter(|till| !till.is_closed);
-        statuses.extend(open.map(|till| TillStatus::of(till, board.machine(till).as_ref(), server.as_ref())));
+        statuses.extend(open.map(|till| TillSummary::of(till, board.machine(till).as_ref(), server.as_ref())));
     }
-    let count = |kinds: &[TillStatus]| statuses.iter().filter(|status| kinds.contains(status)).count();
-    let selling = count(&[TillStatus::Selling, TillStatus::Paused]);
-    let offline = count(&[TillStatus::Offline, TillStatus::Unknown]);
-    let words = &board.words;
+    let count = |kinds: &[TillSummary]| statuses.iter().filter(|status| kinds.contains(status)).count();
+    let selling = count(&[TillSummary::Selling, TillSummary::Paused]);
+    let offline = count(&[TillSummary::Offline, TillSummary::Unknown]);
+    let l10n = &board.l10n;
     let sentences = [
         (!statuses.is_empty())
-            .then(|| words.with("stores-selling", [("count", selling.into()), ("all", statuses.len().into())])),
-        (offline > 0).then(|| words.with("stores-offline", [("count", offline.into())])),
-        Some(words.say("stores-live")),
+            .then(|| l10n.tr_with("stores-selling", [("count", selling.into()), ("all", statuses.len().into())])),
+        (offline > 0).then(|| l10n.tr_with("stores-offline", [("count", offline.into())])),
+        Some(l10n.tr("stores-live")),
     ];
     sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
 }
 
-pub(super) async fn page(page: Page<ViewStores, Estate>, Query(filter): Query<Filter>) -> Answer {
-    draw(&page, &filter, &Draft::default(), None).await
+pub(super) async fn page(page: Page<ViewStores, StoresState>, Query(filter): Query<StoreFilter>) -> HttpResult {
+    render(&page, &filter, &FormDraft::default(), None).await
 }
 
 /// The list, with `dialog` open above it.
-pub(super) async fn draw<R>(page: &Page<R, Estate>, filter: &Filter, draft: &Draft, dialog: Option<Dialog>) -> Answer {
-    let board = Board::new(page);
-    let visible = &page.visitor.stores;
+pub(super) async fn render<R>(
+    page: &Page<R, StoresState>,
+    filter: &StoreFilter,
+    draft: &FormDraft,
+    dialog: Option<JoinDialog>,
+) -> HttpResult {
+    let board = StoreBoard::new(page);
+    let visible = &page.principal.stores;
     let directory = board.directory();
     let own = directory.stores.values().filter(|store| visible.has(store.code.as_str()));
     let (closed, open): (Vec<_>, Vec<_>) = own.partition(|store| store.is_closed);
-    let list = List {
-        words: page.words,
+    let list = StoreListTemplate {
+        l10n: page.l10n,
         filter,
         summary: summary(&board, visible),
-        cards: cards(&board, visible, filter).await.map_err(Refusal::failed)?,
+        cards: cards(&board, visible, filter).await.map_err(HttpError::internal)?,
         is_searchable: open.len() + closed.len() >= SEARCHABLE_FROM,
         closed_stores: closed.len(),
         may_add_store: page.may(Right::ManageBusiness),
         may_add_till: page.may(Right::OperateTills) && !open.is_empty(),
         dialog,
     };
-    draft.draw(page, &page.say("stores-title"), Some(&filter.address(LIVE, filter.skip)), &list)
+    draft.render(page, &page.tr("stores-title"), Some(&filter.address(LIVE, filter.skip)), &list)
 }
 
-async fn fragments(board: &Board, visible: &Stores, filter: &Filter) -> Result<Vec<Fragment>, DbErr> {
+async fn fragments(board: &StoreBoard, visible: &StoreScope, filter: &StoreFilter) -> Result<Vec<Fragment>, DbErr> {
     let cards = cards(board, visible, filter).await?.render().unwrap_or_default();
     // The sentence has only our own words and numbers, so it needs no escaping.
     let mut fragments =
@@ -181,13 +186,13 @@ async fn fragments(board: &Board, visible: &Stores, filter: &Filter) -> Result<V
     Ok(fragments)
 }
 
-pub(super) async fn live(page: Page<ViewStores, Estate>, Query(filter): Query<Filter>) -> Answer {
-    let board = Board::new(&page);
-    let visible = page.visitor.stores.clone();
-    let (drawn, shown) = watch::channel(fragments(&board, &visible, &filter).await.map_err(Refusal::failed)?);
+pub(super) async fn live(page: Page<ViewStores, StoresState>, Query(filter): Query<StoreFilter>) -> HttpResult {
+    let board = StoreBoard::new(&page);
+    let visible = page.principal.stores.clone();
+    let (drawn, shown) = watch::channel(fragments(&board, &visible, &filter).await.map_err(HttpError::internal)?);
     // The task ends with the stream. A failure ends the stream too, so the page says that it is no longer live.
     actix_web::rt::spawn(async move {
-        while tokio::time::timeout(REDRAW_EVERY, drawn.closed()).await.is_err() {
+        while tokio::time::timeout(REDRAW_INTERVAL, drawn.closed()).await.is_err() {
             match fragments(&board, &visible, &filter).await {
                 Ok(fragments) => drawn.send_replace(fragments),
                 Err(error) => return tracing::warn!(%error, "the page of stores and tills cannot be refreshed"),

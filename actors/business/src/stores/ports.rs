@@ -13,10 +13,10 @@ use crate::devices::OrderRefused;
 
 pub trait ChainPorts: Send + Sync + 'static {
     /// A store's server by its code, or a till as `STORE/NUMBER`; `None` if it was never seen. It reads only memory.
-    fn machine(&self, name: &str) -> Option<Machine>;
+    fn machine(&self, name: &str) -> Option<MachineStatus>;
     /// The trade of a store's tills on its current business day.
     fn trade<'a>(&'a self, store: &'a StoreId) -> BoxFuture<'a, Result<BTreeMap<TillId, TillTrade>, DbErr>>;
-    fn allowance(&self) -> BoxFuture<'_, anyhow::Result<Allowance>>;
+    fn allowance(&self) -> BoxFuture<'_, anyhow::Result<LicenceAllowance>>;
     /// It is refused at once if the store is offline.
     fn invite_till<'a>(
         &'a self,
@@ -27,7 +27,7 @@ pub trait ChainPorts: Send + Sync + 'static {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Contact {
+pub enum MachineContact {
     Online,
     Offline,
     /// A till whose store is offline.
@@ -37,17 +37,17 @@ pub enum Contact {
 
 /// Everything but the contact is as the machine last reported it.
 #[derive(Clone, Debug, Default)]
-pub struct Machine {
-    pub contact: Contact,
+pub struct MachineStatus {
+    pub contact: MachineContact,
     pub silent_since_ms: Option<i64>,
     /// Documents that it has not delivered.
     pub unsent: u64,
-    pub till: Option<TillState>,
+    pub till: Option<TillActivity>,
     pub server: Option<ServerSetup>,
 }
 
 #[derive(Clone, Debug)]
-pub struct TillState {
+pub struct TillActivity {
     pub mode: TillMode,
     pub cashier: Option<String>,
     pub has_open_shift: bool,
@@ -69,7 +69,7 @@ pub struct TillTrade {
 
 /// How many stores and tills the licence covers, or how many need none.
 #[derive(Clone, Copy, Debug)]
-pub struct Allowance {
+pub struct LicenceAllowance {
     pub is_licensed: bool,
     /// `None`: any number.
     pub stores: Option<u32>,

@@ -3,25 +3,25 @@
 use actix_web::web::Query;
 use askama::Template;
 use domain::country::Country;
-use domain::mistake;
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
+use domain::validation_error;
 use domain::zone::Zone;
 use link::gate::nodes::NodeTable;
 use messages::v1::business::StoreRecord;
-use web::body::Form;
+use web::body::FormBody;
 use web::console::icon;
-use web::forms::{ACTION, Choice, Filled, choice, stale, text};
+use web::forms::{ACTION, Choice, FormData, choice, stale, text};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
+use web::page_layout::redirect;
 use web::rights::{ManageBusiness, Right, ViewStores};
-use web::sheet::seen_at;
-use web::texts::{Language, Words};
+use web::texts::{Language, Localizer};
 
-use super::board::{Board, StoreCard};
-use super::{ADD_TILL, Answer, Draft, Estate, LIST, Rejected, STORE, Subject};
+use super::board::{StoreBoard, StoreCard};
+use super::{ADD_TILL, FormDraft, FormRejection, LIST, STORE, StoreOrTill, StoresState};
 use super::{languages, optional, product_title, products, read_product, store_address};
-use crate::controls::Control;
-use crate::devices::Outcome;
+use crate::controls::FormControl;
+use crate::devices::OutcomeNotice;
 use crate::settings::taxes;
 
 /// The controls after these are folded away.
@@ -30,13 +30,13 @@ const SHOWN_CONTROLS: usize = 3;
 #[derive(Template)]
 #[template(path = "stores/store.html")]
 struct StorePage<'a> {
-    words: Words,
+    l10n: Localizer,
     store: &'a StoreRecord,
-    outcome: Option<Outcome>,
+    outcome: Option<OutcomeNotice>,
     notes: Vec<String>,
     card: StoreCard,
-    shown: &'a [Control],
-    folded: &'a [Control],
+    shown: &'a [FormControl],
+    folded: &'a [FormControl],
     is_fold_open: bool,
     stamp: String,
     may_edit: bool,
@@ -47,7 +47,7 @@ struct StorePage<'a> {
     has_joined: bool,
 }
 
-fn values(store: &StoreRecord) -> Filled {
+fn values(store: &StoreRecord) -> FormData {
     let pairs = [
         ("name", store.name.as_str()),
         ("address", &store.address),
@@ -61,8 +61,9 @@ fn values(store: &StoreRecord) -> Filled {
     pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).into()
 }
 
-pub(super) fn read(store: &StoreRecord, sent: &Filled) -> Result<StoreRecord, Mistake> {
-    let zone = |name: String| name.parse::<Zone>().map_err(|_| mistake!("zone", "bad-store-zone", given = name));
+pub(super) fn read(store: &StoreRecord, sent: &FormData) -> Result<StoreRecord, ValidationError> {
+    let zone =
+        |name: String| name.parse::<Zone>().map_err(|_| validation_error!("zone", "bad-store-zone", given = name));
     Ok(StoreRecord {
         name: text(sent, "name").to_owned(),
         address: text(sent, "address").to_owned(),
@@ -76,27 +77,32 @@ pub(super) fn read(store: &StoreRecord, sent: &Filled) -> Result<StoreRecord, Mi
     })
 }
 
-pub(super) fn controls<R>(page: &Page<R, Estate>, values: &Filled, mistakes: &[Mistake]) -> Vec<Control> {
-    let words = &page.words;
+pub(super) fn controls<R>(
+    page: &Page<R, StoresState>,
+    values: &FormData,
+    mistakes: &[ValidationError],
+) -> Vec<FormControl> {
+    let l10n = &page.l10n;
     let directory = page.records.directory();
     let business = directory.business.as_ref();
-    let control = |name, label| Control::new(name, words.say(label), values).marked(words, mistakes);
+    let control = |name, label| FormControl::new(name, l10n.tr(label), values).marked(l10n, mistakes);
     let or_inherited = |inherited: Option<&str>, own: Vec<Choice>| {
         let label = match inherited {
-            Some(value) => words.with("store-as-business", [("value", value.into())]),
-            None => words.say("store-not-set"),
+            Some(value) => l10n.tr_with("store-as-business", [("value", value.into())]),
+            None => l10n.tr("store-not-set"),
         };
         std::iter::once(choice("", label)).chain(own)
     };
     let country_name =
-        |country: &'static Country| country.names.in_language(words.language().code()).unwrap_or(&country.code);
-    let same_currency =
-        Country::all().iter().filter(|country| business.is_some_and(|it| country.currency(&it.currency).is_some()));
+        |country: &'static Country| country.names.in_language(l10n.language().code()).unwrap_or(&country.code);
+    let same_currency = Country::all()
+        .iter()
+        .filter(|country| business.is_some_and(|business| country.currency(&business.currency).is_some()));
     let countries = same_currency.map(|country| choice(&country.code, country_name(country))).collect();
     let country = business.and_then(|business| Country::with_code(&business.country));
     let language = business.and_then(|business| Language::with_code(&business.language));
     let zones = Zone::names().into_iter().map(|name| choice(&name, name.replace('_', " "))).collect();
-    let kinds = [choice("", words.say("store-product-unchanged"))].into_iter().chain(products(words));
+    let kinds = [choice("", l10n.tr("store-product-unchanged"))].into_iter().chain(products(l10n));
     vec![
         control("name", "store-name"),
         control("address", "store-address"),
@@ -105,32 +111,32 @@ pub(super) fn controls<R>(page: &Page<R, Estate>, values: &Filled, mistakes: &[M
         control("country", "store-country").among(or_inherited(country.map(country_name), countries)),
         control("language", "store-language").among(or_inherited(language.map(Language::name), languages().into())),
         control("zone", "store-zone").among(or_inherited(business.map(|business| business.zone.name()), zones)),
-        control("product", "store-product").among(kinds).hint(words.say("store-product-hint")),
+        control("product", "store-product").among(kinds).hint(l10n.tr("store-product-hint")),
     ]
 }
 
-async fn draw<R>(page: &Page<R, Estate>, store: &StoreRecord, draft: Draft) -> Answer {
-    let words = page.words;
-    let board = Board::new(page);
+async fn render<R>(page: &Page<R, StoresState>, store: &StoreRecord, draft: FormDraft) -> HttpResult {
+    let l10n = page.l10n;
+    let board = StoreBoard::new(page);
     let machine = board.server(&store.code);
     let setup = machine.as_ref().and_then(|machine| machine.server.as_ref());
     let unsent = machine.as_ref().map_or(0, |machine| machine.unsent);
     let other_product =
-        setup.map(|setup| setup.product).filter(|running| store.product.is_some_and(|it| it != *running));
+        setup.map(|setup| setup.product).filter(|running| store.product.is_some_and(|product| product != *running));
     let notes = [
-        store.is_closed.then(|| words.say("store-is-closed")),
+        store.is_closed.then(|| l10n.tr("store-is-closed")),
         board.old_server_warning(&store.code),
-        (unsent > 0).then(|| words.with("machine-unsent", [("count", unsent.into())])),
-        other_product.map(|it| words.with("store-other-product", [("product", product_title(&words, it).into())])),
+        (unsent > 0).then(|| l10n.tr_with("machine-unsent", [("count", unsent.into())])),
+        other_product.map(|it| l10n.tr_with("store-other-product", [("product", product_title(&l10n, it).into())])),
     ];
     let controls = controls(page, &draft.values, &draft.mistakes);
     let (shown, folded) = controls.split_at(SHOWN_CONTROLS);
     let body = StorePage {
-        words,
+        l10n,
         store,
         outcome: draft.outcome.clone(),
         notes: notes.into_iter().flatten().collect(),
-        card: board.card(store).await.map_err(Refusal::failed)?,
+        card: board.card(store).await.map_err(HttpError::internal)?,
         shown,
         folded,
         is_fold_open: folded.iter().any(|control| control.error.is_some() || !control.value.is_empty()),
@@ -141,60 +147,64 @@ async fn draw<R>(page: &Page<R, Estate>, store: &StoreRecord, draft: Draft) -> A
         is_remote: !setup.is_some_and(|setup| setup.is_local),
         has_joined: machine.is_some(),
     };
-    draft.draw(page, &store.name, None, &body)
+    draft.render(page, &store.name, None, &body)
 }
 
-pub(super) async fn page(page: Page<ViewStores, Estate>, Query(subject): Query<Subject>) -> Answer {
+pub(super) async fn page(page: Page<ViewStores, StoresState>, Query(subject): Query<StoreOrTill>) -> HttpResult {
     let store = subject.store(&page)?;
-    draw(&page, &store, Draft { values: values(&store), outcome: subject.outcome(&page.words), ..Draft::default() })
-        .await
+    render(
+        &page,
+        &store,
+        FormDraft { values: values(&store), outcome: subject.outcome(&page.l10n), ..FormDraft::default() },
+    )
+    .await
 }
 
 pub(super) async fn act(
-    page: Page<ManageBusiness, Estate>,
-    Query(subject): Query<Subject>,
-    Form(sent): Form<Filled>,
-) -> Answer {
+    page: Page<ManageBusiness, StoresState>,
+    Query(subject): Query<StoreOrTill>,
+    FormBody(sent): FormBody<FormData>,
+) -> HttpResult {
     let _editing = page.editing.lock().await;
     let store = subject.store(&page)?;
     let current = values(&store);
     let action = text(&sent, ACTION);
     if action == "save"
-        && let Some(merged) = Draft::if_stale(&page.words, &controls(&page, &current, &[]), &current, &sent)
+        && let Some(merged) = FormDraft::if_stale(&page.l10n, &controls(&page, &current, &[]), &current, &sent)
     {
-        return draw(&page, &store, merged).await;
+        return render(&page, &store, merged).await;
     }
     match carry_out(&page, &store, action, &sent).await {
-        Ok(()) => Ok(seen_at(&format!("{}&done=store-{action}", store_address(STORE, &store.code)))),
+        Ok(()) => Ok(redirect(&format!("{}&done=store-{action}", store_address(STORE, &store.code)))),
         Err(why) => {
             let shown = if action == "save" { sent } else { current };
-            draw(&page, &store, Draft::rejected(&page.words, shown, why)?).await
+            render(&page, &store, FormDraft::rejected(&page.l10n, shown, why)?).await
         }
     }
 }
 
 async fn carry_out(
-    page: &Page<ManageBusiness, Estate>,
+    page: &Page<ManageBusiness, StoresState>,
     store: &StoreRecord,
     action: &str,
-    sent: &Filled,
-) -> Result<(), Rejected> {
-    let who = &page.visitor.name;
+    sent: &FormData,
+) -> Result<(), FormRejection> {
+    let who = &page.principal.name;
     let changed = match action {
         "save" => read(store, sent)?,
         "close" => StoreRecord { is_closed: true, ..store.clone() },
         "reopen" => StoreRecord { is_closed: false, ..store.clone() },
         "revoke" => return revoke(page, store).await,
-        _ => return Err(Rejected::Failed(Refusal::bad_request(page.say("unknown-action")))),
+        _ => return Err(FormRejection::Failed(HttpError::bad_request(page.tr("unknown-action")))),
     };
     Ok(page.records.put_store(who, &changed).await?)
 }
 
-async fn revoke(page: &Page<ManageBusiness, Estate>, store: &StoreRecord) -> Result<(), Rejected> {
+async fn revoke(page: &Page<ManageBusiness, StoresState>, store: &StoreRecord) -> Result<(), FormRejection> {
     if page.chain.machine(store.code.as_str()).and_then(|machine| machine.server).is_some_and(|server| server.is_local)
     {
-        return Err(Rejected::Whole(Refusal::conflict(page.say("join-store-is-local"))));
+        return Err(FormRejection::Whole(HttpError::conflict(page.tr("join-store-is-local"))));
     }
     NodeTable::new(page.database.clone()).revoke(store.code.as_str()).await?;
-    Ok(page.records.note(&page.visitor.name, &StoreRecord::key(&store.code), &store.code, "revoked").await?)
+    Ok(page.records.note(&page.principal.name, &StoreRecord::key(&store.code), &store.code, "revoked").await?)
 }

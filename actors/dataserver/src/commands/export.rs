@@ -5,23 +5,23 @@ use std::path::PathBuf;
 
 use anyhow::{Context, bail};
 use clap::Subcommand;
-use program::office::Office;
-use sheets::write::Format;
+use program::hq_location::HqLocation;
+use sheets::write::SheetFormat;
 
 #[derive(Debug, Subcommand)]
-pub enum What {
+pub enum ExportCommand {
     /// All items, in a file that can be edited and imported again.
     Items {
         /// Its name ends in .csv or .xlsx.
         file: PathBuf,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
 }
 
-pub(super) async fn run(What::Items { file, at }: What) -> anyhow::Result<()> {
+pub(super) async fn run(ExportCommand::Items { file, at }: ExportCommand) -> anyhow::Result<()> {
     let extension = file.extension().unwrap_or_default().to_string_lossy().to_ascii_lowercase();
-    let Some(format) = Format::of_extension(&extension) else {
+    let Some(format) = SheetFormat::of_extension(&extension) else {
         bail!("{}: the name must end in .csv or .xlsx", file.display());
     };
     let db = at.read_only().await?;

@@ -7,50 +7,52 @@ use std::path::PathBuf;
 use anyhow::{Context, bail};
 use clap::{Args, Subcommand};
 use domain::word::word_of;
-use program::office::Office;
+use program::hq_location::HqLocation;
 
 use super::publish;
 use crate::import::view::FieldChange;
-use crate::invalid::{Invalid, english};
-use crate::requests::{Import, ImportOptions, ImportPhase, ImportView, PublishError, Step, Subject};
+use crate::invalid::{InvalidRecord, english};
+use crate::requests::{Import, ImportOptions, ImportPhase, ImportStep, ImportSubject, ImportView, PublishError};
 
 #[derive(Debug, Subcommand)]
-pub enum What {
+pub enum ImportCommand {
     /// Items or prices from a CSV or Excel file. A missing column leaves its field alone.
-    Items(Source),
+    Items(ImportFileArgs),
     /// Cashiers from a CSV or Excel file: number, name, role, pin, card, stores.
     #[command(alias = "operators")]
-    Cashiers(Source),
+    Cashiers(ImportFileArgs),
     /// Undo the last import. Later edits are kept.
     Undo {
         #[arg(value_enum, default_value_t)]
-        subject: Subject,
+        subject: ImportSubject,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
 }
 
 #[derive(Debug, Args)]
-pub struct Source {
+pub struct ImportFileArgs {
     file: PathBuf,
     #[command(flatten)]
     options: ImportOptions,
     #[command(flatten)]
-    at: Office,
+    at: HqLocation,
 }
 
-pub(super) async fn run(what: What) -> anyhow::Result<()> {
+pub(super) async fn run(what: ImportCommand) -> anyhow::Result<()> {
     let (subject, at, source) = match what {
-        What::Items(Source { file, options, at }) => (Subject::Items, at, Some((file, options))),
-        What::Cashiers(Source { file, options, at }) => (Subject::Cashiers, at, Some((file, options))),
-        What::Undo { subject, at } => (subject, at, None),
+        ImportCommand::Items(ImportFileArgs { file, options, at }) => (ImportSubject::Items, at, Some((file, options))),
+        ImportCommand::Cashiers(ImportFileArgs { file, options, at }) => {
+            (ImportSubject::Cashiers, at, Some((file, options)))
+        }
+        ImportCommand::Undo { subject, at } => (subject, at, None),
     };
     let view = publish(&at, async |change, _| {
         // With PostgreSQL there may be no data folder on this machine.
         let scratch = Some(at.folder()?).filter(|folder| folder.is_dir()).unwrap_or_else(std::env::temp_dir);
-        let step = source.map_or(Step::Undo, |(file, options)| {
+        let step = source.map_or(ImportStep::Undo, |(file, options)| {
             let name = file.file_name().unwrap_or(file.as_os_str()).to_string_lossy().into_owned();
-            Step::Begin { file, name, scratch, options }
+            ImportStep::Begin { file, name, scratch, options }
         });
         let outcome = change.import.ask_within(Import::DEADLINE, Import { subject, id: None, step }).await?;
         if let Err(PublishError::Invalid(failure)) = &outcome {
@@ -63,9 +65,9 @@ pub(super) async fn run(what: What) -> anyhow::Result<()> {
 }
 
 /// The texts of mistakes serve the pages too, so they name no flags.
-fn suggest_map(failure: &Invalid) {
+fn suggest_map(failure: &InvalidRecord) {
     let keys = ["bad-no-key-column", "bad-only-column", "bad-same-columns"];
-    if matches!(failure, Invalid::Row { mistake, .. } if keys.contains(&mistake.key)) {
+    if matches!(failure, InvalidRecord::Row { invalid, .. } if keys.contains(&invalid.key)) {
         eprintln!("To choose a column, add --map 'COLUMN=FIELD', such as --map '#2=name' for the second.");
     }
 }
@@ -73,15 +75,16 @@ fn suggest_map(failure: &Invalid) {
 /// The outcome goes to standard output; how the file was read, warnings and bad rows go to standard error.
 fn report(view: &ImportView) -> anyhow::Result<()> {
     let ImportView { name, new, updated, changed, unchanged, bad_rows, .. } = view;
-    let (words, things) = (english(), word_of(&view.subject));
+    let l10n = english();
+    let things = word_of(&view.subject);
     // A nightly job with a plain file has nothing on standard error.
     let is_plain = view.source.contains("UTF-8") && view.columns.iter().all(|at| at.field == Some(at.name.as_str()));
-    for (label, value) in view.facts(&words).into_iter().filter(|_| !is_plain) {
+    for (label, value) in view.facts(&l10n).into_iter().filter(|_| !is_plain) {
         eprintln!("{label}: {value}");
     }
     for note in &view.notes {
         let more = if note.count > note.examples.len() as u64 { "; …" } else { "" };
-        eprintln!("{}: {}{more}", note.said(&words), note.examples.join("; "));
+        eprintln!("{}: {}{more}", note.message(&l10n), note.examples.join("; "));
     }
     for row in &view.bad {
         eprintln!("{row}");

@@ -3,24 +3,24 @@
 use clap::Subcommand;
 use domain::ids::{OperatorNumber, StoreId};
 use domain::word::word_of;
-use messages::v1::catalogue::Role;
+use messages::v1::catalogue::OperatorRole;
 use program::commands::one_of;
-use program::office::Office;
+use program::hq_location::HqLocation;
 
 use super::publish;
-use crate::invalid::Invalid;
+use crate::invalid::InvalidRecord;
 use crate::requests::{NewOperator, PutOperators, RemoveOperators};
 use crate::{browse, pin};
 
 #[derive(Debug, Subcommand)]
-pub enum What {
+pub enum OperatorCommand {
     /// Add a person or change one.
     Put {
         number: String,
         #[arg(long)]
         name: String,
-        #[arg(long, value_parser = one_of::<Role>(["cashier", "senior_cashier", "store_admin"]))]
-        role: Role,
+        #[arg(long, value_parser = one_of::<OperatorRole>(["cashier", "senior_cashier", "store_admin"]))]
+        role: OperatorRole,
         /// At least four digits. If omitted, an existing person keeps theirs. Use the variable to keep it out of the
         /// process list.
         #[arg(long, env = "OPENSTORE_PIN", hide_env_values = true)]
@@ -36,52 +36,53 @@ pub enum What {
         #[arg(long, conflicts_with = "stores")]
         all_stores: bool,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Remove a person, who can then no longer sign on.
     Remove {
         number: String,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// List everybody.
     List {
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
 }
 
-pub(super) async fn run(what: What) -> anyhow::Result<()> {
+pub(super) async fn run(what: OperatorCommand) -> anyhow::Result<()> {
     match what {
-        What::Put { number, name, role, pin, card, stores, all_stores, at } => {
+        OperatorCommand::Put { number, name, role, pin, card, stores, all_stores, at } => {
             let told = format!("{name} signs on as {number} ({})", word_of(&role));
             let stores = (all_stores || !stores.is_empty()).then_some(stores);
             let operator = NewOperator { number: OperatorNumber(number), name, pin, role, card, stores };
             let is_stored = is_stored(&at, &operator.number).await;
-            pin::check(&operator, is_stored).map_err(|mistake| Invalid::Operator(operator.number.clone(), mistake))?;
+            pin::check(&operator, is_stored)
+                .map_err(|invalid| InvalidRecord::Operator(operator.number.clone(), invalid))?;
             let put = PutOperators { operators: vec![operator] };
             publish(&at, async |change, _| Ok(change.put_operators.ask(put).await??)).await?;
             println!("{told}");
             Ok(())
         }
-        What::Remove { number, at } => {
+        OperatorCommand::Remove { number, at } => {
             let remove = RemoveOperators { numbers: vec![OperatorNumber(number.clone())] };
             let done = publish(&at, async |change, _| Ok(change.remove_operators.ask(remove).await??)).await?;
             println!("{number}: {}", if done.changed > 0 { "removed" } else { "was not there" });
             Ok(())
         }
-        What::List { at } => list(&at).await,
+        OperatorCommand::List { at } => list(&at).await,
     }
 }
 
 /// False if there is no database yet. One that cannot be read is reported when the operator is published.
-async fn is_stored(at: &Office, number: &OperatorNumber) -> bool {
+async fn is_stored(at: &HqLocation, number: &OperatorNumber) -> bool {
     let Ok(reader) = at.read_only().await else { return false };
     let found = browse::operator(&reader, &number.0).await;
     reader.close().await.is_ok() && matches!(found, Ok(Some(_)))
 }
 
-async fn list(at: &Office) -> anyhow::Result<()> {
+async fn list(at: &HqLocation) -> anyhow::Result<()> {
     let database = at.existing().await?;
     let mut after: Option<String> = None;
     loop {

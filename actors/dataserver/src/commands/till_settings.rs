@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use anyhow::Context;
 use clap::Subcommand;
 use domain::ids::StoreId;
-use program::office::Office;
+use program::hq_location::HqLocation;
 
 use super::publish;
 use crate::pages::till_settings::for_programs;
@@ -13,7 +13,7 @@ use crate::requests::{PutTillSettings, RemoveTillSettings, SettingsKey};
 use crate::{browse, sections};
 
 #[derive(Debug, Subcommand)]
-pub enum What {
+pub enum TillSettingsCommand {
     /// Set a section from a JSON file; see docs/reference/till-settings.md.
     Put {
         /// roles, cash, sale, limits, tax, quick_keys, bindings, receipt_text, loyalty or scales.
@@ -23,7 +23,7 @@ pub enum What {
         #[arg(long)]
         store: Option<StoreId>,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Remove a section: a store falls back to the chain's settings, the chain to the built-in ones.
     Remove {
@@ -31,12 +31,12 @@ pub enum What {
         #[arg(long)]
         store: Option<StoreId>,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// List the sections that were set.
     List {
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
     /// Print the effective settings of a section as JSON.
     Show {
@@ -44,13 +44,13 @@ pub enum What {
         #[arg(long)]
         store: Option<StoreId>,
         #[command(flatten)]
-        at: Office,
+        at: HqLocation,
     },
 }
 
-pub(super) async fn run(what: What) -> anyhow::Result<()> {
+pub(super) async fn run(what: TillSettingsCommand) -> anyhow::Result<()> {
     match what {
-        What::Put { section, file, store, at } => {
+        TillSettingsCommand::Put { section, file, store, at } => {
             let json = sheets::text::read(&file).with_context(|| format!("{} cannot be read", file.display()))?;
             let key = SettingsKey { section, store };
             let put = PutTillSettings { key: key.clone(), json };
@@ -58,15 +58,15 @@ pub(super) async fn run(what: What) -> anyhow::Result<()> {
             println!("{key}: {}", if done.changed > 0 { "changed" } else { "unchanged" });
             Ok(())
         }
-        What::Remove { section, store, at } => {
+        TillSettingsCommand::Remove { section, store, at } => {
             let key = SettingsKey { section, store };
             let remove = RemoveTillSettings { key: key.clone() };
             let done = publish(&at, async |change, _| Ok(change.remove_till_settings.ask(remove).await??)).await?;
             println!("{key}: {}", if done.changed > 0 { "removed" } else { "was not there" });
             Ok(())
         }
-        What::List { at } => list(&at).await,
-        What::Show { section, store, at } => {
+        TillSettingsCommand::List { at } => list(&at).await,
+        TillSettingsCommand::Show { section, store, at } => {
             let kind = sections::find(&section)?;
             let database = at.existing().await?;
             let value = for_programs(&database.reader, kind, store.as_ref()).await?;
@@ -76,7 +76,7 @@ pub(super) async fn run(what: What) -> anyhow::Result<()> {
     }
 }
 
-async fn list(at: &Office) -> anyhow::Result<()> {
+async fn list(at: &HqLocation) -> anyhow::Result<()> {
     let database = at.existing().await?;
     let mut after: Option<String> = None;
     loop {

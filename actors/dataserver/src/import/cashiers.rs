@@ -3,47 +3,49 @@
 use std::collections::HashMap;
 
 use domain::ids::{OperatorNumber, StoreId};
-use domain::validation::{Mistake, check_count};
-use domain::{mistake, require};
+use domain::validation::{ValidationError, check_count};
+use domain::{require, validation_error};
 use messages::codec::{from_body, to_body};
-use messages::v1::catalogue::{OPERATORS, Operator, Role};
+use messages::v1::catalogue::{OPERATORS, Operator, OperatorRole};
 use sheets::{Row, Sheet, cell};
 
-use super::items::Check;
-use super::layout::Layout;
-use super::plan::Edit;
+use super::items::FileCheck;
+use super::layout::ImportLayout;
+use super::plan::PlannedEdit;
 use super::{BLOCK_ROWS, in_background};
-use crate::invalid::Invalid;
+use crate::invalid::InvalidRecord;
 use crate::publisher::operators::hashed;
 use crate::requests::{NewOperator, PublishError};
 use crate::{pin, rows, rules};
 
-const ROLES: [(Role, &str); 3] = [
-    (Role::Cashier, "cashier|кассир|касир|продавец|продавець|продавец-кассир|продавець-касир"),
-    (Role::SeniorCashier, "senior cashier|supervisor|старший кассир|старший касир"),
+const ROLES: [(OperatorRole, &str); 3] = [
+    (OperatorRole::Cashier, "cashier|кассир|касир|продавец|продавець|продавец-кассир|продавець-касир"),
+    (OperatorRole::SeniorCashier, "senior cashier|supervisor|старший кассир|старший касир"),
     (
-        Role::StoreAdmin,
+        OperatorRole::StoreAdmin,
         "store admin|store administrator|administrator|admin|store manager|администратор|администратор магазина|\
          адміністратор|адміністратор магазину",
     ),
 ];
 
 /// Fill the plan and the report. A file is one block, so that two people can swap cards in one transaction.
-pub(crate) async fn check(check: Check<'_>, mut sheet: Sheet) -> Result<(), PublishError> {
-    let Check { db, layout, view, progress, plan, .. } = check;
+pub(crate) async fn check(check: FileCheck<'_>, mut sheet: Sheet) -> Result<(), PublishError> {
+    let FileCheck { db, layout, view, progress, plan, .. } = check;
     let mut all = HashMap::new();
     for body in rows::all(db, OPERATORS).await? {
         let operator: Operator = from_body(&body)?;
         all.insert(operator.number.0.clone(), operator);
     }
-    let (mut row, mut count) = (Row::default(), 0);
+    let mut row = Row::default();
+    let mut count = 0;
     // Count first, since hashing the PINs of a full file takes minutes.
     while sheet.next_row(&mut row)? {
         count += 1;
         check_count("row", count, BLOCK_ROWS)?;
     }
     sheet.rewind()?;
-    let (mut lines, mut changed) = (HashMap::new(), Vec::new());
+    let mut lines = HashMap::new();
+    let mut changed = Vec::new();
     while sheet.next_row(&mut row)? {
         let line = row.number();
         if row.is_total() {
@@ -53,10 +55,10 @@ pub(crate) async fn check(check: Check<'_>, mut sheet: Sheet) -> Result<(), Publ
         (view.rows, view.bytes_done) = (view.rows + 1, sheet.bytes_done());
         progress.send_modify(|shown| (shown.rows, shown.bytes_done) = (view.rows, view.bytes_done));
         let given = read(layout, &row, &all).and_then(|new| match lines.insert(new.number.0.clone(), line) {
-            Some(first) => Err(mistake!("number", "bad-code-twice", given = new.number, line = first)),
+            Some(first) => Err(validation_error!("number", "bad-code-twice", given = new.number, line = first)),
             None => Ok(new),
         });
-        let Ok(new) = given.map_err(|mistake| view.refuse(line, mistake)) else { continue };
+        let Ok(new) = given.map_err(|invalid| view.refuse(line, invalid)) else { continue };
         let old = all.get(&new.number.0).cloned();
         let operator = in_background(move || hashed(new, old)).await?;
         match all.insert(operator.number.0.clone(), operator.clone()) {
@@ -68,7 +70,7 @@ pub(crate) async fn check(check: Check<'_>, mut sheet: Sheet) -> Result<(), Publ
     for (line, old, new) in changed {
         let others = || all.values().filter(|other| other.number != new.number);
         if let Some(holder) = others().find(|other| new.card_hash.is_some() && other.card_hash == new.card_hash) {
-            view.refuse(line, mistake!("card", "bad-card-taken", other = holder.number));
+            view.refuse(line, validation_error!("card", "bad-card-taken", other = holder.number));
             continue;
         }
         let number = new.number.0.clone();
@@ -83,7 +85,7 @@ pub(crate) async fn check(check: Check<'_>, mut sheet: Sheet) -> Result<(), Publ
             view.note("cleared", "stores", &number);
         }
         view.change(line, &number, old.as_ref(), &new);
-        edits.push(Edit {
+        edits.push(PlannedEdit {
             is_schedule: false,
             key: number,
             before: old.map(|old| to_body(&old).into()),
@@ -93,7 +95,7 @@ pub(crate) async fn check(check: Check<'_>, mut sheet: Sheet) -> Result<(), Publ
     Ok(plan.push(&edits)?)
 }
 
-fn read(layout: &Layout, row: &Row, all: &HashMap<String, Operator>) -> Result<NewOperator, Mistake> {
+fn read(layout: &ImportLayout, row: &Row, all: &HashMap<String, Operator>) -> Result<NewOperator, ValidationError> {
     row.check_width()?;
     let cell = |field| layout.cell(row, field);
     let number = cell::code(cell("number").unwrap_or_default()).map_err(|bad| bad.within("number", ""))?;
@@ -104,31 +106,32 @@ fn read(layout: &Layout, row: &Row, all: &HashMap<String, Operator>) -> Result<N
         _ => cell::text(names.join(" ").trim()).map_err(|bad| bad.within("name", ""))?.into_owned(),
     };
     let role = match cell("role") {
-        None => old.map_or(Role::Cashier, |old| old.role),
-        Some("") => Role::Cashier,
+        None => old.map_or(OperatorRole::Cashier, |old| old.role),
+        Some("") => OperatorRole::Cashier,
         Some(given) => {
             let named =
                 ROLES.iter().find(|(_, names)| names.split('|').any(|name| sheets::key(name) == sheets::key(given)));
-            named.ok_or_else(|| mistake!("role", "bad-cashier-role", given = sheets::excerpt(given)))?.0
+            named.ok_or_else(|| validation_error!("role", "bad-cashier-role", given = sheets::excerpt(given)))?.0
         }
     };
     let secret = |field| {
         let text = cell(field).map(|text| cell::code(text).map(String::from));
-        text.transpose().map_err(|_| mistake!(field, "bad-secret"))
+        text.transpose().map_err(|_| validation_error!(field, "bad-secret"))
     };
     let stores = cell("stores").map(stores).transpose()?;
-    let (pin, card) = (secret("pin")?.filter(|pin| !pin.is_empty()), secret("card")?);
+    let pin = secret("pin")?.filter(|pin| !pin.is_empty());
+    let card = secret("card")?;
     let new = NewOperator { number: OperatorNumber(number.into_owned()), name, pin, role, card, stores };
-    if let Err(Invalid::Operator(_, mistake)) = rules::refuse_operator(&new) {
-        return Err(mistake);
+    if let Err(InvalidRecord::Operator(_, invalid)) = rules::refuse_operator(&new) {
+        return Err(invalid);
     }
     require!(old.is_some() || new.pin.is_some(), "pin", "bad-no-pin", given = new.number);
     pin::check(&new, old.is_some())?;
     Ok(new)
 }
 
-fn stores(text: &str) -> Result<Vec<StoreId>, Mistake> {
-    let refused = |code| mistake!("stores", "bad-cashier-store", given = sheets::excerpt(code));
+fn stores(text: &str) -> Result<Vec<StoreId>, ValidationError> {
+    let refused = |code| validation_error!("stores", "bad-cashier-store", given = sheets::excerpt(code));
     let codes = text.split(['|', ',', ';']).map(str::trim).filter(|code| !code.is_empty());
     codes.map(|code| code.parse().map_err(|_| refused(code))).collect()
 }

@@ -4,12 +4,12 @@ use std::collections::HashMap;
 
 use domain::item::{CODE_CHARS_MAX, FIELDS, GROUP_CHARS_MAX};
 use domain::require;
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use rust_decimal::Decimal;
 use sheets::{Row, Sheet, cell};
 
 use super::BLOCK_ROWS;
-use super::layout::{Layout, SHOPIFY, WOOCOMMERCE, digest};
+use super::layout::{ImportLayout, SHOPIFY, WOOCOMMERCE, digest};
 
 /// No field takes a longer cell: the longest is a full list of barcodes.
 const CELL_BYTES_MAX: usize = 16 * 1024;
@@ -25,7 +25,7 @@ pub(super) const BY_WEIGHT: &str = "by weight";
 
 /// What a file says about an item, still as text.
 #[derive(Debug, Default)]
-pub(super) struct Draft {
+pub(super) struct ItemDraft {
     pub(super) line: u64,
     /// May be empty.
     pub(super) code: String,
@@ -35,10 +35,10 @@ pub(super) struct Draft {
     pub(super) cells: Vec<(&'static str, String)>,
     /// The same, but only inferred: used for a new item where `cells` says nothing.
     pub(super) guesses: Vec<(&'static str, String)>,
-    pub(super) mistake: Option<Mistake>,
+    pub(super) invalid: Option<ValidationError>,
 }
 
-impl Draft {
+impl ItemDraft {
     pub(super) fn cell(&self, column: &str) -> Option<&str> {
         self.cells.iter().find(|(known, _)| *known == column).map(|(_, text)| text.as_str())
     }
@@ -48,9 +48,9 @@ impl Draft {
     }
 
     /// 1C lists an item once for each of its barcodes. Returns whether `next` is such a row and was taken in.
-    fn absorb(&mut self, next: &Draft) -> bool {
+    fn absorb(&mut self, next: &ItemDraft) -> bool {
         let is_same = !self.code.is_empty()
-            && (&self.code, &None) == (&next.code, &next.mistake)
+            && (&self.code, &None) == (&next.code, &next.invalid)
             && self.cells.iter().zip(&next.cells).all(|(a, b)| a == b || a.0 == "barcodes");
         let Some((own, more)) = self.cell_mut("barcodes").zip(next.cell("barcodes")) else { return false };
         let is_more = is_same && own.len() < CELL_BYTES_MAX && own != more;
@@ -62,8 +62,8 @@ impl Draft {
 }
 
 #[derive(Default)]
-pub(super) struct Batch {
-    pub(super) drafts: Vec<Draft>,
+pub(super) struct DraftBatch {
+    pub(super) drafts: Vec<ItemDraft>,
     /// The reason and the line number of each skipped row.
     pub(super) skipped: Vec<(&'static str, u64)>,
     pub(super) bytes_done: u64,
@@ -72,14 +72,14 @@ pub(super) struct Batch {
 
 /// What the variations of a product take from it.
 #[derive(Clone)]
-struct Parent {
+struct ParentProduct {
     group: String,
     tax_class: String,
 }
 
-pub(super) struct Drafts {
+pub(super) struct DraftReader {
     sheet: Sheet,
-    layout: Layout,
+    layout: ImportLayout,
     /// The columns that hold an item's fields, without the code.
     columns: Vec<(&'static str, usize)>,
     /// Yes/no columns of taxes, with their rates in per cent.
@@ -92,9 +92,9 @@ pub(super) struct Drafts {
     heading: Option<String>,
     /// The handle and the cells of the product whose variants follow.
     product: (String, Vec<(&'static str, String)>),
-    parents: HashMap<String, Parent>,
+    parents: HashMap<String, ParentProduct>,
     /// Held back, since the next row may continue it.
-    last: Option<Draft>,
+    last: Option<ItemDraft>,
 }
 
 /// The number before the only per cent sign of a text such as "Tax 15% S".
@@ -123,8 +123,8 @@ fn is_yes(text: &str) -> bool {
     !text.is_empty() && cell::flag(text) == Ok(true)
 }
 
-impl Drafts {
-    pub(super) fn new(sheet: Sheet, layout: Layout, currency: Option<&'static str>) -> Drafts {
+impl DraftReader {
+    pub(super) fn new(sheet: Sheet, layout: ImportLayout, currency: Option<&'static str>) -> DraftReader {
         let names = FIELDS.iter().flat_map(|field| field.columns()).filter(|name| **name != "code");
         let columns = names.filter_map(|name| layout.places.iter().find(|(field, _)| field == name)).copied().collect();
         let taxes = layout.places.iter().filter(|(field, _)| *field == "tax");
@@ -133,7 +133,7 @@ impl Drafts {
         let tare_header = tare.map(|(_, at)| sheet.header()[*at].to_lowercase()).unwrap_or_default();
         let has_tare_in_kilograms = tare_header.contains("kg") || tare_header.contains("кг");
         let (product, parents) = Default::default();
-        Drafts {
+        DraftReader {
             sheet,
             layout,
             columns,
@@ -148,8 +148,10 @@ impl Drafts {
     }
 
     /// Blocks on the file. An error means that the rest of it is unreadable.
-    pub(super) fn next_batch(&mut self) -> Result<Batch, Mistake> {
-        let (mut batch, mut row, mut bytes) = (Batch::default(), Row::default(), 0);
+    pub(super) fn next_batch(&mut self) -> Result<DraftBatch, ValidationError> {
+        let mut batch = DraftBatch::default();
+        let mut row = Row::default();
+        let mut bytes = 0;
         while batch.drafts.len().max(batch.skipped.len()) < BLOCK_ROWS && bytes < BATCH_BYTES_MAX {
             if !self.sheet.next_row(&mut row)? {
                 batch.drafts.extend(self.last.take());
@@ -166,7 +168,8 @@ impl Drafts {
                 continue;
             }
             bytes += self.layout.places.iter().map(|(_, at)| row.cell(*at).len()).sum::<usize>();
-            let draft = self.draft(&row).unwrap_or_else(|bad| Draft { line, mistake: Some(bad), ..Draft::default() });
+            let draft =
+                self.draft(&row).unwrap_or_else(|bad| ItemDraft { line, invalid: Some(bad), ..ItemDraft::default() });
             if self.last.as_mut().is_some_and(|last| last.absorb(&draft)) {
                 batch.skipped.push(("repeated", line));
             } else {
@@ -182,7 +185,7 @@ impl Drafts {
         !self.layout.is_native
             && self.layout.cell(row, "name") == Some("")
             && self.layout.cell(row, "code").is_some_and(|code| !code.is_empty())
-            && row.filled() == 1
+            && row.filled_cells() == 1
             && row.check_width().is_ok()
     }
 
@@ -195,7 +198,7 @@ impl Drafts {
         if ["variable", "grouped"].iter().any(|kind| cell("row_type").starts_with(kind)) {
             if self.parents.len() < PARENTS_MAX {
                 let keys = [cell("code"), &format!("id:{}", cell("spare_code"))].map(code_from);
-                let parent = Parent { group: group(cell("group")), tax_class: group(cell("tax_class")) };
+                let parent = ParentProduct { group: group(cell("group")), tax_class: group(cell("tax_class")) };
                 self.parents.extend(keys.map(|key| (key, parent.clone())));
             }
             return true;
@@ -211,10 +214,10 @@ impl Drafts {
             // A lone code is more likely a row that was cut off.
             let is_code =
                 text == cell("code") && !text.contains(' ') && (layout.is_native || text.contains(char::is_numeric));
-            let is_lone = row.filled() == 1 && !is_code && text.chars().any(char::is_alphabetic);
+            let is_lone = row.filled_cells() == 1 && !is_code && text.chars().any(char::is_alphabetic);
             let has_headings = !layout.is_native && layout.system.is_none_or(|name| name == "1C");
             let lacks_unit = layout.cell(row, "unit") == Some("");
-            if is_folder || is_lone || has_headings && lacks_unit && row.filled() == 2 {
+            if is_folder || is_lone || has_headings && lacks_unit && row.filled_cells() == 2 {
                 if has_headings && !layout.has("group") {
                     self.heading = Some(group(text));
                 }
@@ -229,7 +232,7 @@ impl Drafts {
             && all_empty(&["code", "spare_code", "name", "barcodes", "option"])
     }
 
-    fn draft(&mut self, row: &Row) -> Result<Draft, Mistake> {
+    fn draft(&mut self, row: &Row) -> Result<ItemDraft, ValidationError> {
         let layout = &self.layout;
         // WooCommerce exports page by page, and earlier rows lack the columns that later pages add on the right.
         let is_narrower = |width| width < self.sheet.header().len() && layout.places.iter().all(|(_, at)| *at < width);
@@ -241,7 +244,7 @@ impl Drafts {
         }
         let cell = |field| layout.cell(row, field).unwrap_or_default();
         let cells = self.columns.iter().map(|(column, at)| (*column, row.cell(*at).to_owned())).collect();
-        let mut draft = Draft { line: row.number(), code: cell("code").to_owned(), cells, ..Draft::default() };
+        let mut draft = ItemDraft { line: row.number(), code: cell("code").to_owned(), cells, ..ItemDraft::default() };
         for column in MONEY_COLUMNS {
             cell::require_currency(cell(column), self.currency).map_err(|bad| bad.within(column, ""))?;
         }
@@ -276,7 +279,11 @@ impl Drafts {
             draft.guesses.push(("vat", "none".to_owned()));
         }
         if let Some(class) = draft.cell_mut("tax_class").filter(|class| *class == "parent") {
-            *class = self.parents.get(&code_from(cell("parent"))).map(|it| it.tax_class.clone()).unwrap_or_default();
+            *class = self
+                .parents
+                .get(&code_from(cell("parent")))
+                .map(|product| product.tax_class.clone())
+                .unwrap_or_default();
         }
         match (layout.cell(row, "spare_name"), draft.cell_mut("name")) {
             (Some(spare), Some(name)) if name.is_empty() => name.push_str(spare),
@@ -286,7 +293,11 @@ impl Drafts {
         draft.guesses.extend(self.heading.clone().map(|heading| ("group", heading)));
         if let Some(group) = draft.cell_mut("group") {
             if group.is_empty() && !cell("parent").is_empty() {
-                *group = self.parents.get(&code_from(cell("parent"))).map(|it| it.group.clone()).unwrap_or_default();
+                *group = self
+                    .parents
+                    .get(&code_from(cell("parent")))
+                    .map(|product| product.group.clone())
+                    .unwrap_or_default();
             }
             if layout.system == Some(WOOCOMMERCE) {
                 // Several categories; a comma within one is escaped.
@@ -300,7 +311,7 @@ impl Drafts {
     }
 
     /// A variant takes what its product's first row says, and adds its options to the name.
-    fn join_variant(&mut self, row: &Row, draft: &mut Draft) {
+    fn join_variant(&mut self, row: &Row, draft: &mut ItemDraft) {
         let cell = |field| self.layout.cell(row, field).unwrap_or_default();
         let handle = cell("handle");
         if !handle.is_empty() && handle != self.product.0 {

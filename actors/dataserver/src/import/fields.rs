@@ -6,12 +6,12 @@ use domain::ids::ItemCode;
 use domain::item::{self, Item};
 use domain::money::{Money, Price};
 use domain::quantity::Unit;
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use domain::vat::VatRate;
-use domain::{barcode, mistake, require};
-use sheets::{Decimals, cell};
+use domain::{barcode, require, validation_error};
+use sheets::{DecimalMark, cell};
 
-use super::drafts::{BY_WEIGHT, Draft};
+use super::drafts::{BY_WEIGHT, ItemDraft};
 
 /// The open price of an item that came without a price: the till asks for one, and never sells it for nothing.
 pub(super) const UNPRICED: [Money; 2] = [Money::from_minor(1), Money::from_minor(99_999_999)];
@@ -23,12 +23,12 @@ const NO_PRICE: &str = "variable|переменная|змінна|call|call for
 pub(super) const CUT_NAME_CHARS: usize = 255;
 
 /// The kind of a note, what it is about, and the cell that caused it.
-pub(super) type Remark = (&'static str, &'static str, String);
+pub(super) type CellRemark = (&'static str, &'static str, String);
 
 /// How the cells of one file are read.
 #[derive(Clone, Copy)]
-pub(super) struct Reading {
-    pub(super) decimals: Decimals,
+pub(super) struct CellReader {
+    pub(super) decimals: DecimalMark,
     /// Our own columns separated by commas: a point is always decimal, as in 12.500 from a database.
     pub(super) is_plain_csv: bool,
     /// For goods of which the file says only that they are sold by weight.
@@ -43,16 +43,19 @@ fn is_no_price(text: &str) -> bool {
     text.is_empty() || !text.contains(char::is_numeric) && is_listed()
 }
 
-fn optional<T>(text: &str, read: impl FnOnce(&str) -> Result<T, Mistake>) -> Result<Option<T>, Mistake> {
+fn optional<T>(
+    text: &str,
+    read: impl FnOnce(&str) -> Result<T, ValidationError>,
+) -> Result<Option<T>, ValidationError> {
     (!text.is_empty()).then(|| read(text)).transpose()
 }
 
-fn whole<T: TryFrom<u32> + Into<u32>>(text: &str, max: T) -> Result<Option<T>, Mistake> {
+fn whole<T: TryFrom<u32> + Into<u32>>(text: &str, max: T) -> Result<Option<T>, ValidationError> {
     Ok(optional(text, |text| cell::whole(text, max.into()))?.and_then(|number| number.try_into().ok()))
 }
 
 /// A stored text is not tidied when it comes back from an export.
-fn tidied(text: &str, stored: Option<&str>) -> Result<Option<String>, Mistake> {
+fn tidied(text: &str, stored: Option<&str>) -> Result<Option<String>, ValidationError> {
     optional(text, |text| if stored == Some(text) { Ok(text.into()) } else { cell::text(text).map(Cow::into_owned) })
 }
 
@@ -61,12 +64,17 @@ fn put<T: PartialEq>(field: &mut T, value: T) -> bool {
     std::mem::replace(field, value) != *field
 }
 
-impl Reading {
+impl CellReader {
     /// The valid item that the draft makes of `old`, and what was assumed or cleared on the way. Its taxes are
     /// left to [`super::taxes`].
-    pub(super) fn item(self, draft: &Draft, old: Option<&Item>) -> Result<(Item, Vec<Remark>), Mistake> {
+    pub(super) fn item(
+        self,
+        draft: &ItemDraft,
+        old: Option<&Item>,
+    ) -> Result<(Item, Vec<CellRemark>), ValidationError> {
         let blank = || Item::new(ItemCode(draft.code.clone()), String::new(), Money::ZERO, VatRate::None);
-        let (mut item, mut remarks) = (old.cloned().unwrap_or_else(blank), Vec::new());
+        let mut item = old.cloned().unwrap_or_else(blank);
+        let mut remarks = Vec::new();
         let is_open = |guess: &&(&str, String)| old.is_none() && draft.cell(guess.0).is_none_or(str::is_empty);
         let cells = || draft.cells.iter().chain(draft.guesses.iter().filter(is_open));
         require!(
@@ -115,13 +123,19 @@ impl Reading {
         Ok((item, remarks))
     }
 
-    fn money(self, text: &str) -> Result<Money, Mistake> {
-        let plain = if text.contains(',') { Decimals::Unknown } else { Decimals::Point };
+    fn money(self, text: &str) -> Result<Money, ValidationError> {
+        let plain = if text.contains(',') { DecimalMark::Unknown } else { DecimalMark::Point };
         cell::money(text, if self.is_plain_csv { plain } else { self.decimals })
     }
 
     /// Returns whether the field has changed. Barcodes and the open price report for themselves.
-    fn set(self, item: &mut Item, column: &str, text: &str, remarks: &mut Vec<Remark>) -> Result<bool, Mistake> {
+    fn set(
+        self,
+        item: &mut Item,
+        column: &str,
+        text: &str,
+        remarks: &mut Vec<CellRemark>,
+    ) -> Result<bool, ValidationError> {
         let flag = |default| optional(text, cell::flag).map(|flag| flag.unwrap_or(default));
         let put_text = |field: &mut Option<String>| tidied(text, field.as_deref()).map(|text| put(field, text));
         let changed = match column {
@@ -154,7 +168,7 @@ impl Reading {
             "no_sale" => {
                 let hours = optional(text, |text| {
                     let plain = text.replace(['–', '—'], "-").replace(char::is_whitespace, "");
-                    plain.parse().map_err(|_| mistake!("", "bad-times", given = sheets::excerpt(text)))
+                    plain.parse().map_err(|_| validation_error!("", "bad-times", given = sheets::excerpt(text)))
                 });
                 Ok(put(&mut item.no_sale, hours?))
             }
@@ -181,7 +195,7 @@ impl Reading {
         changed
     }
 
-    fn set_barcodes(self, item: &mut Item, text: &str, remarks: &mut Vec<Remark>) -> Result<(), Mistake> {
+    fn set_barcodes(self, item: &mut Item, text: &str, remarks: &mut Vec<CellRemark>) -> Result<(), ValidationError> {
         if text == item.barcodes.join("|") {
             return Ok(());
         }
@@ -218,15 +232,20 @@ impl Reading {
         Ok(())
     }
 
-    fn set_open_price(self, item: &mut Item, draft: &Draft, remarks: &mut Vec<Remark>) -> Result<(), Mistake> {
+    fn set_open_price(
+        self,
+        item: &mut Item,
+        draft: &ItemDraft,
+        remarks: &mut Vec<CellRemark>,
+    ) -> Result<(), ValidationError> {
         let columns @ [from, to] = ["open_price_from", "open_price_to"];
         let end = |at: usize| match draft.cell(columns[at]) {
             Some(text) => optional(text, |text| self.money(text)).map_err(|bad| bad.within(columns[at], "")),
             None => Ok(item.open_price.map(|range| range[at])),
         };
         let range = match (end(0)?, end(1)?) {
-            (Some(_), None) => return Err(mistake!(to, "bad-half-range", other = from)),
-            (None, Some(_)) => return Err(mistake!(from, "bad-half-range", other = to)),
+            (Some(_), None) => return Err(validation_error!(to, "bad-half-range", other = from)),
+            (None, Some(_)) => return Err(validation_error!(from, "bad-half-range", other = to)),
             (low, high) => low.zip(high).map(<[Money; 2]>::from),
         };
         if put(&mut item.open_price, range) && range.is_none() {

@@ -4,7 +4,7 @@ use messages::codec::{from_body, to_body};
 use migrations::sql;
 use sea_orm::{ConnectionTrait, DbErr, Value};
 
-use super::layout::Mapping;
+use super::layout::ColumnMapping;
 
 /// Mappings kept for each dataset; the least recently used go first.
 const MAPPINGS_MAX: i64 = 100;
@@ -54,7 +54,7 @@ impl BlockId {
 }
 
 /// The remembered mappings, newest first.
-pub(crate) async fn mappings(db: &impl ConnectionTrait, dataset: &str) -> Result<Vec<Mapping>, DbErr> {
+pub(crate) async fn mappings(db: &impl ConnectionTrait, dataset: &str) -> Result<Vec<ColumnMapping>, DbErr> {
     let select = "SELECT mapping FROM import_mapping WHERE dataset = $1 ORDER BY import_id DESC";
     let rows = db.query_all_raw(sql(db, select, [dataset.into()])).await?;
     let decode = |body: Vec<u8>| from_body(&body).map_err(|error| DbErr::Custom(error.to_string()));
@@ -65,7 +65,7 @@ pub(crate) async fn remember(
     db: &impl ConnectionTrait,
     dataset: &str,
     import: &str,
-    mapping: &Mapping,
+    mapping: &ColumnMapping,
 ) -> Result<(), DbErr> {
     let put = "INSERT INTO import_mapping (dataset, header_hash, import_id, mapping) VALUES ($1, $2, $3, $4) \
                ON CONFLICT (dataset, header_hash) DO UPDATE SET import_id = $3, mapping = $4";

@@ -18,20 +18,20 @@ const SHARDS: u64 = 64;
 const TEXTS_MAX: usize = 5;
 
 /// The hash of a key, and the offset of its text in the file.
-type Entry = (u64, u64);
+type IndexEntry = (u64, u64);
 
-pub(super) struct Index {
+pub(super) struct KeyIndex {
     texts: BufWriter<File>,
     bytes: u64,
     count: usize,
     /// Entries, and how many of them are sorted.
-    shards: Vec<(Vec<Entry>, usize)>,
+    shards: Vec<(Vec<IndexEntry>, usize)>,
 }
 
-impl Index {
-    pub(super) fn new(scratch: &Path) -> io::Result<Index> {
+impl KeyIndex {
+    pub(super) fn new(scratch: &Path) -> io::Result<KeyIndex> {
         let texts = BufWriter::new(tempfile::tempfile_in(scratch)?);
-        Ok(Index { texts, bytes: 0, count: 0, shards: vec![(Vec::new(), 0); SHARDS as usize] })
+        Ok(KeyIndex { texts, bytes: 0, count: 0, shards: vec![(Vec::new(), 0); SHARDS as usize] })
     }
 
     /// Add a text of one line, given in parts. It is found after the next `sort`. No entry may follow a `find`.
@@ -55,7 +55,7 @@ impl Index {
         self.texts.flush()
     }
 
-    fn entries(&self, key: &str) -> &[Entry] {
+    fn entries(&self, key: &str) -> &[IndexEntry] {
         let key = hash(key);
         let (entries, sorted) = &self.shards[(key % SHARDS) as usize];
         let from = &entries[entries[..*sorted].partition_point(|entry| entry.0 < key)..*sorted];
@@ -70,8 +70,8 @@ impl Index {
         self.read(self.entries(key))
     }
 
-    fn read(&self, entries: &[Entry]) -> io::Result<Vec<String>> {
-        let text = |(_, offset): &Entry| {
+    fn read(&self, entries: &[IndexEntry]) -> io::Result<Vec<String>> {
+        let text = |(_, offset): &IndexEntry| {
             let mut reader = BufReader::with_capacity(128, self.texts.get_ref());
             reader.seek(SeekFrom::Start(*offset))?;
             reader.lines().next().unwrap_or_else(|| Err(io::ErrorKind::UnexpectedEof.into()))
@@ -83,7 +83,7 @@ impl Index {
     pub(super) fn report(mut self, kind: &'static str, view: &mut ImportView) -> io::Result<()> {
         self.sort()?;
         let groups = self.shards.iter().flat_map(|(entries, _)| entries.chunk_by(|a, b| a.0 == b.0));
-        let mut shared: Vec<&[Entry]> = groups.filter(|group| group.len() > 1).collect();
+        let mut shared: Vec<&[IndexEntry]> = groups.filter(|group| group.len() > 1).collect();
         shared.sort_unstable_by_key(|group| group[0].1);
         for (place, group) in shared.into_iter().enumerate() {
             let texts = if place < LISTED_MAX { self.read(group)? } else { Vec::new() };

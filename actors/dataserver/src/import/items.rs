@@ -5,25 +5,25 @@ use std::path::Path;
 
 use domain::item::{Item, search_form};
 use domain::quantity::Unit;
-use domain::validation::{Mistake, check_count};
+use domain::validation::{ValidationError, check_count};
 use domain::vat::VatRate;
-use domain::{barcode, mistake};
+use domain::{barcode, validation_error};
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::ITEMS;
 use program::directory::read_business;
 use sea_orm::DatabaseConnection;
-use sheets::{Sheet, Source, cell};
+use sheets::{Sheet, SheetSource, cell};
 use tokio::sync::watch;
 
-use super::drafts::{Batch, Draft, Drafts, MONEY_COLUMNS, code_from};
-use super::fields::Reading;
-use super::index::Index;
-use super::layout::{Layout, ODOO};
-use super::plan::{Edit, Plan};
+use super::drafts::{DraftBatch, DraftReader, ItemDraft, MONEY_COLUMNS, code_from};
+use super::fields::CellReader;
+use super::index::KeyIndex;
+use super::layout::{ImportLayout, ODOO};
+use super::plan::{ImportPlan, PlannedEdit};
 use super::taxes::TaxReading;
 use super::view::ImportView;
 use super::{hash, in_background};
-use crate::browse::Scan;
+use crate::browse::CatalogueScan;
 use crate::requests::PublishError;
 use crate::tax_classes::TaxClasses;
 use crate::{rows, rules};
@@ -34,49 +34,51 @@ const ITEMS_MAX: usize = 5_000_000;
 const NAMESAKES_MAX: usize = 20;
 
 /// A file, and what its check works with.
-pub(crate) struct Check<'a> {
+pub(crate) struct FileCheck<'a> {
     pub(crate) db: &'a DatabaseConnection,
     pub(crate) scratch: &'a Path,
-    pub(crate) layout: &'a Layout,
+    pub(crate) layout: &'a ImportLayout,
     pub(crate) view: &'a mut ImportView,
     pub(crate) progress: &'a watch::Sender<ImportView>,
-    pub(crate) plan: &'a mut Plan,
+    pub(crate) plan: &'a mut ImportPlan,
 }
 
 struct Comparison<'a> {
-    check: Check<'a>,
-    reading: Reading,
+    check: FileCheck<'a>,
+    reading: CellReader,
     taxes: TaxReading,
     /// The line and a hash of the cells of each code so far, by the code's hash.
     seen: HashMap<u64, (u32, u32)>,
     /// The catalogue's codes by barcode and by name, read when a row without a code first needs them.
-    finders: HashMap<&'static str, Index>,
-    barcodes: Index,
-    codes: Index,
+    finders: HashMap<&'static str, KeyIndex>,
+    barcodes: KeyIndex,
+    codes: KeyIndex,
     /// The file brings a code, barcode or PLU that may clash with items outside it.
     has_new_keys: bool,
 }
 
 /// Fill the plan and the report. `vat` is the rate or the tax class for new items without one.
-pub(crate) async fn check(check: Check<'_>, sheet: Sheet, vat: Option<&str>) -> Result<(), PublishError> {
-    let (db, layout) = (check.db, check.layout);
-    let sample = Scan::default().next(db).await?.unwrap_or_default();
+pub(crate) async fn check(check: FileCheck<'_>, sheet: Sheet, vat: Option<&str>) -> Result<(), PublishError> {
+    let db = check.db;
+    let layout = check.layout;
+    let sample = CatalogueScan::default().next(db).await?.unwrap_or_default();
     let is_empty = sample.is_empty();
     let taxes = TaxReading::new(TaxClasses::read(db).await?, layout, vat, commonest_vat(sample))?;
-    let is_plain_csv = layout.is_native && matches!(sheet.source(), Source::Csv { separator: ',', .. });
+    let is_plain_csv = layout.is_native && matches!(sheet.source(), SheetSource::Csv { separator: ',', .. });
     let business = read_business(db).await?;
     let currency = business.currency().map(|currency| currency.code.as_str());
     for (field, at) in layout.places.iter().filter(|(field, _)| MONEY_COLUMNS.contains(field)) {
         cell::require_currency(&sheet.header()[*at], currency).map_err(|bad| bad.within(field, ""))?;
     }
-    let reading = Reading {
+    let reading = CellReader {
         decimals: sheet.decimals(),
         is_plain_csv,
         weight_unit: business.country().map_or(Unit::Kilogram, |country| country.weight_unit),
         is_native: layout.is_native,
         is_export: layout.system.is_some(),
     };
-    let (barcodes, codes) = (Index::new(check.scratch)?, Index::new(check.scratch)?);
+    let barcodes = KeyIndex::new(check.scratch)?;
+    let codes = KeyIndex::new(check.scratch)?;
     let (seen, finders) = Default::default();
     let mut comparison = Comparison { check, reading, taxes, seen, finders, barcodes, codes, has_new_keys: false };
     for column in layout.columns.iter().filter(|column| column.field == Some("tax")) {
@@ -85,8 +87,8 @@ pub(crate) async fn check(check: Check<'_>, sheet: Sheet, vat: Option<&str>) -> 
     for name in sheet.other_worksheets() {
         comparison.check.view.note("other-sheets", "", name);
     }
-    let read = |mut drafts: Drafts| in_background(move || Ok((drafts.next_batch()?, drafts)));
-    let mut next = Some(read(Drafts::new(sheet, layout.clone(), currency)));
+    let read = |mut drafts: DraftReader| in_background(move || Ok((drafts.next_batch()?, drafts)));
+    let mut next = Some(read(DraftReader::new(sheet, layout.clone(), currency)));
     while let Some(reading) = next.take() {
         let (batch, drafts) = reading.await?;
         next = (!batch.is_last).then(|| read(drafts));
@@ -120,7 +122,7 @@ fn numbers_of(item: &Item) -> Vec<(String, String)> {
 }
 
 impl Comparison<'_> {
-    async fn batch(&mut self, batch: Batch, catalogue_is_empty: bool) -> Result<(), PublishError> {
+    async fn batch(&mut self, batch: DraftBatch, catalogue_is_empty: bool) -> Result<(), PublishError> {
         for (kind, line) in batch.skipped {
             self.check.view.note(kind, "", line);
         }
@@ -130,22 +132,22 @@ impl Comparison<'_> {
         let stored = rows::live(self.check.db, ITEMS, odd).await?;
         let mut drafts = Vec::with_capacity(batch.drafts.len());
         for mut draft in batch.drafts {
-            if draft.mistake.is_none() && !stored.contains_key(&draft.code) {
-                draft.mistake = self.identify(&mut draft).await?.err();
+            if draft.invalid.is_none() && !stored.contains_key(&draft.code) {
+                draft.invalid = self.identify(&mut draft).await?.err();
             }
-            if draft.mistake.is_some() || !self.is_repeated(&mut draft) {
+            if draft.invalid.is_some() || !self.is_repeated(&mut draft) {
                 drafts.push(draft);
             }
         }
         check_count("row", self.seen.len(), ITEMS_MAX)?;
-        let wanted = drafts.iter().filter(|draft| !catalogue_is_empty && draft.mistake.is_none());
+        let wanted = drafts.iter().filter(|draft| !catalogue_is_empty && draft.invalid.is_none());
         let codes = wanted.map(|draft| draft.code.as_str()).filter(|code| !code.contains('\0'));
         let mut olds = rows::live(self.check.db, ITEMS, codes).await?;
         let mut edits = Vec::new();
         for draft in drafts {
             self.check.view.rows += 1;
-            match draft.mistake {
-                Some(mistake) => self.check.view.refuse(draft.line, mistake),
+            match draft.invalid {
+                Some(invalid) => self.check.view.refuse(draft.line, invalid),
                 None => edits.extend(self.compare(olds.remove(&draft.code), draft)?),
             }
         }
@@ -155,7 +157,7 @@ impl Comparison<'_> {
     }
 
     /// Give the draft its code. Without one, its barcode or else its name finds the item or becomes the code.
-    async fn identify(&mut self, draft: &mut Draft) -> Result<Result<(), Mistake>, PublishError> {
+    async fn identify(&mut self, draft: &mut ItemDraft) -> Result<Result<(), ValidationError>, PublishError> {
         if !draft.code.is_empty() {
             let clean = cell::code(&draft.code).map(|code| code.into_owned());
             return Ok(clean.map(|code| draft.code = code).map_err(|bad| bad.within("code", "")));
@@ -177,7 +179,7 @@ impl Comparison<'_> {
                 codes.retain(|code| *code == made);
             }
             if codes.len() > 1 {
-                return Ok(Err(mistake!(
+                return Ok(Err(validation_error!(
                     field,
                     "bad-several-items",
                     given = texts.join("|"),
@@ -192,7 +194,7 @@ impl Comparison<'_> {
             }
         }
         if made.is_empty() {
-            return Ok(Err(mistake!("code", "bad-empty")));
+            return Ok(Err(validation_error!("code", "bad-empty")));
         }
         if self.check.layout.has("name") || self.check.layout.has("spare_name") {
             self.check.view.note("no-code", "", &made);
@@ -205,7 +207,8 @@ impl Comparison<'_> {
     async fn find(&mut self, field: &'static str, texts: &[String]) -> Result<Vec<String>, PublishError> {
         let key = if field == "name" { search_form } else { barcode::key };
         if !self.finders.contains_key(field) {
-            let (mut index, mut scan) = (Index::new(self.check.scratch)?, Scan::default());
+            let mut index = KeyIndex::new(self.check.scratch)?;
+            let mut scan = CatalogueScan::default();
             while let Some(items) = scan.next(self.check.db).await? {
                 for item in &items {
                     let texts = if field == "name" { std::slice::from_ref(&item.name) } else { &item.barcodes };
@@ -225,7 +228,7 @@ impl Comparison<'_> {
     }
 
     /// Whether an earlier row says exactly the same. One that says something else about the code is a mistake.
-    fn is_repeated(&mut self, draft: &mut Draft) -> bool {
+    fn is_repeated(&mut self, draft: &mut ItemDraft) -> bool {
         let cells = hash(&draft.cells) as u32;
         let is_free = |code: &String| self.seen.get(&hash(code)).is_none_or(|first| first.1 == cells);
         // Odoo lets products share a reference or a name, and exports no ID unless asked to.
@@ -246,14 +249,16 @@ impl Comparison<'_> {
                 return self.is_repeated(draft);
             }
             Entry::Occupied(first) => {
-                draft.mistake = Some(mistake!("code", "bad-code-twice", given = draft.code, line = first.get().0));
+                draft.invalid =
+                    Some(validation_error!("code", "bad-code-twice", given = draft.code, line = first.get().0));
             }
         }
         false
     }
 
-    fn compare(&mut self, before: Option<Vec<u8>>, draft: Draft) -> Result<Option<Edit>, PublishError> {
-        let (view, code) = (&mut *self.check.view, draft.code.as_str());
+    fn compare(&mut self, before: Option<Vec<u8>>, draft: ItemDraft) -> Result<Option<PlannedEdit>, PublishError> {
+        let view = &mut *self.check.view;
+        let code = draft.code.as_str();
         let old: Option<Item> = before.as_deref().map(from_body).transpose()?;
         let read = self.reading.item(&draft, old.as_ref()).and_then(|(mut item, remarks)| {
             let tax_note = self.taxes.set(&mut item, &draft, old.is_none())?;
@@ -261,8 +266,8 @@ impl Comparison<'_> {
         });
         let (item, remarks, tax_note) = match read {
             Ok(made) => made,
-            Err(mistake) => {
-                view.refuse(draft.line, mistake);
+            Err(invalid) => {
+                view.refuse(draft.line, invalid);
                 return Ok(None);
             }
         };
@@ -286,12 +291,14 @@ impl Comparison<'_> {
         if let Some(listed) = view.changes.last_mut().filter(|listed| listed.code == code) {
             self.taxes.name_classes(listed);
         }
-        let (before, after) = (before.map(Into::into), Some(to_body(&item).into()));
-        Ok(Some(Edit { key: draft.code, before, after, is_schedule: false }))
+        let before = before.map(Into::into);
+        let after = Some(to_body(&item).into());
+        Ok(Some(PlannedEdit { key: draft.code, before, after, is_schedule: false }))
     }
 
-    fn index(&mut self, item: &Item, wanted: impl Fn(&Index, &str) -> bool) -> Result<(), PublishError> {
-        let (code, look) = (&item.code.0, look_of(&item.code.0));
+    fn index(&mut self, item: &Item, wanted: impl Fn(&KeyIndex, &str) -> bool) -> Result<(), PublishError> {
+        let code = &item.code.0;
+        let look = look_of(&item.code.0);
         if wanted(&self.codes, &look) {
             self.codes.add(&look, &[code])?;
         }
@@ -305,13 +312,14 @@ impl Comparison<'_> {
 
     /// Report the clashes that the file's items will have, among themselves and with the rest of the catalogue.
     async fn finish(mut self) -> Result<(), PublishError> {
-        let (db, matched) = (self.check.db, self.check.view.updated + self.check.view.unchanged);
+        let db = self.check.db;
+        let matched = self.check.view.updated + self.check.view.unchanged;
         if self.has_new_keys && rows::count(db, ITEMS).await? > matched {
             self.barcodes.sort()?;
             self.codes.sort()?;
-            let mut scan = Scan::default();
+            let mut scan = CatalogueScan::default();
             while let Some(others) = scan.next_where(db, |code| !self.seen.contains_key(&hash(code))).await? {
-                others.iter().try_for_each(|item| self.index(item, Index::has))?;
+                others.iter().try_for_each(|item| self.index(item, KeyIndex::has))?;
             }
         }
         self.barcodes.report("shared-barcode", self.check.view)?;

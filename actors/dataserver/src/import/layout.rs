@@ -2,21 +2,21 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
-use domain::validation::Mistake;
-use domain::{mistake, require};
+use domain::validation::ValidationError;
+use domain::{require, validation_error};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use sheets::{Row, key, stem};
 
 use super::view::{ColumnView, ImportView};
-use crate::requests::Subject;
+use crate::requests::ImportSubject;
 
 pub(super) const ODOO: &str = "Odoo";
 pub(super) const SHOPIFY: &str = "Shopify";
 pub(super) const WOOCOMMERCE: &str = "WooCommerce";
 
 /// Another program's export.
-struct System {
+struct ForeignSystem {
     name: &'static str,
     /// The header has a name of each of these lists.
     signs: &'static [&'static str],
@@ -24,23 +24,23 @@ struct System {
     columns: &'static str,
 }
 
-const SYSTEMS: [System; 6] = [
-    System {
+const SYSTEMS: [ForeignSystem; 6] = [
+    ForeignSystem {
         name: "Loyverse",
         signs: &["handle", "sold by weight|track stock|артикул|ref"],
         columns: "handle: handle\ncode: sku|ref",
     },
-    System {
+    ForeignSystem {
         name: SHOPIFY,
         signs: &["handle|url handle", "title|variant sku|variant price"],
         columns: "handle: url handle\ngroup: type|custom product type\ntaxable: variant taxable|charge tax",
     },
-    System {
+    ForeignSystem {
         name: "Square",
         signs: &["item name", "token|variation name"],
         columns: "spare_code: token\noption: variation name\nskip_row: archived",
     },
-    System {
+    ForeignSystem {
         name: WOOCOMMERCE,
         signs: &[
             "regular price|базовая цена|звичайна ціна|regulärer preis|precio normal|tarif régulier|prezzo di listino|preço promocional",
@@ -49,14 +49,14 @@ const SYSTEMS: [System; 6] = [
         columns: "code: ref\nspare_code: id\nrow_type: type|тип|typ|tipo\nparent: родительский|батьківський\n\
                   taxable: tax status|статус налога|статус податку",
     },
-    System {
+    ForeignSystem {
         name: ODOO,
         signs: &[
             "internal reference|default_code|interne referenz|внутренняя ссылка|внутрішнє посилання|external id|categ_id",
         ],
         columns: "spare_code: external id|id\noption: variant values|attribute values",
     },
-    System {
+    ForeignSystem {
         name: "1C",
         signs: &["номенклатура|вид номенклатуры|это группа|це група|наименование полное"],
         columns: "",
@@ -96,14 +96,14 @@ fn is_option_value(key: &str) -> bool {
 
 /// A user's choice of columns.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct Mapping {
+pub(crate) struct ColumnMapping {
     /// Digests of the names in the header for which it was made.
     header: BTreeSet<String>,
     /// The field of each column, by its name in lower case; empty if the column is ignored.
     pub(crate) fields: BTreeMap<String, String>,
 }
 
-impl Mapping {
+impl ColumnMapping {
     /// The same for all files with the same columns, in any order.
     pub(super) fn header_hash(&self) -> String {
         digest(&self.header.iter().map(String::as_str).collect::<String>())
@@ -111,14 +111,14 @@ impl Mapping {
 }
 
 #[derive(Clone, Debug)]
-pub(crate) struct Layout {
+pub(crate) struct ImportLayout {
     pub(super) columns: Vec<ColumnView>,
     /// The fields that the file has, with their column indexes.
     pub(super) places: Vec<(&'static str, usize)>,
     pub(super) system: Option<&'static str>,
     /// The file uses our own names only, so a gap in it is a mistake and not another program's habit.
     pub(super) is_native: bool,
-    pub(crate) mapping: Mapping,
+    pub(crate) mapping: ColumnMapping,
 }
 
 /// Each field with each of its names as a key, its own name first unless the line gives it a later place.
@@ -130,22 +130,26 @@ fn names(list: &'static str) -> impl Iterator<Item = (&'static str, String)> {
     })
 }
 
-fn list_of(subject: Subject) -> &'static str {
+fn list_of(subject: ImportSubject) -> &'static str {
     match subject {
-        Subject::Items => include_str!("item-columns.txt"),
-        Subject::Cashiers => include_str!("cashier-columns.txt"),
+        ImportSubject::Items => include_str!("item-columns.txt"),
+        ImportSubject::Cashiers => include_str!("cashier-columns.txt"),
     }
 }
 
 /// The fields that a column can be mapped to.
-pub(crate) fn fields(subject: Subject) -> Vec<&'static str> {
+pub(crate) fn fields(subject: ImportSubject) -> Vec<&'static str> {
     let mut fields: Vec<&str> = names(list_of(subject)).map(|(field, _)| field).collect();
     fields.dedup();
     fields
 }
 
 /// Tells a cell of the header from a cell of the title above it.
-pub(crate) fn recogniser(subject: Subject, map: &[String], remembered: &[Mapping]) -> impl Fn(&str) -> bool + use<> {
+pub(crate) fn recogniser(
+    subject: ImportSubject,
+    map: &[String],
+    remembered: &[ColumnMapping],
+) -> impl Fn(&str) -> bool + use<> {
     let chosen = map.iter().filter_map(|pair| Some(pair.rsplit_once('=')?.0));
     let own = chosen.chain(remembered.iter().flat_map(|mapping| mapping.fields.keys().map(String::as_str)));
     let own = own.filter(|name| !name.starts_with('#')).map(key).filter(|name| !name.is_empty());
@@ -163,14 +167,14 @@ pub(super) fn digest(text: &str) -> String {
     Sha256::digest(text).iter().take(8).map(|byte| format!("{byte:02x}")).collect()
 }
 
-impl Layout {
+impl ImportLayout {
     /// `map` holds the user's pairs "COLUMN=FIELD". The columns are listed in `view` even if they cannot be used.
     pub(crate) fn of(
         header: &[String],
         map: &[String],
-        remembered: &[Mapping],
+        remembered: &[ColumnMapping],
         view: &mut ImportView,
-    ) -> Result<Layout, Mistake> {
+    ) -> Result<ImportLayout, ValidationError> {
         let mut seen = HashSet::new();
         let column = |(at, name): (usize, &String)| {
             let name = format!("{:.80}", sheets::cell::single_spaced(name));
@@ -179,16 +183,16 @@ impl Layout {
         };
         let columns = header.iter().enumerate().map(column).collect();
         let named = header.iter().filter(|name| !name.is_empty()).map(|name| digest(&key(name)));
-        let mapping = Mapping { header: named.collect(), fields: BTreeMap::new() };
-        let mut layout = Layout { columns, places: Vec::new(), system: None, is_native: false, mapping };
+        let mapping = ColumnMapping { header: named.collect(), fields: BTreeMap::new() };
+        let mut layout = ImportLayout { columns, places: Vec::new(), system: None, is_native: false, mapping };
         let found = layout.choose(map, remembered, view).and_then(|()| layout.recognise(header, view));
         let last = layout.columns.iter().zip(header).rposition(|(at, name)| at.field.is_some() || !name.is_empty());
         view.columns = layout.columns[..last.map_or(0, |last| last + 1)].to_vec();
         view.system = layout.system;
         found?;
         let keys: &[&str] = match view.subject {
-            Subject::Items => &["code", "barcodes", "name", "handle", "spare_code"],
-            Subject::Cashiers => &["number"],
+            ImportSubject::Items => &["code", "barcodes", "name", "handle", "spare_code"],
+            ImportSubject::Cashiers => &["number"],
         };
         require!(keys.iter().any(|field| layout.has(field)), keys[0], "bad-no-key-column");
         require!(layout.places.len() > 1, layout.places[0].0, "bad-only-column");
@@ -223,11 +227,16 @@ impl Layout {
     }
 
     /// Take the user's choice, and then what was chosen for the same header before.
-    fn choose(&mut self, map: &[String], remembered: &[Mapping], view: &mut ImportView) -> Result<(), Mistake> {
+    fn choose(
+        &mut self,
+        map: &[String],
+        remembered: &[ColumnMapping],
+        view: &mut ImportView,
+    ) -> Result<(), ValidationError> {
         for pair in map {
-            let refused = || mistake!("map", "bad-map", given = pair, known = fields(view.subject).join(", "));
+            let refused = || validation_error!("map", "bad-map", given = pair, known = fields(view.subject).join(", "));
             let (name, wanted) = pair.rsplit_once('=').ok_or_else(refused)?;
-            let at = self.place(name.trim()).ok_or_else(|| mistake!(name, "bad-column-missing"))?;
+            let at = self.place(name.trim()).ok_or_else(|| validation_error!(name, "bad-column-missing"))?;
             require!(self.is_free(at), name, "bad-column-twice");
             if !wanted.trim().is_empty() {
                 let field = names(list_of(view.subject)).find(|(_, name)| *name == key(wanted)).ok_or_else(refused)?.0;
@@ -237,9 +246,9 @@ impl Layout {
             self.keep_choice(at);
         }
         let header = &self.mapping.header;
-        let distance = |other: &&Mapping| other.header.symmetric_difference(header).count();
+        let distance = |other: &&ColumnMapping| other.header.symmetric_difference(header).count();
         // The same sender may add or drop a column, but then a column's number means nothing.
-        let is_near = |other: &&Mapping| {
+        let is_near = |other: &&ColumnMapping| {
             let has_all = other.fields.keys().all(|name| !name.starts_with('#') && self.place(name).is_some());
             distance(other) <= if has_all { header.len() / 3 } else { 0 }
         };
@@ -263,10 +272,10 @@ impl Layout {
         view.note("remembered", "", &self.columns[at].name);
     }
 
-    fn recognise(&mut self, header: &[String], view: &mut ImportView) -> Result<(), Mistake> {
+    fn recognise(&mut self, header: &[String], view: &mut ImportView) -> Result<(), ValidationError> {
         let keys: Vec<String> = header.iter().map(|name| key(name)).collect();
         let stems: Vec<String> = header.iter().map(|name| stem(name)).collect();
-        let is_items = view.subject == Subject::Items;
+        let is_items = view.subject == ImportSubject::Items;
         let has_any = |names: &&str| names.split('|').any(|name| keys.contains(&key(name)));
         let system = SYSTEMS.iter().find(|system| is_items && system.signs.iter().all(has_any));
         self.system = system.map(|system| system.name);

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 /// The bodies of a dataset row before and after; `None` if there is no such row. Stored by position.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(crate) struct Edit {
+pub(crate) struct PlannedEdit {
     pub(crate) key: String,
     pub(crate) before: Option<Bytes>,
     pub(crate) after: Option<Bytes>,
@@ -23,7 +23,7 @@ pub(crate) struct Edit {
 }
 
 #[derive(Debug)]
-pub(crate) struct Plan {
+pub(crate) struct ImportPlan {
     /// The dataset's version before the comparison. While it holds, the edits need no merge.
     pub(crate) version: u64,
     file: File,
@@ -31,12 +31,12 @@ pub(crate) struct Plan {
     blocks: VecDeque<(u64, usize)>,
 }
 
-impl Plan {
-    pub(crate) fn new(scratch: &Path, version: u64) -> io::Result<Plan> {
-        Ok(Plan { version, file: tempfile::tempfile_in(scratch)?, blocks: VecDeque::new() })
+impl ImportPlan {
+    pub(crate) fn new(scratch: &Path, version: u64) -> io::Result<ImportPlan> {
+        Ok(ImportPlan { version, file: tempfile::tempfile_in(scratch)?, blocks: VecDeque::new() })
     }
 
-    pub(super) fn push(&mut self, edits: &[Edit]) -> io::Result<()> {
+    pub(super) fn push(&mut self, edits: &[PlannedEdit]) -> io::Result<()> {
         if edits.is_empty() {
             return Ok(());
         }
@@ -55,11 +55,11 @@ impl Plan {
     }
 }
 
-pub(crate) fn pack(edits: &[Edit]) -> io::Result<Vec<u8>> {
+pub(crate) fn pack(edits: &[PlannedEdit]) -> io::Result<Vec<u8>> {
     zstd::bulk::compress(&rmp_serde::to_vec(edits).map_err(io::Error::other)?, 1)
 }
 
-pub(crate) fn unpack(packed: &[u8]) -> io::Result<Vec<Edit>> {
+pub(crate) fn unpack(packed: &[u8]) -> io::Result<Vec<PlannedEdit>> {
     decode(&zstd::decode_all(packed)?).map_err(io::Error::other)
 }
 
@@ -68,7 +68,7 @@ pub(super) fn field_names(objects: [&Value; 2]) -> BTreeSet<&str> {
     objects.into_iter().filter_map(Value::as_object).flat_map(|object| object.keys().map(String::as_str)).collect()
 }
 
-impl Edit {
+impl PlannedEdit {
     /// The body that the edit makes of `current`, and whether a later change was kept in place of the edit's (DS-6).
     /// `comparable` drops what nobody edits; a merged row that is not `valid` leaves `current` alone.
     pub(crate) fn merge<T: Serialize + DeserializeOwned + PartialEq>(
@@ -81,7 +81,8 @@ impl Edit {
         if current == self.before.as_deref() || decode(current)? == decode(self.before.as_deref())? {
             return Ok((self.after.as_deref().map(Vec::from), false));
         }
-        let (before, after) = (json!(decode(self.before.as_deref())?), json!(decode(self.after.as_deref())?));
+        let before = json!(decode(self.before.as_deref())?);
+        let after = json!(decode(self.after.as_deref())?);
         let mut merged = json!(decode(current)?);
         if [&before, &after, &merged].iter().any(|row| row.is_null()) {
             return Ok((current.map(Vec::from), merged != after));

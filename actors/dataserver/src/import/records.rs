@@ -13,22 +13,22 @@ use std::path::PathBuf;
 
 use domain::vat::VatRate;
 use link::datasets;
-use messages::v1::exchange::{Counts, Feed, IntakeError};
+use messages::v1::exchange::{ImportCounts, IntakeError, RecordFeed};
 use runtime::node::{ChildRef, Node};
 use tokio::sync::watch;
 use uuid::Uuid;
 
-use super::plan::Plan;
+use super::plan::ImportPlan;
 use crate::publisher::imports::apply_plan;
 use crate::publisher::{CataloguePublisher, PublisherPorts};
-use crate::requests::{ImportView, PublishError, Subject};
+use crate::requests::{ImportSubject, ImportView, PublishError};
 
 /// A dataset that no link carries: items that lack a name or a price.
 pub(crate) const WAITING: &str = "waiting_items";
 
 /// How a file is taken in.
 #[derive(Clone, Debug)]
-pub struct Options {
+pub struct RecordOptions {
     pub name: String,
     /// The folder for temporary files.
     pub scratch: PathBuf,
@@ -38,32 +38,44 @@ pub struct Options {
 
 /// Hands records to a publisher.
 #[derive(Clone)]
-pub struct Importer {
+pub struct RecordImporter {
     pub(crate) ports: PublisherPorts,
     pub(crate) publisher: ChildRef<CataloguePublisher>,
     /// Keeps the publisher of a command running.
     pub(crate) _node: Option<Node>,
 }
 
-impl Importer {
+impl RecordImporter {
     /// The other requests to the same publisher.
-    pub fn changes(&self) -> crate::pages::Changes {
-        crate::pages::Changes::of(&self.publisher)
+    pub fn changes(&self) -> crate::pages::PublisherHandle {
+        crate::pages::PublisherHandle::of(&self.publisher)
     }
 
     /// Take in the records about items, or those about cashiers.
-    pub async fn take(&self, subject: Subject, feed: &mut dyn Feed, options: &Options) -> Result<Counts, IntakeError> {
+    pub async fn take(
+        &self,
+        subject: ImportSubject,
+        feed: &mut dyn RecordFeed,
+        options: &RecordOptions,
+    ) -> Result<ImportCounts, IntakeError> {
         let done = self.import(subject, feed, options).await;
         done.map_err(|error| error.downcast().unwrap_or_else(IntakeError::unavailable))
     }
 
-    async fn import(&self, subject: Subject, feed: &mut dyn Feed, options: &Options) -> anyhow::Result<Counts> {
-        let (database, shown) = (&self.ports.database, self.ports.imports.borrow().clone());
+    async fn import(
+        &self,
+        subject: ImportSubject,
+        feed: &mut dyn RecordFeed,
+        options: &RecordOptions,
+    ) -> anyhow::Result<ImportCounts> {
+        let database = &self.ports.database;
+        let shown = self.ports.imports.borrow().clone();
         anyhow::ensure!(options.preview || !shown.phase.is_running(), PublishError::Busy(shown.name));
-        let mut plan = Plan::new(&options.scratch, datasets::version(&database.reader, subject.dataset()).await?)?;
+        let mut plan =
+            ImportPlan::new(&options.scratch, datasets::version(&database.reader, subject.dataset()).await?)?;
         let counts = match subject {
-            Subject::Items => goods::plan(&self.ports, feed, options, &mut plan).await?,
-            Subject::Cashiers => cashiers::plan(&database.reader, feed, &mut plan).await?,
+            ImportSubject::Items => goods::plan(&self.ports, feed, options, &mut plan).await?,
+            ImportSubject::Cashiers => cashiers::plan(&database.reader, feed, &mut plan).await?,
         };
         if options.preview {
             return Ok(counts);
@@ -80,9 +92,9 @@ impl Importer {
             }
         };
         for note in tokio::join!(applying, showing).0?.notes {
-            feed.oddity(0, format!("{}: {}", note.said(&crate::invalid::english()), note.examples.join(", ")));
+            feed.oddity(0, format!("{}: {}", note.message(&crate::invalid::english()), note.examples.join(", ")));
         }
-        if subject == Subject::Items && counts.new > 0 {
+        if subject == ImportSubject::Items && counts.new > 0 {
             goods::forget_published(database).await?;
         }
         Ok(counts)

@@ -4,13 +4,13 @@
 
 use domain::item::Item;
 use domain::tax::TaxClass;
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use domain::vat::VatRate;
-use domain::{mistake, require};
+use domain::{require, validation_error};
 use sheets::cell;
 
-use super::drafts::{Draft, percent_in};
-use super::layout::Layout;
+use super::drafts::{ItemDraft, percent_in};
+use super::layout::ImportLayout;
 use super::view::RowChange;
 use crate::tax_classes::{TaxClasses, assign};
 
@@ -27,7 +27,7 @@ impl TaxNote {
 }
 
 /// What new items get if their row names no tax.
-enum Fallback {
+enum FallbackTax {
     Class(TaxClass),
     Rate(VatRate),
 }
@@ -35,7 +35,7 @@ enum Fallback {
 /// How the taxes of one file are read.
 pub(super) struct TaxReading {
     classes: TaxClasses,
-    fallback: Fallback,
+    fallback: FallbackTax,
     is_native: bool,
     /// Another program wrote the file, and may give a tax's name with the rate in it: "15% S".
     is_export: bool,
@@ -46,15 +46,15 @@ impl TaxReading {
     /// without classes, the `commonest` rate.
     pub(super) fn new(
         classes: TaxClasses,
-        layout: &Layout,
+        layout: &ImportLayout,
         chosen: Option<&str>,
         commonest: VatRate,
-    ) -> Result<TaxReading, Mistake> {
+    ) -> Result<TaxReading, ValidationError> {
         let fallback = match chosen.map(|text| (cell::vat(text), classes.named(text))) {
-            None => classes.all().first().cloned().map_or(Fallback::Rate(commonest), Fallback::Class),
-            Some((Ok(rate), _)) => classes.by_rate(rate).cloned().map_or(Fallback::Rate(rate), Fallback::Class),
-            Some((Err(_), Ok(class))) => Fallback::Class(class.clone()),
-            Some((Err(mistake), Err(_))) => return Err(mistake.within("vat", "")),
+            None => classes.all().first().cloned().map_or(FallbackTax::Rate(commonest), FallbackTax::Class),
+            Some((Ok(rate), _)) => classes.by_rate(rate).cloned().map_or(FallbackTax::Rate(rate), FallbackTax::Class),
+            Some((Err(_), Ok(class))) => FallbackTax::Class(class.clone()),
+            Some((Err(invalid), Err(_))) => return Err(invalid.within("vat", "")),
         };
         Ok(TaxReading { classes, fallback, is_native: layout.is_native, is_export: layout.system.is_some() })
     }
@@ -70,7 +70,12 @@ impl TaxReading {
     }
 
     /// Gives `item` the taxes that `draft` means.
-    pub(super) fn set(&self, item: &mut Item, draft: &Draft, is_new: bool) -> Result<Option<TaxNote>, Mistake> {
+    pub(super) fn set(
+        &self,
+        item: &mut Item,
+        draft: &ItemDraft,
+        is_new: bool,
+    ) -> Result<Option<TaxNote>, ValidationError> {
         let filled = |column| draft.cell(column).filter(|text| !text.is_empty());
         let guessed =
             draft.guesses.iter().find(|(column, _)| is_new && *column == "vat").map(|(_, text)| text.as_str());
@@ -97,7 +102,7 @@ impl TaxReading {
         self.set_cell(item, text, is_new).map_err(|bad| bad.within("vat", ""))
     }
 
-    fn set_class(&self, item: &mut Item, name: &str, rate: Option<&str>) -> Result<Option<TaxNote>, Mistake> {
+    fn set_class(&self, item: &mut Item, name: &str, rate: Option<&str>) -> Result<Option<TaxNote>, ValidationError> {
         // WooCommerce writes "reduced-rate" and "zero-rate".
         let shortened = |bad| self.classes.named(name.trim_end_matches("-rate")).map_err(|_| bad);
         let class = self.classes.named(name).or_else(shortened)?;
@@ -113,11 +118,11 @@ impl TaxReading {
 
     fn set_fallback(&self, item: &mut Item) -> Option<TaxNote> {
         match &self.fallback {
-            Fallback::Class(class) => {
+            FallbackTax::Class(class) => {
                 assign(item, class);
                 TaxNote::new("no-tax", &class.name)
             }
-            Fallback::Rate(rate) => {
+            FallbackTax::Rate(rate) => {
                 (item.vat, item.tax_class) = (*rate, None);
                 TaxNote::new("no-vat", rate)
             }
@@ -137,7 +142,7 @@ impl TaxReading {
     }
 
     /// A cell under "Tax" or "VAT" holds a rate, the name of a class, or yes or no.
-    fn set_cell(&self, item: &mut Item, text: &str, is_new: bool) -> Result<Option<TaxNote>, Mistake> {
+    fn set_cell(&self, item: &mut Item, text: &str, is_new: bool) -> Result<Option<TaxNote>, ValidationError> {
         let not_a_rate = match cell::vat(text) {
             Ok(rate) => {
                 let may_mean_yes =
@@ -145,7 +150,7 @@ impl TaxReading {
                 require!(!may_mean_yes, "", "bad-tax-one");
                 return Ok(self.set_rate(item, rate, is_new));
             }
-            Err(mistake) => mistake,
+            Err(invalid) => invalid,
         };
         if let Ok(class) = self.classes.named(text) {
             assign(item, class);
@@ -177,7 +182,7 @@ impl TaxReading {
     }
 
     /// "Yes" leaves a taxed item as it is. Others get the fallback or, if that is untaxed, the first class with taxes.
-    fn set_taxed(&self, item: &mut Item, is_new: bool) -> Result<Option<TaxNote>, Mistake> {
+    fn set_taxed(&self, item: &mut Item, is_new: bool) -> Result<Option<TaxNote>, ValidationError> {
         if !is_new && item.vat != VatRate::None {
             return Ok(None);
         }
@@ -186,7 +191,7 @@ impl TaxReading {
             return Ok(note);
         }
         let class = self.classes.all().iter().find(|class| !class.taxes.is_empty());
-        let class = class.ok_or_else(|| mistake!("", "bad-tax-yes"))?;
+        let class = class.ok_or_else(|| validation_error!("", "bad-tax-yes"))?;
         assign(item, class);
         Ok(TaxNote::new("no-tax", &class.name))
     }

@@ -2,13 +2,13 @@
 
 use std::fmt::Display;
 
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
-use web::texts::Words;
+use web::texts::Localizer;
 
-use crate::invalid::{Invalid, english};
-use crate::requests::{ImportOptions, Subject};
+use crate::invalid::{InvalidRecord, english};
+use crate::requests::{ImportOptions, ImportSubject};
 
 /// How many bad rows, new rows, changed rows and cases of each warning are listed; the rest are only counted.
 pub(super) const LISTED_MAX: usize = 100;
@@ -31,7 +31,7 @@ const WARNINGS: [&str; 9] = [
 pub struct ImportView {
     /// Names this import when it is applied or undone.
     pub id: String,
-    pub subject: Subject,
+    pub subject: ImportSubject,
     pub name: String,
     pub phase: ImportPhase,
     /// The format, with the encoding and separator or the worksheet.
@@ -51,11 +51,11 @@ pub struct ImportView {
     pub changed: u64,
     /// The first of the new and of the updated rows.
     pub changes: Vec<RowChange>,
-    pub notes: Vec<Note>,
+    pub notes: Vec<ImportNote>,
     pub bad_rows: u64,
     /// The first of the bad rows, as `file:line column: why`.
-    pub bad: Vec<Invalid>,
-    pub failure: Option<Invalid>,
+    pub bad: Vec<InvalidRecord>,
+    pub failure: Option<InvalidRecord>,
     /// Set while the file is kept and can be checked again.
     #[serde(skip)]
     pub options: Option<ImportOptions>,
@@ -113,7 +113,7 @@ pub struct FieldChange {
 
 /// A warning or an assumption, explained by the text `import-note-KIND`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Note {
+pub struct ImportNote {
     pub kind: &'static str,
     /// The field or value that the text names.
     pub about: String,
@@ -121,34 +121,34 @@ pub struct Note {
     pub examples: Vec<String>,
 }
 
-impl Note {
+impl ImportNote {
     pub fn is_warning(&self) -> bool {
         WARNINGS.contains(&self.kind)
     }
 
-    pub fn said(&self, words: &Words) -> String {
+    pub fn message(&self, l10n: &Localizer) -> String {
         let about = match (self.kind, self.about.as_str()) {
-            ("cleared", field) => label(words, field),
-            ("no-vat" | "no-tax-class", "none") => words.say("none"),
-            ("no-vat" | "no-tax-class", rate) => words.number(rate) + " %",
+            ("cleared", field) => label(l10n, field),
+            ("no-vat" | "no-tax-class", "none") => l10n.tr("none"),
+            ("no-vat" | "no-tax-class", rate) => l10n.number(rate) + " %",
             (_, other) => other.to_owned(),
         };
-        let args = [("about", about.into()), ("count", words.count(self.count).into())];
-        words.with(&format!("import-note-{}", self.kind), args)
+        let args = [("about", about.into()), ("count", l10n.count(self.count).into())];
+        l10n.tr_with(&format!("import-note-{}", self.kind), args)
     }
 }
 
-impl Serialize for Note {
+impl Serialize for ImportNote {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        let Note { kind, about, count, examples } = self;
-        let text = self.said(&english());
+        let ImportNote { kind, about, count, examples } = self;
+        let text = self.message(&english());
         json!({ "kind": kind, "about": about, "count": count, "examples": examples, "text": text }).serialize(to)
     }
 }
 
 /// The label of a field as forms show it.
-pub(crate) fn label(words: &Words, field: &str) -> String {
-    let find = |form| words.find(&format!("{form}-{field}").replace('_', "-"));
+pub(crate) fn label(l10n: &Localizer, field: &str) -> String {
+    let find = |form| l10n.find(&format!("{form}-{field}").replace('_', "-"));
     ["import-field", "item", "person"].into_iter().find_map(find).unwrap_or_else(|| field.to_owned())
 }
 
@@ -167,7 +167,7 @@ impl ImportView {
     /// Count one case of a note. `example` is formatted only if it is listed.
     pub(crate) fn note(&mut self, kind: &'static str, about: &str, example: impl Display) {
         let at = self.notes.iter().position(|note| note.kind == kind && note.about == about).unwrap_or_else(|| {
-            self.notes.push(Note { kind, about: about.to_owned(), count: 0, examples: Vec::new() });
+            self.notes.push(ImportNote { kind, about: about.to_owned(), count: 0, examples: Vec::new() });
             self.notes.len() - 1
         });
         let note = &mut self.notes[at];
@@ -177,10 +177,10 @@ impl ImportView {
         }
     }
 
-    pub(super) fn refuse(&mut self, line: u64, mistake: Mistake) {
+    pub(super) fn refuse(&mut self, line: u64, invalid: ValidationError) {
         self.bad_rows += 1;
         if self.bad.len() < LISTED_MAX {
-            self.bad.push(Invalid::Row { file: self.name.clone(), line, mistake });
+            self.bad.push(InvalidRecord::Row { file: self.name.clone(), line, invalid });
         }
     }
 
@@ -192,7 +192,8 @@ impl ImportView {
         if *count > LISTED_MAX as u64 {
             return;
         }
-        let (old, new) = (json!(old), json!(new));
+        let old = json!(old);
+        let new = json!(new);
         let is_shown = |name: &&str| match *name {
             "code" | "number" | "name" => !is_new,
             "discountable" if is_new => new[name] == false,
@@ -210,17 +211,17 @@ impl ImportView {
     }
 
     /// How the file was read, as labels and values.
-    pub(crate) fn facts(&self, words: &Words) -> Vec<(String, String)> {
+    pub(crate) fn facts(&self, l10n: &Localizer) -> Vec<(String, String)> {
         let used = self.columns.iter().filter_map(|column| match column.field? {
             field if field == column.name => Some(field.to_owned()),
-            field => Some(format!("{} → {}", column.name, label(words, field))),
+            field => Some(format!("{} → {}", column.name, label(l10n, field))),
         });
         let ignored = self.columns.iter().filter(|column| column.field.is_none()).map(|column| column.name.as_str());
         let facts = [
-            (words.say("import-source"), self.source.clone()),
-            (words.say("import-system"), self.system.unwrap_or_default().to_owned()),
-            (words.say("import-used"), used.collect::<Vec<_>>().join("; ")),
-            (words.say("import-ignored"), ignored.collect::<Vec<_>>().join("; ")),
+            (l10n.tr("import-source"), self.source.clone()),
+            (l10n.tr("import-system"), self.system.unwrap_or_default().to_owned()),
+            (l10n.tr("import-used"), used.collect::<Vec<_>>().join("; ")),
+            (l10n.tr("import-ignored"), ignored.collect::<Vec<_>>().join("; ")),
         ];
         facts.into_iter().filter(|(_, value)| !value.is_empty()).collect()
     }

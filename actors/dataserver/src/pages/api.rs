@@ -14,11 +14,11 @@ use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 use web::body::{self, Json, JsonLimits};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
 use web::rights::{ChangeCatalogue, ViewCatalogue};
 
-use super::{Answer, Catalogue, exports};
+use super::{CatalogueState, exports};
 use crate::browse;
 use crate::invalid::english;
 use crate::publisher::edits::RowEdit;
@@ -31,13 +31,13 @@ const ITEM_BYTES_MAX: usize = 128 * 1024;
 /// Query parameters of a paged list.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
-pub struct Asked {
+pub struct PagingQuery {
     after: String,
 }
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
-pub struct Search {
+pub struct ItemSearchQuery {
     code: String,
     name: String,
     barcode: String,
@@ -54,23 +54,25 @@ pub struct NoParameters {}
 pub(super) type NoQuery = Query<NoParameters>;
 
 /// The publisher's result or error as JSON.
-async fn published<R>(page: &Page<R, Catalogue>, edit: RowEdit) -> Answer {
-    let done = page.change.edit(&english(), &page.visitor, None, edit).await;
-    done.map(|done| HttpResponse::Ok().json(done)).map_err(Refusal::as_json)
+async fn published<R>(page: &Page<R, CatalogueState>, edit: RowEdit) -> HttpResult {
+    let done = page.change.edit(&english(), &page.principal, None, edit).await;
+    done.map(|done| HttpResponse::Ok().json(done)).map_err(HttpError::as_json)
 }
 
-fn failed(error: DbErr) -> Refusal {
+fn failed(error: DbErr) -> HttpError {
     super::failed(error).as_json()
 }
 
-pub async fn items(page: Page<ViewCatalogue, Catalogue>, asked: Query<Search>) -> Answer {
+pub async fn items(page: Page<ViewCatalogue, CatalogueState>, asked: Query<ItemSearchQuery>) -> HttpResult {
     let is_filtered = [&asked.code, &asked.name, &asked.after].iter().any(|text| !text.is_empty());
     let is_export = !["", "json"].contains(&asked.format.as_str());
     if [is_filtered, is_export, !asked.barcode.is_empty()].into_iter().filter(|is_so| *is_so).count() > 1 {
-        return Err(Refusal::bad_request("`format` and `barcode` cannot be combined with other parameters.").as_json());
+        return Err(
+            HttpError::bad_request("`format` and `barcode` cannot be combined with other parameters.").as_json()
+        );
     }
     if is_export {
-        return exports::download(&page, &english(), &asked.format).await.map_err(Refusal::as_json);
+        return exports::download(&page, &english(), &asked.format).await.map_err(HttpError::as_json);
     }
     if !asked.barcode.is_empty() {
         let items = browse::with_barcode(&page.reader, asked.barcode.trim()).await.map_err(failed)?;
@@ -82,20 +84,20 @@ pub async fn items(page: Page<ViewCatalogue, Catalogue>, asked: Query<Search>) -
     Ok(HttpResponse::Ok().json(json!({ "items": found.items, "next_after": found.next_after })))
 }
 
-pub async fn item(page: Page<ViewCatalogue, Catalogue>, code: Path<String>) -> Answer {
+pub async fn item(page: Page<ViewCatalogue, CatalogueState>, code: Path<String>) -> HttpResult {
     let found = browse::item(&page.reader, &code).await.map_err(failed)?;
-    let item = found.ok_or_else(|| Refusal::not_found(english().say("item-unknown")).as_json())?;
+    let item = found.ok_or_else(|| HttpError::not_found(english().tr("item-unknown")).as_json())?;
     Ok(HttpResponse::Ok().json(item))
 }
 
 /// The body may omit the code, since it is in the URL.
 pub async fn put_item(
-    page: Page<ChangeCatalogue, Catalogue>,
+    page: Page<ChangeCatalogue, CatalogueState>,
     code: Path<String>,
     _: NoQuery,
     body: Json<Value>,
-) -> Answer {
-    let refuse = |text: String| Refusal::bad_request(text).as_json();
+) -> HttpResult {
+    let refuse = |text: String| HttpError::bad_request(text).as_json();
     let mut body = body.into_inner();
     let Some(fields) = body.as_object_mut() else { return Err(refuse("An item is a JSON object.".to_owned())) };
     let code = code.into_inner();
@@ -108,44 +110,49 @@ pub async fn put_item(
 }
 
 pub async fn put_items(
-    page: Page<ChangeCatalogue, Catalogue>,
+    page: Page<ChangeCatalogue, CatalogueState>,
     _: NoQuery,
     request: HttpRequest,
     payload: Payload,
-) -> Answer {
+) -> HttpResult {
     let items = read_items(body::read_json(&request, payload.into_inner(), ITEMS_LIMITS).await?)?;
     published(&page, RowEdit::PutItems(items)).await
 }
 
-pub async fn remove_item(page: Page<ChangeCatalogue, Catalogue>, code: Path<String>, _: NoQuery) -> Answer {
+pub async fn remove_item(page: Page<ChangeCatalogue, CatalogueState>, code: Path<String>, _: NoQuery) -> HttpResult {
     published(&page, RowEdit::RemoveItem(ItemCode(code.into_inner()))).await
 }
 
-pub async fn put_barcode_rules(page: Page<ChangeCatalogue, Catalogue>, _: NoQuery, body: Json<Vec<Value>>) -> Answer {
+pub async fn put_barcode_rules(
+    page: Page<ChangeCatalogue, CatalogueState>,
+    _: NoQuery,
+    body: Json<Vec<Value>>,
+) -> HttpResult {
     let fields = ["prefix", "length", "item", "value", "decimals", "kind"];
     let rules = body.into_inner().into_iter().map(|rule| strictly::<BarcodeRule>("rule", rule, &fields));
     published(&page, RowEdit::PutBarcodeRules(rules.collect::<Result<_, _>>()?)).await
 }
 
 /// A tree of values takes many times its text, so each item is converted before the next is parsed.
-fn read_items(body: Vec<u8>) -> Result<Vec<Item>, Refusal> {
+fn read_items(body: Vec<u8>) -> Result<Vec<Item>, HttpError> {
     let malformed = |error| body::malformed(&error).as_json();
     let texts: Vec<&RawValue> = serde_json::from_slice(&body).map_err(malformed)?;
     if texts.len() > ROWS_MAX {
-        return Err(
-            Refusal::too_large(PublishError::TooMany { count: texts.len(), count_max: ROWS_MAX }.to_string()).as_json()
-        );
+        return Err(HttpError::too_large(
+            PublishError::TooMany { count: texts.len(), count_max: ROWS_MAX }.to_string(),
+        )
+        .as_json());
     }
     let read = |text: &RawValue| {
         if text.get().len() > ITEM_BYTES_MAX {
-            return Err(Refusal::too_large(format!("An item has at most {ITEM_BYTES_MAX} bytes.")).as_json());
+            return Err(HttpError::too_large(format!("An item has at most {ITEM_BYTES_MAX} bytes.")).as_json());
         }
         read_item(serde_json::from_str(text.get()).map_err(malformed)?)
     };
     texts.into_iter().map(read).collect()
 }
 
-fn read_item(mut body: Value) -> Result<Item, Refusal> {
+fn read_item(mut body: Value) -> Result<Item, HttpError> {
     // The publisher gives an item the rate of its class.
     if let Some(given) = body.as_object_mut().filter(|given| given.get("tax_class").is_some_and(Value::is_string)) {
         given.entry("vat").or_insert("none".into());
@@ -155,8 +162,8 @@ fn read_item(mut body: Value) -> Result<Item, Refusal> {
 }
 
 /// Refuse unknown fields by name. The types themselves must take them, so that a till reads a newer head office's rows.
-fn strictly<T: DeserializeOwned>(what: &str, body: Value, fields: &[&str]) -> Result<T, Refusal> {
-    let refuse = |why: String| Refusal::bad_request(format!("The {what} cannot be used: {why}.")).as_json();
+fn strictly<T: DeserializeOwned>(what: &str, body: Value, fields: &[&str]) -> Result<T, HttpError> {
+    let refuse = |why: String| HttpError::bad_request(format!("The {what} cannot be used: {why}.")).as_json();
     let mut given = body.as_object().into_iter().flat_map(|object| object.keys());
     if let Some(unknown) = given.find(|name| !fields.contains(&name.as_str())) {
         return Err(refuse(format!("unknown field `{unknown:.80}`, expected one of {}", fields.join(", "))));

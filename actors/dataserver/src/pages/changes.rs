@@ -2,21 +2,21 @@
 
 use runtime::node::ChildRef;
 use runtime::reference::{ActorRef, SendError};
-use web::doors::Visitor;
-use web::refusal::Refusal;
-use web::texts::Words;
+use web::authentication::Principal;
+use web::http_error::HttpError;
+use web::texts::Localizer;
 
 use crate::publisher::CataloguePublisher;
 use crate::publisher::edits::{EditRow, RowEdit, RowVersion};
-use crate::publisher::log::By;
+use crate::publisher::log::OnBehalfOf;
 use crate::requests::{
-    Import, PublishError, Published, PutBarcodeRules, PutItems, PutOperators, PutTillSettings, RemoveItems,
+    Import, PublishError, PublishSummary, PutBarcodeRules, PutItems, PutOperators, PutTillSettings, RemoveItems,
     RemoveOperators, RemoveTillSettings,
 };
 
 /// References to the publisher, one per request type.
 #[derive(Clone, Debug)]
-pub struct Changes {
+pub struct PublisherHandle {
     pub put_items: ActorRef<PutItems>,
     pub remove_items: ActorRef<RemoveItems>,
     pub put_barcode_rules: ActorRef<PutBarcodeRules>,
@@ -25,13 +25,13 @@ pub struct Changes {
     pub put_till_settings: ActorRef<PutTillSettings>,
     pub remove_till_settings: ActorRef<RemoveTillSettings>,
     pub import: ActorRef<Import>,
-    pub import_by: ActorRef<By<Import>>,
-    pub edit_row: ActorRef<By<EditRow>>,
+    pub import_by: ActorRef<OnBehalfOf<Import>>,
+    pub edit_row: ActorRef<OnBehalfOf<EditRow>>,
 }
 
-impl Changes {
-    pub fn of(publisher: &ChildRef<CataloguePublisher>) -> Changes {
-        Changes {
+impl PublisherHandle {
+    pub fn of(publisher: &ChildRef<CataloguePublisher>) -> PublisherHandle {
+        PublisherHandle {
             put_items: publisher.reference(),
             remove_items: publisher.reference(),
             put_barcode_rules: publisher.reference(),
@@ -48,24 +48,27 @@ impl Changes {
     /// Change one row; 409 if it no longer has the version `expected`.
     pub async fn edit(
         &self,
-        words: &Words,
-        who: &Visitor,
+        l10n: &Localizer,
+        who: &Principal,
         expected: Option<RowVersion>,
         edit: RowEdit,
-    ) -> Result<Published, Refusal> {
-        let done = answered(words, self.edit_row.ask(By(who.name.clone(), EditRow { expected, edit })).await)?;
-        done.ok_or_else(|| Refusal::conflict(words.say("edit-collided")))
+    ) -> Result<PublishSummary, HttpError> {
+        let done = answered(l10n, self.edit_row.ask(OnBehalfOf(who.name.clone(), EditRow { expected, edit })).await)?;
+        done.ok_or_else(|| HttpError::conflict(l10n.tr("edit-collided")))
     }
 }
 
 /// Turn the publisher's errors into refusals.
-pub(super) fn answered<T>(words: &Words, answer: Result<Result<T, PublishError>, SendError>) -> Result<T, Refusal> {
-    let busy = |error: SendError| Refusal::busy(words.with("catalogue-busy", [("why", error.to_string().into())]));
+pub(super) fn answered<T>(
+    l10n: &Localizer,
+    answer: Result<Result<T, PublishError>, SendError>,
+) -> Result<T, HttpError> {
+    let busy = |error: SendError| HttpError::busy(l10n.tr_with("catalogue-busy", [("why", error.to_string().into())]));
     answer.map_err(busy)?.map_err(|error| match error {
-        PublishError::Invalid(invalid) => Refusal::against_rules(invalid.said(words)),
-        PublishError::Refused(text) => Refusal::against_rules(text),
-        PublishError::TooMany { .. } => Refusal::too_large(error.to_string()),
-        PublishError::Busy(file) => Refusal::busy(words.with("import-busy", [("file", file.into())])),
-        PublishError::NotStored(cause) => Refusal::failed(cause),
+        PublishError::Invalid(invalid) => HttpError::against_rules(invalid.message(l10n)),
+        PublishError::Refused(text) => HttpError::against_rules(text),
+        PublishError::TooMany { .. } => HttpError::too_large(error.to_string()),
+        PublishError::Busy(file) => HttpError::busy(l10n.tr_with("import-busy", [("file", file.into())])),
+        PublishError::NotStored(cause) => HttpError::internal(cause),
     })
 }

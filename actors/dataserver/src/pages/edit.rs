@@ -1,19 +1,19 @@
 //! Shared by the edit pages: the form template, stale forms, and fields whose labels are looked up by name.
 
 use askama::Template;
-use web::forms::{self, ACTION, Choice, Field, Filled, Kind, choice, stale};
+use web::forms::{self, ACTION, Choice, Field, FieldKind, FormData, choice, stale};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
-use web::texts::Words;
+use web::texts::Localizer;
 
-use super::{Answer, Catalogue};
+use super::CatalogueState;
 
 /// A vertical form with a save button, and optionally a remove button that asks for confirmation.
 #[derive(Template)]
 #[template(path = "edit.html")]
-pub(super) struct Edit<'a> {
-    pub(super) words: &'a Words,
-    pub(super) refusal: Option<&'a Refusal>,
+pub(super) struct EditForm<'a> {
+    pub(super) l10n: &'a Localizer,
+    pub(super) refusal: Option<&'a HttpError>,
     /// The price that the refusal asks about.
     pub(super) to_confirm: Option<String>,
     pub(super) note: String,
@@ -28,74 +28,74 @@ pub(super) struct Edit<'a> {
     pub(super) back: (String, &'static str),
 }
 
-impl Edit<'_> {
+impl EditForm<'_> {
     fn refused(&self) -> Option<String> {
-        self.refusal.map(|refusal| refusal.said(self.words))
+        self.refusal.map(|refusal| refusal.message(self.l10n))
     }
 }
 
 /// Draw the page, with the refusal's HTTP status if there is one.
-pub(super) fn answer<R>(
-    page: &Page<R, Catalogue>,
+pub(super) fn respond<R>(
+    page: &Page<R, CatalogueState>,
     title: &str,
     here: &str,
     body: &impl Template,
-    refusal: Option<&Refusal>,
-) -> Answer {
+    refusal: Option<&HttpError>,
+) -> HttpResult {
     match refusal {
-        Some(refusal) => page.draw_refused(title, here, body, refusal),
-        None => page.draw(title, here, body),
+        Some(refusal) => page.render_refused(title, here, body, refusal),
+        None => page.render(title, here, body),
     }
 }
 
 /// Whether the form adds a record.
-pub(super) fn is_new(sent: &Filled) -> bool {
+pub(super) fn is_new(sent: &FormData) -> bool {
     forms::text(sent, "is_new") == "true"
 }
 
-pub(super) fn removes(sent: &Filled) -> bool {
+pub(super) fn removes(sent: &FormData) -> bool {
     forms::text(sent, ACTION) == "remove"
 }
 
 /// Refuses a form that is older than its record, and brings `sent` up to date for another try. `current` is `None` if
 /// the record is gone; the form then becomes one that adds it.
 pub(super) fn require_fresh(
-    words: &Words,
+    l10n: &Localizer,
     fields: &[Field],
     current: Option<&serde_json::Value>,
-    sent: &mut Filled,
-) -> Result<(), Refusal> {
+    sent: &mut FormData,
+) -> Result<(), HttpError> {
     match current {
         Some(current) => {
-            let Some(told) = stale::check(words, fields, &forms::fill(fields, current), sent) else { return Ok(()) };
-            *sent = told.filled;
-            told.refusal.map_or(Ok(()), Err)
+            let Some(flash) = stale::check(l10n, fields, &forms::fill(fields, current), sent) else { return Ok(()) };
+            *sent = flash.form_data;
+            flash.refusal.map_or(Ok(()), Err)
         }
         None if stale::is_stamped(sent) && !removes(sent) => {
             sent.retain(|(name, _)| name != stale::SEEN && name != "is_new");
             sent.push(("is_new".to_owned(), "true".to_owned()));
-            Err(Refusal::conflict(words.say("edit-removed")))
+            Err(HttpError::conflict(l10n.tr("edit-removed")))
         }
         None => Ok(()),
     }
 }
 
 /// The form of a stored record, as it is first shown.
-pub(super) fn opened(fields: &[Field], record: &serde_json::Value) -> Filled {
+pub(super) fn opened(fields: &[Field], record: &serde_json::Value) -> FormData {
     stale::stamped(fields, forms::fill(fields, record))
 }
 
 /// A field whose label is the text "OF-NAME", and whose help is "OF-NAME-help", if there is one.
-pub(super) fn field(words: &Words, of: &str, name: &str, kind: Kind) -> Field {
+pub(super) fn field(l10n: &Localizer, of: &str, name: &str, kind: FieldKind) -> Field {
     let key = format!("{of}-{name}").replace('_', "-");
-    let field = Field::new(name, words.say(&key), kind);
-    match words.find(&format!("{key}-help")) {
+    let field = Field::new(name, l10n.tr(&key), kind);
+    match l10n.find(&format!("{key}-help")) {
         Some(help) => field.help(help),
         None => field,
     }
 }
 
 /// Options with translated labels.
-pub(super) fn choices(words: &Words, values: impl IntoIterator<Item = &'static str>) -> Vec<Choice> {
-    values.into_iter().map(|value| choice(value, words.word(value))).collect()
+pub(super) fn choices(l10n: &Localizer, values: impl IntoIterator<Item = &'static str>) -> Vec<Choice> {
+    values.into_iter().map(|value| choice(value, l10n.word(value))).collect()
 }

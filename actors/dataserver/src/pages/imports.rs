@@ -13,23 +13,23 @@ use sheets::FILE_BYTES_MAX;
 use tempfile::NamedTempFile;
 use tokio::io::AsyncWriteExt;
 use tokio::sync::oneshot;
-use web::body::Form;
-use web::forms::{self, Filled};
+use web::body::FormBody;
+use web::forms::{self, FormData};
+use web::http_error::{HttpError, HttpResult};
 use web::live::Fragment;
 use web::page::Page;
-use web::refusal::Refusal;
-use web::rights::{ChangeCatalogue, ChangePeople, Needed};
+use web::page_layout::redirect;
+use web::rights::{ChangeCatalogue, ChangePeople, RequiredRight};
 use web::routes::announces_more_than;
-use web::routes::{Guarded, get, post};
-use web::sheet::seen_at;
-use web::texts::Words;
+use web::routes::{GuardedRoute, get, post};
+use web::texts::Localizer;
 
 use super::changes::answered;
-use super::{Answer, Catalogue, catalogue, failed, people};
+use super::{CatalogueState, catalogue, failed, people};
 use crate::import::history::BlockId;
 use crate::import::layout;
-use crate::publisher::log::By;
-use crate::requests::{Import, ImportOptions, ImportView, Step, Subject};
+use crate::publisher::log::OnBehalfOf;
+use crate::requests::{Import, ImportOptions, ImportStep, ImportSubject, ImportView};
 
 pub const PATH: &str = "/catalogue/import";
 pub const PEOPLE: &str = "/tills/import";
@@ -38,11 +38,11 @@ const NAME_CHARS_MAX: usize = 80;
 /// An upload that sends nothing for this long is given up.
 const SILENCE_MAX: Duration = Duration::from_secs(60);
 /// A step that ends within this time is shown as ended; a longer one is followed live.
-const PAGE_WAITS: Duration = Duration::from_secs(2);
+const PAGE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The right that an import needs also chooses what is imported, and at which addresses.
-pub(super) trait Importer: Needed + 'static {
-    const SUBJECT: Subject;
+pub(super) trait ImportRight: RequiredRight + 'static {
+    const SUBJECT: ImportSubject;
     const MENU: &str;
     const PAGE: &str;
     const STEP: &str;
@@ -51,8 +51,8 @@ pub(super) trait Importer: Needed + 'static {
     const API: [&str; 3];
 }
 
-impl Importer for ChangeCatalogue {
-    const SUBJECT: Subject = Subject::Items;
+impl ImportRight for ChangeCatalogue {
+    const SUBJECT: ImportSubject = ImportSubject::Items;
     const MENU: &str = catalogue::PATH;
     const PAGE: &str = PATH;
     const STEP: &str = "/catalogue/import/step";
@@ -60,8 +60,8 @@ impl Importer for ChangeCatalogue {
     const API: [&str; 3] = ["/api/v1/items/import", "/api/v1/items/import/{step}", "/api/v1/imports/items"];
 }
 
-impl Importer for ChangePeople {
-    const SUBJECT: Subject = Subject::Cashiers;
+impl ImportRight for ChangePeople {
+    const SUBJECT: ImportSubject = ImportSubject::Cashiers;
     const MENU: &str = people::PATH;
     const PAGE: &str = PEOPLE;
     const STEP: &str = "/tills/import/step";
@@ -69,7 +69,7 @@ impl Importer for ChangePeople {
     const API: [&str; 3] = ["/api/v1/operators/import", "/api/v1/operators/import/{step}", "/api/v1/imports/operators"];
 }
 
-pub(super) fn routes<R: Importer>() -> Vec<Guarded> {
+pub(super) fn routes<R: ImportRight>() -> Vec<GuardedRoute> {
     let right = Some(R::RIGHT);
     vec![
         get(R::PAGE, right, |route| route.to(page::<R>)),
@@ -83,14 +83,17 @@ pub(super) fn routes<R: Importer>() -> Vec<Guarded> {
 }
 
 /// The view, unless it is of another subject, which needs another right.
-fn visible<R: Importer>(view: &ImportView) -> ImportView {
+fn visible<R: ImportRight>(view: &ImportView) -> ImportView {
     if view.subject == R::SUBJECT { view.clone() } else { ImportView { subject: R::SUBJECT, ..ImportView::default() } }
 }
 
-fn options<'a>(words: &Words, pairs: impl Iterator<Item = &'a (String, String)>) -> Result<ImportOptions, Refusal> {
+fn options<'a>(
+    l10n: &Localizer,
+    pairs: impl Iterator<Item = &'a (String, String)>,
+) -> Result<ImportOptions, HttpError> {
     let mut options = ImportOptions::default();
     for (name, value) in pairs {
-        let refused = |key| Refusal::bad_request(words.with(key, [("name", name.as_str().into())]));
+        let refused = |key| HttpError::bad_request(l10n.tr_with(key, [("name", name.as_str().into())]));
         let flag =
             || sheets::cell::flag(value).ok().filter(|_| !value.is_empty()).ok_or_else(|| refused("import-not-flag"));
         let text = Some(value.trim().to_owned()).filter(|text| !text.is_empty());
@@ -108,31 +111,33 @@ fn options<'a>(words: &Words, pairs: impl Iterator<Item = &'a (String, String)>)
     Ok(options)
 }
 
-async fn ask<R: Importer>(
-    page: &Page<R, Catalogue>,
-    words: &Words,
+async fn ask<R: ImportRight>(
+    page: &Page<R, CatalogueState>,
+    l10n: &Localizer,
     id: Option<String>,
-    step: Step,
-) -> Result<oneshot::Receiver<ImportView>, Refusal> {
-    let import = By(page.visitor.name.clone(), Import { subject: R::SUBJECT, id, step });
-    answered(words, page.change.import_by.ask_within(Import::DEADLINE, import).await)
+    step: ImportStep,
+) -> Result<oneshot::Receiver<ImportView>, HttpError> {
+    let import = OnBehalfOf(page.principal.name.clone(), Import { subject: R::SUBJECT, id, step });
+    answered(l10n, page.change.import_by.ask_within(Import::DEADLINE, import).await)
 }
 
 /// Save the upload and start importing it. The file loses its name on return; the import has it open by then.
-async fn begin<R: Importer>(
-    page: &Page<R, Catalogue>,
-    words: &Words,
-    (request, query, mut body): (HttpRequest, Query<Filled>, Payload),
-) -> Result<oneshot::Receiver<ImportView>, Refusal> {
-    let options = options(words, query.iter())?;
-    let too_large = || Refusal::too_large(words.with("import-too-large", [("limit", (FILE_BYTES_MAX >> 20).into())]));
+async fn begin<R: ImportRight>(
+    page: &Page<R, CatalogueState>,
+    l10n: &Localizer,
+    (request, query, mut body): (HttpRequest, Query<FormData>, Payload),
+) -> Result<oneshot::Receiver<ImportView>, HttpError> {
+    let options = options(l10n, query.iter())?;
+    let too_large =
+        || HttpError::too_large(l10n.tr_with("import-too-large", [("limit", (FILE_BYTES_MAX >> 20).into())]));
     if announces_more_than(&request, FILE_BYTES_MAX) {
         return Err(too_large());
     }
-    let failed = |error: std::io::Error| Refusal::failed(format!("upload not stored: {error}"));
-    let broken_off = |why: String| Refusal::bad_request(words.with("import-broken-off", [("why", why.into())]));
+    let failed = |error: std::io::Error| HttpError::internal(format!("upload not stored: {error}"));
+    let broken_off = |why: String| HttpError::bad_request(l10n.tr_with("import-broken-off", [("why", why.into())]));
     let (file, path) = NamedTempFile::with_prefix_in("import-", &*page.data).map_err(failed)?.into_parts();
-    let (mut file, mut bytes) = (tokio::fs::File::from_std(file), 0);
+    let mut file = tokio::fs::File::from_std(file);
+    let mut bytes = 0;
     while let Some(chunk) =
         tokio::time::timeout(SILENCE_MAX, body.next()).await.map_err(|error| broken_off(error.to_string()))?
     {
@@ -145,18 +150,23 @@ async fn begin<R: Importer>(
     }
     file.flush().await.map_err(failed)?;
     if bytes == 0 {
-        return Err(Refusal::bad_request(words.say("import-empty")));
+        return Err(HttpError::bad_request(l10n.tr("import-empty")));
     }
     let name: String = forms::text(&query, "name").chars().filter(|c| !c.is_control()).take(NAME_CHARS_MAX).collect();
     let name = if name.is_empty() { format!("{}.csv", R::SUBJECT.dataset()) } else { name };
-    ask(page, words, None, Step::Begin { file: path.to_path_buf(), name, scratch: page.data.to_path_buf(), options })
-        .await
+    ask(
+        page,
+        l10n,
+        None,
+        ImportStep::Begin { file: path.to_path_buf(), name, scratch: page.data.to_path_buf(), options },
+    )
+    .await
 }
 
 #[derive(Template)]
 #[template(path = "import.html")]
-struct Body<'a> {
-    words: &'a Words,
+struct ImportTemplate<'a> {
+    l10n: &'a Localizer,
     refusal: Option<String>,
     subject: &'static str,
     action: &'static str,
@@ -165,66 +175,70 @@ struct Body<'a> {
     report: String,
 }
 
-async fn draw<R: Importer>(page: &Page<R, Catalogue>, refusal: Option<Refusal>) -> Answer {
-    let (words, subject) = (&page.words, domain::word::word_of(&R::SUBJECT));
+async fn render<R: ImportRight>(page: &Page<R, CatalogueState>, refusal: Option<HttpError>) -> HttpResult {
+    let l10n = &page.l10n;
+    let subject = domain::word::word_of(&R::SUBJECT);
     let last = BlockId::last(&page.reader, R::SUBJECT.dataset()).await.map_err(failed)?;
     let view = visible::<R>(&page.imports.borrow());
-    let body = Body {
-        words,
-        refusal: refusal.as_ref().map(|refusal| refusal.said(words)),
+    let body = ImportTemplate {
+        l10n,
+        refusal: refusal.as_ref().map(|refusal| refusal.message(l10n)),
         subject,
         action: R::PAGE,
-        note: words.say(&format!("import-about-{subject}")),
+        note: l10n.tr(&format!("import-about-{subject}")),
         columns: layout::fields(R::SUBJECT).join(", "),
-        report: report::html(words, &view, last.as_ref(), R::STEP),
+        report: report::html(l10n, &view, last.as_ref(), R::STEP),
     };
-    let mut answer = page.draw_live(&words.say(&format!("import-title-{subject}")), R::MENU, R::LIVE, &body)?;
+    let mut answer = page.render_live(&l10n.tr(&format!("import-title-{subject}")), R::MENU, R::LIVE, &body)?;
     if let Some(refusal) = refusal {
         *answer.status_mut() = refusal.status();
     }
     Ok(answer)
 }
 
-async fn page<R: Importer>(page: Page<R, Catalogue>) -> Answer {
-    draw(&page, None).await
+async fn page<R: ImportRight>(page: Page<R, CatalogueState>) -> HttpResult {
+    render(&page, None).await
 }
 
-async fn upload<R: Importer>(page: Page<R, Catalogue>, sent: (HttpRequest, Query<Filled>, Payload)) -> Answer {
+async fn upload<R: ImportRight>(
+    page: Page<R, CatalogueState>,
+    sent: (HttpRequest, Query<FormData>, Payload),
+) -> HttpResult {
     // The page's script sends the file and shows the sentence.
-    begin(&page, &page.words, sent).await.map_err(Refusal::as_json)?;
+    begin(&page, &page.l10n, sent).await.map_err(HttpError::as_json)?;
     Ok(HttpResponse::Accepted().finish())
 }
 
-fn step_named(name: &str) -> Option<Step> {
+fn step_named(name: &str) -> Option<ImportStep> {
     match name {
-        "apply" => Some(Step::Apply),
-        "discard" => Some(Step::Discard),
-        "undo" => Some(Step::Undo),
+        "apply" => Some(ImportStep::Apply),
+        "discard" => Some(ImportStep::Discard),
+        "undo" => Some(ImportStep::Undo),
         _ => None,
     }
 }
 
-async fn step<R: Importer>(page: Page<R, Catalogue>, Form(sent): Form<Filled>) -> Answer {
+async fn step<R: ImportRight>(page: Page<R, CatalogueState>, FormBody(sent): FormBody<FormData>) -> HttpResult {
     let step = match step_named(forms::text(&sent, forms::ACTION)) {
         Some(step) => step,
         None => {
             let own = sent.iter().filter(|(name, _)| ["skip_bad", "vat", "encoding", "sheet"].contains(&name.as_str()));
-            let options = ImportOptions { preview: true, ..options(&page.words, own)? };
-            Step::Recheck(report::with_chosen_columns(options, &page.imports.borrow(), &sent))
+            let options = ImportOptions { preview: true, ..options(&page.l10n, own)? };
+            ImportStep::Recheck(report::with_chosen_columns(options, &page.imports.borrow(), &sent))
         }
     };
-    match ask(&page, &page.words, Some(forms::text(&sent, "id").to_owned()), step).await {
+    match ask(&page, &page.l10n, Some(forms::text(&sent, "id").to_owned()), step).await {
         Ok(outcome) => {
-            tokio::time::timeout(PAGE_WAITS, outcome).await.ok();
-            Ok(seen_at(R::PAGE))
+            tokio::time::timeout(PAGE_TIMEOUT, outcome).await.ok();
+            Ok(redirect(R::PAGE))
         }
-        Err(refusal) => draw(&page, Some(refusal)).await,
+        Err(refusal) => render(&page, Some(refusal)).await,
     }
 }
 
-async fn live<R: Importer>(page: Page<R, Catalogue>) -> Answer {
+async fn live<R: ImportRight>(page: Page<R, CatalogueState>) -> HttpResult {
     let last = BlockId::last(&page.reader, R::SUBJECT.dataset()).await.map_err(failed)?;
-    page.stream(page.imports.clone(), move |words, view| {
-        vec![Fragment { name: "import", html: report::html(words, &visible::<R>(view), last.as_ref(), R::STEP) }]
+    page.stream(page.imports.clone(), move |l10n, view| {
+        vec![Fragment { name: "import", html: report::html(l10n, &visible::<R>(view), last.as_ref(), R::STEP) }]
     })
 }

@@ -8,16 +8,16 @@ use messages::v1::catalogue::ITEMS;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use web::address::escaped;
-use web::body::Form;
-use web::forms::{self, Field, Filled, Kind, choice};
+use web::body::FormBody;
+use web::forms::{self, Field, FieldKind, FormData, choice};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
+use web::page_layout::redirect;
 use web::rights::ChangeCatalogue;
-use web::sheet::seen_at;
-use web::texts::Words;
+use web::texts::Localizer;
 
-use super::edit::{self, Edit};
-use super::{Answer, Catalogue, catalogue, failed};
+use super::edit::{self, EditForm};
+use super::{CatalogueState, catalogue, failed};
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::tax_classes::TaxClasses;
 use crate::{browse, import, rules};
@@ -25,36 +25,40 @@ use crate::{browse, import, rules};
 pub const PATH: &str = "/catalogue/edit";
 
 /// The classes with their taxes. An item keeps a class that was removed until somebody chooses another.
-fn class_choices(words: &Words, classes: &TaxClasses, stored: Option<&Item>) -> Kind {
-    let mut choices = vec![choice("", words.say("item-tax-class-none"))];
-    choices.extend(classes.all().iter().map(|class| choice(&class.id.0, catalogue::class_text(words, class))));
+fn class_choices(l10n: &Localizer, classes: &TaxClasses, stored: Option<&Item>) -> FieldKind {
+    let mut choices = vec![choice("", l10n.tr("item-tax-class-none"))];
+    choices.extend(classes.all().iter().map(|class| choice(&class.id.0, catalogue::class_text(l10n, class))));
     let removed = stored.and_then(|item| item.tax_class.as_ref()).filter(|id| classes.by_id(id).is_none());
-    choices.extend(removed.map(|id| choice(&id.0, catalogue::removed_class_text(words, id))));
-    Kind::Choice(choices)
+    choices.extend(removed.map(|id| choice(&id.0, catalogue::removed_class_text(l10n, id))));
+    FieldKind::Choice(choices)
 }
 
 /// The class stands before the rate that it replaces. A shop without classes is not asked for one.
-fn fields(words: &Words, is_new: bool, classes: &TaxClasses, stored: Option<&Item>) -> Vec<Field> {
+fn fields(l10n: &Localizer, is_new: bool, classes: &TaxClasses, stored: Option<&Item>) -> Vec<Field> {
     let has_classes = !classes.all().is_empty() || stored.is_some_and(|item| item.tax_class.is_some());
-    let input = |field: &item::Field, name: &str| {
+    let input = |field: &item::ItemField, name: &str| {
         let kind = match field.kind {
-            item::Kind::Text | item::Kind::Vat | item::Kind::Hours | item::Kind::Weight => Kind::Text,
-            item::Kind::Texts => Kind::Texts,
-            item::Kind::Amount => Kind::Price,
-            item::Kind::Amounts(_) => Kind::Amount,
-            item::Kind::Whole(_) => Kind::Whole,
-            item::Kind::Flag => Kind::Flag,
-            item::Kind::TaxClass => class_choices(words, classes, stored),
-            item::Kind::Unit => Kind::Choice(
-                Unit::ALL.map(|unit| choice(unit.symbol(), words.say(&format!("item-unit-{unit}")))).into(),
+            item::ItemFieldKind::Text
+            | item::ItemFieldKind::Vat
+            | item::ItemFieldKind::Hours
+            | item::ItemFieldKind::Weight => FieldKind::Text,
+            item::ItemFieldKind::Texts => FieldKind::Texts,
+            item::ItemFieldKind::Amount => FieldKind::Price,
+            item::ItemFieldKind::Amounts(_) => FieldKind::Amount,
+            item::ItemFieldKind::Whole(_) => FieldKind::Whole,
+            item::ItemFieldKind::Flag => FieldKind::Flag,
+            item::ItemFieldKind::TaxClass => class_choices(l10n, classes, stored),
+            item::ItemFieldKind::Unit => FieldKind::Choice(
+                Unit::ALL.map(|unit| choice(unit.symbol(), l10n.tr(&format!("item-unit-{unit}")))).into(),
             ),
         };
-        let input = edit::field(words, "item", name, kind).fixed(name == "code" && !is_new);
-        if field.needed && !(has_classes && field.kind == item::Kind::Vat) { input } else { input.optional() }
+        let input = edit::field(l10n, "item", name, kind).fixed(name == "code" && !is_new);
+        if field.needed && !(has_classes && field.kind == item::ItemFieldKind::Vat) { input } else { input.optional() }
     };
-    let class = FIELDS.iter().find(|field| field.kind == item::Kind::TaxClass).filter(|_| has_classes);
-    let others = FIELDS.iter().filter(|field| field.kind != item::Kind::TaxClass);
-    let shown = others.flat_map(|field| class.filter(|_| field.kind == item::Kind::Vat).into_iter().chain([field]));
+    let class = FIELDS.iter().find(|field| field.kind == item::ItemFieldKind::TaxClass).filter(|_| has_classes);
+    let others = FIELDS.iter().filter(|field| field.kind != item::ItemFieldKind::TaxClass);
+    let shown =
+        others.flat_map(|field| class.filter(|_| field.kind == item::ItemFieldKind::Vat).into_iter().chain([field]));
     shown.flat_map(|field| field.columns().iter().map(|name| input(field, name))).collect()
 }
 
@@ -64,7 +68,7 @@ fn to_form(item: &Item) -> Value {
         form["vat"] = Value::Null;
     }
     for field in FIELDS {
-        if let item::Kind::Amounts(names) = field.kind
+        if let item::ItemFieldKind::Amounts(names) = field.kind
             && let Value::Array(ends) = form[field.name].take()
         {
             names.into_iter().zip(ends).for_each(|(name, end)| form[name] = end);
@@ -73,8 +77,8 @@ fn to_form(item: &Item) -> Value {
     form
 }
 
-fn from_form(words: &Words, mut form: Map<String, Value>) -> Result<Item, String> {
-    let unusable = |why: String| words.with("item-unusable", [("why", why.into())]);
+fn from_form(l10n: &Localizer, mut form: Map<String, Value>) -> Result<Item, String> {
+    let unusable = |why: String| l10n.tr_with("item-unusable", [("why", why.into())]);
     form.retain(|name, value| {
         !["vat", "tax_class"].contains(&name.as_str()) || value.as_str().is_some_and(|text| !text.is_empty())
     });
@@ -82,23 +86,23 @@ fn from_form(words: &Words, mut form: Map<String, Value>) -> Result<Item, String
         // The publisher gives an item the rate of its class.
         (true, false) => drop(form.insert("vat".to_owned(), "none".into())),
         (false, true) => (),
-        (true, true) | (false, false) => return Err(words.say("item-tax-class-or-rate")),
+        (true, true) | (false, false) => return Err(l10n.tr("item-tax-class-or-rate")),
     }
     for field in FIELDS {
         match field.kind {
-            item::Kind::Amounts(names) => {
+            item::ItemFieldKind::Amounts(names) => {
                 let ends = names.map(|name| form.remove(name).unwrap_or_default());
                 let value = match ends.iter().filter(|end| !end.is_null()).count() {
                     0 => Value::Null,
-                    1 => return Err(words.say("item-half-a-range")),
+                    1 => return Err(l10n.tr("item-half-a-range")),
                     _ => json!(ends),
                 };
                 form.insert(field.name.to_owned(), value);
             }
-            item::Kind::Weight | item::Kind::Vat | item::Kind::Hours => {
+            item::ItemFieldKind::Weight | item::ItemFieldKind::Vat | item::ItemFieldKind::Hours => {
                 if let Some(Value::String(text)) = form.get(field.name) {
                     let value = import::read(field.kind, text, true);
-                    form[field.name] = value.map_err(|mistake| unusable(forms::explain(words, &mistake)))?;
+                    form[field.name] = value.map_err(|invalid| unusable(forms::explain(l10n, &invalid)))?;
                 }
             }
             _ => (),
@@ -109,100 +113,101 @@ fn from_form(words: &Words, mut form: Map<String, Value>) -> Result<Item, String
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
-pub struct Asked {
+pub struct ItemQuery {
     code: String,
 }
 
-type Here = Page<ChangeCatalogue, Catalogue>;
+type ItemPage = Page<ChangeCatalogue, CatalogueState>;
 
-async fn draw(
-    page: &Here,
+async fn render(
+    page: &ItemPage,
     is_new: bool,
-    filled: &Filled,
-    refusal: Option<&Refusal>,
+    form_data: &FormData,
+    refusal: Option<&HttpError>,
     to_confirm: Option<String>,
-) -> Answer {
+) -> HttpResult {
     let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
     let stored =
-        if is_new { None } else { browse::item(&page.reader, forms::text(filled, "code")).await.map_err(failed)? };
-    let words = &page.words;
-    let title = if is_new { words.say("item-new") } else { forms::text(filled, "name").to_owned() };
-    let body = Edit {
-        words,
+        if is_new { None } else { browse::item(&page.reader, forms::text(form_data, "code")).await.map_err(failed)? };
+    let l10n = &page.l10n;
+    let title = if is_new { l10n.tr("item-new") } else { forms::text(form_data, "name").to_owned() };
+    let body = EditForm {
+        l10n,
         refusal,
         to_confirm,
         note: String::new(),
         action: PATH.to_owned(),
         hidden: ("is_new", is_new.to_string()),
-        fields: forms::draw(words, "item", &fields(words, is_new, &classes, stored.as_ref()), filled)?,
+        fields: forms::render(l10n, "item", &fields(l10n, is_new, &classes, stored.as_ref()), form_data)?,
         may_change: true,
-        remove: (!is_new).then(|| (words.say("item-remove"), words.say("item-remove-sure"))),
-        back: (words.say("catalogue-back"), catalogue::PATH),
+        remove: (!is_new).then(|| (l10n.tr("item-remove"), l10n.tr("item-remove-sure"))),
+        back: (l10n.tr("catalogue-back"), catalogue::PATH),
     };
-    edit::answer(page, &title, catalogue::PATH, &body, refusal)
+    edit::respond(page, &title, catalogue::PATH, &body, refusal)
 }
 
-pub async fn page(page: Here, asked: Query<Asked>) -> Answer {
-    let is_new = asked.code.is_empty();
+pub async fn page(page: ItemPage, query: Query<ItemQuery>) -> HttpResult {
+    let is_new = query.code.is_empty();
     let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
-    let filled = if is_new {
+    let form_data = if is_new {
         let first_class = classes.all().first().map(|class| &class.id);
         forms::fill(
-            &fields(&page.words, is_new, &classes, None),
+            &fields(&page.l10n, is_new, &classes, None),
             &json!({ "discountable": true, "tax_class": first_class }),
         )
     } else {
-        let found = browse::item(&page.reader, &asked.code).await.map_err(failed)?;
-        let item = found.ok_or_else(|| Refusal::not_found(page.say("item-unknown")))?;
-        edit::opened(&fields(&page.words, is_new, &classes, Some(&item)), &to_form(&item))
+        let found = browse::item(&page.reader, &query.code).await.map_err(failed)?;
+        let item = found.ok_or_else(|| HttpError::not_found(page.tr("item-unknown")))?;
+        edit::opened(&fields(&page.l10n, is_new, &classes, Some(&item)), &to_form(&item))
     };
-    draw(&page, is_new, &filled, None, None).await
+    render(&page, is_new, &form_data, None, None).await
 }
 
 /// The question about a price that is probably mistyped.
-fn price_question(words: &Words, old: Option<&Item>, new: &Item) -> Option<String> {
+fn price_question(l10n: &Localizer, old: Option<&Item>, new: &Item) -> Option<String> {
     // An open price is entered at the till, so the catalogue's may well be zero.
     let is_free = |item: &Item| item.price.is_zero() && item.open_price.is_none();
-    let price = ("new", words.money(new.price).into());
+    let price = ("new", l10n.money(new.price).into());
     if new.price.is_zero() {
-        return (is_free(new) && !old.is_some_and(is_free)).then(|| words.with("edit-price-zero", [price]));
+        return (is_free(new) && !old.is_some_and(is_free)).then(|| l10n.tr_with("edit-price-zero", [price]));
     }
     let old = old.filter(|old| rules::price_jumps(old.price, new.price))?;
-    Some(words.with("edit-price-jump", [("old", words.money(old.price).into()), price]))
+    Some(l10n.tr_with("edit-price-jump", [("old", l10n.money(old.price).into()), price]))
 }
 
-async fn change(page: &Here, sent: &mut Filled) -> Answer {
-    let (words, is_new) = (&page.words, edit::is_new(sent));
+async fn change(page: &ItemPage, sent: &mut FormData) -> HttpResult {
+    let l10n = &page.l10n;
+    let is_new = edit::is_new(sent);
     let code = ItemCode(forms::text(sent, "code").to_owned());
     let version = RowVersion::read(&page.reader, ITEMS, &code.0).await.map_err(failed)?;
     let stored = browse::item(&page.reader, &code.0).await.map_err(failed)?;
     let classes = TaxClasses::read(&page.reader).await.map_err(failed)?;
-    let fields = fields(words, is_new, &classes, stored.as_ref());
+    let fields = fields(l10n, is_new, &classes, stored.as_ref());
     if is_new && stored.is_some() {
-        return Err(Refusal::against_rules(words.with("item-there-already", [("code", code.0.into())])));
+        return Err(HttpError::against_rules(l10n.tr_with("item-there-already", [("code", code.0.into())])));
     }
-    edit::require_fresh(words, &fields, stored.as_ref().map(to_form).as_ref(), sent)?;
+    edit::require_fresh(l10n, &fields, stored.as_ref().map(to_form).as_ref(), sent)?;
     if edit::removes(sent) {
-        page.change.edit(words, &page.visitor, Some(version), RowEdit::RemoveItem(code)).await?;
-        return Ok(seen_at(catalogue::PATH));
+        page.change.edit(l10n, &page.principal, Some(version), RowEdit::RemoveItem(code)).await?;
+        return Ok(redirect(catalogue::PATH));
     }
-    let read = forms::read(words, &fields, sent);
-    let item = read.and_then(|form| from_form(words, form)).map_err(Refusal::against_rules)?;
+    let read = forms::read(l10n, &fields, sent);
+    let item = read.and_then(|form| from_form(l10n, form)).map_err(HttpError::against_rules)?;
     // Nobody is asked to confirm what would then be refused.
-    rules::refuse_item(&item).map_err(|invalid| Refusal::against_rules(invalid.said(words)))?;
+    rules::refuse_item(&item).map_err(|invalid| HttpError::against_rules(invalid.message(l10n)))?;
     let price = item.price.to_string();
     if forms::text(sent, "confirmed_price") != price
-        && let Some(question) = price_question(words, stored.as_ref(), &item)
+        && let Some(question) = price_question(l10n, stored.as_ref(), &item)
     {
-        return draw(page, is_new, sent, Some(&Refusal::conflict(question)), Some(price)).await;
+        return render(page, is_new, sent, Some(&HttpError::conflict(question)), Some(price)).await;
     }
-    page.change.edit(words, &page.visitor, Some(version), RowEdit::PutItem(Box::new(item))).await?;
-    Ok(seen_at(&format!("{}/items/{}", catalogue::PATH, escaped(&code.0))))
+    page.change.edit(l10n, &page.principal, Some(version), RowEdit::PutItem(Box::new(item))).await?;
+    Ok(redirect(&format!("{}/items/{}", catalogue::PATH, escaped(&code.0))))
 }
 
-pub async fn save(page: Here, Form(mut sent): Form<Filled>) -> Answer {
+pub async fn save(page: ItemPage, FormBody(mut sent): FormBody<FormData>) -> HttpResult {
     match change(&page, &mut sent).await {
         Ok(answer) => Ok(answer),
-        Err(refusal) => draw(&page, edit::is_new(&sent), &sent, Some(&refusal), None).await,
+        Err(refusal) => render(&page, edit::is_new(&sent), &sent, Some(&refusal), None).await,
     }
 }

@@ -5,22 +5,22 @@ use askama::Template;
 use domain::ids::{OperatorNumber, StoreId};
 use domain::word::word_of;
 use messages::v1::business::Directory;
-use messages::v1::catalogue::{Operator, Role};
+use messages::v1::catalogue::{Operator, OperatorRole};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use web::address::escaped;
-use web::body::Form;
-use web::forms::{self, Field, Filled, Kind, stale};
+use web::body::FormBody;
+use web::forms::{self, Field, FieldKind, FormData, stale};
+use web::http_error::{HttpError, HttpResult};
+use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::places::{store_choices, store_names};
-use web::refusal::Refusal;
-use web::sheet::{Section, Sheet, Told, seen_at};
 use web::table::{Cell, Table, TableOf};
-use web::texts::Words;
+use web::texts::Localizer;
 
-use super::edit::{self, Edit};
-use super::staff::{self, Manager};
+use super::edit::{self, EditForm};
+use super::staff::{self, StaffPage};
 use super::till_settings::sections::ROLES;
-use super::{Answer, failed, imports};
+use super::{failed, imports};
 use crate::browse;
 use crate::publisher::edits::RowEdit;
 use crate::requests::NewOperator;
@@ -31,60 +31,66 @@ const ROWS_SHOWN: usize = 100;
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
-pub struct Asked {
+pub struct PeopleQuery {
     after: String,
     number: String,
     saved: bool,
 }
 
-pub async fn page(page: Manager, asked: Query<Asked>) -> Answer {
-    let words = &page.words;
-    let (people, next) = staff::list(&page, &asked.after, ROWS_SHOWN).await?;
-    let mut section = Section::new(words.say("people-title"));
-    section.table = Some(table(words, &page.site.directory(), &people));
-    section.links.push((words.say("person-add"), PERSON.to_owned()));
-    if page.visitor.stores.is_all() {
-        section.links.push((words.say("import-file"), imports::PEOPLE.to_owned()));
+pub async fn page(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
+    let l10n = &page.l10n;
+    let (people, next) = staff::list(&page, &query.after, ROWS_SHOWN).await?;
+    let mut section = Section::new(l10n.tr("people-title"));
+    section.table = Some(table(l10n, &page.site.directory(), &people));
+    section.links.push((l10n.tr("person-add"), PERSON.to_owned()));
+    if page.principal.stores.is_all() {
+        section.links.push((l10n.tr("import-file"), imports::PEOPLE.to_owned()));
     }
     if let Some(last) = next {
-        section.links.push((words.say("next-page"), format!("{PATH}?after={}", escaped(&last))));
+        section.links.push((l10n.tr("next-page"), format!("{PATH}?after={}", escaped(&last))));
     }
-    section.links.push((words.say("people-roles"), "/tills/settings/roles".to_owned()));
-    let told = Told::done(asked.saved.then(|| words.say("saved")));
-    page.draw_sheet(&words.say("people-menu"), PATH, &Sheet { told, sections: vec![section], ..Sheet::default() })
+    section.links.push((l10n.tr("people-roles"), "/tills/settings/roles".to_owned()));
+    let flash = Flash::done(query.saved.then(|| l10n.tr("saved")));
+    page.render_sheet(
+        &l10n.tr("people-menu"),
+        PATH,
+        &PageLayout { flash, sections: vec![section], ..PageLayout::default() },
+    )
 }
 
-fn table(words: &Words, directory: &Directory, people: &[Operator]) -> Table {
+fn table(l10n: &Localizer, directory: &Directory, people: &[Operator]) -> Table {
     let link = |number: &str| Cell::link(number, format!("{PERSON}?number={}", escaped(number)));
-    TableOf::new(words.say("people-title"), people)
-        .text(words.say("person-number"), |person| link(&person.number.0))
-        .text(words.say("person-name"), |person| Cell::text(&person.name).tone("wide"))
-        .text(words.say("person-role"), |person| words.word(word_of(&person.role)))
-        .text(words.say("person-stores"), |person| match person.stores.as_slice() {
-            [] => Cell::text(words.say("person-stores-all")).tone("quiet"),
+    TableOf::new(l10n.tr("people-title"), people)
+        .text(l10n.tr("person-number"), |person| link(&person.number.0))
+        .text(l10n.tr("person-name"), |person| Cell::text(&person.name).tone("wide"))
+        .text(l10n.tr("person-role"), |person| l10n.word(word_of(&person.role)))
+        .text(l10n.tr("person-stores"), |person| match person.stores.as_slice() {
+            [] => Cell::text(l10n.tr("person-stores-all")).tone("quiet"),
             stores => Cell::text(store_names(directory, stores.iter().map(StoreId::as_str))).tone("wide"),
         })
-        .text(words.say("person-card"), |person| match person.card_hash {
-            Some(_) => Cell::text(words.say("yes")),
-            None => Cell::text(words.say("no")).tone("quiet"),
+        .text(l10n.tr("person-card"), |person| match person.card_hash {
+            Some(_) => Cell::text(l10n.tr("yes")),
+            None => Cell::text(l10n.tr("no")).tone("quiet"),
         })
-        .or(words.say("people-none"))
+        .or(l10n.tr("people-none"))
 }
 
-fn fields(page: &Manager, is_new: bool, filled: &Filled) -> Vec<Field> {
-    let (words, own) = (&page.words, &page.visitor.stores);
-    let field = |name, kind| edit::field(words, "person", name, kind);
-    let roles = edit::choices(words, ROLES.map(|(_, name)| name));
+fn fields(page: &StaffPage, is_new: bool, form_data: &FormData) -> Vec<Field> {
+    let l10n = &page.l10n;
+    let own = &page.principal.stores;
+    let field = |name, kind| edit::field(l10n, "person", name, kind);
+    let roles = edit::choices(l10n, ROLES.map(|(_, name)| name));
     // A store that has no record yet is offered too, if the operator or the visitor has it.
-    let checked: Vec<&str> = forms::texts(filled, "stores").collect();
+    let checked: Vec<&str> = forms::texts(form_data, "stores").collect();
     let directory = page.site.directory();
     let codes = directory.store_codes().chain(checked.iter().copied()).chain(own.0.iter().map(StoreId::as_str));
-    let stores = field("stores", Kind::Words(store_choices(&directory, codes.filter(|code| own.has(code)), &checked)));
+    let stores =
+        field("stores", FieldKind::Words(store_choices(&directory, codes.filter(|code| own.has(code)), &checked)));
     vec![
-        field("number", Kind::Text).fixed(!is_new),
-        field("name", Kind::Text),
-        field("role", Kind::Choice(roles)),
-        if own.is_all() { stores.help(words.say("person-stores-none-is-all")) } else { stores },
+        field("number", FieldKind::Text).fixed(!is_new),
+        field("name", FieldKind::Text),
+        field("role", FieldKind::Choice(roles)),
+        if own.is_all() { stores.help(l10n.tr("person-stores-none-is-all")) } else { stores },
     ]
 }
 
@@ -95,8 +101,8 @@ fn to_form(operator: &Operator) -> Value {
 /// The ordinary fields, plus masked inputs for the PIN and the card, which are never sent back.
 #[derive(Template)]
 #[template(path = "till_person.html")]
-struct Person<'a> {
-    words: &'a Words,
+struct OperatorTemplate<'a> {
+    l10n: &'a Localizer,
     fields: String,
     is_new: bool,
     has_card: bool,
@@ -105,52 +111,65 @@ struct Person<'a> {
     had_secrets: bool,
 }
 
-fn draw(page: &Manager, is_new: bool, has_card: bool, filled: &Filled, refusal: Option<&Refusal>) -> Answer {
-    let words = &page.words;
-    let title = if is_new { words.say("person-new") } else { forms::text(filled, "name").to_owned() };
-    let fields = forms::draw(words, "person", &fields(page, is_new, filled), filled)?;
-    let has = |name| !forms::text(filled, name).is_empty();
-    let fields =
-        Person { words, fields, is_new, has_card, drops_card: has("no_card"), had_secrets: has("pin") || has("card") }
-            .render();
-    let body = Edit {
-        words,
+fn render(
+    page: &StaffPage,
+    is_new: bool,
+    has_card: bool,
+    form_data: &FormData,
+    refusal: Option<&HttpError>,
+) -> HttpResult {
+    let l10n = &page.l10n;
+    let title = if is_new { l10n.tr("person-new") } else { forms::text(form_data, "name").to_owned() };
+    let fields = forms::render(l10n, "person", &fields(page, is_new, form_data), form_data)?;
+    let has = |name| !forms::text(form_data, name).is_empty();
+    let fields = OperatorTemplate {
+        l10n,
+        fields,
+        is_new,
+        has_card,
+        drops_card: has("no_card"),
+        had_secrets: has("pin") || has("card"),
+    }
+    .render();
+    let body = EditForm {
+        l10n,
         refusal,
         to_confirm: None,
         note: String::new(),
         action: PERSON.to_owned(),
         hidden: ("is_new", is_new.to_string()),
-        fields: fields.map_err(|error| Refusal::failed(error.to_string()))?,
+        fields: fields.map_err(|error| HttpError::internal(error.to_string()))?,
         may_change: true,
-        remove: (!is_new).then(|| (words.say("person-remove"), words.say("person-remove-sure"))),
-        back: (words.say("people-all"), PATH),
+        remove: (!is_new).then(|| (l10n.tr("person-remove"), l10n.tr("person-remove-sure"))),
+        back: (l10n.tr("people-all"), PATH),
     };
-    edit::answer(page, &title, PATH, &body, refusal)
+    edit::respond(page, &title, PATH, &body, refusal)
 }
 
-pub async fn person(page: Manager, asked: Query<Asked>) -> Answer {
-    let fields = fields(&page, asked.number.is_empty(), &Filled::new());
-    if asked.number.is_empty() {
-        return draw(&page, true, false, &forms::fill(&fields, &json!({ "stores": page.visitor.stores.0 })), None);
+pub async fn person(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
+    let fields = fields(&page, query.number.is_empty(), &FormData::new());
+    if query.number.is_empty() {
+        return render(&page, true, false, &forms::fill(&fields, &json!({ "stores": page.principal.stores.0 })), None);
     }
-    let (found, _) = staff::find(&page, &asked.number).await?;
-    let found = found.ok_or_else(|| Refusal::not_found(page.say("person-unknown")))?;
-    draw(&page, false, found.card_hash.is_some(), &edit::opened(&fields, &to_form(&found)), None)
+    let (found, _) = staff::find(&page, &query.number).await?;
+    let found = found.ok_or_else(|| HttpError::not_found(page.tr("person-unknown")))?;
+    render(&page, false, found.card_hash.is_some(), &edit::opened(&fields, &to_form(&found)), None)
 }
 
 /// The part of the form that may be shown again.
 #[derive(Deserialize)]
-struct Shown {
+struct PublicFields {
     number: OperatorNumber,
     name: String,
-    role: Role,
+    role: OperatorRole,
     stores: Vec<StoreId>,
 }
 
-fn from_form(words: &Words, fields: &[Field], sent: &Filled) -> Result<NewOperator, Refusal> {
-    let shown = forms::read(words, fields, sent).map_err(Refusal::against_rules)?;
+fn from_form(l10n: &Localizer, fields: &[Field], sent: &FormData) -> Result<NewOperator, HttpError> {
+    let shown = forms::read(l10n, fields, sent).map_err(HttpError::against_rules)?;
     let shown = serde_json::from_value(Value::Object(shown));
-    let Shown { number, name, role, stores } = shown.map_err(|error| Refusal::bad_request(error.to_string()))?;
+    let PublicFields { number, name, role, stores } =
+        shown.map_err(|error| HttpError::bad_request(error.to_string()))?;
     // No checked store means all of them only in a form that showed the operator's stores.
     let stores = (!stores.is_empty() || stale::is_stamped(sent)).then_some(stores);
     let given = |name| Some(forms::text(sent, name).to_owned()).filter(|text| !text.is_empty());
@@ -159,32 +178,34 @@ fn from_form(words: &Words, fields: &[Field], sent: &Filled) -> Result<NewOperat
 }
 
 /// Refuses a number that is taken. Its holder is named only to those who manage them.
-async fn require_free(page: &Manager, number: &str) -> Result<(), Refusal> {
+async fn require_free(page: &StaffPage, number: &str) -> Result<(), HttpError> {
     let Some(holder) = browse::operator(&page.reader, number).await.map_err(failed)? else { return Ok(()) };
-    Err(Refusal::against_rules(if page.visitor.stores.cover(&holder.stores) {
-        page.words.with("person-number-taken", [("number", number.into()), ("name", holder.name.into())])
+    Err(HttpError::against_rules(if page.principal.stores.cover(&holder.stores) {
+        page.l10n.tr_with("person-number-taken", [("number", number.into()), ("name", holder.name.into())])
     } else {
-        page.words.with("person-number-in-use", [("number", number.into())])
+        page.l10n.tr_with("person-number-in-use", [("number", number.into())])
     }))
 }
 
-pub async fn change(page: Manager, Form(mut sent): Form<Filled>) -> Answer {
-    let (words, number) = (&page.words, forms::text(&sent, "number").to_owned());
+pub async fn change(page: StaffPage, FormBody(mut sent): FormBody<FormData>) -> HttpResult {
+    let l10n = &page.l10n;
+    let number = forms::text(&sent, "number").to_owned();
     let found = staff::find(&page, &number).await;
     let has_card = !edit::is_new(&sent) && matches!(&found, Ok((Some(Operator { card_hash: Some(_), .. }), _)));
     let saved = async {
         if edit::is_new(&sent) {
             require_free(&page, &number).await?;
         }
-        let ((stored, version), fields) = (found?, fields(&page, edit::is_new(&sent), &sent));
-        edit::require_fresh(words, &fields, stored.as_ref().map(to_form).as_ref(), &mut sent)?;
+        let (stored, version) = found?;
+        let fields = fields(&page, edit::is_new(&sent), &sent);
+        edit::require_fresh(l10n, &fields, stored.as_ref().map(to_form).as_ref(), &mut sent)?;
         let edit = if edit::removes(&sent) {
             RowEdit::RemoveOperator(OperatorNumber(number))
         } else {
-            staff::put(&page, words, from_form(words, &fields, &sent)?, stored.is_some())?
+            staff::put(&page, l10n, from_form(l10n, &fields, &sent)?, stored.is_some())?
         };
-        page.change.edit(words, &page.visitor, Some(version), edit).await
+        page.change.edit(l10n, &page.principal, Some(version), edit).await
     };
-    let Err(refusal) = saved.await else { return Ok(seen_at(&format!("{PATH}?saved=true"))) };
-    draw(&page, edit::is_new(&sent), has_card, &sent, Some(&refusal))
+    let Err(refusal) = saved.await else { return Ok(redirect(&format!("{PATH}?saved=true"))) };
+    render(&page, edit::is_new(&sent), has_card, &sent, Some(&refusal))
 }

@@ -12,18 +12,18 @@ use sea_orm::{DatabaseConnection, DbErr};
 use serde::Deserialize;
 use serde_json::Value;
 use web::address::escaped;
-use web::body::Form;
-use web::forms::{self, Filled};
+use web::body::FormBody;
+use web::forms::{self, FormData};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
+use web::page_layout::{PageLayout, Section, redirect};
 use web::places::{store_choices, store_names};
-use web::refusal::Refusal;
-use web::rights::{ChangeCatalogue, Right, Stores, ViewCatalogue};
-use web::sheet::{Section, Sheet, seen_at};
+use web::rights::{ChangeCatalogue, Right, StoreScope, ViewCatalogue};
 use web::table::{Cell, Table, TableOf};
-use web::texts::Words;
+use web::texts::Localizer;
 
-use super::edit::{self, Edit};
-use super::{Answer, Catalogue, failed};
+use super::edit::{self, EditForm};
+use super::{CatalogueState, failed};
 use crate::browse;
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::requests::{PutTillSettings, SettingsKey};
@@ -33,8 +33,8 @@ pub const PATH: &str = "/tills/settings";
 /// How many store overrides the index page lists. A sensibly configured chain has far fewer.
 const KEYS_SHOWN_MAX: usize = 2_000;
 
-pub async fn index(page: Page<ViewCatalogue, Catalogue>) -> Answer {
-    let words = &page.words;
+pub async fn index(page: Page<ViewCatalogue, CatalogueState>) -> HttpResult {
+    let l10n = &page.l10n;
     let mut keys: Vec<String> = Vec::new();
     let cut_short = loop {
         let more = browse::till_settings(&page.reader, keys.last().map(String::as_str), browse::PAGE_ROWS_MAX);
@@ -45,67 +45,67 @@ pub async fn index(page: Page<ViewCatalogue, Catalogue>) -> Answer {
             break !at_end;
         }
     };
-    keys.retain(|key| is_visible(&page.visitor.stores, key));
-    let mut section = Section::new(words.say("settings-sections"));
-    section.note = words.say("settings-note");
+    keys.retain(|key| is_visible(&page.principal.stores, key));
+    let mut section = Section::new(l10n.tr("settings-sections"));
+    section.note = l10n.tr("settings-note");
     if cut_short {
-        section.note = format!("{} {}", section.note, words.say("settings-cut-short"));
+        section.note = format!("{} {}", section.note, l10n.tr("settings-cut-short"));
     }
-    section.table = Some(table(words, &page.site.directory(), &keys));
-    page.draw_sheet(&words.say("settings-menu"), PATH, &Sheet { sections: vec![section], ..Sheet::default() })
+    section.table = Some(table(l10n, &page.site.directory(), &keys));
+    page.render_sheet(&l10n.tr("settings-menu"), PATH, &PageLayout { sections: vec![section], ..PageLayout::default() })
 }
 
 /// Whether the key of a published section is that of the chain or of one of `stores`.
-pub(super) fn is_visible(stores: &Stores, key: &str) -> bool {
+pub(super) fn is_visible(stores: &StoreScope, key: &str) -> bool {
     key.split_once('/').is_none_or(|(_, store)| stores.has(store))
 }
 
-fn table(words: &Words, directory: &Directory, keys: &[String]) -> Table {
+fn table(l10n: &Localizer, directory: &Directory, keys: &[String]) -> Table {
     let own =
         |name: &str| store_names(directory, keys.iter().filter_map(|key| key.strip_prefix(name)?.strip_prefix('/')));
-    TableOf::new(words.say("settings-sections"), SECTIONS.map(|kind| (kind.name, sections::title(words, kind.name))))
-        .text(words.say("settings-section"), |(name, (title, _))| Cell::link(title, format!("{PATH}/{name}")))
-        .text(words.say("settings-about"), |(_, (_, about))| Cell::text(about).tone("wide"))
-        .text(words.say("settings-all-stores"), |(name, _)| match keys.iter().any(|key| key == name) {
-            true => Cell::text(words.say("settings-changed")),
-            false => Cell::text(words.say("settings-built-in")).tone("quiet"),
+    TableOf::new(l10n.tr("settings-sections"), SECTIONS.map(|kind| (kind.name, sections::title(l10n, kind.name))))
+        .text(l10n.tr("settings-section"), |(name, (title, _))| Cell::link(title, format!("{PATH}/{name}")))
+        .text(l10n.tr("settings-about"), |(_, (_, about))| Cell::text(about).tone("wide"))
+        .text(l10n.tr("settings-all-stores"), |(name, _)| match keys.iter().any(|key| key == name) {
+            true => Cell::text(l10n.tr("settings-changed")),
+            false => Cell::text(l10n.tr("settings-built-in")).tone("quiet"),
         })
-        .text(words.say("settings-own-stores"), |&(name, _)| Cell::text(own(name)).tone("wide"))
+        .text(l10n.tr("settings-own-stores"), |&(name, _)| Cell::text(own(name)).tone("wide"))
         .or(String::new())
 }
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
-pub struct Asked {
+pub struct SettingsQuery {
     store: String,
     saved: bool,
 }
 
 #[derive(Template)]
 #[template(path = "till_section.html")]
-struct Body<'a> {
-    words: &'a Words,
+struct SettingsTemplate<'a> {
+    l10n: &'a Localizer,
     about: String,
     address: &'a str,
     store: &'a str,
     stores: Vec<forms::Choice>,
     saved: bool,
-    edit: Edit<'a>,
+    edit: EditForm<'a>,
 }
 
-fn place(store: &str) -> Result<Option<StoreId>, Refusal> {
+fn place(store: &str) -> Result<Option<StoreId>, HttpError> {
     let store = store.trim();
     let parsed = (!store.is_empty()).then(|| StoreId::new(store)).transpose();
-    parsed.map_err(|error| Refusal::bad_request(format!("{error}.")))
+    parsed.map_err(|error| HttpError::bad_request(format!("{error}.")))
 }
 
-fn known(words: &Words, section: &str) -> Result<SectionKind, Refusal> {
-    find(section).map_err(|error| Refusal::not_found(error.said(words) + "."))
+fn known(l10n: &Localizer, section: &str) -> Result<SectionKind, HttpError> {
+    find(section).map_err(|error| HttpError::not_found(error.message(l10n) + "."))
 }
 
 /// Where the effective settings come from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Whose {
+pub enum SettingsOrigin {
     /// Published for exactly the store, or the chain, that was asked for.
     Own,
     Chain,
@@ -117,12 +117,12 @@ pub async fn in_force(
     reader: &DatabaseConnection,
     kind: SectionKind,
     store: Option<&StoreId>,
-) -> Result<(Value, Whose), DbErr> {
+) -> Result<(Value, SettingsOrigin), DbErr> {
     if let Some(own) = browse::till_section(reader, kind, store).await? {
-        return Ok((own, Whose::Own));
+        return Ok((own, SettingsOrigin::Own));
     }
     let chain = if store.is_some() { browse::till_section(reader, kind, None).await? } else { None };
-    Ok(chain.map_or_else(|| (kind.defaults(), Whose::BuiltIn), |chain| (chain, Whose::Chain)))
+    Ok(chain.map_or_else(|| (kind.defaults(), SettingsOrigin::BuiltIn), |chain| (chain, SettingsOrigin::Chain)))
 }
 
 /// The effective settings as the API and the command show them.
@@ -134,7 +134,9 @@ pub async fn for_programs(
     store: Option<&StoreId>,
 ) -> Result<Value, DbErr> {
     let (mut value, _) = in_force(reader, kind, store).await?;
-    if let Some(fields) = value.as_object_mut().filter(|_| kind.name == <ReceiptText as settings::Section>::NAME) {
+    if let Some(fields) =
+        value.as_object_mut().filter(|_| kind.name == <ReceiptText as settings::SettingsSection>::NAME)
+    {
         let is_set_up = read_business(reader).await?.business.is_some();
         fields.entry("language").or_insert(if is_set_up { "" } else { ReceiptText::UNRECORDED_LANGUAGE }.into());
     }
@@ -142,85 +144,97 @@ pub async fn for_programs(
 }
 
 /// Draw the page. A refused form keeps what was typed.
-async fn draw<R>(
-    page: &Page<R, Catalogue>,
+async fn render<R>(
+    page: &Page<R, CatalogueState>,
     kind: SectionKind,
     store: Option<&StoreId>,
     saved: bool,
-    refused: Option<(&Filled, &Refusal)>,
-) -> Answer {
-    let words = &page.words;
-    store.map_or(Ok(()), |store| page.visitor.require_store(store.as_str()))?;
+    refused: Option<(&FormData, &HttpError)>,
+) -> HttpResult {
+    let l10n = &page.l10n;
+    store.map_or(Ok(()), |store| page.principal.require_store(store.as_str()))?;
     let (value, whose) = in_force(&page.reader, kind, store).await.map_err(failed)?;
-    let fields = sections::fields(words, kind.name);
-    let filled = match refused {
-        Some((filled, _)) => filled.clone(),
+    let fields = sections::fields(l10n, kind.name);
+    let form_data = match refused {
+        Some((form_data, _)) => form_data.clone(),
         None => edit::opened(&fields, &sections::to_form(kind.name, &value)),
     };
     let code = store.map_or("", StoreId::as_str);
     let directory = page.site.directory();
-    let codes = directory.store_codes().filter(|code| page.visitor.stores.has(code));
+    let codes = directory.store_codes().filter(|code| page.principal.stores.has(code));
     let stores = store_choices(&directory, codes.chain(store.map(StoreId::as_str)), &[code]);
     let note = match (whose, store) {
-        (Whose::Own, Some(_)) => "section-store-own",
-        (Whose::Chain, _) => "section-store-of-chain",
-        (Whose::BuiltIn, Some(_)) => "section-store-built-in",
-        (Whose::Own, None) => "section-chain-changed",
-        (Whose::BuiltIn, None) => "section-chain-built-in",
+        (SettingsOrigin::Own, Some(_)) => "section-store-own",
+        (SettingsOrigin::Chain, _) => "section-store-of-chain",
+        (SettingsOrigin::BuiltIn, Some(_)) => "section-store-built-in",
+        (SettingsOrigin::Own, None) => "section-chain-changed",
+        (SettingsOrigin::BuiltIn, None) => "section-chain-built-in",
     };
     let back_to = if store.is_some() { "section-use-chain" } else { "section-use-built-in" };
-    let (title, about) = sections::title(words, kind.name);
-    let (address, refusal) = (format!("{PATH}/{}", kind.name), refused.map(|(_, refusal)| refusal));
-    let edit = Edit {
-        words,
+    let (title, about) = sections::title(l10n, kind.name);
+    let address = format!("{PATH}/{}", kind.name);
+    let refusal = refused.map(|(_, refusal)| refusal);
+    let edit = EditForm {
+        l10n,
         refusal,
         to_confirm: None,
-        note: words.say(note),
+        note: l10n.tr(note),
         action: address.clone(),
         hidden: ("store", code.to_owned()),
-        fields: forms::draw(words, "section", &fields, &filled)?,
+        fields: forms::render(l10n, "section", &fields, &form_data)?,
         may_change: page.may(Right::ChangeCatalogue),
-        remove: (whose == Whose::Own).then(|| (words.say(back_to), words.say("section-remove-sure"))),
-        back: (words.say("section-all"), PATH),
+        remove: (whose == SettingsOrigin::Own).then(|| (l10n.tr(back_to), l10n.tr("section-remove-sure"))),
+        back: (l10n.tr("section-all"), PATH),
     };
-    let body = Body { words, about, address: &address, store: code, stores, saved, edit };
-    edit::answer(page, &title, PATH, &body, refusal)
+    let body = SettingsTemplate { l10n, about, address: &address, store: code, stores, saved, edit };
+    edit::respond(page, &title, PATH, &body, refusal)
 }
 
-pub async fn page(page: Page<ViewCatalogue, Catalogue>, section: Path<String>, asked: Query<Asked>) -> Answer {
-    draw(&page, known(&page.words, &section)?, place(&asked.store)?.as_ref(), asked.saved, None).await
+pub async fn page(
+    page: Page<ViewCatalogue, CatalogueState>,
+    section: Path<String>,
+    query: Query<SettingsQuery>,
+) -> HttpResult {
+    render(&page, known(&page.l10n, &section)?, place(&query.store)?.as_ref(), query.saved, None).await
 }
 
-type Editor = Page<ChangeCatalogue, Catalogue>;
+type SettingsPage = Page<ChangeCatalogue, CatalogueState>;
 
-async fn change(page: &Editor, kind: SectionKind, store: Option<&StoreId>, sent: &mut Filled) -> Result<(), Refusal> {
-    let (words, fields) = (&page.words, sections::fields(&page.words, kind.name));
+async fn change(
+    page: &SettingsPage,
+    kind: SectionKind,
+    store: Option<&StoreId>,
+    sent: &mut FormData,
+) -> Result<(), HttpError> {
+    let l10n = &page.l10n;
+    let fields = sections::fields(&page.l10n, kind.name);
     let key = SettingsKey { section: kind.name.to_owned(), store: store.cloned() };
     let version = RowVersion::read(&page.reader, TILL_SETTINGS, &key.to_string()).await.map_err(failed)?;
     let (current, whose) = in_force(&page.reader, kind, store).await.map_err(failed)?;
-    edit::require_fresh(words, &fields, Some(&sections::to_form(kind.name, &current)), sent)?;
+    edit::require_fresh(l10n, &fields, Some(&sections::to_form(kind.name, &current)), sent)?;
     let edit = if edit::removes(sent) {
         RowEdit::RemoveSettings(key)
     } else {
-        let value = forms::read(words, &fields, sent).and_then(|read| sections::from_form(words, kind.name, read));
-        let mut value = value.map_err(Refusal::against_rules)?;
+        let value = forms::read(l10n, &fields, sent).and_then(|read| sections::from_form(l10n, kind.name, read));
+        let mut value = value.map_err(HttpError::against_rules)?;
         sections::keep_receipt_design(kind.name, &current, &mut value);
         // Tax classes have a page of their own. A store that has none of its own goes on following the chain's.
-        if let Some(classes) = current.get("classes").filter(|_| whose == Whose::Own) {
+        if let Some(classes) = current.get("classes").filter(|_| whose == SettingsOrigin::Own) {
             value["classes"] = classes.clone();
         }
         RowEdit::PutSettings(PutTillSettings { key, json: value.to_string() })
     };
-    page.change.edit(words, &page.visitor, Some(version), edit).await.map(|_| ())
+    page.change.edit(l10n, &page.principal, Some(version), edit).await.map(|_| ())
 }
 
-pub async fn save(page: Editor, section: Path<String>, Form(mut sent): Form<Filled>) -> Answer {
-    let (kind, store) = (known(&page.words, &section)?, place(forms::text(&sent, "store"))?);
+pub async fn save(page: SettingsPage, section: Path<String>, FormBody(mut sent): FormBody<FormData>) -> HttpResult {
+    let kind = known(&page.l10n, &section)?;
+    let store = place(forms::text(&sent, "store"))?;
     match change(&page, kind, store.as_ref(), &mut sent).await {
         Ok(()) => {
             let store = store.map(|store| escaped(store.as_str())).unwrap_or_default();
-            Ok(seen_at(&format!("{PATH}/{}?store={store}&saved=true", kind.name)))
+            Ok(redirect(&format!("{PATH}/{}?store={store}&saved=true", kind.name)))
         }
-        Err(refusal) => draw(&page, kind, store.as_ref(), false, Some((&sent, &refusal))).await,
+        Err(refusal) => render(&page, kind, store.as_ref(), false, Some((&sent, &refusal))).await,
     }
 }

@@ -6,40 +6,43 @@ use messages::v1::settings::TILL_SETTINGS;
 use migrations::changes::{self, undone};
 use serde_json::{Map, Value, json};
 use web::address::with_query;
-use web::body::Form;
-use web::forms::{Filled, text};
+use web::body::FormBody;
+use web::forms::{FormData, text};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
+use web::page_layout::redirect;
 use web::rights::ChangeCatalogue;
-use web::sheet::seen_at;
 
-use super::till_settings::{Whose, in_force};
-use super::{Answer, Catalogue, failed, staff};
+use super::till_settings::{SettingsOrigin, in_force};
+use super::{CatalogueState, failed, staff};
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::publisher::log::item_record;
 use crate::requests::{NewOperator, PutTillSettings, SettingsKey};
 use crate::{browse, sections};
 
 /// Area, subject, action and fields.
-type Entry = (String, String, String, Map<String, Value>);
+type ChangeLogRow = (String, String, String, Map<String, Value>);
 
-async fn entry<R>(page: &Page<R, Catalogue>, sent: &Filled, areas: &[&str]) -> Result<Entry, Refusal> {
+async fn entry<R>(page: &Page<R, CatalogueState>, sent: &FormData, areas: &[&str]) -> Result<ChangeLogRow, HttpError> {
     let entry = changes::read(&page.reader, text(sent, "id")).await.map_err(failed)?;
-    entry.filter(|(area, ..)| areas.contains(&area.as_str())).ok_or_else(Refusal::no_such_page)
+    entry.filter(|(area, ..)| areas.contains(&area.as_str())).ok_or_else(HttpError::no_such_page)
 }
 
 async fn publish<R>(
-    page: &Page<R, Catalogue>,
-    (area, key, ..): &Entry,
+    page: &Page<R, CatalogueState>,
+    (area, key, ..): &ChangeLogRow,
     version: RowVersion,
     edit: Option<RowEdit>,
-) -> Answer {
-    let edit = edit.ok_or_else(|| Refusal::conflict(page.say("undo-refused")))?;
-    page.change.edit(&page.words, &page.visitor, Some(version), edit).await?;
-    Ok(seen_at(&with_query("/changes", [("area", area.as_str()), ("subject", key)])))
+) -> HttpResult {
+    let edit = edit.ok_or_else(|| HttpError::conflict(page.tr("undo-refused")))?;
+    page.change.edit(&page.l10n, &page.principal, Some(version), edit).await?;
+    Ok(redirect(&with_query("/changes", [("area", area.as_str()), ("subject", key)])))
 }
 
-pub(super) async fn item_or_settings(page: Page<ChangeCatalogue, Catalogue>, Form(sent): Form<Filled>) -> Answer {
+pub(super) async fn item_or_settings(
+    page: Page<ChangeCatalogue, CatalogueState>,
+    FormBody(sent): FormBody<FormData>,
+) -> HttpResult {
     let entry = entry(&page, &sent, &[ITEMS, TILL_SETTINGS]).await?;
     let (area, key, action, fields) = &entry;
     let version =
@@ -53,21 +56,21 @@ pub(super) async fn item_or_settings(page: Page<ChangeCatalogue, Catalogue>, For
     } else {
         let (section, store) =
             key.split_once('/').map_or((key.as_str(), None), |(name, store)| (name, StoreId::new(store).ok()));
-        let kind = sections::find(section).map_err(|_| Refusal::no_such_page())?;
+        let kind = sections::find(section).map_err(|_| HttpError::no_such_page())?;
         let (current, whose) = in_force(&page.reader, kind, store.as_ref()).await.map_err(failed)?;
         let key = SettingsKey { section: section.to_owned(), store };
-        undone(&current, fields).filter(|_| (whose == Whose::Own) != (action == "removed")).map(|earlier| match action
-            .as_str()
-        {
-            "added" => RowEdit::RemoveSettings(key),
-            _ => RowEdit::PutSettings(PutTillSettings { key, json: earlier.to_string() }),
+        undone(&current, fields).filter(|_| (whose == SettingsOrigin::Own) != (action == "removed")).map(|earlier| {
+            match action.as_str() {
+                "added" => RowEdit::RemoveSettings(key),
+                _ => RowEdit::PutSettings(PutTillSettings { key, json: earlier.to_string() }),
+            }
         })
     };
     publish(&page, &entry, version, edit).await
 }
 
 /// The log has no PINs and cards, so a change of those stays, and a removed cashier must be added anew.
-pub(super) async fn cashier(page: staff::Manager, Form(sent): Form<Filled>) -> Answer {
+pub(super) async fn cashier(page: staff::StaffPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
     let entry = entry(&page, &sent, &[OPERATORS]).await?;
     let (_, number, action, fields) = &entry;
     let (stored, version) = staff::find(&page, number).await?;
@@ -79,16 +82,16 @@ pub(super) async fn cashier(page: staff::Manager, Form(sent): Form<Filled>) -> A
     let edit = match stored.and_then(|stored| undone(&json!(stored), &open)) {
         Some(_) if action == "added" => Some(RowEdit::RemoveOperator(OperatorNumber(number.clone()))),
         earlier => {
-            let earlier = earlier.and_then(|it| serde_json::from_value::<Operator>(it).ok());
-            let new = earlier.map(|it| NewOperator {
-                number: it.number,
-                name: it.name,
+            let earlier = earlier.and_then(|value| serde_json::from_value::<Operator>(value).ok());
+            let new = earlier.map(|operator| NewOperator {
+                number: operator.number,
+                name: operator.name,
                 pin: None,
-                role: it.role,
+                role: operator.role,
                 card: None,
-                stores: Some(it.stores),
+                stores: Some(operator.stores),
             });
-            new.map(|new| staff::put(&page, &page.words, new, true)).transpose()?
+            new.map(|new| staff::put(&page, &page.l10n, new, true)).transpose()?
         }
     };
     publish(&page, &entry, version, edit).await

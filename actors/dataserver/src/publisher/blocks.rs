@@ -5,25 +5,25 @@ use std::sync::Arc;
 
 use actix::Message;
 use chrono::{DateTime, FixedOffset};
-use domain::{item, mistake};
+use domain::{item, validation_error};
 use link::datasets;
 use messages::codec::{BodyError, from_body};
 use messages::v1::catalogue::{ITEMS, Item, OPERATORS, Operator};
 use migrations::changes;
-use migrations::trail::{self, Action};
+use migrations::trail::{self, TrailAction};
 use runtime::actor::{Handle, Scope};
 use sea_orm::DatabaseTransaction;
 
 use super::{CataloguePublisher, log};
 use crate::import::history::BlockId;
-use crate::import::plan::{self, Edit};
-use crate::invalid::Invalid;
+use crate::import::plan::{self, PlannedEdit};
+use crate::invalid::InvalidRecord;
 use crate::items::PutItem;
-use crate::requests::{PublishError, Published};
-use crate::rows::{self, Row, Written};
+use crate::requests::{PublishError, PublishSummary};
+use crate::rows::{self, NewRow, WriteSummary};
 use crate::schedule::SCHEDULES;
 
-pub(super) enum Direction {
+pub(super) enum EditDirection {
     /// The edits as the plan holds them, and the dataset version at which they need no merge.
     Apply {
         packed: Vec<u8>,
@@ -32,19 +32,19 @@ pub(super) enum Direction {
     Undo,
 }
 
-pub(super) struct Block {
+pub(super) struct EditBlock {
     id: BlockId,
-    edits: Vec<Edit>,
-    schedules: Vec<Edit>,
-    direction: Direction,
+    edits: Vec<PlannedEdit>,
+    schedules: Vec<PlannedEdit>,
+    direction: EditDirection,
     who: String,
 }
 
-impl Block {
-    pub(super) fn new(id: &BlockId, edits: Vec<Edit>, direction: Direction, who: &str) -> Block {
+impl EditBlock {
+    pub(super) fn new(id: &BlockId, edits: Vec<PlannedEdit>, direction: EditDirection, who: &str) -> EditBlock {
         let (schedules, edits) = edits.into_iter().partition(|edit| edit.is_schedule);
         let who = if who.is_empty() { id.file.clone() } else { format!("{who} ({})", id.file) };
-        Block { id: id.clone(), edits, schedules, direction, who }
+        EditBlock { id: id.clone(), edits, schedules, direction, who }
     }
 }
 
@@ -52,8 +52,8 @@ impl Block {
 /// Repeat: no.
 #[derive(Clone, derive_more::Debug, Message)]
 #[debug("WriteBlock({:?})", _0.id)]
-#[rtype(result = "Result<(Published, Vec<String>), PublishError>")]
-pub(super) struct WriteBlock(pub(super) Arc<Block>);
+#[rtype(result = "Result<(PublishSummary, Vec<String>), PublishError>")]
+pub(super) struct WriteBlock(pub(super) Arc<EditBlock>);
 
 /// The item `new` with the price history that follows from `old` (DS-5).
 pub(super) fn with_history(new: &[u8], old: &[u8], now: DateTime<FixedOffset>) -> Result<Vec<u8>, BodyError> {
@@ -61,27 +61,31 @@ pub(super) fn with_history(new: &[u8], old: &[u8], now: DateTime<FixedOffset>) -
 }
 
 impl Handle<WriteBlock> for CataloguePublisher {
-    async fn handle(&mut self, block: WriteBlock, _: &Scope<Self>) -> Result<(Published, Vec<String>), PublishError> {
-        let Block { id, edits, schedules, direction, who } = &*block.0;
+    async fn handle(
+        &mut self,
+        block: WriteBlock,
+        _: &Scope<Self>,
+    ) -> Result<(PublishSummary, Vec<String>), PublishError> {
+        let EditBlock { id, edits, schedules, direction, who } = &*block.0;
         let transaction = self.ports.database.begin().await?;
         rows::hold(&transaction, id.dataset).await?;
         let current = datasets::version(&transaction, id.dataset).await?;
         let mut kept = write_schedules(&transaction, schedules).await?;
-        if !kept.is_empty() && !matches!(direction, Direction::Undo) {
+        if !kept.is_empty() && !matches!(direction, EditDirection::Undo) {
             return Err(super::not_stored("scheduled prices changed meanwhile; import the file again"));
         }
         let merged;
         let edits = match direction {
-            Direction::Apply { packed, version } if *version == current => {
+            EditDirection::Apply { packed, version } if *version == current => {
                 id.store(&transaction, packed).await?;
                 edits
             }
-            Direction::Apply { .. } => {
+            EditDirection::Apply { .. } => {
                 merged = self.merge(&transaction, id.dataset, edits, &mut kept).await?;
                 id.store(&transaction, &plan::pack(&[&merged[..], schedules].concat())?).await?;
                 &merged
             }
-            Direction::Undo => {
+            EditDirection::Undo => {
                 merged = self.merge(&transaction, id.dataset, edits, &mut kept).await?;
                 id.delete(&transaction).await?;
                 &merged
@@ -90,20 +94,21 @@ impl Handle<WriteBlock> for CataloguePublisher {
         let put = edits.iter().filter_map(|edit| Some((edit.key.clone(), edit.after.as_ref()?.to_vec())));
         datasets::put(&transaction, id.dataset, put.collect()).await?;
         let gone: Vec<String> = edits.iter().filter(|edit| edit.after.is_none()).map(|edit| edit.key.clone()).collect();
-        let (added, removed) = (edits.iter().filter(|edit| edit.before.is_none()).count() as u64, gone.len() as u64);
+        let added = edits.iter().filter(|edit| edit.before.is_none()).count() as u64;
+        let removed = gone.len() as u64;
         let version = datasets::remove(&transaction, id.dataset, gone).await?;
         if id.dataset == OPERATORS {
             require_own_cards(&transaction).await?;
         }
         if id.dataset != OPERATORS && edits.iter().any(|edit| edit.before.is_some()) {
             // The trail lists only the first changes of a block, so people need the name of the file.
-            trail::write(&transaction, &Action::new(id.dataset, "imported", &id.file).by(who)).await?;
+            trail::write(&transaction, &TrailAction::new(id.dataset, "imported", &id.file).by(who)).await?;
         }
         changes::write(&transaction, who, self.ports.clock.now_ms(), log::of_import(id.dataset, &id.file, edits))
             .await?;
         transaction.commit().await?;
-        let published = Published { version, changed: edits.len() as u64, unchanged: 0 };
-        Ok((self.committed(id.dataset, Written { published, added, removed }), kept))
+        let published = PublishSummary { version, changed: edits.len() as u64, unchanged: 0 };
+        Ok((self.committed(id.dataset, WriteSummary { published, added, removed }), kept))
     }
 }
 
@@ -113,11 +118,12 @@ impl CataloguePublisher {
         &self,
         transaction: &DatabaseTransaction,
         dataset: &str,
-        edits: &[Edit],
+        edits: &[PlannedEdit],
         kept: &mut Vec<String>,
-    ) -> Result<Vec<Edit>, PublishError> {
+    ) -> Result<Vec<PlannedEdit>, PublishError> {
         let mut stored = rows::live(transaction, dataset, edits.iter().map(|edit| edit.key.as_str())).await?;
-        let (mut merged, now) = (Vec::new(), self.ports.clock.now());
+        let mut merged = Vec::new();
+        let now = self.ports.clock.now();
         for edit in edits {
             let before = stored.remove(&edit.key);
             let (mut after, is_kept) = if dataset == ITEMS {
@@ -131,8 +137,9 @@ impl CataloguePublisher {
             }
             kept.extend(is_kept.then(|| edit.key.clone()));
             if after != before {
-                let (before, after) = (before.map(Into::into), after.map(Into::into));
-                merged.push(Edit { key: edit.key.clone(), before, after, is_schedule: false });
+                let before = before.map(Into::into);
+                let after = after.map(Into::into);
+                merged.push(PlannedEdit { key: edit.key.clone(), before, after, is_schedule: false });
             }
         }
         Ok(merged)
@@ -140,10 +147,15 @@ impl CataloguePublisher {
 }
 
 /// Returns the codes whose schedules have changed since the edits were made. Those are left alone.
-async fn write_schedules(transaction: &DatabaseTransaction, edits: &[Edit]) -> Result<Vec<String>, PublishError> {
+async fn write_schedules(
+    transaction: &DatabaseTransaction,
+    edits: &[PlannedEdit],
+) -> Result<Vec<String>, PublishError> {
     let stored = rows::live(transaction, SCHEDULES, edits.iter().map(|edit| edit.key.as_str())).await?;
-    let (mut put, mut gone, mut kept) = (Vec::new(), Vec::new(), Vec::new());
-    for Edit { key, before, after, .. } in edits.iter().cloned() {
+    let mut put = Vec::new();
+    let mut gone = Vec::new();
+    let mut kept = Vec::new();
+    for PlannedEdit { key, before, after, .. } in edits.iter().cloned() {
         match after {
             _ if stored.get(&key).map(Vec::as_slice) != before.as_deref() => kept.push(key),
             Some(body) => put.push((key, body.into())),
@@ -161,7 +173,9 @@ async fn require_own_cards(transaction: &DatabaseTransaction) -> Result<(), Publ
     for body in rows::all(transaction, OPERATORS).await? {
         let Operator { number, card_hash, .. } = from_body(&body)?;
         if let Some(holder) = card_hash.and_then(|card| holders.insert(card, number.clone())) {
-            return Err(Invalid::Operator(number, mistake!("card", "bad-card-taken", other = holder)).into());
+            return Err(
+                InvalidRecord::Operator(number, validation_error!("card", "bad-card-taken", other = holder)).into()
+            );
         }
     }
     Ok(())

@@ -10,14 +10,14 @@ use link::datasets;
 use messages::codec::{from_body, to_body};
 use runtime::actor::{Handle, Scope};
 
-use super::log::Before;
+use super::log::PreviousRows;
 use super::{CataloguePublisher, ITEMS};
-use crate::browse::Scan;
-use crate::import::records::{Importer, WAITING, change};
+use crate::browse::CatalogueScan;
+use crate::import::records::{RecordImporter, WAITING, change};
 use crate::items::PutItem;
 use crate::requests::PublishError;
 use crate::rows;
-use crate::schedule::{SCHEDULES, Schedule};
+use crate::schedule::{PriceSchedule, SCHEDULES};
 
 /// Bring the prices of these items up to date. Sender: `catalogue/prices`. Answer: done. Repeat: harmless.
 #[derive(Debug, Message)]
@@ -25,17 +25,19 @@ use crate::schedule::{SCHEDULES, Schedule};
 struct PublishDue(Vec<String>);
 
 /// `idle` holds a version of the schedules, and the time before which none of them is due.
-pub(crate) async fn publish(importer: &Importer, idle: &Cell<(u64, NaiveDateTime)>) -> anyhow::Result<()> {
-    let (db, now) = (&importer.ports.database.reader, importer.ports.clock.now().naive_local());
+pub(crate) async fn publish(importer: &RecordImporter, idle: &Cell<(u64, NaiveDateTime)>) -> anyhow::Result<()> {
+    let db = &importer.ports.database.reader;
+    let now = importer.ports.clock.now().naive_local();
     let version = datasets::version(db, SCHEDULES).await?;
     if version == idle.get().0 && now < idle.get().1 {
         return Ok(());
     }
-    let (mut scan, mut next) = (Scan::default(), NaiveDateTime::MAX);
+    let mut scan = CatalogueScan::default();
+    let mut next = NaiveDateTime::MAX;
     while let Some(page) = scan.next_rows(db, SCHEDULES).await? {
         let mut codes = Vec::new();
         for row in page {
-            let due = from_body::<Schedule>(&row.body)?.due.unwrap_or(now);
+            let due = from_body::<PriceSchedule>(&row.body)?.due.unwrap_or(now);
             next = next.min(due);
             codes.extend((due <= now).then_some(row.key));
         }
@@ -49,23 +51,27 @@ pub(crate) async fn publish(importer: &Importer, idle: &Cell<(u64, NaiveDateTime
 
 impl Handle<PublishDue> for CataloguePublisher {
     async fn handle(&mut self, PublishDue(codes): PublishDue, _: &Scope<Self>) -> Result<(), PublishError> {
-        let (transaction, now) = (self.ports.database.begin().await?, self.ports.clock.now());
+        let transaction = self.ports.database.begin().await?;
+        let now = self.ports.clock.now();
         rows::hold(&transaction, ITEMS).await?;
         let read = |dataset| rows::live(&transaction, dataset, codes.iter().map(String::as_str));
-        let (on_sale, off_sale) = (read(ITEMS).await?, read(WAITING).await?);
-        let (mut items, mut waiting, mut schedules) = (Vec::new(), Vec::new(), Vec::new());
+        let on_sale = read(ITEMS).await?;
+        let off_sale = read(WAITING).await?;
+        let mut items = Vec::new();
+        let mut waiting = Vec::new();
+        let mut schedules = Vec::new();
         for (code, body) in read(SCHEDULES).await? {
             let (mut item, awaits_vat): (Item, bool) = match (on_sale.get(&code), off_sale.get(&code)) {
                 (Some(body), _) => (from_body(body)?, false),
                 (None, Some(body)) => from_body(body)?,
                 (None, None) => continue,
             };
-            let mut schedule: Schedule = from_body(&body)?;
+            let mut schedule: PriceSchedule = from_body(&body)?;
             schedule.catch_up(item.price, now.naive_local());
             schedules.extend(schedule.due.map(|_| (code.clone(), to_body(&schedule))));
             change::reprice(&mut item, schedule.price);
             match item::check(&item) {
-                Err(mistake) => tracing::error!(code, ?mistake, "a scheduled price no longer fits its item"),
+                Err(invalid) => tracing::error!(code, ?invalid, "a scheduled price no longer fits its item"),
                 Ok(()) if change::can_be_sold(&item) => items.push(PutItem { item, now }),
                 Ok(()) => waiting.push((code, to_body(&(item, awaits_vat)))),
             }
@@ -75,7 +81,7 @@ impl Handle<PublishDue> for CataloguePublisher {
         datasets::put(&transaction, WAITING, waiting).await?;
         datasets::put(&transaction, SCHEDULES, schedules).await?;
         let before =
-            Before::read(&transaction, ITEMS, items.iter().map(|put| put.item.code.0.clone()).collect()).await?;
+            PreviousRows::read(&transaction, ITEMS, items.iter().map(|put| put.item.code.0.clone()).collect()).await?;
         let written = rows::put(&transaction, ITEMS, items).await?;
         before.log(&transaction, "", now.timestamp_millis()).await?;
         transaction.commit().await?;

@@ -9,7 +9,7 @@ use sea_orm::{DatabaseConnection, DbErr, EntityTrait};
 
 use super::{CataloguePublisher, not_stored};
 use crate::requests::{
-    NewOperator, PublishError, Published, PutBarcodeRules, PutItems, PutOperators, PutTillSettings, RemoveItems,
+    NewOperator, PublishError, PublishSummary, PutBarcodeRules, PutItems, PutOperators, PutTillSettings, RemoveItems,
     RemoveOperators, RemoveTillSettings, SettingsKey,
 };
 
@@ -46,14 +46,14 @@ pub enum RowEdit {
 /// Sender: console, REST. Answer: what changed; `None` if somebody else was first, and nothing was done.
 /// Repeat: yes.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<Option<Published>, PublishError>")]
+#[rtype(result = "Result<Option<PublishSummary>, PublishError>")]
 pub struct EditRow {
     pub expected: Option<RowVersion>,
     pub edit: RowEdit,
 }
 
 impl Handle<EditRow> for CataloguePublisher {
-    async fn handle(&mut self, message: EditRow, scope: &Scope<Self>) -> Result<Option<Published>, PublishError> {
+    async fn handle(&mut self, message: EditRow, scope: &Scope<Self>) -> Result<Option<PublishSummary>, PublishError> {
         if let Some(expected) = message.expected {
             let current = RowVersion::read(&self.ports.database.reader, expected.dataset, &expected.key).await;
             if current.map_err(not_stored)? != expected {

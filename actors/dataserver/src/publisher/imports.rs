@@ -7,7 +7,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
-use domain::mistake;
+use domain::validation_error;
 use link::datasets;
 use runtime::actor::{Handle, Scope};
 use runtime::node::ChildRef;
@@ -16,15 +16,15 @@ use sheets::Sheet;
 use tokio::sync::oneshot;
 use uuid::Uuid;
 
-use super::blocks::{Block, Direction, WriteBlock, with_history};
+use super::blocks::{EditBlock, EditDirection, WriteBlock, with_history};
 use super::{CataloguePublisher, ITEMS, PublisherPorts};
 use crate::import::history::{self, BlockId};
-use crate::import::items::{self, Check};
-use crate::import::layout::{self, Layout, Mapping};
-use crate::import::plan::{self, Edit, Plan};
+use crate::import::items::{self, FileCheck};
+use crate::import::layout::{self, ColumnMapping, ImportLayout};
+use crate::import::plan::{self, ImportPlan, PlannedEdit};
 use crate::import::{cashiers, in_background};
-use crate::invalid::Invalid;
-use crate::requests::{Import, ImportOptions, ImportPhase, ImportView, PublishError, Step};
+use crate::invalid::InvalidRecord;
+use crate::requests::{Import, ImportOptions, ImportPhase, ImportStep, ImportView, PublishError};
 
 /// A preview holds its file, which may be large or list PINs, no longer than this.
 const PREVIEW_KEPT: Duration = Duration::from_secs(60 * 60);
@@ -34,13 +34,13 @@ const BLOCK_DEADLINE: Duration = Duration::from_secs(120);
 const BLOCK_RETRY: Duration = Duration::from_millis(50);
 
 /// The preview that waits for a decision, shared with the task that makes it.
-pub(super) type Waiting = Rc<RefCell<Option<Preview>>>;
+pub(super) type PendingPreview = Rc<RefCell<Option<Preview>>>;
 
 #[derive(Debug)]
 pub(super) struct Preview {
     upload: Upload,
     /// `None` if the file was refused.
-    checked: Option<(Plan, Mapping)>,
+    checked: Option<(ImportPlan, ColumnMapping)>,
     /// Dropping it ends the task that waits for the preview to expire.
     _alive: oneshot::Sender<()>,
 }
@@ -52,14 +52,14 @@ struct Upload {
     options: ImportOptions,
 }
 
-enum Work {
-    Check(Upload, Box<Result<(Sheet, Layout), PublishError>>),
-    Apply(Plan, Mapping),
+enum ImportWork {
+    Check(Upload, Box<Result<(Sheet, ImportLayout), PublishError>>),
+    Apply(ImportPlan, ColumnMapping),
     Undo(BlockId),
     Nothing,
 }
 
-struct Job {
+struct ImportJob {
     ports: PublisherPorts,
     publisher: ActorRef<WriteBlock>,
     view: ImportView,
@@ -78,33 +78,34 @@ impl Handle<Import> for CataloguePublisher {
         }
         let is_meant = |other: &str| id.as_ref().is_none_or(|id| id == other);
         let view = ImportView { id: Uuid::now_v7().to_string(), subject, ..ImportView::default() };
-        let mut job = Job { ports: self.ports.clone(), publisher: scope.me(), view, who: self.who.clone() };
-        let gone = || mistake!("", "bad-no-preview");
+        let mut job = ImportJob { ports: self.ports.clone(), publisher: scope.me(), view, who: self.who.clone() };
+        let gone = || validation_error!("", "bad-no-preview");
         let work = match step {
-            Step::Begin { file, name, scratch, options } => {
+            ImportStep::Begin { file, name, scratch, options } => {
                 let unreadable = |error| PublishError::Refused(format!("{name} cannot be read: {error}"));
                 let upload = Upload { file: Arc::new(File::open(file).map_err(unreadable)?), scratch, options };
                 job.begin(name, upload).await?
             }
-            Step::Undo => {
+            ImportStep::Undo => {
                 let last = BlockId::last(&self.ports.database.reader, subject.dataset()).await?;
-                let last = last.filter(|last| is_meant(&last.import)).ok_or_else(|| mistake!("", "bad-no-undo"))?;
+                let last =
+                    last.filter(|last| is_meant(&last.import)).ok_or_else(|| validation_error!("", "bad-no-undo"))?;
                 (job.view.id, job.view.name) = (last.import.clone(), last.file.clone());
                 job.view.phase = ImportPhase::Undoing;
-                Work::Undo(last)
+                ImportWork::Undo(last)
             }
             _ if shown.subject != subject || !is_meant(&shown.id) => return Err(gone().into()),
-            Step::Recheck(options) => {
+            ImportStep::Recheck(options) => {
                 let upload = self.preview.borrow().as_ref().ok_or_else(gone)?.upload.clone();
                 job.begin(shown.name, Upload { options, ..upload }).await?
             }
-            Step::Apply => {
+            ImportStep::Apply => {
                 let checked = self.preview.borrow_mut().as_mut().and_then(|preview| preview.checked.take());
                 let (plan, mapping) = checked.ok_or_else(gone)?;
                 job.view = ImportView { phase: ImportPhase::Applying, options: None, ..shown };
-                Work::Apply(plan, mapping)
+                ImportWork::Apply(plan, mapping)
             }
-            Step::Discard => Work::Nothing,
+            ImportStep::Discard => ImportWork::Nothing,
         };
         self.preview.take();
         job.show();
@@ -118,43 +119,44 @@ impl Handle<Import> for CataloguePublisher {
 pub(crate) async fn apply_plan(
     ports: PublisherPorts,
     publisher: &ChildRef<CataloguePublisher>,
-    plan: Plan,
+    plan: ImportPlan,
 ) -> Result<ImportView, PublishError> {
     let view = ports.imports.borrow().clone();
-    let mut job = Job { ports, publisher: publisher.reference(), view, who: String::new() };
-    job.apply(plan, Mapping::default()).await?;
+    let mut job = ImportJob { ports, publisher: publisher.reference(), view, who: String::new() };
+    job.apply(plan, ColumnMapping::default()).await?;
     Ok(job.view)
 }
 
-impl Job {
+impl ImportJob {
     fn show(&self) {
         self.ports.imports.send_replace(self.view.clone());
     }
 
     /// Read the header. A preview goes on with columns that cannot be used, so that the user can map them.
-    async fn begin(&mut self, name: String, upload: Upload) -> Result<Work, PublishError> {
-        let (view, options) = (&mut self.view, &upload.options);
+    async fn begin(&mut self, name: String, upload: Upload) -> Result<ImportWork, PublishError> {
+        let view = &mut self.view;
+        let options = &upload.options;
         let remembered = history::mappings(&self.ports.database.reader, view.subject.dataset()).await?;
         let known = layout::recogniser(view.subject, &options.map, &remembered);
-        let how = sheets::Options { encoding: options.encoding.clone(), sheet: options.sheet.clone() };
+        let how = sheets::SheetOptions { encoding: options.encoding.clone(), sheet: options.sheet.clone() };
         let file = upload.file.try_clone()?;
         let sheet = in_background(move || Ok(Sheet::read(file, &how, &known))).await?;
-        let sheet = sheet.map_err(|mistake| mistake.within(&name, " "))?;
+        let sheet = sheet.map_err(|invalid| invalid.within(&name, " "))?;
         (view.name, view.phase) = (name.clone(), ImportPhase::Checking);
         (view.source, view.bytes_total) = (sheet.source().to_string(), sheet.bytes_total());
-        let layout = Layout::of(sheet.header(), &options.map, &remembered, view)
-            .map_err(|mistake| Invalid::Row { file: name, line: sheet.header_row(), mistake }.into());
+        let layout = ImportLayout::of(sheet.header(), &options.map, &remembered, view)
+            .map_err(|invalid| InvalidRecord::Row { file: name, line: sheet.header_row(), invalid }.into());
         tracing::info!(file = %view.name, bytes = view.bytes_total, "import started");
         match layout {
             Err(error) if !options.preview => Err(error),
-            layout => Ok(Work::Check(upload, Box::new(layout.map(|layout| (sheet, layout))))),
+            layout => Ok(ImportWork::Check(upload, Box::new(layout.map(|layout| (sheet, layout))))),
         }
     }
 
-    async fn run(mut self, work: Work, waiting: Waiting, done: oneshot::Sender<ImportView>) {
+    async fn run(mut self, work: ImportWork, waiting: PendingPreview, done: oneshot::Sender<ImportView>) {
         let (_alive, replaced) = oneshot::channel();
         let outcome = match work {
-            Work::Check(upload, opened) => match self.check(&upload, *opened).await {
+            ImportWork::Check(upload, opened) => match self.check(&upload, *opened).await {
                 mut outcome if upload.options.preview => {
                     self.view.options = Some(upload.options.clone());
                     let checked = outcome.as_mut().ok().and_then(Option::take);
@@ -164,16 +166,18 @@ impl Job {
                 Ok(Some((plan, mapping))) => self.apply(plan, mapping).await,
                 outcome => outcome.map(drop),
             },
-            Work::Apply(plan, mapping) => self.apply(plan, mapping).await,
-            Work::Undo(last) => self.undo(last).await,
-            Work::Nothing => return drop(done.send(self.view)),
+            ImportWork::Apply(plan, mapping) => self.apply(plan, mapping).await,
+            ImportWork::Undo(last) => self.undo(last).await,
+            ImportWork::Nothing => return drop(done.send(self.view)),
         };
         if let Err(error) = outcome {
             self.view.phase = ImportPhase::Failed;
             self.view.failure = Some(match error {
                 PublishError::Invalid(invalid) => invalid,
-                PublishError::NotStored(why) => Invalid::Other(mistake!("", "bad-import-stopped", why = why)),
-                other => Invalid::Other(mistake!("", "bad-import-stopped", why = other)),
+                PublishError::NotStored(why) => {
+                    InvalidRecord::Other(validation_error!("", "bad-import-stopped", why = why))
+                }
+                other => InvalidRecord::Other(validation_error!("", "bad-import-stopped", why = other)),
             });
         }
         self.show();
@@ -194,12 +198,14 @@ impl Job {
     async fn check(
         &mut self,
         upload: &Upload,
-        opened: Result<(Sheet, Layout), PublishError>,
-    ) -> Result<Option<(Plan, Mapping)>, PublishError> {
+        opened: Result<(Sheet, ImportLayout), PublishError>,
+    ) -> Result<Option<(ImportPlan, ColumnMapping)>, PublishError> {
         let (sheet, layout) = opened?;
-        let (db, scratch, dataset) = (&self.ports.database.reader, &upload.scratch, self.view.subject.dataset());
-        let mut plan = Plan::new(scratch, datasets::version(db, dataset).await?)?;
-        let check = Check {
+        let db = &self.ports.database.reader;
+        let scratch = &upload.scratch;
+        let dataset = self.view.subject.dataset();
+        let mut plan = ImportPlan::new(scratch, datasets::version(db, dataset).await?)?;
+        let check = FileCheck {
             db,
             scratch,
             layout: &layout,
@@ -216,15 +222,17 @@ impl Job {
         Ok(is_good.then_some((plan, layout.mapping)))
     }
 
-    async fn apply(&mut self, plan: Plan, mapping: Mapping) -> Result<(), PublishError> {
+    async fn apply(&mut self, plan: ImportPlan, mapping: ColumnMapping) -> Result<(), PublishError> {
         self.view.phase = ImportPhase::Applying;
         self.show();
-        let (dataset, now, first_version) = (self.view.subject.dataset(), self.ports.clock.now(), plan.version);
+        let dataset = self.view.subject.dataset();
+        let now = self.ports.clock.now();
+        let first_version = plan.version;
         if !mapping.fields.is_empty() {
             history::remember(&self.ports.database.writer, dataset, &self.view.id, &mapping).await?;
         }
         // The next block is prepared while this one is written.
-        let prepare = |mut plan: Plan| {
+        let prepare = |mut plan: ImportPlan| {
             in_background(move || {
                 let Some(packed) = plan.pop()? else { return Ok(None) };
                 let mut edits = plan::unpack(&packed)?;
@@ -241,8 +249,8 @@ impl Job {
         while let Some((plan, packed, edits)) = next.await? {
             next = prepare(plan);
             // Each row takes one version, so any other version means that somebody else has written too.
-            let direction = Direction::Apply { packed, version: first_version + self.view.changed };
-            self.write(Block::new(&id, edits, direction, &self.who)).await?;
+            let direction = EditDirection::Apply { packed, version: first_version + self.view.changed };
+            self.write(EditBlock::new(&id, edits, direction, &self.who)).await?;
             id.number += 1;
         }
         self.view.phase = ImportPhase::Done;
@@ -251,17 +259,18 @@ impl Job {
 
     async fn undo(&mut self, mut id: BlockId) -> Result<(), PublishError> {
         while let Some(packed) = id.load(&self.ports.database.reader).await? {
-            let reversed = |edit: Edit| Edit { before: edit.after, after: edit.before, ..edit };
+            let reversed = |edit: PlannedEdit| PlannedEdit { before: edit.after, after: edit.before, ..edit };
             let edits = plan::unpack(&packed)?.into_iter().map(reversed).collect();
-            self.write(Block::new(&id, edits, Direction::Undo, &self.who)).await?;
+            self.write(EditBlock::new(&id, edits, EditDirection::Undo, &self.who)).await?;
             id.number -= 1;
         }
         self.view.phase = ImportPhase::Undone;
         Ok(())
     }
 
-    async fn write(&mut self, block: Block) -> Result<(), PublishError> {
-        let (message, deadline) = (WriteBlock(Arc::new(block)), tokio::time::Instant::now() + BLOCK_DEADLINE);
+    async fn write(&mut self, block: EditBlock) -> Result<(), PublishError> {
+        let message = WriteBlock(Arc::new(block));
+        let deadline = tokio::time::Instant::now() + BLOCK_DEADLINE;
         let (published, kept) = loop {
             match self.publisher.ask_within(BLOCK_DEADLINE, message.clone()).await {
                 Err(SendError::Full) if tokio::time::Instant::now() < deadline => tokio::time::sleep(BLOCK_RETRY).await,

@@ -6,28 +6,28 @@ use actix::Message;
 use messages::codec::from_body;
 use messages::v1::catalogue::{BarcodeRule, ITEMS, Item, OPERATORS, Operator};
 use messages::v1::settings::TILL_SETTINGS;
-use migrations::changes::{self, Change};
+use migrations::changes::{self, LoggedChange};
 use runtime::actor::{Handle, Scope};
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde_json::{Value, json};
 
 use super::CataloguePublisher;
-use crate::import::plan::Edit;
+use crate::import::plan::PlannedEdit;
 use crate::{rows, sections};
 
 /// A request in the name of a person or a token. One that comes without it is logged as a command's.
 #[derive(Clone, Debug)]
-pub struct By<M>(pub String, pub M);
+pub struct OnBehalfOf<M>(pub String, pub M);
 
-impl<M: Message> Message for By<M> {
+impl<M: Message> Message for OnBehalfOf<M> {
     type Result = M::Result;
 }
 
-impl<M: Message + 'static> Handle<By<M>> for CataloguePublisher
+impl<M: Message + 'static> Handle<OnBehalfOf<M>> for CataloguePublisher
 where
     CataloguePublisher: Handle<M>,
 {
-    async fn handle(&mut self, By(who, message): By<M>, scope: &Scope<Self>) -> M::Result {
+    async fn handle(&mut self, OnBehalfOf(who, message): OnBehalfOf<M>, scope: &Scope<Self>) -> M::Result {
         self.who = who;
         let done = Handle::<M>::handle(self, message, scope).await;
         self.who.clear();
@@ -39,7 +39,7 @@ pub(crate) fn item_record(item: Item) -> Value {
     json!(Item { past_prices: Vec::new(), ..item })
 }
 
-fn of_item(code: &str, [before, after]: [Option<&[u8]>; 2]) -> Change {
+fn of_item(code: &str, [before, after]: [Option<&[u8]>; 2]) -> LoggedChange {
     let read = |body: Option<&[u8]>| body.and_then(|body| from_body::<Item>(body).ok());
     let short = |item: &Item| json!({ "name": item.name, "price": item.price });
     let [before, after] = match (read(before), read(after)) {
@@ -52,11 +52,11 @@ fn of_item(code: &str, [before, after]: [Option<&[u8]>; 2]) -> Change {
         }
         (old, new) => [old, new].map(|item| item.map_or(Value::Null, item_record)),
     };
-    Change::between(ITEMS, code, &before, &after)
+    LoggedChange::between(ITEMS, code, &before, &after)
 }
 
 /// `fallback` is the chain's section, which is in force where a store has none of its own.
-fn change(dataset: &'static str, key: &str, bodies: [Option<&[u8]>; 2], fallback: Option<&[u8]>) -> Change {
+fn change(dataset: &'static str, key: &str, bodies: [Option<&[u8]>; 2], fallback: Option<&[u8]>) -> LoggedChange {
     let of = |read: &dyn Fn(&[u8]) -> Option<Value>| bodies.map(|body| body.and_then(read).unwrap_or_default());
     match dataset {
         ITEMS => of_item(key, bodies),
@@ -72,43 +72,43 @@ fn change(dataset: &'static str, key: &str, bodies: [Option<&[u8]>; 2], fallback
                 [_, None] => "removed",
                 _ => "changed",
             };
-            Change { store: store.to_owned(), action, ..Change::between(dataset, key, &before, &after) }
+            LoggedChange { store: store.to_owned(), action, ..LoggedChange::between(dataset, key, &before, &after) }
         }
         OPERATORS => {
-            let [before, after] = of(&|body| from_body::<Operator>(body).ok().map(|it| json!(it)));
+            let [before, after] = of(&|body| from_body::<Operator>(body).ok().map(|operator| json!(operator)));
             let redo = bodies[0].map(|_| program::recovery::datasets::redo(dataset, key, bodies[1]));
-            Change { redo, ..Change::among_stores(dataset, key, &before, &after) }
+            LoggedChange { redo, ..LoggedChange::among_stores(dataset, key, &before, &after) }
         }
         _ => {
-            let [before, after] = of(&|body| from_body::<BarcodeRule>(body).ok().map(|it| json!(it)));
-            Change::between(dataset, key, &before, &after)
+            let [before, after] = of(&|body| from_body::<BarcodeRule>(body).ok().map(|rule| json!(rule)));
+            LoggedChange::between(dataset, key, &before, &after)
         }
     }
 }
 
 /// Rows as they were before a write.
-pub(super) struct Before {
+pub(super) struct PreviousRows {
     dataset: &'static str,
     keys: Vec<String>,
     bodies: HashMap<String, Vec<u8>>,
 }
 
-impl Before {
+impl PreviousRows {
     pub(super) async fn read(
         transaction: &DatabaseTransaction,
         dataset: &'static str,
         mut keys: Vec<String>,
-    ) -> Result<Before, DbErr> {
+    ) -> Result<PreviousRows, DbErr> {
         keys.sort();
         keys.dedup();
         rows::hold(transaction, dataset).await?;
         let bodies = rows::live(transaction, dataset, keys.iter().map(String::as_str)).await?;
-        Ok(Before { dataset, keys, bodies })
+        Ok(PreviousRows { dataset, keys, bodies })
     }
 
     /// Logs how they differ now.
     pub(super) async fn log(self, transaction: &DatabaseTransaction, who: &str, at_ms: i64) -> Result<(), DbErr> {
-        let Before { dataset, keys, bodies } = self;
+        let PreviousRows { dataset, keys, bodies } = self;
         let section =
             |key: &'_ str| key.split_once('/').filter(|_| dataset == TILL_SETTINGS).map(|(name, _)| name.to_owned());
         let sections: Vec<String> = keys.iter().filter_map(|key| section(key)).collect();
@@ -117,21 +117,25 @@ impl Before {
             let fallback = section(key).and_then(|name| now.get(&name)).map(Vec::as_slice);
             change(dataset, key, [&bodies, &now].map(|rows| rows.get(key).map(Vec::as_slice)), fallback)
         };
-        let mut entries: Vec<Change> = keys.iter().filter(|key| bodies.get(*key) != now.get(*key)).map(entry).collect();
-        for added in entries.iter_mut().take(changes::LISTED_MAX).filter(|it| dataset == ITEMS && it.action == "added")
+        let mut entries: Vec<LoggedChange> =
+            keys.iter().filter(|key| bodies.get(*key) != now.get(*key)).map(entry).collect();
+        for added in
+            entries.iter_mut().take(changes::LISTED_MAX).filter(|change| dataset == ITEMS && change.action == "added")
         {
             let item = now.get(&added.subject).and_then(|body| from_body(body).ok()).map(item_record);
-            added.trail_fields = Change::between(ITEMS, "", &Value::Null, &item.unwrap_or_default()).fields;
+            added.trail_fields = LoggedChange::between(ITEMS, "", &Value::Null, &item.unwrap_or_default()).fields;
         }
         changes::write(transaction, who, at_ms, entries).await
     }
 }
 
 /// New items are only counted: the file is their history, and the first import would otherwise take twice as long.
-pub(super) fn of_import(dataset: &'static str, file: &str, edits: &[Edit]) -> Vec<Change> {
+pub(super) fn of_import(dataset: &'static str, file: &str, edits: &[PlannedEdit]) -> Vec<LoggedChange> {
     let (new, known): (Vec<_>, Vec<_>) = edits.iter().partition(|edit| dataset == ITEMS && edit.before.is_none());
-    let counted =
-        Change { action: "imported", ..Change::between(dataset, file, &json!({}), &json!({ "new_rows": new.len() })) };
+    let counted = LoggedChange {
+        action: "imported",
+        ..LoggedChange::between(dataset, file, &json!({}), &json!({ "new_rows": new.len() }))
+    };
     let entries =
         known.into_iter().map(|edit| change(dataset, &edit.key, [edit.before.as_deref(), edit.after.as_deref()], None));
     entries.chain((!new.is_empty()).then_some(counted)).collect()

@@ -3,18 +3,20 @@
 use std::collections::{BTreeMap, HashMap};
 
 use domain::ids::OperatorNumber;
-use domain::mistake;
+use domain::validation_error;
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::{OPERATORS, Operator};
 use runtime::actor::{Handle, Scope};
 
-use super::{CataloguePublisher, Change, limit, not_stored};
-use crate::invalid::Invalid;
-use crate::requests::{NewOperator, OPERATORS_MAX, PublishError, Published, PutOperators, ROWS_MAX, RemoveOperators};
+use super::{CataloguePublisher, DatasetChange, limit, not_stored};
+use crate::invalid::InvalidRecord;
+use crate::requests::{
+    NewOperator, OPERATORS_MAX, PublishError, PublishSummary, PutOperators, ROWS_MAX, RemoveOperators,
+};
 use crate::{pin, rows, rules};
 
 impl Handle<PutOperators> for CataloguePublisher {
-    async fn handle(&mut self, message: PutOperators, _: &Scope<Self>) -> Result<Published, PublishError> {
+    async fn handle(&mut self, message: PutOperators, _: &Scope<Self>) -> Result<PublishSummary, PublishError> {
         limit(message.operators.len(), OPERATORS_MAX)?;
         message.operators.iter().try_for_each(rules::refuse_operator)?;
         let numbers = message.operators.iter().map(|operator| operator.number.0.as_str());
@@ -32,14 +34,15 @@ impl Handle<PutOperators> for CataloguePublisher {
             self.refuse_shared_cards(&operators).await?;
         }
         let rows = operators.iter().map(|operator| (operator.number.0.clone(), to_body(operator))).collect();
-        self.publish(OPERATORS, Change::Put(rows)).await
+        self.publish(OPERATORS, DatasetChange::Put(rows)).await
     }
 }
 
 impl Handle<RemoveOperators> for CataloguePublisher {
-    async fn handle(&mut self, message: RemoveOperators, _: &Scope<Self>) -> Result<Published, PublishError> {
+    async fn handle(&mut self, message: RemoveOperators, _: &Scope<Self>) -> Result<PublishSummary, PublishError> {
         limit(message.numbers.len(), ROWS_MAX)?;
-        self.publish(OPERATORS, Change::Remove(message.numbers.into_iter().map(|number| number.0).collect())).await
+        self.publish(OPERATORS, DatasetChange::Remove(message.numbers.into_iter().map(|number| number.0).collect()))
+            .await
     }
 }
 
@@ -58,8 +61,8 @@ impl CataloguePublisher {
             if let Some(holder) = holders.insert(card, number) {
                 let is_new = |number: &OperatorNumber| news.iter().any(|new| new.number == *number);
                 let (refused, holder) = if is_new(number) { (number, holder) } else { (holder, number) };
-                let taken = mistake!("card", "bad-card-taken", other = holder);
-                return Err(Invalid::Operator(refused.clone(), taken).into());
+                let taken = validation_error!("card", "bad-card-taken", other = holder);
+                return Err(InvalidRecord::Operator(refused.clone(), taken).into());
             }
         }
         Ok(())
@@ -76,7 +79,9 @@ pub(crate) fn hashed(new: NewOperator, old: Option<Operator>) -> Result<Operator
         (Some(pin), Some(old_hash)) if pin::verify(&pin, &old_hash) => old_hash,
         (Some(pin), _) => pin::hash(&pin).map_err(|error| PublishError::Refused(error.to_string()))?,
         (None, Some(old_hash)) => old_hash,
-        (None, None) => return Err(Invalid::Other(mistake!("", "bad-no-pin", given = new.number)).into()),
+        (None, None) => {
+            return Err(InvalidRecord::Other(validation_error!("", "bad-no-pin", given = new.number)).into());
+        }
     };
     let card_hash = match new.card.as_deref() {
         None => old_card.flatten(),

@@ -4,12 +4,12 @@ use domain::item::check_code;
 use domain::limits::{AMOUNT_MAX, QUANTITY_MAX};
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::validation::{Mistake, check_amount, check_count, check_range, is_plain};
+use domain::validation::{ValidationError, check_amount, check_count, check_range, is_plain};
 use domain::word::word_of;
-use domain::{loyalty, mistake, require};
+use domain::{loyalty, require, validation_error};
 use messages::codec::to_body;
 use messages::v1::settings::{
-    Bindings, CashRules, EntryLimits, Logo, LogoError, Loyalty, QuickKeys, ReceiptText, Roles, SaleRules, TaxRules,
+    CashRules, EntryLimits, KeyBindings, Logo, LogoError, Loyalty, QuickKeys, ReceiptText, Roles, SaleRules, TaxRules,
 };
 
 /// Nobody rounds a receipt to more than a banknote.
@@ -39,13 +39,13 @@ const HUNDREDTHS_MAX: u32 = 10_000;
 /// For all programmes together: half the limit on a body, and enough to name thousands of items.
 const LOYALTY_BYTES_MAX: usize = 500_000;
 
-pub(super) trait Check {
+pub(super) trait SectionCheck {
     /// Return the first mistake found.
-    fn check(&self) -> Result<(), Mistake>;
+    fn check(&self) -> Result<(), ValidationError>;
 }
 
-impl Check for Roles {
-    fn check(&self) -> Result<(), Mistake> {
+impl SectionCheck for Roles {
+    fn check(&self) -> Result<(), ValidationError> {
         for (role, permissions) in &self.roles {
             let of = |field| format!("{}.{field}", word_of(role));
             let hundredths = permissions.discount_hundredths_max;
@@ -57,8 +57,8 @@ impl Check for Roles {
     }
 }
 
-impl Check for CashRules {
-    fn check(&self) -> Result<(), Mistake> {
+impl SectionCheck for CashRules {
+    fn check(&self) -> Result<(), ValidationError> {
         check_amount("round_to", self.round_to, ROUND_TO_MAX)?;
         check_amount("difference_max", self.difference_max, AMOUNT_MAX)?;
         check_count("denominations", self.denominations.len(), DENOMINATIONS_MAX)?;
@@ -72,8 +72,8 @@ impl Check for CashRules {
     }
 }
 
-impl Check for EntryLimits {
-    fn check(&self) -> Result<(), Mistake> {
+impl SectionCheck for EntryLimits {
+    fn check(&self) -> Result<(), ValidationError> {
         check_amount("change_max", self.change_max, AMOUNT_MAX)?;
         for (field, limit) in [("weight_max", self.weight_max), ("quantity_max", self.quantity_max)] {
             let fits = (Quantity::ZERO..=QUANTITY_MAX).contains(&limit);
@@ -84,8 +84,8 @@ impl Check for EntryLimits {
     }
 }
 
-impl Check for QuickKeys {
-    fn check(&self) -> Result<(), Mistake> {
+impl SectionCheck for QuickKeys {
+    fn check(&self) -> Result<(), ValidationError> {
         check_count("keys", self.keys.len(), QUICK_KEYS_MAX)?;
         for key in &self.keys {
             check_code("keys", &key.item)?;
@@ -96,8 +96,8 @@ impl Check for QuickKeys {
     }
 }
 
-impl Check for Bindings {
-    fn check(&self) -> Result<(), Mistake> {
+impl SectionCheck for KeyBindings {
+    fn check(&self) -> Result<(), ValidationError> {
         check_count("bindings", self.bindings.len(), BINDINGS_MAX)?;
         for (key, action) in &self.bindings {
             require!(is_plain(key, KEY_CHARS_MAX), "bindings", "bad-key", given = key, max = KEY_CHARS_MAX);
@@ -108,15 +108,15 @@ impl Check for Bindings {
     }
 }
 
-impl Check for TaxRules {
-    fn check(&self) -> Result<(), Mistake> {
+impl SectionCheck for TaxRules {
+    fn check(&self) -> Result<(), ValidationError> {
         check_count("device_rates", self.device_rates.len(), RATES_MAX)?;
         domain::tax::check_classes(&self.classes)
     }
 }
 
-impl Check for ReceiptText {
-    fn check(&self) -> Result<(), Mistake> {
+impl SectionCheck for ReceiptText {
+    fn check(&self) -> Result<(), ValidationError> {
         check_range("columns", self.columns, COLUMNS)?;
         let is_known = self.language.is_empty() || LANGUAGES.contains(&self.language.as_str());
         require!(is_known, "language", "bad-language", given = self.language);
@@ -134,7 +134,7 @@ impl Check for ReceiptText {
     }
 }
 
-fn check_receipt_note(field: &str, text: &str) -> Result<(), Mistake> {
+fn check_receipt_note(field: &str, text: &str) -> Result<(), ValidationError> {
     let lines = text.lines().count();
     let lines_max = ReceiptText::NOTE_LINES_MAX;
     require!(lines <= lines_max, field, "bad-note-lines", given = lines, max = lines_max);
@@ -146,33 +146,34 @@ fn check_receipt_note(field: &str, text: &str) -> Result<(), Mistake> {
     Ok(())
 }
 
-fn check_logo(logo: &Logo) -> Result<(), Mistake> {
+fn check_logo(logo: &Logo) -> Result<(), ValidationError> {
     match logo.rows() {
         Ok(_) => Ok(()),
         Err(LogoError::Size) => {
             let given = format!("{} × {}", logo.width, logo.height);
             let max = format!("{} × {}", Logo::WIDTH_MAX, Logo::HEIGHT_MAX);
-            Err(mistake!("logo", "bad-logo-size", given = given, max = max))
+            Err(validation_error!("logo", "bad-logo-size", given = given, max = max))
         }
-        Err(LogoError::Dots { bytes }) => Err(mistake!("logo", "bad-logo-dots", max = bytes)),
+        Err(LogoError::Dots { bytes }) => Err(validation_error!("logo", "bad-logo-dots", max = bytes)),
     }
 }
 
-impl Check for SaleRules {
-    fn check(&self) -> Result<(), Mistake> {
-        let (hours, days) = (self.marks_unchecked_hours_max, self.return_days_max);
+impl SectionCheck for SaleRules {
+    fn check(&self) -> Result<(), ValidationError> {
+        let hours = self.marks_unchecked_hours_max;
+        let days = self.return_days_max;
         require!(hours <= HOURS_MAX, "marks_unchecked_hours_max", "bad-hours", given = hours, max = HOURS_MAX);
         require!(days <= DAYS_MAX, "return_days_max", "bad-days", given = days, max = DAYS_MAX);
         Ok(())
     }
 }
 
-impl Check for Loyalty {
-    fn check(&self) -> Result<(), Mistake> {
+impl SectionCheck for Loyalty {
+    fn check(&self) -> Result<(), ValidationError> {
         let bytes = to_body(self).len();
         require!(bytes <= LOYALTY_BYTES_MAX, "programmes", "bad-loyalty-size", given = bytes, max = LOYALTY_BYTES_MAX);
-        loyalty::check_all(&self.programmes).map_err(|mistake| mistake.within("programmes", ": "))?;
-        self.gift.check().map_err(|mistake| mistake.within("gift", "."))?;
+        loyalty::check_all(&self.programmes).map_err(|invalid| invalid.within("programmes", ": "))?;
+        self.gift.check().map_err(|invalid| invalid.within("gift", "."))?;
         let limits = &self.cashier;
         for (field, most) in [
             ("cashier.by_hand_day_max", limits.by_hand_day_max),

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use domain::item::{GROUP_CHARS_MAX, check_code};
 use domain::require;
-use domain::validation::{Mistake, check_count, is_plain};
+use domain::validation::{ValidationError, check_count, is_plain};
 use messages::v1::scales::{LabelValue, ScaleDepartment, Scales};
 
-use super::checks::Check;
+use super::checks::SectionCheck;
 
 /// No shop has more counters.
 const DEPARTMENTS_MAX: usize = 100;
@@ -19,8 +19,8 @@ const KEYS_MAX: usize = 1_000;
 /// Two digits.
 const PREFIX_MAX: u8 = 99;
 
-impl Check for Scales {
-    fn check(&self) -> Result<(), Mistake> {
+impl SectionCheck for Scales {
+    fn check(&self) -> Result<(), ValidationError> {
         check_count("departments", self.departments.len(), DEPARTMENTS_MAX)?;
         let mut names = BTreeSet::new();
         for department in &self.departments {
@@ -28,14 +28,14 @@ impl Check for Scales {
             let fits = name.is_empty() || is_plain(name, NAME_CHARS_MAX);
             require!(fits, "departments", "bad-department", given = name, max = NAME_CHARS_MAX);
             require!(names.insert(name), "departments", "bad-name-twice", given = name);
-            department.check().map_err(|mistake| mistake.within(&format!("departments.\"{name}\""), "."))?;
+            department.check().map_err(|invalid| invalid.within(&format!("departments.\"{name}\""), "."))?;
         }
         Ok(())
     }
 }
 
-impl Check for ScaleDepartment {
-    fn check(&self) -> Result<(), Mistake> {
+impl SectionCheck for ScaleDepartment {
+    fn check(&self) -> Result<(), ValidationError> {
         check_count("groups", self.groups.len(), ROWS_MAX)?;
         for group in &self.groups {
             require!(is_plain(group, GROUP_CHARS_MAX), "groups", "bad-group", given = group);
@@ -50,7 +50,8 @@ impl Check for ScaleDepartment {
         // Scales count pounds in hundredths or thousandths, and a barcode does not say which.
         require!(self.weight_unit.is_metric() || self.value == LabelValue::Sum, "value", "bad-pounds-in-barcode");
         check_count("numbers", self.numbers.len(), ROWS_MAX)?;
-        let (mut plus, mut items) = (BTreeSet::new(), BTreeSet::new());
+        let mut plus = BTreeSet::new();
+        let mut items = BTreeSet::new();
         for number in &self.numbers {
             check_code("numbers", &number.item)?;
             require!(number.plu > 0, "numbers", "bad-plu");

@@ -1,7 +1,7 @@
 //! Files of items.
 
 use dataserver::browse;
-use dataserver::requests::{Import, ImportOptions, ImportPhase, PutItems, Step, Subject};
+use dataserver::requests::{Import, ImportOptions, ImportPhase, ImportStep, ImportSubject, PutItems};
 use domain::vat::VatRate;
 use messages::v1::catalogue::{ITEMS, Item, Unit};
 
@@ -106,11 +106,15 @@ async fn a_file_without_our_columns_is_refused_at_once() {
             ("code,code,name,price,vat\n", "items.csv:1 code: this column appears twice: map #1 or #2 to this field"),
             ("", "items.csv: the file is empty"),
         ] {
-            assert_eq!(hq.step(Subject::Items, hq.file(text, ImportOptions::default())).await.unwrap_err(), sentence);
+            assert_eq!(
+                hq.step(ImportSubject::Items, hq.file(text, ImportOptions::default())).await.unwrap_err(),
+                sentence
+            );
         }
-        let (scratch, name) = (hq.folder.path().to_owned(), "nowhere.csv".to_owned());
-        let begin = Step::Begin { file: scratch.join(&name), name, scratch, options: ImportOptions::default() };
-        let refused = hq.step(Subject::Items, begin).await;
+        let scratch = hq.folder.path().to_owned();
+        let name = "nowhere.csv".to_owned();
+        let begin = ImportStep::Begin { file: scratch.join(&name), name, scratch, options: ImportOptions::default() };
+        let refused = hq.step(ImportSubject::Items, begin).await;
         assert_eq!(refused.unwrap_err(), "nowhere.csv cannot be read: No such file or directory (os error 2)");
     })
     .await;
@@ -121,7 +125,7 @@ async fn a_price_by_hand_does_not_wait_for_a_long_import() {
     at_hq(async |hq| {
         let rows: String = (0..20_000).map(|n| format!("I{n:05},Item {n},1.00,22\n")).collect();
         let step = hq.file(format!("code,name,price,vat\n{rows}"), ImportOptions::default());
-        let import = Import { subject: Subject::Items, id: None, step };
+        let import = Import { subject: ImportSubject::Items, id: None, step };
         hq.ask(import.clone()).await.unwrap();
         assert_eq!(hq.ask(import).await.unwrap_err().to_string(), "items.csv is being imported: wait until it ends");
         assert_eq!(hq.ask(PutItems { items: vec![item("BY-HAND", 100)] }).await.unwrap().changed, 1);

@@ -30,7 +30,7 @@ async fn what_does_not_change_is_not_published_again() {
         let changes = TableDatasets::new(hq.database.clone()).changes(ITEMS, 4, 10).await.unwrap();
         assert_eq!((changes.len(), changes[0].key.as_str(), changes[0].deleted), (1, "A", true));
         assert_eq!(hq.ask(put(&[item("A", 100)])).await, published(6, 1, 0));
-        let state = hq.node.look().await.unwrap().children[0].state.clone().unwrap();
+        let state = hq.node.inspect().await.unwrap().children[0].state.clone().unwrap();
         assert_eq!(state["datasets"]["items"], serde_json::json!({ "version": 6, "rows": 3 }));
     })
     .await;

@@ -15,9 +15,11 @@ mod units;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use dataserver::import::view::Note;
+use dataserver::import::view::ImportNote;
 use dataserver::publisher::CataloguePublisher;
-use dataserver::requests::{Import, ImportOptions, ImportPhase, ImportView, PublishError, Published, Step, Subject};
+use dataserver::requests::{
+    Import, ImportOptions, ImportPhase, ImportStep, ImportSubject, ImportView, PublishError, PublishSummary,
+};
 use domain::ids::ItemCode;
 use domain::money::Money;
 use domain::vat::VatRate;
@@ -67,22 +69,23 @@ impl Hq {
         self.publisher.reference::<M>().ask(message).await.unwrap()
     }
 
-    fn file(&self, text: impl AsRef<[u8]>, options: ImportOptions) -> Step {
-        let (scratch, name) = (self.folder.path().to_owned(), "items.csv".to_owned());
+    fn file(&self, text: impl AsRef<[u8]>, options: ImportOptions) -> ImportStep {
+        let scratch = self.folder.path().to_owned();
+        let name = "items.csv".to_owned();
         let file = scratch.join(&name);
         std::fs::write(&file, text).unwrap();
-        Step::Begin { file, name, scratch, options }
+        ImportStep::Begin { file, name, scratch, options }
     }
 
     /// The outcome, or the sentence with which the step was refused.
-    async fn step(&self, subject: Subject, step: Step) -> Result<ImportView, String> {
+    async fn step(&self, subject: ImportSubject, step: ImportStep) -> Result<ImportView, String> {
         let outcome = self.ask(Import { subject, id: None, step }).await.map_err(|error| error.to_string())?;
         Ok(outcome.await.unwrap())
     }
 
     async fn import(&self, text: &[u8], skip_bad: bool) -> ImportView {
         let options = ImportOptions { skip_bad, ..ImportOptions::default() };
-        self.step(Subject::Items, self.file(text, options)).await.unwrap()
+        self.step(ImportSubject::Items, self.file(text, options)).await.unwrap()
     }
 
     /// Import a file that must be taken.
@@ -131,14 +134,14 @@ fn item(code: &str, price: i64) -> Item {
     Item::new(code.clone(), format!("Name of {code}"), Money::from_minor(price), VatRate::percent(22))
 }
 
-fn published(version: u64, changed: u64, unchanged: u64) -> Result<Published, PublishError> {
-    Ok(Published { version, changed, unchanged })
+fn published(version: u64, changed: u64, unchanged: u64) -> Result<PublishSummary, PublishError> {
+    Ok(PublishSummary { version, changed, unchanged })
 }
 
 /// The notes of a report as "kind about: examples", sorted.
 fn notes(view: &ImportView) -> Vec<String> {
     let line =
-        |note: &Note| format!("{}: {}", format!("{} {}", note.kind, note.about).trim(), note.examples.join("; "));
+        |note: &ImportNote| format!("{}: {}", format!("{} {}", note.kind, note.about).trim(), note.examples.join("; "));
     let mut lines: Vec<String> = view.notes.iter().map(line).collect();
     lines.sort();
     lines

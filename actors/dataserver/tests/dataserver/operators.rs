@@ -6,7 +6,7 @@ use dataserver::{browse, pin};
 use domain::ids::OperatorNumber;
 use link::datasets::DatasetSource;
 use link::datasets::table::TableDatasets;
-use messages::v1::catalogue::{OPERATORS, Role};
+use messages::v1::catalogue::{OPERATORS, OperatorRole};
 
 use crate::{at_hq, published};
 
@@ -24,20 +24,20 @@ async fn an_operator_has_a_hash_and_no_pin() {
             }],
         };
         assert_eq!(
-            hq.ask(anna(None, Role::Cashier)).await.unwrap_err().to_string(),
+            hq.ask(anna(None, OperatorRole::Cashier)).await.unwrap_err().to_string(),
             "operator \"7\" is new and needs a PIN"
         );
         assert_eq!(
-            hq.ask(anna(Some(""), Role::Cashier)).await.unwrap_err().to_string(),
+            hq.ask(anna(Some(""), OperatorRole::Cashier)).await.unwrap_err().to_string(),
             "operator \"7\", PIN: 1 to 32 characters without spaces at the ends are expected"
         );
-        assert_eq!(hq.ask(anna(Some("1234"), Role::Cashier)).await, published(1, 1, 0));
-        assert_eq!(hq.ask(anna(Some("1234"), Role::Cashier)).await, published(1, 0, 1));
-        assert_eq!(hq.ask(anna(None, Role::SeniorCashier)).await, published(2, 1, 0));
+        assert_eq!(hq.ask(anna(Some("1234"), OperatorRole::Cashier)).await, published(1, 1, 0));
+        assert_eq!(hq.ask(anna(Some("1234"), OperatorRole::Cashier)).await, published(1, 0, 1));
+        assert_eq!(hq.ask(anna(None, OperatorRole::SeniorCashier)).await, published(2, 1, 0));
         let kept = browse::operators(&hq.database.reader, None, 10).await.unwrap();
         assert!(pin::verify("1234", &kept[0].pin_hash) && !pin::verify("1235", &kept[0].pin_hash));
-        assert_eq!(kept[0].role, Role::SeniorCashier);
-        assert_eq!(hq.ask(anna(Some("4321"), Role::SeniorCashier)).await, published(3, 1, 0));
+        assert_eq!(kept[0].role, OperatorRole::SeniorCashier);
+        assert_eq!(hq.ask(anna(Some("4321"), OperatorRole::SeniorCashier)).await, published(3, 1, 0));
         let numbers = vec![OperatorNumber("7".to_owned())];
         assert_eq!(hq.ask(RemoveOperators { numbers }).await, published(4, 1, 0));
         assert_eq!(hq.versions(OPERATORS).await, 4);
@@ -50,7 +50,7 @@ fn with_card(number: &str, card: Option<&str>) -> NewOperator {
         number: OperatorNumber(number.to_owned()),
         name: format!("Person {number}"),
         pin: Some("1234".to_owned()),
-        role: Role::Cashier,
+        role: OperatorRole::Cashier,
         card: card.map(str::to_owned),
         stores: None,
     }

@@ -177,7 +177,8 @@ async fn narrow_rows_of_woocommerce_and_gaps_of_1c_stop_nothing() {
 
 #[tokio::test]
 async fn fillers_long_names_and_prices_on_request_stop_nothing() {
-    let (longest, cut) = ("я".repeat(256), "я".repeat(255));
+    let longest = "я".repeat(256);
+    let cut = "я".repeat(255);
     imports_as(
         &format!("Код;Товар;Цена;НДС\n;;₽;%\n---;---;---;---\n1;{longest};Call;20\n2;;;\n3;{longest}я;По запросу;20\n"),
         &[&format!("1|{longest}|open|20|pc||"), &format!("3|{cut}…|open|20|pc||")],

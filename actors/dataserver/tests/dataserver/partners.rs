@@ -5,20 +5,20 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use chrono::{DateTime, FixedOffset, NaiveDateTime, TimeDelta};
-use dataserver::import::records::{Importer, Options};
-use dataserver::requests::{PutItems, RemoveItems, Step, Subject};
+use dataserver::import::records::{RecordImporter, RecordOptions};
+use dataserver::requests::{ImportStep, ImportSubject, PutItems, RemoveItems};
 use domain::item::Item;
 use domain::money::Price;
 use domain::vat::VatRate;
-use messages::v1::exchange::{Feed, IntakeError, ItemChange, PriceChange, Record};
+use messages::v1::exchange::{ImportRecord, IntakeError, ItemChange, PriceChange, RecordFeed};
 use runtime::node::Tree;
 
 use super::{Hq, at_hq};
 
-struct File(Option<Vec<(u64, Record)>>, RefCell<String>);
+struct File(Option<Vec<(u64, ImportRecord)>>, RefCell<String>);
 
-impl Feed for File {
-    fn next(&mut self, _: usize) -> Result<Option<Vec<(u64, Record)>>, IntakeError> {
+impl RecordFeed for File {
+    fn next(&mut self, _: usize) -> Result<Option<Vec<(u64, ImportRecord)>>, IntakeError> {
         Ok(self.0.take())
     }
 
@@ -37,26 +37,27 @@ fn local(hours: impl Into<Option<i64>>) -> Option<NaiveDateTime> {
     hours.into().map(|hours| hour(hours).naive_local())
 }
 
-fn dated(code: &str, change: PriceChange) -> Record {
+fn dated(code: &str, change: PriceChange) -> ImportRecord {
     ItemChange { name: Some(code.into()), dated_prices: vec![change], ..ItemChange::of(code) }.into()
 }
 
-fn set(code: &str, minor: i64, from: i64, until: Option<i64>) -> Record {
+fn set(code: &str, minor: i64, from: i64, until: Option<i64>) -> ImportRecord {
     dated(code, PriceChange::Set { price: Price::from_minor(minor), from: local(from), until: local(until) })
 }
 
-fn regular(code: &str, minor: i64) -> Record {
+fn regular(code: &str, minor: i64) -> ImportRecord {
     ItemChange { name: Some(code.into()), price: Some(Price::from_minor(minor)), ..ItemChange::of(code) }.into()
 }
 
 /// The counts and the oddities, which a preview must foretell.
-async fn take(importer: &Importer, records: &[Record]) -> String {
+async fn take(importer: &RecordImporter, records: &[ImportRecord]) -> String {
     let mut said = Vec::new();
     for preview in [true, false] {
         let mut file = File(Some((1..).zip(records.to_vec()).collect()), RefCell::default());
-        let (name, scratch) = ("prices".into(), std::env::temp_dir());
-        let options = Options { name, scratch, preview, default_vat: Some(VatRate::None) };
-        let counts = importer.take(Subject::Items, &mut file, &options).await.unwrap();
+        let name = "prices".into();
+        let scratch = std::env::temp_dir();
+        let options = RecordOptions { name, scratch, preview, default_vat: Some(VatRate::None) };
+        let counts = importer.take(ImportSubject::Items, &mut file, &options).await.unwrap();
         said.push(format!("{counts}{}", file.1.take()));
     }
     assert_eq!(said[0], said[1]);
@@ -65,7 +66,7 @@ async fn take(importer: &Importer, records: &[Record]) -> String {
 
 impl Hq {
     /// Run a second process on the database from this hour, until `work` is done.
-    async fn run_at<T>(&self, hours: i64, work: impl AsyncFnOnce(&Importer) -> T) -> T {
+    async fn run_at<T>(&self, hours: i64, work: impl AsyncFnOnce(&RecordImporter) -> T) -> T {
         self.clock.set(hour(hours));
         let mut tree = Tree::new("other");
         let importer = dataserver::tree::importer(&mut tree, &self.database, &self.clock, Arc::new(|| ()));
@@ -75,7 +76,7 @@ impl Hq {
         done
     }
 
-    async fn send(&self, records: &[Record]) -> String {
+    async fn send(&self, records: &[ImportRecord]) -> String {
         self.run_at(0, async |importer| take(importer, records).await).await
     }
 
@@ -141,7 +142,7 @@ async fn a_later_file_replaces_or_cancels_prices() {
         assert_eq!(hq.prices().await, "A50 B50 C50 D50 E45 F70");
         hq.expect_at(1, "A65 B50 C50 D50 E50 F70").await;
         hq.send(&["A", "B"].map(|code| set(code, 1, 3, None))).await;
-        hq.send(&[Record::CancelFuturePrices, set("B", 80, 2, None)]).await;
+        hq.send(&[ImportRecord::CancelFuturePrices, set("B", 80, 2, None)]).await;
         hq.expect_at(9, "A65 B80 C50 D50 E50 F70").await;
     })
     .await;
@@ -152,8 +153,8 @@ async fn edits_by_hand_and_undo_hold_when_prices_come_due() {
     at_hq(async |hq| {
         hq.send(&["A", "B", "C", "D", "E"].map(|code| regular(code, 50))).await;
         hq.send(&["A", "B", "C", "D"].map(|code| set(code, 40, 0, Some(2)))).await;
-        hq.send(&[regular("C", 1), Record::RemoveItem { code: "D".into() }, set("E", 1, 1, None)]).await;
-        hq.step(Subject::Items, Step::Undo).await.unwrap();
+        hq.send(&[regular("C", 1), ImportRecord::RemoveItem { code: "D".into() }, set("E", 1, 1, None)]).await;
+        hq.step(ImportSubject::Items, ImportStep::Undo).await.unwrap();
         let items = hq.items().await;
         hq.ask(PutItems { items: vec![Item { price: Price::from_minor(44), ..items[0].clone() }] }).await.unwrap();
         hq.ask(RemoveItems { codes: vec![items[1].code.clone()] }).await.unwrap();
@@ -187,7 +188,7 @@ async fn replacing_the_catalogue_spares_what_no_partner_can_send() {
         items[0].deposit = Some(items[1].code.clone());
         (items[2].buy_back, items[3].gift_card) = (true, true);
         hq.ask(PutItems { items }).await.unwrap();
-        assert_eq!(hq.send(&[Record::ReplaceItems, regular("BEER", 2)]).await, "1 changed, 1 removed");
+        assert_eq!(hq.send(&[ImportRecord::ReplaceItems, regular("BEER", 2)]).await, "1 changed, 1 removed");
         assert_eq!(hq.prices().await, "BEER2 BOTTLE1 EMPTY1 GIFT1");
     })
     .await;

@@ -1,13 +1,13 @@
 //! Partial files, previews, undo, own mappings, the export, and files of cashiers.
 
-use dataserver::requests::Subject::{Cashiers, Items};
-use dataserver::requests::{Import, ImportOptions, ImportPhase, PutItems, RemoveItems, Step};
+use dataserver::requests::ImportSubject::{Cashiers, Items};
+use dataserver::requests::{Import, ImportOptions, ImportPhase, ImportStep, PutItems, RemoveItems};
 use dataserver::{browse, export, pin};
 use domain::item::{FIELDS, Item};
 use domain::money::Price;
-use messages::v1::catalogue::{ITEMS, Role};
+use messages::v1::catalogue::{ITEMS, OperatorRole};
 use serde_json::json;
-use sheets::write::Format;
+use sheets::write::SheetFormat;
 
 use crate::{at_hq, item, notes};
 
@@ -81,16 +81,16 @@ async fn a_preview_shows_changes_and_doubts_and_saves_nothing_until_applied() {
         );
         assert_eq!(json!(view.changes[1].fields[1]), json!({"field": "price", "old": "99.00", "new": "990.00"}));
         assert_eq!(json!(view.columns[6]), json!({"name": "supplier", "field": null}));
-        assert!(hq.ask(Import { subject: Items, id: Some(replaced.id), step: Step::Apply }).await.is_err());
-        assert!(hq.step(Cashiers, Step::Apply).await.is_err());
+        assert!(hq.ask(Import { subject: Items, id: Some(replaced.id), step: ImportStep::Apply }).await.is_err());
+        assert!(hq.step(Cashiers, ImportStep::Apply).await.is_err());
         assert_eq!(hq.versions(ITEMS).await, 3);
 
         let by_hand = priced(&hq.items().await[1], 7_900);
         hq.ask(PutItems { items: vec![by_hand.clone()] }).await.unwrap();
-        let done = hq.step(Items, Step::Apply).await.unwrap();
+        let done = hq.step(Items, ImportStep::Apply).await.unwrap();
         assert_eq!((done.phase, done.changed, notes(&done)[1].as_str()), (ImportPhase::Done, 3, "kept: ALE"));
         assert_eq!(hq.items().await[2], Item { group: None, ..by_hand });
-        assert!(hq.step(Items, Step::Apply).await.is_err());
+        assert!(hq.step(Items, ImportStep::Apply).await.is_err());
     })
     .await;
 }
@@ -110,11 +110,11 @@ async fn undo_survives_a_restart_and_keeps_later_edits() {
         hq.ask(RemoveItems { codes: vec![rye.code] }).await.unwrap();
         hq.restart().await;
 
-        let view = hq.step(Items, Step::Undo).await.unwrap();
+        let view = hq.step(Items, ImportStep::Undo).await.unwrap();
         assert_eq!((view.phase, view.changed), (ImportPhase::Undone, 2_102));
         assert_eq!(notes(&view), ["kept: RYE; ALE; NEW"]);
         assert_eq!(hq.items().await, [tea, priced(&ale, 500), edited[1].clone()]);
-        assert!(hq.step(Items, Step::Undo).await.unwrap_err().starts_with("Nothing to undo"));
+        assert!(hq.step(Items, ImportStep::Undo).await.unwrap_err().starts_with("Nothing to undo"));
     })
     .await;
 }
@@ -125,8 +125,8 @@ async fn an_own_mapping_is_remembered() {
         let view = hq.step(Items, hq.file("Ref,Label,Price,Shelf\nA,Name of A,1,2\n", preview())).await.unwrap();
         assert_eq!((view.phase, view.columns.len()), (ImportPhase::Failed, 4));
         let map = ["Ref=code", "#2=name", "Shelf=price"].map(String::from).into();
-        hq.step(Items, Step::Recheck(ImportOptions { map, vat: Some("22".into()), ..preview() })).await.unwrap();
-        hq.step(Items, Step::Apply).await.unwrap();
+        hq.step(Items, ImportStep::Recheck(ImportOptions { map, vat: Some("22".into()), ..preview() })).await.unwrap();
+        hq.step(Items, ImportStep::Apply).await.unwrap();
         hq.restart().await;
         hq.load("March list\nSHELF,Ref,Label,Price\n4,B,Name of B,3\n").await;
         hq.load("Ref,Label,Price,Shelf,Stock\nC,Name of C,5,6,7\n").await;
@@ -150,7 +150,7 @@ async fn the_export_comes_back_unchanged() {
         assert!(items.iter().any(|own| json!(own)[field.name] != json!(item("A", 1))[field.name]), "{}", field.name);
     }
     let untidy = Item { name: "Two  spaces\u{a0}#".into(), barcodes: vec!["a,b".into()], ..item("1E+5", 1) };
-    for format in [Format::Csv, Format::Xlsx] {
+    for format in [SheetFormat::Csv, SheetFormat::Xlsx] {
         at_hq(async |hq| {
             let path = hq.folder.path().join("export");
             let class = json!({"id": "taxed", "name": "Taxed", "taxes": [{"name": "Sales tax", "rate": "8.875"}]});
@@ -199,9 +199,9 @@ async fn cashiers_are_previewed_imported_and_undone() {
         let shown = json!(view.changes).to_string();
         assert!(view.new == 2 && ["04817", "CARD-A", "argon"].iter().all(|secret| !shown.contains(secret)), "{shown}");
         assert_eq!(all().await, []);
-        hq.step(Cashiers, Step::Apply).await.unwrap();
+        hq.step(Cashiers, ImportStep::Apply).await.unwrap();
         let before = all().await;
-        assert!(before[0].role == Role::SeniorCashier && pin::verify("04817", &before[0].pin_hash));
+        assert!(before[0].role == OperatorRole::SeniorCashier && pin::verify("04817", &before[0].pin_hash));
         assert_eq!(import(file).await.unchanged, 2);
 
         let bad = import("number,name,pin,card,role\n3,A,1,,\n4,B,,,\n5,C,4817,,boss\n2,D,,CARD-A,\n2,E,,,\n").await;
@@ -209,7 +209,7 @@ async fn cashiers_are_previewed_imported_and_undone() {
         assert_eq!(notes(&import("number,card\n2,CARD-A\n1,\n").await), ["cleared card: 1"]);
         let after = all().await;
         assert_eq!((&after[1].card_hash, &after[1].pin_hash), (&before[0].card_hash, &before[1].pin_hash));
-        hq.step(Cashiers, Step::Undo).await.unwrap();
+        hq.step(Cashiers, ImportStep::Undo).await.unwrap();
         assert_eq!(all().await, before);
     })
     .await;

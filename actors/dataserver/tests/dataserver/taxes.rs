@@ -104,7 +104,8 @@ async fn variations_take_the_class_of_their_product_and_an_export_comes_back_unc
         .await;
         assert_eq!(taxes(hq).await, ["A reduced 4", "B taxed 8.875", "C food none", "OLD - 4"]);
         let file = tempfile::NamedTempFile::new().unwrap();
-        let export = dataserver::export::items(&hq.database.reader, sheets::write::Format::Csv, file.reopen().unwrap());
+        let export =
+            dataserver::export::items(&hq.database.reader, sheets::write::SheetFormat::Csv, file.reopen().unwrap());
         export.await.unwrap();
         assert_eq!(hq.load(std::fs::read(file.path()).unwrap()).await.changed, 0);
     })

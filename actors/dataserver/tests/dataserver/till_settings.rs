@@ -2,16 +2,16 @@
 
 use std::sync::atomic::Ordering;
 
-use dataserver::requests::{PublishError, Published, PutTillSettings, RemoveTillSettings, SettingsKey};
+use dataserver::requests::{PublishError, PublishSummary, PutTillSettings, RemoveTillSettings, SettingsKey};
 use dataserver::{browse, sections};
 use domain::ids::StoreId;
 use domain::limits::QUANTITY_MAX;
-use domain::rights::{Permissions, Right};
+use domain::rights::{Permissions, TillRight};
 use link::datasets::DatasetSource;
 use link::datasets::table::TableDatasets;
 use messages::codec::from_body;
-use messages::v1::catalogue::Role;
-use messages::v1::settings::{CashRules, Direction, Roles, TILL_SETTINGS};
+use messages::v1::catalogue::OperatorRole;
+use messages::v1::settings::{CashRules, Roles, RoundingDirection, TILL_SETTINGS};
 use serde_json::{Value, json};
 
 use crate::{Hq, at_hq, published};
@@ -20,7 +20,7 @@ fn key(section: &str, store: Option<&str>) -> SettingsKey {
     SettingsKey { section: section.to_owned(), store: store.map(|store| StoreId::new(store).unwrap()) }
 }
 
-async fn put(hq: &Hq, section: &str, store: Option<&str>, json: &str) -> Result<Published, PublishError> {
+async fn put(hq: &Hq, section: &str, store: Option<&str>, json: &str) -> Result<PublishSummary, PublishError> {
     hq.ask(PutTillSettings { key: key(section, store), json: json.to_owned() }).await
 }
 
@@ -35,7 +35,10 @@ async fn a_section_is_for_the_chain_or_for_one_store() {
         assert_eq!(browse::till_settings(&hq.database.reader, None, 10).await.unwrap(), ["cash", "cash/S1"]);
         let rows = TableDatasets::new(hq.database.clone()).changes(TILL_SETTINGS, 0, 10).await.unwrap();
         let rules: CashRules = from_body(&rows[0].body).unwrap();
-        assert_eq!((rules.round_to.minor(), rules.round, rules.denominations.len()), (100, Direction::Nearest, 15));
+        assert_eq!(
+            (rules.round_to.minor(), rules.round, rules.denominations.len()),
+            (100, RoundingDirection::Nearest, 15)
+        );
 
         let cash = sections::find("cash").unwrap();
         let store = StoreId::new("S1").unwrap();
@@ -57,7 +60,7 @@ async fn every_section_goes_down_as_it_is_built_in() {
             assert_eq!(kept, Some(kind.defaults()), "{}", kind.name);
         }
         let mut roles = Roles::default();
-        roles.roles.insert(Role::Cashier, Permissions::senior_cashier());
+        roles.roles.insert(OperatorRole::Cashier, Permissions::senior_cashier());
         put(hq, "roles", None, &serde_json::to_string(&roles).unwrap()).await.unwrap();
         let rows = TableDatasets::new(hq.database.clone())
             .changes(TILL_SETTINGS, sections::SECTIONS.len() as u64, 10)
@@ -65,7 +68,7 @@ async fn every_section_goes_down_as_it_is_built_in() {
             .unwrap();
         let kept: Roles = from_body(&rows[0].body).unwrap();
         assert_eq!(kept, roles);
-        assert!(kept.permissions(Role::Cashier).rights.contains(&Right::Approve));
+        assert!(kept.permissions(OperatorRole::Cashier).rights.contains(&TillRight::Approve));
     })
     .await;
 }
@@ -159,8 +162,8 @@ fn an_unknown_field_is_refused_by_name_at_any_depth() {
             let mut wrong = example.clone();
             let object = wrong.pointer_mut(&at).unwrap().as_object_mut().unwrap();
             *object = [("a_typo".to_owned(), json!("1"))].into_iter().chain(object.clone()).collect();
-            let mistake = kind.body(&wrong.to_string()).unwrap_err();
-            assert!(mistake.args[0].1.contains("a_typo"), "{}{at}: {mistake:?}", kind.name);
+            let invalid = kind.body(&wrong.to_string()).unwrap_err();
+            assert!(invalid.args[0].1.contains("a_typo"), "{}{at}: {invalid:?}", kind.name);
         }
     }
 }
@@ -185,7 +188,7 @@ async fn the_page_of_the_settings_is_right() {
             }
             put(hq, kind.name, None, example_of(kind.name)).await.unwrap();
         }
-        for right in Right::ALL {
+        for right in TillRight::ALL {
             assert!(PAGE.contains(&format!("`{right}`")), "{right}");
         }
     })

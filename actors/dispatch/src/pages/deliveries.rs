@@ -3,83 +3,86 @@
 use actix_web::web::Query;
 use sea_orm::ConnectionTrait;
 use serde_json::json;
-use web::body::Form as Sent;
-use web::forms::{ACTION, Filled, Form, button, text};
+use web::body::FormBody;
+use web::forms::{ACTION, Form, FormData, button, text};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
+use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::rights::OperateNode;
-use web::sheet::{Section, Sheet, Told, seen_at};
 use web::table::{Cell, TableOf};
 
-use super::Answer;
 use crate::now_ms;
-use crate::outbox::Event;
-use crate::saved::Saved;
+use crate::outbox::WebhookEvent;
+use crate::saved::SavedReports;
 use crate::sender::GIVEN_UP;
 
 pub(super) const PATH: &str = "/deliveries";
 
-type Row = (i64, String, String, String, i64, Option<i64>, String);
+type DeliveryRow = (i64, String, String, String, i64, Option<i64>, String);
 
-pub(super) async fn page(page: Page<OperateNode, Saved>, query: Query<Filled>) -> Answer {
-    let (words, settings, clock) = (&page.words, &page.outbox.settings, &page.clock);
+pub(super) async fn page(page: Page<OperateNode, SavedReports>, query: Query<FormData>) -> HttpResult {
+    let l10n = &page.l10n;
+    let settings = &page.outbox.settings;
+    let clock = &page.clock;
     let only = if text(&query, "only").is_empty() { "" } else { "WHERE error <> ''" };
     let select = format!(
         "SELECT at_ms, channel, target, subject, tries, due_ms, error FROM delivery {only} ORDER BY id DESC LIMIT 200"
     );
-    let rows: Vec<Row> = migrations::rows(&page.outbox.database.reader, &select, []).await.map_err(Refusal::failed)?;
-    let state = |row: &Row| match (row.5, row.6.is_empty()) {
-        (None, true) => Cell::text(words.say("delivered")).tone("good"),
-        (None, false) => Cell::text(words.say("given-up")).tone("bad"),
-        (Some(_), true) => Cell::text(words.say("queued")),
+    let rows: Vec<DeliveryRow> =
+        migrations::rows(&page.outbox.database.reader, &select, []).await.map_err(HttpError::internal)?;
+    let state = |row: &DeliveryRow| match (row.5, row.6.is_empty()) {
+        (None, true) => Cell::text(l10n.tr("delivered")).tone("good"),
+        (None, false) => Cell::text(l10n.tr("given-up")).tone("bad"),
+        (Some(_), true) => Cell::text(l10n.tr("queued")),
         (Some(due_ms), false) => {
-            Cell::text(words.with("again-at", [("time", words.time(due_ms, clock).into())])).tone("bad")
+            Cell::text(l10n.tr_with("again-at", [("time", l10n.time(due_ms, clock).into())])).tone("bad")
         }
     };
-    let table = TableOf::new(words.say("deliveries-newest"), rows)
-        .text(words.say("column-at"), |row| words.time(row.0, clock))
-        .text(words.say("column-channel"), |row| format!("{}: {}", row.1, row.2))
-        .text(words.say("column-subject"), |row| Cell::text(&row.3).tone("wide"))
-        .text(words.say("column-state"), state)
-        .number(words.say("column-tries"), |row| words.count(row.4))
-        .text(words.say("column-error"), |row| Cell::text(&row.6).tone("wide"));
-    let mut list = Section::of(table.or(words.say("deliveries-none")));
+    let table = TableOf::new(l10n.tr("deliveries-newest"), rows)
+        .text(l10n.tr("column-at"), |row| l10n.time(row.0, clock))
+        .text(l10n.tr("column-channel"), |row| format!("{}: {}", row.1, row.2))
+        .text(l10n.tr("column-subject"), |row| Cell::text(&row.3).tone("wide"))
+        .text(l10n.tr("column-state"), state)
+        .number(l10n.tr("column-tries"), |row| l10n.count(row.4))
+        .text(l10n.tr("column-error"), |row| Cell::text(&row.6).tone("wide"));
+    let mut list = Section::of(table.or(l10n.tr("deliveries-none")));
     list.switch = vec![
-        (words.say("all"), PATH.to_owned(), only.is_empty()),
-        (words.say("failed"), format!("{PATH}?only=failed"), !only.is_empty()),
+        (l10n.tr("all"), PATH.to_owned(), only.is_empty()),
+        (l10n.tr("failed"), format!("{PATH}?only=failed"), !only.is_empty()),
     ];
     list.forms.push(Form::post(
         "",
         PATH,
         vec![
-            button("retry", words.say("retry")),
-            button("test", words.say("test")),
-            button("discard", words.say("discard")).asks(words.say("discard-sure")),
+            button("retry", l10n.tr("retry")),
+            button("test", l10n.tr("test")),
+            button("discard", l10n.tr("discard")).asks(l10n.tr("discard-sure")),
         ],
     ));
 
-    let mut channels = Section::new(words.say("channels")).note(words.say("channels-note"));
-    channels.facts.extend(settings.mail.iter().map(|mail| (words.say("mail-from"), mail.from.to_string())));
-    channels.facts.extend(settings.alarms.iter().map(|it| (words.say("alarms-to"), it.to.to_string())));
+    let mut channels = Section::new(l10n.tr("channels")).note(l10n.tr("channels-note"));
+    channels.facts.extend(settings.mail.iter().map(|mail| (l10n.tr("mail-from"), mail.from.to_string())));
+    channels.facts.extend(settings.alarms.iter().map(|recipient| (l10n.tr("alarms-to"), recipient.to.to_string())));
     channels.facts.extend(settings.webhooks.iter().map(|hook| (hook.channel(), hook.events.join(", "))));
-    let told = Told::done((!text(&query, "done").is_empty()).then(|| words.say("queued-now")));
-    page.draw_sheet(
-        &words.say("deliveries"),
+    let flash = Flash::done((!text(&query, "done").is_empty()).then(|| l10n.tr("queued-now")));
+    page.render_sheet(
+        &l10n.tr("deliveries"),
         "/nodes",
-        &Sheet { told, sections: vec![list, channels], ..Sheet::default() },
+        &PageLayout { flash, sections: vec![list, channels], ..PageLayout::default() },
     )
 }
 
-pub(super) async fn change(page: Page<OperateNode, Saved>, Sent(sent): Sent<Filled>) -> Answer {
-    let (outbox, by) = (&page.outbox, &page.visitor.name);
+pub(super) async fn change(page: Page<OperateNode, SavedReports>, FormBody(sent): FormBody<FormData>) -> HttpResult {
+    let outbox = &page.outbox;
+    let by = &page.principal.name;
     let statements = if text(&sent, ACTION) == "test" {
-        let event = Event { kind: "test", cause: uuid::Uuid::now_v7(), data: &json!({ "by": by }) };
+        let event = WebhookEvent { kind: "test", cause: uuid::Uuid::now_v7(), data: &json!({ "by": by }) };
         let calls = outbox.settings.webhooks.iter().map(|hook| outbox.queued(event.call(hook)));
         let mails = outbox
             .settings
             .alarms
             .iter()
-            .filter_map(|it| outbox.mail(&it.to, &page.say("test-mail"), by.clone(), None));
+            .filter_map(|recipient| outbox.mail(&recipient.to, &page.tr("test-mail"), by.clone(), None));
         calls.chain(mails).collect()
     } else if text(&sent, ACTION) == "discard" {
         vec![migrations::sql(&outbox.database.writer, &format!("DELETE FROM delivery WHERE {GIVEN_UP}"), [])]
@@ -91,8 +94,8 @@ pub(super) async fn change(page: Page<OperateNode, Saved>, Sent(sent): Sent<Fill
         ]
     };
     for statement in statements {
-        outbox.database.writer.execute_raw(statement).await.map_err(Refusal::failed)?;
+        outbox.database.writer.execute_raw(statement).await.map_err(HttpError::internal)?;
     }
     let done = if text(&sent, ACTION) == "discard" { "" } else { "yes" };
-    Ok(seen_at(&format!("{PATH}?done={done}")))
+    Ok(redirect(&format!("{PATH}?done={done}")))
 }

@@ -8,14 +8,14 @@ use anyhow::{Context, ensure};
 use clap::Args;
 use indicatif::ProgressBar;
 
-use super::{FormatChoice, Opened, PeriodChoice, progress};
-use crate::batch::Batch;
-use crate::format::Format;
+use super::{FormatChoice, OpenedNode, PeriodChoice, progress};
+use crate::batch::ExportBatch;
+use crate::format::ExchangeFormat;
 use crate::partner::{blocking, write};
-use crate::source::Source;
+use crate::source::ExportSource;
 
 #[derive(Args)]
-pub(super) struct Export {
+pub(super) struct ExportArgs {
     #[command(flatten)]
     format: FormatChoice,
     #[command(flatten)]
@@ -31,9 +31,10 @@ pub(super) struct Export {
     foreign: bool,
 }
 
-impl Export {
-    pub(super) async fn run(self, opened: &Opened) -> anyhow::Result<ExitCode> {
-        let ((mut settings, format), out) = (self.format.resolve(opened).await?, self.out);
+impl ExportArgs {
+    pub(super) async fn run(self, opened: &OpenedNode) -> anyhow::Result<ExitCode> {
+        let (mut settings, format) = self.format.resolve(opened).await?;
+        let out = self.out;
         settings.foreign |= self.foreign;
         let period = self.period.resolve(opened).await?;
         let is_folder = out.is_dir() || out.to_string_lossy().ends_with(std::path::is_separator);
@@ -47,12 +48,16 @@ impl Export {
         }
         // The system's temporary folder may be in memory.
         let spool = if opened.folder.is_dir() { opened.folder.clone() } else { std::env::temp_dir() };
-        let source = Source { reader: &opened.database.reader, settings: &settings, format: &*format, spool: &spool };
+        let source =
+            ExportSource { reader: &opened.database.reader, settings: &settings, format: &*format, spool: &spool };
         let bar = ProgressBar::no_length();
         progress::stage(&bar, "documents read".to_owned(), None);
         for batch in progress::show(&bar, || (), source.period(&period, &streams, |count| bar.inc(count))).await? {
             let path = if is_folder { out.join(format.file_name(&batch)) } else { out.clone() };
-            let (name, count, format, counter) = (path.display().to_string(), batch.count, format.clone(), bar.clone());
+            let name = path.display().to_string();
+            let count = batch.count;
+            let format = format.clone();
+            let counter = bar.clone();
             progress::stage(&bar, "bytes written".to_owned(), None);
             let saved = progress::show(&bar, || (), blocking(move || save(&*format, &batch, &path, &counter))).await;
             saved.with_context(|| format!("cannot write {name}"))?;
@@ -62,7 +67,7 @@ impl Export {
     }
 }
 
-fn save(format: &dyn Format, batch: &Batch, path: &Path, bar: &ProgressBar) -> anyhow::Result<()> {
+fn save(format: &dyn ExchangeFormat, batch: &ExportBatch, path: &Path, bar: &ProgressBar) -> anyhow::Result<()> {
     if path == Path::new("-") {
         return write(format, batch, bar.wrap_write(std::io::stdout().lock()));
     }

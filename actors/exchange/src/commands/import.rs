@@ -11,15 +11,15 @@ use anyhow::{Context, bail, ensure};
 use clap::Args;
 use domain::vat::VatRate;
 use indicatif::ProgressBar;
-use messages::v1::exchange::{Incoming, Intake, IntakeError, Observer, Oddity};
+use messages::v1::exchange::{FileIntake, ImportObserver, ImportWarning, IncomingFile, IntakeError};
 
-use super::{FormatChoice, Opened, progress};
-use crate::folder::Stamp;
-use crate::import::Reading;
+use super::{FormatChoice, OpenedNode, progress};
+use crate::folder::FileStamp;
+use crate::import::FileImport;
 use crate::journal::one_line;
 
 #[derive(Args)]
-pub(super) struct Import {
+pub(super) struct ImportArgs {
     /// A refused file changes nothing; the others are still imported, and the exit status is 1.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
@@ -33,19 +33,22 @@ pub(super) struct Import {
     default_vat: Option<VatRate>,
 }
 
-impl Import {
-    pub(super) async fn run(self, opened: &Opened, intake: &dyn Intake) -> anyhow::Result<ExitCode> {
+impl ImportArgs {
+    pub(super) async fn run(self, opened: &OpenedNode, intake: &dyn FileIntake) -> anyhow::Result<ExitCode> {
         let (mut settings, format) = self.format.resolve(opened).await?;
         // The limit is for what partners send unattended.
         settings.file_mb_max = u64::MAX;
         self.files.iter().try_for_each(|path| open(path).map(drop))?;
         let mut status = ExitCode::SUCCESS;
         for path in &self.files {
-            let (file, name, bar) = (open(path)?, path.display().to_string(), ProgressBar::no_length());
-            let stamp = Stamp::of(&file.metadata()?);
+            let file = open(path)?;
+            let name = path.display().to_string();
+            let bar = ProgressBar::no_length();
+            let stamp = FileStamp::of(&file.metadata()?);
             progress::stage(&bar, format!("reading {name}"), Some(stamp.bytes));
-            let report = Arc::new(Report { name: name.clone(), bar: bar.clone(), is_read: AtomicBool::new(false) });
-            let reading = Reading {
+            let report =
+                Arc::new(ProgressPrinter { name: name.clone(), bar: bar.clone(), is_read: AtomicBool::new(false) });
+            let reading = FileImport {
                 format: format.clone(),
                 settings: settings.clone(),
                 file: file.try_clone()?,
@@ -54,7 +57,7 @@ impl Import {
                 clock: opened.clock.clone(),
                 records: Arc::default(),
             };
-            let incoming = Incoming {
+            let incoming = IncomingFile {
                 name: path.file_name().unwrap_or_default().to_string_lossy().into_owned(),
                 source: reading.into_source(),
                 preview: self.preview,
@@ -89,14 +92,14 @@ fn open(path: &Path) -> anyhow::Result<File> {
     File::open(path).with_context(unreadable)
 }
 
-struct Report {
+struct ProgressPrinter {
     name: String,
     bar: ProgressBar,
     is_read: AtomicBool,
 }
 
-impl Report {
-    fn line(&self, Oddity { line, reason }: &Oddity) -> String {
+impl ProgressPrinter {
+    fn line(&self, ImportWarning { line, reason }: &ImportWarning) -> String {
         let place = if *line == 0 { String::new() } else { format!(":{line}") };
         format!("{}{place}: {}", self.name, one_line(reason))
     }
@@ -107,9 +110,9 @@ impl Report {
     }
 }
 
-impl Observer for Report {
-    fn oddity(&self, oddity: Oddity) {
-        self.print(&self.line(&oddity));
+impl ImportObserver for ProgressPrinter {
+    fn oddity(&self, warning: ImportWarning) {
+        self.print(&self.line(&warning));
     }
 
     fn progress(&self, done: u64, total: u64) {

@@ -10,11 +10,11 @@ use migrations::sql;
 use runtime::clock::Clock;
 use sea_orm::ConnectionTrait;
 
-use super::{Opened, PeriodChoice};
-use crate::journal::{Entry, Journal};
+use super::{OpenedNode, PeriodChoice};
+use crate::journal::{ExchangeEntry, ExchangeJournal};
 
 #[derive(Args)]
-pub(super) struct Status {
+pub(super) struct StatusArgs {
     /// Also list this partner's journal, newest first.
     partner: Option<String>,
     /// How many entries to list.
@@ -25,18 +25,21 @@ pub(super) struct Status {
     entry: Option<i64>,
 }
 
-impl Status {
-    pub(super) async fn run(self, opened: &Opened) -> anyhow::Result<ExitCode> {
-        let (mut out, mut exit) = (std::io::stdout(), ExitCode::SUCCESS);
+impl StatusArgs {
+    pub(super) async fn run(self, opened: &OpenedNode) -> anyhow::Result<ExitCode> {
+        let mut out = std::io::stdout();
+        let mut exit = ExitCode::SUCCESS;
         let journals = journals(opened, self.partner.as_ref()).await?;
         let time = |at_ms| time(&opened.clock, at_ms);
-        let row = |entry: &Entry| row(&opened.clock, entry);
+        let row = |entry: &ExchangeEntry| row(&opened.clock, entry);
         if journals.is_empty() {
             writeln!(out, "No partners. Add a table [exchange.NAME] to the settings.")?;
         }
         for journal in journals {
-            let (name, status) = (&journal.partner, journal.status().await?);
-            let (sent, received) = (time(status.last_sent_ms), time(status.last_received_ms));
+            let name = &journal.partner;
+            let status = journal.status().await?;
+            let sent = time(status.last_sent_ms);
+            let received = time(status.last_received_ms);
             writeln!(out, "{name}: last sent {sent}, last received {received}, {} waiting", status.waiting)?;
             if !status.is_running {
                 writeln!(out, "  not running")?;
@@ -64,7 +67,7 @@ impl Status {
 
 fn row(
     clock: &Clock,
-    Entry { number, kind, state, count, name, answer, updated_ms, oddity_count, .. }: &Entry,
+    ExchangeEntry { number, kind, state, count, name, answer, updated_ms, oddity_count, .. }: &ExchangeEntry,
 ) -> String {
     let oddities = if *oddity_count > 0 { format!("; oddities: {oddity_count}") } else { String::new() };
     format!(
@@ -78,16 +81,17 @@ fn time(clock: &Clock, at_ms: Option<i64>) -> String {
 }
 
 #[derive(Args)]
-pub(super) struct Resend {
+pub(super) struct ResendArgs {
     /// The NAME of its table in the settings.
     partner: String,
     #[command(flatten)]
     period: PeriodChoice,
 }
 
-impl Resend {
-    pub(super) async fn run(self, opened: &Opened) -> anyhow::Result<ExitCode> {
-        let (name, period) = (&self.partner, self.period.resolve(opened).await?);
+impl ResendArgs {
+    pub(super) async fn run(self, opened: &OpenedNode) -> anyhow::Result<ExitCode> {
+        let name = &self.partner;
+        let period = self.period.resolve(opened).await?;
         let receives = opened.settings.0.get(name).is_none_or(|partner| partner.to.is_some() || partner.user.is_some());
         ensure!(receives, "nothing is sent to {name}: it has neither `to` nor `user`");
         for journal in journals(opened, Some(name)).await? {
@@ -99,15 +103,15 @@ impl Resend {
 }
 
 #[derive(Args)]
-pub(super) struct Skip {
+pub(super) struct SkipArgs {
     /// The NAME of its table in the settings.
     partner: String,
     /// The number of the entry, as `exchange status PARTNER` shows it.
     number: i64,
 }
 
-impl Skip {
-    pub(super) async fn run(self, opened: &Opened) -> anyhow::Result<ExitCode> {
+impl SkipArgs {
+    pub(super) async fn run(self, opened: &OpenedNode) -> anyhow::Result<ExitCode> {
         for journal in journals(opened, Some(&self.partner)).await? {
             journal.skip(self.number, "the command line").await?;
         }
@@ -117,8 +121,9 @@ impl Skip {
 }
 
 /// Of the partners in the settings or, without any, of those that the database knows.
-async fn journals(opened: &Opened, only: Option<&String>) -> anyhow::Result<Vec<Journal>> {
-    let (reader, mut names) = (&opened.database.reader, BTreeSet::from_iter(opened.settings.0.keys().cloned()));
+async fn journals(opened: &OpenedNode, only: Option<&String>) -> anyhow::Result<Vec<ExchangeJournal>> {
+    let reader = &opened.database.reader;
+    let mut names = BTreeSet::from_iter(opened.settings.0.keys().cloned());
     if names.is_empty() {
         for row in reader.query_all_raw(sql(reader, "SELECT partner FROM exchange_partner", [])).await? {
             names.insert(row.try_get_by_index(0)?);
@@ -128,6 +133,6 @@ async fn journals(opened: &Opened, only: Option<&String>) -> anyhow::Result<Vec<
         ensure!(names.contains(only), "unknown partner \"{only}\"; `exchange status` lists them");
         names.retain(|name| name == only);
     }
-    let journal = |partner| Journal { partner, database: opened.database.clone(), clock: opened.clock.clone() };
+    let journal = |partner| ExchangeJournal { partner, database: opened.database.clone(), clock: opened.clock.clone() };
     Ok(names.into_iter().map(journal).collect())
 }

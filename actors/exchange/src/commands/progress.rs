@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use indicatif::{ProgressBar, ProgressStyle};
 
-const DRAW_EVERY: Duration = Duration::from_millis(200);
+const DRAW_INTERVAL: Duration = Duration::from_millis(200);
 const DRAWS_PER_LINE: u64 = 10;
 
 /// Begin a stage that has `total` steps, if that is known.
@@ -18,9 +18,10 @@ pub(super) fn stage(bar: &ProgressBar, what: String, total: Option<u64>) {
 
 /// Show `bar` while `work` runs. `refresh` may move it before each drawing.
 pub(super) async fn show<T>(bar: &ProgressBar, refresh: impl Fn(), work: impl Future<Output = T>) -> T {
-    let (mut work, mut draws) = (std::pin::pin!(work), 0_u64);
+    let mut work = std::pin::pin!(work);
+    let mut draws = 0_u64;
     loop {
-        if let Ok(done) = tokio::time::timeout(DRAW_EVERY, &mut work).await {
+        if let Ok(done) = tokio::time::timeout(DRAW_INTERVAL, &mut work).await {
             bar.finish_and_clear();
             return done;
         }

@@ -9,9 +9,9 @@ use messages::v1::document::Document;
 use serde::Deserialize;
 use uuid::Uuid;
 
-use crate::amounts::Currency;
-use crate::batch::Batch;
-use crate::format::{Format, Incoming, Kind, Sink, from_options};
+use crate::amounts::CurrencyCode;
+use crate::batch::ExportBatch;
+use crate::format::{ExchangeFormat, FormatDefinition, FormatSink, IncomingKind, from_options};
 
 mod prices;
 mod read;
@@ -23,7 +23,8 @@ mod write;
 
 pub use stock::stock_documents;
 
-pub const KIND: Kind = Kind { name: "commerceml", make: from_options::<CommerceMl>, routes: site::routes };
+pub const KIND: FormatDefinition =
+    FormatDefinition { name: "commerceml", make: from_options::<CommerceMl>, routes: site::routes };
 
 const STREAM: &str = "documents";
 const ROOT: &str = "КоммерческаяИнформация";
@@ -32,7 +33,7 @@ const ROOT: &str = "КоммерческаяИнформация";
 #[serde(default, deny_unknown_fields)]
 struct CommerceMl {
     /// Named in documents. Prices in another currency are skipped.
-    currency: Currency,
+    currency: CurrencyCode,
     /// The name or id of the price type at which tills sell.
     price_type: Option<String>,
     /// Overrides what the price type says.
@@ -45,7 +46,7 @@ struct CommerceMl {
 
 impl Default for CommerceMl {
     fn default() -> CommerceMl {
-        let currency = Currency("RUB".to_owned());
+        let currency = CurrencyCode("RUB".to_owned());
         CommerceMl {
             currency,
             price_type: None,
@@ -62,8 +63,8 @@ impl CommerceMl {
     }
 }
 
-impl Format for CommerceMl {
-    fn read(&self, input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
+impl ExchangeFormat for CommerceMl {
+    fn read(&self, input: File, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
         read::catalogue(self, input, sink)
     }
 
@@ -76,11 +77,11 @@ impl Format for CommerceMl {
         &[STREAM]
     }
 
-    fn write(&self, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
+    fn write(&self, batch: &ExportBatch, out: &mut dyn Write) -> anyhow::Result<()> {
         write::documents(self, batch, out)
     }
 
-    fn file_name(&self, batch: &Batch) -> String {
+    fn file_name(&self, batch: &ExportBatch) -> String {
         format!("documents-{}.xml", batch.label())
     }
 
@@ -88,8 +89,8 @@ impl Format for CommerceMl {
         "application/xml; charset=utf-8"
     }
 
-    fn incoming(&self, file: &Path) -> anyhow::Result<Incoming> {
-        Ok(if has_extension(file, "xml") { Incoming::Data } else { Incoming::Ignored })
+    fn incoming(&self, file: &Path) -> anyhow::Result<IncomingKind> {
+        Ok(if has_extension(file, "xml") { IncomingKind::Data } else { IncomingKind::Ignored })
     }
 }
 

@@ -19,15 +19,15 @@ use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use encoding_rs::{Encoding, WINDOWS_1251};
 use messages::v1::document::Document;
-use messages::v1::exchange::Oddity;
+use messages::v1::exchange::ImportWarning;
 use serde::Deserialize;
 
-use crate::batch::Batch;
-use crate::format::{Format, Incoming, Kind, Options, Sink};
-use crate::values::Charset;
-use lines::Lines;
+use crate::batch::ExportBatch;
+use crate::format::{ExchangeFormat, FormatDefinition, FormatOptions, FormatSink, IncomingKind};
+use crate::values::FileEncoding;
+use lines::LineReader;
 
-pub const KIND: Kind = Kind { name: "frontol", make, routes: Vec::new };
+pub const KIND: FormatDefinition = FormatDefinition { name: "frontol", make, routes: Vec::new };
 
 /// The first line of a load file.
 const LOAD_FILE: &str = "##@@&&";
@@ -47,7 +47,7 @@ const OTHER_RATES_FROM: u32 = 10_000;
 #[serde(default, deny_unknown_fields)]
 struct Frontol {
     dialect: Dialect,
-    encoding: Option<Charset>,
+    encoding: Option<FileEncoding>,
     decimal_comma: bool,
     load_flag: Option<String>,
     request_flag: Option<String>,
@@ -72,7 +72,7 @@ enum Dialect {
     LsFusion,
 }
 
-fn make(options: Options) -> anyhow::Result<Arc<dyn Format>> {
+fn make(options: FormatOptions) -> anyhow::Result<Arc<dyn ExchangeFormat>> {
     let mut frontol: Frontol = serde_json::from_value(options.into())?;
     for name in [&frontol.load_flag, &frontol.request_flag, &frontol.report_file].into_iter().flatten() {
         ensure!(Path::new(name).file_name() == Some(name.as_ref()), "\"{name}\" must be a file name without a folder");
@@ -122,13 +122,13 @@ impl Frontol {
     }
 }
 
-impl Format for Frontol {
-    fn read(&self, input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
-        let mut lines = Lines::from_start(&input, self.encoding())?;
+impl ExchangeFormat for Frontol {
+    fn read(&self, input: File, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
+        let mut lines = LineReader::from_start(&input, self.encoding())?;
         match lines.heading()?.as_str() {
             LOAD_FILE => load::read(self, &input, sink),
             NEW | PROCESSED => sales::read(self, lines, sink),
-            _ => Err(Oddity::new(1, "not a Frontol file: the first line must be ##@@&&, # or @").into()),
+            _ => Err(ImportWarning::new(1, "not a Frontol file: the first line must be ##@@&&, # or @").into()),
         }
     }
 
@@ -140,11 +140,11 @@ impl Format for Frontol {
         &["sales"]
     }
 
-    fn write(&self, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
+    fn write(&self, batch: &ExportBatch, out: &mut dyn Write) -> anyhow::Result<()> {
         transactions::write(self, batch, out)
     }
 
-    fn file_name(&self, batch: &Batch) -> String {
+    fn file_name(&self, batch: &ExportBatch) -> String {
         self.report_file.clone().unwrap_or_else(|| format!("sales-{}.txt", batch.label()))
     }
 
@@ -152,7 +152,7 @@ impl Format for Frontol {
         "text/plain"
     }
 
-    fn incoming(&self, file: &Path) -> anyhow::Result<Incoming> {
+    fn incoming(&self, file: &Path) -> anyhow::Result<IncomingKind> {
         flags::incoming(self, file)
     }
 

@@ -12,50 +12,54 @@ use std::sync::Arc;
 use anyhow::{Context, anyhow, ensure};
 use encoding_rs::UTF_8;
 use messages::v1::document::Document;
-use messages::v1::exchange::{Oddity, Record};
+use messages::v1::exchange::{ImportRecord, ImportWarning};
 use serde::Deserialize;
 use sheets::{Row, Sheet};
 
-use crate::amounts::Currency;
-use crate::batch::Batch;
-use crate::format::{Format, Kind, Options, Sink};
-use crate::values::Charset;
-use fields::{Cells, Records, explain};
-use tables::{Table, Type};
+use crate::amounts::CurrencyCode;
+use crate::batch::ExportBatch;
+use crate::format::{ExchangeFormat, FormatDefinition, FormatOptions, FormatSink};
+use crate::values::FileEncoding;
+use fields::{Cells, RecordKind, explain};
+use tables::{ColumnType, ExportTable};
 
-pub const CSV: Kind = Kind { name: "csv", make: |options| Ok(Arc::new(Csv(Mapping::new(options)?))), routes: Vec::new };
-pub const JSON: Kind =
-    Kind { name: "json", make: |options| Ok(Arc::new(json::Json(Mapping::new(options)?))), routes: Vec::new };
+pub const CSV: FormatDefinition =
+    FormatDefinition { name: "csv", make: |options| Ok(Arc::new(CsvFormat(Mapping::new(options)?))), routes: Vec::new };
+pub const JSON: FormatDefinition = FormatDefinition {
+    name: "json",
+    make: |options| Ok(Arc::new(json::JsonFormat(Mapping::new(options)?))),
+    routes: Vec::new,
+};
 
 /// The options, as `docs/reference/exchange/csv-json.md` describes them.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct Mapping {
-    records: Records,
+    records: RecordKind,
     replace: bool,
     /// The partner's names by ours.
     import: BTreeMap<String, String>,
     /// For each table its columns in order, as `ours` or `theirs=ours`.
-    export: BTreeMap<Table, Vec<String>>,
+    export: BTreeMap<ExportTable, Vec<String>>,
     path: Option<String>,
-    rows: Option<Table>,
+    rows: Option<ExportTable>,
     separator: Option<char>,
     decimal_comma: bool,
-    encoding: Option<Charset>,
+    encoding: Option<FileEncoding>,
     /// Rows with amounts in another one are skipped.
-    currency: Option<Currency>,
+    currency: Option<CurrencyCode>,
 }
 
 /// A column of an export.
-struct Column<'a> {
+struct ExportColumn<'a> {
     name: &'a str,
     /// Its place in the table's rows.
     index: usize,
-    kind: Type,
+    kind: ColumnType,
 }
 
 impl Mapping {
-    fn new(options: Options) -> anyhow::Result<Mapping> {
+    fn new(options: FormatOptions) -> anyhow::Result<Mapping> {
         let mapping: Mapping = serde_json::from_value(options.into())?;
         let fields = mapping.records.fields();
         for field in mapping.import.keys() {
@@ -66,9 +70,9 @@ impl Mapping {
             );
         }
         mapping.export.keys().try_for_each(|table| mapping.columns(*table).map(drop))?;
-        ensure!(!mapping.replace || mapping.records == Records::Items, "replace: only items can be replaced");
+        ensure!(!mapping.replace || mapping.records == RecordKind::Items, "replace: only items can be replaced");
         ensure!(
-            !matches!(mapping.rows, Some(Table::Cash | Table::Shifts)),
+            !matches!(mapping.rows, Some(ExportTable::Cash | ExportTable::Shifts)),
             "rows: expected lines, receipts or payments"
         );
         ensure!(mapping.separator.is_none_or(|sign| ",;|\t".contains(sign)), "separator: expected , ; | or a tab");
@@ -84,10 +88,10 @@ impl Mapping {
         self.import.get(field).map_or(field, String::as_str)
     }
 
-    fn columns(&self, table: Table) -> anyhow::Result<Vec<Column<'_>>> {
-        let (all, types): (Vec<&str>, Vec<Type>) = table.columns().into_iter().unzip();
+    fn columns(&self, table: ExportTable) -> anyhow::Result<Vec<ExportColumn<'_>>> {
+        let (all, types): (Vec<&str>, Vec<ColumnType>) = table.columns().into_iter().unzip();
         let chosen = self.export.get(&table).map_or(all.clone(), |chosen| chosen.iter().map(String::as_str).collect());
-        let mut columns: Vec<Column<'_>> = Vec::new();
+        let mut columns: Vec<ExportColumn<'_>> = Vec::new();
         for entry in chosen {
             let (name, field) =
                 entry.rsplit_once('=').map_or((entry, entry), |(name, field)| (name.trim(), field.trim()));
@@ -99,33 +103,35 @@ impl Mapping {
                 "export.{}: \"{name}\" is named twice",
                 table.name()
             );
-            columns.push(Column { name, index, kind: types[index] });
+            columns.push(ExportColumn { name, index, kind: types[index] });
         }
         Ok(columns)
     }
 
     /// The table of a document, unless it has none or an empty list of columns turns it off.
-    fn table_of(&self, document: &Document) -> Option<Table> {
-        Table::of(document).filter(|table| self.export.get(table).is_none_or(|columns| !columns.is_empty()))
+    fn table_of(&self, document: &Document) -> Option<ExportTable> {
+        ExportTable::of(document).filter(|table| self.export.get(table).is_none_or(|columns| !columns.is_empty()))
     }
 }
 
-struct Csv(Mapping);
+struct CsvFormat(Mapping);
 
-impl Format for Csv {
-    fn read(&self, input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
-        let (Csv(mapping), refusal) = (self, |mistake| anyhow!(explain(&mistake)));
+impl ExchangeFormat for CsvFormat {
+    fn read(&self, input: File, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
+        let CsvFormat(mapping) = self;
+        let refusal = |invalid| anyhow!(explain(&invalid));
         let fields = mapping.records.fields();
         let names: Vec<&str> = fields.iter().map(|field| mapping.source(field)).collect();
         let options =
-            sheets::Options { encoding: mapping.encoding.map(|charset| charset.0.name().to_owned()), sheet: None };
+            sheets::SheetOptions { encoding: mapping.encoding.map(|charset| charset.0.name().to_owned()), sheet: None };
         let mut sheet = Sheet::read(input, &options, &|cell| sheets::is_named(cell, &names)).map_err(refusal)?;
-        let (mut columns, header) = (BTreeMap::new(), sheet.header_row());
+        let mut columns = BTreeMap::new();
+        let header = sheet.header_row();
         for (field, name) in fields.iter().zip(&names) {
             let column = sheets::find_column(sheet.header(), &[name]).map_err(refusal)?;
             ensure!(
                 column.is_some() || *field != "code",
-                Oddity::new(header, format!("the column \"{name}\" is missing"))
+                ImportWarning::new(header, format!("the column \"{name}\" is missing"))
             );
             if column.is_none() && mapping.import.contains_key(*field) {
                 sink.oddity(header, format!("the column \"{name}\" is missing; {field} stays unchanged"));
@@ -138,9 +144,10 @@ impl Format for Csv {
             }
         }
         if mapping.replace {
-            sink.record(header, Record::ReplaceItems)?;
+            sink.record(header, ImportRecord::ReplaceItems)?;
         }
-        let (mut row, mut short_last_row) = (Row::default(), None);
+        let mut row = Row::default();
+        let mut short_last_row = None;
         while sheet.next_row(&mut row).map_err(refusal)? {
             let cell = |field: &str| Ok(columns.get(field).map_or("", |column| row.cell(*column)).to_owned());
             let cells = Cells {
@@ -153,29 +160,31 @@ impl Format for Csv {
             match row.check_width() {
                 _ if row.is_total() => sink.oddity(row.number(), "a row of totals; skipped".to_owned()),
                 Ok(()) => mapping.records.read(&cells, row.number(), sink)?,
-                Err(mistake) => {
+                Err(invalid) => {
                     short_last_row = (row.cells().count() < sheet.header().len()).then(|| row.number());
-                    mapping.records.skip(&cells, row.number(), &explain(&mistake), sink)?;
+                    mapping.records.skip(&cells, row.number(), &explain(&invalid), sink)?;
                 }
             }
         }
-        short_last_row
-            .map_or(Ok(()), |line| Err(Oddity::new(line, "the last row is incomplete: the file seems cut off").into()))
+        short_last_row.map_or(Ok(()), |line| {
+            Err(ImportWarning::new(line, "the last row is incomplete: the file seems cut off").into())
+        })
     }
 
     fn stream(&self, document: &Document) -> Option<&'static str> {
-        self.0.table_of(document).map(Table::name)
+        self.0.table_of(document).map(ExportTable::name)
     }
 
     fn streams(&self) -> &'static [&'static str] {
         &["receipts", "cash", "shifts"]
     }
 
-    fn write(&self, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
-        let Csv(mapping) = self;
-        let own = [Table::Cash, Table::Shifts].into_iter().find(|table| table.name() == batch.stream);
-        let table = own.or(mapping.rows).unwrap_or(Table::Lines);
-        let (columns, encoding) = (mapping.columns(table)?, mapping.encoding.map_or(UTF_8, |charset| charset.0));
+    fn write(&self, batch: &ExportBatch, out: &mut dyn Write) -> anyhow::Result<()> {
+        let CsvFormat(mapping) = self;
+        let own = [ExportTable::Cash, ExportTable::Shifts].into_iter().find(|table| table.name() == batch.stream);
+        let table = own.or(mapping.rows).unwrap_or(ExportTable::Lines);
+        let columns = mapping.columns(table)?;
+        let encoding = mapping.encoding.map_or(UTF_8, |charset| charset.0);
         if mapping.encoding.is_none() {
             out.write_all(sheets::write::UTF8_MARK)?;
         }
@@ -185,8 +194,8 @@ impl Format for Csv {
         for numbered in batch.numbered() {
             for row in table.rows(&numbered?) {
                 csv.write_record(columns.iter().map(|column| match (column.kind, &row[column.index]) {
-                    (Type::Text, cell) => encoding.encode(&sheets::write::guard(cell)).0.into_owned(),
-                    (Type::Decimal, cell) if mapping.decimal_comma => cell.replace('.', ",").into_bytes(),
+                    (ColumnType::Text, cell) => encoding.encode(&sheets::write::guard(cell)).0.into_owned(),
+                    (ColumnType::Decimal, cell) if mapping.decimal_comma => cell.replace('.', ",").into_bytes(),
                     (_, cell) => cell.clone().into_bytes(),
                 }))?;
             }
@@ -194,7 +203,7 @@ impl Format for Csv {
         Ok(csv.flush()?)
     }
 
-    fn file_name(&self, batch: &Batch) -> String {
+    fn file_name(&self, batch: &ExportBatch) -> String {
         format!("{}-{}.csv", batch.stream, batch.label())
     }
 

@@ -9,15 +9,15 @@ use messages::v1::document::Document;
 use serde::Deserialize;
 use uuid::Uuid;
 
-use crate::amounts::Currency;
-use crate::batch::Batch;
-use crate::format::{Format, Kind, Sink, from_options};
+use crate::amounts::CurrencyCode;
+use crate::batch::ExportBatch;
+use crate::format::{ExchangeFormat, FormatDefinition, FormatSink, from_options};
 
 mod basket;
 mod read;
 mod write;
 
-pub const KIND: Kind = Kind { name: "poslog", make: from_options::<PosLog>, routes: Vec::new };
+pub const KIND: FormatDefinition = FormatDefinition { name: "poslog", make: from_options::<PosLog>, routes: Vec::new };
 
 const STREAM: &str = "transactions";
 /// The XML namespace of what the standard has no place for.
@@ -27,13 +27,13 @@ const EXTENSION: &str = "urn:openstore:poslog:1";
 #[serde(default, deny_unknown_fields)]
 struct PosLog {
     /// Named in exports. Imported receipts in another currency are skipped.
-    currency: Option<Currency>,
+    currency: Option<CurrencyCode>,
     /// Of imported times that have no zone or are in UTC. Without it the store's recorded zone counts, or else UTC.
     utc_offset_minutes: Option<i16>,
 }
 
-impl Format for PosLog {
-    fn read(&self, input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
+impl ExchangeFormat for PosLog {
+    fn read(&self, input: File, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
         read::log(self, input, sink)
     }
 
@@ -48,11 +48,11 @@ impl Format for PosLog {
         &[STREAM]
     }
 
-    fn write(&self, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
+    fn write(&self, batch: &ExportBatch, out: &mut dyn Write) -> anyhow::Result<()> {
         write::log(self, batch, out)
     }
 
-    fn file_name(&self, batch: &Batch) -> String {
+    fn file_name(&self, batch: &ExportBatch) -> String {
         format!("poslog-{}.xml", batch.label())
     }
 

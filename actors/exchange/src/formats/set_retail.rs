@@ -20,15 +20,15 @@ use futures_util::future::LocalBoxFuture;
 use messages::v1::document::Document;
 use serde::Deserialize;
 
-use crate::batch::Batch;
-use crate::format::{Format, Incoming, Kind, Options, Sink};
+use crate::batch::ExportBatch;
+use crate::format::{ExchangeFormat, FormatDefinition, FormatOptions, FormatSink, IncomingKind};
 use crate::partner::Partner;
 
-pub const KIND: Kind = Kind { name: "set-retail", make, routes: endpoints::routes };
+pub const KIND: FormatDefinition = FormatDefinition { name: "set-retail", make, routes: endpoints::routes };
 
 /// The names of one kind of report.
 #[derive(Clone, Copy, Debug)]
-struct Report {
+struct ReportNames {
     stream: &'static str,
     root: &'static str,
     file: &'static str,
@@ -36,17 +36,19 @@ struct Report {
     title: &'static str,
 }
 
-const PURCHASES: Report = Report { stream: "purchases", root: "purchases", file: "purchases", title: "Purchases" };
-const CASH_IN: Report =
-    Report { stream: "introductions", root: "introductions", file: "cash_in", title: "Introductions" };
-const CASH_OUT: Report = Report { stream: "withdrawals", root: "withdrawals", file: "cash_out", title: "Withdrawals" };
-const Z_REPORTS: Report = Report { stream: "zreports", root: "reports", file: "zreports", title: "ZReports" };
-const REPORTS: [Report; 4] = [PURCHASES, CASH_IN, CASH_OUT, Z_REPORTS];
+const PURCHASES: ReportNames =
+    ReportNames { stream: "purchases", root: "purchases", file: "purchases", title: "Purchases" };
+const CASH_IN: ReportNames =
+    ReportNames { stream: "introductions", root: "introductions", file: "cash_in", title: "Introductions" };
+const CASH_OUT: ReportNames =
+    ReportNames { stream: "withdrawals", root: "withdrawals", file: "cash_out", title: "Withdrawals" };
+const Z_REPORTS: ReportNames = ReportNames { stream: "zreports", root: "reports", file: "zreports", title: "ZReports" };
+const REPORTS: [ReportNames; 4] = [PURCHASES, CASH_IN, CASH_OUT, Z_REPORTS];
 /// Z reports go last: an ERP checks them against the receipts that it has.
 const STREAMS: &[&str] = &[PURCHASES.stream, CASH_IN.stream, CASH_OUT.stream, Z_REPORTS.stream];
 
-impl Report {
-    fn of(batch: &Batch) -> Report {
+impl ReportNames {
+    fn of(batch: &ExportBatch) -> ReportNames {
         REPORTS.into_iter().find(|report| report.stream == batch.stream).unwrap_or(PURCHASES)
     }
 }
@@ -68,7 +70,7 @@ struct SetRetail {
     inn: Option<String>,
 }
 
-fn make(options: Options) -> anyhow::Result<Arc<dyn Format>> {
+fn make(options: FormatOptions) -> anyhow::Result<Arc<dyn ExchangeFormat>> {
     let format: SetRetail = serde_json::from_value(options.into())?;
     for report in format.reports.iter().flatten() {
         ensure!(STREAMS.contains(&report.as_str()), "unknown report \"{report}\", expected {}", STREAMS.join(", "));
@@ -93,13 +95,13 @@ impl SetRetail {
     }
 }
 
-impl Format for SetRetail {
-    fn read(&self, input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
+impl ExchangeFormat for SetRetail {
+    fn read(&self, input: File, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
         catalogue::read(input, self.price_shop, sink)
     }
 
     fn stream(&self, document: &Document) -> Option<&'static str> {
-        let Report { stream, .. } = match document {
+        let ReportNames { stream, .. } = match document {
             Document::ReceiptClosed(_) => PURCHASES,
             Document::ReceiptCancelled(_) if self.cancelled => PURCHASES,
             Document::CashMoved(moved) if moved.amount.is_negative() => CASH_OUT,
@@ -114,12 +116,12 @@ impl Format for SetRetail {
         STREAMS
     }
 
-    fn write(&self, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
-        self.write_report(batch, &selection::Filter::default(), out)
+    fn write(&self, batch: &ExportBatch, out: &mut dyn Write) -> anyhow::Result<()> {
+        self.write_report(batch, &selection::DocumentFilter::default(), out)
     }
 
-    fn file_name(&self, batch: &Batch) -> String {
-        format!("{}-{}.xml", Report::of(batch).file, batch.label())
+    fn file_name(&self, batch: &ExportBatch) -> String {
+        format!("{}-{}.xml", ReportNames::of(batch).file, batch.label())
     }
 
     fn content_type(&self) -> &'static str {
@@ -130,20 +132,20 @@ impl Format for SetRetail {
         &["", "products/source", "cards/source", "reports/source"]
     }
 
-    fn incoming(&self, file: &Path) -> anyhow::Result<Incoming> {
+    fn incoming(&self, file: &Path) -> anyhow::Result<IncomingKind> {
         let name = file.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
         if name == "reports.request" {
-            return Ok(self.read_request(File::open(file)?)?.map_or(Incoming::Ignored, Incoming::Resend));
+            return Ok(self.read_request(File::open(file)?)?.map_or(IncomingKind::Ignored, IncomingKind::Resend));
         }
         let is_ours = REPORTS.iter().any(|report| name.starts_with(report.file));
-        Ok(if name.ends_with(".xml") && !is_ours { Incoming::Data } else { Incoming::Ignored })
+        Ok(if name.ends_with(".xml") && !is_ours { IncomingKind::Data } else { IncomingKind::Ignored })
     }
 
     fn deliver<'a>(
         &'a self,
         partner: &'a Partner,
         url: &'a str,
-        batch: &'a Batch,
+        batch: &'a ExportBatch,
     ) -> LocalBoxFuture<'a, anyhow::Result<String>> {
         Box::pin(push::deliver(partner, url, batch))
     }

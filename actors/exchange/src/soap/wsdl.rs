@@ -1,35 +1,35 @@
 //! Describes a SOAP service in WSDL 1.1.
 
-use crate::xml::Writer;
+use crate::xml::XmlWriter;
 
 #[derive(Debug)]
-pub struct Service {
+pub struct SoapService {
     pub name: String,
     pub namespace: String,
-    pub operations: Vec<Operation>,
+    pub operations: Vec<SoapOperation>,
 }
 
 #[derive(Debug)]
-pub struct Operation {
+pub struct SoapOperation {
     pub name: String,
-    pub input: Vec<Field>,
-    pub output: Vec<Field>,
+    pub input: Vec<SoapField>,
+    pub output: Vec<SoapField>,
 }
 
 /// Every field is optional. Types are those of XML Schema, such as "date".
 #[derive(Clone, Copy, Debug)]
-pub enum Field {
+pub enum SoapField {
     Value(&'static str, &'static str),
     Attribute(&'static str, &'static str),
-    Group(&'static str, &'static [Field]),
+    Group(&'static str, &'static [SoapField]),
 }
 
-impl Service {
+impl SoapService {
     /// `address` is the URL at which the service answers.
-    pub fn wsdl(&self, address: &str) -> Writer {
-        let Service { name, namespace, operations } = self;
-        let messages = || operations.iter().flat_map(Operation::messages);
-        let mut xml = Writer::new();
+    pub fn wsdl(&self, address: &str) -> XmlWriter {
+        let SoapService { name, namespace, operations } = self;
+        let messages = || operations.iter().flat_map(SoapOperation::messages);
+        let mut xml = XmlWriter::new();
         xml.open("definitions").attribute("name", name).attribute("targetNamespace", namespace);
         xml.attribute("xmlns", "http://schemas.xmlsoap.org/wsdl/").attribute("xmlns:tns", namespace);
         xml.attribute("xmlns:soap", "http://schemas.xmlsoap.org/wsdl/soap/");
@@ -75,30 +75,30 @@ impl Service {
     }
 }
 
-impl Operation {
-    fn messages(&self) -> [(&'static str, String, &[Field]); 2] {
+impl SoapOperation {
+    fn messages(&self) -> [(&'static str, String, &[SoapField]); 2] {
         [("input", self.name.clone(), &self.input), ("output", format!("{}Response", self.name), &self.output)]
     }
 }
 
-fn complex_type<'a>(xml: &'a mut Writer, fields: &[Field]) -> &'a mut Writer {
+fn complex_type<'a>(xml: &'a mut XmlWriter, fields: &[SoapField]) -> &'a mut XmlWriter {
     xml.open("xs:complexType").open("xs:sequence");
     for field in fields {
         match field {
-            Field::Value(name, kind) => optional(xml, name).attribute("type", format!("xs:{kind}")).close(),
-            Field::Group(name, fields) => complex_type(optional(xml, name), fields).close(),
-            Field::Attribute(..) => continue,
+            SoapField::Value(name, kind) => optional(xml, name).attribute("type", format!("xs:{kind}")).close(),
+            SoapField::Group(name, fields) => complex_type(optional(xml, name), fields).close(),
+            SoapField::Attribute(..) => continue,
         };
     }
     xml.close();
     for field in fields {
-        if let Field::Attribute(name, kind) = field {
+        if let SoapField::Attribute(name, kind) = field {
             xml.open("xs:attribute").attribute("name", name).attribute("type", format!("xs:{kind}")).close();
         }
     }
     xml.close()
 }
 
-fn optional<'a>(xml: &'a mut Writer, name: &str) -> &'a mut Writer {
+fn optional<'a>(xml: &'a mut XmlWriter, name: &str) -> &'a mut XmlWriter {
     xml.open("xs:element").attribute("name", name).attribute("minOccurs", 0)
 }

@@ -15,9 +15,9 @@ use migrations::sql;
 use runtime::clock::WallTime;
 use sea_orm::{ConnectionTrait, DatabaseConnection, EntityTrait, FromQueryResult, QueryResult};
 
-use super::Till;
+use super::TillSnapshot;
 use crate::batch::Sale;
-use crate::cursor::{Cursor, Key};
+use crate::cursor::{DocumentKey, ExportCursor};
 
 const PAGE_ROWS: usize = 250;
 
@@ -32,8 +32,8 @@ const CASH: &str = "SELECT c.*, s.business_day FROM cash_movement c \
                     WHERE c.store = $1 AND c.till = $2 AND c.shift BETWEEN $3 AND $4 \
                     ORDER BY c.shift, c.at_ms, c.document";
 
-pub(super) struct Row {
-    pub(super) key: Key,
+pub(super) struct DocumentRow {
+    pub(super) key: DocumentKey,
     pub(super) shift: i64,
     pub(super) day: NaiveDate,
     at_ms: i64,
@@ -41,26 +41,31 @@ pub(super) struct Row {
     pub(super) document: Option<Document>,
 }
 
-impl Row {
+impl DocumentRow {
     pub(super) fn order(&self) -> (i64, i64) {
         match self.key {
-            Key::Opening => (self.shift, i64::MIN),
-            Key::Receipt(_) | Key::Cash(_) => (self.shift, self.at_ms),
-            Key::Closing => (self.shift, i64::MAX),
+            DocumentKey::Opening => (self.shift, i64::MIN),
+            DocumentKey::Receipt(_) | DocumentKey::Cash(_) => (self.shift, self.at_ms),
+            DocumentKey::Closing => (self.shift, i64::MAX),
         }
     }
 }
 
 /// A page of one kind of document, in order.
-pub(super) struct Queue {
-    pub(super) rows: VecDeque<Row>,
+pub(super) struct DocumentQueue {
+    pub(super) rows: VecDeque<DocumentRow>,
     pub(super) has_more: bool,
 }
 
-pub(super) async fn load(reader: &DatabaseConnection, till: &Till, cursor: &Cursor) -> anyhow::Result<[Queue; 4]> {
-    type Decode = fn(&QueryResult) -> anyhow::Result<Row>;
+pub(super) async fn load(
+    reader: &DatabaseConnection,
+    till: &TillSnapshot,
+    cursor: &ExportCursor,
+) -> anyhow::Result<[DocumentQueue; 4]> {
+    type Decode = fn(&QueryResult) -> anyhow::Result<DocumentRow>;
     let page = async |query: &str, ranges: Vec<(i64, i64)>, limit: usize, decode: Decode| {
-        let (query, mut rows) = (format!("{query} LIMIT $5"), VecDeque::new());
+        let query = format!("{query} LIMIT $5");
+        let mut rows = VecDeque::new();
         for (first, last) in ranges {
             let room = i64::try_from(limit - rows.len())?;
             let values = [till.store.as_str().into(), till.till.into(), first.into(), last.into(), room.into()];
@@ -71,10 +76,10 @@ pub(super) async fn load(reader: &DatabaseConnection, till: &Till, cursor: &Curs
                 break;
             }
         }
-        anyhow::Ok(Queue { has_more: rows.len() == limit, rows })
+        anyhow::Ok(DocumentQueue { has_more: rows.len() == limit, rows })
     };
     let mut cash = page(CASH, vec![(cursor.cash_from_shift, till.shift)], cursor.cash.len() + PAGE_ROWS, cash).await?;
-    cash.rows.retain(|row| !matches!(row.key, Key::Cash(id) if cursor.cash.contains(&(row.shift, id))));
+    cash.rows.retain(|row| !matches!(row.key, DocumentKey::Cash(id) if cursor.cash.contains(&(row.shift, id))));
     Ok([
         page(OPENINGS, cursor.openings.gaps(till.shift), PAGE_ROWS, opening).await?,
         page(RECEIPTS, cursor.receipts.gaps(till.last_sequence), PAGE_ROWS, receipt).await?,
@@ -91,7 +96,7 @@ pub(super) async fn sale(reader: &DatabaseConnection, document: &Document) -> an
     found.map(|row| Ok(Sale::of(&Receipt::from_stored(&row.body)?))).transpose()
 }
 
-fn receipt(row: &QueryResult) -> anyhow::Result<Row> {
+fn receipt(row: &QueryResult) -> anyhow::Result<DocumentRow> {
     let row = receipt::Model::from_query_result(row, "")?;
     let receipt = Receipt::from_stored(&row.body).with_context(|| format!("receipt {}", row.sequence))?;
     let document = match row.kind.as_str() {
@@ -99,10 +104,16 @@ fn receipt(row: &QueryResult) -> anyhow::Result<Row> {
         "cancelled" => Some(Document::ReceiptCancelled(Box::new(ReceiptCancelled { receipt }))),
         _ => Some(Document::ReceiptClosed(Box::new(receipt))),
     };
-    Ok(Row { key: Key::Receipt(row.sequence), shift: row.shift, day: row.business_day, at_ms: row.at_ms, document })
+    Ok(DocumentRow {
+        key: DocumentKey::Receipt(row.sequence),
+        shift: row.shift,
+        day: row.business_day,
+        at_ms: row.at_ms,
+        document,
+    })
 }
 
-fn opening(row: &QueryResult) -> anyhow::Result<Row> {
+fn opening(row: &QueryResult) -> anyhow::Result<DocumentRow> {
     let row = shift::Model::from_query_result(row, "")?;
     let at_ms = row.opened_ms.unwrap_or_default();
     // The row of a closed shift has the offset of its closing, and the clocks may have changed in between.
@@ -116,17 +127,18 @@ fn opening(row: &QueryResult) -> anyhow::Result<Row> {
         operator: OperatorNumber(row.operator),
         float: Money::from_minor(row.drawer_float),
     }));
-    Ok(Row { key: Key::Opening, shift: row.shift, day: row.business_day, at_ms, document })
+    Ok(DocumentRow { key: DocumentKey::Opening, shift: row.shift, day: row.business_day, at_ms, document })
 }
 
-fn closing(row: &QueryResult) -> anyhow::Result<Row> {
+fn closing(row: &QueryResult) -> anyhow::Result<DocumentRow> {
     let row = shift::Model::from_query_result(row, "")?;
     let closed = row.closing.as_deref().map(from_body::<Box<ShiftClosed>>).transpose()?;
-    let (at_ms, document) = (row.closed_ms.unwrap_or_default(), closed.map(Document::ShiftClosed));
-    Ok(Row { key: Key::Closing, shift: row.shift, day: row.business_day, at_ms, document })
+    let at_ms = row.closed_ms.unwrap_or_default();
+    let document = closed.map(Document::ShiftClosed);
+    Ok(DocumentRow { key: DocumentKey::Closing, shift: row.shift, day: row.business_day, at_ms, document })
 }
 
-fn cash(row: &QueryResult) -> anyhow::Result<Row> {
+fn cash(row: &QueryResult) -> anyhow::Result<DocumentRow> {
     let day: Option<NaiveDate> = row.try_get("", "business_day")?;
     let row = cash_movement::Model::from_query_result(row, "")?;
     let at = local_time(row.at_ms, row.offset_s)?;
@@ -142,7 +154,7 @@ fn cash(row: &QueryResult) -> anyhow::Result<Row> {
         kind: serde_json::from_value(row.kind.into()).unwrap_or(by_sign),
     }));
     let day = day.unwrap_or(at.date_naive());
-    Ok(Row { key: Key::Cash(row.document), shift: row.shift, day, at_ms: row.at_ms, document })
+    Ok(DocumentRow { key: DocumentKey::Cash(row.document), shift: row.shift, day, at_ms: row.at_ms, document })
 }
 
 fn local_time(at_ms: i64, offset_s: i64) -> anyhow::Result<DateTime<FixedOffset>> {

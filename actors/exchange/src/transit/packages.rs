@@ -4,17 +4,17 @@ use std::fs::File;
 use std::io::{BufRead, BufReader, BufWriter, Read, Write};
 
 use anyhow::{bail, ensure};
-use messages::v1::exchange::Record;
+use messages::v1::exchange::ImportRecord;
 use migrations::database::begin_deferred;
 use sea_orm::{ConnectionTrait, DatabaseConnection, DbErr};
 use sheets::cell::DateOrder;
 use uuid::Uuid;
 
 use super::{in_time, insert, schema, statement};
-use crate::format::Sink;
-use crate::formats::mapped::fields::{Cells, Records};
-use crate::formats::mapped::tables::Type;
-use crate::journal::State;
+use crate::format::FormatSink;
+use crate::formats::mapped::fields::{Cells, RecordKind};
+use crate::formats::mapped::tables::ColumnType;
+use crate::journal::ExchangeState;
 use crate::partner::Partner;
 
 const PACKAGES_PER_ROUND: usize = 100;
@@ -24,7 +24,7 @@ const CELL_CHARS_MAX: usize = 4_096;
 
 /// What the partner reads back.
 #[derive(Default)]
-struct Answer {
+struct PackageStatus {
     done: bool,
     result: String,
     problem_count: i64,
@@ -32,10 +32,10 @@ struct Answer {
     problems: Vec<(u64, String)>,
 }
 
-fn records_of(kind: &str) -> anyhow::Result<Records> {
+fn records_of(kind: &str) -> anyhow::Result<RecordKind> {
     match kind {
-        "items" | "all_items" => Ok(Records::Items),
-        "customers" => Ok(Records::Customers),
+        "items" | "all_items" => Ok(RecordKind::Items),
+        "customers" => Ok(RecordKind::Customers),
         _ => bail!("a transit database is not imported as a file: give its address in a partner's \"from\""),
     }
 }
@@ -47,12 +47,18 @@ pub(super) async fn fetch(partner: &Partner, database: &DatabaseConnection) -> a
         let outcome = match copy(partner, database, id, &kind).await? {
             Some(file) => {
                 let entry = partner.import(&format!("package {id}"), Some(&attempt), file).await?;
-                let done = !matches!(entry.state, State::Failed);
-                Answer { done, result: entry.answer, problem_count: entry.oddity_count, problems: entry.oddities }
+                let done = !matches!(entry.state, ExchangeState::Failed);
+                PackageStatus {
+                    done,
+                    result: entry.answer,
+                    problem_count: entry.oddity_count,
+                    problems: entry.oddities,
+                }
             }
-            None => {
-                Answer { result: "the package is larger than file_mb_max: split it".to_owned(), ..Answer::default() }
-            }
+            None => PackageStatus {
+                result: "the package is larger than file_mb_max: split it".to_owned(),
+                ..PackageStatus::default()
+            },
         };
         in_time(partner, answer(database, id, outcome)).await?;
     }
@@ -87,7 +93,9 @@ async fn copy(
         columns.join(", "),
         records.name()
     );
-    let (mut file, mut id, mut bytes) = (BufWriter::new(partner.temp_file()?), i64::MIN, 0);
+    let mut file = BufWriter::new(partner.temp_file()?);
+    let mut id = i64::MIN;
+    let mut bytes = 0;
     writeln!(file, "{kind}")?;
     while bytes <= partner.settings.file_bytes_max() {
         let rows =
@@ -109,13 +117,14 @@ async fn copy(
 }
 
 /// Read what [`copy`] wrote. A row's id serves as its line.
-pub(super) fn read(input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
-    let (mut input, mut kind) = (BufReader::new(input), Vec::new());
+pub(super) fn read(input: File, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
+    let mut input = BufReader::new(input);
+    let mut kind = Vec::new();
     input.by_ref().take(16).read_until(b'\n', &mut kind)?;
     let records = records_of(String::from_utf8_lossy(&kind).trim())?;
     ensure!(!input.fill_buf()?.is_empty(), "the package has no rows: insert them before the signal row");
     if kind == b"all_items\n" {
-        sink.record(0, Record::ReplaceItems)?;
+        sink.record(0, ImportRecord::ReplaceItems)?;
     }
     let fields = records.fields();
     for row in serde_json::Deserializer::from_reader(input).into_iter::<(u64, Vec<String>)>() {
@@ -131,7 +140,7 @@ pub(super) fn read(input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
     Ok(())
 }
 
-async fn answer(database: &DatabaseConnection, id: i64, answer: Answer) -> Result<(), DbErr> {
+async fn answer(database: &DatabaseConnection, id: i64, answer: PackageStatus) -> Result<(), DbErr> {
     let transaction = begin_deferred(database).await?;
     let sql = "UPDATE in_packages SET state = $1, result = $2, problems = $3 WHERE id = $4 AND state = 'working'";
     let state = if answer.done { "done" } else { "failed" };
@@ -140,7 +149,7 @@ async fn answer(database: &DatabaseConnection, id: i64, answer: Answer) -> Resul
     transaction.execute_raw(statement(database, "DELETE FROM in_problems WHERE package = $1", [id.into()])).await?;
     let rows: Vec<_> =
         answer.problems.into_iter().map(|(row, reason)| vec![id.to_string(), row.to_string(), reason]).collect();
-    let columns = [("package", Type::Integer), ("row_id", Type::Integer), ("reason", Type::Text)];
+    let columns = [("package", ColumnType::Integer), ("row_id", ColumnType::Integer), ("reason", ColumnType::Text)];
     insert(&transaction, "in_problems", &columns, &rows).await?;
     transaction.commit().await
 }

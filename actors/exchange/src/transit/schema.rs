@@ -3,22 +3,22 @@
 use migrations::database::begin_deferred;
 use sea_orm::{ConnectionTrait, DatabaseConnection, DbBackend, DbErr};
 
-use crate::formats::mapped::fields::Records;
-use crate::formats::mapped::tables::{Table, Type};
+use crate::formats::mapped::fields::RecordKind;
+use crate::formats::mapped::tables::{ColumnType, ExportTable};
 
-pub(super) fn type_name(backend: DbBackend, kind: Type) -> &'static str {
+pub(super) fn type_name(backend: DbBackend, kind: ColumnType) -> &'static str {
     match (backend, kind) {
-        (_, Type::Integer) => "BIGINT",
-        (DbBackend::Postgres, Type::Decimal) => "NUMERIC",
-        (DbBackend::Postgres, Type::Date) => "DATE",
-        (DbBackend::Postgres, Type::Time) => "TIMESTAMPTZ",
+        (_, ColumnType::Integer) => "BIGINT",
+        (DbBackend::Postgres, ColumnType::Decimal) => "NUMERIC",
+        (DbBackend::Postgres, ColumnType::Date) => "DATE",
+        (DbBackend::Postgres, ColumnType::Time) => "TIMESTAMPTZ",
         // SQLite has no exact decimals.
         _ => "TEXT",
     }
 }
 
-/// The columns for [`Records::fields`]. "group" is a keyword of SQL.
-pub(super) fn incoming_columns(records: Records) -> impl Iterator<Item = &'static str> {
+/// The columns for [`RecordKind::fields`]. "group" is a keyword of SQL.
+pub(super) fn incoming_columns(records: RecordKind) -> impl Iterator<Item = &'static str> {
     records.fields().into_iter().map(|field| if field == "group" { "group_name" } else { field })
 }
 
@@ -51,9 +51,9 @@ fn script(backend: DbBackend) -> String {
          CREATE INDEX IF NOT EXISTS in_packages_waiting ON in_packages (id) WHERE state IN ('ready', 'working');
          CREATE TABLE IF NOT EXISTS in_problems (package BIGINT NOT NULL, row_id BIGINT NOT NULL, reason TEXT);
          CREATE TABLE IF NOT EXISTS out_batches (id TEXT PRIMARY KEY, written_at {} DEFAULT CURRENT_TIMESTAMP);",
-        type_name(backend, Type::Time)
+        type_name(backend, ColumnType::Time)
     );
-    for records in [Records::Items, Records::Customers] {
+    for records in [RecordKind::Items, RecordKind::Customers] {
         let columns = incoming_columns(records).map(|name| format!("{name} TEXT")).collect::<Vec<_>>().join(", ");
         script += &format!(
             "CREATE TABLE IF NOT EXISTS in_{0} (id {serial} PRIMARY KEY, package BIGINT NOT NULL, {columns});
@@ -61,17 +61,18 @@ fn script(backend: DbBackend) -> String {
             records.name()
         );
     }
-    for table in Table::ALL {
+    for table in ExportTable::ALL {
         let (key, is_document) = match table {
-            Table::Receipts => ("receipt", true),
-            Table::Lines => ("receipt, line", false),
-            Table::Payments => ("receipt, tender", false),
-            Table::Cash => ("store, till, shift, number", true),
-            Table::Shifts => ("store, till, shift", true),
+            ExportTable::Receipts => ("receipt", true),
+            ExportTable::Lines => ("receipt, line", false),
+            ExportTable::Payments => ("receipt, tender", false),
+            ExportTable::Cash => ("store, till, shift, number", true),
+            ExportTable::Shifts => ("store, till, shift", true),
         };
         let columns = table.columns().into_iter().map(|(name, kind)| format!("{name} {}", type_name(backend, kind)));
         let mark = is_document.then(|| "processed INTEGER NOT NULL DEFAULT 0".to_owned());
-        let (name, columns) = (table.name(), columns.chain(mark).collect::<Vec<_>>().join(", "));
+        let name = table.name();
+        let columns = columns.chain(mark).collect::<Vec<_>>().join(", ");
         script += &format!("CREATE TABLE IF NOT EXISTS out_{name} ({columns}, PRIMARY KEY ({key}));");
         if is_document {
             script += &format!("CREATE INDEX IF NOT EXISTS out_{name}_new ON out_{name} ({key}) WHERE processed = 0;");

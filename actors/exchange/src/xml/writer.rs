@@ -4,11 +4,11 @@ use std::borrow::Cow;
 use std::fmt::Display;
 use std::io;
 
-/// Collects text until [`Writer::drain_to`], so only that can fail.
+/// Collects text until [`XmlWriter::drain_to`], so only that can fail.
 ///
 /// Characters that XML 1.0 forbids become spaces; all others are read back as they were.
 #[derive(Debug, Default)]
-pub struct Writer {
+pub struct XmlWriter {
     pending: String,
     open: Vec<Cow<'static, str>>,
     /// The last start tag still takes attributes.
@@ -16,14 +16,14 @@ pub struct Writer {
     has_text: bool,
 }
 
-impl Writer {
-    /// Starts a document with its declaration. `Writer::default()` starts a fragment.
-    pub fn new() -> Writer {
-        Writer { pending: "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n".to_owned(), ..Writer::default() }
+impl XmlWriter {
+    /// Starts a document with its declaration. `XmlWriter::default()` starts a fragment.
+    pub fn new() -> XmlWriter {
+        XmlWriter { pending: "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n".to_owned(), ..XmlWriter::default() }
     }
 
     /// Names are written as they are, so they must never come from users.
-    pub fn open(&mut self, name: impl Into<Cow<'static, str>>) -> &mut Writer {
+    pub fn open(&mut self, name: impl Into<Cow<'static, str>>) -> &mut XmlWriter {
         let name = name.into();
         self.end_tag(">\n");
         self.indent();
@@ -33,8 +33,8 @@ impl Writer {
         self
     }
 
-    /// Panics unless it follows [`Writer::open`] or another attribute.
-    pub fn attribute(&mut self, name: &'static str, value: impl Display) -> &mut Writer {
+    /// Panics unless it follows [`XmlWriter::open`] or another attribute.
+    pub fn attribute(&mut self, name: &'static str, value: impl Display) -> &mut XmlWriter {
         assert!(self.in_tag, "attributes come before content");
         self.pending.extend([" ", name, "=\""]);
         self.escape(&value.to_string());
@@ -42,7 +42,7 @@ impl Writer {
         self
     }
 
-    pub fn text(&mut self, value: impl Display) -> &mut Writer {
+    pub fn text(&mut self, value: impl Display) -> &mut XmlWriter {
         self.end_tag(">");
         self.escape(&value.to_string());
         self.has_text = true;
@@ -50,7 +50,7 @@ impl Writer {
     }
 
     /// Closes the innermost element. Panics if none is open.
-    pub fn close(&mut self) -> &mut Writer {
+    pub fn close(&mut self) -> &mut XmlWriter {
         let name = self.open.pop().expect("an element is open");
         if self.in_tag {
             self.end_tag("/>\n");
@@ -64,7 +64,7 @@ impl Writer {
     }
 
     /// An element with only text.
-    pub fn leaf(&mut self, name: &'static str, value: impl Display) -> &mut Writer {
+    pub fn leaf(&mut self, name: &'static str, value: impl Display) -> &mut XmlWriter {
         self.open(name).text(value).close()
     }
 

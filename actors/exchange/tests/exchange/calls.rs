@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use exchange::journal::State;
+use exchange::journal::ExchangeState;
 use rustls::pki_types::PrivateKeyDer;
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
@@ -28,7 +28,8 @@ fn response(status: &str, body: &str) -> String {
 
 /// Returns the head and the body of the request.
 async fn reply(stream: impl AsyncRead + AsyncWrite + Unpin, answer: &str) -> (String, Vec<u8>) {
-    let (mut stream, mut head) = (BufReader::new(stream), String::new());
+    let mut stream = BufReader::new(stream);
+    let mut head = String::new();
     while stream.read_line(&mut head).await.expect("a request") > 2 {}
     let length = head.lines().find_map(|line| line.strip_prefix("Content-Length: ")?.parse().ok());
     let mut body = vec![0; length.unwrap_or(0)];
@@ -62,7 +63,7 @@ async fn after_a_lost_or_negative_answer_the_same_bytes_come_with_the_same_key()
     };
     assert!(head.starts_with("POST /erp?key=hidden ") && head.contains("Authorization: Bearer t0ken"), "{head}");
     assert!(head.contains(&format!("Idempotency-Key: {}", entry.digest)), "{head}");
-    assert_eq!((entry.state, entry.attempts, entry.answer.as_str()), (State::Done, 4, "HTTP 200 ok"));
+    assert_eq!((entry.state, entry.attempts, entry.answer.as_str()), (ExchangeState::Done, 4, "HTTP 200 ok"));
     assert_eq!(keys(body), keys_of(&trade::documents()));
     drop(listener);
     office.partner.send().await.expect("nothing is left to send");
@@ -70,14 +71,17 @@ async fn after_a_lost_or_negative_answer_the_same_bytes_come_with_the_same_key()
 
 #[actix::test]
 async fn a_batch_that_is_refused_for_good_can_be_skipped() {
-    let ((office, listener), refusal) = (calling("to", "http", json!({})).await, response("400 Bad", "unknown item"));
+    let (office, listener) = calling("to", "http", json!({})).await;
+    let refusal = response("400 Bad", "unknown item");
     tokio::join!(office.partner.send(), serve_once(&listener, &refusal)).0.expect_err("refused");
     office.partner.skip(1, "anna").await.expect("skipped");
     office.partner.skip(1, "anna").await.expect_err("it no longer waits");
     drop(listener);
     office.partner.send().await.expect("the queue is free");
     let entry = office.partner.entry(1).await.expect("a journal").expect("the entry");
-    assert!(entry.state == State::Failed && entry.answer.contains("anna") && entry.answer.contains("unknown item"));
+    assert!(
+        entry.state == ExchangeState::Failed && entry.answer.contains("anna") && entry.answer.contains("unknown item")
+    );
 }
 
 #[actix::test]
@@ -107,7 +111,8 @@ async fn a_download_is_imported_when_it_is_whole_and_has_changed() {
 #[actix::test]
 async fn https_delivers_only_to_a_trusted_server() {
     let make = || rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("a certificate");
-    let (trusted, ca_file) = (make(), tempfile::NamedTempFile::new().expect("a file"));
+    let trusted = make();
+    let ca_file = tempfile::NamedTempFile::new().expect("a file");
     std::fs::write(&ca_file, trusted.cert.pem()).expect("written");
     let (office, listener) = calling("to", "https", json!({"ca_file": ca_file.path()})).await;
     for (own, is_trusted) in [(make(), false), (trusted, true)] {

@@ -6,7 +6,7 @@ use domain::quantity::Unit;
 use domain::receipt::ReceiptKind;
 use domain::vat::VatRate;
 use messages::v1::document::Document;
-use messages::v1::exchange::{ItemChange, Record};
+use messages::v1::exchange::{ImportRecord, ItemChange};
 use serde_json::{Value, json};
 
 use crate::dom::{self, Node};
@@ -48,7 +48,8 @@ fn product(id: &str, fields: &str) -> String {
 
 /// A full package with one offer, on line 2. A price is the name of its type and its amount; ids count from 1.
 fn offer(id: &str, prices: &[(&str, &str)]) -> String {
-    let (mut types, mut list) = (String::new(), String::new());
+    let mut types = String::new();
+    let mut list = String::new();
     for (id, (name, amount)) in (1..).zip(prices) {
         types += &format!(
             "<ТипЦены><Ид>{id}</Ид><Наименование>{name}</Наименование><Валюта>руб.</Валюта>\
@@ -67,7 +68,7 @@ fn read(options: Value, file: &str) -> Found {
 }
 
 fn item(found: &Found) -> ItemChange {
-    let [Record::Item(change)] = &found.records[..] else { panic!("{:?}", found.records) };
+    let [ImportRecord::Item(change)] = &found.records[..] else { panic!("{:?}", found.records) };
     (**change).clone()
 }
 
@@ -88,7 +89,9 @@ fn goods_are_read_in_old_and_new_spellings() {
         );
         let text = format!("<?xml version='1.0' encoding='windows-1251'?>{}", product("7", &fields));
         let found = office::read("commerceml", json!({}), &encoding_rs::WINDOWS_1251.encode(&text).0[..]).unwrap();
-        let (name, group_id, add_barcodes) = (Some("Сыр".into()), Some("g2".into()), vec!["4600000000015".into()]);
+        let name = Some("Сыр".into());
+        let group_id = Some("g2".into());
+        let add_barcodes = vec!["4600000000015".into()];
         let (unit, vat) = expected;
         assert_eq!(item(&found), ItemChange { name, group_id, add_barcodes, unit, vat, ..ItemChange::of("7") });
         assert_eq!(found.oddities.iter().map(|(line, _)| *line).collect::<Vec<_>>(), vec![2; oddities]);
@@ -101,7 +104,8 @@ fn nested_groups_are_read_and_the_goods_of_an_order_are_not() {
         <Группа><Ид>g2</Ид><Наименование>Dairy</Наименование><Группы/></Группа></Группы></Группа></Группы>\
         </Классификатор>\n<Документ><Товары><Товар><Ид>7</Ид></Товар></Товары></Документ>";
     let found = read(json!({}), &file(content));
-    let groups = [("g1", "Food"), ("g2", "Dairy")].map(|(id, name)| Record::Group { id: id.into(), name: name.into() });
+    let groups =
+        [("g1", "Food"), ("g2", "Dairy")].map(|(id, name)| ImportRecord::Group { id: id.into(), name: name.into() });
     assert_eq!(found.records, groups);
     assert_eq!(found.oddities, [(2, "Документ skipped: only goods and offers are imported".to_owned())]);
 }
@@ -162,11 +166,12 @@ fn goods_are_removed_only_when_marked_or_on_request() {
         product("7", "<Статус>Удален</Статус>"),
         product("7", "<ПометкаУдаления>true</ПометкаУдаления>"),
     ] {
-        let removed = [Record::RemoveVariants { prefix: "7#".into() }, Record::RemoveItem { code: "7".into() }];
+        let removed =
+            [ImportRecord::RemoveVariants { prefix: "7#".into() }, ImportRecord::RemoveItem { code: "7".into() }];
         assert_eq!(read(json!({}), &marked).records, removed);
     }
     let replaces =
-        |file: &str, asked| read(json!({"remove_missing": asked}), file).records.contains(&Record::ReplaceItems);
+        |file: &str, asked| read(json!({"remove_missing": asked}), file).records.contains(&ImportRecord::ReplaceItems);
     let full = offer("7", &[]);
     assert!(replaces(&full, true));
     assert!(!replaces(&full, false));

@@ -5,7 +5,7 @@ use std::task::Poll;
 
 use chrono::Days;
 use domain::ids::ReceiptId;
-use exchange::batch::{Batch, Period};
+use exchange::batch::{ExportBatch, ExportPeriod};
 use messages::v1::document::Document;
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
 use serde_json::{Value, json};
@@ -23,7 +23,8 @@ pub(crate) async fn with_folder(mut settings: Value) -> (Office, TempDir) {
 
 /// The first till's shift, repeated on each of `count` days.
 fn days(count: u32) -> Vec<Vec<Document>> {
-    let (all, mut sequence) = (trade::documents(), 0);
+    let all = trade::documents();
+    let mut sequence = 0;
     let first = all.split_inclusive(|document| matches!(document, Document::ShiftClosed(_))).next().expect("a shift");
     let mut days = vec![first.to_vec(); count as usize];
     for (shift, documents) in (1_u32..).zip(&mut days) {
@@ -48,13 +49,14 @@ fn days(count: u32) -> Vec<Vec<Document>> {
     days
 }
 
-fn documents(batch: &Batch) -> Vec<Document> {
+fn documents(batch: &ExportBatch) -> Vec<Document> {
     batch.documents().collect::<Result<_, _>>().expect("readable")
 }
 
 #[actix::test]
 async fn a_partner_away_for_a_day_gets_everything_once() {
-    let ((office, out), all) = (with_folder(json!({"format": "json"})).await, trade::documents());
+    let (office, out) = with_folder(json!({"format": "json"})).await;
+    let all = trade::documents();
     office.record(&all[..5]).await;
     office.partner.send().await.expect("sent");
     let mut got = collect(out.path());
@@ -103,12 +105,14 @@ async fn invariant_ex2_a_delivery_may_stop_at_every_step() {
         (receipt.uid, receipt.sequence) = (ReceiptId(Uuid::from_u64_pair(0, steps)), steps);
         let new = [Document::ReceiptClosed(Box::new(receipt.clone()))];
         office.record(&new).await;
-        let (mut sending, mut left) = (Box::pin(office.partner.send()), steps);
+        let mut sending = Box::pin(office.partner.send());
+        let mut left = steps;
         let stopped = std::future::poll_fn(move |context| {
             left -= 1;
             if left == 0 { Poll::Ready(None) } else { sending.as_mut().poll(context).map(Some) }
         });
-        let (finished, mut got) = (stopped.await, collect(out.path()));
+        let finished = stopped.await;
+        let mut got = collect(out.path());
         office.partner.send().await.expect("sent");
         got.extend(collect(out.path()));
         assert_eq!(got, keys_of(&new), "stopped after {steps} steps");
@@ -157,20 +161,25 @@ async fn a_long_history_is_pulled_in_order_and_again_across_restarts() {
         batches.concat()
     };
     assert!(pull().await == days.concat());
-    let period = Period::days(DAY + Days::new(2), DAY + Days::new(67));
+    let period = ExportPeriod::days(DAY + Days::new(2), DAY + Days::new(67));
     for _double_click in 0..2 {
         office.partner.resend(&period, "anna").await.expect("queued");
     }
     assert!(pull().await == days[2..68].concat());
-    let one = office.partner.period(&Period::days(period.from, period.from), "sales").await.expect("a day");
+    let one = office.partner.period(&ExportPeriod::days(period.from, period.from), "sales").await.expect("a day");
     assert_eq!(documents(&one), days[2]);
-    office.partner.resend(&Period::days(period.to, period.from), "anna").await.expect_err("it ends before it begins");
+    office
+        .partner
+        .resend(&ExportPeriod::days(period.to, period.from), "anna")
+        .await
+        .expect_err("it ends before it begins");
 }
 
 #[actix::test]
 async fn a_partner_gets_only_its_stores_since_its_day_and_no_imported_receipts() {
     let (office, out) = with_folder(json!({"format": "json", "stores": ["12"], "since": DAY + Days::new(2)})).await;
-    let (days, mut receipts) = (days(4), trade::receipts());
+    let days = days(4);
+    let mut receipts = trade::receipts();
     let mut others = [receipts.remove(0), receipts.pop().expect("of the other store")];
     others[0].till = FIRST_FOREIGN_TILL;
     others.iter_mut().for_each(|receipt| receipt.business_day = DAY + Days::new(3));
@@ -185,7 +194,8 @@ async fn a_partner_gets_only_its_stores_since_its_day_and_no_imported_receipts()
 #[actix::test]
 async fn two_processes_that_cut_at_once_make_one_batch_whose_returns_know_earlier_sales() {
     let office = Office::new(json!({"format": "json", "user": "erp", "password": "secret"})).await;
-    let (other, all) = (office.reopen().await, trade::documents());
+    let other = office.reopen().await;
+    let all = trade::documents();
     office.record(&all[..2]).await;
     let (first, second) = tokio::join!(office.partner.next_batch("sales"), other.partner.next_batch("sales"));
     assert!(first.is_ok() || second.is_ok());

@@ -18,7 +18,8 @@ pub(crate) struct Node {
 pub(crate) fn parse(file: &[u8]) -> Node {
     let mut reader = Reader::from_str(std::str::from_utf8(file).expect("UTF-8"));
     reader.config_mut().expand_empty_elements = true;
-    let (mut parents, mut node) = (Vec::new(), Node::default());
+    let mut parents = Vec::new();
+    let mut node = Node::default();
     loop {
         match reader.read_event().expect("well-formed XML") {
             Event::Start(tag) => {

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use encoding_rs::WINDOWS_1251;
-use messages::v1::exchange::Record;
+use messages::v1::exchange::ImportRecord;
 use serde_json::json;
 
 use crate::office::{self, Office};
@@ -22,7 +22,8 @@ fn transactions(file: &[u8]) -> Vec<Vec<String>> {
 
 /// As a back-office would book the report.
 pub(crate) fn read_back(file: &[u8]) -> Vec<Sums> {
-    let (mut closed, mut sums) = (Vec::new(), Sums::default());
+    let mut closed = Vec::new();
+    let mut sums = Sums::default();
     for field in transactions(file).iter().filter(|field| field[13] == "0" || field[13] == "1") {
         match field[4].as_str() {
             "42" => sums = Sums::default(),
@@ -80,8 +81,11 @@ async fn transaction_numbers_are_unique_and_the_same_however_the_day_is_cut() {
     let sent: Vec<_> = files.flat_map(|entry| transactions(&fs::read(entry.path()).expect("a report"))).collect();
     let numbers: BTreeSet<_> = sent.iter().map(|field| (&field[27], &field[5], &field[1])).collect();
     assert_eq!(numbers.len(), sent.len());
-    let day =
-        office.partner.period(&exchange::batch::Period::days(trade::DAY, trade::DAY), "sales").await.expect("a day");
+    let day = office
+        .partner
+        .period(&exchange::batch::ExportPeriod::days(trade::DAY, trade::DAY), "sales")
+        .await
+        .expect("a day");
     assert!(sorted(sent) == sorted(transactions(&office.partner.bytes(&day).await.expect("a report"))));
 }
 
@@ -93,7 +97,8 @@ fn the_lsfusion_dialect_has_its_sums_where_lsfusion_looks() {
         let [_, number] = [1, 6].map(|at| field[at].parse::<i32>().expect("32 bits"));
         match field[4].as_str() {
             "11" | "12" => {
-                let (sums, sum) = (receipts.entry(number).or_default(), minor(&field[12]));
+                let sums = receipts.entry(number).or_default();
+                let sum = minor(&field[12]);
                 sums.total += sum;
                 sums.discount += sum - if sum < 0 { -minor(&field[15]) } else { minor(&field[15]) };
             }
@@ -113,7 +118,8 @@ fn the_lsfusion_dialect_has_its_sums_where_lsfusion_looks() {
 fn the_1c_dialect_tells_tills_apart_by_document_numbers_and_has_no_voids() {
     let file = office::write("frontol", json!({"dialect": "1c"}), &trade::documents());
     assert_eq!(read_back(&file), expected());
-    let (all, mut opened) = (transactions(&file), BTreeSet::new());
+    let all = transactions(&file);
+    let mut opened = BTreeSet::new();
     for field in &all {
         assert_ne!(field[4], "12");
         assert!(field[4] != "42" || (opened.insert((&field[27], &field[6])) && matches!(&*field[13], "0" | "1")));
@@ -130,7 +136,7 @@ fn a_partial_upload_of_1c_has_its_tax_groups() {
     for (group, rate) in [(1, "20"), (2, "10"), (3, "none"), (4, "0"), (7, "5"), (8, "7"), (11, "22")] {
         let file = format!("##@@&&\n#\n$$$REPLACEQUANTITY\n// code;barcode\n7{}{group}\n", ";".repeat(22));
         let found = office::read("frontol", json!({"dialect": "1c"}), file.as_bytes()).expect("read");
-        let [Record::Item(item)] = &found.records[..] else { panic!("{:?}", found.records) };
+        let [ImportRecord::Item(item)] = &found.records[..] else { panic!("{:?}", found.records) };
         assert_eq!(item.vat, Some(rate.parse().expect("a rate")));
     }
 }
@@ -140,7 +146,7 @@ fn our_own_report_is_read_with_the_same_ids_sums_and_rates() {
     let found =
         office::read("frontol", json!({}), &office::write("frontol", json!({}), &trade::documents())).expect("read");
     let closed = found.records.into_iter().filter_map(|record| match record {
-        Record::Receipt(foreign) if !foreign.cancelled => Some(foreign.receipt),
+        ImportRecord::Receipt(foreign) if !foreign.cancelled => Some(foreign.receipt),
         _ => None,
     });
     let [read, written] = [closed.collect(), trade::receipts()].map(|receipts: Vec<_>| {
@@ -164,7 +170,7 @@ fn a_foreign_receipt_goes_in_only_if_it_is_closed_and_adds_up() {
         8;02.03.26;9:01:00;11;1;71;1;B;;5;1;5;0;4;5;5;\n\
         9;02.03.26;9:01:01;55;1;71;1;;;;2;9;0;4;\n";
     let found = office::read("frontol", json!({}), file.as_bytes()).expect("read");
-    let [Record::Receipt(foreign)] = &found.records[..] else { panic!("{:?}", found.records) };
+    let [ImportRecord::Receipt(foreign)] = &found.records[..] else { panic!("{:?}", found.records) };
     assert_eq!(Sums::of(&foreign.receipt), Sums { total: 2000, vat: 0, discount: 50, paid: 2000 });
     assert_oddities(&found.oddities, &[(4, "without VAT"), (5, "no closing"), (12, "5.00, but the total is 9.00")]);
 }
@@ -203,7 +209,8 @@ async fn a_load_file_waits_for_its_flag_and_is_marked_in_place() {
 #[actix::test]
 async fn requests_are_answered_in_one_file_that_is_replaced_only_once_taken() {
     let folder = tempfile::tempdir().expect("a folder");
-    let (path, options) = (folder.path(), json!({"report_file": "report.txt", "request_flag": "report.flg"}));
+    let path = folder.path();
+    let options = json!({"report_file": "report.txt", "request_flag": "report.flg"});
     let office =
         Office::new(json!({"format": "frontol", "from": path, "to": path, "every_s": 0, "options": options})).await;
     office.record(&trade::documents()).await;

@@ -3,8 +3,8 @@
 use std::fs;
 use std::sync::atomic::Ordering;
 
-use exchange::journal::State::{self, Done, Failed, Repeated};
-use messages::v1::exchange::Record;
+use exchange::journal::ExchangeState::{self, Done, Failed, Repeated};
+use messages::v1::exchange::ImportRecord;
 use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -17,7 +17,7 @@ pub(crate) fn price_list(price: &str) -> String {
 }
 
 pub(crate) fn prices(office: &Office) -> Vec<String> {
-    let price = |record| if let Record::Item(item) = record { Some(item.price?.to_string()) } else { None };
+    let price = |record| if let ImportRecord::Item(item) = record { Some(item.price?.to_string()) } else { None };
     office.imported().into_iter().filter_map(price).collect()
 }
 
@@ -28,13 +28,14 @@ async fn watching(mut settings: Value) -> (Office, TempDir) {
     (Office::new(settings).await, folder)
 }
 
-async fn states(office: &Office) -> Vec<State> {
+async fn states(office: &Office) -> Vec<ExchangeState> {
     office.partner.journal(None, 1_000).await.expect("a journal").iter().rev().map(|entry| entry.state).collect()
 }
 
 #[actix::test]
 async fn invariant_ex3_a_half_written_file_changes_nothing_and_is_read_when_complete() {
-    let ((office, folder), whole) = (watching(json!({})).await, price_list("1.00"));
+    let (office, folder) = watching(json!({})).await;
+    let whole = price_list("1.00");
     for name in ["next.json.tmp", "next.json.part", ".next.json"] {
         fs::write(folder.path().join(name), price_list("9.00")).expect("written");
     }
@@ -111,5 +112,5 @@ async fn the_journal_drops_old_entries_but_no_unconfirmed_batch() {
             .await
             .expect("aged");
     }
-    assert_eq!((states(&office).await, next().await), (vec![State::Working, Done], unconfirmed));
+    assert_eq!((states(&office).await, next().await), (vec![ExchangeState::Working, Done], unconfirmed));
 }

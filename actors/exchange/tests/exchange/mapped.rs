@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use messages::v1::exchange::{CustomerChange, ItemChange, Record};
+use messages::v1::exchange::{CustomerChange, ImportRecord, ItemChange};
 use serde_json::{Value, json};
 
 use crate::frontol::assert_oddities;
@@ -68,8 +68,8 @@ fn csv_rows_come_in_by_the_partners_headers() {
     let file = "Артикул;Цена, руб.;deleted;Склад\n007;1 200,50;;A\n008;1.200;;A\n4,6E+12;5;;A\n009;;да;A\n";
     let found = office::read("csv", options.clone(), file.as_bytes()).expect("read");
     let priced = ItemChange { price: "1200.50".parse().ok(), ..ItemChange::of("007") };
-    let removed = Record::RemoveItem { code: "009".into() };
-    assert_eq!(found.records, [Record::ReplaceItems, priced.into(), ItemChange::of("008").into(), removed]);
+    let removed = ImportRecord::RemoveItem { code: "009".into() };
+    assert_eq!(found.records, [ImportRecord::ReplaceItems, priced.into(), ItemChange::of("008").into(), removed]);
     assert_oddities(&found.oddities, &[(1, "Склад"), (3, "1.200"), (4, "4,6E+12")]);
     for refused in [&format!("{file}010;12"), "Code;Цена\n1;2\n"] {
         assert!(office::read("csv", options.clone(), refused.as_bytes()).is_err(), "{refused}");
@@ -79,7 +79,7 @@ fn csv_rows_come_in_by_the_partners_headers() {
         office::read("csv", json!({"records": "customers"}), b"cards,points\n0071|0072,12.50\n,1\n").expect("read");
     let customer =
         CustomerChange { cards: vec!["0071".into(), "0072".into()], points: "12.5".parse().ok(), ..Default::default() };
-    assert_eq!(found.records, [Record::Customer(Box::new(customer))]);
+    assert_eq!(found.records, [ImportRecord::Customer(Box::new(customer))]);
     assert_oddities(&found.oddities, &[(3, "a card or a phone")]);
 }
 

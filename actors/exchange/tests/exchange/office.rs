@@ -10,18 +10,20 @@ use std::sync::{Arc, Mutex};
 use actix_web::web::Data;
 use actix_web::{App, HttpServer};
 use chrono::{DateTime, FixedOffset, NaiveDateTime};
-use exchange::batch::Batch;
-use exchange::format::{Format, Sink};
+use exchange::batch::ExportBatch;
+use exchange::format::{ExchangeFormat, FormatSink};
 use exchange::formats;
 use exchange::partner::{Exchange, Partner};
 use messages::v1::document::Document;
-use messages::v1::exchange::{self as port, Incoming, Intake, IntakeError, Oddity, Outcome, Record, Taking};
+use messages::v1::exchange::{
+    self as port, FileIntake, ImportFuture, ImportOutcome, ImportRecord, ImportWarning, IncomingFile, IntakeError,
+};
 use migrations::database::Database;
 use migrations::{ServerMigrator, scratch};
 use runtime::clock::Clock;
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use web::routes::Limits;
+use web::routes::BodyLimits;
 
 pub(crate) fn noon() -> DateTime<FixedOffset> {
     "2026-03-14T12:00:00+03:00".parse().expect("a time")
@@ -29,12 +31,12 @@ pub(crate) fn noon() -> DateTime<FixedOffset> {
 
 #[derive(Debug, Default)]
 pub(crate) struct Found {
-    pub(crate) records: Vec<Record>,
+    pub(crate) records: Vec<ImportRecord>,
     pub(crate) oddities: Vec<(u64, String)>,
 }
 
-impl Sink for Found {
-    fn record(&mut self, _: u64, record: Record) -> anyhow::Result<()> {
+impl FormatSink for Found {
+    fn record(&mut self, _: u64, record: ImportRecord) -> anyhow::Result<()> {
         self.records.push(record);
         Ok(())
     }
@@ -52,8 +54,8 @@ impl Sink for Found {
     }
 }
 
-impl port::Sink for Found {
-    fn record(&mut self, _: u64, record: Record) {
+impl port::RecordSink for Found {
+    fn record(&mut self, _: u64, record: ImportRecord) {
         self.records.push(record);
     }
 
@@ -62,7 +64,7 @@ impl port::Sink for Found {
     }
 }
 
-fn make(name: &str, options: Value) -> anyhow::Result<Arc<dyn Format>> {
+fn make(name: &str, options: Value) -> anyhow::Result<Arc<dyn ExchangeFormat>> {
     formats::make(name, serde_json::from_value(options)?)
 }
 
@@ -82,23 +84,25 @@ pub(crate) fn write(format: &str, options: Value, documents: &[Document]) -> Vec
 }
 
 pub(crate) fn write_stream(format: &str, options: Value, stream: &str, documents: &[Document]) -> Vec<u8> {
-    let (format, mut bytes) = (make(format, options).expect("a format"), Vec::new());
+    let format = make(format, options).expect("a format");
+    let mut bytes = Vec::new();
     let stream = *format.streams().iter().find(|name| **name == stream).expect("a stream");
-    let batch = Batch::of(stream, documents.iter().filter(|document| format.stream(document) == Some(stream)).cloned());
+    let batch =
+        ExportBatch::of(stream, documents.iter().filter(|document| format.stream(document) == Some(stream)).cloned());
     format.write(&batch.expect("a batch"), &mut bytes).expect("written");
     bytes
 }
 
 #[derive(Default)]
 pub(crate) struct Port {
-    records: Mutex<Vec<Record>>,
+    records: Mutex<Vec<ImportRecord>>,
     pub(crate) is_down: AtomicBool,
     /// Imports wait while a test holds it.
     pub(crate) gate: tokio::sync::Mutex<()>,
 }
 
-impl Intake for Port {
-    fn take(&self, incoming: Incoming) -> Taking<'_> {
+impl FileIntake for Port {
+    fn take(&self, incoming: IncomingFile) -> ImportFuture<'_> {
         Box::pin(async move {
             drop(self.gate.lock().await);
             if self.is_down.load(Ordering::Relaxed) {
@@ -106,8 +110,11 @@ impl Intake for Port {
             }
             let mut found = Found::default();
             (incoming.source)(&mut found).map_err(IntakeError::Refused)?;
-            found.oddities.into_iter().for_each(|(line, reason)| incoming.observer.oddity(Oddity { line, reason }));
-            let outcome = Outcome { records: found.records.len() as u64, ..Outcome::default() };
+            found
+                .oddities
+                .into_iter()
+                .for_each(|(line, reason)| incoming.observer.oddity(ImportWarning { line, reason }));
+            let outcome = ImportOutcome { records: found.records.len() as u64, ..ImportOutcome::default() };
             self.records.lock().expect("the records").extend(found.records);
             Ok(outcome)
         })
@@ -138,7 +145,7 @@ impl Office {
     async fn open(settings: Value, folder: Arc<TempDir>, port: Arc<Port>) -> Office {
         let database = scratch::open::<ServerMigrator>(folder.path(), "hq.sqlite").await;
         let all = serde_json::from_value(json!({ "erp": settings })).expect("valid settings");
-        let intake: Arc<dyn Intake> = port.clone();
+        let intake: Arc<dyn FileIntake> = port.clone();
         let exchange = Exchange::new(&all, &database, folder.path(), &Clock::by_hand(noon()), &intake).expect("opened");
         Office { partner: exchange.partners()[0].clone(), exchange, database, port, settings, folder }
     }
@@ -147,7 +154,7 @@ impl Office {
         ledger::record(&self.database, documents).await.expect("recorded");
     }
 
-    pub(crate) fn imported(&self) -> Vec<Record> {
+    pub(crate) fn imported(&self) -> Vec<ImportRecord> {
         self.port.records.lock().expect("the records").clone()
     }
 
@@ -156,7 +163,7 @@ impl Office {
         let exchange = Data::new(self.exchange.clone());
         let server = HttpServer::new(move || {
             let routes = formats::all().iter().flat_map(|kind| (kind.routes)()).collect();
-            let limits = Limits { json_bytes_max: 1 << 16, form_bytes_max: 1 << 16 };
+            let limits = BodyLimits { json_bytes_max: 1 << 16, form_bytes_max: 1 << 16 };
             App::new().app_data(exchange.clone()).configure(|config| web::routes::configure(config, routes, limits))
         });
         let server = server.workers(1).disable_signals().bind("127.0.0.1:0").expect("a port");
@@ -180,7 +187,8 @@ pub(crate) fn collect(folder: &Path) -> Vec<String> {
 
 /// What identifies each receipt, cash movement and shift of a JSON export, sorted.
 pub(crate) fn keys(file: &[u8]) -> Vec<String> {
-    let (file, mut keys): (Value, _) = (serde_json::from_slice(file).expect("a whole file"), Vec::new());
+    let file: Value = serde_json::from_slice(file).expect("a whole file");
+    let mut keys = Vec::new();
     for table in ["receipts", "cash", "shifts"] {
         let key = |row: &Value| format!("{table} {} {} {} {}", row["store"], row["till"], row["shift"], row["number"]);
         keys.extend(file[table].as_array().expect("a list").iter().map(key));

@@ -4,7 +4,7 @@ use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use messages::v1::document::Document;
-use messages::v1::exchange::{FIRST_FOREIGN_TILL, ForeignReceipt, Record};
+use messages::v1::exchange::{FIRST_FOREIGN_TILL, ForeignReceipt, ImportRecord};
 use messages::v1::receipt::Receipt;
 use serde_json::{Value, json};
 
@@ -45,7 +45,7 @@ fn sums_of(body: &Node) -> Sums {
 
 fn read(options: Value, file: &[u8]) -> (Vec<ForeignReceipt>, Vec<(u64, String)>) {
     let found = office::read("poslog", options, file).expect("a POSLog");
-    let receipt = |record| if let Record::Receipt(foreign) = record { *foreign } else { panic!("{record:?}") };
+    let receipt = |record| if let ImportRecord::Receipt(foreign) = record { *foreign } else { panic!("{record:?}") };
     (found.records.into_iter().map(receipt).collect(), found.oddities)
 }
 

@@ -2,7 +2,7 @@
 
 use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
-use exchange::batch::Period;
+use exchange::batch::ExportPeriod;
 use messages::v1::document::Document;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use serde_json::json;
@@ -20,7 +20,7 @@ fn sorted(mut sums: Vec<Sums>) -> Vec<Sums> {
 async fn export(office: &Office) -> Vec<Vec<u8>> {
     let mut files = Vec::new();
     for stream in office.partner.format.streams() {
-        let batch = office.partner.period(&Period::days(DAY, DAY), stream).await.expect("the day's documents");
+        let batch = office.partner.period(&ExportPeriod::days(DAY, DAY), stream).await.expect("the day's documents");
         files.push(office.partner.bytes(&batch).await.expect("a file"));
     }
     files

@@ -4,9 +4,9 @@ use std::fs;
 use std::time::Duration;
 
 use chrono::TimeDelta;
-use exchange::batch::Period;
-use exchange::journal::Status;
-use exchange::settings::Settings;
+use exchange::batch::ExportPeriod;
+use exchange::journal::PartnerStatus;
+use exchange::settings::ExchangeSettings;
 use runtime::node::{Node, Tree};
 use sea_orm::DbBackend;
 use serde_json::json;
@@ -21,7 +21,7 @@ async fn start(office: &Office) -> Node {
     tree.start().await
 }
 
-async fn until(office: &Office, is_reached: impl Fn(&Status) -> bool) {
+async fn until(office: &Office, is_reached: impl Fn(&PartnerStatus) -> bool) {
     let waiting = async {
         while !is_reached(&office.partner.status().await.expect("status")) {
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -32,7 +32,8 @@ async fn until(office: &Office, is_reached: impl Fn(&Status) -> bool) {
 
 #[actix::test]
 async fn the_actor_sends_at_its_time_or_on_request_and_retries() {
-    let ((office, out), all) = (with_folder(json!({"format": "json", "at": ["23:30"]})).await, trade::documents());
+    let (office, out) = with_folder(json!({"format": "json", "at": ["23:30"]})).await;
+    let all = trade::documents();
     let sent = async || {
         let now_ms = Some(office.partner.clock.now_ms());
         until(&office, |status| status.last_sent_ms == now_ms && status.waiting == 0 && status.error.is_none()).await;
@@ -44,7 +45,7 @@ async fn the_actor_sends_at_its_time_or_on_request_and_retries() {
         until(&office, |status| status.is_running).await;
         nodes.push(start(&office.reopen().await).await);
     }
-    office.partner.resend(&Period::days(DAY, DAY), "anna").await.expect("queued");
+    office.partner.resend(&ExportPeriod::days(DAY, DAY), "anna").await.expect("queued");
     assert_eq!(sent().await, keys_of(&all[..3]), "only the resend, since it is noon");
 
     fs::remove_dir_all(out.path()).expect("the share is away");
@@ -67,7 +68,7 @@ fn invalid_settings_are_refused_by_name_and_show_no_secret() {
     let file = tempfile::NamedTempFile::new().expect("a file");
     let read = |table: &str| {
         fs::write(&file, format!("data = 'data'\n[exchange]\n{table}\n")).expect("written");
-        Settings::read(Some(file.path()), "OPENSTORE_UNSET").map(drop).map_err(|error| format!("{error:#}"))
+        ExchangeSettings::read(Some(file.path()), "OPENSTORE_UNSET").map(drop).map_err(|error| format!("{error:#}"))
     };
     let valid = "ERP-1 = { format = 'frontol', to = 'out', at = ['23:30'], since = 2026-01-01, stores = [12], default_vat = 20 }";
     assert_eq!(read(valid), Ok(()));

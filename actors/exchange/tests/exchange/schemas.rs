@@ -9,11 +9,11 @@ use std::{env, fs};
 
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::receipt::off::{Off, OffBy};
+use domain::receipt::off::{Deduction, OffBy};
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use messages::v1::document::{CashKind, CashMoved, Document, ReceiptCancelled};
-use messages::v1::receipt::{Receipt, ReceiptLine, Tender, VatSum};
+use messages::v1::receipt::{Receipt, ReceiptLine, ReceiptTender, VatSum};
 use serde_json::json;
 
 use crate::{office, trade};
@@ -48,7 +48,7 @@ pub(crate) fn awkward_receipts() -> [Receipt; 2] {
             quantity: Quantity::ONE,
             unit_price: (amount + HUGE).into(),
             discount: HUGE,
-            off: vec![Off { by: OffBy::Hand, amount: HUGE }],
+            off: vec![Deduction { by: OffBy::Hand, amount: HUGE }],
             amount,
             vat_rate: rate,
             vat: rate.contained_in(amount),
@@ -59,8 +59,9 @@ pub(crate) fn awkward_receipts() -> [Receipt; 2] {
         let vat = vec![VatSum { rate, amount: line.vat }];
         Receipt { lines: vec![line], vat, total: amount, discount: HUGE, change: amount, ..plain.clone() }
     };
-    let (mut huge, mut free) = (selling(HUGE), selling(Money::ZERO));
-    huge.tenders = TenderKind::ALL.iter().map(|kind| Tender::new(*kind, Money::from_minor(1))).collect();
+    let mut huge = selling(HUGE);
+    let mut free = selling(Money::ZERO);
+    huge.tenders = TenderKind::ALL.iter().map(|kind| ReceiptTender::new(*kind, Money::from_minor(1))).collect();
     huge.tenders[0].amount = HUGE + HUGE - Money::from_minor(TenderKind::ALL.len() as i64 - 1);
     (free.tenders, free.customer) = (Vec::new(), Some("7".repeat(1001)));
     (free.lines[0].name, free.lines[0].code.0) = ("Я".repeat(256), "ё".repeat(81));

@@ -6,8 +6,8 @@ mod catalogue;
 use std::collections::BTreeSet;
 use std::fs;
 
-use exchange::batch::Period;
-use exchange::format::Incoming;
+use exchange::batch::ExportPeriod;
+use exchange::format::IncomingKind;
 use serde_json::{Value, json};
 
 use crate::dom::{self, Node};
@@ -28,7 +28,8 @@ fn sums(purchase: &Node) -> Sums {
         "CashChangePaymentEntity" => -money(payment, "amount"),
         _ => money(payment, "amount"),
     });
-    let (total, discount) = (of_lines("amount"), of_lines("discountValue"));
+    let total = of_lines("amount");
+    let discount = of_lines("discountValue");
     assert_eq!((total, discount), (money(purchase, "amount"), money(purchase, "discountAmount")));
     Sums { total, vat: of_lines("ndsSum"), discount, paid: paid.sum() }
 }
@@ -113,9 +114,9 @@ fn a_request_names_days_shops_and_tills() {
         format.incoming(&file).ok()
     };
     let stores = ["S-1", "4", "5"].map(String::from).to_vec();
-    let period = Period { from: DAY, to: DAY.succ_opt().unwrap(), stores, tills: vec![2] };
+    let period = ExportPeriod { from: DAY, to: DAY.succ_opt().unwrap(), stores, tills: vec![2] };
     let request = "\u{feff}shopsRange: S-1, 4-5\r\ncash: 2\r\ndateRange: 14.03.2026-15.03.2026\r\nreport: purchases";
-    assert_eq!(read(request), Some(Incoming::Resend(period)));
+    assert_eq!(read(request), Some(IncomingKind::Resend(period)));
     for bad in ["dateRange: 15.03.2026-14.03.2026", "cash: x", "shopsRange: 1-4000000000", "shops: 1"] {
         assert_eq!(read(&format!("date: 14.03.2026\n{bad}")), None, "{bad}");
     }
@@ -142,7 +143,8 @@ async fn goods_reports_and_requests_travel_through_the_usual_folders() {
     office.partner.send().await.unwrap();
     assert_eq!(["purchases", "cash_in", "cash_out", "zreports"].map(collect), [50, 3, 6, 3]);
 
-    let (goods, request) = (path("products/source/catalog-goods_1.xml"), path("reports/source/reports.request"));
+    let goods = path("products/source/catalog-goods_1.xml");
+    let request = path("reports/source/reports.request");
     fs::write(&goods, catalogue::ONE_PRICE).unwrap();
     fs::write(&request, "shop: 12\ncash: 2\ndateRange: 14.03.2026-14.03.2026\nreport: purchases").unwrap();
     office.partner.receive().await.unwrap();

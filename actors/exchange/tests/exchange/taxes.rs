@@ -1,6 +1,6 @@
 //! Named taxes in POSLog, which has an element for each.
 
-use messages::v1::exchange::Record;
+use messages::v1::exchange::ImportRecord;
 use serde_json::json;
 
 use crate::{dom, office, trade};
@@ -19,7 +19,7 @@ fn poslog_states_each_tax_and_the_exemption_and_reads_the_taxes_back() {
     assert_eq!(stated.collect::<Vec<_>>(), [charged, charged, exempt].concat());
 
     let read = office::read("poslog", json!({}), &file).unwrap().records.into_iter().map(|record| {
-        let Record::Receipt(foreign) = record else { panic!("{record:?}") };
+        let ImportRecord::Receipt(foreign) = record else { panic!("{record:?}") };
         let taxes = foreign.receipt.tax_summary().taxes.into_iter().map(|tax| format!(", {} {}", tax.name, tax.amount));
         format!("{}{}", foreign.receipt.total, taxes.collect::<String>())
     });

@@ -6,9 +6,11 @@ use chrono::NaiveDate;
 use domain::ids::ItemCode;
 use domain::money::Money;
 use domain::quantity::{Quantity, Unit};
-use domain::receipt::account::Load;
-use domain::receipt::{Discount, DiscountBy, Input, LineSource, LineTraits, Mark, NewLine, PriceVat, ReceiptKind};
-use domain::rounding::Direction;
+use domain::receipt::account::AccountLoad;
+use domain::receipt::{
+    Discount, DiscountBy, LineSource, LineTraits, NewLine, PriceVat, ReceiptInput, ReceiptKind, UnitMark,
+};
+use domain::rounding::RoundingDirection;
 use domain::tax::{ExemptBy, Exemption, LineTax};
 use domain::tender::{TenderKind, Wallet};
 use messages::v1::document::{CashKind, Document};
@@ -36,9 +38,9 @@ const GOODS: [(&str, &str, &str, &str, Unit); 9] = [
 /// Till by till, in the order in which they happened: 50 closed receipts, 3 cancelled ones, cash and shifts.
 pub(crate) fn documents() -> Vec<Document> {
     let tills = [
-        (Till::new("12", 1, PriceVat::Included, Direction::Down), 4),
-        (Till::new("12", 2, PriceVat::Included, Direction::Up), 4),
-        (Till::new("Main & Co", 1, PriceVat::Added, Direction::Nearest), 3),
+        (Till::new("12", 1, PriceVat::Included, RoundingDirection::Down), 4),
+        (Till::new("12", 2, PriceVat::Included, RoundingDirection::Up), 4),
+        (Till::new("Main & Co", 1, PriceVat::Added, RoundingDirection::Nearest), 3),
     ];
     let mut seed = Seed(67);
     let mut documents = Vec::new();
@@ -63,11 +65,11 @@ pub(crate) fn documents_with_named_taxes() -> Vec<Document> {
         [("GST", "5"), ("QST", "9.975")].map(|(name, rate)| LineTax::new(name.into(), rate.parse().expect("a rate")));
     let vat_rate = "14.975".parse().expect("a rate");
     let goods = NewLine { price: Money::from_minor(10_000).into(), vat_rate, taxes: taxes.into(), ..line(0, 1_000) };
-    let mut till = Till::new("12", 1, PriceVat::Added, Direction::Nearest);
+    let mut till = Till::new("12", 1, PriceVat::Added, RoundingDirection::Nearest);
     let sale = till.sell(vec![goods.clone()]).pay(TenderKind::Card);
     till.take_back(&sale, &[(1, 1_000)]).pay(TenderKind::Card);
     let exemption = Exemption { reason: "Band <12>".to_owned(), by: ExemptBy::Cashier };
-    till.sell(vec![goods]).input(Input::Exempt(Some(exemption))).pay(TenderKind::Card);
+    till.sell(vec![goods]).input(ReceiptInput::Exempt(Some(exemption))).pay(TenderKind::Card);
     till.close_shift()
 }
 
@@ -89,7 +91,7 @@ fn sell_and_return(till: &mut Till, seed: &mut Seed) {
 }
 
 fn sell_with_accounts(till: &mut Till, seed: &mut Seed) {
-    let load = Load { wallet: Wallet::Gift, number: GIFT_CARD.to_owned(), points: None, valid_until: None };
+    let load = AccountLoad { wallet: Wallet::Gift, number: GIFT_CARD.to_owned(), points: None, valid_until: None };
     let mut card = NewLine { code: ItemCode("GIFT".to_owned()), name: "Gift card".to_owned(), ..line(6, 1000) };
     card.traits = LineTraits { load: Some(load), no_discount: true, ..LineTraits::default() };
     till.sell(vec![card, seed.line(0)]).pay(TenderKind::Qr);
@@ -103,23 +105,23 @@ fn sell_with_accounts(till: &mut Till, seed: &mut Seed) {
 }
 
 fn sell_unusually(till: &mut Till, seed: &mut Seed) {
-    till.sell(vec![seed.line(8), line(0, 5000), seed.line(7)]).input(Input::Void { line: 1, quantity: None });
-    till.input(Input::Void { line: 2, quantity: Some(Quantity::ONE) }).pay(TenderKind::Card);
+    till.sell(vec![seed.line(8), line(0, 5000), seed.line(7)]).input(ReceiptInput::Void { line: 1, quantity: None });
+    till.input(ReceiptInput::Void { line: 2, quantity: Some(Quantity::ONE) }).pay(TenderKind::Card);
     till.sell(seed.basket()).cancel();
 
     // The sum on the label is not price times weight.
     let label = NewLine { amount: Some(Money::from_minor(25_000)), source: LineSource::Label, ..line(2, 333) };
     let mut marked = line(0, 1000);
     let identity = format!("010460123456789321<a&\"{}", seed.below(1000));
-    marked.traits.mark = Some(Mark { code: format!("{identity}\u{1d}93abcd"), identity });
+    marked.traits.mark = Some(UnitMark { code: format!("{identity}\u{1d}93abcd"), identity });
     till.sell(vec![label, marked]).pay(TenderKind::Card);
 
     let free = discount(Some(1), DiscountBy::Percent { hundredths: 10_000 });
     till.sell(vec![seed.line(5), seed.line(3)]).input(free).pay(TenderKind::Card);
 }
 
-fn discount(line: Option<u32>, by: DiscountBy) -> Input {
-    Input::Discount(Discount { line, by, reason: "Damaged; <box>".to_owned() })
+fn discount(line: Option<u32>, by: DiscountBy) -> ReceiptInput {
+    ReceiptInput::Discount(Discount { line, by, reason: "Damaged; <box>".to_owned() })
 }
 
 fn line(index: usize, thousandths: i64) -> NewLine {

@@ -1,8 +1,8 @@
 //! The transit database, as a back-office sees it.
 
-use exchange::batch::Batch;
+use exchange::batch::ExportBatch;
 use messages::v1::document::Document;
-use messages::v1::exchange::{ItemChange, Record};
+use messages::v1::exchange::{ImportRecord, ItemChange};
 use sea_orm::{ConnectionTrait, DatabaseConnection, Statement};
 use serde_json::json;
 use tempfile::TempDir;
@@ -44,7 +44,8 @@ impl BackOffice {
     }
 
     async fn deliver(&self, documents: &[Document]) -> anyhow::Result<String> {
-        let (partner, batch) = (&self.office.partner, Batch::of("sales", documents.to_vec())?);
+        let partner = &self.office.partner;
+        let batch = ExportBatch::of("sales", documents.to_vec())?;
         partner.format.deliver(partner, &self.url, &batch).await
     }
 
@@ -69,8 +70,9 @@ pub(crate) async fn round_trip(documents: &[Document]) -> Vec<Sums> {
                 .map(|cell| minor(cell))
                 .sum()
         };
-        let (total, vat, discount) =
-            (sum("amount", "lines").await, sum("vat", "lines").await, sum("discount", "lines").await);
+        let total = sum("amount", "lines").await;
+        let vat = sum("vat", "lines").await;
+        let discount = sum("discount", "lines").await;
         assert_eq!(total, sum("total", "receipts").await);
         all.push(Sums { total, vat, discount, paid: sum("amount", "payments").await });
     }
@@ -79,7 +81,8 @@ pub(crate) async fn round_trip(documents: &[Document]) -> Vec<Sums> {
 
 #[actix::test]
 async fn a_batch_is_written_whole_and_once() {
-    let (back, documents) = (BackOffice::new().await, trade::documents());
+    let back = BackOffice::new().await;
+    let documents = trade::documents();
     back.run("ALTER TABLE out_shifts RENAME TO away").await;
     assert!(back.deliver(&documents).await.is_err());
     assert_eq!(back.select("count(*)", "out_receipts").await, ["0"]);
@@ -109,7 +112,7 @@ async fn a_package_waits_for_its_signal_and_gets_an_answer() {
     let states = back.signal("INSERT INTO in_packages (id, kind) VALUES (6, 'all_items'), (7, 'all_items')").await;
     assert_eq!(states, ["failed", "done"], "an empty package must not empty the catalogue");
     let fuel = ItemChange { price: "1.799".parse().ok(), group: Some("Fuel".into()), ..ItemChange::of("007") };
-    let expected = [Record::ReplaceItems, fuel.into(), ItemChange::of("008").into()];
+    let expected = [ImportRecord::ReplaceItems, fuel.into(), ItemChange::of("008").into()];
     assert_eq!(back.office.imported(), expected);
     let problems = "in_problems JOIN in_items ON row_id = id WHERE reason LIKE '%dear%'";
     assert_eq!(back.select("code", problems).await, ["008"]);
@@ -125,5 +128,5 @@ async fn a_package_waits_for_its_signal_and_gets_an_answer() {
         back.signal("UPDATE in_packages SET state = 'ready', kind = 'customers' WHERE id = 6").await,
         ["done"; 2]
     );
-    assert!(matches!(&back.office.imported()[3..], [Record::Customer(customer)] if customer.cards == ["0071"]));
+    assert!(matches!(&back.office.imported()[3..], [ImportRecord::Customer(customer)] if customer.cards == ["0071"]));
 }

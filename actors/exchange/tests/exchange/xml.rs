@@ -3,14 +3,14 @@
 use std::io::{self, Read};
 
 use exchange::soap;
-use exchange::xml::{Element, Reader, Writer};
-use messages::v1::exchange::Oddity;
+use exchange::xml::{Element, XmlReader, XmlWriter};
+use messages::v1::exchange::ImportWarning;
 use proptest::prelude::*;
 
 use crate::dom;
 
-fn items(input: impl Read) -> Result<Vec<Element>, Oddity> {
-    let mut reader = Reader::new(input)?;
+fn items(input: impl Read) -> Result<Vec<Element>, ImportWarning> {
+    let mut reader = XmlReader::new(input)?;
     std::iter::from_fn(|| reader.next_named(&["item"]).transpose()).collect()
 }
 
@@ -79,7 +79,9 @@ fn base64_is_read_however_it_is_wrapped() {
 #[test]
 fn a_file_of_many_pieces_survives_an_envelope() {
     let file: Vec<u8> = (0..=250).cycle().take(200_002).collect();
-    let (mut xml, mut envelope, mut read) = (soap::message("urn:test", "call"), Vec::new(), Vec::new());
+    let mut xml = soap::message("urn:test", "call");
+    let mut envelope = Vec::new();
+    let mut read = Vec::new();
     soap::attach(&mut xml, "file", file.as_slice(), &mut envelope).unwrap();
     envelope.extend(xml.finish().bytes());
     soap::read(envelope.as_slice(), "file", &mut read).unwrap();
@@ -91,7 +93,7 @@ proptest! {
 
     #[test]
     fn any_text_is_written_as_text(text in "([\\x00-\\x7f\u{fffe}\u{ffff}я🍮]|]]>|&amp;){0,30}") {
-        let root = dom::parse(Writer::new().open("a").attribute("b", &text).leaf("c", &text).finish().as_bytes());
+        let root = dom::parse(XmlWriter::new().open("a").attribute("b", &text).leaf("c", &text).finish().as_bytes());
         let is_allowed = |character| matches!(character, '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'..);
         let expected = text.replace(|character| !is_allowed(character), " ");
         prop_assert_eq!((root.attribute("b"), root.text_of("c")), (Some(&*expected), &*expected));

@@ -5,7 +5,7 @@ use std::time::Duration;
 use tokio::task::JoinHandle;
 
 use super::{Alarm, notice};
-use crate::view::Kind;
+use crate::view::FaultKind;
 use crate::{Fleet, now_ms};
 
 const RETRY: Duration = Duration::from_secs(30);
@@ -25,7 +25,7 @@ impl StorageAlarm {
         if let Some(detail) = failure.filter(|_| self.raised.is_none()) {
             let alarm = Alarm {
                 node: fleet.ports.name.clone(),
-                kind: Kind::StorageFailed,
+                kind: FaultKind::StorageFailed,
                 detail: detail.clone(),
                 since_ms: now_ms(),
                 is_announced: true,

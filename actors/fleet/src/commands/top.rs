@@ -6,16 +6,16 @@ use std::time::Duration;
 use anyhow::Context;
 use clap::Args;
 use migrations::database::Database;
-use program::office::Office;
+use program::hq_location::HqLocation;
 use runtime::clock::Clock;
 use uuid::Uuid;
-use web::texts::{Language, Words};
+use web::texts::{Language, Localizer};
 
-use crate::wire::{Act, Grid, OFFICE, Order};
+use crate::wire::{Grid, NodeAction, NodeOrder, OFFICE};
 use crate::{TEXTS, now_ms, orders, pages};
 
-const EVERY: Duration = Duration::from_secs(2);
-const ANSWER_WITHIN: Duration = Duration::from_secs(8);
+const INTERVAL: Duration = Duration::from_secs(2);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(8);
 /// A running head office stores its own report more often than this.
 const ALIVE_WITHIN_MS: i64 = 120_000;
 const CELL_CHARS_MAX: usize = 60;
@@ -23,7 +23,7 @@ const CELL_CHARS_MAX: usize = 60;
 const CLEAR: &str = "\x1b[H\x1b[2J";
 
 #[derive(Debug, Args)]
-pub struct Top {
+pub struct TopArgs {
     /// A store such as S1, a till such as S1/2, or hq: show its actors, the busiest first.
     node: Option<String>,
     /// Print once and exit, as when the output is not a terminal.
@@ -33,16 +33,18 @@ pub struct Top {
     #[arg(long, default_value_t = 20)]
     rows: usize,
     #[command(flatten)]
-    at: Office,
+    at: HqLocation,
 }
 
-fn text(words: &Words, grid: &Grid, rows: usize, clock: &Clock) -> String {
-    let table = pages::table(words, grid, clock);
+fn text(l10n: &Localizer, grid: &Grid, rows: usize, clock: &Clock) -> String {
+    let table = pages::table(l10n, grid, clock);
     // Names come from other machines, and must not steer this terminal.
     let plain = |text: &str| text.chars().filter(|it| !it.is_control()).take(CELL_CHARS_MAX).collect::<String>();
     let cells = table.rows.iter().take(rows).map(|row| row.iter().map(|cell| plain(&cell.text)).collect());
     let lines: Vec<Vec<String>> =
-        std::iter::once(table.columns.iter().map(|it| it.title.to_uppercase()).collect()).chain(cells).collect();
+        std::iter::once(table.columns.iter().map(|column| column.title.to_uppercase()).collect())
+            .chain(cells)
+            .collect();
     let width = |at: usize| lines.iter().map(|line| line[at].chars().count()).max().unwrap_or(0);
     let mut text = format!("{}: {}\n", table.caption, grid.rows.len());
     for line in &lines {
@@ -55,40 +57,41 @@ fn text(words: &Words, grid: &Grid, rows: usize, clock: &Clock) -> String {
     text
 }
 
-async fn screen(database: &Database, top: &Top, clock: &Clock) -> anyhow::Result<String> {
+async fn screen(database: &Database, top: &TopArgs, clock: &Clock) -> anyhow::Result<String> {
     let select = "SELECT node FROM node_report WHERE node LIKE $1 AND heard_ms > $2 ORDER BY heard_ms DESC LIMIT 1";
     let values = [format!("{OFFICE}%").into(), (now_ms() - ALIVE_WITHIN_MS).into()];
     let office: String =
         migrations::rows(&database.reader, select, values).await?.pop().context("the head office is not running")?;
     let (node, act) = match top.node.as_deref() {
-        None => (office, Act::Nodes),
-        Some("hq") => (office, Act::Look),
-        Some(node) => (node.to_owned(), Act::Look),
+        None => (office, NodeAction::Nodes),
+        Some("hq") => (office, NodeAction::Look),
+        Some(node) => (node.to_owned(), NodeAction::Look),
     };
-    let order = Order { id: Uuid::now_v7(), node: node.clone(), act, who: String::new(), why: String::new() };
-    let answer = tokio::time::timeout(ANSWER_WITHIN, orders::give(database, &order, || ())).await;
+    let order = NodeOrder { id: Uuid::now_v7(), node: node.clone(), act, who: String::new(), why: String::new() };
+    let answer = tokio::time::timeout(ANSWER_TIMEOUT, orders::issue(database, &order, || ())).await;
     let mut grids = answer
         .ok()
         .with_context(|| format!("{node} does not answer: is it running and connected?"))?
-        .map_err(|it| anyhow::anyhow!(it.text))?;
+        .map_err(|rejection| anyhow::anyhow!(rejection.text))?;
     if let Some(actors) = grids.iter_mut().find(|grid| grid.title == "actors") {
         let number = |text: &String| text.replace('.', "").parse::<u64>().unwrap_or(0);
         actors.rows.sort_by_key(|row| std::cmp::Reverse((row[1] != "running", number(&row[3]), number(&row[5]))));
     }
-    let words = Words::new(&TEXTS, Language::En);
-    let tables = grids.iter().filter(|grid| !grid.rows.is_empty()).map(|grid| text(&words, grid, top.rows, clock));
+    let l10n = Localizer::new(&TEXTS, Language::En);
+    let tables = grids.iter().filter(|grid| !grid.rows.is_empty()).map(|grid| text(&l10n, grid, top.rows, clock));
     Ok(format!(
         "{} {}\n\n{}",
-        pages::called(&words, &clock.directory(), &node),
+        pages::called(&l10n, &clock.directory(), &node),
         clock.now().format("%H:%M:%S"),
         tables.collect::<Vec<_>>().join("\n")
     ))
 }
 
-pub(super) async fn run(top: Top) -> anyhow::Result<()> {
+pub(super) async fn run(top: TopArgs) -> anyhow::Result<()> {
     let database = top.at.existing().await?;
     let clock = top.at.clock().await?;
-    let (first, mut out) = (screen(&database, &top, &clock).await?, std::io::stdout());
+    let first = screen(&database, &top, &clock).await?;
+    let mut out = std::io::stdout();
     if top.once || !out.is_terminal() {
         return Ok(out.write_all(first.as_bytes())?);
     }
@@ -96,7 +99,7 @@ pub(super) async fn run(top: Top) -> anyhow::Result<()> {
     loop {
         // Long lines are cut at the edge instead of wrapping.
         write!(out, "{CLEAR}\x1b[?7l{shown}\x1b[?7h\nCtrl+C quits.").and_then(|()| out.flush())?;
-        tokio::time::sleep(EVERY).await;
+        tokio::time::sleep(INTERVAL).await;
         shown = screen(&database, &top, &clock).await.unwrap_or_else(|error| format!("{error:#}\n"));
     }
 }

@@ -4,55 +4,59 @@ use actix_web::web::Query;
 use messages::v1::business::Directory;
 use runtime::clock::Clock;
 use web::address::with_query;
-use web::forms::{Field, Filled, Form, Kind, text};
+use web::forms::{Field, FieldKind, Form, FormData, text};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
+use web::page_layout::{PageLayout, ROWS_SHOWN, Section};
 use web::rights::ViewStores;
-use web::sheet::{ROWS_SHOWN, Section, Sheet};
 use web::table::{Cell, Table, TableOf};
-use web::texts::Words;
+use web::texts::Localizer;
 
-use super::{Answer, EVENTS, draw, moment, node_link, wide};
+use super::{EVENTS, moment, node_link, render, wide};
 use crate::Fleet;
-use crate::events::{Wanted, search};
-use crate::wire::{Event, store_of};
+use crate::events::{EventFilter, search};
+use crate::wire::{NodeEvent, store_of};
 
-pub(super) fn table(words: &Words, directory: &Directory, events: &[Event], clock: &Clock) -> Table {
-    let subject = |it: &Event| if it.kind.starts_with("alarm_") { words.word(&it.subject) } else { it.subject.clone() };
-    TableOf::new(words.say("tab-events"), events)
-        .text(words.say("column-at"), |it| moment(words, it.at_ms, &clock.of_store(store_of(&it.node))))
-        .text(words.say("column-node"), |it| node_link(words, directory, &it.node))
-        .text(words.say("column-event"), |it| words.word(&it.kind))
-        .text(words.say("column-subject"), |it| wide(subject(it)))
-        .text(words.say("column-who"), |it| it.who.clone())
-        .text(words.say("column-why"), |it| Cell::text(&it.why).tone("wide"))
-        .or(words.say("nothing"))
+pub(super) fn table(l10n: &Localizer, directory: &Directory, events: &[NodeEvent], clock: &Clock) -> Table {
+    let subject =
+        |it: &NodeEvent| if it.kind.starts_with("alarm_") { l10n.word(&it.subject) } else { it.subject.clone() };
+    TableOf::new(l10n.tr("tab-events"), events)
+        .text(l10n.tr("column-at"), |event| moment(l10n, event.at_ms, &clock.of_store(store_of(&event.node))))
+        .text(l10n.tr("column-node"), |event| node_link(l10n, directory, &event.node))
+        .text(l10n.tr("column-event"), |event| l10n.word(&event.kind))
+        .text(l10n.tr("column-subject"), |event| wide(subject(event)))
+        .text(l10n.tr("column-who"), |event| event.who.clone())
+        .text(l10n.tr("column-why"), |event| Cell::text(&event.why).tone("wide"))
+        .or(l10n.tr("nothing"))
 }
 
 /// A page of events, and the time at which the next begins. Events of that moment may be on both.
 pub(super) async fn found(
     page: &Page<ViewStores, Fleet>,
-    query: &Filled,
-) -> Result<(Vec<Event>, Option<i64>), Refusal> {
-    let (node, until_ms) = (text(query, "node"), text(query, "until_ms").parse().unwrap_or(i64::MAX));
+    query: &FormData,
+) -> Result<(Vec<NodeEvent>, Option<i64>), HttpError> {
+    let node = text(query, "node");
+    let until_ms = text(query, "until_ms").parse().unwrap_or(i64::MAX);
     if !node.is_empty() {
-        page.visitor.require_store(store_of(node))?;
+        page.principal.require_store(store_of(node))?;
     }
-    let wanted = Wanted { stores: &page.visitor.stores, node, text: text(query, "text"), until_ms, limit: ROWS_SHOWN };
-    let found = search(&page.database, wanted).await.map_err(Refusal::failed)?;
+    let wanted =
+        EventFilter { stores: &page.principal.stores, node, text: text(query, "text"), until_ms, limit: ROWS_SHOWN };
+    let found = search(&page.database, wanted).await.map_err(HttpError::internal)?;
     let next = found.get(ROWS_SHOWN - 1).map(|last| last.at_ms.min(until_ms.saturating_sub(1)));
     Ok((found, next))
 }
 
-pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<Filled>) -> Answer {
-    let (words, (found, next)) = (&page.words, found(&page, &query).await?);
+pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<FormData>) -> HttpResult {
+    let l10n = &page.l10n;
+    let (found, next) = found(&page, &query).await?;
     let given = ["node", "text"].map(|name| (name, text(&query, name)));
     let field =
-        |(name, value)| Field::new(name, words.say(&format!("events-{name}")), Kind::Search).optional().with(value);
+        |(name, value)| Field::new(name, l10n.tr(&format!("events-{name}")), FieldKind::Search).optional().with(value);
     let mut list =
-        Section::of(table(words, &page.directory.current(), &found, &page.clock)).note(words.say("events-note"));
-    list.filter = Some(Form::get(EVENTS, given.map(field).into(), words.say("search")));
+        Section::of(table(l10n, &page.directory.current(), &found, &page.clock)).note(l10n.tr("events-note"));
+    list.filter = Some(Form::get(EVENTS, given.map(field).into(), l10n.tr("search")));
     let older = |ms: i64| with_query(EVENTS, given.into_iter().chain([("until_ms", ms.to_string().as_str())]));
-    list.links.extend(next.map(|ms| (words.say("older"), older(ms))));
-    draw(&page, &words.say("tab-events"), EVENTS, Sheet { sections: vec![list], ..Sheet::default() })
+    list.links.extend(next.map(|ms| (l10n.tr("older"), older(ms))));
+    render(&page, &l10n.tr("tab-events"), EVENTS, PageLayout { sections: vec![list], ..PageLayout::default() })
 }

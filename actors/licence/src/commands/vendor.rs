@@ -17,7 +17,7 @@ use crate::keys::{SecretKey, vendor_keys};
 use crate::signed::{FILE_BYTES_MAX, Signed};
 
 #[derive(Debug, Args)]
-pub struct Keygen {
+pub struct KeygenArgs {
     /// Where to write the secret key. The file must not exist.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
@@ -26,7 +26,7 @@ pub struct Keygen {
     development: bool,
 }
 
-impl Keygen {
+impl KeygenArgs {
     pub(super) fn run(self) -> anyhow::Result<String> {
         let key = if self.development { SecretKey::development() } else { SecretKey::generate() };
         create(&self.out, &(String::from(key.clone()) + "\n"), 0o600)?;
@@ -35,7 +35,7 @@ impl Keygen {
 }
 
 #[derive(Debug, Args)]
-pub struct Issue {
+pub struct IssueArgs {
     /// The secret key from `licence keygen`.
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
@@ -74,14 +74,14 @@ pub struct Issue {
     out: Option<PathBuf>,
 }
 
-impl Issue {
+impl IssueArgs {
     pub(super) fn run(self, clock: &Clock) -> anyhow::Result<String> {
         let key = SecretKey::try_from(encoding_rs::UTF_8.decode(&super::read(&self.key)?).0.into_owned())
             .with_context(|| format!("{} is not a key file", self.key.display()))?;
         let customer = self.customer.trim().to_owned();
         ensure!(!customer.is_empty() && !customer.contains(char::is_control), "--customer needs a name on one line");
         let products = self.products()?;
-        let Issue { chain, serial, sites, expires, grace_days, after_grace, out, .. } = self;
+        let IssueArgs { chain, serial, sites, expires, grace_days, after_grace, out, .. } = self;
         let issued = clock.now().to_utc().date_naive();
         let licence = Licence { customer, chain, serial, issued, expires, grace_days, after_grace, sites, products };
         let text = Signed::new(&licence, &key).to_file();

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Pool, Share};
+use super::{SeatPool, StoreShare};
 use crate::documents::{Licence, RETAIL};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -15,7 +15,7 @@ pub(super) struct Modules {
     pub(super) grace_ms: Option<i64>,
 }
 
-impl Pool {
+impl SeatPool {
     /// Records the modules that the head office's own settings switch on.
     pub fn set_modules(&mut self, modules: &[String]) {
         self.modules.of_head_office = modules.to_vec();
@@ -33,7 +33,7 @@ impl Pool {
     }
 
     /// Other stores' modules do not affect a store.
-    pub(super) fn module_grace_ms(&self, share: &Share) -> Option<i64> {
+    pub(super) fn module_grace_ms(&self, share: &StoreShare) -> Option<i64> {
         self.modules.grace_ms.filter(|_| self.lacks(share.modules.iter().chain(&self.modules.of_head_office)))
     }
 

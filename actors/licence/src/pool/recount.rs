@@ -8,10 +8,10 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
-use super::Pool;
-use super::share::{Share, Usage};
-use crate::documents::{Allotment, Release, seats_of};
-use crate::reason::Reason;
+use super::SeatPool;
+use super::share::{SeatUsage, StoreShare};
+use crate::documents::{Allotment, SeatRelease, seats_of};
+use crate::reason::LicenceReason;
 use crate::time::{HOUR_MS, MINUTE_MS, SKEW_MS};
 
 /// Time for every store that is online to check in.
@@ -42,10 +42,12 @@ impl Recount {
     }
 }
 
-impl Pool {
+impl SeatPool {
     /// Call when a head-office process starts, before it answers any store.
     pub fn start(&mut self) {
-        let (now_ms, revision, recount) = (self.now_ms(), self.checkpoint.revision, &mut self.recount);
+        let now_ms = self.now_ms();
+        let revision = self.checkpoint.revision;
+        let recount = &mut self.recount;
         if revision != recount.skipped.end {
             recount.skipped.start = revision + 1;
         }
@@ -84,7 +86,7 @@ impl Pool {
     }
 
     /// Compares an allotment that this pool once signed with what it remembers.
-    pub(super) fn detect_restore(&mut self, share: &Share, shown: &Allotment) {
+    pub(super) fn detect_restore(&mut self, share: &StoreShare, shown: &Allotment) {
         // Times signed under an earlier licence may come from a wrong clock, which the new licence has corrected.
         if shown.licence_serial == self.terms.as_ref().map(|terms| terms.serial) {
             self.time.witness(shown.issued_ms);
@@ -105,16 +107,19 @@ impl Pool {
     }
 }
 
-impl Share {
+impl StoreShare {
     /// Takes over a forgotten allotment.
-    pub(super) fn adopt(&mut self, shown: &Allotment, release: Option<&Release>) {
+    pub(super) fn adopt(&mut self, shown: &Allotment, release: Option<&SeatRelease>) {
         let keeps = release.map_or(&shown.seats, |release| &release.keeps);
         let usage = |product: &String| {
             let allotted = seats_of(&shown.seats, product);
-            (product.clone(), Usage { allotted, held: allotted.max(seats_of(keeps, product)), ..Usage::default() })
+            (
+                product.clone(),
+                SeatUsage { allotted, held: allotted.max(seats_of(keeps, product)), ..SeatUsage::default() },
+            )
         };
         self.products = shown.seats.keys().chain(keeps.keys()).map(usage).collect();
         (self.serial, self.until_ms) = (shown.serial, Some(shown.until_ms));
-        self.is_uncovered = shown.remark == Some(Reason::TooManyStores);
+        self.is_uncovered = shown.remark == Some(LicenceReason::TooManyStores);
     }
 }

@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use domain::ids::{StoreId, TillId};
 use serde::{Deserialize, Serialize};
 
-use crate::check_in::Machine;
-use crate::keys::PublicKey;
+use crate::check_in::LicensedMachine;
+use crate::keys::LicencePublicKey;
 
 /// The seats of one product, in a store or in the chain.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Usage {
+pub struct SeatUsage {
     /// By the latest allotment.
     pub allotted: u32,
     /// Allotted, or taken back but not released yet. This is what the ceiling limits.
@@ -20,9 +20,9 @@ pub struct Usage {
     pub waiting: u32,
 }
 
-impl Usage {
+impl SeatUsage {
     /// How many seats this store should have, given what all `others` have together.
-    pub(super) fn fair_share(self, others: Usage, ceiling: u32, needed: u32, wanted: u32) -> u32 {
+    pub(super) fn fair_share(self, others: SeatUsage, ceiling: u32, needed: u32, wanted: u32) -> u32 {
         let in_use = needed.min(self.allotted);
         let all_in_use = in_use + others.in_use;
         if all_in_use > ceiling {
@@ -37,7 +37,7 @@ impl Usage {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Share {
+pub struct StoreShare {
     pub store: StoreId,
     /// When its allotment ends. `None`: the store is not in the pool.
     pub until_ms: Option<i64>,
@@ -45,19 +45,19 @@ pub struct Share {
     pub renewed_ms: i64,
     /// The licence covers fewer stores than there are, and not this one.
     pub is_uncovered: bool,
-    pub products: BTreeMap<String, Usage>,
-    pub machines: Vec<Machine>,
+    pub products: BTreeMap<String, SeatUsage>,
+    pub machines: Vec<LicensedMachine>,
     pub modules: Vec<String>,
-    pub(super) key: Option<PublicKey>,
+    pub(super) key: Option<LicencePublicKey>,
     pub(super) serial: u64,
     /// Machines that the store has yet to be told to forget.
     pub(super) dropped: Vec<TillId>,
 }
 
-impl Share {
-    pub fn new(store: StoreId) -> Share {
+impl StoreShare {
+    pub fn new(store: StoreId) -> StoreShare {
         let (products, machines, dropped) = Default::default();
-        Share {
+        StoreShare {
             store,
             until_ms: None,
             renewed_ms: 0,
@@ -72,32 +72,32 @@ impl Share {
     }
 
     /// Whether `machines` differ from the known ones in more than the times of their heartbeats.
-    pub(super) fn differs_from(&self, machines: &[Machine]) -> bool {
-        let timeless = |machine: &Machine| Machine { seen_ms: 0, ..machine.clone() };
+    pub(super) fn differs_from(&self, machines: &[LicensedMachine]) -> bool {
+        let timeless = |machine: &LicensedMachine| LicensedMachine { seen_ms: 0, ..machine.clone() };
         self.machines.iter().map(timeless).ne(machines.iter().map(timeless))
     }
 }
 
 /// Kept up to date with every change, so that a check-in costs the same in a chain of any size.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Totals {
+pub struct PoolTotals {
     pub stores: u32,
     pub uncovered: u32,
     /// Stores that have not checked in since the head office started.
     pub absent: u32,
     pub tills: u32,
-    pub products: BTreeMap<String, Usage>,
+    pub products: BTreeMap<String, SeatUsage>,
     /// How many stores use each module.
     pub modules: BTreeMap<String, u32>,
 }
 
-impl Totals {
-    pub fn usage(&self, product: &str) -> Usage {
+impl PoolTotals {
+    pub fn usage(&self, product: &str) -> SeatUsage {
         self.products.get(product).copied().unwrap_or_default()
     }
 
     /// Adds or subtracts a share, as `combine` does.
-    pub(super) fn count(&mut self, share: &Share, is_absent: bool, combine: fn(u32, u32) -> u32) {
+    pub(super) fn count(&mut self, share: &StoreShare, is_absent: bool, combine: fn(u32, u32) -> u32) {
         if share.until_ms.is_none() {
             return;
         }
@@ -112,7 +112,7 @@ impl Totals {
             total.in_use = combine(total.in_use, usage.in_use);
             total.waiting = combine(total.waiting, usage.waiting);
         }
-        self.products.retain(|_, total| *total != Usage::default());
+        self.products.retain(|_, total| *total != SeatUsage::default());
         for module in &share.modules {
             let stores = self.modules.entry(module.clone()).or_default();
             *stores = combine(*stores, 1);

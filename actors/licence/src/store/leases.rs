@@ -6,13 +6,13 @@ use domain::ids::{StoreId, TillId};
 use messages::v1::licence::Product;
 use serde::{Deserialize, Serialize};
 
-use crate::check_in::{CheckIn, Grant, MACHINES_MAX, Machine};
-use crate::documents::{Lease, Release, Seats, seats_of};
+use crate::check_in::{CheckIn, CheckInGrant, LicensedMachine, MACHINES_MAX};
+use crate::documents::{SeatLease, SeatRelease, Seats, seats_of};
 use crate::fingerprint::Computer;
-use crate::grace::{Stage, Trouble};
-use crate::heartbeat::{Heartbeat, LEASE_MS, Occasion, Reply, Terms};
+use crate::grace::{GraceStage, LicenceFault};
+use crate::heartbeat::{Heartbeat, HeartbeatReason, HeartbeatReply, LEASE_MS, VerifiedGrant};
 use crate::keys::SecretKey;
-use crate::reason::Reason;
+use crate::reason::LicenceReason;
 use crate::signed::Signed;
 use crate::time::{DAY_MS, TrustedTime};
 
@@ -28,36 +28,37 @@ pub struct Leases {
     /// The last check-in failed.
     #[serde(skip)]
     pub(super) is_cut_off: bool,
-    pub(super) terms: Option<Terms>,
-    pub(super) machines: Vec<Entry>,
+    pub(super) terms: Option<VerifiedGrant>,
+    pub(super) machines: Vec<LeaseEntry>,
     /// Tills that leave room for a new one until they are heard from again, even if the settings still name them.
     dropped: BTreeSet<TillId>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub(super) struct Entry {
+pub(super) struct LeaseEntry {
     pub(super) till: TillId,
     pub(super) product: String,
     pub(super) computer: Computer,
     pub(super) seen_ms: i64,
-    pub(super) state: State,
+    pub(super) state: LeaseState,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum State {
+pub(super) enum LeaseState {
     Seated,
     /// Without a seat, and not refused: there is no licence, or seats cannot be counted now.
     Running,
     /// Counts on a seat that was spare when the head office last answered.
     Provisional,
-    Refused(Reason),
+    Refused(LicenceReason),
     Off,
 }
 
 impl Default for Leases {
     fn default() -> Leases {
-        let (key, time) = (SecretKey::generate(), TrustedTime::default());
+        let key = SecretKey::generate();
+        let time = TrustedTime::default();
         Leases { key, time, lead_ms: 0, is_cut_off: false, terms: None, machines: Vec::new(), dropped: BTreeSet::new() }
     }
 }
@@ -70,7 +71,7 @@ impl Leases {
             // The head office may have corrected a time that was far ahead.
             machine.seen_ms = machine.seen_ms.min(now_ms);
             if now_ms - machine.seen_ms >= LEASE_MS {
-                machine.state = State::Off;
+                machine.state = LeaseState::Off;
             }
             now_ms - machine.seen_ms < FORGET_AFTER_MS
         });
@@ -78,48 +79,54 @@ impl Leases {
     }
 
     /// Gives, renews or takes back a seat. `None` until the head office has answered once.
-    pub fn heartbeat(&mut self, till: TillId, beat: &Heartbeat, clock_ms: i64) -> Option<Reply> {
+    pub fn heartbeat(&mut self, till: TillId, beat: &Heartbeat, clock_ms: i64) -> Option<HeartbeatReply> {
         let now_ms = self.sweep(clock_ms);
         self.dropped.remove(&till);
         // Another computer under the same number keeps its seat until its lease ends.
         self.machines.retain(|other| {
             (other.till, &other.product) != (till, &beat.product)
-                || (other.state == State::Seated && !beat.computer.matches(&other.computer.parts))
+                || (other.state == LeaseState::Seated && !beat.computer.matches(&other.computer.parts))
         });
         let state = self.decide(beat, now_ms);
-        let (product, computer) = (beat.product.clone(), beat.computer.clone());
+        let product = beat.product.clone();
+        let computer = beat.computer.clone();
         if self.machines.len() < MACHINES_MAX {
-            self.machines.push(Entry { till, product, computer, seen_ms: now_ms, state });
+            self.machines.push(LeaseEntry { till, product, computer, seen_ms: now_ms, state });
             self.machines.sort_by_key(|machine| machine.till);
         }
-        let Terms { grant, allotment, .. } = self.terms.as_ref()?;
-        let lease = Lease {
+        let VerifiedGrant { grant, allotment, .. } = self.terms.as_ref()?;
+        let lease = SeatLease {
             store: allotment.store.clone(),
             till,
             product: beat.product.clone(),
             machine: beat.computer.parts.to_vec(),
             issued_ms: now_ms,
-            until_ms: if state == State::Seated { allotment.until_ms.min(now_ms + LEASE_MS) } else { now_ms },
+            until_ms: if state == LeaseState::Seated { allotment.until_ms.min(now_ms + LEASE_MS) } else { now_ms },
         };
-        let refusal = if state == State::Provisional { Some(Reason::Overdue) } else { state.refusal() };
-        Some(Reply { grant: grant.clone(), lease: Signed::new(&lease, &self.key), refusal })
+        let refusal = if state == LeaseState::Provisional { Some(LicenceReason::Overdue) } else { state.refusal() };
+        Some(HeartbeatReply { grant: grant.clone(), lease: Signed::new(&lease, &self.key), refusal })
     }
 
-    fn decide(&self, beat: &Heartbeat, now_ms: i64) -> State {
-        if beat.occasion == Occasion::Stopping {
-            return State::Off;
+    fn decide(&self, beat: &Heartbeat, now_ms: i64) -> LeaseState {
+        if beat.occasion == HeartbeatReason::Stopping {
+            return LeaseState::Off;
         }
-        let Some(terms @ Terms { licence: Some(licence), allotment, .. }) = &self.terms else { return State::Running };
+        let Some(terms @ VerifiedGrant { licence: Some(licence), allotment, .. }) = &self.terms else {
+            return LeaseState::Running;
+        };
         let of_product = |seats: &Seats| seats_of(seats, &beat.product);
         let is_free = of_product(&self.in_use()) < of_product(&allotment.seats);
-        let was_spare = of_product(&self.count(|state| state == State::Provisional)) < of_product(&allotment.spare);
+        let was_spare =
+            of_product(&self.count(|state| state == LeaseState::Provisional)) < of_product(&allotment.spare);
         match licence.covers(&beat.product, &beat.modules) {
-            Err(reason) => State::Refused(reason),
-            Ok(()) if is_free && now_ms < allotment.until_ms && self.machines.len() < MACHINES_MAX => State::Seated,
+            Err(reason) => LeaseState::Refused(reason),
+            Ok(()) if is_free && now_ms < allotment.until_ms && self.machines.len() < MACHINES_MAX => {
+                LeaseState::Seated
+            }
             Ok(()) => match terms.shortage(now_ms) {
-                Some(Reason::NoSeat) if self.is_cut_off && was_spare => State::Provisional,
-                Some(reason) => State::Refused(reason),
-                None => State::Running,
+                Some(LicenceReason::NoSeat) if self.is_cut_off && was_spare => LeaseState::Provisional,
+                Some(reason) => LeaseState::Refused(reason),
+                None => LeaseState::Running,
             },
         }
     }
@@ -138,7 +145,7 @@ impl Leases {
         self.machines.iter().any(|machine| machine.till == till)
     }
 
-    fn count(&self, counts: impl Fn(State) -> bool) -> Seats {
+    fn count(&self, counts: impl Fn(LeaseState) -> bool) -> Seats {
         let mut seats = Seats::new();
         for machine in self.machines.iter().filter(|machine| counts(machine.state)) {
             *seats.entry(machine.product.clone()).or_default() += 1;
@@ -147,11 +154,13 @@ impl Leases {
     }
 
     pub fn in_use(&self) -> Seats {
-        self.count(|state| state == State::Seated)
+        self.count(|state| state == LeaseState::Seated)
     }
 
     pub(super) fn needed(&self) -> Seats {
-        self.count(|state| !matches!(state, State::Off | State::Refused(Reason::NoProduct | Reason::NoModule)))
+        self.count(|state| {
+            !matches!(state, LeaseState::Off | LeaseState::Refused(LicenceReason::NoProduct | LicenceReason::NoModule))
+        })
     }
 
     /// The seats that the head office must not give to another store.
@@ -165,7 +174,7 @@ impl Leases {
     }
 
     pub(super) fn lacks_seats(&self) -> bool {
-        let Some(Terms { licence: Some(_), allotment, .. }) = &self.terms else { return false };
+        let Some(VerifiedGrant { licence: Some(_), allotment, .. }) = &self.terms else { return false };
         self.needed().iter().any(|(product, needed)| *needed > seats_of(&allotment.seats, product))
     }
 
@@ -184,16 +193,16 @@ impl Leases {
         for _ in unseen.take(MACHINES_MAX.saturating_sub(self.machines.len())) {
             *wanted.entry(product.name().to_owned()).or_default() += 1;
         }
-        let release = |Terms { allotment, .. }: &Terms| {
-            let release = Release { store: allotment.store.clone(), serial: allotment.serial, keeps: self.keeps() };
+        let release = |VerifiedGrant { allotment, .. }: &VerifiedGrant| {
+            let release = SeatRelease { store: allotment.store.clone(), serial: allotment.serial, keeps: self.keeps() };
             Signed::new(&release, &self.key)
         };
-        let machine = |entry: &Entry| Machine {
+        let machine = |entry: &LeaseEntry| LicensedMachine {
             till: entry.till,
             product: entry.product.clone(),
             name: entry.computer.name.clone(),
             seen_ms: entry.seen_ms,
-            has_seat: entry.state == State::Seated,
+            has_seat: entry.state == LeaseState::Seated,
         };
         let terms = self.terms.as_ref();
         CheckIn {
@@ -209,11 +218,11 @@ impl Leases {
     }
 
     /// Takes the answer to the latest check-in. A refused answer changes nothing.
-    pub fn accept(&mut self, store: &StoreId, mut grant: Grant, clock_ms: i64) -> Result<(), Reason> {
+    pub fn accept(&mut self, store: &StoreId, mut grant: CheckInGrant, clock_ms: i64) -> Result<(), LicenceReason> {
         let dropped = std::mem::take(&mut grant.dropped);
-        let terms = Terms::try_from(grant)?;
+        let terms = VerifiedGrant::try_from(grant)?;
         if terms.allotment.store != *store || terms.allotment.store_key != self.key.public() {
-            return Err(Reason::Foreign);
+            return Err(LicenceReason::Foreign);
         }
         terms.may_replace(self.terms.as_ref())?;
         self.time.confirm(terms.allotment.issued_ms, clock_ms, DAY_MS);
@@ -226,19 +235,19 @@ impl Leases {
     }
 
     /// What the store's administrator should know.
-    pub fn trouble(&mut self, clock_ms: i64) -> Option<Trouble> {
+    pub fn fault(&mut self, clock_ms: i64) -> Option<LicenceFault> {
         let now_ms = self.sweep(clock_ms);
         let refusals = self.machines.iter().filter_map(|machine| machine.state.refusal());
-        let refusals = refusals.map(|reason| Trouble::new(reason, Stage::Administrator));
-        Trouble::worst(refusals.chain(self.terms.as_ref()?.trouble(now_ms)))
+        let refusals = refusals.map(|reason| LicenceFault::new(reason, GraceStage::Administrator));
+        LicenceFault::worst(refusals.chain(self.terms.as_ref()?.fault(now_ms)))
     }
 
     /// Whether the licence has room for `till` beside the `existing` ones. Replacing a till's computer needs none.
-    pub fn may_add(&mut self, existing: &BTreeSet<TillId>, till: TillId, clock_ms: i64) -> Result<(), Reason> {
+    pub fn may_add(&mut self, existing: &BTreeSet<TillId>, till: TillId, clock_ms: i64) -> Result<(), LicenceReason> {
         let now_ms = self.sweep(clock_ms);
         let terms = self.terms.as_ref().filter(|_| !existing.contains(&till));
-        let Some(terms @ Terms { licence: Some(licence), allotment, .. }) = terms else { return Ok(()) };
-        if let Some(Trouble { reason, stage: Stage::Refused, .. }) = terms.trouble(now_ms) {
+        let Some(terms @ VerifiedGrant { licence: Some(licence), allotment, .. }) = terms else { return Ok(()) };
+        if let Some(LicenceFault { reason, stage: GraceStage::Refused, .. }) = terms.fault(now_ms) {
             return Err(reason);
         }
         // Which product the new till will run is not known yet.
@@ -247,12 +256,12 @@ impl Leases {
         };
         let has_room =
             existing.difference(&self.dropped).count() < licence.products.keys().map(of_product).sum::<usize>();
-        terms.shortage(now_ms).filter(|reason| !has_room || *reason == Reason::TooManyStores).map_or(Ok(()), Err)
+        terms.shortage(now_ms).filter(|reason| !has_room || *reason == LicenceReason::TooManyStores).map_or(Ok(()), Err)
     }
 }
 
-impl State {
-    fn refusal(self) -> Option<Reason> {
-        if let State::Refused(reason) = self { Some(reason) } else { None }
+impl LeaseState {
+    fn refusal(self) -> Option<LicenceReason> {
+        if let LeaseState::Refused(reason) = self { Some(reason) } else { None }
     }
 }

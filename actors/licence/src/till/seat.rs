@@ -2,53 +2,53 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::documents::{Lease, Licence};
+use crate::documents::{Licence, SeatLease};
 use crate::fingerprint::Computer;
-use crate::grace::{self, Stage, Trouble};
-use crate::heartbeat::{LEASE_MS, Reply, Terms};
-use crate::reason::Reason;
+use crate::grace::{self, GraceStage, LicenceFault};
+use crate::heartbeat::{HeartbeatReply, LEASE_MS, VerifiedGrant};
+use crate::reason::LicenceReason;
 use crate::time::{DAY_MS, TrustedTime, start_ms};
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub struct Seat {
+pub struct TillSeat {
     time: TrustedTime,
     /// By the till's clock and fiscal documents alone.
     local: TrustedTime,
     /// How far a wrong date on the till has put `time` ahead of the store's.
     lead_ms: i64,
-    heard: Option<Heard>,
+    heard: Option<VerifiedReply>,
     /// By `time`.
     heard_ms: i64,
 }
 
-/// A [`Reply`] whose signatures are good.
+/// A [`HeartbeatReply`] whose signatures are good.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(try_from = "Reply", into = "Reply")]
-struct Heard {
-    reply: Reply,
-    terms: Terms,
-    lease: Lease,
+#[serde(try_from = "HeartbeatReply", into = "HeartbeatReply")]
+struct VerifiedReply {
+    reply: HeartbeatReply,
+    terms: VerifiedGrant,
+    lease: SeatLease,
 }
 
-impl TryFrom<Reply> for Heard {
-    type Error = Reason;
-    fn try_from(reply: Reply) -> Result<Heard, Reason> {
-        let terms = Terms::try_from(reply.grant.clone())?;
+impl TryFrom<HeartbeatReply> for VerifiedReply {
+    type Error = LicenceReason;
+    fn try_from(reply: HeartbeatReply) -> Result<VerifiedReply, LicenceReason> {
+        let terms = VerifiedGrant::try_from(reply.grant.clone())?;
         let lease = reply.lease.verify(&[terms.allotment.store_key])?;
-        Ok(Heard { reply, terms, lease })
+        Ok(VerifiedReply { reply, terms, lease })
     }
 }
 
-impl From<Heard> for Reply {
-    fn from(heard: Heard) -> Reply {
+impl From<VerifiedReply> for HeartbeatReply {
+    fn from(heard: VerifiedReply) -> HeartbeatReply {
         heard.reply
     }
 }
 
-impl Seat {
+impl TillSeat {
     /// Takes the answer to the latest heartbeat. A refused answer changes nothing.
-    pub fn accept(&mut self, reply: Reply, clock_ms: i64) -> Result<(), Reason> {
-        let heard = Heard::try_from(reply)?;
+    pub fn accept(&mut self, reply: HeartbeatReply, clock_ms: i64) -> Result<(), LicenceReason> {
+        let heard = VerifiedReply::try_from(reply)?;
         heard.terms.may_replace(self.heard.as_ref().map(|before| &before.terms))?;
         self.time.confirm(heard.lease.issued_ms, clock_ms, DAY_MS);
         if self.local.tick(clock_ms) > self.time.now_ms() {
@@ -68,27 +68,30 @@ impl Seat {
     }
 
     /// A lease that has run out is no trouble: a till that cannot reach its store has the store's offline grace.
-    pub fn trouble(&mut self, computer: &Computer, clock_ms: i64) -> Option<Trouble> {
+    pub fn fault(&mut self, computer: &Computer, clock_ms: i64) -> Option<LicenceFault> {
         let now_ms = self.time.tick(clock_ms);
         self.local.tick(clock_ms);
-        let Heard { reply, terms, lease } = self.heard.as_ref()?;
+        let VerifiedReply { reply, terms, lease } = self.heard.as_ref()?;
         let is_copied = terms.licence.is_some() && !computer.matches(&lease.machine);
         let own = match reply.refusal {
             // The store is silent and a seat may be free by now, so a person decides.
-            Some(Reason::NoSeat) if now_ms - self.heard_ms >= LEASE_MS => Some((Reason::NoSeat, Stage::Supervisor)),
-            Some(Reason::Overdue) => Some((Reason::Overdue, Stage::Supervisor)),
-            Some(reason) => Some((reason, Stage::Refused)),
-            None => is_copied.then_some((Reason::NoSeat, Stage::Supervisor)),
+            Some(LicenceReason::NoSeat) if now_ms - self.heard_ms >= LEASE_MS => {
+                Some((LicenceReason::NoSeat, GraceStage::Supervisor))
+            }
+            Some(LicenceReason::Overdue) => Some((LicenceReason::Overdue, GraceStage::Supervisor)),
+            Some(reason) => Some((reason, GraceStage::Refused)),
+            None => is_copied.then_some((LicenceReason::NoSeat, GraceStage::Supervisor)),
         };
         // The date on the till's receipts counts against the licence's last day, but is no sign of a lost line.
-        let expiry = terms.licence.as_ref().and_then(|licence| grace::trouble(licence, None, now_ms, now_ms));
-        let mut ladder = Trouble::worst(expiry.into_iter().chain(terms.trouble(now_ms - self.lead_ms)));
-        if let Some(Trouble { reason: Reason::Expired, stage: stage @ Stage::Refused, .. }) = &mut ladder
+        let expiry = terms.licence.as_ref().and_then(|licence| grace::fault(licence, None, now_ms, now_ms));
+        let mut ladder = LicenceFault::worst(expiry.into_iter().chain(terms.fault(now_ms - self.lead_ms)));
+        if let Some(LicenceFault { reason: LicenceReason::Expired, stage: stage @ GraceStage::Refused, .. }) =
+            &mut ladder
             && terms.licence.as_ref().is_some_and(|licence| self.doubts_expiry(licence, clock_ms))
         {
-            *stage = Stage::Supervisor;
+            *stage = GraceStage::Supervisor;
         }
-        Trouble::worst(own.map(|(reason, stage)| Trouble::new(reason, stage)).into_iter().chain(ladder))
+        LicenceFault::worst(own.map(|(reason, stage)| LicenceFault::new(reason, stage)).into_iter().chain(ladder))
     }
 
     /// One wrong date at the head office must not close every store. A clock that was set back has no say.

@@ -1,11 +1,11 @@
 //! A pool and stores that follow the check-in protocol, on a clock that tests move.
 
 use domain::ids::{StoreId, TillId};
-use licence::check_in::{CheckIn, Grant, Machine};
-use licence::documents::{Allotment, Entitlement, Licence, RETAIL, Release, Seats, seats_of};
+use licence::check_in::{CheckIn, CheckInGrant, LicensedMachine};
+use licence::documents::{Allotment, Entitlement, Licence, RETAIL, SeatRelease, Seats, seats_of};
 use licence::keys::SecretKey;
-use licence::pool::{Pool, Share};
-use licence::reason::Reason;
+use licence::pool::{SeatPool, StoreShare};
+use licence::reason::LicenceReason;
 use licence::signed::Signed;
 use proptest::test_runner::{Config, RngSeed};
 
@@ -35,7 +35,7 @@ pub(crate) struct Store {
     pub(crate) id: StoreId,
     pub(crate) tills: u32,
     pub(crate) running: u32,
-    pub(crate) saved: Option<(Grant, Allotment)>,
+    pub(crate) saved: Option<(CheckInGrant, Allotment)>,
 }
 
 impl Store {
@@ -49,13 +49,14 @@ impl Store {
         valid.map_or(0, |(_, allotment)| seats_of(&allotment.seats, RETAIL))
     }
 
-    pub(crate) fn remark(&self) -> Option<Reason> {
+    pub(crate) fn remark(&self) -> Option<LicenceReason> {
         self.saved.as_ref()?.1.remark
     }
 
     pub(crate) fn report(&self) -> CheckIn {
-        let release = |of: &Allotment| Release { store: self.id.clone(), serial: of.serial, keeps: of.seats.clone() };
-        let machine = |till| Machine {
+        let release =
+            |of: &Allotment| SeatRelease { store: self.id.clone(), serial: of.serial, keeps: of.seats.clone() };
+        let machine = |till| LicensedMachine {
             till: TillId(till),
             product: RETAIL.into(),
             name: "pos".into(),
@@ -74,7 +75,7 @@ impl Store {
         }
     }
 
-    pub(crate) fn accept(&mut self, grant: Grant) {
+    pub(crate) fn accept(&mut self, grant: CheckInGrant) {
         let allotment = grant.allotment.verify(&[grant.authority]).unwrap();
         assert!(self.saved.iter().all(|(_, saved)| saved.serial <= allotment.serial), "serials only grow");
         self.saved = Some((grant, allotment));
@@ -82,8 +83,8 @@ impl Store {
 }
 
 pub(crate) struct Chain {
-    pub(crate) pool: Pool,
-    pub(crate) shares: Vec<Share>,
+    pub(crate) pool: SeatPool,
+    pub(crate) shares: Vec<StoreShare>,
     pub(crate) stores: Vec<Store>,
     pub(crate) clock_ms: i64,
 }
@@ -92,8 +93,8 @@ impl Chain {
     /// Five stores without tills, none of which has checked in.
     pub(crate) fn unlicensed() -> Chain {
         let stores: Vec<_> = (0..5).map(|number| Store::new(number, 0)).collect();
-        let shares = stores.iter().map(|store| Share::new(store.id.clone())).collect();
-        let mut pool = Pool::new(SecretKey([1; 32]));
+        let shares = stores.iter().map(|store| StoreShare::new(store.id.clone())).collect();
+        let mut pool = SeatPool::new(SecretKey([1; 32]));
         pool.tick(START_MS);
         pool.start();
         Chain { pool, shares, stores, clock_ms: START_MS }
@@ -105,7 +106,7 @@ impl Chain {
         chain
     }
 
-    pub(crate) fn install(&mut self, terms: &Licence) -> Result<(), Reason> {
+    pub(crate) fn install(&mut self, terms: &Licence) -> Result<(), LicenceReason> {
         self.pool.install(&signed(terms), self.clock_ms)
     }
 
@@ -117,7 +118,7 @@ impl Chain {
     }
 
     /// A check-in whose answer has not reached the store.
-    pub(crate) fn ask(&mut self, store: usize) -> Grant {
+    pub(crate) fn ask(&mut self, store: usize) -> CheckInGrant {
         self.pool.check_in(&mut self.shares[store], &self.stores[store].report())
     }
 
@@ -139,15 +140,15 @@ impl Chain {
         self.stores.iter().map(|store| store.seats(self.clock_ms)).sum()
     }
 
-    pub(crate) fn reason(&self) -> Option<Reason> {
-        self.pool.trouble().map(|trouble| trouble.reason)
+    pub(crate) fn reason(&self) -> Option<LicenceReason> {
+        self.pool.fault().map(|trouble| trouble.reason)
     }
 
-    pub(crate) fn backup(&self) -> (Pool, Vec<Share>) {
+    pub(crate) fn backup(&self) -> (SeatPool, Vec<StoreShare>) {
         (self.pool.clone(), self.shares.clone())
     }
 
-    pub(crate) fn restore(&mut self, backup: (Pool, Vec<Share>)) {
+    pub(crate) fn restore(&mut self, backup: (SeatPool, Vec<StoreShare>)) {
         (self.pool, self.shares) = backup;
         self.pool.tick(self.clock_ms);
         self.pool.start();

@@ -1,9 +1,9 @@
 //! Signed documents, their files, and the reasons for refusing them.
 
 use data_encoding::BASE64_NOPAD;
-use licence::documents::{Licence, RETAIL, Release, Seats};
+use licence::documents::{Licence, RETAIL, SeatRelease, Seats};
 use licence::keys::{SecretKey, vendor_keys};
-use licence::reason::Reason;
+use licence::reason::LicenceReason;
 use licence::signed::{FILE_BYTES_MAX, Signed};
 use proptest::prelude::*;
 use strum::IntoEnumIterator;
@@ -28,26 +28,27 @@ proptest! {
         at: prop::sample::Index,
         flip in 1..=255u8,
     ) {
-        let (mut chain, newer) = (Chain::new(&terms(100, 4)), terms(101 + serial, 40));
-        let release = Release { store: chain.stores[0].id.clone(), serial, keeps: Seats::new() };
+        let mut chain = Chain::new(&terms(100, 4));
+        let newer = terms(101 + serial, 40);
+        let release = SeatRelease { store: chain.stores[0].id.clone(), serial, keeps: Seats::new() };
         let mut changed = bytes_of(&signed(&newer).to_file());
         let at = at.index(changed.len());
         changed[at] ^= flip;
         let damage = match at {
-            0..32 => Reason::UnknownKey,
-            96..103 => Reason::Unreadable,
-            103..111 => Reason::WrongKind,
-            _ => Reason::Forged,
+            0..32 => LicenceReason::UnknownKey,
+            96..103 => LicenceReason::Unreadable,
+            103..111 => LicenceReason::WrongKind,
+            _ => LicenceReason::Forged,
         };
         let before = chain.pool.clone();
         for (document, reason) in [
             (licence_of(&changed), damage),
-            (licence_of(&bytes_of(&Signed::new(&release, &SecretKey::development()).to_file())), Reason::WrongKind),
-            (Signed::new(&newer, &SecretKey(seed)), Reason::UnknownKey),
-            (signed(&Licence { chain: Some(SecretKey(seed).public().chain_id()), ..newer.clone() }), Reason::Foreign),
-            (signed(&Licence { customer: "Other".to_owned(), ..newer.clone() }), Reason::Foreign),
-            (signed(&terms(serial, 40)), Reason::Older),
-            (signed(&Licence { expires: newer.issued.pred_opt(), ..newer.clone() }), Reason::Expired),
+            (licence_of(&bytes_of(&Signed::new(&release, &SecretKey::development()).to_file())), LicenceReason::WrongKind),
+            (Signed::new(&newer, &SecretKey(seed)), LicenceReason::UnknownKey),
+            (signed(&Licence { chain: Some(SecretKey(seed).public().chain_id()), ..newer.clone() }), LicenceReason::Foreign),
+            (signed(&Licence { customer: "Other".to_owned(), ..newer.clone() }), LicenceReason::Foreign),
+            (signed(&terms(serial, 40)), LicenceReason::Older),
+            (signed(&Licence { expires: newer.issued.pred_opt(), ..newer.clone() }), LicenceReason::Expired),
         ] {
             prop_assert_eq!(chain.pool.install(&document, chain.clock_ms), Err(reason));
             prop_assert_eq!(&chain.pool, &before);
@@ -86,7 +87,7 @@ fn a_file_survives_windows_and_mail() {
         assert_eq!(Signed::from_file(&bytes), Ok(licence.clone()), "{}", String::from_utf8_lossy(&bytes));
     }
     for text in ["", &file[..file.len() / 2], &(file.clone() + &" ".repeat(FILE_BYTES_MAX))] {
-        assert_eq!(Signed::<Licence>::from_file(text.as_bytes()), Err(Reason::Unreadable));
+        assert_eq!(Signed::<Licence>::from_file(text.as_bytes()), Err(LicenceReason::Unreadable));
     }
 }
 
@@ -97,8 +98,8 @@ fn entitlements_name_products_modules_and_overage() {
     (retail.overage_percent, retail.modules) = (25, Some(["scales".to_owned()].into()));
     assert_eq!([licence.ceiling(RETAIL), licence.ceiling("show")], [12, 0]);
     assert_eq!(licence.covers(RETAIL, &["scales".to_owned()]), Ok(()));
-    assert_eq!(licence.covers(RETAIL, &["kitchen".to_owned()]), Err(Reason::NoModule));
-    assert_eq!(licence.covers("show", &[]), Err(Reason::NoProduct));
+    assert_eq!(licence.covers(RETAIL, &["kitchen".to_owned()]), Err(LicenceReason::NoModule));
+    assert_eq!(licence.covers("show", &[]), Err(LicenceReason::NoProduct));
 }
 
 #[test]
@@ -108,8 +109,9 @@ fn two_vendor_keys_are_pinned() {
 
 #[test]
 fn every_reason_has_its_own_code_and_its_texts() {
-    assert!(Reason::iter().is_sorted_by(|first, next| first.code() < next.code()));
-    for key in Reason::iter().flat_map(|reason| ["licence", "remedy"].map(|kind| format!("{kind}-{} =", reason.name())))
+    assert!(LicenceReason::iter().is_sorted_by(|first, next| first.code() < next.code()));
+    for key in
+        LicenceReason::iter().flat_map(|reason| ["licence", "remedy"].map(|kind| format!("{kind}-{} =", reason.name())))
     {
         assert!(include_str!("../../locales/en/licence.ftl").contains(&key), "{key}");
     }

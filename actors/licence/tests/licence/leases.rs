@@ -4,16 +4,16 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use domain::ids::{StoreId, TillId};
-use licence::check_in::Grant;
+use licence::check_in::CheckInGrant;
 use licence::documents::{Entitlement, Licence, RETAIL};
 use licence::fingerprint::Computer;
-use licence::heartbeat::{Heartbeat, Occasion};
+use licence::heartbeat::{Heartbeat, HeartbeatReason};
 use licence::keys::SecretKey;
-use licence::pool::{Pool, Share};
-use licence::reason::Reason;
+use licence::pool::{SeatPool, StoreShare};
+use licence::reason::LicenceReason;
 use licence::signed::Signed;
 use licence::store::leases::Leases;
-use licence::till::seat::Seat;
+use licence::till::seat::TillSeat;
 use licence::time::{DAY_MS, MINUTE_MS};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -26,31 +26,31 @@ fn terms(serial: u64, seats: u32) -> Licence {
     Licence { serial, products, ..Licence::default() }
 }
 
-fn install(pool: &mut Pool, serial: u64, seats: u32) {
+fn install(pool: &mut SeatPool, serial: u64, seats: u32) {
     pool.tick(START_MS);
     pool.install(&Signed::new(&terms(serial, seats), &SecretKey::development()), START_MS).expect("a good licence");
 }
 
-fn beat(occasion: Occasion) -> Heartbeat {
+fn beat(occasion: HeartbeatReason) -> Heartbeat {
     Heartbeat { product: RETAIL.to_owned(), modules: Vec::new(), computer: Computer::default(), occasion }
 }
 
 struct Store {
-    share: Share,
+    share: StoreShare,
     leases: Leases,
 }
 
 impl Store {
     fn new(code: &str) -> Store {
-        Store { share: Share::new(StoreId::new(code).expect("a code")), leases: Leases::default() }
+        Store { share: StoreShare::new(StoreId::new(code).expect("a code")), leases: Leases::default() }
     }
 
-    fn ask(&mut self, pool: &mut Pool, now_ms: i64) -> Grant {
+    fn ask(&mut self, pool: &mut SeatPool, now_ms: i64) -> CheckInGrant {
         pool.tick(now_ms);
         pool.check_in(&mut self.share, &self.leases.check_in(&[TillId(1)].into(), Default::default(), &[], now_ms))
     }
 
-    fn accept(&mut self, grant: Grant, now_ms: i64) -> Result<(), Reason> {
+    fn accept(&mut self, grant: CheckInGrant, now_ms: i64) -> Result<(), LicenceReason> {
         self.leases.accept(&self.share.store, grant, now_ms)
     }
 }
@@ -60,12 +60,15 @@ fn invariant_il1_the_leases_that_tills_hold_never_exceed_the_licence() {
     const SEATS: u32 = 5;
     let mut most = 0;
     for seed in 0..if std::env::var_os("OPENSTORE_TEST_LONG").is_some() { 40 } else { 2 } {
-        let (mut random, mut now_ms) = (StdRng::seed_from_u64(seed), START_MS);
-        let (mut pool, mut stores) = (Pool::new(SecretKey::generate()), ["A", "B", "C"].map(Store::new));
+        let mut random = StdRng::seed_from_u64(seed);
+        let mut now_ms = START_MS;
+        let mut pool = SeatPool::new(SecretKey::generate());
+        let mut stores = ["A", "B", "C"].map(Store::new);
         install(&mut pool, 1, SEATS);
         let mut held_until = BTreeMap::new();
         for _ in 0..300 {
-            let (at, till) = (random.random_range(0..stores.len()), TillId(random.random_range(1..=4)));
+            let at = random.random_range(0..stores.len());
+            let till = TillId(random.random_range(1..=4));
             let store = &mut stores[at];
             match random.random_range(0..100) {
                 0 => now_ms += 16 * DAY_MS,
@@ -78,7 +81,7 @@ fn invariant_il1_the_leases_that_tills_hold_never_exceed_the_licence() {
                     store.accept(grant, now_ms).unwrap();
                 }
                 roll => {
-                    let beat = beat(if roll < 60 { Occasion::Stopping } else { Occasion::Routine });
+                    let beat = beat(if roll < 60 { HeartbeatReason::Stopping } else { HeartbeatReason::Routine });
                     let Some(reply) = store.leases.heartbeat(till, &beat, now_ms) else { continue };
                     let key = reply.grant.allotment.verify(&[reply.grant.authority]).unwrap().store_key;
                     held_until.insert((at, till), reply.lease.verify(&[key]).unwrap().until_ms);
@@ -93,41 +96,45 @@ fn invariant_il1_the_leases_that_tills_hold_never_exceed_the_licence() {
 
 #[test]
 fn invariant_il5_stores_and_tills_refuse_older_foreign_and_self_signed_documents() {
-    let (mut pool, mut store, mut seat) = (Pool::new(SecretKey::generate()), Store::new("A"), Seat::default());
+    let mut pool = SeatPool::new(SecretKey::generate());
+    let mut store = Store::new("A");
+    let mut seat = TillSeat::default();
     let [unlicensed, older, current] = [0, 1, 2].map(|serial| {
         if serial > 0 {
             install(&mut pool, serial, 3);
         }
         let grant = store.ask(&mut pool, START_MS);
         store.accept(grant, START_MS).unwrap();
-        let reply = store.leases.heartbeat(TillId(1), &beat(Occasion::Routine), START_MS).unwrap();
+        let reply = store.leases.heartbeat(TillId(1), &beat(HeartbeatReason::Routine), START_MS).unwrap();
         seat.accept(reply.clone(), START_MS).unwrap();
         reply
     });
-    let (mut stripped, mut self_signed) = (current.clone(), current);
+    let mut stripped = current.clone();
+    let mut self_signed = current;
     stripped.grant.licence = None;
     self_signed.grant.licence = Some(Signed::new(&terms(2, 999), &SecretKey::generate()));
     for (reply, reason) in [
-        (unlicensed, Reason::Removed),
-        (older, Reason::Older),
-        (stripped, Reason::Forged),
-        (self_signed, Reason::UnknownKey),
+        (unlicensed, LicenceReason::Removed),
+        (older, LicenceReason::Older),
+        (stripped, LicenceReason::Forged),
+        (self_signed, LicenceReason::UnknownKey),
     ] {
         assert_eq!(store.accept(reply.grant.clone(), START_MS), Err(reason));
         assert_eq!(seat.accept(reply, START_MS), Err(reason));
     }
-    assert_eq!(store.accept(Store::new("B").ask(&mut pool, START_MS), START_MS), Err(Reason::Foreign));
+    assert_eq!(store.accept(Store::new("B").ask(&mut pool, START_MS), START_MS), Err(LicenceReason::Foreign));
 }
 
 #[test]
 fn a_product_or_module_that_was_not_bought_gets_no_seat() {
-    let (mut pool, mut store) = (Pool::new(SecretKey::generate()), Store::new("A"));
+    let mut pool = SeatPool::new(SecretKey::generate());
+    let mut store = Store::new("A");
     install(&mut pool, 1, 3);
     let grant = store.ask(&mut pool, START_MS);
     store.accept(grant, START_MS).unwrap();
     for (beat, reason) in [
-        (Heartbeat { product: "show".to_owned(), ..beat(Occasion::Routine) }, Reason::NoProduct),
-        (Heartbeat { modules: vec!["kitchen".to_owned()], ..beat(Occasion::Routine) }, Reason::NoModule),
+        (Heartbeat { product: "show".to_owned(), ..beat(HeartbeatReason::Routine) }, LicenceReason::NoProduct),
+        (Heartbeat { modules: vec!["kitchen".to_owned()], ..beat(HeartbeatReason::Routine) }, LicenceReason::NoModule),
     ] {
         assert_eq!(store.leases.heartbeat(TillId(1), &beat, START_MS).unwrap().refusal, Some(reason));
     }

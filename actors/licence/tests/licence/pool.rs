@@ -1,10 +1,10 @@
 //! How the head office divides seats among stores.
 
 use domain::ids::TillId;
-use licence::documents::{Licence, RETAIL, Release, Seats};
+use licence::documents::{Licence, RETAIL, SeatRelease, Seats};
 use licence::keys::SecretKey;
-use licence::pool::{RECOUNT_MS, Refused};
-use licence::reason::Reason;
+use licence::pool::{PoolError, RECOUNT_MS};
+use licence::reason::LicenceReason;
 use licence::signed::Signed;
 use licence::time::{DAY_MS, HOUR_MS, MINUTE_MS, SKEW_MS};
 use proptest::prelude::*;
@@ -50,7 +50,7 @@ proptest! {
             let held: u32 = chain.shares.iter().flat_map(|share| share.products.values()).map(|usage| usage.held).sum();
             prop_assert!(chain.seats_out() <= held);
             prop_assert_eq!(held + chain.pool.free(RETAIL), seats);
-            prop_assert_ne!(chain.reason(), Some(Reason::Recounting), "nothing was restored");
+            prop_assert_ne!(chain.reason(), Some(LicenceReason::Recounting), "nothing was restored");
         }
         chain.wait(RECOUNT_MS);
         for turn in 0..12 {
@@ -66,12 +66,12 @@ proptest! {
 fn an_idle_seat_moves_only_when_needed_and_only_after_its_release() {
     let mut chain = Chain::new(&terms(1, 5));
     assert_eq!([chain.run(0, 5), chain.run(0, 1)], [5, 5]);
-    assert_eq!((chain.run(1, 2), chain.reason()), (0, Some(Reason::NoSeat)));
+    assert_eq!((chain.run(1, 2), chain.reason()), (0, Some(LicenceReason::NoSeat)));
     assert_eq!([chain.check_in(0), chain.check_in(1)], [3, 0]);
 
     let mut report = chain.stores[0].report();
     let (_, saved) = chain.stores[0].saved.clone().unwrap();
-    let release = Release { store: saved.store, serial: saved.serial, keeps: Seats::new() };
+    let release = SeatRelease { store: saved.store, serial: saved.serial, keeps: Seats::new() };
     report.release = Some(Signed::new(&release, &SecretKey([9; 32])));
     chain.pool.check_in(&mut chain.shares[0], &report);
     assert_eq!(chain.check_in(1), 0, "the release was not signed by the store");
@@ -104,7 +104,7 @@ fn a_smaller_licence_takes_idle_seats_first_and_then_cuts_in_proportion() {
 fn a_store_beyond_the_licensed_number_waits_for_another_to_be_dropped() {
     let mut chain = Chain::new(&Licence { sites: Some(2), ..terms(1, 9) });
     assert_eq!([0, 1, 2, 0].map(|store| chain.run(store, 1)), [1, 1, 0, 1]);
-    assert_eq!([chain.stores[2].remark(), chain.reason()], [Some(Reason::TooManyStores); 2]);
+    assert_eq!([chain.stores[2].remark(), chain.reason()], [Some(LicenceReason::TooManyStores); 2]);
     chain.pool.drop_store(&mut chain.shares[1]).unwrap();
     assert_eq!((chain.check_in(2), chain.reason()), (1, None));
 }
@@ -114,7 +114,7 @@ fn three_stores_can_be_dropped_in_thirty_days() {
     let mut chain = Chain::new(&terms(1, 4));
     assert_eq!([0, 1, 2, 3].map(|store| chain.run(store, 1)), [1; 4]);
     let dropped = [0, 0, 1, 2, 3].map(|store| chain.pool.drop_store(&mut chain.shares[store]).err());
-    assert_eq!(dropped, [None, Some(Refused::NotFound), None, None, Some(Refused::TooManyDrops)]);
+    assert_eq!(dropped, [None, Some(PoolError::NotFound), None, None, Some(PoolError::TooManyDrops)]);
     assert_eq!([chain.run(4, 4), chain.check_in(0)], [3, 0], "a dropped store cannot claim its old seat");
     chain.wait(30 * DAY_MS);
     assert_eq!(chain.pool.drop_store(&mut chain.shares[3]), Ok(()));
@@ -126,11 +126,11 @@ fn one_store_with_two_tills_needs_no_licence() {
     chain.run(0, 2);
     assert_eq!([chain.stores[0].remark(), chain.reason()], [None; 2]);
     chain.run(0, 3);
-    assert_eq!([chain.stores[0].remark(), chain.reason()], [Some(Reason::Unlicensed); 2]);
+    assert_eq!([chain.stores[0].remark(), chain.reason()], [Some(LicenceReason::Unlicensed); 2]);
     chain.pool.drop_machine(&mut chain.shares[0], TillId(3)).unwrap();
     assert_eq!((chain.ask(0).dropped, chain.reason()), (vec![TillId(3)], None));
     chain.run(1, 0);
-    assert_eq!(chain.reason(), Some(Reason::Unlicensed));
+    assert_eq!(chain.reason(), Some(LicenceReason::Unlicensed));
 }
 
 #[test]
@@ -138,8 +138,8 @@ fn a_removed_licence_keeps_its_limits_and_its_serial() {
     let mut chain = Chain::new(&terms(2, 1));
     chain.run(0, 1);
     chain.pool.remove().unwrap();
-    assert_eq!((chain.run(0, 2), chain.reason()), (1, Some(Reason::Removed)));
-    assert_eq!(chain.install(&terms(1, 9)), Err(Reason::Older));
+    assert_eq!((chain.run(0, 2), chain.reason()), (1, Some(LicenceReason::Removed)));
+    assert_eq!(chain.install(&terms(1, 9)), Err(LicenceReason::Older));
     chain.install(&terms(2, 1)).unwrap();
     assert_eq!((chain.run(0, 1), chain.reason()), (1, None));
 }
@@ -173,14 +173,15 @@ fn a_first_licence_leaves_seats_for_an_offline_store_and_warns_at_once_of_too_fe
     chain.wait(20 * DAY_MS);
     assert_eq!(chain.check_in(1), 3);
     chain.install(&Licence { sites: Some(1), ..terms(2, 5) }).unwrap();
-    assert_eq!(chain.reason(), Some(Reason::TooManyStores));
+    assert_eq!(chain.reason(), Some(LicenceReason::TooManyStores));
 }
 
 #[test]
 fn a_module_of_the_head_office_concerns_every_store_and_a_restart_gives_no_new_grace() {
     let mut bare = terms(1, 1);
     bare.products.get_mut(RETAIL).unwrap().modules = Some([].into());
-    let (mut chain, exchange) = (Chain::new(&bare), ["exchange".to_owned()]);
+    let mut chain = Chain::new(&bare);
+    let exchange = ["exchange".to_owned()];
     let began_ms = Some(chain.clock_ms);
     for (modules, grace_ms) in [(&exchange[..], began_ms), (&exchange[..], began_ms), (&[], None)] {
         chain.pool.start();
@@ -188,7 +189,7 @@ fn a_module_of_the_head_office_concerns_every_store_and_a_restart_gives_no_new_g
         chain.wait(DAY_MS);
         chain.run(0, 1);
         assert_eq!(chain.stores[0].saved.as_ref().unwrap().1.module_grace_ms, grace_ms);
-        assert_eq!(chain.reason(), grace_ms.map(|_| Reason::NoModule));
+        assert_eq!(chain.reason(), grace_ms.map(|_| LicenceReason::NoModule));
     }
 }
 

@@ -1,7 +1,7 @@
 //! A head office restored from yesterday's backup.
 
 use licence::pool::RECOUNT_MS;
-use licence::reason::Reason;
+use licence::reason::LicenceReason;
 use licence::time::DAY_MS;
 use proptest::prelude::*;
 
@@ -28,7 +28,7 @@ fn stores_bring_back_the_newer_licence_and_their_seats() {
     chain.pool.start();
     chain.wait(DAY_MS);
     assert_eq!([chain.check_in(2), chain.check_in(0)], [0, 2], "store 1 is forgotten and offline");
-    assert_eq!([chain.stores[0].remark(), chain.stores[2].remark()], [Some(Reason::Recounting); 2]);
+    assert_eq!([chain.stores[0].remark(), chain.stores[2].remark()], [Some(LicenceReason::Recounting); 2]);
     assert_eq!([1, 0, 2].map(|store| chain.check_in(store)), [3, 3, 0]);
     assert_eq!(chain.stores[2].remark(), None);
 }

@@ -1,8 +1,8 @@
 //! Trusted time and the grace ladder.
 
 use licence::documents::{AfterGrace, Licence};
-use licence::grace::{Stage, Trouble, trouble};
-use licence::reason::Reason;
+use licence::grace::{GraceStage, LicenceFault, fault};
+use licence::reason::LicenceReason;
 use licence::time::{DAY_MS, MINUTE_MS, TrustedTime};
 use proptest::prelude::*;
 
@@ -34,7 +34,8 @@ proptest! {
 
     #[test]
     fn invariant_il4_a_clock_set_back_400_days_extends_nothing(steps in prop::collection::vec(0..40 * DAY_MS, 1..40)) {
-        let (mut time, mut real_ms) = (TrustedTime::default(), START_MS);
+        let mut time = TrustedTime::default();
+        let mut real_ms = START_MS;
         time.tick(real_ms);
         for step_ms in [0].into_iter().chain(steps) {
             real_ms += step_ms;
@@ -79,7 +80,7 @@ fn a_head_office_recovers_from_a_clock_that_was_ahead_with_a_new_licence() {
     chain.run(0, 1);
     chain.pool.start();
     chain.wait(-365 * DAY_MS);
-    assert_eq!(chain.install(&licence(1)), Err(Reason::Expired));
+    assert_eq!(chain.install(&licence(1)), Err(LicenceReason::Expired));
     chain.install(&licence(2)).unwrap();
     assert_eq!((chain.run(0, 2), chain.reason(), chain.pool.now_ms()), (2, None, START_MS));
     assert!(chain.shares[0].until_ms < Some(day(32)));
@@ -87,17 +88,24 @@ fn a_head_office_recovers_from_a_clock_that_was_ahead_with_a_new_licence() {
 
 #[test]
 fn the_ladder_steps_on_days_1_8_24_and_31() {
-    let ladder = [(1, Stage::Administrator), (7, Stage::Administrator), (8, Stage::Cashier), (23, Stage::Cashier)];
-    for (after_grace, last) in [(AfterGrace::Sell, Stage::Marked), (AfterGrace::Refuse, Stage::Refused)] {
+    let ladder = [
+        (1, GraceStage::Administrator),
+        (7, GraceStage::Administrator),
+        (8, GraceStage::Cashier),
+        (23, GraceStage::Cashier),
+    ];
+    for (after_grace, last) in [(AfterGrace::Sell, GraceStage::Marked), (AfterGrace::Refuse, GraceStage::Refused)] {
         let perpetual = Licence { after_grace, ..terms(1, 1) };
         let ending = Licence { expires: Some(perpetual.issued), ..perpetual.clone() };
-        for (number, stage) in ladder.into_iter().chain([(24, Stage::Supervisor), (30, Stage::Supervisor), (31, last)])
+        for (number, stage) in
+            ladder.into_iter().chain([(24, GraceStage::Supervisor), (30, GraceStage::Supervisor), (31, last)])
         {
             let now_ms = day(number.into());
-            let expected = |reason| Some(Trouble { reason, stage, days_left: (number < 31).then(|| 31u32 - number) });
-            assert_eq!(trouble(&perpetual, None, day(0), now_ms), expected(Reason::Overdue));
-            assert_eq!(trouble(&ending, None, day(0), now_ms), expected(Reason::Expired));
-            assert_eq!(trouble(&ending, Some(day(0)), day(0), now_ms), expected(Reason::Removed));
+            let expected =
+                |reason| Some(LicenceFault { reason, stage, days_left: (number < 31).then(|| 31u32 - number) });
+            assert_eq!(fault(&perpetual, None, day(0), now_ms), expected(LicenceReason::Overdue));
+            assert_eq!(fault(&ending, None, day(0), now_ms), expected(LicenceReason::Expired));
+            assert_eq!(fault(&ending, Some(day(0)), day(0), now_ms), expected(LicenceReason::Removed));
         }
     }
 }
@@ -105,8 +113,8 @@ fn the_ladder_steps_on_days_1_8_24_and_31() {
 #[test]
 fn expiry_is_announced_and_a_short_grace_does_not_shorten_an_outage() {
     let licence = Licence { expires: "2027-03-16".parse().ok(), grace_days: 0, ..terms(1, 1) };
-    let on = |number| trouble(&licence, None, day(number), day(number)).map(|it| (it.reason, it.days_left));
-    let expiring = |days| Some((Reason::Expiring, Some(days)));
-    assert_eq!([0, 1, 15, 16].map(on), [None, expiring(15), expiring(1), Some((Reason::Expired, None))]);
-    assert_eq!(trouble(&licence, None, day(-30), day(0)).unwrap().stage, Stage::Supervisor);
+    let on = |number| fault(&licence, None, day(number), day(number)).map(|it| (it.reason, it.days_left));
+    let expiring = |days| Some((LicenceReason::Expiring, Some(days)));
+    assert_eq!([0, 1, 15, 16].map(on), [None, expiring(15), expiring(1), Some((LicenceReason::Expired, None))]);
+    assert_eq!(fault(&licence, None, day(-30), day(0)).unwrap().stage, GraceStage::Supervisor);
 }

@@ -5,19 +5,19 @@ use actix_web::HttpResponse;
 use actix_web::http::header::{CACHE_CONTROL, ContentType};
 use actix_web::web::Query;
 use askama::Template;
-use messages::v1::kitchen::{Routing, TicketId, TicketItem, TicketState};
+use messages::v1::kitchen::{KitchenTicketId, Routing, TicketItem, TicketState};
 use web::address::escaped;
-use web::body::Form as Sent;
-use web::forms::{Filled, text};
+use web::body::FormBody;
+use web::forms::{FormData, text};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
-use web::report::Rows;
+use web::page_layout::{PageLayout, Section};
+use web::report::ReportBuilder;
 use web::rights::ServeGuests;
-use web::sheet::{Section, Sheet};
-use web::texts::Words;
+use web::texts::Localizer;
 
-use super::answer;
-use crate::queue::{Job, Touch};
+use super::ask_spooler;
+use crate::queue::{PrintJob, ScreenAction};
 use crate::spooler::Watch;
 use crate::tree::PrintServer;
 use crate::{paper, routing};
@@ -27,34 +27,34 @@ pub(super) const PATH: &str = "/kitchen";
 const CARDS_MAX: usize = 100;
 const RECALLS_MAX: usize = 8;
 
-type Cook = Page<ServeGuests, PrintServer>;
+type KitchenPage = Page<ServeGuests, PrintServer>;
 
-pub(super) async fn list(page: Cook) -> Result<HttpResponse, Refusal> {
+pub(super) async fn list(page: KitchenPage) -> HttpResult {
     let status = page.status.borrow().clone();
     let screens: Vec<_> = status.routing.outlets.iter().filter(|outlet| outlet.printer.is_none()).collect();
-    let table = Rows::new(&screens)
+    let table = ReportBuilder::new(&screens)
         .text("name", |screen| screen.name.clone())
         .word("state", |screen| status.troubles.get(&screen.name).map_or("works", |trouble| trouble.name()));
     let link = |row: usize| Some(format!("{PATH}/screen?name={}", escaped(&screens[row].name)));
-    let list = Section::new(page.say("screens")).table(&page.words, &table.table(), &page.say("screens-none"), link);
-    page.draw_sheet(&page.say("screens-title"), PATH, &Sheet { sections: vec![list], ..Sheet::default() })
+    let list = Section::new(page.tr("screens")).table(&page.l10n, &table.table(), &page.tr("screens-none"), link);
+    page.render_sheet(&page.tr("screens-title"), PATH, &PageLayout { sections: vec![list], ..PageLayout::default() })
 }
 
 #[derive(Template)]
 #[template(path = "screen.html")]
-struct Frame<'a> {
-    words: &'a Words,
+struct ScreenTemplate<'a> {
+    l10n: &'a Localizer,
     name: &'a str,
 }
 
-fn known<'a>(page: &Cook, name: &'a str) -> Result<&'a str, Refusal> {
-    let is_screen = routing::outlet(&page.status.borrow().routing, name).is_some_and(|it| it.printer.is_none());
-    if is_screen { Ok(name) } else { Err(Refusal::not_found(page.say("no-such-outlet"))) }
+fn known<'a>(page: &KitchenPage, name: &'a str) -> Result<&'a str, HttpError> {
+    let is_screen = routing::outlet(&page.status.borrow().routing, name).is_some_and(|outlet| outlet.printer.is_none());
+    if is_screen { Ok(name) } else { Err(HttpError::not_found(page.tr("no-such-outlet"))) }
 }
 
-pub(super) async fn page(page: Cook, query: Query<Filled>) -> Result<HttpResponse, Refusal> {
+pub(super) async fn page(page: KitchenPage, query: Query<FormData>) -> HttpResult {
     let name = known(&page, text(&query, "name"))?;
-    page.draw(name, PATH, &Frame { words: &page.words, name })
+    page.render(name, PATH, &ScreenTemplate { l10n: &page.l10n, name })
 }
 
 pub(super) async fn style() -> HttpResponse {
@@ -67,61 +67,63 @@ pub(super) async fn script() -> HttpResponse {
 
 #[derive(Template)]
 #[template(path = "cards.html")]
-struct Cards<'a> {
-    words: &'a Words,
-    cards: Vec<Card<'a>>,
+struct CardsTemplate<'a> {
+    l10n: &'a Localizer,
+    cards: Vec<TicketCard<'a>>,
     more: usize,
-    bumped: Vec<&'a Job>,
+    bumped: Vec<&'a PrintJob>,
 }
 
-struct Card<'a> {
-    job: &'a Job,
+struct TicketCard<'a> {
+    job: &'a PrintJob,
     minutes: i64,
     /// "fresh", "slow" or "late".
     age: &'static str,
-    items: Vec<Row>,
+    items: Vec<CardRow>,
 }
 
-struct Row {
+struct CardRow {
     text: String,
     details: Vec<String>,
     is_struck: bool,
     is_ticked: bool,
 }
 
-pub(super) async fn watch(page: Cook, Sent(sent): Sent<Filled>) -> Result<HttpResponse, Refusal> {
+pub(super) async fn watch(page: KitchenPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
     let screen = known(&page, text(&sent, "name"))?.to_owned();
     let touches = sent.iter().filter_map(|(name, value)| touch(name, value)).take(CARDS_MAX + 1).collect();
-    let jobs = answer(page.spooler.reference().ask(Watch { screen, touches }).await)?;
-    let (mut bumped, open): (Vec<&Job>, Vec<&Job>) = jobs.iter().partition(|job| job.stage == TicketState::Ready);
+    let jobs = ask_spooler(page.spooler.reference().ask(Watch { screen, touches }).await)?;
+    let (mut bumped, open): (Vec<&PrintJob>, Vec<&PrintJob>) =
+        jobs.iter().partition(|job| job.stage == TicketState::Ready);
     bumped.sort_by_key(|job| std::cmp::Reverse(job.bumped_ms));
     bumped.truncate(RECALLS_MAX);
     let status = page.status.borrow().clone();
     let cards = open.iter().take(CARDS_MAX).map(|job| card(&page, &status.routing, job, &jobs)).collect();
-    let cards = Cards { words: &page.words, cards, more: open.len().saturating_sub(CARDS_MAX), bumped };
-    let html = cards.render().map_err(Refusal::failed)?;
+    let cards = CardsTemplate { l10n: &page.l10n, cards, more: open.len().saturating_sub(CARDS_MAX), bumped };
+    let html = cards.render().map_err(HttpError::internal)?;
     Ok(HttpResponse::Ok().insert_header(ContentType::html()).insert_header((CACHE_CONTROL, "no-store")).body(html))
 }
 
 /// `bump=ID`, or `tick=ID/2` for the third item.
-fn touch(name: &str, value: &str) -> Option<(TicketId, Touch)> {
+fn touch(name: &str, value: &str) -> Option<(KitchenTicketId, ScreenAction)> {
     let (id, item) = value.split_once('/').unwrap_or((value, ""));
     let touch = match name {
-        "seen" => Touch::Seen,
-        "bump" => Touch::Bump,
-        "recall" => Touch::Recall,
-        "tick" => Touch::Tick(item.parse().ok()?),
+        "seen" => ScreenAction::Seen,
+        "bump" => ScreenAction::Bump,
+        "recall" => ScreenAction::Recall,
+        "tick" => ScreenAction::Tick(item.parse().ok()?),
         _ => return None,
     };
-    Some((TicketId(id.parse().ok()?), touch))
+    Some((KitchenTicketId(id.parse().ok()?), touch))
 }
 
-fn card<'a>(page: &Cook, routing: &Routing, job: &'a Job, all: &[Job]) -> Card<'a> {
+fn card<'a>(page: &KitchenPage, routing: &Routing, job: &'a PrintJob, all: &[PrintJob]) -> TicketCard<'a> {
     let row = |(index, item): (usize, &TicketItem)| {
-        let (cancelled, mut details) = (cancelled(job, item, all), paper::details(item, &page.words));
-        details.extend((cancelled > 0).then(|| format!("{} {cancelled}", page.say("ticket-cancel"))));
+        let cancelled = cancelled(job, item, all);
+        let mut details = paper::details(item, &page.l10n);
+        details.extend((cancelled > 0).then(|| format!("{} {cancelled}", page.tr("ticket-cancel"))));
         let is_struck = cancelled >= item.count;
-        Row { text: paper::item(item, &page.words), details, is_struck, is_ticked: job.ticked.contains(&index) }
+        CardRow { text: paper::item(item, &page.l10n), details, is_struck, is_ticked: job.ticked.contains(&index) }
     };
     let age_ms = (page.clock.now_ms() - job.ticket.at.timestamp_millis()).max(0);
     let age = match 2 * age_ms / routing::stale_ms(routing, &job.ticket) {
@@ -129,12 +131,12 @@ fn card<'a>(page: &Cook, routing: &Routing, job: &'a Job, all: &[Job]) -> Card<'
         1 => "slow",
         _ => "late",
     };
-    Card { job, minutes: age_ms / 60_000, age, items: job.ticket.items.iter().enumerate().map(row).collect() }
+    TicketCard { job, minutes: age_ms / 60_000, age, items: job.ticket.items.iter().enumerate().map(row).collect() }
 }
 
 /// How many portions of an item the later tickets of its order have cancelled. A cancellation goes to the newest ticket
 /// that has the same thing.
-fn cancelled(job: &Job, item: &TicketItem, all: &[Job]) -> i32 {
+fn cancelled(job: &PrintJob, item: &TicketItem, all: &[PrintJob]) -> i32 {
     let later =
         all.iter().rev().filter(|other| other.ticket.order == job.ticket.order && other.position > job.position);
     let same = later

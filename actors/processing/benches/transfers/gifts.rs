@@ -4,8 +4,8 @@ use domain::ids::OperatorNumber;
 use domain::ledger::{AccountId, AccountKind, OperationId};
 use domain::loyalty::gift::gift_number;
 use domain::tender::Wallet;
-use processing::machine::customer::{Card, CardState, Customer, Held};
-use processing::machine::root::{Asked, AskedFor, Root};
+use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
+use processing::machine::root::{DeskAction, DeskRequest, Root};
 use runtime::clock::Clock;
 
 use crate::server::ASSET;
@@ -20,7 +20,7 @@ pub(crate) async fn measure() {
 async fn run() {
     let cards = number("OPENSTORE_GIFTS", 100_000);
     let folder = tempfile::tempdir().expect("a folder");
-    let (door, node) = root_in(folder.path(), &Clock::system()).await;
+    let (handle, node) = root_in(folder.path(), &Clock::system()).await;
     let ((), took) = timed(async {
         let mut next = 0;
         while next < cards {
@@ -30,20 +30,20 @@ async fn run() {
                     // Any odd factor: no number comes twice.
                     let number = gift_number("29", n.wrapping_mul(0x9E37_79B9_7F4A_7C15));
                     let card = Card { number, state: CardState::Active, day_max: None, pin: None };
-                    let wallets = vec![Held { wallet: Wallet::Gift, asset: ASSET, limit: 0 }];
+                    let wallets = vec![CustomerWallet { wallet: Wallet::Gift, asset: ASSET, limit: 0 }];
                     let customer = Customer { cards: vec![card], wallets, ..Customer::default() };
                     let owner = root.open_customer(customer).expect("opened");
                     let account = AccountId::wallet(AccountKind::Gift, ASSET, owner);
-                    let asked = Asked {
+                    let asked = DeskRequest {
                         operation: OperationId::from_uuid(u128::from(n + 1) << 64),
                         by: OperatorNumber("1".to_owned()),
                         reference: 0,
-                        what: AskedFor::TopUp { account, amount: 100_000, tender: 0, lot: None },
+                        what: DeskAction::TopUp { account, amount: 100_000, tender: 0, lot: None },
                     };
                     root.ask(&asked, now).expect("loaded");
                 }
             };
-            door.ask(Vec::new(), issue).await.expect("issued");
+            handle.ask(Vec::new(), issue).await.expect("issued");
             next = until;
         }
     })

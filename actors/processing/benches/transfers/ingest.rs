@@ -7,21 +7,21 @@ use std::time::{Duration, Instant};
 use chrono::NaiveDate;
 use domain::ids::{OperatorNumber, ReceiptId};
 use domain::ledger::OperationId;
-use domain::ledger::transfer::Moment;
+use domain::ledger::transfer::LedgerTime;
 use domain::money::Money;
 use domain::receipt::account::{Lot, MovementKind};
 use domain::tender::Wallet;
 use futures_util::future::join_all;
 use link::apply::{Peer, PeerRole};
-use link::requests::{ACCOUNTS_SYNC, Answer};
+use link::requests::{ACCOUNTS_SYNC, RequestHandler};
 use messages::codec::from_body;
-use messages::v1::accounts::{AccountOperation, Settled};
-use processing::machine::customer::{Card, CardState, Customer, Held};
+use messages::v1::accounts::{AccountOperation, ReceiptSettlement};
+use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
 use processing::machine::root::Root;
-use processing::machine::subordinate::{Policy, Subordinate};
-use processing::machine::wire::{Answered, Envelope, ToRoot, Who};
-use processing::machine::{Machine, Now};
-use processing::root_side::RootAnswers;
+use processing::machine::subordinate::{Subordinate, SubordinatePolicy};
+use processing::machine::wire::{RootRequest, RootResponse, ToRoot, WantTarget};
+use processing::machine::{InputTime, LedgerMachine};
+use processing::root_side::RootRequestHandler;
 use runtime::clock::Clock;
 
 use crate::{number, per_mille, root_in, timed};
@@ -29,8 +29,8 @@ use crate::{number, per_mille, root_in, timed};
 const STORES: u64 = 50;
 const CUSTOMERS: u64 = 10_000;
 const POINTS: u32 = 1;
-const ASKS_EVERY: Duration = Duration::from_millis(20);
-const NOW: Now = Now { moment: Moment { elapsed_ms: 1, day: 20_000 }, wall_ms: 1_700_000_000_000 };
+const REQUEST_INTERVAL: Duration = Duration::from_millis(20);
+const NOW: InputTime = InputTime { moment: LedgerTime { elapsed_ms: 1, day: 20_000 }, wall_ms: 1_700_000_000_000 };
 
 pub(crate) async fn measure() {
     tokio::task::LocalSet::new().run_until(run()).await;
@@ -40,22 +40,22 @@ pub(crate) async fn measure() {
 struct Store {
     machine: Subordinate,
     peer: Peer,
-    root: RootAnswers,
+    root: RootRequestHandler,
 }
 
 impl Store {
-    fn new(name: String, root: &RootAnswers) -> Store {
+    fn new(name: String, root: &RootRequestHandler) -> Store {
         let peer = Peer { name, role: PeerRole::Store };
-        Store { machine: Subordinate::new(0, Policy::default(), false), peer, root: root.clone() }
+        Store { machine: Subordinate::new(0, SubordinatePolicy::default(), false), peer, root: root.clone() }
     }
 
     /// Say it, and what the answers ask for, until there is nothing more.
     async fn talk(&mut self, first: ToRoot) {
         let mut messages = vec![first];
         while !messages.is_empty() {
-            let body = Envelope { node: self.machine.me(), messages, waits: false }.to_body();
-            let answer = self.root.answer(&self.peer, ACCOUNTS_SYNC, body).await.expect("answered");
-            let answered: Answered = from_body(&answer).expect("an answer");
+            let body = RootRequest { node: self.machine.me(), messages, waits: false }.to_body();
+            let answer = self.root.handle(&self.peer, ACCOUNTS_SYNC, body).await.expect("answered");
+            let answered: RootResponse = from_body(&answer).expect("an answer");
             messages = if self.machine.is_enrolled() {
                 answered.replies.into_iter().flat_map(|reply| self.machine.on_reply(reply, NOW)).collect()
             } else {
@@ -87,7 +87,7 @@ impl Store {
             of: None,
             left: None,
         };
-        let settled = Settled {
+        let settled = ReceiptSettlement {
             receipt: ReceiptId(operation),
             operator: OperatorNumber("1".to_owned()),
             business_day: NaiveDate::from_ymd_opt(2024, 10, 4).expect("a day"),
@@ -101,16 +101,16 @@ impl Store {
 async fn run() {
     let documents = number("OPENSTORE_DOCUMENTS", 200_000);
     let folder = tempfile::tempdir().expect("a folder");
-    let (door, node) = root_in(folder.path(), &Clock::system()).await;
+    let (handle, node) = root_in(folder.path(), &Clock::system()).await;
     let open = |root: &mut Root, _| {
         for n in 0..CUSTOMERS {
             let card = Card { number: format!("7{n:09}"), state: CardState::Active, day_max: None, pin: None };
-            let wallets = vec![Held { wallet: Wallet::Points, asset: POINTS, limit: 0 }];
+            let wallets = vec![CustomerWallet { wallet: Wallet::Points, asset: POINTS, limit: 0 }];
             root.open_customer(Customer { cards: vec![card], wallets, ..Customer::default() }).expect("opened");
         }
     };
-    door.ask(Vec::new(), open).await.expect("opened");
-    let root = RootAnswers::new(door.clone(), None);
+    handle.ask(Vec::new(), open).await.expect("opened");
+    let root = RootRequestHandler::new(handle.clone(), None);
     let mut stores: Vec<Store> = (0..STORES).map(|n| Store::new(format!("S{n}"), &root)).collect();
     let each = documents / STORES;
     for (n, store) in (0..).zip(&mut stores) {
@@ -126,14 +126,15 @@ async fn run() {
     let done = Arc::new(AtomicBool::new(false));
     let ended = done.clone();
     let asking = tokio::task::spawn_local(async move {
-        let (mut times, mut beats) = (Vec::new(), tokio::time::interval(ASKS_EVERY));
+        let mut times = Vec::new();
+        let mut beats = tokio::time::interval(REQUEST_INTERVAL);
         for customer in (0..CUSTOMERS).cycle() {
             if ended.load(Ordering::Acquire) {
                 break;
             }
             beats.tick().await;
             let began = Instant::now();
-            let want = guest.machine.want(Who::Number(format!("7{customer:09}"))).expect("it agrees");
+            let want = guest.machine.want(WantTarget::Number(format!("7{customer:09}"))).expect("it agrees");
             guest.talk(want).await;
             times.push(began.elapsed());
         }
@@ -146,7 +147,7 @@ async fn run() {
     };
     let (stores, took) = timed(join_all(stores.into_iter().map(push))).await;
     done.store(true, Ordering::Release);
-    assert!(stores.iter().all(|store| store.machine.standing().unsent == 0), "all has arrived");
+    assert!(stores.iter().all(|store| store.machine.sync_status().unsent == 0), "all has arrived");
     let mut times = asking.await.expect("it asked");
     println!(
         "{documents} documents of {STORES} stores came in in {:.1} s ({:.0}/s); {} wishes of another store meanwhile: p50 {:.1}, p99 {:.1} ms",

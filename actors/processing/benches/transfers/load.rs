@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use domain::ledger::transfer::{Transfer, TransferCode};
-use domain::ledger::{AccountId, AccountKind, Code, OperationId};
+use domain::ledger::{AccountId, AccountKind, OperationId, ResultCode};
 
 use crate::client::Client;
 use crate::server::{ASSET, Server, TOKEN, wallet};
@@ -59,7 +59,7 @@ impl Load {
                 })
                 .collect();
             let codes = load.client.post(&fills).await.expect("filled");
-            assert!(codes.iter().all(|code| *code == Code::Created as u8), "every wallet is filled");
+            assert!(codes.iter().all(|code| *code == ResultCode::Created as u8), "every wallet is filled");
         }
         load
     }
@@ -108,7 +108,10 @@ impl Load {
             }
             let Some(since) = asked.pop_front() else { break };
             let (_, codes) = self.client.answer().await.expect("answered");
-            assert!(codes.len() == part && codes.iter().all(|code| *code == Code::Created as u8), "all are posted");
+            assert!(
+                codes.len() == part && codes.iter().all(|code| *code == ResultCode::Created as u8),
+                "all are posted"
+            );
             transfers += part as u64;
             self.longest = self.longest.max(since.elapsed());
             self.times.push(since.elapsed());

@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 
 use domain::ledger::{AccountId, AccountKind};
 use domain::tender::Wallet;
-use processing::keeper::{Door, Keeper, Making};
-use processing::machine::customer::{Customer, Held};
-use processing::machine::root::{Policy, Root};
+use processing::ledger_writer::{LedgerFactory, LedgerHandle, LedgerWriter};
+use processing::machine::customer::{Customer, CustomerWallet};
+use processing::machine::root::{Root, RootPolicy};
 use processing::port;
 use runtime::clock::Clock;
 use runtime::node::Tree;
@@ -69,20 +69,20 @@ pub(crate) fn serve(folder: &Path) {
     let accounts: u64 = std::env::var(ACCOUNTS).ok().and_then(|text| text.parse().ok()).unwrap_or(0);
     let file = folder.join("accounts.sqlite");
     actix::System::new().block_on(async move {
-        let door: Door<Root> = Door::default();
-        let making = Making::in_file(file, || Root::new(Policy::default()), Root::restored);
+        let handle: LedgerHandle<Root> = LedgerHandle::default();
+        let factory = LedgerFactory::in_file(file, || Root::new(RootPolicy::default()), Root::restored);
         let mut tree = Tree::new("bench");
         tree.group("accounts", Strategy::OneForOne);
-        let opened = door.clone();
+        let opened = handle.clone();
         tree.child(ChildSpec::new("accounts/book", "keeper", move || {
-            std::future::ready(Ok(Keeper::new(making.clone(), opened.clone(), Clock::system())))
+            std::future::ready(Ok(LedgerWriter::new(factory.clone(), opened.clone(), Clock::system())))
         }));
         let node = tree.start().await;
-        open(&door, accounts).await;
+        open(&handle, accounts).await;
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
         println!("{}", listener.local_addr().expect("an address"));
         std::io::stdout().flush().expect("flushed");
-        let serving = port::serve(listener, door, TOKEN.to_owned());
+        let serving = port::serve(listener, handle, TOKEN.to_owned());
         let ended = tokio::task::spawn_blocking(|| std::io::stdin().lines().count());
         tokio::select! {
             () = serving => {}
@@ -92,18 +92,18 @@ pub(crate) fn serve(folder: &Path) {
     });
 }
 
-async fn open(door: &Door<Root>, accounts: u64) {
-    let there = door.ask(Vec::new(), |root, _| root.customers().count() as u64).await.expect("an answer");
+async fn open(handle: &LedgerHandle<Root>, accounts: u64) {
+    let there = handle.ask(Vec::new(), |root, _| root.customers().count() as u64).await.expect("an answer");
     let mut next = there;
     while next < accounts {
         let until = accounts.min(next + 10_000);
         let work = move |root: &mut Root, _| {
             for _ in next..until {
-                let wallets = vec![Held { wallet: Wallet::Prepaid, asset: ASSET, limit: 0 }];
+                let wallets = vec![CustomerWallet { wallet: Wallet::Prepaid, asset: ASSET, limit: 0 }];
                 root.open_customer(Customer { wallets, ..Customer::default() }).expect("opened");
             }
         };
-        door.ask(Vec::new(), work).await.expect("opened");
+        handle.ask(Vec::new(), work).await.expect("opened");
         next = until;
     }
 }

@@ -8,7 +8,8 @@ use crate::server::Server;
 use crate::{TURN, number, timed};
 
 pub(crate) async fn measure() {
-    let (accounts, transfers) = (number("OPENSTORE_ACCOUNTS", 100_000), number("OPENSTORE_TRANSFERS", 5_000_000));
+    let accounts = number("OPENSTORE_ACCOUNTS", 100_000);
+    let transfers = number("OPENSTORE_TRANSFERS", 5_000_000);
     let folder = tempfile::tempdir().expect("a folder");
     let book = folder.path().join("book");
     let server = Server::start(&book, accounts).await;

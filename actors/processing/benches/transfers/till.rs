@@ -10,13 +10,13 @@ use domain::money::Money;
 use domain::tender::Wallet;
 use link::apply::{Peer, PeerRole};
 use messages::v1::accounts::{Authorisation, Authorise};
-use processing::keeper::{Door, Keeper, Making};
-use processing::line::Talk;
-use processing::machine::customer::{Card, CardState, Customer, Held};
-use processing::machine::root::{self, Asked, AskedFor, Root};
-use processing::machine::subordinate::{Policy, Subordinate};
-use processing::root_side::{Beside, RootAnswers};
-use processing::store_side::StoreTalk;
+use processing::ledger_writer::{LedgerFactory, LedgerHandle, LedgerWriter};
+use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
+use processing::machine::root::{self, DeskAction, DeskRequest, Root};
+use processing::machine::subordinate::{Subordinate, SubordinatePolicy};
+use processing::root_client::RootClient;
+use processing::root_side::{LocalConnection, RootRequestHandler};
+use processing::store_side::RootSync;
 use runtime::clock::Clock;
 use runtime::node::Tree;
 use runtime::spec::{ChildSpec, Strategy};
@@ -35,30 +35,32 @@ pub(crate) async fn measure() {
 
 async fn run() {
     let folder = tempfile::tempdir().expect("a folder");
-    let (root_door, store_door): (Door<Root>, Door<Subordinate>) = (Door::default(), Door::default());
+    let root_door: LedgerHandle<Root> = LedgerHandle::default();
+    let store_door: LedgerHandle<Subordinate> = LedgerHandle::default();
     let mut tree = Tree::new("bench");
     tree.group("accounts", Strategy::OneForOne);
-    let policy = root::Policy { standing_max: 10_000_000, ..root::Policy::default() };
-    let making = Making::in_file(folder.path().join("root.sqlite"), move || Root::new(policy.clone()), Root::restored);
+    let policy = root::RootPolicy { standing_max: 10_000_000, ..root::RootPolicy::default() };
+    let factory =
+        LedgerFactory::in_file(folder.path().join("root.sqlite"), move || Root::new(policy.clone()), Root::restored);
     let opened = root_door.clone();
     tree.child(ChildSpec::new("accounts/root", "keeper", move || {
-        std::future::ready(Ok(Keeper::new(making.clone(), opened.clone(), Clock::system())))
+        std::future::ready(Ok(LedgerWriter::new(factory.clone(), opened.clone(), Clock::system())))
     }));
-    let making = Making::in_file(
+    let factory = LedgerFactory::in_file(
         folder.path().join("store.sqlite"),
-        || Subordinate::new(0, Policy::default(), false),
+        || Subordinate::new(0, SubordinatePolicy::default(), false),
         Subordinate::restored,
     );
     let opened = store_door.clone();
     tree.child(ChildSpec::new("accounts/store", "keeper", move || {
-        std::future::ready(Ok(Keeper::new(making.clone(), opened.clone(), Clock::system())))
+        std::future::ready(Ok(LedgerWriter::new(factory.clone(), opened.clone(), Clock::system())))
     }));
     let store = Peer { name: "S1".to_owned(), role: PeerRole::Store };
-    let line = Arc::new(Beside { root: RootAnswers::new(root_door.clone(), None), store });
-    let talk = Talk::new(store_door, line);
-    let talking = talk.clone();
+    let line = Arc::new(LocalConnection { root: RootRequestHandler::new(root_door.clone(), None), store });
+    let root_client = RootClient::new(store_door, line);
+    let talking = root_client.clone();
     tree.child(ChildSpec::new("accounts/talk", "store_talk", move || {
-        std::future::ready(Ok(StoreTalk::new(talking.clone())))
+        std::future::ready(Ok(RootSync::new(talking.clone())))
     }));
     let node = tree.start().await;
     let accounts = u32::try_from(number("OPENSTORE_ACCOUNTS", 1_000)).expect("a number of customers");
@@ -70,10 +72,10 @@ async fn run() {
         root_door.ask(Vec::new(), move |root, now| customers(root, opened, now)).await.expect("customers");
         let mut asking: tokio::task::JoinSet<()> = tokio::task::JoinSet::new();
         for n in part {
-            let talk = talk.clone();
+            let root_client = root_client.clone();
             asking.spawn_local(async move {
                 let until = Instant::now() + Duration::from_secs(60);
-                while !matches!(talk.authorise(question(n, 1 + n)).await, Authorisation::Approved(_)) {
+                while !matches!(root_client.authorise(question(n, 1 + n)).await, Authorisation::Approved(_)) {
                     assert!(Instant::now() < until, "the store was not given rights");
                     tokio::task::yield_now().await;
                 }
@@ -85,15 +87,17 @@ async fn run() {
     }
     let bare = Bare::open(&folder.path().join("bare.sqlite")).await;
     let mut limit = bare.commits(1_000).await;
-    let (begun, mut times, mut running) = (Instant::now(), Vec::new(), tokio::task::JoinSet::new());
+    let begun = Instant::now();
+    let mut times = Vec::new();
+    let mut running = tokio::task::JoinSet::new();
     for n in 0..approvals {
         tokio::time::sleep_until((begun + Duration::from_secs(1) * n / PER_SECOND).into()).await;
-        let talk = talk.clone();
+        let root_client = root_client.clone();
         running.spawn_local(async move {
             let asked = Instant::now();
             // Far apart, so that all accounts are asked for.
             let customer = u32::try_from(u64::from(n) * 7_919 % u64::from(accounts)).expect("it is below");
-            let answer = talk.authorise(question(customer, accounts + 1 + n)).await;
+            let answer = root_client.authorise(question(customer, accounts + 1 + n)).await;
             assert!(matches!(answer, Authorisation::Approved(_)), "approved, but {answer:?}");
             asked.elapsed()
         });
@@ -102,8 +106,10 @@ async fn run() {
         times.push(time.expect("it ran"));
     }
     limit.extend(bare.commits(1_000).await);
-    let (p50, p99) = (per_mille(&mut times, 500), per_mille(&mut times, 990));
-    let (bare50, bare99) = (per_mille(&mut limit, 500), per_mille(&mut limit, 990));
+    let p50 = per_mille(&mut times, 500);
+    let p99 = per_mille(&mut times, 990);
+    let bare50 = per_mille(&mut limit, 500);
+    let bare99 = per_mille(&mut limit, 990);
     println!(
         "{approvals} approvals at {PER_SECOND} a second, {accounts} customers: p50 {p50:.2}, p99 {p99:.2} ms; a bare commit: p50 {bare50:.2}, p99 {bare99:.2} ms; ratio {:.2}",
         p50 / bare50
@@ -133,16 +139,16 @@ fn question(n: u32, operation: u32) -> Authorise {
     }
 }
 
-fn customers(root: &mut Root, which: std::ops::Range<u32>, now: processing::machine::Now) {
+fn customers(root: &mut Root, which: std::ops::Range<u32>, now: processing::machine::InputTime) {
     for n in which {
         let card = Card { number: card(n), state: CardState::Active, day_max: None, pin: None };
-        let wallets = vec![Held { wallet: Wallet::Prepaid, asset: ASSET, limit: 0 }];
+        let wallets = vec![CustomerWallet { wallet: Wallet::Prepaid, asset: ASSET, limit: 0 }];
         let owner = root.open_customer(Customer { cards: vec![card], wallets, ..Customer::default() }).expect("opened");
-        let asked = Asked {
+        let asked = DeskRequest {
             operation: OperationId::from_uuid(u128::from(n + 1) << 64),
             by: OperatorNumber("1".to_owned()),
             reference: 0,
-            what: AskedFor::TopUp { account: wallet(owner), amount: 10_000_000, tender: 1, lot: None },
+            what: DeskAction::TopUp { account: wallet(owner), amount: 10_000_000, tender: 1, lot: None },
         };
         root.ask(&asked, now).expect("topped up");
     }

@@ -8,30 +8,30 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::Context;
-use domain::ledger::transfer::Moment;
+use domain::ledger::transfer::LedgerTime;
 use migrations::database::{Database, Location};
-use migrations::trail::Action;
-use program::office::Office;
+use migrations::trail::TrailAction;
+use program::hq_location::HqLocation;
 use runtime::clock::Clock;
 use sea_orm::{ConnectOptions, ConnectionTrait};
 
 use crate::FILE;
+use crate::book_lease::{LEASE_LIFETIME, LeaseCandidate, SCHEMA};
 use crate::desk::english;
 use crate::desk::words::{decimal, kind_word};
-use crate::host::{Loader, Sealed, Writer};
-use crate::machine::root::{Policy, Root};
-use crate::machine::{Now, ROOT, day_of};
-use crate::seen::Seen;
+use crate::head_note::HeadNote;
+use crate::host::{BlockSealer, BookLoader, SealedBlock};
+use crate::machine::root::{Root, RootPolicy};
+use crate::machine::{InputTime, ROOT, day_of};
 use crate::store::export::{ExportError, export as write_export, verify_export};
-use crate::store::verify::{Verified, VerifyError, verify};
-use crate::store::{Block, DatabaseStore, Store};
-use crate::turn::{Queue, SCHEMA, TURN_LASTS};
+use crate::store::verify::{VerifiedBook, VerifyError, verify};
+use crate::store::{Block, BookStore, DatabaseStore};
 
 /// The connection must outlive any command, since the snapshot belongs to it.
-const SNAPSHOT_LASTS: Duration = Duration::from_secs(7 * 24 * 3600);
+const SNAPSHOT_LIFETIME: Duration = Duration::from_secs(7 * 24 * 3600);
 
 /// The book as of now, regardless of later writes.
-pub(super) async fn snapshot(at: &Office) -> anyhow::Result<DatabaseStore> {
+pub(super) async fn snapshot(at: &HqLocation) -> anyhow::Result<DatabaseStore> {
     let place = at.location()?;
     let (mut options, first) = match &place {
         Location::File(_) => {
@@ -52,8 +52,8 @@ pub(super) async fn snapshot(at: &Office) -> anyhow::Result<DatabaseStore> {
     options
         .max_connections(1)
         .min_connections(1)
-        .idle_timeout(SNAPSHOT_LASTS)
-        .max_lifetime(SNAPSHOT_LASTS)
+        .idle_timeout(SNAPSHOT_LIFETIME)
+        .max_lifetime(SNAPSHOT_LIFETIME)
         .test_before_acquire(false)
         .sqlx_logging(false);
     let open = async {
@@ -67,37 +67,40 @@ pub(super) async fn snapshot(at: &Office) -> anyhow::Result<DatabaseStore> {
     Ok(DatabaseStore::new(Database { writer: database.clone(), reader: database }))
 }
 
-fn now(clock: &Clock, elapsed_ms: u64) -> Now {
+fn now(clock: &Clock, elapsed_ms: u64) -> InputTime {
     let local = clock.now();
-    let moment = Moment { elapsed_ms, day: day_of(local.date_naive()) };
-    Now { moment, wall_ms: local.timestamp_millis() }
+    let moment = LedgerTime { elapsed_ms, day: day_of(local.date_naive()) };
+    InputTime { moment, wall_ms: local.timestamp_millis() }
 }
 
-async fn load(store: &DatabaseStore) -> anyhow::Result<(Root, Writer)> {
-    let mut root = Root::new(Policy::default());
-    let mut loader = Loader::new(&mut root);
+async fn load(store: &DatabaseStore) -> anyhow::Result<(Root, BlockSealer)> {
+    let mut root = Root::new(RootPolicy::default());
+    let mut loader = BookLoader::new(&mut root);
     let head = store.load(&mut loader).await?;
     let writer = loader.finish(head);
     Ok((root, writer))
 }
 
 /// Read the root as of now.
-pub(super) async fn look(at: &Office) -> anyhow::Result<(Root, Now, DatabaseStore)> {
+pub(super) async fn read_root(at: &HqLocation) -> anyhow::Result<(Root, InputTime, DatabaseStore)> {
     let store = snapshot(at).await?;
     let (root, writer) = load(&store).await?;
     Ok((root, now(&at.clock().await?, writer.elapsed_ms()), store))
 }
 
 /// The root as of now, or an empty one if the head office has no book file yet.
-pub(crate) async fn look_or_empty(at: &Office) -> anyhow::Result<Root> {
+pub(crate) async fn read_root_or_empty(at: &HqLocation) -> anyhow::Result<Root> {
     if matches!(at.location()?, Location::File(_)) && !at.folder()?.join(FILE).exists() {
-        return Ok(Root::new(Policy::default()));
+        return Ok(Root::new(RootPolicy::default()));
     }
-    Ok(look(at).await?.0)
+    Ok(read_root(at).await?.0)
 }
 
 /// Change the root of a head office that is not running, in one block.
-pub(crate) async fn change<R, E>(at: &Office, work: impl FnOnce(&mut Root, Now) -> Result<R, E>) -> anyhow::Result<R>
+pub(crate) async fn change<R, E>(
+    at: &HqLocation,
+    work: impl FnOnce(&mut Root, InputTime) -> Result<R, E>,
+) -> anyhow::Result<R>
 where
     anyhow::Error: From<E>,
 {
@@ -106,9 +109,9 @@ where
 
 /// The same, where `actions` says what the trail gets.
 pub(super) async fn change_noted<R, E>(
-    at: &Office,
-    work: impl FnOnce(&mut Root, Now) -> Result<R, E>,
-    actions: impl FnOnce(&R, &Block) -> Vec<Action>,
+    at: &HqLocation,
+    work: impl FnOnce(&mut Root, InputTime) -> Result<R, E>,
+    actions: impl FnOnce(&R, &Block) -> Vec<TrailAction>,
 ) -> anyhow::Result<R>
 where
     anyhow::Error: From<E>,
@@ -119,36 +122,36 @@ where
         Location::File(_) => {
             let file = at.folder()?.join(FILE);
             let store = DatabaseStore::open_sqlite(&file).await?;
-            let done = change_in(at, &store, &clock, Some(Seen::beside(&file)), work, actions).await?;
+            let done = change_in(at, &store, &clock, Some(HeadNote::beside(&file)), work, actions).await?;
             store.close().await?;
             Ok(done)
         }
         Location::Postgres(url) => {
-            let queue = Queue { url, holder: format!("the command of process {}", std::process::id()) };
+            let queue = LeaseCandidate { url, holder: format!("the command of process {}", std::process::id()) };
             let turn = queue.take_now().await.context("the account book cannot be opened")?;
             let turn = turn
                 .map_err(|holder| anyhow::anyhow!("{holder} is using the account book: stop it, or use its pages"))?;
             let done = change_in(at, &turn.store(), &clock, None, work, actions).await;
-            turn.give_back().await;
+            turn.release().await;
             done
         }
     }
 }
 
 /// The operator declares that the book was restored from a backup.
-pub(super) async fn restored(at: &Office) -> anyhow::Result<()> {
+pub(super) async fn restored(at: &HqLocation) -> anyhow::Result<()> {
     match at.location()? {
         Location::File(_) => {
             snapshot(at).await?.close().await?;
             let _claim = at.claim()?;
-            Seen::beside(&at.folder()?.join(FILE)).declare_restored()?;
+            HeadNote::beside(&at.folder()?.join(FILE)).declare_restored()?;
         }
         Location::Postgres(url) => {
             // A dump has the lease of the process that ran at the time. Only a living process renews it.
-            let queue = Queue { url, holder: format!("the command of process {}", std::process::id()) };
+            let queue = LeaseCandidate { url, holder: format!("the command of process {}", std::process::id()) };
             match queue.take_now().await.context("the account book cannot be opened")? {
-                Ok(turn) => turn.give_back().await,
-                Err(_) => tokio::time::sleep(TURN_LASTS).await,
+                Ok(turn) => turn.release().await,
+                Err(_) => tokio::time::sleep(LEASE_LIFETIME).await,
             }
             let declare = |root: &mut Root, _| {
                 root.restored();
@@ -163,12 +166,12 @@ pub(super) async fn restored(at: &Office) -> anyhow::Result<()> {
 }
 
 async fn change_in<R, E>(
-    at: &Office,
+    at: &HqLocation,
     store: &DatabaseStore,
     clock: &Clock,
-    seen: Option<Seen>,
-    work: impl FnOnce(&mut Root, Now) -> Result<R, E>,
-    actions: impl FnOnce(&R, &Block) -> Vec<Action>,
+    seen: Option<HeadNote>,
+    work: impl FnOnce(&mut Root, InputTime) -> Result<R, E>,
+    actions: impl FnOnce(&R, &Block) -> Vec<TrailAction>,
 ) -> anyhow::Result<R>
 where
     anyhow::Error: From<E>,
@@ -181,7 +184,7 @@ where
     let now = now(clock, writer.elapsed_ms());
     root.mark_time(now);
     let done = work(&mut root, now)?;
-    if let Some(Sealed { block, pages, .. }) = writer.seal(&mut root, now) {
+    if let Some(SealedBlock { block, pages, .. }) = writer.seal(&mut root, now) {
         let actions = actions(&done, &block);
         let database = if actions.is_empty() { None } else { Some(at.open().await?) };
         store.append(block, pages).await?;
@@ -199,7 +202,7 @@ fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-pub(super) async fn export(file: &Path, at: &Office) -> anyhow::Result<()> {
+pub(super) async fn export(file: &Path, at: &HqLocation) -> anyhow::Result<()> {
     let store = snapshot(at).await?;
     let cannot = || format!("{} cannot be written", file.display());
     let mut out = BufWriter::new(File::create(file).with_context(cannot)?);
@@ -212,7 +215,7 @@ pub(super) async fn export(file: &Path, at: &Office) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn print(verified: &Verified) {
+fn print(verified: &VerifiedBook) {
     println!("blocks {}", verified.head.number);
     println!("postings {}", verified.postings);
     println!("accounts {}", verified.accounts);
@@ -237,7 +240,7 @@ pub(super) fn verify_file(file: &Path) -> anyhow::Result<()> {
     }
 }
 
-pub(super) async fn verify_book(at: &Office) -> anyhow::Result<()> {
+pub(super) async fn verify_book(at: &HqLocation) -> anyhow::Result<()> {
     let store = snapshot(at).await?;
     match verify(&store, |_| ()).await {
         Ok(verified) => {

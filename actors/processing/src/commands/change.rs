@@ -3,20 +3,20 @@
 use anyhow::Context;
 use domain::ids::OperatorNumber;
 use domain::tender::Wallet;
-use program::office::Office;
+use program::hq_location::HqLocation;
 
 use super::book::{change, change_noted};
-use super::{Asker, NewCustomer, OfWallet};
-use crate::desk::changes::{self, ChangeError, asked, wallet_by_number};
-use crate::desk::gift::{self, Batch};
+use super::{NewCustomerArgs, OfWallet, RequesterArgs};
+use crate::desk::changes::{self, ChangeError, submit, wallet_by_number};
+use crate::desk::gift::{self, GiftCardBatch};
 use crate::desk::words::{MONEY_ASSET, amount, birthday, decimal, new_operation, operation_of, operation_text};
-use crate::machine::customer::{CardState, Held};
-use crate::machine::root::{AskedFor, DeskError, Done, PeopleError};
+use crate::machine::customer::{CardState, CustomerWallet};
+use crate::machine::root::{DeskAction, DeskError, DeskOutcome, PeopleError};
 use crate::recovery::actions_of_gift_cards;
 
-pub(super) async fn add(new: NewCustomer) -> anyhow::Result<()> {
-    let held = |wallet, asset, limit| Held { wallet, asset, limit };
-    let mut wallets: Vec<Held> = new.points.iter().map(|asset| held(Wallet::Points, *asset, 0)).collect();
+pub(super) async fn add(new: NewCustomerArgs) -> anyhow::Result<()> {
+    let held = |wallet, asset, limit| CustomerWallet { wallet, asset, limit };
+    let mut wallets: Vec<CustomerWallet> = new.points.iter().map(|asset| held(Wallet::Points, *asset, 0)).collect();
     wallets.extend(new.stamps.iter().map(|asset| held(Wallet::Stamps, *asset, 0)));
     wallets.extend(new.prepaid.then(|| held(Wallet::Prepaid, MONEY_ASSET, 0)));
     let limit = new.credit.as_deref().map(amount).transpose()?;
@@ -29,7 +29,7 @@ pub(super) async fn add(new: NewCustomer) -> anyhow::Result<()> {
     Ok(())
 }
 
-pub(super) async fn block(at: &Office, number: &str, card_only: bool, blocked: bool) -> anyhow::Result<()> {
+pub(super) async fn block(at: &HqLocation, number: &str, card_only: bool, blocked: bool) -> anyhow::Result<()> {
     let exposed = change(at, |root, _| {
         let owner = root.owner_of(number)?;
         if card_only {
@@ -48,15 +48,16 @@ pub(super) async fn block(at: &Office, number: &str, card_only: bool, blocked: b
     Ok(())
 }
 
-pub(super) async fn replace(at: &Office, old: &str, new: &str) -> anyhow::Result<()> {
+pub(super) async fn replace(at: &HqLocation, old: &str, new: &str) -> anyhow::Result<()> {
     change(at, |root, _| changes::replace_card(root, old, new)).await?;
     println!("{old} is replaced by {new}");
     Ok(())
 }
 
-pub(super) async fn merge(at: &Office, from: &str, into: &str) -> anyhow::Result<()> {
+pub(super) async fn merge(at: &HqLocation, from: &str, into: &str) -> anyhow::Result<()> {
     let number = change(at, |root, now| {
-        let (from, into) = (root.owner_of(from)?, root.owner_of(into)?);
+        let from = root.owner_of(from)?;
+        let into = root.owner_of(into)?;
         root.merge_customers(from, into, now)
     })
     .await?;
@@ -64,49 +65,49 @@ pub(super) async fn merge(at: &Office, from: &str, into: &str) -> anyhow::Result
     Ok(())
 }
 
-pub(super) async fn unmerge(at: &Office, merge: u64) -> anyhow::Result<()> {
+pub(super) async fn unmerge(at: &HqLocation, merge: u64) -> anyhow::Result<()> {
     change(at, |root, now| root.unmerge(merge, now)).await?;
     println!("merge {merge} is undone");
     Ok(())
 }
 
-fn told(done: &Done) {
+fn told(done: &DeskOutcome) {
     match done {
-        Done::Waits { operation } => println!("{} waits for a second person", operation_text(*operation)),
-        Done::Posted { operation, .. } => println!("{} is done", operation_text(*operation)),
+        DeskOutcome::Waits { operation } => println!("{} waits for a second person", operation_text(*operation)),
+        DeskOutcome::Posted { operation, .. } => println!("{} is done", operation_text(*operation)),
     }
 }
 
-pub(super) async fn adjust(at: &Office, of: &OfWallet, amount: &str, asker: Asker) -> anyhow::Result<()> {
+pub(super) async fn adjust(at: &HqLocation, of: &OfWallet, amount: &str, asker: RequesterArgs) -> anyhow::Result<()> {
     let amount = changes::adjusted(amount)?;
     let done = change(at, |root, now| {
         let account = wallet_by_number(root, &of.number, of.wallet, of.asset)?;
-        let what = AskedFor::Adjust { account, amount, reason: asker.reason };
-        Ok::<Done, ChangeError>(asked(root, new_operation(), OperatorNumber(asker.by), what, now)?)
+        let what = DeskAction::Adjust { account, amount, reason: asker.reason };
+        Ok::<DeskOutcome, ChangeError>(submit(root, new_operation(), OperatorNumber(asker.by), what, now)?)
     });
     told(&done.await?);
     Ok(())
 }
 
-pub(super) async fn judge(at: &Office, operation: &str, by: String, allow: bool) -> anyhow::Result<()> {
+pub(super) async fn judge(at: &HqLocation, operation: &str, by: String, allow: bool) -> anyhow::Result<()> {
     let operation = operation_of(operation).with_context(|| format!("\"{operation}\" is not an operation"))?;
     change(at, |root, now| changes::judge(root, operation, &OperatorNumber(by), allow, now)).await?;
     println!("{} is {}", operation_text(operation), if allow { "allowed" } else { "refused" });
     Ok(())
 }
 
-pub(super) async fn store(at: &Office, name: &str, asker: Asker, fence: bool) -> anyhow::Result<()> {
+pub(super) async fn store(at: &HqLocation, name: &str, asker: RequesterArgs, fence: bool) -> anyhow::Result<()> {
     let done = change(at, |root, now| {
         let store = root.store_named(name).ok_or(DeskError::NoStore)?;
         let reason = asker.reason;
-        let what = if fence { AskedFor::Fence { store, reason } } else { AskedFor::WriteOff { store, reason } };
-        asked(root, new_operation(), OperatorNumber(asker.by), what, now)
+        let what = if fence { DeskAction::Fence { store, reason } } else { DeskAction::WriteOff { store, reason } };
+        submit(root, new_operation(), OperatorNumber(asker.by), what, now)
     });
     told(&done.await?);
     Ok(())
 }
 
-pub(super) async fn budget(at: &Office, campaign: u32, asset: u32, most: Option<&str>) -> anyhow::Result<()> {
+pub(super) async fn budget(at: &HqLocation, campaign: u32, asset: u32, most: Option<&str>) -> anyhow::Result<()> {
     let most = most.map(amount).transpose()?;
     change(at, |root, _| {
         root.set_budget(asset, campaign, most);
@@ -117,14 +118,14 @@ pub(super) async fn budget(at: &Office, campaign: u32, asset: u32, most: Option<
     Ok(())
 }
 
-pub(super) async fn issue_gift(at: &Office, batch: Batch, by: String) -> anyhow::Result<()> {
+pub(super) async fn issue_gift(at: &HqLocation, batch: GiftCardBatch, by: String) -> anyhow::Result<()> {
     let random = gift::random(batch.count);
     let issue = |root: &mut crate::machine::root::Root, now| {
         gift::check_label(root, &batch)?;
         gift::issue(root, &batch, &random, &OperatorNumber(by.clone()), now)
     };
     let issued = change_noted(at, issue, |cards, _| actions_of_gift_cards(&by, cards)).await?;
-    for card in issued.iter().flat_map(|it| &it.customer.cards) {
+    for card in issued.iter().flat_map(|card| &card.customer.cards) {
         println!("{}", card.number);
     }
     Ok(())

@@ -3,19 +3,19 @@
 use std::path::PathBuf;
 
 use domain::ids::OperatorNumber;
-use program::office::Office;
-use sheets::Options;
+use program::hq_location::HqLocation;
+use sheets::SheetOptions;
 
-use super::book::{change, look_or_empty};
+use super::book::{change, read_root_or_empty};
 use crate::desk::english;
-use crate::desk::import::{self, Choices, Report, column_and_field, explained};
+use crate::desk::import::{self, CustomerImportReport, ImportChoices, column_and_field, explained};
 use crate::desk::notation::Notation;
 
 /// Rows in one block of the book, well within a block's size limit.
 const ROWS_PER_BLOCK: usize = 5_000;
 
 #[derive(Debug, clap::Args)]
-pub struct Import {
+pub struct CustomerImportArgs {
     /// CSV, XLSX or XLS; see docs/guides/import.md.
     file: PathBuf,
     /// Only show what would change. Works while the head office runs.
@@ -37,16 +37,16 @@ pub struct Import {
     #[arg(long)]
     sheet: Option<String>,
     #[command(flatten)]
-    at: Office,
+    at: HqLocation,
 }
 
-pub(super) async fn run(command: Import) -> anyhow::Result<()> {
-    let Import { file, preview, skip_bad, map, programme, encoding, sheet, at } = command;
-    let choices = Choices { options: Options { encoding, sheet }, mapping: map, programme };
-    let root = look_or_empty(&at).await?;
+pub(super) async fn run(command: CustomerImportArgs) -> anyhow::Result<()> {
+    let CustomerImportArgs { file, preview, skip_bad, map, programme, encoding, sheet, at } = command;
+    let choices = ImportChoices { options: SheetOptions { encoding, sheet }, mapping: map, programme };
+    let root = read_root_or_empty(&at).await?;
     let (entries, mut report) = import::read(&file, &choices, &root.programmes(), Notation::at(&at).await?);
-    if let Some(mistake) = &report.failure {
-        anyhow::bail!("{}: {}", file.display(), explained(&english(), mistake));
+    if let Some(invalid) = &report.failure {
+        anyhow::bail!("{}: {}", file.display(), explained(&english(), invalid));
     }
     let mut planned = report.clone();
     planned.preview(&root, &entries);
@@ -75,7 +75,7 @@ pub(super) async fn run(command: Import) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn print_summary(report: &Report) {
+fn print_summary(report: &CustomerImportReport) {
     for (label, value) in report.summary(&english()) {
         println!("{label}: {value}");
     }

@@ -6,9 +6,9 @@ use domain::tender::Wallet;
 
 use super::notation::OtherCurrency;
 use super::words::{BadAmount, decimal, signed_amount, wallet_of};
-use crate::machine::customer::{Card, CardState, Customer, Held};
-use crate::machine::root::{Asked, AskedFor, DeskError, Done, PeopleError, RequestState, Root};
-use crate::machine::{Now, ROOT};
+use crate::machine::customer::{Card, CardState, Customer, CustomerWallet};
+use crate::machine::root::{DeskAction, DeskError, DeskOutcome, DeskRequest, PeopleError, RequestState, Root};
+use crate::machine::{InputTime, ROOT};
 
 pub const NAME_BYTES_MAX: usize = 200;
 
@@ -49,15 +49,16 @@ pub struct NewCustomer {
     pub birthday: Option<(u32, u32)>,
     /// A card or phone of the customer who referred this one.
     pub brought_by: Option<String>,
-    pub wallets: Vec<Held>,
+    pub wallets: Vec<CustomerWallet>,
 }
 
-pub fn open(root: &mut Root, new: NewCustomer, now: Now) -> Result<u64, ChangeError> {
+pub fn open(root: &mut Root, new: NewCustomer, now: InputTime) -> Result<u64, ChangeError> {
     let name = name_of(&new.name)?;
     let cards = new.numbers.into_iter().map(card).collect();
     root.mark_time(now);
     let referred_by = new.brought_by.map(|number| root.owner_of(&number)).transpose()?;
-    let (birthday, wallets) = (new.birthday, new.wallets);
+    let birthday = new.birthday;
+    let wallets = new.wallets;
     Ok(root.open_customer(Customer { name, cards, birthday, referred_by, wallets, ..Customer::default() })?)
 }
 
@@ -73,27 +74,27 @@ pub fn name_of(text: &str) -> Result<String, ChangeError> {
 
 /// Refused if the customer already has this number.
 pub fn add_card(root: &mut Root, owner: u64, card: Card) -> Result<(), PeopleError> {
-    if root.whose(&card.number).is_some_and(|known| known.owner == owner) {
+    if root.owner_of_number(&card.number).is_some_and(|known| known.owner == owner) {
         return Err(PeopleError::NumberTaken(card.number, owner));
     }
     root.update_customer(owner, |customer| customer.cards.push(card))
 }
 
 pub fn replace_card(root: &mut Root, old: &str, new: &str) -> Result<(), PeopleError> {
-    if let Some(known) = root.whose(new) {
+    if let Some(known) = root.owner_of_number(new) {
         return Err(PeopleError::NumberTaken(new.to_owned(), known.owner));
     }
     root.replace_card(old, new)
 }
 
 /// Open a wallet, or change its limit. Points, stamps and gift cards have none.
-pub fn set_wallet(root: &mut Root, owner: u64, wanted: Held) -> Result<(), ChangeError> {
+pub fn set_wallet(root: &mut Root, owner: u64, wanted: CustomerWallet) -> Result<(), ChangeError> {
     let has_limit = matches!(wanted.wallet, Wallet::Prepaid | Wallet::Credit);
     if wanted.limit < 0 || (wanted.limit > 0 && !has_limit) {
         return Err(DeskError::AmountNotPositive.into());
     }
     root.update_customer(owner, |customer| {
-        let same = |held: &&mut Held| held.wallet == wanted.wallet && held.asset == wanted.asset;
+        let same = |held: &&mut CustomerWallet| held.wallet == wanted.wallet && held.asset == wanted.asset;
         match customer.wallets.iter_mut().find(same) {
             Some(held) => held.limit = wanted.limit,
             None => customer.wallets.push(wanted),
@@ -116,15 +117,15 @@ pub fn account_of(root: &Root, owner: u64, wallet: Wallet, asset: u32) -> Result
 }
 
 /// Submit a request to the root on behalf of a user.
-pub fn asked(
+pub fn submit(
     root: &mut Root,
     operation: OperationId,
     by: OperatorNumber,
-    what: AskedFor,
-    now: Now,
-) -> Result<Done, DeskError> {
+    what: DeskAction,
+    now: InputTime,
+) -> Result<DeskOutcome, DeskError> {
     root.mark_time(now);
-    let asked = Asked { operation, by, reference: 0, what };
+    let asked = DeskRequest { operation, by, reference: 0, what };
     if let Some(known) = root.answered(&asked, now) {
         return known;
     }
@@ -138,11 +139,11 @@ pub fn judge(
     operation: OperationId,
     by: &OperatorNumber,
     allow: bool,
-    now: Now,
-) -> Result<Done, ChangeError> {
+    now: InputTime,
+) -> Result<DeskOutcome, ChangeError> {
     root.mark_time(now);
     let waits = root.requests().find(|known| known.operation == operation && known.state == RequestState::Waits);
-    if let Some(AskedFor::Adjust { account, amount, .. }) = waits.map(|request| request.what.clone())
+    if let Some(DeskAction::Adjust { account, amount, .. }) = waits.map(|request| request.what.clone())
         && allow
         && amount < 0
     {
@@ -165,7 +166,7 @@ pub fn wallet_by_number(
     wallet: Wallet,
     asset: Option<u32>,
 ) -> Result<AccountId, ChangeError> {
-    let customer = root.whose(number).ok_or_else(|| PeopleError::UnknownNumber(number.to_owned()))?;
+    let customer = root.owner_of_number(number).ok_or_else(|| PeopleError::UnknownNumber(number.to_owned()))?;
     let found = wallet_of(customer, wallet, asset);
     found.ok_or(ChangeError::NoWallet)
 }

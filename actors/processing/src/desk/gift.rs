@@ -9,11 +9,11 @@ use domain::tender::Wallet;
 use rand::RngExt as _;
 use serde::{Deserialize, Serialize};
 
-use super::changes::{asked, card};
+use super::changes::{card, submit};
 use super::words::{BadAmount, MONEY_ASSET, amount, new_operation};
-use crate::machine::Now;
-use crate::machine::customer::{Customer, Held};
-use crate::machine::root::{Asked, AskedFor, DeskError, PeopleError, Root};
+use crate::machine::InputTime;
+use crate::machine::customer::{Customer, CustomerWallet};
+use crate::machine::root::{DeskAction, DeskError, DeskRequest, PeopleError, Root};
 
 /// Limit per batch.
 pub const CARDS_MAX: usize = 10_000;
@@ -26,7 +26,7 @@ pub const VALID_DAYS_MAX: i32 = 3_660;
 pub const NAME: &str = "Gift card ";
 
 #[derive(Clone, Debug)]
-pub struct Batch {
+pub struct GiftCardBatch {
     pub label: String,
     pub prefix: String,
     pub count: usize,
@@ -58,10 +58,19 @@ pub enum GiftError {
     NoCard,
 }
 
-impl Batch {
+impl GiftCardBatch {
     /// Parse a batch from form fields or command arguments.
-    pub fn read(label: &str, prefix: &str, count: &str, value: &str, valid_days: &str) -> Result<Batch, GiftError> {
-        let (label, prefix, value, valid_days) = (label.trim(), prefix.trim(), value.trim(), valid_days.trim());
+    pub fn read(
+        label: &str,
+        prefix: &str,
+        count: &str,
+        value: &str,
+        valid_days: &str,
+    ) -> Result<GiftCardBatch, GiftError> {
+        let label = label.trim();
+        let prefix = prefix.trim();
+        let value = value.trim();
+        let valid_days = valid_days.trim();
         if label.is_empty() || label.len() > LABEL_BYTES_MAX || label.chars().any(char::is_control) {
             return Err(GiftError::Label);
         }
@@ -79,8 +88,9 @@ impl Batch {
                 Some(text.parse().ok().filter(|days| (1..=VALID_DAYS_MAX).contains(days)).ok_or(GiftError::ValidDays)?)
             }
         };
-        let (label, prefix) = (label.to_owned(), prefix.to_owned());
-        Ok(Batch { label, prefix, count: count.ok_or(GiftError::Count)?, value, valid_days })
+        let label = label.to_owned();
+        let prefix = prefix.to_owned();
+        Ok(GiftCardBatch { label, prefix, count: count.ok_or(GiftError::Count)?, value, valid_days })
     }
 
     fn name(&self) -> String {
@@ -89,7 +99,7 @@ impl Batch {
 }
 
 /// Refuse a label that is in use. This looks at every customer: call it once per batch.
-pub fn check_label(root: &Root, batch: &Batch) -> Result<(), GiftError> {
+pub fn check_label(root: &Root, batch: &GiftCardBatch) -> Result<(), GiftError> {
     let name = batch.name();
     match root.customers().any(|customer| customer.name == name) {
         true => Err(GiftError::LabelTaken(batch.label.clone())),
@@ -101,16 +111,16 @@ pub fn check_label(root: &Root, batch: &Batch) -> Result<(), GiftError> {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct IssuedCard {
     pub customer: Customer,
-    pub(crate) load: Option<Asked>,
+    pub(crate) load: Option<DeskRequest>,
 }
 
 /// Issue a card for each of these random numbers.
 pub fn issue(
     root: &mut Root,
-    batch: &Batch,
+    batch: &GiftCardBatch,
     random: &[u64],
     by: &OperatorNumber,
-    now: Now,
+    now: InputTime,
 ) -> Result<Vec<IssuedCard>, GiftError> {
     if batch.value > 0 {
         root.check_gift_load(None, batch.value, now.moment.day).map_err(DeskError::Gift)?;
@@ -121,7 +131,7 @@ pub fn issue(
         let customer = Customer {
             name: batch.name(),
             cards: vec![card(number)],
-            wallets: vec![Held { wallet: Wallet::Gift, asset: MONEY_ASSET, limit: 0 }],
+            wallets: vec![CustomerWallet { wallet: Wallet::Gift, asset: MONEY_ASSET, limit: 0 }],
             ..Customer::default()
         };
         let owner = root.open_customer(customer.clone())?;
@@ -130,10 +140,10 @@ pub fn issue(
             let account = AccountId::wallet(AccountKind::Gift, MONEY_ASSET, owner);
             let last = |days: i32| now.moment.day.saturating_add(days);
             let lot = batch.valid_days.map(|days| LotTerms { expires_on: last(days), ..LotTerms::NONE });
-            let what = AskedFor::TopUp { account, amount: batch.value, tender: 0, lot };
+            let what = DeskAction::TopUp { account, amount: batch.value, tender: 0, lot };
             let operation = new_operation();
-            asked(root, operation, by.clone(), what.clone(), now)?;
-            load = Some(Asked { operation, by: by.clone(), reference: 0, what });
+            submit(root, operation, by.clone(), what.clone(), now)?;
+            load = Some(DeskRequest { operation, by: by.clone(), reference: 0, what });
         }
         issued.push(IssuedCard { customer: Customer { owner, ..customer }, load });
     }
@@ -149,7 +159,7 @@ pub fn random(count: usize) -> Vec<u64> {
 
 pub fn block(root: &mut Root, number: &str) -> Result<(), GiftError> {
     let customer =
-        root.whose(number).filter(|customer| customer.wallets.iter().all(|held| held.wallet == Wallet::Gift));
+        root.owner_of_number(number).filter(|customer| customer.wallets.iter().all(|held| held.wallet == Wallet::Gift));
     let owner = customer.ok_or(GiftError::NoCard)?.owner;
     Ok(root.update_customer(owner, |customer| customer.blocked = true)?)
 }

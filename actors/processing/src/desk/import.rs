@@ -10,19 +10,19 @@ use domain::ids::OperatorNumber;
 use domain::ledger::{LotTerms, NEVER};
 use domain::require;
 use domain::tender::Wallet;
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use web::forms::explain;
-use web::report::{Rows, Table};
-use web::texts::Words;
+use web::report::{ReportBuilder, ReportTable};
+use web::texts::Localizer;
 
-use super::changes::{ChangeError, asked, card};
+use super::changes::{ChangeError, card, submit};
 use super::gift;
 use super::words::{MONEY_ASSET, amount_text, birthday_text, decimal, masked, new_operation, wallet_of};
-use crate::machine::customer::{CARDS_MAX, Customer, Held};
-use crate::machine::root::{AskedFor, Root};
-use crate::machine::{Now, hash};
-pub use columns::{Field, column_and_field};
-pub use file::{Choices, Entry, FILE_BYTES_MAX, read};
+use crate::machine::customer::{CARDS_MAX, Customer, CustomerWallet};
+use crate::machine::root::{DeskAction, Root};
+use crate::machine::{InputTime, hash};
+pub use columns::{CustomerField, column_and_field};
+pub use file::{CustomerEntry, FILE_BYTES_MAX, ImportChoices, read};
 
 /// Most bad rows, and most changes of new and of known customers, that a report lists.
 const LISTED_MAX: usize = 100;
@@ -30,22 +30,22 @@ const LISTED_MAX: usize = 100;
 const GIFT_LABEL: &str = "import";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Change {
+struct FieldChange {
     row: u64,
     number: String,
-    field: Field,
+    field: CustomerField,
     old: String,
     new: String,
 }
 
 /// What an import would do, or did.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Report {
+pub struct CustomerImportReport {
     /// Why the file as a whole cannot be imported.
-    pub failure: Option<Mistake>,
+    pub failure: Option<ValidationError>,
     pub source: String,
     /// `None`: the column is ignored.
-    pub columns: Vec<(String, Option<Field>)>,
+    pub columns: Vec<(String, Option<CustomerField>)>,
     /// New customers get a wallet of points in each.
     pub programmes: Vec<u32>,
     pub new: usize,
@@ -57,22 +57,22 @@ pub struct Report {
     /// The sums of opening balances, in minor units.
     pub points: i64,
     pub money: i64,
-    pub(crate) bad: Vec<(u64, Mistake)>,
-    additions: Vec<Change>,
-    changes: Vec<Change>,
+    pub(crate) bad: Vec<(u64, ValidationError)>,
+    additions: Vec<FieldChange>,
+    changes: Vec<FieldChange>,
     /// Covers the changes that are not listed too, so that equal reports mean equal imports.
     digest: u128,
 }
 
 /// A mistake with the name of its column.
-pub fn explained(words: &Words, mistake: &Mistake) -> String {
-    let colon = if mistake.field.is_empty() { "" } else { ": " };
-    format!("{}{colon}{}", mistake.field, explain(words, mistake))
+pub fn explained(l10n: &Localizer, invalid: &ValidationError) -> String {
+    let colon = if invalid.field.is_empty() { "" } else { ": " };
+    format!("{}{colon}{}", invalid.field, explain(l10n, invalid))
 }
 
-impl Report {
+impl CustomerImportReport {
     /// Add what these rows would do.
-    pub fn preview(&mut self, root: &Root, entries: &[Entry]) {
+    pub fn preview(&mut self, root: &Root, entries: &[CustomerEntry]) {
         for entry in entries {
             self.plan(root, entry);
         }
@@ -82,9 +82,9 @@ impl Report {
     pub fn apply(
         &mut self,
         root: &mut Root,
-        entries: &[Entry],
+        entries: &[CustomerEntry],
         by: &OperatorNumber,
-        now: Now,
+        now: InputTime,
     ) -> Result<(), ChangeError> {
         root.mark_time(now);
         for entry in entries {
@@ -98,13 +98,13 @@ impl Report {
     }
 
     /// Record a row, and return the customer to save, if any.
-    fn plan(&mut self, root: &Root, entry: &Entry) -> Option<Customer> {
+    fn plan(&mut self, root: &Root, entry: &CustomerEntry) -> Option<Customer> {
         let merged = merged(root, entry, &self.programmes);
-        let (old, new) = merged.map_err(|mistake| self.refuse(entry.row, mistake)).ok()?;
+        let (old, new) = merged.map_err(|invalid| self.refuse(entry.row, invalid)).ok()?;
         let number = if entry.is_gift_card { masked(&entry.numbers[0]) } else { entry.numbers[0].clone() };
-        let change = |field, old, new| Change { row: entry.row, number: number.clone(), field, old, new };
+        let change = |field, old, new| FieldChange { row: entry.row, number: number.clone(), field, old, new };
         let pairs = values(old.unwrap_or(&Customer::default())).into_iter().zip(values(&new));
-        let mut changes: Vec<Change> =
+        let mut changes: Vec<FieldChange> =
             pairs.filter(|(old, new)| old != new).map(|((field, old), (_, new))| change(field, old, new)).collect();
         let mut balances = entry.balances.iter().filter(|(_, amount)| *amount > 0);
         if old.is_some() {
@@ -112,9 +112,9 @@ impl Report {
         } else {
             for &(wallet, amount) in balances {
                 let (field, sum) = match wallet {
-                    Wallet::Points => (Field::Points, &mut self.points),
-                    Wallet::Gift => (Field::GiftBalance, &mut self.money),
-                    _ => (Field::Prepaid, &mut self.money),
+                    Wallet::Points => (CustomerField::Points, &mut self.points),
+                    Wallet::Gift => (CustomerField::GiftBalance, &mut self.money),
+                    _ => (CustomerField::Prepaid, &mut self.money),
                 };
                 *sum += amount;
                 changes.push(change(field, String::new(), decimal(amount)));
@@ -124,7 +124,7 @@ impl Report {
             self.unchanged += 1;
             return None;
         }
-        for Change { row, old, new, .. } in &changes {
+        for FieldChange { row, old, new, .. } in &changes {
             self.digest = hash(&[&self.digest.to_le_bytes(), &row.to_le_bytes(), old.as_bytes(), new.as_bytes()]);
         }
         let (count, listed) =
@@ -134,9 +134,9 @@ impl Report {
         Some(new)
     }
 
-    pub(crate) fn refuse(&mut self, row: u64, mistake: Mistake) {
+    pub(crate) fn refuse(&mut self, row: u64, invalid: ValidationError) {
         self.bad_rows += 1;
-        self.bad.insert(self.bad.partition_point(|(listed, _)| *listed < row), (row, mistake));
+        self.bad.insert(self.bad.partition_point(|(listed, _)| *listed < row), (row, invalid));
         self.bad.truncate(LISTED_MAX);
     }
 
@@ -145,8 +145,8 @@ impl Report {
     }
 
     /// Labels and values, for the page and the command.
-    pub fn summary(&self, words: &Words) -> Vec<(String, String)> {
-        let unless_zero = |minor: i64| if minor == 0 { String::new() } else { amount_text(words, minor) };
+    pub fn summary(&self, l10n: &Localizer) -> Vec<(String, String)> {
+        let unless_zero = |minor: i64| if minor == 0 { String::new() } else { amount_text(l10n, minor) };
         let facts = [
             ("import-source", self.source.clone()),
             ("import-ignored", self.ignored_columns().join(", ")),
@@ -161,20 +161,21 @@ impl Report {
                 if self.balances_ignored > 0 { self.balances_ignored.to_string() } else { String::new() },
             ),
         ];
-        facts.into_iter().filter(|(_, value)| !value.is_empty()).map(|(key, value)| (words.say(key), value)).collect()
+        facts.into_iter().filter(|(_, value)| !value.is_empty()).map(|(key, value)| (l10n.tr(key), value)).collect()
     }
 
-    pub fn bad_table(&self, words: &Words) -> Table {
-        Rows::new(&self.bad)
+    pub fn bad_table(&self, l10n: &Localizer) -> ReportTable {
+        ReportBuilder::new(&self.bad)
             .count("row", |(row, _)| *row)
-            .text("reason", |(_, mistake)| explained(words, mistake))
+            .text("reason", |(_, invalid)| explained(l10n, invalid))
             .table()
     }
 
     /// Changes of known customers first: they overwrite something.
-    pub fn changes_table(&self, words: &Words) -> Table {
-        let shown = |field, value: &String| if field == Field::Blocked { words.say(value) } else { value.clone() };
-        Rows::new(self.changes.iter().chain(&self.additions))
+    pub fn changes_table(&self, l10n: &Localizer) -> ReportTable {
+        let shown =
+            |field, value: &String| if field == CustomerField::Blocked { l10n.tr(value) } else { value.clone() };
+        ReportBuilder::new(self.changes.iter().chain(&self.additions))
             .count("row", |change| change.row)
             .text("number", |change| change.number.clone())
             .word("field", |change| change.field.name())
@@ -184,32 +185,36 @@ impl Report {
     }
 }
 
-fn is_credit(held: &Held) -> bool {
+fn is_credit(held: &CustomerWallet) -> bool {
     held.wallet == Wallet::Credit && held.asset == MONEY_ASSET
 }
 
 /// All that an import can change in a customer.
-fn values(customer: &Customer) -> [(Field, String); 5] {
+fn values(customer: &Customer) -> [(CustomerField, String); 5] {
     let numbers = customer
         .cards
         .iter()
         .map(|card| if customer.is_gift_card() { masked(&card.number) } else { card.number.clone() });
     let credit = customer.wallets.iter().find(|held| is_credit(held));
     [
-        (Field::Name, customer.name.clone()),
-        (Field::Card, numbers.collect::<Vec<_>>().join(", ")),
-        (Field::Birthday, customer.birthday.map(birthday_text).unwrap_or_default()),
-        (Field::Blocked, if customer.blocked { "yes" } else { "no" }.to_owned()),
-        (Field::CreditLimit, credit.map(|held| decimal(held.limit)).unwrap_or_default()),
+        (CustomerField::Name, customer.name.clone()),
+        (CustomerField::Card, numbers.collect::<Vec<_>>().join(", ")),
+        (CustomerField::Birthday, customer.birthday.map(birthday_text).unwrap_or_default()),
+        (CustomerField::Blocked, if customer.blocked { "yes" } else { "no" }.to_owned()),
+        (CustomerField::CreditLimit, credit.map(|held| decimal(held.limit)).unwrap_or_default()),
     ]
 }
 
 /// The customer of a row as stored, if known, and as the row would leave it.
-fn merged<'r>(root: &'r Root, entry: &Entry, programmes: &[u32]) -> Result<(Option<&'r Customer>, Customer), Mistake> {
+fn merged<'r>(
+    root: &'r Root,
+    entry: &CustomerEntry,
+    programmes: &[u32],
+) -> Result<(Option<&'r Customer>, Customer), ValidationError> {
     let mut old: Option<&Customer> = None;
     let mut cards = Vec::new();
     for number in &entry.numbers {
-        let Some(known) = root.whose(number) else {
+        let Some(known) = root.owner_of_number(number) else {
             cards.push(card(number.clone()));
             continue;
         };
@@ -226,15 +231,17 @@ fn merged<'r>(root: &'r Root, entry: &Entry, programmes: &[u32]) -> Result<(Opti
     }
     match (entry.credit_limit, new.wallets.iter_mut().find(|held| is_credit(held))) {
         (Some(limit), Some(held)) => held.limit = limit,
-        (Some(limit @ 1..), None) => new.wallets.push(Held { wallet: Wallet::Credit, asset: MONEY_ASSET, limit }),
+        (Some(limit @ 1..), None) => {
+            new.wallets.push(CustomerWallet { wallet: Wallet::Credit, asset: MONEY_ASSET, limit })
+        }
         _ => {}
     }
     Ok((old, new))
 }
 
 /// A new customer with the wallets that the row needs.
-fn blank(entry: &Entry, programmes: &[u32]) -> Customer {
-    let held = |wallet, asset| Held { wallet, asset, limit: 0 };
+fn blank(entry: &CustomerEntry, programmes: &[u32]) -> Customer {
+    let held = |wallet, asset| CustomerWallet { wallet, asset, limit: 0 };
     if entry.is_gift_card {
         let name = format!("{}{GIFT_LABEL}", gift::NAME);
         return Customer { name, wallets: vec![held(Wallet::Gift, MONEY_ASSET)], ..Customer::default() };
@@ -250,9 +257,9 @@ fn blank(entry: &Entry, programmes: &[u32]) -> Customer {
 fn open(
     root: &mut Root,
     mut customer: Customer,
-    entry: &Entry,
+    entry: &CustomerEntry,
     by: &OperatorNumber,
-    now: Now,
+    now: InputTime,
 ) -> Result<(), ChangeError> {
     // A blocked customer takes no money, so the block comes last.
     customer.owner = root.open_customer(Customer { blocked: false, ..customer.clone() })?;
@@ -261,10 +268,10 @@ fn open(
         let expires_on = entry.valid_until.filter(|_| entry.is_gift_card).unwrap_or(NEVER);
         let lot = Some(LotTerms { expires_on, ..LotTerms::NONE });
         let what = match wallet {
-            Wallet::Points => AskedFor::Give { account, amount, campaign: 0, lot },
-            _ => AskedFor::TopUp { account, amount, tender: 0, lot },
+            Wallet::Points => DeskAction::Give { account, amount, campaign: 0, lot },
+            _ => DeskAction::TopUp { account, amount, tender: 0, lot },
         };
-        asked(root, new_operation(), by.clone(), what, now)?;
+        submit(root, new_operation(), by.clone(), what, now)?;
     }
     if customer.blocked {
         root.update_customer(customer.owner, |customer| customer.blocked = true)?;

@@ -9,8 +9,8 @@ use domain::loyalty::phone;
 use domain::tender::Wallet;
 use messages::v1::business::Directory;
 use program::directory::read_business;
-use program::office::Office;
-use web::texts::Words;
+use program::hq_location::HqLocation;
+use web::texts::Localizer;
 
 use super::words::{MONEY_ASSET, wallet_of, wallet_word};
 use crate::machine::customer::Customer;
@@ -46,7 +46,7 @@ impl Notation {
     }
 
     /// For commands. The account book can be read without the head office's own database; then there is no business.
-    pub async fn at(office: &Office) -> anyhow::Result<Notation> {
+    pub async fn at(office: &HqLocation) -> anyhow::Result<Notation> {
         let Ok(database) = office.read_only().await else { return Ok(Notation::default()) };
         Ok(Notation::of(&read_business(&database).await?))
     }
@@ -62,9 +62,9 @@ impl Notation {
     }
 
     /// A wallet's display name: "Prepaid (USD)".
-    pub fn wallet_text(self, words: &Words, wallet: Wallet, asset: u32) -> String {
-        let kind = words.word(wallet_word(wallet));
-        words.with("wallet-numbered", [("kind", kind.into()), ("asset", words.word(&self.asset_word(asset)).into())])
+    pub fn wallet_text(self, l10n: &Localizer, wallet: Wallet, asset: u32) -> String {
+        let kind = l10n.word(wallet_word(wallet));
+        l10n.tr_with("wallet-numbered", [("kind", kind.into()), ("asset", l10n.word(&self.asset_word(asset)).into())])
     }
 
     /// The asset of a wallet that is opened or changed, from the code or number of a currency or the number of a

@@ -5,49 +5,49 @@ use std::collections::BTreeMap;
 use domain::ledger::{AccountId, AccountKind, NEVER, TransferId};
 use messages::v1::business::Directory;
 use runtime::clock::Clock;
-use web::report::{Rows, Table};
-use web::texts::Words;
+use web::report::{ReportBuilder, ReportTable};
+use web::texts::Localizer;
 
 use super::notation::Notation;
 use super::words::{amount_text, card_word, day_text, kind_word, masked, move_word, operation_text, wallet_word};
 use crate::machine::customer::{Card, Customer, kind_of};
-use crate::machine::root::looks::{BudgetNow, Lease, LotNow, OpenHold, Sum, WalletNow};
-use crate::machine::root::{Alert, AskedFor, PeerStanding, Request, RequestState, Root};
-use crate::machine::{NodeId, Now};
-use crate::statement::Line;
+use crate::machine::root::views::{AccountTotals, BudgetNow, LotNow, OpenHold, SpendingRight, WalletNow};
+use crate::machine::root::{Alert, DeskAction, PeerStanding, PendingApproval, RequestState, Root};
+use crate::machine::{InputTime, NodeId};
+use crate::statement::StatementLine;
 
 /// Names of stores by number.
 #[derive(Clone, Debug, Default)]
-pub struct Names(BTreeMap<NodeId, String>);
+pub struct StoreNames(BTreeMap<NodeId, String>);
 
-impl Names {
-    pub fn of(root: &Root) -> Names {
-        Names(root.stores().map(|(name, store)| (store, name.to_owned())).collect())
+impl StoreNames {
+    pub fn of(root: &Root) -> StoreNames {
+        StoreNames(root.stores().map(|(name, store)| (store, name.to_owned())).collect())
     }
 
     /// For a page: the names that people gave the stores, in place of their codes.
     #[must_use]
-    pub fn as_recorded(&self, directory: &Directory) -> Names {
-        Names(self.0.iter().map(|(store, code)| (*store, directory.store_name(code).to_owned())).collect())
+    pub fn as_recorded(&self, directory: &Directory) -> StoreNames {
+        StoreNames(self.0.iter().map(|(store, code)| (*store, directory.store_name(code).to_owned())).collect())
     }
 
-    pub fn name(&self, words: &Words, store: NodeId) -> String {
-        self.0.get(&store).cloned().unwrap_or_else(|| numbered(words, "store-number", store))
+    pub fn name(&self, l10n: &Localizer, store: NodeId) -> String {
+        self.0.get(&store).cloned().unwrap_or_else(|| numbered(l10n, "store-number", store))
     }
 }
 
 /// A text whose number is an identifier, so its digits are not grouped.
-pub(crate) fn numbered(words: &Words, key: &str, number: impl ToString) -> String {
-    words.with(key, [("number", number.to_string().into())])
+pub(crate) fn numbered(l10n: &Localizer, key: &str, number: impl ToString) -> String {
+    l10n.tr_with(key, [("number", number.to_string().into())])
 }
 
-pub fn state_text(words: &Words, customer: &Customer) -> String {
+pub fn state_text(l10n: &Localizer, customer: &Customer) -> String {
     match customer.forward {
-        Some(into) => numbered(words, "state-merged", into),
-        None if customer.erased => words.say("state-erased"),
-        None if customer.closed => words.say("state-closed"),
-        None if customer.blocked => words.say("state-blocked"),
-        None => words.say("state-open"),
+        Some(into) => numbered(l10n, "state-merged", into),
+        None if customer.erased => l10n.tr("state-erased"),
+        None if customer.closed => l10n.tr("state-closed"),
+        None if customer.blocked => l10n.tr("state-blocked"),
+        None => l10n.tr("state-open"),
     }
 }
 
@@ -56,52 +56,52 @@ fn is_bearers(customer: &Customer) -> bool {
     customer.wallets.iter().any(|held| kind_of(held.wallet) == AccountKind::Gift)
 }
 
-pub fn customers(words: &Words, notation: Notation, customers: &[Customer]) -> Table {
+pub fn customers(l10n: &Localizer, notation: Notation, customers: &[Customer]) -> ReportTable {
     let numbers = |customer: &Customer| {
         let shown =
             |card: &Card| if is_bearers(customer) { masked(&card.number) } else { notation.number(&card.number) };
         customer.cards.iter().map(shown).collect::<Vec<_>>().join(", ")
     };
     let wallets = |customer: &Customer| {
-        customer.wallets.iter().map(|held| words.word(wallet_word(held.wallet))).collect::<Vec<_>>().join(", ")
+        customer.wallets.iter().map(|held| l10n.word(wallet_word(held.wallet))).collect::<Vec<_>>().join(", ")
     };
-    Rows::new(customers)
+    ReportBuilder::new(customers)
         .text("customer", |customer| customer.owner.to_string())
         .text("name", |customer| customer.name.clone())
         .text("cards_and_phones", |customer| numbers(customer))
         .text("wallets", |customer| wallets(customer))
         .text("tier", |customer| customer.tier.clone())
-        .text("state", |customer| state_text(words, customer))
+        .text("state", |customer| state_text(l10n, customer))
         .table()
 }
 
-pub fn sums(words: &Words, notation: Notation, sums: &BTreeMap<(u32, AccountKind), Sum>) -> Table {
-    Rows::new(sums)
+pub fn sums(l10n: &Localizer, notation: Notation, sums: &BTreeMap<(u32, AccountKind), AccountTotals>) -> ReportTable {
+    ReportBuilder::new(sums)
         .word("asset", |((asset, _), _)| notation.asset_word(*asset))
-        .text("kind", |((_, kind), _)| kind_word(words, *kind))
+        .text("kind", |((_, kind), _)| kind_word(l10n, *kind))
         .count("accounts", |(_, sum)| sum.accounts)
         .money("balance", |(_, sum)| i64::try_from(sum.balance).unwrap_or(i64::MAX))
         .table()
 }
 
 /// `whole`: do not mask gift card numbers.
-pub fn cards(words: &Words, notation: Notation, customer: &Customer, whole: bool) -> Table {
+pub fn cards(l10n: &Localizer, notation: Notation, customer: &Customer, whole: bool) -> ReportTable {
     let number = |card: &Card| match (is_bearers(customer), whole) {
         (false, _) => notation.number(&card.number),
         (true, true) => card.number.clone(),
         (true, false) => masked(&card.number),
     };
-    Rows::new(&customer.cards)
+    ReportBuilder::new(&customer.cards)
         .text("number", |card| number(card))
         .word("state", |card| card_word(card.state))
         .text("limit_of_a_day", |card| {
-            card.day_max.map_or_else(|| words.say("limit-none"), |most| amount_text(words, most))
+            card.day_max.map_or_else(|| l10n.tr("limit-none"), |most| amount_text(l10n, most))
         })
         .table()
 }
 
-pub fn wallets(notation: Notation, wallets: &[WalletNow]) -> Table {
-    Rows::new(wallets)
+pub fn wallets(notation: Notation, wallets: &[WalletNow]) -> ReportTable {
+    ReportBuilder::new(wallets)
         .word("wallet", |now| wallet_word(now.wallet))
         .word("asset", |now| notation.asset_word(now.asset))
         .money("balance", |now| now.balance)
@@ -115,71 +115,71 @@ pub fn wallets(notation: Notation, wallets: &[WalletNow]) -> Table {
         .table()
 }
 
-pub fn lots(words: &Words, notation: Notation, wallets: &[WalletNow], names: &Names) -> Table {
+pub fn lots(l10n: &Localizer, notation: Notation, wallets: &[WalletNow], names: &StoreNames) -> ReportTable {
     let place = |lot: &LotNow| match (lot.store, lot.pending) {
-        (_, true) => words.say("lot-pending"),
-        (Some(store), _) => names.name(words, store),
-        (None, _) => words.say("lot-here"),
+        (_, true) => l10n.tr("lot-pending"),
+        (Some(store), _) => names.name(l10n, store),
+        (None, _) => l10n.tr("lot-here"),
     };
     let active_from = |lot: &LotNow| match lot.pending {
-        true => day_text(words, lot.slice.activates_on),
+        true => day_text(l10n, lot.slice.activates_on),
         false => String::new(),
     };
-    Rows::new(wallets.iter().flat_map(|now| now.lots.iter().map(move |lot| (now, lot))))
+    ReportBuilder::new(wallets.iter().flat_map(|now| now.lots.iter().map(move |lot| (now, lot))))
         .word("wallet", |(now, _)| wallet_word(now.wallet))
         .word("asset", |(now, _)| notation.asset_word(now.asset))
         .text("place", |(_, lot)| place(lot))
         .money("amount", |(_, lot)| lot.slice.amount)
         .money("held", |(_, lot)| lot.held)
         .text("active_from", |(_, lot)| active_from(lot))
-        .text("last_day", |(_, lot)| day_text(words, lot.slice.expires_on))
+        .text("last_day", |(_, lot)| day_text(l10n, lot.slice.expires_on))
         .count("campaign", |(_, lot)| lot.slice.campaign)
         .table()
 }
 
 /// Whether a store may spend it, or it is set aside because the store was lost.
-fn right_text(words: &Words, is_set_aside: bool) -> String {
-    words.say(if is_set_aside { "right-set-aside" } else { "right-spendable" })
+fn right_text(l10n: &Localizer, is_set_aside: bool) -> String {
+    l10n.tr(if is_set_aside { "right-set-aside" } else { "right-spendable" })
 }
 
 /// What stores may still spend from a customer's wallets until they hear of a change made here.
-pub fn exposure(words: &Words, notation: Notation, wallets: &[WalletNow], names: &Names) -> Table {
+pub fn exposure(l10n: &Localizer, notation: Notation, wallets: &[WalletNow], names: &StoreNames) -> ReportTable {
     let parts = wallets.iter().flat_map(|now| {
         let spendable = now.stores.iter().map(move |(store, amount)| (now, *store, *amount, false));
         spendable.chain(now.quarantined.iter().map(move |(store, amount)| (now, *store, *amount, true)))
     });
-    Rows::new(parts)
-        .text("store", |(_, store, ..)| names.name(words, *store))
+    ReportBuilder::new(parts)
+        .text("store", |(_, store, ..)| names.name(l10n, *store))
         .word("wallet", |(now, ..)| wallet_word(now.wallet))
         .word("asset", |(now, ..)| notation.asset_word(now.asset))
-        .text("what", |(.., is_set_aside)| right_text(words, *is_set_aside))
+        .text("what", |(.., is_set_aside)| right_text(l10n, *is_set_aside))
         .money("amount", |(_, _, amount, _)| *amount)
         .table()
 }
 
 /// A short description of an account.
-pub fn account_text(words: &Words, id: AccountId, names: &Names) -> String {
+pub fn account_text(l10n: &Localizer, id: AccountId, names: &StoreNames) -> String {
     let Some(kind) = id.kind() else { return id.to_string() };
     let what = match kind {
         _ if kind.is_wallet() => {
-            let of = [("kind", kind_word(words, kind).into()), ("customer", id.owner().to_string().into())];
-            return words.with("account-of-customer", of);
+            let of = [("kind", kind_word(l10n, kind).into()), ("customer", id.owner().to_string().into())];
+            return l10n.tr_with("account-of-customer", of);
         }
-        AccountKind::Expense => numbered(words, "account-of-campaign", id.owner()),
-        AccountKind::TenderIn => numbered(words, "account-of-tender", id.owner()),
-        _ => kind_word(words, kind),
+        AccountKind::Expense => numbered(l10n, "account-of-campaign", id.owner()),
+        AccountKind::TenderIn => numbered(l10n, "account-of-tender", id.owner()),
+        _ => kind_word(l10n, kind),
     };
     match id.node() {
         0 => what,
-        store => format!("{what}, {}", names.name(words, store)),
+        store => format!("{what}, {}", names.name(l10n, store)),
     }
 }
 
-pub fn statement(words: &Words, lines: &[Line], names: &Names, clock: &Clock) -> Table {
-    Rows::new(lines)
-        .text("at", |line| line.at_ms.map_or_else(|| day_text(words, line.day), |at_ms| words.time(at_ms, clock)))
-        .text("movement", |line| move_word(words, line.code))
-        .text("other_side", |line| account_text(words, line.other, names))
+pub fn statement(l10n: &Localizer, lines: &[StatementLine], names: &StoreNames, clock: &Clock) -> ReportTable {
+    ReportBuilder::new(lines)
+        .text("at", |line| line.at_ms.map_or_else(|| day_text(l10n, line.day), |at_ms| l10n.time(at_ms, clock)))
+        .text("movement", |line| move_word(l10n, line.code))
+        .text("other_side", |line| account_text(l10n, line.other, names))
         .money("amount", |line| line.amount)
         .money("pending", |line| line.pending)
         .money("held", |line| line.held)
@@ -189,23 +189,29 @@ pub fn statement(words: &Words, lines: &[Line], names: &Names, clock: &Clock) ->
         .table()
 }
 
-pub fn holds(words: &Words, holds: &[OpenHold], made: &[(TransferId, i64)], now_ms: i64, clock: &Clock) -> Table {
+pub fn holds(
+    l10n: &Localizer,
+    holds: &[OpenHold],
+    made: &[(TransferId, i64)],
+    now_ms: i64,
+    clock: &Clock,
+) -> ReportTable {
     let made = |hold: &OpenHold| made.iter().find(|(id, _)| *id == hold.id).map(|(_, at_ms)| *at_ms);
     let time =
-        |at_ms: Option<i64>, without: &str| at_ms.map_or_else(|| words.say(without), |at_ms| words.time(at_ms, clock));
+        |at_ms: Option<i64>, without: &str| at_ms.map_or_else(|| l10n.tr(without), |at_ms| l10n.time(at_ms, clock));
     let ends = |in_ms: u64| now_ms.saturating_add(i64::try_from(in_ms).unwrap_or(i64::MAX));
-    Rows::new(holds)
+    ReportBuilder::new(holds)
         .text("operation", |hold| operation_text(hold.id.operation()))
         .text("customer", |hold| hold.account.owner().to_string())
-        .text("wallet", |hold| hold.account.kind().map_or_else(String::new, |kind| kind_word(words, kind)))
+        .text("wallet", |hold| hold.account.kind().map_or_else(String::new, |kind| kind_word(l10n, kind)))
         .money("amount", |hold| hold.amount)
         .text("since", |hold| time(made(hold), "time-unknown"))
-        .text("age", |hold| made(hold).map_or_else(String::new, |at_ms| words.ago(at_ms, now_ms)))
+        .text("age", |hold| made(hold).map_or_else(String::new, |at_ms| l10n.ago(at_ms, now_ms)))
         .text("ends", |hold| time(hold.ends_in_ms.map(ends), "never"))
         .table()
 }
 
-pub fn stores(words: &Words, peers: &[PeerStanding], names: &Names, now: Now) -> Table {
+pub fn stores(l10n: &Localizer, peers: &[PeerStanding], names: &StoreNames, now: InputTime) -> ReportTable {
     let state = |peer: &PeerStanding| match () {
         () if peer.retired => "store-given-up",
         () if peer.recovering => "store-fenced",
@@ -214,17 +220,17 @@ pub fn stores(words: &Words, peers: &[PeerStanding], names: &Names, now: Now) ->
     };
     let heard = |peer: &PeerStanding| {
         if peer.heard_ms == 0 {
-            return words.say("heard-never");
+            return l10n.tr("heard-never");
         }
         let silent_ms = i64::try_from(now.moment.elapsed_ms.saturating_sub(peer.heard_ms)).unwrap_or(i64::MAX);
-        let ago = words.ago(now.wall_ms.saturating_sub(silent_ms), now.wall_ms);
-        words.with("heard-ago", [("time", ago.into())])
+        let ago = l10n.ago(now.wall_ms.saturating_sub(silent_ms), now.wall_ms);
+        l10n.tr_with("heard-ago", [("time", ago.into())])
     };
     let tills = |peer: &PeerStanding| peer.tills.iter().map(u32::to_string).collect::<Vec<_>>().join(", ");
-    Rows::new(peers)
-        .text("store", |peer| names.name(words, peer.store))
+    ReportBuilder::new(peers)
+        .text("store", |peer| names.name(l10n, peer.store))
         .count("number", |peer| peer.store)
-        .text("state", |peer| words.say(state(peer)))
+        .text("state", |peer| l10n.tr(state(peer)))
         .text("heard", |peer| heard(peer))
         .count("incarnation", |peer| peer.incarnation)
         .count("documents", |peer| peer.up_next)
@@ -234,31 +240,30 @@ pub fn stores(words: &Words, peers: &[PeerStanding], names: &Names, now: Now) ->
         .table()
 }
 
-pub fn leases(words: &Words, notation: Notation, leases: &[Lease], names: &Names) -> Table {
-    Rows::new(leases)
-        .text("store", |lease| names.name(words, lease.store))
-        .text("what", |lease| right_text(words, lease.quarantined))
-        .text("wallet", |lease| kind_word(words, lease.wallet))
+pub fn leases(l10n: &Localizer, notation: Notation, leases: &[SpendingRight], names: &StoreNames) -> ReportTable {
+    ReportBuilder::new(leases)
+        .text("store", |lease| names.name(l10n, lease.store))
+        .text("what", |lease| right_text(l10n, lease.quarantined))
+        .text("wallet", |lease| kind_word(l10n, lease.wallet))
         .word("asset", |lease| notation.asset_word(lease.asset))
         .count("customers", |lease| lease.accounts)
         .money("amount", |lease| lease.amount)
         .table()
 }
 
-pub fn alerts(words: &Words, alerts: &[Alert], names: &Names, clock: &Clock) -> Table {
-    Rows::new(alerts)
+pub fn alerts(l10n: &Localizer, alerts: &[Alert], names: &StoreNames, clock: &Clock) -> ReportTable {
+    ReportBuilder::new(alerts)
         .text("number", |alert| alert.number.to_string())
-        .text("at", |alert| words.time(alert.wall_ms, clock))
-        .text("store", |alert| names.name(words, alert.store))
+        .text("at", |alert| l10n.time(alert.wall_ms, clock))
+        .text("store", |alert| names.name(l10n, alert.store))
         .text("what", |alert| alert.sentence.clone())
         .text("operation", |alert| operation_text(alert.operation))
         .table()
 }
 
-pub fn budgets(words: &Words, budgets: &[BudgetNow]) -> Table {
-    let or_none =
-        |minor: Option<i64>| minor.map_or_else(|| words.say("budget-none"), |minor| amount_text(words, minor));
-    Rows::new(budgets)
+pub fn budgets(l10n: &Localizer, budgets: &[BudgetNow]) -> ReportTable {
+    let or_none = |minor: Option<i64>| minor.map_or_else(|| l10n.tr("budget-none"), |minor| amount_text(l10n, minor));
+    ReportBuilder::new(budgets)
         .count("campaign", |now| now.campaign)
         .word("asset", |now| now.asset.to_string())
         .money("given", |now| now.given)
@@ -268,48 +273,53 @@ pub fn budgets(words: &Words, budgets: &[BudgetNow]) -> Table {
 }
 
 /// What was requested, as a sentence without its full stop.
-pub fn asked_text(words: &Words, what: &AskedFor, names: &Names) -> String {
+pub fn request_text(l10n: &Localizer, what: &DeskAction, names: &StoreNames) -> String {
     let of_store = |key: &str, store: NodeId, reason: &str| {
-        words.with(key, [("store", names.name(words, store).into()), ("reason", reason.into())])
+        l10n.tr_with(key, [("store", names.name(l10n, store).into()), ("reason", reason.into())])
     };
     match what {
-        AskedFor::Adjust { account, amount, reason } => {
+        DeskAction::Adjust { account, amount, reason } => {
             let key = if *amount < 0 { "asked-take" } else { "asked-give" };
-            let amount = amount_text(words, amount.saturating_abs());
-            let account = account_text(words, *account, names);
-            words.with(key, [("amount", amount.into()), ("account", account.into()), ("reason", reason.into())])
+            let amount = amount_text(l10n, amount.saturating_abs());
+            let account = account_text(l10n, *account, names);
+            l10n.tr_with(key, [("amount", amount.into()), ("account", account.into()), ("reason", reason.into())])
         }
-        AskedFor::WriteOff { store, reason } => of_store("asked-write-off", *store, reason),
-        AskedFor::Fence { store, reason } => of_store("asked-fence", *store, reason),
+        DeskAction::WriteOff { store, reason } => of_store("asked-write-off", *store, reason),
+        DeskAction::Fence { store, reason } => of_store("asked-fence", *store, reason),
         other => format!("{other:?}"),
     }
 }
 
-pub fn requests<'a>(words: &Words, requests: impl Iterator<Item = &'a Request>, names: &Names, clock: &Clock) -> Table {
-    let state = |request: &Request| match &request.state {
-        RequestState::Waits => words.say("request-waits"),
-        RequestState::Done { by } => words.with("request-allowed", [("name", by.0.as_str().into())]),
-        RequestState::Refused { by } => words.with("request-refused", [("name", by.0.as_str().into())]),
+pub fn requests<'a>(
+    l10n: &Localizer,
+    requests: impl Iterator<Item = &'a PendingApproval>,
+    names: &StoreNames,
+    clock: &Clock,
+) -> ReportTable {
+    let state = |request: &PendingApproval| match &request.state {
+        RequestState::Waits => l10n.tr("request-waits"),
+        RequestState::Done { by } => l10n.tr_with("request-allowed", [("name", by.0.as_str().into())]),
+        RequestState::Refused { by } => l10n.tr_with("request-refused", [("name", by.0.as_str().into())]),
     };
-    Rows::new(requests)
+    ReportBuilder::new(requests)
         .text("operation", |request| operation_text(request.operation))
-        .text("at", |request| words.time(request.wall_ms, clock))
+        .text("at", |request| l10n.time(request.wall_ms, clock))
         .text("asked_by", |request| request.by.0.clone())
-        .text("what", |request| asked_text(words, &request.what, names))
+        .text("what", |request| request_text(l10n, &request.what, names))
         .text("state", |request| state(request))
         .table()
 }
 
 /// With full numbers: anyone who has the file can spend the money.
-pub fn gift_cards(words: &Words, cards: &[(Customer, Option<WalletNow>)]) -> Table {
+pub fn gift_cards(l10n: &Localizer, cards: &[(Customer, Option<WalletNow>)]) -> ReportTable {
     let last_day = |wallet: &Option<WalletNow>| {
         let lots = wallet.iter().flat_map(|now| &now.lots);
         lots.map(|lot| lot.slice.expires_on).max().unwrap_or(NEVER)
     };
-    Rows::new(cards)
+    ReportBuilder::new(cards)
         .text("number", |(card, _)| card.cards.first().map(|card| card.number.clone()).unwrap_or_default())
         .money("balance", |(_, wallet)| wallet.as_ref().map_or(0, |now| now.balance))
-        .text("last_day", |(_, wallet)| day_text(words, last_day(wallet)))
-        .text("state", |(card, _)| state_text(words, card))
+        .text("last_day", |(_, wallet)| day_text(l10n, last_day(wallet)))
+        .text("state", |(card, _)| state_text(l10n, card))
         .table()
 }

@@ -9,9 +9,9 @@ use domain::tender::Wallet;
 use domain::word::word_of;
 use runtime::clock::{Clock, SkippedTime};
 use serde::Serialize;
-use web::texts::{Language, Words};
+use web::texts::{Language, Localizer};
 
-use crate::machine::customer::{CardState, Customer, Held};
+use crate::machine::customer::{CardState, Customer, CustomerWallet};
 use crate::machine::day_of;
 
 /// The asset of all wallets of money, in whatever currency the chain trades: see [`super::notation`].
@@ -34,12 +34,12 @@ pub(crate) fn listed(value: impl Serialize) -> String {
     name.trim_matches('"').replace('_', "-")
 }
 
-pub fn kind_word(words: &Words, kind: AccountKind) -> String {
-    words.say(&format!("kind-{}", listed(kind)))
+pub fn kind_word(l10n: &Localizer, kind: AccountKind) -> String {
+    l10n.tr(&format!("kind-{}", listed(kind)))
 }
 
-pub fn move_word(words: &Words, code: TransferCode) -> String {
-    words.say(&format!("move-{}", listed(code)))
+pub fn move_word(l10n: &Localizer, code: TransferCode) -> String {
+    l10n.tr(&format!("move-{}", listed(code)))
 }
 
 pub fn card_word(state: CardState) -> &'static str {
@@ -77,10 +77,10 @@ pub fn decimal(minor: i64) -> String {
 }
 
 /// An amount inside a text cell. English is also used in exports, so its digits are not grouped.
-pub fn amount_text(words: &Words, minor: i64) -> String {
-    match words.language() {
+pub fn amount_text(l10n: &Localizer, minor: i64) -> String {
+    match l10n.language() {
         Language::En => decimal(minor),
-        Language::Ru | Language::Uk => words.money(Money::from_minor(minor)),
+        Language::Ru | Language::Uk => l10n.money(Money::from_minor(minor)),
     }
 }
 
@@ -102,8 +102,8 @@ pub fn date_of(day: Day) -> Option<NaiveDate> {
     (day != NEVER).then(|| crate::machine::date_of(day)).flatten()
 }
 
-pub fn day_text(words: &Words, day: Day) -> String {
-    date_of(day).map_or_else(|| words.say("never"), |date| words.day(date))
+pub fn day_text(l10n: &Localizer, day: Day) -> String {
+    date_of(day).map_or_else(|| l10n.tr("never"), |date| l10n.day(date))
 }
 
 /// Why a text is not a moment.
@@ -132,7 +132,8 @@ pub fn moment(text: &str, clock: &Clock) -> Result<(i64, Day), BadMoment> {
 /// Month and day, as "02-29".
 pub fn birthday(text: &str) -> Option<(u32, u32)> {
     let (month, day) = text.split_once('-')?;
-    let (month, day) = (month.parse().ok()?, day.parse().ok()?);
+    let month = month.parse().ok()?;
+    let day = day.parse().ok()?;
     // A leap year has every day.
     NaiveDate::from_ymd_opt(2024, month, day).map(|_| (month, day))
 }
@@ -143,7 +144,7 @@ pub fn birthday_text((month, day): (u32, u32)) -> String {
 
 /// The customer's wallet of this kind; if there are several, the asset must say which.
 pub fn wallet_of(customer: &Customer, wallet: Wallet, asset: Option<u32>) -> Option<AccountId> {
-    let is_it = |held: &&Held| held.wallet == wallet && asset.is_none_or(|asset| held.asset == asset);
+    let is_it = |held: &&CustomerWallet| held.wallet == wallet && asset.is_none_or(|asset| held.asset == asset);
     let mut found = customer.wallets.iter().filter(is_it);
     let held = found.next()?;
     found.next().is_none().then(|| customer.account(held.wallet, held.asset))
@@ -160,7 +161,7 @@ pub fn wallet_of_key(key: &str) -> Option<(Wallet, u32)> {
 }
 
 /// Capitalise an error message and add a full stop.
-pub fn sentence(error: impl std::fmt::Display) -> String {
+pub fn as_sentence(error: impl std::fmt::Display) -> String {
     let text = error.to_string();
     let mut letters = text.chars();
     let first: String = letters.next().into_iter().flat_map(char::to_uppercase).collect();
@@ -180,9 +181,9 @@ mod tests {
 
     #[test]
     fn the_lists_of_the_ledger_have_their_texts() {
-        let words = crate::desk::english();
-        let kinds = AccountKind::ALL.map(|kind| kind_word(&words, kind));
-        let moves = TransferCode::ALL.map(|code| move_word(&words, code));
+        let l10n = crate::desk::english();
+        let kinds = AccountKind::ALL.map(|kind| kind_word(&l10n, kind));
+        let moves = TransferCode::ALL.map(|code| move_word(&l10n, code));
         let missing = kinds.iter().chain(&moves).find(|text| text.starts_with("kind-") || text.starts_with("move-"));
         assert_eq!(missing, None);
     }

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use domain::ledger::transfer::{Code, Posting, Transfer};
+use domain::ledger::transfer::{Posting, ResultCode, Transfer};
 use domain::ledger::{Account, AccountId, Ledger};
 use messages::codec::{from_body, to_body};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::Now;
-use crate::store::{Row, StoreError};
+use super::InputTime;
+use crate::store::{StateRow, StoreError};
 
 /// Key spaces of rows. The numbers are stored in books: never reuse one.
 pub mod space {
@@ -58,31 +58,31 @@ pub mod space {
 
 /// What one commit writes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Changes {
+pub struct BookChanges {
     pub postings: Vec<Posting>,
-    pub rows: Vec<Row>,
+    pub rows: Vec<StateRow>,
 }
 
-impl Changes {
+impl BookChanges {
     pub fn is_empty(&self) -> bool {
         self.postings.is_empty() && self.rows.is_empty()
     }
 }
 
 #[derive(Debug, Default)]
-pub struct Book {
+pub struct AccountBook {
     pub ledger: Ledger,
     postings: Vec<Posting>,
     rows: BTreeMap<(u16, Vec<u8>), Option<Vec<u8>>>,
 }
 
-impl Book {
+impl AccountBook {
     /// Post; refusals are recorded too.
-    pub fn post(&mut self, transfers: &[Transfer], now: Now) -> Vec<Code> {
+    pub fn post(&mut self, transfers: &[Transfer], now: InputTime) -> Vec<ResultCode> {
         self.ledger.post(transfers, now.moment, &mut self.postings)
     }
 
-    pub fn post_one(&mut self, transfer: Transfer, now: Now) -> Code {
+    pub fn post_one(&mut self, transfer: Transfer, now: InputTime) -> ResultCode {
         let codes = self.ledger.post(std::slice::from_ref(&transfer), now.moment, &mut self.postings);
         codes.first().copied().expect("one transfer has one answer")
     }
@@ -98,13 +98,13 @@ impl Book {
         all.filter(|account| wanted(account)).map(|account| account.id).collect()
     }
 
-    /// The last uncommitted posting, as [`Book::post_one`] just resolved it.
+    /// The last uncommitted posting, as [`AccountBook::post_one`] just resolved it.
     pub fn last_posting(&self) -> Option<&Posting> {
         self.postings.last()
     }
 
     /// Release a hold that has timed out.
-    pub fn expire(&mut self, hold: domain::ledger::TransferId, now: Now) {
+    pub fn expire(&mut self, hold: domain::ledger::TransferId, now: InputTime) {
         self.ledger.expire(hold, now.moment, &mut self.postings);
     }
 
@@ -127,29 +127,29 @@ impl Book {
     }
 
     /// Take the uncommitted changes, in a deterministic order.
-    pub fn take(&mut self) -> Changes {
+    pub fn take(&mut self) -> BookChanges {
         let rows = std::mem::take(&mut self.rows);
-        let rows = rows.into_iter().map(|((space, key), value)| Row { space, key, value }).collect();
+        let rows = rows.into_iter().map(|((space, key), value)| StateRow { space, key, value }).collect();
         // Preallocate, since the next batch is likely to be as large.
         let postings = Vec::with_capacity(self.postings.len());
-        Changes { postings: std::mem::replace(&mut self.postings, postings), rows }
+        BookChanges { postings: std::mem::replace(&mut self.postings, postings), rows }
     }
 }
 
 /// Decode a row's value.
-pub fn read<T: DeserializeOwned>(row: &Row) -> Result<T, StoreError> {
+pub fn read<T: DeserializeOwned>(row: &StateRow) -> Result<T, StoreError> {
     let bad = |what: String| StoreError::damaged(format!("a row of space {} {what}", row.space));
     let value = row.value.as_deref().ok_or_else(|| bad("has no value".to_owned()))?;
     from_body(value).map_err(|error| bad(format!("cannot be read: {error}")))
 }
 
 /// The row's key as an account id, if it is one.
-pub(crate) fn account_of(row: &Row) -> Option<AccountId> {
+pub(crate) fn account_of(row: &StateRow) -> Option<AccountId> {
     row.key.as_slice().try_into().ok().map(|key| AccountId(u128::from_be_bytes(key)))
 }
 
 /// The number with which a row's key begins.
-pub(crate) fn number_of(row: &Row) -> Result<u64, StoreError> {
+pub(crate) fn number_of(row: &StateRow) -> Result<u64, StoreError> {
     let bytes = row.key.first_chunk().ok_or_else(|| StoreError::damaged("a key of the account book is too short"))?;
     Ok(u64::from_be_bytes(*bytes))
 }

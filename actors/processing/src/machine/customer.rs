@@ -23,7 +23,7 @@ pub struct Customer {
     #[serde(default)]
     pub cards: Vec<Card>,
     #[serde(default)]
-    pub wallets: Vec<Held>,
+    pub wallets: Vec<CustomerWallet>,
     #[serde(default)]
     pub blocked: bool,
     #[serde(default)]
@@ -81,7 +81,7 @@ pub enum CardState {
 
 /// A wallet that the customer has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Held {
+pub struct CustomerWallet {
     pub wallet: Wallet,
     pub asset: u32,
     /// How far it may go below zero.
@@ -112,7 +112,7 @@ impl Customer {
 
 /// All customers, indexed by owner and by card or phone.
 #[derive(Debug, Default)]
-pub(crate) struct People {
+pub(crate) struct CustomerIndex {
     pub(crate) by_owner: BTreeMap<u64, Customer>,
     pub(crate) by_number: BTreeMap<String, u64>,
     /// The keys of `by_number` that may be phones, by [`phone::ending`].
@@ -124,7 +124,7 @@ pub(crate) struct People {
 /// Merges can be chained; this limit guards against a cycle.
 const MERGES_FOLLOWED_MAX: usize = 8;
 
-impl People {
+impl CustomerIndex {
     pub(crate) fn get(&self, owner: u64) -> Option<&Customer> {
         self.by_owner.get(&owner)
     }
@@ -178,7 +178,7 @@ impl People {
     }
 
     /// The owner of a card or phone, following merges. A number that is stored exactly as typed comes first.
-    pub(crate) fn whose(&self, number: &str) -> Option<&Customer> {
+    pub(crate) fn owner_of_number(&self, number: &str) -> Option<&Customer> {
         let owner = self.by_number.get(number).copied().or_else(|| self.owner_in_other_form(number))?;
         self.get(self.resolve(owner))
     }

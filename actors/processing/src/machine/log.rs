@@ -7,29 +7,29 @@ use messages::codec::{BodyError, from_body};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use super::award_history::AwardHistory;
 use super::customer::Customer;
-use super::given::Given;
-use super::{NodeId, Now};
+use super::{InputTime, NodeId};
 
 /// Hash over an entry and all before it in its log.
-pub type Chain = [u8; 32];
+pub type LogHash = [u8; 32];
 
 /// An entry of either log. The body stays encoded, so that every program version computes the same hash chain.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Entry {
+pub struct LogEntry {
     /// From 0, without gaps.
     pub seq: u64,
     /// Up-log: the store's incarnation at the time of writing. Down-log: the root's epoch.
     pub inc: u32,
     /// Up-log: how many down-log entries the store had applied. Down-log: zero.
     pub down_seen: u64,
-    pub chain: Chain,
+    pub chain: LogHash,
     #[serde(with = "bytes")]
     pub body: Vec<u8>,
 }
 
-impl Entry {
-    /// The [`Document`] of a store, or what the root [`Told`] it.
+impl LogEntry {
+    /// The [`StoreDocument`] of a store, or what the root [`RootNotice`] it.
     pub fn read<T: DeserializeOwned>(&self) -> Result<T, BodyError> {
         from_body(&self.body)
     }
@@ -63,21 +63,21 @@ mod bytes {
 
 /// Where a log ends.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct End {
+pub struct LogEnd {
     /// The number of the next entry.
     pub next: u64,
-    pub chain: Chain,
+    pub chain: LogHash,
 }
 
-impl End {
-    /// The next entry, with the body of a [`Document`] or a [`Told`].
-    pub fn entry(&self, inc: u32, down_seen: u64, body: Vec<u8>) -> Entry {
-        let mut entry = Entry { seq: self.next, inc, down_seen, chain: [0; 32], body };
+impl LogEnd {
+    /// The next entry, with the body of a [`StoreDocument`] or a [`RootNotice`].
+    pub fn entry(&self, inc: u32, down_seen: u64, body: Vec<u8>) -> LogEntry {
+        let mut entry = LogEntry { seq: self.next, inc, down_seen, chain: [0; 32], body };
         entry.chain = self.chain_of(&entry);
         entry
     }
 
-    fn chain_of(&self, entry: &Entry) -> Chain {
+    fn chain_of(&self, entry: &LogEntry) -> LogHash {
         let mut hasher = blake3::Hasher::new();
         hasher.update(&self.chain);
         hasher.update(&entry.seq.to_le_bytes());
@@ -88,19 +88,19 @@ impl End {
     }
 
     /// Whether the entry has the next sequence number and continues the hash chain.
-    pub fn takes(&self, entry: &Entry) -> bool {
+    pub fn takes(&self, entry: &LogEntry) -> bool {
         entry.seq == self.next && self.chain_of(entry) == entry.chain
     }
 
-    pub fn advance(&mut self, entry: &Entry) {
+    pub fn advance(&mut self, entry: &LogEntry) {
         assert_eq!(entry.seq, self.next, "I7: entries of a log follow each other");
-        *self = End { next: entry.seq + 1, chain: entry.chain };
+        *self = LogEnd { next: entry.seq + 1, chain: entry.chain };
     }
 }
 
 /// Where a document came from.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Stamp {
+pub struct OriginStamp {
     pub wall_ms: i64,
     pub day: Day,
     #[serde(default)]
@@ -111,28 +111,28 @@ pub struct Stamp {
     pub receipt: Option<ReceiptId>,
 }
 
-impl Stamp {
+impl OriginStamp {
     /// For a document that no till caused.
-    pub(crate) fn of_store(now: Now) -> Stamp {
-        Stamp { wall_ms: now.wall_ms, day: now.moment.day, till: 0, operator: None, receipt: None }
+    pub(crate) fn of_store(now: InputTime) -> OriginStamp {
+        OriginStamp { wall_ms: now.wall_ms, day: now.moment.day, till: 0, operator: None, receipt: None }
     }
 }
 
 /// The body of an up-log entry: something a store did.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Document {
+pub struct StoreDocument {
     pub operation: OperationId,
-    pub stamp: Stamp,
+    pub stamp: OriginStamp,
     /// It was cut from the log, or recovered from a till. The store's right for it is gone, so the root funds it from
     /// another source.
     #[serde(default)]
     pub recovered: bool,
-    pub act: Act,
+    pub act: StoreAction,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Act {
+pub enum StoreAction {
     /// A movement, in the accounts of the root, with its lots.
     Move(Transfer),
     /// A customer registered while the root was unreachable.
@@ -144,7 +144,7 @@ pub enum Act {
 /// The body of a down-log entry: something the root tells a store.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Told {
+pub enum RootNotice {
     /// Rights: from wallets into the store's escrow.
     Grant { transfers: Vec<Transfer> },
     /// A new incarnation begins after `up_next` documents. The old incarnation's rights are revoked.
@@ -162,8 +162,8 @@ pub enum Told {
     Balance {
         account: AccountId,
         balance: i64,
-        #[serde(default, skip_serializing_if = "Given::is_empty")]
-        given: Given,
+        #[serde(default, skip_serializing_if = "AwardHistory::is_empty")]
+        given: AwardHistory,
         /// How many of the store's documents the balance includes.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         up_seen: Option<u64>,
@@ -179,13 +179,13 @@ pub enum Told {
 
 /// A run of entries of one log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Range {
+pub struct LogRange {
     pub peer: NodeId,
     pub from: u64,
     pub to: u64,
 }
 
-impl Range {
+impl LogRange {
     pub fn is_empty(&self) -> bool {
         self.from >= self.to
     }

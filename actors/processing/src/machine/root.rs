@@ -7,17 +7,18 @@
 //! Must never: let a wallet go below its limit, post an operation twice, or write into the log of a store that it has
 //! not compared since its last restore.
 
+mod budgets;
 mod days;
 pub mod desk;
 mod erasure;
 mod grants;
 mod late;
-pub mod looks;
 pub mod merges;
 pub mod people;
 pub(crate) mod redo;
 mod sync;
 pub mod terms;
+pub mod views;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,17 +27,17 @@ use domain::ledger::{AccountId, AccountKind, OperationId};
 use messages::codec::to_body;
 use serde::{Deserialize, Serialize};
 
-use super::book::{Book, account_of, log_key, number_of, read, space};
-use super::customer::People;
-use super::given::{AllGiven, Limited};
-use super::log::{End, Range, Told};
+use super::award_history::{AllGiven, LimitedRules};
+use super::book::{AccountBook, account_of, log_key, number_of, read, space};
+use super::customer::CustomerIndex;
+use super::log::{LogEnd, LogRange, RootNotice};
 use super::subordinate::Mutant;
-use super::wire::Reply;
-use super::{Machine, NodeId, Now};
-use crate::store::{Row, StoreError};
+use super::wire::RootReply;
+use super::{InputTime, LedgerMachine, NodeId};
+use crate::store::{StateRow, StoreError};
 
-pub use desk::{Asked, AskedFor, DeskError, Done, Request, RequestState};
-pub use merges::{Merge, Moved};
+pub use desk::{DeskAction, DeskError, DeskOutcome, DeskRequest, PendingApproval, RequestState};
+pub use merges::{Merge, MovedBalance};
 pub use people::PeopleError;
 
 /// How far apart the epochs of two restores from one backup may be.
@@ -44,33 +45,33 @@ const EPOCHS_APART: u32 = 1 << 16;
 
 /// Parameters that simulations override.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Policy {
+pub struct RootPolicy {
     /// A store that asks for a customer gets rights up to this much of each wallet, in minor units.
     pub standing_max: i64,
     /// Only for the simulator, never set in production: a rule that is left out on purpose.
     pub mutant: Option<Mutant>,
 }
 
-impl Default for Policy {
-    fn default() -> Policy {
-        Policy { standing_max: 200_000, mutant: None }
+impl Default for RootPolicy {
+    fn default() -> RootPolicy {
+        RootPolicy { standing_max: 200_000, mutant: None }
     }
 }
 
 /// What leaves the root after the commit.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Out {
-    Reply(Reply),
+pub enum RootOutput {
+    Reply(RootReply),
     /// Ranges of log entries, which the shell reads from the book after the commit.
     Entries {
         epoch: u32,
-        ups: Range,
-        downs: Range,
+        ups: LogRange,
+        downs: LogRange,
     },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Meta {
+struct RootMeta {
     epoch: u32,
     next_owner: u64,
     next_alert: u64,
@@ -81,9 +82,9 @@ struct Meta {
     epoch_unsaid: bool,
 }
 
-impl Default for Meta {
-    fn default() -> Meta {
-        Meta { epoch: 0, next_owner: 1, next_alert: 0, recovering: false, epoch_unsaid: false }
+impl Default for RootMeta {
+    fn default() -> RootMeta {
+        RootMeta { epoch: 0, next_owner: 1, next_alert: 0, recovering: false, epoch_unsaid: false }
     }
 }
 
@@ -91,8 +92,8 @@ impl Default for Meta {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct PeerRow {
     inc: u32,
-    up: End,
-    down: End,
+    up: LogEnd,
+    down: LogEnd,
     /// The store was fenced and has not yet reported all its tills' operations.
     recover: bool,
     /// Given up as lost; its number is never reused.
@@ -114,7 +115,7 @@ impl PeerRow {
 }
 
 #[derive(Debug, Default)]
-pub(crate) struct Peer {
+pub(crate) struct StorePeer {
     row: PeerRow,
     // Not persisted.
     nonce: Option<u64>,
@@ -125,7 +126,7 @@ pub(crate) struct Peer {
 
 /// A store that waits for a right.
 #[derive(Clone, Debug)]
-struct Want {
+struct PendingGrant {
     store: NodeId,
     amount: i64,
     until_ms: u64,
@@ -144,30 +145,30 @@ pub struct Alert {
 
 #[derive(Default)]
 pub struct Root {
-    pub(crate) policy: Policy,
-    pub(crate) book: Book,
-    meta: Meta,
-    peers: BTreeMap<NodeId, Peer>,
-    people: People,
+    pub(crate) policy: RootPolicy,
+    pub(crate) book: AccountBook,
+    meta: RootMeta,
+    peers: BTreeMap<NodeId, StorePeer>,
+    people: CustomerIndex,
     /// Which stores were told of a customer.
     knows: BTreeMap<u64, BTreeSet<NodeId>>,
     alerts: BTreeMap<u64, Alert>,
     budgets: BTreeMap<(u32, u32), i64>,
     stores: BTreeMap<String, NodeId>,
-    requests: BTreeMap<OperationId, Request>,
+    requests: BTreeMap<OperationId, PendingApproval>,
     merges: BTreeMap<u64, Merge>,
     arrivals: BTreeMap<AccountId, Vec<merges::Arrival>>,
     given: AllGiven,
-    limited: BTreeMap<u32, Limited>,
-    terms: terms::Terms,
+    limited: BTreeMap<u32, LimitedRules>,
+    terms: terms::LoyaltyTerms,
     /// By wallet and campaign.
     validity: BTreeMap<AccountId, BTreeMap<u32, terms::Validity>>,
     // Not persisted.
     /// Stores for which there is news since the last commit.
     rings: BTreeSet<NodeId>,
-    wants: BTreeMap<AccountId, Vec<Want>>,
+    wants: BTreeMap<AccountId, Vec<PendingGrant>>,
     nonces: u64,
-    pass: days::Pass,
+    pass: days::DailyPass,
     is_redoing: bool,
 }
 
@@ -187,16 +188,16 @@ pub struct PeerStanding {
     pub tills: Vec<u32>,
 }
 
-impl Machine for Root {
-    fn book(&self) -> &Book {
+impl LedgerMachine for Root {
+    fn book(&self) -> &AccountBook {
         &self.book
     }
 
-    fn book_mut(&mut self) -> &mut Book {
+    fn book_mut(&mut self) -> &mut AccountBook {
         &mut self.book
     }
 
-    fn load_row(&mut self, row: &Row) -> Result<(), StoreError> {
+    fn load_row(&mut self, row: &StateRow) -> Result<(), StoreError> {
         let bad = StoreError::damaged;
         let short = || bad("a key of the account book is too short".to_owned());
         let account = || account_of(row).ok_or_else(short);
@@ -205,7 +206,7 @@ impl Machine for Root {
             space::CUSTOMER => self.people.know(read(row)?),
             space::PEER => {
                 let row: (NodeId, PeerRow) = read(row)?;
-                self.peers.insert(row.0, Peer { row: row.1, ..Peer::default() });
+                self.peers.insert(row.0, StorePeer { row: row.1, ..StorePeer::default() });
             }
             space::KNOWS => {
                 let store = row.key.get(8..12).and_then(|bytes| bytes.try_into().ok()).ok_or_else(short)?;
@@ -213,13 +214,13 @@ impl Machine for Root {
             }
             space::ALERT => self.alerts.extend([(number_of(row)?, read(row)?)]),
             space::REQUEST => {
-                let request: Request = read(row)?;
+                let request: PendingApproval = read(row)?;
                 self.requests.insert(request.operation, request);
             }
             space::MERGE => self.merges.extend([(number_of(row)?, read(row)?)]),
             space::ARRIVAL => self.arrivals.extend([(account()?, read(row)?)]),
             space::GIVEN => self.given.extend([(account()?, read(row)?)]),
-            space::LIMITED => self.limited.extend([read::<(u32, Limited)>(row)?]),
+            space::LIMITED => self.limited.extend([read::<(u32, LimitedRules)>(row)?]),
             space::TERMS => self.terms = read(row)?,
             space::VALIDITY => self.validity.extend([(account()?, read(row)?)]),
             space::BUDGET => {
@@ -250,7 +251,7 @@ impl Machine for Root {
 }
 
 impl Root {
-    pub fn new(policy: Policy) -> Root {
+    pub fn new(policy: RootPolicy) -> Root {
         Root { policy, ..Root::default() }
     }
 
@@ -267,14 +268,14 @@ impl Root {
     }
 
     /// Two restores from one backup must get different epochs, or stores would confuse their log entries. The clock
-    /// only makes them differ; if the later epoch comes out lower, [`Root::hear_epoch`] raises it.
-    pub(super) fn say_epoch(&mut self, now: Now) {
+    /// only makes them differ; if the later epoch comes out lower, [`Root::on_higher_epoch`] raises it.
+    pub(super) fn announce_epoch(&mut self, now: InputTime) {
         if std::mem::take(&mut self.meta.epoch_unsaid) {
             self.epoch_after(self.meta.epoch, now);
         }
     }
 
-    fn epoch_after(&mut self, epoch: u32, now: Now) {
+    fn epoch_after(&mut self, epoch: u32, now: InputTime) {
         let about: [&[u8]; 2] = [b"epoch", &now.wall_ms.to_le_bytes()];
         self.meta.epoch = epoch + (super::derived(now, &about).0 >> 4) as u32 % EPOCHS_APART;
         self.put_meta();
@@ -282,7 +283,7 @@ impl Root {
 
     /// Handle a store that knows a higher epoch, which the root reached after its backup was taken. Returns false if
     /// this is a stale root that has come back and must not answer.
-    pub(super) fn hear_epoch(&mut self, store: NodeId, epoch: u32, now: Now) -> bool {
+    pub(super) fn on_higher_epoch(&mut self, store: NodeId, epoch: u32, now: InputTime) -> bool {
         if epoch <= self.meta.epoch {
             return true;
         }
@@ -296,7 +297,7 @@ impl Root {
         true
     }
 
-    pub fn book(&self) -> &Book {
+    pub fn book(&self) -> &AccountBook {
         &self.book
     }
 
@@ -309,7 +310,7 @@ impl Root {
     }
 
     pub fn peers(&self) -> Vec<PeerStanding> {
-        let standing = |(store, peer): (&NodeId, &Peer)| PeerStanding {
+        let standing = |(store, peer): (&NodeId, &StorePeer)| PeerStanding {
             store: *store,
             incarnation: peer.row.inc,
             up_next: peer.row.up.next,
@@ -334,7 +335,7 @@ impl Root {
         }
     }
 
-    fn alert(&mut self, store: NodeId, operation: OperationId, sentence: String, now: Now) {
+    fn alert(&mut self, store: NodeId, operation: OperationId, sentence: String, now: InputTime) {
         tracing::warn!(store, ?operation, sentence, "accounts need attention");
         let number = self.meta.next_alert;
         self.meta.next_alert += 1;
@@ -345,12 +346,12 @@ impl Root {
     }
 
     /// Append to a store's down-log. A store that has not synced since the last restore is skipped and told later.
-    fn tell(&mut self, store: NodeId, told: &Told) -> bool {
-        self.tell_at(store, told).is_some()
+    fn send_notice(&mut self, store: NodeId, told: &RootNotice) -> bool {
+        self.send_numbered_notice(store, told).is_some()
     }
 
-    /// Like [`Root::tell`], but returns the entry's sequence number.
-    fn tell_at(&mut self, store: NodeId, told: &Told) -> Option<u64> {
+    /// Like [`Root::send_notice`], but returns the entry's sequence number.
+    fn send_numbered_notice(&mut self, store: NodeId, told: &RootNotice) -> Option<u64> {
         let epoch = self.meta.epoch;
         let peer = self.peers.get_mut(&store)?;
         if peer.row.synced != epoch || peer.row.retired {
@@ -385,9 +386,9 @@ impl Root {
     }
 
     /// Grant rights again when every store has reported.
-    fn end_recovery(&mut self, now: Now) {
+    fn end_recovery(&mut self, now: InputTime) {
         let epoch = self.meta.epoch;
-        let done = |peer: &Peer| peer.row.retired || (peer.row.synced == epoch && !peer.row.waits());
+        let done = |peer: &StorePeer| peer.row.retired || (peer.row.synced == epoch && !peer.row.waits());
         if self.meta.recovering && self.peers.values().all(done) {
             self.meta.recovering = false;
             self.put_meta();
@@ -397,12 +398,12 @@ impl Root {
     }
 
     /// Post raw transfers, for clients that apply their own rules.
-    pub fn post_plain(&mut self, transfers: &[Transfer], now: Now) -> Vec<domain::ledger::transfer::Code> {
+    pub fn post_plain(&mut self, transfers: &[Transfer], now: InputTime) -> Vec<domain::ledger::transfer::ResultCode> {
         self.book.post(transfers, now)
     }
 
     /// Post a movement made by the root or by a store.
-    fn post(&mut self, transfer: Transfer, now: Now) -> domain::ledger::transfer::Code {
+    fn post(&mut self, transfer: Transfer, now: InputTime) -> domain::ledger::transfer::ResultCode {
         for account in [transfer.debit, transfer.credit] {
             if account.kind() == Some(AccountKind::Expense) {
                 self.campaign(account);
@@ -412,7 +413,7 @@ impl Root {
     }
 
     /// Call after crediting a wallet: settles debts, forwards a merged customer's funds, and serves waiting stores.
-    fn came_in(&mut self, wallet: AccountId, now: Now) {
+    fn came_in(&mut self, wallet: AccountId, now: InputTime) {
         self.expire_now(wallet, now);
         self.settle_shortfall(wallet, now);
         self.forward(wallet, now);

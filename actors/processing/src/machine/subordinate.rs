@@ -8,9 +8,9 @@
 //! Must never: spend without a right, write into its log before it knows where the log ends, or forget a document.
 
 mod balances;
-mod kept;
 mod leases;
 pub mod limits;
+mod retained_log;
 mod sync;
 pub mod till;
 
@@ -21,14 +21,14 @@ use domain::ledger::{AccountId, AccountKind, OperationId, TransferId};
 use messages::codec::to_body;
 use serde::{Deserialize, Serialize};
 
-use kept::{Log, load_entry};
+use retained_log::{RetainedLog, load_entry};
 
-use super::book::{Book, account_of, log_key, number_of, read, space};
-use super::customer::{Customer, People};
-use super::given::AllGiven;
-use super::log::{Act, Document, End, Entry, Stamp};
-use super::{Machine, NodeId, Now};
-use crate::store::{Row, StoreError};
+use super::award_history::AllGiven;
+use super::book::{AccountBook, account_of, log_key, number_of, read, space};
+use super::customer::{Customer, CustomerIndex};
+use super::log::{LogEnd, LogEntry, OriginStamp, StoreAction, StoreDocument};
+use super::{InputTime, LedgerMachine, NodeId};
+use crate::store::{StateRow, StoreError};
 
 /// Acknowledged log entries that stay in memory, in case the root is restored from a backup.
 const KEPT_MAX: usize = 100_000;
@@ -43,7 +43,7 @@ const LOOKED_AT_AGAIN_MAX: i64 = 1_000;
 
 /// Parameters that simulations override.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Policy {
+pub struct SubordinatePolicy {
     /// How long after startup to wait for a silent till, provided the logs are in sync. `None`: for ever.
     pub excuse_tills_after_ms: Option<u64>,
     /// A right that nobody used for this long is returned.
@@ -52,9 +52,9 @@ pub struct Policy {
     pub mutant: Option<Mutant>,
 }
 
-impl Default for Policy {
-    fn default() -> Policy {
-        Policy { excuse_tills_after_ms: Some(15 * 60 * 1000), idle_ms: 24 * 3600 * 1000, mutant: None }
+impl Default for SubordinatePolicy {
+    fn default() -> SubordinatePolicy {
+        SubordinatePolicy { excuse_tills_after_ms: Some(15 * 60 * 1000), idle_ms: 24 * 3600 * 1000, mutant: None }
     }
 }
 
@@ -73,7 +73,7 @@ pub enum Mutant {
 
 /// Persistent state other than customers and logs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Meta {
+pub(crate) struct SubordinateMeta {
     /// The number that the root gave this store.
     me: NodeId,
     inc: u32,
@@ -81,7 +81,7 @@ pub(crate) struct Meta {
     /// A fence was applied, and not all tills have reported their operations yet.
     recover: bool,
     /// The end of the part of the up-log that the root has acknowledged.
-    acked: End,
+    acked: LogEnd,
     next_waiting: u64,
     /// Stored balances include this store's own movements.
     #[serde(default)]
@@ -90,7 +90,7 @@ pub(crate) struct Meta {
 
 /// The state of a store, for operators and tests.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Standing {
+pub struct SyncStatus {
     pub node: NodeId,
     pub incarnation: u32,
     pub epoch: u32,
@@ -111,19 +111,19 @@ pub struct Standing {
 #[derive(Default)]
 pub struct Subordinate {
     pub(crate) me: NodeId,
-    pub(crate) policy: Policy,
-    pub(crate) book: Book,
-    meta: Meta,
-    up: Log,
-    down: Log,
-    people: People,
+    pub(crate) policy: SubordinatePolicy,
+    pub(crate) book: AccountBook,
+    meta: SubordinateMeta,
+    up: RetainedLog,
+    down: RetainedLog,
+    people: CustomerIndex,
     tills: BTreeSet<u32>,
     told: BTreeMap<AccountId, i64>,
     /// Gift cards that have been loaded, with their last days.
     gift_cards: BTreeMap<AccountId, Day>,
     given: AllGiven,
     limits: BTreeMap<Vec<u8>, i64>,
-    waiting: BTreeMap<u64, Document>,
+    waiting: BTreeMap<u64, StoreDocument>,
     /// Keys of `waiting`, by operation.
     waits: BTreeMap<OperationId, u64>,
     fed: BTreeMap<u32, i64>,
@@ -144,16 +144,16 @@ pub struct Subordinate {
     swept: Option<Day>,
 }
 
-impl Machine for Subordinate {
-    fn book(&self) -> &Book {
+impl LedgerMachine for Subordinate {
+    fn book(&self) -> &AccountBook {
         &self.book
     }
 
-    fn book_mut(&mut self) -> &mut Book {
+    fn book_mut(&mut self) -> &mut AccountBook {
         &mut self.book
     }
 
-    fn load_row(&mut self, row: &Row) -> Result<(), StoreError> {
+    fn load_row(&mut self, row: &StateRow) -> Result<(), StoreError> {
         let bad = StoreError::damaged;
         let account = || account_of(row).ok_or_else(|| bad("a key is not an account".to_owned()));
         match row.space {
@@ -162,7 +162,8 @@ impl Machine for Subordinate {
                 self.me = self.meta.me;
             }
             space::FED => {
-                let (till, sequence) = (number_of(row)? as u32, read(row)?);
+                let till = number_of(row)? as u32;
+                let sequence = read(row)?;
                 self.fed.insert(till, sequence);
                 self.fed_kept.insert(till, sequence);
             }
@@ -175,7 +176,7 @@ impl Machine for Subordinate {
             space::GIVEN => self.given.extend([(account()?, read(row)?)]),
             space::LIMIT => self.limits.extend([(row.key.clone(), read(row)?)]),
             space::WAITING => {
-                let document: Document = read(row)?;
+                let document: StoreDocument = read(row)?;
                 self.waits.insert(document.operation, number_of(row)?);
                 self.waiting.insert(number_of(row)?, document);
             }
@@ -195,8 +196,14 @@ impl Machine for Subordinate {
 impl Subordinate {
     /// An empty book. `me`: the store's number; zero: the root has not given one yet, see [`Subordinate::enrol`].
     /// `restored`: the book was restored from a backup.
-    pub fn new(me: NodeId, policy: Policy, restored: bool) -> Subordinate {
-        Subordinate { me, policy, meta: Meta { me, ..Meta::default() }, restored, ..Subordinate::default() }
+    pub fn new(me: NodeId, policy: SubordinatePolicy, restored: bool) -> Subordinate {
+        Subordinate {
+            me,
+            policy,
+            meta: SubordinateMeta { me, ..SubordinateMeta::default() },
+            restored,
+            ..Subordinate::default()
+        }
     }
 
     /// The book was restored from a backup.
@@ -237,12 +244,12 @@ impl Subordinate {
         }
     }
 
-    pub fn book(&self) -> &Book {
+    pub fn book(&self) -> &AccountBook {
         &self.book
     }
 
-    pub fn standing(&self) -> Standing {
-        Standing {
+    pub fn sync_status(&self) -> SyncStatus {
+        SyncStatus {
             node: self.me,
             incarnation: self.meta.inc,
             epoch: self.meta.epoch,
@@ -264,11 +271,11 @@ impl Subordinate {
     }
 
     /// The documents of the up-log, for checks.
-    pub fn documents(&self) -> impl Iterator<Item = &Entry> {
+    pub fn documents(&self) -> impl Iterator<Item = &LogEntry> {
         self.up.entries.iter()
     }
 
-    pub fn told(&self) -> impl Iterator<Item = &Entry> {
+    pub fn known_balances(&self) -> impl Iterator<Item = &LogEntry> {
         self.down.entries.iter()
     }
 
@@ -287,31 +294,31 @@ impl Subordinate {
     }
 
     /// The owner of a card or phone, following merges.
-    pub fn whose(&self, number: &str) -> Option<&Customer> {
-        self.people.whose(number)
+    pub fn owner_of_number(&self, number: &str) -> Option<&Customer> {
+        self.people.owner_of_number(number)
     }
 
     /// Apply a document and append it to the log. Until the end of the log is known the document is queued, because it
     /// could otherwise land on the wrong side of a fence that is yet to be recovered.
-    fn write(&mut self, document: Document, now: Now) {
+    fn write(&mut self, document: StoreDocument, now: InputTime) {
         if self.agreed && !self.restored {
             self.carry_out(&document, now);
             self.append(document);
         } else {
-            if let Act::Open { .. } = document.act {
+            if let StoreAction::Open { .. } = document.act {
                 self.carry_out(&document, now);
             }
             self.wait(document);
         }
     }
 
-    fn append(&mut self, document: Document) {
+    fn append(&mut self, document: StoreDocument) {
         let entry = self.up.end.entry(self.meta.inc, self.down.end.next, to_body(&document));
         self.book.put(space::UP, &log_key(0, entry.seq), &entry);
         self.up.push(entry);
     }
 
-    fn wait(&mut self, document: Document) {
+    fn wait(&mut self, document: StoreDocument) {
         if self.waiting.len() >= WAITING_MAX {
             tracing::error!(operation = ?document.operation, "too many documents wait for the root");
         }
@@ -323,7 +330,7 @@ impl Subordinate {
         self.waiting.insert(number, document);
     }
 
-    fn waits_no_more(&mut self) -> Vec<Document> {
+    fn waits_no_more(&mut self) -> Vec<StoreDocument> {
         for number in self.waiting.keys() {
             self.book.remove(space::WAITING, &number.to_be_bytes());
         }
@@ -332,7 +339,7 @@ impl Subordinate {
     }
 
     /// Append the queued documents, now that the end of the log is known.
-    fn flush(&mut self, now: Now) {
+    fn flush(&mut self, now: InputTime) {
         for document in self.waits_no_more() {
             self.carry_out(&document, now);
             self.append(document);
@@ -340,11 +347,11 @@ impl Subordinate {
     }
 
     /// Apply a document to this book, unless it was applied before.
-    fn carry_out(&mut self, document: &Document, now: Now) {
+    fn carry_out(&mut self, document: &StoreDocument, now: InputTime) {
         match &document.act {
-            Act::Move(transfer) => {
+            StoreAction::Move(transfer) => {
                 let mut local = self.local(transfer, document.recovered);
-                if self.book.ledger.known(local.id).is_some() {
+                if self.book.ledger.known_transfer(local.id).is_some() {
                     return;
                 }
                 let code = self.book.post_one(local.clone(), now);
@@ -368,13 +375,13 @@ impl Subordinate {
                     }
                 }
             }
-            Act::Open { customer } => {
+            StoreAction::Open { customer } => {
                 if !self.people.by_owner.contains_key(&customer.owner) {
                     self.book.put(space::CUSTOMER, &customer.owner.to_be_bytes(), customer);
                     self.people.know(customer.as_ref().clone());
                 }
             }
-            Act::Recovered => {
+            StoreAction::Recovered => {
                 self.meta.recover = false;
                 self.put_meta();
             }
@@ -420,6 +427,6 @@ pub(crate) fn void(id: TransferId, code: TransferCode, hold: TransferId) -> Tran
 /// The line of a till operation's movement. Line 1 is its hold.
 pub(crate) const MOVED: u8 = 2;
 
-pub(crate) fn document(operation: OperationId, stamp: Stamp, transfer: Transfer) -> Document {
-    Document { operation, stamp, recovered: false, act: Act::Move(transfer) }
+pub(crate) fn document(operation: OperationId, stamp: OriginStamp, transfer: Transfer) -> StoreDocument {
+    StoreDocument { operation, stamp, recovered: false, act: StoreAction::Move(transfer) }
 }

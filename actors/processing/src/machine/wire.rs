@@ -1,14 +1,14 @@
 //! Messages between a store and the root. Any of them may be lost, repeated, delayed or reordered.
 //!
 //! The store asks and the root answers, so the root never connects to a store. Normally `Push` is answered by `Downs`
-//! and `Ack`. After startup or a mismatch they exchange `Hello`, `Welcome` with a single-use nonce, and `Sync`.
+//! and `Ack`. After startup or a mismatch they exchange `Hello`, `Welcome` with a single-use nonce, and `LogSync`.
 
 use domain::ledger::AccountId;
 use messages::codec::{BodyError, from_body, to_body};
 use serde::{Deserialize, Serialize};
 
 use super::NodeId;
-use super::log::{Chain, End, Entry};
+use super::log::{LogEnd, LogEntry, LogHash};
 
 /// Most entries of one log in one message.
 pub const ENTRIES_MAX: usize = 256;
@@ -21,18 +21,18 @@ pub struct ToRoot {
     /// The latest epoch of the root that the store knows.
     #[serde(default)]
     pub epoch: u32,
-    pub say: Say,
+    pub say: StoreMessage,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Say {
+pub enum StoreMessage {
     Hello,
-    Sync(Box<Sync>),
+    Sync(Box<LogSync>),
     Push {
         epoch: u32,
         inc: u32,
-        up: Vec<Entry>,
+        up: Vec<LogEntry>,
         /// How many down-log entries the store has applied.
         down_next: u64,
         /// All tills have reported, and nothing is missing in the store's book.
@@ -47,13 +47,13 @@ pub enum Say {
         epoch: u32,
         inc: u32,
         down_next: u64,
-        who: Who,
+        who: WantTarget,
     },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Who {
+pub enum WantTarget {
     Number(String),
     /// At least this much of this wallet.
     Account {
@@ -63,7 +63,7 @@ pub enum Who {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Sync {
+pub struct LogSync {
     pub nonce: u64,
     pub inc: u32,
     /// The store was restored from a backup, or suspects it.
@@ -71,24 +71,24 @@ pub struct Sync {
     /// Some of its tills have not reported yet since its start, so it may have been restored and not know it.
     #[serde(default)]
     pub unheard: bool,
-    pub up: End,
-    pub down: End,
+    pub up: LogEnd,
+    pub down: LogEnd,
     /// Up-log entries that the root lacks.
-    pub ups: Vec<Entry>,
+    pub ups: Vec<LogEntry>,
     /// Down-log entries that the root has lost.
-    pub downs: Vec<Entry>,
+    pub downs: Vec<LogEntry>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Reply {
+pub enum RootReply {
     Welcome {
         epoch: u32,
         nonce: u64,
-        up: End,
+        up: LogEnd,
         down_next: u64,
         /// The hash of the last down-log entry.
-        down_chain: Chain,
+        down_chain: LogHash,
     },
     Ack {
         epoch: u32,
@@ -97,20 +97,20 @@ pub enum Reply {
         down_next: u64,
         /// The root waits for this store's tills to report their operations.
         recover: bool,
-        /// The nonce of the `Sync` being answered; zero for other messages.
+        /// The nonce of the `LogSync` being answered; zero for other messages.
         nonce: u64,
     },
     Downs {
         epoch: u32,
         /// Up-log entries that the store has lost.
-        ups: Vec<Entry>,
-        downs: Vec<Entry>,
+        ups: Vec<LogEntry>,
+        downs: Vec<LogEntry>,
     },
 }
 
 /// A store's request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Envelope {
+pub struct RootRequest {
     /// The number that the store was given; zero: it has none yet.
     pub node: NodeId,
     pub messages: Vec<ToRoot>,
@@ -120,18 +120,18 @@ pub struct Envelope {
 
 /// The root's response.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Answered {
+pub struct RootResponse {
     /// The number of the store that asked.
     pub node: NodeId,
-    pub replies: Vec<Reply>,
+    pub replies: Vec<RootReply>,
 }
 
-impl Envelope {
+impl RootRequest {
     pub fn to_body(&self) -> Vec<u8> {
         to_body(self)
     }
 
-    pub fn from_body(body: &[u8]) -> Result<Envelope, BodyError> {
+    pub fn from_body(body: &[u8]) -> Result<RootRequest, BodyError> {
         from_body(body)
     }
 }

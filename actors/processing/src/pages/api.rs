@@ -17,17 +17,17 @@ use serde_json::{Value, json};
 use web::page::Page;
 use web::rights::ViewAccounts;
 
-use super::Accounts;
+use super::AccountsState;
 use super::statement::{place_text, read};
 use crate::desk::english;
 use crate::desk::notation::Notation;
-use crate::desk::tables::{Names, account_text};
+use crate::desk::tables::{StoreNames, account_text};
 use crate::desk::words::{MONEY_ASSET, card_word, date_of, decimal, moment, operation_text, wallet_named, wallet_word};
-use crate::machine::Now;
+use crate::machine::InputTime;
 use crate::machine::customer::Customer;
 use crate::machine::root::Root;
-use crate::machine::root::looks::WalletNow;
-use crate::statement::{Line, Wanted};
+use crate::machine::root::views::WalletNow;
+use crate::statement::{StatementLine, StatementQuery};
 use error::{ApiError, ApiErrorKind};
 
 /// Most movements in one answer.
@@ -36,16 +36,16 @@ const LINES_MAX: usize = 100;
 /// The OpenAPI description, for generating clients.
 pub(super) const OPENAPI: &str = include_str!("../../../../deploy/accounts-openapi.json");
 
-type Answer = Result<HttpResponse, ApiError>;
+type ApiResult = Result<HttpResponse, ApiError>;
 
-pub async fn openapi(_: Page<ViewAccounts, Accounts>) -> HttpResponse {
+pub async fn openapi(_: Page<ViewAccounts, AccountsState>) -> HttpResponse {
     HttpResponse::Ok().content_type("application/json").body(OPENAPI)
 }
 
 /// Which wallet; may be left out if the customer has only one.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
-pub struct Which {
+pub struct WalletQuery {
     wallet: String,
     asset: String,
     as_of: String,
@@ -67,28 +67,34 @@ fn shown(now: &WalletNow, today: i32, notation: Notation) -> Value {
     wallet
 }
 
-struct Found {
+struct FoundCustomer {
     customer: Customer,
     wallets: Vec<WalletNow>,
     today: i32,
-    names: Names,
+    names: StoreNames,
     notation: Notation,
 }
 
-fn look(root: &Root, notation: Notation, number: &str, now: Now) -> Option<Found> {
-    let customer = root.whose(number)?.clone();
+fn look(root: &Root, notation: Notation, number: &str, now: InputTime) -> Option<FoundCustomer> {
+    let customer = root.owner_of_number(number)?.clone();
     let today = now.moment.day;
-    Some(Found { wallets: root.wallets_now(customer.owner, today), customer, today, names: Names::of(root), notation })
+    Some(FoundCustomer {
+        wallets: root.wallets_now(customer.owner, today),
+        customer,
+        today,
+        names: StoreNames::of(root),
+        notation,
+    })
 }
 
-async fn found(page: &Page<ViewAccounts, Accounts>, number: String) -> Result<Found, ApiError> {
+async fn found(page: &Page<ViewAccounts, AccountsState>, number: String) -> Result<FoundCustomer, ApiError> {
     let notation = Notation::of(&page.site.directory());
     let found = page.root.ask(Vec::new(), move |root, now| look(root, notation, &number, now)).await?;
     found.ok_or_else(|| ApiErrorKind::UnknownCard.into())
 }
 
-pub async fn customer(page: Page<ViewAccounts, Accounts>, number: Path<String>) -> Answer {
-    let Found { customer, wallets, today, notation, .. } = found(&page, number.into_inner()).await?;
+pub async fn customer(page: Page<ViewAccounts, AccountsState>, number: Path<String>) -> ApiResult {
+    let FoundCustomer { customer, wallets, today, notation, .. } = found(&page, number.into_inner()).await?;
     let cards = customer.cards.iter().map(
         |card| json!({ "number": card.number, "state": card_word(card.state), "day_max": card.day_max.map(decimal) }),
     );
@@ -99,7 +105,7 @@ pub async fn customer(page: Page<ViewAccounts, Accounts>, number: Path<String>) 
     })))
 }
 
-fn chosen<'f>(found: &'f Found, which: &Which) -> Result<&'f WalletNow, ApiError> {
+fn chosen<'f>(found: &'f FoundCustomer, which: &WalletQuery) -> Result<&'f WalletNow, ApiError> {
     let none = || ApiError::from(ApiErrorKind::NoSuchWallet);
     let asset = match which.asset.as_str() {
         "" => None,
@@ -112,12 +118,16 @@ fn chosen<'f>(found: &'f Found, which: &Which) -> Result<&'f WalletNow, ApiError
     found.wallets.iter().find(|now| Some(now.account) == account).ok_or_else(none)
 }
 
-pub async fn balance(page: Page<ViewAccounts, Accounts>, number: Path<String>, which: Query<Which>) -> Answer {
+pub async fn balance(
+    page: Page<ViewAccounts, AccountsState>,
+    number: Path<String>,
+    which: Query<WalletQuery>,
+) -> ApiResult {
     let found = found(&page, number.into_inner()).await?;
     Ok(HttpResponse::Ok().json(shown(chosen(&found, &which)?, found.today, found.notation)))
 }
 
-fn line(line: &Line, names: &Names, clock: &Clock) -> Value {
+fn line(line: &StatementLine, names: &StoreNames, clock: &Clock) -> Value {
     json!({
         "at": line.at_ms.map(|at_ms| clock.local(at_ms).to_rfc3339_opts(SecondsFormat::Millis, false)),
         "business_day": date_of(line.day).map(|day| day.to_string()),
@@ -128,7 +138,11 @@ fn line(line: &Line, names: &Names, clock: &Clock) -> Value {
 }
 
 /// Newest first. Pass the answer's `before` to get the next page.
-pub async fn statement(page: Page<ViewAccounts, Accounts>, number: Path<String>, which: Query<Which>) -> Answer {
+pub async fn statement(
+    page: Page<ViewAccounts, AccountsState>,
+    number: Path<String>,
+    which: Query<WalletQuery>,
+) -> ApiResult {
     let found = found(&page, number.into_inner()).await?;
     let now = chosen(&found, &which)?;
     let clock = &page.clock;
@@ -138,7 +152,7 @@ pub async fn statement(page: Page<ViewAccounts, Accounts>, number: Path<String>,
             Some(moment(text, clock).map_err(|why| ApiError::address(format!("\"{text}\" is not a moment: {why}")))?)
         }
     };
-    let wanted = Wanted { wallet: now.account, as_of, lines_max: LINES_MAX, with_rights: false };
+    let wanted = StatementQuery { wallet: now.account, as_of, lines_max: LINES_MAX, with_rights: false };
     let read =
         read(&english(), &page.root, &which.before, &wanted).await.map_err(|refusal| ApiError::of_refusal(&refusal))?;
     Ok(HttpResponse::Ok().json(json!({

@@ -3,14 +3,14 @@
 use domain::ids::OperatorNumber;
 use domain::money::Money;
 use web::forms::stale::is_stamped;
-use web::forms::{ACTION, Button, Field, Filled, Form, Kind, button, text};
-use web::sheet::Told;
-use web::texts::Words;
+use web::forms::{ACTION, Button, Field, FieldKind, Form, FormData, button, text};
+use web::page_layout::Flash;
+use web::texts::Localizer;
 
-use super::customer::Seen;
-use super::{choices, field, given, typed_amount};
+use super::customer::CustomerView;
+use super::{choices, field, field_value, typed_amount};
 use crate::desk::changes::{
-    ChangeError, account_of, add_card, adjusted, asked, card, name_of, replace_card, set_wallet,
+    ChangeError, account_of, add_card, adjusted, card, name_of, replace_card, set_wallet, submit,
 };
 use crate::desk::notation::Notation;
 use crate::desk::tables::numbered;
@@ -18,49 +18,49 @@ use crate::desk::words::{
     MONEY_ASSET, WALLETS, amount, birthday, birthday_text, card_word, decimal, new_operation, operation_of,
     operation_text, signed_amount, wallet_key, wallet_named, wallet_of_key, wallet_word,
 };
-use crate::machine::Now;
-use crate::machine::customer::{Card, CardState, Customer, Held};
-use crate::machine::root::looks::WalletNow;
-use crate::machine::root::{Asked, AskedFor, Done, PeopleError, Root};
+use crate::machine::InputTime;
+use crate::machine::customer::{Card, CardState, Customer, CustomerWallet};
+use crate::machine::root::views::WalletNow;
+use crate::machine::root::{DeskAction, DeskOutcome, DeskRequest, PeopleError, Root};
 use crate::recovery::DeskChange;
 
-fn does(words: &Words, value: &'static str, label: &str) -> Button {
-    button(value, words.say(label))
+fn does(l10n: &Localizer, value: &'static str, label: &str) -> Button {
+    button(value, l10n.tr(label))
 }
 
 /// If the sent form would overwrite a change made since it was opened: that change. Nothing delays a block.
-pub(super) fn stale(words: &Words, notation: Notation, customer: &Customer, sent: &Filled) -> Option<Told> {
+pub(super) fn stale(l10n: &Localizer, notation: Notation, customer: &Customer, sent: &FormData) -> Option<Flash> {
     let form = match text(sent, ACTION) {
-        "limit_card" | "unblock_card" => card_form(words, customer, ""),
-        "rename" => name_form(words, customer, ""),
-        "brought" => referrer_form(words, customer, ""),
-        "exempt" => exemption_form(words, customer, ""),
-        "wallet" => limit_form(words, notation, customer, ""),
+        "limit_card" | "unblock_card" => card_form(l10n, customer, ""),
+        "rename" => name_form(l10n, customer, ""),
+        "brought" => referrer_form(l10n, customer, ""),
+        "exempt" => exemption_form(l10n, customer, ""),
+        "wallet" => limit_form(l10n, notation, customer, ""),
         _ => return None,
     };
-    form.stale(words, sent)
+    form.stale(l10n, sent)
 }
 
-fn which_card(words: &Words, customer: &Customer, label: &str) -> Field {
-    let named = |card: &Card| format!("{} ({})", card.number, words.word(card_word(card.state)));
-    field(words, "card", label, choices(customer.cards.iter().map(|card| (card.number.clone(), named(card)))))
+fn which_card(l10n: &Localizer, customer: &Customer, label: &str) -> Field {
+    let named = |card: &Card| format!("{} ({})", card.number, l10n.word(card_word(card.state)));
+    field(l10n, "card", label, choices(customer.cards.iter().map(|card| (card.number.clone(), named(card)))))
 }
 
-fn day_max_field(words: &Words) -> Field {
-    field(words, "day_max", "field-day-max", Kind::Amount).optional()
+fn day_max_field(l10n: &Localizer) -> Field {
+    field(l10n, "day_max", "field-day-max", FieldKind::Amount).optional()
 }
 
-fn card_form(words: &Words, customer: &Customer, path: &str) -> Form {
+fn card_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
     let buttons = vec![
-        does(words, "block_card", "button-block").asks(words.say("card-block-sure")),
-        does(words, "unblock_card", "button-unblock"),
-        does(words, "limit_card", "card-set-limit"),
+        does(l10n, "block_card", "button-block").asks(l10n.tr("card-block-sure")),
+        does(l10n, "unblock_card", "button-unblock"),
+        does(l10n, "limit_card", "card-set-limit"),
     ];
-    let form = Form::post(words.say("card-change"), path, buttons)
-        .fields(vec![which_card(words, customer, "field-card"), day_max_field(words)]);
+    let form = Form::post(l10n.tr("card-change"), path, buttons)
+        .fields(vec![which_card(l10n, customer, "field-card"), day_max_field(l10n)]);
     customer.cards.iter().fold(form, |form, Card { number, state, day_max, .. }| {
-        let label = |key| format!("{number}, {}", words.say(key));
-        form.watching(format!("state.{number}"), label("column-state"), words.word(card_word(*state))).watching(
+        let label = |key| format!("{number}, {}", l10n.tr(key));
+        form.watching(format!("state.{number}"), label("column-state"), l10n.word(card_word(*state))).watching(
             format!("limit.{number}"),
             label("column-limit-of-a-day"),
             day_max.map(decimal).unwrap_or_default(),
@@ -68,120 +68,113 @@ fn card_form(words: &Words, customer: &Customer, path: &str) -> Form {
     })
 }
 
-fn name_form(words: &Words, customer: &Customer, path: &str) -> Form {
+fn name_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
     let born = customer.birthday.map(birthday_text).unwrap_or_default();
-    Form::post(words.say("customer-rename"), path, vec![does(words, "rename", "save")]).guarded().fields(vec![
-        field(words, "name", "field-name", Kind::Text).with(&customer.name),
-        field(words, "birthday", "field-birthday", Kind::Text).optional().with(born),
+    Form::post(l10n.tr("customer-rename"), path, vec![does(l10n, "rename", "save")]).guarded().fields(vec![
+        field(l10n, "name", "field-name", FieldKind::Text).with(&customer.name),
+        field(l10n, "birthday", "field-birthday", FieldKind::Text).optional().with(born),
     ])
 }
 
-fn referrer_form(words: &Words, customer: &Customer, path: &str) -> Form {
+fn referrer_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
     let referrer = customer.referred_by.map(|owner| owner.to_string()).unwrap_or_default();
-    Form::post(words.say("customer-brought"), path, vec![does(words, "brought", "save")])
-        .note(words.say("customer-brought-note"))
-        .fields(vec![field(words, "brought_by", "field-brought-by-or-nobody", Kind::Text).optional()])
-        .watching("referrer", words.say("fact-brought-by"), referrer)
+    Form::post(l10n.tr("customer-brought"), path, vec![does(l10n, "brought", "save")])
+        .note(l10n.tr("customer-brought-note"))
+        .fields(vec![field(l10n, "brought_by", "field-brought-by-or-nobody", FieldKind::Text).optional()])
+        .watching("referrer", l10n.tr("fact-brought-by"), referrer)
 }
 
-fn exemption_form(words: &Words, customer: &Customer, path: &str) -> Form {
+fn exemption_form(l10n: &Localizer, customer: &Customer, path: &str) -> Form {
     let number = customer.tax_certificate.clone().unwrap_or_default();
-    Form::post(words.say("customer-exempt"), path, vec![does(words, "exempt", "save")])
-        .note(words.say("customer-exempt-note"))
+    Form::post(l10n.tr("customer-exempt"), path, vec![does(l10n, "exempt", "save")])
+        .note(l10n.tr("customer-exempt-note"))
         .guarded()
-        .fields(vec![field(words, "tax_certificate", "field-tax-certificate", Kind::Text).optional().with(number)])
+        .fields(vec![field(l10n, "tax_certificate", "field-tax-certificate", FieldKind::Text).optional().with(number)])
 }
 
-fn limit_form(words: &Words, notation: Notation, customer: &Customer, path: &str) -> Form {
-    let kinds = choices(WALLETS.map(wallet_word).map(|word| (word.to_owned(), words.word(word))));
-    let form = Form::post(words.say("wallet-open"), path, vec![does(words, "wallet", "save")]).fields(vec![
-        field(words, "wallet", "field-kind", kinds),
-        field(words, "asset", "field-asset", Kind::Text).with(words.word(&notation.asset_word(MONEY_ASSET))),
-        field(words, "limit", "field-limit", Kind::Amount).with("0.00"),
+fn limit_form(l10n: &Localizer, notation: Notation, customer: &Customer, path: &str) -> Form {
+    let kinds = choices(WALLETS.map(wallet_word).map(|word| (word.to_owned(), l10n.word(word))));
+    let form = Form::post(l10n.tr("wallet-open"), path, vec![does(l10n, "wallet", "save")]).fields(vec![
+        field(l10n, "wallet", "field-kind", kinds),
+        field(l10n, "asset", "field-asset", FieldKind::Text).with(l10n.word(&notation.asset_word(MONEY_ASSET))),
+        field(l10n, "limit", "field-limit", FieldKind::Amount).with("0.00"),
     ]);
-    customer.wallets.iter().fold(form.guarded(), |form, &Held { wallet, asset, limit }| {
-        let label = format!("{}, {}", words.say("field-limit"), notation.wallet_text(words, wallet, asset));
+    customer.wallets.iter().fold(form.guarded(), |form, &CustomerWallet { wallet, asset, limit }| {
+        let label = format!("{}, {}", l10n.tr("field-limit"), notation.wallet_text(l10n, wallet, asset));
         form.watching(wallet_key(wallet, asset), label, decimal(limit))
     })
 }
 
-pub(super) fn card_forms(words: &Words, Seen { customer, .. }: &Seen, path: &str) -> Vec<Form> {
-    let form = |title, button| Form::post(words.say(title), path, vec![button]);
-    let number = |label| field(words, "number", label, Kind::Text);
-    let add = form("card-add", does(words, "add_card", "button-add"));
-    let mut forms = vec![add.fields(vec![number("field-number"), day_max_field(words)])];
+pub(super) fn card_forms(l10n: &Localizer, CustomerView { customer, .. }: &CustomerView, path: &str) -> Vec<Form> {
+    let form = |title, button| Form::post(l10n.tr(title), path, vec![button]);
+    let number = |label| field(l10n, "number", label, FieldKind::Text);
+    let add = form("card-add", does(l10n, "add_card", "button-add"));
+    let mut forms = vec![add.fields(vec![number("field-number"), day_max_field(l10n)])];
     if !customer.cards.is_empty() {
         let replace =
-            form("card-replace", does(words, "replace_card", "button-replace").asks(words.say("card-replace-sure")))
-                .note(words.say("card-replace-note"))
-                .fields(vec![which_card(words, customer, "field-old-card"), number("field-new-number")]);
-        forms.extend([card_form(words, customer, path), replace]);
+            form("card-replace", does(l10n, "replace_card", "button-replace").asks(l10n.tr("card-replace-sure")))
+                .note(l10n.tr("card-replace-note"))
+                .fields(vec![which_card(l10n, customer, "field-old-card"), number("field-new-number")]);
+        forms.extend([card_form(l10n, customer, path), replace]);
     }
     forms.extend([
-        name_form(words, customer, path),
-        referrer_form(words, customer, path),
-        exemption_form(words, customer, path),
+        name_form(l10n, customer, path),
+        referrer_form(l10n, customer, path),
+        exemption_form(l10n, customer, path),
     ]);
     forms
 }
 
-pub(super) fn wallet_forms(words: &Words, seen: &Seen, path: &str) -> Vec<Form> {
-    let form = |title, buttons| Form::post(words.say(title), path, buttons);
-    let field = |name, label, kind| field(words, name, label, kind);
-    let mut forms = vec![limit_form(words, seen.notation, &seen.customer, path)];
-    let other = || field("number", "field-other", Kind::Text);
+pub(super) fn wallet_forms(l10n: &Localizer, seen: &CustomerView, path: &str) -> Vec<Form> {
+    let form = |title, buttons| Form::post(l10n.tr(title), path, buttons);
+    let field = |name, label, kind| field(l10n, name, label, kind);
+    let mut forms = vec![limit_form(l10n, seen.notation, &seen.customer, path)];
+    let other = || field("number", "field-other", FieldKind::Text);
     if !seen.wallets.is_empty() {
         let keys = seen.wallets.iter().map(|now| (now.wallet, now.asset));
         let keys =
-            keys.map(|(wallet, asset)| (wallet_key(wallet, asset), seen.notation.wallet_text(words, wallet, asset)));
+            keys.map(|(wallet, asset)| (wallet_key(wallet, asset), seen.notation.wallet_text(l10n, wallet, asset)));
         let which: Field = field("wallet", "field-wallet", choices(keys));
         let operation = || operation_text(new_operation());
-        let sum = || field("amount", "field-amount", Kind::Amount);
+        let sum = || field("amount", "field-amount", FieldKind::Amount);
         forms.push(
-            form("wallet-adjust", vec![does(words, "adjust", "button-ask")])
-                .note(words.say("wallet-adjust-note"))
+            form("wallet-adjust", vec![does(l10n, "adjust", "button-ask")])
+                .note(l10n.tr("wallet-adjust-note"))
                 .hidden("operation", operation())
-                .fields(vec![which.clone(), sum(), field("reason", "field-reason", Kind::Text)]),
+                .fields(vec![which.clone(), sum(), field("reason", "field-reason", FieldKind::Text)]),
         );
         forms.push(
-            form(
-                "wallet-transfer",
-                vec![does(words, "transfer", "wallet-move").asks(words.say("wallet-transfer-sure"))],
-            )
-            .hidden("operation", operation())
-            .fields(vec![which, other(), sum()]),
+            form("wallet-transfer", vec![does(l10n, "transfer", "wallet-move").asks(l10n.tr("wallet-transfer-sure"))])
+                .hidden("operation", operation())
+                .fields(vec![which, other(), sum()]),
         );
     }
-    let merge = does(words, "merge", "button-merge").asks(words.say("merge-sure"));
-    forms.push(form("merge-form", vec![merge]).note(words.say("merge-note")).fields(vec![other()]));
+    let merge = does(l10n, "merge", "button-merge").asks(l10n.tr("merge-sure"));
+    forms.push(form("merge-form", vec![merge]).note(l10n.tr("merge-note")).fields(vec![other()]));
     forms
 }
 
-pub(super) fn block_form(words: &Words, seen: &Seen, path: &str) -> Form {
+pub(super) fn block_form(l10n: &Localizer, seen: &CustomerView, path: &str) -> Form {
     if seen.customer.blocked {
-        return Form::post(words.say("customer-unblock"), path, vec![does(words, "unblock", "button-unblock")]);
+        return Form::post(l10n.tr("customer-unblock"), path, vec![does(l10n, "unblock", "button-unblock")]);
     }
     let exposed = seen.wallets.iter().map(WalletNow::at_stores).sum();
-    let exposed = [("amount", words.money(Money::from_minor(exposed)).into())];
-    let block = does(words, "block", "button-block").asks(words.say("customer-block-sure"));
-    Form::post(words.say("customer-block"), path, vec![block]).note(words.with("customer-block-note", exposed))
+    let exposed = [("amount", l10n.money(Money::from_minor(exposed)).into())];
+    let block = does(l10n, "block", "button-block").asks(l10n.tr("customer-block-sure"));
+    Form::post(l10n.tr("customer-block"), path, vec![block]).note(l10n.tr_with("customer-block-note", exposed))
 }
 
-pub(super) fn unmerge_form(words: &Words, merge: u64, from: u64, path: &str) -> Form {
-    Form::post(
-        words.say("merge-undo"),
-        path,
-        vec![does(words, "unmerge", "button-undo").asks(words.say("merge-undo-sure"))],
-    )
-    .hidden("merge", merge.to_string())
-    .note(numbered(words, "merge-undo-note", from))
+pub(super) fn unmerge_form(l10n: &Localizer, merge: u64, from: u64, path: &str) -> Form {
+    Form::post(l10n.tr("merge-undo"), path, vec![does(l10n, "unmerge", "button-undo").asks(l10n.tr("merge-undo-sure"))])
+        .hidden("merge", merge.to_string())
+        .note(numbered(l10n, "merge-undo-note", from))
 }
 
-fn day_max(sent: &Filled) -> Result<Option<i64>, ChangeError> {
-    Ok(given(sent, "day_max").map(|_| amount(&typed_amount(sent, "day_max"))).transpose()?)
+fn day_max(sent: &FormData) -> Result<Option<i64>, ChangeError> {
+    Ok(field_value(sent, "day_max").map(|_| amount(&typed_amount(sent, "day_max"))).transpose()?)
 }
 
-pub(super) struct Carried {
+pub(super) struct AppliedChange {
     /// The `done` parameter of the redirect.
     pub(super) word: &'static str,
     pub(super) redo: Option<DeskChange>,
@@ -192,12 +185,14 @@ pub(super) fn carry(
     root: &mut Root,
     notation: Notation,
     owner: u64,
-    sent: &Filled,
+    sent: &FormData,
     by: OperatorNumber,
-    now: Now,
-) -> Result<Carried, ChangeError> {
-    let (action, known, number) = (text(sent, ACTION), text(sent, "card"), text(sent, "number"));
-    let of_this = |root: &Root| match root.whose(known).map(|customer| customer.owner) {
+    now: InputTime,
+) -> Result<AppliedChange, ChangeError> {
+    let action = text(sent, ACTION);
+    let known = text(sent, "card");
+    let number = text(sent, "number");
+    let of_this = |root: &Root| match root.owner_of_number(known).map(|customer| customer.owner) {
         Some(known) if known == owner => Ok(()),
         _ => Err(PeopleError::UnknownNumber(known.to_owned())),
     };
@@ -210,7 +205,8 @@ pub(super) fn carry(
         "unblock" => root.update_customer(owner, |customer| customer.blocked = false)?,
         "rename" => {
             let name = name_of(text(sent, "name"))?;
-            let born = given(sent, "birthday").map(|text| birthday(text).ok_or(ChangeError::Birthday)).transpose()?;
+            let born =
+                field_value(sent, "birthday").map(|text| birthday(text).ok_or(ChangeError::Birthday)).transpose()?;
             root.update_customer(owner, |customer| {
                 customer.name = name;
                 // Only a form that showed the birthday can clear it.
@@ -238,14 +234,14 @@ pub(super) fn carry(
             let wallet = wallet_named(text(sent, "wallet")).ok_or(ChangeError::Wallet)?;
             let asset = notation.asset_named(wallet, text(sent, "asset"))?.ok_or(ChangeError::Asset)?;
             let limit = signed_amount(&typed_amount(sent, "limit"))?;
-            set_wallet(root, owner, Held { wallet, asset, limit })?;
+            set_wallet(root, owner, CustomerWallet { wallet, asset, limit })?;
         }
         "brought" => {
-            let by = given(sent, "brought_by").map(|number| root.owner_of(number)).transpose()?;
+            let by = field_value(sent, "brought_by").map(|number| root.owner_of(number)).transpose()?;
             root.update_customer(owner, |customer| customer.referred_by = by)?;
         }
         "exempt" => {
-            let number = given(sent, "tax_certificate").map(str::to_owned);
+            let number = field_value(sent, "tax_certificate").map(str::to_owned);
             root.update_customer(owner, |customer| customer.tax_certificate = number)?;
         }
         "merge" => {
@@ -257,32 +253,32 @@ pub(super) fn carry(
         _ => return Err(ChangeError::Unknown),
     }
     let edited = root.customer(owner).filter(|_| !["merge", "unmerge"].contains(&action));
-    Ok(Carried { word: "saved", redo: edited.cloned().map(DeskChange::Edited) })
+    Ok(AppliedChange { word: "saved", redo: edited.cloned().map(DeskChange::Edited) })
 }
 
 fn move_amount(
     root: &mut Root,
     owner: u64,
-    sent: &Filled,
+    sent: &FormData,
     by: OperatorNumber,
-    now: Now,
-) -> Result<Carried, ChangeError> {
+    now: InputTime,
+) -> Result<AppliedChange, ChangeError> {
     let operation = operation_of(text(sent, "operation")).ok_or(ChangeError::OldPage)?;
     let (wallet, asset) = wallet_of_key(text(sent, "wallet")).ok_or(ChangeError::Wallet)?;
     let sum = typed_amount(sent, "amount");
     let what = if text(sent, ACTION) == "adjust" {
         let account = account_of(root, owner, wallet, asset)?;
-        AskedFor::Adjust { account, amount: adjusted(&sum)?, reason: text(sent, "reason").to_owned() }
+        DeskAction::Adjust { account, amount: adjusted(&sum)?, reason: text(sent, "reason").to_owned() }
     } else {
         let other = root.owner_of(text(sent, "number"))?;
         let from = account_of(root, owner, wallet, asset)?;
         let to = account_of(root, other, wallet, asset)?;
-        AskedFor::Give2 { from, to, amount: amount(&sum)? }
+        DeskAction::Give2 { from, to, amount: amount(&sum)? }
     };
-    let redo = Some(DeskChange::Asked(Asked { operation, by: by.clone(), reference: 0, what: what.clone() }));
-    let word = match asked(root, operation, by, what, now)? {
-        Done::Waits { .. } => "asked",
-        Done::Posted { .. } => "saved",
+    let redo = Some(DeskChange::Asked(DeskRequest { operation, by: by.clone(), reference: 0, what: what.clone() }));
+    let word = match submit(root, operation, by, what, now)? {
+        DeskOutcome::Waits { .. } => "asked",
+        DeskOutcome::Posted { .. } => "saved",
     };
-    Ok(Carried { word, redo })
+    Ok(AppliedChange { word, redo })
 }

@@ -6,117 +6,129 @@
 use std::collections::BTreeSet;
 
 use web::address::escaped;
-use web::forms::{ACTION, Filled, Form, Kind, button, text};
+use web::forms::{ACTION, FieldKind, Form, FormData, button, text};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
-use web::report::{Cell, Column, Table, export};
+use web::page_layout::{Flash, PageLayout, Section, redirect};
+use web::report::{ReportCell, ReportColumn, ReportTable, export};
 use web::rights::{ChangeAccounts, Right, ViewAccounts};
-use web::sheet::{Section, Sheet, Told, seen_at};
-use web::texts::Words;
+use web::texts::Localizer;
 
-use super::{Accounts, Answer, Query, SCANNED_AT_ONCE, against, by, draw, field, look, told, typed_amount};
-use crate::desk::gift::{Batch, CARDS_AT_ONCE, NAME, block, check_label, issue, random};
+use super::{
+    AccountsState, ListQuery, SCANNED_AT_ONCE, against, by, field, flash_for, query_root, render, typed_amount,
+};
+use crate::desk::gift::{CARDS_AT_ONCE, GiftCardBatch, NAME, block, check_label, issue, random};
 use crate::desk::{english, tables};
 use crate::recovery::{DeskChange, actions_of_gift_cards};
 
 pub(super) const PATH: &str = "/accounts/gift";
 
-pub(super) async fn page(page: Page<ViewAccounts, Accounts>, query: actix_web::web::Query<Query>) -> Answer {
-    shown(&page, told(&page.words, &query.done)).await
+pub(super) async fn page(
+    page: Page<ViewAccounts, AccountsState>,
+    query: actix_web::web::Query<ListQuery>,
+) -> HttpResult {
+    shown(&page, flash_for(&page.l10n, &query.done)).await
 }
 
-async fn labels<R>(page: &Page<R, Accounts>) -> Result<BTreeSet<String>, Refusal> {
+async fn labels<R>(page: &Page<R, AccountsState>) -> Result<BTreeSet<String>, HttpError> {
     let mut labels = BTreeSet::new();
     let mut from = Some(0);
     while let Some(next) = from {
-        let (found, further) = look(page, move |root, _| root.named(NAME, next, SCANNED_AT_ONCE, usize::MAX)).await?;
+        let (found, further) =
+            query_root(page, move |root, _| root.named(NAME, next, SCANNED_AT_ONCE, usize::MAX)).await?;
         labels.extend(found.iter().filter_map(|card| card.name.strip_prefix(NAME).map(str::to_owned)));
         from = further;
     }
     Ok(labels)
 }
 
-async fn shown<R>(page: &Page<R, Accounts>, told: Told) -> Answer {
+async fn shown<R>(page: &Page<R, AccountsState>, flash: Flash) -> HttpResult {
     let labels: Vec<String> = labels(page).await?.into_iter().collect();
-    let rows = labels.iter().map(|label| vec![Cell::Text(label.clone())]).collect();
-    let made = Table { columns: vec![Column::text("batch")], rows };
-    let (words, may_change) = (&page.words, page.may(Right::ChangeAccounts));
+    let rows = labels.iter().map(|label| vec![ReportCell::Text(label.clone())]).collect();
+    let made = ReportTable { columns: vec![ReportColumn::text("batch")], rows };
+    let l10n = &page.l10n;
+    let may_change = page.may(Right::ChangeAccounts);
     let file = |row: usize| {
         let label = labels.get(row).filter(|_| may_change)?;
         Some(format!("{PATH}/numbers?q={}&format=csv", escaped(label)))
     };
-    let batches = Section::new(words.say("batches-title")).note(words.say("batches-note"));
-    let mut sections = vec![batches.table(words, &made, &words.say("batches-none"), file)];
+    let batches = Section::new(l10n.tr("batches-title")).note(l10n.tr("batches-note"));
+    let mut sections = vec![batches.table(l10n, &made, &l10n.tr("batches-none"), file)];
     if may_change {
-        let mut section = Section::new(words.say("gift-change"));
-        section.forms = forms(words);
+        let mut section = Section::new(l10n.tr("gift-change"));
+        section.forms = forms(l10n);
         sections.push(section);
     }
-    draw(page, &words.say("tab-gift"), Sheet { told, tab: PATH, sections, ..Sheet::default() })
+    render(page, &l10n.tr("tab-gift"), PageLayout { flash, tab: PATH, sections, ..PageLayout::default() })
 }
 
-fn forms(words: &Words) -> Vec<Form> {
-    let field = |name, label, kind| field(words, name, label, kind);
-    let block = button("block", words.say("button-block")).asks(words.say("card-block-sure"));
+fn forms(l10n: &Localizer) -> Vec<Form> {
+    let field = |name, label, kind| field(l10n, name, label, kind);
+    let block = button("block", l10n.tr("button-block")).asks(l10n.tr("card-block-sure"));
     vec![
         Form::post(
-            words.say("gift-issue"),
+            l10n.tr("gift-issue"),
             PATH,
-            vec![button("issue", words.say("button-issue")).asks(words.say("gift-issue-sure"))],
+            vec![button("issue", l10n.tr("button-issue")).asks(l10n.tr("gift-issue-sure"))],
         )
-        .note(words.say("gift-issue-note"))
+        .note(l10n.tr("gift-issue-note"))
         .fields(vec![
-            field("label", "field-label", Kind::Text),
-            field("prefix", "field-prefix", Kind::Whole).optional(),
-            field("count", "field-count", Kind::Whole).with("100"),
-            field("value", "field-value", Kind::Amount).with("0.00"),
-            field("valid_days", "field-valid-days", Kind::Whole).optional(),
+            field("label", "field-label", FieldKind::Text),
+            field("prefix", "field-prefix", FieldKind::Whole).optional(),
+            field("count", "field-count", FieldKind::Whole).with("100"),
+            field("value", "field-value", FieldKind::Amount).with("0.00"),
+            field("valid_days", "field-valid-days", FieldKind::Whole).optional(),
         ]),
-        Form::post(words.say("gift-block"), PATH, vec![block]).fields(vec![field(
+        Form::post(l10n.tr("gift-block"), PATH, vec![block]).fields(vec![field(
             "number",
             "field-number",
-            Kind::Text,
+            FieldKind::Text,
         )]),
     ]
 }
 
-pub(super) async fn change(page: Page<ChangeAccounts, Accounts>, sent: web::body::Form<Filled>) -> Answer {
+pub(super) async fn change(
+    page: Page<ChangeAccounts, AccountsState>,
+    sent: web::body::FormBody<FormData>,
+) -> HttpResult {
     let done = match text(&sent, ACTION) {
         // The cards are in the trail already, so the entry of the log needs none.
         "issue" => issue_all(&page, &sent).await.map(|()| Some(DeskChange::GiftCards(Vec::new()))),
         "block" => {
             let number = text(&sent, "number").to_owned();
             super::change(&page, Vec::new(), move |root, _| {
-                block(root, &number).map(|()| root.whose(&number).cloned().map(DeskChange::Edited))
+                block(root, &number).map(|()| root.owner_of_number(&number).cloned().map(DeskChange::Edited))
             })
             .await
         }
-        _ => Err(Refusal::bad_request(page.say("refused-action"))),
+        _ => Err(HttpError::bad_request(page.tr("refused-action"))),
     };
     match done {
         Ok(redo) => {
             super::log::write(&page, "gift cards", &serde_json::Value::Null, &super::log::form(&sent), redo).await;
-            Ok(seen_at(&format!("{PATH}?done=saved")))
+            Ok(redirect(&format!("{PATH}?done=saved")))
         }
-        Err(refusal) => shown(&page, Told::refused(refusal, sent.into_inner())).await,
+        Err(refusal) => shown(&page, Flash::refused(refusal, sent.into_inner())).await,
     }
 }
 
-async fn issue_all(page: &Page<ChangeAccounts, Accounts>, sent: &Filled) -> Result<(), Refusal> {
+async fn issue_all(page: &Page<ChangeAccounts, AccountsState>, sent: &FormData) -> Result<(), HttpError> {
     let typed = |name| text(sent, name);
     let value = typed_amount(sent, "value");
-    let batch = Batch::read(typed("label"), typed("prefix"), typed("count"), &value, typed("valid_days"))
-        .map_err(|error| against(&page.words, &error))?;
+    let batch = GiftCardBatch::read(typed("label"), typed("prefix"), typed("count"), &value, typed("valid_days"))
+        .map_err(|error| against(&page.l10n, &error))?;
     let person = by(page);
     for (index, part) in random(batch.count).chunks(CARDS_AT_ONCE).enumerate() {
-        let (batch, part, person) = (batch.clone(), part.to_vec(), person.clone());
+        let batch = batch.clone();
+        let part = part.to_vec();
+        let person = person.clone();
         let issued = super::change(page, Vec::new(), move |root, now| {
             if index == 0 {
                 check_label(root, &batch)?;
             }
             issue(root, &batch, &part, &person, now)
         });
-        for action in actions_of_gift_cards(&page.visitor.name, &issued.await?) {
+        for action in actions_of_gift_cards(&page.principal.name, &issued.await?) {
             page.trail.note(action);
         }
     }
@@ -124,13 +136,16 @@ async fn issue_all(page: &Page<ChangeAccounts, Accounts>, sent: &Filled) -> Resu
 }
 
 /// The numbers of a batch as a file.
-pub(super) async fn numbers(page: Page<ChangeAccounts, Accounts>, query: actix_web::web::Query<Query>) -> Answer {
+pub(super) async fn numbers(
+    page: Page<ChangeAccounts, AccountsState>,
+    query: actix_web::web::Query<ListQuery>,
+) -> HttpResult {
     let name = format!("{NAME}{}", query.q);
     let mut cards = Vec::new();
     let mut from = Some(0);
     while let Some(next) = from {
         let wanted = name.clone();
-        let (part, further) = look(&page, move |root, now| {
+        let (part, further) = query_root(&page, move |root, now| {
             let (found, further) = root.named(&wanted, next, SCANNED_AT_ONCE, usize::MAX);
             let found = found.into_iter().filter(|card| card.name == wanted);
             let with_wallet = found.map(|card| (root.wallets_now(card.owner, now.moment.day).into_iter().next(), card));
@@ -141,7 +156,7 @@ pub(super) async fn numbers(page: Page<ChangeAccounts, Accounts>, query: actix_w
         from = further;
     }
     if cards.is_empty() {
-        return Err(Refusal::not_found(page.say("refused-no-batch")));
+        return Err(HttpError::not_found(page.tr("refused-no-batch")));
     }
-    export::answer("gift-cards", &query.format, &tables::gift_cards(&english(), &cards))
+    export::respond("gift-cards", &query.format, &tables::gift_cards(&english(), &cards))
 }

@@ -4,19 +4,19 @@ use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use actix_web::web::Payload;
-use sheets::Options;
+use sheets::SheetOptions;
 use strum::VariantArray as _;
 use tempfile::TempPath;
 use uuid::Uuid;
-use web::forms::{self, ACTION, Filled, Form, Kind, button, text};
-use web::refusal::Refusal;
-use web::sheet::{Section, Sheet, Told, seen_at};
-use web::texts::Words;
+use web::forms::{self, ACTION, FieldKind, Form, FormData, button, text};
+use web::http_error::{HttpError, HttpResult};
+use web::page_layout::{Flash, PageLayout, Section, redirect};
+use web::texts::Localizer;
 
-use super::upload::{Importer, check, receive};
-use super::{Answer, choices, draw, field, given, list};
-use crate::desk::import::{Choices, Field, Report, explained};
-use crate::desk::words::sentence;
+use super::upload::{ImportPage, check, receive};
+use super::{choices, field, field_value, list, render};
+use crate::desk::import::{CustomerField, CustomerImportReport, ImportChoices, explained};
+use crate::desk::words::as_sentence;
 
 pub(super) const PATH: &str = "/accounts/import";
 /// Most users whose last upload is kept.
@@ -28,125 +28,134 @@ struct Upload {
     id: Uuid,
     /// `None` once it is applied.
     file: Option<Arc<TempPath>>,
-    choices: Choices,
-    report: Report,
+    choices: ImportChoices,
+    report: CustomerImportReport,
 }
 
 /// The last upload of each user. A restart forgets them.
 #[derive(Clone, Default)]
-pub struct Uploads(Arc<Mutex<VecDeque<(String, Upload)>>>);
+pub struct PendingUploads(Arc<Mutex<VecDeque<(String, Upload)>>>);
 
-fn last_upload(page: &Importer) -> Option<Upload> {
+fn last_upload(page: &ImportPage) -> Option<Upload> {
     let all = page.uploads.0.lock().unwrap_or_else(PoisonError::into_inner);
-    all.iter().find(|(user, _)| *user == page.visitor.name).map(|(_, upload)| upload.clone())
+    all.iter().find(|(user, _)| *user == page.principal.name).map(|(_, upload)| upload.clone())
 }
 
-fn keep(page: &Importer, file: Option<Arc<TempPath>>, choices: Choices, report: Report) {
+fn keep(page: &ImportPage, file: Option<Arc<TempPath>>, choices: ImportChoices, report: CustomerImportReport) {
     let mut all = page.uploads.0.lock().unwrap_or_else(PoisonError::into_inner);
-    all.retain(|(user, _)| *user != page.visitor.name);
-    all.push_front((page.visitor.name.clone(), Upload { id: Uuid::now_v7(), file, choices, report }));
+    all.retain(|(user, _)| *user != page.principal.name);
+    all.push_front((page.principal.name.clone(), Upload { id: Uuid::now_v7(), file, choices, report }));
     all.truncate(UPLOADS_MAX);
 }
 
-pub(super) async fn page(page: Importer) -> Answer {
-    shown(&page, Told::default())
+pub(super) async fn page(page: ImportPage) -> HttpResult {
+    shown(&page, Flash::default())
 }
 
-fn shown(page: &Importer, mut told: Told) -> Answer {
-    let words = &page.words;
-    let mut sections = vec![Section::new(words.say("import-file")).note(words.say("import-note"))];
+fn shown(page: &ImportPage, mut flash: Flash) -> HttpResult {
+    let l10n = &page.l10n;
+    let mut sections = vec![Section::new(l10n.tr("import-file")).note(l10n.tr("import-note"))];
     sections[0].upload = Some("/accounts/import/file".to_owned());
     if let Some(upload) = last_upload(page) {
-        let (report, is_applied) = (&upload.report, upload.file.is_none());
-        let mut summary = Section::new(words.say(if is_applied { "import-applied" } else { "import-preview" }));
-        if let Some(mistake) = &report.failure {
-            told.refusal.get_or_insert(Refusal::against_rules(sentence(explained(words, mistake))));
+        let report = &upload.report;
+        let is_applied = upload.file.is_none();
+        let mut summary = Section::new(l10n.tr(if is_applied { "import-applied" } else { "import-preview" }));
+        if let Some(invalid) = &report.failure {
+            flash.refusal.get_or_insert(HttpError::against_rules(as_sentence(explained(l10n, invalid))));
         } else {
-            summary.facts = report.summary(words);
+            summary.facts = report.summary(l10n);
         }
         if !is_applied {
-            summary.forms.push(columns_form(words, &upload));
-            summary.forms.extend((report.new + report.changed > 0).then(|| apply_form(words, &upload)));
+            summary.forms.push(columns_form(l10n, &upload));
+            summary.forms.extend((report.new + report.changed > 0).then(|| apply_form(l10n, &upload)));
         }
         sections.push(summary);
         for (title, table) in
-            [("import-bad-list", report.bad_table(words)), ("import-changes", report.changes_table(words))]
+            [("import-bad-list", report.bad_table(l10n)), ("import-changes", report.changes_table(l10n))]
         {
-            sections.extend((!table.rows.is_empty()).then(|| list(words, title, &table, "none")));
+            sections.extend((!table.rows.is_empty()).then(|| list(l10n, title, &table, "none")));
         }
     }
-    draw(page, &words.say("import-title"), Sheet { told, tab: PATH, sections, ..Sheet::default() })
+    render(page, &l10n.tr("import-title"), PageLayout { flash, tab: PATH, sections, ..PageLayout::default() })
 }
 
-fn columns_form(words: &Words, Upload { id, choices: chosen, report, .. }: &Upload) -> Form {
-    let known = Field::VARIANTS.iter().map(|field| (field.name().to_owned(), words.word(field.name())));
-    let kind = choices([(String::new(), words.say("import-ignore"))].into_iter().chain(known));
+fn columns_form(l10n: &Localizer, Upload { id, choices: chosen, report, .. }: &Upload) -> Form {
+    let known = CustomerField::VARIANTS.iter().map(|field| (field.name().to_owned(), l10n.word(field.name())));
+    let kind = choices([(String::new(), l10n.tr("import-ignore"))].into_iter().chain(known));
     let columns = report.columns.iter().enumerate().map(|(at, (name, field))| {
-        forms::Field::new(format!("column{at}"), name, kind.clone()).optional().with(field.map_or("", Field::name))
+        forms::Field::new(format!("column{at}"), name, kind.clone())
+            .optional()
+            .with(field.map_or("", CustomerField::name))
     });
     let options = [
         ("programme", "field-programme", chosen.programme.map(|asset| asset.to_string())),
         ("encoding", "import-encoding", chosen.options.encoding.clone()),
         ("sheet", "import-sheet", chosen.options.sheet.clone()),
     ];
-    let options = options
-        .map(|(name, label, value)| field(words, name, label, Kind::Text).optional().with(value.unwrap_or_default()));
-    Form::post(words.say("import-columns"), PATH, vec![button("preview", words.say("import-again"))])
+    let options = options.map(|(name, label, value)| {
+        field(l10n, name, label, FieldKind::Text).optional().with(value.unwrap_or_default())
+    });
+    Form::post(l10n.tr("import-columns"), PATH, vec![button("preview", l10n.tr("import-again"))])
         .hidden("id", id.to_string())
         .fields(columns.chain(options).collect())
 }
 
-fn apply_form(words: &Words, upload: &Upload) -> Form {
+fn apply_form(l10n: &Localizer, upload: &Upload) -> Form {
     let label = if upload.report.bad_rows > 0 { "import-apply-good" } else { "import-apply" };
-    Form::post("", PATH, vec![button("apply", words.say(label)).asks(words.say("import-sure"))])
+    Form::post("", PATH, vec![button("apply", l10n.tr(label)).asks(l10n.tr("import-sure"))])
         .hidden("id", upload.id.to_string())
 }
 
 /// The page's script sends the file, and shows a refusal or follows the redirect.
-pub(super) async fn upload(page: Importer, body: Payload) -> Answer {
-    let file = receive(&page.words, body).await.map_err(Refusal::as_json)?;
-    preview(&page, file, Choices::default()).await.map_err(Refusal::as_json)?;
-    Ok(seen_at(PATH))
+pub(super) async fn upload(page: ImportPage, body: Payload) -> HttpResult {
+    let file = receive(&page.l10n, body).await.map_err(HttpError::as_json)?;
+    preview(&page, file, ImportChoices::default()).await.map_err(HttpError::as_json)?;
+    Ok(redirect(PATH))
 }
 
-async fn preview(page: &Importer, file: Arc<TempPath>, choices: Choices) -> Result<(), Refusal> {
+async fn preview(page: &ImportPage, file: Arc<TempPath>, choices: ImportChoices) -> Result<(), HttpError> {
     let report = check(page, file.clone(), choices.clone()).await?.preview;
     keep(page, Some(file), choices, report);
     Ok(())
 }
 
-pub(super) async fn submit(page: Importer, sent: web::body::Form<Filled>) -> Answer {
+pub(super) async fn submit(page: ImportPage, sent: web::body::FormBody<FormData>) -> HttpResult {
     match act(&page, &sent).await {
-        Ok(()) => Ok(seen_at(PATH)),
-        Err(refusal) => shown(&page, Told::refused(refusal, sent.into_inner())),
+        Ok(()) => Ok(redirect(PATH)),
+        Err(refusal) => shown(&page, Flash::refused(refusal, sent.into_inner())),
     }
 }
 
-async fn act(page: &Importer, sent: &Filled) -> Result<(), Refusal> {
+async fn act(page: &ImportPage, sent: &FormData) -> Result<(), HttpError> {
     let upload = last_upload(page).filter(|upload| upload.id.to_string() == text(sent, "id"));
     let Some(Upload { file: Some(file), choices, report, .. }) = upload else {
-        return Err(Refusal::conflict(page.say("import-gone")));
+        return Err(HttpError::conflict(page.tr("import-gone")));
     };
     if text(sent, ACTION) != "apply" {
-        return preview(page, file, chosen(&page.words, sent, &choices.options, &report)?).await;
+        return preview(page, file, chosen(&page.l10n, sent, &choices.options, &report)?).await;
     }
     let checked = check(page, file.clone(), choices.clone()).await?;
     if checked.preview != report {
         keep(page, Some(file), choices, checked.preview);
-        return Err(Refusal::conflict(page.say("import-stale")));
+        return Err(HttpError::conflict(page.tr("import-stale")));
     }
     keep(page, None, choices, checked.apply(page).await?);
     Ok(())
 }
 
-fn chosen(words: &Words, sent: &Filled, before: &Options, report: &Report) -> Result<Choices, Refusal> {
-    let programme = given(sent, "programme").map(str::parse).transpose();
-    let programme = programme.map_err(|_| Refusal::against_rules(words.say("refused-programme")))?;
-    let [encoding, sheet] = ["encoding", "sheet"].map(|name| given(sent, name).map(str::to_owned));
-    let options = Options { encoding, sheet };
+fn chosen(
+    l10n: &Localizer,
+    sent: &FormData,
+    before: &SheetOptions,
+    report: &CustomerImportReport,
+) -> Result<ImportChoices, HttpError> {
+    let programme = field_value(sent, "programme").map(str::parse).transpose();
+    let programme = programme.map_err(|_| HttpError::against_rules(l10n.tr("refused-programme")))?;
+    let [encoding, sheet] = ["encoding", "sheet"].map(|name| field_value(sent, name).map(str::to_owned));
+    let options = SheetOptions { encoding, sheet };
     // Another encoding or worksheet has other names in its header.
     let columns = report.columns.iter().enumerate().filter(|_| options == *before);
     let mapping =
         columns.map(|(at, (name, _))| (name.clone(), text(sent, &format!("column{at}")).to_owned())).collect();
-    Ok(Choices { options, mapping, programme })
+    Ok(ImportChoices { options, mapping, programme })
 }

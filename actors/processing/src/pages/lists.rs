@@ -1,19 +1,20 @@
 //! Pages of open holds, alerts and campaign budgets.
 
-use web::forms::{Filled, Form, Kind, button, text};
+use web::forms::{FieldKind, Form, FormData, button, text};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
+use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::rights::{ChangeAccounts, Right, ViewAccounts};
-use web::sheet::{Section, Sheet, Told, seen_at};
-use web::texts::Words;
+use web::texts::Localizer;
 
-use super::refused::Reason;
+use super::refused::LocalizedReason;
 use super::{
-    Accounts, Answer, Query, ask, customer_path, draw, field, file, given, list, look, told, typed_amount, words_of,
+    AccountsState, ListQuery, ask, customer_path, field, field_value, file, flash_for, list, list_localizer,
+    query_root, render, typed_amount,
 };
-use crate::desk::tables::{self, Names};
+use crate::desk::tables::{self, StoreNames};
 use crate::desk::words::{amount, decimal};
-use crate::machine::root::looks::BudgetNow;
+use crate::machine::root::views::BudgetNow;
 use crate::statement;
 
 pub(super) const HOLDS: &str = "/accounts/holds";
@@ -22,98 +23,110 @@ pub(super) const BUDGETS: &str = "/accounts/budgets";
 /// Most holds or alerts in a file.
 const LISTED_MAX: usize = 10_000;
 
-pub(super) async fn holds(page: Page<ViewAccounts, Accounts>, query: actix_web::web::Query<Query>) -> Answer {
-    let (mut holds, wall_ms) = look(&page, |root, now| (root.open_holds(LISTED_MAX, now), now.wall_ms)).await?;
-    let words = &page.words;
-    let store = page.root.store().map_err(|error| Refusal::busy(error.said(words)))?;
+pub(super) async fn holds(
+    page: Page<ViewAccounts, AccountsState>,
+    query: actix_web::web::Query<ListQuery>,
+) -> HttpResult {
+    let (mut holds, wall_ms) = query_root(&page, |root, now| (root.open_holds(LISTED_MAX, now), now.wall_ms)).await?;
+    let l10n = &page.l10n;
+    let store = page.root.store().map_err(|error| HttpError::busy(error.message(l10n)))?;
     let ids: Vec<_> = holds.iter().map(|hold| hold.id).collect();
     let made = statement::posted_at(store.as_ref(), &ids).await;
-    let made = made.map_err(|error| Refusal::failed(error.to_string()))?;
+    let made = made.map_err(|error| HttpError::internal(error.to_string()))?;
     // The oldest first; one that is older than the blocks that were searched comes before them all.
     holds.sort_by_key(|hold| made.iter().find(|(id, _)| *id == hold.id).map(|(_, at_ms)| *at_ms));
-    let table = tables::holds(&words_of(words, &query.format), &holds, &made, wall_ms, &page.clock);
+    let table = tables::holds(&list_localizer(l10n, &query.format), &holds, &made, wall_ms, &page.clock);
     if let Some(file) = file("holds", &query.format, &table) {
         return file;
     }
     let link = |row: usize| holds.get(row).map(|hold| customer_path(hold.account.owner()));
-    let section = Section::new(words.say("holds-list")).note(words.say("holds-note"));
-    let sections = vec![section.table(words, &table, &words.say("holds-none"), link).files(HOLDS)];
-    draw(&page, &words.say("holds-title"), Sheet { tab: HOLDS, sections, ..Sheet::default() })
+    let section = Section::new(l10n.tr("holds-list")).note(l10n.tr("holds-note"));
+    let sections = vec![section.table(l10n, &table, &l10n.tr("holds-none"), link).files(HOLDS)];
+    render(&page, &l10n.tr("holds-title"), PageLayout { tab: HOLDS, sections, ..PageLayout::default() })
 }
 
-pub(super) async fn alerts(page: Page<ViewAccounts, Accounts>, query: actix_web::web::Query<Query>) -> Answer {
-    let (alerts, names) = look(&page, |root, _| (root.last_alerts(LISTED_MAX), Names::of(root))).await?;
-    let words = &page.words;
+pub(super) async fn alerts(
+    page: Page<ViewAccounts, AccountsState>,
+    query: actix_web::web::Query<ListQuery>,
+) -> HttpResult {
+    let (alerts, names) = query_root(&page, |root, _| (root.last_alerts(LISTED_MAX), StoreNames::of(root))).await?;
+    let l10n = &page.l10n;
     let names = super::names_for(&page, &query.format, names);
-    let table = tables::alerts(&words_of(words, &query.format), &alerts, &names, &page.clock);
+    let table = tables::alerts(&list_localizer(l10n, &query.format), &alerts, &names, &page.clock);
     if let Some(file) = file("alerts", &query.format, &table) {
         return file;
     }
-    let sections = vec![list(words, "alerts-list", &table, "alerts-none").files(ALERTS)];
-    draw(&page, &words.say("alerts-title"), Sheet { tab: ALERTS, sections, ..Sheet::default() })
+    let sections = vec![list(l10n, "alerts-list", &table, "alerts-none").files(ALERTS)];
+    render(&page, &l10n.tr("alerts-title"), PageLayout { tab: ALERTS, sections, ..PageLayout::default() })
 }
 
-pub(super) async fn budgets(page: Page<ViewAccounts, Accounts>, query: actix_web::web::Query<Query>) -> Answer {
-    budgets_shown(&page, &query, told(&page.words, &query.done)).await
+pub(super) async fn budgets(
+    page: Page<ViewAccounts, AccountsState>,
+    query: actix_web::web::Query<ListQuery>,
+) -> HttpResult {
+    budgets_shown(&page, &query, flash_for(&page.l10n, &query.done)).await
 }
 
-async fn budgets_shown<R>(page: &Page<R, Accounts>, query: &Query, told: Told) -> Answer {
-    let words = &page.words;
-    let budgets = look(page, |root, _| root.budgets_now()).await?;
-    let table = tables::budgets(&words_of(words, &query.format), &budgets);
+async fn budgets_shown<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash) -> HttpResult {
+    let l10n = &page.l10n;
+    let budgets = query_root(page, |root, _| root.budgets_now()).await?;
+    let table = tables::budgets(&list_localizer(l10n, &query.format), &budgets);
     if let Some(file) = file("budgets", &query.format, &table) {
         return file;
     }
-    let mut section =
-        list(words, "budgets-list", &table, "budgets-none").note(words.say("budgets-note")).files(BUDGETS);
+    let mut section = list(l10n, "budgets-list", &table, "budgets-none").note(l10n.tr("budgets-note")).files(BUDGETS);
     if page.may(Right::ChangeAccounts) {
-        section.forms.push(budget_form(words, &budgets));
+        section.forms.push(budget_form(l10n, &budgets));
     }
-    let sheet = Sheet { told, tab: BUDGETS, sections: vec![section], ..Sheet::default() };
-    draw(page, &words.say("budgets-title"), sheet)
+    let layout = PageLayout { flash, tab: BUDGETS, sections: vec![section], ..PageLayout::default() };
+    render(page, &l10n.tr("budgets-title"), layout)
 }
 
 /// Parse the programme, campaign and budget. The error is a translated message.
-fn budget_of(words: &Words, sent: &Filled) -> Result<(u32, u32, Option<i64>), String> {
+fn budget_of(l10n: &Localizer, sent: &FormData) -> Result<(u32, u32, Option<i64>), String> {
     let number = |name: &str, key: &str| {
         let given = text(sent, name);
-        given.parse::<u32>().map_err(|_| words.with(key, [("given", given.into())]))
+        given.parse::<u32>().map_err(|_| l10n.tr_with(key, [("given", given.into())]))
     };
-    let most = given(sent, "budget").map(|_| amount(&typed_amount(sent, "budget")));
-    let most = most.transpose().map_err(|error| error.said(words))?;
+    let most = field_value(sent, "budget").map(|_| amount(&typed_amount(sent, "budget")));
+    let most = most.transpose().map_err(|error| error.message(l10n))?;
     Ok((number("asset", "refused-programme-number")?, number("campaign", "refused-campaign-number")?, most))
 }
 
-pub(super) async fn set_budget(page: Page<ChangeAccounts, Accounts>, sent: web::body::Form<Filled>) -> Answer {
-    let (words, wanted) = (page.words, sent.clone());
+pub(super) async fn set_budget(
+    page: Page<ChangeAccounts, AccountsState>,
+    sent: web::body::FormBody<FormData>,
+) -> HttpResult {
+    let l10n = page.l10n;
+    let wanted = sent.clone();
     let saved = ask(&page, Vec::new(), move |root, now| {
-        let (asset, campaign, most) = budget_of(&words, &wanted).map_err(Refusal::against_rules)?;
-        let stale = budget_form(&words, &root.budgets_now()).stale(&words, &wanted);
+        let (asset, campaign, most) = budget_of(&l10n, &wanted).map_err(HttpError::against_rules)?;
+        let stale = budget_form(&l10n, &root.budgets_now()).stale(&l10n, &wanted);
         if stale.is_none() {
             root.mark_time(now);
             root.set_budget(asset, campaign, most);
         }
         Ok(stale)
     });
-    let told = match saved.await.flatten() {
+    let flash = match saved.await.flatten() {
         Ok(None) => {
             super::log::write(&page, "budgets", &serde_json::Value::Null, &super::log::form(&sent), None).await;
-            return Ok(seen_at(&format!("{BUDGETS}?done=saved")));
+            return Ok(redirect(&format!("{BUDGETS}?done=saved")));
         }
         Ok(Some(stale)) => stale,
-        Err(refusal) => Told::refused(refusal, sent.into_inner()),
+        Err(refusal) => Flash::refused(refusal, sent.into_inner()),
     };
-    budgets_shown(&page, &Query::default(), told).await
+    budgets_shown(&page, &ListQuery::default(), flash).await
 }
 
-fn budget_form(words: &Words, budgets: &[BudgetNow]) -> Form {
-    let form = Form::post(words.say("budget-set"), BUDGETS, vec![button("set", words.say("save"))]).fields(vec![
-        field(words, "campaign", "column-campaign", Kind::Whole),
-        field(words, "asset", "field-programme", Kind::Whole).with("1"),
-        field(words, "budget", "field-budget", Kind::Amount).optional(),
+fn budget_form(l10n: &Localizer, budgets: &[BudgetNow]) -> Form {
+    let form = Form::post(l10n.tr("budget-set"), BUDGETS, vec![button("set", l10n.tr("save"))]).fields(vec![
+        field(l10n, "campaign", "column-campaign", FieldKind::Whole),
+        field(l10n, "asset", "field-programme", FieldKind::Whole).with("1"),
+        field(l10n, "budget", "field-budget", FieldKind::Amount).optional(),
     ]);
     budgets.iter().fold(form.guarded(), |form, now| {
-        let label = format!("{} {}", words.say("column-campaign"), now.campaign);
+        let label = format!("{} {}", l10n.tr("column-campaign"), now.campaign);
         form.watching(format!("{}.{}", now.asset, now.campaign), label, now.budget.map(decimal).unwrap_or_default())
     })
 }

@@ -2,19 +2,19 @@
 //! statements stay the record of every amount.
 
 use domain::loyalty::phone::masked;
-use migrations::changes::{self, Change};
+use migrations::changes::{self, LoggedChange};
 use serde_json::{Map, Value, json};
-use web::forms::Filled;
+use web::forms::FormData;
 use web::page::Page;
 
-use super::Accounts;
+use super::AccountsState;
 use crate::desk::words::{card_word, decimal, wallet_word};
-use crate::machine::Now;
+use crate::machine::InputTime;
 use crate::machine::root::Root;
 use crate::recovery::{AREA, DeskChange};
 
 /// What an administrator can change about a customer.
-pub(super) fn customer(root: &Root, owner: u64, now: Now) -> Value {
+pub(super) fn customer(root: &Root, owner: u64, now: InputTime) -> Value {
     let Some(it) = root.customer(owner) else { return Value::Null };
     let cards = it.cards.iter().map(|card| {
         format!("{} {} {}", masked(&card.number), card_word(card.state), card.day_max.map(decimal).unwrap_or_default())
@@ -35,7 +35,7 @@ pub(super) fn customer(root: &Root, owner: u64, now: Now) -> Value {
 }
 
 /// A submitted form, for what has no earlier state.
-pub(super) fn form(sent: &Filled) -> Value {
+pub(super) fn form(sent: &FormData) -> Value {
     let shown = sent
         .iter()
         .filter(|(name, value)| !value.is_empty() && !["operation", web::forms::stale::SEEN].contains(&name.as_str()));
@@ -46,27 +46,27 @@ pub(super) fn form(sent: &Filled) -> Value {
 }
 
 pub(super) async fn write<R>(
-    page: &Page<R, Accounts>,
+    page: &Page<R, AccountsState>,
     subject: &str,
     before: &Value,
     after: &Value,
     redo: Option<DeskChange>,
 ) {
-    write_change(page, Change::between(AREA, subject, before, after), redo).await;
+    write_change(page, LoggedChange::between(AREA, subject, before, after), redo).await;
 }
 
-pub(super) async fn write_change<R>(page: &Page<R, Accounts>, change: Change, redo: Option<DeskChange>) {
+pub(super) async fn write_change<R>(page: &Page<R, AccountsState>, change: LoggedChange, redo: Option<DeskChange>) {
     let subject = change.subject.clone();
-    let change = Change { redo: redo.as_ref().map(DeskChange::redo).or(change.redo.clone()), ..change };
+    let change = LoggedChange { redo: redo.as_ref().map(DeskChange::redo).or(change.redo.clone()), ..change };
     let written = async {
         let transaction = page.log.begin().await?;
         if let Some(urgent) = redo.as_ref().and_then(DeskChange::urgent_part) {
             migrations::trail::write(&transaction, &urgent).await?;
         }
-        changes::write(&transaction, &page.visitor.name, page.clock.now_ms(), [change]).await?;
+        changes::write(&transaction, &page.principal.name, page.clock.now_ms(), [change]).await?;
         transaction.commit().await
     };
     if let Err(error) = written.await {
-        tracing::error!(%error, subject, who = page.visitor.name, "a change of accounts was made but not logged");
+        tracing::error!(%error, subject, who = page.principal.name, "a change of accounts was made but not logged");
     }
 }

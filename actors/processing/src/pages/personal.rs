@@ -3,58 +3,61 @@
 use actix_web::HttpResponse;
 use actix_web::http::header;
 use actix_web::web::Path;
-use migrations::changes::Change;
+use migrations::changes::LoggedChange;
 use migrations::trail::{LOG_ONLY, Redo};
 use serde_json::{Value, json};
 use web::forms::{Form, button};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
+use web::page_layout::Section;
 use web::report::export;
 use web::rights::ChangeAccounts;
-use web::sheet::Section;
-use web::texts::Words;
+use web::texts::Localizer;
 
-use super::{Accounts, Answer, change, log, look, statement};
+use super::{AccountsState, change, log, query_root, statement};
 use crate::desk::english;
-use crate::desk::tables::{self, Names};
+use crate::desk::tables::{self, StoreNames};
 use crate::desk::words::{birthday_text, decimal, wallet_word};
 use crate::machine::customer::Customer;
 use crate::machine::root::PeopleError;
 use crate::personal_data::{self, RECEIPTS_MAX};
 use crate::recovery::{AREA, DeskChange};
-use crate::statement::Wanted;
+use crate::statement::StatementQuery;
 
-type Keeper = Page<ChangeAccounts, Accounts>;
+type PersonalDataPage = Page<ChangeAccounts, AccountsState>;
 
-pub(super) fn section(words: &Words, path: &str) -> Section {
-    let mut section = Section::new(words.say("personal-title"));
-    section.links.push((words.say("personal-export"), format!("{path}/personal-data")));
-    let erase = button("erase", words.say("personal-erase")).asks(words.say("personal-erase-sure"));
-    section
-        .forms
-        .push(Form::post(words.say("personal-erase"), path, vec![erase]).note(words.say("personal-erase-note")));
+pub(super) fn section(l10n: &Localizer, path: &str) -> Section {
+    let mut section = Section::new(l10n.tr("personal-title"));
+    section.links.push((l10n.tr("personal-export"), format!("{path}/personal-data")));
+    let erase = button("erase", l10n.tr("personal-erase")).asks(l10n.tr("personal-erase-sure"));
+    section.forms.push(Form::post(l10n.tr("personal-erase"), path, vec![erase]).note(l10n.tr("personal-erase-note")));
     section
 }
 
-async fn records(page: &Keeper, owner: u64) -> Result<Vec<Customer>, Refusal> {
-    let records = look(page, move |root, _| root.records_of(owner)).await?;
-    if records.is_empty() { Err(Refusal::not_found(page.say("refused-no-customer"))) } else { Ok(records) }
+async fn records(page: &PersonalDataPage, owner: u64) -> Result<Vec<Customer>, HttpError> {
+    let records = query_root(page, move |root, _| root.records_of(owner)).await?;
+    if records.is_empty() { Err(HttpError::not_found(page.tr("refused-no-customer"))) } else { Ok(records) }
 }
 
-fn entry(owner: u64, action: &'static str) -> Change {
-    Change { area: AREA, subject: owner.to_string(), action, ..Change::default() }
+fn entry(owner: u64, action: &'static str) -> LoggedChange {
+    LoggedChange { area: AREA, subject: owner.to_string(), action, ..LoggedChange::default() }
 }
 
-async fn wallets(page: &Keeper, owner: u64) -> Result<Vec<Value>, Refusal> {
-    let (all, names) = look(page, move |root, now| (root.wallets_now(owner, now.moment.day), Names::of(root))).await?;
+async fn wallets(page: &PersonalDataPage, owner: u64) -> Result<Vec<Value>, HttpError> {
+    let (all, names) =
+        query_root(page, move |root, now| (root.wallets_now(owner, now.moment.day), StoreNames::of(root))).await?;
     let mut wallets = Vec::new();
     for wallet in all {
-        let wanted =
-            Wanted { wallet: wallet.account, as_of: None, lines_max: statement::LINES_EXPORTED, with_rights: false };
-        let read = statement::read_all(&page.words, &page.root, "", &wanted).await?;
+        let wanted = StatementQuery {
+            wallet: wallet.account,
+            as_of: None,
+            lines_max: statement::LINES_EXPORTED,
+            with_rights: false,
+        };
+        let read = statement::read_all(&page.l10n, &page.root, "", &wanted).await?;
         let (.., movements) =
             export::file("", "json", &tables::statement(&english(), &read.lines, &names, &page.clock))?;
-        let movements: Value = serde_json::from_slice(&movements).map_err(Refusal::failed)?;
+        let movements: Value = serde_json::from_slice(&movements).map_err(HttpError::internal)?;
         wallets.push(json!({
             "wallet": wallet_word(wallet.wallet), "balance": decimal(wallet.balance), "limit": decimal(wallet.limit),
             "movements": movements, "has_older_movements": read.next.is_some(),
@@ -63,19 +66,20 @@ async fn wallets(page: &Keeper, owner: u64) -> Result<Vec<Value>, Refusal> {
     Ok(wallets)
 }
 
-async fn copy_of(page: &Keeper, owner: u64) -> Answer {
+async fn copy_of(page: &PersonalDataPage, owner: u64) -> HttpResult {
     let mut copies = Vec::new();
     for record in records(page, owner).await? {
         let mut cards = Vec::new();
         for card in &record.cards {
-            let purchases = personal_data::purchases(&page.log.reader, &card.number).await.map_err(Refusal::failed)?;
+            let purchases =
+                personal_data::purchases(&page.log.reader, &card.number).await.map_err(HttpError::internal)?;
             cards.push(json!({
                 "number": card.number, "state": card.state, "purchases": purchases.found,
                 "has_older_purchases": purchases.found.len() == RECEIPTS_MAX,
                 "damaged_receipts": purchases.damaged.len(),
             }));
         }
-        let changes = personal_data::changes(&page.log.reader, record.owner).await.map_err(Refusal::failed)?;
+        let changes = personal_data::changes(&page.log.reader, record.owner).await.map_err(HttpError::internal)?;
         let wallets = wallets(page, record.owner).await?;
         copies.push(json!({
             "customer": record.owner, "name": record.name, "birthday": record.birthday.map(birthday_text),
@@ -92,15 +96,15 @@ async fn copy_of(page: &Keeper, owner: u64) -> Answer {
         .body(body))
 }
 
-pub(super) async fn download(page: Keeper, owner: Path<u64>) -> Answer {
+pub(super) async fn download(page: PersonalDataPage, owner: Path<u64>) -> HttpResult {
     copy_of(&page, *owner).await
 }
 
 /// The book is last, because it alone says whose the rest is. So an erasure that breaks off can be repeated.
-pub(super) async fn erase(page: &Keeper, owner: u64) -> Result<(), Refusal> {
+pub(super) async fn erase(page: &PersonalDataPage, owner: u64) -> Result<(), HttpError> {
     change(page, Vec::new(), move |root, now| root.require_settled(owner, now.moment.day)).await?;
-    page.trail.flush().await.map_err(Refusal::failed)?;
-    personal_data::forget(&page.log, &records(page, owner).await?).await.map_err(Refusal::failed)?;
+    page.trail.flush().await.map_err(HttpError::internal)?;
+    personal_data::forget(&page.log, &records(page, owner).await?).await.map_err(HttpError::internal)?;
     let erased = change(page, Vec::new(), move |root, now| {
         root.require_settled(owner, now.moment.day)?;
         root.erase(owner);
@@ -111,19 +115,19 @@ pub(super) async fn erase(page: &Keeper, owner: u64) -> Result<(), Refusal> {
     Ok(())
 }
 
-async fn owner_of(page: &Keeper, number: String) -> Result<u64, Refusal> {
-    look(page, move |root, _| root.owner_of(&number))
+async fn owner_of(page: &PersonalDataPage, number: String) -> Result<u64, HttpError> {
+    query_root(page, move |root, _| root.owner_of(&number))
         .await?
-        .map_err(|_| Refusal::not_found(page.say("refused-no-customer")))
+        .map_err(|_| HttpError::not_found(page.tr("refused-no-customer")))
 }
 
-pub(super) async fn api_export(page: Keeper, number: Path<String>) -> Answer {
+pub(super) async fn api_export(page: PersonalDataPage, number: Path<String>) -> HttpResult {
     let copy = async { copy_of(&page, owner_of(&page, number.into_inner()).await?).await };
-    copy.await.map_err(Refusal::as_json)
+    copy.await.map_err(HttpError::as_json)
 }
 
-pub(super) async fn api_erase(page: Keeper, number: Path<String>) -> Answer {
-    let owner = owner_of(&page, number.into_inner()).await.map_err(Refusal::as_json)?;
-    erase(&page, owner).await.map_err(Refusal::as_json)?;
+pub(super) async fn api_erase(page: PersonalDataPage, number: Path<String>) -> HttpResult {
+    let owner = owner_of(&page, number.into_inner()).await.map_err(HttpError::as_json)?;
+    erase(&page, owner).await.map_err(HttpError::as_json)?;
     Ok(HttpResponse::Ok().json(json!({ "customer": owner })))
 }

@@ -1,18 +1,18 @@
 //! The page of requests that need a second person's approval.
 
-use web::forms::{ACTION, Filled, Form, button, text};
+use web::forms::{ACTION, Form, FormData, button, text};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
+use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::rights::{ChangeAccounts, Right, ViewAccounts};
-use web::sheet::{Section, Sheet, Told, seen_at};
-use web::texts::Words;
+use web::texts::Localizer;
 
-use super::{Accounts, Answer, Query, by, draw, file, list, log, look, told, words_of};
+use super::{AccountsState, ListQuery, by, file, flash_for, list, list_localizer, log, query_root, render};
 use crate::desk::changes;
 use crate::desk::english;
-use crate::desk::tables::{self, Names};
+use crate::desk::tables::{self, StoreNames};
 use crate::desk::words::{operation_of, operation_text};
-use crate::machine::root::{Request, RequestState};
+use crate::machine::root::{PendingApproval, RequestState};
 use crate::recovery::DeskChange;
 use serde_json::json;
 
@@ -20,71 +20,83 @@ pub(super) const PATH: &str = "/accounts/requests";
 /// Most waiting requests that are shown with their buttons.
 const WAITING_SHOWN: usize = 50;
 
-pub(super) async fn page(page: Page<ViewAccounts, Accounts>, query: actix_web::web::Query<Query>) -> Answer {
-    shown(&page, &query, told(&page.words, &query.done)).await
+pub(super) async fn page(
+    page: Page<ViewAccounts, AccountsState>,
+    query: actix_web::web::Query<ListQuery>,
+) -> HttpResult {
+    shown(&page, &query, flash_for(&page.l10n, &query.done)).await
 }
 
-async fn shown<R>(page: &Page<R, Accounts>, query: &Query, told: Told) -> Answer {
-    let (requests, names) = look(page, |root, _| {
+async fn shown<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash) -> HttpResult {
+    let (requests, names) = query_root(page, |root, _| {
         let mut requests: Vec<_> = root.requests().cloned().collect();
         requests.sort_by_key(|request| std::cmp::Reverse(request.wall_ms));
-        (requests, Names::of(root))
+        (requests, StoreNames::of(root))
     })
     .await?;
-    let (words, clock) = (&page.words, &page.clock);
+    let l10n = &page.l10n;
+    let clock = &page.clock;
     let names = super::names_for(page, &query.format, names);
-    let made = tables::requests(&words_of(words, &query.format), requests.iter(), &names, clock);
+    let made = tables::requests(&list_localizer(l10n, &query.format), requests.iter(), &names, clock);
     if let Some(file) = file("requests", &query.format, &made) {
         return file;
     }
     let mut sections = waiting(page, &requests, &names);
-    sections.push(list(words, "requests-all", &made, "requests-none").files(PATH));
-    draw(page, &words.say("requests-title"), Sheet { told, tab: PATH, sections, ..Sheet::default() })
+    sections.push(list(l10n, "requests-all", &made, "requests-none").files(PATH));
+    render(page, &l10n.tr("requests-title"), PageLayout { flash, tab: PATH, sections, ..PageLayout::default() })
 }
 
 /// A section with its buttons for each of these requests that is waiting.
-pub(super) fn waiting<R>(page: &Page<R, Accounts>, requests: &[Request], names: &Names) -> Vec<Section> {
-    let (words, clock) = (&page.words, &page.clock);
+pub(super) fn waiting<R>(
+    page: &Page<R, AccountsState>,
+    requests: &[PendingApproval],
+    names: &StoreNames,
+) -> Vec<Section> {
+    let l10n = &page.l10n;
+    let clock = &page.clock;
     let waiting = requests.iter().filter(|request| request.state == RequestState::Waits).take(WAITING_SHOWN);
     waiting
         .map(|request| {
-            let is_own = request.by.0 == page.visitor.name;
-            let by = words.with("request-title", [("name", request.by.0.as_str().into())]);
+            let is_own = request.by.0 == page.principal.name;
+            let by = l10n.tr_with("request-title", [("name", request.by.0.as_str().into())]);
             let mut section = Section::new(by);
             section.facts = vec![
-                (words.say("column-what"), tables::asked_text(words, &request.what, names)),
-                (words.say("column-since"), words.time(request.wall_ms, clock)),
-                (words.say("column-operation"), operation_text(request.operation)),
+                (l10n.tr("column-what"), tables::request_text(l10n, &request.what, names)),
+                (l10n.tr("column-since"), l10n.time(request.wall_ms, clock)),
+                (l10n.tr("column-operation"), operation_text(request.operation)),
             ];
             if page.may(Right::ChangeAccounts) {
-                section.forms.push(form(words, request, is_own));
+                section.forms.push(form(l10n, request, is_own));
             }
-            if is_own { section.note(words.say("refused-same-person")) } else { section }
+            if is_own { section.note(l10n.tr("refused-same-person")) } else { section }
         })
         .collect()
 }
 
 /// Withdrawing your own request needs no confirmation, since it can be made again. Deciding another's is final.
-fn form(words: &Words, request: &Request, is_own: bool) -> Form {
+fn form(l10n: &Localizer, request: &PendingApproval, is_own: bool) -> Form {
     let buttons = match is_own {
-        true => vec![button("refuse", words.say("request-take-back"))],
+        true => vec![button("refuse", l10n.tr("request-take-back"))],
         false => vec![
-            button("allow", words.say("request-allow")).asks(words.say("request-allow-sure")),
-            button("refuse", words.say("request-refuse")).asks(words.say("request-refuse-sure")),
+            button("allow", l10n.tr("request-allow")).asks(l10n.tr("request-allow-sure")),
+            button("refuse", l10n.tr("request-refuse")).asks(l10n.tr("request-refuse-sure")),
         ],
     };
     Form::post("", PATH, buttons).hidden("operation", operation_text(request.operation))
 }
 
-pub(super) async fn judge(page: Page<ChangeAccounts, Accounts>, sent: web::body::Form<Filled>) -> Answer {
+pub(super) async fn judge(
+    page: Page<ChangeAccounts, AccountsState>,
+    sent: web::body::FormBody<FormData>,
+) -> HttpResult {
     match decide(&page, &sent).await {
-        Ok(()) => Ok(seen_at(&format!("{PATH}?done=saved"))),
-        Err(refusal) => shown(&page, &Query::default(), Told::refused(refusal, sent.into_inner())).await,
+        Ok(()) => Ok(redirect(&format!("{PATH}?done=saved"))),
+        Err(refusal) => shown(&page, &ListQuery::default(), Flash::refused(refusal, sent.into_inner())).await,
     }
 }
 
-async fn decide(page: &Page<ChangeAccounts, Accounts>, sent: &Filled) -> Result<(), Refusal> {
-    let bad = |key: &str| Refusal::bad_request(page.say(key));
+async fn decide(page: &Page<ChangeAccounts, AccountsState>, sent: &FormData) -> Result<(), HttpError> {
+    let bad = |key: &str| HttpError::bad_request(page.tr(key));
     let operation = operation_of(text(sent, "operation")).ok_or_else(|| bad("refused-request-unnamed"))?;
     let allow = match text(sent, ACTION) {
         "allow" => true,
@@ -94,8 +106,9 @@ async fn decide(page: &Page<ChangeAccounts, Accounts>, sent: &Filled) -> Result<
     let person = by(page);
     let judged = super::change(page, vec![operation.line(1)], move |root, now| {
         let request = root.requests().find(|request| request.operation == operation);
-        let what =
-            request.map(|it| format!("{}: {}", it.by.0, tables::asked_text(&english(), &it.what, &Names::of(root))));
+        let what = request.map(|approval| {
+            format!("{}: {}", approval.by.0, tables::request_text(&english(), &approval.what, &StoreNames::of(root)))
+        });
         changes::judge(root, operation, &person, allow, now).map(|_| what)
     });
     let what = judged.await?;

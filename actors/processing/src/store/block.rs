@@ -13,14 +13,14 @@ const REMOVED: u32 = u32::MAX;
 
 /// The last block: its number and its hash. An empty book has number 0 and a hash of zeros.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Head {
+pub struct BookHead {
     pub number: u64,
     pub hash: [u8; 32],
 }
 
 /// A piece of the machine's state besides the ledger. `None`: removed.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Row {
+pub struct StateRow {
     pub space: u16,
     pub key: Vec<u8>,
     pub value: Option<Vec<u8>>,
@@ -28,7 +28,7 @@ pub struct Row {
 
 /// 32 accounts of the ledger, as of the block they are appended with.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Page {
+pub struct AccountPage {
     pub number: u32,
     pub bytes: Vec<u8>,
 }
@@ -44,14 +44,21 @@ pub struct Block {
     /// Postings in their encoding, back to back.
     pub postings: Vec<u8>,
     pub posting_count: u32,
-    pub rows: Vec<Row>,
+    pub rows: Vec<StateRow>,
     pub previous: [u8; 32],
     pub hash: [u8; 32],
 }
 
 impl Block {
     /// The block after `head`.
-    pub fn seal(head: Head, elapsed_ms: u64, day: i32, postings: Vec<u8>, posting_count: u32, rows: Vec<Row>) -> Block {
+    pub fn seal(
+        head: BookHead,
+        elapsed_ms: u64,
+        day: i32,
+        postings: Vec<u8>,
+        posting_count: u32,
+        rows: Vec<StateRow>,
+    ) -> Block {
         let mut block = Block {
             number: head.number + 1,
             elapsed_ms,
@@ -66,12 +73,12 @@ impl Block {
         block
     }
 
-    pub fn head(&self) -> Head {
-        Head { number: self.number, hash: self.hash }
+    pub fn head(&self) -> BookHead {
+        BookHead { number: self.number, hash: self.hash }
     }
 
     /// Check that this block follows `head` and matches its hash.
-    pub fn check_follows(&self, head: Head) -> Result<(), StoreError> {
+    pub fn check_follows(&self, head: BookHead) -> Result<(), StoreError> {
         if self.number != head.number + 1 {
             return Err(StoreError::OutOfOrder { head: head.number, got: self.number });
         }
@@ -113,7 +120,7 @@ impl Block {
 
     /// The first block in the bytes, and the bytes after it. Its hash is read, not checked.
     pub fn decode(bytes: &[u8]) -> Result<(Block, &[u8]), StoreError> {
-        let mut bytes = Bytes { rest: bytes };
+        let mut bytes = ByteReader { rest: bytes };
         let number = bytes.u64()?;
         let elapsed_ms = bytes.u64()?;
         let day = bytes.u32()? as i32;
@@ -128,7 +135,7 @@ impl Block {
 }
 
 /// Count, then space, key and value of each.
-pub(super) fn encode_rows(rows: &[Row]) -> Vec<u8> {
+pub(super) fn encode_rows(rows: &[StateRow]) -> Vec<u8> {
     let length: usize = rows.iter().map(|row| 10 + row.key.len() + row.value.as_ref().map_or(0, Vec::len)).sum();
     let mut out = Vec::with_capacity(4 + length);
     out.extend_from_slice(&(rows.len() as u32).to_le_bytes());
@@ -143,8 +150,8 @@ pub(super) fn encode_rows(rows: &[Row]) -> Vec<u8> {
 }
 
 /// Decode rows; trailing bytes are an error.
-pub(super) fn decode_rows(bytes: &[u8]) -> Result<Vec<Row>, StoreError> {
-    let mut bytes = Bytes { rest: bytes };
+pub(super) fn decode_rows(bytes: &[u8]) -> Result<Vec<StateRow>, StoreError> {
+    let mut bytes = ByteReader { rest: bytes };
     let rows = bytes.rows()?;
     if !bytes.rest.is_empty() {
         return Err(StoreError::damaged("there are bytes after the rows of a block"));
@@ -153,11 +160,11 @@ pub(super) fn decode_rows(bytes: &[u8]) -> Result<Vec<Row>, StoreError> {
 }
 
 /// Reads little-endian values off the front of bytes that are not trusted.
-pub(super) struct Bytes<'a> {
+pub(super) struct ByteReader<'a> {
     pub(super) rest: &'a [u8],
 }
 
-impl<'a> Bytes<'a> {
+impl<'a> ByteReader<'a> {
     pub(super) fn take(&mut self, length: usize) -> Result<&'a [u8], StoreError> {
         let (taken, rest) =
             self.rest.split_at_checked(length).ok_or_else(|| StoreError::damaged("a block ends too early"))?;
@@ -185,7 +192,7 @@ impl<'a> Bytes<'a> {
         self.array()
     }
 
-    fn rows(&mut self) -> Result<Vec<Row>, StoreError> {
+    fn rows(&mut self) -> Result<Vec<StateRow>, StoreError> {
         let count = self.u32()?;
         let mut rows = Vec::new();
         for _ in 0..count {
@@ -197,7 +204,7 @@ impl<'a> Bytes<'a> {
                 REMOVED => None,
                 length => Some(self.take(length as usize)?.to_vec()),
             };
-            rows.push(Row { space, key, value });
+            rows.push(StateRow { space, key, value });
         }
         Ok(rows)
     }

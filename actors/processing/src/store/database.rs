@@ -21,7 +21,7 @@ use tokio::sync::Mutex;
 
 use super::block::{decode_rows, encode_rows};
 use super::run::{RunHead, RunPage};
-use super::{Block, Head, Loading, Page, READ_BYTES_MAX, Row, SavedPage, Store, StoreError};
+use super::{AccountPage, Block, BookHead, BookSink, BookStore, READ_BYTES_MAX, SavedPage, StateRow, StoreError};
 
 /// Batch sizes. The largest binds 2,048 values in four columns; SQLite allows 32,766 and PostgreSQL 65,535.
 const ROWS_A_STATEMENT: [usize; 4] = [512, 64, 8, 1];
@@ -35,7 +35,7 @@ pub(crate) const POSTGRES_CONNECTIONS_MAX: u32 = 4;
 pub struct DatabaseStore {
     database: Database,
     /// The cached head; `None` if it must be read again. Only the holder of this lock may write.
-    head: Mutex<Option<Head>>,
+    head: Mutex<Option<BookHead>>,
     /// Checked in every transaction that writes, if several processes could write.
     fence: Option<Fence>,
 }
@@ -66,7 +66,7 @@ impl DatabaseStore {
         Ok(self.database.close().await?)
     }
 
-    async fn read_head(&self) -> Result<Head, StoreError> {
+    async fn read_head(&self) -> Result<BookHead, StoreError> {
         let last = account_block::Entity::find()
             .select_only()
             .columns([account_block::Column::Number, account_block::Column::Hash])
@@ -74,8 +74,8 @@ impl DatabaseStore {
             .into_tuple::<(i64, Vec<u8>)>()
             .one(&self.database.writer)
             .await?;
-        last.map_or(Ok(Head::default()), |(number, bytes)| {
-            Ok(Head { number: number as u64, hash: hash(number, bytes)? })
+        last.map_or(Ok(BookHead::default()), |(number, bytes)| {
+            Ok(BookHead { number: number as u64, hash: hash(number, bytes)? })
         })
     }
 
@@ -90,7 +90,7 @@ impl DatabaseStore {
         Ok(transaction)
     }
 
-    async fn write(&self, block: Block, pages: Vec<Page>) -> Result<(), StoreError> {
+    async fn write(&self, block: Block, pages: Vec<AccountPage>) -> Result<(), StoreError> {
         let as_of = block.number as i64;
         let failed = |error| sort_out(as_of as u64, error);
         let changes = account_block::ActiveModel {
@@ -144,7 +144,7 @@ fn parts<T>(mut items: Vec<T>) -> impl Iterator<Item = Vec<T>> {
     })
 }
 
-async fn write_rows(database: &impl ConnectionTrait, rows: Vec<Row>) -> Result<(), DbErr> {
+async fn write_rows(database: &impl ConnectionTrait, rows: Vec<StateRow>) -> Result<(), DbErr> {
     // The last write of a key is the one that counts, and PostgreSQL accepts a key only once per statement.
     let last: BTreeMap<(u16, Vec<u8>), Option<Vec<u8>>> =
         rows.into_iter().map(|row| ((row.space, row.key), row.value)).collect();
@@ -180,7 +180,7 @@ async fn write_rows(database: &impl ConnectionTrait, rows: Vec<Row>) -> Result<(
     Ok(())
 }
 
-async fn write_pages(database: &impl ConnectionTrait, as_of: i64, pages: Vec<Page>) -> Result<(), DbErr> {
+async fn write_pages(database: &impl ConnectionTrait, as_of: i64, pages: Vec<AccountPage>) -> Result<(), DbErr> {
     let last: BTreeMap<u32, Vec<u8>> = pages.into_iter().map(|page| (page.number, page.bytes)).collect();
     let of = |(number, bytes): (u32, Vec<u8>)| account_page::ActiveModel {
         number: Set(number.into()),
@@ -211,14 +211,14 @@ fn saved_page(model: account_page::Model) -> Result<SavedPage, StoreError> {
     let number = u32::try_from(model.number);
     match number {
         Ok(number) if model.checksum == i64::from(page_checksum(model.number, model.as_of, &model.bytes)) => {
-            Ok(SavedPage { page: Page { number, bytes: model.bytes }, as_of: model.as_of as u64 })
+            Ok(SavedPage { page: AccountPage { number, bytes: model.bytes }, as_of: model.as_of as u64 })
         }
         _ => Err(StoreError::damaged(format!("page {} of the accounts", model.number))),
     }
 }
 
-fn saved_row(model: account_row::Model) -> Result<Row, StoreError> {
-    Ok(Row { space: space(model.space)?, key: model.key, value: Some(model.value) })
+fn saved_row(model: account_row::Model) -> Result<StateRow, StoreError> {
+    Ok(StateRow { space: space(model.space)?, key: model.key, value: Some(model.value) })
 }
 
 fn space(number: i32) -> Result<u16, StoreError> {
@@ -266,8 +266,8 @@ fn sort_out(block: u64, error: DbErr) -> StoreError {
 }
 
 #[async_trait]
-impl Store for DatabaseStore {
-    async fn append(&self, block: Block, pages: Vec<Page>) -> Result<(), StoreError> {
+impl BookStore for DatabaseStore {
+    async fn append(&self, block: Block, pages: Vec<AccountPage>) -> Result<(), StoreError> {
         let mut head = self.head.lock().await;
         let before = match *head {
             Some(before) => before,
@@ -285,7 +285,7 @@ impl Store for DatabaseStore {
         Ok(())
     }
 
-    async fn load(&self, into: &mut dyn Loading) -> Result<Head, StoreError> {
+    async fn load(&self, into: &mut dyn BookSink) -> Result<BookHead, StoreError> {
         let mut oldest: Option<u64> = None;
         let mut pages = account_page::Entity::find()
             .order_by_asc(account_page::Column::Number)
@@ -326,7 +326,7 @@ impl Store for DatabaseStore {
         Ok(head)
     }
 
-    async fn rows(&self, space: u16, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<Row>, StoreError> {
+    async fn rows(&self, space: u16, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<StateRow>, StoreError> {
         let rows = account_row::Entity::find()
             .filter(account_row::Column::Space.eq(i32::from(space)))
             .filter(account_row::Column::Key.gte(from.to_vec()))
@@ -371,7 +371,7 @@ impl Store for DatabaseStore {
         pages.into_iter().map(saved_page).collect()
     }
 
-    async fn head(&self) -> Result<Head, StoreError> {
+    async fn head(&self) -> Result<BookHead, StoreError> {
         let mut head = self.head.lock().await;
         if head.is_none() {
             *head = Some(self.read_head().await?);

@@ -6,9 +6,9 @@
 
 use std::io::{self, Read, Write};
 
-use super::block::{BLOCK_BYTES_MAX, Block, Head};
-use super::verify::{Fault, Verified, Verifier};
-use super::{Store, StoreError};
+use super::block::{BLOCK_BYTES_MAX, Block, BookHead};
+use super::verify::{BookFault, VerifiedBook, Verifier};
+use super::{BookStore, StoreError};
 
 const MAGIC: &[u8; 8] = b"OSBOOK01";
 /// Blocks that are read at once.
@@ -27,25 +27,29 @@ pub enum ExportError {
     #[error("the export is damaged after block {0}")]
     Damaged(u64),
     #[error(transparent)]
-    Fault(#[from] Fault),
+    Fault(#[from] BookFault),
 }
 
 /// What an export holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Exported {
+pub struct ExportSummary {
     pub node: u32,
-    pub head: Head,
+    pub head: BookHead,
     /// The hash of the whole file before it, for comparing copies.
     pub hash: [u8; 32],
 }
 
 /// Write all blocks committed so far.
-pub async fn export(store: &dyn Store, node: u32, out: &mut (dyn Write + Send)) -> Result<Exported, ExportError> {
+pub async fn export(
+    store: &dyn BookStore,
+    node: u32,
+    out: &mut (dyn Write + Send),
+) -> Result<ExportSummary, ExportError> {
     let end = store.head().await?;
-    let mut out = Hashing { inner: out, hasher: blake3::Hasher::new() };
+    let mut out = HashingStream { inner: out, hasher: blake3::Hasher::new() };
     out.write_all(MAGIC)?;
     out.write_all(&node.to_le_bytes())?;
-    let mut head = Head::default();
+    let mut head = BookHead::default();
     let mut bytes = Vec::new();
     while head.number < end.number {
         let blocks = store.blocks(head.number + 1, BLOCKS_AT_ONCE).await?;
@@ -67,15 +71,15 @@ pub async fn export(store: &dyn Store, node: u32, out: &mut (dyn Write + Send)) 
     let hash = *out.hasher.finalize().as_bytes();
     out.inner.write_all(&hash)?;
     out.inner.flush()?;
-    Ok(Exported { node, head, hash })
+    Ok(ExportSummary { node, head, hash })
 }
 
-struct Hashing<T> {
+struct HashingStream<T> {
     inner: T,
     hasher: blake3::Hasher,
 }
 
-impl<T: Write> Write for Hashing<T> {
+impl<T: Write> Write for HashingStream<T> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let written = self.inner.write(bytes)?;
         self.hasher.update(&bytes[..written]);
@@ -87,7 +91,7 @@ impl<T: Write> Write for Hashing<T> {
     }
 }
 
-impl<T: Read> Read for Hashing<T> {
+impl<T: Read> Read for HashingStream<T> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
         let length = self.inner.read(into)?;
         self.hasher.update(&into[..length]);
@@ -96,19 +100,19 @@ impl<T: Read> Read for Hashing<T> {
 }
 
 /// Reads an export block by block. Give it a buffered reader.
-pub struct Export<R> {
-    input: Hashing<R>,
+pub struct ExportReader<R> {
+    input: HashingStream<R>,
     node: u32,
-    head: Head,
-    exported: Option<Exported>,
+    head: BookHead,
+    exported: Option<ExportSummary>,
 }
 
-impl<R: Read> Export<R> {
-    pub fn open(input: R) -> Result<Export<R>, ExportError> {
-        let mut export = Export {
-            input: Hashing { inner: input, hasher: blake3::Hasher::new() },
+impl<R: Read> ExportReader<R> {
+    pub fn open(input: R) -> Result<ExportReader<R>, ExportError> {
+        let mut export = ExportReader {
+            input: HashingStream { inner: input, hasher: blake3::Hasher::new() },
             node: 0,
-            head: Head::default(),
+            head: BookHead::default(),
             exported: None,
         };
         if export.take::<8>().ok().as_ref() != Some(MAGIC) {
@@ -148,7 +152,7 @@ impl<R: Read> Export<R> {
     }
 
     /// The summary, once the whole file has been read.
-    pub fn exported(&self) -> Option<Exported> {
+    pub fn exported(&self) -> Option<ExportSummary> {
         self.exported
     }
 
@@ -161,7 +165,7 @@ impl<R: Read> Export<R> {
         if count != self.head.number || last != self.head.hash || written != hash || !nothing_follows {
             return Err(ExportError::Damaged(self.head.number));
         }
-        self.exported = Some(Exported { node: self.node, head: self.head, hash });
+        self.exported = Some(ExportSummary { node: self.node, head: self.head, hash });
         Ok(())
     }
 
@@ -176,8 +180,8 @@ impl<R: Read> Export<R> {
 }
 
 /// Verify an export without the book it was made from.
-pub fn verify_export(input: impl Read) -> Result<(Exported, Verified), ExportError> {
-    let mut export = Export::open(input)?;
+pub fn verify_export(input: impl Read) -> Result<(ExportSummary, VerifiedBook), ExportError> {
+    let mut export = ExportReader::open(input)?;
     let mut verifier = Verifier::new();
     while let Some(block) = export.next_block()? {
         verifier.block(&block)?;

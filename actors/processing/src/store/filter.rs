@@ -10,18 +10,18 @@ const BITS_SET: u32 = 6;
 const WORDS_A_LINE: usize = 8;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Filter {
+pub(super) struct IdFilter {
     words: Vec<u64>,
 }
 
-impl Filter {
-    pub(super) fn for_ids(count: usize) -> Filter {
+impl IdFilter {
+    pub(super) fn for_ids(count: usize) -> IdFilter {
         let lines = (count * BITS_AN_ID).div_ceil(WORDS_A_LINE * 64).max(1);
-        Filter { words: vec![0; lines * WORDS_A_LINE] }
+        IdFilter { words: vec![0; lines * WORDS_A_LINE] }
     }
 
-    pub(super) fn of_words(words: Vec<u64>) -> Option<Filter> {
-        (!words.is_empty() && words.len().is_multiple_of(WORDS_A_LINE)).then_some(Filter { words })
+    pub(super) fn of_words(words: Vec<u64>) -> Option<IdFilter> {
+        (!words.is_empty() && words.len().is_multiple_of(WORDS_A_LINE)).then_some(IdFilter { words })
     }
 
     pub(super) fn words(&self) -> &[u64] {

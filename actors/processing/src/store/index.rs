@@ -10,11 +10,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use domain::ledger::transfer::{POST_PENDING, VOID_PENDING};
-use domain::ledger::{Code, Posting, TransferId, decode};
+use domain::ledger::{Posting, ResultCode, TransferId, decode};
 use rustc_hash::FxHashMap;
 
-use super::run::{self, Built, Run, RunHead};
-use super::{Block, Store, StoreError};
+use super::run::{self, BuiltRun, IndexRun, RunHead};
+use super::{Block, BookStore, StoreError};
 
 /// Ids of a run: about 20 MB on disk and 1.3 MB in memory.
 pub const RUN_IDS: usize = 1_000_000;
@@ -22,51 +22,51 @@ pub const RUN_IDS: usize = 1_000_000;
 const SCAN_BLOCKS: usize = 256;
 
 #[derive(Debug)]
-pub struct Index {
-    runs: Vec<Run>,
+pub struct TransferIndex {
+    runs: Vec<IndexRun>,
     /// Ids of the run being built. Lookups use them until it is written.
-    sealing: Option<Arc<Tail>>,
-    tail: Tail,
+    sealing: Option<Arc<IndexTail>>,
+    tail: IndexTail,
     run_ids: usize,
 }
 
 /// Ids of the blocks since the last run.
 #[derive(Debug)]
-pub(super) struct Tail {
+pub(super) struct IndexTail {
     pub(super) first_block: u64,
     pub(super) last_block: u64,
     /// Ids read from blocks, and ended holds. The ledger may not have these in memory.
-    ids: FxHashMap<TransferId, Places>,
+    ids: FxHashMap<TransferId, BlockOffsets>,
     /// Ids that the ledger has in memory, with their blocks. They are collected only to build the run.
     fresh: Vec<(TransferId, u32)>,
 }
 
 /// Offsets from the tail's first block: where a transfer was posted, and where its hold ended.
 #[derive(Clone, Copy, Debug)]
-struct Places {
+struct BlockOffsets {
     posted: u32,
     ended: u32,
 }
 
 const NOWHERE: u32 = u32::MAX;
 
-impl Places {
+impl BlockOffsets {
     fn offsets(self) -> impl Iterator<Item = u32> {
         [self.posted, self.ended].into_iter().filter(|offset| *offset != NOWHERE)
     }
 }
 
-impl Tail {
-    fn after(block: u64) -> Tail {
-        Tail { first_block: block + 1, last_block: block, ids: FxHashMap::default(), fresh: Vec::new() }
+impl IndexTail {
+    fn after(block: u64) -> IndexTail {
+        IndexTail { first_block: block + 1, last_block: block, ids: FxHashMap::default(), fresh: Vec::new() }
     }
 
     fn offset(&self, block: u64) -> u32 {
         u32::try_from(block - self.first_block).expect("a run has fewer blocks than a u32 counts")
     }
 
-    fn places(&mut self, id: TransferId) -> &mut Places {
-        self.ids.entry(id).or_insert(Places { posted: NOWHERE, ended: NOWHERE })
+    fn places(&mut self, id: TransferId) -> &mut BlockOffsets {
+        self.ids.entry(id).or_insert(BlockOffsets { posted: NOWHERE, ended: NOWHERE })
     }
 
     fn read(&mut self, block: u64, posting: &Posting) {
@@ -105,21 +105,21 @@ impl Tail {
 
 /// The hold that a capture or a void ended.
 fn ended_hold(posting: &Posting) -> Option<TransferId> {
-    let ended = posting.code == Code::Created && posting.transfer.flags & (POST_PENDING | VOID_PENDING) != 0;
+    let ended = posting.code == ResultCode::Created && posting.transfer.flags & (POST_PENDING | VOID_PENDING) != 0;
     ended.then_some(posting.transfer.pending)
 }
 
 /// Ids to be built into a run on another thread.
 #[derive(Debug)]
-pub struct Sealing {
+pub struct PendingRun {
     number: u32,
-    tail: Arc<Tail>,
+    tail: Arc<IndexTail>,
 }
 
-impl Sealing {
+impl PendingRun {
     /// Sorting takes about 0.1 s, so do not call this on a thread that serves requests.
-    pub fn build(self) -> Built {
-        Built::of(self.number, &self.tail)
+    pub fn build(self) -> BuiltRun {
+        BuiltRun::of(self.number, &self.tail)
     }
 }
 
@@ -134,7 +134,7 @@ pub struct Lookup {
 
 /// The book's record of an id.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Found {
+pub struct IndexedTransfer {
     pub posting: Posting,
     /// The block that has it.
     pub block: u64,
@@ -144,14 +144,15 @@ pub struct Found {
 
 impl Lookup {
     /// Read the id's record from the book.
-    pub async fn follow(mut self, store: &dyn Store) -> Result<Option<Found>, StoreError> {
+    pub async fn follow(mut self, store: &dyn BookStore) -> Result<Option<IndexedTransfer>, StoreError> {
         for (run, page, first_block) in self.pages {
             let bytes = store.run_page(run, page).await?;
             let bytes = bytes
                 .ok_or_else(|| StoreError::damaged(format!("page {page} of run {run} of the index is missing")))?;
             self.blocks.extend(run::find(run, page, &bytes, self.id)?.map(|offset| first_block + u64::from(offset)));
         }
-        let (mut found, mut end) = (None, None);
+        let mut found = None;
+        let mut end = None;
         for number in &self.blocks {
             let blocks = store.blocks(*number, 1).await?;
             let block = blocks.first().filter(|block| block.number == *number);
@@ -165,16 +166,16 @@ impl Lookup {
             })?;
         }
         match found {
-            Some((posting, block)) => Ok(Some(Found { posting, block, end })),
+            Some((posting, block)) => Ok(Some(IndexedTransfer { posting, block, end })),
             None if self.blocks.is_empty() => Ok(None),
             None => Err(StoreError::damaged("the index of transfers names a block that does not have the transfer")),
         }
     }
 }
 
-impl Index {
+impl TransferIndex {
     /// Load the runs, and scan the blocks after the last. `run_ids`: how many ids make a run.
-    pub async fn open_with(store: &dyn Store, run_ids: usize) -> Result<Index, StoreError> {
+    pub async fn open_with(store: &dyn BookStore, run_ids: usize) -> Result<TransferIndex, StoreError> {
         let head = store.head().await?;
         let heads = store.runs().await?;
         let runs = match read_runs(&heads, head.number) {
@@ -186,7 +187,7 @@ impl Index {
             }
         };
         let after = runs.last().map_or(0, |run| run.last_block);
-        let mut index = Index { runs, sealing: None, tail: Tail::after(after), run_ids };
+        let mut index = TransferIndex { runs, sealing: None, tail: IndexTail::after(after), run_ids };
         loop {
             let blocks = store.blocks(index.tail.last_block + 1, SCAN_BLOCKS).await?;
             if blocks.is_empty() {
@@ -222,18 +223,18 @@ impl Index {
     }
 
     /// Start a run if there are enough ids, or retry one that was not written. Build one at a time, and pass the
-    /// written run to [`Index::sealed`].
-    pub fn seal(&mut self) -> Option<Sealing> {
+    /// written run to [`TransferIndex::sealed`].
+    pub fn seal(&mut self) -> Option<PendingRun> {
         if self.is_due(0) {
-            let next = Tail::after(self.tail.last_block);
+            let next = IndexTail::after(self.tail.last_block);
             self.sealing = Some(Arc::new(std::mem::replace(&mut self.tail, next)));
         }
         let tail = self.sealing.clone()?;
-        Some(Sealing { number: self.runs.len() as u32, tail })
+        Some(PendingRun { number: self.runs.len() as u32, tail })
     }
 
     /// The run is written.
-    pub fn sealed(&mut self, run: Run) {
+    pub fn sealed(&mut self, run: IndexRun) {
         debug_assert_eq!(run.number as usize, self.runs.len(), "runs are written one at a time");
         self.sealing = None;
         self.runs.push(run);
@@ -252,25 +253,25 @@ impl Index {
         }
     }
 
-    pub async fn find(&self, store: &dyn Store, id: TransferId) -> Result<Option<Found>, StoreError> {
+    pub async fn find(&self, store: &dyn BookStore, id: TransferId) -> Result<Option<IndexedTransfer>, StoreError> {
         self.look(id).follow(store).await
     }
 
     /// How many ids are in memory, and how many runs there are.
     pub fn size(&self) -> (usize, usize) {
-        (self.tails().map(Tail::len).sum(), self.runs.len())
+        (self.tails().map(IndexTail::len).sum(), self.runs.len())
     }
 
-    fn tails(&self) -> impl Iterator<Item = &Tail> {
+    fn tails(&self) -> impl Iterator<Item = &IndexTail> {
         self.sealing.as_deref().into_iter().chain([&self.tail])
     }
 }
 
 /// None: they are damaged, have gaps, or belong to another book.
-fn read_runs(heads: &[RunHead], last_block: u64) -> Option<Vec<Run>> {
-    let mut runs: Vec<Run> = Vec::with_capacity(heads.len());
+fn read_runs(heads: &[RunHead], last_block: u64) -> Option<Vec<IndexRun>> {
+    let mut runs: Vec<IndexRun> = Vec::with_capacity(heads.len());
     for head in heads {
-        let run = Run::read(head)?;
+        let run = IndexRun::read(head)?;
         let after = runs.last().map_or(0, |run| run.last_block);
         if run.number as usize != runs.len() || run.first_block != after + 1 || run.last_block > last_block {
             return None;

@@ -2,9 +2,9 @@
 
 use domain::ledger::TransferId;
 
-use super::filter::Filter;
-use super::index::Tail;
-use super::{Store, StoreError};
+use super::filter::IdFilter;
+use super::index::IndexTail;
+use super::{BookStore, StoreError};
 
 /// Ids on a page: one read of 10 KB finds an id.
 const PAGE_IDS: usize = 512;
@@ -33,27 +33,27 @@ pub struct RunHead {
 
 /// A run that can be searched.
 #[derive(Clone, Debug)]
-pub struct Run {
+pub struct IndexRun {
     pub(super) number: u32,
     pub(super) first_block: u64,
     pub(super) last_block: u64,
     last: TransferId,
     /// The first id of each page.
     firsts: Vec<TransferId>,
-    filter: Filter,
+    filter: IdFilter,
 }
 
 /// A run that is not written yet.
 #[derive(Debug)]
-pub struct Built {
-    run: Run,
+pub struct BuiltRun {
+    run: IndexRun,
     pages: Vec<RunPage>,
 }
 
-impl Built {
-    pub(super) fn of(number: u32, tail: &Tail) -> Built {
+impl BuiltRun {
+    pub(super) fn of(number: u32, tail: &IndexTail) -> BuiltRun {
         let ids = tail.sorted();
-        let mut filter = Filter::for_ids(ids.len());
+        let mut filter = IdFilter::for_ids(ids.len());
         for (id, _) in &ids {
             filter.add(id.0);
         }
@@ -68,7 +68,7 @@ impl Built {
             RunPage { run: number, page, bytes }
         };
         let pages = (0..).zip(chunks(&ids)).map(page).collect();
-        let run = Run {
+        let run = IndexRun {
             number,
             first_block: tail.first_block,
             last_block: tail.last_block,
@@ -76,11 +76,11 @@ impl Built {
             firsts: chunks(&ids).map(|ids| ids[0].0).collect(),
             filter,
         };
-        Built { run, pages }
+        BuiltRun { run, pages }
     }
 
     /// Pages first, the head last: a run without a head does not count.
-    pub async fn write(mut self, store: &dyn Store) -> Result<Run, StoreError> {
+    pub async fn write(mut self, store: &dyn BookStore) -> Result<IndexRun, StoreError> {
         while !self.pages.is_empty() {
             let rest = self.pages.split_off(self.pages.len().min(PAGES_AT_ONCE));
             store.save_run_pages(std::mem::replace(&mut self.pages, rest)).await?;
@@ -90,7 +90,7 @@ impl Built {
     }
 }
 
-impl Run {
+impl IndexRun {
     pub(super) fn maybe(&self, id: TransferId) -> bool {
         id <= self.last && self.firsts.first().is_some_and(|first| *first <= id) && self.filter.maybe(id.0)
     }
@@ -117,7 +117,7 @@ impl Run {
     }
 
     /// None: damaged.
-    pub(super) fn read(head: &RunHead) -> Option<Run> {
+    pub(super) fn read(head: &RunHead) -> Option<IndexRun> {
         let (bytes, checksum) = head.bytes.split_last_chunk::<4>()?;
         let RunHead { number, first_block, last_block, .. } = *head;
         if head_checksum(number, first_block, last_block, bytes) != u32::from_le_bytes(*checksum) {
@@ -127,13 +127,13 @@ impl Run {
         let (count, bytes) = bytes.split_first_chunk::<4>()?;
         let (firsts, words) = bytes.split_at_checked(u32::from_le_bytes(*count) as usize * 16)?;
         let words = words.as_chunks::<8>().0.iter().map(|word| u64::from_le_bytes(*word)).collect();
-        Some(Run {
+        Some(IndexRun {
             number,
             first_block,
             last_block,
             last: TransferId(u128::from_le_bytes(*last)),
             firsts: firsts.as_chunks::<16>().0.iter().map(|id| TransferId(u128::from_le_bytes(*id))).collect(),
-            filter: Filter::of_words(words)?,
+            filter: IdFilter::of_words(words)?,
         })
     }
 }

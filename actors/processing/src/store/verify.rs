@@ -6,11 +6,11 @@
 
 use std::collections::BTreeMap;
 
-use domain::ledger::{Account, AccountId, AccountKind, Code, Ledger, OVER_LIMIT, Posting};
+use domain::ledger::{Account, AccountId, AccountKind, Ledger, OVER_LIMIT, Posting, ResultCode};
 use rustc_hash::FxHashMap;
 
 use super::index::each_posting;
-use super::{Block, Head, Row, SavedPage, Store, StoreError};
+use super::{Block, BookHead, BookStore, SavedPage, StateRow, StoreError};
 
 /// Duplicate ids are detected within a window of one to two times this size, which keeps memory bounded.
 const IDS_REMEMBERED: usize = 1_000_000;
@@ -24,7 +24,7 @@ const KEY_BYTES_MAX: usize = 256;
 /// The first inconsistency found.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{sentence}")]
-pub struct Fault {
+pub struct BookFault {
     /// The block that is wrong, or the one as of which something is wrong.
     pub block: u64,
     /// The affected account, row or page, if any.
@@ -35,15 +35,15 @@ pub struct Fault {
 #[derive(Debug, thiserror::Error)]
 pub enum VerifyError {
     #[error(transparent)]
-    Fault(#[from] Fault),
+    Fault(#[from] BookFault),
     #[error("the account book could not be read to its end")]
     Store(#[source] StoreError),
 }
 
 /// A summary of the verified book.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Verified {
-    pub head: Head,
+pub struct VerifiedBook {
+    pub head: BookHead,
     pub postings: u64,
     pub accounts: u64,
     pub pages: u64,
@@ -56,7 +56,7 @@ pub struct Verified {
 #[derive(Debug, Default)]
 pub struct Verifier {
     ledger: Ledger,
-    head: Head,
+    head: BookHead,
     postings: u64,
     pages: u64,
     rows: u64,
@@ -72,12 +72,12 @@ impl Verifier {
     }
 
     /// The last block that was replayed.
-    pub fn head(&self) -> Head {
+    pub fn head(&self) -> BookHead {
         self.head
     }
 
     /// Replay the next block.
-    pub fn block(&mut self, block: &Block) -> Result<(), Fault> {
+    pub fn block(&mut self, block: &Block) -> Result<(), BookFault> {
         let number = block.number;
         block.check_follows(self.head).map_err(|error| fault(self.head.number + 1, None, error.to_string()))?;
         let mut wrong = None;
@@ -107,17 +107,17 @@ impl Verifier {
         Ok(())
     }
 
-    fn post(&mut self, block: u64, elapsed_ms: u64, posting: &Posting) -> Result<(), Fault> {
+    fn post(&mut self, block: u64, elapsed_ms: u64, posting: &Posting) -> Result<(), BookFault> {
         let transfer = &posting.transfer;
         let name = format_args!("{:032x}", transfer.id.0).to_string();
         let wrong = |what: &str| Err(fault(block, Some(&name), format!("block {block}: transfer {name} {what}")));
-        let before = self.ledger.known(transfer.id);
-        if posting.code == Code::Created && before.is_some_and(|known| known.is_posted()) {
+        let before = self.ledger.known_transfer(transfer.id);
+        if posting.code == ResultCode::Created && before.is_some_and(|known| known.is_posted()) {
             return wrong("is posted a second time");
         }
         let amounts =
             [transfer.amount, posting.held].into_iter().chain(transfer.slices.iter().map(|slice| slice.amount));
-        if posting.code == Code::Created && amounts.clone().any(|amount| amount < 0) {
+        if posting.code == ResultCode::Created && amounts.clone().any(|amount| amount < 0) {
             return wrong("has an amount below zero");
         }
         let fits = |id: AccountId| {
@@ -137,8 +137,9 @@ impl Verifier {
     }
 
     /// Compare a page as of the block that was replayed last.
-    pub fn page(&mut self, saved: &SavedPage) -> Result<(), Fault> {
-        let (number, as_of) = (saved.page.number, saved.as_of);
+    pub fn page(&mut self, saved: &SavedPage) -> Result<(), BookFault> {
+        let number = saved.page.number;
+        let as_of = saved.as_of;
         let name = format!("page {number}");
         let mut page = Ledger::new();
         page.load_page(0, &saved.page.bytes, as_of)
@@ -163,8 +164,9 @@ impl Verifier {
     }
 
     /// Compare a row. Call after the last block.
-    pub fn row(&mut self, row: &Row) -> Result<(), Fault> {
-        let (space, block) = (row.space, self.head.number);
+    pub fn row(&mut self, row: &StateRow) -> Result<(), BookFault> {
+        let space = row.space;
+        let block = self.head.number;
         let name = row_name(space, &row.key);
         let written = self.last_values.remove(&(space, row.key.clone()));
         let kept = row.value.as_deref().map(short_hash);
@@ -176,7 +178,7 @@ impl Verifier {
     }
 
     /// Call after the last row, to detect missing ones.
-    pub fn rows_end(&self) -> Result<(), Fault> {
+    pub fn rows_end(&self) -> Result<(), BookFault> {
         match self.last_values.keys().min() {
             Some((space, key)) => {
                 let name = row_name(*space, key);
@@ -187,7 +189,7 @@ impl Verifier {
     }
 
     /// Call after the last block.
-    pub fn finish(mut self) -> Result<Verified, Fault> {
+    pub fn finish(mut self) -> Result<VerifiedBook, BookFault> {
         let mut balances = BTreeMap::new();
         let ids: Vec<AccountId> = self.ledger.accounts().map(|(_, account)| account.id).collect();
         for id in &ids {
@@ -201,7 +203,7 @@ impl Verifier {
                 account.map_or(0, |account| i128::from(account.credits_posted) - i128::from(account.debits_posted));
         }
         self.ledger.check().map_err(|sentence| fault(self.head.number, None, sentence))?;
-        Ok(Verified {
+        Ok(VerifiedBook {
             head: self.head,
             postings: self.postings,
             accounts: ids.len() as u64,
@@ -213,7 +215,7 @@ impl Verifier {
 }
 
 /// Verify a whole book, block by block, with little memory. `done` gets the number of each valid block.
-pub async fn verify(store: &dyn Store, mut done: impl FnMut(u64) + Send) -> Result<Verified, VerifyError> {
+pub async fn verify(store: &dyn BookStore, mut done: impl FnMut(u64) + Send) -> Result<VerifiedBook, VerifyError> {
     let mut verifier = Verifier::new();
     let head = store.head().await.map_err(|error| unreadable(error, 0))?;
     let order = pages_by_block(store).await?;
@@ -247,7 +249,7 @@ pub async fn verify(store: &dyn Store, mut done: impl FnMut(u64) + Send) -> Resu
 }
 
 /// Block and number of every page, the oldest first.
-async fn pages_by_block(store: &dyn Store) -> Result<Vec<(u64, u32)>, VerifyError> {
+async fn pages_by_block(store: &dyn BookStore) -> Result<Vec<(u64, u32)>, VerifyError> {
     let mut order = Vec::new();
     let mut from = Some(0);
     while let Some(number) = from {
@@ -259,7 +261,7 @@ async fn pages_by_block(store: &dyn Store) -> Result<Vec<(u64, u32)>, VerifyErro
     Ok(order)
 }
 
-async fn verify_rows(store: &dyn Store, verifier: &mut Verifier) -> Result<(), VerifyError> {
+async fn verify_rows(store: &dyn BookStore, verifier: &mut Verifier) -> Result<(), VerifyError> {
     let to = [0xFF; KEY_BYTES_MAX];
     let number = verifier.head().number;
     let mut spaces = store.spaces().await.map_err(|error| unreadable(error, number))?;
@@ -280,8 +282,8 @@ async fn verify_rows(store: &dyn Store, verifier: &mut Verifier) -> Result<(), V
     Ok(verifier.rows_end()?)
 }
 
-fn fault(block: u64, place: Option<&str>, sentence: String) -> Fault {
-    Fault { block, place: place.map(str::to_owned), sentence }
+fn fault(block: u64, place: Option<&str>, sentence: String) -> BookFault {
+    BookFault { block, place: place.map(str::to_owned), sentence }
 }
 
 /// Corruption is a fault of the book; other read errors are not.

@@ -41,7 +41,8 @@ impl MemoryDisk {
     /// sector by itself. A sector that was not written is zeros, or the file ends before it.
     pub(crate) fn crash(&self, seed: u64) {
         let mut platter = self.platter();
-        let (synced, length) = (platter.synced, platter.bytes.len());
+        let synced = platter.synced;
+        let length = platter.bytes.len();
         let mut random = seed;
         let all_or_none = match next(&mut random) & 3 {
             0 => Some(true),

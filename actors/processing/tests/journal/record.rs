@@ -4,7 +4,7 @@
 //! Anything else that is wrong was right once and was acknowledged, so it is damage and is never cut away.
 
 use processing::store::block::BLOCK_BYTES_MAX;
-use processing::store::{Block, Page, StoreError};
+use processing::store::{AccountPage, Block, StoreError};
 
 use super::disk::{Disk, SECTOR_BYTES};
 use super::refused;
@@ -20,7 +20,7 @@ const END: u8 = 0xA5;
 
 pub(crate) struct Record {
     pub(crate) block: Block,
-    pub(crate) pages: Vec<Page>,
+    pub(crate) pages: Vec<AccountPage>,
 }
 
 /// What stands at a place in the file.
@@ -31,7 +31,7 @@ pub(crate) enum Found {
     End,
 }
 
-pub(crate) fn encode(block: &Block, pages: &[Page]) -> Result<Vec<u8>, StoreError> {
+pub(crate) fn encode(block: &Block, pages: &[AccountPage]) -> Result<Vec<u8>, StoreError> {
     let mut out = vec![0; HEAD_BYTES];
     block.encode(&mut out);
     out.extend_from_slice(&(pages.len() as u32).to_le_bytes());
@@ -62,7 +62,7 @@ fn decode(body: &[u8]) -> Result<Record, StoreError> {
         let (page, after) = number(rest)?;
         let (length, after) = number(after)?;
         let (bytes, after) = after.split_at_checked(length as usize).ok_or_else(short)?;
-        pages.push(Page { number: page, bytes: bytes.to_vec() });
+        pages.push(AccountPage { number: page, bytes: bytes.to_vec() });
         rest = after;
     }
     if rest != [END] {

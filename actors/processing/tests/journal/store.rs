@@ -14,7 +14,7 @@ use std::sync::{Mutex, MutexGuard};
 use async_trait::async_trait;
 
 use processing::store::run::{RunHead, RunPage};
-use processing::store::{Block, Head, Loading, Page, Row, SavedPage, Store, StoreError};
+use processing::store::{AccountPage, Block, BookHead, BookSink, BookStore, SavedPage, StateRow, StoreError};
 
 use disk::Disk;
 use record::Found;
@@ -31,7 +31,7 @@ struct State {
     length: u64,
     /// Where the record of each block begins.
     starts: Vec<u64>,
-    head: Head,
+    head: BookHead,
     rows: BTreeMap<(u16, Vec<u8>), Vec<u8>>,
     pages: BTreeMap<u32, SavedPage>,
     /// Derived: rebuilt after each start.
@@ -54,7 +54,7 @@ impl JournalStore {
             disk,
             length: 0,
             starts: Vec::new(),
-            head: Head::default(),
+            head: BookHead::default(),
             rows: BTreeMap::new(),
             pages: BTreeMap::new(),
             runs: BTreeMap::new(),
@@ -82,8 +82,8 @@ impl JournalStore {
         self.state.lock().expect("nothing panics while it holds the book")
     }
 
-    /// [`Store::append`] without a runtime.
-    pub(crate) fn write(&self, block: &Block, pages: Vec<Page>) -> Result<(), StoreError> {
+    /// [`BookStore::append`] without a runtime.
+    pub(crate) fn write(&self, block: &Block, pages: Vec<AccountPage>) -> Result<(), StoreError> {
         let mut state = self.state();
         if state.broken {
             return Err(StoreError::Refused("it is to be opened again after a failed write".to_owned()));
@@ -109,14 +109,14 @@ impl JournalStore {
         Ok(())
     }
 
-    /// [`Store::load`] without a runtime.
-    pub(crate) fn play(&self, into: &mut dyn Loading) -> Result<Head, StoreError> {
+    /// [`BookStore::load`] without a runtime.
+    pub(crate) fn play(&self, into: &mut dyn BookSink) -> Result<BookHead, StoreError> {
         let mut state = self.state();
         for page in state.pages.values() {
             into.page(page.clone())?;
         }
         for ((space, key), value) in &state.rows {
-            into.row(Row { space: *space, key: key.clone(), value: Some(value.clone()) })?;
+            into.row(StateRow { space: *space, key: key.clone(), value: Some(value.clone()) })?;
         }
         let oldest = state.pages.values().map(|page| page.as_of).min();
         for number in into.replay_from(oldest).max(1)..=state.head.number {
@@ -125,7 +125,7 @@ impl JournalStore {
         Ok(state.head)
     }
 
-    /// [`Store::blocks`] without a runtime.
+    /// [`BookStore::blocks`] without a runtime.
     pub(crate) fn read(&self, from: u64, limit: usize) -> Result<Vec<Block>, StoreError> {
         let mut state = self.state();
         let mut blocks = Vec::new();
@@ -141,13 +141,13 @@ impl JournalStore {
         Ok(blocks)
     }
 
-    /// [`Store::rows`] without a runtime.
-    pub(crate) fn read_rows(&self, space: u16, from: &[u8], to: &[u8], limit: usize) -> Vec<Row> {
+    /// [`BookStore::rows`] without a runtime.
+    pub(crate) fn read_rows(&self, space: u16, from: &[u8], to: &[u8], limit: usize) -> Vec<StateRow> {
         if from >= to {
             return Vec::new();
         }
         let range = (space, from.to_vec())..(space, to.to_vec());
-        let row = |((space, key), value): (&(u16, Vec<u8>), &Vec<u8>)| Row {
+        let row = |((space, key), value): (&(u16, Vec<u8>), &Vec<u8>)| StateRow {
             space: *space,
             key: key.clone(),
             value: Some(value.clone()),
@@ -156,7 +156,7 @@ impl JournalStore {
     }
 
     /// The last block, without a runtime.
-    pub(crate) fn last(&self) -> Head {
+    pub(crate) fn last(&self) -> BookHead {
         self.state().head
     }
 
@@ -168,7 +168,7 @@ impl JournalStore {
 }
 
 impl State {
-    fn take_in(&mut self, block: &Block, pages: Vec<Page>, end: u64) {
+    fn take_in(&mut self, block: &Block, pages: Vec<AccountPage>, end: u64) {
         self.starts.push(self.length);
         self.length = end;
         self.head = block.head();
@@ -194,16 +194,16 @@ impl State {
 }
 
 #[async_trait]
-impl Store for JournalStore {
-    async fn append(&self, block: Block, pages: Vec<Page>) -> Result<(), StoreError> {
+impl BookStore for JournalStore {
+    async fn append(&self, block: Block, pages: Vec<AccountPage>) -> Result<(), StoreError> {
         self.write(&block, pages)
     }
 
-    async fn load(&self, into: &mut dyn Loading) -> Result<Head, StoreError> {
+    async fn load(&self, into: &mut dyn BookSink) -> Result<BookHead, StoreError> {
         self.play(into)
     }
 
-    async fn rows(&self, space: u16, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<Row>, StoreError> {
+    async fn rows(&self, space: u16, from: &[u8], to: &[u8], limit: usize) -> Result<Vec<StateRow>, StoreError> {
         Ok(self.read_rows(space, from, to, limit))
     }
 
@@ -220,7 +220,7 @@ impl Store for JournalStore {
         Ok(self.state().pages.range(from..).take(limit).map(|(_, page)| page.clone()).collect())
     }
 
-    async fn head(&self) -> Result<Head, StoreError> {
+    async fn head(&self) -> Result<BookHead, StoreError> {
         Ok(self.last())
     }
 

@@ -14,15 +14,15 @@ use domain::tender::Wallet;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::requests::RequestError;
-use messages::v1::accounts::{AccountOperation, Authorisation, Authorise, Settled};
-use processing::keeper::{Book, Door, Keeper, Making};
-use processing::line::{Line, Talk};
-use processing::machine::customer::{Card, CardState, Customer, Held};
-use processing::machine::root::{self, Asked, AskedFor, Root};
-use processing::machine::subordinate::{Policy, Subordinate};
-use processing::root_side::{Beside, RootAnswers};
-use processing::store::Store;
-use processing::store_side::StoreTalk;
+use messages::v1::accounts::{AccountOperation, Authorisation, Authorise, ReceiptSettlement};
+use processing::ledger_writer::{BookLocation, LedgerFactory, LedgerHandle, LedgerWriter};
+use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
+use processing::machine::root::{self, DeskAction, DeskRequest, Root};
+use processing::machine::subordinate::{Subordinate, SubordinatePolicy};
+use processing::root_client::{RootClient, RootConnection};
+use processing::root_side::{LocalConnection, RootRequestHandler};
+use processing::store::BookStore;
+use processing::store_side::RootSync;
 use runtime::clock::Clock;
 use runtime::node::{Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
@@ -33,7 +33,7 @@ use crate::journal_store::memory::MemoryDisk;
 
 const POINTS: u32 = 1;
 /// Longest wait for a node to reach some state.
-pub(crate) const WITHIN: Duration = Duration::from_secs(30);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(30);
 
 pub(crate) struct Purchase {
     pub(crate) client: String,
@@ -43,11 +43,11 @@ pub(crate) struct Purchase {
 }
 
 struct CutLine {
-    line: Beside,
+    line: LocalConnection,
     up: Arc<AtomicBool>,
 }
 
-impl Line for CutLine {
+impl RootConnection for CutLine {
     fn exchange(&self, body: Vec<u8>, within: Duration) -> BoxFuture<'_, Result<Vec<u8>, RequestError>> {
         Box::pin(async move {
             if !self.up.load(Ordering::Acquire) {
@@ -61,14 +61,14 @@ impl Line for CutLine {
 }
 
 pub(crate) struct Shop {
-    pub(crate) talk: Talk,
+    pub(crate) root_client: RootClient,
     pub(crate) up: Arc<AtomicBool>,
     /// The purchase at which its line comes back.
     pub(crate) back_at: u64,
 }
 
 pub(crate) struct Chain {
-    pub(crate) root: Door<Root>,
+    pub(crate) root: LedgerHandle<Root>,
     pub(crate) shops: BTreeMap<String, Shop>,
     pub(crate) node: Node,
     operations: u128,
@@ -77,61 +77,62 @@ pub(crate) struct Chain {
 fn in_memory<M: 'static>(
     machine: impl Fn() -> M + Send + Sync + 'static,
     restored: impl Fn(&mut M) + Send + Sync + 'static,
-) -> Making<M> {
+) -> LedgerFactory<M> {
     let disk = MemoryDisk::new();
-    let store = move || -> BoxFuture<'static, Result<Arc<dyn Store>, processing::store::StoreError>> {
+    let store = move || -> BoxFuture<'static, Result<Arc<dyn BookStore>, processing::store::StoreError>> {
         let opened = JournalStore::open(disk.clone());
-        Box::pin(async move { Ok(Arc::new(opened?) as Arc<dyn Store>) })
+        Box::pin(async move { Ok(Arc::new(opened?) as Arc<dyn BookStore>) })
     };
-    Making::new(Book::Own(Arc::new(store)), machine, restored)
+    LedgerFactory::new(BookLocation::Own(Arc::new(store)), machine, restored)
 }
 
 impl Chain {
     pub(crate) async fn start(stores: impl Iterator<Item = String>) -> Chain {
-        let root: Door<Root> = Door::default();
+        let root: LedgerHandle<Root> = LedgerHandle::default();
         let mut tree = Tree::new("chain");
         tree.group("accounts", Strategy::OneForOne);
-        let making = in_memory(|| Root::new(root::Policy::default()), Root::restored);
+        let factory = in_memory(|| Root::new(root::RootPolicy::default()), Root::restored);
         let opened = root.clone();
         tree.child(ChildSpec::new("accounts/root", "keeper", move || {
-            std::future::ready(Ok(Keeper::new(making.clone(), opened.clone(), Clock::system())))
+            std::future::ready(Ok(LedgerWriter::new(factory.clone(), opened.clone(), Clock::system())))
         }));
         let mut shops = BTreeMap::new();
         for store in stores {
-            let door: Door<Subordinate> = Door::default();
-            let making = in_memory(|| Subordinate::new(0, Policy::default(), false), Subordinate::restored);
-            let opened = door.clone();
+            let handle: LedgerHandle<Subordinate> = LedgerHandle::default();
+            let factory = in_memory(|| Subordinate::new(0, SubordinatePolicy::default(), false), Subordinate::restored);
+            let opened = handle.clone();
             tree.child(ChildSpec::new(format!("accounts/{store}"), "keeper", move || {
-                std::future::ready(Ok(Keeper::new(making.clone(), opened.clone(), Clock::system())))
+                std::future::ready(Ok(LedgerWriter::new(factory.clone(), opened.clone(), Clock::system())))
             }));
             let up = Arc::new(AtomicBool::new(true));
             let peer = Peer { name: store.clone(), role: PeerRole::Store };
-            let line = Beside { root: RootAnswers::new(root.clone(), None), store: peer };
-            let talk = Talk::new(door, Arc::new(CutLine { line, up: up.clone() }));
-            let talking = talk.clone();
+            let line = LocalConnection { root: RootRequestHandler::new(root.clone(), None), store: peer };
+            let root_client = RootClient::new(handle, Arc::new(CutLine { line, up: up.clone() }));
+            let talking = root_client.clone();
             tree.child(ChildSpec::new(format!("talk/{store}"), "store_talk", move || {
-                std::future::ready(Ok(StoreTalk::new(talking.clone())))
+                std::future::ready(Ok(RootSync::new(talking.clone())))
             }));
-            shops.insert(store, Shop { talk, up, back_at: 0 });
+            shops.insert(store, Shop { root_client, up, back_at: 0 });
         }
         Chain { root, shops, node: tree.start().await, operations: 1 }
     }
 
     pub(crate) async fn open(&self, opening: &BTreeMap<String, i64>) {
         for (number, (client, points)) in opening.iter().enumerate() {
-            let (client, points) = (client.clone(), *points);
+            let client = client.clone();
+            let points = *points;
             let work = move |root: &mut Root, now| {
                 let card = Card { number: client, state: CardState::Active, day_max: None, pin: None };
-                let wallets = vec![Held { wallet: Wallet::Points, asset: POINTS, limit: 0 }];
+                let wallets = vec![CustomerWallet { wallet: Wallet::Points, asset: POINTS, limit: 0 }];
                 let customer = Customer { cards: vec![card], wallets, ..Customer::default() };
                 let owner = root.open_customer(customer).expect("opened");
                 if points > 0 {
                     let account = AccountId::wallet(AccountKind::Bonus, POINTS, owner);
-                    let asked = Asked {
+                    let asked = DeskRequest {
                         operation: OperationId::from_uuid((number as u128 + 1) << 100),
                         by: OperatorNumber("1".to_owned()),
                         reference: 0,
-                        what: AskedFor::Give { account, amount: points, campaign: 0, lot: None },
+                        what: DeskAction::Give { account, amount: points, campaign: 0, lot: None },
                     };
                     root.ask(&asked, now).expect("given");
                 }
@@ -146,22 +147,22 @@ impl Chain {
     }
 
     async fn settle(&self, store: &str, what: AccountOperation) {
-        let settled = Settled {
+        let settled = ReceiptSettlement {
             receipt: ReceiptId(what.operation),
             operator: OperatorNumber("1".to_owned()),
             business_day: day(),
             operations: vec![what],
         };
-        let talk = &self.shops[store].talk;
-        talk.settle(1, settled).await.expect("settled");
+        let root_client = &self.shops[store].root_client;
+        root_client.settle(1, settled).await.expect("settled");
     }
 
     /// Wait until the store's centre is at work; before that a till has nothing to give it.
     pub(crate) async fn enrolled(&self) {
         for (store, shop) in &self.shops {
-            let until = Instant::now() + WITHIN;
+            let until = Instant::now() + TIMEOUT;
             loop {
-                let ready = shop.talk.door.ask(Vec::new(), |store, _| store.standing().trusted).await;
+                let ready = shop.root_client.handle.ask(Vec::new(), |store, _| store.sync_status().trusted).await;
                 if matches!(ready, Ok(true)) {
                     break;
                 }
@@ -228,7 +229,7 @@ impl Chain {
     pub(crate) async fn spend(&mut self, purchase: &Purchase) -> bool {
         let asked = self.question(&purchase.client, purchase.spent);
         let operation = asked.operation;
-        match self.shops[&purchase.store].talk.authorise(asked).await {
+        match self.shops[&purchase.store].root_client.authorise(asked).await {
             Authorisation::Approved(approval) => {
                 let lots = approval.lots;
                 let what = self.what(operation, purchase, MovementKind::Spend, purchase.spent, lots);
@@ -256,9 +257,10 @@ impl Chain {
     /// Wait until the root has everything that stores wrote.
     pub(crate) async fn settled(&self) {
         for (store, shop) in &self.shops {
-            let until = Instant::now() + WITHIN;
+            let until = Instant::now() + TIMEOUT;
             loop {
-                let standing = shop.talk.door.ask(Vec::new(), |store, _| store.standing()).await.expect("an answer");
+                let standing =
+                    shop.root_client.handle.ask(Vec::new(), |store, _| store.sync_status()).await.expect("an answer");
                 if standing.agreed && standing.unsent == 0 && standing.waiting == 0 {
                     break;
                 }
@@ -272,7 +274,7 @@ impl Chain {
     pub(crate) async fn stands(&self, purchase: &Purchase) -> String {
         let client = purchase.client.clone();
         let root = self.root.ask(Vec::new(), move |root, now| {
-            let owner = root.whose(&client).expect("known").owner;
+            let owner = root.owner_of_number(&client).expect("known").owner;
             let account = AccountId::wallet(AccountKind::Bonus, POINTS, owner);
             let free = root.book().ledger.available(account, now.moment.day);
             let total = root.total(account);
@@ -283,11 +285,11 @@ impl Chain {
         });
         let (account, mut text) = root.await.expect("an answer");
         for (name, shop) in &self.shops {
-            let look = move |store: &mut Subordinate, now: processing::machine::Now| {
+            let look = move |store: &mut Subordinate, now: processing::machine::InputTime| {
                 let right = store.right(account, now.moment.day);
-                (right > 0).then(|| format!("right {right}, {:?}", store.standing()))
+                (right > 0).then(|| format!("right {right}, {:?}", store.sync_status()))
             };
-            if let Some(stands) = shop.talk.door.ask(Vec::new(), look).await.expect("an answer") {
+            if let Some(stands) = shop.root_client.handle.ask(Vec::new(), look).await.expect("an answer") {
                 text.push_str(&format!("\n{name}: {stands}"));
             }
         }
@@ -298,7 +300,7 @@ impl Chain {
         let opening = opening.clone();
         let work = move |root: &mut Root, _| {
             let of = |(client, opening): (&String, &i64)| {
-                let owner = root.whose(client).expect("known").owner;
+                let owner = root.owner_of_number(client).expect("known").owner;
                 let total = root.total(AccountId::wallet(AccountKind::Bonus, POINTS, owner));
                 (client.clone(), total - opening)
             };

@@ -4,7 +4,7 @@ use std::io;
 use std::net::SocketAddr;
 
 use domain::ledger::transfer::Transfer;
-use domain::ledger::{Code, Posting, encode};
+use domain::ledger::{Posting, ResultCode, encode};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
@@ -43,7 +43,9 @@ impl Client {
         bytes.extend(number.to_le_bytes());
         bytes.extend((transfers.len() as u32).to_le_bytes());
         for transfer in transfers {
-            let (asked, held, code) = (transfer.amount, 0, Code::Created);
+            let asked = transfer.amount;
+            let held = 0;
+            let code = ResultCode::Created;
             encode(&Posting { transfer: transfer.clone(), code, asked, held }, &mut bytes);
         }
         let length = (bytes.len() - 4) as u32;

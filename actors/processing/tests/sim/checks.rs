@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use domain::ledger::transfer::{TransferCode, VOID_PENDING};
-use domain::ledger::{Account, AccountId, AccountKind, Ledger, Lot, OperationId, TransferId};
+use domain::ledger::{Account, AccountId, AccountKind, Ledger, LedgerLot, OperationId, TransferId};
 use domain::receipt::account::MovementKind;
 use processing::machine::book::space;
-use processing::machine::log::{Act, Document, Entry, Range, Told};
+use processing::machine::log::{LogEntry, LogRange, RootNotice, StoreAction, StoreDocument};
 use processing::machine::root::{PeerStanding, Root};
-use processing::machine::subordinate::{Standing, Subordinate};
+use processing::machine::subordinate::{Subordinate, SyncStatus};
 
 use crate::ghost::{MONEY, POINTS};
 use crate::node::Node;
@@ -62,7 +62,7 @@ impl World {
     }
 
     /// I8 at a store.
-    pub(crate) fn watch_shop(&mut self, shop: usize, standing: &Standing) {
+    pub(crate) fn watch_shop(&mut self, shop: usize, standing: &SyncStatus) {
         let standing = (standing.incarnation, standing.epoch);
         let before = self.watch.shops.insert(shop, standing).unwrap_or_default();
         if before.0 > standing.0 || before.1 > standing.1 {
@@ -118,18 +118,18 @@ impl World {
             return Ok(());
         }
         let mut way: BTreeMap<AccountId, i64> = BTreeMap::new();
-        let range = Range { peer: store, from: here.down_next, to: peer.down_next };
+        let range = LogRange { peer: store, from: here.down_next, to: peer.down_next };
         for entry in self.root.entries(space::DOWN, range) {
-            match entry.read::<Told>().expect("what the root said can be read") {
-                Told::Grant { transfers } => {
+            match entry.read::<RootNotice>().expect("what the root said can be read") {
+                RootNotice::Grant { transfers } => {
                     transfers.iter().for_each(|grant| *way.entry(grant.credit).or_default() -= grant.amount);
                 }
-                Told::Fence { .. } => return Ok(()),
+                RootNotice::Fence { .. } => return Ok(()),
                 _ => {}
             }
         }
         for document in machine.documents().filter(|entry| entry.seq >= peer.up_next).map(read) {
-            let Act::Move(transfer) = document.act else { continue };
+            let StoreAction::Move(transfer) = document.act else { continue };
             if document.recovered {
                 continue;
             }
@@ -165,9 +165,9 @@ impl World {
     pub(crate) fn knows_its_answers(&self, shop: usize) -> Result<(), String> {
         let Some(machine) = self.shops[shop].machine() else { return Ok(()) };
         let known = |operation: uuid::Uuid, line| {
-            machine.book().ledger.known(OperationId::from_uuid(operation.as_u128()).line(line)).is_some()
+            machine.book().ledger.known_transfer(OperationId::from_uuid(operation.as_u128()).line(line)).is_some()
         };
-        let waits = machine.standing().waiting > 0;
+        let waits = machine.sync_status().waiting > 0;
         for till in self.tills.iter().filter(|till| till.shop == shop) {
             let approved = till.approved_now().filter(|operation| !known(*operation, 1));
             let taken = till.settled.iter().rev().take(20).filter(|remembered| remembered.taken && !waits);
@@ -222,7 +222,7 @@ impl World {
             return Err("I13: the root still waits for stores".to_owned());
         }
         for peer in root.peers() {
-            let here = self.shop_machine(peer.store as usize - 1).standing();
+            let here = self.shop_machine(peer.store as usize - 1).sync_status();
             let done = here.agreed
                 && here.trusted
                 && !here.recovering
@@ -246,9 +246,9 @@ impl World {
     fn logs_are_equal(&self) -> Result<(), String> {
         for peer in self.root_machine().peers() {
             let machine = self.shop_machine(peer.store as usize - 1);
-            let range = |to| Range { peer: peer.store, from: 0, to };
+            let range = |to| LogRange { peer: peer.store, from: 0, to };
             same("up", peer.store, machine.documents(), &self.root.entries(space::UP, range(peer.up_next)))?;
-            same("down", peer.store, machine.told(), &self.root.entries(space::DOWN, range(peer.down_next)))?;
+            same("down", peer.store, machine.known_balances(), &self.root.entries(space::DOWN, range(peer.down_next)))?;
         }
         Ok(())
     }
@@ -260,7 +260,7 @@ impl World {
             for remembered in &till.settled {
                 for what in &remembered.settled.operations {
                     let operation = OperationId::from_uuid(what.operation.as_u128());
-                    let lines = (2..=6).filter_map(|line| ledger.known(operation.line(line)));
+                    let lines = (2..=6).filter_map(|line| ledger.known_transfer(operation.line(line)));
                     let posted: i64 = lines.filter(|known| known.is_posted()).map(|known| known.amount).sum();
                     if posted != what.amount.minor() {
                         self.postings_of(operation);
@@ -283,10 +283,10 @@ impl World {
     fn copies_are_posted(&self) -> Result<(), String> {
         let ledger = &self.root_machine().book().ledger;
         for peer in self.root_machine().peers() {
-            let range = Range { peer: peer.store, from: 0, to: peer.down_next };
+            let range = LogRange { peer: peer.store, from: 0, to: peer.down_next };
             for entry in self.root.entries(space::DOWN, range) {
-                if let Ok(Told::Copy { transfers }) = entry.read::<Told>() {
-                    let posted = |id| ledger.known(id).is_some_and(|known| known.is_posted());
+                if let Ok(RootNotice::Copy { transfers }) = entry.read::<RootNotice>() {
+                    let posted = |id| ledger.known_transfer(id).is_some_and(|known| known.is_posted());
                     let moves = transfers.iter().filter(|transfer| transfer.flags & VOID_PENDING == 0);
                     let mut moves = moves;
                     let lost = moves.find(|t| !posted(t.id) && !posted(TransferId(t.id.0 ^ 8)));
@@ -316,7 +316,7 @@ impl World {
             let met = root.customers().filter(|customer| customer.name.is_empty() && customer.owner >> 43 == 1);
             let number = card_number(card);
             let here = met.filter(|customer| provisional(&number) == customer.owner).map(|customer| customer.owner);
-            for owner in here.chain(root.whose(&number).map(|customer| customer.owner)) {
+            for owner in here.chain(root.owner_of_number(&number).map(|customer| customer.owner)) {
                 card_of.insert(owner, card);
             }
         }
@@ -363,7 +363,8 @@ impl World {
             for asset in [MONEY, POINTS] {
                 for kind in [AccountKind::TenderIn, AccountKind::Redeemed] {
                     let id = AccountId::house(kind, asset, store, 0);
-                    let (there, here) = (balance(root, id), balance(ledger, id));
+                    let there = balance(root, id);
+                    let here = balance(ledger, id);
                     if there != here {
                         return Err(format!("I15: account {id} is {there} at the root and {here} at store {store}"));
                     }
@@ -391,7 +392,7 @@ impl World {
     fn books_are_their_blocks(&self) -> Result<(), String> {
         same_after_start("the root", &self.root, Root::new(self.root_policy()), |root| &root.book().ledger)?;
         for shop in &self.shops {
-            let policy = processing::machine::subordinate::Policy::default();
+            let policy = processing::machine::subordinate::SubordinatePolicy::default();
             let empty = Subordinate::new(1, policy, false);
             same_after_start("a store", &shop.node, empty, |store| &store.book().ledger)?;
         }
@@ -399,7 +400,7 @@ impl World {
     }
 }
 
-fn same_after_start<M: processing::machine::Machine + Send>(
+fn same_after_start<M: processing::machine::LedgerMachine + Send>(
     who: &str,
     node: &Node<M>,
     empty: M,
@@ -416,7 +417,7 @@ fn same_after_start<M: processing::machine::Machine + Send>(
 }
 
 /// All accounts on which anything was ever moved, with their lots. An account that is only open is not in a block.
-fn holdings(ledger: &Ledger) -> BTreeMap<AccountId, ([i64; 4], Vec<Lot>)> {
+fn holdings(ledger: &Ledger) -> BTreeMap<AccountId, ([i64; 4], Vec<LedgerLot>)> {
     let of = |account: &Account| {
         let sums = [account.debits_pending, account.debits_posted, account.credits_pending, account.credits_posted];
         (account.id, (sums, ledger.lots(account.id).collect()))
@@ -424,7 +425,7 @@ fn holdings(ledger: &Ledger) -> BTreeMap<AccountId, ([i64; 4], Vec<Lot>)> {
     ledger.accounts().map(|(_, account)| of(account)).filter(|(_, (sums, _))| *sums != [0; 4]).collect()
 }
 
-fn same<'e>(log: &str, store: u32, here: impl Iterator<Item = &'e Entry>, there: &[Entry]) -> Result<(), String> {
+fn same<'e>(log: &str, store: u32, here: impl Iterator<Item = &'e LogEntry>, there: &[LogEntry]) -> Result<(), String> {
     let mut there = there.iter();
     for entry in here {
         if there.next() != Some(entry) {
@@ -452,6 +453,6 @@ pub(crate) fn provisional(number: &str) -> u64 {
     1 << 43 | low & ((1 << 43) - 1)
 }
 
-fn read(entry: &Entry) -> Document {
-    entry.read::<Document>().expect("what a store wrote can be read")
+fn read(entry: &LogEntry) -> StoreDocument {
+    entry.read::<StoreDocument>().expect("what a store wrote can be read")
 }

@@ -4,8 +4,8 @@ use chrono::NaiveDate;
 use domain::money::Money;
 use domain::receipt::account::{Lot, MovementKind};
 use domain::tender::Wallet;
-use messages::v1::accounts::Identified;
-use processing::machine::given::Limited;
+use messages::v1::accounts::Identification;
+use processing::machine::award_history::LimitedRules;
 use uuid::Uuid;
 
 use crate::ghost::POINTS;
@@ -18,7 +18,8 @@ type GivenAt = (Option<(NaiveDate, Money)>, Vec<(u32, NaiveDate)>);
 
 impl World {
     fn merges(&mut self, from: usize, into: usize) -> u64 {
-        let (from_owner, into_owner) = (self.ghost.owner_at_till(from), self.ghost.owner_at_till(into));
+        let from_owner = self.ghost.owner_at_till(from);
+        let into_owner = self.ghost.owner_at_till(into);
         let number = self.root_does(|root, now| root.merge_customers(from_owner, into_owner, now));
         self.ghost.join(from, into);
         number.expect("the root is up").expect("both customers are there")
@@ -30,7 +31,7 @@ impl World {
         self.pass(SECOND_MS);
         let number = card_number(card);
         let identified = self.shop_does(shop, |machine, now| machine.identify(&number, true, now));
-        let Some(Identified::Customer(customer)) = identified else { panic!("the card is known: {identified:?}") };
+        let Some(Identification::Customer(customer)) = identified else { panic!("the card is known: {identified:?}") };
         let points = customer.wallets.into_iter().find(|state| state.wallet == Wallet::Points);
         points.map(|state| (state.earned, state.given)).expect("it has points")
     }
@@ -164,7 +165,7 @@ pub(crate) fn points_taken_back_before_they_were_given() {
 /// together when two customers turn out to be one.
 pub(crate) fn what_was_given_lately_is_known_everywhere() {
     let mut world = script(|_| ());
-    let limited = Limited { day: true, campaigns: [7].into() };
+    let limited = LimitedRules { day: true, campaigns: [7].into() };
     world.root_does(|root, _| root.set_limited(POINTS, limited));
     world.pass(SECOND_MS);
     let backup = world.root.disk.copy();

@@ -5,9 +5,9 @@ use domain::ids::OperatorNumber;
 use domain::ledger::transfer::{LotTerms, NEVER};
 use domain::ledger::{AccountId, AccountKind, OperationId, TransferId};
 use domain::tender::Wallet;
-use processing::machine::Now;
-use processing::machine::customer::{Card, CardState, Customer, Held};
-use processing::machine::root::{Asked, AskedFor, DeskError, Done, PeopleError, Root};
+use processing::machine::InputTime;
+use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
+use processing::machine::root::{DeskAction, DeskError, DeskOutcome, DeskRequest, PeopleError, Root};
 
 use crate::ghost::{MONEY, POINTS};
 use crate::till::card_number;
@@ -27,7 +27,7 @@ pub(crate) struct Effect {
 #[derive(Clone, Debug)]
 pub(crate) struct DeskOperation {
     operation: OperationId,
-    what: AskedFor,
+    what: DeskAction,
     effect: Effect,
     /// What was handed over, once it is known.
     amount: i64,
@@ -59,11 +59,11 @@ impl Desk {
 }
 
 /// One person asks, and where two are needed another one allows it.
-pub(crate) fn ask(root: &mut Root, operation: OperationId, what: AskedFor, now: Now) -> Result<i64, DeskError> {
-    let asked = Asked { operation, by: OperatorNumber("1".to_owned()), reference: 0, what };
+pub(crate) fn ask(root: &mut Root, operation: OperationId, what: DeskAction, now: InputTime) -> Result<i64, DeskError> {
+    let asked = DeskRequest { operation, by: OperatorNumber("1".to_owned()), reference: 0, what };
     match root.ask(&asked, now)? {
-        Done::Posted { amount, .. } => Ok(amount),
-        Done::Waits { operation } => match root.judge(operation, &OperatorNumber("2".to_owned()), true, now) {
+        DeskOutcome::Posted { amount, .. } => Ok(amount),
+        DeskOutcome::Waits { operation } => match root.judge(operation, &OperatorNumber("2".to_owned()), true, now) {
             // It was allowed the first time, and the answer was lost.
             Err(DeskError::NoRequest) => Ok(0),
             Err(error) => Err(error),
@@ -77,7 +77,10 @@ pub(crate) fn customer(card: usize) -> Customer {
     Customer {
         name: format!("customer {card}"),
         cards: vec![Card { number: card_number(card), state: CardState::Active, day_max: None, pin: None }],
-        wallets: wallets.iter().map(|(wallet, asset)| Held { wallet: *wallet, asset: *asset, limit: 0 }).collect(),
+        wallets: wallets
+            .iter()
+            .map(|(wallet, asset)| CustomerWallet { wallet: *wallet, asset: *asset, limit: 0 })
+            .collect(),
         ..Customer::default()
     }
 }
@@ -97,8 +100,9 @@ impl World {
             };
             self.ghost.owns(card, owner);
             for asset in [MONEY, POINTS] {
-                let (account, amount) = (wallet(asset, owner), self.plan.opening);
-                let what = AskedFor::TopUp { account, amount, tender: 1, lot: None };
+                let account = wallet(asset, owner);
+                let amount = self.plan.opening;
+                let what = DeskAction::TopUp { account, amount, tender: 1, lot: None };
                 self.desk_asks(what, Effect { asset, received: Some((card, amount)), ..Effect::default() });
             }
         }
@@ -118,7 +122,8 @@ impl World {
         if self.quiet {
             return;
         }
-        let (card, other) = (self.random.index(self.plan.cards), self.random.index(self.plan.cards));
+        let card = self.random.index(self.plan.cards);
+        let other = self.random.index(self.plan.cards);
         let asset = if self.random.chance(500) { MONEY } else { POINTS };
         let amount = self.random.between(1, 3000) as i64;
         let account = wallet(asset, self.ghost.owner_at_till(card));
@@ -126,19 +131,19 @@ impl World {
         let handed_over = Effect { asset, handed_over: Some(card), ..Effect::default() };
         match self.random.below(100) {
             0..25 if asset == MONEY => {
-                self.desk_asks(AskedFor::TopUp { account, amount, tender: 1, lot: None }, received)
+                self.desk_asks(DeskAction::TopUp { account, amount, tender: 1, lot: None }, received)
             }
             0..25 => {
                 let today = self.root.day(self.at_ms);
                 let expires_on = if self.random.chance(500) { today + self.random.below(3) as i32 } else { NEVER };
                 let lot = Some(LotTerms { expires_on, ..LotTerms::NONE });
                 let campaign = 1 + self.random.below(2) as u32;
-                self.desk_asks(AskedFor::Give { account, amount, campaign, lot }, received);
+                self.desk_asks(DeskAction::Give { account, amount, campaign, lot }, received);
             }
-            25..40 => self.desk_asks(AskedFor::Spend { account, amount }, handed_over),
+            25..40 => self.desk_asks(DeskAction::Spend { account, amount }, handed_over),
             40..55 => {
                 let timeout_s = if self.random.chance(500) { 600 } else { 0 };
-                self.desk_asks(AskedFor::Hold { account, amount, timeout_s }, Effect { asset, ..Effect::default() });
+                self.desk_asks(DeskAction::Hold { account, amount, timeout_s }, Effect { asset, ..Effect::default() });
                 let number = self.desk.last();
                 if let Some(last) = self.desk.done.last().filter(|done| done.operation == number) {
                     self.desk.holds.push((last.operation, card, asset, last.amount));
@@ -149,41 +154,42 @@ impl World {
                 let to = wallet(asset, self.ghost.owner_at_till(other));
                 let effect = Effect { received: Some((other, amount)), ..handed_over };
                 if account != to {
-                    self.desk_asks(AskedFor::Give2 { from: account, to, amount }, effect);
+                    self.desk_asks(DeskAction::Give2 { from: account, to, amount }, effect);
                 }
             }
             80..85 => {
                 let reason = "correction".to_owned();
-                self.desk_asks(AskedFor::Adjust { account, amount, reason }, received);
+                self.desk_asks(DeskAction::Adjust { account, amount, reason }, received);
             }
             85..88 => {
                 let reason = "correction".to_owned();
                 let effect = Effect { asset, taken_back: Some((card, amount)), ..Effect::default() };
-                self.desk_asks(AskedFor::Adjust { account, amount: -amount, reason }, effect);
+                self.desk_asks(DeskAction::Adjust { account, amount: -amount, reason }, effect);
             }
             88..96 => self.desk_blocks(card),
             96..98 => self.desk_merges(card, other),
             98 => self.desk_opens(),
             _ if self.random.chance(100) => {
-                let (store, reason) = (1 + self.random.index(self.plan.shops) as u32, "it is silent".to_owned());
+                let store = 1 + self.random.index(self.plan.shops) as u32;
+                let reason = "it is silent".to_owned();
                 let compared = self
                     .root
                     .life
                     .as_ref()
                     .is_some_and(|life| life.machine.peers().iter().any(|peer| peer.store == store && peer.synced));
                 if compared {
-                    self.desk_asks(AskedFor::Fence { store, reason }, Effect::default());
+                    self.desk_asks(DeskAction::Fence { store, reason }, Effect::default());
                 }
             }
             _ => {}
         }
     }
 
-    pub(crate) fn asks_at_desk(&mut self, what: AskedFor) {
+    pub(crate) fn asks_at_desk(&mut self, what: DeskAction) {
         self.desk_asks(what, Effect::default());
     }
 
-    fn desk_asks(&mut self, what: AskedFor, effect: Effect) {
+    fn desk_asks(&mut self, what: DeskAction, effect: Effect) {
         let operation = self.desk.number();
         // The money was taken before it is asked to be written down.
         if let Some((card, amount)) = effect.received {
@@ -193,7 +199,8 @@ impl World {
     }
 
     fn desk_repeats(&mut self, mut asked: DeskOperation, again: bool) {
-        let (operation, what) = (asked.operation, asked.what.clone());
+        let operation = asked.operation;
+        let what = asked.what.clone();
         let answer = self.root_does(|root, now| ask(root, operation, what, now));
         if self.at_ms > 0 {
             self.commit_root();
@@ -237,12 +244,12 @@ impl World {
         let at = self.random.index(self.desk.holds.len());
         let (hold, card, asset, held) = self.desk.holds.swap_remove(at);
         if self.random.chance(300) {
-            return self.desk_asks(AskedFor::Void { hold }, Effect { asset, ..Effect::default() });
+            return self.desk_asks(DeskAction::Void { hold }, Effect { asset, ..Effect::default() });
         }
         let amount =
             if self.random.chance(500) { None } else { Some(self.random.between(1, held.max(1) as u64) as i64) };
         let effect = Effect { asset, handed_over: Some(card), ..Effect::default() };
-        self.desk_asks(AskedFor::Capture { hold, amount }, effect);
+        self.desk_asks(DeskAction::Capture { hold, amount }, effect);
     }
 
     fn desk_blocks(&mut self, card: usize) {
@@ -276,7 +283,8 @@ impl World {
             self.note(|| format!("desk: merge {number} of {from} into {into} is undone: {done:?}"));
             return;
         }
-        let (from, into) = (self.ghost.owner_at_till(card), self.ghost.owner_at_till(other));
+        let from = self.ghost.owner_at_till(card);
+        let into = self.ghost.owner_at_till(other);
         let done = self.root_does(|root, now| root.merge_customers(from, into, now));
         self.note(|| format!("desk: customer {from} is merged into {into}: {done:?}"));
         if let Some(Ok(number)) = done {
@@ -306,7 +314,7 @@ impl World {
         let Some(life) = &self.root.life else { return };
         let ledger = &life.machine.book().ledger;
         let here = |done: &DeskOperation| {
-            let posted = |id| ledger.known(id).is_some_and(|known| known.is_posted());
+            let posted = |id| ledger.known_transfer(id).is_some_and(|known| known.is_posted());
             let line = done.operation.line(1);
             posted(line) || posted(TransferId(line.0 ^ 8))
         };
@@ -325,7 +333,8 @@ impl World {
             for mut asked in std::mem::take(&mut self.desk.unsure) {
                 let ledger = &self.root.life.as_ref().expect("it is up").machine.book().ledger;
                 let line = asked.operation.line(1);
-                let mut known = [line, TransferId(line.0 ^ 8)].into_iter().filter_map(|line| ledger.known(line));
+                let mut known =
+                    [line, TransferId(line.0 ^ 8)].into_iter().filter_map(|line| ledger.known_transfer(line));
                 match known.find(|known| known.is_posted()) {
                     Some(known) => {
                         asked.amount = known.amount;

@@ -1,6 +1,6 @@
 //! What goes wrong, and when.
 
-use processing::machine::root::{Policy, Root};
+use processing::machine::root::{Root, RootPolicy};
 
 use crate::world::{Event, HOUR_MS, MINUTE_MS, SECOND_MS, World};
 
@@ -117,8 +117,8 @@ impl World {
         self.root_is_down();
     }
 
-    pub(crate) fn root_policy(&self) -> Policy {
-        Policy { standing_max: self.plan.standing_max, mutant: self.plan.mutant }
+    pub(crate) fn root_policy(&self) -> RootPolicy {
+        RootPolicy { standing_max: self.plan.standing_max, mutant: self.plan.mutant }
     }
 
     pub(crate) fn boot_root(&mut self, restored: bool) {

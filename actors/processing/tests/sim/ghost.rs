@@ -40,7 +40,8 @@ impl Ghost {
 
     /// Merged customers share for good, for a later separation moves only what is left.
     pub(crate) fn join(&mut self, one: usize, other: usize) {
-        let (one, other) = (self.leader(one), self.leader(other));
+        let one = self.leader(one);
+        let other = self.leader(other);
         if one == other {
             return;
         }

@@ -5,10 +5,10 @@ use std::io;
 use std::sync::{Arc, Mutex, OnceLock};
 
 use futures_util::future::BoxFuture;
-use processing::keeper::{Book, Door, Keeper, Making};
-use processing::machine::Machine;
-use processing::seen::Seen;
-use processing::store::{Store, StoreError};
+use processing::head_note::HeadNote;
+use processing::ledger_writer::{BookLocation, LedgerFactory, LedgerHandle, LedgerWriter};
+use processing::machine::LedgerMachine;
+use processing::store::{BookStore, StoreError};
 use runtime::clock::Clock;
 use runtime::node::{Node, Tree};
 use runtime::spec::{Backoff, ChildSpec, Strategy};
@@ -94,14 +94,15 @@ pub(crate) fn making<M: 'static>(
     power: &Power,
     machine: impl Fn() -> M + Send + Sync + 'static,
     restored: fn(&mut M),
-    seen: Option<Seen>,
-) -> Making<M> {
-    let (disk, power) = (disk.clone(), power.clone());
-    let store = move || -> BoxFuture<'static, Result<Arc<dyn Store>, StoreError>> {
+    seen: Option<HeadNote>,
+) -> LedgerFactory<M> {
+    let disk = disk.clone();
+    let power = power.clone();
+    let store = move || -> BoxFuture<'static, Result<Arc<dyn BookStore>, StoreError>> {
         let opened = JournalStore::open(PowerDisk { disk: disk.clone(), power: power.clone() });
-        Box::pin(async move { Ok(Arc::new(opened?) as Arc<dyn Store>) })
+        Box::pin(async move { Ok(Arc::new(opened?) as Arc<dyn BookStore>) })
     };
-    Making { seen, ..Making::new(Book::Own(Arc::new(store)), machine, restored) }
+    LedgerFactory { seen, ..LedgerFactory::new(BookLocation::Own(Arc::new(store)), machine, restored) }
 }
 
 /// No randomness but the seed's.
@@ -109,31 +110,38 @@ pub(crate) fn steady<A: 'static>(spec: ChildSpec<A>) -> ChildSpec<A> {
     spec.backoff(Backoff { jitter_percent: 0, ..Backoff::default() })
 }
 
-/// A tree whose first child keeps the book behind `door`.
-pub(crate) fn tree<M: Machine + Send + 'static>(name: &str, making: Making<M>, door: &Door<M>, clock: &Clock) -> Tree {
+/// A tree whose first child keeps the book behind `handle`.
+pub(crate) fn tree<M: LedgerMachine + Send + 'static>(
+    name: &str,
+    factory: LedgerFactory<M>,
+    handle: &LedgerHandle<M>,
+    clock: &Clock,
+) -> Tree {
     let mut tree = Tree::new(name);
     tree.group("accounts", Strategy::OneForOne);
-    let (door, clock) = (door.clone(), clock.clone());
+    let handle = handle.clone();
+    let clock = clock.clone();
     tree.child(steady(ChildSpec::new("accounts/keeper", "keeper", move || {
-        std::future::ready(Ok(Keeper::new(making.clone(), door.clone(), clock.clone())))
+        std::future::ready(Ok(LedgerWriter::new(factory.clone(), handle.clone(), clock.clone())))
     })));
     tree
 }
 
 /// One life of a node.
 pub(crate) struct Life<M> {
-    pub(crate) door: Door<M>,
+    pub(crate) handle: LedgerHandle<M>,
     pub(crate) power: Power,
     pub(crate) jobs: mpsc::Sender<Job>,
     node: Arc<OnceLock<Node>>,
     tasks: JoinHandle<()>,
 }
 
-impl<M: Machine + Send + 'static> Life<M> {
-    pub(crate) fn begin(tree: Tree, door: Door<M>, power: Power) -> Life<M> {
+impl<M: LedgerMachine + Send + 'static> Life<M> {
+    pub(crate) fn begin(tree: Tree, handle: LedgerHandle<M>, power: Power) -> Life<M> {
         let (jobs, mut waiting) = mpsc::channel::<Job>(JOBS_MAX);
         let node = Arc::new(OnceLock::new());
-        let (set, started) = (LocalSet::new(), node.clone());
+        let set = LocalSet::new();
+        let started = node.clone();
         set.spawn_local(async move {
             started.set(tree.start().await).ok();
             while let Some(job) = waiting.recv().await {
@@ -141,7 +149,7 @@ impl<M: Machine + Send + 'static> Life<M> {
             }
             std::future::pending::<()>().await;
         });
-        Life { door, power, jobs, node, tasks: tokio::task::spawn_local(set) }
+        Life { handle, power, jobs, node, tasks: tokio::task::spawn_local(set) }
     }
 
     /// Let it do this job once it has started, beside everything else; if the node ends earlier, nobody is told.
@@ -157,7 +165,7 @@ impl<M: Machine + Send + 'static> Life<M> {
 
     /// Questions that its keeper was asked.
     pub(crate) async fn questions(&self) -> (u64, u64) {
-        let view = self.node.get().expect("it has started").look().await.expect("its supervisor lives");
+        let view = self.node.get().expect("it has started").inspect().await.expect("its supervisor lives");
         let state = view.children[0].state.clone().expect("the keeper says what it did");
         let number = |name: &str| state[name].as_u64().expect("a number");
         (number("questions"), number("blocks"))
@@ -169,10 +177,10 @@ impl<M: Machine + Send + 'static> Life<M> {
     }
 }
 
-impl<M: Machine + Send + 'static> Life<M> {
+impl<M: LedgerMachine + Send + 'static> Life<M> {
     /// Take what it has in memory, and end it. Nothing else is done at this instant.
     pub(crate) async fn taken(self, empty: M) -> Option<M> {
-        let machine = self.door.ask(Vec::new(), move |machine, _| std::mem::replace(machine, empty)).await.ok();
+        let machine = self.handle.ask(Vec::new(), move |machine, _| std::mem::replace(machine, empty)).await.ok();
         self.end().await;
         machine
     }

@@ -11,11 +11,11 @@ use domain::ledger::OperationId;
 use domain::ledger::transfer::Day;
 use futures_util::future::BoxFuture;
 use link::apply::Peer;
-use link::requests::Answer;
-use processing::line::Talk;
-use processing::machine::root::{AskedFor, PeerStanding, Root};
-use processing::machine::subordinate::{Standing, Subordinate};
-use processing::store_side::StoreAnswers;
+use link::requests::RequestHandler;
+use processing::machine::root::{DeskAction, PeerStanding, Root};
+use processing::machine::subordinate::{Subordinate, SyncStatus};
+use processing::root_client::RootClient;
+use processing::store_side::AccountRequestHandler;
 use runtime::clock::Clock;
 use tokio::sync::Notify;
 use tokio::time::Instant;
@@ -47,7 +47,7 @@ const FAR: &str = "9000000000000000000";
 /// What nodes say to the world; of stores and the root with the number of their life.
 enum Heard {
     Till(usize, u64, ShopSays),
-    Shop(usize, u64, Standing),
+    Shop(usize, u64, SyncStatus),
     Root(u64, u32, Vec<PeerStanding>),
 }
 
@@ -66,14 +66,14 @@ impl Ear {
 
 struct Nobody;
 
-impl Answer for Nobody {
-    fn answer<'a>(&'a self, _: &'a Peer, _: u32, _: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+impl RequestHandler for Nobody {
+    fn handle<'a>(&'a self, _: &'a Peer, _: u32, _: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         Box::pin(std::future::ready(Err("nobody else answers here".to_owned())))
     }
 }
 
 struct Shop {
-    life: Option<(Life<Subordinate>, Arc<StoreAnswers>, Talk)>,
+    life: Option<(Life<Subordinate>, Arc<AccountRequestHandler>, RootClient)>,
     clock: Clock,
 }
 
@@ -81,7 +81,7 @@ pub(crate) struct Live {
     pub(crate) world: World,
     began: Instant,
     wire: Arc<Wire>,
-    ear: Ear,
+    listener: Ear,
     root: Option<Life<Root>>,
     root_clock: Clock,
     shops: Vec<Shop>,
@@ -108,7 +108,7 @@ impl Live {
         let mut live = Live {
             began: Instant::now(),
             wire: Arc::new(Wire::new(plan, seed, log)),
-            ear: Ear::default(),
+            listener: Ear::default(),
             root: None,
             root_clock: Clock::by_hand(start),
             shops: (0..plan.shops).map(|_| shop()).collect(),
@@ -153,7 +153,7 @@ impl Live {
                 return;
             }
             let next = self.began + Duration::from_millis(next_ms);
-            let news = self.ear.news.clone();
+            let news = self.listener.news.clone();
             tokio::select! {
                 biased;
                 () = news.notified() => {}
@@ -163,7 +163,7 @@ impl Live {
     }
 
     async fn hears(&mut self) {
-        let heard = std::mem::take(&mut *self.ear.heard.lock().expect("nobody panics with it"));
+        let heard = std::mem::take(&mut *self.listener.heard.lock().expect("nobody panics with it"));
         for heard in heard {
             match heard {
                 Heard::Till(till, boots, says) => {
@@ -227,11 +227,13 @@ impl Live {
 
     fn asks_shop(&mut self, shop: usize) {
         self.world.after(SHOP_TICK_MS, Event::ShopTick(shop));
-        let Some((life, _, talk)) = &self.shops[shop].life else { return };
-        let (ear, door, boots) = (self.ear.clone(), talk.door.clone(), self.world.shops[shop].node.boots);
+        let Some((life, _, root_client)) = &self.shops[shop].life else { return };
+        let listener = self.listener.clone();
+        let handle = root_client.handle.clone();
+        let boots = self.world.shops[shop].node.boots;
         life.does(async move {
-            if let Ok(standing) = door.ask(Vec::new(), |store, _| store.standing()).await {
-                ear.hears(Heard::Shop(shop, boots, standing));
+            if let Ok(standing) = handle.ask(Vec::new(), |store, _| store.sync_status()).await {
+                listener.hears(Heard::Shop(shop, boots, standing));
             }
         });
     }
@@ -239,7 +241,9 @@ impl Live {
     fn asks_root(&mut self) {
         self.world.after(ROOT_TICK_MS, Event::RootTick);
         let Some(life) = &self.root else { return };
-        let (ear, door, boots) = (self.ear.clone(), life.door.clone(), self.world.root.boots);
+        let listener = self.listener.clone();
+        let handle = life.handle.clone();
+        let boots = self.world.root.boots;
         let reclaims = self.world.plan.spoilt == Some(Spoilt::ReclaimsSilent);
         life.does(async move {
             let look = move |root: &mut Root, now| {
@@ -248,8 +252,8 @@ impl Live {
                 }
                 (root.epoch(), root.peers())
             };
-            if let Ok((epoch, peers)) = door.ask(Vec::new(), look).await {
-                ear.hears(Heard::Root(boots, epoch, peers));
+            if let Ok((epoch, peers)) = handle.ask(Vec::new(), look).await {
+                listener.hears(Heard::Root(boots, epoch, peers));
             }
         });
     }
@@ -264,8 +268,8 @@ impl Live {
         self.fences += 1;
         let operation = OperationId((1 << 40) << 80 | 7 << 76 | 1 << 59 | self.fences << 4);
         let store = shop as u32 + 1;
-        let what = AskedFor::Fence { store, reason: "it does not answer".to_owned() };
-        let door = life.door.clone();
+        let what = DeskAction::Fence { store, reason: "it does not answer".to_owned() };
+        let handle = life.handle.clone();
         life.does(async move {
             tokio::time::sleep(wait).await;
             let fence = move |root: &mut Root, now| {
@@ -273,7 +277,7 @@ impl Live {
                 let fences = root.peers().iter().any(|peer| peer.store == store && peer.synced);
                 fences && ask(root, operation, what, now).is_ok()
             };
-            door.ask(Vec::new(), fence).await.ok();
+            handle.ask(Vec::new(), fence).await.ok();
         });
     }
 
@@ -301,7 +305,7 @@ impl Live {
         let mut said = Vec::new();
         for shop in &self.shops {
             said.push(match &shop.life {
-                Some((life, _, _)) => life.door.ask(Vec::new(), |store, _| store.standing()).await.ok(),
+                Some((life, _, _)) => life.handle.ask(Vec::new(), |store, _| store.sync_status()).await.ok(),
                 None => None,
             });
         }
@@ -321,7 +325,7 @@ impl Live {
                 return;
             }
             here.node.boots = boots;
-            let reads = here.machine().expect("it was made").standing();
+            let reads = here.machine().expect("it was made").sync_status();
             let written = (reads.incarnation, reads.epoch, reads.up_next, reads.down_next);
             if written == (said.incarnation, said.epoch, said.up_next, said.down_next) {
                 here.said = Some(said);

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use processing::keeper::Door;
-use processing::line::Talk;
+use processing::head_note::HeadNote;
+use processing::ledger_writer::LedgerHandle;
 use processing::machine::root::Root;
 use processing::machine::subordinate::Subordinate;
-use processing::root_side::{RootAnswers, RootTicks};
-use processing::seen::Seen;
-use processing::store_side::{StoreAnswers, StoreTalk};
+use processing::root_client::RootClient;
+use processing::root_side::{RootRequestHandler, RootTicks};
+use processing::store_side::{AccountRequestHandler, RootSync};
 use runtime::spec::ChildSpec;
 
 use super::{FAR, Live, Nobody};
@@ -19,11 +19,11 @@ use crate::wire::WireOf;
 use crate::world::Event;
 
 impl Live {
-    pub(super) fn seen(&self, who: &str, restored: bool) -> Option<Seen> {
+    pub(super) fn seen(&self, who: &str, restored: bool) -> Option<HeadNote> {
         restored.then(|| {
             let book = self.notes.path().join(who);
             std::fs::write(book.with_extension("seen"), FAR).expect("it can be written");
-            Seen::beside(&book)
+            HeadNote::beside(&book)
         })
     }
 
@@ -44,17 +44,18 @@ impl Live {
         }
         self.world.root.boots += 1;
         self.world.note(|| "root is up".to_owned());
-        let (door, power) = (Door::default(), Power::new(self.ear.news.clone()));
+        let handle = LedgerHandle::default();
+        let power = Power::new(self.listener.news.clone());
         let policy = self.world.root_policy();
         let machine = move || Root::new(policy.clone());
-        let making = making(&self.world.root.disk, &power, machine, Root::restored, self.seen("root", restored));
-        let mut tree = tree("root", making, &door, &self.root_clock);
-        let ticks = door.clone();
+        let factory = making(&self.world.root.disk, &power, machine, Root::restored, self.seen("root", restored));
+        let mut tree = tree("root", factory, &handle, &self.root_clock);
+        let ticks = handle.clone();
         tree.child(steady(ChildSpec::new("accounts/ticks", "root_ticks", move || {
             std::future::ready(Ok(RootTicks::new(ticks.clone())))
         })));
-        let life = Life::begin(tree, door.clone(), power);
-        let there = (life.jobs.clone(), RootAnswers::new(door.clone(), None), door);
+        let life = Life::begin(tree, handle.clone(), power);
+        let there = (life.jobs.clone(), RootRequestHandler::new(handle.clone(), None), handle);
         *self.wire.root.lock().expect("nobody panics with it") = Some(there);
         self.root = Some(life);
     }
@@ -76,7 +77,8 @@ impl Live {
         }
         let wait = self.world.random.about(self.world.plan.faults.root_crash_every_ms);
         self.world.after(wait, Event::CrashRoot);
-        let (in_a_write, torn) = (self.world.random.chance(500), self.world.random.next());
+        let in_a_write = self.world.random.chance(500);
+        let torn = self.world.random.next();
         match &self.root {
             Some(life) if in_a_write => life.power.fails_next(Some(torn)),
             Some(_) => self.end_root("it crashes").await,
@@ -109,17 +111,18 @@ impl Live {
             return self.world.fail(sentence, &[&format!("store {}", shop + 1)]);
         }
         self.world.note(|| format!("store {} is up", shop + 1));
-        let (door, power) = (Door::default(), Power::new(self.ear.news.clone()));
+        let handle = LedgerHandle::default();
+        let power = Power::new(self.listener.news.clone());
         let seen = self.seen(&store_name(shop), said);
-        let making = making(&self.world.shops[shop].node.disk, &power, machine, Subordinate::restored, seen);
-        let mut tree = tree(&store_name(shop), making, &door, &self.shops[shop].clock);
-        let talk = Talk::new(door.clone(), Arc::new(WireOf { wire: self.wire.clone(), shop }));
-        let talking = talk.clone();
+        let factory = making(&self.world.shops[shop].node.disk, &power, machine, Subordinate::restored, seen);
+        let mut tree = tree(&store_name(shop), factory, &handle, &self.shops[shop].clock);
+        let root_client = RootClient::new(handle.clone(), Arc::new(WireOf { wire: self.wire.clone(), shop }));
+        let talking = root_client.clone();
         tree.child(steady(ChildSpec::new("accounts/talk", "store_talk", move || {
-            std::future::ready(Ok(StoreTalk::new(talking.clone())))
+            std::future::ready(Ok(RootSync::new(talking.clone())))
         })));
-        let answers = Arc::new(StoreAnswers::new(talk.clone(), Arc::new(Nobody)));
-        self.shops[shop].life = Some((Life::begin(tree, door, power), answers, talk));
+        let answers = Arc::new(AccountRequestHandler::new(root_client.clone(), Arc::new(Nobody)));
+        self.shops[shop].life = Some((Life::begin(tree, handle, power), answers, root_client));
         for till in self.tills_of(shop) {
             self.world.send_to_till(till, ShopSays::Tell);
         }
@@ -148,7 +151,8 @@ impl Live {
         }
         let wait = self.world.random.about(self.world.plan.faults.shop_crash_every_ms);
         self.world.after(wait, Event::CrashShop(shop));
-        let (in_a_write, torn) = (self.world.random.chance(500), self.world.random.next());
+        let in_a_write = self.world.random.chance(500);
+        let torn = self.world.random.next();
         match &self.shops[shop].life {
             Some((life, _, _)) if in_a_write => life.power.fails_next(Some(torn)),
             Some(_) => self.end_shop(shop, "it crashes").await,

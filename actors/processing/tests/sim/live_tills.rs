@@ -1,9 +1,9 @@
 //! Tills' questions to the actors of their store, as they go over the line: in bytes.
 
 use link::apply::{Peer, PeerRole};
-use link::requests::{AUTHORISE, Answer, RELEASE, TILL_OPERATIONS};
+use link::requests::{AUTHORISE, RELEASE, RequestHandler, TILL_OPERATIONS};
 use messages::codec::{from_body, to_body};
-use messages::v1::accounts::{OperationsTaken, Release};
+use messages::v1::accounts::{OperationsTaken, ReleaseHold};
 use processing::machine::subordinate::Subordinate;
 
 use super::{Heard, Live};
@@ -16,7 +16,7 @@ impl Live {
     /// A till's question, to the actor that answers it.
     pub(super) fn asks(&mut self, till: usize, number: u64, says: TillSays) {
         let shop = self.world.tills[till].shop;
-        let Some((life, answers, talk)) = &self.shops[shop].life else { return };
+        let Some((life, answers, root_client)) = &self.shops[shop].life else { return };
         let boots = self.world.shops[shop].node.boots;
         match &says {
             TillSays::Authorise(_) => self.begun[till] = self.begun[till].max(number),
@@ -25,39 +25,41 @@ impl Live {
             TillSays::Operations(_) => self.begun[till] = number,
             _ => {}
         }
-        let (answers, talk, ear) = (answers.clone(), talk.clone(), self.ear.clone());
+        let answers = answers.clone();
+        let root_client = root_client.clone();
+        let listener = self.listener.clone();
         let id = till as u32 + 1;
         let mixed = self.world.plan.mixed;
         let needs_no_right = self.world.plan.spoilt == Some(Spoilt::NoLeases);
         let speaks = move |body| spoken(mixed, till, body);
         let peer = Peer { name: format!("{}/{id}", store_name(shop)), role: PeerRole::Till };
         life.does(async move {
-            let tell = |says| ear.hears(Heard::Till(till, boots, says));
+            let tell = |says| listener.hears(Heard::Till(till, boots, says));
             match says {
                 TillSays::Authorise(asked) => {
                     if needs_no_right {
                         let asked = asked.clone();
                         let work = move |store: &mut Subordinate, now| spoils::needs_no_right(store, &asked, now);
-                        talk.door.ask(Vec::new(), work).await.ok();
+                        root_client.handle.ask(Vec::new(), work).await.ok();
                     }
-                    if let Ok(body) = answers.answer(&peer, AUTHORISE, speaks(to_body(&*asked))).await {
+                    if let Ok(body) = answers.handle(&peer, AUTHORISE, speaks(to_body(&*asked))).await {
                         let answer = from_body(&speaks(body)).expect("an answer");
                         tell(ShopSays::Authorised(asked.operation, Box::new(answer)));
                     }
                 }
                 TillSays::Release(operation) => {
-                    if answers.answer(&peer, RELEASE, speaks(to_body(&Release { operation }))).await.is_ok() {
+                    if answers.handle(&peer, RELEASE, speaks(to_body(&ReleaseHold { operation }))).await.is_ok() {
                         tell(ShopSays::Released(operation));
                     }
                 }
                 TillSays::Settled(settled) => {
                     let receipt = settled.receipt.0;
-                    if talk.settle(id, settled.as_ref().clone()).await.is_ok() {
+                    if root_client.settle(id, settled.as_ref().clone()).await.is_ok() {
                         tell(ShopSays::Taken(receipt));
                     }
                 }
                 TillSays::Operations(told) => {
-                    if let Ok(body) = answers.answer(&peer, TILL_OPERATIONS, speaks(to_body(&*told))).await {
+                    if let Ok(body) = answers.handle(&peer, TILL_OPERATIONS, speaks(to_body(&*told))).await {
                         let taken: OperationsTaken = from_body(&speaks(body)).expect("an answer");
                         told.settled.iter().for_each(|settled| tell(ShopSays::Taken(settled.receipt.0)));
                         tell(ShopSays::Heard(taken.mark));

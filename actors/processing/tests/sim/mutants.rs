@@ -68,7 +68,9 @@ fn are_noticed(kinds: &[(Left, u64)], plan: &Plan, run: fn(&Plan, u64) -> Ended,
             Left::Spoilt(spoilt) => plan.spoilt = Some(spoilt),
             Left::Durability => plan.answers_early = true,
         }
-        let (mut noticed, mut done, mut first) = (0, 0, None);
+        let mut noticed = 0;
+        let mut done = 0;
+        let mut first = None;
         while noticed == 0 && done < SEEDS_MAX {
             let seeds: Vec<u64> = (done..(done + at_once).min(SEEDS_MAX)).map(|seed| *first_seed + seed).collect();
             done += seeds.len() as u64;

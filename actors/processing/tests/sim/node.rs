@@ -1,11 +1,11 @@
 //! A node: a machine, the writer of its blocks and a journal on a disk that fails.
 
 use domain::ledger::decode;
-use domain::ledger::transfer::{Day, Moment, Posting};
-use processing::host::{Loader, Writer};
+use domain::ledger::transfer::{Day, LedgerTime, Posting};
+use processing::host::{BlockSealer, BookLoader};
 use processing::machine::book::log_key;
-use processing::machine::log::{Entry, Range};
-use processing::machine::{Machine, Now};
+use processing::machine::log::{LogEntry, LogRange};
+use processing::machine::{InputTime, LedgerMachine};
 use processing::pipe;
 use processing::store::Block;
 
@@ -20,7 +20,7 @@ pub(crate) const NOON_MS: u64 = DAY_MS / 2;
 pub(crate) struct Life<M> {
     pub(crate) machine: M,
     pub(crate) store: JournalStore,
-    writer: Writer,
+    writer: BlockSealer,
     /// Of the simulation, when this life began, and of the node, then.
     began_ms: u64,
     elapsed_before_ms: u64,
@@ -50,7 +50,7 @@ pub(crate) enum Commit {
     PowerFailed,
 }
 
-impl<M: Machine + Send> Node<M> {
+impl<M: LedgerMachine + Send> Node<M> {
     pub(crate) fn new(day_after_ms: u64) -> Node<M> {
         Node {
             disk: MemoryDisk::new(),
@@ -67,7 +67,7 @@ impl<M: Machine + Send> Node<M> {
 
     pub(crate) fn boot(&mut self, mut machine: M, at_ms: u64) -> Result<(), String> {
         let store = JournalStore::open(self.disk.clone()).map_err(|error| error.to_string())?;
-        let mut loader = Loader::new(&mut machine);
+        let mut loader = BookLoader::new(&mut machine);
         let head = store.play(&mut loader).map_err(|error| error.to_string())?;
         let writer = loader.finish(head);
         let elapsed_before_ms = writer.elapsed_ms();
@@ -81,7 +81,7 @@ impl<M: Machine + Send> Node<M> {
     /// It lived elsewhere on this disk, and is looked at here.
     pub(crate) fn lived(&mut self, machine: M) -> Result<(), String> {
         let store = JournalStore::open(self.disk.clone()).map_err(|error| error.to_string())?;
-        self.life = Some(Life { machine, store, writer: Writer::default(), began_ms: 0, elapsed_before_ms: 0 });
+        self.life = Some(Life { machine, store, writer: BlockSealer::default(), began_ms: 0, elapsed_before_ms: 0 });
         Ok(())
     }
 
@@ -93,11 +93,11 @@ impl<M: Machine + Send> Node<M> {
         FIRST_DAY + ((at_ms + NOON_MS).saturating_sub(self.day_after_ms) / DAY_MS) as Day
     }
 
-    pub(crate) fn now(&self, at_ms: u64) -> Now {
+    pub(crate) fn now(&self, at_ms: u64) -> InputTime {
         let life = self.life.as_ref().expect("only a node that lives looks at its clock");
         let elapsed_ms = life.elapsed_before_ms + (at_ms - life.began_ms);
         let wall_ms = FIRST_DAY as i64 * DAY_MS as i64 + NOON_MS as i64 + at_ms as i64 + self.skew_ms;
-        Now { moment: Moment { elapsed_ms, day: self.day(at_ms) }, wall_ms }
+        InputTime { moment: LedgerTime { elapsed_ms, day: self.day(at_ms) }, wall_ms }
     }
 
     /// Write what the machine wrote, durably.
@@ -153,9 +153,10 @@ impl<M: Machine + Send> Node<M> {
     }
 
     /// The entries that an answer names, as the shell reads them after the commit.
-    pub(crate) fn entries(&self, space: u16, range: Range) -> Vec<Entry> {
+    pub(crate) fn entries(&self, space: u16, range: LogRange) -> Vec<LogEntry> {
         let Some(life) = self.life.as_ref().filter(|_| !range.is_empty()) else { return Vec::new() };
-        let (from, to) = (log_key(range.peer, range.from), log_key(range.peer, range.to));
+        let from = log_key(range.peer, range.from);
+        let to = log_key(range.peer, range.to);
         let rows = life.store.read_rows(space, &from, &to, (range.to - range.from) as usize);
         pipe::read(rows).expect("entries that were written can be read")
     }
@@ -174,7 +175,7 @@ impl<M: Machine + Send> Node<M> {
     }
 }
 
-impl<M: Machine + Send> Node<M> {
+impl<M: LedgerMachine + Send> Node<M> {
     /// All that was ever posted or refused here.
     pub(crate) fn postings(&self) -> Vec<Posting> {
         let mut postings = Vec::new();

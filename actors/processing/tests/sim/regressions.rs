@@ -2,8 +2,8 @@
 
 use domain::receipt::account::MovementKind;
 use domain::tender::Wallet;
-use processing::machine::root::{AskedFor, Policy, Root};
-use processing::machine::wire::{Reply, Say, ToRoot};
+use processing::machine::root::{DeskAction, Root, RootPolicy};
+use processing::machine::wire::{RootReply, StoreMessage, ToRoot};
 
 use crate::ghost::MONEY;
 use crate::plan::{Plan, Work};
@@ -23,7 +23,7 @@ fn busy(seed: u64) -> World {
 
 impl World {
     fn fences(&mut self, store: u32) {
-        let what = AskedFor::Fence { store, reason: "a test".to_owned() };
+        let what = DeskAction::Fence { store, reason: "a test".to_owned() };
         self.asks_at_desk(what);
     }
 
@@ -104,7 +104,7 @@ pub(crate) fn a_crash_between_fence_and_recovery() {
     while world.incarnation(0) == 0 && world.at_ms < until {
         world.pass(1);
     }
-    assert!(world.shops[0].machine().is_some_and(|machine| machine.standing().recovering));
+    assert!(world.shops[0].machine().is_some_and(|machine| machine.sync_status().recovering));
     world.kill_shop(0);
     world.after(SECOND_MS, Event::BootShop { shop: 0, restored: false });
     world.pass(2 * MINUTE_MS);
@@ -116,7 +116,7 @@ pub(crate) fn a_crash_between_fence_and_recovery() {
 pub(crate) fn words_of_the_root_are_lost() {
     let mut world = busy(5);
     world.pass(10 * MINUTE_MS);
-    world.loses = Some(|reply| matches!(reply, Reply::Downs { .. }));
+    world.loses = Some(|reply| matches!(reply, RootReply::Downs { .. }));
     world.pass(10 * MINUTE_MS);
     world.loses = None;
     world.pass(MINUTE_MS);
@@ -149,7 +149,7 @@ pub(crate) fn a_restored_root_whose_welcome_is_lost() {
     let backup = world.root.disk.copy();
     world.pass(10 * MINUTE_MS);
     world.root_goes_back_to(&backup);
-    world.loses = Some(|reply| matches!(reply, Reply::Welcome { .. }));
+    world.loses = Some(|reply| matches!(reply, RootReply::Welcome { .. }));
     world.pass(5 * MINUTE_MS);
     assert!(world.root().is_recovering());
     world.loses = None;
@@ -229,7 +229,8 @@ pub(crate) fn a_returned_right_that_both_books_forgot() {
     let mut world = script(|_| ());
     world.reads_card(0, 0);
     world.pass(5 * SECOND_MS);
-    let (shop, root) = (world.shops[0].node.disk.copy(), world.root.disk.copy());
+    let shop = world.shops[0].node.disk.copy();
+    let root = world.root.disk.copy();
     // The other store wants all of it: the right goes back, is given to the other, and is spent there.
     world.till_spends(2, 0, Wallet::Prepaid, 20_000, false);
     world.pass(3 * MINUTE_MS);
@@ -284,10 +285,10 @@ pub(crate) fn a_given_right_that_both_books_forgot() {
 pub(crate) fn two_lives_that_heard_of_the_same_epoch() {
     let life = |second: u64| {
         let world = script(|_| ());
-        let mut root = Root::new(Policy::default());
+        let mut root = Root::new(RootPolicy::default());
         root.add_store(1);
         root.restored();
-        let hello = ToRoot { from: 1, epoch: 5_000_000, say: Say::Hello };
+        let hello = ToRoot { from: 1, epoch: 5_000_000, say: StoreMessage::Hello };
         root.on_store(hello, world.root.now(second * SECOND_MS));
         root.epoch()
     };

@@ -95,7 +95,8 @@ pub(crate) fn tell(plan: &Plan, seed: u64, test: &str) -> String {
 }
 
 pub(crate) fn clock(at_ms: u64) -> String {
-    let (seconds, ms) = (at_ms / SECOND_MS, at_ms % SECOND_MS);
+    let seconds = at_ms / SECOND_MS;
+    let ms = at_ms % SECOND_MS;
     format!("{:02}:{:02}:{:02}.{ms:03}", seconds / 3600, seconds / 60 % 60, seconds % 60)
 }
 

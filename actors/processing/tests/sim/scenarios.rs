@@ -5,10 +5,10 @@ use domain::ledger::{AccountId, AccountKind, OperationId};
 use domain::receipt::account::{Lot, MovementKind};
 use domain::tender::Wallet;
 use messages::v1::accounts::DeclineCode;
-use processing::machine::Now;
+use processing::machine::InputTime;
 use processing::machine::customer::CardState;
-use processing::machine::root::{AskedFor, RequestState, Root};
-use processing::machine::wire::Who;
+use processing::machine::root::{DeskAction, RequestState, Root};
+use processing::machine::wire::WantTarget;
 
 use crate::desk::{ask, wallet};
 use crate::ghost::{MONEY, POINTS};
@@ -38,7 +38,7 @@ impl World {
     }
 
     pub(crate) fn reads_card(&mut self, shop: usize, card: usize) {
-        let asked = self.shop_does(shop, |machine, _| machine.want(Who::Number(card_number(card))));
+        let asked = self.shop_does(shop, |machine, _| machine.want(WantTarget::Number(card_number(card))));
         self.send_up(asked.flatten().expect("the store agrees with the root"));
     }
 
@@ -71,7 +71,7 @@ impl World {
     }
 
     pub(crate) fn incarnation(&self, shop: usize) -> u32 {
-        self.shops[shop].machine().map_or(0, |machine| machine.standing().incarnation)
+        self.shops[shop].machine().map_or(0, |machine| machine.sync_status().incarnation)
     }
 
     pub(crate) fn ends_well(&mut self) {
@@ -113,7 +113,8 @@ pub(crate) fn s06_duplicates() {
             (plan.line.copies, plan.line.most_ms) = (copies, most_ms);
         });
         for round in 0..200 {
-            let (till, card) = (round % 8, round % 4);
+            let till = round % 8;
+            let card = round % 4;
             match round % 3 {
                 0 => drop(world.till_settles(till, card, MovementKind::Load, Wallet::Prepaid, 70, Vec::new(), None)),
                 _ => world.buys(till, card, 100 + round as i64),
@@ -205,18 +206,19 @@ pub(crate) fn s12_dead_store() {
     world.reads_card(0, 0);
     world.pass(5 * SECOND_MS);
     world.kill_shop(0);
-    let (fence, off) = (OperationId(1 << 90 | 16), OperationId(1 << 90 | 32));
+    let fence = OperationId(1 << 90 | 16);
+    let off = OperationId(1 << 90 | 32);
     let reason = "burnt down".to_owned();
     world
-        .root_does(|root, now| ask(root, fence, AskedFor::Fence { store: 1, reason: reason.clone() }, now))
+        .root_does(|root, now| ask(root, fence, DeskAction::Fence { store: 1, reason: reason.clone() }, now))
         .unwrap()
         .unwrap();
     assert!(world.quarantine() > 0);
-    world.root_does(|root, now| ask(root, off, AskedFor::WriteOff { store: 1, reason }, now)).unwrap().unwrap();
+    world.root_does(|root, now| ask(root, off, DeskAction::WriteOff { store: 1, reason }, now)).unwrap().unwrap();
     assert_eq!(world.quarantine(), 0);
     let account = wallet(MONEY, world.ghost.owner_at_till(0));
     assert_eq!(world.root().book().ledger.available(account, world.root.day(world.at_ms)), world.plan.opening);
-    let judged = |request: &processing::machine::root::Request| {
+    let judged = |request: &processing::machine::root::PendingApproval| {
         request.by == OperatorNumber("1".to_owned())
             && request.state == RequestState::Done { by: OperatorNumber("2".to_owned()) }
     };
@@ -288,7 +290,8 @@ pub(crate) fn s14_offline_day() {
         world.pass(SECOND_MS);
     }
     world.parted.fill(true);
-    let (mut asked, mut earned) = (0, 0);
+    let mut asked = 0;
+    let mut earned = 0;
     for round in 0..1300 {
         // 1.3 stores each: most come to their usual one.
         let card = round % 100;
@@ -345,7 +348,8 @@ pub(crate) fn s22_merge_in_a_partition() {
     let owners = [world.ghost.owner_at_till(0), world.ghost.owner_at_till(1)];
     let both = |world: &World| owners.iter().map(|owner| world.root().total(wallet(MONEY, *owner))).sum::<i64>();
     let before = both(&world);
-    let number = world.root_does(|root, now: Now| root.merge_customers(owners[0], owners[1], now)).unwrap().unwrap();
+    let number =
+        world.root_does(|root, now: InputTime| root.merge_customers(owners[0], owners[1], now)).unwrap().unwrap();
     world.ghost.join(1, 0);
     assert_eq!(both(&world), before);
     world.pass(MINUTE_MS);
@@ -355,7 +359,7 @@ pub(crate) fn s22_merge_in_a_partition() {
     let account = wallet(MONEY, owners[0]);
     let day = world.root.day(world.at_ms);
     assert_eq!(world.root().book().ledger.available(account, day), 0, "what comes back goes on to the other");
-    world.root_does(|root, now: Now| root.unmerge(number, now)).unwrap().unwrap();
+    world.root_does(|root, now: InputTime| root.unmerge(number, now)).unwrap().unwrap();
     assert!(world.root().book().ledger.available(account, day) > 0);
     assert_eq!(both(&world), before - 4_000);
     world.ends_well();

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use domain::ledger::OperationId;
-use messages::v1::accounts::{Authorisation, Authorise, Release, Settled, TillOperations};
-use processing::machine::subordinate::{Policy, Standing, Subordinate};
-use processing::machine::wire::{Reply, Say, ToRoot, Who};
+use messages::v1::accounts::{Authorisation, Authorise, ReceiptSettlement, ReleaseHold, TillOperations};
+use processing::machine::subordinate::{Subordinate, SubordinatePolicy, SyncStatus};
+use processing::machine::wire::{RootReply, StoreMessage, ToRoot, WantTarget};
 use uuid::Uuid;
 
 use crate::node::{Commit, Node};
@@ -28,7 +28,7 @@ const POLL_MS: u64 = 200;
 pub(crate) enum TillSays {
     Authorise(Box<Authorise>),
     Release(Uuid),
-    Settled(Arc<Settled>),
+    Settled(Arc<ReceiptSettlement>),
     /// All that it remembers.
     Operations(Arc<TillOperations>),
 }
@@ -57,7 +57,7 @@ struct Ask {
     /// Until when it waits for a store that has just started.
     ready_ms: u64,
     /// What the root was asked last.
-    wanted: Option<Who>,
+    wanted: Option<WantTarget>,
 }
 
 pub(crate) struct Shop {
@@ -67,17 +67,17 @@ pub(crate) struct Shop {
     polled_ms: u64,
     /// The last question of each till that was answered: a till's words are taken in their order.
     heard: Vec<u64>,
-    pub(crate) policy: Policy,
+    pub(crate) policy: SubordinatePolicy,
     answers_early: bool,
     /// Restored, and not all is told again: it need not know what it answered.
     pub(crate) has_lost: bool,
     /// Of a store whose actors run: what it said itself.
-    pub(crate) said: Option<Standing>,
+    pub(crate) said: Option<SyncStatus>,
 }
 
 impl Shop {
     pub(crate) fn new(shop: usize, plan: &Plan, random: &mut Random) -> Shop {
-        let policy = Policy { excuse_tills_after_ms: None, mutant: plan.mutant, idle_ms: plan.idle_ms };
+        let policy = SubordinatePolicy { excuse_tills_after_ms: None, mutant: plan.mutant, idle_ms: plan.idle_ms };
         Shop {
             node: Node::new(if shop == 0 { 0 } else { random.below(HOUR_MS) }),
             out: Vec::new(),
@@ -102,8 +102,8 @@ impl Shop {
         self.node.life.as_ref().map(|life| &life.machine)
     }
 
-    pub(crate) fn standing(&self) -> Option<Standing> {
-        self.said.clone().or_else(|| self.machine().map(Subordinate::standing))
+    pub(crate) fn standing(&self) -> Option<SyncStatus> {
+        self.said.clone().or_else(|| self.machine().map(Subordinate::sync_status))
     }
 }
 
@@ -111,7 +111,7 @@ impl World {
     pub(crate) fn shop_does<R>(
         &mut self,
         shop: usize,
-        work: impl FnOnce(&mut Subordinate, processing::machine::Now) -> R,
+        work: impl FnOnce(&mut Subordinate, processing::machine::InputTime) -> R,
     ) -> Option<R> {
         let here = &mut self.shops[shop];
         if !here.node.is_up() {
@@ -137,7 +137,8 @@ impl World {
             self.let_out(shop, out);
             if !self.shops[shop].node.commit_planned {
                 self.shops[shop].node.commit_planned = true;
-                let (delay, boots) = (self.random.between(1, MINUTE_MS), self.shops[shop].node.boots);
+                let delay = self.random.between(1, MINUTE_MS);
+                let boots = self.shops[shop].node.boots;
                 self.after(delay, Event::CommitShop(shop, boots));
             }
             return;
@@ -206,10 +207,10 @@ impl World {
         if self.shops[shop].node.is_up() {
             self.shop_does(shop, |machine, now| machine.tick(now));
             self.serve(shop);
-            if self.shops[shop].machine().is_some_and(|machine| machine.standing().trusted) {
+            if self.shops[shop].machine().is_some_and(|machine| machine.sync_status().trusted) {
                 self.shops[shop].has_lost = false;
             }
-            let unheard = self.shops[shop].machine().map(|machine| machine.standing().unheard).unwrap_or_default();
+            let unheard = self.shops[shop].machine().map(|machine| machine.sync_status().unheard).unwrap_or_default();
             for till in unheard {
                 self.tell(shop, till as usize - 1, ShopSays::Tell);
             }
@@ -221,12 +222,12 @@ impl World {
     }
 
     fn agrees(&self, shop: usize) -> bool {
-        self.shops[shop].machine().is_some_and(|machine| machine.standing().agreed)
+        self.shops[shop].machine().is_some_and(|machine| machine.sync_status().agreed)
     }
 
-    pub(crate) fn shop_hears(&mut self, shop: usize, reply: Reply) {
+    pub(crate) fn shop_hears(&mut self, shop: usize, reply: RootReply) {
         self.note(|| format!("store {} hears: {}", shop + 1, short_reply(&reply)));
-        let news = matches!(reply, Reply::Downs { .. });
+        let news = matches!(reply, RootReply::Downs { .. });
         let is_twice = self.plan.spoilt == Some(Spoilt::NoDedup);
         let messages = self.shop_does(shop, |machine, now| {
             if is_twice {
@@ -238,7 +239,7 @@ impl World {
         // One question at a time is on its way: what is said too soon after another is said with the next.
         let soon = self.at_ms < self.shops[shop].polled_ms + POLL_MS;
         let messages: Vec<ToRoot> =
-            messages.into_iter().filter(|message| !soon || matches!(message.say, Say::Sync(_))).collect();
+            messages.into_iter().filter(|message| !soon || matches!(message.say, StoreMessage::Sync(_))).collect();
         if !messages.is_empty() {
             self.shops[shop].polled_ms = self.at_ms;
         }
@@ -263,7 +264,7 @@ impl World {
             }
             TillSays::Release(operation) => {
                 self.shops[shop].asks.retain(|ask| ask.asked.operation != operation);
-                self.shop_does(shop, |machine, now| machine.release(&Release { operation }, now));
+                self.shop_does(shop, |machine, now| machine.release(&ReleaseHold { operation }, now));
                 self.tell(shop, till, ShopSays::Released(operation));
             }
             TillSays::Settled(settled) => {
@@ -300,16 +301,17 @@ impl World {
     /// Let the till wait for what is missing here.
     fn ask(&mut self, shop: usize, till: usize, asked: Box<Authorise>) {
         if !self.shops[shop].asks.iter().any(|ask| ask.asked.operation == asked.operation) {
-            let (at_ms, ready_ms) = (self.at_ms, self.at_ms + READY_MS);
+            let at_ms = self.at_ms;
+            let ready_ms = self.at_ms + READY_MS;
             self.shops[shop].asks.push(Ask { till, asked, until_ms: at_ms, ready_ms, wanted: None });
         }
     }
 
     /// Ask the root for what is missing, once for each of it: first who it is, then for a right.
     fn wants(&mut self, shop: usize, ask: &mut Ask) {
-        let missing = self.shop_does(shop, |machine, now| match machine.whose(&ask.asked.number) {
-            None => Some(Who::Number(ask.asked.number.clone())),
-            Some(_) => machine.lacks(&ask.asked, now).map(|(account, amount)| Who::Account { account, amount }),
+        let missing = self.shop_does(shop, |machine, now| match machine.owner_of_number(&ask.asked.number) {
+            None => Some(WantTarget::Number(ask.asked.number.clone())),
+            Some(_) => machine.lacks(&ask.asked, now).map(|(account, amount)| WantTarget::Account { account, amount }),
         });
         let Some(who) = missing.flatten().filter(|who| ask.wanted.as_ref() != Some(who) && !self.parted[shop]) else {
             return;
@@ -330,7 +332,7 @@ impl World {
             }
             self.wants(shop, &mut ask);
             let lacks = self.shop_does(shop, |machine, now| {
-                machine.whose(&ask.asked.number).is_none() || machine.lacks(&ask.asked, now).is_some()
+                machine.owner_of_number(&ask.asked.number).is_none() || machine.lacks(&ask.asked, now).is_some()
             });
             if lacks == Some(true) && at_ms < ask.until_ms {
                 self.shops[shop].asks.push(ask);

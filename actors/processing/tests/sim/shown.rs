@@ -6,20 +6,20 @@ use domain::ledger::transfer::{PENDING, Transfer, TransferCode, VOID_PENDING};
 use domain::ledger::{AccountId, OperationId};
 use messages::v1::accounts::{Authorisation, Declined};
 use processing::machine::customer::Customer;
-use processing::machine::log::{Act, Document, Entry, Told};
-use processing::machine::wire::{Reply, Say};
+use processing::machine::log::{LogEntry, RootNotice, StoreAction, StoreDocument};
+use processing::machine::wire::{RootReply, StoreMessage};
 
 use crate::checks::{is_customers, provisional};
 use crate::till::card_number;
 use crate::world::World;
 
 /// A message of a store.
-pub(crate) fn short(say: &Say) -> String {
+pub(crate) fn short(say: &StoreMessage) -> String {
     match say {
-        Say::Push { epoch, inc, up, down_next, .. } => {
+        StoreMessage::Push { epoch, inc, up, down_next, .. } => {
             format!("push epoch {epoch} inc {inc} down {down_next} up [{}]", list(up, document))
         }
-        Say::Sync(sync) => format!(
+        StoreMessage::Sync(sync) => format!(
             "sync nonce {:x} inc {} restored {} up {} down {} ups [{}] downs [{}]",
             sync.nonce & 0xFFFF,
             sync.inc,
@@ -34,15 +34,15 @@ pub(crate) fn short(say: &Say) -> String {
 }
 
 /// An answer of the root.
-pub(crate) fn short_reply(reply: &Reply) -> String {
+pub(crate) fn short_reply(reply: &RootReply) -> String {
     match reply {
-        Reply::Welcome { epoch, nonce, up, down_next, .. } => {
+        RootReply::Welcome { epoch, nonce, up, down_next, .. } => {
             format!("welcome epoch {epoch} nonce {:x} up {} down {down_next}", nonce & 0xFFFF, up.next)
         }
-        Reply::Downs { epoch, ups, downs } => {
+        RootReply::Downs { epoch, ups, downs } => {
             format!("downs epoch {epoch} ups [{}] downs [{}]", list(ups, document), list(downs, told))
         }
-        Reply::Ack { epoch, inc, up_next, down_next, recover, nonce } => format!(
+        RootReply::Ack { epoch, inc, up_next, down_next, recover, nonce } => format!(
             "ack epoch {epoch} inc {inc} up {up_next} down {down_next} recover {recover} nonce {:x}",
             nonce & 0xFFFF
         ),
@@ -56,27 +56,27 @@ pub(crate) fn short_answer(answer: &Authorisation) -> String {
     }
 }
 
-fn list(entries: &[Entry], body: fn(&Entry) -> String) -> String {
+fn list(entries: &[LogEntry], body: fn(&LogEntry) -> String) -> String {
     entries.iter().map(|entry| format!("{}: {}", entry.seq, body(entry))).collect::<Vec<_>>().join("; ")
 }
 
-fn document(entry: &Entry) -> String {
-    let Ok(document) = entry.read::<Document>() else { return "?".to_owned() };
+fn document(entry: &LogEntry) -> String {
+    let Ok(document) = entry.read::<StoreDocument>() else { return "?".to_owned() };
     let recovered = if document.recovered { "recovered " } else { "" };
     match &document.act {
-        Act::Move(transfer) => format!("{recovered}{}", movement(transfer)),
-        Act::Open { customer } => format!("{recovered}open {}", customer.owner),
-        Act::Recovered => "all is told".to_owned(),
+        StoreAction::Move(transfer) => format!("{recovered}{}", movement(transfer)),
+        StoreAction::Open { customer } => format!("{recovered}open {}", customer.owner),
+        StoreAction::Recovered => "all is told".to_owned(),
     }
 }
 
-fn told(entry: &Entry) -> String {
-    match entry.read::<Told>() {
-        Ok(Told::Grant { transfers }) => transfers.iter().map(movement).collect::<Vec<_>>().join(" and "),
-        Ok(Told::Copy { transfers }) => {
+fn told(entry: &LogEntry) -> String {
+    match entry.read::<RootNotice>() {
+        Ok(RootNotice::Grant { transfers }) => transfers.iter().map(movement).collect::<Vec<_>>().join(" and "),
+        Ok(RootNotice::Copy { transfers }) => {
             format!("copy of {}", transfers.iter().map(movement).collect::<Vec<_>>().join(" and "))
         }
-        Ok(Told::Customer(customer)) => format!("customer {} version {}", customer.owner, customer.version),
+        Ok(RootNotice::Customer(customer)) => format!("customer {} version {}", customer.owner, customer.version),
         Ok(other) => format!("{other:?}"),
         Err(_) => "?".to_owned(),
     }
@@ -115,7 +115,7 @@ impl World {
             has || customer.name == format!("customer {card}")
         };
         let with_card: Vec<&Customer> = root.customers().filter(of_card).collect();
-        eprintln!("{number} is of {:?}; {with_card:?}", root.whose(&number).map(|customer| customer.owner));
+        eprintln!("{number} is of {:?}; {with_card:?}", root.owner_of_number(&number).map(|customer| customer.owner));
         let owners: Vec<u64> = (0..self.plan.cards)
             .filter(|other| self.ghost.leader(*other) == card)
             .map(|c| self.ghost.owner_at_till(c))

@@ -2,12 +2,12 @@
 
 use domain::ledger::transfer::{IMPORTED, Transfer, TransferCode};
 use domain::ledger::{AccountId, AccountKind};
-use messages::v1::accounts::{Authorise, Identified, WalletState};
-use processing::machine::log::{Act, Document, Told};
+use messages::v1::accounts::{Authorise, Identification, WalletState};
+use processing::machine::log::{RootNotice, StoreAction, StoreDocument};
 use processing::machine::root::Root;
 use processing::machine::subordinate::Subordinate;
-use processing::machine::wire::{Reply, Say, ToRoot};
-use processing::machine::{Machine, NodeId, Now, derived};
+use processing::machine::wire::{RootReply, StoreMessage, ToRoot};
+use processing::machine::{InputTime, LedgerMachine, NodeId, derived};
 
 use crate::world::MINUTE_MS;
 
@@ -25,14 +25,14 @@ pub(crate) enum Spoilt {
 }
 
 /// Documents that the root has already, once more, as if they were others.
-pub(crate) fn takes_twice(root: &mut Root, message: &ToRoot, now: Now) {
-    let Say::Push { epoch, inc, up, .. } = &message.say else { return };
+pub(crate) fn takes_twice(root: &mut Root, message: &ToRoot, now: InputTime) {
+    let StoreMessage::Push { epoch, inc, up, .. } = &message.say else { return };
     let Some(peer) = root.peers().into_iter().find(|peer| peer.store == message.from) else { return };
     if *epoch != root.epoch() || *inc != peer.incarnation || !peer.synced {
         return;
     }
     for entry in up.iter().filter(|entry| entry.seq < peer.up_next) {
-        if let Ok(Document { act: Act::Move(mut transfer), .. }) = entry.read() {
+        if let Ok(StoreDocument { act: StoreAction::Move(mut transfer), .. }) = entry.read() {
             transfer.id = derived(now, &[b"twice", &root.book().ledger.hash()]).line(1);
             root.post_plain(&[transfer], now);
         }
@@ -40,10 +40,10 @@ pub(crate) fn takes_twice(root: &mut Root, message: &ToRoot, now: Now) {
 }
 
 /// Rights that the store has already, once more.
-pub(crate) fn has_twice(store: &mut Subordinate, reply: &Reply, now: Now) {
-    let (Reply::Downs { epoch, downs, .. }, standing) = (reply, store.standing()) else { return };
+pub(crate) fn has_twice(store: &mut Subordinate, reply: &RootReply, now: InputTime) {
+    let (RootReply::Downs { epoch, downs, .. }, standing) = (reply, store.sync_status()) else { return };
     for entry in downs.iter().filter(|entry| *epoch == standing.epoch && entry.seq < standing.down_next) {
-        let Ok(Told::Grant { transfers }) = entry.read() else { continue };
+        let Ok(RootNotice::Grant { transfers }) = entry.read() else { continue };
         for transfer in transfers {
             adds_right(store, b"twice", transfer, now);
         }
@@ -51,12 +51,13 @@ pub(crate) fn has_twice(store: &mut Subordinate, reply: &Reply, now: Now) {
 }
 
 /// What the root last said is on the account may be spent, right or no right.
-pub(crate) fn needs_no_right(store: &mut Subordinate, asked: &Authorise, now: Now) {
-    let Identified::Customer(customer) = store.identify(&asked.number, true, now) else { return };
+pub(crate) fn needs_no_right(store: &mut Subordinate, asked: &Authorise, now: InputTime) {
+    let Identification::Customer(customer) = store.identify(&asked.number, true, now) else { return };
     let is_it = |state: &&WalletState| (state.wallet, state.asset) == (asked.wallet, asked.asset);
     let Some(state) = customer.wallets.iter().find(is_it) else { return };
     let missing = state.balance.minor().min(asked.amount.minor()) - state.here.minor();
-    let Some(account) = store.whose(&asked.number).map(|known| known.account(asked.wallet, asked.asset)) else {
+    let Some(account) = store.owner_of_number(&asked.number).map(|known| known.account(asked.wallet, asked.asset))
+    else {
         return;
     };
     if missing > 0 {
@@ -66,7 +67,7 @@ pub(crate) fn needs_no_right(store: &mut Subordinate, asked: &Authorise, now: No
     }
 }
 
-fn adds_right(store: &mut Subordinate, why: &[u8], mut grant: Transfer, now: Now) {
+fn adds_right(store: &mut Subordinate, why: &[u8], mut grant: Transfer, now: InputTime) {
     grant.id = derived(now, &[why, &store.book().ledger.hash()]).line(1);
     grant.flags |= IMPORTED;
     grant.debit = AccountId::house(AccountKind::Clearing, grant.debit.asset(), store.me(), 0);
@@ -74,7 +75,7 @@ fn adds_right(store: &mut Subordinate, why: &[u8], mut grant: Transfer, now: Now
 }
 
 /// The rights of silent stores go back to their wallets.
-pub(crate) fn reclaims(root: &mut Root, now: Now) {
+pub(crate) fn reclaims(root: &mut Root, now: InputTime) {
     let is_silent = |heard_ms: u64| now.moment.elapsed_ms.saturating_sub(heard_ms) > RECLAIM_MS;
     let peers = root.peers().into_iter().filter(|peer| is_silent(peer.heard_ms));
     let silent: Vec<NodeId> = peers.map(|peer| peer.store).collect();
@@ -84,7 +85,8 @@ pub(crate) fn reclaims(root: &mut Root, now: Now) {
     });
     let back = rights.filter_map(|right| {
         let about: [&[u8]; 3] = [b"reclaim", &right.id.0.to_le_bytes(), &right.credits_posted.to_le_bytes()];
-        let (id, wallet) = (derived(now, &about).line(1), right.id.underlying()?);
+        let id = derived(now, &about).line(1);
+        let wallet = right.id.underlying()?;
         let plain = Transfer::plain(id, TransferCode::LeaseReturn, right.id, wallet, right.balance());
         let slices = ledger.lots(right.id).map(|lot| lot.slice).collect();
         Some(Transfer { flags: IMPORTED, slices, ..plain })

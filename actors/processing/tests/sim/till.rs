@@ -9,7 +9,9 @@ use domain::ledger::AccountKind;
 use domain::money::Money;
 use domain::receipt::account::{Lot, MovementKind};
 use domain::tender::Wallet;
-use messages::v1::accounts::{AccountOperation, Authorisation, Authorise, DeclineCode, Settled, TillOperations};
+use messages::v1::accounts::{
+    AccountOperation, Authorisation, Authorise, DeclineCode, ReceiptSettlement, TillOperations,
+};
 use processing::machine::date_of;
 use uuid::Uuid;
 
@@ -36,7 +38,7 @@ pub(crate) struct Open {
 }
 
 pub(crate) struct Remembered {
-    pub(crate) settled: Arc<Settled>,
+    pub(crate) settled: Arc<ReceiptSettlement>,
     pub(crate) card: usize,
     pub(crate) taken: bool,
     pub(crate) since_ms: u64,
@@ -224,7 +226,7 @@ impl World {
         }
         let here = &mut self.tills[till];
         here.untaken.retain(|at| !here.settled[*at].taken);
-        let again: Vec<Arc<Settled>> = here
+        let again: Vec<Arc<ReceiptSettlement>> = here
             .untaken
             .iter()
             .map(|at| &here.settled[*at])
@@ -367,7 +369,7 @@ impl World {
             of,
             left: None,
         };
-        let settled = Arc::new(Settled {
+        let settled = Arc::new(ReceiptSettlement {
             receipt: ReceiptId(operation),
             operator: OperatorNumber("7".to_owned()),
             business_day: self.business_day(till),
@@ -380,7 +382,8 @@ impl World {
             let wallet = crate::desk::wallet(asset, self.ghost.owner_at_till(card));
             let rights = (1..=self.shops.len() as u32).map(|store| wallet.at(AccountKind::Escrow, store));
             let accounts: Vec<String> = rights.chain([wallet]).map(|account| account.to_string()).collect();
-            let (card, store) = (card_number(card), format!("store {}", self.tills[till].shop + 1));
+            let card = card_number(card);
+            let store = format!("store {}", self.tills[till].shop + 1);
             let about: Vec<&str> = accounts.iter().chain([&card, &store]).map(String::as_str).collect();
             self.fail(sentence, &about);
         }

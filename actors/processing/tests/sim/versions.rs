@@ -5,7 +5,7 @@ use std::fmt::Debug;
 
 use messages::codec::{from_body, to_body};
 use processing::machine::customer::Customer;
-use processing::machine::log::{Document, Told};
+use processing::machine::log::{RootNotice, StoreDocument};
 use rmpv::Value;
 use serde::de::DeserializeOwned;
 
@@ -93,8 +93,8 @@ pub(crate) fn logs_can_be_read() {
     let mut changed = 0;
     for shop in 0..world.shops.len() {
         let Some(machine) = world.shops[shop].machine() else { continue };
-        changed += machine.documents().filter(|entry| says_the_same::<Document>(&entry.body)).count();
-        changed += machine.told().filter(|entry| says_the_same::<Told>(&entry.body)).count();
+        changed += machine.documents().filter(|entry| says_the_same::<StoreDocument>(&entry.body)).count();
+        changed += machine.known_balances().filter(|entry| says_the_same::<RootNotice>(&entry.body)).count();
     }
     let root = world.root_machine();
     changed += root.customers().filter(|customer| says_the_same::<Customer>(&to_body(*customer))).count();

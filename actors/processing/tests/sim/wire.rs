@@ -7,13 +7,13 @@ use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
-use link::requests::{ACCOUNTS_SYNC, Answer, RequestError};
+use link::requests::{ACCOUNTS_SYNC, RequestError, RequestHandler};
 use messages::codec::from_body;
-use processing::keeper::Door;
-use processing::line::Line;
+use processing::ledger_writer::LedgerHandle;
 use processing::machine::root::Root;
-use processing::machine::wire::{Answered, Envelope};
-use processing::root_side::RootAnswers;
+use processing::machine::wire::{RootRequest, RootResponse};
+use processing::root_client::RootConnection;
+use processing::root_side::RootRequestHandler;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
@@ -29,7 +29,7 @@ use crate::versions::spoken;
 const ANSWERS_MAX: usize = 4;
 
 /// The root as lines reach it: what it has to do, who answers there, and its book.
-type There = (mpsc::Sender<Job>, RootAnswers, Door<Root>);
+type There = (mpsc::Sender<Job>, RootRequestHandler, LedgerHandle<Root>);
 
 pub(crate) struct Wire {
     pub(crate) root: Mutex<Option<There>>,
@@ -119,19 +119,19 @@ async fn travels(wire: Arc<Wire>, shop: usize, body: Vec<u8>, tell: Told) {
     let there = wire.root.lock().expect("nobody panics with it").clone();
     let (Some((jobs, root, book)), false) = (there, wire.is_parted(shop)) else { return };
     wire.note(|| {
-        let said = Envelope::from_body(&body)
+        let said = RootRequest::from_body(&body)
             .map(|envelope| envelope.messages.iter().map(|message| short(&message.say)).collect::<Vec<_>>().join(", "));
         format!("root hears store {}: {}", shop + 1, said.unwrap_or_default())
     });
     let job = async move {
         let peer = Peer { name: store_name(shop), role: PeerRole::Store };
         if wire.is_twice
-            && let Ok(said) = Envelope::from_body(&body)
+            && let Ok(said) = RootRequest::from_body(&body)
         {
             let take = move |root: &mut Root, now| said.messages.iter().for_each(|one| takes_twice(root, one, now));
             book.ask(Vec::new(), take).await.ok();
         }
-        let answer = root.answer(&peer, ACCOUNTS_SYNC, body).await;
+        let answer = root.handle(&peer, ACCOUNTS_SYNC, body).await;
         if wire.copies() > 0 {
             // It has left: the root may end now.
             tokio::spawn(returns(wire, shop, answer, tell));
@@ -146,14 +146,14 @@ async fn returns(wire: Arc<Wire>, shop: usize, answer: Result<Vec<u8>, String>, 
         return;
     }
     wire.note(|| {
-        let said = answer.as_ref().ok().and_then(|body| from_body::<Answered>(body).ok());
+        let said = answer.as_ref().ok().and_then(|body| from_body::<RootResponse>(body).ok());
         let said = said.map(|said| said.replies.iter().map(short_reply).collect::<Vec<_>>().join(", "));
         format!("store {} is answered: {}", shop + 1, said.unwrap_or_else(|| format!("{answer:?}")))
     });
     tell.try_send(answer.map(|body| wire.speaks(shop, body))).ok();
 }
 
-impl Line for WireOf {
+impl RootConnection for WireOf {
     fn exchange(&self, body: Vec<u8>, within: Duration) -> BoxFuture<'_, Result<Vec<u8>, RequestError>> {
         Box::pin(async move {
             if self.wire.is_parted(self.shop) {

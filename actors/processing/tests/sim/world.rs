@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BinaryHeap};
 
 use processing::machine::NodeId;
 use processing::machine::book::space;
-use processing::machine::root::{Out, PeerStanding, Root};
-use processing::machine::wire::{Reply, Say, ToRoot};
+use processing::machine::root::{PeerStanding, Root, RootOutput};
+use processing::machine::wire::{RootReply, StoreMessage, ToRoot};
 
 use crate::checks::Watch;
 use crate::desk::Desk;
@@ -31,7 +31,7 @@ pub(crate) const HOUR_MS: u64 = 60 * MINUTE_MS;
 #[derive(Clone, Debug)]
 pub(crate) enum Event {
     ToRoot(ToRoot),
-    ToShop(usize, Reply),
+    ToShop(usize, RootReply),
     TillToShop(usize, u64, TillSays),
     ShopToTill { till: usize, boots: u64, number: u64, says: ShopSays },
     RootTick,
@@ -104,7 +104,7 @@ pub(crate) struct World {
     queue: BinaryHeap<Reverse<Planned>>,
     planned: u64,
     pub(crate) root: Node<Root>,
-    root_out: Vec<(NodeId, Out)>,
+    root_out: Vec<(NodeId, RootOutput)>,
     /// Of each store the question that the root may answer when there is something to tell.
     waiting: BTreeMap<NodeId, ToRoot>,
     pub(crate) shops: Vec<Shop>,
@@ -120,7 +120,7 @@ pub(crate) struct World {
     pub(crate) quiet: bool,
     pub(crate) violation: Option<Violation>,
     /// For scripts: these answers of the root are lost.
-    pub(crate) loses: Option<fn(&Reply) -> bool>,
+    pub(crate) loses: Option<fn(&RootReply) -> bool>,
     /// For scripts: the comparisons of logs in which a store said that it was restored.
     pub(crate) restored_syncs: Vec<ToRoot>,
     pub(crate) log: Option<Vec<(u64, String)>>,
@@ -269,7 +269,7 @@ impl World {
         if self.parted[message.from as usize - 1] {
             return;
         }
-        if let Say::Sync(sync) = &message.say
+        if let StoreMessage::Sync(sync) = &message.say
             && sync.restored
             && self.plan.work == Work::Plain
             && self.restored_syncs.len() < SYNCS_KEPT_MAX
@@ -282,7 +282,7 @@ impl World {
         }
     }
 
-    fn send_down(&mut self, store: NodeId, reply: Reply) {
+    fn send_down(&mut self, store: NodeId, reply: RootReply) {
         let shop = store as usize - 1;
         if self.parted[shop] || self.loses.is_some_and(|loses| loses(&reply)) {
             return;
@@ -322,9 +322,11 @@ impl World {
             return;
         }
         self.note(|| format!("root hears store {store}: {}", short(&message.say)));
-        if let Say::Push { epoch, inc, down_next, .. } = &message.say {
-            let (epoch, inc, down_next) = (*epoch, *inc, *down_next);
-            let say = Say::Push { epoch, inc, up: Vec::new(), down_next, trusted: false, up_next: 0 };
+        if let StoreMessage::Push { epoch, inc, down_next, .. } = &message.say {
+            let epoch = *epoch;
+            let inc = *inc;
+            let down_next = *down_next;
+            let say = StoreMessage::Push { epoch, inc, up: Vec::new(), down_next, trusted: false, up_next: 0 };
             self.waiting.insert(store, ToRoot { from: store, epoch: message.epoch, say });
         }
         let now = self.root.now(self.at_ms);
@@ -337,7 +339,10 @@ impl World {
         self.after_root();
     }
 
-    pub(crate) fn root_does<R>(&mut self, work: impl FnOnce(&mut Root, processing::machine::Now) -> R) -> Option<R> {
+    pub(crate) fn root_does<R>(
+        &mut self,
+        work: impl FnOnce(&mut Root, processing::machine::InputTime) -> R,
+    ) -> Option<R> {
         if !self.root.is_up() {
             return None;
         }
@@ -354,7 +359,8 @@ impl World {
         }
         if self.random.chance(self.plan.batch_per_mille) {
             self.root.commit_planned = true;
-            let (delay, boots) = (self.random.between(1, 30), self.root.boots);
+            let delay = self.random.between(1, 30);
+            let boots = self.root.boots;
             self.after(delay, Event::CommitRoot(boots));
         } else {
             self.commit_root();
@@ -373,8 +379,8 @@ impl World {
         }
         for (store, out) in std::mem::take(&mut self.root_out) {
             let reply = match out {
-                Out::Reply(reply) => reply,
-                Out::Entries { epoch, ups, downs } => Reply::Downs {
+                RootOutput::Reply(reply) => reply,
+                RootOutput::Entries { epoch, ups, downs } => RootReply::Downs {
                     epoch,
                     ups: self.root.entries(space::UP, ups),
                     downs: self.root.entries(space::DOWN, downs),
@@ -396,7 +402,7 @@ impl World {
             .iter()
             .filter(|peer| {
                 let asked = self.waiting.get(&peer.store).map(|message| &message.say);
-                matches!(asked, Some(Say::Push { down_next, .. }) if *down_next < peer.down_next)
+                matches!(asked, Some(StoreMessage::Push { down_next, .. }) if *down_next < peer.down_next)
             })
             .map(|peer| peer.store)
             .collect();

@@ -2,7 +2,7 @@
 
 use proptest::prelude::*;
 
-use processing::store::{Block, Head, Row};
+use processing::store::{Block, BookHead, StateRow};
 
 fn block() -> impl Strategy<Value = Block> {
     let row = (
@@ -10,8 +10,8 @@ fn block() -> impl Strategy<Value = Block> {
         prop::collection::vec(any::<u8>(), 0..20),
         prop::option::of(prop::collection::vec(any::<u8>(), 0..20)),
     )
-        .prop_map(|(space, key, value)| Row { space, key, value });
-    let head = (0_u64..1 << 40, any::<[u8; 32]>()).prop_map(|(number, hash)| Head { number, hash });
+        .prop_map(|(space, key, value)| StateRow { space, key, value });
+    let head = (0_u64..1 << 40, any::<[u8; 32]>()).prop_map(|(number, hash)| BookHead { number, hash });
     let postings = prop::collection::vec(any::<u8>(), 0..200);
     (head, any::<u64>(), any::<i32>(), postings, any::<u32>(), prop::collection::vec(row, 0..6)).prop_map(
         |(head, elapsed_ms, day, postings, count, rows)| Block::seal(head, elapsed_ms, day, postings, count, rows),
@@ -26,7 +26,7 @@ proptest! {
         let length = bytes.len();
         bytes.extend_from_slice(&after);
         prop_assert_eq!(Block::decode(&bytes).unwrap(), (block.clone(), &after[..]));
-        let before = Head { number: block.number - 1, hash: block.previous };
+        let before = BookHead { number: block.number - 1, hash: block.previous };
         prop_assert!(block.check_follows(before).is_ok());
         for end in 0..length {
             prop_assert!(Block::decode(&bytes[..end]).is_err());
@@ -40,7 +40,7 @@ proptest! {
         let at = at.index(bytes.len());
         bytes[at] = byte;
         if let Ok((other, _)) = Block::decode(&bytes) {
-            let same = other.check_follows(Head { number: block.number - 1, hash: block.previous }).is_ok();
+            let same = other.check_follows(BookHead { number: block.number - 1, hash: block.previous }).is_ok();
             prop_assert_eq!(same, other == block);
         }
     }

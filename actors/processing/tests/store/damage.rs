@@ -4,9 +4,9 @@ use std::io;
 
 use migrations::AccountsMigrator;
 use migrations::database::Database;
-use processing::store::export::{Export, ExportError, export, verify_export};
+use processing::store::export::{ExportError, ExportReader, export, verify_export};
 use processing::store::verify::{VerifyError, verify};
-use processing::store::{DatabaseStore, Row, Store, StoreError};
+use processing::store::{BookStore, DatabaseStore, StateRow, StoreError};
 use sea_orm::{ConnectionTrait, Statement};
 
 use crate::journal_store::JournalStore;
@@ -25,7 +25,8 @@ struct Cell {
 async fn every_flipped_value_of_a_database_is_named() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("accounts.db");
-    let (mut node, mut customers) = (Node::default(), Customers::new(4));
+    let mut node = Node::default();
+    let mut customers = Customers::new(4);
     let store = DatabaseStore::open_sqlite(&file).await.unwrap();
     let mut first = None;
     for _ in 0..4 {
@@ -133,7 +134,7 @@ async fn every_flipped_bit_of_an_export_is_seen() {
     let (read, verified) = verify_export(&bytes[..]).unwrap();
     assert_eq!((read, read.node, verified.head), (exported, 12, exported.head));
     let read_all = |bytes: &[u8]| -> Result<(), ExportError> {
-        let mut export = Export::open(bytes)?;
+        let mut export = ExportReader::open(bytes)?;
         while export.next_block()?.is_some() {}
         Ok(())
     };
@@ -174,7 +175,8 @@ async fn a_full_database_refuses_and_goes_on_when_there_is_room() {
     drop(sqlite(folder.path()).await);
     let database = Database::open_sqlite::<AccountsMigrator>(&file).await.unwrap();
     let store = DatabaseStore::new(database.clone());
-    let (mut node, mut customers) = (Node::default(), Customers::new(8));
+    let mut node = Node::default();
+    let mut customers = Customers::new(8);
     let (block, pages, _) = node.batch(&mut customers, 400);
     for (rows, pages) in [(block.rows.clone(), pages.clone()), (Vec::new(), Vec::new())] {
         let block = processing::store::Block { rows, ..block.clone() };
@@ -192,7 +194,7 @@ async fn a_full_database_refuses_and_goes_on_when_there_is_room() {
     other.head().await.unwrap();
     let (next, _, _) = node.batch(&mut customers, 1);
     store.append(next.clone(), Vec::new()).await.unwrap();
-    let (_, mine, _) = (0, processing::store::Block { day: 77, ..next.clone() }, 0);
+    let mine = processing::store::Block { day: 77, ..next.clone() };
     let mine = processing::store::Block { hash: mine.content_hash(), ..mine };
     let error = other.append(mine, Vec::new()).await.unwrap_err();
     assert!(matches!(error, StoreError::OtherBook { block: 2 }), "{error}");
@@ -204,8 +206,11 @@ async fn rows_are_read_by_ranges_of_their_key() {
     let folder = tempfile::tempdir().unwrap();
     let journal = JournalStore::open(MemoryDisk::new()).unwrap();
     let sqlite = sqlite(folder.path()).await;
-    let row =
-        |space, key: &[u8], value: Option<&[u8]>| Row { space, key: key.to_vec(), value: value.map(<[u8]>::to_vec) };
+    let row = |space, key: &[u8], value: Option<&[u8]>| StateRow {
+        space,
+        key: key.to_vec(),
+        value: value.map(<[u8]>::to_vec),
+    };
     let rows = vec![
         row(4, b"b", Some(b"1")),
         row(4, b"a", Some(b"2")),
@@ -220,7 +225,8 @@ async fn rows_are_read_by_ranges_of_their_key() {
         Some(url) => Some(DatabaseStore::open_postgres(&url).await.unwrap()),
         None => None,
     };
-    let stores = [Some(&journal as &dyn Store), Some(&sqlite), postgres.as_ref().map(|store| store as &dyn Store)];
+    let stores =
+        [Some(&journal as &dyn BookStore), Some(&sqlite), postgres.as_ref().map(|store| store as &dyn BookStore)];
     for store in stores.into_iter().flatten() {
         store.append(block.clone(), Vec::new()).await.unwrap();
         let all = store.rows(4, b"", &[0xFF], 10).await.unwrap();

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use domain::ledger::{Posting, TransferId};
 use processing::store::export::{export, verify_export};
 use processing::store::verify::verify;
-use processing::store::{DatabaseStore, Index, Store};
+use processing::store::{BookStore, DatabaseStore, TransferIndex};
 
 use crate::effort::{first_seed, share};
 use crate::journal_store::JournalStore;
@@ -19,14 +19,16 @@ async fn processing_store_is_the_same_in_every_kind() {
 
 async fn check(operations: usize) {
     let folder = tempfile::tempdir().unwrap();
-    let mut kinds: Vec<(&str, Box<dyn Store>)> = vec![
+    let mut kinds: Vec<(&str, Box<dyn BookStore>)> = vec![
         ("journal", Box::new(JournalStore::open(MemoryDisk::new()).unwrap())),
         ("sqlite", Box::new(sqlite(folder.path()).await)),
     ];
     if let Some(url) = postgres().await {
         kinds.push(("postgres", Box::new(DatabaseStore::open_postgres(&url).await.unwrap())));
     }
-    let (mut node, mut customers, mut random) = (Node::default(), Customers::new(1), Random(first_seed() + 1));
+    let mut node = Node::default();
+    let mut customers = Customers::new(1);
+    let mut random = Random(first_seed() + 1);
     let mut written: BTreeMap<TransferId, Posting> = BTreeMap::new();
     let mut done = 0;
     let mut batches = 0;
@@ -61,7 +63,7 @@ async fn check(operations: usize) {
         let (read, by_export) = verify_export(&bytes[..]).unwrap();
         assert_eq!((read, by_export.balances), (exported, verified.balances), "{name}");
         exports.push(bytes);
-        let index = Index::open_with(store.as_ref(), 1500).await.unwrap();
+        let index = TransferIndex::open_with(store.as_ref(), 1500).await.unwrap();
         for (id, posting) in written.iter().step_by(101) {
             let found = index.find(store.as_ref(), *id).await.unwrap();
             assert_eq!(found.map(|found| found.posting).as_ref(), Some(posting), "{name}");
@@ -76,7 +78,7 @@ fn keep_known(mut node: Node, written: &BTreeMap<TransferId, Posting>) -> domain
     // What ends a hold after the hold.
     by_end.sort_by_key(|posting| posting.transfer.pending != TransferId::NONE);
     for posting in by_end {
-        if node.ledger.known(posting.transfer.id).is_none() {
+        if node.ledger.known_transfer(posting.transfer.id).is_none() {
             node.ledger.remember(posting);
         }
     }

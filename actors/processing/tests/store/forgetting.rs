@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
-use domain::ledger::{Moment, TransferId};
-use processing::keeper::{Door, Keeper, Making};
-use processing::machine::{Book, Machine, Now};
-use processing::store::{Row, StoreError};
+use domain::ledger::{LedgerTime, TransferId};
+use processing::ledger_writer::{LedgerFactory, LedgerHandle, LedgerWriter};
+use processing::machine::{AccountBook, InputTime, LedgerMachine};
+use processing::store::{StateRow, StoreError};
 use runtime::clock::Clock;
 use runtime::node::{Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
@@ -19,19 +19,19 @@ const RUN_IDS: usize = 300;
 /// Nothing but a book.
 #[derive(Default)]
 struct Plain {
-    book: Book,
+    book: AccountBook,
 }
 
-impl Machine for Plain {
-    fn book(&self) -> &Book {
+impl LedgerMachine for Plain {
+    fn book(&self) -> &AccountBook {
         &self.book
     }
 
-    fn book_mut(&mut self) -> &mut Book {
+    fn book_mut(&mut self) -> &mut AccountBook {
         &mut self.book
     }
 
-    fn load_row(&mut self, _: &Row) -> Result<(), StoreError> {
+    fn load_row(&mut self, _: &StateRow) -> Result<(), StoreError> {
         Ok(())
     }
 
@@ -40,16 +40,16 @@ impl Machine for Plain {
     }
 }
 
-async fn keeper(file: &Path) -> (Door<Plain>, Node) {
-    let door: Door<Plain> = Door::default();
-    let making = Making { run_ids: RUN_IDS, ..Making::in_file(file.to_owned(), Plain::default, |_| ()) };
+async fn keeper(file: &Path) -> (LedgerHandle<Plain>, Node) {
+    let handle: LedgerHandle<Plain> = LedgerHandle::default();
+    let factory = LedgerFactory { run_ids: RUN_IDS, ..LedgerFactory::in_file(file.to_owned(), Plain::default, |_| ()) };
     let mut tree = Tree::new("forgetting");
     tree.group("accounts", Strategy::OneForOne);
-    let opened = door.clone();
+    let opened = handle.clone();
     tree.child(ChildSpec::new("accounts/book", "keeper", move || {
-        std::future::ready(Ok(Keeper::new(making.clone(), opened.clone(), Clock::system())))
+        std::future::ready(Ok(LedgerWriter::new(factory.clone(), opened.clone(), Clock::system())))
     }));
-    (door, tree.start().await)
+    (handle, tree.start().await)
 }
 
 #[actix::test]
@@ -57,28 +57,32 @@ async fn forgotten_transfers_are_answered_as_if_they_were_remembered() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("accounts.sqlite");
     let seed = first_seed();
-    let (mut customers, mut all) = (Customers::new(seed), Plain::default());
+    let mut customers = Customers::new(seed);
+    let mut all = Plain::default();
     all.loaded();
-    let (mut step, mut known) = (0, Vec::new());
+    let mut step = 0;
+    let mut known = Vec::new();
     for life in 0..share(3, 12) {
-        let (door, node) = keeper(&file).await;
+        let (handle, node) = keeper(&file).await;
         for _ in 0..1_500 {
             step += 1;
-            let now = Now { moment: Moment { elapsed_ms: step, day: (step / 100) as i32 }, wall_ms: 0 };
+            let now = InputTime { moment: LedgerTime { elapsed_ms: step, day: (step / 100) as i32 }, wall_ms: 0 };
             let asked = customers.next();
             let expected = all.book.post(&asked, now);
             let ids = asked.iter().flat_map(|t| [t.id, t.pending]).filter(|id| *id != TransferId::NONE).collect();
             let again = asked.clone();
             let post = move |plain: &mut Plain, _| plain.book.post(&again, now);
-            let codes = door.ask(ids, post).await.unwrap();
+            let codes = handle.ask(ids, post).await.unwrap();
             assert_eq!(codes, expected, "seed {seed}, life {life}, step {step}: {asked:?}");
         }
         known.extend(all.book.take().postings.iter().map(|posting| posting.transfer.id));
         let ids = known.clone();
-        let count = move |plain: &mut Plain, _| ids.iter().filter(|id| plain.book.ledger.known(**id).is_some()).count();
-        let remembered = door.ask(Vec::new(), count).await.unwrap();
+        let count = move |plain: &mut Plain, _| {
+            ids.iter().filter(|id| plain.book.ledger.known_transfer(**id).is_some()).count()
+        };
+        let remembered = handle.ask(Vec::new(), count).await.unwrap();
         assert!(remembered < 4 * RUN_IDS, "{remembered} ids are in memory");
-        assert_eq!(door.ask(Vec::new(), |plain, _| plain.book.ledger.hash()).await.unwrap(), all.book.ledger.hash());
+        assert_eq!(handle.ask(Vec::new(), |plain, _| plain.book.ledger.hash()).await.unwrap(), all.book.ledger.hash());
         node.shutdown().await;
     }
 }

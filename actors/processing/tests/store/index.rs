@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use domain::ledger::transfer::{POST_PENDING, VOID_PENDING};
-use domain::ledger::{Code, Posting, TransferId};
-use processing::store::{DatabaseStore, Index, Store};
+use domain::ledger::{Posting, ResultCode, TransferId};
+use processing::store::{BookStore, DatabaseStore, TransferIndex};
 
 use crate::journal_store::JournalStore;
 use crate::journal_store::memory::MemoryDisk;
@@ -15,18 +15,23 @@ const RUN_IDS: usize = 400;
 #[tokio::test]
 async fn what_was_posted_is_found_in_memory_and_in_runs() {
     let folder = tempfile::tempdir().unwrap();
-    let (journal, sqlite) = (JournalStore::open(MemoryDisk::new()).unwrap(), sqlite(folder.path()).await);
+    let journal = JournalStore::open(MemoryDisk::new()).unwrap();
+    let sqlite = sqlite(folder.path()).await;
     let postgres = match postgres().await {
         Some(url) => Some(DatabaseStore::open_postgres(&url).await.unwrap()),
         None => None,
     };
-    let stores = [Some(&journal as &dyn Store), Some(&sqlite), postgres.as_ref().map(|store| store as &dyn Store)];
+    let stores =
+        [Some(&journal as &dyn BookStore), Some(&sqlite), postgres.as_ref().map(|store| store as &dyn BookStore)];
     for store in stores.into_iter().flatten() {
-        let (mut node, mut customers) = (Node::default(), Customers::new(3));
-        let mut index = Index::open_with(store, RUN_IDS).await.unwrap();
+        let mut node = Node::default();
+        let mut customers = Customers::new(3);
+        let mut index = TransferIndex::open_with(store, RUN_IDS).await.unwrap();
         // All; and those of runs, which are found. A node has the others in memory.
-        let (mut written, mut in_runs) = (BTreeMap::new(), BTreeMap::new());
-        let (mut fresh, mut being_made) = (Vec::new(), None);
+        let mut written = BTreeMap::new();
+        let mut in_runs = BTreeMap::new();
+        let mut fresh = Vec::new();
+        let mut being_made = None;
         for batch in 0..60 {
             let (block, pages, postings) = node.batch(&mut customers, 30);
             store.append(block.clone(), pages).await.unwrap();
@@ -49,28 +54,30 @@ async fn what_was_posted_is_found_in_memory_and_in_runs() {
         }
         let (_, runs) = index.size();
         assert!(runs >= 3, "{runs} runs");
-        let again = Index::open_with(store, RUN_IDS).await.unwrap();
+        let again = TransferIndex::open_with(store, RUN_IDS).await.unwrap();
         assert!(again.size().1 >= runs);
         check(&again, store, &written, &written).await;
         // A run is lost: they are made again.
         let mut heads = store.runs().await.unwrap();
         store.forget_runs().await.unwrap();
         store.save_run(heads.pop().unwrap()).await.unwrap();
-        let again = Index::open_with(store, RUN_IDS).await.unwrap();
+        let again = TransferIndex::open_with(store, RUN_IDS).await.unwrap();
         check(&again, store, &written, &written).await;
         assert!(again.size().1 >= runs);
     }
 }
 
 async fn check(
-    index: &Index,
-    store: &dyn Store,
+    index: &TransferIndex,
+    store: &dyn BookStore,
     in_runs: &BTreeMap<TransferId, Posting>,
     written: &BTreeMap<TransferId, Posting>,
 ) {
     let ends: BTreeMap<TransferId, &Posting> = written
         .values()
-        .filter(|posting| posting.code == Code::Created && posting.transfer.flags & (POST_PENDING | VOID_PENDING) != 0)
+        .filter(|posting| {
+            posting.code == ResultCode::Created && posting.transfer.flags & (POST_PENDING | VOID_PENDING) != 0
+        })
         .map(|posting| (posting.transfer.pending, posting))
         .collect();
     for (id, posting) in

@@ -1,20 +1,21 @@
 //! A journal on a disk that fails.
 
 use domain::ledger::Posting;
-use processing::store::{Block, Head, Page, StoreError};
+use processing::store::{AccountPage, Block, BookHead, StoreError};
 
 use crate::journal_store::JournalStore;
 use crate::journal_store::disk::FileDisk;
 use crate::journal_store::memory::MemoryDisk;
 use crate::shop::{Customers, Node, Random};
 
-fn batches(count: usize) -> Vec<(Block, Vec<Page>, Vec<Posting>)> {
-    let (mut node, mut customers) = (Node::default(), Customers::new(9));
+fn batches(count: usize) -> Vec<(Block, Vec<AccountPage>, Vec<Posting>)> {
+    let mut node = Node::default();
+    let mut customers = Customers::new(9);
     (0..count).map(|_| node.batch(&mut customers, 3)).collect()
 }
 
 /// The book of some blocks after the first, which is big.
-fn written(disk: &MemoryDisk, batches: &[(Block, Vec<Page>, Vec<Posting>)]) -> JournalStore {
+fn written(disk: &MemoryDisk, batches: &[(Block, Vec<AccountPage>, Vec<Posting>)]) -> JournalStore {
     let journal = JournalStore::open(disk.clone()).unwrap();
     for (block, pages, _) in batches {
         journal.write(block, pages.clone()).unwrap();
@@ -46,7 +47,8 @@ fn cut_anywhere_it_is_a_prefix_of_its_blocks() {
 fn power_that_fails_in_a_write_loses_that_write_or_none() {
     let batches = batches(12);
     let mut random = Random(5);
-    let (mut lost, mut kept) = (0, 0);
+    let mut lost = 0;
+    let mut kept = 0;
     for seed in 0..600 {
         let disk = MemoryDisk::new();
         let before = 1 + random.below(11) as usize;
@@ -78,7 +80,7 @@ fn a_flipped_bit_is_damage_and_never_a_shorter_book() {
     let disk = MemoryDisk::new();
     let mut batches = batches(4);
     // The first block opens accounts: its many rows are like any others. One record has a page.
-    let mut head = Head::default();
+    let mut head = BookHead::default();
     for (block, pages, _) in &mut batches {
         block.rows.retain(|row| row.space != 2);
         block.previous = head.hash;
@@ -137,7 +139,8 @@ fn an_old_copy_is_the_book_of_then() {
 fn what_does_not_follow_is_refused() {
     let batches = batches(3);
     let journal = written(&MemoryDisk::new(), &batches[..2]);
-    let (last, next) = (&batches[1].0, &batches[2].0);
+    let last = &batches[1].0;
+    let next = &batches[2].0;
     journal.write(last, Vec::new()).expect("the last block again is done already");
     let other = Block { previous: [1; 32], ..next.clone() };
     assert!(matches!(journal.write(&other, Vec::new()), Err(StoreError::OtherBook { block: 3 })));

@@ -4,11 +4,13 @@ use std::path::Path;
 
 use domain::ledger::transfer::{BALANCING, LINKED, PENDING, POST_PENDING, VOID_PENDING};
 use domain::ledger::{
-    AccountId, AccountKind, Ledger, LotTerms, Moment, NEVER, OperationId, Posting, Transfer, TransferCode, TransferId,
-    encode,
+    AccountId, AccountKind, Ledger, LedgerTime, LotTerms, NEVER, OperationId, Posting, Transfer, TransferCode,
+    TransferId, encode,
 };
 use processing::store::index::each_posting;
-use processing::store::{Block, DatabaseStore, Head, Loading, Page, Rounds, Row, SavedPage, Store, StoreError};
+use processing::store::{
+    AccountPage, Block, BookHead, BookSink, BookStore, DatabaseStore, Rounds, SavedPage, StateRow, StoreError,
+};
 use sea_orm::ConnectionTrait;
 
 pub(crate) const POINTS: u32 = 7;
@@ -125,13 +127,13 @@ pub(crate) fn accounts() -> impl Iterator<Item = (AccountId, i64)> {
 #[derive(Default)]
 pub(crate) struct Node {
     pub(crate) ledger: Ledger,
-    pub(crate) head: Head,
+    pub(crate) head: BookHead,
     rounds: Rounds,
     pub(crate) replayed: u64,
 }
 
 impl Node {
-    pub(crate) async fn load(store: &dyn Store) -> Result<Node, StoreError> {
+    pub(crate) async fn load(store: &dyn BookStore) -> Result<Node, StoreError> {
         let mut node = Node::default();
         let head = store.load(&mut node).await?;
         assert!(node.head == head || node.head.number == 0, "blocks end at the last");
@@ -141,15 +143,19 @@ impl Node {
     }
 
     /// One batch: the block and the pages that go with it.
-    pub(crate) fn batch(&mut self, customers: &mut Customers, operations: usize) -> (Block, Vec<Page>, Vec<Posting>) {
+    pub(crate) fn batch(
+        &mut self,
+        customers: &mut Customers,
+        operations: usize,
+    ) -> (Block, Vec<AccountPage>, Vec<Posting>) {
         let number = self.head.number + 1;
-        let now = Moment { elapsed_ms: number * 1000, day: (number / 20) as i32 };
+        let now = LedgerTime { elapsed_ms: number * 1000, day: (number / 20) as i32 };
         let mut rows = Vec::new();
         if number == 1 {
             for (id, limit) in accounts() {
                 self.ledger.open(id, limit);
                 let value = Some(limit.to_le_bytes().to_vec());
-                rows.push(Row { space: LIMITS, key: id.0.to_be_bytes().to_vec(), value });
+                rows.push(StateRow { space: LIMITS, key: id.0.to_be_bytes().to_vec(), value });
             }
         }
         let mut postings = Vec::new();
@@ -162,7 +168,7 @@ impl Node {
         let mut bytes = Vec::new();
         postings.iter().for_each(|posting| encode(posting, &mut bytes));
         let turn = self.rounds.turn(number, self.ledger.pages(), PAGES_A_BLOCK);
-        let row = |space, key: u64, value| Row { space, key: key.to_be_bytes().to_vec(), value };
+        let row = |space, key: u64, value| StateRow { space, key: key.to_be_bytes().to_vec(), value };
         rows.push(row(SHELL, 0, Some(self.rounds.to_bytes().to_vec())));
         rows.push(row(LOG, number, Some(vec![number as u8; 1 + number as usize % 40])));
         if number > 30 {
@@ -172,7 +178,7 @@ impl Node {
             .map(|number| {
                 let mut bytes = Vec::new();
                 self.ledger.page(number, &mut bytes);
-                Page { number, bytes }
+                AccountPage { number, bytes }
             })
             .collect();
         let block = Block::seal(self.head, now.elapsed_ms, now.day, bytes, postings.len() as u32, rows);
@@ -181,13 +187,13 @@ impl Node {
     }
 }
 
-impl Loading for Node {
+impl BookSink for Node {
     fn page(&mut self, saved: SavedPage) -> Result<(), StoreError> {
         let loaded = self.ledger.load_page(saved.page.number, &saved.page.bytes, saved.as_of);
         loaded.map_err(|error| StoreError::damaged(error.to_string()))
     }
 
-    fn row(&mut self, row: Row) -> Result<(), StoreError> {
+    fn row(&mut self, row: StateRow) -> Result<(), StoreError> {
         let value = row.value.unwrap();
         match row.space {
             SHELL => self.rounds = Rounds::of_bytes(&value).unwrap(),
@@ -227,8 +233,9 @@ pub(crate) async fn postgres() -> Option<String> {
 }
 
 /// A book of this many batches of five operations.
-pub(crate) async fn fill(store: &dyn Store, seed: u64, batches: u64) -> Node {
-    let (mut node, mut customers) = (Node::default(), Customers::new(seed));
+pub(crate) async fn fill(store: &dyn BookStore, seed: u64, batches: u64) -> Node {
+    let mut node = Node::default();
+    let mut customers = Customers::new(seed);
     for _ in 0..batches {
         let (block, pages, _) = node.batch(&mut customers, 5);
         store.append(block, pages).await.unwrap();

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use chrono::NaiveDateTime;
-use domain::mistake;
-use domain::prices::{Entry, PriceDocument};
+use domain::prices::{PriceDocument, PriceEntry};
 use domain::promotion::Promotion;
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
+use domain::validation_error;
 use link::datasets::{self, ROW_BYTES_MAX};
 use messages::codec::to_body;
 use messages::v1::promotions::{PRICES, PROMOTIONS};
@@ -20,7 +20,7 @@ use crate::catalogue;
 /// Promotions that a till holds in memory: running, planned and lately ended.
 const AT_TILLS_MAX: usize = 5_000;
 
-pub trait Record: Clone + Serialize + DeserializeOwned + 'static {
+pub trait BookRecord: Clone + Serialize + DeserializeOwned + 'static {
     /// Its name in tables.
     const KIND: &'static str;
 
@@ -31,7 +31,7 @@ pub trait Record: Clone + Serialize + DeserializeOwned + 'static {
     /// Codes of stores and names of price zones; none means the whole chain.
     fn places(&self) -> &BTreeSet<String>;
     fn set_until(&mut self, until: NaiveDateTime);
-    fn check(&self) -> Result<(), Mistake>;
+    fn check(&self) -> Result<(), ValidationError>;
 
     /// Makes it a draft that is not stored yet.
     fn make_new(&mut self);
@@ -39,12 +39,16 @@ pub trait Record: Clone + Serialize + DeserializeOwned + 'static {
     /// Fills in what nobody enters.
     fn complete(&mut self, _before: Option<&Self>) {}
 
-    fn publish(&self, to: &DatabaseTransaction, now: NaiveDateTime) -> impl Future<Output = Result<(), BookError>>;
+    fn publish(
+        &self,
+        transaction: &DatabaseTransaction,
+        now: NaiveDateTime,
+    ) -> impl Future<Output = Result<(), BookError>>;
 
     /// Publishes its new end, or that it is over whatever a store's clock says.
     fn end(
         &self,
-        to: &DatabaseTransaction,
+        transaction: &DatabaseTransaction,
         is_at_once: bool,
         now: NaiveDateTime,
     ) -> impl Future<Output = Result<(), BookError>>;
@@ -78,26 +82,26 @@ macro_rules! fields {
             self.until = Some(until);
         }
 
-        fn check(&self) -> Result<(), Mistake> {
+        fn check(&self) -> Result<(), ValidationError> {
             <$record>::check(self)
         }
     };
 }
 
-pub(super) fn row(key: String, body: Vec<u8>) -> Result<(String, Vec<u8>), Mistake> {
+pub(super) fn row(key: String, body: Vec<u8>) -> Result<(String, Vec<u8>), ValidationError> {
     if key.len() + body.len() > ROW_BYTES_MAX {
-        Err(mistake!("", "bad-too-large", given = key))
+        Err(validation_error!("", "bad-too-large", given = key))
     } else {
         Ok((key, body))
     }
 }
 
-async fn put(to: &DatabaseTransaction, promotion: &Promotion) -> Result<(), BookError> {
-    datasets::put(to, PROMOTIONS, vec![row(promotion.id.to_string(), to_body(promotion))?]).await?;
+async fn put(transaction: &DatabaseTransaction, promotion: &Promotion) -> Result<(), BookError> {
+    datasets::put(transaction, PROMOTIONS, vec![row(promotion.id.to_string(), to_body(promotion))?]).await?;
     Ok(())
 }
 
-impl Record for Promotion {
+impl BookRecord for Promotion {
     fields!("promotion", Promotion);
 
     fn make_new(&mut self) {
@@ -107,37 +111,43 @@ impl Record for Promotion {
     /// Coupons that were printed from a draft stay valid.
     fn complete(&mut self, before: Option<&Promotion>) {
         if self.secret.is_empty() {
-            self.secret = before.map_or_else(|| format!("{:032x}", rand::random::<u128>()), |it| it.secret.clone());
+            self.secret =
+                before.map_or_else(|| format!("{:032x}", rand::random::<u128>()), |promotion| promotion.secret.clone());
         }
     }
 
-    async fn publish(&self, to: &DatabaseTransaction, _: NaiveDateTime) -> Result<(), BookError> {
-        if catalogue::count(to, PROMOTIONS).await? >= AT_TILLS_MAX {
-            return Err(mistake!("", "bad-too-many", max = AT_TILLS_MAX).into());
+    async fn publish(&self, transaction: &DatabaseTransaction, _: NaiveDateTime) -> Result<(), BookError> {
+        if catalogue::count(transaction, PROMOTIONS).await? >= AT_TILLS_MAX {
+            return Err(validation_error!("", "bad-too-many", max = AT_TILLS_MAX).into());
         }
-        put(to, self).await
+        put(transaction, self).await
     }
 
-    async fn end(&self, to: &DatabaseTransaction, is_at_once: bool, _: NaiveDateTime) -> Result<(), BookError> {
+    async fn end(
+        &self,
+        transaction: &DatabaseTransaction,
+        is_at_once: bool,
+        _: NaiveDateTime,
+    ) -> Result<(), BookError> {
         let (from, until) = if is_at_once { (None, Some(NaiveDateTime::default())) } else { self.period() };
-        put(to, &Promotion { from, until, ..self.clone() }).await
+        put(transaction, &Promotion { from, until, ..self.clone() }).await
     }
 }
 
-impl Record for PriceDocument {
+impl BookRecord for PriceDocument {
     fields!("prices", PriceDocument);
 
     fn make_new(&mut self) {
         (self.id, self.from, self.until) = (0, None, None);
     }
 
-    async fn publish(&self, to: &DatabaseTransaction, now: NaiveDateTime) -> Result<(), BookError> {
+    async fn publish(&self, transaction: &DatabaseTransaction, now: NaiveDateTime) -> Result<(), BookError> {
         let items = self.rows.iter().map(|row| &row.item).collect::<BTreeSet<_>>().len();
-        let version = datasets::version(to, PRICES).await? + items as u64;
-        let mut all = catalogue::prices(to, self.rows.iter().map(|row| row.item.0.as_str())).await?;
+        let version = datasets::version(transaction, PRICES).await? + items as u64;
+        let mut all = catalogue::prices(transaction, self.rows.iter().map(|row| row.item.0.as_str())).await?;
         all.values_mut().for_each(|prices| prices.forget_old(now));
         for row in &self.rows {
-            all.entry(row.item.0.clone()).or_default().entries.push(Entry {
+            all.entry(row.item.0.clone()).or_default().entries.push(PriceEntry {
                 document: self.id,
                 version,
                 kind: self.kind,
@@ -150,18 +160,28 @@ impl Record for PriceDocument {
             });
         }
         let rows = all.into_iter().map(|(code, prices)| row(code, to_body(&prices))).collect::<Result<_, _>>()?;
-        datasets::put(to, PRICES, rows).await?;
+        datasets::put(transaction, PRICES, rows).await?;
         Ok(())
     }
 
-    async fn end(&self, to: &DatabaseTransaction, is_at_once: bool, now: NaiveDateTime) -> Result<(), BookError> {
-        let mut all = catalogue::prices(to, self.rows.iter().map(|row| row.item.0.as_str())).await?;
+    async fn end(
+        &self,
+        transaction: &DatabaseTransaction,
+        is_at_once: bool,
+        now: NaiveDateTime,
+    ) -> Result<(), BookError> {
+        let mut all = catalogue::prices(transaction, self.rows.iter().map(|row| row.item.0.as_str())).await?;
         for prices in all.values_mut() {
             prices.forget_old(now);
             prices.entries.retain(|entry| entry.document != self.id || !is_at_once);
-            prices.entries.iter_mut().filter(|entry| entry.document == self.id).for_each(|it| it.until = self.until);
+            prices
+                .entries
+                .iter_mut()
+                .filter(|entry| entry.document == self.id)
+                .for_each(|entry| entry.until = self.until);
         }
-        datasets::put(to, PRICES, all.into_iter().map(|(code, prices)| (code, to_body(&prices))).collect()).await?;
+        datasets::put(transaction, PRICES, all.into_iter().map(|(code, prices)| (code, to_body(&prices))).collect())
+            .await?;
         Ok(())
     }
 }

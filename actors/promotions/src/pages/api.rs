@@ -3,25 +3,26 @@
 use actix_web::HttpResponse;
 use actix_web::web::Path;
 use chrono::NaiveDateTime;
-use domain::promotion::{Groups, Promotion};
+use domain::promotion::{Promotion, TargetGroups};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use web::body::Json;
+use web::http_error::HttpResult;
 use web::report::export::attachment;
 
-use super::{Answer, Editor, Viewer, refusal};
-use crate::book::{BookError, Record, State};
+use super::{EditorPage, ViewerPage, refusal};
+use crate::book::{BookError, BookRecord, PublishState};
 
 /// The newest of the book that a download has.
 const DOWNLOAD_MAX: u32 = 5_000;
 
-fn answer(done: Result<Value, BookError>) -> Answer {
-    let refused = |error| refusal(&crate::words(Default::default()), error).as_json();
+fn answer(done: Result<Value, BookError>) -> HttpResult {
+    let refused = |error| refusal(&crate::localizer(Default::default()), error).as_json();
     done.map(|value| HttpResponse::Ok().json(value)).map_err(refused)
 }
 
 /// Drafts too, without their secrets: the file that `replay-promotions` reads.
-pub(super) async fn promotions(page: Viewer) -> Answer {
+pub(super) async fn promotions(page: ViewerPage) -> HttpResult {
     let all = async {
         let mut promotions = Vec::new();
         for listed in page.list::<Promotion>(u32::MAX, DOWNLOAD_MAX).await?.into_iter().rev() {
@@ -36,21 +37,21 @@ pub(super) async fn promotions(page: Viewer) -> Answer {
     Ok(answer)
 }
 
-pub(super) async fn publish<R: Record>(page: Editor, Json(record): Json<R>) -> Answer {
-    answer(page.put(&page.visitor.name, record, State::Published).await.map(|id| json!({ "id": id })))
+pub(super) async fn publish<R: BookRecord>(page: EditorPage, Json(record): Json<R>) -> HttpResult {
+    answer(page.put(&page.principal.name, record, PublishState::Published).await.map(|id| json!({ "id": id })))
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct End {
+pub(super) struct EndBody {
     /// Without it, at once.
     until: Option<NaiveDateTime>,
 }
 
-pub(super) async fn end<R: Record>(page: Editor, id: Path<u32>, end: Json<End>) -> Answer {
-    answer(page.end::<R>(&page.visitor.name, *id, end.until).await.map(|()| json!({ "id": *id })))
+pub(super) async fn end<R: BookRecord>(page: EditorPage, id: Path<u32>, end: Json<EndBody>) -> HttpResult {
+    answer(page.end::<R>(&page.principal.name, *id, end.until).await.map(|()| json!({ "id": *id })))
 }
 
-pub(super) async fn groups(page: Editor, groups: Json<Groups>) -> Answer {
-    answer(page.put_groups(&page.visitor.name, &groups).await.map(|()| json!({})))
+pub(super) async fn groups(page: EditorPage, groups: Json<TargetGroups>) -> HttpResult {
+    answer(page.put_groups(&page.principal.name, &groups).await.map(|()| json!({})))
 }

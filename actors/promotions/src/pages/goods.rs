@@ -3,14 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use domain::item::Item;
-use domain::promotion::Goods;
-use domain::{mistake, require};
+use domain::promotion::PromotionGoods;
+use domain::{require, validation_error};
 use messages::v1::catalogue::ITEMS;
 use sea_orm::DbErr;
-use web::texts::{Language, Words};
+use web::texts::{Language, Localizer};
 
 use super::typed::list;
-use crate::book::{Book, BookError};
+use crate::book::{BookError, PromotionBook};
 use crate::catalogue;
 
 /// Items that a summary names.
@@ -19,25 +19,25 @@ const NAMED_MAX: usize = 30;
 /// The name after "group:", in any of our languages.
 pub(super) fn group_in(entry: &str) -> Option<&str> {
     let (word, name) = entry.split_once(':')?;
-    let is_word = |language| crate::words(language).say("goods-group") == word.trim().to_lowercase();
+    let is_word = |language| crate::localizer(language).tr("goods-group") == word.trim().to_lowercase();
     Language::ALL.into_iter().any(is_word).then_some(name.trim())
 }
 
 /// A group that is named as one need not be in the catalogue: menu sections, shows and tariffs are not.
-pub(super) async fn read(book: &Book, field: &str, text: &str) -> Result<Goods, BookError> {
+pub(super) async fn read(book: &PromotionBook, field: &str, text: &str) -> Result<PromotionGoods, BookError> {
     let entries: Vec<&str> = list(text, &[';']).collect();
     let (groups, names): (Vec<&str>, Vec<&str>) = entries.iter().partition(|entry| group_in(entry).is_some());
     let groups: Vec<&str> = groups.into_iter().filter_map(group_in).collect();
     let known = catalogue::look_up(&book.database.reader, &names, &groups).await?;
-    let mut goods = Goods::default();
+    let mut goods = PromotionGoods::default();
     for name in groups {
-        let found = known.meant(name, true).groups;
+        let found = known.resolve(name, true).groups;
         goods.groups.extend(if found.is_empty() { BTreeSet::from([name.to_owned()]) } else { found });
     }
     for name in names {
-        let found = known.meant(name, false);
+        let found = known.resolve(name, false);
         if found.items.is_empty() && found.groups.is_empty() {
-            return Err(mistake!(field, "bad-goods", given = name).into());
+            return Err(validation_error!(field, "bad-goods", given = name).into());
         }
         goods.groups.extend(found.groups.into_iter().filter(|_| found.items.is_empty()));
         goods.items.extend(found.items.into_iter().map(|item| item.code.0));
@@ -46,24 +46,27 @@ pub(super) async fn read(book: &Book, field: &str, text: &str) -> Result<Goods, 
 }
 
 /// What [`read`] reads.
-pub(super) fn text(words: &Words, items: &BTreeSet<String>, groups: &BTreeSet<String>, between: &str) -> String {
-    let groups = groups.iter().map(|group| format!("{}: {group}", words.say("goods-group")));
+pub(super) fn text(l10n: &Localizer, items: &BTreeSet<String>, groups: &BTreeSet<String>, between: &str) -> String {
+    let groups = groups.iter().map(|group| format!("{}: {group}", l10n.tr("goods-group")));
     groups.chain(items.iter().cloned()).collect::<Vec<_>>().join(between)
 }
 
 /// With the names of the items.
-pub(super) async fn shown(book: &Book, words: &Words, text: &str) -> Result<String, DbErr> {
+pub(super) async fn describe(book: &PromotionBook, l10n: &Localizer, text: &str) -> Result<String, DbErr> {
     let entries: Vec<&str> = list(text, &[';']).collect();
     let first = || entries.iter().copied().take(NAMED_MAX);
     let items: BTreeMap<String, Item> = catalogue::by_keys(&book.database.reader, ITEMS, first()).await?;
     let named = first().map(|it| items.get(it).map_or_else(|| it.to_owned(), |item| format!("{} ({it})", item.name)));
     let more = entries.len().checked_sub(NAMED_MAX).filter(|more| *more > 0);
-    Ok(named.chain(more.map(|more| words.with("goods-more", [("count", more.into())]))).collect::<Vec<_>>().join("; "))
+    Ok(named
+        .chain(more.map(|more| l10n.tr_with("goods-more", [("count", more.into())])))
+        .collect::<Vec<_>>()
+        .join("; "))
 }
 
 /// A slip of the finger would leave a store without its promotion, so each must be a zone, in one, or a store. A store
 /// may be given by its name.
-pub(super) async fn stores(book: &Book, text: &str) -> Result<BTreeSet<String>, BookError> {
+pub(super) async fn stores(book: &PromotionBook, text: &str) -> Result<BTreeSet<String>, BookError> {
     let zones = book.groups().await?.zones;
     let directory = book.directory();
     let place = |name: &str| {

@@ -6,24 +6,32 @@ use domain::money::Money;
 use domain::promotion::{Promotion, coupon};
 use domain::validation::check_range;
 use sea_orm::{ConnectionTrait, DbErr, TryGetable};
-use web::forms::{Filled, Form, Kind, text};
+use web::forms::{FieldKind, Form, FormData, text};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
-use web::report::{Rows, Table, export};
+use web::page_layout::{Flash, ROWS_SHOWN, Section};
+use web::report::{ReportBuilder, ReportTable, export};
 use web::rights::{Right, ViewSales};
-use web::sheet::{ROWS_SHOWN, Section, Told};
 
 use super::editor::field;
-use super::{Answer, EXPLAIN, Editor, PROMOTIONS, draw, refusal, typed};
-use crate::book::Book;
+use super::{EXPLAIN, EditorPage, PROMOTIONS, refusal, render, typed};
+use crate::book::PromotionBook;
 use crate::{explain, sql};
 
 /// Coupons in one file.
 const RUN_MAX: u32 = 100_000;
 
-async fn sums<K: TryGetable>(book: &Book, id: u32, by: &str, order: &str) -> Result<Vec<(K, i64, i64, i64)>, DbErr> {
+async fn sums<K: TryGetable>(
+    book: &PromotionBook,
+    id: u32,
+    by: &str,
+    order: &str,
+) -> Result<Vec<(K, i64, i64, i64)>, DbErr> {
     let sum = |column: &str| format!("CAST(SUM({column}) AS BIGINT)");
-    let (receipts, sales, given, limit) = (sum("receipts"), sum("sales"), sum("given"), ROWS_SHOWN);
+    let receipts = sum("receipts");
+    let sales = sum("sales");
+    let given = sum("given");
+    let limit = ROWS_SHOWN;
     let text = format!(
         "SELECT {by}, {receipts}, {sales}, {given} FROM sales_promotion WHERE promotion = $1 \
          GROUP BY {by} ORDER BY {order} DESC LIMIT {limit}"
@@ -33,73 +41,80 @@ async fn sums<K: TryGetable>(book: &Book, id: u32, by: &str, order: &str) -> Res
     rows.iter().map(|row| row.try_get_many_by_index()).collect()
 }
 
-fn figures<K>(rows: Rows<(K, i64, i64, i64)>) -> Table {
+fn figures<K>(rows: ReportBuilder<(K, i64, i64, i64)>) -> ReportTable {
     rows.count("receipts", |it| it.1).money("sales", |it| it.2).money("given", |it| it.3).table()
 }
 
-pub(super) async fn sections(page: &Page<impl Sized, Book>, promotion: &Promotion) -> Result<Vec<Section>, Refusal> {
-    let (words, id) = (&page.words, promotion.id);
-    let mut all = Section::new(words.say("results")).note(words.say("results-note"));
+pub(super) async fn sections(
+    page: &Page<impl Sized, PromotionBook>,
+    promotion: &Promotion,
+) -> Result<Vec<Section>, HttpError> {
+    let l10n = &page.l10n;
+    let id = promotion.id;
+    let mut all = Section::new(l10n.tr("results")).note(l10n.tr("results-note"));
     let Some((_, receipts, sales, given)) =
-        sums::<i64>(page, id, "promotion", "1").await.map_err(Refusal::failed)?.pop()
+        sums::<i64>(page, id, "promotion", "1").await.map_err(HttpError::internal)?.pop()
     else {
-        return Ok(vec![all.note(words.say("results-none"))]);
+        return Ok(vec![all.note(l10n.tr("results-none"))]);
     };
-    let money = |minor| words.money(Money::from_minor(minor));
+    let money = |minor| l10n.money(Money::from_minor(minor));
     let facts =
-        [("column-receipts", words.count(receipts)), ("column-sales", money(sales)), ("column-given", money(given))];
-    all.facts = facts.map(|(key, value)| (words.say(key), value)).into();
-    let days = sums::<NaiveDate>(page, id, "business_day", "1").await.map_err(Refusal::failed)?;
-    let stores = sums::<String>(page, id, "store", "3").await.map_err(Refusal::failed)?;
-    let days = figures(Rows::new(days).text("day", |it| words.day(it.0)));
-    let stores = figures(Rows::new(stores).text("store", |it| it.0.clone()));
+        [("column-receipts", l10n.count(receipts)), ("column-sales", money(sales)), ("column-given", money(given))];
+    all.facts = facts.map(|(key, value)| (l10n.tr(key), value)).into();
+    let days = sums::<NaiveDate>(page, id, "business_day", "1").await.map_err(HttpError::internal)?;
+    let stores = sums::<String>(page, id, "store", "3").await.map_err(HttpError::internal)?;
+    let days = figures(ReportBuilder::new(days).text("day", |it| l10n.day(it.0)));
+    let stores = figures(ReportBuilder::new(stores).text("store", |it| it.0.clone()));
     Ok(vec![
-        all.table(words, &days, "", |_| None),
-        Section::new(words.say("results-stores")).table(words, &stores.with_names(&page.directory()), "", |_| None),
+        all.table(l10n, &days, "", |_| None),
+        Section::new(l10n.tr("results-stores")).table(l10n, &stores.with_names(&page.directory()), "", |_| None),
     ])
 }
 
-pub(super) fn coupon_section(page: &Page<impl Sized, Book>, promotion: &Promotion) -> Option<Section> {
-    let words = &page.words;
-    let fields = vec![field(words, "first", Kind::Whole).with("1"), field(words, "run", Kind::Whole).with("1000")];
-    let mut section = Section::new(words.say("coupons")).note(words.say("coupons-note"));
+pub(super) fn coupon_section(page: &Page<impl Sized, PromotionBook>, promotion: &Promotion) -> Option<Section> {
+    let l10n = &page.l10n;
+    let fields =
+        vec![field(l10n, "first", FieldKind::Whole).with("1"), field(l10n, "run", FieldKind::Whole).with("1000")];
+    let mut section = Section::new(l10n.tr("coupons")).note(l10n.tr("coupons-note"));
     section.forms.push(Form::get(
         format!("{PROMOTIONS}/{}/coupons", promotion.id),
         fields,
-        words.say("coupons-download"),
+        l10n.tr("coupons-download"),
     ));
     (promotion.asks("coupon") && page.may(Right::ChangeCatalogue)).then_some(section)
 }
 
 /// A workbook, since Excel would round the codes of a CSV file to fifteen digits.
-pub(super) async fn coupons(page: Editor, id: Path<u32>, query: Query<Filled>) -> Answer {
-    let words = &page.words;
-    let (promotion, _) = page.get::<Promotion>(*id).await.map_err(|error| refusal(words, error))?;
+pub(super) async fn coupons(page: EditorPage, id: Path<u32>, query: Query<FormData>) -> HttpResult {
+    let l10n = &page.l10n;
+    let (promotion, _) = page.get::<Promotion>(*id).await.map_err(|error| refusal(l10n, error))?;
     let number = |name, max| {
         let number = typed::whole(name, text(&query, name))?.unwrap_or(1);
         check_range(name, number, 1..=max).map(|()| u64::from(number))
     };
     let run =
         number("first", coupon::PRINTED_MAX - RUN_MAX).and_then(|first| Ok(first..first + number("run", RUN_MAX)?));
-    let rows = Rows::new(run.map_err(|mistake| refusal(words, mistake))?);
+    let rows = ReportBuilder::new(run.map_err(|invalid| refusal(l10n, invalid))?);
     let table = rows.count("number", |serial| *serial).text("code", |serial| coupon::code(&promotion, *serial)).table();
     let format = Some(text(&query, "format")).filter(|format| !format.is_empty()).unwrap_or("xlsx");
-    export::answer_beside("coupons", format.to_owned(), table).await
+    export::respond_off_thread("coupons", format.to_owned(), table).await
 }
 
-pub(super) async fn explain(page: Page<ViewSales, Book>, query: Query<Filled>) -> Answer {
-    let (words, asked, mut told) = (&page.words, text(&query, "receipt"), Told::default());
-    let mut section = Section::new(words.say("tab-explain"));
-    match explain::find(&page.database.reader, asked).await.map_err(Refusal::failed)? {
+pub(super) async fn explain(page: Page<ViewSales, PromotionBook>, query: Query<FormData>) -> HttpResult {
+    let l10n = &page.l10n;
+    let asked = text(&query, "receipt");
+    let mut flash = Flash::default();
+    let mut section = Section::new(l10n.tr("tab-explain"));
+    match explain::find(&page.database.reader, asked).await.map_err(HttpError::internal)? {
         Some(receipt) => {
-            section.note = typed::moment_shown(words, receipt.at.naive_local());
-            let table = explain::of_receipt(words, receipt);
-            section = section.table(words, &table, "", |_| None).totals(words, &table);
+            section.note = typed::display_moment(l10n, receipt.at.naive_local());
+            let table = explain::of_receipt(l10n, receipt);
+            section = section.table(l10n, &table, "", |_| None).totals(l10n, &table);
         }
         None if asked.is_empty() => {}
-        None => told.refusal = Some(Refusal::not_found(words.with("no-receipt", [("given", asked.into())]))),
+        None => flash.refusal = Some(HttpError::not_found(l10n.tr_with("no-receipt", [("given", asked.into())]))),
     }
     section.filter =
-        Some(Form::get(EXPLAIN, vec![field(words, "receipt", Kind::Search).with(asked)], words.say("show")));
-    draw(&page, &words.say("tab-promotions"), EXPLAIN, told, vec![section])
+        Some(Form::get(EXPLAIN, vec![field(l10n, "receipt", FieldKind::Search).with(asked)], l10n.tr("show")));
+    render(&page, &l10n.tr("tab-promotions"), EXPLAIN, flash, vec![section])
 }

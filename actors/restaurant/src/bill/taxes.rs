@@ -3,12 +3,12 @@
 use chrono::DateTime;
 use domain::ids::{OperatorNumber, ReceiptId};
 use domain::money::Money;
-use domain::promotion::Article;
+use domain::promotion::BasketLine;
 use domain::receipt::off::parts_of;
-use domain::receipt::{Input, LineSource, LineTraits, NewLine, Opening, Receipt, ReceiptKind};
+use domain::receipt::{LineSource, LineTraits, NewLine, OpenReceipt, ReceiptInput, ReceiptKind, ReceiptOpening};
 use domain::tax::{TaxClassId, TaxSum, TaxSummary};
 use uuid::Uuid;
-use web::texts::Words;
+use web::texts::Localizer;
 
 use super::{BillRow, SERVICE_CODE, article};
 use crate::menu::Menu;
@@ -21,7 +21,7 @@ impl BillRow {
 
     /// Its line on a receipt, before it is given the taxes of its class.
     pub fn line(&self) -> NewLine {
-        let Article { is_discountable, facts, .. } = article((0, self));
+        let BasketLine { is_discountable, facts, .. } = article((0, self));
         let group = self.section.clone();
         NewLine {
             code: self.code.clone(),
@@ -50,7 +50,7 @@ pub(super) fn added_to(rows: &[BillRow], menu: &Menu) -> Option<TaxSummary> {
             rules.class(id).map(|class| NewLine { vat_rate: class.rate(), taxes: class.line_taxes(), ..row.line() })
         }
     };
-    let mut receipt = Receipt::new(Opening {
+    let mut receipt = OpenReceipt::new(ReceiptOpening {
         uid: ReceiptId(Uuid::nil()),
         sequence: 0,
         shift: 0,
@@ -66,12 +66,12 @@ pub(super) fn added_to(rows: &[BillRow], menu: &Menu) -> Option<TaxSummary> {
         price_version: 0,
     });
     let lines = rows.iter().map(line).collect::<Option<_>>()?;
-    receipt.decide(&Input::Add(lines)).ok()?.iter().for_each(|event| receipt.apply(event));
+    receipt.decide(&ReceiptInput::Add(lines)).ok()?.iter().for_each(|event| receipt.apply(event));
     Some(receipt.tax_summary())
 }
 
 /// "City tax 4.5 %".
-pub(super) fn label(tax: &TaxSum, words: &Words) -> String {
-    let name = if tax.name.is_empty() { words.say("bill-tax") } else { tax.name.clone() };
-    format!("{name} {} %", words.number(&tax.rate.to_string()))
+pub(super) fn label(tax: &TaxSum, l10n: &Localizer) -> String {
+    let name = if tax.name.is_empty() { l10n.tr("bill-tax") } else { tax.name.clone() };
+    format!("{name} {} %", l10n.number(&tax.rate.to_string()))
 }

@@ -4,11 +4,11 @@ use chrono::{DurationRound, TimeDelta};
 use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
 
-use super::{Draft, GUESTS_MAX, require_number, require_open, require_reason, require_text};
-use crate::event::{About, Destination, Event, Incident, IncidentKind};
-use crate::menu::Choice;
-use crate::order::{Check, Line, LineId, Order, OrderId, Pick, Portion, Sums, Terms};
-use crate::refusal::Refusal;
+use super::{DecisionDraft, GUESTS_MAX, require_number, require_open, require_reason, require_text};
+use crate::event::{Destination, IncidentKind, LineLabel, OrderEvent, OrderIncident};
+use crate::menu::DishChoice;
+use crate::order::{Check, LineId, LinePick, LineSums, LineTerms, Order, OrderId, OrderLine, Portion};
+use crate::order_error::OrderError;
 use crate::setup::COURSE_MAX;
 
 const COUNT_MAX: u32 = 999;
@@ -16,24 +16,24 @@ const COUNT_MAX: u32 = 999;
 const WEIGHT_MAX: usize = 200_000;
 const LINE_WEIGHT: usize = 350;
 
-fn weight(line: &Line) -> usize {
+fn weight(line: &OrderLine) -> usize {
     let Portion { name, modifiers, note, cooked, .. } = &line.portion;
     let cooked = cooked.iter().flat_map(|cooked| cooked.details.iter().chain([&cooked.name, &cooked.station]));
     LINE_WEIGHT + modifiers.iter().chain([name, note]).chain(cooked).map(String::len).sum::<usize>()
 }
 
-impl Draft<'_> {
+impl DecisionDraft<'_> {
     pub(super) fn add(
         &mut self,
         to: Destination,
-        choice: &Choice,
+        choice: &DishChoice,
         count: u32,
         seat: u8,
         course: Option<u8>,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), OrderError> {
         let menu = self.context.menu;
         let dish =
-            menu.dish(&choice.dish).ok_or_else(|| Refusal::NotOnMenu(choice.dish.0.chars().take(20).collect()))?;
+            menu.dish(&choice.dish).ok_or_else(|| OrderError::NotOnMenu(choice.dish.0.chars().take(20).collect()))?;
         let course = course.unwrap_or(dish.course);
         require_text(&choice.note)?;
         require_number(course.into(), COURSE_MAX.into())?;
@@ -41,8 +41,8 @@ impl Draft<'_> {
         self.add_portions(to, menu.portion(dish, choice)?, count, seat, course)
     }
 
-    pub(super) fn repeat(&mut self, line: LineId, count: u32) -> Result<(), Refusal> {
-        let (order, check, line) = self.floor.line(line).ok_or(Refusal::Changed)?;
+    pub(super) fn repeat(&mut self, line: LineId, count: u32) -> Result<(), OrderError> {
+        let (order, check, line) = self.floor.line(line).ok_or(OrderError::Changed)?;
         self.add_portions(self.destination(order, Some(check.id)), line.portion.clone(), count, line.seat, line.course)
     }
 
@@ -53,54 +53,59 @@ impl Draft<'_> {
         count: u32,
         seat: u8,
         course: u8,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), OrderError> {
         require_number(count, COUNT_MAX)?;
         let menu = self.context.menu;
-        let dish = menu.dish(&portion.code).ok_or_else(|| Refusal::NotOnMenu(portion.name.clone()))?;
+        let dish = menu.dish(&portion.code).ok_or_else(|| OrderError::NotOnMenu(portion.name.clone()))?;
         if dish.no_sale.is_some_and(|hours| hours.contain(self.context.at.time())) {
-            return Err(Refusal::NotSoldNow(dish.name.clone()));
+            return Err(OrderError::NotSoldNow(dish.name.clone()));
         }
         for item in &portion.uses {
             let needed = count * portion.uses.iter().filter(|used| *used == item).count() as u32;
             if let Some(stock) = self.floor.counts.stop_list.get(item).filter(|stock| stock.left < needed) {
-                return Err(Refusal::Stopped(menu.name_of(item).unwrap_or(&dish.name).clone(), stock.left));
+                return Err(OrderError::Stopped(menu.name_of(item).unwrap_or(&dish.name).clone(), stock.left));
             }
         }
         let discount_hundredths = if portion.is_discountable { to.terms.discount_hundredths } else { 0 };
-        let (id, terms, order) =
-            (LineId { origin: self.fact.id, piece: 0 }, Terms { discount_hundredths, ..to.terms }, to.head.id);
-        let (ordered, sums) =
-            (self.context.at.naive_local().duration_trunc(TimeDelta::minutes(1)).ok(), Sums::default());
-        let line = Line { id, portion, count, sent: 0, tickets: Vec::new(), seat, course, terms, sums, ordered };
-        self.push(Event::Added { to, line: Box::new(line) });
+        let id = LineId { origin: self.fact.id, piece: 0 };
+        let terms = LineTerms { discount_hundredths, ..to.terms };
+        let order = to.head.id;
+        let ordered = self.context.at.naive_local().duration_trunc(TimeDelta::minutes(1)).ok();
+        let sums = LineSums::default();
+        let line = OrderLine { id, portion, count, sent: 0, tickets: Vec::new(), seat, course, terms, sums, ordered };
+        self.push(OrderEvent::Added { to, line: Box::new(line) });
         self.require_room(order)
     }
 
     /// Checked after the change, which a refusal then discards.
-    pub(super) fn require_room(&self, order: OrderId) -> Result<(), Refusal> {
+    pub(super) fn require_room(&self, order: OrderId) -> Result<(), OrderError> {
         let order = self.order(order)?;
         let fits = order.lines().map(weight).sum::<usize>() <= WEIGHT_MAX && order.total() <= AMOUNT_MAX;
-        if fits { Ok(()) } else { Err(Refusal::OrderFull) }
+        if fits { Ok(()) } else { Err(OrderError::OrderFull) }
     }
 
     /// A line that may be changed and has at least that many portions.
-    pub(super) fn picked(&self, (id, count): Pick) -> Result<(&Order, &Check, &Line), Refusal> {
+    pub(super) fn picked(&self, (id, count): LinePick) -> Result<(&Order, &Check, &OrderLine), OrderError> {
         let found =
-            self.floor.line(id).filter(|(.., line)| (1..=line.count).contains(&count)).ok_or(Refusal::Changed)?;
+            self.floor.line(id).filter(|(.., line)| (1..=line.count).contains(&count)).ok_or(OrderError::Changed)?;
         require_open(found.1).map(|()| found)
     }
 
-    pub(super) fn void(&mut self, picks: &[Pick], reason: &str, is_wasted: bool) -> Result<(), Refusal> {
+    pub(super) fn void(&mut self, picks: &[LinePick], reason: &str, is_wasted: bool) -> Result<(), OrderError> {
         for &(id, count) in picks {
             let (order, _, line) = self.picked((id, count))?;
-            let about = About::of(&order.head, line);
+            let about = LineLabel::of(&order.head, line);
             if line.sent > 0 {
                 require_reason(reason)?;
                 let kind = if is_wasted { IncidentKind::Waste } else { IncidentKind::Void };
                 let amount = Money::from_minor(line.portion.price.minor() * i64::from(count));
-                self.push(Event::Noted(Incident { amount, reason: reason.to_owned(), ..about.incident(kind, count) }));
+                self.push(OrderEvent::Noted(OrderIncident {
+                    amount,
+                    reason: reason.to_owned(),
+                    ..about.incident(kind, count)
+                }));
             }
-            self.push(Event::Voided((id, count), about));
+            self.push(OrderEvent::Voided((id, count), about));
         }
         self.cancel_voided();
         Ok(())

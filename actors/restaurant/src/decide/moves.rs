@@ -4,56 +4,58 @@ use std::collections::BTreeSet;
 
 use messages::v1::kitchen::OrderKind;
 
-use super::{Draft, GUESTS_MAX, require_open};
-use crate::command::Target;
-use crate::event::{Destination, Event};
-use crate::order::{CheckId, Line, LineId, OrderId, Pick, derived};
-use crate::refusal::Refusal;
+use super::{DecisionDraft, GUESTS_MAX, require_open};
+use crate::command::MoveTarget;
+use crate::event::{Destination, OrderEvent};
+use crate::order::{CheckId, LineId, LinePick, OrderId, OrderLine, derived};
+use crate::order_error::OrderError;
 
-impl Draft<'_> {
-    fn relocate(&mut self, picks: &[Pick], to: &Destination, seats: u8) -> Result<(), Refusal> {
+impl DecisionDraft<'_> {
+    fn relocate(&mut self, picks: &[LinePick], to: &Destination, seats: u8) -> Result<(), OrderError> {
         self.require_own(self.order(to.head.id)?)?;
         for &pick in picks {
             let (order, check, _) = self.picked(pick)?;
             self.require_own(order)?;
             if check.id != to.check {
                 let split = LineId { piece: derived(self.fact.id, self.fact.events.len()).as_u64_pair().0, ..pick.0 };
-                self.push(Event::Moved { pick, split, to: to.clone(), seats });
+                self.push(OrderEvent::Moved { pick, split, to: to.clone(), seats });
             }
         }
         self.require_room(to.head.id)
     }
 
-    pub(super) fn move_lines(&mut self, picks: &[Pick], target: Target) -> Result<(), Refusal> {
-        let (order, check, _) = self.picked(*picks.first().ok_or(Refusal::EmptyCheck)?)?;
-        let (from, place) = (order.head.id, order.head.place());
+    pub(super) fn move_lines(&mut self, picks: &[LinePick], target: MoveTarget) -> Result<(), OrderError> {
+        let (order, check, _) = self.picked(*picks.first().ok_or(OrderError::EmptyCheck)?)?;
+        let from = order.head.id;
+        let place = order.head.place();
         let to = match target {
-            Target::NewCheck => Destination {
+            MoveTarget::NewCheck => Destination {
                 head: order.head.clone(),
                 check: CheckId(derived(self.fact.id, "check")),
                 terms: check.terms,
             },
-            Target::Check(id) => {
+            MoveTarget::Check(id) => {
                 let (order, check) = self.check(id)?;
                 require_open(check).map(|()| self.destination(order, Some(id)))?
             }
-            Target::Order(id) => self.destination(self.order(id)?, None),
+            MoveTarget::Order(id) => self.destination(self.order(id)?, None),
         };
-        let lines: Vec<Line> = picks.iter().filter_map(|(id, _)| Some(self.floor.line(*id)?.2.clone())).collect();
+        let lines: Vec<OrderLine> = picks.iter().filter_map(|(id, _)| Some(self.floor.line(*id)?.2.clone())).collect();
         self.relocate(picks, &to, 0)?;
         if from == to.head.id { Ok(()) } else { self.notify(to.head.id, &place, &lines) }
     }
 
     /// What is for the whole table stays; if there is nothing of the kind, the first seat does.
-    pub(super) fn split_by_seat(&mut self, id: CheckId) -> Result<(), Refusal> {
+    pub(super) fn split_by_seat(&mut self, id: CheckId) -> Result<(), OrderError> {
         let (order, check) = self.check(id)?;
-        let (head, check) = (order.head.clone(), check.clone());
+        let head = order.head.clone();
+        let check = check.clone();
         let seats: BTreeSet<u8> = check.lines.iter().map(|line| line.seat).collect();
         if seats.len() < 2 {
-            return Err(Refusal::NoSeats);
+            return Err(OrderError::NoSeats);
         }
         for seat in seats.into_iter().skip(1) {
-            let picks: Vec<Pick> =
+            let picks: Vec<LinePick> =
                 check.lines.iter().filter(|line| line.seat == seat).map(|line| (line.id, line.count)).collect();
             let to =
                 Destination { head: head.clone(), check: CheckId(derived(self.fact.id, seat)), terms: check.terms };
@@ -62,32 +64,35 @@ impl Draft<'_> {
         Ok(())
     }
 
-    pub(super) fn transfer(&mut self, id: OrderId, table: &str) -> Result<(), Refusal> {
-        let (table, order) = (self.table(table)?, self.order(id)?.clone());
+    pub(super) fn transfer(&mut self, id: OrderId, table: &str) -> Result<(), OrderError> {
+        let table = self.table(table)?;
+        let order = self.order(id)?.clone();
         let there = self.floor.at_table(&table).map(|other| other.head.id).find(|other| *other != id);
         if let Some(there) = there {
             return self.merge(id, there);
         }
         self.require_own(&order)?;
-        self.push(Event::Seated { order: id, kind: OrderKind::Table, table: Some(table) });
+        self.push(OrderEvent::Seated { order: id, kind: OrderKind::Table, table: Some(table) });
         self.notify(id, &order.head.place(), &order.lines().cloned().collect::<Vec<_>>())
     }
 
     /// The seats of `from` are numbered on after those of `into`. Courses that are held stay held until the next fire.
-    pub(super) fn merge(&mut self, from: OrderId, into: OrderId) -> Result<(), Refusal> {
-        let (source, target) = (self.order(from)?.clone(), self.order(into)?);
+    pub(super) fn merge(&mut self, from: OrderId, into: OrderId) -> Result<(), OrderError> {
+        let source = self.order(from)?.clone();
+        let target = self.order(into)?;
         if from == into {
             return Ok(());
         }
         self.require_own(&source)?;
-        let (seats, to) = (target.head.guests, self.destination(target, None));
-        let picks: Vec<Pick> = source.checks.iter().flat_map(|check| check.picks()).collect();
+        let seats = target.head.guests;
+        let to = self.destination(target, None);
+        let picks: Vec<LinePick> = source.checks.iter().flat_map(|check| check.picks()).collect();
         self.relocate(&picks, &to, seats)?;
-        self.push(Event::Guests {
+        self.push(OrderEvent::Guests {
             order: into,
             guests: seats.saturating_add(source.head.guests).min(GUESTS_MAX as u8),
         });
-        self.push(Event::Closed(from));
+        self.push(OrderEvent::Closed(from));
         self.notify(into, &source.head.place(), &source.lines().cloned().collect::<Vec<_>>())
     }
 }

@@ -4,66 +4,68 @@
 //! home has stored the claim: from then on the home refuses, with or without its server (I-R5).
 
 use domain::ids::{ReceiptId, TillId};
-use messages::v1::kitchen::{BILL_STATION, Ticket};
+use messages::v1::kitchen::{BILL_STATION, KitchenTicket};
 use web::texts::Language;
 
-use super::{Draft, require_number, require_open, require_reason, require_text, require_unpaid};
+use super::{DecisionDraft, require_number, require_open, require_reason, require_text, require_unpaid};
 use crate::bill;
-use crate::command::Payment;
-use crate::event::{Destination, Event, Incident, IncidentKind};
-use crate::order::{Check, CheckId, Claim, Order, Part};
-use crate::refusal::Refusal;
+use crate::command::CheckPayment;
+use crate::event::{Destination, IncidentKind, OrderEvent, OrderIncident};
+use crate::order::{Check, CheckId, CheckPart, Order, PaymentClaim};
+use crate::order_error::OrderError;
 
 const PARTS_MAX: u32 = 50;
 
-impl Draft<'_> {
-    fn own_check(&self, id: CheckId) -> Result<(&Order, &Check), Refusal> {
+impl DecisionDraft<'_> {
+    fn own_check(&self, id: CheckId) -> Result<(&Order, &Check), OrderError> {
         let (order, check) = self.check(id)?;
         self.require_own(order).map(|()| (order, check))
     }
 
     /// Changes what a check costs, and notes by how much it became cheaper.
-    fn cheapen(&mut self, id: CheckId, event: Event, kind: IncidentKind, reason: &str) -> Result<(), Refusal> {
+    fn cheapen(&mut self, id: CheckId, event: OrderEvent, kind: IncidentKind, reason: &str) -> Result<(), OrderError> {
         let before = self.check(id)?.1.total();
         self.push(event);
         let (order, check) = self.check(id)?;
-        let (amount, reason) = (before - check.total(), reason.to_owned());
-        self.push(Event::Noted(Incident { amount, reason, ..Incident::new(kind, order.head.place()) }));
+        let amount = before - check.total();
+        let reason = reason.to_owned();
+        self.push(OrderEvent::Noted(OrderIncident { amount, reason, ..OrderIncident::new(kind, order.head.place()) }));
         Ok(())
     }
 
-    pub(super) fn discount(&mut self, check: CheckId, hundredths: u32, reason: &str) -> Result<(), Refusal> {
+    pub(super) fn discount(&mut self, check: CheckId, hundredths: u32, reason: &str) -> Result<(), OrderError> {
         require_open(self.own_check(check)?.1)?;
         require_text(reason)?;
         if hundredths > 10_000 {
-            return Err(Refusal::BadNumber(100));
+            return Err(OrderError::BadNumber(100));
         }
         let reason = format!("{} % {reason}", bill::percent(hundredths));
-        self.cheapen(check, Event::Discounted { check, hundredths }, IncidentKind::Discount, reason.trim_end())
+        self.cheapen(check, OrderEvent::Discounted { check, hundredths }, IncidentKind::Discount, reason.trim_end())
     }
 
-    pub(super) fn service(&mut self, id: CheckId, is_charged: bool, reason: &str) -> Result<(), Refusal> {
+    pub(super) fn service(&mut self, id: CheckId, is_charged: bool, reason: &str) -> Result<(), OrderError> {
         let check = self.own_check(id)?.1;
         if is_charged {
             require_open(check)?;
-            self.push(Event::Charged { check: id, service: self.context.menu.service });
+            self.push(OrderEvent::Charged { check: id, service: self.context.menu.service });
             return Ok(());
         }
         require_unpaid(check).and(require_reason(reason))?;
-        self.cheapen(id, Event::Charged { check: id, service: None }, IncidentKind::ServiceRefused, reason)
+        self.cheapen(id, OrderEvent::Charged { check: id, service: None }, IncidentKind::ServiceRefused, reason)
     }
 
-    fn lock(&mut self, id: CheckId, parts: usize, is_prebilled: bool) -> Result<(), Refusal> {
+    fn lock(&mut self, id: CheckId, parts: usize, is_prebilled: bool) -> Result<(), OrderError> {
         let (order, check) = self.check(id)?;
-        let (lines, check) = (check.picks(), Destination { head: order.head.clone(), check: id, terms: check.terms });
+        let lines = check.picks();
+        let check = Destination { head: order.head.clone(), check: id, terms: check.terms };
         if lines.is_empty() {
-            return Err(Refusal::EmptyCheck);
+            return Err(OrderError::EmptyCheck);
         }
-        self.push(Event::Locked { check, lines, parts, is_prebilled });
+        self.push(OrderEvent::Locked { check, lines, parts, is_prebilled });
         Ok(())
     }
 
-    pub(super) fn pre_bill(&mut self, id: CheckId, parts: u8, print: Option<Language>) -> Result<(), Refusal> {
+    pub(super) fn pre_bill(&mut self, id: CheckId, parts: u8, print: Option<Language>) -> Result<(), OrderError> {
         require_number(parts.into(), PARTS_MAX)?;
         let check = self.own_check(id)?.1;
         // Printing it once more changes nothing.
@@ -73,50 +75,53 @@ impl Draft<'_> {
         }
         if let Some(language) = print {
             let (order, check) = self.check(id)?;
-            let slip = Some(bill::pre_bill(&order.head, check, self.context.menu, &crate::words(language)));
-            self.push(Event::Ticketed(Box::new(Ticket { slip, ..self.ticket(order, BILL_STATION, "bill", 0) })));
+            let slip = Some(bill::pre_bill(&order.head, check, self.context.menu, &crate::localizer(language)));
+            self.push(OrderEvent::Ticketed(Box::new(KitchenTicket {
+                slip,
+                ..self.ticket(order, BILL_STATION, "bill", 0)
+            })));
         }
         Ok(())
     }
 
-    pub(super) fn reopen(&mut self, id: CheckId) -> Result<(), Refusal> {
+    pub(super) fn reopen(&mut self, id: CheckId) -> Result<(), OrderError> {
         let (order, check) = self.own_check(id)?;
         require_unpaid(check)?;
         if check.is_locked() {
-            self.push(Event::Noted(Incident {
+            self.push(OrderEvent::Noted(OrderIncident {
                 amount: check.total(),
-                ..Incident::new(IncidentKind::Reopened, order.head.place())
+                ..OrderIncident::new(IncidentKind::Reopened, order.head.place())
             }));
-            self.push(Event::Unlocked(id));
+            self.push(OrderEvent::Unlocked(id));
         }
         Ok(())
     }
 
     /// Refuses unless each of these tills, other than the one that asks, has stored that command.
-    fn require_seen(&self, mut needs: impl Iterator<Item = (TillId, u64)>) -> Result<(), Refusal> {
+    fn require_seen(&self, mut needs: impl Iterator<Item = (TillId, u64)>) -> Result<(), OrderError> {
         let has_seen = |till: &TillId, sequence: u64| self.context.seen.get(till).is_some_and(|seen| *seen >= sequence);
         let behind = needs.find(|(till, sequence)| Some(*till) != self.context.till && !has_seen(till, *sequence));
-        behind.map_or(Ok(()), |(till, _)| Err(Refusal::TillAway(till)))
+        behind.map_or(Ok(()), |(till, _)| Err(OrderError::TillAway(till)))
     }
 
-    pub(super) fn claim(&mut self, id: CheckId, index: usize, receipt: ReceiptId) -> Result<(), Refusal> {
-        let till = self.context.till.ok_or(Refusal::Changed)?;
+    pub(super) fn claim(&mut self, id: CheckId, index: usize, receipt: ReceiptId) -> Result<(), OrderError> {
+        let till = self.context.till.ok_or(OrderError::Changed)?;
         if !self.own_check(id)?.1.is_locked() {
             self.lock(id, 1, false)?;
         }
         match self.check(id)?.1.parts.get(index) {
-            Some(Part::Due) => {}
-            Some(Part::Claimed(claim)) if claim.receipt == receipt => return Ok(()),
-            Some(Part::Claimed(claim)) => return Err(Refusal::BeingPaid(claim.till)),
-            Some(Part::Paid) | None => return Err(Refusal::Changed),
+            Some(CheckPart::Due) => {}
+            Some(CheckPart::Claimed(claim)) if claim.receipt == receipt => return Ok(()),
+            Some(CheckPart::Claimed(claim)) => return Err(OrderError::BeingPaid(claim.till)),
+            Some(CheckPart::Paid) | None => return Err(OrderError::Changed),
         }
-        let claim = Claim { till, receipt, since: self.context.sequence.unwrap_or(0), is_pinned: false };
-        self.push(Event::Claimed { check: id, index, claim });
+        let claim = PaymentClaim { till, receipt, since: self.context.sequence.unwrap_or(0), is_pinned: false };
+        self.push(OrderEvent::Claimed { check: id, index, claim });
         Ok(())
     }
 
-    pub(super) fn pin(&mut self, receipt: ReceiptId) -> Result<(), Refusal> {
-        let (order, check, index, claim) = self.floor.claim(receipt).ok_or(Refusal::ClaimLost)?;
+    pub(super) fn pin(&mut self, receipt: ReceiptId) -> Result<(), OrderError> {
+        let (order, check, index, claim) = self.floor.claim(receipt).ok_or(OrderError::ClaimLost)?;
         if !claim.is_pinned {
             let former = order.former_homes.iter().map(|(till, since)| (*till, *since));
             self.require_seen(former.chain(order.head.home.map(|home| (home, claim.since))))?;
@@ -125,25 +130,25 @@ impl Draft<'_> {
             if self.context.sequence.is_none() && check.claims().count() == 1 {
                 self.lock(id, check.parts.len(), check.is_prebilled)?;
             }
-            self.push(Event::Claimed { check: id, index, claim: Claim { is_pinned: true, ..claim } });
+            self.push(OrderEvent::Claimed { check: id, index, claim: PaymentClaim { is_pinned: true, ..claim } });
         }
         Ok(())
     }
 
     pub(super) fn release(&mut self, receipt: ReceiptId) {
         if self.floor.claim(receipt).is_some() {
-            self.push(Event::Released(receipt));
+            self.push(OrderEvent::Released(receipt));
         }
     }
 
     /// Fast food is paid first and cooked then: whatever the kitchen has not had yet is sent now.
-    pub(super) fn settle(&mut self, payment: &Payment) {
+    pub(super) fn settle(&mut self, payment: &CheckPayment) {
         let hold = &payment.hold;
         if let Some((order, _)) = self.floor.check(hold.check) {
-            self.tell(order.head.id, |check, line| {
+            self.notify_kitchen(order.head.id, |check, line| {
                 check.id == hold.check && hold.lines.iter().any(|(paid, _)| paid.origin == line.id.origin)
             });
         }
-        self.push(Event::Paid(Box::new(payment.clone())));
+        self.push(OrderEvent::Paid(Box::new(payment.clone())));
     }
 }

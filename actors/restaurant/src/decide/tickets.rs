@@ -2,18 +2,18 @@
 
 use std::collections::BTreeSet;
 
-use messages::v1::kitchen::{Ticket, TicketId, TicketItem};
+use messages::v1::kitchen::{KitchenTicket, KitchenTicketId, TicketItem};
 
-use super::Draft;
-use crate::event::{About, Event};
-use crate::order::{Check, Line, Order, OrderId, derived};
-use crate::refusal::Refusal;
+use super::DecisionDraft;
+use crate::event::{LineLabel, OrderEvent};
+use crate::order::{Check, Order, OrderId, OrderLine, derived};
+use crate::order_error::OrderError;
 
-impl Draft<'_> {
+impl DecisionDraft<'_> {
     /// An empty ticket. `nth` counts the tickets of this command that are not applied yet.
-    pub(super) fn ticket(&self, order: &Order, station: &str, purpose: &str, nth: usize) -> Ticket {
-        Ticket {
-            id: TicketId(derived(self.fact.id, format!("{purpose} {} {station}", order.head.id))),
+    pub(super) fn ticket(&self, order: &Order, station: &str, purpose: &str, nth: usize) -> KitchenTicket {
+        KitchenTicket {
+            id: KitchenTicketId(derived(self.fact.id, format!("{purpose} {} {station}", order.head.id))),
             number: format!("{}-{}", order.head.number, order.tickets as usize + nth + 1),
             order: order.head.id.0,
             kind: order.head.kind,
@@ -29,56 +29,62 @@ impl Draft<'_> {
         }
     }
 
-    pub(super) fn send(&mut self, order: OrderId) -> Result<(), Refusal> {
+    pub(super) fn send(&mut self, order: OrderId) -> Result<(), OrderError> {
         let fired = self.order(order)?.fired;
-        self.tell(order, |_, line| line.course <= fired);
+        self.notify_kitchen(order, |_, line| line.course <= fired);
         Ok(())
     }
 
     pub(super) fn cancel_voided(&mut self) {
-        let is_voided = |line: &Line| line.sent > line.count;
+        let is_voided = |line: &OrderLine| line.sent > line.count;
         let orders = self.floor.orders.values().filter(|order| order.lines().any(is_voided));
         for order in orders.map(|order| order.head.id).collect::<Vec<_>>() {
-            self.tell(order, |_, line| is_voided(line));
+            self.notify_kitchen(order, |_, line| is_voided(line));
         }
     }
 
-    pub(super) fn tell(&mut self, order: OrderId, is_due: impl Fn(&Check, &Line) -> bool) {
+    pub(super) fn notify_kitchen(&mut self, order: OrderId, is_due: impl Fn(&Check, &OrderLine) -> bool) {
         let Ok(order) = self.order(order) else { return };
         let lines = order.checks.iter().flat_map(|check| check.lines.iter().map(move |line| (check, line)));
-        let mut lines: Vec<&Line> = lines
+        let mut lines: Vec<&OrderLine> = lines
             .filter(|(check, line)| line.count != line.sent && is_due(check, line))
             .map(|(_, line)| line)
             .collect();
         lines.sort_by_key(|line| line.course);
-        let (mut tickets, mut told): (Vec<Ticket>, _) = (Vec::new(), Vec::new());
+        let mut tickets: Vec<KitchenTicket> = Vec::new();
+        let mut told = Vec::new();
         for line in lines {
-            let (by, mut ids) = (line.count as i32 - line.sent as i32, Vec::new());
+            let by = line.count as i32 - line.sent as i32;
+            let mut ids = Vec::new();
             for cooked in &line.portion.cooked {
                 let index = tickets.iter().position(|ticket| ticket.station == cooked.station).unwrap_or_else(|| {
                     tickets.push(self.ticket(order, &cooked.station, "items", tickets.len()));
                     tickets.len() - 1
                 });
-                let (name, details) = (cooked.name.clone(), cooked.details.clone());
+                let name = cooked.name.clone();
+                let details = cooked.details.clone();
                 add(
                     &mut tickets[index].items,
                     TicketItem { name, count: by, details, seat: line.seat, course: line.course },
                 );
                 ids.push(tickets[index].id);
             }
-            told.push(Event::Told { line: line.id, by, tickets: ids, about: About::of(&order.head, line) });
+            told.push(OrderEvent::Told { line: line.id, by, tickets: ids, about: LineLabel::of(&order.head, line) });
         }
-        let tickets = tickets.into_iter().map(|ticket| Event::Ticketed(Box::new(ticket)));
+        let tickets = tickets.into_iter().map(|ticket| OrderEvent::Ticketed(Box::new(ticket)));
         tickets.chain(told).for_each(|event| self.push(event));
     }
 
     /// Tells the stations that have had `lines` where the food must go now. Nothing is cooked again.
-    pub(super) fn notify(&mut self, order: OrderId, from: &str, lines: &[Line]) -> Result<(), Refusal> {
+    pub(super) fn notify(&mut self, order: OrderId, from: &str, lines: &[OrderLine]) -> Result<(), OrderError> {
         let cooked = lines.iter().filter(|line| line.sent > 0).flat_map(|line| &line.portion.cooked);
         for station in cooked.map(|cooked| &cooked.station).collect::<BTreeSet<_>>() {
             let notice = self.ticket(self.order(order)?, station, &format!("moved from {from}"), 0);
             if notice.place != from {
-                self.push(Event::Ticketed(Box::new(Ticket { moved_from: Some(from.to_owned()), ..notice })));
+                self.push(OrderEvent::Ticketed(Box::new(KitchenTicket {
+                    moved_from: Some(from.to_owned()),
+                    ..notice
+                })));
             }
         }
         Ok(())

@@ -9,33 +9,33 @@ use askama::Template;
 use messages::v1::kitchen::OrderKind;
 use uuid::Uuid;
 use web::address::escaped;
-use web::body::Form as Sent;
-use web::forms::{Filled, text};
+use web::body::FormBody;
+use web::forms::{FormData, text};
+use web::http_error::HttpResult;
 use web::live::Fragment;
 use web::page::Page;
+use web::page_layout::redirect;
 use web::rights::ServeGuests;
-use web::sheet::seen_at;
-use web::texts::Words;
+use web::texts::Localizer;
 
 use super::{refused, run};
 use crate::bill;
-use crate::command::Command;
-use crate::menu::{Choice, Dish};
+use crate::command::OrderCommand;
+use crate::menu::{Dish, DishChoice};
 use crate::order::{CheckId, LineId, Order, OrderId, grouped};
-use crate::refusal::Refusal;
-use crate::tree::Restaurant;
-use crate::view::View;
+use crate::order_error::OrderError;
+use crate::tree::RestaurantHandle;
+use crate::view::RestaurantView;
 
 pub(super) const PATH: &str = "/tables";
 
-type Waiter = Page<ServeGuests, Restaurant>;
-type Answer = Result<HttpResponse, web::refusal::Refusal>;
+type WaiterPage = Page<ServeGuests, RestaurantHandle>;
 
 #[derive(Template)]
 #[template(path = "phone.html")]
-struct Phone<'a> {
-    words: &'a Words,
-    view: &'a View,
+struct PhoneTemplate<'a> {
+    l10n: &'a Localizer,
+    view: &'a RestaurantView,
     refusal: Option<String>,
     token: Uuid,
     /// `None` on the page of all tables.
@@ -46,7 +46,7 @@ struct Phone<'a> {
     last: &'a str,
 }
 
-impl Phone<'_> {
+impl PhoneTemplate<'_> {
     fn has_last(&self, dishes: &[&Dish]) -> bool {
         dishes.iter().any(|dish| dish.code.0 == self.last)
     }
@@ -58,35 +58,35 @@ impl Phone<'_> {
 
 #[derive(Template)]
 #[template(path = "tables.html")]
-struct Tables<'a> {
-    words: &'a Words,
-    view: &'a View,
+struct TablesTemplate<'a> {
+    l10n: &'a Localizer,
+    view: &'a RestaurantView,
     /// Each room, with each table and its orders.
-    rooms: Vec<(String, Vec<Place<'a>>)>,
+    rooms: Vec<(String, Vec<TableEntry<'a>>)>,
 }
 
-type Place<'a> = (String, Option<&'a Order>);
+type TableEntry<'a> = (String, Option<&'a Order>);
 
 #[derive(Template)]
 #[template(path = "order.html")]
-struct Lines<'a> {
-    words: &'a Words,
-    view: &'a View,
+struct LinesTemplate<'a> {
+    l10n: &'a Localizer,
+    view: &'a RestaurantView,
     order: &'a Order,
 }
 
-pub(super) fn order_named(filled: &Filled) -> Option<OrderId> {
-    text(filled, "order").parse().ok().map(OrderId)
+pub(super) fn order_named(form_data: &FormData) -> Option<OrderId> {
+    text(form_data, "order").parse().ok().map(OrderId)
 }
 
 /// The part of the page that others change.
-fn changing(words: &Words, view: &View, order: Option<OrderId>) -> askama::Result<String> {
+fn changing(l10n: &Localizer, view: &RestaurantView, order: Option<OrderId>) -> askama::Result<String> {
     match order.map(|id| view.floor.orders.get(&id)) {
-        Some(Some(order)) => return Lines { words, view, order }.render(),
-        Some(None) => return Ok(words.say("order-gone")),
+        Some(Some(order)) => return LinesTemplate { l10n, view, order }.render(),
+        Some(None) => return Ok(l10n.tr("order-gone")),
         None => {}
     }
-    let mut rooms: Vec<(String, Vec<Place<'_>>)> = Vec::new();
+    let mut rooms: Vec<(String, Vec<TableEntry<'_>>)> = Vec::new();
     for room in &view.menu.rooms {
         let places = room.tables.iter().flat_map(|table| {
             let orders: Vec<_> = view.floor.at_table(table).map(Some).collect();
@@ -99,42 +99,43 @@ fn changing(words: &Words, view: &View, order: Option<OrderId>) -> askama::Resul
         .orders
         .values()
         .filter(|order| order.head.table.as_ref().is_none_or(|it| view.menu.table(it).is_none()));
-    let others: Vec<Place<'_>> = others.map(|order| (order.head.place(), Some(&**order))).collect();
-    rooms.extend((!others.is_empty()).then(|| (words.say("tables-others"), others)));
-    Tables { words, view, rooms }.render()
+    let others: Vec<TableEntry<'_>> = others.map(|order| (order.head.place(), Some(&**order))).collect();
+    rooms.extend((!others.is_empty()).then(|| (l10n.tr("tables-others"), others)));
+    TablesTemplate { l10n, view, rooms }.render()
 }
 
-fn draw(page: &Waiter, filled: &Filled, refusal: Option<Refusal>) -> Answer {
-    let (view, words): (Arc<View>, _) = (page.views.borrow().clone(), &page.words);
-    let order = order_named(filled).and_then(|id| view.floor.orders.get(&id)).map(|order| &**order);
+fn render(page: &WaiterPage, form_data: &FormData, refusal: Option<OrderError>) -> HttpResult {
+    let view: Arc<RestaurantView> = page.views.borrow().clone();
+    let l10n = &page.l10n;
+    let order = order_named(form_data).and_then(|id| view.floor.orders.get(&id)).map(|order| &**order);
     let id = order.map(|order| order.head.id);
-    let body = Phone {
-        words,
+    let body = PhoneTemplate {
+        l10n,
         view: &view,
-        refusal: refusal.as_ref().map(|refusal| refusal.said(words)),
+        refusal: refusal.as_ref().map(|refusal| refusal.message(l10n)),
         token: Uuid::now_v7(),
         order,
-        live: changing(words, &view, id).map_err(web::refusal::Refusal::failed)?,
+        live: changing(l10n, &view, id).map_err(web::http_error::HttpError::internal)?,
         sections: grouped(&view.menu.dishes, |a, b| a.section == b.section),
-        last: text(filled, "add"),
+        last: text(form_data, "add"),
     };
-    let title = order.map_or_else(|| words.say("tables-title"), |order| bill::place(&order.head, words));
+    let title = order.map_or_else(|| l10n.tr("tables-title"), |order| bill::place(&order.head, l10n));
     let live = id.map_or_else(|| "/live/tables".to_owned(), |id| format!("/live/tables?order={id}"));
-    let mut answer = page.draw_live(&title, PATH, &live, &body)?;
+    let mut answer = page.render_live(&title, PATH, &live, &body)?;
     if let Some(refusal) = &refusal {
         *answer.status_mut() = refused(page, refusal).status();
     }
     Ok(answer)
 }
 
-pub(super) async fn page(page: Waiter, query: Query<Filled>) -> Answer {
-    draw(&page, &query, None)
+pub(super) async fn page(page: WaiterPage, query: Query<FormData>) -> HttpResult {
+    render(&page, &query, None)
 }
 
-pub(super) async fn live(page: Waiter, query: Query<Filled>) -> Answer {
+pub(super) async fn live(page: WaiterPage, query: Query<FormData>) -> HttpResult {
     let order = order_named(&query);
-    page.stream(page.views.clone(), move |words, view| {
-        Vec::from_iter(changing(words, view, order).ok().map(|html| Fragment { name: "tables", html }))
+    page.stream(page.views.clone(), move |l10n, view| {
+        Vec::from_iter(changing(l10n, view, order).ok().map(|html| Fragment { name: "tables", html }))
     })
 }
 
@@ -143,7 +144,7 @@ pub(super) async fn style() -> HttpResponse {
 }
 
 /// The button that was pressed, by its name.
-fn command(page: &Waiter, sent: &Filled) -> Option<Command> {
+fn command(page: &WaiterPage, sent: &FormData) -> Option<OrderCommand> {
     let order = order_named(sent);
     sent.iter().find_map(|(button, value)| {
         let line = || {
@@ -151,47 +152,47 @@ fn command(page: &Waiter, sent: &Filled) -> Option<Command> {
             Some(LineId { origin: origin.parse().ok()?, piece: piece.parse().ok()? })
         };
         Some(match button.as_str() {
-            "open" => Command::Open { kind: OrderKind::Table, table: Some(value.clone()), guests: 1 },
-            "takeaway" => Command::Open { kind: OrderKind::Takeaway, table: None, guests: 1 },
-            "close" => Command::Close { order: order? },
-            "guests" => Command::Guests { order: order?, guests: value.parse().ok()? },
-            "add" => Command::Add {
+            "open" => OrderCommand::Open { kind: OrderKind::Table, table: Some(value.clone()), guests: 1 },
+            "takeaway" => OrderCommand::Open { kind: OrderKind::Takeaway, table: None, guests: 1 },
+            "close" => OrderCommand::Close { order: order? },
+            "guests" => OrderCommand::Guests { order: order?, guests: value.parse().ok()? },
+            "add" => OrderCommand::Add {
                 order: order?,
                 check: None,
-                choice: Choice::plain(value),
+                choice: DishChoice::plain(value),
                 count: 1,
                 seat: 0,
                 course: None,
             },
-            "more" => Command::Repeat { line: line()?, count: 1 },
+            "more" => OrderCommand::Repeat { line: line()?, count: 1 },
             // Without a reason the server refuses what the kitchen has by now.
-            "fewer" => Command::Void { picks: vec![(line()?, 1)], reason: String::new(), is_wasted: false },
-            "send" => Command::Send { order: order? },
-            "fire" => Command::Fire { order: order? },
+            "fewer" => OrderCommand::Void { picks: vec![(line()?, 1)], reason: String::new(), is_wasted: false },
+            "send" => OrderCommand::Send { order: order? },
+            "fire" => OrderCommand::Fire { order: order? },
             "bill" => {
                 let check = CheckId(value.parse().ok()?);
                 let parts = page.views.borrow().floor.check(check).map_or(1, |(_, check)| check.parts.len().max(1));
-                Command::PreBill { check, parts: parts.try_into().ok()?, print: Some(page.words.language()) }
+                OrderCommand::PreBill { check, parts: parts.try_into().ok()?, print: Some(page.l10n.language()) }
             }
             _ => return None,
         })
     })
 }
 
-pub(super) async fn act(page: Waiter, Sent(sent): Sent<Filled>) -> Answer {
+pub(super) async fn act(page: WaiterPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
     let command =
-        command(&page, &sent).ok_or_else(|| web::refusal::Refusal::bad_request(page.say("no-such-button")))?;
+        command(&page, &sent).ok_or_else(|| web::http_error::HttpError::bad_request(page.tr("no-such-button")))?;
     match run(&page, &sent, command).await {
         Ok(opened) => Ok(back_to(opened.or(order_named(&sent)), text(&sent, "add"))),
-        Err(refusal) => draw(&page, &sent, Some(refusal)),
+        Err(refusal) => render(&page, &sent, Some(refusal)),
     }
 }
 
 /// To the order, and in its menu to the dish that was `added`.
 pub(super) fn back_to(order: Option<OrderId>, added: &str) -> HttpResponse {
     match order {
-        Some(order) if added.is_empty() => seen_at(&format!("{PATH}?order={order}")),
-        Some(order) => seen_at(&format!("{PATH}?order={order}&add={}#added", escaped(added))),
-        None => seen_at(PATH),
+        Some(order) if added.is_empty() => redirect(&format!("{PATH}?order={order}")),
+        Some(order) => redirect(&format!("{PATH}?order={order}&add={}#added", escaped(added))),
+        None => redirect(PATH),
     }
 }

@@ -1,47 +1,48 @@
 //! The restaurant's reports, for a period, on a page or as a file.
 
-use actix_web::HttpResponse;
 use actix_web::web::Query;
 use chrono::NaiveDate;
 use strum::VariantArray;
-use web::forms::{Field, Filled, Form, Kind, choice, text};
+use web::forms::{Field, FieldKind, Form, FormData, choice, text};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
+use web::page_layout::{PageLayout, Section};
 use web::report::export;
 use web::rights::ViewSales;
-use web::sheet::{Section, Sheet};
 
-use crate::reports::Report;
-use crate::tree::Restaurant;
+use crate::reports::RestaurantReport;
+use crate::tree::RestaurantHandle;
 
 pub(super) const PATH: &str = "/restaurant/sales";
 
-pub(super) async fn page(page: Page<ViewSales, Restaurant>, query: Query<Filled>) -> Result<HttpResponse, Refusal> {
-    let words = &page.words;
-    let unknown = |key: &str, given: &str| Refusal::bad_request(words.with(key, [("given", given.into())]));
+pub(super) async fn page(page: Page<ViewSales, RestaurantHandle>, query: Query<FormData>) -> HttpResult {
+    let l10n = &page.l10n;
+    let unknown = |key: &str, given: &str| HttpError::bad_request(l10n.tr_with(key, [("given", given.into())]));
     let day = |name: &str| match text(&query, name) {
         "" => Ok(page.clock.now().date_naive()),
         given => given.parse::<NaiveDate>().map_err(|_| unknown("form-not-day", given)),
     };
-    let (from, to) = (day("from")?, day("to")?);
+    let from = day("from")?;
+    let to = day("to")?;
     let report = match text(&query, "by") {
-        "" => Report::Waiter,
+        "" => RestaurantReport::Waiter,
         given => given.parse().map_err(|_| unknown("form-not-choice", given))?,
     };
-    let table = report.run(&page.reader, [from, to]).await.map_err(Refusal::failed)?;
+    let table = report.run(&page.reader, [from, to]).await.map_err(HttpError::internal)?;
     if !text(&query, "format").is_empty() {
-        return export::answer_beside("restaurant", text(&query, "format").to_owned(), table).await;
+        return export::respond_off_thread("restaurant", text(&query, "format").to_owned(), table).await;
     }
-    let (name, title) = (<&str>::from(report), |report: &Report| words.say(&format!("sales-{}", <&str>::from(report))));
-    let reports = Report::VARIANTS.iter().map(|report| choice(<&str>::from(report), title(report))).collect();
+    let name = <&str>::from(report);
+    let title = |report: &RestaurantReport| l10n.tr(&format!("sales-{}", <&str>::from(report)));
+    let reports = RestaurantReport::VARIANTS.iter().map(|report| choice(<&str>::from(report), title(report))).collect();
     let filter = vec![
-        Field::new("by", words.say("sales-report"), Kind::Choice(reports)).with(name),
-        Field::new("from", words.say("sales-from"), Kind::Day).with(from.to_string()),
-        Field::new("to", words.say("sales-to"), Kind::Day).with(to.to_string()),
+        Field::new("by", l10n.tr("sales-report"), FieldKind::Choice(reports)).with(name),
+        Field::new("from", l10n.tr("sales-from"), FieldKind::Day).with(from.to_string()),
+        Field::new("to", l10n.tr("sales-to"), FieldKind::Day).with(to.to_string()),
     ];
-    let section = Section::new(title(&report)).table(words, &table, &words.say("sales-none"), |_| None);
-    let section = if report == Report::Incidents { section } else { section.totals(words, &table) };
+    let section = Section::new(title(&report)).table(l10n, &table, &l10n.tr("sales-none"), |_| None);
+    let section = if report == RestaurantReport::Incidents { section } else { section.totals(l10n, &table) };
     let mut section = section.files(&format!("{PATH}?by={name}&from={from}&to={to}"));
-    section.filter = Some(Form::get(PATH, filter, words.say("show")));
-    page.draw_sheet(&words.say("sales-title"), PATH, &Sheet { sections: vec![section], ..Sheet::default() })
+    section.filter = Some(Form::get(PATH, filter, l10n.tr("show")));
+    page.render_sheet(&l10n.tr("sales-title"), PATH, &PageLayout { sections: vec![section], ..PageLayout::default() })
 }

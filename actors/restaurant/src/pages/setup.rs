@@ -2,31 +2,30 @@
 
 use std::str::FromStr;
 
-use actix_web::HttpResponse;
 use actix_web::web::Query;
 use domain::ids::ItemCode;
 use domain::money::plain_amount;
-use domain::validation::Mistake;
-use domain::{mistake, require};
+use domain::validation::ValidationError;
+use domain::{require, validation_error};
 use messages::v1::settings::TaxRules;
 use serde_json::{Value, json};
-use web::body::Form as Sent;
-use web::forms::{self, Field, Filled, Form, Kind, button, cell, choice, rows_of, text};
+use web::body::FormBody;
+use web::forms::{self, Field, FieldKind, Form, FormData, button, cell, choice, rows_of, text};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
-use web::report::Rows;
+use web::page_layout::{Flash, PageLayout, Section, redirect};
+use web::report::ReportBuilder;
 use web::rights::SetUpRestaurant;
-use web::sheet::{Section, Sheet, Told, seen_at};
-use web::texts::Words;
+use web::texts::Localizer;
 
 use crate::menu::{DISHES_MAX, entry_of};
-use crate::menu_keeper::{Published, PutSetup};
-use crate::setup::{Entry, Group, Modifier, Room, Service, Setup, TABLES_MAX};
-use crate::tree::Restaurant;
+use crate::menu_keeper::{PublishedMenu, PutSetup};
+use crate::setup::{MenuEntry, Modifier, ModifierGroup, RestaurantSetup, Room, ServiceCharge, TABLES_MAX};
+use crate::tree::RestaurantHandle;
 
 pub(super) const PATH: &str = "/restaurant/menu";
 
-type Admin = Page<SetUpRestaurant, Restaurant>;
+type SetupPage = Page<SetUpRestaurant, RestaurantHandle>;
 
 /// A part of the set-up, with a page of its own.
 struct Tab {
@@ -34,7 +33,7 @@ struct Tab {
     address: &'static str,
     /// Each table of inputs, with its columns.
     tables: &'static [(&'static str, &'static [&'static str])],
-    read: fn(&Value, &TaxRules, &mut Setup) -> Result<(), Mistake>,
+    read: fn(&Value, &TaxRules, &mut RestaurantSetup) -> Result<(), ValidationError>,
 }
 
 const TABS: [Tab; 3] = [
@@ -62,36 +61,37 @@ const TABS: [Tab; 3] = [
 ];
 
 impl Tab {
-    fn named(filled: &Filled) -> &'static Tab {
-        TABS.iter().find(|tab| tab.name == text(filled, "tab")).unwrap_or(&TABS[0])
+    fn named(form_data: &FormData) -> &'static Tab {
+        TABS.iter().find(|tab| tab.name == text(form_data, "tab")).unwrap_or(&TABS[0])
     }
 
-    fn fields(&self, words: &Words) -> Vec<Field> {
+    fn fields(&self, l10n: &Localizer) -> Vec<Field> {
         let table = |(name, columns): &(&str, &[&str])| {
-            let columns =
-                columns.iter().map(|column| choice(*column, words.say(&format!("column-{column}")))).collect();
-            let title = words.say(&format!("setup-{name}"));
-            Field::new(*name, &title, Kind::Rows(columns)).heading(title).help(words.say(&format!("setup-{name}-help")))
+            let columns = columns.iter().map(|column| choice(*column, l10n.tr(&format!("column-{column}")))).collect();
+            let title = l10n.tr(&format!("setup-{name}"));
+            Field::new(*name, &title, FieldKind::Rows(columns))
+                .heading(title)
+                .help(l10n.tr(&format!("setup-{name}-help")))
         };
         let mut fields: Vec<Field> = self.tables.iter().map(table).collect();
         if self.name == "tables" {
-            let percent = Field::new("service", words.say("setup-service-percent"), Kind::Percent).optional();
-            fields.push(percent.heading(words.say("column-service")).help(words.say("setup-service-help")));
-            fields.push(Field::new("vat", words.say("setup-service-vat"), Kind::Text).optional());
+            let percent = Field::new("service", l10n.tr("setup-service-percent"), FieldKind::Percent).optional();
+            fields.push(percent.heading(l10n.tr("column-service")).help(l10n.tr("setup-service-help")));
+            fields.push(Field::new("vat", l10n.tr("setup-service-vat"), FieldKind::Text).optional());
         }
         fields
     }
 
-    fn form(&self, words: &Words, setup: &Setup, tax: &TaxRules) -> Form {
-        let form = Form::post("", PATH, vec![button("save", words.say("save"))]).hidden("tab", self.name);
-        form.fields(self.fields(words)).editing(&values(setup, tax))
+    fn form(&self, l10n: &Localizer, setup: &RestaurantSetup, tax: &TaxRules) -> Form {
+        let form = Form::post("", PATH, vec![button("save", l10n.tr("save"))]).hidden("tab", self.name);
+        form.fields(self.fields(l10n)).editing(&values(setup, tax))
     }
 }
 
-fn values(setup: &Setup, tax: &TaxRules) -> Value {
-    let entry = |it: &Entry| json!({ "what": it.what, "station": it.station, "course": it.course, "half": it.half_percent, "groups": it.groups.join(", ") });
-    let group = |it: &Group| json!({ "group": it.name, "least": it.least, "most": it.most, "free": it.free });
-    let modifier = |group: &Group, Modifier { name, price, station, item, groups }: &Modifier| json!({ "group": group.name, "name": name, "price": price, "apart": station, "item": item, "nested": groups.join(", ") });
+fn values(setup: &RestaurantSetup, tax: &TaxRules) -> Value {
+    let entry = |it: &MenuEntry| json!({ "what": it.what, "station": it.station, "course": it.course, "half": it.half_percent, "groups": it.groups.join(", ") });
+    let group = |it: &ModifierGroup| json!({ "group": it.name, "least": it.least, "most": it.most, "free": it.free });
+    let modifier = |group: &ModifierGroup, Modifier { name, price, station, item, groups }: &Modifier| json!({ "group": group.name, "name": name, "price": price, "apart": station, "item": item, "nested": groups.join(", ") });
     json!({
         "entries": Value::from_iter(setup.entries.iter().map(entry)),
         "groups": Value::from_iter(setup.groups.iter().map(group)),
@@ -102,9 +102,12 @@ fn values(setup: &Setup, tax: &TaxRules) -> Value {
     })
 }
 
-fn number<T: FromStr>(row: &Value, column: &str) -> Result<Option<T>, Mistake> {
+fn number<T: FromStr>(row: &Value, column: &str) -> Result<Option<T>, ValidationError> {
     let read = |text: String| {
-        plain_amount(&text).trim_end_matches(['%', ' ']).parse().map_err(|_| mistake!("", "bad-number", given = text))
+        plain_amount(&text)
+            .trim_end_matches(['%', ' '])
+            .parse()
+            .map_err(|_| validation_error!("", "bad-number", given = text))
     };
     cell(row, column).map(read).transpose()
 }
@@ -114,27 +117,30 @@ fn list(row: &Value, column: &str) -> Vec<String> {
     text.split(',').map(str::trim).filter(|name| !name.is_empty()).map(str::to_owned).collect()
 }
 
-fn read_entries(values: &Value, _: &TaxRules, setup: &mut Setup) -> Result<(), Mistake> {
+fn read_entries(values: &Value, _: &TaxRules, setup: &mut RestaurantSetup) -> Result<(), ValidationError> {
     let entry = |row| {
-        let (what, station, groups) =
-            (cell(row, "what").unwrap_or_default(), cell(row, "station"), list(row, "groups"));
-        Ok(Entry { what, station, course: number(row, "course")?, half_percent: number(row, "half")?, groups })
+        let what = cell(row, "what").unwrap_or_default();
+        let station = cell(row, "station");
+        let groups = list(row, "groups");
+        Ok(MenuEntry { what, station, course: number(row, "course")?, half_percent: number(row, "half")?, groups })
     };
-    setup.entries = rows_of(values, "entries").map(entry).collect::<Result<_, Mistake>>()?;
+    setup.entries = rows_of(values, "entries").map(entry).collect::<Result<_, ValidationError>>()?;
     Ok(())
 }
 
-fn read_groups(values: &Value, _: &TaxRules, setup: &mut Setup) -> Result<(), Mistake> {
+fn read_groups(values: &Value, _: &TaxRules, setup: &mut RestaurantSetup) -> Result<(), ValidationError> {
     let group = |row| {
-        let (name, least) = (cell(row, "group").unwrap_or_default(), number(row, "least")?.unwrap_or(0));
-        let (most, free) = (number(row, "most")?.unwrap_or(least.max(1)), number(row, "free")?.unwrap_or(0));
-        Ok(Group { name, least, most, free, modifiers: Vec::new() })
+        let name = cell(row, "group").unwrap_or_default();
+        let least = number(row, "least")?.unwrap_or(0);
+        let most = number(row, "most")?.unwrap_or(least.max(1));
+        let free = number(row, "free")?.unwrap_or(0);
+        Ok(ModifierGroup { name, least, most, free, modifiers: Vec::new() })
     };
-    setup.groups = rows_of(values, "groups").map(group).collect::<Result<_, Mistake>>()?;
+    setup.groups = rows_of(values, "groups").map(group).collect::<Result<_, ValidationError>>()?;
     for row in rows_of(values, "modifiers") {
         let name = cell(row, "group").unwrap_or_default();
         let group = setup.groups.iter_mut().find(|group| group.name == name);
-        group.ok_or_else(|| mistake!("", "bad-no-group", name = name))?.modifiers.push(Modifier {
+        group.ok_or_else(|| validation_error!("", "bad-no-group", name = name))?.modifiers.push(Modifier {
             name: cell(row, "name").unwrap_or_default(),
             price: number(row, "price")?.unwrap_or_default(),
             station: cell(row, "apart"),
@@ -145,7 +151,7 @@ fn read_groups(values: &Value, _: &TaxRules, setup: &mut Setup) -> Result<(), Mi
     Ok(())
 }
 
-fn read_rooms(values: &Value, tax: &TaxRules, setup: &mut Setup) -> Result<(), Mistake> {
+fn read_rooms(values: &Value, tax: &TaxRules, setup: &mut RestaurantSetup) -> Result<(), ValidationError> {
     setup.rooms.clear();
     for row in rows_of(values, "rooms") {
         let mut tables = Vec::new();
@@ -163,8 +169,9 @@ fn read_rooms(values: &Value, tax: &TaxRules, setup: &mut Setup) -> Result<(), M
     let hundredths = values["service"].as_u64().and_then(|it| u32::try_from(it).ok()).filter(|it| *it > 0);
     (setup.service, setup.service_tax_class) = (None, None);
     if let Some(hundredths) = hundredths {
-        let choice = tax.choose(values["vat"].as_str().unwrap_or_default()).ok_or_else(|| mistake!("", "bad-vat"))?;
-        (setup.service, setup.service_tax_class) = (Some(Service { hundredths, vat: choice.rate }), choice.class);
+        let choice =
+            tax.choose(values["vat"].as_str().unwrap_or_default()).ok_or_else(|| validation_error!("", "bad-vat"))?;
+        (setup.service, setup.service_tax_class) = (Some(ServiceCharge { hundredths, vat: choice.rate }), choice.class);
     }
     Ok(())
 }
@@ -186,8 +193,8 @@ fn ranges(tables: &[String]) -> String {
 }
 
 /// What the entries lead to, so that a mistyped code is seen at once.
-fn dishes(words: &Words, Published { setup, menu, left_out, .. }: &Published) -> Section {
-    let table = Rows::new(&menu.dishes)
+fn dishes(l10n: &Localizer, PublishedMenu { setup, menu, left_out, .. }: &PublishedMenu) -> Section {
+    let table = ReportBuilder::new(&menu.dishes)
         .text("dish", |dish| dish.name.clone())
         .text("code", |dish| dish.code.clone())
         .money("price", |dish| dish.price.minor())
@@ -195,51 +202,54 @@ fn dishes(words: &Words, Published { setup, menu, left_out, .. }: &Published) ->
         .count("course", |dish| dish.course)
         .text("groups", |dish| dish.groups.join(", "));
     let mut section =
-        Section::new(words.say("setup-menu")).table(words, &table.table(), &words.say("setup-menu-none"), |_| None);
+        Section::new(l10n.tr("setup-menu")).table(l10n, &table.table(), &l10n.tr("setup-menu-none"), |_| None);
     let used: Vec<usize> =
         menu.dishes.iter().filter_map(|dish| Some(entry_of(setup, &dish.code, dish.section.as_ref())?.0)).collect();
     let idle =
         setup.entries.iter().enumerate().filter(|(index, _)| !used.contains(index)).map(|(_, it)| it.what.as_str());
     let facts = [
-        (words.say("setup-idle"), idle.collect::<Vec<_>>().join(", ")),
-        (words.with("setup-left-out", [("max", DISHES_MAX.into())]), left_out.join(", ")),
+        (l10n.tr("setup-idle"), idle.collect::<Vec<_>>().join(", ")),
+        (l10n.tr_with("setup-left-out", [("max", DISHES_MAX.into())]), left_out.join(", ")),
     ];
     section.facts = facts.into_iter().filter(|(_, names)| !names.is_empty()).collect();
     section
 }
 
-fn draw(page: &Admin, tab: &Tab, told: Told) -> Result<HttpResponse, Refusal> {
-    let (published, words) = (page.menu.borrow().clone(), &page.words);
-    let mut edit = Section::new(words.say("setup-title"));
-    edit.forms.push(tab.form(words, &published.setup, &published.tax));
-    let sections = std::iter::once(edit).chain((tab.name == "dishes").then(|| dishes(words, &published))).collect();
-    let tabs = TABS.iter().map(|tab| (tab.address, words.say(&format!("tab-{}", tab.name)))).collect();
-    page.draw_sheet(
-        &words.say("menu-title"),
+fn render(page: &SetupPage, tab: &Tab, flash: Flash) -> HttpResult {
+    let published = page.menu.borrow().clone();
+    let l10n = &page.l10n;
+    let mut edit = Section::new(l10n.tr("setup-title"));
+    edit.forms.push(tab.form(l10n, &published.setup, &published.tax));
+    let sections = std::iter::once(edit).chain((tab.name == "dishes").then(|| dishes(l10n, &published))).collect();
+    let tabs = TABS.iter().map(|tab| (tab.address, l10n.tr(&format!("tab-{}", tab.name)))).collect();
+    page.render_sheet(
+        &l10n.tr("menu-title"),
         PATH,
-        &Sheet { told, tabs, tab: tab.address, sections, ..Sheet::default() },
+        &PageLayout { flash, tabs, tab: tab.address, sections, ..PageLayout::default() },
     )
 }
 
-pub(super) async fn page(page: Admin, query: Query<Filled>) -> Result<HttpResponse, Refusal> {
-    draw(&page, Tab::named(&query), Told::done((text(&query, "done") == "save").then(|| page.say("saved"))))
+pub(super) async fn page(page: SetupPage, query: Query<FormData>) -> HttpResult {
+    render(&page, Tab::named(&query), Flash::done((text(&query, "done") == "save").then(|| page.tr("saved"))))
 }
 
-pub(super) async fn save(page: Admin, Sent(sent): Sent<Filled>) -> Result<HttpResponse, Refusal> {
-    let (tab, words, mut setup) = (Tab::named(&sent), &page.words, page.menu.borrow().setup.clone());
+pub(super) async fn save(page: SetupPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+    let tab = Tab::named(&sent);
+    let l10n = &page.l10n;
+    let mut setup = page.menu.borrow().setup.clone();
     let tax = page.menu.borrow().tax.clone();
-    if let Some(stale) = tab.form(words, &setup, &tax).stale(words, &sent) {
-        return draw(&page, tab, stale);
+    if let Some(stale) = tab.form(l10n, &setup, &tax).stale(l10n, &sent) {
+        return render(&page, tab, stale);
     }
-    let read = forms::read(words, &tab.fields(words), &sent).and_then(|values| {
+    let read = forms::read(l10n, &tab.fields(l10n), &sent).and_then(|values| {
         (tab.read)(&values.into(), &tax, &mut setup)
             .and_then(|()| setup.check())
-            .map_err(|it| forms::explain(words, &it))
+            .map_err(|error| forms::explain(l10n, &error))
     });
     if let Err(why) = read {
-        return draw(&page, tab, Told::refused(Refusal::against_rules(why), sent));
+        return render(&page, tab, Flash::refused(HttpError::against_rules(why), sent));
     }
     let stored =
-        page.put_setup.ask(PutSetup(setup)).await.map_err(|_| Refusal::busy(words.say("refusal-no-answer")))?;
-    stored.map_err(Refusal::failed).map(|()| seen_at(&format!("{PATH}?tab={}&done=save", tab.name)))
+        page.put_setup.ask(PutSetup(setup)).await.map_err(|_| HttpError::busy(l10n.tr("refusal-no-answer")))?;
+    stored.map_err(HttpError::internal).map(|()| redirect(&format!("{PATH}?tab={}&done=save", tab.name)))
 }

@@ -1,61 +1,66 @@
 //! The stop list: what has run out, and what is about to.
 
-use actix_web::HttpResponse;
 use domain::ids::ItemCode;
-use web::body::Form as Sent;
-use web::forms::{ACTION, Field, Filled, Form, Kind, button, choice, text};
+use web::body::FormBody;
+use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, choice, text};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
-use web::report::Rows;
+use web::page_layout::{Flash, PageLayout, Section, redirect};
+use web::report::ReportBuilder;
 use web::rights::ServeGuests;
-use web::sheet::{Section, Sheet, Told, seen_at};
 
 use super::{refused, run};
-use crate::command::Command;
-use crate::tree::Restaurant;
+use crate::command::OrderCommand;
+use crate::tree::RestaurantHandle;
 
 pub(super) const PATH: &str = "/stop-list";
 
-pub(super) async fn page(page: Page<ServeGuests, Restaurant>) -> Result<HttpResponse, Refusal> {
-    draw(&page, Told::default())
+pub(super) async fn page(page: Page<ServeGuests, RestaurantHandle>) -> HttpResult {
+    render(&page, Flash::default())
 }
 
-fn draw(page: &Page<ServeGuests, Restaurant>, told: Told) -> Result<HttpResponse, Refusal> {
-    let (view, words) = (page.views.borrow().clone(), &page.words);
-    let (stopped, name) =
-        (&view.floor.counts.stop_list, |code: &ItemCode| view.menu.name_of(code).unwrap_or(&code.0).clone());
-    let table = Rows::new(stopped).text("dish", |(code, _)| name(code)).count("left", |(_, stock)| stock.left).table();
-    let mut list = Section::new(words.say("stop-now")).table(words, &table, &words.say("stop-none"), |_| None);
+fn render(page: &Page<ServeGuests, RestaurantHandle>, flash: Flash) -> HttpResult {
+    let view = page.views.borrow().clone();
+    let l10n = &page.l10n;
+    let stopped = &view.floor.counts.stop_list;
+    let name = |code: &ItemCode| view.menu.name_of(code).unwrap_or(&code.0).clone();
+    let table =
+        ReportBuilder::new(stopped).text("dish", |(code, _)| name(code)).count("left", |(_, stock)| stock.left).table();
+    let mut list = Section::new(l10n.tr("stop-now")).table(l10n, &table, &l10n.tr("stop-none"), |_| None);
     let item = |mut codes: Vec<&ItemCode>| {
         codes.sort_by_cached_key(|code| (name(code), (*code).clone()));
         codes.dedup();
         Field::new(
             "item",
-            words.say("column-dish"),
-            Kind::Choice(codes.into_iter().map(|it| choice(&it.0, name(it))).collect()),
+            l10n.tr("column-dish"),
+            FieldKind::Choice(codes.into_iter().map(|code| choice(&code.0, name(code))).collect()),
         )
     };
-    let left = Field::new("left", words.say("column-left"), Kind::Whole).with("0");
+    let left = Field::new("left", l10n.tr("column-left"), FieldKind::Whole).with("0");
     let all = item(view.menu.items().map(|(code, _)| code).collect());
-    list.forms.push(Form::post("", PATH, vec![button("stop", words.say("stop-put"))]).fields(vec![all, left]));
+    list.forms.push(Form::post("", PATH, vec![button("stop", l10n.tr("stop-put"))]).fields(vec![all, left]));
     if !stopped.is_empty() {
-        let lift = Form::post("", PATH, vec![button("lift", words.say("stop-lift"))]);
+        let lift = Form::post("", PATH, vec![button("lift", l10n.tr("stop-lift"))]);
         list.forms.push(lift.fields(vec![item(stopped.keys().collect())]));
     }
-    page.draw_sheet(&words.say("stop-title"), PATH, &Sheet { told, sections: vec![list], ..Sheet::default() })
+    page.render_sheet(
+        &l10n.tr("stop-title"),
+        PATH,
+        &PageLayout { flash, sections: vec![list], ..PageLayout::default() },
+    )
 }
 
 pub(super) async fn change(
-    page: Page<ServeGuests, Restaurant>,
-    Sent(sent): Sent<Filled>,
-) -> Result<HttpResponse, Refusal> {
+    page: Page<ServeGuests, RestaurantHandle>,
+    FormBody(sent): FormBody<FormData>,
+) -> HttpResult {
     let given = text(&sent, "left");
     let Ok(left) = (text(&sent, ACTION) != "lift").then(|| given.parse()).transpose() else {
-        let refusal = Refusal::against_rules(page.words.with("bad-number", [("given", given.into())]));
-        return draw(&page, Told::refused(refusal, sent));
+        let refusal = HttpError::against_rules(page.l10n.tr_with("bad-number", [("given", given.into())]));
+        return render(&page, Flash::refused(refusal, sent));
     };
-    match run(&page, &sent, Command::Stop { item: ItemCode(text(&sent, "item").to_owned()), left }).await {
-        Ok(_) => Ok(seen_at(PATH)),
-        Err(refusal) => draw(&page, Told::refused(refused(&page, &refusal), sent)),
+    match run(&page, &sent, OrderCommand::Stop { item: ItemCode(text(&sent, "item").to_owned()), left }).await {
+        Ok(_) => Ok(redirect(PATH)),
+        Err(refusal) => render(&page, Flash::refused(refused(&page, &refusal), sent)),
     }
 }

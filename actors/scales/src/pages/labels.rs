@@ -13,16 +13,16 @@ use migrations::entity::dataset_row;
 use sea_orm::EntityTrait;
 use serde::Deserialize;
 use web::address::escaped;
-use web::body::Form;
-use web::forms::{self, Filled};
+use web::body::FormBody;
+use web::forms::{self, FormData};
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
+use web::page_layout::{Flash, PageLayout, redirect};
 use web::rights::OperateScales;
-use web::sheet::{Sheet, Told, seen_at};
 use web::table::{Cell, TableOf};
-use web::texts::Words;
+use web::texts::Localizer;
 
-use super::{Shelves, busy, part};
+use super::{ScalesState, busy, part};
 use crate::requests::{HangLabels, LabelsChangedSince, OutdatedLabels};
 
 pub const PATH: &str = "/labels";
@@ -33,15 +33,15 @@ const SHEET_LABELS: usize = 24;
 /// Most outdated labels that the first page lists.
 const ROWS_MAX: usize = 200;
 
-type Labels = Page<OperateScales, Shelves>;
+type LabelsPage = Page<OperateScales, ScalesState>;
 
 /// The items with these codes, skipping any that are not in the store's catalogue.
-async fn items(page: &Labels, codes: &[ItemCode]) -> Result<Vec<Item>, Refusal> {
+async fn items(page: &LabelsPage, codes: &[ItemCode]) -> Result<Vec<Item>, HttpError> {
     let mut items = Vec::with_capacity(codes.len());
     for ItemCode(code) in codes {
         let row = dataset_row::Entity::find_by_id((ITEMS.to_owned(), code.clone())).one(&page.reader).await;
-        if let Some(row) = row.map_err(Refusal::failed)?.filter(|row| !row.deleted) {
-            items.push(from_body(&row.body).map_err(Refusal::failed)?);
+        if let Some(row) = row.map_err(HttpError::internal)?.filter(|row| !row.deleted) {
+            items.push(from_body(&row.body).map_err(HttpError::internal)?);
         }
     }
     items.iter_mut().for_each(|item| (page.put_price_on)(item));
@@ -49,61 +49,62 @@ async fn items(page: &Labels, codes: &[ItemCode]) -> Result<Vec<Item>, Refusal> 
 }
 
 /// The next items that need a new label, and the catalogue version they were read at.
-async fn outdated(page: &Labels, limit: usize) -> Result<(Vec<Item>, u64), Refusal> {
+async fn outdated(page: &LabelsPage, limit: usize) -> Result<(Vec<Item>, u64), HttpError> {
     let version = page.scales.goods.borrow().version;
     let asked = OutdatedLabels { after: String::new(), limit: limit as u64 };
-    let codes = page.scales.outdated_labels.ask(asked).await.map_err(busy(&page.words))?.map_err(Refusal::failed)?;
+    let codes = page.scales.outdated_labels.ask(asked).await.map_err(busy(&page.l10n))?.map_err(HttpError::internal)?;
     Ok((items(page, &codes).await?, version))
 }
 
 #[derive(Debug, Default, Deserialize)]
-pub struct Done {
+pub struct LabelsQuery {
     #[serde(default)]
     hung: bool,
 }
 
-pub async fn page(page: Labels, query: Query<Done>) -> Result<HttpResponse, Refusal> {
-    draw(&page, Told::done(query.hung.then(|| page.say("labels-hung")))).await
+pub async fn page(page: LabelsPage, query: Query<LabelsQuery>) -> HttpResult {
+    render(&page, Flash::done(query.hung.then(|| page.tr("labels-hung")))).await
 }
 
-async fn draw(page: &Labels, told: Told) -> Result<HttpResponse, Refusal> {
+async fn render(page: &LabelsPage, flash: Flash) -> HttpResult {
     let (items, _) = outdated(page, ROWS_MAX).await?;
-    let (words, labels) = (&page.words, page.shop.borrow().coherence.labels);
-    let before = |item: &Item| item.past_prices.first().map(|past| words.money(past.price));
-    let table = TableOf::new(words.say("labels-caption"), &items)
-        .text(words.say("column-item"), |item| item.code.0.clone())
-        .text(words.say("column-name"), |item| Cell::text(item.name.as_str()).tone("wide"))
-        .number(words.say("column-price-before"), |item| before(item).unwrap_or_default())
-        .number(words.say("column-price-now"), |item| words.money(item.price))
-        .or(words.say("labels-none"));
+    let l10n = &page.l10n;
+    let labels = page.shop.borrow().coherence.labels;
+    let before = |item: &Item| item.past_prices.first().map(|past| l10n.money(past.price));
+    let table = TableOf::new(l10n.tr("labels-caption"), &items)
+        .text(l10n.tr("column-item"), |item| item.code.0.clone())
+        .text(l10n.tr("column-name"), |item| Cell::text(item.name.as_str()).tone("wide"))
+        .number(l10n.tr("column-price-before"), |item| before(item).unwrap_or_default())
+        .number(l10n.tr("column-price-now"), |item| l10n.money(item.price))
+        .or(l10n.tr("labels-none"));
     // The shop's count may be a second old, so it is used only when the list is cut.
     let left =
         if items.len() < ROWS_MAX { items.len() as u64 } else { (labels.of - labels.right).max(ROWS_MAX as u64) };
-    let mut note = format!("{} {}", words.with("labels-left", [("n", left.into())]), words.say("labels-note"));
+    let mut note = format!("{} {}", l10n.tr_with("labels-left", [("n", left.into())]), l10n.tr("labels-note"));
     if items.len() == ROWS_MAX {
-        note = format!("{note} {}", words.say("labels-more"));
+        note = format!("{note} {}", l10n.tr("labels-more"));
     }
-    let next = vec![(words.say("labels-next"), format!("{PATH}/next"))];
-    page.draw_sheet(
-        &page.say(TITLE),
+    let next = vec![(l10n.tr("labels-next"), format!("{PATH}/next"))];
+    page.render_sheet(
+        &page.tr(TITLE),
         PATH,
-        &Sheet { told, sections: vec![part(table, next).note(note)], ..Sheet::default() },
+        &PageLayout { flash, sections: vec![part(table, next).note(note)], ..PageLayout::default() },
     )
 }
 
 /// The items and catalogue version of a sheet. They are in the URL, so a reload shows the same sheet, and a label that
 /// changed in the meantime is not marked as replaced.
-struct Drawn {
+struct LabelSheet {
     version: u64,
     codes: Vec<ItemCode>,
 }
 
-impl Drawn {
-    fn read(words: &Words, fields: &Filled) -> Result<Drawn, Refusal> {
+impl LabelSheet {
+    fn read(l10n: &Localizer, fields: &FormData) -> Result<LabelSheet, HttpError> {
         let version = forms::text(fields, "version").parse();
-        let version = version.map_err(|_| Refusal::bad_request(words.say("sheet-unversioned")))?;
+        let version = version.map_err(|_| HttpError::bad_request(l10n.tr("sheet-unversioned")))?;
         let codes = fields.iter().filter(|(name, _)| name == "code").take(SHEET_LABELS);
-        Ok(Drawn { version, codes: codes.map(|(_, code)| ItemCode(code.clone())).collect() })
+        Ok(LabelSheet { version, codes: codes.map(|(_, code)| ItemCode(code.clone())).collect() })
     }
 
     fn address(&self) -> String {
@@ -114,65 +115,69 @@ impl Drawn {
 
 #[derive(Template)]
 #[template(path = "label_sheet.html")]
-struct Body<'a> {
-    words: &'a Words,
-    drawn: Drawn,
+struct LabelsTemplate<'a> {
+    l10n: &'a Localizer,
+    drawn: LabelSheet,
     refusal: Option<String>,
 }
 
-impl Body<'_> {
+impl LabelsTemplate<'_> {
     /// The URL of the SVG.
     fn address(&self) -> String {
         format!("{PATH}/sheet.svg{}", self.drawn.address())
     }
 
     fn picture(&self) -> String {
-        self.words.with("sheet-picture", [("n", self.drawn.codes.len().into())])
+        self.l10n.tr_with("sheet-picture", [("n", self.drawn.codes.len().into())])
     }
 }
 
 /// The next sheet of labels, to be printed by the browser.
-pub async fn next_sheet(page: Labels) -> Result<HttpResponse, Refusal> {
+pub async fn next_sheet(page: LabelsPage) -> HttpResult {
     let (items, version) = outdated(&page, SHEET_LABELS).await?;
-    let drawn = Drawn { version, codes: items.into_iter().map(|item| item.code).collect() };
-    Ok(seen_at(&format!("{PATH}/sheet{}", drawn.address())))
+    let drawn = LabelSheet { version, codes: items.into_iter().map(|item| item.code).collect() };
+    Ok(redirect(&format!("{PATH}/sheet{}", drawn.address())))
 }
 
-pub async fn sheet(page: Labels, query: Query<Filled>) -> Result<HttpResponse, Refusal> {
-    let drawn = Drawn::read(&page.words, &query)?;
-    page.draw(&page.say("sheet-title"), PATH, &Body { words: &page.words, drawn, refusal: None })
+pub async fn sheet(page: LabelsPage, query: Query<FormData>) -> HttpResult {
+    let drawn = LabelSheet::read(&page.l10n, &query)?;
+    page.render(&page.tr("sheet-title"), PATH, &LabelsTemplate { l10n: &page.l10n, drawn, refusal: None })
 }
 
-pub async fn sheet_picture(page: Labels, query: Query<Filled>) -> Result<HttpResponse, Refusal> {
-    let words = &page.words;
-    let drawn = Drawn::read(words, &query)?;
+pub async fn sheet_picture(page: LabelsPage, query: Query<FormData>) -> HttpResult {
+    let l10n = &page.l10n;
+    let drawn = LabelSheet::read(l10n, &query)?;
     let items = items(&page, &drawn.codes).await?;
     let asked = LabelsChangedSince { items: drawn.codes, version: drawn.version };
-    if page.scales.changed_labels.ask(asked).await.map_err(busy(words))?.map_err(Refusal::failed)? {
-        return Err(Refusal::against_rules(words.say("sheet-changed")));
+    if page.scales.changed_labels.ask(asked).await.map_err(busy(l10n))?.map_err(HttpError::internal)? {
+        return Err(HttpError::against_rules(l10n.tr("sheet-changed")));
     }
-    let picture = sheet_svg::draw(&page.site.directory().profile(&page.store), &items, page.clock.now().date_naive());
+    let picture = sheet_svg::render(&page.site.directory().profile(&page.store), &items, page.clock.now().date_naive());
     Ok(HttpResponse::Ok().insert_header((header::CONTENT_TYPE, "image/svg+xml")).body(picture))
 }
 
 /// Confirm that these labels are on the shelves.
-pub async fn hang(page: Labels, form: Form<Filled>) -> Result<HttpResponse, Refusal> {
-    let (words, drawn) = (&page.words, Drawn::read(&page.words, &form)?);
+pub async fn hang(page: LabelsPage, form: FormBody<FormData>) -> HttpResult {
+    let l10n = &page.l10n;
+    let drawn = LabelSheet::read(&page.l10n, &form)?;
     match mark_replaced(&page, &drawn).await {
-        Ok(false) => Ok(seen_at(&format!("{PATH}?hung=true"))),
-        Ok(true) => draw(&page, Told::refused(Refusal::conflict(words.say("labels-changed")), Filled::new())).await,
+        Ok(false) => Ok(redirect(&format!("{PATH}?hung=true"))),
+        Ok(true) => {
+            render(&page, Flash::refused(HttpError::conflict(l10n.tr("labels-changed")), FormData::new())).await
+        }
         Err(refusal) => {
-            let body = Body { words, drawn, refusal: Some(refusal.said(words)) };
-            page.draw_refused(&page.say("sheet-title"), PATH, &body, &refusal)
+            let body = LabelsTemplate { l10n, drawn, refusal: Some(refusal.message(l10n)) };
+            page.render_refused(&page.tr("sheet-title"), PATH, &body, &refusal)
         }
     }
 }
 
 /// Returns whether some labels have changed since the sheet was drawn; those stay outdated.
-async fn mark_replaced(page: &Labels, drawn: &Drawn) -> Result<bool, Refusal> {
-    let (items, version) = (drawn.codes.clone(), drawn.version);
+async fn mark_replaced(page: &LabelsPage, drawn: &LabelSheet) -> Result<bool, HttpError> {
+    let items = drawn.codes.clone();
+    let version = drawn.version;
     let hung = page.scales.hang_labels.ask(HangLabels { items: items.clone(), version }).await;
-    hung.map_err(busy(&page.words))?.map_err(Refusal::failed)?;
+    hung.map_err(busy(&page.l10n))?.map_err(HttpError::internal)?;
     let changed = page.scales.changed_labels.ask(LabelsChangedSince { items, version }).await;
-    changed.map_err(busy(&page.words))?.map_err(Refusal::failed)
+    changed.map_err(busy(&page.l10n))?.map_err(HttpError::internal)
 }

@@ -1,76 +1,78 @@
 //! Whether everything in the shop shows the same price, live.
 
-use actix_web::HttpResponse;
 use askama::Template;
 use chrono::Utc;
 use link::downlinks::PeerStatus;
 use messages::v1::catalogue::ITEMS;
 use runtime::clock::Clock;
+use web::http_error::HttpResult;
 use web::live::Fragment;
 use web::page::Page;
-use web::refusal::Refusal;
 use web::rights::ViewStores;
 use web::table::{Cell, TableOf};
-use web::texts::Words;
+use web::texts::Localizer;
 
-use super::{Shelves, labels, scales};
-use crate::coherence::{Coherence, Share};
+use super::{ScalesState, labels, scales};
+use crate::coherence::{Coherence, CorrectShare};
 use crate::shop::ShopNow;
-use crate::view::Phase;
+use crate::view::ScalePhase;
 
 pub const PATH: &str = "/prices";
 pub const TITLE: &str = "prices-menu";
 
 #[derive(Template)]
 #[template(path = "prices.html")]
-struct Body<'a> {
-    words: &'a Words,
+struct PricesTemplate<'a> {
+    l10n: &'a Localizer,
     figures: String,
     tills: String,
 }
 
 #[derive(Template)]
 #[template(path = "prices_figures.html")]
-struct Figures<'a> {
-    words: &'a Words,
+struct FiguresTemplate<'a> {
+    l10n: &'a Localizer,
     now: &'a ShopNow,
 }
 
-impl Figures<'_> {
+impl FiguresTemplate<'_> {
     /// The class and the text of the line above the figures.
     fn verdict(&self) -> (&'static str, String) {
-        let (words, now) = (self.words, self.now);
+        let l10n = self.l10n;
+        let now = self.now;
         let Coherence { tills, scales, labels, .. } = now.coherence;
         let shares = [("tills", tills), ("scales", scales), ("labels", labels)];
         let shares = shares.map(|(name, share)| (name, share.to_string().into()));
         let tills = now.tills.iter().filter(|till| !till.connected).map(|till| till.name.as_str());
-        let scales = now.scales.iter().filter(|(_, scale)| matches!(scale.phase, Phase::Failing | Phase::Waiting));
+        let scales =
+            now.scales.iter().filter(|(_, scale)| matches!(scale.phase, ScalePhase::Failing | ScalePhase::Waiting));
         let silent: Vec<&str> = tills.chain(scales.map(|(name, _)| name.as_str())).collect();
         let warning = if !now.is_current() {
-            words.with("prices-stale", [("age", age(words, now.at_ms).into())])
+            l10n.tr_with("prices-stale", [("age", age(l10n, now.at_ms).into())])
         } else if !now.is_planned {
-            words.say("prices-unplanned")
+            l10n.tr("prices-unplanned")
         } else if !now.coherence.is_whole() {
-            words.with("prices-differ", shares)
+            l10n.tr_with("prices-differ", shares)
         } else if !silent.is_empty() {
-            words.with("prices-unconfirmed", [("names", silent.join(", ").into())])
+            l10n.tr_with("prices-unconfirmed", [("names", silent.join(", ").into())])
         } else {
-            return ("done", words.with("prices-same", shares));
+            return ("done", l10n.tr_with("prices-same", shares));
         };
         ("warning", warning)
     }
 
     /// The title, link, value and note of each figure.
     fn shares(&self) -> [(String, &'static str, String, String); 3] {
-        let (words, coherence) = (self.words, self.now.coherence);
-        let figure = |title, link, share: Share, is_known: bool| {
+        let l10n = self.l10n;
+        let coherence = self.now.coherence;
+        let figure = |title, link, share: CorrectShare, is_known: bool| {
             let (value, note) = match share.of - share.right {
-                _ if !is_known || !self.now.is_current() => (words.say("state-unknown"), String::new()),
+                _ if !is_known || !self.now.is_current() => (l10n.tr("state-unknown"), String::new()),
                 0 if share.of == 0 => (share.to_string(), String::new()),
-                0 => (share.to_string(), words.say("share-whole")),
-                left => (share.to_string(), words.with("share-left", [("left", words.count(left).into())])),
+                0 => (share.to_string(), l10n.tr("share-whole")),
+                left => (share.to_string(), l10n.tr_with("share-left", [("left", l10n.count(left).into())])),
             };
-            (words.say(title), link, value, note)
+            (l10n.tr(title), link, value, note)
         };
         [
             figure("prices-tills", "#tills", coherence.tills, true),
@@ -80,56 +82,62 @@ impl Figures<'_> {
     }
 }
 
-fn age(words: &Words, at_ms: i64) -> String {
-    if at_ms > 0 { words.ago(at_ms, Utc::now().timestamp_millis()) } else { words.say("state-unknown") }
+fn age(l10n: &Localizer, at_ms: i64) -> String {
+    if at_ms > 0 { l10n.ago(at_ms, Utc::now().timestamp_millis()) } else { l10n.tr("state-unknown") }
 }
 
-fn figures(words: &Words, now: &ShopNow) -> String {
-    Figures { words, now }.render().unwrap_or_default()
+fn figures(l10n: &Localizer, now: &ShopNow) -> String {
+    FiguresTemplate { l10n, now }.render().unwrap_or_default()
 }
 
-fn tills(words: &Words, now: &ShopNow, clock: &Clock) -> String {
-    let unknown = || Cell::text(words.say("state-unknown")).tone("quiet");
+fn tills(l10n: &Localizer, now: &ShopNow, clock: &Clock) -> String {
+    let unknown = || Cell::text(l10n.tr("state-unknown")).tone("quiet");
     let line = |till: Option<&PeerStatus>| match till {
         _ if !now.is_current() => unknown(),
-        Some(till) if till.connected => Cell::text(words.say("till-online")).tone("good"),
-        Some(till) => Cell::text(format!("{}, {}", words.say("till-offline"), age(words, till.since_ms))).tone("bad"),
-        None => Cell::text(words.say("till-offline")).tone("bad"),
+        Some(till) if till.connected => Cell::text(l10n.tr("till-online")).tone("good"),
+        Some(till) => Cell::text(format!("{}, {}", l10n.tr("till-offline"), age(l10n, till.since_ms))).tone("bad"),
+        None => Cell::text(l10n.tr("till-offline")).tone("bad"),
     };
     let prices = |till: &PeerStatus| {
         let has = till.datasets.get(ITEMS).filter(|_| now.is_current())?;
         Some(match now.coherence.version.saturating_sub(*has) {
-            0 => Cell::text(words.say("till-newest")).tone(if till.connected { "good" } else { "quiet" }),
+            0 => Cell::text(l10n.tr("till-newest")).tone(if till.connected { "good" } else { "quiet" }),
             behind => {
-                let changes = [("n", behind.into()), ("changes", words.count(behind).into())];
-                Cell::text(words.with("till-behind", changes)).tone("bad")
+                let changes = [("n", behind.into()), ("changes", l10n.count(behind).into())];
+                Cell::text(l10n.tr_with("till-behind", changes)).tone("bad")
             }
         })
     };
     let directory = clock.directory();
     let seen = now.tills.iter().map(|till| (till.name.as_str(), Some(till)));
-    TableOf::new(words.say("tills-caption"), seen.chain(now.absent.iter().map(|name| (name.as_str(), None))))
-        .text(words.say("column-till"), |(name, _)| Cell::text(directory.node_name(name)))
-        .text(words.say("column-line"), |(_, till)| line(*till))
-        .text(words.say("column-since"), |(_, till)| words.time(till.map_or(0, |till| till.since_ms), clock))
-        .text(words.say("column-prices"), |(_, till)| till.and_then(prices).unwrap_or_else(unknown))
-        .or(words.say("tills-none"))
+    TableOf::new(l10n.tr("tills-caption"), seen.chain(now.absent.iter().map(|name| (name.as_str(), None))))
+        .text(l10n.tr("column-till"), |(name, _)| Cell::text(directory.node_name(name)))
+        .text(l10n.tr("column-line"), |(_, till)| line(*till))
+        .text(l10n.tr("column-since"), |(_, till)| l10n.time(till.map_or(0, |till| till.since_ms), clock))
+        .text(l10n.tr("column-prices"), |(_, till)| till.and_then(prices).unwrap_or_else(unknown))
+        .or(l10n.tr("tills-none"))
         .render()
         .unwrap_or_default()
 }
 
-pub async fn page(page: Page<ViewStores, Shelves>) -> Result<HttpResponse, Refusal> {
-    let (words, now) = (&page.words, page.shop.borrow().clone());
-    let tills = tills(words, &now, &page.clock);
-    page.draw_live(&page.say(TITLE), PATH, "/live/prices", &Body { words, figures: figures(words, &now), tills })
+pub async fn page(page: Page<ViewStores, ScalesState>) -> HttpResult {
+    let l10n = &page.l10n;
+    let now = page.shop.borrow().clone();
+    let tills = tills(l10n, &now, &page.clock);
+    page.render_live(
+        &page.tr(TITLE),
+        PATH,
+        "/live/prices",
+        &PricesTemplate { l10n, figures: figures(l10n, &now), tills },
+    )
 }
 
-pub async fn live(page: Page<ViewStores, Shelves>) -> Result<HttpResponse, Refusal> {
+pub async fn live(page: Page<ViewStores, ScalesState>) -> HttpResult {
     let clock = page.clock.clone();
-    page.stream(page.shop.clone(), move |words, now| {
+    page.stream(page.shop.clone(), move |l10n, now| {
         vec![
-            Fragment { name: "figures", html: figures(words, now) },
-            Fragment { name: "tills", html: tills(words, now, &clock) },
+            Fragment { name: "figures", html: figures(l10n, now) },
+            Fragment { name: "tills", html: tills(l10n, now, &clock) },
         ]
     })
 }

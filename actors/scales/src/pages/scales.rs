@@ -4,46 +4,45 @@ pub mod article;
 pub mod one;
 mod reasons;
 
-use actix_web::HttpResponse;
 use askama::Template;
 use runtime::clock::Clock;
+use web::http_error::HttpResult;
 use web::live::Fragment;
 use web::page::Page;
-use web::refusal::Refusal;
 use web::rights::ViewStores;
 use web::table::{Cell, TableOf};
-use web::texts::{NOTHING, Words};
+use web::texts::{Localizer, NOTHING};
 
-use super::Shelves;
+use super::ScalesState;
 use crate::shop::ShopNow;
-use crate::view::{Phase, ScaleView};
+use crate::view::{ScalePhase, ScaleView};
 
 pub const PATH: &str = "/scales";
 pub const TITLE: &str = "scales-menu";
 
 #[derive(Template)]
 #[template(path = "scales.html")]
-struct Body<'a> {
-    words: &'a Words,
+struct ScalesTemplate<'a> {
+    l10n: &'a Localizer,
     table: String,
 }
 
 /// What a scale is doing, in a few words.
-fn state(words: &Words, now: &ShopNow, scale: &ScaleView) -> Cell {
-    let say = |key| Cell::text(words.say(key));
-    let count = |key, count: usize| Cell::text(words.with(key, [("left", words.count(count).into())]));
-    match if now.is_current() { scale.phase } else { Phase::Unknown } {
-        Phase::Unknown => say("scale-unwatched").tone("bad"),
-        Phase::Outdated => say("scale-outdated").tone("bad"),
-        Phase::Waiting => say("scale-waiting").tone("quiet"),
-        Phase::NoPlan => say("scale-no-plan").tone("bad"),
-        Phase::Held => say("scale-held").tone("bad"),
-        Phase::Writing => count("scale-writing", scale.waiting),
-        Phase::Checking => count("scale-checking", scale.reading),
-        Phase::Equal if scale.set_aside > 0 => count("scale-equal-but", scale.set_aside).tone("bad"),
-        Phase::Equal => say("scale-equal").tone("good"),
-        Phase::Paused => say("scale-paused").tone("quiet"),
-        Phase::Failing => match &scale.failure {
+fn state(l10n: &Localizer, now: &ShopNow, scale: &ScaleView) -> Cell {
+    let say = |key| Cell::text(l10n.tr(key));
+    let count = |key, count: usize| Cell::text(l10n.tr_with(key, [("left", l10n.count(count).into())]));
+    match if now.is_current() { scale.phase } else { ScalePhase::Unknown } {
+        ScalePhase::Unknown => say("scale-unwatched").tone("bad"),
+        ScalePhase::Outdated => say("scale-outdated").tone("bad"),
+        ScalePhase::Waiting => say("scale-waiting").tone("quiet"),
+        ScalePhase::NoPlan => say("scale-no-plan").tone("bad"),
+        ScalePhase::Held => say("scale-held").tone("bad"),
+        ScalePhase::Writing => count("scale-writing", scale.waiting),
+        ScalePhase::Checking => count("scale-checking", scale.reading),
+        ScalePhase::Equal if scale.set_aside > 0 => count("scale-equal-but", scale.set_aside).tone("bad"),
+        ScalePhase::Equal => say("scale-equal").tone("good"),
+        ScalePhase::Paused => say("scale-paused").tone("quiet"),
+        ScalePhase::Failing => match &scale.failure {
             Some(failure) => Cell::text(failure.clone()).tone("bad"),
             None => say("scale-failing").tone("bad"),
         },
@@ -51,44 +50,45 @@ fn state(words: &Words, now: &ShopNow, scale: &ScaleView) -> Cell {
 }
 
 /// When it last answered, and how long ago that was.
-fn last_contact(words: &Words, scale: &ScaleView, clock: &Clock) -> Cell {
+fn last_contact(l10n: &Localizer, scale: &ScaleView, clock: &Clock) -> Cell {
     let Some(heard_ms) = scale.heard_ms else { return Cell::text(NOTHING) };
-    let (time, age) = (words.time(heard_ms, clock), words.ago(heard_ms, clock.now_ms()));
-    Cell::text(words.with("scale-heard", [("time", time.into()), ("age", age.into())]))
+    let time = l10n.time(heard_ms, clock);
+    let age = l10n.ago(heard_ms, clock.now_ms());
+    Cell::text(l10n.tr_with("scale-heard", [("time", time.into()), ("age", age.into())]))
 }
 
 /// Its last failure, and when.
-fn last_failure(words: &Words, scale: &ScaleView, clock: &Clock) -> Cell {
+fn last_failure(l10n: &Localizer, scale: &ScaleView, clock: &Clock) -> Cell {
     let failure = scale.last_failure.as_deref().map(|failure| {
-        let at = words.time(scale.failed_ms.unwrap_or(0), clock);
+        let at = l10n.time(scale.failed_ms.unwrap_or(0), clock);
         format!("{at}: {failure}")
     });
     Cell::text(failure.unwrap_or_default()).tone("wide")
 }
 
-fn table(words: &Words, now: &ShopNow, clock: &Clock) -> String {
+fn table(l10n: &Localizer, now: &ShopNow, clock: &Clock) -> String {
     let model = |scale: &ScaleView| if scale.model.is_empty() { scale.title.to_owned() } else { scale.model.clone() };
-    TableOf::new(words.say("scales-caption"), now.scales.iter())
-        .text(words.say("column-scale"), |(name, _)| Cell::link(name.as_str(), format!("{PATH}/{name}")))
-        .text(words.say("column-department"), |(_, scale)| scale.department.clone())
-        .text(words.say("column-model"), |(_, scale)| model(scale))
-        .text(words.say("column-state"), |(_, scale)| state(words, now, scale))
-        .number(words.say("column-goods"), |(_, scale)| words.count(scale.wanted))
-        .number(words.say("column-left-out"), |(_, scale)| words.count(scale.left_out))
-        .text(words.say("column-heard"), |(_, scale)| last_contact(words, scale, clock))
-        .text(words.say("column-failure"), |(_, scale)| last_failure(words, scale, clock))
-        .or(words.say("scales-none"))
+    TableOf::new(l10n.tr("scales-caption"), now.scales.iter())
+        .text(l10n.tr("column-scale"), |(name, _)| Cell::link(name.as_str(), format!("{PATH}/{name}")))
+        .text(l10n.tr("column-department"), |(_, scale)| scale.department.clone())
+        .text(l10n.tr("column-model"), |(_, scale)| model(scale))
+        .text(l10n.tr("column-state"), |(_, scale)| state(l10n, now, scale))
+        .number(l10n.tr("column-goods"), |(_, scale)| l10n.count(scale.wanted))
+        .number(l10n.tr("column-left-out"), |(_, scale)| l10n.count(scale.left_out))
+        .text(l10n.tr("column-heard"), |(_, scale)| last_contact(l10n, scale, clock))
+        .text(l10n.tr("column-failure"), |(_, scale)| last_failure(l10n, scale, clock))
+        .or(l10n.tr("scales-none"))
         .render()
         .unwrap_or_default()
 }
 
-pub async fn page(page: Page<ViewStores, Shelves>) -> Result<HttpResponse, Refusal> {
-    let words = &page.words;
-    let table = table(words, &page.shop.borrow(), &page.clock);
-    page.draw_live(&page.say(TITLE), PATH, "/live/scales", &Body { words, table })
+pub async fn page(page: Page<ViewStores, ScalesState>) -> HttpResult {
+    let l10n = &page.l10n;
+    let table = table(l10n, &page.shop.borrow(), &page.clock);
+    page.render_live(&page.tr(TITLE), PATH, "/live/scales", &ScalesTemplate { l10n, table })
 }
 
-pub async fn live(page: Page<ViewStores, Shelves>) -> Result<HttpResponse, Refusal> {
+pub async fn live(page: Page<ViewStores, ScalesState>) -> HttpResult {
     let clock = page.clock.clone();
-    page.stream(page.shop.clone(), move |words, now| vec![Fragment { name: "scales", html: table(words, now, &clock) }])
+    page.stream(page.shop.clone(), move |l10n, now| vec![Fragment { name: "scales", html: table(l10n, now, &clock) }])
 }

@@ -2,13 +2,15 @@
 
 use std::time::Duration;
 
-use devices::label_scale::{Halted, LabelScaleError, LabelScaleStatus, ScaleItem};
+use devices::label_scale::{LabelScaleError, LabelScaleStatus, PartialFailure, ScaleItem};
 
-use super::{ASIDE_FOR, DIFFERENCES_MAX, DOUBTS_MAX, Note, PROBES, REFUSALS_MAX, RETRY, Reconciler, SetAside, Step};
-use crate::plan::{Digest, digest};
+use super::{
+    ASIDE_FOR, ContentsChange, DIFFERENCES_MAX, DOUBTS_MAX, PROBES, REFUSALS_MAX, RETRY, Reconciler, SetAside, SyncStep,
+};
+use crate::plan::{ArticleDigest, digest};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub enum StepOutcome {
     Greeted {
         status: LabelScaleStatus,
         /// Its clock differs from the shop's, and can be set.
@@ -17,59 +19,59 @@ pub enum Outcome {
     Done,
     /// Part of a list was done; the scale takes `batch_items` articles at once.
     Halted {
-        halted: Halted,
+        halted: PartialFailure,
         batch_items: usize,
     },
     /// In request order; `kept` is the expected value.
-    Read(Vec<Compared>),
+    Read(Vec<ReadBackResult>),
     Failed(LabelScaleError),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Compared {
+pub struct ReadBackResult {
     pub kept: ScaleItem,
     pub found: Option<ScaleItem>,
 }
 
 impl Reconciler {
     /// The notes to persist after a step.
-    pub fn after(&mut self, step: &Step, outcome: Outcome, now: Duration) -> Vec<Note> {
+    pub fn after(&mut self, step: &SyncStep, outcome: StepOutcome, now: Duration) -> Vec<ContentsChange> {
         let (notes, failure) = match (step, outcome) {
-            (_, Outcome::Greeted { status, clock_is_off }) => return self.greeted(&status, clock_is_off, now),
+            (_, StepOutcome::Greeted { status, clock_is_off }) => return self.greeted(&status, clock_is_off, now),
             // A scale whose clock cannot be set still sells.
-            (Step::SetTime, outcome) => {
+            (SyncStep::SetTime, outcome) => {
                 self.clock_is_off = false;
                 (Vec::new(), lost_line(outcome))
             }
             // A scale that cannot be cleared is overwritten instead.
-            (Step::Clear, Outcome::Done | Outcome::Failed(LabelScaleError::NotSupported)) => {
+            (SyncStep::Clear, StepOutcome::Done | StepOutcome::Failed(LabelScaleError::NotSupported)) => {
                 self.to_read.clear();
                 self.set_aside.clear();
-                (vec![Note::Emptied], None)
+                (vec![ContentsChange::Emptied], None)
             }
-            (Step::Erase(plus), Outcome::Done) => (vec![Note::Gone(plus.clone())], None),
-            (Step::Erase(plus), Outcome::Halted { halted, .. }) => {
-                (vec![Note::Gone(plus[..halted.done.min(plus.len())].to_vec())], Some(halted.cause))
+            (SyncStep::Erase(plus), StepOutcome::Done) => (vec![ContentsChange::Gone(plus.clone())], None),
+            (SyncStep::Erase(plus), StepOutcome::Halted { halted, .. }) => {
+                (vec![ContentsChange::Gone(plus[..halted.done.min(plus.len())].to_vec())], Some(halted.cause))
             }
-            (Step::Write(items), Outcome::Done) => (self.written(items), None),
-            (Step::Write(items), Outcome::Halted { halted, batch_items }) => {
+            (SyncStep::Write(items), StepOutcome::Done) => (self.written(items), None),
+            (SyncStep::Write(items), StepOutcome::Halted { halted, batch_items }) => {
                 self.halted(items, halted, batch_items, now)
             }
-            (Step::Keys(keys), Outcome::Done) => (vec![Note::Keys(digest(keys))], None),
+            (SyncStep::Keys(keys), StepOutcome::Done) => (vec![ContentsChange::Keys(digest(keys))], None),
             // Keys are a convenience: a scale that does not take them still sells.
             (
-                Step::Keys(keys),
-                Outcome::Failed(error @ (LabelScaleError::NotSupported | LabelScaleError::Refused { .. })),
+                SyncStep::Keys(keys),
+                StepOutcome::Failed(error @ (LabelScaleError::NotSupported | LabelScaleError::Refused { .. })),
             ) => {
                 self.differs(format!("keys: {error}"));
-                (vec![Note::Keys(digest(keys))], None)
+                (vec![ContentsChange::Keys(digest(keys))], None)
             }
-            (Step::ReadBack(_), Outcome::Read(found)) => (self.compared(found, now), None),
-            (_, Outcome::Failed(error)) => (Vec::new(), Some(error)),
+            (SyncStep::ReadBack(_), StepOutcome::Read(found)) => (self.compared(found, now), None),
+            (_, StepOutcome::Failed(error)) => (Vec::new(), Some(error)),
             (_, _) => (Vec::new(), None),
         };
         match failure {
-            Some(LabelScaleError::GoodsLost) => return [notes, vec![Note::Strange]].concat(),
+            Some(LabelScaleError::GoodsLost) => return [notes, vec![ContentsChange::Strange]].concat(),
             Some(error) => self.failed(&error, now),
             None => {
                 self.failures = 0;
@@ -82,7 +84,7 @@ impl Reconciler {
     }
 
     /// The scale answered. That alone does not clear a failure: the failed step still has to succeed.
-    fn greeted(&mut self, status: &LabelScaleStatus, clock_is_off: bool, now: Duration) -> Vec<Note> {
+    fn greeted(&mut self, status: &LabelScaleStatus, clock_is_off: bool, now: Duration) -> Vec<ContentsChange> {
         let is_met_again = self.greeted.replace(now).is_none();
         self.clock_is_off |= clock_is_off;
         let known = &self.known;
@@ -90,7 +92,7 @@ impl Reconciler {
         match status.items {
             // It was emptied or swapped. Clear it, because its contents are not ours.
             Some(count) if known.begun && (count < certain().count() || count > known.items.len()) => {
-                return vec![Note::Strange];
+                return vec![ContentsChange::Strange];
             }
             _ => {}
         }
@@ -108,22 +110,24 @@ impl Reconciler {
         }
     }
 
-    fn written(&mut self, items: &[ScaleItem]) -> Vec<Note> {
+    fn written(&mut self, items: &[ScaleItem]) -> Vec<ContentsChange> {
         self.careful = self.careful.saturating_sub(items.len());
         self.refusals_in_row = 0;
         if self.reads_back {
             self.to_read.extend(items.iter().map(|item| item.plu));
         }
-        vec![Note::There(items.iter().filter_map(|item| Some((item.plu, self.digest_of(item.plu)?))).collect())]
+        vec![ContentsChange::There(
+            items.iter().filter_map(|item| Some((item.plu, self.digest_of(item.plu)?))).collect(),
+        )]
     }
 
     fn halted(
         &mut self,
         items: &[ScaleItem],
-        halted: Halted,
+        halted: PartialFailure,
         batch_items: usize,
         now: Duration,
-    ) -> (Vec<Note>, Option<LabelScaleError>) {
+    ) -> (Vec<ContentsChange>, Option<LabelScaleError>) {
         let done = halted.done.min(items.len());
         let notes = if done > 0 { self.written(&items[..done]) } else { Vec::new() };
         let left = &items[done..];
@@ -157,7 +161,7 @@ impl Reconciler {
     }
 
     /// The digest of the desired article at this PLU.
-    fn digest_of(&self, plu: u32) -> Option<Digest> {
+    fn digest_of(&self, plu: u32) -> Option<ArticleDigest> {
         self.wanted.as_ref().and_then(|wanted| wanted.items.get(&plu)).map(|article| article.digest)
     }
 
@@ -168,9 +172,9 @@ impl Reconciler {
         }
     }
 
-    fn compared(&mut self, read: Vec<Compared>, now: Duration) -> Vec<Note> {
+    fn compared(&mut self, read: Vec<ReadBackResult>, now: Duration) -> Vec<ContentsChange> {
         let mut unknown = Vec::new();
-        for Compared { kept, found } in read {
+        for ReadBackResult { kept, found } in read {
             self.to_read.remove(&kept.plu);
             if found.as_ref() == Some(&kept) {
                 self.doubts.remove(&kept.plu);
@@ -191,7 +195,7 @@ impl Reconciler {
         }
         // If one article differs, others may too: the device may have been swapped or edited by hand.
         self.to_read.extend(self.known.items.keys());
-        vec![Note::Unknown(unknown)]
+        vec![ContentsChange::Unknown(unknown)]
     }
 
     fn failed(&mut self, error: &LabelScaleError, now: Duration) {
@@ -205,9 +209,9 @@ impl Reconciler {
 }
 
 /// For an optional step, only a lost connection counts as a failure.
-fn lost_line(outcome: Outcome) -> Option<LabelScaleError> {
+fn lost_line(outcome: StepOutcome) -> Option<LabelScaleError> {
     match outcome {
-        Outcome::Failed(error @ (LabelScaleError::Offline { .. } | LabelScaleError::NoAnswer)) => Some(error),
+        StepOutcome::Failed(error @ (LabelScaleError::Offline { .. } | LabelScaleError::NoAnswer)) => Some(error),
         _ => None,
     }
 }

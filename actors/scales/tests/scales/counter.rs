@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use devices::label_scale::{self, ScaleItem, Timing, Wire};
+use devices::label_scale::{self, LabelScaleTiming, ScaleItem, ScaleTransport};
 use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use domain::barcode::in_store::InStoreRules;
 use domain::ids::ItemCode;
@@ -17,14 +17,14 @@ use runtime::clock::Clock;
 use runtime::node::{Node, Tree};
 use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, Strategy};
-use scales::goods::Goods;
+use scales::goods::ScaleGoods;
 use scales::keeper::{KeeperPorts, ScaleKeeper, ScaleSettings};
-use scales::requests::{Command, Do, ReadBack, ShowShelf};
-use scales::view::{Board, Phase, ScaleView};
+use scales::requests::{Do, ReadBack, ScaleCommand, ShowShelf};
+use scales::view::{ScaleBoard, ScalePhase, ScaleView};
 use tokio::sync::watch;
 
 /// Waits short enough for a test and long enough for a busy machine.
-const QUICK: Timing = Timing {
+const QUICK: LabelScaleTiming = LabelScaleTiming {
     answer: Duration::from_millis(300),
     busy: Duration::from_millis(10),
     poll: Duration::from_millis(10),
@@ -34,12 +34,12 @@ const QUICK: Timing = Timing {
 pub(crate) const PATIENCE: Duration = Duration::from_secs(120);
 
 /// Every protocol with a simulator and the wire it goes over.
-pub(crate) const PROTOCOLS: [(&str, LabelScaleKind, Wire); 5] = [
-    ("shtrih-print", LabelScaleKind::ShtrihPrint, Wire::Datagram),
-    ("shtrih-print-serial", LabelScaleKind::ShtrihPrint, Wire::Serial),
-    ("massak-vpm", LabelScaleKind::MassakVpm, Wire::Tcp),
-    ("mertech", LabelScaleKind::Mertech, Wire::Tcp),
-    ("cas-cl5000", LabelScaleKind::CasCl5000, Wire::Tcp),
+pub(crate) const PROTOCOLS: [(&str, LabelScaleKind, ScaleTransport); 5] = [
+    ("shtrih-print", LabelScaleKind::ShtrihPrint, ScaleTransport::Datagram),
+    ("shtrih-print-serial", LabelScaleKind::ShtrihPrint, ScaleTransport::Serial),
+    ("massak-vpm", LabelScaleKind::MassakVpm, ScaleTransport::Tcp),
+    ("mertech", LabelScaleKind::Mertech, ScaleTransport::Tcp),
+    ("cas-cl5000", LabelScaleKind::CasCl5000, ScaleTransport::Tcp),
 ];
 
 pub(crate) struct Place {
@@ -84,15 +84,15 @@ pub(crate) fn rules() -> InStoreRules {
     InStoreRules::new(rules.iter().map(|rule| rule.checked().expect("it makes sense")).collect())
 }
 
-pub(crate) fn goods(version: u64, items: impl IntoIterator<Item = Item>) -> Goods {
+pub(crate) fn goods(version: u64, items: impl IntoIterator<Item = Item>) -> ScaleGoods {
     let items = items.into_iter().map(|item| (item.code.clone(), Arc::new(item))).collect();
-    let mut goods = Goods { version, items, rules: rules(), ..Goods::default() };
+    let mut goods = ScaleGoods { version, items, rules: rules(), ..ScaleGoods::default() };
     goods.find_shared_numbers();
     goods
 }
 
 /// This many goods, all with the same price.
-pub(crate) fn priced(version: u64, count: u32, price: i64) -> Goods {
+pub(crate) fn priced(version: u64, count: u32, price: i64) -> ScaleGoods {
     goods(version, (1..=count).map(|number| item(number, price)))
 }
 
@@ -105,22 +105,24 @@ pub(crate) struct Refs {
 /// The keepers of a store, running.
 pub(crate) struct Counter {
     pub(crate) node: Node,
-    pub(crate) goods: watch::Sender<Arc<Goods>>,
-    pub(crate) board: Board,
+    pub(crate) goods: watch::Sender<Arc<ScaleGoods>>,
+    pub(crate) board: ScaleBoard,
     pub(crate) refs: BTreeMap<String, Refs>,
 }
 
 impl Counter {
-    pub(crate) async fn open(folder: &tempfile::TempDir, places: &[Place], goods: Goods) -> Counter {
+    pub(crate) async fn open(folder: &tempfile::TempDir, places: &[Place], goods: ScaleGoods) -> Counter {
         let file = folder.path().join("scales.sqlite");
         let database = Database::open_sqlite::<ScalesMigrator>(&file).await.expect("a database");
         let (goods, seen) = watch::channel(Arc::new(goods));
-        let ports = KeeperPorts { database, goods: seen, board: Board::default(), clock: Clock::system() };
+        let ports = KeeperPorts { database, goods: seen, board: ScaleBoard::default(), clock: Clock::system() };
         let mut tree = Tree::new("store");
         tree.group("scales", Strategy::OneForOne);
         let mut refs = BTreeMap::new();
         for Place { settings, .. } in places {
-            let (name, settings, ports) = (settings.name.clone(), settings.clone(), ports.clone());
+            let name = settings.name.clone();
+            let settings = settings.clone();
+            let ports = ports.clone();
             let keeper = tree.child(ChildSpec::new(format!("scales/{name}"), "scale_keeper", move || {
                 ScaleKeeper::new(settings.clone(), ports.clone())
             }));
@@ -130,7 +132,7 @@ impl Counter {
         Counter { node: tree.start().await, goods, board: ports.board, refs }
     }
 
-    pub(crate) async fn act(&self, scale: &str, command: Command) {
+    pub(crate) async fn act(&self, scale: &str, command: ScaleCommand) {
         self.refs[scale].act.ask(Do { command }).await.expect("it listens").expect("it is done");
     }
 
@@ -150,7 +152,7 @@ impl Counter {
 }
 
 pub(crate) fn is_equal(view: &ScaleView, version: u64) -> bool {
-    view.phase == Phase::Equal && view.version >= version
+    view.phase == ScalePhase::Equal && view.version >= version
 }
 
 /// What is on a scale: numbers and prices.

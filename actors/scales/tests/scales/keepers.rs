@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use domain::barcode::in_store::InStoreRules;
 use domain::quantity::Quantity;
 use messages::v1::catalogue::BarcodeKind;
 use messages::v1::scales::{LabelValue, ScaleDepartment, Scales};
 use runtime::node::Node;
-use scales::requests::{Command, ReadBack, ShowShelf};
-use scales::view::Phase;
+use scales::requests::{ReadBack, ScaleCommand, ShowShelf};
+use scales::view::ScalePhase;
 
 use super::counter::{Counter, PROTOCOLS, Place, all_priced, goods, is_equal, item, place, priced, prices, rule};
 
@@ -29,7 +29,7 @@ fn every_protocol_is_loaded_changed_and_emptied() {
         // Another program had put other goods there.
         for Place { device, settings } in &places {
             let mut other = (settings.protocol.driver)(settings.connector.clone(), Default::default());
-            let stranger = scales::plan::wanted(&priced(1, 300, 5), &ScaleDepartment::default(), &other.abilities());
+            let stranger = scales::plan::plan_for(&priced(1, 300, 5), &ScaleDepartment::default(), &other.abilities());
             other.upload(&[stranger.items[&300].item.clone()]).await.expect("it is written");
             assert_eq!(device.count(), 1, "{}", settings.name);
         }
@@ -49,11 +49,13 @@ fn every_protocol_is_loaded_changed_and_emptied() {
             assert_eq!(label.sum.minor(), 1_238, "1.250 kg at 9.90, {}", settings.name);
         }
         for Place { device, settings } in &places {
-            counter.act(&settings.name, Command::Clear).await;
-            counter.until("emptied", |views| views[&settings.name].phase == Phase::Paused && device.count() == 0).await;
+            counter.act(&settings.name, ScaleCommand::Clear).await;
+            counter
+                .until("emptied", |views| views[&settings.name].phase == ScalePhase::Paused && device.count() == 0)
+                .await;
         }
         counter.goods.send_replace(priced(3, 10, 500).into());
-        counter.act("mertech", Command::Load).await;
+        counter.act("mertech", ScaleCommand::Load).await;
         counter.until("loaded", |views| is_equal(&views["mertech"], 3)).await;
         assert_eq!(places[0].device.count(), 0, "the others stay empty until they are loaded");
         counter.node.shutdown().await;
@@ -75,7 +77,7 @@ fn what_a_person_changed_at_the_scale_is_found_and_mended() {
         let found = counter.refs["counter"].read_back.ask(ReadBack { plu: 5 }).await.expect("it listens");
         let found = found.expect("it answers").found.expect("it is there");
         assert_eq!(found.price.minor(), 1);
-        counter.act("counter", Command::Check).await;
+        counter.act("counter", ScaleCommand::Check).await;
         counter.until("mended", |views| !views["counter"].differences.is_empty()).await;
         counter.all_equal(1).await;
         assert_eq!(counter.board.now()["counter"].differences, ["PLU 5: price 0.01, should be 10.00"]);
@@ -94,7 +96,7 @@ fn broken_scales_delay_no_other_and_catch_up_by_themselves() {
             (0..40).map(|number| place(&format!("scale-{number:02}"), number % PROTOCOLS.len())).collect();
         let counter = Counter::open(&folder, &places, priced(1, GOODS, 1_000)).await;
         counter.all_equal(1).await;
-        let faults = [Fault::Offline, Fault::Slow(Duration::from_millis(100)), Fault::Garbage];
+        let faults = [InjectedFault::Offline, InjectedFault::Slow(Duration::from_millis(100)), InjectedFault::Garbage];
         let broken = |number: usize| match number {
             0..5 => Some(faults[0]),
             5..8 => Some(faults[1]),
@@ -108,12 +110,12 @@ fn broken_scales_delay_no_other_and_catch_up_by_themselves() {
         counter.until("thirty", |views| views.values().skip(10).all(|view| is_equal(view, 2))).await;
         for (number, Place { device, .. }) in places.iter().enumerate().take(10) {
             // A slow one that takes its goods in one file may be done as well.
-            if !matches!(broken(number), Some(Fault::Slow(_))) {
+            if !matches!(broken(number), Some(InjectedFault::Slow(_))) {
                 let view = &counter.board.now()[&format!("scale-{number:02}")];
                 assert!(!is_equal(view, 2), "{number} is not done: {view:?}");
                 assert!(device.items().iter().any(|item| item.price.minor() == 1_000), "{number}");
             }
-            device.set_fault(Fault::None);
+            device.set_fault(InjectedFault::None);
         }
         counter.all_equal(2).await;
         for Place { device, settings } in &places {
@@ -130,7 +132,7 @@ fn a_death_in_the_middle_changes_nothing() {
     let folder = folder();
     let places: Vec<Place> = PROTOCOLS.iter().enumerate().map(|(index, (name, ..))| place(name, index)).collect();
     for Place { device, .. } in &places {
-        device.set_fault(Fault::Slow(Duration::from_millis(2)));
+        device.set_fault(InjectedFault::Slow(Duration::from_millis(2)));
     }
     for round in 0..3_u64 {
         run(async {
@@ -169,7 +171,7 @@ fn a_full_memory_is_told_and_a_scale_without_a_plan_is_left_alone() {
             Place { device: places[0].device.clone(), settings: places[0].settings.clone() },
             Place { device: places[1].device.clone(), settings: other },
         ];
-        places[0].device.set_fault(Fault::MemoryFull);
+        places[0].device.set_fault(InjectedFault::MemoryFull);
         let mut with_plan = priced(1, 30, 1_000);
         with_plan.plan = Scales { departments: vec![ScaleDepartment::default()] };
         let counter = Counter::open(&folder, &places, with_plan).await;
@@ -177,10 +179,10 @@ fn a_full_memory_is_told_and_a_scale_without_a_plan_is_left_alone() {
         let shelf = counter.refs["full"].shelf.ask(ShowShelf).await.expect("it listens");
         assert_eq!(shelf.set_aside[0].2, "the memory of the scale is full: take goods off it");
         assert_eq!(counter.board.now()["full"].version, 0, "it is not taken for right");
-        counter.until("left alone", |views| views["other"].phase == Phase::NoPlan).await;
+        counter.until("left alone", |views| views["other"].phase == ScalePhase::NoPlan).await;
         assert!(counter.refs["other"].shelf.ask(ShowShelf).await.expect("it listens").wanted.is_none());
-        places[0].device.set_fault(Fault::None);
-        counter.act("full", Command::Load).await;
+        places[0].device.set_fault(InjectedFault::None);
+        counter.act("full", ScaleCommand::Load).await;
         counter.until("loaded", |views| is_equal(&views["full"], 1)).await;
         counter.node.shutdown().await;
     });

@@ -4,9 +4,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use domain::ids::{ItemCode, StoreId};
-use link::bell::Bell;
 use link::datasets;
 use link::datasets::table::TableDatasets;
+use link::notifier::Notifier;
 use messages::codec::to_body;
 use messages::v1::catalogue::{ITEMS, Item};
 use migrations::database::Database;
@@ -14,8 +14,8 @@ use migrations::entity::shelf_label_head;
 use migrations::{ScalesMigrator, ServerMigrator};
 use runtime::node::{ChildRef, Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
-use scales::coherence::Share;
-use scales::goods::Goods;
+use scales::coherence::CorrectShare;
+use scales::goods::ScaleGoods;
 use scales::planner::{Planner, PlannerPorts};
 use scales::requests::{CloseChange, HangLabels, OutdatedLabels};
 use sea_orm::EntityTrait;
@@ -26,11 +26,11 @@ use super::counter::{PATIENCE, item};
 struct Store {
     node: Node,
     planner: ChildRef<Planner>,
-    goods: watch::Receiver<Arc<Goods>>,
-    labels: watch::Receiver<Share>,
+    goods: watch::Receiver<Arc<ScaleGoods>>,
+    labels: watch::Receiver<CorrectShare>,
     database: Database,
     own: Database,
-    bell: Bell,
+    notifier: Notifier,
 }
 
 impl Store {
@@ -39,21 +39,21 @@ impl Store {
         let database = Database::open_sqlite::<ServerMigrator>(&file).await.expect("a database");
         let file = folder.path().join("scales.sqlite");
         let own = Database::open_sqlite::<ScalesMigrator>(&file).await.expect("a database");
-        let ((goods, goods_seen), (labels, labels_seen)) =
-            (watch::channel(Arc::default()), watch::channel(Share::default()));
-        let bell = Bell::new();
+        let (goods, goods_seen) = watch::channel(Arc::default());
+        let (labels, labels_seen) = watch::channel(CorrectShare::default());
+        let notifier = Notifier::new();
         let ports = PlannerPorts {
             store: StoreId::new("S1").expect("a code"),
             database: own.clone(),
             source: Arc::new(TableDatasets::new(database.clone())),
-            bell: bell.clone(),
+            notifier: notifier.clone(),
             goods,
             labels,
         };
         let mut tree = Tree::new("store");
         tree.group("scales", Strategy::OneForOne);
         let planner = tree.child(ChildSpec::new("scales/planner", "planner", move || Planner::new(ports.clone())));
-        Store { node: tree.start().await, planner, goods: goods_seen, labels: labels_seen, database, own, bell }
+        Store { node: tree.start().await, planner, goods: goods_seen, labels: labels_seen, database, own, notifier }
     }
 
     /// Goods come down the link; without an item it is removed.
@@ -68,7 +68,7 @@ impl Store {
             version = done.expect("it is written");
         }
         transaction.commit().await.expect("it is committed");
-        self.bell.ring();
+        self.notifier.notify();
         let seen = self.goods.wait_for(|goods| goods.version >= version);
         tokio::time::timeout(PATIENCE, seen).await.expect("in time").expect("the planner lives");
     }
@@ -89,7 +89,7 @@ impl Store {
         let asked = OutdatedLabels { after: String::new(), limit: 100 };
         let outdated = self.planner.reference::<OutdatedLabels>().ask(asked).await.expect("it listens");
         let codes: Vec<String> = outdated.expect("it reads").into_iter().map(|code| code.0).collect();
-        let Share { right: hung, of } = *self.labels.borrow();
+        let CorrectShare { right: hung, of } = *self.labels.borrow();
         format!("{hung}/{of} {}", codes.join(" ")).trim_end().to_owned()
     }
 

@@ -1,27 +1,32 @@
 //! What is on a scale and what is not, as text.
 
-use devices::label_scale::{Abilities, LabelScaleSetup};
+use devices::label_scale::{LabelScaleSetup, ScaleCapabilities};
 use domain::barcode::in_store::InStoreRules;
 use domain::ids::ItemCode;
 use domain::money::Money;
 use messages::v1::catalogue::{BarcodeKind, Item, Unit};
 use messages::v1::scales::{LabelValue, ScaleDepartment, ScaleKey, ScaleNumber, WeightUnit};
-use scales::plan::wanted;
+use scales::plan::plan_for;
 
 use super::counter::{goods, item, place, rule};
 
-fn abilities() -> Abilities {
+fn abilities() -> ScaleCapabilities {
     let place = place("scale", 0);
     (place.settings.protocol.driver)(place.settings.connector, LabelScaleSetup::default()).abilities()
 }
 
 /// Everything that a plan says, one line each.
-fn told(items: Vec<Item>, department: &ScaleDepartment, abilities: &Abilities, rules: Option<InStoreRules>) -> String {
+fn told(
+    items: Vec<Item>,
+    department: &ScaleDepartment,
+    abilities: &ScaleCapabilities,
+    rules: Option<InStoreRules>,
+) -> String {
     let mut goods = goods(1, items);
     if let Some(rules) = rules {
         goods.rules = rules;
     }
-    let wanted = wanted(&goods, department, abilities);
+    let wanted = plan_for(&goods, department, abilities);
     let articles = wanted.items.values().map(|article| {
         let item = &article.item;
         format!("{} {} {} {} {:02}", item.plu, article.code, item.name, item.price, item.barcode_prefix)
@@ -39,7 +44,7 @@ fn check(items: Vec<Item>, department: &ScaleDepartment, expected: &str) {
 fn grams_are_priced_by_the_kilogram_and_other_units_are_left_out() {
     let by_the_gram = Item { unit: Unit::Gram, price: "0.035".parse().expect("a price"), ..item(1, 0) };
     let by_the_gram = Item { tare: "12".parse().ok(), ..by_the_gram };
-    let loaded = wanted(&goods(1, [by_the_gram.clone()]), &ScaleDepartment::default(), &abilities());
+    let loaded = plan_for(&goods(1, [by_the_gram.clone()]), &ScaleDepartment::default(), &abilities());
     assert_eq!(loaded.items[&1].item.tare.to_string(), "0.012");
     check(
         vec![by_the_gram, Item { unit: Unit::Pound, ..item(2, 69) }, Item { unit: Unit::Metre, ..item(3, 200) }],
@@ -136,7 +141,7 @@ fn a_label_that_the_tills_would_not_read_is_refused_before_it_is_sent() {
 
 #[test]
 fn a_small_memory_keeps_the_smaller_numbers() {
-    let small = Abilities { items_max: 2, ..abilities() };
+    let small = ScaleCapabilities { items_max: 2, ..abilities() };
     let told = told((1..=3).map(|number| item(number, 100)).collect(), &ScaleDepartment::default(), &small, None);
     assert_eq!(
         told,
@@ -151,10 +156,11 @@ fn labels_may_end_with_a_sum_where_the_scale_and_the_tills_can() {
     sums.decimals = 2;
     let rules = InStoreRules::new(vec![sums.checked().expect("it makes sense")]);
     let department = ScaleDepartment { value: LabelValue::Sum, ..ScaleDepartment::default() };
-    let told = |abilities: &Abilities| told(vec![item(12, 74_900)], &department, abilities, Some(rules.clone()));
+    let told =
+        |abilities: &ScaleCapabilities| told(vec![item(12, 74_900)], &department, abilities, Some(rules.clone()));
     assert_eq!(told(&abilities()), "12 I00012 Goods 12 749.00 22");
     assert_eq!(
-        told(&Abilities { sums: false, ..abilities() }),
+        told(&ScaleCapabilities { sums: false, ..abilities() }),
         "not I00012: the labels of this scale cannot end with a sum"
     );
 }
@@ -181,7 +187,7 @@ fn a_scale_in_pounds_gets_only_what_it_prices_exactly() {
 not I00003: its price has three decimals
 not I00004: it has a tare, which must be keyed at a scale in pounds
 not I00005: its unit is kg, and the scales of this department weigh in lb";
-    assert_eq!(told(items, &department, &Abilities { pounds: true, ..abilities() }, rules), expected);
+    assert_eq!(told(items, &department, &ScaleCapabilities { pounds: true, ..abilities() }, rules), expected);
 }
 
 #[test]
@@ -193,8 +199,8 @@ fn a_department_sets_prefixes_and_the_label_format_and_takes_no_third_decimal() 
     let department = ScaleDepartment { weight_prefix: 25, piece_prefix: 26, label: 3, ..ScaleDepartment::default() };
     let scale = place("scale", 0).settings;
     let setup = LabelScaleSetup { weight_prefix: 25, piece_prefix: 26, ..LabelScaleSetup::default() };
-    let abilities = Abilities { labels_max: 5, ..(scale.protocol.driver)(scale.connector, setup).abilities() };
-    let wanted = wanted(&goods, &department, &abilities);
+    let abilities = ScaleCapabilities { labels_max: 5, ..(scale.protocol.driver)(scale.connector, setup).abilities() };
+    let wanted = plan_for(&goods, &department, &abilities);
     let sent: Vec<_> = wanted.items.values().map(|article| (article.item.barcode_prefix, article.item.label)).collect();
     assert_eq!(sent, [(25, 3), (26, 3)]);
     assert_eq!(wanted.left_out[0].why.to_string(), "its price has three decimals");

@@ -4,15 +4,17 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use devices::label_scale::{Abilities, Halted, ItemUnit, LabelScaleError, LabelScaleStatus, PrefixRule, ScaleItem};
+use devices::label_scale::{
+    ItemUnit, LabelScaleError, LabelScaleStatus, PartialFailure, PrefixRule, ScaleCapabilities, ScaleItem,
+};
 use domain::ids::ItemCode;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use proptest::prelude::*;
-use scales::plan::{Article, LeftOut, Wanted, WhyNot, digest};
-use scales::reconciler::{Compared, Known, Note, Outcome, Reconciler, Step};
+use scales::plan::{Article, LeftOut, ScalePlan, WhyNot, digest};
+use scales::reconciler::{ContentsChange, ReadBackResult, Reconciler, ScaleContents, StepOutcome, SyncStep};
 
-const ABILITIES: Abilities = Abilities {
+const ABILITIES: ScaleCapabilities = ScaleCapabilities {
     items_max: 50,
     plu_max: 50,
     code_max: 99_999,
@@ -50,13 +52,14 @@ fn article(plu: u32, price: i64) -> ScaleItem {
     }
 }
 
-fn wanted(prices: &BTreeMap<u32, i64>) -> Option<Arc<Wanted>> {
+fn wanted(prices: &BTreeMap<u32, i64>) -> Option<Arc<ScalePlan>> {
     let articles = prices.iter().map(|(plu, price)| {
         let item = article(*plu, *price);
         (*plu, Article { code: ItemCode(plu.to_string()), digest: digest(&item), item })
     });
-    let (items, items_max) = (articles.collect(), ABILITIES.items_max);
-    Some(Arc::new(Wanted { version: 1, items, items_max, ..Wanted::default() }))
+    let items = articles.collect();
+    let items_max = ABILITIES.items_max;
+    Some(Arc::new(ScalePlan { version: 1, items, items_max, ..ScalePlan::default() }))
 }
 
 /// What happens to one step.
@@ -101,9 +104,9 @@ enum Event {
 struct World {
     scale: BTreeMap<u32, ScaleItem>,
     /// What is on the disk.
-    disk: Known,
+    disk: ScaleContents,
     machine: Reconciler,
-    wanted: Option<Arc<Wanted>>,
+    wanted: Option<Arc<ScalePlan>>,
     now: Duration,
     batch: usize,
     /// It says how many articles it has.
@@ -116,11 +119,11 @@ impl World {
     fn new(batch: usize, counts: bool) -> World {
         // Before we come anything may lie there.
         let scale = BTreeMap::from([(3, article(3, 1)), (49, article(49, 1))]);
-        let mut machine = Reconciler::new(Known::default());
+        let mut machine = Reconciler::new(ScaleContents::default());
         machine.want(None, &ABILITIES);
         World {
             scale,
-            disk: Known::default(),
+            disk: ScaleContents::default(),
             machine,
             wanted: None,
             now: Duration::ZERO,
@@ -130,7 +133,7 @@ impl World {
         }
     }
 
-    fn note(&mut self, notes: &[Note]) {
+    fn note(&mut self, notes: &[ContentsChange]) {
         for note in notes {
             self.disk.apply(note);
             self.machine.apply(note);
@@ -143,14 +146,14 @@ impl World {
     }
 
     /// Do this many articles of a step.
-    fn effect(&mut self, step: &Step, done: usize) {
+    fn effect(&mut self, step: &SyncStep, done: usize) {
         match step {
-            Step::Clear => {
+            SyncStep::Clear => {
                 self.scale.clear();
                 self.is_touched = false;
             }
-            Step::Erase(plus) => plus.iter().take(done).for_each(|plu| drop(self.scale.remove(plu))),
-            Step::Write(items) => {
+            SyncStep::Erase(plus) => plus.iter().take(done).for_each(|plu| drop(self.scale.remove(plu))),
+            SyncStep::Write(items) => {
                 self.scale.extend(items.iter().take(done).map(|item| (item.plu, item.clone())));
             }
             _ => {}
@@ -163,18 +166,18 @@ impl World {
         let notes = self.machine.check_if_due(clock_ms);
         self.note(&notes);
         let step = self.machine.next(4, self.now, clock_ms);
-        if let Step::Rest(_) = step {
+        if let SyncStep::Rest(_) = step {
             return;
         }
         let notes = self.machine.before(&step);
         self.note(&notes);
         let count = match &step {
-            Step::Write(items) => items.len(),
-            Step::Erase(plus) => plus.len(),
+            SyncStep::Write(items) => items.len(),
+            SyncStep::Erase(plus) => plus.len(),
             _ => 1,
         };
         let offline = LabelScaleError::Offline { reason: "the cable".to_owned() };
-        let is_list = matches!(step, Step::Write(_) | Step::Erase(_));
+        let is_list = matches!(step, SyncStep::Write(_) | SyncStep::Erase(_));
         let outcome = match (fate, &step) {
             (Fate::Dies { done }, _) => {
                 self.effect(&step, done.min(count));
@@ -183,52 +186,52 @@ impl World {
             (Fate::Breaks { done, one_more }, _) if is_list => {
                 let done = done.min(count - 1) / self.batch * self.batch;
                 self.effect(&step, done + if one_more { self.batch } else { 0 });
-                Outcome::Halted { halted: Halted { done, cause: offline }, batch_items: self.batch }
+                StepOutcome::Halted { halted: PartialFailure { done, cause: offline }, batch_items: self.batch }
             }
             (Fate::Breaks { one_more, .. }, _) => {
                 if one_more {
                     self.effect(&step, count);
                 }
-                Outcome::Failed(offline)
+                StepOutcome::Failed(offline)
             }
-            (Fate::Full, Step::Write(items)) if items.iter().any(|item| !self.scale.contains_key(&item.plu)) => {
+            (Fate::Full, SyncStep::Write(items)) if items.iter().any(|item| !self.scale.contains_key(&item.plu)) => {
                 let first = items.iter().position(|item| !self.scale.contains_key(&item.plu)).expect("there is one");
                 let done = first / self.batch * self.batch;
                 self.effect(&step, done);
-                let halted = Halted { done, cause: LabelScaleError::MemoryFull };
-                Outcome::Halted { halted, batch_items: self.batch }
+                let halted = PartialFailure { done, cause: LabelScaleError::MemoryFull };
+                StepOutcome::Halted { halted, batch_items: self.batch }
             }
-            (Fate::RefusesAll, Step::Write(_) | Step::Erase(_)) => {
+            (Fate::RefusesAll, SyncStep::Write(_) | SyncStep::Erase(_)) => {
                 let cause = LabelScaleError::Refused { code: 122, sentence: "wrong password".to_owned() };
-                Outcome::Halted { halted: Halted { done: 0, cause }, batch_items: self.batch }
+                StepOutcome::Halted { halted: PartialFailure { done: 0, cause }, batch_items: self.batch }
             }
-            (Fate::RefusesAll, Step::Clear | Step::SetTime) => {
-                Outcome::Failed(LabelScaleError::Refused { code: 122, sentence: "wrong password".to_owned() })
+            (Fate::RefusesAll, SyncStep::Clear | SyncStep::SetTime) => {
+                StepOutcome::Failed(LabelScaleError::Refused { code: 122, sentence: "wrong password".to_owned() })
             }
-            (Fate::Refuses(rest), Step::Write(items)) if items.iter().any(|item| item.plu % 8 == rest) => {
+            (Fate::Refuses(rest), SyncStep::Write(items)) if items.iter().any(|item| item.plu % 8 == rest) => {
                 // A batch is refused whole, and the batches before it were taken.
                 let first = items.iter().position(|item| item.plu % 8 == rest).expect("there is one");
                 let done = first / self.batch * self.batch;
                 self.effect(&step, done);
                 let cause = LabelScaleError::Refused { code: 131, sentence: "bad price".to_owned() };
-                Outcome::Halted { halted: Halted { done, cause }, batch_items: self.batch }
+                StepOutcome::Halted { halted: PartialFailure { done, cause }, batch_items: self.batch }
             }
-            (_, Step::Greet) => Outcome::Greeted {
+            (_, SyncStep::Greet) => StepOutcome::Greeted {
                 status: LabelScaleStatus {
                     items: self.counts.then_some(self.scale.len()),
                     ..LabelScaleStatus::default()
                 },
                 clock_is_off: false,
             },
-            (_, Step::ReadBack(items)) => Outcome::Read(
+            (_, SyncStep::ReadBack(items)) => StepOutcome::Read(
                 items
                     .iter()
-                    .map(|item| Compared { kept: item.clone(), found: self.scale.get(&item.plu).cloned() })
+                    .map(|item| ReadBackResult { kept: item.clone(), found: self.scale.get(&item.plu).cloned() })
                     .collect(),
             ),
             _ => {
                 self.effect(&step, count);
-                Outcome::Done
+                StepOutcome::Done
             }
         };
         let notes = self.machine.after(&step, outcome, self.now);
@@ -267,7 +270,7 @@ impl World {
                 self.note(&notes);
             }
         }
-        assert_eq!(*self.machine.known(), self.disk, "memory and disk say the same");
+        assert_eq!(*self.machine.contents(), self.disk, "memory and disk say the same");
         if self.is_touched {
             return;
         }
@@ -345,10 +348,10 @@ fn story(world: &mut World, steps: usize) -> Vec<String> {
     for _ in 0..steps {
         let clock_ms = i64::try_from(world.now.as_millis()).expect("not so long");
         let word = match world.machine.next(4, world.now, clock_ms) {
-            Step::Write(items) => format!("write {}", items.len()),
-            Step::Erase(plus) => format!("erase {plus:?}"),
-            Step::ReadBack(items) => format!("read {}", items.len()),
-            Step::Rest(_) => "rest".to_owned(),
+            SyncStep::Write(items) => format!("write {}", items.len()),
+            SyncStep::Erase(plus) => format!("erase {plus:?}"),
+            SyncStep::ReadBack(items) => format!("read {}", items.len()),
+            SyncStep::Rest(_) => "rest".to_owned(),
             step => format!("{step:?}").to_lowercase(),
         };
         told.push(word);
@@ -449,7 +452,7 @@ fn a_plan_of_which_nothing_fits_empties_no_scale() {
         world.step(Fate::Good);
     }
     let left_out = LeftOut { code: ItemCode("1".to_owned()), name: "Goods 1".to_owned(), why: WhyNot::NoPrice };
-    world.wanted = Some(Arc::new(Wanted { version: 2, left_out: vec![left_out], ..Wanted::default() }));
+    world.wanted = Some(Arc::new(ScalePlan { version: 2, left_out: vec![left_out], ..ScalePlan::default() }));
     world.machine.want(world.wanted.clone(), &ABILITIES);
     for _ in 0..5 {
         world.step(Fate::Good);

@@ -5,14 +5,14 @@
 use std::io::{BufReader, BufWriter};
 
 use data_encoding::BASE64;
-use domain::stock::document::Document;
+use domain::stock::document::StockDocument;
 use sea_orm::DbErr;
 
 use crate::rows::{from_json, to_json, unreadable};
 
 const PLAIN_LINES_MAX: usize = 5_000;
 
-pub(super) fn encode(document: &Document) -> Result<String, DbErr> {
+pub(super) fn encode(document: &StockDocument) -> Result<String, DbErr> {
     if document.lines.len() <= PLAIN_LINES_MAX {
         return Ok(to_json(document));
     }
@@ -26,7 +26,7 @@ pub(super) fn encode(document: &Document) -> Result<String, DbErr> {
         .map_err(|error| DbErr::Custom(format!("a document cannot be compressed: {error}")))
 }
 
-pub(super) fn decode(body: &str) -> Result<Document, DbErr> {
+pub(super) fn decode(body: &str) -> Result<StockDocument, DbErr> {
     if body.starts_with('{') {
         return from_json(body);
     }

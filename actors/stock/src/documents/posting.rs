@@ -5,21 +5,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use chrono::{Days, TimeDelta};
 use domain::item::Item;
 use domain::quantity::Quantity;
-use domain::stock::document::{Document, Kind, Line, State};
-use domain::stock::{self, Key, Movement, PER_LINE, Value};
-use domain::validation::Mistake;
+use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
+use domain::stock::{self, MovementKey, PER_LINE, StockMovement, StockValue};
+use domain::validation::ValidationError;
 use domain::word::word_of;
-use domain::{mistake, require};
+use domain::{require, validation_error};
 use migrations::{bulk, counters, incidents};
 use program::taxes::read_tax_rules;
 use sea_orm::DbErr;
 use uuid::Uuid;
 
 use super::{answers, find, get, note, note_in_trail, store};
-use crate::ledger::{self, Booking, Cause, ITEMS_AT_ONCE, Stored};
+use crate::ledger::{self, ITEMS_AT_ONCE, PostingCause, StorePosting, StoredMovement};
 use crate::rows::{self, values};
 use crate::sales::FRESH;
-use crate::{Change, Error, catalogue, setup};
+use crate::{StockError, StockTransaction, catalogue, setup};
 
 /// Documents that one change revalues in turn. Values only flow forward in time, so the work always ends.
 const SOURCES_MAX: usize = 1_000_000;
@@ -28,45 +28,49 @@ const NAMED_MAX: usize = 10;
 /// An older date is a mistyped year.
 const AGE_MAX: TimeDelta = TimeDelta::days(5 * 366);
 
-pub(super) async fn post(change: &Change, who: &str, mut document: Document) -> Result<Document, Error> {
-    let to = &change.to;
+pub(super) async fn post(
+    change: &StockTransaction,
+    who: &str,
+    mut document: StockDocument,
+) -> Result<StockDocument, StockError> {
+    let transaction = &change.transaction;
     change.date(&mut document);
     // They are booked together with the new movements, so that what follows is revalued once.
     let mut reversals = Vec::new();
     if document.replaces != 0 {
-        let old = get(to, document.replaces).await?;
+        let old = get(transaction, document.replaces).await?;
         if (old.kind, &old.store, old.basis) != (document.kind, &document.store, document.basis) {
-            return Err(mistake!("", "bad-basis").into());
+            return Err(validation_error!("", "bad-basis").into());
         }
-        if old.state != State::Reversed {
+        if old.state != DocumentState::Reversed {
             reversals = cancel(change, who, old).await?;
         }
-        if !find(to, "replaces = ? AND state = 'posted'", values![document.replaces]).await?.is_empty() {
-            return Err(mistake!("", "bad-not-posted").into());
+        if !find(transaction, "replaces = ? AND state = 'posted'", values![document.replaces]).await?.is_empty() {
+            return Err(validation_error!("", "bad-not-posted").into());
         }
     }
     complete(change, &mut document).await?;
     document.check_posting(change.now, change.closed)?;
     if document.at.is_some_and(|at| change.now - at > AGE_MAX) {
-        return Err(mistake!("at", "bad-years-ago").into());
+        return Err(validation_error!("at", "bad-years-ago").into());
     }
     check_references(change, &document).await?;
     let last = "SELECT COALESCE(MAX(number), 0) FROM stock_document WHERE store = ? AND kind = ?";
-    let last = rows::one(to, last, values![&document.store, word_of(&document.kind)]).await?;
+    let last = rows::one(transaction, last, values![&document.store, word_of(&document.kind)]).await?;
     let counter = format!("stock {} {}", word_of(&document.kind), document.store);
-    document.number = counters::next(to, &counter, last.unwrap_or(0)).await?;
-    document.state = State::Posted;
+    document.number = counters::next(transaction, &counter, last.unwrap_or(0)).await?;
+    document.state = DocumentState::Posted;
     store(change, &mut document).await?;
     note(change, document.id, who, "posted", String::new()).await?;
     note_in_trail(change, who, "posted", &document).await?;
-    if document.kind != Kind::Order {
+    if document.kind != StockDocumentKind::Order {
         begin_keeping(change, &document).await?;
     }
     let mut movements = document.movements();
     movements.append(&mut reversals);
-    book(change, &document, movements, Cause::Document(document.id)).await?;
+    book(change, &document, movements, PostingCause::Document(document.id)).await?;
     if document.replaces != 0 {
-        begin_later(change, &get(to, document.replaces).await?).await?;
+        begin_later(change, &get(transaction, document.replaces).await?).await?;
     }
     for lines in document.lines.chunks(ITEMS_AT_ONCE) {
         setup::learn(change, &document, lines).await?;
@@ -75,65 +79,74 @@ pub(super) async fn post(change: &Change, who: &str, mut document: Document) -> 
     Ok(document)
 }
 
-pub(super) async fn reverse(change: &Change, who: &str, document: Document) -> Result<(), Error> {
+pub(super) async fn reverse(change: &StockTransaction, who: &str, document: StockDocument) -> Result<(), StockError> {
     let reversals = cancel(change, who, document.clone()).await?;
-    book(change, &document, reversals, Cause::Document(document.id)).await?;
+    book(change, &document, reversals, PostingCause::Document(document.id)).await?;
     begin_later(change, &document).await?;
-    update_basis(change, &Document { state: State::Reversed, ..document }).await
+    update_basis(change, &StockDocument { state: DocumentState::Reversed, ..document }).await
 }
 
 /// Marks a document as reversed. Returns the movements that must be booked for that.
-async fn cancel(change: &Change, who: &str, mut document: Document) -> Result<Vec<Movement>, Error> {
-    check_reversal(&document, &answers(&change.to, document.id).await?)?;
+async fn cancel(
+    change: &StockTransaction,
+    who: &str,
+    mut document: StockDocument,
+) -> Result<Vec<StockMovement>, StockError> {
+    check_reversal(&document, &answers(&change.transaction, document.id).await?)?;
     document.check_open(change.closed)?;
-    document.state = State::Reversed;
+    document.state = DocumentState::Reversed;
     store(change, &mut document).await?;
     note(change, document.id, who, "reversed", String::new()).await?;
     note_in_trail(change, who, "reversed", &document).await?;
-    let reversal = |Stored { movement, .. }| {
-        let key = Key { line: -movement.key.line, ..movement.key };
-        Movement { key, quantity: -movement.quantity, kind: stock::Kind::Reversal, cost: None, ..movement }
+    let reversal = |StoredMovement { movement, .. }| {
+        let key = MovementKey { line: -movement.key.line, ..movement.key };
+        StockMovement { key, quantity: -movement.quantity, kind: stock::MovementType::Reversal, cost: None, ..movement }
     };
-    Ok(ledger::of_document(&change.to, document.id).await?.into_iter().map(reversal).collect())
+    Ok(ledger::of_document(&change.transaction, document.id).await?.into_iter().map(reversal).collect())
 }
 
-fn check_reversal(document: &Document, answers: &[Document]) -> Result<(), Mistake> {
-    require!(document.state == State::Posted, "", "bad-not-posted");
+fn check_reversal(document: &StockDocument, answers: &[StockDocument]) -> Result<(), ValidationError> {
+    require!(document.state == DocumentState::Posted, "", "bad-not-posted");
     require!(answers.is_empty(), "", "bad-answered");
     Ok(())
 }
 
 /// Adds what follows from the catalogue and the recipes to the lines from the index `first` on, [`ITEMS_AT_ONCE`] of them.
-async fn complete_lines(change: &Change, document: &mut Document, first: usize) -> Result<(), Error> {
-    let to = &change.to;
+async fn complete_lines(
+    change: &StockTransaction,
+    document: &mut StockDocument,
+    first: usize,
+) -> Result<(), StockError> {
+    let transaction = &change.transaction;
     let at = document.at.unwrap_or(change.now);
     let codes = BTreeSet::from_iter(document.lines[first..].iter().take(ITEMS_AT_ONCE).map(|line| line.item.as_str()));
-    let items: BTreeMap<String, Item> = catalogue::items(to, codes.iter().copied().collect()).await?;
+    let items: BTreeMap<String, Item> = catalogue::items(transaction, codes.iter().copied().collect()).await?;
     // Goods that have left the catalogue may still be in stock.
     let gone = codes.iter().copied().filter(|code| !items.contains_key(*code)).collect();
-    let stocked = ledger::balances(to, &document.store, gone).await?;
-    let recipes = setup::recipes_of(to, codes).await?;
-    let tax = read_tax_rules(to, Some(&document.store)).await?;
+    let stocked = ledger::balances(transaction, &document.store, gone).await?;
+    let recipes = setup::recipes_of(transaction, codes).await?;
+    let tax = read_tax_rules(transaction, Some(&document.store)).await?;
     let kind = document.kind;
     for (line, number) in document.lines[first..].iter_mut().take(ITEMS_AT_ONCE).zip(first + 1..) {
-        let (item, field) = (items.get(&line.item), format!("{number}.item"));
-        if item.is_none() && kind != Kind::Arrival && !stocked.contains_key(&line.item) {
-            return Err(mistake!(field, "bad-item", given = line.item).into());
+        let item = items.get(&line.item);
+        let field = format!("{number}.item");
+        if item.is_none() && kind != StockDocumentKind::Arrival && !stocked.contains_key(&line.item) {
+            return Err(validation_error!(field, "bad-item", given = line.item).into());
         }
         if recipes.is_made_to_order(&line.item, at.timestamp_millis())
-            && matches!(kind, Kind::Delivery | Kind::Production)
+            && matches!(kind, StockDocumentKind::Delivery | StockDocumentKind::Production)
         {
-            return Err(mistake!(field, "bad-not-stocked", given = line.item).into());
+            return Err(validation_error!(field, "bad-not-stocked", given = line.item).into());
         }
         if kind.has_supplier() {
             line.vat = line.vat.or(item.map(|item| catalogue::purchase_rate(item, &tax)));
         }
-        if kind == Kind::Production {
+        if kind == StockDocumentKind::Production {
             // A back-dated production may be older than the item's first recipe.
             let first_ms = recipes.0.get(&line.item).and_then(|all| all.keys().next().copied());
             line.parts = recipes.parts(&line.item, line.quantity, at.timestamp_millis().max(first_ms.unwrap_or(0)));
             if line.parts.is_empty() {
-                return Err(mistake!(field, "bad-no-recipe", given = line.item).into());
+                return Err(validation_error!(field, "bad-no-recipe", given = line.item).into());
             }
             let shelf_life = item.and_then(|item| item.shelf_life_days);
             line.expires =
@@ -144,12 +157,12 @@ async fn complete_lines(change: &Change, document: &mut Document, first: usize) 
 }
 
 /// Adds what follows from the catalogue, the recipes and the stock.
-async fn complete(change: &Change, document: &mut Document) -> Result<(), Error> {
+async fn complete(change: &StockTransaction, document: &mut StockDocument) -> Result<(), StockError> {
     for first in (0..document.lines.len()).step_by(ITEMS_AT_ONCE) {
         complete_lines(change, document, first).await?;
     }
-    if document.kind == Kind::Count && document.is_full {
-        let to = &change.to;
+    if document.kind == StockDocumentKind::Count && document.is_full {
+        let transaction = &change.transaction;
         let at = document.at.unwrap_or(change.now);
         let codes = BTreeSet::from_iter(document.lines.iter().map(|line| line.item.clone()));
         let text = format!(
@@ -157,150 +170,178 @@ async fn complete(change: &Change, document: &mut Document) -> Result<(), Error>
             rows::sum("quantity")
         );
         let there: Vec<String> =
-            rows::all(to, &text, values![&document.store, &document.place, at.timestamp_millis()]).await?;
-        document
-            .lines
-            .extend(there.into_iter().filter(|item| !codes.contains(item)).map(|item| Line::new(item, Quantity::ZERO)));
+            rows::all(transaction, &text, values![&document.store, &document.place, at.timestamp_millis()]).await?;
+        document.lines.extend(
+            there.into_iter().filter(|item| !codes.contains(item)).map(|item| DocumentLine::new(item, Quantity::ZERO)),
+        );
     }
     Ok(())
 }
 
-async fn check_references(change: &Change, document: &Document) -> Result<(), Error> {
-    let (to, party) = (&change.to, &document.party);
-    if document.kind.has_supplier() && !setup::suppliers(to).await?.contains_key(party) {
-        return Err(mistake!("supplier", "bad-supplier", given = party).into());
+async fn check_references(change: &StockTransaction, document: &StockDocument) -> Result<(), StockError> {
+    let transaction = &change.transaction;
+    let party = &document.party;
+    if document.kind.has_supplier() && !setup::suppliers(transaction).await?.contains_key(party) {
+        return Err(validation_error!("supplier", "bad-supplier", given = party).into());
     }
-    if document.kind == Kind::Transfer && !setup::stores(to, &change.clock.directory()).await?.contains(party) {
-        return Err(mistake!("to_store", "bad-store", given = party).into());
+    if document.kind == StockDocumentKind::Transfer
+        && !setup::stores(transaction, &change.clock.directory()).await?.contains(party)
+    {
+        return Err(validation_error!("to_store", "bad-store", given = party).into());
     }
-    if document.kind == Kind::Delivery && !document.reference.is_empty() {
+    if document.kind == StockDocumentKind::Delivery && !document.reference.is_empty() {
         let text = "SELECT number FROM stock_document WHERE party = ? AND kind = 'delivery' AND store = ? \
                     AND reference = ? AND day > ? AND state = 'posted'";
         // Suppliers number their invoices from 1 again every year.
         let since = document.at.unwrap_or(change.now).date_naive() - Days::new(300);
         if let Some(number) =
-            rows::one::<i64>(to, text, values![party, &document.store, &document.reference, since]).await?
+            rows::one::<i64>(transaction, text, values![party, &document.store, &document.reference, since]).await?
         {
-            return Err(
-                mistake!("reference", "bad-invoice-twice", given = format!("{}-{number}", document.store)).into()
-            );
+            return Err(validation_error!(
+                "reference",
+                "bad-invoice-twice",
+                given = format!("{}-{number}", document.store)
+            )
+            .into());
         }
     }
-    if document.basis == 0 && document.kind != Kind::Arrival {
+    if document.basis == 0 && document.kind != StockDocumentKind::Arrival {
         return Ok(());
     }
-    let basis = find(to, "id = ? AND state = 'posted'", values![document.basis]).await?.pop().unwrap_or_default();
+    let basis =
+        find(transaction, "id = ? AND state = 'posted'", values![document.basis]).await?.pop().unwrap_or_default();
     match (document.kind, basis.kind) {
-        (Kind::Delivery, Kind::Order) if basis.store == document.store && basis.party == *party => Ok(()),
-        (Kind::Arrival, Kind::Transfer) if basis.party == document.store && basis.store == *party => {
-            Ok(document.check_arrival(&basis, &answers(to, basis.id).await?)?)
+        (StockDocumentKind::Delivery, StockDocumentKind::Order)
+            if basis.store == document.store && basis.party == *party =>
+        {
+            Ok(())
         }
-        _ => Err(mistake!("", "bad-basis").into()),
+        (StockDocumentKind::Arrival, StockDocumentKind::Transfer)
+            if basis.party == document.store && basis.store == *party =>
+        {
+            Ok(document.check_arrival(&basis, &answers(transaction, basis.id).await?)?)
+        }
+        _ => Err(validation_error!("", "bad-basis").into()),
     }
 }
 
 /// A store keeps stock from the moment of its earliest document.
-async fn begin_keeping(change: &Change, document: &Document) -> Result<(), DbErr> {
-    let (to, store) = (&change.to, &document.store);
+async fn begin_keeping(change: &StockTransaction, document: &StockDocument) -> Result<(), DbErr> {
+    let transaction = &change.transaction;
+    let store = &document.store;
     let since_ms = first_moment_ms(document);
-    bulk::write(to, &ledger::STORE, values![store, 0_i64, 0_i64, 0_i64, 0_i64]).await?;
+    bulk::write(transaction, &ledger::STORE, values![store, 0_i64, 0_i64, 0_i64, 0_i64]).await?;
     let text = "UPDATE stock_store SET since_ms = ? WHERE store = ? AND (since_ms IS NULL OR since_ms > ?)";
-    if rows::run(to, text, values![since_ms, store, since_ms]).await? > 0 {
-        rows::run(to, "UPDATE stock_cursor SET seen = posted, version = ? WHERE store = ?", values![FRESH, store])
-            .await?;
+    if rows::run(transaction, text, values![since_ms, store, since_ms]).await? > 0 {
+        rows::run(
+            transaction,
+            "UPDATE stock_cursor SET seen = posted, version = ? WHERE store = ?",
+            values![FRESH, store],
+        )
+        .await?;
     }
     Ok(())
 }
 
 /// If the store kept stock from the moment of `reversed`, it now does from its next document, and earlier sales go.
-async fn begin_later(change: &Change, reversed: &Document) -> Result<(), Error> {
-    let to = &change.to;
+async fn begin_later(change: &StockTransaction, reversed: &StockDocument) -> Result<(), StockError> {
+    let transaction = &change.transaction;
     let store = &reversed.store;
-    let since_ms = rows::one::<Option<i64>>(to, "SELECT since_ms FROM stock_store WHERE store = ?", values![store])
-        .await?
-        .flatten();
-    if reversed.kind == Kind::Order || first_moment_ms(reversed) != since_ms {
+    let since_ms =
+        rows::one::<Option<i64>>(transaction, "SELECT since_ms FROM stock_store WHERE store = ?", values![store])
+            .await?
+            .flatten();
+    if reversed.kind == StockDocumentKind::Order || first_moment_ms(reversed) != since_ms {
         return Ok(());
     }
     let next = "SELECT MIN(m.at_ms) FROM stock_document d JOIN stock_movement m ON m.till = 0 AND m.number = d.id \
                 WHERE d.store = ? AND d.state = 'posted'";
-    let next_ms = rows::one::<Option<i64>>(to, next, values![store]).await?.flatten();
-    rows::run(to, "UPDATE stock_store SET since_ms = ? WHERE store = ?", values![next_ms, store]).await?;
+    let next_ms = rows::one::<Option<i64>>(transaction, next, values![store]).await?.flatten();
+    rows::run(transaction, "UPDATE stock_store SET since_ms = ? WHERE store = ?", values![next_ms, store]).await?;
     let earlier = "SELECT number FROM stock_movement WHERE store = ? AND till > 0 AND at_ms < ? LIMIT 1";
-    if rows::one::<i64>(to, earlier, values![store, next_ms.unwrap_or(i64::MAX)]).await?.is_some() {
+    if rows::one::<i64>(transaction, earlier, values![store, next_ms.unwrap_or(i64::MAX)]).await?.is_some() {
         crate::rebuild::compute(change, Some(store)).await?;
     }
     Ok(())
 }
 
-fn first_moment_ms(document: &Document) -> Option<i64> {
+fn first_moment_ms(document: &StockDocument) -> Option<i64> {
     document.lines.iter().map(|line| document.moment_of(line).timestamp_millis()).min()
 }
 
 /// Books movements of a document, and all that follows from them.
 pub(crate) async fn book(
-    change: &Change,
-    document: &Document,
-    movements: Vec<Movement>,
-    cause: Cause,
+    change: &StockTransaction,
+    document: &StockDocument,
+    movements: Vec<StockMovement>,
+    cause: PostingCause,
 ) -> Result<(), DbErr> {
     let mut sources = BTreeSet::from_iter(match document.kind {
-        Kind::Order => return Ok(()),
-        Kind::Arrival => Some(document.basis),
-        Kind::Production => Some(document.id),
+        StockDocumentKind::Order => return Ok(()),
+        StockDocumentKind::Arrival => Some(document.basis),
+        StockDocumentKind::Production => Some(document.id),
         _ => None,
     });
-    sources.extend(Booking::new(change, &document.store, cause).write(movements).await?);
+    sources.extend(StorePosting::new(change, &document.store, cause).write(movements).await?);
     follow_sources(change, sources, cause).await
 }
 
 /// Books again what these transfers and productions bring in, and so on while values change.
-pub(crate) async fn follow_sources(change: &Change, mut sources: BTreeSet<i64>, cause: Cause) -> Result<(), DbErr> {
+pub(crate) async fn follow_sources(
+    change: &StockTransaction,
+    mut sources: BTreeSet<i64>,
+    cause: PostingCause,
+) -> Result<(), DbErr> {
     for _ in 0..SOURCES_MAX {
         let Some(id) = sources.pop_first() else { return Ok(()) };
-        let Some(source) = find(&change.to, "id = ? AND state = 'posted'", values![id]).await?.pop() else { continue };
-        let mut taken = BTreeMap::<i64, Value>::new();
-        for row in ledger::of_document(&change.to, id).await? {
-            if matches!(row.movement.kind, stock::Kind::Dispatch | stock::Kind::Ingredient) {
+        let Some(source) = find(&change.transaction, "id = ? AND state = 'posted'", values![id]).await?.pop() else {
+            continue;
+        };
+        let mut taken = BTreeMap::<i64, StockValue>::new();
+        for row in ledger::of_document(&change.transaction, id).await? {
+            if matches!(row.movement.kind, stock::MovementType::Dispatch | stock::MovementType::Ingredient) {
                 let sum = taken.entry(row.movement.key.line / PER_LINE).or_default();
                 *sum = *sum - row.effect.value;
             }
         }
         let (store, movements) = match source.kind {
-            Kind::Transfer => {
-                let mut arrivals = answers(&change.to, id).await?;
+            StockDocumentKind::Transfer => {
+                let mut arrivals = answers(&change.transaction, id).await?;
                 arrivals.sort_by_key(|arrival| arrival.at);
                 (&source.party, source.arrivals(&arrivals, &taken))
             }
             _ => (&source.store, source.products(&taken)),
         };
         if !movements.is_empty() {
-            sources.extend(Booking::new(change, store, cause).write(movements).await?);
+            sources.extend(StorePosting::new(change, store, cause).write(movements).await?);
         }
     }
     Err(DbErr::Custom(format!("a change of cost reaches more than {SOURCES_MAX} documents")))
 }
 
 /// Opens or closes the order or the transfer. Goods that did not arrive are an incident.
-async fn update_basis(change: &Change, document: &Document) -> Result<(), Error> {
+async fn update_basis(change: &StockTransaction, document: &StockDocument) -> Result<(), StockError> {
     if document.basis == 0 {
         return Ok(());
     }
-    let mut basis = get(&change.to, document.basis).await?;
+    let mut basis = get(&change.transaction, document.basis).await?;
     store(change, &mut basis).await?;
-    let missing = basis.outstanding(&answers(&change.to, basis.id).await?);
-    if document.kind == Kind::Arrival && document.state == State::Posted && !missing.is_empty() {
+    let missing = basis.outstanding(&answers(&change.transaction, basis.id).await?);
+    if document.kind == StockDocumentKind::Arrival && document.state == DocumentState::Posted && !missing.is_empty() {
         let named: Vec<_> =
             missing.iter().take(NAMED_MAX).map(|line| format!("{} of {}", line.quantity, line.item)).collect();
         let more = if missing.len() > NAMED_MAX { " and more" } else { "" };
-        let (from, number, to) = (&basis.store, basis.number, &document.store);
+        let from = &basis.store;
+        let number = basis.number;
+        let to = &document.store;
         let text = format!(
             "Transfer {from}-{number} reached {to} without {}{more}. The rest is still on the way.",
             named.join(", ")
         );
-        let (about, at_ms) = (document.id.to_string(), change.now.timestamp_millis());
+        let about = document.id.to_string();
+        let at_ms = change.now.timestamp_millis();
         incidents::write(
-            &change.to,
+            &change.transaction,
             incidents::row("transfer_short", Uuid::nil(), (to.clone(), 0), at_ms, &about, text).into(),
         )
         .await?;

@@ -6,14 +6,14 @@ use domain::item::search_form;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::rounding::worth;
-use web::forms::{Form, Kind};
-use web::report::Rows;
-use web::sheet::{ROWS_SHOWN, Section};
+use web::forms::{FieldKind, Form};
+use web::page_layout::{ROWS_SHOWN, Section};
+use web::report::ReportBuilder;
 
-use super::visit::{FILE_ROWS_MAX, Visit, address};
-use super::{Answer, DOCUMENTS, ITEM, STOCK};
-use crate::Error;
-use crate::catalogue::{Finder, Names};
+use super::page_request::{FILE_ROWS_MAX, PageRequest, address};
+use super::{DOCUMENTS, ITEM, PageResult, STOCK};
+use crate::StockError;
+use crate::catalogue::{ItemFinder, NamesByCode};
 use crate::reports::in_stores;
 use crate::rows::{self, sum, values};
 
@@ -25,59 +25,62 @@ pub(super) fn unit_cost(quantity: i64, value: i64) -> Option<i64> {
     (quantity > 0).then(|| worth(Money::from_minor(value), Quantity::ONE, Quantity::from_thousandths(quantity)).minor())
 }
 
-pub(super) async fn page(visit: &Visit) -> Answer {
-    let stores = visit.stores().await?;
-    let (store, method) = (visit.store(&stores)?, visit.method());
-    let (scope, values) = in_stores(visit.scope(store).as_deref());
+pub(super) async fn page(request: &PageRequest) -> PageResult {
+    let stores = request.stores().await?;
+    let store = request.store(&stores)?;
+    let method = request.method();
+    let (scope, values) = in_stores(request.scope(store).as_deref());
     let text = format!(
         "SELECT store, since_ms, in_stock, negative, {method} FROM stock_store WHERE {scope} AND since_ms IS NOT NULL ORDER BY store"
     );
-    let kept: Vec<(String, i64, i64, i64, i64)> = rows::all(visit.db(), &text, values).await?;
-    let mut fields = Vec::from_iter(visit.store_field(&stores, store, true));
-    fields.push(visit.filter("q", Kind::Search));
-    fields.extend((!store.is_empty()).then(|| visit.filter("at", Kind::Moment)));
-    fields.push(visit.method_field());
-    let filter = Some(Form::get(STOCK, fields, visit.say("show")));
+    let kept: Vec<(String, i64, i64, i64, i64)> = rows::all(request.db(), &text, values).await?;
+    let mut fields = Vec::from_iter(request.store_field(&stores, store, true));
+    fields.push(request.filter("q", FieldKind::Search));
+    fields.extend((!store.is_empty()).then(|| request.filter("at", FieldKind::Moment)));
+    fields.push(request.method_field());
+    let filter = Some(Form::get(STOCK, fields, request.tr("show")));
     let total = |of: fn(&(String, i64, i64, i64, i64)) -> i64| kept.iter().map(of).sum::<i64>();
     let mut figures = vec![
-        ("value", visit.words.money(Money::from_minor(total(|it| it.4)))),
-        ("in_stock", visit.words.count(total(|it| it.2))),
-        ("negative", visit.words.count(total(|it| it.3))),
+        ("value", request.l10n.money(Money::from_minor(total(|it| it.4)))),
+        ("in_stock", request.l10n.count(total(|it| it.2))),
+        ("negative", request.l10n.count(total(|it| it.3))),
     ];
-    let mut section = if kept.is_empty() && !visit.wants_file() {
+    let mut section = if kept.is_empty() && !request.wants_file() {
         figures.clear();
-        let mut first = Section::new(visit.say("not-kept")).note(visit.say("not-kept-note"));
-        first.links.push((visit.say("new-document"), address(DOCUMENTS, &[("store", store), ("new", "count")])));
+        let mut first = Section::new(request.tr("not-kept")).note(request.tr("not-kept-note"));
+        first.links.push((request.tr("new-document"), address(DOCUMENTS, &[("store", store), ("new", "count")])));
         first
-    } else if store.is_empty() && !visit.given("q").is_empty() {
-        found_items(visit).await?
+    } else if store.is_empty() && !request.param("q").is_empty() {
+        found_items(request).await?
     } else if store.is_empty() {
-        let rows = Rows::new(&kept).text("store", |it| &it.0).text("kept_since", |it| visit.time(&it.0, it.1));
+        let rows =
+            ReportBuilder::new(&kept).text("store", |it| &it.0).text("kept_since", |it| request.time(&it.0, it.1));
         let rows = rows.count("in_stock", |it| it.2).summed().count("negative", |it| it.3).summed();
         let table = rows.money("value", |it| it.4).summed().table();
-        if visit.wants_file() {
-            return visit.file("stock", table).await;
+        if request.wants_file() {
+            return request.file("stock", table).await;
         }
-        visit
-            .table(visit.say("all-stores"), &table, |row| Some(visit.here_with("store", &kept[row].0)))
-            .files(&visit.here())
+        request
+            .table(request.tr("all-stores"), &table, |row| Some(request.address_with("store", &kept[row].0)))
+            .files(&request.current_address())
     } else {
-        match of_store(visit, store).await? {
+        match of_store(request, store).await? {
             Ok(section) => section,
             Err(file) => return file,
         }
     };
-    if !visit.given("at").is_empty() {
+    if !request.param("at").is_empty() {
         figures.clear();
     }
     section.filter = filter.filter(|_| !kept.is_empty() || stores.len() > 1);
-    visit.draw_with(visit.say("menu-stock"), STOCK, figures, vec![section])
+    request.render_with(request.tr("menu-stock"), STOCK, figures, vec![section])
 }
 
 /// A condition on `stock_item i` for what was searched, with its values.
-pub(super) async fn searched(visit: &Visit) -> Result<(String, Vec<sea_orm::Value>), Error> {
-    let (asked, words) = (visit.given("q"), search_form(visit.given("q")));
-    let scanned = Finder::new(visit.db(), visit.today()).await?.find(asked).await?.map(|meant| meant.item);
+pub(super) async fn searched(request: &PageRequest) -> Result<(String, Vec<sea_orm::Value>), StockError> {
+    let asked = request.param("q");
+    let words = search_form(request.param("q"));
+    let scanned = ItemFinder::new(request.db(), request.today()).await?.find(asked).await?.map(|meant| meant.item);
     let words: BTreeSet<&str> = words.split(' ').take(WORDS_MAX).collect();
     let like = |word: &&str| format!("%{}%", word.replace('!', "!!").replace('%', "!%").replace('_', "!_")).into();
     let condition = vec!["i.search LIKE ? ESCAPE '!'"; words.len()].join(" AND ");
@@ -87,26 +90,27 @@ pub(super) async fn searched(visit: &Visit) -> Result<(String, Vec<sea_orm::Valu
     ))
 }
 
-async fn found_items(visit: &Visit) -> Result<Section, Error> {
-    let (condition, values) = searched(visit).await?;
+async fn found_items(request: &PageRequest) -> Result<Section, StockError> {
+    let (condition, values) = searched(request).await?;
     let text = format!("SELECT code, name FROM stock_item i WHERE {condition} ORDER BY code LIMIT {}", ROWS_SHOWN + 1);
-    let found: Vec<(String, String)> = rows::all(visit.db(), &text, values).await?;
-    let table = Rows::new(&found).text("item", |it| &it.0).text("name", |it| &it.1).table();
-    Ok(visit.table(visit.say("found-items"), &table, |row| Some(address(ITEM, &[("item", &found[row].0)]))))
+    let found: Vec<(String, String)> = rows::all(request.db(), &text, values).await?;
+    let table = ReportBuilder::new(&found).text("item", |it| &it.0).text("name", |it| &it.1).table();
+    Ok(request.table(request.tr("found-items"), &table, |row| Some(address(ITEM, &[("item", &found[row].0)]))))
 }
 
 /// A page of the list, or as the error the whole of it in a file.
-async fn of_store(visit: &Visit, store: &str) -> Result<Result<Section, Answer>, Error> {
-    let (method, at) = (visit.method(), visit.moment(store, "at", visit.given("at"))?);
-    let (limit, after) = if visit.wants_file() { (FILE_ROWS_MAX, "") } else { (ROWS_SHOWN, visit.given("after")) };
-    let (text, values) = if visit.given("q").is_empty() {
+async fn of_store(request: &PageRequest, store: &str) -> Result<Result<Section, PageResult>, StockError> {
+    let method = request.method();
+    let at = request.moment(store, "at", request.param("at"))?;
+    let (limit, after) = if request.wants_file() { (FILE_ROWS_MAX, "") } else { (ROWS_SHOWN, request.param("after")) };
+    let (text, values) = if request.param("q").is_empty() {
         let is_there = if at.is_some() { "" } else { "AND quantity <> 0" };
         let text = format!(
             "SELECT item, quantity, {method} FROM stock_balance WHERE store = ? AND item > ? {is_there} ORDER BY item"
         );
         (text, values![store, after])
     } else {
-        let (condition, searched) = searched(visit).await?;
+        let (condition, searched) = searched(request).await?;
         let text = format!(
             "SELECT i.code, COALESCE(quantity, 0), COALESCE({method}, 0) FROM stock_item i \
              LEFT JOIN stock_balance b ON b.store = ? AND b.item = i.code WHERE i.code > ? AND {condition} ORDER BY i.code"
@@ -114,16 +118,18 @@ async fn of_store(visit: &Visit, store: &str) -> Result<Result<Section, Answer>,
         (text, [values![store, after], searched].concat())
     };
     let mut found: Vec<(String, i64, i64)> =
-        rows::all(visit.db(), &format!("{text} LIMIT {}", limit + 1), values).await?;
+        rows::all(request.db(), &format!("{text} LIMIT {}", limit + 1), values).await?;
     let next = (found.len() > limit).then(|| found[limit - 1].0.clone());
     found.truncate(limit);
     if let Some(at) = at {
-        let (quantity, value) = (sum("quantity"), sum(&format!("{method} + shortfall_{method}")));
+        let quantity = sum("quantity");
+        let value = sum(&format!("{method} + shortfall_{method}"));
         let text =
             format!("SELECT item, {quantity}, {value} FROM stock_movement WHERE store = ? AND at_ms > ? AND item IN");
-        let (values, codes) = (values![store, at.timestamp_millis()], found.iter().map(|it| it.0.as_str()).collect());
+        let values = values![store, at.timestamp_millis()];
+        let codes = found.iter().map(|it| it.0.as_str()).collect();
         let since: Vec<(String, i64, i64)> =
-            rows::among_then(visit.db(), &text, "GROUP BY item", values, codes).await?;
+            rows::among_then(request.db(), &text, "GROUP BY item", values, codes).await?;
         let since: BTreeMap<_, _> =
             since.into_iter().map(|(item, quantity, value)| (item, (quantity, value))).collect();
         for (item, quantity, value) in &mut found {
@@ -131,21 +137,21 @@ async fn of_store(visit: &Visit, store: &str) -> Result<Result<Section, Answer>,
             (*quantity, *value) = (*quantity - later.0, *value - later.1);
         }
     }
-    let names = Names::of(visit.db(), found.iter().map(|it| it.0.as_str()).collect()).await?;
-    let rows = Rows::new(&found).text("item", |it| &it.0).text("name", |it| names.get(&it.0));
+    let names = NamesByCode::of(request.db(), found.iter().map(|it| it.0.as_str()).collect()).await?;
+    let rows = ReportBuilder::new(&found).text("item", |it| &it.0).text("name", |it| names.get(&it.0));
     let rows =
         rows.quantity("quantity", |it| Quantity::from_thousandths(it.1)).money("unit_cost", |it| unit_cost(it.1, it.2));
     let rows = rows.money("value", |it| it.2);
     // The sum of one page of several would be taken for the store's.
     let table = if next.is_none() && after.is_empty() { rows.summed() } else { rows }.table();
-    if visit.wants_file() {
-        return Ok(Err(visit.file("stock", table).await));
+    if request.wants_file() {
+        return Ok(Err(request.file("stock", table).await));
     }
-    let title = visit.words.with("store-title", [("store", visit.store_name(store).into())]);
+    let title = request.l10n.tr_with("store-title", [("store", request.store_name(store).into())]);
     let link = |row: usize| {
-        Some(address(ITEM, &[("item", &found[row].0), ("store", store), ("method", visit.given("method"))]))
+        Some(address(ITEM, &[("item", &found[row].0), ("store", store), ("method", request.param("method"))]))
     };
-    let mut section = visit.table(title, &table, link);
-    section.links.extend(next.map(|next| (visit.say("next-page"), visit.here_with("after", &next))));
-    Ok(Ok(section.files(&visit.here())))
+    let mut section = request.table(title, &table, link);
+    section.links.extend(next.map(|next| (request.tr("next-page"), request.address_with("after", &next))));
+    Ok(Ok(section.files(&request.current_address())))
 }

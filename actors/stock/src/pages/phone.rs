@@ -2,27 +2,27 @@
 
 use actix_web::HttpResponse;
 use askama::Template;
-use domain::mistake;
 use domain::validation::check_count;
+use domain::validation_error;
 use serde_json::json;
 use web::rights::Right;
-use web::routes::{Guarded, get};
-use web::texts::Words;
+use web::routes::{GuardedRoute, get};
+use web::texts::Localizer;
 
 use super::listing::address_of;
-use super::visit::{Reply, Visit};
-use super::{Answer, document, list, said};
-use crate::Error;
-use crate::catalogue::Names;
+use super::page_request::{PageRequest, PageResponse};
+use super::{PageResult, document, error_message, list};
+use crate::StockError;
+use crate::catalogue::NamesByCode;
 use crate::rows::{self, values};
-use crate::scans::{BATCH_MAX, Scan, Taken};
+use crate::scans::{BATCH_MAX, CountScan, ScanOutcome};
 
 /// Of the catalogue, in one answer; fewer if they are long.
 const PAGE_ITEMS: i64 = 5_000;
 const PAGE_BYTES: usize = 400_000;
 const SUGGESTED: usize = 20;
 
-pub(super) fn assets() -> [Guarded; 5] {
+pub(super) fn assets() -> [GuardedRoute; 5] {
     macro_rules! asset {
         ($name:literal, $kind:literal) => {
             get(concat!("/stock/", $name), Some(Right::KeepStock), |route| {
@@ -45,53 +45,58 @@ pub(super) fn assets() -> [Guarded; 5] {
 #[derive(Template)]
 #[template(path = "scan.html")]
 struct ScanPage<'a> {
-    words: &'a Words,
+    l10n: &'a Localizer,
     id: i64,
     back: String,
     receives: bool,
 }
 
-pub(super) async fn page(visit: &Visit) -> Answer {
-    let document = document::asked(visit).await?;
-    let (id, receives) = (document.id, document.kind.receives());
+pub(super) async fn page(request: &PageRequest) -> PageResult {
+    let document = document::requested_document(request).await?;
+    let id = document.id;
+    let receives = document.kind.receives();
     let html =
-        ScanPage { words: &visit.words, id, back: address_of(id, ""), receives }.render().map_err(rows::unreadable)?;
-    Ok(Reply::Page { title: document::title(visit, &document), status: 200, html })
+        ScanPage { l10n: &request.l10n, id, back: address_of(id, ""), receives }.render().map_err(rows::unreadable)?;
+    Ok(PageResponse::Page { title: document::title(request, &document), status: 200, html })
 }
 
 /// Code, name and barcodes of the items after `after`, so that the phone can name them without a line; or of the
 /// first that match `q`.
-pub(super) async fn items(visit: &Visit) -> Answer {
-    if !visit.given("q").is_empty() {
-        let (condition, values) = list::searched(visit).await?;
+pub(super) async fn items(request: &PageRequest) -> PageResult {
+    if !request.param("q").is_empty() {
+        let (condition, values) = list::searched(request).await?;
         let text =
             format!("SELECT code, name, barcodes FROM stock_item i WHERE {condition} ORDER BY code LIMIT {SUGGESTED}");
-        return Ok(Reply::json(&rows::all::<(String, String, String)>(visit.db(), &text, values).await?));
+        return Ok(PageResponse::json(&rows::all::<(String, String, String)>(request.db(), &text, values).await?));
     }
     let text = "SELECT code, name, barcodes FROM stock_item WHERE code > ? ORDER BY code LIMIT ?";
     let mut found: Vec<(String, String, String)> =
-        rows::all(visit.db(), text, values![visit.given("after"), PAGE_ITEMS]).await?;
+        rows::all(request.db(), text, values![request.param("after"), PAGE_ITEMS]).await?;
     let mut bytes = 0;
     found.retain(|(code, name, barcodes)| {
         bytes += code.len() + name.len() + barcodes.len();
         bytes < PAGE_BYTES
     });
-    Ok(Reply::json(&found))
+    Ok(PageResponse::json(&found))
 }
 
-pub(super) async fn scans(visit: &Visit) -> Answer {
-    let scans: Vec<Scan> =
-        serde_json::from_slice(&visit.take_body()).map_err(|error| mistake!("", "bad-json", why = error))?;
+pub(super) async fn scans(request: &PageRequest) -> PageResult {
+    let scans: Vec<CountScan> =
+        serde_json::from_slice(&request.take_body()).map_err(|error| validation_error!("", "bad-json", why = error))?;
     check_count("lines", scans.len(), BATCH_MAX)?;
-    let results = visit.stock().take_scans(&visit.visitor.name, &visit.visitor.stores, visit.asked.now, &scans).await?;
-    let names = Names::of(visit.db(), results.iter().flatten().map(|taken| taken.item.as_str()).collect()).await?;
-    let answer = |(scan, result): (&Scan, &Result<Taken, Error>)| match result {
-        Ok(Taken { item, total, is_late }) => {
-            let total = visit.words.number(&total.to_string());
+    let results = request
+        .stock()
+        .take_scans(&request.principal.name, &request.principal.stores, request.asked.now, &scans)
+        .await?;
+    let names =
+        NamesByCode::of(request.db(), results.iter().flatten().map(|taken| taken.item.as_str()).collect()).await?;
+    let answer = |(scan, result): (&CountScan, &Result<ScanOutcome, StockError>)| match result {
+        Ok(ScanOutcome { item, total, is_late }) => {
+            let total = request.l10n.number(&total.to_string());
             json!({ "id": scan.id, "name": names.get(item), "total": total, "is_late": is_late })
         }
-        Err(Error::Invalid(mistake)) => json!({ "id": scan.id, "refused": said(&visit.words, mistake) }),
-        Err(_) => json!({ "id": scan.id, "refused": visit.say("refusal-no-such-page") }),
+        Err(StockError::Invalid(invalid)) => json!({ "id": scan.id, "refused": error_message(&request.l10n, invalid) }),
+        Err(_) => json!({ "id": scan.id, "refused": request.tr("refusal-no-such-page") }),
     };
-    Ok(Reply::json(&scans.iter().zip(&results).map(answer).collect::<Vec<_>>()))
+    Ok(PageResponse::json(&scans.iter().zip(&results).map(answer).collect::<Vec<_>>()))
 }

@@ -8,36 +8,36 @@ use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
-use link::requests::{Answer, Question, STOCK_PAGE, put};
+use link::requests::{Question, RequestHandler, STOCK_PAGE, put};
 use messages::codec::{from_body, to_body};
 use runtime::reference::ActorRef;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use web::doors::Visitor;
-use web::refusal::Refusal;
-use web::rights::Stores;
-use web::texts::Words;
+use web::authentication::Principal;
+use web::http_error::HttpError;
+use web::rights::StoreScope;
+use web::texts::Localizer;
 
-use super::Office;
-use super::visit::{Asked, Visit};
+use super::StockBackend;
+use super::page_request::{PageRequest, RelayedRequest};
 
 /// With its header it fits a frame of the link.
 pub(super) const BYTES_MAX: usize = 900 * 1024;
 /// Posting a count of a whole store takes the longest.
-const WITHIN: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Head {
+pub(super) enum RelayHeader {
     Page { title: String, status: u16 },
     Go(String),
     File { content_type: String, name: Option<String> },
-    Refused(Why, String),
+    Refused(RelayRefusal, String),
 }
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Why {
+pub(super) enum RelayRefusal {
     Invalid,
     Unknown,
     NotYours,
@@ -46,15 +46,15 @@ pub(super) enum Why {
     Failed,
 }
 
-impl Why {
-    pub(super) fn refusal(self, visitor: &Visitor, text: String) -> Refusal {
+impl RelayRefusal {
+    pub(super) fn refusal(self, principal: &Principal, text: String) -> HttpError {
         match self {
-            Why::Invalid => Refusal::against_rules(text),
-            Why::Unknown => Refusal::no_such_page(),
-            Why::NotYours => Refusal::other_stores(visitor),
-            Why::TooLarge => Refusal::too_large(text),
-            Why::NoLine => Refusal::busy(text),
-            Why::Failed => Refusal::failed(text),
+            RelayRefusal::Invalid => HttpError::against_rules(text),
+            RelayRefusal::Unknown => HttpError::no_such_page(),
+            RelayRefusal::NotYours => HttpError::other_stores(principal),
+            RelayRefusal::TooLarge => HttpError::too_large(text),
+            RelayRefusal::NoLine => HttpError::busy(text),
+            RelayRefusal::Failed => HttpError::internal(text),
         }
     }
 }
@@ -72,43 +72,50 @@ fn unpack<T: DeserializeOwned>(packed: &[u8]) -> Option<(T, Vec<u8>)> {
     Some((from_body(head).ok()?, body.to_vec()))
 }
 
-fn too_large(words: &Words) -> Head {
-    Head::Refused(Why::TooLarge, words.with("too-large", [("max", (BYTES_MAX >> 10).into())]))
+fn too_large(l10n: &Localizer) -> RelayHeader {
+    RelayHeader::Refused(RelayRefusal::TooLarge, l10n.tr_with("too-large", [("max", (BYTES_MAX >> 10).into())]))
 }
 
-pub(super) async fn ask(above: &ActorRef<Question>, words: &Words, asked: &Asked, body: &[u8]) -> (Head, Vec<u8>) {
-    let Some(packed) = pack(asked, body) else { return (too_large(words), Vec::new()) };
-    let head = match put(above, STOCK_PAGE, packed, WITHIN).await {
+pub(super) async fn ask(
+    upstream: &ActorRef<Question>,
+    l10n: &Localizer,
+    asked: &RelayedRequest,
+    body: &[u8],
+) -> (RelayHeader, Vec<u8>) {
+    let Some(packed) = pack(asked, body) else { return (too_large(l10n), Vec::new()) };
+    let head = match put(upstream, STOCK_PAGE, packed, TIMEOUT).await {
         Ok(answer) => match unpack(&answer) {
             Some(reply) => return reply,
-            None => Head::Refused(Why::Failed, "the head office's stock page cannot be read".to_owned()),
+            None => {
+                RelayHeader::Refused(RelayRefusal::Failed, "the head office's stock page cannot be read".to_owned())
+            }
         },
-        Err(error) if error.is_unreachable() => Head::Refused(Why::NoLine, words.say("no-line")),
-        Err(error) => Head::Refused(Why::Failed, error.to_string()),
+        Err(error) if error.is_unreachable() => RelayHeader::Refused(RelayRefusal::NoLine, l10n.tr("no-line")),
+        Err(error) => RelayHeader::Refused(RelayRefusal::Failed, error.to_string()),
     };
     (head, Vec::new())
 }
 
-pub(crate) struct Answers {
-    pub(crate) office: Office,
-    pub(crate) next: Arc<dyn Answer>,
+pub(crate) struct RelayHandler {
+    pub(crate) office: StockBackend,
+    pub(crate) next: Arc<dyn RequestHandler>,
 }
 
-impl Answer for Answers {
-    fn answer<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+impl RequestHandler for RelayHandler {
+    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
         if type_id != STOCK_PAGE {
-            return self.next.answer(from, type_id, body);
+            return self.next.handle(from, type_id, body);
         }
         Box::pin(async move {
             let store =
                 from.name.parse().ok().filter(|_| from.role == PeerRole::Store).ok_or("only a store may ask")?;
-            let (mut asked, body): (Asked, _) = unpack(&body).ok_or("the visit cannot be read")?;
+            let (mut asked, body): (RelayedRequest, _) = unpack(&body).ok_or("the visit cannot be read")?;
             asked.who = format!("{} ({store})", asked.who.replace(char::is_control, ""));
-            let visit = Visit::new(self.office.clone(), asked, Stores(vec![store]), body);
-            let words = visit.words;
+            let request = PageRequest::new(self.office.clone(), asked, StoreScope(vec![store]), body);
+            let l10n = request.l10n;
             // A task of its own: the link's session does not poll this while it waits for the database itself.
-            let (head, body) = tokio::spawn(super::reply(visit)).await.map_err(|error| error.to_string())?;
-            pack(&head, &body).or_else(|| pack(&too_large(&words), &[])).ok_or_else(String::new)
+            let (head, body) = tokio::spawn(super::reply(request)).await.map_err(|error| error.to_string())?;
+            pack(&head, &body).or_else(|| pack(&too_large(&l10n), &[])).ok_or_else(String::new)
         })
     }
 }

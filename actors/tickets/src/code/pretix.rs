@@ -8,9 +8,9 @@ use data_encoding::BASE64;
 use prost::Message;
 use ring::signature::{ED25519, UnparsedPublicKey};
 
-use super::{Grant, PublicKey};
-use crate::Now;
-use crate::admission::Verdict;
+use super::{TicketGrant, TicketPublicKey};
+use crate::VenueTime;
+use crate::admission::GateVerdict;
 use crate::programme::Programme;
 
 /// How long the admission of a ticket without an end is remembered.
@@ -30,7 +30,7 @@ struct Payload {
 }
 
 /// From Base64 of the key's PEM text, or of its SubjectPublicKeyInfo.
-pub(crate) fn key(text: &str) -> Option<PublicKey> {
+pub(crate) fn key(text: &str) -> Option<TicketPublicKey> {
     let mut bytes = BASE64.decode(text.as_bytes()).ok()?;
     if let Ok(pem) = std::str::from_utf8(&bytes) {
         bytes = BASE64.decode(pem.lines().find(|line| !line.starts_with('-'))?.as_bytes()).ok()?;
@@ -46,18 +46,19 @@ fn parts(code: &str) -> Option<(Vec<u8>, Vec<u8>)> {
 }
 
 /// Such a ticket has no home gate: only the server admits it.
-pub(crate) fn read(code: &str, programme: &Programme, now: Now) -> Result<Grant, Verdict> {
-    let (payload, signature) = parts(code).ok_or(Verdict::NoTicket)?;
-    let has_signed = |key: PublicKey| UnparsedPublicKey::new(&ED25519, key).verify(&payload, &signature).is_ok();
+pub(crate) fn read(code: &str, programme: &Programme, now: VenueTime) -> Result<TicketGrant, GateVerdict> {
+    let (payload, signature) = parts(code).ok_or(GateVerdict::NoTicket)?;
+    let has_signed = |key: TicketPublicKey| UnparsedPublicKey::new(&ED25519, key).verify(&payload, &signature).is_ok();
     let events: Vec<_> =
         programme.setup.pretix.iter().filter(|event| key(&event.key).is_some_and(has_signed)).collect();
-    let read = Payload::decode(&payload[..]).ok().filter(|_| !events.is_empty()).ok_or(Verdict::Forged)?;
+    let read = Payload::decode(&payload[..]).ok().filter(|_| !events.is_empty()).ok_or(GateVerdict::Forged)?;
     let event = events.iter().find(|event| event.products.contains(&read.product.to_string()));
-    let hall = event.and_then(|event| programme.hall_named(&event.hall)).ok_or(Verdict::WrongProduct)?;
-    let local = |seconds: i64, or: Now| {
+    let hall = event.and_then(|event| programme.hall_named(&event.hall)).ok_or(GateVerdict::WrongProduct)?;
+    let local = |seconds: i64, or: VenueTime| {
         let at = DateTime::from_timestamp(seconds, 0).filter(|_| seconds > 0);
         at.map_or(or, |at| at.with_timezone(now.offset())).naive_local()
     };
-    let (from, until) = (local(read.from, now), local(read.until, now + REMEMBERED));
-    Ok(Grant { id: crate::digest(&payload), hall, zone: u8::MAX, from, until, ..Grant::default() })
+    let from = local(read.from, now);
+    let until = local(read.until, now + REMEMBERED);
+    Ok(TicketGrant { id: crate::digest(&payload), hall, zone: u8::MAX, from, until, ..TicketGrant::default() })
 }

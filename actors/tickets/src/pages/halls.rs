@@ -7,156 +7,171 @@ use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use serde::Deserialize;
 use serde_json::json;
-use web::body::{self, BodyError, Form as Sent, Format, JsonLimits};
-use web::forms::{Field, Filled, Form, Kind, button, cell, text};
-use web::refusal::Refusal;
-use web::report::Rows;
-use web::sheet::{Section, Sheet, Told, seen_at};
-use web::texts::Words;
+use web::body::{self, BodyFormat, FormBody, JsonLimits, RequestBodyError};
+use web::forms::{Field, FieldKind, Form, FormData, button, cell, text};
+use web::http_error::{HttpError, HttpResult};
+use web::page_layout::{Flash, PageLayout, Section, redirect};
+use web::report::ReportBuilder;
+use web::texts::Localizer;
 
-use super::picture::Picture;
-use super::{Answer, Grid, Is, Manager, grid_field, mistaken, read, read_grid};
+use super::picture::PlanTemplate;
+use super::{CellKind, InputGrid, ManagerPage, grid_field, mistaken, read, read_grid};
 use crate::plan::pretix::{self, FILE_BYTES_MAX};
-use crate::plan::{Design, HallId, SEATS_MAX, drawn};
+use crate::plan::{HallDesign, HallId, SEATS_MAX, drawn};
 use crate::venue::Hall;
 
 pub(super) const PATH: &str = "/halls";
 /// In an address, a hall that does not exist yet.
 const NEW: HallId = 0;
 
-const DRAWING: Grid = ("drawing", &[("row", Is::Text), ("seats", Is::Text), ("zone", Is::Text), ("section", Is::Text)]);
-const STANDING: Grid = ("standing", &[("zone", Is::Text), ("places", Is::Whole)]);
-const NAMES: Grid = ("names", &[("key", Is::Text), ("name", Is::Text)]);
+const DRAWING: InputGrid = (
+    "drawing",
+    &[("row", CellKind::Text), ("seats", CellKind::Text), ("zone", CellKind::Text), ("section", CellKind::Text)],
+);
+const STANDING: InputGrid = ("standing", &[("zone", CellKind::Text), ("places", CellKind::Whole)]);
+const NAMES: InputGrid = ("names", &[("key", CellKind::Text), ("name", CellKind::Text)]);
 
 #[derive(Deserialize)]
-struct Name {
+struct NamedKey {
     key: String,
     name: String,
 }
 
 #[derive(Template)]
 #[template(path = "upload.html")]
-struct Upload<'a> {
-    words: &'a Words,
+struct UploadTemplate<'a> {
+    l10n: &'a Localizer,
     hall: HallId,
 }
 
-fn upload(words: &Words, hall: HallId) -> Result<Section, Refusal> {
-    let mut section = Section::new(words.say("halls-import")).note(words.say("halls-import-help"));
-    section.html = Upload { words, hall }.render().map_err(Refusal::failed)?;
+fn upload(l10n: &Localizer, hall: HallId) -> Result<Section, HttpError> {
+    let mut section = Section::new(l10n.tr("halls-import")).note(l10n.tr("halls-import-help"));
+    section.html = UploadTemplate { l10n, hall }.render().map_err(HttpError::internal)?;
     Ok(section)
 }
 
-pub(super) async fn list(page: Manager) -> Answer {
-    let words = &page.words;
-    let halls = Vec::from_iter(page.run(words, |venue, _| Ok(venue.halls())).await?);
-    let table =
-        Rows::new(&halls).text("hall", |(_, it)| it.design.name.clone()).count("places", |(_, it)| it.plan.capacity());
+pub(super) async fn list(page: ManagerPage) -> HttpResult {
+    let l10n = &page.l10n;
+    let halls = Vec::from_iter(page.run(l10n, |venue, _| Ok(venue.halls())).await?);
+    let table = ReportBuilder::new(&halls)
+        .text("hall", |(_, it)| it.design.name.clone())
+        .count("places", |(_, it)| it.plan.capacity());
     let link = |row: usize| Some(format!("{PATH}/{}", halls[row].0));
-    let mut list = Section::new(words.say("halls-title")).table(words, &table.table(), &words.say("halls-none"), link);
-    list.links.push((words.say("halls-draw"), format!("{PATH}/{NEW}")));
-    page.draw_sheet(
-        &words.say("halls-title"),
+    let mut list = Section::new(l10n.tr("halls-title")).table(l10n, &table.table(), &l10n.tr("halls-none"), link);
+    list.links.push((l10n.tr("halls-draw"), format!("{PATH}/{NEW}")));
+    page.render_sheet(
+        &l10n.tr("halls-title"),
         PATH,
-        &Sheet { sections: vec![list, upload(words, NEW)?], ..Sheet::default() },
+        &PageLayout { sections: vec![list, upload(l10n, NEW)?], ..PageLayout::default() },
     )
 }
 
-async fn hall(page: &Manager, id: HallId) -> Result<Arc<Hall>, Refusal> {
-    let found = page.run(&page.words, move |venue, _| Ok(venue.halls().remove(&id))).await?;
-    found.or((id == NEW).then(Arc::default)).ok_or_else(Refusal::no_such_page)
+async fn hall(page: &ManagerPage, id: HallId) -> Result<Arc<Hall>, HttpError> {
+    let found = page.run(&page.l10n, move |venue, _| Ok(venue.halls().remove(&id))).await?;
+    found.or((id == NEW).then(Arc::default)).ok_or_else(HttpError::no_such_page)
 }
 
-fn is_imported(design: &Design) -> bool {
+fn is_imported(design: &HallDesign) -> bool {
     design.drawing.is_empty() && !design.draft.rows.is_empty()
 }
 
-fn fields(words: &Words, design: &Design) -> Vec<Field> {
-    let name = Field::new("name", words.say("column-name"), Kind::Text).heading(words.say("column-hall"));
-    vec![name, grid_field(words, if is_imported(design) { NAMES } else { DRAWING }), grid_field(words, STANDING)]
+fn fields(l10n: &Localizer, design: &HallDesign) -> Vec<Field> {
+    let name = Field::new("name", l10n.tr("column-name"), FieldKind::Text).heading(l10n.tr("column-hall"));
+    vec![name, grid_field(l10n, if is_imported(design) { NAMES } else { DRAWING }), grid_field(l10n, STANDING)]
 }
 
-fn form(words: &Words, id: HallId, Hall { design, .. }: &Hall) -> Form {
-    let name = |zone: &crate::plan::Zone| json!({ "key": zone.key, "name": design.names.get(&zone.key).unwrap_or(&zone.name) });
+fn form(l10n: &Localizer, id: HallId, Hall { design, .. }: &Hall) -> Form {
+    let name = |zone: &crate::plan::PriceZone| json!({ "key": zone.key, "name": design.names.get(&zone.key).unwrap_or(&zone.name) });
     let names: Vec<_> = design.draft.zones.iter().map(name).collect();
     let values = json!({ "name": design.name, "drawing": design.drawing, "standing": design.standing, "names": names });
-    let form = Form::post("", format!("{PATH}/{id}"), vec![button("save", words.say("save"))]);
-    form.fields(fields(words, design)).editing(&values)
+    let form = Form::post("", format!("{PATH}/{id}"), vec![button("save", l10n.tr("save"))]);
+    form.fields(fields(l10n, design)).editing(&values)
 }
 
-fn draw(page: &Manager, id: HallId, hall: &Hall, told: Told) -> Answer {
-    let (words, plan) = (&page.words, &*hall.plan);
+fn render(page: &ManagerPage, id: HallId, hall: &Hall, flash: Flash) -> HttpResult {
+    let l10n = &page.l10n;
+    let plan = &*hall.plan;
     let mut sections = Vec::new();
     if id != NEW {
-        let mut shown = Section::new(words.with("halls-places", [("count", plan.capacity().into())]));
+        let mut shown = Section::new(l10n.tr_with("halls-places", [("count", plan.capacity().into())]));
         shown.html =
-            Picture { words, plan, live: None, states: &[], is_for_manager: true, prices: None, chosen: "" }.html()?;
-        shown.facts =
-            hall.design.draft.warnings.iter().map(|(key, names)| (words.say(key), names.join(", "))).collect();
+            PlanTemplate { l10n, plan, live: None, states: &[], is_for_manager: true, prices: None, chosen: "" }
+                .html()?;
+        shown.facts = hall.design.draft.warnings.iter().map(|(key, names)| (l10n.tr(key), names.join(", "))).collect();
         sections.push(shown);
     }
-    let mut edit = Section::new(words.say("halls-edit"));
-    edit.forms.push(form(words, id, hall));
-    sections.extend([edit, upload(words, id)?]);
-    let title = if id == NEW { words.say("halls-draw") } else { hall.design.name.clone() };
-    page.draw_sheet(&title, PATH, &Sheet { told, sections, ..Sheet::default() })
+    let mut edit = Section::new(l10n.tr("halls-edit"));
+    edit.forms.push(form(l10n, id, hall));
+    sections.extend([edit, upload(l10n, id)?]);
+    let title = if id == NEW { l10n.tr("halls-draw") } else { hall.design.name.clone() };
+    page.render_sheet(&title, PATH, &PageLayout { flash, sections, ..PageLayout::default() })
 }
 
-pub(super) async fn page(page: Manager, id: Path<HallId>, query: Query<Filled>) -> Answer {
-    draw(&page, *id, &*hall(&page, *id).await?, Told::done((text(&query, "done") == "save").then(|| page.say("saved"))))
+pub(super) async fn page(page: ManagerPage, id: Path<HallId>, query: Query<FormData>) -> HttpResult {
+    render(
+        &page,
+        *id,
+        &*hall(&page, *id).await?,
+        Flash::done((text(&query, "done") == "save").then(|| page.tr("saved"))),
+    )
 }
 
-pub(super) async fn save(page: Manager, id: Path<HallId>, Sent(sent): Sent<Filled>) -> Answer {
-    let (id, words) = (*id, &page.words);
+pub(super) async fn save(page: ManagerPage, id: Path<HallId>, FormBody(sent): FormBody<FormData>) -> HttpResult {
+    let id = *id;
+    let l10n = &page.l10n;
     let hall = hall(&page, id).await?;
-    if let Some(stale) = form(words, id, &hall).stale(words, &sent) {
-        return draw(&page, id, &hall, stale);
+    if let Some(stale) = form(l10n, id, &hall).stale(l10n, &sent) {
+        return render(&page, id, &hall, stale);
     }
     let saved = async {
-        let (values, mut design) = (read(words, &fields(words, &hall.design), &sent)?, hall.design.clone());
+        let values = read(l10n, &fields(l10n, &hall.design), &sent)?;
+        let mut design = hall.design.clone();
         (design.name, design.standing) =
-            (cell(&values, "name").unwrap_or_default(), read_grid(words, STANDING, &values)?);
+            (cell(&values, "name").unwrap_or_default(), read_grid(l10n, STANDING, &values)?);
         if is_imported(&design) {
             design.names =
-                read_grid(words, NAMES, &values)?.into_iter().map(|Name { key, name }| (key, name)).collect();
+                read_grid(l10n, NAMES, &values)?.into_iter().map(|NamedKey { key, name }| (key, name)).collect();
             design
                 .draft
                 .warnings
                 .retain(|(key, _)| key != "warn-zones" || design.names.values().any(|it| it.starts_with('#')));
         } else {
-            design.drawing = read_grid(words, DRAWING, &values)?;
-            design.draft = drawn::draw(&design.drawing).map_err(|mistake| mistaken(words, &mistake))?;
+            design.drawing = read_grid(l10n, DRAWING, &values)?;
+            design.draft = drawn::draw(&design.drawing).map_err(|invalid| mistaken(l10n, &invalid))?;
         }
-        page.change(words, move |venue, now| venue.put_hall(Some(id), design, now)).await
+        page.change(l10n, move |venue, now| venue.put_hall(Some(id), design, now)).await
     };
     match saved.await {
-        Ok(id) => Ok(seen_at(&format!("{PATH}/{id}?done=save"))),
-        Err(refusal) => draw(&page, id, &hall, Told::refused(refusal, sent)),
+        Ok(id) => Ok(redirect(&format!("{PATH}/{id}?done=save"))),
+        Err(refusal) => render(&page, id, &hall, Flash::refused(refusal, sent)),
     }
 }
 
 /// The body is the file. A new hall gets the plan's own name; a hall of that name gets the plan.
-pub(super) async fn import(page: Manager, id: Path<HallId>, request: HttpRequest, payload: Payload) -> Answer {
+pub(super) async fn import(page: ManagerPage, id: Path<HallId>, request: HttpRequest, payload: Payload) -> HttpResult {
     /// Each seat is an object with a position and a handful of fields.
     const LIMITS: JsonLimits = JsonLimits { containers: 3 * SEATS_MAX, values: 16 * SEATS_MAX };
-    let (id, words) = (*id, &page.words);
+    let id = *id;
+    let l10n = &page.l10n;
     let imported = async {
-        let too_large = || Refusal::too_large(words.with("bad-plan-size", [("max", (FILE_BYTES_MAX >> 20).into())]));
-        let bytes = body::read(&request, payload.into_inner(), FILE_BYTES_MAX, Format::Json(LIMITS)).await;
-        let bytes = bytes
-            .map_err(|error| if matches!(error, BodyError::TooManyBytes(_)) { too_large() } else { error.refusal() })?;
-        let read = actix_web::web::block(move || pretix::read(&bytes)).await.map_err(Refusal::failed)?;
-        let (name, draft) = read.map_err(|mistake| mistaken(words, &mistake))?;
+        let too_large =
+            || HttpError::too_large(l10n.tr_with("bad-plan-size", [("max", (FILE_BYTES_MAX >> 20).into())]));
+        let bytes = body::read(&request, payload.into_inner(), FILE_BYTES_MAX, BodyFormat::Json(LIMITS)).await;
+        let bytes = bytes.map_err(|error| {
+            if matches!(error, RequestBodyError::TooManyBytes(_)) { too_large() } else { error.refusal() }
+        })?;
+        let read = actix_web::web::block(move || pretix::read(&bytes)).await.map_err(HttpError::internal)?;
+        let (name, draft) = read.map_err(|invalid| mistaken(l10n, &invalid))?;
         let name =
-            Some(name.trim().to_owned()).filter(|name| !name.is_empty()).unwrap_or_else(|| words.say("column-hall"));
-        let put = page.change(words, move |venue, now| {
+            Some(name.trim().to_owned()).filter(|name| !name.is_empty()).unwrap_or_else(|| l10n.tr("column-hall"));
+        let put = page.change(l10n, move |venue, now| {
             let id = Some(id).filter(|id| *id != NEW).or_else(|| venue.programme().hall_named(&name));
             let before = id.and_then(|id| venue.halls().remove(&id)).map(|hall| hall.design.clone());
-            let before = before.unwrap_or(Design { name, ..Design::default() });
-            venue.put_hall(id, Design { draft, drawing: Vec::new(), ..before }, now)
+            let before = before.unwrap_or(HallDesign { name, ..HallDesign::default() });
+            venue.put_hall(id, HallDesign { draft, drawing: Vec::new(), ..before }, now)
         });
         put.await
     };
-    let id = imported.await.map_err(Refusal::as_json)?;
+    let id = imported.await.map_err(HttpError::as_json)?;
     Ok(HttpResponse::Ok().json(json!({ "page": format!("{PATH}/{id}?done=save") })))
 }

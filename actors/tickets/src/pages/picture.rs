@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use askama::Template;
-use web::forms::{Filled, text};
-use web::refusal::Refusal;
-use web::texts::Words;
+use web::forms::{FormData, text};
+use web::http_error::HttpError;
+use web::texts::Localizer;
 
-use crate::plan::{Caption, Plan, Seat, SeatNo};
+use crate::plan::{Caption, Seat, SeatNo, SeatingPlan};
 use crate::seats::{SeatMap, SeatState};
-use crate::setup::Setup;
+use crate::setup::VenueSetup;
 
 /// The hidden input that has the chosen seats.
 pub(super) const SEATS: &str = "seats";
@@ -19,9 +19,9 @@ const LABEL_OFFSET: i32 = 26;
 
 #[derive(Template)]
 #[template(path = "plan.html")]
-pub(super) struct Picture<'a> {
-    pub(super) words: &'a Words,
-    pub(super) plan: &'a Plan,
+pub(super) struct PlanTemplate<'a> {
+    pub(super) l10n: &'a Localizer,
+    pub(super) plan: &'a SeatingPlan,
     /// Where the states come from, and what they are now. Without it seats cannot be chosen.
     pub(super) live: Option<(String, SeatMap)>,
     /// Those in the legend.
@@ -29,14 +29,14 @@ pub(super) struct Picture<'a> {
     /// Whether seats that are not free can be chosen too.
     pub(super) is_for_manager: bool,
     /// With the scale whose prices are shown.
-    pub(super) prices: Option<(&'a Setup, &'a str)>,
+    pub(super) prices: Option<(&'a VenueSetup, &'a str)>,
     /// What a refused form had chosen.
     pub(super) chosen: &'a str,
 }
 
-impl Picture<'_> {
-    pub(super) fn html(&self) -> Result<String, Refusal> {
-        self.render().map_err(Refusal::failed)
+impl PlanTemplate<'_> {
+    pub(super) fn html(&self) -> Result<String, HttpError> {
+        self.render().map_err(HttpError::internal)
     }
 
     fn seats(&self) -> impl Iterator<Item = (SeatNo, &Seat)> {
@@ -51,7 +51,8 @@ impl Picture<'_> {
             let least = points().map(of).min().unwrap_or(0) - MARGIN;
             (least, points().map(of).max().unwrap_or(0) + MARGIN - least)
         };
-        let ((left, width), (top, height)) = (span(|it| it.0), span(|it| it.1));
+        let (left, width) = span(|it| it.0);
+        let (top, height) = span(|it| it.1);
         [left, top, width, height]
     }
 
@@ -67,19 +68,20 @@ impl Picture<'_> {
 
     fn label(&self, seat: &Seat) -> String {
         let place =
-            self.words.with("seat-label", [("row", seat.row.as_str().into()), ("seat", seat.number.as_str().into())]);
+            self.l10n.tr_with("seat-label", [("row", seat.row.as_str().into()), ("seat", seat.number.as_str().into())]);
         format!("{} {place}, {}", self.plan.section_of(seat), self.plan.zone_of(seat).name).trim_start().to_owned()
     }
 
     /// The colour of each zone that has seats, and its name with its size and prices.
     fn zones(&self) -> Vec<(&str, String)> {
-        let zone = |(at, zone): (usize, &'_ crate::plan::Zone)| {
-            let count = self.plan.seats.iter().filter(|it| !it.is_removed && usize::from(it.zone) == at).count();
+        let zone = |(at, zone): (usize, &'_ crate::plan::PriceZone)| {
+            let count = self.plan.seats.iter().filter(|seat| !seat.is_removed && usize::from(seat.zone) == at).count();
             let tariffs = self.prices.map(|(setup, scale)| setup.tariffs(scale, &zone.name));
-            let prices = tariffs.iter().flatten().map(|it| format!("{} {}", it.tariff, self.words.money(it.price)));
+            let prices =
+                tariffs.iter().flatten().map(|price| format!("{} {}", price.tariff, self.l10n.money(price.price)));
             let prices = match prices.collect::<Vec<_>>().join(", ") {
-                _ if tariffs.is_none() => self.words.count(count),
-                prices if prices.is_empty() => self.words.say("not-for-sale"),
+                _ if tariffs.is_none() => self.l10n.count(count),
+                prices if prices.is_empty() => self.l10n.tr("not-for-sale"),
                 prices => prices,
             };
             (count > 0).then(|| (self.plan.zones[at].colour.as_str(), format!("{}: {prices}", zone.name)))
@@ -88,6 +90,6 @@ impl Picture<'_> {
     }
 }
 
-pub(super) fn chosen(sent: &Filled) -> BTreeSet<SeatNo> {
+pub(super) fn chosen(sent: &FormData) -> BTreeSet<SeatNo> {
     text(sent, SEATS).split(',').filter_map(|seat| seat.parse().ok()).collect()
 }

@@ -6,50 +6,52 @@ use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use domain::money::Money;
 use uuid::Uuid;
-use web::body::Form as Sent;
-use web::forms::{Field, Filled, Form, Kind, button, choice, text};
-use web::refusal::Refusal;
-use web::sheet::seen_at;
+use web::body::FormBody;
+use web::forms::{Field, FieldKind, Form, FormData, button, choice, text};
+use web::http_error::{HttpError, HttpResult};
+use web::page_layout::redirect;
 use web::table::{Cell, TableOf};
-use web::texts::{Language, Words};
+use web::texts::{Language, Localizer};
 
-use super::picture::{self, Picture, SEATS};
-use super::{Answer, choices, schedule};
+use super::picture::{self, PlanTemplate, SEATS};
+use super::{choices, schedule};
 use crate::programme::SessionId;
-use crate::refusal::Refusal as Refused;
 use crate::seats::{SeatMap, SeatState};
+use crate::ticket_error::TicketError;
 use crate::tree::TicketServer;
 use crate::venue::Venue;
-use crate::venue::bookings::{Channel, Wish};
+use crate::venue::bookings::{BookingChannel, BookingRequest};
 
 pub(super) const PATH: &str = "/book";
 const LISTED_MAX: usize = 500;
 
 #[derive(Template)]
 #[template(path = "public.html")]
-struct Public<'a> {
-    words: &'a Words,
+struct PublicTemplate<'a> {
+    l10n: &'a Localizer,
     title: &'a str,
-    refusal: Option<&'a Refusal>,
+    refusal: Option<&'a HttpError>,
     /// HTML.
     parts: &'a [String],
 }
 
-fn draw(words: &Words, title: &str, refusal: Option<&Refusal>, parts: &[String]) -> Answer {
-    let page = Public { words, title, refusal, parts }.render().map_err(Refusal::failed)?;
-    let mut answer = HttpResponse::build(refusal.map_or(actix_web::http::StatusCode::OK, Refusal::status));
+fn render(l10n: &Localizer, title: &str, refusal: Option<&HttpError>, parts: &[String]) -> HttpResult {
+    let page = PublicTemplate { l10n, title, refusal, parts }.render().map_err(HttpError::internal)?;
+    let mut answer = HttpResponse::build(refusal.map_or(actix_web::http::StatusCode::OK, HttpError::status));
     Ok(answer.insert_header(ContentType::html()).insert_header((header::CACHE_CONTROL, "no-store")).body(page))
 }
 
-async fn open(server: &TicketServer, request: &HttpRequest) -> Result<Words, Refusal> {
-    let words = crate::words(Language::of(request));
-    let is_open = server.run(&words, |venue, _| Ok(venue.programme().setup.public_percent > 0)).await?;
-    if is_open { Ok(words) } else { Err(Refusal::no_such_page()) }
+async fn open(server: &TicketServer, request: &HttpRequest) -> Result<Localizer, HttpError> {
+    let l10n = crate::localizer(Language::of(request));
+    let is_open = server.run(&l10n, |venue, _| Ok(venue.programme().setup.public_percent > 0)).await?;
+    if is_open { Ok(l10n) } else { Err(HttpError::no_such_page()) }
 }
 
 /// Customers see only what they can have, and what they cannot.
-fn public_map(venue: &Venue, id: SessionId) -> Result<SeatMap, Refused> {
-    let ((session, plan), map, setup) = (venue.session(id)?, venue.map(id)?, venue.programme().setup.clone());
+fn public_map(venue: &Venue, id: SessionId) -> Result<SeatMap, TicketError> {
+    let (session, plan) = venue.session(id)?;
+    let map = venue.map(id)?;
+    let setup = venue.programme().setup.clone();
     let is_priced: Vec<bool> =
         plan.zones.iter().map(|zone| !setup.tariffs(&session.scale, &zone.name).is_empty()).collect();
     let letter = |(seat, letter): (&crate::plan::Seat, char)| match letter {
@@ -60,33 +62,36 @@ fn public_map(venue: &Venue, id: SessionId) -> Result<SeatMap, Refused> {
     Ok(SeatMap(plan.seats.iter().zip(map.0.chars()).map(letter).collect()))
 }
 
-pub(super) async fn list(server: Data<TicketServer>, request: HttpRequest) -> Answer {
-    let words = open(&server, &request).await?;
-    let (programme, now) = server.run(&words, |venue, now| Ok((venue.programme(), now))).await?;
+pub(super) async fn list(server: Data<TicketServer>, request: HttpRequest) -> HttpResult {
+    let l10n = open(&server, &request).await?;
+    let (programme, now) = server.run(&l10n, |venue, now| Ok((venue.programme(), now))).await?;
     let sessions = programme.coming(now).into_iter().filter(|(_, it)| now.naive_local() < programme.setup.released(it));
-    let table = TableOf::new(words.say("book-title"), sessions.take(LISTED_MAX))
-        .text(words.say("column-starts"), |(id, it)| Cell::link(words.moment(it.starts), format!("{PATH}/{id}")))
-        .text(words.say("column-show"), |(_, it)| Cell::text(&it.show).tone("wide"))
-        .text(words.say("column-hall"), |(_, it)| programme.hall_name(it.hall).to_owned());
-    draw(&words, &words.say("book-title"), None, &[table.or(words.say("schedule-none")).to_string()])
+    let table = TableOf::new(l10n.tr("book-title"), sessions.take(LISTED_MAX))
+        .text(l10n.tr("column-starts"), |(id, it)| Cell::link(l10n.moment(it.starts), format!("{PATH}/{id}")))
+        .text(l10n.tr("column-show"), |(_, it)| Cell::text(&it.show).tone("wide"))
+        .text(l10n.tr("column-hall"), |(_, it)| programme.hall_name(it.hall).to_owned());
+    render(&l10n, &l10n.tr("book-title"), None, &[table.or(l10n.tr("schedule-none")).to_string()])
 }
 
-async fn draw_session(
+async fn render_session(
     server: &TicketServer,
-    words: &Words,
+    l10n: &Localizer,
     id: SessionId,
-    sent: &Filled,
-    refusal: Option<&Refusal>,
-) -> Answer {
-    let found = server.run(words, move |venue, now| {
-        let (programme, plan) = (venue.programme(), venue.session(id)?.1.clone());
+    sent: &FormData,
+    refusal: Option<&HttpError>,
+) -> HttpResult {
+    let found = server.run(l10n, move |venue, now| {
+        let programme = venue.programme();
+        let plan = venue.session(id)?.1.clone();
         Ok((programme.on_sale(id, now)?.clone(), plan, public_map(venue, id)?, programme))
     });
     let (session, plan, map, programme) = found.await?;
-    let (here, setup) = (format!("{PATH}/{id}"), &*programme.setup);
-    let (live, prices) = (Some((format!("{here}/seats"), map)), Some((setup, session.scale.as_str())));
-    let picture = Picture {
-        words,
+    let here = format!("{PATH}/{id}");
+    let setup = &*programme.setup;
+    let live = Some((format!("{here}/seats"), map));
+    let prices = Some((setup, session.scale.as_str()));
+    let picture = PlanTemplate {
+        l10n,
         plan: &plan,
         live,
         states: &[SeatState::Free],
@@ -94,55 +99,60 @@ async fn draw_session(
         prices,
         chosen: text(sent, SEATS),
     };
-    let tariffs = setup.prices.iter().filter(|it| it.scale == session.scale && it.least.is_none()).map(|it| &it.tariff);
+    let tariffs = setup
+        .prices
+        .iter()
+        .filter(|price| price.scale == session.scale && price.least.is_none())
+        .map(|price| &price.tariff);
     let zones =
         plan.zones_in_use().map(|(_, zone)| zone).filter(|zone| !setup.tariffs(&session.scale, &zone.name).is_empty());
     let zones =
-        std::iter::once(choice("", words.say("book-any-zone"))).chain(zones.map(|it| choice(&it.name, &it.name)));
+        std::iter::once(choice("", l10n.tr("book-any-zone"))).chain(zones.map(|zone| choice(&zone.name, &zone.name)));
     let fields = [
-        Field::new("count", words.say("book-count"), Kind::Whole).optional(),
-        Field::new("zone", words.say("column-zone"), Kind::Choice(zones.collect())),
-        Field::new("tariff", words.say("column-tariff"), choices(tariffs)),
-        Field::new("name", words.say("book-name"), Kind::Text),
+        Field::new("count", l10n.tr("book-count"), FieldKind::Whole).optional(),
+        Field::new("zone", l10n.tr("column-zone"), FieldKind::Choice(zones.collect())),
+        Field::new("tariff", l10n.tr("column-tariff"), choices(tariffs)),
+        Field::new("name", l10n.tr("book-name"), FieldKind::Text),
     ];
     let fields = fields.map(|field| {
         let typed = text(sent, &field.name);
         field.with(typed)
     });
-    let form = Form::post("", here, vec![button("book", words.say("book-do"))])
+    let form = Form::post("", here, vec![button("book", l10n.tr("book-do"))])
         .hidden(SEATS, "")
         .hidden("id", Uuid::from_u128(rand::random()).to_string());
     let form = form
         .note(
-            words.with("book-help", [("time", words.moment(setup.collected_by(&session, server.clock.now())).into())]),
+            l10n.tr_with("book-help", [("time", l10n.moment(setup.collected_by(&session, server.clock.now())).into())]),
         )
         .fields(fields.into());
-    draw(
-        words,
-        &schedule::title(words, &session),
+    render(
+        l10n,
+        &schedule::title(l10n, &session),
         refusal,
-        &[picture.html()?, form.html(words).map_err(Refusal::failed)?],
+        &[picture.html()?, form.html(l10n).map_err(HttpError::internal)?],
     )
 }
 
-pub(super) async fn page(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> Answer {
-    draw_session(&server, &open(&server, &request).await?, *id, &Filled::new(), None).await
+pub(super) async fn page(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> HttpResult {
+    render_session(&server, &open(&server, &request).await?, *id, &FormData::new(), None).await
 }
 
-pub(super) async fn seats(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> Answer {
-    let words = open(&server, &request).await?;
-    Ok(HttpResponse::Ok().json(server.run(&words, move |venue, _| public_map(venue, *id)).await?))
+pub(super) async fn seats(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> HttpResult {
+    let l10n = open(&server, &request).await?;
+    Ok(HttpResponse::Ok().json(server.run(&l10n, move |venue, _| public_map(venue, *id)).await?))
 }
 
 pub(super) async fn book(
     server: Data<TicketServer>,
     request: HttpRequest,
     id: Path<SessionId>,
-    Sent(sent): Sent<Filled>,
-) -> Answer {
-    let (words, of) = (open(&server, &request).await?, |name| text(&sent, name).to_owned());
-    let wish = Wish {
-        id: of("id").parse().map_err(|_| Refusal::no_such_page())?,
+    FormBody(sent): FormBody<FormData>,
+) -> HttpResult {
+    let l10n = open(&server, &request).await?;
+    let of = |name| text(&sent, name).to_owned();
+    let wish = BookingRequest {
+        id: of("id").parse().map_err(|_| HttpError::no_such_page())?,
         session: *id,
         seats: picture::chosen(&sent).into_iter().map(|seat| (seat, of("tariff"))).collect(),
         count: of("count").parse().unwrap_or(0),
@@ -151,36 +161,37 @@ pub(super) async fn book(
         name: of("name"),
         visitor: Some(web::client::address(&request)),
     };
-    match server.run(&words, move |venue, now| venue.book(wish, Channel::Public, now)).await {
-        Ok(booking) => Ok(seen_at(&format!("/booking/{}", booking.id))),
-        Err(refusal) => draw_session(&server, &words, *id, &sent, Some(&refusal)).await,
+    match server.run(&l10n, move |venue, now| venue.book(wish, BookingChannel::Public, now)).await {
+        Ok(booking) => Ok(redirect(&format!("/booking/{}", booking.id))),
+        Err(refusal) => render_session(&server, &l10n, *id, &sent, Some(&refusal)).await,
     }
 }
 
-pub(super) async fn booking(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> Answer {
-    let (words, id) = (open(&server, &request).await?, *id);
-    let booking = match server.run(&words, move |venue, _| venue.booking(id)).await {
+pub(super) async fn booking(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> HttpResult {
+    let l10n = open(&server, &request).await?;
+    let id = *id;
+    let booking = match server.run(&l10n, move |venue, _| venue.booking(id)).await {
         Ok(booking) => booking,
-        Err(refusal) => return draw(&words, &words.say("book-title"), Some(&refusal), &[]),
+        Err(refusal) => return render(&l10n, &l10n.tr("book-title"), Some(&refusal), &[]),
     };
-    let mut table = TableOf::new(words.say("column-seats"), &booking.tickets)
-        .text(words.say("ticket"), |ticket| Cell::text(ticket.name(&words)).tone("wide"))
-        .number(words.say("column-price"), |ticket| words.money(ticket.price))
+    let mut table = TableOf::new(l10n.tr("column-seats"), &booking.tickets)
+        .text(l10n.tr("ticket"), |ticket| Cell::text(ticket.name(&l10n)).tone("wide"))
+        .number(l10n.tr("column-price"), |ticket| l10n.money(ticket.price))
         .or(String::new());
-    table.totals = vec![words.say("total"), words.money(booking.tickets.iter().map(|it| it.price).sum::<Money>())];
-    let cancel = button("cancel", words.say("book-cancel")).asks(words.say("book-cancel-sure"));
-    let note = words.with("book-done", [("name", booking.name.into()), ("time", words.moment(booking.until).into())]);
+    table.totals = vec![l10n.tr("total"), l10n.money(booking.tickets.iter().map(|it| it.price).sum::<Money>())];
+    let cancel = button("cancel", l10n.tr("book-cancel")).asks(l10n.tr("book-cancel-sure"));
+    let note = l10n.tr_with("book-done", [("name", booking.name.into()), ("time", l10n.moment(booking.until).into())]);
     let form =
-        Form::post("", format!("/booking/{id}"), vec![cancel]).note(note).html(&words).map_err(Refusal::failed)?;
-    draw(
-        &words,
-        &words.with("booking", [("number", booking.number.to_string().into())]),
+        Form::post("", format!("/booking/{id}"), vec![cancel]).note(note).html(&l10n).map_err(HttpError::internal)?;
+    render(
+        &l10n,
+        &l10n.tr_with("booking", [("number", booking.number.to_string().into())]),
         None,
         &[table.to_string(), form],
     )
 }
 
-pub(super) async fn cancel(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> Answer {
-    let words = open(&server, &request).await?;
-    server.run(&words, move |venue, now| Ok(venue.cancel_booking(*id, "web", now).ok())).await.map(|_| seen_at(PATH))
+pub(super) async fn cancel(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> HttpResult {
+    let l10n = open(&server, &request).await?;
+    server.run(&l10n, move |venue, now| Ok(venue.cancel_booking(*id, "web", now).ok())).await.map(|_| redirect(PATH))
 }

@@ -4,25 +4,25 @@ use actix_web::web::Query;
 use messages::v1::settings::TaxRules;
 use program::taxes::read_tax_rules;
 use serde_json::{Value, json};
-use web::body::Form as Sent;
-use web::forms::{Field, Filled, Form, Kind, button, text};
-use web::refusal::Refusal;
-use web::sheet::{Section, Sheet, Told, seen_at};
-use web::texts::Words;
+use web::body::FormBody;
+use web::forms::{Field, FieldKind, Form, FormData, button, text};
+use web::http_error::{HttpError, HttpResult};
+use web::page_layout::{Flash, PageLayout, Section, redirect};
+use web::texts::Localizer;
 
-use super::Is::{Decimal, List, Text, Whole};
-use super::{Answer, Grid, Manager, grid_field, grid_values, read, read_grid, taxes};
-use crate::setup::Setup;
+use super::CellKind::{Decimal, List, Text, Whole};
+use super::{InputGrid, ManagerPage, grid_field, grid_values, read, read_grid, taxes};
+use crate::setup::VenueSetup;
 
 pub(super) const PATH: &str = "/tickets/setup";
 /// The grids with a column for tax.
 const TAXED_GRIDS: [&str; 2] = ["shows", "passes"];
 
-/// A part of the set-up, with a page of its own. Names are those of the fields of [`Setup`].
+/// A part of the set-up, with a page of its own. Names are those of the fields of [`VenueSetup`].
 struct Tab {
     name: &'static str,
     address: &'static str,
-    grids: &'static [Grid],
+    grids: &'static [InputGrid],
     numbers: &'static [&'static str],
 }
 
@@ -86,48 +86,48 @@ const TABS: [Tab; 4] = [
 ];
 
 impl Tab {
-    fn named(filled: &Filled) -> &'static Tab {
-        TABS.iter().find(|tab| tab.name == text(filled, "tab")).unwrap_or(&TABS[0])
+    fn named(form_data: &FormData) -> &'static Tab {
+        TABS.iter().find(|tab| tab.name == text(form_data, "tab")).unwrap_or(&TABS[0])
     }
 
-    fn fields(&self, words: &Words) -> Vec<Field> {
+    fn fields(&self, l10n: &Localizer) -> Vec<Field> {
         let number = |(at, name): (usize, &&str)| {
-            let field = Field::new(*name, words.say(&format!("setup-{}", name.replace('_', "-"))), Kind::Whole);
+            let field = Field::new(*name, l10n.tr(&format!("setup-{}", name.replace('_', "-"))), FieldKind::Whole);
             // The forms of earlier releases lack these, which then stay as they are.
             let field = if ["visitor_seats", "collect_hours"].contains(name) { field.optional() } else { field };
-            if at == 0 { field.heading(words.say("setup-limits")) } else { field }
+            if at == 0 { field.heading(l10n.tr("setup-limits")) } else { field }
         };
         self.grids
             .iter()
-            .map(|grid| grid_field(words, *grid))
+            .map(|grid| grid_field(l10n, *grid))
             .chain(self.numbers.iter().enumerate().map(number))
             .collect()
     }
 
-    fn form(&self, words: &Words, setup: &Setup, tax: &TaxRules) -> Form {
+    fn form(&self, l10n: &Localizer, setup: &VenueSetup, tax: &TaxRules) -> Form {
         let mut values = json!(setup);
         TAXED_GRIDS.iter().for_each(|name| taxes::show_classes(tax, &mut values[name]));
         self.grids.iter().for_each(|(name, _)| values[name] = grid_values(&values[name]));
-        let form = Form::post("", PATH, vec![button("save", words.say("save"))]).hidden("tab", self.name);
-        form.fields(self.fields(words)).editing(&values)
+        let form = Form::post("", PATH, vec![button("save", l10n.tr("save"))]).hidden("tab", self.name);
+        form.fields(self.fields(l10n)).editing(&values)
     }
 
     /// The fields of the set-up that this page changes.
-    fn read(&self, words: &Words, sent: &Filled, tax: &TaxRules) -> Result<Value, Refusal> {
-        let mut values = read(words, &self.fields(words), sent)?;
+    fn read(&self, l10n: &Localizer, sent: &FormData, tax: &TaxRules) -> Result<Value, HttpError> {
+        let mut values = read(l10n, &self.fields(l10n), sent)?;
         for grid in self.grids {
             let mut classes = Vec::new();
             if TAXED_GRIDS.contains(&grid.0) {
-                classes = taxes::read_classes(words, tax, &mut values[grid.0])?;
+                classes = taxes::read_classes(l10n, tax, &mut values[grid.0])?;
             }
             values[grid.0] = match grid.0 {
-                "shows" => json!(read_grid::<crate::setup::Show>(words, *grid, &values)?),
-                "refunds" => json!(read_grid::<crate::setup::RefundRule>(words, *grid, &values)?),
-                "prices" => json!(read_grid::<crate::setup::Price>(words, *grid, &values)?),
-                "seasons" => json!(read_grid::<crate::setup::Season>(words, *grid, &values)?),
-                "passes" => json!(read_grid::<crate::setup::Pass>(words, *grid, &values)?),
-                "gates" => json!(read_grid::<crate::setup::Gate>(words, *grid, &values)?),
-                _ => json!(read_grid::<crate::setup::Pretix>(words, *grid, &values)?),
+                "shows" => json!(read_grid::<crate::setup::Show>(l10n, *grid, &values)?),
+                "refunds" => json!(read_grid::<crate::setup::RefundRule>(l10n, *grid, &values)?),
+                "prices" => json!(read_grid::<crate::setup::TicketPrice>(l10n, *grid, &values)?),
+                "seasons" => json!(read_grid::<crate::setup::Season>(l10n, *grid, &values)?),
+                "passes" => json!(read_grid::<crate::setup::Pass>(l10n, *grid, &values)?),
+                "gates" => json!(read_grid::<crate::setup::Gate>(l10n, *grid, &values)?),
+                _ => json!(read_grid::<crate::setup::PretixEvent>(l10n, *grid, &values)?),
             };
             for (index, class) in classes.into_iter().enumerate() {
                 values[grid.0][index]["tax_class"] = json!(class);
@@ -137,40 +137,41 @@ impl Tab {
     }
 }
 
-async fn tax_rules(page: &Manager) -> Result<TaxRules, Refusal> {
-    read_tax_rules(&page.settings.reader, None).await.map_err(Refusal::failed)
+async fn tax_rules(page: &ManagerPage) -> Result<TaxRules, HttpError> {
+    read_tax_rules(&page.settings.reader, None).await.map_err(HttpError::internal)
 }
 
-fn draw(page: &Manager, tab: &Tab, setup: &Setup, tax: &TaxRules, told: Told) -> Answer {
-    let words = &page.words;
-    let mut edit = Section::new(words.say(&format!("tab-{}", tab.name)));
-    edit.forms.push(tab.form(words, setup, tax));
-    let tabs = TABS.iter().map(|tab| (tab.address, words.say(&format!("tab-{}", tab.name)))).collect();
-    let sheet = Sheet { told, tabs, tab: tab.address, sections: vec![edit], ..Sheet::default() };
-    page.draw_sheet(&words.say("setup-title"), PATH, &sheet)
+fn render(page: &ManagerPage, tab: &Tab, setup: &VenueSetup, tax: &TaxRules, flash: Flash) -> HttpResult {
+    let l10n = &page.l10n;
+    let mut edit = Section::new(l10n.tr(&format!("tab-{}", tab.name)));
+    edit.forms.push(tab.form(l10n, setup, tax));
+    let tabs = TABS.iter().map(|tab| (tab.address, l10n.tr(&format!("tab-{}", tab.name)))).collect();
+    let layout = PageLayout { flash, tabs, tab: tab.address, sections: vec![edit], ..PageLayout::default() };
+    page.render_sheet(&l10n.tr("setup-title"), PATH, &layout)
 }
 
-pub(super) async fn page(page: Manager, query: Query<Filled>) -> Answer {
-    let programme = page.run(&page.words, |venue, _| Ok(venue.programme())).await?;
-    draw(
+pub(super) async fn page(page: ManagerPage, query: Query<FormData>) -> HttpResult {
+    let programme = page.run(&page.l10n, |venue, _| Ok(venue.programme())).await?;
+    render(
         &page,
         Tab::named(&query),
         &programme.setup,
         &tax_rules(&page).await?,
-        Told::done((text(&query, "done") == "save").then(|| page.say("saved"))),
+        Flash::done((text(&query, "done") == "save").then(|| page.tr("saved"))),
     )
 }
 
-pub(super) async fn save(page: Manager, Sent(sent): Sent<Filled>) -> Answer {
-    let (tab, words) = (Tab::named(&sent), &page.words);
-    let setup = &page.run(words, |venue, _| Ok(venue.programme())).await?.setup;
+pub(super) async fn save(page: ManagerPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+    let tab = Tab::named(&sent);
+    let l10n = &page.l10n;
+    let setup = &page.run(l10n, |venue, _| Ok(venue.programme())).await?.setup;
     let tax = &tax_rules(&page).await?;
-    if let Some(stale) = tab.form(words, setup, tax).stale(words, &sent) {
-        return draw(&page, tab, setup, tax, stale);
+    if let Some(stale) = tab.form(l10n, setup, tax).stale(l10n, &sent) {
+        return render(&page, tab, setup, tax, stale);
     }
     let saved = async {
-        let changed = tab.read(words, &sent, tax)?;
-        let put = page.change(words, move |venue, now| {
+        let changed = tab.read(l10n, &sent, tax)?;
+        let put = page.change(l10n, move |venue, now| {
             let mut all = json!(venue.programme().setup);
             changed
                 .as_object()
@@ -183,7 +184,7 @@ pub(super) async fn save(page: Manager, Sent(sent): Sent<Filled>) -> Answer {
         put.await
     };
     match saved.await {
-        Ok(()) => Ok(seen_at(&format!("{PATH}?tab={}&done=save", tab.name))),
-        Err(refusal) => draw(&page, tab, setup, tax, Told::refused(refusal, sent)),
+        Ok(()) => Ok(redirect(&format!("{PATH}?tab={}&done=save", tab.name))),
+        Err(refusal) => render(&page, tab, setup, tax, Flash::refused(refusal, sent)),
     }
 }

@@ -5,8 +5,8 @@ use domain::vat::VatRate;
 use messages::v1::settings::TaxRules;
 use serde_json::{Value, json};
 use web::forms::cell;
-use web::refusal::Refusal;
-use web::texts::Words;
+use web::http_error::HttpError;
+use web::texts::Localizer;
 
 /// Puts the name of its class in place of each row's rate.
 pub(super) fn show_classes(rules: &TaxRules, rows: &mut Value) {
@@ -20,17 +20,17 @@ pub(super) fn show_classes(rules: &TaxRules, rows: &mut Value) {
 /// Puts a rate in place of what was typed in each of `rows`, and returns the rows' classes. In a shop without classes
 /// the cells stay as they are.
 pub(super) fn read_classes(
-    words: &Words,
+    l10n: &Localizer,
     rules: &TaxRules,
     rows: &mut Value,
-) -> Result<Vec<Option<TaxClassId>>, Refusal> {
+) -> Result<Vec<Option<TaxClassId>>, HttpError> {
     let mut classes = Vec::new();
     for row in rows.as_array_mut().into_iter().flatten().filter(|_| !rules.classes.is_empty()) {
         let typed = cell(row, "vat").unwrap_or_default();
         let choice = rules.choose(&typed).ok_or_else(|| {
             let names: Vec<&str> = rules.classes.iter().map(|class| class.name.as_str()).collect();
             let args = [("given", typed.as_str().into()), ("known", names.join(", ").into())];
-            Refusal::against_rules(words.with("bad-tax", args))
+            HttpError::against_rules(l10n.tr_with("bad-tax", args))
         })?;
         row["vat"] = json!(choice.rate);
         classes.push(choice.class);

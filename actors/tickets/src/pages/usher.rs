@@ -9,14 +9,13 @@ use serde_json::json;
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 use web::body::Json;
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
 use web::rights::AdmitGuests;
-use web::texts::Words;
+use web::texts::Localizer;
 
-use super::Answer;
-use crate::admission::{Scan, Verdict};
-use crate::office::{ASK_AGAIN_AFTER, RECALLED_WITHIN};
+use crate::admission::{GateScan, GateVerdict};
+use crate::office::{ASK_AGAIN_AFTER, RECALLED_TIMEOUT};
 use crate::plan::NAME_CHARS_MAX;
 use crate::tree::TicketServer;
 
@@ -24,28 +23,29 @@ pub(super) const PATH: &str = "/gate";
 /// Of a camera's picture, which comes as a square of one byte for each pixel.
 const FRAME_SIDE_MAX: usize = 720;
 
-type Usher = Page<AdmitGuests, TicketServer>;
+type UsherPage = Page<AdmitGuests, TicketServer>;
 
 #[derive(Template)]
 #[template(path = "gate.html")]
 struct GatePage<'a> {
-    words: &'a Words,
+    l10n: &'a Localizer,
     gates: Vec<&'a str>,
     no_line: [String; 2],
 }
 
-pub(super) async fn page(page: Usher) -> Answer {
-    let (words, programme) = (&page.words, page.run(&page.words, |venue, _| Ok(venue.programme())).await?);
+pub(super) async fn page(page: UsherPage) -> HttpResult {
+    let l10n = &page.l10n;
+    let programme = page.run(&page.l10n, |venue, _| Ok(venue.programme())).await?;
     let gates = programme.setup.gates.iter().map(|gate| gate.name.as_str()).collect();
-    let body = GatePage { words, gates, no_line: Verdict::NoLine.said(words) };
-    let mut answer = page.draw(&words.say("gate-title"), PATH, &body)?;
+    let body = GatePage { l10n, gates, no_line: GateVerdict::NoLine.message(l10n) };
+    let mut answer = page.render(&l10n.tr("gate-title"), PATH, &body)?;
     let policy = HeaderValue::from_static("camera=(self), microphone=(), geolocation=()");
     answer.headers_mut().insert(HeaderName::from_static("permissions-policy"), policy);
     Ok(answer)
 }
 
 #[derive(Deserialize)]
-pub(super) struct Scanned {
+pub(super) struct ScanForm {
     code: String,
     #[serde(default)]
     gate: String,
@@ -56,41 +56,49 @@ pub(super) struct Scanned {
     is_waved: bool,
 }
 
-pub(super) async fn scan(page: Usher, Json(Scanned { code, gate, is_exit, is_waved }): Json<Scanned>) -> Answer {
-    let gate = if gate.is_empty() { &page.visitor.name } else { &gate }.chars().take(NAME_CHARS_MAX).collect();
-    let (scan, began) =
-        (Scan { nonce: Uuid::now_v7(), at: page.clock.now().naive_local(), gate, is_exit }, Instant::now());
+pub(super) async fn scan(
+    page: UsherPage,
+    Json(ScanForm { code, gate, is_exit, is_waved }): Json<ScanForm>,
+) -> HttpResult {
+    let gate = if gate.is_empty() { &page.principal.name } else { &gate }.chars().take(NAME_CHARS_MAX).collect();
+    let scan = GateScan { nonce: Uuid::now_v7(), at: page.clock.now().naive_local(), gate, is_exit };
+    let began = Instant::now();
     let (verdict, found) = loop {
-        let (code, scan) = (code.clone(), scan.clone());
-        let judged = page.run(&page.words, move |venue, now| {
+        let code = code.clone();
+        let scan = scan.clone();
+        let judged = page.run(&page.l10n, move |venue, now| {
             let verdict = if is_waved { venue.wave_through(&code, scan, now) } else { venue.scan(&code, scan, now) };
-            let found = venue.find(&code, now).ok().filter(|_| verdict != Verdict::NoTicket);
+            let found = venue.find(&code, now).ok().filter(|_| verdict != GateVerdict::NoTicket);
             Ok((verdict, found))
         });
         match judged.await? {
-            (Verdict::HomeAway(_), _) if began.elapsed() < RECALLED_WITHIN => sleep(ASK_AGAIN_AFTER).await,
+            (GateVerdict::HomeAway(_), _) if began.elapsed() < RECALLED_TIMEOUT => sleep(ASK_AGAIN_AFTER).await,
             judged => break judged,
         }
     };
-    let [answer, reason] = verdict.said(&page.words);
+    let [answer, reason] = verdict.message(&page.l10n);
     let ticket = found
         .map(|found| found.sold.ticket)
-        .map(|it| it.name(&page.words) + &it.age.map(|age| format!(", {age}+")).unwrap_or_default());
+        .map(|ticket| ticket.name(&page.l10n) + &ticket.age.map(|age| format!(", {age}+")).unwrap_or_default());
     Ok(HttpResponse::Ok()
         .json(json!({ "light": verdict.light(), "answer": answer, "reason": reason, "ticket": ticket })))
 }
 
 #[derive(Deserialize)]
-pub(super) struct Frame {
+pub(super) struct UsherTemplate {
     side: usize,
 }
 
 /// Finds the QR code in a picture. It is done here because most browsers cannot.
-pub(super) async fn frame(_: Usher, Query(Frame { side }): Query<Frame>, body: Payload) -> Answer {
+pub(super) async fn frame(
+    _: UsherPage,
+    Query(UsherTemplate { side }): Query<UsherTemplate>,
+    body: Payload,
+) -> HttpResult {
     let pixels = body.to_bytes_limited(FRAME_SIDE_MAX * FRAME_SIDE_MAX).await.ok().and_then(Result::ok);
     let pixels = pixels.filter(|pixels| side > 0 && side.checked_mul(side) == Some(pixels.len()));
     let pixels = pixels
-        .ok_or_else(|| Refusal::bad_request(format!("A picture is a square of up to {FRAME_SIDE_MAX} pixels.")))?;
+        .ok_or_else(|| HttpError::bad_request(format!("A picture is a square of up to {FRAME_SIDE_MAX} pixels.")))?;
     let code = actix_web::web::block(move || {
         let mut picture = rqrr::PreparedImage::prepare_from_greyscale(side, side, |x, y| pixels[y * side + x]);
         picture.detect_grids().iter().find_map(|grid| Some(grid.decode().ok()?.1))

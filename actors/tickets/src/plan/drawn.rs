@@ -1,10 +1,10 @@
 //! A hall drawn as text: rows from the screen backwards, each centred, with `_` for a gap as wide as a seat.
 
-use domain::validation::{Mistake, is_plain};
-use domain::{mistake, require};
+use domain::validation::{ValidationError, is_plain};
+use domain::{require, validation_error};
 use serde::{Deserialize, Serialize};
 
-use super::{Caption, Draft, EXTENT_MAX, NAME_CHARS_MAX, SEATS_MAX, Seat, Zone, place_in};
+use super::{Caption, EXTENT_MAX, NAME_CHARS_MAX, PlanDraft, PriceZone, SEATS_MAX, Seat, place_in};
 
 const PITCH: i32 = 26;
 const ROW_PITCH: i32 = 30;
@@ -13,7 +13,7 @@ const ROWS_MAX: usize = 1_000;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Row {
+pub struct DrawnRow {
     /// "A", or several equal rows such as "1-8". Empty: a passage.
     pub row: String,
     /// From left to right: "1-6 _ 7-12", or "12-1".
@@ -31,10 +31,13 @@ fn labels(text: &str) -> Vec<String> {
     steps.map(|step| if first < last { first + step } else { first - step }.to_string()).collect()
 }
 
-pub fn draw(rows: &[Row]) -> Result<Draft, Mistake> {
-    let (mut draft, mut line, mut count) = (Draft::default(), 0, 0);
-    let (mut zone, mut section) = ("", "");
-    for Row { row, seats, zone: own_zone, section: own_section } in rows {
+pub fn draw(rows: &[DrawnRow]) -> Result<PlanDraft, ValidationError> {
+    let mut draft = PlanDraft::default();
+    let mut line = 0;
+    let mut count = 0;
+    let mut zone = "";
+    let mut section = "";
+    for DrawnRow { row, seats, zone: own_zone, section: own_section } in rows {
         if !own_section.is_empty() && own_section != section {
             require!(is_plain(own_section, NAME_CHARS_MAX), "", "bad-name", name = own_section, max = NAME_CHARS_MAX);
             (section, line) = (own_section, line + 1);
@@ -54,9 +57,9 @@ pub fn draw(rows: &[Row]) -> Result<Draft, Mistake> {
             if row.is_empty() {
                 continue;
             }
-            let new = || Zone { key: zone.to_owned(), name: zone.to_owned(), colour: String::new() };
+            let new = || PriceZone { key: zone.to_owned(), name: zone.to_owned(), colour: String::new() };
             let zone = u8::try_from(place_in(&mut draft.zones, |it| it.key == zone, new));
-            let zone = zone.map_err(|_| mistake!("", "bad-many-zones", max = super::ZONES_MAX))?;
+            let zone = zone.map_err(|_| validation_error!("", "bad-many-zones", max = super::ZONES_MAX))?;
             let at = place_in(&mut draft.sections, |it| it == section, || section.to_owned());
             let seat = |(place, number): (i32, &String)| Seat {
                 id: crate::digest(&(section, &row, number)),

@@ -5,11 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use domain::validation::{Mistake, is_plain};
-use domain::{mistake, require};
+use domain::validation::{ValidationError, is_plain};
+use domain::{require, validation_error};
 use serde::Deserialize;
 
-use super::{Caption, Draft, EXTENT_MAX, NAME_CHARS_MAX, Seat, ZONES_MAX, Zone, place_in};
+use super::{Caption, EXTENT_MAX, NAME_CHARS_MAX, PlanDraft, PriceZone, Seat, ZONES_MAX, place_in};
 
 /// The editor writes about 400 bytes for a seat.
 pub const FILE_BYTES_MAX: usize = 32 << 20;
@@ -27,10 +27,10 @@ struct Position {
 }
 
 #[derive(Deserialize)]
-struct File {
+struct PretixPlan {
     name: Option<String>,
     categories: Vec<Category>,
-    zones: Vec<Section>,
+    zones: Vec<PretixSection>,
 }
 
 #[derive(Deserialize)]
@@ -40,22 +40,22 @@ struct Category {
 }
 
 #[derive(Deserialize)]
-struct Section {
+struct PretixSection {
     name: Option<String>,
     position: Option<Position>,
-    rows: Vec<Row>,
+    rows: Vec<PretixRow>,
     areas: Option<Vec<serde_json::Value>>,
 }
 
 #[derive(Deserialize)]
-struct Row {
+struct PretixRow {
     row_number: String,
     position: Option<Position>,
-    seats: Vec<Place>,
+    seats: Vec<PretixSeat>,
 }
 
 #[derive(Deserialize)]
-struct Place {
+struct PretixSeat {
     seat_guid: String,
     seat_number: String,
     position: Position,
@@ -64,14 +64,17 @@ struct Place {
 
 fn pixels(offsets: [Option<Position>; 3]) -> (i32, i32) {
     let sum = |of: fn(&Position) -> f64| offsets.iter().flatten().map(of).sum::<f64>().round() as i32;
-    (sum(|it| it.x).clamp(-EXTENT_MAX, EXTENT_MAX), sum(|it| it.y).clamp(-EXTENT_MAX, EXTENT_MAX))
+    (
+        sum(|position| position.x).clamp(-EXTENT_MAX, EXTENT_MAX),
+        sum(|position| position.y).clamp(-EXTENT_MAX, EXTENT_MAX),
+    )
 }
 
-fn zone(number: usize, Category { name, color }: &Category) -> Zone {
+fn zone(number: usize, Category { name, color }: &Category) -> PriceZone {
     let is_colour =
         |it: &String| it.len() == 7 && it.starts_with('#') && it[1..].bytes().all(|it| it.is_ascii_hexdigit());
     let is_readable = is_plain(name, NAME_CHARS_MAX) && uuid::Uuid::try_parse(name).is_err();
-    Zone {
+    PriceZone {
         key: name.chars().take(NAME_CHARS_MAX).collect(),
         name: if is_readable { name.clone() } else { format!("#{number}") },
         colour: color.clone().filter(is_colour).unwrap_or_default(),
@@ -85,7 +88,7 @@ fn plain_name(given: Option<&str>) -> String {
     short.trim_end().to_owned()
 }
 
-fn caption(section: &Section, area: &serde_json::Value) -> Option<Caption> {
+fn caption(section: &PretixSection, area: &serde_json::Value) -> Option<Caption> {
     let text = area["text"]["text"].as_str().map(str::trim).filter(|text| is_plain(text, NAME_CHARS_MAX))?;
     let at = |value: &serde_json::Value| Position::deserialize(&value["position"]).ok();
     let (x, y) = pixels([section.position, at(area), at(&area["text"])]);
@@ -93,17 +96,20 @@ fn caption(section: &Section, area: &serde_json::Value) -> Option<Caption> {
 }
 
 /// Returns the plan's own name too.
-pub fn read(bytes: &[u8]) -> Result<(String, Draft), Mistake> {
+pub fn read(bytes: &[u8]) -> Result<(String, PlanDraft), ValidationError> {
     let bytes = bytes.strip_prefix(b"\xEF\xBB\xBF").unwrap_or(bytes);
-    let file: File = serde_json::from_slice(bytes).map_err(|error| mistake!("", "bad-plan-file", name = error))?;
+    let file: PretixPlan =
+        serde_json::from_slice(bytes).map_err(|error| validation_error!("", "bad-plan-file", name = error))?;
     require!(file.categories.len().max(file.zones.len()) <= ZONES_MAX, "", "bad-many-zones", max = ZONES_MAX);
     let zones = (1..).zip(&file.categories).map(|(number, category)| zone(number, category)).collect();
-    let mut draft = Draft { zones, ..Draft::default() };
+    let mut draft = PlanDraft { zones, ..PlanDraft::default() };
     let mut guids: BTreeMap<&str, u32> = BTreeMap::new();
     for place in file.zones.iter().flat_map(|section| &section.rows).flat_map(|row| &row.seats) {
         *guids.entry(&place.seat_guid).or_default() += 1;
     }
-    let (mut ids, mut labels, mut spots) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+    let mut ids = BTreeSet::new();
+    let mut labels = BTreeSet::new();
+    let mut spots = BTreeSet::new();
     let mut warnings: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for section in &file.zones {
         let name = plain_name(section.name.as_deref());
@@ -111,12 +117,14 @@ pub fn read(bytes: &[u8]) -> Result<(String, Draft), Mistake> {
         draft.captions.extend(section.areas.iter().flatten().filter_map(|area| caption(section, area)));
         for row in &section.rows {
             let mut seats = Vec::new();
-            for Place { seat_guid: guid, seat_number, position, category } in &row.seats {
-                let (label, number) = (row.row_number.trim().to_owned(), seat_number.trim().to_owned());
-                let ((x, y), named) =
-                    (pixels([section.position, row.position, Some(*position)]), format!("{label}-{number}"));
+            for PretixSeat { seat_guid: guid, seat_number, position, category } in &row.seats {
+                let label = row.row_number.trim().to_owned();
+                let number = seat_number.trim().to_owned();
+                let (x, y) = pixels([section.position, row.position, Some(*position)]);
+                let named = format!("{label}-{number}");
                 let zone = file.categories.iter().position(|it| it.name == *category);
-                let zone = zone.ok_or_else(|| mistake!("", "bad-category", name = named, given = category))? as u8;
+                let zone =
+                    zone.ok_or_else(|| validation_error!("", "bad-category", name = named, given = category))? as u8;
                 require!(!number.is_empty(), "", "bad-no-number", name = label);
                 let is_repeated = guids[guid.as_str()] > 1;
                 let id = crate::digest(&(guid, is_repeated.then_some((x, y))));

@@ -6,34 +6,35 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::{Venue, who};
-use crate::Now;
-use crate::refusal::{Refusal, ensure};
-use crate::seats::{Mark, Slot, Taker};
+use crate::VenueTime;
+use crate::seats::{SeatHolder, SeatMark, SeatSlot};
 use crate::ticket::TICKETS_MAX;
-use crate::wire::Declared;
+use crate::ticket_error::{TicketError, ensure};
+use crate::wire::ReceiptNeeds;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(super) struct Claim {
+pub(super) struct SeatClaim {
     pub(super) till: TillId,
-    pub(super) declared: Declared,
+    pub(super) declared: ReceiptNeeds,
     /// Unix milliseconds. It means nothing once the claim is in payment (I-T3).
     until_ms: i64,
 }
 
 impl Venue {
     /// Grants all of it or nothing. Returns `false` while a refund waits for a gate.
-    pub fn claim(&mut self, till: TillId, declared: Declared, now: Now) -> Result<bool, Refusal> {
-        let (id, mine) = (declared.claim, Some(Taker::Claim(declared.claim)));
+    pub fn claim(&mut self, till: TillId, declared: ReceiptNeeds, now: VenueTime) -> Result<bool, TicketError> {
+        let id = declared.claim;
+        let mine = Some(SeatHolder::Claim(declared.claim));
         let before = self.claims.get(&id).map(|claim| (claim.till, claim.declared.clone()));
         let is_stale = before.as_ref().is_some_and(|(owner, it)| *owner != till || it.epoch > declared.epoch);
-        ensure(!is_stale && !self.ended.contains_key(&id), Refusal::ClaimLost)?;
+        ensure(!is_stale && !self.ended.contains_key(&id), TicketError::ClaimLost)?;
         let most = declared.seats.len().max(declared.refunds.len());
-        ensure(most <= TICKETS_MAX, Refusal::SeatCount(TICKETS_MAX as u32))?;
+        ensure(most <= TICKETS_MAX, TicketError::SeatCount(TICKETS_MAX as u32))?;
         for seat in declared.seats.iter().filter(|seat| self.slot(**seat).taker != mine) {
             self.require_reports()?;
             self.programme.on_sale(seat.0, now)?;
-            self.check_seat(*seat, |Slot { mark, taker }| match mark {
-                Some(Mark::Reserved(booking)) => taker.is_none() && declared.bookings.contains(&booking),
+            self.check_seat(*seat, |SeatSlot { mark, taker }| match mark {
+                Some(SeatMark::Reserved(booking)) => taker.is_none() && declared.bookings.contains(&booking),
                 mark => taker.is_none() && mark.is_none(),
             })?;
         }
@@ -41,12 +42,12 @@ impl Venue {
 
         let before = before.map(|(_, declared)| declared).unwrap_or_default();
         let until_ms = (now + TimeDelta::minutes(self.setup.hold_minutes.into())).timestamp_millis();
-        self.claims.insert(id, Claim { till, declared: declared.clone(), until_ms });
+        self.claims.insert(id, SeatClaim { till, declared: declared.clone(), until_ms });
         self.release(till, &before, &declared, now);
         for seat in &declared.seats {
             let slot = self.slot(*seat);
             if slot.taker != mine || before.is_paying != declared.is_paying {
-                self.put(*seat, Slot { taker: mine, ..slot }, &who(till), now);
+                self.put(*seat, SeatSlot { taker: mine, ..slot }, &who(till), now);
             }
         }
         let is_ready = self.revoke(&declared, now);
@@ -57,25 +58,25 @@ impl Venue {
     }
 
     /// Frees what `before` holds and `after` does not.
-    fn release(&mut self, till: TillId, before: &Declared, after: &Declared, now: Now) {
+    fn release(&mut self, till: TillId, before: &ReceiptNeeds, after: &ReceiptNeeds, now: VenueTime) {
         for seat in before.seats.difference(&after.seats) {
             let slot = self.slot(*seat);
-            if slot.taker == Some(Taker::Claim(before.claim)) {
-                self.put(*seat, Slot { taker: None, ..slot }, &who(till), now);
+            if slot.taker == Some(SeatHolder::Claim(before.claim)) {
+                self.put(*seat, SeatSlot { taker: None, ..slot }, &who(till), now);
             }
         }
         before.refunds.difference(&after.refunds).for_each(|ticket| self.reinstate(*ticket, before.claim));
     }
 
     /// Frees what it still holds. A receipt that is open at its till may claim again.
-    pub(super) fn drop_claim(&mut self, id: Uuid, now: Now) {
-        if let Some(Claim { till, declared, .. }) = self.claims.remove(id) {
-            self.release(till, &declared, &Declared::default(), now);
+    pub(super) fn drop_claim(&mut self, id: Uuid, now: VenueTime) {
+        if let Some(SeatClaim { till, declared, .. }) = self.claims.remove(id) {
+            self.release(till, &declared, &ReceiptNeeds::default(), now);
         }
     }
 
-    pub(super) fn expire_claims(&mut self, now: Now) {
-        let is_over = |claim: &Claim| !claim.declared.is_paying && claim.until_ms <= now.timestamp_millis();
+    pub(super) fn expire_claims(&mut self, now: VenueTime) {
+        let is_over = |claim: &SeatClaim| !claim.declared.is_paying && claim.until_ms <= now.timestamp_millis();
         let over: Vec<Uuid> = self.claims.iter().filter(|(_, claim)| is_over(claim)).map(|(id, _)| *id).collect();
         over.into_iter().for_each(|id| self.drop_claim(id, now));
     }

@@ -2,17 +2,22 @@
 
 use super::Venue;
 use super::recovery::VenueChange;
-use crate::Now;
-use crate::admission::{self, Light, Scan, Usage, Verdict};
-use crate::code::Grant;
-use crate::reports::Incident;
+use crate::VenueTime;
+use crate::admission::{self, GateLight, GateScan, GateVerdict, TicketUsage};
+use crate::code::TicketGrant;
+use crate::reports::TicketIncident;
 use crate::setup::Gate;
 
 impl Venue {
     /// Every change of a usage goes through here, so that its home gate learns of it.
-    pub(super) fn change_usage(&mut self, grant: Grant, is_recalled: bool, change: impl FnOnce(&mut Usage)) {
+    pub(super) fn change_usage(
+        &mut self,
+        grant: TicketGrant,
+        is_recalled: bool,
+        change: impl FnOnce(&mut TicketUsage),
+    ) {
         let version = self.next_version();
-        let usage = self.usages.or_insert(grant.id, || Usage::new(grant));
+        let usage = self.usages.or_insert(grant.id, || TicketUsage::new(grant));
         change(usage);
         usage.recalled = usage.recalled.or(is_recalled.then_some(version));
         let before = std::mem::replace(&mut usage.version, version);
@@ -23,7 +28,7 @@ impl Venue {
     }
 
     /// Whether its home gate may still admit it, or may have without saying so yet.
-    pub(super) fn is_at_home_gate(&self, grant: &Grant) -> bool {
+    pub(super) fn is_at_home_gate(&self, grant: &TicketGrant) -> bool {
         let recalled = self.usages.get(&grant.id).and_then(|usage| usage.recalled);
         grant.home.is_some_and(|home| {
             let has_given_up =
@@ -33,14 +38,15 @@ impl Venue {
     }
 
     /// A gate that is not in the set-up admits to every hall.
-    pub fn scan(&mut self, code: &str, scan: Scan, now: Now) -> Verdict {
+    pub fn scan(&mut self, code: &str, scan: GateScan, now: VenueTime) -> GateVerdict {
         let grant = match admission::read(code, &self.programme, false, now) {
             Ok(grant) => grant,
             Err(verdict) => return verdict,
         };
-        let (scan, any) = (Scan { at: now.naive_local(), ..scan }, Gate::default());
+        let scan = GateScan { at: now.naive_local(), ..scan };
+        let any = Gate::default();
         let gate = self.setup.gates.iter().find(|gate| gate.name == scan.gate).unwrap_or(&any);
-        let usage = self.usages.get(&grant.id).cloned().unwrap_or_else(|| Usage::new(grant));
+        let usage = self.usages.get(&grant.id).cloned().unwrap_or_else(|| TicketUsage::new(grant));
         if let Err(verdict) = admission::check(&usage, &self.programme, gate, &scan) {
             return verdict;
         }
@@ -51,13 +57,13 @@ impl Venue {
             }
             let home = grant.home.and_then(|till| self.setup.gate_at(till)).map(|gate| gate.name.clone());
             // The home gate may have let the guest out since, but red is the safer answer.
-            return if matches!(verdict, Verdict::Used(..)) {
+            return if matches!(verdict, GateVerdict::Used(..)) {
                 verdict
             } else {
-                Verdict::HomeAway(home.unwrap_or_default())
+                GateVerdict::HomeAway(home.unwrap_or_default())
             };
         }
-        if verdict.light() == Light::Green && !usage.has(&scan) {
+        if verdict.light() == GateLight::Green && !usage.has(&scan) {
             self.note(VenueChange::Scanned { grant, scan: scan.clone(), is_recalled: true });
             self.change_usage(grant, true, |usage| usage.add(scan));
         }
@@ -65,11 +71,11 @@ impl Venue {
     }
 
     /// An usher has let a guest in on amber.
-    pub fn wave_through(&mut self, code: &str, scan: Scan, now: Now) -> Verdict {
+    pub fn wave_through(&mut self, code: &str, scan: GateScan, now: VenueTime) -> GateVerdict {
         match (self.scan(code, scan.clone(), now), admission::read(code, &self.programme, false, now)) {
-            (Verdict::HomeAway(_), Ok(grant)) => {
-                let verdict = if scan.is_exit { Verdict::Left } else { Verdict::Admitted(None) };
-                self.scanned(grant, Scan { at: now.naive_local(), ..scan }, now);
+            (GateVerdict::HomeAway(_), Ok(grant)) => {
+                let verdict = if scan.is_exit { GateVerdict::Left } else { GateVerdict::Admitted(None) };
+                self.scanned(grant, GateScan { at: now.naive_local(), ..scan }, now);
                 verdict
             }
             (verdict, _) => verdict,
@@ -77,7 +83,7 @@ impl Venue {
     }
 
     /// A guest has passed already. If that should not have been, it is an incident.
-    pub(super) fn scanned(&mut self, grant: Grant, scan: Scan, now: Now) {
+    pub(super) fn scanned(&mut self, grant: TicketGrant, scan: GateScan, now: VenueTime) {
         let usage = self.usages.get(&grant.id);
         if usage.is_some_and(|usage| usage.has(&scan)) {
             return;
@@ -87,9 +93,11 @@ impl Venue {
         let incident = match usage {
             _ if scan.is_exit => None,
             _ if sold.is_some_and(|sold| sold.refunded_by.is_some() || sold.bar.is_some()) => {
-                Some(Incident::AdmittedRevoked)
+                Some(TicketIncident::AdmittedRevoked)
             }
-            usage => usage.filter(|it| it.allows(&scan).light() == Light::Red).map(|_| Incident::AdmittedTwice),
+            usage => usage
+                .filter(|usage| usage.allows(&scan).light() == GateLight::Red)
+                .map(|_| TicketIncident::AdmittedTwice),
         };
         if let Some(incident) = incident {
             self.log.incident(

@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use domain::ids::TillId;
 
 use super::recovery::VenueChange;
-use super::{Machine, Venue, who};
-use crate::Now;
+use super::{Venue, VenueMachine, who};
+use crate::VenueTime;
 use crate::plan::{SEATS_MAX, SeatNo};
 use crate::programme::SessionId;
-use crate::refusal::{Refusal, ensure};
-use crate::reports::Incident;
-use crate::seats::{Mark, SeatRef, Slot};
+use crate::reports::TicketIncident;
+use crate::seats::{SeatMark, SeatRef, SeatSlot};
+use crate::ticket_error::{TicketError, ensure};
 
 /// What only a till or a gate itself can give back.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -27,7 +27,7 @@ pub struct Holdings {
 
 impl Venue {
     pub(super) fn allotted(&self, till: TillId) -> impl Iterator<Item = SeatRef> {
-        self.seats.iter().filter(move |(_, slot)| slot.mark == Some(Mark::Allotted(till))).map(|(seat, _)| *seat)
+        self.seats.iter().filter(move |(_, slot)| slot.mark == Some(SeatMark::Allotted(till))).map(|(seat, _)| *seat)
     }
 
     /// All of the seats must be free. Reserving is [`Venue::book`].
@@ -35,41 +35,41 @@ impl Venue {
         &mut self,
         session: SessionId,
         seats: &BTreeSet<SeatNo>,
-        mark: &Mark,
+        mark: &SeatMark,
         by: &str,
-        now: Now,
-    ) -> Result<(), Refusal> {
+        now: VenueTime,
+    ) -> Result<(), TicketError> {
         self.programme.on_sale(session, now)?;
-        seats.iter().try_for_each(|seat| self.check_seat((session, *seat), |slot| slot == Slot::default()))?;
-        if let Mark::Allotted(till) = mark {
+        seats.iter().try_for_each(|seat| self.check_seat((session, *seat), |slot| slot == SeatSlot::default()))?;
+        if let SeatMark::Allotted(till) = mark {
             if !self.is_redoing {
                 self.require_reports()?;
             }
-            ensure(self.allotted(*till).count() + seats.len() <= SEATS_MAX, Refusal::SeatCount(SEATS_MAX as u32))?;
+            ensure(self.allotted(*till).count() + seats.len() <= SEATS_MAX, TicketError::SeatCount(SEATS_MAX as u32))?;
             let version = self.next_version();
-            self.machines.or_insert(*till, Machine::default).allotment = version;
+            self.machines.or_insert(*till, VenueMachine::default).allotment = version;
         }
         seats
             .iter()
-            .for_each(|seat| self.put((session, *seat), Slot { mark: Some(mark.clone()), taker: None }, by, now));
+            .for_each(|seat| self.put((session, *seat), SeatSlot { mark: Some(mark.clone()), taker: None }, by, now));
         self.note(VenueChange::Marked { session, seats: seats.clone(), mark: Some(mark.clone()) });
         Ok(())
     }
 
     /// Frees those that are kept for somebody. An allotted one is free once its till has given it back (I-T2).
-    pub fn unmark(&mut self, session: SessionId, seats: &BTreeSet<SeatNo>, by: &str, now: Now) {
+    pub fn unmark(&mut self, session: SessionId, seats: &BTreeSet<SeatNo>, by: &str, now: VenueTime) {
         let version = self.next_version();
         self.note(VenueChange::Marked { session, seats: seats.clone(), mark: None });
         for seat in seats.iter().map(|seat| (session, *seat)) {
             let slot = self.slot(seat);
             match &slot.mark {
-                Some(Mark::Allotted(till)) => {
-                    let machine = self.machines.or_insert(*till, Machine::default);
+                Some(SeatMark::Allotted(till)) => {
+                    let machine = self.machines.or_insert(*till, VenueMachine::default);
                     machine.recalled.entry(seat).or_insert(version);
                     machine.allotment = version;
                 }
                 Some(mark) => {
-                    self.put(seat, Slot { mark: None, taker: slot.taker }, by, now);
+                    self.put(seat, SeatSlot { mark: None, taker: slot.taker }, by, now);
                     self.prune_booking(mark, now);
                 }
                 None => {}
@@ -78,19 +78,19 @@ impl Venue {
     }
 
     /// The till has stored the allotment `version`, and has reported all its sales.
-    pub(super) fn take_back(&mut self, till: TillId, version: u64, busy: &BTreeSet<SeatRef>, now: Now) {
+    pub(super) fn take_back(&mut self, till: TillId, version: u64, busy: &BTreeSet<SeatRef>, now: VenueTime) {
         let recalled = self.machines.get(&till).into_iter().flat_map(|machine| &machine.recalled);
         let back = recalled.filter(|(seat, since)| **since <= version && !busy.contains(seat));
         for seat in Vec::from_iter(back.map(|(seat, _)| *seat)) {
-            self.machines.or_insert(till, Machine::default).recalled.remove(&seat);
-            if self.slot(seat).mark == Some(Mark::Allotted(till)) {
-                self.put(seat, Slot::default(), &who(till), now);
+            self.machines.or_insert(till, VenueMachine::default).recalled.remove(&seat);
+            if self.slot(seat).mark == Some(SeatMark::Allotted(till)) {
+                self.put(seat, SeatSlot::default(), &who(till), now);
             }
         }
     }
 
     pub fn holdings(&self) -> BTreeMap<TillId, Holdings> {
-        let of = |(till, machine): (&TillId, &Machine)| {
+        let of = |(till, machine): (&TillId, &VenueMachine)| {
             let paying = self.claims.values().filter(|claim| claim.till == *till && claim.declared.is_paying);
             let holdings = Holdings {
                 allotted: self.allotted(*till).count(),
@@ -110,19 +110,24 @@ impl Venue {
     }
 
     /// The second. Whatever that till has sold and not reported may now be sold again.
-    pub fn write_off(&mut self, till: TillId, by: &str, now: Now) -> Result<(), Refusal> {
+    pub fn write_off(&mut self, till: TillId, by: &str, now: VenueTime) -> Result<(), TicketError> {
         let first = self.machines.get(&till).and_then(|machine| machine.write_off.clone());
-        let both = format!("{}, {by}", first.filter(|first| first != by).ok_or(Refusal::NeedsOther)?);
+        let both = format!("{}, {by}", first.filter(|first| first != by).ok_or(TicketError::NeedsOther)?);
         let seats: Vec<SeatRef> = self.allotted(till).collect();
-        seats.iter().for_each(|seat| self.put(*seat, Slot::default(), &both, now));
+        seats.iter().for_each(|seat| self.put(*seat, SeatSlot::default(), &both, now));
         let claims = self.claims.iter().filter(|(_, claim)| claim.till == till);
         let claims: Vec<_> = claims.map(|(id, claim)| (*id, claim.declared.seats.len())).collect();
         claims.iter().for_each(|(id, _)| self.drop_claim(*id, now));
-        let (allotment, machine) = (self.next_version(), self.machines.or_insert(till, Machine::default));
-        *machine =
-            Machine { keys: machine.keys.clone(), allotment, gate: (machine.gate.0 + 1, false), ..Machine::default() };
+        let allotment = self.next_version();
+        let machine = self.machines.or_insert(till, VenueMachine::default);
+        *machine = VenueMachine {
+            keys: machine.keys.clone(),
+            allotment,
+            gate: (machine.gate.0 + 1, false),
+            ..VenueMachine::default()
+        };
         let freed = seats.len() + claims.iter().map(|(_, seats)| seats).sum::<usize>();
-        self.log.incident(now, Incident::WrittenOff, &both, format!("{}: {freed}", who(till)));
+        self.log.incident(now, TicketIncident::WrittenOff, &both, format!("{}: {freed}", who(till)));
         Ok(())
     }
 }

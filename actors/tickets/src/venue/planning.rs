@@ -3,18 +3,18 @@
 use std::sync::Arc;
 
 use chrono::{Datelike, NaiveDateTime, TimeDelta};
-use domain::validation::Mistake;
-use domain::{mistake, require};
+use domain::validation::ValidationError;
+use domain::{require, validation_error};
 use runtime::clock::Clock;
 
 use super::recovery::VenueChange;
 use super::{Hall, Venue};
-use crate::Now;
-use crate::plan::{Design, HallId, SeatNo};
+use crate::VenueTime;
+use crate::plan::{HallDesign, HallId, SeatNo};
 use crate::programme::{Programme, Session, SessionId};
-use crate::refusal::Refusal;
-use crate::seats::{Mark, Slot};
-use crate::setup::{Setup, named};
+use crate::seats::{SeatMark, SeatSlot};
+use crate::setup::{VenueSetup, named};
+use crate::ticket_error::TicketError;
 
 /// It travels to the tills in one answer. That is about 6,000 coming sessions.
 const PROGRAMME_BYTES_MAX: usize = 900 * 1024;
@@ -26,7 +26,7 @@ const NAMED_MAX: usize = 10;
 
 /// Sessions of one show in one hall.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Run {
+pub struct SessionSeries {
     pub show: String,
     pub hall: HallId,
     pub scale: String,
@@ -34,14 +34,14 @@ pub struct Run {
     pub starts: Vec<NaiveDateTime>,
 }
 
-fn check_size(programme: &Programme) -> Result<(), Mistake> {
+fn check_size(programme: &Programme) -> Result<(), ValidationError> {
     require!(messages::codec::to_body(programme).len() <= PROGRAMME_BYTES_MAX, "", "bad-programme-full");
     Ok(())
 }
 
 /// The first wall time that is not before `end`. Tickets carry wall times, and one that the autumn change repeats means
 /// its first pass, so a session that ends in the second pass lasts until the repeated hour is over.
-fn wall_time_after(end: Now, clock: &Clock) -> NaiveDateTime {
+fn wall_time_after(end: VenueTime, clock: &Clock) -> NaiveDateTime {
     const MINUTES_REPEATED_MAX: i64 = 120;
     let wall = clock.local(end.timestamp_millis()).naive_local();
     let mut later = (0..=MINUTES_REPEATED_MAX).map(|minutes| wall + TimeDelta::minutes(minutes));
@@ -49,7 +49,7 @@ fn wall_time_after(end: Now, clock: &Clock) -> NaiveDateTime {
 }
 
 impl Venue {
-    pub fn put_setup(&mut self, setup: Setup, now: Now) -> Result<(), Mistake> {
+    pub fn put_setup(&mut self, setup: VenueSetup, now: VenueTime) -> Result<(), ValidationError> {
         setup.check()?;
         for session in self.sessions.values().filter(|session| session.is_on_sale(now) && !session.scale.is_empty()) {
             require!(setup.show(&session.show).is_some(), "", "bad-in-use", name = session.show);
@@ -58,31 +58,36 @@ impl Venue {
         let halls = || self.programme.halls.values();
         let is_zone = |name: &String| halls().any(|hall| hall.zones.contains(name));
         let is_hall = |name: &String| halls().any(|hall| hall.name == *name);
-        let zones = setup.prices.iter().map(|it| &it.zone).chain(setup.seasons.iter().map(|it| &it.zone));
+        let zones = setup.prices.iter().map(|price| &price.zone).chain(setup.seasons.iter().map(|season| &season.zone));
         let unknown = (zones.filter(|name| !name.is_empty() && !is_zone(name)))
             .chain(
                 setup
                     .passes
                     .iter()
-                    .map(|it| &it.hall)
-                    .chain(setup.pretix.iter().map(|it| &it.hall))
+                    .map(|pass| &pass.hall)
+                    .chain(setup.pretix.iter().map(|event| &event.hall))
                     .filter(|it| !is_hall(it)),
             )
             .chain(setup.gates.iter().flat_map(|gate| &gate.admits).filter(|name| !is_hall(name) && !is_zone(name)))
             .next();
         if let Some(name) = unknown {
-            return Err(mistake!("", "bad-unknown", name = name));
+            return Err(validation_error!("", "bad-unknown", name = name));
         }
         let setup = Arc::new(setup);
         check_size(&self.programme_of(&setup, now))?;
-        self.note(VenueChange::Setup(Box::new(Setup::clone(&setup))));
+        self.note(VenueChange::Setup(Box::new(VenueSetup::clone(&setup))));
         *self.setup = setup;
         self.publish(now);
         Ok(())
     }
 
     /// Adds a hall, or gives one a new plan, which all its sessions then use (I-T10).
-    pub fn put_hall(&mut self, id: Option<HallId>, design: Design, now: Now) -> Result<HallId, Mistake> {
+    pub fn put_hall(
+        &mut self,
+        id: Option<HallId>,
+        design: HallDesign,
+        now: VenueTime,
+    ) -> Result<HallId, ValidationError> {
         named(&design.name)?;
         let id = id.filter(|id| self.halls.contains_key(id)).unwrap_or(self.halls.len() as HallId + 1);
         require!(usize::from(id) <= HALLS_MAX, "", "bad-many-rows", max = HALLS_MAX);
@@ -96,12 +101,12 @@ impl Venue {
         let plan = before.plan.redesigned(&design)?;
         let sessions = self.sessions.iter().filter(|(_, it)| it.hall == id && it.is_on_sale(now));
         let dropped = sessions.flat_map(|(id, _)| self.slots(*id)).filter(|((_, seat), _)| plan.seat(*seat).is_none());
-        let (blocked, needed): (Vec<_>, Vec<_>) = dropped.partition(|(_, slot)| slot.mark == Some(Mark::Blocked));
+        let (blocked, needed): (Vec<_>, Vec<_>) = dropped.partition(|(_, slot)| slot.mark == Some(SeatMark::Blocked));
         let needed: std::collections::BTreeSet<SeatNo> = needed.iter().map(|((_, seat), _)| *seat).collect();
         let names: Vec<String> = needed.iter().take(NAMED_MAX).map(|seat| before.plan.name_of(*seat)).collect();
         require!(needed.is_empty(), "", "bad-seat-needed", name = names.join(", "), count = needed.len());
         for seat in Vec::from_iter(blocked.into_iter().map(|(seat, _)| *seat)) {
-            self.put(seat, Slot::default(), "", now);
+            self.put(seat, SeatSlot::default(), "", now);
         }
         self.note(VenueChange::Hall { id, design: Box::new(design.clone()) });
         let hall = Hall { design, version: crate::digest(&plan), plan: Arc::new(plan) };
@@ -114,16 +119,19 @@ impl Venue {
     /// Prices, passes and gates follow a hall or a zone that is renamed, unless another hall still has the old name.
     fn follow_names(&mut self, before: &Hall, after: &Hall) {
         let zones = before.plan.zones.iter().zip(&after.plan.zones).map(|(old, new)| (&old.name, &new.name));
-        let is_shared = |name: &String| self.programme.halls.values().filter(|it| it.zones.contains(name)).count() > 1;
+        let is_shared =
+            |name: &String| self.programme.halls.values().filter(|head| head.zones.contains(name)).count() > 1;
         let zones: Vec<_> = zones.filter(|(old, _)| !is_shared(old)).collect();
         let hall = [(&before.design.name, &after.design.name)];
         let follow = |name: &mut String, renamed: &[(&String, &String)]| {
             renamed.iter().find(|(old, _)| *old == name).into_iter().for_each(|(_, new)| name.clone_from(new));
         };
-        let Setup { prices, seasons, passes, pretix, gates, .. } = Arc::make_mut(&mut self.setup);
-        let of_zones = prices.iter_mut().map(|it| &mut it.zone).chain(seasons.iter_mut().map(|it| &mut it.zone));
+        let VenueSetup { prices, seasons, passes, pretix, gates, .. } = Arc::make_mut(&mut self.setup);
+        let of_zones =
+            prices.iter_mut().map(|price| &mut price.zone).chain(seasons.iter_mut().map(|season| &mut season.zone));
         of_zones.for_each(|name| follow(name, &zones));
-        let of_halls = passes.iter_mut().map(|it| &mut it.hall).chain(pretix.iter_mut().map(|it| &mut it.hall));
+        let of_halls =
+            passes.iter_mut().map(|pass| &mut pass.hall).chain(pretix.iter_mut().map(|event| &mut event.hall));
         of_halls.for_each(|name| follow(name, &hall));
         gates.iter_mut().flat_map(|gate| &mut gate.admits).for_each(|name| follow(name, &[&hall[..], &zones].concat()));
     }
@@ -131,16 +139,17 @@ impl Venue {
     /// Adds all of the sessions or none. Those of a hall must not overlap. `clock` knows when the clocks change.
     pub fn plan(
         &mut self,
-        Run { show, hall, scale, series, starts }: Run,
-        now: Now,
+        SessionSeries { show, hall, scale, series, starts }: SessionSeries,
+        now: VenueTime,
         clock: &Clock,
-    ) -> Result<Vec<SessionId>, Mistake> {
-        let minutes = self.setup.show(&show).ok_or_else(|| mistake!("", "bad-unknown", name = show))?.minutes;
+    ) -> Result<Vec<SessionId>, ValidationError> {
+        let minutes = self.setup.show(&show).ok_or_else(|| validation_error!("", "bad-unknown", name = show))?.minutes;
         require!(self.halls.contains_key(&hall), "", "bad-unknown", name = hall);
         require!(self.setup.prices.iter().any(|it| it.scale == scale), "", "bad-unknown", name = scale);
         require!(!starts.is_empty(), "", "bad-no-sessions");
         Some(&series).filter(|it| !it.is_empty()).map_or(Ok(()), |it| named(it))?;
-        let (mut programme, first) = (Programme::clone(&self.programme), self.counters.session + 1);
+        let mut programme = Programme::clone(&self.programme);
+        let first = self.counters.session + 1;
         require!(starts.len() * 100 <= PROGRAMME_BYTES_MAX, "", "bad-programme-full");
         for (id, starts) in (first..).zip(starts) {
             require!(starts.year() <= now.year() + YEARS_AHEAD_MAX, "", "bad-far-ahead", name = starts.date());
@@ -148,11 +157,14 @@ impl Venue {
             let ends = wall_time_after(beginning + TimeDelta::minutes(minutes.into()), clock);
             let time = starts.format("%Y-%m-%d %H:%M");
             require!(ends > now.naive_local(), "", "bad-past", name = time);
-            let mut others = programme.sessions.values().filter(|it| it.hall == hall && !it.is_cancelled);
-            if let Some(other) = others.find(|it| it.starts < ends && starts < it.ends) {
-                return Err(mistake!("", "bad-overlap", name = time, given = other.show));
+            let mut others =
+                programme.sessions.values().filter(|session| session.hall == hall && !session.is_cancelled);
+            if let Some(other) = others.find(|session| session.starts < ends && starts < session.ends) {
+                return Err(validation_error!("", "bad-overlap", name = time, given = other.show));
             }
-            let (show, scale, series) = (show.clone(), scale.clone(), series.clone());
+            let show = show.clone();
+            let scale = scale.clone();
+            let series = series.clone();
             programme.sessions.insert(id, Session { show, hall, starts, ends, scale, series, is_cancelled: false });
         }
         check_size(&programme)?;
@@ -169,18 +181,18 @@ impl Venue {
     }
 
     /// For seats that are sold from now on.
-    pub fn set_scale(&mut self, id: SessionId, scale: String, now: Now) -> Result<(), Refusal> {
+    pub fn set_scale(&mut self, id: SessionId, scale: String, now: VenueTime) -> Result<(), TicketError> {
         let is_known = self.setup.prices.iter().any(|price| price.scale == scale);
-        crate::refusal::ensure(is_known, Refusal::NoPrice(scale.clone()))?;
-        self.sessions.get_mut(id).ok_or(Refusal::NoSession)?.scale = scale;
+        crate::ticket_error::ensure(is_known, TicketError::NoPrice(scale.clone()))?;
+        self.sessions.get_mut(id).ok_or(TicketError::NoSession)?.scale = scale;
         self.note_session(id);
         self.publish(now);
         Ok(())
     }
 
     /// Its tickets admit nobody and are refunded in full.
-    pub fn cancel_session(&mut self, id: SessionId, by: &str, now: Now) -> Result<(), Refusal> {
-        self.sessions.get_mut(id).ok_or(Refusal::NoSession)?.is_cancelled = true;
+    pub fn cancel_session(&mut self, id: SessionId, by: &str, now: VenueTime) -> Result<(), TicketError> {
+        self.sessions.get_mut(id).ok_or(TicketError::NoSession)?.is_cancelled = true;
         self.note_session(id);
         self.publish(now);
         self.bookings_of(id).iter().try_for_each(|booking| self.cancel_booking(booking.id, by, now))

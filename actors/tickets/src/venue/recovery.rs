@@ -5,22 +5,22 @@ use std::collections::BTreeSet;
 
 use domain::ids::TillId;
 use migrations::counters::JUMP;
-use migrations::trail::{Action, Redo};
+use migrations::trail::{Redo, TrailAction};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::bookings::{Booking, NUMBERS_FROM};
-use super::{Machine, Venue};
-use crate::Now;
-use crate::admission::Scan;
-use crate::code::{Grant, PublicKey};
-use crate::plan::{Design, HallId, SeatNo};
+use super::{Venue, VenueMachine};
+use crate::VenueTime;
+use crate::admission::GateScan;
+use crate::code::{TicketGrant, TicketPublicKey};
+use crate::plan::{HallDesign, HallId, SeatNo};
 use crate::programme::{Session, SessionId};
-use crate::refusal::{Refusal, ensure};
-use crate::seats::{Mark, SeatRef, Slot, Taker};
-use crate::setup::Setup;
+use crate::seats::{SeatHolder, SeatMark, SeatRef, SeatSlot};
+use crate::setup::VenueSetup;
 use crate::ticket::{Ticket, TicketId};
-use crate::wire::Fact;
+use crate::ticket_error::{TicketError, ensure};
+use crate::wire::TicketFact;
 
 /// The kind of [`Redo`] whose state is a [`VenueChange`].
 pub(crate) const REDO: &str = "venue";
@@ -28,10 +28,10 @@ pub(crate) const REDO: &str = "venue";
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum VenueChange {
-    Setup(Box<Setup>),
+    Setup(Box<VenueSetup>),
     Hall {
         id: HallId,
-        design: Box<Design>,
+        design: Box<HallDesign>,
     },
     Session {
         id: SessionId,
@@ -43,7 +43,7 @@ pub(crate) enum VenueChange {
     Marked {
         session: SessionId,
         seats: BTreeSet<SeatNo>,
-        mark: Option<Mark>,
+        mark: Option<SeatMark>,
     },
     TicketBlocked {
         id: TicketId,
@@ -55,15 +55,15 @@ pub(crate) enum VenueChange {
     },
     MachineRecognised {
         till: TillId,
-        key: PublicKey,
+        key: TicketPublicKey,
     },
     Reported {
         till: TillId,
-        fact: Fact,
+        fact: TicketFact,
     },
     Scanned {
-        grant: Grant,
-        scan: Scan,
+        grant: TicketGrant,
+        scan: GateScan,
         is_recalled: bool,
     },
 }
@@ -97,12 +97,12 @@ impl Venue {
         }
     }
 
-    fn described(&self, change: &VenueChange) -> Action {
-        let action = |verb: &str, subject: &str| Action::new(crate::RECOVERY.area, verb, subject);
+    fn described(&self, change: &VenueChange) -> TrailAction {
+        let action = |verb: &str, subject: &str| TrailAction::new(crate::RECOVERY.area, verb, subject);
         let title = |id: &SessionId| {
             self.sessions
                 .get(id)
-                .map(|it| format!("{} {}", it.show, it.starts.format("%Y-%m-%d %H:%M")))
+                .map(|session| format!("{} {}", session.show, session.starts.format("%Y-%m-%d %H:%M")))
                 .unwrap_or_default()
         };
         let ticket = |id| self.tickets.get(id).map(|sold| sold.ticket.logged_name()).unwrap_or_default();
@@ -128,7 +128,7 @@ impl Venue {
             VenueChange::BookingCancelled(_)
             | VenueChange::MachineRecognised { .. }
             | VenueChange::Reported { .. }
-            | VenueChange::Scanned { .. } => Action::new("", "", ""),
+            | VenueChange::Scanned { .. } => TrailAction::new("", "", ""),
         }
     }
 
@@ -141,7 +141,7 @@ impl Venue {
         self.informed.clear();
         for till in Vec::from_iter(self.machines.keys().copied()) {
             let version = self.next_version();
-            let machine = self.machines.or_insert(till, Machine::default);
+            let machine = self.machines.or_insert(till, VenueMachine::default);
             machine.allotment = version;
             machine.is_awaited = true;
         }
@@ -151,20 +151,20 @@ impl Venue {
         self.machines.iter().filter(|(_, machine)| machine.is_awaited).map(|(till, _)| *till).collect()
     }
 
-    pub(super) fn require_reports(&self) -> Result<(), Refusal> {
+    pub(super) fn require_reports(&self) -> Result<(), TicketError> {
         let awaited = Vec::from_iter(self.awaited().iter().map(TillId::to_string));
-        ensure(awaited.is_empty(), Refusal::TillsAwaited(awaited.join(", ")))
+        ensure(awaited.is_empty(), TicketError::TillsAwaited(awaited.join(", ")))
     }
 
     /// The till has reported, or a manager says that it has sold nothing since the backup.
     pub fn stop_awaiting(&mut self, till: TillId) {
         if self.machines.get(&till).is_some_and(|machine| machine.is_awaited) {
-            self.machines.or_insert(till, Machine::default).is_awaited = false;
+            self.machines.or_insert(till, VenueMachine::default).is_awaited = false;
         }
     }
 
     /// Returns false if the change no longer fits.
-    pub(crate) fn redo(&mut self, change: VenueChange, now: Now) -> bool {
+    pub(crate) fn redo(&mut self, change: VenueChange, now: VenueTime) -> bool {
         self.is_redoing = true;
         let is_done = match change {
             VenueChange::Setup(setup) => self.put_setup(*setup, now).is_ok(),
@@ -175,7 +175,7 @@ impl Venue {
             VenueChange::Booked(booking) => self.book_again(booking, now),
             VenueChange::BookingCancelled(id) => self.cancel_booking(id, "", now).is_ok(),
             VenueChange::Marked { session, mut seats, mark: Some(mark) } => {
-                seats.retain(|seat| self.slot((session, *seat)) == Slot::default());
+                seats.retain(|seat| self.slot((session, *seat)) == SeatSlot::default());
                 self.mark(session, &seats, &mark, "", now).is_ok()
             }
             VenueChange::Marked { session, seats, mark: None } => {
@@ -186,7 +186,7 @@ impl Venue {
             VenueChange::TicketExcused { id, by } => self.excuse(id, &by, now).is_ok(),
             VenueChange::MachineRecognised { till, key } => {
                 self.recognise(till, key, now);
-                self.machines.or_insert(till, Machine::default).is_awaited = true;
+                self.machines.or_insert(till, VenueMachine::default).is_awaited = true;
                 true
             }
             VenueChange::Scanned { grant, scan, is_recalled } => {
@@ -202,7 +202,7 @@ impl Venue {
         is_done
     }
 
-    fn put_session_back(&mut self, id: SessionId, session: Session, now: Now) -> bool {
+    fn put_session_back(&mut self, id: SessionId, session: Session, now: VenueTime) -> bool {
         self.counters.session = self.counters.session.max(id);
         let overlaps = |it: &Session| {
             !it.is_cancelled && it.hall == session.hall && it.starts < session.ends && session.starts < it.ends
@@ -219,14 +219,14 @@ impl Venue {
         true
     }
 
-    fn book_again(&mut self, mut booking: Booking, now: Now) -> bool {
+    fn book_again(&mut self, mut booking: Booking, now: VenueTime) -> bool {
         self.counters.booking = self.counters.booking.max(booking.number);
         if self.booking(booking.id).is_ok() {
             return true;
         }
         let count = booking.tickets.len();
-        let is_free = |slot: Slot| {
-            !matches!(slot.taker, Some(Taker::Ticket(_))) && matches!(slot.mark, None | Some(Mark::Quota(_)))
+        let is_free = |slot: SeatSlot| {
+            !matches!(slot.taker, Some(SeatHolder::Ticket(_))) && matches!(slot.mark, None | Some(SeatMark::Quota(_)))
         };
         booking.tickets.retain(|ticket| ticket.place().is_some_and(|seat| self.check_seat(seat, is_free).is_ok()));
         if booking.tickets.is_empty() || self.bookings.contains_key(&booking.number) {
@@ -239,7 +239,7 @@ impl Venue {
 
     /// The seat that a ticket is for. After a restore its session may be gone, or may have been planned again under
     /// another number. One that is gone comes back without prices, so that it sells nothing until a manager has seen it.
-    pub(super) fn seat_of(&mut self, ticket: &Ticket, now: Now) -> Option<SeatRef> {
+    pub(super) fn seat_of(&mut self, ticket: &Ticket, now: VenueTime) -> Option<SeatRef> {
         let (id, _) = ticket.place()?;
         if !self.sessions.contains_key(&id) && now.naive_local() < ticket.grant.until {
             let session = Session {
@@ -265,11 +265,11 @@ impl Venue {
     }
 
     /// Gives these new sessions the tickets that were reported while their hall was missing.
-    pub(super) fn seat_sold_tickets(&mut self, sessions: std::ops::RangeInclusive<SessionId>, now: Now) {
+    pub(super) fn seat_sold_tickets(&mut self, sessions: std::ops::RangeInclusive<SessionId>, now: VenueTime) {
         let live = self.tickets.values().filter(|sold| sold.refunded_by.is_none());
         let seats = live.filter_map(|sold| Some((self.known_seat_of(&sold.ticket)?, sold.ticket.grant.id)));
         for (seat, id) in Vec::from_iter(seats.filter(|(seat, _)| sessions.contains(&seat.0))) {
-            self.put(seat, Slot { mark: None, taker: Some(Taker::Ticket(id)) }, "", now);
+            self.put(seat, SeatSlot { mark: None, taker: Some(SeatHolder::Ticket(id)) }, "", now);
         }
     }
 }

@@ -5,56 +5,56 @@ use domain::money::Money;
 use domain::word::word_of;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
-use web::texts::Words;
+use web::texts::Localizer;
 
 use super::recovery::VenueChange;
 use super::{Venue, who};
-use crate::admission::{Bar, Scan};
-use crate::refusal::{Refusal, ensure};
-use crate::reports::Incident;
-use crate::seats::{Mark, Slot, Taker};
-use crate::ticket::{Issue, Ticket, TicketId};
-use crate::wire::{Declared, Fact};
-use crate::{Now, code};
+use crate::admission::{BarReason, GateScan};
+use crate::reports::TicketIncident;
+use crate::seats::{SeatHolder, SeatMark, SeatSlot};
+use crate::ticket::{Ticket, TicketId, TicketIssue};
+use crate::ticket_error::{TicketError, ensure};
+use crate::wire::{ReceiptNeeds, TicketFact};
+use crate::{VenueTime, code};
 
 const SCANS_SHOWN_MAX: usize = 3;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Sold {
+pub struct SoldTicket {
     pub ticket: Ticket,
-    pub issue: Issue,
+    pub issue: TicketIssue,
     pub refunded_by: Option<TillId>,
     /// The claim that is refunding it.
     refunding: Option<Uuid>,
     /// Why gates refuse it, apart from a refund.
-    pub bar: Option<Bar>,
+    pub bar: Option<BarReason>,
     /// Who allowed a full refund, as for illness.
     pub excused_by: Option<String>,
 }
 
 /// A ticket with all that a cashier may want to know.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Found {
-    pub sold: Sold,
-    pub scans: Vec<Scan>,
+pub struct FoundTicket {
+    pub sold: SoldTicket,
+    pub scans: Vec<GateScan>,
     /// In per cent.
-    pub refund: Result<u32, Refusal>,
+    pub refund: Result<u32, TicketError>,
 }
 
-impl Found {
-    /// Facts with their labels. `words` are those of [`crate::words`].
-    pub fn rows(&self, words: &Words) -> Vec<(String, String)> {
-        let Sold { ticket, issue, bar, .. } = &self.sold;
-        let sold = format!("{}, {}", words.money(issue.paid), words.moment(issue.at));
-        let mut rows =
-            vec![(format!("{}-{}", issue.till, issue.number), ticket.name(words)), (words.word("sold"), sold)];
-        rows.extend(bar.map(|bar| (words.say("column-gate"), words.say(&format!("verdict-{}", word_of(&bar))))));
+impl FoundTicket {
+    /// Facts with their labels. `l10n` are those of [`crate::words`].
+    pub fn rows(&self, l10n: &Localizer) -> Vec<(String, String)> {
+        let SoldTicket { ticket, issue, bar, .. } = &self.sold;
+        let sold = format!("{}, {}", l10n.money(issue.paid), l10n.moment(issue.at));
+        let mut rows = vec![(format!("{}-{}", issue.till, issue.number), ticket.name(l10n)), (l10n.word("sold"), sold)];
+        rows.extend(bar.map(|bar| (l10n.tr("column-gate"), l10n.tr(&format!("verdict-{}", word_of(&bar))))));
         for scan in self.scans.iter().rev().take(SCANS_SHOWN_MAX).rev() {
-            let what = if scan.is_exit { words.say("found-left") } else { words.say("found-entered") };
-            rows.push((what, format!("{}, {}", words.moment(scan.at), scan.gate)));
+            let what = if scan.is_exit { l10n.tr("found-left") } else { l10n.tr("found-entered") };
+            rows.push((what, format!("{}, {}", l10n.moment(scan.at), scan.gate)));
         }
-        let refund = self.refund.as_ref().map_or_else(|refusal| refusal.said(words), |percent| format!("{percent} %"));
-        rows.into_iter().chain([(words.word("refund"), refund)]).collect()
+        let refund =
+            self.refund.as_ref().map_or_else(|refusal| refusal.message(l10n), |percent| format!("{percent} %"));
+        rows.into_iter().chain([(l10n.word("refund"), refund)]).collect()
     }
 }
 
@@ -64,17 +64,17 @@ impl Venue {
         &mut self,
         till: TillId,
         claim: Uuid,
-        sold: Vec<(Ticket, Issue)>,
+        sold: Vec<(Ticket, TicketIssue)>,
         refunded: Vec<(TicketId, Money)>,
-        now: Now,
+        now: VenueTime,
     ) {
         let has_new_sale = sold.iter().any(|(ticket, _)| !self.tickets.contains_key(&ticket.grant.id));
         if has_new_sale
-            || refunded.iter().any(|(id, _)| self.tickets.get(id).is_some_and(|it| it.refunded_by.is_none()))
+            || refunded.iter().any(|(id, _)| self.tickets.get(id).is_some_and(|ticket| ticket.refunded_by.is_none()))
         {
             self.note(VenueChange::Reported {
                 till,
-                fact: Fact::Ended { claim, sold: sold.clone(), refunded: refunded.clone() },
+                fact: TicketFact::Ended { claim, sold: sold.clone(), refunded: refunded.clone() },
             });
         }
         for (ticket, issue) in sold {
@@ -87,18 +87,20 @@ impl Venue {
         self.ended.insert(claim, now.timestamp_millis());
     }
 
-    fn sell(&mut self, till: TillId, claim: Uuid, ticket: Ticket, issue: Issue, now: Now) {
-        let (id, mut bar) = (ticket.grant.id, None);
+    fn sell(&mut self, till: TillId, claim: Uuid, ticket: Ticket, issue: TicketIssue, now: VenueTime) {
+        let id = ticket.grant.id;
+        let mut bar = None;
         let place = self.seat_of(&ticket, now);
         if let Some(seat) = place {
             let slot = self.slot(seat);
-            let is_its_own = slot.taker == Some(Taker::Claim(claim)) || slot.mark == Some(Mark::Allotted(till));
+            let is_its_own =
+                slot.taker == Some(SeatHolder::Claim(claim)) || slot.mark == Some(SeatMark::Allotted(till));
             // A restore has lost the claim, and may have brought back the reservation that this sale has ended.
             let is_repeated = self.is_redoing || self.machines.get(&till).is_some_and(|machine| machine.is_awaited);
-            let is_expected = is_repeated && !matches!(slot.taker, Some(Taker::Ticket(_)));
+            let is_expected = is_repeated && !matches!(slot.taker, Some(SeatHolder::Ticket(_)));
             if !is_its_own && !is_expected {
-                bar = (slot != Slot::default()).then_some(Bar::Conflict);
-                let incident = if bar.is_some() { Incident::SoldTwice } else { Incident::SoldLate };
+                bar = (slot != SeatSlot::default()).then_some(BarReason::Conflict);
+                let incident = if bar.is_some() { TicketIncident::SoldTwice } else { TicketIncident::SoldLate };
                 self.log.incident(
                     now,
                     incident,
@@ -107,7 +109,7 @@ impl Venue {
                 );
             }
             if bar.is_none() {
-                self.put(seat, Slot { mark: None, taker: Some(Taker::Ticket(id)) }, &who(till), now);
+                self.put(seat, SeatSlot { mark: None, taker: Some(SeatHolder::Ticket(id)) }, &who(till), now);
                 slot.mark.into_iter().for_each(|mark| self.prune_booking(&mark, now));
             }
         }
@@ -115,19 +117,20 @@ impl Venue {
         *last = issue.number.max(*last);
         let certificate = self.setup.show(&ticket.title).map_or("", |show| &show.certificate);
         self.log.sale(&ticket, &issue, certificate, place.is_some() && bar.is_none());
-        self.tickets.insert(id, Sold { ticket, issue, refunded_by: None, refunding: None, bar, excused_by: None });
+        self.tickets
+            .insert(id, SoldTicket { ticket, issue, refunded_by: None, refunding: None, bar, excused_by: None });
         self.tell_gates(id);
     }
 
-    fn refund(&mut self, till: TillId, id: TicketId, amount: Money, now: Now) {
+    fn refund(&mut self, till: TillId, id: TicketId, amount: Money, now: VenueTime) {
         let Some(sold) = self.tickets.get_mut(id).filter(|sold| sold.refunded_by.is_none()) else { return };
         (sold.refunded_by, sold.refunding) = (Some(till), None);
-        let Sold { ticket, issue, .. } = sold.clone();
+        let SoldTicket { ticket, issue, .. } = sold.clone();
         if let Some(scan) = self.scans(id).first().filter(|_| !self.is_owed(&self.tickets[&id])).cloned() {
-            self.log.incident(now, Incident::AdmittedRevoked, &scan.gate, ticket.logged_name());
+            self.log.incident(now, TicketIncident::AdmittedRevoked, &scan.gate, ticket.logged_name());
         }
-        let seat = self.known_seat_of(&ticket).filter(|seat| self.slot(*seat).taker == Some(Taker::Ticket(id)));
-        seat.into_iter().for_each(|seat| self.put(seat, Slot::default(), &who(till), now));
+        let seat = self.known_seat_of(&ticket).filter(|seat| self.slot(*seat).taker == Some(SeatHolder::Ticket(id)));
+        seat.into_iter().for_each(|seat| self.put(seat, SeatSlot::default(), &who(till), now));
         let certificate = self.setup.show(&ticket.title).map_or("", |show| &show.certificate);
         self.log.refund(&ticket, &issue, certificate, (till, amount, now), seat);
         self.tell_gates(id);
@@ -136,60 +139,65 @@ impl Venue {
     /// Brings what gates know of a ticket in line with its state.
     fn tell_gates(&mut self, id: TicketId) {
         let Some(sold) = self.tickets.get(&id) else { return };
-        let bar = (sold.refunded_by.is_some() || sold.refunding.is_some()).then_some(Bar::Refunded).or(sold.bar);
+        let bar = (sold.refunded_by.is_some() || sold.refunding.is_some()).then_some(BarReason::Refunded).or(sold.bar);
         let grant = sold.ticket.grant;
         if self.usages.get(&id).and_then(|usage| usage.bar) != bar {
             self.change_usage(grant, true, |usage| usage.bar = bar);
         }
     }
 
-    fn scans(&self, id: TicketId) -> &[Scan] {
+    fn scans(&self, id: TicketId) -> &[GateScan] {
         self.usages.get(&id).map_or(&[], |usage| &usage.scans)
     }
 
     /// Through no fault of the visitor, so that neither the day nor an admission matters.
-    fn is_owed(&self, sold: &Sold) -> bool {
-        let is_cancelled = self.sessions.get(&sold.ticket.grant.session).is_some_and(|it| it.is_cancelled);
-        is_cancelled || sold.bar == Some(Bar::Conflict) || sold.excused_by.is_some()
+    fn is_owed(&self, sold: &SoldTicket) -> bool {
+        let is_cancelled = self.sessions.get(&sold.ticket.grant.session).is_some_and(|session| session.is_cancelled);
+        is_cancelled || sold.bar == Some(BarReason::Conflict) || sold.excused_by.is_some()
     }
 
     /// What is refunded of a ticket today, in per cent.
-    pub fn quote(&self, id: TicketId, now: Now) -> Result<u32, Refusal> {
-        let sold = self.tickets.get(&id).ok_or(Refusal::NoTicket)?;
-        let (ticket, local) = (&sold.ticket, now.naive_local());
-        ensure(sold.refunded_by.is_none(), Refusal::Refunded)?;
+    pub fn quote(&self, id: TicketId, now: VenueTime) -> Result<u32, TicketError> {
+        let sold = self.tickets.get(&id).ok_or(TicketError::NoTicket)?;
+        let ticket = &sold.ticket;
+        let local = now.naive_local();
+        ensure(sold.refunded_by.is_none(), TicketError::Refunded)?;
         if self.is_owed(sold) {
             return Ok(100);
         }
-        ensure(self.scans(id).is_empty(), Refusal::Used)?;
+        ensure(self.scans(id).is_empty(), TicketError::Used)?;
         let percent = match self.setup.show(&ticket.title).filter(|_| ticket.place().is_some()) {
             Some(_) if local >= ticket.starts => 0,
             Some(show) => self.setup.refund(show, (ticket.starts.date() - local.date()).num_days()),
             None => 100 * u32::from(local < ticket.grant.until),
         };
-        ensure(percent > 0, Refusal::TooLateToRefund).map(|()| percent)
+        ensure(percent > 0, TicketError::TooLateToRefund).map(|()| percent)
     }
 
-    pub(super) fn check_refund(&self, id: TicketId, till: TillId, claim: Uuid) -> Result<(), Refusal> {
-        let sold = self.tickets.get(&id).ok_or(Refusal::NoTicket)?;
+    pub(super) fn check_refund(&self, id: TicketId, till: TillId, claim: Uuid) -> Result<(), TicketError> {
+        let sold = self.tickets.get(&id).ok_or(TicketError::NoTicket)?;
         // A till knows its own returns. It may be ending an exchange, or trying a cancelled return again.
-        let is_other = |it: Uuid| it != claim && self.claims.get(&it).is_some_and(|it| it.till != till);
-        ensure(sold.refunded_by.is_none_or(|by| by == till) && !sold.refunding.is_some_and(is_other), Refusal::Refunded)
+        let is_other = |it: Uuid| it != claim && self.claims.get(&it).is_some_and(|claim| claim.till != till);
+        ensure(
+            sold.refunded_by.is_none_or(|by| by == till) && !sold.refunding.is_some_and(is_other),
+            TicketError::Refunded,
+        )
     }
 
     /// Closes the gates to the tickets that a claim refunds. Returns whether every gate knows (I-T9).
-    pub(super) fn revoke(&mut self, declared: &Declared, now: Now) -> Result<bool, Refusal> {
+    pub(super) fn revoke(&mut self, declared: &ReceiptNeeds, now: VenueTime) -> Result<bool, TicketError> {
         let mut is_known = true;
         for id in &declared.refunds {
             let Some(sold) = self.tickets.get_mut(*id).filter(|sold| sold.refunded_by.is_none()) else { continue };
             sold.refunding = Some(declared.claim);
             self.tell_gates(*id);
             let sold = &self.tickets[id];
-            let (grant, is_owed) = (sold.ticket.grant, self.is_owed(sold));
-            ensure(is_owed || self.scans(*id).is_empty(), Refusal::Used)?;
+            let grant = sold.ticket.grant;
+            let is_owed = self.is_owed(sold);
+            ensure(is_owed || self.scans(*id).is_empty(), TicketError::Used)?;
             if self.is_at_home_gate(&grant) {
                 let may_be_used = !is_owed && now.naive_local() >= grant.from;
-                ensure(!(declared.is_last_try && may_be_used), Refusal::GateAway(sold.ticket.gate.clone()))?;
+                ensure(!(declared.is_last_try && may_be_used), TicketError::GateAway(sold.ticket.gate.clone()))?;
                 is_known &= declared.is_last_try;
             }
         }
@@ -204,38 +212,38 @@ impl Venue {
         }
     }
 
-    pub fn excuse(&mut self, id: TicketId, by: &str, now: Now) -> Result<(), Refusal> {
-        let sold = self.tickets.get_mut(id).ok_or(Refusal::NoTicket)?;
+    pub fn excuse(&mut self, id: TicketId, by: &str, now: VenueTime) -> Result<(), TicketError> {
+        let sold = self.tickets.get_mut(id).ok_or(TicketError::NoTicket)?;
         if sold.excused_by.replace(by.to_owned()).is_none() {
-            self.log.incident(now, Incident::Excused, by, sold.ticket.logged_name());
+            self.log.incident(now, TicketIncident::Excused, by, sold.ticket.logged_name());
             self.note(VenueChange::TicketExcused { id, by: by.to_owned() });
         }
         Ok(())
     }
 
     /// For a ticket that was lost or stolen. It keeps its seat.
-    pub fn block_ticket(&mut self, id: TicketId, is_blocked: bool) -> Result<(), Refusal> {
-        let sold = self.tickets.get_mut(id).ok_or(Refusal::NoTicket)?;
-        sold.bar = sold.bar.filter(|bar| *bar != Bar::Blocked).or(is_blocked.then_some(Bar::Blocked));
+    pub fn block_ticket(&mut self, id: TicketId, is_blocked: bool) -> Result<(), TicketError> {
+        let sold = self.tickets.get_mut(id).ok_or(TicketError::NoTicket)?;
+        sold.bar = sold.bar.filter(|bar| *bar != BarReason::Blocked).or(is_blocked.then_some(BarReason::Blocked));
         self.note(VenueChange::TicketBlocked { id, is_blocked });
         self.tell_gates(id);
         Ok(())
     }
 
     /// By its code, or by its number such as "2-117".
-    pub fn find(&self, text: &str, now: Now) -> Result<Found, Refusal> {
+    pub fn find(&self, text: &str, now: VenueTime) -> Result<FoundTicket, TicketError> {
         let number =
             text.trim().split_once('-').and_then(|(till, it)| Some((TillId(till.parse().ok()?), it.parse().ok()?)));
         let sold = match number {
-            Some(number) => self.tickets.values().find(|it| (it.issue.till, it.issue.number) == number),
+            Some(number) => self.tickets.values().find(|ticket| (ticket.issue.till, ticket.issue.number) == number),
             None => code::read(text, &self.programme.keys).ok().and_then(|grant| self.tickets.get(&grant.id)),
         };
-        let sold = sold.ok_or(Refusal::NoTicket)?.clone();
+        let sold = sold.ok_or(TicketError::NoTicket)?.clone();
         let id = sold.ticket.grant.id;
-        Ok(Found { sold, scans: self.scans(id).to_vec(), refund: self.quote(id, now) })
+        Ok(FoundTicket { sold, scans: self.scans(id).to_vec(), refund: self.quote(id, now) })
     }
 
-    pub fn tickets(&self) -> impl Iterator<Item = &Sold> {
+    pub fn tickets(&self) -> impl Iterator<Item = &SoldTicket> {
         self.tickets.values()
     }
 }

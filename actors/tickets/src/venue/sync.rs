@@ -3,14 +3,14 @@
 use domain::ids::TillId;
 use messages::codec::to_body;
 
-use super::bookings::Channel;
+use super::bookings::BookingChannel;
 use super::recovery::VenueChange;
-use super::{Machine, Venue};
-use crate::Now;
-use crate::code::PublicKey;
-use crate::plan::{HallId, Plan, SeatNo};
-use crate::refusal::Refusal;
-use crate::wire::{Allotment, Fact, News, Report, Request, fitting};
+use super::{Venue, VenueMachine};
+use crate::VenueTime;
+use crate::code::TicketPublicKey;
+use crate::plan::{HallId, SeatNo, SeatingPlan};
+use crate::ticket_error::TicketError;
+use crate::wire::{SeatAllotment, TicketFact, TicketRequest, TicketSyncRequest, TicketSyncResponse, fitting};
 
 /// Of one machine. Tickets that were signed with an older key no longer admit.
 const KEYS_MAX: usize = 8;
@@ -19,37 +19,40 @@ const NEVER: u64 = u64::MAX;
 
 impl Venue {
     /// Returns the body of the answer.
-    pub fn answer(&mut self, till: TillId, request: Request, now: Now) -> Vec<u8> {
+    pub fn handle_request(&mut self, till: TillId, request: TicketRequest, now: VenueTime) -> Vec<u8> {
         match request {
-            Request::Sync(report) => to_body(&self.sync(till, *report, now)),
-            Request::Plan { hall, from } => to_body(&self.part_of_plan(hall, from)),
-            Request::Claim(declared) => to_body(&self.claim(till, declared, now)),
-            Request::Quote(ids) => to_body(&ids.iter().map(|id| self.quote(*id, now)).collect::<Result<Vec<_>, _>>()),
-            Request::Scan { code, scan } => to_body(&Ok::<_, Refusal>(self.scan(&code, scan, now))),
-            Request::Find(text) => to_body(&self.find(&text, now)),
-            Request::Excuse { ticket, by } => to_body(&self.excuse(ticket, &by, now)),
-            Request::Book(wish) => to_body(&self.book(wish, Channel::Till, now)),
-            Request::Bookings(text) => to_body(&Ok::<_, Refusal>(self.find_bookings(&text))),
+            TicketRequest::Sync(report) => to_body(&self.sync(till, *report, now)),
+            TicketRequest::Plan { hall, from } => to_body(&self.part_of_plan(hall, from)),
+            TicketRequest::Claim(declared) => to_body(&self.claim(till, declared, now)),
+            TicketRequest::Quote(ids) => {
+                to_body(&ids.iter().map(|id| self.quote(*id, now)).collect::<Result<Vec<_>, _>>())
+            }
+            TicketRequest::Scan { code, scan } => to_body(&Ok::<_, TicketError>(self.scan(&code, scan, now))),
+            TicketRequest::Find(text) => to_body(&self.find(&text, now)),
+            TicketRequest::Excuse { ticket, by } => to_body(&self.excuse(ticket, &by, now)),
+            TicketRequest::Book(wish) => to_body(&self.book(wish, BookingChannel::Till, now)),
+            TicketRequest::Bookings(text) => to_body(&Ok::<_, TicketError>(self.find_bookings(&text))),
         }
     }
 
-    fn part_of_plan(&self, hall: HallId, from: SeatNo) -> Result<(u64, usize, Plan), Refusal> {
-        let hall = self.halls.get(&hall).ok_or(Refusal::NoSession)?;
-        let Plan { sections, zones, seats, runs, .. } = &*hall.plan;
-        let mut part = Plan { seats: fitting(seats.iter().skip(from as usize)), ..Plan::default() };
+    fn part_of_plan(&self, hall: HallId, from: SeatNo) -> Result<(u64, usize, SeatingPlan), TicketError> {
+        let hall = self.halls.get(&hall).ok_or(TicketError::NoSession)?;
+        let SeatingPlan { sections, zones, seats, runs, .. } = &*hall.plan;
+        let mut part = SeatingPlan { seats: fitting(seats.iter().skip(from as usize)), ..SeatingPlan::default() };
         if from == 0 {
             (part.sections, part.zones, part.runs) = (sections.clone(), zones.clone(), runs.clone());
         }
         Ok((hall.version, seats.len(), part))
     }
 
-    pub(super) fn recognise(&mut self, till: TillId, key: PublicKey, now: Now) {
+    pub(super) fn recognise(&mut self, till: TillId, key: TicketPublicKey, now: VenueTime) {
         let keys = self.machines.get(&till).map_or(&[][..], |machine| &machine.keys);
         if keys.last() == Some(&key) {
             return;
         }
         let lost: Vec<_> = self.allotted(till).filter(|_| !keys.is_empty()).map(|seat| (seat, NEVER)).collect();
-        let (version, machine) = (self.next_version(), self.machines.or_insert(till, Machine::default));
+        let version = self.next_version();
+        let machine = self.machines.or_insert(till, VenueMachine::default);
         machine.keys.retain(|it| *it != key);
         machine.keys.drain(..machine.keys.len().saturating_sub(KEYS_MAX - 1));
         machine.keys.push(key);
@@ -60,21 +63,27 @@ impl Venue {
         self.publish(now);
     }
 
-    pub(super) fn take_fact(&mut self, till: TillId, fact: Fact, now: Now) {
+    pub(super) fn take_fact(&mut self, till: TillId, fact: TicketFact, now: VenueTime) {
         match fact {
-            Fact::Ended { claim, sold, refunded } => self.end(till, claim, sold, refunded, now),
-            Fact::Scanned(grant, scan) => self.scanned(grant, scan, now),
+            TicketFact::Ended { claim, sold, refunded } => self.end(till, claim, sold, refunded, now),
+            TicketFact::Scanned(grant, scan) => self.scanned(grant, scan, now),
         }
     }
 
-    pub fn sync(&mut self, till: TillId, report: Report, now: Now) -> Result<News, Refusal> {
+    pub fn sync(
+        &mut self,
+        till: TillId,
+        report: TicketSyncRequest,
+        now: VenueTime,
+    ) -> Result<TicketSyncResponse, TicketError> {
         self.recognise(till, report.key, now);
         for fact in report.facts {
             self.take_fact(till, fact, now);
         }
         // A version from the future is that of a database which has since been replaced by a backup.
         let known = |version: u64| if version > self.counters.version { 0 } else { version };
-        let (usages_from, allotment) = (known(report.usages), known(report.allotment));
+        let usages_from = known(report.usages);
+        let allotment = known(report.allotment);
         if !report.has_more {
             // A till reports its sales again when it hears of a new run.
             if report.run.map_or(self.informed.contains(&till), |run| run == self.run) {
@@ -84,24 +93,24 @@ impl Venue {
             *acknowledged = usages_from.max(*acknowledged);
             self.take_back(till, allotment, &report.busy, now);
             if report.gate.0 > self.machines[&till].gate.0 {
-                self.machines.or_insert(till, Machine::default).gate = report.gate;
+                self.machines.or_insert(till, VenueMachine::default).gate = report.gate;
             }
         }
         let programme = if report.has_named_taxes { &self.programme } else { &self.earlier_programme };
         if report.programme != programme.version {
-            return Ok(News { programme: Some(programme.clone()), ..News::default() });
+            return Ok(TicketSyncResponse { programme: Some(programme.clone()), ..TicketSyncResponse::default() });
         }
         self.informed.insert(till);
         let machine = &self.machines[&till];
         let changes = self.changes.range((till, usages_from + 1)..=(till, u64::MAX));
         let usages = fitting(changes.clone().map(|(_, id)| &self.usages[id]));
         let seats = || {
-            let mut seats = Allotment::new();
+            let mut seats = SeatAllotment::new();
             let kept = self.allotted(till).filter(|seat| !machine.recalled.contains_key(seat));
             kept.for_each(|(session, seat)| seats.entry(session).or_default().extend([seat]));
             (machine.allotment, seats)
         };
-        Ok(News {
+        Ok(TicketSyncResponse {
             programme: None,
             run: self.run,
             allotment: (report.allotment != machine.allotment).then(seats),

@@ -8,52 +8,53 @@ use domain::ids::ItemCode;
 use domain::loyalty;
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::receipt::account::{BoughtPoints, Load};
-use domain::receipt::{Input, LineTraits, NewLine, ReceiptKind, Tender};
-use domain::refusal::Refusal;
+use domain::receipt::account::{AccountLoad, BoughtPoints};
+use domain::receipt::{LineTraits, NewLine, ReceiptInput, ReceiptKind, Tender};
+use domain::sale_error::SaleError;
 use domain::tender::{TenderKind, Wallet};
 use domain::vat::VatRate;
 use messages::v1::settings::ReceiptText;
 use messages::v1::till::TillError;
 
-use super::Accounts;
-use super::limits::permit_given;
-use crate::books::{Books, refused};
+use super::TillAccounts;
+use super::limits::check_cashier_limits;
 use crate::goods::entered;
 use crate::paying::cash_rounding;
 use crate::receipt_text;
-use crate::store::Changes;
+use crate::store::TillChanges;
+use crate::till_state::{TillState, refused};
 
 /// The item code of such lines; it is not in any catalogue.
 const CODE: &str = "CHANGE";
 
-impl Accounts {
+impl TillAccounts {
     /// Takes `cash` and gives as much of the change in points as the programme allows.
-    pub(crate) async fn keep_change(&self, books: &mut Books, cash: Money) -> Result<(), TillError> {
-        let Some(receipt) = books.receipt() else { return Err(refused(Refusal::NoReceipt)) };
+    pub(crate) async fn keep_change(&self, till_state: &mut TillState, cash: Money) -> Result<(), TillError> {
+        let Some(receipt) = till_state.receipt() else { return Err(refused(SaleError::NoReceipt)) };
         if receipt.opening().kind == ReceiptKind::Return {
-            return Err(refused(Refusal::NotOfAReturn));
+            return Err(refused(SaleError::NotOfAReturn));
         }
-        let number = receipt.customer().map(str::to_owned).ok_or_else(|| refused(Refusal::NoCustomer))?;
-        let Some(programme) = self.burned_by(books) else { return Err(refused(Refusal::NoProgramme)) };
-        let rounding = cash_rounding(books);
+        let number = receipt.customer().map(str::to_owned).ok_or_else(|| refused(SaleError::NoCustomer))?;
+        let Some(programme) = self.burned_by(till_state) else { return Err(refused(SaleError::NoProgramme)) };
+        let rounding = cash_rounding(till_state);
         let change = cash - receipt.due_in_cash(rounding);
         let kept = programme.change_to_points(change);
-        let (money, amount) = kept.ok_or_else(|| refused(Refusal::NoChangeToKeep))?;
-        let day = books.shift()?.business_day;
+        let (money, amount) = kept.ok_or_else(|| refused(SaleError::NoChangeToKeep))?;
+        let day = till_state.shift()?.business_day;
         let expires_on = loyalty::expires_on(&programme.expiry, day, day);
         let points = Some(BoughtPoints { asset: programme.asset, amount, expires_on });
-        let store = books.catalogue.directory().profile(&books.settings.store);
-        let name = receipt_text::change_in_points(books.section::<ReceiptText>().language_at(Some(&store))).to_owned();
-        let load = Some(Load { wallet: Wallet::Points, number, points, valid_until: None });
+        let store = till_state.catalogue.directory().profile(&till_state.settings.store);
+        let name =
+            receipt_text::change_in_points(till_state.section::<ReceiptText>().language_at(Some(&store))).to_owned();
+        let load = Some(AccountLoad { wallet: Wallet::Points, number, points, valid_until: None });
         let traits = LineTraits { no_discount: true, load, ..LineTraits::default() };
         let line = entered(ItemCode(CODE.to_owned()), name, money, Quantity::ONE, VatRate::None);
         let line = Box::new(NewLine { traits, ..line });
         let tender = Tender::new(TenderKind::Cash, cash);
-        let input = Input::KeepChange { tender, rounding, line };
-        books.decide(&input)?;
-        let permitted = permit_given(books, &[]).await?;
-        let records = books.decide(&input)?;
-        books.commit(permitted.and(Changes::of(records))).await
+        let input = ReceiptInput::KeepChange { tender, rounding, line };
+        till_state.decide(&input)?;
+        let permitted = check_cashier_limits(till_state, &[]).await?;
+        let records = till_state.decide(&input)?;
+        till_state.commit(permitted.and(TillChanges::of(records))).await
     }
 }

@@ -5,13 +5,13 @@
 
 use domain::loyalty::gift::{GiftCard, GiftRefusal};
 use domain::money::Money;
-use domain::receipt::account::{Load, Movement, MovementKind, operation_of};
-use domain::receipt::{LineTraits, NewLine, Receipt};
-use domain::refusal::{Facts, Refusal};
+use domain::receipt::account::{AccountLoad, AccountMovement, MovementKind, operation_of};
+use domain::receipt::{LineTraits, NewLine, OpenReceipt};
 use domain::rounding::line_amount;
+use domain::sale_error::{ErrorDetails, SaleError};
 use domain::tender::Wallet;
 use domain::word::word_of;
-use messages::v1::accounts::{DeclineCode, Identified, IdentifyCustomer, Settled};
+use messages::v1::accounts::{DeclineCode, Identification, IdentifyCustomer, ReceiptSettlement};
 use messages::v1::settings::Loyalty;
 use messages::v1::till::TillError;
 use uuid::Uuid;
@@ -20,24 +20,24 @@ use super::COUNTER_DEADLINE;
 use super::authorise::declined;
 use super::identify::look_up;
 use super::witness::recent;
-use crate::books::{Books, refused};
+use crate::till_state::{TillState, refused};
 
 /// Checks a line that is about to be added, and sets the card's last day. Lines of other goods pass.
-pub(crate) async fn check_load(books: &Books, line: &mut NewLine) -> Result<(), TillError> {
+pub(crate) async fn check_load(till_state: &TillState, line: &mut NewLine) -> Result<(), TillError> {
     let Some(load) = line.traits.load.as_mut().filter(|load| load.wallet == Wallet::Gift) else { return Ok(()) };
     let amount = line.amount.unwrap_or_else(|| line_amount(line.price, line.quantity));
-    let mut amounts = books.receipt().map(|receipt| loads_of(receipt, &load.number)).unwrap_or_default();
+    let mut amounts = till_state.receipt().map(|receipt| loads_of(receipt, &load.number)).unwrap_or_default();
     amounts.push(amount);
-    let card = Cards::new(books).await.after_loads(&load.number, &amounts).await?;
+    let card = CardLookup::new(till_state).await.after_loads(&load.number, &amounts).await?;
     load.valid_until = card.and_then(|card| card.valid_until);
     Ok(())
 }
 
 /// Checks all loads of a receipt whose payment begins, or whose prices have changed.
-pub(crate) async fn check_loads(books: &Books, receipt: &Receipt) -> Result<(), TillError> {
-    let loads: Vec<&Load> = receipt.live_lines().filter_map(|line| gift_load(&line.traits)).collect();
+pub(crate) async fn check_loads(till_state: &TillState, receipt: &OpenReceipt) -> Result<(), TillError> {
+    let loads: Vec<&AccountLoad> = receipt.live_lines().filter_map(|line| gift_load(&line.traits)).collect();
     if !loads.is_empty() {
-        let cards = Cards::new(books).await;
+        let cards = CardLookup::new(till_state).await;
         for load in loads {
             cards.after_loads(&load.number, &loads_of(receipt, &load.number)).await?;
         }
@@ -45,60 +45,65 @@ pub(crate) async fn check_loads(books: &Books, receipt: &Receipt) -> Result<(), 
     Ok(())
 }
 
-fn gift_load(traits: &LineTraits) -> Option<&Load> {
+fn gift_load(traits: &LineTraits) -> Option<&AccountLoad> {
     traits.load.as_ref().filter(|load| load.wallet == Wallet::Gift)
 }
 
-fn loads_of(receipt: &Receipt, number: &str) -> Vec<Money> {
+fn loads_of(receipt: &OpenReceipt, number: &str) -> Vec<Money> {
     let lines = receipt.live_lines().filter(|line| gift_load(&line.traits).is_some_and(|load| load.number == number));
     lines.map(|line| line.amount).collect()
 }
 
 /// Looks up the cards of one receipt, all within one deadline.
-struct Cards<'a> {
-    books: &'a Books,
-    recent: Vec<Settled>,
+struct CardLookup<'a> {
+    till_state: &'a TillState,
+    recent: Vec<ReceiptSettlement>,
     until: tokio::time::Instant,
 }
 
-impl<'a> Cards<'a> {
-    async fn new(books: &'a Books) -> Cards<'a> {
-        Cards { books, recent: recent(books, None).await, until: tokio::time::Instant::now() + COUNTER_DEADLINE }
+impl<'a> CardLookup<'a> {
+    async fn new(till_state: &'a TillState) -> CardLookup<'a> {
+        CardLookup {
+            till_state,
+            recent: recent(till_state, None).await,
+            until: tokio::time::Instant::now() + COUNTER_DEADLINE,
+        }
     }
 
     async fn after_loads(&self, number: &str, amounts: &[Money]) -> Result<Option<GiftCard>, TillError> {
-        let day = self.books.shift()?.business_day;
+        let day = self.till_state.shift()?.business_day;
         let card = self.card(number).await?;
-        let rules = &self.books.section::<Loyalty>().gift;
+        let rules = &self.till_state.section::<Loyalty>().gift;
         amounts.iter().try_fold(card, |card, amount| rules.load(card, *amount, day).map(Some)).map_err(broken)
     }
 
     /// `None` if the card was never loaded, as far as can be known now.
     async fn card(&self, number: &str) -> Result<Option<GiftCard>, TillError> {
-        let has_card = |settled: &&Settled| settled.operations.iter().any(|operation| operation.number == number);
-        let own: Vec<Settled> = self.recent.iter().filter(has_card).cloned().collect();
+        let has_card =
+            |settled: &&ReceiptSettlement| settled.operations.iter().any(|operation| operation.number == number);
+        let own: Vec<ReceiptSettlement> = self.recent.iter().filter(has_card).cloned().collect();
         let as_sold_here = as_sold(&own, number);
         let question = IdentifyCustomer { number: number.to_owned(), receipt: None };
         let within = self.until.saturating_duration_since(tokio::time::Instant::now());
-        match look_up(self.books.above.as_ref(), own, &question, within).await {
-            Some(Identified::Customer(customer)) => {
+        match look_up(self.till_state.upstream.as_ref(), own, &question, within).await {
+            Some(Identification::Customer(customer)) => {
                 let wallet = customer.wallets.iter().find(|state| state.wallet == Wallet::Gift);
-                let wallet = wallet.ok_or_else(|| refused(Refusal::NotAGiftCard))?;
+                let wallet = wallet.ok_or_else(|| refused(SaleError::NotAGiftCard))?;
                 let card = GiftCard { balance: wallet.balance, valid_until: wallet.valid_until };
                 Ok((wallet.loaded || wallet.balance.is_positive()).then_some(card))
             }
-            Some(Identified::Declined(no))
+            Some(Identification::Declined(no))
                 if matches!(no.code, DeclineCode::CardBlocked | DeclineCode::AccountClosed) =>
             {
                 Err(declined(&no))
             }
-            Some(Identified::Declined(_)) | None => Ok(as_sold_here),
+            Some(Identification::Declined(_)) | None => Ok(as_sold_here),
         }
     }
 }
 
 /// The card as these receipts left it.
-fn as_sold(receipts: &[Settled], number: &str) -> Option<GiftCard> {
+fn as_sold(receipts: &[ReceiptSettlement], number: &str) -> Option<GiftCard> {
     let all = receipts.iter().flat_map(|settled| &settled.operations);
     all.filter(|operation| operation.wallet == Wallet::Gift && operation.number == number).fold(
         None,
@@ -116,16 +121,16 @@ fn as_sold(receipts: &[Settled], number: &str) -> Option<GiftCard> {
 }
 
 fn broken(rule: GiftRefusal) -> TillError {
-    let facts = Box::new(Facts { amount: rule.limit(), ..Facts::default() });
+    let facts = Box::new(ErrorDetails { amount: rule.limit(), ..ErrorDetails::default() });
     TillError::Refused { code: word_of(&rule).to_owned(), text: rule.to_string(), facts }
 }
 
 /// Leaves the final balance of each card on its last payment. If cards are redeemed only once, takes the remainder.
-pub(super) fn close_payments(books: &Books, movements: &mut Vec<Movement>) {
+pub(super) fn close_payments(till_state: &TillState, movements: &mut Vec<AccountMovement>) {
     for at in 0..movements.len() {
         let Some(left) = movements[at].left.take() else { continue };
         let payment = movements[at].clone();
-        let of_card = |other: &&Movement| {
+        let of_card = |other: &&AccountMovement| {
             (other.kind, other.wallet, other.owner) == (payment.kind, payment.wallet, payment.owner)
         };
         if movements[at + 1..].iter().any(|other| of_card(&other)) {
@@ -133,20 +138,27 @@ pub(super) fn close_payments(books: &Books, movements: &mut Vec<Movement>) {
         }
         let earlier: Money = movements[..at].iter().filter(of_card).map(|other| other.amount).sum();
         let mut left = (left - earlier).max(Money::ZERO);
-        if left.is_positive() && books.section::<Loyalty>().gift.remainder_to_breakage {
-            let (operation, amount) = (operation_of(Uuid::now_v7()), std::mem::take(&mut left));
-            movements.push(Movement { operation, kind: MovementKind::TakeBack, amount, lots: Vec::new(), ..payment });
+        if left.is_positive() && till_state.section::<Loyalty>().gift.remainder_to_breakage {
+            let operation = operation_of(Uuid::now_v7());
+            let amount = std::mem::take(&mut left);
+            movements.push(AccountMovement {
+                operation,
+                kind: MovementKind::TakeBack,
+                amount,
+                lots: Vec::new(),
+                ..payment
+            });
         }
         movements[at].left = Some(left);
     }
 }
 
 /// Money that is refunded to an expired card gets a new term, or the customer would lose both goods and money.
-pub(super) fn renew_refunds(books: &Books, movements: &mut [Movement]) {
-    let Ok(day) = books.shift().map(|shift| shift.business_day) else { return };
+pub(super) fn renew_refunds(till_state: &TillState, movements: &mut [AccountMovement]) {
+    let Ok(day) = till_state.shift().map(|shift| shift.business_day) else { return };
     let refunds = movements.iter_mut().filter(|back| (back.kind, back.wallet) == (MovementKind::PutBack, Wallet::Gift));
     for lot in refunds.flat_map(|back| &mut back.lots).filter(|lot| lot.expires_on.is_some_and(|last| last < day)) {
-        let days = books.section::<Loyalty>().gift.valid_days;
+        let days = till_state.section::<Loyalty>().gift.valid_days;
         lot.expires_on = days.and_then(|days| day.checked_add_days(chrono::Days::new(days.into())));
     }
 }

@@ -4,45 +4,50 @@
 //! on the same business day resets them. Beyond a limit a supervisor must approve each receipt before any money moves.
 
 use domain::loyalty::limits;
-use domain::receipt::account::Movement;
-use domain::receipt::{Receipt, State};
-use domain::rights::Asked;
+use domain::receipt::account::AccountMovement;
+use domain::receipt::{OpenReceipt, ReceiptState};
+use domain::rights::RightRequest;
 use messages::v1::settings::Loyalty;
 use messages::v1::till::TillError;
 
 use super::gift::check_loads;
-use crate::books::Books;
-use crate::store::Changes;
+use crate::store::TillChanges;
+use crate::till_state::TillState;
 
 /// Checks the open receipt, with the movements `settles`, against the limits and the rules of gift cards as payment
 /// begins. Its lines cannot change after that.
-pub(crate) async fn permit_given(books: &mut Books, settles: &[Movement]) -> Result<Changes, TillError> {
-    match books.receipt().filter(|receipt| *receipt.state() == State::Open).cloned() {
-        Some(receipt) => permit_given_by(books, &receipt, settles).await,
-        None => Ok(Changes::default()),
+pub(crate) async fn check_cashier_limits(
+    till_state: &mut TillState,
+    settles: &[AccountMovement],
+) -> Result<TillChanges, TillError> {
+    match till_state.receipt().filter(|receipt| *receipt.state() == ReceiptState::Open).cloned() {
+        Some(receipt) => check_cashier_limits_of(till_state, &receipt, settles).await,
+        None => Ok(TillChanges::default()),
     }
 }
 
 /// The same check for a receipt that is not stored yet.
-pub(crate) async fn permit_given_by(
-    books: &mut Books,
-    receipt: &Receipt,
-    settles: &[Movement],
-) -> Result<Changes, TillError> {
-    let (operator, given) = (&receipt.opening().operator, limits::given_by(receipt, settles));
+pub(crate) async fn check_cashier_limits_of(
+    till_state: &mut TillState,
+    receipt: &OpenReceipt,
+    settles: &[AccountMovement],
+) -> Result<TillChanges, TillError> {
+    let operator = &receipt.opening().operator;
+    let given = limits::cashier_operations(receipt, settles);
     if given.is_empty() {
-        return Ok(Changes::default());
+        return Ok(TillChanges::default());
     }
-    check_loads(books, receipt).await?;
-    let day = books.shift()?.business_day;
-    let loyalty = books.section::<Loyalty>();
-    let (mut so_far, mut reached) = (books.desk().given_on(day, operator), None);
+    check_loads(till_state, receipt).await?;
+    let day = till_state.shift()?.business_day;
+    let loyalty = till_state.section::<Loyalty>();
+    let mut so_far = till_state.status().credited_on(day, operator);
+    let mut reached = None;
     for operation in given {
         reached = reached.or(limits::within(&loyalty.cashier, &so_far, operation).err());
         so_far = so_far.and(operation);
     }
-    let Some(reached) = reached else { return Ok(Changes::default()) };
-    tracing::info!(till = %books.settings.till, %operator, %reached, "a daily limit on account credits is exceeded");
+    let Some(reached) = reached else { return Ok(TillChanges::default()) };
+    tracing::info!(till = %till_state.settings.till, %operator, %reached, "a daily limit on account credits is exceeded");
     let limits::SoFar { put_back, gift_load, operations } = so_far;
-    books.permit(Asked::Given { put_back, gift_load, operations }).await
+    till_state.permit(RightRequest::Given { put_back, gift_load, operations }).await
 }

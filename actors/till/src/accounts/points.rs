@@ -1,11 +1,11 @@
 //! Applies the loyalty programmes to one receipt: how many points may be redeemed, and how many it earns.
 
 use chrono::{NaiveDate, NaiveTime};
-use domain::loyalty::{self, Award, Facts, Given, Line as Goods, Programme, phone};
+use domain::loyalty::{self, Award, CustomerFacts, LoyaltyLine, LoyaltyProgramme, PastAward, phone};
 use domain::money::Money;
-use domain::receipt::account::{Burn, BurnPart, KnownCustomer, Lot, Movement, MovementKind, operation_of};
-use domain::receipt::{Input, Line, Receipt, ReceiptKind};
-use domain::refusal::Refusal;
+use domain::receipt::account::{AccountMovement, BurnPart, KnownCustomer, Lot, MovementKind, Redemption, operation_of};
+use domain::receipt::{Line, OpenReceipt, ReceiptInput, ReceiptKind};
+use domain::sale_error::SaleError;
 use domain::tender::{TenderKind, Wallet};
 use messages::v1::receipt::{AwardedPoints, ReceiptPoints};
 use messages::v1::till::{TillError, TillReply};
@@ -14,126 +14,135 @@ use uuid::Uuid;
 
 use super::authorise::ask;
 use super::gift::{close_payments, renew_refunds};
-use super::{Accounts, programmes};
-use crate::books::{Books, refused};
+use super::{TillAccounts, programmes};
+use crate::till_state::{TillState, refused};
 
 /// More points than anybody has: used to find what the rules allow regardless of the balance.
 const ANY: Money = loyalty::POINTS_MAX;
 
-impl Accounts {
+impl TillAccounts {
     /// Redeems points against the lines once the account approves. `None` redeems as many as are available and allowed.
     pub(crate) async fn burn(
         &mut self,
-        books: &mut Books,
+        till_state: &mut TillState,
         points: Option<Money>,
         pin: Option<&str>,
     ) -> Result<TillReply, TillError> {
-        books.may_sell()?;
-        let Some(receipt) = books.receipt() else { return Err(refused(Refusal::NoReceipt)) };
+        till_state.may_sell()?;
+        let Some(receipt) = till_state.receipt() else { return Err(refused(SaleError::NoReceipt)) };
         if receipt.opening().kind == ReceiptKind::Return {
-            return Err(refused(Refusal::NotOfAReturn));
+            return Err(refused(SaleError::NotOfAReturn));
         }
         receipt.may_burn().map_err(refused)?;
-        let number = receipt.customer().map(str::to_owned).ok_or_else(|| refused(Refusal::NoCustomer))?;
-        let Some(programme) = self.burned_by(books) else { return Err(refused(Refusal::NoProgramme)) };
+        let number = receipt.customer().map(str::to_owned).ok_or_else(|| refused(SaleError::NoCustomer))?;
+        let Some(programme) = self.burned_by(till_state) else { return Err(refused(SaleError::NoProgramme)) };
         let goods = goods_to_burn(receipt);
         let rule = &programme.burn;
-        let max = loyalty::burn_max(rule, &goods, self.left_by_exchange(books)?);
+        let max = loyalty::burn_max(rule, &goods, self.left_by_exchange(till_state)?);
         let points_max = rule.points_for(max);
         if !max.is_positive() {
-            return Err(refused(Refusal::NothingToBurn));
+            return Err(refused(SaleError::NothingToBurn));
         }
         let (amount, up_to) = points.map_or((points_max, true), |points| (points, false));
         if !amount.is_positive() {
-            return Err(refused(Refusal::AmountNotPositive));
+            return Err(refused(SaleError::AmountNotPositive));
         }
         if amount > points_max {
-            return Err(refused(Refusal::BurnTooMuch { max: points_max }));
+            return Err(refused(SaleError::BurnTooMuch { max: points_max }));
         }
-        let yes = self.authorise(books, ask(Wallet::Points, programme.asset, number, amount, up_to), pin).await?;
-        let asked = books.receipt().and_then(|receipt| receipt.account_asked().cloned());
+        let yes = self.authorise(till_state, ask(Wallet::Points, programme.asset, number, amount, up_to), pin).await?;
+        let asked = till_state.receipt().and_then(|receipt| receipt.account_request().cloned());
         let money = rule.money_for(yes.movement.amount).min(max);
         let parts = match loyalty::spread_burn(rule, &goods, money) {
             Ok(parts) => parts,
             Err(refusal) => {
                 tracing::warn!(%refusal, "cannot apply the approved points to the lines");
                 if let Some(asked) = asked {
-                    self.refuse(books, &asked, "not_used".to_owned(), true).await?;
+                    self.refuse(till_state, &asked, "not_used".to_owned(), true).await?;
                 }
-                return Err(refused(Refusal::NothingToBurn));
+                return Err(refused(SaleError::NothingToBurn));
             }
         };
-        let lines = books.receipt().into_iter().flat_map(Receipt::live_lines).map(|line| line.number);
+        let lines = till_state.receipt().into_iter().flat_map(OpenReceipt::live_lines).map(|line| line.number);
         let parts = lines.zip(parts).filter(|(_, amount)| amount.is_positive());
         let parts = parts.map(|(line, amount)| BurnPart { line, amount }).collect();
-        let taken = yes.taken();
-        books.record(&Input::Burn(Box::new(Burn { taken: yes.movement, parts }))).await?;
-        Ok(TillReply { taken: Some(taken), ..books.due_reply() })
+        let taken = yes.account_debit();
+        till_state.record(&ReceiptInput::Burn(Box::new(Redemption { taken: yes.movement, parts }))).await?;
+        Ok(TillReply { taken: Some(taken), ..till_state.due_reply() })
     }
 
     /// In an exchange the return closes after the sale, so the store does not know yet that it takes points back.
-    fn left_by_exchange(&self, books: &Books) -> Result<Money, TillError> {
-        if self.exchanged(books).iter().all(|movement| movement.kind != MovementKind::TakeBack) {
+    fn left_by_exchange(&self, till_state: &TillState) -> Result<Money, TillError> {
+        if self.exchanged(till_state).iter().all(|movement| movement.kind != MovementKind::TakeBack) {
             return Ok(ANY);
         }
-        self.points_after(books, &[]).ok_or_else(|| refused(Refusal::AccountsUnreachable))
+        self.points_after(till_state, &[]).ok_or_else(|| refused(SaleError::AccountsUnreachable))
     }
 
     /// What the goods that come back in an exchange do to the accounts of the open sale's customer.
-    fn exchanged(&self, books: &Books) -> Vec<Movement> {
-        let mut movements = books.coming_back().map(|back| back.receipt.movements()).unwrap_or_default();
-        if let Some(customer) = self.customer_here(books) {
+    fn exchanged(&self, till_state: &TillState) -> Vec<AccountMovement> {
+        let mut movements = till_state.coming_back().map(|back| back.receipt.movements()).unwrap_or_default();
+        if let Some(customer) = self.customer_here(till_state) {
             movements.retain(|back| back.owner == customer.owner || phone::same(&back.number, &customer.number));
         }
         movements
     }
 
     /// The programme in which the customer has points; until the store has answered, the first programme.
-    pub(super) fn burned_by(&self, books: &Books) -> Option<Programme> {
-        let programmes = programmes(books);
-        let has = |programme: &&Programme| self.wallet_known(books, Wallet::Points, Some(programme.asset)).is_some();
+    pub(super) fn burned_by(&self, till_state: &TillState) -> Option<LoyaltyProgramme> {
+        let programmes = programmes(till_state);
+        let has = |programme: &&LoyaltyProgramme| {
+            self.wallet_known(till_state, Wallet::Points, Some(programme.asset)).is_some()
+        };
         programmes.iter().find(has).or(programmes.first()).cloned()
     }
 
     /// The most points that can be redeemed on the open receipt, as far as the till knows.
-    fn points_max(&self, books: &Books) -> Money {
-        let Some(receipt) = books.receipt().filter(|receipt| receipt.may_burn().is_ok()) else {
+    fn points_max(&self, till_state: &TillState) -> Money {
+        let Some(receipt) = till_state.receipt().filter(|receipt| receipt.may_burn().is_ok()) else {
             return Money::ZERO;
         };
-        let (Some(programme), Some(customer)) = (self.burned_by(books), self.customer_here(books)) else {
+        let (Some(programme), Some(customer)) = (self.burned_by(till_state), self.customer_here(till_state)) else {
             return Money::ZERO;
         };
-        let Some(wallet) = self.wallet_known(books, Wallet::Points, Some(programme.asset)) else { return Money::ZERO };
+        let Some(wallet) = self.wallet_known(till_state, Wallet::Points, Some(programme.asset)) else {
+            return Money::ZERO;
+        };
         let available = if customer.online { wallet.balance } else { wallet.here };
-        let available = available.min(self.left_by_exchange(books).unwrap_or_default());
+        let available = available.min(self.left_by_exchange(till_state).unwrap_or_default());
         let rule = &programme.burn;
         rule.points_for(loyalty::burn_max(rule, &goods_to_burn(receipt), available)).min(available)
     }
 
     /// What the cashier sees of the customer's account.
-    pub(crate) fn shown(&self, books: &Books, receipt: &Receipt) -> CustomerAccount {
-        let awards = earns(books, receipt).into_iter().flat_map(|(_, awards)| awards);
+    pub(crate) fn customer_view(&self, till_state: &TillState, receipt: &OpenReceipt) -> CustomerAccount {
+        let awards = earns(till_state, receipt).into_iter().flat_map(|(_, awards)| awards);
         CustomerAccount {
-            known: self.customer_known(books).cloned(),
+            known: self.customer_known(till_state).cloned(),
             asking: self.is_asking_who(),
-            points_max: self.points_max(books),
+            points_max: self.points_max(till_state),
             burned: receipt.burn().map_or(Money::ZERO, |burn| burn.taken.amount),
             earns: awards.filter(|award| award.to.is_none()).map(|award| award.amount).sum(),
         }
     }
 
     /// All account movements that closing the receipt makes.
-    pub(crate) fn movements(&self, books: &Books, receipt: &Receipt) -> (Vec<Movement>, Option<Box<ReceiptPoints>>) {
+    pub(crate) fn movements(
+        &self,
+        till_state: &TillState,
+        receipt: &OpenReceipt,
+    ) -> (Vec<AccountMovement>, Option<Box<ReceiptPoints>>) {
         let mut movements = receipt.movements();
-        let sum = |movements: &[Movement], kind| -> Money {
-            let of_points = |movement: &&Movement| is_own_points(movement) && movement.kind == kind;
+        let sum = |movements: &[AccountMovement], kind| -> Money {
+            let of_points = |movement: &&AccountMovement| is_own_points(movement) && movement.kind == kind;
             movements.iter().filter(of_points).map(|movement| movement.amount).sum()
         };
-        let (burned, put_back) = (sum(&movements, MovementKind::Spend), sum(&movements, MovementKind::PutBack));
+        let burned = sum(&movements, MovementKind::Spend);
+        let put_back = sum(&movements, MovementKind::PutBack);
         let taken_back = sum(&movements, MovementKind::TakeBack);
-        let (given, points) = given(books, receipt);
-        close_payments(books, &mut movements);
-        renew_refunds(books, &mut movements);
+        let (given, points) = given(till_state, receipt);
+        close_payments(till_state, &mut movements);
+        renew_refunds(till_state, &mut movements);
         movements.extend(given);
         let kept = kept_for_points(receipt);
         let moves = !(burned + put_back + taken_back + kept).is_zero();
@@ -142,16 +151,17 @@ impl Accounts {
             points.earned += taken_back;
             points.burned = burned + put_back;
             points.kept = kept;
-            points.balance = self.points_after(books, &movements);
+            points.balance = self.points_after(till_state, &movements);
         }
         (movements, points)
     }
 
     /// The points that the customer has after these movements and any exchange. `None` if the store has not answered.
-    fn points_after(&self, books: &Books, movements: &[Movement]) -> Option<Money> {
-        let (asset, day) = (self.burned_by(books)?.asset, books.shift().ok()?.business_day);
-        let before = self.wallet_known(books, Wallet::Points, Some(asset))?;
-        let exchanged = self.exchanged(books);
+    fn points_after(&self, till_state: &TillState, movements: &[AccountMovement]) -> Option<Money> {
+        let asset = self.burned_by(till_state)?.asset;
+        let day = till_state.shift().ok()?.business_day;
+        let before = self.wallet_known(till_state, Wallet::Points, Some(asset))?;
+        let exchanged = self.exchanged(till_state);
         let own =
             movements.iter().chain(&exchanged).filter(|movement| is_own_points(movement) && movement.asset == asset);
         let changes = own.map(|movement| match movement.kind {
@@ -167,20 +177,21 @@ impl Accounts {
 }
 
 /// Points of the receipt's customer. Those of the referrer have no number.
-fn is_own_points(movement: &Movement) -> bool {
+fn is_own_points(movement: &AccountMovement) -> bool {
     movement.wallet == Wallet::Points && !movement.number.is_empty()
 }
 
 /// What the receipt earns as it stands.
-fn earns(books: &Books, receipt: &Receipt) -> Vec<(Programme, Vec<Award>)> {
+fn earns(till_state: &TillState, receipt: &OpenReceipt) -> Vec<(LoyaltyProgramme, Vec<Award>)> {
     if receipt.opening().kind == ReceiptKind::Return || receipt.customer().is_none() {
         return Vec::new();
     }
-    let Ok(shift) = books.shift() else { return Vec::new() };
-    let known = receipt.known().cloned().unwrap_or_default();
-    let (day, at) = (shift.business_day, books.now().time());
-    let goods: Vec<Goods> = receipt.live_lines().map(|line| goods(line, false)).collect();
-    let programmes = programmes(books).into_iter();
+    let Ok(shift) = till_state.shift() else { return Vec::new() };
+    let known = receipt.known_customer().cloned().unwrap_or_default();
+    let day = shift.business_day;
+    let at = till_state.now().time();
+    let goods: Vec<LoyaltyLine> = receipt.live_lines().map(|line| goods(line, false)).collect();
+    let programmes = programmes(till_state).into_iter();
     let earned = programmes.map(|programme| {
         let facts = facts(&known, programme.asset, day, at);
         let awards = loyalty::earn(&programme, &goods, &facts);
@@ -190,13 +201,13 @@ fn earns(books: &Books, receipt: &Receipt) -> Vec<(Programme, Vec<Award>)> {
 }
 
 /// The credits that closing a sale makes: gift card loads and earned points.
-fn given(books: &Books, receipt: &Receipt) -> (Vec<Movement>, Option<Box<ReceiptPoints>>) {
-    let mut movements: Vec<Movement> = receipt.live_lines().filter_map(load).collect();
+fn given(till_state: &TillState, receipt: &OpenReceipt) -> (Vec<AccountMovement>, Option<Box<ReceiptPoints>>) {
+    let mut movements: Vec<AccountMovement> = receipt.live_lines().filter_map(load).collect();
     if receipt.opening().kind == ReceiptKind::Return {
         movements.clear();
     }
     let Some(number) = receipt.customer() else { return (movements, None) };
-    let known = receipt.known().cloned().unwrap_or_default();
+    let known = receipt.known_customer().cloned().unwrap_or_default();
     let mut points = ReceiptPoints {
         tier: known.tier,
         birthday: known.birthday,
@@ -204,7 +215,7 @@ fn given(books: &Books, receipt: &Receipt) -> (Vec<Movement>, Option<Box<Receipt
         referred_by: known.referred_by,
         ..ReceiptPoints::default()
     };
-    for (programme, awards) in earns(books, receipt) {
+    for (programme, awards) in earns(till_state, receipt) {
         for award in awards {
             let movement = earned(&award, programme.asset, number, known.owner);
             if award.to.is_none() {
@@ -223,11 +234,11 @@ fn given(books: &Books, receipt: &Receipt) -> (Vec<Movement>, Option<Box<Receipt
 }
 
 /// The facts that determine how much a customer earns in one programme.
-fn facts(known: &KnownCustomer, asset: u32, day: NaiveDate, at: NaiveTime) -> Facts {
+fn facts(known: &KnownCustomer, asset: u32, day: NaiveDate, at: NaiveTime) -> CustomerFacts {
     let given = known.given_by(asset);
     let earned = given.and_then(|given| given.earned).filter(|(earned_on, _)| *earned_on == day);
     let campaigns = given.iter().flat_map(|given| &given.campaigns);
-    Facts {
+    CustomerFacts {
         day,
         at,
         tier: known.tier.clone(),
@@ -235,24 +246,24 @@ fn facts(known: &KnownCustomer, asset: u32, day: NaiveDate, at: NaiveTime) -> Fa
         first_purchase: known.first_purchase,
         referred_by: known.referred_by,
         earned_today: earned.map_or(Money::ZERO, |(_, points)| points),
-        given: campaigns.map(|(campaign, day)| Given { campaign: *campaign, day: *day }).collect(),
+        given: campaigns.map(|(campaign, day)| PastAward { campaign: *campaign, day: *day }).collect(),
     }
 }
 
 /// The part of a refund that is withheld for points already spent.
-fn kept_for_points(receipt: &Receipt) -> Money {
+fn kept_for_points(receipt: &OpenReceipt) -> Money {
     let tenders = receipt.tenders().iter().filter(|tender| tender.kind == TenderKind::Points);
     let returns = receipt.opening().kind == ReceiptKind::Return && receipt.opening().of.is_some();
     if returns { tenders.map(|tender| tender.amount).sum() } else { Money::ZERO }
 }
 
 /// The lines as the redemption rules see them. Points are a discount, so lines that allow no discount are excluded.
-fn goods_to_burn(receipt: &Receipt) -> Vec<Goods> {
+fn goods_to_burn(receipt: &OpenReceipt) -> Vec<LoyaltyLine> {
     receipt.live_lines().map(|line| goods(line, line.traits.no_discount)).collect()
 }
 
-fn goods(line: &Line, excluded: bool) -> Goods {
-    Goods {
+fn goods(line: &Line, excluded: bool) -> LoyaltyLine {
+    LoyaltyLine {
         code: line.code.clone(),
         group: line.traits.group.clone(),
         quantity: line.quantity,
@@ -262,13 +273,13 @@ fn goods(line: &Line, excluded: bool) -> Goods {
     }
 }
 
-fn load(line: &Line) -> Option<Movement> {
+fn load(line: &Line) -> Option<AccountMovement> {
     let load = line.traits.load.as_ref().filter(|_| line.amount.is_positive())?;
     let operation = operation_of(Uuid::now_v7());
     let amount = load.points.map_or(line.amount, |bought| bought.amount);
     let expires_on = load.points.map_or(load.valid_until, |bought| bought.expires_on);
     let lot = Lot { origin: operation, amount, activates_on: None, expires_on, campaign: 0 };
-    Some(Movement {
+    Some(AccountMovement {
         operation,
         kind: MovementKind::Load,
         owner: 0,
@@ -283,7 +294,7 @@ fn load(line: &Line) -> Option<Movement> {
     })
 }
 
-fn earned(award: &Award, asset: u32, number: &str, owner: u64) -> Movement {
+fn earned(award: &Award, asset: u32, number: &str, owner: u64) -> AccountMovement {
     let operation = operation_of(Uuid::now_v7());
     let lot = Lot {
         origin: operation,
@@ -292,7 +303,7 @@ fn earned(award: &Award, asset: u32, number: &str, owner: u64) -> Movement {
         expires_on: award.expires_on,
         campaign: award.campaign,
     };
-    Movement {
+    AccountMovement {
         operation,
         kind: MovementKind::Earn,
         owner: award.to.unwrap_or(owner),

@@ -2,14 +2,14 @@
 
 use actix::Message;
 use link::requests::RELEASE;
-use messages::v1::accounts::{Authorisation, DeclineCode, Declined, Release};
+use messages::v1::accounts::{Authorisation, DeclineCode, Declined, ReleaseHold};
 use uuid::Uuid;
 
-use super::{Accounts, BACKGROUND_DEADLINE};
-use crate::above::ask;
-use crate::books::Books;
-use crate::desk::Record;
-use crate::store::Changes;
+use super::{BACKGROUND_DEADLINE, TillAccounts};
+use crate::store::TillChanges;
+use crate::till_state::TillState;
+use crate::till_status::JournalRecord;
+use crate::upstream::ask;
 
 /// Most holds released in one batch.
 const BATCH_MAX: usize = 16;
@@ -23,40 +23,40 @@ pub(crate) struct Released {
     pub(crate) operations: Vec<Uuid>,
 }
 
-impl Accounts {
-    pub(crate) fn release_held(&mut self, books: &Books) {
-        let waiting: Vec<Uuid> = books.desk().releases.iter().copied().take(BATCH_MAX).collect();
+impl TillAccounts {
+    pub(crate) fn release_held(&mut self, till_state: &TillState) {
+        let waiting: Vec<Uuid> = till_state.status().releases.iter().copied().take(BATCH_MAX).collect();
         if waiting.is_empty() || self.releasing.get() {
             return;
         }
-        let Some((scope, above)) = self.beside(books) else { return };
+        let Some((scope, upstream)) = self.background_link(till_state) else { return };
         let releasing = self.releasing.clone();
         releasing.set(true);
         let me = scope.me::<Released>();
         scope.spawn(async move {
             let mut operations = Vec::new();
             for operation in waiting {
-                match ask(Some(&above), RELEASE, &Release { operation }, BACKGROUND_DEADLINE).await {
+                match ask(Some(&upstream), RELEASE, &ReleaseHold { operation }, BACKGROUND_DEADLINE).await {
                     Some(answer) if is_final(&answer) => operations.push(operation),
                     _ => break,
                 }
             }
             releasing.set(false);
             if !operations.is_empty() {
-                me.nudge(Released { operations });
+                me.tell_lossy(Released { operations });
             }
         });
     }
 
-    pub(crate) async fn released(&mut self, books: &mut Books, operations: Vec<Uuid>) {
-        let waits = |operation: &Uuid| books.desk().releases.contains(operation);
-        let records: Vec<Record> =
-            operations.into_iter().filter(waits).map(|operation| Record::ReleaseHeard { operation }).collect();
+    pub(crate) async fn released(&mut self, till_state: &mut TillState, operations: Vec<Uuid>) {
+        let waits = |operation: &Uuid| till_state.status().releases.contains(operation);
+        let records: Vec<JournalRecord> =
+            operations.into_iter().filter(waits).map(|operation| JournalRecord::ReleaseHeard { operation }).collect();
         if records.is_empty() {
             return;
         }
-        match books.commit(Changes::of(records)).await {
-            Ok(()) => self.release_held(books),
+        match till_state.commit(TillChanges::of(records)).await {
+            Ok(()) => self.release_held(till_state),
             Err(error) => tracing::warn!(%error, "cannot store the confirmed releases"),
         }
     }

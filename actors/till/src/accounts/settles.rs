@@ -8,31 +8,31 @@
 
 use std::collections::BTreeMap;
 
-use domain::loyalty::{self, Award, Clawback, Facts, Line as Goods, Programme, Sold, phone};
+use domain::loyalty::{self, Award, Clawback, CustomerFacts, LoyaltyLine, LoyaltyProgramme, OriginalLine, phone};
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::receipt::account::{Lot, Movement, MovementKind, operation_of, points_of};
-use domain::receipt::{Event, Input, Receipt, ReceiptKind, State, Tender};
-use domain::refusal::Refusal;
+use domain::receipt::account::{AccountMovement, Lot, MovementKind, operation_of, points_of};
+use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptInput, ReceiptKind, ReceiptState, Tender};
+use domain::sale_error::SaleError;
 use domain::tender::{TenderKind, Wallet};
-use messages::v1::accounts::{AccountOperation, Customer};
+use messages::v1::accounts::{AccountOperation, IdentifiedCustomer};
 use messages::v1::receipt::{FoundReceipt, Receipt as Sale, ReceiptLine};
 use messages::v1::requests::SaleBy;
 use messages::v1::settings::Loyalty;
 use messages::v1::till::TillError;
 use uuid::Uuid;
 
-use super::Accounts;
-use crate::books::{Books, not_read, refused};
-use crate::desk::Record;
-use crate::finding::{ask_above, sale};
-use crate::store::{self, Changes};
+use super::TillAccounts;
+use crate::finding::{ask_upstream, sale};
+use crate::store::{self, TillChanges};
+use crate::till_state::{TillState, not_read, refused};
+use crate::till_status::JournalRecord;
 use crate::wire::{self, returned};
 
 /// What a return does to points; stored before any money is refunded.
 #[derive(Debug, Default)]
-pub(crate) struct Settling {
-    pub(crate) movements: Vec<Movement>,
+pub(crate) struct PointsSettlement {
+    pub(crate) movements: Vec<AccountMovement>,
     /// Money withheld from the refund for points already spent.
     pub(crate) kept: Money,
 }
@@ -40,17 +40,22 @@ pub(crate) struct Settling {
 /// What `receipt`, a return of the sale `found`, does to points. `customer` is the head office's current data. Without
 /// it, and for goods sold on this business day, no money is withheld: the customer may well have the points, so all of
 /// them are clawed back, and any shortfall becomes a debt whatever the programme says.
-pub(crate) fn settles(books: &Books, receipt: &Receipt, found: &FoundReceipt, customer: Option<&Customer>) -> Settling {
+pub(crate) fn settles(
+    till_state: &TillState,
+    receipt: &OpenReceipt,
+    found: &FoundReceipt,
+    customer: Option<&IdentifiedCustomer>,
+) -> PointsSettlement {
     let now = coming_back(receipt);
-    let mut settling = Settling::default();
+    let mut settling = PointsSettlement::default();
     settling.movements.extend(points_back(found, &now));
     let mut available: BTreeMap<u32, Money> = customer.map(points_of_customer).unwrap_or_default();
     for movement in &settling.movements {
         available.entry(movement.asset).and_modify(|there_is| *there_is += movement.amount);
     }
     let mut refund = receipt.total();
-    for (programme, mut movement) in earned_back(books, found, &now) {
-        let there_is = available.get_mut(&movement.asset).filter(|_| may_be_spent(books, &movement));
+    for (programme, mut movement) in earned_back(till_state, found, &now) {
+        let there_is = available.get_mut(&movement.asset).filter(|_| may_be_spent(till_state, &movement));
         if let Some(there_is) = there_is {
             let taken = loyalty::settle(&programme, movement.amount, *there_is, refund);
             *there_is -= taken.points;
@@ -65,55 +70,63 @@ pub(crate) fn settles(books: &Books, receipt: &Receipt, found: &FoundReceipt, cu
 }
 
 /// Points that are not active yet cannot have been spent, and another customer's points do not affect this refund.
-fn may_be_spent(books: &Books, taken: &Movement) -> bool {
-    let day = books.shift().ok().map(|shift| shift.business_day);
+fn may_be_spent(till_state: &TillState, taken: &AccountMovement) -> bool {
+    let day = till_state.shift().ok().map(|shift| shift.business_day);
     let active = |lot: &Lot| day.is_none_or(|day| lot.is_active(day));
     !taken.number.is_empty() && (taken.lots.is_empty() || taken.lots.iter().any(active))
 }
 
 /// [`settles`] for the open return. Empty once the refund has begun.
-pub(crate) async fn settling(books: &Books, accounts: &mut Accounts, found: &FoundReceipt) -> Settling {
-    let begins = |receipt: &&Receipt| *receipt.state() == State::Open && receipt.opening().kind == ReceiptKind::Return;
-    if books.receipt().filter(begins).is_none() {
-        return Settling::default();
+pub(crate) async fn settling(
+    till_state: &TillState,
+    accounts: &mut TillAccounts,
+    found: &FoundReceipt,
+) -> PointsSettlement {
+    let begins = |receipt: &&OpenReceipt| {
+        *receipt.state() == ReceiptState::Open && receipt.opening().kind == ReceiptKind::Return
+    };
+    if till_state.receipt().filter(begins).is_none() {
+        return PointsSettlement::default();
     }
-    let customer = accounts.owner_of(books, found).await;
-    let receipt = books.receipt();
-    receipt.map(|receipt| settles(books, receipt, found, customer.as_ref())).unwrap_or_default()
+    let customer = accounts.owner_of(till_state, found).await;
+    let receipt = till_state.receipt();
+    receipt.map(|receipt| settles(till_state, receipt, found, customer.as_ref())).unwrap_or_default()
 }
 
 /// Commits the movements, and a points tender for the money withheld.
-pub(crate) async fn settle(books: &mut Books, settling: Settling) -> Result<(), TillError> {
-    let Settling { movements, kept } = settling;
+pub(crate) async fn settle(till_state: &mut TillState, settling: PointsSettlement) -> Result<(), TillError> {
+    let PointsSettlement { movements, kept } = settling;
     // The lines that moved points may have been voided since a refund failed.
-    let replaces = books.receipt().is_some_and(|back| *back.state() == State::Open && !back.movements().is_empty());
+    let replaces =
+        till_state.receipt().is_some_and(|back| *back.state() == ReceiptState::Open && !back.movements().is_empty());
     if movements.is_empty() && kept.is_zero() && !replaces {
         return Ok(());
     }
-    let mut records = books.decide(&Input::Settle(movements))?;
+    let mut records = till_state.decide(&ReceiptInput::Settle(movements))?;
     if kept.is_positive() {
         let tender = Tender::new(TenderKind::Points, kept);
-        records.extend(books.decide(&Input::Tender { tender, rounding: None })?);
+        records.extend(till_state.decide(&ReceiptInput::Tender { tender, rounding: None })?);
     }
-    books.commit(Changes::of(records)).await
+    till_state.commit(TillChanges::of(records)).await
 }
 
 /// What the paid return does to points once `line` and its deposits are taken out; to be committed with their removal.
 /// `None` if the open receipt is no return that moves points. Fails if the sale cannot be read.
-pub(crate) async fn settled_without(books: &Books, line: u32) -> Result<Option<Record>, TillError> {
-    let Some(receipt) = books.receipt() else { return Ok(None) };
+pub(crate) async fn settled_without(till_state: &TillState, line: u32) -> Result<Option<JournalRecord>, TillError> {
+    let Some(receipt) = till_state.receipt() else { return Ok(None) };
     let mut settled = receipt.movements();
     settled.retain(|moved| moved.wallet == Wallet::Points);
     let Some(of) = receipt.opening().of.filter(|_| !settled.is_empty()) else { return Ok(None) };
-    let found = sale(books, of).await?;
+    let found = sale(till_state, of).await?;
     let mut after = receipt.clone();
     for out in receipt.live_lines().filter(|out| out.number == line || out.traits.deposit_of == Some(line)) {
-        after.apply(&Event::LineVoided { line: out.number });
+        after.apply(&ReceiptEvent::LineVoided { line: out.number });
     }
-    let (before, now) = (earned_back(books, &found, &coming_back(receipt)), coming_back(&after));
+    let before = earned_back(till_state, &found, &coming_back(receipt));
+    let now = coming_back(&after);
     let mut movements = Vec::from_iter(points_back(&found, &now));
-    for (programme, mut movement) in earned_back(books, &found, &now) {
-        let of_award = |moved: &Movement| (moved.of == movement.of).then_some(moved.amount);
+    for (programme, mut movement) in earned_back(till_state, &found, &now) {
+        let of_award = |moved: &AccountMovement| (moved.of == movement.of).then_some(moved.amount);
         let wanted: Money = before.iter().filter_map(|(_, moved)| of_award(moved)).sum();
         let taken: Money = settled.iter().filter_map(of_award).sum();
         // The money withheld stays withheld, so the points that it paid for are not taken as well.
@@ -122,17 +135,21 @@ pub(crate) async fn settled_without(books: &Books, line: u32) -> Result<Option<R
         movement.lots = Lot::last(&movement.lots, Money::ZERO, movement.amount);
         movements.extend(Some(movement).filter(|movement| movement.amount.is_positive()));
     }
-    Ok(Some(Record::Receipt(Event::AccountsSettled { movements })))
+    Ok(Some(JournalRecord::Receipt(ReceiptEvent::AccountsSettled { movements })))
 }
 
-fn earned_back(books: &Books, found: &FoundReceipt, now: &BTreeMap<u32, Quantity>) -> Vec<(Programme, Movement)> {
+fn earned_back(
+    till_state: &TillState,
+    found: &FoundReceipt,
+    now: &BTreeMap<u32, Quantity>,
+) -> Vec<(LoyaltyProgramme, AccountMovement)> {
     let sale = &found.receipt;
     let Some(points) = sale.points.as_deref().filter(|points| !points.awards.is_empty()) else { return Vec::new() };
     let lines: Vec<&ReceiptLine> = sale.lines.iter().filter(|line| !line.voided).collect();
-    let sold: Vec<Sold> =
-        lines.iter().map(|line| Sold { line: goods(line), returned: returned(found, line.line) }).collect();
+    let sold: Vec<OriginalLine> =
+        lines.iter().map(|line| OriginalLine { line: goods(line), returned: returned(found, line.line) }).collect();
     let now: Vec<Quantity> = lines.iter().map(|line| now.get(&line.line).copied().unwrap_or(Quantity::ZERO)).collect();
-    let facts = Facts {
+    let facts = CustomerFacts {
         day: sale.business_day,
         at: sale.at.time(),
         tier: points.tier.clone(),
@@ -142,7 +159,7 @@ fn earned_back(books: &Books, found: &FoundReceipt, now: &BTreeMap<u32, Quantity
         earned_today: Money::ZERO,
         given: Vec::new(),
     };
-    let loyalty = books.section::<Loyalty>();
+    let loyalty = till_state.section::<Loyalty>();
     let mut movements = Vec::new();
     for awarded in &points.awards {
         let operation = sale.accounts.iter().find(|operation| operation.operation == awarded.operation);
@@ -171,7 +188,7 @@ fn earned_back(books: &Books, found: &FoundReceipt, now: &BTreeMap<u32, Quantity
 /// Splits a refund over the sale's payments from accounts of its kind and number, the last first. Refused if they have
 /// less left. A refund that involves no account stays as it is.
 pub(crate) async fn refund_to_accounts(
-    books: &Books,
+    till_state: &TillState,
     found: &FoundReceipt,
     refund: Tender,
 ) -> Result<Vec<Tender>, TillError> {
@@ -180,9 +197,10 @@ pub(crate) async fn refund_to_accounts(
     // A promise to pay is not an account.
     let is_promise = wallet == Some(Wallet::Credit) && paid_by(found, refund.kind, None).is_empty();
     let Some(wallet) = wallet.filter(|_| !is_promise && refund.amount.is_positive()) else { return Ok(vec![refund]) };
-    let (mut parts, mut rest) = (Vec::new(), refund.amount);
+    let mut parts = Vec::new();
+    let mut rest = refund.amount;
     for operation in paid {
-        let before = put_back_before(books, found, operation.operation).await?;
+        let before = put_back_before(till_state, found, operation.operation).await?;
         let amount = rest.min(operation.amount - before);
         if amount.is_positive() {
             let lots = Lot::last(&operation.lots, before, amount);
@@ -194,20 +212,20 @@ pub(crate) async fn refund_to_accounts(
             return Ok(parts);
         }
     }
-    Err(refused(Refusal::PutBackTooMuch { left: refund.amount - rest }))
+    Err(refused(SaleError::PutBackTooMuch { left: refund.amount - rest }))
 }
 
 /// How much of an operation earlier returns and this one have already refunded.
-async fn put_back_before(books: &Books, found: &FoundReceipt, of: Uuid) -> Result<Money, TillError> {
+async fn put_back_before(till_state: &TillState, found: &FoundReceipt, of: Uuid) -> Result<Money, TillError> {
     let mut by: Vec<_> = found.returned.iter().map(|returned| returned.by).collect();
     by.sort_unstable();
     by.dedup();
     let mut sum = Money::ZERO;
     for uid in by {
-        let own = store::receipt(&books.database.reader, uid).await.map_err(not_read)?;
+        let own = store::receipt(&till_state.database.reader, uid).await.map_err(not_read)?;
         let receipt = match own {
             Some(own) => Some(own),
-            None => ask_above(books, &SaleBy::Uid(uid)).await.ok().flatten().map(|found| found.receipt),
+            None => ask_upstream(till_state, &SaleBy::Uid(uid)).await.ok().flatten().map(|found| found.receipt),
         };
         let put_back = receipt
             .iter()
@@ -215,12 +233,13 @@ async fn put_back_before(books: &Books, found: &FoundReceipt, of: Uuid) -> Resul
             .filter(|operation| operation.kind == MovementKind::PutBack && operation.of == Some(of));
         sum += put_back.map(|operation| operation.amount).sum();
     }
-    let here = books.receipt().into_iter().flat_map(Receipt::movements).filter(|movement| movement.of == Some(of));
+    let here =
+        till_state.receipt().into_iter().flat_map(OpenReceipt::movements).filter(|movement| movement.of == Some(of));
     Ok(sum + here.map(|movement| movement.amount).sum())
 }
 
 /// Points of each programme that the customer has.
-fn points_of_customer(customer: &Customer) -> BTreeMap<u32, Money> {
+fn points_of_customer(customer: &IdentifiedCustomer) -> BTreeMap<u32, Money> {
     let points = customer.wallets.iter().filter(|state| state.wallet == Wallet::Points);
     points.map(|state| (state.asset, state.balance)).collect()
 }
@@ -238,7 +257,7 @@ fn paid_by<'a>(found: &'a FoundReceipt, kind: TenderKind, number: Option<&str>) 
 }
 
 /// The quantity of each sold line that this receipt returns.
-fn coming_back(receipt: &Receipt) -> BTreeMap<u32, Quantity> {
+fn coming_back(receipt: &OpenReceipt) -> BTreeMap<u32, Quantity> {
     let mut now = BTreeMap::new();
     for line in receipt.live_lines() {
         if let Some(of) = line.of_line {
@@ -250,14 +269,16 @@ fn coming_back(receipt: &Receipt) -> BTreeMap<u32, Quantity> {
 }
 
 /// Puts the points redeemed on the returned goods back into their lots, last lot first.
-fn points_back(found: &FoundReceipt, now: &BTreeMap<u32, Quantity>) -> Option<Movement> {
+fn points_back(found: &FoundReceipt, now: &BTreeMap<u32, Quantity>) -> Option<AccountMovement> {
     let burned =
         |operation: &&AccountOperation| operation.kind == MovementKind::Spend && operation.wallet == Wallet::Points;
     let operation = found.receipt.accounts.iter().find(burned)?;
     let sold = wire::sold(found);
     let off =
         |line: u32| found.receipt.lines.iter().find(|sold| sold.line == line).map_or(Money::ZERO, |line| line.points);
-    let (mut all, mut before, mut after) = (Money::ZERO, Money::ZERO, Money::ZERO);
+    let mut all = Money::ZERO;
+    let mut before = Money::ZERO;
+    let mut after = Money::ZERO;
     for line in &sold {
         let points = off(line.line);
         let now = now.get(&line.line).copied().unwrap_or(Quantity::ZERO);
@@ -265,14 +286,21 @@ fn points_back(found: &FoundReceipt, now: &BTreeMap<u32, Quantity>) -> Option<Mo
         before += line.up_to(line.returned, points);
         after += line.up_to(line.returned + now, points);
     }
-    let (before, after) = (points_of(operation.amount, before, all), points_of(operation.amount, after, all));
+    let before = points_of(operation.amount, before, all);
+    let after = points_of(operation.amount, after, all);
     let amount = after - before;
     let lots = Lot::last(&operation.lots, before, amount);
     amount.is_positive().then(|| undoing(operation, Wallet::Points, MovementKind::PutBack, amount, lots))
 }
 
-fn undoing(of: &AccountOperation, wallet: Wallet, kind: MovementKind, amount: Money, lots: Vec<Lot>) -> Movement {
-    Movement {
+fn undoing(
+    of: &AccountOperation,
+    wallet: Wallet,
+    kind: MovementKind,
+    amount: Money,
+    lots: Vec<Lot>,
+) -> AccountMovement {
+    AccountMovement {
         operation: operation_of(Uuid::now_v7()),
         kind,
         owner: of.owner,
@@ -287,8 +315,8 @@ fn undoing(of: &AccountOperation, wallet: Wallet, kind: MovementKind, amount: Mo
     }
 }
 
-fn goods(line: &ReceiptLine) -> Goods {
-    Goods {
+fn goods(line: &ReceiptLine) -> LoyaltyLine {
+    LoyaltyLine {
         code: line.code.clone(),
         group: line.group.clone(),
         quantity: line.quantity,
@@ -299,8 +327,8 @@ fn goods(line: &ReceiptLine) -> Goods {
 }
 
 /// Stands in for a programme that is no longer published: its points are clawed back in proportion to the money.
-fn forgotten(asset: u32, sale: &Sale) -> Programme {
-    Programme {
+fn forgotten(asset: u32, sale: &Sale) -> LoyaltyProgramme {
+    LoyaltyProgramme {
         asset,
         name: String::new(),
         from: sale.business_day,

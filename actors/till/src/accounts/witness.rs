@@ -5,21 +5,21 @@ use std::time::Duration;
 
 use actix::Message;
 use chrono::NaiveDate;
-use domain::receipt::Receipt;
+use domain::receipt::OpenReceipt;
 use link::requests::TILL_OPERATIONS;
-use messages::v1::accounts::{OperationsTaken, Settled, TillOperations};
+use messages::v1::accounts::{OperationsTaken, ReceiptSettlement, TillOperations};
 use messages::v1::receipt::Receipt as Closed;
 use tokio::time::Instant;
 
-use super::{Accounts, BACKGROUND_DEADLINE, LookAtAccounts};
-use crate::above::ask;
-use crate::books::Books;
-use crate::desk::Record;
-use crate::store::{self, Changes};
+use super::{BACKGROUND_DEADLINE, LookAtAccounts, TillAccounts};
+use crate::store::{self, TillChanges};
+use crate::till_state::TillState;
+use crate::till_status::JournalRecord;
+use crate::upstream::ask;
 
 /// The interval while connected. A restarted store lets nobody spend points until all its tills have reported, even
 /// idle ones.
-const TELL_EVERY: Duration = Duration::from_secs(5);
+const REPORT_INTERVAL: Duration = Duration::from_secs(5);
 /// Most receipts read for one message; the majority have no operations.
 const RECEIPTS_READ_MAX: u64 = 500;
 /// A message is full at this many operations: about 300 kB, far below the body limit.
@@ -30,7 +30,7 @@ const RECENT_MAX: u64 = 64;
 
 /// Progress of the reports to the store.
 #[derive(Debug, Default)]
-pub(super) struct Witness {
+pub(super) struct OperationReporter {
     asking: bool,
     /// When the store last answered. `None`: the next report is due at once, as after a lost connection.
     heard: Option<Instant>,
@@ -42,7 +42,7 @@ pub(super) struct Witness {
     mark: u64,
 }
 
-impl Witness {
+impl OperationReporter {
     pub(super) fn saw(&mut self, mark: u64) {
         self.mark = self.mark.max(mark);
     }
@@ -60,14 +60,14 @@ pub(crate) struct Told {
     more: bool,
 }
 
-impl Accounts {
-    pub(super) async fn tell_operations(&mut self, books: &Books) {
+impl TillAccounts {
+    pub(super) async fn report_operations(&mut self, till_state: &TillState) {
         let witness = &self.witness;
-        if witness.asking || witness.heard.is_some_and(|heard| heard.elapsed() < TELL_EVERY) {
+        if witness.asking || witness.heard.is_some_and(|heard| heard.elapsed() < REPORT_INTERVAL) {
             return;
         }
-        let Some((scope, above)) = self.beside(books) else { return };
-        let (operations, up_to) = match self.operations_to_tell(books).await {
+        let Some((scope, upstream)) = self.background_link(till_state) else { return };
+        let (operations, up_to) = match self.operations_to_tell(till_state).await {
             Ok(operations) => operations,
             Err(error) => {
                 tracing::warn!(%error, "cannot read the account operations of closed receipts");
@@ -78,27 +78,27 @@ impl Accounts {
         self.witness.asking = true;
         let me = scope.me::<Told>();
         scope.spawn(async move {
-            let taken = ask(Some(&above), TILL_OPERATIONS, &operations, BACKGROUND_DEADLINE).await;
+            let taken = ask(Some(&upstream), TILL_OPERATIONS, &operations, BACKGROUND_DEADLINE).await;
             me.ask(Told { taken, up_to, more }).await.ok();
         });
     }
 
     /// Starts the report over at once, in case the store has lost something.
-    pub(super) fn tell_again(&mut self) {
+    pub(super) fn restart_report(&mut self) {
         let witness = &mut self.witness;
         if !witness.asking {
             (witness.heard, witness.told) = (None, None);
             if let Some(scope) = &self.scope {
-                scope.me::<LookAtAccounts>().nudge(LookAtAccounts);
+                scope.me::<LookAtAccounts>().tell_lossy(LookAtAccounts);
             }
         }
     }
 
     /// The next report, and the number of the last receipt it covers.
-    async fn operations_to_tell(&self, books: &Books) -> Result<(TillOperations, u64), sea_orm::DbErr> {
+    async fn operations_to_tell(&self, till_state: &TillState) -> Result<(TillOperations, u64), sea_orm::DbErr> {
         let witness = &self.witness;
-        let database = &books.database.reader;
-        let from = witness.wanted_from.or(books.desk().operations_from);
+        let database = &till_state.database.reader;
+        let from = witness.wanted_from.or(till_state.status().operations_from);
         let after = match witness.told {
             Some(told) => told,
             None => match from {
@@ -122,12 +122,12 @@ impl Accounts {
                 settled.push(receipt);
             }
         }
-        let open = books.receipt().map(Receipt::account_holds).unwrap_or_default();
-        let mark = witness.mark.max(books.desk().store_mark);
+        let open = till_state.receipt().map(OpenReceipt::account_holds).unwrap_or_default();
+        let mark = witness.mark.max(till_state.status().store_mark);
         Ok((TillOperations { settled, open, more, mark }, up_to))
     }
 
-    pub(crate) async fn told(&mut self, books: &mut Books, told: Told) {
+    pub(crate) async fn on_reported(&mut self, till_state: &mut TillState, told: Told) {
         let Told { taken, up_to, more } = told;
         let witness = &mut self.witness;
         witness.asking = false;
@@ -146,24 +146,29 @@ impl Accounts {
             witness.wanted_from = None;
         }
         let again = witness.heard.is_none();
-        let desk = books.desk();
-        let (from, mark) = (keep_from.or(desk.operations_from), witness.mark.max(desk.store_mark));
-        if (from, mark) != (desk.operations_from, desk.store_mark) {
-            let kept = Record::OperationsKept { from, mark };
-            if let Err(error) = books.commit(Changes::of(vec![kept])).await {
+        let status = till_state.status();
+        let from = keep_from.or(status.operations_from);
+        let mark = witness.mark.max(status.store_mark);
+        if (from, mark) != (status.operations_from, status.store_mark) {
+            let kept = JournalRecord::OperationsKept { from, mark };
+            if let Err(error) = till_state.commit(TillChanges::of(vec![kept])).await {
                 tracing::warn!(%error, "cannot store the progress of account reports");
             }
         }
         if again && let Some(scope) = &self.scope {
-            scope.me::<LookAtAccounts>().nudge(LookAtAccounts);
+            scope.me::<LookAtAccounts>().tell_lossy(LookAtAccounts);
         }
     }
 }
 
 /// The operations of the till's last receipts, after the one numbered `told`. Empty if they cannot be read.
-pub(super) fn recent(books: &Books, told: Option<u64>) -> impl Future<Output = Vec<Settled>> + use<> {
-    let (database, from) = (books.database.reader.clone(), books.desk().operations_from);
-    let after = books.desk().next_sequence.saturating_sub(RECENT_MAX).max(told.unwrap_or(0));
+pub(super) fn recent(
+    till_state: &TillState,
+    told: Option<u64>,
+) -> impl Future<Output = Vec<ReceiptSettlement>> + use<> {
+    let database = till_state.database.reader.clone();
+    let from = till_state.status().operations_from;
+    let after = till_state.status().next_sequence.saturating_sub(RECENT_MAX).max(told.unwrap_or(0));
     async move {
         let receipts = Box::pin(store::closed_after(&database, after, RECENT_MAX)).await;
         let receipts = receipts.inspect_err(|error| tracing::warn!(%error, "cannot read the last receipts"));
@@ -172,8 +177,8 @@ pub(super) fn recent(books: &Books, told: Option<u64>) -> impl Future<Output = V
 }
 
 /// `None` if the receipt has no operations, or is from before the business day `from`.
-fn settled_since(receipt: Closed, from: Option<NaiveDate>) -> Option<Settled> {
+fn settled_since(receipt: Closed, from: Option<NaiveDate>) -> Option<ReceiptSettlement> {
     let Closed { uid, operator, business_day, accounts: operations, .. } = receipt;
     let counts = !operations.is_empty() && from.is_none_or(|from| business_day >= from);
-    counts.then_some(Settled { receipt: uid, operator, business_day, operations })
+    counts.then_some(ReceiptSettlement { receipt: uid, operator, business_day, operations })
 }

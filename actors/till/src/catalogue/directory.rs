@@ -7,7 +7,7 @@ use messages::v1::business::{Business, Directory, StoreRecord, TillRecord};
 use sea_orm::{ConnectionTrait, DbErr};
 use tokio::sync::watch;
 
-use super::{Catalogue, Shared};
+use super::{Catalogue, CatalogueInner};
 use crate::store::statement;
 
 impl Catalogue {
@@ -27,7 +27,7 @@ impl Catalogue {
     }
 }
 
-impl Shared {
+impl CatalogueInner {
     pub(super) async fn reload_directory(&self) -> Result<(), DbErr> {
         let Some(till) = self.till.get() else { return Ok(()) };
         let keys = [Business::KEY.into(), StoreRecord::key(&till.store).into(), TillRecord::key(till).into()];

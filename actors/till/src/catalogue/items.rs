@@ -7,7 +7,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use domain::barcode::identity;
 use domain::item::word_form;
-use link::datasets::Change;
+use link::datasets::DatasetRow;
 use messages::codec::from_body;
 use messages::v1::catalogue::Item;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, Value};
@@ -21,7 +21,7 @@ use crate::store::statement;
 const IDENTITIES_RECENT_MAX: i64 = 100_000;
 
 /// An item that is already stored.
-struct Old {
+struct StoredItem {
     id: i64,
     /// `None` if its row cannot be read; then nothing points to it.
     item: Option<Item>,
@@ -29,17 +29,17 @@ struct Old {
 
 /// Rows collected for batch inserts.
 #[derive(Default)]
-struct Writes {
+struct ItemWrites {
     items: Vec<[Value; 3]>,
     identities: Vec<[Value; 3]>,
     words: Vec<[Value; 2]>,
 }
 
-pub(super) async fn keep(transaction: &DatabaseTransaction, changes: Vec<Change>) -> Result<(), DbErr> {
+pub(super) async fn save(transaction: &DatabaseTransaction, changes: Vec<DatasetRow>) -> Result<(), DbErr> {
     let last_id = last_id(transaction).await?;
     let mut olds = if last_id == 0 { HashMap::new() } else { olds(transaction, &changes).await? };
     let mut next_id = last_id + 1;
-    let mut writes = Writes::default();
+    let mut writes = ItemWrites::default();
     for change in changes {
         let old = olds.remove(&change.key);
         let Some(item) = read(&change) else {
@@ -74,7 +74,7 @@ pub(super) async fn keep(transaction: &DatabaseTransaction, changes: Vec<Change>
 }
 
 /// The item in a change; `None` if it is deleted or cannot be decoded: goods with an unknown price are not sold.
-fn read(change: &Change) -> Option<Item> {
+fn read(change: &DatasetRow) -> Option<Item> {
     if change.deleted {
         return None;
     }
@@ -91,7 +91,7 @@ fn identities(item: &Item) -> BTreeSet<(i32, String)> {
     barcodes.chain(plu).chain([(CODE, item.code.0.clone())]).collect()
 }
 
-async fn write(transaction: &DatabaseTransaction, mut writes: Writes) -> Result<(), DbErr> {
+async fn write(transaction: &DatabaseTransaction, mut writes: ItemWrites) -> Result<(), DbErr> {
     // Inserting in index order visits each page once.
     writes.identities.sort_by(|a, b| text(&a[0]).cmp(text(&b[0])));
     let newer = "ON CONFLICT (id) DO UPDATE SET version = excluded.version, body = excluded.body";
@@ -123,7 +123,7 @@ async fn last_id(transaction: &DatabaseTransaction) -> Result<i64, DbErr> {
 }
 
 /// The stored versions of the changed items, by code.
-async fn olds(transaction: &DatabaseTransaction, changes: &[Change]) -> Result<HashMap<String, Old>, DbErr> {
+async fn olds(transaction: &DatabaseTransaction, changes: &[DatasetRow]) -> Result<HashMap<String, StoredItem>, DbErr> {
     let mut olds = HashMap::new();
     let mut left = changes;
     while !left.is_empty() {
@@ -139,14 +139,14 @@ async fn olds(transaction: &DatabaseTransaction, changes: &[Change]) -> Result<H
         let codes = batch.iter().map(|change| change.key.as_str().into());
         for row in transaction.query_all_raw(statement(&select, codes)).await? {
             let body: Vec<u8> = row.try_get_by_index(2)?;
-            let old = Old { id: row.try_get_by_index(1)?, item: from_body(&body).ok() };
+            let old = StoredItem { id: row.try_get_by_index(1)?, item: from_body(&body).ok() };
             olds.insert(row.try_get_by_index(0)?, old);
         }
     }
     Ok(olds)
 }
 
-async fn delete(transaction: &DatabaseTransaction, old: &Old) -> Result<(), DbErr> {
+async fn delete(transaction: &DatabaseTransaction, old: &StoredItem) -> Result<(), DbErr> {
     for (kind, value) in old.item.iter().flat_map(identities) {
         delete_identity(transaction, kind, &value, old.id).await?;
     }

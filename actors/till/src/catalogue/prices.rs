@@ -6,8 +6,8 @@ use std::sync::{Arc, PoisonError};
 use chrono::{DateTime, FixedOffset};
 use domain::ids::{ItemCode, StoreId};
 use domain::money::Money;
-use domain::prices::{ItemPrices, Wanted};
-use domain::promotion::{LineFacts, Rules};
+use domain::prices::{ItemPrices, PriceQuery};
+use domain::promotion::{LineFacts, PromotionRules};
 use messages::v1::catalogue::Item;
 use messages::v1::promotions::rules_of;
 use sea_orm::{ConnectionTrait, DbErr};
@@ -16,14 +16,14 @@ use super::{Catalogue, rows};
 use crate::store::statement;
 
 #[derive(Clone, Debug)]
-pub(super) struct Pricing {
+pub(super) struct PriceContext {
     store: StoreId,
     at: DateTime<FixedOffset>,
     version: u64,
 }
 
 /// A row that this version cannot use is logged and skipped, so that the other promotions still run.
-pub(super) async fn rules<C: ConnectionTrait>(db: &C) -> Result<Arc<Rules>, DbErr> {
+pub(super) async fn rules<C: ConnectionTrait>(db: &C) -> Result<Arc<PromotionRules>, DbErr> {
     let (rules, unusable) = rules_of(rows::bodies(db, "promotion").await?);
     if !unusable.is_empty() {
         tracing::error!(?unusable, "skipping promotions that cannot be read");
@@ -32,7 +32,7 @@ pub(super) async fn rules<C: ConnectionTrait>(db: &C) -> Result<Arc<Rules>, DbEr
 }
 
 impl Catalogue {
-    pub fn promotions(&self) -> Arc<Rules> {
+    pub fn promotions(&self) -> Arc<PromotionRules> {
         self.shared.promotions.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
@@ -44,22 +44,22 @@ impl Catalogue {
     /// The same catalogue, whose items have the prices that documents up to `version` give them in this store then.
     #[must_use]
     pub fn priced_at(&self, store: &StoreId, at: DateTime<FixedOffset>, version: u64) -> Catalogue {
-        let pricing = (version > 0).then(|| Box::new(Pricing { store: store.clone(), at, version }));
+        let pricing = (version > 0).then(|| Box::new(PriceContext { store: store.clone(), at, version }));
         Catalogue { shared: self.shared.clone(), pricing }
     }
 
     async fn with_prices<T>(
         &self,
         code: &ItemCode,
-        read: impl FnOnce(&ItemPrices, Wanted<'_>) -> T,
+        read: impl FnOnce(&ItemPrices, PriceQuery<'_>) -> T,
     ) -> Result<Option<T>, DbErr> {
-        let Some(Pricing { store, at, version }) = self.pricing.as_deref() else { return Ok(None) };
+        let Some(PriceContext { store, at, version }) = self.pricing.as_deref() else { return Ok(None) };
         let select = statement("SELECT body FROM item_price WHERE key = ?", [code.0.as_str().into()]);
         let Some(row) = self.reader().query_one_raw(select).await? else { return Ok(None) };
         let rules = self.promotions();
         Ok(Some(read(
             &rows::body(&row, 0)?,
-            Wanted { places: &rules.groups.places(store), at: *at, version: *version },
+            PriceQuery { places: &rules.groups.places(store), at: *at, version: *version },
         )))
     }
 

@@ -11,15 +11,15 @@ use std::sync::atomic::Ordering;
 
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use link::datasets::digest::{Buckets, Mended, Sums, repair};
-use link::datasets::{At, Change, DatasetSink, newest_of_each_key};
+use link::datasets::digest::{BucketSums, Buckets, RepairSummary, repair};
+use link::datasets::{DatasetRow, DatasetSink, Versioned, newest_of_each_key};
 use messages::v1::business::BUSINESS;
 use messages::v1::catalogue::{BARCODE_RULES, ITEMS, OPERATORS};
 use messages::v1::promotions::{PRICES, PROMOTIONS};
 use messages::v1::settings::TILL_SETTINGS;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, Value};
 
-use super::{LAYOUT, Shared, items, mending, rows};
+use super::{CatalogueInner, LAYOUT, dataset_repair, items, rows};
 use crate::store::statement;
 
 /// Rows per statement. Only these sizes are used, so that few statements are prepared and cached.
@@ -28,7 +28,7 @@ const BATCH_ROWS: [usize; 3] = [256, 16, 1];
 /// The writing end of a [`super::Catalogue`].
 #[derive(Clone, Debug)]
 pub struct CatalogueSink {
-    shared: Arc<Shared>,
+    shared: Arc<CatalogueInner>,
 }
 
 impl DatasetSink for CatalogueSink {
@@ -36,14 +36,19 @@ impl DatasetSink for CatalogueSink {
         async move { rows::cursor(&self.shared.database.reader, dataset).await }.boxed()
     }
 
-    fn keep<'a>(&'a self, dataset: &'static str, changes: Vec<Change>, upto: u64) -> BoxFuture<'a, Result<(), DbErr>> {
+    fn save<'a>(
+        &'a self,
+        dataset: &'static str,
+        changes: Vec<DatasetRow>,
+        upto: u64,
+    ) -> BoxFuture<'a, Result<(), DbErr>> {
         async move {
             let transaction = self.shared.database.begin().await?;
             let reached = rows::cursor(&transaction, dataset).await?;
             let newer = changes.into_iter().filter(|change| change.version > reached).collect();
             let changes = newest_of_each_key(newer);
             match table_of(dataset)? {
-                None => items::keep(&transaction, changes).await?,
+                None => items::save(&transaction, changes).await?,
                 Some(table) => keep_bodies(&transaction, table, changes).await?,
             }
             let reached = reached.max(upto);
@@ -57,38 +62,42 @@ impl DatasetSink for CatalogueSink {
         .boxed()
     }
 
-    fn own_digest(&self, dataset: &'static str) -> BoxFuture<'_, Result<Option<At<Sums>>, DbErr>> {
+    fn own_digest(&self, dataset: &'static str) -> BoxFuture<'_, Result<Option<Versioned<BucketSums>>, DbErr>> {
         async move {
             let reader = &self.shared.database.reader;
             let version = rows::cursor(reader, dataset).await?;
-            let mut sums = Sums::default();
-            mending::look_through(reader, table_of(dataset)?, |_, row| sums.add(&row)).await?;
+            let mut sums = BucketSums::default();
+            dataset_repair::for_each_row(reader, table_of(dataset)?, |_, row| sums.add(&row)).await?;
             let steady = rows::cursor(reader, dataset).await? == version;
-            Ok(steady.then_some(At { version, of: sums }))
+            Ok(steady.then_some(Versioned { version, of: sums }))
         }
         .boxed()
     }
 
-    fn mend(
+    fn repair(
         &self,
         dataset: &'static str,
         version: u64,
         buckets: Buckets,
-        theirs: Vec<Change>,
-    ) -> BoxFuture<'_, Result<Option<Mended>, DbErr>> {
+        theirs: Vec<DatasetRow>,
+    ) -> BoxFuture<'_, Result<Option<RepairSummary>, DbErr>> {
         async move {
             let table = table_of(dataset)?;
-            let own = mending::Own::read(&self.shared.database.reader, table, buckets).await?;
+            let own = dataset_repair::BucketRows::read(&self.shared.database.reader, table, buckets).await?;
             let transaction = self.shared.database.begin().await?;
             if rows::cursor(&transaction, dataset).await? != version {
                 return Ok(None);
             }
             let repair = repair(own.rows, theirs);
             match table {
-                None => mending::items(&transaction, repair.put, &repair.forget, &own.ids, own.broken).await?,
+                None => dataset_repair::items(&transaction, repair.put, &repair.forget, &own.ids, own.broken).await?,
                 Some(table) => {
-                    let gone =
-                        repair.forget.into_iter().map(|key| Change { key, version, deleted: true, body: Vec::new() });
+                    let gone = repair.forget.into_iter().map(|key| DatasetRow {
+                        key,
+                        version,
+                        deleted: true,
+                        body: Vec::new(),
+                    });
                     keep_bodies(&transaction, table, repair.put.into_iter().chain(gone).collect()).await?;
                 }
             }
@@ -101,7 +110,7 @@ impl DatasetSink for CatalogueSink {
 }
 
 impl CatalogueSink {
-    pub(super) fn new(shared: Arc<Shared>) -> CatalogueSink {
+    pub(super) fn new(shared: Arc<CatalogueInner>) -> CatalogueSink {
         CatalogueSink { shared }
     }
 
@@ -122,21 +131,21 @@ impl CatalogueSink {
 
 /// A table of bodies by key.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Bodies {
+pub(super) struct BodyTable {
     pub(super) table: &'static str,
     pub(super) key: &'static str,
 }
 
 /// The table of a dataset; `None` for items, which have their own tables.
-fn table_of(dataset: &str) -> Result<Option<Bodies>, DbErr> {
+fn table_of(dataset: &str) -> Result<Option<BodyTable>, DbErr> {
     match dataset {
         ITEMS => Ok(None),
-        BUSINESS => Ok(Some(Bodies { table: "business_record", key: "key" })),
-        BARCODE_RULES => Ok(Some(Bodies { table: "barcode_rule", key: "key" })),
-        OPERATORS => Ok(Some(Bodies { table: "operator", key: "number" })),
-        TILL_SETTINGS => Ok(Some(Bodies { table: "till_setting", key: "key" })),
-        PROMOTIONS => Ok(Some(Bodies { table: "promotion", key: "key" })),
-        PRICES => Ok(Some(Bodies { table: "item_price", key: "key" })),
+        BUSINESS => Ok(Some(BodyTable { table: "business_record", key: "key" })),
+        BARCODE_RULES => Ok(Some(BodyTable { table: "barcode_rule", key: "key" })),
+        OPERATORS => Ok(Some(BodyTable { table: "operator", key: "number" })),
+        TILL_SETTINGS => Ok(Some(BodyTable { table: "till_setting", key: "key" })),
+        PROMOTIONS => Ok(Some(BodyTable { table: "promotion", key: "key" })),
+        PRICES => Ok(Some(BodyTable { table: "item_price", key: "key" })),
         other => Err(DbErr::Custom(format!("a till keeps no dataset \"{other}\""))),
     }
 }
@@ -147,8 +156,8 @@ pub(super) fn signed(version: u64) -> Result<i64, DbErr> {
 
 async fn keep_bodies(
     transaction: &DatabaseTransaction,
-    Bodies { table, key }: Bodies,
-    changes: Vec<Change>,
+    BodyTable { table, key }: BodyTable,
+    changes: Vec<DatasetRow>,
 ) -> Result<(), DbErr> {
     let mut kept = Vec::with_capacity(changes.len());
     for change in changes {

@@ -3,9 +3,11 @@
 use domain::ids::OperatorNumber;
 use domain::vat::VatRate;
 use link::datasets::digest::Buckets;
-use link::datasets::{Change, DatasetSink};
+use link::datasets::{DatasetRow, DatasetSink};
 use messages::codec::to_body;
-use messages::v1::catalogue::{BARCODE_RULES, BarcodeKind, BarcodeRule, ITEMS, OPERATORS, Operator, Role, Unit};
+use messages::v1::catalogue::{
+    BARCODE_RULES, BarcodeKind, BarcodeRule, ITEMS, OPERATORS, Operator, OperatorRole, Unit,
+};
 use sea_orm::TransactionTrait;
 
 use super::*;
@@ -24,28 +26,30 @@ impl Fixture {
         Fixture { folder, catalogue }
     }
 
-    async fn keep(&self, dataset: &'static str, changes: Vec<Change>) {
+    async fn keep(&self, dataset: &'static str, changes: Vec<DatasetRow>) {
         let upto = changes.iter().map(|change| change.version).max().unwrap();
-        self.catalogue.sink().keep(dataset, changes, upto).await.unwrap();
+        self.catalogue.sink().save(dataset, changes, upto).await.unwrap();
     }
 
     async fn find(&self, scanned: &str) -> String {
         Fixture::told(self.catalogue.find(scanned).await.unwrap())
     }
 
-    fn told(found: Found) -> String {
+    fn told(found: LookupResult) -> String {
         match found {
-            Found::Several(all) => all.into_iter().map(Fixture::told).collect::<Vec<_>>().join(" or "),
-            Found::Item(item) => format!("item {}", item.code),
-            Found::Weighed { item, quantity } => format!("{} kg of {}", quantity, item.code),
-            Found::Priced { item, amount, quantity, price: Some(price) } if price != item.price => {
+            LookupResult::Several(all) => all.into_iter().map(Fixture::told).collect::<Vec<_>>().join(" or "),
+            LookupResult::Item(item) => format!("item {}", item.code),
+            LookupResult::Weighed { item, quantity } => format!("{} kg of {}", quantity, item.code),
+            LookupResult::Priced { item, amount, quantity, price: Some(price) } if price != item.price => {
                 format!("{amount} for {quantity} of {} at {price} as before", item.code)
             }
-            Found::Priced { item, amount, quantity, .. } => format!("{} for {} of {}", amount, quantity, item.code),
-            Found::Pieces { item, quantity } => format!("{} pieces of {}", quantity, item.code),
-            Found::BadCheckDigit { expected } => format!("{expected} expected"),
-            Found::Unknown => "unknown".to_owned(),
-            Found::NotForSale { kind, value } => format!("{kind:?} {value}"),
+            LookupResult::Priced { item, amount, quantity, .. } => {
+                format!("{} for {} of {}", amount, quantity, item.code)
+            }
+            LookupResult::Pieces { item, quantity } => format!("{} pieces of {}", quantity, item.code),
+            LookupResult::BadCheckDigit { expected } => format!("{expected} expected"),
+            LookupResult::Unknown => "unknown".to_owned(),
+            LookupResult::NotForSale { kind, value } => format!("{kind:?} {value}"),
         }
     }
 
@@ -70,12 +74,12 @@ fn item(code: &str, price: i64, barcodes: &[&str], plu: Option<u32>) -> Item {
     }
 }
 
-fn put(version: u64, item: &Item) -> Change {
-    Change { key: item.code.0.clone(), version, deleted: false, body: to_body(item) }
+fn put(version: u64, item: &Item) -> DatasetRow {
+    DatasetRow { key: item.code.0.clone(), version, deleted: false, body: to_body(item) }
 }
 
-fn gone(version: u64, code: &str) -> Change {
-    Change { key: code.to_owned(), version, deleted: true, body: Vec::new() }
+fn gone(version: u64, code: &str) -> DatasetRow {
+    DatasetRow { key: code.to_owned(), version, deleted: true, body: Vec::new() }
 }
 
 fn rule(
@@ -86,9 +90,9 @@ fn rule(
     value: [usize; 2],
     decimals: u32,
     kind: BarcodeKind,
-) -> Change {
+) -> DatasetRow {
     let rule = BarcodeRule { prefix: prefix.to_owned(), length, item, value, decimals, kind };
-    Change { key: format!("{prefix}/{length}"), version, deleted: false, body: to_body(&rule) }
+    DatasetRow { key: format!("{prefix}/{length}"), version, deleted: false, body: to_body(&rule) }
 }
 
 #[tokio::test]
@@ -253,10 +257,10 @@ async fn retail_s55_a_delta_is_kept_whole_or_not_at_all() {
     let shop = Fixture::new().await;
     let goods = |price| (1..=600_u64).map(move |n| item(&format!("I{n}"), price, &[&format!("B{n}")], None));
     shop.keep(ITEMS, (1..).zip(goods(100)).map(|(version, item)| put(version, &item)).collect()).await;
-    let delta: Vec<Change> = (601..).zip(goods(200)).map(|(version, item)| put(version, &item)).collect();
+    let delta: Vec<DatasetRow> = (601..).zip(goods(200)).map(|(version, item)| put(version, &item)).collect();
 
     let transaction = shop.catalogue.shared.database.begin().await.unwrap();
-    items::keep(&transaction, delta.clone()).await.unwrap();
+    items::save(&transaction, delta.clone()).await.unwrap();
     drop(transaction);
     let shop = shop.reopened().await;
     assert_eq!(shop.catalogue.version(), 600);
@@ -267,7 +271,9 @@ async fn retail_s55_a_delta_is_kept_whole_or_not_at_all() {
     shop.keep(ITEMS, delta).await;
     assert_eq!(shop.catalogue.version(), 1200);
     for n in [1, 300, 600] {
-        let Found::Item(item) = shop.catalogue.find(&format!("B{n}")).await.unwrap() else { panic!("B{n} is lost") };
+        let LookupResult::Item(item) = shop.catalogue.find(&format!("B{n}")).await.unwrap() else {
+            panic!("B{n} is lost")
+        };
         assert_eq!(item.price, Money::from_minor(200));
     }
 }
@@ -275,11 +281,11 @@ async fn retail_s55_a_delta_is_kept_whole_or_not_at_all() {
 #[tokio::test]
 async fn a_first_load_that_broke_off_goes_on_where_it_was() {
     let shop = Fixture::new().await;
-    let goods: Vec<Change> =
+    let goods: Vec<DatasetRow> =
         (1..=3_000_u64).map(|n| put(n, &item(&format!("I{n}"), 100, &[&format!("B{n}")], None))).collect();
     shop.keep(ITEMS, goods[..1_000].to_vec()).await;
     let transaction = shop.catalogue.shared.database.writer.begin().await.unwrap();
-    items::keep(&transaction, goods[1_000..2_000].to_vec()).await.unwrap();
+    items::save(&transaction, goods[1_000..2_000].to_vec()).await.unwrap();
     drop(transaction);
     let shop = shop.reopened().await;
     let reached = shop.catalogue.sink().version(ITEMS).await.unwrap();
@@ -300,11 +306,11 @@ async fn operators_come_and_go() {
         number: number.clone(),
         name: "Anna".to_owned(),
         pin_hash: "hash".to_owned(),
-        role: Role::Cashier,
+        role: OperatorRole::Cashier,
         card_hash: Some("card".to_owned()),
         stores: Vec::new(),
     };
-    let change = |version, deleted| Change { key: "7".to_owned(), version, deleted, body: to_body(&anna) };
+    let change = |version, deleted| DatasetRow { key: "7".to_owned(), version, deleted, body: to_body(&anna) };
     shop.keep(OPERATORS, vec![change(1, false)]).await;
     assert_eq!(shop.catalogue.operator(&number).await.unwrap(), Some(anna.clone()));
     assert_eq!(shop.catalogue.operator_by_card("card").await.unwrap(), Some(anna.clone()));
@@ -348,7 +354,7 @@ async fn fault_f37_rows_changed_by_hand_are_put_right_with_all_by_which_they_are
             let dataset = if rows.len() == 3 { ITEMS } else { BARCODE_RULES };
             let buckets = right.of.wrong(sums(dataset).await.of.buckets(), usize::MAX);
             let theirs = rows.iter().filter(|row| buckets.has(&row.key)).cloned().collect();
-            mended += sink.mend(dataset, right.version, buckets, theirs).await.unwrap().unwrap().rows();
+            mended += sink.repair(dataset, right.version, buckets, theirs).await.unwrap().unwrap().rows();
             assert_eq!(sums(dataset).await, *right, "{what}");
         }
         assert!(mended >= 1 || what == "a row twice", "{what}");
@@ -363,7 +369,7 @@ async fn fault_f37_rows_changed_by_hand_are_put_right_with_all_by_which_they_are
             assert_eq!(shop.find(scanned).await, found, "{what}");
         }
         assert_eq!(shop.catalogue.by_name("name", 9).await.unwrap().len(), 3, "{what}");
-        assert_eq!(sink.mend(ITEMS, 3, Buckets::default(), Vec::new()).await.unwrap(), None, "another version");
+        assert_eq!(sink.repair(ITEMS, 3, Buckets::default(), Vec::new()).await.unwrap(), None, "another version");
     }
 }
 

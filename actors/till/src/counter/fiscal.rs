@@ -7,17 +7,17 @@ use devices::fiscal::{
 };
 use domain::money::Money;
 use domain::reason::{Reason, ReasonKind};
-use domain::receipt::{Baseline, Line, Receipt, ReceiptKind, Sign};
+use domain::receipt::{FiscalBaseline, FiscalProof, Line, OpenReceipt, ReceiptKind};
 use domain::tender::FiscalForm;
 
-use crate::books::Books;
-use crate::desk::{Begun, Operation};
+use crate::till_state::TillState;
+use crate::till_status::{BegunOperation, FiscalOperation};
 
 /// How many times a silent device is checked and retried before a person must step in.
 pub(crate) const TRIES_MAX: u32 = 3;
 
 /// Why a request to the device did not complete.
-pub(crate) enum NotDone {
+pub(crate) enum FiscalFailure {
     /// Certainly not done.
     Refused(Reason),
     /// It did something that this till did not ask for.
@@ -26,15 +26,15 @@ pub(crate) enum NotDone {
     NotKnown(Reason),
 }
 
-impl From<FiscalError> for NotDone {
-    fn from(error: FiscalError) -> NotDone {
-        NotDone::NotKnown(error.into())
+impl From<FiscalError> for FiscalFailure {
+    fn from(error: FiscalError) -> FiscalFailure {
+        FiscalFailure::NotKnown(error.into())
     }
 }
 
 /// The fiscal document for a receipt; `None` if no line has an amount, or if the till works without a fiscal device.
-pub(crate) fn document(books: &Books, receipt: &Receipt, operator: &str) -> Option<FiscalReceipt> {
-    if !books.is_fiscal() {
+pub(crate) fn document(till_state: &TillState, receipt: &OpenReceipt, operator: &str) -> Option<FiscalReceipt> {
+    if !till_state.is_fiscal() {
         return None;
     }
     let lines: Vec<FiscalLine> = on_document(receipt)
@@ -64,12 +64,12 @@ pub(crate) fn document(books: &Books, receipt: &Receipt, operator: &str) -> Opti
     Some(FiscalReceipt { kind, operator: operator.to_owned(), lines, payments })
 }
 
-fn on_document(receipt: &Receipt) -> impl Iterator<Item = &Line> {
+fn on_document(receipt: &OpenReceipt) -> impl Iterator<Item = &Line> {
     receipt.live_lines().filter(|line| line.amount.is_positive())
 }
 
 /// The codes of the marked units on the document.
-pub(crate) fn marks(receipt: &Receipt) -> Vec<LineMark> {
+pub(crate) fn marks(receipt: &OpenReceipt) -> Vec<LineMark> {
     let marked = on_document(receipt).enumerate().filter_map(|(place, line)| Some((place, line.traits.mark.as_ref()?)));
     marked.map(|(line, mark)| LineMark { line, code: mark.code.clone(), permission: None }).collect()
 }
@@ -81,21 +81,21 @@ pub(crate) fn kind(kind: ReceiptKind) -> FiscalKind {
     }
 }
 
-pub(crate) fn sign(sign: FiscalSign) -> Sign {
-    Sign { device: sign.device, number: sign.number, sign: sign.sign }
+pub(crate) fn sign(sign: FiscalSign) -> FiscalProof {
+    FiscalProof { device: sign.device, number: sign.number, sign: sign.sign }
 }
 
-pub(crate) async fn baseline(device: &mut dyn FiscalDevice) -> Result<Baseline, FiscalError> {
+pub(crate) async fn baseline(device: &mut dyn FiscalDevice) -> Result<FiscalBaseline, FiscalError> {
     let state = device.state().await?;
-    Ok(Baseline { device: state.device, last_document: state.last_document })
+    Ok(FiscalBaseline { device: state.device, last_document: state.last_document })
 }
 
 /// Finds out whether `document` was registered, and returns its sign if so. A half-finished document is cancelled.
 pub(crate) async fn inquire(
     device: &mut dyn FiscalDevice,
-    before: &Baseline,
+    before: &FiscalBaseline,
     document: &FiscalReceipt,
-) -> Result<Option<Sign>, NotDone> {
+) -> Result<Option<FiscalProof>, FiscalFailure> {
     let kind = match document.kind {
         FiscalKind::Sale => FiscalDocumentKind::Sale,
         FiscalKind::Return => FiscalDocumentKind::Return,
@@ -105,13 +105,13 @@ pub(crate) async fn inquire(
 
 async fn look(
     device: &mut dyn FiscalDevice,
-    before: &Baseline,
+    before: &FiscalBaseline,
     kind: FiscalDocumentKind,
     total: Money,
-) -> Result<Option<Sign>, NotDone> {
+) -> Result<Option<FiscalProof>, FiscalFailure> {
     let state = device.state().await?;
     if state.device != before.device {
-        return Err(NotDone::Conflict(format!(
+        return Err(FiscalFailure::Conflict(format!(
             "the fiscal storage is {}, but the last document was begun on {}",
             state.device, before.device
         )));
@@ -126,13 +126,13 @@ async fn look(
     let found = if last == before.last_document + 1 { device.find_document(last).await? } else { None };
     match found {
         Some(found) if found.kind == kind && found.total == total => {
-            Ok(Some(Sign { device: state.device, number: found.number, sign: found.sign }))
+            Ok(Some(FiscalProof { device: state.device, number: found.number, sign: found.sign }))
         }
-        Some(found) => Err(NotDone::Conflict(format!(
+        Some(found) => Err(FiscalFailure::Conflict(format!(
             "fiscal document {} is a {:?} of {}, where this till asked for a {kind:?} of {total}",
             found.number, found.kind, found.total
         ))),
-        None => Err(NotDone::Conflict(format!(
+        None => Err(FiscalFailure::Conflict(format!(
             "the fiscal storage is at document {last}, where this till left it at {}",
             before.last_document
         ))),
@@ -142,28 +142,28 @@ async fn look(
 /// Performs the operation; safe to call again after an interruption. A cash movement has no sign.
 pub(crate) async fn perform(
     device: &mut dyn FiscalDevice,
-    begun: &Begun,
+    begun: &BegunOperation,
     operator: &str,
-) -> Result<Option<Sign>, NotDone> {
+) -> Result<Option<FiscalProof>, FiscalFailure> {
     match &begun.operation {
-        Operation::OpenShift { operator, float, .. } => {
+        FiscalOperation::OpenShift { operator, float, .. } => {
             let sign = turn_shift(device, begun, FiscalDocumentKind::OpenShift, &operator.name).await?;
             align_drawer(device, *float).await?;
             Ok(Some(sign))
         }
-        Operation::CloseShift { .. } => {
+        FiscalOperation::CloseShift { .. } => {
             turn_shift(device, begun, FiscalDocumentKind::CloseShift, operator).await.map(Some)
         }
-        Operation::MoveCash { amount, .. } => move_cash(device, begun.drawer, *amount).await.map(|()| None),
+        FiscalOperation::MoveCash { amount, .. } => move_cash(device, begun.drawer, *amount).await.map(|()| None),
     }
 }
 
 async fn turn_shift(
     device: &mut dyn FiscalDevice,
-    begun: &Begun,
+    begun: &BegunOperation,
     kind: FiscalDocumentKind,
     operator: &str,
-) -> Result<Sign, NotDone> {
+) -> Result<FiscalProof, FiscalFailure> {
     for _ in 0..TRIES_MAX {
         if let Some(sign) = look(device, &begun.baseline, kind, Money::ZERO).await? {
             return Ok(sign);
@@ -175,10 +175,10 @@ async fn turn_shift(
         match turned {
             Ok(made) => return Ok(sign(made)),
             Err(FiscalError::NoAnswer { .. }) => {}
-            Err(error) => return Err(NotDone::Refused(error.into())),
+            Err(error) => return Err(FiscalFailure::Refused(error.into())),
         }
     }
-    Err(NotDone::NotKnown(no_answer()))
+    Err(FiscalFailure::NotKnown(no_answer()))
 }
 
 /// Brings the device's drawer register to `target`. Idempotent.
@@ -203,14 +203,14 @@ async fn align_drawer(device: &mut dyn FiscalDevice, target: Money) -> Result<()
     }
 }
 
-async fn move_cash(device: &mut dyn FiscalDevice, before: Money, amount: Money) -> Result<(), NotDone> {
+async fn move_cash(device: &mut dyn FiscalDevice, before: Money, amount: Money) -> Result<(), FiscalFailure> {
     for _ in 0..TRIES_MAX {
         let after = before + amount;
         match device.totals().await?.cash_in_drawer {
             drawer if drawer == before => {}
             drawer if drawer == after => return Ok(()),
             drawer => {
-                return Err(NotDone::Conflict(format!(
+                return Err(FiscalFailure::Conflict(format!(
                     "the device's drawer holds {drawer}, where {before} or {after} was expected"
                 )));
             }
@@ -219,10 +219,10 @@ async fn move_cash(device: &mut dyn FiscalDevice, before: Money, amount: Money) 
         match moved {
             Ok(()) => return Ok(()),
             Err(FiscalError::NoAnswer { .. }) => {}
-            Err(error) => return Err(NotDone::Refused(error.into())),
+            Err(error) => return Err(FiscalFailure::Refused(error.into())),
         }
     }
-    Err(NotDone::NotKnown(no_answer()))
+    Err(FiscalFailure::NotKnown(no_answer()))
 }
 
 pub(crate) fn no_answer() -> Reason {

@@ -1,12 +1,12 @@
 //! The lights of the view. The fiscal one is green only for a real device that answered when it was last asked.
 
 use domain::reason::{Reason, ReasonKind};
-use messages::v1::view::{Light, PrinterShown};
+use messages::v1::view::{PrinterShown, StatusLight};
 
 use super::paper::no_printer;
-use super::terminal::asked;
-use super::{Devices, Trouble};
-use crate::books::Books;
+use super::terminal::pending_request;
+use super::{DeviceFault, Devices};
+use crate::till_state::TillState;
 
 /// What the fiscal light goes by, besides a document that waits for the device.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -22,40 +22,42 @@ pub enum FiscalLight {
 
 impl Devices {
     /// Asks the device for its state. Returns whether the light has changed.
-    pub(crate) async fn check_fiscal(&mut self, books: &Books) -> bool {
-        let since = self.silent.as_ref().map_or_else(|| books.now(), |silent| silent.since);
+    pub(crate) async fn check_fiscal(&mut self, till_state: &TillState) -> bool {
+        let since = self.silent.as_ref().map_or_else(|| till_state.now(), |silent| silent.since);
         let error = self.fiscal.state().await.err();
-        let silent = error.map(|error| Trouble { reason: error.into(), conflict: false, since });
+        let silent = error.map(|error| DeviceFault { reason: error.into(), conflict: false, since });
         std::mem::replace(&mut self.silent, silent) != self.silent
     }
 
     /// The printer has a light only where it takes the place of a fiscal device.
-    pub(crate) fn printer_shown(&self, books: &Books) -> Option<Box<PrinterShown>> {
-        if books.is_fiscal() {
+    pub(crate) fn printer_view(&self, till_state: &TillState) -> Option<Box<PrinterShown>> {
+        if till_state.is_fiscal() {
             return None;
         }
         let Some(printer) = &self.printer else {
-            let light = Light { works: true, since: None, reason: Some(no_printer()) };
+            let light = StatusLight { works: true, since: None, reason: Some(no_printer()) };
             return Some(Box::new(PrinterShown { light, unprinted: None }));
         };
         let state = printer.state();
         let light = match state.fault {
-            Some(fault) => Light { works: false, since: Some(fault.since), reason: Some(fault.reason) },
-            None => Light { works: true, since: None, reason: None },
+            Some(fault) => StatusLight { works: false, since: Some(fault.since), reason: Some(fault.reason) },
+            None => StatusLight { works: true, since: None, reason: None },
         };
         Some(Box::new(PrinterShown { light, unprinted: state.unprinted }))
     }
 
-    pub(crate) fn fiscal_light(&self, books: &Books) -> Light {
+    pub(crate) fn fiscal_light(&self, till_state: &TillState) -> StatusLight {
         // While a terminal is asked, the light is the terminal's.
-        let is_fiscal = asked(books).is_none();
-        match self.trouble.as_ref().or(self.silent.as_ref().filter(|_| is_fiscal && books.is_fiscal())) {
-            Some(trouble) => Light { works: false, since: Some(trouble.since), reason: Some(trouble.reason.clone()) },
+        let is_fiscal = pending_request(till_state).is_none();
+        match self.trouble.as_ref().or(self.silent.as_ref().filter(|_| is_fiscal && till_state.is_fiscal())) {
+            Some(trouble) => {
+                StatusLight { works: false, since: Some(trouble.since), reason: Some(trouble.reason.clone()) }
+            }
             None => {
                 let none_here =
-                    is_fiscal && (books.settings.fiscal_light == FiscalLight::NoDevice || !books.is_fiscal());
+                    is_fiscal && (till_state.settings.fiscal_light == FiscalLight::NoDevice || !till_state.is_fiscal());
                 let reason = none_here.then(|| Reason::new(ReasonKind::NoneHere, "this till has no fiscal device"));
-                Light { works: true, since: None, reason }
+                StatusLight { works: true, since: None, reason }
             }
         }
     }

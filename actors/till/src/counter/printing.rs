@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use chrono::{DateTime, FixedOffset};
-use devices::printer::{Charset, DrawerPin, Paper, PrintLine, PrinterError, ReceiptPrinter};
+use devices::printer::{Charset, DrawerPin, PaperLevel, PrintLine, PrinterError, ReceiptPrinter};
 use domain::reason::Reason;
 use runtime::clock::Clock;
 use tokio::sync::{mpsc, oneshot, watch};
@@ -14,13 +14,13 @@ use tokio::time::{Instant, timeout};
 /// A printer that works is never this far behind a cashier.
 const JOBS_MAX: usize = 16;
 /// How often a printer with a fault is asked whether it works again.
-const RECHECK_EVERY: Duration = Duration::from_secs(3);
+const RECHECK_INTERVAL: Duration = Duration::from_secs(3);
 /// A drawer that opened later than this might find nobody at the till.
-const PULSE_WITHIN: Duration = Duration::from_secs(10);
+const PULSE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// What a job prints. That decides what happens when it fails.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) enum Subject {
+pub(crate) enum PrintSubject {
     /// The screen names this receipt until another one comes out.
     Receipt(u64),
     /// It is printed as soon as the printer works again, because a closed shift cannot be asked for it.
@@ -31,10 +31,10 @@ pub(crate) enum Subject {
 
 /// A job with neither a document nor a pulse only asks the printer for its state.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Job {
+pub(crate) struct PrinterJob {
     pub(crate) document: Vec<PrintLine>,
     pub(crate) opens_drawer: bool,
-    pub(crate) subject: Subject,
+    pub(crate) subject: PrintSubject,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -50,8 +50,8 @@ pub(crate) struct PrinterFault {
     pub(crate) since: DateTime<FixedOffset>,
 }
 
-struct Queued {
-    job: Job,
+struct QueuedJob {
+    job: PrinterJob,
     at: Instant,
     done: oneshot::Sender<Result<(), PrinterError>>,
 }
@@ -59,7 +59,7 @@ struct Queued {
 /// Clones share one printer. Its task ends when the last of them is dropped and the queue is empty.
 #[derive(Clone)]
 pub(crate) struct PrintQueue {
-    jobs: mpsc::Sender<Queued>,
+    jobs: mpsc::Sender<QueuedJob>,
     state: watch::Sender<PrinterState>,
     pub(crate) charset: Charset,
 }
@@ -69,17 +69,17 @@ impl PrintQueue {
         let (jobs, queued) = mpsc::channel(JOBS_MAX);
         let state = watch::Sender::new(PrinterState::default());
         let charset = printer.charset();
-        tokio::spawn(Worker { printer, clock, state: state.clone(), owed_report: None }.run(queued));
+        tokio::spawn(PrintWorker { printer, clock, state: state.clone(), owed_report: None }.run(queued));
         PrintQueue { jobs, state, charset }
     }
 
     /// Queues the job at once. The answer need not be awaited; the driver's deadlines limit the wait for it.
-    pub(crate) fn submit(&self, job: Job) -> impl Future<Output = Result<(), PrinterError>> + use<> {
+    pub(crate) fn submit(&self, job: PrinterJob) -> impl Future<Output = Result<(), PrinterError>> + use<> {
         let (done, outcome) = oneshot::channel();
         let subject = job.subject;
-        if self.jobs.try_send(Queued { job, at: Instant::now(), done }).is_err() {
+        if self.jobs.try_send(QueuedJob { job, at: Instant::now(), done }).is_err() {
             tracing::warn!(?subject, "the queue of the receipt printer is full");
-            if let Subject::Receipt(sequence) = subject {
+            if let PrintSubject::Receipt(sequence) = subject {
                 self.state.send_modify(|state| state.unprinted = Some(sequence));
             }
         }
@@ -90,7 +90,7 @@ impl PrintQueue {
     }
 
     /// Queues the job for a caller who does not wait for it. A failure shows in the [state](PrintQueue::state).
-    pub(crate) fn leave(&self, job: Job) {
+    pub(crate) fn leave(&self, job: PrinterJob) {
         drop(self.submit(job));
     }
 
@@ -103,22 +103,22 @@ impl PrintQueue {
     }
 }
 
-struct Worker {
+struct PrintWorker {
     printer: Box<dyn ReceiptPrinter>,
     clock: Clock,
     state: watch::Sender<PrinterState>,
     /// The last Z report, if nothing of it has reached the printer.
-    owed_report: Option<Job>,
+    owed_report: Option<PrinterJob>,
 }
 
-impl Worker {
-    async fn run(mut self, mut queue: mpsc::Receiver<Queued>) {
+impl PrintWorker {
+    async fn run(mut self, mut queue: mpsc::Receiver<QueuedJob>) {
         loop {
             let is_well = self.state.borrow().fault.is_none() && self.owed_report.is_none();
-            let next = if is_well { Ok(queue.recv().await) } else { timeout(RECHECK_EVERY, queue.recv()).await };
+            let next = if is_well { Ok(queue.recv().await) } else { timeout(RECHECK_INTERVAL, queue.recv()).await };
             match next {
-                Ok(Some(Queued { mut job, at, done })) => {
-                    job.opens_drawer &= at.elapsed() < PULSE_WITHIN;
+                Ok(Some(QueuedJob { mut job, at, done })) => {
+                    job.opens_drawer &= at.elapsed() < PULSE_TIMEOUT;
                     done.send(self.carry_out(job).await).ok();
                 }
                 Ok(None) => return,
@@ -130,7 +130,7 @@ impl Worker {
         }
     }
 
-    async fn carry_out(&mut self, job: Job) -> Result<(), PrinterError> {
+    async fn carry_out(&mut self, job: PrinterJob) -> Result<(), PrinterError> {
         let outcome = self.drive(&job).await;
         let before = self.state.borrow().clone();
         let since = before.fault.as_ref().map_or_else(|| self.clock.now(), |fault| fault.since);
@@ -141,22 +141,23 @@ impl Worker {
             tracing::warn!(%error, "the receipt printer does not work");
         }
         let unprinted = match job.subject {
-            Subject::Receipt(sequence) => outcome.is_err().then_some(sequence),
-            Subject::ZReport | Subject::Other => before.unprinted,
+            PrintSubject::Receipt(sequence) => outcome.is_err().then_some(sequence),
+            PrintSubject::ZReport | PrintSubject::Other => before.unprinted,
         };
         let after = PrinterState { fault, unprinted };
         if after != before {
             self.state.send_replace(after);
         }
         // After `NoAnswer` the report may be on paper, and is not sent again.
-        if job.subject == Subject::ZReport && outcome.as_ref().is_err_and(|error| *error != PrinterError::NoAnswer) {
+        if job.subject == PrintSubject::ZReport && outcome.as_ref().is_err_and(|error| *error != PrinterError::NoAnswer)
+        {
             self.owed_report = Some(job);
         }
         outcome
     }
 
     /// The drawer comes first, because it opens even when there is no paper.
-    async fn drive(&mut self, job: &Job) -> Result<(), PrinterError> {
+    async fn drive(&mut self, job: &PrinterJob) -> Result<(), PrinterError> {
         if job.opens_drawer {
             self.printer.open_drawer(DrawerPin::default()).await?;
         }
@@ -168,7 +169,7 @@ impl Worker {
         }
         let status = self.printer.status().await?;
         match status.problem {
-            _ if status.paper == Paper::Out => Err(PrinterError::PaperOut),
+            _ if status.paper == PaperLevel::Out => Err(PrinterError::PaperOut),
             Some(problem) => Err(PrinterError::Problem(problem)),
             None => Ok(()),
         }

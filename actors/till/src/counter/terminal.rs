@@ -1,27 +1,29 @@
 //! Requests to a payment terminal. So that money moves only once, the terminal's state is stored before each request,
 //! and after a lost answer or a crash the till asks it for the outcome.
 
-use devices::terminal::{Approval, Outcome, PaymentTerminal, TerminalError, TerminalOperation, TerminalRequest};
+use devices::terminal::{
+    BankApproval, PaymentTerminal, TerminalError, TerminalOperation, TerminalOutcome, TerminalRequest,
+};
 use domain::money::Money;
 use domain::reason::{Reason, ReasonKind};
-use domain::receipt::{Asked, AskedFor, Input, Proof, Receipt, Tender};
-use domain::refusal::Refusal;
+use domain::receipt::{OpenReceipt, PaymentProof, PendingPayment, PendingPaymentKind, ReceiptInput, Tender};
+use domain::sale_error::SaleError;
 use domain::tender::{TenderKind, Terminal};
 use messages::v1::till::{TillError, TillReply};
 
 use super::Devices;
 use crate::accounts::settled_without;
-use crate::books::{Books, refused};
 use crate::settings::SagaStep;
-use crate::store::Changes;
+use crate::store::TillChanges;
+use crate::till_state::{TillState, refused};
 use crate::unsettled::terminal_is_free;
 
 /// How many times a silent terminal is asked for the outcome before a person must step in.
 const TRIES_MAX: u32 = 3;
 
 /// The outcome of a request.
-pub(crate) enum Said {
-    Yes(Proof),
+pub(crate) enum TerminalResponse {
+    Yes(PaymentProof),
     /// It is certain that no money moved.
     No(Reason),
     NotKnown(Reason),
@@ -42,106 +44,123 @@ impl Devices {
     /// Stores the terminal's state and the request that is about to be sent.
     pub(crate) async fn begin_asking(
         &mut self,
-        books: &mut Books,
+        till_state: &mut TillState,
         kind: TenderKind,
         amount: Money,
-        for_what: AskedFor,
+        for_what: PendingPaymentKind,
     ) -> Result<(), TillError> {
-        terminal_is_free(books, kind)?;
-        let Some(terminal) = self.terminal(kind) else { return Err(refused(Refusal::NoTerminal)) };
-        let mark = terminal.mark().await.map_err(|error| refused(Refusal::Terminal(error.into())))?;
-        books.record(&Input::AskTerminal(Asked { kind, amount, for_what, mark })).await?;
-        self.terminal_since = Some(books.now());
+        terminal_is_free(till_state, kind)?;
+        let Some(terminal) = self.terminal(kind) else { return Err(refused(SaleError::NoTerminal)) };
+        let mark = terminal.mark().await.map_err(|error| refused(SaleError::Terminal(error.into())))?;
+        till_state.record(&ReceiptInput::AskTerminal(PendingPayment { kind, amount, for_what, mark })).await?;
+        self.terminal_since = Some(till_state.now());
         Ok(())
     }
 
-    pub(crate) async fn perform_asked(&mut self, books: &Books) -> Said {
-        let Some(asked) = asked(books) else { return Said::No(Refusal::NothingWaits.to_string().into()) };
+    pub(crate) async fn perform_request(&mut self, till_state: &TillState) -> TerminalResponse {
+        let Some(asked) = pending_request(till_state) else {
+            return TerminalResponse::No(SaleError::NothingWaits.to_string().into());
+        };
         let cancel = self.cancel.clone();
-        let Some(terminal) = self.terminal(asked.kind) else { return Said::No(Refusal::NoTerminal.to_string().into()) };
+        let Some(terminal) = self.terminal(asked.kind) else {
+            return TerminalResponse::No(SaleError::NoTerminal.to_string().into());
+        };
         match terminal.perform(&request(&asked), &cancel).await {
-            Ok(approval) => Said::Yes(proof(approval)),
+            Ok(approval) => TerminalResponse::Yes(proof(approval)),
             Err(TerminalError::NoAnswer) => self.inquire_terminal(&asked).await,
-            Err(error) => Said::No(error.into()),
+            Err(error) => TerminalResponse::No(error.into()),
         }
     }
 
-    pub(crate) async fn inquire_terminal(&mut self, asked: &Asked) -> Said {
+    pub(crate) async fn inquire_terminal(&mut self, asked: &PendingPayment) -> TerminalResponse {
         let mut last = TerminalError::NoAnswer;
         for _ in 0..TRIES_MAX {
             let Some(terminal) = self.terminal(asked.kind) else {
-                return Said::NotKnown(Refusal::NoTerminal.to_string().into());
+                return TerminalResponse::NotKnown(SaleError::NoTerminal.to_string().into());
             };
             match terminal.outcome(&asked.mark, &request(asked)).await {
-                Ok(Outcome::Approved(approval)) => return Said::Yes(proof(approval)),
-                Ok(Outcome::Nothing) => {
-                    return Said::No(Reason::new(ReasonKind::NoAnswer, "it did not answer, and no money moved"));
+                Ok(TerminalOutcome::Approved(approval)) => return TerminalResponse::Yes(proof(approval)),
+                Ok(TerminalOutcome::Nothing) => {
+                    return TerminalResponse::No(Reason::new(
+                        ReasonKind::NoAnswer,
+                        "it did not answer, and no money moved",
+                    ));
                 }
                 Err(error) => last = error,
             }
         }
-        Said::NotKnown(last.into())
+        TerminalResponse::NotKnown(last.into())
     }
 
     /// Stores the terminal's approval as a tender or a reversal. Returns what the request was for.
-    pub(crate) async fn store_yes(&mut self, books: &mut Books, proof: Proof) -> Result<AskedFor, TillError> {
-        books.step(SagaStep::TerminalAnswered);
-        let Some(asked) = asked(books) else { return Err(refused(Refusal::NothingWaits)) };
+    pub(crate) async fn store_yes(
+        &mut self,
+        till_state: &mut TillState,
+        proof: PaymentProof,
+    ) -> Result<PendingPaymentKind, TillError> {
+        till_state.step(SagaStep::TerminalAnswered);
+        let Some(asked) = pending_request(till_state) else { return Err(refused(SaleError::NothingWaits)) };
         let settled = match asked.for_what {
-            AskedFor::Reversal { line: Some(line), .. } => Box::pin(settled_without(books, line)).await,
+            PendingPaymentKind::Reversal { line: Some(line), .. } => Box::pin(settled_without(till_state, line)).await,
             _ => Ok(None),
         };
-        let settled = settled.map_err(|error| self.wait_for_terminal(books, error.to_string().into()))?;
-        let records = books.decide(&match &asked.for_what {
-            AskedFor::Reversal { line: Some(line), .. } => Input::TakeOut { line: *line, reversed: Some(proof) },
-            AskedFor::Reversal { line: None, .. } => Input::Reversed { proof },
-            AskedFor::Payment | AskedFor::Refund { .. } => {
+        let settled = settled.map_err(|error| self.wait_for_terminal(till_state, error.to_string().into()))?;
+        let records = till_state.decide(&match &asked.for_what {
+            PendingPaymentKind::Reversal { line: Some(line), .. } => {
+                ReceiptInput::TakeOut { line: *line, reversed: Some(proof) }
+            }
+            PendingPaymentKind::Reversal { line: None, .. } => ReceiptInput::Reversed { proof },
+            PendingPaymentKind::Payment | PendingPaymentKind::Refund { .. } => {
                 let tender = Tender { proof: Some(proof), ..Tender::new(asked.kind, asked.amount) };
-                Input::Tender { tender, rounding: None }
+                ReceiptInput::Tender { tender, rounding: None }
             }
         })?;
-        if let Err(error) = books.commit(Changes::of(settled.into_iter().chain(records).collect())).await {
+        if let Err(error) = till_state.commit(TillChanges::of(settled.into_iter().chain(records).collect())).await {
             // The bank has moved the money; the till asks for the outcome again when it resumes.
-            return Err(self.wait_for_terminal(books, error.to_string().into()));
+            return Err(self.wait_for_terminal(till_state, error.to_string().into()));
         }
         (self.trouble, self.terminal_since) = (None, None);
         Ok(asked.for_what)
     }
 
     /// Stores that no money moved, and returns the reason as a refusal.
-    pub(crate) async fn store_no(&mut self, books: &mut Books, reason: Reason) -> Result<TillReply, TillError> {
-        books.record(&Input::TerminalRefused { reason: reason.to_string() }).await?;
+    pub(crate) async fn store_no(
+        &mut self,
+        till_state: &mut TillState,
+        reason: Reason,
+    ) -> Result<TillReply, TillError> {
+        till_state.record(&ReceiptInput::TerminalRefused { reason: reason.to_string() }).await?;
         self.terminal_since = None;
-        if !books.owes() {
+        if !till_state.owes() {
             // Otherwise the receipt still waits for its fiscal device.
             self.trouble = None;
         }
-        Err(refused(Refusal::Terminal(reason)))
+        Err(refused(SaleError::Terminal(reason)))
     }
 
-    pub(crate) fn wait_for_terminal(&mut self, books: &Books, reason: Reason) -> TillError {
-        tracing::warn!(till = %books.settings.till, %reason, "waiting for the payment terminal");
-        self.trouble_is(books, &reason);
+    pub(crate) fn wait_for_terminal(&mut self, till_state: &TillState, reason: Reason) -> TillError {
+        tracing::warn!(till = %till_state.settings.till, %reason, "waiting for the payment terminal");
+        self.set_fault(till_state, &reason);
         TillError::WaitingForTerminal { reason }
     }
 }
 
 /// The pending terminal request.
-pub(crate) fn asked(books: &Books) -> Option<Asked> {
-    books.receipt().and_then(Receipt::asked).cloned()
+pub(crate) fn pending_request(till_state: &TillState) -> Option<PendingPayment> {
+    till_state.receipt().and_then(OpenReceipt::pending_payment).cloned()
 }
 
-fn request(asked: &Asked) -> TerminalRequest {
+fn request(asked: &PendingPayment) -> TerminalRequest {
     let (operation, of) = match &asked.for_what {
-        AskedFor::Payment => (TerminalOperation::Sale, None),
-        AskedFor::Refund { of } => (TerminalOperation::Refund, of.clone()),
-        AskedFor::Reversal { of, whole: true, .. } => (TerminalOperation::Reverse, Some(of.clone())),
-        AskedFor::Reversal { of, .. } => (TerminalOperation::Refund, Some(of.clone())),
+        PendingPaymentKind::Payment => (TerminalOperation::Sale, None),
+        PendingPaymentKind::Refund { of } => (TerminalOperation::Refund, of.clone()),
+        PendingPaymentKind::Reversal { of, whole: true, .. } => (TerminalOperation::Reverse, Some(of.clone())),
+        PendingPaymentKind::Reversal { of, .. } => (TerminalOperation::Refund, Some(of.clone())),
     };
     TerminalRequest { operation, amount: asked.amount, of }
 }
 
-fn proof(approval: Approval) -> Proof {
-    let Approval { reference, authorisation, card, slip: _ } = approval;
-    Proof { reference, authorisation, card }
+fn proof(approval: BankApproval) -> PaymentProof {
+    let BankApproval { reference, authorisation, card, slip: _ } = approval;
+    PaymentProof { reference, authorisation, card }
 }

@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::sync::Arc;
 
 use domain::ids::StoreId;
-use domain::promotion::{Basket, Outcome, Rules};
+use domain::promotion::{Basket, PromotionOutcome, PromotionRules};
 
 /// Holds one answer for each way to pay, and one for a basket that is not being paid yet.
 #[derive(Default)]
@@ -14,14 +14,14 @@ pub(crate) struct OutcomeCache {
 }
 
 struct CachedOutcome {
-    rules: Arc<Rules>,
+    rules: Arc<PromotionRules>,
     basket: Basket,
-    outcome: Outcome,
+    outcome: PromotionOutcome,
 }
 
 impl OutcomeCache {
     /// The engine is a pure function of the rules and the basket, so an equal question has the same answer.
-    pub(crate) fn outcome(&self, rules: &Arc<Rules>, store: &StoreId, basket: &Basket) -> Outcome {
+    pub(crate) fn outcome(&self, rules: &Arc<PromotionRules>, store: &StoreId, basket: &Basket) -> PromotionOutcome {
         let mut answers = self.answers.borrow_mut();
         if let Some(known) = answers.iter().find(|known| Arc::ptr_eq(&known.rules, rules) && known.basket == *basket) {
             return known.outcome.clone();

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use domain::money::Money;
-use domain::promotion::{Promotion, Rules};
+use domain::promotion::{Promotion, PromotionRules};
 use domain::quantity::Quantity;
 use domain::receipt::NewLine;
 use domain::returns::{promoted_of, withhold};
@@ -24,24 +24,28 @@ pub(crate) fn withheld(found: &FoundReceipt, returns: &[Receipt]) -> Money {
 impl Till {
     /// Lowers the refund of `back`, or raises it by what earlier returns have withheld.
     pub(crate) async fn reprice_return(&self, found: &FoundReceipt, back: &mut [NewLine]) -> Result<(), TillError> {
-        let (sale, mut lines) = (&found.receipt, sold(found));
+        let sale = &found.receipt;
+        let mut lines = sold(found);
         let taken: Vec<u32> = sale.lines.iter().flat_map(|line| line.promotions()).map(|(id, _)| id).collect();
-        let Some(&first) = taken.first().filter(|_| self.books.section::<SaleRules>().returns_reprice) else {
+        let Some(&first) = taken.first().filter(|_| self.till_state.section::<SaleRules>().returns_reprice) else {
             return Ok(());
         };
-        let withheld = withheld(found, &earlier_returns(&self.books, found).await?);
+        let withheld = withheld(found, &earlier_returns(&self.till_state, found).await?);
 
         for line in &mut lines {
-            let now = back.iter().filter(|it| it.of_line == Some(line.line)).map(|it| it.quantity).sum();
+            let now = back.iter().filter(|it| it.of_line == Some(line.line)).map(|line| line.quantity).sum();
             line.returned = line.returned + now;
         }
         let gone: BTreeMap<u32, Quantity> = lines.iter().map(|line| (line.line, line.returned)).collect();
-        let kept: Money = lines.iter().map(|it| promoted_of(it, it.quantity) - promoted_of(it, it.returned)).sum();
-        let all = self.books.catalogue.promotions();
+        let kept: Money =
+            lines.iter().map(|line| promoted_of(line, line.quantity) - promoted_of(line, line.returned)).sum();
+        let all = self.till_state.catalogue.promotions();
         // They may have been ended since.
-        let promotions = all.promotions.iter().filter(|it| taken.contains(&it.id));
-        let promotions = promotions.map(|it| Promotion { from: None, until: None, ..it.clone() }).collect();
-        let (rules, basket) = (Rules { promotions, groups: all.groups.clone() }, sale.basket());
+        let promotions = all.promotions.iter().filter(|promotion| taken.contains(&promotion.id));
+        let promotions =
+            promotions.map(|promotion| Promotion { from: None, until: None, ..promotion.clone() }).collect();
+        let rules = PromotionRules { promotions, groups: all.groups.clone() };
+        let basket = sale.basket();
         // If the sale's promotions are gone from the till, the customer keeps what was given.
         let is_known = rules.apply(&sale.store, &basket).saved() >= sale.promoted();
         let earned = if is_known { rules.apply(&sale.store, &basket.without(&gone)).saved() } else { kept };

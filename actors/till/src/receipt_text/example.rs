@@ -5,22 +5,22 @@ use devices::printer::{Charset, PrintLine};
 use domain::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId, TillAddress, TillId};
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::receipt::{Input, NewLine, Opening, Receipt, ReceiptKind, Tender};
-use domain::refusal::Refusal;
+use domain::receipt::{NewLine, OpenReceipt, ReceiptInput, ReceiptKind, ReceiptOpening, Tender};
+use domain::sale_error::SaleError;
 use domain::tender::TenderKind;
 use messages::v1::business::StoreProfile;
 use messages::v1::settings::{ReceiptText, TaxRules};
 use uuid::Uuid;
 
-use super::words::{Text, Words};
-use super::{Paper, receipt};
-use crate::draft::Draft;
+use super::words::{SlipLocalizer, Translations};
+use super::{PrintContext, receipt};
+use crate::draft::ReceiptDraft;
 use crate::goods::entered;
 use crate::settings::TillSettings;
 use crate::wire;
 
 struct ExampleItem {
-    name: Text,
+    name: Translations,
     pieces: i64,
     /// In cents, for a currency in which a loaf costs about three units.
     price: i64,
@@ -56,7 +56,8 @@ const ITEMS: [ExampleItem; 4] = [
 /// `double`. The logo is a picture, and the receipt's number a barcode.
 pub fn example(store: &StoreProfile, text: &ReceiptText, tax: &TaxRules, at: DateTime<FixedOffset>) -> Vec<PrintLine> {
     let till = TillAddress { store: StoreId::new("S1").expect("it is a valid code"), till: TillId(1) };
-    let paper = Paper { store: Some(store.clone()), charset: Charset::CyrillicAndWestern, ..Paper::default() };
+    let paper =
+        PrintContext { store: Some(store.clone()), charset: Charset::CyrillicAndWestern, ..PrintContext::default() };
     example_at(&till, text, tax, at, &paper)
 }
 
@@ -65,9 +66,9 @@ pub(crate) fn example_at(
     text: &ReceiptText,
     tax: &TaxRules,
     at: DateTime<FixedOffset>,
-    paper: &Paper,
+    paper: &PrintContext,
 ) -> Vec<PrintLine> {
-    let opening = Opening {
+    let opening = ReceiptOpening {
         uid: ReceiptId(Uuid::nil()),
         // No real receipt has this number, so a test print cannot be used for a return.
         sequence: u64::from(!paper.is_test),
@@ -83,24 +84,23 @@ pub(crate) fn example_at(
         recalled: None,
         price_version: 0,
     };
-    let mut draft = Draft::open(opening);
-    if let Err(refusal) = ring_up(&mut draft, lines(paper.words(text), tax, paper)) {
+    let mut draft = ReceiptDraft::open(opening);
+    if let Err(refusal) = ring_up(&mut draft, lines(paper.localizer(text), tax, paper)) {
         tracing::warn!(%refusal, "the example receipt is incomplete");
     }
     let settings = TillSettings::new(till.store.clone(), till.till);
-    let sale: &Receipt = &draft.receipt;
+    let sale: &OpenReceipt = &draft.receipt;
     receipt(text, &wire::receipt(&settings, at.date_naive(), sale, at, None), paper)
 }
 
-fn lines(words: Words, tax: &TaxRules, paper: &Paper) -> Vec<NewLine> {
+fn lines(l10n: SlipLocalizer, tax: &TaxRules, paper: &PrintContext) -> Vec<NewLine> {
     let country = paper.store.as_ref().and_then(|store| store.country);
     let price_level = country.map_or(1, |country| i64::from(country.samples.price_level));
     let lowest = tax.classes.iter().min_by_key(|class| (class.rate().millionths(), class.taxes.is_empty()));
     let line = |(item, code): (&ExampleItem, u32)| {
         let price = Money::from_minor(item.price * price_level);
         let quantity = Quantity::from_thousandths(item.pieces * 1_000);
-        let line =
-            entered(ItemCode(code.to_string()), words.say(item.name).to_owned(), price, quantity, tax.default_vat);
+        let line = entered(ItemCode(code.to_string()), l10n.tr(item.name).to_owned(), price, quantity, tax.default_vat);
         let class = if item.is_staple { lowest } else { tax.classes.first() };
         match class {
             Some(class) => NewLine { vat_rate: class.rate(), taxes: class.line_taxes(), ..line },
@@ -110,8 +110,8 @@ fn lines(words: Words, tax: &TaxRules, paper: &Paper) -> Vec<NewLine> {
     ITEMS.iter().zip(1..).map(line).collect()
 }
 
-fn ring_up(draft: &mut Draft, lines: Vec<NewLine>) -> Result<(), Refusal> {
-    draft.decide(&Input::Add(lines))?;
+fn ring_up(draft: &mut ReceiptDraft, lines: Vec<NewLine>) -> Result<(), SaleError> {
+    draft.decide(&ReceiptInput::Add(lines))?;
     let tender = Tender::new(TenderKind::Card, draft.receipt.due());
-    draft.decide(&Input::Tender { tender, rounding: None })
+    draft.decide(&ReceiptInput::Tender { tender, rounding: None })
 }

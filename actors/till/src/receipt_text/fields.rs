@@ -4,26 +4,28 @@ use devices::fiscal::is_test_storage;
 use domain::fiscal_code::FiscalCode;
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::receipt::{PriceVat, Proof, ReceiptKind};
+use domain::receipt::{PaymentProof, PriceVat, ReceiptKind};
 use domain::tax::{TaxSum, TaxSummary};
-use messages::v1::receipt::{Approved, Fiscal, ManualDiscount, Receipt, ReceiptLine, ReceiptPoints, Tender, VatSum};
+use messages::v1::receipt::{
+    ApprovedAction, FiscalProof, ManualDiscount, Receipt, ReceiptLine, ReceiptPoints, ReceiptTender, VatSum,
+};
 use messages::v1::settings::ReceiptText;
 
-use super::Paper;
-use super::words::{TRAINING, VOIDED, Words, masked};
+use super::PrintContext;
+use super::words::{SlipLocalizer, TRAINING, VOIDED, masked};
 
 /// One printout of a receipt.
-pub(super) struct Slip<'a> {
+pub(super) struct SlipData<'a> {
     pub(super) receipt: &'a Receipt,
     pub(super) tax: TaxSummary,
     pub(super) settings: &'a ReceiptText,
-    pub(super) paper: &'a Paper,
-    pub(super) words: Words,
+    pub(super) paper: &'a PrintContext,
+    pub(super) l10n: SlipLocalizer,
 }
 
 /// A list that a template can repeat over. `AllLines` includes voided lines.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum List {
+pub(super) enum TemplateList {
     Lines,
     AllLines,
     Discounts,
@@ -35,53 +37,53 @@ pub(super) enum List {
 
 /// An element of a list.
 #[derive(Clone, Copy)]
-pub(super) enum Item<'a> {
+pub(super) enum ListItem<'a> {
     Line(&'a ReceiptLine),
     Discount(&'a ManualDiscount),
     Tax(&'a TaxSum),
     Vat(&'a VatSum),
-    Tender(&'a Tender),
-    Approval(&'a Approved),
+    Tender(&'a ReceiptTender),
+    Approval(&'a ApprovedAction),
 }
 
-pub(super) enum Field {
-    Receipt(fn(&Slip<'_>) -> String),
-    Line(fn(&Slip<'_>, &ReceiptLine) -> String),
-    Discount(fn(&Slip<'_>, &ManualDiscount) -> String),
-    Tax(fn(&Slip<'_>, &TaxSum) -> String),
-    Vat(fn(&Slip<'_>, &VatSum) -> String),
-    Tender(fn(&Slip<'_>, &Tender) -> String),
-    Approval(fn(&Slip<'_>, &Approved) -> String),
+pub(super) enum TemplateField {
+    Receipt(fn(&SlipData<'_>) -> String),
+    Line(fn(&SlipData<'_>, &ReceiptLine) -> String),
+    Discount(fn(&SlipData<'_>, &ManualDiscount) -> String),
+    Tax(fn(&SlipData<'_>, &TaxSum) -> String),
+    Vat(fn(&SlipData<'_>, &VatSum) -> String),
+    Tender(fn(&SlipData<'_>, &ReceiptTender) -> String),
+    Approval(fn(&SlipData<'_>, &ApprovedAction) -> String),
 }
 
-impl List {
-    pub(super) const ALL: [(&'static str, List); 7] = [
-        ("lines", List::Lines),
-        ("all_lines", List::AllLines),
-        ("discounts", List::Discounts),
-        ("taxes", List::Taxes),
-        ("vat", List::Vat),
-        ("tenders", List::Tenders),
-        ("approvals", List::Approvals),
+impl TemplateList {
+    pub(super) const ALL: [(&'static str, TemplateList); 7] = [
+        ("lines", TemplateList::Lines),
+        ("all_lines", TemplateList::AllLines),
+        ("discounts", TemplateList::Discounts),
+        ("taxes", TemplateList::Taxes),
+        ("vat", TemplateList::Vat),
+        ("tenders", TemplateList::Tenders),
+        ("approvals", TemplateList::Approvals),
     ];
 }
 
-impl Slip<'_> {
-    pub(super) fn items(&self, list: List) -> Vec<Item<'_>> {
+impl SlipData<'_> {
+    pub(super) fn items(&self, list: TemplateList) -> Vec<ListItem<'_>> {
         let Receipt { lines, discounts, vat, tenders, approvals, .. } = self.receipt;
         match list {
-            List::Lines => lines.iter().filter(|line| !line.voided).map(Item::Line).collect(),
-            List::AllLines => lines.iter().map(Item::Line).collect(),
-            List::Discounts => discounts.iter().map(Item::Discount).collect(),
-            List::Taxes => self.tax.taxes.iter().map(Item::Tax).collect(),
-            List::Vat => vat.iter().map(Item::Vat).collect(),
-            List::Tenders => tenders.iter().map(Item::Tender).collect(),
-            List::Approvals => approvals.iter().map(Item::Approval).collect(),
+            TemplateList::Lines => lines.iter().filter(|line| !line.voided).map(ListItem::Line).collect(),
+            TemplateList::AllLines => lines.iter().map(ListItem::Line).collect(),
+            TemplateList::Discounts => discounts.iter().map(ListItem::Discount).collect(),
+            TemplateList::Taxes => self.tax.taxes.iter().map(ListItem::Tax).collect(),
+            TemplateList::Vat => vat.iter().map(ListItem::Vat).collect(),
+            TemplateList::Tenders => tenders.iter().map(ListItem::Tender).collect(),
+            TemplateList::Approvals => approvals.iter().map(ListItem::Approval).collect(),
         }
     }
 
     /// The receipt's fiscal document, unless an emulator or a test storage has made it up.
-    pub(super) fn fiscal(&self) -> Option<&Fiscal> {
+    pub(super) fn fiscal(&self) -> Option<&FiscalProof> {
         self.receipt.fiscal.as_ref().filter(|fiscal| !is_test_storage(&fiscal.device))
     }
 
@@ -113,29 +115,29 @@ impl Slip<'_> {
     }
 }
 
-impl Field {
+impl TemplateField {
     /// The lists inside which the field may be used; empty if it may be used anywhere.
-    pub(super) fn lists(&self) -> &'static [List] {
+    pub(super) fn lists(&self) -> &'static [TemplateList] {
         match self {
-            Field::Receipt(_) => &[],
-            Field::Line(_) => &[List::Lines, List::AllLines],
-            Field::Discount(_) => &[List::Discounts],
-            Field::Tax(_) => &[List::Taxes],
-            Field::Vat(_) => &[List::Vat],
-            Field::Tender(_) => &[List::Tenders],
-            Field::Approval(_) => &[List::Approvals],
+            TemplateField::Receipt(_) => &[],
+            TemplateField::Line(_) => &[TemplateList::Lines, TemplateList::AllLines],
+            TemplateField::Discount(_) => &[TemplateList::Discounts],
+            TemplateField::Tax(_) => &[TemplateList::Taxes],
+            TemplateField::Vat(_) => &[TemplateList::Vat],
+            TemplateField::Tender(_) => &[TemplateList::Tenders],
+            TemplateField::Approval(_) => &[TemplateList::Approvals],
         }
     }
 
-    pub(super) fn read(&self, slip: &Slip<'_>, item: Option<Item<'_>>) -> String {
+    pub(super) fn read(&self, slip: &SlipData<'_>, item: Option<ListItem<'_>>) -> String {
         match (self, item) {
-            (Field::Receipt(read), _) => read(slip),
-            (Field::Line(read), Some(Item::Line(line))) => read(slip, line),
-            (Field::Discount(read), Some(Item::Discount(discount))) => read(slip, discount),
-            (Field::Tax(read), Some(Item::Tax(tax))) => read(slip, tax),
-            (Field::Vat(read), Some(Item::Vat(vat))) => read(slip, vat),
-            (Field::Tender(read), Some(Item::Tender(tender))) => read(slip, tender),
-            (Field::Approval(read), Some(Item::Approval(approval))) => read(slip, approval),
+            (TemplateField::Receipt(read), _) => read(slip),
+            (TemplateField::Line(read), Some(ListItem::Line(line))) => read(slip, line),
+            (TemplateField::Discount(read), Some(ListItem::Discount(discount))) => read(slip, discount),
+            (TemplateField::Tax(read), Some(ListItem::Tax(tax))) => read(slip, tax),
+            (TemplateField::Vat(read), Some(ListItem::Vat(vat))) => read(slip, vat),
+            (TemplateField::Tender(read), Some(ListItem::Tender(tender))) => read(slip, tender),
+            (TemplateField::Approval(read), Some(ListItem::Approval(approval))) => read(slip, approval),
             _ => String::new(),
         }
     }
@@ -155,153 +157,174 @@ fn word_if(is_so: bool, word: &str) -> String {
 }
 
 /// Formats points: whole numbers without decimals, zero as an empty string.
-fn points(slip: &Slip<'_>, read: fn(&ReceiptPoints) -> Money) -> String {
+fn points(slip: &SlipData<'_>, read: fn(&ReceiptPoints) -> Money) -> String {
     let points = slip.receipt.points.as_deref().map(read).unwrap_or_default();
-    slip.words.points_if_any(points)
+    slip.l10n.points_if_any(points)
 }
 
-fn proof(tender: &Tender, part: fn(&Proof) -> String) -> String {
+fn proof(tender: &ReceiptTender, part: fn(&PaymentProof) -> String) -> String {
     tender.proof.as_ref().map(part).unwrap_or_default()
 }
 
 /// Every field, as listed in `docs/reference/receipt-template.md`.
-pub(super) static FIELDS: &[(&str, Field)] = &[
-    ("store", Field::Receipt(|s| s.receipt.store.to_string())),
-    ("business", Field::Receipt(|s| s.paper.business_name(&s.receipt.store))),
-    ("branch", Field::Receipt(|s| s.paper.branch_name(&s.receipt.store))),
-    ("store.name", Field::Receipt(|s| s.paper.store_name(&s.receipt.store))),
-    ("store.address", Field::Receipt(|s| s.paper.of_store(|store| &store.address))),
-    ("store.phone", Field::Receipt(|s| s.paper.of_store(|store| &store.phone))),
-    ("tax_number", Field::Receipt(|s| s.paper.tax_number())),
-    ("footer", Field::Receipt(|s| s.settings.footer.trim().to_owned())),
-    ("till", Field::Receipt(|s| s.receipt.till.to_string())),
-    ("till.name", Field::Receipt(|s| s.paper.till_called(s.words, s.receipt.till))),
-    ("number.full", Field::Receipt(|s| s.receipt.full_number())),
-    ("number", Field::Receipt(|s| s.receipt.sequence.to_string())),
-    ("uid", Field::Receipt(|s| s.receipt.uid.to_string())),
-    ("shift", Field::Receipt(|s| s.receipt.shift.to_string())),
+pub(super) static FIELDS: &[(&str, TemplateField)] = &[
+    ("store", TemplateField::Receipt(|s| s.receipt.store.to_string())),
+    ("business", TemplateField::Receipt(|s| s.paper.business_name(&s.receipt.store))),
+    ("branch", TemplateField::Receipt(|s| s.paper.branch_name(&s.receipt.store))),
+    ("store.name", TemplateField::Receipt(|s| s.paper.store_name(&s.receipt.store))),
+    ("store.address", TemplateField::Receipt(|s| s.paper.of_store(|store| &store.address))),
+    ("store.phone", TemplateField::Receipt(|s| s.paper.of_store(|store| &store.phone))),
+    ("tax_number", TemplateField::Receipt(|s| s.paper.tax_number())),
+    ("footer", TemplateField::Receipt(|s| s.settings.footer.trim().to_owned())),
+    ("till", TemplateField::Receipt(|s| s.receipt.till.to_string())),
+    ("till.name", TemplateField::Receipt(|s| s.paper.till_called(s.l10n, s.receipt.till))),
+    ("number.full", TemplateField::Receipt(|s| s.receipt.full_number())),
+    ("number", TemplateField::Receipt(|s| s.receipt.sequence.to_string())),
+    ("uid", TemplateField::Receipt(|s| s.receipt.uid.to_string())),
+    ("shift", TemplateField::Receipt(|s| s.receipt.shift.to_string())),
     (
         "operator",
-        Field::Receipt(|s| match s.paper.copy {
+        TemplateField::Receipt(|s| match s.paper.copy {
             None if !s.paper.operator.is_empty() => s.paper.operator.clone(),
             _ => s.receipt.operator.to_string(),
         }),
     ),
-    ("operator.number", Field::Receipt(|s| s.receipt.operator.to_string())),
-    ("printed_by", Field::Receipt(|s| word_if(s.paper.copy.is_some(), &s.paper.operator))),
-    ("at", Field::Receipt(|s| s.words.date_and_time(s.receipt.at))),
-    ("date", Field::Receipt(|s| s.words.date(s.receipt.at.date_naive()))),
-    ("time", Field::Receipt(|s| s.words.time(s.receipt.at))),
-    ("day", Field::Receipt(|s| s.words.date(s.receipt.business_day))),
-    ("kind", Field::Receipt(|s| s.words.kind(s.receipt.kind).to_owned())),
-    ("sale", Field::Receipt(|s| word_if(s.receipt.kind == ReceiptKind::Sale, s.words.kind(ReceiptKind::Sale)))),
-    ("return", Field::Receipt(|s| word_if(s.receipt.kind == ReceiptKind::Return, s.words.kind(ReceiptKind::Return)))),
-    ("copy", Field::Receipt(|s| s.paper.copy.map(|copy| copy.to_string()).unwrap_or_default())),
-    ("training", Field::Receipt(|s| word_if(s.paper.training, s.words.say(TRAINING)))),
-    ("count", Field::Receipt(|s| s.receipt.lines.iter().filter(|line| !line.voided).count().to_string())),
+    ("operator.number", TemplateField::Receipt(|s| s.receipt.operator.to_string())),
+    ("printed_by", TemplateField::Receipt(|s| word_if(s.paper.copy.is_some(), &s.paper.operator))),
+    ("at", TemplateField::Receipt(|s| s.l10n.date_and_time(s.receipt.at))),
+    ("date", TemplateField::Receipt(|s| s.l10n.date(s.receipt.at.date_naive()))),
+    ("time", TemplateField::Receipt(|s| s.l10n.time(s.receipt.at))),
+    ("day", TemplateField::Receipt(|s| s.l10n.date(s.receipt.business_day))),
+    ("kind", TemplateField::Receipt(|s| s.l10n.kind(s.receipt.kind).to_owned())),
+    ("sale", TemplateField::Receipt(|s| word_if(s.receipt.kind == ReceiptKind::Sale, s.l10n.kind(ReceiptKind::Sale)))),
+    (
+        "return",
+        TemplateField::Receipt(|s| word_if(s.receipt.kind == ReceiptKind::Return, s.l10n.kind(ReceiptKind::Return))),
+    ),
+    ("copy", TemplateField::Receipt(|s| s.paper.copy.map(|copy| copy.to_string()).unwrap_or_default())),
+    ("training", TemplateField::Receipt(|s| word_if(s.paper.training, s.l10n.tr(TRAINING)))),
+    ("count", TemplateField::Receipt(|s| s.receipt.lines.iter().filter(|line| !line.voided).count().to_string())),
     (
         "cost",
-        Field::Receipt(|s| {
+        TemplateField::Receipt(|s| {
             let cost = s.receipt.total + s.receipt.discount;
-            word_if(cost != s.receipt.total || !s.receipt.rounding.is_zero(), &s.words.figure(cost))
+            word_if(cost != s.receipt.total || !s.receipt.rounding.is_zero(), &s.l10n.figure(cost))
         }),
     ),
     // Line discounts include rounding, which a template shows separately.
-    ("discount", Field::Receipt(|s| s.words.money_if_any(s.receipt.discount + s.receipt.rounding))),
-    ("rounding", Field::Receipt(|s| s.words.money_if_any(s.receipt.rounding))),
-    ("subtotal", Field::Receipt(|s| s.words.figure(s.tax.subtotal))),
-    ("subtotal.rounding", Field::Receipt(|s| s.words.money_if_any(s.tax.rounding))),
-    ("tax_added", Field::Receipt(|s| word_if(s.tax.prices == PriceVat::Added, "1"))),
-    ("untaxed", Field::Receipt(|s| s.words.money_if_any(s.tax.untaxed))),
-    ("exemption", Field::Receipt(|s| s.tax.exemption.as_ref().map(|it| it.reason.clone()).unwrap_or_default())),
-    ("waived", Field::Receipt(|s| s.words.money_if_any(s.tax.waived))),
+    ("discount", TemplateField::Receipt(|s| s.l10n.money_if_any(s.receipt.discount + s.receipt.rounding))),
+    ("rounding", TemplateField::Receipt(|s| s.l10n.money_if_any(s.receipt.rounding))),
+    ("subtotal", TemplateField::Receipt(|s| s.l10n.figure(s.tax.subtotal))),
+    ("subtotal.rounding", TemplateField::Receipt(|s| s.l10n.money_if_any(s.tax.rounding))),
+    ("tax_added", TemplateField::Receipt(|s| word_if(s.tax.prices == PriceVat::Added, "1"))),
+    ("untaxed", TemplateField::Receipt(|s| s.l10n.money_if_any(s.tax.untaxed))),
     (
-        "saving",
-        Field::Receipt(|s| s.words.money_if_any(s.receipt.lines.iter().filter(|line| !line.voided).map(saving).sum())),
-    ),
-    ("total", Field::Receipt(|s| s.words.figure(s.receipt.total))),
-    ("total.currency", Field::Receipt(|s| s.paper.with_currency(s.words, s.receipt.total))),
-    ("vat", Field::Receipt(|s| s.words.money_if_any(s.receipt.vat.iter().map(|vat| vat.amount).sum()))),
-    ("change", Field::Receipt(|s| s.words.money_if_any(s.receipt.change))),
-    ("customer", Field::Receipt(|s| s.receipt.customer.as_deref().map(masked).unwrap_or_default())),
-    ("points.earned", Field::Receipt(|s| points(s, |points| points.earned))),
-    ("points.burned", Field::Receipt(|s| points(s, |points| points.burned))),
-    (
-        "points.kept",
-        Field::Receipt(|s| {
-            s.words.money_if_any(s.receipt.points.as_deref().map(|points| points.kept).unwrap_or_default())
+        "exemption",
+        TemplateField::Receipt(|s| {
+            s.tax.exemption.as_ref().map(|exemption| exemption.reason.clone()).unwrap_or_default()
         }),
     ),
-    ("points.balance", Field::Receipt(|s| points(s, |points| points.balance.unwrap_or_default()))),
-    ("fiscal.device", Field::Receipt(|s| s.fiscal().map(|f| f.device.clone()).unwrap_or_default())),
-    ("fiscal.number", Field::Receipt(|s| s.fiscal().map(|f| f.number.to_string()).unwrap_or_default())),
-    ("fiscal.sign", Field::Receipt(|s| s.fiscal().map(|f| f.sign.clone()).unwrap_or_default())),
-    ("of", Field::Receipt(|s| s.receipt.of.map(|of| of.to_string()).unwrap_or_default())),
-    ("of.receipt", Field::Receipt(|s| s.sale_number().unwrap_or_default())),
-    ("of.device", Field::Receipt(|s| s.of_fiscal().map(|of| of.device.clone()).unwrap_or_default())),
-    ("of.number", Field::Receipt(|s| s.of_fiscal().map(|of| of.number.to_string()).unwrap_or_default())),
-    ("of.sign", Field::Receipt(|s| s.of_fiscal().map(|of| of.sign.clone()).unwrap_or_default())),
-    ("line.number", Field::Line(|_, line| line.line.to_string())),
-    ("line.code", Field::Line(|_, line| line.code.to_string())),
-    ("line.name", Field::Line(|_, line| line.name.clone())),
-    ("line.mark", Field::Line(|_, line| word_if(line.mark.is_some(), "[M]"))),
-    ("line.quantity", Field::Line(|s, line| s.words.quantity(line.quantity, line.unit))),
+    ("waived", TemplateField::Receipt(|s| s.l10n.money_if_any(s.tax.waived))),
+    (
+        "saving",
+        TemplateField::Receipt(|s| {
+            s.l10n.money_if_any(s.receipt.lines.iter().filter(|line| !line.voided).map(saving).sum())
+        }),
+    ),
+    ("total", TemplateField::Receipt(|s| s.l10n.figure(s.receipt.total))),
+    ("total.currency", TemplateField::Receipt(|s| s.paper.with_currency(s.l10n, s.receipt.total))),
+    ("vat", TemplateField::Receipt(|s| s.l10n.money_if_any(s.receipt.vat.iter().map(|vat| vat.amount).sum()))),
+    ("change", TemplateField::Receipt(|s| s.l10n.money_if_any(s.receipt.change))),
+    ("customer", TemplateField::Receipt(|s| s.receipt.customer.as_deref().map(masked).unwrap_or_default())),
+    ("points.earned", TemplateField::Receipt(|s| points(s, |points| points.earned))),
+    ("points.burned", TemplateField::Receipt(|s| points(s, |points| points.burned))),
+    (
+        "points.kept",
+        TemplateField::Receipt(|s| {
+            s.l10n.money_if_any(s.receipt.points.as_deref().map(|points| points.kept).unwrap_or_default())
+        }),
+    ),
+    ("points.balance", TemplateField::Receipt(|s| points(s, |points| points.balance.unwrap_or_default()))),
+    ("fiscal.device", TemplateField::Receipt(|s| s.fiscal().map(|f| f.device.clone()).unwrap_or_default())),
+    ("fiscal.number", TemplateField::Receipt(|s| s.fiscal().map(|f| f.number.to_string()).unwrap_or_default())),
+    ("fiscal.sign", TemplateField::Receipt(|s| s.fiscal().map(|f| f.sign.clone()).unwrap_or_default())),
+    ("of", TemplateField::Receipt(|s| s.receipt.of.map(|of| of.to_string()).unwrap_or_default())),
+    ("of.receipt", TemplateField::Receipt(|s| s.sale_number().unwrap_or_default())),
+    ("of.device", TemplateField::Receipt(|s| s.of_fiscal().map(|of| of.device.clone()).unwrap_or_default())),
+    ("of.number", TemplateField::Receipt(|s| s.of_fiscal().map(|of| of.number.to_string()).unwrap_or_default())),
+    ("of.sign", TemplateField::Receipt(|s| s.of_fiscal().map(|of| of.sign.clone()).unwrap_or_default())),
+    ("line.number", TemplateField::Line(|_, line| line.line.to_string())),
+    ("line.code", TemplateField::Line(|_, line| line.code.to_string())),
+    ("line.name", TemplateField::Line(|_, line| line.name.clone())),
+    ("line.mark", TemplateField::Line(|_, line| word_if(line.mark.is_some(), "[M]"))),
+    ("line.quantity", TemplateField::Line(|s, line| s.l10n.quantity(line.quantity, line.unit))),
     (
         "line.is_simple",
-        Field::Line(|_, line| {
+        TemplateField::Line(|_, line| {
             let is_one_piece = line.quantity == Quantity::ONE && line.unit.is_piece();
             word_if(is_one_piece && saving(line).is_zero() && !line.voided && line.deposit_of.is_none(), "1")
         }),
     ),
-    ("line.price", Field::Line(|s, line| s.words.figure(line.unit_price))),
-    ("line.cost", Field::Line(|s, line| s.words.figure(line.shelf_amount(s.tax.prices) + line.discount))),
-    ("line.discount", Field::Line(|s, line| s.words.money_if_any(line.discount))),
+    ("line.price", TemplateField::Line(|s, line| s.l10n.figure(line.unit_price))),
+    ("line.cost", TemplateField::Line(|s, line| s.l10n.figure(line.shelf_amount(s.tax.prices) + line.discount))),
+    ("line.discount", TemplateField::Line(|s, line| s.l10n.money_if_any(line.discount))),
     (
         "line.promotions",
-        Field::Line(|s, line| {
+        TemplateField::Line(|s, line| {
             let considered = || s.receipt.promotions.iter().flat_map(|report| &report.considered);
-            let names = line.promotions().filter_map(|(id, _)| considered().find(|it| it.promotion == id));
-            names.map(|it| it.name.as_str()).filter(|name| !name.is_empty()).collect::<Vec<_>>().join(", ")
+            let names =
+                line.promotions().filter_map(|(id, _)| considered().find(|promotion| promotion.promotion == id));
+            names
+                .map(|promotion| promotion.name.as_str())
+                .filter(|name| !name.is_empty())
+                .collect::<Vec<_>>()
+                .join(", ")
         }),
     ),
-    ("line.points", Field::Line(|s, line| s.words.money_if_any(line.points))),
-    ("line.saving", Field::Line(|s, line| s.words.money_if_any(saving(line)))),
-    ("line.subtotal", Field::Line(|s, line| s.words.figure(line.shelf_amount(s.tax.prices) + rounded_off(line)))),
-    ("line.amount", Field::Line(|s, line| s.words.figure(line.amount))),
-    ("line.rate", Field::Line(|s, line| s.words.rate(line.vat_rate))),
-    ("line.vat", Field::Line(|s, line| s.words.money_if_any(line.vat))),
-    ("line.voided", Field::Line(|s, line| word_if(line.voided, s.words.say(VOIDED)))),
-    ("line.deposit", Field::Line(|_, line| line.deposit_of.map(|goods| goods.to_string()).unwrap_or_default())),
+    ("line.points", TemplateField::Line(|s, line| s.l10n.money_if_any(line.points))),
+    ("line.saving", TemplateField::Line(|s, line| s.l10n.money_if_any(saving(line)))),
+    (
+        "line.subtotal",
+        TemplateField::Line(|s, line| s.l10n.figure(line.shelf_amount(s.tax.prices) + rounded_off(line))),
+    ),
+    ("line.amount", TemplateField::Line(|s, line| s.l10n.figure(line.amount))),
+    ("line.rate", TemplateField::Line(|s, line| s.l10n.rate(line.vat_rate))),
+    ("line.vat", TemplateField::Line(|s, line| s.l10n.money_if_any(line.vat))),
+    ("line.voided", TemplateField::Line(|s, line| word_if(line.voided, s.l10n.tr(VOIDED)))),
+    ("line.deposit", TemplateField::Line(|_, line| line.deposit_of.map(|goods| goods.to_string()).unwrap_or_default())),
     (
         "discount.value",
-        Field::Discount(|s, discount| match (&discount.percent, discount.amount) {
-            (Some(percent), _) => s.words.percent(percent),
-            (None, amount) => s.words.money_if_any(amount.unwrap_or_default()),
+        TemplateField::Discount(|s, discount| match (&discount.percent, discount.amount) {
+            (Some(percent), _) => s.l10n.percent(percent),
+            (None, amount) => s.l10n.money_if_any(amount.unwrap_or_default()),
         }),
     ),
-    ("discount.line", Field::Discount(|_, discount| discount.line.map(|line| line.to_string()).unwrap_or_default())),
-    ("discount.reason", Field::Discount(|_, discount| discount.reason.clone())),
-    ("tax.name", Field::Tax(|s, tax| s.words.tax_name(&tax.name).to_owned())),
-    ("tax.rate", Field::Tax(|s, tax| s.words.rate(tax.rate))),
-    ("tax.base", Field::Tax(|s, tax| s.words.money_if_any(tax.base))),
-    ("tax.amount", Field::Tax(|s, tax| s.words.figure(tax.amount))),
-    ("tax.exempt", Field::Tax(|s, tax| s.words.money_if_any(tax.exempt))),
-    ("vat.rate", Field::Vat(|s, vat| s.words.rate(vat.rate))),
-    ("vat.amount", Field::Vat(|s, vat| s.words.figure(vat.amount))),
+    (
+        "discount.line",
+        TemplateField::Discount(|_, discount| discount.line.map(|line| line.to_string()).unwrap_or_default()),
+    ),
+    ("discount.reason", TemplateField::Discount(|_, discount| discount.reason.clone())),
+    ("tax.name", TemplateField::Tax(|s, tax| s.l10n.tax_name(&tax.name).to_owned())),
+    ("tax.rate", TemplateField::Tax(|s, tax| s.l10n.rate(tax.rate))),
+    ("tax.base", TemplateField::Tax(|s, tax| s.l10n.money_if_any(tax.base))),
+    ("tax.amount", TemplateField::Tax(|s, tax| s.l10n.figure(tax.amount))),
+    ("tax.exempt", TemplateField::Tax(|s, tax| s.l10n.money_if_any(tax.exempt))),
+    ("vat.rate", TemplateField::Vat(|s, vat| s.l10n.rate(vat.rate))),
+    ("vat.amount", TemplateField::Vat(|s, vat| s.l10n.figure(vat.amount))),
     (
         "vat.turnover",
-        Field::Vat(|s, vat| {
+        TemplateField::Vat(|s, vat| {
             let lines = s.receipt.lines.iter().filter(|line| !line.voided && line.vat_rate == vat.rate);
-            s.words.figure(lines.map(|line| line.amount).sum::<Money>())
+            s.l10n.figure(lines.map(|line| line.amount).sum::<Money>())
         }),
     ),
-    ("tender.name", Field::Tender(|s, tender| s.words.tender(tender.tender).to_owned())),
-    ("tender.amount", Field::Tender(|s, tender| s.words.figure(tender.amount))),
-    ("tender.card", Field::Tender(|_, tender| proof(tender, |proof| masked(&proof.card)))),
-    ("tender.reference", Field::Tender(|_, tender| proof(tender, |proof| proof.reference.clone()))),
-    ("tender.authorisation", Field::Tender(|_, tender| proof(tender, |proof| proof.authorisation.clone()))),
-    ("approval.right", Field::Approval(|_, approval| approval.right.clone())),
-    ("approval.requester", Field::Approval(|_, approval| approval.requester.to_string())),
-    ("approval.approver", Field::Approval(|_, approval| approval.approver.to_string())),
-    ("approval.reason", Field::Approval(|_, approval| approval.reason.clone())),
+    ("tender.name", TemplateField::Tender(|s, tender| s.l10n.tender(tender.tender).to_owned())),
+    ("tender.amount", TemplateField::Tender(|s, tender| s.l10n.figure(tender.amount))),
+    ("tender.card", TemplateField::Tender(|_, tender| proof(tender, |proof| masked(&proof.card)))),
+    ("tender.reference", TemplateField::Tender(|_, tender| proof(tender, |proof| proof.reference.clone()))),
+    ("tender.authorisation", TemplateField::Tender(|_, tender| proof(tender, |proof| proof.authorisation.clone()))),
+    ("approval.right", TemplateField::Approval(|_, approval| approval.right.clone())),
+    ("approval.requester", TemplateField::Approval(|_, approval| approval.requester.to_string())),
+    ("approval.approver", TemplateField::Approval(|_, approval| approval.approver.to_string())),
+    ("approval.reason", TemplateField::Approval(|_, approval| approval.reason.clone())),
 ];

@@ -5,12 +5,12 @@ use domain::ids::{StoreId, TillId};
 use messages::v1::business::StoreProfile;
 use messages::v1::settings::ReceiptText;
 
-use super::Paper;
-use super::layout::{Sheet, Style};
-use super::words::{TILL, Words};
+use super::PrintContext;
+use super::layout::{SlipLayout, Style};
+use super::words::{SlipLocalizer, TILL};
 
 /// A logo that cannot be read is left out: the head office publishes none, and the receipt matters more.
-pub(super) fn write_logo(settings: &ReceiptText, sheet: &mut Sheet) {
+pub(super) fn write_logo(settings: &ReceiptText, sheet: &mut SlipLayout) {
     let Some(logo) = &settings.logo else { return };
     if let Some(picture) = logo.rows().ok().and_then(|rows| Picture::new(logo.width, logo.height, rows)) {
         sheet.picture(picture);
@@ -18,13 +18,13 @@ pub(super) fn write_logo(settings: &ReceiptText, sheet: &mut Sheet) {
 }
 
 /// A header or a footer. Its lines are centred, and nothing in them has a meaning.
-pub(super) fn write_note(note: &str, sheet: &mut Sheet) {
+pub(super) fn write_note(note: &str, sheet: &mut SlipLayout) {
     for line in note.trim().lines().take(ReceiptText::NOTE_LINES_MAX) {
         sheet.text(line, 0, Style::CENTRED);
     }
 }
 
-impl Paper {
+impl PrintContext {
     /// A part of the store's record; empty if there is none.
     pub(super) fn of_store(&self, part: fn(&StoreProfile) -> &str) -> String {
         self.store.as_ref().map(part).unwrap_or_default().to_owned()
@@ -57,7 +57,7 @@ impl Paper {
         }
     }
 
-    pub(super) fn till_called(&self, words: Words, till: TillId) -> String {
-        self.till_name.clone().unwrap_or_else(|| format!("{} {till}", words.say(TILL)))
+    pub(super) fn till_called(&self, l10n: SlipLocalizer, till: TillId) -> String {
+        self.till_name.clone().unwrap_or_else(|| format!("{} {till}", l10n.tr(TILL)))
     }
 }

@@ -13,7 +13,7 @@ pub(super) struct Style {
 }
 
 /// The lines laid out so far.
-pub(super) struct Sheet {
+pub(super) struct SlipLayout {
     columns: usize,
     charset: Charset,
     pub(super) lines: Vec<PrintLine>,
@@ -24,14 +24,14 @@ impl Style {
     pub(super) const BOLD: Style = Style { centre: false, bold: true, double: false };
 }
 
-impl Sheet {
-    pub(super) fn new(columns: usize, charset: Charset) -> Sheet {
-        Sheet { columns, charset, lines: Vec::new() }
+impl SlipLayout {
+    pub(super) fn new(columns: usize, charset: Charset) -> SlipLayout {
+        SlipLayout { columns, charset, lines: Vec::new() }
     }
 
     /// The text in characters that the paper has. Spaces inside a figure stay unbreakable.
     fn printable(&self, text: &str) -> String {
-        text.split('\u{A0}').map(|part| self.charset.shown(part)).collect::<Vec<_>>().join("\u{A0}")
+        text.split('\u{A0}').map(|part| self.charset.as_printed(part)).collect::<Vec<_>>().join("\u{A0}")
     }
 
     pub(super) fn picture(&mut self, picture: Picture) {

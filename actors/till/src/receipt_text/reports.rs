@@ -8,34 +8,34 @@ use domain::vat::VatRate;
 use messages::v1::document::{CashKind, CashMoved, ShiftTotals};
 use messages::v1::settings::ReceiptText;
 
-use super::layout::{Sheet, Style};
-use super::words::{Text, Words};
-use super::{Paper, marked};
+use super::layout::{SlipLayout, Style};
+use super::words::{SlipLocalizer, Translations};
+use super::{PrintContext, marked};
 
-const X_REPORT: Text = ["X REPORT", "X-ОТЧЁТ", "X-ЗВІТ"];
-const Z_REPORT: Text = ["Z REPORT", "Z-ОТЧЁТ", "Z-ЗВІТ"];
-const NOT_FISCAL: Text = ["NOT A FISCAL DOCUMENT", "НЕФИСКАЛЬНЫЙ ДОКУМЕНТ", "НЕФІСКАЛЬНИЙ ДОКУМЕНТ"];
-const SHIFT: Text = ["Shift", "Смена", "Зміна"];
-const CASHIER: Text = ["Cashier", "Кассир", "Касир"];
-const OPENED: Text = ["Opened", "Открыта", "Відкрито"];
-const BUSINESS_DAY: Text = ["Business day", "Торговый день", "Торговий день"];
-const SALES: Text = ["Sales", "Продажи", "Продажі"];
-const RETURNS: Text = ["Returns", "Возвраты", "Повернення"];
-const NET: Text = ["Takings", "Выручка", "Виторг"];
-const CANCELLED: Text = ["Cancelled", "Отменено", "Скасовано"];
-const EXEMPT: Text = ["exempt sales", "освобождено от налога", "звільнено від податку"];
-const TAXED_ON: Text = ["on", "с суммы", "із суми"];
-const NOT_TAXED: Text = ["Not taxed", "Без налога", "Без податку"];
-const FLOAT: Text = ["Float", "Размен", "Розмін"];
-const CASH_IN: Text = ["Cash in", "Внесено", "Внесено"];
-const CASH_OUT: Text = ["Cash out", "Изъято", "Вилучено"];
-const EXPECTED: Text = ["Expected in the drawer", "Должно быть в ящике", "Має бути в скриньці"];
-const COUNTED: Text = ["Counted", "Пересчитано", "Перераховано"];
-const NOT_COUNTED: Text = ["The drawer was not counted", "Ящик не пересчитан", "Скриньку не перераховано"];
-const OVER: Text = ["Over", "Излишек", "Надлишок"];
-const SHORT: Text = ["Short", "Недостача", "Нестача"];
-const AMOUNT: Text = ["Amount", "Сумма", "Сума"];
-const SIGNATURE: Text = ["Signature", "Подпись", "Підпис"];
+const X_REPORT: Translations = ["X REPORT", "X-ОТЧЁТ", "X-ЗВІТ"];
+const Z_REPORT: Translations = ["Z REPORT", "Z-ОТЧЁТ", "Z-ЗВІТ"];
+const NOT_FISCAL: Translations = ["NOT A FISCAL DOCUMENT", "НЕФИСКАЛЬНЫЙ ДОКУМЕНТ", "НЕФІСКАЛЬНИЙ ДОКУМЕНТ"];
+const SHIFT: Translations = ["Shift", "Смена", "Зміна"];
+const CASHIER: Translations = ["Cashier", "Кассир", "Касир"];
+const OPENED: Translations = ["Opened", "Открыта", "Відкрито"];
+const BUSINESS_DAY: Translations = ["Business day", "Торговый день", "Торговий день"];
+const SALES: Translations = ["Sales", "Продажи", "Продажі"];
+const RETURNS: Translations = ["Returns", "Возвраты", "Повернення"];
+const NET: Translations = ["Takings", "Выручка", "Виторг"];
+const CANCELLED: Translations = ["Cancelled", "Отменено", "Скасовано"];
+const EXEMPT: Translations = ["exempt sales", "освобождено от налога", "звільнено від податку"];
+const TAXED_ON: Translations = ["on", "с суммы", "із суми"];
+const NOT_TAXED: Translations = ["Not taxed", "Без налога", "Без податку"];
+const FLOAT: Translations = ["Float", "Размен", "Розмін"];
+const CASH_IN: Translations = ["Cash in", "Внесено", "Внесено"];
+const CASH_OUT: Translations = ["Cash out", "Изъято", "Вилучено"];
+const EXPECTED: Translations = ["Expected in the drawer", "Должно быть в ящике", "Має бути в скриньці"];
+const COUNTED: Translations = ["Counted", "Пересчитано", "Перераховано"];
+const NOT_COUNTED: Translations = ["The drawer was not counted", "Ящик не пересчитан", "Скриньку не перераховано"];
+const OVER: Translations = ["Over", "Излишек", "Надлишок"];
+const SHORT: Translations = ["Short", "Недостача", "Нестача"];
+const AMOUNT: Translations = ["Amount", "Сумма", "Сума"];
+const SIGNATURE: Translations = ["Signature", "Подпись", "Підпис"];
 
 /// The totals of a shift, and where and when they were taken.
 pub(crate) struct ShiftReport<'a> {
@@ -53,13 +53,13 @@ pub(crate) enum DrawerCount {
     NotCounted,
 }
 
-pub(crate) fn shift_report(settings: &ReceiptText, report: &ShiftReport<'_>, paper: &Paper) -> Vec<PrintLine> {
+pub(crate) fn shift_report(settings: &ReceiptText, report: &ShiftReport<'_>, paper: &PrintContext) -> Vec<PrintLine> {
     let totals = report.totals;
-    let mut form = Form::new(settings, paper);
+    let mut form = SlipBuilder::new(settings, paper);
     form.heading(report.store, if report.count.is_some() { Z_REPORT } else { X_REPORT });
     form.occasion(report.till, totals.shift, report.at);
-    form.row(form.words.say(OPENED), &form.words.date_and_time(totals.opened_at));
-    form.row(form.words.say(BUSINESS_DAY), &form.words.date(totals.business_day));
+    form.row(form.l10n.tr(OPENED), &form.l10n.date_and_time(totals.opened_at));
+    form.row(form.l10n.tr(BUSINESS_DAY), &form.l10n.date(totals.business_day));
     form.sheet.rule('-');
     form.takings(totals);
     form.sheet.rule('-');
@@ -70,14 +70,14 @@ pub(crate) fn shift_report(settings: &ReceiptText, report: &ShiftReport<'_>, pap
     form.finish()
 }
 
-pub(crate) fn cash_slip(settings: &ReceiptText, moved: &CashMoved, paper: &Paper) -> Vec<PrintLine> {
+pub(crate) fn cash_slip(settings: &ReceiptText, moved: &CashMoved, paper: &PrintContext) -> Vec<PrintLine> {
     let title = match moved.kind {
         CashKind::Loan => ["CASH IN", "ВНЕСЕНИЕ", "ВНЕСЕННЯ"],
         CashKind::Pickup => ["CASH OUT", "ИЗЪЯТИЕ", "ВИЛУЧЕННЯ"],
         CashKind::PaidIn => ["PAID IN", "ПРИХОД", "НАДХОДЖЕННЯ"],
         CashKind::PaidOut => ["PAID OUT", "РАСХОД", "ВИДАТОК"],
     };
-    let mut form = Form::new(settings, paper);
+    let mut form = SlipBuilder::new(settings, paper);
     form.heading(&moved.store, title);
     form.occasion(moved.till, moved.shift, moved.at);
     form.sheet.rule('-');
@@ -86,39 +86,39 @@ pub(crate) fn cash_slip(settings: &ReceiptText, moved: &CashMoved, paper: &Paper
         form.sheet.text(&moved.reason, 0, Style::default());
     }
     form.sheet.text("", 0, Style::default());
-    form.row(form.words.say(SIGNATURE), "______________");
+    form.row(form.l10n.tr(SIGNATURE), "______________");
     form.finish()
 }
 
 /// A report or a slip while it is being drawn.
-struct Form<'a> {
+struct SlipBuilder<'a> {
     settings: &'a ReceiptText,
-    paper: &'a Paper,
-    words: Words,
-    sheet: Sheet,
+    paper: &'a PrintContext,
+    l10n: SlipLocalizer,
+    sheet: SlipLayout,
 }
 
-impl<'a> Form<'a> {
-    fn new(settings: &'a ReceiptText, paper: &'a Paper) -> Form<'a> {
-        Form { settings, paper, words: paper.words(settings), sheet: paper.sheet(settings) }
+impl<'a> SlipBuilder<'a> {
+    fn new(settings: &'a ReceiptText, paper: &'a PrintContext) -> SlipBuilder<'a> {
+        SlipBuilder { settings, paper, l10n: paper.localizer(settings), sheet: paper.sheet(settings) }
     }
 
-    fn heading(&mut self, store: &StoreId, title: Text) {
+    fn heading(&mut self, store: &StoreId, title: Translations) {
         let paper = self.paper;
         self.sheet.text(&paper.business_name(store), 0, Style { centre: true, ..Style::BOLD });
         let details = [paper.branch_name(store), paper.of_store(|store| &store.address), paper.tax_number()];
         for detail in details.iter().filter(|detail| !detail.is_empty()) {
             self.sheet.text(detail, 0, Style::CENTRED);
         }
-        self.sheet.text(self.words.say(title), 0, Style { double: true, ..Style::CENTRED });
+        self.sheet.text(self.l10n.tr(title), 0, Style { double: true, ..Style::CENTRED });
     }
 
     fn occasion(&mut self, till: TillId, shift: u32, at: DateTime<FixedOffset>) {
         let paper = self.paper;
-        self.row(&self.words.date_and_time(at), &paper.till_called(self.words, till));
-        self.row(self.words.say(SHIFT), &shift.to_string());
+        self.row(&self.l10n.date_and_time(at), &paper.till_called(self.l10n, till));
+        self.row(self.l10n.tr(SHIFT), &shift.to_string());
         if !paper.operator.is_empty() {
-            self.row(self.words.say(CASHIER), &paper.operator);
+            self.row(self.l10n.tr(CASHIER), &paper.operator);
         }
     }
 
@@ -127,24 +127,24 @@ impl<'a> Form<'a> {
         self.counted(RETURNS, totals.returns_count, -totals.returns);
         self.total(NET, totals.sales - totals.returns);
         for tender in &totals.tenders {
-            let net = self.words.figure(tender.sales - tender.returns);
-            self.sheet.columns(self.words.tender(tender.tender), 2, &net, Style::default());
+            let net = self.l10n.figure(tender.sales - tender.returns);
+            self.sheet.columns(self.l10n.tender(tender.tender), 2, &net, Style::default());
         }
         self.counted(CANCELLED, totals.cancelled_count, totals.cancelled);
     }
 
     /// Each tax on sales less returns. Returns whether there was any row.
     fn taxes(&mut self, totals: &ShiftTotals) -> bool {
-        let words = self.words;
+        let l10n = self.l10n;
         let rows_before = self.sheet.lines.len();
         for tax in totals.each_tax() {
-            let name = format!("{} {}", words.tax_name(&tax.name), words.rate(tax.rate));
-            let base = words.figure(tax.base.sales - tax.base.returns);
-            let amount = words.figure(tax.amount.sales - tax.amount.returns);
-            self.row(&format!("{name} {} {base}", words.say(TAXED_ON)), &amount);
+            let name = format!("{} {}", l10n.tax_name(&tax.name), l10n.rate(tax.rate));
+            let base = l10n.figure(tax.base.sales - tax.base.returns);
+            let amount = l10n.figure(tax.amount.sales - tax.amount.returns);
+            self.row(&format!("{name} {} {base}", l10n.tr(TAXED_ON)), &amount);
             let exempt = tax.exempt.sales - tax.exempt.returns;
             if !exempt.is_zero() {
-                self.sheet.columns(words.say(EXEMPT), 2, &words.figure(exempt), Style::default());
+                self.sheet.columns(l10n.tr(EXEMPT), 2, &l10n.figure(exempt), Style::default());
             }
         }
         for untaxed in totals.vat.iter().filter(|total| total.rate == VatRate::None) {
@@ -167,7 +167,7 @@ impl<'a> Form<'a> {
                     self.total(if difference.is_negative() { SHORT } else { OVER }, difference.abs());
                 }
             }
-            Some(DrawerCount::NotCounted) => self.sheet.text(self.words.say(NOT_COUNTED), 0, Style::BOLD),
+            Some(DrawerCount::NotCounted) => self.sheet.text(self.l10n.tr(NOT_COUNTED), 0, Style::BOLD),
             None => {}
         }
     }
@@ -176,16 +176,16 @@ impl<'a> Form<'a> {
         self.sheet.columns(left, 0, right, Style::default());
     }
 
-    fn sum(&mut self, label: Text, amount: Money) {
-        self.row(self.words.say(label), &self.words.figure(amount));
+    fn sum(&mut self, label: Translations, amount: Money) {
+        self.row(self.l10n.tr(label), &self.l10n.figure(amount));
     }
 
-    fn counted(&mut self, label: Text, count: u64, amount: Money) {
-        self.row(&format!("{}: {count}", self.words.say(label)), &self.words.figure(amount));
+    fn counted(&mut self, label: Translations, count: u64, amount: Money) {
+        self.row(&format!("{}: {count}", self.l10n.tr(label)), &self.l10n.figure(amount));
     }
 
-    fn total(&mut self, label: Text, amount: Money) {
-        self.sheet.columns(self.words.say(label), 0, &self.paper.with_currency(self.words, amount), Style::BOLD);
+    fn total(&mut self, label: Translations, amount: Money) {
+        self.sheet.columns(self.l10n.tr(label), 0, &self.paper.with_currency(self.l10n, amount), Style::BOLD);
     }
 
     fn finish(mut self) -> Vec<PrintLine> {

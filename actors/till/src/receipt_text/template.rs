@@ -2,7 +2,7 @@
 //!
 //! Names and blocks are resolved here, so rendering a parsed template cannot fail.
 
-use super::fields::{FIELDS, Field, List};
+use super::fields::{FIELDS, TemplateField, TemplateList};
 use super::layout::Style;
 
 /// Most lines of a template: more than a receipt needs, and each may be repeated for every receipt line.
@@ -12,8 +12,8 @@ const DEPTH_MAX: usize = 8;
 /// A line of at least this many identical characters is a horizontal rule.
 const RULE_LETTERS_MIN: usize = 3;
 
-pub(super) enum Node {
-    Row(Row),
+pub(super) enum TemplateNode {
+    Row(TemplateRow),
     Rule(char),
     Logo,
     Header,
@@ -21,20 +21,20 @@ pub(super) enum Node {
     Barcode,
     Qr,
     Cut,
-    If { field: &'static Field, then: Vec<Node>, otherwise: Vec<Node> },
-    Each { list: List, body: Vec<Node> },
+    If { field: &'static TemplateField, then: Vec<TemplateNode>, otherwise: Vec<TemplateNode> },
+    Each { list: TemplateList, body: Vec<TemplateNode> },
 }
 
-pub(super) struct Row {
+pub(super) struct TemplateRow {
     pub(super) style: Style,
     pub(super) indent: usize,
-    pub(super) left: Vec<Part>,
-    pub(super) right: Option<Vec<Part>>,
+    pub(super) left: Vec<RowPart>,
+    pub(super) right: Option<Vec<RowPart>>,
 }
 
-pub(super) enum Part {
+pub(super) enum RowPart {
     Text(String),
-    Field { field: &'static Field, may_be_empty: bool },
+    Field { field: &'static TemplateField, may_be_empty: bool },
 }
 
 /// Why a template cannot be read.
@@ -90,26 +90,26 @@ pub enum Problem {
 }
 
 /// A block whose `@end` has not been read yet.
-struct Block {
+struct OpenBlock {
     line: usize,
     kind: BlockKind,
-    nodes: Vec<Node>,
+    nodes: Vec<TemplateNode>,
 }
 
 enum BlockKind {
-    If(&'static Field),
-    Else(&'static Field, Vec<Node>),
-    Each(&'static str, List),
+    If(&'static TemplateField),
+    Else(&'static TemplateField, Vec<TemplateNode>),
+    Each(&'static str, TemplateList),
 }
 
-struct Reader {
+struct TemplateParser {
     line: usize,
-    top: Vec<Node>,
-    open: Vec<Block>,
+    top: Vec<TemplateNode>,
+    open: Vec<OpenBlock>,
 }
 
-pub(super) fn parse(template: &str) -> Result<Vec<Node>, TemplateError> {
-    let mut reader = Reader { line: 0, top: Vec::new(), open: Vec::new() };
+pub(super) fn parse(template: &str) -> Result<Vec<TemplateNode>, TemplateError> {
+    let mut reader = TemplateParser { line: 0, top: Vec::new(), open: Vec::new() };
     for line in template.lines() {
         reader.line += 1;
         let read = if reader.line > LINES_MAX { Err(Problem::TooLong) } else { reader.read(line) };
@@ -128,7 +128,7 @@ pub(super) fn parse(template: &str) -> Result<Vec<Node>, TemplateError> {
     Ok(reader.top)
 }
 
-impl Reader {
+impl TemplateParser {
     fn read(&mut self, line: &str) -> Result<(), Problem> {
         let line = line.trim_end();
         let trimmed = line.trim_start();
@@ -139,14 +139,14 @@ impl Reader {
             return self.read_command(trimmed);
         }
         let node = match rule(line) {
-            Some(letter) => Node::Rule(letter),
-            None => Node::Row(self.read_row(line)?),
+            Some(letter) => TemplateNode::Rule(letter),
+            None => TemplateNode::Row(self.read_row(line)?),
         };
         self.put(node);
         Ok(())
     }
 
-    fn put(&mut self, node: Node) {
+    fn put(&mut self, node: TemplateNode) {
         self.open.last_mut().map_or(&mut self.top, |block| &mut block.nodes).push(node);
     }
 
@@ -160,7 +160,7 @@ impl Reader {
             let field = self.field(rest)?;
             return self.begin(BlockKind::If(field));
         }
-        let list = List::ALL.into_iter().find(|(list, _)| name[1..] == **list);
+        let list = TemplateList::ALL.into_iter().find(|(list, _)| name[1..] == **list);
         let known = list.is_some()
             || matches!(name, "@else" | "@end" | "@logo" | "@header" | "@footer" | "@barcode" | "@qr" | "@cut");
         if !known {
@@ -177,25 +177,25 @@ impl Reader {
                 return self.begin(BlockKind::Each(list_name, list));
             }
             ("@else", _) => match self.open.pop() {
-                Some(Block { line, kind: BlockKind::If(field), nodes }) => {
-                    self.open.push(Block { line, kind: BlockKind::Else(field, nodes), nodes: Vec::new() });
+                Some(OpenBlock { line, kind: BlockKind::If(field), nodes }) => {
+                    self.open.push(OpenBlock { line, kind: BlockKind::Else(field, nodes), nodes: Vec::new() });
                 }
                 _ => return Err(Problem::ElseOfNothing),
             },
             ("@end", _) => {
-                let Block { kind, nodes, .. } = self.open.pop().ok_or(Problem::EndsNothing)?;
+                let OpenBlock { kind, nodes, .. } = self.open.pop().ok_or(Problem::EndsNothing)?;
                 self.put(match kind {
-                    BlockKind::If(field) => Node::If { field, then: nodes, otherwise: Vec::new() },
-                    BlockKind::Else(field, then) => Node::If { field, then, otherwise: nodes },
-                    BlockKind::Each(_, list) => Node::Each { list, body: nodes },
+                    BlockKind::If(field) => TemplateNode::If { field, then: nodes, otherwise: Vec::new() },
+                    BlockKind::Else(field, then) => TemplateNode::If { field, then, otherwise: nodes },
+                    BlockKind::Each(_, list) => TemplateNode::Each { list, body: nodes },
                 });
             }
-            ("@logo", _) => self.put(Node::Logo),
-            ("@header", _) => self.put(Node::Header),
-            ("@footer", _) => self.put(Node::Footer),
-            ("@barcode", _) => self.put(Node::Barcode),
-            ("@qr", _) => self.put(Node::Qr),
-            _ => self.put(Node::Cut),
+            ("@logo", _) => self.put(TemplateNode::Logo),
+            ("@header", _) => self.put(TemplateNode::Header),
+            ("@footer", _) => self.put(TemplateNode::Footer),
+            ("@barcode", _) => self.put(TemplateNode::Barcode),
+            ("@qr", _) => self.put(TemplateNode::Qr),
+            _ => self.put(TemplateNode::Cut),
         }
         Ok(())
     }
@@ -204,31 +204,31 @@ impl Reader {
         if self.open.len() == DEPTH_MAX {
             return Err(Problem::TooDeep);
         }
-        self.open.push(Block { line: self.line, kind, nodes: Vec::new() });
+        self.open.push(OpenBlock { line: self.line, kind, nodes: Vec::new() });
         Ok(())
     }
 
     /// The enclosing list, if any.
-    fn list(&self) -> Option<List> {
+    fn list(&self) -> Option<TemplateList> {
         self.open.iter().find_map(|block| match block.kind {
             BlockKind::Each(_, list) => Some(list),
             _ => None,
         })
     }
 
-    fn field(&self, name: &str) -> Result<&'static Field, Problem> {
+    fn field(&self, name: &str) -> Result<&'static TemplateField, Problem> {
         let known = FIELDS.iter().find(|(known, _)| *known == name);
         let (name, field) = known.ok_or_else(|| Problem::NoField(name.to_owned()))?;
         let lists = field.lists();
         if lists.is_empty() || self.list().is_some_and(|list| lists.contains(&list)) {
             return Ok(field);
         }
-        let names = List::ALL.into_iter().filter(|(_, list)| lists.contains(list));
+        let names = TemplateList::ALL.into_iter().filter(|(_, list)| lists.contains(list));
         let names: Vec<String> = names.map(|(name, _)| format!("@{name}")).collect();
         Err(Problem::OutsideList { field: name, lists: names.join(" or ") })
     }
 
-    fn read_row(&self, line: &str) -> Result<Row, Problem> {
+    fn read_row(&self, line: &str) -> Result<TemplateRow, Problem> {
         let mut style = Style::default();
         let mut text = line;
         while let Some(mark) = text.chars().next().filter(|mark| matches!(mark, '^' | '!' | '#')) {
@@ -248,11 +248,12 @@ impl Reader {
         if style.centre && right.is_some() {
             return Err(Problem::CentredColumns);
         }
-        Ok(Row { style, indent, left, right })
+        Ok(TemplateRow { style, indent, left, right })
     }
 
-    fn read_parts(&self, text: &str) -> Result<(Vec<Part>, Option<Vec<Part>>), Problem> {
-        let (mut left, mut right) = (Vec::new(), None);
+    fn read_parts(&self, text: &str) -> Result<(Vec<RowPart>, Option<Vec<RowPart>>), Problem> {
+        let mut left = Vec::new();
+        let mut right = None;
         let mut plain = String::new();
         let mut rest = text.chars();
         while let Some(letter) = rest.next() {
@@ -268,7 +269,7 @@ impl Reader {
                     let (name, may_be_empty) = name.strip_suffix('?').map_or((name, false), |name| (name, true));
                     let field = self.field(name)?;
                     end_text(column, &mut plain);
-                    column.push(Part::Field { field, may_be_empty });
+                    column.push(RowPart::Field { field, may_be_empty });
                 }
                 '}' => return Err(Problem::NotOpened),
                 '|' => {
@@ -285,9 +286,9 @@ impl Reader {
     }
 }
 
-fn end_text(column: &mut Vec<Part>, plain: &mut String) {
+fn end_text(column: &mut Vec<RowPart>, plain: &mut String) {
     if !plain.is_empty() {
-        column.push(Part::Text(std::mem::take(plain)));
+        column.push(RowPart::Text(std::mem::take(plain)));
     }
 }
 

@@ -6,15 +6,15 @@ use domain::fiscal_code::FiscalCode;
 use domain::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId, TillId};
 use domain::money::Money;
 use domain::quantity::{Quantity, Unit};
-use domain::receipt::off::{Off, OffBy};
-use domain::receipt::{Proof, ReceiptKind};
+use domain::receipt::off::{Deduction, OffBy};
+use domain::receipt::{PaymentProof, ReceiptKind};
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use expect_test::expect_file;
-use messages::v1::receipt::{Fiscal, ManualDiscount, Receipt, ReceiptLine, ReceiptPoints, Tender, VatSum};
+use messages::v1::receipt::{FiscalProof, ManualDiscount, Receipt, ReceiptLine, ReceiptPoints, ReceiptTender, VatSum};
 use messages::v1::settings::ReceiptText;
 
-use super::{Paper, receipt};
+use super::{PrintContext, receipt};
 
 mod document;
 mod random;
@@ -40,8 +40,8 @@ pub(super) fn with_template(template: &str) -> ReceiptText {
     ReceiptText { template: Some(template.to_owned()), ..settings("ru", 32) }
 }
 
-pub(super) fn paper() -> Paper {
-    Paper { operator: "Анна".to_owned(), ..Paper::default() }
+pub(super) fn paper() -> PrintContext {
+    PrintContext { operator: "Анна".to_owned(), ..PrintContext::default() }
 }
 
 pub(super) fn line(number: u32, name: &str, quantity: i64, price: i64, discount: i64, rate: VatRate) -> ReceiptLine {
@@ -99,9 +99,9 @@ pub(super) fn receipt_of(kind: ReceiptKind, lines: Vec<ReceiptLine>) -> Receipt 
         total,
         vat,
         tax: None,
-        tenders: vec![Tender::new(TenderKind::Cash, total)],
+        tenders: vec![ReceiptTender::new(TenderKind::Cash, total)],
         change: Money::ZERO,
-        fiscal: Some(Fiscal { device: "7281440500004312".into(), number: 12, sign: "1234567890".into() }),
+        fiscal: Some(FiscalProof { device: "7281440500004312".into(), number: 12, sign: "1234567890".into() }),
         of: None,
         of_number: None,
         of_fiscal: None,
@@ -129,7 +129,7 @@ pub(super) fn plain(language: &str) -> Receipt {
         line(2, cheese, 475, 89_000, 0, VatRate::percent(10)),
     ];
     Receipt {
-        tenders: vec![Tender::new(TenderKind::Cash, money("1000"))],
+        tenders: vec![ReceiptTender::new(TenderKind::Cash, money("1000"))],
         change: money("397.45"),
         ..receipt_of(ReceiptKind::Sale, lines)
     }
@@ -145,7 +145,7 @@ pub(super) fn everything(language: &str) -> Receipt {
         ReceiptLine { voided: true, ..line(5, chocolate, 3_000, 12_000, 0, VatRate::percent(22)) },
         // What rounding took off.
         ReceiptLine {
-            off: vec![Off { by: OffBy::Rounding, amount: money("0.77") }],
+            off: vec![Deduction { by: OffBy::Rounding, amount: money("0.77") }],
             ..line(6, "Lavazza Qualità Oro", 1_000, 123_450, 77, VatRate::percent(22))
         },
     ];
@@ -154,17 +154,17 @@ pub(super) fn everything(language: &str) -> Receipt {
         "ru" => "помята упаковка",
         _ => "пом’ята упаковка",
     };
-    let card = Tender {
-        proof: Some(Proof {
+    let card = ReceiptTender {
+        proof: Some(PaymentProof {
             reference: "503512345678".into(),
             authorisation: "A1B2C3".into(),
             card: "546912XXXXXX1234".into(),
         }),
-        ..Tender::new(TenderKind::Card, money("1000"))
+        ..ReceiptTender::new(TenderKind::Card, money("1000"))
     };
     Receipt {
         rounding: money("-0.77"),
-        tenders: vec![card, Tender::new(TenderKind::Cash, money("900"))],
+        tenders: vec![card, ReceiptTender::new(TenderKind::Cash, money("900"))],
         change: money("32"),
         customer: Some("+79161234567".into()),
         discounts: vec![ManualDiscount {
@@ -200,11 +200,11 @@ fn back_with_points(language: &str) -> Receipt {
         ..ReceiptPoints::default()
     };
     let tenders = [(TenderKind::Points, "15"), (TenderKind::Cash, "844.72")];
-    let tenders = tenders.map(|(tender, amount)| Tender::new(tender, money(amount))).to_vec();
+    let tenders = tenders.map(|(tender, amount)| ReceiptTender::new(tender, money(amount))).to_vec();
     Receipt { points: Some(Box::new(points)), tenders, ..back(language) }
 }
 
-fn check_golden(case: &str, build: fn(&str) -> Receipt, paper: &Paper) {
+fn check_golden(case: &str, build: fn(&str) -> Receipt, paper: &PrintContext) {
     for language in LANGUAGES {
         let mut text = String::new();
         for columns in [32, 42, 48] {
@@ -224,7 +224,7 @@ fn a_plain_sale() {
 
 #[test]
 fn a_copy_of_a_training_sale_with_everything() {
-    check_golden("everything", everything, &Paper { copy: Some(2), training: true, ..paper() });
+    check_golden("everything", everything, &PrintContext { copy: Some(2), training: true, ..paper() });
 }
 
 #[test]

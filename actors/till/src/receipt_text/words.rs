@@ -1,7 +1,7 @@
 //! What depends on the language and the country of the paper: words that are not in templates, figures and times.
 
 use chrono::{DateTime, FixedOffset, NaiveDate};
-use domain::country::{Country, Formats};
+use domain::country::{Country, LocalFormats};
 use domain::money::Money;
 use domain::quantity::{Quantity, Unit};
 use domain::receipt::ReceiptKind;
@@ -14,47 +14,47 @@ const DIGITS_SHOWN: usize = 4;
 const NO_BREAK: char = '\u{A0}';
 
 /// In English, Russian and Ukrainian.
-pub(super) type Text = [&'static str; 3];
+pub(super) type Translations = [&'static str; 3];
 
 /// The built-in templates.
-pub(super) const TEMPLATE: Text = [include_str!("en.txt"), include_str!("ru.txt"), include_str!("uk.txt")];
-const DAY: Text = ["%d %b %Y", "%d.%m.%Y", "%d.%m.%Y"];
+pub(super) const TEMPLATE: Translations = [include_str!("en.txt"), include_str!("ru.txt"), include_str!("uk.txt")];
+const DAY: Translations = ["%d %b %Y", "%d.%m.%Y", "%d.%m.%Y"];
 const TIME: &str = "%H:%M";
-pub(super) const TILL: Text = ["Till", "Касса", "Каса"];
-pub(super) const VOIDED: Text = ["VOID", "СТОРНО", "СТОРНО"];
-pub(super) const COPY: Text = ["COPY", "КОПИЯ", "КОПІЯ"];
-pub(super) const TRAINING: Text = ["TRAINING", "УЧЕБНЫЙ", "НАВЧАЛЬНИЙ"];
-pub(super) const TEST: Text = ["TEST PRINT", "ТЕСТ ПЕЧАТИ", "ТЕСТ ДРУКУ"];
-pub(super) const NOT_FISCAL: Text = ["NOT A FISCAL RECEIPT", "НЕФИСКАЛЬНЫЙ ЧЕК", "НЕФІСКАЛЬНИЙ ЧЕК"];
-pub(super) const NO_RECEIPT: Text = ["NOT A RECEIPT", "НЕ ЯВЛЯЕТСЯ ЧЕКОМ", "НЕ Є ЧЕКОМ"];
+pub(super) const TILL: Translations = ["Till", "Касса", "Каса"];
+pub(super) const VOIDED: Translations = ["VOID", "СТОРНО", "СТОРНО"];
+pub(super) const COPY: Translations = ["COPY", "КОПИЯ", "КОПІЯ"];
+pub(super) const TRAINING: Translations = ["TRAINING", "УЧЕБНЫЙ", "НАВЧАЛЬНИЙ"];
+pub(super) const TEST: Translations = ["TEST PRINT", "ТЕСТ ПЕЧАТИ", "ТЕСТ ДРУКУ"];
+pub(super) const NOT_FISCAL: Translations = ["NOT A FISCAL RECEIPT", "НЕФИСКАЛЬНЫЙ ЧЕК", "НЕФІСКАЛЬНИЙ ЧЕК"];
+pub(super) const NO_RECEIPT: Translations = ["NOT A RECEIPT", "НЕ ЯВЛЯЕТСЯ ЧЕКОМ", "НЕ Є ЧЕКОМ"];
 /// Name of the line that sells points for change.
-pub(super) const CHANGE_IN_POINTS: Text = ["Change in points", "Сдача баллами", "Решта балами"];
+pub(super) const CHANGE_IN_POINTS: Translations = ["Change in points", "Сдача баллами", "Решта балами"];
 
 #[derive(Clone, Copy)]
-pub(super) struct Words {
-    /// An index into each [`Text`].
+pub(super) struct SlipLocalizer {
+    /// An index into each [`Translations`].
     language: usize,
     /// `None`: as usual in the language.
-    formats: Option<&'static Formats>,
+    formats: Option<&'static LocalFormats>,
 }
 
-impl Words {
+impl SlipLocalizer {
     /// Unknown languages fall back to English.
-    pub(super) fn of(language: &str) -> Words {
+    pub(super) fn of(language: &str) -> SlipLocalizer {
         let language = match language {
             "ru" => 1,
             "uk" => 2,
             _ => 0,
         };
-        Words { language, formats: None }
+        SlipLocalizer { language, formats: None }
     }
 
-    pub(super) fn in_country(self, country: Option<&'static Country>) -> Words {
-        Words { formats: country.map(|country| &country.formats), ..self }
+    pub(super) fn in_country(self, country: Option<&'static Country>) -> SlipLocalizer {
+        SlipLocalizer { formats: country.map(|country| &country.formats), ..self }
     }
 
     pub(super) fn date(self, day: NaiveDate) -> String {
-        self.formats.map_or_else(|| day.format(self.say(DAY)).to_string(), |formats| formats.date(day))
+        self.formats.map_or_else(|| day.format(self.tr(DAY)).to_string(), |formats| formats.date(day))
     }
 
     pub(super) fn time(self, at: DateTime<FixedOffset>) -> String {
@@ -65,19 +65,19 @@ impl Words {
         format!("{} {}", self.date(at.date_naive()), self.time(at))
     }
 
-    pub(super) fn say(self, text: Text) -> &'static str {
+    pub(super) fn tr(self, text: Translations) -> &'static str {
         text[self.language]
     }
 
     pub(super) fn kind(self, kind: ReceiptKind) -> &'static str {
-        self.say(match kind {
+        self.tr(match kind {
             ReceiptKind::Sale => ["SALE", "ПРОДАЖА", "ПРОДАЖ"],
             ReceiptKind::Return => ["RETURN", "ВОЗВРАТ", "ПОВЕРНЕННЯ"],
         })
     }
 
     pub(super) fn tender(self, tender: TenderKind) -> &'static str {
-        self.say(match tender {
+        self.tr(match tender {
             TenderKind::Cash => ["Cash", "Наличные", "Готівка"],
             TenderKind::Card => ["Card", "Карта", "Картка"],
             TenderKind::Gift => ["Gift card", "Подарочная карта", "Подарункова картка"],
@@ -100,12 +100,12 @@ impl Words {
             Unit::Litre => ["l", "л", "л"],
             Unit::Metre => ["m", "м", "м"],
         };
-        format!("{} {}", self.figure(quantity), self.say(symbol))
+        format!("{} {}", self.figure(quantity), self.tr(symbol))
     }
 
     /// The rate of goods without a tax class has no name of its own.
     pub(super) fn tax_name(self, name: &str) -> &str {
-        if name.is_empty() { self.say(["VAT", "НДС", "ПДВ"]) } else { name }
+        if name.is_empty() { self.tr(["VAT", "НДС", "ПДВ"]) } else { name }
     }
 
     /// Empty for zero.

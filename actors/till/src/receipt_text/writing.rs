@@ -2,37 +2,37 @@
 
 use devices::printer::PrintLine;
 
-use super::fields::{Item, Slip};
+use super::fields::{ListItem, SlipData};
 use super::heading::{write_logo, write_note};
-use super::layout::Sheet;
-use super::template::{Node, Part, Row};
+use super::layout::SlipLayout;
+use super::template::{RowPart, TemplateNode, TemplateRow};
 
-pub(super) fn write(template: &[Node], slip: &Slip<'_>) -> Vec<PrintLine> {
+pub(super) fn write(template: &[TemplateNode], slip: &SlipData<'_>) -> Vec<PrintLine> {
     let mut sheet = slip.paper.sheet(slip.settings);
     write_nodes(template, slip, None, &mut sheet);
     sheet.lines
 }
 
-fn write_nodes(nodes: &[Node], slip: &Slip<'_>, item: Option<Item<'_>>, sheet: &mut Sheet) {
+fn write_nodes(nodes: &[TemplateNode], slip: &SlipData<'_>, item: Option<ListItem<'_>>, sheet: &mut SlipLayout) {
     for node in nodes {
         match node {
-            Node::Row(row) => write_row(row, slip, item, sheet),
-            Node::Rule(letter) => sheet.rule(*letter),
-            Node::Logo => write_logo(slip.settings, sheet),
-            Node::Header => write_note(&slip.settings.header, sheet),
-            Node::Footer => write_note(&slip.settings.footer, sheet),
-            Node::Barcode => {
+            TemplateNode::Row(row) => write_row(row, slip, item, sheet),
+            TemplateNode::Rule(letter) => sheet.rule(*letter),
+            TemplateNode::Logo => write_logo(slip.settings, sheet),
+            TemplateNode::Header => write_note(&slip.settings.header, sheet),
+            TemplateNode::Footer => write_note(&slip.settings.footer, sheet),
+            TemplateNode::Barcode => {
                 if slip.qr().is_none() && !slip.paper.training {
                     sheet.barcode(slip.receipt.full_number());
                 }
             }
-            Node::Qr => sheet.lines.extend(slip.qr().map(PrintLine::Qr)),
-            Node::Cut => sheet.lines.push(PrintLine::Cut),
-            Node::If { field, then, otherwise } => {
+            TemplateNode::Qr => sheet.lines.extend(slip.qr().map(PrintLine::Qr)),
+            TemplateNode::Cut => sheet.lines.push(PrintLine::Cut),
+            TemplateNode::If { field, then, otherwise } => {
                 let has = !field.read(slip, item).trim().is_empty();
                 write_nodes(if has { then } else { otherwise }, slip, item, sheet);
             }
-            Node::Each { list, body } => {
+            TemplateNode::Each { list, body } => {
                 for item in slip.items(*list) {
                     write_nodes(body, slip, Some(item), sheet);
                 }
@@ -42,13 +42,13 @@ fn write_nodes(nodes: &[Node], slip: &Slip<'_>, item: Option<Item<'_>>, sheet: &
 }
 
 /// A row with an empty field is left out.
-fn write_row(row: &Row, slip: &Slip<'_>, item: Option<Item<'_>>, sheet: &mut Sheet) {
-    let filled = |parts: &[Part]| {
+fn write_row(row: &TemplateRow, slip: &SlipData<'_>, item: Option<ListItem<'_>>, sheet: &mut SlipLayout) {
+    let filled = |parts: &[RowPart]| {
         let mut text = String::new();
         for part in parts {
             match part {
-                Part::Text(plain) => text.push_str(plain),
-                Part::Field { field, may_be_empty } => {
+                RowPart::Text(plain) => text.push_str(plain),
+                RowPart::Field { field, may_be_empty } => {
                     let value = field.read(slip, item);
                     if value.trim().is_empty() && !may_be_empty {
                         return None;

@@ -94,7 +94,7 @@ pub(crate) async fn parked(connection: &impl ConnectionTrait) -> Result<Vec<(Str
 }
 
 /// Whether this parked receipt was recalled at this till.
-pub(crate) async fn taken_up(connection: &impl ConnectionTrait, uid: ReceiptId) -> Result<bool, DbErr> {
+pub(crate) async fn was_recalled(connection: &impl ConnectionTrait, uid: ReceiptId) -> Result<bool, DbErr> {
     let sql = "SELECT 1 FROM put_aside WHERE uid = $1 AND taken = 1";
     Ok(connection.query_one_raw(statement(sql, [uid.to_string().into()])).await?.is_some())
 }

@@ -4,14 +4,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use chrono::NaiveDate;
-use domain::loyalty::{BurnRule, EarnRule, Expiry, Give, Programme, Stacking};
+use domain::loyalty::{BurnRule, EarnFormula, EarnRule, Expiry, LoyaltyProgramme, Stacking};
 use domain::money::Money;
 use domain::receipt::account::MovementKind;
 use domain::tender::{TenderKind, Wallet};
-use messages::v1::accounts::{Identified, OperationsTaken};
+use messages::v1::accounts::{Identification, OperationsTaken};
 use messages::v1::receipt::Receipt;
 use messages::v1::settings::Loyalty;
-use messages::v1::till::{Answer, Ask, TillCommand, TillError, TillReply};
+use messages::v1::till::{PromptAnswer, TillCommand, TillError, TillPrompt, TillReply};
 use till::SagaStep;
 
 use crate::shop::accounts::{POINTS, ROUBLES};
@@ -20,8 +20,8 @@ use crate::shop::{Above, Counter, Shop, back, closed, money, pay, sell};
 pub(crate) const CARD: &str = "79160001122";
 pub(crate) const GIFT: &str = "9900000000000001";
 
-pub(crate) fn programme() -> Programme {
-    Programme {
+pub(crate) fn programme() -> LoyaltyProgramme {
+    LoyaltyProgramme {
         asset: POINTS,
         name: "Bonus".to_owned(),
         from: NaiveDate::from_ymd_opt(2026, 1, 1).expect("a day"),
@@ -33,7 +33,7 @@ pub(crate) fn programme() -> Programme {
             campaign: 1,
             when: Default::default(),
             goods: Default::default(),
-            give: Give::PerStep { step: money("10.00"), points: money("1.00") },
+            give: EarnFormula::PerStep { step: money("10.00"), points: money("1.00") },
             multiplier_hundredths: 100,
             stacking: Stacking::Added,
             receipt_max: None,
@@ -52,13 +52,13 @@ pub(crate) fn programme() -> Programme {
 }
 
 pub(crate) fn with_accounts(mut shop: Shop) -> Shop {
-    let above = Above::default();
+    let upstream = Above::default();
     {
-        let accounts = &mut above.knows().accounts;
+        let accounts = &mut upstream.knows().accounts;
         accounts.open(CARD, "Анна П.", Wallet::Points, POINTS, "1000.00");
         accounts.open(GIFT, "", Wallet::Gift, ROUBLES, "1000.00");
     }
-    shop.above = Some(above);
+    shop.upstream = Some(upstream);
     shop.set(&Loyalty { programmes: vec![programme()], ..Loyalty::default() });
     shop
 }
@@ -72,16 +72,16 @@ pub(crate) fn points(shop: &Shop) -> Money {
 }
 
 pub(crate) fn balance(shop: &Shop, number: &str, wallet: Wallet, asset: u32) -> Money {
-    shop.above.as_ref().expect("accounts").knows().accounts.balance(number, wallet, asset)
+    shop.upstream.as_ref().expect("accounts").knows().accounts.balance(number, wallet, asset)
 }
 
 pub(crate) fn holds(shop: &Shop) -> usize {
-    shop.above.as_ref().expect("accounts").knows().accounts.holds.len()
+    shop.upstream.as_ref().expect("accounts").knows().accounts.holds.len()
 }
 
 pub(crate) async fn settle(shop: &Shop, counter: &Counter) {
     let documents = counter.outbox().await;
-    shop.above.as_ref().expect("accounts").knows().accounts.settle(&documents);
+    shop.upstream.as_ref().expect("accounts").knows().accounts.settle(&documents);
 }
 
 /// What the till does beside its commands is done.
@@ -139,7 +139,7 @@ fn retail_s38_s39_points_are_burned_and_come_back() {
         thousand(counter).await;
         known(counter).await;
         let account = counter.view().await.account.expect("a customer");
-        assert!(matches!(account.known, Some(Identified::Customer(customer)) if customer.name == "Анна П."));
+        assert!(matches!(account.known, Some(Identification::Customer(customer)) if customer.name == "Анна П."));
         assert_eq!((account.points_max, account.earns), (money("300.00"), money("100.00")));
         assert_eq!(counter.refused(burn("300.01")).await, "burn_too_much");
         let reply = counter.give(burn("300.00")).await;
@@ -241,18 +241,18 @@ fn an_answer_that_is_lost_is_given_back() {
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
-        shop.above.as_ref().expect("accounts").knows().accounts.loses_answer = true;
+        shop.upstream.as_ref().expect("accounts").knows().accounts.loses_answer = true;
         assert_eq!(counter.refused(gift("349.00")).await, "accounts_unreachable");
         until("what was held is free", async || holds(&shop) == 0).await;
         until("the till knows it", async || counter.journal_count("release_heard").await == 1).await;
-        shop.above.as_ref().expect("accounts").knows().no_line = true;
+        shop.upstream.as_ref().expect("accounts").knows().no_line = true;
         assert_eq!(counter.refused(gift("349.00")).await, "accounts_unreachable");
         closed(counter.cash("349.00").await);
         settle(&shop, counter).await;
         assert_eq!(balance(&shop, GIFT, Wallet::Gift, ROUBLES), money("1000.00"));
     });
     // The store is there again in another life: the second one is given back, too.
-    shop.above.as_ref().expect("accounts").knows().no_line = false;
+    shop.upstream.as_ref().expect("accounts").knows().no_line = false;
     shop.run(async |counter| {
         until("the till knows it", async || counter.journal_count("release_heard").await == 2).await;
         counter.verify().await;
@@ -265,8 +265,8 @@ fn retail_s36_a_gift_card_is_sold_redeemed_and_paid_back() {
     shop.run(async |counter| {
         counter.open_shift("1000.00").await;
         let asked = counter.asked(sell("1", "GIFTCARD")).await;
-        assert_eq!(asked, Ask::Gift { name: "GIFTCARD".to_owned() });
-        let answer = |text: &str| TillCommand::Answer(Answer::Gift(text.to_owned()));
+        assert_eq!(asked, TillPrompt::Gift { name: "GIFTCARD".to_owned() });
+        let answer = |text: &str| TillCommand::Answer(PromptAnswer::Gift(text.to_owned()));
         assert_eq!(counter.refused(answer("12")).await, "not_a_gift_card");
         counter.give(answer("9900000000000002")).await;
         let sold = closed(counter.cash("1000.00").await);
@@ -324,7 +324,7 @@ fn what_is_cancelled_undone_or_parked_is_free_again() {
 #[test]
 fn a_receipt_goes_on_by_the_number_alone() {
     let shop = shop_with_accounts();
-    shop.above.as_ref().expect("accounts").knows().no_line = true;
+    shop.upstream.as_ref().expect("accounts").knows().no_line = true;
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
@@ -344,7 +344,8 @@ fn fault_power_cut_at_every_step_of_accounts() {
         for time in 1..=2 {
             let left = Arc::new(std::sync::atomic::AtomicU32::new(time));
             let armed = Arc::new(AtomicBool::new(true));
-            let (counted, once) = (left.clone(), armed.clone());
+            let counted = left.clone();
+            let once = armed.clone();
             let shop = with_accounts(Shop::dying(Arc::new(move |reached| {
                 let dies = reached == step && counted.fetch_sub(1, Ordering::SeqCst) == 1;
                 if dies && once.swap(false, Ordering::SeqCst) {
@@ -372,7 +373,7 @@ fn fault_power_cut_at_every_step_of_accounts() {
                 }
                 until("all is given back", async || {
                     let settled = counter.outbox().await;
-                    shop.above.as_ref().expect("accounts").knows().accounts.settle(&settled);
+                    shop.upstream.as_ref().expect("accounts").knows().accounts.settle(&settled);
                     holds(&shop) == 0
                 })
                 .await;
@@ -407,19 +408,19 @@ fn the_store_is_told_what_receipts_did() {
         counter.give(gift("349.00")).await;
         let day = NaiveDate::from_ymd_opt(2026, 3, 2).expect("a day");
         let answer = OperationsTaken { keep_from: Some(day), tell_from: None, mark: 0 };
-        shop.above.as_ref().expect("accounts").knows().accounts.answer = answer;
+        shop.upstream.as_ref().expect("accounts").knows().accounts.answer = answer;
     });
     shop.run(async |counter| {
         counter.sell("1", "COFFEE").await;
         counter.give(gift("100.00")).await;
         until("the store is told", async || counter.journal_count("operations_kept").await == 1).await;
-        let told = shop.above.as_ref().expect("accounts").knows().accounts.told.clone();
+        let told = shop.upstream.as_ref().expect("accounts").knows().accounts.told.clone();
         let last = told.last().expect("told");
         assert_eq!((last.settled.len(), last.settled[0].operations.len(), last.more), (1, 1, false));
         assert_eq!(last.settled[0].operations[0].amount, money("349.00"));
     });
     shop.run(async |_| {
-        let told = || shop.above.as_ref().expect("accounts").knows().accounts.told.clone();
+        let told = || shop.upstream.as_ref().expect("accounts").knows().accounts.told.clone();
         let count = told().len();
         until("it is told again", async || told().len() > count).await;
         assert_eq!(told().last().expect("told").open.len(), 1, "the open receipt's gift card");
@@ -439,6 +440,6 @@ fn training_touches_no_accounts() {
         let TillReply { receipt, .. } = counter.give(gift("249.00")).await;
         assert_eq!(receipt.expect("closed").total, money("249.00"));
         counter.give(TillCommand::Train { on: false }).await;
-        assert!(shop.above.as_ref().expect("accounts").knows().accounts.asked.is_empty());
+        assert!(shop.upstream.as_ref().expect("accounts").knows().accounts.asked.is_empty());
     });
 }

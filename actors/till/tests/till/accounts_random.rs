@@ -91,18 +91,18 @@ impl Story<'_> {
     }
 
     fn break_something(&mut self) {
-        let above = self.shop.above.as_ref().expect("accounts");
+        let upstream = self.shop.upstream.as_ref().expect("accounts");
         match self.dice.below(8) {
             0 | 1 => *self.cut.lock().expect("free") = Some(self.dice.one_of(&STEPS)),
-            2 => above.knows().accounts.loses_answer = true,
-            3 => above.knows().no_line = true,
+            2 => upstream.knows().accounts.loses_answer = true,
+            3 => upstream.knows().no_line = true,
             _ => {}
         }
     }
 
     fn heal(&mut self) {
         *self.cut.lock().expect("free") = None;
-        let mut knows = self.shop.above.as_ref().expect("accounts").knows();
+        let mut knows = self.shop.upstream.as_ref().expect("accounts").knows();
         (knows.accounts.loses_answer, knows.no_line) = (false, false);
     }
 
@@ -112,7 +112,7 @@ impl Story<'_> {
             let part = (1 + self.dice.below(4)).to_string();
             let sold = self.ask(counter, sell(&part, code)).await?;
             if let Err(TillError::Asks(_)) = sold {
-                let answer = TillCommand::Answer(messages::v1::till::Answer::OldEnough(true));
+                let answer = TillCommand::Answer(messages::v1::till::PromptAnswer::OldEnough(true));
                 self.ask(counter, answer).await?.ok();
             }
         }

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use devices::sim::shtrih::{Operation, StoredKind};
+use devices::sim::shtrih::{RegisterOperation, StoredKind};
 use domain::money::Money;
-use domain::receipt::{Event, Receipt as Machine, ReceiptKind};
+use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptKind};
 use domain::tender::TenderKind;
 use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
 use messages::v1::till::TillCommand;
-use till::Record;
+use till::JournalRecord;
 
 use crate::shop::{Counter, Shop};
 use crate::terminals::net;
@@ -100,7 +100,7 @@ fn device_agrees(shop: &Shop, closed: &[Receipt]) {
         .filter_map(|receipt| Some((receipt.fiscal.as_ref()?.number, receipt.kind, receipt.total)))
         .collect();
     let kind = |kind| match kind {
-        StoredKind::Receipt(Operation::Sale) => ReceiptKind::Sale,
+        StoredKind::Receipt(RegisterOperation::Sale) => ReceiptKind::Sale,
         _ => ReceiptKind::Return,
     };
     let made: Vec<_> =
@@ -132,16 +132,16 @@ fn device_agrees(shop: &Shop, closed: &[Receipt]) {
 /// Number, total and change of each receipt that the journal closes.
 async fn journalled(counter: &Counter) -> Vec<(u64, Money, Money)> {
     let entries = till::records::journal(&counter.database, 1, u64::MAX).await.expect("the journal");
-    let mut open: Option<Machine> = None;
+    let mut open: Option<OpenReceipt> = None;
     let mut closed = Vec::new();
     for entry in &entries {
-        let Record::Receipt(event) = till::records::record(entry).expect("a record") else { continue };
+        let JournalRecord::Receipt(event) = till::records::record(entry).expect("a record") else { continue };
         match (&event, &mut open) {
-            (Event::Opened(opening), open) => *open = Some(Machine::new(opening.clone())),
+            (ReceiptEvent::Opened(opening), open) => *open = Some(OpenReceipt::new(opening.clone())),
             (event, Some(receipt)) => receipt.apply(event),
             (_, None) => panic!("an event of no receipt"),
         }
-        if let (Event::Closed { .. }, Some(receipt)) = (&event, &open) {
+        if let (ReceiptEvent::Closed { .. }, Some(receipt)) = (&event, &open) {
             closed.push((receipt.opening().sequence, receipt.total(), receipt.change()));
         }
     }

@@ -1,9 +1,9 @@
 //! Shifts, counts and drawer movements.
 
 use chrono::TimeDelta;
-use messages::v1::document::{CashKind, Document, Pieces};
+use messages::v1::document::{CashKind, DenominationCount, Document};
 use messages::v1::settings::CashRules;
-use messages::v1::till::{Counted, TillCommand};
+use messages::v1::till::{CountedCash, TillCommand};
 
 use crate::shop::{Above, Shop, approve, close_shift, money, number, sell};
 
@@ -17,11 +17,14 @@ fn retail_s49_a_blind_count_and_a_difference_above_the_limit() {
         assert_eq!(counter.lacks(TillCommand::ReportX).await, "see_expected_cash");
         counter.give(TillCommand::Decline).await;
         // Counting tells a cashier nothing either.
-        let counted = counter.give(TillCommand::Count { counted: Counted::from(money("1.00")) }).await;
+        let counted = counter.give(TillCommand::Count { counted: CountedCash::from(money("1.00")) }).await;
         assert_eq!((counted.totals, counted.over_short), (None, None));
-        let pieces = vec![Pieces { worth: money("100.00"), count: 4 }, Pieces { worth: money("1.00"), count: 18 }];
+        let pieces = vec![
+            DenominationCount { worth: money("100.00"), count: 4 },
+            DenominationCount { worth: money("1.00"), count: 18 },
+        ];
         let close =
-            TillCommand::CloseShift { counted: Some(Counted { amount: money("418.00"), pieces: pieces.clone() }) };
+            TillCommand::CloseShift { counted: Some(CountedCash { amount: money("418.00"), pieces: pieces.clone() }) };
         assert_eq!(counter.lacks(close).await, "close_with_difference");
         let closed = counter.give(approve("5", "5555")).await;
         assert_eq!(closed.over_short, Some(money("-31.00")));
@@ -38,9 +41,9 @@ fn retail_s49_a_blind_count_and_a_difference_above_the_limit() {
 #[test]
 fn retail_s51_a_forgotten_shift_closes_without_a_count() {
     let mut shop = Shop::new();
-    let above = Above::default();
-    above.knows().day = Some("2026-03-01".parse().expect("a day"));
-    shop.above = Some(above.clone());
+    let upstream = Above::default();
+    upstream.knows().day = Some("2026-03-01".parse().expect("a day"));
+    shop.upstream = Some(upstream.clone());
     shop.run(async |counter| {
         counter.open_shift("100.00").await;
         counter.sell("1", "MILK").await;
@@ -53,7 +56,7 @@ fn retail_s51_a_forgotten_shift_closes_without_a_count() {
         let Some(Document::ShiftClosed(document)) = counter.outbox().await.pop() else { panic!("a closed shift") };
         assert!(document.not_counted && document.over_short.is_zero());
         // The day is the store's; without it, that of the till.
-        above.knows().no_line = true;
+        upstream.knows().no_line = true;
         counter.open_shift("100.00").await;
         let sale = counter.sale(&[("1", "MILK")], "89.90").await;
         assert_eq!(sale.business_day.to_string(), "2026-03-03");
@@ -109,7 +112,8 @@ fn a_report_costs_the_same_after_many_receipts() {
         counter.open_shift("0.00").await;
         // Everything the till keeps beside its journal, by which a report might be made longer.
         let cost = async || {
-            let (commits, entries) = (counter.commits().await, counter.journal_kinds().await.len());
+            let commits = counter.commits().await;
+            let entries = counter.journal_kinds().await.len();
             counter.give(TillCommand::ReportX).await;
             (counter.commits().await - commits, counter.journal_kinds().await.len() - entries)
         };

@@ -1,9 +1,9 @@
 //! Change that the customer takes in points.
 
-use domain::loyalty::Programme;
+use domain::loyalty::LoyaltyProgramme;
 use domain::money::Money;
 use domain::receipt::account::MovementKind;
-use domain::rounding::Direction;
+use domain::rounding::RoundingDirection;
 use domain::tender::{TenderKind, Wallet};
 use domain::vat::VatRate;
 use messages::v1::receipt::Receipt;
@@ -15,7 +15,7 @@ use crate::shop::{Shop, back, closed, money, pay, sell};
 
 fn shop(most: &str) -> Shop {
     let shop = with_accounts(Shop::new());
-    let programme = Programme { change_to_points_max: money(most), ..programme() };
+    let programme = LoyaltyProgramme { change_to_points_max: money(most), ..programme() };
     shop.set(&Loyalty { programmes: vec![programme], ..Loyalty::default() });
     shop
 }
@@ -89,7 +89,7 @@ fn more_change_than_may_be_is_given_in_money() {
 #[test]
 fn rounded_cash_leaves_less_change() {
     let shop = shop("10.00");
-    shop.set(&CashRules { round_to: money("1.00"), round: Direction::Down, ..CashRules::default() });
+    shop.set(&CashRules { round_to: money("1.00"), round: RoundingDirection::Down, ..CashRules::default() });
     shop.run(async |counter| {
         counter.open_shift("100.00").await;
         counter.sell("1", "MILK").await;

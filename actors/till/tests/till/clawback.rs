@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use chrono::TimeDelta;
-use devices::sim::fault::Fault;
-use domain::loyalty::{Clawback, Programme};
+use devices::sim::fault::InjectedFault;
+use domain::loyalty::{Clawback, LoyaltyProgramme};
 use domain::money::Money;
 use domain::receipt::account::MovementKind;
 use domain::tender::TenderKind::{Card, Cash, Points};
@@ -26,13 +26,13 @@ fn shop(clawback: Clawback) -> Shop {
 fn of(shop: Shop, clawback: Clawback) -> Shop {
     let shop = with_accounts(shop);
     has(&shop, "0.00");
-    let programme = Programme { clawback, ..programme() };
+    let programme = LoyaltyProgramme { clawback, ..programme() };
     shop.set(&Loyalty { programmes: vec![programme], ..Loyalty::default() });
     shop
 }
 
 fn has(shop: &Shop, balance: &str) {
-    shop.above.as_ref().expect("accounts").knows().accounts.open(CARD, "Anna", Wallet::Points, POINTS, balance);
+    shop.upstream.as_ref().expect("accounts").knows().accounts.open(CARD, "Anna", Wallet::Points, POINTS, balance);
 }
 
 /// The points of a sale have arrived, and it is the next day.
@@ -106,7 +106,7 @@ fn what_nobody_knows_is_owed_and_no_money_is_kept() {
             counter.open_shift("0.00").await;
             let sale = coffees(&shop, counter, Cash).await;
             has(&shop, "20.00");
-            shop.above.as_ref().expect("accounts").knows().no_line = !online;
+            shop.upstream.as_ref().expect("accounts").knows().no_line = !online;
             let returned = closed(counter.give(back(sale.uid, &[], Cash)).await);
             assert_eq!(tenders(&returned), [(Cash, "698.00".to_owned())], "{clawback:?}");
             assert_eq!(taken_back(&returned), [wanted], "{clawback:?}");
@@ -137,11 +137,11 @@ fn a_card_gets_what_is_left_of_its_money() {
         counter.open_shift("0.00").await;
         let sale = coffees(&shop, counter, Card).await;
         has(&shop, "0.00");
-        shop.card.set_fault(Fault::Refuse(5));
+        shop.card.set_fault(InjectedFault::Refuse(5));
         assert_eq!(counter.refused(back(sale.uid, &[], Card)).await, "terminal");
         assert_eq!(counter.view().await.due, money("629.00"));
         assert_eq!(counter.refused(pay(Card, "698.00")).await, "over_due");
-        shop.card.set_fault(Fault::None);
+        shop.card.set_fault(InjectedFault::None);
         let returned = closed(counter.give(back(sale.uid, &[], Card)).await);
         assert_eq!(tenders(&returned), [(Points, "69.00".to_owned()), (Card, "629.00".to_owned())]);
         assert_eq!(shop.card.charges().last().map(|charge| charge.amount), Some(money("629.00")));
@@ -153,7 +153,7 @@ fn a_card_gets_what_is_left_of_its_money() {
 fn all_of_a_small_refund_may_be_kept() {
     let shop = shop(Clawback::ReduceRefund);
     shop.set(&Loyalty {
-        programmes: vec![Programme {
+        programmes: vec![LoyaltyProgramme {
             earn: programme()
                 .earn
                 .into_iter()
@@ -216,9 +216,9 @@ fn fault_power_cut_while_money_is_kept() {
 
 /// Returns all of a sale while the fiscal device refuses, and takes the first line out.
 async fn return_without_first_line(shop: &Shop, counter: &Counter, sale: &Receipt) -> Receipt {
-    shop.emulator.set_fault(Fault::Refuse(0x33));
+    shop.emulator.set_fault(InjectedFault::Refuse(0x33));
     assert_eq!(counter.refused(back(sale.uid, &[], Card)).await, "waiting");
-    shop.emulator.set_fault(Fault::None);
+    shop.emulator.set_fault(InjectedFault::None);
     closed(counter.give(TillCommand::TakeOut { line: 1 }).await)
 }
 
@@ -272,9 +272,9 @@ fn a_line_taken_out_is_never_refunded_to_the_card_again() {
         counter.sell("1", "COFFEE").await;
         counter.sell("1", "SHAMPOO").await;
         let sale = closed(counter.give(pay(Card, "608.00")).await);
-        shop.emulator.set_fault(Fault::Refuse(0x33));
+        shop.emulator.set_fault(InjectedFault::Refuse(0x33));
         assert_eq!(counter.refused(back(sale.uid, &[], Card)).await, "waiting");
-        shop.emulator.set_fault(Fault::None);
+        shop.emulator.set_fault(InjectedFault::None);
         assert_eq!(counter.refused(TillCommand::TakeOut { line: 1 }).await, "payment_not_reversed");
         assert_eq!(closed(counter.give(TillCommand::Resume).await).total, sale.total);
         assert_eq!(shop.card.charges().len(), 2);

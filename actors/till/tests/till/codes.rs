@@ -2,14 +2,14 @@
 
 use domain::ids::ItemCode;
 use messages::v1::catalogue::Item;
-use messages::v1::till::{Answer, Ask, ItemChoice, TillCommand};
+use messages::v1::till::{ItemChoice, PromptAnswer, TillCommand, TillPrompt};
 
 use crate::shop::{Counter, Shop, money, quantity, scan};
 
 const MILK: &str = "4600000000015";
 
 fn choose(code: &str) -> TillCommand {
-    TillCommand::Answer(Answer::Item(ItemCode(code.to_owned())))
+    TillCommand::Answer(PromptAnswer::Item(ItemCode(code.to_owned())))
 }
 
 async fn give_barcode(counter: &Counter, code: &str, barcode: &str) {
@@ -17,7 +17,7 @@ async fn give_barcode(counter: &Counter, code: &str, barcode: &str) {
 }
 
 async fn offered(counter: &Counter, command: TillCommand) -> Vec<String> {
-    let Ask::Item { items, .. } = counter.asked(command).await else { panic!("the till asks something else") };
+    let TillPrompt::Item { items, .. } = counter.asked(command).await else { panic!("the till asks something else") };
     items.iter().map(|item| format!("{} {}", item.code, item.price)).collect()
 }
 
@@ -57,13 +57,16 @@ fn the_chosen_item_keeps_its_label_and_its_own_questions() {
 
         give_barcode(counter, "FLOWERS", MILK).await;
         offered(counter, scan(MILK)).await;
-        assert!(matches!(counter.asked(choose("FLOWERS")).await, Ask::Price { .. }));
-        assert_eq!(counter.refused(TillCommand::Answer(Answer::Price(money("1.00")))).await, "price_out_of_range");
-        assert_eq!(counter.answer(Answer::Price(money("75.00"))).await.due, Some(money("700.00")));
+        assert!(matches!(counter.asked(choose("FLOWERS")).await, TillPrompt::Price { .. }));
+        assert_eq!(
+            counter.refused(TillCommand::Answer(PromptAnswer::Price(money("1.00")))).await,
+            "price_out_of_range"
+        );
+        assert_eq!(counter.answer(PromptAnswer::Price(money("75.00"))).await.due, Some(money("700.00")));
 
         give_barcode(counter, "WATER", MILK).await;
         offered(counter, scan(MILK)).await;
-        assert!(matches!(counter.asked(choose("WATER")).await, Ask::Mark { .. }));
+        assert!(matches!(counter.asked(choose("WATER")).await, TillPrompt::Mark { .. }));
         assert_eq!(counter.scan("010460000000001521abcdef\u{1d}93AAAA").await.due, Some(money("764.90")));
     });
 }

@@ -7,11 +7,11 @@ use domain::ids::ItemCode;
 use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use messages::v1::document::Document;
-use messages::v1::receipt::Tender;
+use messages::v1::receipt::ReceiptTender;
 use messages::v1::till::{TillCommand, WholeLine, WholeReceipt};
 use messages::v1::view::TillMode;
 use runtime::spec::Restart;
-use runtime::supervisor::Order;
+use runtime::supervisor::SupervisorOrder;
 use till::SagaStep;
 
 use crate::shop::{Counter, Shop, closed, money, pay, quantity, sell};
@@ -101,7 +101,7 @@ fn retail_s33_power_cut_at_every_step_of_a_whole_receipt() {
             let whole = WholeReceipt {
                 kind: ReceiptKind::Sale,
                 lines: vec![line("COFFEE"), line("MILK")],
-                tenders: vec![Tender::new(TenderKind::Card, money("438.90"))],
+                tenders: vec![ReceiptTender::new(TenderKind::Card, money("438.90"))],
                 of: None,
                 operator: None,
                 customer: None,
@@ -128,7 +128,7 @@ fn a_panic_restarts_the_till_with_its_open_receipt() {
         counter.sell("1", "COFFEE").await;
         counter.sell("1", "MILK").await;
         let before = counter.view().await;
-        counter.node.order("till/1", Order::PanicInHandler).await.expect("the till is there");
+        counter.node.order("till/1", SupervisorOrder::PanicInHandler).await.expect("the till is there");
         let after = loop {
             match counter.ask(TillCommand::ReportX).await {
                 Ok(_) => break counter.view().await,
@@ -138,7 +138,7 @@ fn a_panic_restarts_the_till_with_its_open_receipt() {
         assert_eq!((after.lines, after.total, after.sequence), (before.lines, before.total, before.sequence));
         assert_eq!(after.operator, before.operator);
         assert_eq!(closed(counter.cash("438.90").await).total, money("438.90"));
-        let look = counter.node.look().await.expect("the tree");
+        let look = counter.node.inspect().await.expect("the tree");
         assert_eq!(look.children[0].restarts, 1);
     });
 }

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use chrono::TimeDelta;
-use messages::v1::till::{Answer, Ask, TillCommand, TillError};
+use messages::v1::till::{PromptAnswer, TillCommand, TillError, TillPrompt};
 use messages::v1::view::TillMode;
 use migrations::{NodeSchema, TillMigrator};
 use runtime::clock::Clock;
-use runtime::disk::{Disk, Space};
+use runtime::disk::{Disk, DiskSpace};
 use sea_orm::ConnectionTrait;
 
 use crate::shop::{Counter, Shop, close_shift, closed, money, number, sell, sign_on, time};
@@ -155,7 +155,7 @@ fn a_page_that_breaks_while_the_till_runs_keeps_what_is_stored() {
         // The journal has all of it, and the device made one document of it.
         counter.verify().await;
         assert_eq!(shop.fiscal_receipts().len(), 2);
-        assert_eq!(counter.node.look().await.expect("the tree").children[0].restarts, 0);
+        assert_eq!(counter.node.inspect().await.expect("the tree").children[0].restarts, 0);
     });
 }
 
@@ -210,9 +210,9 @@ fn a_clock_that_was_ahead_is_trusted_again_by_an_administrator() {
         assert_eq!(counter.refused(open("8", "4321")).await, "clock_set_back");
         assert!(matches!(
             counter.ask(open("1", "1111")).await,
-            Ok(Err(TillError::Asks(Ask::Clock { is_set_back: true, .. })))
+            Ok(Err(TillError::Asks(TillPrompt::Clock { is_set_back: true, .. })))
         ));
-        counter.give(TillCommand::Answer(Answer::ClockAccepted)).await;
+        counter.give(TillCommand::Answer(PromptAnswer::ClockAccepted)).await;
         counter.give(sign_on("8", "4321")).await;
         assert_eq!(counter.sale(&[("1", "MILK")], "89.90").await.sequence, 2);
     });
@@ -228,7 +228,7 @@ fn fault_f19_a_disk_that_fills_up_warns_then_finishes_the_receipt_at_hand_and_be
     let mut shop = Shop::new();
     let used = Arc::new(AtomicU64::new(50));
     let measured = used.clone();
-    shop.disk = Disk::measured_by(move || Ok(Space { used: measured.load(Ordering::Acquire), total: 100 }));
+    shop.disk = Disk::measured_by(move || Ok(DiskSpace { used: measured.load(Ordering::Acquire), total: 100 }));
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sale(&[("1", "MILK")], "89.90").await;
@@ -269,7 +269,8 @@ fn a_small_disk_fills_up_and_is_freed() {
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         let ballast = std::path::Path::new(&folder).join("ballast");
-        let (mut sold, mut met) = (0, 0);
+        let mut sold = 0;
+        let mut met = 0;
         for round in 0..30 {
             for _ in 0..5 {
                 counter.sale(&[("1", "MILK"), ("2", "COFFEE")], "1000.00").await;

@@ -11,7 +11,7 @@ use domain::vat::VatRate;
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::Item;
 use messages::v1::settings::TaxRules;
-use messages::v1::till::{Answer, Ask, ItemChoice, TillCommand};
+use messages::v1::till::{ItemChoice, PromptAnswer, TillCommand, TillPrompt};
 use serde::{Deserialize, Serialize};
 
 use crate::shop::{Shop, money, quantity, scan, sell};
@@ -165,10 +165,12 @@ fn a_till_that_does_not_check_rates_takes_no_price_for_the_item() {
                 counter.give(TillCommand::ToggleReturn).await;
             }
             for price in ["0.00", "0.01", "0.69"] {
-                let Ask::Price { name, .. } = counter.asked(scan("BANANA")).await else { panic!("a price is asked") };
+                let TillPrompt::Price { name, .. } = counter.asked(scan("BANANA")).await else {
+                    panic!("a price is asked")
+                };
                 assert!(name.starts_with("UPDATE THIS TILL"), "{name}");
                 assert_eq!(
-                    counter.refused(TillCommand::Answer(Answer::Price(money(price)))).await,
+                    counter.refused(TillCommand::Answer(PromptAnswer::Price(money(price)))).await,
                     "price_out_of_range"
                 );
             }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use domain::ids::ReceiptId;
 use domain::receipt::PriceVat;
 use domain::tender::TenderKind::{self, Card, Cash};
@@ -75,7 +75,7 @@ fn an_exchange_can_be_given_up_until_it_is_paid() {
         for command in [exchange(of), TillCommand::Park { name: String::new() }] {
             assert_eq!(counter.refused(command).await, "exchange_open");
         }
-        shop.card.set_fault(Fault::Refuse(5));
+        shop.card.set_fault(InjectedFault::Refuse(5));
         assert_eq!(counter.refused(pay(Card, "90.00")).await, "terminal");
         assert_eq!(counter.sell("1", "BAG").await.due, Some(money("97.00")));
         counter.cash("50.00").await;
@@ -95,12 +95,12 @@ fn an_exchange_turns_no_card_payment_into_cash() {
         counter.sale(&[("1", "COFFEE")], "349.00").await;
         counter.give(exchange(of)).await;
         counter.sell("1", "BATT").await;
-        shop.card.set_fault(Fault::Refuse(5));
+        shop.card.set_fault(InjectedFault::Refuse(5));
         assert_eq!(counter.refused(pay(Cash, "0.00")).await, "terminal");
         assert_eq!(counter.lacks(TillCommand::Cancel).await, "resolve_conflict");
         assert_eq!(counter.refused(TillCommand::UndoTender).await, "nothing_to_undo");
         assert_eq!(counter.lacks(pay(Cash, "60.00")).await, "refund_in_cash");
-        shop.card.set_fault(Fault::None);
+        shop.card.set_fault(InjectedFault::None);
         let sale = closed(counter.give(pay(Card, "60.00")).await);
         assert_eq!(counter.lacks(back(sale.uid, &[], Card)).await, "refund_in_cash");
     });
@@ -217,7 +217,7 @@ fn a_declined_refund_lets_no_goods_in_and_none_out_of_a_correction() {
         counter.sell("1", "COFFEE").await;
         counter.sell("1", "BAG").await;
         let of = closed(counter.give(pay(Card, "356.00")).await).uid;
-        shop.card.set_fault(Fault::Refuse(5));
+        shop.card.set_fault(InjectedFault::Refuse(5));
         assert_eq!(counter.refused(back(of, &[(2, "1")], Card)).await, "terminal");
         assert_eq!(counter.refused(sell("1", "BATT")).await, "receipt_open");
         counter.give(TillCommand::Cancel).await;
@@ -225,7 +225,7 @@ fn a_declined_refund_lets_no_goods_in_and_none_out_of_a_correction() {
         for command in [sell("1", "BATT"), TillCommand::VoidLine { line: 2, quantity: None }] {
             assert_eq!(counter.refused(command).await, "receipt_open");
         }
-        shop.card.set_fault(Fault::None);
+        shop.card.set_fault(InjectedFault::None);
         assert_eq!(pair(&counter.give(pay(Card, "356.00")).await), ["cash 356.00", "card 356.00"]);
         agree(&shop, counter).await;
     });
@@ -242,9 +242,9 @@ fn a_parked_correction_keeps_its_discounts_prices_and_vat() {
             counter.sell("2", "MILK").await;
             counter.give(percent(Some(1), 500)).await;
             let sale = closed(counter.cash("1000.00").await);
-            shop.card.set_fault(Fault::Refuse(5));
+            shop.card.set_fault(InjectedFault::Refuse(5));
             assert_eq!(counter.refused(TO_CARD).await, "terminal");
-            shop.card.set_fault(Fault::None);
+            shop.card.set_fault(InjectedFault::None);
             let mut milk = counter.item("MILK").await;
             milk.price = money("99.00").into();
             counter.put_item(&milk).await;

@@ -2,7 +2,7 @@
 
 use devices::fiscal::shtrih::Shtrih;
 use devices::fiscal::{FiscalDevice, FiscalKind, FiscalLine, FiscalPayments, FiscalReceipt};
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use domain::tender::TenderKind;
 use messages::v1::document::CashKind;
 use messages::v1::till::TillCommand;
@@ -18,7 +18,7 @@ fn a_lost_answer_makes_no_second_document() {
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
-        shop.emulator.set_fault(Fault::NoAnswerAfterCommit);
+        shop.emulator.set_fault(InjectedFault::NoAnswerAfterCommit);
         let receipt = closed(counter.cash("349.00").await);
         let fiscal = shop.fiscal_receipts();
         assert_eq!(fiscal.len(), 1);
@@ -32,14 +32,14 @@ fn paper_out_waits_and_resumes() {
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
-        shop.emulator.set_fault(Fault::PaperOut);
+        shop.emulator.set_fault(InjectedFault::PaperOut);
         assert_eq!(counter.refused(pay(TenderKind::Card, "349.00")).await, "waiting");
         let view = counter.view().await;
         assert_eq!((view.mode, view.fiscal.works), (TillMode::WaitingForFiscal, false));
         assert_eq!(counter.refused(sell("1", "MILK")).await, "waiting_for_fiscal");
         assert_eq!(counter.refused(close_shift("0.00")).await, "waiting_for_fiscal");
         assert_eq!(counter.refused(TillCommand::Resume).await, "waiting");
-        shop.emulator.set_fault(Fault::None);
+        shop.emulator.set_fault(InjectedFault::None);
         assert_eq!(closed(counter.give(TillCommand::Resume).await).total, money("349.00"));
         assert_eq!(shop.fiscal_receipts().len(), 1);
         assert_eq!(counter.refused(TillCommand::Resume).await, "nothing_waits");
@@ -53,14 +53,14 @@ fn a_whole_receipt_waits_for_a_device_that_is_off() {
         counter.open_shift("0.00").await;
         let sale = counter.sale(&[("1", "COFFEE")], "349.00").await;
         let back = TillCommand::Return { of: Some(sale.uid), lines: Vec::new(), tender: TenderKind::Cash };
-        shop.emulator.set_fault(Fault::Offline);
+        shop.emulator.set_fault(InjectedFault::Offline);
         assert_eq!(counter.refused(back.clone()).await, "waiting");
-        shop.emulator.set_fault(Fault::None);
+        shop.emulator.set_fault(InjectedFault::None);
         let cancelled = counter.give(TillCommand::Cancel).await.receipt.expect("the receipt");
         assert_eq!((cancelled.sequence, cancelled.of), (2, Some(sale.uid)));
-        shop.emulator.set_fault(Fault::Offline);
+        shop.emulator.set_fault(InjectedFault::Offline);
         assert_eq!(counter.refused(back.clone()).await, "waiting");
-        shop.emulator.set_fault(Fault::None);
+        shop.emulator.set_fault(InjectedFault::None);
         let returned = closed(counter.give(TillCommand::Resume).await);
         assert_eq!((returned.sequence, returned.total), (3, money("349.00")));
         assert_eq!(counter.refused(back).await, "nothing_left");
@@ -75,11 +75,11 @@ fn a_refused_receipt_can_be_given_up() {
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
-        shop.emulator.set_fault(Fault::Refuse(0x33));
+        shop.emulator.set_fault(InjectedFault::Refuse(0x33));
         assert_eq!(counter.refused(pay(TenderKind::Card, "349.00")).await, "waiting");
         let cancelled = counter.give(TillCommand::Cancel).await.receipt.expect("the receipt");
         assert!(cancelled.fiscal.is_none());
-        shop.emulator.set_fault(Fault::None);
+        shop.emulator.set_fault(InjectedFault::None);
         assert_eq!(counter.sale(&[("1", "MILK")], "89.90").await.sequence, 2);
         assert_eq!(shop.fiscal_receipts().len(), 1);
     });
@@ -93,11 +93,11 @@ fn a_dead_device_at_the_start_of_the_till_is_waited_for() {
         counter.sell("1", "COFFEE").await;
         counter.ask(pay(TenderKind::Cash, "349.00")).await.expect_err("the node dies");
     });
-    shop.emulator.set_fault(Fault::Offline);
+    shop.emulator.set_fault(InjectedFault::Offline);
     shop.run(async |counter| {
         let view = counter.view().await;
         assert_eq!((view.mode, view.restored.as_deref()), (TillMode::WaitingForFiscal, Some("waiting_for_fiscal")));
-        shop.emulator.set_fault(Fault::None);
+        shop.emulator.set_fault(InjectedFault::None);
         assert_eq!(closed(counter.give(TillCommand::Resume).await).sequence, 1);
         assert_eq!(shop.fiscal_receipts().len(), 1);
     });
@@ -152,20 +152,20 @@ pub(crate) async fn foreign_sale(shop: &Shop) {
 fn shifts_and_drawer_find_out_before_they_repeat() {
     let shop = Shop::new();
     shop.run(async |counter| {
-        shop.emulator.set_fault(Fault::NoAnswerAfterCommit);
+        shop.emulator.set_fault(InjectedFault::NoAnswerAfterCommit);
         counter.open_shift("100.00").await;
         assert_eq!(shop.emulator.documents().len(), 1);
         assert_eq!(shop.emulator.money_register(0xF1), Some(money("100.00")));
-        shop.emulator.set_fault(Fault::PaperOut);
+        shop.emulator.set_fault(InjectedFault::PaperOut);
         let put = TillCommand::MoveCash { kind: CashKind::Loan, amount: money("5.00"), reason: "change".to_owned() };
         assert_eq!(counter.refused(put.clone()).await, "fiscal_device");
-        shop.emulator.set_fault(Fault::None);
+        shop.emulator.set_fault(InjectedFault::None);
         counter.give(put).await;
         assert_eq!(shop.emulator.money_register(0xF1), Some(money("105.00")));
-        shop.emulator.set_fault(Fault::NoAnswerAfterCommit);
+        shop.emulator.set_fault(InjectedFault::NoAnswerAfterCommit);
         counter.give(close_shift("105.00")).await;
         assert_eq!(shop.emulator.documents().len(), 2);
-        shop.emulator.set_fault(Fault::None);
+        shop.emulator.set_fault(InjectedFault::None);
     });
 }
 

@@ -1,15 +1,15 @@
 //! Goods that need more than a scan: by age and hour, by the scale, with a deposit; repeats, price checks, customers.
 
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use domain::quantity::Unit;
 use domain::tender::TenderKind;
 use messages::v1::document::AuditKind;
-use messages::v1::till::{Answer, Ask, TillCommand};
+use messages::v1::till::{PromptAnswer, TillCommand, TillPrompt};
 
 use crate::shop::{Shop, approve, closed, money, pay, percent, quantity, scan, sell, time, void};
 
-const OLD_ENOUGH: TillCommand = TillCommand::Answer(Answer::OldEnough(true));
-const TOO_YOUNG: TillCommand = TillCommand::Answer(Answer::OldEnough(false));
+const OLD_ENOUGH: TillCommand = TillCommand::Answer(PromptAnswer::OldEnough(true));
+const TOO_YOUNG: TillCommand = TillCommand::Answer(PromptAnswer::OldEnough(false));
 
 #[test]
 fn retail_s48_age_is_asked_once_a_receipt() {
@@ -17,8 +17,8 @@ fn retail_s48_age_is_asked_once_a_receipt() {
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.sell("1", "MILK").await;
-        assert_eq!(counter.asked(scan("4600000000091")).await, Ask::Age { years: 18, name: "BEER".to_owned() });
-        assert_eq!(counter.view().await.asks, Some(Ask::Age { years: 18, name: "BEER".to_owned() }));
+        assert_eq!(counter.asked(scan("4600000000091")).await, TillPrompt::Age { years: 18, name: "BEER".to_owned() });
+        assert_eq!(counter.view().await.asks, Some(TillPrompt::Age { years: 18, name: "BEER".to_owned() }));
         assert_eq!(counter.refused(TOO_YOUNG).await, "too_young");
         assert_eq!(counter.view().await.lines.len(), 1);
         assert_eq!(counter.audits(AuditKind::Declined).await.len(), 1);
@@ -27,7 +27,7 @@ fn retail_s48_age_is_asked_once_a_receipt() {
         counter.sell("1", "BREAD").await;
         assert_eq!(counter.audits(AuditKind::Declined).await.len(), 2);
         counter.asked(TillCommand::Scan { data: "4600000000091".to_owned(), quantity: Some(quantity("2")) }).await;
-        assert_eq!(counter.refused(TillCommand::Answer(Answer::Price(money("1.00")))).await, "nothing_asked");
+        assert_eq!(counter.refused(TillCommand::Answer(PromptAnswer::Price(money("1.00")))).await, "nothing_asked");
         counter.give(OLD_ENOUGH).await;
         counter.scan("4600000000091").await;
         let view = counter.view().await;
@@ -86,28 +86,28 @@ fn retail_s06_the_scale_gives_the_net_weight() {
         shop.scale.put(quantity("0"));
         assert_eq!(counter.refused(weigh("APPLE", None)).await, "no_weight");
         shop.scale.put(quantity("1"));
-        shop.scale.set_fault(Fault::Overload);
+        shop.scale.set_fault(InjectedFault::Overload);
         assert_eq!(counter.refused(weigh("APPLE", None)).await, "scale_overload");
-        shop.scale.set_fault(Fault::Offline);
+        shop.scale.set_fault(InjectedFault::Offline);
         assert_eq!(counter.refused(weigh("APPLE", None)).await, "scale");
-        shop.scale.set_fault(Fault::None);
+        shop.scale.set_fault(InjectedFault::None);
         assert_eq!(counter.refused(weigh("MILK", None)).await, "not_weighed");
         assert_eq!(counter.refused(weigh("NOTHING", None)).await, "unknown_code");
         assert_eq!(counter.view().await.lines.len(), 3);
         // A scan of goods by weight asks how much.
         assert_eq!(
             counter.asked(scan("APPLE")).await,
-            Ask::Quantity { name: "APPLE".to_owned(), unit: Unit::Kilogram }
+            TillPrompt::Quantity { name: "APPLE".to_owned(), unit: Unit::Kilogram }
         );
         assert_eq!(
-            counter.refused(TillCommand::Answer(Answer::Quantity(quantity("0")))).await,
+            counter.refused(TillCommand::Answer(PromptAnswer::Quantity(quantity("0")))).await,
             "quantity_not_positive"
         );
-        counter.answer(Answer::Quantity(quantity("1.5"))).await;
+        counter.answer(PromptAnswer::Quantity(quantity("1.5"))).await;
         assert_eq!(counter.view().await.lines[3].amount, money("194.85"));
         assert_eq!(
             counter.asked(TillCommand::RepeatLast).await,
-            Ask::Quantity { name: "APPLE".to_owned(), unit: Unit::Kilogram }
+            TillPrompt::Quantity { name: "APPLE".to_owned(), unit: Unit::Kilogram }
         );
     });
 }

@@ -1,7 +1,7 @@
 //! Rules that give only so much, and thanks to whoever brought the customer.
 
 use chrono::NaiveDate;
-use domain::loyalty::{EarnRule, Give, Programme, When};
+use domain::loyalty::{EarnCondition, EarnFormula, EarnRule, LoyaltyProgramme};
 use domain::receipt::account::MovementKind;
 use domain::tender::TenderKind;
 use messages::v1::receipt::Receipt;
@@ -17,17 +17,17 @@ const FRIEND: u64 = 77;
 fn published(shop: Shop, knows: impl FnOnce(&mut Card)) -> Shop {
     let plain = programme();
     let like = |name: &str, campaign, give| EarnRule { name: name.to_owned(), campaign, give, ..plain.earn[0].clone() };
-    let gift = EarnRule { again_after_days: 300, ..like("gift", 2, Give::Receipt { points: money("2") }) };
+    let gift = EarnRule { again_after_days: 300, ..like("gift", 2, EarnFormula::Receipt { points: money("2") }) };
     let thanks = EarnRule {
-        when: When { first_purchase: true, sum_min: money("50"), ..When::default() },
-        ..like("thanks", 3, Give::Referral { points: money("100") })
+        when: EarnCondition { first_purchase: true, sum_min: money("50"), ..EarnCondition::default() },
+        ..like("thanks", 3, EarnFormula::Referral { points: money("100") })
     };
     let earn = vec![plain.earn[0].clone(), gift, thanks];
     shop.set(&Loyalty {
-        programmes: vec![Programme { earn, day_max: Some(money("12")), ..plain }],
+        programmes: vec![LoyaltyProgramme { earn, day_max: Some(money("12")), ..plain }],
         ..Loyalty::default()
     });
-    knows(shop.above.as_ref().unwrap().knows().accounts.cards.get_mut(CARD).unwrap());
+    knows(shop.upstream.as_ref().unwrap().knows().accounts.cards.get_mut(CARD).unwrap());
     shop
 }
 

@@ -6,7 +6,7 @@ use domain::tender::TenderKind;
 use messages::v1::document::AuditKind;
 use messages::v1::receipt::Receipt;
 use messages::v1::settings::Loyalty;
-use messages::v1::till::{Answer, TillCommand};
+use messages::v1::till::{PromptAnswer, TillCommand};
 
 use crate::accounts::{burn, card, programme, with_accounts};
 use crate::shop::{Counter, Shop, approve, back, close_shift, closed, money, number, pay, sell};
@@ -19,7 +19,7 @@ fn limited(cashier: CashierLimits) -> Shop {
 
 async fn gift_card(counter: &Counter, last: u32) {
     counter.asked(sell("1", "GIFTCARD")).await;
-    counter.give(TillCommand::Answer(Answer::Gift(format!("990000000000{last:04}")))).await;
+    counter.give(TillCommand::Answer(PromptAnswer::Gift(format!("990000000000{last:04}")))).await;
 }
 
 /// A sale of 698.00 in which 100 points were burned.
@@ -86,7 +86,8 @@ fn points_put_back_above_the_cashiers_limit_need_a_supervisor() {
     let shop = limited(CashierLimits { put_back_day_max: Some(money("120.00")), ..CashierLimits::default() });
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "1000.00").await;
-        let (first, second) = (burned(counter).await, burned(counter).await);
+        let first = burned(counter).await;
+        let second = burned(counter).await;
         closed(counter.give(back(first.uid, &[], TenderKind::Cash)).await);
         // 50 of 100 points come back with one of two.
         let one = back(second.uid, &[(1, "1")], TenderKind::Cash);

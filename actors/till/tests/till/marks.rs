@@ -3,7 +3,7 @@
 use chrono::TimeDelta;
 use domain::ids::ReceiptId;
 use domain::tender::TenderKind;
-use messages::v1::till::{Answer, Ask, TillCommand};
+use messages::v1::till::{PromptAnswer, TillCommand, TillPrompt};
 use uuid::Uuid;
 
 use crate::shop::{Above, Counter, Shop, back, closed, money, quantity, scan, sell, void};
@@ -14,11 +14,11 @@ fn water(serial: &str, separator: &str) -> String {
 }
 
 fn mark(code: String) -> TillCommand {
-    TillCommand::Answer(Answer::Mark(code))
+    TillCommand::Answer(PromptAnswer::Mark(code))
 }
 
 async fn asks_mark(counter: &Counter, command: TillCommand) {
-    assert_eq!(counter.asked(command).await, Ask::Mark { name: "WATER".to_owned() });
+    assert_eq!(counter.asked(command).await, TillPrompt::Mark { name: "WATER".to_owned() });
 }
 
 #[test]
@@ -101,20 +101,20 @@ fn retail_s47_a_unit_is_voided_by_its_own_code() {
 #[test]
 fn retail_s47_the_store_knows_of_other_tills() {
     let mut shop = Shop::new();
-    let above = Above::default();
-    above.knows().marks.insert("010460000000008421A1".to_owned(), ReceiptId(Uuid::from_u128(7)));
-    shop.above = Some(above.clone());
+    let upstream = Above::default();
+    upstream.knows().marks.insert("010460000000008421A1".to_owned(), ReceiptId(Uuid::from_u128(7)));
+    shop.upstream = Some(upstream.clone());
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         assert_eq!(counter.refused(scan(&water("A1", "~1"))).await, "mark_sold");
         counter.give(scan(&water("A2", "~1"))).await;
         let sale = closed(counter.cash("64.90").await);
-        assert_eq!(above.knows().marks.get("010460000000008421A2"), Some(&sale.uid), "reserved for its receipt");
+        assert_eq!(upstream.knows().marks.get("010460000000008421A2"), Some(&sale.uid), "reserved for its receipt");
         // The first line of a receipt claims for it before it is open; the next unit for the same one.
         counter.give(scan(&water("A3", "~1"))).await;
         counter.give(scan(&water("A4", "~1"))).await;
         let sale = closed(counter.cash("129.80").await);
-        let knows = above.knows();
+        let knows = upstream.knows();
         let holders: Vec<_> = ["A3", "A4"].map(|serial| knows.marks[&format!("010460000000008421{serial}")]).into();
         assert_eq!(holders, [sale.uid, sale.uid]);
     });
@@ -123,13 +123,13 @@ fn retail_s47_the_store_knows_of_other_tills() {
 #[test]
 fn retail_s47_a_silent_store_stops_marked_goods_after_three_days() {
     let mut shop = Shop::new();
-    let above = Above::default();
-    shop.above = Some(above.clone());
+    let upstream = Above::default();
+    shop.upstream = Some(upstream.clone());
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.give(scan(&water("A1", "~1"))).await;
         counter.cash("64.90").await;
-        above.knows().no_line = true;
+        upstream.knows().no_line = true;
     });
     let new_day = async |counter: &Counter| {
         counter.give(crate::shop::close_shift("0.00")).await;
@@ -147,9 +147,9 @@ fn retail_s47_a_silent_store_stops_marked_goods_after_three_days() {
         asks_mark(counter, scan("4600000000084")).await;
         assert_eq!(counter.refused(scan(&water("A3", "~1"))).await, "marks_unchecked");
         counter.sale(&[("1", "MILK")], "89.90").await;
-        above.knows().no_line = false;
+        upstream.knows().no_line = false;
         counter.give(scan(&water("A3", "~1"))).await;
-        above.knows().no_line = true;
+        upstream.knows().no_line = true;
         counter.give(scan(&water("A4", "~1"))).await;
     });
 }

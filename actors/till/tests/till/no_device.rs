@@ -3,7 +3,7 @@
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use domain::country::Country;
 use domain::ids::{ItemCode, StoreId, TillAddress, TillId};
 use domain::reason::ReasonKind;
@@ -15,7 +15,7 @@ use messages::v1::business::{BUSINESS, Business, StoreRecord, TillRecord};
 use messages::v1::catalogue::Item;
 use messages::v1::document::{CashKind, Document};
 use messages::v1::licence::Product;
-use messages::v1::settings::{CashRules, Direction, Logo, ReceiptText, TaxRules};
+use messages::v1::settings::{CashRules, Logo, ReceiptText, RoundingDirection, TaxRules};
 use messages::v1::till::{Printout, TillCommand};
 use messages::v1::view::{PrinterShown, TillMode};
 use till::{FiscalLight, RemoteOrder, SagaStep};
@@ -103,7 +103,8 @@ fn a_day_goes_to_the_receipt_printer() {
     let shop = shop();
     shop.set(&TaxRules { device_rates: vec!["20".parse().expect("a rate")], ..TaxRules::default() });
     let logo = Some(Logo::from_rows(512, 8, &[0xFF; 512]));
-    let (header, footer) = ("Open {total} | daily".to_owned(), "@cut\nSlán!".to_owned());
+    let header = "Open {total} | daily".to_owned();
+    let footer = "@cut\nSlán!".to_owned();
     shop.set(&ReceiptText { columns: 32, header, footer, logo, ..ReceiptText::default() });
     shop.run(async |counter| {
         set_up(counter, "GB").await;
@@ -167,9 +168,10 @@ fn added_taxes_stand_between_the_subtotal_and_the_total() {
     let id = TaxClassId("standard".to_owned());
     let class =
         TaxClass { id: id.clone(), name: "Taxable".to_owned(), taxes: vec![tax("GST", "5"), tax("QST", "9.975")] };
-    let (price_vat, vat_rounding) = (PriceVat::Added, VatRounding::Group);
+    let price_vat = PriceVat::Added;
+    let vat_rounding = VatRounding::Group;
     shop.set(&TaxRules { price_vat, vat_rounding, classes: vec![class], ..TaxRules::default() });
-    shop.set(&CashRules { round_to: money("0.05"), round: Direction::Nearest, ..CashRules::default() });
+    shop.set(&CashRules { round_to: money("0.05"), round: RoundingDirection::Nearest, ..CashRules::default() });
     shop.run(async |counter| {
         set_up(counter, "CA").await;
         let pan =
@@ -237,7 +239,7 @@ fn a_till_without_a_printer_sells_and_says_that_nothing_is_printed() {
 #[test]
 fn sales_do_not_wait_for_a_dead_printer() {
     let shop = shop();
-    shop.printer.set_fault(Fault::Offline);
+    shop.printer.set_fault(InjectedFault::Offline);
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         for _ in 0..3 {
@@ -253,7 +255,7 @@ fn sales_do_not_wait_for_a_dead_printer() {
 #[test]
 fn without_paper_the_drawer_opens_and_the_z_report_follows_later() {
     let shop = shop();
-    shop.printer.set_fault(Fault::PaperOut);
+    shop.printer.set_fault(InjectedFault::PaperOut);
     shop.run(async |counter| {
         set_up(counter, "GB").await;
         counter.open_shift("0.00").await;
@@ -263,7 +265,7 @@ fn without_paper_the_drawer_opens_and_the_z_report_follows_later() {
         let tested = counter.orders.ask(RemoteOrder::TestPrint).await.expect("an answer");
         assert_eq!(tested.expect_err("there is no paper").code(), "paper_out");
         assert_eq!(why_not(counter.give(close_shift("11.90")).await.printout), ReasonKind::PaperOut);
-        shop.printer.set_fault(Fault::None);
+        shop.printer.set_fault(InjectedFault::None);
         assert_has(&slip(&shop).await, &["Z REPORT", "Takings £11.90"]);
         counter.give(TillCommand::Reprint { sequence: None }).await;
         printer_shown(counter, |shown| shown.light.works && shown.unprinted.is_none()).await;

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use domain::tender::TenderKind;
 use messages::v1::document::AuditKind;
 use messages::v1::till::TillCommand;
@@ -19,13 +19,13 @@ fn retail_s35_a_copy_says_so_and_is_counted() {
         counter.open_shift("0.00").await;
         assert_eq!(counter.refused(LAST).await, "nothing_to_print");
         let sale = counter.sale(&[("1", "COFFEE")], "400.00").await;
-        shop.printer.set_fault(Fault::PaperOut);
+        shop.printer.set_fault(InjectedFault::PaperOut);
         assert_eq!(counter.refused(LAST).await, "printer");
         assert_eq!(
             (counter.journal_count("reprinted").await, counter.audits(AuditKind::Reprinted).await.len()),
             (0, 0)
         );
-        shop.printer.set_fault(Fault::None);
+        shop.printer.set_fault(InjectedFault::None);
         let copy = counter.give(LAST).await;
         assert_eq!((copy.notes, *copy.receipt.expect("the receipt")), (vec!["copy 1".to_owned()], sale.clone()));
         counter.sell("1", "MILK").await;
@@ -76,7 +76,8 @@ fn retail_s66_training_leaves_nothing() {
         assert_eq!(counter.refused(TillCommand::Train { on: true }).await, "receipt_open");
         assert_eq!(counter.lacks(TillCommand::Cancel).await, "cancel_receipt");
         counter.give(approve("5", "5555")).await;
-        let (before, drawer) = (rows(counter).await, shop.emulator.drawer_openings());
+        let before = rows(counter).await;
+        let drawer = shop.emulator.drawer_openings();
         counter.give(TillCommand::Train { on: true }).await;
         assert_eq!(counter.refused(TillCommand::Train { on: true }).await, "training");
         let view = counter.view().await;
@@ -125,8 +126,8 @@ fn training_needs_its_right() {
     let shop = Shop::staffed();
     let mut roles = messages::v1::settings::Roles::default();
     let mut cashier = domain::rights::Permissions::cashier();
-    cashier.rights.remove(&domain::rights::Right::Train);
-    roles.roles.insert(messages::v1::catalogue::Role::Cashier, cashier);
+    cashier.rights.remove(&domain::rights::TillRight::Train);
+    roles.roles.insert(messages::v1::catalogue::OperatorRole::Cashier, cashier);
     shop.set(&roles);
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;

@@ -3,7 +3,7 @@
 use domain::ids::TillId;
 use messages::v1::receipt::Receipt;
 use messages::v1::settings::SaleRules;
-use messages::v1::till::{Answer, TillCommand};
+use messages::v1::till::{PromptAnswer, TillCommand};
 
 use crate::shop::{Above, Counter, Shop, closed, money, percent, quantity, scan, sell, void};
 
@@ -25,9 +25,9 @@ fn recall(receipt: &Receipt) -> TillCommand {
 #[test]
 fn a_till_takes_up_its_own_without_a_store() {
     let mut shop = Shop::new();
-    let above = Above::default();
-    above.knows().no_line = true;
-    shop.above = Some(above);
+    let upstream = Above::default();
+    upstream.knows().no_line = true;
+    shop.upstream = Some(upstream);
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         assert_eq!(counter.refused(ONLY).await, "nothing_parked");
@@ -80,9 +80,9 @@ fn retail_s23_the_store_gives_each_to_one_till_once() {
     });
     let gone = Receipt { uid: domain::ids::ReceiptId(uuid::Uuid::from_u128(1)), ..theirs.clone() };
     let mut shop = Shop::new();
-    let above = Above::default();
-    above.knows().parked = vec![(theirs.clone(), None), (gone.clone(), Some(TillId(3)))];
-    shop.above = Some(above.clone());
+    let upstream = Above::default();
+    upstream.knows().parked = vec![(theirs.clone(), None), (gone.clone(), Some(TillId(3)))];
+    shop.upstream = Some(upstream.clone());
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         assert_eq!(counter.refused(recall(&gone)).await, "parked_taken");
@@ -96,11 +96,11 @@ fn retail_s23_the_store_gives_each_to_one_till_once() {
         counter.give(TillCommand::Cancel).await;
         // Another till has taken one of this till's: it is gone here too.
         let own = parked(counter, "MILK").await;
-        above.knows().parked.push((own.clone(), Some(TillId(3))));
+        upstream.knows().parked.push((own.clone(), Some(TillId(3))));
         assert_eq!(counter.view().await.parked, 1);
         assert!(counter.give(TillCommand::ListParked).await.parked.expect("a list").is_empty());
         assert_eq!(counter.view().await.parked, 0);
-        above.knows().no_line = true;
+        upstream.knows().no_line = true;
         assert_eq!(counter.refused(recall(&own)).await, "parked_taken");
         assert_eq!(counter.refused(recall(&gone)).await, "parked_unreachable");
     });
@@ -116,7 +116,7 @@ fn retail_s23_prices_are_those_of_now_unless_the_shop_keeps_them() {
             counter.sell("2", "MILK").await;
             counter.scan("2400456356122").await;
             counter.asked(scan("FLOWERS")).await;
-            counter.answer(Answer::Price(money("50.00"))).await;
+            counter.answer(PromptAnswer::Price(money("50.00"))).await;
             counter.give(park("")).await;
             for (code, price) in [("MILK", "94.90"), ("CHEESE", "800.00")] {
                 let mut item = counter.item(code).await;

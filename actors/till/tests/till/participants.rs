@@ -6,12 +6,12 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use domain::claims::{Claim, ClaimKind, ClaimState};
 use domain::ids::{ItemCode, ReceiptId};
 use domain::quantity::Quantity;
-use domain::receipt::{Discount, DiscountBy, Event, Input, LineSource, LineTraits, NewLine, Receipt};
+use domain::receipt::{Discount, DiscountBy, LineSource, LineTraits, NewLine, OpenReceipt, ReceiptEvent, ReceiptInput};
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use futures_util::future::LocalBoxFuture;
 use messages::v1::till::{TillCommand, TillError};
-use till::{Answer, Books, Moment, Participant, Record, SagaStep};
+use till::{HookResult, JournalRecord, Participant, ReceiptHook, SagaStep, TillState};
 
 use crate::accounts::until;
 use crate::shop::{Counter, Shop, closed, money, pay, scan, void};
@@ -51,49 +51,54 @@ impl Hall {
     }
 
     /// The domain has no kind for seats yet, so a unit stands for one.
-    fn claim(&self, seat: &str, receipt: ReceiptId) -> Result<Record, TillError> {
+    fn claim(&self, seat: &str, receipt: ReceiptId) -> Result<JournalRecord, TillError> {
         let taken = |state| matches!(state, ClaimState::Claimed | ClaimState::Pinned | ClaimState::Confirmed);
         if self.state(seat).is_some_and(taken) {
             return Err(no("seat_taken"));
         }
         self.knows().seats.insert(seat.to_owned(), (receipt, ClaimState::Claimed));
         let claim = Claim { kind: ClaimKind::Mark, key: seat.to_owned(), amount: None };
-        Ok(Record::Receipt(Event::Claimed { claim }))
+        Ok(JournalRecord::Receipt(ReceiptEvent::Claimed { claim }))
     }
 
     /// Seats whose lines were voided are free again; of two seats a tenth comes off.
-    fn look(&self, receipt: &Receipt, books: &Books) -> Result<Vec<Record>, TillError> {
+    fn look(&self, receipt: &OpenReceipt, till_state: &TillState) -> Result<Vec<JournalRecord>, TillError> {
         let stands = |seat: &str| receipt.live_lines().any(|line| line.code.0 == seat);
         let mut records = Vec::new();
         for (seat, (holder, state)) in &mut self.knows().seats {
-            if (*holder, *state) == (books.uid(), ClaimState::Claimed) && !stands(seat) {
+            if (*holder, *state) == (till_state.uid(), ClaimState::Claimed) && !stands(seat) {
                 *state = ClaimState::Released;
-                records.push(Record::Receipt(Event::Released { kind: ClaimKind::Mark, key: seat.clone() }));
+                records
+                    .push(JournalRecord::Receipt(ReceiptEvent::Released { kind: ClaimKind::Mark, key: seat.clone() }));
             }
         }
         if receipt.live_lines().count() == 2 && receipt.discounts().is_empty() {
             let by = DiscountBy::Percent { hundredths: 1_000 };
-            records.extend(books.decide(&Input::Discount(Discount { line: None, by, reason: "two".to_owned() }))?);
+            records.extend(till_state.decide(&ReceiptInput::Discount(Discount {
+                line: None,
+                by,
+                reason: "two".to_owned(),
+            }))?);
         }
         Ok(records)
     }
 
-    fn answer(&self, moment: Moment<'_>, books: &Books) -> Result<Vec<Record>, TillError> {
-        match (moment, books.receipt()) {
-            (Moment::Scanned(seat), _) if seat.starts_with("SEAT-") => {
-                let claimed = self.claim(seat, books.uid())?;
-                let mut records = books.adding(vec![ticket(seat)])?;
+    fn answer(&self, moment: ReceiptHook<'_>, till_state: &TillState) -> Result<Vec<JournalRecord>, TillError> {
+        match (moment, till_state.receipt()) {
+            (ReceiptHook::Scanned(seat), _) if seat.starts_with("SEAT-") => {
+                let claimed = self.claim(seat, till_state.uid())?;
+                let mut records = till_state.adding(vec![ticket(seat)])?;
                 records.push(claimed);
                 return Ok(records);
             }
-            (Moment::Adding { line, .. }, _) if line.code.0.starts_with("SEAT-") => {
-                return Ok(vec![self.claim(&line.code.0, books.uid())?]);
+            (ReceiptHook::Adding { line, .. }, _) if line.code.0.starts_with("SEAT-") => {
+                return Ok(vec![self.claim(&line.code.0, till_state.uid())?]);
             }
-            (Moment::Changed, Some(receipt)) => return self.look(receipt, books),
-            (Moment::Paying, _) if self.knows().shut => return Err(no("hall_shut")),
-            (Moment::Paying, _) => self.knows().extended += 1,
-            (Moment::Pinned, _) => self.turn(books.uid(), ClaimState::Pinned),
-            (Moment::Ended(ended), _) => {
+            (ReceiptHook::Changed, Some(receipt)) => return self.look(receipt, till_state),
+            (ReceiptHook::Paying, _) if self.knows().shut => return Err(no("hall_shut")),
+            (ReceiptHook::Paying, _) => self.knows().extended += 1,
+            (ReceiptHook::Pinned, _) => self.turn(till_state.uid(), ClaimState::Pinned),
+            (ReceiptHook::Ended(ended), _) => {
                 let end = if ended.is_closed() { ClaimState::Confirmed } else { ClaimState::Released };
                 self.turn(ended.receipt.uid, end);
             }
@@ -104,8 +109,8 @@ impl Hall {
 }
 
 impl Participant for Hall {
-    fn at<'a>(&'a mut self, moment: Moment<'a>, books: &'a Books) -> Answer<'a> {
-        Box::pin(std::future::ready(self.answer(moment, books)))
+    fn at<'a>(&'a mut self, moment: ReceiptHook<'a>, till_state: &'a TillState) -> HookResult<'a> {
+        Box::pin(std::future::ready(self.answer(moment, till_state)))
     }
 
     fn holds(&mut self) -> LocalBoxFuture<'_, Vec<ReceiptId>> {

@@ -1,7 +1,7 @@
 //! Prices with three decimals, and goods that cashiers buy back.
 
 use domain::money::{Money, Price};
-use domain::rights::Asked;
+use domain::rights::RightRequest;
 use domain::tender::TenderKind::Cash;
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::Item;
@@ -69,7 +69,11 @@ fn a_cashier_buys_back_only_items_that_allow_it() {
         counter.sell("1", "BAG").await;
         assert_eq!(counter.lacks(pay(Cash, "12.00")).await, "return_without_receipt");
         let asked = counter.view().await.approval.expect("what a supervisor approves").asked;
-        assert_eq!(asked, Asked::ReturnsWithoutReceipt { sum: money("7.00") }, "no bottle counts towards the limit");
+        assert_eq!(
+            asked,
+            RightRequest::ReturnsWithoutReceipt { sum: money("7.00") },
+            "no bottle counts towards the limit"
+        );
     });
 }
 

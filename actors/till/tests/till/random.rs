@@ -3,12 +3,12 @@
 
 use std::sync::{Arc, Mutex};
 
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::tender::TenderKind;
 use messages::v1::document::CashKind;
-use messages::v1::till::{Answer, TillCommand, TillError, TillReply};
+use messages::v1::till::{PromptAnswer, TillCommand, TillError, TillReply};
 use messages::v1::view::TillMode;
 use till::SagaStep;
 
@@ -126,22 +126,24 @@ impl Story<'_> {
     fn break_something(&mut self) {
         match self.dice.below(12) {
             0 | 1 => *self.cut.lock().expect("free") = Some(self.dice.one_of(&STEPS)),
-            2 => self.shop.card.set_fault(Fault::NoAnswerAfterCommit),
-            3 => self.shop.card.set_fault(Fault::Refuse(5)),
-            4 => self.shop.qr.set_fault(Fault::NoAnswerAfterCommit),
-            5 => self.shop.emulator.set_fault(Fault::NoAnswerAfterCommit),
-            6 => {
-                self.shop.emulator.set_fault(self.dice.one_of(&[Fault::PaperOut, Fault::Refuse(0x33), Fault::Offline]))
-            }
+            2 => self.shop.card.set_fault(InjectedFault::NoAnswerAfterCommit),
+            3 => self.shop.card.set_fault(InjectedFault::Refuse(5)),
+            4 => self.shop.qr.set_fault(InjectedFault::NoAnswerAfterCommit),
+            5 => self.shop.emulator.set_fault(InjectedFault::NoAnswerAfterCommit),
+            6 => self.shop.emulator.set_fault(self.dice.one_of(&[
+                InjectedFault::PaperOut,
+                InjectedFault::Refuse(0x33),
+                InjectedFault::Offline,
+            ])),
             _ => {}
         }
     }
 
     fn heal(&mut self) {
         *self.cut.lock().expect("free") = None;
-        self.shop.card.set_fault(Fault::None);
-        self.shop.qr.set_fault(Fault::None);
-        self.shop.emulator.set_fault(Fault::None);
+        self.shop.card.set_fault(InjectedFault::None);
+        self.shop.qr.set_fault(InjectedFault::None);
+        self.shop.emulator.set_fault(InjectedFault::None);
     }
 
     /// Whatever was begun is finished, or given up.
@@ -206,9 +208,9 @@ impl Story<'_> {
             5 => {
                 // The device does not like a line.
                 self.lines(counter).await?;
-                self.shop.emulator.set_fault(Fault::Refuse(0x33));
+                self.shop.emulator.set_fault(InjectedFault::Refuse(0x33));
                 self.pay(counter).await?;
-                self.shop.emulator.set_fault(Fault::None);
+                self.shop.emulator.set_fault(InjectedFault::None);
                 let reply = self.ask(counter, TillCommand::TakeOut { line: 1 }).await?;
                 reply.iter().for_each(|reply| self.note(reply));
             }
@@ -233,7 +235,7 @@ impl Story<'_> {
                 _ => (1 + self.dice.below(5)).to_string(),
             };
             if let Err(TillError::Asks(_)) = self.ask(counter, sell(&part, code)).await? {
-                self.ask(counter, TillCommand::Answer(Answer::OldEnough(true))).await?.ok();
+                self.ask(counter, TillCommand::Answer(PromptAnswer::OldEnough(true))).await?.ok();
             }
         }
         let line = u32::try_from(1 + self.dice.below(lines)).expect("few");

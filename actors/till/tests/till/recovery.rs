@@ -1,8 +1,8 @@
 //! Receipts that come back from the store after a restore.
 
 use domain::ids::ReceiptId;
-use link::document::{Origin, Received};
-use link::recovery::Restore;
+use link::document::{Origin, ReceivedDocument};
+use link::recovery::RestoreDocuments;
 use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
 use till::TillRestore;
@@ -19,8 +19,9 @@ fn a_receipt_of_a_copy_comes_back_unless_its_number_was_used_here() {
             let receipt = Receipt { uid: ReceiptId(Uuid::now_v7()), sequence, fiscal: None, ..own.clone() };
             let origin = Origin { store: own.store.clone(), till: own.till, sequence, chain: [0; 16] };
             let document = Document::ReceiptClosed(Box::new(receipt));
-            let (type_id, body) = (document.type_id(), document.to_body());
-            let received = Received { id: Uuid::now_v7(), type_id, schema: 1, origin, created_ms: 0, body };
+            let type_id = document.type_id();
+            let body = document.to_body();
+            let received = ReceivedDocument { id: Uuid::now_v7(), type_id, schema: 1, origin, created_ms: 0, body };
             let transaction = counter.database.begin().await.unwrap();
             TillRestore.restore(&transaction, &[received]).await?;
             transaction.commit().await

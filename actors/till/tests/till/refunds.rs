@@ -1,11 +1,11 @@
 //! Goods that come back by what is on paper, and how their money goes back.
 
 use chrono::TimeDelta;
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use devices::terminal::TerminalOperation;
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
-use domain::rounding::Direction;
+use domain::rounding::RoundingDirection;
 use domain::tender::TenderKind::{Card, Cash};
 use messages::v1::receipt::FoundReceipt;
 use messages::v1::settings::{CashRules, SaleRules};
@@ -49,13 +49,13 @@ fn retail_s46_a_sale_of_another_store_needs_the_head_office() {
     });
     sale.store = domain::ids::StoreId::new("S2").expect("a code");
     let mut shop = Shop::staffed();
-    let above = Above::default();
-    above.knows().sales.push(FoundReceipt { receipt: sale.clone(), returned: Vec::new() });
-    shop.above = Some(above.clone());
+    let upstream = Above::default();
+    upstream.knows().sales.push(FoundReceipt { receipt: sale.clone(), returned: Vec::new() });
+    shop.upstream = Some(upstream.clone());
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "1000.00").await;
         assert_eq!(counter.give(find("S2/1-1")).await.found.expect("found").receipt.uid, sale.uid);
-        above.knows().no_line = true;
+        upstream.knows().no_line = true;
         assert_eq!(counter.refused(find("S2/1-1")).await, "sale_unreachable");
         assert_eq!(counter.refused(back(sale.uid, &[], Cash)).await, "store_unreachable");
         // By its fiscal code, with a supervisor's word, and not above its sum.
@@ -87,12 +87,12 @@ fn retail_s44_a_cards_money_goes_back_to_it() {
         assert_eq!(charges[1].of.as_ref(), Some(&charges[0].reference));
         assert_eq!(first.tenders[0].proof.as_ref().map(|proof| &proof.reference), Some(&charges[1].reference));
         // The bank says no; the return stays open, and cash still needs a word.
-        shop.card.set_fault(Fault::Refuse(5));
+        shop.card.set_fault(InjectedFault::Refuse(5));
         assert_eq!(counter.refused(back(sale.uid, &[], Card)).await, "terminal");
         assert_eq!(counter.lacks(back(sale.uid, &[], Cash)).await, "refund_in_cash");
         assert_eq!(counter.lacks(pay(Cash, "349.00")).await, "refund_in_cash");
         assert_eq!(counter.lacks(pay(Cash, "1.00")).await, "refund_in_cash");
-        shop.card.set_fault(Fault::None);
+        shop.card.set_fault(InjectedFault::None);
         closed(counter.give(pay(Card, "349.00")).await);
         let last = shop.card.charges().pop().expect("a charge");
         assert_eq!(last.of.as_ref(), Some(&charges[0].reference));
@@ -191,7 +191,7 @@ fn retail_s45_without_a_receipt_by_right_within_a_limit_at_the_lowest_price() {
 fn retail_s28_s29_cash_is_rounded_and_comes_back_as_it_was_paid() {
     let rules = |round| CashRules { round_to: money("1.00"), round, ..CashRules::default() };
     let shop = Shop::new();
-    shop.set(&rules(Direction::Down));
+    shop.set(&rules(RoundingDirection::Down));
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         for (amount, code) in [("2", "MILK"), ("1", "BREAD"), ("1", "BAG")] {
@@ -216,7 +216,7 @@ fn retail_s28_s29_cash_is_rounded_and_comes_back_as_it_was_paid() {
         counter.verify().await;
     });
     let shop = Shop::new();
-    shop.set(&rules(Direction::Up));
+    shop.set(&rules(RoundingDirection::Up));
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         let sale = counter.sale(&[("1", "MILK")], "100.00").await;

@@ -83,9 +83,9 @@ fn retail_s46_goods_of_another_till_are_found_at_the_store() {
     let by = ReceiptId(uuid::Uuid::from_u128(9));
     let returned = vec![ReturnedLine { line: 1, quantity: quantity("1"), by }];
     let mut shop = Shop::new();
-    let above = Above::default();
-    above.knows().sales.push(FoundReceipt { receipt: sale.clone(), returned });
-    shop.above = Some(above);
+    let upstream = Above::default();
+    upstream.knows().sales.push(FoundReceipt { receipt: sale.clone(), returned });
+    shop.upstream = Some(upstream);
     shop.run(async |counter| {
         counter.open_shift("1000.00").await;
         assert_eq!(counter.refused(back(sale.uid, &[(1, "3")], Cash)).await, "return_too_much");
@@ -98,9 +98,9 @@ fn retail_s46_goods_of_another_till_are_found_at_the_store() {
     });
 
     let mut cut_off = Shop::new();
-    let above = Above::default();
-    above.knows().no_line = true;
-    cut_off.above = Some(above);
+    let upstream = Above::default();
+    upstream.knows().no_line = true;
+    cut_off.upstream = Some(upstream);
     cut_off.run(async |counter| {
         counter.open_shift("1000.00").await;
         assert_eq!(counter.refused(back(sale.uid, &[], Cash)).await, "store_unreachable");

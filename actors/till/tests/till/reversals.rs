@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use domain::money::Money;
 use domain::tender::TenderKind::{Card, Cash};
 use messages::v1::till::TillCommand;
@@ -58,9 +58,9 @@ fn a_cut_while_the_money_of_a_line_goes_back() {
             counter.open_shift("0.00").await;
             counter.sell("1", "COFFEE").await;
             counter.sell("1", "MILK").await;
-            shop.emulator.set_fault(Fault::Refuse(0x33));
+            shop.emulator.set_fault(InjectedFault::Refuse(0x33));
             assert_eq!(counter.refused(pay(Card, "438.90")).await, "waiting");
-            shop.emulator.set_fault(Fault::None);
+            shop.emulator.set_fault(InjectedFault::None);
             counter.ask(TillCommand::TakeOut { line: 1 }).await.expect_err("the node dies");
         });
         shop.run(async |counter| {
@@ -109,14 +109,14 @@ fn a_lost_answer_of_a_part_that_goes_back() {
         counter.open_shift("0.00").await;
         counter.sell("1", "COFFEE").await;
         counter.sell("1", "MILK").await;
-        shop.emulator.set_fault(Fault::Refuse(0x33));
+        shop.emulator.set_fault(InjectedFault::Refuse(0x33));
         assert_eq!(counter.refused(pay(Card, "438.90")).await, "waiting");
-        shop.card.set_fault(Fault::Refuse(5));
+        shop.card.set_fault(InjectedFault::Refuse(5));
         assert_eq!(counter.refused(TillCommand::TakeOut { line: 1 }).await, "terminal");
         let view = counter.view().await;
         assert_eq!((view.mode, view.fiscal.works), (TillMode::WaitingForFiscal, false));
-        shop.card.set_fault(Fault::NoAnswerAfterCommit);
-        shop.emulator.set_fault(Fault::None);
+        shop.card.set_fault(InjectedFault::NoAnswerAfterCommit);
+        shop.emulator.set_fault(InjectedFault::None);
         closed(counter.give(TillCommand::TakeOut { line: 1 }).await)
     };
     shop.run(async |counter| {

@@ -1,15 +1,15 @@
 //! Limits of a role, and a supervisor's word for one act.
 
 use chrono::TimeDelta;
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use domain::receipt::DiscountBy;
-use domain::rights::{Permissions, Right};
+use domain::rights::{Permissions, TillRight};
 use domain::tender::TenderKind;
-use messages::v1::catalogue::Role;
+use messages::v1::catalogue::OperatorRole;
 use messages::v1::document::AuditKind;
 use messages::v1::settings::Roles;
-use messages::v1::till::{Answer, ItemChoice, TillCommand};
-use till::Record;
+use messages::v1::till::{ItemChoice, PromptAnswer, TillCommand};
+use till::JournalRecord;
 
 use crate::shop::{Counter, Shop, approve, closed, money, number, pay, percent, quantity, scan, void};
 
@@ -51,7 +51,7 @@ fn retail_s12_a_discount_above_the_limit_asks_each_time() {
 async fn grants(counter: &Counter) -> Vec<(String, String, String)> {
     let entries = till::records::journal(&counter.database, 1, 10_000).await.expect("the journal");
     let granted = |entry| match till::records::record(entry).expect("a record") {
-        Record::Granted(grant) => Some((grant.requester_name, grant.approver_name, grant.reason)),
+        JournalRecord::Granted(grant) => Some((grant.requester_name, grant.approver_name, grant.reason)),
         _ => None,
     };
     entries.iter().filter_map(granted).collect()
@@ -103,22 +103,22 @@ fn a_grant_whose_act_failed_serves_again_for_two_minutes() {
     let shop = staffed();
     let mut roles = Roles::default();
     let mut cashier = Permissions::cashier();
-    cashier.rights.remove(&Right::Reprint);
-    roles.roles.insert(Role::Cashier, cashier);
+    cashier.rights.remove(&TillRight::Reprint);
+    roles.roles.insert(OperatorRole::Cashier, cashier);
     shop.set(&roles);
     shop.run(async |counter| {
         open(counter).await;
         counter.sale(&[("1", "MILK")], "100.00").await;
         let again = TillCommand::Reprint { sequence: None };
-        shop.printer.set_fault(Fault::PaperOut);
+        shop.printer.set_fault(InjectedFault::PaperOut);
         assert_eq!(counter.lacks(again.clone()).await, "reprint");
         assert_eq!(counter.refused(approve("5", "5555")).await, "printer");
-        shop.printer.set_fault(Fault::None);
+        shop.printer.set_fault(InjectedFault::None);
         counter.give(again.clone()).await;
         assert_eq!(counter.lacks(again.clone()).await, "reprint");
-        shop.printer.set_fault(Fault::PaperOut);
+        shop.printer.set_fault(InjectedFault::PaperOut);
         assert_eq!(counter.refused(approve("5", "5555")).await, "printer");
-        shop.printer.set_fault(Fault::None);
+        shop.printer.set_fault(InjectedFault::None);
         shop.later(TimeDelta::seconds(121));
         assert_eq!(counter.lacks(again).await, "reprint");
     });
@@ -129,8 +129,8 @@ fn an_act_may_need_two_rights() {
     let shop = staffed();
     let mut roles = Roles::default();
     let mut cashier = Permissions::cashier();
-    cashier.rights.remove(&Right::ReturnByReceipt);
-    roles.roles.insert(Role::Cashier, cashier);
+    cashier.rights.remove(&TillRight::ReturnByReceipt);
+    roles.roles.insert(OperatorRole::Cashier, cashier);
     shop.set(&roles);
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "1000.00").await;
@@ -174,7 +174,7 @@ fn prices_are_entered_within_their_range_and_changed_by_right() {
         open(counter).await;
         let flowers = counter.asked(scan("FLOWERS")).await;
         assert_eq!(flowers.to_string(), "FLOWERS: enter its price, from 10.00 to 500.00");
-        let price = |price: &str| TillCommand::Answer(Answer::Price(money(price)));
+        let price = |price: &str| TillCommand::Answer(PromptAnswer::Price(money(price)));
         assert_eq!(counter.refused(price("500.01")).await, "price_out_of_range");
         counter.give(price("120.00")).await;
         let at = |code: &str, price: &str| TillCommand::Sell {

@@ -4,9 +4,9 @@ use chrono::TimeDelta;
 use domain::quantity::Quantity;
 use domain::tender::TenderKind;
 use messages::v1::document::{CashKind, Document};
-use messages::v1::receipt::Tender;
+use messages::v1::receipt::ReceiptTender;
 use messages::v1::settings::TaxRules;
-use messages::v1::till::{Counted, TillCommand, WholeLine, WholeReceipt};
+use messages::v1::till::{CountedCash, TillCommand, WholeLine, WholeReceipt};
 use messages::v1::view::TillMode;
 
 use crate::shop::{Shop, close_shift, closed, money, number, pay, quantity, sell, vat};
@@ -184,7 +184,7 @@ fn retail_s49_cash_count() {
                     price: Some(money(price)),
                     vat: None,
                 }],
-                tenders: vec![Tender::new(TenderKind::Cash, money(price))],
+                tenders: vec![ReceiptTender::new(TenderKind::Cash, money(price))],
                 of: None,
                 operator: None,
                 customer: None,
@@ -199,7 +199,7 @@ fn retail_s49_cash_count() {
         };
         assert_eq!(counter.refused(out("60000.00")).await, "not_enough_cash");
         counter.give(out("20000.00")).await;
-        let counted = counter.give(TillCommand::Count { counted: Counted::from(money("32850.00")) }).await;
+        let counted = counter.give(TillCommand::Count { counted: CountedCash::from(money("32850.00")) }).await;
         assert_eq!(counted.totals.expect("totals").cash_expected, money("32900.00"));
         assert_eq!(counted.over_short, Some(money("-50.00")));
         let totals = counter.give(close_shift("32850.00")).await;
@@ -274,7 +274,7 @@ fn two_thousand_lines_are_one_receipt() {
             TillCommand::Whole(WholeReceipt {
                 kind: domain::receipt::ReceiptKind::Sale,
                 lines: (0..count).map(line).collect(),
-                tenders: vec![Tender::new(TenderKind::Card, money(total))],
+                tenders: vec![ReceiptTender::new(TenderKind::Card, money(total))],
                 of: None,
                 operator: None,
                 customer: None,
@@ -300,7 +300,7 @@ fn paying_takes_three_commits_and_a_whole_receipt_two() {
         let back = TillCommand::Whole(WholeReceipt {
             kind: domain::receipt::ReceiptKind::Return,
             lines: Vec::new(),
-            tenders: vec![Tender::new(TenderKind::Cash, sale.total)],
+            tenders: vec![ReceiptTender::new(TenderKind::Cash, sale.total)],
             of: Some(sale.uid),
             operator: None,
             customer: None,

@@ -3,10 +3,10 @@
 use chrono::TimeDelta;
 use domain::ids::ItemCode;
 use domain::receipt::DiscountBy;
-use domain::rights::{Permissions, Right};
+use domain::rights::{Permissions, TillRight};
 use domain::tender::TenderKind::{Cash, Credit};
 use domain::vat::VatRate;
-use messages::v1::catalogue::Role;
+use messages::v1::catalogue::OperatorRole;
 use messages::v1::document::CashKind;
 use messages::v1::settings::{CashRules, ReceiptText, Roles, SaleRules, TaxRules};
 use messages::v1::till::{ItemChoice, TillCommand};
@@ -21,7 +21,9 @@ fn priced(code: &str, price: &str) -> TillCommand {
 #[test]
 fn a_listed_role_has_no_right_that_it_does_not_name() {
     let shop = Shop::staffed();
-    shop.set(&Roles { roles: [(Role::Cashier, Permissions { rights: [].into(), ..Permissions::all() })].into() });
+    shop.set(&Roles {
+        roles: [(OperatorRole::Cashier, Permissions { rights: [].into(), ..Permissions::all() })].into(),
+    });
     shop.set(&CashRules { blind_count: true, ..CashRules::default() });
     shop.run(async |counter| {
         let open = TillCommand::OpenShift { operator: number("8"), pin: "4321".to_owned(), float: money("0.00") };
@@ -31,25 +33,28 @@ fn a_listed_role_has_no_right_that_it_does_not_name() {
         let sale = counter.sale(&[("1", "BAG")], "7.00").await;
         let reason = String::new;
         for (right, command) in [
-            (Right::CloseShift, close_shift("7.00")),
-            (Right::SeeExpectedCash, TillCommand::ReportX),
-            (Right::MoveCash, TillCommand::MoveCash { kind: CashKind::Loan, amount: money("1.00"), reason: reason() }),
-            (Right::OpenDrawer, TillCommand::OpenDrawer { reason: reason() }),
-            (Right::ReturnByReceipt, back(sale.uid, &[], Cash)),
-            (Right::Reprint, TillCommand::Reprint { sequence: None }),
-            (Right::Train, TillCommand::Train { on: true }),
-            (Right::EnterPrice, priced("FLOWERS", "50.00")),
-            (Right::ChangePrice, priced("FLOWERS", "500.01")),
+            (TillRight::CloseShift, close_shift("7.00")),
+            (TillRight::SeeExpectedCash, TillCommand::ReportX),
+            (
+                TillRight::MoveCash,
+                TillCommand::MoveCash { kind: CashKind::Loan, amount: money("1.00"), reason: reason() },
+            ),
+            (TillRight::OpenDrawer, TillCommand::OpenDrawer { reason: reason() }),
+            (TillRight::ReturnByReceipt, back(sale.uid, &[], Cash)),
+            (TillRight::Reprint, TillCommand::Reprint { sequence: None }),
+            (TillRight::Train, TillCommand::Train { on: true }),
+            (TillRight::EnterPrice, priced("FLOWERS", "50.00")),
+            (TillRight::ChangePrice, priced("FLOWERS", "500.01")),
         ] {
             assert_eq!(counter.lacks(command).await, right.name());
         }
         counter.sell("1", "BAG").await;
         for (right, command) in [
-            (Right::VoidLines, void(1)),
-            (Right::Discount, percent(None, 100)),
-            (Right::ChangePrice, TillCommand::ChangePrice { line: 1, price: money("1.00"), reason: reason() }),
-            (Right::SellOnCredit, pay(Credit, "7.00")),
-            (Right::CancelReceipt, TillCommand::Cancel),
+            (TillRight::VoidLines, void(1)),
+            (TillRight::Discount, percent(None, 100)),
+            (TillRight::ChangePrice, TillCommand::ChangePrice { line: 1, price: money("1.00"), reason: reason() }),
+            (TillRight::SellOnCredit, pay(Credit, "7.00")),
+            (TillRight::CancelReceipt, TillCommand::Cancel),
         ] {
             assert_eq!(counter.lacks(command).await, right.name());
         }

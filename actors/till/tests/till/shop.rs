@@ -7,13 +7,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use chrono::TimeDelta;
-use devices::fiscal::shtrih::{Shtrih, Timing};
+use devices::fiscal::shtrih::{Shtrih, ShtrihTiming};
 use devices::printer::escpos::EscPos;
 use devices::sim::escpos::PrinterHandle;
 use devices::sim::scale::Platform;
 use devices::sim::shtrih::{EmulatorHandle, EmulatorSettings, StoredDocument, StoredKind};
 use devices::sim::zvt::{TerminalHandle, TerminalSettings};
-use devices::terminal::Cancel;
+use devices::terminal::CancelSignal;
 use devices::terminal::zvt::{Deadlines, Zvt};
 use domain::ids::{ItemCode, StoreId, TillId};
 use domain::tender::TenderKind;
@@ -21,8 +21,8 @@ use messages::codec::to_body;
 use messages::v1::catalogue::{ITEMS, Item};
 use messages::v1::document::{AuditKind, AuditNoted, Document};
 use messages::v1::receipt::Receipt;
-use messages::v1::settings::{Section, TILL_SETTINGS};
-use messages::v1::till::{Answer, Ask, TillCommand, TillError, TillReply};
+use messages::v1::settings::{SettingsSection, TILL_SETTINGS};
+use messages::v1::till::{PromptAnswer, TillCommand, TillError, TillPrompt, TillReply};
 use messages::v1::view::TillView;
 use migrations::TillMigrator;
 use migrations::database::Database;
@@ -35,7 +35,7 @@ use sea_orm::{ConnectionTrait, Statement};
 use tempfile::TempDir;
 use till::catalogue::Catalogue;
 use till::{
-    Counter as CounterPorts, ParticipantFactory, ShowTill, StepHook, TerminalFactory, Till, TillPorts, TillSettings,
+    ParticipantFactory, Peripherals, ShowTill, StepHook, TerminalFactory, Till, TillPorts, TillSettings,
     TrainingGround, UnknownOperators,
 };
 
@@ -52,7 +52,7 @@ mod commands;
 mod goods;
 
 /// Waits short enough for a test and long enough for a busy machine.
-const QUICK: Timing = Timing {
+const QUICK: ShtrihTiming = ShtrihTiming {
     enquiry: Duration::from_millis(200),
     look: Duration::from_millis(200),
     byte: Duration::from_millis(60),
@@ -67,7 +67,7 @@ const QUICK_TERMINAL: Deadlines = Deadlines {
 /// What outlives a power cut.
 pub(crate) struct Shop {
     /// The node above. None: there is none.
-    pub(crate) above: Option<Above>,
+    pub(crate) upstream: Option<Above>,
     pub(crate) files: TempDir,
     pub(crate) emulator: EmulatorHandle,
     pub(crate) card: TerminalHandle,
@@ -77,7 +77,7 @@ pub(crate) struct Shop {
     /// The fiscal device of the training ground.
     pub(crate) toy: EmulatorHandle,
     /// Rings when the cashier wants a terminal to stop.
-    pub(crate) cancel: Cancel,
+    pub(crate) cancel: CancelSignal,
     pub(crate) clock: Clock,
     pub(crate) disk: Disk,
     pub(crate) settings: TillSettings,
@@ -105,7 +105,7 @@ impl Shop {
         let mut settings = TillSettings::new(StoreId::new("S1").expect("a code"), TillId(1));
         settings.unknown_operators = UnknownOperators::Allow;
         Shop {
-            above: None,
+            upstream: None,
             files: TempDir::new().expect("a folder"),
             emulator: EmulatorHandle::new(EmulatorSettings::default()),
             card: TerminalHandle::new(TerminalSettings::default()),
@@ -113,7 +113,7 @@ impl Shop {
             scale: Platform::new(),
             printer: PrinterHandle::new(),
             toy: EmulatorHandle::new(EmulatorSettings::default()),
-            cancel: Cancel::default(),
+            cancel: CancelSignal::default(),
             clock: Clock::by_hand(time("2026-03-02T10:00:00+03:00")),
             disk: Disk::default(),
             settings,
@@ -142,7 +142,7 @@ impl Shop {
     }
 
     /// A section of the settings, for the lives that begin after it.
-    pub(crate) fn set<S: Section>(&self, section: &S) {
+    pub(crate) fn set<S: SettingsSection>(&self, section: &S) {
         self.sections.borrow_mut().insert(S::NAME.to_owned(), to_body(section));
     }
 
@@ -165,8 +165,8 @@ impl Shop {
         let emulator = self.has_fiscal_device.then(|| self.emulator.clone());
         let mut tree = Tree::new("till");
         tree.group("till", Strategy::OneForOne);
-        let above = self.above.clone().map(|above| {
-            let factory = move || std::future::ready(Ok(above.clone()));
+        let upstream = self.upstream.clone().map(|upstream| {
+            let factory = move || std::future::ready(Ok(upstream.clone()));
             tree.child(ChildSpec::new("above", "above", factory)).reference()
         });
         let ports = TillPorts {
@@ -179,11 +179,11 @@ impl Shop {
                 Some(emulator) => Box::new(Shtrih::with_timing(emulator.connector(), QUICK)),
                 None => Box::new(devices::fiscal::NoFiscalDevice),
             }),
-            above,
+            upstream,
             views: None,
             outbox_bell: None,
             compared: None,
-            counter: if self.bare { CounterPorts::default() } else { self.counter_ports() },
+            counter: if self.bare { Peripherals::default() } else { self.counter_ports() },
             participants: self.participants.clone(),
         };
         let spec = ChildSpec::new("till/1", "till", Till::factory(self.settings.clone(), ports)).restart(self.restart);
@@ -199,15 +199,17 @@ impl Shop {
         }
     }
 
-    fn counter_ports(&self) -> CounterPorts {
-        let (scale, printer, toy) = (self.scale.clone(), self.printer.clone(), self.toy.clone());
+    fn counter_ports(&self) -> Peripherals {
+        let scale = self.scale.clone();
+        let printer = self.printer.clone();
+        let toy = self.toy.clone();
         let toy_card = TerminalHandle::new(TerminalSettings::default());
         let training = TrainingGround {
             folder: self.training_folder(),
             device: Arc::new(move || Box::new(Shtrih::with_timing(toy.connector(), QUICK))),
-            counter: Arc::new(CounterPorts { card_terminal: Some(terminal(&toy_card)), ..CounterPorts::default() }),
+            counter: Arc::new(Peripherals { card_terminal: Some(terminal(&toy_card)), ..Peripherals::default() }),
         };
-        CounterPorts {
+        Peripherals {
             card_terminal: Some(terminal(&self.card)),
             qr_terminal: Some(terminal(&self.qr)),
             cancel: self.cancel.clone(),
@@ -281,7 +283,7 @@ impl Counter {
     }
 
     /// What the till asks back.
-    pub(crate) async fn asked(&self, command: TillCommand) -> Ask {
+    pub(crate) async fn asked(&self, command: TillCommand) -> TillPrompt {
         let said = format!("{command:?}");
         match self.ask(command).await {
             Ok(Err(TillError::Asks(ask))) => ask,
@@ -296,19 +298,19 @@ impl Counter {
 
     /// Why the till does not run.
     pub(crate) async fn failure(&self) -> String {
-        let tree = self.node.look().await.expect("the tree");
+        let tree = self.node.inspect().await.expect("the tree");
         let till = tree.children.into_iter().find(|child| child.path == "till/1").expect("the till");
         till.last_failure.unwrap_or_default()
     }
 
-    pub(crate) async fn answer(&self, answer: Answer) -> TillReply {
+    pub(crate) async fn answer(&self, answer: PromptAnswer) -> TillReply {
         self.give(TillCommand::Answer(answer)).await
     }
 
     /// The right for which a supervisor is asked.
     pub(crate) async fn lacks(&self, command: TillCommand) -> String {
         match self.asked(command).await {
-            Ask::Approval { right } => right,
+            TillPrompt::Approval { right } => right,
             other => panic!("a supervisor should be asked, not {other:?}"),
         }
     }
@@ -374,7 +376,7 @@ impl Counter {
 
     /// Commits of this life, as an operator sees them.
     pub(crate) async fn commits(&self) -> u64 {
-        let tree = self.node.look().await.expect("the tree");
+        let tree = self.node.inspect().await.expect("the tree");
         let till = tree.children.iter().find(|child| child.path == "till/1").expect("the till");
         let state = till.state.clone().expect("a till that shows its state");
         state["commits"].as_u64().expect("a number")

@@ -1,16 +1,16 @@
 //! A cashier's slips and second thoughts: what can be undone, and which rules hold for later changes.
 
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use domain::ids::StoreId;
 use domain::reason::ReasonKind;
 use domain::receipt::DiscountBy;
-use domain::rights::Asked;
+use domain::rights::RightRequest;
 use domain::tender::TenderKind::{Card, Cash};
-use link::datasets::{Change, DatasetSink};
+use link::datasets::{DatasetRow, DatasetSink};
 use messages::codec::to_body;
 use messages::v1::catalogue::OPERATORS;
 use messages::v1::settings::{CashRules, Loyalty};
-use messages::v1::till::{Answer, TillCommand, TillError};
+use messages::v1::till::{PromptAnswer, TillCommand, TillError};
 use till::{FiscalLight, SagaStep};
 
 use crate::agreement::agree;
@@ -67,14 +67,15 @@ fn a_return_without_a_receipt_keeps_its_rules_after_changes() {
 
 #[test]
 fn a_gift_card_line_keeps_its_rules_after_changes() {
-    let (shop, mut loyalty) = (Shop::new(), Loyalty::default());
+    let shop = Shop::new();
+    let mut loyalty = Loyalty::default();
     loyalty.gift.load_min = money("500.00");
     shop.set(&loyalty);
     shop.set(&CashRules { round_to: money("1.00"), ..CashRules::default() });
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
         counter.asked(sell("1", "GIFTCARD")).await;
-        counter.answer(Answer::Gift("9900000000000002".to_owned())).await;
+        counter.answer(PromptAnswer::Gift("9900000000000002".to_owned())).await;
         for (change, code) in [
             (TillCommand::ChangeQuantity { line: 1, quantity: quantity("2") }, "one_unit"),
             (TillCommand::VoidLine { line: 1, quantity: Some(quantity("0.5")) }, "one_unit"),
@@ -120,7 +121,7 @@ fn a_supervisor_sees_what_is_asked_and_approves_by_badge() {
         counter.lacks(percent(Some(1), 2_000)).await;
         assert_eq!(counter.refused(approve("NO-BADGE", "")).await, "unknown_operator");
         let shown = counter.view().await.approval.expect("still asked");
-        let discount = |hundredths| Asked::Discount { hundredths };
+        let discount = |hundredths| RightRequest::Discount { hundredths };
         assert_eq!((shown.asked, shown.limit), (discount(2_000), Some(discount(500))));
         assert_eq!((shown.item.as_deref(), shown.amount), (Some("PASTE"), Some(money("20.00"))));
         assert_eq!(counter.scan("CARD-OF-5").await.due, Some(money("80.00")));
@@ -134,8 +135,8 @@ fn an_operator_of_another_store_is_unknown() {
         senior.stores = vec![StoreId::new("S2").expect("a code")];
         let sink = counter.catalogue.sink();
         let version = sink.version(OPERATORS).await.expect("a version") + 1;
-        let change = Change { key: "5".to_owned(), version, deleted: false, body: to_body(&senior) };
-        sink.keep(OPERATORS, vec![change], version).await.expect("kept");
+        let change = DatasetRow { key: "5".to_owned(), version, deleted: false, body: to_body(&senior) };
+        sink.save(OPERATORS, vec![change], version).await.expect("kept");
         counter.open_shift_as("8", "4321", "0.00").await;
         counter.lacks(TillCommand::OpenDrawer { reason: String::new() }).await;
         for command in [approve("5", "5555"), scan("CARD-OF-5"), sign_on("5", "5555"), sign_on("CARD-OF-5", "")] {
@@ -180,10 +181,10 @@ fn the_drawer_is_recounted_before_the_shift_closes() {
 fn the_fiscal_light_is_green_only_for_a_device_that_answers() {
     let mut shop = Shop::new();
     shop.settings.fiscal_light = FiscalLight::Checked;
-    shop.emulator.set_fault(Fault::Offline);
+    shop.emulator.set_fault(InjectedFault::Offline);
     shop.run(async |counter| {
         assert!(!counter.view().await.fiscal.works);
-        shop.emulator.set_fault(Fault::None);
+        shop.emulator.set_fault(InjectedFault::None);
         counter.open_shift("0.00").await;
         assert!(counter.view().await.fiscal.works);
     });

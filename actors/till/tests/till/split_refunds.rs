@@ -1,13 +1,13 @@
 //! Refunds of a sale that several tenders paid.
 
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
-use domain::rounding::Direction;
+use domain::rounding::RoundingDirection;
 use domain::tender::TenderKind::{Card, Cash, Gift, Qr};
 use domain::tender::Wallet;
-use messages::v1::receipt::{FoundReceipt, Receipt, Tender};
+use messages::v1::receipt::{FoundReceipt, Receipt, ReceiptTender};
 use messages::v1::settings::CashRules;
 use messages::v1::till::{TillCommand, WholeReceipt};
 
@@ -30,7 +30,7 @@ async fn one_back(counter: &Counter, of: ReceiptId) -> String {
 #[test]
 fn a_rounded_sale_goes_back_to_the_card_first_as_planned() {
     let shop = Shop::staffed();
-    shop.set(&CashRules { round_to: money("5.00"), round: Direction::Up, ..CashRules::default() });
+    shop.set(&CashRules { round_to: money("5.00"), round: RoundingDirection::Up, ..CashRules::default() });
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         let of = mixed_sale(counter).await.uid;
@@ -72,12 +72,13 @@ fn amounts_entered_by_hand_obey_what_is_left() {
         let of = mixed_sale(counter).await.uid;
         closed(counter.give(back(of, &[(1, "1")], Cash)).await);
         assert_eq!(counter.lacks(back(of, &[(1, "1")], Cash)).await, "refund_in_cash");
-        let (kind, tenders) = (ReceiptKind::Return, vec![Tender::new(Card, money("349.00")); 2]);
+        let kind = ReceiptKind::Return;
+        let tenders = vec![ReceiptTender::new(Card, money("349.00")); 2];
         let whole = WholeReceipt { kind, lines: Vec::new(), tenders, of: Some(of), operator: None, customer: None };
         assert_eq!(counter.refused(TillCommand::Whole(whole)).await, "put_back_too_much");
-        shop.card.set_fault(Fault::Refuse(5));
+        shop.card.set_fault(InjectedFault::Refuse(5));
         assert_eq!(counter.refused(back(of, &[], Card)).await, "terminal");
-        shop.card.set_fault(Fault::None);
+        shop.card.set_fault(InjectedFault::None);
         counter.give(pay(Card, "400.00")).await;
         assert_eq!(counter.refused(pay(Card, "100.01")).await, "put_back_too_much");
         assert_eq!(counter.refused(pay(Qr, "1.00")).await, "put_back_too_much");
@@ -94,15 +95,17 @@ fn refunds_of_other_tills_count() {
         let earlier = closed(counter.give(back(of, &[(1, "1")], Cash)).await);
         (*counter.give(TillCommand::FindSale { text: of.to_string() }).await.found.expect("the sale"), earlier)
     });
-    let (mut shop, above, of) = (Shop::new(), Above::default(), found.receipt.uid);
-    above.knows().sales.push(found);
-    shop.above = Some(above.clone());
+    let mut shop = Shop::new();
+    let upstream = Above::default();
+    let of = found.receipt.uid;
+    upstream.knows().sales.push(found);
+    shop.upstream = Some(upstream.clone());
     shop.run(async |counter| {
         counter.open_shift("1000.00").await;
         let plan = TillCommand::PlanReturn { of, lines: Vec::new() };
         let unread = counter.give(plan.clone()).await.refund.expect("a plan");
         assert_eq!(tenders(&unread), "card 151.00, cash 547.00", "the unread return may have gone to the card");
-        above.knows().sales.push(FoundReceipt { receipt: earlier, returned: Vec::new() });
+        upstream.knows().sales.push(FoundReceipt { receipt: earlier, returned: Vec::new() });
         assert_eq!(tenders(&counter.give(plan).await.refund.expect("a plan")), "card 500.00, cash 198.00");
     });
 }
@@ -147,7 +150,8 @@ fn a_replayed_return_refunds_every_payment_of_a_gift_card() {
         counter.sell("1", "COFFEE").await;
         counter.give(gift("300.00")).await;
         let of = Some(closed(counter.give(gift("49.00")).await).uid);
-        let (kind, refund) = (ReceiptKind::Return, vec![Tender::new(Gift, money("349.00"))]);
+        let kind = ReceiptKind::Return;
+        let refund = vec![ReceiptTender::new(Gift, money("349.00"))];
         let whole = WholeReceipt { kind, lines: Vec::new(), tenders: refund, of, operator: None, customer: None };
         assert_eq!(tenders(&closed(counter.give(TillCommand::Whole(whole)).await).tenders), "gift 49.00, gift 300.00");
         settle(&shop, counter).await;

@@ -1,6 +1,6 @@
 //! Payment terminals: money moves once, whatever is lost on the way.
 
-use devices::sim::fault::Fault;
+use devices::sim::fault::InjectedFault;
 use devices::sim::zvt::Charge;
 use devices::terminal::TerminalOperation;
 use domain::money::Money;
@@ -50,13 +50,13 @@ fn a_no_takes_nothing_and_another_way_is_open() {
     let shop = Shop::new();
     shop.run(async |counter| {
         coffee(counter).await;
-        for fault in [Fault::Refuse(5), Fault::Offline, Fault::NoAnswer] {
+        for fault in [InjectedFault::Refuse(5), InjectedFault::Offline, InjectedFault::NoAnswer] {
             shop.card.set_fault(fault);
             assert_eq!(counter.refused(pay(Card, "349.00")).await, "terminal", "{fault:?}");
             let view = counter.view().await;
             assert_eq!((view.mode, view.due, view.terminal), (TillMode::Selling, money("349.00"), None), "{fault:?}");
         }
-        shop.card.set_fault(Fault::None);
+        shop.card.set_fault(InjectedFault::None);
         assert!(shop.card.charges().is_empty());
         counter.sell("1", "MILK").await;
         closed(counter.give(pay(Card, "438.90")).await);
@@ -69,7 +69,7 @@ fn retail_s31_a_lost_yes_is_found_and_not_asked_for_again() {
     let shop = Shop::new();
     shop.run(async |counter| {
         coffee(counter).await;
-        shop.card.set_fault(Fault::NoAnswerAfterCommit);
+        shop.card.set_fault(InjectedFault::NoAnswerAfterCommit);
         let receipt = closed(counter.give(pay(Card, "349.00")).await);
         let charges = shop.card.charges();
         assert_eq!(charges.len(), 1);
@@ -80,14 +80,14 @@ fn retail_s31_a_lost_yes_is_found_and_not_asked_for_again() {
 
 /// The terminal takes the money, and dies with its answer.
 async fn dies_with_its_yes(shop: &Shop, counter: &Counter) {
-    shop.card.set_fault(Fault::Slow(std::time::Duration::from_millis(100)));
+    shop.card.set_fault(InjectedFault::Slow(std::time::Duration::from_millis(100)));
     let pays = counter.ask(pay(Card, "349.00"));
     let dies = async {
         shop.card.begins_work().await;
         while shop.card.charges().is_empty() {
             tokio::task::yield_now().await;
         }
-        shop.card.set_fault(Fault::Offline);
+        shop.card.set_fault(InjectedFault::Offline);
         shop.card.cut_links();
     };
     let (answer, ()) = tokio::join!(pays, dies);
@@ -112,7 +112,7 @@ fn a_dead_terminal_is_waited_for() {
     });
     shop.run(async |counter| {
         assert_eq!(counter.view().await.restored.as_deref(), Some("waiting_for_terminal"));
-        shop.card.set_fault(Fault::None);
+        shop.card.set_fault(InjectedFault::None);
         closed(counter.give(TillCommand::Resume).await);
         assert_eq!((shop.card.charges().len(), shop.fiscal_receipts().len()), (1, 1));
         counter.verify().await;
@@ -144,7 +144,7 @@ fn the_cashier_stops_a_customer_who_does_not_pay() {
     let shop = Shop::new();
     shop.run(async |counter| {
         coffee(counter).await;
-        shop.card.set_fault(Fault::Hang);
+        shop.card.set_fault(InjectedFault::Hang);
         let stops = async {
             shop.card.begins_work().await;
             shop.cancel.ask();
@@ -183,12 +183,12 @@ fn a_cancelled_receipt_gives_every_card_its_money_back() {
         counter.give(pay(Card, "1000.00")).await;
         counter.give(pay(Qr, "96.00")).await;
         counter.cash("100.00").await;
-        shop.card.set_fault(Fault::Refuse(5));
+        shop.card.set_fault(InjectedFault::Refuse(5));
         assert_eq!(counter.refused(TillCommand::Cancel).await, "terminal");
         // The QR payment went back, the card's did not: the receipt says so, and may still be paid.
         let view = counter.view().await;
         assert_eq!((view.due, net(&shop.qr.charges())), (money("296.00"), Money::ZERO));
-        shop.card.set_fault(Fault::NoAnswerAfterCommit);
+        shop.card.set_fault(InjectedFault::NoAnswerAfterCommit);
         let cancelled = counter.give(TillCommand::Cancel).await.receipt.expect("the receipt");
         assert_eq!(net(&shop.card.charges()), Money::ZERO);
         assert!(cancelled.tenders.iter().all(|tender| tender.tender == Cash), "{:?}", cancelled.tenders);
@@ -205,7 +205,7 @@ fn retail_s34_a_refused_receipt_is_taken_apart_or_given_up() {
     shop.run(async |counter| {
         coffee(counter).await;
         counter.sell("2", "MILK").await;
-        shop.emulator.set_fault(Fault::Refuse(0x33));
+        shop.emulator.set_fault(InjectedFault::Refuse(0x33));
         assert_eq!(counter.refused(pay(Card, "528.80")).await, "waiting");
         assert_eq!(counter.refused(sell("1", "MILK")).await, "waiting_for_fiscal");
         assert_eq!(counter.refused(TillCommand::Resume).await, "waiting");
@@ -213,23 +213,23 @@ fn retail_s34_a_refused_receipt_is_taken_apart_or_given_up() {
         assert_eq!(counter.refused(TillCommand::TakeOut { line: 1 }).await, "waiting");
         assert_eq!(net(&shop.card.charges()), money("179.80"));
         assert_eq!(counter.refused(TillCommand::TakeOut { line: 2 }).await, "last_line");
-        shop.emulator.set_fault(Fault::None);
+        shop.emulator.set_fault(InjectedFault::None);
         let receipt = closed(counter.give(TillCommand::Resume).await);
         assert_eq!((receipt.total, receipt.tenders[0].amount), (money("179.80"), money("179.80")));
         assert_eq!(shop.fiscal_receipts()[0].total, money("179.80"));
 
         counter.sell("1", "COFFEE").await;
-        shop.emulator.set_fault(Fault::Refuse(0x33));
+        shop.emulator.set_fault(InjectedFault::Refuse(0x33));
         assert_eq!(counter.refused(pay(Card, "349.00")).await, "waiting");
         counter.give(TillCommand::Cancel).await;
-        shop.emulator.set_fault(Fault::None);
+        shop.emulator.set_fault(InjectedFault::None);
         assert_eq!((net(&shop.card.charges()), shop.fiscal_receipts().len()), (money("179.80"), 1));
         // In cash the money of the line is change.
         counter.sell("1", "COFFEE").await;
         counter.sell("1", "MILK").await;
-        shop.emulator.set_fault(Fault::Refuse(0x33));
+        shop.emulator.set_fault(InjectedFault::Refuse(0x33));
         assert_eq!(counter.refused(pay(Cash, "500.00")).await, "waiting");
-        shop.emulator.set_fault(Fault::None);
+        shop.emulator.set_fault(InjectedFault::None);
         let receipt = closed(counter.give(TillCommand::TakeOut { line: 1 }).await);
         assert_eq!((receipt.total, receipt.change), (money("89.90"), money("410.10")));
         counter.verify().await;
@@ -239,7 +239,8 @@ fn retail_s34_a_refused_receipt_is_taken_apart_or_given_up() {
 #[test]
 fn a_sale_with_a_lost_answer_is_parked_while_the_till_sells_on() {
     let shop = Shop::staffed();
-    let (park, recall) = (TillCommand::Park { name: String::new() }, TillCommand::Recall { parked: None });
+    let park = TillCommand::Park { name: String::new() };
+    let recall = TillCommand::Recall { parked: None };
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;
         counter.sell("2", "COFFEE").await;
@@ -250,7 +251,7 @@ fn a_sale_with_a_lost_answer_is_parked_while_the_till_sells_on() {
         assert_eq!(counter.refused(recall.clone()).await, "waiting_for_terminal");
         counter.give(park).await;
     });
-    shop.card.set_fault(Fault::None);
+    shop.card.set_fault(InjectedFault::None);
     shop.run(async |counter| {
         let view = counter.view().await;
         assert_eq!((view.parked, view.unsettled.map(|payment| payment.amount)), (1, Some(money("349.00"))));

@@ -5,7 +5,7 @@ use domain::quantity::Unit;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
-use messages::v1::till::{Answer, Ask, TillCommand};
+use messages::v1::till::{PromptAnswer, TillCommand, TillPrompt};
 
 use crate::shop::{Counter, Shop, back, closed, money, quantity, scan};
 
@@ -33,8 +33,11 @@ fn cable_is_cut_by_the_metre_and_comes_back_by_the_metre() {
         counter.open_shift("100.00").await;
         counter.put_item(&goods(Unit::Metre, "2.00")).await;
         assert_eq!(counter.refused(weigh(None)).await, "not_weighed");
-        assert_eq!(counter.asked(scan("GOODS")).await, Ask::Quantity { name: "Goods".to_owned(), unit: Unit::Metre });
-        counter.answer(Answer::Quantity(quantity("1.5"))).await;
+        assert_eq!(
+            counter.asked(scan("GOODS")).await,
+            TillPrompt::Quantity { name: "Goods".to_owned(), unit: Unit::Metre }
+        );
+        counter.answer(PromptAnswer::Quantity(quantity("1.5"))).await;
         assert_eq!(last_line(counter).await, "1.5 m = 3.00");
         let sale = closed(counter.cash("3.00").await);
         let refund = closed(counter.give(back(sale.uid, &[(1, "0.25")], TenderKind::Cash)).await);

@@ -6,7 +6,7 @@ use domain::tender::TenderKind::Card;
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
 use messages::v1::document::AuditKind;
-use messages::v1::receipt::Tender;
+use messages::v1::receipt::ReceiptTender;
 use messages::v1::settings::TaxRules;
 use messages::v1::till::{ItemChoice, TillCommand, WholeLine, WholeReceipt};
 
@@ -20,12 +20,14 @@ fn a_rate_that_the_device_lacks_is_refused_on_every_way_in_and_reported_once() {
         for code in ["BEER", "APPLE", "BOTTLE"] {
             counter.put_item(&Item { vat, ..counter.item(code).await }).await;
         }
-        let (code, quantity, price) = (ItemCode("ANY".to_owned()), quantity("1"), Some(money("5.00")));
+        let code = ItemCode("ANY".to_owned());
+        let quantity = quantity("1");
+        let price = Some(money("5.00"));
         let typed = TillCommand::Sell { item: ItemChoice::Code(code.clone()), quantity, price, vat: Some(vat) };
         let whole = TillCommand::Whole(WholeReceipt {
             kind: ReceiptKind::Sale,
             lines: vec![WholeLine { code, name: None, quantity, price, vat: Some(vat) }],
-            tenders: vec![Tender::new(Card, money("5.00"))],
+            tenders: vec![ReceiptTender::new(Card, money("5.00"))],
             of: None,
             operator: None,
             customer: None,

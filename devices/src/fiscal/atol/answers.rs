@@ -23,8 +23,8 @@ const KOPECKS_MAX: u64 = (1 << 48) - 1;
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct TaskResult<T = IgnoredAny> {
-    pub status: Status,
-    error: Option<Reason>,
+    pub status: TaskStatus,
+    error: Option<TaskError>,
     /// The error as servers of the first version report it.
     error_code: Option<i64>,
     error_description: Option<String>,
@@ -34,14 +34,14 @@ pub struct TaskResult<T = IgnoredAny> {
 /// The error of a task, or of a request that the server rejects.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(default)]
-struct Reason {
+struct TaskError {
     code: i64,
     description: String,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Status {
+pub enum TaskStatus {
     Wait,
     InProgress,
     Ready,
@@ -62,7 +62,7 @@ pub enum Status {
 pub(super) struct Storage {
     pub(super) device: String,
     pub(super) last_document: u32,
-    pub(super) shift: Shift,
+    pub(super) shift: AtolShift,
 }
 
 /// The status of each task. Their data is parsed later, so that malformed data cannot hide that they have finished.
@@ -81,7 +81,7 @@ pub(super) fn storage(body: &[u8]) -> Result<Storage, FiscalError> {
     storage_of(&mut read(body)?)
 }
 
-fn storage_of(told: &mut [TaskResult<Told>]) -> Result<Storage, FiscalError> {
+fn storage_of(told: &mut [TaskResult<TaskOutput>]) -> Result<Storage, FiscalError> {
     let FnInfo { serial } = take(told, 0, "fnInfo", |told| told.fn_info)?;
     let FnStatus { fiscal_document_number } = take(told, 1, "fnStatus", |told| told.fn_status)?;
     let shift = take(told, 2, "shiftStatus", |told| told.shift_status)?;
@@ -105,19 +105,19 @@ pub fn state(body: &[u8]) -> Result<FiscalState, FiscalError> {
 }
 
 /// The fiscal sign of a document, and its total if it has one.
-pub fn made(body: &[u8]) -> Result<(FiscalSign, Option<Money>), FiscalError> {
+pub fn fiscal_sign(body: &[u8]) -> Result<(FiscalSign, Option<Money>), FiscalError> {
     let params = take(&mut read(body)?, 0, "fiscalParams", |told| told.fiscal_params)?;
     let sign = FiscalSign {
         device: params.fn_number,
         number: params.fiscal_document_number,
         sign: params.fiscal_document_sign,
     };
-    Ok((sign, params.total.map(|Sum(total)| total)))
+    Ok((sign, params.total.map(|JsonAmount(total)| total)))
 }
 
 /// The document was made, but not all of it is on paper.
 pub fn is_unprinted(body: &[u8]) -> bool {
-    let told = read::<Told>(body).unwrap_or_default();
+    let told = read::<TaskOutput>(body).unwrap_or_default();
     told.iter().any(|result| result.result.as_ref().is_some_and(|told| told.warnings.not_printed))
 }
 
@@ -136,7 +136,7 @@ pub fn found(number: u32, body: &[u8]) -> Result<Option<FiscalDocument>, FiscalE
         ("receipt" | "bso", Some(2)) => (FiscalDocumentKind::Return, stored.total),
         _ => (FiscalDocumentKind::Other, stored.total),
     };
-    let total = total.map_or(Money::ZERO, |Sum(total)| total);
+    let total = total.map_or(Money::ZERO, |JsonAmount(total)| total);
     Ok(Some(FiscalDocument { number, kind, total, sign: sign(stored.sign, &stored.qr) }))
 }
 
@@ -158,12 +158,12 @@ pub fn totals(body: &[u8]) -> Result<FiscalTotals, FiscalError> {
 /// The refusal of a finished task, if it was refused.
 pub fn refusal<T>(result: &TaskResult<T>) -> Option<FiscalError> {
     let (code, description) = match &result.error {
-        Some(Reason { code, description }) => (*code, description.as_str()),
+        Some(TaskError { code, description }) => (*code, description.as_str()),
         None => (result.error_code.unwrap_or_default(), result.error_description.as_deref().unwrap_or_default()),
     };
     match (code, result.status) {
-        (0, Status::Ready) => None,
-        (0, Status::Interrupted | Status::Canceled) => {
+        (0, TaskStatus::Ready) => None,
+        (0, TaskStatus::Interrupted | TaskStatus::Canceled) => {
             Some(FiscalError::Refused { code: 0, text: "the request was called off before it was done".into() })
         }
         _ => Some(errors::refusal(code, description)),
@@ -174,7 +174,7 @@ pub fn refusal<T>(result: &TaskResult<T>) -> Option<FiscalError> {
 pub(super) fn reason(body: &[u8]) -> Option<String> {
     #[derive(Deserialize)]
     struct Refused {
-        error: Reason,
+        error: TaskError,
     }
     let Refused { error } = serde_json::from_slice(body).ok()?;
     Some(error.description).filter(|description| !description.is_empty())
@@ -182,10 +182,10 @@ pub(super) fn reason(body: &[u8]) -> Option<String> {
 
 /// One value of one result.
 fn take<T>(
-    told: &mut [TaskResult<Told>],
+    told: &mut [TaskResult<TaskOutput>],
     place: usize,
     name: &str,
-    pick: impl FnOnce(Told) -> Option<T>,
+    pick: impl FnOnce(TaskOutput) -> Option<T>,
 ) -> Result<T, FiscalError> {
     let missing = || FiscalError::Protocol { what: format!("it does not answer with \"{name}\"") };
     let result = told.get_mut(place).ok_or_else(missing)?;
@@ -208,25 +208,25 @@ fn sign(tag: Option<Tag>, qr: &str) -> String {
 
 /// Roubles as a JSON number.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Sum(pub(crate) Money);
+pub(crate) struct JsonAmount(pub(crate) Money);
 
-impl<'de> Deserialize<'de> for Sum {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Sum, D::Error> {
+impl<'de> Deserialize<'de> for JsonAmount {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<JsonAmount, D::Error> {
         let sum: Money = Number::deserialize(deserializer)?.to_string().parse().map_err(D::Error::custom)?;
         if sum.minor().unsigned_abs() > KOPECKS_MAX {
             return Err(D::Error::custom("a sum is too large"));
         }
-        Ok(Sum(sum))
+        Ok(JsonAmount(sum))
     }
 }
 
 /// A quantity as a JSON number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Count(pub(crate) Quantity);
+pub(crate) struct JsonQuantity(pub(crate) Quantity);
 
-impl<'de> Deserialize<'de> for Count {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Count, D::Error> {
-        Number::deserialize(deserializer)?.to_string().parse().map(Count).map_err(D::Error::custom)
+impl<'de> Deserialize<'de> for JsonQuantity {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<JsonQuantity, D::Error> {
+        Number::deserialize(deserializer)?.to_string().parse().map(JsonQuantity).map_err(D::Error::custom)
     }
 }
 
@@ -262,15 +262,15 @@ fn few<'de, T: Deserialize<'de>, D: Deserializer<'de>>(deserializer: D) -> Resul
 /// Everything that a task may return; each returns one of these or none.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Told {
+struct TaskOutput {
     fn_info: Option<FnInfo>,
     fn_status: Option<FnStatus>,
-    shift_status: Option<Shift>,
+    shift_status: Option<AtolShift>,
     device_status: Option<DeviceStatus>,
     fiscal_params: Option<FiscalParams>,
     #[serde(rename = "documentTLV")]
-    document: Option<Stored>,
-    shift_totals: Option<ShiftTotals>,
+    document: Option<StoredDocument>,
+    shift_totals: Option<AtolShiftTotals>,
     #[serde(default)]
     warnings: Warnings,
 }
@@ -293,7 +293,7 @@ struct FnStatus {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-pub(super) struct Shift {
+pub(super) struct AtolShift {
     pub(super) state: ShiftState,
     pub(super) number: u16,
 }
@@ -318,11 +318,11 @@ struct FiscalParams {
     fiscal_document_number: u32,
     fiscal_document_sign: String,
     fn_number: String,
-    total: Option<Sum>,
+    total: Option<JsonAmount>,
 }
 
 #[derive(Deserialize)]
-struct Stored {
+struct StoredDocument {
     #[serde(rename = "fiscalDocumentType")]
     kind: String,
     #[serde(default)]
@@ -330,7 +330,7 @@ struct Stored {
     #[serde(rename = "1054")]
     operation: Option<u8>,
     #[serde(rename = "1020")]
-    total: Option<Sum>,
+    total: Option<JsonAmount>,
     #[serde(rename = "1077")]
     sign: Option<Tag>,
 }
@@ -346,27 +346,27 @@ enum Tag {
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct ShiftTotals {
-    cash_drawer: Moved,
-    income: Moved,
-    outcome: Moved,
+struct AtolShiftTotals {
+    cash_drawer: CashMoved,
+    income: CashMoved,
+    outcome: CashMoved,
     receipts: Receipts,
 }
 
 #[derive(Deserialize)]
-struct Moved {
-    sum: Sum,
+struct CashMoved {
+    sum: JsonAmount,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Receipts {
-    sell: Registered,
-    sell_return: Registered,
+    sell: ReceiptTotals,
+    sell_return: ReceiptTotals,
 }
 
 #[derive(Deserialize)]
-struct Registered {
+struct ReceiptTotals {
     count: u32,
     /// Left out when there were none.
     #[serde(default)]
@@ -376,10 +376,10 @@ struct Registered {
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct Payments {
-    cash: Sum,
-    electronically: Sum,
-    prepaid: Sum,
-    credit: Sum,
+    cash: JsonAmount,
+    electronically: JsonAmount,
+    prepaid: JsonAmount,
+    credit: JsonAmount,
 }
 
 impl From<Payments> for FiscalPayments {
@@ -404,31 +404,31 @@ mod tests {
             "fnNumber":"9999078900000961","registrationNumber":"0000000001002292","shiftNumber":12,
             "fnsUrl":"www.nalog.gov.ru"},"warnings":{}}}]}"#;
         let sign = FiscalSign { device: "9999078900000961".into(), number: 70, sign: "1138986989".into() };
-        assert_eq!(made(opened.as_bytes()), Ok((sign, None)));
+        assert_eq!(fiscal_sign(opened.as_bytes()), Ok((sign, None)));
 
         for refused in [
             r#"{"results":[{"status":"error","error":{"code":66,"description":"Чек оплачен не полностью"}}]}"#,
             r#"{"results":[{"status":"error","errorCode":66,"errorDescription":"Чек оплачен не полностью"}]}"#,
         ] {
-            let refused = made(refused.as_bytes()).expect_err("a refusal");
+            let refused = fiscal_sign(refused.as_bytes()).expect_err("a refusal");
             let expected = "the fiscal device refuses: the payments are less than the total (error 66)";
             assert_eq!(refused.to_string(), expected);
         }
         for status in ["canceled", "interrupted"] {
             let body = format!(r#"{{"results":[{{"status":"{status}","error":{{"code":0,"description":""}}}}]}}"#);
-            assert!(matches!(made(body.as_bytes()), Err(FiscalError::Refused { code: 0, .. })), "{status}");
+            assert!(matches!(fiscal_sign(body.as_bytes()), Err(FiscalError::Refused { code: 0, .. })), "{status}");
         }
         let unknown = r#"{"results":[{"status":"error","errorCode":1001,"errorDescription":" Беда "}]}"#;
-        let unknown = made(unknown.as_bytes()).expect_err("a refusal");
+        let unknown = fiscal_sign(unknown.as_bytes()).expect_err("a refusal");
         assert_eq!(unknown.to_string(), "the fiscal device refuses: Беда (error 1001)");
 
         let silent = r#"{"results":[{"status":"error","errorCode":-1}]}"#;
-        let silent = made(silent.as_bytes()).expect_err("a refusal");
+        let silent = fiscal_sign(silent.as_bytes()).expect_err("a refusal");
         assert_eq!(silent.to_string(), "the fiscal device refuses: it does not say why (error -1)");
 
         let waits = r#"{"results":[{"status":"wait","errorCode":null,"errorDescription":null},{"status":"inProgress"},{"status":"blocked"},{"status":"asleep"}]}"#;
-        let waits: Vec<Status> = results(waits.as_bytes()).expect("results").iter().map(|one| one.status).collect();
-        assert_eq!(waits, [Status::Wait, Status::InProgress, Status::Blocked, Status::Unknown]);
+        let waits: Vec<TaskStatus> = results(waits.as_bytes()).expect("results").iter().map(|one| one.status).collect();
+        assert_eq!(waits, [TaskStatus::Wait, TaskStatus::InProgress, TaskStatus::Blocked, TaskStatus::Unknown]);
         for text in ["", "{}", "[]", r#"{"results":{}}"#, r#"{"results":[{}]}"#, r#"{"results":[]} x"#] {
             assert!(results(text.as_bytes()).is_err(), "{text}");
         }

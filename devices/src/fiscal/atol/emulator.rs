@@ -9,14 +9,14 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::Instant;
 
 use crate::fiscal::atol::BODY_BYTES_MAX;
-use crate::http::{self, Read};
+use crate::http::{self, ParseProgress};
 use crate::port::BytePort;
-use crate::sim::fault::Fault;
+use crate::sim::fault::InjectedFault;
 use crate::sim::listen::Emulated;
 pub use crate::sim::register::EmulatorSettings;
 use crate::sim::register::handle::RegistrarHandle;
-pub use crate::sim::register::memory::{Operation, StoredDocument, StoredKind};
-pub use server::Server;
+pub use crate::sim::register::memory::{RegisterOperation, StoredDocument, StoredKind};
+pub use server::AtolServer;
 
 mod server;
 mod tasks;
@@ -25,18 +25,18 @@ mod tasks;
 const READ_BYTES: usize = 4096;
 
 /// While answers are held back a task is done, but its result is not available.
-pub type AtolHandle = RegistrarHandle<Server>;
+pub type AtolHandle = RegistrarHandle<AtolServer>;
 
 impl AtolHandle {
     /// `None` while the request is incomplete; `Some(None)` if the request or its answer is lost.
     fn answer(&self, bytes: &[u8]) -> Option<Option<Vec<u8>>> {
         match http::read_request(bytes, BODY_BYTES_MAX) {
-            Read::Whole(request) => {
+            ParseProgress::Whole(request) => {
                 let is_held = *self.held().borrow();
-                Some(self.with(|server| server.hear(&request, is_held, Instant::now())))
+                Some(self.with(|server| server.receive(&request, is_held, Instant::now())))
             }
-            Read::Part => None,
-            Read::Noise => Some(Some(server::refuse_noise())),
+            ParseProgress::Part => None,
+            ParseProgress::Noise => Some(Some(server::refuse_noise())),
         }
     }
 }
@@ -56,7 +56,7 @@ impl Emulated for AtolHandle {
                     _ => return,
                 },
             };
-            if self.fault() == Fault::Offline {
+            if self.fault() == InjectedFault::Offline {
                 continue;
             }
             bytes.extend_from_slice(&piece[..count]);

@@ -7,7 +7,7 @@ use tokio::io::AsyncReadExt;
 use tokio::time::{Instant, timeout_at};
 
 use crate::fiscal::Login;
-use crate::http::{self, Read};
+use crate::http::{self, ParseProgress};
 use crate::port::{self, Connector};
 
 /// The longest body that is sent or read: a receipt of a few thousand lines.
@@ -15,13 +15,13 @@ pub const BODY_BYTES_MAX: usize = 1 << 20;
 /// One read is enough for the usual answer.
 const READ_BYTES: usize = 4096;
 
-pub(super) struct Answer {
+pub(super) struct AtolResponse {
     pub(super) status: u16,
     pub(super) body: Vec<u8>,
 }
 
 /// Why there is no answer.
-pub(super) enum Lost {
+pub(super) enum NoResponse {
     /// The server certainly received nothing.
     Unreached(String),
     /// The request may have been received and carried out.
@@ -41,32 +41,32 @@ pub(super) async fn exchange(
     headers: &str,
     [method, path]: [&str; 2],
     body: &[u8],
-) -> Result<Answer, Lost> {
+) -> Result<AtolResponse, NoResponse> {
     let deadline = Instant::now() + within;
     let mut port = match timeout_at(deadline, connector()).await {
-        Ok(opened) => opened.map_err(|error| Lost::Unreached(error.to_string()))?,
-        Err(_) => return Err(Lost::Unreached("it does not accept a connection".to_owned())),
+        Ok(opened) => opened.map_err(|error| NoResponse::Unreached(error.to_string()))?,
+        Err(_) => return Err(NoResponse::Unreached("it does not accept a connection".to_owned())),
     };
     let mut bytes = Vec::new();
     http::put_request(method, path, headers, body, &mut bytes);
     let sent = timeout_at(deadline, port::send(&mut port, &bytes)).await;
     if !matches!(sent, Ok(Ok(()))) {
-        return Err(Lost::Unanswered);
+        return Err(NoResponse::Unanswered);
     }
     bytes.clear();
     let mut piece = [0; READ_BYTES];
     loop {
         let count = match timeout_at(deadline, port.read(&mut piece)).await {
             Ok(Ok(count)) => count,
-            _ => return Err(Lost::Unanswered),
+            _ => return Err(NoResponse::Unanswered),
         };
         bytes.extend_from_slice(&piece[..count]);
         match http::read_response(&bytes, count == 0, BODY_BYTES_MAX) {
-            Read::Whole(response) => {
-                return Ok(Answer { status: response.status, body: response.body.into_owned() });
+            ParseProgress::Whole(response) => {
+                return Ok(AtolResponse { status: response.status, body: response.body.into_owned() });
             }
-            Read::Part if count > 0 => {}
-            _ => return Err(Lost::Unanswered),
+            ParseProgress::Part if count > 0 => {}
+            _ => return Err(NoResponse::Unanswered),
         }
     }
 }

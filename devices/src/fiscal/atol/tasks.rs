@@ -202,7 +202,7 @@ pub(crate) fn number(value: impl ToString) -> Value {
 mod tests {
     use domain::quantity::Quantity;
 
-    use super::super::answers::{Shift, ShiftState, Sum};
+    use super::super::answers::{AtolShift, JsonAmount, ShiftState};
     use super::*;
 
     fn line(quantity: i64, price: i64, amount: i64, vat: VatRate) -> FiscalLine {
@@ -250,7 +250,7 @@ mod tests {
         for minor in (0..=MONEY_MAX).step_by(7_919_111).chain([1, 99, 100, 10_001, MONEY_MAX]) {
             let amount = Money::from_minor(minor);
             let text = number(amount).to_string();
-            assert_eq!(serde_json::from_str::<Sum>(&text).expect("a sum"), Sum(amount), "{text}");
+            assert_eq!(serde_json::from_str::<JsonAmount>(&text).expect("a sum"), JsonAmount(amount), "{text}");
         }
     }
 
@@ -271,7 +271,7 @@ mod tests {
 
     #[test]
     fn the_key_of_a_document_changes_with_whatever_makes_another_document() {
-        let before = Shift { state: ShiftState::Opened, number: 1 };
+        let before = AtolShift { state: ShiftState::Opened, number: 1 };
         let storage = Storage { device: "9999078900001234".into(), last_document: 7, shift: before };
         let task = shift("openShift", "Иванова");
         let key = document_id(&storage, 0, &task);

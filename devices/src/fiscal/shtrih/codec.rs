@@ -2,7 +2,7 @@
 //!
 //! A frame is `02 LEN body LRC`, where LEN counts the body and LRC is the exclusive or of LEN and the body.
 
-use crate::frames::{Frames, Step};
+use crate::frames::{DecodeStep, FrameDecoder};
 
 pub const STX: u8 = 0x02;
 pub const ENQ: u8 = 0x05;
@@ -16,7 +16,7 @@ pub const BODY_MAX: usize = 255;
 
 /// What the decoder found.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Item {
+pub enum ShtrihFrame {
     Enq,
     Ack,
     Nak,
@@ -43,32 +43,32 @@ pub fn encode(body: &[u8], out: &mut Vec<u8>) {
     out.push(length ^ lrc(body));
 }
 
-pub type Decoder = Frames<Item>;
+pub type ShtrihDecoder = FrameDecoder<ShtrihFrame>;
 
-pub fn decoder() -> Decoder {
-    Frames::new(step)
+pub fn decoder() -> ShtrihDecoder {
+    FrameDecoder::new(step)
 }
 
-pub(crate) fn step(bytes: &[u8]) -> Step<Item> {
+pub(crate) fn step(bytes: &[u8]) -> DecodeStep<ShtrihFrame> {
     match bytes[0] {
-        FILLER => Step::Skip(1),
-        ENQ => Step::Item(Item::Enq, 1),
-        ACK => Step::Item(Item::Ack, 1),
-        NAK => Step::Item(Item::Nak, 1),
+        FILLER => DecodeStep::Skip(1),
+        ENQ => DecodeStep::Item(ShtrihFrame::Enq, 1),
+        ACK => DecodeStep::Item(ShtrihFrame::Ack, 1),
+        NAK => DecodeStep::Item(ShtrihFrame::Nak, 1),
         STX => frame(bytes),
         _ => {
             let run = bytes.iter().take_while(|byte| !matches!(**byte, ENQ | ACK | NAK | STX)).count();
-            Step::Item(Item::Garbage, run)
+            DecodeStep::Item(ShtrihFrame::Garbage, run)
         }
     }
 }
 
-fn frame(bytes: &[u8]) -> Step<Item> {
-    let Some(length) = bytes.get(1) else { return Step::Wait };
+fn frame(bytes: &[u8]) -> DecodeStep<ShtrihFrame> {
+    let Some(length) = bytes.get(1) else { return DecodeStep::Wait };
     let end = 2 + usize::from(*length);
-    let Some(sum) = bytes.get(end) else { return Step::Wait };
+    let Some(sum) = bytes.get(end) else { return DecodeStep::Wait };
     let is_good = *length > 0 && *sum == lrc(&bytes[1..end]);
-    Step::Item(if is_good { Item::Frame(bytes[2..end].to_vec()) } else { Item::BadFrame }, end + 1)
+    DecodeStep::Item(if is_good { ShtrihFrame::Frame(bytes[2..end].to_vec()) } else { ShtrihFrame::BadFrame }, end + 1)
 }
 
 #[cfg(test)]
@@ -78,7 +78,7 @@ mod tests {
     use super::*;
     use crate::text::hex;
 
-    fn decode(pieces: &[&[u8]]) -> Vec<Item> {
+    fn decode(pieces: &[&[u8]]) -> Vec<ShtrihFrame> {
         let mut decoder = decoder();
         let mut found = Vec::new();
         for piece in pieces {
@@ -111,7 +111,7 @@ mod tests {
             let mut encoded = Vec::new();
             encode(body, &mut encoded);
             assert_eq!(encoded, frame, "{text}");
-            assert_eq!(decode(&[&frame]), [Item::Frame(body.to_vec())], "{text}");
+            assert_eq!(decode(&[&frame]), [ShtrihFrame::Frame(body.to_vec())], "{text}");
         }
     }
 
@@ -122,23 +122,23 @@ mod tests {
             stream.extend(hex(text));
             stream.extend([NAK, ENQ]);
         }
-        let whole: Vec<_> = decode(&[&stream]).into_iter().filter(|item| *item != Item::Garbage).collect();
-        assert_eq!(whole.iter().filter(|item| matches!(item, Item::Frame(_))).count(), CHECKED.len());
+        let whole: Vec<_> = decode(&[&stream]).into_iter().filter(|item| *item != ShtrihFrame::Garbage).collect();
+        assert_eq!(whole.iter().filter(|item| matches!(item, ShtrihFrame::Frame(_))).count(), CHECKED.len());
         for cut in 0..stream.len() {
             let (left, right) = stream.split_at(cut);
-            let cut: Vec<_> = decode(&[left, right]).into_iter().filter(|item| *item != Item::Garbage).collect();
+            let cut: Vec<_> = decode(&[left, right]).into_iter().filter(|item| *item != ShtrihFrame::Garbage).collect();
             assert_eq!(cut, whole);
         }
         let bytes: Vec<&[u8]> = stream.chunks(1).collect();
-        let single: Vec<_> = decode(&bytes).into_iter().filter(|item| *item != Item::Garbage).collect();
+        let single: Vec<_> = decode(&bytes).into_iter().filter(|item| *item != ShtrihFrame::Garbage).collect();
         assert_eq!(single, whole);
     }
 
     #[test]
     fn a_wrong_check_sum_is_seen_and_the_next_frame_is_read() {
         let found = decode(&[&hex("02 01 FC FE 02 01 FC FD")]);
-        assert_eq!(found, [Item::BadFrame, Item::Frame(vec![0xFC])]);
-        assert_eq!(decode(&[&hex("02 00 00 05")]), [Item::BadFrame, Item::Enq]);
+        assert_eq!(found, [ShtrihFrame::BadFrame, ShtrihFrame::Frame(vec![0xFC])]);
+        assert_eq!(decode(&[&hex("02 00 00 05")]), [ShtrihFrame::BadFrame, ShtrihFrame::Enq]);
     }
 
     proptest! {
@@ -146,7 +146,7 @@ mod tests {
         fn a_body_survives_the_wire(body in prop::collection::vec(any::<u8>(), 1..=BODY_MAX)) {
             let mut frame = Vec::new();
             encode(&body, &mut frame);
-            prop_assert_eq!(decode(&[&frame]), [Item::Frame(body)]);
+            prop_assert_eq!(decode(&[&frame]), [ShtrihFrame::Frame(body)]);
         }
     }
 }

@@ -46,7 +46,7 @@ pub(crate) const TAG_MEASURE: u16 = 2108;
 
 /// One command: its code, its human-readable name, and the rules for sending it.
 #[derive(Debug)]
-pub(crate) struct Command {
+pub(crate) struct ShtrihCommand {
     pub(crate) code: u16,
     pub(crate) name: &'static str,
     /// Idempotent, so it may be resent when its answer is lost.
@@ -63,60 +63,60 @@ const SHIFT_CLOSED: Duration = Duration::from_secs(65);
 /// Opening a shift may exchange keys with the fiscal storage first.
 const SHIFT_OPENED: Duration = Duration::from_secs(120);
 
-const fn ask(code: u16, name: &'static str) -> Command {
-    Command { code, name, repeatable: true, timeout: ASKED }
+const fn ask(code: u16, name: &'static str) -> ShtrihCommand {
+    ShtrihCommand { code, name, repeatable: true, timeout: ASKED }
 }
 
-const fn act(code: u16, name: &'static str, timeout: Duration) -> Command {
-    Command { code, name, repeatable: false, timeout }
+const fn act(code: u16, name: &'static str, timeout: Duration) -> ShtrihCommand {
+    ShtrihCommand { code, name, repeatable: false, timeout }
 }
 
 /// A code is checked by the fiscal storage, which may ask the national marking system.
 const MARK_CHECKED: Duration = Duration::from_secs(40);
 
-pub(crate) static SHORT_STATUS: Command = ask(0x10, "short status");
-pub(crate) static FULL_STATUS: Command = ask(0x11, "full status");
-pub(crate) static PRINT_LINE: Command = act(0x17, "print a line", PRINTED);
-pub(crate) static MONEY_REGISTER: Command = ask(0x1A, "read a money register");
-pub(crate) static COUNTER: Command = ask(0x1B, "read a counter");
-pub(crate) static WRITE_TABLE: Command = ask(0x1E, "write a setting");
-pub(crate) static READ_TABLE: Command = ask(0x1F, "read a setting");
-pub(crate) static SET_TIME: Command = ask(0x21, "set the time");
-pub(crate) static SET_DATE: Command = ask(0x22, "set the date");
-pub(crate) static CONFIRM_DATE: Command = ask(0x23, "confirm the date");
-pub(crate) static OPEN_DRAWER: Command = ask(0x28, "open the drawer");
-pub(crate) static FIELD: Command = ask(0x2E, "ask for the size of a setting");
-pub(crate) static REPORT_X: Command = act(0x40, "X report", PRINTED);
-pub(crate) static CASH_IN: Command = act(0x50, "cash in", PRINTED);
-pub(crate) static CASH_OUT: Command = act(0x51, "cash out", PRINTED);
-pub(crate) static CANCEL_RECEIPT: Command = act(0x88, "cancel the receipt", PRINTED);
-pub(crate) static SUBTOTAL: Command = ask(0x89, "subtotal");
-pub(crate) static REPEAT: Command = act(0x8C, "repeat the last document", PRINTED);
-pub(crate) static OPEN_RECEIPT: Command = act(0x8D, "open a receipt", PRINTED);
-pub(crate) static CONTINUE_PRINT: Command = ask(0xB0, "continue printing");
-pub(crate) static DEVICE_TYPE: Command = ask(0xFC, "type of the device");
-pub(crate) static STORAGE_STATUS: Command = ask(0xFF01, "status of the fiscal storage");
-pub(crate) static STORAGE_UNTIL: Command = ask(0xFF03, "last day of the fiscal storage");
-pub(crate) static CANCEL_STORED: Command = act(0xFF08, "cancel the document of the fiscal storage", ASKED);
-pub(crate) static FIND_DOCUMENT: Command = ask(0xFF0A, "find a document");
-pub(crate) static OPEN_SHIFT: Command = act(0xFF0B, "open the shift", SHIFT_OPENED);
-pub(crate) static SEND_TAG: Command = act(0xFF0C, "give a tag of the document", ASKED);
-pub(crate) static EXCHANGE_STATUS: Command = ask(0xFF39, "what waits for the tax operator");
-pub(crate) static SHIFT_STATUS: Command = ask(0xFF40, "status of the shift");
-pub(crate) static BEGIN_OPEN_SHIFT: Command = act(0xFF41, "begin to open the shift", ASKED);
-pub(crate) static BEGIN_CLOSE_SHIFT: Command = act(0xFF42, "begin to close the shift", ASKED);
-pub(crate) static CLOSE_SHIFT: Command = act(0xFF43, "close the shift", SHIFT_CLOSED);
-pub(crate) static CLOSE_RECEIPT: Command = act(0xFF45, "close the receipt", PRINTED);
-pub(crate) static CLOSE_WITH_NEWER_RATES: Command = act(0xFF76, CLOSE_RECEIPT.name, PRINTED);
-pub(crate) static OPERATION: Command = act(0xFF46, "register a line", PRINTED);
-pub(crate) static SEND_LINE_TAG: Command = act(0xFF4D, "give a tag of the line", ASKED);
-pub(crate) static CHECK_MARK: Command = act(0xFF61, "check a code", MARK_CHECKED);
-pub(crate) static BIND_MARK: Command = act(0xFF67, "give the code of the line", MARK_CHECKED);
-pub(crate) static KEEP_MARK: Command = act(0xFF69, CHECK_MARK.name, ASKED);
+pub(crate) static SHORT_STATUS: ShtrihCommand = ask(0x10, "short status");
+pub(crate) static FULL_STATUS: ShtrihCommand = ask(0x11, "full status");
+pub(crate) static PRINT_LINE: ShtrihCommand = act(0x17, "print a line", PRINTED);
+pub(crate) static MONEY_REGISTER: ShtrihCommand = ask(0x1A, "read a money register");
+pub(crate) static COUNTER: ShtrihCommand = ask(0x1B, "read a counter");
+pub(crate) static WRITE_TABLE: ShtrihCommand = ask(0x1E, "write a setting");
+pub(crate) static READ_TABLE: ShtrihCommand = ask(0x1F, "read a setting");
+pub(crate) static SET_TIME: ShtrihCommand = ask(0x21, "set the time");
+pub(crate) static SET_DATE: ShtrihCommand = ask(0x22, "set the date");
+pub(crate) static CONFIRM_DATE: ShtrihCommand = ask(0x23, "confirm the date");
+pub(crate) static OPEN_DRAWER: ShtrihCommand = ask(0x28, "open the drawer");
+pub(crate) static FIELD: ShtrihCommand = ask(0x2E, "ask for the size of a setting");
+pub(crate) static REPORT_X: ShtrihCommand = act(0x40, "X report", PRINTED);
+pub(crate) static CASH_IN: ShtrihCommand = act(0x50, "cash in", PRINTED);
+pub(crate) static CASH_OUT: ShtrihCommand = act(0x51, "cash out", PRINTED);
+pub(crate) static CANCEL_RECEIPT: ShtrihCommand = act(0x88, "cancel the receipt", PRINTED);
+pub(crate) static SUBTOTAL: ShtrihCommand = ask(0x89, "subtotal");
+pub(crate) static REPEAT: ShtrihCommand = act(0x8C, "repeat the last document", PRINTED);
+pub(crate) static OPEN_RECEIPT: ShtrihCommand = act(0x8D, "open a receipt", PRINTED);
+pub(crate) static CONTINUE_PRINT: ShtrihCommand = ask(0xB0, "continue printing");
+pub(crate) static DEVICE_TYPE: ShtrihCommand = ask(0xFC, "type of the device");
+pub(crate) static STORAGE_STATUS: ShtrihCommand = ask(0xFF01, "status of the fiscal storage");
+pub(crate) static STORAGE_UNTIL: ShtrihCommand = ask(0xFF03, "last day of the fiscal storage");
+pub(crate) static CANCEL_STORED: ShtrihCommand = act(0xFF08, "cancel the document of the fiscal storage", ASKED);
+pub(crate) static FIND_DOCUMENT: ShtrihCommand = ask(0xFF0A, "find a document");
+pub(crate) static OPEN_SHIFT: ShtrihCommand = act(0xFF0B, "open the shift", SHIFT_OPENED);
+pub(crate) static SEND_TAG: ShtrihCommand = act(0xFF0C, "give a tag of the document", ASKED);
+pub(crate) static EXCHANGE_STATUS: ShtrihCommand = ask(0xFF39, "what waits for the tax operator");
+pub(crate) static SHIFT_STATUS: ShtrihCommand = ask(0xFF40, "status of the shift");
+pub(crate) static BEGIN_OPEN_SHIFT: ShtrihCommand = act(0xFF41, "begin to open the shift", ASKED);
+pub(crate) static BEGIN_CLOSE_SHIFT: ShtrihCommand = act(0xFF42, "begin to close the shift", ASKED);
+pub(crate) static CLOSE_SHIFT: ShtrihCommand = act(0xFF43, "close the shift", SHIFT_CLOSED);
+pub(crate) static CLOSE_RECEIPT: ShtrihCommand = act(0xFF45, "close the receipt", PRINTED);
+pub(crate) static CLOSE_WITH_NEWER_RATES: ShtrihCommand = act(0xFF76, CLOSE_RECEIPT.name, PRINTED);
+pub(crate) static OPERATION: ShtrihCommand = act(0xFF46, "register a line", PRINTED);
+pub(crate) static SEND_LINE_TAG: ShtrihCommand = act(0xFF4D, "give a tag of the line", ASKED);
+pub(crate) static CHECK_MARK: ShtrihCommand = act(0xFF61, "check a code", MARK_CHECKED);
+pub(crate) static BIND_MARK: ShtrihCommand = act(0xFF67, "give the code of the line", MARK_CHECKED);
+pub(crate) static KEEP_MARK: ShtrihCommand = act(0xFF69, CHECK_MARK.name, ASKED);
 
 /// Begin the body of a command: its code and the password, which only the query for the device type does without. A
 /// two-byte code is the only big-endian number.
-pub(crate) fn begin(command: &Command, body: &mut Vec<u8>) {
+pub(crate) fn begin(command: &ShtrihCommand, body: &mut Vec<u8>) {
     body.clear();
     if command.code > 0xFF {
         body.extend_from_slice(&command.code.to_be_bytes());
@@ -232,7 +232,7 @@ pub(crate) fn put_close<'a>(
     lines: impl Iterator<Item = &'a FiscalLine>,
     tax_system: TaxSystem,
     body: &mut Vec<u8>,
-) -> Result<&'static Command, FiscalError> {
+) -> Result<&'static ShtrihCommand, FiscalError> {
     let mut taxes = [Money::ZERO; TAX_GROUPS_WITH_NEWER];
     for line in lines {
         let tax = line.vat.contained_in(line.amount);
@@ -282,15 +282,15 @@ pub(crate) fn put_tag(tag: u16, body: &mut Vec<u8>, write: impl FnOnce(&mut Vec<
 
 /// A cursor over an answer. Reading past its end always gives the same error.
 #[derive(Debug)]
-pub(crate) struct Answer<'a> {
-    command: &'static Command,
+pub(crate) struct ResponseReader<'a> {
+    command: &'static ShtrihCommand,
     rest: &'a [u8],
 }
 
-impl<'a> Answer<'a> {
+impl<'a> ResponseReader<'a> {
     /// The answer after its command code and error code.
-    pub(crate) fn new(command: &'static Command, rest: &'a [u8]) -> Answer<'a> {
-        Answer { command, rest }
+    pub(crate) fn new(command: &'static ShtrihCommand, rest: &'a [u8]) -> ResponseReader<'a> {
+        ResponseReader { command, rest }
     }
 
     pub(crate) fn bytes(&mut self, count: usize) -> Result<&'a [u8], FiscalError> {
@@ -334,7 +334,7 @@ impl<'a> Answer<'a> {
 /// Parse a stored document: type, whether the fiscal data operator has confirmed it, date and time (5, year first),
 /// number (4), fiscal sign (4); then for a receipt the operation (1 sale, 2 sale return, 3 buy, 4 buy return) and the
 /// sum (5), and for opening and closing a shift its number (2).
-pub(crate) fn read_document(mut answer: Answer<'_>) -> Result<FiscalDocument, FiscalError> {
+pub(crate) fn read_document(mut answer: ResponseReader<'_>) -> Result<FiscalDocument, FiscalError> {
     let kind = answer.byte()?;
     answer.bytes(1 + 5)?;
     let number = answer.long()?;

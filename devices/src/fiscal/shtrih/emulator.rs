@@ -10,9 +10,9 @@ use serde_json::{Value, json};
 
 use crate::sim::register::CashRegister;
 pub use crate::sim::register::EmulatorSettings;
-use crate::sim::register::handle::{RegistrarHandle, Speech};
-pub use crate::sim::register::memory::{Operation, StoredDocument, StoredKind, StoredLine};
-use line::Line;
+use crate::sim::register::handle::{RegisterFrontEnd, RegistrarHandle};
+pub use crate::sim::register::memory::{RegisterOperation, StoredDocument, StoredKind, StoredLine};
+use line::LineState;
 use registrar::{Registrar, Roll};
 
 mod line;
@@ -22,20 +22,20 @@ mod registrar;
 /// The faults that it can simulate.
 pub const FAULTS: &[&str] = &["paper_out", "offline", "no_answer_after_commit", "refuse", "garbage", "slow", "deaf"];
 
-pub type EmulatorHandle = RegistrarHandle<Shtrih>;
+pub type EmulatorHandle = RegistrarHandle<ShtrihFrontEnd>;
 
 #[derive(Debug)]
-pub struct Shtrih {
+pub struct ShtrihFrontEnd {
     registrar: Registrar,
-    line: Line,
+    line: LineState,
 }
 
-impl Speech for Shtrih {
+impl RegisterFrontEnd for ShtrihFrontEnd {
     const WORDS: &'static str = "fault WORD, documents, printed, register HEX, counter HEX, run_out, load, hold, release, cut or advance MINUTES";
     const FAULTS: &'static [&'static str] = FAULTS;
 
-    fn new(register: CashRegister) -> Shtrih {
-        Shtrih { registrar: Registrar::new(register), line: Line::default() }
+    fn new(register: CashRegister) -> ShtrihFrontEnd {
+        ShtrihFrontEnd { registrar: Registrar::new(register), line: LineState::default() }
     }
 
     fn register(&mut self) -> &mut CashRegister {

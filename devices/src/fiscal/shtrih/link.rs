@@ -9,13 +9,13 @@ use std::time::Duration;
 use tokio::io::AsyncReadExt;
 use tokio::time::{Instant, timeout_at};
 
-use super::codec::{self, Decoder, Item};
-use super::commands::{self, Answer, Command};
+use super::codec::{self, ShtrihDecoder, ShtrihFrame};
+use super::commands::{self, ResponseReader, ShtrihCommand};
 use super::errors;
 use crate::fiscal::FiscalError;
 use crate::port::{self, BytePort, Connector};
 
-/// Unanswered ENQs before the device counts as unreachable; each waits for [`Timing::enquiry`].
+/// Unanswered ENQs before the device counts as unreachable; each waits for [`ShtrihTiming::enquiry`].
 const ENQUIRIES_MAX: u32 = 3;
 /// How many times a refused frame is sent; the protocol allows ten.
 const FRAMES_MAX: u32 = 10;
@@ -28,7 +28,7 @@ const PRINTING_POLL: Duration = Duration::from_millis(10);
 
 /// How long to wait for the device. The defaults are those of the protocol.
 #[derive(Clone, Copy, Debug)]
-pub struct Timing {
+pub struct ShtrihTiming {
     /// For the answer to one control byte.
     pub enquiry: Duration,
     /// How long to wait for an answer before sending ENQ, to detect a lost answer early.
@@ -40,9 +40,9 @@ pub struct Timing {
     pub working: Duration,
 }
 
-impl Default for Timing {
-    fn default() -> Timing {
-        Timing {
+impl Default for ShtrihTiming {
+    fn default() -> ShtrihTiming {
+        ShtrihTiming {
             enquiry: Duration::from_secs(1),
             look: Duration::from_secs(2),
             byte: Duration::from_millis(100),
@@ -51,27 +51,27 @@ impl Default for Timing {
     }
 }
 
-pub(super) struct Link {
+pub(super) struct ShtrihLink {
     connector: Connector,
-    timing: Timing,
+    timing: ShtrihTiming,
     port: Option<Box<dyn BytePort>>,
     /// How many times the port was opened.
     opened: u64,
-    decoder: Decoder,
+    decoder: ShtrihDecoder,
     frame: Vec<u8>,
     answer: Vec<u8>,
 }
 
 /// The device's reply to ENQ.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Presence {
+enum EnqReply {
     Idle,
     HasAnswer,
     Unclear,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Sent {
+enum SendOutcome {
     Answered,
     Refused,
     /// It was accepted, and nothing has come since.
@@ -81,7 +81,7 @@ enum Sent {
 
 /// How the wait for an answer ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Read {
+enum ReadOutcome {
     Good,
     Garbled,
     Nothing,
@@ -89,16 +89,16 @@ enum Read {
 
 /// The outcome of a command after a line error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Recovered {
+enum RecoveryOutcome {
     Answer,
     /// The device has reported twice that it has no pending answer.
     Idle,
     Nothing,
 }
 
-impl Link {
-    pub(super) fn new(connector: Connector, timing: Timing) -> Link {
-        Link {
+impl ShtrihLink {
+    pub(super) fn new(connector: Connector, timing: ShtrihTiming) -> ShtrihLink {
+        ShtrihLink {
             connector,
             timing,
             port: None,
@@ -114,7 +114,11 @@ impl Link {
     }
 
     /// Send a command and return its answer. Waits for a device that is still printing.
-    pub(super) async fn ask(&mut self, command: &'static Command, body: &[u8]) -> Result<Answer<'_>, FiscalError> {
+    pub(super) async fn ask(
+        &mut self,
+        command: &'static ShtrihCommand,
+        body: &[u8],
+    ) -> Result<ResponseReader<'_>, FiscalError> {
         let deadline = Instant::now() + command.timeout;
         loop {
             self.exchange(command, body).await?;
@@ -129,7 +133,7 @@ impl Link {
                 }
             }
         }
-        Ok(Answer::new(command, &self.answer[code_length(command) + 1..]))
+        Ok(ResponseReader::new(command, &self.answer[code_length(command) + 1..]))
     }
 
     async fn continue_printing(&mut self) -> Result<(), FiscalError> {
@@ -141,14 +145,14 @@ impl Link {
         Ok(())
     }
 
-    fn error_code(&self, command: &'static Command) -> Result<u8, FiscalError> {
+    fn error_code(&self, command: &'static ShtrihCommand) -> Result<u8, FiscalError> {
         self.answer.get(code_length(command)).copied().ok_or_else(|| FiscalError::Protocol {
             what: format!("the answer to \"{}\" has no error code", command.name),
         })
     }
 
     /// Send one command and leave its answer in `self.answer`.
-    async fn exchange(&mut self, command: &'static Command, body: &[u8]) -> Result<(), FiscalError> {
+    async fn exchange(&mut self, command: &'static ShtrihCommand, body: &[u8]) -> Result<(), FiscalError> {
         if body.len() > codec::BODY_MAX {
             return Err(FiscalError::Protocol { what: format!("\"{}\" is longer than a frame", command.name) });
         }
@@ -157,15 +161,15 @@ impl Link {
         self.reach_idle().await?;
         for _ in 0..FRAMES_MAX {
             match self.send_frame(command).await {
-                Sent::Answered => return Ok(()),
-                Sent::Refused => match self.recover(command, false).await {
-                    Recovered::Answer => return Ok(()),
-                    Recovered::Idle => {}
-                    Recovered::Nothing if command.repeatable => self.reach_idle().await?,
-                    Recovered::Nothing => return Err(FiscalError::NoAnswer { command: command.name }),
+                SendOutcome::Answered => return Ok(()),
+                SendOutcome::Refused => match self.recover(command, false).await {
+                    RecoveryOutcome::Answer => return Ok(()),
+                    RecoveryOutcome::Idle => {}
+                    RecoveryOutcome::Nothing if command.repeatable => self.reach_idle().await?,
+                    RecoveryOutcome::Nothing => return Err(FiscalError::NoAnswer { command: command.name }),
                 },
-                sent => match self.recover(command, sent == Sent::Taken).await {
-                    Recovered::Answer => return Ok(()),
+                sent => match self.recover(command, sent == SendOutcome::Taken).await {
+                    RecoveryOutcome::Answer => return Ok(()),
                     _ if command.repeatable => self.reach_idle().await?,
                     _ => return Err(FiscalError::NoAnswer { command: command.name }),
                 },
@@ -179,57 +183,61 @@ impl Link {
         }
     }
 
-    async fn send_frame(&mut self, command: &'static Command) -> Sent {
+    async fn send_frame(&mut self, command: &'static ShtrihCommand) -> SendOutcome {
         if !port::send_or_close(&mut self.port, &self.frame, self.timing.enquiry).await {
-            return Sent::Unclear;
+            return SendOutcome::Unclear;
         }
         match self.hear(self.timing.enquiry).await {
-            Some(Item::Nak) => return Sent::Refused,
-            Some(Item::Ack) => {}
-            _ => return Sent::Unclear,
+            Some(ShtrihFrame::Nak) => return SendOutcome::Refused,
+            Some(ShtrihFrame::Ack) => {}
+            _ => return SendOutcome::Unclear,
         }
         match self.read_frame(self.timing.look).await {
-            Read::Good if answers(command, &self.answer) => Sent::Answered,
-            Read::Nothing if self.port.is_some() => Sent::Taken,
-            _ => Sent::Unclear,
+            ReadOutcome::Good if answers(command, &self.answer) => SendOutcome::Answered,
+            ReadOutcome::Nothing if self.port.is_some() => SendOutcome::Taken,
+            _ => SendOutcome::Unclear,
         }
     }
 
     /// After a line error, fetch the device's pending answer, if any. A device that has accepted the command may be
     /// silent while it works.
-    async fn recover(&mut self, command: &'static Command, is_taken: bool) -> Recovered {
+    async fn recover(&mut self, command: &'static ShtrihCommand, is_taken: bool) -> RecoveryOutcome {
         let now = Instant::now();
-        let (deadline, working) = (now + command.timeout, now + command.timeout.min(self.timing.working));
-        let (mut idle, mut silent, mut repeats) = (0, 0, 0);
+        let deadline = now + command.timeout;
+        let working = now + command.timeout.min(self.timing.working);
+        let mut idle = 0;
+        let mut silent = 0;
+        let mut repeats = 0;
         while repeats < REPEATS_MAX && (silent < ENQUIRIES_MAX || is_taken && Instant::now() < working) {
             if self.connect().await.is_err() {
-                return Recovered::Nothing;
+                return RecoveryOutcome::Nothing;
             }
             self.wait_quiet().await;
             match self.enquire().await {
-                Presence::HasAnswer => {
+                EnqReply::HasAnswer => {
                     idle = 0;
                     let patience = self.timing.look.min(deadline.saturating_duration_since(Instant::now()));
                     match self.read_frame(patience).await {
-                        Read::Good if answers(command, &self.answer) => return Recovered::Answer,
-                        Read::Good | Read::Garbled => repeats += 1,
+                        ReadOutcome::Good if answers(command, &self.answer) => return RecoveryOutcome::Answer,
+                        ReadOutcome::Good | ReadOutcome::Garbled => repeats += 1,
                         // It is still working.
-                        Read::Nothing if Instant::now() < deadline => {}
-                        Read::Nothing => return Recovered::Nothing,
+                        ReadOutcome::Nothing if Instant::now() < deadline => {}
+                        ReadOutcome::Nothing => return RecoveryOutcome::Nothing,
                     }
                 }
                 // The ENQ itself may have been garbled, so one "idle" proves nothing.
-                Presence::Idle if idle == 1 => return Recovered::Idle,
-                Presence::Idle => idle += 1,
-                Presence::Unclear => silent += 1,
+                EnqReply::Idle if idle == 1 => return RecoveryOutcome::Idle,
+                EnqReply::Idle => idle += 1,
+                EnqReply::Unclear => silent += 1,
             }
         }
-        Recovered::Nothing
+        RecoveryOutcome::Nothing
     }
 
     /// Make sure that the device is there and holds no answer to an earlier command.
     async fn reach_idle(&mut self) -> Result<(), FiscalError> {
-        let (mut silent, mut stale) = (0, 0);
+        let mut silent = 0;
+        let mut stale = 0;
         while silent < ENQUIRIES_MAX && stale < REPEATS_MAX {
             self.connect().await?;
             if !self.forget_heard() {
@@ -237,12 +245,12 @@ impl Link {
                 continue;
             }
             match self.enquire().await {
-                Presence::Idle => return Ok(()),
-                Presence::HasAnswer => {
+                EnqReply::Idle => return Ok(()),
+                EnqReply::HasAnswer => {
                     stale += 1;
                     self.read_frame(self.timing.enquiry).await;
                 }
-                Presence::Unclear => {
+                EnqReply::Unclear => {
                     silent += 1;
                     self.wait_quiet().await;
                 }
@@ -253,37 +261,37 @@ impl Link {
         Err(FiscalError::Offline { reason: "it does not answer".into() })
     }
 
-    async fn enquire(&mut self) -> Presence {
+    async fn enquire(&mut self) -> EnqReply {
         if !self.write(&[codec::ENQ]).await {
-            return Presence::Unclear;
+            return EnqReply::Unclear;
         }
         match self.hear(self.timing.enquiry).await {
-            Some(Item::Nak) => Presence::Idle,
-            Some(Item::Ack) => Presence::HasAnswer,
-            _ => Presence::Unclear,
+            Some(ShtrihFrame::Nak) => EnqReply::Idle,
+            Some(ShtrihFrame::Ack) => EnqReply::HasAnswer,
+            _ => EnqReply::Unclear,
         }
     }
 
     /// Read the next frame into `self.answer`, and reply with ACK or NAK.
-    async fn read_frame(&mut self, patience: Duration) -> Read {
+    async fn read_frame(&mut self, patience: Duration) -> ReadOutcome {
         match self.hear(patience).await {
-            Some(Item::Frame(answer)) => {
+            Some(ShtrihFrame::Frame(answer)) => {
                 self.answer = answer;
                 // If this is lost, the device offers the frame again, and it is discarded before the next command.
                 self.write(&[codec::ACK]).await;
-                Read::Good
+                ReadOutcome::Good
             }
             Some(_) => {
                 self.wait_quiet().await;
                 self.write(&[codec::NAK]).await;
-                Read::Garbled
+                ReadOutcome::Garbled
             }
-            None => Read::Nothing,
+            None => ReadOutcome::Nothing,
         }
     }
 
     /// The next item; `None` on a timeout or a lost port. A timeout inside a frame gives a bad frame.
-    async fn hear(&mut self, patience: Duration) -> Option<Item> {
+    async fn hear(&mut self, patience: Duration) -> Option<ShtrihFrame> {
         if let Some(item) = self.decoder.next_item() {
             return Some(item);
         }
@@ -307,7 +315,7 @@ impl Link {
                 }
                 Err(_) if self.decoder.is_mid_frame() => {
                     self.decoder.clear();
-                    return Some(Item::BadFrame);
+                    return Some(ShtrihFrame::BadFrame);
                 }
                 Err(_) => return None,
             }
@@ -325,7 +333,7 @@ impl Link {
     /// Discard pending input without waiting. False if the port turns out to be closed.
     fn forget_heard(&mut self) -> bool {
         self.decoder.clear();
-        port::forget_heard(&mut self.port)
+        port::discard_input(&mut self.port)
     }
 
     async fn write(&mut self, bytes: &[u8]) -> bool {
@@ -344,11 +352,11 @@ impl Link {
     }
 }
 
-fn code_length(command: &Command) -> usize {
+fn code_length(command: &ShtrihCommand) -> usize {
     if command.code > 0xFF { 2 } else { 1 }
 }
 
-fn answers(command: &Command, answer: &[u8]) -> bool {
+fn answers(command: &ShtrihCommand, answer: &[u8]) -> bool {
     let code = command.code.to_be_bytes();
     answer.starts_with(&code[2 - code_length(command)..])
 }

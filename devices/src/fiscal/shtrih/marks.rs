@@ -5,7 +5,7 @@
 
 use domain::quantity::{Quantity, Unit};
 
-use super::commands::{self, Answer};
+use super::commands::{self, ResponseReader};
 use super::{Shtrih, codec};
 use crate::fiscal::{FiscalError, FiscalKind, FiscalReceipt, LineMark, MarkCheck, SalePermission};
 use crate::text;
@@ -86,7 +86,7 @@ fn put_check(kind: FiscalKind, code: &str, body: &mut Vec<u8>) {
 }
 
 /// Parse the storage's local check and, if there was one, the marking system's online check.
-fn read_check(mut answer: Answer<'_>) -> Result<MarkCheck, FiscalError> {
+fn read_check(mut answer: ResponseReader<'_>) -> Result<MarkCheck, FiscalError> {
     let local = answer.byte()?;
     // Why it was not checked, and the type of the code.
     answer.bytes(2)?;
@@ -101,7 +101,7 @@ fn read_check(mut answer: Answer<'_>) -> Result<MarkCheck, FiscalError> {
 }
 
 /// How the code was recognised and, if it had not been checked before, the result of checking it now.
-fn read_bound(mut answer: Answer<'_>) -> Result<(), FiscalError> {
+fn read_bound(mut answer: ResponseReader<'_>) -> Result<(), FiscalError> {
     answer.bytes(2 + 1)?;
     if !answer.is_empty() && read_check(answer)?.is_refused() {
         return Err(FiscalError::Protocol { what: "the code of a unit is refused; the receipt is cancelled".into() });
@@ -160,9 +160,9 @@ mod tests {
     proptest! {
         #[test]
         fn any_answers_are_survived(bytes in prop::collection::vec(any::<u8>(), 0..12)) {
-            let read = read_check(Answer::new(&commands::CHECK_MARK, &bytes));
+            let read = read_check(ResponseReader::new(&commands::CHECK_MARK, &bytes));
             prop_assert!(read.is_ok() || bytes.len() < 6);
-            let read = read_bound(Answer::new(&commands::BIND_MARK, &bytes));
+            let read = read_bound(ResponseReader::new(&commands::BIND_MARK, &bytes));
             prop_assert!(read.is_err() || bytes.len() == 3 || bytes.len() >= 7);
         }
     }
@@ -181,10 +181,10 @@ mod tests {
             ("03 00 05 02 00 07", 7, true),
             ("00 02 05 02 00 0F", 0x0F, false),
         ] {
-            let read = read_check(Answer::new(&commands::CHECK_MARK, &hex(answer))).expect(answer);
+            let read = read_check(ResponseReader::new(&commands::CHECK_MARK, &hex(answer))).expect(answer);
             assert_eq!((read.result, read.is_refused()), (result, refused), "{answer}");
         }
-        let torn = read_check(Answer::new(&commands::CHECK_MARK, &hex("03 00 05 02 00")));
+        let torn = read_check(ResponseReader::new(&commands::CHECK_MARK, &hex("03 00 05 02 00")));
         assert!(matches!(torn, Err(FiscalError::Protocol { .. })));
     }
 }

@@ -4,7 +4,7 @@
 
 use chrono::{Datelike, NaiveDate, NaiveDateTime, Timelike};
 
-use super::commands::{self, Answer};
+use super::commands::{self, ResponseReader};
 use super::{Shtrih, not_made};
 use crate::fiscal::{FiscalDetails, FiscalError};
 use crate::text;
@@ -160,7 +160,7 @@ fn put_place(row: u16, body: &mut Vec<u8>) {
 }
 
 /// Clock, serial and taxpayer of the full status.
-fn read_full_status(mut answer: Answer<'_>) -> Result<FiscalDetails, FiscalError> {
+fn read_full_status(mut answer: ResponseReader<'_>) -> Result<FiscalDetails, FiscalError> {
     // Operator; version, build and date; room, document, flags, mode, submode, port; the same of the fiscal memory.
     answer.bytes(1 + 7 + 8 + 7)?;
     let [day, month, year] = [answer.byte()?, answer.byte()?, answer.byte()?];
@@ -180,12 +180,13 @@ fn read_full_status(mut answer: Answer<'_>) -> Result<FiscalDetails, FiscalError
 }
 
 /// How many documents are waiting, and since when.
-fn read_exchange(mut answer: Answer<'_>) -> Result<(u16, Option<NaiveDateTime>), FiscalError> {
+fn read_exchange(mut answer: ResponseReader<'_>) -> Result<(u16, Option<NaiveDateTime>), FiscalError> {
     answer.bytes(2)?;
     let unsent = answer.short()?;
     answer.long()?;
     let day = date([answer.byte()?, answer.byte()?, answer.byte()?]);
-    let (hour, minute) = (answer.byte()?, answer.byte()?);
+    let hour = answer.byte()?;
+    let minute = answer.byte()?;
     let since = day.and_then(|day| day.and_hms_opt(hour.into(), minute.into(), 0));
     Ok((unsent, since.filter(|_| unsent > 0)))
 }
@@ -207,7 +208,7 @@ mod tests {
             "1E 43 31 01 00 0E 02 11 01 00 00 92 02 04 00 00 31 31 00 00 01 01 14 17 0B 1A 0C 00 00 00 39 30 00 00 00 00 \
              00 00 01 0F 87 83 07 CB 01 00",
         );
-        let read = |bytes: &[u8]| read_full_status(Answer::new(&commands::FULL_STATUS, bytes));
+        let read = |bytes: &[u8]| read_full_status(ResponseReader::new(&commands::FULL_STATUS, bytes));
         let noon = NaiveDate::from_ymd_opt(2026, 11, 23).and_then(|day| day.and_hms_opt(12, 0, 0));
         let expected = FiscalDetails {
             serial: "12345".into(),
@@ -220,7 +221,7 @@ mod tests {
         let none = [&status[..40], &[0xFF; 6]].concat();
         assert_eq!(read(&none).map(|details| details.taxpayer), Ok(None));
 
-        let read = |text: &str| read_exchange(Answer::new(&commands::EXCHANGE_STATUS, &hex(text)));
+        let read = |text: &str| read_exchange(ResponseReader::new(&commands::EXCHANGE_STATUS, &hex(text)));
         assert_eq!(read("02 00 03 00 07 00 00 00 1A 0B 17 0C 00"), Ok((3, noon)));
         assert_eq!(read("01 00 00 00 00 00 00 00 00 00 00 00 00"), Ok((0, None)));
         assert_eq!(read("02 00 03 00 07 00 00 00 1A 00 17 0C 00"), Ok((3, None)));
@@ -229,9 +230,9 @@ mod tests {
     proptest! {
         #[test]
         fn any_answers_are_survived(bytes in prop::collection::vec(any::<u8>(), 0..60)) {
-            let read = read_full_status(Answer::new(&commands::FULL_STATUS, &bytes));
+            let read = read_full_status(ResponseReader::new(&commands::FULL_STATUS, &bytes));
             prop_assert_eq!(read.is_ok(), bytes.len() >= 46);
-            let read = read_exchange(Answer::new(&commands::EXCHANGE_STATUS, &bytes));
+            let read = read_exchange(ResponseReader::new(&commands::EXCHANGE_STATUS, &bytes));
             prop_assert_eq!(read.is_ok(), bytes.len() >= 13);
         }
     }

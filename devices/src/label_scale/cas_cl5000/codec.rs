@@ -3,7 +3,7 @@
 //! The checksum is the low byte of the sum of everything from the number up to and including the second colon. Numbers
 //! are little-endian.
 
-use crate::frames::{Frames, Step};
+use crate::frames::{DecodeStep, FrameDecoder};
 
 const COMMA_AT: usize = 6;
 const COLON_AT: usize = 9;
@@ -22,7 +22,7 @@ pub const GOOD: u8 = b'G';
 pub const BAD: u8 = b'N';
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Item {
+pub enum CasFrame {
     Frame {
         operation: [u8; 2],
         data: Vec<u8>,
@@ -51,25 +51,25 @@ fn sum(bytes: &[u8]) -> u8 {
 }
 
 /// Bytes that do not begin a frame are skipped.
-pub fn decoder() -> Frames<Item> {
-    Frames::new(step)
+pub fn decoder() -> FrameDecoder<CasFrame> {
+    FrameDecoder::new(step)
 }
 
-fn step(bytes: &[u8]) -> Step<Item> {
+fn step(bytes: &[u8]) -> DecodeStep<CasFrame> {
     if !matches!(bytes[0], WRITE | READ | GOOD | BAD) {
-        return Step::Skip(1);
+        return DecodeStep::Skip(1);
     }
-    let Some(head) = bytes.first_chunk::<HEAD_BYTES>() else { return Step::Wait };
+    let Some(head) = bytes.first_chunk::<HEAD_BYTES>() else { return DecodeStep::Wait };
     let length = usize::from(u16::from_le_bytes([head[7], head[8]]));
     if head[COMMA_AT] != b',' || head[COLON_AT] != b':' || length > DATA_BYTES_MAX {
-        return Step::Skip(1);
+        return DecodeStep::Skip(1);
     }
     let operation = [head[0], head[1]];
     let end = HEAD_BYTES + length;
-    let Some(tail) = bytes.get(end..end + TAIL_BYTES) else { return Step::Wait };
+    let Some(tail) = bytes.get(end..end + TAIL_BYTES) else { return DecodeStep::Wait };
     if tail != [b':', sum(&bytes[2..=end]), END] {
         // A byte was lost or added: the next frame may have begun inside this one.
-        return Step::Item(Item::BadFrame { operation }, 1);
+        return DecodeStep::Item(CasFrame::BadFrame { operation }, 1);
     }
-    Step::Item(Item::Frame { operation, data: bytes[HEAD_BYTES..end].to_vec() }, end + TAIL_BYTES)
+    DecodeStep::Item(CasFrame::Frame { operation, data: bytes[HEAD_BYTES..end].to_vec() }, end + TAIL_BYTES)
 }

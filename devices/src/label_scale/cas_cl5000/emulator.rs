@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use super::codec::{self, Item};
+use super::codec::{self, CasFrame};
 use super::record::{self, ARTICLE_BYTES, DEPARTMENT, TEXT_BYTES_MAX};
 use super::{
     ARTICLE, BAD_FRAME, BAD_LENGTH, DEPARTMENT_FACTOR, MEMORY_FULL, NO_DATA, NUMBER_OVER, PLU_MAX, UNKNOWN_TYPE,
 };
 use crate::label_scale::{ItemUnit, ScaleItem};
-use crate::sim::fault::Fault;
-use crate::sim::label_scale::{Shelf, Simulated, Talk};
+use crate::sim::fault::InjectedFault;
+use crate::sim::label_scale::{HostConnection, ScaleFrontEnd, ScaleModel};
 
 const SCALE_NUMBER: u32 = 1;
 const DEPARTMENT_MAX: u16 = 99;
@@ -20,12 +20,12 @@ const PREFIX_WEIGHT: u8 = 22;
 const PREFIX_PIECE: u8 = 23;
 
 #[derive(Debug, Default)]
-pub(crate) struct Scale {
+pub(crate) struct EmulatedCas {
     /// Raw records, keyed by the combined department and PLU.
     articles: BTreeMap<u32, Vec<u8>>,
 }
 
-impl Simulated for Scale {
+impl ScaleFrontEnd for EmulatedCas {
     fn item(&self, plu: u32) -> Option<ScaleItem> {
         let mut item = record::article(self.articles.get(&(u32::from(DEPARTMENT) * DEPARTMENT_FACTOR + plu))?)?;
         item.barcode_prefix = if item.unit == ItemUnit::Piece { PREFIX_PIECE } else { PREFIX_WEIGHT };
@@ -36,14 +36,14 @@ impl Simulated for Scale {
         self.articles.keys().map(|number| number % DEPARTMENT_FACTOR).collect()
     }
 
-    fn hear(&mut self, talk: &mut Talk, shelf: &mut Shelf, bytes: &[u8], out: &mut Vec<u8>) {
-        for item in talk.items(codec::decoder(), bytes) {
+    fn hear(&mut self, root_client: &mut HostConnection, shelf: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>) {
+        for item in root_client.items(codec::decoder(), bytes) {
             let (kind, (number, done)) = match item {
-                Item::Frame { operation: [codec::WRITE, kind], data } => (kind, self.obey(shelf, kind, &data)),
-                Item::Frame { operation: [codec::READ, kind], .. } => (kind, (0, Err(UNKNOWN_TYPE))),
-                Item::BadFrame { operation: [codec::WRITE | codec::READ, kind] } => (kind, (0, Err(BAD_FRAME))),
+                CasFrame::Frame { operation: [codec::WRITE, kind], data } => (kind, self.obey(shelf, kind, &data)),
+                CasFrame::Frame { operation: [codec::READ, kind], .. } => (kind, (0, Err(UNKNOWN_TYPE))),
+                CasFrame::BadFrame { operation: [codec::WRITE | codec::READ, kind] } => (kind, (0, Err(BAD_FRAME))),
                 // A host never sends answers.
-                Item::Frame { .. } | Item::BadFrame { .. } => continue,
+                CasFrame::Frame { .. } | CasFrame::BadFrame { .. } => continue,
             };
             let number = number.to_le_bytes();
             match done {
@@ -57,9 +57,9 @@ impl Simulated for Scale {
     }
 }
 
-impl Scale {
+impl EmulatedCas {
     /// Write or delete an article. Returns the article number for the answer, and the result.
-    fn obey(&mut self, shelf: &mut Shelf, kind: u8, data: &[u8]) -> (u32, Result<(), u8>) {
+    fn obey(&mut self, shelf: &mut ScaleModel, kind: u8, data: &[u8]) -> (u32, Result<(), u8>) {
         if kind != ARTICLE {
             return (0, Err(UNKNOWN_TYPE));
         }
@@ -71,7 +71,7 @@ impl Scale {
         if !all && (!(1..=DEPARTMENT_MAX).contains(&department) || !(1..=PLU_MAX).contains(&plu)) {
             return (number, Err(NUMBER_OVER));
         }
-        if let Fault::Refuse(code) = shelf.fault {
+        if let InjectedFault::Refuse(code) = shelf.fault {
             return (number, Err(code));
         }
         let done = match data.len() {
@@ -82,7 +82,7 @@ impl Scale {
             DELETE_BYTES => self.articles.remove(&number).map(drop).ok_or(NO_DATA),
             length if !(ARTICLE_BYTES..=ARTICLE_BYTES + TEXT_BYTES_MAX + 1).contains(&length) => Err(BAD_LENGTH),
             _ if !self.articles.contains_key(&number)
-                && (shelf.fault == Fault::MemoryFull || self.articles.len() >= shelf.settings.items_max) =>
+                && (shelf.fault == InjectedFault::MemoryFull || self.articles.len() >= shelf.settings.items_max) =>
             {
                 Err(MEMORY_FULL)
             }

@@ -8,15 +8,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use chrono::{Datelike, NaiveDateTime, Timelike};
 use domain::quantity::Quantity;
 
-use super::codec::{self, Item, PART_BYTES_MAX, PART_HEAD_BYTES};
+use super::codec::{self, MassakFrame, PART_BYTES_MAX, PART_HEAD_BYTES};
 use super::{
     BAD_SUM, DISCOVER, DISCOVERED, FILE_ARTICLES, FILE_BARCODES, FILE_KEYS, FILE_MORE_ARTICLES, FILE_SIMPLE_MODE,
     FILE_TOTALS, NO_PART, PART, PART_ANSWER, PART_REFUSED, PART_TAKEN, READ_PART, RESET, RESET_ANSWER, STATUS,
     STATUS_ANSWER, bit, record,
 };
 use crate::label_scale::{BarcodeValue, ItemUnit, ScaleItem};
-use crate::sim::fault::Fault;
-use crate::sim::label_scale::{Label, Shelf, Simulated, Talk};
+use crate::sim::fault::InjectedFault;
+use crate::sim::label_scale::{EmulatedLabel, HostConnection, ScaleFrontEnd, ScaleModel};
 
 const FILE_TRANSACTIONS: u8 = 8;
 /// Files that a host can write, besides those that add articles.
@@ -25,28 +25,28 @@ const SERIAL_BYTES: usize = 20;
 const TRANSACTION_PIECE: u8 = 1 << 1;
 
 #[derive(Debug)]
-pub(crate) struct Scale {
+pub(crate) struct EmulatedMassak {
     /// Raw article records, by PLU.
     articles: BTreeMap<u32, Vec<u8>>,
     /// The other files, raw.
     files: BTreeMap<u8, Vec<u8>>,
     /// Files that are missing or broken.
     missing: BTreeSet<u8>,
-    incoming: Option<Incoming>,
+    incoming: Option<PartialFile>,
 }
 
 /// A partly received file.
 #[derive(Debug)]
-struct Incoming {
+struct PartialFile {
     kind: u8,
     parts: u16,
     last: u16,
     bytes: Vec<u8>,
 }
 
-impl Default for Scale {
-    fn default() -> Scale {
-        Scale {
+impl Default for EmulatedMassak {
+    fn default() -> EmulatedMassak {
+        EmulatedMassak {
             articles: BTreeMap::new(),
             // The barcode file is not reported as missing, so it must exist.
             files: BTreeMap::from([(FILE_BARCODES, record::barcode_file(BarcodeValue::Amount))]),
@@ -56,14 +56,14 @@ impl Default for Scale {
     }
 }
 
-impl Simulated for Scale {
+impl ScaleFrontEnd for EmulatedMassak {
     fn item(&self, plu: u32) -> Option<ScaleItem> {
         record::article(self.articles.get(&plu)?)
     }
 
     /// Taken from the simple-mode file for articles without a label format, otherwise from the barcode file. If the
     /// file is missing, the factory setting applies: amounts.
-    fn barcode_value(&self, item: &ScaleItem, _: &Shelf) -> Option<BarcodeValue> {
+    fn barcode_value(&self, item: &ScaleItem, _: &ScaleModel) -> Option<BarcodeValue> {
         let kind = if item.label == 0 { FILE_SIMPLE_MODE } else { FILE_BARCODES };
         let Some(file) = self.files.get(&kind) else { return Some(BarcodeValue::Amount) };
         if item.label == 0 { record::simple_mode_value(file) } else { record::barcode_file_value(file) }
@@ -73,23 +73,23 @@ impl Simulated for Scale {
         self.articles.keys().copied().collect()
     }
 
-    fn hear(&mut self, talk: &mut Talk, shelf: &mut Shelf, bytes: &[u8], out: &mut Vec<u8>) {
-        for item in talk.items(codec::decoder(), bytes) {
+    fn hear(&mut self, root_client: &mut HostConnection, shelf: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>) {
+        for item in root_client.items(codec::decoder(), bytes) {
             match item {
-                Item::Body(body) => {
+                MassakFrame::Body(body) => {
                     if let Some(answer) = self.obey(shelf, &body) {
                         codec::encode(&answer, out);
                     }
                 }
-                Item::BadFrame => codec::encode(&[BAD_SUM], out),
+                MassakFrame::BadFrame => codec::encode(&[BAD_SUM], out),
             }
         }
     }
 }
 
-impl Scale {
+impl EmulatedMassak {
     /// The answer to one body.
-    fn obey(&mut self, shelf: &mut Shelf, body: &[u8]) -> Option<Vec<u8>> {
+    fn obey(&mut self, shelf: &mut ScaleModel, body: &[u8]) -> Option<Vec<u8>> {
         match body {
             [DISCOVER] => Some(self.tell_who(shelf)),
             [STATUS] => Some([&[STATUS_ANSWER], &self.mask()[..]].concat()),
@@ -117,7 +117,7 @@ impl Scale {
         }
     }
 
-    fn tell_who(&self, shelf: &Shelf) -> Vec<u8> {
+    fn tell_who(&self, shelf: &ScaleModel) -> Vec<u8> {
         let mut answer = vec![DISCOVERED, 1, 0];
         answer.extend(shelf.settings.serial.bytes().take(SERIAL_BYTES));
         answer.resize(3 + SERIAL_BYTES, 0);
@@ -129,8 +129,8 @@ impl Scale {
         self.missing.iter().fold(0, |mask, kind| mask | bit(*kind)).to_le_bytes()
     }
 
-    fn reset(&mut self, shelf: &mut Shelf, mask: u32) {
-        if matches!(shelf.fault, Fault::Refuse(_)) {
+    fn reset(&mut self, shelf: &mut ScaleModel, mask: u32) {
+        if matches!(shelf.fault, InjectedFault::Refuse(_)) {
             return;
         }
         for kind in (1..=11).filter(|kind| mask & bit(*kind) != 0) {
@@ -149,8 +149,8 @@ impl Scale {
     }
 
     /// False if the part cannot be accepted, after which the host sends the file again from the start.
-    fn take_part(&mut self, shelf: &mut Shelf, kind: u8, parts: u16, number: u16, part: &[u8]) -> bool {
-        if matches!(shelf.fault, Fault::Refuse(_)) {
+    fn take_part(&mut self, shelf: &mut ScaleModel, kind: u8, parts: u16, number: u16, part: &[u8]) -> bool {
+        if matches!(shelf.fault, InjectedFault::Refuse(_)) {
             return false;
         }
         let incoming = match &mut self.incoming {
@@ -158,7 +158,7 @@ impl Scale {
                 if kind != FILE_MORE_ARTICLES {
                     self.missing.insert(kind);
                 }
-                self.incoming.insert(Incoming { kind, parts, last: 0, bytes: Vec::new() })
+                self.incoming.insert(PartialFile { kind, parts, last: 0, bytes: Vec::new() })
             }
             Some(incoming) if incoming.kind == kind && incoming.parts == parts => incoming,
             _ => return false,
@@ -178,7 +178,7 @@ impl Scale {
     }
 
     /// False if there is no room.
-    fn store(&mut self, shelf: &mut Shelf, kind: u8, file: Vec<u8>) -> bool {
+    fn store(&mut self, shelf: &mut ScaleModel, kind: u8, file: Vec<u8>) -> bool {
         let Some(records) = record::records(&file) else {
             self.missing.insert(if kind == FILE_MORE_ARTICLES { FILE_ARTICLES } else { kind });
             return true;
@@ -193,7 +193,7 @@ impl Scale {
                 let before = articles.len();
                 articles.extend(records.into_iter().map(|record| (record::number(record), record.to_vec())));
                 let grows = articles.len() > before;
-                if articles.len() > shelf.settings.items_max || grows && shelf.fault == Fault::MemoryFull {
+                if articles.len() > shelf.settings.items_max || grows && shelf.fault == InjectedFault::MemoryFull {
                     return false;
                 }
                 self.articles = articles;
@@ -211,7 +211,7 @@ impl Scale {
         true
     }
 
-    fn tell_part(&self, shelf: &Shelf, kind: u8, number: u16) -> Vec<u8> {
+    fn tell_part(&self, shelf: &ScaleModel, kind: u8, number: u16) -> Vec<u8> {
         let file = match kind {
             FILE_ARTICLES => self.articles.values().flatten().copied().collect(),
             FILE_TOTALS => self.totals_file(shelf),
@@ -231,7 +231,7 @@ impl Scale {
         answer
     }
 
-    fn totals_file(&self, shelf: &Shelf) -> Vec<u8> {
+    fn totals_file(&self, shelf: &ScaleModel) -> Vec<u8> {
         let last = shelf.labels.back().map_or([0; 4], |label| {
             let [year, month, day, hour, ..] = moment(label.packed);
             [year, month, day, hour]
@@ -241,7 +241,7 @@ impl Scale {
     }
 }
 
-fn transaction(label: &Label) -> Vec<u8> {
+fn transaction(label: &EmulatedLabel) -> Vec<u8> {
     let is_piece = label.item.unit == ItemUnit::Piece;
     let amount = label.quantity.thousandths() / if is_piece { Quantity::ONE.thousandths() } else { 1 };
     let mut bytes = label.number.to_le_bytes().to_vec();

@@ -11,12 +11,12 @@ use super::{
     BY_PLU, DELETE, DISK_FULL, INFO, LOADED, LONG, PRODUCTS, STEP_CHECK, STEP_HASH, STEP_PART, VALUE_KEEPS, VALUE_SIZE,
     products,
 };
-use crate::label_scale::shtrih_print::codec::{self, Item};
+use crate::label_scale::shtrih_print::codec::{self, ShtrihPrintFrame};
 use crate::label_scale::shtrih_print::errors::{BAD_LENGTH, BAD_VALUE, PLU_EMPTY, UNKNOWN_COMMAND, WRONG_PASSWORD};
 use crate::label_scale::shtrih_print::{SET_DATE, SET_PREFIX, SET_TIME};
-use crate::label_scale::{ItemUnit, ScaleItem, Wire};
-use crate::sim::fault::Fault;
-use crate::sim::label_scale::{Shelf, Simulated, Talk};
+use crate::label_scale::{ItemUnit, ScaleItem, ScaleTransport};
+use crate::sim::fault::InjectedFault;
+use crate::sim::label_scale::{HostConnection, ScaleFrontEnd, ScaleModel};
 
 const PASSWORD: [u8; 4] = *b"1234";
 const STEP_PATH: u8 = 1;
@@ -25,25 +25,25 @@ const FILE_BYTES_MAX: usize = 4 << 20;
 const HASH_BYTES: usize = 16;
 
 #[derive(Debug, Default)]
-pub(crate) struct Scale {
+pub(crate) struct EmulatedMertech {
     articles: BTreeMap<u32, ScaleItem>,
     /// Barcode prefixes for weighed goods, piece goods and totals.
     prefixes: [u8; 3],
-    incoming: Option<Incoming>,
+    incoming: Option<AnnouncedFile>,
     /// Why the last file was rejected.
     failure: Option<&'static str>,
 }
 
 /// A file that was announced.
 #[derive(Debug)]
-struct Incoming {
+struct AnnouncedFile {
     hash: [u8; HASH_BYTES],
     size: u64,
     keeps: bool,
     bytes: Vec<u8>,
 }
 
-impl Simulated for Scale {
+impl ScaleFrontEnd for EmulatedMertech {
     fn item(&self, plu: u32) -> Option<ScaleItem> {
         let item = self.articles.get(&plu)?;
         Some(ScaleItem { barcode_prefix: self.prefixes[usize::from(item.unit == ItemUnit::Piece)], ..item.clone() })
@@ -53,19 +53,19 @@ impl Simulated for Scale {
         self.articles.keys().copied().collect()
     }
 
-    fn hear(&mut self, talk: &mut Talk, shelf: &mut Shelf, bytes: &[u8], out: &mut Vec<u8>) {
-        for item in talk.items(codec::decoder(Wire::Tcp), bytes) {
+    fn hear(&mut self, root_client: &mut HostConnection, shelf: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>) {
+        for item in root_client.items(codec::decoder(ScaleTransport::Tcp), bytes) {
             // Anything that is not a command gets no answer.
-            if let Item::Body(body) = item {
-                codec::encode(Wire::Tcp, &self.obey(shelf, &body), out);
+            if let ShtrihPrintFrame::Body(body) = item {
+                codec::encode(ScaleTransport::Tcp, &self.obey(shelf, &body), out);
             }
         }
     }
 }
 
-impl Scale {
+impl EmulatedMertech {
     /// Run one command; the answer is command, error and data.
-    fn obey(&mut self, shelf: &mut Shelf, body: &[u8]) -> Vec<u8> {
+    fn obey(&mut self, shelf: &mut ScaleModel, body: &[u8]) -> Vec<u8> {
         let (command, data) = body.split_at(if body[0] == LONG { body.len().min(2) } else { 1 });
         match self.run(shelf, command, data) {
             Ok(data) => [command, &[0], &data[..]].concat(),
@@ -73,7 +73,7 @@ impl Scale {
         }
     }
 
-    fn run(&mut self, shelf: &mut Shelf, command: &[u8], data: &[u8]) -> Result<Vec<u8>, u8> {
+    fn run(&mut self, shelf: &mut ScaleModel, command: &[u8], data: &[u8]) -> Result<Vec<u8>, u8> {
         if command == [LONG, INFO] {
             let info = json!({ "manufacturer": "Mertech", "scaleModel": "M-ER 725 PM-15.2" }).to_string();
             return Ok([&(info.len() as u16).to_le_bytes()[..], info.as_bytes()].concat());
@@ -82,7 +82,7 @@ impl Scale {
         if *password != PASSWORD {
             return Err(WRONG_PASSWORD);
         }
-        if let (Fault::Refuse(code), false) = (shelf.fault, data == [STEP_CHECK]) {
+        if let (InjectedFault::Refuse(code), false) = (shelf.fault, data == [STEP_CHECK]) {
             return Err(code);
         }
         match (command, data) {
@@ -108,7 +108,7 @@ impl Scale {
         Ok(Vec::new())
     }
 
-    fn take_step(&mut self, shelf: &Shelf, step: u8, data: &[u8]) -> Result<(), u8> {
+    fn take_step(&mut self, shelf: &ScaleModel, step: u8, data: &[u8]) -> Result<(), u8> {
         match step {
             // The destination path is ignored: there is only one.
             STEP_PATH => {}
@@ -120,7 +120,7 @@ impl Scale {
                     return Err(BAD_VALUE);
                 }
                 self.failure = None;
-                self.incoming = Some(Incoming { hash: *hash, size, keeps: *mode == 1, bytes: Vec::new() });
+                self.incoming = Some(AnnouncedFile { hash: *hash, size, keeps: *mode == 1, bytes: Vec::new() });
             }
             STEP_PART => {
                 let [is_last, o0, o1, o2, o3, s0, s1, part @ ..] = data else { return Err(BAD_LENGTH) };
@@ -142,7 +142,7 @@ impl Scale {
         Ok(())
     }
 
-    fn work_off(&mut self, shelf: &Shelf, file: &Incoming) -> Result<(), u8> {
+    fn work_off(&mut self, shelf: &ScaleModel, file: &AnnouncedFile) -> Result<(), u8> {
         if file.bytes.len() as u64 != file.size || Md5::digest(&file.bytes)[..] != file.hash {
             self.failure = Some("the file came damaged");
             return Ok(());
@@ -155,7 +155,7 @@ impl Scale {
         let mut articles = before.clone();
         articles.extend(items.into_iter().map(|item| (item.plu, item)));
         let grows = articles.len() > before.len();
-        if articles.len() > shelf.settings.items_max || grows && shelf.fault == Fault::MemoryFull {
+        if articles.len() > shelf.settings.items_max || grows && shelf.fault == InjectedFault::MemoryFull {
             return Err(DISK_FULL);
         }
         self.articles = articles;

@@ -9,12 +9,12 @@ use crate::label_scale::{ItemUnit, ScaleItem};
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Products {
-    messages: Vec<Message>,
+    messages: Vec<LabelMessage>,
     products: Vec<Product>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
-struct Message {
+struct LabelMessage {
     id: u32,
     value: String,
     #[serde(default)]
@@ -60,7 +60,7 @@ enum ShelfLifeType {
 pub fn file(items: &[ScaleItem]) -> Vec<u8> {
     let texts = items.iter().filter(|item| !item.text.is_empty());
     let products = Products {
-        messages: texts.map(|item| Message { id: item.plu, value: item.text.clone(), deleted: false }).collect(),
+        messages: texts.map(|item| LabelMessage { id: item.plu, value: item.text.clone(), deleted: false }).collect(),
         products: items.iter().map(Product::of).collect(),
     };
     serde_json::to_vec(&products).expect("texts and numbers are always JSON")
@@ -90,7 +90,7 @@ impl Product {
         }
     }
 
-    fn article(self, messages: &[Message]) -> Option<ScaleItem> {
+    fn article(self, messages: &[LabelMessage]) -> Option<ScaleItem> {
         let text = messages.iter().find(|message| Some(message.id) == self.message && !message.deleted);
         let shelf_life = self.shelf_life.unwrap_or(0);
         Some(ScaleItem {

@@ -5,8 +5,8 @@
 //! checksum and control bytes. Over TCP (Mertech) the datagram follows its length in four bytes.
 
 use crate::fiscal::shtrih::codec as serial;
-use crate::frames::{Frames, Step};
-use crate::label_scale::Wire;
+use crate::frames::{DecodeStep, FrameDecoder};
+use crate::label_scale::ScaleTransport;
 
 pub(crate) use serial::{ACK, ENQ, NAK, STX};
 /// Starts a synchronised command or its answer. The scale stays locked to the host until it acknowledges the answer.
@@ -21,7 +21,7 @@ const PREFIX_BYTES: usize = 4;
 
 /// A decoded message.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Item {
+pub enum ShtrihPrintFrame {
     Enq,
     Ack,
     Nak,
@@ -32,11 +32,11 @@ pub enum Item {
 }
 
 /// Append `body`, framed for this transport.
-pub fn encode(wire: Wire, body: &[u8], out: &mut Vec<u8>) {
+pub fn encode(wire: ScaleTransport, body: &[u8], out: &mut Vec<u8>) {
     match wire {
-        Wire::Serial => serial::encode(body, out),
-        Wire::Datagram => put_datagram(STX, body, out),
-        Wire::Tcp => {
+        ScaleTransport::Serial => serial::encode(body, out),
+        ScaleTransport::Datagram => put_datagram(STX, body, out),
+        ScaleTransport::Tcp => {
             let length = u32::try_from(body.len() + 2).expect("a body is never longer than a datagram");
             out.extend_from_slice(&length.to_le_bytes());
             put_datagram(STX, body, out);
@@ -59,46 +59,46 @@ pub(crate) fn body_of(first: u8, datagram: &[u8]) -> Option<&[u8]> {
     (whole && !body.is_empty()).then_some(body)
 }
 
-pub fn decoder(wire: Wire) -> Frames<Item> {
-    Frames::new(match wire {
-        Wire::Serial => step_of_serial,
-        Wire::Datagram => |bytes| Step::Item(datagram(bytes), bytes.len()),
-        Wire::Tcp => step_of_tcp,
+pub fn decoder(wire: ScaleTransport) -> FrameDecoder<ShtrihPrintFrame> {
+    FrameDecoder::new(match wire {
+        ScaleTransport::Serial => step_of_serial,
+        ScaleTransport::Datagram => |bytes| DecodeStep::Item(datagram(bytes), bytes.len()),
+        ScaleTransport::Tcp => step_of_tcp,
     })
 }
 
-fn step_of_serial(bytes: &[u8]) -> Step<Item> {
+fn step_of_serial(bytes: &[u8]) -> DecodeStep<ShtrihPrintFrame> {
     let (item, count) = match serial::step(bytes) {
-        Step::Item(item, count) => (item, count),
-        Step::Skip(count) => return Step::Skip(count),
-        Step::Wait => return Step::Wait,
+        DecodeStep::Item(item, count) => (item, count),
+        DecodeStep::Skip(count) => return DecodeStep::Skip(count),
+        DecodeStep::Wait => return DecodeStep::Wait,
     };
     let item = match item {
-        serial::Item::Enq => Item::Enq,
-        serial::Item::Ack => Item::Ack,
-        serial::Item::Nak => Item::Nak,
-        serial::Item::Frame(body) => Item::Body(body),
-        serial::Item::BadFrame | serial::Item::Garbage => Item::Garbage,
+        serial::ShtrihFrame::Enq => ShtrihPrintFrame::Enq,
+        serial::ShtrihFrame::Ack => ShtrihPrintFrame::Ack,
+        serial::ShtrihFrame::Nak => ShtrihPrintFrame::Nak,
+        serial::ShtrihFrame::Frame(body) => ShtrihPrintFrame::Body(body),
+        serial::ShtrihFrame::BadFrame | serial::ShtrihFrame::Garbage => ShtrihPrintFrame::Garbage,
     };
-    Step::Item(item, count)
+    DecodeStep::Item(item, count)
 }
 
-fn step_of_tcp(bytes: &[u8]) -> Step<Item> {
-    let Some(length) = bytes.first_chunk::<PREFIX_BYTES>() else { return Step::Wait };
+fn step_of_tcp(bytes: &[u8]) -> DecodeStep<ShtrihPrintFrame> {
+    let Some(length) = bytes.first_chunk::<PREFIX_BYTES>() else { return DecodeStep::Wait };
     let end = match usize::try_from(u32::from_le_bytes(*length)) {
         Ok(length) if length <= FRAME_BYTES_MAX => PREFIX_BYTES + length,
         // Framing is lost, so the caller closes the connection.
-        _ => return Step::Item(Item::Garbage, bytes.len()),
+        _ => return DecodeStep::Item(ShtrihPrintFrame::Garbage, bytes.len()),
     };
-    bytes.get(PREFIX_BYTES..end).map_or(Step::Wait, |frame| Step::Item(datagram(frame), end))
+    bytes.get(PREFIX_BYTES..end).map_or(DecodeStep::Wait, |frame| DecodeStep::Item(datagram(frame), end))
 }
 
-fn datagram(bytes: &[u8]) -> Item {
+fn datagram(bytes: &[u8]) -> ShtrihPrintFrame {
     match bytes {
-        [ENQ] => Item::Enq,
-        [ACK] => Item::Ack,
-        [NAK] => Item::Nak,
-        [BUSY, ..] => Item::Busy,
-        _ => body_of(STX, bytes).map_or(Item::Garbage, |body| Item::Body(body.to_vec())),
+        [ENQ] => ShtrihPrintFrame::Enq,
+        [ACK] => ShtrihPrintFrame::Ack,
+        [NAK] => ShtrihPrintFrame::Nak,
+        [BUSY, ..] => ShtrihPrintFrame::Busy,
+        _ => body_of(STX, bytes).map_or(ShtrihPrintFrame::Garbage, |body| ShtrihPrintFrame::Body(body.to_vec())),
     }
 }

@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 use std::time::Instant;
 
-use super::codec::{self, Item};
+use super::codec::{self, ShtrihPrintFrame};
 use super::record::{self, ARTICLE_BYTES, TEXT_LINE_BYTES};
 use super::{FORMAT_AMOUNT, FORMAT_SUM, SET_BARCODE_FORMAT};
-use crate::label_scale::{BarcodeValue, ItemUnit, ScaleItem, Wire};
-use crate::sim::label_scale::{Shelf, Simulated, Talk};
+use crate::label_scale::{BarcodeValue, ItemUnit, ScaleItem, ScaleTransport};
+use crate::sim::label_scale::{HostConnection, ScaleFrontEnd, ScaleModel};
 use commands::obey;
 
 mod commands;
@@ -22,7 +22,7 @@ const TEXT_LINES: u8 = 8;
 const WRONG_PASSWORDS_MAX: u8 = 5;
 
 #[derive(Debug)]
-pub(crate) struct Scale {
+pub(crate) struct EmulatedShtrihPrint {
     articles: BTreeMap<u16, [u8; ARTICLE_BYTES]>,
     texts: BTreeMap<(u16, u8), [u8; TEXT_LINE_BYTES]>,
     password: [u8; 4],
@@ -33,19 +33,19 @@ pub(crate) struct Scale {
     settings: BTreeMap<u8, u8>,
     /// Until when the memory is being cleared.
     clearing: Option<Instant>,
-    held: Option<Held>,
+    held: Option<UnacknowledgedReply>,
 }
 
 /// An answer that its host has not acknowledged.
 #[derive(Debug)]
-struct Held {
+struct UnacknowledgedReply {
     host: Option<SocketAddr>,
     answer: Vec<u8>,
 }
 
-impl Default for Scale {
-    fn default() -> Scale {
-        Scale {
+impl Default for EmulatedShtrihPrint {
+    fn default() -> EmulatedShtrihPrint {
+        EmulatedShtrihPrint {
             articles: BTreeMap::new(),
             texts: BTreeMap::new(),
             password: *b"0030",
@@ -58,7 +58,7 @@ impl Default for Scale {
     }
 }
 
-impl Simulated for Scale {
+impl ScaleFrontEnd for EmulatedShtrihPrint {
     fn item(&self, plu: u32) -> Option<ScaleItem> {
         let record = self.articles.get(&u16::try_from(plu).ok()?)?;
         let (mut item, message) = record::article(plu, record)?;
@@ -69,7 +69,7 @@ impl Simulated for Scale {
     }
 
     /// From the format that was set; without one, amounts, which is the factory setting.
-    fn barcode_value(&self, _: &ScaleItem, _: &Shelf) -> Option<BarcodeValue> {
+    fn barcode_value(&self, _: &ScaleItem, _: &ScaleModel) -> Option<BarcodeValue> {
         match self.settings.get(&SET_BARCODE_FORMAT) {
             None | Some(&FORMAT_AMOUNT) => Some(BarcodeValue::Amount),
             Some(&FORMAT_SUM) => Some(BarcodeValue::Sum),
@@ -81,37 +81,37 @@ impl Simulated for Scale {
         self.articles.keys().map(|plu| u32::from(*plu)).collect()
     }
 
-    fn hear(&mut self, talk: &mut Talk, shelf: &mut Shelf, bytes: &[u8], out: &mut Vec<u8>) {
-        if talk.wire == Wire::Datagram {
-            return self.hear_datagram(shelf, talk.peer, bytes, out);
+    fn hear(&mut self, root_client: &mut HostConnection, shelf: &mut ScaleModel, bytes: &[u8], out: &mut Vec<u8>) {
+        if root_client.wire == ScaleTransport::Datagram {
+            return self.hear_datagram(shelf, root_client.peer, bytes, out);
         }
-        for item in talk.items(codec::decoder(talk.wire), bytes) {
-            match (item, talk.wire) {
-                (Item::Body(body), Wire::Serial) => {
+        for item in root_client.items(codec::decoder(root_client.wire), bytes) {
+            match (item, root_client.wire) {
+                (ShtrihPrintFrame::Body(body), ScaleTransport::Serial) => {
                     out.push(codec::ACK);
                     let answer = obey(self, shelf, &body);
-                    codec::encode(Wire::Serial, &answer, out);
-                    talk.unread = Some(answer);
+                    codec::encode(ScaleTransport::Serial, &answer, out);
+                    root_client.unread = Some(answer);
                 }
-                (Item::Enq, Wire::Serial) => match &talk.unread {
+                (ShtrihPrintFrame::Enq, ScaleTransport::Serial) => match &root_client.unread {
                     None => out.push(codec::NAK),
                     Some(answer) => {
                         out.push(codec::ACK);
-                        codec::encode(Wire::Serial, answer, out);
+                        codec::encode(ScaleTransport::Serial, answer, out);
                     }
                 },
-                (Item::Ack, Wire::Serial) => talk.unread = None,
-                (Item::Garbage, Wire::Serial) => out.push(codec::NAK),
-                (Item::Body(body), wire) => codec::encode(wire, &obey(self, shelf, &body), out),
+                (ShtrihPrintFrame::Ack, ScaleTransport::Serial) => root_client.unread = None,
+                (ShtrihPrintFrame::Garbage, ScaleTransport::Serial) => out.push(codec::NAK),
+                (ShtrihPrintFrame::Body(body), wire) => codec::encode(wire, &obey(self, shelf, &body), out),
                 _ => {}
             }
         }
     }
 }
 
-impl Scale {
+impl EmulatedShtrihPrint {
     /// Handle a datagram, which may lock the scale to its sender.
-    fn hear_datagram(&mut self, shelf: &mut Shelf, host: Option<SocketAddr>, bytes: &[u8], out: &mut Vec<u8>) {
+    fn hear_datagram(&mut self, shelf: &mut ScaleModel, host: Option<SocketAddr>, bytes: &[u8], out: &mut Vec<u8>) {
         if let Some(held) = &self.held
             && held.host != host
         {
@@ -127,7 +127,7 @@ impl Scale {
                 if let Some(body) = codec::body_of(codec::HELD, bytes) {
                     let answer = obey(self, shelf, body);
                     codec::put_datagram(codec::HELD, &answer, out);
-                    self.held = Some(Held { host, answer });
+                    self.held = Some(UnacknowledgedReply { host, answer });
                 } else if let Some(body) = codec::body_of(codec::STX, bytes) {
                     codec::put_datagram(codec::STX, &obey(self, shelf, body), out);
                 } else {
@@ -137,7 +137,7 @@ impl Scale {
         }
     }
 
-    fn is_clearing(&mut self, shelf: &mut Shelf) -> bool {
+    fn is_clearing(&mut self, shelf: &mut ScaleModel) -> bool {
         let Some(until) = self.clearing else { return false };
         if shelf.instant < until {
             return true;

@@ -18,7 +18,7 @@ pub(crate) const PLU_EMPTY: u8 = 140;
 pub(crate) const PLU_SELECTED: u8 = 141;
 pub(crate) const TOO_MANY_PASSWORDS: u8 = 170;
 
-pub(crate) fn sentence(code: u8) -> &'static str {
+pub(crate) fn message(code: u8) -> &'static str {
     match code {
         NO_PAPER => "there is no tape; put a roll in",
         2 => "the label is not in position; feed the tape",

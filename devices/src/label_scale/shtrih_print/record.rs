@@ -71,7 +71,7 @@ pub fn text_of<'a>(lines: impl IntoIterator<Item = &'a [u8]>) -> String {
 
 /// What the driver needs of the state of a scale.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct State {
+pub struct ShtrihPrintState {
     /// Two digits: 45 is version 4.5.
     pub firmware: [u8; 2],
     pub modification: u16,
@@ -86,12 +86,12 @@ pub struct State {
     pub paper: bool,
 }
 
-impl State {
+impl ShtrihPrintState {
     /// From the answer without command and error.
-    pub fn parse(data: &[u8]) -> Option<State> {
+    pub fn parse(data: &[u8]) -> Option<ShtrihPrintState> {
         let state: &[u8; STATE_BYTES] = data.get(..STATE_BYTES)?.try_into().ok()?;
         let number = |at: usize| u16::from_le_bytes([state[at], state[at + 1]]);
-        Some(State {
+        Some(ShtrihPrintState {
             firmware: [state[0], state[1]],
             modification: number(2),
             articles_max: number(7),

@@ -3,7 +3,7 @@
 //! A printer may send unsolicited bytes, so we look for an answer among the bytes that came. Each kind of answer has
 //! bits that tell it from the others.
 
-use crate::printer::{Paper, PrinterProblem};
+use crate::printer::{PaperLevel, PrinterProblem};
 
 /// Answers are a few bytes long, so only this many recent bytes are kept.
 pub const HEARD_BYTES_MAX: usize = 256;
@@ -52,11 +52,11 @@ pub fn proof_letters(number: u16) -> [u8; 4] {
 
 /// Bytes received since the last request.
 #[derive(Debug, Default)]
-pub struct Heard {
+pub struct ReceivedBytes {
     bytes: Vec<u8>,
 }
 
-impl Heard {
+impl ReceivedBytes {
     pub fn feed(&mut self, bytes: &[u8]) {
         self.bytes.extend_from_slice(bytes);
         self.bytes.drain(..self.bytes.len().saturating_sub(HEARD_BYTES_MAX));
@@ -93,13 +93,13 @@ impl StateBytes {
         self.printer & DRAWER_PIN_HIGH != 0
     }
 
-    pub fn paper(self) -> Paper {
+    pub fn paper(self) -> PaperLevel {
         if self.paper & PAPER_END != 0 || self.offline_cause & CAUSE_PAPER != 0 {
-            Paper::Out
+            PaperLevel::Out
         } else if self.paper & PAPER_NEAR_END != 0 {
-            Paper::NearEnd
+            PaperLevel::NearEnd
         } else {
-            Paper::There
+            PaperLevel::There
         }
     }
 

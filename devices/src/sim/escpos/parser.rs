@@ -4,7 +4,7 @@
 pub(super) const COMMAND_BYTES_MAX: usize = 5 + 0xFFFF;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Command<'a> {
+pub(super) enum EscposCommand<'a> {
     /// One printable byte in the chosen code page.
     Text(u8),
     LineFeed,
@@ -40,73 +40,73 @@ pub(super) enum Command<'a> {
 }
 
 /// The first command and its length, or nothing until more bytes are there.
-pub(super) fn next(bytes: &[u8]) -> Option<(Command<'_>, usize)> {
+pub(super) fn next(bytes: &[u8]) -> Option<(EscposCommand<'_>, usize)> {
     let at = |index: usize| bytes.get(index).copied();
-    let ignored = |length: usize| (bytes.len() >= length).then_some((Command::Ignored, length));
+    let ignored = |length: usize| (bytes.len() >= length).then_some((EscposCommand::Ignored, length));
     match at(0)? {
-        0x0A => Some((Command::LineFeed, 1)),
+        0x0A => Some((EscposCommand::LineFeed, 1)),
         0x10 => match at(1)? {
-            0x04 => Some((Command::State(at(2)?), 3)),
+            0x04 => Some((EscposCommand::State(at(2)?), 3)),
             0x05 => ignored(3),
-            0x14 => at(4).map(|_| (if at(2) == Some(1) { Command::PulseNow } else { Command::Ignored }, 5)),
+            0x14 => at(4).map(|_| (if at(2) == Some(1) { EscposCommand::PulseNow } else { EscposCommand::Ignored }, 5)),
             _ => ignored(1),
         },
         0x1B => match at(1)? {
-            0x40 => Some((Command::Initialise, 2)),
-            0x74 => Some((Command::CodePage(at(2)?), 3)),
-            0x64 => Some((Command::Feed(at(2)?), 3)),
-            0x21 => Some((Command::Width(1 + (at(2)? >> 5 & 1)), 3)),
+            0x40 => Some((EscposCommand::Initialise, 2)),
+            0x74 => Some((EscposCommand::CodePage(at(2)?), 3)),
+            0x64 => Some((EscposCommand::Feed(at(2)?), 3)),
+            0x21 => Some((EscposCommand::Width(1 + (at(2)? >> 5 & 1)), 3)),
             0x32 => ignored(2),
             0x24 | 0x5C | 0x63 | 0x42 => ignored(4),
-            0x70 => at(4).map(|_| (Command::Pulse, 5)),
+            0x70 => at(4).map(|_| (EscposCommand::Pulse, 5)),
             0x61 | 0x45 | 0x2D | 0x4D | 0x7B | 0x56 | 0x33 | 0x4A | 0x52 | 0x3D => ignored(3),
             _ => ignored(2),
         },
         0x1C => match at(1)? {
-            0x2E => Some((Command::Kanji(false), 2)),
-            0x26 => Some((Command::Kanji(true), 2)),
+            0x2E => Some((EscposCommand::Kanji(false), 2)),
+            0x26 => Some((EscposCommand::Kanji(true), 2)),
             _ => ignored(2),
         },
         0x1D => match at(1)? {
-            0x21 => Some((Command::Width(1 + (at(2)? >> 4 & 7)), 3)),
+            0x21 => Some((EscposCommand::Width(1 + (at(2)? >> 4 & 7)), 3)),
             0x56 => match at(2)? {
-                0x41 | 0x42 => at(3).map(|_| (Command::Cut, 4)),
-                _ => Some((Command::Cut, 3)),
+                0x41 | 0x42 => at(3).map(|_| (EscposCommand::Cut, 4)),
+                _ => Some((EscposCommand::Cut, 3)),
             },
             0x28 => {
                 let length = usize::from(u16::from_le_bytes([at(3)?, at(4)?]));
                 let data = bytes.get(5..5 + length)?;
                 let command = match (at(2)?, data) {
-                    (0x6B, [0x31, function, data @ ..]) => Command::Qr(*function, data),
-                    (0x48, [0x30, 0x30, a, b, c, d]) => Command::Proof([*a, *b, *c, *d]),
-                    _ => Command::Ignored,
+                    (0x6B, [0x31, function, data @ ..]) => EscposCommand::Qr(*function, data),
+                    (0x48, [0x30, 0x30, a, b, c, d]) => EscposCommand::Proof([*a, *b, *c, *d]),
+                    _ => EscposCommand::Ignored,
                 };
                 Some((command, 5 + length))
             }
             0x6B => match at(2)? {
                 0..=6 => {
                     let length = bytes[3..].iter().position(|byte| *byte == 0)?;
-                    Some((Command::Barcode(&bytes[3..3 + length]), 4 + length))
+                    Some((EscposCommand::Barcode(&bytes[3..3 + length]), 4 + length))
                 }
                 _ => {
                     let end = 4 + usize::from(at(3)?);
-                    Some((Command::Barcode(bytes.get(4..end)?), end))
+                    Some((EscposCommand::Barcode(bytes.get(4..end)?), end))
                 }
             },
             0x76 => {
                 let columns = usize::from(u16::from_le_bytes([at(4)?, at(5)?]));
                 let rows = usize::from(u16::from_le_bytes([at(6)?, at(7)?]));
                 let length = 8 + columns * rows;
-                (bytes.len() >= length).then_some((Command::Picture { columns, rows }, length))
+                (bytes.len() >= length).then_some((EscposCommand::Picture { columns, rows }, length))
             }
-            0x72 => Some((Command::Printed(at(2)?), 3)),
-            0x49 => Some((Command::Identity(at(2)?), 3)),
-            0x61 => Some((Command::AutoState(at(2)?), 3)),
+            0x72 => Some((EscposCommand::Printed(at(2)?), 3)),
+            0x49 => Some((EscposCommand::Identity(at(2)?), 3)),
+            0x61 => Some((EscposCommand::AutoState(at(2)?), 3)),
             0x4C | 0x57 => ignored(4),
             0x42 | 0x48 | 0x66 | 0x68 | 0x77 => ignored(3),
             _ => ignored(2),
         },
-        text @ 0x20.. => Some((Command::Text(text), 1)),
+        text @ 0x20.. => Some((EscposCommand::Text(text), 1)),
         _ => ignored(1),
     }
 }

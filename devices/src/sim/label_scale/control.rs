@@ -4,9 +4,9 @@ use domain::quantity::Quantity;
 use serde_json::{Value, json};
 
 use super::LabelScaleHandle;
-use crate::sim::control::{Controlled, set, set_fault};
+use crate::sim::control::{Controllable, set, set_fault};
 
-impl Controlled for LabelScaleHandle {
+impl Controllable for LabelScaleHandle {
     const WORDS: &'static str = "fault WORD, busy, free, select PLU, items, labels, totals, weigh PLU QUANTITY or cut";
 
     const SHOWN: &'static [&'static str] = &["items", "labels", "totals"];

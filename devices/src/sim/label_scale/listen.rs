@@ -6,40 +6,40 @@ use std::net::SocketAddr;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::UdpSocket;
 
-use super::{LabelScaleHandle, Talk};
-use crate::label_scale::Wire;
+use super::{HostConnection, LabelScaleHandle};
+use crate::label_scale::ScaleTransport;
 use crate::port::{BytePort, Connector, PortAddress};
-use crate::sim::listen::{self, Emulated, Listening};
+use crate::sim::listen::{self, DeviceListener, Emulated};
 
 /// One read takes the longest datagram of any protocol.
 const READ_BYTES: usize = 4096;
 
 impl LabelScaleHandle {
     /// Opens a new link in memory each time, framed as on `wire`. Must be used inside a runtime.
-    pub fn connector(&self, wire: Wire) -> Connector {
+    pub fn connector(&self, wire: ScaleTransport) -> Connector {
         listen::connector(&self.over(wire))
     }
 
-    pub async fn listen_udp(&self, address: SocketAddr) -> io::Result<Listening> {
+    pub async fn listen_udp(&self, address: SocketAddr) -> io::Result<DeviceListener> {
         let socket = UdpSocket::bind(address).await?;
         let bound = socket.local_addr()?;
         let task = tokio::spawn(answer_datagrams(self.clone(), socket)).abort_handle();
-        Ok(Listening::new(PortAddress::Udp { host: bound.ip().to_string(), port: bound.port() }, task))
+        Ok(DeviceListener::new(PortAddress::Udp { host: bound.ip().to_string(), port: bound.port() }, task))
     }
 }
 
 impl Emulated for LabelScaleHandle {
-    fn over(&self, wire: Wire) -> LabelScaleHandle {
+    fn over(&self, wire: ScaleTransport) -> LabelScaleHandle {
         LabelScaleHandle { wire, ..self.clone() }
     }
 
-    async fn listen_datagrams(&self, address: SocketAddr) -> io::Result<Option<Listening>> {
+    async fn listen_datagrams(&self, address: SocketAddr) -> io::Result<Option<DeviceListener>> {
         self.listen_udp(address).await.map(Some)
     }
 
     async fn serve(&self, mut port: impl BytePort + 'static) {
         let mut cut = self.shared.cut.subscribe();
-        let mut talk = Talk::new(self.wire, None);
+        let mut root_client = HostConnection::new(self.wire, None);
         let mut bytes = [0; READ_BYTES];
         let mut out = Vec::new();
         loop {
@@ -52,7 +52,7 @@ impl Emulated for LabelScaleHandle {
                     _ => return,
                 },
             };
-            let delay = self.feed(&mut talk, &bytes[..count], &mut out);
+            let delay = self.feed(&mut root_client, &bytes[..count], &mut out);
             if out.is_empty() {
                 continue;
             }
@@ -83,8 +83,8 @@ async fn answer_datagrams(scale: LabelScaleHandle, socket: UdpSocket) {
                 return;
             }
         };
-        let mut talk = Talk::new(Wire::Datagram, Some(peer));
-        let delay = scale.feed(&mut talk, &bytes[..count], &mut out);
+        let mut root_client = HostConnection::new(ScaleTransport::Datagram, Some(peer));
+        let delay = scale.feed(&mut root_client, &bytes[..count], &mut out);
         if out.is_empty() {
             continue;
         }

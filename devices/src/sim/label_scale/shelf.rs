@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::label_scale::picture::{self, PrintedLabel};
 use crate::label_scale::{BarcodeValue, ScaleItem, ScaleTotal};
-use crate::sim::fault::Fault;
+use crate::sim::fault::InjectedFault;
 
 /// Printed labels that are remembered.
 const LABELS_MAX: usize = 10_000;
@@ -44,7 +44,7 @@ impl Default for LabelScaleSettings {
 
 /// A printed label.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Label {
+pub struct EmulatedLabel {
     pub number: u32,
     /// The article at the time of printing.
     pub item: ScaleItem,
@@ -57,9 +57,9 @@ pub struct Label {
     pub barcode: String,
 }
 
-impl Label {
+impl EmulatedLabel {
     pub fn svg(&self, shop: &str) -> String {
-        let Label { item, quantity, packed, barcode, .. } = self;
+        let EmulatedLabel { item, quantity, packed, barcode, .. } = self;
         picture::svg(&PrintedLabel {
             item,
             quantity: *quantity,
@@ -84,9 +84,9 @@ pub enum NotWeighed {
 }
 
 #[derive(Debug)]
-pub(crate) struct Shelf {
+pub(crate) struct ScaleModel {
     pub(crate) settings: LabelScaleSettings,
-    pub(crate) fault: Fault,
+    pub(crate) fault: InjectedFault,
     /// Somebody is in the menu.
     pub(crate) is_busy: bool,
     /// The article that is being weighed: it cannot be changed meanwhile.
@@ -101,17 +101,17 @@ pub(crate) struct Shelf {
     pub(crate) grams: i16,
     pub(crate) totals: BTreeMap<u32, ScaleTotal>,
     pub(crate) hot_keys: BTreeMap<u16, u32>,
-    pub(crate) labels: VecDeque<Label>,
+    pub(crate) labels: VecDeque<EmulatedLabel>,
     pub(crate) label_number: u32,
     /// The command that was just run has changed the memory.
     pub(crate) committed: bool,
 }
 
-impl Shelf {
-    pub(crate) fn new(settings: LabelScaleSettings) -> Shelf {
-        Shelf {
+impl ScaleModel {
+    pub(crate) fn new(settings: LabelScaleSettings) -> ScaleModel {
+        ScaleModel {
             settings,
-            fault: Fault::None,
+            fault: InjectedFault::None,
             is_busy: false,
             selected: None,
             heard: 0,
@@ -150,8 +150,8 @@ impl Shelf {
         item: ScaleItem,
         quantity: Quantity,
         value: BarcodeValue,
-    ) -> Result<Label, NotWeighed> {
-        if self.fault == Fault::PaperOut {
+    ) -> Result<EmulatedLabel, NotWeighed> {
+        if self.fault == InjectedFault::PaperOut {
             return Err(NotWeighed::NoPaper);
         }
         let barcode = picture::barcode(&item, quantity, value).ok_or(NotWeighed::Quantity)?;
@@ -168,7 +168,7 @@ impl Shelf {
         total.sum = total.sum.map(|before| before + sum);
         total.labels += 1;
         let sell_by = picture::sell_by(&item, packed.date());
-        let label = Label { number: self.label_number, item, quantity, sum, packed, sell_by, barcode };
+        let label = EmulatedLabel { number: self.label_number, item, quantity, sum, packed, sell_by, barcode };
         if self.labels.len() == LABELS_MAX {
             self.labels.pop_front();
         }

@@ -9,16 +9,16 @@ use chrono::{Local, TimeDelta};
 use serde_json::{Value, json};
 use tokio::sync::watch;
 
-use super::memory::{Memory, StoredDocument};
+use super::memory::{RegisterMemory, StoredDocument};
 use super::{CashRegister, EmulatorSettings};
 use crate::port::Connector;
-use crate::sim::control::{Controlled, set, set_fault};
-use crate::sim::fault::Fault;
+use crate::sim::control::{Controllable, set, set_fault};
+use crate::sim::fault::InjectedFault;
 use crate::sim::journal;
 use crate::sim::listen::{self, Emulated};
 
 /// The protocol front end of a [`CashRegister`].
-pub trait Speech: Send + 'static {
+pub trait RegisterFrontEnd: Send + 'static {
     /// Its control port commands, as help text.
     const WORDS: &'static str;
     /// The faults that it can simulate.
@@ -62,31 +62,32 @@ impl<S> Clone for RegistrarHandle<S> {
     }
 }
 
-impl<S: Speech> RegistrarHandle<S> {
+impl<S: RegisterFrontEnd> RegistrarHandle<S> {
     pub fn new(settings: EmulatorSettings) -> RegistrarHandle<S> {
-        RegistrarHandle::start(settings, Memory::default(), None)
+        RegistrarHandle::start(settings, RegisterMemory::default(), None)
     }
 
     /// A device that remembers its documents in a file, one event per line.
     pub fn with_memory(settings: EmulatorSettings, path: &Path) -> io::Result<RegistrarHandle<S>> {
-        let mut memory = Memory::default();
+        let mut memory = RegisterMemory::default();
         let file = journal::restore(path, |event| memory.apply(event))?;
         Ok(RegistrarHandle::start(settings, memory, Some(file)))
     }
 
-    fn start(settings: EmulatorSettings, memory: Memory, file: Option<File>) -> RegistrarHandle<S> {
+    fn start(settings: EmulatorSettings, memory: RegisterMemory, file: Option<File>) -> RegistrarHandle<S> {
         let stored = watch::Sender::new(memory.documents.len());
         let speech = S::new(CashRegister::new(settings, memory, file.is_some()));
         let device = Mutex::new(Device { speech, file });
-        let (held, cut) = (watch::Sender::new(false), watch::Sender::new(0));
+        let held = watch::Sender::new(false);
+        let cut = watch::Sender::new(0);
         RegistrarHandle { shared: Arc::new(Shared { device, held, stored, cut }) }
     }
 
-    pub fn set_fault(&self, fault: Fault) {
+    pub fn set_fault(&self, fault: InjectedFault) {
         self.with(|speech| speech.register().fault = fault);
     }
 
-    pub fn fault(&self) -> Fault {
+    pub fn fault(&self) -> InjectedFault {
         self.with(|speech| speech.register().fault)
     }
 
@@ -170,7 +171,7 @@ impl<S: Speech> RegistrarHandle<S> {
     }
 }
 
-impl<S: Speech> Controlled for RegistrarHandle<S> {
+impl<S: RegisterFrontEnd> Controllable for RegistrarHandle<S> {
     const WORDS: &'static str = S::WORDS;
     const SHOWN: &'static [&'static str] = &["printed", "documents"];
     const FAULTS: &'static [&'static str] = S::FAULTS;

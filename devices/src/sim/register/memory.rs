@@ -1,6 +1,6 @@
 //! What a simulated registrar remembers across a restart: documents, registers and the cash drawer.
 //!
-//! Every change is an [`Event`]; the memory is the sum of its events, so a file of events restores it exactly.
+//! Every change is an [`RegisterEvent`]; the memory is the sum of its events, so a file of events restores it exactly.
 
 use chrono::NaiveDateTime;
 use domain::money::Money;
@@ -17,37 +17,37 @@ const DEPARTMENTS: usize = 16;
 
 /// The four operations, in the order of the registers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Operation {
+pub enum RegisterOperation {
     Sale,
     Buy,
     SaleReturn,
     BuyReturn,
 }
 
-impl Operation {
-    pub(crate) const ALL: [Operation; 4] =
-        [Operation::Sale, Operation::Buy, Operation::SaleReturn, Operation::BuyReturn];
+impl RegisterOperation {
+    pub(crate) const ALL: [RegisterOperation; 4] =
+        [RegisterOperation::Sale, RegisterOperation::Buy, RegisterOperation::SaleReturn, RegisterOperation::BuyReturn];
 
     /// Its value of tag 1054.
     pub(crate) fn tag(self) -> u8 {
         match self {
-            Operation::Sale => 1,
-            Operation::SaleReturn => 2,
-            Operation::Buy => 3,
-            Operation::BuyReturn => 4,
+            RegisterOperation::Sale => 1,
+            RegisterOperation::SaleReturn => 2,
+            RegisterOperation::Buy => 3,
+            RegisterOperation::BuyReturn => 4,
         }
     }
 
     /// Whether cash goes into the drawer.
     pub(crate) fn brings_cash(self) -> bool {
-        matches!(self, Operation::Sale | Operation::BuyReturn)
+        matches!(self, RegisterOperation::Sale | RegisterOperation::BuyReturn)
     }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum StoredKind {
     OpenShift,
-    Receipt(Operation),
+    Receipt(RegisterOperation),
     CloseShift,
 }
 
@@ -84,16 +84,16 @@ pub struct StoredDocument {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum Event {
+pub(crate) enum RegisterEvent {
     Stored(Box<StoredDocument>),
     CashIn(Money),
     CashOut(Money),
-    Cancelled { operation: Operation, total: Money },
+    Cancelled { operation: RegisterOperation, total: Money },
 }
 
 /// Totals that are reset when the shift closes.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct ShiftTotals {
+pub(crate) struct RegisterTotals {
     pub(crate) opened_at: Option<NaiveDateTime>,
     pub(crate) payments: [[Money; 4]; PAYMENT_TYPES],
     pub(crate) turnover: [[Money; 4]; TAX_GROUPS],
@@ -106,10 +106,10 @@ pub(crate) struct ShiftTotals {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Memory {
+pub(crate) struct RegisterMemory {
     pub(crate) documents: Vec<StoredDocument>,
     pub(crate) shift: u16,
-    pub(crate) totals: ShiftTotals,
+    pub(crate) totals: RegisterTotals,
     pub(crate) cash: Money,
     pub(crate) sold_ever: Money,
     /// Counters that are never reset: receipts by operation, and all printed documents.
@@ -117,7 +117,7 @@ pub(crate) struct Memory {
     pub(crate) running: u16,
 }
 
-impl Memory {
+impl RegisterMemory {
     pub(crate) fn is_shift_open(&self) -> bool {
         self.totals.opened_at.is_some()
     }
@@ -130,20 +130,20 @@ impl Memory {
         self.documents.get(usize::try_from(number).ok()?.checked_sub(1)?)
     }
 
-    pub(crate) fn apply(&mut self, event: Event) {
+    pub(crate) fn apply(&mut self, event: RegisterEvent) {
         match event {
-            Event::Stored(document) => self.store(*document),
-            Event::CashIn(amount) => {
+            RegisterEvent::Stored(document) => self.store(*document),
+            RegisterEvent::CashIn(amount) => {
                 self.cash += amount;
                 self.totals.cash_in += amount;
                 self.running = self.running.wrapping_add(1);
             }
-            Event::CashOut(amount) => {
+            RegisterEvent::CashOut(amount) => {
                 self.cash -= amount;
                 self.totals.cash_out += amount;
                 self.running = self.running.wrapping_add(1);
             }
-            Event::Cancelled { operation, total } => {
+            RegisterEvent::Cancelled { operation, total } => {
                 self.totals.cancelled[operation as usize] += total;
                 self.running = self.running.wrapping_add(1);
             }
@@ -154,9 +154,9 @@ impl Memory {
         match document.kind {
             StoredKind::OpenShift => {
                 self.shift = document.shift;
-                self.totals = ShiftTotals { opened_at: Some(document.at), ..ShiftTotals::default() };
+                self.totals = RegisterTotals { opened_at: Some(document.at), ..RegisterTotals::default() };
             }
-            StoredKind::CloseShift => self.totals = ShiftTotals::default(),
+            StoredKind::CloseShift => self.totals = RegisterTotals::default(),
             StoredKind::Receipt(operation) => self.count(operation, &document),
         }
         self.documents.push(document);
@@ -165,7 +165,7 @@ impl Memory {
         }
     }
 
-    fn count(&mut self, operation: Operation, document: &StoredDocument) {
+    fn count(&mut self, operation: RegisterOperation, document: &StoredDocument) {
         let place = operation as usize;
         for (sums, paid) in self.totals.payments.iter_mut().zip(document.payments) {
             sums[place] += paid;
@@ -186,7 +186,7 @@ impl Memory {
         } else {
             self.cash -= cash;
         }
-        if operation == Operation::Sale {
+        if operation == RegisterOperation::Sale {
             self.sold_ever += document.total;
         }
     }

@@ -4,7 +4,7 @@ use domain::money::Money;
 use encoding_rs::IBM866;
 
 use super::TerminalSettings;
-use super::ledger::{Ledger, Operation};
+use super::ledger::{BankLedger, BankOperation};
 use crate::terminal::zvt::codec::{self, Packet};
 use crate::terminal::zvt::{fields, report};
 use crate::terminal::{TerminalOperation, TerminalTotals};
@@ -21,7 +21,7 @@ const LAST_LINE: u8 = 0x80;
 /// Card brands in the daily totals. This terminal counts all cards under the last one, "other".
 const BRANDS: usize = 7;
 
-pub(super) fn status(operation: &Operation, settings: &TerminalSettings) -> Packet {
+pub(super) fn status(operation: &BankOperation, settings: &TerminalSettings) -> Packet {
     let mut data = Vec::with_capacity(96);
     fields::put(fields::RESULT, &[operation.result], &mut data);
     put_amount(operation.amount, &mut data);
@@ -49,7 +49,7 @@ pub(super) fn status(operation: &Operation, settings: &TerminalSettings) -> Pack
     Packet::new(codec::STATUS_INFORMATION, data)
 }
 
-pub(super) fn slip(operation: &Operation, terminal: &str) -> Vec<String> {
+pub(super) fn slip(operation: &BankOperation, terminal: &str) -> Vec<String> {
     let title = match operation.operation {
         TerminalOperation::Sale => "ОПЛАТА",
         TerminalOperation::Refund => "ВОЗВРАТ",
@@ -94,7 +94,7 @@ pub(super) fn print(lines: &[String], as_block: bool) -> Vec<Packet> {
 }
 
 /// Sums of the open day.
-pub(super) fn totals(ledger: &Ledger, settings: &TerminalSettings) -> Packet {
+pub(super) fn totals(ledger: &BankLedger, settings: &TerminalSettings) -> Packet {
     let totals = ledger.totals();
     let mut data = Vec::with_capacity(128);
     fields::put(fields::RESULT, &[0], &mut data);

@@ -3,9 +3,9 @@
 use serde_json::{Value, json};
 
 use super::TerminalHandle;
-use crate::sim::control::{Controlled, set_fault};
+use crate::sim::control::{Controllable, set_fault};
 
-impl Controlled for TerminalHandle {
+impl Controllable for TerminalHandle {
     const WORDS: &'static str = "fault WORD, charges, totals or cut";
 
     const SHOWN: &'static [&'static str] = &["charges", "totals"];

@@ -1,6 +1,6 @@
 //! The bank's records for the simulated terminal: approved operations and the open day.
 //!
-//! Every change is an [`Event`]; the ledger is the sum of its events, so a file of events restores it exactly. Pure.
+//! Every change is an [`BankEvent`]; the ledger is the sum of its events, so a file of events restores it exactly. Pure.
 
 use chrono::NaiveDateTime;
 use domain::money::Money;
@@ -29,7 +29,7 @@ pub struct Charge {
 
 /// The last operation, approved or not.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Operation {
+pub(super) struct BankOperation {
     pub(super) operation: TerminalOperation,
     pub(super) amount: Money,
     pub(super) receipt: u16,
@@ -44,14 +44,14 @@ pub(super) struct Operation {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Event {
-    Done(Operation),
+pub(super) enum BankEvent {
+    Done(BankOperation),
     DayClosed,
 }
 
 /// What the till asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Order {
+pub(super) struct BankRequest {
     pub(super) operation: TerminalOperation,
     /// `None` for a reversal, which takes the amount of the original payment.
     pub(super) amount: Option<Money>,
@@ -59,25 +59,25 @@ pub(super) struct Order {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Ledger {
-    operations: Vec<Operation>,
+pub(super) struct BankLedger {
+    operations: Vec<BankOperation>,
     charges: Vec<Charge>,
     /// Charges before this belong to closed days.
     day: usize,
-    last: Option<Operation>,
+    last: Option<BankOperation>,
 }
 
-impl Ledger {
+impl BankLedger {
     pub(super) fn charges(&self) -> &[Charge] {
         &self.charges
     }
 
-    pub(super) fn last(&self) -> Option<&Operation> {
+    pub(super) fn last(&self) -> Option<&BankOperation> {
         self.last.as_ref()
     }
 
     /// Number the order and decide its result, without recording it.
-    pub(super) fn prepare(&self, order: Order, declined: Option<u8>, at: NaiveDateTime) -> Operation {
+    pub(super) fn prepare(&self, order: BankRequest, declined: Option<u8>, at: NaiveDateTime) -> BankOperation {
         let (receipt, trace) = match &self.last {
             Some(last) => (last.receipt % RECEIPT_MAX + 1, last.trace % TRACE_MAX + 1),
             None => (1, 1),
@@ -91,10 +91,10 @@ impl Ledger {
         };
         // Any six digits do; these differ from the trace number, so that nobody mixes them up.
         let authorisation = format!("{:06}", (trace.wrapping_mul(7_919) + 104_729) % 1_000_000);
-        Operation { operation: order.operation, amount, receipt, trace, of, result, authorisation, at }
+        BankOperation { operation: order.operation, amount, receipt, trace, of, result, authorisation, at }
     }
 
-    fn allow(&self, order: Order, payment: Option<usize>, amount: Money) -> Result<(), u8> {
+    fn allow(&self, order: BankRequest, payment: Option<usize>, amount: Money) -> Result<(), u8> {
         if self.charges.len() >= CHARGES_MAX {
             return Err(errors::TURNOVER_FULL);
         }
@@ -152,10 +152,10 @@ impl Ledger {
         (of_day.first().map_or(0, |first| first.receipt), of_day.last().map_or(0, |last| last.receipt))
     }
 
-    pub(super) fn apply(&mut self, event: Event) {
+    pub(super) fn apply(&mut self, event: BankEvent) {
         match event {
-            Event::DayClosed => self.day = self.charges.len(),
-            Event::Done(operation) => {
+            BankEvent::DayClosed => self.day = self.charges.len(),
+            BankEvent::Done(operation) => {
                 self.last = Some(operation.clone());
                 if operation.result == 0 {
                     self.book(operation);
@@ -164,7 +164,7 @@ impl Ledger {
         }
     }
 
-    fn book(&mut self, operation: Operation) {
+    fn book(&mut self, operation: BankOperation) {
         if operation.operation == TerminalOperation::Reverse
             && let Some(place) = operation.of.and_then(|(receipt, _)| self.payment(receipt))
         {

@@ -10,10 +10,10 @@ use chrono::NaiveDateTime;
 
 use super::TerminalSettings;
 use super::answer;
-use super::ledger::{Event, Ledger, Order};
-use crate::sim::fault::Fault;
+use super::ledger::{BankEvent, BankLedger, BankRequest};
+use crate::sim::fault::InjectedFault;
 use crate::terminal::TerminalOperation;
-use crate::terminal::zvt::codec::{self, Decoder, Packet};
+use crate::terminal::zvt::codec::{self, Packet, PacketDecoder};
 use crate::terminal::zvt::{errors, fields};
 
 /// Intermediate status: insert the card; wait for the bank.
@@ -29,7 +29,7 @@ const SERVICE_NO_PRINT: u8 = 0x02;
 const PASSWORD_BYTES: usize = 3;
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Now {
+pub(super) struct TerminalTime {
     /// For slips.
     pub(super) clock: NaiveDateTime,
     /// For delays.
@@ -40,7 +40,7 @@ pub(super) struct Now {
 #[derive(Debug)]
 pub(super) struct Conversation {
     id: u64,
-    pub(super) decoder: Decoder,
+    pub(super) decoder: PacketDecoder,
     registered: bool,
     intermediate: bool,
     /// Packets to send. The first has been sent and awaits its acknowledgement.
@@ -54,36 +54,44 @@ impl Conversation {
 }
 
 #[derive(Debug)]
-struct Work {
+struct PendingRequest {
     conversation: u64,
-    order: Order,
+    order: BankRequest,
     /// `None` if the customer never presents a card.
     due: Option<Instant>,
 }
 
 #[derive(Debug)]
-pub(super) struct Machine {
+pub(super) struct TerminalMachine {
     settings: TerminalSettings,
-    pub(super) ledger: Ledger,
-    pub(super) fault: Fault,
-    work: Option<Work>,
+    pub(super) ledger: BankLedger,
+    pub(super) fault: InjectedFault,
+    work: Option<PendingRequest>,
     /// A till has said that it alone closes the day.
     is_controlled: bool,
     /// The result of the operation, and the id of the conversation that requested it.
     finished: Option<(u64, Vec<Packet>)>,
     /// Events that the memory file does not have yet.
-    pub(super) unsaved: Vec<Event>,
+    pub(super) unsaved: Vec<BankEvent>,
 }
 
-impl Machine {
-    pub(super) fn new(settings: TerminalSettings, ledger: Ledger) -> Machine {
-        let fault = Fault::None;
-        Machine { settings, ledger, fault, work: None, is_controlled: false, finished: None, unsaved: Vec::new() }
+impl TerminalMachine {
+    pub(super) fn new(settings: TerminalSettings, ledger: BankLedger) -> TerminalMachine {
+        let fault = InjectedFault::None;
+        TerminalMachine {
+            settings,
+            ledger,
+            fault,
+            work: None,
+            is_controlled: false,
+            finished: None,
+            unsaved: Vec::new(),
+        }
     }
 
     /// Process input and append the immediate reply.
-    pub(super) fn feed(&mut self, conversation: &mut Conversation, bytes: &[u8], now: Now, out: &mut Vec<u8>) {
-        if self.fault == Fault::Offline {
+    pub(super) fn feed(&mut self, conversation: &mut Conversation, bytes: &[u8], now: TerminalTime, out: &mut Vec<u8>) {
+        if self.fault == InjectedFault::Offline {
             conversation.decoder.clear();
             return;
         }
@@ -112,18 +120,18 @@ impl Machine {
     }
 
     /// Finish the operation if it is due, and send its result if this connection requested it.
-    pub(super) fn tick(&mut self, conversation: &mut Conversation, now: Now, out: &mut Vec<u8>) {
+    pub(super) fn tick(&mut self, conversation: &mut Conversation, now: TerminalTime, out: &mut Vec<u8>) {
         self.finish_due(now);
         if let Some((_, packets)) = self.finished.take_if(|(id, _)| *id == conversation.id)
-            && self.fault != Fault::Offline
+            && self.fault != InjectedFault::Offline
         {
             say(conversation, packets, out);
         }
     }
 
     /// Finish the operation if it is due, even with no till connected.
-    pub(super) fn finish_due(&mut self, now: Now) {
-        let is_due = |work: &mut Work| work.due.is_some_and(|due| due <= now.instant);
+    pub(super) fn finish_due(&mut self, now: TerminalTime) {
+        let is_due = |work: &mut PendingRequest| work.due.is_some_and(|due| due <= now.instant);
         if let Some(work) = self.work.take_if(is_due) {
             let packets = self.perform(work.order, now);
             self.finished = Some((work.conversation, packets));
@@ -133,7 +141,7 @@ impl Machine {
     /// Close the day from the terminal's keypad. False if only the till may do that.
     pub(super) fn close_day(&mut self) -> bool {
         if !self.is_controlled {
-            self.keep(Event::DayClosed);
+            self.keep(BankEvent::DayClosed);
         }
         !self.is_controlled
     }
@@ -142,7 +150,7 @@ impl Machine {
         self.work.is_some()
     }
 
-    /// When [`Machine::tick`] has something to do.
+    /// When [`TerminalMachine::tick`] has something to do.
     pub(super) fn due(&self) -> Option<Instant> {
         self.work.as_ref().and_then(|work| work.due)
     }
@@ -155,7 +163,7 @@ impl Machine {
         }
     }
 
-    fn obey(&mut self, conversation: &mut Conversation, packet: &Packet, now: Now, out: &mut Vec<u8>) {
+    fn obey(&mut self, conversation: &mut Conversation, packet: &Packet, now: TerminalTime, out: &mut Vec<u8>) {
         let Some(order) = read_order(packet, self.settings.currency) else {
             return self.answer(conversation, packet, out);
         };
@@ -167,23 +175,23 @@ impl Machine {
     }
 
     /// Start a payment, refund or reversal.
-    fn begin(&mut self, conversation: &mut Conversation, order: Order, now: Now, out: &mut Vec<u8>) {
+    fn begin(&mut self, conversation: &mut Conversation, order: BankRequest, now: TerminalTime, out: &mut Vec<u8>) {
         let mut packets = Vec::new();
         if conversation.intermediate {
             packets.push(Packet::new(codec::INTERMEDIATE_STATUS, vec![INSERT_CARD]));
         }
         let due = match self.fault {
-            Fault::NoAnswer => {
-                self.fault = Fault::None;
+            InjectedFault::NoAnswer => {
+                self.fault = InjectedFault::None;
                 return Packet::ack().encode(out);
             }
-            Fault::NoAnswerAfterCommit => {
-                self.fault = Fault::None;
+            InjectedFault::NoAnswerAfterCommit => {
+                self.fault = InjectedFault::None;
                 self.perform(order, now);
                 return Packet::ack().encode(out);
             }
-            Fault::Hang => None,
-            Fault::Slow(delay) => Some(now.instant + delay),
+            InjectedFault::Hang => None,
+            InjectedFault::Slow(delay) => Some(now.instant + delay),
             _ => {
                 if conversation.intermediate {
                     packets.push(Packet::new(codec::INTERMEDIATE_STATUS, vec![PLEASE_WAIT]));
@@ -192,23 +200,23 @@ impl Machine {
                 return acknowledge(conversation, packets, out);
             }
         };
-        self.work = Some(Work { conversation: conversation.id, order, due });
+        self.work = Some(PendingRequest { conversation: conversation.id, order, due });
         acknowledge(conversation, packets, out);
     }
 
     /// Authorise and record the order, and return the packets that report it.
-    fn perform(&mut self, order: Order, now: Now) -> Vec<Packet> {
-        let declined = if let Fault::Refuse(code) = self.fault { Some(code) } else { None };
+    fn perform(&mut self, order: BankRequest, now: TerminalTime) -> Vec<Packet> {
+        let declined = if let InjectedFault::Refuse(code) = self.fault { Some(code) } else { None };
         let operation = self.ledger.prepare(order, declined, now.clock);
         let mut packets = vec![answer::status(&operation, &self.settings)];
         let lines = answer::slip(&operation, &self.settings.terminal);
         packets.extend(answer::print(&lines, self.settings.text_block));
         packets.push(if operation.result == 0 { completion() } else { abort(operation.result) });
-        self.keep(Event::Done(operation));
+        self.keep(BankEvent::Done(operation));
         packets
     }
 
-    fn keep(&mut self, event: Event) {
+    fn keep(&mut self, event: BankEvent) {
         self.ledger.apply(event.clone());
         self.unsaved.push(event);
     }
@@ -227,7 +235,7 @@ impl Machine {
             codec::TURNOVER_TOTALS => vec![answer::totals(&self.ledger, &self.settings), completion()],
             codec::END_OF_DAY => {
                 let closed = answer::totals(&self.ledger, &self.settings);
-                self.keep(Event::DayClosed);
+                self.keep(BankEvent::DayClosed);
                 vec![closed, completion()]
             }
             _ => return Packet::nack(errors::NOT_POSSIBLE).encode(out),
@@ -267,12 +275,12 @@ impl Machine {
     }
 }
 
-fn read_fields(data: &[u8], skip: usize) -> Option<Vec<fields::Field<'_>>> {
+fn read_fields(data: &[u8], skip: usize) -> Option<Vec<fields::PacketField<'_>>> {
     fields::parse(data.get(skip..)?).ok()
 }
 
 /// Parse a payment, refund or reversal into an order or an error code; `None` for any other command.
-fn read_order(packet: &Packet, own: u16) -> Option<Result<Order, u8>> {
+fn read_order(packet: &Packet, own: u16) -> Option<Result<BankRequest, u8>> {
     let (operation, skip) = match packet.control {
         codec::AUTHORISATION => (TerminalOperation::Sale, 0),
         codec::REFUND => (TerminalOperation::Refund, PASSWORD_BYTES),
@@ -295,7 +303,7 @@ fn read_order(packet: &Packet, own: u16) -> Option<Result<Order, u8>> {
         if has_amount == (operation == TerminalOperation::Reverse) {
             return Err(errors::PROTOCOL);
         }
-        Ok(Order { operation, amount, receipt: receipt.filter(|_| operation != TerminalOperation::Sale) })
+        Ok(BankRequest { operation, amount, receipt: receipt.filter(|_| operation != TerminalOperation::Sale) })
     };
     Some(read())
 }

@@ -3,7 +3,7 @@
 //! The length is one byte, or `FF low high` from 255 bytes on. The protocol has no start mark and no checksum, so the
 //! decoder takes only the control fields that it knows and skips every other byte: that resynchronises it after noise.
 
-use crate::frames::{Frames, Step};
+use crate::frames::{DecodeStep, FrameDecoder};
 
 /// The longest data that the length can express.
 pub const DATA_MAX: usize = 0xFFFF;
@@ -11,26 +11,26 @@ pub const DATA_MAX: usize = 0xFFFF;
 const LONG: u8 = 0xFF;
 
 /// The control field: class and instruction.
-pub type Control = [u8; 2];
+pub type ControlField = [u8; 2];
 
-pub const STATUS_ENQUIRY: Control = [0x05, 0x01];
-pub const REGISTRATION: Control = [0x06, 0x00];
-pub const AUTHORISATION: Control = [0x06, 0x01];
-pub const TURNOVER_TOTALS: Control = [0x06, 0x10];
-pub const REPEAT_RECEIPT: Control = [0x06, 0x20];
-pub const REVERSAL: Control = [0x06, 0x30];
-pub const REFUND: Control = [0x06, 0x31];
-pub const END_OF_DAY: Control = [0x06, 0x50];
+pub const STATUS_ENQUIRY: ControlField = [0x05, 0x01];
+pub const REGISTRATION: ControlField = [0x06, 0x00];
+pub const AUTHORISATION: ControlField = [0x06, 0x01];
+pub const TURNOVER_TOTALS: ControlField = [0x06, 0x10];
+pub const REPEAT_RECEIPT: ControlField = [0x06, 0x20];
+pub const REVERSAL: ControlField = [0x06, 0x30];
+pub const REFUND: ControlField = [0x06, 0x31];
+pub const END_OF_DAY: ControlField = [0x06, 0x50];
 /// The till's request to stop an operation.
-pub const ABORT_COMMAND: Control = [0x06, 0xB0];
-pub const STATUS_INFORMATION: Control = [0x04, 0x0F];
-pub const INTERMEDIATE_STATUS: Control = [0x04, 0xFF];
-pub const COMPLETION: Control = [0x06, 0x0F];
+pub const ABORT_COMMAND: ControlField = [0x06, 0xB0];
+pub const STATUS_INFORMATION: ControlField = [0x04, 0x0F];
+pub const INTERMEDIATE_STATUS: ControlField = [0x04, 0xFF];
+pub const COMPLETION: ControlField = [0x06, 0x0F];
 /// The terminal's report that an operation has failed.
-pub const ABORT: Control = [0x06, 0x1E];
-pub const PRINT_LINE: Control = [0x06, 0xD1];
-pub const PRINT_TEXT: Control = [0x06, 0xD3];
-pub const ACK: Control = [0x80, 0x00];
+pub const ABORT: ControlField = [0x06, 0x1E];
+pub const PRINT_LINE: ControlField = [0x06, 0xD1];
+pub const PRINT_TEXT: ControlField = [0x06, 0xD3];
+pub const ACK: ControlField = [0x80, 0x00];
 /// The class of a refusal; the instruction byte is the error, or says that the error is in the data.
 pub const NACK_CLASS: u8 = 0x84;
 pub const NACK_WITH_DATA: u8 = 0x1E;
@@ -45,13 +45,13 @@ const INSTRUCTIONS: [u8; 38] = [
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Packet {
-    pub control: Control,
+    pub control: ControlField,
     pub data: Vec<u8>,
 }
 
 impl Packet {
     /// Data is at most [`DATA_MAX`] bytes.
-    pub fn new(control: Control, data: Vec<u8>) -> Packet {
+    pub fn new(control: ControlField, data: Vec<u8>) -> Packet {
         Packet { control, data }
     }
 
@@ -86,18 +86,18 @@ impl Packet {
     }
 }
 
-pub type Decoder = Frames<Packet>;
+pub type PacketDecoder = FrameDecoder<Packet>;
 
-pub fn decoder() -> Decoder {
-    Frames::new(step)
+pub fn decoder() -> PacketDecoder {
+    FrameDecoder::new(step)
 }
 
-fn step(bytes: &[u8]) -> Step<Packet> {
-    let [class, rest @ ..] = bytes else { return Step::Wait };
+fn step(bytes: &[u8]) -> DecodeStep<Packet> {
+    let [class, rest @ ..] = bytes else { return DecodeStep::Wait };
     if !matches!(*class, 0x04 | 0x05 | 0x06 | 0x80 | NACK_CLASS) {
-        return Step::Skip(1);
+        return DecodeStep::Skip(1);
     }
-    let [instruction, rest @ ..] = rest else { return Step::Wait };
+    let [instruction, rest @ ..] = rest else { return DecodeStep::Wait };
     let known = match *class {
         0x04 => matches!(instruction, 0x01 | 0x0D | 0x0E | 0x0F | 0xFF),
         0x05 => *instruction == 0x01,
@@ -107,10 +107,10 @@ fn step(bytes: &[u8]) -> Step<Packet> {
         _ => matches!(*instruction, 0x00 | NACK_WITH_DATA | 0x64..),
     };
     if !known {
-        return Step::Skip(1);
+        return DecodeStep::Skip(1);
     }
     let (head, length) = match rest {
-        [] | [LONG] | [LONG, _] => return Step::Wait,
+        [] | [LONG] | [LONG, _] => return DecodeStep::Wait,
         [LONG, low, high, ..] => (5, usize::from(u16::from_le_bytes([*low, *high]))),
         [length, ..] => (3, usize::from(*length)),
     };
@@ -120,11 +120,11 @@ fn step(bytes: &[u8]) -> Step<Packet> {
         _ => DATA_MAX,
     };
     if length > length_max {
-        return Step::Skip(1);
+        return DecodeStep::Skip(1);
     }
     match bytes.get(head..head + length) {
-        Some(data) => Step::Item(Packet::new([*class, *instruction], data.to_vec()), head + length),
-        None => Step::Wait,
+        Some(data) => DecodeStep::Item(Packet::new([*class, *instruction], data.to_vec()), head + length),
+        None => DecodeStep::Wait,
     }
 }
 
@@ -217,7 +217,8 @@ mod tests {
     fn noise_before_a_packet_is_skipped() {
         for noise in ["00", "FF FF", "33 06", "80", "80 00", "04", "06", "10 02 7F 84", "06 7F 06"] {
             for text in CHECKED.iter().filter(|text| text.starts_with("06") || text.starts_with("04")) {
-                let (noise, bytes) = (hex(noise), hex(text));
+                let noise = hex(noise);
+                let bytes = hex(text);
                 let found = decode(&[&noise, &bytes]);
                 assert_eq!(found, decode(&[&bytes]), "{noise:02X?} before {text}");
             }

@@ -35,39 +35,39 @@ pub struct BadField {
 
 /// One field of a packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Field<'a> {
+pub struct PacketField<'a> {
     pub id: u8,
     pub value: &'a [u8],
 }
 
 /// How long a field is.
-enum Length {
+enum FieldLength {
     Bytes(usize),
     /// This many bytes `Fn`, each a digit of the length.
     Digits(usize),
     Tlv,
 }
 
-fn length(id: u8) -> Option<Length> {
+fn length(id: u8) -> Option<FieldLength> {
     Some(match id {
-        0x01..=0x03 | 0x05 | 0x19 | 0x27 | 0x8A | 0x8C | 0xA0 | 0xD0 | 0xD2 | 0xD3 => Length::Bytes(1),
-        0xE0 | 0xE9 | 0xEA | 0xF0 | 0xF9..=0xFD | 0x72..=0x75 => Length::Bytes(1),
-        0x0D | 0x0E | 0x17 | 0x3A | 0x49 | 0x87 => Length::Bytes(2),
-        0x0B | 0x0C | 0x37 | 0x3D | 0x88 | 0xAA => Length::Bytes(3),
-        0x29 | 0x70 | 0x71 => Length::Bytes(4),
-        0xBA => Length::Bytes(5),
-        0x04 => Length::Bytes(AMOUNT_BYTES),
-        0x3B | 0xEB => Length::Bytes(8),
-        0x2A => Length::Bytes(15),
-        0x22 | 0x23 | 0x2D | 0x4C | 0x8B | 0xA7 | 0xD1 | 0xE1..=0xE8 | 0xF1..=0xF8 => Length::Digits(2),
-        0x24 | 0x2E | 0x3C | 0x60 | 0x9A | 0xAF => Length::Digits(3),
-        0x06 => Length::Tlv,
+        0x01..=0x03 | 0x05 | 0x19 | 0x27 | 0x8A | 0x8C | 0xA0 | 0xD0 | 0xD2 | 0xD3 => FieldLength::Bytes(1),
+        0xE0 | 0xE9 | 0xEA | 0xF0 | 0xF9..=0xFD | 0x72..=0x75 => FieldLength::Bytes(1),
+        0x0D | 0x0E | 0x17 | 0x3A | 0x49 | 0x87 => FieldLength::Bytes(2),
+        0x0B | 0x0C | 0x37 | 0x3D | 0x88 | 0xAA => FieldLength::Bytes(3),
+        0x29 | 0x70 | 0x71 => FieldLength::Bytes(4),
+        0xBA => FieldLength::Bytes(5),
+        0x04 => FieldLength::Bytes(AMOUNT_BYTES),
+        0x3B | 0xEB => FieldLength::Bytes(8),
+        0x2A => FieldLength::Bytes(15),
+        0x22 | 0x23 | 0x2D | 0x4C | 0x8B | 0xA7 | 0xD1 | 0xE1..=0xE8 | 0xF1..=0xF8 => FieldLength::Digits(2),
+        0x24 | 0x2E | 0x3C | 0x60 | 0x9A | 0xAF => FieldLength::Digits(3),
+        0x06 => FieldLength::Tlv,
         _ => return None,
     })
 }
 
 /// All fields of a packet's data, in order.
-pub fn parse(data: &[u8]) -> Result<Vec<Field<'_>>, BadField> {
+pub fn parse(data: &[u8]) -> Result<Vec<PacketField<'_>>, BadField> {
     match readable(data) {
         (fields, None) => Ok(fields),
         (_, Some(bad)) => Err(bad),
@@ -75,7 +75,7 @@ pub fn parse(data: &[u8]) -> Result<Vec<Field<'_>>, BadField> {
 }
 
 /// The fields up to the first that cannot be read: after one of unknown length nothing can be located.
-pub fn readable(mut data: &[u8]) -> (Vec<Field<'_>>, Option<BadField>) {
+pub fn readable(mut data: &[u8]) -> (Vec<PacketField<'_>>, Option<BadField>) {
     let mut fields = Vec::new();
     while !data.is_empty() {
         match first(data) {
@@ -90,12 +90,13 @@ pub fn readable(mut data: &[u8]) -> (Vec<Field<'_>>, Option<BadField>) {
 }
 
 /// The first field, and what follows it.
-fn first(data: &[u8]) -> Result<(Field<'_>, &[u8]), BadField> {
-    let (id, rest) = (data[0], &data[1..]);
+fn first(data: &[u8]) -> Result<(PacketField<'_>, &[u8]), BadField> {
+    let id = data[0];
+    let rest = &data[1..];
     let bad = BadField { field: id };
     let (length, rest) = match length(id).ok_or(bad)? {
-        Length::Bytes(count) => (count, rest),
-        Length::Digits(count) => {
+        FieldLength::Bytes(count) => (count, rest),
+        FieldLength::Digits(count) => {
             let (digits, rest) = rest.split_at_checked(count).ok_or(bad)?;
             let length = digits.iter().try_fold(0, |sum, byte| match byte {
                 0xF0..=0xF9 => Ok(sum * 10 + usize::from(byte & 0x0F)),
@@ -103,22 +104,22 @@ fn first(data: &[u8]) -> Result<(Field<'_>, &[u8]), BadField> {
             })?;
             (length, rest)
         }
-        Length::Tlv => tlv_length(rest).ok_or(bad)?,
+        FieldLength::Tlv => tlv_length(rest).ok_or(bad)?,
     };
     let (value, rest) = rest.split_at_checked(length).ok_or(bad)?;
-    Ok((Field { id, value }, rest))
+    Ok((PacketField { id, value }, rest))
 }
 
 /// Append a field. The value has the length that the protocol gives the field.
 pub fn put(id: u8, value: &[u8], out: &mut Vec<u8>) {
     out.push(id);
     match length(id).expect("only fields of this list are written") {
-        Length::Bytes(count) => debug_assert_eq!(count, value.len(), "field {id:02X}"),
-        Length::Digits(count) => {
+        FieldLength::Bytes(count) => debug_assert_eq!(count, value.len(), "field {id:02X}"),
+        FieldLength::Digits(count) => {
             let digits = format!("{:0count$}", value.len());
             out.extend(digits.bytes().map(|digit| 0xF0 | (digit - b'0')));
         }
-        Length::Tlv => put_tlv_length(value.len(), out),
+        FieldLength::Tlv => put_tlv_length(value.len(), out),
     }
     out.extend_from_slice(value);
 }
@@ -141,7 +142,7 @@ pub fn bcd(number: u64, bytes: usize) -> Vec<u8> {
 }
 
 /// The number in packed decimal digits, at most 18 of them.
-pub fn number(field: Field<'_>) -> Result<u64, BadField> {
+pub fn number(field: PacketField<'_>) -> Result<u64, BadField> {
     let bad = BadField { field: field.id };
     if field.value.len() > 9 {
         return Err(bad);
@@ -152,7 +153,7 @@ pub fn number(field: Field<'_>) -> Result<u64, BadField> {
     })
 }
 
-pub fn amount(field: Field<'_>) -> Result<Money, BadField> {
+pub fn amount(field: PacketField<'_>) -> Result<Money, BadField> {
     let minor = i64::try_from(number(field)?).map_err(|_| BadField { field: field.id })?;
     Ok(Money::from_minor(minor))
 }
@@ -164,13 +165,13 @@ pub fn put_amount(amount: Money, out: &mut Vec<u8>) {
 
 /// One object of a TLV container.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Object<'a> {
+pub struct TlvObject<'a> {
     pub tag: u16,
     pub value: &'a [u8],
 }
 
 /// The objects of a container, in order. A tag has one byte, or two if the first one's low five bits are set.
-pub fn objects(mut bytes: &[u8]) -> Result<Vec<Object<'_>>, BadField> {
+pub fn objects(mut bytes: &[u8]) -> Result<Vec<TlvObject<'_>>, BadField> {
     const BAD: BadField = BadField { field: TLV };
     let mut objects = Vec::new();
     while let [first, rest @ ..] = bytes {
@@ -181,7 +182,7 @@ pub fn objects(mut bytes: &[u8]) -> Result<Vec<Object<'_>>, BadField> {
         };
         let (length, rest) = tlv_length(rest).ok_or(BAD)?;
         let (value, rest) = rest.split_at_checked(length).ok_or(BAD)?;
-        objects.push(Object { tag, value });
+        objects.push(TlvObject { tag, value });
         bytes = rest;
     }
     Ok(objects)
@@ -235,8 +236,8 @@ mod tests {
         let outer = objects(fields[3].value).expect("a container");
         assert_eq!((outer.len(), outer[0].tag), (1, 0xE9));
         let inner = objects(outer[0].value).expect("objects");
-        assert_eq!(inner[0], Object { tag: 0x1F62, value: b"AC" });
-        assert_eq!(inner[1], Object { tag: 0x1F63, value: b"384HH2" });
+        assert_eq!(inner[0], TlvObject { tag: 0x1F62, value: b"AC" });
+        assert_eq!(inner[1], TlvObject { tag: 0x1F63, value: b"384HH2" });
 
         let mut written = Vec::new();
         for field in fields {
@@ -252,7 +253,7 @@ mod tests {
             let bad = parse(&data).map(|fields| fields.into_iter().all(|field| objects(field.value).is_ok()));
             assert_ne!(bad, Ok(true), "{text}");
         }
-        assert!(number(Field { id: AMOUNT, value: &hex("00 0A") }).is_err());
+        assert!(number(PacketField { id: AMOUNT, value: &hex("00 0A") }).is_err());
     }
 
     proptest! {
@@ -269,7 +270,7 @@ mod tests {
         fn amounts_survive_the_wire(minor in 0..=AMOUNT_MAX.minor()) {
             let mut value = Vec::new();
             put_amount(Money::from_minor(minor), &mut value);
-            prop_assert_eq!(amount(Field { id: AMOUNT, value: &value }), Ok(Money::from_minor(minor)));
+            prop_assert_eq!(amount(PacketField { id: AMOUNT, value: &value }), Ok(Money::from_minor(minor)));
         }
 
         #[test]
@@ -278,7 +279,7 @@ mod tests {
             put_object(0x25, &value, &mut bytes);
             put_object(0xDF01, &value, &mut bytes);
             let found = objects(&bytes).expect("objects");
-            prop_assert_eq!(found, [Object { tag: 0x25, value: &value }, Object { tag: 0xDF01, value: &value }]);
+            prop_assert_eq!(found, [TlvObject { tag: 0x25, value: &value }, TlvObject { tag: 0xDF01, value: &value }]);
         }
     }
 }

@@ -10,8 +10,8 @@ use std::time::Duration;
 use tokio::io::AsyncReadExt;
 use tokio::time::{Instant, timeout_at};
 
-use super::codec::{self, Decoder, Packet};
-use super::report::{self, Status};
+use super::codec::{self, Packet, PacketDecoder};
+use super::report::{self, StatusInformation};
 use super::{Deadlines, errors, fields};
 use crate::port::{self, BytePort, Connector};
 
@@ -33,7 +33,7 @@ const PATIENCE_MAX: Duration = Duration::from_secs(30 * 60);
 
 /// Why there is no report.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Trouble {
+pub(super) enum ZvtFailure {
     /// The request was not sent.
     Unreachable(String),
     /// The request was not sent or not accepted, because another operation is running.
@@ -46,61 +46,61 @@ pub(super) enum Trouble {
 
 /// Everything that the terminal reported for one request.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Report {
-    pub(super) status: Option<Status>,
+pub(super) struct ZvtReport {
+    pub(super) status: Option<StatusInformation>,
     pub(super) slip: Vec<String>,
     /// The terminal ended with an abort.
     pub(super) abort: Option<u8>,
 }
 
 /// Completes when the cashier cancels.
-pub(super) type Asked<'a> = Pin<&'a mut (dyn Future<Output = ()> + Send)>;
+pub(super) type CancelFuture<'a> = Pin<&'a mut (dyn Future<Output = ()> + Send)>;
 
-pub(super) struct Link {
+pub(super) struct ZvtLink {
     connector: Connector,
     deadlines: Deadlines,
     port: Option<Box<dyn BytePort>>,
     registered: bool,
-    decoder: Decoder,
+    decoder: PacketDecoder,
     /// ISO 4217 number.
     pub(super) currency: u16,
 }
 
-impl Link {
-    pub(super) fn new(connector: Connector, deadlines: Deadlines, currency: u16) -> Link {
-        Link { connector, deadlines, port: None, registered: false, decoder: codec::decoder(), currency }
+impl ZvtLink {
+    pub(super) fn new(connector: Connector, deadlines: Deadlines, currency: u16) -> ZvtLink {
+        ZvtLink { connector, deadlines, port: None, registered: false, decoder: codec::decoder(), currency }
     }
 
     /// A request that moves no money.
-    pub(super) async fn query(&mut self, request: &Packet) -> Result<Report, Trouble> {
+    pub(super) async fn query(&mut self, request: &Packet) -> Result<ZvtReport, ZvtFailure> {
         self.reach().await?;
         self.exchange(request, self.deadlines.query, pin!(pending())).await
     }
 
-    /// A request for which the terminal must have been reached first: see [`Link::reach`].
-    pub(super) async fn operate(&mut self, request: &Packet, asked: Asked<'_>) -> Result<Report, Trouble> {
+    /// A request for which the terminal must have been reached first: see [`ZvtLink::reach`].
+    pub(super) async fn operate(&mut self, request: &Packet, asked: CancelFuture<'_>) -> Result<ZvtReport, ZvtFailure> {
         self.exchange(request, self.deadlines.answer, asked).await
     }
 
     /// Make sure that the terminal is there, registered and idle.
-    pub(super) async fn reach(&mut self) -> Result<(), Trouble> {
+    pub(super) async fn reach(&mut self) -> Result<(), ZvtFailure> {
         if self.registered {
             // An open port may have been dead for a long time, and a request must not be lost in it.
             let enquiry = Packet::new(codec::STATUS_ENQUIRY, PASSWORD.to_vec());
             match self.exchange(&enquiry, self.deadlines.query, pin!(pending())).await {
-                Ok(_) | Err(Trouble::Refused(_)) => return Ok(()),
-                Err(Trouble::Busy) => return Err(Trouble::Busy),
+                Ok(_) | Err(ZvtFailure::Refused(_)) => return Ok(()),
+                Err(ZvtFailure::Busy) => return Err(ZvtFailure::Busy),
                 Err(_) => tracing::info!("the payment terminal is being reconnected"),
             }
         }
         self.register().await
     }
 
-    async fn register(&mut self) -> Result<(), Trouble> {
+    async fn register(&mut self) -> Result<(), ZvtFailure> {
         if self.port.is_none() {
             self.registered = false;
             self.decoder.clear();
-            self.port = Some((self.connector)().await.map_err(|error| Trouble::Unreachable(error.to_string()))?);
+            self.port = Some((self.connector)().await.map_err(|error| ZvtFailure::Unreachable(error.to_string()))?);
         }
         let mut data = PASSWORD.to_vec();
         data.push(CONFIGURATION);
@@ -108,25 +108,25 @@ impl Link {
         let report =
             self.exchange(&Packet::new(codec::REGISTRATION, data), self.deadlines.query, pin!(pending())).await;
         match report {
-            Ok(Report { abort: None, .. }) => {
+            Ok(ZvtReport { abort: None, .. }) => {
                 self.registered = true;
                 Ok(())
             }
-            Ok(Report { abort: Some(code), .. }) | Err(Trouble::Refused(code)) => {
-                Err(Trouble::Unreachable(format!("it refuses the till: {}", errors::text(code))))
+            Ok(ZvtReport { abort: Some(code), .. }) | Err(ZvtFailure::Refused(code)) => {
+                Err(ZvtFailure::Unreachable(format!("it refuses the till: {}", errors::text(code))))
             }
-            Err(Trouble::Lost) => Err(Trouble::Unreachable("it does not answer".into())),
+            Err(ZvtFailure::Lost) => Err(ZvtFailure::Unreachable("it does not answer".into())),
             Err(other) => Err(other),
         }
     }
 
     /// Ask a terminal that is busy to stop, and wait until it is idle. Its operation has then ended either way.
-    pub(super) async fn wait_idle(&mut self) -> Result<(), Trouble> {
+    pub(super) async fn wait_idle(&mut self) -> Result<(), ZvtFailure> {
         let deadline = Instant::now() + self.deadlines.query;
         let mut stopped = false;
         loop {
             match self.reach().await {
-                Err(Trouble::Busy) if Instant::now() < deadline => {}
+                Err(ZvtFailure::Busy) if Instant::now() < deadline => {}
                 other => return other,
             }
             if !stopped {
@@ -139,27 +139,38 @@ impl Link {
     }
 
     /// Send one request and collect its report.
-    async fn exchange(&mut self, request: &Packet, within: Duration, asked: Asked<'_>) -> Result<Report, Trouble> {
+    async fn exchange(
+        &mut self,
+        request: &Packet,
+        within: Duration,
+        asked: CancelFuture<'_>,
+    ) -> Result<ZvtReport, ZvtFailure> {
         let result = self.converse(request, within, asked).await;
-        if matches!(result, Err(Trouble::Lost)) {
+        if matches!(result, Err(ZvtFailure::Lost)) {
             self.drop_port();
         }
         result
     }
 
-    async fn converse(&mut self, request: &Packet, within: Duration, mut asked: Asked<'_>) -> Result<Report, Trouble> {
+    async fn converse(
+        &mut self,
+        request: &Packet,
+        within: Duration,
+        mut asked: CancelFuture<'_>,
+    ) -> Result<ZvtReport, ZvtFailure> {
         if !self.forget_heard() {
-            return Err(Trouble::Unreachable("it closed the connection".into()));
+            return Err(ZvtFailure::Unreachable("it closed the connection".into()));
         }
         self.send(request).await?;
         let mut next = Some(self.next_packet(self.deadlines.ack).await?);
         match next.as_ref().and_then(Packet::refusal) {
-            Some(errors::PLEASE_WAIT) => return Err(Trouble::Busy),
-            Some(code) => return Err(Trouble::Refused(code)),
+            Some(errors::PLEASE_WAIT) => return Err(ZvtFailure::Busy),
+            Some(code) => return Err(ZvtFailure::Refused(code)),
             // Any packet other than ACK means that the request was accepted and only the ACK was lost.
             None => drop(next.take_if(|packet| packet.control == codec::ACK)),
         }
-        let (mut report, mut within) = (Report::default(), within);
+        let mut report = ZvtReport::default();
+        let mut within = within;
         let mut rung = false;
         loop {
             let packet = match next.take() {
@@ -184,17 +195,17 @@ impl Link {
     }
 
     /// Take one packet of a dialogue and acknowledge it. True if it was the last.
-    async fn take(&mut self, packet: Packet, report: &mut Report) -> Result<bool, Trouble> {
+    async fn take(&mut self, packet: Packet, report: &mut ZvtReport) -> Result<bool, ZvtFailure> {
         let unclear = |error| {
             tracing::warn!(%error, "cannot parse the payment terminal's status");
-            Trouble::Lost
+            ZvtFailure::Lost
         };
         let last = match packet.control {
             // Acknowledges or refuses the request to stop: only the end of the operation counts.
             codec::ACK | [codec::NACK_CLASS, _] => return Ok(false),
             codec::INTERMEDIATE_STATUS => false,
             codec::STATUS_INFORMATION => {
-                report.status = Some(Status::parse(&packet.data).map_err(unclear)?);
+                report.status = Some(StatusInformation::parse(&packet.data).map_err(unclear)?);
                 false
             }
             codec::PRINT_LINE | codec::PRINT_TEXT => {
@@ -207,7 +218,7 @@ impl Link {
             }
             codec::COMPLETION => true,
             codec::ABORT => {
-                report.abort = Some(packet.data.first().copied().ok_or(Trouble::Lost)?);
+                report.abort = Some(packet.data.first().copied().ok_or(ZvtFailure::Lost)?);
                 true
             }
             _ => {
@@ -220,7 +231,7 @@ impl Link {
         if last { Ok(true) } else { sent.map(|()| false) }
     }
 
-    async fn next_packet(&mut self, within: Duration) -> Result<Packet, Trouble> {
+    async fn next_packet(&mut self, within: Duration) -> Result<Packet, ZvtFailure> {
         let deadline = Instant::now() + within;
         let mut bytes = [0; READ_BYTES];
         loop {
@@ -228,30 +239,30 @@ impl Link {
                 return Ok(packet);
             }
             if self.decoder.skipped() > NOISE_BYTES_MAX {
-                return Err(Trouble::Lost);
+                return Err(ZvtFailure::Lost);
             }
-            let port = self.port.as_mut().ok_or(Trouble::Lost)?;
+            let port = self.port.as_mut().ok_or(ZvtFailure::Lost)?;
             match timeout_at(deadline, port.read(&mut bytes)).await {
                 Ok(Ok(count)) if count > 0 => self.decoder.feed(&bytes[..count]),
-                _ => return Err(Trouble::Lost),
+                _ => return Err(ZvtFailure::Lost),
             }
         }
     }
 
-    async fn send(&mut self, packet: &Packet) -> Result<(), Trouble> {
-        let port = self.port.as_mut().ok_or(Trouble::Lost)?;
+    async fn send(&mut self, packet: &Packet) -> Result<(), ZvtFailure> {
+        let port = self.port.as_mut().ok_or(ZvtFailure::Lost)?;
         let mut bytes = Vec::with_capacity(packet.data.len() + 5);
         packet.encode(&mut bytes);
         match timeout_at(Instant::now() + self.deadlines.ack, port::send(port, &bytes)).await {
             Ok(Ok(())) => Ok(()),
-            _ => Err(Trouble::Lost),
+            _ => Err(ZvtFailure::Lost),
         }
     }
 
     /// Discard pending input without waiting. False if the port turns out to be closed.
     fn forget_heard(&mut self) -> bool {
         self.decoder.clear();
-        let is_open = port::forget_heard(&mut self.port);
+        let is_open = port::discard_input(&mut self.port);
         if !is_open {
             self.drop_port();
         }

@@ -10,7 +10,7 @@ use domain::money::Money;
 use encoding_rs::IBM866;
 
 use super::codec::{self, Packet};
-use super::fields::{self, BadField, Field, Object};
+use super::fields::{self, BadField, PacketField, TlvObject};
 use crate::terminal::{ROUBLE, TerminalOperation, TerminalTotals};
 
 /// The upper half of the DOS page 437.
@@ -35,7 +35,7 @@ pub const TEXT_LINE: u16 = 0x07;
 
 /// Status information.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Status {
+pub struct StatusInformation {
     /// 0 means approved.
     pub result: u8,
     pub amount: Option<Money>,
@@ -52,16 +52,16 @@ pub struct Status {
     pub is_cut: bool,
 }
 
-impl Status {
+impl StatusInformation {
     /// Parsing stops at an unknown field. The fields before it are accepted if they include the result.
-    pub fn parse(data: &[u8]) -> Result<Status, BadField> {
+    pub fn parse(data: &[u8]) -> Result<StatusInformation, BadField> {
         let (found, unread) = fields::readable(data);
         if let Some(unread) = unread
             && !found.iter().any(|field| field.id == fields::RESULT)
         {
             return Err(unread);
         }
-        let mut status = Status { is_cut: unread.is_some(), ..Status::default() };
+        let mut status = StatusInformation { is_cut: unread.is_some(), ..StatusInformation::default() };
         let mut split = None;
         for field in found {
             let bad = BadField { field: field.id };
@@ -112,21 +112,21 @@ pub fn receipt_of(reference: &str) -> Option<u16> {
 }
 
 /// FFFF, which is not a number, stands for none.
-fn receipt(field: Field<'_>) -> Option<u16> {
+fn receipt(field: PacketField<'_>) -> Option<u16> {
     u16::try_from(fields::number(field).ok()?).ok()
 }
 
-fn trace(field: Field<'_>) -> Result<u32, BadField> {
+fn trace(field: PacketField<'_>) -> Result<u32, BadField> {
     u32::try_from(fields::number(field)?).map_err(|_| BadField { field: field.id })
 }
 
-fn brand_totals(field: Field<'_>) -> Result<TerminalTotals, BadField> {
+fn brand_totals(field: PacketField<'_>) -> Result<TerminalTotals, BadField> {
     let brands = field.value.get(TOTALS_HEAD_BYTES..).ok_or(BadField { field: field.id })?;
     let mut totals = TerminalTotals::default();
     for brand in brands.chunks(BRAND_BYTES) {
         let [count, sum @ ..] = brand else { continue };
         totals.count += u32::from(*count);
-        totals.sales += fields::amount(Field { id: field.id, value: sum })?;
+        totals.sales += fields::amount(PacketField { id: field.id, value: sum })?;
     }
     Ok(totals)
 }
@@ -134,11 +134,11 @@ fn brand_totals(field: Field<'_>) -> Result<TerminalTotals, BadField> {
 fn split_totals(container: &[u8]) -> Result<Option<TerminalTotals>, BadField> {
     let objects = fields::objects(container)?;
     let find = |tag| objects.iter().find(|object| object.tag == tag);
-    let value = |object: &Object<'_>| fields::number(Field { id: fields::TLV, value: object.value });
+    let value = |object: &TlvObject<'_>| fields::number(PacketField { id: fields::TLV, value: object.value });
     let (Some(sales), Some(refunds), Some(count)) = (find(DAY_SALES), find(DAY_REFUNDS), find(DAY_COUNT)) else {
         return Ok(None);
     };
-    let amount = |object| fields::amount(Field { id: fields::TLV, value: object });
+    let amount = |object| fields::amount(PacketField { id: fields::TLV, value: object });
     Ok(Some(TerminalTotals {
         sales: amount(sales.value)?,
         refunds: amount(refunds.value)?,
@@ -207,7 +207,7 @@ mod tests {
     #[test]
     fn a_checked_status_is_read() {
         let data = hex("27 00 04 00 00 00 01 79 80 49 06 43 87 01 23 0B 00 00 01");
-        let status = Status::parse(&data).expect("a status");
+        let status = StatusInformation::parse(&data).expect("a status");
         assert_eq!((status.result, status.amount), (0, Some(Money::from_minor(17_980))));
         assert_eq!((status.currency, status.receipt, status.trace), (Some(643), Some(123), Some(1)));
         assert!(status.is_of(TerminalOperation::Sale) && !status.is_of(TerminalOperation::Reverse));
@@ -216,7 +216,7 @@ mod tests {
     #[test]
     fn a_card_is_masked_and_texts_are_trimmed() {
         let data = hex("22 F0 F8 22 00 10 EE EE E0 12 3F 3B 31 32 33 34 35 36 00 00 37 00 00 07 87 FF FF");
-        let status = Status::parse(&data).expect("a status");
+        let status = StatusInformation::parse(&data).expect("a status");
         assert_eq!((status.card.as_str(), status.authorisation.as_str()), ("***********0123", "123456"));
         assert_eq!((status.original_trace, status.receipt), (Some(7), None));
         assert!(status.is_of(TerminalOperation::Reverse) && !status.is_of(TerminalOperation::Sale));
@@ -225,9 +225,9 @@ mod tests {
     #[test]
     fn what_stands_before_an_unknown_field_counts() {
         let data = hex("27 00 04 00 00 00 01 79 80 87 01 23 0B 00 00 01 A9 01 02 03");
-        let status = Status::parse(&data).expect("a status");
+        let status = StatusInformation::parse(&data).expect("a status");
         assert_eq!((status.amount, status.receipt, status.is_cut), (Some(Money::from_minor(17_980)), Some(123), true));
-        assert!(Status::parse(&hex("A9 01 27 00")).is_err(), "nothing says what the result is");
+        assert!(StatusInformation::parse(&hex("A9 01 27 00")).is_err(), "nothing says what the result is");
     }
 
     #[test]
@@ -239,7 +239,7 @@ mod tests {
         }
         let mut data = hex("27 00");
         fields::put(fields::TOTALS, &value, &mut data);
-        let totals = Status::parse(&data).expect("a status").totals;
+        let totals = StatusInformation::parse(&data).expect("a status").totals;
         let sales = Money::from_minor(18_980);
         assert_eq!(totals, Some(TerminalTotals { sales, refunds: Money::default(), count: 3 }));
     }

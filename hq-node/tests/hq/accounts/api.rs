@@ -46,7 +46,8 @@ async fn money_is_topped_up_held_captured_and_spent() {
     "#]]).await;
     let other = r#"hold b1 {"number":"100","wallet":"prepaid","amount":"5"}"#;
     let id = |answer: &str| super::office::between(answer, "\"operation\":\"", "\"").unwrap().to_owned();
-    let (hold, other) = (id(&office.api(&hold).await), id(&office.api(other).await));
+    let hold = id(&office.api(&hold).await);
+    let other = id(&office.api(other).await);
     let rest = format!(
         r#"
         capture a5 {{"hold":"{hold}","amount":"20.01"}}

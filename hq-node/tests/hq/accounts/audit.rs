@@ -65,7 +65,7 @@ async fn processing_s24_audit() {
     assert_eq!(line(&verified, "file "), line(&told, "file "));
     let (well, running) = text(&hq(&["verify"], Some(&at)));
     assert!(well && running.contains("right"), "{running}");
-    let claim = runtime::claim::Claim::take(&data.join("hq.sqlite")).unwrap();
+    let claim = runtime::node_lock::NodeLock::take(&data.join("hq.sqlite")).unwrap();
     let (well, refused) = text(&hq(&["block", "100"], Some(&at)));
     let why = if at.database.is_none() { "open in another process" } else { "is using the account book: stop it" };
     assert!(!well && refused.contains(why), "{refused}");

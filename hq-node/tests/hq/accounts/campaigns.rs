@@ -7,14 +7,14 @@ use processing::machine::root::Root;
 
 use super::office::Office;
 
-const WITHIN: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 async fn until<T: PartialEq + std::fmt::Debug + Send + 'static>(
     office: &Office,
     look: impl Fn(&Root) -> T + Clone + Send + 'static,
     expected: T,
 ) {
-    let until = Instant::now() + WITHIN;
+    let until = Instant::now() + TIMEOUT;
     loop {
         let look = look.clone();
         let is = office.node.accounts().ask(Vec::new(), move |root, _| look(root)).await.unwrap();

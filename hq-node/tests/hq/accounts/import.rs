@@ -108,7 +108,8 @@ async fn the_page_imports_only_what_it_previewed() {
 async fn the_command_previews_beside_a_head_office_and_imports_into_a_stopped_one() {
     let office = Office::open().await;
     office.customer("Boris", "200").await;
-    let (at, file) = (At::of(&office), office.folder.path().join("customers.csv"));
+    let at = At::of(&office);
+    let file = office.folder.path().join("customers.csv");
     std::fs::write(&file, FILE).unwrap();
     let said = |arguments: &[&str]| {
         let output = hq(arguments, Some(&at));

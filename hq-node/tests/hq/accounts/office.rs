@@ -7,25 +7,25 @@ use chrono::DateTime;
 use dataserver::requests::{PutTillSettings, SettingsKey};
 use domain::tender::Wallet;
 use hq_node::node::HqNode;
-use hq_node::settings::Settings;
+use hq_node::settings::HqSettings;
 use link::apply::{Peer, PeerRole};
 use messages::v1::accounts::IdentifyCustomer;
 use migrations::scratch;
 use processing::desk::changes::{NewCustomer, open};
-use processing::keeper::{Door, Keeper, Making};
-use processing::line::Talk;
-use processing::machine::customer::{Card, CardState, Customer, Held};
-use processing::machine::subordinate::{Policy, Subordinate};
-use processing::root_side::{Beside, RootAnswers};
-use processing::store_side::StoreTalk;
-use program::office::DATABASE_FILE;
+use processing::ledger_writer::{LedgerFactory, LedgerHandle, LedgerWriter};
+use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
+use processing::machine::subordinate::{Subordinate, SubordinatePolicy};
+use processing::root_client::RootClient;
+use processing::root_side::{LocalConnection, RootRequestHandler};
+use processing::store_side::RootSync;
+use program::hq_location::DATABASE_FILE;
 use reqwest::{Client, Method, RequestBuilder, StatusCode, redirect};
 use runtime::clock::Clock;
 use runtime::node::{Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
 use serde_json::Value;
-use web::doors::Machine;
-use web::rights::{Role, Stores};
+use web::authentication::ApiClient;
+use web::rights::{Role, StoreScope};
 
 pub(crate) const MONEY: u32 = 643;
 /// Administrators, a web shop, and a read-only user.
@@ -48,13 +48,13 @@ fn token(name: &str) -> String {
 impl Office {
     pub(crate) async fn open() -> Office {
         let folder = tempfile::tempdir().unwrap();
-        let mut settings = Settings::in_process(folder.path());
+        let mut settings = HqSettings::in_process(folder.path());
         settings.database = scratch::address(folder.path(), DATABASE_FILE).await;
-        let machine = |(name, role): (&str, Role)| Machine {
+        let machine = |(name, role): (&str, Role)| ApiClient {
             machine: name.to_owned(),
             token: token(name),
             role,
-            stores: Stores::default(),
+            stores: StoreScope::default(),
         };
         settings.machines = PEOPLE.into_iter().map(machine).collect();
         let clock = Clock::by_hand(DateTime::parse_from_rfc3339("2026-11-25T12:00:00+03:00").unwrap());
@@ -124,7 +124,9 @@ impl Office {
     /// Call the API as the web shop. Returns the answer on one line.
     pub(crate) async fn api(&self, line: &str) -> String {
         let mut words = line.trim().splitn(3, ' ');
-        let (what, key, body) = (words.next().unwrap(), words.next().unwrap_or("-"), words.next().unwrap_or(""));
+        let what = words.next().unwrap();
+        let key = words.next().unwrap_or("-");
+        let body = words.next().unwrap_or("");
         if what == "get" {
             let answer = self.ask("shop", Method::GET, &format!("/api/accounts/{key}")).send().await.unwrap();
             return told(answer).await;
@@ -143,15 +145,17 @@ impl Office {
         let mut text = format!("balance {}\n", answer["balance"].as_str().unwrap());
         for line in answer["lines"].as_array().unwrap() {
             let field = |name: &str| line[name].as_str().unwrap_or_default();
-            let (what, amount, held) = (field("movement"), field("amount"), field("held"));
+            let what = field("movement");
+            let amount = field("amount");
+            let held = field("held");
             writeln!(text, "{what} {amount} held {held} -> {}", field("balance")).unwrap();
         }
         text
     }
 }
 
-fn wallets() -> Vec<Held> {
-    let held = |wallet, asset| Held { wallet, asset, limit: 0 };
+fn wallets() -> Vec<CustomerWallet> {
+    let held = |wallet, asset| CustomerWallet { wallet, asset, limit: 0 };
     vec![held(Wallet::Prepaid, MONEY), held(Wallet::Points, 1)]
 }
 
@@ -179,7 +183,7 @@ async fn told(answer: reqwest::Response) -> String {
 
 /// A store with its own book.
 pub(crate) struct Shop {
-    talk: Talk,
+    root_client: RootClient,
     node: Node,
     _folder: tempfile::TempDir,
 }
@@ -187,32 +191,32 @@ pub(crate) struct Shop {
 impl Shop {
     pub(crate) async fn open(office: &Office, name: &str) -> Shop {
         let folder = tempfile::tempdir().unwrap();
-        let door: Door<Subordinate> = Door::default();
-        let making = Making::in_file(
+        let handle: LedgerHandle<Subordinate> = LedgerHandle::default();
+        let factory = LedgerFactory::in_file(
             folder.path().join("accounts.sqlite"),
-            || Subordinate::new(0, Policy::default(), false),
+            || Subordinate::new(0, SubordinatePolicy::default(), false),
             Subordinate::restored,
         );
         let peer = Peer { name: name.to_owned(), role: PeerRole::Store };
-        let line = Beside { root: RootAnswers::new(office.node.accounts().clone(), None), store: peer };
-        let talk = Talk::new(door.clone(), Arc::new(line));
+        let line = LocalConnection { root: RootRequestHandler::new(office.node.accounts().clone(), None), store: peer };
+        let root_client = RootClient::new(handle.clone(), Arc::new(line));
         let mut tree = Tree::new(name);
         tree.group("accounts", Strategy::OneForOne);
         tree.child(ChildSpec::new("accounts/book", "keeper", move || {
-            std::future::ready(Ok(Keeper::new(making.clone(), door.clone(), Clock::system())))
+            std::future::ready(Ok(LedgerWriter::new(factory.clone(), handle.clone(), Clock::system())))
         }));
-        let talking = talk.clone();
+        let talking = root_client.clone();
         tree.child(ChildSpec::new("accounts/talk", "store_talk", move || {
-            std::future::ready(Ok(StoreTalk::new(talking.clone())))
+            std::future::ready(Ok(RootSync::new(talking.clone())))
         }));
         let node = tree.start().await;
-        Shop { talk, node, _folder: folder }
+        Shop { root_client, node, _folder: folder }
     }
 
     /// A customer comes, so the store gets rights. It may have to ask several times until it agrees with its root.
     pub(crate) async fn meets(&self, number: &str, office: &Office) {
         for _ in 0..200 {
-            self.talk.identify(IdentifyCustomer { number: number.to_owned(), receipt: None }).await;
+            self.root_client.identify(IdentifyCustomer { number: number.to_owned(), receipt: None }).await;
             let held = office.node.accounts().ask(Vec::new(), |root, _| root.leases().len());
             if held.await.unwrap() > 0 {
                 return;

@@ -276,7 +276,8 @@ async fn an_old_form_does_not_undo_a_colleagues_change() {
     let office = Office::open().await;
     office.customer("Anna", "100").await;
     office.customer("Boris", "200").await;
-    let (customer, budgets) = ("/accounts/1", "/accounts/budgets");
+    let customer = "/accounts/1";
+    let budgets = "/accounts/budgets";
     for (path, action, fixed, field, [theirs, mine], change) in [
         (customer, "rename", &[][..], "name", ["Anne", "Anna"], "Anna → Anne"),
         (customer, "brought", &[], "brought_by", ["200", ""], "→ 2"),

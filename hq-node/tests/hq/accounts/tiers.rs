@@ -17,7 +17,7 @@ use super::office::{Office, customer_of};
 const PROGRAMME: &str = r#"{"programmes": [{"asset": 1, "name": "Points", "from": "2026-01-01", "tiers": {"by": "turnover",
     "period_days": 30, "levels": [{"name": "silver", "from": "100.00", "keep_days": 5},
     {"name": "gold", "from": "500.00", "keep_days": 10}]}}]}"#;
-const WITHIN: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 const ROWS_PER_STATEMENT: usize = 2_000;
 
 fn day(text: &str) -> NaiveDate {
@@ -38,10 +38,10 @@ fn bought(number: &str, on: NaiveDate, sales: i64, returns: i64) -> ActiveModel 
 }
 
 async fn until(office: &Office, number: &str, tier: &str) {
-    let until = Instant::now() + WITHIN;
+    let until = Instant::now() + TIMEOUT;
     loop {
         let asked = number.to_owned();
-        let whose = move |root: &mut Root, _| root.whose(&asked).unwrap().tier.clone();
+        let whose = move |root: &mut Root, _| root.owner_of_number(&asked).unwrap().tier.clone();
         let has = office.node.accounts().ask(Vec::new(), whose).await.unwrap();
         if has == tier {
             return;
@@ -86,7 +86,8 @@ async fn processing_s21_a_night_is_what_the_documents_say() {
     office.node.accounts().ask(Vec::new(), made).await.unwrap();
     let database = office.node.database().clone();
     let mut histories = vec![Vec::new(); customers];
-    let (mut rows, mut random) = (Vec::new(), 0x1234_5678_9abc_def1_u64);
+    let mut rows = Vec::new();
+    let mut random = 0x1234_5678_9abc_def1_u64;
     let transaction = database.writer.begin().await.unwrap();
     for (number, history) in histories.iter_mut().enumerate() {
         for _ in 0..10 {

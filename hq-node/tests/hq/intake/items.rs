@@ -1,13 +1,13 @@
 //! Items, prices and barcodes from a partner.
 
 use dataserver::browse;
-use dataserver::requests::{Import, Step, Subject};
+use dataserver::requests::{Import, ImportStep, ImportSubject};
 use domain::item::Item;
 use domain::quantity::Unit;
 use domain::vat::VatRate;
 use expect_test::expect;
 use messages::codec::to_body;
-use messages::v1::exchange::{ItemChange, Oddity, PriceChange, Record};
+use messages::v1::exchange::{ImportRecord, ImportWarning, ItemChange, PriceChange};
 use messages::v1::settings::{TILL_SETTINGS, TaxRules};
 
 use super::{Office, with_office};
@@ -16,12 +16,12 @@ fn priced(code: &str, price: &str) -> ItemChange {
     ItemChange { price: Some(price.parse().unwrap()), ..ItemChange::of(code) }
 }
 
-fn item(code: &str, price: &str, barcodes: &[&str]) -> Record {
+fn item(code: &str, price: &str, barcodes: &[&str]) -> ImportRecord {
     let barcodes = Some(barcodes.iter().map(ToString::to_string).collect());
     ItemChange { name: Some(code.to_lowercase()), barcodes, ..priced(code, price) }.into()
 }
 
-fn barcode(code: &str, barcode: &str) -> Record {
+fn barcode(code: &str, barcode: &str) -> ImportRecord {
     ItemChange { add_barcodes: vec![barcode.into()], ..ItemChange::of(code) }.into()
 }
 
@@ -45,12 +45,12 @@ fn records_change_only_what_they_name_and_can_be_undone() {
         let before = "milk 80.00 22% [11 12], tea 5.00 22% []";
         assert_eq!(office.catalogue().await, before);
         let less = ItemChange { remove_barcodes: vec!["11".into()], ..priced("MILK", "90") };
-        let second = [priced("MILK", "1").into(), less.into(), Record::RemoveItem { code: "TEA".into() }];
+        let second = [priced("MILK", "1").into(), less.into(), ImportRecord::RemoveItem { code: "TEA".into() }];
         assert_eq!(office.take(&second).await, "items: 1 changed, 1 removed");
         assert_eq!(office.catalogue().await, "milk 90.00 22% [12]");
         let past: Vec<_> = office.items().await[0].past_prices.iter().map(|past| past.price.to_string()).collect();
         assert_eq!(past, ["80.00"], "the price in the middle of the file was never in force");
-        let undo = Import { subject: Subject::Items, id: None, step: Step::Undo };
+        let undo = Import { subject: ImportSubject::Items, id: None, step: ImportStep::Undo };
         office.node.changes().import.ask(undo).await.unwrap().unwrap().await.unwrap();
         assert_eq!(office.catalogue().await, before);
     });
@@ -85,7 +85,7 @@ fn a_bad_value_costs_only_itself_and_a_truncated_file_changes_nothing() {
         let cut = office.read(
             Box::new(|sink| {
                 sink.record(1, priced("MILK", "8").into());
-                Err(Oddity::new(2, "the file ends early"))
+                Err(ImportWarning::new(2, "the file ends early"))
             }),
             false,
         );
@@ -97,10 +97,12 @@ fn a_bad_value_costs_only_itself_and_a_truncated_file_changes_nothing() {
 #[test]
 fn goods_are_not_sold_until_a_later_file_brings_their_price() {
     with_office(async |office| {
-        office.take(&[Record::Group { id: "7".into(), name: "Clothes".into() }]).await;
+        office.take(&[ImportRecord::Group { id: "7".into(), name: "Clothes".into() }]).await;
         let product = |code: &str| {
-            let (name, vat, group_id) = (Some(code.to_lowercase()), Some(VatRate::percent(10)), Some("7".into()));
-            Record::from(ItemChange { name, vat, group_id, ..ItemChange::of(code) })
+            let name = Some(code.to_lowercase());
+            let vat = Some(VatRate::percent(10));
+            let group_id = Some("7".into());
+            ImportRecord::from(ItemChange { name, vat, group_id, ..ItemChange::of(code) })
         };
         let goods = [product("CAP"), barcode("CAP", "11"), product("HAT"), barcode("HAT", "12")];
         assert_eq!(office.take(&goods).await, "items: 2 waiting for a price or name");
@@ -117,7 +119,8 @@ fn goods_are_not_sold_until_a_later_file_brings_their_price() {
         office.take(&goods[2..]).await;
         assert_eq!(office.catalogue().await, "cap 7.00 10% [11], red hat 11.06 10% []");
         assert!(office.items().await.iter().all(|item| item.group.as_deref() == Some("Clothes")));
-        let gone = [Record::RemoveItem { code: "CAP".into() }, Record::RemoveVariants { prefix: "HAT#".into() }];
+        let gone =
+            [ImportRecord::RemoveItem { code: "CAP".into() }, ImportRecord::RemoveVariants { prefix: "HAT#".into() }];
         assert_eq!(office.take(&gone).await, "items: 2 removed");
         office.take(&[priced("CAP", "8").into()]).await;
         assert_eq!(office.catalogue().await, "", "a price alone does not bring a removed item back");
@@ -188,10 +191,10 @@ fn a_tare_is_converted_to_the_unit_that_its_item_already_has() {
 fn removals_spare_what_later_records_give() {
     with_office(async |office| {
         office.take(&[item("A", "1", &["11", "12"]), item("B", "2", &["21"]), item("C", "3", &["31"])]).await;
-        let moved = [Record::RemoveBarcode { barcode: "11".into() }, barcode("B", "11")];
+        let moved = [ImportRecord::RemoveBarcode { barcode: "11".into() }, barcode("B", "11")];
         assert_eq!(office.take(&moved).await, "items: 2 changed");
         assert_eq!(office.catalogue().await, "a 1.00 22% [12], b 2.00 22% [21 11], c 3.00 22% [31]");
-        let [items, barcodes] = [Record::ReplaceItems, Record::ReplaceBarcodes];
+        let [items, barcodes] = [ImportRecord::ReplaceItems, ImportRecord::ReplaceBarcodes];
         expect![[r#"
             line 3: item D: the price is zero; it waits for a price
             line 0: the file removes all items and brings none to sell; they are kept
@@ -210,7 +213,7 @@ fn replacing_a_large_catalogue_publishes_only_the_difference() {
         let all = |first: u32| {
             let codes = || (first..first + 2_100).map(|number| format!("G{number}"));
             let records = codes().map(|code| item(&code, "1", &[])).chain(codes().map(|code| barcode(&code, &code)));
-            super::file(&[Record::ReplaceItems].into_iter().chain(records).collect::<Vec<_>>())
+            super::file(&[ImportRecord::ReplaceItems].into_iter().chain(records).collect::<Vec<_>>())
         };
         assert_eq!(office.read(all(0), false).await, "items: 2100 new");
         assert_eq!(office.read(all(1), false).await, "items: 1 new, 2099 unchanged, 1 removed");

@@ -4,20 +4,20 @@ use dataserver::{browse, pin};
 use domain::ids::OperatorNumber;
 use domain::money::Money;
 use expect_test::expect;
-use hq_node::intake::Writers;
-use messages::v1::exchange::{CashierChange, CustomerChange, ItemChange, Record};
+use hq_node::intake::ImportWriters;
+use messages::v1::exchange::{CashierChange, CustomerChange, ImportRecord, ItemChange};
 
 use super::with_office;
 
-fn card(number: &str, change: impl FnOnce(&mut CustomerChange)) -> Record {
+fn card(number: &str, change: impl FnOnce(&mut CustomerChange)) -> ImportRecord {
     let mut customer = CustomerChange { cards: vec![number.into()], ..CustomerChange::default() };
     change(&mut customer);
-    Record::Customer(Box::new(customer))
+    ImportRecord::Customer(Box::new(customer))
 }
 
-fn cashier(number: &str, name: &str, pin: &str, card: &str) -> Record {
+fn cashier(number: &str, name: &str, pin: &str, card: &str) -> ImportRecord {
     let [name, pin, card] = [name, pin, card].map(|text| (!text.is_empty()).then(|| text.to_owned()));
-    Record::Cashier(Box::new(CashierChange { number: number.into(), name, pin, card, role: None }))
+    ImportRecord::Cashier(Box::new(CashierChange { number: number.into(), name, pin, card, role: None }))
 }
 
 #[test]
@@ -37,8 +37,10 @@ fn customers_and_gift_cards_are_opened_once() {
         .assert_eq(&office.take(&records).await);
         assert!(office.take(&records).await.ends_with("customers: 2 unchanged, 2 skipped"));
         assert_eq!(office.take(&[card("7001", |anna| anna.blocked = Some(true))]).await, "customers: 1 changed");
-        let found =
-            office.node.accounts().ask(Vec::new(), |root, _| ["7001", "9001"].map(|card| root.whose(card).cloned()));
+        let found = office
+            .node
+            .accounts()
+            .ask(Vec::new(), |root, _| ["7001", "9001"].map(|card| root.owner_of_number(card).cloned()));
         let [anna, gift] = found.await.unwrap().map(Option::unwrap);
         assert_eq!((anna.name.as_str(), anna.blocked, gift.is_gift_card()), ("Anna", true, true));
     });
@@ -63,7 +65,7 @@ fn cashiers_are_checked_like_those_of_any_import() {
         let staff = async || browse::operators(&office.node.database().reader, None, 10).await.unwrap();
         let [anna] = staff().await.try_into().unwrap();
         assert!(anna.name == "Anna Ivanova" && pin::verify("1111", &anna.pin_hash));
-        office.take(&[Record::RemoveCashier { number: OperatorNumber("1".into()) }]).await;
+        office.take(&[ImportRecord::RemoveCashier { number: OperatorNumber("1".into()) }]).await;
         assert_eq!(staff().await, []);
     });
 }
@@ -73,16 +75,14 @@ fn a_store_says_what_it_cannot_take_in() {
     with_office(async |office| {
         let tea = ItemChange { name: Some("Tea".into()), price: "5".parse().ok(), ..ItemChange::of("TEA") };
         let records = [tea.into(), card("7001", |_| ()), cashier("1", "Anna", "1111", "")];
-        let (folder, importer) = (
-            std::env::temp_dir(),
-            dataserver::tree::start_importer(office.node.database(), &office.node.site().clock).await,
-        );
-        office.writers = Writers::of_store(&folder, None);
+        let folder = std::env::temp_dir();
+        let importer = dataserver::tree::start_importer(office.node.database(), &office.node.site().clock).await;
+        office.writers = ImportWriters::of_store(&folder, None);
         expect![[r#"
             line 2: only the head office takes in customers and cards
             failed: line 1: a store takes in items only with [catalogue] owner = "store""#]]
         .assert_eq(&office.take(&records[..2]).await);
-        office.writers = Writers::of_store(&folder, Some(importer));
+        office.writers = ImportWriters::of_store(&folder, Some(importer));
         expect![[r#"
             line 2: only the head office takes in customers and cards
             line 3: only the head office takes in cashiers

@@ -1,8 +1,8 @@
 //! Receipts of other systems' tills.
 
-use backoffice::reports::{self, Arguments};
+use backoffice::reports::{self, ReportArguments};
 use expect_test::expect;
-use messages::v1::exchange::{ForeignReceipt, Record};
+use messages::v1::exchange::{ForeignReceipt, ImportRecord};
 use sea_orm::ConnectionTrait;
 use serde_json::json;
 use uuid::Uuid;
@@ -10,7 +10,7 @@ use uuid::Uuid;
 use super::with_office;
 
 /// All have the number 1, as on tills that start again every shift.
-fn receipt(id: u128, workstation: &str, total: &str, change: impl FnOnce(&mut ForeignReceipt)) -> Record {
+fn receipt(id: u128, workstation: &str, total: &str, change: impl FnOnce(&mut ForeignReceipt)) -> ImportRecord {
     let receipt = json!({
         "uid": Uuid::from_u128(id), "store": "S1", "till": 1, "sequence": 1, "shift": 0, "kind": "sale",
         "business_day": "2019-03-01", "at": "2019-03-01T10:00:00+03:00", "operator": "7",
@@ -24,7 +24,7 @@ fn receipt(id: u128, workstation: &str, total: &str, change: impl FnOnce(&mut Fo
     let receipt = serde_json::from_value(receipt).unwrap();
     let mut foreign = ForeignReceipt { workstation: workstation.into(), cancelled: false, receipt };
     change(&mut foreign);
-    Record::Receipt(Box::new(foreign))
+    ImportRecord::Receipt(Box::new(foreign))
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn foreign_receipts_are_booked_once_and_apart_from_our_tills() {
             office.take(&[records[0].clone(), receipt(6, "01", "5", |_| ())]).await,
             "receipts: 1 new, 1 unchanged"
         );
-        let arguments = Arguments { by: Some("till".into()), ..Arguments::default() };
+        let arguments = ReportArguments { by: Some("till".into()), ..ReportArguments::default() };
         let table = reports::find("sales").unwrap().run(&database.reader, &arguments).await.unwrap();
         let rows = table.rows.iter().map(|row| row.iter().map(ToString::to_string).collect::<Vec<_>>().join(" "));
         expect![[r#"

@@ -3,9 +3,9 @@
 use dataserver::requests::{NewOperator, PutOperators};
 use dataserver::{browse, pin, sections};
 use domain::ids::OperatorNumber;
-use messages::v1::catalogue::Role;
+use messages::v1::catalogue::OperatorRole;
 use reqwest::Method;
-use runtime::supervisor::Order;
+use runtime::supervisor::SupervisorOrder;
 use serde_json::{Value, json};
 use web::address::escaped;
 
@@ -42,7 +42,8 @@ async fn an_old_item_form_undoes_nobodys_change() {
     merged.save(&office).await;
     assert_eq!(stored(&office, CHEESE, &["name", "price"]).await, json!(["Gouda", "799.00"]));
 
-    let (editing, removing) = (open().await, open().await);
+    let editing = open().await;
+    let removing = open().await;
     open().await.with("group", "Dairy").save(&office).await;
     let removing = removing.with("do", "remove").refused(&office, 409, "→ Dairy").await;
     let (before_question, question) = removing.page.split_once("<details class=\"sure\">").unwrap();
@@ -106,7 +107,8 @@ async fn a_price_of_zero_or_one_that_jumps_must_be_confirmed() {
 
 #[actix_web::test]
 async fn weak_pins_and_odd_numbers_are_refused_by_page_rest_and_command() {
-    let (office, folder) = (Office::open().await, tempfile::tempdir().unwrap());
+    let office = Office::open().await;
+    let folder = tempfile::tempdir().unwrap();
     let pins = ["1", "123", "abcd", "12 34", "١٢٣٤"].map(|pin| ("7", pin, "PIN: use digits only, at least 4"));
     let numbers = ["x y", "7\u{a0}1", "=7", "7-"].map(|number| (number, "2468", "number: use digits and letters"));
     for (number, pin, why) in pins.into_iter().chain(numbers) {
@@ -130,8 +132,10 @@ async fn weak_pins_and_odd_numbers_are_refused_by_page_rest_and_command() {
 #[actix_web::test]
 async fn a_stored_odd_number_can_be_edited_and_keeps_its_short_pin() {
     let office = Office::open().await;
-    let (number, name, pin) = (OperatorNumber("x y".to_owned()), "Anna".to_owned(), Some("1".to_owned()));
-    let operators = vec![NewOperator { number, name, pin, role: Role::Cashier, card: None, stores: None }];
+    let number = OperatorNumber("x y".to_owned());
+    let name = "Anna".to_owned();
+    let pin = Some("1".to_owned());
+    let operators = vec![NewOperator { number, name, pin, role: OperatorRole::Cashier, card: None, stores: None }];
     office.node.changes().put_operators.ask(PutOperators { operators }).await.unwrap().unwrap();
     OpenForm::at(&office, "/tills/people/person?number=x%20y").await.with("name", "Anne").save(&office).await;
     let anne = browse::operator(&office.node.database().reader, "x y").await.unwrap().unwrap();
@@ -155,7 +159,7 @@ async fn errors_keep_the_page_and_what_was_typed() {
         assert!(page.contains("href=\"/catalogue\"") && page.contains(kept), "{path}: {page}");
     }
     let form = OpenForm::at(&office, CHEESE_FORM).await.with("name", "Gouda");
-    office.node.node().order("catalogue/publisher", Order::Stop).await.unwrap();
+    office.node.node().order("catalogue/publisher", SupervisorOrder::Stop).await.unwrap();
     assert_eq!(form.refused(&office, 503, "role=\"alert\"").await.value("name"), "Gouda");
     office.node.shutdown().await;
 }
@@ -163,7 +167,8 @@ async fn errors_keep_the_page_and_what_was_typed() {
 #[actix_web::test]
 async fn what_users_type_stays_text_in_pages_queries_and_headers() {
     const ODD: &str = "5%_<em>'\"&я?#";
-    let (office, odd) = (with_cheese().await, escaped(ODD));
+    let office = with_cheese().await;
+    let odd = escaped(ODD);
     let form = OpenForm::at(&office, "/catalogue/edit").await.with("price", "1").with("vat", "10");
     let there = form.with("code", ODD).with("name", ODD).with("group", ODD).save(&office).await;
     assert_eq!(there, format!("/catalogue/items/{odd}"));

@@ -9,7 +9,8 @@ use super::{Office, encoded};
 /// Makes the requests of a person who has signed in. A token would be answered in English.
 async fn signed_in(office: &Office, role: Role) -> impl Fn(Method, &str) -> RequestBuilder + use<> {
     access::sign_in::put(office.node.database(), "person", role, "a-long-password").await.unwrap();
-    let (browser, at) = (office.browser.clone(), office.node.pages_url());
+    let browser = office.browser.clone();
+    let at = office.node.pages_url();
     let ask = move |method, path: &str| browser.request(method, format!("{at}{path}")).header(ORIGIN, &at);
     let form = ask(Method::POST, "/sign-in").header(CONTENT_TYPE, "application/x-www-form-urlencoded");
     let answer = form.body("name=person&password=a-long-password").send().await.unwrap();
@@ -21,7 +22,8 @@ async fn signed_in(office: &Office, role: Role) -> impl Fn(Method, &str) -> Requ
 async fn answers(request: RequestBuilder, status: StatusCode, sentences: [&str; 2]) {
     for (language, sentence) in ["ru", "uk"].into_iter().zip(sentences) {
         let answer = request.try_clone().unwrap().header(ACCEPT_LANGUAGE, language).send().await.unwrap();
-        let (answered, text) = (answer.status(), answer.text().await.unwrap());
+        let answered = answer.status();
+        let text = answer.text().await.unwrap();
         assert!(answered == status && text.contains(sentence), "{sentence}: {answered} {text}");
     }
 }

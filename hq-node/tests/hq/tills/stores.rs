@@ -12,7 +12,7 @@ use reqwest::{Method, RequestBuilder};
 use runtime::clock::Clock;
 use sea_orm::{EntityTrait, IntoActiveModel};
 use serde_json::{Value, json};
-use web::rights::{Role, Stores};
+use web::rights::{Role, StoreScope};
 
 use super::{NORTH_TOKEN, Office, command, encoded};
 use crate::pages::{apply, sell};
@@ -21,9 +21,11 @@ const FORM: &str = "application/x-www-form-urlencoded";
 
 /// Makes the requests of North's administrator, who has signed in.
 async fn of_north(office: &Office) -> impl Fn(Method, &str) -> RequestBuilder + use<> {
-    let (database, north) = (office.node.database(), Stores(vec![StoreId::new("North").unwrap()]));
+    let database = office.node.database();
+    let north = StoreScope(vec![StoreId::new("North").unwrap()]);
     access::sign_in::put_for(database, "nina", Role::StoreAdmin, &north, "a-long-password").await.unwrap();
-    let (browser, at) = (office.browser.clone(), office.node.pages_url());
+    let browser = office.browser.clone();
+    let at = office.node.pages_url();
     let ask = move |method, path: &str| browser.request(method, format!("{at}{path}")).header(ORIGIN, &at);
     let form = ask(Method::POST, "/sign-in").header(CONTENT_TYPE, FORM).body("name=nina&password=a-long-password");
     let answer = form.send().await.unwrap();
@@ -38,7 +40,8 @@ async fn answer(request: RequestBuilder) -> (u16, String) {
 
 /// The events of a live feed, up to one that has `wanted`.
 async fn feed_until(request: RequestBuilder, wanted: &str) -> String {
-    let (mut feed, mut seen) = (request.timeout(Duration::from_secs(20)).send().await.unwrap(), String::new());
+    let mut feed = request.timeout(Duration::from_secs(20)).send().await.unwrap();
+    let mut seen = String::new();
     while !(seen.contains(wanted) && seen.ends_with("\n\n")) {
         seen.push_str(&String::from_utf8_lossy(&feed.chunk().await.unwrap().unwrap()));
     }
@@ -47,12 +50,18 @@ async fn feed_until(request: RequestBuilder, wanted: &str) -> String {
 
 /// The store gets a shift, a sale, an incident and settings of its own.
 async fn trade(office: &Office, code: &str, price: &str) {
-    let (store, at, operator) = (StoreId::new(code).unwrap(), Clock::system().now(), OperatorNumber("7".to_owned()));
-    let (till, business_day, float) = (TillId(1), at.date_naive(), Money::ZERO);
+    let store = StoreId::new(code).unwrap();
+    let at = Clock::system().now();
+    let operator = OperatorNumber("7".to_owned());
+    let till = TillId(1);
+    let business_day = at.date_naive();
+    let float = Money::ZERO;
     let opened = ShiftOpened { store, till, shift: 1, business_day, at, operator, float };
     apply(&office.node, code, 1, &Document::ShiftOpened(opened)).await;
     sell(&office.node, code, at, 2, price).await;
-    let (id, store, kind) = (uuid::Uuid::now_v7(), code.to_owned(), "test".to_owned());
+    let id = uuid::Uuid::now_v7();
+    let store = code.to_owned();
+    let kind = "test".to_owned();
     let incident = incident::Model { id, at_ms: 1, store, till: 1, kind, text: String::new() }.into_active_model();
     incident::Entity::insert(incident).exec_without_returning(&office.node.database().writer).await.unwrap();
     office.json(Method::PUT, &format!("/api/v1/till-settings/cash/{code}"), json!({})).await;

@@ -4,7 +4,7 @@ use domain::ids::ItemCode;
 use domain::money::Money;
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
-use restaurant::setup::{Entry, Group, Modifier, Room, Service, Setup};
+use restaurant::setup::{MenuEntry, Modifier, ModifierGroup, RestaurantSetup, Room, ServiceCharge};
 
 const VAT: VatRate = VatRate::percent(22);
 
@@ -43,9 +43,9 @@ fn names(names: &[&str]) -> Vec<String> {
     names.iter().map(|name| (*name).to_owned()).collect()
 }
 
-fn entry(what: &str, station: &str, course: u8, groups: &[&str]) -> Entry {
+fn entry(what: &str, station: &str, course: u8, groups: &[&str]) -> MenuEntry {
     let station = (!station.is_empty()).then(|| station.to_owned());
-    Entry { what: what.to_owned(), station, course: Some(course), half_percent: None, groups: names(groups) }
+    MenuEntry { what: what.to_owned(), station, course: Some(course), half_percent: None, groups: names(groups) }
 }
 
 fn modifier(name: &str, price: i64) -> Modifier {
@@ -55,22 +55,23 @@ fn modifier(name: &str, price: i64) -> Modifier {
 /// A dish within another.
 fn part(code: &str, price: i64, station: &str, groups: &[&str]) -> Modifier {
     let name = DISHES.iter().find(|(known, ..)| *known == code).map_or(code, |(_, name, ..)| name);
-    let (station, item) = (Some(station.to_owned()), Some(ItemCode(code.to_owned())));
+    let station = Some(station.to_owned());
+    let item = Some(ItemCode(code.to_owned()));
     Modifier { station, item, groups: names(groups), ..modifier(name, price) }
 }
 
-fn group(name: &str, [least, most, free]: [u32; 3], modifiers: Vec<Modifier>) -> Group {
-    Group { name: name.to_owned(), least, most, free, modifiers }
+fn group(name: &str, [least, most, free]: [u32; 3], modifiers: Vec<Modifier>) -> ModifierGroup {
+    ModifierGroup { name: name.to_owned(), least, most, free, modifiers }
 }
 
-pub fn setup() -> Setup {
+pub fn setup() -> RestaurantSetup {
     let room = |name: &str, tables: std::ops::RangeInclusive<u32>| Room {
         name: name.to_owned(),
         tables: tables.map(|it| it.to_string()).collect(),
     };
-    Setup {
+    RestaurantSetup {
         entries: vec![
-            Entry { half_percent: Some(60), ..entry("Starters", "kitchen", 1, &[]) },
+            MenuEntry { half_percent: Some(60), ..entry("Starters", "kitchen", 1, &[]) },
             entry("21", "grill", 2, &["Doneness", "Side"]),
             entry("22", "grill", 2, &["Toppings"]),
             entry("Grill", "grill", 2, &["Side"]),
@@ -90,7 +91,7 @@ pub fn setup() -> Setup {
             group("Combo drink", [1, 1, 0], vec![part("54", 0, "bar", &[]), part("52", 0, "bar", &["Milk"])]),
         ],
         rooms: vec![room("Hall", 1..=12), room("Terrace", 21..=26)],
-        service: Some(Service { hundredths: 1_000, vat: VAT }),
+        service: Some(ServiceCharge { hundredths: 1_000, vat: VAT }),
         service_tax_class: None,
     }
 }

@@ -12,14 +12,14 @@ use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 use restaurant::bill;
-use restaurant::command::{Command, Request};
-use restaurant::menu::{Choice, Chosen, Menu};
+use restaurant::command::{OrderCommand, Request};
+use restaurant::menu::{ChosenModifier, DishChoice, Menu};
 use restaurant::order::{Order, OrderId};
 use restaurant::tree::TillDesk;
 use tokio::sync::Mutex;
 
 use crate::demo::goods;
-use crate::demo::shopper::Pace;
+use crate::demo::shopper::DemoPace;
 use crate::nodes::TillNode;
 
 const TABLES_EACH: u32 = 4;
@@ -31,13 +31,13 @@ struct Waiter {
     till: TillNode,
     desk: TillDesk,
     operator: (OperatorNumber, &'static str, &'static str),
-    pace: Pace,
+    pace: DemoPace,
     /// One receipt at a time.
     at_till: Mutex<()>,
 }
 
 /// Serves until the task is dropped.
-pub async fn work(till: TillNode, number: TillId, pace: Pace) {
+pub async fn work(till: TillNode, number: TillId, pace: DemoPace) {
     let (Some(desk), Some((operator, name, pin, _))) =
         (till.desk.clone(), goods::operators().into_iter().nth(number.0 as usize - 1))
     else {
@@ -56,13 +56,13 @@ pub async fn work(till: TillNode, number: TillId, pace: Pace) {
 }
 
 /// Random modifiers that satisfy `groups`.
-pub fn modifiers(menu: &Menu, groups: &[String], random: &mut StdRng) -> Vec<Chosen> {
+pub fn modifiers(menu: &Menu, groups: &[String], random: &mut StdRng) -> Vec<ChosenModifier> {
     let mut chosen = Vec::new();
     for group in groups.iter().filter_map(|name| menu.groups.get(name)) {
         for _ in 0..random.random_range(group.least..=group.most) {
             let Some(modifier) = group.modifiers.choose(random) else { break };
             let nested = modifiers(menu, &modifier.groups, random);
-            chosen.push(Chosen { group: group.name.clone(), name: modifier.name.clone(), nested });
+            chosen.push(ChosenModifier { group: group.name.clone(), name: modifier.name.clone(), nested });
         }
     }
     chosen
@@ -76,7 +76,7 @@ impl Waiter {
     }
 
     /// A refusal is no matter: the visitor may have stopped a dish or paid the table.
-    async fn run(&self, command: Command) -> Option<OrderId> {
+    async fn run(&self, command: OrderCommand) -> Option<OrderId> {
         self.desk.desk.reference().ask(Request::new(self.operator.1, command)).await.ok()?.ok()?
     }
 
@@ -90,27 +90,31 @@ impl Waiter {
 
     async fn serve(&self, random: &mut StdRng, table: u32) -> Option<()> {
         let guests = random.random_range(1..=4);
-        let order = self.run(Command::Open { kind: OrderKind::Table, table: Some(table.to_string()), guests }).await?;
+        let order =
+            self.run(OrderCommand::Open { kind: OrderKind::Table, table: Some(table.to_string()), guests }).await?;
         let menu = self.desk.views.borrow().menu.clone();
         for seat in (1..=guests).flat_map(|seat| [seat; 3]) {
             let Some(dish) = menu.dishes.choose(random) else { break };
-            let choice = Choice { modifiers: modifiers(&menu, &dish.groups, random), ..Choice::plain(&dish.code.0) };
-            self.run(Command::Add { order, check: None, choice, count: 1, seat, course: None }).await;
+            let choice =
+                DishChoice { modifiers: modifiers(&menu, &dish.groups, random), ..DishChoice::plain(&dish.code.0) };
+            self.run(OrderCommand::Add { order, check: None, choice, count: 1, seat, course: None }).await;
             self.pause(random, 2_000).await;
         }
-        self.run(Command::Send { order }).await;
+        self.run(OrderCommand::Send { order }).await;
         for _ in 0..2 {
             self.pause(random, 40_000).await;
-            self.run(Command::Fire { order }).await;
+            self.run(OrderCommand::Fire { order }).await;
         }
         let check = self.order(order)?.checks.swap_remove(0);
         let last = check.lines.last().map(|line| vec![(line.id, 1)]).unwrap_or_default();
         self.run(match random.random_range(0..8) {
-            0 => Command::Void { picks: last, reason: "It took too long".to_owned(), is_wasted: false },
-            1 => Command::Service { check: check.id, is_charged: false, reason: "The guest refused it".to_owned() },
-            2 | 3 => Command::SplitBySeat { check: check.id },
-            4 => Command::PreBill { check: check.id, parts: guests, print: None },
-            _ => Command::Tip { order: Some(order), amount: Money::from_minor(20_000), is_by_card: false },
+            0 => OrderCommand::Void { picks: last, reason: "It took too long".to_owned(), is_wasted: false },
+            1 => {
+                OrderCommand::Service { check: check.id, is_charged: false, reason: "The guest refused it".to_owned() }
+            }
+            2 | 3 => OrderCommand::SplitBySeat { check: check.id },
+            4 => OrderCommand::PreBill { check: check.id, parts: guests, print: None },
+            _ => OrderCommand::Tip { order: Some(order), amount: Money::from_minor(20_000), is_by_card: false },
         })
         .await;
         self.pause(random, 30_000).await;
@@ -125,7 +129,8 @@ impl Waiter {
             self.key(TillCommand::CloseShift { counted: None }).await;
         }
         if self.till.show.ask(till::ShowTill).await.ok()?.shift.is_none() {
-            let (operator, pin) = (self.operator.0.clone(), self.operator.2.to_owned());
+            let operator = self.operator.0.clone();
+            let pin = self.operator.2.to_owned();
             self.key(TillCommand::OpenShift { operator, pin, float: FLOAT }).await;
         }
         for _ in 0..RECEIPTS_MAX {

@@ -3,17 +3,17 @@
 use chrono::{Datelike, Days, NaiveTime, TimeDelta};
 use domain::ids::{ItemCode, TillId};
 use domain::money::Money;
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
 use runtime::clock::Clock;
-use tickets::Now;
-use tickets::plan::drawn::{self, Row};
-use tickets::plan::{Design, Standing};
-use tickets::seats::Mark;
-use tickets::setup::{Gate, Pass, Price, RefundRule, Season, Setup, Show};
+use tickets::VenueTime;
+use tickets::plan::drawn::{self, DrawnRow};
+use tickets::plan::{HallDesign, StandingZone};
+use tickets::seats::SeatMark;
+use tickets::setup::{Gate, Pass, RefundRule, Season, Show, TicketPrice, VenueSetup};
 use tickets::venue::Venue;
-use tickets::venue::planning::Run;
+use tickets::venue::planning::SessionSeries;
 
 /// The machine at the gate.
 pub const GATE: TillId = TillId(9);
@@ -37,12 +37,12 @@ pub fn items() -> Vec<Item> {
     [("11", "Popcorn", 350), ("12", "Nachos", 320), ("13", "Lemonade", 180), ("14", "Programme", 100)].map(item).into()
 }
 
-pub fn halls() -> Vec<Design> {
+pub fn halls() -> Vec<HallDesign> {
     let hall = |name: &str, rows: &[[&str; 4]]| {
-        let row = |[row, seats, zone, section]: [String; 4]| Row { row, seats, zone, section };
-        let drawing: Vec<Row> = rows.iter().map(|cells| row(cells.map(str::to_owned))).collect();
+        let row = |[row, seats, zone, section]: [String; 4]| DrawnRow { row, seats, zone, section };
+        let drawing: Vec<DrawnRow> = rows.iter().map(|cells| row(cells.map(str::to_owned))).collect();
         let draft = drawn::draw(&drawing).expect("the rows are well formed");
-        Design { name: name.to_owned(), draft, drawing, ..Design::default() }
+        HallDesign { name: name.to_owned(), draft, drawing, ..HallDesign::default() }
     };
     let theatre = [
         ["1-2", "1-20", "Comfort", "Stalls"],
@@ -56,11 +56,14 @@ pub fn halls() -> Vec<Design> {
         ),
         hall("Blue", &[["1-6", "1-14", "Standard", ""], ["7", "1-2 _ 3-4 _ 5-6 _ 7-8", "Comfort", ""]]),
         hall("Studio", &[["1-5", "1-10", "Standard", ""]]),
-        Design { standing: vec![Standing { zone: "Gallery".to_owned(), places: 40 }], ..hall("Theatre", &theatre) },
+        HallDesign {
+            standing: vec![StandingZone { zone: "Gallery".to_owned(), places: 40 }],
+            ..hall("Theatre", &theatre)
+        },
     ]
 }
 
-pub fn setup() -> Setup {
+pub fn setup() -> VenueSetup {
     let show = |(name, minutes, age, hall): (&str, u32, u8, u16)| Show {
         name: name.to_owned(),
         minutes,
@@ -70,7 +73,7 @@ pub fn setup() -> Setup {
         certificate: if hall < 4 { format!("DEMO-{minutes}") } else { String::new() },
         rules: if hall < 4 { "" } else { "Theatre" }.to_owned(),
     };
-    let price = |(scale, zone, tariff, price): (&str, &str, &str, i64)| Price {
+    let price = |(scale, zone, tariff, price): (&str, &str, &str, i64)| TicketPrice {
         scale: scale.to_owned(),
         zone: zone.to_owned(),
         tariff: tariff.to_owned(),
@@ -89,7 +92,7 @@ pub fn setup() -> Setup {
     ];
     let rule = |(days, percent)| RefundRule { rules: "Theatre".to_owned(), days, percent };
     let sessions = vec!["3 Drama".to_owned(), "2 Ballet".to_owned()];
-    Setup {
+    VenueSetup {
         shows: SHOWS.map(show).into(),
         prices: prices.map(price).into(),
         refunds: [(10, 100), (5, 50), (3, 30)].map(rule).into(),
@@ -105,16 +108,16 @@ pub fn setup() -> Setup {
         }],
         gates: vec![Gate { name: "Main".to_owned(), till: Some(GATE.0), admits: Vec::new() }],
         public_percent: 50,
-        ..Setup::default()
+        ..VenueSetup::default()
     }
 }
 
 /// Plans two weeks. What a visitor has changed in an earlier run stays, and sessions that exist are not planned again.
-pub(super) fn fill(venue: &mut Venue, now: Now) -> Result<(), Mistake> {
+pub(super) fn fill(venue: &mut Venue, now: VenueTime) -> Result<(), ValidationError> {
     if venue.halls().is_empty() {
         halls().into_iter().try_for_each(|design| venue.put_hall(None, design, now).map(drop))?;
         // Doors open early, since the guests come to the gate straight from the till.
-        venue.put_setup(Setup { doors_minutes: 180, ..setup() }, now)?;
+        venue.put_setup(VenueSetup { doors_minutes: 180, ..setup() }, now)?;
     }
     for (day, (at, (show, _, _, hall))) in
         (0..14).flat_map(|day| SHOWS.into_iter().enumerate().map(move |show| (day, show)))
@@ -133,10 +136,11 @@ pub(super) fn fill(venue: &mut Venue, now: Now) -> Result<(), Mistake> {
             .map(|it| midnight + TimeDelta::minutes(it))
             .filter(|it| *it > now.naive_local() && is_new(it));
         let starts = starts.filter(|_| day < 2 || at >= 3).collect();
-        let run = Run { show: show.to_owned(), hall, scale: scale.to_owned(), series: series.to_owned(), starts };
+        let run =
+            SessionSeries { show: show.to_owned(), hall, scale: scale.to_owned(), series: series.to_owned(), starts };
         for session in venue.plan(run, now, &Clock::by_hand(now)).unwrap_or_default() {
             // So that the visitor's till has something to sell when the demonstration stops.
-            venue.mark(session, &(0..4).collect(), &Mark::Allotted(crate::demo::GUEST_TILL), "demo", now).ok();
+            venue.mark(session, &(0..4).collect(), &SeatMark::Allotted(crate::demo::GUEST_TILL), "demo", now).ok();
         }
     }
     Ok(())

@@ -6,19 +6,19 @@ use anyhow::Context;
 use business::setup::{SampleTariff, StoreSamples};
 use chrono::{Days, NaiveTime};
 use domain::tax::TaxClass;
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use domain::vat::VatRate;
 use restaurant::menu_keeper::PutSetup;
-use restaurant::setup::{ALL_ITEMS, Entry, Room};
-use restaurant::tree::Restaurant;
+use restaurant::setup::{ALL_ITEMS, MenuEntry, Room};
+use restaurant::tree::RestaurantHandle;
 use runtime::clock::Clock;
-use tickets::Now;
-use tickets::plan::Design;
-use tickets::plan::drawn::{self, Row};
-use tickets::setup::{Price, Show};
+use tickets::VenueTime;
+use tickets::plan::HallDesign;
+use tickets::plan::drawn::{self, DrawnRow};
+use tickets::setup::{Show, TicketPrice};
 use tickets::tree::TicketServer;
 use tickets::venue::Venue;
-use tickets::venue::planning::Run;
+use tickets::venue::planning::SessionSeries;
 use web::site::Site;
 
 const TABLES: std::ops::RangeInclusive<u32> = 1..=8;
@@ -33,13 +33,13 @@ pub(super) async fn add(site: Site, samples: StoreSamples) -> anyhow::Result<()>
     match samples {
         StoreSamples::Restaurant { room } => add_menu(&site, room).await,
         StoreSamples::Venue { hall, zone, show, tax_class, tariffs } => {
-            let server = site.ground::<TicketServer>().context("no ticket server runs")?;
+            let server = site.app_state::<TicketServer>().context("no ticket server runs")?;
             await_zone(&site).await?;
             let clock = site.clock.clone();
             let sample = SampleVenue { hall, zone, show, tax_class, tariffs };
             let planned = server.venue.run(move |venue, now| Ok(sample.plan(venue, now, &clock))).await;
             let planned = planned.map_err(|refusal| anyhow::anyhow!("the venue refused: {}", refusal.code()))?;
-            planned.map_err(|mistake| anyhow::anyhow!("the sample venue is not valid: {}", mistake.key))
+            planned.map_err(|invalid| anyhow::anyhow!("the sample venue is not valid: {}", invalid.key))
         }
     }
 }
@@ -56,12 +56,12 @@ async fn await_zone(site: &Site) -> anyhow::Result<()> {
 
 /// No dish has a station, since the kitchen has no printer or screen yet.
 async fn add_menu(site: &Site, room: String) -> anyhow::Result<()> {
-    let restaurant = site.ground::<Restaurant>().context("no restaurant runs")?;
+    let restaurant = site.app_state::<RestaurantHandle>().context("no restaurant runs")?;
     let mut setup = restaurant.menu.borrow().setup.clone();
     if !setup.entries.is_empty() {
         return Ok(());
     }
-    setup.entries = vec![Entry { what: ALL_ITEMS.to_owned(), ..Entry::default() }];
+    setup.entries = vec![MenuEntry { what: ALL_ITEMS.to_owned(), ..MenuEntry::default() }];
     if setup.rooms.is_empty() {
         setup.rooms = vec![Room { name: room, tables: TABLES.map(|number| number.to_string()).collect() }];
     }
@@ -77,24 +77,28 @@ struct SampleVenue {
 }
 
 impl SampleVenue {
-    fn plan(self, venue: &mut Venue, now: Now, clock: &Clock) -> Result<(), Mistake> {
+    fn plan(self, venue: &mut Venue, now: VenueTime, clock: &Clock) -> Result<(), ValidationError> {
         if !venue.halls().is_empty() {
             return Ok(());
         }
-        let rows =
-            Row { row: "1-6".to_owned(), seats: "1-12".to_owned(), zone: self.zone.clone(), section: String::new() };
+        let rows = DrawnRow {
+            row: "1-6".to_owned(),
+            seats: "1-12".to_owned(),
+            zone: self.zone.clone(),
+            section: String::new(),
+        };
         let drawing = vec![rows];
-        let design = Design { name: self.hall, draft: drawn::draw(&drawing)?, drawing, ..Design::default() };
+        let design = HallDesign { name: self.hall, draft: drawn::draw(&drawing)?, drawing, ..HallDesign::default() };
         let hall = venue.put_hall(None, design, now)?;
 
         let scale = self.zone;
-        let price = |tariff: SampleTariff| Price {
+        let price = |tariff: SampleTariff| TicketPrice {
             scale: scale.clone(),
             tariff: tariff.name,
             price: tariff.price,
-            ..Price::default()
+            ..TicketPrice::default()
         };
-        let mut setup = tickets::setup::Setup::clone(&venue.programme().setup);
+        let mut setup = tickets::setup::VenueSetup::clone(&venue.programme().setup);
         setup.prices.extend(self.tariffs.into_iter().map(price));
         setup.shows.push(Show {
             name: self.show.clone(),
@@ -111,6 +115,6 @@ impl SampleVenue {
         let times = SESSION_HOURS.into_iter().filter_map(|hour| NaiveTime::from_hms_opt(hour, 0, 0));
         let starts = days.flat_map(|day| times.clone().map(move |time| day.and_time(time)));
         let starts = starts.filter(|start| *start > now.naive_local()).collect();
-        venue.plan(Run { show: self.show, hall, scale, series: String::new(), starts }, now, clock).map(drop)
+        venue.plan(SessionSeries { show: self.show, hall, scale, series: String::new(), starts }, now, clock).map(drop)
     }
 }

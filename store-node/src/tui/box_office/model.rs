@@ -4,19 +4,19 @@ use std::collections::BTreeMap;
 
 use chrono::TimeDelta;
 use domain::money::Money;
-use tickets::admission::Light;
-use tickets::counter::View;
+use tickets::admission::GateLight;
 use tickets::plan::SeatNo;
 use tickets::seats::SeatState;
-use tickets::{Now, code};
+use tickets::ticket_replica::ReplicaView;
+use tickets::{VenueTime, code};
 
-use super::hall::Hall;
-use super::{BoxOffice, Dialog, Offer, Page};
-use crate::tui::model::{self, Cover, DialogRow, Mood, Pane, PaneRow, Prompt, SeatShown, Tone, ViewModel};
+use super::hall::HallView;
+use super::{BoxOffice, BoxOfficeDialog, BoxOfficePage, Offer};
+use crate::tui::model::{self, DialogRow, FrameMode, Overlay, Pane, PaneRow, Prompt, SeatShown, Tone, ViewModel};
 
 const DIALOG_WIDTH: u16 = 70;
 /// An old green must not pass for the next guest's.
-const GREEN_LASTS: TimeDelta = TimeDelta::seconds(4);
+const GREEN_LIFETIME: TimeDelta = TimeDelta::seconds(4);
 type Keys = &'static [(&'static str, &'static str)];
 const LIST_KEYS: Keys = &[
     ("Enter", "key-open"),
@@ -65,17 +65,17 @@ impl BoxOffice {
     }
 
     /// Shown on the cashier's screen too.
-    pub fn add_banner(&self, view: &View, is_gate: bool, model: &mut ViewModel) {
-        let words = self.words();
-        let unprinted = (view.unprinted > 0).then(|| words.with("not-printed", [("count", view.unprinted.into())]));
-        let alone = (!view.is_online).then(|| if is_gate { words.say("gate-alone") } else { words.say("alone") });
+    pub fn add_banner(&self, view: &ReplicaView, is_gate: bool, model: &mut ViewModel) {
+        let l10n = self.localizer();
+        let unprinted = (view.unprinted > 0).then(|| l10n.tr_with("not-printed", [("count", view.unprinted.into())]));
+        let alone = (!view.is_online).then(|| if is_gate { l10n.tr("gate-alone") } else { l10n.tr("alone") });
         let banner: Vec<String> = unprinted.into_iter().chain(alone).chain(model.banner.take()).collect();
         model.banner = (!banner.is_empty()).then(|| banner.join(" "));
     }
 
-    fn frame(&self, cover: Cover, keys: Keys, [mode, hint]: [String; 2], model: &mut ViewModel) {
+    fn frame(&self, cover: Overlay, keys: Keys, [mode, hint]: [String; 2], model: &mut ViewModel) {
         (model.cover, model.mode) = (Some(cover), mode);
-        model.keys = keys.iter().map(|(key, text)| ((*key).to_owned(), self.words().say(text))).collect();
+        model.keys = keys.iter().map(|(key, text)| ((*key).to_owned(), self.localizer().tr(text))).collect();
         model.dialog = self.dialog.as_ref().map(|dialog| self.dialog(dialog));
         let (text, hint) =
             if self.dialog.is_some() { Default::default() } else { (self.entry.as_str().to_owned(), hint) };
@@ -83,24 +83,25 @@ impl BoxOffice {
     }
 
     /// Puts the box office in front.
-    pub fn cover(&self, view: &View, now: Now, model: &mut ViewModel) {
-        let words = self.words();
+    pub fn cover(&self, view: &ReplicaView, now: VenueTime, model: &mut ViewModel) {
+        let l10n = self.localizer();
         let (cover, keys, hint) = match &self.page {
-            Page::Offers => (Cover::List(self.list(view, now)), LIST_KEYS, words.say("hint-list")),
-            Page::Season(..) => (Cover::List(self.list(view, now)), SEASON_KEYS, words.say("hint-season")),
-            Page::Hall(hall) => (self.hall(view, hall), HALL_KEYS, words.say("hint-hall")),
+            BoxOfficePage::Offers => (Overlay::List(self.list(view, now)), LIST_KEYS, l10n.tr("hint-list")),
+            BoxOfficePage::Season(..) => (Overlay::List(self.list(view, now)), SEASON_KEYS, l10n.tr("hint-season")),
+            BoxOfficePage::Hall(hall) => (self.hall(view, hall), HALL_KEYS, l10n.tr("hint-hall")),
         };
-        self.frame(cover, keys, [words.say("mode-tickets"), hint], model);
+        self.frame(cover, keys, [l10n.tr("mode-tickets"), hint], model);
         model.message = self.message.clone().or(model.message.take());
     }
 
     /// Puts the usher's screen in front.
-    pub fn cover_gate(&self, view: &View, gate: &str, now: Now, model: &mut ViewModel) {
-        let words = self.words();
-        let of_tickets = tickets::words(self.language).with_formats(self.figures.formats());
-        let verdict = self.verdict.as_ref().filter(|(_, it, at)| it.light() != Light::Green || now - *at < GREEN_LASTS);
+    pub fn cover_gate(&self, view: &ReplicaView, gate: &str, now: VenueTime, model: &mut ViewModel) {
+        let l10n = self.localizer();
+        let of_tickets = tickets::localizer(self.language).with_formats(self.figures.formats());
+        let verdict =
+            self.verdict.as_ref().filter(|(_, it, at)| it.light() != GateLight::Green || now - *at < GREEN_LIFETIME);
         let cover = match verdict {
-            None => Cover::Answer(Tone::Plain, vec![words.say("gate-ready")]),
+            None => Overlay::Answer(Tone::Plain, vec![l10n.tr("gate-ready")]),
             Some((code, verdict, _)) => {
                 let ticket = code::read(code, &view.programme.keys).ok().and_then(|grant| {
                     let session = view.programme.sessions.get(&grant.session)?;
@@ -111,8 +112,8 @@ impl BoxOffice {
                         .age
                         .map(|age| format!(", {age}+"))
                         .unwrap_or_default();
-                    let (hall, seat) =
-                        (view.programme.hall_name(grant.hall), view.plan(grant.session)?.name_of(grant.seat));
+                    let hall = view.programme.hall_name(grant.hall);
+                    let seat = view.plan(grant.session)?.name_of(grant.seat);
                     Some(format!(
                         "{}{age}, {}, {hall}, {seat}",
                         session.show,
@@ -120,29 +121,32 @@ impl BoxOffice {
                     ))
                 });
                 let tone = match verdict.light() {
-                    Light::Green => Tone::Good,
-                    Light::Amber => Tone::Attention,
-                    Light::Red => Tone::Bad,
+                    GateLight::Green => Tone::Good,
+                    GateLight::Amber => Tone::Attention,
+                    GateLight::Red => Tone::Bad,
                 };
-                Cover::Answer(tone, verdict.said(&of_tickets).into_iter().chain(ticket).collect())
+                Overlay::Answer(tone, verdict.message(&of_tickets).into_iter().chain(ticket).collect())
             }
         };
-        let mode = if self.is_exit { words.say("mode-exit") } else { words.say("mode-entry") };
+        let mode = if self.is_exit { l10n.tr("mode-exit") } else { l10n.tr("mode-entry") };
         self.frame(cover, GATE_KEYS, [mode, String::new()], model);
-        (model.mood, model.message) = (if self.is_exit { Mood::Return } else { Mood::Sale }, None);
-        (model.place, model.document) = (words.with("gate", [("name", gate.into())]), self.figures.time(now.time()));
+        (model.mood, model.message) = (if self.is_exit { FrameMode::Return } else { FrameMode::Sale }, None);
+        (model.place, model.document) = (l10n.tr_with("gate", [("name", gate.into())]), self.figures.time(now.time()));
     }
 
-    fn list(&self, view: &View, now: Now) -> Pane {
-        let (words, programme, offers) = (self.words(), &view.programme, self.offers(view, now));
+    fn list(&self, view: &ReplicaView, now: VenueTime) -> Pane {
+        let l10n = self.localizer();
+        let programme = &view.programme;
+        let offers = self.offers(view, now);
         let at = self.at(&offers, view, now);
         let of = |(index, offer): (usize, &Offer)| {
             let (left, right, tone) = match offer {
                 Offer::Session(id) => {
                     let session = &programme.sessions[id];
-                    let age = programme.setup.show(&session.show).and_then(|it| it.age).map(|age| format!(" {age}+"));
+                    let age =
+                        programme.setup.show(&session.show).and_then(|show| show.age).map(|age| format!(" {age}+"));
                     let tick = match &self.page {
-                        Page::Season(_, chosen) => {
+                        BoxOfficePage::Season(_, chosen) => {
                             format!("{} {} ", if chosen.contains(id) { "●" } else { "○" }, session.series)
                         }
                         _ => String::new(),
@@ -162,31 +166,43 @@ impl BoxOffice {
                     )
                 }
                 Offer::Season(name) => {
-                    let price = programme.setup.seasons.iter().filter(|it| it.name == *name).map(|it| it.price).sum();
-                    (format!("{}  {name}", words.say("season")), self.money(price), Tone::Plain)
+                    let price = programme
+                        .setup
+                        .seasons
+                        .iter()
+                        .filter(|season| season.name == *name)
+                        .map(|season| season.price)
+                        .sum();
+                    (format!("{}  {name}", l10n.tr("season")), self.money(price), Tone::Plain)
                 }
                 Offer::Pass(name) => {
-                    let price = programme.setup.passes.iter().filter(|it| it.name == *name).map(|it| it.price).sum();
-                    (format!("{}  {name}", words.say("pass")), self.money(price), Tone::Plain)
+                    let price =
+                        programme.setup.passes.iter().filter(|pass| pass.name == *name).map(|pass| pass.price).sum();
+                    (format!("{}  {name}", l10n.tr("pass")), self.money(price), Tone::Plain)
                 }
             };
             PaneRow { left, right, tone, is_selected: index == at }
         };
         let mut rows: Vec<PaneRow> = offers.iter().enumerate().map(of).collect();
-        rows.extend((rows.is_empty() && self.entry.is_empty()).then(|| row(words.say("no-sessions"), String::new())));
+        rows.extend((rows.is_empty() && self.entry.is_empty()).then(|| row(l10n.tr("no-sessions"), String::new())));
         let title = match &self.page {
-            Page::Season(name, _) => {
-                let needs =
-                    programme.setup.seasons.iter().filter(|it| it.name == *name).map(|it| it.sessions.join(", "));
+            BoxOfficePage::Season(name, _) => {
+                let needs = programme
+                    .setup
+                    .seasons
+                    .iter()
+                    .filter(|season| season.name == *name)
+                    .map(|season| season.sessions.join(", "));
                 format!("{name}: {}", needs.collect::<String>())
             }
-            _ => words.say("sessions"),
+            _ => l10n.tr("sessions"),
         };
-        Pane { title: heading(title, words.say("free")), rows, foot: Vec::new() }
+        Pane { title: heading(title, l10n.tr("free")), rows, foot: Vec::new() }
     }
 
-    fn hall(&self, view: &View, hall: &Hall) -> Cover {
-        let (words, plan) = (self.words(), &hall.plan);
+    fn hall(&self, view: &ReplicaView, hall: &HallView) -> Overlay {
+        let l10n = self.localizer();
+        let plan = &hall.plan;
         let is_priced: Vec<bool> =
             (0..plan.zones.len() as u8).map(|zone| !hall.tariffs(view, zone).is_empty()).collect();
         let seat = |(column, seat): &(usize, SeatNo)| {
@@ -215,16 +231,18 @@ impl BoxOffice {
         let price = |seat: SeatNo, tariff: Option<&String>| {
             hall.tariffs(view, hall.zone_of(seat))
                 .into_iter()
-                .find(|it| tariff.is_none_or(|tariff| it.tariff == *tariff))
+                .find(|price| tariff.is_none_or(|tariff| price.tariff == *tariff))
         };
         let here = hall.under_cursor().map(|(_, seat)| {
             let tariff = hall.chosen.iter().find(|(it, _)| *it == seat).map(|(_, tariff)| tariff);
             let price = price(seat, tariff).filter(|_| hall.season.is_none());
-            let price = price.map(|it| format!("  {} {}", it.tariff, self.money(it.price))).unwrap_or_default();
+            let price =
+                price.map(|price| format!("  {} {}", price.tariff, self.money(price.price))).unwrap_or_default();
             format!("{}  {}{price}", plan.name_of(seat), plan.zones[usize::from(hall.zone_of(seat))].name)
         });
-        let zone =
-            hall.zone.map(|zone| words.with("best-in", [("name", plan.zones[usize::from(zone)].name.as_str().into())]));
+        let zone = hall
+            .zone
+            .map(|zone| l10n.tr_with("best-in", [("name", plan.zones[usize::from(zone)].name.as_str().into())]));
         let mut tariffs: BTreeMap<&str, usize> = BTreeMap::new();
         hall.chosen
             .iter()
@@ -237,11 +255,11 @@ impl BoxOffice {
             .setup
             .seasons
             .iter()
-            .find(|it| hall.season.as_ref().is_some_and(|(name, _)| *name == it.name));
+            .find(|season| hall.season.as_ref().is_some_and(|(name, _)| *name == season.name));
         let total = hall
             .chosen
             .iter()
-            .filter_map(|(seat, it)| season.map(|it| it.price).or_else(|| Some(price(*seat, Some(it))?.price)));
+            .filter_map(|(seat, it)| season.map(|season| season.price).or_else(|| Some(price(*seat, Some(it))?.price)));
         let choice =
             if names.is_empty() { String::new() } else { format!("{}: {}", tariffs.join(", "), names.join(", ")) };
         let foot =
@@ -255,13 +273,13 @@ impl BoxOffice {
                 view.programme.hall_name(session.hall)
             )
         });
-        let title = heading(title.unwrap_or_default(), format!("{} {}", words.say("free"), view.free(hall.session)));
-        Cover::Hall { pane: Pane { title, rows: Vec::new(), foot }, lines, cursor }
+        let title = heading(title.unwrap_or_default(), format!("{} {}", l10n.tr("free"), view.free(hall.session)));
+        Overlay::Hall { pane: Pane { title, rows: Vec::new(), foot }, lines, cursor }
     }
 
-    fn dialog(&self, dialog: &Dialog) -> model::Dialog {
-        let words = self.words();
-        let of_tickets = tickets::words(self.language).with_formats(self.figures.formats());
+    fn dialog(&self, dialog: &BoxOfficeDialog) -> model::Dialog {
+        let l10n = self.localizer();
+        let of_tickets = tickets::localizer(self.language).with_formats(self.figures.formats());
         let pair = |(left, right)| DialogRow::Pair { left, right };
         let choice = |(number, (left, right)): (u32, (String, String))| DialogRow::Choice {
             key: number.to_string(),
@@ -270,38 +288,38 @@ impl BoxOffice {
             chosen: false,
         };
         let (title, rows, foot) = match dialog {
-            Dialog::Help => (
-                words.say("key-help"),
-                HELP.iter().map(|(key, it)| pair(((*key).to_owned(), words.say(it)))).collect(),
+            BoxOfficeDialog::Help => (
+                l10n.tr("key-help"),
+                HELP.iter().map(|(key, it)| pair(((*key).to_owned(), l10n.tr(it)))).collect(),
                 "foot-close",
             ),
-            Dialog::Ticket(found) => {
-                let acts = ["do-refund", "do-reprint", "do-excuse"].map(|key| (words.say(key), String::new()));
+            BoxOfficeDialog::Ticket(found) => {
+                let acts = ["do-refund", "do-reprint", "do-excuse"].map(|key| (l10n.tr(key), String::new()));
                 let facts = found
                     .rows(&of_tickets)
                     .into_iter()
                     .map(|(left, right)| DialogRow::Text(format!("{left}: {right}")));
                 (
-                    words.say("ticket"),
+                    l10n.tr("ticket"),
                     facts.chain([DialogRow::Blank]).chain((1..).zip(acts).map(choice)).collect(),
                     "foot-choose",
                 )
             }
-            Dialog::Bookings(found) => {
+            BoxOfficeDialog::Bookings(found) => {
                 let rows = found.iter().map(|booking| {
                     let first = booking.tickets.first().map(|ticket| ticket.line_name(self.figures.formats()));
                     let first = first.unwrap_or_default();
                     let total = self.money(booking.tickets.iter().map(|ticket| ticket.price).sum());
                     (format!("{} {}: {} × {first}", booking.number, booking.name, booking.tickets.len()), total)
                 });
-                (words.say("bookings"), (1..).zip(rows).map(choice).collect(), "foot-choose")
+                (l10n.tr("bookings"), (1..).zip(rows).map(choice).collect(), "foot-choose")
             }
-            Dialog::Name => {
+            BoxOfficeDialog::Name => {
                 let field =
-                    DialogRow::Field { label: words.say("name"), value: self.entry.as_str().to_owned(), at: true };
-                (words.say("key-reserve"), vec![field], "foot-ask")
+                    DialogRow::Field { label: l10n.tr("name"), value: self.entry.as_str().to_owned(), at: true };
+                (l10n.tr("key-reserve"), vec![field], "foot-ask")
             }
         };
-        model::Dialog::new(title, rows, words.say(foot), DIALOG_WIDTH)
+        model::Dialog::new(title, rows, l10n.tr(foot), DIALOG_WIDTH)
     }
 }

@@ -6,20 +6,20 @@ use std::future::pending;
 use futures_util::future::{BoxFuture, FutureExt};
 use messages::v1::catalogue::Item;
 
-use super::Finder;
+use super::GoodsFinder;
 
-pub(super) struct Finding {
-    finder: Option<Finder>,
+pub(super) struct SearchRunner {
+    finder: Option<GoodsFinder>,
     running: Option<BoxFuture<'static, (String, Vec<Item>)>>,
     next: Option<String>,
 }
 
-impl Finding {
-    pub(super) fn new(finder: Option<Finder>) -> Finding {
-        Finding { finder, running: None, next: None }
+impl SearchRunner {
+    pub(super) fn new(finder: Option<GoodsFinder>) -> SearchRunner {
+        SearchRunner { finder, running: None, next: None }
     }
 
-    pub(super) fn look_for(&mut self, text: String) {
+    pub(super) fn search(&mut self, text: String) {
         match &self.finder {
             Some(_) if self.running.is_some() => self.next = Some(text),
             Some(finder) => {
@@ -36,7 +36,7 @@ impl Finding {
         let found = running.await;
         self.running = None;
         if let Some(next) = self.next.take() {
-            self.look_for(next);
+            self.search(next);
         }
         found
     }

@@ -21,16 +21,16 @@ use till::COMMAND_DEADLINE;
 use tokio::sync::mpsc;
 use tokio::time::{MissedTickBehavior, sleep_until, timeout};
 
-use super::finding::Finding;
-use super::{Heard, Keys, ScreenState, Wires};
-use crate::tui::display::Display;
+use super::finding::SearchRunner;
+use super::{InputEvent, InputStream, ScreenPorts, ScreenState};
+use crate::tui::display::ScreenOutput;
 use crate::tui::model::ViewModel;
-use crate::tui::screen::{Action, Failure, Input, Screen, Stage};
-use crate::tui::shop::Shop;
-use crate::tui::texts::Texts;
-use crate::tui::wedge::{Wedge, character};
-use serving::Serving;
-use ticketing::Ticketing;
+use crate::tui::screen::{CommandFailure, Screen, ScreenEffect, ScreenInput, ScreenStage};
+use crate::tui::shop::ShopKeys;
+use crate::tui::texts::ScreenTexts;
+use crate::tui::wedge::{KeyboardWedge, character};
+use serving::WaiterSession;
+use ticketing::BoxOfficeSession;
 
 /// Most keys and scans queued while a command is in flight: half a minute of the fastest scanning.
 const INPUTS_MAX: usize = 256;
@@ -42,13 +42,13 @@ const FRAME_PERIOD: Duration = Duration::from_millis(16);
 const ANSWER_SOON: Duration = Duration::from_millis(12);
 
 /// An answer and the view that follows it arrive separately; the view is milliseconds behind unless its sender is gone.
-const VIEW_WITHIN: Duration = Duration::from_millis(50);
+const VIEW_TIMEOUT: Duration = Duration::from_millis(50);
 
 /// Nobody reads and answers a prompt this fast: a key pressed sooner was meant for something else.
 const READ_MIN: Duration = Duration::from_millis(300);
 
 /// A look-up takes a millisecond; after this long the code counts as unknown.
-const LOOK_UP_WITHIN: Duration = Duration::from_secs(2);
+const LOOK_UP_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A till publishes a view within moments of starting; after this long we assume that it cannot start.
 const SILENT_MAX: Duration = Duration::from_secs(5);
@@ -56,32 +56,32 @@ const SILENT_MAX: Duration = Duration::from_secs(5);
 /// How often the clock, elapsed times and the shop's settings are refreshed.
 const CLOCK_PERIOD: Duration = Duration::from_secs(1);
 
-type Answer = Result<Result<TillReply, TillError>, SendError>;
+type TillResponse = Result<Result<TillReply, TillError>, SendError>;
 
 struct OnItsWay {
     command: TillCommand,
     since: Instant,
     /// Ready once the view that follows the answer has arrived.
-    answer: LocalBoxFuture<'static, Answer>,
+    answer: LocalBoxFuture<'static, TillResponse>,
     scanned: bool,
     /// The till has answered; only its view is awaited.
     heard: Rc<Cell<bool>>,
 }
 
-pub(super) struct Session {
-    wires: Wires,
-    display: Box<dyn Display>,
-    keys: Keys,
+pub(super) struct ScreenSession {
+    ports: ScreenPorts,
+    display: Box<dyn ScreenOutput>,
+    keys: InputStream,
     scans: mpsc::Receiver<String>,
     state: Rc<RefCell<ScreenState>>,
-    texts: Texts,
+    texts: ScreenTexts,
     screen: Screen,
-    serving: Option<Serving>,
-    ticketing: Option<Ticketing>,
-    wedge: Wedge,
-    inputs: VecDeque<Input>,
+    serving: Option<WaiterSession>,
+    ticketing: Option<BoxOfficeSession>,
+    wedge: KeyboardWedge,
+    inputs: VecDeque<ScreenInput>,
     on_its_way: Option<OnItsWay>,
-    finding: Finding,
+    finding: SearchRunner,
     /// A look-up that the next input waits for.
     looking: Option<LocalBoxFuture<'static, Vec<Item>>>,
     /// A character did not fit into the queue, so the rest of its code is dropped too.
@@ -96,22 +96,22 @@ pub(super) struct Session {
     asked_at: Option<Instant>,
 }
 
-impl Session {
+impl ScreenSession {
     pub(super) fn new(
-        wires: Wires,
-        display: Box<dyn Display>,
-        keys: Keys,
+        ports: ScreenPorts,
+        display: Box<dyn ScreenOutput>,
+        keys: InputStream,
         scans: mpsc::Receiver<String>,
         state: Rc<RefCell<ScreenState>>,
         again: bool,
-    ) -> Session {
-        Session {
-            texts: Texts::new(wires.options.language),
-            wedge: Wedge::new(wires.options.scanner.clone(), Instant::now()),
-            finding: Finding::new(wires.options.finder.clone()),
-            serving: Serving::new(&wires.options),
-            ticketing: Ticketing::new(&wires.options),
-            wires,
+    ) -> ScreenSession {
+        ScreenSession {
+            texts: ScreenTexts::new(ports.options.language),
+            wedge: KeyboardWedge::new(ports.options.scanner.clone(), Instant::now()),
+            finding: SearchRunner::new(ports.options.finder.clone()),
+            serving: WaiterSession::new(&ports.options),
+            ticketing: BoxOfficeSession::new(&ports.options),
+            ports,
             display,
             keys,
             scans,
@@ -135,7 +135,7 @@ impl Session {
             Ok(()) => tracing::info!("the cashier left"),
             Err(error) => tracing::error!(%error, "the terminal is gone"),
         }
-        self.wires.quit.send_replace(true);
+        self.ports.quit.send_replace(true);
     }
 
     async fn live(&mut self) -> io::Result<()> {
@@ -144,8 +144,8 @@ impl Session {
         loop {
             while self.on_its_way.is_none()
                 && self.looking.is_none()
-                && !self.serving.as_ref().is_some_and(Serving::is_busy)
-                && !self.ticketing.as_ref().is_some_and(Ticketing::is_busy)
+                && !self.serving.as_ref().is_some_and(WaiterSession::is_busy)
+                && !self.ticketing.as_ref().is_some_and(BoxOfficeSession::is_busy)
                 && let Some(input) = self.inputs.pop_front()
             {
                 if self.take(input)? {
@@ -156,14 +156,14 @@ impl Session {
             let draw_at = self.draw_at();
             let answer = OptionFuture::from(self.on_its_way.as_mut().map(|sent| &mut sent.answer));
             let known = OptionFuture::from(self.looking.as_mut());
-            let served = OptionFuture::from(self.serving.as_mut().map(Serving::next));
-            let ticket_job = OptionFuture::from(self.ticketing.as_mut().map(Ticketing::next));
+            let served = OptionFuture::from(self.serving.as_mut().map(WaiterSession::next));
+            let ticket_job = OptionFuture::from(self.ticketing.as_mut().map(BoxOfficeSession::next));
             tokio::select! {
                 biased;
                 Some(answer) = answer => self.answered(answer)?,
                 Some(items) = known => {
                     self.looking = None;
-                    self.inputs.push_front(Input::Known(items));
+                    self.inputs.push_front(ScreenInput::Known(items));
                 }
                 Some(done) = served => self.served(done)?,
                 Some(done) = ticket_job => self.ticket_job_done(done)?,
@@ -171,8 +171,8 @@ impl Session {
                     Some(heard) => self.hear(heard?)?,
                     None => return Ok(()),
                 },
-                Some(data) = self.scans.recv() => self.hear(Heard::Scan(data))?,
-                changed = self.wires.views.changed(), if !self.views_ended => {
+                Some(data) = self.scans.recv() => self.hear(InputEvent::Scan(data))?,
+                changed = self.ports.views.changed(), if !self.views_ended => {
                     self.views_ended = changed.is_err();
                     self.stale = true;
                     // Once the till has answered, a view with a busy terminal is out of date.
@@ -181,13 +181,14 @@ impl Session {
                     }
                 }
                 () = until(settle_at), if settle_at.is_some() => {
-                    let (mut heard, now) = (VecDeque::new(), Instant::now());
+                    let mut heard = VecDeque::new();
+                    let now = Instant::now();
                     self.wedge.settle(now, &mut heard);
                     self.queue(heard, now)?;
                 }
                 (text, items) = self.finding.found() => {
                     let view = self.view();
-                    self.screen.reduce(&view, Input::Found { text, items });
+                    self.screen.reduce(&view, ScreenInput::Found { text, items });
                     self.stale = true;
                 }
                 () = until(draw_at), if draw_at.is_some() => self.draw()?,
@@ -203,58 +204,63 @@ impl Session {
     }
 
     fn view(&mut self) -> Arc<TillView> {
-        self.wires.views.borrow_and_update().clone()
+        self.ports.views.borrow_and_update().clone()
     }
 
     /// Shows a failure if the till reports that it cannot start, or has never published a view.
     fn look_at_till(&mut self) {
-        let said = self.wires.options.trouble.as_ref().and_then(|trouble| trouble.borrow().clone());
+        let said = self.ports.options.trouble.as_ref().and_then(|trouble| trouble.borrow().clone());
         let silent = self.view().version == 0 && self.began.elapsed() > SILENT_MAX;
-        self.screen.set_trouble(said.or_else(|| silent.then(|| "no_answer".to_owned())));
+        self.screen.set_start_error(said.or_else(|| silent.then(|| "no_answer".to_owned())));
     }
 
     /// Repeats a cancel request, which is lost if it comes before the terminal listens.
     fn ring_again(&mut self) {
         let view = self.view();
-        if self.screen.cancelling && self.screen.stage(&view) == (Stage::Terminal { lost: false }) {
-            self.wires.options.cancel.ask();
+        if self.screen.cancelling && self.screen.stage(&view) == (ScreenStage::Terminal { lost: false }) {
+            self.ports.options.cancel.ask();
         }
     }
 
     /// The waiter's and the box office's screens begin anew in another language, so their requests finish first.
     fn look_at_language(&mut self) {
-        let options = &mut self.wires.options;
+        let options = &mut self.ports.options;
         let language = options.language_now.as_ref().map_or(options.language, |now| now());
-        let is_busy = self.serving.as_ref().is_some_and(Serving::is_busy)
-            || self.ticketing.as_ref().is_some_and(Ticketing::is_busy);
+        let is_busy = self.serving.as_ref().is_some_and(WaiterSession::is_busy)
+            || self.ticketing.as_ref().is_some_and(BoxOfficeSession::is_busy);
         if language == options.language || is_busy {
             return;
         }
         options.language = language;
-        self.texts = Texts::new(language);
-        self.serving = Serving::new(options);
-        self.ticketing = Ticketing::new(options);
+        self.texts = ScreenTexts::new(language);
+        self.serving = WaiterSession::new(options);
+        self.ticketing = BoxOfficeSession::new(options);
         self.state.borrow_mut().language = language;
     }
 
     fn look_at_shop(&mut self) {
-        let options = &self.wires.options;
+        let options = &self.ports.options;
         self.screen.limits = (options.limits)();
         self.screen.has_server = options.has_server;
-        let (bindings, quick_keys, cash) = ((options.bindings)(), (options.quick_keys)(), (options.cash)());
+        let bindings = (options.bindings)();
+        let quick_keys = (options.quick_keys)();
+        let cash = (options.cash)();
         if !self.screen.shop.is_of(&bindings, &quick_keys, &cash) {
-            self.screen.set_shop(Arc::new(Shop::new(bindings, quick_keys, cash)));
+            self.screen.set_shop(Arc::new(ShopKeys::new(bindings, quick_keys, cash)));
         }
     }
 
-    fn hear(&mut self, heard: Heard) -> io::Result<()> {
+    fn hear(&mut self, heard: InputEvent) -> io::Result<()> {
         match heard {
-            Heard::Resized => self.stale = true,
-            Heard::Key(..) | Heard::Scan(_) if self.inputs.len() >= INPUTS_MAX || self.overflowed => {
-                self.overflowed = matches!(heard, Heard::Key(key, _) if character(&key).is_some());
+            InputEvent::Resized => self.stale = true,
+            InputEvent::Key(..) | InputEvent::Scan(_) if self.inputs.len() >= INPUTS_MAX || self.overflowed => {
+                self.overflowed = matches!(heard, InputEvent::Key(key, _) if character(&key).is_some());
                 // The beginning of that code must not stay behind as a number.
-                self.wedge = Wedge::new(self.wires.options.scanner.clone(), Instant::now());
-                while self.inputs.back().is_some_and(|last| matches!(last, Input::Key(key) if character(key).is_some()))
+                self.wedge = KeyboardWedge::new(self.ports.options.scanner.clone(), Instant::now());
+                while self
+                    .inputs
+                    .back()
+                    .is_some_and(|last| matches!(last, ScreenInput::Key(key) if character(key).is_some()))
                 {
                     self.inputs.pop_back();
                 }
@@ -262,13 +268,14 @@ impl Session {
                 self.stale = true;
                 self.display.bell()?;
             }
-            Heard::Key(key, at) => {
+            InputEvent::Key(key, at) => {
                 let mut heard = VecDeque::new();
                 self.wedge.press(key, at, &mut heard);
                 self.queue(heard, at)?;
             }
-            Heard::Scan(data) => {
-                let (mut heard, now) = (VecDeque::new(), Instant::now());
+            InputEvent::Scan(data) => {
+                let mut heard = VecDeque::new();
+                let now = Instant::now();
                 self.wedge.scanned(data, now, &mut heard);
                 self.queue(heard, now)?;
             }
@@ -277,9 +284,9 @@ impl Session {
     }
 
     /// Disarms keys that were pressed before anybody could have read the prompt.
-    fn queue(&mut self, mut heard: VecDeque<Input>, at: Instant) -> io::Result<()> {
+    fn queue(&mut self, mut heard: VecDeque<ScreenInput>, at: Instant) -> io::Result<()> {
         let unread = self.asked_at.is_some_and(|asked| at < asked + READ_MIN) && self.screen.asks_yes_or_no();
-        if unread && heard.iter().any(|input| matches!(input, Input::Key(_))) {
+        if unread && heard.iter().any(|input| matches!(input, ScreenInput::Key(_))) {
             disarm(&mut heard);
             self.display.bell()?;
         }
@@ -292,24 +299,25 @@ impl Session {
     /// result.
     fn sift(&mut self) -> io::Result<()> {
         let view = self.view();
-        let at_work = self.on_its_way.is_some() && self.screen.stage(&view) == (Stage::Terminal { lost: false });
-        if !at_work || !self.inputs.iter().any(|input| matches!(input, Input::Key(_))) {
+        let at_work = self.on_its_way.is_some() && self.screen.stage(&view) == (ScreenStage::Terminal { lost: false });
+        if !at_work || !self.inputs.iter().any(|input| matches!(input, ScreenInput::Key(_))) {
             return Ok(());
         }
-        let stops = self.inputs.iter().find(|key| matches!(key, Input::Key(key) if key.code == KeyCode::Esc)).cloned();
+        let stops =
+            self.inputs.iter().find(|key| matches!(key, ScreenInput::Key(key) if key.code == KeyCode::Esc)).cloned();
         disarm(&mut self.inputs);
         self.stale = true;
         match stops.and_then(|key| self.screen.reduce(&view, key)) {
-            Some(Action::CancelTerminal) => self.wires.options.cancel.ask(),
+            Some(ScreenEffect::CancelTerminal) => self.ports.options.cancel.ask(),
             _ => self.display.bell()?,
         }
         Ok(())
     }
 
     /// Handles one input. Returns true if the cashier leaves.
-    fn take(&mut self, input: Input) -> io::Result<bool> {
+    fn take(&mut self, input: ScreenInput) -> io::Result<bool> {
         let view = self.view();
-        let scanned = matches!(input, Input::Scan(_));
+        let scanned = matches!(input, ScreenInput::Scan(_));
         self.stale = true;
         let Some(input) = self.serve(&view, input)? else { return Ok(false) };
         let Some(input) = self.sell_tickets(&view, input)? else { return Ok(false) };
@@ -318,36 +326,36 @@ impl Session {
     }
 
     /// Returns true if the cashier leaves.
-    fn act(&mut self, view: &TillView, action: Option<Action>, scanned: bool) -> io::Result<bool> {
+    fn act(&mut self, view: &TillView, action: Option<ScreenEffect>, scanned: bool) -> io::Result<bool> {
         match action {
             None => {}
-            Some(Action::LookUp(code)) => {
-                let found = OptionFuture::from(self.wires.options.look_up.as_ref().map(|look_up| look_up(code)));
-                let known = timeout(LOOK_UP_WITHIN, found).map(|items| items.ok().flatten().unwrap_or_default());
+            Some(ScreenEffect::LookUp(code)) => {
+                let found = OptionFuture::from(self.ports.options.look_up.as_ref().map(|look_up| look_up(code)));
+                let known = timeout(LOOK_UP_TIMEOUT, found).map(|items| items.ok().flatten().unwrap_or_default());
                 self.looking = Some(known.boxed_local());
             }
-            Some(Action::Bell) => self.display.bell()?,
-            Some(Action::Leave) => return Ok(true),
-            Some(Action::Search(text)) => self.finding.look_for(text),
-            Some(Action::CancelTerminal) => self.wires.options.cancel.ask(),
-            Some(Action::Send(command)) => {
+            Some(ScreenEffect::Bell) => self.display.bell()?,
+            Some(ScreenEffect::Leave) => return Ok(true),
+            Some(ScreenEffect::Search(text)) => self.finding.search(text),
+            Some(ScreenEffect::CancelTerminal) => self.ports.options.cancel.ask(),
+            Some(ScreenEffect::Send(command)) => {
                 self.state.borrow_mut().commands_sent += 1;
                 let heard = Rc::new(Cell::new(false));
-                let answer = answer(self.wires.clone(), command.clone(), view.version, heard.clone()).boxed_local();
+                let answer = answer(self.ports.clone(), command.clone(), view.version, heard.clone()).boxed_local();
                 self.on_its_way = Some(OnItsWay { command, since: Instant::now(), answer, scanned, heard });
             }
         }
         Ok(false)
     }
 
-    fn answered(&mut self, answer: Answer) -> io::Result<()> {
+    fn answered(&mut self, answer: TillResponse) -> io::Result<()> {
         let Some(OnItsWay { command, since, scanned, .. }) = self.on_its_way.take() else { return Ok(()) };
         let view = self.view();
         let answer = match answer {
-            Ok(answer) => answer.map_err(Failure::Till),
-            Err(error) => Err(Failure::Send(error)),
+            Ok(answer) => answer.map_err(CommandFailure::Till),
+            Err(error) => Err(CommandFailure::Send(error)),
         };
-        if matches!(answer, Err(Failure::Till(TillError::Asks(_)))) {
+        if matches!(answer, Err(CommandFailure::Till(TillError::Asks(_)))) {
             // Keys pressed before the prompt appeared do not answer it; scans are refused one by one.
             disarm(&mut self.inputs);
             self.asked_at = Some(Instant::now());
@@ -376,7 +384,7 @@ impl Session {
         let view = self.view();
         self.screen.follow(&view);
         let busy = self.on_its_way.as_ref().map(|sent| sent.since.elapsed());
-        let now = self.wires.options.clock.now();
+        let now = self.ports.options.clock.now();
         let mut model = ViewModel::of(&self.screen, &view, &self.texts, now, busy);
         self.add_waiter(&view, now, &mut model);
         self.add_box_office(&view, &mut model);
@@ -396,32 +404,32 @@ impl Session {
     }
 }
 
-/// Keeps queued keys from acting. Those that may be a part of a slow scan stay as [`Input::Early`]: without its
+/// Keeps queued keys from acting. Those that may be a part of a slow scan stay as [`ScreenInput::Early`]: without its
 /// beginning, the end of a barcode would look like an amount.
-fn disarm(inputs: &mut VecDeque<Input>) {
+fn disarm(inputs: &mut VecDeque<ScreenInput>) {
     inputs.retain_mut(|input| {
-        let Input::Key(key) = *input else { return true };
-        *input = Input::Early(key);
+        let ScreenInput::Key(key) = *input else { return true };
+        *input = ScreenInput::Early(key);
         let of_code = character(&key).is_some() || matches!(key.code, KeyCode::Enter | KeyCode::Tab);
         of_code && key.kind == KeyEventKind::Press
     });
     // A key that is held down must leave room for Esc.
     while inputs.len() > INPUTS_MAX / 2
-        && let Some(oldest) = inputs.iter().position(|input| matches!(input, Input::Early(_)))
+        && let Some(oldest) = inputs.iter().position(|input| matches!(input, ScreenInput::Early(_)))
     {
         inputs.remove(oldest);
     }
 }
 
 /// Waits for the till's answer and for the view that follows it, which the next input needs.
-async fn answer(mut wires: Wires, command: TillCommand, version: u64, heard: Rc<Cell<bool>>) -> Answer {
-    let answer = wires.till.ask_within(COMMAND_DEADLINE, command).await;
+async fn answer(mut ports: ScreenPorts, command: TillCommand, version: u64, heard: Rc<Cell<bool>>) -> TillResponse {
+    let answer = ports.till.ask_within(COMMAND_DEADLINE, command).await;
     if answer.is_ok() {
         heard.set(true);
         let at_work = matches!(answer, Ok(Err(TillError::WaitingForTerminal { .. })));
         let is_after =
             |view: &Arc<TillView>| view.version > version && (at_work || view.mode != TillMode::WaitingForTerminal);
-        timeout(VIEW_WITHIN, wires.views.wait_for(is_after)).await.ok();
+        timeout(VIEW_TIMEOUT, ports.views.wait_for(is_after)).await.ok();
     }
     answer
 }

@@ -6,7 +6,7 @@ use ratatui::style::{Color, Modifier, Style};
 
 use super::digits::{Size, columns, draw_right};
 use super::{QUIET, STRONG, cut, put_right, width};
-use crate::tui::model::Figure;
+use crate::tui::model::LargeFigure;
 
 /// Columns between the two figures of a payment.
 const SPACE: u16 = 2;
@@ -14,7 +14,7 @@ const SPACE: u16 = 2;
 const CAPTIONS: u16 = 24;
 
 /// The last line; while paying, what was given on the left half and the change on the right.
-pub(super) fn last(figure: &Figure, beside: Option<&Figure>, area: Rect, buffer: &mut Buffer) {
+pub(super) fn last(figure: &LargeFigure, beside: Option<&LargeFigure>, area: Rect, buffer: &mut Buffer) {
     let Some(beside) = beside else {
         return draw(figure, area, STRONG, buffer);
     };
@@ -26,18 +26,18 @@ pub(super) fn last(figure: &Figure, beside: Option<&Figure>, area: Rect, buffer:
 }
 
 /// Columns for the label and the digits beside it.
-fn needs(figure: &Figure) -> u16 {
+fn needs(figure: &LargeFigure) -> u16 {
     width(&figure.label) + 1 + columns(&figure.amount, Size::Half)
 }
 
-pub(super) fn total(figure: &Figure, area: Rect, buffer: &mut Buffer) {
+pub(super) fn total(figure: &LargeFigure, area: Rect, buffer: &mut Buffer) {
     let colour = if figure.stressed { Color::Green } else { Color::Reset };
     let style = Style::new().fg(colour).add_modifier(Modifier::BOLD);
     draw(figure, area, style, buffer);
 }
 
 /// In the largest digits that leave room for the captions.
-fn draw(figure: &Figure, area: Rect, style: Style, buffer: &mut Buffer) {
+fn draw(figure: &LargeFigure, area: Rect, style: Style, buffer: &mut Buffer) {
     let has_room = |size: &Size| size.rows() <= area.height && columns(&figure.amount, *size) + CAPTIONS <= area.width;
     let size = [Size::Double, Size::Full].into_iter().find(has_room).unwrap_or(Size::Half);
     let digits = columns(&figure.amount, size);

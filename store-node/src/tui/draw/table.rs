@@ -5,7 +5,7 @@ use ratatui::layout::Rect;
 use ratatui::style::{Color, Modifier, Style};
 
 use super::{QUIET, STRONG, cut, put_right};
-use crate::tui::model::{Row, Table};
+use crate::tui::model::{ReceiptRow, ReceiptTable};
 
 /// Columns of the receipt; the item has the rest. 2,000 lines, "999.999" and "9,999,999.99" fit.
 const NUMBER: u16 = 4;
@@ -13,15 +13,15 @@ const QUANTITY: u16 = 10;
 const PRICE: u16 = 12;
 const AMOUNT: u16 = 14;
 
-pub(super) fn draw(table: &Table, area: Rect, buffer: &mut Buffer) {
+pub(super) fn draw(table: &ReceiptTable, area: Rect, buffer: &mut Buffer) {
     let body = Rect { y: area.y + 1, height: area.height - 1, ..area };
     let fits = usize::from(body.height);
     let from = first_row(table, fits);
     row(&table.heads, Rect { height: 1, ..area }, QUIET, buffer);
     for (y, line) in (body.y..).zip(table.rows.iter().skip(from).take(fits)) {
         let style = match line {
-            Row { selected: true, .. } => Style::new().add_modifier(Modifier::REVERSED),
-            Row { last: true, voided: false, .. } => STRONG,
+            ReceiptRow { selected: true, .. } => Style::new().add_modifier(Modifier::REVERSED),
+            ReceiptRow { last: true, voided: false, .. } => STRONG,
             _ => Style::new(),
         };
         row(line, Rect { y, height: 1, ..body }, style, buffer);
@@ -30,12 +30,12 @@ pub(super) fn draw(table: &Table, area: Rect, buffer: &mut Buffer) {
 }
 
 /// The first visible row, chosen so that `in_sight` is visible and the last page is full.
-fn first_row(table: &Table, fits: usize) -> usize {
+fn first_row(table: &ReceiptTable, fits: usize) -> usize {
     let end = table.rows.len().saturating_sub(fits);
     if table.in_sight >= end { end } else { table.in_sight.saturating_sub(fits / 2) }
 }
 
-fn row(row: &Row, area: Rect, style: Style, buffer: &mut Buffer) {
+fn row(row: &ReceiptRow, area: Rect, style: Style, buffer: &mut Buffer) {
     buffer.set_style(area, style);
     let name_x = area.x + NUMBER + 2;
     let name_room = area.width - NUMBER - 2 - QUANTITY - PRICE - AMOUNT;

@@ -25,9 +25,11 @@ pub(super) fn hall(
 ) {
     panes::pane(pane, area, buffer);
     let columns = lines.iter().filter_map(|(_, seats)| Some(seats.last()?.column + 1)).max().unwrap_or(0);
-    let (room, high) = (usize::from(area.width - LABEL), usize::from(area.height).saturating_sub(2 + pane.foot.len()));
+    let room = usize::from(area.width - LABEL);
+    let high = usize::from(area.height).saturating_sub(2 + pane.foot.len());
     let cell = if 2 * columns <= room { 2 } else { 1 };
-    let (top, left) = (first(cursor.0, high, lines.len()), first(cursor.1, room / cell, columns));
+    let top = first(cursor.0, high, lines.len());
+    let left = first(cursor.1, room / cell, columns);
     let x = area.x + (room.saturating_sub(columns * cell) / 2) as u16;
     for ((at, (label, seats)), y) in lines.iter().enumerate().skip(top).take(high).zip(area.y + 2..) {
         buffer.set_string(x, y, cut(label, LABEL - 1), QUIET);

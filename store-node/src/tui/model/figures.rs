@@ -2,34 +2,34 @@
 
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
-use domain::refusal::Facts;
+use domain::sale_error::ErrorDetails;
 use domain::tender::{TenderKind, Wallet};
 use domain::word::word_of;
-use messages::v1::accounts::Identified;
-use messages::v1::receipt::{Receipt, ReceiptLine, Tender};
+use messages::v1::accounts::Identification;
+use messages::v1::receipt::{Receipt, ReceiptLine, ReceiptTender};
 use messages::v1::view::{CustomerAccount, TillView};
 
-use super::Figure;
+use super::LargeFigure;
 use super::frame::calculation;
-use crate::tui::screen::{Refusal, Screen, Stage};
-use crate::tui::texts::Texts;
+use crate::tui::screen::{Screen, ScreenStage, UnreadError};
+use crate::tui::texts::ScreenTexts;
 
 pub(super) fn figures(
     screen: &Screen,
     view: &TillView,
-    stage: Stage,
-    texts: &Texts,
-) -> (Figure, Option<Figure>, Figure) {
+    stage: ScreenStage,
+    texts: &ScreenTexts,
+) -> (LargeFigure, Option<LargeFigure>, LargeFigure) {
     if let Some(receipt) = &screen.closed {
         return closed(receipt, view.returned.as_deref(), texts);
     }
     match stage {
-        Stage::SignOn | Stage::Back => (Figure::default(), None, Figure::default()),
+        ScreenStage::SignOn | ScreenStage::Back => (LargeFigure::default(), None, LargeFigure::default()),
         // Refunds are exact: there is no change.
-        Stage::Payment { .. } if view.kind == ReceiptKind::Return => {
-            (Figure::default(), Some(Figure::default()), to_pay(view, texts))
+        ScreenStage::Payment { .. } if view.kind == ReceiptKind::Return => {
+            (LargeFigure::default(), Some(LargeFigure::default()), to_pay(view, texts))
         }
-        Stage::Payment { .. } => {
+        ScreenStage::Payment { .. } => {
             let (given, change) = paying(screen, view, texts);
             (given, Some(change), to_pay(view, texts))
         }
@@ -39,41 +39,45 @@ pub(super) fn figures(
 
 /// How the receipt was paid, what the customer gets, and what is left on the accounts. `returned` is the other half of
 /// an exchange.
-fn closed(receipt: &Receipt, returned: Option<&Receipt>, texts: &Texts) -> (Figure, Option<Figure>, Figure) {
+fn closed(
+    receipt: &Receipt,
+    returned: Option<&Receipt>,
+    texts: &ScreenTexts,
+) -> (LargeFigure, Option<LargeFigure>, LargeFigure) {
     let is_sale = receipt.kind == ReceiptKind::Sale;
-    let is_money = |paid: &&Tender| !matches!(paid.tender, TenderKind::Points | TenderKind::Exchange);
+    let is_money = |paid: &&ReceiptTender| !matches!(paid.tender, TenderKind::Points | TenderKind::Exchange);
     let refund = if is_sale { returned } else { Some(receipt) };
-    let refunds: Vec<&Tender> = refund.into_iter().flat_map(|refund| &refund.tenders).filter(is_money).collect();
+    let refunds: Vec<&ReceiptTender> = refund.into_iter().flat_map(|refund| &refund.tenders).filter(is_money).collect();
     let paid = receipt.tenders.iter().filter(|paid| is_sale && !paid.amount.is_zero());
     let ways = [("paid-by", listed(paid, texts)), ("refunded-by", listed(refunds.iter().copied(), texts))];
-    let ways = ways.iter().filter(|(_, list)| !list.is_empty()).map(|(key, list)| format!("{} {list}", texts.say(key)));
-    let head = Figure {
-        label: texts.say_with("closed", [("n", format!("{:08}", receipt.sequence).into())]),
+    let ways = ways.iter().filter(|(_, list)| !list.is_empty()).map(|(key, list)| format!("{} {list}", texts.tr(key)));
+    let head = LargeFigure {
+        label: texts.tr_with("closed", [("n", format!("{:08}", receipt.sequence).into())]),
         first: ways.collect::<Vec<_>>().join("; "),
         second: pair(texts, "total-small", receipt.total),
-        ..Figure::default()
+        ..LargeFigure::default()
     };
     // The big figure is what leaves the drawer, and nothing else.
     let cash: Money = refunds.iter().filter(|paid| paid.tender == TenderKind::Cash).map(|paid| paid.amount).sum();
-    let label = texts.say(if is_sale && cash.is_zero() { "change" } else { "cash-back" });
+    let label = texts.tr(if is_sale && cash.is_zero() { "change" } else { "cash-back" });
     let saved = (is_sale && receipt.promoted().is_positive())
         .then(|| pair(texts, "saves", receipt.discount + receipt.rounding));
-    let coupon = receipt.promotions.iter().any(|it| !it.coupons.is_empty()).then(|| texts.say("coupon-printed"));
+    let coupon = receipt.promotions.iter().any(|it| !it.coupons.is_empty()).then(|| texts.tr("coupon-printed"));
     let mut notes = saved.into_iter().chain(coupon).chain(accounts(receipt, texts));
     let [first, second, third, fourth] = std::array::from_fn(|_| notes.next().unwrap_or_default());
     (
         head,
         None,
-        Figure { label, first, second, third, fourth, amount: texts.money(receipt.change + cash), stressed: true },
+        LargeFigure { label, first, second, third, fourth, amount: texts.money(receipt.change + cash), stressed: true },
     )
 }
 
-fn listed<'a>(tenders: impl Iterator<Item = &'a Tender>, texts: &Texts) -> String {
+fn listed<'a>(tenders: impl Iterator<Item = &'a ReceiptTender>, texts: &ScreenTexts) -> String {
     tenders.map(|paid| pair(texts, &tender_key(paid.tender), paid.amount)).collect::<Vec<_>>().join(" + ")
 }
 
 /// "3 lines, 7 pieces". A weighed line is one piece, and a deposit is none.
-fn counted(lines: &[ReceiptLine], texts: &Texts) -> String {
+fn counted(lines: &[ReceiptLine], texts: &ScreenTexts) -> String {
     let live = || lines.iter().filter(|line| !line.voided);
     let pieces = |line: &ReceiptLine| {
         if line.unit.is_piece() && line.quantity.is_whole() { line.quantity.thousandths() / 1_000 } else { 1 }
@@ -83,40 +87,40 @@ fn counted(lines: &[ReceiptLine], texts: &Texts) -> String {
         0 => String::new(),
         n => format!(
             "{}, {}",
-            texts.say_with("lines", [("n", n.into())]),
-            texts.say_with("pieces", [("n", pieces.into())])
+            texts.tr_with("lines", [("n", n.into())]),
+            texts.tr_with("pieces", [("n", pieces.into())])
         ),
     }
 }
 
-fn last(screen: &Screen, view: &TillView, texts: &Texts) -> Figure {
+fn last(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> LargeFigure {
     let number = screen.selected.or(view.last_line);
     let Some(line) = number.and_then(|number| view.lines.iter().find(|line| line.line == number)) else {
-        return Figure::default();
+        return LargeFigure::default();
     };
-    let label = texts.say(if screen.selected.is_some() { "selected-line" } else { "last-line" });
+    let label = texts.tr(if screen.selected.is_some() { "selected-line" } else { "last-line" });
     let state = line_state(line, texts);
-    Figure {
+    LargeFigure {
         label: if state.is_empty() { label } else { format!("{label} ▸ {state}") },
         first: line.name.clone(),
         second: calculation(line, texts),
         third: promotion_names(line, view, texts),
         amount: texts.money(line.shelf_amount(view.tax.prices)),
-        ..Figure::default()
+        ..LargeFigure::default()
     }
 }
 
-fn promotion_names(line: &ReceiptLine, view: &TillView, texts: &Texts) -> String {
+fn promotion_names(line: &ReceiptLine, view: &TillView, texts: &ScreenTexts) -> String {
     let name = |(id, _)| {
         let known = view.promotions.iter().find(|(own, _)| *own == id).map(|(_, name)| name.as_str());
-        promotions::explain::name_of(&promotions::words(texts.language()), id, known)
+        promotions::explain::name_of(&promotions::localizer(texts.language()), id, known)
     };
     line.promotions().filter(|_| !line.voided).map(name).collect::<Vec<_>>().join(", ")
 }
 
-fn line_state(line: &ReceiptLine, texts: &Texts) -> String {
+fn line_state(line: &ReceiptLine, texts: &ScreenTexts) -> String {
     if line.voided {
-        texts.say("voided")
+        texts.tr("voided")
     } else if line.discount.is_zero() {
         String::new()
     } else {
@@ -124,19 +128,19 @@ fn line_state(line: &ReceiptLine, texts: &Texts) -> String {
     }
 }
 
-fn total(view: &TillView, texts: &Texts) -> Figure {
+fn total(view: &TillView, texts: &ScreenTexts) -> LargeFigure {
     if view.exchange.is_some() {
-        return Figure { stressed: false, ..to_pay(view, texts) };
+        return LargeFigure { stressed: false, ..to_pay(view, texts) };
     }
     let change = view.change.filter(|_| view.lines.is_empty());
-    Figure {
-        label: texts.say(if view.kind == ReceiptKind::Return { "total-return" } else { "total" }),
+    LargeFigure {
+        label: texts.tr(if view.kind == ReceiptKind::Return { "total-return" } else { "total" }),
         first: counted(&view.lines, texts),
         second: discount(view, texts),
         third: customer(view, texts),
         fourth: match change {
             Some(change) => pair(texts, "change-before", change),
-            None if view.parked > 0 => texts.say_with("parked", [("n", u64::from(view.parked).into())]),
+            None if view.parked > 0 => texts.tr_with("parked", [("n", u64::from(view.parked).into())]),
             None => String::new(),
         },
         amount: texts.money(view.total),
@@ -144,10 +148,10 @@ fn total(view: &TillView, texts: &Texts) -> Figure {
     }
 }
 
-fn to_pay(view: &TillView, texts: &Texts) -> Figure {
+fn to_pay(view: &TillView, texts: &ScreenTexts) -> LargeFigure {
     let refund = view.exchange.as_ref().map(|exchange| exchange.refund).filter(|refund| refund.is_positive());
-    Figure {
-        label: texts.say(if view.kind == ReceiptKind::Return || refund.is_some() { "to-give-back" } else { "to-pay" }),
+    LargeFigure {
+        label: texts.tr(if view.kind == ReceiptKind::Return || refund.is_some() { "to-give-back" } else { "to-pay" }),
         first: if view.due == view.total {
             counted(&view.lines, texts)
         } else {
@@ -165,7 +169,7 @@ fn to_pay(view: &TillView, texts: &Texts) -> Figure {
 }
 
 /// What is due in rounded cash, and by a tender that has a promotion.
-fn other_dues(view: &TillView, texts: &Texts) -> String {
+fn other_dues(view: &TillView, texts: &ScreenTexts) -> String {
     let promoted = view.due_by_tender.iter().map(|(tender, due)| pair(texts, &tender_key(*tender), *due));
     let has_cash = view.due_by_tender.iter().any(|(tender, _)| *tender == TenderKind::Cash);
     let cash = (view.due_in_cash != view.due && !has_cash).then(|| pair(texts, "in-cash", view.due_in_cash));
@@ -173,21 +177,21 @@ fn other_dues(view: &TillView, texts: &Texts) -> String {
 }
 
 /// The tenders so far with the amount being typed, and the resulting change.
-fn paying(screen: &Screen, view: &TillView, texts: &Texts) -> (Figure, Figure) {
+fn paying(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> (LargeFigure, LargeFigure) {
     let typed = screen.entry.amount().filter(|_| !screen.entry.is_empty());
     let mut taken = view.tenders.iter().map(|taken| pair(texts, &tender_key(taken.tender), taken.amount));
-    let given = Figure {
-        label: texts.say("given"),
+    let given = LargeFigure {
+        label: texts.tr("given"),
         first: taken.next().unwrap_or_default(),
         second: taken.collect::<Vec<_>>().join("  "),
         amount: typed.map_or_else(String::new, |typed| texts.money(typed)),
-        ..Figure::default()
+        ..LargeFigure::default()
     };
     let over = typed.map(|typed| typed - view.due_in_cash);
-    let change = Figure {
-        label: texts.say(if over.is_some_and(Money::is_negative) { "still-to-pay" } else { "change" }),
+    let change = LargeFigure {
+        label: texts.tr(if over.is_some_and(Money::is_negative) { "still-to-pay" } else { "change" }),
         amount: over.map_or_else(String::new, |over| texts.money(over.abs())),
-        ..Figure::default()
+        ..LargeFigure::default()
     };
     (given, change)
 }
@@ -197,9 +201,9 @@ pub(super) fn tender_key(tender: TenderKind) -> String {
 }
 
 /// The customer's name and points. `None` if the store has not answered.
-fn known(account: &CustomerAccount, texts: &Texts) -> Option<String> {
+fn known(account: &CustomerAccount, texts: &ScreenTexts) -> Option<String> {
     match account.known.as_ref()? {
-        Identified::Customer(customer) => {
+        Identification::Customer(customer) => {
             let points = customer.wallets.iter().find(|wallet| wallet.wallet == Wallet::Points);
             let mut said = customer.name.clone();
             if let Some(points) = points {
@@ -207,21 +211,22 @@ fn known(account: &CustomerAccount, texts: &Texts) -> Option<String> {
             }
             Some(if customer.online { said } else { format!("{said} ?") })
         }
-        Identified::Declined(no) => {
-            let (code, facts) = (word_of(&no.code).to_owned(), Facts { amount: no.available, ..Facts::default() });
-            Some(texts.refusal(&Refusal { code, text: no.code.to_string(), facts, subject: None, keyed: false }))
+        Identification::Declined(no) => {
+            let code = word_of(&no.code).to_owned();
+            let facts = ErrorDetails { amount: no.available, ..ErrorDetails::default() };
+            Some(texts.refusal(&UnreadError { code, text: no.code.to_string(), facts, subject: None, keyed: false }))
         }
     }
 }
 
 /// The points that a receipt earned or took back, and the balances of its gift cards and of the points.
-fn accounts(receipt: &Receipt, texts: &Texts) -> Vec<String> {
+fn accounts(receipt: &Receipt, texts: &ScreenTexts) -> Vec<String> {
     let points = receipt.points.as_ref();
     let key = if receipt.kind == ReceiptKind::Sale { "points-earned" } else { "points-taken-back" };
     let earned = points.filter(|points| points.earned.is_positive()).map(|points| pair(texts, key, points.earned));
     let cards = receipt.accounts.iter().filter_map(|card| {
         let args = [("card", masked(&card.number).into()), ("amount", texts.money(card.left?).into())];
-        Some(texts.say_with("gift-left", args))
+        Some(texts.tr_with("gift-left", args))
     });
     let balance = points.and_then(|points| points.balance).map(|balance| pair(texts, "points-now", balance));
     earned.into_iter().chain(cards).chain(balance).collect()
@@ -234,16 +239,14 @@ pub(super) fn masked(number: &str) -> String {
     number.chars().skip(hidden).fold("*".to_owned(), |shown, digit| shown + digit.to_string().as_str())
 }
 
-fn customer(view: &TillView, texts: &Texts) -> String {
+fn customer(view: &TillView, texts: &ScreenTexts) -> String {
     if let Some(said) = view.account.as_deref().and_then(|account| known(account, texts)) {
         return said;
     }
-    view.customer
-        .as_ref()
-        .map_or_else(String::new, |customer| format!("{} {}", texts.say("customer"), masked(customer)))
+    view.customer.as_ref().map_or_else(String::new, |customer| format!("{} {}", texts.tr("customer"), masked(customer)))
 }
 
-fn discount(view: &TillView, texts: &Texts) -> String {
+fn discount(view: &TillView, texts: &ScreenTexts) -> String {
     let is_promoted = view.lines.iter().any(|line| !line.voided && line.promotions().next().is_some());
     match view.discount {
         Money::ZERO => String::new(),
@@ -252,6 +255,6 @@ fn discount(view: &TillView, texts: &Texts) -> String {
     }
 }
 
-fn pair(texts: &Texts, key: &str, amount: Money) -> String {
-    format!("{} {}", texts.say(key), texts.money(amount))
+fn pair(texts: &ScreenTexts, key: &str, amount: Money) -> String {
+    format!("{} {}", texts.tr(key), texts.money(amount))
 }

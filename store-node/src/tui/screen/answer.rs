@@ -1,14 +1,15 @@
 //! What the till's answers do to the screen.
 
 use domain::receipt::ReceiptKind;
-use domain::refusal::Facts;
-use domain::rights::Asked;
-use messages::v1::till::{Answer, Ask, TillCommand, TillError, TillReply};
+use domain::rights::RightRequest;
+use domain::sale_error::ErrorDetails;
+use messages::v1::till::{PromptAnswer, TillCommand, TillError, TillPrompt, TillReply};
 use messages::v1::view::{TillMode, TillView};
 use runtime::reference::SendError;
 
 use super::{
-    Action, Back, Choices, Failure, FieldKind, Form, FormKind, List, Notice, Page, Question, Refusal, Report, Screen,
+    CommandFailure, Confirmation, DialogFieldKind, FormDialog, FormKind, InfoDialog, ListChoices, ListDialog, Notice,
+    ReturnDialog, Screen, ScreenEffect, ScreenPage, UnreadError,
 };
 
 impl Screen {
@@ -17,11 +18,11 @@ impl Screen {
         &mut self,
         view: &TillView,
         command: &TillCommand,
-        answer: Result<TillReply, Failure>,
-    ) -> Option<Action> {
+        answer: Result<TillReply, CommandFailure>,
+    ) -> Option<ScreenEffect> {
         self.sent = false;
         let answered_item = match command {
-            TillCommand::Answer(Answer::Item(code)) => Some(code.clone()),
+            TillCommand::Answer(PromptAnswer::Item(code)) => Some(code.clone()),
             _ => None,
         };
         let answers =
@@ -47,7 +48,7 @@ impl Screen {
                 self.done(view, &command, reply);
                 None
             }
-            Err(Failure::Till(TillError::Asks(ask))) => {
+            Err(CommandFailure::Till(TillError::Asks(ask))) => {
                 // Prompted again: clear the previous answer.
                 if let Some(form) = self.asking.as_mut().and_then(|asking| asking.form.as_mut()) {
                     form.again();
@@ -55,18 +56,18 @@ impl Screen {
                 self.asked_for = Some(command);
                 self.said = Some((ask, view.version));
                 self.by_hand = false;
-                Some(Action::Bell)
+                Some(ScreenEffect::Bell)
             }
             Err(failure) => self.failed(view, &command, failure),
         };
         self.follow(view);
         match (self.asking.as_ref().map(|asking| &asking.ask), self.chosen_item.take()) {
-            (Some(Ask::Item { items, .. }), Some(code)) if items.iter().any(|item| item.code == code) => {
+            (Some(TillPrompt::Item { items, .. }), Some(code)) if items.iter().any(|item| item.code == code) => {
                 (self.sent, self.typing.by_digit) = (true, by_digit);
-                return self.send_by_hand(TillCommand::Answer(Answer::Item(code)));
+                return self.send_by_hand(TillCommand::Answer(PromptAnswer::Item(code)));
             }
             // Weighing names the item by its code once more.
-            (Some(Ask::Quantity { .. }), _) => self.chosen_item = answered_item,
+            (Some(TillPrompt::Quantity { .. }), _) => self.chosen_item = answered_item,
             _ => {}
         }
         action
@@ -79,14 +80,14 @@ impl Screen {
         }
         match command {
             TillCommand::SignOn { .. } | TillCommand::OpenShift { .. } | TillCommand::SignOff => {
-                self.sign_on = Form::new(self.sign_on.kind);
-                self.page = Page::Base;
+                self.sign_on = FormDialog::new(self.sign_on.kind);
+                self.page = ScreenPage::Base;
                 if matches!(command, TillCommand::SignOff) {
                     self.notice = Some(Notice::Plain("done-signed-off"));
                 }
             }
             TillCommand::Pay { .. } | TillCommand::Burn { .. } | TillCommand::GiveBack if reply.receipt.is_none() => {
-                self.page = Page::Payment;
+                self.page = ScreenPage::Payment;
                 let given_back = matches!(command, TillCommand::GiveBack).then_some(Notice::Plain("done-given-back"));
                 let text = if matches!(command, TillCommand::Burn { .. }) { "done-points" } else { "done-taken" };
                 let taken = reply.taken.map(|taken| Notice::Amount(text, taken.amount));
@@ -102,7 +103,7 @@ impl Screen {
             | TillCommand::TakeOut { .. }
             | TillCommand::SettleConflict { .. } => {
                 self.closed = reply.receipt;
-                self.page = Page::Base;
+                self.page = ScreenPage::Base;
             }
             TillCommand::Cancel | TillCommand::Park { .. } | TillCommand::Reprint { .. } => {
                 let text = match command {
@@ -110,7 +111,7 @@ impl Screen {
                     TillCommand::Park { .. } => "done-parked",
                     _ => "done-reprinted",
                 };
-                self.page = Page::Base;
+                self.page = ScreenPage::Base;
                 self.notice = reply.receipt.map(|receipt| Notice::Receipt(text, receipt.sequence));
             }
             TillCommand::MoveCash { kind, amount, .. } => {
@@ -120,61 +121,70 @@ impl Screen {
             TillCommand::OpenDrawer { .. } => self.finish_form(Notice::Plain("done-drawer")),
             TillCommand::Customer { .. } => self.finish_form(Notice::Plain("done-customer")),
             TillCommand::Train { on } => {
-                self.sign_on = Form::default();
+                self.sign_on = FormDialog::default();
                 self.finish_form(Notice::Plain(if *on { "done-training" } else { "done-training-ended" }));
             }
             TillCommand::Explain => {
-                self.report(Report::Explained(
+                self.report(InfoDialog::Explained(
                     reply.explained.unwrap_or_default(),
-                    self.chosen(view).map(|it| it.line),
+                    self.chosen(view).map(|line| line.line),
                 ));
             }
             TillCommand::Scan { .. } if reply.promotion.is_some() => self.finish_form(Notice::Plain("done-code")),
             TillCommand::ReportX => {
                 if let Some(totals) = reply.totals {
-                    self.report(Report::X { totals, printout: reply.printout });
+                    self.report(InfoDialog::X { totals, printout: reply.printout });
                 }
             }
-            TillCommand::Count { counted } if matches!(&self.page, Page::Count(count) if count.closing) => {
-                self.page = Page::Ask(Question::CloseShift { counted: counted.clone(), over_short: reply.over_short });
+            TillCommand::Count { counted } if matches!(&self.page, ScreenPage::Count(count) if count.closing) => {
+                self.page = ScreenPage::Ask(Confirmation::CloseShift {
+                    counted: counted.clone(),
+                    over_short: reply.over_short,
+                });
             }
             TillCommand::Count { counted } => {
-                self.report(Report::Count { counted: counted.amount, over_short: reply.over_short })
+                self.report(InfoDialog::Count { counted: counted.amount, over_short: reply.over_short })
             }
             TillCommand::CloseShift { .. } => {
-                self.report(Report::Z { totals: reply.totals, over_short: reply.over_short, printout: reply.printout });
+                self.report(InfoDialog::Z {
+                    totals: reply.totals,
+                    over_short: reply.over_short,
+                    printout: reply.printout,
+                });
             }
             TillCommand::CheckPrice { .. } => {
                 if let Some(item) = reply.item {
-                    self.report(Report::Item(item));
+                    self.report(InfoDialog::Item(item));
                 }
             }
             TillCommand::FindSale { .. } => {
                 if let Some(found) = reply.found {
-                    self.page = Page::Back(Box::new(Back::of(*found)));
-                    if matches!(&self.page, Page::Back(back) if back.lines.is_empty()) {
-                        self.page = Page::Base;
+                    self.page = ScreenPage::Back(Box::new(ReturnDialog::of(*found)));
+                    if matches!(&self.page, ScreenPage::Back(back) if back.lines.is_empty()) {
+                        self.page = ScreenPage::Base;
                         self.refuse("nothing_left", None);
                     }
                 }
             }
             TillCommand::ListParked => match reply.parked {
-                Some(parked) if !parked.is_empty() => self.page = Page::List(List::of(Choices::Parked(parked))),
+                Some(parked) if !parked.is_empty() => {
+                    self.page = ScreenPage::List(ListDialog::of(ListChoices::Parked(parked)))
+                }
                 _ => {
                     self.refuse("nothing_parked", None);
                 }
             },
             TillCommand::ListReceipts => match reply.receipts {
                 Some(receipts) if !receipts.is_empty() => {
-                    let choices = Choices::Receipts { receipts, purpose: self.purpose };
-                    self.page = Page::List(List::of(choices));
+                    let choices = ListChoices::Receipts { receipts, purpose: self.purpose };
+                    self.page = ScreenPage::List(ListDialog::of(choices));
                 }
                 _ => {
                     self.refuse("nothing_to_print", None);
                 }
             },
             TillCommand::UndoTender => {
-                self.page = Page::Payment;
+                self.page = ScreenPage::Payment;
                 self.notice = Some(Notice::Plain("done-undone"));
             }
             TillCommand::Exempt { reason } => {
@@ -185,12 +195,12 @@ impl Screen {
                 self.finish_form(Notice::Plain("done-exchange"))
             }
             TillCommand::PlanReturn { .. } => {
-                if let Page::Back(back) = &mut self.page {
+                if let ScreenPage::Back(back) = &mut self.page {
                     back.refund = Some(reply.refund.unwrap_or_default());
                 }
             }
             TillCommand::PickReturn { data, .. } => {
-                if let Page::Back(back) = &mut self.page
+                if let ScreenPage::Back(back) = &mut self.page
                     && !back.pick(&reply.picked.unwrap_or_default())
                 {
                     self.refuse("not_on_receipt", Some(data.clone()));
@@ -199,9 +209,9 @@ impl Screen {
             TillCommand::Recall { .. } => {
                 // The terminal may have taken the payment whose answer was lost.
                 self.closed = reply.receipt;
-                self.page = Page::Base;
+                self.page = ScreenPage::Base;
                 if !reply.notes.is_empty() {
-                    self.report(Report::Notes(reply.notes));
+                    self.report(InfoDialog::Notes(reply.notes));
                 }
             }
             TillCommand::VoidLine { .. }
@@ -210,8 +220,8 @@ impl Screen {
             | TillCommand::RepeatLast
             | TillCommand::Sell { .. } => {
                 self.selected = None;
-                if self.page == Page::Payment {
-                    self.page = Page::Base;
+                if self.page == ScreenPage::Payment {
+                    self.page = ScreenPage::Base;
                 }
             }
             TillCommand::Discount { .. }
@@ -219,7 +229,7 @@ impl Screen {
             | TillCommand::ToggleReturn
             | TillCommand::CancelExchange
             | TillCommand::ReturnByFiscalCode { .. }
-            | TillCommand::Lock { .. } => self.page = Page::Base,
+            | TillCommand::Lock { .. } => self.page = ScreenPage::Base,
             TillCommand::ChangeQuantity { .. }
             | TillCommand::Whole(_)
             | TillCommand::Permit(_)
@@ -234,32 +244,32 @@ impl Screen {
         }
     }
 
-    fn report(&mut self, report: Report) {
-        self.page = Page::Report { report, from: 0 };
+    fn report(&mut self, report: InfoDialog) {
+        self.page = ScreenPage::Report { report, from: 0 };
     }
 
     fn finish_form(&mut self, notice: Notice) {
-        self.page = Page::Base;
+        self.page = ScreenPage::Base;
         self.notice = Some(notice);
     }
 
-    fn failed(&mut self, view: &TillView, command: &TillCommand, failure: Failure) -> Option<Action> {
+    fn failed(&mut self, view: &TillView, command: &TillCommand, failure: CommandFailure) -> Option<ScreenEffect> {
         let keyed = std::mem::take(&mut self.by_hand);
-        self.type_again(command, matches!(&failure, Failure::Till(error) if error.code().contains("pin")));
+        self.type_again(command, matches!(&failure, CommandFailure::Till(error) if error.code().contains("pin")));
         if matches!(command, TillCommand::SettleConflict { .. }) {
             // The supervisor's decision may have ended the wait even though the command failed.
-            self.page = Page::Base;
+            self.page = ScreenPage::Base;
         }
         let left_open = match command {
             TillCommand::Return { .. } => view.kind == ReceiptKind::Return,
             TillCommand::CorrectTender { .. } => {
-                !matches!(&failure, Failure::Till(error) if error.code() == "receipt_open")
+                !matches!(&failure, CommandFailure::Till(error) if error.code() == "receipt_open")
             }
             _ => false,
         };
         if left_open && !view.lines.is_empty() && view.asks.is_none() && !self.scripted {
             // The bank declined, and the receipt waits for another way to pay.
-            self.page = Page::Payment;
+            self.page = ScreenPage::Payment;
         }
         let subject = match command {
             TillCommand::Scan { data, .. } | TillCommand::Weigh { data, .. } | TillCommand::CheckPrice { data } => {
@@ -268,32 +278,32 @@ impl Screen {
             _ => None,
         };
         let text = failure.to_string();
-        let mut facts = Facts::default();
+        let mut facts = ErrorDetails::default();
         let code = match failure {
-            Failure::Till(TillError::Refused { code, facts: told, .. }) => {
+            CommandFailure::Till(TillError::Refused { code, facts: told, .. }) => {
                 facts = *told;
                 match view.approval.as_ref().map(|approval| approval.asked) {
-                    Some(Asked::Discount { hundredths }) if code == "missing_right" => {
+                    Some(RightRequest::Discount { hundredths }) if code == "missing_right" => {
                         facts.number = Some(hundredths.into());
                         "may_not_discount".to_owned()
                     }
                     _ => code,
                 }
             }
-            Failure::Till(TillError::NotStored { .. }) => "not_stored".to_owned(),
-            Failure::Till(TillError::Waiting { reason } | TillError::WaitingForTerminal { reason }) => {
+            CommandFailure::Till(TillError::NotStored { .. }) => "not_stored".to_owned(),
+            CommandFailure::Till(TillError::Waiting { reason } | TillError::WaitingForTerminal { reason }) => {
                 self.waiting_reason = Some(reason);
                 if matches!(view.mode, TillMode::WaitingForFiscal | TillMode::WaitingForTerminal) {
                     // The waiting dialog shows the reason.
-                    self.page = Page::Base;
-                    return Some(Action::Bell);
+                    self.page = ScreenPage::Base;
+                    return Some(ScreenEffect::Bell);
                 }
                 "waiting_for_fiscal".to_owned()
             }
-            Failure::Till(TillError::Asks(ask)) => ask.code().to_owned(),
-            Failure::Send(SendError::Restarting | SendError::Stopped) => "till_restarting".to_owned(),
-            Failure::Send(SendError::Full) => "till_busy".to_owned(),
-            Failure::Send(SendError::Deadline | SendError::Interrupted) => "outcome_unknown".to_owned(),
+            CommandFailure::Till(TillError::Asks(ask)) => ask.code().to_owned(),
+            CommandFailure::Send(SendError::Restarting | SendError::Stopped) => "till_restarting".to_owned(),
+            CommandFailure::Send(SendError::Full) => "till_busy".to_owned(),
+            CommandFailure::Send(SendError::Deadline | SendError::Interrupted) => "outcome_unknown".to_owned(),
         };
         if let TillCommand::FindSale { text } = command
             && matches!(code.as_str(), "sale_unreachable" | "store_unreachable")
@@ -301,22 +311,22 @@ impl Screen {
         {
             // The fiscal code on the customer's receipt is enough; fill it in if it was already entered.
             let known = if text.contains("fn=") { text.as_str() } else { "" };
-            self.page = Page::Form(Form::filled(FormKind::ReturnByFiscalCode, known));
+            self.page = ScreenPage::Form(FormDialog::prefilled(FormKind::ReturnByFiscalCode, known));
         }
-        self.show(Refusal { code, text, facts, subject, keyed });
-        Some(Action::Bell)
+        self.show(UnreadError { code, text, facts, subject, keyed });
+        Some(ScreenEffect::Bell)
     }
 
     /// Clears only the fields that must be typed again after a refusal.
     fn type_again(&mut self, command: &TillCommand, about_pin: bool) {
         if matches!(command, TillCommand::SignOn { .. } | TillCommand::OpenShift { .. }) {
-            self.sign_on.again_from(FieldKind::Pin);
+            self.sign_on.again_from(DialogFieldKind::Pin);
         }
         if let Some(asking) = &mut self.asking
             && let Some(form) = &mut asking.form
         {
             match asking.ask {
-                Ask::Approval { .. } if about_pin || self.scripted => form.again_from(FieldKind::Pin),
+                TillPrompt::Approval { .. } if about_pin || self.scripted => form.again_from(DialogFieldKind::Pin),
                 _ => form.again(),
             }
         }

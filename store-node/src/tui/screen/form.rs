@@ -7,12 +7,12 @@ use domain::quantity::Unit;
 use domain::receipt::DiscountBy;
 use domain::tender::TenderKind;
 use messages::v1::document::CashKind;
-use messages::v1::till::{Answer, TillCommand};
+use messages::v1::till::{PromptAnswer, TillCommand};
 use messages::v1::view::{TillMode, TillView};
 
-use super::typing::Doubt;
-use super::{Action, Page, Screen};
-use crate::tui::entry::{self, Entry, Keyed};
+use super::typing::PendingLookup;
+use super::{Screen, ScreenEffect, ScreenPage};
+use crate::tui::entry::{self, InputLine, ParsedInput};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FormKind {
@@ -60,7 +60,7 @@ pub enum FormKind {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FieldKind {
+pub enum DialogFieldKind {
     Operator,
     Pin,
     Amount,
@@ -73,34 +73,36 @@ pub enum FieldKind {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Field {
-    pub kind: FieldKind,
+pub struct DialogField {
+    pub kind: DialogFieldKind,
     /// Key of its text.
     pub label: &'static str,
-    pub value: Entry,
+    pub value: InputLine,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Form {
+pub struct FormDialog {
     pub kind: FormKind,
-    pub fields: Vec<Field>,
+    pub fields: Vec<DialogField>,
     pub at: usize,
 }
 
-impl Default for Form {
-    fn default() -> Form {
-        Form::new(FormKind::SignOn)
+impl Default for FormDialog {
+    fn default() -> FormDialog {
+        FormDialog::new(FormKind::SignOn)
     }
 }
 
 impl FormKind {
     /// The text keys of the title and the introduction, and the fields with the keys of their labels. The till's
     /// prompts have their own titles.
-    pub(in crate::tui) fn parts(self) -> (&'static str, Option<&'static str>, &'static [(FieldKind, &'static str)]) {
-        use FieldKind::{Amount, Code, Operator, Percent, Pin, Quantity, Reason};
-        const REASON: (FieldKind, &str) = (Reason, "field-reason");
-        const PIN: (FieldKind, &str) = (Pin, "field-pin");
-        const OPERATOR: (FieldKind, &str) = (Operator, "field-operator");
+    pub(in crate::tui) fn parts(
+        self,
+    ) -> (&'static str, Option<&'static str>, &'static [(DialogFieldKind, &'static str)]) {
+        use DialogFieldKind::{Amount, Code, Operator, Percent, Pin, Quantity, Reason};
+        const REASON: (DialogFieldKind, &str) = (Reason, "field-reason");
+        const PIN: (DialogFieldKind, &str) = (Pin, "field-pin");
+        const OPERATOR: (DialogFieldKind, &str) = (Operator, "field-operator");
         match self {
             FormKind::SignOn => ("form-sign-on", None, &[OPERATOR, PIN]),
             FormKind::OpenShift => {
@@ -154,16 +156,16 @@ impl FormKind {
     }
 }
 
-impl Form {
-    pub fn new(kind: FormKind) -> Form {
+impl FormDialog {
+    pub fn new(kind: FormKind) -> FormDialog {
         let (_, _, fields) = kind.parts();
-        let field = |&(kind, label)| Field { kind, label, value: Entry::default() };
-        Form { kind, fields: fields.iter().map(field).collect(), at: 0 }
+        let field = |&(kind, label)| DialogField { kind, label, value: InputLine::default() };
+        FormDialog { kind, fields: fields.iter().map(field).collect(), at: 0 }
     }
 
     /// A form whose first field is filled already.
-    pub fn filled(kind: FormKind, text: &str) -> Form {
-        let mut form = Form::new(kind);
+    pub fn prefilled(kind: FormKind, text: &str) -> FormDialog {
+        let mut form = FormDialog::new(kind);
         if let Some(first) = form.fields.first_mut() {
             first.value.set(text);
         }
@@ -171,7 +173,7 @@ impl Form {
     }
 
     /// Moves back to the field of this kind and clears it and all later fields.
-    pub fn again_from(&mut self, kind: FieldKind) {
+    pub fn again_from(&mut self, kind: DialogFieldKind) {
         if let Some(at) = self.fields.iter().position(|field| field.kind == kind) {
             self.at = at;
             self.fields.iter_mut().skip(at).for_each(|field| field.value.clear());
@@ -184,17 +186,17 @@ impl Form {
         self.fields.iter_mut().for_each(|field| field.value.clear());
     }
 
-    pub fn fill(&mut self, kind: FieldKind, text: &str) {
+    pub fn fill(&mut self, kind: DialogFieldKind, text: &str) {
         if let Some(field) = self.fields.iter_mut().find(|field| field.kind == kind) {
             field.value.set(text);
         }
     }
 
-    pub fn go_to(&mut self, kind: FieldKind) {
+    pub fn go_to(&mut self, kind: DialogFieldKind) {
         self.at = self.fields.iter().position(|field| field.kind == kind).unwrap_or(self.at);
     }
 
-    pub fn text(&self, kind: FieldKind) -> String {
+    pub fn text(&self, kind: DialogFieldKind) -> String {
         self.fields
             .iter()
             .find(|field| field.kind == kind)
@@ -202,13 +204,15 @@ impl Form {
     }
 
     fn amount(&self) -> Money {
-        entry::amount(&self.text(FieldKind::Amount)).unwrap_or_default()
+        entry::amount(&self.text(DialogFieldKind::Amount)).unwrap_or_default()
     }
 
     fn command(&self) -> Option<TillCommand> {
-        let operator = OperatorNumber(self.text(FieldKind::Operator));
-        let (pin, reason, amount) = (self.text(FieldKind::Pin), self.text(FieldKind::Reason), self.amount());
-        let code = self.text(FieldKind::Code);
+        let operator = OperatorNumber(self.text(DialogFieldKind::Operator));
+        let pin = self.text(DialogFieldKind::Pin);
+        let reason = self.text(DialogFieldKind::Reason);
+        let amount = self.amount();
+        let code = self.text(DialogFieldKind::Code);
         Some(match self.kind {
             FormKind::SignOn => TillCommand::SignOn { operator, pin },
             FormKind::OpenShift => TillCommand::OpenShift { operator, pin, float: amount },
@@ -217,7 +221,7 @@ impl Form {
             FormKind::CheckPrice => TillCommand::CheckPrice { data: code },
             FormKind::Customer => TillCommand::Customer { number: code },
             FormKind::Discount { line, percent: true } => {
-                let hundredths = entry::hundredths(&self.text(FieldKind::Percent))?;
+                let hundredths = entry::hundredths(&self.text(DialogFieldKind::Percent))?;
                 TillCommand::Discount { line, by: DiscountBy::Percent { hundredths }, reason }
             }
             FormKind::Discount { line, percent: false } => {
@@ -226,9 +230,9 @@ impl Form {
             FormKind::ChangePrice { line } => TillCommand::ChangePrice { line, price: amount, reason },
             FormKind::Exempt => TillCommand::Exempt { reason: Some(reason) },
             FormKind::Park => TillCommand::Park { name: reason },
-            FormKind::BuyBack => match Keyed::read(&code) {
-                Keyed::Code { data, quantity } => TillCommand::BuyBack { data, quantity },
-                Keyed::Quantity(_) | Keyed::BadQuantity => return None,
+            FormKind::BuyBack => match ParsedInput::read(&code) {
+                ParsedInput::Code { data, quantity } => TillCommand::BuyBack { data, quantity },
+                ParsedInput::Quantity(_) | ParsedInput::BadQuantity => return None,
             },
             FormKind::FindSale => TillCommand::FindSale { text: code },
             FormKind::ReturnByFiscalCode => TillCommand::ReturnByFiscalCode { code },
@@ -238,12 +242,12 @@ impl Form {
             }
             FormKind::Burn => TillCommand::Burn { points: Some(amount) },
             FormKind::Settle { made } => TillCommand::SettleConflict { made, reason },
-            FormKind::Mark => TillCommand::Answer(Answer::Mark(code)),
-            FormKind::GiftCard => TillCommand::Answer(Answer::Gift(code)),
-            FormKind::CardPin => TillCommand::Answer(Answer::Pin(pin)),
-            FormKind::Price => TillCommand::Answer(Answer::Price(amount)),
+            FormKind::Mark => TillCommand::Answer(PromptAnswer::Mark(code)),
+            FormKind::GiftCard => TillCommand::Answer(PromptAnswer::Gift(code)),
+            FormKind::CardPin => TillCommand::Answer(PromptAnswer::Pin(pin)),
+            FormKind::Price => TillCommand::Answer(PromptAnswer::Price(amount)),
             FormKind::Quantity(_) => {
-                TillCommand::Answer(Answer::Quantity(entry::quantity(&self.text(FieldKind::Quantity))?))
+                TillCommand::Answer(PromptAnswer::Quantity(entry::quantity(&self.text(DialogFieldKind::Quantity))?))
             }
             FormKind::Approve => TillCommand::Approve { operator, pin, reason },
         })
@@ -251,7 +255,7 @@ impl Form {
 }
 
 /// What a key did to a form.
-pub(super) enum Step {
+pub(super) enum FormStep {
     Stay,
     Bell,
     Away,
@@ -260,75 +264,81 @@ pub(super) enum Step {
     Done(Option<TillCommand>),
 }
 
-impl Form {
-    pub(super) fn key(&mut self, key: KeyEvent) -> Step {
+impl FormDialog {
+    pub(super) fn key(&mut self, key: KeyEvent) -> FormStep {
         let last = self.fields.len() - 1;
-        let Some(field) = self.fields.get_mut(self.at) else { return Step::Away };
+        let Some(field) = self.fields.get_mut(self.at) else { return FormStep::Away };
         match key.code {
-            KeyCode::Esc if field.value.is_empty() && self.at == 0 => return Step::Away,
+            KeyCode::Esc if field.value.is_empty() && self.at == 0 => return FormStep::Away,
             KeyCode::Esc if field.value.is_empty() => self.at -= 1,
             KeyCode::Esc => field.value.clear(),
             KeyCode::Backspace => field.value.erase(),
             KeyCode::Up => self.at = self.at.saturating_sub(1),
             KeyCode::Down | KeyCode::Tab => self.at = (self.at + 1).min(last),
             // Only a PIN (not always required) and a reason may be left empty.
-            KeyCode::Enter if field.value.is_empty() && !matches!(field.kind, FieldKind::Pin | FieldKind::Reason) => {
-                return Step::Bell;
+            KeyCode::Enter
+                if field.value.is_empty() && !matches!(field.kind, DialogFieldKind::Pin | DialogFieldKind::Reason) =>
+            {
+                return FormStep::Bell;
             }
             KeyCode::Enter => {
                 // An earlier field may have been left with ↓ or Tab.
                 if let Some((at, bad)) = (0..=self.at).find_map(|at| Some((at, bad(&self.fields[at])?))) {
                     self.at = at;
                     self.fields[at].value.clear();
-                    return Step::Bad(bad);
+                    return FormStep::Bad(bad);
                 }
                 if self.at == last {
-                    return Step::Done(self.command());
+                    return FormStep::Done(self.command());
                 }
                 self.at += 1;
             }
             KeyCode::Char(c)
                 if fits(field.kind, c) && !key.modifiers.contains(KeyModifiers::CONTROL) && field.value.push(c) => {}
-            KeyCode::Char(_) => return Step::Bell,
+            KeyCode::Char(_) => return FormStep::Bell,
             _ => {}
         }
-        Step::Stay
+        FormStep::Stay
     }
 }
 
-fn bad(field: &Field) -> Option<&'static str> {
+fn bad(field: &DialogField) -> Option<&'static str> {
     let text = field.value.as_str();
     match field.kind {
-        FieldKind::Amount if entry::amount(text).is_none() => Some("bad_amount"),
-        FieldKind::Percent if entry::hundredths(text).is_none() => Some("bad_percent"),
-        FieldKind::Quantity if entry::quantity(text).is_none() => Some("bad_quantity"),
+        DialogFieldKind::Amount if entry::amount(text).is_none() => Some("bad_amount"),
+        DialogFieldKind::Percent if entry::hundredths(text).is_none() => Some("bad_percent"),
+        DialogFieldKind::Quantity if entry::quantity(text).is_none() => Some("bad_quantity"),
         _ => None,
     }
 }
 
-fn fits(kind: FieldKind, c: char) -> bool {
+fn fits(kind: DialogFieldKind, c: char) -> bool {
     match kind {
-        FieldKind::Amount | FieldKind::Percent | FieldKind::Quantity => c.is_ascii_digit() || c == '.' || c == ',',
-        FieldKind::Operator | FieldKind::Pin | FieldKind::Reason | FieldKind::Code => !c.is_control(),
+        DialogFieldKind::Amount | DialogFieldKind::Percent | DialogFieldKind::Quantity => {
+            c.is_ascii_digit() || c == '.' || c == ','
+        }
+        DialogFieldKind::Operator | DialogFieldKind::Pin | DialogFieldKind::Reason | DialogFieldKind::Code => {
+            !c.is_control()
+        }
     }
 }
 
 impl Screen {
-    pub(super) fn key_on_form(&mut self, key: KeyEvent) -> Option<Action> {
-        let Page::Form(form) = &mut self.page else { return None };
+    pub(super) fn key_on_form(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
+        let ScreenPage::Form(form) = &mut self.page else { return None };
         let was_gift = matches!(form.kind, FormKind::Gift { .. } | FormKind::Burn);
         let empty = form.fields.get(form.at).is_none_or(|field| field.value.is_empty());
-        let step = if key.code == KeyCode::Esc && empty && !self.scripted { Step::Away } else { form.key(key) };
-        if matches!(step, Step::Away) {
-            self.page = if was_gift { Page::Payment } else { Page::Base };
+        let step = if key.code == KeyCode::Esc && empty && !self.scripted { FormStep::Away } else { form.key(key) };
+        if matches!(step, FormStep::Away) {
+            self.page = if was_gift { ScreenPage::Payment } else { ScreenPage::Base };
         }
         self.stepped(step)
     }
 
     /// Codes of goods, receipts and cards may be scanned where they are asked for; money and reasons may not.
-    pub(super) fn scan_on_form(&mut self, data: String) -> Option<Action> {
-        let Page::Form(form) = &mut self.page else { return None };
-        let Some(field) = form.fields.get_mut(form.at).filter(|field| field.kind == FieldKind::Code) else {
+    pub(super) fn scan_on_form(&mut self, data: String) -> Option<ScreenEffect> {
+        let ScreenPage::Form(form) = &mut self.page else { return None };
+        let Some(field) = form.fields.get_mut(form.at).filter(|field| field.kind == DialogFieldKind::Code) else {
             if let (FormKind::Gift { .. } | FormKind::Exempt, Some(field)) = (form.kind, form.fields.first_mut()) {
                 field.value.set(&data);
                 return None;
@@ -339,10 +349,10 @@ impl Screen {
         field.value.set(&format!("{}{data}", field.value.as_str()));
         let command = form.command();
         self.by_hand = false;
-        command.map(Action::Send)
+        command.map(ScreenEffect::Send)
     }
 
-    pub(super) fn key_on_sign_on(&mut self, view: &TillView, key: KeyEvent) -> Option<Action> {
+    pub(super) fn key_on_sign_on(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
         // The menu must work without a shift, for training and for reading receipts.
         if key.code == KeyCode::F(9) && view.mode != TillMode::Locked {
             return self.open_menu();
@@ -358,25 +368,25 @@ impl Screen {
     }
 
     /// A badge may be scanned; money and PINs may not.
-    pub(super) fn scan_on_sign_on(&mut self, view: &TillView, data: String) -> Option<Action> {
+    pub(super) fn scan_on_sign_on(&mut self, view: &TillView, data: String) -> Option<ScreenEffect> {
         if view.mode == TillMode::Locked {
-            return self.look_up(data.clone(), Doubt::Badge(data));
+            return self.look_up(data.clone(), PendingLookup::Badge(data));
         }
         let field = self.sign_on.fields.get_mut(self.sign_on.at)?;
-        if field.kind != FieldKind::Operator {
+        if field.kind != DialogFieldKind::Operator {
             return self.refuse("scan_not_here", Some(data));
         }
         field.value.set(&data);
-        self.sign_on.go_to(FieldKind::Pin);
+        self.sign_on.go_to(DialogFieldKind::Pin);
         None
     }
 
-    pub(super) fn stepped(&mut self, step: Step) -> Option<Action> {
+    pub(super) fn stepped(&mut self, step: FormStep) -> Option<ScreenEffect> {
         match step {
-            Step::Stay | Step::Away => None,
-            Step::Bell => Some(Action::Bell),
-            Step::Bad(code) => self.refuse(code, None),
-            Step::Done(command) => command.and_then(|command| self.send_by_hand(command)),
+            FormStep::Stay | FormStep::Away => None,
+            FormStep::Bell => Some(ScreenEffect::Bell),
+            FormStep::Bad(code) => self.refuse(code, None),
+            FormStep::Done(command) => command.and_then(|command| self.send_by_hand(command)),
         }
     }
 }

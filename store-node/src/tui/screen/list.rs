@@ -6,24 +6,24 @@ use messages::v1::requests::ParkedReceipt;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
 
-use super::{Action, Page, Question, Report, Screen};
+use super::{Confirmation, InfoDialog, Screen, ScreenEffect, ScreenPage};
 
 /// How many rows PgUp and PgDn move.
 const PAGE_ROWS: usize = 8;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct List {
-    pub choices: Choices,
+pub struct ListDialog {
+    pub choices: ListChoices,
     pub at: usize,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Choices {
+pub enum ListChoices {
     Parked(Vec<ParkedReceipt>),
     /// The last receipts.
     Receipts {
         receipts: Vec<Receipt>,
-        purpose: Purpose,
+        purpose: ListPurpose,
     },
     /// The lines of the receipt that waits for the fiscal device.
     TakeOut,
@@ -31,16 +31,16 @@ pub enum Choices {
 
 /// What happens to the receipt that is chosen.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Purpose {
+pub enum ListPurpose {
     #[default]
     Read,
     Print,
     CorrectTender,
 }
 
-impl List {
-    pub fn of(choices: Choices) -> List {
-        List { choices, at: 0 }
+impl ListDialog {
+    pub fn of(choices: ListChoices) -> ListDialog {
+        ListDialog { choices, at: 0 }
     }
 }
 
@@ -67,54 +67,56 @@ pub(in crate::tui) fn by_digit(code: KeyCode) -> Option<usize> {
 }
 
 impl Screen {
-    pub(super) fn list_receipts(&mut self, purpose: Purpose) -> Option<Action> {
+    pub(super) fn list_receipts(&mut self, purpose: ListPurpose) -> Option<ScreenEffect> {
         self.purpose = purpose;
         self.send_by_hand(TillCommand::ListReceipts)
     }
 
-    pub(super) fn key_on_list(&mut self, view: &TillView, key: KeyEvent) -> Option<Action> {
-        let Page::List(list) = &mut self.page else { return None };
+    pub(super) fn key_on_list(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
+        let ScreenPage::List(list) = &mut self.page else { return None };
         let count = match &list.choices {
-            Choices::Parked(parked) => parked.len(),
-            Choices::Receipts { receipts, .. } => receipts.len(),
-            Choices::TakeOut => view.lines.iter().filter(|line| !line.voided).count(),
+            ListChoices::Parked(parked) => parked.len(),
+            ListChoices::Receipts { receipts, .. } => receipts.len(),
+            ListChoices::TakeOut => view.lines.iter().filter(|line| !line.voided).count(),
         };
         if let Some(to) = moved(list.at, count, key.code) {
             list.at = to;
             return None;
         }
         let row = match key.code {
-            KeyCode::Esc => return self.turn_to(Page::Base),
+            KeyCode::Esc => return self.turn_to(ScreenPage::Base),
             KeyCode::Enter => list.at,
             code => match by_digit(code).filter(|row| *row < count) {
                 Some(row) => row,
-                None => return Some(Action::Bell),
+                None => return Some(ScreenEffect::Bell),
             },
         };
         match list.choices.clone() {
-            Choices::Parked(parked) => {
+            ListChoices::Parked(parked) => {
                 let parked = parked.into_iter().nth(row)?;
                 self.typing.parked_name = parked.name;
-                self.page = Page::Base;
+                self.page = ScreenPage::Base;
                 self.send_by_hand(TillCommand::Recall { parked: Some(parked.uid) })
             }
-            Choices::Receipts { receipts, purpose } => {
+            ListChoices::Receipts { receipts, purpose } => {
                 let receipt = Box::new(receipts.into_iter().nth(row)?);
-                self.page = Page::Base;
+                self.page = ScreenPage::Base;
                 match purpose {
-                    Purpose::Read => self.open(Page::Report { report: Report::Receipt(receipt), from: 0 }),
-                    Purpose::Print => self.send_by_hand(TillCommand::Reprint { sequence: Some(receipt.sequence) }),
-                    Purpose::CorrectTender => self.open(Page::Ask(Question::CorrectTender(receipt))),
+                    ListPurpose::Read => {
+                        self.open(ScreenPage::Report { report: InfoDialog::Receipt(receipt), from: 0 })
+                    }
+                    ListPurpose::Print => self.send_by_hand(TillCommand::Reprint { sequence: Some(receipt.sequence) }),
+                    ListPurpose::CorrectTender => self.open(ScreenPage::Ask(Confirmation::CorrectTender(receipt))),
                 }
             }
-            Choices::TakeOut => {
+            ListChoices::TakeOut => {
                 let line = view.lines.iter().filter(|line| !line.voided).nth(row).map(|line| line.line);
                 // A digit alone must not move money: it goes to the row, Enter takes it out.
                 if key.code != KeyCode::Enter {
                     list.at = row;
                     return None;
                 }
-                self.page = Page::Base;
+                self.page = ScreenPage::Base;
                 line.and_then(|line| self.send_by_hand(TillCommand::TakeOut { line }))
             }
         }

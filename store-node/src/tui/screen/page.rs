@@ -3,9 +3,9 @@
 use domain::money::Money;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
-use messages::v1::till::{Counted, Explained, ItemShown, Printout, TillCommand};
+use messages::v1::till::{CountedCash, ItemShown, PriceExplanation, Printout, TillCommand};
 
-use super::{Back, Count, Form, List, Menu, Search, Unusual};
+use super::{CashierMenu, CountDialog, FormDialog, ListDialog, ReturnDialog, SearchDialog, UnusualNumber};
 
 /// A success message, cleared by the next key. The first field is the key of its text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,7 +17,7 @@ pub enum Notice {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::tui) enum Question {
+pub(in crate::tui) enum Confirmation {
     Void {
         line: u32,
     },
@@ -35,21 +35,21 @@ pub(in crate::tui) enum Question {
     CloseExpired,
     /// Close the shift with this count. A blind count has no `over_short`.
     CloseShift {
-        counted: Counted,
+        counted: CountedCash,
         over_short: Option<Money>,
     },
     /// Is the number in the command meant? Either answer leads back to the page `behind`.
     Number {
-        number: Unusual,
+        number: UnusualNumber,
         command: Box<TillCommand>,
-        behind: Box<Page>,
+        behind: Box<ScreenPage>,
     },
     Leave,
 }
 
 /// A read-only dialog.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Report {
+pub enum InfoDialog {
     X {
         totals: Box<ShiftTotals>,
         printout: Option<Printout>,
@@ -66,30 +66,30 @@ pub enum Report {
     Item(Box<ItemShown>),
     Receipt(Box<Receipt>),
     /// With the line that is shown first.
-    Explained(Box<Explained>, Option<u32>),
+    Explained(Box<PriceExplanation>, Option<u32>),
     /// The notes in the till's reply.
     Notes(Vec<String>),
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(in crate::tui) enum Page {
+pub(in crate::tui) enum ScreenPage {
     /// The default page for the till's mode.
     #[default]
     Base,
     Payment,
     Menu {
-        menu: Menu,
+        menu: CashierMenu,
         at: usize,
     },
-    Form(Form),
-    Ask(Question),
-    List(List),
-    Back(Box<Back>),
-    Search(Search),
-    Count(Count),
+    Form(FormDialog),
+    Ask(Confirmation),
+    List(ListDialog),
+    Back(Box<ReturnDialog>),
+    Search(SearchDialog),
+    Count(CountDialog),
     QuickKeys,
     Report {
-        report: Report,
+        report: InfoDialog,
         from: usize,
     },
 }

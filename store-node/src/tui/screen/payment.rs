@@ -7,16 +7,18 @@ use domain::tender::TenderKind;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
 
-use super::{Action, Form, FormKind, Page, Screen};
-use crate::tui::actions::{Act, On};
+use super::{FormDialog, FormKind, Screen, ScreenEffect, ScreenPage};
+use crate::tui::actions::{ActionScope, CashierAction};
 use crate::tui::entry;
 
 impl Screen {
-    pub(super) fn key_on_payment(&mut self, view: &TillView, key: KeyEvent, begun: bool) -> Option<Action> {
-        match self.shop.act_of(&key, On::Payment) {
-            Some(Act::ToReceipt) if begun => return self.refuse("payment_begun", None),
-            Some(Act::Clear) if self.entry.is_empty() && begun => return self.refuse("payment_begun", None),
-            Some(Act::Clear) if self.entry.is_empty() => return self.act(view, Act::ToReceipt, None),
+    pub(super) fn key_on_payment(&mut self, view: &TillView, key: KeyEvent, begun: bool) -> Option<ScreenEffect> {
+        match self.shop.act_of(&key, ActionScope::Payment) {
+            Some(CashierAction::ToReceipt) if begun => return self.refuse("payment_begun", None),
+            Some(CashierAction::Clear) if self.entry.is_empty() && begun => return self.refuse("payment_begun", None),
+            Some(CashierAction::Clear) if self.entry.is_empty() => {
+                return self.act(view, CashierAction::ToReceipt, None);
+            }
             Some(act) => return self.act(view, act, None),
             None if key.modifiers.contains(KeyModifiers::CONTROL) => return None,
             None => {}
@@ -30,31 +32,31 @@ impl Screen {
                 None
             }
             KeyCode::Char(c) if c.is_alphanumeric() || c == '.' || c == ',' => {
-                (!self.entry.push(c)).then_some(Action::Bell)
+                (!self.entry.push(c)).then_some(ScreenEffect::Bell)
             }
-            KeyCode::Char(_) => Some(Action::Bell),
+            KeyCode::Char(_) => Some(ScreenEffect::Bell),
             _ => None,
         }
     }
 
     /// An amount in cash, or a word.
-    fn entered_on_payment(&mut self, view: &TillView, begun: bool) -> Option<Action> {
+    fn entered_on_payment(&mut self, view: &TillView, begun: bool) -> Option<ScreenEffect> {
         let typed = self.entry.take();
-        match self.shop.spoken(&typed, On::Payment) {
-            Some(spoken) if spoken.act == Act::ToReceipt && begun => self.refuse("payment_begun", None),
+        match self.shop.command_word(&typed, ActionScope::Payment) {
+            Some(spoken) if spoken.act == CashierAction::ToReceipt && begun => self.refuse("payment_begun", None),
             Some(spoken) => self.act(view, spoken.act, Some(spoken)),
             None => self.pay(view, TenderKind::Cash, &typed),
         }
     }
 
     /// Redeems the typed number of points, or opens a form that suggests the maximum.
-    pub(super) fn burn(&mut self, view: &TillView, typed: &str) -> Option<Action> {
+    pub(super) fn burn(&mut self, view: &TillView, typed: &str) -> Option<ScreenEffect> {
         self.entry.clear();
         let Some(account) = &view.account else { return self.refuse("no_customer", None) };
         if typed.is_empty() {
             let most = account.points_max;
             let proposed = if most.is_positive() { most.to_string() } else { String::new() };
-            return self.open(Page::Form(Form::filled(FormKind::Burn, &proposed)));
+            return self.open(ScreenPage::Form(FormDialog::prefilled(FormKind::Burn, &proposed)));
         }
         match entry::amount(typed) {
             Some(points) => self.send_by_hand(TillCommand::Burn { points: Some(points) }),
@@ -63,7 +65,7 @@ impl Screen {
     }
 
     /// In a script the key undoes an account's payment first, even if cash was taken after it.
-    pub(super) fn undo_tender(&mut self, view: &TillView) -> Option<Action> {
+    pub(super) fn undo_tender(&mut self, view: &TillView) -> Option<ScreenEffect> {
         let points = view.account.as_ref().is_some_and(|account| account.burned.is_positive());
         let account = points || view.tenders.iter().any(|paid| paid.tender.wallet().is_some());
         self.entry.clear();
@@ -71,7 +73,7 @@ impl Screen {
     }
 
     /// The cash that was typed; its change is taken in points.
-    pub(super) fn change_to_points(&mut self, typed: &str) -> Option<Action> {
+    pub(super) fn change_to_points(&mut self, typed: &str) -> Option<ScreenEffect> {
         self.entry.clear();
         match entry::amount(typed).filter(|cash| cash.is_positive()) {
             Some(cash) => self.send_by_hand(TillCommand::ChangeToPoints { cash }),
@@ -79,7 +81,7 @@ impl Screen {
         }
     }
 
-    pub(super) fn pay(&mut self, view: &TillView, tender: TenderKind, typed: &str) -> Option<Action> {
+    pub(super) fn pay(&mut self, view: &TillView, tender: TenderKind, typed: &str) -> Option<ScreenEffect> {
         let exact = if tender == TenderKind::Cash { view.due_in_cash } else { view.due };
         let exact = view.due_by_tender.iter().find(|(own, _)| *own == tender).map_or(exact, |(_, due)| *due);
         let amount = if typed.is_empty() { Some(exact) } else { entry::amount(typed) };

@@ -1,10 +1,10 @@
 //! Unread refusals: which are shown, and when they go away.
 
-use domain::refusal::Facts;
+use domain::sale_error::ErrorDetails;
 use messages::v1::till::TillCommand;
 
 use super::run::CODE_DIGITS_MIN;
-use super::{Action, Screen};
+use super::{Screen, ScreenEffect};
 
 /// Most unread refusals; in a longer run the oldest are dropped.
 const REFUSALS_MAX: usize = 20;
@@ -17,10 +17,10 @@ const REMINDER: &str = "not_added_earlier";
 
 /// An unread refusal. `text` is English; `code` selects the translation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Refusal {
+pub struct UnreadError {
     pub code: String,
     pub text: String,
-    pub facts: Facts,
+    pub facts: ErrorDetails,
     /// The code that was scanned or keyed.
     pub subject: Option<String>,
     /// The subject came key by key: typed, or from a slow scanner.
@@ -29,18 +29,18 @@ pub struct Refusal {
 
 impl Screen {
     /// A refusal by the screen itself; even its English text comes from the locale files.
-    pub(super) fn refuse(&mut self, code: &str, subject: Option<String>) -> Option<Action> {
-        self.show(Refusal {
+    pub(super) fn refuse(&mut self, code: &str, subject: Option<String>) -> Option<ScreenEffect> {
+        self.show(UnreadError {
             code: code.to_owned(),
             text: String::new(),
-            facts: Facts::default(),
+            facts: ErrorDetails::default(),
             subject,
             keyed: false,
         });
-        Some(Action::Bell)
+        Some(ScreenEffect::Bell)
     }
 
-    pub(super) fn show(&mut self, refusal: Refusal) {
+    pub(super) fn show(&mut self, refusal: UnreadError) {
         self.notice = None;
         self.refusals.retain(|unread| *unread != refusal);
         if self.refusals.len() == REFUSALS_MAX {
@@ -50,7 +50,7 @@ impl Screen {
     }
 
     /// Newest first. Reminders take one line together, so that new lines of the receipt stay in sight.
-    pub(in crate::tui) fn refusals_shown(&self) -> impl Iterator<Item = &Refusal> {
+    pub(in crate::tui) fn refusals_shown(&self) -> impl Iterator<Item = &UnreadError> {
         let older = self.refusals.iter().rev().skip(1).filter(|refusal| refusal.code != REMINDER);
         self.refusal().into_iter().chain(older).take(SHOWN_MAX)
     }

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use domain::barcode::{Reading, Scanned, has_check_digit};
+use domain::barcode::{BarcodeContent, ScannedCode, has_check_digit};
 
 use crate::tui::layout;
 
@@ -16,7 +16,7 @@ const MENU_AND_AMOUNT_DIGITS: usize = 10;
 const RUN_BYTES_MAX: usize = 1_024;
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Run {
+pub(super) struct KeyRun {
     text: String,
     /// Length in bytes of the prefix that chose rows of menus or lists.
     picked: usize,
@@ -24,9 +24,9 @@ pub(super) struct Run {
     early: usize,
 }
 
-impl Run {
-    pub(super) fn of(text: &str) -> Run {
-        Run { text: text.to_owned(), ..Run::default() }
+impl KeyRun {
+    pub(super) fn of(text: &str) -> KeyRun {
+        KeyRun { text: text.to_owned(), ..KeyRun::default() }
     }
 
     pub(super) fn push(&mut self, character: char) {
@@ -135,17 +135,17 @@ impl Run {
     }
 
     /// The run with a burst after it, if the burst is only the end of a barcode that began slowly.
-    pub(super) fn joined(&self, burst: &str) -> Option<Run> {
+    pub(super) fn joined(&self, burst: &str) -> Option<KeyRun> {
         if self.text.is_empty() || is_long_gtin(burst) {
             return None;
         }
-        let joined = Run { text: format!("{}{burst}", self.text), ..*self };
+        let joined = KeyRun { text: format!("{}{burst}", self.text), ..*self };
         joined.barcode().is_some_and(|code| code.len() > burst.len()).then_some(joined)
     }
 }
 
 pub(super) fn is_gtin(text: &str) -> bool {
-    text.len() >= BARCODE_DIGITS_MIN && matches!(Scanned::parse(text).reading, Reading::Gtin(_))
+    text.len() >= BARCODE_DIGITS_MIN && matches!(ScannedCode::parse(text).reading, BarcodeContent::Gtin(_))
 }
 
 /// UPC-A or longer.

@@ -9,8 +9,8 @@ use messages::v1::catalogue::Item;
 use messages::v1::till::TillCommand;
 
 use super::list::{by_digit, moved};
-use super::{Action, Page, Screen};
-use crate::tui::entry::{Entry, Keyed};
+use super::{Screen, ScreenEffect, ScreenPage};
+use crate::tui::entry::{InputLine, ParsedInput};
 
 /// The shortest search text: one letter matches half the catalogue.
 const SEARCH_CHARS_MIN: usize = 2;
@@ -18,8 +18,8 @@ const SEARCH_CHARS_MIN: usize = 2;
 pub const FOUND_MAX: usize = 9;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Search {
-    pub entry: Entry,
+pub struct SearchDialog {
+    pub entry: InputLine,
     /// The text for which `items` were found; none while nothing was.
     pub found_for: Option<String>,
     pub items: Vec<Item>,
@@ -29,35 +29,35 @@ pub struct Search {
     pub quantity: Option<Quantity>,
 }
 
-impl Search {
+impl SearchDialog {
     fn text(&self) -> Option<String> {
         let text = self.entry.as_str().trim();
         (text.chars().count() >= SEARCH_CHARS_MIN).then(|| text.to_owned())
     }
 
     /// Whether results for the current text are still awaited.
-    pub fn looks(&self) -> bool {
+    pub fn is_searching(&self) -> bool {
         self.text().is_some() && self.text() != self.found_for
     }
 }
 
 impl Screen {
-    pub(super) fn open_search(&mut self, typed: &str) -> Option<Action> {
-        let (quantity, text) = match Keyed::read(typed) {
-            Keyed::Quantity(quantity) => (Some(quantity), String::new()),
-            Keyed::Code { data, quantity } => (quantity, data),
-            Keyed::BadQuantity => (None, String::new()),
+    pub(super) fn open_search(&mut self, typed: &str) -> Option<ScreenEffect> {
+        let (quantity, text) = match ParsedInput::read(typed) {
+            ParsedInput::Quantity(quantity) => (Some(quantity), String::new()),
+            ParsedInput::Code { data, quantity } => (quantity, data),
+            ParsedInput::BadQuantity => (None, String::new()),
         };
-        let mut search = Search { quantity, ..Search::default() };
+        let mut search = SearchDialog { quantity, ..SearchDialog::default() };
         search.entry.set(&text);
         let asks = search.text();
-        self.open(Page::Search(search));
-        asks.map(Action::Search)
+        self.open(ScreenPage::Search(search));
+        asks.map(ScreenEffect::Search)
     }
 
     /// Results for an outdated search text are ignored.
     pub(super) fn found(&mut self, text: &str, items: Vec<Item>) {
-        if let Page::Search(search) = &mut self.page
+        if let ScreenPage::Search(search) = &mut self.page
             && search.text().as_deref() == Some(text)
         {
             search.items = items;
@@ -67,8 +67,8 @@ impl Screen {
         }
     }
 
-    pub(super) fn key_on_search(&mut self, key: KeyEvent) -> Option<Action> {
-        let Page::Search(search) = &mut self.page else { return None };
+    pub(super) fn key_on_search(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
+        let ScreenPage::Search(search) = &mut self.page else { return None };
         let Some(at) = search.at else { return self.key_on_search_text(key) };
         if at == 0 && key.code == KeyCode::Up {
             search.at = None;
@@ -86,7 +86,7 @@ impl Screen {
             KeyCode::Enter => at,
             code => match by_digit(code) {
                 Some(row) if row < search.items.len() => row,
-                _ => return Some(Action::Bell),
+                _ => return Some(ScreenEffect::Bell),
             },
         };
         let code = search.items.get(row).map(|item| item.code.clone())?;
@@ -94,25 +94,25 @@ impl Screen {
         self.sell_chosen(code, quantity)
     }
 
-    fn sell_chosen(&mut self, code: ItemCode, quantity: Option<Quantity>) -> Option<Action> {
-        self.page = Page::Base;
+    fn sell_chosen(&mut self, code: ItemCode, quantity: Option<Quantity>) -> Option<ScreenEffect> {
+        self.page = ScreenPage::Base;
         self.chosen_item = Some(code.clone());
         self.send_by_hand(TillCommand::Scan { data: code.0, quantity })
     }
 
-    fn key_on_search_text(&mut self, key: KeyEvent) -> Option<Action> {
-        let Page::Search(search) = &mut self.page else { return None };
+    fn key_on_search_text(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
+        let ScreenPage::Search(search) = &mut self.page else { return None };
         match key.code {
-            KeyCode::Esc if search.entry.is_empty() || !self.scripted => return self.turn_to(Page::Base),
+            KeyCode::Esc if search.entry.is_empty() || !self.scripted => return self.turn_to(ScreenPage::Base),
             KeyCode::Esc => search.entry.clear(),
-            KeyCode::F(2) => return self.turn_to(Page::Base),
+            KeyCode::F(2) => return self.turn_to(ScreenPage::Base),
             KeyCode::Enter | KeyCode::Down => {
-                let some = !search.items.is_empty() && !search.looks();
+                let some = !search.items.is_empty() && !search.is_searching();
                 search.at = some.then_some(0);
-                return (!some).then_some(Action::Bell);
+                return (!some).then_some(ScreenEffect::Bell);
             }
             KeyCode::Backspace => search.entry.erase(),
-            KeyCode::Char(c) if !search.entry.push(c) => return Some(Action::Bell),
+            KeyCode::Char(c) if !search.entry.push(c) => return Some(ScreenEffect::Bell),
             KeyCode::Char(_) => {}
             _ => return None,
         }
@@ -120,36 +120,36 @@ impl Screen {
         if text.is_none() {
             (search.items, search.found_for) = (Vec::new(), None);
         }
-        text.map(Action::Search)
+        text.map(ScreenEffect::Search)
     }
 
-    pub(super) fn open_quick_keys(&mut self) -> Option<Action> {
+    pub(super) fn open_quick_keys(&mut self) -> Option<ScreenEffect> {
         if self.shop.quick_keys.keys.is_empty() {
             return self.refuse("no_quick_keys", None);
         }
         // `3*` waits for its code, as it does for the scanner.
-        self.turn_to(Page::QuickKeys)
+        self.turn_to(ScreenPage::QuickKeys)
     }
 
-    pub(super) fn key_on_quick_keys(&mut self, key: KeyEvent) -> Option<Action> {
+    pub(super) fn key_on_quick_keys(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
         match key.code {
-            KeyCode::Esc | KeyCode::Insert => self.turn_to(Page::Base),
+            KeyCode::Esc | KeyCode::Insert => self.turn_to(ScreenPage::Base),
             code => match by_digit(code) {
                 Some(index) => {
                     let typed = self.entry.take();
-                    let quantity = match Keyed::read(&typed) {
-                        Keyed::Quantity(quantity) => Some(quantity),
-                        Keyed::Code { .. } | Keyed::BadQuantity => None,
+                    let quantity = match ParsedInput::read(&typed) {
+                        ParsedInput::Quantity(quantity) => Some(quantity),
+                        ParsedInput::Code { .. } | ParsedInput::BadQuantity => None,
                     };
                     self.sell_quick(index, quantity)
                 }
-                None => Some(Action::Bell),
+                None => Some(ScreenEffect::Bell),
             },
         }
     }
 
     /// Sells the item on a quick key, counted from 0.
-    pub(super) fn sell_quick(&mut self, index: usize, quantity: Option<Quantity>) -> Option<Action> {
+    pub(super) fn sell_quick(&mut self, index: usize, quantity: Option<Quantity>) -> Option<ScreenEffect> {
         match self.shop.quick_keys.keys.get(index).map(|key| key.item.clone()) {
             Some(code) => self.sell_chosen(code, quantity),
             None => self.refuse("no_such_quick_key", None),

@@ -2,10 +2,10 @@
 
 use messages::v1::view::{TillMode, TillView};
 
-use super::{Choices, FormKind, Menu, Page, Screen};
+use super::{CashierMenu, FormKind, ListChoices, Screen, ScreenPage};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Stage {
+pub enum ScreenStage {
     /// The till cannot start.
     Stopped,
     /// Also shown while the till is locked.
@@ -38,35 +38,37 @@ pub enum Stage {
 }
 
 impl Screen {
-    pub fn stage(&self, view: &TillView) -> Stage {
+    pub fn stage(&self, view: &TillView) -> ScreenStage {
         use TillMode::{Locked, Paying, Selling, ShiftClosed, SignedOff, WaitingForFiscal, WaitingForTerminal};
         match (&self.page, view.mode) {
-            (Page::Ask(_), _) => Stage::Ask,
-            _ if self.trouble.is_some() => Stage::Stopped,
-            _ if self.asking.is_some() => Stage::Asking,
-            (Page::Menu { menu: Menu::Settle, .. }, WaitingForFiscal | WaitingForTerminal) => Stage::Menu,
-            (Page::Form(form), WaitingForFiscal | WaitingForTerminal)
+            (ScreenPage::Ask(_), _) => ScreenStage::Ask,
+            _ if self.trouble.is_some() => ScreenStage::Stopped,
+            _ if self.asking.is_some() => ScreenStage::Asking,
+            (ScreenPage::Menu { menu: CashierMenu::Settle, .. }, WaitingForFiscal | WaitingForTerminal) => {
+                ScreenStage::Menu
+            }
+            (ScreenPage::Form(form), WaitingForFiscal | WaitingForTerminal)
                 if matches!(form.kind, FormKind::Settle { .. }) =>
             {
-                Stage::Form
+                ScreenStage::Form
             }
-            (Page::List(list), WaitingForFiscal) if list.choices == Choices::TakeOut => Stage::List,
-            (_, WaitingForTerminal) => Stage::Terminal { lost: !self.sent && !view.fiscal.works },
-            (_, WaitingForFiscal) => Stage::Waiting,
-            (_, Locked) => Stage::SignOn,
-            (Page::Menu { .. }, _) => Stage::Menu,
-            (Page::Form(_), _) => Stage::Form,
-            (Page::List(_), _) => Stage::List,
-            (Page::Back(_), _) => Stage::Back,
-            (Page::Search(_), _) => Stage::Search,
-            (Page::Count(_), _) => Stage::Count,
-            (Page::QuickKeys, _) => Stage::QuickKeys,
-            (Page::Report { .. }, _) => Stage::Report,
-            (Page::Base | Page::Payment, SignedOff | ShiftClosed) => Stage::SignOn,
-            (Page::Base | Page::Payment, Selling | Paying) if view.shift_expired => Stage::Expired,
-            (Page::Base | Page::Payment, Paying) => Stage::Payment { begun: true },
-            (Page::Payment, Selling) => Stage::Payment { begun: false },
-            (Page::Base, Selling) => Stage::Sale,
+            (ScreenPage::List(list), WaitingForFiscal) if list.choices == ListChoices::TakeOut => ScreenStage::List,
+            (_, WaitingForTerminal) => ScreenStage::Terminal { lost: !self.sent && !view.fiscal.works },
+            (_, WaitingForFiscal) => ScreenStage::Waiting,
+            (_, Locked) => ScreenStage::SignOn,
+            (ScreenPage::Menu { .. }, _) => ScreenStage::Menu,
+            (ScreenPage::Form(_), _) => ScreenStage::Form,
+            (ScreenPage::List(_), _) => ScreenStage::List,
+            (ScreenPage::Back(_), _) => ScreenStage::Back,
+            (ScreenPage::Search(_), _) => ScreenStage::Search,
+            (ScreenPage::Count(_), _) => ScreenStage::Count,
+            (ScreenPage::QuickKeys, _) => ScreenStage::QuickKeys,
+            (ScreenPage::Report { .. }, _) => ScreenStage::Report,
+            (ScreenPage::Base | ScreenPage::Payment, SignedOff | ShiftClosed) => ScreenStage::SignOn,
+            (ScreenPage::Base | ScreenPage::Payment, Selling | Paying) if view.shift_expired => ScreenStage::Expired,
+            (ScreenPage::Base | ScreenPage::Payment, Paying) => ScreenStage::Payment { begun: true },
+            (ScreenPage::Payment, Selling) => ScreenStage::Payment { begun: false },
+            (ScreenPage::Base, Selling) => ScreenStage::Sale,
         }
     }
 }

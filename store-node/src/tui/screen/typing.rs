@@ -1,6 +1,6 @@
 //! Keeps a barcode that arrives slowly, or in parts, from acting as typing.
 //!
-//! Keys act at once. Before the key that would send them, the [`Run`] is judged: a barcode is wiped from the field that
+//! Keys act at once. Before the key that would send them, the [`KeyRun`] is judged: a barcode is wiped from the field that
 //! it went into, and handled like any scan.
 
 use std::mem::take;
@@ -11,14 +11,14 @@ use messages::v1::catalogue::Item;
 use messages::v1::till::TillCommand;
 use messages::v1::view::{TillMode, TillView};
 
-use super::run::{CODE_DIGITS_MIN, Run, is_gtin, is_long_gtin};
-use super::{Action, FieldKind, Form, FormKind, Page, Screen, Stage};
-use crate::tui::entry::Entry;
+use super::run::{CODE_DIGITS_MIN, KeyRun, is_gtin, is_long_gtin};
+use super::{DialogFieldKind, FormDialog, FormKind, Screen, ScreenEffect, ScreenPage, ScreenStage};
+use crate::tui::entry::InputLine;
 use crate::tui::wedge::character;
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Typing {
-    run: Run,
+pub(super) struct TypingState {
+    run: KeyRun,
     /// Enter does nothing until another key is pressed: some scanners send it twice.
     after_scan: bool,
     /// Reverses what a digit of the run did by itself, such as selling a quick key's item.
@@ -29,9 +29,9 @@ pub(super) struct Typing {
     pub(super) parked_name: String,
 }
 
-/// What waits for the catalogue's answer to [`Action::LookUp`].
+/// What waits for the catalogue's answer to [`ScreenEffect::LookUp`].
 #[derive(Clone, Debug)]
-pub(super) enum Doubt {
+pub(super) enum PendingLookup {
     /// An amount, or a short barcode? `key` would send it. The ends of `digits` are tried down to `shortest`.
     Digits { digits: String, shortest: usize, key: KeyEvent },
     /// A badge, or goods?
@@ -55,42 +55,42 @@ enum Focus {
 }
 
 impl Screen {
-    fn focus(&mut self, view: &TillView) -> (Focus, Option<&mut Entry>) {
-        fn of_form(form: &mut Form) -> (Focus, Option<&mut Entry>) {
+    fn focus(&mut self, view: &TillView) -> (Focus, Option<&mut InputLine>) {
+        fn of_form(form: &mut FormDialog) -> (Focus, Option<&mut InputLine>) {
             let Some(field) = form.fields.get_mut(form.at) else { return (Focus::Keys, None) };
             let focus = match field.kind {
                 _ if form.kind == FormKind::BuyBack => Focus::Line,
-                FieldKind::Amount | FieldKind::Percent | FieldKind::Quantity => Focus::Number,
-                FieldKind::Reason if !matches!(form.kind, FormKind::Gift { .. }) => Focus::Reason,
+                DialogFieldKind::Amount | DialogFieldKind::Percent | DialogFieldKind::Quantity => Focus::Number,
+                DialogFieldKind::Reason if !matches!(form.kind, FormKind::Gift { .. }) => Focus::Reason,
                 _ => Focus::Text,
             };
             (focus, Some(&mut field.value))
         }
         match (self.stage(view), &mut self.page) {
             _ if self.help.is_some() => (Focus::Keys, None),
-            (Stage::Sale, _) => (Focus::Line, Some(&mut self.entry)),
-            (Stage::Payment { .. }, _) => (Focus::Number, Some(&mut self.entry)),
-            (Stage::SignOn, _) => of_form(&mut self.sign_on),
-            (Stage::Asking, _) => {
+            (ScreenStage::Sale, _) => (Focus::Line, Some(&mut self.entry)),
+            (ScreenStage::Payment { .. }, _) => (Focus::Number, Some(&mut self.entry)),
+            (ScreenStage::SignOn, _) => of_form(&mut self.sign_on),
+            (ScreenStage::Asking, _) => {
                 self.asking.as_mut().and_then(|asking| asking.form.as_mut()).map_or((Focus::Keys, None), of_form)
             }
-            (Stage::Form, Page::Form(form)) => of_form(form),
-            (Stage::Back, Page::Back(back)) => (Focus::Number, Some(&mut back.entry)),
-            (Stage::Count, Page::Count(count)) => (Focus::Number, Some(count.field())),
-            (Stage::Search, Page::Search(search)) if search.at.is_none() => (Focus::Text, None),
+            (ScreenStage::Form, ScreenPage::Form(form)) => of_form(form),
+            (ScreenStage::Back, ScreenPage::Back(back)) => (Focus::Number, Some(&mut back.entry)),
+            (ScreenStage::Count, ScreenPage::Count(count)) => (Focus::Number, Some(count.field())),
+            (ScreenStage::Search, ScreenPage::Search(search)) if search.at.is_none() => (Focus::Text, None),
             _ => (Focus::Keys, None),
         }
     }
 
     /// An `early` key came while the screen took none: it counts only as a part of a barcode.
-    pub(super) fn typed(&mut self, view: &TillView, key: KeyEvent, early: bool) -> Option<Action> {
+    pub(super) fn typed(&mut self, view: &TillView, key: KeyEvent, early: bool) -> Option<ScreenEffect> {
         let ends = matches!(key.code, KeyCode::Enter | KeyCode::Tab);
         if ends && self.typing.after_scan {
             return None;
         }
         self.typing.after_scan = false;
         let (focus, field) = self.focus(view);
-        let field = Run::of(field.map_or("", |field| field.as_str()));
+        let field = KeyRun::of(field.map_or("", |field| field.as_str()));
         match character(&key) {
             Some(c) if early => {
                 self.typing.run.push_early(c);
@@ -98,12 +98,12 @@ impl Screen {
             }
             Some(c) if self.is_inside_code(view, c, focus) => {
                 self.typing.run.push(c);
-                return (c == '+').then_some(Action::Bell);
+                return (c == '+').then_some(ScreenEffect::Bell);
             }
             _ if early => {
                 let code = self.typing.run.barcode();
                 let action = code.and_then(|code| self.take_code(view, code));
-                self.typing.run = Run::default();
+                self.typing.run = KeyRun::default();
                 return action;
             }
             _ => {}
@@ -131,17 +131,19 @@ impl Screen {
             return self.take_code(view, code);
         }
         // One digit chooses among the items of a code; two are that code typed again.
-        let retyped = self.stage(view) == Stage::Asking && !self.asks_yes_or_no() && run.on_page().len() > 1;
+        let retyped = self.stage(view) == ScreenStage::Asking && !self.asks_yes_or_no() && run.on_page().len() > 1;
         let stray = self.has_stray_keys(view) || run.on_page().len() >= CODE_DIGITS_MIN;
         // A count of notes has no decimals by which a cashier could insist on it.
-        let notes = matches!(&self.page, Page::Count(count) if count.at > 0);
+        let notes = matches!(&self.page, ScreenPage::Count(count) if count.at > 0);
         let short = field.short_code().filter(|_| ends && !notes);
         let shortest = short.as_ref().map_or(CODE_DIGITS_MIN, String::len);
         match (focus, run.doubtful().or(short)) {
             (Focus::Keys, _) if retyped => self.refuse_run(view, "not_an_answer"),
             _ if self.scripted => self.press_and_note(view, key),
             (Focus::Number, _) if run.is_code() || field.is_code() => self.refuse_run(view, "code_not_number"),
-            (Focus::Number, Some(digits)) => self.look_up(digits.clone(), Doubt::Digits { digits, shortest, key }),
+            (Focus::Number, Some(digits)) => {
+                self.look_up(digits.clone(), PendingLookup::Digits { digits, shortest, key })
+            }
             (Focus::Keys, _) if stray => self.refuse_run(view, "not_an_answer"),
             _ => self.press_and_note(view, key),
         }
@@ -163,15 +165,15 @@ impl Screen {
 
     /// Whether digits or letters were typed at a yes-or-no question.
     fn has_stray_keys(&self, view: &TillView) -> bool {
-        (self.stage(view) == Stage::Ask || self.asks_yes_or_no())
+        (self.stage(view) == ScreenStage::Ask || self.asks_yes_or_no())
             && self.typing.run.on_page().contains(char::is_alphanumeric)
     }
 
-    fn press_and_note(&mut self, view: &TillView, key: KeyEvent) -> Option<Action> {
+    fn press_and_note(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
         let before = self.stage(view);
         let action = self.pressed(view, key);
-        let sends = matches!(action, Some(Action::Send(_)));
-        let acted = sends || self.stage(view) != before || (before == Stage::Menu && action.is_none());
+        let sends = matches!(action, Some(ScreenEffect::Send(_)));
+        let acted = sends || self.stage(view) != before || (before == ScreenStage::Menu && action.is_none());
         match character(&key) {
             Some(c) if !acted => self.typing.run.push(c),
             Some(c) if c.is_ascii_digit() && !self.scripted => {
@@ -179,13 +181,13 @@ impl Screen {
                 self.typing.by_digit = sends;
             }
             None if key.code == KeyCode::Backspace => self.typing.run.erase(),
-            _ => self.typing = Typing::default(),
+            _ => self.typing = TypingState::default(),
         }
         action
     }
 
     /// A code that came at a scanner's speed. On a busy machine its beginning may have come as keys.
-    pub(super) fn burst(&mut self, view: &TillView, data: String) -> Option<Action> {
+    pub(super) fn burst(&mut self, view: &TillView, data: String) -> Option<ScreenEffect> {
         if let Some(joined) = self.typing.run.joined(&data) {
             let code = joined.barcode().unwrap_or(data);
             self.typing.run = joined;
@@ -198,9 +200,10 @@ impl Screen {
         self.take_code(view, data)
     }
 
-    fn take_code(&mut self, view: &TillView, code: String) -> Option<Action> {
-        let Typing { run, undo, .. } = self.wipe_run(view);
-        let (picks_line, refusals) = (self.stage(view) == Stage::Back, self.refusals.len());
+    fn take_code(&mut self, view: &TillView, code: String) -> Option<ScreenEffect> {
+        let TypingState { run, undo, .. } = self.wipe_run(view);
+        let picks_line = self.stage(view) == ScreenStage::Back;
+        let refusals = self.refusals.len();
         let action = match undo.filter(|_| run.barcode_picked()) {
             Some(undo) => {
                 self.refuse("scan_not_here", Some(code));
@@ -208,18 +211,18 @@ impl Screen {
             }
             None => self.scanned(view, code),
         };
-        self.typing.after_scan = picks_line || action == Some(Action::Bell) || self.refusals.len() > refusals;
+        self.typing.after_scan = picks_line || action == Some(ScreenEffect::Bell) || self.refusals.len() > refusals;
         action
     }
 
-    fn refuse_run(&mut self, view: &TillView, code: &str) -> Option<Action> {
+    fn refuse_run(&mut self, view: &TillView, code: &str) -> Option<ScreenEffect> {
         self.wipe_run(view);
         self.typing.after_scan = true;
         self.refuse(code, None)
     }
 
     /// Clears the whole field, since nobody can tell where an amount ended and the barcode began. `3*` stays.
-    fn wipe_run(&mut self, view: &TillView) -> Typing {
+    fn wipe_run(&mut self, view: &TillView) -> TypingState {
         self.help = None;
         if let Some(asking) = &mut self.asking {
             asking.at = None;
@@ -235,30 +238,30 @@ impl Screen {
         take(&mut self.typing)
     }
 
-    pub(super) fn look_up(&mut self, code: String, doubt: Doubt) -> Option<Action> {
+    pub(super) fn look_up(&mut self, code: String, doubt: PendingLookup) -> Option<ScreenEffect> {
         self.doubt = Some(doubt);
-        Some(Action::LookUp(code))
+        Some(ScreenEffect::LookUp(code))
     }
 
     /// Goes on with what waited for the catalogue; `items` are those that the code means.
-    pub(super) fn looked_up(&mut self, view: &TillView, items: &[Item]) -> Option<Action> {
+    pub(super) fn looked_up(&mut self, view: &TillView, items: &[Item]) -> Option<ScreenEffect> {
         match self.doubt.take()? {
-            Doubt::Digits { digits, .. } if items.iter().any(|item| is_code_of(item, &digits)) => {
+            PendingLookup::Digits { digits, .. } if items.iter().any(|item| is_code_of(item, &digits)) => {
                 // A short code may be meant as a number. In a return it only picks a line, which costs nothing.
-                if digits.len() < CODE_DIGITS_MIN && self.stage(view) != Stage::Back {
+                if digits.len() < CODE_DIGITS_MIN && self.stage(view) != ScreenStage::Back {
                     return self.refuse_run(view, "short_barcode");
                 }
                 self.take_code(view, digits)
             }
             // The first digit may have been pressed by a finger.
-            Doubt::Digits { digits, shortest, key } if digits.len() > shortest => {
+            PendingLookup::Digits { digits, shortest, key } if digits.len() > shortest => {
                 let digits = digits[1..].to_owned();
-                self.look_up(digits.clone(), Doubt::Digits { digits, shortest, key })
+                self.look_up(digits.clone(), PendingLookup::Digits { digits, shortest, key })
             }
-            Doubt::Digits { key, .. } => self.press_and_note(view, key),
-            Doubt::Badge(data) if items.is_empty() => self.badge(data),
-            Doubt::Badge(data) => self.refuse("scan_while_asked", Some(data)),
-            Doubt::Unit(command) => self.check_quantity(command, items),
+            PendingLookup::Digits { key, .. } => self.press_and_note(view, key),
+            PendingLookup::Badge(data) if items.is_empty() => self.badge(data),
+            PendingLookup::Badge(data) => self.refuse("scan_while_asked", Some(data)),
+            PendingLookup::Unit(command) => self.check_quantity(command, items),
         }
     }
 }

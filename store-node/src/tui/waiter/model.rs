@@ -3,13 +3,13 @@
 use chrono::{DateTime, FixedOffset};
 use domain::money::Money;
 use restaurant::bill::{self, SERVICE_CODE};
-use restaurant::order::{Check, Order, Part};
-use restaurant::view::{Light, View};
-use web::texts::Words;
+use restaurant::order::{Check, CheckPart, Order};
+use restaurant::view::{KitchenStatus, RestaurantView};
+use web::texts::Localizer;
 
-use super::dialogs::{Dialog, List, Question};
-use super::picker::Picker;
-use super::{Waiter, listed, order};
+use super::dialogs::{ChoiceList, WaiterDialog, WaiterPrompt};
+use super::picker::ModifierPicker;
+use super::{WaiterScreen, listed, order};
 use crate::tui::model::{self, DialogRow, LightModel, Pane, PaneRow, Prompt, Tone, ViewModel};
 
 const DIALOG_WIDTH: u16 = 60;
@@ -53,15 +53,15 @@ const HELP: [(&str, &str); 14] = [
 ];
 
 /// A sign as well as a colour, for terminals and eyes that have none.
-fn sign(light: Option<Light>) -> (&'static str, Tone) {
+fn sign(light: Option<KitchenStatus>) -> (&'static str, Tone) {
     match light {
-        Some(Light::Ready) => ("✓", Tone::Good),
-        Some(Light::Has) => ("●", Tone::Good),
-        Some(Light::Probably) => ("○", Tone::Good),
-        Some(Light::Held) => ("‖", Tone::Plain),
-        Some(Light::OnItsWay) => ("~", Tone::Plain),
-        Some(Light::New) => ("+", Tone::Attention),
-        Some(Light::Lacks) => ("!", Tone::Bad),
+        Some(KitchenStatus::Ready) => ("✓", Tone::Good),
+        Some(KitchenStatus::Has) => ("●", Tone::Good),
+        Some(KitchenStatus::Probably) => ("○", Tone::Good),
+        Some(KitchenStatus::Held) => ("‖", Tone::Plain),
+        Some(KitchenStatus::OnItsWay) => ("~", Tone::Plain),
+        Some(KitchenStatus::New) => ("+", Tone::Attention),
+        Some(KitchenStatus::Lacks) => ("!", Tone::Bad),
         None => (" ", Tone::Plain),
     }
 }
@@ -74,77 +74,80 @@ fn heading(left: String, right: String) -> PaneRow {
     PaneRow { tone: Tone::Heading, ..row(left, right) }
 }
 
-impl Waiter {
+impl WaiterScreen {
     fn money(&self, amount: Money) -> String {
         self.figures.money(amount)
     }
 
-    fn of_restaurant(&self) -> Words {
-        restaurant::words(self.language)
+    fn of_restaurant(&self) -> Localizer {
+        restaurant::localizer(self.language)
     }
 
     /// What is down in the kitchen, as sentences.
-    pub(super) fn troubles(&self, view: &View) -> Vec<String> {
-        let print = print::words(self.language);
+    pub(super) fn troubles(&self, view: &RestaurantView) -> Vec<String> {
+        let print = print::localizer(self.language);
         let down = view
             .kitchen
             .board
             .troubles
             .iter()
             .map(|(name, trouble)| format!("{name}: {}.", print.word(trouble.name())));
-        view.kitchen.is_silent.then(|| self.words().say("no-print-server")).into_iter().chain(down).collect()
+        view.kitchen.is_silent.then(|| self.localizer().tr("no-print-server")).into_iter().chain(down).collect()
     }
 
     /// Shown on the cashier's screen too: a cashier in the middle of a payment must see it as well.
-    pub fn add_light(&self, view: &View, model: &mut ViewModel) {
-        let (flagged, troubles) = (view.kitchen.board.flagged_count, self.troubles(view));
+    pub fn add_light(&self, view: &RestaurantView, model: &mut ViewModel) {
+        let flagged = view.kitchen.board.flagged_count;
+        let troubles = self.troubles(view);
         let works = flagged == 0 && troubles.is_empty();
         model.lights.push(LightModel {
-            word: self.words().say("light-kitchen"),
+            word: self.localizer().tr("light-kitchen"),
             works: Some(works),
             detail: String::new(),
         });
-        let unprinted = (flagged > 0).then(|| self.words().with("not-printed", [("count", flagged.into())]));
-        let alone = (!view.is_online).then(|| self.words().say("alone"));
+        let unprinted = (flagged > 0).then(|| self.localizer().tr_with("not-printed", [("count", flagged.into())]));
+        let alone = (!view.is_online).then(|| self.localizer().tr("alone"));
         let banner = unprinted.into_iter().chain(alone).chain(troubles).chain(model.banner.take()).collect::<Vec<_>>();
         model.banner = (!banner.is_empty()).then(|| banner.join(" "));
     }
 
     /// Puts this screen in front.
-    pub fn cover(&self, view: &View, now: DateTime<FixedOffset>, model: &mut ViewModel) {
-        let words = self.words();
+    pub fn cover(&self, view: &RestaurantView, now: DateTime<FixedOffset>, model: &mut ViewModel) {
+        let l10n = self.localizer();
         let (panes, keys, hint) = match self.order {
             None => ([self.orders(view, now), self.tables(view)], &LIST_KEYS[..], "hint-list"),
             Some(_) => ([self.lines(view), self.menu(view)], &ORDER_KEYS[..], "hint-order"),
         };
-        model.cover = Some(model::Cover::Panes(panes));
-        model.mode = words.say(if self.order.is_some() { "mode-order" } else { "mode-orders" });
-        model.keys = keys.iter().map(|(key, text)| ((*key).to_owned(), words.say(text))).collect();
+        model.cover = Some(model::Overlay::Panes(panes));
+        model.mode = l10n.tr(if self.order.is_some() { "mode-order" } else { "mode-orders" });
+        model.keys = keys.iter().map(|(key, text)| ((*key).to_owned(), l10n.tr(text))).collect();
         model.dialog = self.dialog.as_ref().map(|dialog| self.dialog(view, dialog));
         model.message = self.message.clone().or(model.message.take());
         let text = if self.dialog.is_some() { String::new() } else { self.entry.as_str().to_owned() };
-        let hint = if self.dialog.is_some() { String::new() } else { words.say(hint) };
+        let hint = if self.dialog.is_some() { String::new() } else { l10n.tr(hint) };
         model.prompt = Prompt { text, hint, busy: String::new(), active: self.dialog.is_none() };
     }
 
-    fn orders(&self, view: &View, now: DateTime<FixedOffset>) -> Pane {
-        let (orders, texts) = (listed(view), self.figures);
+    fn orders(&self, view: &RestaurantView, now: DateTime<FixedOffset>) -> Pane {
+        let orders = listed(view);
+        let texts = self.figures;
         let at = orders.iter().position(|order| Some(order.head.id) == self.listed).unwrap_or(0);
         let rows = orders.iter().enumerate().map(|(index, order)| {
-            let (head, (sign, tone)) = (&order.head, sign(view.order_light(order)));
+            let head = &order.head;
+            let (sign, tone) = sign(view.order_light(order));
             let is_billed = order.checks.iter().any(Check::is_locked);
-            let state = if is_billed { self.words().say("state-billed") } else { texts.age(now - head.opened) };
+            let state = if is_billed { self.localizer().tr("state-billed") } else { texts.age(now - head.opened) };
             let left = format!("{sign} {}  {}", bill::place(head, &self.of_restaurant()), head.waiter);
             PaneRow { tone, is_selected: index == at, ..row(left, format!("{state} {:>9}", self.money(order.total()))) }
         });
         Pane {
-            title: heading(self.words().say("open-orders"), orders.len().to_string()),
+            title: heading(self.localizer().tr("open-orders"), orders.len().to_string()),
             rows: rows.collect(),
             foot: Vec::new(),
         }
     }
 
-    fn tables(&self, view: &View) -> Pane {
+    fn tables(&self, view: &RestaurantView) -> Pane {
         /// Characters in a row of free tables, which fit the narrowest pane.
         const ROW_CHARS: usize = 26;
         let mut rows = Vec::new();
@@ -159,42 +162,46 @@ impl Waiter {
         }
         if view.menu.dishes.is_empty() {
             rows.extend(
-                devices::printer::rows::wrap(&self.words().say("no-menu"), ROW_CHARS)
+                devices::printer::rows::wrap(&self.localizer().tr("no-menu"), ROW_CHARS)
                     .into_iter()
                     .map(|it| row(it, String::new())),
             );
         }
-        Pane { title: heading(self.words().say("free-tables"), String::new()), rows, foot: Vec::new() }
+        Pane { title: heading(self.localizer().tr("free-tables"), String::new()), rows, foot: Vec::new() }
     }
 
     fn check_state(&self, check: &Check) -> String {
-        let (words, paid) = (self.words(), check.parts.iter().filter(|part| **part == Part::Paid).count());
+        let l10n = self.localizer();
+        let paid = check.parts.iter().filter(|part| **part == CheckPart::Paid).count();
         match check.claims().next() {
-            Some((_, claim)) => words.with("state-paying", [("till", claim.till.0.into())]),
+            Some((_, claim)) => l10n.tr_with("state-paying", [("till", claim.till.0.into())]),
             None if check.parts.len() > 1 => {
-                words.with("state-parts", [("paid", paid.into()), ("parts", check.parts.len().into())])
+                l10n.tr_with("state-parts", [("paid", paid.into()), ("parts", check.parts.len().into())])
             }
-            None if check.is_locked() => words.say("state-billed"),
+            None if check.is_locked() => l10n.tr("state-billed"),
             None => String::new(),
         }
     }
 
-    fn lines(&self, view: &View) -> Pane {
-        let words = self.words();
-        let Some(order) = self.shown(view) else {
-            return Pane { title: heading(words.say("new-order"), String::new()), ..Pane::default() };
+    fn lines(&self, view: &RestaurantView) -> Pane {
+        let l10n = self.localizer();
+        let Some(order) = self.current_order(view) else {
+            return Pane { title: heading(l10n.tr("new-order"), String::new()), ..Pane::default() };
         };
-        let (mut rows, at) = (Vec::new(), self.row_at(order::rows(order).len()).filter(|_| self.dish_at().is_none()));
+        let mut rows = Vec::new();
+        let at = self.row_at(order::rows(order).len()).filter(|_| self.dish_at().is_none());
         let mut index = 0;
         for (number, check) in (1_u32..).zip(&order.checks) {
             if order.checks.len() > 1 || check.is_locked() {
-                let name = format!("{}  {}", words.with("check", [("number", number.into())]), self.check_state(check));
+                let name =
+                    format!("{}  {}", l10n.tr_with("check", [("number", number.into())]), self.check_state(check));
                 rows.push(heading(name, self.money(check.total())));
             }
             for one in check.rows() {
-                let (line, (sign, tone)) = (one.line(), sign(Some(view.light(order, one.line()))));
-                let seat = (line.seat > 0).then(|| words.with("short-seat", [("number", line.seat.into())]));
-                let course = (line.course > 1).then(|| words.with("short-course", [("number", line.course.into())]));
+                let line = one.line();
+                let (sign, tone) = sign(Some(view.light(order, one.line())));
+                let seat = (line.seat > 0).then(|| l10n.tr_with("short-seat", [("number", line.seat.into())]));
+                let course = (line.course > 1).then(|| l10n.tr_with("short-course", [("number", line.course.into())]));
                 let right = seat.into_iter().chain(course).chain([format!("{:>8}", self.money(one.regular()))]);
                 let left = format!("{sign} {} {}", one.count(), line.portion.name);
                 rows.push(PaneRow {
@@ -208,24 +215,26 @@ impl Waiter {
                 index += 1;
             }
         }
-        let guests = words.with("guests", [("count", order.head.guests.into())]);
+        let guests = l10n.tr_with("guests", [("count", order.head.guests.into())]);
         let title =
             heading(format!("{}  {}", bill::place(&order.head, &self.of_restaurant()), order.head.waiter), guests);
         Pane { title, rows, foot: self.sums(order) }
     }
 
     fn sums(&self, order: &Order) -> Vec<PaneRow> {
-        let words = self.words();
+        let l10n = self.localizer();
         let rows: Vec<_> = order.checks.iter().flat_map(|check| bill::rows(check, &self.of_restaurant())).collect();
         let discount: Money = rows.iter().map(|row| row.discount).sum();
         let service: Money = rows.iter().filter(|row| row.code.0 == SERVICE_CODE).map(|row| row.amount).sum();
-        let parts = [(words.say("order-discount"), -discount), (words.say("service-charge"), service)];
+        let parts = [(l10n.tr("order-discount"), -discount), (l10n.tr("service-charge"), service)];
         let parts = parts.into_iter().filter(|(_, sum)| !sum.is_zero()).map(|(name, sum)| row(name, self.money(sum)));
-        parts.chain([heading(words.say("order-total"), self.money(order.total()))]).collect()
+        parts.chain([heading(l10n.tr("order-total"), self.money(order.total()))]).collect()
     }
 
-    fn menu(&self, view: &View) -> Pane {
-        let (words, mut rows, mut section) = (self.words(), Vec::new(), None);
+    fn menu(&self, view: &RestaurantView) -> Pane {
+        let l10n = self.localizer();
+        let mut rows = Vec::new();
+        let mut section = None;
         for (index, dish) in self.dishes(view).into_iter().enumerate() {
             if self.entry.is_empty() && dish.section != section {
                 section.clone_from(&dish.section);
@@ -243,47 +252,47 @@ impl Waiter {
                 ..row(format!("{code}{}{age}", dish.name), price)
             });
         }
-        let seat = (self.seat > 0).then(|| words.with("for-seat", [("number", self.seat.into())]));
-        let course = self.course.map(|course| words.with("for-course", [("number", course.into())]));
-        let title = heading(words.say("menu-pane"), seat.into_iter().chain(course).collect::<Vec<_>>().join(", "));
+        let seat = (self.seat > 0).then(|| l10n.tr_with("for-seat", [("number", self.seat.into())]));
+        let course = self.course.map(|course| l10n.tr_with("for-course", [("number", course.into())]));
+        let title = heading(l10n.tr("menu-pane"), seat.into_iter().chain(course).collect::<Vec<_>>().join(", "));
         Pane { title, rows, foot: Vec::new() }
     }
 
-    fn dialog(&self, view: &View, dialog: &Dialog) -> model::Dialog {
-        let words = self.words();
+    fn dialog(&self, view: &RestaurantView, dialog: &WaiterDialog) -> model::Dialog {
+        let l10n = self.localizer();
         let (title, rows, foot) = match dialog {
-            Dialog::Help => {
+            WaiterDialog::Help => {
                 let rows =
-                    HELP.iter().map(|(key, text)| DialogRow::Pair { left: (*key).to_owned(), right: words.say(text) });
-                return model::Dialog::new(words.say("key-help"), rows.collect(), words.say("foot-close"), 72);
+                    HELP.iter().map(|(key, text)| DialogRow::Pair { left: (*key).to_owned(), right: l10n.tr(text) });
+                return model::Dialog::new(l10n.tr("key-help"), rows.collect(), l10n.tr("foot-close"), 72);
             }
-            Dialog::List(List { title, note, rows, at }) => {
+            WaiterDialog::List(ChoiceList { title, note, rows, at }) => {
                 let note = (!note.is_empty()).then(|| DialogRow::Text(note.clone()));
                 let rows =
                     rows.iter().enumerate().map(|(index, (text, _))| choice(index, *at, text.clone(), String::new()));
                 (title.clone(), note.into_iter().chain(rows).collect(), "foot-choose")
             }
-            Dialog::Ask(question) => {
+            WaiterDialog::Ask(question) => {
                 let title = match question {
-                    Question::NewGuests(table) => words.with("new-guests", [("table", table.as_str().into())]),
-                    Question::Left(_, name) => words.with("stop-list", [("name", name.as_str().into())]),
+                    WaiterPrompt::NewGuests(table) => l10n.tr_with("new-guests", [("table", table.as_str().into())]),
+                    WaiterPrompt::Left(_, name) => l10n.tr_with("stop-list", [("name", name.as_str().into())]),
                     _ => self
-                        .shown(view)
-                        .map_or_else(|| words.say("key-more"), |it| bill::place(&it.head, &self.of_restaurant())),
+                        .current_order(view)
+                        .map_or_else(|| l10n.tr("key-more"), |order| bill::place(&order.head, &self.of_restaurant())),
                 };
                 let field = DialogRow::Field {
-                    label: words.say(question.text()),
+                    label: l10n.tr(question.text()),
                     value: self.entry.as_str().to_owned(),
                     at: true,
                 };
                 (title, vec![field], "foot-ask")
             }
-            Dialog::Pick(picker) => self.modifiers(view, picker),
+            WaiterDialog::Pick(picker) => self.modifiers(view, picker),
         };
-        model::Dialog::new(title, rows, words.say(foot), DIALOG_WIDTH)
+        model::Dialog::new(title, rows, l10n.tr(foot), DIALOG_WIDTH)
     }
 
-    fn modifiers(&self, view: &View, picker: &Picker) -> (String, Vec<DialogRow>, &'static str) {
+    fn modifiers(&self, view: &RestaurantView, picker: &ModifierPicker) -> (String, Vec<DialogRow>, &'static str) {
         let Some(group) = picker.group(&view.menu) else { return (picker.dish.clone(), Vec::new(), "foot-pick") };
         let rows = group.modifiers.iter().enumerate().map(|(index, modifier)| {
             let ticks = " ✓".repeat(picker.chosen(group).filter(|name| **name == modifier.name).count());

@@ -2,66 +2,70 @@
 
 use std::collections::VecDeque;
 
-use restaurant::menu::{Choice, Chosen, Dish, Menu};
-use restaurant::setup::Group;
+use restaurant::menu::{ChosenModifier, Dish, DishChoice, Menu};
+use restaurant::setup::ModifierGroup;
 
 /// A choice and its number of portions.
 #[derive(Clone, Debug)]
-pub(super) struct Wish {
-    pub(super) choice: Choice,
+pub(super) struct DishRequest {
+    pub(super) choice: DishChoice,
     pub(super) count: u32,
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Picker {
-    wish: Wish,
+pub(super) struct ModifierPicker {
+    wish: DishRequest,
     pub(super) dish: String,
     /// That of the dish, then one for each chosen modifier whose own groups are being asked for. Never empty.
-    levels: Vec<Level>,
+    levels: Vec<PickerLevel>,
     /// The highlighted modifier.
     pub(super) at: usize,
 }
 
 #[derive(Clone, Debug)]
-struct Level {
+struct PickerLevel {
     /// The first is being asked for.
     groups: VecDeque<String>,
-    chosen: Vec<Chosen>,
+    chosen: Vec<ChosenModifier>,
 }
 
-impl Level {
-    fn of(groups: &[String]) -> Level {
-        Level { groups: groups.iter().cloned().collect(), chosen: Vec::new() }
+impl PickerLevel {
+    fn of(groups: &[String]) -> PickerLevel {
+        PickerLevel { groups: groups.iter().cloned().collect(), chosen: Vec::new() }
     }
 }
 
-impl Picker {
-    pub(super) fn new(wish: Wish, dish: &Dish) -> Picker {
-        Picker { wish, dish: dish.name.clone(), levels: vec![Level::of(&dish.groups)], at: 0 }
+impl ModifierPicker {
+    pub(super) fn new(wish: DishRequest, dish: &Dish) -> ModifierPicker {
+        ModifierPicker { wish, dish: dish.name.clone(), levels: vec![PickerLevel::of(&dish.groups)], at: 0 }
     }
 
-    fn level(&mut self) -> &mut Level {
+    fn level(&mut self) -> &mut PickerLevel {
         self.levels.last_mut().expect("the dish's own level stays")
     }
 
-    pub(super) fn group<'a>(&self, menu: &'a Menu) -> Option<&'a Group> {
+    pub(super) fn group<'a>(&self, menu: &'a Menu) -> Option<&'a ModifierGroup> {
         menu.groups.get(self.levels.last()?.groups.front()?)
     }
 
     /// The names that are chosen from `group`, the current one.
-    pub(super) fn chosen<'a>(&'a self, group: &'a Group) -> impl Iterator<Item = &'a String> {
+    pub(super) fn chosen<'a>(&'a self, group: &'a ModifierGroup) -> impl Iterator<Item = &'a String> {
         let chosen = self.levels.last().into_iter().flat_map(|level| &level.chosen);
         chosen.filter(|chosen| chosen.group == group.name).map(|chosen| &chosen.name)
     }
 
-    pub(super) fn choose(&mut self, group: &Group, index: usize) {
+    pub(super) fn choose(&mut self, group: &ModifierGroup, index: usize) {
         let Some(modifier) = group.modifiers.get(index) else { return };
-        self.level().chosen.push(Chosen { group: group.name.clone(), name: modifier.name.clone(), nested: Vec::new() });
-        self.levels.push(Level::of(&modifier.groups));
+        self.level().chosen.push(ChosenModifier {
+            group: group.name.clone(),
+            name: modifier.name.clone(),
+            nested: Vec::new(),
+        });
+        self.levels.push(PickerLevel::of(&modifier.groups));
         self.at = if modifier.groups.is_empty() { index } else { 0 };
     }
 
-    pub(super) fn undo(&mut self, group: &Group) {
+    pub(super) fn undo(&mut self, group: &ModifierGroup) {
         self.level().chosen.pop_if(|chosen| chosen.group == group.name);
     }
 
@@ -71,7 +75,7 @@ impl Picker {
     }
 
     /// Passes the groups that are full. `None`: it stands at a group that needs an answer.
-    pub(super) fn finish(&mut self, menu: &Menu) -> Option<Wish> {
+    pub(super) fn finish(&mut self, menu: &Menu) -> Option<DishRequest> {
         loop {
             if !self.level().groups.is_empty() {
                 match self.group(menu) {
@@ -84,8 +88,8 @@ impl Picker {
             match self.levels.last_mut().and_then(|level| level.chosen.last_mut()) {
                 Some(parent) => parent.nested = chosen,
                 None => {
-                    let choice = Choice { modifiers: chosen, ..self.wish.choice.clone() };
-                    return Some(Wish { choice, ..self.wish });
+                    let choice = DishChoice { modifiers: chosen, ..self.wish.choice.clone() };
+                    return Some(DishRequest { choice, ..self.wish });
                 }
             }
         }

@@ -8,7 +8,7 @@ use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter,
 use uuid::Uuid;
 
 use super::super::incident::{self, RETURNED_MORE_THAN_SOLD};
-use super::Back;
+use super::ReturnedTotal;
 use super::fiscal::NO_LINE;
 
 /// How many returns the text lists. More than this on one line is no accidental race between two tills.
@@ -23,11 +23,13 @@ pub(super) async fn incident(
     cause: &Receipt,
 ) -> Result<Option<[Value; 6]>, DbErr> {
     let kept = sale.lines.iter().find(|sold| i64::from(sold.line) == line && !sold.voided);
-    let sold = kept
-        .map_or(Back::default(), |sold| Back { quantity: sold.quantity.thousandths(), amount: sold.amount.minor() });
-    let mut back = Back::default();
+    let sold = kept.map_or(ReturnedTotal::default(), |sold| ReturnedTotal {
+        quantity: sold.quantity.thousandths(),
+        amount: sold.amount.minor(),
+    });
+    let mut back = ReturnedTotal::default();
     for row in rows {
-        back += Back { quantity: row.quantity, amount: row.amount };
+        back += ReturnedTotal { quantity: row.quantity, amount: row.amount };
     }
     if back.quantity <= sold.quantity && back.amount <= sold.amount {
         return Ok(None);
@@ -36,7 +38,8 @@ pub(super) async fn incident(
     let subject = if line == NO_LINE {
         format!("Of goods that {place} does not have,")
     } else {
-        let (quantity, amount) = (Quantity::from_thousandths(sold.quantity), Money::from_minor(sold.amount));
+        let quantity = Quantity::from_thousandths(sold.quantity);
+        let amount = Money::from_minor(sold.amount);
         format!("Line {line} of {place} was sold as {quantity} for {amount}, and")
     };
     let text = format!(
@@ -45,7 +48,8 @@ pub(super) async fn incident(
         Money::from_minor(back.amount),
         brought(transaction, rows).await?,
     );
-    let (place, at_ms) = ((cause.store.to_string(), i64::from(cause.till.0)), cause.at.timestamp_millis());
+    let place = (cause.store.to_string(), i64::from(cause.till.0));
+    let at_ms = cause.at.timestamp_millis();
     let about = format!("{} {line}", sale.uid);
     Ok(Some(incident::row(RETURNED_MORE_THAN_SOLD, cause.uid.0, place, at_ms, &about, text)))
 }

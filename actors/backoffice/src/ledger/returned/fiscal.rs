@@ -6,12 +6,12 @@
 use std::collections::{BTreeMap, HashMap};
 
 use messages::v1::receipt::{Receipt, ReceiptLine};
-use migrations::bulk::{self, Shape, VARIABLES_MAX};
+use migrations::bulk::{self, UpsertSpec, VARIABLES_MAX};
 use migrations::entity::returned_fiscal;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
 use uuid::Uuid;
 
-use super::{Back, load};
+use super::{ReturnedTotal, load};
 use crate::find_receipt;
 
 /// The line number for goods that are not in the sale.
@@ -73,18 +73,22 @@ async fn waiting(
 }
 
 /// Allocate the return `receipt` to the lines of `sale`. `already` gives each line's earlier returns.
-pub(super) fn spread(sale: &Receipt, receipt: &Receipt, already: impl Fn(i64) -> Option<Back>) -> Vec<(i64, Back)> {
-    let mut spread: BTreeMap<i64, Back> = BTreeMap::new();
+pub(super) fn spread(
+    sale: &Receipt,
+    receipt: &Receipt,
+    already: impl Fn(i64) -> Option<ReturnedTotal>,
+) -> Vec<(i64, ReturnedTotal)> {
+    let mut spread: BTreeMap<i64, ReturnedTotal> = BTreeMap::new();
     for line in receipt.lines.iter().filter(|line| !line.voided) {
         let same: Vec<&ReceiptLine> = sale.lines.iter().filter(|sold| !sold.voided && sold.code == line.code).collect();
-        let mut rest = Back { quantity: line.quantity.thousandths(), amount: line.amount.minor() };
+        let mut rest = ReturnedTotal { quantity: line.quantity.thousandths(), amount: line.amount.minor() };
         for sold in &same {
             let number = i64::from(sold.line);
             let before =
                 already(number).map_or(0, |back| back.quantity) + spread.get(&number).map_or(0, |back| back.quantity);
             let quantity = (sold.quantity.thousandths() - before).max(0).min(rest.quantity);
             if quantity > 0 {
-                let part = Back { quantity, amount: share(rest, quantity) };
+                let part = ReturnedTotal { quantity, amount: share(rest, quantity) };
                 rest.quantity -= part.quantity;
                 rest.amount -= part.amount;
                 *spread.entry(number).or_default() += part;
@@ -99,7 +103,7 @@ pub(super) fn spread(sale: &Receipt, receipt: &Receipt, already: impl Fn(i64) ->
 }
 
 /// The pro rata amount for `quantity` out of `rest`.
-fn share(rest: Back, quantity: i64) -> i64 {
+fn share(rest: ReturnedTotal, quantity: i64) -> i64 {
     if quantity >= rest.quantity {
         return rest.amount;
     }
@@ -107,4 +111,5 @@ fn share(rest: Back, quantity: i64) -> i64 {
     i64::try_from(amount).unwrap_or(rest.amount)
 }
 
-const RETURNED_FISCAL: Shape = Shape { key: &["device", "number", "by_receipt"], ..Shape::new("returned_fiscal", &[]) };
+const RETURNED_FISCAL: UpsertSpec =
+    UpsertSpec { key: &["device", "number", "by_receipt"], ..UpsertSpec::new("returned_fiscal", &[]) };

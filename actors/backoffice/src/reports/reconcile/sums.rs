@@ -28,12 +28,12 @@ impl BothWays {
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, derive_more::Display)]
 #[display("{count} for {total}")]
-struct Counted {
+struct CountAndTotal {
     count: u64,
     total: Money,
 }
 
-impl Counted {
+impl CountAndTotal {
     fn add(&mut self, total: Money) {
         self.count += 1;
         self.total += total;
@@ -41,16 +41,16 @@ impl Counted {
 }
 
 #[derive(Default)]
-pub(super) struct Sums {
-    sales: Counted,
-    returns: Counted,
-    cancelled: Counted,
+pub(super) struct ShiftSums {
+    sales: CountAndTotal,
+    returns: CountAndTotal,
+    cancelled: CountAndTotal,
     tenders: BTreeMap<TenderKind, BothWays>,
     /// Turnover and VAT.
     rates: BTreeMap<VatRate, (BothWays, BothWays)>,
 }
 
-impl Sums {
+impl ShiftSums {
     /// `kind` is the value of the row's `kind` column.
     pub(super) fn add(&mut self, kind: &str, receipt: &Receipt) {
         match kind {
@@ -76,7 +76,7 @@ impl Sums {
 
     pub(super) fn differences(&self, totals: &ShiftTotals) -> Vec<String> {
         let mut differences = Vec::new();
-        let counted = |count, total| Counted { count, total };
+        let counted = |count, total| CountAndTotal { count, total };
         differ("sales", counted(totals.sales_count, totals.sales), self.sales, &mut differences);
         differ("returns", counted(totals.returns_count, totals.returns), self.returns, &mut differences);
         differ("cancelled", counted(totals.cancelled_count, totals.cancelled), self.cancelled, &mut differences);

@@ -3,36 +3,42 @@
 use std::collections::BTreeMap;
 
 use domain::ids::OperatorNumber;
-use domain::mistake;
+use domain::validation_error;
 use messages::codec::{from_body, to_body};
-use messages::v1::catalogue::{OPERATORS, Operator, Role};
-use messages::v1::exchange::{CashierChange, Counts, Feed, Record};
+use messages::v1::catalogue::{OPERATORS, Operator, OperatorRole};
+use messages::v1::exchange::{CashierChange, ImportCounts, ImportRecord, RecordFeed};
 use sea_orm::DatabaseConnection;
 use sheets::cell::single_spaced;
 
-use crate::import::plan::{Edit, Plan};
+use crate::import::plan::{ImportPlan, PlannedEdit};
 use crate::import::{BLOCK_ROWS, in_background};
-use crate::invalid::Invalid;
+use crate::invalid::InvalidRecord;
 use crate::publisher::operators::hashed;
 use crate::requests::{NewOperator, PublishError};
 use crate::{pin, rows, rules};
 
 type Staff = BTreeMap<OperatorNumber, Operator>;
 
-pub(super) async fn plan(db: &DatabaseConnection, feed: &mut dyn Feed, plan: &mut Plan) -> anyhow::Result<Counts> {
+pub(super) async fn plan(
+    db: &DatabaseConnection,
+    feed: &mut dyn RecordFeed,
+    plan: &mut ImportPlan,
+) -> anyhow::Result<ImportCounts> {
     let mut staff = Staff::new();
     for body in rows::all(db, OPERATORS).await? {
         let operator: Operator = from_body(&body)?;
         staff.insert(operator.number.clone(), operator);
     }
-    let (mut counts, mut olds, mut read) = (Counts::default(), BTreeMap::new(), 0);
+    let mut counts = ImportCounts::default();
+    let mut olds = BTreeMap::new();
+    let mut read = 0;
     while let Some(records) = feed.next(1)? {
         for (line, record) in records {
             read += 1;
             let done = match record {
                 _ if read > BLOCK_ROWS => Err(PublishError::Refused(format!("more than {BLOCK_ROWS} cashiers"))),
-                Record::RemoveCashier { number } => Ok((number.clone(), staff.remove(&number))),
-                Record::Cashier(change) => {
+                ImportRecord::RemoveCashier { number } => Ok((number.clone(), staff.remove(&number))),
+                ImportRecord::Cashier(change) => {
                     let new = changed(&staff, *change).await;
                     new.map(|new| (new.number.clone(), staff.insert(new.number.clone(), new)))
                 }
@@ -57,7 +63,7 @@ pub(super) async fn plan(db: &DatabaseConnection, feed: &mut dyn Feed, plan: &mu
             _ => counts.changed += 1,
         }
         let [before, after] = [old, new].map(|operator| operator.map(|operator| to_body(&operator).into()));
-        edits.extend((before != after).then_some(Edit { key: number.0, before, after, is_schedule: false }));
+        edits.extend((before != after).then_some(PlannedEdit { key: number.0, before, after, is_schedule: false }));
     }
     plan.push(&edits)?;
     Ok(counts)
@@ -68,15 +74,18 @@ async fn changed(staff: &Staff, change: CashierChange) -> Result<Operator, Publi
     let number = OperatorNumber(number.trim().to_owned());
     let old = staff.get(&number).cloned();
     let name = name.map(|name| single_spaced(&name)).or(old.as_ref().map(|old| old.name.clone())).unwrap_or_default();
-    let role = role.or(old.as_ref().map(|old| old.role)).unwrap_or(Role::Cashier);
+    let role = role.or(old.as_ref().map(|old| old.role)).unwrap_or(OperatorRole::Cashier);
     let pin = pin.filter(|pin| !pin.is_empty());
     let new = NewOperator { number: number.clone(), name, role, pin, card, stores: None };
     rules::refuse_operator(&new)?;
-    pin::check(&new, old.is_some()).map_err(|mistake| Invalid::Operator(number.clone(), mistake))?;
+    pin::check(&new, old.is_some()).map_err(|invalid| InvalidRecord::Operator(number.clone(), invalid))?;
     let new = in_background(move || hashed(new, old)).await?;
     let has_card = |other: &&Operator| new.card_hash.is_some() && other.card_hash == new.card_hash;
     match staff.values().filter(has_card).find(|other| other.number != number) {
-        Some(other) => Err(Invalid::Operator(number, mistake!("card", "bad-card-taken", other = other.number)).into()),
+        Some(other) => {
+            Err(InvalidRecord::Operator(number, validation_error!("card", "bad-card-taken", other = other.number))
+                .into())
+        }
         None => Ok(new),
     }
 }

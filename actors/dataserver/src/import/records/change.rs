@@ -7,15 +7,15 @@ use domain::item::{self, GROUP_CHARS_MAX, Item};
 use domain::money::{Money, Price};
 use domain::quantity::{Measure, Quantity};
 use domain::rounding;
-use domain::validation::Mistake;
+use domain::validation::ValidationError;
 use domain::vat::VatRate;
 use messages::v1::exchange::{ItemChange, PriceChange};
 use rust_decimal::Decimal;
 use sheets::cell::single_spaced;
 
 use crate::import::fields::{CUT_NAME_CHARS, UNPRICED};
-use crate::invalid::Invalid;
-use crate::schedule::Schedule;
+use crate::invalid::InvalidRecord;
+use crate::schedule::PriceSchedule;
 
 /// Stands in for a name that has not come yet. No name from a file has two spaces in a row.
 const NO_NAME: &str = "no  name";
@@ -44,14 +44,14 @@ pub(super) fn with_vat(net: Price, rate: VatRate) -> Price {
 }
 
 /// An item that stays valid, and where to say what was left out.
-struct Editor<'a> {
+struct ItemEditor<'a> {
     item: &'a mut Item,
     odd: &'a dyn Fn(String),
 }
 
 /// The record's price must be the shelf price. Returns the barcodes that the record gives, as the item spells them.
 pub(super) fn apply(item: &mut Item, change: ItemChange, odd: &dyn Fn(String)) -> Vec<String> {
-    let mut editor = Editor { item, odd };
+    let mut editor = ItemEditor { item, odd };
     let text = |text: String| Some(single_spaced(&text)).filter(|text| !text.is_empty());
     let mut name = change.name.and_then(text);
     if let Some(name) = name.as_mut().filter(|name| name.chars().count() > CUT_NAME_CHARS + 1) {
@@ -87,13 +87,14 @@ pub(super) fn apply(item: &mut Item, change: ItemChange, odd: &dyn Fn(String)) -
 /// [`apply`] for an item or a record that has dated prices.
 pub(super) fn apply_dated(
     item: &mut Item,
-    schedule: &mut Schedule,
+    schedule: &mut PriceSchedule,
     mut change: ItemChange,
     now: NaiveDateTime,
     odd: &dyn Fn(String),
 ) -> Vec<String> {
     schedule.catch_up(item.price, now);
-    let (dated, has_price) = (std::mem::take(&mut change.dated_prices), change.price.is_some());
+    let dated = std::mem::take(&mut change.dated_prices);
+    let has_price = change.price.is_some();
     item.price = schedule.regular;
     let barcodes = apply(item, change, odd);
     if has_price {
@@ -104,7 +105,7 @@ pub(super) fn apply_dated(
     for change in dated {
         if let PriceChange::Set { price, .. } = change {
             let mut trial = item.clone();
-            Editor { item: &mut trial, odd }.price(Some(price), None);
+            ItemEditor { item: &mut trial, odd }.price(Some(price), None);
             if price.is_zero() || trial.price != price {
                 continue;
             }
@@ -123,17 +124,17 @@ pub(crate) fn reprice(item: &mut Item, price: Price) {
     item.price = price;
 }
 
-impl Editor<'_> {
-    fn left_out(&self, mistake: Mistake) {
-        (self.odd)(format!("{}; the value was left out", Invalid::Item(self.item.code.clone(), mistake)));
+impl ItemEditor<'_> {
+    fn left_out(&self, invalid: ValidationError) {
+        (self.odd)(format!("{}; the value was left out", InvalidRecord::Item(self.item.code.clone(), invalid)));
     }
 
     fn set<T: PartialEq>(&mut self, field: fn(&mut Item) -> &mut T, value: Option<T>) {
         let Some(value) = value.filter(|value| value != field(self.item)) else { return };
         let old = std::mem::replace(field(self.item), value);
-        if let Err(mistake) = item::check(self.item) {
+        if let Err(invalid) = item::check(self.item) {
             *field(self.item) = old;
-            self.left_out(mistake);
+            self.left_out(invalid);
         }
     }
 
@@ -158,9 +159,9 @@ impl Editor<'_> {
             return Some(own.clone());
         }
         self.item.barcodes.push(text.to_owned());
-        let Err(mistake) = item::check(self.item) else { return Some(text.to_owned()) };
+        let Err(invalid) = item::check(self.item) else { return Some(text.to_owned()) };
         self.item.barcodes.pop();
-        self.left_out(mistake);
+        self.left_out(invalid);
         None
     }
 }

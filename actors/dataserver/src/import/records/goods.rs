@@ -12,17 +12,17 @@ use domain::vat::VatRate;
 use link::datasets;
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::ITEMS;
-use messages::v1::exchange::{Counts, Feed, IntakeError, ItemChange, Oddity, Record};
+use messages::v1::exchange::{ImportCounts, ImportRecord, ImportWarning, IntakeError, ItemChange, RecordFeed};
 use migrations::database::Database;
 use sea_orm::DbErr;
 
 use super::removals::{REMOVALS_MAX, Removals};
-use super::stage::{Page, Stage, Staged};
-use super::{Options, WAITING, change};
-use crate::browse::Scan;
+use super::stage::{StagedItem, StagedItems, StagingDatabase};
+use super::{RecordOptions, WAITING, change};
+use crate::browse::CatalogueScan;
 use crate::import::drafts::code_from;
 use crate::import::items::commonest_vat;
-use crate::import::plan::{Edit, Plan};
+use crate::import::plan::{ImportPlan, PlannedEdit};
 use crate::import::{BLOCK_ROWS, hash};
 use crate::publisher::PublisherPorts;
 use crate::rows;
@@ -36,11 +36,11 @@ const GROUPS_MAX: usize = 100_000;
 /// The first so many new barcodes of a file are checked for clashes with other items.
 const WATCHED_BARCODES_MAX: usize = 200_000;
 
-struct Goods<'a> {
+struct GoodsImport<'a> {
     database: &'a Database,
-    feed: &'a mut dyn Feed,
-    options: &'a Options,
-    stage: Stage,
+    feed: &'a mut dyn RecordFeed,
+    options: &'a RecordOptions,
+    stage: StagingDatabase,
     now: NaiveDateTime,
     has_schedules: bool,
     /// For new items without a rate.
@@ -50,30 +50,30 @@ struct Goods<'a> {
     assumed_vat: Option<(u64, u64)>,
     groups: HashMap<String, String>,
     removals: Removals,
-    /// Of the current record, as in [`Staged`].
+    /// Of the current record, as in [`StagedItem`].
     position: u64,
     /// Of the last records that left an item on sale, and that gave a barcode.
     sold_at: u64,
     barcode_at: u64,
     /// The line and the hash of the item's code, by the hash of a barcode that is new to the item.
     new_barcodes: HashMap<u64, (u64, u64)>,
-    counts: Counts,
+    counts: ImportCounts,
 }
 
 /// Fill the plan. Items that cannot be sold yet are stored at once, unless this is a preview.
 pub(super) async fn plan(
     PublisherPorts { database, clock, .. }: &PublisherPorts,
-    feed: &mut dyn Feed,
-    options: &Options,
-    plan: &mut Plan,
-) -> anyhow::Result<Counts> {
-    let sample = Scan::default().next(&database.reader).await?.unwrap_or_default();
+    feed: &mut dyn RecordFeed,
+    options: &RecordOptions,
+    plan: &mut ImportPlan,
+) -> anyhow::Result<ImportCounts> {
+    let sample = CatalogueScan::default().next(&database.reader).await?.unwrap_or_default();
     let classes = TaxClasses::read(&database.reader).await?;
-    let mut goods = Goods {
+    let mut goods = GoodsImport {
         database,
         feed,
         options,
-        stage: Stage::new().await?,
+        stage: StagingDatabase::new().await?,
         now: clock.now().naive_local(),
         has_schedules: datasets::version(&database.reader, SCHEDULES).await? > 0,
         vat: options.default_vat.or(classes.all().first().map(TaxClass::rate)).unwrap_or_else(|| commonest_vat(sample)),
@@ -85,7 +85,7 @@ pub(super) async fn plan(
         sold_at: 0,
         barcode_at: 0,
         new_barcodes: HashMap::new(),
-        counts: Counts::default(),
+        counts: ImportCounts::default(),
     };
     while let Some(records) = goods.feed.next(BLOCK_ROWS)? {
         goods.merge(records).await?;
@@ -97,7 +97,7 @@ pub(super) async fn plan(
 
 /// Drop the waiting items that are on sale now. Until then the catalogue's rows hide them.
 pub(super) async fn forget_published(database: &Database) -> Result<(), DbErr> {
-    let mut scan = Scan::default();
+    let mut scan = CatalogueScan::default();
     while let Some(page) = scan.next_rows(&database.reader, WAITING).await? {
         let published = rows::live(&database.reader, ITEMS, page.iter().map(|row| row.key.as_str())).await?;
         rows::delete(&database.writer, WAITING, published.into_keys().collect()).await?;
@@ -105,16 +105,16 @@ pub(super) async fn forget_published(database: &Database) -> Result<(), DbErr> {
     Ok(())
 }
 
-fn stored(dataset: &str, body: Vec<u8>) -> anyhow::Result<Staged> {
+fn stored(dataset: &str, body: Vec<u8>) -> anyhow::Result<StagedItem> {
     if dataset == WAITING {
         let (item, awaits_vat) = from_body(&body)?;
-        return Ok(Staged { item: Some(item), awaits_vat, was_waiting: true, ..Staged::default() });
+        return Ok(StagedItem { item: Some(item), awaits_vat, was_waiting: true, ..StagedItem::default() });
     }
-    Ok(Staged { item: Some(from_body(&body)?), before: Some(body.into()), ..Staged::default() })
+    Ok(StagedItem { item: Some(from_body(&body)?), before: Some(body.into()), ..StagedItem::default() })
 }
 
 /// Bring the codes and ids of a record into the form in which they are stored. False if one cannot be stored.
-fn tidy(record: &mut Record) -> bool {
+fn tidy(record: &mut ImportRecord) -> bool {
     let tidy = |code: &mut String| {
         let is_valid = |code: &String| check_code("", &ItemCode(code.clone())).is_ok();
         if !is_valid(code) {
@@ -123,31 +123,33 @@ fn tidy(record: &mut Record) -> bool {
         is_valid(code)
     };
     match record {
-        Record::Item(change) => {
+        ImportRecord::Item(change) => {
             change.variant_of.take_if(|code| !tidy(code));
             change.group_id.take_if(|id| !tidy(id));
             tidy(&mut change.code)
         }
-        Record::RemoveItem { code } | Record::Group { id: code, .. } => tidy(code),
+        ImportRecord::RemoveItem { code } | ImportRecord::Group { id: code, .. } => tidy(code),
         _ => true,
     }
 }
 
-impl Goods<'_> {
+impl GoodsImport<'_> {
     async fn schedules(&self, codes: &[&str]) -> Result<HashMap<String, Vec<u8>>, DbErr> {
         rows::live(&self.database.reader, SCHEDULES, codes.iter().copied().filter(|_| self.has_schedules)).await
     }
 
     /// The items that the records name, as they stand. Also loads their groups.
-    async fn load(&mut self, records: &[(u64, Record)]) -> anyhow::Result<Page> {
-        let (db, mut codes, mut groups) = (&self.database.reader, Vec::new(), Vec::new());
+    async fn load(&mut self, records: &[(u64, ImportRecord)]) -> anyhow::Result<StagedItems> {
+        let db = &self.database.reader;
+        let mut codes = Vec::new();
+        let mut groups = Vec::new();
         for (_, record) in records {
             match record {
-                Record::Item(change) => {
+                ImportRecord::Item(change) => {
                     codes.extend(change.variant_of.as_deref().into_iter().chain([change.code.as_str()]));
                     groups.extend(change.group_id.as_deref().filter(|id| !self.groups.contains_key(*id)));
                 }
-                Record::RemoveItem { code } => codes.push(code),
+                ImportRecord::RemoveItem { code } => codes.push(code),
                 _ => {}
             }
         }
@@ -166,12 +168,13 @@ impl Goods<'_> {
         }
         // Of items that somebody has removed.
         for (code, body) in schedules {
-            page.entry(code).or_insert_with(|| Staged { schedule_before: Some(body.into()), ..Staged::default() });
+            page.entry(code)
+                .or_insert_with(|| StagedItem { schedule_before: Some(body.into()), ..StagedItem::default() });
         }
         Ok(page)
     }
 
-    async fn merge(&mut self, mut records: Vec<(u64, Record)>) -> anyhow::Result<()> {
+    async fn merge(&mut self, mut records: Vec<(u64, ImportRecord)>) -> anyhow::Result<()> {
         for (line, _) in records.extract_if(.., |(_, record)| !tidy(record)) {
             self.feed.oddity(line, "the code is empty or has control characters; skipped".to_owned());
             self.counts.skipped += 1;
@@ -180,26 +183,27 @@ impl Goods<'_> {
         for (line, record) in records {
             self.position += 1;
             match record {
-                Record::Item(change) => self.change(&mut page, line, *change),
-                Record::RemoveItem { code } => page.entry(code).or_default().item = None,
-                Record::RemoveVariants { prefix } => self.removals.prefix(&prefix, self.position),
-                Record::RemoveBarcode { barcode } => self.removals.barcode(&barcode, self.position),
-                Record::CancelFuturePrices => self.removals.future_prices = self.position,
-                Record::ReplaceItems => self.removals.all_items = self.position,
-                Record::ReplaceBarcodes => self.removals.all_barcodes = self.position,
-                Record::Group { id, name } => drop(self.groups.insert(id, format!("{name:.GROUP_CHARS_MAX$}"))),
+                ImportRecord::Item(change) => self.change(&mut page, line, *change),
+                ImportRecord::RemoveItem { code } => page.entry(code).or_default().item = None,
+                ImportRecord::RemoveVariants { prefix } => self.removals.prefix(&prefix, self.position),
+                ImportRecord::RemoveBarcode { barcode } => self.removals.barcode(&barcode, self.position),
+                ImportRecord::CancelFuturePrices => self.removals.future_prices = self.position,
+                ImportRecord::ReplaceItems => self.removals.all_items = self.position,
+                ImportRecord::ReplaceBarcodes => self.removals.all_barcodes = self.position,
+                ImportRecord::Group { id, name } => drop(self.groups.insert(id, format!("{name:.GROUP_CHARS_MAX$}"))),
                 _ => {}
             }
             if self.groups.len() > GROUPS_MAX || self.removals.count() > REMOVALS_MAX {
                 let why = format!("a file may have {GROUPS_MAX} groups and remove {REMOVALS_MAX} barcodes at most");
-                return Err(IntakeError::Refused(Oddity::new(line, why)).into());
+                return Err(IntakeError::Refused(ImportWarning::new(line, why)).into());
             }
         }
         Ok(self.stage.put(page).await?)
     }
 
-    fn change(&mut self, page: &mut Page, line: u64, mut change: ItemChange) {
-        let (code, odd) = (change.code.clone(), |reason| self.feed.oddity(line, reason));
+    fn change(&mut self, page: &mut StagedItems, line: u64, mut change: ItemChange) {
+        let code = change.code.clone();
+        let odd = |reason| self.feed.oddity(line, reason);
         let product = change.variant_of.as_ref().and_then(|code| page.get_mut(code)).and_then(|product| {
             product.named_at = self.position;
             product.item.clone().filter(|_| !product.awaits_vat)
@@ -284,7 +288,7 @@ impl Goods<'_> {
     }
 
     /// The file's own items come first, so that the tills get the new ones before they lose the others.
-    async fn compare_all(&mut self, plan: &mut Plan) -> anyhow::Result<()> {
+    async fn compare_all(&mut self, plan: &mut ImportPlan) -> anyhow::Result<()> {
         let mut page = self.stage.after("").await?;
         while let Some(last) = page.keys().next_back().cloned() {
             self.feed.advance(page.len() as u64);
@@ -293,10 +297,11 @@ impl Goods<'_> {
         }
         let affects_others = self.removals.count() > 0 || !self.new_barcodes.is_empty();
         for dataset in [ITEMS, WAITING].into_iter().filter(|_| affects_others) {
-            let mut scan = Scan::default();
+            let mut scan = CatalogueScan::default();
             while let Some(rows) = scan.next_rows(&self.database.reader, dataset).await? {
                 let codes: Vec<_> = rows.iter().map(|row| row.key.as_str()).collect();
-                let (named, mut schedules) = (self.stage.get(&codes).await?, self.schedules(&codes).await?);
+                let named = self.stage.get(&codes).await?;
+                let mut schedules = self.schedules(&codes).await?;
                 let page = rows.into_iter().filter(|row| !named.contains_key(&row.key)).map(|row| {
                     let staged = stored(dataset, row.body)?.with_schedule(schedules.remove(&row.key))?;
                     Ok((row.key, staged))
@@ -311,7 +316,7 @@ impl Goods<'_> {
         Ok(())
     }
 
-    fn compare_schedule(&mut self, code: &str, staged: &mut Staged) -> Option<Edit> {
+    fn compare_schedule(&mut self, code: &str, staged: &mut StagedItem) -> Option<PlannedEdit> {
         self.removals.cancel_prices(staged, self.now);
         let mut schedule = staged.schedule.take().filter(|_| staged.item.is_some());
         if let Some(schedule) = schedule.as_mut().filter(|_| staged.line > 0) {
@@ -323,17 +328,19 @@ impl Goods<'_> {
         }
         let before = staged.schedule_before.take();
         let after = schedule.filter(|schedule| schedule.due.is_some()).map(|schedule| to_body(&schedule).into());
-        (before != after).then(|| Edit { key: code.to_owned(), before, after, is_schedule: true })
+        (before != after).then(|| PlannedEdit { key: code.to_owned(), before, after, is_schedule: true })
     }
 
-    async fn compare(&mut self, page: Page, plan: &mut Plan) -> anyhow::Result<()> {
-        let (mut edits, mut waiting, mut dropped) = (Vec::new(), Vec::new(), Vec::new());
+    async fn compare(&mut self, page: StagedItems, plan: &mut ImportPlan) -> anyhow::Result<()> {
+        let mut edits = Vec::new();
+        let mut waiting = Vec::new();
+        let mut dropped = Vec::new();
         for (code, mut staged) in page {
             self.removals.apply(&code, &mut staged);
             let schedule = self.compare_schedule(&code, &mut staged);
             let is_rescheduled = schedule.is_some();
             edits.extend(schedule);
-            let Staged { before, item, line, was_waiting, awaits_vat, .. } = staged;
+            let StagedItem { before, item, line, was_waiting, awaits_vat, .. } = staged;
             for text in item.iter().flat_map(|item| &item.barcodes) {
                 let given = self.new_barcodes.get(&hash(barcode::key(text)));
                 if let Some((line, _)) = given.filter(|(_, holder)| *holder != hash(&code)) {
@@ -371,7 +378,7 @@ impl Goods<'_> {
                 (Some(_), Some(_)) => self.counts.changed += 1,
                 (Some(_), None) => self.counts.removed += 1,
             }
-            edits.push(Edit { key: code, before, after, is_schedule: false });
+            edits.push(PlannedEdit { key: code, before, after, is_schedule: false });
         }
         plan.push(&edits)?;
         Ok(self.store(WAITING, waiting, dropped).await?)

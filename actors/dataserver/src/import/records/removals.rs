@@ -6,13 +6,13 @@ use chrono::NaiveDateTime;
 use domain::barcode;
 use domain::item::Item;
 
-use super::stage::Staged;
+use super::stage::StagedItem;
 use crate::import::hash;
 
 /// Barcodes and products of one file; each takes about 30 bytes of memory.
 pub(super) const REMOVALS_MAX: usize = 1_000_000;
 
-/// The position of each removal, as in [`Staged`].
+/// The position of each removal, as in [`StagedItem`].
 #[derive(Default)]
 pub(super) struct Removals {
     pub(super) all_items: u64,
@@ -38,14 +38,14 @@ impl Removals {
         self.prefixes.len() + self.barcodes.len() + usize::from(removes_all)
     }
 
-    pub(super) fn cancel_prices(&self, staged: &mut Staged, now: NaiveDateTime) {
+    pub(super) fn cancel_prices(&self, staged: &mut StagedItem, now: NaiveDateTime) {
         if let Some(schedule) = staged.schedule.as_mut().filter(|_| self.future_prices > staged.named_at) {
             schedule.cancel_future(None, now);
         }
     }
 
     /// The file's own items must come first.
-    pub(super) fn apply(&mut self, code: &str, staged: &mut Staged) {
+    pub(super) fn apply(&mut self, code: &str, staged: &mut StagedItem) {
         if self.count() == 0 {
             return;
         }

@@ -9,11 +9,11 @@ use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseConnection, DbBackend, Db
 use serde::{Deserialize, Serialize};
 
 use crate::import::BLOCK_ROWS;
-use crate::schedule::Schedule;
+use crate::schedule::PriceSchedule;
 
 /// An item as the records so far leave it. A position is the number of a record in the file; 0 is before the file.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(super) struct Staged {
+pub(super) struct StagedItem {
     /// The published row.
     pub(super) before: Option<Bytes>,
     pub(super) was_waiting: bool,
@@ -22,7 +22,7 @@ pub(super) struct Staged {
     /// `None` if it is unknown or removed.
     pub(super) item: Option<Item>,
     pub(super) schedule_before: Option<Bytes>,
-    pub(super) schedule: Option<Schedule>,
+    pub(super) schedule: Option<PriceSchedule>,
     /// The line and position of the last record that names it.
     pub(super) line: u64,
     pub(super) named_at: u64,
@@ -30,20 +30,20 @@ pub(super) struct Staged {
     pub(super) given_at: HashMap<String, u64>,
 }
 
-impl Staged {
-    pub(super) fn with_schedule(self, stored: Option<Vec<u8>>) -> anyhow::Result<Staged> {
+impl StagedItem {
+    pub(super) fn with_schedule(self, stored: Option<Vec<u8>>) -> anyhow::Result<StagedItem> {
         let schedule = stored.as_deref().map(from_body).transpose()?;
-        Ok(Staged { schedule, schedule_before: stored.map(Into::into), ..self })
+        Ok(StagedItem { schedule, schedule_before: stored.map(Into::into), ..self })
     }
 }
 
 /// By code.
-pub(super) type Page = BTreeMap<String, Staged>;
+pub(super) type StagedItems = BTreeMap<String, StagedItem>;
 
-pub(super) struct Stage(DatabaseConnection);
+pub(super) struct StagingDatabase(DatabaseConnection);
 
-impl Stage {
-    pub(super) async fn new() -> Result<Stage, DbErr> {
+impl StagingDatabase {
+    pub(super) async fn new() -> Result<StagingDatabase, DbErr> {
         let mut options = ConnectOptions::new("sqlite://stage?mode=rwc");
         options.max_connections(1).test_before_acquire(false).idle_timeout(None).max_lifetime(None).sqlx_logging(false);
         // SQLite deletes a database without a name when it is closed, or when the process dies.
@@ -52,12 +52,12 @@ impl Stage {
         });
         let db = migrations::database::connect(options).await?;
         db.execute_unprepared("CREATE TABLE staged (code TEXT PRIMARY KEY, body BLOB NOT NULL)").await?;
-        Ok(Stage(db))
+        Ok(StagingDatabase(db))
     }
 
-    async fn select(&self, clause: &str, values: Vec<Value>) -> anyhow::Result<Page> {
+    async fn select(&self, clause: &str, values: Vec<Value>) -> anyhow::Result<StagedItems> {
         let sql = format!("SELECT code, body FROM staged WHERE {clause}");
-        let mut page = Page::new();
+        let mut page = StagedItems::new();
         for row in self.0.query_all_raw(Statement::from_sql_and_values(DbBackend::Sqlite, sql, values)).await? {
             let (code, body): (String, Vec<u8>) = row.try_get_many_by_index()?;
             page.insert(code, from_body(&body)?);
@@ -66,16 +66,16 @@ impl Stage {
     }
 
     /// Those of up to a few thousand codes that are staged.
-    pub(super) async fn get(&self, codes: &[&str]) -> anyhow::Result<Page> {
+    pub(super) async fn get(&self, codes: &[&str]) -> anyhow::Result<StagedItems> {
         let clause = format!("code IN ({})", vec!["?"; codes.len()].join(","));
         self.select(&clause, codes.iter().map(|code| (*code).into()).collect()).await
     }
 
-    pub(super) async fn after(&self, code: &str) -> anyhow::Result<Page> {
+    pub(super) async fn after(&self, code: &str) -> anyhow::Result<StagedItems> {
         self.select(&format!("code > ? ORDER BY code LIMIT {BLOCK_ROWS}"), vec![code.into()]).await
     }
 
-    pub(super) async fn put(&self, page: Page) -> Result<(), DbErr> {
+    pub(super) async fn put(&self, page: StagedItems) -> Result<(), DbErr> {
         if page.is_empty() {
             return Ok(());
         }

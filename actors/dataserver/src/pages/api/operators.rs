@@ -3,15 +3,15 @@
 use actix_web::HttpResponse;
 use actix_web::web::{Path, Query};
 use domain::ids::{OperatorNumber, StoreId};
-use messages::v1::catalogue::{Operator, Role};
+use messages::v1::catalogue::{Operator, OperatorRole};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use web::body::Json;
-use web::refusal::Refusal;
+use web::http_error::{HttpError, HttpResult};
 
-use super::{Answer, Asked, NoQuery, english};
+use super::{NoQuery, PagingQuery, english};
 use crate::browse;
-use crate::pages::staff::{self, Manager};
+use crate::pages::staff::{self, StaffPage};
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::requests::NewOperator;
 
@@ -25,25 +25,25 @@ fn shown(operator: &Operator) -> Value {
     shown
 }
 
-pub async fn list(page: Manager, asked: Query<Asked>) -> Answer {
-    let (found, next) = staff::list(&page, &asked.after, browse::PAGE_ROWS_MAX).await.map_err(Refusal::as_json)?;
+pub async fn list(page: StaffPage, query: Query<PagingQuery>) -> HttpResult {
+    let (found, next) = staff::list(&page, &query.after, browse::PAGE_ROWS_MAX).await.map_err(HttpError::as_json)?;
     let operators: Vec<Value> = found.iter().map(shown).collect();
     Ok(HttpResponse::Ok().json(json!({ "operators": operators, "next_after": next })))
 }
 
-pub async fn show(page: Manager, number: Path<String>) -> Answer {
-    let (found, _) = staff::find(&page, &number).await.map_err(Refusal::as_json)?;
-    let operator = found.ok_or_else(|| Refusal::not_found(english().say("person-unknown")).as_json())?;
+pub async fn show(page: StaffPage, number: Path<String>) -> HttpResult {
+    let (found, _) = staff::find(&page, &number).await.map_err(HttpError::as_json)?;
+    let operator = found.ok_or_else(|| HttpError::not_found(english().tr("person-unknown")).as_json())?;
     Ok(HttpResponse::Ok().json(shown(&operator)))
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Body {
+pub struct OperatorBody {
     name: String,
     #[serde(default)]
     pin: Option<String>,
-    role: Role,
+    role: OperatorRole,
     /// If omitted, the card is kept; if empty, it is removed.
     #[serde(default)]
     card: Option<String>,
@@ -52,22 +52,22 @@ pub struct Body {
     stores: Option<Vec<StoreId>>,
 }
 
-async fn publish(page: &Manager, version: RowVersion, edit: RowEdit) -> Answer {
+async fn publish(page: &StaffPage, version: RowVersion, edit: RowEdit) -> HttpResult {
     // Only a store-bound caller's permission depends on the row that was read.
-    let expected = (!page.visitor.stores.is_all()).then_some(version);
-    let done = page.change.edit(&english(), &page.visitor, expected, edit).await.map_err(Refusal::as_json)?;
+    let expected = (!page.principal.stores.is_all()).then_some(version);
+    let done = page.change.edit(&english(), &page.principal, expected, edit).await.map_err(HttpError::as_json)?;
     Ok(HttpResponse::Ok().json(done))
 }
 
-pub async fn put(page: Manager, number: Path<String>, body: Json<Body>, _: NoQuery) -> Answer {
-    let (stored, version) = staff::find(&page, &number).await.map_err(Refusal::as_json)?;
-    let Body { name, pin, role, card, stores } = body.into_inner();
+pub async fn put(page: StaffPage, number: Path<String>, body: Json<OperatorBody>, _: NoQuery) -> HttpResult {
+    let (stored, version) = staff::find(&page, &number).await.map_err(HttpError::as_json)?;
+    let OperatorBody { name, pin, role, card, stores } = body.into_inner();
     let operator = NewOperator { number: OperatorNumber(number.into_inner()), name, pin, role, card, stores };
-    let edit = staff::put(&page, &english(), operator, stored.is_some()).map_err(Refusal::as_json)?;
+    let edit = staff::put(&page, &english(), operator, stored.is_some()).map_err(HttpError::as_json)?;
     publish(&page, version, edit).await
 }
 
-pub async fn remove(page: Manager, number: Path<String>, _: NoQuery) -> Answer {
-    let (_, version) = staff::find(&page, &number).await.map_err(Refusal::as_json)?;
+pub async fn remove(page: StaffPage, number: Path<String>, _: NoQuery) -> HttpResult {
+    let (_, version) = staff::find(&page, &number).await.map_err(HttpError::as_json)?;
     publish(&page, version, RowEdit::RemoveOperator(OperatorNumber(number.into_inner()))).await
 }

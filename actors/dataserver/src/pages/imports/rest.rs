@@ -7,46 +7,50 @@ use actix_web::{HttpRequest, HttpResponse};
 use serde::Deserialize;
 use serde_json::json;
 use tokio::sync::oneshot;
-use web::forms::Filled;
+use web::forms::FormData;
+use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::refusal::Refusal;
 
-use super::{Answer, Catalogue, Importer, ask, begin, step_named, visible};
+use super::{CatalogueState, ImportRight, ask, begin, step_named, visible};
 use crate::invalid::english;
 use crate::requests::{ImportPhase, ImportView};
 
 /// How long a request waits for its import. After that the import continues in the background.
-const IMPORT_WAITS: Duration = Duration::from_secs(60);
+const IMPORT_TIMEOUT: Duration = Duration::from_secs(60);
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Which {
+pub(super) struct ImportSelector {
     id: Option<String>,
 }
 
-pub(super) async fn upload<R: Importer>(
-    page: Page<R, Catalogue>,
-    sent: (HttpRequest, Query<Filled>, Payload),
-) -> Answer {
-    answer(&page, begin(&page, &english(), sent).await.map_err(Refusal::as_json)?).await
+pub(super) async fn upload<R: ImportRight>(
+    page: Page<R, CatalogueState>,
+    sent: (HttpRequest, Query<FormData>, Payload),
+) -> HttpResult {
+    answer(&page, begin(&page, &english(), sent).await.map_err(HttpError::as_json)?).await
 }
 
-pub(super) async fn step<R: Importer>(page: Page<R, Catalogue>, name: Path<String>, which: Query<Which>) -> Answer {
+pub(super) async fn step<R: ImportRight>(
+    page: Page<R, CatalogueState>,
+    name: Path<String>,
+    which: Query<ImportSelector>,
+) -> HttpResult {
     let step =
-        step_named(&name).ok_or_else(|| Refusal::not_found("The steps are apply, discard and undo.").as_json())?;
-    answer(&page, ask(&page, &english(), which.into_inner().id, step).await.map_err(Refusal::as_json)?).await
+        step_named(&name).ok_or_else(|| HttpError::not_found("The steps are apply, discard and undo.").as_json())?;
+    answer(&page, ask(&page, &english(), which.into_inner().id, step).await.map_err(HttpError::as_json)?).await
 }
 
-pub(super) async fn state<R: Importer>(page: Page<R, Catalogue>) -> Answer {
+pub(super) async fn state<R: ImportRight>(page: Page<R, CatalogueState>) -> HttpResult {
     Ok(HttpResponse::Ok().json(visible::<R>(&page.imports.borrow())))
 }
 
-async fn answer<R: Importer>(page: &Page<R, Catalogue>, outcome: oneshot::Receiver<ImportView>) -> Answer {
-    let Ok(ended) = tokio::time::timeout(IMPORT_WAITS, outcome).await else {
+async fn answer<R: ImportRight>(page: &Page<R, CatalogueState>, outcome: oneshot::Receiver<ImportView>) -> HttpResult {
+    let Ok(ended) = tokio::time::timeout(IMPORT_TIMEOUT, outcome).await else {
         return Ok(HttpResponse::Accepted().json(visible::<R>(&page.imports.borrow())));
     };
-    let view = ended.map_err(|_| Refusal::busy(english().say("bad-import-restarted")).as_json())?;
-    let refusal = Refusal::against_rules(match &view.failure {
+    let view = ended.map_err(|_| HttpError::busy(english().tr("bad-import-restarted")).as_json())?;
+    let refusal = HttpError::against_rules(match &view.failure {
         Some(failure) => failure.to_string(),
         None if view.phase == ImportPhase::Refused => {
             format!("{} of {} rows cannot be used; nothing was changed.", view.bad_rows, view.rows)

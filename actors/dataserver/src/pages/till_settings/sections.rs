@@ -1,76 +1,79 @@
 //! The form of each section: its fields, and conversion to and from the section's JSON.
 
 use domain::item;
-use domain::rights::Right;
-use messages::v1::catalogue::Role;
+use domain::rights::TillRight;
+use messages::v1::catalogue::OperatorRole;
 use messages::v1::settings::Roles;
 use serde_json::{Map, Value, json};
-use web::forms::{Field, Kind, choice, explain};
-use web::texts::Words;
+use web::forms::{Field, FieldKind, choice, explain};
+use web::texts::Localizer;
 
 use crate::import;
 use crate::pages::edit::{choices, field};
 
 /// Operator roles with their JSON names.
-pub const ROLES: [(Role, &str); 3] =
-    [(Role::Cashier, "cashier"), (Role::SeniorCashier, "senior_cashier"), (Role::StoreAdmin, "store_admin")];
+pub const ROLES: [(OperatorRole, &str); 3] = [
+    (OperatorRole::Cashier, "cashier"),
+    (OperatorRole::SeniorCashier, "senior_cashier"),
+    (OperatorRole::StoreAdmin, "store_admin"),
+];
 
 /// A section's title and description.
-pub fn title(words: &Words, section: &str) -> (String, String) {
+pub fn title(l10n: &Localizer, section: &str) -> (String, String) {
     let key = format!("section-{}", section.replace('_', "-"));
-    (words.say(&key), words.say(&format!("{key}-about")))
+    (l10n.tr(&key), l10n.tr(&format!("{key}-about")))
 }
 
-pub fn fields(words: &Words, section: &str) -> Vec<Field> {
-    let field = |name, kind| field(words, section, name, kind);
-    let one_of = |values: &[&'static str]| Kind::Choice(choices(words, values.iter().copied()));
+pub fn fields(l10n: &Localizer, section: &str) -> Vec<Field> {
+    let field = |name, kind| field(l10n, section, name, kind);
+    let one_of = |values: &[&'static str]| FieldKind::Choice(choices(l10n, values.iter().copied()));
     let rows =
-        |columns: [(&str, &str); 2]| Kind::Rows(columns.map(|(name, title)| choice(name, words.say(title))).into());
+        |columns: [(&str, &str); 2]| FieldKind::Rows(columns.map(|(name, title)| choice(name, l10n.tr(title))).into());
     match section {
-        "roles" => ROLES.into_iter().flat_map(|(_, name)| role(words, name)).collect(),
+        "roles" => ROLES.into_iter().flat_map(|(_, name)| role(l10n, name)).collect(),
         "cash" => vec![
-            field("round_to", Kind::Amount),
+            field("round_to", FieldKind::Amount),
             field("round", one_of(&["down", "up", "nearest"])),
-            field("round_refunds", Kind::Flag),
-            field("blind_count", Kind::Flag),
-            field("difference_max", Kind::Limit),
-            field("denominations", Kind::Amounts),
+            field("round_refunds", FieldKind::Flag),
+            field("blind_count", FieldKind::Flag),
+            field("difference_max", FieldKind::Limit),
+            field("denominations", FieldKind::Amounts),
         ],
         "limits" => vec![
-            field("change_max", Kind::Limit),
-            field("weight_max", Kind::Text),
-            field("quantity_max", Kind::Text),
-            field("price_max", Kind::Limit),
-            field("cash_movement_max", Kind::Limit),
+            field("change_max", FieldKind::Limit),
+            field("weight_max", FieldKind::Text),
+            field("quantity_max", FieldKind::Text),
+            field("price_max", FieldKind::Limit),
+            field("cash_movement_max", FieldKind::Limit),
         ],
         "sale" => vec![
-            field("parked_keep_prices", Kind::Flag),
-            field("marks_unchecked_hours_max", Kind::Whole),
-            field("return_days_max", Kind::Whole),
-            field("returns_reprice", Kind::Flag),
+            field("parked_keep_prices", FieldKind::Flag),
+            field("marks_unchecked_hours_max", FieldKind::Whole),
+            field("return_days_max", FieldKind::Whole),
+            field("returns_reprice", FieldKind::Flag),
         ],
         "tax" => vec![
             field("price_vat", one_of(&["included", "added"])),
             field("vat_rounding", one_of(&["line", "group", "combined"])),
-            field("default_vat", Kind::Text),
-            field("device_rates", Kind::Texts).optional(),
+            field("default_vat", FieldKind::Text),
+            field("device_rates", FieldKind::Texts).optional(),
         ],
         "quick_keys" => vec![field("keys", rows([("item", "quick-keys-item"), ("label", "quick-keys-label")]))],
         "bindings" => vec![field("bindings", rows([("key", "bindings-key"), ("action", "bindings-action")]))],
-        "loyalty" | "scales" => vec![field("json", Kind::Area)],
+        "loyalty" | "scales" => vec![field("json", FieldKind::Area)],
         "receipt_text" => vec![
-            field("columns", Kind::Whole),
-            field("language", Kind::Choice(receipt_languages(words))),
-            field("print_sales", Kind::Flag),
-            field("template", Kind::Area).optional(),
+            field("columns", FieldKind::Whole),
+            field("language", FieldKind::Choice(receipt_languages(l10n))),
+            field("print_sales", FieldKind::Flag),
+            field("template", FieldKind::Area).optional(),
         ],
         _ => Vec::new(),
     }
 }
 
-fn receipt_languages(words: &Words) -> Vec<web::forms::Choice> {
-    let of_store = choice("", words.say("receipt-text-language-of-store"));
-    [of_store].into_iter().chain(choices(words, ["en", "ru", "uk"])).collect()
+fn receipt_languages(l10n: &Localizer) -> Vec<web::forms::Choice> {
+    let of_store = choice("", l10n.tr("receipt-text-language-of-store"));
+    [of_store].into_iter().chain(choices(l10n, ["en", "ru", "uk"])).collect()
 }
 
 /// Copies the parts of a receipt that are edited on another page into what this form has sent.
@@ -85,17 +88,17 @@ pub fn keep_receipt_design(section: &str, current: &Value, sent: &mut Value) {
     }
 }
 
-fn role(words: &Words, role: &str) -> Vec<Field> {
+fn role(l10n: &Localizer, role: &str) -> Vec<Field> {
     let fields = [
-        ("rights", Kind::Words(choices(words, Right::ALL.map(Right::name)))),
-        ("discount_hundredths_max", Kind::Percent),
-        ("voids_max", Kind::Limit),
-        ("returns_without_receipt_max", Kind::Limit),
+        ("rights", FieldKind::Words(choices(l10n, TillRight::ALL.map(TillRight::name)))),
+        ("discount_hundredths_max", FieldKind::Percent),
+        ("voids_max", FieldKind::Limit),
+        ("returns_without_receipt_max", FieldKind::Limit),
     ];
     let of_role = |(name, kind)| {
-        let mut field = field(words, "roles", name, kind);
+        let mut field = field(l10n, "roles", name, kind);
         field.name = format!("{role}.{name}");
-        if name == "rights" { field.heading(words.word(role)) } else { field }
+        if name == "rights" { field.heading(l10n.word(role)) } else { field }
     };
     fields.map(of_role).into()
 }
@@ -125,7 +128,7 @@ pub fn to_form(section: &str, value: &Value) -> Value {
 }
 
 /// Convert form values to the section's JSON. The error is a translated message.
-pub fn from_form(words: &Words, section: &str, mut form: Map<String, Value>) -> Result<Value, String> {
+pub fn from_form(l10n: &Localizer, section: &str, mut form: Map<String, Value>) -> Result<Value, String> {
     match section {
         // A role equal to its built-in default is not stored, so it gains the rights that later versions add.
         "roles" => {
@@ -147,9 +150,10 @@ pub fn from_form(words: &Words, section: &str, mut form: Map<String, Value>) -> 
             let mut bindings = Map::new();
             let rows = form.get("bindings").and_then(Value::as_array).into_iter().flatten();
             for row in rows {
-                let (key, action) = (row["key"].as_str().unwrap_or_default(), row["action"].clone());
+                let key = row["key"].as_str().unwrap_or_default();
+                let action = row["action"].clone();
                 if bindings.insert(key.to_owned(), action).is_some() {
-                    return Err(words.with("bindings-twice", [("key", key.into())]));
+                    return Err(l10n.tr_with("bindings-twice", [("key", key.into())]));
                 }
             }
             Ok(json!({ "bindings": bindings }))
@@ -157,7 +161,7 @@ pub fn from_form(words: &Words, section: &str, mut form: Map<String, Value>) -> 
         "loyalty" | "scales" => {
             let text = form.get("json").and_then(Value::as_str).unwrap_or_default();
             serde_json::from_str(text)
-                .map_err(|error| words.with("section-bad-json", [("why", error.to_string().into())]))
+                .map_err(|error| l10n.tr_with("section-bad-json", [("why", error.to_string().into())]))
         }
         "receipt_text" => {
             form.retain(|name, value| name != "language" || *value != json!(""));
@@ -167,8 +171,8 @@ pub fn from_form(words: &Words, section: &str, mut form: Map<String, Value>) -> 
             form.retain(|_, value| !value.is_null() && *value != json!([]));
             for (name, value) in &mut form {
                 match name.as_str() {
-                    "default_vat" | "device_rates" => normalise(words, item::Kind::Vat, value)?,
-                    "weight_max" | "quantity_max" => normalise(words, item::Kind::Weight, value)?,
+                    "default_vat" | "device_rates" => normalise(l10n, item::ItemFieldKind::Vat, value)?,
+                    "weight_max" | "quantity_max" => normalise(l10n, item::ItemFieldKind::Weight, value)?,
                     _ => {}
                 }
             }
@@ -179,10 +183,10 @@ pub fn from_form(words: &Words, section: &str, mut form: Map<String, Value>) -> 
 }
 
 /// Rewrites a typed rate or weight ("5,5") as the section's JSON has it.
-fn normalise(words: &Words, kind: item::Kind, value: &mut Value) -> Result<(), String> {
+fn normalise(l10n: &Localizer, kind: item::ItemFieldKind, value: &mut Value) -> Result<(), String> {
     match value {
-        Value::String(text) => *value = import::read(kind, text, true).map_err(|mistake| explain(words, &mistake))?,
-        Value::Array(values) => values.iter_mut().try_for_each(|value| normalise(words, kind, value))?,
+        Value::String(text) => *value = import::read(kind, text, true).map_err(|invalid| explain(l10n, &invalid))?,
+        Value::Array(values) => values.iter_mut().try_for_each(|value| normalise(l10n, kind, value))?,
         _ => {}
     }
     Ok(())
@@ -191,23 +195,23 @@ fn normalise(words: &Words, kind: item::Kind, value: &mut Value) -> Result<(), S
 #[cfg(test)]
 mod tests {
     use web::forms::{fill, read};
-    use web::page::Ground;
+    use web::page::AppState;
     use web::texts::Language;
 
     use super::*;
-    use crate::pages::Catalogue;
+    use crate::pages::CatalogueState;
     use crate::sections::SECTIONS;
 
     #[test]
     fn every_section_goes_through_its_form_unchanged() {
         for (language, kind) in Language::ALL.into_iter().flat_map(|language| SECTIONS.map(|kind| (language, kind))) {
-            let words = Words::new(Catalogue::texts(), language);
-            let fields = fields(&words, kind.name);
-            let filled = fill(&fields, &to_form(kind.name, &kind.defaults()));
-            let back = from_form(&words, kind.name, read(&words, &fields, &filled).unwrap()).unwrap();
+            let l10n = Localizer::new(CatalogueState::texts(), language);
+            let fields = fields(&l10n, kind.name);
+            let form_data = fill(&fields, &to_form(kind.name, &kind.defaults()));
+            let back = from_form(&l10n, kind.name, read(&l10n, &fields, &form_data).unwrap()).unwrap();
             assert_eq!(back, kind.defaults(), "{} in {language:?}", kind.name);
             // A missing text would show as its lower-case key.
-            let (title, about) = title(&words, kind.name);
+            let (title, about) = title(&l10n, kind.name);
             let mut shown = fields.iter().map(|field| &field.label).chain([&title, &about]);
             assert!(shown.all(|text| text.contains(char::is_uppercase)), "{} in {language:?}", kind.name);
         }

@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 
 use anyhow::{Context, ensure};
 use domain::money::Price;
-use messages::v1::exchange::Oddity;
+use messages::v1::exchange::ImportWarning;
 use rust_decimal::Decimal;
 use sheets::excerpt;
 
 use super::CommerceMl;
 use super::read::is_vat;
 use crate::amounts::number_at;
-use crate::format::Sink;
+use crate::format::FormatSink;
 use crate::xml::Element;
 
 const TYPES_MAX: usize = 10_000;
@@ -51,9 +51,9 @@ impl<'a> PriceTypes<'a> {
         PriceTypes { options, declared: BTreeMap::new(), is_decided, has_explained: false }
     }
 
-    pub(super) fn declare(&mut self, element: &Element) -> Result<(), Oddity> {
+    pub(super) fn declare(&mut self, element: &Element) -> Result<(), ImportWarning> {
         if self.declared.len() == TYPES_MAX {
-            return Err(Oddity::new(element.line, format!("more than {TYPES_MAX} price types")));
+            return Err(ImportWarning::new(element.line, format!("more than {TYPES_MAX} price types")));
         }
         let id = element.text_of("Ид").unwrap_or_default();
         let name = element.text_of("Наименование").unwrap_or(id);
@@ -70,7 +70,7 @@ impl<'a> PriceTypes<'a> {
     }
 
     /// The price of one base unit, and whether it includes VAT.
-    pub(super) fn choose(&mut self, prices: &Element, sink: &mut dyn Sink) -> anyhow::Result<(Price, bool)> {
+    pub(super) fn choose(&mut self, prices: &Element, sink: &mut dyn FormatSink) -> anyhow::Result<(Price, bool)> {
         let mut chosen = None;
         for price in prices.all("Цена").filter(|price| self.may_use(price)) {
             let is_for_pack = number_at(price, "Коэффициент")?.is_some_and(|units| units != Decimal::ONE);
@@ -80,7 +80,8 @@ impl<'a> PriceTypes<'a> {
             }
             let value = self.value_of(price)?;
             let (first, agreed) = *chosen.get_or_insert((price, value));
-            let (one, other) = (self.name_of(first), self.name_of(price));
+            let one = self.name_of(first);
+            let other = self.name_of(price);
             ensure!(agreed == value, "\"{one}\" and \"{other}\" differ; name one in the option price_type");
         }
         let (price, (amount, includes_vat)) = chosen.with_context(|| {
@@ -124,7 +125,8 @@ impl<'a> PriceTypes<'a> {
     }
 
     fn value_of(&self, price: &Element) -> anyhow::Result<(Price, bool)> {
-        let (declared, ours) = (self.type_of(price), &self.options.currency);
+        let declared = self.type_of(price);
+        let ours = &self.options.currency;
         if let Some(currency) = price.text_of("Валюта").or(declared.and_then(|kind| kind.currency.as_deref())) {
             ensure!(ours.is(currency), "it is in {}, but the option currency is {ours}", excerpt(currency));
         }

@@ -4,24 +4,27 @@ use std::fs::File;
 
 use anyhow::bail;
 use domain::quantity::Unit;
-use messages::v1::exchange::{ItemChange, Oddity, Record};
+use messages::v1::exchange::{ImportRecord, ImportWarning, ItemChange};
 use sheets::{cell, excerpt};
 use uuid::Uuid;
 
 use super::prices::PriceTypes;
 use super::{CommerceMl, ROOT, guid_digits, units, variant_code};
-use crate::format::Sink;
-use crate::xml::{Element, Reader};
+use crate::format::FormatSink;
+use crate::xml::{Element, XmlReader};
 
-pub(super) fn catalogue(options: &CommerceMl, input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
-    let mut xml = Reader::new(input)?;
-    let mut reading = Reading { sink, prices: PriceTypes::new(options), replaces: false };
+pub(super) fn catalogue(options: &CommerceMl, input: File, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
+    let mut xml = XmlReader::new(input)?;
+    let mut reading = CommerceMlReader { sink, prices: PriceTypes::new(options), replaces: false };
     let mut is_full = false;
     while let Some(start) = xml.next_start()? {
         match (start.name.as_str(), xml.path().len()) {
             (ROOT, 1) => {}
             (other, 1) => {
-                bail!(Oddity::new(start.line, format!("not CommerceML: the root element is <{}>", excerpt(other))));
+                bail!(ImportWarning::new(
+                    start.line,
+                    format!("not CommerceML: the root element is <{}>", excerpt(other))
+                ));
             }
             ("ПакетПредложений", 2) => {
                 is_full = start.attribute("СодержитТолькоИзменения") == Some("false")
@@ -40,7 +43,7 @@ pub(super) fn catalogue(options: &CommerceMl, input: File, sink: &mut dyn Sink) 
             ("Товар" | "Предложение", _) => {
                 // Only now, so that an empty package removes nothing.
                 if is_full && options.remove_missing && !std::mem::replace(&mut reading.replaces, true) {
-                    reading.sink.record(start.line, Record::ReplaceItems)?;
+                    reading.sink.record(start.line, ImportRecord::ReplaceItems)?;
                 }
                 reading.item(&xml.complete(start)?)?;
             }
@@ -50,16 +53,18 @@ pub(super) fn catalogue(options: &CommerceMl, input: File, sink: &mut dyn Sink) 
     Ok(())
 }
 
-struct Reading<'a> {
-    sink: &'a mut dyn Sink,
+struct CommerceMlReader<'a> {
+    sink: &'a mut dyn FormatSink,
     prices: PriceTypes<'a>,
     replaces: bool,
 }
 
-impl Reading<'_> {
+impl CommerceMlReader<'_> {
     fn group(&mut self, group: &Element) -> anyhow::Result<()> {
         match group.text_of("Ид").zip(group.text_of("Наименование")) {
-            Some((id, name)) => self.sink.record(group.line, Record::Group { id: id.into(), name: name.into() })?,
+            Some((id, name)) => {
+                self.sink.record(group.line, ImportRecord::Group { id: id.into(), name: name.into() })?
+            }
             None => self.sink.oddity(group.line, "group skipped: it has no Ид or no Наименование".to_owned()),
         }
         listed(group, "Группы").try_for_each(|inner| self.group(inner))
@@ -79,10 +84,10 @@ impl Reading<'_> {
         if is_deleted(item) {
             if !is_variant && !is_offer {
                 for prefix in guid_digits(product).into_iter().chain([format!("{product}#")]) {
-                    self.sink.record(item.line, Record::RemoveVariants { prefix })?;
+                    self.sink.record(item.line, ImportRecord::RemoveVariants { prefix })?;
                 }
             }
-            return self.sink.record(item.line, Record::RemoveItem { code });
+            return self.sink.record(item.line, ImportRecord::RemoveItem { code });
         }
         if is_variant && self.replaces {
             self.sink.record(item.line, ItemChange::of(product).into())?;

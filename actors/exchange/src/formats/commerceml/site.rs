@@ -7,12 +7,12 @@ use actix_web::{HttpRequest, HttpResponse};
 use anyhow::{Context, anyhow, bail, ensure};
 use serde::Deserialize;
 use sheets::excerpt;
-use web::routes::{Guarded, get, post};
+use web::routes::{GuardedRoute, get, post};
 
-use super::uploads::Uploads;
+use super::uploads::UploadFolder;
 use super::{KIND, STREAM, has_extension};
-use crate::batch::Batch;
-use crate::journal::State;
+use crate::batch::ExportBatch;
+use crate::journal::ExchangeState;
 use crate::partner::Partner;
 use crate::serve;
 
@@ -23,13 +23,13 @@ const CHUNK_BYTES: u64 = 1_000_000;
 const POLLS: u32 = 20;
 const POLL_PAUSE: Duration = Duration::from_millis(50);
 
-pub(super) fn routes() -> Vec<Guarded> {
+pub(super) fn routes() -> Vec<GuardedRoute> {
     vec![get(PATH, None, |route| route.to(call)), post(PATH, None, |route| route.to(call))]
 }
 
 #[derive(Default, Deserialize)]
 #[serde(default)]
-struct Step {
+struct SiteQuery {
     r#type: String,
     mode: String,
     filename: String,
@@ -46,8 +46,8 @@ async fn call(request: HttpRequest, body: Payload) -> HttpResponse {
 }
 
 async fn answer(partner: &Partner, query: &str, body: Payload) -> anyhow::Result<HttpResponse> {
-    let Step { r#type, mode, filename } = Query::<Step>::from_query(query)?.into_inner();
-    let uploads = Uploads::of(partner);
+    let SiteQuery { r#type, mode, filename } = Query::<SiteQuery>::from_query(query)?.into_inner();
+    let uploads = UploadFolder::of(partner);
     let text = match (r#type.as_str(), mode.as_str()) {
         (_, "checkauth") => format!("success\n{}\n{}", serve::COOKIE, serve::session(partner)),
         ("catalog", "init") => {
@@ -69,7 +69,7 @@ async fn answer(partner: &Partner, query: &str, body: Payload) -> anyhow::Result
         ("catalog", "import") => import(partner, uploads, filename).await?,
         ("catalog", "deactivate" | "complete") | ("sale", "import") => "success".to_owned(),
         ("sale", "query") => {
-            let batch = partner.next_batch(STREAM).await?.map_or_else(|| Batch::of(STREAM, []), Ok)?;
+            let batch = partner.next_batch(STREAM).await?.map_or_else(|| ExportBatch::of(STREAM, []), Ok)?;
             let file = partner.render(&batch).await?;
             return Ok(HttpResponse::Ok().content_type(partner.format.content_type()).body(serve::body(file)));
         }
@@ -82,7 +82,7 @@ async fn answer(partner: &Partner, query: &str, body: Payload) -> anyhow::Result
     Ok(lines(&text))
 }
 
-async fn import(partner: &Partner, uploads: Uploads, filename: String) -> anyhow::Result<String> {
+async fn import(partner: &Partner, uploads: UploadFolder, filename: String) -> anyhow::Result<String> {
     let name = excerpt(&filename);
     let (key, file) = block(move || uploads.take(&filename)).await?.context(name.clone())?;
     if let Some(file) = file {
@@ -91,11 +91,11 @@ async fn import(partner: &Partner, uploads: Uploads, filename: String) -> anyhow
     for _ in 0..POLLS {
         let entry = partner.import_state(&key).await?.context("the import was interrupted: send the file again")?;
         match entry.state {
-            State::Waiting | State::Working => tokio::time::sleep(POLL_PAUSE).await,
-            State::Done | State::Repeated => {
+            ExchangeState::Waiting | ExchangeState::Working => tokio::time::sleep(POLL_PAUSE).await,
+            ExchangeState::Done | ExchangeState::Repeated => {
                 return Ok(format!("success\n{}; oddities: {}", entry.answer, entry.oddity_count));
             }
-            State::Failed => bail!("{name}: {}", entry.answer),
+            ExchangeState::Failed => bail!("{name}: {}", entry.answer),
         }
     }
     Ok(format!("progress\nimporting {name}"))

@@ -2,17 +2,17 @@
 
 use chrono::NaiveDateTime;
 use domain::money::Money;
-use domain::stock::document::Kind;
+use domain::stock::document::StockDocumentKind;
 use domain::word::word_of;
-use messages::v1::exchange::StockDocument;
+use messages::v1::exchange::ExchangedStockDocument;
 use messages::v1::receipt::VatSum;
 
 use super::write::{DATE_TIME, list, properties, taxes, unit};
 use super::{CommerceMl, ROOT, id_of};
-use crate::xml::Writer;
+use crate::xml::XmlWriter;
 
-pub fn stock_documents(documents: &[StockDocument], currency: &str, now: NaiveDateTime) -> String {
-    let mut xml = Writer::new();
+pub fn stock_documents(documents: &[ExchangedStockDocument], currency: &str, now: NaiveDateTime) -> String {
+    let mut xml = XmlWriter::new();
     xml.open(ROOT).attribute("xmlns", "urn:1C.ru:commerceml_2").attribute("ВерсияСхемы", "2.09");
     xml.attribute("ДатаФормирования", now.format(DATE_TIME));
     documents.iter().for_each(|document| write(&mut xml, document, currency));
@@ -20,33 +20,39 @@ pub fn stock_documents(documents: &[StockDocument], currency: &str, now: NaiveDa
 }
 
 fn write(
-    xml: &mut Writer,
-    StockDocument { document, supplier_name, tax_number, lines }: &StockDocument,
+    xml: &mut XmlWriter,
+    ExchangedStockDocument { document, supplier_name, tax_number, lines }: &ExchangedStockDocument,
     currency: &str,
 ) {
     let (operation, name) = match document.kind {
-        Kind::Order => ("Заказ товара", "Заказ поставщику"),
-        Kind::Delivery => ("Отпуск товара", "Поступление товаров"),
-        Kind::SupplierReturn => ("Возврат товара", "Возврат поставщику"),
-        Kind::Count => ("Прочие", "Инвентаризация"),
-        Kind::WriteOff => ("Прочие", "Списание товаров"),
-        Kind::Transfer => ("Прочие", "Отправка в другой магазин"),
-        Kind::Arrival => ("Прочие", "Приемка из другого магазина"),
-        Kind::Move => ("Прочие", "Перемещение внутри магазина"),
-        Kind::Production => ("Прочие", "Производство"),
+        StockDocumentKind::Order => ("Заказ товара", "Заказ поставщику"),
+        StockDocumentKind::Delivery => ("Отпуск товара", "Поступление товаров"),
+        StockDocumentKind::SupplierReturn => ("Возврат товара", "Возврат поставщику"),
+        StockDocumentKind::Count => ("Прочие", "Инвентаризация"),
+        StockDocumentKind::WriteOff => ("Прочие", "Списание товаров"),
+        StockDocumentKind::Transfer => ("Прочие", "Отправка в другой магазин"),
+        StockDocumentKind::Arrival => ("Прочие", "Приемка из другого магазина"),
+        StockDocumentKind::Move => ("Прочие", "Перемещение внутри магазина"),
+        StockDocumentKind::Production => ("Прочие", "Производство"),
     };
-    let (at, store, is_bought) = (document.at.unwrap_or_default(), &document.store, document.kind.has_supplier());
+    let at = document.at.unwrap_or_default();
+    let store = &document.store;
+    let is_bought = document.kind.has_supplier();
     let vat = |nth: usize| {
         let line = &document.lines[nth];
         Vec::from_iter(line.vat.filter(|_| is_bought).map(|rate| VatSum { rate, amount: line.vat_amount() }))
     };
-    let total: Money = lines.iter().map(|line| line.3).chain((0..lines.len()).flat_map(vat).map(|it| it.amount)).sum();
+    let total: Money =
+        lines.iter().map(|line| line.3).chain((0..lines.len()).flat_map(vat).map(|sum| sum.amount)).sum();
     xml.open("Документ").leaf("Ид", format!("stock-{}", document.id));
     xml.leaf("Номер", format!("{store}-{}", document.number)).leaf("Дата", at.date_naive());
     xml.leaf("ХозОперация", operation).leaf("Роль", "Покупатель");
     xml.leaf("Валюта", currency).leaf("Курс", 1).leaf("Сумма", total);
-    let other =
-        if matches!(document.kind, Kind::Transfer | Kind::Arrival) || is_bought { &document.party } else { store };
+    let other = if matches!(document.kind, StockDocumentKind::Transfer | StockDocumentKind::Arrival) || is_bought {
+        &document.party
+    } else {
+        store
+    };
     let called = if is_bought { supplier_name } else { other };
     xml.open("Контрагенты").open("Контрагент").leaf("Ид", other).leaf("Наименование", called);
     xml.leaf("ПолноеНаименование", called)
@@ -77,7 +83,7 @@ fn write(
             ("Вид документа", filled(name)),
             ("ИНН контрагента", filled(tax_number)),
             ("Номер входящего документа", filled(&document.reference)),
-            ("Причина", filled(word_of(&document.reason)).filter(|_| document.kind == Kind::WriteOff)),
+            ("Причина", filled(word_of(&document.reason)).filter(|_| document.kind == StockDocumentKind::WriteOff)),
         ],
     );
     xml.close();

@@ -18,15 +18,15 @@ const READY: &str = "xml";
 const KEY: &str = "key";
 
 /// Every method blocks.
-pub(super) struct Uploads {
+pub(super) struct UploadFolder {
     folder: PathBuf,
     /// Of all waiting files together.
     bytes_max: u64,
 }
 
-impl Uploads {
-    pub(super) fn of(partner: &Partner) -> Uploads {
-        Uploads { folder: partner.spool.join("uploads"), bytes_max: partner.settings.file_bytes_max() }
+impl UploadFolder {
+    pub(super) fn of(partner: &Partner) -> UploadFolder {
+        UploadFolder { folder: partner.spool.join("uploads"), bytes_max: partner.settings.file_bytes_max() }
     }
 
     pub(super) fn clear(&self) -> anyhow::Result<()> {
@@ -45,7 +45,8 @@ impl Uploads {
         for upload in self.files()?.iter().filter(|file| has_extension(file, UPLOADED)) {
             self.unpack(upload).context("the archive cannot be unpacked")?;
         }
-        let (ready, key_file) = (self.path(name, READY), self.path(name, KEY));
+        let ready = self.path(name, READY);
+        let key_file = self.path(name, KEY);
         let file = match File::open(&ready) {
             Err(error) if error.kind() == ErrorKind::NotFound => {
                 return Ok((fs::read_to_string(key_file).ok().context("the file was not uploaded")?, None));
@@ -61,7 +62,8 @@ impl Uploads {
 
     /// Pictures stay packed, and go with the archive.
     fn unpack(&self, upload: &Path) -> anyhow::Result<()> {
-        let (mut file, mut magic) = (File::open(upload)?, [0; 2]);
+        let mut file = File::open(upload)?;
+        let mut magic = [0; 2];
         if file.read_exact(&mut magic).is_err() || &magic != b"PK" {
             return Ok(fs::rename(upload, upload.with_extension(READY))?);
         }
@@ -69,7 +71,8 @@ impl Uploads {
         let mut archive = ZipArchive::new(BufReader::new(file))?;
         for index in 0..archive.len() {
             let entry = archive.by_index(index)?;
-            let (name, bytes) = (String::from_utf8_lossy(entry.name_raw()).into_owned(), entry.size());
+            let name = String::from_utf8_lossy(entry.name_raw()).into_owned();
+            let bytes = entry.size();
             if has_extension(&name, "xml") {
                 self.check_room(bytes)?;
                 let mut unpacked = tempfile::NamedTempFile::new_in(&self.folder)?;

@@ -14,14 +14,14 @@ use messages::v1::receipt::{Receipt, ReceiptLine, VatSum};
 
 use super::{CommerceMl, ROOT, id_of, units};
 use crate::amounts::is_vat_on_top;
-use crate::batch::Batch;
-use crate::xml::Writer;
+use crate::batch::ExportBatch;
+use crate::xml::XmlWriter;
 
 pub(super) const DATE_TIME: &str = "%Y-%m-%dT%H:%M:%S";
 const BUYER: &str = "Розничный покупатель";
 
-pub(super) fn documents(options: &CommerceMl, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
-    let mut xml = Writer::new();
+pub(super) fn documents(options: &CommerceMl, batch: &ExportBatch, out: &mut dyn Write) -> anyhow::Result<()> {
+    let mut xml = XmlWriter::new();
     xml.open(ROOT).attribute("xmlns", "urn:1C.ru:commerceml_2").attribute("ВерсияСхемы", "2.09");
     // Not the time of writing: a second export must be the same file.
     xml.attribute("ДатаФормирования", batch.newest.unwrap_or_default().format(DATE_TIME));
@@ -37,7 +37,7 @@ pub(super) fn documents(options: &CommerceMl, batch: &Batch, out: &mut dyn Write
     Ok(out.write_all(xml.finish().as_bytes())?)
 }
 
-fn document(xml: &mut Writer, options: &CommerceMl, receipt: &Receipt) {
+fn document(xml: &mut XmlWriter, options: &CommerceMl, receipt: &Receipt) {
     let Receipt { store, till, sequence, at, .. } = receipt;
     let number = format!("{store}-{till}-{sequence}");
     let operation = match receipt.kind {
@@ -80,7 +80,7 @@ fn document(xml: &mut Writer, options: &CommerceMl, receipt: &Receipt) {
 }
 
 /// Net of change, so that they add up to the document.
-fn payments(xml: &mut Writer, receipt: &Receipt, number: &str) {
+fn payments(xml: &mut XmlWriter, receipt: &Receipt, number: &str) {
     let mut tenders = receipt.tenders.clone();
     tenders.sort_by_key(|tender| tender.tender != TenderKind::Cash);
     let mut change = receipt.change;
@@ -107,7 +107,7 @@ fn tender_name(kind: TenderKind) -> &'static str {
     }
 }
 
-fn item(xml: &mut Writer, options: &CommerceMl, line: &ReceiptLine, vat_on_top: bool) {
+fn item(xml: &mut XmlWriter, options: &CommerceMl, line: &ReceiptLine, vat_on_top: bool) {
     xml.leaf("Ид", format!("{:.80}", id_of(&line.code.0))).leaf("Наименование", format!("{:.255}", line.name));
     unit(xml, line.unit);
     xml.open("СтавкиНалогов").open("СтавкаНалога").leaf("Наименование", "НДС");
@@ -139,13 +139,13 @@ fn item(xml: &mut Writer, options: &CommerceMl, line: &ReceiptLine, vat_on_top: 
     });
 }
 
-pub(super) fn unit(xml: &mut Writer, unit: Unit) {
+pub(super) fn unit(xml: &mut XmlWriter, unit: Unit) {
     let units::Okei { code, full_name, international, symbol } = units::okei(unit);
     xml.open("БазоваяЕдиница").attribute("Код", code).attribute("НаименованиеПолное", full_name);
     xml.attribute("МеждународноеСокращение", international).text(symbol).close();
 }
 
-pub(super) fn taxes(xml: &mut Writer, options: &CommerceMl, sums: &[VatSum], vat_on_top: bool) {
+pub(super) fn taxes(xml: &mut XmlWriter, options: &CommerceMl, sums: &[VatSum], vat_on_top: bool) {
     list(xml, ["Налоги", "Налог"], sums, |xml, vat| {
         xml.leaf("Наименование", "НДС").leaf("УчтеноВСумме", !vat_on_top);
         xml.leaf("Сумма", vat.amount).leaf("Ставка", rate_name(options, vat.rate));
@@ -165,7 +165,7 @@ fn text(value: impl Display) -> Option<String> {
     Some(value.to_string())
 }
 
-pub(super) fn properties(xml: &mut Writer, values: impl IntoIterator<Item = (&'static str, Option<String>)>) {
+pub(super) fn properties(xml: &mut XmlWriter, values: impl IntoIterator<Item = (&'static str, Option<String>)>) {
     let present = values.into_iter().filter_map(|(name, value)| Some((name, value?)));
     list(
         xml,
@@ -179,10 +179,10 @@ pub(super) fn properties(xml: &mut Writer, values: impl IntoIterator<Item = (&'s
 
 /// The schema allows no empty list.
 pub(super) fn list<T>(
-    xml: &mut Writer,
+    xml: &mut XmlWriter,
     [list, entry]: [&'static str; 2],
     values: impl IntoIterator<Item = T>,
-    mut write: impl FnMut(&mut Writer, T),
+    mut write: impl FnMut(&mut XmlWriter, T),
 ) {
     let mut values = values.into_iter().peekable();
     if values.peek().is_some() {

@@ -2,17 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use messages::v1::exchange::{CustomerChange, Record};
+use messages::v1::exchange::{CustomerChange, ImportRecord};
 
-use super::lines::{Line, Parsed};
-use crate::format::Sink;
+use super::lines::{FrontolLine, LineResult};
+use crate::format::FormatSink;
 use crate::values::date;
 
 /// Frontol's own limit.
 const CARD_BYTES_MAX: usize = 50;
 
 #[derive(Default)]
-pub(super) struct Clients {
+pub(super) struct ClientReader {
     /// By code.
     clients: BTreeMap<u64, Client>,
     /// The link's line and the client's code, by card type and card code.
@@ -26,8 +26,8 @@ struct Client {
     inactive_cards: Vec<(u64, String)>,
 }
 
-impl Clients {
-    pub(super) fn add_client(&mut self, line: &Line, sink: &mut dyn Sink) -> Parsed<()> {
+impl ClientReader {
+    pub(super) fn add_client(&mut self, line: &FrontolLine, sink: &mut dyn FormatSink) -> LineResult<()> {
         let is_group = line.field(5) == "1";
         if is_group {
             return Ok(());
@@ -43,19 +43,19 @@ impl Clients {
         Ok(())
     }
 
-    pub(super) fn add_link(&mut self, line: &Line) -> Parsed<()> {
+    pub(super) fn add_link(&mut self, line: &FrontolLine) -> LineResult<()> {
         let card = (line.number(2, "card type")?, line.number(3, "card code")?);
         self.links.insert(card, (line.number, line.number(1, "client")?));
         Ok(())
     }
 
-    /// A card with an owner waits for [`Clients::finish`].
-    pub(super) fn card(&mut self, line: &Line) -> Parsed<Option<Record>> {
+    /// A card with an owner waits for [`ClientReader::finish`].
+    pub(super) fn card(&mut self, line: &FrontolLine) -> LineResult<Option<ImportRecord>> {
         let number = line.text(3).filter(|card| card.len() <= CARD_BYTES_MAX).ok_or_else(|| line.invalid(3, "card"))?;
         let blocked = line.optional::<u8>(6, "state")?.map(|state| state == 0);
         let key = (line.optional(2, "card type")?.unwrap_or(0), line.number(1, "card code")?);
         let Some(client) = self.links.get(&key).and_then(|(_, client)| self.clients.get_mut(client)) else {
-            return Ok(Some(Clients::lone_card(number, blocked)));
+            return Ok(Some(ClientReader::lone_card(number, blocked)));
         };
         self.links.remove(&key);
         if blocked == Some(true) {
@@ -67,11 +67,11 @@ impl Clients {
         Ok(None)
     }
 
-    pub(super) fn lone_card(number: String, blocked: Option<bool>) -> Record {
-        Record::Customer(Box::new(CustomerChange { cards: vec![number], blocked, ..Default::default() }))
+    pub(super) fn lone_card(number: String, blocked: Option<bool>) -> ImportRecord {
+        ImportRecord::Customer(Box::new(CustomerChange { cards: vec![number], blocked, ..Default::default() }))
     }
 
-    pub(super) fn finish(self, sink: &mut dyn Sink) -> anyhow::Result<()> {
+    pub(super) fn finish(self, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
         for (line, _) in self.links.into_values() {
             sink.oddity(line, "the card and its client must both be in the file; link skipped".to_owned());
         }
@@ -87,7 +87,7 @@ impl Clients {
             if customer.cards.is_empty() && customer.phone.is_none() {
                 sink.oddity(line, "the client has neither a card nor a phone; line skipped".to_owned());
             } else {
-                sink.record(line, Record::Customer(customer))?;
+                sink.record(line, ImportRecord::Customer(customer))?;
             }
         }
         Ok(())

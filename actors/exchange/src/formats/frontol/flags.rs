@@ -8,9 +8,9 @@ use anyhow::{Context, bail};
 use sheets::excerpt;
 
 use super::{Frontol, LOAD_FILE, NEW, PROCESSED};
-use crate::batch::Period;
+use crate::batch::ExportPeriod;
 use crate::folder;
-use crate::format::Incoming;
+use crate::format::IncomingKind;
 use crate::values::date;
 
 pub(super) const LOAD_FLAG: &str = "goods-flag.txt";
@@ -26,11 +26,11 @@ fn head(file: &Path) -> io::Result<[String; 2]> {
     Ok([0, 1].map(|index| text.lines().nth(index).unwrap_or_default().trim().to_owned()))
 }
 
-pub(super) fn incoming(options: &Frontol, file: &Path) -> anyhow::Result<Incoming> {
+pub(super) fn incoming(options: &Frontol, file: &Path) -> anyhow::Result<IncomingKind> {
     if file.ends_with(options.load_flag.as_deref().unwrap_or(LOAD_FLAG)) {
         // A flag outlives its file's import if it came late, or after a crash.
         clear_flag(options, file)?;
-        return Ok(Incoming::Ignored);
+        return Ok(IncomingKind::Ignored);
     }
     let [first, second] = head(file)?;
     let is_flagged = options.load_flag.as_ref().is_none_or(|flag| file.with_file_name(flag).exists());
@@ -43,7 +43,7 @@ pub(super) fn incoming(options: &Frontol, file: &Path) -> anyhow::Result<Incomin
         // The reader refuses it, so that the journal says why nothing happens.
         _ => is_flagged && file.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("txt")),
     };
-    Ok(if is_data { Incoming::Data } else { Incoming::Ignored })
+    Ok(if is_data { IncomingKind::Data } else { IncomingKind::Ignored })
 }
 
 fn is_request(options: &Frontol, file: &Path, first_line: &str) -> bool {
@@ -51,15 +51,15 @@ fn is_request(options: &Frontol, file: &Path, first_line: &str) -> bool {
         || (first_line.starts_with("$$$") && first_line.contains("TRANSACTIONS"))
 }
 
-fn request(command: &str, range: &str) -> anyhow::Result<Incoming> {
+fn request(command: &str, range: &str) -> anyhow::Result<IncomingKind> {
     match command {
-        "" | "$$$NEWTRANSACTIONS" => Ok(Incoming::SendNew),
+        "" | "$$$NEWTRANSACTIONS" => Ok(IncomingKind::SendNew),
         "$$$TRANSACTIONSBYDATERANGE" | "$$$TRANSACTIONSBYDATETIMERANGE" => {
             let mut days = range.split(';').map_while(date);
             let (from, to) = days.next().zip(days.next()).filter(|(from, to)| from <= to).with_context(|| {
                 format!("line 2: expected dates such as 01.03.2026;31.03.2026, found \"{}\"", excerpt(range))
             })?;
-            Ok(Incoming::Resend(Period::days(from, to)))
+            Ok(IncomingKind::Resend(ExportPeriod::days(from, to)))
         }
         _ => bail!("line 1: the request {} is not supported: ask for new transactions or for dates", excerpt(command)),
     }

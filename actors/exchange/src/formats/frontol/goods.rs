@@ -4,12 +4,12 @@ use std::collections::{HashMap, HashSet};
 
 use domain::quantity::Unit;
 use domain::vat::VatRate;
-use messages::v1::exchange::{ItemChange, PriceChange, Record};
+use messages::v1::exchange::{ImportRecord, ItemChange, PriceChange};
 use rust_decimal::Decimal;
 
 use super::Frontol;
-use super::lines::{Line, Parsed};
-use crate::format::Sink;
+use super::lines::{FrontolLine, LineResult};
+use crate::format::FormatSink;
 
 /// Product types without a marking code on each piece: plain goods, spirits, lottery tickets, draught beer.
 const UNMARKED_TYPES: [u32; 4] = [0, 1, 6, 18];
@@ -19,7 +19,7 @@ const ADULT_YEARS: u8 = 18;
 /// Past this many different remarks, further ones may be repeated.
 const REMARKS_MAX: usize = 10_000;
 
-pub(super) struct Goods<'a> {
+pub(super) struct GoodsReader<'a> {
     options: &'a Frontol,
     rates: HashMap<u32, VatRate>,
     /// The code of each tax group's rate; `None` if it has several.
@@ -28,13 +28,13 @@ pub(super) struct Goods<'a> {
     remarks: HashSet<String>,
 }
 
-impl<'a> Goods<'a> {
-    pub(super) fn new(options: &'a Frontol) -> Goods<'a> {
+impl<'a> GoodsReader<'a> {
+    pub(super) fn new(options: &'a Frontol) -> GoodsReader<'a> {
         let (rates, tax_groups, remarks) = Default::default();
-        Goods { options, rates, tax_groups, first_enterprise: None, remarks }
+        GoodsReader { options, rates, tax_groups, first_enterprise: None, remarks }
     }
 
-    pub(super) fn add_rate(&mut self, line: &Line) -> Parsed<()> {
+    pub(super) fn add_rate(&mut self, line: &FrontolLine) -> LineResult<()> {
         if line.field(4) == "1" {
             return Err("a tax of a fixed amount is not supported".to_owned());
         }
@@ -45,14 +45,14 @@ impl<'a> Goods<'a> {
         Ok(())
     }
 
-    pub(super) fn add_tax_group(&mut self, line: &Line) -> Parsed<()> {
+    pub(super) fn add_tax_group(&mut self, line: &FrontolLine) -> LineResult<()> {
         let rate = line.number(3, "tax rate")?;
         let known = self.tax_groups.entry(line.number(2, "tax group")?).or_insert(Some(rate));
         *known = known.filter(|known| *known == rate);
         Ok(())
     }
 
-    pub(super) fn item(&mut self, line: &Line, sink: &mut dyn Sink) -> Parsed<Option<Record>> {
+    pub(super) fn item(&mut self, line: &FrontolLine, sink: &mut dyn FormatSink) -> LineResult<Option<ImportRecord>> {
         if line.field(17) == "0" || !self.is_wanted(line, 43, sink)? {
             return Ok(None);
         }
@@ -66,7 +66,7 @@ impl<'a> Goods<'a> {
         let flag = |number: usize| flags.get(number - 1).filter(|flag| !flag.is_empty()).map(|flag| *flag == "1");
         if flag(2) == Some(false) {
             sink.oddity(line.number, "the flags forbid selling the item; removed from the catalogue".to_owned());
-            return Ok(Some(Record::RemoveItem { code }));
+            return Ok(Some(ImportRecord::RemoveItem { code }));
         }
         let product_type: Option<u32> = line.optional(55, "product type")?;
         let mut item = ItemChange {
@@ -104,27 +104,36 @@ impl<'a> Goods<'a> {
     }
 
     /// Keeps the item of an unreadable line on sale when the file replaces the catalogue.
-    pub(super) fn unchanged(line: &Line) -> Option<Record> {
+    pub(super) fn unchanged(line: &FrontolLine) -> Option<ImportRecord> {
         Some(
             ItemChange { add_barcodes: barcodes(line, 2, 14).unwrap_or_default(), ..ItemChange::of(line.text(1)?) }
                 .into(),
         )
     }
 
-    pub(super) fn barcode(line: &Line) -> Parsed<Record> {
+    pub(super) fn barcode(line: &FrontolLine) -> LineResult<ImportRecord> {
         Ok(ItemChange { add_barcodes: barcodes(line, 1, 4)?, ..ItemChange::of(line.required(2, "item")?) }.into())
     }
 
-    pub(super) fn price(&mut self, line: &Line, sink: &mut dyn Sink) -> Parsed<Option<Record>> {
+    pub(super) fn price(&mut self, line: &FrontolLine, sink: &mut dyn FormatSink) -> LineResult<Option<ImportRecord>> {
         let from = line.text(5).map(|_| line.moment(5)).transpose()?;
         self.dated(PriceChange::Set { price: line.number(4, "price")?, from, until: None }, line, sink)
     }
 
-    pub(super) fn deleted_price(&mut self, line: &Line, sink: &mut dyn Sink) -> Parsed<Option<Record>> {
+    pub(super) fn deleted_price(
+        &mut self,
+        line: &FrontolLine,
+        sink: &mut dyn FormatSink,
+    ) -> LineResult<Option<ImportRecord>> {
         self.dated(PriceChange::Cancel { from: line.text(4).map(|_| line.moment(4)).transpose()? }, line, sink)
     }
 
-    fn dated(&mut self, change: PriceChange, line: &Line, sink: &mut dyn Sink) -> Parsed<Option<Record>> {
+    fn dated(
+        &mut self,
+        change: PriceChange,
+        line: &FrontolLine,
+        sink: &mut dyn FormatSink,
+    ) -> LineResult<Option<ImportRecord>> {
         if !line.field(3).is_empty() {
             return Err("a price for one size or colour is not supported".to_owned());
         }
@@ -133,7 +142,7 @@ impl<'a> Goods<'a> {
     }
 
     /// Whether the line's enterprise is one whose goods are taken.
-    fn is_wanted(&mut self, line: &Line, field: usize, sink: &mut dyn Sink) -> Parsed<bool> {
+    fn is_wanted(&mut self, line: &FrontolLine, field: usize, sink: &mut dyn FormatSink) -> LineResult<bool> {
         let Some(enterprise) = line.optional(field, "enterprise")?.filter(|code| *code != 0) else { return Ok(true) };
         if let Some(wanted) = self.options.goods_enterprise {
             return Ok(enterprise == wanted);
@@ -145,7 +154,7 @@ impl<'a> Goods<'a> {
         Ok(true)
     }
 
-    fn set_vat(&mut self, item: &mut ItemChange, group: u32, line: &Line, sink: &mut dyn Sink) {
+    fn set_vat(&mut self, item: &mut ItemChange, group: u32, line: &FrontolLine, sink: &mut dyn FormatSink) {
         let configured = self.options.rate_of(group);
         let in_file = self.tax_groups.get(&group).map(|rate| rate.and_then(|code| self.rates.get(&code).copied()));
         let remark;
@@ -167,7 +176,7 @@ impl<'a> Goods<'a> {
     }
 
     /// Report at its first line what may hold for every item of the file.
-    fn remark(&mut self, line: &Line, sink: &mut dyn Sink, remark: String) {
+    fn remark(&mut self, line: &FrontolLine, sink: &mut dyn FormatSink, remark: String) {
         if !self.remarks.contains(&remark) {
             self.remarks.extend((self.remarks.len() < REMARKS_MAX).then(|| remark.clone()));
             sink.oddity(line.number, remark);
@@ -176,7 +185,7 @@ impl<'a> Goods<'a> {
 }
 
 /// A pack's barcode is refused: the till would sell the whole pack at the price of one piece.
-fn barcodes(line: &Line, field: usize, factor_field: usize) -> Parsed<Vec<String>> {
+fn barcodes(line: &FrontolLine, field: usize, factor_field: usize) -> LineResult<Vec<String>> {
     match line.optional::<Decimal>(factor_field, "barcode factor")? {
         Some(factor) if !factor.is_zero() && factor != Decimal::ONE => {
             Err(format!("a barcode for {factor} units is not supported"))

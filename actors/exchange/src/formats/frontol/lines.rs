@@ -6,7 +6,7 @@ use std::str::FromStr;
 
 use chrono::{NaiveDateTime, NaiveTime};
 use encoding_rs::Encoding;
-use messages::v1::exchange::Oddity;
+use messages::v1::exchange::ImportWarning;
 use sheets::excerpt;
 
 use crate::values::{self, date};
@@ -14,9 +14,9 @@ use crate::values::{self, date};
 const LINE_BYTES_MAX: u64 = 64 << 10;
 
 /// The error is the reason why a line is skipped.
-pub(super) type Parsed<T> = Result<T, String>;
+pub(super) type LineResult<T> = Result<T, String>;
 
-pub(super) struct Lines<'a> {
+pub(super) struct LineReader<'a> {
     input: Box<dyn BufRead + 'a>,
     /// Of lines that are not valid UTF-8.
     encoding: &'static Encoding,
@@ -24,27 +24,27 @@ pub(super) struct Lines<'a> {
     previous_width: usize,
 }
 
-pub(super) struct Line {
+pub(super) struct FrontolLine {
     pub(super) number: u64,
     text: String,
     /// Where each field ends in `text`.
     ends: Vec<usize>,
 }
 
-impl<'a> Lines<'a> {
-    pub(super) fn from_start(mut file: &'a File, encoding: &'static Encoding) -> anyhow::Result<Lines<'a>> {
+impl<'a> LineReader<'a> {
+    pub(super) fn from_start(mut file: &'a File, encoding: &'static Encoding) -> anyhow::Result<LineReader<'a>> {
         file.rewind()?;
-        Ok(Lines { input: Box::new(sheets::text::stream(file)?), encoding, number: 0, previous_width: 0 })
+        Ok(LineReader { input: Box::new(sheets::text::stream(file)?), encoding, number: 0, previous_width: 0 })
     }
 
     /// A line of the file's header.
     pub(super) fn heading(&mut self) -> anyhow::Result<String> {
-        let line = self.read()?.ok_or_else(|| Oddity::new(self.number, "the file ends inside its header"))?;
+        let line = self.read()?.ok_or_else(|| ImportWarning::new(self.number, "the file ends inside its header"))?;
         Ok(line.0)
     }
 
     /// The next line that is neither empty nor a comment.
-    pub(super) fn next(&mut self) -> anyhow::Result<Option<Line>> {
+    pub(super) fn next(&mut self) -> anyhow::Result<Option<FrontolLine>> {
         while let Some((text, has_break)) = self.read()? {
             if text.is_empty() || text.starts_with("//") {
                 continue;
@@ -54,10 +54,10 @@ impl<'a> Lines<'a> {
             let looks_whole = ends.len() >= self.previous_width && (text.ends_with(';') || ends.len() > 25);
             if !has_break && !looks_whole {
                 let reason = "the file seems cut off; if it is whole, end its last line with a line break";
-                return Err(Oddity::new(self.number, reason).into());
+                return Err(ImportWarning::new(self.number, reason).into());
             }
             self.previous_width = ends.len();
-            return Ok(Some(Line { number: self.number, text, ends }));
+            return Ok(Some(FrontolLine { number: self.number, text, ends }));
         }
         Ok(None)
     }
@@ -68,7 +68,11 @@ impl<'a> Lines<'a> {
         self.number += 1;
         let length = self.input.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', &mut bytes)?;
         if length as u64 == LINE_BYTES_MAX {
-            return Err(Oddity::new(self.number, format!("the line is longer than {} KB", LINE_BYTES_MAX >> 10)).into());
+            return Err(ImportWarning::new(
+                self.number,
+                format!("the line is longer than {} KB", LINE_BYTES_MAX >> 10),
+            )
+            .into());
         }
         let text =
             String::from_utf8(bytes).unwrap_or_else(|other| self.encoding.decode(other.as_bytes()).0.into_owned());
@@ -77,7 +81,7 @@ impl<'a> Lines<'a> {
     }
 }
 
-impl Line {
+impl FrontolLine {
     /// Empty past the end of the line.
     pub(super) fn field(&self, field: usize) -> &str {
         let start = || field.checked_sub(2).map_or(0, |before| self.ends[before] + 1);
@@ -88,21 +92,21 @@ impl Line {
         Some(self.field(field).replace('¤', ";")).filter(|text| !text.is_empty())
     }
 
-    pub(super) fn required(&self, field: usize, name: &str) -> Parsed<String> {
+    pub(super) fn required(&self, field: usize, name: &str) -> LineResult<String> {
         self.text(field).ok_or_else(|| self.invalid(field, name))
     }
 
     /// With a decimal comma or point.
-    pub(super) fn number<T: FromStr>(&self, field: usize, name: &str) -> Parsed<T> {
+    pub(super) fn number<T: FromStr>(&self, field: usize, name: &str) -> LineResult<T> {
         values::number(self.field(field)).ok_or_else(|| self.invalid(field, name))
     }
 
-    pub(super) fn optional<T: FromStr>(&self, field: usize, name: &str) -> Parsed<Option<T>> {
+    pub(super) fn optional<T: FromStr>(&self, field: usize, name: &str) -> LineResult<Option<T>> {
         (!self.field(field).is_empty()).then(|| self.number(field, name)).transpose()
     }
 
     /// The date in `field`, and the time in the next one.
-    pub(super) fn moment(&self, field: usize) -> Parsed<NaiveDateTime> {
+    pub(super) fn moment(&self, field: usize) -> LineResult<NaiveDateTime> {
         let day = date(self.field(field)).ok_or_else(|| self.invalid(field, "date"))?;
         let time: NaiveTime = self.field(field + 1).parse().map_err(|_| self.invalid(field + 1, "time"))?;
         Ok(day.and_time(time))

@@ -9,17 +9,17 @@ use domain::receipt::ReceiptKind;
 use domain::receipt::off::OffBy;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
-use messages::v1::exchange::{ForeignReceipt, Record};
-use messages::v1::receipt::{Fiscal, Receipt, ReceiptLine, Tender};
+use messages::v1::exchange::{ForeignReceipt, ImportRecord};
+use messages::v1::receipt::{FiscalProof, Receipt, ReceiptLine, ReceiptTender};
 use runtime::clock::Clock;
 use sheets::excerpt;
 use uuid::Uuid;
 
 use super::Frontol;
-use super::lines::{Line, Lines, Parsed};
+use super::lines::{FrontolLine, LineReader, LineResult};
 use super::transactions::{CANCELLED, CLOSED, FISCALISED, ITEM, OPENED, PAYMENT, TAX, VOID};
 use crate::foreign;
-use crate::format::Sink;
+use crate::format::FormatSink;
 
 // Transaction types that OpenStore never writes.
 const FREE_PRICE_ITEM: u32 = 1;
@@ -33,7 +33,7 @@ const OPEN_MAX: usize = 100;
 
 /// A receipt whose closing transaction has not come yet.
 #[derive(Default)]
-struct Draft {
+struct PartialReceipt {
     /// Enterprise, workplace and document number.
     key: [String; 3],
     first_line: u64,
@@ -41,15 +41,17 @@ struct Draft {
     /// Indices of the lines that wait for their tax.
     untaxed: Vec<usize>,
     /// Signed as in the file.
-    payments: Vec<Tender>,
+    payments: Vec<ReceiptTender>,
     rounding: Money,
-    fiscal: Option<Fiscal>,
+    fiscal: Option<FiscalProof>,
     is_skipped: bool,
 }
 
-pub(super) fn read(options: &Frontol, mut lines: Lines<'_>, sink: &mut dyn Sink) -> anyhow::Result<()> {
-    let (database, _report_number) = (lines.heading()?, lines.heading()?);
-    let (mut open, mut last_other) = (Vec::<Draft>::new(), None);
+pub(super) fn read(options: &Frontol, mut lines: LineReader<'_>, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
+    let database = lines.heading()?;
+    let _report_number = lines.heading()?;
+    let mut open = Vec::<PartialReceipt>::new();
+    let mut last_other = None;
     while let Some(line) = lines.next()? {
         let Ok(kind) = line.number(4, "type") else {
             sink.oddity(line.number, format!("{}; line skipped", line.invalid(4, "transaction type")));
@@ -69,13 +71,14 @@ pub(super) fn read(options: &Frontol, mut lines: Lines<'_>, sink: &mut dyn Sink)
                 if open.len() == OPEN_MAX {
                     open.remove(0).abandon(sink);
                 }
-                open.push(Draft { key, first_line: line.number, ..Draft::default() });
+                open.push(PartialReceipt { key, first_line: line.number, ..PartialReceipt::default() });
                 open.len() - 1
             }
             // Counters and other notes may follow the closing.
             None => continue,
         };
-        let (draft, is_last) = (&mut open[index], matches!(kind, CLOSED | CANCELLED));
+        let draft = &mut open[index];
+        let is_last = matches!(kind, CLOSED | CANCELLED);
         let receipt = match (draft.is_skipped, is_last) {
             (true, _) => Ok(None),
             (false, true) => draft.close(options, &sink.clock(), &database, &line, kind == CANCELLED).map(Some),
@@ -87,7 +90,7 @@ pub(super) fn read(options: &Frontol, mut lines: Lines<'_>, sink: &mut dyn Sink)
                 if kind == CLOSED && !draft.untaxed.is_empty() {
                     sink.oddity(draft.first_line, "items without a tax transaction are booked without VAT".to_owned());
                 }
-                sink.record(draft.first_line, Record::Receipt(Box::new(receipt)))?;
+                sink.record(draft.first_line, ImportRecord::Receipt(Box::new(receipt)))?;
             }
             Err(reason) => {
                 sink.oddity(line.number, format!("{reason}; receipt {} skipped", draft.key[2]));
@@ -102,15 +105,16 @@ pub(super) fn read(options: &Frontol, mut lines: Lines<'_>, sink: &mut dyn Sink)
     Ok(())
 }
 
-impl Draft {
-    fn abandon(self, sink: &mut dyn Sink) {
-        let (number, sum) = (&self.key[2], self.lines.iter().map(|line| line.amount).sum::<Money>());
+impl PartialReceipt {
+    fn abandon(self, sink: &mut dyn FormatSink) {
+        let number = &self.key[2];
+        let sum = self.lines.iter().map(|line| line.amount).sum::<Money>();
         let reason = format!("receipt {number}, with items for {sum}, has no closing transaction (55 or 56); skipped");
         sink.oddity(self.first_line, reason);
     }
 
     /// Discounts and the other transactions only explain what the items' final sums already hold.
-    fn add(&mut self, options: &Frontol, kind: u32, line: &Line) -> Parsed<()> {
+    fn add(&mut self, options: &Frontol, kind: u32, line: &FrontolLine) -> LineResult<()> {
         match kind {
             ITEM | FREE_PRICE_ITEM => {
                 self.untaxed.push(self.lines.len());
@@ -120,18 +124,21 @@ impl Draft {
             TAX | FREE_PRICE_TAX => {
                 let code = item_code(line);
                 if let Some(place) = self.untaxed.iter().position(|index| self.lines[*index].code == code) {
-                    let (taxed, group) = (&mut self.lines[self.untaxed.remove(place)], line.number(10, "tax group")?);
+                    let taxed = &mut self.lines[self.untaxed.remove(place)];
+                    let group = line.number(10, "tax group")?;
                     taxed.vat = line.number::<Money>(12, "tax")?.abs();
                     let rate = options.rate_of(group).or(taxed.vat.is_zero().then_some(VatRate::None));
                     taxed.vat_rate =
                         rate.ok_or_else(|| format!("tax group {group} is not in the option tax_groups"))?;
                 }
             }
-            PAYMENT | EXACT_PAYMENT => self.payments.push(Tender::new(tender(options, line)?, line.number(12, "sum")?)),
+            PAYMENT | EXACT_PAYMENT => {
+                self.payments.push(ReceiptTender::new(tender(options, line)?, line.number(12, "sum")?))
+            }
             ROUNDING => self.rounding = line.number(12, "rounding")?,
             FISCALISED => {
                 let [device, sign] = [22, 25].map(|field| excerpt(line.field(field)));
-                self.fiscal = line.optional(24, "fiscal document")?.map(|number| Fiscal { device, number, sign });
+                self.fiscal = line.optional(24, "fiscal document")?.map(|number| FiscalProof { device, number, sign });
             }
             _ => {}
         }
@@ -141,7 +148,7 @@ impl Draft {
         Ok(())
     }
 
-    fn void(&mut self, void: &ReceiptLine) -> Parsed<()> {
+    fn void(&mut self, void: &ReceiptLine) -> LineResult<()> {
         let is_same = |line: &ReceiptLine| !line.voided && line.code == void.code && line.unit_price == void.unit_price;
         if let Some(index) = self.lines.iter().rposition(|line| is_same(line) && line.quantity == void.quantity) {
             self.lines[index].voided = true;
@@ -163,12 +170,13 @@ impl Draft {
         options: &Frontol,
         clock: &Clock,
         database: &str,
-        line: &Line,
+        line: &FrontolLine,
         cancelled: bool,
-    ) -> Parsed<ForeignReceipt> {
+    ) -> LineResult<ForeignReceipt> {
         let enterprise = line.text(27).unwrap_or_else(|| database.to_owned());
         let store = options.enterprises.iter().find(|(_, code)| code.to_string() == enterprise);
-        let (at, [_, workplace, number]) = (line.moment(2)?, &self.key);
+        let at = line.moment(2)?;
+        let [_, workplace, number] = &self.key;
         let name = format!("frontol/{database}/{enterprise}/{workplace}/{number}/{at}");
         // A real Frontol may put here an order's id, which receipts can share; ours are never of these versions.
         let own_uid = Uuid::parse_str(line.field(33)).ok().filter(|uid| !matches!(uid.get_version_num(), 1 | 4));
@@ -205,11 +213,11 @@ impl Draft {
     }
 }
 
-fn item_code(line: &Line) -> ItemCode {
+fn item_code(line: &FrontolLine) -> ItemCode {
     ItemCode(line.text(8).map_or_else(|| "FREE-PRICE".to_owned(), |code| excerpt(&code)))
 }
 
-fn item(line: &Line, number: u32) -> Parsed<ReceiptLine> {
+fn item(line: &FrontolLine, number: u32) -> LineResult<ReceiptLine> {
     let quantity: Quantity = line.number(11, "quantity")?;
     let regular = line.number::<Money>(12, "sum")?.abs();
     let amount = line.optional(16, "final sum")?.map_or(regular, Money::abs);
@@ -239,8 +247,9 @@ fn item(line: &Line, number: u32) -> Parsed<ReceiptLine> {
     })
 }
 
-fn tender(options: &Frontol, line: &Line) -> Parsed<TenderKind> {
-    let (code, operation) = (line.number(9, "payment code")?, line.number(10, "payment operation")?);
+fn tender(options: &Frontol, line: &FrontolLine) -> LineResult<TenderKind> {
+    let code = line.number(9, "payment code")?;
+    let operation = line.number(10, "payment operation")?;
     let matches =
         |kind: &TenderKind| options.payments.get(kind) == Some(&code) || options.payment(*kind) == (code, operation);
     match (TenderKind::ALL.iter().copied().find(matches), operation) {

@@ -14,7 +14,7 @@ use messages::v1::document::Document;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 
 use super::{Dialect, Frontol, NEW};
-use crate::batch::Batch;
+use crate::batch::ExportBatch;
 
 // Transaction types, in field 4.
 pub(super) const ITEM: u32 = 11;
@@ -44,7 +44,7 @@ const DOCUMENTS_PER_TILL: u64 = 10_000_000;
 
 /// Field 13.
 #[derive(Clone, Copy, PartialEq)]
-enum Operation {
+enum OperationCode {
     Sale = 0,
     Return = 1,
     CashIn = 4,
@@ -53,11 +53,11 @@ enum Operation {
     CloseShift = 10,
 }
 
-type Place<'a> = (&'a StoreId, TillId, u32, &'a OperatorNumber, DateTime<FixedOffset>);
+type TransactionOrigin<'a> = (&'a StoreId, TillId, u32, &'a OperatorNumber, DateTime<FixedOffset>);
 
-pub(super) fn write(options: &Frontol, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
+pub(super) fn write(options: &Frontol, batch: &ExportBatch, out: &mut dyn Write) -> anyhow::Result<()> {
     write!(out, "{NEW}\r\n1\r\n{}\r\n", batch.number)?;
-    let mut report = Report { options, out, shared: Vec::new(), number: 0, is_return: false };
+    let mut report = TransactionWriter { options, out, shared: Vec::new(), number: 0, is_return: false };
     let in_shift = |shift: u32, place: u64| SHIFT_DOCUMENTS_FROM + u64::from(shift) * DOCUMENTS_PER_SHIFT + place;
     for numbered in batch.numbered() {
         match numbered? {
@@ -65,14 +65,14 @@ pub(super) fn write(options: &Frontol, batch: &Batch, out: &mut dyn Write) -> an
             (_, Document::ReceiptCancelled(cancelled)) => report.receipt(&cancelled.receipt, CANCELLED)?,
             (_, Document::ShiftOpened(open)) => {
                 let place = (&open.store, open.till, open.shift, &open.operator, open.at);
-                report.begin(place, in_shift(open.shift, 0), Operation::OpenShift);
+                report.begin(place, in_shift(open.shift, 0), OperationCode::OpenShift);
                 report.line(SHIFT_OPENED, &[])?;
             }
             (number, Document::CashMoved(cash)) => {
                 let (operation, kind) = if cash.amount.is_negative() {
-                    (Operation::CashOut, CASH_OUT)
+                    (OperationCode::CashOut, CASH_OUT)
                 } else {
-                    (Operation::CashIn, CASH_IN)
+                    (OperationCode::CashIn, CASH_IN)
                 };
                 let place = (&cash.store, cash.till, cash.shift, &cash.operator, cash.at);
                 report.begin(place, in_shift(cash.shift, number), operation);
@@ -84,7 +84,7 @@ pub(super) fn write(options: &Frontol, batch: &Batch, out: &mut dyn Write) -> an
             (_, Document::ShiftClosed(close)) => {
                 let totals = &close.totals;
                 let place = (&close.store, close.till, totals.shift, &close.operator, close.at);
-                report.begin(place, in_shift(totals.shift, DOCUMENTS_PER_SHIFT - 1), Operation::CloseShift);
+                report.begin(place, in_shift(totals.shift, DOCUMENTS_PER_SHIFT - 1), OperationCode::CloseShift);
                 let [revenue, cash, sales] =
                     [totals.sales - totals.returns, totals.cash_expected, totals.sales].map(|sum| report.decimal(sum));
                 report.line(Z_REPORT, &[(10, &revenue), (11, &cash), (12, &sales)])?;
@@ -96,7 +96,7 @@ pub(super) fn write(options: &Frontol, batch: &Batch, out: &mut dyn Write) -> an
     Ok(())
 }
 
-struct Report<'a> {
+struct TransactionWriter<'a> {
     options: &'a Frontol,
     out: &'a mut dyn Write,
     /// The fields that all transactions of the current document have.
@@ -106,15 +106,20 @@ struct Report<'a> {
     is_return: bool,
 }
 
-impl Report<'_> {
-    fn begin(&mut self, (store, till, shift, operator, at): Place<'_>, mut document: u64, operation: Operation) {
-        self.is_return = operation == Operation::Return;
+impl TransactionWriter<'_> {
+    fn begin(
+        &mut self,
+        (store, till, shift, operator, at): TransactionOrigin<'_>,
+        mut document: u64,
+        operation: OperationCode,
+    ) {
+        self.is_return = operation == OperationCode::Return;
         self.number = u128::from(document) * NUMBERS_PER_DOCUMENT;
         if self.is_lsfusion() {
             // It reads 32-bit numbers, matches payments to lines by the document number alone, and keys cash
             // movements by their transaction numbers.
             document = u64::from(till.0) % 200 * DOCUMENTS_PER_TILL + document % DOCUMENTS_PER_TILL;
-            self.number = if self.is_return || operation == Operation::Sale { 0 } else { document.into() };
+            self.number = if self.is_return || operation == OperationCode::Sale { 0 } else { document.into() };
         } else if self.options.dialect == Dialect::OneC {
             // It ignores field 5, and loses the second of two receipts with the same number.
             document = u64::from(till.0) * DOCUMENTS_PER_TILL + document % DOCUMENTS_PER_TILL;
@@ -136,7 +141,7 @@ impl Report<'_> {
     }
 
     fn receipt(&mut self, receipt: &Receipt, end: u32) -> io::Result<()> {
-        let operation = if receipt.kind == ReceiptKind::Return { Operation::Return } else { Operation::Sale };
+        let operation = if receipt.kind == ReceiptKind::Return { OperationCode::Return } else { OperationCode::Sale };
         self.begin(
             (&receipt.store, receipt.till, receipt.shift, &receipt.operator, receipt.at),
             receipt.sequence,
@@ -145,7 +150,8 @@ impl Report<'_> {
         let sold = receipt.lines.iter().filter(|line| !line.voided);
         let quantity = self.signed(sold.map(|line| line.quantity).sum::<Quantity>());
         let [total, regular] = [receipt.total, receipt.total + receipt.discount].map(|sum| self.signed(sum));
-        let (card, uid) = (receipt.customer.as_deref().unwrap_or_default(), receipt.uid.to_string());
+        let card = receipt.customer.as_deref().unwrap_or_default();
+        let uid = receipt.uid.to_string();
         let summary = [(8, card), (11, &quantity), (12, &total), (16, &total), (20, &regular), (33, &uid)];
         self.line(OPENED, &summary)?;
         // 1C would void the first line with the same item, price and quantity, whatever its discount.
@@ -154,7 +160,8 @@ impl Report<'_> {
         if end == CLOSED {
             let change = (!receipt.change.is_zero()).then(|| (TenderKind::Cash, -receipt.change));
             for (tender, amount) in receipt.tenders.iter().map(|tender| (tender.tender, tender.amount)).chain(change) {
-                let ((code, operation), amount) = (self.options.payment(tender), self.signed(amount));
+                let (code, operation) = self.options.payment(tender);
+                let amount = self.signed(amount);
                 let tenth = if self.is_lsfusion() { amount.clone() } else { operation.to_string() };
                 self.line(PAYMENT, &[(9, &code.to_string()), (10, &tenth), (11, &amount), (12, &amount)])?;
             }
@@ -176,7 +183,8 @@ impl Report<'_> {
         }
         self.registration(ITEM, line)?;
         if !line.discount.is_zero() {
-            let (value, sum) = (self.decimal(line.discount), self.signed(line.discount));
+            let value = self.decimal(line.discount);
+            let sum = self.signed(line.discount);
             self.line(DISCOUNT, &[(10, "0"), (11, &value), (12, &sum)])?;
         }
         let group = self.options.tax_group(line.vat_rate).to_string();
@@ -209,13 +217,15 @@ impl Report<'_> {
 
     fn line(&mut self, kind: u32, own: &[(usize, &str)]) -> io::Result<()> {
         self.number += 1;
-        let (number, kind) = (self.number.to_string(), kind.to_string());
+        let number = self.number.to_string();
+        let kind = kind.to_string();
         let mut fields = [""; FIELDS];
         let shared = self.shared.iter().map(|(field, text)| (*field, text.as_str()));
         for (field, text) in shared.chain([(1, number.as_str()), (4, &kind)]).chain(own.iter().copied()) {
             fields[field - 1] = text;
         }
-        let (mut bytes, encoding) = (Vec::with_capacity(256), self.options.encoding());
+        let mut bytes = Vec::with_capacity(256);
+        let encoding = self.options.encoding();
         for text in fields {
             if text.bytes().all(|byte| byte.is_ascii_graphic() && byte != b';') {
                 bytes.extend(text.as_bytes());

@@ -7,16 +7,16 @@ use std::io::{self, Read, Write};
 
 use anyhow::ensure;
 use messages::v1::document::Document;
-use messages::v1::exchange::{Oddity, Record};
+use messages::v1::exchange::{ImportRecord, ImportWarning};
 use serde::de::{self, DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde_json::Value;
 use sheets::cell::DateOrder;
 
 use super::fields::Cells;
-use super::tables::{HEAD, Table, Type};
-use super::{Column, Mapping};
-use crate::batch::Batch;
-use crate::format::{Format, Sink};
+use super::tables::{ColumnType, ExportTable, HEAD};
+use super::{ExportColumn, Mapping};
+use crate::batch::ExportBatch;
+use crate::format::{ExchangeFormat, FormatSink};
 
 const OBJECT_BYTES_MAX: usize = 1 << 20;
 /// Of a value beside the list, which is passed over.
@@ -24,19 +24,20 @@ const SKIPPED_BYTES_MAX: usize = 64 << 20;
 /// A JSON number that is not an integer keeps this many digits before its point exactly, with three after it.
 const EXACT_DIGITS_MAX: usize = 12;
 
-pub(super) struct Json(pub(super) Mapping);
+pub(super) struct JsonFormat(pub(super) Mapping);
 
-impl Format for Json {
-    fn read(&self, input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
-        let Json(mapping) = self;
+impl ExchangeFormat for JsonFormat {
+    fn read(&self, input: File, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
+        let JsonFormat(mapping) = self;
         if mapping.replace {
-            sink.record(1, Record::ReplaceItems)?;
+            sink.record(1, ImportRecord::ReplaceItems)?;
         }
         let path = mapping.path.as_deref().unwrap_or(mapping.records.name());
         let position = Position { line: 1.into(), bytes_left: OBJECT_BYTES_MAX.into() };
-        let mut parser = serde_json::Deserializer::from_reader(Metered(sheets::text::stream(input)?, &position));
+        let mut parser = serde_json::Deserializer::from_reader(MeteredReader(sheets::text::stream(input)?, &position));
         let mut sink_error = None;
-        let (mut is_first, mut missing) = (true, mapping.import.clone());
+        let mut is_first = true;
+        let mut missing = mapping.import.clone();
         let mut take = |line, object: Value| {
             if std::mem::take(&mut is_first) {
                 let paths: Vec<_> = mapping.records.fields().into_iter().map(|field| mapping.source(field)).collect();
@@ -52,11 +53,12 @@ impl Format for Json {
             sink_error = mapping.records.read(&cells, line, sink).err();
             sink_error.is_none()
         };
-        let found = List { path, position: &position, take: &mut take }.deserialize(&mut parser);
+        let found = ListVisitor { path, position: &position, take: &mut take }.deserialize(&mut parser);
         sink_error.map_or(Ok(()), Err)?;
         let found = found.and_then(|found| parser.end().map(|()| found));
-        let found = found.map_err(|error| Oddity::new(position.line.get(), sheets::excerpt(&error.to_string())))?;
-        ensure!(found, Oddity::new(1, format!("the file has no list at \"{path}\": set the option path")));
+        let found =
+            found.map_err(|error| ImportWarning::new(position.line.get(), sheets::excerpt(&error.to_string())))?;
+        ensure!(found, ImportWarning::new(1, format!("the file has no list at \"{path}\": set the option path")));
         for (field, path) in missing.iter().filter(|_| !is_first) {
             sink.oddity(1, format!("no object has a value at \"{path}\"; {field} stays unchanged"));
         }
@@ -71,23 +73,24 @@ impl Format for Json {
         &["sales"]
     }
 
-    fn write(&self, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
-        let Json(mapping) = self;
+    fn write(&self, batch: &ExportBatch, out: &mut dyn Write) -> anyhow::Result<()> {
+        let JsonFormat(mapping) = self;
         let mut parts = Vec::new();
-        for part in [Table::Lines, Table::Payments] {
+        for part in [ExportTable::Lines, ExportTable::Payments] {
             let mut columns = mapping.columns(part)?;
             columns.retain(|column| column.index >= HEAD.len() || mapping.export.contains_key(&part));
             parts.extend((!columns.is_empty()).then_some((part, columns)));
         }
         write!(out, "{{\"batch\":\"{}\"", batch.id)?;
-        for table in [Table::Receipts, Table::Cash, Table::Shifts] {
+        for table in [ExportTable::Receipts, ExportTable::Cash, ExportTable::Shifts] {
             write!(out, ",\n\"{}\":[", table.name())?;
-            let (columns, mut separator) = (mapping.columns(table)?, "");
+            let columns = mapping.columns(table)?;
+            let mut separator = "";
             for document in batch.numbered() {
                 let document = document?;
                 let Some(row) = table.rows(&document).pop() else { continue };
                 write!(out, "{}\n{{{}", std::mem::replace(&mut separator, ","), members(&columns, &row))?;
-                for (part, columns) in parts.iter().filter(|_| table == Table::Receipts) {
+                for (part, columns) in parts.iter().filter(|_| table == ExportTable::Receipts) {
                     let objects = part.rows(&document).into_iter().map(|row| format!("{{{}}}", members(columns, &row)));
                     write!(out, ",\"{}\":[{}]", part.name(), objects.collect::<Vec<_>>().join(","))?;
                 }
@@ -98,7 +101,7 @@ impl Format for Json {
         Ok(out.write_all(b"}\n")?)
     }
 
-    fn file_name(&self, batch: &Batch) -> String {
+    fn file_name(&self, batch: &ExportBatch) -> String {
         format!("sales-{}.json", batch.label())
     }
 
@@ -108,10 +111,10 @@ impl Format for Json {
 }
 
 /// Decimals are strings, so that no reader rounds them.
-fn members(columns: &[Column<'_>], row: &[String]) -> String {
-    let member = |column: &Column<'_>| match (Value::from(column.name), row[column.index].as_str()) {
+fn members(columns: &[ExportColumn<'_>], row: &[String]) -> String {
+    let member = |column: &ExportColumn<'_>| match (Value::from(column.name), row[column.index].as_str()) {
         (name, "") => format!("{name}:null"),
-        (name, cell) if column.kind == Type::Integer => format!("{name}:{cell}"),
+        (name, cell) if column.kind == ColumnType::Integer => format!("{name}:{cell}"),
         (name, cell) => format!("{name}:{}", Value::from(cell)),
     };
     columns.iter().map(member).collect::<Vec<_>>().join(",")
@@ -143,11 +146,12 @@ struct Position {
 }
 
 /// The parser takes one byte at a time, so the position is exact.
-struct Metered<'a, R>(R, &'a Position);
+struct MeteredReader<'a, R>(R, &'a Position);
 
-impl<R: Read> Read for Metered<'_, R> {
+impl<R: Read> Read for MeteredReader<'_, R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let (count, Position { line, bytes_left }) = (self.0.read(buffer)?, self.1);
+        let count = self.0.read(buffer)?;
+        let Position { line, bytes_left } = self.1;
         bytes_left.set(bytes_left.get().checked_sub(count).ok_or_else(|| io::Error::other("the value is too large"))?);
         line.set(line.get() + buffer[..count].iter().filter(|byte| **byte == b'\n').count() as u64);
         Ok(count)
@@ -165,14 +169,14 @@ impl<'de> DeserializeSeed<'de> for &Position {
 }
 
 /// Descends along `path` to the first list, and says whether there was one.
-struct List<'a> {
+struct ListVisitor<'a> {
     path: &'a str,
     position: &'a Position,
     /// Returns false to stop.
     take: &'a mut dyn FnMut(u64, Value) -> bool,
 }
 
-impl<'de> DeserializeSeed<'de> for List<'_> {
+impl<'de> DeserializeSeed<'de> for ListVisitor<'_> {
     type Value = bool;
 
     fn deserialize<D: Deserializer<'de>>(self, from: D) -> Result<bool, D::Error> {
@@ -180,7 +184,7 @@ impl<'de> DeserializeSeed<'de> for List<'_> {
     }
 }
 
-impl<'de> Visitor<'de> for List<'_> {
+impl<'de> Visitor<'de> for ListVisitor<'_> {
     type Value = bool;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -197,10 +201,12 @@ impl<'de> Visitor<'de> for List<'_> {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut object: A) -> Result<bool, A::Error> {
-        let ((step, path), mut found) = (self.path.split_once('.').unwrap_or((self.path, "")), false);
+        let (step, path) = self.path.split_once('.').unwrap_or((self.path, ""));
+        let mut found = false;
         while let Some(key) = object.next_key::<String>()? {
             if key == step {
-                found |= object.next_value_seed(List { path, position: self.position, take: &mut *self.take })?;
+                found |=
+                    object.next_value_seed(ListVisitor { path, position: self.position, take: &mut *self.take })?;
             } else {
                 self.position.bytes_left.set(SKIPPED_BYTES_MAX);
                 object.next_value::<IgnoredAny>()?;

@@ -15,11 +15,11 @@ use messages::v1::document::{CashMoved, Document, ShiftClosed};
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use serde::{Deserialize, Serialize};
 
-use Type::{Date, Decimal, Integer, Text, Time};
+use ColumnType::{Date, Decimal, Integer, Text, Time};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub(crate) enum Table {
+pub(crate) enum ExportTable {
     Receipts,
     Lines,
     Payments,
@@ -28,7 +28,7 @@ pub(crate) enum Table {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Type {
+pub(crate) enum ColumnType {
     Text,
     Integer,
     Decimal,
@@ -38,7 +38,7 @@ pub(crate) enum Type {
 }
 
 /// Names, types and cells. An empty cell has no value.
-type Columns<Cell> = &'static [(&'static str, Type, Cell)];
+type Columns<Cell> = &'static [(&'static str, ColumnType, Cell)];
 
 /// The first columns of receipts, lines and payments.
 pub(super) const HEAD: Columns<fn(&Receipt) -> String> = &[
@@ -122,7 +122,7 @@ fn optional(value: Option<impl Display>) -> String {
     value.map(|value| value.to_string()).unwrap_or_default()
 }
 
-fn names<Cell>(columns: Columns<Cell>) -> Vec<(&'static str, Type)> {
+fn names<Cell>(columns: Columns<Cell>) -> Vec<(&'static str, ColumnType)> {
     columns.iter().map(|(name, kind, _)| (*name, *kind)).collect()
 }
 
@@ -139,15 +139,16 @@ fn payments(receipt: &Receipt) -> BTreeMap<TenderKind, Money> {
     sums
 }
 
-impl Table {
-    pub(crate) const ALL: [Table; 5] = [Table::Receipts, Table::Lines, Table::Payments, Table::Cash, Table::Shifts];
+impl ExportTable {
+    pub(crate) const ALL: [ExportTable; 5] =
+        [ExportTable::Receipts, ExportTable::Lines, ExportTable::Payments, ExportTable::Cash, ExportTable::Shifts];
 
     /// The table in which `document` is one row.
-    pub(crate) fn of(document: &Document) -> Option<Table> {
+    pub(crate) fn of(document: &Document) -> Option<ExportTable> {
         match document {
-            Document::ReceiptClosed(_) => Some(Table::Receipts),
-            Document::CashMoved(_) => Some(Table::Cash),
-            Document::ShiftClosed(_) => Some(Table::Shifts),
+            Document::ReceiptClosed(_) => Some(ExportTable::Receipts),
+            Document::CashMoved(_) => Some(ExportTable::Cash),
+            Document::ShiftClosed(_) => Some(ExportTable::Shifts),
             _ => None,
         }
     }
@@ -156,33 +157,35 @@ impl Table {
         word_of(&self)
     }
 
-    pub(crate) fn columns(self) -> Vec<(&'static str, Type)> {
+    pub(crate) fn columns(self) -> Vec<(&'static str, ColumnType)> {
         match self {
-            Table::Receipts => [names(HEAD), names(RECEIPT)].concat(),
-            Table::Lines => [names(HEAD), names(LINE)].concat(),
-            Table::Payments => [names(HEAD), names(PAYMENT)].concat(),
-            Table::Cash => names(CASH),
-            Table::Shifts => names(SHIFT),
+            ExportTable::Receipts => [names(HEAD), names(RECEIPT)].concat(),
+            ExportTable::Lines => [names(HEAD), names(LINE)].concat(),
+            ExportTable::Payments => [names(HEAD), names(PAYMENT)].concat(),
+            ExportTable::Cash => names(CASH),
+            ExportTable::Shifts => names(SHIFT),
         }
     }
 
-    /// What a document of [`crate::batch::Batch::numbered`] adds to this table.
+    /// What a document of [`crate::batch::ExportBatch::numbered`] adds to this table.
     pub(crate) fn rows(self, (number, document): &(u64, Document)) -> Vec<Vec<String>> {
         let head = |receipt: &Receipt| row(&[], HEAD, |cell| cell(receipt));
         match (self, document) {
-            (Table::Receipts, Document::ReceiptClosed(receipt)) => {
+            (ExportTable::Receipts, Document::ReceiptClosed(receipt)) => {
                 vec![row(&head(receipt), RECEIPT, |cell| cell(receipt))]
             }
-            (Table::Lines, Document::ReceiptClosed(receipt)) => {
-                let (head, sold) = (head(receipt), receipt.lines.iter().filter(|line| !line.voided));
+            (ExportTable::Lines, Document::ReceiptClosed(receipt)) => {
+                let head = head(receipt);
+                let sold = receipt.lines.iter().filter(|line| !line.voided);
                 sold.map(|line| row(&head, LINE, |cell| cell(receipt, line))).collect()
             }
-            (Table::Payments, Document::ReceiptClosed(receipt)) => {
-                let (head, paid) = (head(receipt), payments(receipt).into_iter());
+            (ExportTable::Payments, Document::ReceiptClosed(receipt)) => {
+                let head = head(receipt);
+                let paid = payments(receipt).into_iter();
                 paid.map(|(tender, amount)| row(&head, PAYMENT, |cell| cell(receipt, tender, amount))).collect()
             }
-            (Table::Cash, Document::CashMoved(cash)) => vec![row(&[], CASH, |cell| cell(cash, *number))],
-            (Table::Shifts, Document::ShiftClosed(shift)) => vec![row(&[], SHIFT, |cell| cell(shift))],
+            (ExportTable::Cash, Document::CashMoved(cash)) => vec![row(&[], CASH, |cell| cell(cash, *number))],
+            (ExportTable::Shifts, Document::ShiftClosed(shift)) => vec![row(&[], SHIFT, |cell| cell(shift))],
             _ => Vec::new(),
         }
     }

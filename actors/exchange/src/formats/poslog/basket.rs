@@ -8,21 +8,21 @@ use domain::ids::{ItemCode, ReceiptId};
 use domain::limits::{AMOUNT_MAX, LINES_MAX};
 use domain::money::{Money, Price};
 use domain::quantity::{Quantity, Unit};
-use domain::receipt::off::{self, Off, OffBy};
-use domain::receipt::{PriceVat, Proof, ReceiptKind};
+use domain::receipt::off::{self, Deduction, OffBy};
+use domain::receipt::{PaymentProof, PriceVat, ReceiptKind};
 use domain::rounding::to_money;
 use domain::tax::{LineTax, NAME_CHARS_MAX, TAXES_MAX, TaxSummary};
 use domain::tender::TenderKind;
 use domain::validation::is_plain;
 use domain::vat::VatRate;
-use messages::v1::receipt::{Receipt, ReceiptLine, Reduction, Tender, VatSum};
+use messages::v1::receipt::{QuantityReduction, Receipt, ReceiptLine, ReceiptTender, VatSum};
 use rust_decimal::Decimal;
 use sheets::excerpt;
 
 use super::{derived_id, method_code, tender_types};
 use crate::amounts::{number, number_at};
 use crate::foreign::{add_off, live, pay, shares, sum, take_off, totalled};
-use crate::format::Sink;
+use crate::format::FormatSink;
 use crate::xml::Element;
 
 /// Room for a full receipt with a discount and a tax line for each item, and its tenders.
@@ -30,11 +30,11 @@ const LINE_ITEMS_MAX: usize = 4 * LINES_MAX;
 
 /// Amounts of lines are positive; those of tenders are negative when money goes to the customer.
 #[derive(Default)]
-pub(super) struct Basket {
+pub(super) struct PoslogBasket {
     sold: Vec<ReceiptLine>,
     returned: Vec<ReceiptLine>,
-    reductions: Vec<Reduction>,
-    tenders: Vec<Tender>,
+    reductions: Vec<QuantityReduction>,
+    tenders: Vec<ReceiptTender>,
     change: Money,
     cashback: Money,
     /// Of the whole receipt.
@@ -49,10 +49,10 @@ pub(super) struct Basket {
     pub(super) ignored: Vec<(u64, String)>,
 }
 
-impl Basket {
-    pub(super) fn read(body: &Element, sink: &mut dyn Sink) -> anyhow::Result<Basket> {
+impl PoslogBasket {
+    pub(super) fn read(body: &Element, sink: &mut dyn FormatSink) -> anyhow::Result<PoslogBasket> {
         ensure!(body.all("LineItem").count() <= LINE_ITEMS_MAX, "it has more than {LINE_ITEMS_MAX} line items");
-        let mut basket = Basket::default();
+        let mut basket = PoslogBasket::default();
         let voids: Vec<_> = body.all("LineItem").filter_map(|line| line.text_of("Voids/ItemLink")).collect();
         let mut last = 0_u32;
         for line in body.all("LineItem") {
@@ -108,7 +108,7 @@ impl Basket {
         self.has_line_taxes |= item.all("Tax").any(|tax| first_text(tax, &["Amount", "Percent"]).is_some());
         self.says_tax_on_top |= item.text_of("TaxIncludedInPriceFlag") == Some("false");
         if let Some((quantity, amount)) = item.text_of("VoidedQuantity").zip(money_at(item, "VoidedAmount")?) {
-            self.reductions.push(Reduction { line, quantity: quantity.parse()?, amount });
+            self.reductions.push(QuantityReduction { line, quantity: quantity.parse()?, amount });
         }
         let line_at = |path| item.text_of(path).and_then(|number| number.parse().ok());
         let unit = self.unit_of(item);
@@ -149,7 +149,7 @@ impl Basket {
         })
     }
 
-    fn add_other(&mut self, part: &Element, sink: &mut dyn Sink) -> anyhow::Result<()> {
+    fn add_other(&mut self, part: &Element, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
         let amount = || anyhow::Ok(money_at(part, "Amount")?.unwrap_or_default().abs());
         match part.name.as_str() {
             "Discount" => self.discount += amount()?,
@@ -192,7 +192,7 @@ impl Basket {
         heading: &Receipt,
         body: &Element,
         cancelled: bool,
-        sink: &mut dyn Sink,
+        sink: &mut dyn FormatSink,
     ) -> anyhow::Result<Vec<Receipt>> {
         ensure!(cancelled || self.sold.len() + self.returned.len() > 0, "it has no Sale or Return lines");
         let mut main = Receipt { lines: std::mem::take(&mut self.sold), of: None, ..heading.clone() };
@@ -247,7 +247,7 @@ impl Basket {
             return Ok(vec![Receipt { total: grand.filter(|_| cancelled).unwrap_or(main.total), ..main }]);
         }
         sink.oddity(body.line, "goods are both sold and returned: booked as an exchange of two receipts".to_owned());
-        let exchanged = Tender::new(TenderKind::Exchange, sum(&other, |line| line.amount));
+        let exchanged = ReceiptTender::new(TenderKind::Exchange, sum(&other, |line| line.amount));
         main.tenders.insert(0, exchanged.clone());
         other.tenders.push(exchanged);
         other.uid = ReceiptId(derived_id(&format!("{}/exchanged", heading.uid)));
@@ -267,7 +267,8 @@ impl Basket {
 
     /// The only stated rate, or the whole percentage that gives the receipt's tax, or none.
     fn common_rate(&self, receipt: &Receipt) -> VatRate {
-        let (gross, tax) = (sum(receipt, |line| line.amount), sum(receipt, |line| line.vat));
+        let gross = sum(receipt, |line| line.amount);
+        let tax = sum(receipt, |line| line.vat);
         let percent = (tax.to_decimal() * Decimal::ONE_HUNDRED).checked_div((gross - tax).to_decimal());
         let nearest = percent.and_then(|percent| percent.round().to_string().parse::<VatRate>().ok());
         let fits = |rate: &VatRate| {
@@ -286,7 +287,7 @@ fn is_item(part: &Element) -> bool {
     matches!(kind, "Sale" | "Return" | "FuelSale")
 }
 
-fn discounts_of(item: &Element) -> anyhow::Result<Vec<Off>> {
+fn discounts_of(item: &Element) -> anyhow::Result<Vec<Deduction>> {
     let mut parts = Vec::new();
     for modifier in item.all("RetailPriceModifier").filter(|modifier| !is_set(modifier, "VoidFlag")) {
         let Some(amount) = modifier.child("Amount") else { continue };
@@ -297,7 +298,7 @@ fn discounts_of(item: &Element) -> anyhow::Result<Vec<Off>> {
         };
         let is_named = |by: &OffBy| modifier.attribute("MethodCode") == Some(method_code(*by));
         let by = [OffBy::Points, OffBy::Rounding].into_iter().find(is_named).unwrap_or(OffBy::Hand);
-        add_off(&mut parts, Off { by, amount });
+        add_off(&mut parts, Deduction { by, amount });
     }
     // Some tills state modifiers for one unit; this amount is always for the line.
     let stated = money_at(item, "ExtendedDiscountAmount")?.unwrap_or_default().abs();
@@ -319,7 +320,8 @@ fn named_taxes(item: &Element) -> anyhow::Result<Vec<LineTax>> {
 
 /// The sum of several taxes on the same goods, such as a state's and a city's.
 fn tax_of<'a>(taxes: impl IntoIterator<Item = &'a Element>) -> anyhow::Result<VatSum> {
-    let (mut percent, mut amount) = (None, Money::ZERO);
+    let mut percent = None;
+    let mut amount = Money::ZERO;
     for tax in taxes {
         // Tills often leave a line's tax unrounded.
         amount += to_money(number_at(tax, "Amount")?.unwrap_or_default().abs());
@@ -331,7 +333,7 @@ fn tax_of<'a>(taxes: impl IntoIterator<Item = &'a Element>) -> anyhow::Result<Va
     Ok(VatSum { rate: rate.unwrap_or(VatRate::None), amount })
 }
 
-fn tender_of(element: &Element, sink: &mut dyn Sink) -> anyhow::Result<Option<Tender>> {
+fn tender_of(element: &Element, sink: &mut dyn FormatSink) -> anyhow::Result<Option<ReceiptTender>> {
     let Some(amount) = money_at(element, "Amount")? else { return Ok(None) };
     let name = element.attribute("TenderType").unwrap_or("Cash");
     let tender =
@@ -341,10 +343,14 @@ fn tender_of(element: &Element, sink: &mut dyn Sink) -> anyhow::Result<Option<Te
         });
     let proof = element.child("Authorization").map(|proof| {
         let text = |name| proof.text_of(name).unwrap_or_default().to_owned();
-        Proof { reference: text("ReferenceNumber"), authorisation: text("AuthorizationCode"), card: text("Card") }
+        PaymentProof {
+            reference: text("ReferenceNumber"),
+            authorisation: text("AuthorizationCode"),
+            card: text("Card"),
+        }
     });
     let amount = if element.attribute("TypeCode") == Some("Refund") { -amount.abs() } else { amount };
-    Ok(Some(Tender { tender, amount, proof }))
+    Ok(Some(ReceiptTender { tender, amount, proof }))
 }
 
 /// Without its sign.

@@ -5,17 +5,17 @@ use std::fs::File;
 use anyhow::{Context, bail, ensure};
 use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime};
 use domain::ids::{ReceiptId, StoreId};
-use messages::v1::exchange::{ForeignReceipt, Oddity, Record};
-use messages::v1::receipt::{Fiscal, Receipt};
+use messages::v1::exchange::{ForeignReceipt, ImportRecord, ImportWarning};
+use messages::v1::receipt::{FiscalProof, Receipt};
 use sheets::excerpt;
 use uuid::Uuid;
 
-use super::basket::{Basket, first_text, is_set, money_at};
+use super::basket::{PoslogBasket, first_text, is_set, money_at};
 use super::{PosLog, derived_id};
-use crate::amounts::Currency;
+use crate::amounts::CurrencyCode;
 use crate::foreign;
-use crate::format::Sink;
-use crate::xml::{Element, Reader};
+use crate::format::FormatSink;
+use crate::xml::{Element, XmlReader};
 
 /// Past this many different names, further ones may be reported again.
 const IGNORED_MAX: usize = 100;
@@ -24,12 +24,12 @@ const DAYS: [&str; 2] = ["BusinessDayDate/Date", "BusinessDayDate"];
 const TIMES: [&str; 5] =
     ["EndDateTime", "ReceiptDateTime", "RetailTransaction/ReceiptDateTime", "POSLogDateTime", "BeginDateTime"];
 
-pub(super) fn log(options: &PosLog, input: File, sink: &mut dyn Sink) -> anyhow::Result<()> {
-    let mut xml = Reader::new(input)?;
+pub(super) fn log(options: &PosLog, input: File, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
+    let mut xml = XmlReader::new(input)?;
     if let Some(root) = xml.next_start()?.filter(|root| root.name != "POSLog") {
-        bail!(Oddity::new(root.line, format!("not a POSLog: the root element is <{}>", excerpt(&root.name))));
+        bail!(ImportWarning::new(root.line, format!("not a POSLog: the root element is <{}>", excerpt(&root.name))));
     }
-    let mut reading = Reading {
+    let mut reading = PoslogReader {
         sink,
         currency: options.currency.clone(),
         offset_minutes: options.utc_offset_minutes,
@@ -53,17 +53,17 @@ pub(super) fn log(options: &PosLog, input: File, sink: &mut dyn Sink) -> anyhow:
     Ok(())
 }
 
-struct Reading<'a> {
-    sink: &'a mut dyn Sink,
+struct PoslogReader<'a> {
+    sink: &'a mut dyn FormatSink,
     /// From the options, or else the first that the file names.
-    currency: Option<Currency>,
+    currency: Option<CurrencyCode>,
     offset_minutes: Option<i16>,
     /// Each is reported once, so that they do not crowd skipped receipts out of the journal.
     ignored: Vec<String>,
 }
 
-impl Reading<'_> {
-    fn receipts(&mut self, transaction: &Element, body: &Element) -> anyhow::Result<Vec<Record>> {
+impl PoslogReader<'_> {
+    fn receipts(&mut self, transaction: &Element, body: &Element) -> anyhow::Result<Vec<ImportRecord>> {
         ensure!(!is_set(transaction, "TrainingModeFlag"), "it was made in training mode");
         ensure!(transaction.all("RetailTransaction").count() <= 1, "it has more than one RetailTransaction");
         let voids = |link: &Element| matches!(link.attribute("ReasonCode"), Some("Voided" | "PostVoid"));
@@ -76,7 +76,7 @@ impl Reading<'_> {
         self.check_currency(transaction)?;
         let workstation = first_text(transaction, &["WorkstationID", "TillID"]).context("it has no WorkstationID")?;
         let heading = self.heading(transaction, body)?;
-        let mut basket = Basket::read(body, self.sink)?;
+        let mut basket = PoslogBasket::read(body, self.sink)?;
         for (line, name) in basket.ignored.drain(..) {
             if !self.ignored.contains(&name) {
                 self.sink.oddity(line, format!("{name} is ignored, here and below"));
@@ -85,7 +85,7 @@ impl Reading<'_> {
         }
         let receipts = basket.into_receipts(&heading, body, cancelled, self.sink)?;
         let foreign = |receipt| ForeignReceipt { workstation: workstation.to_owned(), cancelled, receipt };
-        Ok(receipts.into_iter().map(|receipt| Record::Receipt(Box::new(foreign(receipt)))).collect())
+        Ok(receipts.into_iter().map(|receipt| ImportRecord::Receipt(Box::new(foreign(receipt)))).collect())
     }
 
     fn check_currency(&mut self, element: &Element) -> anyhow::Result<()> {
@@ -103,7 +103,7 @@ impl Reading<'_> {
                 let code = excerpt(code.trim_start_matches("ISO:")).to_uppercase();
                 let reason = format!("amounts in {code} are booked without conversion; the option currency is not set");
                 self.sink.oddity(element.line, reason);
-                self.currency = Some(Currency(code));
+                self.currency = Some(CurrencyCode(code));
             }
         }
         element.children.iter().try_for_each(|child| self.check_currency(child))
@@ -160,13 +160,14 @@ fn id_of(element: &Element, own_id: Option<&str>) -> Option<ReceiptId> {
     if let Some(uuid) = element.text_of("TransactionID").and_then(|id| Uuid::parse_str(id).ok()) {
         return Some(ReceiptId(uuid));
     }
-    let (store, workstation) = (store_of(element)?, first_text(element, &["WorkstationID", "TillID"])?);
+    let store = store_of(element)?;
+    let workstation = first_text(element, &["WorkstationID", "TillID"])?;
     let day = date_at(element, &DAYS).or_else(|| date_at(element, &TIMES))?;
     let number = first_text(element, &["SequenceNumber", "ReceiptNumber"]).or(own_id)?;
     Some(ReceiptId(derived_id(&format!("{store}/{workstation}/{day}/{number}/{}", own_id.unwrap_or(number)))))
 }
 
-fn fiscal_of(element: &Element) -> Option<Fiscal> {
+fn fiscal_of(element: &Element) -> Option<FiscalProof> {
     let text = |name| element.attribute(name).unwrap_or_default().to_owned();
-    Some(Fiscal { device: text("Device"), number: text("Number").parse().ok()?, sign: text("Sign") })
+    Some(FiscalProof { device: text("Device"), number: text("Number").parse().ok()?, sign: text("Sign") })
 }

@@ -15,22 +15,23 @@ use domain::tax::LineTax;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use messages::v1::document::{CashKind, CashMoved, Document, ShiftClosed, ShiftOpened};
-use messages::v1::receipt::{Receipt, ReceiptLine, Tender};
+use messages::v1::receipt::{Receipt, ReceiptLine, ReceiptTender};
 use uuid::Uuid;
 
 use super::{EXTENSION, PosLog, derived_id, method_code, tender_types};
 use crate::amounts::is_vat_on_top;
-use crate::batch::Batch;
-use crate::xml::Writer;
+use crate::batch::ExportBatch;
+use crate::xml::XmlWriter;
 
 const AMOUNT_MAX: Price = Price::from_minor(9_999_999_999);
 /// Missing from the schema's list, so valid only with a prefix.
 const NEWER_CURRENCIES: &str =
     "AFN AZN BYN GHS MGA MRU MZN RON RSD SDG SLE SRD SSP STN TMT TRY VED VES XCG ZMW ZWG ZWL";
 
-pub(super) fn log(options: &PosLog, batch: &Batch, out: &mut dyn Write) -> anyhow::Result<()> {
+pub(super) fn log(options: &PosLog, batch: &ExportBatch, out: &mut dyn Write) -> anyhow::Result<()> {
     let code = |code: &str| if NEWER_CURRENCIES.contains(code) { format!("ISO:{code}") } else { code.to_owned() };
-    let mut log = Log { xml: Writer::new(), currency: options.currency.as_ref().map(|currency| code(&currency.0)) };
+    let mut log =
+        PoslogWriter { xml: XmlWriter::new(), currency: options.currency.as_ref().map(|currency| code(&currency.0)) };
     log.xml.open("POSLog").attribute("xmlns", "http://www.nrf-arts.org/IXRetail/namespace/");
     log.xml.attribute("xmlns:os", EXTENSION);
     log.xml.attribute("MajorVersion", 6).attribute("MinorVersion", 0).attribute("FixVersion", 0);
@@ -65,12 +66,12 @@ fn tax_type(name: &str, prices: PriceVat) -> &'static str {
     ["VAT", "GST", "HST", "PST"].into_iter().find(is_named).unwrap_or(usual)
 }
 
-struct Log {
-    xml: Writer,
+struct PoslogWriter {
+    xml: XmlWriter,
     currency: Option<String>,
 }
 
-impl Log {
+impl PoslogWriter {
     fn begin(&mut self, store: &StoreId, till: TillId, shift: u32) {
         self.xml.open("Transaction").attribute("os:Shift", shift);
         self.xml.open("BusinessUnit").leaf("UnitID", store).close().leaf("WorkstationID", till);
@@ -88,26 +89,26 @@ impl Log {
     }
 
     /// Opens an element that is or holds `amount`. If that may not fit, nothing standard may follow in the parent.
-    fn open_for(&mut self, name: &'static str, amount: impl Into<Price>) -> &mut Writer {
+    fn open_for(&mut self, name: &'static str, amount: impl Into<Price>) -> &mut XmlWriter {
         self.xml.open(name);
         if fits(amount) { &mut self.xml } else { self.xml.attribute("xmlns", EXTENSION) }
     }
 
     /// Fills and closes the element that was just opened.
-    fn value(&mut self, amount: impl Display) -> &mut Writer {
+    fn value(&mut self, amount: impl Display) -> &mut XmlWriter {
         if let Some(currency) = &self.currency {
             self.xml.attribute("Currency", currency);
         }
         self.xml.text(amount).close()
     }
 
-    fn amount(&mut self, name: &'static str, amount: impl Into<Price> + Copy) -> &mut Writer {
+    fn amount(&mut self, name: &'static str, amount: impl Into<Price> + Copy) -> &mut XmlWriter {
         self.open_for(name, amount);
         self.value(amount.into())
     }
 
     /// The amounts that fit, then `rest`, then the other amounts; closes their parent.
-    fn amounts<A: Into<Price> + Copy>(&mut self, amounts: &[(&'static str, A)], rest: impl FnOnce(&mut Log)) {
+    fn amounts<A: Into<Price> + Copy>(&mut self, amounts: &[(&'static str, A)], rest: impl FnOnce(&mut PoslogWriter)) {
         for &(name, amount) in amounts.iter().filter(|(_, amount)| fits(*amount)) {
             self.amount(name, amount);
         }
@@ -246,7 +247,7 @@ impl Log {
         });
     }
 
-    fn tender(&mut self, tender: &Tender, change: Money) {
+    fn tender(&mut self, tender: &ReceiptTender, change: Money) {
         self.xml.attribute("TenderType", tender_types(tender.tender)[0]);
         self.amounts(&[("Amount", tender.amount)], |log| {
             if !change.is_zero() {

@@ -8,27 +8,31 @@ use chrono::{NaiveDateTime, NaiveTime, TimeDelta};
 use domain::money::Price;
 use domain::quantity::{Quantity, Unit};
 use domain::vat::VatRate;
-use messages::v1::exchange::{CustomerChange, ItemChange, Oddity, PriceChange, Record};
-use sheets::{Decimals, cell, excerpt};
+use messages::v1::exchange::{CustomerChange, ImportRecord, ImportWarning, ItemChange, PriceChange};
+use sheets::{DecimalMark, cell, excerpt};
 
 use super::{END_OF_DAY, local_time};
-use crate::format::Sink;
-use crate::xml::{Element, Reader};
+use crate::format::FormatSink;
+use crate::xml::{Element, XmlReader};
 
 const CODE: &str = "marking-of-the-good";
 const NOTES_MAX: usize = 100;
 /// An end date further off than this stands for "no end".
 const FAR_FUTURE: TimeDelta = TimeDelta::days(366);
 
-pub(super) fn read(input: impl Read, shop: Option<u32>, sink: &mut dyn Sink) -> anyhow::Result<()> {
-    let mut reader = Reader::new(input)?;
-    let (now, shop) = (sink.now(), shop.map(|shop| shop.to_string()));
-    let mut catalogue = Catalogue { sink, now, shop, notes: BTreeSet::new() };
+pub(super) fn read(input: impl Read, shop: Option<u32>, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
+    let mut reader = XmlReader::new(input)?;
+    let now = sink.now();
+    let shop = shop.map(|shop| shop.to_string());
+    let mut catalogue = CatalogueReader { sink, now, shop, notes: BTreeSet::new() };
     while let Some(start) = reader.next_start()? {
-        let (line, name) = (start.line, excerpt(&start.name));
+        let line = start.line;
+        let name = excerpt(&start.name);
         let record = match (reader.path().len(), name.as_str()) {
             (1, "goods-catalog" | "cards-catalog") => continue,
-            (1, _) => Err(Oddity::new(line, format!("expected <goods-catalog> or <cards-catalog>, found <{name}>")))?,
+            (1, _) => {
+                Err(ImportWarning::new(line, format!("expected <goods-catalog> or <cards-catalog>, found <{name}>")))?
+            }
             (_, "good") => catalogue.good(&reader.complete(start)?),
             (_, "price-entry") => catalogue.price_alone(&reader.complete(start)?),
             (_, "bar-code") => catalogue.barcode_alone(&reader.complete(start)?),
@@ -43,28 +47,28 @@ pub(super) fn read(input: impl Read, shop: Option<u32>, sink: &mut dyn Sink) -> 
         match record {
             Ok(Some(record)) => catalogue.sink.record(line, record)?,
             Ok(None) => {}
-            Err(oddity) => catalogue.sink.oddity(oddity.line, format!("{}: <{name}> skipped", oddity.reason)),
+            Err(warning) => catalogue.sink.oddity(warning.line, format!("{}: <{name}> skipped", warning.reason)),
         }
     }
     Ok(())
 }
 
 /// An error skips the element.
-type Found<T> = Result<Option<T>, Oddity>;
+type ElementResult<T> = Result<Option<T>, ImportWarning>;
 
-struct Catalogue<'a> {
-    sink: &'a mut dyn Sink,
+struct CatalogueReader<'a> {
+    sink: &'a mut dyn FormatSink,
     now: NaiveDateTime,
     /// A catalogue has one price for an item, so it follows one shop: by default the first that the file names.
     shop: Option<String>,
     notes: BTreeSet<String>,
 }
 
-impl Catalogue<'_> {
-    fn good(&mut self, good: &Element) -> Found<Record> {
+impl CatalogueReader<'_> {
+    fn good(&mut self, good: &Element) -> ElementResult<ImportRecord> {
         let mut item = ItemChange::of(required(good, CODE)?);
         if is_set(good, "delete-from-cash")? || is_set(good, "deleted")? {
-            return Ok(self.is_for_our_shop(&[good]).then_some(Record::RemoveItem { code: item.code }));
+            return Ok(self.is_for_our_shop(&[good]).then_some(ImportRecord::RemoveItem { code: item.code }));
         }
         item.name = field(good, "name").or(field(good, "fullname")).map(str::to_owned);
         item.group = good.text_of("group/name").map(str::to_owned);
@@ -88,8 +92,8 @@ impl Catalogue<'_> {
         // Deleting the old price must not withdraw the new one beside it.
         item.dated_prices.sort_by_key(|change| matches!(change, PriceChange::Set { .. }));
         for barcode in good.all("bar-code") {
-            if let Err(oddity) = self.barcode(barcode, &mut item) {
-                self.sink.oddity(oddity.line, format!("{}: barcode skipped", oddity.reason));
+            if let Err(warning) = self.barcode(barcode, &mut item) {
+                self.sink.oddity(warning.line, format!("{}: barcode skipped", warning.reason));
             }
         }
         Ok(Some(item.into()))
@@ -112,12 +116,12 @@ impl Catalogue<'_> {
         }
     }
 
-    fn price_alone(&mut self, entry: &Element) -> Found<Record> {
+    fn price_alone(&mut self, entry: &Element) -> ElementResult<ImportRecord> {
         let Some(change) = self.price(entry, entry)? else { return Ok(None) };
         Ok(Some(ItemChange { dated_prices: vec![change], ..ItemChange::of(required(entry, CODE)?) }.into()))
     }
 
-    fn price(&mut self, entry: &Element, good: &Element) -> Found<PriceChange> {
+    fn price(&mut self, entry: &Element, good: &Element) -> ElementResult<PriceChange> {
         if let Some(number) = parsed(entry, "number", |text| text.parse::<u32>().ok())?.filter(|number| *number != 1) {
             self.note(entry.line, format!("prices number {number} are skipped: only price 1 is used"));
             return Ok(None);
@@ -131,20 +135,20 @@ impl Catalogue<'_> {
             return Ok(Some(PriceChange::Delete { from, until }));
         }
         required(entry, "price")?;
-        let price = parsed(entry, "price", |text| cell::price(text, Decimals::Point).ok())?;
+        let price = parsed(entry, "price", |text| cell::price(text, DecimalMark::Point).ok())?;
         Ok(price.map(|price| PriceChange::Set { price, from, until }))
     }
 
-    fn barcode_alone(&mut self, barcode: &Element) -> Found<Record> {
+    fn barcode_alone(&mut self, barcode: &Element) -> ElementResult<ImportRecord> {
         if field(barcode, CODE).is_none() && is_set(barcode, "deleted")? {
-            return Ok(Some(Record::RemoveBarcode { barcode: required(barcode, "code")? }));
+            return Ok(Some(ImportRecord::RemoveBarcode { barcode: required(barcode, "code")? }));
         }
         let mut item = ItemChange::of(required(barcode, CODE)?);
         self.barcode(barcode, &mut item)?;
         Ok(Some(item.into()))
     }
 
-    fn barcode(&mut self, barcode: &Element, item: &mut ItemChange) -> Result<(), Oddity> {
+    fn barcode(&mut self, barcode: &Element, item: &mut ItemChange) -> Result<(), ImportWarning> {
         let code = required(barcode, "code")?;
         if is_set(barcode, "deleted")? {
             item.remove_barcodes.push(code);
@@ -152,7 +156,10 @@ impl Catalogue<'_> {
         }
         // The till would charge one unit for the whole pack.
         if parsed(barcode, "count", |text| text.parse::<Quantity>().ok())?.is_some_and(|count| count != Quantity::ONE) {
-            return Err(Oddity::new(barcode.line, format!("{} stands for a pack, not one unit", excerpt(&code))));
+            return Err(ImportWarning::new(
+                barcode.line,
+                format!("{} stands for a pack, not one unit", excerpt(&code)),
+            ));
         }
         if let Some(price) = barcode.child("price-entry") {
             self.note(price.line, "prices of barcodes are skipped: the item's price applies".to_owned());
@@ -161,18 +168,18 @@ impl Catalogue<'_> {
         Ok(())
     }
 
-    fn discount_limit(&mut self, limit: &Element) -> Found<Record> {
+    fn discount_limit(&mut self, limit: &Element) -> ElementResult<ImportRecord> {
         let is_lifted = is_set(limit, "deleted")?;
         let is_zero = parsed(limit, "value", |text| text.parse().ok())? == Some(Price::ZERO);
         if field(limit, "subject-type") != Some("GOOD") || !(is_lifted || is_zero) {
-            return Err(Oddity::new(limit.line, "only a limit of 0 on one item is supported"));
+            return Err(ImportWarning::new(limit.line, "only a limit of 0 on one item is supported"));
         }
         let item = ItemChange { discountable: Some(is_lifted), ..ItemChange::of(required(limit, "subject-code")?) };
         let applies = self.is_for_our_shop(&[limit]) && (is_lifted || self.is_in_force(limit)?);
         Ok(applies.then(|| item.into()))
     }
 
-    fn card(&mut self, card: &Element) -> Found<Record> {
+    fn card(&mut self, card: &Element) -> ElementResult<ImportRecord> {
         let mut customer = CustomerChange { cards: vec![required(card, "number")?], ..CustomerChange::default() };
         let end = parsed(card, "expiration-date", |text| local_time(text, END_OF_DAY))?;
         customer.blocked = match is_set(card, "deleted")? || end.is_some_and(|end| end < self.now) {
@@ -189,13 +196,14 @@ impl Catalogue<'_> {
             let birthday = parsed(client, "birth-date", |text| local_time(text, NaiveTime::MIN));
             customer.birthday = self.or_ignored(birthday).map(|time| time.date());
         }
-        Ok(Some(Record::Customer(Box::new(customer))))
+        Ok(Some(ImportRecord::Customer(Box::new(customer))))
     }
 
     /// By the first of `elements` that names shops.
     fn is_for_our_shop(&mut self, elements: &[&Element]) -> bool {
         let Some(shops) = elements.iter().find_map(|element| element.text_of("shop-indices")) else { return true };
-        let (line, mut shops) = (elements[0].line, shops.split_whitespace());
+        let line = elements[0].line;
+        let mut shops = shops.split_whitespace();
         if let Some(ours) = &self.shop {
             return shops.any(|shop| shop == ours);
         }
@@ -206,7 +214,7 @@ impl Catalogue<'_> {
     }
 
     /// Discount limits are not scheduled, so one that starts or ends later is named.
-    fn is_in_force(&mut self, element: &Element) -> Result<bool, Oddity> {
+    fn is_in_force(&mut self, element: &Element) -> Result<bool, ImportWarning> {
         let begin = parsed(element, "since-date", |text| local_time(text, NaiveTime::MIN))?;
         let end = parsed(element, "till-date", |text| local_time(text, END_OF_DAY))?;
         let (is_in_force, remark) = match (begin, end) {
@@ -226,8 +234,8 @@ impl Catalogue<'_> {
         self.or_ignored(parsed(element, name, |text| text.parse().ok()))
     }
 
-    fn or_ignored<T>(&mut self, found: Found<T>) -> Option<T> {
-        found.map_err(|oddity| self.sink.oddity(oddity.line, format!("{}: ignored", oddity.reason))).ok()?
+    fn or_ignored<T>(&mut self, found: ElementResult<T>) -> Option<T> {
+        found.map_err(|warning| self.sink.oddity(warning.line, format!("{}: ignored", warning.reason))).ok()?
     }
 
     /// An oddity that is named once in a file.
@@ -251,15 +259,17 @@ fn field<'a>(element: &'a Element, name: &str) -> Option<&'a str> {
     located(element, name).map(|(_, text)| text)
 }
 
-fn required(element: &Element, name: &str) -> Result<String, Oddity> {
-    field(element, name).map(str::to_owned).ok_or_else(|| Oddity::new(element.line, format!("{name} is missing")))
+fn required(element: &Element, name: &str) -> Result<String, ImportWarning> {
+    field(element, name)
+        .map(str::to_owned)
+        .ok_or_else(|| ImportWarning::new(element.line, format!("{name} is missing")))
 }
 
-fn parsed<T>(element: &Element, name: &str, parse: impl Fn(&str) -> Option<T>) -> Found<T> {
+fn parsed<T>(element: &Element, name: &str, parse: impl Fn(&str) -> Option<T>) -> ElementResult<T> {
     let Some((line, text)) = located(element, name) else { return Ok(None) };
-    parse(text).map(Some).ok_or_else(|| Oddity::new(line, format!("invalid {name} \"{}\"", excerpt(text))))
+    parse(text).map(Some).ok_or_else(|| ImportWarning::new(line, format!("invalid {name} \"{}\"", excerpt(text))))
 }
 
-fn is_set(element: &Element, name: &str) -> Result<bool, Oddity> {
+fn is_set(element: &Element, name: &str) -> Result<bool, ImportWarning> {
     Ok(parsed(element, name, |text| cell::flag(text).ok())? == Some(true))
 }

@@ -8,68 +8,70 @@ use actix_web::web::{Data, Payload, block};
 use actix_web::{HttpRequest, HttpResponse};
 use anyhow::{Context, anyhow};
 use sheets::excerpt;
-use web::routes::{Guarded, get, post};
+use web::routes::{GuardedRoute, get, post};
 
-use super::{KIND, PURCHASES, REPORTS, Report, SetRetail, push};
-use crate::journal::State;
+use super::{KIND, PURCHASES, REPORTS, ReportNames, SetRetail, push};
+use crate::journal::ExchangeState;
 use crate::partner::{Exchange, Partner};
 use crate::serve;
-use crate::soap::wsdl::Field::{Attribute, Group, Value};
-use crate::soap::wsdl::{Field, Operation, Service};
-use crate::soap::{self, Fault};
-use crate::xml::{Element, Writer};
+use crate::soap::wsdl::SoapField::{Attribute, Group, Value};
+use crate::soap::wsdl::{SoapField, SoapOperation, SoapService};
+use crate::soap::{self, SoapFault};
+use crate::xml::{Element, XmlWriter};
 
 const PACKAGE_ID_BYTES_MAX: usize = 100;
 const STATUS_ERROR: i8 = -1;
 const STATUS_WORKING: i8 = 2;
 const STATUS_DONE: i8 = 3;
 
-pub(super) fn routes() -> Vec<Guarded> {
+pub(super) fn routes() -> Vec<GuardedRoute> {
     let both = |path| [get(path, None, |route| route.to(describe)), post(path, None, |route| route.to(call))];
     ["/SET-ERPIntegration/{service}", "/SET-ERPIntegration/SET/{service}"].into_iter().flat_map(both).collect()
 }
 
 #[derive(Clone, Copy)]
-enum Role {
+enum EndpointRole {
     Import { operation: &'static str, field: &'static str },
     Feedback,
     Export,
 }
 
-fn service(name: &str) -> Option<(Role, Service)> {
-    let import = |operation, field| Role::Import { operation, field };
+fn service(name: &str) -> Option<(EndpointRole, SoapService)> {
+    let import = |operation, field| EndpointRole::Import { operation, field };
     let (role, domain) = match name {
         "WSGoodsCatalogImport" => (import("getGoodsCatalog", "goodsCatalogXML"), "plugins.products"),
         "WSCardsCatalogImport" => (import("getCardsCatalog", "cardsCatalogXML"), "webservice.importing.plugins.cards"),
-        "FeedbackWS" => (Role::Feedback, "feedback"),
-        "FiscalInfoExport" => (Role::Export, "plugins.operday"),
+        "FeedbackWS" => (EndpointRole::Feedback, "feedback"),
+        "FiscalInfoExport" => (EndpointRole::Export, "plugins.operday"),
         _ => return None,
     };
     let namespace = format!("http://{domain}.ERPIntegration.crystals.ru/");
-    Some((role, Service { name: name.to_owned(), namespace, operations: operations(role) }))
+    Some((role, SoapService { name: name.to_owned(), namespace, operations: operations(role) }))
 }
 
-fn operations(role: Role) -> Vec<Operation> {
-    let of = |name: String, input: &[Field], output| Operation { name, input: input.to_vec(), output: vec![output] };
+fn operations(role: EndpointRole) -> Vec<SoapOperation> {
+    let of =
+        |name: String, input: &[SoapField], output| SoapOperation { name, input: input.to_vec(), output: vec![output] };
     match role {
-        Role::Import { operation, field } => {
-            let (input, output) = ([Value(field, "base64Binary"), Value("TI", "string")], Value("return", "boolean"));
+        EndpointRole::Import { operation, field } => {
+            let input = [Value(field, "base64Binary"), Value("TI", "string")];
+            let output = Value("return", "boolean");
             vec![of(operation.to_owned(), &input[..1], output), of(format!("{operation}WithTi"), &input, output)]
         }
-        Role::Feedback => {
-            const PACKAGE: &[Field] = &[
+        EndpointRole::Feedback => {
+            const PACKAGE: &[SoapField] = &[
                 Value("description", "string"),
                 Attribute("ti", "string"),
                 Attribute("status", "int"),
                 Attribute("status-message", "string"),
             ];
-            const STATUS: Field = Group("xmlGetstatus", &[Group("import", PACKAGE)]);
+            const STATUS: SoapField = Group("xmlGetstatus", &[Group("import", PACKAGE)]);
             vec![of("getPackageStatus".to_owned(), &[STATUS], STATUS)]
         }
-        Role::Export => {
+        EndpointRole::Export => {
             let file = Value("return", "base64Binary");
             let period = [Value("fromDate", "dateTime"), Value("toDate", "dateTime")];
-            let pulls = |Report { title, .. }| {
+            let pulls = |ReportNames { title, .. }| {
                 let mut params = vec![Value("dateOperDay", "date"), Value("shopNumber", "string")];
                 params.extend([Value("cashNumber", "long"), Value("shiftNumber", "long")]);
                 params.extend((title == PURCHASES.title).then_some(Value("purchaseNumber", "long")));
@@ -77,7 +79,7 @@ fn operations(role: Role) -> Vec<Operation> {
                     .map(|(by, input)| of(format!("get{title}By{by}"), input, file))
             };
             let [_, by_params, _] = pulls(PURCHASES);
-            let full = Operation { name: "getFullPurchasesByParams".to_owned(), ..by_params };
+            let full = SoapOperation { name: "getFullPurchasesByParams".to_owned(), ..by_params };
             REPORTS.into_iter().flat_map(pulls).chain([full]).collect()
         }
     }
@@ -91,7 +93,7 @@ async fn describe(request: HttpRequest, exchange: Data<Exchange>) -> actix_web::
     let service = service(name).map(|(_, service)| service).or_else(pushed).filter(|_| is_in_use);
     let connection = request.connection_info();
     let address = format!("{}://{}{}", connection.scheme(), connection.host(), request.path());
-    Ok(soap::answer(&mut service.ok_or_else(no_such_service)?.wsdl(&address)))
+    Ok(soap::response(&mut service.ok_or_else(no_such_service)?.wsdl(&address)))
 }
 
 async fn call(request: HttpRequest, payload: Payload) -> actix_web::Result<HttpResponse> {
@@ -100,56 +102,64 @@ async fn call(request: HttpRequest, payload: Payload) -> actix_web::Result<HttpR
     let mut body = partner.temp_file()?;
     serve::receive(&partner, payload, &mut body).await?;
     body.rewind()?;
-    Ok(answer(&partner, role, &service, body).await.unwrap_or_else(Fault::into_response))
+    Ok(answer(&partner, role, &service, body).await.unwrap_or_else(SoapFault::into_response))
 }
 
 fn no_such_service() -> actix_web::Error {
     ErrorNotFound("No such service.")
 }
 
-async fn answer(partner: &Partner, role: Role, service: &Service, body: File) -> Result<HttpResponse, Fault> {
-    let field = if let Role::Import { field, .. } = role { field } else { "" };
+async fn answer(
+    partner: &Partner,
+    role: EndpointRole,
+    service: &SoapService,
+    body: File,
+) -> Result<HttpResponse, SoapFault> {
+    let field = if let EndpointRole::Import { field, .. } = role { field } else { "" };
     let mut file = BufWriter::new(partner.temp_file()?);
     let (call, file) = block(move || (soap::read(body, field, &mut file), file.into_inner())).await?;
-    let (file, call) = (file?, call.map_err(Fault::Client)?);
+    let file = file?;
+    let call = call.map_err(SoapFault::Client)?;
     if !service.operations.iter().any(|operation| operation.name == call.name) {
-        return Err(Fault::Client(anyhow!("{} has no operation {}", service.name, excerpt(&call.name))));
+        return Err(SoapFault::Client(anyhow!("{} has no operation {}", service.name, excerpt(&call.name))));
     }
     let mut xml = soap::message(&service.namespace, &format!("{}Response", call.name));
     match role {
-        Role::Import { .. } => {
+        EndpointRole::Import { .. } => {
             import(partner, &call, field, file).await?;
-            Ok(soap::answer(xml.leaf("return", true)))
+            Ok(soap::response(xml.leaf("return", true)))
         }
-        Role::Feedback => feedback(partner, &call, xml).await,
-        Role::Export => export(partner, &call, xml).await,
+        EndpointRole::Feedback => feedback(partner, &call, xml).await,
+        EndpointRole::Export => export(partner, &call, xml).await,
     }
 }
 
 /// A package with an id is applied in the background: the ERP asks for its status.
-async fn import(partner: &Partner, call: &Element, field: &str, file: File) -> Result<(), Fault> {
-    call.child(field).with_context(|| format!("{field} is missing")).map_err(Fault::Client)?;
+async fn import(partner: &Partner, call: &Element, field: &str, file: File) -> Result<(), SoapFault> {
+    call.child(field).with_context(|| format!("{field} is missing")).map_err(SoapFault::Client)?;
     match call.text_of("TI").or(call.text_of("ti")) {
         Some(id) => Ok(partner.submit(&format!("{field} {id}"), package_id(Some(id))?, file).await?),
         None => match partner.import(field, None, file).await? {
-            entry if entry.state == State::Failed => Err(Fault::Client(anyhow!(entry.answer))),
+            entry if entry.state == ExchangeState::Failed => Err(SoapFault::Client(anyhow!(entry.answer))),
             _ => Ok(()),
         },
     }
 }
 
-fn package_id(id: Option<&str>) -> Result<&str, Fault> {
+fn package_id(id: Option<&str>) -> Result<&str, SoapFault> {
     let id = id.filter(|id| id.len() <= PACKAGE_ID_BYTES_MAX && !id.contains(char::is_control));
-    id.ok_or_else(|| Fault::Client(anyhow!("the package id (TI) must be text of 1 to {PACKAGE_ID_BYTES_MAX} bytes")))
+    id.ok_or_else(|| {
+        SoapFault::Client(anyhow!("the package id (TI) must be text of 1 to {PACKAGE_ID_BYTES_MAX} bytes"))
+    })
 }
 
-async fn feedback(partner: &Partner, call: &Element, mut xml: Writer) -> Result<HttpResponse, Fault> {
+async fn feedback(partner: &Partner, call: &Element, mut xml: XmlWriter) -> Result<HttpResponse, SoapFault> {
     let id = package_id(call.child("xmlGetstatus/import").and_then(|package| package.attribute("ti")))?;
     let entry = partner.import_state(id).await?;
     let status = match entry.as_ref().map(|entry| entry.state) {
-        Some(State::Waiting | State::Working) => STATUS_WORKING,
-        Some(State::Done | State::Repeated) => STATUS_DONE,
-        Some(State::Failed) | None => STATUS_ERROR,
+        Some(ExchangeState::Waiting | ExchangeState::Working) => STATUS_WORKING,
+        Some(ExchangeState::Done | ExchangeState::Repeated) => STATUS_DONE,
+        Some(ExchangeState::Failed) | None => STATUS_ERROR,
     };
     xml.open("xmlGetstatus").open("import").attribute("ti", id).attribute("status", status);
     if status == STATUS_DONE {
@@ -160,15 +170,16 @@ async fn feedback(partner: &Partner, call: &Element, mut xml: Writer) -> Result<
     for (line, reason) in entry.iter().flat_map(|entry| &entry.oddities) {
         xml.text(format!("\nline {line}: {reason}"));
     }
-    Ok(soap::answer(&mut xml))
+    Ok(soap::response(&mut xml))
 }
 
-async fn export(partner: &Partner, call: &Element, mut xml: Writer) -> Result<HttpResponse, Fault> {
+async fn export(partner: &Partner, call: &Element, mut xml: XmlWriter) -> Result<HttpResponse, SoapFault> {
     let format = partner.options::<SetRetail>().context("the partner has another format")?.clone();
     let report = REPORTS.into_iter().find(|report| call.name.contains(report.title)).context("unknown report")?;
-    let (period, filter) = format.read_call(call).map_err(Fault::Client)?;
+    let (period, filter) = format.read_call(call).map_err(SoapFault::Client)?;
     let batch = partner.period(&period, report.stream).await?;
-    let (mut plain, mut answer) = (BufWriter::new(partner.temp_file()?), partner.temp_file()?);
+    let mut plain = BufWriter::new(partner.temp_file()?);
+    let mut answer = partner.temp_file()?;
     let answer = block(move || -> anyhow::Result<File> {
         format.write_report(&batch, &filter, &mut plain)?;
         plain.rewind()?;

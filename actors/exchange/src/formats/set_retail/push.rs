@@ -4,19 +4,19 @@ use std::io;
 
 use anyhow::{Context, bail};
 
-use super::Report;
-use crate::batch::Batch;
+use super::ReportNames;
+use crate::batch::ExportBatch;
 use crate::partner::Partner;
-use crate::soap::wsdl::Field::Value;
-use crate::soap::wsdl::{Operation, Service};
+use crate::soap::wsdl::SoapField::Value;
+use crate::soap::wsdl::{SoapOperation, SoapService};
 use crate::{http, soap};
 
 /// What the ERP must offer to receive `report`.
-pub(super) fn service(Report { stream, title, .. }: Report) -> Service {
-    Service {
+pub(super) fn service(ReportNames { stream, title, .. }: ReportNames) -> SoapService {
+    SoapService {
         name: format!("Set10{title}Service"),
         namespace: format!("http://{stream}.erpi.crystals.ru"),
-        operations: vec![Operation {
+        operations: vec![SoapOperation {
             name: format!("process{title}WithTI"),
             input: vec![Value("ti", "string"), Value(stream, "base64Binary")],
             output: vec![Value("return", "boolean"), Value("errorCode", "string"), Value("errorMessage", "string")],
@@ -25,16 +25,17 @@ pub(super) fn service(Report { stream, title, .. }: Report) -> Service {
 }
 
 /// Only an explicit `true` counts as delivered: a proxy's login page also has status 200.
-pub(super) async fn deliver(partner: &Partner, url: &str, batch: &Batch) -> anyhow::Result<String> {
-    let Service { namespace, operations, .. } = service(Report::of(batch));
+pub(super) async fn deliver(partner: &Partner, url: &str, batch: &ExportBatch) -> anyhow::Result<String> {
+    let SoapService { namespace, operations, .. } = service(ReportNames::of(batch));
     let id = batch.id.to_string();
-    let (mut xml, mut body) = (soap::message(&namespace, &operations[0].name), Vec::new());
+    let mut xml = soap::message(&namespace, &operations[0].name);
+    let mut body = Vec::new();
     soap::attach(xml.leaf("ti", &id), batch.stream, partner.bytes(batch).await?.as_slice(), &mut body)?;
     body.extend(xml.finish().into_bytes());
 
     let url = if url.ends_with('/') { format!("{url}{}", batch.stream) } else { url.to_owned() };
     let headers = [("Content-Type", soap::CONTENT_TYPE), ("SOAPAction", "\"\""), ("Idempotency-Key", &id)];
-    let http::Answer { status, body } = http::post(partner, &url, &headers, body).await?;
+    let http::PartnerResponse { status, body } = http::post(partner, &url, &headers, body).await?;
     let answer = soap::read(body.as_slice(), "", &mut io::sink()).with_context(|| format!("HTTP {status}"))?;
     let returned = answer.text_of("return").unwrap_or_default();
     if (200..300).contains(&status) && (returned == "1" || returned.eq_ignore_ascii_case("true")) {

@@ -14,19 +14,24 @@ use domain::vat::VatRate;
 use messages::v1::document::{CashMoved, Document, ShiftClosed};
 use messages::v1::receipt::{Receipt, ReceiptLine};
 
-use super::selection::Filter;
-use super::{Report, SetRetail};
-use crate::batch::{Batch, Item, Sale};
-use crate::xml::Writer;
+use super::selection::DocumentFilter;
+use super::{ReportNames, SetRetail};
+use crate::batch::{BatchItem, ExportBatch, Sale};
+use crate::xml::XmlWriter;
 
 impl SetRetail {
-    pub(super) fn write_report(&self, batch: &Batch, filter: &Filter, out: &mut dyn Write) -> anyhow::Result<()> {
+    pub(super) fn write_report(
+        &self,
+        batch: &ExportBatch,
+        filter: &DocumentFilter,
+        out: &mut dyn Write,
+    ) -> anyhow::Result<()> {
         let items = || batch.items().filter(|item| item.as_ref().map_or(true, |item| filter.takes(&item.document)));
-        let count = if *filter == Filter::default() { batch.count } else { items().count() as u64 };
-        let mut xml = Writer::new();
-        xml.open(Report::of(batch).root).attribute("count", count);
+        let count = if *filter == DocumentFilter::default() { batch.count } else { items().count() as u64 };
+        let mut xml = XmlWriter::new();
+        xml.open(ReportNames::of(batch).root).attribute("count", count);
         for item in items() {
-            let Item { document, cash_number, sale } = item?;
+            let BatchItem { document, cash_number, sale } = item?;
             match document {
                 Document::ReceiptClosed(receipt) => self.purchase(xml.open("purchase"), &receipt, sale),
                 Document::ReceiptCancelled(cancelled) => {
@@ -41,12 +46,12 @@ impl SetRetail {
         Ok(out.write_all(xml.finish().as_bytes())?)
     }
 
-    fn place<'a>(&self, xml: &'a mut Writer, store: &StoreId, till: TillId, shift: u32) -> &'a mut Writer {
+    fn place<'a>(&self, xml: &'a mut XmlWriter, store: &StoreId, till: TillId, shift: u32) -> &'a mut XmlWriter {
         xml.attribute("shop", self.shop_of(store)).attribute("cash", till).attribute("shift", shift)
     }
 
     /// Fills and closes the element that was just opened.
-    fn purchase(&self, xml: &mut Writer, receipt: &Receipt, sale: Option<Sale>) {
+    fn purchase(&self, xml: &mut XmlWriter, receipt: &Receipt, sale: Option<Sale>) {
         let at = time(receipt.at);
         xml.attribute("tabNumber", &receipt.operator).attribute("operationType", receipt.kind == ReceiptKind::Sale);
         xml.attribute("operDay", format!("{}{}", receipt.business_day, receipt.at.offset()));
@@ -83,7 +88,7 @@ impl SetRetail {
         xml.close();
     }
 
-    fn payments(&self, xml: &mut Writer, receipt: &Receipt) {
+    fn payments(&self, xml: &mut XmlWriter, receipt: &Receipt) {
         let mut accounts: Vec<_> = receipt.accounts.iter().collect();
         if receipt.kind == ReceiptKind::Sale {
             accounts.retain(|account| account.kind == MovementKind::Spend);
@@ -122,14 +127,14 @@ impl SetRetail {
         self.tenders.get(&tender).map_or(usual, String::as_str)
     }
 
-    fn cash_movement(&self, xml: &mut Writer, moved: &CashMoved, number: u64) {
+    fn cash_movement(&self, xml: &mut XmlWriter, moved: &CashMoved, number: u64) {
         xml.open(if moved.amount.is_negative() { "withdrawal" } else { "introduction" });
         self.place(xml, &moved.store, moved.till, moved.shift).attribute("number", number);
         xml.attribute("tabNumber", &moved.operator).attribute("regtime", time(moved.at));
         xml.attribute("amount", moved.amount.abs()).close();
     }
 
-    fn z_report(&self, xml: &mut Writer, closed: &ShiftClosed) {
+    fn z_report(&self, xml: &mut XmlWriter, closed: &ShiftClosed) {
         let totals = &closed.totals;
         let cash = totals.tenders.iter().find(|total| total.tender == TenderKind::Cash);
         let (cash_sales, cash_returns) = cash.map_or((Money::ZERO, Money::ZERO), |cash| (cash.sales, cash.returns));
@@ -166,7 +171,7 @@ impl SetRetail {
     }
 }
 
-fn position<'a>(xml: &'a mut Writer, line: &ReceiptLine) -> &'a mut Writer {
+fn position<'a>(xml: &'a mut XmlWriter, line: &ReceiptLine) -> &'a mut XmlWriter {
     // Receipts do not keep the scanned barcode, but many ERPs use it as the item's code and look the item up by it.
     let code = line.code.0.as_str();
     let is_barcode = (7..=14).contains(&code.len()) && code.bytes().all(|byte| byte.is_ascii_digit());
@@ -185,7 +190,7 @@ fn unit_price(line: &ReceiptLine, sum: Money) -> Price {
     derived.filter(|_| line_amount(line.unit_price, line.quantity) != sum).unwrap_or(line.unit_price)
 }
 
-fn property(xml: &mut Writer, key: &str, value: Option<impl Display>) {
+fn property(xml: &mut XmlWriter, key: &str, value: Option<impl Display>) {
     if let Some(value) = value {
         xml.open("plugin-property").attribute("key", key).attribute("value", value).close();
     }

@@ -9,7 +9,7 @@ use messages::v1::document::Document;
 use sheets::excerpt;
 
 use super::{END_OF_DAY, SetRetail, local_time};
-use crate::batch::Period;
+use crate::batch::ExportPeriod;
 use crate::values;
 use crate::xml::Element;
 
@@ -19,22 +19,22 @@ const LIST_MAX: usize = 10_000;
 /// How far a document's date may be from its business day, allowing for night shifts and time zones.
 const DAY_MARGIN: Days = Days::new(2);
 
-/// Narrows a [`Period`].
+/// Narrows a [`ExportPeriod`].
 #[derive(Debug, Default, PartialEq)]
-pub(super) struct Filter {
+pub(super) struct DocumentFilter {
     shift: Option<u32>,
     receipt: Option<u64>,
-    between: Option<(Moment, Moment)>,
+    between: Option<(ZonedTime, ZonedTime)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-struct Moment {
+struct ZonedTime {
     time: NaiveDateTime,
     /// `None`: that of each store.
     zone: Option<FixedOffset>,
 }
 
-impl Filter {
+impl DocumentFilter {
     pub(super) fn takes(&self, document: &Document) -> bool {
         let (shift, receipt, at) = match document {
             Document::ReceiptClosed(receipt) => (receipt.shift, Some(receipt.sequence), receipt.at),
@@ -43,7 +43,7 @@ impl Filter {
             Document::ShiftClosed(closed) => (closed.totals.shift, None, closed.at),
             _ => return false,
         };
-        let seen_from = |moment: Moment| moment.zone.map_or(at, |zone| at.with_timezone(&zone)).naive_local();
+        let seen_from = |moment: ZonedTime| moment.zone.map_or(at, |zone| at.with_timezone(&zone)).naive_local();
         self.shift.is_none_or(|wanted| wanted == shift)
             && (self.receipt.is_none() || self.receipt == receipt)
             && self.between.is_none_or(|(from, to)| from.time <= seen_from(from) && seen_from(to) <= to.time)
@@ -51,34 +51,38 @@ impl Filter {
 }
 
 impl SetRetail {
-    pub(super) fn read_call(&self, call: &Element) -> anyhow::Result<(Period, Filter)> {
-        let moment = |name: &str, time: NaiveTime| -> anyhow::Result<Moment> {
+    pub(super) fn read_call(&self, call: &Element) -> anyhow::Result<(ExportPeriod, DocumentFilter)> {
+        let moment = |name: &str, time: NaiveTime| -> anyhow::Result<ZonedTime> {
             let text = call.text_of(name).with_context(|| format!("{name} is missing"))?;
             let time = local_time(text, time).with_context(|| format!("{name} must be a date such as 2026-03-14"))?;
-            Ok(Moment { time, zone: DateTime::parse_from_rfc3339(text).ok().map(|at| *at.offset()) })
+            Ok(ZonedTime { time, zone: DateTime::parse_from_rfc3339(text).ok().map(|at| *at.offset()) })
         };
         let (mut period, between) = if call.name.ends_with("ByPeriod") {
-            let (from, to) = (moment("fromDate", NaiveTime::MIN)?, moment("toDate", END_OF_DAY)?);
+            let from = moment("fromDate", NaiveTime::MIN)?;
+            let to = moment("toDate", END_OF_DAY)?;
             ensure!(from.time.date() <= to.time.date(), "toDate is before fromDate");
-            (Period::days(from.time.date() - DAY_MARGIN, to.time.date() + DAY_MARGIN), Some((from, to)))
+            (ExportPeriod::days(from.time.date() - DAY_MARGIN, to.time.date() + DAY_MARGIN), Some((from, to)))
         } else {
             let day = moment("dateOperDay", NaiveTime::MIN)?.time.date();
-            (Period::days(day, day), None)
+            (ExportPeriod::days(day, day), None)
         };
         period.stores.extend(call.text_of("shopNumber").map(|shop| self.store_of(shop)));
         period.tills.extend(number_in::<u32>(call, "cashNumber")?);
-        let (shift, receipt) = (number_in(call, "shiftNumber")?, number_in(call, "purchaseNumber")?);
-        Ok((period, Filter { shift, receipt, between }))
+        let shift = number_in(call, "shiftNumber")?;
+        let receipt = number_in(call, "purchaseNumber")?;
+        Ok((period, DocumentFilter { shift, receipt, between }))
     }
 
     /// `None` while the file is empty: the ERP has only just created it.
-    pub(super) fn read_request(&self, file: impl Read) -> anyhow::Result<Option<Period>> {
+    pub(super) fn read_request(&self, file: impl Read) -> anyhow::Result<Option<ExportPeriod>> {
         let text = std::io::read_to_string(file.take(REQUEST_BYTES_MAX))?;
         ensure!((text.len() as u64) < REQUEST_BYTES_MAX, "the request is larger than {} KB", REQUEST_BYTES_MAX >> 10);
         if text.is_empty() {
             return Ok(None);
         }
-        let (mut days, mut stores, mut tills) = (None, Vec::new(), Vec::new());
+        let mut days = None;
+        let mut stores = Vec::new();
+        let mut tills = Vec::new();
         for line in text.trim_start_matches('\u{feff}').lines() {
             let (key, value) = line.split_once(':').unwrap_or((line, ""));
             match key.trim() {
@@ -95,7 +99,7 @@ impl SetRetail {
             }
         }
         let (from, to) = days.context("the request needs a line such as \"dateRange: 01.03.2026-14.03.2026\"")?;
-        Ok(Some(Period { from, to, stores, tills }))
+        Ok(Some(ExportPeriod { from, to, stores, tills }))
     }
 }
 

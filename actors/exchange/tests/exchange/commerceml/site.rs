@@ -2,7 +2,7 @@
 
 use std::io::{Cursor, Write};
 
-use messages::v1::exchange::Record;
+use messages::v1::exchange::ImportRecord;
 use reqwest::{Client, Method, RequestBuilder};
 use serde_json::json;
 use zip::ZipWriter;
@@ -61,7 +61,7 @@ impl Session {
     }
 
     fn prices(&self) -> Vec<String> {
-        let price = |record| if let Record::Item(item) = record { Some(item.price?.to_string()) } else { None };
+        let price = |record| if let ImportRecord::Item(item) = record { Some(item.price?.to_string()) } else { None };
         self.office.imported().into_iter().filter_map(price).collect()
     }
 }

@@ -3,7 +3,7 @@
 use domain::quantity::Unit;
 use domain::vat::VatRate;
 use encoding_rs::WINDOWS_1251;
-use messages::v1::exchange::{CustomerChange, ItemChange, PriceChange, Record};
+use messages::v1::exchange::{CustomerChange, ImportRecord, ItemChange, PriceChange};
 use serde_json::json;
 
 use super::assert_oddities;
@@ -48,7 +48,10 @@ fn goods_find_groups_and_taxes_further_down_in_any_encoding() {
     let utf16 = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
     for bytes in [WINDOWS_1251.encode(&text).0.into_owned(), text.into_bytes(), marked.into_bytes(), utf16] {
         let found = office::read("frontol", json!({}), &bytes).expect("read");
-        assert_eq!(found.records, [Record::Group { id: "9".into(), name: "Молочное".into() }, cheese.clone().into()]);
+        assert_eq!(
+            found.records,
+            [ImportRecord::Group { id: "9".into(), name: "Молочное".into() }, cheese.clone().into()]
+        );
         assert_oddities(&found.oddities, &[]);
     }
 }
@@ -65,15 +68,15 @@ fn what_is_doubtful_is_skipped_and_named_but_removes_nothing() {
         "$$$DELETEBARCODESBYWARECODE\r\n3\r\n4;444\r\n$$$DELETEWARESBYWARECODE\r\n5",
     ]);
     let expected = [
-        Record::ReplaceItems,
-        Record::ReplaceBarcodes,
+        ImportRecord::ReplaceItems,
+        ImportRecord::ReplaceBarcodes,
         ItemChange { add_barcodes: vec!["111".into()], ..ItemChange::of("1") }.into(),
         ItemChange::of("2").into(),
         ItemChange::of("3").into(),
         ItemChange::of("4").into(),
         ItemChange { barcodes: Some(Vec::new()), ..ItemChange::of("3") }.into(),
         ItemChange { remove_barcodes: vec!["444".into()], ..ItemChange::of("4") }.into(),
-        Record::RemoveItem { code: "5".into() },
+        ImportRecord::RemoveItem { code: "5".into() },
     ];
     assert_eq!(found.records, expected);
     assert_oddities(&found.oddities, &[(5, "1.200,50"), (6, "6 units"), (7, "tax group 77"), (9, "ADDMENUS")]);
@@ -85,10 +88,11 @@ fn prices_come_and_are_cancelled_with_their_start() {
         "$$$DELETEALLPRICES\r\n$$$ADDPRICES\r\n1;;;5;02.01.2999;8:00:00\r\n1;;;6;soon",
         "$$$DELETEPRICESBYWARE\r\n1;;;02.01.2999;08:00\r\n1",
     ]);
-    let (price, from) = ("5".parse().unwrap(), "2999-01-02T08:00:00".parse().ok());
+    let price = "5".parse().unwrap();
+    let from = "2999-01-02T08:00:00".parse().ok();
     let dated = |change| ItemChange { dated_prices: vec![change], ..ItemChange::of("1") }.into();
     let expected = [
-        Record::CancelFuturePrices,
+        ImportRecord::CancelFuturePrices,
         dated(PriceChange::Set { price, from, until: None }),
         dated(PriceChange::Cancel { from }),
         dated(PriceChange::Cancel { from: None }),
@@ -107,8 +111,8 @@ fn what_a_spreadsheet_has_spoiled_is_not_read() {
 #[test]
 fn options_pick_the_enterprise_and_name_the_tax_groups() {
     let [ours, other] = ["1", "2"].map(|code| goods(&[(1, "A"), (5, code), (23, "1"), (43, code)]));
-    let (lines, options) =
-        (["$$$ADDQUANTITY", &ours, &other], json!({"goods_enterprise": 1, "tax_groups": {"1": "none"}}));
+    let lines = ["$$$ADDQUANTITY", &ours, &other];
+    let options = json!({"goods_enterprise": 1, "tax_groups": {"1": "none"}});
     let found = office::read("frontol", options, file(&lines).as_bytes()).expect("read");
     assert_eq!(
         found.records,
@@ -135,7 +139,7 @@ fn clients_are_joined_with_their_cards() {
         blocked: Some(false),
         ..Default::default()
     };
-    assert_eq!(found.records, [blocked, anna].map(|customer| Record::Customer(Box::new(customer))));
+    assert_eq!(found.records, [blocked, anna].map(|customer| ImportRecord::Customer(Box::new(customer))));
     assert_oddities(&found.oddities, &[(9, "neither a card nor a phone"), (13, "link skipped")]);
 }
 
@@ -143,7 +147,8 @@ fn clients_are_joined_with_their_cards() {
 fn a_file_cut_inside_a_line_is_refused() {
     let last = goods(&[(1, "2"), (3, "Tea"), (5, "129")]);
     let text = file(&["$$$ADDQUANTITY", &goods(&[(1, "1")]), &last]);
-    let (text, read) = (text.trim_end(), |text: &str| office::read("frontol", json!({}), text.as_bytes()));
+    let text = text.trim_end();
+    let read = |text: &str| office::read("frontol", json!({}), text.as_bytes());
     assert_eq!(read(text).expect("only the line break is missing").records.len(), 2);
     for lost in 1..last.len() {
         assert!(read(&text[..text.len() - lost]).is_err_and(|error| error.to_string().contains("cut off")), "{lost}");

@@ -46,7 +46,8 @@ pub(super) async fn record(database: &Database, documents: &[Document]) -> Resul
 
 fn row_of(document: &Document) -> (&'static str, Vec<Value>) {
     let receipt = |it: &Receipt, kind: &str| {
-        let (sequence, at_ms) = (it.sequence.cast_signed(), it.at.timestamp_millis());
+        let sequence = it.sequence.cast_signed();
+        let at_ms = it.at.timestamp_millis();
         (RECEIPT, row![it, it.shift, it.uid.0, sequence, it.business_day, kind, at_ms, to_body(it)])
     };
     match document {
@@ -54,12 +55,16 @@ fn row_of(document: &Document) -> (&'static str, Vec<Value>) {
         Document::ReceiptCancelled(it) => receipt(&it.receipt, "cancelled"),
         Document::ReceiptParked(it) => receipt(&it.receipt, "parked"),
         Document::ShiftOpened(it) => {
-            let (at_ms, offset_s) = (it.at.timestamp_millis(), i64::from(it.at.offset().local_minus_utc()));
+            let at_ms = it.at.timestamp_millis();
+            let offset_s = i64::from(it.at.offset().local_minus_utc());
             (OPENING, row![it, it.shift, it.business_day, at_ms, offset_s, &*it.operator.0, it.float.minor()])
         }
         Document::CashMoved(it) => {
-            let (at_ms, offset_s) = (it.at.timestamp_millis(), i64::from(it.at.offset().local_minus_utc()));
-            let (id, amount, kind) = (Uuid::now_v7(), it.amount.minor(), word_of(&it.kind));
+            let at_ms = it.at.timestamp_millis();
+            let offset_s = i64::from(it.at.offset().local_minus_utc());
+            let id = Uuid::now_v7();
+            let amount = it.amount.minor();
+            let kind = word_of(&it.kind);
             (CASH, row![it, it.shift, id, at_ms, offset_s, &*it.operator.0, amount, &*it.reason, kind])
         }
         Document::ShiftClosed(it) => (CLOSING, row![it, it.totals.shift, it.at.timestamp_millis(), to_body(it)]),

@@ -46,7 +46,8 @@ impl Erp {
     async fn call(&self, service: &str, operation: &str, fields: &str) -> Node {
         let request = reqwest::Client::new().post(format!("{}/{service}", self.url)).basic_auth("erp", Some(PASSWORD));
         let response = request.body(envelope(operation, fields)).send().await.expect("an answer");
-        let (status, answer) = (response.status(), message_of(&response.bytes().await.expect("a body")));
+        let status = response.status();
+        let answer = message_of(&response.bytes().await.expect("a body"));
         assert_eq!(status, if answer.name == "Fault" { 500 } else { 200 });
         answer
     }
@@ -73,7 +74,8 @@ fn goods(file: &str) -> String {
 #[actix::test]
 async fn a_package_is_applied_once_and_has_a_status() {
     let erp = Erp::new().await;
-    let (newer, truncated) = (ONE_PRICE.replace("1.50", "2.50"), &ONE_PRICE[..ONE_PRICE.len() - 1]);
+    let newer = ONE_PRICE.replace("1.50", "2.50");
+    let truncated = &ONE_PRICE[..ONE_PRICE.len() - 1];
     for (id, file, status) in [("1", ONE_PRICE, "3"), ("2", &newer, "3"), ("1", ONE_PRICE, "3"), ("3", truncated, "-1")]
     {
         let answer = erp.call(GOODS, "getGoodsCatalogWithTi", &format!("{}<TI>{id}</TI>", goods(file))).await;
@@ -113,7 +115,8 @@ async fn only_a_listed_address_may_call_without_a_password() {
         ("127.0.0.1", ("Origin", "null"), 401),
     ] {
         let office = Office::new(json!({ "format": FORMAT, "allow_from": [listed] })).await;
-        let (client, url) = (reqwest::Client::new(), office.serve());
+        let client = reqwest::Client::new();
+        let url = office.serve();
         let call = client.post(format!("{url}/SET-ERPIntegration/{GOODS}")).header(header, value);
         let answer = call.body(envelope("getGoodsCatalog", &goods(ONE_PRICE))).send().await.expect("an answer");
         assert_eq!((answer.status().as_u16(), office.imported().len()), (status, usize::from(status == 200)));
@@ -195,7 +198,8 @@ fn a_list_of_addresses_that_could_be_misread_is_refused() {
         (json!({ "a": { "format": FORMAT, "allow_from": ["::1"], "user": "a", "password": "b" } }), "not both"),
         (json!({ "a": { "format": FORMAT, "allow_from": ["192.0.2.0/24"] } }), "IP address"),
     ] {
-        let error = serde_json::from_value::<exchange::settings::Settings>(partners).map(drop).expect_err(reason);
+        let error =
+            serde_json::from_value::<exchange::settings::ExchangeSettings>(partners).map(drop).expect_err(reason);
         assert!(error.to_string().contains(reason), "{error}");
     }
 }

@@ -2,7 +2,7 @@
 
 use domain::quantity::Unit;
 use domain::vat::VatRate;
-use messages::v1::exchange::{CustomerChange, ItemChange, PriceChange, Record};
+use messages::v1::exchange::{CustomerChange, ImportRecord, ItemChange, PriceChange};
 use serde_json::{Value, json};
 
 use super::FORMAT;
@@ -11,7 +11,7 @@ use crate::office;
 pub(super) const ONE_PRICE: &str = "<goods-catalog><price-entry marking-of-the-good='A' price='1.50'/></goods-catalog>";
 
 /// The records, and the oddities as "line: reason".
-fn read(options: Value, file: &str) -> (Vec<Record>, Vec<String>) {
+fn read(options: Value, file: &str) -> (Vec<ImportRecord>, Vec<String>) {
     let found = office::read(FORMAT, options, file.as_bytes()).expect("a complete file");
     (found.records, found.oddities.iter().map(|(line, reason)| format!("{line}: {reason}")).collect())
 }
@@ -20,7 +20,7 @@ fn set(price: &str, from: &str, until: &str) -> PriceChange {
     PriceChange::Set { price: price.parse().expect("a price"), from: from.parse().ok(), until: until.parse().ok() }
 }
 
-fn priced(code: &str, price: &str) -> Record {
+fn priced(code: &str, price: &str) -> ImportRecord {
     ItemChange { dated_prices: vec![set(price, "", "")], ..ItemChange::of(code) }.into()
 }
 
@@ -57,7 +57,7 @@ fn goods_come_whole_or_in_parts() {
         cheese.into(),
         ItemChange { add_barcodes: vec!["4600000000022".into()], ..ItemChange::of("B") }.into(),
         ItemChange { discountable: Some(false), ..ItemChange::of("B") }.into(),
-        Record::RemoveItem { code: "C".into() },
+        ImportRecord::RemoveItem { code: "C".into() },
         ItemChange { dated_prices: vec![PriceChange::Delete { from: None, until: None }], ..ItemChange::of("D") }
             .into(),
     ];
@@ -134,10 +134,11 @@ fn cards_bring_their_holders_but_no_points() {
         <internal-card number="04" status="ACTIVE" expiration-date="2020-01-01"/>
     </cards-catalog>"#;
     let card = |number: &str| CustomerChange { cards: vec![number.into()], blocked: Some(true), ..Default::default() };
-    let (name, birthday) = (Some("Іваненко Ольга".into()), "1990-02-28".parse().ok());
+    let name = Some("Іваненко Ольга".into());
+    let birthday = "1990-02-28".parse().ok();
     let cards =
         [CustomerChange { name, birthday, blocked: Some(false), ..card("01") }, card("02"), card("03"), card("04")];
     let (records, oddities) = read(json!({}), file);
-    assert_eq!(records, cards.map(|card| Record::Customer(Box::new(card))));
+    assert_eq!(records, cards.map(|card| ImportRecord::Customer(Box::new(card))));
     assert_eq!(oddities, ["2: amounts of cards are ignored: they are past purchases, not points"]);
 }

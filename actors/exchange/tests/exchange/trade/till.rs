@@ -4,13 +4,13 @@ use chrono::{DateTime, FixedOffset, TimeDelta};
 use domain::ids::{OperatorNumber, ReceiptId, StoreId, TillId};
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::receipt::account::{AccountAsked, Burn, BurnPart, Movement, MovementKind, operation_of};
+use domain::receipt::account::{AccountAsked, AccountMovement, BurnPart, MovementKind, Redemption, operation_of};
 use domain::receipt::{
-    Asked, AskedFor, Discount, DiscountBy, Input, Line, NewLine, Opening, PriceVat, Proof, Receipt, ReceiptKind, State,
-    Tender, VatRounding,
+    Discount, DiscountBy, Line, NewLine, OpenReceipt, PaymentProof, PendingPayment, PendingPaymentKind, PriceVat,
+    ReceiptInput, ReceiptKind, ReceiptOpening, ReceiptState, Tender, VatRounding,
 };
 use domain::returns::SoldLine;
-use domain::rounding::{CashRounding, Direction};
+use domain::rounding::{CashRounding, RoundingDirection};
 use domain::shift::Shift;
 use domain::tender::{TenderKind, Wallet};
 use domain::vat::VatRate;
@@ -31,17 +31,19 @@ pub(super) struct Till {
     now: DateTime<FixedOffset>,
     shift: Shift,
     /// The open receipt, or the last one.
-    receipt: Option<Receipt>,
+    receipt: Option<OpenReceipt>,
     documents: Vec<Document>,
 }
 
 impl Till {
     /// With its first shift open.
-    pub(super) fn new(store: &str, number: u32, price_vat: PriceVat, direction: Direction) -> Till {
-        let (store, till) = (StoreId::new(store).expect("a store"), TillId(number));
+    pub(super) fn new(store: &str, number: u32, price_vat: PriceVat, direction: RoundingDirection) -> Till {
+        let store = StoreId::new(store).expect("a store");
+        let till = TillId(number);
         let zone = if price_vat == PriceVat::Added { "-05:00" } else { "+03:00" };
         let at = format!("{DAY}T09:0{number}:00{zone}").parse().expect("a time");
-        let (operator, float) = (OperatorNumber(format!("10{number}")), Money::from_minor(100_000));
+        let operator = OperatorNumber(format!("10{number}"));
+        let float = Money::from_minor(100_000);
         let shift = Shift::open(1, at, DAY, operator.clone(), float).expect("a shift");
         let opened = ShiftOpened { store: store.clone(), till, shift: 1, business_day: DAY, at, operator, float };
         let rounding = CashRounding { to: Money::from_minor(50), direction };
@@ -51,7 +53,7 @@ impl Till {
 
     pub(super) fn open(&mut self, kind: ReceiptKind, of: Option<ReceiptId>, lines: Vec<NewLine>) -> &mut Till {
         let at = self.later();
-        self.receipt = Some(Receipt::new(Opening {
+        self.receipt = Some(OpenReceipt::new(ReceiptOpening {
             uid: ReceiptId(self.id(0)),
             sequence: self.receipt.as_ref().map_or(1, |last| last.opening().sequence + 1),
             shift: self.shift.number,
@@ -66,7 +68,7 @@ impl Till {
             recalled: None,
             price_version: 0,
         }));
-        self.input(Input::Add(lines))
+        self.input(ReceiptInput::Add(lines))
     }
 
     pub(super) fn sell(&mut self, lines: Vec<NewLine>) -> &mut Till {
@@ -91,7 +93,8 @@ impl Till {
                 mark,
                 ..
             } = sale.lines[number - 1].clone();
-            let (price, returned) = (unit_price, Quantity::ZERO);
+            let price = unit_price;
+            let returned = Quantity::ZERO;
             let sold = SoldLine {
                 line,
                 code,
@@ -113,7 +116,7 @@ impl Till {
         self.open(ReceiptKind::Return, Some(sale.uid), parts.iter().map(part).collect())
     }
 
-    pub(super) fn input(&mut self, input: Input) -> &mut Till {
+    pub(super) fn input(&mut self, input: ReceiptInput) -> &mut Till {
         let receipt = self.receipt.as_mut().expect("an open receipt");
         let events = receipt.decide(&input).unwrap_or_else(|refusal| panic!("{input:?}: {refusal}"));
         events.iter().for_each(|event| receipt.apply(event));
@@ -122,10 +125,10 @@ impl Till {
 
     /// Takes so many minor units off the first lines.
     pub(super) fn burn_points(&mut self, parts: &[i64]) -> &mut Till {
-        self.input(Input::Customer { number: CUSTOMER_CARD.to_owned() });
+        self.input(ReceiptInput::Customer { number: CUSTOMER_CARD.to_owned() });
         let taken = self.spend(Wallet::Points, CUSTOMER_CARD, Money::from_minor(parts.iter().sum()));
         let parts = (1..).zip(parts).map(|(line, minor)| BurnPart { line, amount: Money::from_minor(*minor) });
-        self.input(Input::Burn(Box::new(Burn { taken, parts: parts.collect() })))
+        self.input(ReceiptInput::Burn(Box::new(Redemption { taken, parts: parts.collect() })))
     }
 
     pub(super) fn tender(&mut self, kind: TenderKind, amount: Money) -> &mut Till {
@@ -134,12 +137,17 @@ impl Till {
             tender.account = Some(Box::new(self.spend(Wallet::Gift, GIFT_CARD, amount)));
         }
         if kind.is_electronic() {
-            self.input(Input::AskTerminal(Asked { kind, amount, for_what: AskedFor::Payment, mark: String::new() }));
+            self.input(ReceiptInput::AskTerminal(PendingPayment {
+                kind,
+                amount,
+                for_what: PendingPaymentKind::Payment,
+                mark: String::new(),
+            }));
             let card = if kind == TenderKind::Card { "************4242" } else { "" }.to_owned();
             let reference = self.now.timestamp().to_string();
-            tender.proof = Some(Proof { reference, authorisation: "A1B2C3".to_owned(), card });
+            tender.proof = Some(PaymentProof { reference, authorisation: "A1B2C3".to_owned(), card });
         }
-        self.input(Input::Tender { tender, rounding: Some(self.rounding) })
+        self.input(ReceiptInput::Tender { tender, rounding: Some(self.rounding) })
     }
 
     /// Pays the rest exactly, and closes the receipt.
@@ -156,23 +164,28 @@ impl Till {
     }
 
     pub(super) fn cancel(&mut self) {
-        self.input(Input::Cancel { at: self.now });
+        self.input(ReceiptInput::Cancel { at: self.now });
         let receipt = self.document();
         self.shift.count_cancelled(receipt.total);
         self.documents.push(Document::ReceiptCancelled(Box::new(ReceiptCancelled { receipt })));
     }
 
     pub(super) fn move_cash(&mut self, kind: CashKind, minor: i64, reason: &str) {
-        let (at, amount, reason) = (self.later(), Money::from_minor(minor), reason.to_owned());
+        let at = self.later();
+        let amount = Money::from_minor(minor);
+        let reason = reason.to_owned();
         self.shift.decide_cash(amount).expect("enough cash");
         self.shift.move_cash(amount);
-        let (store, till, shift) = (self.store.clone(), self.till, self.shift.number);
+        let store = self.store.clone();
+        let till = self.till;
+        let shift = self.shift.number;
         let operator = self.shift.operator.clone();
         self.documents.push(Document::CashMoved(CashMoved { store, till, shift, at, operator, amount, reason, kind }));
     }
 
     pub(super) fn close_shift(mut self) -> Vec<Document> {
-        let (at, shift) = (self.later(), self.shift);
+        let at = self.later();
+        let shift = self.shift;
         let tenders = shift.tenders.iter();
         let tenders = tenders.map(|(&tender, sums)| TenderTotal { tender, sales: sums.sales, returns: sums.returns });
         let vat = shift.rates.iter().map(|(&rate, taxed)| VatTotal {
@@ -221,7 +234,7 @@ impl Till {
         self.documents
     }
 
-    fn receipt(&self) -> &Receipt {
+    fn receipt(&self) -> &OpenReceipt {
         self.receipt.as_ref().expect("an open receipt")
     }
 
@@ -237,26 +250,31 @@ impl Till {
         uuid::Builder::from_unix_timestamp_millis(self.now.timestamp_millis().unsigned_abs(), random).into_uuid()
     }
 
-    fn movement(&self, kind: MovementKind, wallet: Wallet, number: &str, amount: Money) -> Movement {
-        let (operation, number, lots) = (operation_of(self.id(1)), number.to_owned(), Vec::new());
-        let (of, left) = (None, None);
-        Movement { operation, kind, owner: 0, number, wallet, asset: 1, amount, lots, of, online: true, left }
+    fn movement(&self, kind: MovementKind, wallet: Wallet, number: &str, amount: Money) -> AccountMovement {
+        let operation = operation_of(self.id(1));
+        let number = number.to_owned();
+        let lots = Vec::new();
+        let of = None;
+        let left = None;
+        AccountMovement { operation, kind, owner: 0, number, wallet, asset: 1, amount, lots, of, online: true, left }
     }
 
-    fn spend(&mut self, wallet: Wallet, number: &str, amount: Money) -> Movement {
+    fn spend(&mut self, wallet: Wallet, number: &str, amount: Money) -> AccountMovement {
         let taken = self.movement(MovementKind::Spend, wallet, number, amount);
-        let Movement { operation, asset, number, .. } = taken.clone();
-        self.input(Input::AskAccount(AccountAsked { operation, wallet, asset, number, amount, up_to: false }));
+        let AccountMovement { operation, asset, number, .. } = taken.clone();
+        self.input(ReceiptInput::AskAccount(AccountAsked { operation, wallet, asset, number, amount, up_to: false }));
         taken
     }
 
     fn close(&mut self) -> v1::Receipt {
         let paid = self.receipt().clone();
-        assert_eq!(*paid.state(), State::Paid);
+        assert_eq!(*paid.state(), ReceiptState::Paid);
         self.shift.count_receipt(&paid);
         let mut receipt = self.document();
-        let (device, number) = (format!("99990789{:08}", self.shift.opened_at.timestamp() % 86_400), receipt.sequence);
-        receipt.fiscal = Some(v1::Fiscal { device, number: number as u32 + 1, sign: self.now.timestamp().to_string() });
+        let device = format!("99990789{:08}", self.shift.opened_at.timestamp() % 86_400);
+        let number = receipt.sequence;
+        receipt.fiscal =
+            Some(v1::FiscalProof { device, number: number as u32 + 1, sign: self.now.timestamp().to_string() });
         let loads = paid.live_lines().filter(|line| line.traits.load.is_some());
         let loads = loads.map(|line| self.movement(MovementKind::Load, Wallet::Gift, GIFT_CARD, line.amount));
         receipt.accounts = paid.movements().into_iter().chain(loads).map(operation).collect();
@@ -266,8 +284,10 @@ impl Till {
     }
 
     fn document(&self) -> v1::Receipt {
-        let (receipt, opening) = (self.receipt(), self.receipt().opening());
-        let tender = |paid: &Tender| v1::Tender { tender: paid.kind, amount: paid.amount, proof: paid.proof.clone() };
+        let receipt = self.receipt();
+        let opening = self.receipt().opening();
+        let tender =
+            |paid: &Tender| v1::ReceiptTender { tender: paid.kind, amount: paid.amount, proof: paid.proof.clone() };
         let reductions = receipt.reductions().iter();
         v1::Receipt {
             uid: opening.uid,
@@ -294,7 +314,7 @@ impl Till {
             customer: receipt.customer().map(str::to_owned),
             discounts: receipt.discounts().iter().map(discount).collect(),
             reductions: reductions
-                .map(|(&line, &(quantity, amount))| v1::Reduction { line, quantity, amount })
+                .map(|(&line, &(quantity, amount))| v1::QuantityReduction { line, quantity, amount })
                 .collect(),
             approvals: Vec::new(),
             recalled: None,
@@ -340,7 +360,7 @@ fn discount(discount: &Discount) -> v1::ManualDiscount {
     v1::ManualDiscount { line: discount.line, percent, amount, reason: discount.reason.clone() }
 }
 
-fn operation(movement: Movement) -> AccountOperation {
-    let Movement { operation, kind, owner, number, wallet, asset, amount, lots, of, left, .. } = movement;
+fn operation(movement: AccountMovement) -> AccountOperation {
+    let AccountMovement { operation, kind, owner, number, wallet, asset, amount, lots, of, left, .. } = movement;
     AccountOperation { operation, kind, owner, number, wallet, asset, amount, lots, of, left }
 }

@@ -1,13 +1,13 @@
 //! The columns of a file of customers, and the names that other programs give them.
 
-use domain::validation::Mistake;
-use domain::{mistake, require};
+use domain::validation::ValidationError;
+use domain::{require, validation_error};
 use sheets::{excerpt, find_column, is_named, key, stem};
 use strum::VariantArray;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::VariantArray, strum::IntoStaticStr, strum::EnumString)]
 #[strum(serialize_all = "snake_case")]
-pub enum Field {
+pub enum CustomerField {
     Name,
     FirstName,
     MiddleName,
@@ -24,7 +24,7 @@ pub enum Field {
     ValidUntil,
 }
 
-impl Field {
+impl CustomerField {
     pub fn name(self) -> &'static str {
         self.into()
     }
@@ -32,30 +32,30 @@ impl Field {
     /// The likeliest first.
     fn aliases(self) -> Vec<&'static str> {
         let others = match self {
-            Field::Name => {
+            CustomerField::Name => {
                 "customer name|full name|display name|фио|піб|владелец карты|власник картки|клиент|клієнт|покупатель|покупець|контрагент|наименование|найменування|customer"
             }
-            Field::FirstName => "given name|billing first name|имя|ім'я",
-            Field::MiddleName => "отчество|по батькові",
-            Field::LastName => "surname|family name|billing last name|фамилия|прізвище",
-            Field::Card => {
+            CustomerField::FirstName => "given name|billing first name|имя|ім'я",
+            CustomerField::MiddleName => "отчество|по батькові",
+            CustomerField::LastName => "surname|family name|billing last name|фамилия|прізвище",
+            CustomerField::Card => {
                 "cards|card number|card no|loyalty card|cards and phones|карта|номер карты|код карты|дисконтная карта|карта лояльности|картка|номер картки|дисконтна картка|barcode|штрихкод|customer code|reference id"
             }
-            Field::Phone => {
+            CustomerField::Phone => {
                 "phones|phone number|mobile|mobile phone|telephone|telefon|tel|billing phone|телефон|тел|номер телефона|мобильный телефон|номер телефону|мобільний телефон"
             }
-            Field::Birthday => {
+            CustomerField::Birthday => {
                 "date of birth|birth date|dob|дата рождения|день рождения|дата народження|день народження"
             }
-            Field::Blocked => "заблокирован|заблокирована|заблоковано|заблокована",
-            Field::CreditLimit => "кредитный лимит|кредитний ліміт",
-            Field::Points => "points balance|loyalty points|bonus|баллы|бонусы|остаток баллов|бали|бонуси",
-            Field::Prepaid => "prepaid balance|store credit|предоплата|аванс|передоплата",
-            Field::GiftCard => {
+            CustomerField::Blocked => "заблокирован|заблокирована|заблоковано|заблокована",
+            CustomerField::CreditLimit => "кредитный лимит|кредитний ліміт",
+            CustomerField::Points => "points balance|loyalty points|bonus|баллы|бонусы|остаток баллов|бали|бонуси",
+            CustomerField::Prepaid => "prepaid balance|store credit|предоплата|аванс|передоплата",
+            CustomerField::GiftCard => {
                 "gift card number|gift card code|подарочная карта|подарочный сертификат|сертификат|подарункова картка|сертифікат"
             }
-            Field::GiftBalance => "balance|current balance|остаток|баланс|залишок",
-            Field::ValidUntil => {
+            CustomerField::GiftBalance => "balance|current balance|остаток|баланс|залишок",
+            CustomerField::ValidUntil => {
                 "last day|expires|expires on|expiration date|действует до|срок действия|діє до|термін дії"
             }
         };
@@ -72,32 +72,37 @@ pub fn column_and_field(text: &str) -> Result<(String, String), String> {
 
 /// Tells whether a cell is the name of a column, ours or the user's.
 pub(super) fn recogniser(mapping: &[(String, String)]) -> impl Fn(&str) -> bool {
-    let ours = Field::VARIANTS.iter().flat_map(|field| field.aliases()).map(key);
+    let ours = CustomerField::VARIANTS.iter().flat_map(|field| field.aliases()).map(key);
     let keys: Vec<String> = ours.chain(mapping.iter().map(|(column, _)| key(column))).collect();
     move |cell| keys.contains(&key(cell)) || keys.contains(&stem(cell))
 }
 
 /// The field of each column. The user's mapping goes first; in it, an empty field ignores the column.
-pub(super) fn fields(header: &[String], mapping: &[(String, String)]) -> Result<Vec<Option<Field>>, Mistake> {
-    let (mut fields, mut unmapped) = (vec![None; header.len()], header.to_vec());
+pub(super) fn fields(
+    header: &[String],
+    mapping: &[(String, String)],
+) -> Result<Vec<Option<CustomerField>>, ValidationError> {
+    let mut fields = vec![None; header.len()];
+    let mut unmapped = header.to_vec();
     for (name, field) in mapping {
         let column = unmapped.iter().position(|known| !known.is_empty() && key(known) == key(name));
-        let column = column.ok_or_else(|| mistake!(excerpt(name), "bad-column-missing"))?;
+        let column = column.ok_or_else(|| validation_error!(excerpt(name), "bad-column-missing"))?;
         unmapped[column].clear();
         if field.is_empty() {
             continue;
         }
-        let known = || Field::VARIANTS.iter().map(|field| field.name()).collect::<Vec<_>>().join(", ");
-        let field: Field = field.parse().map_err(|_| mistake!(excerpt(field), "import-bad-field", known = known()))?;
+        let known = || CustomerField::VARIANTS.iter().map(|field| field.name()).collect::<Vec<_>>().join(", ");
+        let field: CustomerField =
+            field.parse().map_err(|_| validation_error!(excerpt(field), "import-bad-field", known = known()))?;
         // A customer may have several cards and phones.
-        let may_repeat = matches!(field, Field::Card | Field::Phone);
+        let may_repeat = matches!(field, CustomerField::Card | CustomerField::Phone);
         require!(may_repeat || !fields.contains(&Some(field)), field.name(), "bad-column-twice");
         fields[column] = Some(field);
     }
-    for &field in Field::VARIANTS {
+    for &field in CustomerField::VARIANTS {
         // Without gift cards, "Balance" could be points or money.
-        let is_doubtful =
-            matches!(field, Field::GiftBalance | Field::ValidUntil) && !fields.contains(&Some(Field::GiftCard));
+        let is_doubtful = matches!(field, CustomerField::GiftBalance | CustomerField::ValidUntil)
+            && !fields.contains(&Some(CustomerField::GiftCard));
         if !is_doubtful
             && !fields.contains(&Some(field))
             && let Some(column) = find_column(&unmapped, &field.aliases())?
@@ -110,7 +115,7 @@ pub(super) fn fields(header: &[String], mapping: &[(String, String)]) -> Result<
         if field.is_none()
             && is_named(name, &["mobile", "mobil", "mobile phone", "мобильный телефон", "мобільний телефон"])
         {
-            *field = Some(Field::Phone);
+            *field = Some(CustomerField::Phone);
         }
     }
     Ok(fields)

@@ -9,13 +9,13 @@ use domain::limits::AMOUNT_MAX;
 use domain::loyalty::phone;
 use domain::money::Money;
 use domain::tender::Wallet;
-use domain::validation::{Mistake, check_amount, is_plain};
-use domain::{mistake, require};
+use domain::validation::{ValidationError, check_amount, is_plain};
+use domain::{require, validation_error};
 use messages::v1::exchange::CustomerChange;
-use sheets::{Options, Row, Sheet, cell, excerpt};
+use sheets::{Row, Sheet, SheetOptions, cell, excerpt};
 
-use super::Report;
-use super::columns::{self, Field};
+use super::CustomerImportReport;
+use super::columns::{self, CustomerField};
 use crate::desk::changes::{NAME_BYTES_MAX, name_of};
 use crate::desk::notation::Notation;
 use crate::desk::words::birthday;
@@ -29,9 +29,9 @@ pub const FILE_BYTES_MAX: u64 = 32 << 20;
 
 /// What the user says about a file.
 #[derive(Clone, Debug, Default)]
-pub struct Choices {
-    pub options: Options,
-    /// Names of columns, each with the name of its [`Field`], or with an empty one to ignore it.
+pub struct ImportChoices {
+    pub options: SheetOptions,
+    /// Names of columns, each with the name of its [`CustomerField`], or with an empty one to ignore it.
     pub mapping: Vec<(String, String)>,
     /// The asset of points; `None`: that of the only published programme.
     pub programme: Option<u32>,
@@ -39,7 +39,7 @@ pub struct Choices {
 
 /// A customer or a gift card. `None` leaves a value as it is. Amounts are in minor units.
 #[derive(Clone, Debug, Default)]
-pub struct Entry {
+pub struct CustomerEntry {
     pub(super) row: u64,
     pub(super) numbers: Vec<String>,
     pub(super) is_gift_card: bool,
@@ -51,26 +51,31 @@ pub struct Entry {
     pub(super) valid_until: Option<Day>,
 }
 
-fn balance(amount: Money) -> Result<i64, Mistake> {
+fn balance(amount: Money) -> Result<i64, ValidationError> {
     require!(check_amount("", amount, AMOUNT_MAX).is_ok(), "", "import-bad-balance", given = amount, max = AMOUNT_MAX);
     Ok(amount.minor())
 }
 
-fn checked_name(name: &str) -> Result<String, Mistake> {
-    name_of(name).map_err(|_| mistake!("", "refused-name", most = NAME_BYTES_MAX))
+fn checked_name(name: &str) -> Result<String, ValidationError> {
+    name_of(name).map_err(|_| validation_error!("", "refused-name", most = NAME_BYTES_MAX))
 }
 
-impl Entry {
-    fn read(sheet: &Sheet, fields: &[Option<Field>], row: &Row, notation: Notation) -> Result<Entry, Mistake> {
+impl CustomerEntry {
+    fn read(
+        sheet: &Sheet,
+        fields: &[Option<CustomerField>],
+        row: &Row,
+        notation: Notation,
+    ) -> Result<CustomerEntry, ValidationError> {
         row.check_width()?;
         require_currency(sheet, fields, notation, |column| row.cell(column))?;
-        let mut entry = Entry { row: row.number(), ..Entry::default() };
-        let has_full_name = fields.contains(&Some(Field::Name));
+        let mut entry = CustomerEntry { row: row.number(), ..CustomerEntry::default() };
+        let has_full_name = fields.contains(&Some(CustomerField::Name));
         for (column, field) in fields.iter().enumerate() {
-            let is_part = matches!(field, Some(Field::FirstName | Field::MiddleName));
+            let is_part = matches!(field, Some(CustomerField::FirstName | CustomerField::MiddleName));
             if let Some(field) = field.filter(|_| !(is_part && has_full_name)) {
                 let set = entry.set(field, row.cell(column), sheet);
-                set.map_err(|mistake| mistake.within(&sheet.header()[column], ""))?;
+                set.map_err(|invalid| invalid.within(&sheet.header()[column], ""))?;
             }
         }
         entry.checked()
@@ -81,20 +86,20 @@ impl Entry {
         row: u64,
         change: CustomerChange,
         programmes: &[u32],
-        left_out: &mut dyn FnMut(Mistake),
-    ) -> Result<Entry, Mistake> {
+        left_out: &mut dyn FnMut(ValidationError),
+    ) -> Result<CustomerEntry, ValidationError> {
         let name = change.name.map(|name| cell::single_spaced(&name)).filter(|name| !name.is_empty());
-        let mut entry = Entry {
+        let mut entry = CustomerEntry {
             row,
             is_gift_card: change.gift_balance.is_some(),
             name: name.and_then(|name| checked_name(&name).map_err(&mut *left_out).ok()),
             birthday: change.birthday.map(|date| Some((date.month(), date.day()))),
             blocked: change.blocked,
             valid_until: change.valid_until.map(day_of),
-            ..Entry::default()
+            ..CustomerEntry::default()
         };
-        let cards = change.cards.into_iter().map(|card| (Field::Card, card));
-        for (field, number) in cards.chain(change.phone.map(|phone| (Field::Phone, phone))) {
+        let cards = change.cards.into_iter().map(|card| (CustomerField::Card, card));
+        for (field, number) in cards.chain(change.phone.map(|phone| (CustomerField::Phone, phone))) {
             entry.add_number(field, number.trim()).unwrap_or_else(&mut *left_out);
         }
         if let Some(points) = change.points.filter(|points| !points.is_zero()) {
@@ -107,7 +112,7 @@ impl Entry {
         entry.checked()
     }
 
-    fn checked(self) -> Result<Entry, Mistake> {
+    fn checked(self) -> Result<CustomerEntry, ValidationError> {
         require!(!self.numbers.is_empty(), "", "import-no-number");
         let fits = self.balances.iter().all(|(wallet, _)| (*wallet == Wallet::Gift) == self.is_gift_card);
         let is_personal = self.numbers.len() > 1 || self.credit_limit.is_some_and(|limit| limit > 0);
@@ -115,45 +120,46 @@ impl Entry {
         Ok(self)
     }
 
-    fn set(&mut self, field: Field, text: &str, sheet: &Sheet) -> Result<(), Mistake> {
+    fn set(&mut self, field: CustomerField, text: &str, sheet: &Sheet) -> Result<(), ValidationError> {
         let amount = || balance(cell::money(text, sheet.decimals())?);
         match field {
-            Field::Birthday if text.is_empty() => self.birthday = Some(None),
-            Field::CreditLimit if text.is_empty() => self.credit_limit = Some(0),
+            CustomerField::Birthday if text.is_empty() => self.birthday = Some(None),
+            CustomerField::CreditLimit if text.is_empty() => self.credit_limit = Some(0),
             // Nobody is unblocked, and no card or name is lost, by a cell that was left empty.
             _ if text.is_empty() => {}
-            Field::Name | Field::FirstName | Field::MiddleName | Field::LastName => {
-                let (before, part) = (self.name.take().unwrap_or_default(), cell::text(text)?);
+            CustomerField::Name | CustomerField::FirstName | CustomerField::MiddleName | CustomerField::LastName => {
+                let before = self.name.take().unwrap_or_default();
+                let part = cell::text(text)?;
                 // "Name" beside "Surname" may be the first name or the full one.
                 let name = match field {
-                    Field::LastName if before.split(' ').any(|word| word == part) => before,
-                    Field::Name if part.contains(&before) => part.into_owned(),
+                    CustomerField::LastName if before.split(' ').any(|word| word == part) => before,
+                    CustomerField::Name if part.contains(&before) => part.into_owned(),
                     _ => format!("{before} {part}"),
                 };
                 self.name = Some(checked_name(&name)?);
             }
-            Field::Card | Field::Phone | Field::GiftCard => {
-                self.is_gift_card |= field == Field::GiftCard;
+            CustomerField::Card | CustomerField::Phone | CustomerField::GiftCard => {
+                self.is_gift_card |= field == CustomerField::GiftCard;
                 // A comma without a space may be a spreadsheet's: 4,6E+12 or 1,234,567.
                 for number in text.split(['|', ';', '\n']).flat_map(|part| part.split(", ")).map(str::trim) {
                     self.add_number(field, &cell::code(number)?)?;
                 }
             }
-            Field::Birthday => {
+            CustomerField::Birthday => {
                 let of_date = || cell::date(text, sheet.date_order()).map(|date| (date.month(), date.day()));
                 self.birthday = Some(Some(birthday(text).map_or_else(of_date, Ok)?));
             }
-            Field::Blocked => self.blocked = Some(cell::flag(text)?),
-            Field::CreditLimit => self.credit_limit = Some(amount()?),
-            Field::Points => self.balances.push((Wallet::Points, amount()?)),
-            Field::Prepaid => self.balances.push((Wallet::Prepaid, amount()?)),
-            Field::GiftBalance => self.balances.push((Wallet::Gift, amount()?)),
-            Field::ValidUntil => self.valid_until = Some(day_of(cell::date(text, sheet.date_order())?)),
+            CustomerField::Blocked => self.blocked = Some(cell::flag(text)?),
+            CustomerField::CreditLimit => self.credit_limit = Some(amount()?),
+            CustomerField::Points => self.balances.push((Wallet::Points, amount()?)),
+            CustomerField::Prepaid => self.balances.push((Wallet::Prepaid, amount()?)),
+            CustomerField::GiftBalance => self.balances.push((Wallet::Gift, amount()?)),
+            CustomerField::ValidUntil => self.valid_until = Some(day_of(cell::date(text, sheet.date_order())?)),
         }
         Ok(())
     }
 
-    fn add_number(&mut self, field: Field, number: &str) -> Result<(), Mistake> {
+    fn add_number(&mut self, field: CustomerField, number: &str) -> Result<(), ValidationError> {
         if matches!(number, "" | "-" | "–" | "—") || self.numbers.iter().any(|known| phone::same(known, number)) {
             return Ok(());
         }
@@ -161,7 +167,7 @@ impl Entry {
         let is_whole = !number.contains(['…', ',']) && number.contains(|letter: char| letter.is_ascii_digit());
         let fits = is_whole && number.len() <= NUMBER_BYTES_MAX && is_plain(number, NUMBER_BYTES_MAX);
         require!(
-            fits && (field != Field::Phone || phone::digits(number).is_some()),
+            fits && (field != CustomerField::Phone || phone::digits(number).is_some()),
             "",
             "import-bad-number",
             given = excerpt(number)
@@ -175,23 +181,27 @@ impl Entry {
 /// Refuses a row, or the header, that mentions another currency where it has money.
 fn require_currency<'a>(
     sheet: &Sheet,
-    fields: &[Option<Field>],
+    fields: &[Option<CustomerField>],
     notation: Notation,
     cell_at: impl Fn(usize) -> &'a str,
-) -> Result<(), Mistake> {
-    let is_money =
-        |column: &usize| matches!(fields[*column], Some(Field::CreditLimit | Field::Prepaid | Field::GiftBalance));
+) -> Result<(), ValidationError> {
+    let is_money = |column: &usize| {
+        matches!(
+            fields[*column],
+            Some(CustomerField::CreditLimit | CustomerField::Prepaid | CustomerField::GiftBalance)
+        )
+    };
     for column in (0..fields.len()).filter(is_money) {
         let checked = cell::require_currency(cell_at(column), notation.currency_code());
-        checked.map_err(|mistake| mistake.within(&sheet.header()[column], ""))?;
+        checked.map_err(|invalid| invalid.within(&sheet.header()[column], ""))?;
     }
     Ok(())
 }
 
 /// The good rows, with an index of their numbers.
 #[derive(Default)]
-struct Entries {
-    all: Vec<Entry>,
+struct CustomerEntries {
+    all: Vec<CustomerEntry>,
     by_key: HashMap<String, Vec<usize>>,
 }
 
@@ -200,16 +210,16 @@ fn index_key(number: &str) -> String {
     phone::spellings(number).into_iter().min_by_key(String::len).unwrap_or_default()
 }
 
-impl Entries {
+impl CustomerEntries {
     fn holder(&self, number: &str) -> Option<usize> {
         let mut alike = self.by_key.get(&index_key(number))?.iter().copied();
         alike.find(|at| self.all[*at].numbers.iter().any(|known| phone::same(known, number)))
     }
 
-    fn add(&mut self, entry: Entry) -> Result<(), Mistake> {
+    fn add(&mut self, entry: CustomerEntry) -> Result<(), ValidationError> {
         for number in &entry.numbers {
             if let Some(at) = self.holder(number) {
-                return Err(mistake!("", "import-number-twice", given = number, row = self.all[at].row));
+                return Err(validation_error!("", "import-number-twice", given = number, row = self.all[at].row));
             }
         }
         for number in &entry.numbers {
@@ -223,21 +233,26 @@ impl Entries {
 /// The good rows, and a report with the columns and the bad rows. `programmes`: the published assets of points.
 ///
 /// If the file as a whole cannot be used, there are no rows and the report has a `failure`.
-pub fn read(path: &Path, choices: &Choices, programmes: &[u32], notation: Notation) -> (Vec<Entry>, Report) {
-    let mut report = Report::default();
+pub fn read(
+    path: &Path,
+    choices: &ImportChoices,
+    programmes: &[u32],
+    notation: Notation,
+) -> (Vec<CustomerEntry>, CustomerImportReport) {
+    let mut report = CustomerImportReport::default();
     match entries(path, choices, programmes, notation, &mut report) {
         Ok(entries) => (entries, report),
-        Err(mistake) => (Vec::new(), Report { failure: Some(mistake), ..report }),
+        Err(invalid) => (Vec::new(), CustomerImportReport { failure: Some(invalid), ..report }),
     }
 }
 
 fn entries(
     path: &Path,
-    choices: &Choices,
+    choices: &ImportChoices,
     programmes: &[u32],
     notation: Notation,
-    report: &mut Report,
-) -> Result<Vec<Entry>, Mistake> {
+    report: &mut CustomerImportReport,
+) -> Result<Vec<CustomerEntry>, ValidationError> {
     let bytes = path.metadata().map_or(0, |file| file.len());
     require!(bytes <= FILE_BYTES_MAX, "", "bad-sheet-size", max = FILE_BYTES_MAX >> 20);
     let mut sheet = Sheet::open(path, &choices.options, &columns::recogniser(&choices.mapping))?;
@@ -249,17 +264,23 @@ fn entries(
     let fields = fields?;
     require_currency(&sheet, &fields, notation, |column| &sheet.header()[column])?;
     let has = |field| fields.contains(&Some(field));
-    require!(has(Field::Card) || has(Field::Phone) || has(Field::GiftCard), "", "import-no-number-column");
+    require!(
+        has(CustomerField::Card) || has(CustomerField::Phone) || has(CustomerField::GiftCard),
+        "",
+        "import-no-number-column"
+    );
     report.programmes = choices.programme.map_or_else(|| programmes.to_vec(), |asset| vec![asset]);
     require!(!report.programmes.contains(&0), "", "refused-programme");
-    require!(!has(Field::Points) || report.programmes.len() == 1, "", "import-which-programme");
-    let (mut entries, mut row) = (Entries::default(), Row::default());
+    require!(!has(CustomerField::Points) || report.programmes.len() == 1, "", "import-which-programme");
+    let mut entries = CustomerEntries::default();
+    let mut row = Row::default();
     while sheet.next_row(&mut row)? {
         require!(entries.all.len() + report.bad_rows < ROWS_MAX, "", "import-too-many-rows", max = ROWS_MAX);
         if !row.is_total()
-            && let Err(mistake) = Entry::read(&sheet, &fields, &row, notation).and_then(|entry| entries.add(entry))
+            && let Err(invalid) =
+                CustomerEntry::read(&sheet, &fields, &row, notation).and_then(|entry| entries.add(entry))
         {
-            report.refuse(row.number(), mistake);
+            report.refuse(row.number(), invalid);
         }
     }
     Ok(entries.all)

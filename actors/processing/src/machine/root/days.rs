@@ -1,11 +1,11 @@
 //! Timed work: activating points, expiring lots and holds. It runs in small steps so as not to delay requests.
 
-use domain::ledger::transfer::{Day, Slice, TransferCode};
+use domain::ledger::transfer::{Day, LotSlice, TransferCode};
 use domain::ledger::{AccountId, AccountKind};
 
 use super::Root;
 use crate::machine::subordinate::movement;
-use crate::machine::{Now, derived};
+use crate::machine::{InputTime, derived};
 
 /// Limits per turn on accounts scanned, lots moved and holds expired. They keep a turn to a few milliseconds.
 const ACCOUNTS_PER_TURN: u32 = 20_000;
@@ -14,7 +14,7 @@ const DUE_MAX: usize = 1_024;
 
 /// The daily pass over all accounts.
 #[derive(Debug, Default)]
-pub(super) struct Pass {
+pub(super) struct DailyPass {
     /// The day for which it is done, or being done.
     day: Option<Day>,
     next: u32,
@@ -22,7 +22,7 @@ pub(super) struct Pass {
 
 impl Root {
     /// Do what is due. Call it about once a second, and again at once while it returns true: there is more to do.
-    pub fn tick(&mut self, now: Now) -> bool {
+    pub fn tick(&mut self, now: InputTime) -> bool {
         for hold in self.book.ledger.due(now.moment, DUE_MAX) {
             self.book.expire(hold, now);
         }
@@ -33,10 +33,10 @@ impl Root {
         self.pass(now)
     }
 
-    fn pass(&mut self, now: Now) -> bool {
+    fn pass(&mut self, now: InputTime) -> bool {
         let today = now.moment.day;
         if self.pass.day != Some(today) {
-            self.pass = Pass { day: Some(today), next: 0 };
+            self.pass = DailyPass { day: Some(today), next: 0 };
         }
         let end = self.pass.next.saturating_add(ACCOUNTS_PER_TURN);
         let mut lots = 0;
@@ -55,11 +55,11 @@ impl Root {
     }
 
     /// Activate or expire the account's due lots, and return how many moved.
-    fn day_of(&mut self, account: AccountId, now: Now) -> usize {
+    fn day_of(&mut self, account: AccountId, now: InputTime) -> usize {
         let today = now.moment.day;
         if account.kind() == Some(AccountKind::BonusPending) {
             let active = AccountId::wallet(AccountKind::Bonus, account.asset(), account.owner());
-            let due: Vec<Slice> =
+            let due: Vec<LotSlice> =
                 self.book.ledger.lots(account).map(|lot| lot.slice).filter(|s| s.activates_on <= today).collect();
             let lots = due.len();
             if !self.move_slices(account, active, TransferCode::Activate, due, now) {
@@ -76,7 +76,7 @@ impl Root {
     }
 
     /// Also expire or activate lots that a store returned after the daily pass.
-    pub(super) fn expire_now(&mut self, account: AccountId, now: Now) {
+    pub(super) fn expire_now(&mut self, account: AccountId, now: InputTime) {
         if account.has_lots() {
             self.day_of(account, now);
         }
@@ -87,8 +87,8 @@ impl Root {
         from: AccountId,
         to: AccountId,
         code: TransferCode,
-        slices: Vec<Slice>,
-        now: Now,
+        slices: Vec<LotSlice>,
+        now: InputTime,
     ) -> bool {
         let amount: i64 = slices.iter().map(|slice| slice.amount).sum();
         if amount == 0 || (to.kind().is_some_and(AccountKind::is_wallet) && !self.open_wallet(to)) {

@@ -3,7 +3,7 @@
 
 use domain::ids::OperatorNumber;
 use domain::ledger::transfer::{
-    Code, Day, LotTerms, PENDING, POST_PENDING, Slice, Transfer, TransferCode, VOID_PENDING,
+    Day, LotSlice, LotTerms, PENDING, POST_PENDING, ResultCode, Transfer, TransferCode, VOID_PENDING,
 };
 use domain::ledger::{AccountId, AccountKind, OperationId, TransferId};
 use domain::loyalty::gift::GiftRefusal;
@@ -13,17 +13,15 @@ use super::terms::{PAID_FOR, is_gift};
 use super::{Root, people::PeopleError};
 use crate::machine::book::space;
 use crate::machine::customer::pending_of;
-use crate::machine::log::Told;
+use crate::machine::log::RootNotice;
 use crate::machine::subordinate::movement;
-use crate::machine::{NodeId, Now, ROOT};
+use crate::machine::{InputTime, NodeId, ROOT};
 
-/// The budget of a campaign for which none was set.
-const UNLIMITED: i64 = i64::MAX / 4;
 pub const REASON_BYTES_MAX: usize = 500;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum AskedFor {
+pub enum DeskAction {
     /// Credit a wallet with money that was paid elsewhere. The rules of gift cards apply unless `lot` is given, as for
     /// an opening balance.
     TopUp {
@@ -81,29 +79,29 @@ pub enum AskedFor {
     },
 }
 
-impl AskedFor {
+impl DeskAction {
     /// Whether a second person must approve it.
     pub fn needs_two(&self) -> bool {
-        matches!(self, AskedFor::Adjust { .. } | AskedFor::WriteOff { .. } | AskedFor::Fence { .. })
+        matches!(self, DeskAction::Adjust { .. } | DeskAction::WriteOff { .. } | DeskAction::Fence { .. })
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Asked {
+pub struct DeskRequest {
     pub operation: OperationId,
     pub by: OperatorNumber,
     pub reference: u128,
-    pub what: AskedFor,
+    pub what: DeskAction,
 }
 
 /// A request that needs a second person. It stays on record after the decision.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Request {
+pub struct PendingApproval {
     pub operation: OperationId,
     pub day: Day,
     pub wall_ms: i64,
     pub by: OperatorNumber,
-    pub what: AskedFor,
+    pub what: DeskAction,
     pub state: RequestState,
 }
 
@@ -122,7 +120,7 @@ pub enum DeskError {
     #[error(transparent)]
     Gift(#[from] GiftRefusal),
     #[error("{0}")]
-    Refused(Code),
+    Refused(ResultCode),
     #[error("the account does not have that much free: {free} are free, and stores were asked to return the rest")]
     NotFree { free: i64 },
     #[error("an amount above zero is needed")]
@@ -147,10 +145,10 @@ pub enum DeskError {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Done {
+pub enum DeskOutcome {
     Posted {
         operation: OperationId,
-        code: Code,
+        code: ResultCode,
         amount: i64,
     },
     /// Waits for a second person.
@@ -160,12 +158,12 @@ pub enum Done {
 }
 
 impl Root {
-    pub fn requests(&self) -> impl Iterator<Item = &Request> {
+    pub fn requests(&self) -> impl Iterator<Item = &PendingApproval> {
         self.requests.values()
     }
 
     /// Execute the request, or queue it for a second person's approval.
-    pub fn ask(&mut self, asked: &Asked, now: Now) -> Result<Done, DeskError> {
+    pub fn ask(&mut self, asked: &DeskRequest, now: InputTime) -> Result<DeskOutcome, DeskError> {
         if asked.operation.0 == 0 || asked.operation.0 & 0xF != 0 {
             return Err(DeskError::NoOperation);
         }
@@ -176,11 +174,11 @@ impl Root {
         if let Some(known) = self.requests.get(&asked.operation) {
             let same = known.what == asked.what && known.by == asked.by;
             return match same {
-                true => Ok(Done::Waits { operation: asked.operation }),
-                false => Err(DeskError::Refused(Code::ExistsWithDifferentTerms)),
+                true => Ok(DeskOutcome::Waits { operation: asked.operation }),
+                false => Err(DeskError::Refused(ResultCode::ExistsWithDifferentTerms)),
             };
         }
-        let request = Request {
+        let request = PendingApproval {
             operation: asked.operation,
             day: now.moment.day,
             wall_ms: now.wall_ms,
@@ -189,7 +187,7 @@ impl Root {
             state: RequestState::Waits,
         };
         self.put_request(request);
-        Ok(Done::Waits { operation: asked.operation })
+        Ok(DeskOutcome::Waits { operation: asked.operation })
     }
 
     /// The second person's decision.
@@ -198,8 +196,8 @@ impl Root {
         operation: OperationId,
         by: &OperatorNumber,
         allow: bool,
-        now: Now,
-    ) -> Result<Done, DeskError> {
+        now: InputTime,
+    ) -> Result<DeskOutcome, DeskError> {
         let waits = self.requests.get(&operation).filter(|request| request.state == RequestState::Waits);
         let mut request = waits.cloned().ok_or(DeskError::NoRequest)?;
         if allow && request.by == *by {
@@ -208,7 +206,7 @@ impl Root {
         if !allow {
             request.state = RequestState::Refused { by: by.clone() };
             self.put_request(request);
-            return Ok(Done::Posted { operation, code: Code::AlreadyFailed, amount: 0 });
+            return Ok(DeskOutcome::Posted { operation, code: ResultCode::AlreadyFailed, amount: 0 });
         }
         let done = self.carry(operation, &request.what, 0, now)?;
         request.state = RequestState::Done { by: by.clone() };
@@ -216,14 +214,16 @@ impl Root {
         Ok(done)
     }
 
-    fn put_request(&mut self, request: Request) {
+    fn put_request(&mut self, request: PendingApproval) {
         self.book.put(space::REQUEST, &request.operation.0.to_be_bytes(), &request);
         self.requests.insert(request.operation, request);
     }
 
-    fn check_reason(&self, what: &AskedFor) -> Result<(), DeskError> {
+    fn check_reason(&self, what: &DeskAction) -> Result<(), DeskError> {
         match what {
-            AskedFor::Adjust { reason, .. } | AskedFor::WriteOff { reason, .. } | AskedFor::Fence { reason, .. } => {
+            DeskAction::Adjust { reason, .. }
+            | DeskAction::WriteOff { reason, .. }
+            | DeskAction::Fence { reason, .. } => {
                 let fits = !reason.trim().is_empty() && reason.len() <= REASON_BYTES_MAX;
                 if fits { Ok(()) } else { Err(DeskError::Reason) }
             }
@@ -231,31 +231,37 @@ impl Root {
         }
     }
 
-    fn carry(&mut self, operation: OperationId, what: &AskedFor, reference: u128, now: Now) -> Result<Done, DeskError> {
+    fn carry(
+        &mut self,
+        operation: OperationId,
+        what: &DeskAction,
+        reference: u128,
+        now: InputTime,
+    ) -> Result<DeskOutcome, DeskError> {
         let line = operation.line(1);
         match what {
-            AskedFor::TopUp { account, amount, .. } | AskedFor::Give { account, amount, .. } => {
+            DeskAction::TopUp { account, amount, .. } | DeskAction::Give { account, amount, .. } => {
                 self.may_move(*account, *amount, false, line)?;
             }
-            AskedFor::Spend { account, amount } | AskedFor::Hold { account, amount, .. } => {
+            DeskAction::Spend { account, amount } | DeskAction::Hold { account, amount, .. } => {
                 self.may_spend(*account, *amount, line, now)?;
             }
-            AskedFor::Give2 { from, to, amount } => {
+            DeskAction::Give2 { from, to, amount } => {
                 self.may_spend(*from, *amount, line, now)?;
                 self.may_move(*to, *amount, false, line)?;
             }
-            AskedFor::Adjust { account, amount, .. } => {
+            DeskAction::Adjust { account, amount, .. } => {
                 let sum = amount.checked_abs().ok_or(DeskError::AmountNotPositive)?;
                 self.may_move(*account, sum, true, line)?;
             }
-            AskedFor::Capture { .. } | AskedFor::Void { .. } => {}
-            AskedFor::WriteOff { store, .. } => {
+            DeskAction::Capture { .. } | DeskAction::Void { .. } => {}
+            DeskAction::WriteOff { store, .. } => {
                 if !self.peers.contains_key(store) {
                     return Err(DeskError::NoStore);
                 }
                 self.recovered(*store, now);
             }
-            AskedFor::Fence { store, .. } => {
+            DeskAction::Fence { store, .. } => {
                 let peer = self.peers.get(store).ok_or(DeskError::NoStore)?;
                 if peer.row.synced != self.meta.epoch {
                     self.retire(*store, now);
@@ -265,15 +271,15 @@ impl Root {
             }
         }
         let Some(mut transfer) = transfer_of(what, line, reference) else {
-            return Ok(Done::Posted { operation, code: Code::Created, amount: 0 });
+            return Ok(DeskOutcome::Posted { operation, code: ResultCode::Created, amount: 0 });
         };
-        let loads = matches!(what, AskedFor::TopUp { lot: None, .. } | AskedFor::Give2 { .. });
-        if loads && is_gift(transfer.credit) && self.book.ledger.known(line).is_none() {
+        let loads = matches!(what, DeskAction::TopUp { lot: None, .. } | DeskAction::Give2 { .. });
+        if loads && is_gift(transfer.credit) && self.book.ledger.known_transfer(line).is_none() {
             let amount = transfer.amount;
             let expires_on = self.check_gift_load(Some(transfer.credit), amount, now.moment.day)?;
             if !transfer.debit.has_lots() {
                 // A slice, not the transfer's terms: a repeat on a later day must still be the same transfer.
-                transfer.slices.push(Slice {
+                transfer.slices.push(LotSlice {
                     expires_on,
                     origin: line,
                     activates_on: Day::MIN,
@@ -285,30 +291,35 @@ impl Root {
         self.carry_transfer(operation, transfer, now)
     }
 
-    fn carry_transfer(&mut self, operation: OperationId, mut transfer: Transfer, now: Now) -> Result<Done, DeskError> {
+    fn carry_transfer(
+        &mut self,
+        operation: OperationId,
+        mut transfer: Transfer,
+        now: InputTime,
+    ) -> Result<DeskOutcome, DeskError> {
         // Expired lots cannot be spent here, unlike in movements imported from stores.
         transfer.flags &= !domain::ledger::transfer::IMPORTED;
         let code = self.post(transfer, now);
         if !code.is_posted() {
             return Err(DeskError::Refused(code));
         }
-        let amount = self.book.ledger.known(operation.line(1)).map_or(0, |known| known.amount);
-        if code == Code::Created {
+        let amount = self.book.ledger.known_transfer(operation.line(1)).map_or(0, |known| known.amount);
+        if code == ResultCode::Created {
             let posted = self.book.last_posting().expect("it was just posted").transfer.clone();
-            self.keep_copy(&posted);
+            self.send_backup_copy(&posted);
             self.apply_terms_at_desk(&posted, now);
             for wallet in [posted.debit, posted.credit] {
                 if wallet.kind().is_some_and(AccountKind::is_wallet) {
                     self.came_in(wallet, now);
-                    self.tell_gift_balance(wallet, ROOT);
+                    self.send_gift_balance(wallet, ROOT);
                 }
             }
         }
-        Ok(Done::Posted { operation, code, amount })
+        Ok(DeskOutcome::Posted { operation, code, amount })
     }
 
     /// Send a backup copy of a transfer made at the root to the customer's home store.
-    pub(super) fn keep_copy(&mut self, posted: &Transfer) {
+    pub(super) fn send_backup_copy(&mut self, posted: &Transfer) {
         if posted.flags & PENDING != 0 {
             return;
         }
@@ -322,8 +333,8 @@ impl Root {
             copy.flags = 0;
         }
         copy.flags |= domain::ledger::transfer::IMPORTED;
-        let copied = Told::Copy { transfers: vec![copy.clone()] };
-        let told = home.and_then(|home| Some((home, self.tell_at(home, &copied)?)));
+        let copied = RootNotice::Copy { transfers: vec![copy.clone()] };
+        let told = home.and_then(|home| Some((home, self.send_numbered_notice(home, &copied)?)));
         if wallets.iter().flatten().count() == wallets.len() {
             self.arrived(copy, told);
         }
@@ -337,7 +348,7 @@ impl Root {
         also_blocked: bool,
         line: TransferId,
     ) -> Result<(), DeskError> {
-        if self.book.ledger.known(line).is_some() {
+        if self.book.ledger.known_transfer(line).is_some() {
             return Ok(());
         }
         if amount <= 0 {
@@ -363,13 +374,19 @@ impl Root {
     }
 
     /// If too little is free and stores hold rights, recall the rights and tell the caller to retry.
-    fn may_spend(&mut self, account: AccountId, amount: i64, line: TransferId, now: Now) -> Result<(), DeskError> {
+    fn may_spend(
+        &mut self,
+        account: AccountId,
+        amount: i64,
+        line: TransferId,
+        now: InputTime,
+    ) -> Result<(), DeskError> {
         self.may_move(account, amount, false, line)?;
-        if self.book.ledger.known(line).is_some() {
+        if self.book.ledger.known_transfer(line).is_some() {
             return Ok(());
         }
         if self.is_redeemed_once(account) && self.book.ledger.holds(account).next().is_some() {
-            return Err(DeskError::Refused(Code::ExceedsCredits));
+            return Err(DeskError::Refused(ResultCode::ExceedsCredits));
         }
         let free = self.book.ledger.available(account, now.moment.day);
         if free < amount && self.ask_back(account, ROOT) > 0 {
@@ -378,52 +395,9 @@ impl Root {
         Ok(())
     }
 
-    /// Ensure that a campaign's expense account exists. Its limit is the budget.
-    pub(super) fn campaign(&mut self, account: AccountId) {
-        if self.book.ledger.account(account).is_none() {
-            self.book.open(account, self.budget(account));
-        }
-    }
-
-    fn budget(&self, account: AccountId) -> i64 {
-        let campaign = u32::try_from(account.owner()).unwrap_or(u32::MAX);
-        self.budgets.get(&(account.asset(), campaign)).copied().unwrap_or(UNLIMITED)
-    }
-
-    pub fn budget_of(&self, asset: u32, campaign: u32) -> Option<i64> {
-        self.budgets.get(&(asset, campaign)).copied()
-    }
-
-    /// `None` removes the limit.
-    pub fn set_budget(&mut self, asset: u32, campaign: u32, budget: Option<i64>) {
-        let key = [asset.to_be_bytes(), campaign.to_be_bytes()].concat();
-        match budget {
-            Some(budget) => {
-                self.book.put(space::BUDGET, &key, &(asset, campaign, budget));
-                self.budgets.insert((asset, campaign), budget);
-            }
-            None => {
-                self.book.remove(space::BUDGET, &key);
-                self.budgets.remove(&(asset, campaign));
-            }
-        }
-        let account = AccountId::house(AccountKind::Expense, asset, 0, u64::from(campaign));
-        self.book.open(account, budget.unwrap_or(UNLIMITED));
-    }
-
-    pub(super) fn open_campaigns(&mut self) {
-        let expenses = self.book.accounts(|account| account.id.kind() == Some(AccountKind::Expense));
-        let budgets = self.budgets.keys();
-        let budgets =
-            budgets.map(|(asset, campaign)| AccountId::house(AccountKind::Expense, *asset, 0, u64::from(*campaign)));
-        for account in budgets.chain(expenses).collect::<Vec<_>>() {
-            self.book.open(account, self.budget(account));
-        }
-    }
-
     /// Give up a store that can no longer sync; its number is never reused. Its grants since the backup are unknown, so
     /// the most that it could have held of each wallet is quarantined.
-    fn retire(&mut self, store: NodeId, now: Now) {
+    fn retire(&mut self, store: NodeId, now: InputTime) {
         if let Some(peer) = self.peers.get_mut(&store) {
             peer.row.retired = true;
             (peer.row.recover, peer.row.doubtful) = (false, false);
@@ -445,39 +419,39 @@ impl Root {
 }
 
 /// The transfer for a request; `None` if the request itself moves nothing.
-pub(super) fn transfer_of(what: &AskedFor, line: TransferId, reference: u128) -> Option<Transfer> {
+pub(super) fn transfer_of(what: &DeskAction, line: TransferId, reference: u128) -> Option<Transfer> {
     let web = |asset: u32| AccountId::house(AccountKind::Redeemed, asset, 0, 0);
     let moves = |code, debit, credit, amount| movement(line, code, debit, credit, amount, reference);
     let with_lot = |lot: &Option<LotTerms>, transfer| Transfer { lot: lot.unwrap_or(LotTerms::NONE), ..transfer };
     let none = AccountId(0);
     Some(match what {
-        AskedFor::TopUp { account, amount, tender, lot } => {
+        DeskAction::TopUp { account, amount, tender, lot } => {
             let from = AccountId::house(AccountKind::TenderIn, account.asset(), 0, *tender);
             with_lot(lot, moves(TransferCode::TopUp, from, *account, *amount))
         }
-        AskedFor::Give { account, amount, campaign, lot } => {
+        DeskAction::Give { account, amount, campaign, lot } => {
             let from = AccountId::house(AccountKind::Expense, account.asset(), 0, u64::from(*campaign));
             with_lot(lot, moves(TransferCode::Accrue, from, *account, *amount))
         }
-        AskedFor::Spend { account, amount } => moves(TransferCode::Purchase, *account, web(account.asset()), *amount),
-        AskedFor::Hold { account, amount, timeout_s } => {
+        DeskAction::Spend { account, amount } => moves(TransferCode::Purchase, *account, web(account.asset()), *amount),
+        DeskAction::Hold { account, amount, timeout_s } => {
             let hold = moves(TransferCode::Hold, *account, web(account.asset()), *amount);
             Transfer { flags: PENDING, timeout_s: *timeout_s, ..hold }
         }
-        AskedFor::Capture { hold, amount } => {
+        DeskAction::Capture { hold, amount } => {
             let capture = moves(TransferCode::Capture, none, none, amount.unwrap_or(0));
             Transfer { flags: POST_PENDING, pending: hold.line(1), ..capture }
         }
-        AskedFor::Void { hold } => {
+        DeskAction::Void { hold } => {
             let void = moves(TransferCode::Void, none, none, 0);
             Transfer { flags: VOID_PENDING, pending: hold.line(1), ..void }
         }
-        AskedFor::Give2 { from, to, amount } => moves(TransferCode::PersonToPerson, *from, *to, *amount),
-        AskedFor::Adjust { account, amount, .. } => {
+        DeskAction::Give2 { from, to, amount } => moves(TransferCode::PersonToPerson, *from, *to, *amount),
+        DeskAction::Adjust { account, amount, .. } => {
             let house = AccountId::house(AccountKind::Adjustment, account.asset(), 0, 0);
             let (from, to) = if *amount > 0 { (house, *account) } else { (*account, house) };
             moves(TransferCode::ManualAdjustment, from, to, amount.checked_abs()?)
         }
-        AskedFor::WriteOff { .. } | AskedFor::Fence { .. } => return None,
+        DeskAction::WriteOff { .. } | DeskAction::Fence { .. } => return None,
     })
 }

@@ -15,8 +15,8 @@ impl Root {
     /// Nobody could claim or collect money afterwards. Points and stamps lapse.
     pub(crate) fn require_settled(&self, owner: u64, day: Day) -> Result<(), PeopleError> {
         let wallets = self.records_of(owner).into_iter().flat_map(|record| self.wallets_now(record.owner, day));
-        let mut of_money = wallets.filter(|it| !matches!(it.wallet, Wallet::Points | Wallet::Stamps));
-        if of_money.any(|it| it.balance != 0 || it.held != 0 || it.owed != 0) {
+        let mut of_money = wallets.filter(|wallet| !matches!(wallet.wallet, Wallet::Points | Wallet::Stamps));
+        if of_money.any(|wallet| wallet.balance != 0 || wallet.held != 0 || wallet.owed != 0) {
             Err(PeopleError::Unsettled(owner))
         } else {
             Ok(())

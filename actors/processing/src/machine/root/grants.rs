@@ -4,11 +4,11 @@ use domain::ledger::transfer::{Transfer, TransferCode};
 use domain::ledger::{AccountId, AccountKind};
 
 use super::terms::is_gift;
-use super::{Root, Want};
+use super::{PendingGrant, Root};
 use crate::machine::customer::{CardState, pending_of};
-use crate::machine::log::Told;
-use crate::machine::wire::{NUMBER_BYTES_MAX, Who};
-use crate::machine::{NodeId, Now, ROOT, derived};
+use crate::machine::log::RootNotice;
+use crate::machine::wire::{NUMBER_BYTES_MAX, WantTarget};
+use crate::machine::{InputTime, NodeId, ROOT, derived};
 
 /// Most stores that wait for one wallet.
 const WANTS_MAX: usize = 64;
@@ -18,11 +18,11 @@ const WANT_MS: u64 = 5_000;
 const GRANT_FACTOR: i64 = 2;
 
 impl Root {
-    pub(super) fn wanted(&mut self, store: NodeId, who: Who, now: Now) {
+    pub(super) fn on_want(&mut self, store: NodeId, who: WantTarget, now: InputTime) {
         match who {
-            Who::Number(number) if number.len() <= NUMBER_BYTES_MAX => self.asked_who(store, &number, now),
-            Who::Number(_) => {}
-            Who::Account { account, amount } => {
+            WantTarget::Number(number) if number.len() <= NUMBER_BYTES_MAX => self.asked_who(store, &number, now),
+            WantTarget::Number(_) => {}
+            WantTarget::Account { account, amount } => {
                 let allowed = account.kind().is_some_and(|kind| kind.is_wallet() && kind != AccountKind::BonusPending)
                     && self.is_active(account.owner());
                 if allowed && amount > 0 {
@@ -32,8 +32,8 @@ impl Root {
         }
     }
 
-    fn asked_who(&mut self, store: NodeId, number: &str, now: Now) {
-        let Some(customer) = self.whose(number).cloned() else { return };
+    fn asked_who(&mut self, store: NodeId, number: &str, now: InputTime) {
+        let Some(customer) = self.owner_of_number(number).cloned() else { return };
         self.introduce(store, &customer);
         let spends =
             self.is_active(customer.owner) && customer.card(number).is_some_and(|card| card.state == CardState::Active);
@@ -49,7 +49,7 @@ impl Root {
             // A grant brings the balance with it.
             let untold = (right(self) == before).then_some(account);
             for account in untold.into_iter().chain(pending_of(account)) {
-                self.tell_balance(store, account);
+                self.send_balance(store, account);
             }
         }
     }
@@ -71,24 +71,25 @@ impl Root {
     }
 
     /// Tell the stores that know a gift card, except `but`, its new balance: they show it without asking.
-    pub(super) fn tell_gift_balance(&mut self, wallet: AccountId, but: NodeId) {
+    pub(super) fn send_gift_balance(&mut self, wallet: AccountId, but: NodeId) {
         if is_gift(wallet) {
             let card = self.people.surviving(wallet);
             let stores = self.knows.get(&card.owner()).cloned().unwrap_or_default();
-            stores.into_iter().filter(|store| *store != but).for_each(|store| self.tell_balance(store, card));
+            stores.into_iter().filter(|store| *store != but).for_each(|store| self.send_balance(store, card));
         }
     }
 
-    pub(super) fn tell_balance(&mut self, store: NodeId, account: AccountId) {
+    pub(super) fn send_balance(&mut self, store: NodeId, account: AccountId) {
         if self.book.ledger.account(account).is_some() {
-            let (balance, given) = (self.net_balance(account), self.given_to(account));
+            let balance = self.net_balance(account);
+            let given = self.recent_awards(account);
             let up_seen = self.peers.get(&store).map(|peer| peer.row.up.next);
             let valid_until = self.gift_valid_until(account);
-            self.tell(store, &Told::Balance { account, balance, given, up_seen, valid_until });
+            self.send_notice(store, &RootNotice::Balance { account, balance, given, up_seen, valid_until });
         }
     }
 
-    fn ask_for(&mut self, store: NodeId, wallet: AccountId, amount: i64, now: Now) {
+    fn ask_for(&mut self, store: NodeId, wallet: AccountId, amount: i64, now: InputTime) {
         if self.grant(store, wallet, amount, now) {
             return;
         }
@@ -107,7 +108,7 @@ impl Root {
         wants.retain(|want| want.until_ms > now.moment.elapsed_ms && want.store != store);
         let first = wants.is_empty();
         if wants.len() < WANTS_MAX {
-            wants.push(Want { store, amount, until_ms });
+            wants.push(PendingGrant { store, amount, until_ms });
         }
         if first {
             for (held, but) in held {
@@ -120,7 +121,7 @@ impl Root {
     pub fn ask_back(&mut self, wallet: AccountId, but: NodeId) -> i64 {
         let holders: Vec<(NodeId, i64)> = self.holders(wallet).filter(|(holder, _)| *holder != but).collect();
         for (store, _) in &holders {
-            self.tell(*store, &Told::Recall { account: wallet });
+            self.send_notice(*store, &RootNotice::Recall { account: wallet });
         }
         holders.iter().map(|(_, right)| right).sum()
     }
@@ -134,7 +135,7 @@ impl Root {
     }
 
     /// Grant a right. Returns false unless the full amount is covered.
-    fn grant(&mut self, store: NodeId, wallet: AccountId, amount: i64, now: Now) -> bool {
+    fn grant(&mut self, store: NodeId, wallet: AccountId, amount: i64, now: InputTime) -> bool {
         if !self.may_grant(store) || !self.open_wallet(wallet) {
             return false;
         }
@@ -153,17 +154,17 @@ impl Root {
             let id = derived(now, &about).line(1);
             let right = wallet.at(AccountKind::Escrow, store);
             if self.post(Transfer::plain(id, TransferCode::LeaseGrant, wallet, right, gives), now).is_posted() {
-                self.tell_arrivals(store, wallet);
+                self.send_arrivals(store, wallet);
                 // First, because a store does not spend a right above the balance that it knows.
-                self.tell_balance(store, wallet);
+                self.send_balance(store, wallet);
                 let granted = self.book.last_posting().expect("it was just posted").transfer.clone();
-                self.tell(store, &Told::Grant { transfers: vec![granted] });
+                self.send_notice(store, &RootNotice::Grant { transfers: vec![granted] });
             }
         }
         gives >= needs
     }
 
-    pub(super) fn serve_wants(&mut self, wallet: AccountId, now: Now) {
+    pub(super) fn serve_wants(&mut self, wallet: AccountId, now: InputTime) {
         // Grant nothing if the customer was blocked after the store asked.
         let Some(wants) = self.wants.remove(&wallet).filter(|_| self.is_active(wallet.owner())) else { return };
         let mut left = Vec::new();
@@ -181,9 +182,9 @@ impl Root {
     }
 
     /// Replay a grant that was lost in a restore. The credits that funded it may not have been replayed yet.
-    pub(super) fn grant_again(&mut self, transfer: Transfer, now: Now) {
+    pub(super) fn grant_again(&mut self, transfer: Transfer, now: InputTime) {
         let wallet = transfer.debit;
-        if self.book.ledger.known(transfer.id).is_some_and(|known| known.is_posted()) {
+        if self.book.ledger.known_transfer(transfer.id).is_some_and(|known| known.is_posted()) {
             return;
         }
         self.open_wallet(wallet);
@@ -205,7 +206,7 @@ impl Root {
     }
 
     fn has_slices(&self, wallet: AccountId, transfer: &Transfer) -> i64 {
-        let there = |slice: &domain::ledger::transfer::Slice| {
+        let there = |slice: &domain::ledger::transfer::LotSlice| {
             let mut lots = self.book.ledger.lots(wallet);
             lots.any(|lot| {
                 lot.slice.origin == slice.origin
@@ -217,14 +218,15 @@ impl Root {
     }
 
     /// Fence a store: a new incarnation; the rights of the old one are set aside.
-    pub(super) fn fence(&mut self, store: NodeId, nonce: u64, now: Now) {
+    pub(super) fn fence(&mut self, store: NodeId, nonce: u64, now: InputTime) {
         let Some(peer) = self.peers.get_mut(&store) else { return };
         peer.row.inc += 1;
         (peer.row.recover, peer.row.doubtful) = (true, false);
-        let (inc, up_next) = (peer.row.inc, peer.row.up.next);
+        let inc = peer.row.inc;
+        let up_next = peer.row.up.next;
         let tills = peer.row.tills.iter().copied().collect();
         self.put_peer(store);
         self.quarantine(store, inc, now);
-        self.tell(store, &Told::Fence { inc, up_next, tills, nonce });
+        self.send_notice(store, &RootNotice::Fence { inc, up_next, tills, nonce });
     }
 }

@@ -1,13 +1,13 @@
 //! Operations reported after their right was fenced. Any shortfall becomes a debt: a wallet never goes below zero.
 
-use domain::ledger::transfer::{BALANCING, Code, Slice, Transfer, TransferCode};
+use domain::ledger::transfer::{BALANCING, LotSlice, ResultCode, Transfer, TransferCode};
 use domain::ledger::{AccountId, AccountKind, OperationId, TransferId};
 
 use super::Root;
 use crate::machine::customer::pending_of;
-use crate::machine::log::Document;
+use crate::machine::log::StoreDocument;
 use crate::machine::subordinate::{MOVED, Mutant, movement};
-use crate::machine::{NodeId, Now, ROOT, derived, first_of};
+use crate::machine::{InputTime, NodeId, ROOT, derived, first_of};
 
 /// The operation's line for the part taken from the free balance, when the quarantine is not enough.
 const FREE: u8 = 4;
@@ -16,7 +16,7 @@ const OWED: u8 = 5;
 
 impl Root {
     /// Rights of a fenced incarnation are set aside until its tills have reported what they did with them.
-    pub(super) fn quarantine(&mut self, store: NodeId, inc: u32, now: Now) {
+    pub(super) fn quarantine(&mut self, store: NodeId, inc: u32, now: InputTime) {
         let at_once = self.policy.mutant == Some(Mutant::NoQuarantine);
         for right in self.rights(AccountKind::Escrow, store) {
             let Some(wallet) = right.underlying() else { continue };
@@ -26,7 +26,7 @@ impl Root {
     }
 
     /// The store has reported everything: release the rest of its quarantine to the customers.
-    pub(super) fn recovered(&mut self, store: NodeId, now: Now) {
+    pub(super) fn recovered(&mut self, store: NodeId, now: InputTime) {
         let inc = self.peers.get(&store).map_or(0, |peer| peer.row.inc);
         for account in self.rights(AccountKind::Quarantine, store) {
             let Some(wallet) = account.underlying() else { continue };
@@ -46,7 +46,14 @@ impl Root {
         self.book.accounts(|account| account.id.kind() == Some(kind) && account.id.node() == store)
     }
 
-    fn move_all(&mut self, from: AccountId, to: AccountId, code: TransferCode, about: &[&[u8]], now: Now) -> bool {
+    fn move_all(
+        &mut self,
+        from: AccountId,
+        to: AccountId,
+        code: TransferCode,
+        about: &[&[u8]],
+        now: InputTime,
+    ) -> bool {
         let Some(balance) = self.book.ledger.account(from).map(|account| account.balance()) else { return false };
         if balance <= 0 {
             return false;
@@ -56,7 +63,8 @@ impl Root {
             return false;
         }
         let mut about = about.to_vec();
-        let (account, balanced) = (from.0.to_le_bytes(), self.book.ledger.account(from).map(|a| a.credits_posted));
+        let account = from.0.to_le_bytes();
+        let balanced = self.book.ledger.account(from).map(|a| a.credits_posted);
         let total = balanced.unwrap_or(0).to_le_bytes();
         about.extend([&account[..], &total[..]]);
         let mut transfer = movement(derived(now, &about).line(1), code, from, to, balance, 0);
@@ -71,14 +79,14 @@ impl Root {
     pub(super) fn late_spend(
         &mut self,
         store: NodeId,
-        document: &Document,
+        document: &StoreDocument,
         transfer: &Transfer,
         wallet: AccountId,
-        now: Now,
+        now: InputTime,
     ) {
         let operation = document.operation;
         // The first part uses the transfer's own id, unless that id was already refused.
-        let own = match self.book.ledger.known(transfer.id) {
+        let own = match self.book.ledger.known_transfer(transfer.id) {
             Some(known) if !known.is_posted() => TransferId(transfer.id.operation().0 | 3),
             _ => transfer.id,
         };
@@ -87,7 +95,8 @@ impl Root {
         left -= self.take_from(quarantine, left, TransferCode::QuarantineSpend, own, transfer, now);
         left -= self.take_from(wallet, left, TransferCode::LateSpend, operation.line(FREE), transfer, now);
         if left > 0 {
-            let (id, reference) = (operation.line(OWED), transfer.reference);
+            let id = operation.line(OWED);
+            let reference = transfer.reference;
             self.post(movement(id, TransferCode::LateSpend, debt_of(wallet), transfer.credit, left, reference), now);
             let sentence = format!(
                 "{left} of wallet {wallet} were spent at the store without a right: they are owed by the customer"
@@ -103,7 +112,7 @@ impl Root {
         code: TransferCode,
         id: TransferId,
         of: &Transfer,
-        now: Now,
+        now: InputTime,
     ) -> i64 {
         let there_is = self.book.ledger.available(source, now.moment.day).min(amount);
         // Lots that have expired since were good when the goods were handed over.
@@ -119,7 +128,7 @@ impl Root {
             transfer.flags |= BALANCING;
         }
         match self.post(transfer, now) {
-            Code::Created => part,
+            ResultCode::Created => part,
             code => {
                 tracing::error!(%code, %source, "a late operation could not be charged to this account");
                 0
@@ -128,32 +137,33 @@ impl Root {
     }
 
     /// The lots that were named, if they are still there, then the first to expire.
-    fn slices_of(&self, source: AccountId, wanted: &[Slice], amount: i64) -> Vec<Slice> {
+    fn slices_of(&self, source: AccountId, wanted: &[LotSlice], amount: i64) -> Vec<LotSlice> {
         let lots: Vec<_> = self.book.ledger.lots(source).collect();
-        let named = |slice: &Slice| wanted.iter().any(|w| w.origin == slice.origin && w.expires_on == slice.expires_on);
+        let named =
+            |slice: &LotSlice| wanted.iter().any(|w| w.origin == slice.origin && w.expires_on == slice.expires_on);
         let (first, then): (Vec<_>, Vec<_>) = lots.into_iter().partition(|lot| named(&lot.slice));
-        let free = first.into_iter().chain(then).map(|lot| Slice { amount: lot.free(), ..lot.slice });
+        let free = first.into_iter().chain(then).map(|lot| LotSlice { amount: lot.free(), ..lot.slice });
         first_of(free, amount)
     }
 
     /// Points are taken back with the goods: those that the goods earned first, then others. The rest is owed, until
     /// stores return their rights or new points come in.
-    pub(super) fn claw_back(&mut self, transfer: &Transfer, now: Now) {
+    pub(super) fn claw_back(&mut self, transfer: &Transfer, now: InputTime) {
         let wallet = transfer.debit;
         let mut left = transfer.amount;
         let mut id = transfer.id;
         let of_accrual = OperationId(transfer.reference);
-        let mine = |slice: &Slice| slice.origin.operation() == of_accrual;
+        let mine = |slice: &LotSlice| slice.origin.operation() == of_accrual;
         // Points beyond a campaign's budget were never credited.
-        if self.book.ledger.known(of_accrual.line(MOVED)).is_some_and(|accrual| !accrual.is_posted()) {
+        if self.book.ledger.known_transfer(of_accrual.line(MOVED)).is_some_and(|accrual| !accrual.is_posted()) {
             return;
         }
         if let Some(pending) = pending_of(wallet) {
-            let waiting: Vec<Slice> = self.book.ledger.lots(pending).map(|lot| lot.slice).filter(mine).collect();
+            let waiting: Vec<LotSlice> = self.book.ledger.lots(pending).map(|lot| lot.slice).filter(mine).collect();
             left -= self.take_slices(pending, &waiting, transfer, left, &mut id, now);
         }
-        let mut free: Vec<Slice> =
-            self.book.ledger.lots(wallet).map(|lot| Slice { amount: lot.free(), ..lot.slice }).collect();
+        let mut free: Vec<LotSlice> =
+            self.book.ledger.lots(wallet).map(|lot| LotSlice { amount: lot.free(), ..lot.slice }).collect();
         free.sort_by_key(|slice| !mine(slice));
         left -= self.take_slices(wallet, &free, transfer, left, &mut id, now);
         if left > 0 {
@@ -170,7 +180,7 @@ impl Root {
     }
 
     /// Repay a debt from what is free, and recall the stores' rights for the rest: they could be spent otherwise.
-    pub(super) fn collect_debt(&mut self, wallet: AccountId, now: Now) {
+    pub(super) fn collect_debt(&mut self, wallet: AccountId, now: InputTime) {
         let wallet = self.people.surviving(wallet);
         if self.meta.recovering || self.debt(wallet) <= 0 {
             return;
@@ -179,7 +189,7 @@ impl Root {
         if self.debt(wallet) > 0 {
             // A recall misses what an open receipt holds; the balance stops that from being spent once it is released.
             for (store, _) in self.holders(wallet).collect::<Vec<_>>() {
-                self.tell_balance(store, wallet);
+                self.send_balance(store, wallet);
             }
             for part in self.with_merged(wallet) {
                 self.ask_back(part, ROOT);
@@ -190,11 +200,11 @@ impl Root {
     fn take_slices(
         &mut self,
         from: AccountId,
-        slices: &[Slice],
+        slices: &[LotSlice],
         of: &Transfer,
         amount: i64,
         id: &mut TransferId,
-        now: Now,
+        now: InputTime,
     ) -> i64 {
         let chosen = first_of(slices.iter().copied(), amount);
         let part = chosen.iter().map(|slice| slice.amount).sum();
@@ -211,7 +221,7 @@ impl Root {
     }
 
     /// Incoming funds first repay debts left by a lost store's operations and by replayed grants.
-    pub(super) fn settle_shortfall(&mut self, wallet: AccountId, now: Now) {
+    pub(super) fn settle_shortfall(&mut self, wallet: AccountId, now: InputTime) {
         let kinds = [(AccountKind::Suspense, b"suspense"), (AccountKind::Debt, b"debt    ")];
         // Ignore merges during recovery: one that a store has reported may have been undone later.
         let debtors = if self.meta.recovering { vec![wallet.owner()] } else { self.one_person(wallet.owner()) };
@@ -239,7 +249,7 @@ impl Root {
         operation: OperationId,
         wallet: AccountId,
         amount: i64,
-        now: Now,
+        now: InputTime,
     ) -> Option<AccountId> {
         if debtor == wallet.owner() {
             return Some(wallet);
@@ -250,7 +260,7 @@ impl Root {
             return None;
         }
         let posted = self.book.last_posting().expect("it was just posted").transfer.clone();
-        self.keep_copy(&posted);
+        self.send_backup_copy(&posted);
         Some(own)
     }
 
@@ -258,10 +268,10 @@ impl Root {
     pub(super) fn unknown_customer(
         &mut self,
         store: NodeId,
-        document: &Document,
+        document: &StoreDocument,
         transfer: Transfer,
         wallet: AccountId,
-        now: Now,
+        now: InputTime,
     ) {
         let suspense = AccountId::house(AccountKind::Suspense, wallet.asset(), store, wallet.owner());
         let aside = |id: AccountId| {

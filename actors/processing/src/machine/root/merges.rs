@@ -6,18 +6,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use domain::ledger::transfer::{Day, Slice, Transfer, TransferCode};
+use domain::ledger::transfer::{Day, LotSlice, Transfer, TransferCode};
 use domain::ledger::{AccountId, AccountKind};
 use serde::{Deserialize, Serialize};
 
 use super::Root;
 use super::people::PeopleError;
 use crate::machine::book::space;
-use crate::machine::customer::{CARDS_MAX, Card, Customer, Held, pending_of};
-use crate::machine::log::Told;
+use crate::machine::customer::{CARDS_MAX, Card, Customer, CustomerWallet, pending_of};
+use crate::machine::log::RootNotice;
 use crate::machine::subordinate::movement;
 use crate::machine::subordinate::till::{PROVISIONAL, provisional};
-use crate::machine::{NodeId, Now, derived};
+use crate::machine::{InputTime, NodeId, derived};
 
 /// Days in which a merge can be undone.
 pub const UNMERGE_DAYS: Day = 30;
@@ -33,16 +33,16 @@ pub struct Merge {
     pub into: u64,
     pub day: Day,
     pub cards: Vec<Card>,
-    pub moved: Vec<Moved>,
+    pub moved: Vec<MovedBalance>,
     pub undone: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Moved {
+pub struct MovedBalance {
     pub from: AccountId,
     pub to: AccountId,
     pub amount: i64,
-    pub lots: Vec<Slice>,
+    pub lots: Vec<LotSlice>,
 }
 
 /// A transfer from another customer, and the down-log position of its copy at each store that was sent one.
@@ -58,7 +58,7 @@ impl Root {
     }
 
     /// Merge two customers. Free balances move now; rights at stores move when they are returned.
-    pub fn merge_customers(&mut self, from: u64, into: u64, now: Now) -> Result<u64, PeopleError> {
+    pub fn merge_customers(&mut self, from: u64, into: u64, now: InputTime) -> Result<u64, PeopleError> {
         if self.meta.recovering {
             return Err(PeopleError::Recovering);
         }
@@ -81,7 +81,7 @@ impl Root {
     }
 
     /// Undo a merge: the cards and the remainder of the moved lots go back.
-    pub fn unmerge(&mut self, number: u64, now: Now) -> Result<(), PeopleError> {
+    pub fn unmerge(&mut self, number: u64, now: InputTime) -> Result<(), PeopleError> {
         if self.meta.recovering {
             return Err(PeopleError::Recovering);
         }
@@ -108,7 +108,7 @@ impl Root {
     }
 
     /// Move everything from one customer to another, and return the merge's number.
-    fn absorb(&mut self, from: u64, into: u64, now: Now) -> u64 {
+    fn absorb(&mut self, from: u64, into: u64, now: InputTime) -> u64 {
         let mut source = self.people.by_owner[&from].clone();
         let mut target = self.people.by_owner[&into].clone();
         let cards = std::mem::take(&mut source.cards);
@@ -123,7 +123,7 @@ impl Root {
         target.cards.truncate(CARDS_MAX);
         for held in &source.wallets {
             if !target.has(held.wallet, held.asset) {
-                target.wallets.push(Held { limit: 0, ..*held });
+                target.wallets.push(CustomerWallet { limit: 0, ..*held });
             }
         }
         self.hand_over(source, target);
@@ -174,7 +174,7 @@ impl Root {
 
     /// Move a merged customer's funds to the surviving customer. Not during recovery, when earlier moves are replayed
     /// and need their funds in place.
-    pub(super) fn forward(&mut self, wallet: AccountId, now: Now) {
+    pub(super) fn forward(&mut self, wallet: AccountId, now: InputTime) {
         let owner = wallet.owner();
         let into = self.resolve(owner);
         if into == owner || self.meta.recovering {
@@ -194,7 +194,7 @@ impl Root {
 
     /// Once recovery ends and merges are certain, forward the remaining funds of merged customers and settle their
     /// debts.
-    pub(super) fn unite(&mut self, now: Now) {
+    pub(super) fn unite(&mut self, now: InputTime) {
         let merged: Vec<u64> = self.people.merged.values().flatten().copied().collect();
         for wallet in merged.into_iter().flat_map(|owner| self.wallets_of(owner)).collect::<Vec<_>>() {
             self.forward(wallet, now);
@@ -214,13 +214,13 @@ impl Root {
         from: AccountId,
         to: AccountId,
         code: TransferCode,
-        only: Option<&Moved>,
-        now: Now,
-    ) -> Option<Moved> {
+        only: Option<&MovedBalance>,
+        now: InputTime,
+    ) -> Option<MovedBalance> {
         let account = self.book.ledger.account(from)?;
         let free = account.credits_posted - account.debits_posted - account.debits_pending;
         let moved = account.debits_posted.to_le_bytes();
-        let lots: Vec<Slice> = self
+        let lots: Vec<LotSlice> = self
             .book
             .ledger
             .lots(from)
@@ -228,12 +228,12 @@ impl Root {
                 let wanted = match only {
                     None => lot.free(),
                     Some(only) => {
-                        let same = |s: &&Slice| s.origin == lot.slice.origin && s.expires_on == lot.slice.expires_on;
+                        let same = |s: &&LotSlice| s.origin == lot.slice.origin && s.expires_on == lot.slice.expires_on;
                         only.lots.iter().find(same).map_or(0, |slice| slice.amount)
                     }
                 };
                 let amount = lot.free().min(wanted);
-                (amount > 0).then_some(Slice { amount, ..lot.slice })
+                (amount > 0).then_some(LotSlice { amount, ..lot.slice })
             })
             .collect();
         let amount = match (from.has_lots(), only) {
@@ -251,8 +251,8 @@ impl Root {
             return None;
         }
         let posted = self.book.last_posting().expect("it was just posted").transfer.clone();
-        self.keep_copy(&posted);
-        Some(Moved { from, to, amount, lots })
+        self.send_backup_copy(&posted);
+        Some(MovedBalance { from, to, amount, lots })
     }
 
     // Backup copies of transfers between customers.
@@ -269,7 +269,7 @@ impl Root {
     }
 
     /// Called before a store gets a right of the wallet.
-    pub(super) fn tell_arrivals(&mut self, store: NodeId, wallet: AccountId) {
+    pub(super) fn send_arrivals(&mut self, store: NodeId, wallet: AccountId) {
         if !self.arrivals.contains_key(&wallet) {
             return;
         }
@@ -277,7 +277,7 @@ impl Root {
         let news = arrivals.iter_mut().filter(|arrival| !arrival.told.contains_key(&store)).collect::<Vec<_>>();
         let transfers = news.iter().map(|arrival| arrival.transfer.clone()).collect::<Vec<_>>();
         if !transfers.is_empty()
-            && let Some(place) = self.tell_at(store, &Told::Copy { transfers })
+            && let Some(place) = self.send_numbered_notice(store, &RootNotice::Copy { transfers })
         {
             for arrival in news {
                 arrival.told.insert(store, place);
@@ -308,7 +308,7 @@ impl Root {
     // Customers learned from stores: registered offline, or lost in a restore of the root.
 
     /// A store that was offline opened a customer. Other stores may have opened the same one before.
-    pub(super) fn opened_by_store(&mut self, store: NodeId, mut customer: Customer, now: Now) {
+    pub(super) fn opened_by_store(&mut self, store: NodeId, mut customer: Customer, now: InputTime) {
         let owner = customer.owner;
         if self.people.get(owner).is_none() {
             customer.provisional = false;
@@ -328,7 +328,7 @@ impl Root {
     }
 
     /// If a store created a provisional customer for a number that the root already knows, merge the two.
-    fn one_of_a_number(&mut self, customer: &Customer, now: Now) {
+    fn one_of_a_number(&mut self, customer: &Customer, now: InputTime) {
         for card in &customer.cards {
             let by_store = provisional(&card.number);
             let exact = self.people.by_number.get(&card.number).copied().filter(|real| *real != by_store);
@@ -341,7 +341,7 @@ impl Root {
     }
 
     /// Recover a customer record that the root sent to stores before it was restored.
-    pub(super) fn relearn_customer(&mut self, customer: Customer, store: NodeId, now: Now) {
+    pub(super) fn relearn_customer(&mut self, customer: Customer, store: NodeId, now: InputTime) {
         let before = self.people.get(customer.owner).cloned();
         if before.as_ref().is_none_or(|known| known.version < customer.version) {
             // Customers numbered by stores have a range of their own.
@@ -362,7 +362,7 @@ impl Root {
     }
 
     /// Recover a merge of this customer, or its undoing.
-    fn relearn_merge(&mut self, before: Option<&Customer>, customer: &Customer, now: Now) {
+    fn relearn_merge(&mut self, before: Option<&Customer>, customer: &Customer, now: InputTime) {
         match (self.merge_of(customer.owner), customer.forward) {
             (Some((number, merge)), None) => self.put_merge(number, Merge { undone: true, ..merge }),
             (None, Some(into)) => {
@@ -374,7 +374,7 @@ impl Root {
     }
 
     /// Cards move from one customer to another only when two are merged or separated again.
-    fn relearn_cards(&mut self, other: u64, before: Option<&Customer>, customer: &Customer, now: Now) {
+    fn relearn_cards(&mut self, other: u64, before: Option<&Customer>, customer: &Customer, now: InputTime) {
         let Some(mut had) = self.people.get(other).cloned() else { return };
         if before.is_some_and(|before| before.forward == Some(other)) {
             had.cards.retain(|card| customer.card(&card.number).is_none());

@@ -8,12 +8,12 @@ use domain::tender::Wallet;
 use domain::validation::is_plain;
 
 use super::merges::UNMERGE_DAYS;
-use super::{Peer, Root};
+use super::{Root, StorePeer};
 use crate::machine::NodeId;
+use crate::machine::award_history::{self, AwardHistory, LimitedRules, points_of};
 use crate::machine::book::space;
-use crate::machine::customer::{CARDS_MAX, Card, CardState, Customer, Held, kind_of};
-use crate::machine::given::{self, Given, Limited, points_of};
-use crate::machine::log::Told;
+use crate::machine::customer::{CARDS_MAX, Card, CardState, Customer, CustomerWallet, kind_of};
+use crate::machine::log::RootNotice;
 use crate::machine::wire::NUMBER_BYTES_MAX;
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -61,12 +61,12 @@ impl Root {
         self.people.by_owner.values()
     }
 
-    pub fn whose(&self, number: &str) -> Option<&Customer> {
-        self.people.whose(number)
+    pub fn owner_of_number(&self, number: &str) -> Option<&Customer> {
+        self.people.owner_of_number(number)
     }
 
     pub fn owner_of(&self, number: &str) -> Result<u64, PeopleError> {
-        let known = self.whose(number).ok_or_else(|| PeopleError::UnknownNumber(number.to_owned()))?;
+        let known = self.owner_of_number(number).ok_or_else(|| PeopleError::UnknownNumber(number.to_owned()))?;
         Ok(known.owner)
     }
 
@@ -173,7 +173,7 @@ impl Root {
         self.keep(&customer);
         let stores = self.knows.get(&customer.owner).cloned().unwrap_or_default();
         for store in stores {
-            self.tell(store, &Told::Customer(Box::new(customer.clone())));
+            self.send_notice(store, &RootNotice::Customer(Box::new(customer.clone())));
         }
     }
 
@@ -198,7 +198,7 @@ impl Root {
         if self.knows.get(&customer.owner).is_some_and(|stores| stores.contains(&store)) {
             return;
         }
-        if self.tell(store, &Told::Customer(Box::new(customer.clone()))) {
+        if self.send_notice(store, &RootNotice::Customer(Box::new(customer.clone()))) {
             self.keep_known(customer.owner, store);
             if customer.home == 0 {
                 let mut customer = customer.clone();
@@ -219,7 +219,7 @@ impl Root {
         let known = self.knows.iter().filter(|(_, stores)| stores.contains(&store)).map(|(owner, _)| *owner);
         for owner in known.collect::<Vec<_>>() {
             if let Some(customer) = self.people.get(owner).cloned() {
-                self.tell(store, &Told::Customer(Box::new(customer)));
+                self.send_notice(store, &RootNotice::Customer(Box::new(customer)));
             }
         }
     }
@@ -244,23 +244,23 @@ impl Root {
             && !customer.has(wallet, account.asset())
         {
             let mut customer = customer.clone();
-            customer.wallets.push(Held { wallet, asset: account.asset(), limit: 0 });
+            customer.wallets.push(CustomerWallet { wallet, asset: account.asset(), limit: 0 });
             self.change(customer);
         }
     }
 
     /// Note what was given under a rule with a limit.
-    pub(super) fn note_given(&mut self, transfer: &Transfer, day: Day) {
+    pub(super) fn record_award(&mut self, transfer: &Transfer, day: Day) {
         let limited = points_of(transfer).and_then(|points| self.limited.get(&points.asset()));
-        let posted = || self.book.ledger.known(transfer.id).is_some_and(|known| known.is_posted());
+        let posted = || self.book.ledger.known_transfer(transfer.id).is_some_and(|known| known.is_posted());
         if limited.is_some() && posted() {
-            given::note(&mut self.given, &mut self.book, transfer, day, limited);
+            award_history::note(&mut self.given, &mut self.book, transfer, day, limited);
         }
     }
 
     /// What was given recently to a customer and to all who were merged into it.
-    pub(super) fn given_to(&self, points: AccountId) -> Given {
-        let mut all = Given::default();
+    pub(super) fn recent_awards(&self, points: AccountId) -> AwardHistory {
+        let mut all = AwardHistory::default();
         if points.kind() == Some(AccountKind::Bonus) && !self.given.is_empty() {
             let owners = self.one_person(points.owner()).into_iter();
             let wallets = owners.map(|owner| AccountId::wallet(AccountKind::Bonus, points.asset(), owner));
@@ -274,12 +274,12 @@ impl Root {
         self.limited.keys().copied().collect()
     }
 
-    pub fn limited_by(&self, asset: u32) -> Option<&Limited> {
+    pub fn limited_by(&self, asset: u32) -> Option<&LimitedRules> {
         self.limited.get(&asset)
     }
 
     /// Set which rules of a programme have a limit, as it is published now.
-    pub fn set_limited(&mut self, asset: u32, limited: Limited) {
+    pub fn set_limited(&mut self, asset: u32, limited: LimitedRules) {
         if self.limited.get(&asset) != Some(&limited) {
             self.book.put(space::LIMITED, &asset.to_be_bytes(), &(asset, &limited));
             self.limited.insert(asset, limited);
@@ -307,7 +307,7 @@ impl Root {
     /// Register a store, possibly before its first message. A new store has nothing to report, so it counts as synced.
     pub fn add_store(&mut self, store: NodeId) {
         let row = super::PeerRow { synced: self.meta.epoch, ..super::PeerRow::default() };
-        self.peers.entry(store).or_insert(Peer { row, ..Peer::default() });
+        self.peers.entry(store).or_insert(StorePeer { row, ..StorePeer::default() });
         self.put_peer(store);
     }
 

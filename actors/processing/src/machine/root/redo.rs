@@ -5,8 +5,8 @@ use domain::ids::OperatorNumber;
 use domain::ledger::OperationId;
 use program::recovery::RedoOutcome;
 
-use super::{Asked, AskedFor, DeskError, Root};
-use crate::machine::Now;
+use super::{DeskAction, DeskError, DeskRequest, Root};
+use crate::machine::InputTime;
 use crate::machine::customer::{CardState, Customer};
 use crate::machine::subordinate::till::PROVISIONAL;
 
@@ -62,19 +62,19 @@ impl Root {
     }
 
     /// Returns whether the gift card is back. A store may have brought it back already, in a later state.
-    pub(crate) fn issue_again(&mut self, card: &Customer, load: Option<&Asked>, now: Now) -> bool {
+    pub(crate) fn issue_again(&mut self, card: &Customer, load: Option<&DeskRequest>, now: InputTime) -> bool {
         let exists = self.customer(card.owner).is_some() || self.edit_again(card) == RedoOutcome::Done;
         exists && load.is_none_or(|load| self.ask_again(load, now) == RedoOutcome::Done)
     }
 
     fn has_posted(&self, operation: OperationId) -> bool {
-        self.book.ledger.known(operation.line(1)).is_some_and(|known| known.is_posted())
+        self.book.ledger.known_transfer(operation.line(1)).is_some_and(|known| known.is_posted())
     }
 
-    pub(crate) fn ask_again(&mut self, asked: &Asked, now: Now) -> RedoOutcome {
+    pub(crate) fn ask_again(&mut self, asked: &DeskRequest, now: InputTime) -> RedoOutcome {
         if self.has_posted(asked.operation) {
             // A store's copy of a capture stands alone, and the hold may have been redone after it.
-            if let AskedFor::Capture { hold, .. } = asked.what {
+            if let DeskAction::Capture { hold, .. } = asked.what {
                 self.end_hold(hold.line(1), now);
             }
             return RedoOutcome::Done;
@@ -96,9 +96,10 @@ impl Root {
         operation: OperationId,
         by: &OperatorNumber,
         allow: bool,
-        now: Now,
+        now: InputTime,
     ) -> RedoOutcome {
-        let is_correction = self.requests.get(&operation).is_some_and(|it| matches!(it.what, AskedFor::Adjust { .. }));
+        let is_correction =
+            self.requests.get(&operation).is_some_and(|approval| matches!(approval.what, DeskAction::Adjust { .. }));
         let is_judged = is_correction && self.judge(operation, by, allow, now).is_ok();
         RedoOutcome::done_if(is_judged || self.has_posted(operation))
     }

@@ -1,26 +1,26 @@
 //! The root's side of the two logs.
 
-use domain::ledger::transfer::{Code, Transfer, TransferCode, VOID_PENDING};
+use domain::ledger::transfer::{ResultCode, Transfer, TransferCode, VOID_PENDING};
 use domain::ledger::{AccountId, AccountKind, TransferId};
 use domain::limits::AMOUNT_MAX;
 
 use super::terms::is_gift;
-use super::{Out, Root};
+use super::{Root, RootOutput};
 use crate::machine::book::{log_key, space};
-use crate::machine::log::{Act, Document, Entry, Range, Told};
+use crate::machine::log::{LogEntry, LogRange, RootNotice, StoreAction, StoreDocument};
 use crate::machine::subordinate::{MOVED, Mutant, void};
-use crate::machine::wire::{ENTRIES_MAX, Reply, Say, Sync, ToRoot};
-use crate::machine::{NodeId, Now};
+use crate::machine::wire::{ENTRIES_MAX, LogSync, RootReply, StoreMessage, ToRoot};
+use crate::machine::{InputTime, NodeId};
 
 /// The last line under which a part of a store's operation is posted.
 pub(super) const PARTS_LAST: u8 = 6;
 
 impl Root {
     /// Handle a store's message. The shell has authenticated the sender.
-    pub fn on_store(&mut self, message: ToRoot, now: Now) -> Vec<Out> {
+    pub fn on_store(&mut self, message: ToRoot, now: InputTime) -> Vec<RootOutput> {
         let store = message.from;
-        self.say_epoch(now);
-        if store == crate::machine::ROOT || !self.hear_epoch(store, message.epoch, now) {
+        self.announce_epoch(now);
+        if store == crate::machine::ROOT || !self.on_higher_epoch(store, message.epoch, now) {
             return Vec::new();
         }
         if !self.peers.contains_key(&store) {
@@ -34,22 +34,22 @@ impl Root {
         if self.has_lost(store, &message.say) {
             tracing::error!(store, "a store has entries that the root lacks: the root was restored without being told");
             self.restored();
-            self.say_epoch(now);
+            self.announce_epoch(now);
             return self.welcome(store, now);
         }
         match message.say {
-            Say::Hello => self.welcome(store, now),
-            Say::Sync(sync) => self.synchronise(store, *sync, now),
-            Say::Push { epoch, inc, up, down_next, trusted, .. } => {
+            StoreMessage::Hello => self.welcome(store, now),
+            StoreMessage::Sync(sync) => self.synchronise(store, *sync, now),
+            StoreMessage::Push { epoch, inc, up, down_next, trusted, .. } => {
                 let out = self.pushed(store, epoch, inc, up, down_next, now);
                 if trusted {
                     self.no_doubt(store, now);
                 }
                 out
             }
-            Say::Want { epoch, inc, down_next, who } => {
+            StoreMessage::Want { epoch, inc, down_next, who } => {
                 if epoch == self.meta.epoch && inc == self.peers[&store].row.inc {
-                    self.wanted(store, who, now);
+                    self.on_want(store, who, now);
                 }
                 self.answer(store, down_next, 0)
             }
@@ -58,18 +58,18 @@ impl Root {
 
     /// Whether the store refers to entries of this epoch that the root lacks. A delayed message cannot cause that; only
     /// data loss at the root can.
-    fn has_lost(&self, store: NodeId, say: &Say) -> bool {
+    fn has_lost(&self, store: NodeId, say: &StoreMessage) -> bool {
         let row = &self.peers[&store].row;
         let (epoch, inc, down_next, up_next) = match say {
-            Say::Push { epoch, inc, down_next, up_next, .. } => (*epoch, *inc, *down_next, *up_next),
-            Say::Want { epoch, inc, down_next, .. } => (*epoch, *inc, *down_next, 0),
-            Say::Hello | Say::Sync(_) => return false,
+            StoreMessage::Push { epoch, inc, down_next, up_next, .. } => (*epoch, *inc, *down_next, *up_next),
+            StoreMessage::Want { epoch, inc, down_next, .. } => (*epoch, *inc, *down_next, 0),
+            StoreMessage::Hello | StoreMessage::Sync(_) => return false,
         };
         epoch == self.meta.epoch
             && (inc > row.inc || inc == row.inc && (down_next > row.down.next || up_next > row.up.next))
     }
 
-    fn welcome(&mut self, store: NodeId, now: Now) -> Vec<Out> {
+    fn welcome(&mut self, store: NodeId, now: InputTime) -> Vec<RootOutput> {
         self.nonces += 1;
         let about: [&[u8]; 4] = [
             &store.to_le_bytes(),
@@ -81,11 +81,12 @@ impl Root {
         let epoch = self.meta.epoch;
         let peer = self.peers.get_mut(&store).expect("on_store registered the store");
         peer.nonce = Some(nonce);
-        let (up, down) = (peer.row.up, peer.row.down);
-        vec![Out::Reply(Reply::Welcome { epoch, nonce, up, down_next: down.next, down_chain: down.chain })]
+        let up = peer.row.up;
+        let down = peer.row.down;
+        vec![RootOutput::Reply(RootReply::Welcome { epoch, nonce, up, down_next: down.next, down_chain: down.chain })]
     }
 
-    fn synchronise(&mut self, store: NodeId, sync: Sync, now: Now) -> Vec<Out> {
+    fn synchronise(&mut self, store: NodeId, sync: LogSync, now: InputTime) -> Vec<RootOutput> {
         let peer = self.peers.get_mut(&store).expect("on_store registered the store");
         if peer.nonce.take() != Some(sync.nonce) {
             return Vec::new();
@@ -112,16 +113,24 @@ impl Root {
             self.fence(store, sync.nonce, now);
         }
         let row = &self.peers[&store].row;
-        let ups = Range { peer: store, from: sync.up.next, to: row.up.next.min(sync.up.next + ENTRIES_MAX as u64) };
+        let ups = LogRange { peer: store, from: sync.up.next, to: row.up.next.min(sync.up.next + ENTRIES_MAX as u64) };
         let mut out = self.answer(store, sync.down.next, sync.nonce);
         if !ups.is_empty() {
-            let nothing = Range { peer: store, from: 0, to: 0 };
-            out.insert(0, Out::Entries { epoch, ups, downs: nothing });
+            let nothing = LogRange { peer: store, from: 0, to: 0 };
+            out.insert(0, RootOutput::Entries { epoch, ups, downs: nothing });
         }
         out
     }
 
-    fn pushed(&mut self, store: NodeId, epoch: u32, inc: u32, up: Vec<Entry>, down_next: u64, now: Now) -> Vec<Out> {
+    fn pushed(
+        &mut self,
+        store: NodeId,
+        epoch: u32,
+        inc: u32,
+        up: Vec<LogEntry>,
+        down_next: u64,
+        now: InputTime,
+    ) -> Vec<RootOutput> {
         let row = &self.peers[&store].row;
         if epoch == self.meta.epoch && inc == row.inc && row.synced == epoch {
             self.merge(store, up, Vec::new(), now);
@@ -132,7 +141,7 @@ impl Root {
     }
 
     /// Its tills have reported everything, and the store has lost nothing of it.
-    fn no_doubt(&mut self, store: NodeId, now: Now) {
+    fn no_doubt(&mut self, store: NodeId, now: InputTime) {
         let epoch = self.meta.epoch;
         if let Some(peer) = self.peers.get_mut(&store).filter(|peer| peer.row.doubtful && peer.row.synced == epoch) {
             peer.row.doubtful = false;
@@ -142,14 +151,15 @@ impl Root {
     }
 
     /// The entries that the store has not received yet, and the root's position in both logs.
-    fn answer(&self, store: NodeId, from: u64, nonce: u64) -> Vec<Out> {
-        let (epoch, row) = (self.meta.epoch, &self.peers[&store].row);
+    fn answer(&self, store: NodeId, from: u64, nonce: u64) -> Vec<RootOutput> {
+        let epoch = self.meta.epoch;
+        let row = &self.peers[&store].row;
         let mut out = Vec::new();
-        let downs = Range { peer: store, from, to: row.down.next.min(from.saturating_add(ENTRIES_MAX as u64)) };
+        let downs = LogRange { peer: store, from, to: row.down.next.min(from.saturating_add(ENTRIES_MAX as u64)) };
         if !downs.is_empty() && row.synced == epoch {
-            out.push(Out::Entries { epoch, ups: Range { peer: store, from: 0, to: 0 }, downs });
+            out.push(RootOutput::Entries { epoch, ups: LogRange { peer: store, from: 0, to: 0 }, downs });
         }
-        let ack = Reply::Ack {
+        let ack = RootReply::Ack {
             epoch,
             inc: row.inc,
             up_next: row.up.next,
@@ -157,11 +167,11 @@ impl Root {
             recover: row.recover,
             nonce,
         };
-        out.push(Out::Reply(ack));
+        out.push(RootOutput::Reply(ack));
         out
     }
 
-    fn merge(&mut self, store: NodeId, ups: Vec<Entry>, downs: Vec<Entry>, now: Now) {
+    fn merge(&mut self, store: NodeId, ups: Vec<LogEntry>, downs: Vec<LogEntry>, now: InputTime) {
         let mut ups = ups.into_iter().peekable();
         let mut downs = downs.into_iter().peekable();
         loop {
@@ -169,21 +179,21 @@ impl Root {
             while ups.next_if(|entry| entry.seq < row.up.next).is_some() {}
             while downs.next_if(|entry| entry.seq < row.down.next).is_some() {}
             let admissible =
-                |entry: &Entry| entry.inc == row.inc && entry.down_seen <= row.down.next && row.up.takes(entry);
+                |entry: &LogEntry| entry.inc == row.inc && entry.down_seen <= row.down.next && row.up.takes(entry);
             if let Some(entry) = ups.next_if(admissible) {
                 self.take(store, entry, now);
                 continue;
             }
             let row = &self.peers[&store].row;
             let Some(entry) = downs.next_if(|entry| row.down.takes(entry)) else { return };
-            let told = match entry.read::<Told>() {
+            let told = match entry.read::<RootNotice>() {
                 Ok(told) => told,
                 Err(error) => {
                     tracing::error!(store, %error, "a lost log entry that a store sent back cannot be read");
                     return;
                 }
             };
-            if let Told::Fence { up_next, .. } = told
+            if let RootNotice::Fence { up_next, .. } = told
                 && row.up.next != up_next
             {
                 return;
@@ -193,11 +203,11 @@ impl Root {
     }
 
     /// Apply a store's next document.
-    fn take(&mut self, store: NodeId, entry: Entry, now: Now) {
+    fn take(&mut self, store: NodeId, entry: LogEntry, now: InputTime) {
         let peer = self.peers.get_mut(&store).expect("on_store registered the store");
         peer.row.up.advance(&entry);
         self.book.put(space::UP, &log_key(store, entry.seq), &entry);
-        match entry.read::<Document>() {
+        match entry.read::<StoreDocument>() {
             Ok(document) => {
                 if document.stamp.till != 0 {
                     self.peers.get_mut(&store).expect("it is known").row.tills.insert(document.stamp.till);
@@ -212,18 +222,19 @@ impl Root {
         self.put_peer(store);
     }
 
-    fn carry_out(&mut self, store: NodeId, document: Document, now: Now) {
+    fn carry_out(&mut self, store: NodeId, document: StoreDocument, now: InputTime) {
         match document.act.clone() {
-            Act::Open { customer } => self.opened_by_store(store, *customer, now),
-            Act::Recovered => self.recovered(store, now),
-            Act::Move(transfer) => self.moved(store, &document, transfer, now),
+            StoreAction::Open { customer } => self.opened_by_store(store, *customer, now),
+            StoreAction::Recovered => self.recovered(store, now),
+            StoreAction::Move(transfer) => self.moved(store, &document, transfer, now),
         }
     }
 
-    fn moved(&mut self, store: NodeId, document: &Document, transfer: Transfer, now: Now) {
+    fn moved(&mut self, store: NodeId, document: &StoreDocument, transfer: Transfer, now: InputTime) {
         // A late operation may have been posted in parts, each under a line of its own.
-        let posted =
-            |line| self.book.ledger.known(document.operation.line(line)).is_some_and(|known| known.is_posted());
+        let posted = |line| {
+            self.book.ledger.known_transfer(document.operation.line(line)).is_some_and(|known| known.is_posted())
+        };
         if (MOVED..=PARTS_LAST).any(posted) {
             return;
         }
@@ -270,7 +281,7 @@ impl Root {
             }
         }
         self.bought(wallet.owner(), &transfer);
-        self.note_given(&transfer, document.stamp.day);
+        self.record_award(&transfer, document.stamp.day);
         self.came_in(wallet, now);
         if transfer.code == TransferCode::TopUp {
             self.add_paid_wallet(wallet);
@@ -280,7 +291,7 @@ impl Root {
             self.collect_debt(wallet, now);
         }
         if transfer.code != TransferCode::LeaseReturn {
-            self.tell_gift_balance(wallet, store);
+            self.send_gift_balance(wallet, store);
         }
     }
 
@@ -309,11 +320,11 @@ impl Root {
     fn did_not_fit(
         &mut self,
         store: NodeId,
-        document: &Document,
+        document: &StoreDocument,
         transfer: &Transfer,
         wallet: AccountId,
-        code: Code,
-        now: Now,
+        code: ResultCode,
+        now: InputTime,
     ) {
         match transfer.code {
             // I4 rules this out. If it happens anyway the goods are gone, so handle it as a late spend.
@@ -323,28 +334,32 @@ impl Root {
     }
 
     /// An entry that the root itself had lost, returned by the store.
-    fn relearn(&mut self, store: NodeId, entry: Entry, told: Told, now: Now) {
+    fn relearn(&mut self, store: NodeId, entry: LogEntry, told: RootNotice, now: InputTime) {
         let peer = self.peers.get_mut(&store).expect("on_store registered the store");
         peer.row.down.advance(&entry);
         self.book.put(space::DOWN, &log_key(store, entry.seq), &entry);
         match told {
-            Told::Grant { transfers } => transfers.into_iter().for_each(|transfer| self.grant_again(transfer, now)),
-            Told::Fence { inc, tills, .. } => {
+            RootNotice::Grant { transfers } => {
+                transfers.into_iter().for_each(|transfer| self.grant_again(transfer, now))
+            }
+            RootNotice::Fence { inc, tills, .. } => {
                 let peer = self.peers.get_mut(&store).expect("it is known");
                 peer.row.inc = inc;
                 peer.row.recover = true;
                 peer.row.tills.extend(tills);
                 self.quarantine(store, inc, now);
             }
-            Told::Customer(customer) => self.relearn_customer(*customer, store, now),
-            Told::Copy { transfers } => transfers.into_iter().for_each(|transfer| self.relearn_copy(transfer, now)),
-            Told::Balance { .. } | Told::Recall { .. } => {}
+            RootNotice::Customer(customer) => self.relearn_customer(*customer, store, now),
+            RootNotice::Copy { transfers } => {
+                transfers.into_iter().for_each(|transfer| self.relearn_copy(transfer, now))
+            }
+            RootNotice::Balance { .. } | RootNotice::Recall { .. } => {}
         }
         self.put_peer(store);
     }
 
     /// Replay a lost transfer of the root's own. Money changed hands, so it is posted, from suspense if necessary.
-    fn relearn_copy(&mut self, mut transfer: Transfer, now: Now) {
+    fn relearn_copy(&mut self, mut transfer: Transfer, now: InputTime) {
         for id in [transfer.debit, transfer.credit] {
             if id.kind().is_some_and(AccountKind::is_wallet) {
                 self.open_wallet(id);
@@ -354,8 +369,9 @@ impl Root {
         if !is_void && transfer.pending != TransferId::NONE {
             self.end_hold(std::mem::replace(&mut transfer.pending, TransferId::NONE), now);
         }
-        let (debit, credit) = (transfer.debit, transfer.credit);
-        let known = self.book.ledger.known(transfer.id).is_some_and(|known| known.is_posted());
+        let debit = transfer.debit;
+        let credit = transfer.credit;
+        let known = self.book.ledger.known_transfer(transfer.id).is_some_and(|known| known.is_posted());
         if !known && !self.post(transfer.clone(), now).is_posted() && !is_void {
             transfer.id = TransferId(transfer.id.0 ^ 0x8);
             transfer.debit = AccountId::house(AccountKind::Suspense, debit.asset(), 0, debit.owner());
@@ -373,7 +389,7 @@ impl Root {
     }
 
     /// Void a hold whose lost capture is being replayed as a standalone movement.
-    pub(super) fn end_hold(&mut self, hold: TransferId, now: Now) {
+    pub(super) fn end_hold(&mut self, hold: TransferId, now: InputTime) {
         if self.book.ledger.hold(hold).is_some() {
             let id = crate::machine::derived(now, &[b"captured", &hold.0.to_le_bytes()]).line(1);
             self.post(void(id, TransferCode::Void, hold), now);

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use domain::ledger::transfer::{Day, NEVER, Slice, Transfer, TransferCode};
+use domain::ledger::transfer::{Day, LotSlice, NEVER, Transfer, TransferCode};
 use domain::ledger::{AccountId, AccountKind, SLICES_MAX};
 use domain::loyalty::gift::{GiftCard, GiftRefusal, GiftRules};
 use domain::money::Money;
@@ -13,16 +13,16 @@ use serde::{Deserialize, Serialize};
 
 use super::Root;
 use crate::machine::book::space;
-use crate::machine::log::Document;
+use crate::machine::log::StoreDocument;
 use crate::machine::subordinate::movement;
-use crate::machine::{NodeId, Now, ROOT, date_of, day_of, derived, last_date};
+use crate::machine::{InputTime, NodeId, ROOT, date_of, day_of, derived, last_date};
 
 /// The campaign of lots that were paid for: gift card loads, and change taken in points.
 pub const PAID_FOR: u32 = 0;
 
 /// What the chain's loyalty settings demand of the root.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Terms {
+pub struct LoyaltyTerms {
     /// `None` if the chain has no loyalty settings.
     pub gift: Option<GiftRules>,
     /// By programme and campaign: for how many days after the customer's last purchase its points can be spent.
@@ -42,7 +42,7 @@ pub(super) fn is_gift(wallet: AccountId) -> bool {
 
 impl Root {
     /// Set the terms as they are published now.
-    pub fn set_terms(&mut self, terms: Terms) {
+    pub fn set_terms(&mut self, terms: LoyaltyTerms) {
         if self.terms != terms {
             self.book.put(space::TERMS, b"chain", &terms);
             self.terms = terms;
@@ -70,7 +70,7 @@ impl Root {
         Some(lots.map(|lot| lot.expires_on).chain(noted).max().unwrap_or(NEVER))
     }
 
-    fn lots_at_stores(&self, wallet: AccountId) -> impl Iterator<Item = Slice> {
+    fn lots_at_stores(&self, wallet: AccountId) -> impl Iterator<Item = LotSlice> {
         let rights = self.holders(wallet).map(move |(store, _)| wallet.at(AccountKind::Escrow, store));
         rights.flat_map(|right| self.book.ledger.lots(right)).map(|lot| lot.slice)
     }
@@ -83,10 +83,10 @@ impl Root {
     pub(super) fn apply_terms(
         &mut self,
         store: NodeId,
-        document: &Document,
+        document: &StoreDocument,
         transfer: &Transfer,
         wallet: AccountId,
-        now: Now,
+        now: InputTime,
     ) {
         let day = document.stamp.day;
         match transfer.code {
@@ -94,7 +94,8 @@ impl Root {
                 let card = self.people.surviving(wallet);
                 // An offline till cannot know the card. The customer has paid, so the load stands.
                 if let Err(refusal) = self.check_gift_load(Some(card), transfer.amount, day) {
-                    let (amount, owner) = (Money::from_minor(transfer.amount), card.owner());
+                    let amount = Money::from_minor(transfer.amount);
+                    let owner = card.owner();
                     let sentence = format!("{amount} was loaded on the gift card of customer {owner}, but {refusal}");
                     self.alert(store, document.operation, sentence, now);
                 }
@@ -108,8 +109,9 @@ impl Root {
     }
 
     /// Called after a transfer made at the root was posted.
-    pub(super) fn apply_terms_at_desk(&mut self, posted: &Transfer, now: Now) {
-        let (payer, day) = (posted.debit, now.moment.day);
+    pub(super) fn apply_terms_at_desk(&mut self, posted: &Transfer, now: InputTime) {
+        let payer = posted.debit;
+        let day = now.moment.day;
         match (posted.code, posted.slices.first()) {
             (TransferCode::TopUp, Some(lot)) if is_gift(posted.credit) => {
                 self.extend(posted.credit, PAID_FOR, day, lot.expires_on, now);
@@ -126,13 +128,13 @@ impl Root {
     }
 
     /// Write off what is left on the gift card that `of` debits, up to its amount and under its id.
-    pub(super) fn write_off_remainder(&mut self, of: &Transfer, now: Now) {
+    pub(super) fn write_off_remainder(&mut self, of: &Transfer, now: InputTime) {
         let amount = of.amount.min(self.net_balance(of.debit));
         let breakage = AccountId::house(AccountKind::Breakage, of.debit.asset(), 0, 0);
         self.claw_back(&movement(of.id, TransferCode::LotExpire, of.debit, breakage, amount, of.reference), now);
     }
 
-    fn note_purchase(&mut self, wallet: AccountId, day: Day, now: Now) {
+    fn note_purchase(&mut self, wallet: AccountId, day: Day, now: InputTime) {
         let is_points = matches!(wallet.kind(), Some(AccountKind::Bonus | AccountKind::BonusPending));
         let Some(campaigns) = self.terms.activity_days.get(&wallet.asset()).filter(|_| is_points).cloned() else {
             return;
@@ -144,7 +146,7 @@ impl Root {
     }
 
     /// From `day` on, the wallet's lots of this campaign are valid through `until`.
-    fn extend(&mut self, wallet: AccountId, campaign: u32, day: Day, until: Day, now: Now) {
+    fn extend(&mut self, wallet: AccountId, campaign: u32, day: Day, until: Day, now: InputTime) {
         let before = self.validity.get(&wallet).and_then(|all| all.get(&campaign)).copied();
         if until == NEVER || before.is_some_and(|before| before.until >= until) {
             return;
@@ -162,14 +164,14 @@ impl Root {
     }
 
     /// Give the wallet's free lots the last day to which they were extended.
-    pub(super) fn renew(&mut self, wallet: AccountId, now: Now) {
+    pub(super) fn renew(&mut self, wallet: AccountId, now: InputTime) {
         let Some(all) = self.validity.get(&wallet) else { return };
         let due = self.book.ledger.lots(wallet).filter(|lot| lot.free() > 0).filter_map(|lot| {
-            let (Validity { since, until }, old) =
-                (*all.get(&lot.slice.campaign)?, Slice { amount: lot.free(), ..lot.slice });
-            (since..until).contains(&old.expires_on).then_some((old, Slice { expires_on: until, ..old }))
+            let Validity { since, until } = *all.get(&lot.slice.campaign)?;
+            let old = LotSlice { amount: lot.free(), ..lot.slice };
+            (since..until).contains(&old.expires_on).then_some((old, LotSlice { expires_on: until, ..old }))
         });
-        let (old, new): (Vec<Slice>, Vec<Slice>) = due.take(SLICES_MAX).unzip();
+        let (old, new): (Vec<LotSlice>, Vec<LotSlice>) = due.take(SLICES_MAX).unzip();
         let clearing = AccountId::house(AccountKind::Clearing, wallet.asset(), ROOT, 0);
         if self.move_slices(wallet, clearing, TransferCode::Renew, old, now)
             && !self.move_slices(clearing, wallet, TransferCode::Renew, new, now)

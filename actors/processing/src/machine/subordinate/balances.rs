@@ -3,14 +3,14 @@
 //! Points that are taken back may be part of the store's right. So a right above the whole balance is returned before
 //! anything more is spent, even while the root is unreachable.
 
-use domain::ledger::transfer::{Day, Slice, TransferCode};
+use domain::ledger::transfer::{Day, LotSlice, TransferCode};
 use domain::ledger::{AccountId, AccountKind, OperationId};
 
 use super::Subordinate;
 use crate::machine::book::space;
 use crate::machine::customer::pending_of;
-use crate::machine::log::{Act, Document};
-use crate::machine::{Now, first_of};
+use crate::machine::log::{StoreAction, StoreDocument};
+use crate::machine::{InputTime, first_of};
 
 /// Most unsent documents that are added to a figure of the root. With more, the store keeps its own figure.
 const UNSENT_COUNTED_MAX: usize = 1_024;
@@ -42,12 +42,12 @@ impl Subordinate {
     }
 
     /// Take the root's figure, which includes this store's first `up_seen` documents.
-    pub(super) fn hear_balance(&mut self, wallet: AccountId, balance: i64, up_seen: Option<u64>) {
+    pub(super) fn on_root_balance(&mut self, wallet: AccountId, balance: i64, up_seen: Option<u64>) {
         let unsent = self.up.from(up_seen.unwrap_or(self.up.end.next), UNSENT_COUNTED_MAX);
         if unsent.len() == UNSENT_COUNTED_MAX && self.told.contains_key(&wallet) {
             return;
         }
-        let unsent: Vec<Document> = unsent.iter().filter_map(|entry| entry.read().ok()).collect();
+        let unsent: Vec<StoreDocument> = unsent.iter().filter_map(|entry| entry.read().ok()).collect();
         let changes = unsent.iter().chain(self.waiting.values()).filter_map(|document| self.change_by(document));
         let own = changes.filter(|(changed, _)| *changed == wallet);
         let balance = own.fold(balance, |balance, (_, change)| balance.saturating_add(change));
@@ -55,8 +55,8 @@ impl Subordinate {
     }
 
     /// Write the document of a till's operation, and count it in the whole balance.
-    pub(super) fn write_counted(&mut self, document: Document, now: Now) {
-        let (Some((wallet, change)), Act::Move(transfer)) = (self.change_by(&document), &document.act) else {
+    pub(super) fn write_counted(&mut self, document: StoreDocument, now: InputTime) {
+        let (Some((wallet, change)), StoreAction::Move(transfer)) = (self.change_by(&document), &document.act) else {
             return self.write(document, now);
         };
         // Without a figure of the root the balance is the right, from which a purchase is already captured.
@@ -75,8 +75,8 @@ impl Subordinate {
     }
 
     /// The wallet whose whole balance a document changes, and by how much.
-    fn change_by(&self, document: &Document) -> Option<(AccountId, i64)> {
-        let Act::Move(transfer) = &document.act else { return None };
+    fn change_by(&self, document: &StoreDocument) -> Option<(AccountId, i64)> {
+        let StoreAction::Move(transfer) = &document.act else { return None };
         let (account, change) = match transfer.code {
             TransferCode::LeaseReturn => return None,
             TransferCode::Clawback if transfer.lot.activates_on > document.stamp.day => {
@@ -109,11 +109,11 @@ impl Subordinate {
     }
 
     /// Return that part to the root, starting with the lots that `accrual` made.
-    pub(super) fn return_excess(&mut self, wallet: AccountId, accrual: Option<OperationId>, now: Now) {
+    pub(super) fn return_excess(&mut self, wallet: AccountId, accrual: Option<OperationId>, now: InputTime) {
         let excess = self.excess(wallet, now.moment.day);
         if excess > 0 && self.agreed && !self.restored {
             let right = wallet.at(AccountKind::Escrow, self.me);
-            let mut lots: Vec<Slice> = self.chosen(right, self.right(wallet, now.moment.day), now);
+            let mut lots: Vec<LotSlice> = self.chosen(right, self.right(wallet, now.moment.day), now);
             lots.sort_by_key(|lot| Some(lot.origin.operation()) != accrual);
             self.give_back(right, wallet, excess, first_of(lots.into_iter(), excess), now);
         }
@@ -122,24 +122,25 @@ impl Subordinate {
 
 #[cfg(test)]
 mod tests {
-    use domain::ledger::transfer::Moment;
+    use domain::ledger::transfer::LedgerTime;
     use messages::codec::to_body;
     use serde_json::json;
 
     use super::super::movement;
     use super::*;
-    use crate::machine::Machine;
-    use crate::machine::log::End;
-    use crate::store::Row;
+    use crate::machine::LedgerMachine;
+    use crate::machine::log::LogEnd;
+    use crate::store::StateRow;
 
-    const NOW: Now = Now { moment: Moment { elapsed_ms: 0, day: 20_000 }, wall_ms: 0 };
+    const NOW: InputTime = InputTime { moment: LedgerTime { elapsed_ms: 0, day: 20_000 }, wall_ms: 0 };
 
     /// A store that starts with these rows and a right to 100.00 of the wallet.
-    fn started(wallet: AccountId, rows: &[Row]) -> Subordinate {
+    fn started(wallet: AccountId, rows: &[StateRow]) -> Subordinate {
         let mut store = Subordinate::default();
         rows.iter().for_each(|row| store.load_row(row).unwrap());
         let id = OperationId::from_uuid(1 << 32).line(1);
-        let (tender, right) = (AccountId::house(AccountKind::TenderIn, 1, 1, 0), wallet.at(AccountKind::Escrow, 1));
+        let tender = AccountId::house(AccountKind::TenderIn, 1, 1, 0);
+        let right = wallet.at(AccountKind::Escrow, 1);
         assert!(store.book.post_one(movement(id, TransferCode::TopUp, tender, right, 10_000, 0), NOW).is_posted());
         store.loaded();
         store
@@ -147,15 +148,17 @@ mod tests {
 
     #[test]
     fn balances_of_an_earlier_version_are_raised_to_the_rights_once() {
-        let meta = json!({"me": 1, "inc": 0, "epoch": 0, "recover": false, "acked": End::default(), "next_waiting": 0});
-        let meta = Row { space: space::META, key: b"store".to_vec(), value: Some(to_body(&meta)) };
+        let meta =
+            json!({"me": 1, "inc": 0, "epoch": 0, "recover": false, "acked": LogEnd::default(), "next_waiting": 0});
+        let meta = StateRow { space: space::META, key: b"store".to_vec(), value: Some(to_body(&meta)) };
         for (kind, stored, raised) in [
             (AccountKind::Gift, 3_000, 10_000),
             (AccountKind::Gift, 25_000, 25_000),
             (AccountKind::Prepaid, 3_000, 3_000),
         ] {
             let wallet = AccountId::wallet(kind, 1, 7);
-            let told = Row { space: space::TOLD, key: wallet.0.to_be_bytes().to_vec(), value: Some(to_body(&stored)) };
+            let told =
+                StateRow { space: space::TOLD, key: wallet.0.to_be_bytes().to_vec(), value: Some(to_body(&stored)) };
             let mut rows = vec![meta.clone(), told.clone()];
             let mut store = started(wallet, &rows);
             assert_eq!((store.balance(wallet), store.excess(wallet, NOW.moment.day)), (raised, 0));

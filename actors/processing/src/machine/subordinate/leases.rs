@@ -1,18 +1,18 @@
 //! Returns unused rights and expires holds.
 
-use domain::ledger::transfer::{NEVER, Slice, TransferCode};
+use domain::ledger::transfer::{LotSlice, NEVER, TransferCode};
 use domain::ledger::{AccountId, AccountKind};
 
 use super::{MOVED, Subordinate, document, movement};
-use crate::machine::log::Stamp;
-use crate::machine::{Now, derived, first_of};
+use crate::machine::log::OriginStamp;
+use crate::machine::{InputTime, derived, first_of};
 
 /// Holds that end in one turn.
 const DUE_MAX: usize = 256;
 
 impl Subordinate {
     /// Do what is due. Called about once a second.
-    pub fn tick(&mut self, now: Now) {
+    pub fn tick(&mut self, now: InputTime) {
         let started = *self.started_ms.get_or_insert(now.moment.elapsed_ms);
         for hold in self.book.ledger.due(now.moment, DUE_MAX) {
             self.book.expire(hold, now);
@@ -37,13 +37,13 @@ impl Subordinate {
     }
 
     /// Stops waiting for a till that will never report, because it was closed or revoked.
-    pub(crate) fn excuse(&mut self, till: u32, now: Now) {
+    pub(crate) fn excuse(&mut self, till: u32, now: InputTime) {
         self.heard.insert(till);
         self.settle_trust(now);
     }
 
     /// Return the available right on a wallet to the root.
-    pub(super) fn return_right(&mut self, wallet: AccountId, now: Now) {
+    pub(super) fn return_right(&mut self, wallet: AccountId, now: InputTime) {
         let right = wallet.at(AccountKind::Escrow, self.me);
         let amount = self.book.ledger.available(right, now.moment.day);
         if amount > 0 {
@@ -52,7 +52,7 @@ impl Subordinate {
         self.used_ms.remove(&right);
     }
 
-    fn return_idle(&mut self, now: Now) {
+    fn return_idle(&mut self, now: InputTime) {
         let idle = |used: u64| now.moment.elapsed_ms.saturating_sub(used) >= self.policy.idle_ms;
         let idle: Vec<AccountId> = self.used_ms.iter().filter(|(_, used)| idle(**used)).map(|(id, _)| *id).collect();
         for right in idle {
@@ -64,7 +64,7 @@ impl Subordinate {
     }
 
     /// Once a day: what expired here is returned, for the root to write off.
-    fn return_expired(&mut self, now: Now) {
+    fn return_expired(&mut self, now: InputTime) {
         if self.swept == Some(now.moment.day) {
             return;
         }
@@ -80,11 +80,18 @@ impl Subordinate {
         }
     }
 
-    pub(super) fn give_back(&mut self, right: AccountId, wallet: AccountId, amount: i64, slices: Vec<Slice>, now: Now) {
+    pub(super) fn give_back(
+        &mut self,
+        right: AccountId,
+        wallet: AccountId,
+        amount: i64,
+        slices: Vec<LotSlice>,
+        now: InputTime,
+    ) {
         let place = self.up.end.next + self.waiting.len() as u64;
         let about: [&[u8]; 4] = [b"return", &self.me.to_le_bytes(), &self.meta.inc.to_le_bytes(), &place.to_le_bytes()];
         let operation = derived(now, &about);
-        let stamp = Stamp::of_store(now);
+        let stamp = OriginStamp::of_store(now);
         let mut transfer =
             movement(operation.line(MOVED), TransferCode::LeaseReturn, right, wallet, amount, operation.0);
         transfer.slices = if slices.is_empty() { self.chosen(right, amount, now) } else { slices };
@@ -92,8 +99,8 @@ impl Subordinate {
     }
 
     /// The slices of lots that would be spent first. The document names them so that the root takes the same ones.
-    pub(super) fn chosen(&self, right: AccountId, amount: i64, now: Now) -> Vec<Slice> {
+    pub(super) fn chosen(&self, right: AccountId, amount: i64, now: InputTime) -> Vec<LotSlice> {
         let lots = self.book.ledger.lots(right).filter(|lot| lot.is_usable(now.moment.day));
-        first_of(lots.map(|lot| Slice { amount: lot.free(), ..lot.slice }), amount)
+        first_of(lots.map(|lot| LotSlice { amount: lot.free(), ..lot.slice }), amount)
     }
 }

@@ -5,7 +5,7 @@ use domain::ledger::transfer::Day;
 use messages::v1::accounts::DeclineCode;
 
 use super::Subordinate;
-use crate::machine::Now;
+use crate::machine::InputTime;
 use crate::machine::book::space;
 use crate::machine::customer::Customer;
 
@@ -45,7 +45,7 @@ impl Subordinate {
         customer: &Customer,
         number: &str,
         amount: i64,
-        now: Now,
+        now: InputTime,
     ) -> Result<(), DeclineCode> {
         let Some(max) = customer.card(number).and_then(|card| card.day_max) else { return Ok(()) };
         let used = self.limits.get(&day_key(number, now.moment.day)).copied().unwrap_or(0);
@@ -53,7 +53,7 @@ impl Subordinate {
     }
 
     /// Count a new hold in the card's daily limit.
-    pub(super) fn use_day(&mut self, customer: &Customer, number: &str, hold: TransferId, now: Now) {
+    pub(super) fn use_day(&mut self, customer: &Customer, number: &str, hold: TransferId, now: InputTime) {
         if customer.card(number).is_some_and(|card| card.day_max.is_some()) {
             let amount = self.book.ledger.hold(hold).map_or(0, |hold| hold.amount);
             let day = day_key(number, now.moment.day);

@@ -8,22 +8,22 @@ use domain::ledger::{AccountId, AccountKind};
 
 use super::{Mutant, Subordinate, movement, void};
 use crate::machine::book::{log_key, space};
-use crate::machine::log::{Act, Document, End, Entry, Stamp, Told};
-use crate::machine::wire::{ENTRIES_MAX, Reply, Say, Sync, ToRoot, Who};
-use crate::machine::{Now, derived};
+use crate::machine::log::{LogEnd, LogEntry, OriginStamp, RootNotice, StoreAction, StoreDocument};
+use crate::machine::wire::{ENTRIES_MAX, LogSync, RootReply, StoreMessage, ToRoot, WantTarget};
+use crate::machine::{InputTime, derived};
 
 /// How many sync nonces are remembered. Any of them may be answered with a fence; older ones no longer can be.
 const FENCES_ASKED_MAX: usize = 256;
 
 impl Subordinate {
-    fn say(&self, say: Say) -> ToRoot {
+    fn to_root(&self, say: StoreMessage) -> ToRoot {
         ToRoot { from: self.me, epoch: self.meta.epoch, say }
     }
 
     /// The next message to send. Called on connecting, after a write, and once a second.
     pub fn poll(&mut self) -> ToRoot {
         if !self.agreed || self.restored {
-            return self.say(Say::Hello);
+            return self.to_root(StoreMessage::Hello);
         }
         let up = self.up.from(self.root_next, ENTRIES_MAX);
         self.push(up)
@@ -34,31 +34,35 @@ impl Subordinate {
         self.push(Vec::new())
     }
 
-    fn push(&self, up: Vec<Entry>) -> ToRoot {
-        let (epoch, inc, down_next) = (self.meta.epoch, self.meta.inc, self.down.end.next);
-        self.say(Say::Push { epoch, inc, up, down_next, trusted: self.trusted, up_next: self.root_next })
+    fn push(&self, up: Vec<LogEntry>) -> ToRoot {
+        let epoch = self.meta.epoch;
+        let inc = self.meta.inc;
+        let down_next = self.down.end.next;
+        self.to_root(StoreMessage::Push { epoch, inc, up, down_next, trusted: self.trusted, up_next: self.root_next })
     }
 
     /// Ask the root for a customer or for a right.
-    pub fn want(&self, who: Who) -> Option<ToRoot> {
+    pub fn want(&self, who: WantTarget) -> Option<ToRoot> {
         self.agreed.then(|| {
-            let (epoch, inc, down_next) = (self.meta.epoch, self.meta.inc, self.down.end.next);
-            self.say(Say::Want { epoch, inc, down_next, who })
+            let epoch = self.meta.epoch;
+            let inc = self.meta.inc;
+            let down_next = self.down.end.next;
+            self.to_root(StoreMessage::Want { epoch, inc, down_next, who })
         })
     }
 
-    pub fn on_reply(&mut self, reply: Reply, now: Now) -> Vec<ToRoot> {
+    pub fn on_reply(&mut self, reply: RootReply, now: InputTime) -> Vec<ToRoot> {
         match reply {
-            Reply::Welcome { epoch, nonce, up, down_next, down_chain } => {
-                self.welcomed(epoch, nonce, up, End { next: down_next, chain: down_chain })
+            RootReply::Welcome { epoch, nonce, up, down_next, down_chain } => {
+                self.welcomed(epoch, nonce, up, LogEnd { next: down_next, chain: down_chain })
             }
-            Reply::Downs { epoch, ups, downs } => {
+            RootReply::Downs { epoch, ups, downs } => {
                 if self.takes_epoch(epoch) {
                     self.merge(ups, downs, now);
                 }
                 Vec::new()
             }
-            Reply::Ack { epoch, inc, up_next, down_next, recover, nonce } => {
+            RootReply::Ack { epoch, inc, up_next, down_next, recover, nonce } => {
                 self.acknowledged(epoch, inc, up_next, down_next, recover, nonce, now)
             }
         }
@@ -78,7 +82,7 @@ impl Subordinate {
         true
     }
 
-    fn welcomed(&mut self, epoch: u32, nonce: u64, up: End, down: End) -> Vec<ToRoot> {
+    fn welcomed(&mut self, epoch: u32, nonce: u64, up: LogEnd, down: LogEnd) -> Vec<ToRoot> {
         if !self.takes_epoch(epoch) || (self.agreed && !self.restored) {
             return Vec::new();
         }
@@ -106,7 +110,7 @@ impl Subordinate {
             }
             self.asked_fence.push_back(nonce);
         }
-        let sync = Sync {
+        let sync = LogSync {
             nonce,
             inc: self.meta.inc,
             restored: self.restored && self.policy.mutant != Some(Mutant::KeepsRights),
@@ -116,7 +120,7 @@ impl Subordinate {
             ups: self.up.from(up.next, ENTRIES_MAX),
             downs: self.down.from(down.next, ENTRIES_MAX),
         };
-        vec![self.say(Say::Sync(Box::new(sync)))]
+        vec![self.to_root(StoreMessage::Sync(Box::new(sync)))]
     }
 
     /// Assume that the book was restored and may have lost acknowledged operations.
@@ -140,11 +144,11 @@ impl Subordinate {
 
     /// Requeue the entries after `end` ahead of those already queued, so that a customer is opened before its
     /// movements.
-    fn lose_place(&mut self, end: End) {
+    fn lose_place(&mut self, end: LogEnd) {
         let later = self.waits_no_more();
         for entry in self.up.cut(end) {
             self.book.remove(space::UP, &log_key(0, entry.seq));
-            match entry.read::<Document>() {
+            match entry.read::<StoreDocument>() {
                 Ok(document) => self.keep_orphan(document),
                 Err(error) => tracing::error!(%error, "a document of this store cannot be read"),
             }
@@ -152,12 +156,12 @@ impl Subordinate {
         later.into_iter().for_each(|document| self.wait(document));
     }
 
-    fn keep_orphan(&mut self, mut document: Document) {
+    fn keep_orphan(&mut self, mut document: StoreDocument) {
         let gone = match &document.act {
             // The right that it gave back is fenced with the others.
-            Act::Move(transfer) => transfer.code == TransferCode::LeaseReturn,
-            Act::Recovered => true,
-            Act::Open { .. } => false,
+            StoreAction::Move(transfer) => transfer.code == TransferCode::LeaseReturn,
+            StoreAction::Recovered => true,
+            StoreAction::Open { .. } => false,
         };
         if !gone {
             document.recovered = true;
@@ -165,7 +169,7 @@ impl Subordinate {
         }
     }
 
-    fn merge(&mut self, ups: Vec<Entry>, downs: Vec<Entry>, now: Now) {
+    fn merge(&mut self, ups: Vec<LogEntry>, downs: Vec<LogEntry>, now: InputTime) {
         let mut ups =
             ups.into_iter().filter(|entry| entry.seq >= self.up.end.next).collect::<Vec<_>>().into_iter().peekable();
         let mut downs = downs.into_iter().peekable();
@@ -195,14 +199,14 @@ impl Subordinate {
             if !self.down.end.takes(entry) {
                 return;
             }
-            let told = match entry.read::<Told>() {
+            let told = match entry.read::<RootNotice>() {
                 Ok(told) => told,
                 Err(error) => {
                     tracing::error!(%error, seq = entry.seq, "an entry of the root cannot be read by this version");
                     return;
                 }
             };
-            if let Told::Fence { up_next, .. } = told
+            if let RootNotice::Fence { up_next, .. } = told
                 && self.up.end.next < up_next
             {
                 return;
@@ -215,8 +219,8 @@ impl Subordinate {
     }
 
     /// Recover one of this store's documents from the root's copy.
-    fn relearn(&mut self, entry: Entry, now: Now) {
-        match entry.read::<Document>() {
+    fn relearn(&mut self, entry: LogEntry, now: InputTime) {
+        match entry.read::<StoreDocument>() {
             Ok(document) => {
                 // It is in the log now, so remove it from the queue.
                 if let Some(number) = self.waits.remove(&document.operation) {
@@ -231,37 +235,37 @@ impl Subordinate {
         self.up.push(entry);
     }
 
-    fn hear(&mut self, told: Told, now: Now) {
+    fn hear(&mut self, told: RootNotice, now: InputTime) {
         match told {
-            Told::Grant { transfers } => self.granted(&transfers, now),
-            Told::Fence { inc, up_next, tills, nonce } => {
+            RootNotice::Grant { transfers } => self.granted(&transfers, now),
+            RootNotice::Fence { inc, up_next, tills, nonce } => {
                 // Only a fence that answers this restore ends it. An older one is just a recovered entry: rights
                 // granted after it are still live, and this store does not know how they were spent.
                 self.restored &= !self.asked_fence.contains(&nonce);
                 self.fenced(inc, up_next, tills, now);
             }
-            Told::Customer(customer) => {
+            RootNotice::Customer(customer) => {
                 self.book.put(space::CUSTOMER, &customer.owner.to_be_bytes(), &customer);
                 self.people.know(*customer);
             }
-            Told::Balance { account, balance, given, up_seen, valid_until } => {
-                self.hear_balance(account, balance, up_seen);
+            RootNotice::Balance { account, balance, given, up_seen, valid_until } => {
+                self.on_root_balance(account, balance, up_seen);
                 if let Some(valid_until) = valid_until {
                     self.note_loaded(account, valid_until);
                 }
                 if !given.is_empty() {
                     let here = self.given.entry(account).or_default();
-                    here.hear(&given);
+                    here.merge(&given);
                     self.book.put(space::GIVEN, &account.0.to_be_bytes(), &here);
                 }
             }
             // While out of sync the store cannot append to its log, so it keeps the right.
-            Told::Recall { account } if self.agreed && !self.restored => self.return_right(account, now),
-            Told::Recall { .. } | Told::Copy { .. } => {}
+            RootNotice::Recall { account } if self.agreed && !self.restored => self.return_right(account, now),
+            RootNotice::Recall { .. } | RootNotice::Copy { .. } => {}
         }
     }
 
-    fn granted(&mut self, transfers: &[domain::ledger::transfer::Transfer], now: Now) {
+    fn granted(&mut self, transfers: &[domain::ledger::transfer::Transfer], now: InputTime) {
         for transfer in transfers {
             let code = self.book.post_one(self.local(transfer, false), now);
             if !code.is_posted() {
@@ -272,7 +276,7 @@ impl Subordinate {
     }
 
     /// Drop all rights of the old incarnation. Documents cut from the log will be sent again.
-    fn fenced(&mut self, inc: u32, up_next: u64, tills: Vec<u32>, now: Now) {
+    fn fenced(&mut self, inc: u32, up_next: u64, tills: Vec<u32>, now: InputTime) {
         if let Some(end) = self.up.end_at(up_next) {
             self.lose_place(end);
             // The root has everything before the fence, so no later fork can reach into an earlier incarnation.
@@ -300,7 +304,7 @@ impl Subordinate {
         );
     }
 
-    fn drop_rights(&mut self, inc: u32, now: Now) {
+    fn drop_rights(&mut self, inc: u32, now: InputTime) {
         for right in self.book.accounts(|account| account.id.kind() == Some(AccountKind::Escrow)) {
             let about = |what: &[u8], of: u128| derived(now, &[what, &inc.to_le_bytes(), &of.to_le_bytes()]).line(1);
             let holds: Vec<_> = self.book.ledger.holds(right).map(|(id, hold)| (id, hold.amount)).collect();
@@ -332,14 +336,14 @@ impl Subordinate {
         down_next: u64,
         recover: bool,
         nonce: u64,
-        now: Now,
+        now: InputTime,
     ) -> Vec<ToRoot> {
         if !self.takes_epoch(epoch) {
             return Vec::new();
         }
         let equal = inc == self.meta.inc && down_next == self.down.end.next;
         if !self.agreed {
-            // Only the answer to this store's latest `Sync` counts.
+            // Only the answer to this store's latest `LogSync` counts.
             let mine = self.nonce.is_some_and(|known| known == nonce);
             if !mine {
                 return Vec::new();
@@ -350,7 +354,7 @@ impl Subordinate {
                 return Vec::new();
             }
             // There is more to exchange than fits into one turn.
-            return vec![self.say(Say::Hello)];
+            return vec![self.to_root(StoreMessage::Hello)];
         }
         // Within one epoch the root's positions only grow: a lower one is from an older message that came late.
         if inc < self.meta.inc || up_next < self.root_next || down_next < self.down.end.next {
@@ -358,7 +362,7 @@ impl Subordinate {
         }
         if inc > self.meta.inc || up_next > self.up.end.next {
             self.agreed = false;
-            return vec![self.say(Say::Hello)];
+            return vec![self.to_root(StoreMessage::Hello)];
         }
         self.heard_of(up_next);
         if recover && !self.meta.recover {
@@ -393,17 +397,17 @@ impl Subordinate {
         let had = usize::try_from(self.root_next.saturating_sub(self.up.base.next)).unwrap_or(usize::MAX);
         for entry in self.up.entries.drain(..spare.min(had)).collect::<Vec<_>>() {
             self.book.remove(space::UP, &log_key(0, entry.seq));
-            self.up.base = End { next: entry.seq + 1, chain: entry.chain };
+            self.up.base = LogEnd { next: entry.seq + 1, chain: entry.chain };
         }
         let spare = self.down.entries.len().saturating_sub(super::KEPT_MAX);
         for entry in self.down.entries.drain(..spare).collect::<Vec<_>>() {
             self.book.remove(space::DOWN, &log_key(0, entry.seq));
-            self.down.base = End { next: entry.seq + 1, chain: entry.chain };
+            self.down.base = LogEnd { next: entry.seq + 1, chain: entry.chain };
         }
     }
 
     /// Both logs match on both sides, so this store may append again.
-    fn agree(&mut self, up_next: u64, recover: bool, now: Now) {
+    fn agree(&mut self, up_next: u64, recover: bool, now: InputTime) {
         self.agreed = true;
         self.root_next = up_next;
         if let Some(end) = self.up.end_at(up_next) {
@@ -421,14 +425,14 @@ impl Subordinate {
     }
 
     /// Re-evaluate whether the book can be trusted. Called after every message from the root or a till.
-    pub(super) fn settle_trust(&mut self, now: Now) {
+    pub(super) fn settle_trust(&mut self, now: InputTime) {
         let all_heard = self.unheard().next().is_none();
         let agreed = self.agreed && !self.restored;
         if agreed && self.meta.recover && all_heard {
             let about: [&[u8]; 3] = [b"recovered", &self.me.to_le_bytes(), &self.meta.inc.to_le_bytes()];
-            let stamp = Stamp::of_store(now);
+            let stamp = OriginStamp::of_store(now);
             let operation = derived(now, &about);
-            self.write(Document { operation, stamp, recovered: false, act: Act::Recovered }, now);
+            self.write(StoreDocument { operation, stamp, recovered: false, act: StoreAction::Recovered }, now);
         }
         self.trusted = all_heard && !self.meta.recover && agreed;
     }

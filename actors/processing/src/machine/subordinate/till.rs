@@ -5,24 +5,24 @@
 
 use chrono::NaiveDate;
 use domain::ledger::transfer::{
-    BALANCING, Code, Day, IMPORTED, LotTerms, NEVER, PENDING, POST_PENDING, Slice, Transfer, TransferCode,
+    BALANCING, Day, IMPORTED, LotSlice, LotTerms, NEVER, PENDING, POST_PENDING, ResultCode, Transfer, TransferCode,
 };
 use domain::ledger::{AccountId, AccountKind, OperationId, TransferId};
 use domain::money::Money;
 use domain::receipt::account::{Lot, MovementKind};
 use domain::tender::Wallet;
 use messages::v1::accounts::{
-    AccountOperation, Approval, Authorisation, Authorise, Customer as Shown, DeclineCode, Declined, Identified,
-    OPERATIONS_MAX, OperationsTaken, Release, Settled, TillOperations, WalletState,
+    AccountApproval, AccountOperation, Authorisation, Authorise, DeclineCode, Declined, Identification,
+    IdentifiedCustomer, OPERATIONS_MAX, OperationsTaken, ReceiptSettlement, ReleaseHold, TillOperations, WalletState,
 };
 use uuid::Uuid;
 
 use super::{MOVED, Subordinate, document, movement, void};
 use crate::machine::book::space;
-use crate::machine::customer::{Card, CardState, Customer, Held, kind_of, pending_of};
-use crate::machine::log::{Act, Document, Stamp};
+use crate::machine::customer::{Card, CardState, Customer, CustomerWallet, kind_of, pending_of};
+use crate::machine::log::{OriginStamp, StoreAction, StoreDocument};
 use crate::machine::wire::NUMBER_BYTES_MAX;
-use crate::machine::{Now, date_of, day_of, given, last_date};
+use crate::machine::{InputTime, award_history, date_of, day_of, last_date};
 
 /// The line of an operation's hold.
 const HELD: u8 = 1;
@@ -34,16 +34,16 @@ const REMEMBERED_DAYS: Day = 14;
 
 impl Subordinate {
     /// What is known here of a card, a phone or a gift card.
-    pub fn identify(&self, number: &str, online: bool, now: Now) -> Identified {
+    pub fn identify(&self, number: &str, online: bool, now: InputTime) -> Identification {
         match self.usable(number) {
-            Ok(customer) => Identified::Customer(Box::new(self.shown(customer, number, online, now))),
-            Err(code) => Identified::Declined(Declined { code, available: None, online }),
+            Ok(customer) => Identification::Customer(Box::new(self.shown(customer, number, online, now))),
+            Err(code) => Identification::Declined(Declined { code, available: None, online }),
         }
     }
 
     /// The owner of a number, unless it is blocked or closed.
     fn usable(&self, number: &str) -> Result<&Customer, DeclineCode> {
-        let customer = self.whose(number).ok_or(DeclineCode::UnknownCard)?;
+        let customer = self.owner_of_number(number).ok_or(DeclineCode::UnknownCard)?;
         if customer.closed {
             return Err(DeclineCode::AccountClosed);
         }
@@ -51,12 +51,13 @@ impl Subordinate {
         if customer.blocked || !is_active { Err(DeclineCode::CardBlocked) } else { Ok(customer) }
     }
 
-    fn shown(&self, customer: &Customer, number: &str, online: bool, now: Now) -> Shown {
+    fn shown(&self, customer: &Customer, number: &str, online: bool, now: InputTime) -> IdentifiedCustomer {
         let wallets = customer.wallets.iter().map(|held| {
             let account = customer.account(held.wallet, held.asset);
             let right = account.at(AccountKind::Escrow, self.me);
             let here = self.spendable(account, now.moment.day);
-            let (balance, gift_card) = (self.balance(account), self.gift_cards.get(&account));
+            let balance = self.balance(account);
+            let gift_card = self.gift_cards.get(&account);
             let expiring = self.book.ledger.lots(right).find(|lot| lot.slice.expires_on != NEVER && lot.free() > 0);
             let given = self.given.get(&account);
             let campaigns = given.iter().flat_map(|given| &given.campaigns);
@@ -76,8 +77,8 @@ impl Subordinate {
             }
         });
         // The root may not have heard of this store's last receipts.
-        let has_earned = |held: &Held| self.given.contains_key(&customer.account(held.wallet, held.asset));
-        Shown {
+        let has_earned = |held: &CustomerWallet| self.given.contains_key(&customer.account(held.wallet, held.asset));
+        IdentifiedCustomer {
             owner: customer.owner,
             number: number.to_owned(),
             name: customer.name.clone(),
@@ -93,17 +94,17 @@ impl Subordinate {
     }
 
     /// If this store's right is too small: the wallet and the amount to ask the root for before declining.
-    pub fn lacks(&self, asked: &Authorise, now: Now) -> Option<(AccountId, i64)> {
-        let customer = self.whose(&asked.number)?;
+    pub fn lacks(&self, asked: &Authorise, now: InputTime) -> Option<(AccountId, i64)> {
+        let customer = self.owner_of_number(&asked.number)?;
         let account = customer.account(asked.wallet, asked.asset);
         let amount = asked.amount.minor();
-        let known = self.book.ledger.known(operation(asked.operation).line(HELD)).is_some();
+        let known = self.book.ledger.known_transfer(operation(asked.operation).line(HELD)).is_some();
         let here = self.spendable(account, now.moment.day);
         (!known && customer.has(asked.wallet, asked.asset) && here < amount).then_some((account, amount))
     }
 
     /// Hold an amount for a receipt.
-    pub fn authorise(&mut self, asked: &Authorise, online: bool, now: Now) -> Authorisation {
+    pub fn authorise(&mut self, asked: &Authorise, online: bool, now: InputTime) -> Authorisation {
         match self.approve(asked, online, now) {
             Ok(approval) => Authorisation::Approved(approval),
             Err((code, available)) => Authorisation::Declined(Declined { code, available, online }),
@@ -111,9 +112,15 @@ impl Subordinate {
     }
 
     /// The error holds the reason and the available amount.
-    fn approve(&mut self, asked: &Authorise, online: bool, now: Now) -> Result<Approval, (DeclineCode, Option<Money>)> {
+    fn approve(
+        &mut self,
+        asked: &Authorise,
+        online: bool,
+        now: InputTime,
+    ) -> Result<AccountApproval, (DeclineCode, Option<Money>)> {
         let no = |code| (code, None);
-        let (operation, amount) = (operation(asked.operation), asked.amount.minor());
+        let operation = operation(asked.operation);
+        let amount = asked.amount.minor();
         if operation.0 == 0 {
             return Err(no(DeclineCode::OperationDiffers));
         }
@@ -121,7 +128,8 @@ impl Subordinate {
             return Err(no(DeclineCode::AmountNotPositive));
         }
         let id = operation.line(HELD);
-        match (self.whose(&asked.number).map(|customer| customer.owner), self.book.ledger.known(id)) {
+        match (self.owner_of_number(&asked.number).map(|customer| customer.owner), self.book.ledger.known_transfer(id))
+        {
             (Some(owner), Some(_)) => return self.again(asked, owner, online, now).map_err(no),
             (None, Some(known)) if !known.is_posted() => return Err(no(DeclineCode::OperationRefused)),
             _ => {}
@@ -160,7 +168,7 @@ impl Subordinate {
                 self.used_ms.insert(account.at(AccountKind::Escrow, self.me), now.moment.elapsed_ms);
                 Ok(self.approved(asked, customer.owner, account, online, now))
             }
-            Code::AlreadyFailed => Err(no(DeclineCode::OperationRefused)),
+            ResultCode::AlreadyFailed => Err(no(DeclineCode::OperationRefused)),
             _ => Err((DeclineCode::NotEnough, Some(Money::from_minor(here)))),
         }
     }
@@ -188,26 +196,39 @@ impl Subordinate {
     }
 
     /// Answer a repeated request.
-    fn again(&mut self, asked: &Authorise, owner: u64, online: bool, now: Now) -> Result<Approval, DeclineCode> {
+    fn again(
+        &mut self,
+        asked: &Authorise,
+        owner: u64,
+        online: bool,
+        now: InputTime,
+    ) -> Result<AccountApproval, DeclineCode> {
         let customer = self.people.get(owner).ok_or(DeclineCode::UnknownCard)?;
         let account = customer.account(asked.wallet, asked.asset);
         let hold = self.hold(asked, account, if asked.up_to { BALANCING } else { 0 });
         let id = hold.id;
         match self.book.post_one(hold, now) {
-            Code::Exists if self.book.ledger.hold(id).is_some() => {
+            ResultCode::Exists if self.book.ledger.hold(id).is_some() => {
                 Ok(self.approved(asked, owner, account, online, now))
             }
-            Code::Exists => Err(DeclineCode::OperationEnded),
-            Code::AlreadyFailed => Err(DeclineCode::OperationRefused),
+            ResultCode::Exists => Err(DeclineCode::OperationEnded),
+            ResultCode::AlreadyFailed => Err(DeclineCode::OperationRefused),
             _ => Err(DeclineCode::OperationDiffers),
         }
     }
 
-    fn approved(&self, asked: &Authorise, owner: u64, account: AccountId, online: bool, now: Now) -> Approval {
+    fn approved(
+        &self,
+        asked: &Authorise,
+        owner: u64,
+        account: AccountId,
+        online: bool,
+        now: InputTime,
+    ) -> AccountApproval {
         let hold = self.book.ledger.hold(operation(asked.operation).line(HELD));
         let amount = hold.map_or(0, |hold| hold.amount);
         let left = || (self.balance(account) - self.held_by_others(account, asked) - amount).max(0);
-        Approval {
+        AccountApproval {
             operation: asked.operation,
             owner,
             amount: Money::from_minor(amount),
@@ -220,7 +241,7 @@ impl Subordinate {
     }
 
     /// Release a hold. If it does not exist yet, make sure that it can never be placed.
-    pub fn release(&mut self, release: &Release, now: Now) {
+    pub fn release(&mut self, release: &ReleaseHold, now: InputTime) {
         let operation = operation(release.operation);
         if operation.0 == 0 {
             return;
@@ -229,7 +250,7 @@ impl Subordinate {
         if self.book.ledger.hold(id).is_some() {
             self.book.post_one(void(operation.line(3), TransferCode::Void, id), now);
             self.free_day(id, 0);
-        } else if self.book.ledger.known(id).is_none() {
+        } else if self.book.ledger.known_transfer(id).is_none() {
             // Post an invalid hold: its refusal uses up the id for good.
             let clearing = AccountId::house(AccountKind::Clearing, 0, self.me, 0);
             let nothing = movement(id, TransferCode::Hold, clearing, clearing, 1, 0);
@@ -238,7 +259,7 @@ impl Subordinate {
     }
 
     /// Apply the account operations of a closed receipt. Repeat: yes.
-    pub fn settle(&mut self, till: u32, settled: &Settled, now: Now) {
+    pub fn settle(&mut self, till: u32, settled: &ReceiptSettlement, now: InputTime) {
         self.meet(till);
         for operation in settled.operations.iter().take(OPERATIONS_MAX) {
             self.settle_one(till, settled, operation, now);
@@ -252,14 +273,14 @@ impl Subordinate {
         }
     }
 
-    fn settle_one(&mut self, till: u32, settled: &Settled, what: &AccountOperation, now: Now) {
+    fn settle_one(&mut self, till: u32, settled: &ReceiptSettlement, what: &AccountOperation, now: InputTime) {
         let id = operation(what.operation);
         let amount = what.amount.minor();
-        let known = self.book.ledger.known(id.line(MOVED)).is_some() || self.waits.contains_key(&id);
+        let known = self.book.ledger.known_transfer(id.line(MOVED)).is_some() || self.waits.contains_key(&id);
         if id.0 == 0 || amount <= 0 || known {
             return;
         }
-        let stamp = Stamp {
+        let stamp = OriginStamp {
             wall_ms: now.wall_ms,
             day: day_of(settled.business_day),
             till,
@@ -272,7 +293,7 @@ impl Subordinate {
         let redeemed = AccountId::house(AccountKind::Redeemed, what.asset, self.me, 0);
         let reference = settled.receipt.0.as_u128();
         let moved = id.line(MOVED);
-        let slices: Vec<Slice> = what.lots.iter().map(slice_of).collect();
+        let slices: Vec<LotSlice> = what.lots.iter().map(slice_of).collect();
         let part = what.lots.first();
         let campaign = u64::from(part.map_or(0, |part| part.campaign));
         let mut recovered = false;
@@ -319,13 +340,13 @@ impl Subordinate {
         if matches!(what.kind, MovementKind::PutBack | MovementKind::Load) {
             self.used_ms.insert(right, now.moment.elapsed_ms);
         }
-        given::note(&mut self.given, &mut self.book, &transfer, stamp.day, None);
-        let document = Document { recovered, ..document(id, stamp, transfer) };
+        award_history::note(&mut self.given, &mut self.book, &transfer, stamp.day, None);
+        let document = StoreDocument { recovered, ..document(id, stamp, transfer) };
         self.write_counted(document, now);
     }
 
     /// Capture all or part of a hold. `None` if there is no hold or it is too small.
-    fn capture(&mut self, id: OperationId, amount: i64, now: Now) -> Option<Transfer> {
+    fn capture(&mut self, id: OperationId, amount: i64, now: InputTime) -> Option<Transfer> {
         let hold = self.book.ledger.hold(id.line(HELD))?;
         if amount > hold.amount {
             return None;
@@ -347,11 +368,11 @@ impl Subordinate {
     }
 
     /// The owner given by the till, else the number's owner. An unknown number gets a provisional customer.
-    fn owner_of(&mut self, what: &AccountOperation, stamp: &Stamp, now: Now) -> u64 {
+    fn owner_of(&mut self, what: &AccountOperation, stamp: &OriginStamp, now: InputTime) -> u64 {
         if what.owner != 0 {
             return what.owner;
         }
-        if let Some(customer) = self.whose(&what.number) {
+        if let Some(customer) = self.owner_of_number(&what.number) {
             return customer.owner;
         }
         let number: String = what.number.chars().take(NUMBER_BYTES_MAX).collect();
@@ -359,19 +380,19 @@ impl Subordinate {
         let customer = Customer {
             owner,
             cards: vec![Card { number, state: CardState::Active, day_max: None, pin: None }],
-            wallets: vec![Held { wallet: what.wallet, asset: what.asset, limit: 0 }],
+            wallets: vec![CustomerWallet { wallet: what.wallet, asset: what.asset, limit: 0 }],
             provisional: true,
             home: self.me,
             ..Customer::default()
         };
         let opened = crate::machine::derived(now, &[b"open", &self.me.to_le_bytes(), &owner.to_le_bytes()]);
-        let act = Act::Open { customer: Box::new(customer) };
-        self.write(Document { operation: opened, stamp: stamp.clone(), recovered: false, act }, now);
+        let act = StoreAction::Open { customer: Box::new(customer) };
+        self.write(StoreDocument { operation: opened, stamp: stamp.clone(), recovered: false, act }, now);
         owner
     }
 
     /// Apply a till's report of its operations. It counts as heard once it has reported all and none is open.
-    pub fn till_operations(&mut self, till: u32, told: &TillOperations, now: Now) -> OperationsTaken {
+    pub fn till_operations(&mut self, till: u32, told: &TillOperations, now: InputTime) -> OperationsTaken {
         let ignores = self.policy.mutant == Some(super::Mutant::NoWitness);
         // Tills do not see returns of rights, so only the mark stops a rolled-back store from spending them again.
         if told.mark > self.mark() && !ignores {
@@ -385,7 +406,7 @@ impl Subordinate {
         self.started_ms.get_or_insert(now.moment.elapsed_ms);
         let lost = |book: &Self, operation: Uuid| {
             let id = self::operation(operation);
-            let known = |line| book.book.ledger.known(id.line(line)).is_some();
+            let known = |line| book.book.ledger.known_transfer(id.line(line)).is_some();
             !known(HELD) && !known(MOVED) && !book.waits.contains_key(&id)
         };
         let spends = told.settled.iter().flat_map(|settled| &settled.operations);
@@ -407,7 +428,7 @@ impl Subordinate {
     }
 
     /// Once all is synced, the root has everything before this day, and tills may forget it.
-    fn remembered_from(&self, now: Now) -> Option<NaiveDate> {
+    fn remembered_from(&self, now: InputTime) -> Option<NaiveDate> {
         let all_told = self.agreed && !self.restored && !self.meta.recover && self.root_next >= self.up.end.next;
         all_told.then(|| date_of(now.moment.day - REMEMBERED_DAYS)).flatten()
     }
@@ -429,7 +450,7 @@ fn of(what: &AccountOperation) -> u128 {
     what.of.map_or(0, |of| operation(of).0)
 }
 
-fn part_of(slice: &Slice) -> Lot {
+fn part_of(slice: &LotSlice) -> Lot {
     Lot {
         origin: Uuid::from_u128(slice.origin.0),
         amount: Money::from_minor(slice.amount),
@@ -439,8 +460,8 @@ fn part_of(slice: &Slice) -> Lot {
     }
 }
 
-fn slice_of(part: &Lot) -> Slice {
-    Slice {
+fn slice_of(part: &Lot) -> LotSlice {
+    LotSlice {
         origin: TransferId(part.origin.as_u128()),
         expires_on: part.expires_on.map_or(NEVER, day_of),
         activates_on: part.activates_on.map_or(Day::MIN, day_of),

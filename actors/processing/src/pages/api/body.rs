@@ -12,7 +12,7 @@ use serde_json::Value;
 use super::error::{ApiError, ApiErrorKind};
 use crate::desk::words::{BadAmount, amount, operation_of};
 use crate::machine::hash;
-use crate::machine::root::AskedFor;
+use crate::machine::root::DeskAction;
 use crate::machine::wire::NUMBER_BYTES_MAX;
 
 /// Longest body, in bytes: two numbers, an amount and a few words.
@@ -32,7 +32,7 @@ const VARIANT: (u128, u128) = (0x3 << 62, 0x2 << 62);
 
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct Spend {
+pub struct SpendBody {
     number: String,
     wallet: Wallet,
     #[serde(default)]
@@ -42,7 +42,7 @@ pub struct Spend {
 
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct Hold {
+pub struct HoldBody {
     number: String,
     wallet: Wallet,
     #[serde(default)]
@@ -67,7 +67,7 @@ pub struct TopUp {
 
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct Transfer {
+pub struct TransferBody {
     from: String,
     to: String,
     wallet: Wallet,
@@ -78,7 +78,7 @@ pub struct Transfer {
 
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct Capture {
+pub struct CaptureBody {
     hold: String,
     #[serde(default)]
     amount: Option<Value>,
@@ -86,7 +86,7 @@ pub struct Capture {
 
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-pub struct Void {
+pub struct VoidBody {
     hold: String,
 }
 
@@ -105,116 +105,119 @@ fn wallets<const N: usize>(
     wallet: Wallet,
     asset: Option<u32>,
     amount: &Value,
-) -> Result<(Vec<Of>, i64), ApiError> {
+) -> Result<(Vec<WalletRef>, i64), ApiError> {
     if numbers.iter().any(|number| number.is_empty() || number.len() > NUMBER_BYTES_MAX) {
         return Err(ApiErrorKind::UnknownCard.into());
     }
     let amount = amount_of(amount)?;
-    Ok((numbers.map(|number| Of { number, wallet, asset }).into(), amount))
+    Ok((numbers.map(|number| WalletRef { number, wallet, asset }).into(), amount))
 }
 
 /// Builds the request from the resolved accounts.
-type What = dyn Fn(&[AccountId]) -> AskedFor + Send + Sync;
+type OperationBuilder = dyn Fn(&[AccountId]) -> DeskAction + Send + Sync;
 
 /// A validated body: the wallets to resolve, and the request to make with their accounts.
-pub struct Plan {
-    pub of: Vec<Of>,
+pub struct OperationPlan {
+    pub of: Vec<WalletRef>,
     /// How much the first of them pays.
     pub pays: Option<i64>,
     /// The hold that it ends.
     pub hold: Option<OperationId>,
-    pub what: Box<What>,
+    pub what: Box<OperationBuilder>,
 }
 
 /// A wallet identified by a card or phone.
-pub struct Of {
+pub struct WalletRef {
     pub number: String,
     pub wallet: Wallet,
     pub asset: Option<u32>,
 }
 
-impl Plan {
-    fn new(of: Vec<Of>, what: impl Fn(&[AccountId]) -> AskedFor + Send + Sync + 'static) -> Plan {
-        Plan { of, pays: None, hold: None, what: Box::new(what) }
+impl OperationPlan {
+    fn new(of: Vec<WalletRef>, what: impl Fn(&[AccountId]) -> DeskAction + Send + Sync + 'static) -> OperationPlan {
+        OperationPlan { of, pays: None, hold: None, what: Box::new(what) }
     }
 }
 
-pub trait Body: DeserializeOwned + Serialize {
+pub trait OperationBody: DeserializeOwned + Serialize {
     /// Part of the fingerprint.
     const NAME: &'static str;
 
-    fn plan(self) -> Result<Plan, ApiError>;
+    fn plan(self) -> Result<OperationPlan, ApiError>;
 }
 
-impl Body for Spend {
+impl OperationBody for SpendBody {
     const NAME: &'static str = "spend";
 
-    fn plan(self) -> Result<Plan, ApiError> {
+    fn plan(self) -> Result<OperationPlan, ApiError> {
         let (of, amount) = wallets([self.number], self.wallet, self.asset, &self.amount)?;
-        let plan = Plan::new(of, move |accounts| AskedFor::Spend { account: accounts[0], amount });
-        Ok(Plan { pays: Some(amount), ..plan })
+        let plan = OperationPlan::new(of, move |accounts| DeskAction::Spend { account: accounts[0], amount });
+        Ok(OperationPlan { pays: Some(amount), ..plan })
     }
 }
 
-impl Body for Hold {
+impl OperationBody for HoldBody {
     const NAME: &'static str = "hold";
 
-    fn plan(self) -> Result<Plan, ApiError> {
+    fn plan(self) -> Result<OperationPlan, ApiError> {
         let (of, amount) = wallets([self.number], self.wallet, self.asset, &self.amount)?;
         let timeout_s = self.timeout_s.unwrap_or(TIMEOUT_S);
         if !(1..=TIMEOUT_S_MAX).contains(&timeout_s) {
             return Err(ApiError::body(format!("timeout_s is 1 to {TIMEOUT_S_MAX}")));
         }
-        let plan = Plan::new(of, move |accounts| AskedFor::Hold { account: accounts[0], amount, timeout_s });
-        Ok(Plan { pays: Some(amount), ..plan })
+        let plan = OperationPlan::new(of, move |accounts| DeskAction::Hold { account: accounts[0], amount, timeout_s });
+        Ok(OperationPlan { pays: Some(amount), ..plan })
     }
 }
 
-impl Body for TopUp {
+impl OperationBody for TopUp {
     const NAME: &'static str = "topup";
 
-    fn plan(self) -> Result<Plan, ApiError> {
+    fn plan(self) -> Result<OperationPlan, ApiError> {
         let (of, amount) = wallets([self.number], self.wallet, self.asset, &self.amount)?;
         let tender = self.tender;
         if tender > TENDER_MAX {
             return Err(ApiError::body(format!("tender is 0 to {TENDER_MAX}")));
         }
-        let what = move |accounts: &[AccountId]| AskedFor::TopUp { account: accounts[0], amount, tender, lot: None };
-        Ok(Plan::new(of, what))
+        let what = move |accounts: &[AccountId]| DeskAction::TopUp { account: accounts[0], amount, tender, lot: None };
+        Ok(OperationPlan::new(of, what))
     }
 }
 
-impl Body for Transfer {
+impl OperationBody for TransferBody {
     const NAME: &'static str = "transfer";
 
-    fn plan(self) -> Result<Plan, ApiError> {
+    fn plan(self) -> Result<OperationPlan, ApiError> {
         let (of, amount) = wallets([self.from, self.to], self.wallet, self.asset, &self.amount)?;
-        let what = move |accounts: &[AccountId]| AskedFor::Give2 { from: accounts[0], to: accounts[1], amount };
-        Ok(Plan { pays: Some(amount), ..Plan::new(of, what) })
+        let what = move |accounts: &[AccountId]| DeskAction::Give2 { from: accounts[0], to: accounts[1], amount };
+        Ok(OperationPlan { pays: Some(amount), ..OperationPlan::new(of, what) })
     }
 }
 
-impl Body for Capture {
+impl OperationBody for CaptureBody {
     const NAME: &'static str = "capture";
 
-    fn plan(self) -> Result<Plan, ApiError> {
+    fn plan(self) -> Result<OperationPlan, ApiError> {
         let amount = self.amount.as_ref().map(amount_of).transpose()?;
         let hold = hold_of(&self.hold)?;
-        Ok(Plan { hold: Some(hold), ..Plan::new(Vec::new(), move |_| AskedFor::Capture { hold, amount }) })
+        Ok(OperationPlan {
+            hold: Some(hold),
+            ..OperationPlan::new(Vec::new(), move |_| DeskAction::Capture { hold, amount })
+        })
     }
 }
 
-impl Body for Void {
+impl OperationBody for VoidBody {
     const NAME: &'static str = "void";
 
-    fn plan(self) -> Result<Plan, ApiError> {
+    fn plan(self) -> Result<OperationPlan, ApiError> {
         let hold = hold_of(&self.hold)?;
-        Ok(Plan { hold: Some(hold), ..Plan::new(Vec::new(), move |_| AskedFor::Void { hold }) })
+        Ok(OperationPlan { hold: Some(hold), ..OperationPlan::new(Vec::new(), move |_| DeskAction::Void { hold }) })
     }
 }
 
 /// The body and its fingerprint, which is the same for the same fields in any order.
-pub async fn read<T: Body>(mut payload: Payload) -> Result<(T, u128), ApiError> {
+pub async fn read<T: OperationBody>(mut payload: Payload) -> Result<(T, u128), ApiError> {
     let mut bytes = Vec::new();
     let mut length = 0;
     while let Some(part) = payload.next().await {

@@ -5,13 +5,13 @@ use std::fmt;
 use actix_web::http::StatusCode;
 use actix_web::http::header;
 use actix_web::{HttpResponse, ResponseError};
-use domain::ledger::Code;
+use domain::ledger::ResultCode;
 use serde_json::json;
-use web::refusal::Refusal;
+use web::http_error::HttpError;
 
 use crate::desk::notation::OtherCurrency;
-use crate::desk::words::{BadAmount, sentence};
-use crate::keeper::DoorError;
+use crate::desk::words::{BadAmount, as_sentence};
+use crate::ledger_writer::LedgerUnavailable;
 use crate::machine::root::{DeskError, PeopleError};
 
 const RETRY_AFTER_S: &str = "1";
@@ -129,7 +129,7 @@ impl ApiError {
     }
 
     /// Convert a refusal from code shared with the pages.
-    pub fn of_refusal(refusal: &Refusal) -> ApiError {
+    pub fn of_refusal(refusal: &HttpError) -> ApiError {
         let (kind, status) = match refusal.status() {
             status @ StatusCode::SERVICE_UNAVAILABLE => (ApiErrorKind::Busy, status),
             status @ StatusCode::INTERNAL_SERVER_ERROR => (ApiErrorKind::NotReady, status),
@@ -147,10 +147,10 @@ impl From<ApiErrorKind> for ApiError {
     }
 }
 
-impl From<DoorError> for ApiError {
-    fn from(error: DoorError) -> ApiError {
-        let kind = if error == DoorError::Busy { ApiErrorKind::Busy } else { ApiErrorKind::NotReady };
-        ApiError { text: sentence(error), ..kind.into() }
+impl From<LedgerUnavailable> for ApiError {
+    fn from(error: LedgerUnavailable) -> ApiError {
+        let kind = if error == LedgerUnavailable::Busy { ApiErrorKind::Busy } else { ApiErrorKind::NotReady };
+        ApiError { text: as_sentence(error), ..kind.into() }
     }
 }
 
@@ -163,24 +163,24 @@ impl From<BadAmount> for ApiError {
     }
 }
 
-impl From<Code> for ApiError {
-    fn from(code: Code) -> ApiError {
+impl From<ResultCode> for ApiError {
+    fn from(code: ResultCode) -> ApiError {
         use ApiErrorKind as Kind;
         match code {
-            Code::ExistsWithDifferentAmount | Code::ExistsWithDifferentAccounts | Code::ExistsWithDifferentTerms => {
-                Kind::OperationDiffers
-            }
-            Code::AmountNotPositive => Kind::AmountNotPositive,
-            Code::Overflow => Kind::AmountBad,
-            Code::ExceedsCredits | Code::LotsMissing => Kind::NotEnough,
-            Code::Blocked => Kind::CardBlocked,
-            Code::DebitClosed | Code::CreditClosed => Kind::AccountClosed,
-            Code::AssetsDiffer | Code::DebitNotFound | Code::CreditNotFound => Kind::NoSuchWallet,
-            Code::PendingNotFound | Code::PendingDiffers => Kind::HoldUnknown,
-            Code::PendingAlreadyPosted => Kind::HoldCaptured,
-            Code::PendingAlreadyVoided => Kind::HoldVoided,
-            Code::PendingExpired => Kind::HoldExpired,
-            Code::ExceedsPending => Kind::ExceedsHold,
+            ResultCode::ExistsWithDifferentAmount
+            | ResultCode::ExistsWithDifferentAccounts
+            | ResultCode::ExistsWithDifferentTerms => Kind::OperationDiffers,
+            ResultCode::AmountNotPositive => Kind::AmountNotPositive,
+            ResultCode::Overflow => Kind::AmountBad,
+            ResultCode::ExceedsCredits | ResultCode::LotsMissing => Kind::NotEnough,
+            ResultCode::Blocked => Kind::CardBlocked,
+            ResultCode::DebitClosed | ResultCode::CreditClosed => Kind::AccountClosed,
+            ResultCode::AssetsDiffer | ResultCode::DebitNotFound | ResultCode::CreditNotFound => Kind::NoSuchWallet,
+            ResultCode::PendingNotFound | ResultCode::PendingDiffers => Kind::HoldUnknown,
+            ResultCode::PendingAlreadyPosted => Kind::HoldCaptured,
+            ResultCode::PendingAlreadyVoided => Kind::HoldVoided,
+            ResultCode::PendingExpired => Kind::HoldExpired,
+            ResultCode::ExceedsPending => Kind::ExceedsHold,
             _ => Kind::OperationRefused,
         }
         .into()
@@ -199,7 +199,7 @@ impl From<DeskError> for ApiError {
             DeskError::Recovering | DeskError::People(PeopleError::Recovering) => Kind::Recovering.into(),
             DeskError::People(PeopleError::Merged(_)) => Kind::AccountClosed.into(),
             DeskError::People(_) => Kind::UnknownCard.into(),
-            other => ApiError { text: sentence(other), ..Kind::OperationRefused.into() },
+            other => ApiError { text: as_sentence(other), ..Kind::OperationRefused.into() },
         }
     }
 }

@@ -6,23 +6,23 @@ use serde_json::{Value, json};
 use sheets::excerpt;
 use web::report::render;
 
-use super::Answer;
+use super::ApiResult;
 use super::error::{ApiError, ApiErrorKind};
 use crate::desk::english;
-use crate::desk::import::{Choices, Report, column_and_field, explained};
+use crate::desk::import::{CustomerImportReport, ImportChoices, column_and_field, explained};
 use crate::desk::words::decimal;
-use crate::pages::upload::{Importer, check, receive};
+use crate::pages::upload::{ImportPage, check, receive};
 
 #[derive(Default)]
-struct Parameters {
+struct ImportParameters {
     preview: bool,
     skip_bad: bool,
-    choices: Choices,
+    choices: ImportChoices,
 }
 
 /// An unknown name is refused: a misspelt `preview` must not apply the file.
-fn parameters(pairs: &[(String, String)]) -> Result<Parameters, ApiError> {
-    let mut all = Parameters::default();
+fn parameters(pairs: &[(String, String)]) -> Result<ImportParameters, ApiError> {
+    let mut all = ImportParameters::default();
     for (name, value) in pairs {
         let bad = || ApiError::address(format!("\"{}\" is not a value for `{name}`", excerpt(value)));
         match name.as_str() {
@@ -38,7 +38,7 @@ fn parameters(pairs: &[(String, String)]) -> Result<Parameters, ApiError> {
     Ok(all)
 }
 
-fn shown(report: &Report, applied: bool) -> Value {
+fn shown(report: &CustomerImportReport, applied: bool) -> Value {
     json!({
         "applied": applied, "source": report.source, "ignored_columns": report.ignored_columns(),
         "new": report.new, "changed": report.changed, "unchanged": report.unchanged, "bad_rows": report.bad_rows,
@@ -47,14 +47,14 @@ fn shown(report: &Report, applied: bool) -> Value {
     })
 }
 
-pub(crate) async fn post(mut page: Importer, query: Query<Vec<(String, String)>>, body: Payload) -> Answer {
-    page.words = english();
-    let Parameters { preview, skip_bad, choices } = parameters(&query)?;
+pub(crate) async fn post(mut page: ImportPage, query: Query<Vec<(String, String)>>, body: Payload) -> ApiResult {
+    page.l10n = english();
+    let ImportParameters { preview, skip_bad, choices } = parameters(&query)?;
     let refused = |refusal| ApiError::of_refusal(&refusal);
-    let file = receive(&page.words, body).await.map_err(refused)?;
+    let file = receive(&page.l10n, body).await.map_err(refused)?;
     let checked = check(&page, file, choices).await.map_err(refused)?;
-    if let Some(mistake) = &checked.preview.failure {
-        return Err(ApiError::body(explained(&page.words, mistake)));
+    if let Some(invalid) = &checked.preview.failure {
+        return Err(ApiError::body(explained(&page.l10n, invalid)));
     }
     if preview {
         return Ok(HttpResponse::Ok().json(shown(&checked.preview, false)));

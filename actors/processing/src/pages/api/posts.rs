@@ -11,37 +11,37 @@ use domain::ids::OperatorNumber;
 use domain::ledger::{AccountId, OperationId};
 use domain::loyalty::phone::masked;
 use domain::word::word_of;
-use migrations::trail::Action;
+use migrations::trail::TrailAction;
 use serde_json::json;
 use web::page::Page;
 use web::rights::UseAccounts;
 
-use super::Answer;
-use super::body::{self, Body, Of, Plan};
+use super::ApiResult;
+use super::body::{self, OperationBody, OperationPlan, WalletRef};
 use super::error::{ApiError, ApiErrorKind};
 use crate::desk::notation::Notation;
 use crate::desk::words::{decimal, operation_text};
-use crate::machine::Now;
+use crate::machine::InputTime;
 use crate::machine::customer::{CardState, Customer};
-use crate::machine::root::{Asked, Done, Root};
-use crate::pages::Accounts;
+use crate::machine::root::{DeskOutcome, DeskRequest, Root};
+use crate::pages::AccountsState;
 use crate::recovery::{AREA, DeskChange};
 
 /// How long a caller waits for stores to return what was recalled.
 const WAITS: Duration = Duration::from_millis(1_500);
 /// The longest pause between retries while waiting.
-const LOOKS_EVERY: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The wallet's account, its customer, and the card or phone that was given.
-type Found = (AccountId, Customer, String);
+type FoundWallet = (AccountId, Customer, String);
 
-fn resolve(root: &Root, notation: Notation, of: &Of) -> Result<Found, ApiError> {
-    let customer = root.whose(&of.number).ok_or(ApiErrorKind::UnknownCard)?;
+fn resolve(root: &Root, notation: Notation, of: &WalletRef) -> Result<FoundWallet, ApiError> {
+    let customer = root.owner_of_number(&of.number).ok_or(ApiErrorKind::UnknownCard)?;
     let account = notation.account_of(customer, of.wallet, of.asset)?;
     Ok((account.ok_or(ApiErrorKind::NoSuchWallet)?, customer.clone(), of.number.clone()))
 }
 
-fn usable((_, customer, number): &Found) -> Result<(), ApiError> {
+fn usable((_, customer, number): &FoundWallet) -> Result<(), ApiError> {
     if customer.closed {
         return Err(ApiErrorKind::AccountClosed.into());
     }
@@ -50,7 +50,7 @@ fn usable((_, customer, number): &Found) -> Result<(), ApiError> {
 }
 
 /// One payment may not exceed the card's daily limit. What the card spent at stores today is counted there.
-fn within_card((_, customer, number): &Found, amount: i64) -> Result<(), ApiError> {
+fn within_card((_, customer, number): &FoundWallet, amount: i64) -> Result<(), ApiError> {
     match customer.card(number).and_then(|card| card.day_max) {
         Some(day_max) if amount > day_max => {
             Err(ApiError::against(format!("The card may spend at most {} a day.", decimal(day_max))))
@@ -60,17 +60,22 @@ fn within_card((_, customer, number): &Found, amount: i64) -> Result<(), ApiErro
 }
 
 /// The requested operation, its caller, and the fingerprint of its body.
-struct Wish {
+struct ApiOperation {
     operation: OperationId,
     by: OperatorNumber,
     same: u128,
-    plan: Plan,
+    plan: OperationPlan,
     notation: Notation,
 }
 
 /// One attempt. `again`: the rest was already recalled. With a new operation it returns what the trail gets.
-fn carry(root: &mut Root, wish: &Wish, again: bool, now: Now) -> Result<(Done, Option<Action>), ApiError> {
-    let Wish { operation, by, same, plan, notation } = wish;
+fn carry(
+    root: &mut Root,
+    wish: &ApiOperation,
+    again: bool,
+    now: InputTime,
+) -> Result<(DeskOutcome, Option<TrailAction>), ApiError> {
+    let ApiOperation { operation, by, same, plan, notation } = wish;
     let found = plan.of.iter().map(|of| resolve(root, *notation, of)).collect::<Result<Vec<_>, _>>()?;
     let accounts: Vec<AccountId> = found.iter().map(|(account, ..)| *account).collect();
     if let [from, to] = accounts[..]
@@ -78,7 +83,7 @@ fn carry(root: &mut Root, wish: &Wish, again: bool, now: Now) -> Result<(Done, O
     {
         return Err(ApiError::body("from and to are the same customer"));
     }
-    let asked = Asked { operation: *operation, by: by.clone(), reference: *same, what: (plan.what)(&accounts) };
+    let asked = DeskRequest { operation: *operation, by: by.clone(), reference: *same, what: (plan.what)(&accounts) };
     if let Some(answered) = root.answered(&asked, now) {
         return Ok((answered?, None));
     }
@@ -100,19 +105,28 @@ fn carry(root: &mut Root, wish: &Wish, again: bool, now: Now) -> Result<(Done, O
     let done = root.ask(&asked, now)?;
     root.mark_time(now);
     let customers = found.iter().map(|(_, customer, number)| format!("{} {}", customer.owner, masked(number)));
-    let amount = if let Done::Posted { amount, .. } = done { decimal(amount) } else { String::new() };
-    let action = Action::new(AREA, word_of(&asked.what), &Vec::from_iter(customers).join(" → ")).by(&by.0);
+    let amount = if let DeskOutcome::Posted { amount, .. } = done { decimal(amount) } else { String::new() };
+    let action = TrailAction::new(AREA, word_of(&asked.what), &Vec::from_iter(customers).join(" → ")).by(&by.0);
     let action = action.with_details(&format!("amount: {amount}; operation: {}", operation_text(*operation)));
     Ok((done, Some(action.redone_by(DeskChange::Asked(asked).redo()))))
 }
 
 /// The idempotency key is checked before the body is read.
-pub async fn post<B: Body>(shop: Page<UseAccounts, Accounts>, request: HttpRequest, payload: Payload) -> Answer {
-    let operation = body::operation(&request, &shop.visitor.name)?;
+pub async fn post<B: OperationBody>(
+    shop: Page<UseAccounts, AccountsState>,
+    request: HttpRequest,
+    payload: Payload,
+) -> ApiResult {
+    let operation = body::operation(&request, &shop.principal.name)?;
     let (body, same) = body::read::<B>(payload).await?;
-    let by = OperatorNumber(shop.visitor.name.clone());
-    let wish =
-        Arc::new(Wish { operation, by, same, plan: body.plan()?, notation: Notation::of(&shop.site.directory()) });
+    let by = OperatorNumber(shop.principal.name.clone());
+    let wish = Arc::new(ApiOperation {
+        operation,
+        by,
+        same,
+        plan: body.plan()?,
+        notation: Notation::of(&shop.site.directory()),
+    });
     let ids = [operation].into_iter().chain(wish.plan.hold).map(|operation| operation.line(1)).collect::<Vec<_>>();
     let until = Instant::now() + WAITS;
     let mut again = false;
@@ -130,13 +144,13 @@ pub async fn post<B: Body>(shop: Page<UseAccounts, Accounts>, request: HttpReque
             news = blocks.ear();
         }
         again = true;
-        tokio::time::timeout(LOOKS_EVERY, news.heard()).await.ok();
+        tokio::time::timeout(POLL_INTERVAL, news.notified()).await.ok();
     };
     if let Some(action) = action {
         shop.trail.note(action);
     }
-    let (Done::Posted { operation, .. } | Done::Waits { operation }) = done;
-    let amount = if let Done::Posted { amount, .. } = done { amount } else { 0 };
+    let (DeskOutcome::Posted { operation, .. } | DeskOutcome::Waits { operation }) = done;
+    let amount = if let DeskOutcome::Posted { amount, .. } = done { amount } else { 0 };
     let answer = json!({ "operation": operation_text(operation), "amount": decimal(amount) });
     Ok(HttpResponse::Ok().json(answer))
 }

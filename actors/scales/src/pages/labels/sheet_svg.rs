@@ -4,7 +4,7 @@ use chrono::NaiveDate;
 use devices::label_scale::picture;
 use messages::v1::business::StoreProfile;
 use messages::v1::catalogue::Item;
-use web::texts::{Language, Words};
+use web::texts::{Language, Localizer};
 
 use crate::pages::TEXTS;
 
@@ -20,7 +20,7 @@ const NAME_COLUMNS: usize = 34;
 const NAME_LINES_MAX: usize = 2;
 
 /// Draw up to a sheet of labels.
-pub(super) fn draw(store: &StoreProfile, items: &[Item], printed_on: NaiveDate) -> String {
+pub(super) fn render(store: &StoreProfile, items: &[Item], printed_on: NaiveDate) -> String {
     let labels: String = items
         .iter()
         .take(COLUMNS * ROWS)
@@ -36,8 +36,8 @@ pub(super) fn draw(store: &StoreProfile, items: &[Item], printed_on: NaiveDate) 
 }
 
 fn label(store: &StoreProfile, index: usize, item: &Item, printed_on: NaiveDate) -> String {
-    let (x, y) =
-        (MARGIN_MM + (index % COLUMNS) as f64 * LABEL_WIDTH_MM, MARGIN_MM + (index / COLUMNS) as f64 * LABEL_HEIGHT_MM);
+    let x = MARGIN_MM + (index % COLUMNS) as f64 * LABEL_WIDTH_MM;
+    let y = MARGIN_MM + (index / COLUMNS) as f64 * LABEL_HEIGHT_MM;
     let mut out = format!(
         "<g transform=\"translate({x:.2} {y:.2})\">\n<rect width=\"{LABEL_WIDTH_MM:.2}\" height=\"{LABEL_HEIGHT_MM:.2}\" \
          fill=\"none\" stroke=\"#999\" stroke-width=\"0.1\" stroke-dasharray=\"1 1\"/>\n"
@@ -48,15 +48,15 @@ fn label(store: &StoreProfile, index: usize, item: &Item, printed_on: NaiveDate)
     }
     // Labels are in the store's language, whoever prints them. Until the business is set up, that is Russian.
     let language = store.language.as_deref().and_then(Language::with_code).unwrap_or(Language::Ru);
-    let words = Words::new(&TEXTS, language).with_formats(store.formats());
+    let l10n = Localizer::new(&TEXTS, language).with_formats(store.formats());
     let price = match store.formats().zip(store.currency) {
         Some((formats, currency)) => formats.money(item.price, currency),
         None => item.price.to_string(),
     };
     let unit = if item.unit.is_piece() {
-        words.say("label-per-piece")
+        l10n.tr("label-per-piece")
     } else {
-        words.with("label-per-unit", [("unit", words.word(item.unit.symbol()).into())])
+        l10n.tr_with("label-per-unit", [("unit", l10n.word(item.unit.symbol()).into())])
     };
     out += &text_at(LABEL_WIDTH_MM - INSIDE_MM, 17.3, 8.0, "end", &price);
     out += &text_at(LABEL_WIDTH_MM - INSIDE_MM, 21.5, 2.8, "end", &unit);
@@ -64,7 +64,7 @@ fn label(store: &StoreProfile, index: usize, item: &Item, printed_on: NaiveDate)
     if let Some(bars) = bars {
         out += &format!("<g transform=\"translate({INSIDE_MM} 18.5) scale(0.8)\">{bars}</g>\n");
     }
-    let foot = format!("{}  {}", item.code, words.day(printed_on));
+    let foot = format!("{}  {}", item.code, l10n.day(printed_on));
     out += &text_at(LABEL_WIDTH_MM - INSIDE_MM, LABEL_HEIGHT_MM - 1.8, 2.2, "end", &foot);
     out + "</g>\n"
 }

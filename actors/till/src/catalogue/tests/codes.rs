@@ -47,7 +47,7 @@ async fn a_code_finds_every_item_that_it_means() {
 async fn a_placeholder_barcode_offers_nine_items_and_hides_no_item_code() {
     let sharing = (0..500).map(|n| item(&format!("I{n}"), 1, &["N/A"], None));
     let shop = shop_with(sharing.chain([item("N/A", 1, &[], None)])).await;
-    let Found::Several(all) = shop.catalogue.find("N/A").await.unwrap() else { panic!("one item was guessed") };
+    let LookupResult::Several(all) = shop.catalogue.find("N/A").await.unwrap() else { panic!("one item was guessed") };
     assert_eq!((all.len(), all[0].item().unwrap().code.0.as_str()), (9, "N/A"));
 }
 

@@ -1,6 +1,6 @@
 //! The document for people tells all of the language, and shows the built-in templates as they are.
 
-use super::super::fields::{FIELDS, List};
+use super::super::fields::{FIELDS, TemplateList};
 use super::super::{built_in, check};
 use super::LANGUAGES;
 
@@ -12,7 +12,7 @@ fn the_document_has_every_field_and_command() {
         assert!(DOCUMENT.contains(&format!("| `{name}` |")), "{name} is not in the document");
     }
     let others = ["if", "else", "end", "logo", "header", "footer", "barcode", "qr", "cut"];
-    for name in List::ALL.iter().map(|(name, _)| *name).chain(others) {
+    for name in TemplateList::ALL.iter().map(|(name, _)| *name).chain(others) {
         assert!(DOCUMENT.contains(&format!("`@{name}")), "@{name} is not in the document");
     }
 }

@@ -3,13 +3,13 @@
 use devices::printer::PrintLine;
 use devices::printer::escpos::to_text;
 use domain::money::Money;
-use domain::receipt::{Proof, ReceiptKind};
+use domain::receipt::{PaymentProof, ReceiptKind};
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
-use messages::v1::receipt::{Receipt, ReceiptLine, Tender};
+use messages::v1::receipt::{Receipt, ReceiptLine, ReceiptTender};
 use proptest::prelude::*;
 
-use super::super::{Paper, built_in, receipt, template};
+use super::super::{PrintContext, built_in, receipt, template};
 use super::{LANGUAGES, line, receipt_of, settings};
 
 /// Names and whole templates are made of these and of any other text.
@@ -66,9 +66,9 @@ fn receipts(name: &'static str) -> impl Strategy<Value = Receipt> {
             let by_card = Money::from_minor(made.total.minor() / 3);
             let change = Money::from_minor(more);
             let proof =
-                Proof { reference: "R".repeat(50), authorisation: String::new(), card: "5469XX1234".to_owned() };
-            let card = Tender { proof: Some(proof), ..Tender::new(TenderKind::Card, by_card) };
-            let cash = Tender::new(TenderKind::Cash, made.total - by_card + change);
+                PaymentProof { reference: "R".repeat(50), authorisation: String::new(), card: "5469XX1234".to_owned() };
+            let card = ReceiptTender { proof: Some(proof), ..ReceiptTender::new(TenderKind::Card, by_card) };
+            let cash = ReceiptTender::new(TenderKind::Cash, made.total - by_card + change);
             Receipt { tenders: vec![card, cash], change, customer, ..made }
         },
     )
@@ -109,7 +109,7 @@ proptest! {
         operator in ".{0,60}",
         template in prop::option::of(templates()),
     ) {
-        let paper = Paper { copy, training, operator, ..Paper::default() };
+        let paper = PrintContext { copy, training, operator, ..PrintContext::default() };
         let mut settings = settings(LANGUAGES[language], columns);
         settings.template = template;
         assert_fits(&receipt(&settings, &receipt_, &paper), columns);
@@ -129,7 +129,7 @@ proptest! {
         language in 0usize..3,
     ) {
         let language = LANGUAGES[language];
-        let paper = Paper { operator: "7".to_owned(), ..Paper::default() };
+        let paper = PrintContext { operator: "7".to_owned(), ..PrintContext::default() };
         let text = to_text(&receipt(&settings(language, columns), &receipt_, &paper), 80);
         let sections: Vec<&[String]> = text.split(|row| row.starts_with("---")).collect();
         let sums = |section: &[String]| section.iter().filter_map(|row| sum_of(row, language)).collect::<Vec<Money>>();

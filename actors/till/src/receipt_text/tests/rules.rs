@@ -5,9 +5,9 @@ use devices::printer::{Align, PrintLine, ReceiptPrinter};
 use devices::sim::escpos::PrinterHandle;
 use domain::fiscal_code::FiscalCode;
 use domain::receipt::ReceiptKind;
-use messages::v1::receipt::Fiscal;
+use messages::v1::receipt::FiscalProof;
 
-use super::super::{Paper, built_in, check, receipt};
+use super::super::{PrintContext, built_in, check, receipt};
 use super::{LANGUAGES, everything, money, paper, plain, settings, with_template};
 
 fn printed(template: &str) -> Vec<String> {
@@ -123,17 +123,18 @@ fn numbers_of_people_are_never_shown_whole() {
 #[test]
 fn every_piece_of_a_copy_and_of_training_is_marked() {
     let marked = |copy, training| {
-        let paper = Paper { copy, training, ..paper() };
+        let paper = PrintContext { copy, training, ..paper() };
         to_text(&receipt(&with_template("a\n@cut\n@cut\n@qr\nb"), &plain("uk"), &paper), 0)
     };
     let cut = "----8<----";
     let qr = "[QR: t=20260115T1405&s=602.55&fn=7281440500004312&i=12&fp=1234567890&n=1]";
     assert_eq!(marked(None, false), ["a", cut, cut, qr, "b"]);
     assert_eq!(marked(Some(3), false), ["КОПИЯ 3", "a", "КОПИЯ 3", cut, cut, "КОПИЯ 3", qr, "b", "КОПИЯ 3"],);
-    let (training, no) = ("УЧЕБНЫЙ", "НЕ ЯВЛЯЕТСЯ ЧЕКОМ");
+    let training = "УЧЕБНЫЙ";
+    let no = "НЕ ЯВЛЯЕТСЯ ЧЕКОМ";
     assert_eq!(marked(None, true), [training, no, "a", training, no, cut, cut, training, no, "b", training, no]);
     for (language, copy) in [("en", "COPY 1"), ("ru", "КОПИЯ 1"), ("uk", "КОПIЯ 1"), ("de", "COPY 1")] {
-        let paper = Paper { copy: Some(1), ..paper() };
+        let paper = PrintContext { copy: Some(1), ..paper() };
         let document = receipt(&settings(language, 42), &plain("ru"), &paper);
         let mark = PrintLine::Text { text: copy.into(), align: Align::Centre, bold: true, double: true };
         assert_eq!((&document[0], &document[document.len() - 2]), (&mark, &mark));
@@ -143,10 +144,10 @@ fn every_piece_of_a_copy_and_of_training_is_marked() {
 #[test]
 fn who_prints_a_copy_did_not_sell() {
     let template = with_template("{operator}\n{printed_by?}.");
-    let text = |paper: &Paper| to_text(&receipt(&template, &plain("ru"), paper), 0);
+    let text = |paper: &PrintContext| to_text(&receipt(&template, &plain("ru"), paper), 0);
     assert_eq!(text(&paper()), ["Анна", "."]);
-    assert_eq!(text(&Paper { copy: Some(1), ..paper() })[1..3], ["7", "Анна."]);
-    assert_eq!(text(&Paper::default()), ["7", "."]);
+    assert_eq!(text(&PrintContext { copy: Some(1), ..paper() })[1..3], ["7", "Анна."]);
+    assert_eq!(text(&PrintContext::default()), ["7", "."]);
 }
 
 #[test]
@@ -157,7 +158,7 @@ fn the_qr_code_is_that_of_the_fiscal_document() {
     assert_eq!(text, "[QR: t=20260115T1405&s=602.55&fn=7281440500004312&i=12&fp=1234567890&n=2]");
     let code: FiscalCode = text[5..text.len() - 1].parse().expect("a till can read it");
     assert_eq!((code.number, code.total), (12, money("602.55")));
-    for fiscal in [None, Some(Fiscal { device: "1".into(), number: 1, sign: String::new() })] {
+    for fiscal in [None, Some(FiscalProof { device: "1".into(), number: 1, sign: String::new() })] {
         sale.fiscal = fiscal;
         assert_eq!(receipt(&with_template("@qr"), &sale, &paper()), []);
     }
@@ -177,7 +178,7 @@ async fn the_printer_prints_the_same_text() {
     for (language, columns) in [("en", 32), ("ru", 42), ("uk", 48)] {
         let handle = PrinterHandle::new();
         let document =
-            receipt(&settings(language, columns), &everything(language), &Paper { copy: Some(1), ..paper() });
+            receipt(&settings(language, columns), &everything(language), &PrintContext { copy: Some(1), ..paper() });
         EscPos::new(handle.connector()).print(&document).await.expect("the printer prints");
         let expected = to_text(&document, 0);
         assert_eq!(handle.paper(), expected);

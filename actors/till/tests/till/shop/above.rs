@@ -10,10 +10,10 @@ use link::requests::{
     RequestError, TAKE_PARKED, TILL_OPERATIONS,
 };
 use messages::codec::{from_body, to_body};
-use messages::v1::accounts::{IdentifyCustomer, Release};
+use messages::v1::accounts::{IdentifyCustomer, ReleaseHold};
 use messages::v1::receipt::{FoundReceipt, Receipt};
 use messages::v1::requests::{
-    BusinessDay, ClaimMark, ListParked, MarkClaimed, ParkedList, ParkedReceipt, SaleBy, TakeParked, Taken,
+    BusinessDay, ClaimMark, ListParked, MarkClaimed, ParkedList, ParkedReceipt, RecallOutcome, SaleBy, TakeParked,
 };
 use runtime::actor::{Actor, Handle, Scope};
 
@@ -71,11 +71,11 @@ impl Handle<AskAbove> for Above {
                 let TakeParked { uid, .. } = from_body(&question.body).expect("a question");
                 let asking = TillId(1);
                 Ok(to_body(&match knows.parked.iter_mut().find(|(receipt, _)| receipt.uid == uid) {
-                    None => Taken::Unknown,
-                    Some((_, Some(till))) if *till != asking => Taken::Gone { till: *till },
+                    None => RecallOutcome::Unknown,
+                    Some((_, Some(till))) if *till != asking => RecallOutcome::Gone { till: *till },
                     Some((receipt, taken)) => {
                         *taken = Some(asking);
-                        Taken::Yes(Box::new(receipt.clone()))
+                        RecallOutcome::Yes(Box::new(receipt.clone()))
                     }
                 }))
             }
@@ -108,7 +108,7 @@ impl Handle<AskAbove> for Above {
                 }
             }
             RELEASE => {
-                let Release { operation } = from_body(&question.body).expect("a question");
+                let ReleaseHold { operation } = from_body(&question.body).expect("a question");
                 Ok(to_body(&knows.accounts.release(operation)))
             }
             TILL_OPERATIONS => Ok(to_body(&knows.accounts.tell(from_body(&question.body).expect("a question")))),

@@ -7,8 +7,8 @@ use domain::money::Money;
 use domain::receipt::account::{Lot, MovementKind};
 use domain::tender::Wallet;
 use messages::v1::accounts::{
-    AccountOperation, Approval, Authorisation, Authorise, Customer, DeclineCode, Declined, Identified, OperationsTaken,
-    TillOperations, WalletState,
+    AccountApproval, AccountOperation, Authorisation, Authorise, DeclineCode, Declined, Identification,
+    IdentifiedCustomer, OperationsTaken, TillOperations, WalletState,
 };
 use messages::v1::document::Document;
 use uuid::Uuid;
@@ -73,12 +73,12 @@ impl Accounts {
         holds.map(|hold| hold.amount).sum()
     }
 
-    pub(super) fn identify(&self, number: &str) -> Identified {
+    pub(super) fn identify(&self, number: &str) -> Identification {
         let Some(card) = self.cards.get(number) else {
-            return Identified::Declined(no(DeclineCode::UnknownCard, None));
+            return Identification::Declined(no(DeclineCode::UnknownCard, None));
         };
         if card.blocked {
-            return Identified::Declined(no(DeclineCode::CardBlocked, None));
+            return Identification::Declined(no(DeclineCode::CardBlocked, None));
         }
         let wallets = card.balances.iter().map(|((wallet, asset), balance)| WalletState {
             wallet: *wallet,
@@ -93,7 +93,7 @@ impl Accounts {
             loaded: false,
             valid_until: None,
         });
-        Identified::Customer(Box::new(Customer {
+        Identification::Customer(Box::new(IdentifiedCustomer {
             owner: 5,
             number: number.to_owned(),
             name: card.name.clone(),
@@ -135,7 +135,7 @@ impl Accounts {
         };
         let first = amount.min(money("200.00"));
         let lots = [lot(1, first), lot(2, amount - first)].into_iter().filter(|lot| lot.amount.is_positive());
-        Authorisation::Approved(Approval {
+        Authorisation::Approved(AccountApproval {
             operation: asked.operation,
             owner: 5,
             amount,

@@ -6,8 +6,8 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::receipt::DiscountBy;
 use domain::tender::TenderKind;
-use messages::v1::receipt::{Receipt, Tender};
-use messages::v1::till::{Counted, ItemChoice, ReturnLine, TillCommand, TillReply};
+use messages::v1::receipt::{Receipt, ReceiptTender};
+use messages::v1::till::{CountedCash, ItemChoice, ReturnLine, TillCommand, TillReply};
 
 pub(crate) fn money(text: &str) -> Money {
     text.parse().expect(text)
@@ -47,7 +47,7 @@ pub(crate) fn approve(operator: &str, pin: &str) -> TillCommand {
 }
 
 pub(crate) fn close_shift(amount: &str) -> TillCommand {
-    TillCommand::CloseShift { counted: Some(Counted::from(money(amount))) }
+    TillCommand::CloseShift { counted: Some(CountedCash::from(money(amount))) }
 }
 
 pub(crate) fn void(line: u32) -> TillCommand {
@@ -78,6 +78,6 @@ pub(crate) fn vat(receipt: &Receipt) -> Vec<String> {
 }
 
 /// As "card 55.00, cash 85.00".
-pub(crate) fn tenders(tenders: &[Tender]) -> String {
+pub(crate) fn tenders(tenders: &[ReceiptTender]) -> String {
     tenders.iter().map(|paid| format!("{} {}", paid.tender.name(), paid.amount)).collect::<Vec<_>>().join(", ")
 }

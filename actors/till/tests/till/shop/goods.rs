@@ -4,10 +4,10 @@ use argon2::password_hash::PasswordHasher;
 use argon2::{Algorithm, Argon2, Params, Version};
 use chrono::TimeDelta;
 use domain::ids::ItemCode;
-use link::datasets::{Change, DatasetSink};
+use link::datasets::{DatasetRow, DatasetSink};
 use messages::codec::to_body;
 use messages::v1::catalogue::{
-    BARCODE_RULES, BarcodeKind, BarcodeRule, ITEMS, Item, OPERATORS, Operator, PastPrice, Role, Unit,
+    BARCODE_RULES, BarcodeKind, BarcodeRule, ITEMS, Item, OPERATORS, Operator, OperatorRole, PastPrice, Unit,
 };
 use sha2::{Digest, Sha256};
 use till::catalogue::Catalogue;
@@ -30,10 +30,10 @@ pub(super) async fn load(catalogue: &Catalogue) {
     let rules = [rule("22", BarcodeKind::Weight, 3), rule("24", BarcodeKind::Price, 2), card];
     keep(&sink, BARCODE_RULES, rules.iter().map(|rule| (format!("{}/13", rule.prefix), to_body(rule))).collect()).await;
     let staff = [
-        person("8", "Петрова", "4321", Role::Cashier, None),
-        person("9", "Ким", "9999", Role::Cashier, None),
-        person("5", "Сидоров", "5555", Role::SeniorCashier, Some("CARD-OF-5")),
-        person("1", "Иванова", "1111", Role::StoreAdmin, None),
+        person("8", "Петрова", "4321", OperatorRole::Cashier, None),
+        person("9", "Ким", "9999", OperatorRole::Cashier, None),
+        person("5", "Сидоров", "5555", OperatorRole::SeniorCashier, Some("CARD-OF-5")),
+        person("1", "Иванова", "1111", OperatorRole::StoreAdmin, None),
     ];
     keep(&sink, OPERATORS, staff.iter().map(|person| (person.number.0.clone(), to_body(person))).collect()).await;
 }
@@ -82,7 +82,7 @@ fn item(code: &str, price: &str, vat: &str) -> Item {
     Item::new(ItemCode(code.to_owned()), code.to_owned(), money(price), vat.parse().expect("a rate"))
 }
 
-fn person(who: &str, name: &str, pin: &str, role: Role, card: Option<&str>) -> Operator {
+fn person(who: &str, name: &str, pin: &str, role: OperatorRole, card: Option<&str>) -> Operator {
     let card_hash = card.map(|card| Sha256::digest(card.as_bytes()).iter().map(|byte| format!("{byte:02x}")).collect());
     Operator {
         number: number(who),
@@ -104,6 +104,7 @@ fn pin_hash(pin: &str) -> String {
 pub(super) async fn keep(sink: &impl DatasetSink, dataset: &'static str, rows: Vec<(String, Vec<u8>)>) {
     let before = sink.version(dataset).await.expect("a version");
     let upto = before + rows.len() as u64;
-    let changes = (before + 1..).zip(rows).map(|(version, (key, body))| Change { key, version, deleted: false, body });
-    sink.keep(dataset, changes.collect(), upto).await.expect("rows kept");
+    let changes =
+        (before + 1..).zip(rows).map(|(version, (key, body))| DatasetRow { key, version, deleted: false, body });
+    sink.save(dataset, changes.collect(), upto).await.expect("rows kept");
 }

@@ -13,10 +13,10 @@ use tokio::time::Instant;
 use super::tasks;
 use crate::fiscal::Login;
 use crate::fiscal::atol::tasks::REQUESTS;
-use crate::http::{self, Request};
-use crate::sim::fault::Fault;
+use crate::http::{self, DeviceRequest};
+use crate::sim::fault::InjectedFault;
 use crate::sim::register::CashRegister;
-use crate::sim::register::handle::Speech;
+use crate::sim::register::handle::RegisterFrontEnd;
 
 /// Requests whose results are remembered.
 const REQUESTS_MAX: usize = 10_000;
@@ -27,9 +27,9 @@ const TASKS_MAX: usize = 64;
 const ID_BYTES_MAX: usize = 64;
 
 #[derive(Debug)]
-pub struct Server {
+pub struct AtolServer {
     pub(super) register: CashRegister,
-    requests: HashMap<String, Heard>,
+    requests: HashMap<String, AcceptedTasks>,
     /// Their ids, the oldest first.
     order: VecDeque<String>,
     /// Counts requests for the fault `loses`.
@@ -38,14 +38,14 @@ pub struct Server {
 
 /// An accepted request.
 #[derive(Debug)]
-struct Heard {
+struct AcceptedTasks {
     results: Vec<Value>,
     at: Instant,
     delay: Duration,
 }
 
 #[derive(Deserialize)]
-struct Order {
+struct RequestBody {
     uuid: String,
     request: Tasks,
 }
@@ -58,13 +58,13 @@ enum Tasks {
     One(Value),
 }
 
-impl Speech for Server {
+impl RegisterFrontEnd for AtolServer {
     const WORDS: &'static str = "fault WORD, documents, printed, hold, release, cut or advance MINUTES";
     const FAULTS: &'static [&'static str] =
         &["paper_out", "offline", "no_answer_after_commit", "loses", "refuse", "garbage", "slow"];
 
-    fn new(register: CashRegister) -> Server {
-        Server { register, requests: HashMap::new(), order: VecDeque::new(), count: 0 }
+    fn new(register: CashRegister) -> AtolServer {
+        AtolServer { register, requests: HashMap::new(), order: VecDeque::new(), count: 0 }
     }
 
     fn register(&mut self) -> &mut CashRegister {
@@ -72,12 +72,12 @@ impl Speech for Server {
     }
 }
 
-impl Server {
+impl AtolServer {
     /// The answer to a request; `None` if either is lost. While answers are held back, tasks are reported as blocked.
-    pub(super) fn hear(&mut self, request: &Request<'_>, is_held: bool, now: Instant) -> Option<Vec<u8>> {
+    pub(super) fn receive(&mut self, request: &DeviceRequest<'_>, is_held: bool, now: Instant) -> Option<Vec<u8>> {
         self.count = self.count.wrapping_add(1);
         let lost = match self.register.fault {
-            Fault::Loses(count) if self.count.is_multiple_of(count) => Some(self.count / count),
+            InjectedFault::Loses(count) if self.count.is_multiple_of(count) => Some(self.count / count),
             _ => None,
         };
         if lost.is_some_and(|times| times % 2 == 1) {
@@ -95,8 +95,8 @@ impl Server {
             ("GET", Some(id)) => self.tell(id.trim_start_matches('/'), is_held, now),
             _ => ("404 Not Found", json!({}), false),
         };
-        if is_changed && self.register.fault == Fault::NoAnswerAfterCommit {
-            self.register.fault = Fault::None;
+        if is_changed && self.register.fault == InjectedFault::NoAnswerAfterCommit {
+            self.register.fault = InjectedFault::None;
             return None;
         }
         if lost.is_some() {
@@ -104,7 +104,7 @@ impl Server {
         }
         let mut bytes = Vec::new();
         http::put_response(status, "application/json; charset=utf-8", "", body.to_string().as_bytes(), &mut bytes);
-        if self.register.fault == Fault::Garbage {
+        if self.register.fault == InjectedFault::Garbage {
             bytes.iter_mut().for_each(|byte| *byte = !*byte);
         }
         Some(bytes)
@@ -117,7 +117,7 @@ impl Server {
     }
 
     fn take(&mut self, body: &[u8], now: Instant) -> (&'static str, Value, bool) {
-        let Ok(Order { uuid, request }) = serde_json::from_slice(body) else {
+        let Ok(RequestBody { uuid, request }) = serde_json::from_slice(body) else {
             return ("400 Bad Request", error(0, "this is not a request"), false);
         };
         let tasks = match request {
@@ -130,7 +130,7 @@ impl Server {
         if self.requests.contains_key(&uuid) {
             return ("409 Conflict", error(0, "this id is known"), false);
         }
-        let delay = if let Fault::Slow(delay) = self.register.fault { delay } else { Duration::ZERO };
+        let delay = if let InjectedFault::Slow(delay) = self.register.fault { delay } else { Duration::ZERO };
         let mut is_changed = false;
         let mut results = Vec::with_capacity(tasks.len());
         for task in &tasks {
@@ -144,7 +144,7 @@ impl Server {
             self.requests.remove(&oldest);
         }
         self.order.push_back(uuid.clone());
-        self.requests.insert(uuid, Heard { results, at: now, delay });
+        self.requests.insert(uuid, AcceptedTasks { results, at: now, delay });
         ("201 Created", json!({}), is_changed)
     }
 

@@ -5,12 +5,12 @@ use domain::money::Money;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::fiscal::atol::answers::{Count, Sum};
+use crate::fiscal::atol::answers::{JsonAmount, JsonQuantity};
 use crate::fiscal::atol::errors;
 use crate::fiscal::atol::tasks::{number, taxation};
-use crate::sim::fault::Fault;
-use crate::sim::register::memory::{Operation, PAYMENT_TYPES, StoredDocument, StoredKind, StoredLine};
-use crate::sim::register::{CashRegister, Denied, Made, NewReceipt, SERIAL};
+use crate::sim::fault::InjectedFault;
+use crate::sim::register::memory::{PAYMENT_TYPES, RegisterOperation, StoredDocument, StoredKind, StoredLine};
+use crate::sim::register::{CashRegister, NewReceipt, RegisterError, SERIAL, StoreOutcome};
 
 /// More lines than any receipt of a shop has.
 const LINES_MAX: usize = 10_000;
@@ -22,19 +22,19 @@ const ZONE: &str = "+03:00";
 const REGISTRATION: &str = "0000000001002292";
 
 /// An error number instead of a result.
-type Refusal = u16;
+type AtolErrorCode = u16;
 
-impl From<Denied> for Refusal {
-    fn from(denied: Denied) -> Refusal {
+impl From<RegisterError> for AtolErrorCode {
+    fn from(denied: RegisterError) -> AtolErrorCode {
         match denied {
             // The caller handles the other wrong state, a shift that is already open.
-            Denied::WrongShiftState | Denied::ShiftClosed => errors::SHIFT_CLOSED,
-            Denied::ShiftExpired => errors::SHIFT_EXPIRED,
-            Denied::StorageFull => errors::STORAGE_FULL,
-            Denied::NothingSold => errors::NO_TOTAL,
-            Denied::PaidTooLittle => errors::PAID_TOO_LITTLE,
-            Denied::NonCashTooMuch => errors::NON_CASH_TOO_MUCH,
-            Denied::NotEnoughCash => errors::NOT_ENOUGH_CASH,
+            RegisterError::WrongShiftState | RegisterError::ShiftClosed => errors::SHIFT_CLOSED,
+            RegisterError::ShiftExpired => errors::SHIFT_EXPIRED,
+            RegisterError::StorageFull => errors::STORAGE_FULL,
+            RegisterError::NothingSold => errors::NO_TOTAL,
+            RegisterError::PaidTooLittle => errors::PAID_TOO_LITTLE,
+            RegisterError::NonCashTooMuch => errors::NON_CASH_TOO_MUCH,
+            RegisterError::NotEnoughCash => errors::NOT_ENOUGH_CASH,
         }
     }
 }
@@ -57,10 +57,10 @@ pub(super) fn perform(register: &mut CashRegister, task: &Value) -> (Value, bool
 }
 
 /// The faults that appear as a refusal.
-fn suffer(register: &CashRegister, word: &str) -> Result<(), Refusal> {
+fn suffer(register: &CashRegister, word: &str) -> Result<(), AtolErrorCode> {
     match register.fault {
-        Fault::PaperOut if is_change(word) && word != "openCashDrawer" => Err(errors::NO_PAPER),
-        Fault::Refuse(code) if is_change(word) => Err(code.into()),
+        InjectedFault::PaperOut if is_change(word) && word != "openCashDrawer" => Err(errors::NO_PAPER),
+        InjectedFault::Refuse(code) if is_change(word) => Err(code.into()),
         _ => Ok(()),
     }
 }
@@ -70,13 +70,13 @@ fn is_change(word: &str) -> bool {
     !word.starts_with("get")
 }
 
-fn run(register: &mut CashRegister, word: &str, task: &Value) -> Result<Value, Refusal> {
+fn run(register: &mut CashRegister, word: &str, task: &Value) -> Result<Value, AtolErrorCode> {
     if let Some(name) = task["operator"]["name"].as_str() {
         register.cashier = name.to_owned();
     }
     Ok(match word {
         "openShift" => match register.open_shift() {
-            Err(Denied::WrongShiftState) => return Err(errors::SHIFT_OPEN),
+            Err(RegisterError::WrongShiftState) => return Err(errors::SHIFT_OPEN),
             made => fiscal(register, made?),
         },
         "closeShift" => {
@@ -86,12 +86,12 @@ fn run(register: &mut CashRegister, word: &str, task: &Value) -> Result<Value, R
             result["fiscalParams"]["receiptsCount"] = json!(receipts);
             result
         }
-        "sell" => sell(register, Operation::Sale, task)?,
-        "sellReturn" => sell(register, Operation::SaleReturn, task)?,
-        "buy" => sell(register, Operation::Buy, task)?,
-        "buyReturn" => sell(register, Operation::BuyReturn, task)?,
+        "sell" => sell(register, RegisterOperation::Sale, task)?,
+        "sellReturn" => sell(register, RegisterOperation::SaleReturn, task)?,
+        "buy" => sell(register, RegisterOperation::Buy, task)?,
+        "buyReturn" => sell(register, RegisterOperation::BuyReturn, task)?,
         "cashIn" | "cashOut" => {
-            let Cash { cash_sum: Sum(amount) } = read(task)?;
+            let CashTask { cash_sum: JsonAmount(amount) } = read(task)?;
             if !amount.is_positive() || amount > TOTAL_MAX {
                 return Err(errors::BAD_TASK);
             }
@@ -116,7 +116,7 @@ fn run(register: &mut CashRegister, word: &str, task: &Value) -> Result<Value, R
     })
 }
 
-fn tell(register: &CashRegister, word: &str, task: &Value) -> Result<Value, Refusal> {
+fn tell(register: &CashRegister, word: &str, task: &Value) -> Result<Value, AtolErrorCode> {
     let memory = &register.memory;
     let shift = match (memory.is_shift_open(), register.is_shift_expired()) {
         (false, _) => "closed",
@@ -130,7 +130,7 @@ fn tell(register: &CashRegister, word: &str, task: &Value) -> Result<Value, Refu
         } }),
         "getDeviceStatus" => json!({ "deviceStatus": {
             "currentDateTime": stamp(register.clock()), "shift": shift, "blocked": false, "coverOpened": false,
-            "paperPresent": register.fault != Fault::PaperOut, "fiscal": true, "fnFiscal": true, "fnPresent": true,
+            "paperPresent": register.fault != InjectedFault::PaperOut, "fiscal": true, "fnFiscal": true, "fnPresent": true,
             "cashDrawerOpened": false,
         } }),
         "getDeviceInfo" => json!({ "deviceInfo": {
@@ -145,7 +145,7 @@ fn tell(register: &CashRegister, word: &str, task: &Value) -> Result<Value, Refu
         } }),
         "getFnInfo" => json!({ "fnInfo": { "serial": register.settings.storage, "livePhase": "fiscalMode" } }),
         "getFnDocument" => {
-            let Wanted { fiscal_document_number: wanted } = read(task)?;
+            let DocumentQuery { fiscal_document_number: wanted } = read(task)?;
             stored(register, memory.find(wanted).ok_or(errors::NO_DATA)?)
         }
         "getCashDrawerStatus" => json!({
@@ -157,16 +157,16 @@ fn tell(register: &CashRegister, word: &str, task: &Value) -> Result<Value, Refu
             "income": { "sum": number(memory.totals.cash_in) },
             "outcome": { "sum": number(memory.totals.cash_out) },
             "receipts": {
-                "sell": registered(register, Operation::Sale), "sellReturn": registered(register, Operation::SaleReturn),
-                "buy": registered(register, Operation::Buy), "buyReturn": registered(register, Operation::BuyReturn),
+                "sell": registered(register, RegisterOperation::Sale), "sellReturn": registered(register, RegisterOperation::SaleReturn),
+                "buy": registered(register, RegisterOperation::Buy), "buyReturn": registered(register, RegisterOperation::BuyReturn),
             },
         } }),
         _ => return Err(errors::BAD_TASK),
     })
 }
 
-fn sell(register: &mut CashRegister, operation: Operation, task: &Value) -> Result<Value, Refusal> {
-    let Receipt { items, payments, total, taxation_type } = read(task)?;
+fn sell(register: &mut CashRegister, operation: RegisterOperation, task: &Value) -> Result<Value, AtolErrorCode> {
+    let ReceiptTask { items, payments, total, taxation_type } = read(task)?;
     if taxation_type.is_some_and(|system| system != taxation(register.settings.tax_system)) {
         return Err(errors::BAD_TASK);
     }
@@ -174,17 +174,17 @@ fn sell(register: &mut CashRegister, operation: Operation, task: &Value) -> Resu
     let mut texts = Vec::new();
     for item in items {
         match item {
-            Item::Position(position) if lines.len() < LINES_MAX => lines.push(line(register, position)?),
-            Item::Position(_) => return Err(errors::BAD_TASK),
+            TaskItem::Position(position) if lines.len() < LINES_MAX => lines.push(line(register, position)?),
+            TaskItem::Position(_) => return Err(errors::BAD_TASK),
             item => texts.push(item),
         }
     }
     let sum: Money = lines.iter().map(|line| line.amount).sum();
-    if total.is_some_and(|Sum(total)| total != sum) || sum > TOTAL_MAX {
+    if total.is_some_and(|JsonAmount(total)| total != sum) || sum > TOTAL_MAX {
         return Err(errors::BAD_TOTAL);
     }
     let mut paid = [Money::ZERO; PAYMENT_TYPES];
-    for Payment { kind, sum: Sum(sum) } in payments {
+    for Payment { kind, sum: JsonAmount(sum) } in payments {
         if sum.is_negative() || sum > TOTAL_MAX {
             return Err(errors::BAD_TASK);
         }
@@ -198,19 +198,26 @@ fn sell(register: &mut CashRegister, operation: Operation, task: &Value) -> Resu
     Ok(result)
 }
 
-fn line(register: &CashRegister, position: Position) -> Result<StoredLine, Refusal> {
-    let Position { name, price: Sum(price), quantity: Count(quantity), amount: Sum(amount), tax, .. } = position;
+fn line(register: &CashRegister, position: Position) -> Result<StoredLine, AtolErrorCode> {
+    let Position {
+        name,
+        price: JsonAmount(price),
+        quantity: JsonQuantity(quantity),
+        amount: JsonAmount(amount),
+        tax,
+        ..
+    } = position;
     let measure = position.measurement_unit.unwrap_or_default();
     let tax_group = group(&tax.kind)?;
     if !amount.is_positive() || amount > TOTAL_MAX || price.is_negative() || !quantity.is_positive() {
         return Err(errors::BAD_TASK);
     }
-    let tax = tax.sum.map_or_else(|| register.tax(tax_group, amount), |Sum(sum)| sum);
+    let tax = tax.sum.map_or_else(|| register.tax(tax_group, amount), |JsonAmount(sum)| sum);
     Ok(StoredLine { name, quantity, measure, price, amount, tax_group, tax, department: DEPARTMENT })
 }
 
 /// The register index of a tax.
-fn group(tax: &str) -> Result<u8, Refusal> {
+fn group(tax: &str) -> Result<u8, AtolErrorCode> {
     Ok(match tax {
         "vat18" | "vat20" | "vat22" => 0,
         "vat10" => 1,
@@ -227,7 +234,7 @@ fn group(tax: &str) -> Result<u8, Refusal> {
 }
 
 /// The register index of a payment type.
-fn place_of_payment(kind: &str) -> Result<usize, Refusal> {
+fn place_of_payment(kind: &str) -> Result<usize, AtolErrorCode> {
     Ok(match kind {
         "cash" => 0,
         "electronically" => 1,
@@ -238,8 +245,8 @@ fn place_of_payment(kind: &str) -> Result<usize, Refusal> {
     })
 }
 
-fn print(register: &mut CashRegister, item: Item) {
-    if let Item::Text { text } = item {
+fn print(register: &mut CashRegister, item: TaskItem) {
+    if let TaskItem::Text { text } = item {
         register.print(text);
     }
 }
@@ -249,7 +256,7 @@ fn receipts(register: &CashRegister) -> u32 {
     register.memory.totals.receipts.iter().map(|count| u32::from(*count)).sum()
 }
 
-fn registered(register: &CashRegister, operation: Operation) -> Value {
+fn registered(register: &CashRegister, operation: RegisterOperation) -> Value {
     let totals = &register.memory.totals;
     let paid = |place: usize| number(totals.payments[place][operation as usize]);
     let sum: Money = totals.payments.iter().map(|sums| sums[operation as usize]).sum();
@@ -261,7 +268,7 @@ fn registered(register: &CashRegister, operation: Operation) -> Value {
     })
 }
 
-fn fiscal(register: &CashRegister, made: Made) -> Value {
+fn fiscal(register: &CashRegister, made: StoreOutcome) -> Value {
     json!({
         "fiscalParams": {
             "fiscalDocumentNumber": made.number, "fiscalDocumentDateTime": stamp(register.clock()),
@@ -299,7 +306,7 @@ fn stamp(at: NaiveDateTime) -> String {
     format!("{}{ZONE}", at.format("%Y-%m-%dT%H:%M:%S"))
 }
 
-fn description(code: Refusal) -> &'static str {
+fn description(code: AtolErrorCode) -> &'static str {
     match code {
         errors::NO_PAPER => "Нет бумаги",
         errors::NON_CASH_TOO_MUCH => "Сумма не наличных платежей превышает сумму чека",
@@ -318,39 +325,39 @@ fn description(code: Refusal) -> &'static str {
     }
 }
 
-fn read<T: serde::de::DeserializeOwned>(task: &Value) -> Result<T, Refusal> {
+fn read<T: serde::de::DeserializeOwned>(task: &Value) -> Result<T, AtolErrorCode> {
     T::deserialize(task).map_err(|_| errors::BAD_TASK)
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Cash {
-    cash_sum: Sum,
+struct CashTask {
+    cash_sum: JsonAmount,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Wanted {
+struct DocumentQuery {
     fiscal_document_number: u32,
 }
 
 #[derive(Deserialize)]
 struct NonFiscal {
-    items: Vec<Item>,
+    items: Vec<TaskItem>,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Receipt {
+struct ReceiptTask {
     taxation_type: Option<String>,
-    items: Vec<Item>,
+    items: Vec<TaskItem>,
     payments: Vec<Payment>,
-    total: Option<Sum>,
+    total: Option<JsonAmount>,
 }
 
 #[derive(Deserialize)]
 #[serde(tag = "type", rename_all = "camelCase")]
-enum Item {
+enum TaskItem {
     Position(Position),
     Text {
         text: String,
@@ -364,10 +371,10 @@ enum Item {
 #[serde(rename_all = "camelCase")]
 struct Position {
     name: String,
-    price: Sum,
-    quantity: Count,
+    price: JsonAmount,
+    quantity: JsonQuantity,
     measurement_unit: Option<u8>,
-    amount: Sum,
+    amount: JsonAmount,
     tax: Tax,
 }
 
@@ -375,12 +382,12 @@ struct Position {
 struct Tax {
     #[serde(rename = "type")]
     kind: String,
-    sum: Option<Sum>,
+    sum: Option<JsonAmount>,
 }
 
 #[derive(Deserialize)]
 struct Payment {
     #[serde(rename = "type")]
     kind: String,
-    sum: Sum,
+    sum: JsonAmount,
 }

@@ -3,17 +3,17 @@
 //! Like a real device it holds an answer until the host acknowledges it, and offers it again after each ENQ.
 
 use super::registrar::Registrar;
-use crate::fiscal::shtrih::codec::{self, Decoder, Item};
-use crate::sim::fault::Fault;
+use crate::fiscal::shtrih::codec::{self, ShtrihDecoder, ShtrihFrame};
+use crate::sim::fault::InjectedFault;
 
 #[derive(Debug, Default)]
-pub(super) struct Line {
+pub(super) struct LineState {
     /// The answer frame that the host has not acknowledged.
-    waiting: Option<Waiting>,
+    waiting: Option<PendingFrame>,
 }
 
 #[derive(Debug)]
-struct Waiting {
+struct PendingFrame {
     frame: Vec<u8>,
     /// False while the device is still working on it.
     is_ready: bool,
@@ -21,16 +21,16 @@ struct Waiting {
     is_spoilt: bool,
 }
 
-impl Line {
-    /// Process input and append the immediate reply. True if an answer is then waiting for [`Line::release`].
+impl LineState {
+    /// Process input and append the immediate reply. True if an answer is then waiting for [`LineState::release`].
     pub(super) fn feed(
         &mut self,
         registrar: &mut Registrar,
-        decoder: &mut Decoder,
+        decoder: &mut ShtrihDecoder,
         bytes: &[u8],
         out: &mut Vec<u8>,
     ) -> bool {
-        if registrar.register.fault == Fault::Offline {
+        if registrar.register.fault == InjectedFault::Offline {
             decoder.clear();
             return false;
         }
@@ -38,17 +38,17 @@ impl Line {
         let mut begun = false;
         while let Some(item) = decoder.next_item() {
             match item {
-                Item::Enq if self.is_deaf(registrar.register.fault) => {}
-                Item::Enq => self.answer_enquiry(out),
-                Item::Ack => {
+                ShtrihFrame::Enq if self.is_deaf(registrar.register.fault) => {}
+                ShtrihFrame::Enq => self.answer_enquiry(out),
+                ShtrihFrame::Ack => {
                     self.waiting.take_if(|waiting| waiting.is_ready);
                 }
                 // The host asks again with ENQ.
-                Item::Nak => {}
+                ShtrihFrame::Nak => {}
                 // Garbage in place of an ACK leaves the answer pending.
-                Item::Garbage if self.waiting.is_some() => {}
-                Item::Garbage | Item::BadFrame => out.push(codec::NAK),
-                Item::Frame(body) => {
+                ShtrihFrame::Garbage if self.waiting.is_some() => {}
+                ShtrihFrame::Garbage | ShtrihFrame::BadFrame => out.push(codec::NAK),
+                ShtrihFrame::Frame(body) => {
                     out.push(codec::ACK);
                     begun = self.run(registrar, &body);
                 }
@@ -73,13 +73,13 @@ impl Line {
     }
 
     /// A frame began and the rest did not come in time.
-    pub(super) fn give_up_frame(&mut self, decoder: &mut Decoder, out: &mut Vec<u8>) {
+    pub(super) fn give_up_frame(&mut self, decoder: &mut ShtrihDecoder, out: &mut Vec<u8>) {
         decoder.clear();
         out.push(codec::NAK);
     }
 
-    fn is_deaf(&self, fault: Fault) -> bool {
-        matches!(fault, Fault::Deaf(_)) && self.waiting.as_ref().is_some_and(|waiting| !waiting.is_ready)
+    fn is_deaf(&self, fault: InjectedFault) -> bool {
+        matches!(fault, InjectedFault::Deaf(_)) && self.waiting.as_ref().is_some_and(|waiting| !waiting.is_ready)
     }
 
     fn answer_enquiry(&mut self, out: &mut Vec<u8>) {
@@ -97,20 +97,20 @@ impl Line {
     fn run(&mut self, registrar: &mut Registrar, command: &[u8]) -> bool {
         let mut answer = Vec::with_capacity(64);
         registrar.execute(command, &mut answer);
-        if registrar.register.stored && registrar.register.fault == Fault::NoAnswerAfterCommit {
-            registrar.register.fault = Fault::None;
+        if registrar.register.stored && registrar.register.fault == InjectedFault::NoAnswerAfterCommit {
+            registrar.register.fault = InjectedFault::None;
             self.waiting = None;
             return false;
         }
         let mut frame = Vec::with_capacity(answer.len() + 3);
         codec::encode(&answer, &mut frame);
-        let is_spoilt = registrar.register.fault == Fault::Garbage;
-        self.waiting = Some(Waiting { frame, is_ready: false, is_spoilt });
+        let is_spoilt = registrar.register.fault == InjectedFault::Garbage;
+        self.waiting = Some(PendingFrame { frame, is_ready: false, is_spoilt });
         true
     }
 }
 
-impl Waiting {
+impl PendingFrame {
     fn send(&mut self, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.frame);
         if std::mem::take(&mut self.is_spoilt)

@@ -5,10 +5,10 @@ use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::Instant;
 
-use super::{EmulatorHandle, Shtrih};
-use crate::fiscal::shtrih::codec::{self, Decoder};
+use super::{EmulatorHandle, ShtrihFrontEnd};
+use crate::fiscal::shtrih::codec::{self, ShtrihDecoder};
 use crate::port::BytePort;
-use crate::sim::fault::Fault;
+use crate::sim::fault::InjectedFault;
 use crate::sim::listen::Emulated;
 
 /// The inter-byte timeout; the default of real devices.
@@ -16,12 +16,12 @@ const BYTE_TIMEOUT: Duration = Duration::from_millis(50);
 /// More than the longest frame.
 const READ_BYTES: usize = 1024;
 
-impl Shtrih {
+impl ShtrihFrontEnd {
     /// Process input and append the immediate reply. If an answer is pending, returns its delay.
-    fn feed(&mut self, decoder: &mut Decoder, bytes: &[u8], out: &mut Vec<u8>) -> Option<Duration> {
+    fn feed(&mut self, decoder: &mut ShtrihDecoder, bytes: &[u8], out: &mut Vec<u8>) -> Option<Duration> {
         let waits = self.line.feed(&mut self.registrar, decoder, bytes, out);
         let delay = match self.registrar.register.fault {
-            Fault::Slow(delay) | Fault::Deaf(delay) => delay,
+            InjectedFault::Slow(delay) | InjectedFault::Deaf(delay) => delay,
             _ => Duration::ZERO,
         };
         waits.then_some(delay)
@@ -33,7 +33,8 @@ impl Emulated for EmulatorHandle {
     async fn serve(&self, mut port: impl BytePort + 'static) {
         // An answer left over from a dropped connection is offered to this one.
         self.with(|device| device.line.finish());
-        let (mut cut, mut held) = (self.cut(), self.held());
+        let mut cut = self.cut();
+        let mut held = self.held();
         let mut decoder = codec::decoder();
         let mut bytes = [0; READ_BYTES];
         let mut out = Vec::with_capacity(READ_BYTES);
@@ -62,7 +63,7 @@ impl Emulated for EmulatorHandle {
                 }
                 () = tokio::time::sleep(BYTE_TIMEOUT), if decoder.is_mid_frame() => {
                     self.with(|device| {
-                        if device.registrar.register.fault != Fault::Offline {
+                        if device.registrar.register.fault != InjectedFault::Offline {
                             device.line.give_up_frame(&mut decoder, &mut out);
                         }
                     });

@@ -7,10 +7,10 @@ use std::collections::BTreeMap;
 
 use domain::money::Money;
 
-use crate::sim::fault::Fault;
-use crate::sim::register::{CashRegister, Denied};
-use marks::Marks;
-use receipts::OpenReceipt;
+use crate::sim::fault::InjectedFault;
+use crate::sim::register::{CashRegister, RegisterError};
+use marks::MarkRegister;
+use receipts::DeviceReceipt;
 
 mod controls;
 mod marks;
@@ -57,7 +57,7 @@ mod code {
 
 /// A two-step fiscal storage command in progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Begun {
+enum BegunCommand {
     OpenShift,
     CloseShift,
 }
@@ -78,71 +78,71 @@ pub(super) enum Roll {
 #[derive(Debug, Default)]
 pub(super) struct Registrar {
     pub(super) register: CashRegister,
-    open: Option<OpenReceipt>,
-    begun: Option<Begun>,
-    marks: Marks,
+    open: Option<DeviceReceipt>,
+    begun: Option<BegunCommand>,
+    marks: MarkRegister,
     pub(super) roll: Roll,
     tables: BTreeMap<(u8, u16, u8), Vec<u8>>,
     unconfirmed_date: Option<chrono::NaiveDate>,
 }
 
 /// A cursor over a command's parameters.
-struct Input<'a> {
+struct ParameterReader<'a> {
     rest: &'a [u8],
 }
 
 /// An error code instead of an answer.
-type Refusal = u8;
+type ShtrihErrorCode = u8;
 
-impl From<Denied> for Refusal {
-    fn from(denied: Denied) -> Refusal {
+impl From<RegisterError> for ShtrihErrorCode {
+    fn from(denied: RegisterError) -> ShtrihErrorCode {
         match denied {
-            Denied::WrongShiftState => code::WRONG_MODE,
-            Denied::ShiftClosed => code::SHIFT_CLOSED,
-            Denied::ShiftExpired => code::SHIFT_EXPIRED,
-            Denied::StorageFull => code::STORAGE_FULL,
-            Denied::NothingSold => code::ZERO_TOTAL,
-            Denied::PaidTooLittle => code::PAID_TOO_LITTLE,
-            Denied::NonCashTooMuch => code::NON_CASH_TOO_MUCH,
-            Denied::NotEnoughCash => code::NOT_ENOUGH_CASH,
+            RegisterError::WrongShiftState => code::WRONG_MODE,
+            RegisterError::ShiftClosed => code::SHIFT_CLOSED,
+            RegisterError::ShiftExpired => code::SHIFT_EXPIRED,
+            RegisterError::StorageFull => code::STORAGE_FULL,
+            RegisterError::NothingSold => code::ZERO_TOTAL,
+            RegisterError::PaidTooLittle => code::PAID_TOO_LITTLE,
+            RegisterError::NonCashTooMuch => code::NON_CASH_TOO_MUCH,
+            RegisterError::NotEnoughCash => code::NOT_ENOUGH_CASH,
         }
     }
 }
 
-impl<'a> Input<'a> {
-    fn bytes(&mut self, count: usize) -> Result<&'a [u8], Refusal> {
+impl<'a> ParameterReader<'a> {
+    fn bytes(&mut self, count: usize) -> Result<&'a [u8], ShtrihErrorCode> {
         let (taken, rest) = self.rest.split_at_checked(count).ok_or(code::BAD_LENGTH)?;
         self.rest = rest;
         Ok(taken)
     }
 
-    fn number(&mut self, bytes: usize) -> Result<u64, Refusal> {
+    fn number(&mut self, bytes: usize) -> Result<u64, ShtrihErrorCode> {
         Ok(self.bytes(bytes)?.iter().rev().fold(0, |number, byte| number << 8 | u64::from(*byte)))
     }
 
-    fn byte(&mut self) -> Result<u8, Refusal> {
+    fn byte(&mut self) -> Result<u8, ShtrihErrorCode> {
         Ok(self.bytes(1)?[0])
     }
 
-    fn short(&mut self) -> Result<u16, Refusal> {
+    fn short(&mut self) -> Result<u16, ShtrihErrorCode> {
         Ok(u16::try_from(self.number(2)?).expect("two bytes"))
     }
 
-    fn long(&mut self) -> Result<u32, Refusal> {
+    fn long(&mut self) -> Result<u32, ShtrihErrorCode> {
         Ok(u32::try_from(self.number(4)?).expect("four bytes"))
     }
 
-    fn money(&mut self) -> Result<Money, Refusal> {
+    fn money(&mut self) -> Result<Money, ShtrihErrorCode> {
         Ok(Money::from_minor(i64::try_from(self.number(5)?).expect("five bytes")))
     }
 
     /// Money, or nothing when all five bytes are FF.
-    fn given_money(&mut self) -> Result<Option<Money>, Refusal> {
+    fn optional_money(&mut self) -> Result<Option<Money>, ShtrihErrorCode> {
         let amount = self.number(5)?;
         Ok((amount != 0xFF_FFFF_FFFF).then(|| Money::from_minor(i64::try_from(amount).expect("five bytes"))))
     }
 
-    fn signed_short(&mut self) -> Result<i16, Refusal> {
+    fn signed_short(&mut self) -> Result<i16, ShtrihErrorCode> {
         Ok(i16::from_le_bytes(self.short()?.to_le_bytes()))
     }
 
@@ -151,19 +151,20 @@ impl<'a> Input<'a> {
         std::mem::take(&mut self.rest)
     }
 
-    fn end(&self) -> Result<(), Refusal> {
+    fn end(&self) -> Result<(), ShtrihErrorCode> {
         if self.rest.is_empty() { Ok(()) } else { Err(code::BAD_LENGTH) }
     }
 }
 
 /// Visit each TLV entry: a two-byte tag, a two-byte length and the value.
-fn each_tag(tags: &[u8], mut take: impl FnMut(u16, &[u8])) -> Result<(), Refusal> {
+fn each_tag(tags: &[u8], mut take: impl FnMut(u16, &[u8])) -> Result<(), ShtrihErrorCode> {
     if tags.len() > TAGS_BYTES_MAX {
         return Err(code::BAD_LENGTH);
     }
-    let mut input = Input { rest: tags };
+    let mut input = ParameterReader { rest: tags };
     while !input.rest.is_empty() {
-        let (tag, length) = (input.short()?, input.short()?);
+        let tag = input.short()?;
+        let length = input.short()?;
         take(tag, input.bytes(length.into())?);
     }
     Ok(())
@@ -190,7 +191,7 @@ impl Registrar {
         out.extend_from_slice(&body[..code_length]);
         let error_at = out.len();
         out.push(0);
-        if let Err(error) = self.dispatch(command, Input { rest }, out) {
+        if let Err(error) = self.dispatch(command, ParameterReader { rest }, out) {
             out.truncate(error_at);
             out.push(error);
         }
@@ -199,7 +200,7 @@ impl Registrar {
         }
     }
 
-    fn dispatch(&mut self, command: u16, input: Input<'_>, out: &mut Vec<u8>) -> Result<(), Refusal> {
+    fn dispatch(&mut self, command: u16, input: ParameterReader<'_>, out: &mut Vec<u8>) -> Result<(), ShtrihErrorCode> {
         self.suffer(command)?;
         match command {
             0x10 | 0x11 | 0x15 | 0x1A | 0x1B | 0xF7 | 0xFC => self.answer_status(command, input, out),
@@ -213,7 +214,7 @@ impl Registrar {
     }
 
     /// The faults that appear as a refusal.
-    fn suffer(&self, command: u16) -> Result<(), Refusal> {
+    fn suffer(&self, command: u16) -> Result<(), ShtrihErrorCode> {
         match self.roll {
             Roll::Stopped if is_printing(command) => return Err(code::NO_PAPER),
             Roll::Loaded if is_printing(command) && command != 0xB0 => return Err(code::WAITS_TO_CONTINUE),
@@ -221,26 +222,26 @@ impl Registrar {
             _ => {}
         }
         match self.register.fault {
-            Fault::PaperOut if is_printing(command) => Err(code::NO_PAPER),
-            Fault::Refuse(error) if makes_documents(command) => Err(error),
+            InjectedFault::PaperOut if is_printing(command) => Err(code::NO_PAPER),
+            InjectedFault::Refuse(error) if makes_documents(command) => Err(error),
             _ => Ok(()),
         }
     }
 
     /// The operator's number, if the password is one of the thirty.
-    fn operator(&self, input: &mut Input<'_>) -> Result<u8, Refusal> {
+    fn operator(&self, input: &mut ParameterReader<'_>) -> Result<u8, ShtrihErrorCode> {
         match input.long()? {
             password @ 1..=SYSTEM_ADMINISTRATOR => Ok(u8::try_from(password).expect("at most 30")),
             _ => Err(code::WRONG_PASSWORD),
         }
     }
 
-    fn administrator(&self, input: &mut Input<'_>) -> Result<u8, Refusal> {
+    fn administrator(&self, input: &mut ParameterReader<'_>) -> Result<u8, ShtrihErrorCode> {
         let operator = self.operator(input)?;
         if u32::from(operator) >= ADMINISTRATOR { Ok(operator) } else { Err(code::WRONG_PASSWORD) }
     }
 
-    fn no_receipt(&self) -> Result<(), Refusal> {
+    fn no_receipt(&self) -> Result<(), ShtrihErrorCode> {
         if self.open.is_some() { Err(code::RECEIPT_OPEN) } else { Ok(()) }
     }
 }

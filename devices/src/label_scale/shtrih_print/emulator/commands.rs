@@ -3,7 +3,7 @@
 use chrono::{Datelike, Timelike};
 use domain::money::Money;
 
-use super::{Scale, TEXT_LINES, TEXTS_MAX, WRONG_PASSWORDS_MAX};
+use super::{EmulatedShtrihPrint, TEXT_LINES, TEXTS_MAX, WRONG_PASSWORDS_MAX};
 use crate::label_scale::ItemUnit;
 use crate::label_scale::shtrih_print::errors::*;
 use crate::label_scale::shtrih_print::record::{self, ARTICLE_BYTES, TEXT_LINE_BYTES};
@@ -11,8 +11,8 @@ use crate::label_scale::shtrih_print::{
     CLEAR_ARTICLES, DELETE_ARTICLE, KEY_CALLS_PLU, MODE, READ_ARTICLE, READ_TEXT_LINE, READ_TOTAL, SET_DATE,
     SET_HOT_KEY, SET_PREFIX, SET_TIME, STATE, WRITE_ARTICLE, WRITE_TEXT_LINE,
 };
-use crate::sim::fault::Fault;
-use crate::sim::label_scale::{Shelf, Simulated};
+use crate::sim::fault::InjectedFault;
+use crate::sim::label_scale::{ScaleFrontEnd, ScaleModel};
 
 const LOCK_KEYBOARD: u8 = 0x09;
 const BEEP: u8 = 0x13;
@@ -43,7 +43,7 @@ const PRICE_MAX: i64 = 999_999;
 const FOUR_DIGITS_MAX: u16 = 9999;
 
 /// Run one command; the answer is command, error and data.
-pub(super) fn obey(scale: &mut Scale, shelf: &mut Shelf, body: &[u8]) -> Vec<u8> {
+pub(super) fn obey(scale: &mut EmulatedShtrihPrint, shelf: &mut ScaleModel, body: &[u8]) -> Vec<u8> {
     let Some((command, data)) = body.split_first() else { return vec![0, BAD_LENGTH] };
     let done = if scale.is_clearing(shelf) && *command != MODE {
         Err(NOT_IN_THIS_MODE)
@@ -56,9 +56,9 @@ pub(super) fn obey(scale: &mut Scale, shelf: &mut Shelf, body: &[u8]) -> Vec<u8>
     }
 }
 
-type Done = Result<Vec<u8>, u8>;
+type CommandReply = Result<Vec<u8>, u8>;
 
-fn run(scale: &mut Scale, shelf: &mut Shelf, command: u8, data: &[u8]) -> Done {
+fn run(scale: &mut EmulatedShtrihPrint, shelf: &mut ScaleModel, command: u8, data: &[u8]) -> CommandReply {
     match command {
         STATE => return exactly::<0>(data).map(|_| state(scale, shelf)),
         MODE => return exactly::<0>(data).map(|_| mode(scale, shelf)),
@@ -86,7 +86,7 @@ fn run(scale: &mut Scale, shelf: &mut Shelf, command: u8, data: &[u8]) -> Done {
         if shelf.is_busy {
             return Err(NOT_IN_THIS_MODE);
         }
-        if let Fault::Refuse(code) = shelf.fault {
+        if let InjectedFault::Refuse(code) = shelf.fault {
             return Err(code);
         }
         let done = change(scale, shelf, command, data)?;
@@ -133,7 +133,7 @@ fn changes(command: u8) -> bool {
     named || SETTINGS.contains(&command) && command % 2 == 1
 }
 
-fn change(scale: &mut Scale, shelf: &mut Shelf, command: u8, data: &[u8]) -> Done {
+fn change(scale: &mut EmulatedShtrihPrint, shelf: &mut ScaleModel, command: u8, data: &[u8]) -> CommandReply {
     match command {
         LOCK_KEYBOARD => exactly::<1>(data).map(drop)?,
         TARE => exactly::<0>(data).map(drop)?,
@@ -191,7 +191,7 @@ fn change(scale: &mut Scale, shelf: &mut Shelf, command: u8, data: &[u8]) -> Don
     Ok(Vec::new())
 }
 
-fn tell(scale: &Scale, shelf: &Shelf, command: u8, data: &[u8]) -> Done {
+fn tell(scale: &EmulatedShtrihPrint, shelf: &ScaleModel, command: u8, data: &[u8]) -> CommandReply {
     let article = |data: &[u8]| -> Result<&[u8; ARTICLE_BYTES], u8> {
         scale.articles.get(&plu(shelf, exactly(data)?)?).ok_or(PLU_EMPTY)
     };
@@ -246,10 +246,10 @@ fn tell(scale: &Scale, shelf: &Shelf, command: u8, data: &[u8]) -> Done {
     })
 }
 
-fn store(scale: &mut Scale, shelf: &Shelf, number: &[u8], record: &[u8]) -> Result<(), u8> {
+fn store(scale: &mut EmulatedShtrihPrint, shelf: &ScaleModel, number: &[u8], record: &[u8]) -> Result<(), u8> {
     let number = plu(shelf, exactly(number)?)?;
     let record: [u8; ARTICLE_BYTES] = exactly(record)?;
-    if shelf.fault == Fault::MemoryFull && !scale.articles.contains_key(&number) {
+    if shelf.fault == InjectedFault::MemoryFull && !scale.articles.contains_key(&number) {
         return Err(BAD_PLU);
     }
     let (item, message) = record::article(number.into(), &record).ok_or(BAD_LENGTH)?;
@@ -267,12 +267,12 @@ fn check(good: bool, error: u8) -> Result<(), u8> {
     if good { Ok(()) } else { Err(error) }
 }
 
-fn plu(shelf: &Shelf, number: [u8; 2]) -> Result<u16, u8> {
+fn plu(shelf: &ScaleModel, number: [u8; 2]) -> Result<u16, u8> {
     let number = u16::from_le_bytes(number);
     if (1..=articles_max(shelf)).contains(&number) { Ok(number) } else { Err(BAD_PLU) }
 }
 
-fn articles_max(shelf: &Shelf) -> u16 {
+fn articles_max(shelf: &ScaleModel) -> u16 {
     u16::try_from(shelf.settings.items_max).unwrap_or(u16::MAX)
 }
 
@@ -289,14 +289,14 @@ fn exactly<const N: usize>(data: &[u8]) -> Result<[u8; N], u8> {
     data.try_into().map_err(|_| BAD_LENGTH)
 }
 
-fn mode(scale: &Scale, shelf: &Shelf) -> Vec<u8> {
+fn mode(scale: &EmulatedShtrihPrint, shelf: &ScaleModel) -> Vec<u8> {
     let mode = if shelf.is_busy { MODE_MENU } else { 0 };
     [&mode.to_le_bytes()[..], &[u8::from(scale.clearing.is_some())]].concat()
 }
 
-fn state(scale: &Scale, shelf: &Shelf) -> Vec<u8> {
+fn state(scale: &EmulatedShtrihPrint, shelf: &ScaleModel) -> Vec<u8> {
     let clock = shelf.clock();
-    let has_paper = shelf.fault != Fault::PaperOut;
+    let has_paper = shelf.fault != InjectedFault::PaperOut;
     let mut state = b"45\0\0\x01\x06\x0C".to_vec();
     state.extend(articles_max(shelf).to_le_bytes());
     state.extend(TEXTS_MAX.to_le_bytes());

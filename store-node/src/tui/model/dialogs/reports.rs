@@ -5,75 +5,75 @@ use domain::reason::ReasonKind;
 use domain::receipt::ReceiptKind;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
-use messages::v1::till::{Explained, ItemShown, Printout};
+use messages::v1::till::{ItemShown, PriceExplanation, Printout};
 
 use super::{Dialog, DialogRow, NARROW, WIDE, sum};
 use crate::tui::model::figures::{masked, tender_key};
 use crate::tui::model::frame::calculation;
-use crate::tui::model::taxes::{self, TaxRow};
-use crate::tui::screen::{Count, Report};
-use crate::tui::texts::Texts;
+use crate::tui::model::taxes::{self, TaxCaption};
+use crate::tui::screen::{CountDialog, InfoDialog};
+use crate::tui::texts::ScreenTexts;
 
-pub(super) fn report(report: &Report, from: usize, texts: &Texts) -> Dialog {
+pub(super) fn report(report: &InfoDialog, from: usize, texts: &ScreenTexts) -> Dialog {
     let (title, rows, width) = match report {
-        Report::X { totals, printout } => {
+        InfoDialog::X { totals, printout } => {
             let mut rows = printout_rows(printout.as_ref(), false, texts);
             rows.extend(totals_rows(totals, texts));
-            (texts.say_with("report-x", [("n", totals.shift.into())]), rows, NARROW)
+            (texts.tr_with("report-x", [("n", totals.shift.into())]), rows, NARROW)
         }
-        Report::Z { totals, over_short, printout } => {
+        InfoDialog::Z { totals, over_short, printout } => {
             let mut rows = printout_rows(printout.as_ref(), true, texts);
             rows.extend(totals.iter().flat_map(|totals| totals_rows(totals, texts)));
             rows.extend(over_short.map(|amount| over_short_row(amount, texts)));
-            (texts.say("report-z"), rows, NARROW)
+            (texts.tr("report-z"), rows, NARROW)
         }
-        Report::Count { counted, over_short } => {
+        InfoDialog::Count { counted, over_short } => {
             let rows = count_rows(*counted, *over_short, texts);
-            return Dialog::new(texts.say("menu-count"), rows, texts.say("foot-recount"), NARROW);
+            return Dialog::new(texts.tr("menu-count"), rows, texts.tr("foot-recount"), NARROW);
         }
-        Report::Item(item) => (texts.say("form-price"), item_rows(item, texts), WIDE),
-        Report::Receipt(receipt) => {
+        InfoDialog::Item(item) => (texts.tr("form-price"), item_rows(item, texts), WIDE),
+        InfoDialog::Receipt(receipt) => {
             let number = format!("{:08}", receipt.sequence);
-            (texts.say_with("receipt-number", [("n", number.into())]), receipt_rows(receipt, texts), WIDE)
+            (texts.tr_with("receipt-number", [("n", number.into())]), receipt_rows(receipt, texts), WIDE)
         }
-        Report::Explained(explained, first) => {
-            (texts.say("explain-title"), explained_rows(explained, *first, texts), WIDE)
+        InfoDialog::Explained(explained, first) => {
+            (texts.tr("explain-title"), explained_rows(explained, *first, texts), WIDE)
         }
-        Report::Notes(notes) => {
-            (texts.say("notes-title"), notes.iter().map(|note| DialogRow::Text(texts.note(note))).collect(), WIDE)
+        InfoDialog::Notes(notes) => {
+            (texts.tr("notes-title"), notes.iter().map(|note| DialogRow::Text(texts.note(note))).collect(), WIDE)
         }
     };
-    Dialog { from, ..Dialog::new(title, rows, texts.say("foot-close"), width) }
+    Dialog { from, ..Dialog::new(title, rows, texts.tr("foot-close"), width) }
 }
 
 /// Whether the report is on paper. `is_retried`: the till prints it when the printer works again.
-fn printout_rows(printout: Option<&Printout>, is_retried: bool, texts: &Texts) -> Vec<DialogRow> {
+fn printout_rows(printout: Option<&Printout>, is_retried: bool, texts: &ScreenTexts) -> Vec<DialogRow> {
     let reason = match printout {
         None => return Vec::new(),
-        Some(Printout::Printed) => return vec![DialogRow::Text(texts.say("paper-report-printed"))],
+        Some(Printout::Printed) => return vec![DialogRow::Text(texts.tr("paper-report-printed"))],
         Some(Printout::NotPrinted(reason)) => reason,
     };
     let why = [("why", texts.printer_fault(reason).into())];
     let text = match reason.kind {
-        ReasonKind::NoneHere => texts.say("paper-report-no-printer"),
-        ReasonKind::NoAnswer => texts.say("paper-report-unconfirmed"),
-        _ if is_retried => texts.say_with("paper-report-later", why),
-        _ => texts.say_with("paper-report-missing", why),
+        ReasonKind::NoneHere => texts.tr("paper-report-no-printer"),
+        ReasonKind::NoAnswer => texts.tr("paper-report-unconfirmed"),
+        _ if is_retried => texts.tr_with("paper-report-later", why),
+        _ => texts.tr_with("paper-report-missing", why),
     };
     vec![DialogRow::Text(text)]
 }
 
 /// What was counted and, unless the count is blind, how it differs.
-pub(super) fn count_rows(counted: Money, over_short: Option<Money>, texts: &Texts) -> Vec<DialogRow> {
+pub(super) fn count_rows(counted: Money, over_short: Option<Money>, texts: &ScreenTexts) -> Vec<DialogRow> {
     let differs =
         over_short.map(|amount| [sum(texts, "cash-expected", counted - amount), over_short_row(amount, texts)]);
     [sum(texts, "counted", counted)].into_iter().chain(differs.into_iter().flatten()).collect()
 }
 
-pub(super) fn count(count: &Count, texts: &Texts) -> Dialog {
+pub(super) fn count(count: &CountDialog, texts: &ScreenTexts) -> Dialog {
     let counted = count.counted().map(|counted| texts.money(counted.amount)).unwrap_or_default();
     let mut rows = vec![DialogRow::Field {
-        label: texts.say("field-counted"),
+        label: texts.tr("field-counted"),
         value: if count.by_pieces() { counted } else { count.sum.as_str().to_owned() },
         at: count.at == 0,
     }];
@@ -83,12 +83,12 @@ pub(super) fn count(count: &Count, texts: &Texts) -> Dialog {
         at: count.at == index + 1,
     }));
     let (title, lead) = if count.closing { ("menu-z", "lead-close") } else { ("menu-count", "lead-count") };
-    rows.insert(0, DialogRow::Text(texts.say(lead)));
-    Dialog::new(texts.say(title), rows, texts.say("foot-count"), WIDE)
+    rows.insert(0, DialogRow::Text(texts.tr(lead)));
+    Dialog::new(texts.tr(title), rows, texts.tr("foot-count"), WIDE)
 }
 
-fn explained_rows(explained: &Explained, first: Option<u32>, texts: &Texts) -> Vec<DialogRow> {
-    let mut lines = promotions::explain::lines(&promotions::words(texts.language()), explained);
+fn explained_rows(explained: &PriceExplanation, first: Option<u32>, texts: &ScreenTexts) -> Vec<DialogRow> {
+    let mut lines = promotions::explain::lines(&promotions::localizer(texts.language()), explained);
     lines.retain(|(_, reasons)| !reasons.is_empty());
     lines.sort_by_key(|(line, _)| Some(line.line) != first);
     let mut rows = Vec::new();
@@ -100,29 +100,29 @@ fn explained_rows(explained: &Explained, first: Option<u32>, texts: &Texts) -> V
         }));
         rows.push(DialogRow::Blank);
     }
-    if rows.pop().is_none() { vec![DialogRow::Text(texts.say("explain-none"))] } else { rows }
+    if rows.pop().is_none() { vec![DialogRow::Text(texts.tr("explain-none"))] } else { rows }
 }
 
-fn item_rows(item: &ItemShown, texts: &Texts) -> Vec<DialogRow> {
+fn item_rows(item: &ItemShown, texts: &ScreenTexts) -> Vec<DialogRow> {
     let unit = texts.unit(item.unit);
     vec![
         DialogRow::Text(item.name.clone()),
         DialogRow::Blank,
-        DialogRow::Sum { left: texts.say("column-price"), right: format!("{} / {unit}", texts.money(item.price)) },
-        DialogRow::Sum { left: texts.say("field-code"), right: item.code.0.clone() },
-        DialogRow::Sum { left: texts.say("item-barcode"), right: item.barcode.clone() },
+        DialogRow::Sum { left: texts.tr("column-price"), right: format!("{} / {unit}", texts.money(item.price)) },
+        DialogRow::Sum { left: texts.tr("field-code"), right: item.code.0.clone() },
+        DialogRow::Sum { left: texts.tr("item-barcode"), right: item.barcode.clone() },
     ]
 }
 
-fn receipt_rows(receipt: &Receipt, texts: &Texts) -> Vec<DialogRow> {
+fn receipt_rows(receipt: &Receipt, texts: &ScreenTexts) -> Vec<DialogRow> {
     let back = receipt.kind == ReceiptKind::Return;
     let mut rows = vec![DialogRow::Sum {
-        left: texts.say(if back { "mode-return" } else { "mode-sale" }),
+        left: texts.tr(if back { "mode-return" } else { "mode-sale" }),
         right: texts.date_and_time(receipt.at),
     }];
     for line in &receipt.lines {
         let amount = if line.voided {
-            texts.say("voided")
+            texts.tr("voided")
         } else {
             texts.money(line.shelf_amount(receipt.price_vat()) - line.taxed().rounding())
         };
@@ -140,16 +140,16 @@ fn receipt_rows(receipt: &Receipt, texts: &Texts) -> Vec<DialogRow> {
     if !receipt.change.is_zero() {
         rows.push(sum(texts, "change", receipt.change));
     }
-    let customer = receipt.customer.iter().map(|customer| (texts.say("customer"), masked(customer)));
+    let customer = receipt.customer.iter().map(|customer| (texts.tr("customer"), masked(customer)));
     let fiscal =
-        receipt.fiscal.iter().map(|fiscal| (texts.say("light-fiscal"), format!("{} {}", fiscal.number, fiscal.sign)));
+        receipt.fiscal.iter().map(|fiscal| (texts.tr("light-fiscal"), format!("{} {}", fiscal.number, fiscal.sign)));
     rows.extend(customer.chain(fiscal).map(|(left, right)| DialogRow::Sum { left, right }));
     rows
 }
 
-fn totals_rows(totals: &ShiftTotals, texts: &Texts) -> Vec<DialogRow> {
+fn totals_rows(totals: &ShiftTotals, texts: &ScreenTexts) -> Vec<DialogRow> {
     let counted = |key, n: u64, amount| DialogRow::Sum {
-        left: texts.say_with(key, [("n", n.into())]),
+        left: texts.tr_with(key, [("n", n.into())]),
         right: texts.money(amount),
     };
     let mut rows = vec![
@@ -172,11 +172,11 @@ fn totals_rows(totals: &ShiftTotals, texts: &Texts) -> Vec<DialogRow> {
     rows
 }
 
-fn tax_row(row: TaxRow, texts: &Texts) -> DialogRow {
+fn tax_row(row: TaxCaption, texts: &ScreenTexts) -> DialogRow {
     DialogRow::Sum { left: row.label, right: texts.money(row.amount) }
 }
 
-fn over_short_row(amount: Money, texts: &Texts) -> DialogRow {
+fn over_short_row(amount: Money, texts: &ScreenTexts) -> DialogRow {
     let key = match amount {
         amount if amount.is_negative() => "short",
         amount if amount.is_positive() => "over",

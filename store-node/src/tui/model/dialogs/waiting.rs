@@ -3,21 +3,21 @@
 use chrono::{DateTime, FixedOffset};
 use messages::v1::view::TillView;
 
-use super::{Dialog, DialogRow, said, sum};
+use super::{Dialog, DialogRow, sum, warning_dialog};
 use crate::tui::model::figures::tender_key;
 use crate::tui::screen::Screen;
-use crate::tui::texts::Texts;
+use crate::tui::texts::ScreenTexts;
 
-fn reason(screen: &Screen, view: &TillView, texts: &Texts) -> Option<DialogRow> {
+fn reason(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> Option<DialogRow> {
     let reason = screen.waiting_reason.as_ref().or(view.fiscal.reason.as_ref()).map(|reason| texts.reason(reason))?;
-    Some(DialogRow::Text(texts.say_with("waiting-why", [("reason", reason.into())])))
+    Some(DialogRow::Text(texts.tr_with("waiting-why", [("reason", reason.into())])))
 }
 
-fn all(texts: &Texts, keys: &[&str]) -> impl Iterator<Item = DialogRow> {
-    keys.iter().map(|key| DialogRow::Text(texts.say(key)))
+fn all(texts: &ScreenTexts, keys: &[&str]) -> impl Iterator<Item = DialogRow> {
+    keys.iter().map(|key| DialogRow::Text(texts.tr(key)))
 }
 
-pub(super) fn fiscal(screen: &Screen, view: &TillView, texts: &Texts) -> Dialog {
+pub(super) fn fiscal(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> Dialog {
     // Opening and closing a shift, cash in and out are on the device too; then there is no receipt.
     let (title, what, keys): (_, _, &[&str]) = if view.printer.is_some() {
         // Without a fiscal device only a failed commit leaves a receipt unfinished.
@@ -29,51 +29,51 @@ pub(super) fn fiscal(screen: &Screen, view: &TillView, texts: &Texts) -> Dialog 
             ["waiting-safe", "waiting-do-1", "waiting-do-2", "waiting-do-t", "waiting-do-9", "waiting-do-s"];
         ("waiting-title", "waiting-what", &KEYS)
     };
-    let mut rows = vec![DialogRow::Text(texts.say(what))];
+    let mut rows = vec![DialogRow::Text(texts.tr(what))];
     rows.extend(reason(screen, view, texts));
     rows.push(DialogRow::Blank);
     rows.extend(all(texts, keys));
-    said(texts.say(title), rows, texts.say("waiting-foot"))
+    warning_dialog(texts.tr(title), rows, texts.tr("waiting-foot"))
 }
 
 pub(super) fn terminal(
     screen: &Screen,
     view: &TillView,
     lost: bool,
-    texts: &Texts,
+    texts: &ScreenTexts,
     now: DateTime<FixedOffset>,
 ) -> Dialog {
     let work = view.terminal.as_ref();
     let mut rows: Vec<DialogRow> = Vec::new();
     rows.extend(work.map(|work| sum(texts, &tender_key(work.tender), work.amount)));
     if lost {
-        rows.push(DialogRow::Text(texts.say("terminal-lost")));
+        rows.push(DialogRow::Text(texts.tr("terminal-lost")));
         rows.extend(reason(screen, view, texts));
         rows.push(DialogRow::Blank);
         rows.extend(all(texts, &["waiting-safe", "terminal-do-r", "terminal-do-s", "terminal-do-park"]));
-        return said(texts.say("terminal-lost-title"), rows, texts.say("terminal-lost-foot"));
+        return warning_dialog(texts.tr("terminal-lost-title"), rows, texts.tr("terminal-lost-foot"));
     }
     let seconds = work.map_or(0, |work| now.signed_duration_since(work.since).num_seconds().max(0));
     let back = work.is_some_and(|work| work.gives_back);
     rows.push(DialogRow::Sum {
-        left: texts.say("terminal-waits"),
-        right: texts.say_with("age-seconds", [("n", seconds.into())]),
+        left: texts.tr("terminal-waits"),
+        right: texts.tr_with("age-seconds", [("n", seconds.into())]),
     });
     rows.push(DialogRow::Blank);
     rows.extend(all(texts, if screen.cancelling { &["terminal-cancelling"] } else { &["terminal-nothing-else"] }));
-    let title = texts.say(if back { "terminal-back-title" } else { "terminal-title" });
-    said(title, rows, texts.say("terminal-foot"))
+    let title = texts.tr(if back { "terminal-back-title" } else { "terminal-title" });
+    warning_dialog(title, rows, texts.tr("terminal-foot"))
 }
 
 /// The till cannot start.
-pub(super) fn stopped(screen: &Screen, texts: &Texts) -> Dialog {
+pub(super) fn stopped(screen: &Screen, texts: &ScreenTexts) -> Dialog {
     let reason = texts.reason(&screen.trouble.as_deref().unwrap_or_default().into());
-    let mut rows = vec![DialogRow::Text(texts.say_with("waiting-why", [("reason", reason.into())])), DialogRow::Blank];
+    let mut rows = vec![DialogRow::Text(texts.tr_with("waiting-why", [("reason", reason.into())])), DialogRow::Blank];
     rows.extend(all(texts, &["stopped-what", "stopped-do-1", "stopped-do-2", "stopped-do-3"]));
-    said(texts.say("stopped-title"), rows, texts.say("stopped-foot"))
+    warning_dialog(texts.tr("stopped-title"), rows, texts.tr("stopped-foot"))
 }
 
-pub(super) fn expired(view: &TillView, texts: &Texts) -> Dialog {
+pub(super) fn expired(view: &TillView, texts: &ScreenTexts) -> Dialog {
     let mut rows: Vec<DialogRow> = all(texts, &["expired-what"]).collect();
     rows.push(DialogRow::Blank);
     let open = !view.lines.is_empty();
@@ -81,5 +81,5 @@ pub(super) fn expired(view: &TillView, texts: &Texts) -> Dialog {
         texts,
         if open { &["expired-cancel", "expired-z", "expired-count"] } else { &["expired-z", "expired-count"] },
     ));
-    said(texts.say("expired-title"), rows, texts.say("expired-foot"))
+    warning_dialog(texts.tr("expired-title"), rows, texts.tr("expired-foot"))
 }

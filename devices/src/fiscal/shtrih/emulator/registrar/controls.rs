@@ -2,7 +2,7 @@
 
 use chrono::{NaiveDate, NaiveTime, Timelike};
 
-use super::{Input, Refusal, Registrar, Roll, code};
+use super::{ParameterReader, Registrar, Roll, ShtrihErrorCode, code};
 use crate::text;
 
 /// The only table with named fields: device settings, one byte each except the last, which is text.
@@ -25,9 +25,9 @@ impl Registrar {
     pub(super) fn answer_service(
         &mut self,
         command: u16,
-        mut input: Input<'_>,
+        mut input: ParameterReader<'_>,
         out: &mut Vec<u8>,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), ShtrihErrorCode> {
         match command {
             0x16 => {}
             0x14 | 0x1E..=0x24 | 0x26 | 0x27 | 0x2D | 0x2E => {
@@ -75,7 +75,12 @@ impl Registrar {
         lines.into_iter().for_each(|line| self.register.print(line));
     }
 
-    fn set_up(&mut self, command: u16, input: &mut Input<'_>, out: &mut Vec<u8>) -> Result<(), Refusal> {
+    fn set_up(
+        &mut self,
+        command: u16,
+        input: &mut ParameterReader<'_>,
+        out: &mut Vec<u8>,
+    ) -> Result<(), ShtrihErrorCode> {
         match command {
             0x1E => {
                 let place = place(input)?;
@@ -136,7 +141,7 @@ impl Registrar {
 }
 
 /// Name, type (0 number, 1 text), size, least and largest value.
-fn put_field(field: u8, out: &mut Vec<u8>) -> Result<(), Refusal> {
+fn put_field(field: u8, out: &mut Vec<u8>) -> Result<(), ShtrihErrorCode> {
     match field {
         TEXT_FIELD => {
             text::put_padded("ЗАГОЛОВОК", 40, out);
@@ -154,17 +159,17 @@ fn put_field(field: u8, out: &mut Vec<u8>) -> Result<(), Refusal> {
 }
 
 /// Table, row, field.
-fn place(input: &mut Input<'_>) -> Result<(u8, u16, u8), Refusal> {
+fn place(input: &mut ParameterReader<'_>) -> Result<(u8, u16, u8), ShtrihErrorCode> {
     let place = (input.byte()?, input.short()?, input.byte()?);
     let exists = (1..=TABLES_MAX).contains(&place.0) && (1..=ROWS_MAX).contains(&place.1) && place.2 > 0;
     if exists { Ok(place) } else { Err(code::NO_TABLE) }
 }
 
-fn three(input: &mut Input<'_>) -> Result<[u32; 3], Refusal> {
+fn three(input: &mut ParameterReader<'_>) -> Result<[u32; 3], ShtrihErrorCode> {
     Ok([input.byte()?.into(), input.byte()?.into(), input.byte()?.into()])
 }
 
-fn date(input: &mut Input<'_>) -> Result<NaiveDate, Refusal> {
+fn date(input: &mut ParameterReader<'_>) -> Result<NaiveDate, ShtrihErrorCode> {
     let [day, month, year] = three(input)?;
     NaiveDate::from_ymd_opt(2000 + i32::from(u8::try_from(year).expect("one byte")), month, day).ok_or(code::BAD_DATE)
 }

@@ -5,9 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use super::{Input, Refusal, Registrar, code, each_tag};
+use super::{ParameterReader, Registrar, ShtrihErrorCode, code, each_tag};
 use crate::fiscal::shtrih::commands::TAG_MEASURE;
-use crate::sim::register::memory::Operation;
+use crate::sim::register::memory::RegisterOperation;
 
 /// Units that are remembered as sold, and codes that wait for a receipt.
 const SOLD_MAX: usize = 10_000;
@@ -32,7 +32,7 @@ const CODE_TYPE: u8 = 5;
 const RECOGNISED: [u8; 3] = [0x44, 0x4D, 3];
 
 #[derive(Debug, Default)]
-pub(super) struct Marks {
+pub(super) struct MarkRegister {
     /// Checked, and neither kept nor dropped.
     checked: Option<(Vec<u8>, u8)>,
     kept: BTreeSet<Vec<u8>>,
@@ -41,7 +41,7 @@ pub(super) struct Marks {
     sold: BTreeSet<Vec<u8>>,
 }
 
-impl Marks {
+impl MarkRegister {
     /// The body of the answer to a check, and its result byte.
     fn check(&self, planned: u8, unit: &[u8]) -> (Vec<u8>, u8) {
         let parts = unit.split(|byte| *byte == SEPARATOR);
@@ -63,11 +63,11 @@ impl Marks {
     }
 
     /// Record the closed receipt's units as sold or returned, and return their codes.
-    pub(super) fn close(&mut self, operation: Operation) -> Vec<String> {
+    pub(super) fn close(&mut self, operation: RegisterOperation) -> Vec<String> {
         self.kept.clear();
         let bound = std::mem::take(&mut self.bound);
         for unit in &bound {
-            if operation != Operation::Sale {
+            if operation != RegisterOperation::Sale {
                 self.sold.remove(identity(unit));
             } else if self.sold.len() < SOLD_MAX {
                 self.sold.insert(identity(unit).to_vec());
@@ -83,13 +83,20 @@ fn identity(code: &[u8]) -> &[u8] {
 }
 
 impl Registrar {
-    pub(super) fn answer_mark(&mut self, command: u16, mut input: Input<'_>, out: &mut Vec<u8>) -> Result<(), Refusal> {
+    pub(super) fn answer_mark(
+        &mut self,
+        command: u16,
+        mut input: ParameterReader<'_>,
+        out: &mut Vec<u8>,
+    ) -> Result<(), ShtrihErrorCode> {
         self.administrator(&mut input)?;
         match command {
             0xFF4D => self.take_line_tags(input.remainder())?,
             0xFF61 => {
-                let (planned, _mode) = (input.byte()?, input.byte()?);
-                let (length, tags) = (input.byte()?, input.byte()?);
+                let planned = input.byte()?;
+                let _mode = input.byte()?;
+                let length = input.byte()?;
+                let tags = input.byte()?;
                 let unit = input.bytes(length.into())?.to_vec();
                 input.bytes(tags.into())?;
                 if !(1..=4).contains(&planned) && planned != UNCHANGED || unit.is_empty() {
@@ -106,7 +113,7 @@ impl Registrar {
     }
 
     /// Keep the code that was checked last, or drop it; or drop all that are kept.
-    fn keep(&mut self, input: &mut Input<'_>, out: &mut Vec<u8>) -> Result<(), Refusal> {
+    fn keep(&mut self, input: &mut ParameterReader<'_>, out: &mut Vec<u8>) -> Result<(), ShtrihErrorCode> {
         let what = input.byte()?;
         if what == 2 {
             self.marks.kept.clear();
@@ -125,7 +132,7 @@ impl Registrar {
     }
 
     /// Bind a code to the last line. A code that was not kept earlier is checked now.
-    fn bind(&mut self, input: &mut Input<'_>, out: &mut Vec<u8>) -> Result<(), Refusal> {
+    fn bind(&mut self, input: &mut ParameterReader<'_>, out: &mut Vec<u8>) -> Result<(), ShtrihErrorCode> {
         let length = input.byte()?;
         let unit = input.bytes(length.into())?.to_vec();
         // Ignore the optional flag for goods that are tracked by quantity only.
@@ -136,14 +143,14 @@ impl Registrar {
         }
         out.extend(RECOGNISED);
         if !self.marks.kept.contains(&unit) {
-            let planned = if open.operation == Operation::Sale { SOLD[0] } else { RETURNED[0] };
+            let planned = if open.operation == RegisterOperation::Sale { SOLD[0] } else { RETURNED[0] };
             out.extend(self.marks.check(planned, &unit).0);
         }
         self.marks.bound.push(unit);
         Ok(())
     }
 
-    fn take_line_tags(&mut self, tags: &[u8]) -> Result<(), Refusal> {
+    fn take_line_tags(&mut self, tags: &[u8]) -> Result<(), ShtrihErrorCode> {
         let has_line = self.open.as_ref().is_some_and(|open| !open.lines.is_empty());
         if !has_line {
             return Err(code::STORAGE_STATE);

@@ -3,9 +3,9 @@
 use domain::money::Money;
 use domain::quantity::Quantity;
 
-use super::{Input, Refusal, Registrar, code, put_money};
-use crate::sim::register::memory::{Event, Operation, PAYMENT_TYPES, StoredLine, TAX_GROUPS};
-use crate::sim::register::{Made, NewReceipt};
+use super::{ParameterReader, Registrar, ShtrihErrorCode, code, put_money};
+use crate::sim::register::memory::{PAYMENT_TYPES, RegisterEvent, RegisterOperation, StoredLine, TAX_GROUPS};
+use crate::sim::register::{NewReceipt, StoreOutcome};
 use crate::text;
 
 /// More lines than any receipt of a shop has, and few enough that one receipt cannot fill the memory.
@@ -22,17 +22,17 @@ const OLDER_TAXES: usize = 6;
 const NEWER_TAXES: [u8; 4] = [129, 130, 132, 144];
 
 #[derive(Debug)]
-pub(super) struct OpenReceipt {
-    pub(super) operation: Operation,
+pub(super) struct DeviceReceipt {
+    pub(super) operation: RegisterOperation,
     pub(super) lines: Vec<StoredLine>,
     /// Negative for discounts, positive for surcharges.
     adjustments: Money,
     gross: Money,
 }
 
-impl OpenReceipt {
-    fn new(operation: Operation) -> OpenReceipt {
-        OpenReceipt { operation, lines: Vec::new(), adjustments: Money::ZERO, gross: Money::ZERO }
+impl DeviceReceipt {
+    fn new(operation: RegisterOperation) -> DeviceReceipt {
+        DeviceReceipt { operation, lines: Vec::new(), adjustments: Money::ZERO, gross: Money::ZERO }
     }
 
     fn total(&self) -> Money {
@@ -44,9 +44,9 @@ impl Registrar {
     pub(super) fn answer_receipt(
         &mut self,
         command: u16,
-        mut input: Input<'_>,
+        mut input: ParameterReader<'_>,
         out: &mut Vec<u8>,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), ShtrihErrorCode> {
         let operator = self.operator(&mut input)?;
         if command <= 0xFF {
             out.push(operator);
@@ -55,7 +55,7 @@ impl Registrar {
             0x50 | 0x51 => self.move_cash(command == 0x50, input, out),
             0x80..=0x83 => {
                 let line = self.old_line(&mut input)?;
-                self.add(Operation::ALL[usize::from(command & 3)], line)
+                self.add(RegisterOperation::ALL[usize::from(command & 3)], line)
             }
             0x84 => self.undo_line(input),
             0x85 => self.close_old(input, out),
@@ -76,17 +76,17 @@ impl Registrar {
         }
     }
 
-    fn open(&mut self, mut input: Input<'_>) -> Result<(), Refusal> {
-        let operation = *Operation::ALL.get(usize::from(input.byte()?)).ok_or(code::BAD_VALUE)?;
+    fn open(&mut self, mut input: ParameterReader<'_>) -> Result<(), ShtrihErrorCode> {
+        let operation = *RegisterOperation::ALL.get(usize::from(input.byte()?)).ok_or(code::BAD_VALUE)?;
         input.end()?;
         self.no_receipt()?;
         self.register.working_shift()?;
-        self.open = Some(OpenReceipt::new(operation));
+        self.open = Some(DeviceReceipt::new(operation));
         Ok(())
     }
 
     /// Quantity in thousandths, price, department, four taxes, text of whatever width the driver thinks we have.
-    fn old_line(&self, input: &mut Input<'_>) -> Result<StoredLine, Refusal> {
+    fn old_line(&self, input: &mut ParameterReader<'_>) -> Result<StoredLine, ShtrihErrorCode> {
         let quantity = Quantity::from_thousandths(i64::try_from(input.number(5)?).expect("five bytes"));
         let price = input.money()?;
         let department = input.byte()?;
@@ -110,7 +110,7 @@ impl Registrar {
     }
 
     /// Remove the last line with the same price, quantity and department from the receipt.
-    fn undo_line(&mut self, mut input: Input<'_>) -> Result<(), Refusal> {
+    fn undo_line(&mut self, mut input: ParameterReader<'_>) -> Result<(), ShtrihErrorCode> {
         let line = self.old_line(&mut input)?;
         let open = self.open.as_mut().ok_or(code::RECEIPT_CLOSED)?;
         let is_same = |other: &StoredLine| {
@@ -122,17 +122,18 @@ impl Registrar {
     }
 
     /// Operation, quantity in millionths, price, sum and tax (FF: "compute it"), tax bit, department, two tags, name.
-    fn add_new_line(&mut self, mut input: Input<'_>) -> Result<(), Refusal> {
+    fn add_new_line(&mut self, mut input: ParameterReader<'_>) -> Result<(), ShtrihErrorCode> {
         let tag = input.byte()?;
-        let operation = Operation::ALL.into_iter().find(|operation| operation.tag() == tag).ok_or(code::BAD_VALUE)?;
+        let operation =
+            RegisterOperation::ALL.into_iter().find(|operation| operation.tag() == tag).ok_or(code::BAD_VALUE)?;
         let millionths = i64::try_from(input.number(6)?).expect("six bytes");
         let price = input.money()?;
         let multiplied = product(price, millionths, 1_000_000)?;
-        let amount = input.given_money()?.unwrap_or(multiplied);
+        let amount = input.optional_money()?.unwrap_or(multiplied);
         if (amount - multiplied).minor().abs() > 1 {
             return Err(code::BAD_VALUE);
         }
-        let tax_sum = input.given_money()?;
+        let tax_sum = input.optional_money()?;
         let tax = input.byte()?;
         let department = input.byte()?;
         input.bytes(2)?;
@@ -152,9 +153,9 @@ impl Registrar {
     }
 
     /// The first line opens the receipt by itself.
-    fn add(&mut self, operation: Operation, line: StoredLine) -> Result<(), Refusal> {
+    fn add(&mut self, operation: RegisterOperation, line: StoredLine) -> Result<(), ShtrihErrorCode> {
         self.register.working_shift()?;
-        let open = self.open.get_or_insert_with(|| OpenReceipt::new(operation));
+        let open = self.open.get_or_insert_with(|| DeviceReceipt::new(operation));
         if open.operation != operation {
             return Err(code::WRONG_KIND);
         }
@@ -169,7 +170,7 @@ impl Registrar {
         Ok(())
     }
 
-    fn adjust(&mut self, is_discount: bool, mut input: Input<'_>) -> Result<(), Refusal> {
+    fn adjust(&mut self, is_discount: bool, mut input: ParameterReader<'_>) -> Result<(), ShtrihErrorCode> {
         let amount = input.money()?;
         input.bytes(4)?;
         input.remainder();
@@ -182,17 +183,17 @@ impl Registrar {
         Ok(())
     }
 
-    fn cancel(&mut self, input: Input<'_>) -> Result<(), Refusal> {
+    fn cancel(&mut self, input: ParameterReader<'_>) -> Result<(), ShtrihErrorCode> {
         input.end()?;
         let open = self.open.take().ok_or(code::RECEIPT_CLOSED)?;
         self.register.cashier.clear();
         self.marks.cancel();
         self.register.print("ЧЕК АННУЛИРОВАН".into());
-        self.register.record(Event::Cancelled { operation: open.operation, total: open.total() });
+        self.register.record(RegisterEvent::Cancelled { operation: open.operation, total: open.total() });
         Ok(())
     }
 
-    fn repeat(&mut self, input: Input<'_>) -> Result<(), Refusal> {
+    fn repeat(&mut self, input: ParameterReader<'_>) -> Result<(), ShtrihErrorCode> {
         input.end()?;
         self.no_receipt()?;
         let last = self.register.memory.documents.last().ok_or(code::NOTHING_TO_REPEAT)?;
@@ -201,7 +202,7 @@ impl Registrar {
         Ok(())
     }
 
-    fn close_old(&mut self, mut input: Input<'_>, out: &mut Vec<u8>) -> Result<(), Refusal> {
+    fn close_old(&mut self, mut input: ParameterReader<'_>, out: &mut Vec<u8>) -> Result<(), ShtrihErrorCode> {
         let mut payments = [Money::ZERO; PAYMENT_TYPES];
         for paid in payments.iter_mut().take(4) {
             *paid = input.money()?;
@@ -217,7 +218,12 @@ impl Registrar {
     /// Payments, rounding, sums of this many tax groups, tax system, text; the older form has a discount and four tax
     /// groups in their place. A real device that is not told the tax of a group leaves it out of the document; this one
     /// refuses to make the document.
-    fn close_new(&mut self, groups: usize, mut input: Input<'_>, out: &mut Vec<u8>) -> Result<(), Refusal> {
+    fn close_new(
+        &mut self,
+        groups: usize,
+        mut input: ParameterReader<'_>,
+        out: &mut Vec<u8>,
+    ) -> Result<(), ShtrihErrorCode> {
         let is_old = input.rest.len() == OLD_CLOSE_BYTES;
         let mut payments = [Money::ZERO; PAYMENT_TYPES];
         for paid in &mut payments {
@@ -254,7 +260,7 @@ impl Registrar {
     }
 
     /// The discount is in hundredths of a per cent. A receipt that is refused stays open.
-    fn close(&mut self, payments: [Money; PAYMENT_TYPES], discount: i16) -> Result<Made, Refusal> {
+    fn close(&mut self, payments: [Money; PAYMENT_TYPES], discount: i16) -> Result<StoreOutcome, ShtrihErrorCode> {
         let open = self.open.as_mut().ok_or(code::RECEIPT_CLOSED)?;
         let total = open.total() - product(open.total(), i64::from(discount), 10_000)?;
         let lines = std::mem::take(&mut open.lines);
@@ -273,7 +279,12 @@ impl Registrar {
         Ok(made)
     }
 
-    fn move_cash(&mut self, into: bool, mut input: Input<'_>, out: &mut Vec<u8>) -> Result<(), Refusal> {
+    fn move_cash(
+        &mut self,
+        into: bool,
+        mut input: ParameterReader<'_>,
+        out: &mut Vec<u8>,
+    ) -> Result<(), ShtrihErrorCode> {
         let amount = input.money()?;
         input.end()?;
         self.no_receipt()?;
@@ -284,7 +295,7 @@ impl Registrar {
 }
 
 /// `price` times a number of parts of a unit, rounded half up.
-fn product(price: Money, parts: i64, unit: i64) -> Result<Money, Refusal> {
+fn product(price: Money, parts: i64, unit: i64) -> Result<Money, ShtrihErrorCode> {
     let exact = i128::from(price.minor()) * i128::from(parts);
     let rounded = (exact + i128::from(unit) / 2).div_euclid(i128::from(unit));
     let amount = i64::try_from(rounded).map(Money::from_minor).ok();

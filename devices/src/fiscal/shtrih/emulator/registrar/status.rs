@@ -4,8 +4,8 @@ use chrono::{Datelike, Timelike};
 use domain::money::Money;
 
 use super::storage::{month, small, year};
-use super::{Input, Refusal, Registrar, Roll, code, put_money};
-use crate::sim::fault::Fault;
+use super::{ParameterReader, Registrar, Roll, ShtrihErrorCode, code, put_money};
+use crate::sim::fault::InjectedFault;
 use crate::sim::register::SERIAL;
 use crate::text;
 
@@ -33,9 +33,9 @@ impl Registrar {
     pub(super) fn answer_status(
         &mut self,
         command: u16,
-        mut input: Input<'_>,
+        mut input: ParameterReader<'_>,
         out: &mut Vec<u8>,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), ShtrihErrorCode> {
         match command {
             0x10 => {
                 out.push(self.operator(&mut input)?);
@@ -95,7 +95,7 @@ impl Registrar {
 
     /// Flags, mode, submode.
     fn put_mode(&self, out: &mut Vec<u8>) {
-        let no_paper = self.register.fault == Fault::PaperOut || self.roll == Roll::Stopped;
+        let no_paper = self.register.fault == InjectedFault::PaperOut || self.roll == Roll::Stopped;
         let flags = if no_paper { FLAGS & !FLAGS_PAPER } else { FLAGS };
         out.extend_from_slice(&flags.to_le_bytes());
         out.push(self.mode());

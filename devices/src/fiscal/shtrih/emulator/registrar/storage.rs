@@ -2,8 +2,8 @@
 
 use chrono::{Datelike, NaiveDateTime, Timelike};
 
-use super::{Begun, Input, Refusal, Registrar, code, each_tag, put_money};
-use crate::sim::register::Made;
+use super::{BegunCommand, ParameterReader, Registrar, ShtrihErrorCode, code, each_tag, put_money};
+use crate::sim::register::StoreOutcome;
 use crate::sim::register::memory::{StoredDocument, StoredKind};
 use crate::text;
 
@@ -17,9 +17,9 @@ impl Registrar {
     pub(super) fn answer_storage(
         &mut self,
         command: u16,
-        mut input: Input<'_>,
+        mut input: ParameterReader<'_>,
         out: &mut Vec<u8>,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), ShtrihErrorCode> {
         if command == 0xE0 {
             let operator = self.operator(&mut input)?;
             input.end()?;
@@ -43,7 +43,7 @@ impl Registrar {
     }
 
     /// Commands without parameters.
-    fn answer_bare(&mut self, command: u16, operator: u8, out: &mut Vec<u8>) -> Result<(), Refusal> {
+    fn answer_bare(&mut self, command: u16, operator: u8, out: &mut Vec<u8>) -> Result<(), ShtrihErrorCode> {
         match command {
             0x41 => {
                 self.close_shift()?;
@@ -80,8 +80,8 @@ impl Registrar {
                     self.register.memory.totals.receipts.iter().fold(0_u16, |sum, count| sum.wrapping_add(*count));
                 out.extend_from_slice(&receipts.to_le_bytes());
             }
-            0xFF41 => self.begin(Begun::OpenShift)?,
-            0xFF42 => self.begin(Begun::CloseShift)?,
+            0xFF41 => self.begin(BegunCommand::OpenShift)?,
+            0xFF42 => self.begin(BegunCommand::CloseShift)?,
             0xFF43 => {
                 let made = self.close_shift()?;
                 self.put_shift_document(made, out);
@@ -91,9 +91,9 @@ impl Registrar {
         Ok(())
     }
 
-    fn begin(&mut self, what: Begun) -> Result<(), Refusal> {
+    fn begin(&mut self, what: BegunCommand) -> Result<(), ShtrihErrorCode> {
         self.no_receipt()?;
-        if (what == Begun::CloseShift) != self.register.memory.is_shift_open() {
+        if (what == BegunCommand::CloseShift) != self.register.memory.is_shift_open() {
             return Err(code::STORAGE_STATE);
         }
         self.begun = Some(what);
@@ -101,20 +101,20 @@ impl Registrar {
         Ok(())
     }
 
-    fn open_shift(&mut self) -> Result<Made, Refusal> {
+    fn open_shift(&mut self) -> Result<StoreOutcome, ShtrihErrorCode> {
         let made = self.register.open_shift()?;
         self.begun = None;
         Ok(made)
     }
 
-    fn close_shift(&mut self) -> Result<Made, Refusal> {
+    fn close_shift(&mut self) -> Result<StoreOutcome, ShtrihErrorCode> {
         self.no_receipt()?;
         let made = self.register.close_shift()?;
         self.begun = None;
         Ok(made)
     }
 
-    fn put_shift_document(&self, made: Made, out: &mut Vec<u8>) {
+    fn put_shift_document(&self, made: StoreOutcome, out: &mut Vec<u8>) {
         out.extend_from_slice(&self.register.memory.shift.to_le_bytes());
         out.extend_from_slice(&made.number.to_le_bytes());
         out.extend_from_slice(&made.sign.to_le_bytes());
@@ -123,8 +123,8 @@ impl Registrar {
     fn put_storage_status(&self, out: &mut Vec<u8>) {
         let document = match (&self.open, self.begun) {
             (Some(_), _) => 4,
-            (None, Some(Begun::OpenShift)) => 2,
-            (None, Some(Begun::CloseShift)) => 8,
+            (None, Some(BegunCommand::OpenShift)) => 2,
+            (None, Some(BegunCommand::CloseShift)) => 8,
             (None, None) => 0,
         };
         out.extend([
@@ -146,7 +146,7 @@ impl Registrar {
     }
 
     /// The cashier's name is kept, the other tags are skipped.
-    fn take_tags(&mut self, tags: &[u8]) -> Result<(), Refusal> {
+    fn take_tags(&mut self, tags: &[u8]) -> Result<(), ShtrihErrorCode> {
         if self.open.is_none() && self.begun.is_none() {
             return Err(code::STORAGE_STATE);
         }

@@ -1,0 +1,24 @@
+//! What the programs of earlier releases cannot do. A node tells the head office which of these it has.
+
+use serde::Serialize;
+
+use crate::word::word_of;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Capability {
+    /// Units other than the piece and the kilogram.
+    Units,
+    /// Tax classes, and rates with more than two decimals.
+    NamedTaxes,
+}
+
+impl Capability {
+    /// This program has them all.
+    pub const ALL: [Capability; 2] = [Capability::Units, Capability::NamedTaxes];
+
+    /// Its name on the wire, which never changes.
+    pub fn name(self) -> &'static str {
+        word_of(&self)
+    }
+}

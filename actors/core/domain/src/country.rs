@@ -1,0 +1,264 @@
+//! What differs from one country to the next. Each is a file in `countries/`, and no code asks which one it is in.
+
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+use chrono::{NaiveDate, NaiveDateTime, NaiveTime};
+use serde::Deserialize;
+
+use crate::money::{Money, Price};
+use crate::quantity::Unit;
+use crate::receipt::{PriceVat, VatRounding};
+use crate::rounding::RoundingDirection;
+use crate::tax::{TaxClass, TaxClassId};
+use crate::zone::Zone;
+
+/// In the order in which set-up offers them.
+const FILES: [&str; 8] = [
+    include_str!("../countries/AU.toml"),
+    include_str!("../countries/CA.toml"),
+    include_str!("../countries/IE.toml"),
+    include_str!("../countries/RU.toml"),
+    include_str!("../countries/UA.toml"),
+    include_str!("../countries/GB.toml"),
+    include_str!("../countries/US.toml"),
+    include_str!("../countries/other.toml"),
+];
+
+static COUNTRIES: LazyLock<Vec<Country>> =
+    LazyLock::new(|| FILES.map(|file| toml::from_str(file).expect("a test reads every country's file")).into());
+
+/// The defaults with which a business in this country starts.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Country {
+    /// Its code in ISO 3166, or "other".
+    pub code: String,
+    pub names: LocalNames,
+    /// The language of receipts and tills: "en", "ru" or "uk".
+    pub language: String,
+    /// The zones that set-up offers first, the most populous at the top.
+    pub zones: Vec<Zone>,
+    pub fiscal_law: FiscalLaw,
+    /// The unit in which loose goods are usually priced.
+    pub weight_unit: Unit,
+    /// The first one is the default. The list is never empty.
+    pub currencies: Vec<Currency>,
+    pub formats: LocalFormats,
+    pub phone: Option<PhoneFormat>,
+    pub cash: CashDefaults,
+    pub limits: TypingLimits,
+    pub samples: SampleDefaults,
+    pub tax: TaxDefaults,
+}
+
+/// A name by the code of its language.
+#[derive(Debug, Default, Deserialize)]
+pub struct LocalNames(BTreeMap<String, String>);
+
+impl LocalNames {
+    /// The name in `language`, or else in English.
+    pub fn in_language(&self, language: &str) -> Option<&str> {
+        self.0.get(language).or_else(|| self.0.get("en")).map(String::as_str)
+    }
+}
+
+/// What the law asks of a till, and how far the product meets it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum FiscalLaw {
+    /// An ordinary shop needs no fiscal device.
+    NoDevice,
+    /// A fiscal device is required. There are drivers, but some duties of the law are not met.
+    DevicePartial,
+    /// A fiscal device is required, and there is no driver for one.
+    DeviceMissing,
+    /// The owner has to find out.
+    Unknown,
+}
+
+impl FiscalLaw {
+    pub fn requires_device(self) -> bool {
+        matches!(self, FiscalLaw::DevicePartial | FiscalLaw::DeviceMissing)
+    }
+}
+
+/// A currency with two decimals.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Currency {
+    /// Its letters in ISO 4217.
+    pub code: String,
+    /// Its number in ISO 4217, which bank terminals use.
+    pub number: u16,
+    pub symbol: String,
+    #[serde(default)]
+    pub names: LocalNames,
+}
+
+/// How numbers, dates and times are written.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct LocalFormats {
+    pub decimal: char,
+    /// It stands between groups of three digits.
+    pub group: char,
+    /// A pattern with `{amount}` and `{symbol}`.
+    pub money: String,
+    /// A pattern of `strftime`.
+    pub date: String,
+    /// A pattern of `strftime`.
+    pub time: String,
+}
+
+/// A plain decimal such as "-1234.50" with `group` between its thousands and `point` before its decimals.
+pub fn group_digits(plain: &str, group: char, point: char) -> String {
+    let digits = plain.trim_start_matches('-');
+    let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
+    let mut written = String::from(if plain.starts_with('-') { "-" } else { "" });
+    for (index, digit) in whole.chars().enumerate() {
+        if index > 0 && (whole.len() - index).is_multiple_of(3) {
+            written.push(group);
+        }
+        written.push(digit);
+    }
+    if !fraction.is_empty() {
+        written.push(point);
+        written.push_str(fraction);
+    }
+    written
+}
+
+impl LocalFormats {
+    /// A plain decimal such as "-1234.50" with this country's separators.
+    pub fn number(&self, plain: &str) -> String {
+        group_digits(plain, self.group, self.decimal)
+    }
+
+    /// An amount with its currency's symbol: "£4,384.60", "-£2.00" or "4 384,60 ₴".
+    pub fn money(&self, amount: impl Into<Price>, currency: &Currency) -> String {
+        let plain = amount.into().to_string();
+        let sign = if plain.starts_with('-') { "-" } else { "" };
+        let digits = self.number(plain.trim_start_matches('-'));
+        let written = self.money.replace("{amount}", &digits).replace("{symbol}", &currency.symbol);
+        format!("{sign}{written}")
+    }
+
+    pub fn date(&self, day: NaiveDate) -> String {
+        day.format(&self.date).to_string()
+    }
+
+    pub fn time(&self, time: NaiveTime) -> String {
+        time.format(&self.time).to_string()
+    }
+}
+
+/// A moment that is near, and so needs no year: "03/04 7:00 PM". Where no country is known, it is "04.03 19:00".
+pub fn day_and_time(formats: Option<&LocalFormats>, at: NaiveDateTime) -> String {
+    let Some(formats) = formats else { return at.format("%d.%m %H:%M").to_string() };
+    let pattern = formats.date.replace("%Y", "");
+    format!("{} {}", at.format(pattern.trim_matches(['.', '/', '-', ' '])), formats.time(at.time()))
+}
+
+/// How phone numbers are dialled and written.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PhoneFormat {
+    /// The digits after the plus sign.
+    pub calling_code: String,
+    /// The digit that is dialled before a number within the country.
+    pub trunk_prefix: String,
+    /// How a mobile number is written, with a `#` for each digit of the national number.
+    pub pattern: String,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct CashDefaults {
+    /// Notes and coins, the largest first.
+    pub denominations: Vec<Money>,
+    /// Cash payments are rounded to multiples of this; zero does not round.
+    pub round_to: Money,
+    pub round: RoundingDirection,
+}
+
+/// The largest amounts that a cashier can type without being asked whether they are meant.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TypingLimits {
+    pub change_max: Money,
+    pub price_max: Money,
+    pub cash_movement_max: Money,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TaxDefaults {
+    /// Whether shelf prices include tax.
+    pub prices: PriceVat,
+    pub rounding: VatRounding,
+    /// What a receipt prints before the business's tax number.
+    pub number_label: String,
+    /// The first one is for goods that name no class.
+    pub classes: Vec<TaxClass>,
+}
+
+/// How the sample goods of the first run are priced and taxed.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SampleDefaults {
+    /// A price in pounds or dollars times this looks plausible in the country's currency.
+    pub price_level: u32,
+    pub groceries: TaxClassId,
+    pub meals: TaxClassId,
+    pub tickets: TaxClassId,
+}
+
+impl Country {
+    pub fn all() -> &'static [Country] {
+        &COUNTRIES
+    }
+
+    pub fn with_code(code: &str) -> Option<&'static Country> {
+        Country::all().iter().find(|country| country.code == code)
+    }
+
+    /// The currency with these letters, if a business in this country can trade in it.
+    pub fn currency(&self, code: &str) -> Option<&Currency> {
+        self.currencies.iter().find(|currency| currency.code == code)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_file_is_listed_and_complete() {
+        let files = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/countries")).unwrap();
+        assert_eq!(files.count(), Country::all().len());
+        let day = NaiveDate::from_ymd_opt(2026, 10, 15).unwrap();
+        for country in Country::all() {
+            let code = &country.code;
+            assert!(["en", "ru", "uk"].iter().all(|language| country.names.0.contains_key(*language)), "{code}");
+            assert!(!country.currencies.is_empty() && !country.tax.classes.is_empty(), "{code}");
+            assert!(country.cash.denominations.is_sorted_by(|larger, smaller| larger > smaller), "{code}");
+            for id in [&country.samples.groceries, &country.samples.meals, &country.samples.tickets] {
+                assert!(country.tax.classes.iter().any(|class| class.id == *id), "{code}: {id}");
+            }
+            assert!(country.formats.date(day).contains("2026"), "{code}");
+            assert!(country.formats.time(NaiveTime::MIN).contains(":00"), "{code}");
+        }
+    }
+
+    #[test]
+    fn money_is_written_as_the_country_writes_it() {
+        let written = |code, minor| {
+            let country = Country::with_code(code).unwrap();
+            country.formats.money(Money::from_minor(minor), &country.currencies[0])
+        };
+        assert_eq!(written("GB", 438_460), "£4,384.60");
+        assert_eq!(written("US", -200), "-$2.00");
+        assert_eq!(written("UA", 438_460), "4 384,60 ₴");
+    }
+}

@@ -1,0 +1,342 @@
+//! A catalogue item: its data, the list of its fields, and their validation.
+//!
+//! Files, forms, pages and scripts are drawn from [`FIELDS`]. A new field is a line in [`Item`], [`Item::new`] and
+//! [`FIELDS`], and its limits in [`check`]; the head office enforces these, and every till may rely on them.
+
+mod stored;
+
+use chrono::{DateTime, FixedOffset};
+use serde::{Deserialize, Serialize};
+
+use crate::barcode::{expected_check_digit, has_check_digit};
+use crate::hours::Hours;
+use crate::ids::ItemCode;
+use crate::money::{Money, Price};
+use crate::quantity::{Measure, Quantity, Unit};
+use crate::require;
+use crate::tax::{self, TaxClass, TaxClassId};
+use crate::validation::{ValidationError, check_amount, check_count, check_text, is_plain};
+use crate::vat::VatRate;
+
+/// The code must fit in tables and on price tags.
+pub const CODE_CHARS_MAX: usize = 64;
+/// Longest name, in characters; a receipt prints it over several lines.
+const NAME_CHARS_MAX: usize = 256;
+pub const GROUP_CHARS_MAX: usize = 128;
+/// Longest barcode, in characters: more does not fit a linear symbol that a hand scanner reads.
+const BARCODE_CHARS_MAX: usize = 48;
+/// Barcodes of one item; more is a mistake in the file, such as a whole column in one cell.
+const BARCODES_MAX: usize = 256;
+/// Highest price: a thousand times that is still far below what money can hold.
+const PRICE_MAX: Money = Money::from_minor(100_000_000_000);
+/// In years; no law requires more.
+const MIN_AGE_MAX: u8 = 99;
+/// In kilograms: more than any counter scale can weigh.
+const TARE_MAX: Quantity = Quantity::from_thousandths(100_000);
+/// The longest that label scales can print.
+const SHELF_LIFE_DAYS_MAX: u16 = 9_999;
+/// Longest list of ingredients, in characters: the longest text that any label scale keeps.
+const INGREDIENTS_CHARS_MAX: usize = 1_000;
+
+/// Published by the head office to every till.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+// The derived code becomes plain functions, which `stored` calls.
+#[serde(remote = "Self")]
+pub struct Item {
+    pub code: ItemCode,
+    pub name: String,
+    pub price: Price,
+    /// With a class: the sum of the chain's rates for it when the item was saved. Tills then go by the class.
+    pub vat: VatRate,
+    /// Without a class the item is taxed at `vat`, and its tax has no name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tax_class: Option<TaxClassId>,
+    #[serde(default)]
+    pub unit: Unit,
+    #[serde(default)]
+    pub barcodes: Vec<String>,
+    /// The item's number on scales and their labels.
+    #[serde(default)]
+    pub plu: Option<u32>,
+    #[serde(default)]
+    pub group: Option<String>,
+    #[serde(default)]
+    pub marked: bool,
+    #[serde(default)]
+    pub min_age: Option<u8>,
+    #[serde(default = "yes")]
+    pub discountable: bool,
+    /// Hours in which it may not be sold.
+    #[serde(default)]
+    pub no_sale: Option<Hours>,
+    /// The cashier enters the price, between these two.
+    #[serde(default)]
+    pub open_price: Option<[Money; 2]>,
+    /// An item added with each piece, such as a bottle deposit.
+    #[serde(default)]
+    pub deposit: Option<ItemCode>,
+    /// Weight of its packaging in [`Item::tare_unit`], deducted at the till's scale.
+    #[serde(default)]
+    pub tare: Option<Quantity>,
+    /// Shelf life in days from packing; printed by label scales.
+    #[serde(default)]
+    pub shelf_life_days: Option<u16>,
+    /// Printed on scale labels.
+    #[serde(default)]
+    pub ingredients: Option<String>,
+    /// Selling it loads a gift card or the customer's prepaid account; the till asks for the number.
+    #[serde(default)]
+    pub gift_card: bool,
+    /// Any cashier may take it back without a receipt, at its catalogue price: empty bottles, crates.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub buy_back: bool,
+    /// The price may have a third decimal. Without this, "1.299" is more likely a mistake for 1299.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub three_decimals: bool,
+    /// Recent lower prices, newest first: a return without a receipt refunds the lowest.
+    #[serde(default)]
+    pub past_prices: Vec<PastPrice>,
+}
+
+impl Item {
+    /// A plain item sold by the piece.
+    pub fn new(code: ItemCode, name: String, price: Money, vat: VatRate) -> Item {
+        Item {
+            code,
+            name,
+            price: price.into(),
+            vat,
+            tax_class: None,
+            unit: Unit::Piece,
+            barcodes: Vec::new(),
+            plu: None,
+            group: None,
+            marked: false,
+            min_age: None,
+            discountable: true,
+            no_sale: None,
+            open_price: None,
+            deposit: None,
+            tare: None,
+            shelf_life_days: None,
+            ingredients: None,
+            gift_card: false,
+            buy_back: false,
+            three_decimals: false,
+            past_prices: Vec::new(),
+        }
+    }
+
+    /// Its own unit if it is sold by weight, and kilograms otherwise.
+    pub fn tare_unit(&self) -> Unit {
+        if self.unit.is_weight() { self.unit } else { Unit::Kilogram }
+    }
+
+    /// Its rate today: that of its class. [`Item::vat`] keeps the rate that the class had when the item was saved.
+    pub fn rate_among(&self, classes: &[TaxClass]) -> VatRate {
+        classes.iter().find(|class| Some(&class.id) == self.tax_class.as_ref()).map_or(self.vat, TaxClass::rate)
+    }
+}
+
+/// A price that held until `until`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PastPrice {
+    pub price: Price,
+    pub until: DateTime<FixedOffset>,
+}
+
+fn yes() -> bool {
+    true
+}
+
+/// A field of an item: its name in JSON, scripts, files and forms.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ItemField {
+    pub name: &'static str,
+    pub kind: ItemFieldKind,
+    /// The field is required.
+    pub needed: bool,
+}
+
+/// The type of a field, which determines how it is entered.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ItemFieldKind {
+    Text,
+    Texts,
+    /// A [`Price`]: up to three decimals.
+    Amount,
+    /// A range, entered in two columns with these names. Both or neither must be given.
+    Amounts([&'static str; 2]),
+    Vat,
+    /// The id of a tax class.
+    TaxClass,
+    Unit,
+    /// An integer up to this maximum of its Rust type.
+    Whole(u32),
+    Flag,
+    Hours,
+    /// In [`Item::tare_unit`].
+    Weight,
+}
+
+/// All but the past prices, which nobody enters.
+pub const FIELDS: &[ItemField] = &[
+    needed("code", ItemFieldKind::Text),
+    needed("name", ItemFieldKind::Text),
+    needed("price", ItemFieldKind::Amount),
+    needed("vat", ItemFieldKind::Vat),
+    optional("unit", ItemFieldKind::Unit),
+    optional("barcodes", ItemFieldKind::Texts),
+    optional("plu", ItemFieldKind::Whole(u32::MAX)),
+    optional("group", ItemFieldKind::Text),
+    optional("marked", ItemFieldKind::Flag),
+    optional("min_age", ItemFieldKind::Whole(u8::MAX as u32)),
+    optional("discountable", ItemFieldKind::Flag),
+    optional("no_sale", ItemFieldKind::Hours),
+    optional("open_price", ItemFieldKind::Amounts(["open_price_from", "open_price_to"])),
+    optional("deposit", ItemFieldKind::Text),
+    optional("tare", ItemFieldKind::Weight),
+    optional("shelf_life_days", ItemFieldKind::Whole(u16::MAX as u32)),
+    optional("ingredients", ItemFieldKind::Text),
+    optional("gift_card", ItemFieldKind::Flag),
+    optional("buy_back", ItemFieldKind::Flag),
+    optional("three_decimals", ItemFieldKind::Flag),
+    optional("tax_class", ItemFieldKind::TaxClass),
+];
+
+const fn needed(name: &'static str, kind: ItemFieldKind) -> ItemField {
+    ItemField { name, kind, needed: true }
+}
+
+const fn optional(name: &'static str, kind: ItemFieldKind) -> ItemField {
+    ItemField { name, kind, needed: false }
+}
+
+impl ItemField {
+    /// Its columns in a file, and its inputs in a form.
+    pub fn columns(&self) -> &[&'static str] {
+        match &self.kind {
+            ItemFieldKind::Amounts(ends) => ends,
+            _ => std::slice::from_ref(&self.name),
+        }
+    }
+}
+
+pub fn check(item: &Item) -> Result<(), ValidationError> {
+    check_text("code", &item.code.0, CODE_CHARS_MAX)?;
+    check_text("name", &item.name, NAME_CHARS_MAX)?;
+    check_amount("price", item.price.rounded(), PRICE_MAX)?;
+    require!(item.three_decimals || item.price.exact().is_some(), "price", "bad-third-decimal", given = item.price);
+    require!(!item.buy_back || (item.open_price.is_none() && !item.gift_card), "buy_back", "bad-buy-back");
+    check_count("barcodes", item.barcodes.len(), BARCODES_MAX)?;
+    for barcode in &item.barcodes {
+        check_text("barcodes", barcode, BARCODE_CHARS_MAX)?;
+        if let Some(expected) = expected_check_digit(barcode).filter(|_| barcode.len() == 13) {
+            require!(has_check_digit(barcode), "barcodes", "bad-check-digit", given = barcode, expected = expected);
+        }
+    }
+    require!(item.plu != Some(0), "plu", "bad-plu");
+    if let Some(group) = &item.group {
+        check_text("group", group, GROUP_CHARS_MAX)?;
+    }
+    if let Some(class) = &item.tax_class {
+        check_text("tax_class", &class.0, tax::NAME_CHARS_MAX)?;
+    }
+    if let Some(years) = item.min_age {
+        require!(years <= MIN_AGE_MAX, "min_age", "bad-years", given = years, max = MIN_AGE_MAX);
+    }
+    if let Some([from, to]) = item.open_price {
+        let fits = !from.is_negative() && to <= PRICE_MAX;
+        require!(fits, "open_price", "bad-prices", from = from, to = to, max = PRICE_MAX);
+        require!(from <= to, "open_price", "bad-price-order", from = from, to = to);
+    }
+    if let Some(deposit) = &item.deposit {
+        require!(*deposit != item.code, "deposit", "bad-own-deposit");
+        check_code("deposit", deposit)?;
+    }
+    if let Some(tare) = item.tare {
+        let max = Measure::new(TARE_MAX, Unit::Kilogram).in_unit(item.tare_unit()).unwrap_or(TARE_MAX);
+        require!((Quantity::ZERO..=max).contains(&tare), "tare", "bad-tare", given = tare, max = max);
+    }
+    if let Some(days) = item.shelf_life_days {
+        require!(days <= SHELF_LIFE_DAYS_MAX, "shelf_life_days", "bad-days", given = days, max = SHELF_LIFE_DAYS_MAX);
+    }
+    if let Some(text) = &item.ingredients {
+        require!(is_plain(text, INGREDIENTS_CHARS_MAX), "ingredients", "bad-line", max = INGREDIENTS_CHARS_MAX);
+    }
+    Ok(())
+}
+
+/// A name or a search text as searches compare it: its [`word_form`], with one kind of apostrophe.
+pub fn search_form(text: &str) -> String {
+    word_form(text).replace(['’', '‘', 'ʼ', '`'], "'")
+}
+
+/// What a till's index of words is made of: the text in lower case, "ё" as "е", without invisible characters, and with
+/// one plain space between words. Indexes are stored, so this form must not change.
+pub fn word_form(text: &str) -> String {
+    let visible = text.to_lowercase().replace('ё', "е").replace(['\u{ad}', '\u{200b}', '\u{2060}', '\u{feff}'], "");
+    visible.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+pub fn check_code(field: &str, code: &ItemCode) -> Result<(), ValidationError> {
+    require!(is_plain(&code.0, CODE_CHARS_MAX), field, "bad-item-code", given = code);
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::validation_error;
+
+    fn milk() -> Item {
+        Item::new(ItemCode("MILK".to_owned()), "Milk 1 l".to_owned(), Money::from_minor(8990), VatRate::None)
+    }
+
+    fn refusal(change: impl FnOnce(&mut Item)) -> Option<ValidationError> {
+        let mut item = milk();
+        change(&mut item);
+        check(&item).err()
+    }
+
+    #[test]
+    fn the_list_has_every_field_that_people_enter() {
+        let tax_class = Some(TaxClassId("food".to_owned()));
+        let item =
+            serde_json::to_value(Item { buy_back: true, three_decimals: true, tax_class, ..milk() }).expect("JSON");
+        let mut there: Vec<&str> = item.as_object().expect("an object").keys().map(String::as_str).collect();
+        let mut listed: Vec<&str> = FIELDS.iter().map(|field| field.name).chain(["past_prices"]).collect();
+        there.sort_unstable();
+        listed.sort_unstable();
+        assert_eq!(there, listed);
+    }
+
+    #[test]
+    fn an_item_is_refused_with_the_field_and_the_reason() {
+        assert_eq!(refusal(|_| ()), None);
+        assert_eq!(refusal(|item| item.code.0 = " ".to_owned()), Some(validation_error!("code", "bad-empty")));
+        assert_eq!(
+            refusal(|item| item.price = Price::from_minor(-1)),
+            Some(validation_error!("price", "bad-range", given = "-0.01", min = 0, max = "1000000000.00"))
+        );
+        assert_eq!(
+            refusal(|item| item.barcodes = vec!["4600000000016".to_owned()]),
+            Some(validation_error!("barcodes", "bad-check-digit", given = "4600000000016", expected = 5))
+        );
+        let fuel: Price = "1.799".parse().expect("a price");
+        assert_eq!(
+            refusal(|item| item.price = fuel),
+            Some(validation_error!("price", "bad-third-decimal", given = "1.799"))
+        );
+        assert_eq!(refusal(|item| (item.price, item.three_decimals) = (fuel, true)), None);
+        assert_eq!(
+            refusal(|item| (item.buy_back, item.open_price) = (true, Some([Money::ZERO, PRICE_MAX]))),
+            Some(validation_error!("buy_back", "bad-buy-back"))
+        );
+        assert_eq!(refusal(|item| item.plu = Some(0)), Some(validation_error!("plu", "bad-plu")));
+        assert_eq!(
+            refusal(|item| item.min_age = Some(100)),
+            Some(validation_error!("min_age", "bad-years", given = 100, max = 99))
+        );
+    }
+}

@@ -1,0 +1,63 @@
+//! Which goods a promotion is for.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+
+use super::BasketLine;
+use crate::item::{CODE_CHARS_MAX, GROUP_CHARS_MAX};
+use crate::validation::{ValidationError, check_count, check_text};
+
+/// A supplier's whole range fits, and so does the promotion in a dataset row.
+const ITEMS_MAX: usize = 5_000;
+const GROUPS_MAX: usize = 100;
+
+/// With neither items nor groups: all goods. A group includes those below it, as "Dairy" does "Dairy/Cheese".
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct PromotionGoods {
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub items: BTreeSet<String>,
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub groups: BTreeSet<String>,
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub except_items: BTreeSet<String>,
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub except_groups: BTreeSet<String>,
+}
+
+impl PromotionGoods {
+    pub fn is_everything(&self) -> bool {
+        self.items.is_empty() && self.groups.is_empty()
+    }
+
+    pub fn has(&self, article: &BasketLine) -> bool {
+        let named = |items: &BTreeSet<String>, groups: &BTreeSet<String>| {
+            items.contains(&article.code.0) || groups.iter().any(|group| article.is_in(group))
+        };
+        (self.is_everything() || named(&self.items, &self.groups)) && !named(&self.except_items, &self.except_groups)
+    }
+
+    /// Whether an item's group is `group` or lies below it.
+    pub fn is_below(own: &str, group: &str) -> bool {
+        own.strip_prefix(group).is_some_and(|rest| rest.is_empty() || rest.trim_start().starts_with(['/', '>']))
+    }
+
+    pub(super) fn check(&self) -> Result<(), ValidationError> {
+        for (field, names, count_max, chars_max) in [
+            ("items", &self.items, ITEMS_MAX, CODE_CHARS_MAX),
+            ("groups", &self.groups, GROUPS_MAX, GROUP_CHARS_MAX),
+            ("except_items", &self.except_items, ITEMS_MAX, CODE_CHARS_MAX),
+            ("except_groups", &self.except_groups, GROUPS_MAX, GROUP_CHARS_MAX),
+        ] {
+            check_count(field, names.len(), count_max)?;
+            names.iter().try_for_each(|name| check_text(field, name, chars_max))?;
+        }
+        Ok(())
+    }
+}
+
+/// For what people type: case does not matter.
+pub(super) fn is_same(a: &str, b: &str) -> bool {
+    a.chars().flat_map(char::to_lowercase).eq(b.chars().flat_map(char::to_lowercase))
+}

@@ -1,0 +1,458 @@
+//! One receipt, from its first line to its fiscal document, as an event-driven state machine.
+//!
+//! `Open → Paying → Paid → Fiscalising → Fiscalised → Closed`, or `Cancelled`, or `Parked`. Scarce things (marked
+//! units) are claimed with their lines, pinned when the device is asked, and confirmed when the receipt closes: see
+//! [`crate::claims`]. While a payment terminal is being asked, nothing else happens to the receipt.
+//!
+//! Invariants, checked in every build:
+//! - R-1 The total is the sum of the lines that are not voided.
+//! - R-2 When a receipt is paid, tenders less change equal the total; change is given from cash only.
+//! - R-3 A line keeps its number, its price and its VAT rate whatever happens to the catalogue; an item that is entered
+//!   again while the receipt is open gets the same price as the first time.
+//! - R-4 A voided line stays visible, counts for nothing and cannot be voided again.
+//! - R-8 Tax is added or waived once, before the first tender, and lines do not change after it. The named taxes of a
+//!   line add up to its VAT.
+//! - R-6 A line's regular price times its quantity, or the sum on its label, equals what it costs plus its discount.
+//! - R-7 A terminal is asked to take or return money only after its previous state is in the history.
+//! - R-9 A customer account is asked for something only after the number of the operation is in the history.
+//! - R-10 What burned points take off is part of the lines' discounts; lines do not change while it is there.
+//! - R-12 Change that the customer takes in points is a line of its own, added with the payment that leaves the change.
+//! - R-11 Every approved account debit is in the closed receipt, or is released.
+//! - R-5 The device's state before fiscalisation is in the receipt's history before the device is asked for anything.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use chrono::{DateTime, FixedOffset, NaiveTime};
+use serde::{Deserialize, Serialize};
+
+use crate::claims::Claims;
+use crate::ids::{ItemCode, OperatorNumber};
+use crate::money::{Money, Price};
+use crate::quantity::Quantity;
+use crate::rights::TillRight;
+use crate::rounding::{self, CashRounding};
+use crate::tax::{ExemptBy, Exemption};
+use crate::tender::TenderKind;
+
+pub mod account;
+mod decide;
+mod event;
+mod input;
+pub mod off;
+mod payment;
+mod pricing;
+mod promoted;
+mod tax;
+mod undo;
+
+pub use event::{
+    Discount, DiscountBy, FiscalBaseline, FiscalProof, Line, LinePrice, LineSource, LineTraits, NewLine, PaymentProof,
+    PendingPayment, PendingPaymentKind, PriceVat, ReceiptEvent, ReceiptKind, ReceiptOpening, Tender, UnitMark,
+    VatRounding,
+};
+pub use input::ReceiptInput;
+pub use pricing::hundredths_of;
+pub use tax::SettledTaxes;
+
+use account::{AccountAsked, AccountMovement, KnownCustomer, Redemption};
+use off::OffBy;
+use promoted::AppliedPromotions;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ReceiptState {
+    Open,
+    Paying,
+    Paid,
+    Fiscalising(FiscalBaseline),
+    Fiscalised,
+    Closed { at: DateTime<FixedOffset> },
+    Cancelled { at: DateTime<FixedOffset> },
+    Parked { at: DateTime<FixedOffset> },
+}
+
+/// What a supervisor allowed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SupervisorApproval {
+    pub right: TillRight,
+    pub requester: OperatorNumber,
+    pub approver: OperatorNumber,
+    pub reason: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OpenReceipt {
+    opening: ReceiptOpening,
+    state: ReceiptState,
+    lines: Vec<Line>,
+    tenders: Vec<Tender>,
+    total: Money,
+    tendered: Money,
+    change: Money,
+    sign: Option<FiscalProof>,
+    asked: Option<PendingPayment>,
+    discounts: Vec<Discount>,
+    promoted: AppliedPromotions,
+    rounding: Money,
+    customer: Option<String>,
+    known: Option<Box<KnownCustomer>>,
+    account_asked: Option<AccountAsked>,
+    burn: Option<Box<Redemption>>,
+    /// What a return does to accounts.
+    settles: Vec<AccountMovement>,
+    /// The buyer is at least this many years old.
+    age_confirmed: u8,
+    approvals: Vec<SupervisorApproval>,
+    claims: Claims,
+    voids: Money,
+    reductions: BTreeMap<u32, (Quantity, Money)>,
+    /// Tax has been added to the lines, or waived.
+    taxed: bool,
+    exemption: Option<Exemption>,
+    /// Indexes of tenders that were at least partly reversed.
+    reversed: BTreeSet<usize>,
+    /// The price at which each catalogue item was first entered on this receipt, and the number of that line.
+    prices: BTreeMap<ItemCode, (Price, u32)>,
+}
+
+impl OpenReceipt {
+    pub fn new(opening: ReceiptOpening) -> OpenReceipt {
+        OpenReceipt {
+            opening,
+            state: ReceiptState::Open,
+            lines: Vec::new(),
+            tenders: Vec::new(),
+            total: Money::ZERO,
+            tendered: Money::ZERO,
+            change: Money::ZERO,
+            sign: None,
+            asked: None,
+            discounts: Vec::new(),
+            promoted: AppliedPromotions::default(),
+            rounding: Money::ZERO,
+            customer: None,
+            known: None,
+            account_asked: None,
+            burn: None,
+            settles: Vec::new(),
+            age_confirmed: 0,
+            approvals: Vec::new(),
+            claims: Claims::default(),
+            voids: Money::ZERO,
+            reductions: BTreeMap::new(),
+            taxed: false,
+            exemption: None,
+            reversed: BTreeSet::new(),
+            prices: BTreeMap::new(),
+        }
+    }
+
+    pub fn opening(&self) -> &ReceiptOpening {
+        &self.opening
+    }
+
+    pub fn state(&self) -> &ReceiptState {
+        &self.state
+    }
+
+    pub fn lines(&self) -> &[Line] {
+        &self.lines
+    }
+
+    pub fn live_lines(&self) -> impl Iterator<Item = &Line> {
+        self.lines.iter().filter(|line| !line.voided)
+    }
+
+    pub fn tenders(&self) -> &[Tender] {
+        &self.tenders
+    }
+
+    pub fn total(&self) -> Money {
+        self.total + self.tax_to_come()
+    }
+
+    pub fn discount(&self) -> Money {
+        self.live_lines().map(|line| line.discount).sum()
+    }
+
+    pub fn change(&self) -> Money {
+        self.change
+    }
+
+    pub fn sign(&self) -> Option<&FiscalProof> {
+        self.sign.as_ref()
+    }
+
+    /// The request that a terminal has not answered yet.
+    pub fn pending_payment(&self) -> Option<&PendingPayment> {
+        self.asked.as_ref()
+    }
+
+    pub fn discounts(&self) -> &[Discount] {
+        &self.discounts
+    }
+
+    /// What rounding to whole cash changed the total by.
+    pub fn rounding(&self) -> Money {
+        self.rounding
+    }
+
+    pub fn customer(&self) -> Option<&str> {
+        self.customer.as_deref()
+    }
+
+    pub fn age_confirmed(&self) -> u8 {
+        self.age_confirmed
+    }
+
+    pub fn approvals(&self) -> &[SupervisorApproval] {
+        &self.approvals
+    }
+
+    pub fn claims(&self) -> &Claims {
+        &self.claims
+    }
+
+    /// The quantity and amount that partial voids took off, by line number.
+    pub fn reductions(&self) -> &BTreeMap<u32, (Quantity, Money)> {
+        &self.reductions
+    }
+
+    /// Total of everything that was voided.
+    pub fn voids(&self) -> Money {
+        self.voids
+    }
+
+    /// A line that may not be paid for at this time of day.
+    pub fn forbidden_at(&self, time: NaiveTime) -> Option<&Line> {
+        self.live_lines().find(|line| line.traits.no_sale.is_some_and(|hours| hours.contain(time)))
+    }
+
+    /// A tender that a bank must pay back before the receipt can be cancelled, with its index.
+    pub fn to_reverse(&self) -> Option<(usize, &Tender)> {
+        self.tenders.iter().enumerate().rev().find(|(_, tender)| tender.proof.is_some() && tender.amount.is_positive())
+    }
+
+    /// Whether `amount` is the whole of a tender of which nothing was paid back yet.
+    pub fn is_whole(&self, place: usize, amount: Money) -> bool {
+        !self.reversed.contains(&place) && self.tenders.get(place).is_some_and(|tender| tender.amount == amount)
+    }
+
+    /// What is due if the rest is paid in cash.
+    pub fn due_in_cash(&self, rounding: Option<CashRounding>) -> Money {
+        let due = self.due();
+        // The returns of a sale together pay back exactly what was paid, so each is rounded with the others in view.
+        let comes_back = |line: &Line| line.source == LineSource::Returned;
+        let rounds = self.opening.of.is_none() && self.rounding.is_zero() && !self.live_lines().any(comes_back);
+        rounding.filter(|_| rounds).map_or(due, |rounding| rounding.of(due))
+    }
+
+    /// What is still to pay.
+    pub fn due(&self) -> Money {
+        let total = self.total();
+        if self.tendered < total { total - self.tendered } else { Money::ZERO }
+    }
+
+    /// Money was taken but the receipt is not closed yet, or a terminal has not answered.
+    pub fn is_unfinished(&self) -> bool {
+        self.asked.is_some()
+            || matches!(self.state, ReceiptState::Paid | ReceiptState::Fiscalising(_) | ReceiptState::Fiscalised)
+    }
+
+    /// What was paid with each kind of tender, net of change.
+    pub fn paid(&self) -> Vec<(TenderKind, Money)> {
+        let mut paid: Vec<(TenderKind, Money)> = Vec::new();
+        for tender in &self.tenders {
+            match paid.iter_mut().find(|(kind, _)| *kind == tender.kind) {
+                Some((_, sum)) => *sum += tender.amount,
+                None => paid.push((tender.kind, tender.amount)),
+            }
+        }
+        if let Some((_, cash)) = paid.iter_mut().find(|(kind, _)| *kind == TenderKind::Cash) {
+            *cash -= self.change;
+        }
+        paid.retain(|(_, sum)| !sum.is_zero());
+        paid
+    }
+
+    /// Apply what was decided and stored. Passing events of another history is a bug.
+    pub fn apply(&mut self, event: &ReceiptEvent) {
+        match event {
+            ReceiptEvent::Opened(opening) => *self = OpenReceipt::new(opening.clone()),
+            ReceiptEvent::LinesAdded { lines } => self.add(lines),
+            ReceiptEvent::QuantityChanged { line, quantity, amount, vat }
+            | ReceiptEvent::LinePartVoided { line, quantity, amount, vat, .. } => {
+                // Reducing a line counts as a void.
+                let before = &self.lines[index(*line)];
+                let voided = before.less_by(*amount).max(Money::ZERO);
+                self.voids += voided;
+                if *quantity < before.quantity {
+                    let sum = self.reductions.entry(*line).or_insert((Quantity::ZERO, Money::ZERO));
+                    *sum = (sum.0 + (before.quantity - *quantity), sum.1 + voided);
+                }
+                self.line_mut(*line).quantity = *quantity;
+                self.line_mut(*line).drop_promotions();
+                self.put(&LinePrice { line: *line, discount: Money::ZERO, amount: *amount, vat: *vat }, OffBy::Hand);
+            }
+            ReceiptEvent::LineVoided { line } => {
+                let line = self.line_mut(*line);
+                line.voided = true;
+                let amount = line.amount;
+                self.total -= amount;
+                self.voids += amount;
+            }
+            ReceiptEvent::Discounted(discount) => {
+                self.discounts.retain(|before| before.line.is_none() || before.line != discount.line);
+                self.discounts.push(discount.clone());
+            }
+            ReceiptEvent::DiscountRemoved { line } => self.discounts.retain(|discount| discount.line != *line),
+            ReceiptEvent::Repriced { lines } => lines.iter().for_each(|priced| self.put(priced, OffBy::Hand)),
+            ReceiptEvent::PriceChanged { line, price, amount, vat, .. } => {
+                let changed = self.line_mut(*line);
+                (changed.price, changed.source) = (Price::from(*price), LineSource::OpenPrice);
+                changed.traits.facts.is_overridden = true;
+                changed.drop_promotions();
+                self.put(&LinePrice { line: *line, discount: Money::ZERO, amount: *amount, vat: *vat }, OffBy::Hand);
+            }
+            ReceiptEvent::Promoted { lines } => self.promote(lines),
+            ReceiptEvent::CodeShown { code } => self.promoted.codes.push(code.clone()),
+            ReceiptEvent::Explained(report) => self.promoted.report = Some(report.clone()),
+            ReceiptEvent::CustomerIdentified { number } => {
+                // The certificate belongs to the customer before. Once the tax is waived, that is still the same one.
+                self.exemption.take_if(|exemption| exemption.by == ExemptBy::Customer && !self.taxed);
+                self.customer = Some(number.clone());
+                self.known = None;
+            }
+            ReceiptEvent::CustomerKnown(known) => self.known = Some(known.clone()),
+            ReceiptEvent::AccountAsked(asked) => self.account_asked = Some(asked.clone()),
+            ReceiptEvent::AccountRefused { .. } => self.account_asked = None,
+            ReceiptEvent::AccountsSettled { movements } => self.settles.clone_from(movements),
+            ReceiptEvent::PointsBurned { burn, lines } => {
+                self.account_asked = None;
+                lines.iter().for_each(|priced| self.put(priced, OffBy::Points));
+                self.burn = Some(burn.clone());
+            }
+            ReceiptEvent::BurnUndone { lines } => {
+                lines.iter().for_each(|priced| self.put(priced, OffBy::Points));
+                self.burn = None;
+            }
+            ReceiptEvent::TenderUndone { tender } => self.undo_tender(*tender),
+            ReceiptEvent::TenderRemoved { tender } => self.remove_tender(*tender),
+            ReceiptEvent::AgeConfirmed { years } => self.age_confirmed = self.age_confirmed.max(*years),
+            ReceiptEvent::Approved(approval) => self.approvals.push(approval.clone()),
+            ReceiptEvent::Claimed { claim } => self.claims.claim(claim.clone()),
+            ReceiptEvent::Released { kind, key } => self.claims.release(*kind, key),
+            ReceiptEvent::Exempted { exemption } => self.exemption.clone_from(exemption),
+            ReceiptEvent::TaxesSettled { lines } => self.settle_taxes(lines),
+            ReceiptEvent::Taxed { lines } => {
+                self.taxed = true;
+                // The discounts stay as they are: only the sum changes.
+                lines.iter().for_each(|priced| self.put(priced, OffBy::Hand));
+            }
+            ReceiptEvent::Rounded { by, lines } => {
+                lines.iter().for_each(|priced| self.put(priced, OffBy::Rounding));
+                self.rounding += *by;
+            }
+            ReceiptEvent::TerminalAsked(asked) => self.asked = Some(asked.clone()),
+            ReceiptEvent::TerminalRefused { .. } => self.asked = None,
+            ReceiptEvent::TenderReversed { tender, amount, .. } => {
+                self.asked = None;
+                self.tenders[*tender].amount -= *amount;
+                self.tendered -= *amount;
+                self.reversed.insert(*tender);
+                // The receipt is no longer fully paid, so there is no change.
+                self.change = Money::ZERO;
+                self.state = if self.tendered.is_zero() { ReceiptState::Open } else { ReceiptState::Paying };
+            }
+            ReceiptEvent::Tendered(tender) => {
+                (self.asked, self.account_asked) = (None, None);
+                self.tendered += tender.amount;
+                self.tenders.push(tender.clone());
+                self.state = ReceiptState::Paying;
+            }
+            ReceiptEvent::Paid { change, vats } => self.pay(*change, vats.as_deref()),
+            ReceiptEvent::Fiscalising(baseline) => {
+                self.claims.pin();
+                self.state = ReceiptState::Fiscalising(baseline.clone());
+            }
+            ReceiptEvent::Fiscalised { sign } => {
+                self.sign.clone_from(sign);
+                self.state = ReceiptState::Fiscalised;
+            }
+            ReceiptEvent::Closed { at } => {
+                self.claims.confirm();
+                self.state = ReceiptState::Closed { at: *at };
+            }
+            ReceiptEvent::Cancelled { at } => {
+                self.claims.release_all();
+                self.state = ReceiptState::Cancelled { at: *at };
+            }
+            ReceiptEvent::Parked { at, .. } => {
+                self.claims.release_all();
+                self.state = ReceiptState::Parked { at: *at };
+            }
+        }
+    }
+
+    fn put(&mut self, priced: &LinePrice, by: OffBy) {
+        let vat = self.vat_held(&self.lines[index(priced.line)], priced.vat);
+        let line = self.line_mut(priced.line);
+        let before = line.amount;
+        (line.discount, line.amount) = (priced.discount, priced.amount);
+        line.set_vat(vat);
+        off::now(&mut line.off, priced.discount, by);
+        self.total = self.total - before + priced.amount;
+    }
+
+    fn add(&mut self, lines: &[Line]) {
+        for line in lines {
+            assert_eq!(line.number, self.next_line(), "R-3: lines are numbered without a gap");
+            if line.source == LineSource::Catalogue {
+                self.prices.entry(line.code.clone()).or_insert((line.price, line.number));
+            }
+            self.total += line.amount;
+            let mut line = line.clone();
+            line.set_vat(self.vat_held(&line, line.vat));
+            let points = std::mem::take(&mut line.traits.points);
+            if line.off.is_empty() {
+                line.off = off::parts_of(line.discount, points);
+            }
+            self.lines.push(line);
+        }
+    }
+
+    fn pay(&mut self, change: Money, vats: Option<&[Money]>) {
+        if let Some(vats) = vats {
+            for (line, vat) in self.lines.iter_mut().zip(vats) {
+                line.set_vat(*vat);
+            }
+        }
+        self.change = change;
+        let sum: Money = self.live_lines().map(|line| line.amount).sum();
+        assert_eq!(sum, self.total, "R-1: the total is the sum of the lines");
+        assert_eq!(self.tendered - change, self.total, "R-2: tenders less change are the total");
+        self.state = ReceiptState::Paid;
+    }
+
+    /// The number that the next line will have.
+    pub fn next_line(&self) -> u32 {
+        u32::try_from(self.lines.len() + 1).expect("lines are limited")
+    }
+
+    fn line_mut(&mut self, number: u32) -> &mut Line {
+        self.lines.get_mut(index(number)).expect("an event names a line of its receipt")
+    }
+}
+
+impl Line {
+    /// How much less a customer pays when only `regular` is left of the line: the discount shrinks with it.
+    fn less_by(&self, regular: Money) -> Money {
+        let net = regular.to_decimal() * self.amount.to_decimal();
+        let left = net.checked_div((self.amount + self.discount).to_decimal());
+        self.amount - left.map_or(Money::ZERO, rounding::to_money)
+    }
+}
+
+/// The index of the line with this number.
+fn index(number: u32) -> usize {
+    usize::try_from(number).ok().and_then(|number| number.checked_sub(1)).expect("lines are numbered from 1")
+}

@@ -1,0 +1,492 @@
+//! What a receipt is made of, and the events of its life. The journal keeps the events: fields may only be added, with
+//! defaults.
+
+use crate::tender::TenderKind;
+use chrono::{DateTime, FixedOffset};
+use serde::{Deserialize, Serialize};
+
+use super::SupervisorApproval;
+use super::account::{AccountAsked, AccountLoad, AccountMovement, KnownCustomer, Redemption};
+use super::off::{Deduction, OffBy};
+use super::promoted::PromotedLine;
+use super::tax::SettledTaxes;
+use crate::claims::{Claim, ClaimKind};
+use crate::fiscal_code::FiscalCode;
+use crate::hours::Hours;
+use crate::ids::{ItemCode, OperatorNumber, ReceiptId};
+use crate::money::{Money, Price};
+use crate::promotion::{LineFacts, PromotionSummary};
+use crate::quantity::{Quantity, Unit};
+use crate::tax::{Exemption, LineTax};
+use crate::vat::VatRate;
+use crate::word::word_of;
+use uuid::Uuid;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ReceiptKind {
+    #[default]
+    Sale,
+    Return,
+}
+
+/// Where VAT is rounded.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum VatRounding {
+    /// Per line; the receipt's VAT is the sum.
+    #[default]
+    Line,
+    /// Once for each tax on the receipt; the lines share it.
+    Group,
+    /// Once for all lines with the same taxes, at the sum of their rates; the taxes and the lines share it.
+    Combined,
+}
+
+/// Whether prices include VAT.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PriceVat {
+    #[default]
+    Included,
+    /// VAT is added when the receipt is paid; lines are net until then.
+    Added,
+}
+
+impl PriceVat {
+    fn is_included(&self) -> bool {
+        *self == PriceVat::Included
+    }
+}
+
+/// Where a line's price and sum come from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum LineSource {
+    Catalogue,
+    /// The price was entered by hand.
+    OpenPrice,
+    /// A label or a ticket with a sum, which is final.
+    Label,
+    /// A sold line is returned, at its share of the sale.
+    Returned,
+    /// A line of a restaurant check, which alone may change it.
+    Ordered,
+}
+
+impl LineSource {
+    /// The sum does not follow from price and quantity.
+    pub fn has_fixed_sum(self) -> bool {
+        matches!(self, LineSource::Label | LineSource::Returned | LineSource::Ordered)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Line {
+    /// From 1.
+    pub number: u32,
+    pub code: ItemCode,
+    pub name: String,
+    pub quantity: Quantity,
+    pub price: Price,
+    /// The sum of `off`; journals of earlier versions have nothing else.
+    pub(super) discount: Money,
+    /// What the customer pays for it, or gets for it.
+    pub amount: Money,
+    /// The sum of the rates of its taxes, and of their amounts.
+    pub vat_rate: VatRate,
+    pub vat: Money,
+    /// Empty for a line with one unnamed rate.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub taxes: Vec<LineTax>,
+    pub source: LineSource,
+    pub of_line: Option<u32>,
+    pub voided: bool,
+    #[serde(default, skip_serializing_if = "LineTraits::are_plain")]
+    pub traits: LineTraits,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) off: Vec<Deduction>,
+}
+
+impl Line {
+    pub fn discount(&self) -> Money {
+        self.discount
+    }
+
+    /// The marked unit may be sold elsewhere.
+    pub(super) fn mark_released(&self) -> Option<ReceiptEvent> {
+        let mark = self.traits.mark.as_ref()?;
+        Some(ReceiptEvent::Released { kind: ClaimKind::Mark, key: mark.identity.clone() })
+    }
+
+    /// On a return: the line needs no right, and counts against no limit of returns without a receipt.
+    pub fn is_bought_back(&self) -> bool {
+        self.traits.buy_back && self.source == LineSource::Catalogue
+    }
+
+    pub fn off(&self) -> &[Deduction] {
+        &self.off
+    }
+
+    /// How much burned points took off it, in money.
+    pub fn points(&self) -> Money {
+        self.off.iter().filter(|off| off.by == OffBy::Points).map(|off| off.amount).sum()
+    }
+}
+
+/// Special traits of a line; most lines have none.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct LineTraits {
+    /// No promotion and no manual discount may touch it.
+    pub no_discount: bool,
+    /// Hours in which it may not be paid for.
+    pub no_sale: Option<Hours>,
+    /// The marked unit, if the line is one.
+    pub mark: Option<UnitMark>,
+    /// The line whose deposit this is.
+    pub deposit_of: Option<u32>,
+    /// The group of the goods, for the rules of loyalty programmes.
+    pub group: Option<String>,
+    #[serde(skip_serializing_if = "Unit::is_piece")]
+    pub unit: Unit,
+    /// How much burned points took off it, in journals of earlier versions; now in `off`.
+    #[serde(skip_serializing)]
+    pub points: Money,
+    /// Set if the line loads this gift card or account.
+    pub load: Option<AccountLoad>,
+    /// Any cashier may take the item back without a receipt, at its catalogue price.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub buy_back: bool,
+    /// The id of the ticket that the line sells or refunds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ticket: Option<String>,
+    #[serde(skip_serializing_if = "LineFacts::are_none")]
+    pub facts: LineFacts,
+}
+
+impl LineTraits {
+    fn are_plain(&self) -> bool {
+        *self == LineTraits::default()
+    }
+}
+
+/// The code of one marked unit.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnitMark {
+    /// Number and serial, without the signature: they identify the unit.
+    pub identity: String,
+    /// The whole code, as the fiscal device wants it.
+    pub code: String,
+}
+
+/// A line that has no number yet.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NewLine {
+    pub code: ItemCode,
+    pub name: String,
+    pub price: Price,
+    pub quantity: Quantity,
+    pub off: Vec<Deduction>,
+    /// The final sum, for sources that have one.
+    pub amount: Option<Money>,
+    pub vat_rate: VatRate,
+    pub vat: Option<Money>,
+    /// Named taxes, whose rates add up to `vat_rate`. Their amounts count only if they add up to `vat`.
+    pub taxes: Vec<LineTax>,
+    pub source: LineSource,
+    pub of_line: Option<u32>,
+    pub traits: LineTraits,
+}
+
+/// A manual discount.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Discount {
+    /// None: the whole receipt.
+    pub line: Option<u32>,
+    pub by: DiscountBy,
+    pub reason: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum DiscountBy {
+    /// In hundredths of a per cent.
+    Percent {
+        hundredths: u32,
+    },
+    Amount(Money),
+}
+
+/// What a line costs after everything that affects its price.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LinePrice {
+    pub line: u32,
+    pub discount: Money,
+    pub amount: Money,
+    pub vat: Money,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Tender {
+    pub kind: TenderKind,
+    pub amount: Money,
+    pub number: Option<String>,
+    /// The terminal's approval. None: no terminal was involved.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proof: Option<PaymentProof>,
+    /// The customer account that it was taken from, or is returned to.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub account: Option<Box<AccountMovement>>,
+}
+
+impl Tender {
+    pub fn new(kind: TenderKind, amount: Money) -> Tender {
+        Tender { kind, amount, number: None, proof: None, account: None }
+    }
+}
+
+/// A terminal's approval.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PaymentProof {
+    /// Needed to refund the payment.
+    pub reference: String,
+    #[serde(default)]
+    pub authorisation: String,
+    /// The card number with all but the last digits hidden.
+    #[serde(default)]
+    pub card: String,
+}
+
+/// A request to a terminal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PendingPayment {
+    pub kind: TenderKind,
+    pub amount: Money,
+    pub for_what: PendingPaymentKind,
+    /// The state of the terminal before the request.
+    pub mark: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PendingPaymentKind {
+    Payment,
+    /// Goods were returned; `of` is the reference of their payment.
+    Refund {
+        of: Option<String>,
+    },
+    /// All or part of a tender of this receipt, by its index.
+    Reversal {
+        tender: usize,
+        of: String,
+        /// The full payment, of which nothing was paid back before.
+        #[serde(default)]
+        whole: bool,
+        /// The line that is taken out of the paid receipt for it; none: the payment is undone.
+        #[serde(default)]
+        line: Option<u32>,
+    },
+}
+
+/// What is known about a receipt when it opens.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReceiptOpening {
+    pub uid: ReceiptId,
+    pub sequence: u64,
+    pub shift: u32,
+    pub kind: ReceiptKind,
+    pub operator: OperatorNumber,
+    pub at: DateTime<FixedOffset>,
+    pub vat_rounding: VatRounding,
+    #[serde(default, skip_serializing_if = "PriceVat::is_included")]
+    pub price_vat: PriceVat,
+    /// The sale whose goods are returned.
+    pub of: Option<ReceiptId>,
+    /// That sale's number as it was printed: "S1/2-117". Tills of earlier releases leave it out.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub of_number: Option<String>,
+    /// A sale that could not be found, whose goods are returned.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub of_fiscal: Option<FiscalCode>,
+    /// The parked receipt that this one continues.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recalled: Option<ReceiptId>,
+    /// The version of the price documents that it keeps; 0 if there are none.
+    #[serde(default)]
+    pub price_version: u64,
+}
+
+/// The fiscal device's proof of registration.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FiscalProof {
+    pub device: String,
+    pub number: u32,
+    pub sign: String,
+}
+
+/// The state of the device before it was asked for a document.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FiscalBaseline {
+    pub device: String,
+    pub last_document: u32,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ReceiptEvent {
+    Opened(ReceiptOpening),
+    LinesAdded {
+        lines: Vec<Line>,
+    },
+    QuantityChanged {
+        line: u32,
+        quantity: Quantity,
+        amount: Money,
+        vat: Money,
+    },
+    LineVoided {
+        line: u32,
+    },
+    /// Part of a line was voided; the other fields are what is left of it.
+    LinePartVoided {
+        line: u32,
+        voided: Quantity,
+        quantity: Quantity,
+        amount: Money,
+        vat: Money,
+    },
+    Discounted(Discount),
+    /// `None`: the discounts of the whole receipt.
+    DiscountRemoved {
+        line: Option<u32>,
+    },
+    /// Discounts changed what these lines cost.
+    Repriced {
+        lines: Vec<LinePrice>,
+    },
+    /// Promotions changed what these lines cost.
+    Promoted {
+        lines: Vec<PromotedLine>,
+    },
+    /// A coupon or a promo code.
+    CodeShown {
+        code: String,
+    },
+    /// What became of each promotion. Replaces any earlier report.
+    Explained(Box<PromotionSummary>),
+    PriceChanged {
+        line: u32,
+        price: Money,
+        amount: Money,
+        vat: Money,
+        reason: String,
+    },
+    CustomerIdentified {
+        number: String,
+    },
+    AgeConfirmed {
+        years: u8,
+    },
+    Approved(SupervisorApproval),
+    Claimed {
+        claim: Claim,
+    },
+    Released {
+        kind: ClaimKind,
+        key: String,
+    },
+    /// `None`: the buyer pays tax again.
+    Exempted {
+        exemption: Option<Exemption>,
+    },
+    /// The amount of each tax on these lines.
+    TaxesSettled {
+        lines: Vec<SettledTaxes>,
+    },
+    /// Tax was added to net lines, or waived; from here on they are what the customer pays.
+    Taxed {
+        lines: Vec<LinePrice>,
+    },
+    /// The cash total was rounded; the lines share the difference.
+    Rounded {
+        by: Money,
+        lines: Vec<LinePrice>,
+    },
+    TerminalAsked(PendingPayment),
+    /// No money moved.
+    TerminalRefused {
+        reason: String,
+    },
+    /// All or part of a tender was paid back.
+    TenderReversed {
+        tender: usize,
+        amount: Money,
+        proof: PaymentProof,
+    },
+    Tendered(Tender),
+    /// The processing centre of customer accounts is about to be asked.
+    AccountAsked(AccountAsked),
+    /// It refused, or did not answer: then it may still hold what it was asked for.
+    AccountRefused {
+        operation: Uuid,
+        code: String,
+        may_hold: bool,
+    },
+    /// Points were taken off lines.
+    PointsBurned {
+        burn: Box<Redemption>,
+        lines: Vec<LinePrice>,
+    },
+    /// Burned points are returned to the account.
+    BurnUndone {
+        lines: Vec<LinePrice>,
+    },
+    /// A tender from an account is given back.
+    TenderUndone {
+        tender: usize,
+    },
+    /// A tender that the cashier entered by mistake.
+    TenderRemoved {
+        tender: usize,
+    },
+    /// Who the customer is, according to the processing centre.
+    CustomerKnown(Box<KnownCustomer>),
+    /// What the return gives back to accounts and takes back. Replaces any earlier decision.
+    AccountsSettled {
+        movements: Vec<AccountMovement>,
+    },
+    /// `vats` are the lines' shares when VAT is rounded per group.
+    Paid {
+        change: Money,
+        vats: Option<Vec<Money>>,
+    },
+    Fiscalising(FiscalBaseline),
+    /// None: nothing on the receipt had to go to the device.
+    Fiscalised {
+        sign: Option<FiscalProof>,
+    },
+    Closed {
+        at: DateTime<FixedOffset>,
+    },
+    Cancelled {
+        at: DateTime<FixedOffset>,
+    },
+    Parked {
+        at: DateTime<FixedOffset>,
+        name: String,
+    },
+}
+
+impl ReceiptEvent {
+    /// Its name in the journal.
+    pub fn name(&self) -> &'static str {
+        match self {
+            ReceiptEvent::Opened(_) => "receipt_opened",
+            ReceiptEvent::Closed { .. } => "receipt_closed",
+            ReceiptEvent::Cancelled { .. } => "receipt_cancelled",
+            ReceiptEvent::Parked { .. } => "receipt_parked",
+            _ => word_of(self),
+        }
+    }
+}

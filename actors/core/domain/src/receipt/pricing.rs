@@ -1,0 +1,102 @@
+//! What manual discounts and cash rounding do to the lines of a receipt. The lines always add up to the total of the
+//! receipt.
+//!
+//! A line's regular amount is what it costs plus its discount. Discounts apply after promotions, each to what the
+//! previous ones left; a discount of the whole receipt is spread over its lines by largest remainder.
+
+use rust_decimal::Decimal;
+
+use super::{Discount, DiscountBy, Line, LinePrice, LineSource, PriceVat};
+use crate::allocation;
+use crate::money::Money;
+use crate::rounding;
+
+/// Whether promotions and manual discounts apply to the line.
+pub(super) fn is_discountable(line: &Line) -> bool {
+    !line.voided && !line.traits.no_discount && line.traits.deposit_of.is_none() && line.source != LineSource::Returned
+}
+
+/// The lines whose price changes under `discounts`.
+pub(super) fn reprice(lines: &[Line], discounts: &[Discount]) -> Vec<LinePrice> {
+    let open: Vec<&Line> = lines.iter().filter(|line| is_discountable(line)).collect();
+    open.iter()
+        .zip(nets(&open, discounts.iter()))
+        .filter(|(line, net)| line.amount != *net)
+        .map(|(line, net)| priced(line, line.amount + line.discount - net, net))
+        .collect()
+}
+
+/// What the other discounts leave of a line: a new discount of this line applies to that.
+pub(super) fn left_of(number: u32, lines: &[Line], discounts: &[Discount]) -> Money {
+    let open: Vec<&Line> = lines.iter().filter(|line| is_discountable(line)).collect();
+    let others = discounts.iter().filter(|discount| discount.line != Some(number));
+    let left = open.iter().zip(nets(&open, others)).find(|(line, _)| line.number == number);
+    left.map_or(Money::ZERO, |(_, net)| net)
+}
+
+/// What each of `open` costs after `discounts`, one after another.
+fn nets<'a>(open: &[&Line], discounts: impl Iterator<Item = &'a Discount>) -> Vec<Money> {
+    let mut net: Vec<Money> = open.iter().map(|line| line.after_promotions()).collect();
+    for discount in discounts {
+        let touched: Vec<usize> =
+            (0..open.len()).filter(|&index| discount.line.is_none_or(|line| line == open[index].number)).collect();
+        let weights: Vec<Money> = touched.iter().map(|&index| net[index]).collect();
+        let off = taken(discount.by, weights.iter().copied().sum());
+        for (&index, part) in touched.iter().zip(allocation::spread(off, &weights)) {
+            net[index] -= part;
+        }
+    }
+    net
+}
+
+/// What `by` takes off `sum`: never more than `sum`. What a percentage leaves is rounded, so that 2.30 less 5 % is
+/// 2.19, as it is for everyone who multiplies by 0.95.
+fn taken(by: DiscountBy, sum: Money) -> Money {
+    let off = match by {
+        DiscountBy::Amount(amount) => amount,
+        DiscountBy::Percent { hundredths } => {
+            let left = Decimal::from(10_000) - Decimal::from(hundredths);
+            sum - rounding::to_money(sum.to_decimal() * left / Decimal::from(10_000))
+        }
+    };
+    off.min(sum)
+}
+
+/// The discount `by` on `sum` in hundredths of a per cent, rounded up, to compare with the limit of a role.
+pub fn hundredths_of(by: DiscountBy, sum: Money) -> u32 {
+    match by {
+        DiscountBy::Percent { hundredths } => hundredths,
+        DiscountBy::Amount(amount) if sum.is_positive() => {
+            let share = i128::from(amount.minor()) * 10_000;
+            let whole = i128::from(sum.minor());
+            u32::try_from((share + whole - 1) / whole).unwrap_or(u32::MAX)
+        }
+        DiscountBy::Amount(_) => 10_000,
+    }
+}
+
+/// Spread a rounding difference over the lines: `by` is negative if it favours the customer. Tax that was added
+/// stays as it is, because it is owed on the price and not on the coins.
+pub(super) fn round(lines: &[Line], by: Money, prices: PriceVat) -> Vec<LinePrice> {
+    let mut open: Vec<&Line> =
+        lines.iter().filter(|line| !line.voided && line.source != LineSource::Returned).collect();
+    // A gift card keeps its face value if the goods can bear the difference.
+    let goods: Money = open.iter().filter(|line| line.traits.load.is_none()).map(|line| line.amount).sum();
+    if goods.is_positive() && goods >= -by {
+        open.retain(|line| line.traits.load.is_none());
+    }
+    let weights: Vec<Money> = open.iter().map(|line| line.amount).collect();
+    let parts = allocation::spread(by, &weights);
+    open.iter()
+        .zip(parts)
+        .filter(|(_, part)| !part.is_zero())
+        .map(|(line, part)| {
+            let rounded = priced(line, line.discount - part, line.amount + part);
+            if prices == PriceVat::Added { LinePrice { vat: line.vat, ..rounded } } else { rounded }
+        })
+        .collect()
+}
+
+pub(super) fn priced(line: &Line, discount: Money, amount: Money) -> LinePrice {
+    LinePrice { line: line.number, discount, amount, vat: line.vat_rate.contained_in(amount) }
+}

@@ -1,0 +1,90 @@
+//! Where the money of a return goes.
+//!
+//! Invariant REF-1: over all returns of a sale, no card or account gets more than it paid. Payments of one kind are
+//! refunded in the order in which they were made, so the sum refunded by kind tells what is left of each card.
+
+use crate::money::Money;
+use crate::receipt::Tender;
+use crate::rounding::{CashRounding, RoundingDirection};
+use crate::sale_error::SaleError;
+use crate::tender::TenderKind;
+
+/// What to add to a refund of `cash` to make it a multiple of `step`. `added_before` is the sum of this over the sale's
+/// earlier returns, so that all of them together refund what was paid. A refund is never rounded to nothing.
+pub fn rounding_of(cash: Money, added_before: Money, step: Money) -> Money {
+    let owed = cash - added_before;
+    if !cash.is_positive() || !owed.is_positive() {
+        return Money::ZERO;
+    }
+    CashRounding { to: step, direction: RoundingDirection::Nearest }.of(owed) - cash
+}
+
+/// What is left to refund of each payment of a sale.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Refundable {
+    /// Bank payments one by one, then accounts by kind, then cash.
+    payments: Vec<Tender>,
+}
+
+impl Refundable {
+    /// `tenders` as they were handed over, including the `change`. Points and exchanged goods cannot take a refund.
+    pub fn new(tenders: impl IntoIterator<Item = Tender>, change: Money) -> Refundable {
+        let mut payments: Vec<Tender> = Vec::new();
+        for tender in tenders {
+            match payments.iter_mut().find(|known| known.kind == tender.kind && !tender.kind.is_electronic()) {
+                Some(known) => known.amount += tender.amount,
+                None if matches!(tender.kind, TenderKind::Points | TenderKind::Exchange) => {}
+                None => payments.push(tender),
+            }
+        }
+        payments.sort_by_key(|payment| (!payment.kind.is_electronic(), payment.kind == TenderKind::Cash));
+        let mut refundable = Refundable { payments };
+        refundable.deduct(Some(TenderKind::Cash), change);
+        refundable
+    }
+
+    pub fn left(&self, kind: TenderKind) -> Money {
+        self.payments.iter().filter(|payment| payment.kind == kind).map(|payment| payment.amount).sum()
+    }
+
+    /// Takes up to `amount` from the payments of `kind` (`None`: of any kind), and returns the parts taken.
+    pub fn deduct(&mut self, kind: Option<TenderKind>, mut amount: Money) -> Vec<Tender> {
+        let mut parts = Vec::new();
+        for payment in self.payments.iter_mut().filter(|payment| kind.is_none_or(|kind| payment.kind == kind)) {
+            let part = payment.amount.min(amount);
+            if part.is_positive() {
+                payment.amount -= part;
+                amount -= part;
+                parts.push(Tender { amount: part, ..payment.clone() });
+            }
+        }
+        parts
+    }
+
+    /// Splits `amount` over the payments of one kind. Only cash may exceed what was paid; the till asks for a right.
+    pub fn only_to(&self, kind: TenderKind, amount: Money) -> Result<Vec<Tender>, SaleError> {
+        match self.left(kind) {
+            _ if kind == TenderKind::Cash || amount.is_zero() => Ok(vec![Tender::new(kind, amount)]),
+            left if amount > left => Err(SaleError::PutBackTooMuch { left }),
+            _ => Ok(self.clone().deduct(Some(kind), amount)),
+        }
+    }
+
+    /// The refund of `amount` when the cashier chooses `kind`. A bank tender stands for "as it was paid": that tender,
+    /// the other bank payments, accounts, and the rest in cash. An account gets its part only.
+    pub fn plan(&self, kind: TenderKind, amount: Money) -> Result<Vec<Tender>, SaleError> {
+        if kind.wallet().is_some() && self.left(kind).is_positive() {
+            return self.only_to(kind, amount.min(self.left(kind)));
+        }
+        if !kind.is_electronic() || amount.is_zero() {
+            return self.only_to(kind, amount);
+        }
+        let mut others = self.clone();
+        others.payments.retain(|payment| payment.kind != TenderKind::Cash);
+        others.payments.sort_by_key(|payment| payment.kind != kind);
+        let mut parts = others.deduct(None, amount);
+        let rest = amount - parts.iter().map(|part| part.amount).sum();
+        parts.extend(rest.is_positive().then(|| Tender::new(TenderKind::Cash, rest)));
+        Ok(parts)
+    }
+}

@@ -1,0 +1,339 @@
+//! Why a rule refuses: a stable code, which screens translate and scripts check, and a message for the cashier.
+
+use serde::{Deserialize, Serialize};
+
+use crate::hours::Hours;
+use crate::ids::{ItemCode, OperatorNumber, ReceiptId, TillId};
+use crate::limits::{AMOUNT_MAX, DISCOUNTS_MAX, LINES_MAX, TENDERS_MAX};
+use crate::money::Money;
+use crate::quantity::Quantity;
+use crate::reason::Reason;
+use crate::rights::TillRight;
+use crate::tax::{EXEMPTION_CHARS_MAX, TaxClassId};
+use crate::tender::TenderKind;
+use crate::vat::VatRate;
+use crate::word::word_of;
+
+/// A refusal changes nothing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+#[serde(rename_all = "snake_case")]
+pub enum SaleError {
+    // People and shifts.
+    #[error("nobody is signed on: sign on first")]
+    NotSignedOn,
+    #[error("operator {0} is not in the staff list")]
+    UnknownOperator(OperatorNumber),
+    #[error("the PIN is wrong")]
+    WrongPin,
+    #[error("too many wrong PINs: wait {seconds} seconds")]
+    PinWait { seconds: i64 },
+    #[error("too many wrong PINs: a supervisor must unlock this operator")]
+    PinBlocked,
+    #[error("{name} may not do this ({right}): ask somebody who may")]
+    MissingRight { name: String, right: TillRight },
+    #[error("the till is locked by {0}")]
+    Locked(String),
+    #[error("you cannot approve your own request")]
+    OwnApproval,
+    #[error("nothing was asked")]
+    NothingAsked,
+    #[error(
+        "the clock of this till is set back to {now}, and the last entry is of {last}: set it right, or close the shift"
+    )]
+    ClockSetBack { now: String, last: String },
+    #[error("this till is new here, or its memory was put back: it sells when its store has told what it knows of it")]
+    NotCompared,
+    #[error("this till was revoked or replaced: join it again with a new code")]
+    TurnedOut,
+    #[error("a receipt does not add up")]
+    DoesNotAddUp,
+    #[error("this till has release {till}, its store {store}: bring the store up to date first")]
+    StoreIsOlder { till: String, store: String },
+    #[error("this till is not licensed to sell ({0}): open the shift again to make returns only")]
+    NotLicensed(String),
+    #[error("this shift is for returns only: close it and open a new one to sell")]
+    ReturnsOnly,
+    #[error("the disk of this till is {percent} % full: no receipt is begun; call support to free space")]
+    DiskFull { percent: u64 },
+    #[error("finish training first")]
+    Training,
+    #[error("this till cannot train: it has no place for it")]
+    NoTraining,
+    #[error("there is no receipt to print")]
+    NothingToPrint,
+    #[error("the printer: {0}")]
+    Printer(Reason),
+    #[error("the shift is not counted: only one that is too old is closed so")]
+    NotCounted,
+    #[error("the shift is closed: open it first")]
+    ShiftClosed,
+    #[error("the shift is open already")]
+    ShiftOpen,
+    #[error("the shift is older than 24 hours: close it and open a new one")]
+    ShiftExpired,
+    #[error("an amount above zero is needed")]
+    AmountNotPositive,
+    #[error("an amount of zero or more is needed")]
+    AmountNegative,
+    #[error("the amount is more than {AMOUNT_MAX}, the most that a till takes")]
+    AmountTooLarge,
+    #[error("the drawer holds only {drawer}")]
+    NotEnoughCash { drawer: Money },
+
+    // Lines.
+    #[error("there is no open receipt")]
+    NoReceipt,
+    #[error("a receipt is open: finish or cancel it first")]
+    ReceiptOpen,
+    #[error("a payment was taken: lines can no longer be changed")]
+    PaymentBegun,
+    #[error("a receipt has at most {LINES_MAX} lines: finish this one")]
+    TooManyLines,
+    #[error("a quantity above zero is needed")]
+    QuantityNotPositive,
+    #[error("the receipt has no line {0}")]
+    NoSuchLine(u32),
+    #[error("line {0} is voided already")]
+    LineVoided(u32),
+    #[error("line {line} has only {there_is} to void")]
+    VoidTooMuch { line: u32, there_is: Quantity },
+    #[error("the sum of line {0} is fixed by its label or its sale: void the whole line and enter it again")]
+    FixedSum(u32),
+    #[error("this belongs to a check: cancel the receipt, and the check is open again")]
+    OnCheck,
+    #[error("a receipt with tickets cannot be parked: cancel it, and reserve the seats")]
+    HasTickets,
+    #[error("the code is not known: {0}")]
+    UnknownCode(String),
+    #[error("misread code: its last digit should be {expected}")]
+    BadCheckDigit { expected: char },
+    #[error("this code is not for sale: {0}")]
+    NotForSale(String),
+    #[error("a label carries its own quantity: scan each label once")]
+    LabelQuantity,
+    #[error("this is sold by weight: weigh it or enter its quantity")]
+    WeightNeeded,
+    #[error("several items have the name {0}: choose by code")]
+    AmbiguousName(String),
+    #[error("line {0} is one marked unit or gift card: scan each one separately")]
+    OneUnit(u32),
+    #[error("this unit is on the receipt already")]
+    MarkTwice,
+    #[error("this coupon or code is on the receipt already")]
+    CouponTwice,
+    #[error("coupon not recognised: check the code and scan again")]
+    CouponUnknown,
+    #[error("this promotion is not running in this store now")]
+    CouponNotNow,
+    #[error("this coupon was used already")]
+    CouponUsed,
+    #[error("the head office does not answer, so the coupon cannot be checked: the customer keeps it")]
+    CouponUnchecked,
+    #[error("this unit was sold already: take another one")]
+    MarkSold,
+    #[error("the state's system does not let this unit be sold: put it aside and take another one")]
+    MarkRefused,
+    #[error("this is not the code of the unit: {0}")]
+    NotTheMark(String),
+    #[error("marked goods cannot be checked for {hours} hours: they are not sold until the store answers")]
+    MarksUnchecked { hours: i64 },
+    #[error("{name} is not sold from {hours}")]
+    NoSaleNow { name: String, hours: Hours },
+    #[error("{0} is not sold to a buyer of that age")]
+    TooYoung(String),
+    #[error("the price is not between {from} and {to}")]
+    PriceOutOfRange { from: Money, to: Money },
+    #[error("nothing was sold that could be repeated")]
+    NothingToRepeat,
+    #[error("the scale: {0}")]
+    Scale(Reason),
+    #[error("the weight is not stable: wait a moment and weigh again")]
+    WeightUnstable,
+    #[error("there is nothing on the scale")]
+    NoWeight,
+    #[error("the scale carries more than it can")]
+    ScaleOverload,
+    #[error("this is not sold by weight")]
+    NotWeighed,
+    #[error("{name} cannot be sold: the fiscal device has no VAT rate \"{rate}\"; put it aside")]
+    VatRateMissing { name: String, rate: VatRate },
+    #[error("{name} cannot be sold: the fiscal device takes only one tax for an item; put it aside")]
+    SeveralTaxes { name: String },
+    #[error("{name} cannot be sold: its tax class \"{class}\" is not set up for this store; put it aside")]
+    UnknownTaxClass { name: String, class: TaxClassId },
+    #[error("enter the number of the buyer's certificate, or the reason, in at most {EXEMPTION_CHARS_MAX} characters")]
+    ExemptionReason,
+    #[error("this receipt is not exempt from tax")]
+    NotExempt,
+
+    // Discounts and customers.
+    #[error("no discount may be taken from this")]
+    NotDiscountable,
+    #[error("the discount is more than there is to pay")]
+    DiscountTooLarge,
+    #[error("a receipt has at most {DISCOUNTS_MAX} discounts")]
+    TooManyDiscounts,
+    #[error("there is no discount to take off")]
+    NoDiscount,
+    #[error("this is not the number of a card or a phone")]
+    NotACustomer,
+    #[error("whose points? Enter the number of the card or the phone first")]
+    NoCustomer,
+    #[error("points are taken off already: give them back before anything else is changed")]
+    PointsBurned,
+    #[error("there is nothing that points may be taken off")]
+    NothingToBurn,
+    #[error("at most {max} in points may be taken off this receipt")]
+    BurnTooMuch { max: Money },
+    #[error("this shop has no programme of points today")]
+    NoProgramme,
+    #[error("accounts pay for sales; what comes back goes back to them by the receipt")]
+    NotOfAReturn,
+    #[error("an account is asked and has not answered: wait for it")]
+    AccountAsked,
+    #[error("the store does not answer about accounts: take another payment")]
+    AccountsUnreachable,
+    #[error("nothing of this receipt was taken from an account")]
+    NothingTaken,
+    #[error("too much waits to be given back to accounts: no account is asked until the store answers")]
+    TooManyReleases,
+    #[error("enter or scan the number of the gift card")]
+    NoGiftCard,
+    #[error("this is not the number of a gift card")]
+    NotAGiftCard,
+    #[error("a gift card that was sold does not come back: the customer pays with it")]
+    LoadNotReturned,
+    #[error("only {left} of this sale was paid this way and can be refunded this way")]
+    PutBackTooMuch { left: Money },
+
+    // Parked receipts.
+    #[error("a return is not put aside: finish or cancel it")]
+    ReturnNotParked,
+    #[error("nothing is put aside")]
+    NothingParked,
+    #[error("several receipts are put aside: choose one")]
+    ChooseParked,
+    #[error("that receipt was taken up at till {0}")]
+    ParkedTaken(TillId),
+    #[error("that receipt is not in this till, and the store cannot be reached")]
+    ParkedUnreachable,
+    #[error("a parked receipt waits for the terminal's answer: recall and settle it first")]
+    PaymentParked,
+
+    // Money.
+    #[error("the receipt has no lines to pay for")]
+    EmptyReceipt,
+    #[error("this till does not take {0}")]
+    TenderNotTaken(TenderKind),
+    #[error("only {due} is due, and only cash gives change")]
+    OverDue { due: Money },
+    #[error("the tenders do not cover the receipt: {due} is still due")]
+    NotCovered { due: Money },
+    #[error("this receipt leaves no change that may be taken in points")]
+    NoChangeToKeep,
+    #[error("the receipt is paid already")]
+    #[serde(rename = "already_paid")]
+    Paid,
+    #[error("a receipt has at most {TENDERS_MAX} payments")]
+    TooManyTenders,
+    #[error("the terminal is asked for money and has not answered: wait for it")]
+    TerminalAsked,
+    #[error("the payment terminal: {0}")]
+    Terminal(Reason),
+    #[error("there is no payment terminal at this till")]
+    NoTerminal,
+    #[error("a payment was taken by the terminal and not given back")]
+    PaymentNotReversed,
+    #[error("this is the last line: cancel the receipt instead")]
+    LastLine,
+    #[error("there is no payment to undo; to reverse a terminal's payment, cancel the receipt")]
+    NothingToUndo,
+
+    // Returns.
+    #[error("receipt {0} is not known")]
+    UnknownReceipt(ReceiptId),
+    #[error("receipt {0} is not in this till, and the store cannot be reached to look for it")]
+    StoreUnreachable(ReceiptId),
+    #[error("only a sale can be returned")]
+    NotASale,
+    #[error("the receipt has no item {0} left to return")]
+    NotOnReceipt(ItemCode),
+    #[error("of line {line} only {left} can still be returned")]
+    ReturnTooMuch { line: u32, left: Quantity },
+    #[error("everything of this receipt came back already")]
+    NothingLeft,
+    #[error("{0}")]
+    NotFiscalCode(String),
+    #[error("receipt {0} is not known")]
+    SaleNotFound(String),
+    #[error(
+        "receipt {0} is not in this till, and the head office cannot be reached to look for it: use its fiscal code"
+    )]
+    SaleUnreachable(String),
+    #[error("the sale was more than {days} days ago")]
+    ReturnTooLate { days: u32 },
+    #[error("only {left} of this sale can still come back")]
+    ReturnOverSale { left: Money },
+    #[error("goods are being taken back on this receipt: finish or cancel that first")]
+    ExchangeOpen,
+    #[error("no goods are being taken back on this receipt")]
+    NoExchange,
+    #[error("{0} is not bought back: return it by its receipt")]
+    NotBoughtBack(String),
+    #[error("only a sale of this shift without returns, spent points or gift cards can be corrected: make a return")]
+    NotCorrectable,
+    #[error("the sale was already paid this way")]
+    SameTender,
+
+    // The fiscal device.
+    #[error("the last receipt waits for the fiscal device: put the device right and go on")]
+    WaitingForFiscal,
+    #[error("nothing waits to be finished")]
+    NothingWaits,
+    #[error("{0}: call a supervisor")]
+    FiscalConflict(String),
+    #[error("{0}")]
+    #[serde(rename = "fiscal_device")]
+    Fiscal(Reason),
+}
+
+/// The values in a refusal, for screens that translate it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ErrorDetails {
+    pub amount: Option<Money>,
+    pub number: Option<i64>,
+    pub reason: Option<Reason>,
+    /// Of a person or an item.
+    pub name: Option<String>,
+}
+
+impl SaleError {
+    pub fn facts(&self) -> ErrorDetails {
+        let mut amount = None;
+        let mut number = None;
+        let mut reason = None;
+        let mut name = None;
+        match self {
+            SaleError::NotEnoughCash { drawer: sum }
+            | SaleError::BurnTooMuch { max: sum }
+            | SaleError::PutBackTooMuch { left: sum }
+            | SaleError::OverDue { due: sum }
+            | SaleError::NotCovered { due: sum }
+            | SaleError::ReturnOverSale { left: sum } => amount = Some(*sum),
+            SaleError::PinWait { seconds: count } | SaleError::MarksUnchecked { hours: count } => number = Some(*count),
+            SaleError::ReturnTooLate { days } => number = Some(i64::from(*days)),
+            SaleError::Printer(why) | SaleError::Scale(why) | SaleError::Terminal(why) | SaleError::Fiscal(why) => {
+                reason = Some(why.clone());
+            }
+            SaleError::MissingRight { name: of, .. } | SaleError::NotBoughtBack(of) => name = Some(of.clone()),
+            _ => {}
+        }
+        ErrorDetails { amount, number, reason, name }
+    }
+
+    /// The name of the rule: never changes, whatever the sentence says.
+    pub fn code(&self) -> &'static str {
+        word_of(self)
+    }
+}

@@ -1,0 +1,81 @@
+//! What an item is made of, and since when.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+
+use crate::limits::QUANTITY_MAX;
+use crate::quantity::Quantity;
+use crate::require;
+use crate::validation::{ValidationError, check_count};
+
+/// Of one recipe.
+const PARTS_MAX: usize = 100;
+/// Parts that are looked at for one item, those of nested recipes included.
+const STEPS_MAX: usize = 900;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Recipe {
+    /// The item has no stock of its own: selling it takes its parts. Without parts it is a service.
+    /// Otherwise it is made ahead, by a production document.
+    pub is_made_to_order: bool,
+    /// How much of the item the parts make.
+    pub yields: Quantity,
+    pub parts: Vec<(String, Quantity)>,
+}
+
+/// Each item's recipes, by the moment from which they hold.
+#[derive(Clone, Debug, Default)]
+pub struct Recipes(pub BTreeMap<String, BTreeMap<i64, Recipe>>);
+
+impl Recipes {
+    pub fn of(&self, item: &str, at_ms: i64) -> Option<&Recipe> {
+        self.0.get(item)?.range(..=at_ms).next_back().map(|(_, recipe)| recipe)
+    }
+
+    pub fn is_made_to_order(&self, item: &str, at_ms: i64) -> bool {
+        self.of(item, at_ms).is_some_and(|recipe| recipe.is_made_to_order)
+    }
+
+    /// The stocked items that make `quantity` of `item`. Each is rounded to a thousandth.
+    pub fn parts(&self, item: &str, quantity: Quantity, at_ms: i64) -> Vec<(String, Quantity)> {
+        self.expand(item, quantity, at_ms).0
+    }
+
+    /// Also says whether it came to an end.
+    fn expand(&self, item: &str, quantity: Quantity, at_ms: i64) -> (Vec<(String, Quantity)>, bool) {
+        let mut found = BTreeMap::<&str, Quantity>::new();
+        let mut open = vec![(item, quantity)];
+        for step in 0..STEPS_MAX {
+            let Some((item, quantity)) = open.pop() else { break };
+            match self.of(item, at_ms).filter(|recipe| step == 0 || recipe.is_made_to_order) {
+                Some(recipe) => {
+                    open.extend(
+                        recipe.parts.iter().map(|(part, each)| (part.as_str(), each.scaled(quantity, recipe.yields))),
+                    );
+                }
+                None if step == 0 => {}
+                None => {
+                    found.entry(item).and_modify(|sum| *sum = *sum + quantity).or_insert(quantity);
+                }
+            }
+        }
+        (found.into_iter().map(|(item, quantity)| (item.to_owned(), quantity)).collect(), open.is_empty())
+    }
+
+    /// Adds a recipe. After an error the list must not be used.
+    pub fn put(&mut self, item: &str, from_ms: i64, recipe: Recipe) -> Result<(), ValidationError> {
+        check_count("parts", recipe.parts.len(), PARTS_MAX)?;
+        let mut seen = BTreeSet::from([item]);
+        for (part, quantity) in &recipe.parts {
+            require!(seen.insert(part), "parts", "bad-part-twice", given = part);
+            require!(quantity.is_positive() && *quantity <= QUANTITY_MAX, "parts", "bad-amount-of", given = part);
+        }
+        require!(recipe.yields.is_positive() && recipe.yields <= QUANTITY_MAX, "yields", "bad-amount-of", given = item);
+        self.0.entry(item.to_owned()).or_default().insert(from_ms, recipe);
+        for item in self.0.keys() {
+            require!(self.expand(item, Quantity::ZERO, i64::MAX).1, "parts", "bad-recipe-circle", given = item);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,78 @@
+//! How much to order, and what to charge.
+
+use serde::{Deserialize, Serialize};
+
+use crate::money::Money;
+use crate::prices::with_ending;
+use crate::promotion::Percent;
+use crate::quantity::Quantity;
+use crate::rounding::share;
+use crate::vat::VatRate;
+
+/// Demand is the average over this many days: whole weeks, so that every weekday counts alike.
+pub const DEMAND_DAYS: i64 = 28;
+
+/// One item in one store.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ItemDemand {
+    pub stock: Quantity,
+    /// Ordered, or on the way from another store.
+    pub coming: Quantity,
+    /// Sold or used in the last `days`.
+    pub used: Quantity,
+    pub days: i64,
+    /// From an order to its delivery.
+    pub lead_days: i64,
+    /// From one order to the next.
+    pub interval_days: i64,
+    pub least: Quantity,
+    /// Orders are multiples of it; zero counts as one.
+    pub pack: Quantity,
+}
+
+impl ItemDemand {
+    pub fn demand(&self, days: i64) -> Quantity {
+        Quantity::from_thousandths(self.used.thousandths().max(0).saturating_mul(days) / self.days.max(1))
+    }
+
+    /// Enough to have the least stock left when the order after this one arrives. Negative stock counts as none.
+    pub fn to_order(&self) -> Quantity {
+        let wanted = self.demand(self.lead_days + self.interval_days) + self.least;
+        let lacking = (wanted - self.stock.max(Quantity::ZERO) - self.coming).thousandths().max(0);
+        let pack = if self.pack.is_positive() { self.pack } else { Quantity::ONE }.thousandths();
+        Quantity::from_thousandths((lacking + pack - 1) / pack * pack)
+    }
+
+    /// Whole days for which the stock lasts; `None` if nothing is used.
+    pub fn days_left(&self) -> Option<i64> {
+        let stock = self.stock.thousandths().max(0).saturating_mul(self.days.max(1));
+        self.used.is_positive().then(|| stock / self.used.thousandths())
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MarginRule {
+    /// With its subgroups; empty: all goods.
+    pub group: String,
+    /// Of the price without VAT; from 0 to 99.
+    pub margin: Percent,
+    /// Prices are raised to end in it.
+    pub ending: Option<Money>,
+}
+
+impl MarginRule {
+    /// The rule of the narrowest group that the goods are in.
+    pub fn find<'a>(rules: &'a [MarginRule], group: &str) -> Option<&'a MarginRule> {
+        let is_below = |rest: &str| rest.is_empty() || rest.trim_start().starts_with(['/', '>']);
+        let covers =
+            |rule: &&MarginRule| rule.group.is_empty() || group.strip_prefix(&rule.group).is_some_and(is_below);
+        rules.iter().filter(covers).max_by_key(|rule| rule.group.len())
+    }
+
+    /// The price of goods that cost `cost`, with `vat` in it.
+    pub fn price(&self, cost: Money, vat: VatRate) -> Money {
+        let net = share(cost, 10_000, (10_000 - self.margin.hundredths()).max(100));
+        let gross = net + vat.added_to(net);
+        self.ending.map_or(gross, |ending| with_ending(gross, ending))
+    }
+}

@@ -1,0 +1,105 @@
+//! What a node does with the documents it receives.
+
+use domain::ids::{StoreId, TillAddress, TillId};
+use futures_util::future::BoxFuture;
+use migrations::entity::origin_head;
+use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryOrder};
+
+use crate::chain::{ChainHash, ChainPosition};
+use crate::document::{Origin, ReceivedDocument};
+
+/// A node at the other end of a link.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Peer {
+    /// Its name: "hq", "S0012", "S0012/3".
+    pub name: String,
+    pub role: PeerRole,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[derive(strum::Display, strum::EnumString, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
+pub enum PeerRole {
+    Till,
+    Store,
+    Hq,
+}
+
+impl PeerRole {
+    pub fn as_str(self) -> &'static str {
+        self.into()
+    }
+
+    pub fn from_word(word: &str) -> Option<PeerRole> {
+        word.parse().ok()
+    }
+}
+
+impl Peer {
+    /// Whether this node may deliver documents from `origin`: a till only its own, a store those of its tills.
+    pub fn speaks_for(&self, origin: &Origin) -> bool {
+        match self.role {
+            PeerRole::Till => self
+                .name
+                .rsplit_once('/')
+                .is_some_and(|(store, till)| store == origin.store.as_str() && till.parse() == Ok(origin.till.0)),
+            PeerRole::Store => self.name == origin.store.as_str(),
+            PeerRole::Hq => false,
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ApplyOutcome {
+    Applied,
+    /// Its business key already existed; nothing was changed.
+    Duplicate,
+    /// It cannot be applied. It and all that follows from the same till are kept, shown to the operator and retried.
+    Park {
+        reason: String,
+    },
+    /// A newer kind than this version knows; kept until the upgrade.
+    Unsupported,
+}
+
+/// Applies documents to this node's database.
+pub trait Apply: Send + Sync + 'static {
+    /// Apply a batch in the transaction that also moves the cursor: one outcome per document, in order. An error aborts
+    /// the whole batch, which is then retried; a document that is parked or unsupported must have left nothing behind.
+    fn apply<'a>(
+        &'a self,
+        transaction: &'a DatabaseTransaction,
+        from: &'a Peer,
+        batch: &'a [ReceivedDocument],
+    ) -> BoxFuture<'a, Result<Vec<ApplyOutcome>, DbErr>>;
+}
+
+/// The last document of a till that is committed here, applied or parked, with its chain. Equal to the till's own
+/// [`crate::outbox::chain_head`] when everything has been delivered.
+pub async fn origin_head<C: ConnectionTrait>(
+    db: &C,
+    store: &StoreId,
+    till: TillId,
+) -> Result<Option<(u64, ChainHash)>, DbErr> {
+    let row = origin_head::Entity::find_by_id((store.as_str().to_owned(), i64::from(till.0))).one(db).await?;
+    row.map(|row| ChainPosition::from_row(row.sequence, &row.chain).map(|place| (place.sequence, place.chain)))
+        .transpose()
+}
+
+/// [`origin_head`] of every till that ever delivered here, by store and till.
+pub async fn origin_heads<C: ConnectionTrait>(db: &C) -> Result<Vec<(TillAddress, u64, ChainHash)>, DbErr> {
+    let rows = origin_head::Entity::find()
+        .order_by_asc(origin_head::Column::Store)
+        .order_by_asc(origin_head::Column::Till)
+        .all(db)
+        .await?;
+    rows.into_iter()
+        .map(|row| {
+            let place = ChainPosition::from_row(row.sequence, &row.chain)?;
+            let store = StoreId::new(&row.store).map_err(|bad| DbErr::Type(bad.to_string()))?;
+            let till = TillId(crate::outbox::narrow(row.till)?);
+            Ok((TillAddress { store, till }, place.sequence, place.chain))
+        })
+        .collect()
+}

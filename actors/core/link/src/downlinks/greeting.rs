@@ -1,0 +1,85 @@
+//! The handshake from Hello to Agreed: the two histories are compared, and a restored peer recovers its lost documents.
+//! Only then does it replace another machine with the same name.
+
+use std::cell::RefCell;
+
+use super::handshake::{DownlinkError, is_peer_alive, unexpected};
+use super::{DownlinkContext, SessionTable, crowd};
+use crate::apply::Peer;
+use crate::archive;
+use crate::connection::Connection;
+use crate::document::DOCUMENTS;
+use crate::frame::{Backfill, Data, Frame, Hello, Welcome};
+use crate::inbox::incarnations;
+use crate::session::{LinkIncident, SendWindow};
+
+/// What both sides know when a session begins.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct SessionStart {
+    /// The end of the peer's outbox.
+    pub(super) last: u64,
+    /// As announced to the peer.
+    pub(super) window: SendWindow,
+}
+
+/// Welcome an admitted peer, serve its Backfill requests, and wait for Agreed.
+pub(super) async fn greet(
+    context: &DownlinkContext,
+    sessions: &RefCell<SessionTable>,
+    peer: &Peer,
+    hello: &Hello,
+    number: u64,
+    connection: &mut Connection,
+) -> Result<SessionStart, DownlinkError> {
+    if !context.is_compared() {
+        return Err(DownlinkError::NotCompared);
+    }
+    let known = incarnations::peer_history(&context.database.reader, &peer.name, hello.incarnation).await?;
+    known.meets(&peer.name, is_peer_alive(context, sessions, peer).await)?;
+    let window = crowd::window(context.settings.window, sessions.borrow().live.len());
+    connection.send(&Frame::Welcome(Welcome {
+        name: context.settings.me.name.clone(),
+        role: context.settings.me.role,
+        incarnation: crate::identity::identity(&context.database).await?.incarnation,
+        session: number,
+        applied_sequence: known.applied.sequence,
+        applied_chain: known.applied.chain,
+        window_documents: window.documents,
+        window_bytes: window.bytes,
+    }))?;
+    loop {
+        match connection.frame().await? {
+            Frame::Backfill(asked) if asked.channel == DOCUMENTS => {
+                give_back(context, peer, &asked, connection).await?
+            }
+            Frame::Agreed(agreed) => {
+                // Another session may have begun meanwhile.
+                known.meets(&peer.name, is_peer_alive(context, sessions, peer).await)?;
+                if !known.counts {
+                    let transaction = context.database.begin().await?;
+                    incarnations::adopt(&transaction, &peer.name, hello.incarnation).await?;
+                    transaction.commit().await?;
+                }
+                return Ok(SessionStart { last: agreed.last_sequence, window });
+            }
+            other => return Err(unexpected(&peer.name, &other)),
+        }
+    }
+}
+
+/// The chain in `asked` is not checked: the answer is how a peer finds out whether its history is the one kept here.
+async fn give_back(
+    context: &DownlinkContext,
+    peer: &Peer,
+    asked: &Backfill,
+    connection: &mut Connection,
+) -> Result<(), DownlinkError> {
+    let documents = archive::after(&context.database.reader, &peer.name, asked.after).await?;
+    // A peer with an empty database accepts whatever is still archived.
+    let follows = documents.first().is_some_and(|first| first.place.sequence == asked.after + 1 || asked.after == 0);
+    if !follows {
+        return Err(LinkIncident::NotKept { whose: peer.name.clone(), after: asked.after }.into());
+    }
+    connection.send(&Frame::Data(Data { channel: DOCUMENTS, documents }))?;
+    Ok(())
+}

@@ -1,0 +1,294 @@
+//! The start and end of an incoming connection: Hello, admission, replacing an older session, Bye.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+use std::time::Duration;
+
+use chrono::Utc;
+use sea_orm::DbErr;
+use tokio::time::Instant;
+
+use super::pending_connections::PendingConnection;
+use super::{DownlinkContext, LiveSession, PeerStatus, SessionTable, crowd, greeting, proving, session};
+use crate::apply::Peer;
+use crate::connection::{Connection, DisconnectReason};
+use crate::frame::{ByeReason, Frame, Hello};
+use crate::gate::GateRegistration;
+use crate::gate::refusals::ConnectionRefusal;
+use crate::revocations::TURNED_OUT;
+use crate::session::LinkIncident;
+use crate::transport::Duplex;
+
+/// How long a connection has to authenticate.
+const HELLO_TIMEOUT: Duration = Duration::from_secs(15);
+/// The retry delay given to a node after an incident or a takeover.
+const REFUSED_RETRY: Duration = Duration::from_secs(5);
+
+/// A live node answers a ping within this time.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
+const PROBE_POLL_INTERVAL: Duration = Duration::from_millis(10);
+
+/// Why a session cannot go on.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum DownlinkError {
+    #[error(transparent)]
+    Line(#[from] DisconnectReason),
+    #[error(transparent)]
+    Incident(#[from] LinkIncident),
+    #[error("the database of the upper node failed: {0}")]
+    Database(#[from] DbErr),
+    #[error("another session of the same node has taken over")]
+    Replaced,
+    #[error("the line was cut on purpose")]
+    Cut,
+    #[error("the upper node stops")]
+    Leaving,
+    #[error("the upper node was put back, or is new, and has to be compared with the node above it first")]
+    NotCompared,
+    #[error("{0}")]
+    NotAdmitted(String),
+    #[error(transparent)]
+    Refused(#[from] ConnectionRefusal),
+    #[error("the certificate was renewed: link again")]
+    Renewed,
+    #[error("it did not show who it is in time")]
+    Silent,
+}
+
+impl DownlinkError {
+    fn bye(&self) -> Option<(ByeReason, Duration)> {
+        match self {
+            DownlinkError::Line(
+                DisconnectReason::Closed | DisconnectReason::Dead(_) | DisconnectReason::Bye { .. },
+            ) => None,
+            DownlinkError::Line(DisconnectReason::Slow) => Some((ByeReason::Slow, Duration::ZERO)),
+            DownlinkError::Line(DisconnectReason::BadFrame(_)) => Some((ByeReason::Protocol, Duration::ZERO)),
+            DownlinkError::Incident(_) => Some((ByeReason::Incident, REFUSED_RETRY)),
+            DownlinkError::Database(_) | DownlinkError::NotCompared => Some((ByeReason::Database, Duration::ZERO)),
+            DownlinkError::Replaced => Some((ByeReason::Replaced, REFUSED_RETRY)),
+            DownlinkError::Cut => Some((ByeReason::LineCut, Duration::ZERO)),
+            DownlinkError::Leaving | DownlinkError::Renewed => Some((ByeReason::Leaving, Duration::ZERO)),
+            DownlinkError::NotAdmitted(_) | DownlinkError::Refused(_) => Some((ByeReason::NotAdmitted, Duration::ZERO)),
+            // A connection that never identified itself gets no Bye.
+            DownlinkError::Silent => None,
+        }
+    }
+
+    /// The entry for the refusal log, if this counts as a refusal.
+    fn refusal(&self) -> Option<ConnectionRefusal> {
+        let reason = match self {
+            DownlinkError::Refused(refusal) => return Some(refusal.clone()),
+            DownlinkError::Leaving
+            | DownlinkError::Cut
+            | DownlinkError::Replaced
+            | DownlinkError::Renewed
+            | DownlinkError::NotCompared => return None,
+            DownlinkError::Line(DisconnectReason::BadFrame(_)) => "frame",
+            DownlinkError::Line(_) => "gone",
+            DownlinkError::Incident(_) => "protocol",
+            DownlinkError::Database(_) => "database",
+            DownlinkError::NotAdmitted(_) => "token",
+            DownlinkError::Silent => "silent",
+        };
+        Some(ConnectionRefusal::new(reason, self.to_string()))
+    }
+}
+
+pub(super) async fn run(context: DownlinkContext, sessions: Rc<RefCell<SessionTable>>, duplex: Duplex, from: String) {
+    let mut connection = Connection::new(duplex, context.settings.patience);
+    let stranger = PendingConnection::new(&sessions);
+    let all = sessions.borrow().all.clone();
+    let mut name = None;
+    let greeted = tokio::select! {
+        biased;
+        () = all.cancelled() => Err(DownlinkError::Leaving),
+        () = stranger.displaced() => Err(DownlinkError::Silent),
+        greeted = tokio::time::timeout(HELLO_TIMEOUT, greet(&context, &sessions, &mut connection, &mut name)) => {
+            greeted.unwrap_or(Err(DownlinkError::Silent))
+        }
+    };
+    let (peer, hello, seat) = match greeted {
+        Ok(known) => known,
+        Err(stop) => return refuse(&context, &sessions, connection, (&from, name.as_deref()), &stop).await,
+    };
+    drop(stranger);
+    let number = next_number(&sessions);
+    let greeted = tokio::select! {
+        biased;
+        () = all.cancelled() => Err(DownlinkError::Leaving),
+        greeted = greeting::greet(&context, &sessions, &peer, &hello, number, &mut connection) => greeted,
+    };
+    let greeted = match greeted {
+        Ok(greeted) => greeted,
+        Err(stop) => {
+            if let DownlinkError::Incident(incident) = &stop {
+                alarm(&sessions, &peer, &hello, from.clone(), incident);
+            }
+            return refuse(&context, &sessions, connection, (&from, Some(&peer.name)), &stop).await;
+        }
+    };
+    let live = take_over(&sessions, &peer, &hello, from.clone(), number);
+    connection.track_last_frame(live.heard.clone());
+    let stop = tokio::select! {
+        biased;
+        () = live.stop.cancelled() => stopped(&sessions, &peer),
+        () = revoked(&seat) => {
+            let refusal = ConnectionRefusal::new("revoked", format!("\"{}\" {TURNED_OUT}", peer.name));
+            context.refusals.note(&from, Some(&peer.name), &refusal);
+            DownlinkError::Refused(refusal)
+        }
+        stop = session::talk(&context, &sessions, &peer, greeted, &live, &mut connection) => stop,
+    };
+    let sentence = stop.to_string();
+    ended(&sessions, &peer, number, &stop);
+    if let Some((reason, retry_after)) = stop.bye() {
+        let slot = if matches!(stop, DownlinkError::Leaving) {
+            crowd::slot(sessions.borrow().leaving)
+        } else {
+            Duration::ZERO
+        };
+        connection.bye(reason, retry_after.max(slot), sentence).await;
+    }
+}
+
+/// Read Hello and authenticate the peer. `name` is set to the name it claimed, even if it is refused.
+async fn greet(
+    context: &DownlinkContext,
+    sessions: &RefCell<SessionTable>,
+    connection: &mut Connection,
+    name: &mut Option<String>,
+) -> Result<(Peer, Hello, Option<GateRegistration>), DownlinkError> {
+    let hello = match connection.frame().await? {
+        Frame::Hello(hello) => hello,
+        other => return Err(unexpected("a connection", &other)),
+    };
+    *name = Some(hello.name.clone());
+    let peer = Peer { name: hello.name.clone(), role: hello.role };
+    let seat = proving::show(context, connection, &peer, &hello).await?;
+    if sessions.borrow().cut.contains(&peer.name) { Err(DownlinkError::Cut) } else { Ok((peer, hello, seat)) }
+}
+
+async fn revoked(seat: &Option<GateRegistration>) {
+    match seat {
+        Some(seat) => seat.revoked().await,
+        None => std::future::pending().await,
+    }
+}
+
+pub(super) fn unexpected(whose: &str, frame: &Frame) -> DownlinkError {
+    let what = format!("it sends {} where it must not", frame.kind_name());
+    DownlinkError::Incident(LinkIncident::Protocol { whose: whose.to_owned(), what })
+}
+
+async fn refuse(
+    context: &DownlinkContext,
+    sessions: &RefCell<SessionTable>,
+    connection: Connection,
+    (from, name): (&str, Option<&str>),
+    stop: &DownlinkError,
+) {
+    if let Some(refusal) = stop.refusal() {
+        let mut sessions = sessions.borrow_mut();
+        sessions.refused += 1;
+        sessions.last_refusal = Some(refusal.sentence.clone());
+        context.refusals.note(from, name, &refusal);
+    }
+    if let Some((reason, retry_after)) = stop.bye() {
+        connection.bye(reason, retry_after, stop.to_string()).await;
+    }
+}
+
+fn next_number(sessions: &RefCell<SessionTable>) -> u64 {
+    let mut sessions = sessions.borrow_mut();
+    sessions.last_session += 1;
+    sessions.last_session
+}
+
+/// Whether `peer` already has a session, in this process or another, and responds on it.
+pub(super) async fn is_peer_alive(context: &DownlinkContext, sessions: &RefCell<SessionTable>, peer: &Peer) -> bool {
+    if is_alive_locally(sessions, &peer.name).await {
+        return true;
+    }
+    match &context.elsewhere {
+        Some(elsewhere) => elsewhere.is_peer_alive(&peer.name).await,
+        None => false,
+    }
+}
+
+/// Ping the session of `peer` in this process. A half-open connection does not answer.
+pub(super) async fn is_alive_locally(sessions: &RefCell<SessionTable>, peer: &str) -> bool {
+    let live = sessions.borrow().live.get(peer).cloned();
+    let Some(live) = live else { return false };
+    let asked = Instant::now();
+    live.probe.notify_one();
+    while asked.elapsed() < PROBE_TIMEOUT {
+        tokio::time::sleep(PROBE_POLL_INTERVAL).await;
+        if live.heard.get() >= asked {
+            return sessions.borrow().live.get(peer).is_some_and(|now| now.session == live.session);
+        }
+    }
+    false
+}
+
+/// Record an incident in the peer's status, whether it is connected or not.
+fn alarm(sessions: &RefCell<SessionTable>, peer: &Peer, hello: &Hello, from: String, incident: &LinkIncident) {
+    tracing::error!(peer = peer.name, from, incident = incident.name(), sentence = %incident, "the link is refused");
+    let mut sessions = sessions.borrow_mut();
+    let status = sessions.seen.entry(peer.name.clone()).or_insert_with(|| {
+        let session = 0;
+        PeerStatus { connected: false, ..PeerStatus::new(peer, hello, from, session) }
+    });
+    status.incident = Some(incident.to_string());
+}
+
+/// Register a session, cancelling any older session of the same node.
+fn take_over(sessions: &RefCell<SessionTable>, peer: &Peer, hello: &Hello, from: String, session: u64) -> LiveSession {
+    let mut sessions = sessions.borrow_mut();
+    let heard = Rc::new(Cell::new(Instant::now()));
+    let probe = Rc::default();
+    let live = LiveSession { session, stop: sessions.all.child_token(), heard, probe };
+    if let Some(older) = sessions.live.insert(peer.name.clone(), live.clone()) {
+        tracing::warn!(peer = peer.name, "a newer session of the same node takes over");
+        older.stop.cancel();
+    }
+    let mut status = PeerStatus::new(peer, hello, from, session);
+    if let Some(before) = sessions.seen.remove(&peer.name) {
+        (status.last_error, status.incident, status.applied) = (before.last_error, before.incident, before.applied);
+        (status.compared_ms, status.mended, status.presence) = (before.compared_ms, before.mended, before.presence);
+    }
+    sessions.seen.insert(peer.name.clone(), status);
+    live
+}
+
+fn stopped(sessions: &RefCell<SessionTable>, peer: &Peer) -> DownlinkError {
+    let sessions = sessions.borrow();
+    if sessions.all.is_cancelled() {
+        DownlinkError::Leaving
+    } else if sessions.cut.contains(&peer.name) {
+        DownlinkError::Cut
+    } else {
+        DownlinkError::Replaced
+    }
+}
+
+fn ended(sessions: &RefCell<SessionTable>, peer: &Peer, session: u64, stop: &DownlinkError) {
+    let mut sessions = sessions.borrow_mut();
+    if let DownlinkError::Incident(incident) = stop {
+        tracing::error!(peer = peer.name, incident = incident.name(), sentence = %incident, "the link is refused");
+    } else {
+        tracing::info!(peer = peer.name, reason = %stop, "a session with a node below ended");
+    }
+    if sessions.live.get(&peer.name).is_none_or(|live| live.session != session) {
+        return;
+    }
+    sessions.live.remove(&peer.name);
+    if let Some(status) = sessions.seen.get_mut(&peer.name) {
+        status.connected = false;
+        status.pending = 0;
+        status.since_ms = Utc::now().timestamp_millis();
+        status.last_error = Some(stop.to_string());
+        if let DownlinkError::Incident(incident) = stop {
+            status.incident = Some(incident.to_string());
+        }
+    }
+}

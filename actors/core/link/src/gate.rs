@@ -1,0 +1,265 @@
+//! The gate of an upper node: admits nodes by their keys, renews their certificates, and disconnects them when revoked.
+//!
+//! A node proves that it has the private key of a certificate of this node's authority by signing a nonce. A
+//! certificate that has expired may only be renewed, and only if its key is known here. An unknown key was certified
+//! after the backup that this database was restored from; it is accepted unless its node has a newer key.
+//!
+//! Must never: tell a refused node more than it knows already, or let a revoked key stay linked for more than a second.
+
+pub mod nodes;
+pub mod refusals;
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use chrono::Utc;
+use migrations::database::Database;
+use rustls::pki_types::CertificateDer;
+use sea_orm::DbErr;
+use tokio_util::sync::CancellationToken;
+
+use crate::apply::Peer;
+use crate::frame::{Auth, Challenge, Hello};
+use crate::revocations::TURNED_OUT;
+use crate::trust::authority::{CertificateAuthority, UpperProof};
+use crate::trust::certificate::{self, CertificateUsage};
+use crate::trust::key::PublicKey;
+use crate::trust::{TrustError, proof};
+
+use nodes::{IssuedCertificate, NodeTable};
+use refusals::{ConnectionRefusal, RefusalLog};
+
+/// The lifetime of a certificate. Renewal is due after two thirds, so a store can be shut for 30 days without expiry.
+pub const CERTIFICATE_LIFE: Duration = Duration::from_secs(90 * 24 * 3_600);
+/// Certificates are backdated by this much, to allow for clock skew between the processes of a head office.
+const BEFORE_S: u64 = 60;
+/// How often revoked keys are looked up.
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// How far back the poll for revocations looks, since the clock that dated one may differ from ours.
+const LOOK_BACK_MS: i64 = 600_000;
+
+/// Cheap to clone, usable on every thread.
+#[derive(Clone, derive_more::Debug)]
+#[debug("Gate({:?}, {:?})", _0.me, _0.authority)]
+pub struct LinkGate(Arc<GateInner>);
+
+struct GateInner {
+    authority: Arc<CertificateAuthority>,
+    me: Peer,
+    proof: UpperProof,
+    nodes: NodeTable,
+    refusals: RefusalLog,
+    life: Duration,
+    /// The nodes that are linked by a key now, in the order in which they came.
+    live: Mutex<BTreeMap<u64, LinkedNode>>,
+}
+
+struct LinkedNode {
+    name: String,
+    key: PublicKey,
+    revoked: CancellationToken,
+}
+
+/// The access that an authenticated node gets.
+#[derive(Debug)]
+pub(crate) enum NodeAccess {
+    In(GateRegistration),
+    /// It may ask for a new certificate, and no more.
+    RenewOnly(GateRegistration),
+}
+
+/// A linked node's registration at the gate, removed on drop.
+#[derive(derive_more::Debug)]
+#[debug("Seat({peer:?})")]
+pub(crate) struct GateRegistration {
+    gate: LinkGate,
+    number: u64,
+    peer: Peer,
+    revoked: CancellationToken,
+}
+
+impl LinkGate {
+    /// `me`: this node, as those below see it.
+    pub fn new(database: Database, authority: CertificateAuthority, me: Peer) -> Result<LinkGate, TrustError> {
+        LinkGate::with_life(database, authority, me, CERTIFICATE_LIFE)
+    }
+
+    /// A gate whose certificates live for `life`.
+    pub fn with_life(
+        database: Database,
+        authority: CertificateAuthority,
+        me: Peer,
+        life: Duration,
+    ) -> Result<LinkGate, TrustError> {
+        let proof = authority.upper(&me)?;
+        let authority = Arc::new(authority);
+        let nodes = NodeTable::new(database.clone());
+        let refusals = RefusalLog::new(database);
+        Ok(LinkGate(Arc::new(GateInner { authority, me, proof, nodes, refusals, life, live: Mutex::default() })))
+    }
+
+    pub fn authority(&self) -> &Arc<CertificateAuthority> {
+        &self.0.authority
+    }
+
+    pub fn me(&self) -> &Peer {
+        &self.0.me
+    }
+
+    pub fn nodes(&self) -> &NodeTable {
+        &self.0.nodes
+    }
+
+    pub fn refusals(&self) -> &RefusalLog {
+        &self.0.refusals
+    }
+
+    /// The Challenge that answers `hello`.
+    pub(crate) fn challenge(&self, hello: &Hello) -> Result<Challenge, ConnectionRefusal> {
+        let nonce = rand::random();
+        let time_ms = now_ms();
+        let unable = |error: String| ConnectionRefusal::new("not able", error);
+        let text = proof::upper_text(hello, &nonce, time_ms).map_err(|error| unable(error.to_string()))?;
+        let UpperProof { key, chain } = &self.0.proof;
+        let signature = key.sign(&text).map_err(|error| unable(error.to_string()))?;
+        Ok(Challenge { nonce, time_ms, certificates: chain.iter().map(|one| one.to_vec()).collect(), signature })
+    }
+
+    /// Verify the answer to `challenge`, which was made for `hello` and is used only once.
+    pub(crate) async fn judge(
+        &self,
+        hello: &Hello,
+        challenge: Challenge,
+        auth: Auth,
+    ) -> Result<NodeAccess, ConnectionRefusal> {
+        let certificate = CertificateDer::from(auth.certificate);
+        let trusted = self.0.authority.trusted();
+        let shown = certificate::check(trusted, std::slice::from_ref(&certificate), CertificateUsage::Lower)
+            .map_err(|doubt| ConnectionRefusal::new("certificate", format!("{doubt}: enrol this node here")))?;
+        let peer = Peer { name: hello.name.clone(), role: hello.role };
+        let Some(key) = shown.key.filter(|_| shown.peer == peer) else {
+            return Err(ConnectionRefusal::new("name", "the certificate is that of another node".to_owned()));
+        };
+        let text = proof::lower_text(hello, &challenge.nonce, &self.0.proof.chain[0]);
+        if !certificate::has_signed(&certificate, &text, &auth.signature) {
+            return Err(ConnectionRefusal::new("signature", "the key of the certificate was not shown".to_owned()));
+        }
+        let known = self.known(&peer, key, shown.from_s, shown.until_s).await?;
+        let now_s = now_ms() / 1_000;
+        let expired = "the certificate has expired";
+        if shown.from_s > now_s {
+            return Err(ConnectionRefusal::new(
+                "not yet",
+                "the certificate does not hold yet: see to the clocks".to_owned(),
+            ));
+        }
+        match (shown.until_s < now_s, known) {
+            (false, _) => Ok(NodeAccess::In(self.seat(peer, key))),
+            (true, true) => Ok(NodeAccess::RenewOnly(self.seat(peer, key))),
+            (true, false) => Err(ConnectionRefusal::new("expired", format!("{expired}: enrol this node anew"))),
+        }
+    }
+
+    /// Whether `key` was known before. An unknown one is recorded if it may be valid.
+    async fn known(&self, peer: &Peer, key: PublicKey, from_s: u64, until_s: u64) -> Result<bool, ConnectionRefusal> {
+        let nodes = &self.0.nodes;
+        if let Some(row) = nodes.find(key).await? {
+            let revoked = row.revoked_ms.is_some();
+            let sentence = || ConnectionRefusal::new("revoked", format!("\"{}\" {TURNED_OUT}", peer.name));
+            return if revoked { Err(sentence()) } else { Ok(true) };
+        }
+        let issued = IssuedCertificate { peer: peer.clone(), key, from_s, until_s };
+        if nodes.is_newest(&issued).await? {
+            if until_s >= now_ms() / 1_000 {
+                tracing::warn!(peer = peer.name, "a key that this database does not know has a valid certificate");
+                nodes::insert(&nodes.database().writer, &issued).await?;
+            }
+            return Ok(false);
+        }
+        Err(ConnectionRefusal::new("replaced", format!("\"{}\" was enrolled again with another key", peer.name)))
+    }
+
+    fn seat(&self, peer: Peer, key: PublicKey) -> GateRegistration {
+        let revoked = CancellationToken::new();
+        let mut live = self.live();
+        let number = live.last_key_value().map_or(0, |(last, _)| last + 1);
+        live.insert(number, LinkedNode { name: peer.name.clone(), key, revoked: revoked.clone() });
+        GateRegistration { gate: self.clone(), number, peer, revoked }
+    }
+
+    /// A certificate for `key`, with the authorities to trust, as text.
+    pub(crate) fn certify(&self, peer: &Peer, key: PublicKey) -> Result<(IssuedCertificate, String), TrustError> {
+        let from_s = now_ms() / 1_000 - BEFORE_S;
+        let until_s = from_s + BEFORE_S + self.0.life.as_secs();
+        let text = self.0.authority.certify(&key, peer, from_s, until_s)?;
+        Ok((IssuedCertificate { peer: peer.clone(), key, from_s, until_s }, text))
+    }
+
+    /// A new certificate for the node that is linked as `peer`.
+    pub(crate) async fn renew(&self, peer: &Peer) -> Result<Vec<u8>, String> {
+        let key = self.live().values().rev().find(|live| live.name == peer.name).map(|live| live.key);
+        let key = key.ok_or_else(|| "a node that links by a token has no certificate".to_owned())?;
+        let (issued, text) = self.certify(peer, key).map_err(|error| error.to_string())?;
+        match self.0.nodes.renew(&issued).await {
+            Ok(true) => {
+                tracing::info!(peer = peer.name, until_s = issued.until_s, "a certificate was renewed");
+                Ok(text.into_bytes())
+            }
+            Ok(false) => Err(format!("\"{}\" {TURNED_OUT}", peer.name)),
+            Err(error) => Err(ConnectionRefusal::from(error).sentence),
+        }
+    }
+
+    /// Disconnect nodes whose keys were revoked, by whichever process. Never ends.
+    pub(crate) async fn watch(self) {
+        let mut looks = tokio::time::interval(POLL_INTERVAL);
+        looks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        loop {
+            looks.tick().await;
+            match self.0.nodes.revoked_since(Utc::now().timestamp_millis() - LOOK_BACK_MS).await {
+                Ok(revoked) => self.turn_out(&revoked),
+                Err(error) => tracing::error!(%error, "revoked keys cannot be looked up"),
+            }
+        }
+    }
+
+    fn turn_out(&self, revoked: &[PublicKey]) {
+        for live in self.live().values().filter(|live| revoked.contains(&live.key)) {
+            live.revoked.cancel();
+        }
+    }
+
+    fn live(&self) -> MutexGuard<'_, BTreeMap<u64, LinkedNode>> {
+        // The map is consistent at every step: a panic elsewhere does not corrupt it.
+        self.0.live.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl GateRegistration {
+    /// Completes when the key is revoked.
+    pub(crate) async fn revoked(&self) {
+        self.revoked.cancelled().await;
+    }
+
+    pub(crate) async fn renew(&self) -> Result<Vec<u8>, String> {
+        self.gate.renew(&self.peer).await
+    }
+}
+
+impl Drop for GateRegistration {
+    fn drop(&mut self) {
+        self.gate.live().remove(&self.number);
+    }
+}
+
+impl From<DbErr> for ConnectionRefusal {
+    fn from(error: DbErr) -> ConnectionRefusal {
+        tracing::error!(%error, "the list of nodes cannot be read or written");
+        ConnectionRefusal::new("database", "the list of nodes cannot be read just now: try again later".to_owned())
+    }
+}
+
+fn now_ms() -> u64 {
+    u64::try_from(Utc::now().timestamp_millis()).unwrap_or_default()
+}

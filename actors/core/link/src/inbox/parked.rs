@@ -1,0 +1,269 @@
+//! Documents that were received and could not be applied: kept in order, shown to the operator, retried.
+
+use std::collections::BTreeSet;
+
+use chrono::Utc;
+use domain::ids::{StoreId, TillAddress, TillId};
+use migrations::database::Database;
+use migrations::entity::parked;
+use migrations::incidents;
+use sea_orm::sea_query::{Expr, ExprTrait};
+use sea_orm::{
+    ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, PaginatorTrait,
+    QueryFilter, QueryOrder, QuerySelect,
+};
+use serde::Serialize;
+use uuid::Uuid;
+
+use super::TillKey;
+use crate::apply::{Apply, ApplyOutcome, Peer, PeerRole};
+use crate::chain::{hash, number, signed};
+use crate::document::{Origin, ReceivedDocument};
+use crate::outbox::narrow;
+
+/// The most documents that one call of [`retry`] applies: no store can link while it runs.
+const RETRY_MAX: u64 = 200;
+/// Rows of one INSERT, fourteen columns each.
+const INSERT_ROWS_MAX: usize = 2_000;
+
+/// A parked document as an operator sees it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct ParkedDocument {
+    pub origin: TillAddress,
+    pub sequence: u64,
+    pub id: Uuid,
+    pub type_id: u32,
+    pub peer: String,
+    pub reason: String,
+    pub parked_ms: i64,
+    pub tries: u32,
+}
+
+/// The result of retrying parked documents.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct RetrySummary {
+    pub applied: u64,
+    /// Documents still parked, across all tills.
+    pub left: u64,
+    /// For each till that is still held up: the document and why.
+    pub held_up: Vec<(TillAddress, u64, String)>,
+}
+
+impl RetrySummary {
+    /// There may be more that can be applied right away.
+    pub(crate) fn goes_on(&self) -> bool {
+        self.applied == RETRY_MAX && self.left > 0
+    }
+}
+
+pub(super) fn behind() -> String {
+    "it waits behind a parked document of the same till".to_owned()
+}
+
+pub(super) fn unsupported(document: &ReceivedDocument) -> String {
+    format!("document type {} is newer than this version: it is applied after the upgrade", document.type_id)
+}
+
+/// Parked documents by till and number, of `stores` or of all.
+pub async fn list<C: ConnectionTrait>(
+    db: &C,
+    stores: Option<Vec<&str>>,
+    limit: u64,
+) -> Result<Vec<ParkedDocument>, DbErr> {
+    let of_stores = Condition::all().add_option(stores.map(|codes| parked::Column::Store.is_in(codes)));
+    let rows = in_order().filter(of_stores).limit(limit).all(db).await?;
+    rows.into_iter()
+        .map(|row| {
+            Ok(ParkedDocument {
+                origin: address(&row)?,
+                sequence: number(row.sequence)?,
+                id: row.id,
+                type_id: narrow(row.type_id)?,
+                peer: row.peer,
+                reason: row.reason,
+                parked_ms: row.parked_ms,
+                tries: narrow(i64::from(row.tries))?,
+            })
+        })
+        .collect()
+}
+
+pub async fn count<C: ConnectionTrait>(db: &C) -> Result<u64, DbErr> {
+    parked::Entity::find().count(db).await
+}
+
+fn distinct_tills() -> sea_orm::Select<parked::Entity> {
+    parked::Entity::find().select_only().columns([parked::Column::Store, parked::Column::Till]).distinct()
+}
+
+fn in_order() -> sea_orm::Select<parked::Entity> {
+    parked::Entity::find()
+        .order_by_asc(parked::Column::Store)
+        .order_by_asc(parked::Column::Till)
+        .order_by_asc(parked::Column::Sequence)
+}
+
+pub(super) async fn tills_with_parked(
+    transaction: &DatabaseTransaction,
+    tills: impl Iterator<Item = &TillKey>,
+) -> Result<BTreeSet<TillKey>, DbErr> {
+    let any = tills.fold(Condition::any(), |any, (store, till)| {
+        any.add(parked::Column::Store.eq(store.as_str()).and(parked::Column::Till.eq(*till)))
+    });
+    let rows: Vec<TillKey> = distinct_tills().filter(any).into_tuple().all(transaction).await?;
+    Ok(rows.into_iter().collect())
+}
+
+pub(super) async fn park(
+    transaction: &DatabaseTransaction,
+    peer: &Peer,
+    documents: &[(&ReceivedDocument, String)],
+) -> Result<(), DbErr> {
+    let parked_ms = Utc::now().timestamp_millis();
+    for part in documents.chunks(INSERT_ROWS_MAX) {
+        let mut rows = Vec::with_capacity(part.len());
+        for (document, reason) in part {
+            let Origin { store, till, sequence, chain } = &document.origin;
+            tracing::warn!(peer = peer.name, origin = %format_args!("{store}/{till}"), sequence, reason, "document parked");
+            rows.push(parked::ActiveModel {
+                store: Set(store.as_str().to_owned()),
+                till: Set(i64::from(till.0)),
+                sequence: Set(signed(*sequence)?),
+                id: Set(document.id),
+                type_id: Set(i64::from(document.type_id)),
+                schema: Set(i32::from(document.schema)),
+                origin_chain: Set(chain.to_vec()),
+                created_ms: Set(document.created_ms),
+                body: Set(document.body.clone()),
+                peer: Set(peer.name.clone()),
+                peer_role: Set(peer.role.as_str().to_owned()),
+                reason: Set(reason.clone()),
+                parked_ms: Set(parked_ms),
+                tries: Set(0),
+            });
+        }
+        parked::Entity::insert_many(rows).exec_without_returning(transaction).await?;
+    }
+    Ok(())
+}
+
+/// Retry parked documents, those of each till in order and each in a transaction of its own, until one of them is
+/// refused again.
+pub async fn retry(database: &Database, apply: &dyn Apply) -> Result<RetrySummary, DbErr> {
+    let mut retried = RetrySummary::default();
+    let tills: Vec<TillKey> = distinct_tills().into_tuple().all(&database.reader).await?;
+    for till in tills {
+        while retried.applied < RETRY_MAX {
+            match retry_first(database, apply, &till).await? {
+                FirstParked::Applied => retried.applied += 1,
+                FirstParked::Refused(held_up) => {
+                    retried.held_up.push(held_up);
+                    break;
+                }
+                FirstParked::None => break,
+            }
+        }
+    }
+    retried.left = count(&database.reader).await?;
+    tracing::info!(applied = retried.applied, left = retried.left, "parked documents retried");
+    Ok(retried)
+}
+
+/// Takes a till's first parked document out of the way for good, so that those behind it can be applied. It is kept in
+/// `parked_away` and becomes an incident. With `relay` it is still passed on, since the node above accepts no gap.
+/// False if `sequence` is not the first.
+pub async fn put_away(
+    database: &Database,
+    (till, sequence): (&TillAddress, u64),
+    relay: bool,
+    note: &str,
+) -> Result<bool, DbErr> {
+    let transaction = database.begin().await?;
+    let key = (till.store.to_string(), i64::from(till.till.0));
+    super::origin_place(&transaction, &key).await?;
+    let first = of_till(&key).order_by_asc(parked::Column::Sequence).limit(1).one(&transaction).await?;
+    let Some(row) = first.filter(|row| u64::try_from(row.sequence) == Ok(sequence)) else { return Ok(false) };
+    let keep = "INSERT INTO parked_away (store, till, sequence, id, type_id, body) VALUES ($1, $2, $3, $4, $5, $6) \
+                ON CONFLICT DO NOTHING";
+    let id = row.id.to_string().into();
+    let body = row.body.clone().into();
+    let values = [(&key.0).into(), key.1.into(), row.sequence.into(), id, row.type_id.into(), body];
+    transaction.execute_raw(migrations::sql(&transaction, keep, values)).await?;
+    parked::Entity::delete_many().filter(this(&key, row.sequence)).exec(&transaction).await?;
+    let text = format!("Document {sequence} ({}) was put away by {note}", row.reason);
+    let incident = incidents::row("document_put_away", row.id, key, Utc::now().timestamp_millis(), "", text);
+    incidents::write(&transaction, incident.into()).await?;
+    if relay {
+        crate::outbox::relay(&transaction, &[&received(row)?.1]).await?;
+    }
+    transaction.commit().await.map(|()| true)
+}
+
+enum FirstParked {
+    Applied,
+    Refused((TillAddress, u64, String)),
+    None,
+}
+
+async fn retry_first(database: &Database, apply: &dyn Apply, till: &TillKey) -> Result<FirstParked, DbErr> {
+    let transaction = database.begin().await?;
+    super::origin_place(&transaction, till).await?;
+    let row = of_till(till).order_by_asc(parked::Column::Sequence).limit(1).one(&transaction).await?;
+    let Some(row) = row else {
+        transaction.rollback().await?;
+        return Ok(FirstParked::None);
+    };
+    let address = address(&row)?;
+    let sequence = row.sequence;
+    let (peer, document) = received(row)?;
+    let outcomes = apply.apply(&transaction, &peer, std::slice::from_ref(&document)).await?;
+    let reason = match outcomes.into_iter().next() {
+        Some(ApplyOutcome::Applied | ApplyOutcome::Duplicate) => {
+            parked::Entity::delete_many().filter(this(till, sequence)).exec(&transaction).await?;
+            transaction.commit().await?;
+            return Ok(FirstParked::Applied);
+        }
+        Some(ApplyOutcome::Park { reason }) => reason,
+        Some(ApplyOutcome::Unsupported) => unsupported(&document),
+        None => "no outcome came for it".to_owned(),
+    };
+    parked::Entity::update_many()
+        .col_expr(parked::Column::Reason, Expr::value(reason.as_str()))
+        .col_expr(parked::Column::Tries, Expr::col(parked::Column::Tries).add(1))
+        .filter(this(till, sequence))
+        .exec(&transaction)
+        .await?;
+    transaction.commit().await?;
+    Ok(FirstParked::Refused((address, number(sequence)?, reason)))
+}
+
+fn of_till(till: &TillKey) -> sea_orm::Select<parked::Entity> {
+    parked::Entity::find().filter(parked::Column::Store.eq(till.0.as_str())).filter(parked::Column::Till.eq(till.1))
+}
+
+fn this(till: &TillKey, sequence: i64) -> Condition {
+    Condition::all()
+        .add(parked::Column::Store.eq(till.0.as_str()))
+        .add(parked::Column::Till.eq(till.1))
+        .add(parked::Column::Sequence.eq(sequence))
+}
+
+fn address(row: &parked::Model) -> Result<TillAddress, DbErr> {
+    let store = StoreId::new(&row.store).map_err(|bad| DbErr::Type(bad.to_string()))?;
+    Ok(TillAddress { store, till: TillId(narrow(row.till)?) })
+}
+
+fn received(row: parked::Model) -> Result<(Peer, ReceivedDocument), DbErr> {
+    let TillAddress { store, till } = address(&row)?;
+    let role = PeerRole::from_word(&row.peer_role)
+        .ok_or_else(|| DbErr::Type(format!("\"{}\" is not a role of a node", row.peer_role)))?;
+    let document = ReceivedDocument {
+        id: row.id,
+        type_id: narrow(row.type_id)?,
+        schema: narrow(i64::from(row.schema))?,
+        origin: Origin { store, till, sequence: number(row.sequence)?, chain: hash(&row.origin_chain)? },
+        created_ms: row.created_ms,
+        body: row.body,
+    };
+    Ok((Peer { name: row.peer, role }, document))
+}

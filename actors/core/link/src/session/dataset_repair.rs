@@ -1,0 +1,208 @@
+//! The lower node's side of comparing datasets: reports its checksums, replaces mismatched buckets, and reports again.
+//!
+//! The node above is trusted row by row, but not when it has less than half of what is here: then it is being refilled,
+//! and a shop must not lose its goods because of that.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use super::LinkIncident;
+use super::dataset_receiver::COLLECTED_ROWS_MAX;
+use crate::datasets::digest::{BucketSums, Buckets, RepairSummary};
+use crate::datasets::{DatasetRow, Versioned};
+use crate::frame::{Anew, Digest};
+
+/// The node above may remove all rows of a dataset that has no more than this.
+const BELIEVED_ROWS: u64 = 100;
+
+#[derive(Clone, Debug, Default)]
+pub struct DatasetRepair {
+    of: BTreeMap<&'static str, DigestRequest>,
+    /// Run one at a time by the session.
+    jobs: VecDeque<RepairJob>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct DigestRequest {
+    version: u64,
+    round: u32,
+    total: u128,
+    /// The row count at the node above.
+    rows: u64,
+    mended: RepairSummary,
+    collected: Vec<DatasetRow>,
+    /// The last round changed nothing: more rounds would not either.
+    stuck: bool,
+}
+
+/// A database job.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum RepairJob {
+    /// Compute the checksums, then call [`DatasetRepair::summed`].
+    Sum { dataset: &'static str },
+    /// Replace the buckets, then call [`DatasetRepair::on_repaired`].
+    Mend { dataset: &'static str, version: u64, round: u32, buckets: Buckets, rows: Vec<DatasetRow> },
+}
+
+impl DatasetRepair {
+    pub fn next_job(&mut self) -> Option<RepairJob> {
+        self.jobs.pop_front()
+    }
+
+    /// Handle a Digest from the node above. `level` is the local version, if everything received is committed.
+    pub fn on_digest(&mut self, dataset: &'static str, level: Option<u64>, digest: &Digest) {
+        let [total] = digest.sums[..] else { return };
+        if level != Some(digest.version) {
+            return;
+        }
+        // Repairs from an earlier round are reported in the answer to this one.
+        let mended = self.of.remove(dataset).map(|earlier| earlier.mended).unwrap_or_default();
+        let Digest { version, round, rows, .. } = *digest;
+        self.of.insert(dataset, DigestRequest { version, round, total, rows, mended, ..DigestRequest::default() });
+        let sum = RepairJob::Sum { dataset };
+        if !self.jobs.contains(&sum) {
+            self.jobs.push_back(sum);
+        }
+    }
+
+    /// Takes the sums of the rows here, `None` if the version changed: then the node above will ask again. Returns the
+    /// answer to send.
+    pub fn summed(&mut self, dataset: &'static str, sums: Option<Versioned<BucketSums>>) -> Option<Digest> {
+        let asked = self.of.get(dataset)?;
+        let Some(Versioned { version, of: sums }) = sums.filter(|sums| sums.version == asked.version) else {
+            self.of.remove(dataset);
+            return None;
+        };
+        let same = sums.total() == asked.total;
+        let believed = sums.rows() <= BELIEVED_ROWS.max(asked.rows.saturating_mul(2));
+        if !same && !believed {
+            tracing::error!(
+                dataset,
+                here = sums.rows(),
+                above = asked.rows,
+                "the node above has too few rows: nothing is removed here"
+            );
+        }
+        let ends = same || asked.stuck || !believed;
+        let answer = Digest {
+            dataset: dataset.to_owned(),
+            version,
+            round: asked.round,
+            rows: sums.rows(),
+            mended: u32::try_from(asked.mended.rows()).unwrap_or(u32::MAX),
+            keys: if asked.mended.rows() > 0 { asked.mended.to_string() } else { String::new() },
+            sums: if ends { vec![sums.total()] } else { sums.buckets().to_vec() },
+        };
+        if ends {
+            self.of.remove(dataset);
+        }
+        Some(answer)
+    }
+
+    /// Collect the replacement rows for mismatched buckets.
+    pub fn rows(&mut self, dataset: &'static str, mut anew: Anew) -> Result<(), LinkIncident> {
+        let Some(asked) = self.of.get_mut(dataset) else { return Ok(()) };
+        if (asked.version, asked.round) != (anew.version, anew.round) {
+            return Ok(());
+        }
+        asked.collected.extend(std::mem::take(&mut anew.rows));
+        if asked.collected.len() > COLLECTED_ROWS_MAX {
+            let what = format!("it sends more than {COLLECTED_ROWS_MAX} rows of {dataset} to mend at once");
+            return Err(LinkIncident::Protocol { whose: "the node above".to_owned(), what });
+        }
+        if !anew.more {
+            let rows = std::mem::take(&mut asked.collected);
+            let Anew { version, round, buckets, .. } = anew;
+            self.jobs.push_back(RepairJob::Mend { dataset, version, round, buckets, rows });
+        }
+        Ok(())
+    }
+
+    /// Record the result of a repair; `None` if the version changed meanwhile.
+    pub fn on_repaired(&mut self, dataset: &'static str, round: u32, mended: Option<RepairSummary>) {
+        match (self.of.get_mut(dataset), mended) {
+            (Some(asked), Some(mended)) => {
+                asked.stuck = mended.rows() == 0 && asked.round == round;
+                asked.mended.and(mended);
+                let sum = RepairJob::Sum { dataset };
+                if !self.jobs.contains(&sum) {
+                    self.jobs.push_back(sum);
+                }
+            }
+            _ => drop(self.of.remove(dataset)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ITEMS: &str = "items";
+
+    fn row(key: usize, version: u64) -> DatasetRow {
+        DatasetRow { key: key.to_string(), version, deleted: false, body: vec![1] }
+    }
+
+    fn at(version: u64, rows: impl IntoIterator<Item = DatasetRow>) -> Option<Versioned<BucketSums>> {
+        let mut sums = BucketSums::default();
+        rows.into_iter().for_each(|row| sums.add(&row));
+        Some(Versioned { version, of: sums })
+    }
+
+    fn asks(version: u64, rows: u64, sums: Option<Versioned<BucketSums>>) -> Digest {
+        let sums = vec![sums.unwrap().of.total()];
+        Digest { dataset: ITEMS.to_owned(), version, round: 1, rows, mended: 0, keys: String::new(), sums }
+    }
+
+    #[test]
+    fn a_wrong_row_is_mended_in_two_rounds() {
+        let mut repair = DatasetRepair::default();
+        let above = || at(9, [row(1, 9), row(2, 5)]);
+        repair.on_digest(ITEMS, Some(8), &asks(9, 2, above()));
+        assert_eq!(repair.next_job(), None, "not level");
+        repair.on_digest(ITEMS, Some(9), &asks(9, 2, above()));
+        assert_eq!(repair.next_job(), Some(RepairJob::Sum { dataset: ITEMS }));
+        let differs = repair.summed(ITEMS, at(9, [row(1, 4), row(2, 5)])).unwrap();
+        assert_eq!(differs.sums.len(), 1_024);
+        let part = |rows, more| Anew {
+            dataset: ITEMS.to_owned(),
+            version: 9,
+            round: 1,
+            buckets: Buckets::default(),
+            more,
+            rows,
+        };
+        repair.rows(ITEMS, part(vec![row(1, 9)], true)).unwrap();
+        assert_eq!(repair.next_job(), None);
+        repair.rows(ITEMS, part(vec![row(2, 5)], false)).unwrap();
+        assert!(matches!(repair.next_job(), Some(RepairJob::Mend { version: 9, rows, .. }) if rows.len() == 2));
+        repair.on_repaired(
+            ITEMS,
+            1,
+            Some(RepairSummary { changed: 1, keys: vec!["1".to_owned()], ..RepairSummary::default() }),
+        );
+        assert_eq!(repair.next_job(), Some(RepairJob::Sum { dataset: ITEMS }));
+        let same = repair.summed(ITEMS, above()).unwrap();
+        assert_eq!((same.sums.len(), same.mended), (1, 1));
+        assert_eq!(same.keys, "0 missing, 1 different, 0 too many: 1");
+        assert_eq!(repair.summed(ITEMS, above()), None, "it is over");
+    }
+
+    #[test]
+    fn what_does_not_help_ends() {
+        let mut repair = DatasetRepair::default();
+        repair.on_digest(ITEMS, Some(9), &asks(9, 1, at(9, [row(1, 9)])));
+        repair.next_job();
+        repair.summed(ITEMS, at(9, [])).unwrap();
+        repair.on_repaired(ITEMS, 1, Some(RepairSummary::default()));
+        assert_eq!(repair.summed(ITEMS, at(9, [])).unwrap().sums.len(), 1);
+        let many = || at(9, (0..500).map(|key| row(key, 9)));
+        repair.on_digest(ITEMS, Some(9), &asks(9, 249, at(9, [row(1, 9)])));
+        assert_eq!(repair.summed(ITEMS, many()).unwrap().sums.len(), 1, "a shop does not lose its goods");
+        repair.on_digest(ITEMS, Some(9), &asks(9, 250, at(9, [row(1, 9)])));
+        assert_eq!(repair.summed(ITEMS, many()).unwrap().sums.len(), 1_024);
+        repair.summed(ITEMS, at(10, []));
+        repair.on_repaired(ITEMS, 1, Some(RepairSummary::default()));
+        assert_eq!(repair.summed(ITEMS, many()), None, "the version moved");
+    }
+}

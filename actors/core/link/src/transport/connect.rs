@@ -1,0 +1,125 @@
+//! A connection to a node above, by an address such as `wss://hq.example.com:7700`: TCP, and TLS wherever others could
+//! listen.
+
+use std::io;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use rustls::pki_types::ServerName;
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::net::TcpStream;
+use tokio_rustls::TlsConnector;
+use tokio_tungstenite::tungstenite::http::Uri;
+
+use super::DialError;
+use super::tls::{self, AuthorityPin};
+
+/// The connect timeout, shared among all addresses of a host. The rest of the dial timeout is left for TLS.
+const ADDRESSES_TIMEOUT: Duration = Duration::from_secs(12);
+
+/// A byte stream, with or without TLS.
+pub(crate) trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
+
+impl<S: AsyncRead + AsyncWrite + Send + Unpin> Stream for S {}
+
+/// Why a connection may not be unencrypted.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "{0} can be reached over a network, and links would be in the clear there: use TLS (tls = true in [link], and wss:// \
+     in addresses), or set allow_plain = true in [link] if a TLS proxy or a VPN of your own protects them"
+)]
+pub struct PlainRefused(pub SocketAddr);
+
+/// Whether a link from or to `address` may do without TLS.
+pub fn may_be_plain(address: SocketAddr, allow_plain: bool) -> Result<(), PlainRefused> {
+    if allow_plain || is_near(address) { Ok(()) } else { Err(PlainRefused(address)) }
+}
+
+/// On this machine.
+pub(super) fn is_near(address: SocketAddr) -> bool {
+    address.ip().to_canonical().is_loopback()
+}
+
+/// Dial `url`. With TLS, `pin` is the authority that must have certified the server.
+pub(crate) async fn connect(
+    url: &str,
+    pin: Option<AuthorityPin>,
+    allow_plain: bool,
+) -> Result<Box<dyn Stream>, DialError> {
+    let (encrypted, host, port) = parts(url)?;
+    let found = tokio::net::lookup_host((host.as_str(), port)).await.map(Iterator::collect::<Vec<_>>);
+    let addresses = found.map_err(|error| DialError(format!("{url} cannot be found: {error}")))?;
+    if !encrypted {
+        for address in &addresses {
+            may_be_plain(*address, allow_plain).map_err(|refused| DialError(refused.to_string()))?;
+        }
+    }
+    let unreachable = |error: io::Error| DialError(format!("{url} cannot be reached: {error}"));
+    let each = ADDRESSES_TIMEOUT / u32::try_from(addresses.len().max(1)).unwrap_or(u32::MAX);
+    let socket = reach(&addresses, each).await.map_err(unreachable)?;
+    socket.set_nodelay(true).map_err(unreachable)?;
+    if !encrypted {
+        return Ok(Box::new(socket));
+    }
+    let Some(pin) = pin else {
+        let hint = "this node has no authority to trust: enrol it with `store-node enrol`";
+        return Err(DialError(format!("cannot connect to {url}: {hint}")));
+    };
+    let config = tls::client(pin).map_err(|error| DialError(format!("TLS cannot be used: {error}")))?;
+    let name = ServerName::try_from(tls::SERVER_NAME).map_err(|error| DialError(error.to_string()))?;
+    let encrypted = TlsConnector::from(Arc::new(config)).connect(name, socket).await;
+    Ok(Box::new(encrypted.map_err(|error| DialError(format!("{url} is not believed: {error}")))?))
+}
+
+/// The first address that answers. Each gets the same time, so that a gateway without power does not block the next.
+async fn reach(addresses: &[SocketAddr], each: Duration) -> io::Result<TcpStream> {
+    let mut failed = io::Error::new(io::ErrorKind::NotFound, "it has no address");
+    for address in addresses {
+        match tokio::time::timeout(each, TcpStream::connect(address)).await {
+            Ok(Ok(socket)) => return Ok(socket),
+            Ok(Err(error)) => failed = error,
+            Err(_) => failed = io::Error::new(io::ErrorKind::TimedOut, format!("{address} does not answer")),
+        }
+    }
+    Err(failed)
+}
+
+/// Whether it is encrypted, the host, and the port.
+fn parts(url: &str) -> Result<(bool, String, u16), DialError> {
+    let wrong = || DialError(format!("\"{url}\" is not the address of a node: wss://HOST:PORT is expected"));
+    let uri: Uri = url.parse().map_err(|_| wrong())?;
+    let (encrypted, port) = match uri.scheme_str() {
+        Some("wss" | "https") => (true, 443),
+        Some("ws" | "http") => (false, 80),
+        _ => return Err(wrong()),
+    };
+    let host = uri.host().ok_or_else(wrong)?;
+    Ok((encrypted, host.trim_matches(['[', ']']).to_owned(), uri.port_u16().unwrap_or(port)))
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::net::{TcpListener, TcpSocket};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_gateway_that_is_silent_does_not_hide_the_next() {
+        // A listener whose queue is full answers nobody, like a machine without power.
+        let silent = TcpSocket::new_v4().expect("a socket");
+        silent.bind(([127, 0, 0, 1], 0).into()).expect("a port");
+        let silent = silent.listen(0).expect("it listens");
+        let dead = silent.local_addr().expect("an address");
+        let each = Duration::from_millis(300);
+        let mut queued = Vec::new();
+        while let Ok(socket) = reach(&[dead], each).await {
+            queued.push(socket);
+            assert!(queued.len() < 100, "its queue does not fill up");
+        }
+        let alive = TcpListener::bind("127.0.0.1:0").await.expect("it listens");
+        let next = alive.local_addr().expect("an address");
+        let socket = reach(&[dead, next], each).await.expect("the next answers");
+        assert_eq!(socket.peer_addr().expect("an address"), next);
+    }
+}

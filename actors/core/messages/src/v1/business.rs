@@ -1,0 +1,313 @@
+//! The business, its stores and their tills as records: the dataset [`BUSINESS`], which the head office keeps.
+//!
+//! A code is the identity of a store or till for good; everything else about it can change. A record is closed and
+//! never removed, so old receipts keep their names.
+
+use std::collections::BTreeMap;
+
+use domain::country::{Country, Currency, LocalFormats};
+use domain::ids::{StoreId, TillAddress, TillId};
+use domain::zone::Zone;
+use serde::{Deserialize, Serialize};
+
+use super::licence::Product;
+use crate::codec::{BodyError, from_body};
+
+/// Name of the dataset on the wire.
+pub const BUSINESS: &str = "business";
+
+/// The whole business. A store's record may differ from it in everything but the currency.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Business {
+    pub name: String,
+    /// The code of a [`Country`].
+    pub country: String,
+    /// The letters of ISO 4217. Amounts carry no currency, so a chain has exactly one.
+    pub currency: String,
+    pub zone: Zone,
+    /// The language of receipts and tills: "en", "ru" or "uk".
+    pub language: String,
+    /// What a new store runs unless it is told otherwise.
+    pub product: Product,
+    /// The registered address, on one line. It may be empty.
+    #[serde(default)]
+    pub address: String,
+    #[serde(default)]
+    pub tax_number: String,
+    /// The owner has begun the first run in the browser, and has not come to its end.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_setup_pending: bool,
+}
+
+impl Business {
+    /// The key of its row.
+    pub const KEY: &str = "business";
+}
+
+/// A store. What it leaves open is taken from the [`Business`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StoreRecord {
+    pub code: StoreId,
+    pub name: String,
+    #[serde(default)]
+    pub address: String,
+    #[serde(default)]
+    pub phone: String,
+    #[serde(default)]
+    pub tax_number: Option<String>,
+    #[serde(default)]
+    pub country: Option<String>,
+    #[serde(default)]
+    pub language: Option<String>,
+    #[serde(default)]
+    pub zone: Option<Zone>,
+    #[serde(default)]
+    pub product: Option<Product>,
+    /// A closed store is in reports, but in no list of choices and no alarm.
+    #[serde(default)]
+    pub is_closed: bool,
+}
+
+impl StoreRecord {
+    /// An open store that is called by its code.
+    pub fn new(code: StoreId) -> StoreRecord {
+        StoreRecord {
+            name: code.to_string(),
+            code,
+            address: String::new(),
+            phone: String::new(),
+            tax_number: None,
+            country: None,
+            language: None,
+            zone: None,
+            product: None,
+            is_closed: false,
+        }
+    }
+
+    /// The key of the row of this store.
+    pub fn key(code: &StoreId) -> String {
+        format!("store/{code}")
+    }
+}
+
+/// A till. Whatever its machine's settings file says wins over this record.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TillRecord {
+    pub store: StoreId,
+    pub number: TillId,
+    /// Empty until somebody names it; people then see its number.
+    #[serde(default)]
+    pub name: String,
+    /// The language of its screen. `None`: that of its store.
+    #[serde(default)]
+    pub language: Option<String>,
+    #[serde(default)]
+    pub devices: TillDevices,
+    /// Somebody has saved `devices`, even if as none. Otherwise the till keeps those that it has, because a head office
+    /// that was restored makes a blank record for a till that it has forgotten.
+    #[serde(default)]
+    pub has_chosen_devices: bool,
+    #[serde(default)]
+    pub is_closed: bool,
+    /// When it was last revoked, in milliseconds since 1970. Its store revokes its keys once for each new value.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub revoked_ms: Option<i64>,
+}
+
+impl TillRecord {
+    /// An open till without a name or devices.
+    pub fn new(store: StoreId, number: TillId) -> TillRecord {
+        TillRecord {
+            store,
+            number,
+            name: String::new(),
+            language: None,
+            devices: TillDevices::default(),
+            has_chosen_devices: false,
+            is_closed: false,
+            revoked_ms: None,
+        }
+    }
+
+    #[must_use]
+    pub fn with_devices(self, devices: TillDevices) -> TillRecord {
+        TillRecord { devices, has_chosen_devices: true, ..self }
+    }
+
+    pub fn address(&self) -> TillAddress {
+        TillAddress { store: self.store.clone(), till: self.number }
+    }
+
+    /// The key of the row of this till.
+    pub fn key(address: &TillAddress) -> String {
+        format!("till/{address}")
+    }
+}
+
+/// What stands on a till's counter. A till sells without any of it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct TillDevices {
+    pub fiscal: Option<DeviceRecord>,
+    pub printer: Option<DeviceRecord>,
+    pub card_terminal: Option<DeviceRecord>,
+    pub qr_terminal: Option<DeviceRecord>,
+    pub scale: Option<DeviceRecord>,
+    pub scanner: Option<DeviceRecord>,
+    pub display: Option<DeviceRecord>,
+}
+
+/// A device, in the words of a settings file.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeviceRecord {
+    /// `tcp://192.168.1.30:9100`, `serial:///dev/ttyS0?baud=9600` or `memory`.
+    pub address: String,
+    /// `None`: the usual one for this kind of device.
+    #[serde(default)]
+    pub protocol: Option<String>,
+}
+
+/// The records of the dataset in memory. A server holds all of them, a till only those about itself.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Directory {
+    /// `None` until the owner has set the business up, as in every installation from before set-up existed.
+    pub business: Option<Business>,
+    pub stores: BTreeMap<StoreId, StoreRecord>,
+    pub tills: BTreeMap<TillAddress, TillRecord>,
+}
+
+impl Directory {
+    /// Takes a row of the dataset. A kind of row that only a newer release knows is ignored.
+    pub fn put(&mut self, key: &str, body: &[u8]) -> Result<(), BodyError> {
+        match key.split('/').next().unwrap_or_default() {
+            Business::KEY => self.business = Some(from_body(body)?),
+            "store" => {
+                let store: StoreRecord = from_body(body)?;
+                self.stores.insert(store.code.clone(), store);
+            }
+            "till" => {
+                let till: TillRecord = from_body(body)?;
+                self.tills.insert(till.address(), till);
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// What people call the store with this code. That is the code itself if the store has no record.
+    pub fn store_name<'a>(&'a self, code: &'a str) -> &'a str {
+        let record = StoreId::new(code).ok().and_then(|code| self.stores.get(&code));
+        record.map_or(code, |store| &store.name)
+    }
+
+    /// The name that somebody gave this till, if any.
+    pub fn till_name(&self, address: &TillAddress) -> Option<&str> {
+        self.tills.get(address).map(|till| till.name.as_str()).filter(|name| !name.is_empty())
+    }
+
+    /// The same for a store's code and a till's number as tables have them.
+    pub fn till_name_at(&self, store: &str, number: &str) -> Option<&str> {
+        self.till_name(&till_address(store, number)?)
+    }
+
+    /// What people call the store `S1` or the till `S1/2`: "High Street", "High Street/Bakery" or "High Street/2".
+    pub fn node_name(&self, node: &str) -> String {
+        let Some((store, number)) = node.split_once('/') else { return self.store_name(node).to_owned() };
+        format!("{}/{}", self.store_name(store), self.till_name_at(store, number).unwrap_or(number))
+    }
+
+    /// When the machine of the till `S1/2` was last revoked.
+    pub fn revoked_ms(&self, till: &str) -> Option<i64> {
+        let (code, number) = till.split_once('/')?;
+        self.tills.get(&till_address(code, number)?)?.revoked_ms
+    }
+
+    /// Whether the store `S1` or the till `S1/2` was closed. A till closes with its store; what has no record is open.
+    pub fn is_closed(&self, node: &str) -> bool {
+        let (code, number) = node.split_once('/').unwrap_or((node, ""));
+        let store = StoreId::new(code).ok().and_then(|code| self.stores.get(&code));
+        let till = till_address(code, number).and_then(|address| self.tills.get(&address));
+        store.is_some_and(|store| store.is_closed) || till.is_some_and(|till| till.is_closed)
+    }
+
+    /// The code of the store that somebody means by typing its code, or an open store's name. Other text stays as it is.
+    pub fn code_of<'a>(&'a self, typed: &'a str) -> &'a str {
+        let is_code = StoreId::new(typed).is_ok_and(|code| self.stores.contains_key(&code));
+        let name = typed.to_lowercase();
+        let named = || self.stores.values().find(|store| !store.is_closed && store.name.to_lowercase() == name);
+        if is_code { typed } else { named().map_or(typed, |store| store.code.as_str()) }
+    }
+
+    /// The codes of all stores, closed ones included.
+    pub fn store_codes(&self) -> impl Iterator<Item = &str> {
+        self.stores.keys().map(StoreId::as_str)
+    }
+
+    /// The tills of a store by their numbers, closed ones included.
+    pub fn tills_of(&self, store: &StoreId) -> impl Iterator<Item = &TillRecord> {
+        let address = |number| TillAddress { store: store.clone(), till: TillId(number) };
+        self.tills.range(address(0)..=address(u32::MAX)).map(|(_, till)| till)
+    }
+
+    /// The country of the business, once it is set up. A store may be in another one.
+    pub fn country(&self) -> Option<&'static Country> {
+        Country::with_code(&self.business.as_ref()?.country)
+    }
+
+    /// The chain's currency, once the business is set up.
+    pub fn currency(&self) -> Option<&'static Currency> {
+        let business = self.business.as_ref()?;
+        Country::with_code(&business.country)?.currency(&business.currency)
+    }
+
+    /// What holds for a store: its own record, completed from that of the business.
+    pub fn profile(&self, code: &StoreId) -> StoreProfile {
+        let store = self.stores.get(code).cloned().unwrap_or_else(|| StoreRecord::new(code.clone()));
+        let business = self.business.as_ref();
+        let country = store.country.as_ref().or(business.map(|business| &business.country));
+        StoreProfile {
+            business_name: business.map(|business| business.name.clone()),
+            country: country.and_then(|code| Country::with_code(code)),
+            currency: self.currency(),
+            tax_number: store.tax_number.or(business.map(|business| business.tax_number.clone())).unwrap_or_default(),
+            language: store.language.or(business.map(|business| business.language.clone())),
+            zone: store.zone.or(business.map(|business| business.zone.clone())),
+            product: store.product.or(business.map(|business| business.product)),
+            name: store.name,
+            address: store.address,
+            phone: store.phone,
+        }
+    }
+}
+
+fn till_address(store: &str, number: &str) -> Option<TillAddress> {
+    Some(TillAddress { till: TillId(number.parse().ok()?), store: StoreId::new(store).ok()? })
+}
+
+/// What holds for one store. A `None` means that nobody has said, and the node behaves as its settings file says.
+#[derive(Clone, Debug)]
+pub struct StoreProfile {
+    pub business_name: Option<String>,
+    pub name: String,
+    pub address: String,
+    pub phone: String,
+    pub tax_number: String,
+    pub country: Option<&'static Country>,
+    pub currency: Option<&'static Currency>,
+    pub language: Option<String>,
+    pub zone: Option<Zone>,
+    pub product: Option<Product>,
+}
+
+impl StoreProfile {
+    /// How the store's customers write numbers, dates and times.
+    pub fn formats(&self) -> Option<&'static LocalFormats> {
+        self.country.map(|country| &country.formats)
+    }
+
+    /// Whether the store's country is known to need no fiscal device.
+    pub fn needs_no_fiscal_device(&self) -> bool {
+        self.country.is_some_and(|country| !country.fiscal_law.requires_device())
+    }
+}

@@ -1,0 +1,70 @@
+//! Datasets: what a till must know to sell. State, not events: the newest row of a key is the truth.
+
+pub use domain::barcode::in_store::LabelKind as BarcodeKind;
+use domain::barcode::in_store::{BadRule, InStoreRule};
+use domain::ids::{OperatorNumber, StoreId};
+pub use domain::item::{Item, PastPrice};
+pub use domain::quantity::Unit;
+use serde::{Deserialize, Serialize};
+
+use super::business::BUSINESS;
+use super::promotions::{PRICES, PROMOTIONS};
+use super::settings::TILL_SETTINGS;
+
+/// Names of datasets on the wire. The key of an [`Item`] is its code.
+pub const ITEMS: &str = "items";
+pub const BARCODE_RULES: &str = "barcode_rules";
+pub const OPERATORS: &str = "operators";
+/// All of them, in the order in which a node asks for them: the business, people, rules, goods.
+pub const DATASETS: [&str; 7] = [BUSINESS, OPERATORS, TILL_SETTINGS, BARCODE_RULES, PROMOTIONS, PRICES, ITEMS];
+
+/// An in-store barcode rule (dataset [`BARCODE_RULES`], key = prefix and length). Positions count from 0.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BarcodeRule {
+    pub prefix: String,
+    pub length: usize,
+    /// First digit and count of the item's number.
+    pub item: [usize; 2],
+    /// First digit and count of the embedded value.
+    pub value: [usize; 2],
+    /// Decimals of the value.
+    pub decimals: u32,
+    pub kind: BarcodeKind,
+}
+
+impl BarcodeRule {
+    /// The validated rule.
+    pub fn checked(&self) -> Result<InStoreRule, BadRule> {
+        InStoreRule::new(&self.prefix, self.length, self.item, self.value, self.decimals, self.kind)
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum OperatorRole {
+    Cashier,
+    SeniorCashier,
+    StoreAdmin,
+}
+
+/// A person at the tills (dataset [`OPERATORS`], key = number).
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Operator {
+    pub number: OperatorNumber,
+    pub name: String,
+    /// A password hash in PHC form; never the PIN.
+    pub pin_hash: String,
+    pub role: OperatorRole,
+    /// SHA-256, in hex, of the code on the operator's card; with the card no PIN is needed.
+    #[serde(default)]
+    pub card_hash: Option<String>,
+    /// Where the operator may sign on; empty: in every store.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stores: Vec<StoreId>,
+}
+
+impl Operator {
+    pub fn works_in(&self, store: &StoreId) -> bool {
+        self.stores.is_empty() || self.stores.contains(store)
+    }
+}

@@ -1,0 +1,313 @@
+//! Documents: what happened at a till, numbered, applied once and in order by the store and the head office.
+
+use chrono::{DateTime, FixedOffset, NaiveDate};
+use domain::ids::{OperatorNumber, ReceiptId, StoreId, TillId};
+use domain::money::Money;
+use domain::shift::{BothWays, TaxTotal, TaxedTurnover};
+use domain::tender::TenderKind;
+use domain::vat::VatRate;
+use serde::{Deserialize, Serialize};
+
+use super::receipt::Receipt;
+
+/// Type ids on the wire. Never reused.
+pub const RECEIPT_CLOSED: u32 = 1;
+pub const RECEIPT_CANCELLED: u32 = 2;
+pub const SHIFT_OPENED: u32 = 3;
+pub const SHIFT_CLOSED: u32 = 4;
+pub const CASH_MOVED: u32 = 5;
+pub const RECEIPT_PARKED: u32 = 6;
+pub const PARKED_RECALLED: u32 = 7;
+pub const AUDIT_NOTED: u32 = 8;
+
+/// A till's document. Only the body is serialised; the type id is sent separately.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[serde(untagged)]
+pub enum Document {
+    ReceiptClosed(Box<Receipt>),
+    ReceiptCancelled(Box<ReceiptCancelled>),
+    ShiftOpened(ShiftOpened),
+    ShiftClosed(Box<ShiftClosed>),
+    CashMoved(CashMoved),
+    ReceiptParked(Box<ReceiptParked>),
+    ParkedRecalled(ParkedRecalled),
+    AuditNoted(Box<AuditNoted>),
+}
+
+#[derive(Debug, thiserror::Error)]
+pub enum DocumentError {
+    #[error("document type {0} is not known to this version")]
+    UnknownType(u32),
+    #[error(transparent)]
+    Body(#[from] crate::codec::BodyError),
+}
+
+impl Document {
+    pub fn type_id(&self) -> u32 {
+        match self {
+            Document::ReceiptClosed(_) => RECEIPT_CLOSED,
+            Document::ReceiptCancelled(_) => RECEIPT_CANCELLED,
+            Document::ShiftOpened(_) => SHIFT_OPENED,
+            Document::ShiftClosed(_) => SHIFT_CLOSED,
+            Document::CashMoved(_) => CASH_MOVED,
+            Document::ReceiptParked(_) => RECEIPT_PARKED,
+            Document::ParkedRecalled(_) => PARKED_RECALLED,
+            Document::AuditNoted(_) => AUDIT_NOTED,
+        }
+    }
+
+    pub fn to_body(&self) -> Vec<u8> {
+        crate::codec::to_body(self)
+    }
+
+    pub fn from_body(type_id: u32, body: &[u8]) -> Result<Document, DocumentError> {
+        use crate::codec::from_body;
+        match type_id {
+            RECEIPT_CLOSED => Ok(Document::ReceiptClosed(Box::new(from_body(body)?))),
+            RECEIPT_CANCELLED => Ok(Document::ReceiptCancelled(Box::new(from_body(body)?))),
+            SHIFT_OPENED => Ok(Document::ShiftOpened(from_body(body)?)),
+            SHIFT_CLOSED => Ok(Document::ShiftClosed(Box::new(from_body(body)?))),
+            CASH_MOVED => Ok(Document::CashMoved(from_body(body)?)),
+            RECEIPT_PARKED => Ok(Document::ReceiptParked(Box::new(from_body(body)?))),
+            PARKED_RECALLED => Ok(Document::ParkedRecalled(from_body(body)?)),
+            AUDIT_NOTED => Ok(Document::AuditNoted(Box::new(from_body(body)?))),
+            other => Err(DocumentError::UnknownType(other)),
+        }
+    }
+}
+
+/// An open receipt was cancelled. Nothing fiscal, no money; its number is used up.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReceiptCancelled {
+    /// The receipt as it stood; `fiscal` is none.
+    pub receipt: Receipt,
+}
+
+/// An open receipt was parked. Nothing fiscal, no money; its number is used up, and its goods continue in another
+/// receipt.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReceiptParked {
+    pub receipt: Receipt,
+    /// The name by which people find it again; may be empty.
+    pub name: String,
+}
+
+/// A parked receipt was recalled into another.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ParkedRecalled {
+    pub store: StoreId,
+    pub till: TillId,
+    pub at: DateTime<FixedOffset>,
+    pub parked: ReceiptId,
+    /// The receipt in which its goods are now.
+    pub by: ReceiptId,
+    pub by_sequence: u64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AuditKind {
+    /// A supervisor allowed what the cashier may not.
+    Approved,
+    /// The drawer was opened without a sale.
+    DrawerOpened,
+    Reprinted,
+    /// A buyer was too young, or a question was not answered.
+    Declined,
+    Locked,
+    Unlocked,
+    /// Too many wrong PINs.
+    PinBlocked,
+    TrainingBegan,
+    TrainingEnded,
+    /// A supervisor said what the fiscal device had done.
+    ConflictSettled,
+    /// Goods were sold by a label that was printed at an earlier price.
+    OldLabel,
+    /// A receipt that only the fiscal device has: the till lost its database before sending it.
+    ReceiptMissing,
+    /// An item was refused because the fiscal device lacks its VAT rate. Subject: the item's code; reason: the rate.
+    VatRateMissing,
+    /// A sale was returned in order to be paid another way. Subject: its number; reason: "cash → card".
+    TenderCorrected,
+    /// The till's clock differs from its store's. Subject: by how many minutes it is ahead.
+    ClockWrong,
+    /// Found at the close of a shift: its journal was changed from outside. The reason names the entry.
+    JournalBroken,
+}
+
+/// Something that a loss-prevention report lists.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AuditNoted {
+    pub store: StoreId,
+    pub till: TillId,
+    pub shift: u32,
+    pub at: DateTime<FixedOffset>,
+    pub kind: AuditKind,
+    pub operator: OperatorNumber,
+    /// The right, the code or the document that it was about.
+    pub subject: String,
+    pub reason: String,
+    #[serde(default)]
+    pub approver: Option<OperatorNumber>,
+    #[serde(default)]
+    pub amount: Option<Money>,
+    /// The receipt that was open.
+    #[serde(default)]
+    pub receipt: Option<ReceiptId>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ShiftOpened {
+    pub store: StoreId,
+    pub till: TillId,
+    pub shift: u32,
+    pub business_day: NaiveDate,
+    pub at: DateTime<FixedOffset>,
+    pub operator: OperatorNumber,
+    pub float: Money,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CashMoved {
+    pub store: StoreId,
+    pub till: TillId,
+    pub shift: u32,
+    pub at: DateTime<FixedOffset>,
+    pub operator: OperatorNumber,
+    /// Positive into the drawer, negative out of it.
+    pub amount: Money,
+    pub reason: String,
+    #[serde(default)]
+    pub kind: CashKind,
+}
+
+/// Why money goes into a drawer or out of it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum CashKind {
+    /// From the safe into the drawer.
+    #[default]
+    Loan,
+    /// From the drawer into the safe.
+    Pickup,
+    PaidIn,
+    PaidOut,
+}
+
+impl CashKind {
+    pub fn goes_out(self) -> bool {
+        matches!(self, CashKind::Pickup | CashKind::PaidOut)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ShiftClosed {
+    pub store: StoreId,
+    pub till: TillId,
+    pub at: DateTime<FixedOffset>,
+    pub operator: OperatorNumber,
+    pub counted: Money,
+    /// Counted less expected: negative if the drawer is short.
+    pub over_short: Money,
+    pub totals: ShiftTotals,
+    /// Banknotes and coins, if they were counted one by one.
+    #[serde(default)]
+    pub pieces: Vec<DenominationCount>,
+    /// Nobody counted: the shift was closed because it was too old.
+    #[serde(default)]
+    pub not_counted: bool,
+    /// Who allowed a difference above the limit.
+    #[serde(default)]
+    pub approver: Option<OperatorNumber>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub devices: Option<Box<DeviceTotals>>,
+}
+
+/// What a till's devices had counted just before its shift was closed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeviceTotals {
+    /// The fiscal device's sales less returns in its shift. `None`: the shift was run without one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fiscal: Option<Money>,
+    /// The number and net sum of each fiscal document that belongs to no receipt of the till.
+    pub strays: Vec<(u32, Money)>,
+    /// Sales less refunds since each terminal last settled with its bank; `None` if it did not answer.
+    pub terminals: Vec<(TenderKind, Option<Money>)>,
+}
+
+/// Banknotes or coins of one denomination.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DenominationCount {
+    pub worth: Money,
+    pub count: u32,
+}
+
+/// Totals of a shift so far (X) or at its end (Z).
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ShiftTotals {
+    pub shift: u32,
+    pub business_day: NaiveDate,
+    pub opened_at: DateTime<FixedOffset>,
+    pub float: Money,
+    pub cash_in: Money,
+    pub cash_out: Money,
+    /// What the drawer must hold.
+    pub cash_expected: Money,
+    pub sales_count: u64,
+    pub sales: Money,
+    pub returns_count: u64,
+    pub returns: Money,
+    pub cancelled_count: u64,
+    pub cancelled: Money,
+    /// Of the returns, those without a receipt.
+    #[serde(default)]
+    pub returns_without_receipt: Money,
+    /// The journal at the end of the shift: its last entry and the hash of it.
+    #[serde(default)]
+    pub journal: u64,
+    #[serde(default)]
+    pub journal_hash: String,
+    pub tenders: Vec<TenderTotal>,
+    /// By rate. A line with several taxes stands under the sum of their rates.
+    pub vat: Vec<VatTotal>,
+    /// Only where `vat` does not say it all; read it by [`ShiftTotals::each_tax`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub taxes: Vec<TaxTotal>,
+    /// What exempt buyers paid for taxable goods. `vat` has it together with untaxed goods.
+    #[serde(default, skip_serializing_if = "BothWays::is_zero")]
+    pub exempt: BothWays,
+}
+
+impl ShiftTotals {
+    /// Each tax with its name, rate, base and amount. Goods without tax are not listed.
+    pub fn each_tax(&self) -> Vec<TaxTotal> {
+        if !self.taxes.is_empty() {
+            return self.taxes.clone();
+        }
+        let unnamed = |total: &VatTotal| {
+            let turnover = BothWays { sales: total.sales, returns: total.returns };
+            let vat = BothWays { sales: total.sales_vat, returns: total.returns_vat };
+            TaxTotal::of_rate(total.rate, TaxedTurnover { turnover, vat })
+        };
+        self.vat.iter().filter_map(unnamed).collect()
+    }
+}
+
+/// Net of change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TenderTotal {
+    pub tender: TenderKind,
+    pub sales: Money,
+    pub returns: Money,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct VatTotal {
+    pub rate: VatRate,
+    /// Turnover at the rate.
+    pub sales: Money,
+    pub returns: Money,
+    pub sales_vat: Money,
+    pub returns_vat: Money,
+}

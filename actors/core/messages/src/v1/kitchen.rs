@@ -1,0 +1,233 @@
+//! What a restaurant server and a print server tell each other: kitchen tickets, their routes, and what became of them.
+
+use std::collections::BTreeMap;
+
+use actix::Message;
+use chrono::{DateTime, FixedOffset};
+use domain::hours::Hours;
+use domain::word::word_of;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use super::till::Slip;
+
+/// The station that prints the pre-bills which waiters ask for by phone.
+pub const BILL_STATION: &str = "bill";
+/// Most tickets in one [`Deliver`].
+pub const DELIVERED_MAX: usize = 32;
+
+/// One identity for a ticket through rerouting, repeats and restarts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, derive_more::Display)]
+#[serde(transparent)]
+pub struct KitchenTicketId(pub Uuid);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum OrderKind {
+    Table,
+    /// Ordered at the counter, and eaten here.
+    Counter,
+    Takeaway,
+}
+
+impl OrderKind {
+    pub const ALL: [OrderKind; 3] = [OrderKind::Table, OrderKind::Counter, OrderKind::Takeaway];
+
+    pub fn name(self) -> &'static str {
+        word_of(&self)
+    }
+}
+
+/// What one station is told about one order at one time.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KitchenTicket {
+    pub id: KitchenTicketId,
+    /// The order's number and the ticket's number within it: "112-3".
+    pub number: String,
+    pub order: Uuid,
+    pub kind: OrderKind,
+    /// The table, or else the order's number.
+    pub place: String,
+    pub waiter: String,
+    pub at: DateTime<FixedOffset>,
+    pub station: String,
+    pub items: Vec<TicketItem>,
+    /// Set on a notice that the guests have changed tables.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub moved_from: Option<String>,
+    /// Printed instead of items.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub slip: Option<Slip>,
+    /// The kitchen may already have it, so it must be marked.
+    #[serde(default)]
+    pub is_repeat: bool,
+    /// Set if a till has dealt with it while its server was away. It is then only recorded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub settled: Option<TicketState>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TicketItem {
+    pub name: String,
+    /// Portions; below zero if they are cancelled.
+    pub count: i32,
+    /// Modifiers, and the waiter's note.
+    pub details: Vec<String>,
+    /// 0: for the whole table.
+    pub seat: u8,
+    pub course: u8,
+}
+
+/// The state of a ticket and of each item on it, from the best to the worst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum TicketState {
+    /// A cook has bumped it.
+    Ready,
+    /// The printer has proved that it is on paper.
+    Confirmed,
+    /// A kitchen screen has confirmed that it shows it.
+    Shown,
+    /// A printer that cannot give proof has taken it.
+    Assumed,
+    /// A person has decided that it need not be printed.
+    Discarded,
+    Sending,
+    Queued,
+    /// It was sent, but not confirmed: the kitchen may have all of it, a part, or nothing.
+    Unknown,
+    /// Nothing on its route works, or it has no route.
+    Failed,
+    /// Too old to be printed without a person's decision.
+    Stale,
+}
+
+impl TicketState {
+    pub fn name(self) -> &'static str {
+        word_of(&self)
+    }
+
+    /// Whether a person must look at it.
+    pub fn is_flagged(self) -> bool {
+        self >= TicketState::Unknown
+    }
+
+    /// Whether nothing more happens to it by itself.
+    pub fn is_final(self) -> bool {
+        self <= TicketState::Discarded && self != TicketState::Shown
+    }
+}
+
+/// Where tickets come out, and which go where.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Routing {
+    pub outlets: Vec<Outlet>,
+    /// The first that fits a ticket counts.
+    pub routes: Vec<Route>,
+    /// Of the tickets: "en", "ru" or "uk".
+    pub language: String,
+}
+
+/// A printer or a kitchen screen.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Outlet {
+    pub name: String,
+    /// `None`: it is a screen.
+    pub printer: Option<KitchenPrinter>,
+    /// Takes its tickets while it is down. A backup has no backup of its own.
+    pub backup: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KitchenPrinter {
+    pub address: String,
+    pub protocol: String,
+    pub columns: u32,
+}
+
+/// A condition that is `None` always holds.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Route {
+    pub station: Option<String>,
+    pub kind: Option<OrderKind>,
+    pub hours: Option<Hours>,
+    pub outlet: String,
+    /// The age from which a ticket is no longer printed by itself. `None`: 5 at a bar, otherwise 20.
+    pub stale_minutes: Option<u32>,
+}
+
+/// Why an outlet takes no tickets.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum OutletFault {
+    NoAnswer,
+    PaperOut,
+    CoverOpen,
+    Fault,
+    /// No browser shows this screen.
+    ScreenSilent,
+}
+
+impl OutletFault {
+    pub fn name(self) -> &'static str {
+        word_of(&self)
+    }
+}
+
+/// A person's decision about a flagged ticket.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Decision {
+    Print,
+    Discard,
+}
+
+/// Take these tickets and decisions, and report.
+///
+/// Sender: a restaurant server, or a till without one. Answer: the board, once all of it is committed; an error is a
+/// sentence. Repeat: yes.
+#[derive(Clone, Debug, Default, Message, Serialize, Deserialize)]
+#[rtype(result = "Result<DeliveryResponse, String>")]
+pub struct Deliver {
+    pub tickets: Vec<KitchenTicket>,
+    pub decisions: Vec<(KitchenTicketId, Decision)>,
+    /// The tickets whose states are wanted.
+    pub about: Vec<KitchenTicketId>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct DeliveryResponse {
+    /// False if the queue is full: the tickets must be offered again.
+    pub is_taken: bool,
+    pub board: KitchenBoard,
+    pub routing: Routing,
+}
+
+/// What the kitchen has, and what it lacks.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KitchenBoard {
+    /// A ticket that is missing here has not reached the print server.
+    pub states: BTreeMap<KitchenTicketId, TicketState>,
+    /// The oldest flagged tickets.
+    pub flagged: Vec<(KitchenTicket, TicketState)>,
+    pub flagged_count: usize,
+    /// Outlets that are down, by name.
+    pub troubles: BTreeMap<String, OutletFault>,
+}
+
+/// Print by these routes from now on.
+///
+/// Sender: the page of routes, or a till for its own queue. Answer: an error is a sentence. Repeat: yes.
+#[derive(Clone, Debug, Message)]
+#[rtype(result = "Result<(), String>")]
+pub struct SetRouting(pub Routing);
+
+/// A till's server is back: forget the tickets that it has `taken`, and hold the others back for it.
+///
+/// Sender: a till, to its own queue. Answer: the next tickets for the server. Repeat: yes.
+#[derive(Clone, Debug, Message)]
+#[rtype(result = "Result<Vec<KitchenTicket>, String>")]
+pub struct HandOver {
+    pub taken: Vec<KitchenTicketId>,
+}

@@ -1,0 +1,54 @@
+//! What tills and store servers say about their own set-up, and what the head office sends to let a till join.
+
+use domain::ids::TillId;
+use serde::{Deserialize, Serialize};
+
+use super::licence::Product;
+
+/// How far a till follows its record.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct TillSetup {
+    /// The keys of `[till]` in its settings file that win over the record.
+    pub overridden: Vec<String>,
+    /// A change of the record waits for the end of a receipt or shift.
+    pub is_change_waiting: bool,
+}
+
+/// Where a server listens.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ListenAddress {
+    /// Its addresses as `HOST:PORT`, the likeliest first.
+    pub addresses: Vec<String>,
+    pub is_encrypted: bool,
+}
+
+/// What the head office must know of a store's server to make codes for it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ServerSetup {
+    pub listener: ListenAddress,
+    /// What it runs now, which its tills must run too.
+    pub product: Product,
+    /// The tills on its own machine. They link without a key, so they cannot be revoked or replaced.
+    pub local_tills: Vec<TillId>,
+    /// The tills that have a valid key.
+    pub enrolled_tills: Vec<TillId>,
+    /// The latest `revoked_ms` of a till's record that it has carried out.
+    pub last_revocation_ms: Option<i64>,
+    /// Whether it runs in the head office's process.
+    pub is_local: bool,
+    /// The ids of the codes that were used lately.
+    pub used_codes: Vec<String>,
+}
+
+/// Lets one machine enrol as this till. It holds what a server keeps of a code, never the code itself.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TillInvitation {
+    pub till: TillId,
+    pub code_id: String,
+    pub proving_key: [u8; 32],
+    /// The till's last revocation. The store carries it out first, so that it cannot hit the new machine later.
+    pub revoked_ms: Option<i64>,
+}

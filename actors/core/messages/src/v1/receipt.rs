@@ -1,0 +1,287 @@
+//! A closed receipt as it travels from the till to the head office, and as results and exports show it.
+
+use std::borrow::Cow;
+
+use chrono::{DateTime, FixedOffset, NaiveDate};
+pub use domain::fiscal_code::FiscalCode;
+use domain::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId, TillId};
+use domain::money::{Money, Price};
+use domain::promotion::{LineFacts, PromotionSummary};
+use domain::quantity::{Quantity, Unit};
+pub use domain::receipt::FiscalProof;
+use domain::receipt::off::{self, Deduction};
+use domain::receipt::{PaymentProof, PriceVat, ReceiptKind};
+use domain::tax::{LineTax, TaxSummary, TaxedLine};
+use domain::tender::TenderKind;
+use domain::vat::VatRate;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use super::accounts::AccountOperation;
+
+/// Amounts of a return are positive too: `kind` says which way they go.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Receipt {
+    pub uid: ReceiptId,
+    pub store: StoreId,
+    pub till: TillId,
+    /// Per till, from 1, without gaps, for life. Cancelled receipts take a number too.
+    pub sequence: u64,
+    pub shift: u32,
+    pub business_day: NaiveDate,
+    pub kind: ReceiptKind,
+    /// Local time of closing, with its offset.
+    pub at: DateTime<FixedOffset>,
+    pub operator: OperatorNumber,
+    pub lines: Vec<ReceiptLine>,
+    /// Of all lines, including what was rounded off.
+    pub discount: Money,
+    /// What rounding to whole cash changed the total by; below zero in the customer's favour.
+    pub rounding: Money,
+    pub total: Money,
+    /// By rate, ascending. A line with several taxes stands under the sum of their rates.
+    pub vat: Vec<VatSum>,
+    /// Only where `vat` does not say it all; read it by [`Receipt::tax_summary`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tax: Option<Box<TaxSummary>>,
+    /// As given: cash is what the customer handed over, `change` what went back.
+    pub tenders: Vec<ReceiptTender>,
+    pub change: Money,
+    pub fiscal: Option<FiscalProof>,
+    /// The sale that is being returned, if the customer had its receipt.
+    #[serde(default)]
+    pub of: Option<ReceiptId>,
+    /// That sale's number as it was printed: "S1/2-117". Tills of earlier releases leave it out.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub of_number: Option<String>,
+    /// The fiscal code of the sale that is being returned, if the sale could not be found.
+    #[serde(default)]
+    pub of_fiscal: Option<FiscalCode>,
+    /// The card or the phone that identifies the customer.
+    #[serde(default)]
+    pub customer: Option<String>,
+    /// Manual discounts, in the order in which they were given. Their sums are in the lines.
+    #[serde(default)]
+    pub discounts: Vec<ManualDiscount>,
+    /// Partial voids, at most one entry per line.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub reductions: Vec<QuantityReduction>,
+    /// What a supervisor allowed on this receipt.
+    #[serde(default)]
+    pub approvals: Vec<ApprovedAction>,
+    /// The parked receipt from which this one was taken.
+    #[serde(default)]
+    pub recalled: Option<ReceiptId>,
+    /// What it did to customers' accounts.
+    #[serde(default)]
+    pub accounts: Vec<AccountOperation>,
+    /// What it did to the customer's points.
+    #[serde(default)]
+    pub points: Option<Box<ReceiptPoints>>,
+    /// Why it got its promotions and no others. What they took off is in the lines.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub promotions: Option<Box<PromotionSummary>>,
+    /// The version of the price documents by which it was priced, if there were any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub price_version: Option<u64>,
+}
+
+/// The points of a receipt. On a return, `earned` is what was clawed back and `burned` what was given back.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReceiptPoints {
+    pub earned: Money,
+    pub burned: Money,
+    /// Money withheld from a refund because the points to claw back were already spent.
+    #[serde(default)]
+    pub kept: Money,
+    /// After this receipt, as far as the till knows.
+    #[serde(default)]
+    pub balance: Option<Money>,
+    /// The facts on which the sale's points were based; its returns must use the same ones.
+    #[serde(default)]
+    pub tier: String,
+    #[serde(default)]
+    pub birthday: Option<(u32, u32)>,
+    #[serde(default)]
+    pub first_purchase: bool,
+    #[serde(default)]
+    pub referred_by: Option<u64>,
+    #[serde(default)]
+    pub awards: Vec<AwardedPoints>,
+}
+
+/// The programme and rule under which an operation earned points.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AwardedPoints {
+    pub operation: Uuid,
+    pub asset: u32,
+    pub campaign: u32,
+    pub rule: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ManualDiscount {
+    /// None: from the whole receipt.
+    pub line: Option<u32>,
+    /// The percentage ("10"), if the discount was entered as one.
+    #[serde(default)]
+    pub percent: Option<String>,
+    #[serde(default)]
+    pub amount: Option<Money>,
+    pub reason: String,
+}
+
+/// What was taken off a line by lowering its quantity.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct QuantityReduction {
+    pub line: u32,
+    pub quantity: Quantity,
+    pub amount: Money,
+}
+
+/// One action that a supervisor allowed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ApprovedAction {
+    /// The name of the right.
+    pub right: String,
+    pub requester: OperatorNumber,
+    pub approver: OperatorNumber,
+    pub reason: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReceiptLine {
+    /// From 1; a voided line keeps its number.
+    pub line: u32,
+    pub code: ItemCode,
+    pub name: String,
+    pub quantity: Quantity,
+    pub unit_price: Price,
+    pub discount: Money,
+    /// What the customer pays for the line.
+    pub amount: Money,
+    /// The sum of the rates of its taxes, and of their amounts.
+    pub vat_rate: VatRate,
+    pub vat: Money,
+    /// Empty for a line with one unnamed rate.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub taxes: Vec<LineTax>,
+    pub voided: bool,
+    /// On a return with a receipt: the sold line that is returned.
+    #[serde(default)]
+    pub of_line: Option<u32>,
+    /// The marked unit: its number and serial, without the signature.
+    #[serde(default)]
+    pub mark: Option<String>,
+    /// The line whose deposit this is.
+    #[serde(default)]
+    pub deposit_of: Option<u32>,
+    /// The group of the goods, for rules of programmes.
+    #[serde(default)]
+    pub group: Option<String>,
+    #[serde(default, skip_serializing_if = "Unit::is_piece")]
+    pub unit: Unit,
+    /// What burned points took off it, in money: a part of `discount`.
+    #[serde(default)]
+    pub points: Money,
+    /// Why it costs less: the parts of `discount`. Receipts of earlier versions say only `points`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub off: Vec<Deduction>,
+    /// The line loads a gift card or a prepaid account, and cannot be returned.
+    #[serde(default)]
+    pub load: bool,
+    /// The id of the ticket that the line sells or refunds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ticket: Option<String>,
+    #[serde(default, skip_serializing_if = "LineFacts::are_none")]
+    pub facts: LineFacts,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct VatSum {
+    pub rate: VatRate,
+    pub amount: Money,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReceiptTender {
+    pub tender: TenderKind,
+    pub amount: Money,
+    /// What the terminal said: it is needed to refund the payment.
+    #[serde(default)]
+    pub proof: Option<PaymentProof>,
+}
+
+impl ReceiptTender {
+    pub fn new(tender: TenderKind, amount: Money) -> ReceiptTender {
+        ReceiptTender { tender, amount, proof: None }
+    }
+}
+
+/// A sale and its returns so far: the answer to a till that looks it up for a return.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FoundReceipt {
+    pub receipt: Receipt,
+    #[serde(default)]
+    pub returned: Vec<ReturnedLine>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReturnedLine {
+    /// The line of the sale.
+    pub line: u32,
+    pub quantity: Quantity,
+    /// The return receipt, so that a till that also has it counts it only once.
+    pub by: ReceiptId,
+}
+
+impl Receipt {
+    /// Reads the column `body` of a table `receipt`, compressed or not.
+    pub fn from_stored(stored: &[u8]) -> Result<Receipt, codec::BodyError> {
+        codec::stored::from_stored(stored)
+    }
+
+    /// The number by which any till finds the receipt: "S1/2-117".
+    pub fn full_number(&self) -> String {
+        format!("{}/{}-{}", self.store, self.till, self.sequence)
+    }
+
+    /// The subtotal at shelf prices, and each tax with its name, rate, base and amount.
+    pub fn tax_summary(&self) -> TaxSummary {
+        match &self.tax {
+            Some(summary) => (**summary).clone(),
+            None => {
+                let lines = self.lines.iter().filter(|line| !line.voided);
+                TaxSummary::of(PriceVat::Included, lines.map(ReceiptLine::taxed))
+            }
+        }
+    }
+
+    /// Whether its prices include tax. Receipts of earlier versions do not say, and count as if they did.
+    pub fn price_vat(&self) -> PriceVat {
+        self.tax.as_ref().map_or(PriceVat::Included, |summary| summary.prices)
+    }
+}
+
+impl ReceiptLine {
+    pub fn taxed(&self) -> TaxedLine<'_> {
+        TaxedLine { amount: self.amount, rate: self.vat_rate, tax: self.vat, taxes: &self.taxes, off: &self.off }
+    }
+
+    /// What it costs at shelf prices, after discounts. `prices` is that of its receipt.
+    pub fn shelf_amount(&self, prices: PriceVat) -> Money {
+        self.taxed().shelf_amount(prices)
+    }
+
+    /// The parts of its discount. Earlier tills sent only the sum and the points in it.
+    pub fn discount_parts(&self) -> Cow<'_, [Deduction]> {
+        if self.off.is_empty() { off::parts_of(self.discount, self.points).into() } else { (&self.off).into() }
+    }
+}
+
+/// The store, till and number in "S1/2-117" or "S1/2/117", as people type it.
+pub fn parse_number(typed: &str) -> Option<(StoreId, TillId, u64)> {
+    let (store, rest) = typed.split_once('/')?;
+    let (till, sequence) = rest.split_once(['-', '/'])?;
+    Some((StoreId::new(store.trim()).ok()?, TillId(till.trim().parse().ok()?), sequence.trim().parse().ok()?))
+}

@@ -1,0 +1,99 @@
+//! A till's requests to the nodes above, and their answers.
+
+use chrono::{DateTime, FixedOffset, NaiveDate};
+use domain::ids::{ReceiptId, TillId};
+use domain::money::Money;
+use serde::{Deserialize, Serialize};
+
+use super::receipt::{FiscalCode, Receipt};
+
+/// How people find a sale.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum SaleBy {
+    Uid(ReceiptId),
+    /// Store code, till and receipt number. The store defaults to the requesting one.
+    Number {
+        store: Option<String>,
+        till: TillId,
+        sequence: u64,
+    },
+    Fiscal(FiscalCode),
+}
+
+/// A parked receipt.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ParkedReceipt {
+    pub uid: ReceiptId,
+    pub till: TillId,
+    pub sequence: u64,
+    pub name: String,
+    pub at: DateTime<FixedOffset>,
+    pub total: Money,
+    pub lines: u32,
+}
+
+/// List the store's parked receipts, and which of the sender's own have been recalled. Repeat: yes.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListParked {
+    /// Parked at the asking till, as far as it knows.
+    pub own: Vec<ReceiptId>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ParkedList {
+    pub parked: Vec<ParkedReceipt>,
+    /// The sender's own receipts that have been recalled.
+    pub gone: Vec<ReceiptId>,
+}
+
+/// Reserve this parked receipt for the sender, until it recalls the receipt or gives it back. Repeat by the same till:
+/// yes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TakeParked {
+    pub uid: ReceiptId,
+    /// False from the tills of earlier releases, which know neither named taxes nor more units than two.
+    #[serde(default)]
+    pub has_named_taxes: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RecallOutcome {
+    Yes(Box<Receipt>),
+    /// Another till has it, or had it.
+    Gone {
+        till: TillId,
+    },
+    Unknown,
+}
+
+/// Reserve this marked unit for the receipt, if it may be sold (or returned). Repeat: yes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClaimMark {
+    pub identity: String,
+    pub receipt: ReceiptId,
+    /// The unit is being returned.
+    pub returns: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum MarkClaimed {
+    Yes,
+    /// Sold by, or reserved for, this receipt.
+    Taken {
+        receipt: ReceiptId,
+    },
+}
+
+/// Which business day is it in the store for a shift that opens now?
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AskBusinessDay {
+    pub at: DateTime<FixedOffset>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BusinessDay {
+    pub day: NaiveDate,
+}

@@ -1,0 +1,280 @@
+//! How the tills and scales of a shop behave: sections of the dataset [`TILL_SETTINGS`], kept by the head office.
+//!
+//! A row's key is the section's name, or the name, a slash and a store code for a row that applies to one store. A
+//! missing section has its `Default`.
+
+use std::collections::BTreeMap;
+
+use domain::ids::ItemCode;
+use domain::loyalty::LoyaltyProgramme;
+use domain::loyalty::gift::GiftRules;
+use domain::loyalty::limits::CashierLimits;
+use domain::money::Money;
+use domain::quantity::Quantity;
+use domain::receipt::{PriceVat, VatRounding};
+use domain::rights::Permissions;
+pub use domain::rounding::RoundingDirection;
+use domain::tax::{TaxClass, TaxClassId};
+use domain::vat::VatRate;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+use super::business::StoreProfile;
+use super::catalogue::OperatorRole;
+use super::scales::Scales;
+pub use tax_choice::TaxChoice;
+
+mod logo;
+mod stored_tax;
+mod tax_choice;
+
+pub use logo::{Logo, LogoError};
+
+/// Name of the dataset on the wire.
+pub const TILL_SETTINGS: &str = "till_settings";
+
+/// A section of the settings.
+pub trait SettingsSection: Default + Clone + Serialize + DeserializeOwned + Send + Sync + 'static {
+    const NAME: &'static str;
+}
+
+/// What each role may do. A role that is not named has its built-in rights.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Roles {
+    pub roles: BTreeMap<OperatorRole, Permissions>,
+}
+
+impl Roles {
+    pub fn permissions(&self, role: OperatorRole) -> Permissions {
+        self.roles.get(&role).cloned().unwrap_or_else(|| match role {
+            OperatorRole::Cashier => Permissions::cashier(),
+            OperatorRole::SeniorCashier => Permissions::senior_cashier(),
+            OperatorRole::StoreAdmin => Permissions::all(),
+        })
+    }
+}
+
+/// Money in the drawer.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct CashRules {
+    /// What is paid in cash is rounded to whole multiples of this; zero does not round.
+    pub round_to: Money,
+    pub round: RoundingDirection,
+    /// The cash of a partial refund is rounded too, to the nearest multiple.
+    pub round_refunds: bool,
+    /// The cashier does not see the expected amount before counting.
+    pub blind_count: bool,
+    /// The largest difference of a count that needs no supervisor.
+    pub difference_max: Money,
+    /// Banknotes and coins that are counted, largest first.
+    pub denominations: Vec<Money>,
+}
+
+impl Default for CashRules {
+    fn default() -> CashRules {
+        let worths = [500_000, 200_000, 100_000, 50_000, 20_000, 10_000, 5_000, 1_000, 500, 200, 100, 50, 10, 5, 1];
+        CashRules {
+            round_to: Money::ZERO,
+            round: RoundingDirection::Down,
+            round_refunds: false,
+            blind_count: false,
+            difference_max: domain::limits::AMOUNT_MAX,
+            denominations: worths.map(Money::from_minor).to_vec(),
+        }
+    }
+}
+
+/// The largest numbers that the cashier's screen accepts without asking whether they are meant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct EntryLimits {
+    /// Cash given over the sum that is due.
+    pub change_max: Money,
+    /// A typed weight, in kilograms.
+    pub weight_max: Quantity,
+    /// A typed number of pieces.
+    pub quantity_max: Quantity,
+    /// A typed price.
+    pub price_max: Money,
+    /// Cash put into the drawer or taken out, including the float.
+    pub cash_movement_max: Money,
+}
+
+impl Default for EntryLimits {
+    fn default() -> EntryLimits {
+        EntryLimits {
+            change_max: Money::from_minor(500_000),
+            weight_max: Quantity::from_thousandths(30_000),
+            quantity_max: Quantity::from_thousandths(100_000),
+            price_max: Money::from_minor(5_000_000),
+            cash_movement_max: Money::from_minor(10_000_000),
+        }
+    }
+}
+
+/// Goods that are sold with one key.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct QuickKeys {
+    /// In the order in which they are shown; the first nine have digits.
+    pub keys: Vec<QuickKey>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct QuickKey {
+    pub item: ItemCode,
+    pub label: String,
+}
+
+/// Custom keys and command words, in addition to the built-in ones. Keys are named as in scripts ("F3", "Ctrl+P", "ё").
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct KeyBindings {
+    /// By key or word, the name of the action.
+    pub bindings: BTreeMap<String, String>,
+}
+
+/// The layout of printed receipts. The template syntax is in `docs/reference/receipt-template.md`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ReceiptText {
+    /// Columns of the paper.
+    pub columns: u32,
+    /// None: the built-in template of `language`.
+    pub template: Option<String>,
+    /// "en", "ru" or "uk". Empty: that of the store, see [`ReceiptText::language_at`].
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub language: String,
+    /// Print each receipt on the receipt printer, where the fiscal device has no paper of its own. A till without a
+    /// fiscal device always does.
+    pub print_sales: bool,
+    /// Plain lines under the store's name and address. They are never read as a template.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub header: String,
+    /// Plain lines at the end of a receipt, in place of the built-in thanks.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub footer: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub logo: Option<Logo>,
+}
+
+impl ReceiptText {
+    /// The most lines of a header or a footer.
+    pub const NOTE_LINES_MAX: usize = 10;
+    /// The most characters of a header or a footer.
+    pub const NOTE_CHARS_MAX: usize = 600;
+    /// The language of receipts if neither the section nor a record names one.
+    pub const UNRECORDED_LANGUAGE: &str = "ru";
+
+    /// The language of receipts in a store.
+    pub fn language_at<'a>(&'a self, store: Option<&'a StoreProfile>) -> &'a str {
+        if !self.language.is_empty() {
+            return &self.language;
+        }
+        store.and_then(|store| store.language.as_deref()).unwrap_or(ReceiptText::UNRECORDED_LANGUAGE)
+    }
+}
+
+impl Default for ReceiptText {
+    fn default() -> ReceiptText {
+        ReceiptText {
+            columns: 42,
+            template: None,
+            language: String::new(),
+            print_sales: false,
+            header: String::new(),
+            footer: String::new(),
+            logo: None,
+        }
+    }
+}
+
+/// How sales are taxed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+// The derived code becomes plain functions, which `stored_tax` calls.
+#[serde(default, remote = "Self")]
+pub struct TaxRules {
+    /// Where VAT is rounded.
+    pub vat_rounding: VatRounding,
+    /// Whether prices include VAT.
+    pub price_vat: PriceVat,
+    /// The rate of goods that are sold by an entered price and are not in the catalogue, if there are no classes.
+    pub default_vat: VatRate,
+    /// The rates that the store's fiscal devices are set up for. Empty: all that their protocol has.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub device_rates: Vec<VatRate>,
+    /// The first is for goods that name none. A class that a store's section lacks is taken from the chain's.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub classes: Vec<TaxClass>,
+}
+
+impl TaxRules {
+    pub fn class(&self, id: &TaxClassId) -> Option<&TaxClass> {
+        self.classes.iter().find(|class| class.id == *id)
+    }
+}
+
+impl Default for TaxRules {
+    fn default() -> TaxRules {
+        TaxRules {
+            vat_rounding: VatRounding::Line,
+            price_vat: PriceVat::Included,
+            default_vat: VatRate::percent(22),
+            device_rates: Vec::new(),
+            classes: Vec::new(),
+        }
+    }
+}
+
+/// What the shop does with goods and receipts in particular cases.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct SaleRules {
+    /// A recalled receipt keeps the prices with which it was parked.
+    pub parked_keep_prices: bool,
+    /// How long marked goods may still be sold after the node above last checked a code.
+    pub marks_unchecked_hours_max: u32,
+    /// Days after which a sale cannot be returned; zero: no limit.
+    pub return_days_max: u32,
+    /// A partial return withholds the promotions that the goods which are kept would not have got alone.
+    pub returns_reprice: bool,
+}
+
+impl Default for SaleRules {
+    fn default() -> SaleRules {
+        SaleRules {
+            parked_keep_prices: false,
+            marks_unchecked_hours_max: 72,
+            return_days_max: 0,
+            returns_reprice: false,
+        }
+    }
+}
+
+/// Points and gift cards: what receipts earn, what they may be paid with, what a cashier may give.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Loyalty {
+    /// All versions of all programmes. A receipt uses the versions in force on its business day.
+    pub programmes: Vec<LoyaltyProgramme>,
+    pub gift: GiftRules,
+    pub cashier: CashierLimits,
+}
+
+macro_rules! sections {
+    ($($section:ty => $name:literal),*) => { $(impl SettingsSection for $section { const NAME: &'static str = $name; })* };
+}
+sections!(
+    Roles => "roles",
+    CashRules => "cash",
+    EntryLimits => "limits",
+    QuickKeys => "quick_keys",
+    KeyBindings => "bindings",
+    ReceiptText => "receipt_text",
+    SaleRules => "sale",
+    TaxRules => "tax",
+    Loyalty => "loyalty",
+    Scales => "scales"
+);

@@ -1,0 +1,468 @@
+//! The commands of a till, the same for screens, scripts and tests.
+
+use actix::Message;
+use domain::ids::{ItemCode, OperatorNumber, ReceiptId};
+use domain::money::{Money, Price};
+use domain::promotion::{BasketLine, ConsideredPromotion};
+use domain::quantity::Quantity;
+use domain::reason::Reason;
+pub use domain::receipt::DiscountBy;
+use domain::receipt::ReceiptKind;
+use domain::rights::RightRequest;
+use domain::sale_error::ErrorDetails;
+use domain::tender::TenderKind;
+use domain::vat::VatRate;
+use serde::{Deserialize, Serialize};
+
+use super::catalogue::Unit;
+use super::document::{CashKind, DenominationCount, ShiftTotals};
+use super::receipt::{FoundReceipt, Receipt, ReceiptLine, ReceiptTender};
+use super::requests::ParkedReceipt;
+
+/// One thing a cashier does.
+///
+/// Sender: the cashier's screen, a replay. Answer: the committed result. Repeat: no; after a lost answer, check the
+/// till's view before retrying.
+#[derive(Clone, Debug, PartialEq, Eq, Message, Serialize, Deserialize)]
+#[rtype(result = "Result<TillReply, TillError>")]
+pub enum TillCommand {
+    SignOn {
+        operator: OperatorNumber,
+        pin: String,
+    },
+    SignOff,
+    /// Lock the till and keep its receipt. The same operator or a supervisor unlocks it with `SignOn`.
+    Lock {
+        break_: bool,
+    },
+    OpenShift {
+        operator: OperatorNumber,
+        pin: String,
+        float: Money,
+    },
+    /// What the scanner read, or a code that was keyed: barcode, in-store barcode, item code, PLU, coupon or promo
+    /// code.
+    Scan {
+        data: String,
+        quantity: Option<Quantity>,
+    },
+    /// Sell what is on the scale. `tare`, in the item's unit, is deducted in addition to the item's own.
+    Weigh {
+        data: String,
+        tare: Option<Quantity>,
+    },
+    /// Sell the last item again.
+    RepeatLast,
+    /// Show an item and its price without selling it.
+    CheckPrice {
+        data: String,
+    },
+    /// Say what became of each promotion on the open receipt, or else on the last one. Changes nothing.
+    Explain,
+    /// The answer to the pending command's prompt.
+    Answer(PromptAnswer),
+    /// A supervisor's approval of the pending command. `operator` may be the code of a badge, which needs no PIN.
+    Approve {
+        operator: OperatorNumber,
+        pin: String,
+        reason: String,
+    },
+    /// Dismiss the prompt and drop the pending command.
+    Decline,
+    /// A line by item code or exact name; with `price` an open-price line that need not be in the catalogue.
+    Sell {
+        item: ItemChoice,
+        quantity: Quantity,
+        price: Option<Money>,
+        vat: Option<VatRate>,
+    },
+    ChangeQuantity {
+        line: u32,
+        quantity: Quantity,
+    },
+    /// Void a line, or `quantity` of it.
+    VoidLine {
+        line: u32,
+        quantity: Option<Quantity>,
+    },
+    /// A discount on a line or on the whole receipt. A second discount on a line replaces the first.
+    Discount {
+        line: Option<u32>,
+        by: DiscountBy,
+        reason: String,
+    },
+    /// Take off the discount of a line or, with `None`, the discounts of the whole receipt.
+    RemoveDiscount {
+        line: Option<u32>,
+    },
+    ChangePrice {
+        line: u32,
+        price: Money,
+        reason: String,
+    },
+    /// Sell the open receipt without tax. `reason` is the buyer's certificate; `None` takes the exemption back.
+    Exempt {
+        reason: Option<String>,
+    },
+    /// Identify the customer by card or phone number.
+    Customer {
+        number: String,
+    },
+    /// Redeem the customer's points against the lines; `None`: as many as are available and allowed. Lines cannot
+    /// change afterwards.
+    Burn {
+        points: Option<Money>,
+    },
+    /// Take this much cash and give the change in points, up to the programme's limit; the rest is given in cash.
+    ChangeToPoints {
+        cash: Money,
+    },
+    /// Undo the last debit from an account: a payment, or points.
+    GiveBack,
+    /// Undo the last payment that no terminal approved: cash, a card that the cashier vouched for, or a debit from an
+    /// account. With no such payment left, undo the points.
+    UndoTender,
+    /// Park the open receipt. One whose terminal answer was lost stays at this till, and blocks only that terminal.
+    Park {
+        name: String,
+    },
+    /// List the store's parked receipts.
+    ListParked,
+    /// Recall a parked receipt; `None`: the only one.
+    Recall {
+        parked: Option<ReceiptId>,
+    },
+    /// One tender. The receipt closes when it is covered. `number` is the gift card or the account that pays.
+    Pay {
+        tender: TenderKind,
+        amount: Money,
+        number: Option<String>,
+    },
+    /// A whole receipt at once.
+    Whole(WholeReceipt),
+    /// The sale by its number ("S1/2-117" or "117"), its uid or the QR code of its fiscal document.
+    FindSale {
+        text: String,
+    },
+    /// Return all of a sale, some of its lines, or (if `of` is `None`) open-price lines without a receipt.
+    ///
+    /// With a card or QR `tender` the money goes back as it was paid, that tender first. An account gets at most what
+    /// it paid, and the rest stays due. Cash refunds everything in cash.
+    Return {
+        of: Option<ReceiptId>,
+        lines: Vec<ReturnLine>,
+        tender: TenderKind,
+    },
+    /// Show what `Return` to the card would pay back, and how. Changes nothing.
+    PlanReturn {
+        of: ReceiptId,
+        lines: Vec<ReturnLine>,
+    },
+    /// Find the lines of a sale that a scanned code means. Changes nothing.
+    PickReturn {
+        of: ReceiptId,
+        data: String,
+    },
+    /// Take lines of the sale `of` (none: all) back as payment for the open sale, or for a new one. Only the difference
+    /// is paid; if nothing is due, `Pay` of zero closes the sale and refunds the rest.
+    Exchange {
+        of: ReceiptId,
+        lines: Vec<ReturnLine>,
+    },
+    /// The same for an item that cashiers buy back without a receipt, such as an empty bottle.
+    BuyBack {
+        data: String,
+        quantity: Option<Quantity>,
+    },
+    /// Drop the goods that were to come back, and keep the sale.
+    CancelExchange,
+    /// Have a sale of this shift (`None`: the last receipt) paid by `tender` instead: it is returned as it was paid and
+    /// sold again at the same prices.
+    CorrectTender {
+        sequence: Option<u64>,
+        tender: TenderKind,
+    },
+    /// Switch the next receipt between a sale and a return without a receipt.
+    ToggleReturn,
+    /// Make the next receipt a return against a sale that cannot be found now, identified by its QR code.
+    ReturnByFiscalCode {
+        code: String,
+    },
+    /// Cancel the open receipt. Its number is used up.
+    Cancel,
+    MoveCash {
+        kind: CashKind,
+        amount: Money,
+        reason: String,
+    },
+    ReportX,
+    /// Count the drawer without closing.
+    Count {
+        counted: CountedCash,
+    },
+    /// `None`: close without a count, which is allowed only for an expired shift.
+    CloseShift {
+        counted: Option<CountedCash>,
+    },
+    OpenDrawer {
+        reason: String,
+    },
+    /// Finish the pending operation once the device or the terminal works again.
+    Resume,
+    /// Remove a line from a paid receipt that the fiscal device refuses, and refund it the way it was paid.
+    TakeOut {
+        line: u32,
+    },
+    /// A supervisor has checked the fiscal device's printout and says whether the document was made.
+    SettleConflict {
+        made: bool,
+        reason: String,
+    },
+    /// The receipts that ended last, newest first.
+    ListReceipts,
+    /// Print a closed receipt again, marked as a copy; none: the last one.
+    Reprint {
+        sequence: Option<u64>,
+    },
+    /// Succeed if the operator or a supervisor allows this: for what a product does outside of receipts.
+    Permit(RightRequest),
+    /// Print a document that is not fiscal.
+    PrintSlip(Slip),
+    /// The same for a bill of `total`, with what promotions will take off these articles and, after `label`, what is left.
+    PrintBill {
+        slip: Slip,
+        articles: Vec<BasketLine>,
+        total: Money,
+        label: String,
+        /// Of the slip, so that all its amounts are written alike.
+        language: String,
+    },
+    /// Turn training on or off. Nothing done in training is kept.
+    Train {
+        on: bool,
+    },
+}
+
+/// A prompt that must be answered before a command can run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, derive_more::Display, strum::IntoStaticStr)]
+#[strum(prefix = "asks_", serialize_all = "snake_case")]
+#[serde(rename_all = "snake_case")]
+pub enum TillPrompt {
+    /// Is the buyer that old?
+    #[display("{name}: is the buyer {years} or older?")]
+    Age { years: u8, name: String },
+    /// Which of the items that `code` means? Two to nine of them, the likeliest first.
+    #[display("{code} means several items: choose one of {}", listed(items))]
+    Item { code: String, items: Vec<ItemShown> },
+    /// The code of this marked unit.
+    #[display("{name}: scan the code of the unit itself")]
+    Mark { name: String },
+    #[display("{name}: enter its price, from {from} to {to}")]
+    Price { name: String, from: Money, to: Money },
+    /// The quantity, in `unit`, of an item that is not sold by the piece.
+    #[display("{name} is sold {}", how_to_measure(*unit))]
+    Quantity { name: String, unit: Unit },
+    /// The number of the gift card that is sold.
+    #[display("{name}: scan or enter the number of the card")]
+    Gift { name: String },
+    /// The PIN of the paying card; `name` is the end of its number.
+    #[display("card {name}: enter its PIN")]
+    Pin { name: String },
+    /// A supervisor's approval. `right` is the name of the right.
+    #[display("a supervisor must allow this: {right}")]
+    Approval { right: String },
+    /// Is a shift to open although the clock seems wrong? `other` is the store's time or, if `is_set_back`, that of the
+    /// till's last entry.
+    #[display("this till's clock says {till}, but {} {other}", if *is_set_back { "its last entry is of" } else { "the store's says" })]
+    Clock { till: String, other: String, is_set_back: bool },
+}
+
+fn how_to_measure(unit: Unit) -> String {
+    match unit {
+        Unit::Kilogram => "by weight: weigh it or enter its quantity".to_owned(),
+        _ if unit.is_weight() => format!("by weight: weigh it or enter its quantity in {unit}"),
+        _ => format!("by measure: enter its quantity in {unit}"),
+    }
+}
+
+fn listed(items: &[ItemShown]) -> String {
+    items.iter().map(|item| format!("{} ({}, {})", item.code, item.name, item.price)).collect::<Vec<_>>().join(", ")
+}
+
+impl TillPrompt {
+    pub fn code(&self) -> &'static str {
+        self.into()
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PromptAnswer {
+    OldEnough(bool),
+    Item(ItemCode),
+    Mark(String),
+    Price(Money),
+    Quantity(Quantity),
+    Gift(String),
+    Pin(String),
+    /// The shift is to open with the clock as it is.
+    ClockAccepted,
+}
+
+/// A document that is not fiscal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Slip {
+    /// The left and the right side of each row.
+    pub rows: Vec<(String, String)>,
+    /// Printed below them as a QR code, unless empty.
+    pub code: String,
+}
+
+/// What a person counted in the drawer.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CountedCash {
+    pub amount: Money,
+    /// Banknotes and coins that make up `amount`; empty if only the sum was entered.
+    pub pieces: Vec<DenominationCount>,
+}
+
+impl From<Money> for CountedCash {
+    fn from(amount: Money) -> CountedCash {
+        CountedCash { amount, pieces: Vec::new() }
+    }
+}
+
+/// An item as a price check shows it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ItemShown {
+    pub code: ItemCode,
+    pub name: String,
+    pub price: Price,
+    pub unit: Unit,
+    pub barcode: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ItemChoice {
+    Code(ItemCode),
+    Name(String),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WholeReceipt {
+    pub kind: ReceiptKind,
+    pub lines: Vec<WholeLine>,
+    pub tenders: Vec<ReceiptTender>,
+    pub of: Option<ReceiptId>,
+    pub operator: Option<OperatorNumber>,
+    /// The card or the phone by which the customer is known.
+    #[serde(default)]
+    pub customer: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WholeLine {
+    pub code: ItemCode,
+    pub name: Option<String>,
+    pub quantity: Quantity,
+    pub price: Option<Money>,
+    pub vat: Option<VatRate>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReturnLine {
+    pub line: u32,
+    pub quantity: Quantity,
+}
+
+/// The result of a command. Fields that do not apply to it are `None`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TillReply {
+    /// The receipt, when the command closed or cancelled one.
+    pub receipt: Option<Box<Receipt>>,
+    /// The return that was closed together with `receipt`, in an exchange or a correction.
+    pub returned: Option<Box<Receipt>>,
+    /// What a return would pay back, in order. A `points` tender is money withheld for points already spent.
+    pub refund: Option<Vec<ReceiptTender>>,
+    /// The sold lines that a code means, the likeliest first, each with the quantity that one scan stands for.
+    pub picked: Option<Vec<ReturnLine>>,
+    /// The number of the line that was added or changed.
+    pub line: Option<u32>,
+    pub change: Option<Money>,
+    /// What is still to pay.
+    pub due: Option<Money>,
+    pub over_short: Option<Money>,
+    pub totals: Option<Box<ShiftTotals>>,
+    pub item: Option<Box<ItemShown>>,
+    /// A sale and its returns so far.
+    pub found: Option<Box<FoundReceipt>>,
+    pub parked: Option<Vec<ParkedReceipt>>,
+    pub receipts: Option<Vec<Receipt>>,
+    /// What was debited from a customer account.
+    pub taken: Option<AccountDebit>,
+    /// The answer to `Explain`.
+    pub explained: Option<Box<PriceExplanation>>,
+    /// The name of the promotion whose coupon or code was accepted.
+    pub promotion: Option<String>,
+    /// What became of an X or Z report on the receipt printer. `None`: it is for the fiscal device to print.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub printout: Option<Printout>,
+    /// Notes for the cashier, such as a price that changed while the receipt was parked.
+    pub notes: Vec<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Printout {
+    Printed,
+    NotPrinted(Box<Reason>),
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PriceExplanation {
+    pub lines: Vec<ReceiptLine>,
+    pub considered: Vec<ConsideredPromotion>,
+}
+
+/// An account's approval, as the cashier sees it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AccountDebit {
+    pub amount: Money,
+    /// Whether the head office approved. If not, the store did, within its own spending right.
+    pub online: bool,
+    /// What this store may still take.
+    pub here: Money,
+}
+
+/// Why a till did not do what was asked.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+pub enum TillError {
+    /// Refused by a rule: `code` names the rule ("unknown_code", "not_covered"), `text` is for the cashier.
+    #[error("{text}")]
+    Refused { code: String, text: String, facts: Box<ErrorDetails> },
+    /// Nothing was stored; the same command may be given again.
+    #[error("nothing was stored: {reason}")]
+    NotStored { reason: String },
+    /// The money is taken and the device has not answered; `Resume` goes on from there.
+    #[error("the receipt is paid and waits for the fiscal device: {reason}")]
+    Waiting { reason: Reason },
+    /// The terminal was asked for money and its answer was lost; `Resume` asks it what it did.
+    #[error("the payment waits for the terminal: {reason}")]
+    WaitingForTerminal { reason: Reason },
+    /// Answer with `PromptAnswer`, `Approve` or `Decline`; any other command declines.
+    #[error("{0}")]
+    Asks(TillPrompt),
+}
+
+impl TillError {
+    /// The stable code of the error.
+    pub fn code(&self) -> &str {
+        match self {
+            TillError::Refused { code, .. } => code,
+            TillError::NotStored { .. } => "not_stored",
+            TillError::Waiting { .. } => "waiting_for_fiscal",
+            TillError::WaitingForTerminal { .. } => "waiting_for_terminal",
+            TillError::Asks(ask) => ask.code(),
+        }
+    }
+}

@@ -1,0 +1,217 @@
+//! What a till shows: plain data from which every screen of it is drawn.
+
+use chrono::{DateTime, FixedOffset};
+use domain::ids::{OperatorNumber, StoreId, TillId};
+use domain::money::Money;
+use domain::reason::Reason;
+use domain::receipt::ReceiptKind;
+use domain::rights::RightRequest;
+use domain::tax::TaxSummary;
+use domain::tender::TenderKind;
+use serde::{Deserialize, Serialize};
+
+use super::accounts::Identification;
+use super::licence::LicenceNotice;
+use super::receipt::{ManualDiscount, Receipt, ReceiptLine, ReceiptTender};
+use super::till::TillPrompt;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TillView {
+    /// Grows with every change.
+    pub version: u64,
+    pub store: StoreId,
+    pub till: TillId,
+    /// Name of the operator who is signed on.
+    pub operator: Option<String>,
+    pub shift: Option<u32>,
+    /// Over 24 hours: only closing is allowed.
+    pub shift_expired: bool,
+    /// The number of the open receipt, or of the next one.
+    pub sequence: u64,
+    pub mode: TillMode,
+    pub kind: ReceiptKind,
+    pub lines: Vec<ReceiptLine>,
+    pub last_line: Option<u32>,
+    pub total: Money,
+    pub discount: Money,
+    /// The subtotal and each tax of the open receipt.
+    #[serde(default)]
+    pub tax: TaxSummary,
+    pub tenders: Vec<ReceiptTender>,
+    pub due: Money,
+    /// Of the receipt that was closed last.
+    pub change: Option<Money>,
+    pub fiscal: StatusLight,
+    /// It is there exactly when the till works without a fiscal device.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub printer: Option<Box<PrinterShown>>,
+    /// What the records say about this till.
+    #[serde(default)]
+    pub place: Box<PlaceShown>,
+    pub server: StatusLight,
+    pub unsent: u64,
+    pub oldest_unsent: Option<DateTime<FixedOffset>>,
+    /// What was restored after a restart, as a code ("restored_open_receipt").
+    pub restored: Option<String>,
+    pub catalogue_version: u64,
+    /// The pending prompt.
+    #[serde(default)]
+    pub asks: Option<TillPrompt>,
+    #[serde(default)]
+    pub training: bool,
+    #[serde(default)]
+    pub customer: Option<String>,
+    #[serde(default)]
+    pub discounts: Vec<ManualDiscount>,
+    /// The amount due after cash rounding; equal to `due` if there is none.
+    #[serde(default)]
+    pub due_in_cash: Money,
+    /// Who locked the till, if it is locked.
+    #[serde(default)]
+    pub locked: Option<TillLock>,
+    /// The terminal request in progress.
+    #[serde(default)]
+    pub terminal: Option<TerminalWork>,
+    /// How many receipts are parked at this till and, as far as it knows, not yet recalled.
+    #[serde(default)]
+    pub parked: u32,
+    /// The customer of the open receipt and what may be done with the account.
+    #[serde(default)]
+    pub account: Option<Box<CustomerAccount>>,
+    /// How full the disk is, in percent, once somebody should do something about it.
+    #[serde(default)]
+    pub disk_percent: Option<u64>,
+    /// The receipt that was closed last, until the next one begins. It survives a restart.
+    #[serde(default)]
+    pub closed: Option<Box<Receipt>>,
+    /// The return of the exchange whose sale is `closed`.
+    #[serde(default)]
+    pub returned: Option<Box<Receipt>>,
+    /// Goods that come back against the open sale. `due` and `due_in_cash` already allow for them.
+    #[serde(default)]
+    pub exchange: Option<Box<ExchangeShown>>,
+    /// What a supervisor is asked to approve.
+    #[serde(default)]
+    pub approval: Option<Box<ApprovalShown>>,
+    /// The payment of a parked receipt whose terminal answer was lost.
+    #[serde(default)]
+    pub unsettled: Option<TerminalWork>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub licence: Option<Box<LicenceNotice>>,
+    /// The shift was opened without a licence to sell.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub returns_only: bool,
+    /// The names of the promotions on the open receipt, by their ids.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub promotions: Vec<(u32, String)>,
+    /// What is due if one tender pays it all, for those tenders that make it cheaper.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub due_by_tender: Vec<(TenderKind, Money)>,
+    /// From an administrator to the cashier.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub message: Option<String>,
+}
+
+/// The receipt printer of a till without a fiscal device.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PrinterShown {
+    /// If the till has no printer either, the light works and its reason says so.
+    pub light: StatusLight,
+    /// The number of the last receipt, if it did not come out.
+    pub unprinted: Option<u64>,
+}
+
+/// A `None` means that no record says it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PlaceShown {
+    pub store_name: Option<String>,
+    pub till_name: Option<String>,
+    /// The code of the store's country.
+    pub country: Option<String>,
+    /// The letters of ISO 4217.
+    pub currency: Option<String>,
+    /// The language of the store's customers.
+    pub language: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ExchangeShown {
+    pub lines: Vec<ReceiptLine>,
+    /// What the customer gets for them.
+    pub credit: Money,
+    /// The part of the credit that the sale does not use up, which is paid back.
+    pub refund: Money,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ApprovalShown {
+    pub asked: RightRequest,
+    /// The most of the same that the cashier may do alone. `None`: the cashier lacks the right altogether.
+    pub limit: Option<RightRequest>,
+    /// The name of the item. `None`: it is about the whole receipt, or about no goods.
+    pub item: Option<String>,
+    /// The money at stake: the discount, the voided sum, the new price, the refund, the cash moved.
+    pub amount: Option<Money>,
+}
+
+/// A customer at the till.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CustomerAccount {
+    /// `None` if the store has not answered yet or is unreachable; the receipt continues with only the number.
+    pub known: Option<Identification>,
+    /// The store is being asked.
+    #[serde(default)]
+    pub asking: bool,
+    /// Points that may be taken off this receipt, as far as the till knows.
+    pub points_max: Money,
+    /// Points that were taken off.
+    pub burned: Money,
+    /// What the receipt earns as it stands.
+    pub earns: Money,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TillLock {
+    pub operator: String,
+    pub number: OperatorNumber,
+    pub since: DateTime<FixedOffset>,
+    /// The operator is on a break, not just away for a moment.
+    pub break_: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TerminalWork {
+    pub tender: TenderKind,
+    pub amount: Money,
+    pub since: DateTime<FixedOffset>,
+    /// A refund or a reversal.
+    pub gives_back: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum TillMode {
+    /// Nobody is signed on.
+    SignedOff,
+    /// The operator has left for a while; the receipt stays.
+    Locked,
+    ShiftClosed,
+    /// Lines may be added.
+    Selling,
+    /// A tender was taken; the rest is due.
+    Paying,
+    /// The terminal is busy, or its answer was lost.
+    WaitingForTerminal,
+    /// Paid, and the fiscal device has not answered yet.
+    WaitingForFiscal,
+}
+
+/// A status indicator: whether something works, and since when.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StatusLight {
+    pub works: bool,
+    pub since: Option<DateTime<FixedOffset>>,
+    /// Why not, for the cashier.
+    pub reason: Option<Reason>,
+}

@@ -1,0 +1,14 @@
+//! The program around a node: what a feature is, settings files, commands, and where they find the node's data.
+//!
+//! Must never: know any particular feature. Each node has its own list of them.
+
+pub mod commands;
+pub mod directory;
+pub mod feature;
+pub mod hq_location;
+pub mod http;
+mod memory;
+pub mod recovery;
+pub mod settings;
+pub mod storage;
+pub mod taxes;

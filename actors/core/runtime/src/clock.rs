@@ -1,0 +1,260 @@
+//! The time of the shop. Business code reads it here and nowhere else, so that a replay can say what time it is.
+//!
+//! The instant comes from the machine. What the wall shows at an instant comes from the zone in the record of the store
+//! or the business, and from the machine's own zone only while none is recorded. Timeouts and retries run on the
+//! machine's own timers.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicI32, AtomicI64, Ordering};
+
+use chrono::{DateTime, FixedOffset, Local, NaiveDate, NaiveDateTime, NaiveTime, Offset, TimeDelta, TimeZone, Utc};
+use domain::ids::StoreId;
+use domain::validation::ValidationError;
+use domain::validation_error;
+use domain::zone::Zone;
+use messages::v1::business::Directory;
+use tokio::sync::watch;
+
+/// The clock of a node: the machine's, or one that is set by hand and never runs back. Cheap to clone.
+#[derive(Clone, Default)]
+pub struct Clock {
+    hand: Option<Arc<ManualTime>>,
+    directory: Option<watch::Receiver<Arc<Directory>>>,
+    /// Whose wall the clock hangs on. `None`: that of the head office.
+    store: Option<StoreId>,
+    /// An offset that wins over every record, while there is one.
+    forced_offset: Option<watch::Receiver<Option<FixedOffset>>>,
+}
+
+#[derive(Debug)]
+struct ManualTime {
+    utc_ms: AtomicI64,
+    offset_s: AtomicI32,
+    /// A script says what the wall shows. Otherwise the offset only stands for the machine's own zone.
+    is_scripted: bool,
+}
+
+/// A wall time that no clock shows, because the clocks jump over it when summer time begins.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{} does not exist: the clocks go forward then", .wall.format("%Y-%m-%d %H:%M"))]
+pub struct SkippedTime {
+    pub wall: NaiveDateTime,
+    /// The same distance from midnight in real time: 04:30 for a skipped 03:30.
+    pub moved_forward: DateTime<FixedOffset>,
+}
+
+impl SkippedTime {
+    /// For the person who typed the time into `field`.
+    pub fn mistake(self, field: &str) -> ValidationError {
+        validation_error!(field, "form-skipped-time", given = self.wall.format("%Y-%m-%d %H:%M"))
+    }
+}
+
+/// Knows what a wall clock shows at any instant: a [`Clock`], or the offset that a document was written with.
+pub trait WallTime {
+    /// An instant outside the calendar is taken as the beginning of 1970.
+    fn local(&self, at_ms: i64) -> DateTime<FixedOffset>;
+}
+
+impl WallTime for FixedOffset {
+    fn local(&self, at_ms: i64) -> DateTime<FixedOffset> {
+        DateTime::from_timestamp_millis(at_ms).unwrap_or_default().with_timezone(self)
+    }
+}
+
+impl WallTime for &Clock {
+    fn local(&self, at_ms: i64) -> DateTime<FixedOffset> {
+        Clock::local(self, at_ms)
+    }
+}
+
+impl Clock {
+    pub fn system() -> Clock {
+        Clock::default()
+    }
+
+    /// The clock of a script. It keeps the offsets that it is given, whatever zone is recorded.
+    pub fn by_hand(start: DateTime<FixedOffset>) -> Clock {
+        Clock::with_hand(start, true)
+    }
+
+    /// A machine whose time is set by hand. Like a real machine's zone, the offset gives way to a recorded zone.
+    pub fn machine_at(start: DateTime<FixedOffset>) -> Clock {
+        Clock::with_hand(start, false)
+    }
+
+    fn with_hand(start: DateTime<FixedOffset>, is_scripted: bool) -> Clock {
+        let hand = ManualTime {
+            utc_ms: AtomicI64::new(start.timestamp_millis()),
+            offset_s: AtomicI32::new(start.offset().local_minus_utc()),
+            is_scripted,
+        };
+        Clock { hand: Some(Arc::new(hand)), ..Clock::default() }
+    }
+
+    /// The same clock in the zone of the business, as its record is at each reading.
+    #[must_use]
+    pub fn following(&self, directory: watch::Receiver<Arc<Directory>>) -> Clock {
+        Clock { directory: Some(directory), ..self.clone() }
+    }
+
+    /// The same clock in the zone of the store with this code. Any other text means the zone of the business.
+    #[must_use]
+    pub fn of_store(&self, code: &str) -> Clock {
+        Clock { store: StoreId::new(code).ok(), ..self.clone() }
+    }
+
+    /// One clock for each zone that the business or an open store is in. This clock is the first.
+    pub fn of_every_zone(&self) -> Vec<Clock> {
+        let directory = self.directory();
+        let open = directory.stores.values().filter(|store| !store.is_closed);
+        let by_zone: BTreeMap<&str, &StoreId> =
+            open.filter_map(|store| Some((store.zone.as_ref()?.name(), &store.code))).collect();
+        let of_stores = by_zone.into_values().map(|store| self.of_store(store.as_str()));
+        std::iter::once(self.clone()).chain(of_stores).collect()
+    }
+
+    /// The records that it follows, as they are now; empty if it follows none.
+    pub fn directory(&self) -> Arc<Directory> {
+        self.directory.as_ref().map(|directory| directory.borrow().clone()).unwrap_or_default()
+    }
+
+    /// The same clock with another offset, whenever one is set.
+    #[must_use]
+    pub fn with_offset(&self, offset: watch::Receiver<Option<FixedOffset>>) -> Clock {
+        Clock { forced_offset: Some(offset), ..self.clone() }
+    }
+
+    /// Whether it shows the machine's real time.
+    pub fn is_system(&self) -> bool {
+        self.hand.is_none()
+    }
+
+    /// The recorded zone that this clock follows now, if there is one.
+    pub fn zone(&self) -> Option<Zone> {
+        if self.hand.as_ref().is_some_and(|hand| hand.is_scripted) {
+            return None;
+        }
+        let directory = self.directory.as_ref()?.borrow();
+        let own = self.store.as_ref().and_then(|store| directory.stores.get(store)?.zone.as_ref());
+        own.or(directory.business.as_ref().map(|business| &business.zone)).cloned()
+    }
+
+    /// Local time with its offset, to the millisecond.
+    pub fn now(&self) -> DateTime<FixedOffset> {
+        match &self.hand {
+            None => self.shown(Utc::now()),
+            Some(_) => self.local(self.now_ms()),
+        }
+    }
+
+    pub fn now_ms(&self) -> i64 {
+        match &self.hand {
+            None => Utc::now().timestamp_millis(),
+            Some(hand) => hand.utc_ms.load(Ordering::Acquire),
+        }
+    }
+
+    /// An instant with the offset of its own date. One outside the calendar is taken as the beginning of 1970.
+    pub fn local(&self, at_ms: i64) -> DateTime<FixedOffset> {
+        self.shown(DateTime::from_timestamp_millis(at_ms).unwrap_or_default())
+    }
+
+    /// The instant at which the wall shows `wall`. A time that is repeated in autumn means its first occurrence.
+    pub fn instant_of(&self, wall: NaiveDateTime) -> Result<DateTime<FixedOffset>, SkippedTime> {
+        // No zone changes its offset twice within two days, so one of these two offsets is the right one.
+        let [by_earlier, by_later] = [-1, 1].map(|days| {
+            let nearby = wall.checked_add_signed(TimeDelta::days(days)).unwrap_or(wall).and_utc();
+            let utc = wall.checked_sub_offset(self.offset_at(nearby)).unwrap_or(wall);
+            self.shown(utc.and_utc())
+        });
+        let fitting = [by_earlier, by_later].into_iter().find(|instant| instant.naive_local() == wall);
+        fitting.ok_or(SkippedTime { wall, moved_forward: by_earlier })
+    }
+
+    /// The same for a time that nobody can be asked about, such as that of a schedule: a skipped one moves forward.
+    pub fn instant_from(&self, wall: NaiveDateTime) -> DateTime<FixedOffset> {
+        self.instant_of(wall).unwrap_or_else(|skipped| skipped.moved_forward)
+    }
+
+    /// The first instant of `day`. Where summer time begins at midnight, that is 01:00.
+    pub fn start_of(&self, day: NaiveDate) -> DateTime<FixedOffset> {
+        self.instant_from(day.and_time(NaiveTime::MIN))
+    }
+
+    /// Set a manual clock. Earlier times are ignored, and the machine's clock is never changed.
+    pub fn set(&self, now: DateTime<FixedOffset>) {
+        if let Some(hand) = &self.hand {
+            hand.utc_ms.fetch_max(now.timestamp_millis(), Ordering::AcqRel);
+            hand.offset_s.store(now.offset().local_minus_utc(), Ordering::Release);
+        }
+    }
+
+    fn shown(&self, instant: DateTime<Utc>) -> DateTime<FixedOffset> {
+        instant.with_timezone(&self.offset_at(instant))
+    }
+
+    fn offset_at(&self, instant: DateTime<Utc>) -> FixedOffset {
+        if let Some(forced) = self.forced_offset.as_ref().and_then(|offset| *offset.borrow()) {
+            return forced;
+        }
+        match (self.zone(), &self.hand) {
+            (Some(zone), _) => zone.offset_at(&instant),
+            (None, Some(hand)) => FixedOffset::east_opt(hand.offset_s.load(Ordering::Acquire)).unwrap_or(Utc.fix()),
+            (None, None) => Local.offset_from_utc_datetime(&instant.naive_utc()),
+        }
+    }
+}
+
+impl fmt::Debug for Clock {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Clock").field("hand", &self.hand).field("zone", &self.zone()).finish_non_exhaustive()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use messages::v1::business::StoreRecord;
+
+    use super::*;
+
+    fn time(text: &str) -> DateTime<FixedOffset> {
+        text.parse().unwrap()
+    }
+
+    fn with_store_in(zone: &str) -> Arc<Directory> {
+        let code = StoreId::new("main").unwrap();
+        let store = StoreRecord { zone: zone.parse().ok(), ..StoreRecord::new(code.clone()) };
+        Arc::new(Directory { stores: [(code, store)].into(), ..Directory::default() })
+    }
+
+    #[test]
+    fn a_machine_follows_the_record_while_it_runs_and_a_script_does_not() {
+        let (records, directory) = watch::channel(Arc::default());
+        let noon = time("2026-07-01T12:00:00Z");
+        let machine = Clock::machine_at(noon).following(directory.clone()).of_store("main");
+        let script = Clock::by_hand(noon).following(directory).of_store("main");
+        assert_eq!(machine.now().to_rfc3339(), "2026-07-01T12:00:00+00:00");
+        records.send_replace(with_store_in("Europe/Kyiv"));
+        assert_eq!(machine.now().to_rfc3339(), "2026-07-01T15:00:00+03:00");
+        assert_eq!(machine.local(time("2026-12-01T12:00:00Z").timestamp_millis()).offset().to_string(), "+02:00");
+        assert_eq!(machine.of_store("other").now().to_rfc3339(), "2026-07-01T12:00:00+00:00");
+        assert_eq!(script.now().to_rfc3339(), "2026-07-01T12:00:00+00:00");
+    }
+
+    #[test]
+    fn every_wall_time_of_a_year_is_read_as_the_database_reads_it() {
+        for name in ["Europe/Kyiv", "America/New_York", "America/Santiago", "Australia/Lord_Howe", "Pacific/Auckland"] {
+            let zone: Zone = name.parse().unwrap();
+            let clock = Clock::system().following(watch::channel(with_store_in(name)).1).of_store("main");
+            let new_year = time("2026-01-01T00:15:00Z").naive_utc();
+            let walls = (0..365 * 24).map(|hours| new_year + TimeDelta::hours(hours));
+            for wall in walls.clone() {
+                assert_eq!(clock.instant_from(wall).to_rfc3339(), zone.instant_of(wall).to_rfc3339(), "{name}");
+            }
+            assert_eq!(walls.filter(|wall| clock.instant_of(*wall).is_err()).count(), 1, "{name}");
+        }
+    }
+}

@@ -1,0 +1,180 @@
+//! How full the disk under a node's databases is, and the ballast that is deleted when it is full.
+//!
+//! A database that runs out of disk space at a commit keeps what it has, but what was begun cannot be finished. So
+//! people are warned in advance; when the disk is nearly full nothing new is begun, and the ballast, a file without
+//! content, is deleted to make room for what was begun.
+
+use std::fs::File;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use nix::fcntl::posix_fallocate;
+use nix::sys::statvfs::statvfs;
+
+use crate::periodic_task::PeriodicTask;
+use crate::spec::ChildSpec;
+
+/// Usage at which people are warned.
+pub const SCARCE_PERCENT: u64 = 95;
+/// Usage at which no new work is started.
+pub const FULL_PERCENT: u64 = 99;
+const CHECK_INTERVAL: Duration = Duration::from_secs(600);
+/// More than a day of receipts.
+pub const BALLAST_BYTES: u64 = 64 * 1024 * 1024;
+
+/// The size of a file system, in bytes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct DiskSpace {
+    pub used: u64,
+    pub total: u64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FreeSpace {
+    Enough,
+    Scarce { percent: u64 },
+    None { percent: u64 },
+}
+
+impl FreeSpace {
+    /// The usage in per cent, if it calls for a warning.
+    pub fn worrying(self) -> Option<u64> {
+        match self {
+            FreeSpace::Enough => None,
+            FreeSpace::Scarce { percent } | FreeSpace::None { percent } => Some(percent),
+        }
+    }
+}
+
+type Probe = Arc<dyn Fn() -> io::Result<DiskSpace> + Send + Sync>;
+
+/// The disk of a node. By default it is not watched, and always has room.
+#[derive(Clone, Default, derive_more::Debug)]
+pub struct Disk {
+    #[debug(skip)]
+    probe: Option<Probe>,
+    ballast: Option<PathBuf>,
+}
+
+impl Disk {
+    /// The disk that holds `folder`.
+    pub fn of(folder: &Path) -> Disk {
+        let folder = folder.to_owned();
+        Disk::measured_by(move || {
+            let of = statvfs(&folder)?;
+            let block = of.fragment_size();
+            let used = of.blocks().saturating_sub(of.blocks_free()) * block;
+            // Blocks that are reserved for the system are not room for us.
+            Ok(DiskSpace { used, total: used + of.blocks_available() * block })
+        })
+    }
+
+    pub fn measured_by(probe: impl Fn() -> io::Result<DiskSpace> + Send + Sync + 'static) -> Disk {
+        Disk { probe: Some(Arc::new(probe)), ballast: None }
+    }
+
+    /// Keep `bytes` in reserve in `file`, if there is room for them now.
+    pub fn with_ballast(mut self, file: PathBuf, bytes: u64) -> Disk {
+        if !file.exists()
+            && self.room() == FreeSpace::Enough
+            && let Err(error) = lay(&file, bytes)
+        {
+            tracing::warn!(file = %file.display(), %error, "the ballast cannot be created");
+            std::fs::remove_file(&file).ok();
+        }
+        self.ballast = Some(file);
+        self
+    }
+
+    /// How much room there is. If the disk is full the ballast is deleted first.
+    pub fn room(&self) -> FreeSpace {
+        let room = self.measured();
+        if matches!(room, FreeSpace::None { .. })
+            && let Some(ballast) = &self.ballast
+            && std::fs::remove_file(ballast).is_ok()
+        {
+            tracing::error!(file = %ballast.display(), "the disk is full: the ballast is deleted");
+            return self.measured();
+        }
+        room
+    }
+
+    /// A child that logs when the disk is nearly full, for nodes without a screen.
+    pub fn monitor(self) -> ChildSpec<PeriodicTask> {
+        PeriodicTask::spec("database/disk", Duration::ZERO, CHECK_INTERVAL, async move || {
+            match self.room().worrying() {
+                Some(percent) => Err(format!("the disk under the data folder is nearly full ({percent} %): make room")),
+                None => Ok(()),
+            }
+        })
+    }
+
+    /// `None` if the disk cannot be measured.
+    pub fn space(&self) -> Option<DiskSpace> {
+        self.probe.as_ref()?().ok()
+    }
+
+    fn measured(&self) -> FreeSpace {
+        let Some(probe) = &self.probe else { return FreeSpace::Enough };
+        match probe() {
+            Ok(DiskSpace { used, total }) => match used.saturating_mul(100) / total.max(1) {
+                percent if percent >= FULL_PERCENT => FreeSpace::None { percent },
+                percent if percent >= SCARCE_PERCENT => FreeSpace::Scarce { percent },
+                _ => FreeSpace::Enough,
+            },
+            // A disk that cannot be measured may be fine: nothing stops because of it.
+            Err(error) => {
+                tracing::debug!(%error, "the disk cannot be measured");
+                FreeSpace::Enough
+            }
+        }
+    }
+}
+
+/// Allocates the blocks, because a sparse file would reserve nothing.
+fn lay(file: &Path, bytes: u64) -> io::Result<()> {
+    let bytes = i64::try_from(bytes).map_err(io::Error::other)?;
+    Ok(posix_fallocate(File::create(file)?, 0, bytes)?)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::os::unix::fs::MetadataExt;
+    use std::sync::atomic::{AtomicU64, Ordering};
+
+    use super::*;
+
+    #[test]
+    fn people_are_warned_then_the_ballast_goes_then_nothing_is_begun() {
+        let folder = std::env::temp_dir().join(format!("disk-{}", std::process::id()));
+        std::fs::create_dir_all(&folder).expect("a folder");
+        let file = folder.join("ballast");
+        let used = Arc::new(AtomicU64::new(50));
+        let others = used.clone();
+        let ballast = file.clone();
+        let disk = Disk::measured_by(move || {
+            let own = if ballast.exists() { 4 } else { 0 };
+            Ok(DiskSpace { used: others.load(Ordering::Acquire) + own, total: 100 })
+        });
+        let disk = disk.with_ballast(file.clone(), 1_000_000);
+        assert!(std::fs::metadata(&file).expect("it is laid").blocks() * 512 >= 1_000_000);
+        for (others, room, lies) in [
+            (90, FreeSpace::Enough, true),
+            (91, FreeSpace::Scarce { percent: 95 }, true),
+            (94, FreeSpace::Scarce { percent: 98 }, true),
+            (95, FreeSpace::Scarce { percent: 95 }, false),
+            (98, FreeSpace::Scarce { percent: 98 }, false),
+            (99, FreeSpace::None { percent: 99 }, false),
+            (50, FreeSpace::Enough, false),
+        ] {
+            used.store(others, Ordering::Release);
+            assert_eq!((disk.room(), file.exists()), (room, lies), "with {others} of others");
+        }
+        assert_eq!(Disk::measured_by(|| Err(io::Error::other("no such disk"))).room(), FreeSpace::Enough);
+        assert_eq!(Disk::of(&folder.join("nowhere")).room(), FreeSpace::Enough);
+        assert!(Disk::of(&folder).room().worrying().is_none_or(|percent| (SCARCE_PERCENT..=100).contains(&percent)));
+        std::fs::remove_dir_all(&folder).expect("it is taken away");
+    }
+}

@@ -1,0 +1,337 @@
+//! A node: one process's supervised tree, built once, started in order, looked at and stopped through one handle.
+
+use std::collections::{HashMap, VecDeque};
+use std::marker::PhantomData;
+use std::rc::Rc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use actix::Message;
+use actix::prelude::{Actor as _, Addr};
+use serde::Serialize;
+use tokio::sync::mpsc;
+use tokio::time::Instant;
+
+use crate::actor::{Actor, Handle};
+use crate::concerns::Concerns;
+use crate::dead_letters::DeadLetters;
+use crate::erased::{InstanceFactory, instance_factory};
+use crate::events::EventLog;
+use crate::panics;
+use crate::reference::ActorRef;
+use crate::slot::ActorSlot;
+use crate::spec::{Backoff, ChildPolicy, ChildSpec, Intensity, Restart, Strategy};
+use crate::stats::{ActorStats, ActorStatus, Rates};
+use crate::supervisor::child::{Child, ChildEntry, ChildGroup, GroupState};
+use crate::supervisor::{Give, Launch, Look, NoSuchActor, Ping, Shutdown, Supervisor, SupervisorOrder};
+use crate::tap::{Tap, TappedMessage};
+
+/// A group that failed is retried after this, then after twice as long, and given up after [`GROUP_RESTARTS_MAX`] in
+/// ten minutes: that leaves a device time to come back, and tells the operator within two minutes.
+const GROUP_BACKOFF: Backoff =
+    Backoff { min: Duration::from_secs(5), max: Duration::from_secs(60), factor: 2, jitter_percent: 20 };
+const GROUP_RESTARTS_MAX: u32 = 3;
+
+/// The tree of a node while it is being built. Children start in the order in which they are added.
+pub struct Tree {
+    concerns: Concerns,
+    name: String,
+    entries: Vec<ChildEntry>,
+    groups: Vec<ChildGroup>,
+    index: HashMap<String, usize>,
+    dead_letters: DeadLetters,
+    started: Arc<OnceLock<Node>>,
+}
+
+/// A child that has its place in the tree, whether it runs yet or not.
+pub struct ChildRef<A: Actor> {
+    slot: Arc<ActorSlot>,
+    actor: PhantomData<fn(A)>,
+}
+
+impl<A: Actor> ChildRef<A> {
+    pub fn reference<M>(&self) -> ActorRef<M>
+    where
+        A: Handle<M>,
+        M: Message + Send + 'static,
+        M::Result: Send,
+    {
+        ActorRef::to::<A>(self.slot.clone())
+    }
+}
+
+impl<A: Actor> Clone for ChildRef<A> {
+    fn clone(&self) -> ChildRef<A> {
+        ChildRef { slot: self.slot.clone(), actor: PhantomData }
+    }
+}
+
+impl Tree {
+    pub fn new(name: impl Into<String>) -> Tree {
+        Tree {
+            concerns: Concerns::default(),
+            name: name.into(),
+            entries: Vec::new(),
+            groups: Vec::new(),
+            index: HashMap::new(),
+            dead_letters: DeadLetters::default(),
+            started: Arc::default(),
+        }
+    }
+
+    /// For a child that watches its own node. It is set when all children have started.
+    pub fn node(&self) -> Arc<OnceLock<Node>> {
+        self.started.clone()
+    }
+
+    /// Begin a group; the children that follow belong to it.
+    pub fn group(&mut self, path: impl Into<String>, strategy: Strategy) -> &mut Tree {
+        self.group_with(
+            path,
+            strategy,
+            GROUP_BACKOFF,
+            Intensity { restarts_max: GROUP_RESTARTS_MAX, within: Duration::from_secs(600) },
+        )
+    }
+
+    pub fn group_with(
+        &mut self,
+        path: impl Into<String>,
+        strategy: Strategy,
+        backoff: Backoff,
+        intensity: Intensity,
+    ) -> &mut Tree {
+        let path = path.into();
+        let restarted_at = VecDeque::new();
+        let state = GroupState::Running;
+        self.groups.push(ChildGroup { path, strategy, backoff, intensity, restarted_at, state });
+        self
+    }
+
+    /// Add a child to the last group.
+    ///
+    /// # Panics
+    /// If there is no group yet, or the path is taken.
+    pub fn child<A: Actor>(&mut self, spec: ChildSpec<A>) -> ChildRef<A> {
+        let ChildSpec { path, kind, policy, factory } = spec;
+        ChildRef { slot: self.add(path, kind, policy, instance_factory(factory)), actor: PhantomData }
+    }
+
+    fn add(
+        &mut self,
+        path: String,
+        kind: &'static str,
+        policy: ChildPolicy,
+        factory: Box<InstanceFactory>,
+    ) -> Arc<ActorSlot> {
+        let group = self.groups.len().checked_sub(1).expect("a child belongs to a group");
+        let slot = Arc::new(ActorSlot::new(path.clone(), policy, self.dead_letters.clone()));
+        let child = Child { slot: slot.clone(), factory: factory.into() };
+        let taken = self.index.insert(path.clone(), self.entries.len());
+        assert!(taken.is_none(), "two children at one path");
+        let about = ChildCounters { path, kind, policy, stats: slot.stats.clone() };
+        self.entries.push(ChildEntry::new(Rc::new(child), about, group));
+        slot
+    }
+
+    pub fn concerns(&self) -> Concerns {
+        self.concerns.clone()
+    }
+
+    /// Start all children in order. Each is up, or has failed once and is being retried, before the next is started.
+    pub async fn start(self) -> Node {
+        panics::install_hook();
+        let degraded = Arc::new(AtomicBool::new(false));
+        let counted: Vec<ChildCounters> = self.entries.iter().map(|entry| entry.about.clone()).collect();
+        let Tree { name, entries, groups, index, dead_letters, started, concerns } = self;
+        let events = EventLog::default();
+        events.note("node_started", "", "", "");
+        let own = events.clone();
+        let shown = degraded.clone();
+        let supervisor =
+            Supervisor { name: name.clone(), entries, groups, index, degraded: shown, events: own, leaving: false }
+                .start();
+        for index in 0..counted.len() {
+            supervisor.send(Launch { index, plan: 0 }).await.ok();
+        }
+        let name = name.into();
+        let counted = counted.into();
+        let since = Instant::now();
+        started
+            .get_or_init(|| Node { name, supervisor, counted, dead_letters, events, degraded, concerns, since })
+            .clone()
+    }
+}
+
+/// A child and its counters, readable without asking anybody.
+#[derive(Clone, Debug)]
+pub struct ChildCounters {
+    pub path: String,
+    pub kind: &'static str,
+    pub policy: ChildPolicy,
+    pub stats: Arc<ActorStats>,
+}
+
+/// The handle of a running node. Cheap to clone, usable on every thread.
+#[derive(Clone, derive_more::Debug)]
+#[debug("Node({name})")]
+pub struct Node {
+    name: Arc<str>,
+    supervisor: Addr<Supervisor>,
+    counted: Arc<[ChildCounters]>,
+    dead_letters: DeadLetters,
+    events: EventLog,
+    degraded: Arc<AtomicBool>,
+    concerns: Concerns,
+    since: Instant,
+}
+
+impl Node {
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    pub fn uptime(&self) -> Duration {
+        self.since.elapsed()
+    }
+
+    /// True while a group is down or given up.
+    pub fn is_degraded(&self) -> bool {
+        self.degraded.load(Ordering::Acquire)
+    }
+
+    /// True if every child that should run does, and no group is down.
+    pub fn is_ready(&self) -> bool {
+        self.unready().is_empty()
+    }
+
+    /// The children that should run but do not, by path. One that an operator stopped or paused does not count.
+    pub fn down(&self) -> impl Iterator<Item = (&str, ActorStatus)> {
+        use ActorStatus::{Failed, Restarting, Starting, Stuck, Waiting};
+        let needed = self.counted.iter().filter(|child| child.policy.restart != Restart::Temporary);
+        let statuses = needed.map(|child| (child.path.as_str(), child.stats.status()));
+        statuses.filter(|(_, status)| matches!(status, Waiting | Starting | Restarting | Stuck | Failed))
+    }
+
+    pub fn concerns(&self) -> &Concerns {
+        &self.concerns
+    }
+
+    /// Why the node is not ready: one sentence per reason.
+    pub fn unready(&self) -> Vec<String> {
+        let mut reasons: Vec<String> =
+            self.down().map(|(path, status)| format!("actor {path} is {}", status.as_str())).collect();
+        if reasons.is_empty() && self.is_degraded() {
+            reasons.push("a group of actors is being restarted".to_owned());
+        }
+        reasons
+    }
+
+    /// True if the supervisor answers within `deadline`: the node can still be given orders.
+    pub async fn is_alive(&self, deadline: Duration) -> bool {
+        tokio::time::timeout(deadline, self.supervisor.send(Ping)).await.is_ok_and(|answer| answer.is_ok())
+    }
+
+    pub fn dead_letters(&self) -> &DeadLetters {
+        &self.dead_letters
+    }
+
+    pub fn events(&self) -> &EventLog {
+        &self.events
+    }
+
+    pub fn counted(&self) -> &[ChildCounters] {
+        &self.counted
+    }
+
+    /// Everything about every child. `None` if the supervisor is gone.
+    pub async fn inspect(&self) -> Option<NodeView> {
+        self.supervisor.send(Look).await.ok()
+    }
+
+    pub async fn order(&self, path: &str, order: SupervisorOrder) -> Result<(), NoSuchActor> {
+        let gone = NoSuchActor { path: path.to_owned() };
+        self.supervisor.send(Give { path: path.to_owned(), order }).await.unwrap_or(Err(gone))
+    }
+
+    /// An order that is kept as an event.
+    pub async fn order_by(&self, path: &str, order: SupervisorOrder, who: &str, why: &str) -> Result<(), NoSuchActor> {
+        self.order(path, order).await.inspect(|()| self.events.note(order.into(), path, who, why))
+    }
+
+    /// Watch the messages of one actor, at most `rate` a second, until the receiver is dropped. A newer tap ends this
+    /// one.
+    pub fn tap(&self, path: &str, rate: u32) -> Result<mpsc::Receiver<TappedMessage>, NoSuchActor> {
+        let child = self.counted.iter().find(|child| child.path == path);
+        let child = child.ok_or_else(|| NoSuchActor { path: path.to_owned() })?;
+        let (tap, seen) = Tap::new(rate);
+        child.stats.tap.store(Some(Arc::new(tap)));
+        Ok(seen)
+    }
+
+    /// Stop all children, last started first, each in its time; the paths of those that had to be cut off.
+    pub async fn shutdown(&self) -> Vec<String> {
+        self.supervisor.send(Shutdown).await.unwrap_or_default()
+    }
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct NodeView {
+    pub name: String,
+    pub degraded: bool,
+    pub children: Vec<ChildView>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct ChildView {
+    pub path: String,
+    pub kind: &'static str,
+    pub group: String,
+    pub status: ActorStatus,
+    pub generation: u64,
+    pub restarts: u64,
+    pub mailbox_depth: usize,
+    pub mailbox_capacity: usize,
+    pub oldest_age_ms: u64,
+    pub accepted: u64,
+    pub handled: u64,
+    pub refused: u64,
+    #[serde(flatten)]
+    pub rates: Rates,
+    pub busy_ms: u64,
+    pub panics: u64,
+    pub last_panic: Option<String>,
+    pub last_failure: Option<String>,
+    pub state: Option<serde_json::Value>,
+}
+
+impl ChildView {
+    pub(crate) fn of(child: &ChildCounters, group: &str) -> ChildView {
+        let counts = child.stats.counts();
+        ChildView {
+            path: child.path.clone(),
+            kind: child.kind,
+            group: group.to_owned(),
+            status: counts.status(),
+            generation: counts.generation,
+            restarts: counts.restarts,
+            mailbox_depth: counts.depth(),
+            mailbox_capacity: child.policy.mailbox.capacity,
+            oldest_age_ms: whole_ms(counts.oldest_age()),
+            accepted: counts.accepted,
+            handled: counts.handled,
+            refused: counts.refused,
+            rates: counts.rates(),
+            busy_ms: whole_ms(counts.busy_for()),
+            panics: counts.panics,
+            last_panic: counts.last_panic.clone(),
+            last_failure: counts.last_failure.clone(),
+            state: None,
+        }
+    }
+}
+
+fn whole_ms(duration: Duration) -> u64 {
+    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
+}

@@ -1,0 +1,88 @@
+//! Dates in digits or with the name of the month.
+
+use chrono::NaiveDate;
+use domain::validation::ValidationError;
+
+use super::{folded, refused};
+
+/// How the names of each month begin.
+const MONTHS: [&str; 12] = [
+    "jan янв січ",
+    "feb фев лют",
+    "mar мар бер",
+    "apr апр кві",
+    "may май мая тра",
+    "jun июн чер",
+    "jul июл лип",
+    "aug авг сер",
+    "sep сен вер",
+    "oct окт жов",
+    "nov ноя лис",
+    "dec дек гру",
+];
+/// Two-digit years below this are of the 2000s, as in Excel.
+const CENTURY_PIVOT: i32 = 30;
+
+/// Whether a file writes `31/01/2026` or `01/31/2026`, by its dates that have only one reading.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DateOrder {
+    DayFirst,
+    MonthFirst,
+    /// The file has neither, or both.
+    Unknown,
+}
+
+impl DateOrder {
+    pub(crate) fn of<'a>(cells: impl Iterator<Item = &'a str>) -> DateOrder {
+        let mut orders = cells.filter_map(|cell| {
+            let mut parts = cell.split(['/', ' ']);
+            let first = parts.next()?;
+            let second = parts.next()?;
+            let year = parts.next()?;
+            match (first.parse::<u8>().ok()?, second.parse::<u8>().ok()?) {
+                _ if !cell.contains('/') => None,
+                (13.., _) => date_of(year, second, first).map(|_| DateOrder::DayFirst),
+                (_, 13..) => date_of(year, first, second).map(|_| DateOrder::MonthFirst),
+                _ => None,
+            }
+        });
+        orders.next().filter(|first| orders.all(|order| order == *first)).unwrap_or(DateOrder::Unknown)
+    }
+}
+
+fn month_named(word: &str) -> Option<u32> {
+    (1..).zip(MONTHS).find(|(_, names)| names.split(' ').any(|name| word.starts_with(name))).map(|(month, _)| month)
+}
+
+fn date_of(year: &str, month: &str, day: &str) -> Option<NaiveDate> {
+    let year = match (year.len(), year.parse().ok()?) {
+        (4, year) => year,
+        (2, year) if year < CENTURY_PIVOT => 2000 + year,
+        (2, year) => 1900 + year,
+        _ => return None,
+    };
+    NaiveDate::from_ymd_opt(year, month_named(month).or(month.parse().ok())?, day.parse().ok()?)
+}
+
+/// `2026-01-31`, `31.01.2026`, `1/31/2026`, `31 января 2026 г.` or `Jan 31, 2026`; a time after it is ignored.
+/// `01/02/2026` is refused unless the order is known.
+pub fn date(cell: &str, order: DateOrder) -> Result<NaiveDate, ValidationError> {
+    let text = folded(cell);
+    let parts: Vec<&str> = text.split(['-', '.', '/', ',', ' ']).filter(|part| !part.is_empty()).take(3).collect();
+    let [first, second, third] = parts[..] else { return Err(refused("bad-date", cell)) };
+    let third = third.split(['t', 'г', 'р']).next().unwrap_or(third);
+    let date = if first.len() == 4 && month_named(first).is_none() {
+        date_of(first, second, third)
+    } else {
+        match (date_of(third, second, first), date_of(third, first, second)) {
+            (day_first, _) if text.starts_with(&format!("{first}.{second}.")) => day_first,
+            (Some(one), Some(other)) if one != other => match order {
+                DateOrder::DayFirst => Some(one),
+                DateOrder::MonthFirst => Some(other),
+                DateOrder::Unknown => return Err(refused("bad-cell-date-order", cell)),
+            },
+            (day_first, month_first) => day_first.or(month_first),
+        }
+    };
+    date.ok_or_else(|| refused("bad-date", cell))
+}

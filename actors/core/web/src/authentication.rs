@@ -1,0 +1,271 @@
+//! Authentication: signing in and out, sessions, and API tokens.
+//!
+//! A session is a random token in a cookie that scripts cannot read and other sites cannot send; the node keeps its
+//! SHA-256 (WB-2), so a session can be ended from here and cannot be made from a copy of the database.
+
+mod guessing;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use actix_web::HttpRequest;
+use actix_web::cookie::{Cookie, SameSite};
+use actix_web::http::header;
+use futures_util::future::BoxFuture;
+use rand::RngExt as _;
+use runtime::clock::Clock;
+use runtime::concerns::Concerns;
+use serde::Deserialize;
+use sha2::{Digest, Sha256};
+
+use self::guessing::{GuessGuard, SignInAttempt};
+use crate::channel::ConnectionSecurity;
+use crate::http_error::HttpError;
+use crate::password::{self, HashingTurn};
+use crate::rights::{Right, RightScopes, Role, StoreScope};
+use crate::texts::Language;
+
+/// A working day and a little more.
+const SESSION_LIFETIME: Duration = Duration::from_secs(12 * 3600);
+const TOKEN_BYTES: usize = 32;
+/// Longest name that is looked up.
+const NAME_CHARS_MAX: usize = 100;
+
+/// An authenticated person or machine.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Principal {
+    pub name: String,
+    pub role: Role,
+    pub stores: StoreScope,
+    pub scopes: RightScopes,
+    /// Chosen, or asked for by the browser.
+    pub language: Language,
+    /// At a store: the account is the head office's, and is changed only there.
+    pub is_from_office: bool,
+    /// The page on which they must do something before any other opens.
+    pub must_visit: Option<&'static str>,
+}
+
+impl Principal {
+    /// With all the rights of the role, in English.
+    pub fn new(name: String, role: Role, stores: StoreScope) -> Principal {
+        Principal {
+            name,
+            role,
+            stores,
+            scopes: RightScopes::default(),
+            language: Language::En,
+            is_from_office: false,
+            must_visit: None,
+        }
+    }
+
+    /// Whatever their role, a visitor who is bound to stores has at most a store administrator's rights: the other
+    /// rights act on the whole chain.
+    pub fn may(&self, right: Right) -> bool {
+        self.role.may(right) && self.scopes.has(right) && (self.stores.is_all() || Role::StoreAdmin.may(right))
+    }
+
+    /// Refuses with 403 if `store` is not one of the visitor's.
+    pub fn require_store(&self, store: &str) -> Result<(), HttpError> {
+        if self.stores.has(store) { Ok(()) } else { Err(HttpError::other_stores(self)) }
+    }
+}
+
+/// A person as the node keeps them.
+#[derive(Clone, Debug)]
+pub struct User {
+    /// It is unique on this node, and may differ from what they type.
+    pub name: String,
+    pub role: Role,
+    pub password_hash: String,
+    pub enabled: bool,
+}
+
+/// An API client from the settings.
+#[derive(Clone, derive_more::Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ApiClient {
+    pub machine: String,
+    #[debug(skip)]
+    pub token: String,
+    pub role: Role,
+    #[serde(default)]
+    pub stores: StoreScope,
+}
+
+/// Where people and sessions are kept. The error is a sentence.
+pub trait UserStore: Send + Sync + 'static {
+    /// All who sign in with this name. The first whose password was typed is let in.
+    fn find<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Vec<User>, String>>;
+    /// Whether the person has no second factor, or `code` is its current one and was not used before.
+    fn passes_second_factor<'a>(&'a self, name: &'a str, code: &'a str) -> BoxFuture<'a, Result<bool, String>>;
+    /// Whose token this is, if it was issued on the pages and has not expired.
+    fn of_token(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Principal>, String>>;
+    fn open_session(
+        &self,
+        token_hash: [u8; 32],
+        name: String,
+        now_ms: i64,
+        expires_ms: i64,
+    ) -> BoxFuture<'_, Result<(), String>>;
+    /// Who has the session, if it has not ended and they may still sign in.
+    fn of_session(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Principal>, String>>;
+    fn end_session(&self, token_hash: [u8; 32]) -> BoxFuture<'_, Result<(), String>>;
+}
+
+/// A token of a machine.
+pub struct ApiToken {
+    name: String,
+    role: Role,
+    stores: StoreScope,
+    hash: [u8; 32],
+}
+
+impl ApiToken {
+    pub fn new(name: &str, token: &str, role: Role) -> ApiToken {
+        ApiToken { name: name.to_owned(), role, stores: StoreScope::default(), hash: hash_of(token) }
+    }
+
+    #[must_use]
+    pub fn bound_to(self, stores: StoreScope) -> ApiToken {
+        ApiToken { stores, ..self }
+    }
+}
+
+#[derive(Clone)]
+pub struct Authenticator {
+    people: Arc<dyn UserStore>,
+    tokens: Arc<[ApiToken]>,
+    cookie: &'static str,
+    https: bool,
+    guesses: Arc<GuessGuard>,
+}
+
+impl Authenticator {
+    /// `cookie` differs by kind of node, so that two nodes on one host keep separate sessions. With `https`
+    /// the browser sends it over TLS only.
+    pub fn new(people: impl UserStore, tokens: Vec<ApiToken>, cookie: &'static str, https: bool) -> Authenticator {
+        Authenticator {
+            people: Arc::new(people),
+            tokens: tokens.into(),
+            cookie,
+            https,
+            guesses: Arc::new(GuessGuard::new(Concerns::default())),
+        }
+    }
+
+    /// Tells the node when somebody seems to be guessing passwords.
+    #[must_use]
+    pub fn reporting_to(self, concerns: &Concerns) -> Authenticator {
+        Authenticator { guesses: Arc::new(GuessGuard::new(concerns.clone())), ..self }
+    }
+
+    async fn identify(&self, attempt: &Arc<SignInAttempt>, password: &str, code: &str) -> Result<User, HttpError> {
+        let namesakes = self.people.find(&attempt.name).await.map_err(HttpError::internal)?;
+        let turn = HashingTurn::wait().await?;
+        self.guesses.begin(attempt)?;
+        let given = password.to_owned();
+        let guesses = self.guesses.clone();
+        let counted = attempt.clone();
+        // A right password is forgiven within the turn, before the next attempt is counted.
+        let check = move || with_password(namesakes, &given).inspect(|_| guesses.password_was_right(&counted));
+        let Some(person) = turn.run(check).await? else {
+            tracing::warn!(name = %attempt.name, from = %attempt.address, "wrong name or password");
+            return Err(HttpError::wrong_password());
+        };
+        if !code.is_empty() {
+            self.guesses.begin_code(attempt)?;
+        }
+        if !self.people.passes_second_factor(&person.name, code).await.map_err(HttpError::internal)? {
+            tracing::warn!(name = %attempt.name, from = %attempt.address, "wrong code of a second factor");
+            return Err(HttpError::wrong_code());
+        }
+        Ok(person)
+    }
+
+    /// The cookie of a new session, if name, password and the code of a second factor are right.
+    pub async fn sign_in(
+        &self,
+        request: &HttpRequest,
+        [name, password, code]: [&str; 3],
+    ) -> Result<Cookie<'static>, HttpError> {
+        let name = name.trim().chars().take(NAME_CHARS_MAX).collect();
+        let attempt = Arc::new(SignInAttempt { name, address: crate::client::address(request) });
+        let person = self.identify(&attempt, password, code).await.inspect_err(|refusal| {
+            if refusal.status().is_client_error() {
+                self.guesses.failed(&attempt);
+            }
+        })?;
+        self.guesses.succeeded(&attempt);
+        let token = random_token();
+        let now_ms = Clock::system().now_ms();
+        let lasts_ms = i64::try_from(SESSION_LIFETIME.as_millis()).unwrap_or(0);
+        let opened = self.people.open_session(hash_of(&token), person.name.clone(), now_ms, now_ms + lasts_ms);
+        opened.await.map_err(HttpError::internal)?;
+        tracing::info!(name = %attempt.name, from = %attempt.address, "signed in");
+        Ok(self.cookie_of(request, token, false))
+    }
+
+    /// End the session of this request. Returns a cookie that clears the old one.
+    pub async fn sign_out(&self, request: &HttpRequest) -> Result<Cookie<'static>, HttpError> {
+        if let Some(token) = request.cookie(self.cookie) {
+            self.people.end_session(hash_of(token.value())).await.map_err(HttpError::internal)?;
+        }
+        Ok(self.cookie_of(request, String::new(), true))
+    }
+
+    fn cookie_of(&self, request: &HttpRequest, value: String, gone: bool) -> Cookie<'static> {
+        // Not every browser keeps a secure cookie from http://localhost.
+        let is_secure = self.https && ConnectionSecurity::of(request) != ConnectionSecurity::PlainToTlsPort;
+        let mut cookie =
+            Cookie::build(self.cookie, value).path("/").http_only(true).same_site(SameSite::Strict).secure(is_secure);
+        if gone {
+            cookie = cookie.max_age(actix_web::cookie::time::Duration::ZERO);
+        }
+        cookie.finish()
+    }
+
+    /// Who sends this request, by the token of a machine or the session of a person.
+    pub async fn authenticate(&self, request: &HttpRequest) -> Result<Option<Principal>, HttpError> {
+        if let Some(token) = bearer(request) {
+            let hash = hash_of(token);
+            return match self.tokens.iter().find(|known| known.hash == hash) {
+                Some(known) => Ok(Some(Principal::new(known.name.clone(), known.role, known.stores.clone()))),
+                None => self.people.of_token(hash, Clock::system().now_ms()).await.map_err(HttpError::internal),
+            };
+        }
+        let Some(token) = request.cookie(self.cookie) else { return Ok(None) };
+        let now_ms = Clock::system().now_ms();
+        let principal = self.people.of_session(hash_of(token.value()), now_ms).await.map_err(HttpError::internal)?;
+        Ok(principal.map(|principal| Principal { language: Language::of(request), ..principal }))
+    }
+
+    pub(crate) fn has_session(&self, request: &HttpRequest) -> bool {
+        request.cookie(self.cookie).is_some()
+    }
+}
+
+/// It takes as long for a name that nobody has as for a wrong password.
+fn with_password(mut namesakes: Vec<User>, given: &str) -> Option<User> {
+    namesakes.retain(|person| person.enabled);
+    if namesakes.is_empty() {
+        password::is_right(given, None);
+    }
+    namesakes.into_iter().find(|person| password::is_right(given, Some(&person.password_hash)))
+}
+
+pub(crate) fn bearer(request: &HttpRequest) -> Option<&str> {
+    request.headers().get(header::AUTHORIZATION)?.to_str().ok()?.strip_prefix("Bearer ").map(str::trim)
+}
+
+/// Tokens are random, so one round of SHA-256 is enough; comparing hashes tells a guesser nothing about a token.
+pub fn hash_of(token: &str) -> [u8; 32] {
+    Sha256::digest(token.as_bytes()).into()
+}
+
+/// 256 random bits, in hex.
+pub fn random_token() -> String {
+    let bytes: [u8; TOKEN_BYTES] = rand::rng().random();
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}

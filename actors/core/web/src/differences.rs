@@ -1,0 +1,110 @@
+//! Puts into words how a record has changed. Its fields come as the log of changes has them: by name, each as a list of
+//! the old and the new value.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::{Map, Value, json};
+
+use crate::forms::{ACTION, FormData, stale};
+use crate::rights::Role;
+use crate::site::Site;
+use crate::texts::{Localizer, NOTHING, humanise};
+
+/// One innermost field. A value that is missing or empty is [`NOTHING`].
+pub struct Difference {
+    pub label: String,
+    pub before: String,
+    pub after: String,
+}
+
+/// What was typed into a form, as new values. Secrets are left out, and each row of a table is one text.
+pub fn of_form(form: &FormData) -> Map<String, Value> {
+    let is_secret =
+        |name: &str| name.split(['.', '_']).any(|part| ["password", "pin", "secret", "token"].contains(&part));
+    let is_shown = |name: &str| ![ACTION, stale::SEEN, "tab"].contains(&name) && !is_secret(name);
+    let mut rows_by_field: BTreeMap<&str, Vec<Vec<&str>>> = BTreeMap::new();
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    for (name, value) in form.iter().filter(|(name, _)| is_shown(name)) {
+        let rows = rows_by_field.entry(name.split_once('.').map_or(name, |(table, _)| table)).or_default();
+        let row = counts.entry(name).or_default();
+        rows.resize(rows.len().max(*row + 1), Vec::new());
+        rows[*row].extend(Some(value.trim()).filter(|value| !value.is_empty()));
+        *row += 1;
+    }
+    let texts =
+        |rows: Vec<Vec<&str>>| Vec::from_iter(rows.iter().filter(|row| !row.is_empty()).map(|row| row.join(" · ")));
+    rows_by_field.into_iter().map(|(name, rows)| (name.to_owned(), json!([null, texts(rows)]))).collect()
+}
+
+/// A field is called by the text `field-…` of `l10n`, else by that of any feature of `site`, else by its name.
+#[derive(Clone, Copy)]
+pub struct Wording<'a> {
+    pub l10n: &'a Localizer,
+    pub site: Option<&'a Site>,
+}
+
+impl Wording<'_> {
+    pub fn differences(self, fields: &Map<String, Value>) -> Vec<Difference> {
+        let mut fields = Vec::from_iter(fields);
+        fields.sort_by_key(|(name, _)| *name != "price");
+        let mut all = Vec::new();
+        for (name, values) in fields {
+            self.compare("", name, [&values[0], &values[1]], &mut all);
+        }
+        all
+    }
+
+    fn text(self, kind: &str, name: &str) -> String {
+        let key = format!("{kind}-{}", name.replace('_', "-"));
+        self.l10n.find(&key).or_else(|| self.site?.find_text(self.l10n.language(), &key)).unwrap_or_else(
+            || match kind {
+                "role" => self.l10n.word(name),
+                _ => humanise(name),
+            },
+        )
+    }
+
+    fn compare(self, path: &str, field: &str, [old, new]: [&Value; 2], all: &mut Vec<Difference>) {
+        let name = self.text("field", field);
+        let label = if path.is_empty() { name } else { format!("{path} › {name}") };
+        match (old, new) {
+            (Value::Object(_) | Value::Null, Value::Object(_)) => {
+                let names =
+                    BTreeSet::from_iter([old, new].into_iter().filter_map(Value::as_object).flat_map(Map::keys));
+                for name in names.into_iter().filter(|name| old[name] != new[name]) {
+                    self.compare(&label, name, [&old[name], &new[name]], all);
+                }
+            }
+            (Value::Array(before), Value::Array(after)) if before.len() == after.len() && old[0].is_object() => {
+                for (nth, (old, new)) in (1..).zip(before.iter().zip(after)).filter(|(_, (old, new))| old != new) {
+                    self.compare(&label, &u32::to_string(&nth), [old, new], all);
+                }
+            }
+            _ => all.push(Difference { label, before: self.plain(field, old), after: self.plain(field, new) }),
+        }
+    }
+
+    fn plain(self, field: &str, value: &Value) -> String {
+        let l10n = self.l10n;
+        match value {
+            Value::Null => NOTHING.to_owned(),
+            Value::Bool(is_so) => l10n.tr(if *is_so { "yes" } else { "no" }),
+            Value::Number(number) => number.to_string(),
+            Value::String(text) if text.is_empty() => NOTHING.to_owned(),
+            Value::String(text) if field == "role" => self.text("role", text),
+            Value::String(text) if field == "price" => l10n.number(text),
+            Value::String(text) => {
+                let right = Role::HqAdmin.rights().iter().find(|right| field == "rights" && right.id() == text);
+                right.map_or_else(|| text.clone(), |right| right.label(l10n))
+            }
+            Value::Array(all) if all.is_empty() => NOTHING.to_owned(),
+            Value::Array(all) => Vec::from_iter(all.iter().map(|value| self.plain(field, value))).join(", "),
+            Value::Object(fields) => {
+                let given = fields.iter().filter(|(_, value)| !value.is_null());
+                let said =
+                    given.map(|(name, value)| format!("{} {}", self.text("field", name), self.plain(name, value)));
+                format!("({})", Vec::from_iter(said).join(", "))
+            }
+        }
+    }
+}

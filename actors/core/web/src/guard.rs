@@ -1,0 +1,121 @@
+//! The guard of a node: it lets in visitors who have the right that a route or a page needs, and nobody else.
+
+use actix_web::body::{EitherBody, MessageBody};
+use actix_web::dev::{ServiceRequest, ServiceResponse};
+use actix_web::http::{Method, header};
+use actix_web::middleware::Next;
+use actix_web::{Error, HttpMessage, HttpRequest, web};
+use futures_util::future::LocalBoxFuture;
+
+use crate::authentication::{Authenticator, Principal, bearer};
+use crate::channel::ConnectionSecurity;
+use crate::http_error::HttpError;
+use crate::page_layout::redirect;
+use crate::rights::{Right, Role};
+use crate::routes::RouteScope;
+use crate::site::Site;
+
+/// The visitor, if they have the right. The route's guard may have authenticated them already.
+/// The future is boxed so that it is compiled here, and not again in every feature.
+pub(crate) fn authorise(request: &HttpRequest, right: Right) -> LocalBoxFuture<'_, Result<Principal, HttpError>> {
+    let seen = request.extensions().get::<Principal>().cloned();
+    match seen {
+        Some(principal) if principal.may(right) => Box::pin(std::future::ready(Ok(principal))),
+        _ => Box::pin(admitted(request, right, &RouteScope::WholeChain)),
+    }
+}
+
+async fn admitted(request: &HttpRequest, right: Right, reach: &RouteScope) -> Result<Principal, HttpError> {
+    let told = |refusal: HttpError| refusal.for_request(request);
+    let Some(authenticator) = request.app_data::<web::Data<Authenticator>>() else {
+        return Err(told(HttpError::internal("this server has no doors")));
+    };
+    match authenticator.authenticate(request).await.map_err(told)? {
+        None => Err(told(HttpError::sign_in_needed(request))),
+        Some(principal) if principal.may(right) && reach.admits(&principal.stores) => Ok(principal),
+        Some(principal) if principal.role.may(right) && principal.scopes.has(right) => {
+            Err(told(HttpError::other_stores(&principal)))
+        }
+        Some(principal) => {
+            tracing::warn!(name = %principal.name, right = %right, path = request.path(), "right missing");
+            Err(told(HttpError::right_missing(&principal, right)))
+        }
+    }
+}
+
+/// For a route: a visitor without the right is turned away before the body is read.
+pub(crate) async fn needs<Body: MessageBody>(
+    right: Right,
+    reach: RouteScope,
+    request: ServiceRequest,
+    next: Next<Body>,
+) -> Result<ServiceResponse<EitherBody<Body>>, Error> {
+    match admitted(request.request(), right, &reach).await {
+        // PostgreSQL takes no text with a zero in it.
+        Ok(_) if request.path().starts_with(crate::http_error::API) && request.uri().to_string().contains("%00") => Ok(
+            turned_away(request, HttpError::bad_request("The address cannot be used: it has a zero byte.").as_json()),
+        ),
+        Ok(principal) => {
+            request.extensions_mut().insert(principal);
+            Ok(next.call(request).await?.map_into_left_body())
+        }
+        Err(refusal) if refusal.status().is_server_error() => Ok(turned_away(request, refusal)),
+        Err(refusal) => Ok(match own_first_page(request.request()).await {
+            Some(page) => request.into_response(redirect(page)).map_into_right_body(),
+            None => turned_away(request, refusal),
+        }),
+    }
+}
+
+/// A waiter, an usher or a user with few rights may not see the first page.
+async fn own_first_page(request: &HttpRequest) -> Option<&'static str> {
+    let principal = request.app_data::<web::Data<Authenticator>>()?.authenticate(request).await.ok()??;
+    if principal.must_visit.is_some() && !request.path().starts_with(crate::http_error::API) {
+        return principal.must_visit;
+    }
+    let site = request.app_data::<web::Data<Site>>().filter(|_| request.path() == "/")?;
+    site.menu(&principal)
+        .first()
+        .map(|(page, _)| *page)
+        .filter(|_| principal.role == Role::Waiter || principal.scopes != Default::default())
+}
+
+/// For the whole server: changes come only from this site's own pages, or from a machine with a token (WB-3).
+pub async fn same_origin<Body: MessageBody>(
+    request: ServiceRequest,
+    next: Next<Body>,
+) -> Result<ServiceResponse<EitherBody<Body>>, Error> {
+    if is_from_here(request.request()) {
+        return Ok(next.call(request).await?.map_into_left_body());
+    }
+    let refusal = HttpError::other_site().for_request(request.request());
+    Ok(turned_away(request, refusal))
+}
+
+/// A response, because an error would bypass the middleware that adds the security headers.
+fn turned_away<Body>(request: ServiceRequest, refusal: HttpError) -> ServiceResponse<EitherBody<Body>> {
+    request.error_response(refusal).map_into_right_body()
+}
+
+fn is_from_here(request: &HttpRequest) -> bool {
+    if [Method::GET, Method::HEAD, Method::OPTIONS].contains(request.method()) || bearer(request).is_some() {
+        return true;
+    }
+    let text = |name| request.headers().get(name).and_then(|value| value.to_str().ok());
+    match (text(header::ORIGIN), text(header::HOST)) {
+        (Some(origin), Some(host)) => origin.split_once("://").is_some_and(|(scheme, at)| {
+            // Anybody on the network can forge a plain page of this host, so it is not the site that TLS protects.
+            let is_downgraded = ConnectionSecurity::of(request) == ConnectionSecurity::Tls && scheme != "https";
+            at.eq_ignore_ascii_case(host) && !is_downgraded
+        }),
+        (Some(_), None) => false,
+        // Every current browser says where a form was sent from; a client that does not is a program, and has no
+        // session.
+        (None, _) => match request.headers().get("sec-fetch-site").and_then(|value| value.to_str().ok()) {
+            Some(site) => site == "same-origin",
+            None => !request
+                .app_data::<web::Data<Authenticator>>()
+                .is_some_and(|authenticator| authenticator.has_session(request)),
+        },
+    }
+}

@@ -1,0 +1,258 @@
+//! Refusals: one sentence a person can act on, a code that has a page in `docs/reference/errors/`, and no internals.
+
+use std::fmt;
+
+use actix_web::body::{BoxBody, MessageBody};
+use actix_web::dev::{ServiceRequest, ServiceResponse};
+use actix_web::http::StatusCode;
+use actix_web::http::header::{self, ContentType};
+use actix_web::middleware::Next;
+use actix_web::web::Data;
+use actix_web::{Error, HttpMessage, HttpRequest, HttpResponse, HttpResponseBuilder, ResponseError};
+use askama::Template;
+use serde_json::json;
+
+use crate::address::path_escaped;
+use crate::authentication::{Authenticator, Principal};
+use crate::layout;
+use crate::rights::Right;
+use crate::site::Site;
+use crate::texts::{Language, Localizer};
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum ErrorFormat {
+    #[default]
+    Page,
+    Json,
+    /// Redirect to the sign-in page, and back afterwards.
+    SignIn,
+}
+
+#[derive(Clone, Debug, Default, thiserror::Error)]
+#[error("{text}")]
+pub struct HttpError {
+    status: StatusCode,
+    code: &'static str,
+    text: String,
+    /// Arguments of the Fluent text.
+    args: Vec<(&'static str, String)>,
+    /// The Fluent key, if it is not derived from the code.
+    key: Option<&'static str>,
+    /// The language of the error page.
+    language: Language,
+    form: ErrorFormat,
+    next: String,
+}
+
+/// Paths with this prefix are answered in JSON.
+pub(crate) const API: &str = "/api/";
+const WRONG_CODE: &str = "refusal-wrong-code";
+const DISK_FULL: &str = "refusal-disk-full";
+
+/// What the handler of a page or of a REST route returns.
+pub type HttpResult = Result<HttpResponse, HttpError>;
+
+impl HttpError {
+    fn new(status: StatusCode, code: &'static str, text: impl Into<String>) -> HttpError {
+        HttpError { status, code, text: text.into(), ..HttpError::default() }
+    }
+
+    /// A refusal with a fixed text, which `kit.ftl` has under its code.
+    fn of_kit(status: StatusCode, code: &'static str, args: Vec<(&'static str, String)>) -> HttpError {
+        let refusal = HttpError { status, code, args, ..HttpError::default() };
+        HttpError { text: refusal.message(&Localizer::of_kit(Language::En)), ..refusal }
+    }
+
+    pub fn sign_in_needed(request: &HttpRequest) -> HttpError {
+        let next = request.uri().path_and_query().map(ToString::to_string).unwrap_or_default();
+        HttpError {
+            form: ErrorFormat::SignIn,
+            next,
+            ..HttpError::of_kit(StatusCode::UNAUTHORIZED, "OS-1001", Vec::new())
+        }
+    }
+
+    pub fn right_missing(principal: &Principal, right: Right) -> HttpError {
+        let args = vec![("name", principal.name.clone()), ("id", right.id().to_owned()), ("right", right.to_string())];
+        HttpError::of_kit(StatusCode::FORBIDDEN, "OS-1002", args)
+    }
+
+    pub fn wrong_password() -> HttpError {
+        HttpError::of_kit(StatusCode::UNAUTHORIZED, "OS-1003", Vec::new())
+    }
+
+    pub fn wrong_code() -> HttpError {
+        HttpError { key: Some(WRONG_CODE), ..HttpError::wrong_password() }
+    }
+
+    pub(crate) fn asks_for_code(&self) -> bool {
+        self.key == Some(WRONG_CODE)
+    }
+
+    pub fn too_many_tries(wait_s: u64) -> HttpError {
+        HttpError::of_kit(StatusCode::TOO_MANY_REQUESTS, "OS-1004", vec![("wait", wait_s.to_string())])
+    }
+
+    pub fn other_site() -> HttpError {
+        HttpError::of_kit(StatusCode::FORBIDDEN, "OS-1005", Vec::new())
+    }
+
+    /// The request concerns the whole chain, or a store to which the visitor is not bound.
+    pub fn other_stores(principal: &Principal) -> HttpError {
+        let args = vec![("name", principal.name.clone()), ("stores", principal.stores.to_string())];
+        HttpError::of_kit(StatusCode::FORBIDDEN, "OS-1006", args)
+    }
+
+    /// The request is malformed; `text` says why.
+    pub fn bad_request(text: impl Into<String>) -> HttpError {
+        HttpError::new(StatusCode::BAD_REQUEST, "OS-1101", text)
+    }
+
+    pub fn not_found(text: impl Into<String>) -> HttpError {
+        HttpError::new(StatusCode::NOT_FOUND, "OS-1102", text)
+    }
+
+    pub fn no_such_page() -> HttpError {
+        HttpError { key: Some("refusal-no-such-page"), ..HttpError::not_found("There is no such page here.") }
+    }
+
+    /// The request breaks a business rule; nothing was changed.
+    pub fn against_rules(text: impl Into<String>) -> HttpError {
+        HttpError::new(StatusCode::UNPROCESSABLE_ENTITY, "OS-1103", text)
+    }
+
+    pub fn too_large(text: impl Into<String>) -> HttpError {
+        HttpError::new(StatusCode::PAYLOAD_TOO_LARGE, "OS-1104", text)
+    }
+
+    /// Nothing was changed, because the visitor must first check what `text` says.
+    pub fn conflict(text: impl Into<String>) -> HttpError {
+        HttpError::new(StatusCode::CONFLICT, "OS-1105", text)
+    }
+
+    /// An internal error. The cause is logged, not shown to the visitor.
+    pub fn internal(cause: impl fmt::Display) -> HttpError {
+        tracing::error!(cause = %cause, "request failed");
+        // SQLite, PostgreSQL and the system each have their own type of error, and their texts are all that gets here.
+        if ["disk is full", "No space left on device"].iter().any(|sign| cause.to_string().contains(sign)) {
+            return HttpError {
+                key: Some(DISK_FULL),
+                ..HttpError::busy(Localizer::of_kit(Language::En).tr(DISK_FULL))
+            };
+        }
+        HttpError::of_kit(StatusCode::INTERNAL_SERVER_ERROR, "OS-1201", Vec::new())
+    }
+
+    /// Temporarily unavailable; `text` says when to retry.
+    pub fn busy(text: impl Into<String>) -> HttpError {
+        HttpError::new(StatusCode::SERVICE_UNAVAILABLE, "OS-1202", text)
+    }
+
+    pub fn code(&self) -> &'static str {
+        self.code
+    }
+
+    pub fn text(&self) -> &str {
+        &self.text
+    }
+
+    /// The sentence in the visitor's language: fixed texts are translated here, others by their callers.
+    pub fn message(&self, l10n: &Localizer) -> String {
+        let key = self.key.map_or_else(|| format!("refusal-{}", self.code.to_lowercase()), str::to_owned);
+        l10n.find_with_args(&key, &self.args).unwrap_or_else(|| self.text.clone())
+    }
+
+    pub fn status(&self) -> StatusCode {
+        self.status
+    }
+
+    /// As JSON, whatever the request.
+    pub fn as_json(self) -> HttpError {
+        HttpError { form: ErrorFormat::Json, ..self }
+    }
+
+    fn page(&self, mut answer: HttpResponseBuilder) -> HttpResponse {
+        let l10n = Localizer::of_kit(self.language);
+        match (ErrorTemplate { l10n, code: self.code, text: self.message(&l10n) }).render() {
+            Ok(page) => answer.insert_header(ContentType::html()).body(page),
+            Err(_) => answer.insert_header(ContentType::plaintext()).body(self.text.clone()),
+        }
+    }
+
+    /// As JSON for API paths, otherwise as a page.
+    #[must_use]
+    pub fn for_request(self, request: &HttpRequest) -> HttpError {
+        if request.path().starts_with(API) { self.as_json() } else { self }
+    }
+}
+
+#[derive(Template)]
+#[template(path = "refusal.html")]
+struct ErrorTemplate<'a> {
+    l10n: Localizer,
+    code: &'a str,
+    text: String,
+}
+
+#[derive(Template)]
+#[template(path = "refusal_in_frame.html")]
+struct InFrame<'a> {
+    page: ErrorTemplate<'a>,
+    back: String,
+}
+
+/// The refusal under the menu, with a link back; `None` unless the visitor has signed in.
+async fn in_frame(request: &HttpRequest, refusal: &HttpError) -> Option<HttpResponse> {
+    let site = request.app_data::<Data<Site>>()?;
+    let admitted = request.extensions().get::<Principal>().cloned();
+    let principal = match admitted {
+        Some(principal) => principal,
+        // Looking up the session is what failed: do not wait for the database twice.
+        None if refusal.status.is_server_error() => return None,
+        None => request.app_data::<Data<Authenticator>>()?.authenticate(request).await.ok()??,
+    };
+    let principal = Principal { language: refusal.language, ..principal };
+    let l10n = Localizer::of_kit(refusal.language);
+    let page = ErrorTemplate { l10n, code: refusal.code, text: refusal.message(&l10n) };
+    let body = InFrame { page, back: layout::previous_address(request) };
+    let mut answer = layout::page(&site.frame(&l10n.tr("did-not-work"), "", &principal), &body).ok()?;
+    *answer.status_mut() = refusal.status;
+    Some(answer)
+}
+
+/// Middleware that renders refusal pages in the visitor's language and with their menu.
+pub async fn in_language(
+    request: ServiceRequest,
+    next: Next<impl MessageBody + 'static>,
+) -> Result<ServiceResponse<BoxBody>, Error> {
+    // The call consumes the request.
+    let language = Language::of(request.request());
+    let answer = next.call(request).await?;
+    let refusal = answer.response().error().and_then(|error| error.as_error::<HttpError>());
+    match refusal.filter(|refusal| refusal.form == ErrorFormat::Page).cloned() {
+        Some(refusal) => {
+            let refusal = HttpError { language, ..refusal };
+            let page = in_frame(answer.request(), &refusal).await;
+            Ok(answer.into_response(page.unwrap_or_else(|| refusal.error_response())))
+        }
+        None => Ok(answer.map_into_boxed_body()),
+    }
+}
+
+impl ResponseError for HttpError {
+    fn status_code(&self) -> StatusCode {
+        self.status
+    }
+
+    fn error_response(&self) -> HttpResponse {
+        let mut answer = HttpResponse::build(self.status);
+        answer.insert_header((header::CACHE_CONTROL, "no-store"));
+        match self.form {
+            ErrorFormat::Json => answer.json(json!({ "code": self.code, "text": self.text })),
+            ErrorFormat::SignIn => HttpResponse::SeeOther()
+                .insert_header((header::LOCATION, format!("/sign-in?next={}", path_escaped(&self.next))))
+                .finish(),
+            ErrorFormat::Page => self.page(answer),
+        }
+    }
+}

@@ -1,0 +1,100 @@
+//! The frame of every page: head, menu by rights, the page itself, and who is signed in.
+
+use actix_web::http::Uri;
+use actix_web::http::header::{self, ContentType};
+use actix_web::{HttpRequest, HttpResponse};
+use askama::Template;
+
+use crate::assets;
+use crate::authentication::Principal;
+use crate::channel::TRUST_PAGE;
+use crate::http_error::{HttpError, HttpResult};
+use crate::site::Site;
+use crate::texts::{Language, Localizer};
+
+/// What is around a page.
+#[derive(Clone)]
+pub struct PageFrame<'a> {
+    pub title: &'a str,
+    pub site: &'a Site,
+    /// The menu line of this page.
+    pub here: &'a str,
+    pub principal: &'a Principal,
+    /// Where the page's live parts come from.
+    pub live: Option<&'a str>,
+}
+
+#[derive(Template)]
+#[template(path = "layout.html")]
+struct LayoutTemplate<'a> {
+    frame: &'a PageFrame<'a>,
+    l10n: Localizer,
+    menu: Vec<(&'static str, String)>,
+    css: String,
+    js: String,
+    body: String,
+}
+
+pub(crate) fn render_error(error: askama::Error) -> HttpError {
+    HttpError::internal(format!("page not drawn: {error}"))
+}
+
+/// A page in its frame.
+pub fn page(frame: &PageFrame<'_>, body: &impl Template) -> HttpResult {
+    let menu = frame.site.menu(frame.principal);
+    let l10n = Localizer::of_kit(frame.principal.language);
+    let body = body.render().map_err(render_error)?;
+    let layout = LayoutTemplate { frame, l10n, menu, css: assets::css_address(), js: assets::js_address(), body };
+    Ok(html(layout.render().map_err(render_error)?))
+}
+
+#[derive(Template)]
+#[template(path = "sign_in.html")]
+struct SignIn<'a> {
+    l10n: Localizer,
+    /// The name of the business or the store.
+    title: String,
+    offers_certificate: bool,
+    css: String,
+    next: &'a str,
+    name: &'a str,
+    refusal: Option<&'a (String, &'a HttpError)>,
+}
+
+/// The sign-in page, with the refusal of the last attempt.
+pub fn sign_in(l10n: Localizer, site: &Site, next: &str, name: &str, refusal: Option<&HttpError>) -> HttpResult {
+    let refusal = refusal.map(|refusal| (refusal.message(&l10n), refusal));
+    let page = SignIn {
+        l10n,
+        title: site.title(),
+        offers_certificate: site.has_path(TRUST_PAGE),
+        css: assets::css_address(),
+        next,
+        name,
+        refusal: refusal.as_ref(),
+    };
+    let mut answer = html(page.render().map_err(render_error)?);
+    if let Some((_, refusal)) = refusal {
+        *answer.status_mut() = refusal.status();
+    }
+    Ok(answer)
+}
+
+/// An address within this server to go to after the sign-in; anything else is the first page.
+pub fn next_address(next: &str) -> &str {
+    let is_local = next.starts_with('/')
+        && !next.starts_with("//")
+        && !next.starts_with("/\\")
+        && !next.chars().any(char::is_control);
+    if is_local { next } else { "/" }
+}
+
+/// The address within this server from which the request was made; else the first page.
+pub(crate) fn previous_address(request: &HttpRequest) -> String {
+    let from = request.headers().get(header::REFERER).and_then(|from| from.to_str().ok()?.parse::<Uri>().ok());
+    from.as_ref().and_then(Uri::path_and_query).map_or("/", |path| next_address(path.as_str())).to_owned()
+}
+
+pub(crate) fn html(page: String) -> HttpResponse {
+    HttpResponse::Ok().insert_header(ContentType::html()).insert_header((header::CACHE_CONTROL, "no-store")).body(page)
+}

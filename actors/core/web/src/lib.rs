@@ -1,0 +1,46 @@
+//! The page kit of the nodes: who may see what, how a page looks, and how it stays fresh.
+//!
+//! A feature brings its pages and their texts as [`site::Pages`]; a node lists them. Everything that every page
+//! needs is here: forms, tables, files, languages. Nothing is served without a right ([`page::Page`]) except the few
+//! things that are listed as open.
+//!
+//! Invariants:
+//! - WB-1 Deny by default: a handler that names no right does not see the visitor, and a refusal names the right.
+//! - WB-2 Only hashes of passwords, sessions and tokens are kept.
+//! - WB-3 A request that changes something comes from this site's own page, or carries a token.
+//! - WB-4 No inline script and no inline style: the content policy forbids both.
+//! - WB-5 A visitor who is bound to stores reaches only the routes marked [`routes::GuardedRoute::for_stores`], and
+//!   those that the site has taken from one of their stores.
+//!
+//! Must never: know a table of the database, or a rule of the shop.
+
+pub mod address;
+pub mod assets;
+pub mod authentication;
+pub mod body;
+pub mod channel;
+pub mod charts;
+pub mod client;
+pub mod console;
+pub mod differences;
+pub mod forms;
+pub mod guard;
+pub mod headers;
+pub mod http_error;
+pub mod layout;
+pub mod live;
+pub mod openapi;
+pub mod ops;
+pub mod page;
+pub mod page_layout;
+pub mod password;
+pub mod places;
+pub mod report;
+pub mod rights;
+pub mod routes;
+pub mod server;
+pub mod sign_in;
+pub mod site;
+pub mod table;
+pub mod texts;
+pub mod throttle;

@@ -1,0 +1,117 @@
+//! What a handler works with: a visitor who has the right, the texts of the feature, and what its pages are drawn from.
+
+use std::marker::PhantomData;
+use std::ops::Deref;
+
+use actix_web::dev::Payload;
+use actix_web::web::Data;
+use actix_web::{FromRequest, HttpRequest};
+use askama::Template;
+use futures_util::future::LocalBoxFuture;
+use tokio::sync::watch;
+
+use crate::authentication::Principal;
+use crate::console;
+use crate::guard;
+use crate::http_error::{HttpError, HttpResult};
+use crate::layout::{self, PageFrame};
+use crate::live::{self, Fragment};
+use crate::page_layout::PageLayout;
+use crate::rights::{RequiredRight, Right};
+use crate::site::Site;
+use crate::texts::{Localizer, Texts};
+
+/// What the pages of a feature are drawn from: databases, actors, views. Cheap to clone.
+pub trait AppState: Clone + Send + Sync + 'static {
+    fn texts() -> &'static Texts;
+}
+
+/// A request by a visitor who has the right `R`, to a feature that draws from `G`. Dereferences to `G`.
+pub struct Page<R, G> {
+    pub principal: Principal,
+    pub site: Data<Site>,
+    pub l10n: Localizer,
+    ground: Data<G>,
+    right: PhantomData<R>,
+}
+
+impl<R, G> Deref for Page<R, G> {
+    type Target = G;
+    fn deref(&self) -> &G {
+        &self.ground
+    }
+}
+
+impl<R: RequiredRight + 'static, G: AppState> FromRequest for Page<R, G> {
+    type Error = HttpError;
+    type Future = LocalBoxFuture<'static, Result<Page<R, G>, HttpError>>;
+
+    fn from_request(request: &HttpRequest, _: &mut Payload) -> Self::Future {
+        let request = request.clone();
+        Box::pin(async move {
+            let principal = guard::authorise(&request, R::RIGHT).await?;
+            let shared = request.app_data::<Data<Site>>().cloned().zip(request.app_data::<Data<G>>().cloned());
+            let (site, ground) = shared.ok_or_else(|| HttpError::internal("the feature is not in the node's list"))?;
+            let l10n = Localizer::new(G::texts(), principal.language);
+            Ok(Page { principal, site, l10n, ground, right: PhantomData })
+        })
+    }
+}
+
+impl<R, G: AppState> Page<R, G> {
+    pub fn may(&self, right: Right) -> bool {
+        self.principal.may(right)
+    }
+
+    /// A text of the feature.
+    pub fn tr(&self, key: &str) -> String {
+        self.l10n.tr(key)
+    }
+
+    /// `here` is the line of the menu to which the page belongs.
+    pub fn render(&self, title: &str, here: &str, body: &impl Template) -> HttpResult {
+        layout::page(&self.site.frame(title, here, &self.principal), body)
+    }
+
+    /// The page again, with a sentence that says why something was refused, and its status.
+    pub fn render_refused(&self, title: &str, here: &str, body: &impl Template, refusal: &HttpError) -> HttpResult {
+        let mut answer = self.render(title, here, body)?;
+        *answer.status_mut() = refusal.status();
+        Ok(answer)
+    }
+
+    /// A page whose parts are kept fresh from the address `live`.
+    pub fn render_live(&self, title: &str, here: &str, live: &str, body: &impl Template) -> HttpResult {
+        layout::page(&PageFrame { live: Some(live), ..self.site.frame(title, here, &self.principal) }, body)
+    }
+
+    /// A page in the console's frame. If `live` is given, its parts are kept fresh from that address.
+    pub fn render_console(&self, title: &str, here: &str, live: Option<&str>, body: &impl Template) -> HttpResult {
+        console::page(&PageFrame { live, ..self.site.frame(title, here, &self.principal) }, body)
+    }
+
+    pub fn render_sheet(&self, title: &str, here: &str, layout: &PageLayout) -> HttpResult {
+        layout.respond(&self.site.frame(title, here, &self.principal))
+    }
+
+    /// A sheet whose live tables are kept fresh from the address `live`.
+    pub fn render_live_sheet(&self, title: &str, here: &str, live: &str, layout: &PageLayout) -> HttpResult {
+        layout.respond(&PageFrame { live: Some(live), ..self.site.frame(title, here, &self.principal) })
+    }
+
+    /// The label and address of a link to another feature's page, if this node has it and the visitor may follow it.
+    pub fn link(&self, label: &str, address: String) -> Option<(String, String)> {
+        let path = address.split('?').next().unwrap_or_default();
+        self.site.leads_to(path, &self.principal).then(|| (self.tr(label), address.clone()))
+    }
+
+    /// The stream that keeps a page fresh.
+    pub fn stream<T, F>(&self, state: watch::Receiver<T>, draw: F) -> HttpResult
+    where
+        T: Clone + 'static,
+        F: Fn(&Localizer, &T) -> Vec<Fragment> + 'static,
+    {
+        let l10n = self.l10n;
+        live::stream(&self.site.viewers, state, move |now| draw(&l10n, now))
+    }
+}

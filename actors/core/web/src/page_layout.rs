@@ -1,0 +1,213 @@
+//! A page made of sections: what was done or refused, tabs, figures, and parts with facts, a table, links and forms.
+
+use actix_web::HttpResponse;
+use actix_web::http::header;
+use askama::Template;
+
+use crate::forms::{Form, FormData};
+use crate::http_error::{HttpError, HttpResult};
+use crate::layout::{self, PageFrame};
+use crate::report;
+use crate::table::{Cell, Column, Table};
+use crate::texts::{Language, Localizer};
+
+/// Most rows on a page; downloads have all.
+pub const ROWS_SHOWN: usize = 200;
+/// A text that is longer may take several lines.
+const WIDE_CHARS: usize = 60;
+
+#[derive(Default)]
+pub struct Section {
+    pub title: String,
+    pub note: String,
+    /// The output of a feature's own template, such as a picture.
+    pub html: String,
+    /// The address to which a form sends a table file as it is. At most one on a page.
+    pub upload: Option<String>,
+    /// Views of the section: a label, an address, and whether it is the one shown.
+    pub switch: Vec<(String, String, bool)>,
+    pub filter: Option<Form>,
+    pub facts: Vec<(String, String)>,
+    pub table: Option<Table>,
+    /// The name of the [`Fragment`](crate::live::Fragment) that replaces the table on a live page.
+    pub live: Option<&'static str>,
+    /// How many rows are shown, if the table was cut.
+    cut_at: Option<usize>,
+    /// Labels and addresses.
+    pub links: Vec<(String, String)>,
+    /// The label and address of the table's next page. A browser appends it by itself while the table is short.
+    pub next: Option<(String, String)>,
+    pub forms: Vec<Form>,
+}
+
+impl Section {
+    pub fn new(title: impl Into<String>) -> Section {
+        Section { title: title.into(), ..Section::default() }
+    }
+
+    #[must_use]
+    pub fn note(self, note: impl Into<String>) -> Section {
+        Section { note: note.into(), ..self }
+    }
+
+    /// A section that is just this table, under its caption.
+    pub fn of(table: Table) -> Section {
+        Section { title: table.caption.clone(), table: Some(table), ..Section::default() }
+    }
+
+    /// Adds the table; a row's link is on its first cell. `empty` is shown if there are no rows.
+    #[must_use]
+    pub fn table(
+        self,
+        l10n: &Localizer,
+        made: &report::ReportTable,
+        empty: &str,
+        link: impl Fn(usize) -> Option<String>,
+    ) -> Section {
+        self.table_of(l10n, made, ROWS_SHOWN, empty, link)
+    }
+
+    /// The same with at most `rows_max` rows, for a table that is not to be cut where others are.
+    #[must_use]
+    pub fn table_of(
+        self,
+        l10n: &Localizer,
+        made: &report::ReportTable,
+        rows_max: usize,
+        empty: &str,
+        link: impl Fn(usize) -> Option<String>,
+    ) -> Section {
+        self.with_report(l10n, made, rows_max, empty, &link)
+    }
+
+    fn with_report(
+        self,
+        l10n: &Localizer,
+        made: &report::ReportTable,
+        rows_max: usize,
+        empty: &str,
+        link: &dyn Fn(usize) -> Option<String>,
+    ) -> Section {
+        let cell = |row: usize, at: usize, cell: &report::ReportCell| {
+            let text = cell.display(l10n);
+            let is_long = text.chars().count() > WIDE_CHARS;
+            let drawn = match link(row).filter(|_| at == 0) {
+                Some(link) => Cell::link(text, link),
+                None => Cell::text(text),
+            };
+            if is_long { drawn.tone("wide") } else { drawn }
+        };
+        let column =
+            |column: &report::ReportColumn| Column { title: column.title(l10n), number: column.kind.is_number() };
+        let rows = made.rows.iter().take(rows_max).enumerate();
+        let table = Table {
+            caption: self.title.clone(),
+            columns: made.columns.iter().map(column).collect(),
+            rows: rows
+                .map(|(row, cells)| cells.iter().enumerate().map(|(at, each)| cell(row, at, each)).collect())
+                .collect(),
+            totals: Vec::new(),
+            empty: empty.to_owned(),
+        };
+        Section { table: Some(table), cut_at: (made.rows.len() > rows_max).then_some(rows_max), ..self }
+    }
+
+    /// Adds the line of totals to the table, if `made` has a column that is summed.
+    #[must_use]
+    pub fn totals(mut self, l10n: &Localizer, made: &report::ReportTable) -> Section {
+        let totals = made.totals();
+        if let Some(table) = self.table.as_mut().filter(|_| totals.iter().any(Option::is_some)) {
+            table.totals =
+                totals.into_iter().map(|total| total.map_or_else(String::new, |cell| cell.display(l10n))).collect();
+            table.totals[0] = l10n.tr("total");
+        }
+        self
+    }
+
+    /// The table as files, from the same address with `format`.
+    #[must_use]
+    pub fn files(mut self, address: &str) -> Section {
+        let join = if address.contains('?') { '&' } else { '?' };
+        let files = report::FILES.map(|(label, form)| (label.to_owned(), format!("{address}{join}format={form}")));
+        self.links.extend(files);
+        self
+    }
+}
+
+/// The message at the top of a page: what was done, or why it was not.
+#[derive(Clone, Debug, Default)]
+pub struct Flash {
+    pub done: Option<String>,
+    pub refusal: Option<HttpError>,
+    /// A refused form is drawn again as it was filled in.
+    pub form_data: FormData,
+}
+
+impl Flash {
+    pub fn done(sentence: Option<String>) -> Flash {
+        Flash { done: sentence, ..Flash::default() }
+    }
+
+    pub fn refused(refusal: HttpError, form_data: FormData) -> Flash {
+        Flash { refusal: Some(refusal), form_data, done: None }
+    }
+}
+
+#[derive(Default)]
+pub struct PageLayout {
+    pub flash: Flash,
+    /// Addresses and labels of pages that belong together.
+    pub tabs: Vec<(&'static str, String)>,
+    /// The tab of this page.
+    pub tab: &'static str,
+    /// Name, value and a note on it.
+    pub figures: Vec<(String, String, String)>,
+    pub sections: Vec<Section>,
+}
+
+#[derive(Template)]
+#[template(path = "sheet.html")]
+struct PageTemplate<'a> {
+    layout: &'a PageLayout,
+    l10n: Localizer,
+    tabs_of: &'a str,
+    refusal: Option<String>,
+}
+
+impl PageTemplate<'_> {
+    fn form(&self, form: &Form) -> askama::Result<String> {
+        form.render(&self.l10n, &self.layout.flash.form_data)
+    }
+
+    fn rows_cut(&self, rows: &usize) -> String {
+        self.l10n.tr_with("rows-cut", [("rows", (*rows).into())])
+    }
+}
+
+impl PageLayout {
+    /// The page without its frame.
+    pub fn html(&self, language: Language, title: &str) -> Result<Html, HttpError> {
+        let l10n = Localizer::of_kit(language);
+        let refusal = self.flash.refusal.as_ref().map(|refusal| refusal.message(&l10n));
+        PageTemplate { layout: self, l10n, tabs_of: title, refusal }.render().map(Html).map_err(HttpError::internal)
+    }
+
+    /// The page in its frame, with the status of what was refused.
+    pub fn respond(&self, frame: &PageFrame<'_>) -> HttpResult {
+        let mut answer = layout::page(frame, &self.html(frame.principal.language, frame.title)?)?;
+        if let Some(refusal) = &self.flash.refusal {
+            *answer.status_mut() = refusal.status();
+        }
+        Ok(answer)
+    }
+}
+
+/// The output of a template; it is not escaped again.
+#[derive(Template)]
+#[template(source = "{{ self.0|safe }}", ext = "html")]
+pub struct Html(pub String);
+
+/// Redirects after a change, so that reloading does not repeat it.
+pub fn redirect(address: &str) -> HttpResponse {
+    HttpResponse::SeeOther().insert_header((header::LOCATION, address)).finish()
+}

@@ -1,0 +1,136 @@
+//! The result of a report, or a list: named columns and typed cells. Pages, files and commands show the same.
+
+pub mod export;
+pub mod render;
+mod rows;
+
+use domain::money::Money;
+use domain::quantity::Quantity;
+
+use crate::texts::{Localizer, humanise};
+
+pub use rows::ReportBuilder;
+
+/// Download formats: the label, and the value of `format` in the address.
+pub const FILES: [(&str, &str); 3] = [("CSV", "csv"), ("Excel", "xlsx"), ("JSON", "json")];
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ColumnKind {
+    Text,
+    Count,
+    Quantity,
+    Money,
+}
+
+impl ColumnKind {
+    pub fn is_number(self) -> bool {
+        self != ColumnKind::Text
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ReportColumn {
+    /// As in CSV and JSON: lower case, one word.
+    pub name: &'static str,
+    pub kind: ColumnKind,
+    /// Whether the column has a total.
+    pub summed: bool,
+}
+
+impl ReportColumn {
+    pub fn text(name: &'static str) -> ReportColumn {
+        ReportColumn { name, kind: ColumnKind::Text, summed: false }
+    }
+
+    pub fn count(name: &'static str) -> ReportColumn {
+        ReportColumn { name, kind: ColumnKind::Count, summed: false }
+    }
+
+    pub fn money(name: &'static str) -> ReportColumn {
+        ReportColumn { name, kind: ColumnKind::Money, summed: false }
+    }
+
+    /// The text "column-NAME", or the name as people write it.
+    pub fn title(&self, l10n: &Localizer) -> String {
+        l10n.find(&format!("column-{}", self.name.replace('_', "-"))).unwrap_or_else(|| humanise(self.name))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ReportCell {
+    Text(String),
+    /// One of a closed list: pages say it in the visitor's language, files have it as it is.
+    Word(String),
+    Count(i64),
+    Quantity(Quantity),
+    Money(Money),
+}
+
+impl ReportCell {
+    pub fn display(&self, l10n: &Localizer) -> String {
+        match self {
+            ReportCell::Text(text) => text.clone(),
+            ReportCell::Word(word) => l10n.word(word),
+            ReportCell::Count(count) => l10n.count(*count),
+            ReportCell::Quantity(quantity) => l10n.number(&quantity.to_string()),
+            ReportCell::Money(amount) => l10n.money(*amount),
+        }
+    }
+}
+
+impl std::fmt::Display for ReportCell {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            ReportCell::Text(text) | ReportCell::Word(text) => f.pad(text),
+            ReportCell::Count(count) => f.pad(&count.to_string()),
+            ReportCell::Quantity(quantity) => f.pad(&quantity.to_string()),
+            ReportCell::Money(money) => f.pad(&money.to_string()),
+        }
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ReportTable {
+    pub columns: Vec<ReportColumn>,
+    pub rows: Vec<Vec<ReportCell>>,
+}
+
+impl ReportTable {
+    /// The sums of the columns that can be summed; none elsewhere.
+    pub fn totals(&self) -> Vec<Option<ReportCell>> {
+        (0..self.columns.len()).map(|index| self.total_of(index)).collect()
+    }
+
+    fn total_of(&self, index: usize) -> Option<ReportCell> {
+        let column = self.columns[index];
+        let cells = self.rows.iter().map(|row| &row[index]);
+        let sum = |of: fn(&ReportCell) -> i64| cells.clone().map(of).sum::<i64>();
+        match column.kind {
+            _ if !column.summed => None,
+            ColumnKind::Text => None,
+            ColumnKind::Count => Some(ReportCell::Count(sum(number_of))),
+            ColumnKind::Quantity => Some(ReportCell::Quantity(Quantity::from_thousandths(sum(number_of)))),
+            ColumnKind::Money => Some(ReportCell::Money(Money::from_minor(sum(number_of)))),
+        }
+    }
+
+    pub fn column(&self, name: &str) -> Option<usize> {
+        self.columns.iter().position(|column| column.name == name)
+    }
+}
+
+/// In per cent, with one decimal; `None` unless `of` is positive.
+pub fn percent(part: i64, of: i64) -> Option<Quantity> {
+    let tenths = (of > 0)
+        .then(|| (i128::from(part) * 2_000 + i128::from(of) * i128::from(part.signum())) / (2 * i128::from(of)))?;
+    i64::try_from(tenths * 100).ok().map(Quantity::from_thousandths)
+}
+
+fn number_of(cell: &ReportCell) -> i64 {
+    match cell {
+        ReportCell::Text(_) | ReportCell::Word(_) => 0,
+        ReportCell::Count(count) => *count,
+        ReportCell::Quantity(quantity) => quantity.thousandths(),
+        ReportCell::Money(money) => money.minor(),
+    }
+}

@@ -1,0 +1,183 @@
+//! The routes of a node, each with the right it needs, and readable refusals of malformed requests.
+
+use std::fmt::Display;
+use std::sync::Arc;
+
+use actix_web::body::BoxBody;
+use actix_web::dev::{ServiceRequest, ServiceResponse};
+use actix_web::guard::fn_guard;
+use actix_web::middleware::{Next, from_fn};
+use actix_web::{Error, HttpMessage, HttpRequest, Route, web};
+use domain::ids::StoreId;
+use futures_util::future::BoxFuture;
+
+use crate::authentication::Principal;
+use crate::forms::FormData;
+use crate::http_error::HttpError;
+use crate::rights::{Right, StoreScope};
+use crate::{assets, guard};
+
+/// A route and the right it needs; `None`: open to everybody, and listed as such.
+pub struct GuardedRoute {
+    pub method: &'static str,
+    pub path: &'static str,
+    pub right: Option<Right>,
+    pub is_for_stores: bool,
+    pub(crate) origin: Option<StoreOrigin>,
+    pub(crate) observer: Option<RequestObserver>,
+    route: Route,
+}
+
+/// The store server from which a head office's site has taken a route.
+#[derive(Clone, Debug)]
+pub(crate) struct StoreOrigin {
+    pub(crate) store: StoreId,
+    pub(crate) limits: BodyLimits,
+}
+
+/// Which visitors who are bound to stores may use a route (WB-5).
+#[derive(Clone, Debug)]
+pub(crate) enum RouteScope {
+    /// None of them.
+    WholeChain,
+    AnyStore,
+    OneStore(StoreId),
+}
+
+impl RouteScope {
+    pub(crate) fn of(is_for_stores: bool, origin: Option<&StoreOrigin>) -> RouteScope {
+        match origin {
+            Some(origin) => RouteScope::OneStore(origin.store.clone()),
+            None if is_for_stores => RouteScope::AnyStore,
+            None => RouteScope::WholeChain,
+        }
+    }
+
+    pub(crate) fn admits(&self, stores: &StoreScope) -> bool {
+        match self {
+            RouteScope::WholeChain => stores.is_all(),
+            RouteScope::AnyStore => true,
+            RouteScope::OneStore(store) => stores.has(store.as_str()),
+        }
+    }
+}
+
+impl GuardedRoute {
+    fn new(method: &'static str, path: &'static str, right: Option<Right>, route: Route) -> GuardedRoute {
+        GuardedRoute { method, path, right, is_for_stores: false, origin: None, observer: None, route }
+    }
+
+    /// Open the route to visitors who are bound to stores. Its handler must keep to `Principal::stores` (WB-5).
+    #[must_use]
+    pub fn for_stores(self) -> GuardedRoute {
+        GuardedRoute { is_for_stores: true, ..self }
+    }
+
+    fn add_to(self, config: &mut web::ServiceConfig) {
+        let GuardedRoute { method, path, right, is_for_stores, origin, observer, route } = self;
+        let route = match observer {
+            Some(observer) => route.wrap(from_fn(move |request, next| observe(observer.clone(), request, next))),
+            None => route,
+        };
+        let reach = RouteScope::of(is_for_stores, origin.as_ref());
+        let route = match right {
+            Some(right) => route.wrap(from_fn(move |request, next| guard::needs(right, reach.clone(), request, next))),
+            None => route,
+        };
+        match origin {
+            // A store's open routes must not get the head office's far larger limits.
+            Some(StoreOrigin { limits, .. }) => {
+                let resource = web::resource(path).guard(fn_guard(move |request| request.head().method == method));
+                config.service(resource.app_data(limits).route(route))
+            }
+            None => config.route(path, route),
+        };
+    }
+}
+
+/// A request that has changed something.
+pub struct AcceptedRequest {
+    /// It is empty if nobody has signed in.
+    pub who: String,
+    pub path: String,
+    /// The first fields, if it was a form.
+    pub form: FormData,
+}
+
+/// The request is answered once the future has ended.
+pub type RequestObserver = Arc<dyn Fn(AcceptedRequest) -> BoxFuture<'static, ()> + Send + Sync>;
+
+async fn observe(
+    observer: RequestObserver,
+    request: ServiceRequest,
+    next: Next<BoxBody>,
+) -> Result<ServiceResponse, Error> {
+    let answer = next.call(request).await?;
+    if answer.status().is_success() || answer.status().is_redirection() {
+        let request = answer.request();
+        let who = request.extensions().get::<Principal>().map(|principal| principal.name.clone()).unwrap_or_default();
+        observer(AcceptedRequest { who, path: request.path().to_owned(), form: crate::body::first_fields(request) })
+            .await;
+    }
+    Ok(answer)
+}
+
+type AttachHandler = fn(Route) -> Route;
+
+pub fn get(path: &'static str, right: Option<Right>, route: AttachHandler) -> GuardedRoute {
+    GuardedRoute::new("GET", path, right, route(web::get()))
+}
+
+pub fn post(path: &'static str, right: Option<Right>, route: AttachHandler) -> GuardedRoute {
+    GuardedRoute::new("POST", path, right, route(web::post()))
+}
+
+pub fn put(path: &'static str, right: Option<Right>, route: AttachHandler) -> GuardedRoute {
+    GuardedRoute::new("PUT", path, right, route(web::put()))
+}
+
+pub fn delete(path: &'static str, right: Option<Right>, route: AttachHandler) -> GuardedRoute {
+    GuardedRoute::new("DELETE", path, right, route(web::delete()))
+}
+
+/// The largest bodies that are read.
+#[derive(Clone, Copy, Debug)]
+pub struct BodyLimits {
+    pub json_bytes_max: usize,
+    pub form_bytes_max: usize,
+}
+
+impl BodyLimits {
+    /// A server without pages takes only the sign-in form of its operations.
+    pub(crate) fn of(request: &HttpRequest) -> BodyLimits {
+        request.app_data().copied().unwrap_or(BodyLimits { json_bytes_max: 16 * 1024, form_bytes_max: 16 * 1024 })
+    }
+}
+
+/// Whether the request announces a body of more than `bytes_max`, so that it can be refused before it is read.
+pub fn announces_more_than(request: &HttpRequest, bytes_max: u64) -> bool {
+    let announced = request.headers().get("content-length").and_then(|bytes| bytes.to_str().ok()?.parse().ok());
+    announced > Some(bytes_max)
+}
+
+/// Refuses a part of a request that cannot be read.
+fn unusable<E: Display>(part: &'static str) -> impl Fn(E, &HttpRequest) -> Error {
+    move |error, request| {
+        HttpError::bad_request(format!("The {part} cannot be used: {error}.")).for_request(request).into()
+    }
+}
+
+/// Serve these routes and the static assets. Anything else is a 404.
+pub fn configure(config: &mut web::ServiceConfig, routes: Vec<GuardedRoute>, limits: BodyLimits) {
+    config
+        .app_data(limits)
+        .app_data(web::QueryConfig::default().error_handler(unusable("address")))
+        .app_data(web::PathConfig::default().error_handler(unusable("address")))
+        .configure(assets::configure);
+    for guarded in routes {
+        guarded.add_to(config);
+    }
+    config.default_service(web::to(async |request: HttpRequest| {
+        Err::<actix_web::HttpResponse, HttpError>(HttpError::no_such_page().for_request(&request))
+    }));
+}

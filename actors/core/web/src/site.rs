@@ -1,0 +1,369 @@
+//! A node as its visitors see it, and the features that bring its pages.
+
+use std::any::Any;
+use std::sync::Arc;
+
+use actix_web::web::{Data, ServiceConfig};
+use domain::ids::StoreId;
+use messages::v1::business::Directory;
+use runtime::clock::Clock;
+use tokio::sync::watch;
+
+use crate::authentication::Principal;
+use crate::layout::PageFrame;
+use crate::live::StreamSlots;
+use crate::page::AppState;
+use crate::rights::{Right, StoreScope};
+use crate::routes::{self, BodyLimits, GuardedRoute, RequestObserver, RouteScope, StoreOrigin};
+use crate::sign_in;
+use crate::texts::{Language, Localizer, Texts};
+
+/// A line of the menu; the label is a text of its feature.
+#[derive(Clone, Copy)]
+pub struct MenuItem {
+    pub href: &'static str,
+    pub label: &'static str,
+    pub right: Right,
+    pub group: MenuGroup,
+}
+
+/// A line of the menu as one visitor sees it.
+#[derive(Clone, Debug)]
+pub struct MenuLine {
+    pub href: &'static str,
+    pub label: String,
+    pub group: MenuGroup,
+}
+
+/// Where a line stands in the console's sidebar.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MenuGroup {
+    Home,
+    Sales,
+    Restaurant,
+    Tickets,
+    Items,
+    Stock,
+    Promotions,
+    Customers,
+    Stores,
+    Team,
+    Settings,
+    Connections,
+    System,
+}
+
+impl MenuGroup {
+    /// The top of the sidebar, in order.
+    pub(crate) const DAILY: [MenuGroup; 10] = [
+        MenuGroup::Home,
+        MenuGroup::Sales,
+        MenuGroup::Restaurant,
+        MenuGroup::Tickets,
+        MenuGroup::Items,
+        MenuGroup::Stock,
+        MenuGroup::Promotions,
+        MenuGroup::Customers,
+        MenuGroup::Stores,
+        MenuGroup::Team,
+    ];
+    /// Its foot.
+    pub(crate) const RARE: [MenuGroup; 3] = [MenuGroup::Settings, MenuGroup::Connections, MenuGroup::System];
+
+    /// The key of its text.
+    pub(crate) fn label(self) -> String {
+        format!("menu-group-{self:?}").to_lowercase()
+    }
+
+    pub(crate) fn icon(self) -> &'static str {
+        match self {
+            MenuGroup::Home => "home",
+            MenuGroup::Sales => "receipt",
+            MenuGroup::Restaurant => "dish",
+            MenuGroup::Tickets => "ticket",
+            MenuGroup::Items => "tag",
+            MenuGroup::Stock => "box",
+            MenuGroup::Promotions => "percent",
+            MenuGroup::Customers => "people",
+            MenuGroup::Stores => "store",
+            MenuGroup::Team => "badge",
+            MenuGroup::Settings => "sliders",
+            MenuGroup::Connections => "plug",
+            MenuGroup::System => "pulse",
+        }
+    }
+}
+
+/// A notice at the top of every page of the node.
+#[derive(Clone, Debug)]
+pub struct Banner {
+    pub text: String,
+    /// The feature's line of the menu that says more. It is linked for visitors who may follow it.
+    pub href: &'static str,
+    /// Red instead of amber.
+    pub is_urgent: bool,
+}
+
+type BannerSource = Arc<dyn Fn(&Localizer, &Principal) -> Option<Banner> + Send + Sync>;
+/// A name, a value and a note on it.
+pub type Figure = (String, String, String);
+type FigureSource = Arc<dyn Fn(&Localizer, &StoreScope) -> Vec<Figure> + Send + Sync>;
+type ShareState = Arc<dyn Fn(&mut ServiceConfig) + Send + Sync>;
+
+/// The pages of a feature.
+#[derive(Clone)]
+pub struct Pages {
+    menu: &'static [MenuItem],
+    texts: &'static Texts,
+    routes: fn() -> Vec<GuardedRoute>,
+    /// The path and right of each route, and whether it is open to visitors who are bound to stores.
+    paths: Vec<(&'static str, Option<Right>, bool)>,
+    ground: Arc<dyn Any + Send + Sync>,
+    share: ShareState,
+    banner: Option<BannerSource>,
+    figures: Option<FigureSource>,
+    description: Option<&'static str>,
+    observer: Option<RequestObserver>,
+    origin: Option<StoreOrigin>,
+}
+
+/// The pages of a store server that runs beside a head office.
+pub struct StoreSite<'a> {
+    pub site: &'a Site,
+    pub store: StoreId,
+    pub limits: BodyLimits,
+}
+
+impl Pages {
+    pub fn new<G: AppState>(menu: &'static [MenuItem], routes: fn() -> Vec<GuardedRoute>, ground: G) -> Pages {
+        let ground = Arc::new(ground);
+        let data = Data::from(ground.clone());
+        let share = move |config: &mut ServiceConfig| {
+            config.app_data(data.clone());
+        };
+        let paths = routes().iter().map(|route| (route.path, route.right, route.is_for_stores)).collect();
+        let share = Arc::new(share);
+        Pages {
+            menu,
+            texts: G::texts(),
+            routes,
+            paths,
+            ground,
+            share,
+            banner: None,
+            figures: None,
+            description: None,
+            observer: None,
+            origin: None,
+        }
+    }
+
+    fn has_path(&self, path: &str) -> bool {
+        self.paths.iter().any(|(known, ..)| *known == path)
+    }
+
+    /// Whether a visitor with these stores gets past the guard of `path`, if they have its right.
+    fn is_in_reach(&self, path: &str, stores: &StoreScope) -> bool {
+        let is_for_stores = self.paths.iter().any(|&(known, _, is_for_stores)| is_for_stores && known == path);
+        RouteScope::of(is_for_stores, self.origin.as_ref()).admits(stores)
+    }
+
+    /// Tells `observer` of every accepted request that is not a GET.
+    #[must_use]
+    pub fn observed(self, observer: RequestObserver) -> Pages {
+        Pages { observer: Some(observer), ..self }
+    }
+
+    /// The operations and schemas of the feature's `/api` routes, as a part of an OpenAPI document.
+    #[must_use]
+    pub fn described(self, openapi: &'static str) -> Pages {
+        Pages { description: Some(openapi), ..self }
+    }
+
+    /// Today's figures of these stores, for the dashboards of other features. `source` must only read memory.
+    #[must_use]
+    pub fn figures(self, source: impl Fn(&Localizer, &StoreScope) -> Vec<Figure> + Send + Sync + 'static) -> Pages {
+        Pages { figures: Some(Arc::new(source)), ..self }
+    }
+
+    /// `source` gets the feature's texts. It is called for every page that is drawn, so it must only read memory.
+    #[must_use]
+    pub fn banner(self, source: impl Fn(&Localizer, &Principal) -> Option<Banner> + Send + Sync + 'static) -> Pages {
+        Pages { banner: Some(Arc::new(source)), ..self }
+    }
+}
+
+/// What is around every page of a node.
+#[derive(Clone)]
+pub struct Site {
+    /// What people call the node.
+    pub name: Arc<str>,
+    pub clock: Clock,
+    pub viewers: StreamSlots,
+    features: Arc<[Pages]>,
+    /// The code of the store whose server this is.
+    store: Option<Arc<str>>,
+    directory: watch::Receiver<Arc<Directory>>,
+    pub(crate) openapi: Arc<std::sync::OnceLock<serde_json::Value>>,
+}
+
+impl Site {
+    /// The menu has the lines of the features in their order.
+    pub fn new(name: &str, clock: Clock, features: Vec<Pages>) -> Site {
+        Site {
+            name: name.into(),
+            clock,
+            viewers: StreamSlots::default(),
+            features: features.into(),
+            store: None,
+            directory: watch::Sender::default().subscribe(),
+            openapi: Arc::default(),
+        }
+    }
+
+    #[must_use]
+    pub fn with_directory(self, directory: watch::Receiver<Arc<Directory>>) -> Site {
+        Site { directory, ..self }
+    }
+
+    /// With the pages of one more feature, at the end of the menu.
+    #[must_use]
+    pub fn with_pages(&self, pages: Pages) -> Site {
+        self.with_features(self.features.iter().cloned().chain([pages]).collect())
+    }
+
+    /// With the features that only the store has. Where both have a feature or a path, this site's own is served.
+    #[must_use]
+    pub fn with_store(&self, store: &StoreSite<'_>) -> Site {
+        let origin = StoreOrigin { store: store.store.clone(), limits: store.limits };
+        let is_new = |theirs: &&Pages| {
+            let is_shared = self.features.iter().any(|ours| (*ours.ground).type_id() == (*theirs.ground).type_id());
+            !is_shared && theirs.paths.iter().any(|(path, ..)| !self.has_path(path))
+        };
+        let taken = store.site.features.iter().filter(is_new);
+        let taken = taken.map(|pages| Pages { origin: Some(origin.clone()), ..pages.clone() });
+        // The store's pages are for daily work, so they stand before the settings.
+        let is_rare = |pages: &Pages| pages.menu.first().is_some_and(|line| MenuGroup::RARE.contains(&line.group));
+        let place = self.features.iter().position(is_rare).unwrap_or(self.features.len());
+        let mut features = self.features.to_vec();
+        features.splice(place..place, taken);
+        self.with_features(features)
+    }
+
+    fn with_features(&self, features: Vec<Pages>) -> Site {
+        Site { features: features.into(), openapi: Arc::default(), ..self.clone() }
+    }
+
+    /// Whether the node itself has a route with this path.
+    pub(crate) fn has_path(&self, path: &str) -> bool {
+        self.features.iter().any(|feature| feature.origin.is_none() && feature.has_path(path))
+    }
+
+    /// False for a path of a store's feature that the node has too.
+    fn is_served(&self, feature: &Pages, path: &str) -> bool {
+        feature.origin.is_none() || !self.has_path(path)
+    }
+
+    /// The site of the server of the store with this code.
+    #[must_use]
+    pub fn of_store(self, code: &str) -> Site {
+        Site { store: Some(code.into()), ..self }
+    }
+
+    /// The business, its stores and their tills, as they are now.
+    pub fn directory(&self) -> Arc<Directory> {
+        self.directory.borrow().clone()
+    }
+
+    /// What the head of every page shows: the name of the store or else of the business, once somebody has given one.
+    pub fn title(&self) -> String {
+        let directory = self.directory();
+        let given = match self.store.as_deref() {
+            Some(code) => Some(directory.store_name(code)).filter(|name| *name != code),
+            None => directory.business.as_ref().map(|business| business.name.as_str()),
+        };
+        given.unwrap_or(&self.name).to_owned()
+    }
+
+    /// What a feature's pages are drawn from, if the node has that feature.
+    pub fn app_state<G: AppState>(&self) -> Option<&G> {
+        self.features.iter().find_map(|feature| feature.ground.downcast_ref())
+    }
+
+    pub fn frame<'a>(&'a self, title: &'a str, here: &'a str, principal: &'a Principal) -> PageFrame<'a> {
+        PageFrame { title, site: self, here, principal, live: None }
+    }
+
+    /// Addresses and labels of the menu, as far as the visitor may follow them.
+    pub fn menu(&self, principal: &Principal) -> Vec<(&'static str, String)> {
+        self.menu_lines(principal).into_iter().map(|line| (line.href, line.label)).collect()
+    }
+
+    /// The text of the first feature that has this key.
+    pub(crate) fn find_text(&self, language: Language, key: &str) -> Option<String> {
+        self.features.iter().find_map(|feature| Localizer::new(feature.texts, language).find(key))
+    }
+
+    pub(crate) fn menu_lines(&self, principal: &Principal) -> Vec<MenuLine> {
+        let lines = self.features.iter().flat_map(|feature| {
+            let l10n = Localizer::new(feature.texts, principal.language);
+            let is_open = move |item: &&MenuItem| {
+                self.is_served(feature, item.href) && feature.is_in_reach(item.href, &principal.stores)
+            };
+            feature.menu.iter().filter(is_open).map(move |item| (item, l10n))
+        });
+        lines
+            .filter(|(item, _)| principal.may(item.right))
+            .map(|(item, l10n)| MenuLine { href: item.href, label: l10n.tr(item.label), group: item.group })
+            .collect()
+    }
+
+    /// Whether this node has a route with this path that the visitor may use: for links to other features.
+    pub fn leads_to(&self, path: &str, principal: &Principal) -> bool {
+        self.features.iter().any(|feature| {
+            let may_use = |&(known, right, is_for_stores): &(&str, Option<Right>, bool)| {
+                known == path
+                    && right.is_none_or(|right| principal.may(right))
+                    && RouteScope::of(is_for_stores, feature.origin.as_ref()).admits(&principal.stores)
+            };
+            feature.paths.iter().any(may_use) && self.is_served(feature, path)
+        })
+    }
+
+    pub fn figures(&self, language: Language, stores: &StoreScope) -> Vec<Figure> {
+        let of = |feature: &Pages| Some(feature.figures.as_ref()?(&Localizer::new(feature.texts, language), stores));
+        self.features.iter().filter_map(of).flatten().collect()
+    }
+
+    pub(crate) fn descriptions(&self) -> impl Iterator<Item = &'static str> {
+        self.features.iter().filter_map(|feature| feature.description)
+    }
+
+    pub fn banners(&self, principal: &Principal) -> Vec<Banner> {
+        let of =
+            |feature: &Pages| feature.banner.as_ref()?(&Localizer::new(feature.texts, principal.language), principal);
+        let concerns_visitor =
+            |feature: &&Pages| feature.origin.as_ref().is_none_or(|origin| principal.stores.has(origin.store.as_str()));
+        self.features.iter().filter(concerns_visitor).filter_map(of).collect()
+    }
+
+    /// Every route of the pages and of the interface, with its right.
+    pub fn routes(&self) -> Vec<GuardedRoute> {
+        let mut routes = sign_in::routes();
+        for feature in self.features.iter() {
+            for mut route in (feature.routes)().into_iter().filter(|route| self.is_served(feature, route.path)) {
+                route.origin = feature.origin.clone();
+
+                route.observer = feature.observer.clone().filter(|_| route.method != "GET");
+                routes.push(route);
+            }
+        }
+        routes
+    }
+
+    pub fn configure(&self, config: &mut ServiceConfig, limits: BodyLimits) {
+        config.app_data(Data::new(self.clone()));
+        self.features.iter().for_each(|feature| (feature.share)(config));
+        routes::configure(config, self.routes(), limits);
+    }
+}

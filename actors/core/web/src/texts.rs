@@ -1,0 +1,281 @@
+//! Words and figures in the visitor's language. Each feature brings its texts as Fluent files, built in; what every
+//! page needs is here, and English stands in for what is missing.
+
+use std::str::FromStr;
+use std::sync::LazyLock;
+
+use actix_web::HttpRequest;
+use actix_web::http::header::{AcceptLanguage, Header, Preference};
+use chrono::{DateTime, NaiveDate, NaiveDateTime, TimeDelta, Utc};
+use domain::country::{LocalFormats, group_digits};
+use domain::money::Price;
+pub use fluent_bundle::FluentValue;
+use fluent_bundle::concurrent::FluentBundle;
+use fluent_bundle::{FluentArgs, FluentResource};
+use runtime::clock::WallTime;
+use serde::{Deserialize, Serialize};
+
+/// What a visitor chose, in a cookie.
+pub const COOKIE: &str = "language";
+/// Between groups of digits: narrow, and never a line break.
+const GROUP: char = '\u{202f}';
+/// Shown in place of a missing value.
+pub const NOTHING: &str = "\u{2013}";
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Language {
+    #[default]
+    En,
+    Ru,
+    Uk,
+}
+
+impl Language {
+    pub const ALL: [Language; 3] = [Language::En, Language::Ru, Language::Uk];
+
+    /// As browsers and files name it.
+    pub fn code(self) -> &'static str {
+        match self {
+            Language::En => "en",
+            Language::Ru => "ru",
+            Language::Uk => "uk",
+        }
+    }
+
+    /// As its speakers call it.
+    pub fn name(self) -> &'static str {
+        match self {
+            Language::En => "English",
+            Language::Ru => "Русский",
+            Language::Uk => "Українська",
+        }
+    }
+
+    pub fn with_code(code: &str) -> Option<Language> {
+        Language::ALL.into_iter().find(|language| language.code() == code)
+    }
+
+    /// The visitor's choice, else what the browser asks for.
+    pub fn of(request: &HttpRequest) -> Language {
+        let chosen = request.cookie(COOKIE).and_then(|cookie| Language::with_code(cookie.value()));
+        chosen.or_else(|| asked_for(request)).unwrap_or_default()
+    }
+}
+
+/// For settings and commands.
+impl FromStr for Language {
+    type Err = String;
+    fn from_str(code: &str) -> Result<Language, String> {
+        Language::with_code(code).ok_or_else(|| format!("\"{code}\" is none of en, ru, uk"))
+    }
+}
+
+fn asked_for(request: &HttpRequest) -> Option<Language> {
+    let ranked = AcceptLanguage::parse(request).ok()?.ranked();
+    ranked.iter().find_map(|wanted| match wanted {
+        Preference::Specific(tag) => Language::with_code(tag.primary_language()),
+        Preference::Any => None,
+    })
+}
+
+type Bundle = FluentBundle<FluentResource>;
+
+/// The texts of a feature in all languages.
+pub struct Texts {
+    bundles: [Bundle; 3],
+}
+
+impl Texts {
+    /// Fluent files in the order of [`Language::ALL`].
+    ///
+    /// # Panics
+    /// When a file is not Fluent, or has a name twice. Files are built in, so a test sees it.
+    pub fn new(files: [&str; 3]) -> Texts {
+        let mut languages = Language::ALL.into_iter();
+        let bundles = files.map(|file| {
+            let language = languages.next().unwrap_or_default();
+            let id = language.code().parse().expect("the codes of our languages are well formed");
+            let mut bundle = FluentBundle::new_concurrent(vec![id]);
+            // The marks are for mixed writing directions.
+            bundle.set_use_isolating(false);
+            let texts = FluentResource::try_new(file.to_owned()).expect("our texts are well formed");
+            bundle.add_resource(texts).expect("each text has a name of its own");
+            bundle
+        });
+        Texts { bundles }
+    }
+
+    fn find(&self, language: Language, key: &str, args: &FluentArgs<'_>) -> Option<String> {
+        let bundle = &self.bundles[language as usize];
+        let pattern = bundle.get_message(key)?.value()?;
+        // A missing argument is shown by its name.
+        Some(bundle.format_pattern(pattern, Some(args), &mut Vec::new()).into_owned())
+    }
+}
+
+/// Builds in the named Fluent files from the calling crate's `locales/{en,ru,uk}`, as a `LazyLock<Texts>`.
+#[macro_export]
+macro_rules! locales {
+    ($($file:literal),+) => {
+        std::sync::LazyLock::new(|| $crate::texts::Texts::new([
+            concat!($(include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/locales/en/", $file))),+),
+            concat!($(include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/locales/ru/", $file))),+),
+            concat!($(include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/locales/uk/", $file))),+),
+        ]))
+    };
+}
+
+/// Texts that all pages share.
+static KIT: LazyLock<Texts> = locales!("kit.ftl", "sheets.ftl", "words.ftl");
+
+/// The texts of a feature, and those of every page, in one language.
+#[derive(Clone, Copy)]
+pub struct Localizer {
+    own: &'static Texts,
+    language: Language,
+    /// `None`: figures are written as usual in the language.
+    formats: Option<&'static LocalFormats>,
+}
+
+impl Localizer {
+    pub fn new(own: &'static Texts, language: Language) -> Localizer {
+        Localizer { own, language, formats: None }
+    }
+
+    pub fn of_kit(language: Language) -> Localizer {
+        Localizer::new(&KIT, language)
+    }
+
+    /// The same texts with a country's numbers, dates and times, for what is printed for its customers.
+    #[must_use]
+    pub fn with_formats(self, formats: Option<&'static LocalFormats>) -> Localizer {
+        Localizer { formats, ..self }
+    }
+
+    pub fn language(&self) -> Language {
+        self.language
+    }
+
+    pub fn tr(&self, key: &str) -> String {
+        self.tr_with(key, [])
+    }
+
+    pub fn tr_with<const N: usize>(&self, key: &str, args: [(&'static str, FluentValue<'_>); N]) -> String {
+        self.find_with(key, args).unwrap_or_else(|| key.to_owned())
+    }
+
+    /// The text of `key`, if there is one.
+    pub fn find(&self, key: &str) -> Option<String> {
+        self.find_with(key, [])
+    }
+
+    pub(crate) fn find_with_args(&self, key: &str, args: &[(&'static str, String)]) -> Option<String> {
+        self.look_up(key, &args.iter().map(|(name, value)| (*name, value.as_str())).collect())
+    }
+
+    pub fn find_with<const N: usize>(&self, key: &str, args: [(&'static str, FluentValue<'_>); N]) -> Option<String> {
+        self.look_up(key, &args.into_iter().collect())
+    }
+
+    fn look_up(&self, key: &str, args: &FluentArgs<'_>) -> Option<String> {
+        let places =
+            [(self.own, self.language), (&*KIT, self.language), (self.own, Language::En), (&*KIT, Language::En)];
+        places.into_iter().find_map(|(texts, language)| texts.find(language, key, args))
+    }
+
+    /// A word of a closed list, as tables and interfaces have it, in the visitor's language: "drawer_opened" is looked
+    /// up as "word-drawer-opened", and shown as "Drawer opened" if there is no such text.
+    pub fn word(&self, word: &str) -> String {
+        self.find(&format!("word-{}", word.to_lowercase().replace(['_', ' '], "-"))).unwrap_or_else(|| humanise(word))
+    }
+
+    /// "1 234 567.89" with narrow spaces; a comma where people write one.
+    pub fn money(&self, amount: impl Into<Price>) -> String {
+        self.number(&amount.into().to_string())
+    }
+
+    pub fn count(&self, count: impl TryInto<i64>) -> String {
+        self.number(&count.try_into().unwrap_or(i64::MAX).to_string())
+    }
+
+    /// Localises a plain decimal such as "1234.50".
+    pub fn number(&self, plain: &str) -> String {
+        match self.formats {
+            Some(formats) => grouped(plain, formats.group, formats.decimal),
+            None => grouped(plain, GROUP, if self.language == Language::En { '.' } else { ',' }),
+        }
+    }
+
+    pub fn day(&self, day: NaiveDate) -> String {
+        let usual = if self.language == Language::En { "%Y-%m-%d" } else { "%d.%m.%Y" };
+        day.format(self.formats.map_or(usual, |formats| &formats.date)).to_string()
+    }
+
+    /// The day and time of a wall clock.
+    pub fn moment(&self, at: NaiveDateTime) -> String {
+        format!("{} {}", self.day(at.date()), at.format(self.formats.map_or("%H:%M", |formats| &formats.time)))
+    }
+
+    /// Day and time as `wall` shows that instant; nothing for the zero that means never.
+    pub fn time(&self, at_ms: i64, wall: impl WallTime) -> String {
+        match DateTime::<Utc>::from_timestamp_millis(at_ms) {
+            Some(_) if at_ms > 0 => self.moment(wall.local(at_ms).naive_local()),
+            _ => NOTHING.to_owned(),
+        }
+    }
+
+    /// How long ago, in the largest suitable unit.
+    pub fn ago(&self, at_ms: i64, now_ms: i64) -> String {
+        let passed = TimeDelta::milliseconds(now_ms.saturating_sub(at_ms).max(0));
+        let (key, n) = match (passed.num_days(), passed.num_hours(), passed.num_minutes()) {
+            (days, ..) if days > 1 => ("ago-days", days),
+            (_, hours, _) if hours > 1 => ("ago-hours", hours),
+            (.., minutes) if minutes > 0 => ("ago-minutes", minutes),
+            _ => ("ago-seconds", passed.num_seconds()),
+        };
+        self.tr_with(key, [("n", n.into())])
+    }
+}
+
+/// [`group_digits`] for a screen, which has a true minus sign where a printer has only a hyphen.
+pub fn grouped(plain: &str, group: char, point: char) -> String {
+    let digits = group_digits(plain.trim_start_matches('-'), group, point);
+    if plain.starts_with('-') { format!("\u{2212}{digits}") } else { digits }
+}
+
+/// A word of a table as people write it: "drawer_opened" is "Drawer opened".
+pub fn humanise(word: &str) -> String {
+    let mut letters = word.chars().map(|letter| if letter == '_' { ' ' } else { letter });
+    letters.next().map(|first| first.to_uppercase().chain(letters).collect()).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn figures_are_written_as_people_write_them() {
+        let shown = |language, minor| Localizer::of_kit(language).money(Price::from_minor(minor)).replace(GROUP, "_");
+        assert_eq!(shown(Language::En, 0), "0.00");
+        assert_eq!(shown(Language::En, 123_456_789), "1_234_567.89");
+        assert_eq!(shown(Language::En, -100_000), "\u{2212}1_000.00");
+        assert_eq!(shown(Language::Ru, 123_456_789), "1_234_567,89");
+        let day = NaiveDate::from_ymd_opt(2026, 11, 5).expect("a day");
+        assert_eq!(
+            Language::ALL.map(|language| Localizer::of_kit(language).day(day)),
+            ["2026-11-05", "05.11.2026", "05.11.2026"]
+        );
+    }
+
+    #[test]
+    fn english_stands_in() {
+        let own = Box::leak(Box::new(Texts::new(["only = Only here", "", ""])));
+        let l10n = Localizer::new(own, Language::Uk);
+        assert_eq!((l10n.tr("only"), l10n.tr("save")), ("Only here".to_owned(), "Зберегти".to_owned()));
+        assert_eq!(
+            (l10n.tr("nowhere"), l10n.word("window_opened")),
+            ("nowhere".to_owned(), "Window opened".to_owned())
+        );
+    }
+}

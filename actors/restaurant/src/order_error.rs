@@ -1,0 +1,76 @@
+//! Why a restaurant does not do what was asked. A refusal changes nothing.
+
+use domain::ids::TillId;
+use domain::word::word_of;
+use serde::{Deserialize, Serialize};
+use web::texts::Localizer;
+
+/// The text of each is `refusal-…` in the locales.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum OrderError {
+    /// The order, check or line is no longer as the waiter saw it.
+    Changed,
+    NoTable(String),
+    NotOnMenu(String),
+    NotSoldNow(String),
+    NoHalves(String),
+    TooFewChosen(String, u32),
+    TooManyChosen(String, u32),
+    /// With the number of portions left.
+    Stopped(String, u32),
+    /// It must be from one to this.
+    BadNumber(u32),
+    BadAmount,
+    /// It has more characters than this, or control characters.
+    BadText(u32),
+    NeedsReason,
+    OrderFull,
+    TooManyOrders,
+    NotEmpty,
+    EmptyCheck,
+    NothingHeld,
+    NoSeats,
+    Locked,
+    PartlyPaid,
+    BeingPaid(TillId),
+    /// That till may be taking the payment by itself.
+    TillAway(TillId),
+    ClaimLost,
+    /// Without the server this is done only for the till's own orders, if at all.
+    NeedsServer,
+    /// Too much waits for the server or the printers.
+    Backlog,
+    NotStored(String),
+    /// It may have been done all the same.
+    NoAnswer,
+}
+
+impl OrderError {
+    pub fn code(&self) -> &'static str {
+        word_of(self)
+    }
+
+    /// `l10n` are those of [`crate::words`].
+    pub fn message(&self, l10n: &Localizer) -> String {
+        use OrderError::*;
+        let (name, number) = match self {
+            NoTable(name) | NotOnMenu(name) | NotSoldNow(name) | NoHalves(name) | NotStored(name) => (name.as_str(), 0),
+            TooFewChosen(name, number) | TooManyChosen(name, number) | Stopped(name, number) => {
+                (name.as_str(), *number)
+            }
+            BadNumber(number) | BadText(number) | BeingPaid(TillId(number)) | TillAway(TillId(number)) => ("", *number),
+            _ => ("", 0),
+        };
+        l10n.tr_with(
+            &format!("refusal-{}", self.code().replace('_', "-")),
+            [("name", name.into()), ("number", number.into())],
+        )
+    }
+}
+
+impl From<sea_orm::DbErr> for OrderError {
+    fn from(error: sea_orm::DbErr) -> OrderError {
+        OrderError::NotStored(error.to_string())
+    }
+}

@@ -1,0 +1,235 @@
+//! A till's side of the restaurant: a copy of the orders, and everything needed to go on without the server.
+//!
+//! While the server answers, the desk only passes requests on. After one unanswered request it decides alone, keeps the
+//! events as facts, and prints by its own queue, until the server has taken all of that. A restart loses nothing.
+
+mod claims;
+mod payments;
+mod sync;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use domain::ids::{ReceiptId, TillId};
+use link::requests::Question;
+use messages::v1::kitchen::{Decision, Deliver, HandOver, KitchenTicket, KitchenTicketId, SetRouting};
+use runtime::actor::{Actor, Handle, Scope};
+use runtime::clock::Clock;
+use runtime::reference::ActorRef;
+use runtime::spec::StartError;
+use sea_orm::DbErr;
+use serde_json::{Value, json};
+use tokio::sync::watch;
+use uuid::Uuid;
+
+use crate::command::{CheckHold, DecideTicket, OrderCommand, OrderResult, Request};
+use crate::decide::{DecisionContext, decide};
+use crate::event::{OrderEvent, OrderFact};
+use crate::floor::{Floor, FloorCounts};
+use crate::kitchen::{KitchenView, OutgoingTickets};
+use crate::menu::Menu;
+use crate::order::LineId;
+use crate::order_error::OrderError;
+use crate::store::{OrderStore, RowKind, WriteBatch};
+use crate::view::RestaurantView;
+use crate::wire::version;
+pub use claims::{ClaimCheck, CurrentMenu, EndClaim, Holds, PinClaim};
+use payments::RecentPayment;
+
+/// Months of a busy till's commands.
+const FACTS_MAX: u64 = 500_000;
+
+/// The till's own print queue.
+#[derive(Clone)]
+pub struct OwnPrinting {
+    pub deliver: ActorRef<Deliver>,
+    pub routing: ActorRef<SetRouting>,
+    pub hand_over: ActorRef<HandOver>,
+}
+
+#[derive(Clone)]
+pub(crate) struct OrderReplicaPorts {
+    pub(crate) till: TillId,
+    pub(crate) store: OrderStore,
+    pub(crate) clock: Clock,
+    pub(crate) server: ActorRef<Question>,
+    pub(crate) printing: OwnPrinting,
+    pub(crate) views: watch::Sender<Arc<RestaurantView>>,
+}
+
+pub struct OrderReplica {
+    ports: OrderReplicaPorts,
+    /// Its stop list holds this till's shares.
+    floor: Floor,
+    menu: (Arc<Menu>, Uuid),
+    /// The last command that each till has stored, this one included.
+    seen: BTreeMap<TillId, u64>,
+    holds: BTreeMap<ReceiptId, CheckHold>,
+    /// The oldest is first.
+    payments: Vec<RecentPayment>,
+    /// How many facts wait.
+    unsent: u64,
+    /// What only the server knows; `None` while the desk decides alone.
+    online: Option<(FloorCounts, KitchenView)>,
+    /// Lines added offline and not yet reported. No other till can have sent them to the kitchen.
+    private: BTreeSet<LineId>,
+    /// For the till's own queue.
+    outgoing: OutgoingTickets,
+    /// The version of that queue's routes.
+    routing: Uuid,
+    /// For the server's queue.
+    decisions: Vec<(KitchenTicketId, Decision)>,
+}
+
+impl OrderReplica {
+    pub(crate) async fn open(ports: OrderReplicaPorts) -> Result<OrderReplica, DbErr> {
+        let store = &ports.store;
+        let menu: Menu = store.only(RowKind::Menu).await?;
+        let holds: Vec<CheckHold> = store.records(RowKind::Hold, None).await?;
+        Ok(OrderReplica {
+            floor: store.floor().await?,
+            menu: (Arc::new(menu.clone()), version(&menu)),
+            seen: store.only(RowKind::Seen).await?,
+            holds: holds.into_iter().map(|hold| (hold.receipt, hold)).collect(),
+            payments: store.records(RowKind::Payment, None).await?.into_iter().map(RecentPayment::new).collect(),
+            unsent: store.count(RowKind::Fact).await?,
+            online: None,
+            private: BTreeSet::new(),
+            outgoing: OutgoingTickets::of(store.records(RowKind::Ticket, None).await?),
+            routing: Uuid::nil(),
+            decisions: Vec::new(),
+            ports,
+        })
+    }
+
+    async fn run(&mut self, request: Request) -> OrderResult {
+        let outcome = match self.ask_server(&request).await {
+            Ok(outcome) => outcome,
+            Err(is_in_doubt) => self.decide_alone(&request, is_in_doubt).await,
+        };
+        self.publish();
+        outcome
+    }
+
+    /// `is_in_doubt`: the server may have carried the request out, and only its answer is missing.
+    async fn decide_alone(&mut self, request: &Request, is_in_doubt: bool) -> OrderResult {
+        let is_full = self.unsent >= FACTS_MAX || self.outgoing.is_full();
+        if is_full
+            && matches!(
+                request.command,
+                OrderCommand::Open { .. } | OrderCommand::Add { .. } | OrderCommand::Repeat { .. }
+            )
+        {
+            return Err(OrderError::Backlog);
+        }
+        let menu = &self.menu.0;
+        let at = self.ports.clock.now();
+        let till = Some(self.ports.till);
+        let decided =
+            decide(&self.floor, DecisionContext { menu, at, till, sequence: None, seen: &self.seen }, request);
+        let (fact, order) = decided.map_err(|refusal| if is_in_doubt { OrderError::NoAnswer } else { refusal })?;
+        if fact.events.is_empty() {
+            return Ok(order);
+        }
+        let mut floor = self.floor.clone();
+        let mut batch = WriteBatch::default();
+        let tickets = self.tickets_of(&fact, is_in_doubt);
+        fact.events.iter().for_each(|event| drop(floor.apply(event, 0)));
+        batch.floor(&self.floor, &mut floor, Some(Uuid::nil()));
+        batch.put(RowKind::Fact, fact.id, &fact);
+        batch.tickets(&self.outgoing.delivered, &tickets);
+        self.ports.store.commit(batch).await?;
+        (self.floor, self.unsent) = (floor, self.unsent + 1);
+        self.outgoing.delivered.clear();
+        for event in &fact.events {
+            match event {
+                OrderEvent::Added { line, .. } if !is_in_doubt => drop(self.private.insert(line.id)),
+                OrderEvent::Told { line, .. } => drop(self.private.remove(line)),
+                _ => {}
+            }
+        }
+        if !tickets.is_empty() {
+            self.outgoing.tickets.extend(tickets);
+            self.print_own().await;
+        }
+        Ok(order)
+    }
+
+    /// A ticket is marked as a repeat if the server can have printed it too, for this till or for another (I-R3).
+    fn tickets_of(&self, fact: &OrderFact, is_in_doubt: bool) -> Vec<KitchenTicket> {
+        let is_known = |id: &KitchenTicketId| {
+            fact.events.iter().any(|event| {
+                matches!(event, OrderEvent::Told { line, by: 1.., tickets, .. } if tickets.contains(id) && !self.private.contains(line))
+            })
+        };
+        let marked = |event: &OrderEvent| match event {
+            OrderEvent::Ticketed(ticket) => {
+                Some(KitchenTicket { is_repeat: is_in_doubt || is_known(&ticket.id), ..KitchenTicket::clone(ticket) })
+            }
+            _ => None,
+        };
+        fact.events.iter().filter_map(marked).collect()
+    }
+
+    /// Gives the till's own queue what waits for it, and learns how it is doing.
+    async fn print_own(&mut self) {
+        let deliver = self.outgoing.next(&self.floor);
+        let offered: Vec<KitchenTicketId> = deliver.tickets.iter().map(|ticket| ticket.id).collect();
+        let answer = self.ports.printing.deliver.ask(deliver).await.ok().and_then(Result::ok);
+        self.outgoing.on_delivery(&offered, answer.as_ref());
+    }
+
+    fn publish(&self) {
+        let (counts, kitchen) =
+            self.online.clone().unwrap_or_else(|| (self.floor.counts.clone(), self.outgoing.kitchen.clone()));
+        let floor = Floor { orders: self.floor.orders.clone(), counts };
+        let view = RestaurantView {
+            floor,
+            menu: self.menu.0.clone(),
+            kitchen,
+            is_online: self.online.is_some(),
+            unsent: self.unsent,
+        };
+        if **self.ports.views.borrow() != view {
+            self.ports.views.send_replace(Arc::new(view));
+        }
+    }
+}
+
+impl Actor for OrderReplica {
+    type State = Value;
+
+    async fn started(&mut self, scope: &Scope<OrderReplica>) -> Result<(), StartError> {
+        self.publish();
+        self.run_sync(scope);
+        Ok(())
+    }
+
+    fn observe(&self) -> Value {
+        json!({
+            "online": self.online.is_some(),
+            "orders": self.floor.orders.len(),
+            "unsent": self.unsent,
+            "holds": self.holds.len(),
+        })
+    }
+}
+
+impl Handle<Request> for OrderReplica {
+    async fn handle(&mut self, request: Request, _: &Scope<OrderReplica>) -> OrderResult {
+        self.run(request).await
+    }
+}
+
+impl Handle<DecideTicket> for OrderReplica {
+    async fn handle(&mut self, DecideTicket(ticket, decision): DecideTicket, _: &Scope<OrderReplica>) {
+        if self.online.is_some() {
+            self.decisions.push((ticket, decision));
+            self.sync().await;
+        } else {
+            self.outgoing.decide([(ticket, decision)]);
+            self.print_own().await;
+        }
+        self.publish();
+    }
+}

@@ -1,0 +1,167 @@
+//! A check as a claim of a receipt: claimed with its lines, pinned before money is taken, and then settled or released.
+
+use std::sync::Arc;
+
+use actix::Message;
+use domain::ids::ReceiptId;
+use messages::v1::receipt::Receipt;
+use runtime::actor::{Handle, Scope};
+
+use super::OrderReplica;
+use crate::command::{CheckHold, CheckPayment, OrderCommand, Request, SoldDish};
+use crate::menu::Menu;
+use crate::order::{Check, CheckId, portions};
+use crate::order_error::OrderError;
+use crate::store::{RowKind, WriteBatch};
+
+/// Claim a check, or its next equal part, for a receipt that is about to be opened.
+///
+/// Sender: the till. Answer: the locked check and the index of the part. Repeat: yes.
+#[derive(Clone, Copy, Debug, Message)]
+#[rtype(result = "Result<(Check, usize), OrderError>")]
+pub struct ClaimCheck {
+    pub check: CheckId,
+    pub receipt: ReceiptId,
+}
+
+/// Sender: the till, before each payment. Answer: a refusal if the check must not be paid here. Repeat: yes.
+#[derive(Clone, Copy, Debug, Message)]
+#[rtype(result = "Result<(), OrderError>")]
+pub struct PinClaim(pub ReceiptId);
+
+/// Sender: the till. Answer: none, once it is stored. Repeat: yes.
+#[derive(Clone, Debug, Message)]
+#[rtype(result = "Result<(), OrderError>")]
+pub enum EndClaim {
+    Closed(Box<Receipt>),
+    Cancelled(ReceiptId),
+    /// The till knows no such receipt.
+    Unknown(ReceiptId),
+}
+
+/// Sender: the till. Answer: the receipts whose end the desk waits for. Repeat: yes.
+#[derive(Clone, Copy, Debug, Message)]
+#[rtype(result = "Vec<ReceiptId>")]
+pub struct Holds;
+
+/// Sender: the till, for the tax class of the service charge. Answer: the menu. Repeat: yes.
+#[derive(Clone, Copy, Debug, Message)]
+#[rtype(result = "Arc<Menu>")]
+pub struct CurrentMenu;
+
+impl OrderReplica {
+    async fn hold(&mut self, receipt: ReceiptId, hold: Option<CheckHold>) -> Result<(), OrderError> {
+        let mut batch = WriteBatch::default();
+        match &hold {
+            Some(hold) => batch.put(RowKind::Hold, receipt, hold),
+            None => batch.delete(RowKind::Hold, receipt),
+        }
+        self.ports.store.commit(batch).await?;
+        self.holds.remove(&receipt);
+        self.holds.extend(hold.map(|hold| (receipt, hold)));
+        Ok(())
+    }
+
+    async fn release(&mut self, receipt: ReceiptId) -> Result<(), OrderError> {
+        self.run(Request::new("", OrderCommand::Release { receipt })).await?;
+        self.hold(receipt, None).await
+    }
+
+    /// The server may have granted a claim whose answer never came.
+    pub(super) async fn release_orphans(&mut self) {
+        let claims = self.floor.checks().flat_map(|(_, check)| check.claims()).map(|(_, claim)| claim);
+        let orphans = claims.filter(|claim| {
+            claim.till == self.ports.till && !claim.is_pinned && !self.holds.contains_key(&claim.receipt)
+        });
+        for receipt in orphans.map(|claim| claim.receipt).collect::<Vec<_>>() {
+            self.release(receipt).await.ok();
+        }
+    }
+}
+
+impl Handle<ClaimCheck> for OrderReplica {
+    async fn handle(
+        &mut self,
+        ClaimCheck { check, receipt }: ClaimCheck,
+        _: &Scope<OrderReplica>,
+    ) -> Result<(Check, usize), OrderError> {
+        // A receipt that was never opened passes its id on to the next one.
+        if self.holds.contains_key(&receipt) || self.floor.claim(receipt).is_some() {
+            self.release(receipt).await?;
+        }
+        if self.online.is_some() && self.floor.check(check).is_none() {
+            self.sync().await;
+        }
+        let part = self.floor.check(check).ok_or(OrderError::Changed)?.1.next_part();
+        self.run(Request::new("", OrderCommand::Claim { check, part, receipt })).await?;
+        let (order, check, part, _) = self.floor.claim(receipt).ok_or(OrderError::Changed)?;
+        let head = order.head.clone();
+        let check = check.clone();
+        let hold = CheckHold {
+            receipt,
+            head,
+            check: check.id,
+            part,
+            parts: check.parts.len(),
+            lines: check.picks(),
+            is_pinned: false,
+        };
+        self.hold(receipt, Some(hold)).await.map(|()| (check, part))
+    }
+}
+
+impl Handle<PinClaim> for OrderReplica {
+    async fn handle(&mut self, PinClaim(receipt): PinClaim, _: &Scope<OrderReplica>) -> Result<(), OrderError> {
+        let hold = self.holds.get(&receipt).cloned().ok_or(OrderError::ClaimLost)?;
+        self.run(Request::new("", OrderCommand::Pin { receipt })).await?;
+        if hold.is_pinned {
+            return Ok(());
+        }
+        // The receipt may have been made from an old copy, before the server was back.
+        let (_, check, ..) = self.floor.claim(receipt).ok_or(OrderError::ClaimLost)?;
+        if (portions(&check.picks()), check.parts.len()) != (portions(&hold.lines), hold.parts) {
+            return Err(OrderError::ClaimLost);
+        }
+        self.hold(receipt, Some(CheckHold { is_pinned: true, ..hold })).await
+    }
+}
+
+impl Handle<EndClaim> for OrderReplica {
+    async fn handle(&mut self, end: EndClaim, _: &Scope<OrderReplica>) -> Result<(), OrderError> {
+        let uid = match &end {
+            EndClaim::Closed(receipt) => receipt.uid,
+            EndClaim::Cancelled(uid) | EndClaim::Unknown(uid) => *uid,
+        };
+        let Some(hold) = self.holds.get(&uid).cloned() else { return Ok(()) };
+        match end {
+            // A receipt that closed without a pin never had the check's lines.
+            EndClaim::Closed(receipt) if hold.is_pinned => {
+                let lines = receipt.lines.into_iter().filter(|line| !line.voided);
+                let sold = lines
+                    .map(|line| SoldDish {
+                        code: line.code,
+                        name: line.name,
+                        quantity: line.quantity,
+                        amount: line.amount,
+                    })
+                    .collect();
+                self.settle(CheckPayment { hold, business_day: receipt.business_day, sold }).await
+            }
+            // It may have been paid before the till lost its database: the claim stays for a supervisor.
+            EndClaim::Unknown(_) if hold.is_pinned => self.hold(uid, None).await,
+            _ => self.release(uid).await,
+        }
+    }
+}
+
+impl Handle<Holds> for OrderReplica {
+    async fn handle(&mut self, _: Holds, _: &Scope<OrderReplica>) -> Vec<ReceiptId> {
+        self.holds.keys().copied().collect()
+    }
+}
+
+impl Handle<CurrentMenu> for OrderReplica {
+    async fn handle(&mut self, _: CurrentMenu, _: &Scope<OrderReplica>) -> Arc<Menu> {
+        self.menu.0.clone()
+    }
+}

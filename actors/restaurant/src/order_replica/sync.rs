@@ -1,0 +1,220 @@
+//! How a desk talks to its server: facts and its own tickets go up, changed orders come down.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use actix::Message;
+use link::requests::{ORDERS, Question, RequestError, put};
+use link::uplink::ASK_TIMEOUT;
+use messages::codec::{from_body, to_body};
+use messages::v1::kitchen::{HandOver, KitchenTicket, KitchenTicketId, SetRouting};
+use runtime::actor::{Handle, Scope};
+
+use super::OrderReplica;
+use crate::command::{OrderResult, Request};
+use crate::event::OrderFact;
+use crate::floor::Floor;
+use crate::store::{ONLY, RowKind, WriteBatch};
+use crate::wire::{OrderSyncRequest, OrderSyncResponse, fitting, version};
+
+/// Other waiters' changes and the kitchen's light are at most this old.
+const SYNC_INTERVAL: Duration = Duration::from_millis(400);
+const FACTS_AT_ONCE: i64 = 50;
+/// Of requests in a row. A longer backlog goes on with the next tick, so that the waiter gets a turn.
+const ROUNDS_MAX: usize = 20;
+
+/// Sender: its own task, which says whether the server seems to be there. Answer: whether the desk is online now.
+#[derive(Clone, Copy, Debug, Message)]
+#[rtype(result = "bool")]
+struct Tick {
+    is_reachable: bool,
+}
+
+/// An exchange failed; true if the server may have got the report.
+type InDoubt = bool;
+
+impl OrderReplica {
+    pub(super) fn run_sync(&self, scope: &Scope<OrderReplica>) {
+        let me = scope.me::<Tick>();
+        let server = self.ports.server.clone();
+        scope.spawn(async move {
+            let mut is_online = false;
+            loop {
+                // Probed from here, so that a line that swallows requests does not hold up the waiter again and again.
+                let is_reachable = is_online || put(&server, ORDERS, Vec::new(), ASK_TIMEOUT).await.is_ok();
+                is_online = me.ask(Tick { is_reachable }).await == Ok(true);
+                tokio::time::sleep(SYNC_INTERVAL).await;
+            }
+        });
+    }
+
+    /// The server's decision, if the desk is online and stays so.
+    pub(super) async fn ask_server(&mut self, request: &Request) -> Result<OrderResult, InDoubt> {
+        if self.online.is_none() {
+            return Err(false);
+        }
+        self.catch_up(OrderSyncRequest { request: Some(request.clone()), ..OrderSyncRequest::default() })
+            .await?
+            .outcome
+            .ok_or(true)
+    }
+
+    pub(super) async fn sync(&mut self) {
+        for _ in 0..ROUNDS_MAX {
+            if self.unsent == 0 {
+                break;
+            }
+            if self.send_facts().await.is_err() {
+                return;
+            }
+        }
+        if self.unsent > 0 {
+            return;
+        }
+        let mut taken = Vec::new();
+        let mut decisions = std::mem::take(&mut self.decisions);
+        for _ in 0..ROUNDS_MAX {
+            let is_first = taken.is_empty();
+            let tickets = self.give_up_tickets(taken).await;
+            if tickets.is_empty() && !is_first {
+                return;
+            }
+            taken = tickets.iter().map(|ticket| ticket.id).collect();
+            let news = self
+                .catch_up(OrderSyncRequest {
+                    tickets,
+                    decisions: std::mem::take(&mut decisions),
+                    ..OrderSyncRequest::default()
+                })
+                .await;
+            if taken.is_empty() || !news.is_ok_and(|news| news.has_tickets) {
+                return;
+            }
+        }
+    }
+
+    /// The tickets of the till's own queue, once that has forgotten those that the server has `taken`.
+    async fn give_up_tickets(&mut self, taken: Vec<KitchenTicketId>) -> Vec<KitchenTicket> {
+        // The queue must not forget a ticket that a restart of the desk would give it again.
+        let mut batch = WriteBatch::default();
+        batch.tickets(&self.outgoing.delivered, &[]);
+        if self.ports.store.commit(batch).await.is_err() {
+            return Vec::new();
+        }
+        self.outgoing.delivered.clear();
+        fitting(
+            self.ports.printing.hand_over.ask(HandOver { taken }).await.ok().and_then(Result::ok).unwrap_or_default(),
+        )
+    }
+
+    async fn send_facts(&mut self) -> Result<(), InDoubt> {
+        let facts: Vec<OrderFact> =
+            self.ports.store.records(RowKind::Fact, Some(FACTS_AT_ONCE)).await.map_err(|_| false)?;
+        let report = OrderSyncRequest { facts: fitting(facts), has_more: true, ..OrderSyncRequest::default() };
+        let mut batch = WriteBatch::default();
+        self.private.clear();
+        self.exchange(&report).await?;
+        report.facts.iter().for_each(|fact| batch.delete(RowKind::Fact, fact.id));
+        self.ports.store.commit(batch).await.map_err(|_| true)?;
+        self.unsent = if report.facts.is_empty() { 0 } else { self.unsent.saturating_sub(report.facts.len() as u64) };
+        Ok(())
+    }
+
+    async fn exchange(&self, report: &OrderSyncRequest) -> Result<OrderSyncResponse, InDoubt> {
+        let asked =
+            self.ports.server.ask_within(ASK_TIMEOUT, Question { type_id: ORDERS, body: to_body(report) }).await;
+        let answering = asked.map_err(|_| true)?.map_err(|error| error != RequestError::NoLine)?;
+        from_body(&answering.within(ASK_TIMEOUT).await.map_err(|_| true)?).map_err(|_| true)
+    }
+
+    /// Sends `report`, and asks on until it has all the news; only a whole picture is stored, so that a line which was
+    /// moved is never in two orders. Returns the answer to the report itself. After an error the desk is offline.
+    async fn catch_up(&mut self, report: OrderSyncRequest) -> Result<OrderSyncResponse, InDoubt> {
+        let caught_up = self.fetch(report).await;
+        if let Some((_, kitchen)) = self.online.take_if(|_| caught_up.is_err()) {
+            tracing::warn!(till = %self.ports.till, "the restaurant server does not answer; the till goes on alone");
+            self.outgoing.kitchen.board.states = kitchen.board.states;
+            self.print_own().await;
+        }
+        caught_up
+    }
+
+    async fn fetch(&mut self, mut report: OrderSyncRequest) -> Result<OrderSyncResponse, InDoubt> {
+        let mut floor = self.floor.clone();
+        let mut menu = self.menu.clone();
+        let mut first = None::<OrderSyncResponse>;
+        for _ in 0..ROUNDS_MAX {
+            report.orders = floor.orders.iter().map(|(id, order)| (*id, order.version)).collect();
+            (report.menu, report.routing) = (menu.1, self.routing);
+            report.has_named_taxes = true;
+            report.seen = self.seen.get(&self.ports.till).copied().unwrap_or(0);
+            let exchanged = self.exchange(&std::mem::take(&mut report)).await;
+            let mut news = exchanged.map_err(|is_in_doubt| is_in_doubt || first.is_some())?;
+            first.get_or_insert(OrderSyncResponse {
+                outcome: news.outcome.take(),
+                has_tickets: news.has_tickets,
+                ..OrderSyncResponse::default()
+            });
+            floor.orders.retain(|id, _| !news.gone.contains(id));
+            floor.orders.extend(news.orders.drain(..).map(|order| (order.head.id, order)));
+            if let Some(new) = news.menu.take() {
+                menu = (Arc::clone(&new), version(&new));
+            }
+            if let Some(sequence) = news.sequence {
+                news.seen.insert(self.ports.till, sequence);
+                return self.keep(floor, menu, news).await.and(first).ok_or(true);
+            }
+        }
+        Err(true)
+    }
+
+    async fn keep(
+        &mut self,
+        mut floor: Floor,
+        menu: (Arc<crate::menu::Menu>, uuid::Uuid),
+        news: OrderSyncResponse,
+    ) -> Option<()> {
+        // Every till may be cut off at once, so each counts on its part of what is left.
+        let tills = u32::try_from(news.seen.len()).unwrap_or(u32::MAX);
+        floor.counts = news.counts.clone();
+        floor.counts.numbers.retain(|till, _| *till == self.ports.till.0);
+        floor.counts.stop_list.values_mut().for_each(|stock| stock.left = stock.left.div_ceil(tills));
+        let mut batch = WriteBatch::default();
+        batch.floor(&self.floor, &mut floor, None);
+        if menu.1 != self.menu.1 {
+            batch.put(RowKind::Menu, ONLY, &menu.0);
+        }
+        if !batch.0.is_empty() {
+            batch.put(RowKind::Seen, ONLY, &news.seen);
+        }
+        self.ports
+            .store
+            .commit(batch)
+            .await
+            .inspect_err(|error| tracing::error!(%error, "orders cannot be stored"))
+            .ok()?;
+        (self.floor, self.menu, self.seen, self.online) = (floor, menu, news.seen, Some((news.counts, news.kitchen)));
+        if let Some(routing) = news.routing {
+            let new = version(&routing);
+            if self.ports.printing.routing.ask(SetRouting(routing)).await == Ok(Ok(())) {
+                self.routing = new;
+            }
+        }
+        Some(())
+    }
+}
+
+impl Handle<Tick> for OrderReplica {
+    async fn handle(&mut self, Tick { is_reachable }: Tick, _: &Scope<OrderReplica>) -> bool {
+        if self.online.is_none() || !self.outgoing.tickets.is_empty() {
+            self.print_own().await;
+        }
+        if is_reachable {
+            self.sync().await;
+        }
+        self.report_lost_payments().await;
+        self.release_orphans().await;
+        self.publish();
+        self.online.is_some()
+    }
+}

@@ -1,0 +1,70 @@
+//! Why a box office does not do what was asked.
+
+use domain::word::word_of;
+use serde::{Deserialize, Serialize};
+use web::texts::Localizer;
+
+/// The text of each is `refusal-…` in the locales.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum TicketError {
+    NoSession,
+    NotOnSale,
+    NoSeat,
+    /// With the seat's name.
+    SeatTaken(String),
+    /// With the name of the zone or tariff.
+    NoPrice(String),
+    NoneTogether(u32),
+    /// From one to this many.
+    SeatCount(u32),
+    /// A group's tariff or a season needs this many tickets.
+    TooFew(String, u32),
+    /// A season needs this many sessions of that series.
+    SeasonNeeds(String, u32),
+    NoBooking,
+    QuotaUsed,
+    BadName(u32),
+    NoTicket,
+    Refunded,
+    Used,
+    TooLateToRefund,
+    WholeTickets,
+    /// The home gate is cut off, and may have admitted the ticket.
+    GateAway(String),
+    /// The claim has ended, or its till was written off.
+    ClaimLost,
+    NeedsServer,
+    NeedsOther,
+    /// After a restore, with the numbers of the tills that have yet to report their sales.
+    TillsAwaited(String),
+    /// One visitor of the public page may hold this many seats.
+    VisitorLimit(u32),
+    /// Too much waits for the server or the printer.
+    Backlog,
+    /// It may have been done all the same.
+    NoAnswer,
+}
+
+impl TicketError {
+    pub fn code(&self) -> &'static str {
+        word_of(self)
+    }
+
+    /// `l10n` are those of [`crate::words`].
+    pub fn message(&self, l10n: &Localizer) -> String {
+        use TicketError::*;
+        let (name, number) = match self {
+            SeatTaken(name) | NoPrice(name) | GateAway(name) | TillsAwaited(name) => (name.as_str(), 0),
+            TooFew(name, number) | SeasonNeeds(name, number) => (name.as_str(), *number),
+            NoneTogether(number) | SeatCount(number) | BadName(number) | VisitorLimit(number) => ("", *number),
+            _ => ("", 0),
+        };
+        let key = format!("refusal-{}", self.code().replace('_', "-"));
+        l10n.tr_with(&key, [("name", name.into()), ("number", number.into())])
+    }
+}
+
+pub(crate) fn ensure(holds: bool, refusal: TicketError) -> Result<(), TicketError> {
+    if holds { Ok(()) } else { Err(refusal) }
+}

@@ -1,0 +1,167 @@
+//! The tickets of a receipt, from the choice of seats to their numbers and codes.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use domain::ids::{ReceiptId, TillId};
+use domain::money::Money;
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use super::{FACTS_MAX, PAPERS_MAX, PendingPrint, TicketReplica, push};
+use crate::VenueTime;
+use crate::code::Signer;
+use crate::seats::{BookingNo, SeatRef};
+use crate::ticket::{SeatPricing, TICKETS_MAX, Ticket, TicketId, TicketIssue, TicketOrder, check_bundles};
+use crate::ticket_error::{TicketError, ensure};
+use crate::wire::{ReceiptNeeds, TicketFact};
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct SeatHold {
+    tickets: Vec<Ticket>,
+    /// Their seats that are from this till's allotment.
+    own: BTreeSet<SeatRef>,
+    refunds: BTreeMap<TicketId, Money>,
+    /// What was last sent to the server. It is stored before it is sent.
+    declared: ReceiptNeeds,
+    is_granted: bool,
+}
+
+/// What an open receipt has, or is about to have.
+#[derive(Clone, Debug, Default)]
+pub struct ReceiptTickets {
+    /// The tickets on its lines.
+    pub kept: BTreeSet<TicketId>,
+    pub added: Vec<Ticket>,
+    /// The one that `added` are from.
+    pub booking: Option<BookingNo>,
+    pub refunds: BTreeMap<TicketId, Money>,
+    pub is_paying: bool,
+}
+
+#[derive(Clone, Debug)]
+pub enum ReceiptEnding {
+    /// With what was paid for each ticket.
+    Sale(BTreeMap<TicketId, Money>),
+    /// With what was refunded.
+    Return(BTreeMap<TicketId, Money>),
+    Cancelled,
+    /// The till has no trace of the receipt.
+    Unknown,
+}
+
+impl TicketReplica {
+    pub(super) fn busy(&self) -> BTreeSet<SeatRef> {
+        self.holds.values().flat_map(|hold| hold.own.iter().copied()).collect()
+    }
+
+    /// The tickets that an order comes to. Those of a booking come from the server instead.
+    pub fn price(&self, receipt: ReceiptId, order: &TicketOrder, now: VenueTime) -> Result<Vec<Ticket>, TicketError> {
+        let plan = |session| Some(&*self.plans.get(&self.programme.sessions.get(&session)?.hall)?.1);
+        let pricing = SeatPricing { programme: &self.programme, plan: &plan, party: crate::digest(&receipt), now };
+        let sized =
+            |count: usize| ensure((1..=TICKETS_MAX).contains(&count), TicketError::SeatCount(TICKETS_MAX as u32));
+        match order {
+            TicketOrder::Seats { session, seats } => {
+                sized(seats.len())?;
+                seats.iter().map(|(seat, tariff)| pricing.seat((*session, *seat), tariff)).collect()
+            }
+            TicketOrder::Season { name, sessions, seats } => {
+                sized(seats.len() * sessions.len().max(1))?;
+                let seasons = seats.iter().map(|seat| pricing.season(name, sessions, *seat));
+                Ok(seasons.collect::<Result<Vec<_>, _>>()?.concat())
+            }
+            TicketOrder::Pass(name) => Ok(vec![pricing.pass(name)?]),
+            TicketOrder::Booking(_) => Err(TicketError::NoBooking),
+        }
+    }
+
+    /// Returns what the server must grant, if it has not yet.
+    pub fn want(&mut self, receipt: ReceiptId, wanted: ReceiptTickets) -> Result<Option<ReceiptNeeds>, TicketError> {
+        let new = || SeatHold {
+            declared: ReceiptNeeds { claim: Uuid::now_v7(), ..ReceiptNeeds::default() },
+            ..SeatHold::default()
+        };
+        let mut hold = self.holds.get(&receipt).cloned().unwrap_or_else(new);
+        hold.tickets.retain(|ticket| wanted.kept.contains(&ticket.grant.id));
+        // Otherwise a line would be paid for, and no ticket would follow.
+        ensure(hold.tickets.len() == wanted.kept.len(), TicketError::ClaimLost)?;
+        let mut seats: BTreeSet<SeatRef> = hold.tickets.iter().filter_map(Ticket::place).collect();
+        hold.own.retain(|seat| seats.contains(seat));
+        let others = self.holds.iter().filter(|(id, _)| **id != receipt).flat_map(|(_, hold)| &hold.own);
+        let others: BTreeSet<&SeatRef> = others.collect();
+        for ticket in wanted.added {
+            ensure(self.facts.len() < FACTS_MAX && self.papers.len() < PAPERS_MAX, TicketError::Backlog)?;
+            ensure(hold.tickets.len() < TICKETS_MAX, TicketError::SeatCount(TICKETS_MAX as u32))?;
+            if let Some(seat) = ticket.place() {
+                let taken = TicketError::SeatTaken(format!("{}-{}", ticket.row, ticket.seat));
+                ensure(seats.insert(seat) && !others.contains(&seat), taken)?;
+                hold.own.extend(self.allotted.get(&seat.0).is_some_and(|own| own.contains(&seat.1)).then_some(seat));
+            }
+            hold.tickets.push(ticket);
+        }
+        if wanted.is_paying {
+            check_bundles(&hold.tickets)?;
+        }
+        let before = &hold.declared;
+        let mut declared = ReceiptNeeds {
+            seats: &seats - &hold.own,
+            bookings: before.bookings.iter().copied().chain(wanted.booking).collect(),
+            refunds: wanted.refunds.keys().copied().collect(),
+            is_paying: wanted.is_paying,
+            ..before.clone()
+        };
+        let is_same = (&declared.seats, &declared.refunds) == (&before.seats, &before.refunds);
+        let is_empty = declared.seats.is_empty() && declared.refunds.is_empty();
+        let is_settled = is_same && (is_empty || (hold.is_granted && (before.is_paying || !wanted.is_paying)));
+        hold.refunds = wanted.refunds;
+        if !is_settled {
+            declared.epoch += 1;
+            (hold.declared, hold.is_granted) = (declared.clone(), false);
+        }
+        if self.holds.get(&receipt) != Some(&hold) {
+            self.holds.insert(receipt, hold);
+        }
+        Ok((!is_settled).then_some(declared))
+    }
+
+    pub fn granted(&mut self, receipt: ReceiptId, epoch: u32) {
+        self.holds.get_mut(receipt).into_iter().for_each(|hold| hold.is_granted = hold.declared.epoch == epoch);
+    }
+
+    /// Numbers and signs the tickets of a closed sale. The seats are this till's by then, so no server is needed.
+    pub fn end(&mut self, till: TillId, receipt: ReceiptId, ending: ReceiptEnding, now: VenueTime) {
+        let Some(SeatHold { tickets, own, refunds, declared, .. }) = self.holds.remove(receipt) else { return };
+        let (paid, refunded) = match ending {
+            // A sale's refunds are those of its exchange, whose return must follow.
+            ReceiptEnding::Sale(paid) => (paid, refunds),
+            ReceiptEnding::Return(refunded) => (BTreeMap::new(), refunded),
+            // It may have been paid, so the seats stay in payment until somebody writes them off.
+            ReceiptEnding::Unknown if declared.is_paying => return,
+            ReceiptEnding::Cancelled | ReceiptEnding::Unknown => Default::default(),
+        };
+        let signer = Signer::new(&self.own.seed);
+        let mut sold = Vec::new();
+        for ticket in tickets {
+            let Some(paid) = paid.get(&ticket.grant.id).copied() else { continue };
+            self.own.last_number += 1;
+            if let Some((session, seat)) = ticket.place().filter(|seat| own.contains(seat)) {
+                self.allotted.entry(session).or_default().remove(&seat);
+            }
+            let number = self.own.last_number;
+            let at = now.naive_local();
+            let code = signer.code(&ticket.grant);
+            sold.push((ticket, TicketIssue { till, number, receipt, at, paid, code }));
+        }
+        if !sold.is_empty() {
+            *self.last =
+                sold.iter().cloned().map(|(ticket, issue)| PendingPrint { ticket, issue, is_copy: false }).collect();
+            self.last.iter().for_each(|paper| push(&mut self.papers, paper.clone()));
+        }
+        if declared.epoch > 0 || !sold.is_empty() {
+            push(
+                &mut self.facts,
+                TicketFact::Ended { claim: declared.claim, sold, refunded: refunded.into_iter().collect() },
+            );
+        }
+    }
+}

@@ -1,0 +1,125 @@
+//! What a till reports to its server, and what it does with the answer. One report is under way at a time.
+
+use std::sync::Arc;
+
+use chrono::TimeDelta;
+
+use super::{TicketReplica, push};
+use crate::VenueTime;
+use crate::code::Signer;
+use crate::plan::{HallId, SeatingPlan};
+use crate::ticket::Ticket;
+use crate::wire::{TicketFact, TicketSyncRequest, TicketSyncResponse, fitting};
+
+/// As long as a link keeps documents for a node that has lost its database.
+const REPORTED_KEPT: TimeDelta = TimeDelta::days(35);
+
+impl TicketReplica {
+    pub fn report(&self) -> TicketSyncRequest {
+        let facts = fitting(self.facts.values());
+        TicketSyncRequest {
+            key: Signer::new(&self.own.seed).key(),
+            has_more: facts.len() < self.facts.len(),
+            facts,
+            programme: self.programme.version,
+            allotment: self.own.allotment,
+            usages: self.own.usages,
+            busy: self.busy(),
+            gate: self.own.gate,
+            watching: self.watching,
+            has_named_taxes: true,
+            run: Some(self.own.run),
+        }
+    }
+
+    pub fn lost_line(&mut self) {
+        (self.is_online, self.map) = (false, None);
+    }
+
+    /// The server has taken the first `reported` facts. Returns whether to report again at once.
+    pub fn on_sync_response(&mut self, reported: usize, news: TicketSyncResponse, now: VenueTime) -> bool {
+        for key in Vec::from_iter(self.facts.keys().take(reported).copied()) {
+            if let Some(fact) = self.facts.remove(key) {
+                self.keep_reported(fact, now);
+            }
+        }
+        if let Some(programme) = news.programme {
+            self.allotted.retain(|session, _| programme.sessions.contains_key(session));
+            self.usages.retain(|_, usage| usage.grant.until.date() >= now.date_naive());
+            self.reported.retain(|_, (until, _)| *until > now.naive_local());
+            *self.programme = programme;
+            return true;
+        }
+        let mut own = self.own.clone();
+        if std::mem::replace(&mut own.run, news.run) != news.run {
+            self.report_again(now);
+        }
+        let is_urgent = news.allotment.is_some() || !news.usages.is_empty() || !self.facts.is_empty();
+        if let Some((version, mut seats)) = news.allotment {
+            // The server does not know of these sales yet.
+            let sold = self
+                .facts
+                .values()
+                .flat_map(|fact| if let TicketFact::Ended { sold, .. } = fact { &sold[..] } else { &[] });
+            for (session, seat) in sold.map(|(ticket, _)| ticket).filter_map(Ticket::place) {
+                seats.entry(session).or_default().remove(&seat);
+            }
+            (own.allotment, *self.allotted) = (version, seats);
+        }
+        for mut usage in news.usages {
+            self.usages
+                .get(&usage.grant.id)
+                .into_iter()
+                .flat_map(|usage| &usage.scans)
+                .for_each(|scan| usage.add(scan.clone()));
+            self.usages.insert(usage.grant.id, usage);
+        }
+        own.usages = news.usages_to;
+        if news.last_number > own.last_number {
+            // This database is new or restored. By its new key the server knows not to trust it with its old seats.
+            (own.last_number, own.seed) = (news.last_number, rand::random());
+            self.allotted.clear();
+        }
+        if news.gate.0 >= own.gate.0 && news.gate != own.gate {
+            // It was written off, or has lost its database.
+            (own.gate.0, own.is_open) = (news.gate.0 + 1, false);
+        }
+        own.is_open |= own.gate.1 && news.gate == own.gate && !news.has_more;
+        if own != *self.own {
+            *self.own = own;
+        }
+        (self.is_online, self.map, self.taken) = (true, news.map, news.taken);
+        self.has_heard = true;
+        is_urgent
+    }
+
+    fn keep_reported(&mut self, fact: TicketFact, now: VenueTime) {
+        let TicketFact::Ended { sold, refunded, .. } = &fact else { return };
+        let latest = now.naive_local() + REPORTED_KEPT;
+        let ends = sold.iter().map(|(ticket, _)| ticket.grant.until).chain(refunded.iter().map(|_| latest));
+        if let Some(until) = ends.max() {
+            push(&mut self.reported, (until.min(latest), fact));
+        }
+    }
+
+    /// Before anything newer: a seat may have been refunded and sold again since.
+    fn report_again(&mut self, now: VenueTime) {
+        let old = self.reported.values().filter(|(until, _)| *until > now.naive_local()).map(|(_, fact)| fact);
+        let facts: Vec<TicketFact> = old.chain(self.facts.values()).cloned().collect();
+        self.reported.retain(|_, _| false);
+        self.facts.retain(|_, _| false);
+        facts.into_iter().for_each(|fact| push(&mut self.facts, fact));
+    }
+
+    /// A hall whose plan is missing or out of date.
+    pub fn lacks_plan(&self) -> Option<HallId> {
+        let mut halls = self.programme.halls.iter();
+        halls
+            .find(|(id, head)| self.plans.get(id).is_none_or(|(version, _)| *version != head.version))
+            .map(|(id, _)| *id)
+    }
+
+    pub fn put_plan(&mut self, hall: HallId, version: u64, plan: SeatingPlan) {
+        self.plans.insert(hall, (version, Arc::new(plan)));
+    }
+}

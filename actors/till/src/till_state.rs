@@ -1,0 +1,404 @@
+//! The till's books: its state, its open receipt, and the commit through which every change goes.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+use chrono::{DateTime, FixedOffset};
+use domain::ids::{OperatorNumber, ReceiptId};
+use domain::journal::{JournalEntry, JournalHead};
+use domain::money::Money;
+use domain::receipt::{NewLine, OpenReceipt, ReceiptEvent, ReceiptInput, ReceiptKind, ReceiptOpening};
+use domain::rights::RightRequest;
+use domain::sale_error::SaleError;
+use domain::shift::Shift;
+use link::notifier::Notifier;
+use link::requests::AskAbove;
+use messages::codec::to_body;
+use messages::v1::receipt::Receipt as Sale;
+use messages::v1::settings::{SettingsSection, TaxRules};
+use messages::v1::till::{TillError, TillReply};
+use migrations::database::Database;
+use runtime::clock::Clock;
+use runtime::disk::{Disk, FreeSpace};
+use runtime::reference::ActorRef;
+use sea_orm::DbErr;
+use uuid::Uuid;
+
+use crate::catalogue::Catalogue;
+use crate::pricing::StoreClock;
+use crate::settings::{SagaStep, TillPorts, TillSettings};
+use crate::store::{self, CommitError, PersistedState, TillChanges};
+use crate::till_status::{JournalRecord, SignedOn, TillStatus};
+use crate::vat_rates::VatRates;
+
+/// Clock corrections amount to minutes; a clock that is further behind than this is wrong.
+const CLOCK_BACK_MAX_MS: i64 = 10 * 60 * 1000;
+
+/// The stored state, with the database, catalogue and clock that the till works with.
+pub struct TillState {
+    standing: PersistedState,
+    receipt: Option<OpenReceipt>,
+    /// The id of the next receipt; claims made before its first line use it.
+    next_uid: ReceiptId,
+    commits: u64,
+    outbox_bell: Option<Notifier>,
+    /// The number of parked receipts.
+    pub(crate) parked: u32,
+    /// The right that the current command lacks, and the money at stake; the dialogue asks a supervisor for it.
+    pub(crate) lacks: Option<(RightRequest, Option<Money>)>,
+    pub(crate) has_fiscal_device: bool,
+    pub(crate) vat_rates: VatRates,
+    pub(crate) store_clock: StoreClock,
+    pub(crate) settings: TillSettings,
+    pub(crate) database: Database,
+    pub(crate) catalogue: Catalogue,
+    pub(crate) clock: Clock,
+    pub(crate) disk: Disk,
+    pub(crate) upstream: Option<ActorRef<AskAbove>>,
+}
+
+impl TillState {
+    pub(crate) async fn open(settings: TillSettings, ports: &TillPorts) -> Result<TillState, DbErr> {
+        let (standing, receipt) = store::load(&ports.database.writer).await?;
+        let mut till_state = TillState {
+            standing,
+            receipt,
+            next_uid: ReceiptId(Uuid::now_v7()),
+            commits: 0,
+            outbox_bell: ports.outbox_bell.clone(),
+            parked: 0,
+            lacks: None,
+            has_fiscal_device: true,
+            vat_rates: VatRates::default(),
+            store_clock: StoreClock::default(),
+            settings,
+            database: ports.database.clone(),
+            catalogue: ports.catalogue.clone(),
+            clock: ports.clock.clone(),
+            disk: ports.disk.clone(),
+            upstream: ports.upstream.clone(),
+        };
+        till_state.count_parked().await?;
+        Ok(till_state)
+    }
+
+    /// Reloads the state after lost documents were restored into the database.
+    pub(crate) async fn read_again(&mut self) -> Result<(), DbErr> {
+        (self.standing, self.receipt) = store::load(&self.database.writer).await?;
+        self.count_parked().await
+    }
+
+    async fn count_parked(&mut self) -> Result<(), DbErr> {
+        let parked = store::parked(&self.database.reader).await?.len();
+        self.parked = u32::try_from(parked).unwrap_or(u32::MAX);
+        Ok(())
+    }
+
+    pub fn receipt(&self) -> Option<&OpenReceipt> {
+        self.receipt.as_ref()
+    }
+
+    /// The id of the open receipt, or of the next one.
+    pub fn uid(&self) -> ReceiptId {
+        self.receipt.as_ref().map_or(self.next_uid, |receipt| receipt.opening().uid)
+    }
+
+    pub fn now(&self) -> DateTime<FixedOffset> {
+        self.clock.now()
+    }
+
+    pub(crate) fn status(&self) -> &TillStatus {
+        &self.standing.status
+    }
+
+    pub(crate) fn head(&self) -> JournalHead {
+        self.standing.head
+    }
+
+    /// The journal entry at which the open receipt begins.
+    pub(crate) fn receipt_from(&self) -> Option<u64> {
+        self.standing.receipt_from
+    }
+
+    /// The latest time in the journal.
+    pub(crate) fn latest_ms(&self) -> Option<i64> {
+        self.standing.latest_ms
+    }
+
+    pub(crate) fn commits(&self) -> u64 {
+        self.commits
+    }
+
+    /// Whether an operation on the fiscal device or a terminal is unfinished.
+    pub(crate) fn owes(&self) -> bool {
+        self.status().begun.is_some()
+            || self.linked_due().is_some()
+            || self.receipt.as_ref().is_some_and(OpenReceipt::is_unfinished)
+    }
+
+    /// Whether documents go to a fiscal device. A shift that was opened without one also ends without it, because a
+    /// device that was added since knows nothing of that shift.
+    pub(crate) fn is_fiscal(&self) -> bool {
+        self.has_fiscal_device && !self.status().shift_without_device
+    }
+
+    pub(crate) fn shift(&self) -> Result<&Shift, TillError> {
+        self.status().shift.as_ref().ok_or_else(|| refused(SaleError::ShiftClosed))
+    }
+
+    pub(crate) fn signed_on(&self) -> Result<&SignedOn, TillError> {
+        self.status().operator.as_ref().ok_or_else(|| refused(SaleError::NotSignedOn))
+    }
+
+    pub(crate) fn operator_name(&self) -> String {
+        self.status().operator.as_ref().map(|operator| operator.name.clone()).unwrap_or_default()
+    }
+
+    /// The kind of the open receipt, or of the next one.
+    pub fn next_kind(&self) -> ReceiptKind {
+        self.receipt.as_ref().map_or(self.status().kind, |receipt| receipt.opening().kind)
+    }
+
+    /// A section of the settings as it applies to this store.
+    pub(crate) fn section<S: SettingsSection>(&self) -> Arc<S> {
+        self.catalogue.section(&self.settings.store)
+    }
+
+    pub(crate) fn step(&self, step: SagaStep) {
+        if let Some(hook) = &self.settings.on_step {
+            hook(step);
+        }
+    }
+
+    pub(crate) fn may_sell(&self) -> Result<(), TillError> {
+        self.signed_on()?;
+        if self.shift()?.is_expired(self.now()) {
+            return Err(refused(SaleError::ShiftExpired));
+        }
+        self.clock_is_right()?;
+        self.disk_has_room()
+    }
+
+    /// Refuses a sale in a shift that was opened for returns only.
+    pub(crate) fn shift_allows(&self, kind: ReceiptKind) -> Result<(), TillError> {
+        if self.status().returns_only && kind == ReceiptKind::Sale {
+            Err(refused(SaleError::ReturnsOnly))
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Refuses if the clock is behind the journal, so that no document gets a wrong time.
+    pub(crate) fn clock_is_right(&self) -> Result<(), TillError> {
+        let Some(last) = self.entry_ahead_of_clock() else { return Ok(()) };
+        Err(refused(SaleError::ClockSetBack { now: to_the_minute(self.now()), last: to_the_minute(last) }))
+    }
+
+    /// The time of the journal's latest entry, if the clock is well behind it.
+    pub(crate) fn entry_ahead_of_clock(&self) -> Option<DateTime<FixedOffset>> {
+        let last = self.standing.latest_ms.filter(|last| self.now().timestamp_millis() + CLOCK_BACK_MAX_MS < *last);
+        last.map(|last| self.clock.local(last))
+    }
+
+    /// On a nearly full disk no new receipt is opened; the open one still has room to finish.
+    fn disk_has_room(&self) -> Result<(), TillError> {
+        match self.disk.room() {
+            FreeSpace::None { percent } if self.receipt.is_none() => Err(refused(SaleError::DiskFull { percent })),
+            FreeSpace::None { .. } | FreeSpace::Scarce { .. } | FreeSpace::Enough => Ok(()),
+        }
+    }
+
+    /// The records that `input` produces on the open receipt. Commits nothing.
+    pub fn decide(&self, input: &ReceiptInput) -> Result<Vec<JournalRecord>, TillError> {
+        let receipt = self.receipt.as_ref().ok_or_else(|| refused(SaleError::NoReceipt))?;
+        let events = receipt.decide(input).map_err(refused)?;
+        Ok(events.into_iter().map(JournalRecord::Receipt).collect())
+    }
+
+    /// The records that add these lines, opening a receipt if there is none.
+    pub fn adding(&self, lines: Vec<NewLine>) -> Result<Vec<JournalRecord>, TillError> {
+        let input = ReceiptInput::Add(lines);
+        if self.receipt.is_some() {
+            return self.decide(&input);
+        }
+        let opening = self.next_opening()?;
+        let events = OpenReceipt::new(opening.clone()).decide(&input).map_err(refused)?;
+        Ok(std::iter::once(ReceiptEvent::Opened(opening)).chain(events).map(JournalRecord::Receipt).collect())
+    }
+
+    /// The open receipt as `input` would leave it.
+    pub(crate) fn after_input(&self, input: &ReceiptInput) -> Result<OpenReceipt, TillError> {
+        let mut after = self.receipt.clone().ok_or_else(|| refused(SaleError::NoReceipt))?;
+        self.decide(input)?.iter().filter_map(JournalRecord::event).for_each(|event| after.apply(event));
+        Ok(after)
+    }
+
+    /// The opening of a receipt that the current operator starts now.
+    pub(crate) fn next_opening(&self) -> Result<ReceiptOpening, TillError> {
+        self.opening(self.status().kind, self.signed_on()?.number.clone(), None)
+    }
+
+    pub(crate) fn opening(
+        &self,
+        kind: ReceiptKind,
+        operator: OperatorNumber,
+        of: Option<&Sale>,
+    ) -> Result<ReceiptOpening, TillError> {
+        if self.settings.is_turned_out.load(Ordering::Relaxed) {
+            return Err(refused(SaleError::TurnedOut));
+        }
+        self.shift_allows(kind)?;
+        let tax = self.section::<TaxRules>();
+        Ok(ReceiptOpening {
+            uid: self.next_uid,
+            sequence: self.status().next_sequence,
+            shift: self.shift()?.number,
+            kind,
+            operator,
+            at: self.now(),
+            vat_rounding: tax.vat_rounding,
+            // The lines of a return bring their taxes with them, and show them as their sale did.
+            price_vat: of.map_or(tax.price_vat, Sale::price_vat),
+            of: of.map(|sale| sale.uid),
+            of_number: of.map(Sale::full_number),
+            of_fiscal: self.status().fiscal_code.clone().filter(|_| kind == ReceiptKind::Return && of.is_none()),
+            recalled: None,
+            price_version: self.catalogue.price_version(),
+        })
+    }
+
+    /// `before` with the next id and number, in the current shift.
+    pub(crate) fn reopening(&self, before: &ReceiptOpening) -> Result<ReceiptOpening, TillError> {
+        let sequence = self.status().next_sequence;
+        let shift = self.shift()?.number;
+        Ok(ReceiptOpening { uid: self.next_uid, sequence, shift, at: self.now(), ..before.clone() })
+    }
+
+    /// What the customer still has to pay.
+    pub(crate) fn due(&self) -> Option<Money> {
+        self.receipt().map(|receipt| receipt.due() - self.credit())
+    }
+
+    /// A reply that says only what is still due.
+    pub(crate) fn due_reply(&self) -> TillReply {
+        TillReply { due: self.due(), ..TillReply::default() }
+    }
+
+    /// Decides `input` for the open receipt and commits the result.
+    pub(crate) async fn record(&mut self, input: &ReceiptInput) -> Result<(), TillError> {
+        self.commit(TillChanges::of(self.decide(input)?)).await
+    }
+
+    pub(crate) async fn commit_if_any(&mut self, changes: TillChanges) -> Result<(), TillError> {
+        if changes.records.is_empty() { Ok(()) } else { self.commit(changes).await }
+    }
+
+    /// Commits `changes`, then applies them. Every change of state goes through here.
+    pub(crate) async fn commit(&mut self, changes: TillChanges) -> Result<(), TillError> {
+        self.require_vat_rates_of(&changes.records).await?;
+        let at = self.now();
+        let mut head = self.standing.head;
+        let entries: Vec<JournalEntry> = changes
+            .records
+            .iter()
+            .map(|record| head.append(at.timestamp_millis(), record.kind(), to_body(record)))
+            .collect();
+        let (mut next, opened) = self.after(head, &entries, &changes.records);
+        let trusted = changes.records.iter().any(|record| matches!(record, JournalRecord::ClockTrusted { .. }));
+        // Entries written while the clock is behind must not lower the latest time.
+        next.latest_ms = next.latest_ms.filter(|_| !trusted).max(Some(at.timestamp_millis()));
+        let moved = next.status != self.standing.status || next.receipt_from != self.standing.receipt_from;
+        let standing = moved.then_some(&next);
+        // Boxed, like the other large futures here: inlined into every caller they overflow the stack of a debug build.
+        match Box::pin(store::commit(&self.database, &self.settings, at, &entries, standing, &changes)).await {
+            Ok(()) => {}
+            Err(CommitError::Aborted(error)) => {
+                tracing::error!(till = %self.settings.till, %error, "nothing was stored");
+                return Err(TillError::NotStored { reason: store::error_message(&error) });
+            }
+            Err(CommitError::Unknown(error)) => {
+                // The host catches the panic and rebuilds the till from what the database really holds.
+                panic!("TL-5: it is not known whether a commit was stored: {error}");
+            }
+        }
+        self.commits += 1;
+        self.standing = next;
+        if opened.is_some() {
+            self.receipt = opened;
+            self.next_uid = ReceiptId(Uuid::now_v7());
+        } else if let Some(receipt) = &mut self.receipt {
+            changes.records.iter().filter_map(JournalRecord::event).for_each(|event| receipt.apply(event));
+        }
+        if self.standing.receipt_from.is_none() {
+            self.receipt = None;
+        }
+        if let Some(notifier) = self.outbox_bell.as_ref().filter(|_| !changes.documents.is_empty()) {
+            notifier.notify();
+        }
+        self.note_steps(&changes.records);
+        Ok(())
+    }
+
+    /// The till's state after `records`, and the receipt that they open, if any.
+    fn after(
+        &self,
+        head: JournalHead,
+        entries: &[JournalEntry],
+        records: &[JournalRecord],
+    ) -> (PersistedState, Option<OpenReceipt>) {
+        let mut next = PersistedState { head, ..self.standing.clone() };
+        let mut opened: Option<OpenReceipt> = None;
+        for (entry, record) in entries.iter().zip(records) {
+            next.status.apply(record, opened.as_ref().or(self.receipt.as_ref()));
+            match record.event() {
+                Some(ReceiptEvent::Opened(opening)) => {
+                    opened = Some(OpenReceipt::new(opening.clone()));
+                    next.receipt_from = Some(entry.sequence);
+                }
+                Some(event) => {
+                    if let Some(receipt) = &mut opened {
+                        receipt.apply(event);
+                    }
+                    if matches!(
+                        event,
+                        ReceiptEvent::Closed { .. } | ReceiptEvent::Cancelled { .. } | ReceiptEvent::Parked { .. }
+                    ) {
+                        next.receipt_from = None;
+                    }
+                }
+                None => {}
+            }
+        }
+        (next, opened)
+    }
+
+    fn note_steps(&self, records: &[JournalRecord]) {
+        for event in records.iter().filter_map(JournalRecord::event) {
+            match event {
+                ReceiptEvent::Opened(_) => self.step(SagaStep::Open),
+                ReceiptEvent::TerminalAsked(_) => self.step(SagaStep::TerminalAsked),
+                ReceiptEvent::AccountAsked(_) => self.step(SagaStep::AccountAsked),
+                ReceiptEvent::Tendered(_) => self.step(SagaStep::Paying),
+                ReceiptEvent::Paid { .. } => self.step(SagaStep::Paid),
+                ReceiptEvent::Fiscalising(_) => self.step(SagaStep::Fiscalising),
+                ReceiptEvent::Fiscalised { .. } => self.step(SagaStep::Fiscalised),
+                ReceiptEvent::Closed { .. } => self.step(SagaStep::Closed),
+                _ => {}
+            }
+        }
+    }
+}
+
+/// A refusal by the rules, as the error of the command.
+pub(crate) fn refused(refusal: SaleError) -> TillError {
+    let facts = Box::new(refusal.facts());
+    TillError::Refused { code: refusal.code().to_owned(), text: refusal.to_string(), facts }
+}
+
+pub(crate) fn not_read(error: DbErr) -> TillError {
+    TillError::NotStored { reason: store::error_message(&error) }
+}
+
+pub(crate) fn to_the_minute(at: DateTime<FixedOffset>) -> String {
+    at.format("%Y-%m-%d %H:%M").to_string()
+}

@@ -1,0 +1,452 @@
+//! The till's state apart from the open receipt: the operator, the shift, the next number, the pending device
+//! operation. Pure: records in, state out. A commit that changes it writes all of it, so start-up reads one row.
+
+use std::collections::BTreeMap;
+
+use chrono::{DateTime, FixedOffset, NaiveDate};
+use domain::fiscal_code::FiscalCode;
+use domain::ids::OperatorNumber;
+use domain::loyalty::limits::{self, SoFar};
+use domain::money::Money;
+use domain::receipt::{FiscalBaseline, FiscalProof, OpenReceipt, ReceiptEvent, ReceiptKind};
+use domain::rights::RightGrant;
+use domain::shift::Shift;
+use domain::tender::TenderKind;
+use domain::word::word_of;
+use messages::v1::document::{CashKind, DenominationCount, DeviceTotals};
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use crate::linked::LinkedReceipt;
+use crate::unsettled::UnsettledWork;
+
+/// One entry of the electronic journal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum JournalRecord {
+    Receipt(ReceiptEvent),
+    SignedOn(SignedOn),
+    SignedOff,
+    Locked {
+        at: DateTime<FixedOffset>,
+        break_: bool,
+    },
+    PinWrong {
+        operator: OperatorNumber,
+        at: DateTime<FixedOffset>,
+    },
+    /// A supervisor lets the operator try again.
+    PinForgiven {
+        operator: OperatorNumber,
+    },
+    Granted(RightGrant),
+    GrantUsed(RightGrant),
+    /// The next receipt returns goods of this sale.
+    FiscalCodeChosen {
+        code: FiscalCode,
+    },
+    /// A supervisor opened a shift although the clock was behind the last entry: it had been fast and was corrected.
+    ClockTrusted {
+        at: DateTime<FixedOffset>,
+    },
+    /// The store has confirmed the release of this account operation.
+    ReleaseHeard {
+        operation: Uuid,
+    },
+    /// The store no longer needs account operations from before this business day.
+    OperationsKept {
+        from: Option<NaiveDate>,
+        /// The highest mark of the store's book seen so far.
+        #[serde(default)]
+        mark: u64,
+    },
+    /// The node above answered a request about marked units.
+    MarksAnswered {
+        at: DateTime<FixedOffset>,
+    },
+    Reprinted {
+        sequence: u64,
+        copy: u32,
+    },
+    TrainingBegan,
+    TrainingEnded,
+    /// A supervisor has said what the device or the terminal did.
+    ConflictSettled {
+        made: bool,
+        reason: String,
+    },
+    /// This receipt is to follow the open one.
+    Linked(Box<LinkedReceipt>),
+    Unlinked,
+    /// The open sale is about to be parked with its terminal request.
+    PaymentParked(Box<UnsettledWork>),
+    /// The next receipt is of this kind.
+    KindChosen {
+        kind: ReceiptKind,
+    },
+    /// An input was refused, such as an unreadable code or a wrong PIN.
+    InputRejected {
+        data: String,
+        code: String,
+    },
+    /// An operation other than a receipt is about to be sent to the fiscal device.
+    DeviceBegun(BegunOperation),
+    /// The device completed the operation. A cash movement has no sign.
+    DeviceDone {
+        at: DateTime<FixedOffset>,
+        sign: Option<FiscalProof>,
+    },
+    /// The device certainly did not perform the operation.
+    DeviceGivenUp {
+        reason: String,
+    },
+    /// Documents that the till had lost were restored. `missing` receipts are known only to the fiscal device.
+    TakenBack {
+        documents: u64,
+        missing: u64,
+        shift_closed: bool,
+    },
+    /// The device had a shift open that this till knows nothing of; it was closed.
+    StrayShiftClosed {
+        sign: FiscalProof,
+    },
+    Counted {
+        counted: Money,
+        over_short: Money,
+        #[serde(default)]
+        pieces: Vec<DenominationCount>,
+    },
+    DrawerOpened {
+        reason: String,
+    },
+    /// The device's records differ from what this till requested; work stops until a supervisor has checked.
+    FiscalConflict {
+        text: String,
+    },
+}
+
+impl JournalRecord {
+    pub(crate) fn event(&self) -> Option<&ReceiptEvent> {
+        match self {
+            JournalRecord::Receipt(event) => Some(event),
+            _ => None,
+        }
+    }
+
+    /// Its name in the journal.
+    pub fn kind(&self) -> &'static str {
+        match self {
+            JournalRecord::Receipt(event) => event.name(),
+            JournalRecord::DeviceBegun(begun) => begun.operation.name(),
+            _ => word_of(self),
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SignedOn {
+    pub number: OperatorNumber,
+    pub name: String,
+}
+
+/// An operation of the fiscal device other than a receipt.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum FiscalOperation {
+    OpenShift {
+        operator: SignedOn,
+        float: Money,
+        /// According to the store. `None`: the date of the till's clock.
+        #[serde(default)]
+        business_day: Option<NaiveDate>,
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        returns_only: bool,
+    },
+    /// Positive into the drawer, negative out of it.
+    MoveCash {
+        amount: Money,
+        reason: String,
+        #[serde(default)]
+        kind: CashKind,
+    },
+    CloseShift {
+        counted: Money,
+        #[serde(default)]
+        pieces: Vec<DenominationCount>,
+        #[serde(default)]
+        not_counted: bool,
+        #[serde(default)]
+        approver: Option<OperatorNumber>,
+    },
+}
+
+impl FiscalOperation {
+    fn name(&self) -> &'static str {
+        match self {
+            FiscalOperation::OpenShift { .. } => "opening_shift",
+            FiscalOperation::MoveCash { .. } => "moving_cash",
+            FiscalOperation::CloseShift { .. } => "closing_shift",
+        }
+    }
+}
+
+/// An operation, and the state of the device before it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BegunOperation {
+    pub operation: FiscalOperation,
+    /// It names no device if the till works without one.
+    pub baseline: FiscalBaseline,
+    /// Cash in the device's drawer register.
+    pub drawer: Money,
+    pub at: DateTime<FixedOffset>,
+    /// Only for the close of a shift.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub devices: Option<Box<DeviceTotals>>,
+}
+
+/// Wrong PINs in a row.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct WrongPins {
+    pub(crate) count: u32,
+    pub(crate) last: DateTime<FixedOffset>,
+}
+
+/// For how many operators wrong PINs are remembered; more than this means somebody is guessing numbers.
+const WRONG_PINS_KEPT_MAX: usize = 64;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct TillStatus {
+    /// The number of the next receipt.
+    pub(crate) next_sequence: u64,
+    /// The number of the last shift.
+    pub(crate) last_shift: u32,
+    pub(crate) operator: Option<SignedOn>,
+    pub(crate) kind: ReceiptKind,
+    pub(crate) shift: Option<Shift>,
+    pub(crate) begun: Option<BegunOperation>,
+    /// Since when, and whether it is a break.
+    #[serde(default)]
+    pub(crate) locked: Option<(DateTime<FixedOffset>, bool)>,
+    /// At most one per right; one action may need several.
+    #[serde(default)]
+    pub(crate) grants: Vec<RightGrant>,
+    #[serde(default)]
+    pub(crate) wrong_pins: BTreeMap<OperatorNumber, WrongPins>,
+    /// The sale that the next return refers to.
+    #[serde(default)]
+    pub(crate) fiscal_code: Option<FiscalCode>,
+    /// Returns without receipt of earlier shifts of this business day.
+    #[serde(default)]
+    pub(crate) blind_returns: Option<(NaiveDate, Money)>,
+    /// When the node above last answered about marked units.
+    #[serde(default)]
+    pub(crate) marks_answered: Option<DateTime<FixedOffset>>,
+    /// Account operations whose release the store has yet to confirm, oldest first.
+    #[serde(default)]
+    pub(crate) releases: Vec<Uuid>,
+    /// The first business day whose operations the store still needs.
+    #[serde(default)]
+    pub(crate) operations_from: Option<NaiveDate>,
+    /// The highest mark of the store's book seen so far.
+    #[serde(default)]
+    pub(crate) store_mark: u64,
+    /// What each operator credited to accounts, on the last business day with any credits.
+    #[serde(default)]
+    given: Option<(NaiveDate, BTreeMap<OperatorNumber, SoFar>)>,
+    /// The part of this shift's returns without a receipt that counts against no limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    bought_back: Option<Money>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) linked: Option<Box<LinkedReceipt>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) unsettled: Option<Box<UnsettledWork>>,
+    /// The shift was opened without a licence to sell.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) returns_only: bool,
+    /// The open shift was opened without a fiscal device.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) shift_without_device: bool,
+}
+
+impl TillStatus {
+    pub(crate) fn new() -> TillStatus {
+        TillStatus { next_sequence: 1, ..TillStatus::default() }
+    }
+
+    /// For a receipt event, `receipt` is the receipt it belongs to, as paid.
+    pub(crate) fn apply(&mut self, record: &JournalRecord, receipt: Option<&OpenReceipt>) {
+        match record {
+            JournalRecord::Receipt(event) => self.apply_event(event, receipt),
+            JournalRecord::SignedOn(operator) => {
+                self.wrong_pins.remove(&operator.number);
+                (self.operator, self.locked) = (Some(operator.clone()), None);
+            }
+            JournalRecord::SignedOff => {
+                self.operator = None;
+                self.grants.clear();
+            }
+            JournalRecord::Locked { at, break_ } => self.locked = Some((*at, *break_)),
+            JournalRecord::PinWrong { operator, at } => self.note_wrong_pin(operator, *at),
+            JournalRecord::PinForgiven { operator } => {
+                self.wrong_pins.remove(operator);
+            }
+            JournalRecord::Granted(grant) => {
+                self.wrong_pins.remove(&grant.approver);
+                self.grants.retain(|before| before.asked.right() != grant.asked.right());
+                self.grants.push(grant.clone());
+            }
+            JournalRecord::GrantUsed(grant) => self.grants.retain(|before| before != grant),
+            JournalRecord::KindChosen { kind } => (self.kind, self.fiscal_code) = (*kind, None),
+            JournalRecord::FiscalCodeChosen { code } => {
+                (self.kind, self.fiscal_code) = (ReceiptKind::Return, Some(code.clone()))
+            }
+            JournalRecord::Linked(linked) => self.linked = Some(linked.clone()),
+            JournalRecord::Unlinked => self.linked = None,
+            JournalRecord::PaymentParked(unsettled) => self.unsettled = Some(unsettled.clone()),
+            JournalRecord::MarksAnswered { at } => self.marks_answered = Some(*at),
+            JournalRecord::ReleaseHeard { operation } => self.releases.retain(|waiting| waiting != operation),
+            JournalRecord::OperationsKept { from, mark } => (self.operations_from, self.store_mark) = (*from, *mark),
+            JournalRecord::DeviceBegun(begun) => self.begun = Some(begun.clone()),
+            JournalRecord::DeviceGivenUp { .. } => self.begun = None,
+            JournalRecord::DeviceDone { at, .. } => {
+                if let Some(begun) = self.begun.take() {
+                    if matches!(begun.operation, FiscalOperation::OpenShift { .. }) {
+                        self.shift_without_device = begun.baseline.device.is_empty();
+                    }
+                    self.finish(begun.operation, *at);
+                }
+            }
+            JournalRecord::TakenBack { missing, shift_closed, .. } => {
+                self.next_sequence += missing;
+                if *shift_closed && self.shift.is_some() {
+                    self.close_shift();
+                }
+            }
+            JournalRecord::InputRejected { .. }
+            | JournalRecord::ClockTrusted { .. }
+            | JournalRecord::StrayShiftClosed { .. }
+            | JournalRecord::Counted { .. }
+            | JournalRecord::DrawerOpened { .. }
+            | JournalRecord::Reprinted { .. }
+            | JournalRecord::TrainingBegan
+            | JournalRecord::TrainingEnded
+            | JournalRecord::ConflictSettled { .. }
+            | JournalRecord::FiscalConflict { .. } => {}
+        }
+    }
+
+    fn note_wrong_pin(&mut self, operator: &OperatorNumber, at: DateTime<FixedOffset>) {
+        let wrong = self.wrong_pins.entry(operator.clone()).or_insert(WrongPins { count: 0, last: at });
+        *wrong = WrongPins { count: wrong.count + 1, last: at };
+        if self.wrong_pins.len() > WRONG_PINS_KEPT_MAX {
+            let oldest =
+                self.wrong_pins.iter().min_by_key(|(_, wrong)| wrong.last).map(|(operator, _)| operator.clone());
+            oldest.and_then(|operator| self.wrong_pins.remove(&operator));
+        }
+    }
+
+    /// Total returns without a receipt on the business day of `shift`, including earlier shifts.
+    pub(crate) fn blind_returns_of_day(&self, shift: &Shift) -> Money {
+        let before = self.blind_returns.filter(|(day, _)| *day == shift.business_day);
+        before.map_or(Money::ZERO, |(_, sum)| sum) + shift.returns_without_receipt
+            - self.bought_back.unwrap_or_default()
+    }
+
+    fn apply_event(&mut self, event: &ReceiptEvent, receipt: Option<&OpenReceipt>) {
+        match event {
+            ReceiptEvent::Opened(opening) => {
+                assert_eq!(opening.sequence, self.next_sequence, "TL-3: numbers have no gaps");
+                self.next_sequence += 1;
+                (self.kind, self.fiscal_code) = (ReceiptKind::Sale, None);
+                self.linked = None;
+                self.unsettled.take_if(|unsettled| opening.recalled == Some(unsettled.parked.uid));
+            }
+            ReceiptEvent::Closed { .. } => {
+                let (shift, receipt) = self.counting(receipt);
+                let before = shift.returns_without_receipt;
+                shift.count_receipt(receipt);
+                let day = shift.business_day;
+                if shift.returns_without_receipt > before && receipt.bought_back().is_positive() {
+                    *self.bought_back.get_or_insert_default() += receipt.bought_back();
+                }
+                self.count_given(day, receipt);
+                if let Some(linked) = &mut self.linked {
+                    linked.offset = Some(receipt.tendered_as(TenderKind::Exchange));
+                }
+            }
+            ReceiptEvent::AccountRefused { operation, may_hold: true, .. } => self.release(*operation),
+            ReceiptEvent::Released { kind, key } if kind.is_of_account() => {
+                self.release(key.parse().expect("a claim of an account is named by its operation"));
+            }
+            // TL-12: a sale that may have been paid keeps its holds.
+            ReceiptEvent::Parked { .. } => {
+                self.release_holds(receipt.filter(|receipt| receipt.pending_payment().is_none()))
+            }
+            ReceiptEvent::Cancelled { .. } => {
+                self.linked = None;
+                self.release_holds(receipt);
+                let (shift, receipt) = self.counting(receipt);
+                shift.count_cancelled(receipt.total());
+            }
+            _ => {}
+        }
+    }
+
+    /// What this operator credited to accounts on a business day, over all shifts at this till.
+    pub(crate) fn credited_on(&self, day: NaiveDate, operator: &OperatorNumber) -> SoFar {
+        let of_day = self.given.as_ref().filter(|(given_on, _)| *given_on == day);
+        of_day.and_then(|(_, given)| given.get(operator)).copied().unwrap_or_default()
+    }
+
+    fn count_given(&mut self, day: NaiveDate, receipt: &OpenReceipt) {
+        let operator = &receipt.opening().operator;
+        for operation in limits::cashier_operations(receipt, &receipt.movements()) {
+            let so_far = self.credited_on(day, operator).and(operation);
+            let of_day = self.given.take().filter(|(given_on, _)| *given_on == day);
+            let (_, given) = self.given.insert(of_day.unwrap_or_else(|| (day, BTreeMap::new())));
+            given.insert(operator.clone(), so_far);
+        }
+    }
+
+    /// Queues the account holds of an ending receipt for release.
+    fn release_holds(&mut self, receipt: Option<&OpenReceipt>) {
+        receipt.iter().flat_map(|receipt| receipt.account_holds()).for_each(|operation| self.release(operation));
+    }
+
+    fn release(&mut self, operation: Uuid) {
+        if !self.releases.contains(&operation) {
+            self.releases.push(operation);
+        }
+    }
+
+    fn counting<'a>(&mut self, receipt: Option<&'a OpenReceipt>) -> (&mut Shift, &'a OpenReceipt) {
+        let shift = self.shift.as_mut().expect("TL-6: a receipt ends in its shift");
+        (shift, receipt.expect("TL-6: the receipt that ends is known"))
+    }
+
+    fn finish(&mut self, operation: FiscalOperation, at: DateTime<FixedOffset>) {
+        match operation {
+            FiscalOperation::OpenShift { operator, float, business_day, returns_only } => {
+                self.returns_only = returns_only;
+                self.last_shift += 1;
+                let day = business_day.unwrap_or_else(|| at.date_naive());
+                let opened = Shift::open(self.last_shift, at, day, operator.number.clone(), float);
+                self.shift = Some(opened.expect("the float was checked before the device was asked"));
+                self.wrong_pins.remove(&operator.number);
+                (self.operator, self.locked) = (Some(operator), None);
+            }
+            FiscalOperation::MoveCash { amount, .. } => {
+                if let Some(shift) = &mut self.shift {
+                    shift.move_cash(amount);
+                }
+            }
+            FiscalOperation::CloseShift { .. } => self.close_shift(),
+        }
+    }
+
+    pub(crate) fn close_shift(&mut self) {
+        self.blind_returns = self.shift.as_ref().map(|shift| (shift.business_day, self.blind_returns_of_day(shift)));
+        (self.shift, self.bought_back, self.returns_only) = (None, None, false);
+        self.shift_without_device = false;
+    }
+}
