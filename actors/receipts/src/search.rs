@@ -155,7 +155,7 @@ impl ReceiptFilter {
             None => true,
             Some(ItemFilter::Code(code)) => line.code.0 == *code,
             Some(ItemFilter::Text(text)) => {
-                let name = search_form(&format!("{} {}", line.code, line.name));
+                let name = search_form(&[line.code.0.as_str(), &line.name].join(" "));
                 text.split(' ').all(|word| name.contains(word))
             }
         };

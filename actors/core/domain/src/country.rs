@@ -115,7 +115,8 @@ pub struct LocalFormats {
 pub fn group_digits(plain: &str, group: char, point: char) -> String {
     let digits = plain.trim_start_matches('-');
     let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
-    let mut written = String::from(if plain.starts_with('-') { "-" } else { "" });
+    let mut written = String::with_capacity(2 * plain.len());
+    written.extend(plain.starts_with('-').then_some('-'));
     for (index, digit) in whole.chars().enumerate() {
         if index > 0 && (whole.len() - index).is_multiple_of(3) {
             written.push(group);

@@ -269,14 +269,27 @@ pub fn check(item: &Item) -> Result<(), ValidationError> {
 
 /// A name or a search text as searches compare it: its [`word_form`], with one kind of apostrophe.
 pub fn search_form(text: &str) -> String {
-    word_form(text).replace(['’', '‘', 'ʼ', '`'], "'")
+    const APOSTROPHES: [char; 4] = ['’', '‘', 'ʼ', '`'];
+    let words = word_form(text);
+    if words.contains(APOSTROPHES) { words.replace(APOSTROPHES, "'") } else { words }
 }
 
 /// What a till's index of words is made of: the text in lower case, "ё" as "е", without invisible characters, and with
 /// one plain space between words. Indexes are stored, so this form must not change.
 pub fn word_form(text: &str) -> String {
-    let visible = text.to_lowercase().replace('ё', "е").replace(['\u{ad}', '\u{200b}', '\u{2060}', '\u{feff}'], "");
-    visible.split_whitespace().collect::<Vec<_>>().join(" ")
+    // A search calls this for every line of every receipt, so it takes one pass.
+    let mut form = String::with_capacity(text.len());
+    for letter in text.to_lowercase().chars() {
+        match letter {
+            '\u{ad}' | '\u{200b}' | '\u{2060}' | '\u{feff}' => {}
+            'ё' => form.push('е'),
+            _ if !letter.is_whitespace() => form.push(letter),
+            _ if form.is_empty() || form.ends_with(' ') => {}
+            _ => form.push(' '),
+        }
+    }
+    form.truncate(form.trim_end().len());
+    form
 }
 
 pub fn check_code(field: &str, code: &ItemCode) -> Result<(), ValidationError> {
@@ -288,6 +301,13 @@ pub fn check_code(field: &str, code: &ItemCode) -> Result<(), ValidationError> {
 mod tests {
     use super::*;
     use crate::validation_error;
+
+    #[test]
+    fn searched_text_loses_case_odd_spaces_and_invisible_characters() {
+        assert_eq!(word_form("\u{feff} ЁЛ\u{ad}КА\u{a0}\u{200b}\t ΟΔΟΣ М’ЯСО \n"), "елка οδος м’ясо");
+        assert_eq!(search_form("М’ЯСО  `1`"), "м'ясо '1'");
+        assert_eq!(search_form(" \u{2060} "), "");
+    }
 
     fn milk() -> Item {
         Item::new(ItemCode("MILK".to_owned()), "Milk 1 l".to_owned(), Money::from_minor(8990), VatRate::None)

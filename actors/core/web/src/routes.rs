@@ -168,12 +168,14 @@ fn unusable<E: Display>(part: &'static str) -> impl Fn(E, &HttpRequest) -> Error
 }
 
 /// Serve these routes and the static assets. Anything else is a 404.
-pub fn configure(config: &mut web::ServiceConfig, routes: Vec<GuardedRoute>, limits: BodyLimits) {
+pub fn configure(config: &mut web::ServiceConfig, mut routes: Vec<GuardedRoute>, limits: BodyLimits) {
     config
         .app_data(limits)
         .app_data(web::QueryConfig::default().error_handler(unusable("address")))
         .app_data(web::PathConfig::default().error_handler(unusable("address")))
         .configure(assets::configure);
+    // Routes are tried in order, and each one with a parameter costs a regular expression.
+    routes.sort_by_key(|route| route.path.contains('{'));
     for guarded in routes {
         guarded.add_to(config);
     }
