@@ -3,7 +3,7 @@
 //! `OPENSTORE_TEST_LONG=1` selects the long run. `OPENSTORE_TEST_SEED` is the first seed of all random tests;
 //! it is 1 unless `tests/run long` draws another. A failure names its seed.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::str::FromStr;
 
 /// The value of the variable, if it is set and not empty.
@@ -31,12 +31,11 @@ pub(crate) fn some_of<T: Clone>(all: &[T], short: usize) -> Vec<T> {
     all.iter().cycle().skip(first).take(share(short.min(all.len()), all.len())).cloned().collect()
 }
 
-/// In the long run, the folder of a set of real data, which is not part of the project.
-pub(crate) fn real_data(name: &str) -> Option<PathBuf> {
-    let shared = setting("OPENSTORE_SHARED").unwrap_or(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared"));
-    let folder = Some(shared.join("data").join(name)).filter(|_| is_long())?;
-    if !folder.is_dir() {
-        eprintln!("THE REAL DATA IS ABSENT ({}): this test checked nothing", folder.display());
-    }
-    folder.is_dir().then_some(folder)
+/// Returns the folder of a set of real data, which is not part of the project. The test fails if it is absent, so it must
+/// be marked as ignored, and its name must begin with `on_real_data_`.
+pub(crate) fn real_data(name: &str) -> PathBuf {
+    let shared: PathBuf = setting("OPENSTORE_SHARED").expect("OPENSTORE_SHARED is set");
+    let folder = shared.join("data").join(name);
+    assert!(folder.is_dir(), "{} is absent", folder.display());
+    folder
 }

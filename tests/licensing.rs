@@ -63,7 +63,7 @@ async fn head_office_gets(chain: &Chain, receipts: u64) {
 }
 
 #[test]
-fn service_s37_200_requests_for_40_seats_give_40_leases_and_a_freed_seat_is_taken_at_once() {
+fn two_hundred_requests_for_40_seats_give_40_leases_and_a_freed_seat_is_taken_at_once() {
     in_system(async {
         let chain = Chain::start(Some(terms(1, 40))).await;
         let store = chain.store(1, 200).await;
@@ -153,13 +153,13 @@ async fn a_month_offline(after_grace: AfterGrace, stores: u32) {
 }
 
 #[test]
-fn service_s38_stores_open_shifts_for_30_days_without_the_head_office_and_day_31_follows_the_licence() {
+fn stores_open_shifts_for_30_days_without_the_head_office_and_day_31_follows_the_licence() {
     in_system(a_month_offline(AfterGrace::Refuse, effort::share(2, 12)));
     in_system(a_month_offline(AfterGrace::Sell, 1));
 }
 
 #[test]
-fn service_s39_clocks_set_back_400_days_and_old_files_extend_nothing() {
+fn clocks_set_back_400_days_and_old_files_extend_nothing() {
     in_system(async {
         let expiring = Licence { expires: "2027-03-05".parse().ok(), grace_days: 5, ..terms(2, 1) };
         let mut chain = Chain::start(Some(expiring)).await;
@@ -196,7 +196,7 @@ fn service_s39_clocks_set_back_400_days_and_old_files_extend_nothing() {
 }
 
 #[test]
-fn service_s39_a_till_keeps_its_seat_with_a_new_disk_and_a_new_computer_gets_it_once_the_old_one_is_dropped() {
+fn a_till_keeps_its_seat_with_a_new_disk_and_a_new_computer_gets_it_once_the_old_one_is_dropped() {
     in_system(async {
         let chain = Chain::start(Some(terms(1, 1))).await;
         let store = chain.store(1, 1).await;
@@ -221,7 +221,7 @@ fn service_s39_a_till_keeps_its_seat_with_a_new_disk_and_a_new_computer_gets_it_
 }
 
 #[test]
-fn service_s40_a_licence_deleted_in_the_middle_of_a_receipt_stops_nothing_and_leads_into_grace() {
+fn a_licence_deleted_in_the_middle_of_a_receipt_stops_nothing_and_leads_into_grace() {
     let (folder, sale) = in_system(async {
         let chain = Chain::start(Some(terms(1, 1))).await;
         let store = chain.store(1, 1).await;

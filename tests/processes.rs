@@ -41,7 +41,7 @@ pub(crate) const PATIENCE: Duration = Duration::from_secs(100);
 const HEAD: &str = "till,receipts,sales,returns,net,vat\n";
 
 #[test]
-fn fault_f01_retail_s32_s33_a_till_killed_at_any_step_sells_and_charges_every_receipt_once() {
+fn a_till_killed_at_any_step_sells_and_charges_every_receipt_once() {
     in_system(async {
         let shop = Shop::new();
         let _running = shop.start().await;

@@ -241,7 +241,7 @@ fn store() -> StoreId {
 }
 
 #[test]
-fn retail_s50_random_shifts_agree_everywhere() {
+fn random_shifts_agree_everywhere() {
     let seed = effort::setting("OPENSTORE_SHIFTS_SEED").unwrap_or_else(effort::first_seed);
     println!("seed {seed}");
     in_system(async {

@@ -40,10 +40,11 @@ fn days(seed: u64, weather: Weather) {
 }
 
 /// 11,665 real receipts of 37 shops; each store's links are cut for ten days, and its server and the head office are
-/// killed. Only in the long run.
+/// killed.
 #[test]
-fn real_receipts_are_reported_to_the_penny_through_a_storm() {
-    let Some(folder) = effort::real_data("online_retail") else { return };
+#[ignore = "needs the data in OPENSTORE_SHARED"]
+fn on_real_data_receipts_are_reported_to_the_penny_through_a_storm() {
+    let folder = effort::real_data("online_retail");
     let script = storm(&real_script(&folder), 3);
     in_system(async {
         let data = tempfile::tempdir().expect("a temporary folder");

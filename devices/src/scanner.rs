@@ -213,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn retail_s10_a_second_return_adds_nothing_and_a_later_one_is_a_key() {
+    fn a_second_return_adds_nothing_and_a_later_one_is_a_key() {
         let mut wedge = plain();
         assert_eq!(typed(&mut wedge, "4601234567893\r\r", 0, 5), scan("4601234567893"));
         assert_eq!(typed(&mut wedge, "\r", 5000, 5), [WedgeInput::Key(WedgeKey::Enter)]);

@@ -147,7 +147,7 @@ async fn applied(database: &Database) -> i64 {
 }
 
 #[tokio::test]
-async fn fault_f32_two_that_start_together_migrate_once() {
+async fn two_that_start_together_migrate_once() {
     let folder = tempfile::tempdir().unwrap();
     let at = scratch::location(folder.path(), "together.sqlite").await;
     if matches!(at, Location::File(_)) {

@@ -59,7 +59,7 @@ fn with_service(mut plan: Plan) -> Plan {
 }
 
 #[test]
-fn service_s14_equal_parts_add_up_to_the_penny_with_vat_and_service() {
+fn equal_parts_add_up_to_the_penny_with_vat_and_service() {
     in_system(async {
         let mut items = numbered_dishes(2, 1);
         (items[0].price, items[1].price) = (Money::from_minor(100_000).into(), Money::from_minor(100_001).into());
@@ -121,7 +121,7 @@ fn invariant_r4_however_a_check_is_split_its_receipts_add_up_to_it() {
 }
 
 #[test]
-fn service_s15_invariant_r7_a_merge_of_three_tables_is_whole_or_absent_after_a_kill() {
+fn invariant_r7_a_merge_of_three_tables_is_whole_or_absent_after_a_kill() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(0)).await;
         until("the menu", async || cafe.server().menu.borrow().menu.dishes.first().map(drop)).await;
@@ -168,7 +168,7 @@ fn service_s15_invariant_r7_a_merge_of_three_tables_is_whole_or_absent_after_a_k
 }
 
 #[test]
-fn service_s16_one_of_two_tills_gets_the_check_and_keeps_it_until_a_supervisor_takes_it_over() {
+fn one_of_two_tills_gets_the_check_and_keeps_it_until_a_supervisor_takes_it_over() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(2)).await;
         let order = cafe.seat(0, "5").await;
@@ -260,7 +260,7 @@ fn what_an_offline_till_voids_and_bills_is_found_although_others_have_split_and_
 }
 
 #[test]
-fn service_s17_three_portions_are_sold_three_times_and_an_offline_till_sells_its_share() {
+fn three_portions_are_sold_three_times_and_an_offline_till_sells_its_share() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(5)).await;
         let orders = join_all((1..=5).map(|till| cafe.seat(till, ""))).await;
@@ -286,7 +286,7 @@ fn service_s17_three_portions_are_sold_three_times_and_an_offline_till_sells_its
 }
 
 #[test]
-fn service_s18_a_refused_service_charge_is_on_no_receipt_and_a_tip_is_no_revenue() {
+fn a_refused_service_charge_is_on_no_receipt_and_a_tip_is_no_revenue() {
     in_system(async {
         let cafe = Cafe::open(Plan::cafe(1)).await;
         let order = cafe.seat(1, "5").await;

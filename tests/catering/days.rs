@@ -23,7 +23,7 @@ use crate::sandbox::{in_system, numbered_without_a_gap, sales};
 
 /// 350 orders an hour: half an hour of them, or three hours in the long run.
 #[test]
-fn service_s19_a_fast_food_day_at_four_tills_and_six_stations_loses_nothing() {
+fn a_fast_food_day_at_four_tills_and_six_stations_loses_nothing() {
     let seed = effort::first_seed();
     let rounds = effort::share(44, 263);
     in_system(async {
@@ -83,10 +83,11 @@ fn columns(report: &[Value], [key, count, money]: [&str; 3]) -> BTreeMap<String,
     report.iter().map(|row| (text(&row[key]), [text(&row[count]), text(&row[money])])).collect()
 }
 
-/// A quarter of a real restaurant: 5,370 orders of 32 dishes from four stations. Only in the long run.
+/// A quarter of a real restaurant: 5,370 orders of 32 dishes from four stations.
 #[test]
-fn real_orders_are_cooked_once_and_reported_to_the_penny() {
-    let Some(folder) = effort::real_data("restaurant_orders") else { return };
+#[ignore = "needs the data in OPENSTORE_SHARED"]
+fn on_real_data_orders_are_cooked_once_and_reported_to_the_penny() {
+    let folder = effort::real_data("restaurant_orders");
     let dish = |row: &csv::StringRecord| Item {
         group: Some(row[2].to_owned()),
         ..Item::new(

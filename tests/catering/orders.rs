@@ -19,7 +19,7 @@ use crate::effort;
 use crate::sandbox::{in_system, numbered_without_a_gap, sales};
 
 #[test]
-fn service_s01_four_waiters_add_to_one_table_over_a_slow_line_that_doubles_messages() {
+fn four_waiters_add_to_one_table_over_a_slow_line_that_doubles_messages() {
     in_system(async {
         let cafe = Cafe::open(Plan::of(4, numbered_dishes(100, 3))).await;
         let faults = Faults { delay: Duration::from_millis(300), doubled_percent: 10, ..Faults::default() };
@@ -44,7 +44,7 @@ fn service_s01_four_waiters_add_to_one_table_over_a_slow_line_that_doubles_messa
 }
 
 #[test]
-fn service_s02_what_an_offline_waiter_adds_joins_the_others_lines_and_is_cooked_once() {
+fn what_an_offline_waiter_adds_joins_the_others_lines_and_is_cooked_once() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(2)).await;
         let order = cafe.seat(1, "5").await;
@@ -73,7 +73,7 @@ fn service_s02_what_an_offline_waiter_adds_joins_the_others_lines_and_is_cooked_
 }
 
 #[test]
-fn service_s03_a_waiter_with_an_old_picture_of_the_table_overwrites_nothing() {
+fn a_waiter_with_an_old_picture_of_the_table_overwrites_nothing() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(2)).await;
         let order = cafe.seat(1, "5").await;
@@ -92,7 +92,7 @@ fn service_s03_a_waiter_with_an_old_picture_of_the_table_overwrites_nothing() {
 }
 
 #[test]
-fn service_s04_twelve_items_for_three_stations_are_three_tickets_however_often_send_is_pressed() {
+fn twelve_items_for_three_stations_are_three_tickets_however_often_send_is_pressed() {
     in_system(async {
         let cafe = Cafe::open(Plan::of(2, numbered_dishes(12, 3))).await;
         let order = cafe.seat(1, "5").await;
@@ -109,7 +109,7 @@ fn service_s04_twelve_items_for_three_stations_are_three_tickets_however_often_s
 }
 
 #[test]
-fn service_s05_a_dish_after_a_drink_prints_nothing_at_the_bar() {
+fn a_dish_after_a_drink_prints_nothing_at_the_bar() {
     in_system(async {
         let cafe = Cafe::open(Plan::cafe(1)).await;
         let order = cafe.seat(1, "5").await;
@@ -122,7 +122,7 @@ fn service_s05_a_dish_after_a_drink_prints_nothing_at_the_bar() {
 }
 
 #[test]
-fn service_s20_tills_serve_and_print_through_half_an_hour_without_their_store() {
+fn tills_serve_and_print_through_half_an_hour_without_their_store() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(3)).await;
         let early = cafe.seat(1, "1").await;

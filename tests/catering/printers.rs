@@ -13,7 +13,7 @@ use crate::effort;
 use crate::sandbox::in_system;
 
 #[test]
-fn service_s07_invariant_r8_a_silent_printer_holds_up_nobody_and_its_backup_takes_over() {
+fn invariant_r8_a_silent_printer_holds_up_nobody_and_its_backup_takes_over() {
     in_system(async {
         let cafe = Cafe::open(Plan::cafe(1)).await;
         cafe.printer("grill").set_fault(InjectedFault::Offline);
@@ -38,7 +38,7 @@ fn service_s07_invariant_r8_a_silent_printer_holds_up_nobody_and_its_backup_take
 }
 
 #[test]
-fn service_s08_without_printer_and_backup_the_order_stays_and_the_manager_is_alarmed() {
+fn without_printer_and_backup_the_order_stays_and_the_manager_is_alarmed() {
     in_system(async {
         let mut cafe = Cafe::open(Plan::cafe(1)).await;
         cafe.printer("grill").set_fault(InjectedFault::Offline);
@@ -65,7 +65,7 @@ fn service_s08_without_printer_and_backup_the_order_stays_and_the_manager_is_ala
 }
 
 #[test]
-fn service_s09_forty_tickets_of_eight_hours_ago_wait_for_a_person() {
+fn forty_tickets_of_eight_hours_ago_wait_for_a_person() {
     in_system(async {
         let cafe = Cafe::open(Plan::cafe(1)).await;
         cafe.printer("kitchen").set_fault(InjectedFault::PaperOut);
@@ -139,7 +139,7 @@ fn invariant_r9_after_any_outage_exactly_the_fresh_tickets_come_out() {
 }
 
 #[test]
-fn service_s10_a_loop_or_a_chain_of_backups_is_refused_and_a_test_print_comes_out() {
+fn a_loop_or_a_chain_of_backups_is_refused_and_a_test_print_comes_out() {
     in_system(async {
         let cafe = Cafe::open(Plan::cafe(0)).await;
         let admin = Visitor::admin(&cafe).await;

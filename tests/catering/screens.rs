@@ -24,7 +24,7 @@ async fn light(cafe: &Cafe, order: OrderId, light: KitchenStatus) {
 
 #[test]
 #[ignore = "needs Chromium and its driver; tests/run installs them"]
-fn service_s12_a_screen_without_wifi_is_noticed_at_the_till_and_catches_up_in_order() {
+fn a_screen_without_wifi_is_noticed_at_the_till_and_catches_up_in_order() {
     in_system(async {
         let (cafe, cook) = with_screen().await;
         let browser = Browser::open(cafe.folder.path()).await;
@@ -69,7 +69,7 @@ fn service_s12_a_screen_without_wifi_is_noticed_at_the_till_and_catches_up_in_or
 }
 
 #[test]
-fn service_s13_a_recalled_ticket_keeps_its_timer_and_a_voided_item_stays_struck_through() {
+fn a_recalled_ticket_keeps_its_timer_and_a_voided_item_stays_struck_through() {
     in_system(async {
         let (cafe, cook) = with_screen().await;
         let order = cafe.seat(1, "5").await;

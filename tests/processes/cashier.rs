@@ -96,7 +96,7 @@ impl Desk {
 }
 
 #[test]
-fn retail_s02_s07_s09_s10_s11_goods_come_by_scanner_key_and_search() {
+fn goods_come_by_scanner_key_and_search() {
     in_system(async {
         let shop = Shop::new();
         let _running = shop.start().await;
@@ -116,7 +116,7 @@ fn retail_s02_s07_s09_s10_s11_goods_come_by_scanner_key_and_search() {
 }
 
 #[test]
-fn retail_s30_s31_s34_money_is_taken_once() {
+fn money_is_taken_once() {
     in_system(async {
         let shop = Shop::new();
         let _running = shop.start().await;
@@ -131,7 +131,7 @@ fn retail_s30_s31_s34_money_is_taken_once() {
 }
 
 #[test]
-fn retail_s08_s12_supervisors_allow_what_a_cashier_may_not() {
+fn supervisors_allow_what_a_cashier_may_not() {
     in_system(async {
         let shop = Shop::new();
         let _running = shop.start().await;
@@ -150,7 +150,7 @@ fn retail_s08_s12_supervisors_allow_what_a_cashier_may_not() {
 }
 
 #[test]
-fn retail_s47_s48_goods_that_are_not_for_everybody() {
+fn goods_that_are_not_for_everybody() {
     in_system(async {
         let shop = Shop::new();
         let _running = shop.start().await;
@@ -163,7 +163,7 @@ fn retail_s47_s48_goods_that_are_not_for_everybody() {
 }
 
 #[test]
-fn retail_s42_s49_s66_a_shift_from_its_float_to_its_count() {
+fn a_shift_from_its_float_to_its_count() {
     in_system(async {
         let shop = Shop::new();
         let _running = shop.start().await;

@@ -21,7 +21,7 @@ use crate::sandbox::{eventually, in_system};
 const ACK: u8 = 6;
 
 #[test]
-fn fault_f02_a_store_killed_between_commit_and_acknowledgement_has_the_receipt_once() {
+fn a_store_killed_between_commit_and_acknowledgement_has_the_receipt_once() {
     in_system(async {
         let shop = Shop::new();
         let (hq, store) = shop.start().await;
@@ -58,11 +58,11 @@ const TILLS: u32 = 3;
 const BETWEEN_MS: std::ops::Range<u64> = 1_000..8_000;
 const SECONDS: &str = "OPENSTORE_CHAOS_SECONDS";
 
-/// `OPENSTORE_CHAOS_SECONDS=600 cargo test --workspace --test all s59 -- --ignored --nocapture`; set
+/// `OPENSTORE_CHAOS_SECONDS=600 cargo test --workspace --test all processes_killed_at_random -- --ignored --nocapture`; set
 /// `OPENSTORE_CHAOS_SEED` to repeat a run.
 #[test]
 #[ignore = "needs OPENSTORE_CHAOS_SECONDS, for how long processes are killed"]
-fn retail_s59_processes_killed_at_random_lose_double_and_reorder_nothing() {
+fn processes_killed_at_random_lose_double_and_reorder_nothing() {
     in_system(async {
         if let Some((until, seed)) = asked() {
             die_at_random(&Shop::new(), until, seed).await;
@@ -72,7 +72,7 @@ fn retail_s59_processes_killed_at_random_lose_double_and_reorder_nothing() {
 
 #[test]
 #[ignore = "needs OPENSTORE_CHAOS_SECONDS, and the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
-fn retail_s59_nor_do_three_processes_of_a_head_office_on_postgres_and_nats() {
+fn head_office_processes_killed_at_random_lose_nothing_on_postgres_and_nats() {
     in_system(async {
         if let Some((until, seed)) = asked() {
             die_at_random(&Shop::on_servers().await, until, seed).await;

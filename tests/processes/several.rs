@@ -52,7 +52,7 @@ fn three_kinds_of_processes_are_one_head_office() {
 
 #[test]
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
-fn fault_f03_f04_processes_killed_under_load_lose_and_double_nothing() {
+fn processes_killed_under_load_lose_and_double_nothing() {
     in_system(async {
         let mut office = Office::open().await;
         chain(&mut office).await;
@@ -74,7 +74,7 @@ fn fault_f03_f04_processes_killed_under_load_lose_and_double_nothing() {
 
 #[test]
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
-fn fault_f08_a_stopped_owner_of_partitions_writes_nothing_when_it_goes_on() {
+fn a_stopped_owner_of_partitions_writes_nothing_when_it_goes_on() {
     in_system(async {
         let mut office = Office::open().await;
         chain(&mut office).await;
@@ -103,7 +103,7 @@ fn fault_f08_a_stopped_owner_of_partitions_writes_nothing_when_it_goes_on() {
 
 #[test]
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
-fn fault_f09_a_stopped_root_writes_nothing_when_it_goes_on() {
+fn a_stopped_root_writes_nothing_when_it_goes_on() {
     in_system(async {
         let mut office = Office::open().await;
         office.start("gate", "gateway").await;
@@ -130,7 +130,7 @@ fn fault_f09_a_stopped_root_writes_nothing_when_it_goes_on() {
 
 #[test]
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
-fn fault_f25_a_copy_of_a_store_is_refused_at_another_gateway_too() {
+fn a_copy_of_a_store_is_refused_at_another_gateway_too() {
     in_system(async {
         let mut office = Office::open().await;
         chain(&mut office).await;
@@ -159,7 +159,7 @@ fn fault_f25_a_copy_of_a_store_is_refused_at_another_gateway_too() {
 
 #[test]
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
-fn fault_f32_processes_that_start_together_migrate_once_and_share_the_work() {
+fn processes_that_start_together_migrate_once_and_share_the_work() {
     in_system(async {
         let mut office = Office::open().await;
         let migrations = office.start_together_on_a_new_database(&["one", "two"], "gateway,ingest,root,web").await;
@@ -187,7 +187,7 @@ fn fault_f32_processes_that_start_together_migrate_once_and_share_the_work() {
 
 #[test]
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
-fn fault_f33_nats_is_away_and_comes_back_with_nothing() {
+fn nats_is_away_and_comes_back_with_nothing() {
     in_system(async {
         let mut office = Office::open().await;
         chain(&mut office).await;
@@ -215,7 +215,7 @@ fn fault_f33_nats_is_away_and_comes_back_with_nothing() {
 
 #[test]
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
-fn fault_f34_what_nats_loses_in_the_middle_is_offered_again() {
+fn what_nats_loses_in_the_middle_is_offered_again() {
     in_system(async {
         let mut office = Office::open().await;
         // No process ingests yet: offers stay in the stream.
@@ -234,7 +234,7 @@ fn fault_f34_what_nats_loses_in_the_middle_is_offered_again() {
 
 #[test]
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
-fn fault_f18_a_database_of_one_transaction_a_second_fills_no_memory() {
+fn a_database_of_one_transaction_a_second_fills_no_memory() {
     in_system(async {
         let mut office = Office::open().await;
         office.start("hq", ALONE).await;
@@ -258,7 +258,7 @@ fn fault_f18_a_database_of_one_transaction_a_second_fills_no_memory() {
 
 #[test]
 #[ignore = "needs the address of a PostgreSQL server in OPENSTORE_TEST_POSTGRES"]
-fn fault_f20_a_database_that_cannot_be_written_acknowledges_nothing_and_goes_on_by_itself() {
+fn a_database_that_cannot_be_written_acknowledges_nothing_and_goes_on_by_itself() {
     in_system(async {
         let mut office = Office::open().await;
         chain(&mut office).await;

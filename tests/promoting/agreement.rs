@@ -132,7 +132,7 @@ fn till_store_and_head_office_agree_on_random_baskets() {
 }
 
 #[test]
-fn retail_s21_a_till_whose_clock_is_three_hours_ahead_follows_the_store_and_raises_an_alarm() {
+fn a_till_whose_clock_is_three_hours_ahead_follows_the_store_and_raises_an_alarm() {
     in_system(async {
         let mut shop = Shop::open_with(async |options| {
             let ahead = Clock::by_hand(options.clock.now() + TimeDelta::hours(3));

@@ -68,7 +68,7 @@ fn cash(amount: &str) -> TillCommand {
 }
 
 #[test]
-fn retail_s36_gift_card() {
+fn a_gift_card_is_sold_without_vat_and_pays_later() {
     check_and(
         &with_loyalty(
             r#"
@@ -117,7 +117,7 @@ fn retail_s36_gift_card() {
 }
 
 #[test]
-fn retail_s36_a_card_with_a_pin() {
+fn a_card_with_a_pin() {
     let wrong = r#"
 {"do":"answer","pin":"0000","expect":{"ok":false,"error.code":"wrong_pin"}}"#;
     let script = format!(
@@ -139,7 +139,7 @@ fn retail_s36_a_card_with_a_pin() {
 }
 
 #[test]
-fn retail_s37_earn() {
+fn a_sale_burns_and_earns_points_at_once() {
     check(&with_loyalty(
         r#"
 {"do":"sell","store":"S1","till":1,"code":"TV","price":"1234.56","vat":"22"}
@@ -153,7 +153,7 @@ fn retail_s37_earn() {
 }
 
 #[test]
-fn retail_s38_burn() {
+fn burned_points_are_limited_and_spread_over_the_lines() {
     check(&with_loyalty(
         r#"
 {"do":"scan","store":"S1","till":1,"data":"4600000000039"}
@@ -174,7 +174,7 @@ fn retail_s38_burn() {
 }
 
 #[test]
-fn retail_s39_return_with_points() {
+fn return_with_points() {
     check(&with_loyalty(
         r#"
 {"do":"scan","store":"S1","till":1,"data":"4600000000039"}
@@ -220,7 +220,7 @@ fn change_is_taken_in_points() {
 }
 
 #[test]
-fn retail_s40_offline_burn() {
+fn an_offline_store_burns_no_more_than_its_right() {
     check_and(
         &with_loyalty(
             r#"
@@ -288,7 +288,7 @@ async fn balance(chain: &Chain, card: &str) -> String {
 }
 
 #[test]
-fn retail_s41_two_stores_offline_have_one_balance() {
+fn two_stores_offline_have_one_balance() {
     check(&with_loyalty(
         r#"
 {"do":"card","store":"S1","till":1,"number":"2900000000018"}
@@ -316,7 +316,7 @@ fn retail_s41_two_stores_offline_have_one_balance() {
 }
 
 #[test]
-fn processing_s02_the_same_account_in_two_stores_without_a_line() {
+fn the_same_account_in_two_stores_without_a_line() {
     let mut script = with_loyalty(
         r#"
 {"do":"account","card":"2900000000025","name":"Boris","opening":{"prepaid":"600.00"}}
@@ -358,7 +358,7 @@ fn processing_s02_the_same_account_in_two_stores_without_a_line() {
 }
 
 #[test]
-fn processing_s07_an_answer_that_is_lost_takes_nothing_twice() {
+fn an_answer_that_is_lost_takes_nothing_twice() {
     const CARD: &str = "2900000000025";
     let opening = format!(r#"{{"do":"account","card":"{CARD}","opening":{{"gift":"1000.00"}}}}"#);
     check_and(&with_loyalty(&opening), async |chain| {
@@ -389,7 +389,7 @@ fn processing_s07_an_answer_that_is_lost_takes_nothing_twice() {
 }
 
 #[test]
-fn processing_s13_block() {
+fn a_connected_store_soon_refuses_a_blocked_card() {
     check_and(
         &with_loyalty(
             r#"
@@ -416,7 +416,7 @@ fn processing_s13_block() {
 }
 
 #[test]
-fn processing_s15_recall() {
+fn points_that_one_store_holds_can_be_spent_at_another() {
     check(&with_loyalty(
         r#"
 {"do":"account","card":"2900000000025","name":"Boris","opening":{"points":"2000"}}
@@ -435,7 +435,7 @@ fn processing_s15_recall() {
 }
 
 #[test]
-fn processing_s19_points_that_wait() {
+fn points_that_wait() {
     check(&with_loyalty(
         r#"
 {"do":"settings","section":"loyalty","value":{"programmes":[{"asset":1,"name":"Points","from":"2026-01-01","activation_days":14,"campaigns":[{"id":1,"name":"Everyday"}],"earn":[{"name":"A point for 10","campaign":1,"give":{"per_step":{"step":"10","points":"1"}}}],"clawback":"owe"}]}}

@@ -28,7 +28,7 @@ fn goods(price: i64) -> Vec<Item> {
 }
 
 #[test]
-fn retail_s55_a_till_that_dies_in_the_middle_of_a_price_change_has_the_old_or_the_new_prices() {
+fn a_till_that_dies_in_the_middle_of_a_price_change_has_the_old_or_the_new_prices() {
     in_system(async {
         let store = StoreId::new("S1").expect("a store");
         let till = TillId(1);
@@ -59,7 +59,7 @@ fn retail_s55_a_till_that_dies_in_the_middle_of_a_price_change_has_the_old_or_th
 }
 
 #[test]
-fn retail_s56_an_item_that_is_taken_off_sale_is_not_sold_within_five_seconds_or_after_reconnect() {
+fn an_item_that_is_taken_off_sale_is_not_sold_within_five_seconds_or_after_reconnect() {
     in_system(async {
         let store = StoreId::new("S1").expect("a store");
         let online = TillId(1);

@@ -3,7 +3,7 @@
 use crate::sandbox::check;
 
 #[test]
-fn retail_s12_a_discount_above_the_limit_is_allowed_once() {
+fn a_discount_above_the_limit_is_allowed_once() {
     check(
         r#"
 {"do":"scan","data":"4600000000039"}
@@ -23,7 +23,7 @@ fn retail_s12_a_discount_above_the_limit_is_allowed_once() {
 }
 
 #[test]
-fn retail_s13_three_equal_shares_of_a_hundred() {
+fn three_equal_shares_of_a_hundred() {
     check(
         r#"
 {"do":"sell","code":"PASTE"}
@@ -41,7 +41,7 @@ fn retail_s13_three_equal_shares_of_a_hundred() {
 }
 
 #[test]
-fn retail_s14_a_tiny_discount_over_many_lines() {
+fn a_tiny_discount_over_many_lines() {
     let lines: String =
         (0..9).map(|_| "{\"do\":\"sell\",\"code\":\"TINY\",\"price\":\"1.00\",\"vat\":\"22\"}\n").collect();
     check(&format!(
@@ -54,7 +54,7 @@ fn retail_s14_a_tiny_discount_over_many_lines() {
 }
 
 #[test]
-fn retail_s26_vat_of_lines_and_of_groups() {
+fn vat_of_lines_and_of_groups() {
     let bags = r#"
 {"do":"scan","data":"4600000000077"}
 {"do":"scan","data":"4600000000077"}
@@ -74,7 +74,7 @@ fn retail_s26_vat_of_lines_and_of_groups() {
 }
 
 #[test]
-fn retail_s26_vat_on_top_of_prices() {
+fn vat_on_top_of_prices() {
     for (rounding, vat, total) in [("line", "1.48", "8.18"), ("group", "1.47", "8.17")] {
         check(&format!(
             r#"

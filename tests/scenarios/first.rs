@@ -5,7 +5,7 @@ use domain::ids::{StoreId, TillId};
 use crate::sandbox::{FIXTURE, check, heads, in_system, parse, run};
 
 #[test]
-fn retail_s01_cash_sale_with_change() {
+fn cash_sale_with_change() {
     check(
         r#"
 {"do":"scan","data":"4600000000015"}
@@ -20,7 +20,7 @@ fn retail_s01_cash_sale_with_change() {
 }
 
 #[test]
-fn retail_s02_quantity_before_and_after_the_line() {
+fn quantity_before_and_after_the_line() {
     check(
         r#"
 {"do":"keys","text":"3*4600000000046<Enter>","expect":{"due":"359.97"}}
@@ -31,7 +31,7 @@ fn retail_s02_quantity_before_and_after_the_line() {
 }
 
 #[test]
-fn retail_s03_weight_barcode() {
+fn a_weight_barcode_gives_the_quantity() {
     check(
         r#"
 {"do":"scan","data":"2200123012500","expect":{"due":"162.38"}}
@@ -41,7 +41,7 @@ fn retail_s03_weight_barcode() {
 }
 
 #[test]
-fn retail_s04_bad_check_digit_adds_nothing() {
+fn bad_check_digit_adds_nothing() {
     check(
         r#"
 {"do":"scan","data":"4600000000015"}
@@ -52,7 +52,7 @@ fn retail_s04_bad_check_digit_adds_nothing() {
 }
 
 #[test]
-fn retail_s05_price_barcode_keeps_the_sum_of_the_label() {
+fn price_barcode_keeps_the_sum_of_the_label() {
     check(
         r#"
 {"do":"scan","data":"2400456356122","expect":{"due":"356.12"}}
@@ -62,7 +62,7 @@ fn retail_s05_price_barcode_keeps_the_sum_of_the_label() {
 }
 
 #[test]
-fn retail_s07_a_void_stays_visible_and_happens_once() {
+fn a_void_stays_visible_and_happens_once() {
     check(
         r#"
 {"do":"scan","data":"4600000000015"}
@@ -78,7 +78,7 @@ fn retail_s07_a_void_stays_visible_and_happens_once() {
 }
 
 #[test]
-fn retail_s08_a_cancelled_receipt_spends_its_number() {
+fn a_cancelled_receipt_spends_its_number() {
     check(
         r#"
 {"do":"scan","data":"4600000000015"}
@@ -97,7 +97,7 @@ fn retail_s08_a_cancelled_receipt_spends_its_number() {
 }
 
 #[test]
-fn retail_s22_a_price_change_leaves_the_open_receipt_alone() {
+fn a_price_change_leaves_the_open_receipt_alone() {
     check(
         r#"
 {"do":"scan","data":"4600000000015"}
@@ -112,7 +112,7 @@ fn retail_s22_a_price_change_leaves_the_open_receipt_alone() {
 }
 
 #[test]
-fn retail_s42_never_more_comes_back_than_was_sold() {
+fn never_more_comes_back_than_was_sold() {
     check(
         r#"
 {"do":"receipt","id":"sold","lines":[{"code":"CHOC","quantity":"3"}],"tenders":[{"tender":"cash","amount":"359.97"}]}
@@ -167,7 +167,7 @@ fn the_fiscal_device_out_of_paper_holds_the_paid_receipt() {
 }
 
 #[test]
-fn retail_s53_an_answer_lost_after_the_document_makes_no_second_one() {
+fn an_answer_lost_after_the_document_makes_no_second_one() {
     check(
         r#"
 {"do":"scan","data":"4600000000015"}
@@ -197,7 +197,7 @@ fn a_till_sells_for_days_with_its_store_away() {
 }
 
 #[test]
-fn retail_s52_a_replaced_till_goes_on_after_the_last_number_and_names_what_is_missing() {
+fn a_replaced_till_goes_on_after_the_last_number_and_names_what_is_missing() {
     const BEFORE: &str = r#"
 {"do":"receipt","lines":[{"code":"MILK","quantity":"1"}],"tenders":[{"tender":"cash","amount":"100.00"}],"expect":{"receipt.sequence":1}}
 {"do":"receipt","id":"sold","lines":[{"code":"CHOC","quantity":"2"}],"tenders":[{"tender":"card","amount":"239.98"}]}

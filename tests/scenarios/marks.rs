@@ -3,7 +3,7 @@
 use crate::sandbox::check;
 
 #[test]
-fn retail_s47_a_marked_unit_is_sold_once() {
+fn a_marked_unit_is_sold_once() {
     check(
         r#"
 {"do":"scan","data":"4600000000084","expect":{"ok":false,"error.code":"asks_mark"}}
@@ -37,7 +37,7 @@ fn retail_s47_a_marked_unit_is_sold_once() {
 }
 
 #[test]
-fn retail_s47_nobody_to_check_marked_goods_for_three_days() {
+fn nobody_to_check_marked_goods_for_three_days() {
     check(
         r#"
 {"do":"scan","data":"01046000000000842111111~193abcd"}

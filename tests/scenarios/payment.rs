@@ -27,7 +27,7 @@ fn money(text: &str) -> Money {
 }
 
 #[test]
-fn retail_s27_mixed_tenders_give_change_from_cash_only() {
+fn mixed_tenders_give_change_from_cash_only() {
     check_and(
         r#"
 {"do":"sell","code":"ANY","price":"1532.30","quantity":"1","vat":"22"}
@@ -40,7 +40,7 @@ fn retail_s27_mixed_tenders_give_change_from_cash_only() {
 }
 
 #[test]
-fn retail_s28_kopecks_are_forgiven_and_come_back_as_they_were_paid() {
+fn kopecks_are_forgiven_and_come_back_as_they_were_paid() {
     check(
         r#"
 {"do":"settings","section":"cash","value":{"round_to":"1.00","round":"down"}}
@@ -59,7 +59,7 @@ fn retail_s28_kopecks_are_forgiven_and_come_back_as_they_were_paid() {
 }
 
 #[test]
-fn retail_s29_rounding_is_the_same_both_ways() {
+fn rounding_is_the_same_both_ways() {
     check(
         r#"
 {"do":"settings","section":"cash","value":{"round_to":"1.00","round":"down"}}
@@ -77,7 +77,7 @@ fn retail_s29_rounding_is_the_same_both_ways() {
 }
 
 #[test]
-fn retail_s30_enter_twice_makes_one_receipt() {
+fn enter_twice_makes_one_receipt() {
     check(
         r#"
 {"do":"scan","data":"4600000000015"}
@@ -89,7 +89,7 @@ fn retail_s30_enter_twice_makes_one_receipt() {
 }
 
 #[test]
-fn retail_s31_an_approval_whose_answer_was_lost_is_found() {
+fn an_approval_whose_answer_was_lost_is_found() {
     check_and(
         r#"
 {"do":"scan","data":"4600000000039"}
@@ -114,7 +114,7 @@ fn retail_s31_an_approval_whose_answer_was_lost_is_found() {
 }
 
 #[test]
-fn retail_s32_a_till_that_dies_at_any_step_finishes_its_receipt_once() {
+fn a_till_that_dies_at_any_step_finishes_its_receipt_once() {
     let steps = [
         "open",
         "terminalasked",
@@ -152,7 +152,7 @@ fn retail_s32_a_till_that_dies_at_any_step_finishes_its_receipt_once() {
 }
 
 #[test]
-fn retail_s34_a_refused_document_after_a_card_payment_is_settled_before_anything_else() {
+fn a_refused_document_after_a_card_payment_is_settled_before_anything_else() {
     check_and(
         r#"
 {"do":"scan","data":"4600000000039"}
@@ -177,7 +177,7 @@ fn retail_s34_a_refused_document_after_a_card_payment_is_settled_before_anything
 }
 
 #[test]
-fn retail_s35_a_copy_is_marked_and_makes_no_document() {
+fn a_copy_is_marked_and_makes_no_document() {
     check_and(
         r#"
 {"do":"scan","data":"4600000000015"}

@@ -3,7 +3,7 @@
 use crate::sandbox::check;
 
 #[test]
-fn retail_s22_s23_an_open_receipt_keeps_its_version_and_a_parked_one_takes_the_new() {
+fn an_open_receipt_keeps_its_version_and_a_parked_one_takes_the_new() {
     check(
         r#"
 {"do":"prices","name":"N","rows":[{"item":"MILK","price":"91.90"}]}
@@ -21,7 +21,7 @@ fn retail_s22_s23_an_open_receipt_keeps_its_version_and_a_parked_one_takes_the_n
 }
 
 #[test]
-fn retail_s24_a_till_that_is_cut_off_puts_a_price_in_force_by_itself() {
+fn a_till_that_is_cut_off_puts_a_price_in_force_by_itself() {
     check(
         r#"
 {"do":"prices","name":"June 2","from":"2026-06-02T00:00:00","until":"2026-06-02T06:00:00","rows":[{"item":"MILK","price":"94.90"},{"item":"BREAD","price":"39.00"}]}
@@ -40,7 +40,7 @@ fn retail_s24_a_till_that_is_cut_off_puts_a_price_in_force_by_itself() {
 }
 
 #[test]
-fn retail_s25_what_a_percentage_leaves_is_the_same_at_till_store_and_head_office() {
+fn what_a_percentage_leaves_is_the_same_at_till_store_and_head_office() {
     check(
         r#"
 {"do":"item","code":"COAT","price":"829.00","vat":"22"}

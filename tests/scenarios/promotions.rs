@@ -11,7 +11,7 @@ const THREE_FOR_TWO: &str = r#"
 "#;
 
 #[test]
-fn retail_s15_the_free_one_of_three_is_spread_and_no_line_is_zero_at_the_fiscal_device() {
+fn the_free_one_of_three_is_spread_and_no_line_is_zero_at_the_fiscal_device() {
     check_and(&format!(r#"{THREE_FOR_TWO}{{"do":"reprint","sequence":1}}"#), async |chain| {
         let (store, till) = chain.tills().remove(0);
         let documents = chain.emulator(&store, till).expect("a device").documents();
@@ -24,7 +24,7 @@ fn retail_s15_the_free_one_of_three_is_spread_and_no_line_is_zero_at_the_fiscal_
 }
 
 #[test]
-fn retail_s16_a_part_of_a_set_comes_back_as_it_was_paid() {
+fn a_part_of_a_set_comes_back_as_it_was_paid() {
     check(&format!(
         r#"{THREE_FOR_TWO}
 {{"do":"return","of":"@sold","lines":[{{"line":3,"quantity":"1"}}],"tender":"cash","expect":{{"receipt.total":"204.93","receipt.vat.0.amount":"36.95"}}}}
@@ -36,7 +36,7 @@ fn retail_s16_a_part_of_a_set_comes_back_as_it_was_paid() {
 }
 
 #[test]
-fn retail_s16_or_what_is_kept_is_priced_again_and_no_more_is_refunded_than_was_paid() {
+fn or_what_is_kept_is_priced_again_and_no_more_is_refunded_than_was_paid() {
     check(&format!(
         r#"{{"do":"settings","section":"sale","value":{{"returns_reprice":true}}}}{THREE_FOR_TWO}
 {{"do":"end_promotion","number":1}}
@@ -56,7 +56,7 @@ fn retail_s16_or_what_is_kept_is_priced_again_and_no_more_is_refunded_than_was_p
 }
 
 #[test]
-fn retail_s17_s18_a_kit_and_three_for_a_hundred() {
+fn a_kit_and_three_for_a_hundred() {
     check(
         r#"
 {"do":"item","code":"YOGHURT","price":"39.90","vat":"10"}
@@ -74,7 +74,7 @@ fn retail_s17_s18_a_kit_and_three_for_a_hundred() {
 }
 
 #[test]
-fn retail_s19_a_threshold_counts_all_goods_and_reduces_those_that_allow_it() {
+fn a_threshold_counts_all_goods_and_reduces_those_that_allow_it() {
     check(
         r#"
 {"do":"promotion","name":"5 % from 1,000","offer":{"threshold":[{"from":"1000","percent":"5"}]},"combine":"stack"}
@@ -89,7 +89,7 @@ fn retail_s19_a_threshold_counts_all_goods_and_reduces_those_that_allow_it() {
 }
 
 #[test]
-fn retail_s20_the_best_price_wins_and_says_so_down_to_the_least_price() {
+fn the_best_price_wins_and_says_so_down_to_the_least_price() {
     check(
         r#"
 {"do":"promotion","id":1,"name":"A","goods":{"items":["COFFEE"]},"offer":{"off":{"percent":"10"}}}
@@ -103,7 +103,7 @@ fn retail_s20_the_best_price_wins_and_says_so_down_to_the_least_price() {
 }
 
 #[test]
-fn retail_s21_a_happy_hour_ends_by_the_time_of_the_receipt_or_of_each_line() {
+fn a_happy_hour_ends_by_the_time_of_the_receipt_or_of_each_line() {
     for (line_time, total) in [(false, "160.00"), (true, "180.00")] {
         check(&format!(
             r#"

@@ -4,7 +4,7 @@ use crate::sandbox::{check, check_and};
 use domain::ids::{StoreId, TillId};
 
 #[test]
-fn retail_s42_two_tills_that_take_the_last_piece_back_are_named() {
+fn two_tills_that_take_the_last_piece_back_are_named() {
     check_and(
         r#"
 {"do":"open_shift","till":2,"operator":"2","pin":"2222","float":"5000.00"}
@@ -34,7 +34,7 @@ fn retail_s42_two_tills_that_take_the_last_piece_back_are_named() {
 }
 
 #[test]
-fn retail_s43_a_return_has_the_vat_of_its_sale() {
+fn a_return_has_the_vat_of_its_sale() {
     check(
         r#"
 {"do":"close_shift","counted":"5000.00"}
@@ -51,7 +51,7 @@ fn retail_s43_a_return_has_the_vat_of_its_sale() {
 }
 
 #[test]
-fn retail_s44_money_of_a_card_goes_back_to_the_card() {
+fn money_of_a_card_goes_back_to_the_card() {
     check_and(
         r#"
 {"do":"sell","code":"ANY","price":"500.00","quantity":"2","vat":"22"}
@@ -71,7 +71,7 @@ fn retail_s44_money_of_a_card_goes_back_to_the_card() {
 }
 
 #[test]
-fn retail_s45_without_a_receipt_by_a_supervisor_within_a_limit_at_the_lowest_price() {
+fn without_a_receipt_by_a_supervisor_within_a_limit_at_the_lowest_price() {
     check(
         r#"
 {"do":"item","code":"SHAMPOO","name":"Shampoo","price":"239.00","vat":"22","barcodes":["4600000000121"]}
@@ -103,7 +103,7 @@ fn retail_s45_without_a_receipt_by_a_supervisor_within_a_limit_at_the_lowest_pri
 }
 
 #[test]
-fn retail_s46_goods_of_another_store() {
+fn goods_of_another_store() {
     check(
         r#"
 {"do":"receipt","id":"sold","lines":[{"code":"COFFEE","quantity":"2"}],"tenders":[{"tender":"cash","amount":"698.00"}]}

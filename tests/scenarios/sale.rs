@@ -4,7 +4,7 @@ use crate::sandbox::{check, check_and};
 use domain::ids::{StoreId, TillId};
 
 #[test]
-fn retail_s06_a_weight_is_net_stable_and_above_zero() {
+fn a_weight_is_net_stable_and_above_zero() {
     check(
         r#"
 {"do":"device","device":"scale","fault":"weight:0.512"}
@@ -24,7 +24,7 @@ fn retail_s06_a_weight_is_net_stable_and_above_zero() {
 }
 
 #[test]
-fn retail_s09_an_unknown_code_among_others_adds_the_others() {
+fn an_unknown_code_among_others_adds_the_others() {
     check(
         r#"
 {"do":"scan","data":"4600000000015"}
@@ -36,7 +36,7 @@ fn retail_s09_an_unknown_code_among_others_adds_the_others() {
 }
 
 #[test]
-fn retail_s10_two_enters_of_a_scanner_add_one_line() {
+fn two_enters_of_a_scanner_add_one_line() {
     check(
         r#"
 {"do":"keys","text":"4600000000039<Enter><Enter>","expect":{"due":"349.00"}}
@@ -48,7 +48,7 @@ fn retail_s10_two_enters_of_a_scanner_add_one_line() {
 }
 
 #[test]
-fn retail_s11_the_last_item_three_times_more() {
+fn the_last_item_three_times_more() {
     check(
         r#"
 {"do":"scan","data":"4600000000039"}
@@ -59,7 +59,7 @@ fn retail_s11_the_last_item_three_times_more() {
 }
 
 #[test]
-fn retail_s48_age_and_hours() {
+fn age_and_hours() {
     check(
         r#"
 {"do":"scan","data":"4600000000015"}
@@ -129,7 +129,7 @@ fn a_customer_is_known_by_card_or_phone_and_the_display_shows_the_sale() {
 }
 
 #[test]
-fn retail_s23_a_parked_receipt_is_taken_up_once_at_the_prices_of_now() {
+fn a_parked_receipt_is_taken_up_once_at_the_prices_of_now() {
     check(
         r#"
 {"do":"open_shift","till":2,"operator":"2","pin":"2222","float":"0.00"}

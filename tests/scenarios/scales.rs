@@ -61,7 +61,7 @@ pub(crate) async fn says(chain: &Chain, store: &StoreId, expected: &str) {
 }
 
 #[test]
-fn retail_s60_the_manager_sees_who_is_behind_and_an_old_label_is_sold_at_its_sum_and_reported() {
+fn the_manager_sees_who_is_behind_and_an_old_label_is_sold_at_its_sum_and_reported() {
     in_system(async {
         let store = StoreId::new("S1").expect("a store");
         let data = tempfile::tempdir().expect("a temporary folder");

@@ -4,7 +4,7 @@ use crate::sandbox::{check, check_and};
 use domain::ids::{StoreId, TillId};
 
 #[test]
-fn retail_s49_the_count_says_over_and_short() {
+fn the_count_says_over_and_short() {
     check(
         r#"
 {"do":"settings","section":"cash","value":{"blind_count":true,"difference_max":"30.00"}}
@@ -24,7 +24,7 @@ fn retail_s49_the_count_says_over_and_short() {
 }
 
 #[test]
-fn retail_s51_a_forgotten_shift_is_closed_with_one_word() {
+fn a_forgotten_shift_is_closed_with_one_word() {
     check(
         r#"
 {"do":"scan","data":"4600000000015"}
@@ -54,7 +54,7 @@ fn the_store_keeps_the_business_day() {
 }
 
 #[test]
-fn retail_s66_training_leaves_nothing() {
+fn training_leaves_nothing() {
     let store = StoreId::new("S1").expect("a store");
     check_and(
         r#"

@@ -201,8 +201,9 @@ fn an_order_covers_lead_time_and_interval_in_whole_packs() {
 }
 
 #[test]
-fn real_sales_with_made_up_deliveries_equal_the_model_and_a_rebuild() {
-    let Some(data) = effort::real_data("online_retail") else { return };
+#[ignore = "needs the data in OPENSTORE_SHARED"]
+fn on_real_data_sales_with_made_up_deliveries_equal_the_model_and_a_rebuild() {
+    let data = effort::real_data("online_retail");
     in_system(async {
         let folder = tempfile::tempdir().expect("a folder");
         let retail = retail::load(&data);

@@ -48,7 +48,7 @@ async fn stock_at(admin: &Visitor, store: &str, time: &str) -> Vec<String> {
 }
 
 #[test]
-fn retail_s61_a_pack_takes_its_pieces_and_its_return_brings_them_back() {
+fn a_pack_takes_its_pieces_and_its_return_brings_them_back() {
     in_system(async {
         let (mut shop, stock, admin) = open().await;
         shop.run(
@@ -79,7 +79,7 @@ fn retail_s61_a_pack_takes_its_pieces_and_its_return_brings_them_back() {
 }
 
 #[test]
-fn retail_s62_a_short_and_damaged_delivery_has_its_report_and_counts_against_the_supplier() {
+fn a_short_and_damaged_delivery_has_its_report_and_counts_against_the_supplier() {
     in_system(async {
         let (shop, stock, admin) = open().await;
         enter(&stock, document(StockDocumentKind::Order, "S1", at("09:00"), &[("MILK", 100, "50.00")])).await;
@@ -108,7 +108,7 @@ fn retail_s62_a_short_and_damaged_delivery_has_its_report_and_counts_against_the
 }
 
 #[test]
-fn retail_s63_what_does_not_arrive_stays_on_the_way_and_is_an_incident() {
+fn what_does_not_arrive_stays_on_the_way_and_is_an_incident() {
     in_system(async {
         let (mut shop, stock, admin) = open().await;
         shop.run(r#"{"do":"open_shift","store":"S2","at":"2026-06-01T13:00:00+03:00","operator":"1","pin":"1111"}"#)
@@ -155,7 +155,7 @@ fn retail_s63_what_does_not_arrive_stays_on_the_way_and_is_an_incident() {
 }
 
 #[test]
-fn retail_s64_a_stocktake_while_selling_goes_by_the_moment_of_each_count() {
+fn a_stocktake_while_selling_goes_by_the_moment_of_each_count() {
     for is_till_late in [false, true] {
         in_system(async {
             let (mut shop, stock, admin) = open().await;
@@ -185,7 +185,7 @@ fn retail_s64_a_stocktake_while_selling_goes_by_the_moment_of_each_count() {
 }
 
 #[test]
-fn retail_s65_a_changed_journal_is_named_at_the_close_and_an_opened_drawer_is_reported() {
+fn a_changed_journal_is_named_at_the_close_and_an_opened_drawer_is_reported() {
     in_system(async {
         let (mut shop, ..) = open().await;
         shop.run(

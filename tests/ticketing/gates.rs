@@ -38,7 +38,7 @@ async fn homed(house: &House, session: u32, wanted: [usize; 2], party: u32) -> [
 }
 
 #[test]
-fn service_s32_a_pass_of_eight_visits_at_twenty_gates_admits_eight() {
+fn a_pass_of_eight_visits_at_twenty_gates_admits_eight() {
     in_system(async {
         let house = House::open(1, 20).await;
         let code = house.sell(1, TicketOrder::Pass("Studio club".into())).await.1.remove(0);
@@ -53,7 +53,7 @@ fn service_s32_a_pass_of_eight_visits_at_twenty_gates_admits_eight() {
 }
 
 #[test]
-fn service_s33_two_gates_scan_one_ticket_at_once_and_one_says_where_it_passed() {
+fn two_gates_scan_one_ticket_at_once_and_one_says_where_it_passed() {
     in_system(async {
         let house = House::open(1, 2).await;
         let session = house.session(RED).await;
@@ -76,7 +76,7 @@ fn service_s33_two_gates_scan_one_ticket_at_once_and_one_says_where_it_passed() 
 }
 
 #[test]
-fn service_s34_a_gate_that_is_cut_off_admits_its_own_and_shows_others_in_amber() {
+fn a_gate_that_is_cut_off_admits_its_own_and_shows_others_in_amber() {
     in_system(async {
         let mut house = House::open(1, 2).await;
         let hall = house.add_hall(block("Arena", 50, 100)).await;
@@ -172,7 +172,7 @@ fn invariant_it8_validity_comes_before_use_and_a_guest_who_left_comes_back() {
 
 /// Payloads as pretix writes them: a seed, the product, and perhaps a date or times.
 #[test]
-fn service_s35_tickets_that_pretix_has_signed_pass_once() {
+fn tickets_that_pretix_has_signed_pass_once() {
     in_system(async {
         let house = House::open(0, 1).await;
         let pair = Ed25519KeyPair::from_seed_unchecked(&[7; 32]).expect("a seed");

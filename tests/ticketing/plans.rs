@@ -31,7 +31,7 @@ async fn import(admin: &Visitor, file: impl Into<reqwest::Body>) -> Result<Strin
 }
 
 #[test]
-fn service_s27_the_best_four_leave_nobody_alone_unless_there_is_no_other_way() {
+fn the_best_four_leave_nobody_alone_unless_there_is_no_other_way() {
     in_system(async {
         let house = House::open(1, 0).await;
         let standing = vec![StandingZone { zone: "Floor".into(), places: 5 }];
@@ -62,7 +62,7 @@ fn service_s27_the_best_four_leave_nobody_alone_unless_there_is_no_other_way() {
 }
 
 #[test]
-fn service_s28_a_plan_is_imported_again_but_never_without_a_sold_seat() {
+fn a_plan_is_imported_again_but_never_without_a_sold_seat() {
     in_system(async {
         let house = House::open(1, 0).await;
         let admin = Visitor::admin_of(&house.chain, &house.store).await;
@@ -99,7 +99,7 @@ fn service_s28_a_plan_is_imported_again_but_never_without_a_sold_seat() {
 }
 
 #[test]
-fn service_s29_what_the_editor_really_writes_imports_with_warnings() {
+fn what_the_editor_really_writes_imports_with_warnings() {
     in_system(async {
         let house = House::open(0, 0).await;
         let admin = Visitor::admin_of(&house.chain, &house.store).await;
@@ -141,8 +141,9 @@ fn service_s29_what_the_editor_really_writes_imports_with_warnings() {
 }
 
 #[test]
-fn real_plans_import_with_warnings_only() {
-    let Some(folder) = effort::real_data("seating") else { return };
+#[ignore = "needs the data in OPENSTORE_SHARED"]
+fn on_real_data_plans_import_with_warnings_only() {
+    let folder = effort::real_data("seating");
     in_system(async {
         let house = House::open(0, 0).await;
         let admin = Visitor::admin_of(&house.chain, &house.store).await;

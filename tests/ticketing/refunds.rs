@@ -18,7 +18,7 @@ use crate::sandbox::in_system;
 const DAY: i64 = 24 * 60;
 
 #[test]
-fn service_s30_refunds_follow_the_calendar_and_illness_gets_all() {
+fn refunds_follow_the_calendar_and_illness_gets_all() {
     in_system(async {
         let house = House::open(2, 0).await;
         // It is noon. A session at half past midnight is a calendar day later, in the venue's zone and not in UTC.
@@ -58,7 +58,7 @@ fn service_s30_refunds_follow_the_calendar_and_illness_gets_all() {
 }
 
 #[test]
-fn service_s30_the_money_leaves_only_after_the_gate_has_given_the_ticket_up() {
+fn the_money_leaves_only_after_the_gate_has_given_the_ticket_up() {
     in_system(async {
         let mut house = House::open(1, 1).await;
         let session = house.session(RED).await;
@@ -107,7 +107,7 @@ fn an_exchange_frees_the_old_seat_and_takes_the_difference() {
 }
 
 #[test]
-fn service_s31_a_season_takes_its_seat_in_all_sessions_and_a_cancelled_one_refunds_its_share() {
+fn a_season_takes_its_seat_in_all_sessions_and_a_cancelled_one_refunds_its_share() {
     in_system(async {
         let house = House::open(1, 0).await;
         let season = |name: &str, sessions: &[&str]| Season {

@@ -23,7 +23,7 @@ use crate::effort;
 use crate::sandbox::in_system;
 
 #[test]
-fn service_s21_s22_fifty_tills_sell_a_hall_out_also_through_a_bad_line_and_three_kills() {
+fn fifty_tills_sell_a_hall_out_also_through_a_bad_line_and_three_kills() {
     in_system(async {
         let mut house = House::open(TILLS, 0).await;
         sell_out(&mut house, effort::share(500, 10_000), Faults::default(), 0, effort::first_seed()).await;
@@ -33,7 +33,7 @@ fn service_s21_s22_fifty_tills_sell_a_hall_out_also_through_a_bad_line_and_three
 }
 
 #[test]
-fn service_s23_a_till_that_is_cut_off_sells_its_forty_seats_and_no_other() {
+fn a_till_that_is_cut_off_sells_its_forty_seats_and_no_other() {
     in_system(async {
         let mut house = House::open(2, 0).await;
         let session = house.session(RED).await;
@@ -79,7 +79,7 @@ fn allotted_seats_come_back_except_those_in_the_open_receipt() {
 }
 
 #[test]
-fn service_s24_a_till_that_was_written_off_brings_conflicts_when_it_comes_back() {
+fn a_till_that_was_written_off_brings_conflicts_when_it_comes_back() {
     in_system(async {
         let mut house = House::open(2, 1).await;
         let session = house.session(RED).await;
@@ -115,7 +115,7 @@ fn service_s24_a_till_that_was_written_off_brings_conflicts_when_it_comes_back()
 }
 
 #[test]
-fn service_s25_a_seat_in_payment_outlasts_its_hold_and_one_that_is_only_held_does_not() {
+fn a_seat_in_payment_outlasts_its_hold_and_one_that_is_only_held_does_not() {
     in_system(async {
         let house = House::open(3, 0).await;
         let session = house.session(RED).await;
@@ -142,7 +142,7 @@ fn service_s25_a_seat_in_payment_outlasts_its_hold_and_one_that_is_only_held_doe
 }
 
 #[test]
-fn service_s26_a_sale_whose_answers_are_lost_is_one_ticket() {
+fn a_sale_whose_answers_are_lost_is_one_ticket() {
     in_system(async {
         let house = House::open(1, 0).await;
         let session = house.session(RED).await;
@@ -171,7 +171,7 @@ const LOYALTY: &str = r#"{"programmes": [{"asset": 1, "name": "Points", "from": 
     "earn": [], "burn": {"share_hundredths_max": 3000}}]}"#;
 
 #[test]
-fn service_s36_tickets_popcorn_and_points_close_once_after_the_fiscal_device_failed() {
+fn tickets_popcorn_and_points_close_once_after_the_fiscal_device_failed() {
     in_system(async {
         let mut house = House::open(1, 0).await;
         house.chain.put_till_settings("loyalty".to_owned(), None, LOYALTY.to_owned()).await.expect("a programme");

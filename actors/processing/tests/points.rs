@@ -9,7 +9,7 @@ mod chain;
 mod journal_store;
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::atomic::Ordering;
 use std::time::Instant;
 
@@ -189,21 +189,12 @@ fn made_points_move_as_they_were_made() {
 
 /// 1,760 purchases of 100 customers in 260 stores. The data are not part of the project.
 #[test]
-fn real_points_move_as_they_did() {
-    let Some(folder) = real_data() else { return };
+#[ignore = "needs the data in OPENSTORE_SHARED"]
+fn on_real_data_points_move_as_they_did() {
+    let shared = std::env::var_os("OPENSTORE_SHARED").expect("OPENSTORE_SHARED is set");
+    let folder = Path::new(&shared).join("data/x5_retailhero/reference");
     let data = read(&folder);
     in_system(async move { replay(&data, 7).await });
-}
-
-fn real_data() -> Option<PathBuf> {
-    let shared = std::env::var_os("OPENSTORE_SHARED").map(PathBuf::from);
-    let shared = shared.unwrap_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared"));
-    let folder = shared.join("data/x5_retailhero/reference");
-    if folder.is_dir() {
-        return Some(folder);
-    }
-    println!("left out: the real data are not at {}; OPENSTORE_SHARED says where they are", folder.display());
-    None
 }
 
 /// Points with one decimal, as minor units.

@@ -90,7 +90,7 @@ fn transfer(number: u64) -> Transfer {
 }
 
 #[test]
-fn processing_s08_what_was_answered_survives_kill_9() {
+fn what_was_answered_survives_kill_9() {
     let number = |name| std::env::var(name).ok().and_then(|text| text.parse::<u64>().ok());
     let kills = number("OPENSTORE_KILLS").unwrap_or(KILLS);
     let before = number("OPENSTORE_TRANSFERS").unwrap_or(0);

@@ -156,10 +156,10 @@ fn processing_plain() {
 }
 
 #[test]
-fn processing_s01_never_overdrawn() {
+fn no_account_is_ever_overdrawn() {
     let mut plan = Plan::new(Work::All);
     plan.hours = setting("OPENSTORE_SIM_HOURS").unwrap_or(24);
-    hold(&plan, &seeds(2, 100), "processing_s01_never_overdrawn");
+    hold(&plan, &seeds(2, 100), "no_account_is_ever_overdrawn");
 }
 
 #[test]
@@ -168,57 +168,57 @@ fn processing_mutants_are_noticed() {
 }
 
 #[test]
-fn processing_s02_same_card_two_parted_stores() {
+fn same_card_two_parted_stores() {
     scenarios::s02_same_card_two_parted_stores();
 }
 
 #[test]
-fn processing_s06_duplicates() {
+fn a_repeated_operation_is_posted_once() {
     scenarios::s06_duplicates();
 }
 
 #[test]
-fn processing_s09_store_restored_from_a_backup() {
+fn store_restored_from_a_backup() {
     scenarios::s09_store_restored_from_a_backup();
 }
 
 #[test]
-fn processing_s10_silent_rollback_without_a_line() {
+fn silent_rollback_without_a_line() {
     scenarios::s10_silent_rollback_without_a_line();
 }
 
 #[test]
-fn processing_s11_root_lost() {
+fn accounts_survive_the_loss_of_the_root() {
     scenarios::s11_root_lost();
 }
 
 #[test]
-fn processing_s12_dead_store() {
+fn accounts_survive_a_store_that_never_comes_back() {
     scenarios::s12_dead_store();
 }
 
 #[test]
-fn processing_s13_block() {
+fn a_block_reaches_the_stores() {
     scenarios::s13_block();
 }
 
 #[test]
-fn processing_s13_a_blocked_customer_gets_no_rights() {
+fn a_blocked_customer_gets_no_rights() {
     scenarios::s13_a_blocked_customer_gets_no_rights();
 }
 
 #[test]
-fn processing_s14_offline_day() {
+fn accounts_agree_after_a_day_offline() {
     scenarios::s14_offline_day();
 }
 
 #[test]
-fn processing_s15_recall() {
+fn rights_are_recalled_for_a_store_that_needs_them() {
     scenarios::s15_recall();
 }
 
 #[test]
-fn processing_s22_merge_in_a_partition() {
+fn merge_in_a_partition() {
     scenarios::s22_merge_in_a_partition();
 }
 
@@ -335,7 +335,7 @@ fn processing_what_was_given_lately_is_known_everywhere() {
 #[test]
 fn processing_seeds_that_failed_once() {
     hold(&Plan::new(Work::Plain), &some_of(&regressions::PLAIN_SEEDS, 2), "processing_plain");
-    hold(&Plan::new(Work::All), &some_of(&regressions::ALL_SEEDS, 3), "processing_s01_never_overdrawn");
+    hold(&Plan::new(Work::All), &some_of(&regressions::ALL_SEEDS, 3), "no_account_is_ever_overdrawn");
 }
 
 #[test]
@@ -344,19 +344,19 @@ fn processing_live_never_overdrawn() {
 }
 
 #[test]
-fn processing_s25_mixed_versions() {
+fn accounts_hold_between_nodes_of_mixed_versions() {
     let mut plan = live_plan(Work::All, 2);
     plan.mixed = true;
-    hold_live(&plan, &live_seeds(2), "processing_s25_mixed_versions");
+    hold_live(&plan, &live_seeds(2), "accounts_hold_between_nodes_of_mixed_versions");
 }
 
 #[test]
-fn processing_s25_logs_of_other_versions() {
+fn logs_of_other_versions() {
     versions::logs_can_be_read();
 }
 
 #[test]
-fn processing_s25_rolling_update() {
+fn accounts_hold_through_a_rolling_update() {
     scenarios::s25_rolling_update();
 }
 

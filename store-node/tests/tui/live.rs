@@ -9,7 +9,7 @@ use store_node::tui::keys::parse;
 use super::scripted::{PATIENCE, Till, run};
 
 #[test]
-fn retail_s9_an_unknown_code_in_a_burst_is_one_refusal_and_the_rest_is_sold() {
+fn an_unknown_code_in_a_burst_is_one_refusal_and_the_rest_is_sold() {
     run(async {
         let mut till = Till::open().await;
         till.sees("scan, or key a code").await;
@@ -33,7 +33,7 @@ fn retail_s9_an_unknown_code_in_a_burst_is_one_refusal_and_the_rest_is_sold() {
 }
 
 #[test]
-fn retail_s10_a_scanner_with_two_returns_adds_one_line_and_opens_nothing() {
+fn a_scanner_with_two_returns_adds_one_line_and_opens_nothing() {
     run(async {
         let mut till = Till::open().await;
         till.scanner("4600000000015<Enter><Enter>").await;
@@ -45,7 +45,7 @@ fn retail_s10_a_scanner_with_two_returns_adds_one_line_and_opens_nothing() {
 }
 
 #[test]
-fn retail_s30_a_double_press_on_the_payment_screen_makes_one_receipt() {
+fn a_double_press_on_the_payment_screen_makes_one_receipt() {
     run(async {
         for keys in ["<+><+>", "100<Enter><Enter>"] {
             let mut till = Till::open().await;

@@ -39,7 +39,7 @@ pub(super) async fn a_void_stays_in_sight(desk: &mut Desk) {
     desk.pay_in_cash("225.30").await;
 }
 
-/// Scenario 9: the whole burst is sent before the first code is answered.
+/// The whole burst is sent before the first code is answered.
 pub(super) async fn bursts_confirm_nothing(desk: &mut Desk) {
     let documents = desk.documents();
     desk.till.press(&format!("{COFFEE}\r{UNKNOWN}\r{BREAD}\r")).await;

@@ -3,7 +3,7 @@
 use super::Desk;
 use crate::processes::terminal::{BAG, BREAD, COFFEE, CTRL_L, F5, MILK, UP};
 
-/// Scenario 12: 10 % where 5 % is allowed. The supervisor's approval works once.
+/// 10 % where 5 % is allowed. The supervisor's approval works once.
 pub(super) async fn a_discount_asks_each_time(desk: &mut Desk) {
     desk.scan(COFFEE, "1 Coffee 1 349.00 349.00").await;
     a_tenth_off(desk).await;

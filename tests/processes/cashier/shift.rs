@@ -68,7 +68,7 @@ pub(super) async fn training_leaves_nothing(desk: &mut Desk) {
     desk.pay_in_cash("45.50").await;
 }
 
-/// Scenario 42: two of three are returned, and then only one more, although two are requested.
+/// Two of three are returned, and then only one more, although two are requested.
 pub(super) async fn goods_come_back_up_to_what_was_sold(desk: &mut Desk) {
     desk.till.press("3*").await;
     desk.till.shows("▸ 3*").await;

@@ -118,7 +118,7 @@ fn recorded(name: &str) -> Vec<u8> {
 }
 
 #[test]
-fn fault_f31_bodies_of_release_0_1_are_read() {
+fn bodies_of_release_0_1_are_read() {
     let meanings = meanings();
     let mut wrong = Vec::new();
     for kind in BODIES {
@@ -142,7 +142,7 @@ fn print_bodies() {
 }
 
 #[test]
-fn retail_s58_a_field_of_a_newer_release_changes_nothing() {
+fn a_field_of_a_newer_release_changes_nothing() {
     for kind in BODIES {
         let body = recorded(kind.name);
         let Packed::Map(mut fields) = rmpv::decode::read_value(&mut &body[..]).unwrap() else { continue };
@@ -156,7 +156,7 @@ fn retail_s58_a_field_of_a_newer_release_changes_nothing() {
 /// A document with an unknown word is an error, so that it is kept until the upgrade: never a panic, and never read as
 /// something else.
 #[test]
-fn retail_s58_a_word_of_a_newer_release_is_an_error() {
+fn a_word_of_a_newer_release_is_an_error() {
     let text = |body: &[u8]| Document::from_body(8, body).map(drop).map_err(|error| error.to_string());
     let body = recorded("audit_noted");
     let Packed::Map(fields) = rmpv::decode::read_value(&mut &body[..]).unwrap() else { panic!("a map") };

@@ -33,7 +33,7 @@ async fn office_with(format: &str, documents: &[Document]) -> Office {
 }
 
 #[actix::test]
-async fn retail_s67_every_format_gives_the_same_sums_and_the_same_bytes_twice() {
+async fn every_format_gives_the_same_sums_and_the_same_bytes_twice() {
     let documents = trade::documents();
     let expected = sorted(trade::receipts().iter().map(Sums::of).collect());
     let tills = documents.split_inclusive(|document| matches!(document, Document::ShiftClosed(_)));

@@ -96,7 +96,7 @@ fn rule(
 }
 
 #[tokio::test]
-async fn retail_s03_s04_s05_s09_an_input_is_found_or_refused() {
+async fn an_input_is_found_or_refused() {
     let shop = Fixture::new().await;
     shop.keep(
         ITEMS,
@@ -209,7 +209,7 @@ async fn a_name_is_found_by_the_beginnings_of_its_words() {
 }
 
 #[tokio::test]
-async fn retail_s56_a_tombstone_before_its_item_is_harmless() {
+async fn a_tombstone_before_its_item_is_harmless() {
     let shop = Fixture::new().await;
     shop.keep(ITEMS, vec![gone(7, "MILK"), put(8, &item("BREAD", 4550, &["4600000000022"], None))]).await;
     shop.keep(ITEMS, vec![put(5, &item("MILK", 8990, &["4600000000015"], None))]).await;
@@ -253,7 +253,7 @@ async fn a_barcode_that_moves_finds_the_items_that_have_it_now() {
 }
 
 #[tokio::test]
-async fn retail_s55_a_delta_is_kept_whole_or_not_at_all() {
+async fn a_delta_is_kept_whole_or_not_at_all() {
     let shop = Fixture::new().await;
     let goods = |price| (1..=600_u64).map(move |n| item(&format!("I{n}"), price, &[&format!("B{n}")], None));
     shop.keep(ITEMS, (1..).zip(goods(100)).map(|(version, item)| put(version, &item)).collect()).await;
@@ -320,7 +320,7 @@ async fn operators_come_and_go() {
 }
 
 #[tokio::test]
-async fn fault_f37_rows_changed_by_hand_are_put_right_with_all_by_which_they_are_found() {
+async fn rows_changed_by_hand_are_put_right_with_all_by_which_they_are_found() {
     let milk = item("MILK", 8990, &["4600000000015"], Some(15));
     let bread = item("BREAD", 4550, &["4600000000022"], None);
     let above = [put(1, &milk), put(2, &bread), put(4, &item("HAM", 100, &["B4"], None))];
@@ -374,7 +374,7 @@ async fn fault_f37_rows_changed_by_hand_are_put_right_with_all_by_which_they_are
 }
 
 #[tokio::test]
-async fn retail_s56_a_file_of_another_layout_is_loaded_again_and_sold_from_meanwhile() {
+async fn a_file_of_another_layout_is_loaded_again_and_sold_from_meanwhile() {
     let shop = Fixture::new().await;
     shop.keep(ITEMS, vec![put(1, &item("MILK", 8990, &[], None)), put(2, &item("BREAD", 4550, &[], None))]).await;
     let older = "UPDATE dataset_cursor SET layout = 0";

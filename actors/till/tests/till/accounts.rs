@@ -132,7 +132,7 @@ fn operations(receipt: &Receipt) -> Vec<(MovementKind, String)> {
 }
 
 #[test]
-fn retail_s38_s39_points_are_burned_and_come_back() {
+fn points_are_burned_and_come_back() {
     let shop = shop_with_accounts();
     shop.run(async |counter| {
         counter.open_shift("1000.00").await;
@@ -185,7 +185,7 @@ fn retail_s38_s39_points_are_burned_and_come_back() {
 }
 
 #[test]
-fn retail_s37_what_points_paid_earns_nothing() {
+fn what_points_paid_earns_nothing() {
     let shop = shop_with_accounts();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -260,7 +260,7 @@ fn an_answer_that_is_lost_is_given_back() {
 }
 
 #[test]
-fn retail_s36_a_gift_card_is_sold_redeemed_and_paid_back() {
+fn a_gift_card_is_sold_redeemed_and_paid_back() {
     let shop = shop_with_accounts();
     shop.run(async |counter| {
         counter.open_shift("1000.00").await;

@@ -44,7 +44,7 @@ struct Story<'a> {
 }
 
 #[test]
-fn processing_s20_random_receipts_give_back_exactly_what_they_took() {
+fn random_receipts_give_back_exactly_what_they_took() {
     let seed = effort::setting("TILL_SEED").unwrap_or_else(effort::first_seed);
     println!("seed {seed}");
     let cut: Arc<Mutex<Option<SagaStep>>> = Arc::default();

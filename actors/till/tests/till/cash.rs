@@ -8,7 +8,7 @@ use messages::v1::till::{CountedCash, TillCommand};
 use crate::shop::{Above, Shop, approve, close_shift, money, number, sell};
 
 #[test]
-fn retail_s49_a_blind_count_and_a_difference_above_the_limit() {
+fn a_blind_count_and_a_difference_above_the_limit() {
     let shop = Shop::staffed();
     shop.set(&CashRules { blind_count: true, difference_max: money("30.00"), ..CashRules::default() });
     shop.run(async |counter| {
@@ -39,7 +39,7 @@ fn retail_s49_a_blind_count_and_a_difference_above_the_limit() {
 }
 
 #[test]
-fn retail_s51_a_forgotten_shift_closes_without_a_count() {
+fn a_forgotten_shift_closes_without_a_count() {
     let mut shop = Shop::new();
     let upstream = Above::default();
     upstream.knows().day = Some("2026-03-01".parse().expect("a day"));

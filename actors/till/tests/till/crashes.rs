@@ -62,7 +62,7 @@ async fn exactly_one_receipt(shop: &Shop, counter: &Counter, step: SagaStep) {
 }
 
 #[test]
-fn retail_s32_s33_power_cut_at_every_step_of_a_sale() {
+fn power_cut_at_every_step_of_a_sale() {
     for step in SagaStep::ALL {
         let (shop, armed) = dying_at(step);
         shop.run(async |counter| {
@@ -84,7 +84,7 @@ fn retail_s32_s33_power_cut_at_every_step_of_a_sale() {
 }
 
 #[test]
-fn retail_s33_power_cut_at_every_step_of_a_whole_receipt() {
+fn power_cut_at_every_step_of_a_whole_receipt() {
     let line = |code: &str| WholeLine {
         code: ItemCode(code.to_owned()),
         name: None,

@@ -224,7 +224,7 @@ fn a_clock_that_was_ahead_is_trusted_again_by_an_administrator() {
 }
 
 #[test]
-fn fault_f19_a_disk_that_fills_up_warns_then_finishes_the_receipt_at_hand_and_begins_no_other() {
+fn a_disk_that_fills_up_warns_then_finishes_the_receipt_at_hand_and_begins_no_other() {
     let mut shop = Shop::new();
     let used = Arc::new(AtomicU64::new(50));
     let measured = used.clone();

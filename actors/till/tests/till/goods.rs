@@ -12,7 +12,7 @@ const OLD_ENOUGH: TillCommand = TillCommand::Answer(PromptAnswer::OldEnough(true
 const TOO_YOUNG: TillCommand = TillCommand::Answer(PromptAnswer::OldEnough(false));
 
 #[test]
-fn retail_s48_age_is_asked_once_a_receipt() {
+fn age_is_asked_once_a_receipt() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -39,7 +39,7 @@ fn retail_s48_age_is_asked_once_a_receipt() {
 }
 
 #[test]
-fn retail_s48_forbidden_hours_hold_at_the_line_and_at_the_payment() {
+fn forbidden_hours_hold_at_the_line_and_at_the_payment() {
     let shop = Shop::staffed();
     shop.clock.set(time("2026-03-02T21:59:00+03:00"));
     shop.run(async |counter| {
@@ -63,7 +63,7 @@ fn retail_s48_forbidden_hours_hold_at_the_line_and_at_the_payment() {
 }
 
 #[test]
-fn retail_s06_the_scale_gives_the_net_weight() {
+fn the_scale_gives_the_net_weight() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -153,7 +153,7 @@ fn a_deposit_follows_its_goods() {
 }
 
 #[test]
-fn retail_s11_the_last_item_again() {
+fn the_last_item_again() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;

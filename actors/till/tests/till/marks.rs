@@ -22,7 +22,7 @@ async fn asks_mark(counter: &Counter, command: TillCommand) {
 }
 
 #[test]
-fn retail_s47_a_unit_is_sold_once() {
+fn a_unit_is_sold_once() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -54,7 +54,7 @@ fn retail_s47_a_unit_is_sold_once() {
 }
 
 #[test]
-fn retail_s47_a_plain_barcode_asks_for_the_unit() {
+fn a_plain_barcode_asks_for_the_unit() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -78,7 +78,7 @@ fn retail_s47_a_plain_barcode_asks_for_the_unit() {
 }
 
 #[test]
-fn retail_s47_a_unit_is_voided_by_its_own_code() {
+fn a_unit_is_voided_by_its_own_code() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -99,7 +99,7 @@ fn retail_s47_a_unit_is_voided_by_its_own_code() {
 }
 
 #[test]
-fn retail_s47_the_store_knows_of_other_tills() {
+fn the_store_knows_of_other_tills() {
     let mut shop = Shop::new();
     let upstream = Above::default();
     upstream.knows().marks.insert("010460000000008421A1".to_owned(), ReceiptId(Uuid::from_u128(7)));
@@ -121,7 +121,7 @@ fn retail_s47_the_store_knows_of_other_tills() {
 }
 
 #[test]
-fn retail_s47_a_silent_store_stops_marked_goods_after_three_days() {
+fn a_silent_store_stops_marked_goods_after_three_days() {
     let mut shop = Shop::new();
     let upstream = Above::default();
     shop.upstream = Some(upstream.clone());

@@ -13,7 +13,7 @@ use crate::shop::{Counter, Shop, approve, closed, money, number, pay, sell};
 const LAST: TillCommand = TillCommand::Reprint { sequence: None };
 
 #[test]
-fn retail_s35_a_copy_says_so_and_is_counted() {
+fn a_copy_says_so_and_is_counted() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -68,7 +68,7 @@ async fn play(counter: &Counter) {
 }
 
 #[test]
-fn retail_s66_training_leaves_nothing() {
+fn training_leaves_nothing() {
     let shop = Shop::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "0.00").await;

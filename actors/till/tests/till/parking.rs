@@ -70,7 +70,7 @@ fn a_till_takes_up_its_own_without_a_store() {
 }
 
 #[test]
-fn retail_s23_the_store_gives_each_to_one_till_once() {
+fn the_store_gives_each_to_one_till_once() {
     let other = Shop::new();
     let theirs = other.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -107,7 +107,7 @@ fn retail_s23_the_store_gives_each_to_one_till_once() {
 }
 
 #[test]
-fn retail_s23_prices_are_those_of_now_unless_the_shop_keeps_them() {
+fn prices_are_those_of_now_unless_the_shop_keeps_them() {
     for keep in [false, true] {
         let shop = Shop::new();
         shop.set(&SaleRules { parked_keep_prices: keep, ..SaleRules::default() });

@@ -62,7 +62,7 @@ struct Dead;
 type Lived<T> = Result<T, Dead>;
 
 #[test]
-fn retail_s50_thirty_random_shifts_agree_everywhere() {
+fn thirty_random_shifts_agree_everywhere() {
     let seed = effort::setting("TILL_SEED").unwrap_or_else(effort::first_seed);
     println!("seed {seed}");
     let cut: Arc<Mutex<Option<SagaStep>>> = Arc::default();

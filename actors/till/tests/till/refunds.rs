@@ -41,7 +41,7 @@ fn a_sale_is_found_by_number_uid_or_qr_code() {
 }
 
 #[test]
-fn retail_s46_a_sale_of_another_store_needs_the_head_office() {
+fn a_sale_of_another_store_needs_the_head_office() {
     let other = Shop::new();
     let mut sale = other.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -73,7 +73,7 @@ fn retail_s46_a_sale_of_another_store_needs_the_head_office() {
 }
 
 #[test]
-fn retail_s44_a_cards_money_goes_back_to_it() {
+fn a_cards_money_goes_back_to_it() {
     let shop = Shop::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "1000.00").await;
@@ -155,7 +155,7 @@ fn a_sale_may_be_too_old_to_come_back() {
 }
 
 #[test]
-fn retail_s45_without_a_receipt_by_right_within_a_limit_at_the_lowest_price() {
+fn without_a_receipt_by_right_within_a_limit_at_the_lowest_price() {
     let shop = Shop::staffed();
     shop.run(async |counter| {
         counter.open_shift_as("8", "4321", "9000.00").await;
@@ -188,7 +188,7 @@ fn retail_s45_without_a_receipt_by_right_within_a_limit_at_the_lowest_price() {
 }
 
 #[test]
-fn retail_s28_s29_cash_is_rounded_and_comes_back_as_it_was_paid() {
+fn cash_is_rounded_and_comes_back_as_it_was_paid() {
     let rules = |round| CashRules { round_to: money("1.00"), round, ..CashRules::default() };
     let shop = Shop::new();
     shop.set(&rules(RoundingDirection::Down));

@@ -10,7 +10,7 @@ use messages::v1::till::TillCommand;
 use crate::shop::{Above, Shop, back, closed, money, pay, quantity, sell, vat};
 
 #[test]
-fn retail_s42_no_more_comes_back_than_was_sold() {
+fn no_more_comes_back_than_was_sold() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -36,7 +36,7 @@ fn retail_s42_no_more_comes_back_than_was_sold() {
 }
 
 #[test]
-fn retail_s45_return_without_receipt() {
+fn return_without_receipt() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("300.00").await;
@@ -74,7 +74,7 @@ fn a_return_refunds_the_vat_of_its_sale() {
 }
 
 #[test]
-fn retail_s46_goods_of_another_till_are_found_at_the_store() {
+fn goods_of_another_till_are_found_at_the_store() {
     let other = Shop::new();
     let sale = other.run(async |counter| {
         counter.open_shift("0.00").await;

@@ -22,7 +22,7 @@ async fn open(counter: &Counter) {
 }
 
 #[test]
-fn retail_s12_a_discount_above_the_limit_asks_each_time() {
+fn a_discount_above_the_limit_asks_each_time() {
     let shop = staffed();
     shop.run(async |counter| {
         open(counter).await;

@@ -12,7 +12,7 @@ use messages::v1::view::TillMode;
 use crate::shop::{Shop, close_shift, closed, money, number, pay, quantity, sell, vat};
 
 #[test]
-fn retail_s01_cash_sale() {
+fn a_cash_sale_is_fiscalised_and_opens_the_drawer() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("1000.00").await;
@@ -32,7 +32,7 @@ fn retail_s01_cash_sale() {
 }
 
 #[test]
-fn retail_s01_vat_of_a_group() {
+fn vat_of_a_group() {
     let shop = Shop::new();
     shop.set(&TaxRules { vat_rounding: domain::receipt::VatRounding::Group, ..TaxRules::default() });
     shop.run(async |counter| {
@@ -43,7 +43,7 @@ fn retail_s01_vat_of_a_group() {
 }
 
 #[test]
-fn retail_s02_quantity() {
+fn a_changed_quantity_changes_the_total_and_is_journalled() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -58,7 +58,7 @@ fn retail_s02_quantity() {
 }
 
 #[test]
-fn retail_s03_weight_barcode() {
+fn a_weight_barcode_gives_the_quantity() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -69,7 +69,7 @@ fn retail_s03_weight_barcode() {
 }
 
 #[test]
-fn retail_s04_bad_check_digit() {
+fn bad_check_digit() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -84,7 +84,7 @@ fn retail_s04_bad_check_digit() {
 }
 
 #[test]
-fn retail_s05_price_barcode_keeps_its_sum() {
+fn price_barcode_keeps_its_sum() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -98,7 +98,7 @@ fn retail_s05_price_barcode_keeps_its_sum() {
 }
 
 #[test]
-fn retail_s07_void() {
+fn a_voided_line_stays_on_the_receipt_and_leaves_its_total() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -120,7 +120,7 @@ fn retail_s07_void() {
 }
 
 #[test]
-fn retail_s08_cancel_spends_the_number() {
+fn cancel_spends_the_number() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -139,7 +139,7 @@ fn retail_s08_cancel_spends_the_number() {
 }
 
 #[test]
-fn retail_s30_paying_twice_makes_one_receipt() {
+fn paying_twice_makes_one_receipt() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -154,7 +154,7 @@ fn retail_s30_paying_twice_makes_one_receipt() {
 }
 
 #[test]
-fn retail_s27_card_gives_no_change() {
+fn card_gives_no_change() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -170,7 +170,7 @@ fn retail_s27_card_gives_no_change() {
 }
 
 #[test]
-fn retail_s49_cash_count() {
+fn the_cash_count_follows_sales_returns_and_pickups() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("5000.00").await;
@@ -215,7 +215,7 @@ fn retail_s49_cash_count() {
 }
 
 #[test]
-fn retail_s51_a_shift_of_more_than_a_day_only_closes() {
+fn a_shift_of_more_than_a_day_only_closes() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;

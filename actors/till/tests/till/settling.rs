@@ -27,7 +27,7 @@ fn conflicting() -> Shop {
 }
 
 #[test]
-fn retail_s33_a_document_that_was_made_or_not_is_settled_by_a_supervisor() {
+fn a_document_that_was_made_or_not_is_settled_by_a_supervisor() {
     for made in [true, false] {
         let shop = conflicting();
         shop.run(async |counter| {

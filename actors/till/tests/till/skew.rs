@@ -9,7 +9,7 @@ fn open() -> TillCommand {
 }
 
 #[test]
-fn retail_s58_a_till_that_is_ahead_of_its_store_does_not_start_selling() {
+fn a_till_that_is_ahead_of_its_store_does_not_start_selling() {
     let mut shop = Shop::staffed();
     let upstream = Above::default();
     shop.upstream = Some(upstream.clone());

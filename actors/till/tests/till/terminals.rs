@@ -65,7 +65,7 @@ fn a_no_takes_nothing_and_another_way_is_open() {
 }
 
 #[test]
-fn retail_s31_a_lost_yes_is_found_and_not_asked_for_again() {
+fn a_lost_yes_is_found_and_not_asked_for_again() {
     let shop = Shop::new();
     shop.run(async |counter| {
         coffee(counter).await;
@@ -159,7 +159,7 @@ fn the_cashier_stops_a_customer_who_does_not_pay() {
 }
 
 #[test]
-fn retail_s27_card_and_cash_with_change() {
+fn card_and_cash_with_change() {
     let shop = Shop::new();
     shop.run(async |counter| {
         counter.open_shift("0.00").await;
@@ -200,7 +200,7 @@ fn a_cancelled_receipt_gives_every_card_its_money_back() {
 }
 
 #[test]
-fn retail_s34_a_refused_receipt_is_taken_apart_or_given_up() {
+fn a_refused_receipt_is_taken_apart_or_given_up() {
     let shop = Shop::new();
     shop.run(async |counter| {
         coffee(counter).await;

@@ -40,7 +40,7 @@ fn line<'t>(text: &'t str, start: &str) -> &'t str {
 }
 
 #[actix_web::test]
-async fn processing_s24_audit() {
+async fn an_export_of_the_book_is_verified_without_the_head_office() {
     let office = Office::open().await;
     office.customer("Anna", "100").await;
     let shop = Shop::open(&office, "S1").await;

@@ -56,7 +56,7 @@ fn at(office: &Office, on: &str) {
 }
 
 #[actix_web::test]
-async fn processing_s21_a_customer_goes_up_at_once_and_down_when_the_keep_period_ends() {
+async fn a_customer_goes_up_at_once_and_down_when_the_keep_period_ends() {
     let office = Office::open().await;
     office.publish("loyalty", PROGRAMME).await;
     let owner = office.customer("Vera", "7001").await;
@@ -75,7 +75,7 @@ async fn processing_s21_a_customer_goes_up_at_once_and_down_when_the_keep_period
 }
 
 #[actix_web::test]
-async fn processing_s21_a_night_is_what_the_documents_say() {
+async fn a_night_is_what_the_documents_say() {
     let customers = std::env::var("OPENSTORE_TIER_CUSTOMERS").ok().and_then(|n| n.parse().ok()).unwrap_or(1_500_usize);
     let office = Office::open().await;
     let made = move |root: &mut Root, _| {

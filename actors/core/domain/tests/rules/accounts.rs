@@ -6,7 +6,7 @@ use expect_test::expect;
 use crate::language::check;
 
 #[test]
-fn retail_s38_points_are_off_the_lines() {
+fn points_are_off_the_lines() {
     check(
         ReceiptKind::Sale,
         "
@@ -105,7 +105,7 @@ fn points_go_back_before_the_first_payment() {
 }
 
 #[test]
-fn retail_s36_a_gift_card_pays_a_part() {
+fn a_gift_card_pays_a_part() {
     check(
         ReceiptKind::Sale,
         "

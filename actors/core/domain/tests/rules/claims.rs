@@ -6,9 +6,9 @@ use expect_test::expect;
 
 use crate::language::{check, opening, run};
 
-/// Scenario 47: a unit can be sold only once, and a void releases it.
+/// A unit can be sold only once, and a void releases it.
 #[test]
-fn retail_s47_a_marked_unit_is_claimed_once() {
+fn a_marked_unit_is_claimed_once() {
     check(
         ReceiptKind::Sale,
         "

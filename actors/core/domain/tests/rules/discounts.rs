@@ -7,7 +7,7 @@ use crate::language::check;
 
 /// Scenario 12, the receipt's part: what is discounted, and its VAT.
 #[test]
-fn retail_s12_ten_per_cent_of_coffee() {
+fn ten_per_cent_of_coffee() {
     check(
         ReceiptKind::Sale,
         "
@@ -37,7 +37,7 @@ fn retail_s12_ten_per_cent_of_coffee() {
 
 /// Scenarios 13 and 14: odd pennies go to the earlier lines, and no line falls below zero.
 #[test]
-fn retail_s13_s14_shares_by_largest_remainder() {
+fn shares_by_largest_remainder() {
     check(
         ReceiptKind::Sale,
         "
@@ -90,9 +90,9 @@ fn retail_s13_s14_shares_by_largest_remainder() {
     );
 }
 
-/// Scenario 25: what is left is rounded. A percentage has two decimals, so 96.019 % is entered as an amount.
+/// What is left is rounded. A percentage has two decimals, so 96.019 % is entered as an amount.
 #[test]
-fn retail_s25_what_is_left_is_rounded() {
+fn what_is_left_is_rounded() {
     check(
         ReceiptKind::Sale,
         "

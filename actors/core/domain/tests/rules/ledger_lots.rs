@@ -7,7 +7,7 @@ use expect_test::expect;
 use super::language::{Desk, POINTS, account, check, plain};
 
 #[test]
-fn processing_s17_the_lot_that_expires_first_is_used_first_and_comes_back_as_it_was() {
+fn the_lot_that_expires_first_is_used_first_and_comes_back_as_it_was() {
     check(
         "
         open points

@@ -266,7 +266,7 @@ fn closed_and_blocked_accounts_still_end_their_holds() {
 
 /// No wall clock is read: only the interval that the node has measured counts.
 #[test]
-fn processing_s16_a_hold_is_captured_in_part_and_ends_once() {
+fn a_hold_is_captured_in_part_and_ends_once() {
     check(
         "
         open anna

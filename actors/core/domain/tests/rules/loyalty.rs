@@ -118,7 +118,7 @@ fn given(rules: Vec<EarnRule>, change: impl FnOnce(&mut CustomerFacts, &mut Vec<
 }
 
 #[test]
-fn retail_s37_earn() {
+fn points_are_earned_only_on_what_points_did_not_pay() {
     let programme = programme(vec![a_tenth()]);
     let lines = vec![line("A", "1000.00"), line("B", "234.56")];
     let parts = spread_burn(&programme.burn, &lines, money("200")).expect("200 of at most 370.36");
@@ -127,7 +127,7 @@ fn retail_s37_earn() {
 }
 
 #[test]
-fn retail_s38_burn_30_percent() {
+fn burn_30_percent() {
     let programme = programme(vec![a_tenth()]);
     let lines = vec![line("COFFEE", "349.00"), line("SHAMPOO", "259.00"), line("BATT", "199.00"), line("X", "193.00")];
     assert_eq!(burn_max(&programme.burn, &lines, money("5000")), money("300"));
@@ -275,7 +275,7 @@ fn who_brings_a_customer_is_thanked_at_the_first_purchase() {
 
 /// The rules' part: a return on day 10 takes back points that only become active on day 14.
 #[test]
-fn processing_s19_pending_points() {
+fn a_return_takes_back_points_that_are_still_pending() {
     let programme =
         LoyaltyProgramme { activation_days: 14, expiry: Expiry::AfterDays(30), ..programme(vec![a_tenth()]) };
     let lines = [line("A", "300.00"), line("B", "99.00")];

@@ -12,7 +12,7 @@ fn rules() -> GiftRules {
 }
 
 #[test]
-fn retail_s36_a_gift_card_is_sold_and_loaded() {
+fn a_gift_card_is_sold_and_loaded() {
     let rules = rules();
     let today = day("2026-11-26");
     let card = |balance, last| GiftCard { balance: money(balance), valid_until: Some(day(last)) };
@@ -29,7 +29,7 @@ fn retail_s36_a_gift_card_is_sold_and_loaded() {
 }
 
 #[test]
-fn processing_s23_card_numbers() {
+fn a_gift_card_number_has_its_prefix_length_and_check_digit() {
     // The check digit by hand: 7992739871 has 3.
     assert_eq!(gift_number("", 7_992_739_871), "000000000079927398713");
     assert_eq!(gift_number("2777", u64::MAX).len(), 25);
@@ -88,7 +88,7 @@ fn a_cashier_gives_so_much_of_a_day() {
 
 proptest! {
     #[test]
-    fn processing_s23_one_wrong_digit_is_seen(random in any::<u64>(), place in 0_usize..25, by in 1_u8..10) {
+    fn one_wrong_digit_is_seen(random in any::<u64>(), place in 0_usize..25, by in 1_u8..10) {
         let number = gift_number("2777", random);
         prop_assert!(number_is_well_formed("2777", &number));
         let mut digits = number.into_bytes();
@@ -97,7 +97,7 @@ proptest! {
     }
 
     #[test]
-    fn processing_s23_a_guess_has_no_form_nine_times_of_ten(random in any::<u64>(), digit in 0_u8..10) {
+    fn a_guess_has_no_form_nine_times_of_ten(random in any::<u64>(), digit in 0_u8..10) {
         let number = gift_number("2777", random);
         let guess = format!("{}{digit}", &number[..24]);
         prop_assert_eq!(number_is_well_formed("2777", &guess), guess == number);

@@ -47,7 +47,7 @@ fn refund(sold: &OriginalLine, now: Quantity) -> Money {
 }
 
 #[test]
-fn retail_s39_return_with_points() {
+fn return_with_points() {
     let programme = programme(vec![a_tenth()]);
     let lines = vec![line("COFFEE", "349.00"), line("SHAMPOO", "259.00"), line("BATT", "199.00"), line("X", "193.00")];
     let parts = spread_burn(&programme.burn, &lines, money("300")).expect("allowed");
@@ -168,7 +168,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(10_000))]
 
     #[test]
-    fn processing_s20_refund_exploit(
+    fn no_series_of_returns_leaves_the_customer_with_a_gain(
         lines in lines(),
         burn_hundredths in 0_i64..=100,
         returns in returns(),

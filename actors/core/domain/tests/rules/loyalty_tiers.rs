@@ -46,7 +46,7 @@ fn model(tiers: &Tiers, history: &[(NaiveDate, Money)], today: NaiveDate) -> Tie
 }
 
 #[test]
-fn processing_s21_tiers() {
+fn a_tier_rises_at_once_and_is_kept_for_a_while() {
     let tiers = tiers();
     let history =
         [(day("2026-03-01"), money("250")), (day("2026-03-05"), money("50")), (day("2026-03-10"), money("-10"))];
@@ -102,7 +102,7 @@ fn everybody_has_a_tier_that_begins_at_zero() {
 
 proptest! {
     #[test]
-    fn processing_s21_tiers_are_what_the_documents_say(
+    fn tiers_are_what_the_documents_say(
         history in proptest::collection::vec((0_u64..150, -20_000_i64..60_000), 0..12),
         todays in proptest::collection::vec(0_u64..200, 1..6),
     ) {

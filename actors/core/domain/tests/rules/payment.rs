@@ -9,9 +9,9 @@ use expect_test::expect;
 
 use crate::language::{check, line, opening};
 
-/// Scenario 27: change is given from cash only.
+/// Change is given from cash only.
 #[test]
-fn retail_s27_card_and_cash() {
+fn card_and_cash() {
     check(
         ReceiptKind::Sale,
         "
@@ -33,9 +33,9 @@ fn retail_s27_card_and_cash() {
     );
 }
 
-/// Scenario 28: the rounding is a discount that the lines share; a return pays back what was paid.
+/// The rounding is a discount that the lines share; a return pays back what was paid.
 #[test]
-fn retail_s28_kopecks_are_a_discount() {
+fn kopecks_are_a_discount() {
     let script = |first: &str| {
         format!(
             "
@@ -98,9 +98,9 @@ fn retail_s28_kopecks_are_a_discount() {
     );
 }
 
-/// Scenario 29: a sale that was rounded down is refunded as it was paid.
+/// A sale that was rounded down is refunded as it was paid.
 #[test]
-fn retail_s29_rounded_down() {
+fn a_sale_that_was_rounded_down_is_refunded_as_it_was_paid() {
     check(
         ReceiptKind::Sale,
         "
@@ -143,9 +143,9 @@ fn retail_s29_rounded_down() {
     );
 }
 
-/// Scenario 29: when rounding up, whole sums stay, others cost more, and the extra is refunded too.
+/// When rounding up, whole sums stay, others cost more, and the extra is refunded too.
 #[test]
-fn retail_s29_rounded_up() {
+fn what_rounding_up_added_is_refunded_too() {
     check(
         ReceiptKind::Sale,
         "

@@ -147,9 +147,9 @@ fn absurd_input_is_refused_and_nothing_overflows() {
     );
 }
 
-/// Scenario 26: one group is rounded once, and its lines share the penny.
+/// One group is rounded once, and its lines share the penny.
 #[test]
-fn retail_s26_vat_of_a_group_is_spread_over_its_lines() {
+fn vat_of_a_group_is_spread_over_its_lines() {
     let mut receipt = OpenReceipt::new(opening(ReceiptKind::Sale, VatRounding::Group));
     let bag = line("BAG", Money::from_minor(700), domain::quantity::Quantity::ONE, VatRate::percent(22));
     for input in
@@ -166,7 +166,7 @@ fn retail_s26_vat_of_a_group_is_spread_over_its_lines() {
 
 /// Scenarios 7 and 8: a voided line stays visible; a cancelled receipt keeps nothing.
 #[test]
-fn retail_s07_s08_void_then_cancel() {
+fn void_then_cancel() {
     check(
         ReceiptKind::Sale,
         "

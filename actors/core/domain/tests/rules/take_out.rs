@@ -5,9 +5,9 @@ use expect_test::expect;
 
 use crate::language::check;
 
-/// Scenario 34: the device refuses a line after the money was taken by card.
+/// The device refuses a line after the money was taken by card.
 #[test]
-fn retail_s34_a_line_is_taken_out_by_card() {
+fn a_line_is_taken_out_by_card() {
     check(
         ReceiptKind::Sale,
         "
@@ -65,7 +65,7 @@ fn retail_s34_a_line_is_taken_out_by_card() {
 }
 
 #[test]
-fn retail_s34_a_line_is_taken_out_in_cash() {
+fn a_line_is_taken_out_in_cash() {
     check(
         ReceiptKind::Sale,
         "

@@ -7,7 +7,7 @@ use crate::language::check;
 
 /// Scenario 31, the receipt's part: nothing else happens while the terminal has not answered; one yes is one tender.
 #[test]
-fn retail_s31_asked_again() {
+fn a_receipt_waits_for_the_terminal_and_one_approval_is_one_tender() {
     check(
         ReceiptKind::Sale,
         "
@@ -59,7 +59,7 @@ fn retail_s31_asked_again() {
 
 /// Similar to scenario 44: what a bank took is paid back before the receipt is cancelled.
 #[test]
-fn retail_s44_reversal_then_cancel() {
+fn reversal_then_cancel() {
     check(
         ReceiptKind::Sale,
         "

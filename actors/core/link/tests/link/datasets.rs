@@ -91,7 +91,7 @@ fn cut_once(hub: &MemoryHub, cut_at: usize) -> (Arc<dyn Dial>, Arc<AtomicUsize>)
 const ROWS_ON_THE_WAY_MAX: usize = CHUNKS_IN_FLIGHT_MAX * CHUNK_ROWS_MAX;
 
 #[test]
-fn fault_f36_a_first_load_cut_at_70_percent_goes_on_where_it_broke_off() {
+fn a_first_load_cut_at_70_percent_goes_on_where_it_broke_off() {
     play(async {
         let dir = TempDir::new().unwrap();
         let hub = MemoryHub::new();
@@ -109,7 +109,7 @@ fn fault_f36_a_first_load_cut_at_70_percent_goes_on_where_it_broke_off() {
 }
 
 #[test]
-fn fault_f36_a_change_cut_at_70_percent_is_seen_whole_and_what_had_come_does_not_come_again() {
+fn a_change_cut_at_70_percent_is_seen_whole_and_what_had_come_does_not_come_again() {
     play(async {
         let dir = TempDir::new().unwrap();
         let hub = MemoryHub::new();

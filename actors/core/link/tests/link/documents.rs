@@ -105,7 +105,7 @@ fn a_store_relays_to_the_head_office_and_the_heads_agree() {
 }
 
 #[test]
-fn fault_f29_a_document_that_cannot_be_applied_holds_up_only_its_till() {
+fn a_document_that_cannot_be_applied_holds_up_only_its_till() {
     play(async {
         let dir = TempDir::new().unwrap();
         let hub = MemoryHub::new();
@@ -146,7 +146,7 @@ fn fault_f29_a_document_that_cannot_be_applied_holds_up_only_its_till() {
 }
 
 #[test]
-fn fault_f30_a_document_of_a_newer_kind_is_kept_acknowledged_and_applied_after_the_upgrade() {
+fn a_document_of_a_newer_kind_is_kept_acknowledged_and_applied_after_the_upgrade() {
     play(async {
         let dir = TempDir::new().unwrap();
         let hub = MemoryHub::new();

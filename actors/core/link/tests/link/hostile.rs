@@ -38,7 +38,7 @@ const UPGRADE: &str = "GET /link HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nCo
     Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
 
 #[test]
-fn fault_f17_who_trickles_is_given_up_and_nobody_waits_for_him() {
+fn who_trickles_is_given_up_and_nobody_waits_for_him() {
     play(async {
         let dir = TempDir::new().unwrap();
         let office = Office::open(&dir, LONG).await;
@@ -71,7 +71,7 @@ fn fault_f17_who_trickles_is_given_up_and_nobody_waits_for_him() {
 }
 
 #[test]
-fn fault_f17_a_crowd_of_silent_strangers_displaces_only_itself() {
+fn a_crowd_of_silent_strangers_displaces_only_itself() {
     play(async {
         let dir = TempDir::new().unwrap();
         let office = Office::open(&dir, LONG).await;
@@ -142,9 +142,9 @@ const ROUNDS: usize = 18;
 const AT_ONCE: usize = 8;
 
 #[test]
-fn fault_f17_a_flood_of_rubbish_leaves_memory_and_disk_flat() {
+fn a_flood_of_rubbish_leaves_memory_and_disk_flat() {
     if std::env::var_os(ALONE).is_none() {
-        let name = "hostile::fault_f17_a_flood_of_rubbish_leaves_memory_and_disk_flat";
+        let name = "hostile::a_flood_of_rubbish_leaves_memory_and_disk_flat";
         let itself = std::env::current_exe().unwrap();
         let flooded =
             std::process::Command::new(itself).args(["--exact", name, "--nocapture"]).env(ALONE, "1").output().unwrap();

@@ -165,7 +165,7 @@ impl Dial for LetsAnybodyIn {
 }
 
 #[test]
-fn fault_f28_who_is_not_let_in_is_told_and_written_down_once() {
+fn who_is_not_let_in_is_told_and_written_down_once() {
     play(async {
         let dir = TempDir::new().unwrap();
         let office = Office::open(&dir, LONG).await;
@@ -243,7 +243,7 @@ fn fault_f28_who_is_not_let_in_is_told_and_written_down_once() {
 }
 
 #[test]
-fn fault_f28_a_token_is_used_once_and_only_for_its_node() {
+fn a_token_is_used_once_and_only_for_its_node() {
     play(async {
         let dir = TempDir::new().unwrap();
         let office = Office::open(&dir, LONG).await;
@@ -270,7 +270,7 @@ fn fault_f28_a_token_is_used_once_and_only_for_its_node() {
 }
 
 #[test]
-fn fault_f28_a_revoked_key_is_dropped_within_a_second() {
+fn a_revoked_key_is_dropped_within_a_second() {
     play(async {
         let dir = TempDir::new().unwrap();
         let office = Office::open(&dir, LONG).await;
@@ -310,7 +310,7 @@ fn fault_f28_a_revoked_key_is_dropped_within_a_second() {
 }
 
 #[test]
-fn fault_f27_an_expired_certificate_may_only_be_renewed() {
+fn an_expired_certificate_may_only_be_renewed() {
     play(async {
         let dir = TempDir::new().unwrap();
         let office = Office::open(&dir, Duration::from_secs(1)).await;
@@ -362,7 +362,7 @@ fn fault_f27_an_expired_certificate_may_only_be_renewed() {
 }
 
 #[test]
-fn fault_f27_a_certificate_is_renewed_over_the_link_before_it_expires() {
+fn a_certificate_is_renewed_over_the_link_before_it_expires() {
     play(async {
         let dir = TempDir::new().unwrap();
         let office = Office::open(&dir, Duration::from_secs(6)).await;
@@ -380,7 +380,7 @@ fn fault_f27_a_certificate_is_renewed_over_the_link_before_it_expires() {
 }
 
 #[test]
-fn fault_f27_a_new_authority_knows_the_certificates_of_the_old_one() {
+fn a_new_authority_knows_the_certificates_of_the_old_one() {
     play(async {
         let dir = TempDir::new().unwrap();
         let office = Office::open(&dir, LONG).await;

@@ -51,7 +51,7 @@ async fn alike(above: &Database, below: &Database) {
 }
 
 #[test]
-fn fault_f37_a_wrong_row_is_found_and_mended_and_only_it_comes_again() {
+fn a_wrong_row_is_found_and_mended_and_only_it_comes_again() {
     play(async {
         let dir = TempDir::new().unwrap();
         let hub = MemoryHub::new();
@@ -131,7 +131,7 @@ async fn backup(server: &Server, dir: &TempDir, name: &str) {
 }
 
 #[test]
-fn fault_f23_a_head_office_that_was_set_back_brings_everybody_to_its_truth() {
+fn a_head_office_that_was_set_back_brings_everybody_to_its_truth() {
     let told = set_back(2);
     assert!(told[0].contains("11 rows of items"), "{told:?}");
     for key in ["0000010", "0000014", "0000020", "0005000", "0005002"] {
@@ -142,7 +142,7 @@ fn fault_f23_a_head_office_that_was_set_back_brings_everybody_to_its_truth() {
 
 /// Nobody is ahead of it when they meet again, and yet the same versions mean other rows: only a comparison shows it.
 #[test]
-fn fault_f23_a_head_office_that_was_set_back_and_went_on_for_long_is_found_out_too() {
+fn a_head_office_that_was_set_back_and_went_on_for_long_is_found_out_too() {
     let told = set_back(300);
     assert!(told[0].contains("18 rows of items"), "{told:?}");
     assert_eq!(told.len(), 1);

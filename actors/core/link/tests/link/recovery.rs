@@ -4,7 +4,7 @@
 use crate::script::check;
 
 #[test]
-fn fault_f21_a_till_that_lost_its_database_takes_its_documents_back_and_goes_on_after_them() {
+fn a_till_that_lost_its_database_takes_its_documents_back_and_goes_on_after_them() {
     check(
         "sell 1 40
          sell 2 5
@@ -18,7 +18,7 @@ fn fault_f21_a_till_that_lost_its_database_takes_its_documents_back_and_goes_on_
 }
 
 #[test]
-fn fault_f22_a_store_of_yesterday_gets_its_day_back_from_above_and_from_below() {
+fn a_store_of_yesterday_gets_its_day_back_from_above_and_from_below() {
     check(
         "sell 1 30
          settle
@@ -38,7 +38,7 @@ fn fault_f22_a_store_of_yesterday_gets_its_day_back_from_above_and_from_below() 
 }
 
 #[test]
-fn fault_f22_a_store_whose_note_went_back_with_it_is_found_out_by_the_head_office() {
+fn a_store_whose_note_went_back_with_it_is_found_out_by_the_head_office() {
     check(
         "sell 1 30
          settle
@@ -81,7 +81,7 @@ fn a_till_and_its_store_that_both_lost_everything_get_it_back_from_the_head_offi
 }
 
 #[test]
-fn fault_f23_a_head_office_of_yesterday_is_sent_everything_again() {
+fn a_head_office_of_yesterday_is_sent_everything_again() {
     check(
         "sell 1 30
          settle
@@ -96,7 +96,7 @@ fn fault_f23_a_head_office_of_yesterday_is_sent_everything_again() {
 }
 
 #[test]
-fn fault_f24_both_went_back_to_different_times() {
+fn both_went_back_to_different_times() {
     check(
         "sell 1 10
          settle
@@ -133,7 +133,7 @@ fn fault_f24_both_went_back_to_different_times() {
 }
 
 #[test]
-fn fault_f25_a_copy_of_a_running_till_is_refused_and_named() {
+fn a_copy_of_a_running_till_is_refused_and_named() {
     check(
         "sell 1 10
          settle
@@ -150,7 +150,7 @@ fn fault_f25_a_copy_of_a_running_till_is_refused_and_named() {
 }
 
 #[test]
-fn fault_f25_a_machine_whose_place_a_copy_took_waits_for_an_operator() {
+fn a_machine_whose_place_a_copy_took_waits_for_an_operator() {
     check(
         "sell 1 10
          settle

@@ -35,7 +35,7 @@ async fn hear(duplex: &mut Duplex) -> Frame {
 }
 
 #[test]
-fn retail_s58_a_newer_node_below_may_say_and_ask_what_is_not_known_here() {
+fn a_newer_node_below_may_say_and_ask_what_is_not_known_here() {
     play(async {
         let dir = TempDir::new().unwrap();
         let server = Server::start(&dir, "store.db").await;
@@ -77,7 +77,7 @@ impl Dial for TestDial {
 }
 
 #[test]
-fn retail_s58_a_newer_node_above_may_say_what_is_not_known_here() {
+fn a_newer_node_above_may_say_what_is_not_known_here() {
     play(async {
         let dir = TempDir::new().unwrap();
         let (ours, mut theirs) = memory::pair();

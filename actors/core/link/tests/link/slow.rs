@@ -60,7 +60,7 @@ async fn slow(mut from: mpsc::Receiver<Vec<u8>>, to: mpsc::Sender<Vec<u8>>) {
 }
 
 #[test]
-fn fault_f13_a_request_and_a_receipt_do_not_wait_behind_a_catalogue_on_a_slow_line() {
+fn a_request_and_a_receipt_do_not_wait_behind_a_catalogue_on_a_slow_line() {
     play(async {
         let dir = TempDir::new().unwrap();
         let hub = MemoryHub::new();
@@ -102,7 +102,7 @@ fn fault_f13_a_request_and_a_receipt_do_not_wait_behind_a_catalogue_on_a_slow_li
 }
 
 #[test]
-fn fault_f13_a_request_does_not_wait_behind_a_backlog_on_a_slow_line() {
+fn a_request_does_not_wait_behind_a_backlog_on_a_slow_line() {
     play(async {
         let dir = TempDir::new().unwrap();
         let hub = MemoryHub::new();

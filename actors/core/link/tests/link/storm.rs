@@ -72,7 +72,7 @@ async fn all_linked(downlinks: &ChildRef<Downlinks>) {
 }
 
 #[test]
-fn fault_f35_a_storm_comes_back_in_its_own_time_and_all_are_linked_again() {
+fn a_storm_comes_back_in_its_own_time_and_all_are_linked_again() {
     play(async {
         let dir = TempDir::new().unwrap();
         let database = server_database(&dir, "hq.db").await;

@@ -85,7 +85,7 @@ impl Wire {
 }
 
 #[test]
-fn fault_f03_a_node_that_dies_in_mid_batch_applies_it_once() {
+fn a_node_that_dies_in_mid_batch_applies_it_once() {
     play(async {
         let Wire { dir, server, till, proxy, http } = Wire::new().await;
         server.effects.hangs.store(1, Ordering::Release);
@@ -104,7 +104,7 @@ fn fault_f03_a_node_that_dies_in_mid_batch_applies_it_once() {
 }
 
 #[test]
-fn fault_f04_an_upper_node_that_vanishes_ends_what_was_asked_and_is_dialled_again() {
+fn an_upper_node_that_vanishes_ends_what_was_asked_and_is_dialled_again() {
     play(async {
         let wire = Wire::new().await;
         let never = wire.till.uplink.reference();
@@ -122,7 +122,7 @@ fn fault_f04_an_upper_node_that_vanishes_ends_what_was_asked_and_is_dialled_agai
 }
 
 #[test]
-fn fault_f11_a_half_open_line_is_given_up_and_loses_nothing() {
+fn a_half_open_line_is_given_up_and_loses_nothing() {
     play(async {
         let wire = Wire::tuned(
             |down| DownlinkSettings { patience: IMPATIENT, ..down },
@@ -153,7 +153,7 @@ fn fault_f11_a_half_open_line_is_given_up_and_loses_nothing() {
 }
 
 #[test]
-fn fault_f12_a_flapping_line_gets_on_in_every_window_and_is_dialled_ever_later() {
+fn a_flapping_line_gets_on_in_every_window_and_is_dialled_ever_later() {
     const ROUNDS: u64 = 16;
     const SHORTEST_MS: u64 = 5;
     play(async {
@@ -180,7 +180,7 @@ fn fault_f12_a_flapping_line_gets_on_in_every_window_and_is_dialled_ever_later()
 }
 
 #[test]
-fn fault_f14_doubled_frames_double_nothing() {
+fn doubled_frames_double_nothing() {
     play(async {
         let wire = Wire::new().await;
         wire.proxy.set_way(Way::Up, Fault::Spoil { how: Spoil::Double, kind: DATA, times: 3 });
@@ -196,7 +196,7 @@ fn fault_f14_doubled_frames_double_nothing() {
 }
 
 #[test]
-fn fault_f15_lost_and_overtaken_frames_are_asked_for_again() {
+fn lost_and_overtaken_frames_are_asked_for_again() {
     play(async {
         let wire = Wire::new().await;
         for (round, how) in (1..).zip([Spoil::Lose, Spoil::Swap]) {
@@ -213,7 +213,7 @@ fn fault_f15_lost_and_overtaken_frames_are_asked_for_again() {
 }
 
 #[test]
-fn fault_f16_a_flipped_bit_is_never_applied() {
+fn a_flipped_bit_is_never_applied() {
     const FLIPS: u64 = 8;
     play(async {
         let wire = Wire::new().await;
@@ -232,7 +232,7 @@ fn fault_f16_a_flipped_bit_is_never_applied() {
 }
 
 #[test]
-fn fault_f26_a_wrong_clock_is_seen_and_stops_nothing() {
+fn a_wrong_clock_is_seen_and_stops_nothing() {
     const DAY_MS: i64 = YEAR_MS / 365;
     play(async {
         let right = Clock::by_hand(DateTime::from_timestamp_millis(MADE_MS).unwrap().fixed_offset());

@@ -85,7 +85,7 @@ async fn ordered_panics_are_survived_like_others() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn fault_f06_a_child_that_never_starts_fails_its_group_and_no_other() {
+async fn a_child_that_never_starts_fails_its_group_and_no_other() {
     for broken in [Broken::FactoryFails, Broken::StartedPanics] {
         on_one_thread(async {
             let well = Disk::default();
@@ -300,7 +300,7 @@ async fn an_actor_that_was_too_busy_to_show_its_state_shows_it_later() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn fault_f07_a_stuck_handler_is_told_holds_up_nobody_else_and_can_be_restarted() {
+async fn a_stuck_handler_is_told_holds_up_nobody_else_and_can_be_restarted() {
     on_one_thread(async {
         let mut tree = Tree::new("test");
         tree.group("all", Strategy::OneForOne);

@@ -271,7 +271,7 @@ async fn run(served: &Served) -> Duration {
 }
 
 #[actix_web::test]
-async fn fault_f38_a_look_at_a_hot_actor_shows_a_few_messages_counts_the_rest_and_holds_up_none() {
+async fn a_look_at_a_hot_actor_shows_a_few_messages_counts_the_rest_and_holds_up_none() {
     const RATE: u64 = 50;
     /// Runs of each kind, of which the quickest counts.
     const RUNS: usize = 8;
