@@ -19,7 +19,7 @@ use uuid::Uuid;
 
 use crate::find_receipt::is_closed;
 use crate::totals::taxes::{TaxKey, TaxSums};
-use crate::totals::{CashierSums, DayTotals, ItemSums, SalesTotals};
+use crate::totals::{CashierSums, DayTotals, ItemSums, Sums};
 
 /// Receipts read at a time.
 const PAGE_ROWS: u64 = 1_000;
@@ -170,7 +170,7 @@ async fn compare(
 ) -> Result<(), DbErr> {
     let theirs = || of_store(store, away);
     let key = |day: NaiveDate| (day, store.to_owned());
-    let sums = |receipts, sales, returns, vat| SalesTotals { receipts, sales, returns, vat };
+    let sums = |receipts, sales, returns, vat| Sums { receipts, sales, returns, vat };
 
     let rows = sales_hour::Entity::find().filter(theirs()).all(transaction).await?.into_iter();
     let stored = rows

@@ -15,7 +15,7 @@ use runtime::spec::ChildSpec;
 use sea_orm::{DbErr, Value};
 
 use crate::reports::sums::{LARGE_DAY_RECEIPTS, SHAPES, SumsRow};
-use crate::totals::{DayTotals, SalesTotals, write_cashiers};
+use crate::totals::{DayTotals, Sums, write_cashiers};
 
 /// Leaves most of the time to new receipts.
 const PAUSE: Duration = Duration::from_millis(20);
@@ -54,7 +54,7 @@ async fn split(database: &Database, day: NaiveDate, store: String) -> Result<(),
     // Receipts that were archived or deleted go to a cashier without a number, so that the day still adds up.
     let found = totals.stores.into_values().next().unwrap_or_default();
     if found.receipts < receipts {
-        totals.cashiers.entry(((day, store.clone()), String::new())).or_default().sums = SalesTotals {
+        totals.cashiers.entry(((day, store.clone()), String::new())).or_default().sums = Sums {
             receipts: receipts - found.receipts,
             sales: sales - found.sales,
             returns: returns - found.returns,

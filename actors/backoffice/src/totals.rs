@@ -20,15 +20,16 @@ use sea_orm::{DbErr, Value};
 
 use taxes::{TaxKey, TaxSums};
 
+/// `hq-node rebuild` prints the name of this type.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct SalesTotals {
+pub(crate) struct Sums {
     pub(crate) receipts: i64,
     pub(crate) sales: i64,
     pub(crate) returns: i64,
     pub(crate) vat: i64,
 }
 
-impl SalesTotals {
+impl Sums {
     fn add(&mut self, kind: ReceiptKind, amount: i64, vat: i64) {
         match kind {
             ReceiptKind::Sale => {
@@ -48,12 +49,12 @@ pub(crate) struct ItemSums {
     pub(crate) name: String,
     pub(crate) quantity: i64,
     /// `receipts` counts lines here.
-    pub(crate) sums: SalesTotals,
+    pub(crate) sums: Sums,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct CashierSums {
-    pub(crate) sums: SalesTotals,
+    pub(crate) sums: Sums,
     /// Given by hand, on sales.
     pub(crate) discounts: i64,
     /// Paid out for returns that name no sale.
@@ -64,15 +65,15 @@ pub(crate) type DayKey = (NaiveDate, String);
 
 #[derive(Debug, Default)]
 pub(crate) struct DayTotals {
-    pub(crate) stores: BTreeMap<DayKey, SalesTotals>,
+    pub(crate) stores: BTreeMap<DayKey, Sums>,
     pub(crate) cashiers: BTreeMap<(DayKey, String), CashierSums>,
-    pub(crate) hours: BTreeMap<(DayKey, i64, i64), SalesTotals>,
+    pub(crate) hours: BTreeMap<(DayKey, i64, i64), Sums>,
     pub(crate) items: BTreeMap<DayKey, BTreeMap<String, ItemSums>>,
-    pub(crate) tenders: BTreeMap<(DayKey, String), SalesTotals>,
-    pub(crate) rates: BTreeMap<(DayKey, i64), SalesTotals>,
+    pub(crate) tenders: BTreeMap<(DayKey, String), Sums>,
+    pub(crate) rates: BTreeMap<(DayKey, i64), Sums>,
     pub(crate) taxes: BTreeMap<TaxKey, TaxSums>,
     /// Keyed by card or phone and by asset: [`MONEY`] or a points programme.
-    pub(crate) customers: BTreeMap<(DayKey, String, i64), SalesTotals>,
+    pub(crate) customers: BTreeMap<(DayKey, String, i64), Sums>,
 }
 
 /// The asset number for money; all others are programmes.
