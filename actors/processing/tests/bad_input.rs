@@ -136,7 +136,7 @@ fn documents_out_of_their_place_are_not_taken() {
     pushed(
         entry(),
         expect![
-            "a document of the store cannot be read: the body cannot be read: invalid type: integer `110`, expected struct Document; taken 1; the customer has 1000"
+            "a document of the store cannot be read: the body cannot be read: invalid type: integer `110`, expected struct StoreDocument; taken 1; the customer has 1000"
         ],
     );
     pushed(LogEntry { body: b"another one".to_vec(), ..entry() }, expect!["; taken 0; the customer has 1000"]);
