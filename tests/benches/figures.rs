@@ -70,6 +70,8 @@ mod till_steps;
 #[path = "../sandbox/trade.rs"]
 #[allow(dead_code)]
 mod trade;
+#[path = "figures/turns.rs"]
+mod turns;
 #[path = "figures/visits.rs"]
 mod visits;
 

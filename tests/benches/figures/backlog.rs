@@ -14,6 +14,7 @@ use tokio::net::{TcpListener, TcpStream};
 
 use crate::table::{Table, ms, rate};
 use crate::trade;
+use crate::turns::Turn;
 
 /// Each has one till.
 const STORES: u32 = 3;
@@ -46,6 +47,7 @@ pub(crate) async fn measure(table: &mut Table) {
         documents += bodies.len() as u64;
         bytes += bodies.iter().map(|body| decompress(body).expect("it is whole").len()).sum::<usize>();
     }
+    let _turn = Turn::take();
     let began = Instant::now();
     for (store, till) in &tills {
         chain.set_till_link(store, *till, true).await.expect("the line is mended");

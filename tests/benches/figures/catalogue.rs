@@ -18,6 +18,7 @@ use till::catalogue::{Catalogue, LookupResult};
 
 use crate::counter::{barcode, item, load, name};
 use crate::table::{Table, Times, memory_mb, ms, rate};
+use crate::turns::Turn;
 
 const MADE: u64 = 100_000;
 const LOOK_UPS: usize = 20_000;
@@ -44,7 +45,9 @@ async fn figures(table: &mut Table, what: &str, goods: Vec<(String, String)>) {
     let count = goods.len() as u64;
     let catalogue = Catalogue::open(&file).await.expect("a catalogue");
     let items = (1_u64..).zip(&goods).map(|(number, (barcode, name))| item(number, barcode.clone(), name.clone()));
+    let turn = Turn::take();
     let loading = load(&catalogue, items).await;
+    drop(turn);
     catalogue.close().await.expect("closed");
 
     let memory_before = memory_mb("VmRSS");
@@ -64,6 +67,7 @@ async fn figures(table: &mut Table, what: &str, goods: Vec<(String, String)>) {
         (began.elapsed(), body.len())
     };
     for _ in 0..LOOK_UPS {
+        let _turn = Turn::take();
         let at = random.random_range(0..goods.len());
         let scanned = &goods[at].0;
         let began = Instant::now();
@@ -75,6 +79,7 @@ async fn figures(table: &mut Table, what: &str, goods: Vec<(String, String)>) {
     }
     let mut typed = Times::default();
     for _ in 0..SEARCHES {
+        let _turn = Turn::take();
         let (barcode, name) = &goods[random.random_range(0..goods.len())];
         let whole = if random.random_bool(0.5) { barcode } else { name };
         let text: String = whole.chars().take(random.random_range(2..=9)).collect();

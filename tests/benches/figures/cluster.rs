@@ -14,6 +14,7 @@ use crate::ledger;
 use crate::linked_store::Store;
 use crate::office::Office;
 use crate::table::{Table, median, rate};
+use crate::turns::Turn;
 
 const STORES: usize = 8;
 /// Full batches per store and turn.
@@ -50,13 +51,16 @@ pub(crate) async fn measure(table: &mut Table) {
             let upto = next + (BATCHES * BATCH_DOCUMENTS_MAX) as u64;
             store.closes((next..upto).map(|number| ledger::receipt(&store.name, number)).collect()).await;
         }
+        let turn = Turn::take();
         let began = Instant::now();
         for store in &stores {
             line(store, true).await;
         }
         tokio::time::timeout(TURN_TIMEOUT, all_sent(&stores)).await.expect("a turn ends");
         let by_office = began.elapsed();
+        drop(turn);
 
+        let _turn = Turn::take();
         let mut by_inserts = Duration::ZERO;
         for _ in 0..STORES * BATCHES {
             let batch = ledger::batch(&mut place, &mut number);

@@ -7,6 +7,7 @@ use domain::ids::StoreId;
 use messages::v1::business::StoreRecord;
 
 use crate::table::{Table, Times, ms};
+use crate::turns::Turn;
 use crate::visits;
 
 const CHAINS: [usize; 2] = [1_000, 10_000];
@@ -28,6 +29,7 @@ pub(crate) async fn measure(table: &mut Table) {
         let mut readings = Times::default();
         let mut bytes = 0;
         for number in 0..CHANGES {
+            let _turn = Turn::take();
             let store = StoreRecord::new(StoreId::new("S500").expect("a code"));
             let began = Instant::now();
             let renamed = StoreRecord { name: format!("Name {number}"), ..store };

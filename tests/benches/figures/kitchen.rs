@@ -17,6 +17,7 @@ use crate::bare::Bare;
 use crate::cafe::{Cafe, Plan, add, numbered_dishes, until};
 use crate::program::{Program, free_port};
 use crate::table::{Table, Times, ms, rate};
+use crate::turns::Turn;
 
 const TILLS: u32 = 10;
 const DISHES: u32 = 60;
@@ -133,6 +134,7 @@ pub(crate) async fn measure(table: &mut Table) {
         table.note(format!("{count} sends: {}; commits: {}", sends.spread(), commits.spread()));
     }
 
+    let _turn = Turn::take();
     // Without a pause. Each turn is three hours of a fast-food restaurant.
     let began = Instant::now();
     for _ in 0..2 {

@@ -25,6 +25,7 @@ use sea_orm::{ConnectionTrait, DbBackend, EntityTrait, IdenStatic, Iterable, Mod
 use uuid::Uuid;
 
 use crate::table::{Table, median, ms, rate, worked};
+use crate::turns::Turn;
 
 const LINES: u32 = 10;
 const ITEMS: u64 = 5_000;
@@ -53,6 +54,7 @@ pub(crate) async fn measure(table: &mut Table) {
         let batch = batch(&mut place, &mut number);
         let rows = rows_of(&scratch, &peer, &batch, n).await;
         rows_in_all += rows.iter().map(|rows| rows.values.len() / rows.columns.len()).sum::<usize>();
+        let _turn = Turn::take();
 
         let began = Instant::now();
         let worked_before = worked();

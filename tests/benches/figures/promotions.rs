@@ -18,6 +18,7 @@ use serde_json::json;
 
 use crate::ledger;
 use crate::table::{Table, Times, memory_mb, ms};
+use crate::turns::Turn;
 
 const PROMOTIONS: u32 = 500;
 const LINES: u32 = 60;
@@ -77,6 +78,7 @@ fn engine(table: &mut Table, what: &str, items: u32) {
     let mut considered = 0;
     let mut cheapest = 0;
     for basket in (0..BASKETS).map(|number| basket(number, items)) {
+        let _turn = Turn::take();
         let began = Instant::now();
         black_box(PromotionRules::default().apply(&store, black_box(&basket)));
         without.add(began.elapsed());
@@ -126,6 +128,7 @@ pub(crate) async fn measure(table: &mut Table) {
             link::inbox::take(&database, &TradeLedger::new(false), &peer, before, &batch).await.expect("taken");
         }
         database.writer.execute_unprepared(SHIFTS).await.expect("each day has a shift");
+        let _turn = Turn::take();
         let began = Instant::now();
         read_all(&database.reader, stored).await;
         let reading = began.elapsed();

@@ -14,6 +14,7 @@ use crate::bare::Bare;
 use crate::counter::{bytes_written, commits};
 use crate::table::{Table, ms, rate, worked};
 use crate::trade;
+use crate::turns::Turn;
 
 const STORES: u32 = 4;
 const DAYS: u32 = 3;
@@ -32,6 +33,7 @@ pub(crate) async fn measure(table: &mut Table) {
     run(&mut runner, first).await;
     let commits_before = in_all(&mut runner).await.0;
 
+    let _turn = Turn::take();
     let worked_before = worked();
     let (sold, settled, refused) = run(&mut runner, rest).await;
     let worked = worked() - worked_before;

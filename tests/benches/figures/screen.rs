@@ -14,6 +14,7 @@ use tokio::time::MissedTickBehavior;
 
 use crate::counter::{Counter, barcode, name};
 use crate::table::{Table, Times, ms};
+use crate::turns::Turn;
 
 const GOODS: u64 = 5_000;
 const SCANS: u64 = 300;
@@ -58,6 +59,7 @@ pub(crate) async fn measure(table: &mut Table) {
     pace.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut due = Money::ZERO;
     let mut frames = 0;
+    let _turn = Turn::take();
     for n in 1..=SCANS {
         pace.tick().await;
         let drawn = desk.frames.borrow().frames;

@@ -17,6 +17,7 @@ use crate::house::{FIRST_GATE, House, block, plan_file, seats};
 use crate::line::Faults;
 use crate::rush::{BAD_LINE, TILLS, sell_out};
 use crate::table::{Table, Times, ms, rate};
+use crate::turns::Turn;
 
 const SEATS: u32 = 10_000;
 const BARE_COMMITS: u64 = 2_000;
@@ -102,6 +103,8 @@ async fn admissions(house: &House, table: &mut Table) {
 }
 
 pub(crate) async fn measure(table: &mut Table) {
+    // Fifty tills are busy even while they wait, so the whole bench is one turn.
+    let _turn = Turn::take();
     let mut house = House::open(TILLS, 2).await;
     for (faults, kills) in [(Faults::default(), 0), (BAD_LINE, 3)] {
         let (took, refused) = sell_out(&mut house, SEATS, faults, kills, 1).await;

@@ -17,6 +17,7 @@ use sea_orm::{ConnectionTrait, Value};
 
 use crate::books::{Books, Moment, assert_same, document, pieces, receipt};
 use crate::table::{Table, median, rate};
+use crate::turns::Turn;
 use crate::{ledger, model, retail, visits};
 
 /// Of 500 receipts, in each turn.
@@ -68,6 +69,7 @@ async fn take_backlog(keeps_stock: bool) -> (Duration, Duration) {
     };
     let follower = keeps_stock.then(|| actix::spawn(follow));
     let peer = Peer { name: "S1".to_owned(), role: PeerRole::Store };
+    let _turn = Turn::take();
     let began = Instant::now();
     for (before, batch) in &batches {
         link::inbox::take(&till_state.database, &TradeLedger::new(false), &peer, *before, batch).await.expect("taken");
@@ -131,6 +133,7 @@ async fn growth(table: &mut Table) {
             till_state.take(&(0..100).map(sale).collect::<Vec<_>>()).await;
             till_state.stock.catch_up().await.expect("posted");
         }
+        let _turn = Turn::take();
         let began = Instant::now();
         assert_eq!(till_state.stock.rebuild().await.expect("rebuilt").1, 0);
         took.push(began.elapsed().as_secs_f64());
@@ -165,18 +168,23 @@ async fn real_sales(table: &mut Table, data: &Path) {
     let folder = tempfile::tempdir().expect("a folder");
     let retail = retail::load(data);
     let till_state = Books::open(folder.path(), retail.end(), retail.items.clone()).await;
+    let turn = Turn::take();
     let played = retail.play(&till_state).await;
+    drop(turn);
     let expected = model::history(retail.events());
     assert_same(&till_state.history().await, &expected, "as it came");
+    let turn = Turn::take();
     let began = Instant::now();
     let (balances, differed) = till_state.stock.rebuild().await.expect("rebuilt");
     let rebuilt = began.elapsed();
+    drop(turn);
     assert_same(&till_state.history().await, &expected, "rebuilt");
 
     type Row = (String, String, i64, i64, i64, i64, String, chrono::NaiveDate, i64, i64, i64);
     let text = "SELECT store, item, at_ms, till, number, line, kind, day, quantity, average, fifo FROM stock_movement ORDER BY at_ms";
     let movements = till_state.rows::<Row>(text).await;
     let bare = scratch::open::<ServerMigrator>(folder.path(), "bare.sqlite").await;
+    let _turn = Turn::take();
     let began = Instant::now();
     // As many rows as 500 receipts have.
     for some in movements.chunks(10_000) {

@@ -7,6 +7,7 @@ use till::ShowTill;
 
 use crate::counter::Counter;
 use crate::table::{Table, median, rate};
+use crate::turns::Turn;
 
 const QUESTIONS: u64 = 2_000;
 const ROUNDS: usize = 41;
@@ -21,6 +22,7 @@ pub(crate) async fn measure(table: &mut Table) {
     let mut looked_s = vec![];
     let mut ratios = vec![];
     for round in 0..ROUNDS {
+        let _turn = Turn::take();
         // Alternate the order, so that neither always comes second.
         let (alone, looked) = if round % 2 == 0 {
             let alone = run(&counter).await;

@@ -9,6 +9,7 @@ use till::ShowTill;
 use crate::bare::Bare;
 use crate::counter::{Counter, barcode, bytes_written};
 use crate::table::{Table, Times, median, ms, rate, worked};
+use crate::turns::Turn;
 
 const GOODS: u64 = 5_000;
 const SCANS: u64 = 10;
@@ -38,6 +39,7 @@ pub(crate) async fn measure(table: &mut Table) {
     let mut bare_worked = Duration::ZERO;
     let mut steps = 0;
     for _ in 0..ROUNDS {
+        let _turn = Turn::take();
         let before = counter.commits().await;
         let device_before = counter.in_device();
         let worked_before = worked();
@@ -75,6 +77,7 @@ pub(crate) async fn measure(table: &mut Table) {
         ms(till_worked) / steps as f64,
         ms(bare_worked) / steps as f64,
     ));
+    let _turn = Turn::take();
     let single = bare.statements(steps / ROUNDS as u64, bytes_each).await;
     table.note(format!(
         "a bare commit begins, inserts and commits; as one statement: {:.0} /s, which most steps of the till are",

@@ -19,6 +19,7 @@ use uuid::Uuid;
 
 use crate::books::Books;
 use crate::table::{Table, Times, ms};
+use crate::turns::Turn;
 use crate::{ledger, reporting};
 
 const VISITS: usize = 15;
@@ -56,19 +57,21 @@ pub(crate) async fn measure(table: &mut Table, hq: &Office, what: &str, path: &s
     let mut page = Times::default();
     let mut query = Times::default();
     for _ in 0..VISITS {
+        let _turn = Turn::take();
         let began = Instant::now();
         let answer =
             client.get(format!("{}{path}", hq.node.pages_url())).bearer_auth(TOKEN).send().await.expect("an answer");
         assert!(answer.error_for_status().expect("a page").bytes().await.expect("its body").len() > 1_000);
         page.add(began.elapsed());
     }
+    let _turn = Turn::take();
     let first = Instant::now();
     for _ in (0..VISITS).take_while(|_| first.elapsed() < BARE_FOR) {
         let began = Instant::now();
         assert!(!reader.query_all_raw(sql(reader, bare, [])).await.expect(bare).is_empty());
         query.add(began.elapsed());
     }
-    let shown = format!("{:.1} ms, longest {:.1}", ms(page.median()), ms(page.per_mille(1_000)));
+    let shown = format!("{:.2} ms, longest {:.1}", ms(page.median()), ms(page.per_mille(1_000)));
     table.row(
         what,
         shown,
@@ -83,6 +86,7 @@ async fn all_pages(table: &mut Table, hq: &Office, what: &str, path: String, bar
     let reader = &hq.bare;
     let mut next = Some(path);
     let mut pages = 0;
+    let _turn = Turn::take();
     let began = Instant::now();
     while let Some(path) = next {
         let answer =
