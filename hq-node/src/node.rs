@@ -1,7 +1,6 @@
 //! A running head office, started and stopped through one handle that works on every thread.
 
 use std::net::SocketAddr;
-use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -14,11 +13,11 @@ use link::gate::LinkGate;
 use link::transport::Acceptor;
 use link::trust::browsers::BrowserCertificate;
 use link::trust::{self, authority::CertificateAuthority};
-use migrations::ServerMigrator;
-use migrations::database::{Database, Location, RESTORE_ADVICE};
+use migrations::database::Database;
 use processing::ledger_writer::LedgerHandle;
 use processing::machine::root::Root;
 use program::feature::Feature;
+use program::server_database;
 use runtime::clock::Clock;
 use runtime::node::Node;
 use web::client::TrustedProxies;
@@ -72,10 +71,7 @@ impl HqNode {
         std::fs::create_dir_all(data)
             .with_context(|| format!("the data folder {} cannot be created", data.display()))?;
         let at = settings.location()?;
-        refuse_emptied(&at, data)?;
-        let database = Database::open::<ServerMigrator>(&at)
-            .await
-            .with_context(|| format!("the database {at} cannot be opened"))?;
+        let database = server_database::open_for_node(&at, data).await?;
         if settings.does(ProcessRole::Web) && settings.admin_password.is_some() {
             sign_in::first(&database, Role::HqAdmin, settings.admin_password.as_deref()).await?;
         }
@@ -225,14 +221,4 @@ impl HqNode {
             tracing::warn!(error = %error, "the database was not closed in order");
         }
     }
-}
-
-/// SQLite takes an empty file for a new database. The keys are made after the database, so they show that it is not new.
-fn refuse_emptied(database: &Location, data: &Path) -> anyhow::Result<()> {
-    let Location::File(file) = database else { return Ok(()) };
-    let is_empty = file.metadata().is_ok_and(|file| file.len() == 0);
-    if is_empty && data.join(trust::FOLDER).exists() {
-        anyhow::bail!("the database {database} is empty, although this head office has run before. {RESTORE_ADVICE}");
-    }
-    Ok(())
 }

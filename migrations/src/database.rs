@@ -12,6 +12,7 @@ use sea_orm::{
     SqliteTransactionMode, Statement, TransactionOptions, TransactionTrait,
 };
 
+use crate::sqlite_error::SqliteFailure;
 use crate::{NodeSchema, backup, lease, sqlite_options};
 
 /// How long a writer waits for a lock that another process holds.
@@ -219,10 +220,9 @@ fn explain_unknown_step(error: DbErr) -> DbErr {
 
 /// Replaces SQLite's errors about a cut or overwritten file with advice.
 fn explain_damage(error: DbErr) -> DbErr {
-    let text = error.to_string();
-    match ["database disk image is malformed", "file is not a database"].into_iter().find(|sign| text.contains(sign)) {
-        Some(sign) => DbErr::Custom(format!("it is damaged ({sign}). {RESTORE_ADVICE}")),
-        None => error,
+    match SqliteFailure::of(&error) {
+        Some(SqliteFailure::Damaged) => DbErr::Custom(format!("it is damaged. {RESTORE_ADVICE}")),
+        _ => error,
     }
 }
 

@@ -61,6 +61,7 @@ pub mod months;
 pub mod node_settings;
 #[cfg(feature = "scratch")]
 pub mod scratch;
+pub mod sqlite_error;
 mod sqlite_options;
 pub mod trail;
 pub mod writes;

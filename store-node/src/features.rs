@@ -3,7 +3,6 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use anyhow::Context;
 use backoffice::pages::days::{self, BusinessDaysState};
 use dataserver::owner::{self, CatalogueOwner, CatalogueSettings};
 use exchange::commands::{ExchangeCommand, OpenedNode};
@@ -11,11 +10,11 @@ use exchange::settings::ExchangeSettings;
 use hq_node::intake::ImportWriters;
 use licence::documents::{EXCHANGE, SCALES};
 use messages::v1::exchange::FileIntake;
-use migrations::ServerMigrator;
-use migrations::database::{Database, Location};
+use migrations::database::Location;
 use program::directory::recorded_clock;
 use program::feature::{DownlinksHandle, Feature, NodeContext, Registration};
 use program::recovery::FeatureRecovery;
+use program::server_database;
 use runtime::spec::Strategy;
 use scales::ScalesGround;
 use scales::pages::ScalesState;
@@ -152,8 +151,8 @@ impl exchange::commands::NodeSelector for AtStore {
         let at = store.server_location()?;
         let is_missing = matches!(&at, Location::File(file) if !file.is_file());
         anyhow::ensure!(!is_missing, "there is no {at}: start the store server first");
-        let database = Database::open_without_upgrade::<ServerMigrator>(&at).await;
-        let database = database.with_context(|| format!("the database {at} cannot be opened"))?;
+        let folder = crate::nodes::store_folder(&store.data, &store.store);
+        let database = server_database::open_for_command(&at, &folder).await?;
         let settings = store.sections.get::<ExchangeSettings>().cloned().unwrap_or_default();
         let clock = recorded_clock(&database.reader).await?.of_store(store.store.as_str());
         Ok(OpenedNode { database, folder: nodes::store_folder(&store.data, &store.store), settings, clock })

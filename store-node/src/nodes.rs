@@ -29,10 +29,11 @@ use messages::v1::settings::SettingsSection;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
 use migrations::database::{Database, Location};
-use migrations::{ScalesMigrator, ServerMigrator, TillMigrator};
+use migrations::{ScalesMigrator, TillMigrator};
 use processing::ledger_writer::LedgerHandle;
 use processing::machine::subordinate::Subordinate;
 use program::feature::Feature;
+use program::server_database;
 use program::settings::ConfigSections;
 use program::storage::StorageCheck;
 use restaurant::tree::{RestaurantHandle, TillDesk};
@@ -250,8 +251,7 @@ impl ServerNode {
         let folder = store_folder(&parts.data, &parts.store);
         std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
         let at = &parts.database;
-        let database =
-            Database::open::<ServerMigrator>(at).await.with_context(|| format!("cannot open the database {at}"))?;
+        let database = server_database::open_for_node(at, &folder).await?;
         let authority = CertificateAuthority::open_or_make(&folder.join(trust::FOLDER))?;
         let me = Peer { name: parts.store.to_string(), role: PeerRole::Store };
         let gate = LinkGate::new(database.clone(), authority, me)?;

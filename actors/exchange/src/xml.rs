@@ -61,7 +61,7 @@ impl Element {
 
 /// Every error means that the file is malformed, truncated or past a limit, and ends the reading.
 #[derive(derive_more::Debug)]
-#[debug("Reader({path:?})")]
+#[debug("XmlReader({path:?})")]
 pub struct XmlReader<'a> {
     parser: quick_xml::Reader<MeteredReader<'a>>,
     buffer: Vec<u8>,

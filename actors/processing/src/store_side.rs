@@ -126,18 +126,14 @@ impl RootClient {
     }
 
     /// Asks the root for a customer. Returns false if it is unreachable.
+    ///
+    /// The handshake spares the first customer after a start the wait for the next retry. Payments do without it,
+    /// because a silent root would use up their time.
     async fn fetch_customer(&self, number: &str) -> bool {
-        let who = || WantTarget::Number(number.to_owned());
-        let asked_at_once = who();
-        match self.handle.ask(Vec::new(), move |store, _| store.want(asked_at_once)).await {
-            Ok(Some(question)) => self.send(vec![question], false).await.is_ok(),
-            // The logs are not compared yet. The first customer after a start need not wait for the next retry.
-            Ok(None) => {
-                let handshake = tokio::time::timeout(HANDSHAKE_TIMEOUT, self.handshake()).await;
-                matches!(handshake, Ok(Ok(()))) && self.want(who()).await
-            }
-            Err(_) => false,
-        }
+        let is_agreed = self.handle.ask(Vec::new(), |store, _| store.sync_status().agreed).await.unwrap_or(false);
+        let can_ask =
+            is_agreed || matches!(tokio::time::timeout(HANDSHAKE_TIMEOUT, self.handshake()).await, Ok(Ok(())));
+        can_ask && self.want(WantTarget::Number(number.to_owned())).await
     }
 
     /// Ask the root for a customer or a right. Returns false if it is unreachable.

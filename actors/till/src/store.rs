@@ -11,8 +11,9 @@ use messages::codec::{from_body, to_body};
 use messages::v1::document::{AuditNoted, Document};
 use messages::v1::receipt as v1;
 use migrations::database::Database;
+use migrations::sqlite_error::SqliteFailure;
 use migrations::writes::Writes;
-use sea_orm::{ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, QueryResult, RuntimeErr, Statement, Value};
+use sea_orm::{ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, QueryResult, Statement, Value};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -24,12 +25,6 @@ mod kept;
 
 pub(crate) use kept::*;
 
-/// SQLite's I/O error: the write may or may not have reached the disk.
-const SQLITE_IOERR: i32 = 10;
-const SQLITE_READONLY: i32 = 8;
-const SQLITE_CORRUPT: i32 = 11;
-const SQLITE_FULL: i32 = 13;
-const SQLITE_NOTADB: i32 = 26;
 /// Most entries per INSERT; a receipt that is paid in cash has three.
 const INSERT_ROWS_MAX: usize = 8;
 
@@ -168,8 +163,8 @@ pub(crate) async fn commit(
         // A single statement is its own transaction: one round trip to the database thread instead of three.
         let insert = insert_entries(entries).map_err(CommitError::Aborted)?;
         let stored = database.writer.execute_raw(insert).await;
-        return stored.map(|_| ()).map_err(|error| match primary_code(&error) {
-            Some(code) if code != SQLITE_IOERR => CommitError::Aborted(error),
+        return stored.map(|_| ()).map_err(|error| match SqliteFailure::of(&error) {
+            Some(failure) if failure != SqliteFailure::InputOutput => CommitError::Aborted(error),
             _ => CommitError::Unknown(error),
         });
     }
@@ -179,9 +174,9 @@ pub(crate) async fn commit(
         transaction.rollback().await.ok();
         return Err(CommitError::Aborted(error));
     }
-    transaction.commit().await.map_err(|error| match primary_code(&error) {
+    transaction.commit().await.map_err(|error| match SqliteFailure::of(&error) {
         // A transaction whose last page did not reach the log is not committed.
-        Some(SQLITE_FULL) => CommitError::Aborted(error),
+        Some(SqliteFailure::DiskFull) => CommitError::Aborted(error),
         _ => CommitError::Unknown(error),
     })
 }
@@ -261,31 +256,22 @@ pub(crate) async fn take_up(writes: &mut Writes<'_>, taken: ReceiptId, at_ms: i6
 
 /// Describes a database failure to the cashier, with what to do about it.
 pub fn error_message(error: &DbErr) -> String {
-    match primary_code(error) {
-        Some(SQLITE_FULL) => {
+    match SqliteFailure::of(error) {
+        Some(SqliteFailure::DiskFull) => {
             "the disk of this till is full: call support to free space; what was stored is safe".to_owned()
         }
-        Some(SQLITE_CORRUPT | SQLITE_NOTADB) => {
+        Some(SqliteFailure::Damaged) => {
             "the memory of this till is damaged: sell at another till and call support; do not delete anything"
                 .to_owned()
         }
-        Some(SQLITE_READONLY) => {
+        Some(SqliteFailure::ReadOnly) => {
             "the disk of this till cannot be written: call support; what was stored is safe".to_owned()
         }
-        Some(SQLITE_IOERR) => "the disk of this till fails: sell at another till and call support".to_owned(),
+        Some(SqliteFailure::InputOutput) => {
+            "the disk of this till fails: sell at another till and call support".to_owned()
+        }
         _ => error.to_string(),
     }
-}
-
-/// SQLite's primary result code, if the error came from SQLite.
-fn primary_code(error: &DbErr) -> Option<i32> {
-    let (DbErr::Exec(RuntimeErr::SqlxError(error))
-    | DbErr::Query(RuntimeErr::SqlxError(error))
-    | DbErr::Conn(RuntimeErr::SqlxError(error))) = error
-    else {
-        return None;
-    };
-    error.as_database_error()?.code()?.parse::<i32>().ok().map(|code| code & 0xff)
 }
 
 fn insert_entries(rows: &[JournalEntry]) -> Result<Statement, DbErr> {

@@ -2,6 +2,7 @@
 
 use hq_node::node::HqNode;
 use hq_node::settings::HqSettings;
+use program::hq_location::HqLocation;
 
 #[actix::test]
 async fn a_cut_or_emptied_database_is_refused_with_advice_and_left_as_it_is() {
@@ -26,8 +27,12 @@ async fn a_cut_or_emptied_database_is_refused_with_advice_and_left_as_it_is() {
         let file = settings.data.join("hq.sqlite");
         std::fs::create_dir_all(settings.data.join(link::trust::FOLDER)).unwrap();
         std::fs::write(&file, bytes).unwrap();
-        let error = format!("{:#}", HqNode::start(settings).await.err().expect("it does not start"));
-        assert!(error.contains(cause) && error.contains("restore the newest backup"), "{name}: {error}");
+        let of_command = HqLocation::of(Some(settings.data.clone()), None).open().await.unwrap_err();
+        let of_node = HqNode::start(settings).await.err().expect("it does not start");
+        for error in [of_command, of_node] {
+            let error = format!("{error:#}");
+            assert!(error.contains(cause) && error.contains("restore the newest backup"), "{name}: {error}");
+        }
         assert!(std::fs::read(&file).unwrap() == bytes, "{name}");
     }
 }

@@ -6,8 +6,7 @@ use anyhow::Context;
 use clap::{Args, Subcommand};
 use domain::ids::TillId;
 use link::{below, trust};
-use migrations::ServerMigrator;
-use migrations::database::Database;
+use program::server_database;
 
 use crate::settings;
 use crate::tree::till_peer;
@@ -46,8 +45,7 @@ pub(super) async fn run(StoreNodeArgs { what, config }: StoreNodeArgs) -> anyhow
     let folder = crate::nodes::store_folder(data, store);
     std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
     let at = settings.server_location()?;
-    let database = Database::open_without_upgrade::<ServerMigrator>(&at).await;
-    let database = database.with_context(|| format!("cannot open the database {at}"))?;
+    let database = server_database::open_for_command(&at, &folder).await?;
     match what {
         NodeCommand::Add { number, .. } => {
             let configured = settings.server.iter().flat_map(|server| server.tills.keys().cloned());

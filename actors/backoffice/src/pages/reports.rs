@@ -237,7 +237,7 @@ pub async fn page(
     let empty = if part.part.last.is_some() { "report-part-empty" } else { "report-empty" };
     let directory = page.site.directory();
     let names = item_names(&page, &arguments, &made).await?;
-    let key = |key: &ReportCell| item_cell(&page, &names, key);
+    let key = |key: &ReportCell| item_cell(&names, key);
     let mut table = table(l10n, title.clone(), empty, &made.with_names(&directory), key);
     drill::link_rows(&mut table, report.name, &made, &arguments);
     let mut takes: Vec<ParameterSelect> = report.takes.iter().map(|taken| taken_by(l10n, *taken, &arguments)).collect();

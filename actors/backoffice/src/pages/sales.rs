@@ -48,7 +48,7 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<query::ReportQ
 
     let key = |cell: &ReportCell| match (by.as_str(), cell) {
         ("vat", ReportCell::Text(rate)) => Some(Cell::text(format!("{} %", l10n.number(rate)))),
-        _ => item_cell(&page, &names, cell),
+        _ => item_cell(&names, cell),
     };
     let caption = l10n.tr_with("sales-by-what", [("by", title_of(&by).into())]);
     let choice = |each: &&str| SwitchLink {
@@ -80,15 +80,18 @@ pub(super) async fn item_names(
     if !lacks_names {
         return Ok(ItemNames::default());
     }
-    names(&page.reader, arguments, shown(made)).await.map_err(|error| refused_in(&page.l10n, error))
+    let mut names = names(&page.reader, arguments, shown(made)).await.map_err(|error| refused_in(&page.l10n, error))?;
+    if !page.site.leads_to("/catalogue", &page.principal) {
+        names.with_page.clear();
+    }
+    Ok(names)
 }
 
 /// Shows an item's code with its name, and links to the item's page if there is one.
-pub(super) fn item_cell(page: &Page<ViewSales, TradeState>, names: &ItemNames, key: &ReportCell) -> Option<Cell> {
+pub(super) fn item_cell(names: &ItemNames, key: &ReportCell) -> Option<Cell> {
     let ReportCell::Text(code) = key else { return None };
     let name = names.by_code.get(code)?;
-    let has_page = names.in_catalogue.contains(code) && page.site.leads_to("/catalogue", &page.principal);
-    let link = has_page.then(|| format!("/catalogue/items/{}", escaped(code)));
+    let link = names.with_page.contains(code).then(|| format!("/catalogue/items/{}", escaped(code)));
     Some(Cell { link, ..Cell::text(format!("{code} {name}")) })
 }
 

@@ -64,8 +64,8 @@ fn run<'a>(
 #[derive(Default)]
 pub struct ItemNames {
     pub by_code: BTreeMap<String, String>,
-    /// Tickets, service charges and removed items have a name only on their receipts.
-    pub in_catalogue: BTreeSet<String>,
+    /// These codes have a page in the catalogue. Tickets, service charges and removed items have none.
+    pub with_page: BTreeSet<String>,
 }
 
 /// The names of these items in the catalogue, or else on the receipts of the period.
@@ -81,9 +81,9 @@ pub async fn names(
         let sold = summed(database, &ReportArguments { may_lag: true, ..arguments.clone() }, "product", true).await?;
         names.extend(sold.into_iter().map(|(code, sold)| (code, sold.name)));
     }
-    let in_catalogue = known.keys().cloned().collect();
+    let with_page = known.keys().cloned().collect();
     names.extend(known.into_iter().map(|(code, item)| (code, item.name)));
-    Ok(ItemNames { by_code: names, in_catalogue })
+    Ok(ItemNames { by_code: names, with_page })
 }
 
 /// The newest business day on which anything was sold.

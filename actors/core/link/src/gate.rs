@@ -41,7 +41,7 @@ const LOOK_BACK_MS: i64 = 600_000;
 
 /// Cheap to clone, usable on every thread.
 #[derive(Clone, derive_more::Debug)]
-#[debug("Gate({:?}, {:?})", _0.me, _0.authority)]
+#[debug("LinkGate({:?}, {:?})", _0.me, _0.authority)]
 pub struct LinkGate(Arc<GateInner>);
 
 struct GateInner {
@@ -71,7 +71,7 @@ pub(crate) enum NodeAccess {
 
 /// A linked node's registration at the gate, removed on drop.
 #[derive(derive_more::Debug)]
-#[debug("Seat({peer:?})")]
+#[debug("GateRegistration({peer:?})")]
 pub(crate) struct GateRegistration {
     gate: LinkGate,
     number: u64,

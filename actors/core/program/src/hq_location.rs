@@ -4,7 +4,6 @@ use std::path::PathBuf;
 
 use anyhow::Context;
 use clap::Args;
-use migrations::ServerMigrator;
 use migrations::database::{Database, Location};
 use runtime::clock::Clock;
 use runtime::node_lock::NodeLock;
@@ -12,7 +11,7 @@ use sea_orm::{ConnectOptions, DatabaseConnection};
 use serde::Deserialize;
 
 use crate::directory::recorded_clock;
-use crate::settings;
+use crate::{server_database, settings};
 
 /// The database file in the data folder.
 pub const DATABASE_FILE: &str = "hq.sqlite";
@@ -76,9 +75,7 @@ impl HqLocation {
             std::fs::create_dir_all(&folder)
                 .with_context(|| format!("the data folder {} cannot be created", folder.display()))?;
         }
-        Database::open_without_upgrade::<ServerMigrator>(&at)
-            .await
-            .with_context(|| format!("the database {at} cannot be opened"))
+        server_database::open_for_command(&at, &self.folder()?).await
     }
 
     /// The database, which must exist.
@@ -91,6 +88,7 @@ impl HqLocation {
     pub async fn read_only(&self) -> anyhow::Result<DatabaseConnection> {
         self.must_exist()?;
         let at = self.location()?;
+        server_database::refuse_emptied(&at, &self.folder()?)?;
         let mut options = match &at {
             Location::File(file) => ConnectOptions::new(format!("sqlite://{}?mode=ro", file.display())),
             Location::Postgres(url) => {

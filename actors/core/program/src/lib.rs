@@ -9,6 +9,7 @@ pub mod hq_location;
 pub mod http;
 mod memory;
 pub mod recovery;
+pub mod server_database;
 pub mod settings;
 pub mod storage;
 pub mod taxes;

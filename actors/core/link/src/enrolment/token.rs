@@ -14,7 +14,7 @@ const BYTES: usize = 8 + 20 + 16;
 
 /// `OS1-` and 71 base32 characters: the id, the secret and the authority's fingerprint.
 #[derive(Clone, PartialEq, Eq, derive_more::Debug)]
-#[debug("Token({})", self.id_text())]
+#[debug("EnrolmentToken({})", self.id_text())]
 pub struct EnrolmentToken {
     id: [u8; 8],
     secret: [u8; 20],

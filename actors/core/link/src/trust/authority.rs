@@ -28,7 +28,7 @@ const OLDER_MAX: usize = 3;
 
 /// A certificate authority with its private key.
 #[derive(derive_more::Debug)]
-#[debug("Authority({})", HEXLOWER.encode(&self.fingerprint()))]
+#[debug("CertificateAuthority({})", HEXLOWER.encode(&self.fingerprint()))]
 pub struct CertificateAuthority {
     folder: PathBuf,
     key: KeyPair,

@@ -210,7 +210,7 @@ pub trait ImportObserver: Send + Sync {
 
 /// A file to take in.
 #[derive(derive_more::Debug)]
-#[debug("Incoming({name})")]
+#[debug("IncomingFile({name})")]
 pub struct IncomingFile {
     /// Shown in the history of imports.
     pub name: String,

@@ -1,0 +1,32 @@
+//! Opens the main database of a head office or a store server. `folder` is always the one that holds the node's keys.
+
+use std::path::Path;
+
+use anyhow::Context;
+use link::trust;
+use migrations::ServerMigrator;
+use migrations::database::{Database, Location, RESTORE_ADVICE};
+
+/// Opens or creates the database, and upgrades its schema.
+pub async fn open_for_node(location: &Location, folder: &Path) -> anyhow::Result<Database> {
+    refuse_emptied(location, folder)?;
+    let database = Database::open::<ServerMigrator>(location).await;
+    database.with_context(|| format!("the database {location} cannot be opened"))
+}
+
+/// Opens or creates the database. One of an earlier version is an error, because its node may still be running.
+pub async fn open_for_command(location: &Location, folder: &Path) -> anyhow::Result<Database> {
+    refuse_emptied(location, folder)?;
+    let database = Database::open_without_upgrade::<ServerMigrator>(location).await;
+    database.with_context(|| format!("the database {location} cannot be opened"))
+}
+
+/// SQLite takes an empty file for a new database. The keys are made after the database, so they show that it is not new.
+pub(crate) fn refuse_emptied(location: &Location, folder: &Path) -> anyhow::Result<()> {
+    let Location::File(file) = location else { return Ok(()) };
+    let is_empty = file.metadata().is_ok_and(|file| file.len() == 0);
+    if is_empty && folder.join(trust::FOLDER).exists() {
+        anyhow::bail!("the database {location} is empty, although its server has run before. {RESTORE_ADVICE}");
+    }
+    Ok(())
+}
