@@ -5,13 +5,13 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::database::{Database, Location};
 use domain::ids::StoreId;
 use hq_node::node::HqNode;
 use hq_node::settings::HqSettings;
 use link::admit::StaticTokens;
 use link::settings::LinkSettings;
 use link::transport::websocket::WebSocketDial;
-use migrations::database::{Database, Location};
 use program::feature::Feature;
 use reqwest::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, COOKIE, ORIGIN, SET_COOKIE};
 use reqwest::{Client, redirect};

@@ -48,7 +48,7 @@ fn a_damaged_receipt_is_named_and_the_others_are_still_found() {
         shop.run(DAY).await;
         let hq = shop.chain().hq().expect("it runs").database().clone();
         let cut_short = "UPDATE receipt SET body = substr(body, 1, 40) WHERE store = 'S2'";
-        migrations::run(&hq.writer, cut_short, []).await.expect("damaged");
+        db::scratch::run(&hq.writer, cut_short, []).await.expect("damaged");
         let admin = shop.visitor("admin").await;
         let page = admin.page("/receipts?item=MILK").await;
         assert!(page.contains("searched: 1. The newest is S2/1-1.") && page.contains("S1/1-1"), "{page}");
@@ -67,7 +67,7 @@ fn sales_by_item_name_every_item_and_link_only_those_in_the_catalogue() {
         let mut shop = Shop::open_on_server().await;
         shop.run(DAY).await;
         let hq = shop.chain().hq().expect("it runs").database().clone();
-        migrations::run(&hq.writer, "DELETE FROM dataset_row WHERE key = 'MILK'", []).await.expect("removed");
+        db::scratch::run(&hq.writer, "DELETE FROM dataset_row WHERE key = 'MILK'", []).await.expect("removed");
         let admin = shop.visitor("admin").await;
         for path in ["/sales", "/reports/sales"] {
             let page = admin.page(&format!("{path}?by=product&store=S1&from=2026-06-01&to=2026-06-01")).await;

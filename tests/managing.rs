@@ -10,11 +10,11 @@ mod sending;
 mod tasks;
 
 use chrono::DateTime;
+use db::database::Database;
+use db::writes::Writes;
 use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use messages::v1::document::{Document, ShiftOpened};
-use migrations::database::Database;
-use migrations::writes::Writes;
 use reqwest::Method;
 use serde_json::Value;
 use web::rights::{Role, StoreScope};

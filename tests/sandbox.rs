@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
+use db::scratch;
 use domain::ids::{StoreId, TillId};
 use messages::v1::licence::Product;
-use migrations::scratch;
 use runtime::clock::Clock;
 use serde_json::Value;
 use store_node::chain::{Chain, ChainOptions};

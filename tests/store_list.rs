@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use business::registering::register_nodes;
+use db::scratch;
 use domain::ids::{StoreId, TillId};
 use hq_node::node::HqNode;
 use hq_node::settings::HqSettings;
 use link::admit::TokenTable;
 use link::apply::{Peer, PeerRole};
 use messages::v1::business::{StoreRecord, TillRecord};
-use migrations::scratch;
 
 use crate::catering::cafe::until;
 use crate::catering::visitor::Visitor;
@@ -26,7 +26,7 @@ fn named(store: &str, name: &str) -> StoreRecord {
 }
 
 async fn count(hq: &HqNode, table: &str) -> i64 {
-    let counts = migrations::rows(&hq.database().reader, &format!("SELECT COUNT(*) FROM {table}"), []).await;
+    let counts = db::scratch::rows(&hq.database().reader, &format!("SELECT COUNT(*) FROM {table}"), []).await;
     counts.expect("it is read")[0]
 }
 

@@ -174,7 +174,7 @@ fn failures_are_handled_not_unwrapped() {
 
 #[test]
 fn only_calls_to_c_libraries_are_unsafe() {
-    const CALLERS: &[&str] = &["migrations/src/sqlite_options.rs", "actors/core/program/src/memory.rs"];
+    const CALLERS: &[&str] = &["actors/core/db/src/sqlite_options.rs", "actors/core/program/src/memory.rs"];
     none(lines(
         |source| !CALLERS.contains(&source.path.as_str()),
         |line| has_word(&line.code, "unsafe") || has_word(&line.code, "unsafe_code"),
@@ -185,9 +185,9 @@ fn only_calls_to_c_libraries_are_unsafe() {
 #[test]
 fn connections_are_made_in_one_place() {
     none(lines(
-        |source| source.path.contains("/src/") && source.path != "migrations/src/database.rs",
+        |source| source.path.contains("/src/") && source.path != "actors/core/db/src/database.rs",
         |line| line.code.contains("Database::connect("),
-        "may use SQLite before its options are set; call `migrations::database::connect`",
+        "may use SQLite before its options are set; call `db::database::connect`",
     ));
 }
 

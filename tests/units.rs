@@ -87,7 +87,7 @@ fn the_head_office_names_the_nodes_that_claim_no_abilities() {
         assert!(messages::codec::from_body::<NodeReport>(&earlier).is_ok());
         let office = shop.chain().hq().expect("it runs").database().clone();
         let insert = "INSERT INTO node_report VALUES ('S1/7', $1, $2)";
-        migrations::run(&office.writer, insert, [Clock::system().now_ms().into(), earlier.into()])
+        db::scratch::run(&office.writer, insert, [Clock::system().now_ms().into(), earlier.into()])
             .await
             .expect("a row");
         shop.chain().crash_hq().await.expect("it starts again");

@@ -27,8 +27,8 @@ use async_nats::connection::State;
 use async_nats::jetstream::stream::{DiscardPolicy, RetentionPolicy, StorageType};
 use async_nats::jetstream::{self, stream};
 use async_nats::{Client, ConnectOptions, Message};
+use db::lease::Fence;
 use futures_util::StreamExt;
-use migrations::lease::Fence;
 use tokio::sync::{Semaphore, watch};
 
 /// Number of partitions. Must never change: the partition of a store follows from its code alone.

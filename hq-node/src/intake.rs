@@ -10,11 +10,11 @@ use std::path::{Path, PathBuf};
 use backoffice::ledger::foreign;
 use dataserver::import::records::{RecordImporter, RecordOptions};
 use dataserver::requests::ImportSubject;
+use db::database::Database;
 use link::notifier::Notifier;
 use messages::v1::exchange::{
     FileIntake, ImportCounts, ImportFuture, ImportOutcome, ImportWarning, IncomingFile, IntakeError,
 };
-use migrations::database::Database;
 use processing::intake::CustomerIntake;
 use tokio::sync::Mutex;
 

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use anyhow::Context;
+use db::database::Database;
 use dispatch::saved::{ReportParameters, ReportSource};
 use dispatch::{AlarmNotification, DeliveryQueue};
 use fleet::alarms::AlarmNotice;
 use fleet::wire::OFFICE;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use migrations::database::Database;
 use program::feature::{DownlinksHandle, NodeContext, Registration};
 use web::authentication::Principal;
 use web::http_error::HttpError;

@@ -12,12 +12,12 @@ use dataserver::pages::{CatalogueState, PublisherHandle};
 use dataserver::publisher::edits::RowEdit;
 use dataserver::requests::{NewOperator, PutTillSettings, SettingsKey};
 use dataserver::{browse, sections};
+use db::database::Database;
 use devices::printer::{Align, PrintLine};
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
 use domain::tax::TaxClassId;
 use futures_util::FutureExt;
 use messages::v1::catalogue::{Item, Operator, OperatorRole};
-use migrations::database::Database;
 use program::feature::{DownlinksHandle, NodeContext, Registration};
 use serde_json::Value;
 use web::authentication::Principal;
@@ -181,7 +181,7 @@ impl TillData for PublishedCatalogue {
 
     fn has_sales(&self) -> SettingsResult<'_, bool> {
         Box::pin(async move {
-            let found = migrations::rows::<(String,)>(&self.database.reader, "SELECT store FROM receipt LIMIT 1", []);
+            let found = db::scratch::rows::<(String,)>(&self.database.reader, "SELECT store FROM receipt LIMIT 1", []);
             Ok(!found.await.map_err(HttpError::internal)?.is_empty())
         })
     }

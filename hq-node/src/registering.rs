@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use backoffice::now::TradeNow;
 use business::records::BusinessRecords;
+use db::database::Database;
 use futures_util::FutureExt;
-use migrations::database::Database;
 use program::feature::{NodeContext, Registration};
 use sea_orm::DbErr;
 
@@ -29,7 +29,7 @@ pub(crate) fn register(context: &mut NodeContext, deps: &HqDeps) -> Registration
 
 /// `trade` adds the tills that have linked to their store and sold nothing yet.
 pub(crate) async fn known_nodes(database: Database, trade: Arc<TradeNow>) -> Result<Vec<String>, DbErr> {
-    let mut nodes: Vec<String> = migrations::rows(&database.reader, KNOWN_NODES, []).await?;
+    let mut nodes: Vec<String> = db::scratch::rows(&database.reader, KNOWN_NODES, []).await?;
     nodes.extend(link::below::expected(&database).await?);
     for store in &trade.stores {
         let reported = store.link.iter().filter_map(|link| link.presence.as_ref()).flat_map(|report| &report.tills);

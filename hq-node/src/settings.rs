@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
+use db::database::{Location, NotPostgres};
 use link::admit::StoreToken;
 use link::settings::LinkSettings;
-use migrations::database::{Location, NotPostgres};
 use processing::port::AccountsPort;
 use program::feature::Feature;
 use program::hq_location::{DATABASE_FILE, PREFIX};

@@ -37,9 +37,8 @@ pub(crate) async fn recreate_if_empty(
     if manager.get_database_backend() != sea_orm::DbBackend::Sqlite {
         return Ok(());
     }
-    let first_row: Vec<i64> =
-        crate::rows(manager.get_connection(), &format!("SELECT 1 FROM {table} LIMIT 1"), []).await?;
-    if !first_row.is_empty() {
+    let first_row = Query::select().expr(Expr::val(1)).from(table.to_owned()).limit(1).to_owned();
+    if manager.get_connection().query_one(&first_row).await?.is_some() {
         return Ok(());
     }
     execute(manager, &[&format!("DROP TABLE {table}")]).await?;

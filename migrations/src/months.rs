@@ -10,9 +10,7 @@
 use std::collections::BTreeSet;
 
 use chrono::{Datelike, Days, Months, NaiveDate};
-use sea_orm::{ConnectionTrait, DatabaseConnection, DbBackend, DbErr, Statement, TryGetable};
-
-use crate::database::begin_deferred;
+use sea_orm::{ConnectionTrait, DatabaseConnection, DatabaseTransaction, DbBackend, DbErr, Statement, TryGetable};
 
 /// Months before and after the current one. Documents that a store resends are at most 35 days old.
 const BEHIND: u32 = 2;
@@ -90,34 +88,32 @@ pub async fn convert(connection: &impl ConnectionTrait) -> Result<(), DbErr> {
     Ok(())
 }
 
-/// Create the missing months around today. Returns how many partitions were created.
-pub async fn create_partitions(database: &DatabaseConnection) -> Result<u32, DbErr> {
-    if database.get_database_backend() != DbBackend::Postgres {
-        return Ok(0);
-    }
-    let today = today(database).await?;
-    create_partitions_around(database, today).await
+/// One month of one table.
+pub struct Partition {
+    table: &'static MonthlyTable,
+    month: NaiveDate,
 }
 
-/// Like [`create_partitions`], for a given date.
-pub async fn create_partitions_around(database: &DatabaseConnection, today: NaiveDate) -> Result<u32, DbErr> {
-    let mut made = 0;
+/// Returns the partitions around `today` that do not exist yet.
+pub async fn missing(database: &DatabaseConnection, today: NaiveDate) -> Result<Vec<Partition>, DbErr> {
+    let mut missing = Vec::new();
     for table in &TABLES {
         for month in around(today) {
             if !is_there(database, table, month).await? {
-                made += u32::from(make(database, table, month).await?);
+                missing.push(Partition { table, month });
             }
         }
     }
-    Ok(made)
+    Ok(missing)
 }
 
-async fn make(database: &DatabaseConnection, table: &MonthlyTable, month: NaiveDate) -> Result<bool, DbErr> {
+/// Creates a partition and moves its rows into it. Returns false if another process was faster.
+pub async fn create(transaction: &DatabaseTransaction, partition: Partition) -> Result<bool, DbErr> {
+    let Partition { table, month } = partition;
     let name = table.name;
-    let transaction = begin_deferred(database).await?;
     // One process at a time, and in the order in which writers lock.
-    run(&transaction, &[LOCK_TIMEOUT.to_owned(), format!("LOCK TABLE ONLY {name} IN ACCESS EXCLUSIVE MODE")]).await?;
-    if is_there(&transaction, table, month).await? {
+    run(transaction, &[LOCK_TIMEOUT.to_owned(), format!("LOCK TABLE ONLY {name} IN ACCESS EXCLUSIVE MODE")]).await?;
+    if is_there(transaction, table, month).await? {
         return Ok(false);
     }
     let theirs = format!("business_day >= '{month}' AND business_day < '{}'", month + Months::new(1));
@@ -128,8 +124,7 @@ async fn make(database: &DatabaseConnection, table: &MonthlyTable, month: NaiveD
     ];
     steps.extend(month_part(table, month));
     steps.push(format!("INSERT INTO {name} SELECT * FROM moved"));
-    run(&transaction, &steps).await?;
-    transaction.commit().await?;
+    run(transaction, &steps).await?;
     Ok(true)
 }
 
@@ -170,7 +165,7 @@ async fn is_there(connection: &impl ConnectionTrait, table: &MonthlyTable, month
 }
 
 /// By the clock of the database, like everything on which processes must agree.
-async fn today(connection: &impl ConnectionTrait) -> Result<NaiveDate, DbErr> {
+pub async fn today(connection: &impl ConnectionTrait) -> Result<NaiveDate, DbErr> {
     one(connection, "SELECT CURRENT_DATE").await
 }
 

@@ -7,12 +7,12 @@ use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
 use anyhow::Context;
+use db::database::Database;
 use domain::ids::TillId;
 use futures_util::FutureExt;
 use link::requests::Question;
 use messages::v1::kitchen::Deliver;
 use messages::v1::licence::Product;
-use migrations::database::Database;
 use migrations::{PrintMigrator, RestaurantMigrator};
 use print::remote;
 use print::tree::{PrintServer, QueueLocation};

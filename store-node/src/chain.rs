@@ -16,6 +16,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use chrono::{DateTime, FixedOffset};
+use db::database::Location;
 use devices::fiscal::NoFiscalDevice;
 use devices::fiscal::shtrih::Shtrih;
 use devices::sim::shtrih::{EmulatorHandle, EmulatorSettings};
@@ -29,7 +30,6 @@ use link::transport::memory::MemoryHub;
 use link::transport::websocket::WebSocketDial;
 use link::uplink::SetLine;
 use messages::v1::till::{TillCommand, TillError, TillReply};
-use migrations::database::Location;
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use runtime::reference::{ActorRef, SendError};

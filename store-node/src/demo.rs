@@ -18,11 +18,11 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use anyhow::Context;
+use db::database::Database;
 use domain::ids::{StoreId, TillId};
 use link::settings::LinkSettings;
 use messages::v1::business::StoreRecord;
 use messages::v1::licence::Product;
-use migrations::database::Database;
 use runtime::clock::Clock;
 use runtime::logging::{self, LogForm, LogTo};
 use runtime::node_lock::NodeLock;

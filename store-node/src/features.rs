@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use backoffice::pages::days::{self, BusinessDaysState};
 use dataserver::owner::{self, CatalogueOwner, CatalogueSettings};
+use db::database::Location;
 use exchange::commands::{ExchangeCommand, OpenedNode};
 use exchange::settings::ExchangeSettings;
 use hq_node::intake::ImportWriters;
 use licence::documents::{EXCHANGE, SCALES};
 use messages::v1::exchange::FileIntake;
-use migrations::database::Location;
 use program::directory::recorded_clock;
 use program::feature::{DownlinksHandle, Feature, NodeContext, Registration};
 use program::recovery::FeatureRecovery;

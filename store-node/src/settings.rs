@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
 use chrono::Months;
+use db::database::{Location, NotPostgres};
 use devices::fiscal::{FiscalChoice, TaxSystem};
 use devices::port::PortAddress;
 use devices::printer::PrinterKind;
@@ -19,7 +20,6 @@ use exchange::settings::ExchangeSettings;
 use hq_node::settings::HqSettings;
 use link::settings::LinkSettings;
 use messages::v1::licence::Product;
-use migrations::database::{Location, NotPostgres};
 use print::remote::PrintSettings;
 use program::settings::{self, ConfigSections, SettingsError, from_text};
 use scales::settings::ScaleSetting;

@@ -6,6 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::Context;
+use db::database::Database;
 use domain::country::LocalFormats;
 use domain::ids::{ItemCode, ReceiptId, StoreId};
 use domain::money::Money;
@@ -18,7 +19,6 @@ use futures_util::future::LocalBoxFuture;
 use messages::v1::licence::Product;
 use messages::v1::till::{Slip, TillError};
 use migrations::TicketsMigrator;
-use migrations::database::Database;
 use program::feature::{NodeContext, Registration};
 use rust_decimal::Decimal;
 use tickets::office::BoxOfficeHandle;

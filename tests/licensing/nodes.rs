@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use chrono::{DateTime, TimeDelta};
 use dataserver::requests::{NewOperator, PutOperators};
+use db::database::Location;
 use devices::fiscal::shtrih::Shtrih;
 use devices::sim::shtrih::{EmulatorHandle, EmulatorSettings};
 use domain::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId, TillId};
@@ -28,7 +29,6 @@ use link::uplink::{SetLine, Status};
 use messages::v1::catalogue::OperatorRole;
 use messages::v1::licence::NextShift;
 use messages::v1::till::{CountedCash, ItemChoice, PromptAnswer, TillCommand, TillReply};
-use migrations::database::Location;
 use program::settings::ConfigSections;
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;

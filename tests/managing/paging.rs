@@ -1,9 +1,9 @@
 //! Long reports and searches come in pages that lose and repeat nothing, and a browser fetches them by itself.
 
 use chrono::TimeDelta;
+use db::scratch::run;
 use domain::money::Money;
 use messages::v1::receipt::Receipt;
-use migrations::run;
 use web::rights::Role;
 
 use super::tasks::sign_in;

@@ -210,7 +210,7 @@ fn a_damaged_receipt_is_counted_and_stops_neither_a_search_nor_a_customers_expor
             {"do":"pay","tender":"cash","amount":"45.50"}"#;
         shop.run(sales).await;
         let cut_off = "UPDATE receipt SET body = substr(body, 1, 40) WHERE sequence = 2";
-        assert_eq!(migrations::run(&super::office(&mut shop).writer, cut_off, []).await.unwrap(), 1);
+        assert_eq!(db::scratch::run(&super::office(&mut shop).writer, cut_off, []).await.unwrap(), 1);
 
         let page = admin.page("/receipts?customer=7000000001").await;
         assert!(page.contains("/receipts/S1/1/1") && page.contains("could not be searched: 1."), "{page}");

@@ -2,6 +2,7 @@
 
 use backoffice::rebuild::{RebuildScope, rebuild};
 use backoffice::summing::{DailyReceiptCounts, split_days, sum_chain};
+use db::scratch::run;
 use devices::fiscal::shtrih::Shtrih;
 use devices::fiscal::{FiscalDevice, FiscalKind, FiscalLine, FiscalPayments, FiscalReceipt};
 use devices::terminal::zvt::Zvt;
@@ -10,7 +11,6 @@ use domain::ids::TillId;
 use domain::money::Money;
 use domain::vat::VatRate;
 use expect_test::expect;
-use migrations::run;
 
 use super::{TWO_MONDAYS, between, office, store};
 use crate::catering::visitor::Visitor;

@@ -68,9 +68,7 @@ fn alarms_receipts_and_saved_reports_arrive_and_outlive_a_refusal_and_a_crash() 
         }))
         .expect("settings");
         let mut shop = Shop::open_with(async |options| {
-            options
-                .databases
-                .extend(migrations::scratch::address(&options.data, "hq").await.map(|it| ("hq".to_owned(), it)));
+            options.databases.extend(db::scratch::address(&options.data, "hq").await.map(|it| ("hq".to_owned(), it)));
             options.sections.insert("hq".to_owned(), ConfigSections::default().with(settings));
         })
         .await;
@@ -81,7 +79,7 @@ fn alarms_receipts_and_saved_reports_arrive_and_outlive_a_refusal_and_a_crash() 
         shop.chain().crash_hq().await.expect("it starts again");
         // The sender died with the call in its hands, which is therefore due again in a minute.
         let a_minute_later = "UPDATE delivery SET due_ms = due_ms - 60000 WHERE due_ms IS NOT NULL";
-        assert!(migrations::run(&office(&mut shop).writer, a_minute_later, []).await.expect("it is changed") > 0);
+        assert!(db::scratch::run(&office(&mut shop).writer, a_minute_later, []).await.expect("it is changed") > 0);
         let admin = shop.visitor("admin").await;
 
         // The refused call comes again under its id. S2's receipt is not for this endpoint.
@@ -125,7 +123,7 @@ fn alarms_receipts_and_saved_reports_arrive_and_outlive_a_refusal_and_a_crash() 
         let writer = office(&mut shop).writer;
         let unsent = "WITH RECURSIVE mails(nth) AS (SELECT 1 UNION ALL SELECT nth + 1 FROM mails WHERE nth < 10000) \
                       INSERT INTO delivery SELECT 'z' || nth, 0, 'mail', '', '', $1, 0, $2, '' FROM mails";
-        migrations::run(&writer, unsent, [vec![0_u8].into(), i64::MAX.into()]).await.expect("they are queued");
+        db::scratch::run(&writer, unsent, [vec![0_u8].into(), i64::MAX.into()]).await.expect("they are queued");
         let one_more =
             admin.ask(reqwest::Method::POST, "/api/v1/receipts/S1/1/2/mail").json(&json!({ "to": "x@example.com" }));
         let answer = one_more.send().await.expect("an answer");

@@ -127,9 +127,13 @@ fn each_role_answers_its_questions_in_three_clicks() {
         let heard_ms = Clock::system().now_ms() - 150 * 60_000;
         let report = NodeReport { node: "S1/7".to_owned(), ..NodeReport::default() };
         let insert = "INSERT INTO node_report VALUES ('S1/7', $1, $2)";
-        migrations::run(&office(&mut shop).writer, insert, [heard_ms.into(), messages::codec::to_body(&report).into()])
-            .await
-            .expect("a row");
+        db::scratch::run(
+            &office(&mut shop).writer,
+            insert,
+            [heard_ms.into(), messages::codec::to_body(&report).into()],
+        )
+        .await
+        .expect("a row");
         shop.chain().crash_hq().await.expect("it starts again");
         let stock = shop.chain().hq().expect("it runs").stock();
         let at = "2026-06-01T08:00:00+03:00".parse().expect("a time");
@@ -164,7 +168,7 @@ fn each_role_answers_its_questions_in_three_clicks() {
         sign_in(&browser, &at, "editor").await;
         carry_out(&browser, &at, &ALLOW, "hq_admin .*editor").await;
         assert_eq!(json(&editor, "/api/accounts/customers/7000000001/balance").await["balance"], "140.00");
-        let log = migrations::rows::<String>(
+        let log = db::scratch::rows::<String>(
             &office(&mut shop).reader,
             "SELECT who FROM change_log WHERE area = 'accounts' ORDER BY id",
             [],

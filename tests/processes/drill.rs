@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
+use db::backup::BEFORE_UPGRADE;
+use db::database::Location;
 use domain::ids::TillId;
-use migrations::backup::BEFORE_UPGRADE;
-use migrations::database::Location;
 use nix::sys::signal::Signal;
 use sea_orm::ConnectionTrait;
 

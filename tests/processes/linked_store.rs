@@ -4,6 +4,7 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use db::database::Database;
 use domain::ids::{StoreId, TillId};
 use link::admit::TokenTable;
 use link::apply::{Peer, PeerRole};
@@ -20,7 +21,6 @@ use messages::v1::catalogue::{DATASETS, ITEMS};
 use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
 use migrations::ServerMigrator;
-use migrations::database::Database;
 use processing::machine::wire::RootRequest;
 use runtime::node::{ChildRef, Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};

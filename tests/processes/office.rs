@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use db::database::Database;
+use db::lease::{self, Lease};
+use db::scratch;
 use hq_node::cluster::partition_of;
 use link::apply::origin_heads;
 use migrations::ServerMigrator;
-use migrations::database::Database;
-use migrations::lease::{self, Lease};
-use migrations::scratch;
 use nix::sys::signal::Signal;
 use sea_orm::{ConnectionTrait, DbBackend, Statement};
 use serde_json::{Value, json};

@@ -171,7 +171,7 @@ fn processes_that_start_together_migrate_once_and_share_the_work() {
             .await
             .expect("they are removed");
         super::office::comes("both members", async || {
-            let leases = migrations::lease::all(writer).await.expect("leases");
+            let leases = db::lease::all(writer).await.expect("leases");
             let members = leases.iter().filter(|it| it.role.starts_with("ingest/") && it.left_ms > 0).count();
             if members == 2 { Ok(()) } else { Err(format!("{leases:?}")) }
         })

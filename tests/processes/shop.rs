@@ -6,10 +6,11 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::Command;
 
+use db::database::{Database, Location};
+use db::scratch;
 use domain::ids::{StoreId, TillId};
-use migrations::database::{Database, Location};
-use migrations::entity::out_head;
-use migrations::{ServerMigrator, TillMigrator, scratch};
+use migrations::link::out_head;
+use migrations::{ServerMigrator, TillMigrator};
 use sea_orm::EntityTrait;
 use serde_json::{Value, json};
 use till::SagaStep;

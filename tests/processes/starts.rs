@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
+use db::database::Location;
+use db::scratch;
 use domain::ids::TillId;
-use migrations::database::Location;
-use migrations::{ServerMigrator, TillMigrator, scratch};
+use migrations::{ServerMigrator, TillMigrator};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use sea_orm_migration::MigratorTrait;

@@ -1,8 +1,8 @@
 //! A chain with the goods of the scenarios, whose script goes on between a test's other steps.
 
+use db::scratch;
 use domain::ids::{StoreId, TillId};
 use domain::promotion::{Promotion, coupon};
-use migrations::scratch;
 use runtime::clock::Clock;
 use serde_json::Value;
 use store_node::chain::{Chain, ChainOptions};

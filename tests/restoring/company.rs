@@ -5,7 +5,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
 
-use migrations::scratch;
+use db::scratch;
 use nix::sys::signal::Signal;
 use reqwest::Method;
 use runtime::clock::Clock;
@@ -306,7 +306,7 @@ impl Company {
         };
         let address = self.postgres.get(&server).cloned().unwrap_or(format!("sqlite://{}?mode=ro", file.display()));
         let database = sea_orm::Database::connect(address).await.expect("the database opens");
-        let found = migrations::rows(&database, select, []).await.expect("it is read").pop();
+        let found = db::scratch::rows(&database, select, []).await.expect("it is read").pop();
         database.close().await.expect("it closes");
         found
     }

@@ -104,7 +104,7 @@ impl Till {
             let has_orders = node.desk.as_ref().is_some_and(|desk| desk.views.borrow().unsent > 0);
             let has_tickets = node.office.as_ref().is_some_and(|office| office.views.borrow().unsent > 0);
             let heads =
-                migrations::rows::<i64>(&node.database.reader, "SELECT seq - acked_seq FROM out_head", []).await;
+                db::scratch::rows::<i64>(&node.database.reader, "SELECT seq - acked_seq FROM out_head", []).await;
             let has_documents = heads.ok()?.iter().any(|unsent| *unsent > 0);
             (link.connected && !has_documents && !has_orders && !has_tickets).then_some(())
         };

@@ -203,7 +203,7 @@ fn a_changed_journal_is_named_at_the_close_and_an_opened_drawer_is_reported() {
             let database = shop.chain().till(&store, TillId(1)).expect("it runs").database.clone();
             let head = database
                 .reader
-                .query_one_raw(migrations::sql(&database.reader, "SELECT MAX(seq) FROM journal", []))
+                .query_one_raw(db::scratch::sql(&database.reader, "SELECT MAX(seq) FROM journal", []))
                 .await;
             let entry = head.expect("read").expect("a row").try_get_by_index::<i64>(0).expect("a number") - 3;
             database.writer.execute_unprepared(&format!("{change} WHERE seq = {entry}")).await.expect("changed");

@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
+use db::database::Database;
 use domain::ids::TillId;
-use migrations::database::Database;
 use sea_orm::ConnectionTrait;
 use store_node::nodes;
 use tickets::reports::TicketReport;

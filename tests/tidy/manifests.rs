@@ -14,7 +14,9 @@ const FRAME: &[&str] = &[
     "codec",
     "messages",
     "runtime",
+    "db",
     "link",
+    "trade",
     "sheets",
     "web",
     "program",
@@ -36,16 +38,19 @@ fn layer(name: &str) -> &str {
 /// Which of our crates a crate may use. `None`: all of them.
 fn allowed(name: &str) -> Option<Vec<&'static str>> {
     let kits_and = |more: &[&'static str]| {
-        [&["domain", "messages", "runtime", "link", "sheets", "web", "program", "migrations"], more].concat()
+        [&["domain", "messages", "runtime", "link", "sheets", "web", "program", "migrations", "db", "trade"], more]
+            .concat()
     };
     Some(match name {
         "domain" | "codec" | "migrations" => vec![],
         "messages" => vec!["domain", "codec"],
         "devices" | "sheets" => vec!["domain"],
         "runtime" => vec!["domain", "messages"],
-        "link" => vec!["domain", "messages", "runtime", "migrations"],
+        "link" => vec!["domain", "messages", "runtime", "migrations", "db"],
+        "db" => vec!["migrations"],
+        "trade" => vec!["domain", "messages", "link", "migrations", "db"],
         "web" => vec!["domain", "messages", "runtime", "sheets"],
-        "program" => vec!["messages", "runtime", "link", "sheets", "web", "migrations"],
+        "program" => vec!["messages", "runtime", "link", "sheets", "web", "migrations", "db", "trade"],
         "tests" => return None,
         "hq-node" => kits_and(&["devices", FEATURE]),
         "store-node" => kits_and(&["devices", FEATURE, "hq-node"]),

@@ -10,7 +10,7 @@ mod users;
 
 use std::sync::{Arc, LazyLock};
 
-use migrations::database::Database;
+use db::database::Database;
 use program::feature::NodeContext;
 use runtime::clock::Clock;
 use web::http_error::HttpResult;

@@ -1,9 +1,9 @@
 //! Storage of user accounts and sessions. Passwords and tokens are checked by the pages, not here.
 
-use migrations::changes::{self, LoggedChange};
-use migrations::database::Database;
-use migrations::entity::{session, user_account};
-use migrations::trail::Redo;
+use db::changes::{self, LoggedChange};
+use db::database::Database;
+use db::trail::Redo;
+use migrations::access::{session, user_account};
 use runtime::clock::Clock;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{
@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use crate::{recovery, second_factor};
 
-pub use migrations::entity::user_account::Model as Account;
+pub use migrations::access::user_account::Model as Account;
 
 pub async fn count(database: &impl ConnectionTrait) -> Result<u64, DbErr> {
     user_account::Entity::find().count(database).await

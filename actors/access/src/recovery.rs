@@ -2,9 +2,10 @@
 //!
 //! Users and tokens that the backup lacks do not come back, because a restore may be the answer to a break-in.
 
-use migrations::database::Database;
-use migrations::trail::Redo;
-use migrations::{node_settings, rows, run};
+use db::database::Database;
+use db::node_settings;
+use db::scratch::{rows, run};
+use db::trail::Redo;
 use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
 use sea_orm::{ConnectionTrait, DbErr};

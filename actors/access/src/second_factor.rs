@@ -2,8 +2,9 @@
 //! for a lost phone.
 
 use data_encoding::HEXLOWER;
-use migrations::database::Database;
-use migrations::{node_settings, rows, run};
+use db::database::Database;
+use db::node_settings;
+use db::scratch::{rows, run};
 use ring::hmac;
 use runtime::clock::Clock;
 use sea_orm::{ConnectionTrait, DbErr};

@@ -1,12 +1,12 @@
 //! Who may sign in to the pages of this node: users, tokens and sessions as the page kit expects them.
 
+use db::database::Database;
 use domain::ids::StoreId;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use messages::codec::from_body;
 use messages::v1::catalogue::{OPERATORS, Operator};
-use migrations::database::Database;
-use migrations::entity::dataset_row;
+use migrations::link::dataset_row;
 use sea_orm::{DbErr, EntityTrait};
 use web::authentication::{Principal, User, UserStore};
 use web::password::{self, PasswordError};
@@ -168,7 +168,7 @@ impl UserStore for PeopleTable {
         async move {
             let select = "SELECT name, role, stores, rights FROM api_token WHERE hash = $1 AND expires_ms > $2";
             let found =
-                migrations::rows(&self.database.reader, select, [token_hash.to_vec().into(), now_ms.into()]).await;
+                db::scratch::rows(&self.database.reader, select, [token_hash.to_vec().into(), now_ms.into()]).await;
             Ok(found.map_err(told)?.pop().and_then(|(name, role, stores, rights): (String, String, String, String)| {
                 let principal =
                     Principal::new(format!("{name} (token)"), role.parse().ok()?, serde_json::from_str(&stores).ok()?);

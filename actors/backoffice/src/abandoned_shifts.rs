@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use migrations::{incidents, rows};
+use db::incidents;
+use db::scratch::rows;
 use program::feature::NodeContext;
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;

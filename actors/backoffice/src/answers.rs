@@ -12,6 +12,7 @@ mod sales;
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::database::Database;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::requests::{
@@ -19,7 +20,6 @@ use link::requests::{
     TAKE_PARKED, put,
 };
 use messages::codec::{BodyError, from_body, to_body};
-use migrations::database::Database;
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use sea_orm::DbErr;

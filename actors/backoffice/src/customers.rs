@@ -2,9 +2,9 @@
 //! The owner is looked up when needed, so a card can move to another customer.
 
 use chrono::NaiveDate;
+use db::bulk;
 use domain::money::Money;
-use migrations::bulk;
-use migrations::entity::sales_customer::{Column, Entity, Model};
+use migrations::trade::sales_customer::{Column, Entity, Model};
 use sea_orm::sea_query::Expr;
 use sea_orm::{
     ColumnTrait, ConnectionTrait, DbErr, EntityTrait, ExprTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect,

@@ -8,9 +8,9 @@ use std::iter::Sum;
 use std::ops::AddAssign;
 
 use chrono::NaiveDate;
+use db::database::Database;
 use domain::ids::StoreId;
-use migrations::database::Database;
-use migrations::entity::{closed_day, closed_day_till, sales_hour, shift, till_state};
+use migrations::trade::{closed_day, closed_day_till, sales_hour, shift, till_state};
 use sea_orm::sea_query::Expr;
 use sea_orm::{
     ColumnTrait, ConnectionTrait, DatabaseConnection, DbErr, EntityTrait, ExprTrait, IntoActiveModel, QueryFilter,

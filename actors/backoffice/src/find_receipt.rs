@@ -3,14 +3,14 @@
 use std::collections::{BTreeMap, HashSet};
 
 use chrono::{DateTime, Datelike, Days, NaiveDate};
+use db::bulk::VARIABLES_MAX;
 use domain::ids::ReceiptId;
 use domain::quantity::Quantity;
 use link::requests::NOT_KNOWN;
 use messages::v1::receipt::{FiscalCode, FoundReceipt, Receipt, ReturnedLine};
 use messages::v1::requests::SaleBy;
-use migrations::bulk::VARIABLES_MAX;
-use migrations::entity::receipt::{Column, Entity, Model};
-use migrations::entity::returned_line;
+use migrations::trade::receipt::{Column, Entity, Model};
+use migrations::trade::returned_line;
 use sea_orm::{ColumnTrait, ConnectionTrait, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QueryOrder};
 use uuid::Uuid;
 

@@ -1,6 +1,6 @@
 //! Incidents: irregular documents that were accepted and need review.
 
-use migrations::entity::incident::{Column, Entity, Model};
+use migrations::shared::incident::{Column, Entity, Model};
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 
 /// The newest first, of `stores` or of all.

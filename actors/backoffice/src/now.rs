@@ -11,12 +11,13 @@ use std::time::{Duration, Instant};
 
 use actix::Message;
 use chrono::NaiveDate;
+use db::database::Database;
 use link::downlinks::{PeerStatus, Status, refresh_peers};
 use link::notifier::Notifier;
 use link::presence::Presence;
 use messages::v1::business::Directory;
-use migrations::database::Database;
-use migrations::entity::{inbox_cursor, incident, parked};
+use migrations::link::{inbox_cursor, parked};
+use migrations::shared::incident;
 use program::directory::DirectoryCache;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;

@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use chrono::{Months, NaiveDate};
-use migrations::database::Database;
-use migrations::entity::receipt::{Column, Entity};
+use db::database::Database;
+use migrations::trade::receipt::{Column, Entity};
 use runtime::clock::Clock;
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;

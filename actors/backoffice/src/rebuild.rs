@@ -6,10 +6,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{Datelike, Months, NaiveDate};
+use db::database::Database;
+use db::writes::Writes;
 use messages::v1::receipt::Receipt;
-use migrations::database::Database;
-use migrations::entity::{receipt, sales_customer, sales_hour, sales_item, sales_tender, sales_vat};
-use migrations::writes::Writes;
+use migrations::trade::{receipt, sales_customer, sales_hour, sales_item, sales_tender, sales_vat};
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{
     ColumnTrait, Condition, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, ExprTrait, QueryFilter,
@@ -273,5 +273,5 @@ async fn remove(transaction: &DatabaseTransaction, store: &str, away: &[NaiveDat
         transaction.execute(Query::delete().from_table(table).cond_where(of_store(store, away))).await?;
     }
     // The chain's sums were made from the wrong ones.
-    migrations::run(transaction, "DELETE FROM sales_chain_day", []).await.map(drop)
+    db::scratch::run(transaction, "DELETE FROM sales_chain_day", []).await.map(drop)
 }

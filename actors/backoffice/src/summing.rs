@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use chrono::NaiveDate;
+use db::bulk::{self, UpsertSpec};
+use db::database::Database;
+use db::scratch::{rows, run};
+use db::writes::Writes;
 use messages::v1::receipt::Receipt;
-use migrations::bulk::{self, UpsertSpec};
-use migrations::database::Database;
-use migrations::writes::Writes;
-use migrations::{rows, run};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::{DbErr, Value};

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use chrono::NaiveDate;
-use migrations::entity::till_state::{Column, Entity};
+use migrations::trade::till_state::{Column, Entity};
 use sea_orm::{DatabaseConnection, DbErr, EntityTrait, QueryOrder};
 
 use crate::days::TillDaySales;
 
-pub use migrations::entity::till_state::Model as TillState;
+pub use migrations::trade::till_state::Model as TillState;
 
 /// By store and till.
 pub async fn states(database: &DatabaseConnection) -> Result<Vec<TillState>, DbErr> {
@@ -23,7 +23,7 @@ pub async fn sold_on(
 ) -> Result<BTreeMap<i64, TillDaySales>, DbErr> {
     let select = "SELECT till, CAST(SUM(receipts) AS BIGINT), CAST(SUM(sales) AS BIGINT), CAST(SUM(returns) AS BIGINT) \
                   FROM sales_hour WHERE business_day = $1 AND store = $2 GROUP BY till";
-    let rows: Vec<(i64, i64, i64, i64)> = migrations::rows(database, select, [day.into(), store.into()]).await?;
+    let rows: Vec<(i64, i64, i64, i64)> = db::scratch::rows(database, select, [day.into(), store.into()]).await?;
     Ok(rows
         .into_iter()
         .map(|(till, receipts, sales, returns)| (till, TillDaySales { receipts, sales, returns }))

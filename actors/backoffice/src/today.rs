@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use chrono::{DateTime, Days, FixedOffset, NaiveDate};
 use domain::zone::Zone;
-use migrations::entity::{sales_hour, shift};
+use migrations::trade::{sales_hour, shift};
 use runtime::clock::Clock;
 use sea_orm::{
     ColumnTrait, Condition, ConnectionTrait, DatabaseConnection, DbErr, EntityTrait, ExprTrait, QueryFilter, Statement,

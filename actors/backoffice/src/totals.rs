@@ -8,14 +8,14 @@ pub(crate) mod taxes;
 use std::collections::BTreeMap;
 
 use chrono::{NaiveDate, Timelike};
+use db::bulk::{self, UpsertSpec};
+use db::writes::Writes;
 use domain::receipt::ReceiptKind;
 use domain::receipt::account::MovementKind;
 use domain::receipt::off::OffBy;
 use domain::tender::{TenderKind, Wallet};
 use domain::word::word_of;
 use messages::v1::receipt::{Receipt, ReceiptLine};
-use migrations::bulk::{self, UpsertSpec};
-use migrations::writes::Writes;
 use sea_orm::{DbErr, Value};
 
 use taxes::{TaxKey, TaxSums};

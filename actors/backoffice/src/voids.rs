@@ -4,11 +4,11 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use db::bulk::{self, UpsertSpec};
+use db::database::Database;
 use domain::rights::TillRight;
 use messages::v1::receipt::Receipt;
-use migrations::bulk::{self, UpsertSpec};
-use migrations::database::Database;
-use migrations::entity::{receipt, void_backlog};
+use migrations::trade::{receipt, void_backlog};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QuerySelect, Value};

@@ -7,11 +7,11 @@ use std::time::Duration;
 
 use anyhow::{Context, anyhow};
 use data_encoding::BASE64;
+use db::database::Database;
+use db::filter::SqlFilter;
+use db::scratch::{rows, run};
+use db::trail::{ACTION_BYTES_MAX, TrailAction};
 use link::notifier::Notifier;
-use migrations::database::Database;
-use migrations::filter::SqlFilter;
-use migrations::trail::{ACTION_BYTES_MAX, TrailAction};
-use migrations::{rows, run};
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use chrono::DateTime;
 use clap::Args;
-use migrations::database::Location;
+use db::database::Location;
 use web::differences::Wording;
 use web::texts::{Language, Localizer};
 

@@ -8,8 +8,8 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use migrations::backup::{BEFORE_UPGRADE, copy_database};
-use migrations::database::Location;
+use db::backup::{BEFORE_UPGRADE, copy_database};
+use db::database::Location;
 use program::recovery::RESTORED_FILE;
 use tokio::task::spawn_blocking;
 

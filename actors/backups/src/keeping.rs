@@ -8,11 +8,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::ensure;
+use db::database::Database;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::requests::{KEEP_TRAIL, OFFER_TRAIL, Question, RequestHandler, put};
 use messages::codec::{from_body, to_body};
-use migrations::database::Database;
 use program::feature::NodeContext;
 use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;

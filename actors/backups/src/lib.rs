@@ -1,6 +1,6 @@
 //! Backups of a machine, and what a server does after one of them was restored.
 //!
-//! Links deliver documents again. Everything else that people do is in the server's [trail](migrations::trail), which
+//! Links deliver documents again. Everything else that people do is in the server's [trail](db::trail), which
 //! outlives a restore in the replaced database and, sealed, at other servers.
 //!
 //! Invariants:
@@ -26,9 +26,9 @@ pub mod schedule;
 
 use std::sync::{Arc, LazyLock};
 
+use db::counters;
 use link::requests::Question;
 use link::revocations;
-use migrations::counters;
 use program::feature::{NodeContext, Registration};
 use program::recovery::{FeatureRecovery, RedoOutcome};
 use runtime::clock::Clock;
@@ -88,7 +88,7 @@ pub fn register(context: &mut NodeContext, ports: BackupPorts) -> Registration {
         Ok(RedoOutcome::Done)
     });
 
-    context.restore_steps.redo(migrations::trail::LOG_ONLY, async |()| Ok(RedoOutcome::Done));
+    context.restore_steps.redo(db::trail::LOG_ONLY, async |()| Ok(RedoOutcome::Done));
 
     let trail = OwnTrail::new(context.database.clone());
     let recovering = RecoveryRunner::new(context, trail.clone(), ports.is_in_charge.clone());

@@ -1,7 +1,8 @@
 //! The restores of this server, and the actions that they have undone.
 
-use migrations::trail::{self, TrailAction};
-use migrations::{node_settings, rows, run};
+use db::node_settings;
+use db::scratch::{rows, run};
+use db::trail::{self, TrailAction};
 use sea_orm::{ConnectionTrait, DbErr};
 use serde::Serialize;
 

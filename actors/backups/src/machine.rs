@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use migrations::database::{Database, Location};
+use db::database::{Database, Location};
 use program::hq_location::DATABASE_FILE;
 use program::recovery::FeatureRecovery;
 use runtime::concerns::{Concern, Concerns};

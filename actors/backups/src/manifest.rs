@@ -7,7 +7,7 @@ use std::path::{Component, Path, PathBuf};
 
 use anyhow::{Context, ensure};
 use data_encoding::HEXLOWER;
-use migrations::database::Location;
+use db::database::Location;
 use ring::digest;
 use sea_orm::{ConnectOptions, DatabaseConnection, DbErr};
 use serde::{Deserialize, Serialize};
@@ -109,13 +109,13 @@ pub(crate) async fn open_to_read(location: &Location) -> Result<DatabaseConnecti
         options.map_sqlx_sqlite_opts(move |sqlite| sqlite.filename(&file));
     }
     options.max_connections(1).sqlx_logging(false).acquire_timeout(std::time::Duration::from_secs(10));
-    migrations::database::connect(options).await
+    db::database::connect(options).await
 }
 
 /// Lets SQLite read every page of the file.
 pub(crate) async fn check_database(file: &Path) -> anyhow::Result<()> {
     let database = open_to_read(&Location::File(file.to_owned())).await?;
-    let findings = migrations::rows::<String>(&database, "PRAGMA quick_check(1)", []).await;
+    let findings = db::scratch::rows::<String>(&database, "PRAGMA quick_check(1)", []).await;
     database.close().await?;
     let findings = findings?.join("; ");
     ensure!(findings == "ok", "{findings}");

@@ -5,7 +5,7 @@ mod restores;
 mod scheduling;
 
 use actix_web::web::Query;
-use migrations::trail::TrailAction;
+use db::trail::TrailAction;
 use runtime::clock::Clock;
 use web::body::FormBody;
 use web::differences::{Difference, Wording};

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use migrations::{node_settings, rows};
+use db::node_settings;
+use db::scratch::rows;
 use sea_orm::{ConnectionTrait, DbErr};
 use serde::Serialize;
 

@@ -5,9 +5,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use db::changes;
+use db::trail::{LogColumns, TrailAction};
 use link::datasets::table::TableDatasets;
-use migrations::changes;
-use migrations::trail::{LogColumns, TrailAction};
 use program::feature::NodeContext;
 use program::recovery::{RESTORED_FILE, RedoHandlers, RedoOutcome, RestoreSteps, TrailWriter};
 use runtime::actor::{Actor, Scope};

@@ -6,7 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
-use migrations::database::Location;
+use db::database::Location;
 use program::recovery::RESTORED_FILE;
 
 use self::salvage::Lineage;
@@ -119,7 +119,7 @@ async fn require_same_history(machine: &BackupMachine, backup_ms: i64) -> anyhow
     let Some(location) = machine.nodes.first().and_then(NodeData::location) else { return Ok(()) };
     let Ok(database) = open_to_read(location).await else { return Ok(()) };
     let select = "SELECT at_ms FROM node_restore WHERE backup_ms < $1 AND at_ms > $1";
-    let restores = migrations::rows::<i64>(&database, select, [backup_ms.into()]).await.unwrap_or_default();
+    let restores = db::scratch::rows::<i64>(&database, select, [backup_ms.into()]).await.unwrap_or_default();
     database.close().await?;
     ensure!(
         restores.is_empty(),
@@ -157,7 +157,7 @@ async fn is_spared(machine: &BackupMachine, till: &NodeData) -> anyhow::Result<b
     }
     let database = open_to_read(&Location::File(machine.data.join(&till.file))).await?;
     let unsent: i64 =
-        migrations::rows::<i64>(&database, "SELECT seq - acked_seq FROM out_head", []).await?.iter().sum();
+        db::scratch::rows::<i64>(&database, "SELECT seq - acked_seq FROM out_head", []).await?.iter().sum();
     database.close().await?;
     ensure!(
         unsent == 0,

@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use chrono::DateTime;
-use migrations::database::Database;
-use migrations::node_settings;
+use db::database::Database;
+use db::node_settings;
 use program::feature::NodeContext;
 use runtime::concerns::{Concern, Concerns};
 use runtime::disk::{Disk, SCARCE_PERCENT};

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::database::Database;
 use domain::ids::{StoreId, TillAddress};
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
@@ -18,7 +19,6 @@ use link::enrolment;
 use link::gate::nodes::NodeTable;
 use messages::v1::business::{BUSINESS, Directory};
 use messages::v1::machines::TillInvitation;
-use migrations::database::Database;
 use program::directory::DirectoryCache;
 use program::feature::{DownlinksHandle, NodeContext};
 use runtime::periodic_task::PeriodicTask;

@@ -4,14 +4,14 @@ mod unattended;
 
 use std::sync::Arc;
 
+use db::changes::{self, LoggedChange};
+use db::database::Database;
 use domain::ids::StoreId;
 use domain::validation::ValidationError;
 use link::datasets;
 use link::notifier::Notifier;
 use messages::codec::to_body;
 use messages::v1::business::{BUSINESS, Business, Directory, StoreRecord, TillRecord};
-use migrations::changes::{self, LoggedChange};
-use migrations::database::Database;
 use program::directory::DirectoryCache;
 use program::feature::NodeContext;
 use program::recovery::datasets::redo;

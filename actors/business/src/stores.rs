@@ -11,12 +11,12 @@ mod till;
 use std::sync::{Arc, LazyLock};
 
 use askama::Template;
+use db::database::Database;
 use domain::ids::{StoreId, TillAddress, TillId};
 use domain::validation::ValidationError;
 use messages::v1::business::{StoreRecord, TillRecord};
 use messages::v1::licence::Product;
 use messages::v1::machines::ListenAddress;
-use migrations::database::Database;
 use runtime::clock::Clock;
 use serde::Deserialize;
 use tokio::sync::Mutex;

@@ -6,7 +6,7 @@ use domain::item::search_form;
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS, Item, OPERATORS, Operator};
 use messages::v1::settings::TILL_SETTINGS;
-use migrations::entity::dataset_row::{Column, Entity, Model};
+use migrations::link::dataset_row::{Column, Entity, Model};
 use sea_orm::sea_query::Expr;
 use sea_orm::{
     ColumnTrait, Condition, DatabaseConnection, DbBackend, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect,

@@ -6,13 +6,13 @@
 
 use std::sync::Arc;
 
+use db::database::Database;
 use futures_util::future::BoxFuture;
 use link::datasets::digest::{BucketSums, Buckets, RepairSummary};
 use link::datasets::table::TableDatasets;
 use link::datasets::{self, DatasetRow, DatasetSink, Versioned};
 use messages::v1::catalogue::ITEMS;
-use migrations::database::Database;
-use migrations::entity::dataset_head;
+use migrations::link::dataset_head;
 use program::settings::ConfigSections;
 use sea_orm::{ConnectionTrait, DbErr, EntityTrait};
 use serde::Deserialize;

@@ -16,11 +16,11 @@ use std::collections::{BTreeMap, HashMap};
 use std::fmt;
 use std::sync::Arc;
 
+use db::database::Database;
 use domain::validation_error;
 use link::datasets;
 use messages::codec::to_body;
 use messages::v1::catalogue::{BARCODE_RULES, DATASETS, ITEMS, Item};
-use migrations::database::Database;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
 use runtime::spec::StartError;

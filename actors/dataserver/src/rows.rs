@@ -3,8 +3,8 @@
 use std::collections::{HashMap, HashSet};
 
 use link::datasets;
-use migrations::entity::dataset_head;
-use migrations::entity::dataset_row::{Column, Entity};
+use migrations::link::dataset_head;
+use migrations::link::dataset_row::{Column, Entity};
 use sea_orm::{
     ColumnTrait, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, PaginatorTrait, QueryFilter, QuerySelect,
 };

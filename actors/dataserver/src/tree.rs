@@ -4,8 +4,8 @@ use std::cell::Cell;
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::database::Database;
 use link::notifier::Notifier;
-use migrations::database::Database;
 use program::feature::NodeContext;
 use runtime::clock::Clock;
 use runtime::node::{ChildRef, Tree};

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use chrono::{DateTime, SecondsFormat};
+use db::database::Database;
 use futures_util::future::join_all;
 use lettre::Message;
 use lettre::message::{Mailbox, MultiPart, SinglePart};
-use migrations::database::Database;
 use program::feature::NodeContext;
 use sea_orm::{ConnectionTrait, DbErr, Statement};
 use serde_json::{Value, json};
@@ -109,7 +109,7 @@ impl DeliveryQueue {
             body.into(),
             event_id.into(),
         ];
-        migrations::sql(&self.database.writer, insert, values)
+        db::scratch::sql(&self.database.writer, insert, values)
     }
 
     /// `None` if this node sends no mail.
@@ -151,7 +151,7 @@ impl DeliveryQueue {
         let mail = mail.ok_or_else(|| HttpError::against_rules(l10n.tr("no-mail")))?;
         let waiting = "SELECT COUNT(*) FROM delivery WHERE channel = $1 AND due_ms IS NOT NULL";
         let waiting: Vec<i64> =
-            migrations::rows(&self.database.reader, waiting, [MAIL.into()]).await.map_err(HttpError::internal)?;
+            db::scratch::rows(&self.database.reader, waiting, [MAIL.into()]).await.map_err(HttpError::internal)?;
         if waiting.iter().any(|count| *count >= WAITING_MAX) {
             return Err(HttpError::busy(l10n.tr("mail-queue-full")));
         }
@@ -214,6 +214,6 @@ impl DeliveryQueue {
     /// Ids begin with their time, so the oldest are found without an index of their own.
     pub(crate) async fn prune(&self) -> Result<u64, DbErr> {
         let old = "DELETE FROM delivery WHERE id IN (SELECT id FROM delivery WHERE id < $1 ORDER BY id LIMIT 20000)";
-        migrations::run(&self.database.writer, old, [format!("{:012x}", now_ms() - KEPT_MS).into()]).await
+        db::scratch::run(&self.database.writer, old, [format!("{:012x}", now_ms() - KEPT_MS).into()]).await
     }
 }

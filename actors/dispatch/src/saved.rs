@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use chrono::{DateTime, Datelike, Days, FixedOffset, NaiveDate, Weekday};
+use db::scratch::{rows, run};
 use futures_util::future::BoxFuture;
 use lettre::message::Attachment;
 use lettre::message::header::ContentType;
-use migrations::{rows, run};
 use runtime::clock::Clock;
 use sea_orm::{ConnectionTrait, DbErr, Statement};
 use serde::{Deserialize, Serialize};

@@ -1,9 +1,9 @@
 //! Works through the queue of one channel: claims what is due, and notes what became of it.
 
 use data_encoding::HEXLOWER;
+use db::database::Database;
+use db::scratch::{rows, run, sql};
 use futures_util::future::join_all;
-use migrations::database::Database;
-use migrations::{rows, run, sql};
 use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult};
 
 use crate::channel::{DeliveryChannel, DeliveryError, RetryAdvice};

@@ -1,9 +1,10 @@
 //! A partner's journal: what was sent and received, and what was answered. Its unfinished exports are the send queue.
 
 use anyhow::{Context, ensure};
-use migrations::database::Database;
-use migrations::trail::{self, TrailAction};
-use migrations::{counters, sql};
+use db::counters;
+use db::database::Database;
+use db::scratch::sql;
+use db::trail::{self, TrailAction};
 use runtime::clock::Clock;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, FromQueryResult, QueryResult, Statement, Value};
 use strum::{Display, EnumString};

@@ -8,8 +8,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::Context;
+use db::database::Database;
 use messages::v1::exchange::FileIntake;
-use migrations::database::Database;
 use runtime::clock::Clock;
 use tokio::sync::{Mutex, Semaphore};
 use web::throttle::Throttle;

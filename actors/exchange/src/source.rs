@@ -8,9 +8,9 @@ use std::path::Path;
 
 use anyhow::Context;
 use chrono::NaiveDate;
+use db::scratch::sql;
 use domain::numbers::NumberSet;
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
-use migrations::sql;
 use sea_orm::{ConnectionTrait, DatabaseConnection, FromQueryResult};
 use serde::{Deserialize, Serialize};
 

@@ -11,9 +11,9 @@ use std::io::Write;
 use std::sync::Arc;
 
 use anyhow::{Context, bail};
+use db::database::begin_deferred;
 use futures_util::future::LocalBoxFuture;
 use messages::v1::document::Document;
-use migrations::database::begin_deferred;
 use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseConnection, DbErr, Statement, Value};
 
 use crate::batch::ExportBatch;
@@ -96,7 +96,7 @@ async fn connected<T>(
         .sqlx_logging(false)
         .map_sqlx_sqlite_opts(|sqlite| sqlite.create_if_missing(true))
         .map_sqlx_postgres_opts(move |postgres| postgres.options([("statement_timeout", &timeout_ms)]));
-    let database = in_time(partner, migrations::database::connect(options))
+    let database = in_time(partner, db::database::connect(options))
         .await
         // The driver may quote the address, with its password.
         .map_err(|error| {

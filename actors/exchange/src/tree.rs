@@ -8,8 +8,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::ensure;
+use db::lease;
 use messages::v1::exchange::FileIntake;
-use migrations::lease;
 use program::feature::{NodeContext, Registration};
 use runtime::actor::{Actor, Scope};
 use runtime::clock::Clock;

@@ -5,10 +5,10 @@ pub(crate) mod storage;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use db::database::Database;
+use db::scratch::{rows, run};
 use futures_util::future::BoxFuture;
 use messages::v1::business::Directory;
-use migrations::database::Database;
-use migrations::{rows, run};
 use sea_orm::{ConnectionTrait, DbErr, Statement};
 use serde::Serialize;
 use serde_json::{Value, json};

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use migrations::database::Database;
-use migrations::{rows, run};
+use db::database::Database;
+use db::scratch::{rows, run};
 use sea_orm::{ConnectionTrait, DbErr, Value};
 use uuid::Uuid;
 use web::rights::StoreScope;
@@ -26,7 +26,7 @@ pub(crate) fn event(node: &str, kind: &str, [subject, who, why]: [&str; 3]) -> N
 pub(crate) async fn save(db: &impl ConnectionTrait, events: Vec<NodeEvent>, is_unsent: bool) -> Result<(), DbErr> {
     for some in events.chunks(AT_ONCE) {
         let mut insert = "INSERT INTO node_event (id, at_ms, unsent, node, store, kind, subject, who, why) ".to_owned();
-        migrations::bulk::places(&mut insert, db.get_database_backend(), some.len(), 9);
+        db::bulk::places(&mut insert, db.get_database_backend(), some.len(), 9);
         let row = |it: &NodeEvent| {
             let texts = [&it.node, store_of(&it.node), &it.kind, &it.subject, &it.who, &it.why].map(Value::from);
             [it.id.to_string().into(), it.at_ms.into(), i64::from(is_unsent).into()].into_iter().chain(texts)
@@ -75,7 +75,7 @@ pub(crate) struct EventFilter<'a> {
 
 /// The newest first.
 pub(crate) async fn search(database: &Database, wanted: EventFilter<'_>) -> Result<Vec<NodeEvent>, DbErr> {
-    let mut filter = migrations::filter::SqlFilter::default();
+    let mut filter = db::filter::SqlFilter::default();
     filter.and("at_ms <= ?", wanted.until_ms);
     filter.among("store", wanted.stores.only());
     if !wanted.node.is_empty() {

@@ -5,12 +5,12 @@ use std::ops::Deref;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
+use db::database::Database;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::notifier::Notifier;
 use link::requests::{NODE_REPORT, RequestHandler};
 use messages::codec::{from_body, to_body};
-use migrations::database::Database;
 use program::directory::DirectoryCache;
 use program::feature::{DownlinksHandle, NodeContext};
 use runtime::clock::Clock;

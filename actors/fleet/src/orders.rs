@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use db::database::Database;
+use db::scratch::{rows, run};
 use domain::ids::{StoreId, TillAddress, TillId};
 use link::downlinks::{ComparePeer, RetryParked};
 use link::inbox::parked;
 use messages::codec::{from_body, to_body};
-use migrations::database::Database;
-use migrations::{rows, run};
 use sea_orm::DbErr;
 use tokio::time::{Instant, sleep, timeout};
 use uuid::Uuid;

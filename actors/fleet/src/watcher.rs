@@ -4,13 +4,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
+use db::bulk::{self, UpsertSpec};
+use db::lease;
+use db::scratch::rows;
 use link::datasets;
 use link::downlinks::{PeerStatus, refresh_peers};
 use link::inbox::parked;
 use messages::codec::{from_body, to_body};
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
-use migrations::bulk::{self, UpsertSpec};
-use migrations::{lease, rows};
 use sea_orm::{DbErr, Value};
 use tokio::sync::Mutex;
 use tokio::time::Instant;

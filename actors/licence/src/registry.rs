@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
+use db::database::Database;
+use db::trail::{self, Redo, TrailAction};
 use domain::ids::{StoreId, TillId};
-use migrations::database::Database;
-use migrations::entity::licence_store::{Column, Entity, Model};
-use migrations::trail::{self, Redo, TrailAction};
+use migrations::licence::licence_store::{Column, Entity, Model};
 use program::recovery::RedoOutcome;
 use runtime::clock::Clock;
 use sea_orm::sea_query::OnConflict;

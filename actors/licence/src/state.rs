@@ -1,6 +1,6 @@
 //! Named JSON values in a server's table `licence_state`.
 
-use migrations::entity::licence_state::{Column, Entity, Model};
+use migrations::licence::licence_state::{Column, Entity, Model};
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{ConnectionTrait, DbErr, EntityTrait, IntoActiveModel};
 use serde::Serialize;

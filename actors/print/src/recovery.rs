@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use actix::Message;
-use migrations::trail::{Redo, TrailAction};
+use db::trail::{Redo, TrailAction};
 use program::recovery::TrailWriter;
 
 use crate::queue::PrintJob;

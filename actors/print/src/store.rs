@@ -1,8 +1,8 @@
 //! The queue on disk. Jobs stay after their end, so that a ticket which is delivered again is recognised.
 
+use db::database::Database;
 use messages::codec::{from_body, to_body};
 use messages::v1::kitchen::{KitchenTicketId, Routing};
-use migrations::database::Database;
 use sea_orm::{ConnectionTrait, DbBackend, DbErr, QueryResult, Statement, Value};
 use serde::de::DeserializeOwned;
 

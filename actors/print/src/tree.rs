@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::database::Database;
 use link::notifier::Notifier;
-use migrations::database::Database;
 use program::feature::NodeContext;
 use program::recovery::{RESTORED_FILE, RedoOutcome};
 use runtime::clock::Clock;

@@ -7,9 +7,9 @@
 use std::sync::Mutex;
 use std::time::Duration;
 
+use db::database::Database;
+use db::lease::{self, Fence};
 use migrations::AccountsMigrator;
-use migrations::database::Database;
-use migrations::lease::{self, Fence};
 use sea_orm::DbErr;
 use tokio::time::Instant;
 

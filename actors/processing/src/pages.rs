@@ -21,12 +21,12 @@ mod upload;
 
 use std::sync::Arc;
 
+use db::database::Database;
 use domain::ids::OperatorNumber;
 use domain::ledger::TransferId;
 use domain::loyalty::TierNow;
 use domain::money::plain_amount;
 use futures_util::future::BoxFuture;
-use migrations::database::Database;
 use program::recovery::TrailWriter;
 use runtime::clock::Clock;
 use serde::Deserialize;

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use chrono::NaiveDate;
+use db::database::Database;
+use db::scratch::{rows, run};
+use db::trail::TrailAction;
 use domain::loyalty::phone;
 use messages::codec::stored::decompress_containing;
 use messages::codec::{BodyError, from_body};
 use messages::v1::receipt::Receipt;
-use migrations::database::Database;
-use migrations::trail::TrailAction;
-use migrations::{rows, run};
 use sea_orm::{ConnectionTrait, DbErr};
 use serde_json::{Value, json};
 use uuid::Uuid;

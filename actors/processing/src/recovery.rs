@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use db::database::Database;
+use db::trail::{Redo, TrailAction};
 use domain::ids::OperatorNumber;
 use domain::ledger::OperationId;
 use messages::codec::{from_body, to_body};
-use migrations::database::Database;
-use migrations::trail::{Redo, TrailAction};
 use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
 use serde::{Deserialize, Serialize};

@@ -17,7 +17,7 @@ pub mod run;
 pub mod verify;
 
 use async_trait::async_trait;
-use migrations::lease::LeaseLost;
+use db::lease::LeaseLost;
 use sea_orm::{DbErr, RuntimeErr, sqlx};
 
 pub use block::{AccountPage, Block, BookHead, StateRow};

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::database::Database;
 use domain::ledger::{AccountId, TransferId};
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
@@ -14,8 +15,7 @@ use messages::v1::accounts::{
     TillOperations,
 };
 use messages::v1::receipt::Receipt;
-use migrations::database::Database;
-use migrations::entity::receipt;
+use migrations::trade::receipt;
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};

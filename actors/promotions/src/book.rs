@@ -9,6 +9,8 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use chrono::{Datelike, NaiveDateTime, TimeDelta, Timelike};
+use db::database::Database;
+use db::{changes, counters};
 use domain::prices::PriceDocument;
 use domain::promotion::{ID_MAX, TargetGroups};
 use domain::validation::{ValidationError, check_period, check_year};
@@ -18,8 +20,6 @@ use link::notifier::Notifier;
 use messages::codec::to_body;
 use messages::v1::business::Directory;
 use messages::v1::promotions::{GROUPS_KEY, PROMOTIONS};
-use migrations::database::Database;
-use migrations::{changes, counters};
 use runtime::clock::Clock;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, FromQueryResult};
 use serde::Serialize;

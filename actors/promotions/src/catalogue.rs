@@ -9,7 +9,7 @@ use link::datasets::read::live;
 pub(crate) use link::datasets::read::{by_keys, scan};
 use messages::v1::catalogue::ITEMS;
 use messages::v1::promotions::{PRICES, PROMOTIONS, rules_of};
-use migrations::entity::dataset_row::{Column, Entity};
+use migrations::link::dataset_row::{Column, Entity};
 use sea_orm::{ColumnTrait, ConnectionTrait, DbErr, EntityTrait, QueryFilter, QuerySelect};
 
 /// Items of a name or of a group that are collected: no price document or promotion takes more.

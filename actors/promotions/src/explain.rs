@@ -127,7 +127,7 @@ pub(crate) fn of_receipt(l10n: &Localizer, receipt: Receipt) -> ReportTable {
 
 /// A stored receipt by its uid, or by store, till and number as in "S1/2-117".
 pub(crate) async fn find(reader: &DatabaseConnection, text: &str) -> Result<Option<Receipt>, DbErr> {
-    use migrations::entity::receipt::{Column, Entity};
+    use migrations::trade::receipt::{Column, Entity};
     let numbered = || {
         let (store, till, sequence) = messages::v1::receipt::parse_number(text)?;
         Some(Entity::find_by_number(store.as_str(), till.0, sequence.cast_signed()))

@@ -26,8 +26,8 @@ mod tally;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
+use db::scratch::sql;
 use link::notifier::Notifier;
-use migrations::sql;
 use program::feature::{NodeContext, Registration};
 use program::recovery::FeatureRecovery;
 use runtime::periodic_task::PeriodicTask;

@@ -1,9 +1,9 @@
 //! After a restore, what was ended stays ended, and a coupon stays used even while its receipt is not back yet.
 
 use chrono::NaiveDateTime;
+use db::trail::{self, Redo, TrailAction};
 use domain::prices::PriceDocument;
 use domain::promotion::Promotion;
-use migrations::trail::{self, Redo, TrailAction};
 use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
 use sea_orm::{DatabaseTransaction, DbErr};

@@ -5,6 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use chrono::NaiveDate;
+use db::incidents;
+use db::writes::Writes;
 use domain::promotion::PromotionUse;
 use domain::receipt::ReceiptKind;
 use futures_util::future::BoxFuture;
@@ -12,8 +14,6 @@ use link::apply::{Apply, ApplyOutcome, Peer};
 use link::document::ReceivedDocument;
 use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
-use migrations::incidents;
-use migrations::writes::Writes;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, Statement};
 
 use crate::{counters, sql};

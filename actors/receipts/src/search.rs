@@ -13,7 +13,7 @@ use futures_util::TryStreamExt;
 use messages::codec::stored::decompress_containing;
 use messages::codec::{BodyError, from_body};
 use messages::v1::receipt::{Receipt, ReceiptLine};
-use migrations::entity::receipt::{Column, Entity};
+use migrations::trade::receipt::{Column, Entity};
 use sea_orm::sea_query::Expr;
 use sea_orm::{
     ColumnTrait, Condition, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
@@ -115,7 +115,7 @@ impl ReceiptFilter {
             (None, Some(ItemFilter::Code(code))) if self.stores.is_none() => (sold, code),
             _ => return Ok(self.stores.clone()),
         };
-        let mut stores: Vec<String> = migrations::rows(db, select, [day.into(), key.into()]).await?;
+        let mut stores: Vec<String> = db::scratch::rows(db, select, [day.into(), key.into()]).await?;
         stores.retain(|store| self.stores.as_ref().is_none_or(|allowed| allowed.contains(store)));
         Ok(Some(stores))
     }

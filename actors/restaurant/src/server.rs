@@ -8,11 +8,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use actix::Message;
+use db::trail::{Redo, TrailAction};
 use domain::ids::TillId;
 use futures_util::future::BoxFuture;
 use link::notifier::Notifier;
 use messages::v1::kitchen::{Deliver, DeliveryResponse, KitchenTicket, KitchenTicketId, Routing};
-use migrations::trail::{Redo, TrailAction};
 use program::recovery::TrailWriter;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;

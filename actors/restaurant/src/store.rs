@@ -3,9 +3,9 @@
 use std::fmt::Display;
 use std::sync::Arc;
 
+use db::database::Database;
 use messages::codec::to_body;
 use messages::v1::kitchen::{KitchenTicket, KitchenTicketId};
-use migrations::database::Database;
 use sea_orm::{ConnectionTrait, DbBackend, DbErr, QueryResult, Statement, Value};
 use serde::Serialize;
 use serde::de::DeserializeOwned;

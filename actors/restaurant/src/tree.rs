@@ -3,13 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::database::Database;
 use domain::ids::{StoreId, TillId};
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::datasets::DatasetSource;
 use link::requests::{ORDERS, Question, RequestHandler};
 use messages::codec::{from_body, to_body};
-use migrations::database::Database;
 use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
 use runtime::clock::Clock;

@@ -8,12 +8,12 @@ use std::time::Duration;
 
 use actix::Message;
 use chrono::TimeDelta;
+use db::database::Database;
 use devices::label_scale::{
     LabelScale, LabelScaleError, LabelScaleProtocol, LabelScaleSetup, LabelScaleStatus, LabelScaleTiming,
     PartialFailure, ScaleCapabilities, ScaleItem, ScaleTotal,
 };
 use devices::port::Connector;
-use migrations::database::Database;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
 use runtime::spec::StartError;

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use actix::Message;
+use db::database::Database;
 use domain::barcode::in_store::InStoreRules;
 use domain::ids::{ItemCode, StoreId};
 use link::datasets::{DatasetRow, DatasetSource};
@@ -16,7 +17,6 @@ use messages::codec::from_body;
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS, Item};
 use messages::v1::scales::Scales;
 use messages::v1::settings::{SettingsSection, TILL_SETTINGS};
-use migrations::database::Database;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::spec::StartError;
 use sea_orm::DbErr;

@@ -1,7 +1,7 @@
 //! Persists the known contents of scales: read at startup, updated before and after every step.
 
-use migrations::database::Database;
-use migrations::entity::{scale, scale_article};
+use db::database::Database;
+use migrations::scales::{scale, scale_article};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ActiveValue::Set, ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, IntoActiveModel, QueryFilter};
 

@@ -6,10 +6,10 @@
 use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
 
+use db::database::Database;
 use domain::ids::ItemCode;
 use messages::v1::catalogue::{ITEMS, Item};
-use migrations::database::Database;
-use migrations::entity::{shelf_label, shelf_label_head};
+use migrations::scales::{shelf_label, shelf_label_head};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, DbErr, EntityTrait, ExprTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect,

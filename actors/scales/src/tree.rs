@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::database::Database;
 use domain::ids::StoreId;
 use link::datasets::DatasetSource;
 use link::downlinks::Status;
 use link::notifier::Notifier;
-use migrations::database::Database;
 use runtime::clock::Clock;
 use runtime::node::{ChildRef, Tree};
 use runtime::reference::ActorRef;

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::NaiveDate;
+use db::bulk::{self, UpsertSpec};
 use domain::barcode::in_store::{InStoreLabel, InStoreRules};
 use domain::barcode::{self, BarcodeContent, ScannedCode};
 use domain::item::{Item, search_form};
@@ -16,7 +17,6 @@ use messages::codec::from_body;
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS};
 use messages::v1::promotions::PRICES;
 use messages::v1::settings::TaxRules;
-use migrations::bulk::{self, UpsertSpec};
 use sea_orm::{ConnectionTrait, DbErr};
 
 use crate::Stock;

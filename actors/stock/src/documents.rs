@@ -3,13 +3,13 @@
 mod body;
 pub(crate) mod posting;
 
+use db::bulk::{self, UpsertSpec};
+use db::counters;
+use db::trail::{self, TrailAction};
 use domain::require;
 use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
 use domain::validation::ValidationError;
 use domain::word::word_of;
-use migrations::bulk::{self, UpsertSpec};
-use migrations::counters;
-use migrations::trail::{self, TrailAction};
 use sea_orm::{ConnectionTrait, DbErr, Value};
 
 use crate::catalogue::NamesByCode;

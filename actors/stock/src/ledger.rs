@@ -6,11 +6,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
 
 use chrono::NaiveDate;
+use db::bulk::{self, UpsertSpec};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::stock::{MovementEffect, MovementType, StockBalance, StockMovement, StockValue};
 use messages::codec::{from_body, to_body};
-use migrations::bulk::{self, UpsertSpec};
 use sea_orm::{ConnectionTrait, DbErr};
 
 use crate::StockTransaction;

@@ -30,13 +30,13 @@ use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime};
+use db::database::Database;
 use domain::prices::PriceDocument;
 use domain::stock::document::StockDocument;
 use domain::validation::ValidationError;
 use futures_util::future::BoxFuture;
 use link::requests::Question;
 use messages::v1::exchange::ExchangedStockDocument;
-use migrations::database::Database;
 use program::feature::{NodeContext, Registration};
 use program::recovery::FeatureRecovery;
 use runtime::clock::Clock;

@@ -15,10 +15,10 @@ pub(crate) use values;
 
 pub(crate) fn statement(db: &impl ConnectionTrait, text: &str, values: Vec<Value>) -> Statement {
     if db.get_database_backend() != DbBackend::Postgres {
-        return migrations::sql(db, text, values);
+        return db::scratch::sql(db, text, values);
     }
     let numbered = |(nth, part): (usize, &str)| if nth == 0 { part.to_owned() } else { format!("${nth}{part}") };
-    migrations::sql(db, &text.split('?').enumerate().map(numbered).collect::<String>(), values)
+    db::scratch::sql(db, &text.split('?').enumerate().map(numbered).collect::<String>(), values)
 }
 
 pub(crate) async fn all<T: TryGetableMany>(

@@ -3,12 +3,12 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use chrono::{DateTime, NaiveDate, NaiveTime};
+use db::bulk::{self, UpsertSpec};
 use domain::numbers::NumberSet;
 use domain::receipt::ReceiptKind;
 use domain::stock::recipe::Recipes;
 use domain::stock::{MovementKey, MovementType, PER_LINE, StockMovement};
 use messages::v1::receipt::Receipt;
-use migrations::bulk::{self, UpsertSpec};
 use sea_orm::DbErr;
 use tokio::time::{Duration, Instant, sleep};
 

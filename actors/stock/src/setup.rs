@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use db::bulk::{self, UpsertSpec};
 use domain::ids::StoreId;
 use domain::limits::QUANTITY_MAX;
 use domain::money::Price;
@@ -13,7 +14,6 @@ use domain::stock::recipe::{Recipe, Recipes};
 use domain::stock::supply::MarginRule;
 use domain::validation::{ValidationError, check_count, check_range, check_text};
 use messages::v1::business::Directory;
-use migrations::bulk::{self, UpsertSpec};
 use sea_orm::{ConnectionTrait, DbErr};
 use web::rights::StoreScope;
 
@@ -252,11 +252,8 @@ impl Stock {
         supplier.check(&all)?;
         let Supplier { id, name, tax_number, contact, lead_days, interval_days } = supplier;
         let highest = all.keys().filter_map(|id| id.parse().ok()).max().unwrap_or(0);
-        let id = if id.is_empty() {
-            migrations::counters::next(&transaction, "supplier", highest).await?.to_string()
-        } else {
-            id
-        };
+        let id =
+            if id.is_empty() { db::counters::next(&transaction, "supplier", highest).await?.to_string() } else { id };
         bulk::write(
             &transaction,
             &SUPPLIER,

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::database::Database;
 use domain::ids::TillId;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::notifier::Notifier;
 use link::requests::{Question, RequestHandler, TICKETS};
-use migrations::database::Database;
 use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
 use runtime::clock::Clock;

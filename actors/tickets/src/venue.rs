@@ -16,8 +16,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use chrono::TimeDelta;
+use db::trail::TrailAction;
 use domain::ids::TillId;
-use migrations::trail::TrailAction;
 use sea_orm::Statement;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -6,9 +6,9 @@
 use std::sync::Arc;
 
 use actix::Message;
+use db::database::Database;
+use db::trail::TrailAction;
 use futures_util::TryStreamExt;
-use migrations::database::Database;
-use migrations::trail::TrailAction;
 use program::recovery::TrailWriter;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;

@@ -19,6 +19,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 
+use db::database::Database;
 use domain::barcode::elements::Gs1Elements;
 use domain::barcode::in_store::{InStoreLabel, InStoreRules, LabelKind};
 use domain::barcode::{
@@ -34,7 +35,6 @@ use messages::v1::catalogue::{ITEMS, Item, Unit};
 use messages::v1::promotions::PRICES;
 use messages::v1::settings::SettingsSection;
 use migrations::CatalogueMigrator;
-use migrations::database::Database;
 use sea_orm::{ConnectionTrait, DbErr};
 use settings::SettingsSnapshot;
 use tokio::sync::watch;

@@ -5,8 +5,8 @@
 use std::time::Duration;
 
 use chrono::{DateTime, Months, TimeDelta, Utc};
-use migrations::database::Database;
-use migrations::writes::Writes;
+use db::database::Database;
+use db::writes::Writes;
 use runtime::clock::Clock;
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;

@@ -1,12 +1,12 @@
 //! Reads a till's database without running the till: for reports, tests and audits.
 
+use db::database::Database;
 use domain::ids::ReceiptId;
 use domain::journal::{self, JournalDamage, JournalEntry, JournalHead};
 use domain::receipt::ReceiptEvent;
 use messages::codec::from_body;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
-use migrations::database::Database;
 use sea_orm::{ConnectionTrait, DbErr, QueryResult};
 
 pub use crate::store::error_message;
@@ -85,7 +85,7 @@ pub async fn journal(database: &Database, from: u64, limit: u64) -> Result<Vec<J
 
 /// The last `limit` entries before number `before`, oldest first.
 pub async fn journal_before(database: &Database, before: u64, limit: u64) -> Result<Vec<JournalEntry>, DbErr> {
-    let last: Vec<Option<i64>> = migrations::rows(&database.reader, "SELECT MAX(seq) FROM journal", []).await?;
+    let last: Vec<Option<i64>> = db::scratch::rows(&database.reader, "SELECT MAX(seq) FROM journal", []).await?;
     let before = before.min(last.into_iter().flatten().next().unwrap_or(0).unsigned_abs() + 1);
     let from = before.saturating_sub(limit);
     Ok(journal(database, from, limit).await?.into_iter().filter(|entry| entry.sequence < before).collect())
@@ -100,7 +100,7 @@ pub async fn steps(database: &Database, sequence: u64, limit: u64) -> Result<Vec
     while low <= high {
         let middle = low.midpoint(high);
         let values = [middle.cast_signed().into(), "receipt_opened".into()];
-        let found = migrations::rows::<i64>(&database.reader, opening, values).await?.pop().map(i64::unsigned_abs);
+        let found = db::scratch::rows::<i64>(&database.reader, opening, values).await?.pop().map(i64::unsigned_abs);
         let first = journal(database, found.unwrap_or(high + 1), u64::from(found.is_some())).await?.pop();
         match first.as_ref().map(record).transpose()?.zip(found) {
             Some((JournalRecord::Receipt(ReceiptEvent::Opened(it)), at)) if it.sequence < sequence => low = at + 1,

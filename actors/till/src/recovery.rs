@@ -7,6 +7,7 @@
 
 use std::time::Duration;
 
+use db::writes::Writes;
 use devices::fiscal::{FiscalDevice, FiscalDocument, FiscalDocumentKind, FiscalError};
 use domain::ids::{OperatorNumber, ReceiptId};
 use domain::receipt::ReceiptKind;
@@ -19,7 +20,6 @@ use link::recovery::RestoreDocuments;
 use messages::v1::document::{AuditKind, AuditNoted, Document, ShiftOpened};
 use messages::v1::receipt as v1;
 use messages::v1::till::TillError;
-use migrations::writes::Writes;
 use sea_orm::{DatabaseTransaction, DbErr, SqlErr};
 use serde::{Deserialize, Serialize};
 use tokio::sync::watch;

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
+use db::database::Database;
 use devices::fiscal::FiscalDevice;
 use devices::printer::ReceiptPrinter;
 use devices::scale::Scale;
@@ -15,7 +16,6 @@ use link::notifier::Notifier;
 use link::requests::AskAbove;
 use messages::v1::licence::CheckLicence;
 use messages::v1::view::TillView;
-use migrations::database::Database;
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use runtime::reference::ActorRef;

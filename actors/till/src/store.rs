@@ -1,6 +1,9 @@
 //! The till's tables: the journal, the desk as it last changed, and the receipts that ended.
 
 use chrono::{DateTime, FixedOffset};
+use db::database::Database;
+use db::sqlite_error::SqliteFailure;
+use db::writes::Writes;
 use domain::ids::ReceiptId;
 use domain::journal::{Hash, JournalEntry, JournalHead};
 use domain::quantity::Quantity;
@@ -10,9 +13,6 @@ use messages::codec::stored::{compress, decompress_chained, from_stored};
 use messages::codec::{from_body, to_body};
 use messages::v1::document::{AuditNoted, Document};
 use messages::v1::receipt as v1;
-use migrations::database::Database;
-use migrations::sqlite_error::SqliteFailure;
-use migrations::writes::Writes;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, QueryResult, Statement, Value};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};

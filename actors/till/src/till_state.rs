@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use chrono::{DateTime, FixedOffset};
+use db::database::Database;
 use domain::ids::{OperatorNumber, ReceiptId};
 use domain::journal::{JournalEntry, JournalHead};
 use domain::money::Money;
@@ -17,7 +18,6 @@ use messages::codec::to_body;
 use messages::v1::receipt::Receipt as Sale;
 use messages::v1::settings::{SettingsSection, TaxRules};
 use messages::v1::till::{TillError, TillReply};
-use migrations::database::Database;
 use runtime::clock::Clock;
 use runtime::disk::{Disk, FreeSpace};
 use runtime::reference::ActorRef;

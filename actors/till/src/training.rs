@@ -4,13 +4,13 @@
 
 use std::sync::Arc;
 
+use db::database::Database;
 use devices::fiscal::NoFiscalDevice;
 use domain::rights::{RightRequest, TillRight};
 use domain::sale_error::SaleError;
 use messages::v1::document::AuditKind;
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use migrations::TillMigrator;
-use migrations::database::Database;
 
 use crate::settings::{DeviceFactory, Peripherals, TillPorts, TillSettings, TrainingGround};
 use crate::store::TillChanges;

@@ -9,6 +9,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use async_nats::Message;
+use db::database::Database;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use link::apply::{Apply, Peer};
@@ -18,7 +19,6 @@ use link::frame::{Data, Frame};
 use link::inbox::{self, CommittedBatch, TakeError};
 use link::intake::DocumentIntake;
 use messages::codec::from_body;
-use migrations::database::Database;
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
 use serde::Serialize;

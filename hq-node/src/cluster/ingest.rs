@@ -7,6 +7,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_nats::jetstream::{self, AckKind, consumer};
+use db::database::Database;
+use db::lease::Fence;
 use futures_util::StreamExt;
 use link::apply::{Apply, Peer};
 use link::document::NumberedDocument;
@@ -15,8 +17,6 @@ use link::inbox::{self, CommittedBatch, TakeError};
 use link::notifier::Notifier;
 use link::session::LinkIncident;
 use messages::codec::to_body;
-use migrations::database::Database;
-use migrations::lease::Fence;
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
 use serde::Serialize;

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use migrations::database::Database;
-use migrations::lease::{self, Fence};
+use db::database::Database;
+use db::lease::{self, Fence};
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
 use sea_orm::DbErr;

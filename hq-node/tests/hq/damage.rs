@@ -14,7 +14,7 @@ async fn a_cut_or_emptied_database_is_refused_with_advice_and_left_as_it_is() {
     };
     let node = HqNode::start(settings_for("whole")).await.unwrap();
     let copy = folder.path().join("copy.sqlite");
-    migrations::backup::copy_database(&node.database().writer, &copy).await.unwrap();
+    db::backup::copy_database(&node.database().writer, &copy).await.unwrap();
     node.shutdown().await;
     let whole = std::fs::read(copy).unwrap();
 

@@ -37,7 +37,7 @@ fn with_office(test: impl AsyncFnOnce(&mut Office)) {
     let folder = tempfile::tempdir().unwrap();
     runtime::system::run(async {
         let mut settings = HqSettings::in_process(folder.path());
-        settings.database = migrations::scratch::address(folder.path(), "hq").await;
+        settings.database = db::scratch::address(folder.path(), "hq").await;
         let node = HqNode::start(settings).await.unwrap();
         let customers = CustomerIntake::Running(node.accounts().clone());
         let chain = ChainWriters { customers, ledger: node.database().clone(), committed: Notifier::new() };

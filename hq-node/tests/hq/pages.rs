@@ -1,6 +1,7 @@
 //! A head office on a free port, tested over HTTP as browsers and machines use it.
 
 use chrono::{DateTime, FixedOffset};
+use db::scratch;
 use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use expect_test::expect;
@@ -10,7 +11,6 @@ use link::apply::{Apply, ApplyOutcome, Peer, PeerRole};
 use link::document::{Origin, ReceivedDocument};
 use messages::v1::document::{Document, ShiftOpened};
 use messages::v1::receipt::Receipt;
-use migrations::scratch;
 use processing::machine::date_of;
 use program::hq_location::DATABASE_FILE;
 use reqwest::header::{COOKIE, LOCATION, ORIGIN, SET_COOKIE};

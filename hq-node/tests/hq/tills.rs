@@ -18,13 +18,13 @@ use std::path::Path;
 use std::process::Command;
 
 use dataserver::{browse, pin, sections};
+use db::scratch;
 use domain::ids::StoreId;
 use domain::rights::{Permissions, TillRight};
 use hq_node::node::HqNode;
 use hq_node::settings::HqSettings;
 use messages::v1::catalogue;
 use messages::v1::settings::Roles;
-use migrations::scratch;
 use program::hq_location::DATABASE_FILE;
 use reqwest::header::LOCATION;
 use reqwest::{Client, Method, RequestBuilder, StatusCode, redirect};

@@ -5,11 +5,11 @@ use dataserver::requests::{
     NewOperator, PublishError, PublishSummary, PutBarcodeRules, PutItems, PutOperators, PutTillSettings, RemoveItems,
     SettingsKey,
 };
+use db::database::Database;
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
 use hq_node::node::HqNode;
 use hq_node::settings::HqSettings;
 use messages::v1::catalogue::{BarcodeRule, Item, OperatorRole};
-use migrations::database::Database;
 use runtime::reference::SendError;
 
 use super::{Chain, HQ};

@@ -8,7 +8,7 @@ use domain::receipt::account::MovementKind;
 use domain::tender::Wallet;
 use messages::v1::accounts::AccountOperation;
 use messages::v1::receipt::Receipt;
-use migrations::entity::receipt;
+use migrations::trade::receipt;
 use processing::machine::root::Root;
 use sea_orm::{EntityTrait, QueryOrder, QuerySelect};
 

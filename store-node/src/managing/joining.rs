@@ -3,13 +3,13 @@
 use std::path::PathBuf;
 
 use business::admission;
+use db::database::Database;
 use domain::ids::{StoreId, TillId};
 use fleet::wire::OrderRejection;
 use link::gate::nodes::NodeTable;
 use link::{below, enrolment};
 use messages::v1::licence::Product;
 use messages::v1::machines::{ServerSetup, TillInvitation};
-use migrations::database::Database;
 use program::directory::DirectoryCache;
 use program::feature::{DownlinksHandle, NodeContext, Registration};
 use runtime::clock::Clock;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::database::Database;
 use domain::journal::JournalEntry;
 use domain::loyalty::phone;
 use domain::reason::ReasonKind;
@@ -12,7 +13,6 @@ use fleet::wire::{Grid, NodeAction, NodeOrderResult, NodeReport, OrderRejection,
 use futures_util::future::BoxFuture;
 use link::uplink::Status;
 use messages::v1::view::TillView;
-use migrations::database::Database;
 use runtime::reference::ActorRef;
 use sea_orm::DbErr;
 use till::{JournalRecord, RemoteOrder, records};

@@ -43,7 +43,7 @@ pub(crate) async fn measure(table: &mut Table) {
     for (store, till) in &tills {
         let database = &chain.till(store, *till).expect("a till").database;
         let bodies: Vec<Vec<u8>> =
-            migrations::rows(&database.reader, "SELECT body FROM outbox", []).await.expect("an outbox");
+            db::scratch::rows(&database.reader, "SELECT body FROM outbox", []).await.expect("an outbox");
         documents += bodies.len() as u64;
         bytes += bodies.iter().map(|body| decompress(body).expect("it is whole").len()).sum::<usize>();
     }

@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use db::database::Database;
 use migrations::TillMigrator;
-use migrations::database::Database;
 use sea_orm::{ConnectionTrait, Statement, Value};
 
 /// A database that contains only rows of bytes.

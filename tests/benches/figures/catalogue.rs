@@ -9,8 +9,8 @@ use std::io::{BufRead, BufReader, Read};
 use std::path::Path;
 use std::time::Instant;
 
+use db::database::Database;
 use migrations::CatalogueMigrator;
-use migrations::database::Database;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use sea_orm::{ConnectionTrait, Statement};

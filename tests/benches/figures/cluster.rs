@@ -4,11 +4,12 @@
 
 use std::time::{Duration, Instant};
 
+use db::scratch;
 use link::apply::{Peer, PeerRole};
 use link::chain::ChainPosition;
 use link::document::BATCH_DOCUMENTS_MAX;
 use link::uplink::SetLine;
-use migrations::{ServerMigrator, scratch};
+use migrations::ServerMigrator;
 
 use crate::ledger;
 use crate::linked_store::Store;

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use backoffice::ledger::TradeLedger;
+use db::database::Database;
 use devices::fiscal::shtrih::Shtrih;
 use devices::fiscal::{
     FiscalDevice, FiscalDocument, FiscalError, FiscalReceipt, FiscalSign, FiscalState, FiscalTotals,
@@ -28,7 +29,6 @@ use messages::codec::to_body;
 use messages::v1::catalogue::{ITEMS, Item};
 use messages::v1::till::{TillCommand, TillReply};
 use migrations::ServerMigrator;
-use migrations::database::Database;
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use runtime::node::{Node, Tree};

@@ -36,7 +36,7 @@ pub(crate) async fn measure(table: &mut Table) {
             hq.node.records().put_store("bench", &renamed).await.expect("it is stored");
             changes.add(began.elapsed());
             let began = Instant::now();
-            let rows: Vec<(String, Vec<u8>)> = migrations::rows(reader, ALL_RECORDS, []).await.expect("they are read");
+            let rows: Vec<(String, Vec<u8>)> = db::scratch::rows(reader, ALL_RECORDS, []).await.expect("they are read");
             readings.add(began.elapsed());
             bytes = rows.iter().map(|(key, body)| key.len() + body.len()).sum();
         }

@@ -4,6 +4,8 @@
 use std::time::{Duration, Instant};
 
 use backoffice::ledger::TradeLedger;
+use db::database::Database;
+use db::scratch;
 use domain::ids::{ItemCode, OperatorNumber, ReceiptId, StoreId, TillId};
 use domain::money::Money;
 use domain::quantity::{Quantity, Unit};
@@ -16,11 +18,9 @@ use link::document::{BATCH_DOCUMENTS_MAX, NumberedDocument, Origin, ReceivedDocu
 use link::inbox;
 use messages::v1::document::Document;
 use messages::v1::receipt::{Receipt, ReceiptLine, ReceiptTender, VatSum};
-use migrations::database::Database;
-use migrations::entity::{
-    inbox_cursor, origin_head, receipt, sales_hour, sales_item, sales_tender, sales_vat, till_state,
-};
-use migrations::{ServerMigrator, scratch};
+use migrations::ServerMigrator;
+use migrations::link::{inbox_cursor, origin_head};
+use migrations::trade::{receipt, sales_hour, sales_item, sales_tender, sales_vat, till_state};
 use sea_orm::{ConnectionTrait, DbBackend, EntityTrait, IdenStatic, Iterable, ModelTrait, Statement, Value};
 use uuid::Uuid;
 

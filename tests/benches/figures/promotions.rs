@@ -5,6 +5,7 @@ use std::time::Instant;
 
 use backoffice::ledger::TradeLedger;
 use chrono::NaiveDate;
+use db::scratch;
 use domain::ids::{ItemCode, StoreId};
 use domain::money::Price;
 use domain::promotion::{Basket, BasketLine, Promotion, PromotionRules};
@@ -12,7 +13,7 @@ use domain::quantity::Quantity;
 use link::apply::{Peer, PeerRole};
 use link::chain::ChainPosition;
 use messages::v1::receipt::Receipt;
-use migrations::{ServerMigrator, scratch};
+use migrations::ServerMigrator;
 use sea_orm::{ConnectionTrait, DatabaseConnection, Statement};
 use serde_json::json;
 

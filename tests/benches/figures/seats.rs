@@ -3,9 +3,9 @@
 use std::cell::RefCell;
 use std::time::{Duration, Instant};
 
+use db::database::Database;
 use futures_util::future::join_all;
 use migrations::TicketsMigrator;
-use migrations::database::Database;
 use sea_orm::{ConnectionTrait, DbBackend, Statement};
 use tickets::admission::GateVerdict;
 use tickets::plan::{HallDesign, pretix};

@@ -7,12 +7,13 @@ use std::time::{Duration, Instant};
 
 use backoffice::ledger::TradeLedger;
 use chrono::{Days, TimeDelta};
+use db::bulk::{self, UpsertSpec};
+use db::scratch;
 use domain::money::Money;
 use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use link::apply::{Peer, PeerRole};
 use link::chain::ChainPosition;
-use migrations::bulk::{self, UpsertSpec};
-use migrations::{ServerMigrator, scratch};
+use migrations::ServerMigrator;
 use sea_orm::{ConnectionTrait, Value};
 
 use crate::books::{Books, Moment, assert_same, document, pieces, receipt};

@@ -5,6 +5,8 @@ use std::time::{Duration, Instant};
 
 use backoffice::summing::sum_chain;
 use chrono::{DateTime, TimeDelta};
+use db::scratch;
+use db::scratch::sql;
 use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
@@ -12,7 +14,6 @@ use domain::vat::VatRate;
 use hq_node::node::HqNode;
 use messages::v1::document::{Document, VatTotal};
 use messages::v1::receipt::{Receipt, ReceiptLine};
-use migrations::{scratch, sql};
 use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseConnection};
 use serde_json::json;
 use uuid::Uuid;
@@ -116,7 +117,7 @@ async fn hear_nodes(folder: &Path) {
         let node = if till == 0 { format!("S{store}") } else { format!("S{store}/{till}") };
         let report = messages::codec::to_body(&fleet::wire::NodeReport { node: node.clone(), ..Default::default() });
         let values = [node.into(), chrono::Utc::now().timestamp_millis().into(), report.into()];
-        migrations::run(&transaction, "INSERT INTO node_report VALUES ($1, $2, $3)", values).await.expect("a row");
+        db::scratch::run(&transaction, "INSERT INTO node_report VALUES ($1, $2, $3)", values).await.expect("a row");
     }
     transaction.commit().await.expect("it is committed");
     database.close().await.expect("it closes");

@@ -9,7 +9,7 @@ use std::time::Duration;
 use actix_web::web::Query;
 use clap::Subcommand;
 use domain::money::Money;
-use migrations::entity::receipt::{Column, Entity};
+use migrations::trade::receipt::{Column, Entity};
 use program::commands::RunCommand;
 use program::feature::{Feature, NodeContext, Registration};
 use program::hq_location::HqLocation;

@@ -3,11 +3,11 @@
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU32, Ordering};
 
+use db::database::{Database, Location};
 use link::datasets;
 use messages::codec::to_body;
 use messages::v1::business::{BUSINESS, Business};
 use migrations::ServerMigrator;
-use migrations::database::{Database, Location};
 use portable_pty::CommandBuilder;
 use reqwest::{Method, RequestBuilder, StatusCode};
 use serde_json::{Value, json};
@@ -100,7 +100,7 @@ impl Owner {
         let file = self.folder("shop").join("data/hq").join(program::hq_location::DATABASE_FILE);
         let database = Database::open::<ServerMigrator>(&Location::File(file)).await.unwrap();
         let age = "UPDATE enrolment SET expires_ms = expires_ms - $1";
-        migrations::run(&database.writer, age, [(minutes * 60_000).into()]).await.unwrap();
+        db::scratch::run(&database.writer, age, [(minutes * 60_000).into()]).await.unwrap();
         database.close().await.unwrap();
     }
 

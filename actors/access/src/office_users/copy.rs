@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use data_encoding::HEXLOWER;
+use db::database::Database;
+use db::scratch::{rows, run};
 use link::requests::{OFFICE_USERS, Question, RequestError, put};
 use messages::codec::{from_body, to_body};
-use migrations::database::Database;
-use migrations::{rows, run};
 use runtime::reference::ActorRef;
 use sea_orm::DbErr;
 use tokio::sync::Mutex;

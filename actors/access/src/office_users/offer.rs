@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use data_encoding::HEXLOWER;
+use db::database::Database;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::requests::{OFFICE_USERS, RequestHandler};
 use messages::codec::{from_body, to_body};
-use migrations::database::Database;
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 use web::rights::{Right, Role};
@@ -92,7 +92,7 @@ impl UserOffers {
             return Ok(roster);
         }
         let accounts = people::all(&self.database.reader).await?;
-        let keys = migrations::rows(&self.database.reader, "SELECT name, secret FROM second_factor", []).await?;
+        let keys = db::scratch::rows(&self.database.reader, "SELECT name, secret FROM second_factor", []).await?;
         let keys: BTreeMap<String, Vec<u8>> = keys.into_iter().collect();
         let needs_key = crate::second_factor::is_required(&self.database.reader).await?;
         for account in accounts.into_iter().filter(|account| account.enabled) {

@@ -2,8 +2,8 @@
 
 use actix_web::HttpResponse;
 use actix_web::web::Query;
-use migrations::changes::HIDDEN;
-use migrations::filter::SqlFilter;
+use db::changes::HIDDEN;
+use db::filter::SqlFilter;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 use web::address::{escaped, with_query};
@@ -85,7 +85,7 @@ async fn search(page: &ChangeLogPage, query: &FormData) -> Result<(Vec<ChangeLog
         let last =
             format!("SELECT id FROM change_log WHERE {} ORDER BY id DESC LIMIT 1 OFFSET {SEARCHED_MAX}", filter.sql);
         searched_to =
-            migrations::rows::<String>(reader, &last, filter.values.clone()).await.map_err(HttpError::internal)?.pop();
+            db::scratch::rows::<String>(reader, &last, filter.values.clone()).await.map_err(HttpError::internal)?.pop();
         filter.and("id >= ?", searched_to.clone().unwrap_or_default());
         filter.contains(reader, &["subject", "name", "who"], wanted);
     }
@@ -103,7 +103,7 @@ async fn search(page: &ChangeLogPage, query: &FormData) -> Result<(Vec<ChangeLog
         action,
         fields: serde_json::from_str(&fields).unwrap_or_default(),
     };
-    let entries: Vec<ChangeLogEntry> = migrations::rows(reader, &select, filter.values)
+    let entries: Vec<ChangeLogEntry> = db::scratch::rows(reader, &select, filter.values)
         .await
         .map_err(HttpError::internal)?
         .into_iter()

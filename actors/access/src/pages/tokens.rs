@@ -1,6 +1,6 @@
 //! Tokens of machines: issued with a role, stores, scopes and an expiry, shown once, and revoked.
 
-use migrations::{rows, run};
+use db::scratch::{rows, run};
 use runtime::clock::Clock;
 use serde_json::{Value, json};
 use web::authentication::{hash_of, random_token};

@@ -1,7 +1,7 @@
 //! Users of the pages: adding them, their rights and stores, new passwords, and undoing a change.
 
 use actix_web::web::Query;
-use migrations::changes;
+use db::changes;
 use serde_json::{Value, json};
 use web::address::with_query;
 use web::body::FormBody;
@@ -236,7 +236,8 @@ pub(super) async fn change(page: AdminPage, FormBody(sent): FormBody<FormData>) 
 /// Takes back a change of role, stores, rights or the permission to sign in.
 pub(super) async fn undo(page: AdminPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
     let entry = changes::read(&page.database.reader, text(&sent, "id")).await.map_err(HttpError::internal)?;
-    let (_, name, action, fields) = entry.filter(|(area, ..)| area == "users").ok_or_else(HttpError::no_such_page)?;
+    let changes::StoredChange { subject: name, action, fields, .. } =
+        entry.filter(|entry| entry.area == "users").ok_or_else(HttpError::no_such_page)?;
     let (account, _) = other(&page, &name).await?;
     let earlier = changes::undone(&record(&account), &fields).filter(|_| action == "changed");
     let earlier = earlier.and_then(|value| {

@@ -3,7 +3,7 @@
 
 use domain::shift::SHIFT_MAX;
 use messages::v1::requests::{AskBusinessDay, BusinessDay};
-use migrations::entity::shift::{Column, Entity};
+use migrations::trade::shift::{Column, Entity};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 
 use super::{AnswerError, Requester, TradeAnswers};

@@ -8,8 +8,8 @@ use domain::ids::ReceiptId;
 use link::requests::CLAIM_MARK;
 use messages::codec::{from_body, to_body};
 use messages::v1::requests::{ClaimMark, MarkClaimed};
-use migrations::entity::mark;
-use migrations::entity::mark_claim::{ActiveModel, Column, Entity};
+use migrations::trade::mark;
+use migrations::trade::mark_claim::{ActiveModel, Column, Entity};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, ExprTrait, QueryFilter, Set};
 

@@ -8,8 +8,8 @@ use domain::stand_in::is_known_rate;
 use messages::codec::from_body;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use messages::v1::requests::{ListParked, ParkedList, ParkedReceipt, RecallOutcome, TakeParked};
-use migrations::entity::parked_recall;
-use migrations::entity::parked_receipt::{Column, Entity, Model};
+use migrations::trade::parked_recall;
+use migrations::trade::parked_receipt::{Column, Entity, Model};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 

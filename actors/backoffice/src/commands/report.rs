@@ -5,8 +5,8 @@ use std::io::{BufWriter, Write};
 use anyhow::Context;
 use chrono::NaiveDate;
 use clap::{Args, ValueEnum};
+use db::database::Database;
 use migrations::ServerMigrator;
-use migrations::database::Database;
 use program::hq_location::HqLocation;
 use web::report::render;
 

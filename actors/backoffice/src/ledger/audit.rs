@@ -3,7 +3,7 @@
 use domain::word::word_of;
 use link::apply::ApplyOutcome;
 use messages::v1::document::{AuditKind, AuditNoted};
-use migrations::entity::{audit, shift};
+use migrations::trade::{audit, shift};
 use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, Set};
 use uuid::Uuid;
 

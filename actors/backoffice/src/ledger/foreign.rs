@@ -6,13 +6,13 @@
 use std::collections::HashMap;
 
 use chrono::Datelike;
+use db::database::Database;
 use domain::ids::TillId;
 use domain::money::Money;
 use messages::codec::to_body;
 use messages::v1::exchange::{FIRST_FOREIGN_TILL, ForeignReceipt, ImportCounts, ImportRecord, IntakeError, RecordFeed};
 use messages::v1::receipt::Receipt;
-use migrations::database::Database;
-use migrations::entity::receipt::{Column, Entity};
+use migrations::trade::receipt::{Column, Entity};
 use sea_orm::{ColumnTrait, ConnectionTrait, DbBackend, DbErr, EntityTrait, QueryFilter, QuerySelect};
 use uuid::{Uuid, Version};
 

@@ -1,6 +1,6 @@
 //! The kinds of incident that the ledger records.
 
-pub(super) use migrations::incidents::{row, write};
+pub(super) use db::incidents::{row, write};
 
 pub(crate) const RETURNED_MORE_THAN_SOLD: &str = "returned_more_than_sold";
 pub(crate) const PARKED_RECALLED_TWICE: &str = "parked_recalled_twice";

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use db::bulk::VARIABLES_MAX;
 use messages::v1::document::{Document, DocumentError};
 use messages::v1::receipt::Receipt;
-use migrations::bulk::VARIABLES_MAX;
-use migrations::entity::receipt::{Column, Entity};
+use migrations::trade::receipt::{Column, Entity};
 use sea_orm::{
     ColumnTrait, Condition, ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, EntityTrait, QueryFilter,
     QuerySelect,

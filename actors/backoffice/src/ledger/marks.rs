@@ -5,12 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use db::bulk::{self, UpsertSpec, VARIABLES_MAX};
+use db::writes::Writes;
 use domain::receipt::ReceiptKind;
 use messages::v1::receipt::Receipt;
-use migrations::bulk::{self, UpsertSpec, VARIABLES_MAX};
-use migrations::entity::mark::{Column, Entity, Model};
-use migrations::entity::mark_claim;
-use migrations::writes::Writes;
+use migrations::trade::mark::{Column, Entity, Model};
+use migrations::trade::mark_claim;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
 use uuid::Uuid;
 
@@ -56,7 +56,7 @@ impl MarkChanges {
             // A few lengths give a few texts, which stay compiled. A repeated id changes nothing.
             let padded = some.iter().copied().cycle().take(some.len().next_power_of_two().max(CLAIM_IDS_MIN));
             let held = mark_claim::Column::Receipt.is_in(padded);
-            writes.add_query(mark_claim::Entity::delete_many().filter(held)).await?;
+            writes.add(mark_claim::Entity::delete_many().filter(held)).await?;
         }
         Ok(())
     }

@@ -1,13 +1,13 @@
 //! The writes for a batch of receipts: rows, totals, voided and returned lines, marked units and parked receipts.
 
 use chrono::Timelike;
+use db::bulk::{self, UpsertSpec};
+use db::writes::Writes;
 use domain::word::word_of;
 use messages::codec::stored::compress;
 use messages::codec::to_body;
 use messages::v1::document::ReceiptParked;
 use messages::v1::receipt::Receipt;
-use migrations::bulk::{self, UpsertSpec};
-use migrations::writes::Writes;
 use sea_orm::{DatabaseTransaction, DbErr, Value};
 
 use super::marks::MarkChanges;

@@ -1,9 +1,9 @@
 //! Parked receipts and their recalls. The two may come from different tills, in either order.
 
+use db::bulk::{self, UpsertSpec, VARIABLES_MAX};
 use link::apply::ApplyOutcome;
 use messages::v1::document::{ParkedRecalled, ReceiptParked};
-use migrations::bulk::{self, UpsertSpec, VARIABLES_MAX};
-use migrations::entity::{parked_recall, parked_receipt};
+use migrations::trade::{parked_recall, parked_receipt};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QueryOrder, Set, Value};
 use uuid::Uuid;

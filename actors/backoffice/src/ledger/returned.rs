@@ -8,10 +8,10 @@ mod fiscal;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
+use db::bulk::{self, UpsertSpec, VARIABLES_MAX};
 use domain::receipt::ReceiptKind;
 use messages::v1::receipt::Receipt;
-use migrations::bulk::{self, UpsertSpec, VARIABLES_MAX};
-use migrations::entity::returned_line;
+use migrations::trade::returned_line;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
 use uuid::Uuid;
 

@@ -5,7 +5,7 @@ use domain::word::word_of;
 use link::apply::ApplyOutcome;
 use messages::codec::to_body;
 use messages::v1::document::{CashMoved, ShiftClosed, ShiftOpened};
-use migrations::entity::{cash_movement, shift};
+use migrations::trade::{cash_movement, shift};
 use sea_orm::{ActiveModelTrait, DatabaseTransaction, DbErr, EntityTrait, IntoActiveModel, Set};
 use uuid::Uuid;
 

@@ -4,11 +4,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use db::bulk::{self, UpsertSpec};
+use db::writes::Writes;
 use messages::v1::document::{ShiftClosed, ShiftOpened};
 use messages::v1::receipt::Receipt;
-use migrations::bulk::{self, UpsertSpec};
-use migrations::entity::till_state::{Column, Entity, Model};
-use migrations::writes::Writes;
+use migrations::trade::till_state::{Column, Entity, Model};
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
 
 use super::page::whole;

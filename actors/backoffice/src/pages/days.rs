@@ -3,10 +3,10 @@
 use actix_web::web::Query;
 use askama::Template;
 use chrono::NaiveDate;
+use db::database::Database;
 use domain::ids::StoreId;
 use domain::money::Money;
 use link::downlinks::{PeerStatus, Status, refresh_peers};
-use migrations::database::Database;
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use serde::Deserialize;

@@ -1,7 +1,7 @@
 //! The loss prevention report: supervisor approvals, drawer openings, reprints, locks and wrong PINs.
 
 use futures_util::future::BoxFuture;
-use migrations::entity::audit::{Column as AuditColumn, Entity};
+use migrations::trade::audit::{Column as AuditColumn, Entity};
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, QueryFilter, QuerySelect};
 use uuid::Uuid;
 use web::report::{ReportBuilder, ReportColumn, ReportTable};

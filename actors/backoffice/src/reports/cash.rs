@@ -3,7 +3,7 @@
 
 use futures_util::future::BoxFuture;
 use messages::v1::document::{DenominationCount, ShiftClosed};
-use migrations::entity::cash_movement::{Column as MovementColumn, Entity as Movement};
+use migrations::trade::cash_movement::{Column as MovementColumn, Entity as Movement};
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, QueryFilter, QueryOrder};
 use web::report::{ReportCell, ReportColumn, ReportTable};
 

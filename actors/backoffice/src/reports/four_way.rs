@@ -11,7 +11,7 @@ use domain::tender::TenderKind;
 use futures_util::future::BoxFuture;
 use messages::v1::document::{DeviceTotals, ShiftClosed, ShiftTotals};
 use messages::v1::receipt::Receipt;
-use migrations::entity::shift;
+use migrations::trade::shift;
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{ColumnTrait, Condition, ConnectionTrait, DatabaseConnection, EntityTrait};
 use web::report::ReportTable;
@@ -66,7 +66,7 @@ impl ShiftCounts {
         let shift::Model { business_day, ref store, till, shift, .. } = self.shift;
         let values = [business_day.into(), store.into(), till.into(), shift.into(), (DOCUMENTS_MAX as i64 + 1).into()];
         let rows: Vec<(String, Vec<u8>)> =
-            not_too_many(migrations::rows(database, select, values).await?, DOCUMENTS_MAX)?;
+            not_too_many(db::scratch::rows(database, select, values).await?, DOCUMENTS_MAX)?;
         rows.iter().map(|(kind, body)| Ok((is_closed(kind), read_of(&self.shift, body)?))).collect()
     }
 

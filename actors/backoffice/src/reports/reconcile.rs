@@ -6,8 +6,8 @@ mod sums;
 use futures_util::future::BoxFuture;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
-use migrations::entity::receipt::{Column as ReceiptColumn, Entity, Model};
-use migrations::entity::shift;
+use migrations::trade::receipt::{Column as ReceiptColumn, Entity, Model};
+use migrations::trade::shift;
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use web::report::{ReportColumn, ReportTable};
 
@@ -67,7 +67,7 @@ pub(super) async fn suspects(database: &DatabaseConnection, shift: &shift::Model
     let last =
         "SELECT sequence FROM receipt WHERE store = $1 AND till = $2 AND shift <= $3 ORDER BY sequence DESC LIMIT 1";
     let last: Vec<i64> =
-        migrations::rows(database, last, [(&shift.store).into(), shift.till.into(), shift.shift.into()]).await?;
+        db::scratch::rows(database, last, [(&shift.store).into(), shift.till.into(), shift.shift.into()]).await?;
     Ok(vec![format!("{}…", last.first().unwrap_or(&0) + 1)])
 }
 

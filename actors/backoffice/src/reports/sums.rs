@@ -143,7 +143,7 @@ pub(crate) async fn summed_without(
     is_named: bool,
 ) -> Result<BTreeMap<String, SalesSums>, ReportError> {
     // Both sums must be of one moment.
-    let snapshot = migrations::database::snapshot(database).await?;
+    let snapshot = db::database::snapshot(database).await?;
     let exact = ReportArguments { may_lag: false, ..arguments.clone() };
     let mut all = summed(&snapshot, &exact, by, is_named).await?;
     if !stores.0.is_empty() {

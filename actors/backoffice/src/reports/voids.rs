@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use domain::quantity::Quantity;
 use futures_util::future::BoxFuture;
-use migrations::entity::voided_line::{Column as VoidColumn, Entity};
+use migrations::trade::voided_line::{Column as VoidColumn, Entity};
 use sea_orm::{ColumnTrait, DatabaseConnection, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
 use web::report::{ColumnKind, ReportBuilder, ReportCell, ReportColumn, ReportTable};
 

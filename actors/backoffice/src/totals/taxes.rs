@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use db::bulk::{self, UpsertSpec};
+use db::writes::Writes;
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::tax::{TaxSum, TaxSummary};
 use domain::vat::VatRate;
 use messages::v1::receipt::{Receipt, ReceiptLine};
-use migrations::bulk::{self, UpsertSpec};
-use migrations::writes::Writes;
 use sea_orm::{DbErr, Value};
 
 use super::DayKey;

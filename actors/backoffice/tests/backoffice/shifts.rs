@@ -2,7 +2,7 @@
 
 use backoffice::tills;
 use messages::v1::document::{CashKind, CashMoved, ReceiptCancelled, ShiftClosed, ShiftOpened, ShiftTotals};
-use migrations::entity::shift;
+use migrations::trade::shift;
 use sea_orm::EntityTrait;
 
 use super::*;

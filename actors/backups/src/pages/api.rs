@@ -2,7 +2,7 @@
 
 use actix_web::HttpResponse;
 use actix_web::web::Query;
-use migrations::trail::TrailAction;
+use db::trail::TrailAction;
 use serde_json::json;
 use web::differences::Wording;
 use web::forms::{FormData, text};

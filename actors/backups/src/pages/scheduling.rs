@@ -4,9 +4,9 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::time::Duration;
 
-use migrations::changes::{self, LoggedChange};
-use migrations::database::Location;
-use migrations::node_settings;
+use db::changes::{self, LoggedChange};
+use db::database::Location;
+use db::node_settings;
 use runtime::concerns::Concern;
 use serde_json::json;
 use web::forms::{self, Field, FieldKind, Form, FormData, button};

@@ -7,9 +7,9 @@ use std::fs::File;
 use std::io::{BufRead, BufReader, BufWriter, Write};
 use std::path::Path;
 
-use migrations::database::Location;
-use migrations::rows;
-use migrations::trail::TrailAction;
+use db::database::Location;
+use db::scratch::rows;
+use db::trail::TrailAction;
 use sea_orm::{DatabaseConnection, DbErr};
 use serde::{Deserialize, Serialize};
 

@@ -3,14 +3,14 @@
 
 use std::collections::BTreeMap;
 
+use db::changes::{self, LoggedChange};
+use db::trail::Redo;
 use domain::ids::StoreId;
 use domain::zone::Zone;
 use link::datasets::{self, read::by_keys};
 use link::notifier::Notifier;
 use messages::codec::to_body;
 use messages::v1::business::{BUSINESS, Business, StoreRecord};
-use migrations::changes::{self, LoggedChange};
-use migrations::trail::Redo;
 use program::recovery::datasets::redo;
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde::de::IgnoredAny;
@@ -65,7 +65,7 @@ impl BusinessRecords {
         let transaction = self.database.begin().await?;
         let lock = "INSERT INTO dataset_head (dataset, version) VALUES ($1, 0) \
                     ON CONFLICT (dataset) DO UPDATE SET version = dataset_head.version";
-        migrations::run(&transaction, lock, [BUSINESS.into()]).await?;
+        db::scratch::run(&transaction, lock, [BUSINESS.into()]).await?;
         Ok(transaction)
     }
 

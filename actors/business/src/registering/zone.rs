@@ -82,7 +82,7 @@ impl LastShift {
 pub async fn last_shifts(reader: &DatabaseConnection) -> Result<Vec<LastShift>, DbErr> {
     let select = "SELECT t.store, COALESCE(s.closed_ms, s.opened_ms, 0), s.offset_s FROM till_state t \
                   JOIN shift s ON s.store = t.store AND s.till = t.till AND s.shift = t.shift WHERE t.till < $1";
-    let rows = migrations::rows(reader, select, [i64::from(FIRST_FOREIGN_TILL.0).into()]).await?;
+    let rows = db::scratch::rows(reader, select, [i64::from(FIRST_FOREIGN_TILL.0).into()]).await?;
     Ok(rows.into_iter().map(|(store, at_ms, offset_s)| LastShift { store, at_ms, offset_s }).collect())
 }
 

@@ -12,6 +12,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
+use db::database::Database;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use link::admit::StaticTokens;
@@ -26,7 +27,6 @@ use link::transport::{Dial, Duplex};
 use link::uplink::backoff::ReconnectBackoff;
 use messages::v1::catalogue::DATASETS;
 use migrations::ServerMigrator;
-use migrations::database::Database;
 use runtime::node::{Node, Tree};
 use runtime::spec::{ChildSpec, Overflow, Strategy};
 use sea_orm::{DatabaseTransaction, DbErr};

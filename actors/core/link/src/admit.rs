@@ -6,11 +6,11 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use chrono::Utc;
+use db::database::Database;
 use domain::ids::StoreId;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use migrations::database::Database;
-use migrations::entity::link_peer;
+use migrations::link::link_peer;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{ActiveValue::Set, ColumnTrait, DbErr, EntityTrait, QueryFilter};
 use serde::Deserialize;

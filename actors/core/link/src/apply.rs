@@ -2,7 +2,7 @@
 
 use domain::ids::{StoreId, TillAddress, TillId};
 use futures_util::future::BoxFuture;
-use migrations::entity::origin_head;
+use migrations::link::origin_head;
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryOrder};
 
 use crate::chain::{ChainHash, ChainPosition};

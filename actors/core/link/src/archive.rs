@@ -8,10 +8,10 @@
 use std::time::Duration;
 
 use chrono::{DateTime, TimeDelta, Utc};
+use db::database::Database;
+use db::writes::Writes;
 use messages::codec::stored;
-use migrations::database::Database;
-use migrations::entity::document_block;
-use migrations::writes::Writes;
+use migrations::link::document_block;
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter,
     QueryOrder, QuerySelect,
@@ -62,7 +62,7 @@ pub(crate) async fn add(
         ),
         body: Set(stored::compress(&raw)),
     };
-    writes.add_query(document_block::Entity::insert(block)).await
+    writes.add(document_block::Entity::insert(block)).await
 }
 
 /// The archived documents of `peer` after `sequence`, in order: as many as fit a frame, and at least one if there are

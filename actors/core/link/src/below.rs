@@ -4,8 +4,8 @@ use std::fmt::Write;
 use std::path::Path;
 
 use chrono::DateTime;
-use migrations::database::Database;
-use migrations::trail::{self, TrailAction};
+use db::database::Database;
+use db::trail::{self, TrailAction};
 use sea_orm::DbErr;
 
 use crate::apply::Peer;
@@ -79,7 +79,7 @@ pub async fn revoke(database: &Database, name: &str) -> Result<String, NodeError
 /// Admit the machine that is being refused as replaced, and refuse the one that replaced it.
 pub async fn trust(database: &Database, name: &str) -> Result<String, NodeError> {
     let known = "SELECT peer FROM peer_incarnation WHERE peer = $1";
-    if migrations::rows::<String>(&database.reader, known, [name.into()]).await?.is_empty() {
+    if db::scratch::rows::<String>(&database.reader, known, [name.into()]).await?.is_empty() {
         return Err(NodeError::NeverLinked(name.to_owned()));
     }
     inbox::trust_another(database, name).await?;

@@ -9,9 +9,9 @@ pub mod table;
 
 use std::collections::{BTreeMap, HashMap};
 
+use db::bulk::{self, UpsertSpec};
 use futures_util::future::BoxFuture;
-use migrations::bulk::{self, UpsertSpec};
-use migrations::entity::dataset_head;
+use migrations::link::dataset_head;
 use sea_orm::sea_query::{Expr, ExprTrait, OnConflict};
 use sea_orm::{ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter};
 
@@ -110,7 +110,7 @@ pub async fn remove(transaction: &DatabaseTransaction, dataset: &'static str, ke
 pub async fn version<C: ConnectionTrait>(db: &C, dataset: &str) -> Result<u64, DbErr> {
     // Every new link asks this for every dataset, and building the query would cost more than running it.
     let select = "SELECT version FROM dataset_head WHERE dataset = $1";
-    number(migrations::rows(db, select, [dataset.into()]).await?.pop().unwrap_or(0))
+    number(db::scratch::rows(db, select, [dataset.into()]).await?.pop().unwrap_or(0))
 }
 
 /// The versions of several datasets, in one query.

@@ -18,8 +18,8 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::database::Database;
 use futures_util::future::BoxFuture;
-use migrations::database::Database;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
 use runtime::spec::StartError;

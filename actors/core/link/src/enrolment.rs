@@ -16,8 +16,8 @@ pub mod token;
 
 use chrono::Utc;
 use data_encoding::HEXLOWER;
-use migrations::database::Database;
-use migrations::entity::enrolment::{self, Column};
+use db::database::Database;
+use migrations::link::enrolment::{self, Column};
 use ring::hmac;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ActiveValue::Set, ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};

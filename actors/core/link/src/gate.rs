@@ -14,7 +14,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use chrono::Utc;
-use migrations::database::Database;
+use db::database::Database;
 use rustls::pki_types::CertificateDer;
 use sea_orm::DbErr;
 use tokio_util::sync::CancellationToken;

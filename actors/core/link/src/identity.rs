@@ -13,10 +13,10 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use chrono::Utc;
+use db::database::Database;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use migrations::database::Database;
-use migrations::entity::node_identity;
+use migrations::link::node_identity;
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ActiveValue::Set, ColumnTrait, ConnectionTrait, DbErr, EntityTrait, QueryFilter};
 

@@ -13,13 +13,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use chrono::Utc;
+use db::database::Database;
+use db::lease::{Fence, FenceError, LeaseLost};
+use db::writes::Writes;
 use domain::ids::{StoreId, TillId};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use migrations::database::Database;
-use migrations::entity::{inbox_cursor, origin_head};
-use migrations::lease::{Fence, FenceError, LeaseLost};
-use migrations::writes::Writes;
+use migrations::link::{inbox_cursor, origin_head};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, InsertMany, QueryFilter,
@@ -175,7 +175,7 @@ pub async fn take_under(
         taken.parked = aside.len() as u64;
         parked::park(&transaction, peer, &aside).await?;
         let mut writes = Writes::new(&transaction);
-        writes.add_query(heads_kept(heads)?).await?;
+        writes.add(heads_kept(heads)?).await?;
         archive::add(&mut writes, &peer.name, batch, Utc::now().timestamp_millis()).await?;
         writes.flush().await?;
         transaction.commit().await?;

@@ -1,8 +1,8 @@
 //! Records dataset problems in table `incident` for the operator. Identical reports from many nodes share a row.
 
 use chrono::Utc;
-use migrations::database::Database;
-use migrations::entity::incident;
+use db::database::Database;
+use migrations::shared::incident;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{ActiveValue::Set, DbErr, EntityTrait};
 use uuid::Uuid;

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use db::database::Database;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use migrations::database::Database;
 
 use crate::apply::{Apply, Peer};
 use crate::chain::ChainPosition;

@@ -7,11 +7,11 @@
 
 use std::collections::BTreeSet;
 
+use db::writes::Writes;
 use domain::ids::{StoreId, TillId};
 use messages::codec::stored;
 use messages::v1::document::Document;
-use migrations::entity::{out_head, outbox};
-use migrations::writes::Writes;
+use migrations::link::{out_head, outbox};
 use sea_orm::sea_query::{Expr, ExprTrait, OnConflict};
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseConnection, DatabaseTransaction, DbErr, EntityTrait,
@@ -65,8 +65,8 @@ pub async fn append(
     let type_id = document.type_id();
     let row = row(place, &ReceivedDocument { id, type_id, schema: SCHEMA, origin: origin.clone(), created_ms, body })?;
 
-    writes.add_query(outbox::Entity::insert(row)).await?;
-    writes.add_query(chain_kept(place.chain)).await?;
+    writes.add(outbox::Entity::insert(row)).await?;
+    writes.add(chain_kept(place.chain)).await?;
     Ok(origin)
 }
 
@@ -107,9 +107,9 @@ pub async fn relay(transaction: &DatabaseTransaction, documents: &[&ReceivedDocu
             place = place.next(document.id, &document.body);
             rows.push(row(place, document)?);
         }
-        writes.add_query(outbox::Entity::insert_many(rows)).await?;
+        writes.add(outbox::Entity::insert_many(rows)).await?;
     }
-    writes.add_query(chain_kept(place.chain)).await?;
+    writes.add(chain_kept(place.chain)).await?;
     writes.flush().await
 }
 
@@ -296,8 +296,8 @@ pub(crate) async fn acknowledge(
     let remove = outbox::Entity::delete_many()
         .filter(outbox::Column::Channel.eq(i32::from(DOCUMENTS)))
         .filter(outbox::Column::Seq.lte(sequence));
-    writes.add_query(advance).await?;
-    writes.add_query(remove).await?;
+    writes.add(advance).await?;
+    writes.add(remove).await?;
     writes.flush().await?;
     Ok(noted)
 }

@@ -8,10 +8,10 @@
 use std::time::Duration;
 
 use chrono::Utc;
+use db::database::Database;
 use domain::ids::{StoreId, TillId};
 use futures_util::future::BoxFuture;
-use migrations::database::Database;
-use migrations::entity::recovery;
+use migrations::link::recovery;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{ActiveValue::Set, DatabaseTransaction, DbErr, EntityTrait};
 

@@ -1,8 +1,8 @@
 //! Revoked keys and tokens of the nodes below, as the trail has them. A restore must not let such a node in again.
 
 use chrono::Utc;
-use migrations::trail::{self, Redo, TrailAction};
-use migrations::{rows, run};
+use db::scratch::{rows, run};
+use db::trail::{self, Redo, TrailAction};
 use sea_orm::{ConnectionTrait, DbErr};
 use serde::{Deserialize, Serialize};
 

@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
+use db::database::Database;
 use link::datasets::DatasetSource;
 use link::datasets::read::by_keys;
 use link::datasets::table::TableDatasets;
 use link::notifier::{Notifier, POLL_INTERVAL};
 use messages::v1::business::{BUSINESS, Business, Directory};
-use migrations::database::Database;
 use runtime::actor::{Actor, Scope};
 use runtime::clock::Clock;
 use runtime::spec::{ChildSpec, StartError};

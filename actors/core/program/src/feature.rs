@@ -4,13 +4,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::database::Database;
 use link::admit::Admit;
 use link::apply::Apply;
 use link::datasets::table::TableDatasets;
 use link::downlinks::{DownlinkSettings, Downlinks};
 use link::notifier::Notifier;
 use link::requests::RequestHandler;
-use migrations::database::Database;
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use runtime::node::{ChildRef, Tree};
@@ -155,7 +155,7 @@ pub fn housekeeping(tree: &mut Tree, folder: &Path, database: &Database) -> Stor
     tree.child(storage.clone().monitor());
     let writer = database.writer.clone();
     if writer.get_database_backend() == DbBackend::Postgres {
-        let partition = async move || migrations::months::create_partitions(&writer).await;
+        let partition = async move || db::months::create_partitions(&writer).await;
         tree.child(
             PeriodicTask::spec("database/months", Duration::ZERO, PARTITION_INTERVAL, partition).kind("month_keeper"),
         );

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use anyhow::Context;
 use clap::Args;
-use migrations::database::{Database, Location};
+use db::database::{Database, Location};
 use runtime::clock::Clock;
 use runtime::node_lock::NodeLock;
 use sea_orm::{ConnectOptions, DatabaseConnection};
@@ -98,7 +98,7 @@ impl HqLocation {
             }
         };
         options.max_connections(1).sqlx_logging(false);
-        migrations::database::connect(options).await.with_context(|| format!("the database {at} cannot be read"))
+        db::database::connect(options).await.with_context(|| format!("the database {at} cannot be read"))
     }
 
     /// The machine's clock in the zone of the business. A head office that has no database yet has no zone either.

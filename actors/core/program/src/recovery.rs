@@ -8,11 +8,11 @@ use std::path::Path;
 use std::rc::Rc;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use db::database::Database;
+use db::trail::{self, TrailAction};
 use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
 use link::notifier::Notifier;
-use migrations::database::Database;
-use migrations::trail::{self, TrailAction};
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
 use sea_orm::DbErr;

@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use anyhow::Context;
+use db::database::{Database, Location, RESTORE_ADVICE};
 use link::trust;
 use migrations::ServerMigrator;
-use migrations::database::{Database, Location, RESTORE_ADVICE};
 
 /// Opens or creates the database, and upgrades its schema.
 pub async fn open_for_node(location: &Location, folder: &Path) -> anyhow::Result<Database> {

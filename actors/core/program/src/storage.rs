@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use migrations::database::Database;
+use db::database::Database;
 use runtime::concerns::{Concern, Concerns};
 use runtime::disk::Disk;
 use runtime::periodic_task::PeriodicTask;

@@ -1,7 +1,7 @@
 //! What imports keep in the database: the blocks of the last one, and people's own column mappings.
 
+use db::scratch::sql;
 use messages::codec::{from_body, to_body};
-use migrations::sql;
 use sea_orm::{ConnectionTrait, DbErr, Value};
 
 use super::layout::ColumnMapping;

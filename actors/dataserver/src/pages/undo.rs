@@ -1,10 +1,11 @@
 //! Takes back an entry of the log of changes. It is an ordinary change, with the same checks and rights.
 
+use db::changes::StoredChange;
+use db::changes::{self, undone};
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
 use messages::v1::catalogue::{ITEMS, OPERATORS, Operator};
 use messages::v1::settings::TILL_SETTINGS;
-use migrations::changes::{self, undone};
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 use web::address::with_query;
 use web::body::FormBody;
 use web::forms::{FormData, text};
@@ -20,17 +21,14 @@ use crate::publisher::log::item_record;
 use crate::requests::{NewOperator, PutTillSettings, SettingsKey};
 use crate::{browse, sections};
 
-/// Area, subject, action and fields.
-type ChangeLogRow = (String, String, String, Map<String, Value>);
-
-async fn entry<R>(page: &Page<R, CatalogueState>, sent: &FormData, areas: &[&str]) -> Result<ChangeLogRow, HttpError> {
+async fn entry<R>(page: &Page<R, CatalogueState>, sent: &FormData, areas: &[&str]) -> Result<StoredChange, HttpError> {
     let entry = changes::read(&page.reader, text(sent, "id")).await.map_err(failed)?;
-    entry.filter(|(area, ..)| areas.contains(&area.as_str())).ok_or_else(HttpError::no_such_page)
+    entry.filter(|entry| areas.contains(&entry.area.as_str())).ok_or_else(HttpError::no_such_page)
 }
 
 async fn publish<R>(
     page: &Page<R, CatalogueState>,
-    (area, key, ..): &ChangeLogRow,
+    StoredChange { area, subject: key, .. }: &StoredChange,
     version: RowVersion,
     edit: Option<RowEdit>,
 ) -> HttpResult {
@@ -44,7 +42,7 @@ pub(super) async fn item_or_settings(
     FormBody(sent): FormBody<FormData>,
 ) -> HttpResult {
     let entry = entry(&page, &sent, &[ITEMS, TILL_SETTINGS]).await?;
-    let (area, key, action, fields) = &entry;
+    let StoredChange { area, subject: key, action, fields } = &entry;
     let version =
         RowVersion::read(&page.reader, if area == ITEMS { ITEMS } else { TILL_SETTINGS }, key).await.map_err(failed)?;
     let edit = if area == ITEMS {
@@ -72,7 +70,7 @@ pub(super) async fn item_or_settings(
 /// The log has no PINs and cards, so a change of those stays, and a removed cashier must be added anew.
 pub(super) async fn cashier(page: staff::StaffPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
     let entry = entry(&page, &sent, &[OPERATORS]).await?;
-    let (_, number, action, fields) = &entry;
+    let StoredChange { subject: number, action, fields, .. } = &entry;
     let (stored, version) = staff::find(&page, number).await?;
     let open: Map<_, _> = fields
         .clone()

@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use actix::Message;
 use chrono::{DateTime, FixedOffset};
+use db::changes;
+use db::trail::{self, TrailAction};
 use domain::{item, validation_error};
 use link::datasets;
 use messages::codec::{BodyError, from_body};
 use messages::v1::catalogue::{ITEMS, Item, OPERATORS, Operator};
-use migrations::changes;
-use migrations::trail::{self, TrailAction};
 use runtime::actor::{Handle, Scope};
 use sea_orm::DatabaseTransaction;
 

@@ -3,7 +3,7 @@
 use actix::Message;
 use domain::ids::{ItemCode, OperatorNumber};
 use messages::v1::catalogue::{BarcodeRule, Item};
-use migrations::entity::dataset_row::Entity;
+use migrations::link::dataset_row::Entity;
 use runtime::actor::{Handle, Scope};
 use sea_orm::{DatabaseConnection, DbErr, EntityTrait};
 

@@ -3,10 +3,10 @@
 use std::collections::HashMap;
 
 use actix::Message;
+use db::changes::{self, LoggedChange};
 use messages::codec::from_body;
 use messages::v1::catalogue::{BarcodeRule, ITEMS, Item, OPERATORS, Operator};
 use messages::v1::settings::TILL_SETTINGS;
-use migrations::changes::{self, LoggedChange};
 use runtime::actor::{Handle, Scope};
 use sea_orm::{DatabaseTransaction, DbErr};
 use serde_json::{Value, json};

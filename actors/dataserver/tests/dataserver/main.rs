@@ -20,14 +20,15 @@ use dataserver::publisher::CataloguePublisher;
 use dataserver::requests::{
     Import, ImportOptions, ImportPhase, ImportStep, ImportSubject, ImportView, PublishError, PublishSummary,
 };
+use db::database::Database;
+use db::scratch;
 use domain::ids::ItemCode;
 use domain::money::Money;
 use domain::vat::VatRate;
 use link::datasets::DatasetSource;
 use link::datasets::table::TableDatasets;
 use messages::v1::catalogue::Item;
-use migrations::database::Database;
-use migrations::{ServerMigrator, scratch};
+use migrations::ServerMigrator;
 use runtime::actor::Handle;
 use runtime::clock::Clock;
 use runtime::node::{ChildRef, Node, Tree};

@@ -29,7 +29,7 @@ pub(super) async fn page(page: Page<OperateNode, SavedReports>, query: Query<For
         "SELECT at_ms, channel, target, subject, tries, due_ms, error FROM delivery {only} ORDER BY id DESC LIMIT 200"
     );
     let rows: Vec<DeliveryRow> =
-        migrations::rows(&page.outbox.database.reader, &select, []).await.map_err(HttpError::internal)?;
+        db::scratch::rows(&page.outbox.database.reader, &select, []).await.map_err(HttpError::internal)?;
     let state = |row: &DeliveryRow| match (row.5, row.6.is_empty()) {
         (None, true) => Cell::text(l10n.tr("delivered")).tone("good"),
         (None, false) => Cell::text(l10n.tr("given-up")).tone("bad"),
@@ -85,12 +85,12 @@ pub(super) async fn change(page: Page<OperateNode, SavedReports>, FormBody(sent)
             .filter_map(|recipient| outbox.mail(&recipient.to, &page.tr("test-mail"), by.clone(), None));
         calls.chain(mails).collect()
     } else if text(&sent, ACTION) == "discard" {
-        vec![migrations::sql(&outbox.database.writer, &format!("DELETE FROM delivery WHERE {GIVEN_UP}"), [])]
+        vec![db::scratch::sql(&outbox.database.writer, &format!("DELETE FROM delivery WHERE {GIVEN_UP}"), [])]
     } else {
         let again = "UPDATE delivery SET due_ms = $1, tries = 0 WHERE error <> ''";
         vec![
-            migrations::sql(&outbox.database.writer, again, [now_ms().into()]),
-            migrations::sql(&outbox.database.writer, "DELETE FROM delivery_pause", []),
+            db::scratch::sql(&outbox.database.writer, again, [now_ms().into()]),
+            db::scratch::sql(&outbox.database.writer, "DELETE FROM delivery_pause", []),
         ]
     };
     for statement in statements {

@@ -2,8 +2,8 @@
 //! Those who manage users of the whole chain see and delete everybody's.
 
 use actix_web::web::Query;
-use migrations::changes::{self, LoggedChange};
-use migrations::{rows, run};
+use db::changes::{self, LoggedChange};
+use db::scratch::{rows, run};
 use sea_orm::ConnectionTrait;
 use serde_json::{Value, json};
 use strum::VariantArray;

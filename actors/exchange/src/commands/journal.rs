@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use anyhow::{Context, ensure};
 use clap::Args;
-use migrations::sql;
+use db::scratch::sql;
 use runtime::clock::Clock;
 use sea_orm::ConnectionTrait;
 

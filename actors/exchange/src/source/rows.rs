@@ -4,14 +4,14 @@ use std::collections::VecDeque;
 
 use anyhow::Context;
 use chrono::{DateTime, FixedOffset, NaiveDate};
+use db::scratch::sql;
 use domain::ids::{OperatorNumber, TillId};
 use domain::money::Money;
 use messages::codec::from_body;
 use messages::v1::document::ShiftTotals;
 use messages::v1::document::{CashKind, CashMoved, Document, ReceiptCancelled, ShiftClosed, ShiftOpened};
 use messages::v1::receipt::Receipt;
-use migrations::entity::{cash_movement, receipt, shift};
-use migrations::sql;
+use migrations::trade::{cash_movement, receipt, shift};
 use runtime::clock::WallTime;
 use sea_orm::{ConnectionTrait, DatabaseConnection, EntityTrait, FromQueryResult, QueryResult};
 

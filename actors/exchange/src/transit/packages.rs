@@ -4,8 +4,8 @@ use std::fs::File;
 use std::io::{BufRead, BufReader, BufWriter, Read, Write};
 
 use anyhow::{bail, ensure};
+use db::database::begin_deferred;
 use messages::v1::exchange::ImportRecord;
-use migrations::database::begin_deferred;
 use sea_orm::{ConnectionTrait, DatabaseConnection, DbErr};
 use sheets::cell::DateOrder;
 use uuid::Uuid;

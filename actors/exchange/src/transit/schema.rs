@@ -1,6 +1,6 @@
 //! Creates the transit tables. Partners depend on them: a new column needs an `ALTER TABLE` here.
 
-use migrations::database::begin_deferred;
+use db::database::begin_deferred;
 use sea_orm::{ConnectionTrait, DatabaseConnection, DbBackend, DbErr};
 
 use crate::formats::mapped::fields::RecordKind;

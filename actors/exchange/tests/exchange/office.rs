@@ -10,6 +10,8 @@ use std::sync::{Arc, Mutex};
 use actix_web::web::Data;
 use actix_web::{App, HttpServer};
 use chrono::{DateTime, FixedOffset, NaiveDateTime};
+use db::database::Database;
+use db::scratch;
 use exchange::batch::ExportBatch;
 use exchange::format::{ExchangeFormat, FormatSink};
 use exchange::formats;
@@ -18,8 +20,7 @@ use messages::v1::document::Document;
 use messages::v1::exchange::{
     self as port, FileIntake, ImportFuture, ImportOutcome, ImportRecord, ImportWarning, IncomingFile, IntakeError,
 };
-use migrations::database::Database;
-use migrations::{ServerMigrator, scratch};
+use migrations::ServerMigrator;
 use runtime::clock::Clock;
 use serde_json::{Value, json};
 use tempfile::TempDir;

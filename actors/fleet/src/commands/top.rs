@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use clap::Args;
-use migrations::database::Database;
+use db::database::Database;
 use program::hq_location::HqLocation;
 use runtime::clock::Clock;
 use uuid::Uuid;
@@ -61,7 +61,7 @@ async fn screen(database: &Database, top: &TopArgs, clock: &Clock) -> anyhow::Re
     let select = "SELECT node FROM node_report WHERE node LIKE $1 AND heard_ms > $2 ORDER BY heard_ms DESC LIMIT 1";
     let values = [format!("{OFFICE}%").into(), (now_ms() - ALIVE_WITHIN_MS).into()];
     let office: String =
-        migrations::rows(&database.reader, select, values).await?.pop().context("the head office is not running")?;
+        db::scratch::rows(&database.reader, select, values).await?.pop().context("the head office is not running")?;
     let (node, act) = match top.node.as_deref() {
         None => (office, NodeAction::Nodes),
         Some("hq") => (office, NodeAction::Look),

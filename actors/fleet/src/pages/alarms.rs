@@ -1,8 +1,8 @@
 //! Alarms: acknowledging and silencing them, and their limits.
 
 use actix_web::web::Query;
-use migrations::changes::{self, LoggedChange};
-use migrations::run;
+use db::changes::{self, LoggedChange};
+use db::scratch::run;
 use sea_orm::{DbErr, Value};
 use serde_json::json;
 use strum::VariantArray;

@@ -3,11 +3,12 @@
 use std::path::Path;
 
 use chrono::{DateTime, TimeDelta};
+use db::scratch;
 use futures_util::future::join_all;
 use licence::documents::RETAIL;
 use licence::registry::Registry;
 use licence::time::DAY_MS;
-use migrations::{ServerMigrator, scratch};
+use migrations::ServerMigrator;
 use runtime::clock::Clock;
 
 use crate::chain::{START_MS, Store, signed, terms};

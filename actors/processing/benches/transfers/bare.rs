@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use db::database::Database;
 use migrations::AccountsMigrator;
-use migrations::database::Database;
 use sea_orm::{ConnectionTrait, Statement, Value};
 
 /// Values of a row: as many as a transfer has.

@@ -8,9 +8,9 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::Context;
+use db::database::{Database, Location};
+use db::trail::TrailAction;
 use domain::ledger::transfer::LedgerTime;
-use migrations::database::{Database, Location};
-use migrations::trail::TrailAction;
 use program::hq_location::HqLocation;
 use runtime::clock::Clock;
 use sea_orm::{ConnectOptions, ConnectionTrait};
@@ -57,7 +57,7 @@ pub(super) async fn snapshot(at: &HqLocation) -> anyhow::Result<DatabaseStore> {
         .test_before_acquire(false)
         .sqlx_logging(false);
     let open = async {
-        let database = migrations::database::connect(options).await?;
+        let database = db::database::connect(options).await?;
         // The first read of a transaction determines what all later ones see.
         database.execute_unprepared(first).await?;
         database.execute_unprepared("SELECT count(*) FROM account_block").await?;
@@ -190,7 +190,7 @@ where
         store.append(block, pages).await?;
         if let Some(database) = database {
             for action in &actions {
-                migrations::trail::write(&database.writer, action).await?;
+                db::trail::write(&database.writer, action).await?;
             }
             database.close().await?;
         }

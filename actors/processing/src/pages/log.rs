@@ -1,8 +1,8 @@
 //! Entries for the log of changes. The book is a database of its own, so an entry follows its change; the book's
 //! statements stay the record of every amount.
 
+use db::changes::{self, LoggedChange};
 use domain::loyalty::phone::masked;
-use migrations::changes::{self, LoggedChange};
 use serde_json::{Map, Value, json};
 use web::forms::FormData;
 use web::page::Page;
@@ -61,7 +61,7 @@ pub(super) async fn write_change<R>(page: &Page<R, AccountsState>, change: Logge
     let written = async {
         let transaction = page.log.begin().await?;
         if let Some(urgent) = redo.as_ref().and_then(DeskChange::urgent_part) {
-            migrations::trail::write(&transaction, &urgent).await?;
+            db::trail::write(&transaction, &urgent).await?;
         }
         changes::write(&transaction, &page.principal.name, page.clock.now_ms(), [change]).await?;
         transaction.commit().await

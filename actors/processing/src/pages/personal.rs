@@ -3,8 +3,8 @@
 use actix_web::HttpResponse;
 use actix_web::http::header;
 use actix_web::web::Path;
-use migrations::changes::LoggedChange;
-use migrations::trail::{LOG_ONLY, Redo};
+use db::changes::LoggedChange;
+use db::trail::{LOG_ONLY, Redo};
 use serde_json::{Value, json};
 use web::forms::{Form, button};
 use web::http_error::{HttpError, HttpResult};

@@ -4,9 +4,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use actix_web::web::{Payload, block};
+use db::trail::TrailAction;
 use domain::validation_error;
 use futures_util::StreamExt as _;
-use migrations::trail::TrailAction;
 use tempfile::{NamedTempFile, TempPath};
 use tokio::io::AsyncWriteExt as _;
 use web::http_error::HttpError;

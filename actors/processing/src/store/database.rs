@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use async_trait::async_trait;
+use db::database::Database;
+use db::lease::{Fence, FenceError};
 use futures_util::TryStreamExt;
 use migrations::AccountsMigrator;
-use migrations::database::Database;
-use migrations::entity::{account_block, account_page, account_row, account_run, account_run_page};
-use migrations::lease::{Fence, FenceError};
+use migrations::processing::{account_block, account_page, account_row, account_run, account_run_page};
 use sea_orm::sea_query::{Expr, Func, OnConflict};
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QueryOrder,

@@ -2,8 +2,8 @@
 
 use std::io;
 
+use db::database::Database;
 use migrations::AccountsMigrator;
-use migrations::database::Database;
 use processing::store::export::{ExportError, ExportReader, export, verify_export};
 use processing::store::verify::{VerifyError, verify};
 use processing::store::{BookStore, DatabaseStore, StateRow, StoreError};

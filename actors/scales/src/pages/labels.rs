@@ -9,7 +9,7 @@ use askama::Template;
 use domain::ids::ItemCode;
 use messages::codec::from_body;
 use messages::v1::catalogue::{ITEMS, Item};
-use migrations::entity::dataset_row;
+use migrations::link::dataset_row;
 use sea_orm::EntityTrait;
 use serde::Deserialize;
 use web::address::escaped;

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::database::Database;
 use devices::label_scale::{self, LabelScaleTiming, ScaleItem, ScaleTransport};
 use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use domain::barcode::in_store::InStoreRules;
@@ -12,7 +13,6 @@ use domain::money::Money;
 use domain::vat::VatRate;
 use messages::v1::catalogue::{BarcodeKind, BarcodeRule, Item, Unit};
 use migrations::ScalesMigrator;
-use migrations::database::Database;
 use runtime::clock::Clock;
 use runtime::node::{Node, Tree};
 use runtime::reference::ActorRef;

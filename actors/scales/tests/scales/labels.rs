@@ -3,14 +3,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::database::Database;
 use domain::ids::{ItemCode, StoreId};
 use link::datasets;
 use link::datasets::table::TableDatasets;
 use link::notifier::Notifier;
 use messages::codec::to_body;
 use messages::v1::catalogue::{ITEMS, Item};
-use migrations::database::Database;
-use migrations::entity::shelf_label_head;
+use migrations::scales::shelf_label_head;
 use migrations::{ScalesMigrator, ServerMigrator};
 use runtime::node::{ChildRef, Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};

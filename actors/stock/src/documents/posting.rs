@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{Days, TimeDelta};
+use db::{bulk, counters, incidents};
 use domain::item::Item;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
@@ -10,7 +11,6 @@ use domain::stock::{self, MovementKey, PER_LINE, StockMovement, StockValue};
 use domain::validation::ValidationError;
 use domain::word::word_of;
 use domain::{require, validation_error};
-use migrations::{bulk, counters, incidents};
 use program::taxes::read_tax_rules;
 use sea_orm::DbErr;
 use uuid::Uuid;

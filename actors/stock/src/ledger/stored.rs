@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use db::bulk::UpsertSpec;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::stock::{MovementEffect, MovementKey, MovementType, StockBalance, StockMovement, StockValue};
 use messages::codec::from_body;
-use migrations::bulk::UpsertSpec;
 use sea_orm::{ConnectionTrait, DbErr, QueryResult};
 
 use crate::rows::{self, statement, unreadable, values};

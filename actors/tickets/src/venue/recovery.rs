@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 
+use db::counters::JUMP;
+use db::trail::{Redo, TrailAction};
 use domain::ids::TillId;
-use migrations::counters::JUMP;
-use migrations::trail::{Redo, TrailAction};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 

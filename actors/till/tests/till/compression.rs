@@ -1,7 +1,7 @@
 //! Compressed rows beside the plain ones of the releases.
 
+use db::scratch::{rows, run};
 use messages::codec::stored::decompress;
-use migrations::{rows, run};
 
 use crate::shop::{Counter, Shop};
 

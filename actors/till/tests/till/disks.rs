@@ -5,9 +5,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use chrono::TimeDelta;
+use db::NodeSchema;
 use messages::v1::till::{PromptAnswer, TillCommand, TillError, TillPrompt};
 use messages::v1::view::TillMode;
-use migrations::{NodeSchema, TillMigrator};
+use migrations::TillMigrator;
 use runtime::clock::Clock;
 use runtime::disk::{Disk, DiskSpace};
 use sea_orm::ConnectionTrait;

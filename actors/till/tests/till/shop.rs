@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use chrono::TimeDelta;
+use db::database::Database;
 use devices::fiscal::shtrih::{Shtrih, ShtrihTiming};
 use devices::printer::escpos::EscPos;
 use devices::sim::escpos::PrinterHandle;
@@ -25,7 +26,6 @@ use messages::v1::settings::{SettingsSection, TILL_SETTINGS};
 use messages::v1::till::{PromptAnswer, TillCommand, TillError, TillPrompt, TillReply};
 use messages::v1::view::TillView;
 use migrations::TillMigrator;
-use migrations::database::Database;
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use runtime::node::{Node, Tree};

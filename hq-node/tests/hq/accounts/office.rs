@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use chrono::DateTime;
 use dataserver::requests::{PutTillSettings, SettingsKey};
+use db::scratch;
 use domain::tender::Wallet;
 use hq_node::node::HqNode;
 use hq_node::settings::HqSettings;
 use link::apply::{Peer, PeerRole};
 use messages::v1::accounts::IdentifyCustomer;
-use migrations::scratch;
 use processing::desk::changes::{NewCustomer, open};
 use processing::ledger_writer::{LedgerFactory, LedgerHandle, LedgerWriter};
 use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};

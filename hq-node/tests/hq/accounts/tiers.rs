@@ -8,7 +8,7 @@ use chrono::{DateTime, NaiveDate};
 use domain::loyalty::tier;
 use domain::money::Money;
 use hq_node::tiers::tiers_of;
-use migrations::entity::sales_customer::{ActiveModel, Entity};
+use migrations::trade::sales_customer::{ActiveModel, Entity};
 use processing::machine::root::Root;
 use sea_orm::{ActiveValue::Set, EntityTrait, TransactionTrait};
 

@@ -6,7 +6,7 @@ use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use expect_test::expect;
 use messages::v1::document::{Document, ShiftOpened};
-use migrations::entity::incident;
+use migrations::shared::incident;
 use reqwest::header::{CONTENT_TYPE, COOKIE, ORIGIN, SET_COOKIE};
 use reqwest::{Method, RequestBuilder};
 use runtime::clock::Clock;

@@ -3,7 +3,7 @@
 use domain::money::Money;
 use domain::quantity::Quantity;
 use messages::v1::receipt::Receipt;
-use migrations::entity::{receipt, returned_line};
+use migrations::trade::{receipt, returned_line};
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QuerySelect, Value};
 use uuid::Uuid;
 

@@ -5,9 +5,9 @@
 
 use std::collections::{BTreeMap, HashMap};
 
+use db::bulk::{self, UpsertSpec, VARIABLES_MAX};
 use messages::v1::receipt::{Receipt, ReceiptLine};
-use migrations::bulk::{self, UpsertSpec, VARIABLES_MAX};
-use migrations::entity::returned_fiscal;
+use migrations::trade::returned_fiscal;
 use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Value};
 use uuid::Uuid;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use messages::codec::from_body;
-use migrations::entity::dataset_row::{Column, Entity};
+use migrations::link::dataset_row::{Column, Entity};
 use sea_orm::{ColumnTrait, ConnectionTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select};
 use serde::de::DeserializeOwned;
 

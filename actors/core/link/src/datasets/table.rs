@@ -6,10 +6,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use db::database::Database;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use migrations::database::Database;
-use migrations::entity::{dataset_head, dataset_row};
+use migrations::link::{dataset_head, dataset_row};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect,

@@ -5,7 +5,7 @@
 use actix_web::{HttpRequest, HttpResponse, web};
 use chrono::Utc;
 use hyper::StatusCode;
-use migrations::entity::enrolment;
+use migrations::link::enrolment;
 use sea_orm::EntityTrait;
 use serde::{Deserialize, Serialize};
 

@@ -1,8 +1,8 @@
 //! The keys that were certified here, in table `node_key`. Other processes change it too.
 
-use migrations::database::Database;
-use migrations::entity::{enrolment, node_key};
-use migrations::trail::{self, Redo, TrailAction};
+use db::database::Database;
+use db::trail::{self, Redo, TrailAction};
+use migrations::link::{enrolment, node_key};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, DbErr, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder,
@@ -92,7 +92,7 @@ impl NodeTable {
     /// The latest `ordered_ms` that [`NodeTable::revoke_once`] was given.
     pub async fn last_revocation_ms(&self) -> Result<Option<i64>, DbErr> {
         let select = "SELECT ordered_ms FROM node_revocation ORDER BY ordered_ms DESC LIMIT 1";
-        Ok(migrations::rows(&self.database.reader, select, []).await?.pop())
+        Ok(db::scratch::rows(&self.database.reader, select, []).await?.pop())
     }
 
     /// Every key that was ever certified, newest first.

@@ -1,7 +1,7 @@
 //! The database incarnations that this node has seen for each peer.
 
 use chrono::Utc;
-use migrations::entity::peer_incarnation::{ActiveModel, Column, Entity};
+use migrations::link::peer_incarnation::{ActiveModel, Column, Entity};
 use sea_orm::sea_query::{Expr, ExprTrait, OnConflict};
 use sea_orm::{ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter};
 

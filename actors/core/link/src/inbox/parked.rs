@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use chrono::Utc;
+use db::database::Database;
+use db::incidents;
 use domain::ids::{StoreId, TillAddress, TillId};
-use migrations::database::Database;
-use migrations::entity::parked;
-use migrations::incidents;
+use migrations::link::parked;
 use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, PaginatorTrait,
@@ -188,7 +188,7 @@ pub async fn put_away(
     let id = row.id.to_string().into();
     let body = row.body.clone().into();
     let values = [(&key.0).into(), key.1.into(), row.sequence.into(), id, row.type_id.into(), body];
-    transaction.execute_raw(migrations::sql(&transaction, keep, values)).await?;
+    transaction.execute_raw(db::scratch::sql(&transaction, keep, values)).await?;
     parked::Entity::delete_many().filter(this(&key, row.sequence)).exec(&transaction).await?;
     let text = format!("Document {sequence} ({}) was put away by {note}", row.reason);
     let incident = incidents::row("document_put_away", row.id, key, Utc::now().timestamp_millis(), "", text);

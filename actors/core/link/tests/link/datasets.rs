@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicUsize, Ordering};
 
+use db::database::Database;
 use link::datasets::table::TableDatasets;
 use link::datasets::{DatasetSource, put, remove, version};
 use link::frame::Frame;
@@ -11,7 +12,6 @@ use link::session::flow_control::CHUNKS_IN_FLIGHT_MAX;
 use link::transport::Dial;
 use link::transport::memory::MemoryHub;
 use messages::v1::catalogue::{ITEMS, OPERATORS};
-use migrations::database::Database;
 use tempfile::TempDir;
 
 use crate::faulty_dial::{Fate, FaultyDial, Way};

@@ -424,7 +424,7 @@ fn a_key_that_the_database_forgot_is_known_by_its_certificate() {
         let first = stolen_after_enrolment(&office, &dir, address).await;
         let second = stolen_after_enrolment(&office, &dir, address).await;
         use sea_orm::EntityTrait;
-        migrations::entity::node_key::Entity::delete_many().exec(&office.database.writer).await.unwrap();
+        migrations::link::node_key::Entity::delete_many().exec(&office.database.writer).await.unwrap();
         let hello = keyed_hello(&till_peer(1));
         let (mut line, challenge) = challenged(&office, &hello).await;
         say(&line, signed(&hello, &challenge, &second.0, &second.1)).await;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::lease::{self, Fence};
 use domain::ids::TillId;
 use link::chain::ChainPosition;
 use link::datasets::table::TableDatasets;
@@ -10,7 +11,6 @@ use link::datasets::{DatasetSink, DatasetSource};
 use link::document::{NumberedDocument, Origin, ReceivedDocument};
 use link::inbox::{self, TakeError, parked};
 use link::{apply, datasets, outbox};
-use migrations::lease::{self, Fence};
 use uuid::Uuid;
 
 use crate::tables::server_database;

@@ -6,14 +6,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use db::database::Database;
 use link::datasets::table::TableDatasets;
 use link::datasets::{DatasetSource, put, remove, version};
 use link::downlinks::CompareDatasets;
 use link::frame::Frame;
 use link::transport::memory::MemoryHub;
 use messages::v1::catalogue::{ITEMS, OPERATORS};
-use migrations::database::Database;
-use migrations::entity::incident;
+use migrations::shared::incident;
 use sea_orm::{ConnectionTrait, EntityTrait};
 use tempfile::TempDir;
 

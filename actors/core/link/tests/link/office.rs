@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::database::Database;
 use link::admit::{KeysAndTokens, StaticTokens};
 use link::apply::{Peer, PeerRole};
 use link::downlinks::{DownlinkSettings, Downlinks, DownlinksStatus};
@@ -20,8 +21,7 @@ use link::trust::authority::CertificateAuthority;
 use link::trust::credentials::Credentials;
 use link::trust::proof;
 use link::uplink::{self, Uplink, UplinkSettings, UplinkStatus};
-use migrations::database::Database;
-use migrations::entity::link_refusal;
+use migrations::link::link_refusal;
 use runtime::node::{ChildRef, Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
 use tempfile::TempDir;

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use db::database::Database;
 use domain::ids::TillId;
 use link::apply::origin_head;
 use link::transport::memory::MemoryHub;
 use link::{inbox, outbox};
-use migrations::database::Database;
-use migrations::entity::recovery;
+use migrations::link::recovery;
 use sea_orm::{ConnectionTrait, EntityTrait};
 use tempfile::TempDir;
 

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::database::Database;
 use futures_util::future::join_all;
 use link::admit::StaticTokens;
 use link::apply::{Peer, PeerRole};
@@ -10,7 +11,6 @@ use link::downlinks::{self, DownlinkSettings, Downlinks};
 use link::frame::{Agreed, Frame};
 use link::transport::Duplex;
 use link::transport::memory::MemoryHub;
-use migrations::database::Database;
 use runtime::node::{ChildRef, Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
 use tempfile::TempDir;

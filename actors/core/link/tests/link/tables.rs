@@ -1,6 +1,9 @@
 //! The outbox and the datasets in a real file.
 
 use chrono::DateTime;
+use db::database::Database;
+use db::scratch;
+use db::writes::Writes;
 use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use link::chain::ChainPosition;
@@ -9,9 +12,7 @@ use link::datasets::{DatasetSink, DatasetSource};
 use link::document::Origin;
 use link::{datasets, outbox};
 use messages::v1::document::{CashMoved, Document};
-use migrations::database::Database;
-use migrations::writes::Writes;
-use migrations::{ServerMigrator, TillMigrator, scratch};
+use migrations::{ServerMigrator, TillMigrator};
 use sea_orm::{DatabaseTransaction, DbErr};
 use tempfile::TempDir;
 

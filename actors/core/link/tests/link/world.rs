@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 
 use actix_web::dev::ServerHandle;
 use actix_web::{App, HttpServer};
+use db::database::Database;
 use domain::ids::{StoreId, TillId};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
@@ -29,7 +30,6 @@ use link::transport::memory::MemoryHub;
 use link::transport::{Acceptor, Dial, websocket};
 use link::uplink::{self, Uplink, UplinkSettings, UplinkStatus};
 use messages::v1::catalogue::DATASETS;
-use migrations::database::Database;
 use runtime::node::{ChildRef, Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
 use sea_orm::{ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, Statement};

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use migrations::database::Database;
+use db::database::Database;
 use migrations::{ServerMigrator, TillMigrator};
 use rusqlite::backup::Backup;
 use rusqlite::fallible_iterator::FallibleIterator;

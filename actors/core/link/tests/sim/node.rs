@@ -9,6 +9,8 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use chrono::{DateTime, FixedOffset};
+use db::database::Database;
+use db::writes::Writes;
 use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use futures_util::FutureExt;
@@ -26,8 +28,6 @@ use link::session::SendWindow;
 use link::transport::Dial;
 use link::uplink::{Uplink, UplinkSettings};
 use messages::v1::document::{CashMoved, Document};
-use migrations::database::Database;
-use migrations::writes::Writes;
 use runtime::clock::Clock;
 use runtime::node::{ChildRef, Tree};
 use runtime::spec::{Backoff, ChildSpec, Strategy};

@@ -1,9 +1,9 @@
 //! Datasets after a restore: their versions jump, and the rows that revoke something are put back.
 
+use db::trail::Redo;
 use link::datasets;
 use link::notifier::Notifier;
 use messages::v1::catalogue::OPERATORS;
-use migrations::trail::Redo;
 use serde::{Deserialize, Serialize};
 
 use super::RedoOutcome;
@@ -43,7 +43,7 @@ pub fn take_part(context: &NodeContext, own: &'static [&'static str], published:
         let transaction = database.begin().await?;
         let live = "SELECT key FROM dataset_row WHERE dataset = $1 AND key = $2 AND NOT deleted";
         let is_new =
-            migrations::rows::<String>(&transaction, live, [dataset.into(), key.as_str().into()]).await?.is_empty();
+            db::scratch::rows::<String>(&transaction, live, [dataset.into(), key.as_str().into()]).await?.is_empty();
         match body {
             // A restore lets nobody in whom the backup does not know: it may be the answer to a break-in.
             Some(_) if is_new && dataset == OPERATORS => return Ok(RedoOutcome::Lost),

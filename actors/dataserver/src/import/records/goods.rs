@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 
 use chrono::NaiveDateTime;
+use db::database::Database;
 use domain::barcode;
 use domain::ids::ItemCode;
 use domain::item::{GROUP_CHARS_MAX, Item, check_code};
@@ -13,7 +14,6 @@ use link::datasets;
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::ITEMS;
 use messages::v1::exchange::{ImportCounts, ImportRecord, ImportWarning, IntakeError, ItemChange, RecordFeed};
-use migrations::database::Database;
 use sea_orm::DbErr;
 
 use super::removals::{REMOVALS_MAX, Removals};

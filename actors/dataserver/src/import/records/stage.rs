@@ -50,7 +50,7 @@ impl StagingDatabase {
         options.map_sqlx_sqlite_opts(|sqlite| {
             sqlite.filename("").statement_cache_capacity(4).pragma("journal_mode", "OFF")
         });
-        let db = migrations::database::connect(options).await?;
+        let db = db::database::connect(options).await?;
         db.execute_unprepared("CREATE TABLE staged (code TEXT PRIMARY KEY, body BLOB NOT NULL)").await?;
         Ok(StagingDatabase(db))
     }

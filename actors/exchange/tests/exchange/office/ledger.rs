@@ -1,10 +1,10 @@
 //! Writes documents into the ledger's tables. The ledger is another feature; the tests of the schemes run with it.
 
+use db::database::Database;
 use domain::word::word_of;
 use messages::codec::to_body;
 use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
-use migrations::database::Database;
 use sea_orm::{ConnectionTrait, DbErr, Statement, Value};
 use uuid::Uuid;
 

@@ -7,11 +7,11 @@ use std::time::{Duration, Instant};
 
 use actix_web::web::Payload;
 use actix_web::{HttpRequest, HttpResponse};
+use db::trail::TrailAction;
 use domain::ids::OperatorNumber;
 use domain::ledger::{AccountId, OperationId};
 use domain::loyalty::phone::masked;
 use domain::word::word_of;
-use migrations::trail::TrailAction;
 use serde_json::json;
 use web::page::Page;
 use web::rights::UseAccounts;

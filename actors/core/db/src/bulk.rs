@@ -1,0 +1,190 @@
+//! Bulk inserts. SQLite gets a VALUES list. PostgreSQL gets one array per column, so its statement is the same for any
+//! number of rows and is planned once.
+
+use std::fmt::Write as _;
+
+use sea_orm::sea_query::ArrayType;
+use sea_orm::{ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, Value};
+
+use crate::writes::Writes;
+use crate::{QueryExt, RawSql};
+
+/// SQLite's limit on bound values per statement (PostgreSQL allows 65,535).
+pub const VARIABLES_MAX: usize = 32_766;
+/// Rows per insert for SQLite. The driver keeps its last 100 statements compiled, and one of thousands of rows would
+/// take megabytes without ever being used again.
+const INSERT_ROWS_MAX: usize = 64;
+const PADDED_ROWS: [usize; 3] = [1, 16, INSERT_ROWS_MAX];
+
+/// Describes an insert or upsert. A row's values come in the order `key`, `new`, `add`, `replace`. Table and column
+/// names are constants in the source, never outside input.
+#[derive(Debug)]
+pub struct UpsertSpec {
+    pub table: &'static str,
+    /// The conflict key. If empty, a duplicate row is an error.
+    pub key: &'static [&'static str],
+    /// Columns set only on insert.
+    pub new: &'static [&'static str],
+    /// Columns that are added to those of an existing row.
+    pub add: &'static [&'static str],
+    /// Columns that replace those of an existing row. With neither, the existing row stays.
+    pub replace: &'static [&'static str],
+}
+
+impl UpsertSpec {
+    /// A plain insert.
+    pub const fn new(table: &'static str, new: &'static [&'static str]) -> UpsertSpec {
+        UpsertSpec { table, key: &[], new, add: &[], replace: &[] }
+    }
+
+    /// An upsert that adds to existing totals.
+    pub const fn sums(table: &'static str, key: &'static [&'static str], add: &'static [&'static str]) -> UpsertSpec {
+        UpsertSpec { table, key, new: &[], add, replace: &[] }
+    }
+
+    /// The number of values in a row.
+    pub fn width(&self) -> usize {
+        self.key.len() + self.new.len() + self.add.len() + self.replace.len()
+    }
+
+    fn columns(&self) -> Vec<&'static str> {
+        [self.key, self.new, self.add, self.replace].concat()
+    }
+
+    fn sql(&self, rows: &str) -> String {
+        let mut sql = format!("INSERT INTO {} ({}) {rows}", self.table, self.columns().join(","));
+        if !self.key.is_empty() {
+            let added = self.add.iter().map(|name| format!("{name} = {}.{name} + excluded.{name}", self.table));
+            let replaced = self.replace.iter().map(|name| format!("{name} = excluded.{name}"));
+            let sets: Vec<String> = added.chain(replaced).collect();
+            let action = if sets.is_empty() { "NOTHING".to_owned() } else { format!("UPDATE SET {}", sets.join(", ")) };
+            write!(sql, " ON CONFLICT ({}) DO {action}", self.key.join(",")).expect("writing to a string cannot fail");
+        }
+        sql
+    }
+}
+
+/// Append a VALUES list of placeholders.
+pub fn places(sql: &mut String, backend: DbBackend, rows: usize, width: usize) {
+    sql.push_str("VALUES ");
+    let mut number = 0;
+    for row in 0..rows {
+        sql.push_str(if row == 0 { "(" } else { ",(" });
+        for column in 0..width {
+            sql.push_str(if column == 0 { "" } else { "," });
+            number += 1;
+            if backend == DbBackend::Postgres {
+                write!(sql, "${number}").expect("writing to a string cannot fail");
+            } else {
+                sql.push('?');
+            }
+        }
+        sql.push(')');
+    }
+}
+
+/// Write rows, given as a flat list of values in column order.
+pub async fn write(transaction: &DatabaseTransaction, shape: &UpsertSpec, values: Vec<Value>) -> Result<(), DbErr> {
+    let mut writes = Writes::new(transaction);
+    add(&mut writes, shape, values).await?;
+    writes.flush().await
+}
+
+/// Like [`write`], as part of a batch of writes.
+pub async fn add(writes: &mut Writes<'_>, shape: &UpsertSpec, values: Vec<Value>) -> Result<(), DbErr> {
+    let width = shape.width();
+    let backend = writes.transaction().get_database_backend();
+    if backend == DbBackend::Postgres {
+        return if values.is_empty() { Ok(()) } else { writes.add(by_columns(shape, values)?).await };
+    }
+    let mut values = values.into_iter();
+    while let count @ 1.. = (values.len() / width).min(INSERT_ROWS_MAX) {
+        let insert = by_rows(shape, values.by_ref().take(count * width).collect(), width);
+        if count < INSERT_ROWS_MAX {
+            return writes.add(insert).await;
+        }
+        // Outside the batch a full insert always has the same text, so it is compiled once.
+        writes.flush().await?;
+        insert.execute(writes.transaction()).await?;
+    }
+    Ok(())
+}
+
+/// Rows are padded to one of a few counts. A batch then has a text that SQLite has compiled before, though no two
+/// receipts have the same number of lines.
+fn by_rows(shape: &UpsertSpec, mut values: Vec<Value>, width: usize) -> RawSql {
+    dates_as_text(&mut values);
+    let count = values.len() / width;
+    let padded = PADDED_ROWS.into_iter().find(|padded| *padded >= count).unwrap_or(count);
+    let mut rows = String::new();
+    places(&mut rows, DbBackend::Sqlite, padded, width);
+    if (2..INSERT_ROWS_MAX).contains(&count) {
+        rows = format!("SELECT * FROM ({rows}) LIMIT ?");
+        values.resize(padded * width, Value::BigInt(None));
+        values.push((count as i64).into());
+    }
+    crate::sql(shape.sql(&rows), values)
+}
+
+/// SQLite keeps a date as text. The driver is slow to format one, and most rows have the date of the row before.
+fn dates_as_text(values: &mut [Value]) {
+    let mut last_date = None;
+    let mut text = String::new();
+    for value in values {
+        let Value::ChronoDate(Some(date)) = *value else { continue };
+        if last_date.replace(date) != Some(date) {
+            text = date.to_string();
+        }
+        *value = text.as_str().into();
+    }
+}
+
+fn by_columns(shape: &UpsertSpec, values: Vec<Value>) -> Result<RawSql, DbErr> {
+    let width = shape.width();
+    let mut columns: Vec<Vec<Value>> = (0..width).map(|_| Vec::with_capacity(values.len() / width)).collect();
+    for (place, value) in values.into_iter().enumerate() {
+        columns[place % width].push(value);
+    }
+    let mut picked = Vec::new();
+    let mut arrays = Vec::new();
+    let mut named = Vec::new();
+    let mut bound = Vec::new();
+    let mut bind = |name: String, column: Vec<Value>| {
+        let (kind, word) = kind_of(&column[0])?;
+        bound.push(Value::Array(kind, Some(Box::new(column))));
+        arrays.push(format!("${}::{word}[]", bound.len()));
+        named.push(name);
+        Ok::<(), DbErr>(())
+    };
+    for (number, mut column) in columns.into_iter().enumerate() {
+        let is_null: Vec<Value> = column.iter().map(|value| Value::from(*value == value.as_null())).collect();
+        if is_null.iter().all(|is_null| *is_null == Value::from(false)) {
+            picked.push(format!("c{number}"));
+        } else {
+            // The driver's arrays hold no nulls.
+            column.iter_mut().filter(|value| **value == value.as_null()).for_each(|value| *value = value.dummy_value());
+            picked.push(format!("CASE WHEN n{number} THEN NULL ELSE c{number} END"));
+            bind(format!("n{number}"), is_null)?;
+        }
+        bind(format!("c{number}"), column)?;
+    }
+    let picked = picked.join(",");
+    let arrays = arrays.join(",");
+    let named = named.join(",");
+    let rows = format!("SELECT {picked} FROM UNNEST({arrays}) AS r({named})");
+    Ok(crate::sql(shape.sql(&rows), bound))
+}
+
+/// A column's array type and the PostgreSQL name of its element type.
+fn kind_of(value: &Value) -> Result<(ArrayType, &'static str), DbErr> {
+    match value {
+        Value::Bool(_) => Ok((ArrayType::Bool, "boolean")),
+        Value::Int(_) => Ok((ArrayType::Int, "integer")),
+        Value::BigInt(_) => Ok((ArrayType::BigInt, "bigint")),
+        Value::String(_) => Ok((ArrayType::String, "text")),
+        Value::Bytes(_) => Ok((ArrayType::Bytes, "bytea")),
+        Value::Uuid(_) => Ok((ArrayType::Uuid, "uuid")),
+        Value::ChronoDate(_) => Ok((ArrayType::ChronoDate, "date")),
+        other => Err(DbErr::Type(format!("bulk inserts do not support {other:?}"))),
+    }
+}

@@ -1,0 +1,159 @@
+//! The log of changes: who changed what, from what to what. A feature writes it in the transaction of its change.
+
+use std::collections::BTreeMap;
+
+use migrations::shared::change_log;
+use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, Set, Value as SqlValue};
+use serde_json::{Map, Value, json};
+use uuid::Uuid;
+
+use crate::bulk::{self, UpsertSpec};
+use crate::trail::{self, LogColumns, Redo, TrailAction};
+use crate::{Executor, QueryExt, SelectExt, keep_existing};
+
+/// Stands for a value whose name ends in `_hash`.
+pub const HIDDEN: &str = "••••";
+
+/// Of the changes of one call, the trail lists this many and counts the rest.
+pub const LISTED_MAX: usize = 50;
+
+#[derive(Clone, Debug, Default)]
+pub struct LoggedChange {
+    /// "items", "users" and so on. It decides who may read the entry.
+    pub area: &'static str,
+    /// The key of what was changed.
+    pub subject: String,
+    pub name: String,
+    /// Empty unless it concerns exactly one store.
+    pub store: String,
+    /// "added", "changed", "removed", or a word of the area.
+    pub action: &'static str,
+    /// For each field that differs, its old and its new value.
+    pub fields: Map<String, Value>,
+    /// How a restore does it again. It goes to the trail alone, so it may hold what the log hides.
+    pub redo: Option<Redo>,
+    /// Further fields for the trail alone, which somebody needs to enter the record again.
+    pub trail_fields: Map<String, Value>,
+}
+
+impl LoggedChange {
+    /// Compares two JSON objects; null stands for a record that does not exist.
+    pub fn between(area: &'static str, subject: &str, before: &Value, after: &Value) -> LoggedChange {
+        let names = [before, after].into_iter().filter_map(Value::as_object).flat_map(Map::keys);
+        let field = |name: &String| match name.strip_suffix("_hash") {
+            Some(secret) => (secret.to_owned(), json!([before, after].map(|it| it[name].as_str().map(|_| HIDDEN)))),
+            None => (name.clone(), json!([before[name], after[name]])),
+        };
+        let action = match (before, after) {
+            (Value::Null, _) => "added",
+            (_, Value::Null) => "removed",
+            _ => "changed",
+        };
+        let name = after["name"].as_str().or(before["name"].as_str()).unwrap_or_default().to_owned();
+        let fields = names.filter(|name| before[name] != after[name]).map(field).collect();
+        LoggedChange { area, subject: subject.to_owned(), name, action, fields, ..LoggedChange::default() }
+    }
+
+    #[must_use]
+    pub fn redone_by(self, redo: Redo) -> LoggedChange {
+        LoggedChange { redo: Some(redo), ..self }
+    }
+
+    fn as_action(&self, who: &str) -> TrailAction {
+        let subject = format!("{} {}", self.subject, self.name);
+        let action = TrailAction::new(self.area, self.action, subject.trim()).by(who);
+        let logged =
+            || LogColumns { subject: self.subject.clone(), name: self.name.clone(), store: self.store.clone() };
+        TrailAction {
+            redo: self.redo.clone(),
+            logged: self.redo.is_some().then(logged),
+            ..action.with_fields(&self.fields).with_fields(&self.trail_fields)
+        }
+    }
+
+    /// The same for a record with a list `stores`. The change is a store's if that was its only one, before and after.
+    pub fn among_stores(area: &'static str, subject: &str, before: &Value, after: &Value) -> LoggedChange {
+        let mut lists = [before, after].into_iter().filter(|value| !value.is_null()).map(|value| &value["stores"]);
+        let only = lists.next().filter(|first| first[1].is_null() && lists.all(|other| other == *first));
+        let store = only.and_then(|only| only[0].as_str()).unwrap_or_default().to_owned();
+        LoggedChange { store, ..LoggedChange::between(area, subject, before, after) }
+    }
+}
+
+/// Puts an action that was redone after a restore back into the log, if it was there.
+pub async fn write_again(db: &dyn Executor, action: &TrailAction) -> Result<(), DbErr> {
+    let Some(LogColumns { subject, name, store }) = &action.logged else { return Ok(()) };
+    let row = change_log::ActiveModel {
+        id: Set(action.id.clone()),
+        at_ms: Set(action.at_ms),
+        who: Set(action.who.clone()),
+        area: Set(action.area.clone()),
+        subject: Set(subject.clone()),
+        name: Set(name.clone()),
+        store: Set(store.clone()),
+        action: Set(action.verb.clone()),
+        fields: Set(json!(action.fields).to_string()),
+    };
+    change_log::Entity::insert(row).on_conflict(keep_existing()).execute(db).await?;
+    Ok(())
+}
+
+/// Writes to the log and to the trail. A change in which nothing differs is left out. `who` is empty for a command or a
+/// partner's file.
+pub async fn write(
+    transaction: &DatabaseTransaction,
+    who: &str,
+    at_ms: i64,
+    changes: impl IntoIterator<Item = LoggedChange>,
+) -> Result<(), DbErr> {
+    let mut rows: Vec<SqlValue> = Vec::new();
+    let mut counted: BTreeMap<&str, usize> = BTreeMap::new();
+    let changes =
+        Vec::from_iter(changes.into_iter().filter(|change| change.action != "changed" || !change.fields.is_empty()));
+    for (nth, change) in changes.into_iter().enumerate() {
+        if nth < LISTED_MAX || change.redo.is_some() {
+            trail::write(transaction, &change.as_action(who)).await?;
+        } else {
+            *counted.entry(change.area).or_default() += 1;
+        }
+        let LoggedChange { area, subject, name, store, action, fields, .. } = change;
+        rows.extend([Uuid::now_v7().simple().to_string().into(), at_ms.into()]);
+        let texts = [who, area, &subject, &name, &store, action, &Value::Object(fields).to_string()];
+        rows.extend(texts.map(SqlValue::from));
+    }
+    for (area, count) in counted {
+        trail::write(transaction, &TrailAction::new(area, "more_of_the_same", &count.to_string()).by(who)).await?;
+    }
+    bulk::write(transaction, &CHANGE_LOG, rows).await
+}
+
+/// The part of an entry that is needed to undo it.
+pub struct StoredChange {
+    pub area: String,
+    pub subject: String,
+    pub action: String,
+    /// For each field that differs, its old and its new value.
+    pub fields: Map<String, Value>,
+}
+
+pub async fn read(db: &dyn Executor, id: &str) -> Result<Option<StoredChange>, DbErr> {
+    let Some(row) = change_log::Entity::find_by_id(id).fetch_optional(db).await? else { return Ok(None) };
+    let fields = serde_json::from_str(&row.fields).unwrap_or_default();
+    Ok(Some(StoredChange { area: row.area, subject: row.subject, action: row.action, fields }))
+}
+
+/// `current` with the old values of `fields`. `None` if one of them is hidden, or has changed again since.
+pub fn undone(current: &Value, fields: &Map<String, Value>) -> Option<Value> {
+    let mut record = current.as_object().cloned().unwrap_or_default();
+    for (name, values) in fields {
+        if current[name] != values[1] || values[0] == HIDDEN {
+            return None;
+        }
+        record.insert(name.clone(), values[0].clone());
+    }
+    record.retain(|_, value| !value.is_null());
+    Some(record.into())
+}
+
+const CHANGE_LOG: UpsertSpec =
+    UpsertSpec::new("change_log", &["id", "at_ms", "who", "area", "subject", "name", "store", "action", "fields"]);

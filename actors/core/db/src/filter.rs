@@ -1,0 +1,62 @@
+//! The condition of a search whose parts depend on what was asked for. Values are always bound.
+
+use sea_orm::{DbBackend, Value};
+
+use crate::Executor;
+
+const SEARCH_CHARS_MAX: usize = 200;
+
+#[derive(Debug)]
+pub struct SqlFilter {
+    pub sql: String,
+    pub values: Vec<Value>,
+}
+
+impl Default for SqlFilter {
+    fn default() -> SqlFilter {
+        SqlFilter { sql: "1 = 1".to_owned(), values: Vec::new() }
+    }
+}
+
+impl SqlFilter {
+    /// Binds a value, and returns its placeholder.
+    pub fn bind(&mut self, value: impl Into<Value>) -> String {
+        self.values.push(value.into());
+        format!("${}", self.values.len())
+    }
+
+    /// Each `?` in `condition` stands for `value`.
+    pub fn and(&mut self, condition: &str, value: impl Into<Value>) {
+        let place = self.bind(value);
+        self.sql += &format!(" AND ({})", condition.replace('?', &place));
+    }
+
+    /// `None` allows any value.
+    pub fn among(&mut self, column: &str, values: Option<Vec<&str>>) {
+        let Some(values) = values else { return };
+        let places: Vec<_> = values.into_iter().map(|value| self.bind(value)).chain(["NULL".to_owned()]).collect();
+        self.sql += &format!(" AND {column} IN ({})", places.join(", "));
+    }
+
+    /// One of the columns has the first 200 characters of `text` in it, in any case and with any kind of apostrophe.
+    /// SQLite folds only Latin letters and PostgreSQL goes by its locale, so the pattern spells out each letter's forms.
+    pub fn contains(&mut self, db: &dyn Executor, columns: &[&str], text: &str) {
+        if text.is_empty() {
+            return;
+        }
+        let is_sqlite = db.backend() == DbBackend::Sqlite;
+        let class = |letter: char| match letter {
+            '^' | ']' | '\\' if is_sqlite => letter.to_string(),
+            '^' | ']' | '\\' => format!("\\{letter}"),
+            '\'' | '’' | '‘' | 'ʼ' | '`' => "['’‘ʼ`]".to_owned(),
+            'е' | 'Е' | 'ё' | 'Ё' => "[еЕёЁ]".to_owned(),
+            _ if letter.is_alphabetic() => format!("[{letter}{}{}]", letter.to_lowercase(), letter.to_uppercase()),
+            _ => format!("[{letter}]"),
+        };
+        let pattern: String = text.chars().take(SEARCH_CHARS_MAX).map(class).collect();
+        let operator = if is_sqlite { "GLOB" } else { "~" };
+        let place = self.bind(if is_sqlite { format!("*{pattern}*") } else { pattern });
+        let tests = Vec::from_iter(columns.iter().map(|column| format!("{column} {operator} {place}")));
+        self.sql += &format!(" AND ({})", tests.join(" OR "));
+    }
+}

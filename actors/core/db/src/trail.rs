@@ -1,0 +1,175 @@
+//! The trail: what was done at a server lately, apart from the documents that links deliver again.
+//!
+//! Copies of it outlive a restore. An action that a copy has and the restored database lacks is done again if it says
+//! how, and is otherwise listed for people to enter again.
+
+use migrations::shared::trail_action;
+use sea_orm::{DbErr, EntityTrait, Set};
+use serde::{Deserialize, Serialize};
+use serde_json::value::{RawValue, to_raw_value};
+use serde_json::{Map, Value};
+use uuid::Uuid;
+
+use crate::{Executor, QueryExt, keep_existing};
+
+/// An action must fit a request of the link. A larger one is kept without its fields, or without its [`Redo`].
+pub const ACTION_BYTES_MAX: usize = 256 * 1024;
+const TEXT_CHARS_MAX: usize = 2_000;
+const LIST_ITEMS_MAX: usize = 200;
+/// The kind of [`Redo`] of an action that has left nothing but its entry in the log of changes.
+pub const LOG_ONLY: &str = "log_only";
+
+/// Nodes read the actions of their earlier versions, so fields may only be added, with defaults.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub struct TrailAction {
+    /// Ids sort by time.
+    pub id: String,
+    /// By the machine's clock.
+    pub at_ms: i64,
+    /// It is empty for a command or for the node itself.
+    pub who: String,
+    /// "items", "stock" and so on. It is empty for bookkeeping, which people are not shown.
+    pub area: String,
+    /// "added", "posted" and so on.
+    pub verb: String,
+    pub subject: String,
+    /// What somebody needs to enter it again. It has no secrets.
+    pub details: String,
+    /// The same by field, each with its old and its new value.
+    #[serde(skip_serializing_if = "Map::is_empty")]
+    pub fields: Map<String, Value>,
+    /// An action that was in the log of changes goes there again when it is redone.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub logged: Option<LogColumns>,
+    pub redo: Option<Redo>,
+}
+
+/// The columns of the log of changes that an [`TrailAction`] does not have.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct LogColumns {
+    pub subject: String,
+    pub name: String,
+    pub store: String,
+}
+
+/// How a feature does an action again.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Redo {
+    /// Chooses the feature's handler.
+    pub kind: String,
+    /// Names what `state` replaces. The action is not redone if a later one has the same key.
+    pub key: Option<String>,
+    /// It stays text, because a tree of values takes many times the memory.
+    pub state: Box<RawValue>,
+}
+
+impl Redo {
+    /// For something that is safe to do again whatever has happened since.
+    pub fn step(kind: &str, state: &impl Serialize) -> Redo {
+        let state = to_raw_value(state).expect("our values have only texts as keys");
+        Redo { kind: kind.to_owned(), key: None, state }
+    }
+
+    /// For the new state of a record.
+    pub fn of_record(kind: &str, key: &str, state: &impl Serialize) -> Redo {
+        Redo { key: Some(key.to_owned()), ..Redo::step(kind, state) }
+    }
+}
+
+fn shortened(text: &str) -> String {
+    let plain = text.chars().map(|letter| if letter.is_control() { ' ' } else { letter });
+    plain.take(TEXT_CHARS_MAX).chain(text.chars().nth(TEXT_CHARS_MAX).map(|_| '…')).collect()
+}
+
+fn abridged(value: &Value) -> Value {
+    match value {
+        Value::String(text) => shortened(text).into(),
+        Value::Array(all) => {
+            all.iter().take(LIST_ITEMS_MAX).map(abridged).chain(all.get(LIST_ITEMS_MAX).map(|_| "…".into())).collect()
+        }
+        Value::Object(fields) => fields.iter().map(|(name, value)| (name.clone(), abridged(value))).collect(),
+        other => other.clone(),
+    }
+}
+
+impl TrailAction {
+    /// Texts are cut to 2,000 characters.
+    pub fn new(area: &str, verb: &str, subject: &str) -> TrailAction {
+        TrailAction {
+            id: Uuid::now_v7().simple().to_string(),
+            at_ms: chrono::Utc::now().timestamp_millis(),
+            area: area.to_owned(),
+            verb: shortened(verb),
+            subject: shortened(subject),
+            ..TrailAction::default()
+        }
+    }
+
+    /// Bookkeeping that is redone without a word.
+    pub fn unlisted(redo: Redo) -> TrailAction {
+        TrailAction::new("", "", "").redone_by(redo)
+    }
+
+    #[must_use]
+    pub fn by(self, who: &str) -> TrailAction {
+        TrailAction { who: shortened(who), ..self }
+    }
+
+    #[must_use]
+    pub fn with_details(self, details: &str) -> TrailAction {
+        TrailAction { details: shortened(details), ..self }
+    }
+
+    /// Lists are cut to 200 items.
+    #[must_use]
+    pub fn with_fields(mut self, fields: &Map<String, Value>) -> TrailAction {
+        self.fields.extend(fields.iter().map(|(name, values)| (name.clone(), abridged(values))));
+        self
+    }
+
+    pub fn to_json(&self) -> String {
+        serde_json::to_string(self).expect("an action has only texts as keys")
+    }
+
+    /// What is too large is left out.
+    fn fitted(&self) -> TrailAction {
+        let mut action = self.clone();
+        action.redo.take_if(|redo| redo.state.get().len() > ACTION_BYTES_MAX);
+        if action.to_json().len() > ACTION_BYTES_MAX {
+            action.fields.clear();
+        }
+        if action.to_json().len() > ACTION_BYTES_MAX {
+            action.redo = None;
+        }
+        action
+    }
+
+    #[must_use]
+    pub fn redone_by(self, redo: Redo) -> TrailAction {
+        TrailAction { redo: Some(redo), ..self }
+    }
+}
+
+/// Call it in the transaction of the action itself, or after that has been committed. Returns false if the trail has
+/// the action already.
+pub async fn write(db: &dyn Executor, action: &TrailAction) -> Result<bool, DbErr> {
+    let mut body = action.to_json();
+    let fitted = (body.len() > ACTION_BYTES_MAX).then(|| action.fitted());
+    if let Some(fitted) = &fitted {
+        body = fitted.to_json();
+    }
+    let redo = fitted.as_ref().unwrap_or(action).redo.as_ref();
+    let row = trail_action::ActiveModel {
+        id: Set(action.id.clone()),
+        kept_ms: Set(chrono::Utc::now().timestamp_millis()),
+        area: Set(action.area.clone()),
+        redo_kind: Set(redo.map(|redo| redo.kind.clone())),
+        redo_key: Set(redo.and_then(|redo| redo.key.clone())),
+        is_sealed: Set(false),
+        body: Set(body),
+        ..Default::default()
+    };
+    let inserted = trail_action::Entity::insert(row).on_conflict(keep_existing()).execute(db).await?;
+    Ok(inserted > 0)
+}

@@ -1,0 +1,1 @@
+//! Typed reading of stores, receipts and shifts.

@@ -1,0 +1,14 @@
+//! UNDOCUMENTED
+
+use crate::entity::*;
+
+#[derive(Clone, Debug, PartialEq, Eq, DeriveEntityModel, DeriveActiveModelBehavior)]
+#[sea_orm(table_name = "import_mapping")]
+pub struct Model {
+    #[sea_orm(primary_key, auto_increment = false)]
+    pub dataset: String,
+    #[sea_orm(primary_key, auto_increment = false)]
+    pub header_hash: String,
+    pub import_id: String,
+    pub mapping: Vec<u8>,
+}

@@ -1,0 +1,7 @@
+//! The journal and the cursors of the exchange with other back-offices.
+
+pub(crate) mod m20261225_exchange;
+
+pub mod exchange_cursor;
+pub mod exchange_entry;
+pub mod exchange_partner;

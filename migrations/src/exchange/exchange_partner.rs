@@ -1,0 +1,20 @@
+//! UNDOCUMENTED
+
+use crate::entity::*;
+
+#[derive(Clone, Debug, PartialEq, Eq, DeriveEntityModel, DeriveActiveModelBehavior)]
+#[sea_orm(table_name = "exchange_partner")]
+pub struct Model {
+    #[sea_orm(primary_key, auto_increment = false)]
+    pub partner: String,
+    pub last_number: i64,
+    pub cuts: i64,
+    pub runs_asked: i64,
+    pub scheduled_ms: Option<i64>,
+    pub retry_ms: Option<i64>,
+    pub alive_ms: Option<i64>,
+    pub last_sent_ms: Option<i64>,
+    pub last_received_ms: Option<i64>,
+    pub send_error: Option<String>,
+    pub receive_error: Option<String>,
+}

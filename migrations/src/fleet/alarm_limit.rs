@@ -1,0 +1,11 @@
+//! UNDOCUMENTED
+
+use crate::entity::*;
+
+#[derive(Clone, Debug, PartialEq, Eq, DeriveEntityModel, DeriveActiveModelBehavior)]
+#[sea_orm(table_name = "alarm_limit")]
+pub struct Model {
+    #[sea_orm(primary_key, auto_increment = false)]
+    pub kind: String,
+    pub minutes: i64,
+}

@@ -1,0 +1,11 @@
+//! The version of each dataset in this database.
+
+use crate::entity::*;
+
+#[derive(Clone, Debug, PartialEq, Eq, DeriveEntityModel, DeriveActiveModelBehavior)]
+#[sea_orm(table_name = "dataset_head")]
+pub struct Model {
+    #[sea_orm(primary_key, auto_increment = false)]
+    pub dataset: String,
+    pub version: i64,
+}

@@ -1,0 +1,11 @@
+//! UNDOCUMENTED
+
+use crate::entity::*;
+
+#[derive(Clone, Debug, PartialEq, Eq, DeriveEntityModel, DeriveActiveModelBehavior)]
+#[sea_orm(table_name = "node_revocation")]
+pub struct Model {
+    #[sea_orm(primary_key, auto_increment = false)]
+    pub name: String,
+    pub ordered_ms: i64,
+}

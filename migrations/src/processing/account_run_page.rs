@@ -1,0 +1,12 @@
+//! Pages of the runs of the index of old transfers. Derived from blocks.
+
+use crate::entity::*;
+
+#[derive(Clone, Debug, PartialEq, Eq, DeriveEntityModel, DeriveActiveModelBehavior)]
+#[sea_orm(table_name = "account_run_page")]
+pub struct Model {
+    /// Run number × 65,536 + page number.
+    #[sea_orm(primary_key, auto_increment = false)]
+    pub number: i64,
+    pub bytes: Vec<u8>,
+}

@@ -1,0 +1,13 @@
+//! UNDOCUMENTED
+
+use crate::entity::*;
+
+#[derive(Clone, Debug, PartialEq, Eq, DeriveEntityModel, DeriveActiveModelBehavior)]
+#[sea_orm(table_name = "promotion_use")]
+pub struct Model {
+    #[sea_orm(primary_key, auto_increment = false)]
+    pub receipt: String,
+    #[sea_orm(primary_key, auto_increment = false)]
+    pub key: String,
+    pub place: String,
+}

@@ -1,0 +1,6 @@
+//! A restaurant's orders and sales.
+
+pub(crate) mod m20261225_restaurant;
+
+pub mod command;
+pub mod record;

@@ -1,0 +1,10 @@
+//! The tables that every feature uses through `db`, and the steps that change the tables of several features.
+
+pub(crate) mod m20261227_guards;
+
+pub mod change_log;
+pub mod counter;
+pub mod incident;
+pub mod node_restore;
+pub mod node_setting;
+pub mod trail_action;

@@ -1,0 +1,18 @@
+//! A till's journal and receipts, and its copy of the catalogue.
+
+pub(crate) mod m20261125_catalogue;
+pub(crate) mod m20261125_till;
+pub(crate) mod m20261126_catalogue;
+pub(crate) mod m20261126_till;
+pub(crate) mod m20261128_datasets;
+pub(crate) mod m20261226_offers;
+pub(crate) mod m20261227_business;
+pub(crate) mod m20261227_compact_till;
+
+pub mod dataset_cursor;
+pub mod journal;
+pub mod mark_sold;
+pub mod put_aside;
+pub mod receipt;
+pub mod returned;
+pub mod till_state;

@@ -1,0 +1,12 @@
+//! UNDOCUMENTED
+
+use crate::entity::*;
+
+#[derive(Clone, Debug, PartialEq, Eq, DeriveEntityModel, DeriveActiveModelBehavior)]
+#[sea_orm(table_name = "dataset_cursor")]
+pub struct Model {
+    #[sea_orm(primary_key, auto_increment = false)]
+    pub dataset: String,
+    pub version: i64,
+    pub layout: i64,
+}

@@ -1,0 +1,14 @@
+//! UNDOCUMENTED
+
+use crate::entity::*;
+
+#[derive(Clone, Debug, PartialEq, Eq, DeriveEntityModel, DeriveActiveModelBehavior)]
+#[sea_orm(table_name = "put_aside")]
+pub struct Model {
+    #[sea_orm(primary_key, auto_increment = false)]
+    pub uid: String,
+    pub taken: i64,
+    pub at_ms: i64,
+    pub name: String,
+    pub body: Vec<u8>,
+}
