@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use chrono::Utc;
 use db::database::Database;
+use db::{QueryExt, SelectExt};
 use domain::ids::StoreId;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
@@ -111,14 +112,16 @@ impl TokenTable {
             .to_owned();
         let transaction = self.database.begin().await?;
         revocations::revoke_token(&transaction, &peer.name, &token_hash(token)).await?;
-        link_peer::Entity::insert(row).on_conflict(newest).exec_without_returning(&transaction).await?;
+        link_peer::Entity::insert(row).on_conflict(newest).execute(&transaction).await?;
         transaction.commit().await
     }
 
     /// Peers that may link.
     pub async fn peers(&self) -> Result<Vec<Peer>, DbErr> {
-        let rows =
-            link_peer::Entity::find().filter(link_peer::Column::Revoked.eq(false)).all(&self.database.reader).await?;
+        let rows = link_peer::Entity::find()
+            .filter(link_peer::Column::Revoked.eq(false))
+            .fetch_all(&self.database.reader)
+            .await?;
         Ok(rows
             .into_iter()
             .filter_map(|row| PeerRole::from_word(&row.role).map(|role| Peer { name: row.name, role }))
@@ -129,7 +132,7 @@ impl TokenTable {
 impl Admit for TokenTable {
     fn admit<'a>(&'a self, peer: &'a Peer, token: &'a str) -> BoxFuture<'a, Result<(), String>> {
         async move {
-            let row = link_peer::Entity::find_by_id(peer.name.clone()).one(&self.database.reader).await;
+            let row = link_peer::Entity::find_by_id(peer.name.clone()).fetch_optional(&self.database.reader).await;
             match row {
                 Err(error) => {
                     tracing::error!(peer = peer.name, error = %error, "cannot look up a peer");

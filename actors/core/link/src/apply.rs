@@ -1,9 +1,10 @@
 //! What a node does with the documents it receives.
 
+use db::{Executor, SelectExt};
 use domain::ids::{StoreId, TillAddress, TillId};
 use futures_util::future::BoxFuture;
 use migrations::link::origin_head;
-use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryOrder};
+use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, QueryOrder};
 
 use crate::chain::{ChainHash, ChainPosition};
 use crate::document::{Origin, ReceivedDocument};
@@ -77,22 +78,19 @@ pub trait Apply: Send + Sync + 'static {
 
 /// The last document of a till that is committed here, applied or parked, with its chain. Equal to the till's own
 /// [`crate::outbox::chain_head`] when everything has been delivered.
-pub async fn origin_head<C: ConnectionTrait>(
-    db: &C,
-    store: &StoreId,
-    till: TillId,
-) -> Result<Option<(u64, ChainHash)>, DbErr> {
-    let row = origin_head::Entity::find_by_id((store.as_str().to_owned(), i64::from(till.0))).one(db).await?;
+pub async fn origin_head(db: &dyn Executor, store: &StoreId, till: TillId) -> Result<Option<(u64, ChainHash)>, DbErr> {
+    let row =
+        origin_head::Entity::find_by_id((store.as_str().to_owned(), i64::from(till.0))).fetch_optional(db).await?;
     row.map(|row| ChainPosition::from_row(row.sequence, &row.chain).map(|place| (place.sequence, place.chain)))
         .transpose()
 }
 
 /// [`origin_head`] of every till that ever delivered here, by store and till.
-pub async fn origin_heads<C: ConnectionTrait>(db: &C) -> Result<Vec<(TillAddress, u64, ChainHash)>, DbErr> {
+pub async fn origin_heads(db: &dyn Executor) -> Result<Vec<(TillAddress, u64, ChainHash)>, DbErr> {
     let rows = origin_head::Entity::find()
         .order_by_asc(origin_head::Column::Store)
         .order_by_asc(origin_head::Column::Till)
-        .all(db)
+        .fetch_all(db)
         .await?;
     rows.into_iter()
         .map(|row| {

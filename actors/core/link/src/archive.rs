@@ -10,11 +10,12 @@ use std::time::Duration;
 use chrono::{DateTime, TimeDelta, Utc};
 use db::database::Database;
 use db::writes::Writes;
+use db::{Executor, QueryExt, SelectExt};
 use messages::codec::stored;
 use migrations::link::document_block;
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter,
-    QueryOrder, QuerySelect,
+    ActiveValue::Set, ColumnTrait, Condition, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QueryOrder,
+    QuerySelect,
 };
 
 use crate::chain::{ChainHash, signed};
@@ -67,11 +68,7 @@ pub(crate) async fn add(
 
 /// The archived documents of `peer` after `sequence`, in order: as many as fit a frame, and at least one if there are
 /// any. The first need not directly follow `sequence`: earlier ones may have been deleted.
-pub(crate) async fn after<C: ConnectionTrait>(
-    db: &C,
-    peer: &str,
-    sequence: u64,
-) -> Result<Vec<NumberedDocument>, DbErr> {
+pub(crate) async fn after(db: &dyn Executor, peer: &str, sequence: u64) -> Result<Vec<NumberedDocument>, DbErr> {
     let mut found = Vec::new();
     let mut from = sequence;
     let mut bytes = 0;
@@ -94,18 +91,14 @@ pub(crate) async fn after<C: ConnectionTrait>(
 /// Delete the archived documents of `peer` after `sequence`.
 pub(crate) async fn truncate(db: &DatabaseTransaction, peer: &str, sequence: u64) -> Result<(), DbErr> {
     let Some(block) = first_after(db, peer, sequence).await? else { return Ok(()) };
-    document_block::Entity::delete_many().filter(blocks_after(peer, sequence)?).exec(db).await?;
+    document_block::Entity::delete_many().filter(blocks_after(peer, sequence)?).execute(db).await?;
     let mut earlier = unpacked(&block)?;
     earlier.retain(|numbered| numbered.place.sequence <= sequence);
     save(db, peer, &earlier, block.kept_ms).await
 }
 
 /// The chain at `sequence`, if that document is still kept.
-pub(crate) async fn chain_at<C: ConnectionTrait>(
-    db: &C,
-    peer: &str,
-    sequence: u64,
-) -> Result<Option<ChainHash>, DbErr> {
+pub(crate) async fn chain_at(db: &dyn Executor, peer: &str, sequence: u64) -> Result<Option<ChainHash>, DbErr> {
     let Some(before) = sequence.checked_sub(1) else { return Ok(Some(crate::chain::START)) };
     let Some(block) = first_after(db, peer, before).await? else { return Ok(None) };
     let found = unpacked(&block)?.into_iter().find(|numbered| numbered.place.sequence == sequence);
@@ -138,18 +131,17 @@ async fn prune(database: &Database, whose: ArchiveScope, now: DateTime<Utc>) -> 
         ArchiveScope::Own => document_block::Column::Peer.eq(OWN),
         ArchiveScope::Received => document_block::Column::Peer.ne(OWN),
     };
-    let oldest: Option<Option<i64>> = document_block::Entity::find()
+    let oldest: Option<i64> = document_block::Entity::find()
         .select_only()
         .column_as(document_block::Column::KeptMs.min(), "oldest")
         .filter(theirs.clone())
-        .into_tuple()
-        .one(&database.reader)
+        .fetch_value(&database.reader)
         .await?;
-    let Some(oldest_ms) = oldest.flatten() else { return Ok(0) };
+    let Some(oldest_ms) = oldest else { return Ok(0) };
     let old_ms = (now - KEPT_FOR).timestamp_millis();
     let before_ms = old_ms.min(oldest_ms.saturating_add(PRUNE_AT_ONCE.num_milliseconds()));
     let old = document_block::Entity::delete_many().filter(theirs).filter(document_block::Column::KeptMs.lt(before_ms));
-    Ok(old.exec(&database.writer).await?.rows_affected)
+    old.execute(&database.writer).await
 }
 
 /// The blocks of `peer` that hold a document after `sequence`.
@@ -160,16 +152,11 @@ fn blocks_after(peer: &str, sequence: u64) -> Result<Condition, DbErr> {
         .add(document_block::Column::SeqTo.gt(signed(sequence)?)))
 }
 
-async fn first_after<C: ConnectionTrait>(
-    db: &C,
-    peer: &str,
-    sequence: u64,
-) -> Result<Option<document_block::Model>, DbErr> {
+async fn first_after(db: &dyn Executor, peer: &str, sequence: u64) -> Result<Option<document_block::Model>, DbErr> {
     document_block::Entity::find()
         .filter(blocks_after(peer, sequence)?)
         .order_by_asc(document_block::Column::SeqTo)
-        .limit(1)
-        .one(db)
+        .fetch_optional(db)
         .await
 }
 
@@ -208,7 +195,7 @@ mod tests {
                 raw_bytes: Set(0),
                 body: Set(Vec::new()),
             };
-            document_block::Entity::insert(block).exec_without_returning(&database.writer).await.unwrap();
+            document_block::Entity::insert(block).execute(&database.writer).await.unwrap();
         }
     }
 

@@ -4,9 +4,11 @@ use std::fmt::Write;
 use std::path::Path;
 
 use chrono::DateTime;
+use db::SelectExt;
 use db::database::Database;
 use db::trail::{self, TrailAction};
-use sea_orm::DbErr;
+use migrations::link::peer_incarnation;
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter};
 
 use crate::apply::Peer;
 use crate::enrolment::{self, token::EnrolmentToken};
@@ -78,8 +80,8 @@ pub async fn revoke(database: &Database, name: &str) -> Result<String, NodeError
 
 /// Admit the machine that is being refused as replaced, and refuse the one that replaced it.
 pub async fn trust(database: &Database, name: &str) -> Result<String, NodeError> {
-    let known = "SELECT peer FROM peer_incarnation WHERE peer = $1";
-    if db::scratch::rows::<String>(&database.reader, known, [name.into()]).await?.is_empty() {
+    let incarnations = peer_incarnation::Entity::find().filter(peer_incarnation::Column::Peer.eq(name));
+    if incarnations.fetch_count(&database.reader).await? == 0 {
         return Err(NodeError::NeverLinked(name.to_owned()));
     }
     inbox::trust_another(database, name).await?;

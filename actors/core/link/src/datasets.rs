@@ -10,10 +10,11 @@ pub mod table;
 use std::collections::{BTreeMap, HashMap};
 
 use db::bulk::{self, UpsertSpec};
+use db::{Executor, QueryExt, SelectExt};
 use futures_util::future::BoxFuture;
 use migrations::link::dataset_head;
 use sea_orm::sea_query::{Expr, ExprTrait, OnConflict};
-use sea_orm::{ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter};
+use sea_orm::{ActiveValue::Set, ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QueryTrait};
 
 use crate::chain::{number, signed};
 use digest::{BucketSums, Buckets, RepairSummary};
@@ -107,18 +108,15 @@ pub async fn remove(transaction: &DatabaseTransaction, dataset: &'static str, ke
 }
 
 /// The version of a dataset in this database; 0 if it has none of it.
-pub async fn version<C: ConnectionTrait>(db: &C, dataset: &str) -> Result<u64, DbErr> {
+pub async fn version(db: &dyn Executor, dataset: &str) -> Result<u64, DbErr> {
     // Every new link asks this for every dataset, and building the query would cost more than running it.
     let select = "SELECT version FROM dataset_head WHERE dataset = $1";
-    number(db::scratch::rows(db, select, [dataset.into()]).await?.pop().unwrap_or(0))
+    number(db::sql(select, [dataset.into()]).fetch_value(db).await?.unwrap_or(0))
 }
 
 /// The versions of several datasets, in one query.
-pub async fn versions<C: ConnectionTrait>(
-    db: &C,
-    datasets: &[&'static str],
-) -> Result<BTreeMap<&'static str, u64>, DbErr> {
-    let heads = dataset_head::Entity::find().all(db).await?;
+pub async fn versions(db: &dyn Executor, datasets: &[&'static str]) -> Result<BTreeMap<&'static str, u64>, DbErr> {
+    let heads = dataset_head::Entity::find().fetch_all(db).await?;
     let mut versions = BTreeMap::new();
     for dataset in datasets {
         let head = heads.iter().find(|head| head.dataset == *dataset);
@@ -180,17 +178,19 @@ fn last_of_each_key(rows: Vec<(String, Option<Vec<u8>>)>) -> Vec<(String, Option
 async fn take_versions(transaction: &DatabaseTransaction, dataset: &str, count: usize) -> Result<u64, DbErr> {
     use dataset_head::Column;
     let count = signed(count as u64)?;
-    let add = dataset_head::Entity::update_many()
+    let mut add = dataset_head::Entity::update_many()
         .col_expr(Column::Version, Expr::col(Column::Version).add(count))
-        .filter(Column::Dataset.eq(dataset));
-    if let Some(head) = add.clone().exec_with_returning(transaction).await?.first() {
+        .filter(Column::Dataset.eq(dataset))
+        .into_query();
+    add.returning_all();
+    if let Some(head) = add.clone().fetch_rows::<dataset_head::Model>(transaction).await?.pop() {
         return number(head.version);
     }
     // The first rows of a dataset. Two writers may race here, so the head is inserted before either of them adds to it.
     let empty = dataset_head::ActiveModel { dataset: Set(dataset.to_owned()), version: Set(0) };
     let there = OnConflict::column(Column::Dataset).do_nothing().to_owned();
-    dataset_head::Entity::insert(empty).on_conflict(there).exec_without_returning(transaction).await?;
-    match add.exec_with_returning(transaction).await?.first() {
+    dataset_head::Entity::insert(empty).on_conflict(there).execute(transaction).await?;
+    match add.fetch_rows::<dataset_head::Model>(transaction).await?.pop() {
         Some(head) => number(head.version),
         None => Err(DbErr::RecordNotFound(format!("the head of {dataset} was not kept"))),
     }

@@ -17,6 +17,7 @@ pub mod token;
 use chrono::Utc;
 use data_encoding::HEXLOWER;
 use db::database::Database;
+use db::{QueryExt, SelectExt};
 use migrations::link::enrolment::{self, Column};
 use ring::hmac;
 use sea_orm::sea_query::Expr;
@@ -71,7 +72,7 @@ pub async fn invite_by_code(database: &Database, peer: &Peer, id: &str, proving_
         .filter(Column::Name.eq(&peer.name))
         .filter(Column::UsedBy.is_null())
         .filter(Column::ExpiresMs.gte(now_ms))
-        .exec(&database.writer)
+        .execute(&database.writer)
         .await?;
     record(database, peer, id, proving_key, CODE_LIFE_MS).await
 }
@@ -79,7 +80,7 @@ pub async fn invite_by_code(database: &Database, peer: &Peer, id: &str, proving_
 async fn record(database: &Database, peer: &Peer, id: &str, proving_key: [u8; 32], life_ms: i64) -> Result<(), DbErr> {
     let now_ms = Utc::now().timestamp_millis();
     let forgotten = enrolment::Entity::delete_many().filter(Column::ExpiresMs.lt(now_ms - KEPT_MS));
-    forgotten.exec(&database.writer).await?;
+    forgotten.execute(&database.writer).await?;
     let row = enrolment::ActiveModel {
         id: Set(id.to_owned()),
         name: Set(peer.name.clone()),
@@ -88,7 +89,7 @@ async fn record(database: &Database, peer: &Peer, id: &str, proving_key: [u8; 32
         expires_ms: Set(now_ms + life_ms),
         used_by: Set(None),
     };
-    enrolment::Entity::insert(row).exec_without_returning(&database.writer).await?;
+    enrolment::Entity::insert(row).execute(&database.writer).await?;
     Ok(())
 }
 
@@ -96,14 +97,14 @@ async fn record(database: &Database, peer: &Peer, id: &str, proving_key: [u8; 32
 pub async fn recently_used(database: &Database) -> Result<Vec<String>, DbErr> {
     let used = enrolment::Entity::find().filter(Column::UsedBy.is_not_null());
     let lately = used.filter(Column::ExpiresMs.gt(Utc::now().timestamp_millis() - CODE_LIFE_MS));
-    let rows = lately.order_by_desc(Column::ExpiresMs).limit(USED_CODES_MAX).all(&database.reader).await?;
+    let rows = lately.order_by_desc(Column::ExpiresMs).limit(USED_CODES_MAX).fetch_all(&database.reader).await?;
     Ok(rows.into_iter().map(|row| row.id).collect())
 }
 
 /// The names of the nodes whose tokens can still be used.
 pub(crate) async fn invited(database: &Database) -> Result<Vec<String>, DbErr> {
     let unused = enrolment::Entity::find().filter(Column::UsedBy.is_null());
-    let valid = unused.filter(Column::ExpiresMs.gt(Utc::now().timestamp_millis())).all(&database.reader).await?;
+    let valid = unused.filter(Column::ExpiresMs.gt(Utc::now().timestamp_millis())).fetch_all(&database.reader).await?;
     Ok(valid.into_iter().map(|row| row.name).collect())
 }
 

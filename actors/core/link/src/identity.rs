@@ -14,11 +14,12 @@ use std::path::{Path, PathBuf};
 
 use chrono::Utc;
 use db::database::Database;
+use db::{Executor, QueryExt, SelectExt};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use migrations::link::node_identity;
 use sea_orm::sea_query::{Expr, OnConflict};
-use sea_orm::{ActiveValue::Set, ColumnTrait, ConnectionTrait, DbErr, EntityTrait, QueryFilter};
+use sea_orm::{ActiveValue::Set, ColumnTrait, DbErr, EntityTrait, QueryFilter};
 
 use crate::chain::ChainPosition;
 
@@ -42,7 +43,7 @@ impl From<node_identity::Model> for Identity {
 
 /// The identity of this database.
 pub async fn identity(database: &Database) -> Result<Identity, DbErr> {
-    if let Some(row) = node_identity::Entity::find_by_id(ROW).one(&database.reader).await? {
+    if let Some(row) = node_identity::Entity::find_by_id(ROW).fetch_optional(&database.reader).await? {
         return Ok(row.into());
     }
     let fresh = node_identity::ActiveModel {
@@ -53,8 +54,8 @@ pub async fn identity(database: &Database) -> Result<Identity, DbErr> {
     };
     // Two tasks may race here; the first insert wins.
     let first = OnConflict::column(node_identity::Column::Id).do_nothing().to_owned();
-    node_identity::Entity::insert(fresh).on_conflict(first).exec_without_returning(&database.writer).await?;
-    match node_identity::Entity::find_by_id(ROW).one(&database.writer).await? {
+    node_identity::Entity::insert(fresh).on_conflict(first).execute(&database.writer).await?;
+    match node_identity::Entity::find_by_id(ROW).fetch_optional(&database.writer).await? {
         Some(row) => Ok(row.into()),
         None => Err(DbErr::RecordNotFound("the identity of the node was not kept".to_owned())),
     }
@@ -67,17 +68,17 @@ pub(crate) async fn renew(database: &Database) -> Result<Identity, DbErr> {
         .col_expr(node_identity::Column::Incarnation, Expr::value(incarnation.cast_signed()))
         .col_expr(node_identity::Column::Compared, Expr::value(false))
         .filter(node_identity::Column::Id.eq(ROW))
-        .exec(&database.writer)
+        .execute(&database.writer)
         .await?;
     Ok(Identity { incarnation, compared: false })
 }
 
 /// Record that this database is reconciled with the node above and nothing is missing.
-pub(crate) async fn compared<C: ConnectionTrait>(db: &C) -> Result<(), DbErr> {
+pub(crate) async fn compared(db: &dyn Executor) -> Result<(), DbErr> {
     node_identity::Entity::update_many()
         .col_expr(node_identity::Column::Compared, Expr::value(true))
         .filter(node_identity::Column::Id.eq(ROW))
-        .exec(db)
+        .execute(db)
         .await?;
     Ok(())
 }

@@ -16,14 +16,15 @@ use chrono::Utc;
 use db::database::Database;
 use db::lease::{Fence, FenceError, LeaseLost};
 use db::writes::Writes;
+use db::{Executor, QueryExt, SelectExt};
 use domain::ids::{StoreId, TillId};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use migrations::link::{inbox_cursor, origin_head};
-use sea_orm::sea_query::{Expr, OnConflict};
+use sea_orm::sea_query::{Expr, InsertStatement, OnConflict};
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, InsertMany, QueryFilter,
-    QuerySelect,
+    ActiveValue::Set, ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect,
+    QueryTrait,
 };
 
 use crate::apply::{Apply, ApplyOutcome, Peer};
@@ -67,10 +68,14 @@ pub struct CommittedBatch {
     pub parked: u64,
 }
 
-type TillKey = (String, i64);
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, FromQueryResult)]
+struct TillKey {
+    store: String,
+    till: i64,
+}
 
 fn till_key(store: &StoreId, till: TillId) -> TillKey {
-    (store.as_str().to_owned(), i64::from(till.0))
+    TillKey { store: store.as_str().to_owned(), till: i64::from(till.0) }
 }
 
 fn key_of(document: &ReceivedDocument) -> TillKey {
@@ -86,8 +91,8 @@ pub async fn trust_another(database: &Database, peer: &str) -> Result<(), DbErr>
 }
 
 /// How far the documents of `peer` are committed here.
-pub async fn cursor<C: ConnectionTrait>(db: &C, peer: &str) -> Result<ChainPosition, DbErr> {
-    match inbox_cursor::Entity::find_by_id((peer.to_owned(), i32::from(DOCUMENTS))).one(db).await? {
+pub async fn cursor(db: &dyn Executor, peer: &str) -> Result<ChainPosition, DbErr> {
+    match inbox_cursor::Entity::find_by_id((peer.to_owned(), i32::from(DOCUMENTS))).fetch_optional(db).await? {
         Some(row) => ChainPosition::from_row(row.applied_seq, &row.chain),
         None => Ok(ChainPosition::default()),
     }
@@ -175,7 +180,7 @@ pub async fn take_under(
         taken.parked = aside.len() as u64;
         parked::park(&transaction, peer, &aside).await?;
         let mut writes = Writes::new(&transaction);
-        writes.add(heads_kept(heads)?).await?;
+        writes.add(upsert_heads(heads)?).await?;
         archive::add(&mut writes, &peer.name, batch, Utc::now().timestamp_millis()).await?;
         writes.flush().await?;
         transaction.commit().await?;
@@ -230,7 +235,7 @@ impl ApplyAgain {
         }
         let lost = documents.iter().enumerate().filter(|(index, _)| !known.contains(index));
         received_of(transaction, lost.map(|(_, document)| document)).await?;
-        heads_kept(heads)?.exec_without_returning(transaction).await.map(drop)
+        upsert_heads(heads)?.execute(transaction).await.map(drop)
     }
 }
 
@@ -247,7 +252,7 @@ async fn received_of(
         by_till.entry(key_of(document)).or_default().push(NumberedDocument { place, document: document.clone() });
     }
     let now_ms = Utc::now().timestamp_millis();
-    for ((store, till), documents) in by_till {
+    for (TillKey { store, till }, documents) in by_till {
         let Some(last) = documents.last() else { continue };
         let peer = format!("{store}/{till}");
         archive::save(transaction, &peer, &documents, now_ms).await?;
@@ -259,7 +264,7 @@ async fn received_of(
             ])
             .to_owned();
         let row = cursor_row(&peer, last.place, now_ms)?;
-        inbox_cursor::Entity::insert(row).on_conflict(further).exec_without_returning(transaction).await?;
+        inbox_cursor::Entity::insert(row).on_conflict(further).execute(transaction).await?;
     }
     Ok(())
 }
@@ -324,8 +329,7 @@ async fn move_cursor(
     if before.sequence == 0 {
         let row = cursor_row(&peer.name, to, now_ms)?;
         let nobody = OnConflict::columns([Column::Peer, Column::Channel]).do_nothing().to_owned();
-        let inserted =
-            inbox_cursor::Entity::insert(row).on_conflict(nobody).exec_without_returning(transaction).await?;
+        let inserted = inbox_cursor::Entity::insert(row).on_conflict(nobody).execute(transaction).await?;
         return if inserted == 1 { Ok(()) } else { Err(TakeError::Overtaken) };
     }
     let moved = inbox_cursor::Entity::update_many()
@@ -335,9 +339,9 @@ async fn move_cursor(
         .filter(Column::Peer.eq(peer.name.as_str()))
         .filter(Column::Channel.eq(i32::from(DOCUMENTS)))
         .filter(Column::AppliedSeq.eq(signed(before.sequence)?))
-        .exec(transaction)
+        .execute(transaction)
         .await?;
-    if moved.rows_affected == 1 { Ok(()) } else { Err(TakeError::Overtaken) }
+    if moved == 1 { Ok(()) } else { Err(TakeError::Overtaken) }
 }
 
 /// Where a till's chain may start when this database has none of its documents.
@@ -391,16 +395,20 @@ async fn follow_origins(
 
 async fn origin_place(transaction: &DatabaseTransaction, key: &TillKey) -> Result<ChainPosition, DbErr> {
     // The lock keeps a retry of parked documents of the same till out; SQLite has one writer anyway.
-    match origin_head::Entity::find_by_id(key.clone()).lock_exclusive().one(transaction).await? {
+    match origin_head::Entity::find_by_id((key.store.clone(), key.till))
+        .lock_exclusive()
+        .fetch_optional(transaction)
+        .await?
+    {
         Some(row) => ChainPosition::from_row(row.sequence, &row.chain),
         None => Ok(ChainPosition::default()),
     }
 }
 
 /// The statement that stores the tills' new heads. There must be at least one.
-fn heads_kept(heads: BTreeMap<TillKey, ChainPosition>) -> Result<InsertMany<origin_head::ActiveModel>, DbErr> {
+fn upsert_heads(heads: BTreeMap<TillKey, ChainPosition>) -> Result<InsertStatement, DbErr> {
     let mut rows = Vec::with_capacity(heads.len());
-    for ((store, till), place) in heads {
+    for (TillKey { store, till }, place) in heads {
         rows.push(origin_head::ActiveModel {
             store: Set(store),
             till: Set(till),
@@ -411,5 +419,5 @@ fn heads_kept(heads: BTreeMap<TillKey, ChainPosition>) -> Result<InsertMany<orig
     let newest = OnConflict::columns([origin_head::Column::Store, origin_head::Column::Till])
         .update_columns([origin_head::Column::Sequence, origin_head::Column::Chain])
         .to_owned();
-    Ok(origin_head::Entity::insert_many(rows).on_conflict(newest))
+    Ok(origin_head::Entity::insert_many(rows).on_conflict(newest).into_query())
 }

@@ -1,6 +1,7 @@
 //! Records dataset problems in table `incident` for the operator. Identical reports from many nodes share a row.
 
 use chrono::Utc;
+use db::QueryExt;
 use db::database::Database;
 use migrations::shared::incident;
 use sea_orm::sea_query::OnConflict;
@@ -33,6 +34,6 @@ pub(crate) async fn note(
         text: Set(text),
     };
     let once = OnConflict::column(incident::Column::Id).do_nothing().to_owned();
-    incident::Entity::insert(row).on_conflict(once).exec_without_returning(&database.writer).await?;
+    incident::Entity::insert(row).on_conflict(once).execute(&database.writer).await?;
     Ok(())
 }

@@ -8,14 +8,17 @@
 use std::collections::BTreeSet;
 
 use db::writes::Writes;
+use db::{Executor, QueryExt, SelectExt};
 use domain::ids::{StoreId, TillId};
+use futures_util::TryStreamExt;
+use futures_util::stream::BoxStream;
 use messages::codec::stored;
 use messages::v1::document::Document;
 use migrations::link::{out_head, outbox};
 use sea_orm::sea_query::{Expr, ExprTrait, OnConflict};
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseConnection, DatabaseTransaction, DbErr, EntityTrait,
-    QueryFilter, QueryOrder, QuerySelect, StreamTrait, UpdateMany,
+    ActiveValue::Set, ColumnTrait, DatabaseConnection, DatabaseTransaction, DbErr, EntityTrait, QueryFilter,
+    QueryOrder, QuerySelect, QueryTrait, Select, UpdateMany,
 };
 use uuid::Uuid;
 
@@ -66,7 +69,7 @@ pub async fn append(
     let row = row(place, &ReceivedDocument { id, type_id, schema: SCHEMA, origin: origin.clone(), created_ms, body })?;
 
     writes.add(outbox::Entity::insert(row)).await?;
-    writes.add(chain_kept(place.chain)).await?;
+    writes.add(save_chain(place.chain)).await?;
     Ok(origin)
 }
 
@@ -107,9 +110,9 @@ pub async fn relay(transaction: &DatabaseTransaction, documents: &[&ReceivedDocu
             place = place.next(document.id, &document.body);
             rows.push(row(place, document)?);
         }
-        writes.add(outbox::Entity::insert_many(rows)).await?;
+        writes.add(outbox::Entity::insert_many(rows).into_query()).await?;
     }
-    writes.add(chain_kept(place.chain)).await?;
+    writes.add(save_chain(place.chain)).await?;
     writes.flush().await
 }
 
@@ -121,12 +124,12 @@ pub struct UnsentBacklog {
 }
 
 /// The unacknowledged documents. Costs two key look-ups, whatever the size of the backlog.
-pub async fn unsent<C: ConnectionTrait>(db: &C) -> Result<UnsentBacklog, DbErr> {
+pub async fn unsent(db: &dyn Executor) -> Result<UnsentBacklog, DbErr> {
     unsent_at(db, heads(db).await?).await
 }
 
 /// The same, for heads that were just read.
-pub(crate) async fn unsent_at<C: ConnectionTrait>(db: &C, heads: OutboxHeads) -> Result<UnsentBacklog, DbErr> {
+pub(crate) async fn unsent_at(db: &dyn Executor, heads: OutboxHeads) -> Result<UnsentBacklog, DbErr> {
     let count = heads.last.sequence.saturating_sub(heads.acked.sequence);
     if count == 0 {
         return Ok(UnsentBacklog::default());
@@ -138,19 +141,14 @@ pub(crate) async fn unsent_at<C: ConnectionTrait>(db: &C, heads: OutboxHeads) ->
         .filter(outbox::Column::Seq.gt(signed(heads.acked.sequence)?))
         .order_by_asc(outbox::Column::Seq)
         .limit(1)
-        .into_tuple()
-        .one(db)
+        .fetch_value(db)
         .await?;
     Ok(UnsentBacklog { count, oldest_created_ms })
 }
 
 /// The last document of this till and its chain; `None` if it has made none, or the database belongs to another till.
-pub async fn chain_head<C: ConnectionTrait>(
-    db: &C,
-    store: &StoreId,
-    till: TillId,
-) -> Result<Option<(u64, ChainHash)>, DbErr> {
-    let head = out_head::Entity::find_by_id(i32::from(DOCUMENTS)).one(db).await?;
+pub async fn chain_head(db: &dyn Executor, store: &StoreId, till: TillId) -> Result<Option<(u64, ChainHash)>, DbErr> {
+    let head = out_head::Entity::find_by_id(i32::from(DOCUMENTS)).fetch_optional(db).await?;
     let Some(head) = head else { return Ok(None) };
     if head.store.as_deref() != Some(store.as_str()) || head.till != Some(i64::from(till.0)) {
         return Ok(None);
@@ -166,8 +164,8 @@ pub(crate) struct OutboxHeads {
     pub(crate) acked: ChainPosition,
 }
 
-pub(crate) async fn heads<C: ConnectionTrait>(db: &C) -> Result<OutboxHeads, DbErr> {
-    match out_head::Entity::find_by_id(i32::from(DOCUMENTS)).one(db).await? {
+pub(crate) async fn heads(db: &dyn Executor) -> Result<OutboxHeads, DbErr> {
+    match out_head::Entity::find_by_id(i32::from(DOCUMENTS)).fetch_optional(db).await? {
         None => Ok(OutboxHeads::default()),
         Some(row) => Ok(OutboxHeads {
             last: ChainPosition::from_row(row.seq, &row.chain)?,
@@ -193,7 +191,8 @@ pub(crate) async fn after(
     documents_max: usize,
     bytes_max: usize,
 ) -> Result<OutboxPage, DbErr> {
-    let waiting = waiting(db, sequence, documents_max, bytes_max).await?;
+    let rows = pending_after(sequence, documents_max)?.fetch_stream(db);
+    let waiting = read_page(rows, documents_max, bytes_max).await?;
     if sequence >= archived || waiting.documents.first().is_some_and(|first| first.place.sequence == sequence + 1) {
         return Ok(waiting);
     }
@@ -205,19 +204,20 @@ pub(crate) async fn after(
     Ok(OutboxPage { documents, is_all: false })
 }
 
-async fn waiting<C: ConnectionTrait + StreamTrait>(
-    db: &C,
-    sequence: u64,
-    documents_max: usize,
-    bytes_max: usize,
-) -> Result<OutboxPage, DbErr> {
-    use futures_util::TryStreamExt;
-    let query = outbox::Entity::find()
+fn pending_after(sequence: u64, documents_max: usize) -> Result<Select<outbox::Entity>, DbErr> {
+    Ok(outbox::Entity::find()
         .filter(outbox::Column::Channel.eq(i32::from(DOCUMENTS)))
         .filter(outbox::Column::Seq.gt(signed(sequence)?))
         .order_by_asc(outbox::Column::Seq)
-        .limit(documents_max as u64);
-    let mut rows = query.stream(db).await?;
+        .limit(documents_max as u64))
+}
+
+/// The rows are streamed, so that those beyond `bytes_max` are not all loaded.
+async fn read_page(
+    mut rows: BoxStream<'_, Result<outbox::Model, DbErr>>,
+    documents_max: usize,
+    bytes_max: usize,
+) -> Result<OutboxPage, DbErr> {
     let mut documents = Vec::new();
     let mut bytes = 0;
     while let Some(row) = rows.try_next().await? {
@@ -258,8 +258,7 @@ pub(crate) async fn chain_at(db: &DatabaseConnection, sequence: u64) -> Result<O
         .column(outbox::Column::Chain)
         .filter(outbox::Column::Channel.eq(i32::from(DOCUMENTS)))
         .filter(outbox::Column::Seq.eq(signed(sequence)?))
-        .into_tuple()
-        .one(db)
+        .fetch_value(db)
         .await?;
     match waiting {
         Some(chain) => chain::hash(&chain).map(Some),
@@ -278,7 +277,8 @@ pub(crate) async fn acknowledge(
     let mut noted = heads.acked;
     let mut writes = Writes::new(transaction);
     for _ in 0..BLOCKS_AT_ONCE_MAX {
-        let mut block = waiting(transaction, noted.sequence, BATCH_DOCUMENTS_MAX, BATCH_BYTES_MAX).await?.documents;
+        let rows = Box::pin(pending_after(noted.sequence, BATCH_DOCUMENTS_MAX)?.stream(transaction).await?);
+        let mut block = read_page(rows, BATCH_DOCUMENTS_MAX, BATCH_BYTES_MAX).await?.documents;
         block.retain(|numbered| numbered.place.sequence <= acked.sequence);
         let Some(last) = block.last() else { break };
         noted = last.place;
@@ -313,14 +313,14 @@ pub(crate) async fn unacknowledge(transaction: &DatabaseTransaction, place: Chai
         let whole = end.filter(|end| *end == last + documents.len() as u64);
         last = whole.ok_or_else(|| DbErr::RecordNotFound(format!("the archive has a gap after document {last}")))?;
         let rows = documents.into_iter().map(|numbered| row(numbered.place, &numbered.document));
-        outbox::Entity::insert_many(rows.collect::<Result<Vec<_>, _>>()?).exec_without_returning(transaction).await?;
+        db::insert_all(transaction, rows.collect::<Result<Vec<_>, _>>()?, None).await?;
     }
     archive::truncate(transaction, archive::OWN, place.sequence).await?;
     out_head::Entity::update_many()
         .col_expr(out_head::Column::AckedSeq, Expr::value(signed(place.sequence)?))
         .col_expr(out_head::Column::AckedChain, Expr::value(place.chain.to_vec()))
         .filter(out_head::Column::Channel.eq(i32::from(DOCUMENTS)))
-        .exec(transaction)
+        .execute(transaction)
         .await?;
     Ok(())
 }
@@ -335,11 +335,11 @@ pub(crate) async fn rebase(
     let rows = outbox::Entity::find()
         .filter(outbox::Column::Channel.eq(i32::from(DOCUMENTS)))
         .order_by_asc(outbox::Column::Seq)
-        .all(transaction)
+        .fetch_all(transaction)
         .await?;
     // A new database has no head yet.
     take(transaction, 0, till).await?;
-    outbox::Entity::delete_many().filter(outbox::Column::Channel.eq(i32::from(DOCUMENTS))).exec(transaction).await?;
+    outbox::Entity::delete_many().filter(outbox::Column::Channel.eq(i32::from(DOCUMENTS))).execute(transaction).await?;
     let mut last = place;
     let count = rows.len() as u64;
     let mut renumbered = Vec::with_capacity(rows.len());
@@ -352,16 +352,14 @@ pub(crate) async fn rebase(
         }
         renumbered.push(row);
     }
-    for part in renumbered.chunks(INSERT_ROWS_MAX) {
-        outbox::Entity::insert_many(part.to_vec()).exec_without_returning(transaction).await?;
-    }
+    db::insert_all(transaction, renumbered, None).await?;
     out_head::Entity::update_many()
         .col_expr(out_head::Column::Seq, Expr::value(signed(last.sequence)?))
         .col_expr(out_head::Column::Chain, Expr::value(last.chain.to_vec()))
         .col_expr(out_head::Column::AckedSeq, Expr::value(signed(place.sequence)?))
         .col_expr(out_head::Column::AckedChain, Expr::value(place.chain.to_vec()))
         .filter(out_head::Column::Channel.eq(i32::from(DOCUMENTS)))
-        .exec(transaction)
+        .execute(transaction)
         .await?;
     Ok(count)
 }
@@ -376,10 +374,9 @@ pub(crate) async fn forget(
         .select_only()
         .column(outbox::Column::Id)
         .filter(these.clone())
-        .into_tuple()
-        .all(transaction)
+        .fetch_column(transaction)
         .await?;
-    outbox::Entity::delete_many().filter(these).exec(transaction).await?;
+    outbox::Entity::delete_many().filter(these).execute(transaction).await?;
     Ok(here.into_iter().collect())
 }
 
@@ -395,10 +392,12 @@ async fn take(
     till: Option<(&StoreId, TillId)>,
 ) -> Result<out_head::Model, DbErr> {
     let count = i64::try_from(count).map_err(|_| DbErr::Type("too many documents at once".to_owned()))?;
-    let add = out_head::Entity::update_many()
+    let mut add = out_head::Entity::update_many()
         .col_expr(out_head::Column::Seq, Expr::col(out_head::Column::Seq).add(count))
-        .filter(out_head::Column::Channel.eq(i32::from(DOCUMENTS)));
-    if let Some(head) = add.clone().exec_with_returning(transaction).await?.into_iter().next() {
+        .filter(out_head::Column::Channel.eq(i32::from(DOCUMENTS)))
+        .into_query();
+    add.returning_all();
+    if let Some(head) = add.clone().fetch_rows::<out_head::Model>(transaction).await?.pop() {
         return Ok(head);
     }
     // The first document. Two writers may race here, so the head is inserted before either of them adds to it.
@@ -412,13 +411,13 @@ async fn take(
         till: Set(till.map(|(_, till)| i64::from(till.0))),
     };
     let there = OnConflict::column(out_head::Column::Channel).do_nothing().to_owned();
-    out_head::Entity::insert(empty).on_conflict(there).exec_without_returning(transaction).await?;
-    let head = add.exec_with_returning(transaction).await?.into_iter().next();
+    out_head::Entity::insert(empty).on_conflict(there).execute(transaction).await?;
+    let head = add.fetch_rows::<out_head::Model>(transaction).await?.pop();
     head.ok_or_else(|| DbErr::RecordNotFound("the head of the outbox was not kept".to_owned()))
 }
 
 /// The statement that stores the last document's hash in the head row.
-fn chain_kept(chain: ChainHash) -> UpdateMany<out_head::Entity> {
+fn save_chain(chain: ChainHash) -> UpdateMany<out_head::Entity> {
     out_head::Entity::update_many()
         .col_expr(out_head::Column::Chain, Expr::value(chain.to_vec()))
         .filter(out_head::Column::Channel.eq(i32::from(DOCUMENTS)))

@@ -9,11 +9,12 @@ use std::time::Duration;
 
 use chrono::Utc;
 use db::database::Database;
+use db::{QueryExt, SelectExt};
 use domain::ids::{StoreId, TillId};
 use futures_util::future::BoxFuture;
 use migrations::link::recovery;
 use sea_orm::sea_query::OnConflict;
-use sea_orm::{ActiveValue::Set, DatabaseTransaction, DbErr, EntityTrait};
+use sea_orm::{ActiveValue::Set, ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter};
 
 use crate::apply::{Peer, PeerRole};
 use crate::chain::{ChainPosition, signed};
@@ -52,7 +53,7 @@ pub(crate) async fn nothing_is_missing(
 /// End an interrupted recovery where it stopped. The node above may have been restored since, so the rest is left to
 /// the next comparison, which also sends it the recovered documents again if it has lost them.
 pub(crate) async fn end_interrupted(database: &Database, me: &Peer) -> Result<(), DbErr> {
-    let Some(row) = recovery::Entity::find_by_id(i32::from(DOCUMENTS)).one(&database.reader).await? else {
+    let Some(row) = recovery::Entity::find_by_id(i32::from(DOCUMENTS)).fetch_optional(&database.reader).await? else {
         return Ok(());
     };
     let transaction = database.begin().await?;
@@ -62,7 +63,10 @@ pub(crate) async fn end_interrupted(database: &Database, me: &Peer) -> Result<()
 
 /// Count everything up to `place` as acknowledged, and renumber the pending documents to follow it. Returns how many.
 async fn end_at(transaction: &DatabaseTransaction, place: ChainPosition, me: &Peer) -> Result<u64, DbErr> {
-    recovery::Entity::delete_by_id(i32::from(DOCUMENTS)).exec(transaction).await?;
+    recovery::Entity::delete_many()
+        .filter(recovery::Column::Channel.eq(i32::from(DOCUMENTS)))
+        .execute(transaction)
+        .await?;
     let till = own_till(me);
     outbox::rebase(transaction, place, till.as_ref().map(|(store, till)| (store, *till))).await
 }
@@ -115,7 +119,7 @@ impl RecoveryProgress {
         let further = OnConflict::column(recovery::Column::Channel)
             .update_columns([recovery::Column::Seq, recovery::Column::Chain, recovery::Column::Documents])
             .to_owned();
-        recovery::Entity::insert(row).on_conflict(further).exec_without_returning(&transaction).await?;
+        recovery::Entity::insert(row).on_conflict(further).execute(&transaction).await?;
         transaction.commit().await?;
         (self.place, self.documents) = (last, documents);
         Ok(())

@@ -2,12 +2,20 @@
 
 use std::collections::BTreeMap;
 
+use db::{Executor, QueryExt, SelectExt};
 use messages::codec::from_body;
 use migrations::link::dataset_row::{Column, Entity};
-use sea_orm::{ColumnTrait, ConnectionTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect, Select};
 use serde::de::DeserializeOwned;
 
 const PAGE_ROWS: usize = 2_000;
+
+/// A row that [`live`] selects.
+#[derive(Debug, FromQueryResult)]
+pub struct LiveDatasetRow {
+    pub key: String,
+    pub body: Vec<u8>,
+}
 
 /// The keys and bodies of the rows that are not deleted.
 pub fn live(dataset: &str) -> Select<Entity> {
@@ -21,17 +29,17 @@ fn decoded<T: DeserializeOwned>(key: &str, body: &[u8]) -> Result<T, DbErr> {
 
 /// Passes every row to `see`, a page at a time.
 pub async fn scan<T: DeserializeOwned>(
-    db: &impl ConnectionTrait,
+    db: &dyn Executor,
     dataset: &str,
     mut see: impl FnMut(String, T),
 ) -> Result<(), DbErr> {
     let mut after = String::new();
     loop {
         let page = live(dataset).filter(Column::Key.gt(&after)).order_by_asc(Column::Key).limit(PAGE_ROWS as u64);
-        let page: Vec<(String, Vec<u8>)> = page.into_tuple().all(db).await?;
-        let Some((last, _)) = page.last() else { return Ok(()) };
-        after = last.clone();
-        for (key, body) in page {
+        let page: Vec<LiveDatasetRow> = page.fetch_rows(db).await?;
+        let Some(last) = page.last() else { return Ok(()) };
+        after = last.key.clone();
+        for LiveDatasetRow { key, body } in page {
             let row = decoded(&key, &body)?;
             see(key, row);
         }
@@ -40,7 +48,7 @@ pub async fn scan<T: DeserializeOwned>(
 
 /// Keys that are not there are left out.
 pub async fn by_keys<T: DeserializeOwned>(
-    db: &impl ConnectionTrait,
+    db: &dyn Executor,
     dataset: &str,
     keys: impl IntoIterator<Item = &str>,
 ) -> Result<BTreeMap<String, T>, DbErr> {
@@ -48,11 +56,15 @@ pub async fn by_keys<T: DeserializeOwned>(
     let keys: Vec<&str> = keys.into_iter().filter(|key| !key.contains('\0')).collect();
     let mut found = BTreeMap::new();
     for some in keys.chunks(PAGE_ROWS) {
-        let rows: Vec<(String, Vec<u8>)> =
-            live(dataset).filter(Column::Key.is_in(some.to_vec())).into_tuple().all(db).await?;
-        for (key, body) in rows {
+        let rows: Vec<LiveDatasetRow> = live(dataset).filter(Column::Key.is_in(some.to_vec())).fetch_rows(db).await?;
+        for LiveDatasetRow { key, body } in rows {
             found.insert(key.clone(), decoded(&key, &body)?);
         }
     }
     Ok(found)
+}
+
+/// Whether the dataset has a row with this key that is not deleted.
+pub async fn contains_key(db: &dyn Executor, dataset: &str, key: &str) -> Result<bool, DbErr> {
+    Ok(live(dataset).filter(Column::Key.eq(key)).fetch_count(db).await? > 0)
 }

@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use db::database::Database;
+use db::{QueryExt, SelectExt};
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use migrations::link::{dataset_head, dataset_row};
@@ -69,7 +70,8 @@ impl TableDatasets {
         if let Some(after) = after {
             rows = rows.filter(dataset_row::Column::Key.gt(after));
         }
-        let rows = rows.order_by_asc(dataset_row::Column::Key).limit(PAGE_ROWS).all(&self.database.reader).await?;
+        let rows =
+            rows.order_by_asc(dataset_row::Column::Key).limit(PAGE_ROWS).fetch_all(&self.database.reader).await?;
         rows.into_iter().map(change).collect()
     }
 
@@ -185,7 +187,7 @@ impl DatasetSource for TableDatasets {
                 .filter(dataset_row::Column::Version.gt(signed(after)?))
                 .order_by_asc(dataset_row::Column::Version)
                 .limit(limit)
-                .all(&self.database.reader)
+                .fetch_all(&self.database.reader)
                 .await?;
             rows.into_iter().map(change).collect()
         }
@@ -246,7 +248,7 @@ impl DatasetSink for TableDatasets {
                 dataset_row::Entity::delete_many()
                     .filter(dataset_row::Column::Dataset.eq(dataset))
                     .filter(dataset_row::Column::Key.is_in(keys))
-                    .exec(&transaction)
+                    .execute(&transaction)
                     .await?;
             }
             transaction.commit().await?;
@@ -263,8 +265,8 @@ async fn move_head(transaction: &DatabaseTransaction, dataset: &str, upto: u64) 
     let upto = signed(upto)?;
     let first = dataset_head::ActiveModel { dataset: Set(dataset.to_owned()), version: Set(upto) };
     let there = OnConflict::column(Column::Dataset).do_nothing().to_owned();
-    dataset_head::Entity::insert(first).on_conflict(there).exec_without_returning(transaction).await?;
+    dataset_head::Entity::insert(first).on_conflict(there).execute(transaction).await?;
     let further = dataset_head::Entity::update_many().col_expr(Column::Version, Expr::value(upto));
-    further.filter(Column::Dataset.eq(dataset)).filter(Column::Version.lt(upto)).exec(transaction).await?;
+    further.filter(Column::Dataset.eq(dataset)).filter(Column::Version.lt(upto)).execute(transaction).await?;
     Ok(())
 }

@@ -4,6 +4,7 @@
 
 use actix_web::{HttpRequest, HttpResponse, web};
 use chrono::Utc;
+use db::SelectExt;
 use hyper::StatusCode;
 use migrations::link::enrolment;
 use sea_orm::EntityTrait;
@@ -119,7 +120,7 @@ async fn answer(gate: &LinkGate, body: &[u8]) -> Result<IntroductionResponse, Co
     let Ok(question) = serde_json::from_slice::<IntroductionRequest>(body) else {
         return Ok(IntroductionResponse::Unknown);
     };
-    let found = enrolment::Entity::find_by_id(question.token).one(&gate.nodes().database().reader).await?;
+    let found = enrolment::Entity::find_by_id(question.token).fetch_optional(&gate.nodes().database().reader).await?;
     // A caller without the secret learns nothing about the code.
     let Some(row) = found.filter(|row| is_proven(&row.secret, QUESTION, &question.proof)) else {
         return Ok(IntroductionResponse::Unknown);

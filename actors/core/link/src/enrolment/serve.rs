@@ -3,6 +3,7 @@
 use actix_web::{HttpRequest, HttpResponse, web};
 use chrono::Utc;
 use data_encoding::HEXLOWER;
+use db::{QueryExt, SelectExt};
 use migrations::link::enrolment::{self, Column};
 use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
@@ -53,7 +54,7 @@ async fn certified(gate: &LinkGate, asked: CertificateRequest) -> Result<String,
     };
     let peer = Peer { name: asked.name, role };
     let database = gate.nodes().database();
-    let found = enrolment::Entity::find_by_id(asked.token.as_str()).one(&database.reader).await?;
+    let found = enrolment::Entity::find_by_id(asked.token.as_str()).fetch_optional(&database.reader).await?;
     // A caller without the secret learns nothing about the token.
     let text = text(&asked.token, &peer, &key);
     let Some(row) = found.filter(|row| is_proven(&row.secret, &text, &asked.proof)) else {
@@ -80,9 +81,9 @@ async fn certified(gate: &LinkGate, asked: CertificateRequest) -> Result<String,
         .col_expr(Column::UsedBy, Expr::value(used_by.as_str()))
         .filter(Column::Id.eq(asked.token))
         .filter(Column::UsedBy.is_null().or(Column::UsedBy.eq(used_by.as_str())))
-        .exec(&transaction)
+        .execute(&transaction)
         .await?;
-    if taken.rows_affected != 1 {
+    if taken != 1 {
         return Err(refused("the token was used already: have another made"));
     }
     // Revoke the node's earlier keys, so that its previous machine loses access.

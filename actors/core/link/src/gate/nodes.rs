@@ -2,11 +2,10 @@
 
 use db::database::Database;
 use db::trail::{self, Redo, TrailAction};
-use migrations::link::{enrolment, node_key};
+use db::{Executor, QueryExt, SelectExt};
+use migrations::link::{enrolment, node_key, node_revocation};
 use sea_orm::sea_query::{Expr, OnConflict};
-use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, DbErr, EntityTrait, PaginatorTrait, QueryFilter, QueryOrder,
-};
+use sea_orm::{ActiveValue::Set, ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder};
 
 use crate::apply::{Peer, PeerRole};
 use crate::revocations::{self, Revocation};
@@ -36,7 +35,7 @@ impl NodeTable {
     }
 
     pub(crate) async fn find(&self, key: PublicKey) -> Result<Option<node_key::Model>, DbErr> {
-        node_key::Entity::find_by_id(key.to_string()).one(&self.database.reader).await
+        node_key::Entity::find_by_id(key.to_string()).fetch_optional(&self.database.reader).await
     }
 
     /// Whether no key of the same node was certified after this one.
@@ -45,7 +44,7 @@ impl NodeTable {
         let later = node_key::Entity::find()
             .filter(Column::Name.eq(&issued.peer.name))
             .filter(Column::IssuedMs.gte(ms(issued.from_s)));
-        Ok(later.count(&self.database.reader).await? == 0)
+        Ok(later.fetch_count(&self.database.reader).await? == 0)
     }
 
     /// Record the newest certificate of a key; false if the key is no longer valid.
@@ -56,14 +55,16 @@ impl NodeTable {
             .col_expr(Column::ExpiresMs, Expr::value(ms(issued.until_s)))
             .filter(Column::Key.eq(issued.key.to_string()))
             .filter(Column::RevokedMs.is_null())
-            .exec(&self.database.writer)
+            .execute(&self.database.writer)
             .await?;
-        Ok(renewed.rows_affected == 1)
+        Ok(renewed == 1)
     }
 
     pub(crate) async fn revoked_since(&self, ms: i64) -> Result<Vec<PublicKey>, DbErr> {
-        let rows =
-            node_key::Entity::find().filter(node_key::Column::RevokedMs.gte(ms)).all(&self.database.reader).await?;
+        let rows = node_key::Entity::find()
+            .filter(node_key::Column::RevokedMs.gte(ms))
+            .fetch_all(&self.database.reader)
+            .await?;
         Ok(rows.iter().filter_map(|row| PublicKey::from_hex(&row.key)).collect())
     }
 
@@ -91,25 +92,25 @@ impl NodeTable {
 
     /// The latest `ordered_ms` that [`NodeTable::revoke_once`] was given.
     pub async fn last_revocation_ms(&self) -> Result<Option<i64>, DbErr> {
-        let select = "SELECT ordered_ms FROM node_revocation ORDER BY ordered_ms DESC LIMIT 1";
-        Ok(db::scratch::rows(&self.database.reader, select, []).await?.pop())
+        let latest_first = node_revocation::Entity::find().order_by_desc(node_revocation::Column::OrderedMs);
+        Ok(latest_first.fetch_optional(&self.database.reader).await?.map(|order| order.ordered_ms))
     }
 
     /// Every key that was ever certified, newest first.
     pub async fn list(&self) -> Result<Vec<node_key::Model>, DbErr> {
-        node_key::Entity::find().order_by_desc(node_key::Column::IssuedMs).all(&self.database.reader).await
+        node_key::Entity::find().order_by_desc(node_key::Column::IssuedMs).fetch_all(&self.database.reader).await
     }
 
     /// Nodes that may link by a key.
     pub async fn peers(&self) -> Result<Vec<Peer>, DbErr> {
         let good = node_key::Entity::find().filter(node_key::Column::RevokedMs.is_null());
-        let rows = good.all(&self.database.reader).await?;
+        let rows = good.fetch_all(&self.database.reader).await?;
         let peers = rows.into_iter().filter_map(|row| Some((row.name, PeerRole::from_word(&row.role)?)));
         Ok(peers.map(|(name, role)| Peer { name, role }).collect())
     }
 }
 
-pub(crate) async fn insert(connection: &impl ConnectionTrait, issued: &IssuedCertificate) -> Result<(), DbErr> {
+pub(crate) async fn insert(connection: &dyn Executor, issued: &IssuedCertificate) -> Result<(), DbErr> {
     use node_key::Column;
     let row = node_key::ActiveModel {
         key: Set(issued.key.to_string()),
@@ -122,16 +123,16 @@ pub(crate) async fn insert(connection: &impl ConnectionTrait, issued: &IssuedCer
     let newest = OnConflict::column(Column::Key)
         .update_columns([Column::IssuedMs, Column::ExpiresMs, Column::RevokedMs])
         .to_owned();
-    node_key::Entity::insert(row).on_conflict(newest).exec_without_returning(connection).await?;
+    node_key::Entity::insert(row).on_conflict(newest).execute(connection).await?;
     Ok(())
 }
 
 /// Returns how many keys it had, or `None` if it had no key, token or invitation.
-async fn revoke_all(connection: &impl ConnectionTrait, name: &str) -> Result<Option<u64>, DbErr> {
+async fn revoke_all(connection: &dyn Executor, name: &str) -> Result<Option<u64>, DbErr> {
     let keys = revocations::revoke_keys(connection, name, "").await?;
     let had_token = revocations::revoke_token(connection, name, &[]).await?;
     let unused = enrolment::Entity::delete_many().filter(enrolment::Column::UsedBy.is_null());
-    let invitations = unused.filter(enrolment::Column::Name.eq(name)).exec(connection).await?.rows_affected;
+    let invitations = unused.filter(enrolment::Column::Name.eq(name)).execute(connection).await?;
     Ok((keys > 0 || had_token || invitations > 0).then_some(keys))
 }
 

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use chrono::Utc;
 use db::database::Database;
+use db::{QueryExt, SelectExt};
 use migrations::link::link_refusal::{self, Column};
 use sea_orm::sea_query::{Expr, ExprTrait, OnConflict};
 use sea_orm::{ActiveValue::Set, ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
@@ -131,7 +132,7 @@ impl RefusalLog {
             count: Set(count.unwritten),
             sentence: Set(count.sentence.clone()),
         };
-        link_refusal::Entity::insert(row).on_conflict(more).exec_without_returning(&self.database.writer).await?;
+        link_refusal::Entity::insert(row).on_conflict(more).execute(&self.database.writer).await?;
         Ok(())
     }
 
@@ -142,19 +143,18 @@ impl RefusalLog {
             .order_by_desc(Column::MinuteMs)
             .offset(ROWS_MAX)
             .limit(1)
-            .into_tuple()
-            .one(&self.database.reader)
+            .fetch_value(&self.database.reader)
             .await?;
         if let Some(oldest) = oldest {
             let gone = link_refusal::Entity::delete_many().filter(Column::MinuteMs.lte(oldest));
-            gone.exec(&self.database.writer).await?;
+            gone.execute(&self.database.writer).await?;
         }
         Ok(())
     }
 
     /// The newest rows, for operators.
     pub async fn newest(&self, rows: u64) -> Result<Vec<link_refusal::Model>, DbErr> {
-        link_refusal::Entity::find().order_by_desc(Column::MinuteMs).limit(rows).all(&self.database.reader).await
+        link_refusal::Entity::find().order_by_desc(Column::MinuteMs).limit(rows).fetch_all(&self.database.reader).await
     }
 
     fn lock(&self) -> MutexGuard<'_, RefusalCounts> {

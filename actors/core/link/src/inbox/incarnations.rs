@@ -1,19 +1,16 @@
 //! The database incarnations that this node has seen for each peer.
 
 use chrono::Utc;
+use db::{Executor, QueryExt, SelectExt};
 use migrations::link::peer_incarnation::{ActiveModel, Column, Entity};
 use sea_orm::sea_query::{Expr, ExprTrait, OnConflict};
-use sea_orm::{ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter};
+use sea_orm::{ActiveValue::Set, ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter};
 
 use crate::session::meeting::PeerHistory;
 
 /// The stored state of `peer`, whose Hello names `incarnation`.
-pub(crate) async fn peer_history<C: ConnectionTrait>(
-    db: &C,
-    peer: &str,
-    incarnation: u64,
-) -> Result<PeerHistory, DbErr> {
-    let named = Entity::find_by_id((peer.to_owned(), incarnation.cast_signed())).one(db).await?;
+pub(crate) async fn peer_history(db: &dyn Executor, peer: &str, incarnation: u64) -> Result<PeerHistory, DbErr> {
+    let named = Entity::find_by_id((peer.to_owned(), incarnation.cast_signed())).fetch_optional(db).await?;
     let replaced = named.as_ref().map(|row| row.replaced_ms.is_some());
     Ok(PeerHistory {
         applied: super::cursor(db, peer).await?,
@@ -33,7 +30,7 @@ pub(crate) async fn adopt(transaction: &DatabaseTransaction, peer: &str, incarna
         replaced_ms: Set(None),
     };
     let there = OnConflict::columns([Column::Peer, Column::Incarnation]).do_nothing().to_owned();
-    Entity::insert(row).on_conflict(there).exec_without_returning(transaction).await?;
+    Entity::insert(row).on_conflict(there).execute(transaction).await?;
     Ok(())
 }
 
@@ -41,7 +38,7 @@ pub(crate) async fn adopt(transaction: &DatabaseTransaction, peer: &str, incarna
 /// next machine of `peer` that connects with any other incarnation is accepted.
 pub(crate) async fn trust_another(transaction: &DatabaseTransaction, peer: &str) -> Result<(), DbErr> {
     let lost = Entity::delete_many().filter(Column::Peer.eq(peer)).filter(Column::ReplacedMs.is_not_null());
-    lost.exec(transaction).await?;
+    lost.execute(transaction).await?;
     replace(transaction, Column::Peer.eq(peer), Utc::now().timestamp_millis()).await
 }
 
@@ -54,7 +51,7 @@ async fn replace(
         .col_expr(Column::ReplacedMs, Expr::value(now_ms))
         .filter(which)
         .filter(Column::ReplacedMs.is_null())
-        .exec(transaction)
+        .execute(transaction)
         .await?;
     Ok(())
 }

@@ -5,12 +5,13 @@ use std::collections::BTreeSet;
 use chrono::Utc;
 use db::database::Database;
 use db::incidents;
+use db::{Executor, QueryExt, SelectExt};
 use domain::ids::{StoreId, TillAddress, TillId};
-use migrations::link::parked;
+use migrations::link::{parked, parked_away};
 use sea_orm::sea_query::{Expr, ExprTrait};
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, PaginatorTrait,
-    QueryFilter, QueryOrder, QuerySelect,
+    ActiveValue::Set, ColumnTrait, Condition, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QueryOrder,
+    QuerySelect,
 };
 use serde::Serialize;
 use uuid::Uuid;
@@ -23,8 +24,6 @@ use crate::outbox::narrow;
 
 /// The most documents that one call of [`retry`] applies: no store can link while it runs.
 const RETRY_MAX: u64 = 200;
-/// Rows of one INSERT, fourteen columns each.
-const INSERT_ROWS_MAX: usize = 2_000;
 
 /// A parked document as an operator sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -65,13 +64,9 @@ pub(super) fn unsupported(document: &ReceivedDocument) -> String {
 }
 
 /// Parked documents by till and number, of `stores` or of all.
-pub async fn list<C: ConnectionTrait>(
-    db: &C,
-    stores: Option<Vec<&str>>,
-    limit: u64,
-) -> Result<Vec<ParkedDocument>, DbErr> {
+pub async fn list(db: &dyn Executor, stores: Option<Vec<&str>>, limit: u64) -> Result<Vec<ParkedDocument>, DbErr> {
     let of_stores = Condition::all().add_option(stores.map(|codes| parked::Column::Store.is_in(codes)));
-    let rows = in_order().filter(of_stores).limit(limit).all(db).await?;
+    let rows = in_order().filter(of_stores).limit(limit).fetch_all(db).await?;
     rows.into_iter()
         .map(|row| {
             Ok(ParkedDocument {
@@ -88,8 +83,8 @@ pub async fn list<C: ConnectionTrait>(
         .collect()
 }
 
-pub async fn count<C: ConnectionTrait>(db: &C) -> Result<u64, DbErr> {
-    parked::Entity::find().count(db).await
+pub async fn count(db: &dyn Executor) -> Result<u64, DbErr> {
+    parked::Entity::find().fetch_count(db).await
 }
 
 fn distinct_tills() -> sea_orm::Select<parked::Entity> {
@@ -107,10 +102,10 @@ pub(super) async fn tills_with_parked(
     transaction: &DatabaseTransaction,
     tills: impl Iterator<Item = &TillKey>,
 ) -> Result<BTreeSet<TillKey>, DbErr> {
-    let any = tills.fold(Condition::any(), |any, (store, till)| {
+    let any = tills.fold(Condition::any(), |any, TillKey { store, till }| {
         any.add(parked::Column::Store.eq(store.as_str()).and(parked::Column::Till.eq(*till)))
     });
-    let rows: Vec<TillKey> = distinct_tills().filter(any).into_tuple().all(transaction).await?;
+    let rows: Vec<TillKey> = distinct_tills().filter(any).fetch_rows(transaction).await?;
     Ok(rows.into_iter().collect())
 }
 
@@ -120,30 +115,28 @@ pub(super) async fn park(
     documents: &[(&ReceivedDocument, String)],
 ) -> Result<(), DbErr> {
     let parked_ms = Utc::now().timestamp_millis();
-    for part in documents.chunks(INSERT_ROWS_MAX) {
-        let mut rows = Vec::with_capacity(part.len());
-        for (document, reason) in part {
-            let Origin { store, till, sequence, chain } = &document.origin;
-            tracing::warn!(peer = peer.name, origin = %format_args!("{store}/{till}"), sequence, reason, "document parked");
-            rows.push(parked::ActiveModel {
-                store: Set(store.as_str().to_owned()),
-                till: Set(i64::from(till.0)),
-                sequence: Set(signed(*sequence)?),
-                id: Set(document.id),
-                type_id: Set(i64::from(document.type_id)),
-                schema: Set(i32::from(document.schema)),
-                origin_chain: Set(chain.to_vec()),
-                created_ms: Set(document.created_ms),
-                body: Set(document.body.clone()),
-                peer: Set(peer.name.clone()),
-                peer_role: Set(peer.role.as_str().to_owned()),
-                reason: Set(reason.clone()),
-                parked_ms: Set(parked_ms),
-                tries: Set(0),
-            });
-        }
-        parked::Entity::insert_many(rows).exec_without_returning(transaction).await?;
+    let mut rows = Vec::with_capacity(documents.len());
+    for (document, reason) in documents {
+        let Origin { store, till, sequence, chain } = &document.origin;
+        tracing::warn!(peer = peer.name, origin = %format_args!("{store}/{till}"), sequence, reason, "document parked");
+        rows.push(parked::ActiveModel {
+            store: Set(store.as_str().to_owned()),
+            till: Set(i64::from(till.0)),
+            sequence: Set(signed(*sequence)?),
+            id: Set(document.id),
+            type_id: Set(i64::from(document.type_id)),
+            schema: Set(i32::from(document.schema)),
+            origin_chain: Set(chain.to_vec()),
+            created_ms: Set(document.created_ms),
+            body: Set(document.body.clone()),
+            peer: Set(peer.name.clone()),
+            peer_role: Set(peer.role.as_str().to_owned()),
+            reason: Set(reason.clone()),
+            parked_ms: Set(parked_ms),
+            tries: Set(0),
+        });
     }
+    db::insert_all(transaction, rows, None).await?;
     Ok(())
 }
 
@@ -151,7 +144,7 @@ pub(super) async fn park(
 /// refused again.
 pub async fn retry(database: &Database, apply: &dyn Apply) -> Result<RetrySummary, DbErr> {
     let mut retried = RetrySummary::default();
-    let tills: Vec<TillKey> = distinct_tills().into_tuple().all(&database.reader).await?;
+    let tills: Vec<TillKey> = distinct_tills().fetch_rows(&database.reader).await?;
     for till in tills {
         while retried.applied < RETRY_MAX {
             match retry_first(database, apply, &till).await? {
@@ -179,19 +172,23 @@ pub async fn put_away(
     note: &str,
 ) -> Result<bool, DbErr> {
     let transaction = database.begin().await?;
-    let key = (till.store.to_string(), i64::from(till.till.0));
+    let key = super::till_key(&till.store, till.till);
     super::origin_place(&transaction, &key).await?;
-    let first = of_till(&key).order_by_asc(parked::Column::Sequence).limit(1).one(&transaction).await?;
+    let first = of_till(&key).order_by_asc(parked::Column::Sequence).fetch_optional(&transaction).await?;
     let Some(row) = first.filter(|row| u64::try_from(row.sequence) == Ok(sequence)) else { return Ok(false) };
-    let keep = "INSERT INTO parked_away (store, till, sequence, id, type_id, body) VALUES ($1, $2, $3, $4, $5, $6) \
-                ON CONFLICT DO NOTHING";
-    let id = row.id.to_string().into();
-    let body = row.body.clone().into();
-    let values = [(&key.0).into(), key.1.into(), row.sequence.into(), id, row.type_id.into(), body];
-    transaction.execute_raw(db::scratch::sql(&transaction, keep, values)).await?;
-    parked::Entity::delete_many().filter(this(&key, row.sequence)).exec(&transaction).await?;
+    let copy = parked_away::ActiveModel {
+        store: Set(key.store.clone()),
+        till: Set(key.till),
+        sequence: Set(row.sequence),
+        id: Set(row.id.to_string()),
+        type_id: Set(row.type_id),
+        body: Set(row.body.clone()),
+    };
+    parked_away::Entity::insert(copy).on_conflict(db::keep_existing()).execute(&transaction).await?;
+    parked::Entity::delete_many().filter(document_at(&key, row.sequence)).execute(&transaction).await?;
     let text = format!("Document {sequence} ({}) was put away by {note}", row.reason);
-    let incident = incidents::row("document_put_away", row.id, key, Utc::now().timestamp_millis(), "", text);
+    let incident =
+        incidents::row("document_put_away", row.id, (key.store, key.till), Utc::now().timestamp_millis(), "", text);
     incidents::write(&transaction, incident.into()).await?;
     if relay {
         crate::outbox::relay(&transaction, &[&received(row)?.1]).await?;
@@ -208,7 +205,7 @@ enum FirstParked {
 async fn retry_first(database: &Database, apply: &dyn Apply, till: &TillKey) -> Result<FirstParked, DbErr> {
     let transaction = database.begin().await?;
     super::origin_place(&transaction, till).await?;
-    let row = of_till(till).order_by_asc(parked::Column::Sequence).limit(1).one(&transaction).await?;
+    let row = of_till(till).order_by_asc(parked::Column::Sequence).fetch_optional(&transaction).await?;
     let Some(row) = row else {
         transaction.rollback().await?;
         return Ok(FirstParked::None);
@@ -219,7 +216,7 @@ async fn retry_first(database: &Database, apply: &dyn Apply, till: &TillKey) -> 
     let outcomes = apply.apply(&transaction, &peer, std::slice::from_ref(&document)).await?;
     let reason = match outcomes.into_iter().next() {
         Some(ApplyOutcome::Applied | ApplyOutcome::Duplicate) => {
-            parked::Entity::delete_many().filter(this(till, sequence)).exec(&transaction).await?;
+            parked::Entity::delete_many().filter(document_at(till, sequence)).execute(&transaction).await?;
             transaction.commit().await?;
             return Ok(FirstParked::Applied);
         }
@@ -230,21 +227,23 @@ async fn retry_first(database: &Database, apply: &dyn Apply, till: &TillKey) -> 
     parked::Entity::update_many()
         .col_expr(parked::Column::Reason, Expr::value(reason.as_str()))
         .col_expr(parked::Column::Tries, Expr::col(parked::Column::Tries).add(1))
-        .filter(this(till, sequence))
-        .exec(&transaction)
+        .filter(document_at(till, sequence))
+        .execute(&transaction)
         .await?;
     transaction.commit().await?;
     Ok(FirstParked::Refused((address, number(sequence)?, reason)))
 }
 
 fn of_till(till: &TillKey) -> sea_orm::Select<parked::Entity> {
-    parked::Entity::find().filter(parked::Column::Store.eq(till.0.as_str())).filter(parked::Column::Till.eq(till.1))
+    parked::Entity::find()
+        .filter(parked::Column::Store.eq(till.store.as_str()))
+        .filter(parked::Column::Till.eq(till.till))
 }
 
-fn this(till: &TillKey, sequence: i64) -> Condition {
+fn document_at(till: &TillKey, sequence: i64) -> Condition {
     Condition::all()
-        .add(parked::Column::Store.eq(till.0.as_str()))
-        .add(parked::Column::Till.eq(till.1))
+        .add(parked::Column::Store.eq(till.store.as_str()))
+        .add(parked::Column::Till.eq(till.till))
         .add(parked::Column::Sequence.eq(sequence))
 }
 
