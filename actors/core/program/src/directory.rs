@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use db::Executor;
 use db::database::Database;
 use link::datasets::DatasetSource;
 use link::datasets::read::by_keys;
@@ -11,14 +12,14 @@ use messages::v1::business::{BUSINESS, Business, Directory};
 use runtime::actor::{Actor, Scope};
 use runtime::clock::Clock;
 use runtime::spec::{ChildSpec, StartError};
-use sea_orm::{ConnectionTrait, DatabaseConnection, DbErr};
+use sea_orm::{DatabaseConnection, DbErr};
 use tokio::sync::{Mutex, watch};
 
 /// Rows that one query reads.
 const PAGE_ROWS: u64 = 2_000;
 
 /// A directory with the record of the business and no stores, for commands and imports, which have only the database.
-pub async fn read_business(database: &impl ConnectionTrait) -> Result<Directory, DbErr> {
+pub async fn read_business(database: &dyn Executor) -> Result<Directory, DbErr> {
     let mut records = by_keys::<Business>(database, BUSINESS, [Business::KEY]).await?;
     Ok(Directory { business: records.remove(Business::KEY), ..Directory::default() })
 }

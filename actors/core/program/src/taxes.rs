@@ -1,11 +1,12 @@
 //! Reads the tax rules that are in force, for features that price things outside the till.
 
+use db::Executor;
 use link::datasets::read::by_keys;
 use messages::v1::settings::{SettingsSection, TILL_SETTINGS, TaxRules};
-use sea_orm::{ConnectionTrait, DbErr};
+use sea_orm::DbErr;
 
 /// The rules in force at `store`, or those of the chain. `db` is a server's database.
-pub async fn read_tax_rules(db: &impl ConnectionTrait, store: Option<&str>) -> Result<TaxRules, DbErr> {
+pub async fn read_tax_rules(db: &dyn Executor, store: Option<&str>) -> Result<TaxRules, DbErr> {
     let own_key = store.map(|store| format!("{}/{store}", TaxRules::NAME));
     let keys: Vec<&str> = own_key.as_deref().into_iter().chain([TaxRules::NAME]).collect();
     let mut sections = by_keys::<TaxRules>(db, TILL_SETTINGS, keys).await?;

@@ -41,9 +41,7 @@ pub fn take_part(context: &NodeContext, own: &'static [&'static str], published:
     context.restore_steps.redo(REDO, async move |RowState { dataset, key, body }| {
         let Some(&dataset) = own.iter().find(|own| **own == dataset) else { return Ok(RedoOutcome::Lost) };
         let transaction = database.begin().await?;
-        let live = "SELECT key FROM dataset_row WHERE dataset = $1 AND key = $2 AND NOT deleted";
-        let is_new =
-            db::scratch::rows::<String>(&transaction, live, [dataset.into(), key.as_str().into()]).await?.is_empty();
+        let is_new = !datasets::read::contains_key(&transaction, dataset, &key).await?;
         match body {
             // A restore lets nobody in whom the backup does not know: it may be the answer to a break-in.
             Some(_) if is_new && dataset == OPERATORS => return Ok(RedoOutcome::Lost),
