@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use db::QueryExt;
 use db::incidents;
-use db::scratch::rows;
 use program::feature::NodeContext;
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
-use sea_orm::DbErr;
+use sea_orm::{DbErr, FromQueryResult};
 use uuid::Uuid;
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(10);
@@ -15,10 +15,20 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(10);
 const OPEN_MAX_MS: i64 = 4 * 86_400_000;
 const KIND: &str = "shift_abandoned";
 
-/// Of each till, the last two shifts are looked at.
-const UNCLOSED: &str = "SELECT s.store, s.till, s.shift, s.opened_ms, t.shift FROM till_state t \
+/// Only the last two shifts of each till are checked.
+const UNCLOSED: &str = "SELECT s.store, s.till, s.shift, s.opened_ms, t.shift AS latest FROM till_state t \
                         CROSS JOIN shift s WHERE s.store = t.store AND s.till = t.till AND s.shift IN (t.shift, t.shift - 1) \
                         AND s.closed_ms IS NULL AND s.opened_ms IS NOT NULL";
+
+/// `latest` is the number of the till's newest shift.
+#[derive(FromQueryResult)]
+struct UnclosedShift {
+    store: String,
+    till: i64,
+    shift: i64,
+    opened_ms: i64,
+    latest: i64,
+}
 
 /// Makes one incident of each such shift.
 pub fn watch(context: &NodeContext) -> ChildSpec<PeriodicTask> {
@@ -28,9 +38,8 @@ pub fn watch(context: &NodeContext) -> ChildSpec<PeriodicTask> {
     PeriodicTask::spec("trade/shifts", CHECK_INTERVAL, CHECK_INTERVAL, async move || {
         let directory = directory.current();
         let mut found = Vec::new();
-        for (store, till, shift, opened_ms, latest) in
-            rows::<(String, i64, i64, i64, i64)>(&database.reader, UNCLOSED, []).await?
-        {
+        let unclosed = db::sql(UNCLOSED, []).fetch_rows(&database.reader).await?;
+        for UnclosedShift { store, till, shift, opened_ms, latest } in unclosed {
             let name = format!("{store}/{till}");
             let why = if shift < latest {
                 "its till has opened another"

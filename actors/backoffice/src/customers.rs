@@ -3,12 +3,12 @@
 
 use chrono::NaiveDate;
 use db::bulk;
+use db::{Executor, QueryExt, SelectExt};
 use domain::money::Money;
 use migrations::trade::sales_customer::{Column, Entity, Model};
 use sea_orm::sea_query::Expr;
 use sea_orm::{
-    ColumnTrait, ConnectionTrait, DbErr, EntityTrait, ExprTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect,
-    Statement, Value,
+    ColumnTrait, DbErr, EntityTrait, ExprTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect, Value,
 };
 
 pub use crate::totals::MONEY;
@@ -29,7 +29,7 @@ impl DaySum {
 
 /// Daily totals for these numbers, unordered. `asset` is [`MONEY`] or a programme.
 pub async fn by_day(
-    database: &impl ConnectionTrait,
+    database: &dyn Executor,
     numbers: Vec<String>,
     asset: i64,
     from: NaiveDate,
@@ -44,23 +44,22 @@ pub async fn by_day(
         .filter(Column::BusinessDay.gte(from))
         .group_by(Column::Number)
         .group_by(Column::BusinessDay)
-        .into_model()
-        .all(database)
+        .fetch_rows(database)
         .await
 }
 
 /// Up to `max` totals that changed since the customer's tier was last computed.
-pub async fn due(database: &impl ConnectionTrait, max: u64) -> Result<Vec<Model>, DbErr> {
+pub async fn due(database: &dyn Executor, max: u64) -> Result<Vec<Model>, DbErr> {
     // Must match the partial index's condition literally, or SQLite will not use the index.
-    Entity::find().filter(Expr::cust("is_due")).order_by_asc(Column::Number).limit(max).all(database).await
+    Entity::find().filter(Expr::cust("is_due")).order_by_asc(Column::Number).limit(max).fetch_all(database).await
 }
 
 /// Mark totals as processed. Rows that changed in the meantime stay due.
-pub async fn looked_at(database: &impl ConnectionTrait, rows: &[Model]) -> Result<(), DbErr> {
+pub async fn looked_at(database: &dyn Executor, rows: &[Model]) -> Result<(), DbErr> {
     if rows.is_empty() {
         return Ok(());
     }
-    let backend = database.get_database_backend();
+    let backend = database.backend();
     let mut sql =
         "UPDATE sales_customer SET is_due = FALSE WHERE (number, asset, business_day, store, receipts) IN (".to_owned();
     bulk::places(&mut sql, backend, rows.len(), 5);
@@ -70,6 +69,6 @@ pub async fn looked_at(database: &impl ConnectionTrait, rows: &[Model]) -> Resul
         let store = row.store.clone();
         [Value::from(number), row.asset.into(), row.business_day.into(), store.into(), row.receipts.into()]
     });
-    database.execute_raw(Statement::from_sql_and_values(backend, sql, values)).await?;
+    db::sql(sql, values).execute(database).await?;
     Ok(())
 }

@@ -9,12 +9,13 @@ use std::ops::AddAssign;
 
 use chrono::NaiveDate;
 use db::database::Database;
+use db::{Executor, QueryExt, SelectExt};
 use domain::ids::StoreId;
 use migrations::trade::{closed_day, closed_day_till, sales_hour, shift, till_state};
 use sea_orm::sea_query::Expr;
 use sea_orm::{
-    ColumnTrait, ConnectionTrait, DatabaseConnection, DbErr, EntityTrait, ExprTrait, IntoActiveModel, QueryFilter,
-    QueryOrder, QuerySelect, TryGetable,
+    ColumnTrait, DatabaseConnection, DbErr, EntityTrait, ExprTrait, FromQueryResult, IntoActiveModel, QueryFilter,
+    QueryOrder, QuerySelect, Select,
 };
 
 /// A till as its store server sees it now.
@@ -28,7 +29,7 @@ pub struct TillNow {
 }
 
 /// What a till sold on a day.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, FromQueryResult)]
 pub struct TillDaySales {
     pub receipts: i64,
     pub sales: i64,
@@ -59,14 +60,10 @@ impl Sum for TillDaySales {
     }
 }
 
-/// Hourly totals that match `of`, grouped by two columns.
-pub(crate) async fn sums<A: TryGetable, B: TryGetable>(
-    db: &impl ConnectionTrait,
-    by: [sales_hour::Column; 2],
-    of: Expr,
-) -> Result<Vec<((A, B), TillDaySales)>, DbErr> {
+/// Sums the hourly totals that match `of`. A row has the two columns of `by` and those of [`TillDaySales`].
+pub(crate) fn select_sales(by: [sales_hour::Column; 2], of: Expr) -> Select<sales_hour::Entity> {
     use sales_hour::Column;
-    let rows: Vec<(A, B, i64, i64, i64)> = sales_hour::Entity::find()
+    sales_hour::Entity::find()
         .select_only()
         .columns(by)
         .column_as(Column::Receipts.sum().cast_as("BIGINT"), "receipts")
@@ -75,12 +72,6 @@ pub(crate) async fn sums<A: TryGetable, B: TryGetable>(
         .filter(of)
         .group_by(by[0])
         .group_by(by[1])
-        .into_tuple()
-        .all(db)
-        .await?;
-    let sums =
-        rows.into_iter().map(|(a, b, receipts, sales, returns)| ((a, b), TillDaySales { receipts, sales, returns }));
-    Ok(sums.collect())
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
@@ -134,7 +125,7 @@ pub async fn close(
     }
     let transaction = database.begin().await?;
     let key = (store.to_string(), day);
-    if closed_day::Entity::find_by_id(key).one(&transaction).await?.is_some() {
+    if closed_day::Entity::find_by_id(key).fetch_optional(&transaction).await?.is_some() {
         return Err(CloseError::Closed(day));
     }
     let shifts = shifts_of(&transaction, store, day).await?;
@@ -142,23 +133,23 @@ pub async fn close(
     let mut rows = Vec::new();
     for now in known(&transaction, store, tills).await? {
         let till = now.till;
-        let (open, closed) = shifts.get(&till).copied().unwrap_or_default();
-        if open && now.linked {
+        let TillShifts { has_open, has_closed } = shifts.get(&till).copied().unwrap_or_default();
+        if has_open && now.linked {
             return Err(CloseError::ShiftOpen { till, day });
         }
         if now.linked && !now.all_here {
             return Err(CloseError::Sending { till });
         }
         let at_closing = sold.get(&(day, till)).copied().unwrap_or_default();
-        let reported = !open && (now.all_here || closed);
+        let reported = !has_open && (now.all_here || has_closed);
         rows.push(TillOfDay { till, reported, at_closing, now: at_closing });
     }
     let head = closed_day::Model { store: store.to_string(), day, closed_ms: at_ms, closed_by: by.to_owned() };
-    closed_day::Entity::insert(head.into_active_model()).exec_without_returning(&transaction).await?;
+    closed_day::Entity::insert(head.into_active_model()).execute(&transaction).await?;
     for TillOfDay { till, reported, at_closing: TillDaySales { receipts, sales, returns }, .. } in rows.iter().cloned()
     {
         let row = closed_day_till::Model { store: store.to_string(), day, till, reported, receipts, sales, returns };
-        closed_day_till::Entity::insert(row.into_active_model()).exec_without_returning(&transaction).await?;
+        closed_day_till::Entity::insert(row.into_active_model()).execute(&transaction).await?;
     }
     transaction.commit().await?;
     Ok(ClosedDay { day, closed_ms: at_ms, closed_by: by.to_owned(), tills: rows })
@@ -170,14 +161,14 @@ pub async fn newest(database: &DatabaseConnection, store: &StoreId, limit: u64) 
         .filter(closed_day::Column::Store.eq(store.as_str()))
         .order_by_desc(closed_day::Column::Day)
         .limit(limit)
-        .all(database)
+        .fetch_all(database)
         .await?;
     let (Some(last), Some(first)) = (days.first(), days.last()) else { return Ok(Vec::new()) };
     let sold = sold(database, store, first.day, last.day).await?;
     let rows = closed_day_till::Entity::find()
         .filter(closed_day_till::Column::Store.eq(store.as_str()))
         .filter(closed_day_till::Column::Day.between(first.day, last.day))
-        .all(database)
+        .fetch_all(database)
         .await?;
     // A till that was unknown at closing counts as not reported.
     let unknown =
@@ -202,8 +193,7 @@ pub async fn first_open(database: &DatabaseConnection, store: &StoreId) -> Resul
         .filter(closed_day::Column::Store.eq(store.as_str()))
         .order_by_desc(closed_day::Column::Day)
         .limit(1)
-        .into_tuple()
-        .one(database)
+        .fetch_value(database)
         .await?;
     let worked = shift::Entity::find()
         .select_only()
@@ -215,55 +205,70 @@ pub async fn first_open(database: &DatabaseConnection, store: &StoreId) -> Resul
         Some(last) => worked.filter(shift::Column::BusinessDay.gt(last)),
         None => worked,
     };
-    worked.into_tuple().one(database).await
+    worked.fetch_value(database).await
 }
 
 /// The tills in `seen`, plus any that ever sold in this store.
-async fn known(db: &impl ConnectionTrait, store: &StoreId, seen: &[TillNow]) -> Result<Vec<TillNow>, DbErr> {
+async fn known(db: &dyn Executor, store: &StoreId, seen: &[TillNow]) -> Result<Vec<TillNow>, DbErr> {
     let sold: Vec<i64> = till_state::Entity::find()
         .select_only()
         .column(till_state::Column::Till)
         .filter(till_state::Column::Store.eq(store.as_str()))
-        .into_tuple()
-        .all(db)
+        .fetch_column(db)
         .await?;
     let away = sold.into_iter().map(|till| (till, TillNow { till, linked: false, all_here: false }));
     let all: BTreeMap<i64, TillNow> = away.chain(seen.iter().map(|now| (now.till, *now))).collect();
     Ok(all.into_values().collect())
 }
 
-/// For each till: whether it has an open shift on this day, and whether it has a closed one.
-async fn shifts_of(
-    db: &impl ConnectionTrait,
-    store: &StoreId,
-    day: NaiveDate,
-) -> Result<BTreeMap<i64, (bool, bool)>, DbErr> {
-    let rows: Vec<(i64, Option<i64>)> = shift::Entity::find()
+#[derive(FromQueryResult)]
+struct ShiftClosing {
+    till: i64,
+    closed_ms: Option<i64>,
+}
+
+#[derive(Clone, Copy, Default)]
+struct TillShifts {
+    has_open: bool,
+    has_closed: bool,
+}
+
+/// The shifts of this day, by till.
+async fn shifts_of(db: &dyn Executor, store: &StoreId, day: NaiveDate) -> Result<BTreeMap<i64, TillShifts>, DbErr> {
+    let rows: Vec<ShiftClosing> = shift::Entity::find()
         .select_only()
         .columns([shift::Column::Till, shift::Column::ClosedMs])
         .filter(shift::Column::Store.eq(store.as_str()))
         .filter(shift::Column::BusinessDay.eq(day))
-        .into_tuple()
-        .all(db)
+        .fetch_rows(db)
         .await?;
-    let mut shifts: BTreeMap<i64, (bool, bool)> = BTreeMap::new();
-    for (till, closed_ms) in rows {
-        let (open, closed) = shifts.entry(till).or_default();
+    let mut shifts: BTreeMap<i64, TillShifts> = BTreeMap::new();
+    for ShiftClosing { till, closed_ms } in rows {
+        let of_till = shifts.entry(till).or_default();
         match closed_ms {
-            None => *open = true,
-            Some(_) => *closed = true,
+            None => of_till.has_open = true,
+            Some(_) => of_till.has_closed = true,
         }
     }
     Ok(shifts)
 }
 
+#[derive(FromQueryResult)]
+struct TillDayRow {
+    business_day: NaiveDate,
+    till: i64,
+    #[sea_orm(nested)]
+    sold: TillDaySales,
+}
+
 async fn sold(
-    db: &impl ConnectionTrait,
+    db: &dyn Executor,
     store: &StoreId,
     from: NaiveDate,
     to: NaiveDate,
 ) -> Result<BTreeMap<(NaiveDate, i64), TillDaySales>, DbErr> {
     use sales_hour::Column;
     let of = Column::Store.eq(store.as_str()).and(Column::BusinessDay.between(from, to));
-    Ok(sums(db, [Column::BusinessDay, Column::Till], of).await?.into_iter().collect())
+    let rows: Vec<TillDayRow> = select_sales([Column::BusinessDay, Column::Till], of).fetch_rows(db).await?;
+    Ok(rows.into_iter().map(|row| ((row.business_day, row.till), row.sold)).collect())
 }

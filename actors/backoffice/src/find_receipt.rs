@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, HashSet};
 
 use chrono::{DateTime, Datelike, Days, NaiveDate};
 use db::bulk::VARIABLES_MAX;
+use db::{Executor, SelectExt};
 use domain::ids::ReceiptId;
 use domain::quantity::Quantity;
 use link::requests::NOT_KNOWN;
@@ -11,7 +12,9 @@ use messages::v1::receipt::{FiscalCode, FoundReceipt, Receipt, ReturnedLine};
 use messages::v1::requests::SaleBy;
 use migrations::trade::receipt::{Column, Entity, Model};
 use migrations::trade::returned_line;
-use sea_orm::{ColumnTrait, ConnectionTrait, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QueryOrder};
+use sea_orm::{
+    ColumnTrait, DatabaseConnection, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect, Select,
+};
 use uuid::Uuid;
 
 #[derive(Debug, thiserror::Error)]
@@ -31,13 +34,26 @@ pub enum FindError {
     Database(#[from] DbErr),
 }
 
+#[derive(FromQueryResult)]
+pub(crate) struct ReceiptNumberRow {
+    pub(crate) uid: Uuid,
+    pub(crate) store: String,
+    pub(crate) till: i64,
+    pub(crate) sequence: i64,
+}
+
+/// Selects the columns of a [`ReceiptNumberRow`].
+pub(crate) fn select_numbers() -> Select<Entity> {
+    Entity::find().select_only().columns([Column::Uid, Column::Store, Column::Till, Column::Sequence])
+}
+
 /// Whether this kind of receipt is a completed sale or return.
 pub(crate) fn is_closed(kind: &str) -> bool {
     matches!(kind, "sale" | "return")
 }
 
 pub async fn find(database: &DatabaseConnection, uid: Uuid) -> Result<FoundReceipt, FindError> {
-    let row = rows(database, &[uid]).await?.pop();
+    let row = by_uids(database, &[uid]).await?.pop();
     found(database, row.ok_or_else(|| FindError::Unknown { what: format!("receipt {uid}") })?).await
 }
 
@@ -46,7 +62,7 @@ const DAYS_AROUND: Days = Days::new(3);
 
 /// Receipts by uid; the uids must fit one statement. The months of the uids' timestamps are searched first, and all
 /// months only as a fallback, because each month is more partitions for PostgreSQL to lock.
-pub(crate) async fn rows(database: &impl ConnectionTrait, uids: &[Uuid]) -> Result<Vec<Model>, DbErr> {
+pub(crate) async fn by_uids(database: &dyn Executor, uids: &[Uuid]) -> Result<Vec<Model>, DbErr> {
     let mut months: BTreeMap<(i32, u32), Vec<Uuid>> = BTreeMap::new();
     for uid in uids {
         if let Some(day) = day_of(*uid) {
@@ -59,12 +75,12 @@ pub(crate) async fn rows(database: &impl ConnectionTrait, uids: &[Uuid]) -> Resu
         let days = || uids.iter().filter_map(|uid| day_of(*uid));
         let (Some(first), Some(last)) = (days().min(), days().max()) else { continue };
         let near = Column::BusinessDay.between(first - DAYS_AROUND, last + DAYS_AROUND);
-        found.extend(Entity::find().filter(Column::Uid.is_in(uids.to_vec())).filter(near).all(database).await?);
+        found.extend(Entity::find().filter(Column::Uid.is_in(uids.to_vec())).filter(near).fetch_all(database).await?);
     }
     let known: HashSet<Uuid> = found.iter().map(|row| row.uid).collect();
     let rest: Vec<Uuid> = uids.iter().copied().filter(|uid| !known.contains(uid)).collect();
     if !rest.is_empty() {
-        found.extend(Entity::find().filter(Column::Uid.is_in(rest)).all(database).await?);
+        found.extend(Entity::find().filter(Column::Uid.is_in(rest)).fetch_all(database).await?);
     }
     Ok(found)
 }
@@ -76,7 +92,7 @@ fn day_of(uid: Uuid) -> Option<NaiveDate> {
 }
 
 /// The sale with this fiscal document. Searches around its date first, if known, then all months.
-pub(crate) async fn by_fiscal(database: &impl ConnectionTrait, code: &FiscalCode) -> Result<Option<Model>, DbErr> {
+pub(crate) async fn by_fiscal(database: &dyn Executor, code: &FiscalCode) -> Result<Option<Model>, DbErr> {
     let query = Entity::find()
         .filter(Column::FiscalDevice.eq(code.device.as_str()))
         .filter(Column::FiscalNumber.eq(i64::from(code.number)))
@@ -85,11 +101,11 @@ pub(crate) async fn by_fiscal(database: &impl ConnectionTrait, code: &FiscalCode
         .order_by_asc(Column::AtMs);
     if let Some(day) = code.day {
         let near = query.clone().filter(Column::BusinessDay.between(day - DAYS_AROUND, day + DAYS_AROUND));
-        if let Some(found) = near.one(database).await?.filter(|found| found.kind == "sale") {
+        if let Some(found) = near.fetch_optional(database).await?.filter(|found| found.kind == "sale") {
             return Ok(Some(found));
         }
     }
-    query.one(database).await
+    query.fetch_optional(database).await
 }
 
 /// `own`: the caller's store, for a number without a store.
@@ -99,7 +115,7 @@ pub async fn find_sale(database: &DatabaseConnection, by: &SaleBy, own: &str) ->
         SaleBy::Number { store, till, sequence } => {
             let store = store.as_deref().unwrap_or(own);
             let query = Entity::find_by_number(store, till.0, i64::try_from(*sequence).unwrap_or(i64::MAX));
-            (query.one(database).await?, format!("receipt {sequence} of {store}/{till}"))
+            (query.fetch_optional(database).await?, format!("receipt {sequence} of {store}/{till}"))
         }
         SaleBy::Fiscal(code) => {
             (by_fiscal(database, code).await?, format!("fiscal document {} of {}", code.number, code.device))
@@ -126,7 +142,7 @@ pub(crate) async fn returned_of(database: &DatabaseConnection, uid: Uuid) -> Res
         .filter(returned_line::Column::Receipt.eq(uid))
         .order_by_asc(returned_line::Column::Line)
         .order_by_asc(returned_line::Column::ByReceipt)
-        .all(database)
+        .fetch_all(database)
         .await?;
     let returned = rows.into_iter().map(|row| ReturnedLine {
         line: u32::try_from(row.line).unwrap_or(0),

@@ -4,12 +4,13 @@
 use std::time::Duration;
 
 use chrono::{Months, NaiveDate};
+use db::QueryExt;
 use db::database::Database;
 use migrations::trade::receipt::{Column, Entity};
 use runtime::clock::Clock;
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
-use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect};
 use uuid::Uuid;
 
 use crate::tills;
@@ -25,25 +26,29 @@ pub fn retention(database: Database, clock: Clock, kept: Months) -> ChildSpec<Pe
     PeriodicTask::spec("database/retention", PURGE_INTERVAL, PURGE_INTERVAL, purge)
 }
 
+#[derive(FromQueryResult)]
+struct OldReceipt {
+    uid: Uuid,
+    business_day: NaiveDate,
+}
+
 /// Delete the oldest business day of each till, if it is before `before`. Return how many receipts it had.
 pub async fn let_go(database: &Database, before: NaiveDate) -> Result<u64, DbErr> {
     let mut gone = 0;
     for till in tills::states(&database.reader).await? {
-        let oldest: Vec<(Uuid, NaiveDate)> = Entity::find()
+        let oldest: Vec<OldReceipt> = Entity::find()
             .select_only()
             .columns([Column::Uid, Column::BusinessDay])
             .filter(Column::Store.eq(&till.store))
             .filter(Column::Till.eq(till.till))
             .order_by_asc(Column::Sequence)
             .limit(RECEIPTS_AT_ONCE)
-            .into_tuple()
-            .all(&database.reader)
+            .fetch_rows(&database.reader)
             .await?;
-        let Some(day) = oldest.first().map(|(_, day)| *day).filter(|day| *day < before) else { continue };
-        let uids = oldest.iter().take_while(|(_, of)| *of == day).map(|(uid, _)| *uid);
+        let Some(day) = oldest.first().map(|row| row.business_day).filter(|day| *day < before) else { continue };
+        let uids = oldest.iter().take_while(|row| row.business_day == day).map(|row| row.uid);
         let day = Column::BusinessDay.eq(day);
-        let done = Entity::delete_many().filter(Column::Uid.is_in(uids)).filter(day).exec(&database.writer).await?;
-        gone += done.rows_affected;
+        gone += Entity::delete_many().filter(Column::Uid.is_in(uids)).filter(day).execute(&database.writer).await?;
     }
     Ok(gone)
 }

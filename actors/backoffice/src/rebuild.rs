@@ -8,12 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use chrono::{Datelike, Months, NaiveDate};
 use db::database::Database;
 use db::writes::Writes;
+use db::{Executor, QueryExt, SelectExt};
 use messages::v1::receipt::Receipt;
-use migrations::trade::{receipt, sales_customer, sales_hour, sales_item, sales_tender, sales_vat};
-use sea_orm::sea_query::{Expr, Query};
+use migrations::trade::{receipt, sales_chain_day, sales_customer, sales_hour, sales_item, sales_tender, sales_vat};
+use sea_orm::sea_query::{Expr, Query, SelectStatement};
 use sea_orm::{
-    ColumnTrait, Condition, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, ExprTrait, QueryFilter,
-    QueryOrder, QuerySelect, TryGetableMany,
+    ColumnTrait, Condition, DatabaseTransaction, DbErr, EntityTrait, ExprTrait, FromQueryResult, QueryFilter,
+    QueryOrder, QuerySelect,
 };
 use uuid::Uuid;
 
@@ -65,7 +66,7 @@ impl RebuildSummary {
 /// Check all stores. With `repair`, replace wrong totals with the recomputed ones.
 pub async fn rebuild(database: &Database, repair: bool, scope: RebuildScope) -> Result<RebuildSummary, RebuildError> {
     let away = match scope {
-        RebuildScope::MonthsWithReceipts => put_away(&database.reader).await?,
+        RebuildScope::MonthsWithReceipts => archived_months(&database.reader).await?,
         RebuildScope::Everything => Vec::new(),
     };
     let told = away.iter().map(|month| month.format("%Y-%m").to_string()).collect();
@@ -91,10 +92,10 @@ pub async fn rebuild(database: &Database, repair: bool, scope: RebuildScope) -> 
 }
 
 /// First days of the months that have sums and no receipt.
-async fn put_away(database: &impl ConnectionTrait) -> Result<Vec<NaiveDate>, DbErr> {
+async fn archived_months(database: &dyn Executor) -> Result<Vec<NaiveDate>, DbErr> {
     use sales_hour::Column;
-    let first = sales_hour::Entity::find().order_by_asc(Column::BusinessDay).one(database).await?;
-    let last = sales_hour::Entity::find().order_by_desc(Column::BusinessDay).one(database).await?;
+    let first = sales_hour::Entity::find().order_by_asc(Column::BusinessDay).fetch_optional(database).await?;
+    let last = sales_hour::Entity::find().order_by_desc(Column::BusinessDay).fetch_optional(database).await?;
     let (Some(first), Some(last)) = (first, last) else { return Ok(Vec::new()) };
     let mut away = Vec::new();
     let mut month = first.business_day.with_day(1).unwrap_or(first.business_day);
@@ -102,8 +103,8 @@ async fn put_away(database: &impl ConnectionTrait) -> Result<Vec<NaiveDate>, DbE
         let next = month + Months::new(1);
         let in_month = || Expr::col("business_day").gte(month).and(Expr::col("business_day").lt(next));
         let receipt = receipt::Entity::find().select_only().column(receipt::Column::Uid).filter(in_month()).limit(1);
-        if sales_hour::Entity::find().filter(in_month()).one(database).await?.is_some()
-            && receipt.into_tuple::<Uuid>().one(database).await?.is_none()
+        if sales_hour::Entity::find().filter(in_month()).fetch_optional(database).await?.is_some()
+            && receipt.fetch_value::<Uuid>(database).await?.is_none()
         {
             away.push(month);
         }
@@ -120,14 +121,11 @@ fn of_store(store: &str, away: &[NaiveDate]) -> Condition {
 }
 
 /// Every store that has a receipt, or a sum without one.
-async fn stores(database: &impl ConnectionTrait) -> Result<Vec<String>, DbErr> {
-    let statement = sea_orm::Statement::from_string(
-        database.get_database_backend(),
-        "SELECT DISTINCT store FROM receipt UNION SELECT DISTINCT store FROM sales_hour \
+async fn stores(database: &dyn Executor) -> Result<Vec<String>, DbErr> {
+    let select = "SELECT DISTINCT store FROM receipt UNION SELECT DISTINCT store FROM sales_hour \
          UNION SELECT DISTINCT store FROM sales_item UNION SELECT DISTINCT store FROM sales_tender \
-         UNION SELECT DISTINCT store FROM sales_vat UNION SELECT DISTINCT store FROM sales_customer ORDER BY 1",
-    );
-    database.query_all_raw(statement).await?.iter().map(|row| row.try_get_by_index(0)).collect()
+         UNION SELECT DISTINCT store FROM sales_vat UNION SELECT DISTINCT store FROM sales_customer ORDER BY 1";
+    db::sql(select, []).fetch_column(database).await
 }
 
 async fn computed(
@@ -145,7 +143,7 @@ async fn computed(
             .order_by_asc(Column::Till)
             .order_by_asc(Column::Sequence)
             .limit(PAGE_ROWS)
-            .all(transaction)
+            .fetch_all(transaction)
             .await?;
         let Some(last) = page.last() else { return Ok(totals) };
         after = (last.till, last.sequence);
@@ -161,6 +159,31 @@ async fn computed(
     }
 }
 
+#[derive(FromQueryResult)]
+struct StoredTaxSums {
+    business_day: NaiveDate,
+    name: String,
+    rate: i64,
+    #[sea_orm(nested)]
+    sums: TaxSums,
+}
+
+#[derive(FromQueryResult)]
+struct StoredStoreSums {
+    business_day: NaiveDate,
+    unsplit: i64,
+    #[sea_orm(nested)]
+    sums: Sums,
+}
+
+#[derive(FromQueryResult)]
+struct StoredCashierSums {
+    business_day: NaiveDate,
+    operator: String,
+    #[sea_orm(nested)]
+    sums: CashierSums,
+}
+
 async fn compare(
     transaction: &DatabaseTransaction,
     store: &str,
@@ -172,14 +195,14 @@ async fn compare(
     let key = |day: NaiveDate| (day, store.to_owned());
     let sums = |receipts, sales, returns, vat| Sums { receipts, sales, returns, vat };
 
-    let rows = sales_hour::Entity::find().filter(theirs()).all(transaction).await?.into_iter();
+    let rows = sales_hour::Entity::find().filter(theirs()).fetch_all(transaction).await?.into_iter();
     let stored = rows
         .map(|row| ((key(row.business_day), row.till, row.hour), sums(row.receipts, row.sales, row.returns, row.vat)));
     differ("sales_hour", stored.collect(), &totals.hours, rebuilt);
 
     // The item name is copied from the latest receipt, not summed, so it is not compared.
     let nameless = |quantity, sums| ItemSums { name: String::new(), quantity, sums };
-    let rows = sales_item::Entity::find().filter(theirs()).all(transaction).await?.into_iter();
+    let rows = sales_item::Entity::find().filter(theirs()).fetch_all(transaction).await?.into_iter();
     let stored = rows.map(|row| {
         let sums = sums(row.lines, row.sales, row.returns, row.vat);
         ((key(row.business_day), row.code), nameless(row.quantity, sums))
@@ -189,56 +212,45 @@ async fn compare(
     });
     differ("sales_item", stored.collect(), &items.collect(), rebuilt);
 
-    let rows = sales_tender::Entity::find().filter(theirs()).all(transaction).await?.into_iter();
+    let rows = sales_tender::Entity::find().filter(theirs()).fetch_all(transaction).await?.into_iter();
     let stored = rows.map(|row| ((key(row.business_day), row.tender), sums(row.receipts, row.sales, row.returns, 0)));
     differ("sales_tender", stored.collect(), &totals.tenders, rebuilt);
 
-    let rows = sales_vat::Entity::find().filter(theirs()).all(transaction).await?.into_iter();
+    let rows = sales_vat::Entity::find().filter(theirs()).fetch_all(transaction).await?.into_iter();
     let stored =
         rows.map(|row| ((key(row.business_day), row.rate), sums(row.receipts, row.sales, row.returns, row.vat)));
     differ("sales_vat", stored.collect(), &totals.rates, rebuilt);
 
     let columns = ["business_day", "name", "rate", "receipts", "base", "exempt", "tax"];
-    let rows = read(transaction, "sales_tax", &columns, theirs()).await?.into_iter();
-    let stored = rows.map(|(day, name, rate, receipts, base, exempt, tax)| {
-        (TaxKey { day: key(day), name, rate }, TaxSums { receipts, base, exempt, tax })
-    });
+    let rows: Vec<StoredTaxSums> = select_from("sales_tax", &columns, theirs()).fetch_rows(transaction).await?;
+    let stored =
+        rows.into_iter().map(|row| (TaxKey { day: key(row.business_day), name: row.name, rate: row.rate }, row.sums));
     differ("sales_tax", stored.collect(), &totals.taxes, rebuilt);
 
-    let rows = sales_customer::Entity::find().filter(theirs()).all(transaction).await?.into_iter();
+    let rows = sales_customer::Entity::find().filter(theirs()).fetch_all(transaction).await?.into_iter();
     let stored =
         rows.map(|row| ((key(row.business_day), row.number, row.asset), sums(row.receipts, row.sales, row.returns, 0)));
     differ("sales_customer", stored.collect(), &totals.customers, rebuilt);
 
     let columns = ["business_day", "receipts", "sales", "returns", "vat", "unsplit"];
-    let rows: Vec<(NaiveDate, i64, i64, i64, i64, i64)> = read(transaction, "sales_store", &columns, theirs()).await?;
-    let stored = rows.iter().map(|row| (key(row.0), sums(row.1, row.2, row.3, row.4)));
+    let rows: Vec<StoredStoreSums> = select_from("sales_store", &columns, theirs()).fetch_rows(transaction).await?;
+    let stored = rows.iter().map(|row| (key(row.business_day), row.sums));
     differ("sales_store", stored.collect(), &totals.stores, rebuilt);
 
     // The sums by cashier of a day from before the upgrade are still being made.
-    let unsplit: BTreeSet<NaiveDate> = rows.iter().filter(|row| row.5 != 0).map(|row| row.0).collect();
+    let unsplit: BTreeSet<NaiveDate> = rows.iter().filter(|row| row.unsplit != 0).map(|row| row.business_day).collect();
     let columns = ["business_day", "operator", "receipts", "sales", "returns", "vat", "discounts", "without_receipt"];
-    let rows = read::<(NaiveDate, String, _, _, _, _, _, _)>(transaction, "sales_cashier", &columns, theirs()).await?;
-    let stored = rows.into_iter().filter(|row| !unsplit.contains(&row.0)).map(|row| {
-        (
-            (key(row.0), row.1),
-            CashierSums { sums: sums(row.2, row.3, row.4, row.5), discounts: row.6, without_receipt: row.7 },
-        )
-    });
+    let rows: Vec<StoredCashierSums> = select_from("sales_cashier", &columns, theirs()).fetch_rows(transaction).await?;
+    let split = rows.into_iter().filter(|row| !unsplit.contains(&row.business_day));
+    let stored = split.map(|row| ((key(row.business_day), row.operator), row.sums));
     let mut cashiers = totals.cashiers.clone();
     cashiers.retain(|((day, _), _), _| !unsplit.contains(day));
     differ("sales_cashier", stored.collect(), &cashiers, rebuilt);
     Ok(())
 }
 
-async fn read<T: TryGetableMany>(
-    transaction: &DatabaseTransaction,
-    table: &'static str,
-    columns: &[&'static str],
-    of: Condition,
-) -> Result<Vec<T>, DbErr> {
-    let select = Query::select().columns(columns.to_vec()).from(table).cond_where(of).take();
-    transaction.query_all(&select).await?.iter().map(|row| row.try_get_many_by_index()).collect()
+fn select_from(table: &'static str, columns: &[&'static str], condition: Condition) -> SelectStatement {
+    Query::select().columns(columns.to_vec()).from(table).cond_where(condition).take()
 }
 
 fn differ<K: Ord + std::fmt::Debug, V: PartialEq + std::fmt::Debug>(
@@ -270,8 +282,8 @@ async fn remove(transaction: &DatabaseTransaction, store: &str, away: &[NaiveDat
         "sales_vat",
         "sales_tax",
     ] {
-        transaction.execute(Query::delete().from_table(table).cond_where(of_store(store, away))).await?;
+        Query::delete().from_table(table).cond_where(of_store(store, away)).to_owned().execute(transaction).await?;
     }
     // The chain's sums were made from the wrong ones.
-    db::scratch::run(transaction, "DELETE FROM sales_chain_day", []).await.map(drop)
+    sales_chain_day::Entity::delete_many().execute(transaction).await.map(drop)
 }

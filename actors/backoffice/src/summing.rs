@@ -7,14 +7,16 @@ use std::time::Duration;
 use chrono::NaiveDate;
 use db::bulk::{self, UpsertSpec};
 use db::database::Database;
-use db::scratch::{rows, run};
 use db::writes::Writes;
+use db::{QueryExt, SelectExt};
 use messages::v1::receipt::Receipt;
+use migrations::trade::sales_chain_day;
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
-use sea_orm::{DbErr, Value};
+use sea_orm::sea_query::OnConflict;
+use sea_orm::{DbErr, EntityTrait, FromQueryResult, Set, Value};
 
-use crate::reports::sums::{LARGE_DAY_RECEIPTS, SHAPES, SumsRow};
+use crate::reports::sums::{GROUPINGS, LARGE_DAY_RECEIPTS, SumsRow};
 use crate::totals::{DayTotals, Sums, write_cashiers};
 
 /// Leaves most of the time to new receipts.
@@ -29,11 +31,17 @@ pub fn old_cashiers(database: Database) -> ChildSpec<PeriodicTask> {
     PeriodicTask::spec("trade/old-cashiers", Duration::ZERO, RETRY, async move || split_days(&database).await)
 }
 
+#[derive(FromQueryResult)]
+struct UnsplitDay {
+    business_day: NaiveDate,
+    store: String,
+}
+
 /// Newest day first. Safe to interrupt and to run twice.
 pub async fn split_days(database: &Database) -> Result<(), DbErr> {
     let next = "SELECT business_day, store FROM sales_store WHERE unsplit = 1 ORDER BY business_day DESC LIMIT 1";
-    while let Some((day, store)) = rows(&database.reader, next, []).await?.pop() {
-        split(database, day, store).await?;
+    while let Some(UnsplitDay { business_day, store }) = db::sql(next, []).fetch_row(&database.reader).await? {
+        split(database, business_day, store).await?;
         tokio::time::sleep(PAUSE).await;
     }
     Ok(())
@@ -43,11 +51,11 @@ async fn split(database: &Database, day: NaiveDate, store: String) -> Result<(),
     let transaction = database.begin().await?;
     let key = || [Value::from(day), store.as_str().into()];
     let lock = "UPDATE sales_store SET unsplit = 0 WHERE business_day = $1 AND store = $2 RETURNING receipts, sales, returns, vat";
-    let (receipts, sales, returns, vat): (i64, i64, i64, i64) =
-        rows(&transaction, lock, key()).await?.pop().unwrap_or_default();
+    let Sums { receipts, sales, returns, vat } =
+        db::sql(lock, key()).fetch_rows(&transaction).await?.pop().unwrap_or_default();
     let select = "SELECT body FROM receipt WHERE business_day = $1 AND store = $2 AND kind IN ('sale', 'return')";
     let mut totals = DayTotals::default();
-    for bodies in rows::<Vec<u8>>(&transaction, select, key()).await?.chunks(DECODED_AT_ONCE) {
+    for bodies in db::sql(select, key()).fetch_column::<Vec<u8>>(&transaction).await?.chunks(DECODED_AT_ONCE) {
         bodies.iter().filter_map(|body| Receipt::from_stored(body).ok()).for_each(|receipt| totals.add(&receipt));
         tokio::task::yield_now().await;
     }
@@ -61,7 +69,7 @@ async fn split(database: &Database, day: NaiveDate, store: String) -> Result<(),
             vat: vat - found.vat,
         };
     }
-    run(&transaction, "DELETE FROM sales_cashier WHERE business_day = $1 AND store = $2", key()).await?;
+    db::sql("DELETE FROM sales_cashier WHERE business_day = $1 AND store = $2", key()).execute(&transaction).await?;
     let mut writes = Writes::new(&transaction);
     write_cashiers(&mut writes, totals.cashiers).await?;
     writes.flush().await?;
@@ -81,11 +89,10 @@ pub fn chain(database: Database) -> ChildSpec<PeriodicTask> {
 ///
 /// A day's sums are stamped with its count of receipts. Counts only grow, so a late receipt outdates the stamp.
 pub async fn sum_chain(database: &Database, seen: &DailyReceiptCounts) -> Result<DailyReceiptCounts, DbErr> {
-    let counted = "SELECT business_day, CAST(SUM(receipts) AS BIGINT) FROM sales_store GROUP BY business_day";
-    let counts = DailyReceiptCounts::from_iter(rows(&database.reader, counted, []).await?);
-    let stamps = DailyReceiptCounts::from_iter(
-        rows(&database.reader, "SELECT business_day, receipts FROM sales_chain_day", []).await?,
-    );
+    let counted =
+        "SELECT business_day, CAST(SUM(receipts) AS BIGINT) AS receipts FROM sales_store GROUP BY business_day";
+    let counts = counts_by_day(db::sql(counted, []).fetch_rows(&database.reader).await?);
+    let stamps = counts_by_day(sales_chain_day::Entity::find().fetch_all(&database.reader).await?);
     for (day, count) in counts.iter().rev() {
         if stamps.get(day) != Some(count) && (seen.get(day) == Some(count) || *count >= LARGE_DAY_RECEIPTS) {
             sum_day(database, *day, *count).await?;
@@ -95,34 +102,35 @@ pub async fn sum_chain(database: &Database, seen: &DailyReceiptCounts) -> Result
     Ok(counts)
 }
 
+fn counts_by_day(rows: Vec<sales_chain_day::Model>) -> DailyReceiptCounts {
+    rows.into_iter().map(|row| (row.business_day, row.receipts)).collect()
+}
+
 /// `count` was read before the sums, so a receipt that comes in between only outdates the stamp.
 async fn sum_day(database: &Database, day: NaiveDate, count: i64) -> Result<(), DbErr> {
     let mut values = Vec::<Value>::new();
-    let shapes = SHAPES.iter().filter(|shape| shape.is_chained);
-    for shape in shapes.clone() {
+    let groupings = GROUPINGS.iter().filter(|grouping| grouping.is_chained);
+    for grouping in groupings.clone() {
         let select = format!(
             "SELECT {} FROM {} WHERE business_day = $1 GROUP BY {}",
-            shape.columns(true),
-            shape.table,
-            shape.group
+            grouping.columns(true),
+            grouping.table,
+            grouping.group
         );
-        for (key, name, counted, sales, returns, vat) in
-            rows::<SumsRow>(&database.reader, &select, [day.into()]).await?
-        {
-            values.extend([shape.by.into(), day.into(), key.into(), name.into()]);
-            values.extend([counted, sales, returns, vat].map(Value::from));
+        for SumsRow { key, sums } in db::sql(select, [day.into()]).fetch_rows(&database.reader).await? {
+            values.extend([grouping.by.into(), day.into(), key.into(), sums.name.into()]);
+            values.extend([sums.counted, sums.sales, sums.returns, sums.vat].map(Value::from));
         }
     }
     let transaction = database.begin().await?;
-    let stamp = "INSERT INTO sales_chain_day VALUES ($1, $2) ON CONFLICT (business_day) DO UPDATE SET receipts = $2";
-    run(&transaction, stamp, [day.into(), count.into()]).await?;
-    for shape in shapes {
-        run(
-            &transaction,
-            "DELETE FROM sales_chain WHERE summed_by = $1 AND business_day = $2",
-            [shape.by.into(), day.into()],
-        )
-        .await?;
+    let stamp = sales_chain_day::ActiveModel { business_day: Set(day), receipts: Set(count) };
+    let replace = OnConflict::column(sales_chain_day::Column::BusinessDay)
+        .update_column(sales_chain_day::Column::Receipts)
+        .to_owned();
+    sales_chain_day::Entity::insert(stamp).on_conflict(replace).execute(&transaction).await?;
+    for grouping in groupings {
+        let delete = "DELETE FROM sales_chain WHERE summed_by = $1 AND business_day = $2";
+        db::sql(delete, [grouping.by.into(), day.into()]).execute(&transaction).await?;
     }
     bulk::write(&transaction, &SALES_CHAIN, values).await?;
     transaction.commit().await

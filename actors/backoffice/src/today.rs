@@ -5,11 +5,12 @@
 use std::collections::BTreeMap;
 
 use chrono::{DateTime, Days, FixedOffset, NaiveDate};
+use db::{QueryExt, SelectExt};
 use domain::zone::Zone;
 use migrations::trade::{sales_hour, shift};
 use runtime::clock::Clock;
 use sea_orm::{
-    ColumnTrait, Condition, ConnectionTrait, DatabaseConnection, DbErr, EntityTrait, ExprTrait, QueryFilter, Statement,
+    ColumnTrait, Condition, DatabaseConnection, DbErr, EntityTrait, ExprTrait, FromQueryResult, QueryFilter,
 };
 use tokio::sync::watch;
 
@@ -122,7 +123,7 @@ async fn clocks(
             let of_till = Column::Store.eq(till.store.as_str()).and(Column::Till.eq(till.till));
             any.add(of_till.and(Column::Shift.eq(till.shift)))
         });
-        for row in shift::Entity::find().filter(last).all(database).await? {
+        for row in shift::Entity::find().filter(last).fetch_all(database).await? {
             let Some(clock) = clocks.get_mut(&row.store) else { continue };
             clock.offset = i32::try_from(row.offset_s).ok().and_then(FixedOffset::east_opt).unwrap_or(here);
             if row.closed_ms.is_none() {
@@ -131,6 +132,14 @@ async fn clocks(
         }
     }
     Ok(clocks)
+}
+
+#[derive(FromQueryResult)]
+struct StoreHourSales {
+    store: String,
+    hour: i64,
+    #[sea_orm(nested)]
+    sold: TillDaySales,
 }
 
 async fn sums(
@@ -142,7 +151,8 @@ async fn sums(
     let mut sums: BTreeMap<String, BTreeMap<i64, TillDaySales>> = BTreeMap::new();
     for part in stores.chunks(AT_ONCE) {
         let of = Column::BusinessDay.eq(day).and(Column::Store.is_in(part.iter().copied()));
-        for ((store, hour), sold) in days::sums(database, [Column::Store, Column::Hour], of).await? {
+        let rows = days::select_sales([Column::Store, Column::Hour], of).fetch_rows(database).await?;
+        for StoreHourSales { store, hour, sold } in rows {
             let hours: &mut BTreeMap<i64, TillDaySales> = sums.entry(store).or_default();
             hours.insert(hour, sold);
         }
@@ -153,8 +163,7 @@ async fn sums(
 /// The chain's time zone in which the day ends last; `None` before the first shift.
 pub async fn last_zone(database: &DatabaseConnection) -> Result<Option<FixedOffset>, DbErr> {
     let sql = "SELECT MIN(s.offset_s) FROM till_state t JOIN shift s ON s.store = t.store AND s.till = t.till AND s.shift = t.shift";
-    let row = database.query_one_raw(Statement::from_string(database.get_database_backend(), sql)).await?;
-    let offset_s: Option<i64> = row.map(|row| row.try_get_by_index(0)).transpose()?.flatten();
+    let offset_s: Option<i64> = db::sql(sql, []).fetch_value(database).await?;
     Ok(offset_s.and_then(|seconds| FixedOffset::east_opt(i32::try_from(seconds).ok()?)))
 }
 

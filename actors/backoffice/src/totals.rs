@@ -16,12 +16,12 @@ use domain::receipt::off::OffBy;
 use domain::tender::{TenderKind, Wallet};
 use domain::word::word_of;
 use messages::v1::receipt::{Receipt, ReceiptLine};
-use sea_orm::{DbErr, Value};
+use sea_orm::{DbErr, FromQueryResult, Value};
 
 use taxes::{TaxKey, TaxSums};
 
 /// `hq-node rebuild` prints the name of this type.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, FromQueryResult)]
 pub(crate) struct Sums {
     pub(crate) receipts: i64,
     pub(crate) sales: i64,
@@ -52,8 +52,9 @@ pub(crate) struct ItemSums {
     pub(crate) sums: Sums,
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, FromQueryResult)]
 pub(crate) struct CashierSums {
+    #[sea_orm(nested)]
     pub(crate) sums: Sums,
     /// Given by hand, on sales.
     pub(crate) discounts: i64,

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use db::bulk::{self, UpsertSpec};
 use db::database::Database;
+use db::{QueryExt, SelectExt};
 use domain::rights::TillRight;
 use messages::v1::receipt::Receipt;
 use migrations::trade::{receipt, void_backlog};
@@ -66,7 +67,7 @@ pub fn backfill(database: Database) -> ChildSpec<PeriodicTask> {
 /// Work through the backlog, each till in turn and its newest receipts first. Safe to interrupt and to run twice.
 pub async fn read_backlog(database: &Database) -> Result<(), DbErr> {
     loop {
-        let tills = void_backlog::Entity::find().all(&database.reader).await?;
+        let tills = void_backlog::Entity::find().fetch_all(&database.reader).await?;
         if tills.is_empty() {
             return Ok(());
         }
@@ -85,7 +86,7 @@ async fn read_page(database: &Database, left: &void_backlog::Model) -> Result<()
         .filter(receipt::Column::Sequence.lte(left.sequence))
         .order_by_desc(receipt::Column::Sequence)
         .limit(BACKFILL_ROWS)
-        .all(&database.reader)
+        .fetch_all(&database.reader)
         .await?;
     let mut rows = Vec::new();
     for row in &page {
@@ -99,9 +100,9 @@ async fn read_page(database: &Database, left: &void_backlog::Model) -> Result<()
     let of_till = Column::Store.eq(&left.store).and(Column::Till.eq(left.till));
     if let Some(oldest) = page.last() {
         let rest = Entity::update_many().col_expr(Column::Sequence, (oldest.sequence - 1).into());
-        rest.filter(of_till).filter(Column::Sequence.eq(left.sequence)).exec(&transaction).await?;
+        rest.filter(of_till).filter(Column::Sequence.eq(left.sequence)).execute(&transaction).await?;
     } else {
-        Entity::delete_many().filter(of_till).exec(&transaction).await?;
+        Entity::delete_many().filter(of_till).execute(&transaction).await?;
     }
     transaction.commit().await
 }

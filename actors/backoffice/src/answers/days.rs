@@ -1,6 +1,7 @@
 //! A store's business day is that of its open shifts, so a till that opens after midnight joins the others.
 //! Without any it is the day of the store's own clock, never that of a till's.
 
+use db::QueryExt;
 use domain::shift::SHIFT_MAX;
 use messages::v1::requests::{AskBusinessDay, BusinessDay};
 use migrations::trade::shift::{Column, Entity};
@@ -34,8 +35,7 @@ impl TradeAnswers {
             .filter(Column::BusinessDay.lte(today))
             .order_by_desc(Column::OpenedMs)
             .limit(1)
-            .into_tuple()
-            .one(&self.database.reader)
+            .fetch_value(&self.database.reader)
             .await?;
         Ok(BusinessDay { day: open.unwrap_or(today) })
     }

@@ -4,6 +4,7 @@
 //! the head office knows best, since it sees all stores, but only if this node has no unsent documents.
 
 use chrono::TimeDelta;
+use db::{QueryExt, SelectExt};
 use domain::ids::ReceiptId;
 use link::requests::CLAIM_MARK;
 use messages::codec::{from_body, to_body};
@@ -85,7 +86,7 @@ impl TradeAnswers {
 
     async fn release(&self, claim: &ClaimMark) -> Result<(), DbErr> {
         let own = Column::Identity.eq(claim.identity.as_str()).and(Column::Receipt.eq(claim.receipt.0));
-        Entity::delete_many().filter(own).exec(&self.database.writer).await?;
+        Entity::delete_many().filter(own).execute(&self.database.writer).await?;
         Ok(())
     }
 }
@@ -98,7 +99,7 @@ async fn hold(
     now_ms: i64,
 ) -> Result<LocalClaim, DbErr> {
     let done = if claim.returns { RETURNED } else { SOLD };
-    let mark = mark::Entity::find_by_id(claim.identity.clone()).one(transaction).await?;
+    let mark = mark::Entity::find_by_id(claim.identity.clone()).fetch_optional(transaction).await?;
     match mark.filter(|mark| mark.state == done) {
         // The closed receipt arrived before this repeated request.
         Some(mark) if mark.receipt == claim.receipt.0 => return Ok(LocalClaim::Yes),
@@ -115,12 +116,9 @@ async fn hold(
     let lapsed = Expr::col((Entity, Column::ClaimedMs)).lte(now_ms - CLAIM_LAPSES.num_milliseconds());
     let mut or_else = OnConflict::column(Column::Identity);
     or_else.update_columns([Column::Receipt, Column::ByPeer, Column::ClaimedMs]).action_and_where(is_own.or(lapsed));
-    let written = Entity::insert(row).on_conflict(or_else).exec_without_returning(transaction).await;
-    match written {
-        Ok(rows) if rows > 0 => return Ok(LocalClaim::Yes),
-        Ok(_) | Err(DbErr::RecordNotInserted) => {}
-        Err(error) => return Err(error),
+    if Entity::insert(row).on_conflict(or_else).execute(transaction).await? > 0 {
+        return Ok(LocalClaim::Yes);
     }
-    let holder = Entity::find_by_id(claim.identity.clone()).one(transaction).await?;
+    let holder = Entity::find_by_id(claim.identity.clone()).fetch_optional(transaction).await?;
     Ok(holder.map_or(LocalClaim::Yes, |holder| LocalClaim::Held(ReceiptId(holder.receipt))))
 }

@@ -1,6 +1,7 @@
 //! Listing and taking parked receipts.
 
 use chrono::TimeDelta;
+use db::{QueryExt, SelectExt};
 use domain::ids::{ReceiptId, TillId};
 use domain::money::Money;
 use domain::quantity::Unit;
@@ -35,7 +36,7 @@ impl TradeAnswers {
             .filter(self.is_free())
             .order_by_desc(Column::AtMs)
             .limit(LISTED_MAX)
-            .all(&self.database.reader)
+            .fetch_all(&self.database.reader)
             .await?;
         let parked = rows.iter().map(|row| Ok(shown(row, &receipt_of(row)?))).collect::<Result<_, AnswerError>>()?;
         let own = asked.own.iter().take(OWN_MAX).map(|uid| uid.0);
@@ -43,7 +44,7 @@ impl TradeAnswers {
             .filter(Column::Store.eq(asker.store))
             .filter(Column::Uid.is_in(own))
             .filter(Column::State.eq(RECALLED))
-            .all(&self.database.reader)
+            .fetch_all(&self.database.reader)
             .await?;
         Ok(ParkedList { parked, gone: gone.into_iter().map(|row| ReceiptId(row.uid)).collect() })
     }
@@ -66,7 +67,8 @@ impl TradeAnswers {
         let uid = question.uid.0;
         let own = Condition::all().add(Column::State.eq(TAKEN)).add(Column::TakenBy.eq(till));
         // Check first, or a receipt that arrives just after the UPDATE would be reported as taken by another till.
-        let find = || Entity::find_by_id(uid).filter(Column::Store.eq(asker.store)).one(&self.database.writer);
+        let find =
+            || Entity::find_by_id(uid).filter(Column::Store.eq(asker.store)).fetch_optional(&self.database.writer);
         let Some(row) = find().await? else { return Ok(RecallOutcome::Unknown) };
         if !question.has_named_taxes && !suits_earlier_tills(&receipt_of(&row)?) {
             return Ok(RecallOutcome::Unknown);
@@ -78,10 +80,10 @@ impl TradeAnswers {
             .filter(Column::Uid.eq(uid))
             .filter(Column::Store.eq(asker.store))
             .filter(self.is_free().add(own))
-            .exec(&self.database.writer)
+            .execute(&self.database.writer)
             .await?;
         let Some(row) = find().await? else { return Ok(RecallOutcome::Unknown) };
-        if taken.rows_affected > 0 {
+        if taken > 0 {
             return Ok(RecallOutcome::Yes(Box::new(receipt_of(&row)?)));
         }
         let holder = match row.state.as_str() {
@@ -94,7 +96,7 @@ impl TradeAnswers {
     async fn recalled_by(&self, row: &Model) -> Result<Option<i64>, DbErr> {
         use parked_recall::Column;
         let recall = parked_recall::Entity::find().filter(Column::Parked.eq(row.uid)).order_by_asc(Column::AtMs);
-        Ok(recall.one(&self.database.reader).await?.map(|recall| recall.till))
+        Ok(recall.fetch_optional(&self.database.reader).await?.map(|recall| recall.till))
     }
 }
 

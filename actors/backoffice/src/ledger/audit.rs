@@ -1,5 +1,6 @@
 //! Loss prevention events. They are rare, so they are inserted one by one, keyed by document id.
 
+use db::{QueryExt, SelectExt};
 use domain::word::word_of;
 use link::apply::ApplyOutcome;
 use messages::v1::document::{AuditKind, AuditNoted};
@@ -14,13 +15,13 @@ pub(super) async fn noted(
     document: Uuid,
     noted: AuditNoted,
 ) -> Result<ApplyOutcome, DbErr> {
-    if audit::Entity::find_by_id(document).one(transaction).await?.is_some() {
+    if audit::Entity::find_by_id(document).fetch_optional(transaction).await?.is_some() {
         return Ok(ApplyOutcome::Duplicate);
     }
     let store = noted.store.to_string();
     let till = i64::from(noted.till.0);
     let number = i64::from(noted.shift);
-    let shift = shift::Entity::find_by_id((store.clone(), till, number)).one(transaction).await?;
+    let shift = shift::Entity::find_by_id((store.clone(), till, number)).fetch_optional(transaction).await?;
     let subject = &noted.subject;
     let reason = &noted.reason;
     let alarm = match noted.kind {
@@ -63,6 +64,6 @@ pub(super) async fn noted(
         amount: Set(noted.amount.map(domain::money::Money::minor)),
         receipt: Set(noted.receipt.map(|receipt| receipt.0)),
     };
-    audit::Entity::insert(row).exec_without_returning(transaction).await?;
+    audit::Entity::insert(row).execute(transaction).await?;
     Ok(ApplyOutcome::Applied)
 }

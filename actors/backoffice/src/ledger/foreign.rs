@@ -7,13 +7,14 @@ use std::collections::HashMap;
 
 use chrono::Datelike;
 use db::database::Database;
+use db::{Executor, QueryExt};
 use domain::ids::TillId;
 use domain::money::Money;
 use messages::codec::to_body;
 use messages::v1::exchange::{FIRST_FOREIGN_TILL, ForeignReceipt, ImportCounts, ImportRecord, IntakeError, RecordFeed};
 use messages::v1::receipt::Receipt;
 use migrations::trade::receipt::{Column, Entity};
-use sea_orm::{ColumnTrait, ConnectionTrait, DbBackend, DbErr, EntityTrait, QueryFilter, QuerySelect};
+use sea_orm::{ColumnTrait, DbBackend, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect};
 use uuid::{Uuid, Version};
 
 use super::check;
@@ -47,6 +48,12 @@ fn till_of(workstation: &str) -> TillId {
     TillId(first + workstation.parse().ok().filter(|number| *number < first).unwrap_or_else(by_name))
 }
 
+#[derive(FromQueryResult)]
+struct BookedTotal {
+    uid: Uuid,
+    total: i64,
+}
+
 async fn book(
     database: &Database,
     receipts: Vec<(u64, ForeignReceipt)>,
@@ -55,14 +62,15 @@ async fn book(
     counts: &mut ImportCounts,
 ) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
-    if transaction.get_database_backend() == DbBackend::Postgres {
-        transaction.execute_unprepared(LOCK).await?;
+    if transaction.backend() == DbBackend::Postgres {
+        db::sql(LOCK, []).execute(&transaction).await?;
     }
     let all = || receipts.iter().map(|(_, foreign)| &foreign.receipt);
     let mut tills = TillStates::load(&transaction, all().map(|receipt| receipt.store.as_str()).collect()).await?;
     let stored = Entity::find().filter(Column::Uid.is_in(all().map(|receipt| receipt.uid.0)));
-    let totals = stored.select_only().columns([Column::Uid, Column::Total]).into_tuple().all(&transaction).await?;
-    let mut known: HashMap<Uuid, i64> = totals.into_iter().collect();
+    let totals: Vec<BookedTotal> =
+        stored.select_only().columns([Column::Uid, Column::Total]).fetch_rows(&transaction).await?;
+    let mut known: HashMap<Uuid, i64> = totals.into_iter().map(|row| (row.uid, row.total)).collect();
     let mut page = LedgerBatch::default();
     for (line, mut foreign) in receipts {
         let uid = foreign.receipt.uid.0;

@@ -3,18 +3,17 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use db::bulk::VARIABLES_MAX;
+use db::{Executor, QueryExt};
 use messages::v1::document::{Document, DocumentError};
 use messages::v1::receipt::Receipt;
-use migrations::trade::receipt::{Column, Entity};
-use sea_orm::{
-    ColumnTrait, Condition, ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, EntityTrait, QueryFilter,
-    QuerySelect,
-};
+use migrations::trade::receipt::Column;
+use sea_orm::{ColumnTrait, Condition, DatabaseTransaction, DbBackend, DbErr, QueryFilter};
 use uuid::Uuid;
 
 use super::check::InvalidDocument;
 use super::page::whole;
 use super::tills::TillStates;
+use crate::find_receipt::{ReceiptNumberRow, select_numbers};
 
 /// Leaves half of the bound values for days: a batch has at most one day per receipt.
 const UIDS_MAX: usize = VARIABLES_MAX / 2;
@@ -59,32 +58,29 @@ impl KnownReceipts {
                 sequences.entry((store, till)).or_default().push(sequence);
             }
         }
-        let columns = [Column::Uid, Column::Store, Column::Till, Column::Sequence];
         // A redelivered receipt has the same day, so only those days' monthly partitions need searching.
-        let is_in_months = transaction.get_database_backend() == DbBackend::Postgres;
+        let is_in_months = transaction.backend() == DbBackend::Postgres;
         let theirs = Condition::all().add_option(is_in_months.then(|| Column::BusinessDay.is_in(days)));
         for some in uids.chunks(UIDS_MAX) {
             let by_uid = Column::Uid.is_in(some.to_vec());
-            let found = Entity::find().select_only().columns(columns).filter(by_uid).filter(theirs.clone());
-            known.learn(found.into_tuple().all(transaction).await?);
+            let found = select_numbers().filter(by_uid).filter(theirs.clone());
+            known.learn(found.fetch_rows(transaction).await?);
         }
         for ((store, till), sequences) in sequences {
             // The store and the till take two variables.
             for some in sequences.chunks(VARIABLES_MAX - 2) {
-                let found = Entity::find()
-                    .select_only()
-                    .columns(columns)
+                let found = select_numbers()
                     .filter(Column::Store.eq(&store))
                     .filter(Column::Till.eq(till))
                     .filter(Column::Sequence.is_in(some.to_vec()));
-                known.learn(found.into_tuple().all(transaction).await?);
+                known.learn(found.fetch_rows(transaction).await?);
             }
         }
         Ok(known)
     }
 
-    fn learn(&mut self, rows: Vec<(Uuid, String, i64, i64)>) {
-        for (uid, store, till, sequence) in rows {
+    fn learn(&mut self, rows: Vec<ReceiptNumberRow>) {
+        for ReceiptNumberRow { uid, store, till, sequence } in rows {
             self.numbers.insert((store.clone(), till, sequence), uid);
             self.uids.insert(uid, (store, till, sequence));
         }

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use db::SelectExt;
 use db::bulk::{self, UpsertSpec, VARIABLES_MAX};
 use db::writes::Writes;
 use domain::receipt::ReceiptKind;
@@ -94,7 +95,7 @@ async fn load(transaction: &DatabaseTransaction, events: &[Model]) -> Result<BTr
     let identities: Vec<&str> = events.iter().map(|event| event.identity.as_str()).collect();
     let mut known = BTreeMap::new();
     for some in identities.chunks(VARIABLES_MAX) {
-        let found = Entity::find().filter(Column::Identity.is_in(some.to_vec())).all(transaction).await?;
+        let found = Entity::find().filter(Column::Identity.is_in(some.to_vec())).fetch_all(transaction).await?;
         known.extend(found.into_iter().map(|row| (row.identity.clone(), row)));
     }
     Ok(known)

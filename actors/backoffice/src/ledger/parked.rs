@@ -1,6 +1,7 @@
 //! Parked receipts and their recalls. The two may come from different tills, in either order.
 
 use db::bulk::{self, UpsertSpec, VARIABLES_MAX};
+use db::{QueryExt, SelectExt};
 use link::apply::ApplyOutcome;
 use messages::v1::document::{ParkedRecalled, ReceiptParked};
 use migrations::trade::{parked_recall, parked_receipt};
@@ -42,7 +43,7 @@ impl ParkedChanges {
         for some in self.uids.chunks(VARIABLES_MAX) {
             let recalled = parked_recall::Entity::find()
                 .filter(parked_recall::Column::Parked.is_in(some.to_vec()))
-                .all(transaction)
+                .fetch_all(transaction)
                 .await?;
             for recall in recalled {
                 settle(transaction, recall.parked).await?;
@@ -57,7 +58,7 @@ async fn settle(transaction: &DatabaseTransaction, parked: Uuid) -> Result<(), D
     parked_receipt::Entity::update_many()
         .col_expr(Column::State, Expr::value(RECALLED))
         .filter(Column::Uid.eq(parked))
-        .exec(transaction)
+        .execute(transaction)
         .await?;
     Ok(())
 }
@@ -72,7 +73,7 @@ pub(super) async fn recalled(
         .filter(Column::Parked.eq(recalled.parked.0))
         .order_by_asc(Column::AtMs)
         .order_by_asc(Column::ByReceipt)
-        .all(transaction)
+        .fetch_all(transaction)
         .await?;
     if before.iter().any(|known| known.by_receipt == recalled.by.0) {
         return Ok(ApplyOutcome::Duplicate);
@@ -85,7 +86,7 @@ pub(super) async fn recalled(
         sequence: Set(whole(recalled.by_sequence)),
         at_ms: Set(recalled.at.timestamp_millis()),
     };
-    parked_recall::Entity::insert(row).exec_without_returning(transaction).await?;
+    parked_recall::Entity::insert(row).execute(transaction).await?;
     settle(transaction, recalled.parked.0).await?;
     if let Some(first) = before.first() {
         twice(transaction, &recalled, first).await?;
@@ -98,7 +99,7 @@ async fn twice(
     recalled: &ParkedRecalled,
     first: &parked_recall::Model,
 ) -> Result<(), DbErr> {
-    let parked = parked_receipt::Entity::find_by_id(recalled.parked.0).one(transaction).await?;
+    let parked = parked_receipt::Entity::find_by_id(recalled.parked.0).fetch_optional(transaction).await?;
     let name = match parked {
         Some(row) => format!("receipt {} of {}/{}", row.sequence, row.store, row.till),
         None => format!("receipt {}", recalled.parked),

@@ -8,6 +8,7 @@ mod fiscal;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
+use db::SelectExt;
 use db::bulk::{self, UpsertSpec, VARIABLES_MAX};
 use domain::receipt::ReceiptKind;
 use messages::v1::receipt::Receipt;
@@ -139,7 +140,7 @@ async fn rows_of(transaction: &DatabaseTransaction, sales: Vec<Uuid>) -> Result<
     let mut rows = Vec::new();
     for some in sales.chunks(VARIABLES_MAX) {
         let of = returned_line::Column::Receipt.is_in(some.to_vec());
-        rows.extend(returned_line::Entity::find().filter(of).all(transaction).await?);
+        rows.extend(returned_line::Entity::find().filter(of).fetch_all(transaction).await?);
     }
     Ok(rows)
 }
@@ -148,7 +149,7 @@ async fn rows_of(transaction: &DatabaseTransaction, sales: Vec<Uuid>) -> Result<
 async fn load(transaction: &DatabaseTransaction, uids: Vec<Uuid>) -> Result<HashMap<Uuid, Receipt>, DbErr> {
     let mut receipts = HashMap::new();
     for some in uids.chunks(VARIABLES_MAX) {
-        let found = crate::find_receipt::rows(transaction, some).await?;
+        let found = crate::find_receipt::by_uids(transaction, some).await?;
         for row in found.into_iter().filter(|row| crate::find_receipt::is_closed(&row.kind)) {
             match Receipt::from_stored(&row.body) {
                 Ok(receipt) => {

@@ -1,12 +1,13 @@
 //! Shifts and cash movements. They are rare, so they are written one by one.
 
 use chrono::{DateTime, FixedOffset};
+use db::{QueryExt, SelectExt};
 use domain::word::word_of;
 use link::apply::ApplyOutcome;
 use messages::codec::to_body;
 use messages::v1::document::{CashMoved, ShiftClosed, ShiftOpened};
 use migrations::trade::{cash_movement, shift};
-use sea_orm::{ActiveModelTrait, DatabaseTransaction, DbErr, EntityTrait, IntoActiveModel, Set};
+use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, NotSet, QueryFilter, Set};
 use uuid::Uuid;
 
 fn key(store: &str, till: u32, shift: u32) -> (String, i64, i64) {
@@ -19,16 +20,18 @@ fn offset(at: DateTime<FixedOffset>) -> i64 {
 
 pub(super) async fn opened(transaction: &DatabaseTransaction, opened: ShiftOpened) -> Result<ApplyOutcome, DbErr> {
     let (store, till, number) = key(opened.store.as_str(), opened.till.0, opened.shift);
-    let found = shift::Entity::find_by_id((store.clone(), till, number)).one(transaction).await?;
+    let found = shift::Entity::find_by_id((store.clone(), till, number)).fetch_optional(transaction).await?;
     if found.as_ref().is_some_and(|row| row.opened_ms.is_some()) {
         return Ok(ApplyOutcome::Duplicate);
     }
-    if let Some(row) = found {
-        let mut row = row.into_active_model();
-        row.opened_ms = Set(Some(opened.at.timestamp_millis()));
-        row.offset_s = Set(offset(opened.at));
-        row.drawer_float = Set(opened.float.minor());
-        row.update(transaction).await?;
+    if let Some(stored) = found {
+        let opening = shift::ActiveModel {
+            opened_ms: Set(Some(opened.at.timestamp_millis())),
+            offset_s: Set(offset(opened.at)),
+            drawer_float: Set(opened.float.minor()),
+            ..Default::default()
+        };
+        update_shift(transaction, &stored, opening).await?;
         return Ok(ApplyOutcome::Applied);
     }
     let row = shift::ActiveModel {
@@ -48,18 +51,17 @@ pub(super) async fn opened(transaction: &DatabaseTransaction, opened: ShiftOpene
         offset_s: Set(offset(opened.at)),
         closing: Set(None),
     };
-    shift::Entity::insert(row).exec_without_returning(transaction).await?;
+    shift::Entity::insert(row).execute(transaction).await?;
     Ok(ApplyOutcome::Applied)
 }
 
 pub(super) async fn closed(transaction: &DatabaseTransaction, closed: ShiftClosed) -> Result<ApplyOutcome, DbErr> {
     let totals = &closed.totals;
     let (store, till, number) = key(closed.store.as_str(), closed.till.0, totals.shift);
-    let found = shift::Entity::find_by_id((store.clone(), till, number)).one(transaction).await?;
+    let found = shift::Entity::find_by_id((store.clone(), till, number)).fetch_optional(transaction).await?;
     if found.as_ref().is_some_and(|row| row.closed_ms.is_some()) {
         return Ok(ApplyOutcome::Duplicate);
     }
-    let is_new = found.is_none();
     let row = shift::ActiveModel {
         store: Set(store),
         till: Set(till),
@@ -77,12 +79,28 @@ pub(super) async fn closed(transaction: &DatabaseTransaction, closed: ShiftClose
         offset_s: Set(offset(closed.at)),
         closing: Set(Some(to_body(&closed))),
     };
-    if is_new {
-        shift::Entity::insert(row).exec_without_returning(transaction).await?;
+    if let Some(stored) = found {
+        update_shift(transaction, &stored, row).await?;
     } else {
-        row.update(transaction).await?;
+        shift::Entity::insert(row).execute(transaction).await?;
     }
     Ok(ApplyOutcome::Applied)
+}
+
+/// Writes the columns that are set in `changes`, except those of the key.
+async fn update_shift(
+    transaction: &DatabaseTransaction,
+    stored: &shift::Model,
+    changes: shift::ActiveModel,
+) -> Result<(), DbErr> {
+    let updated = shift::Entity::update_many()
+        .set(shift::ActiveModel { store: NotSet, till: NotSet, shift: NotSet, ..changes })
+        .filter(shift::Column::Store.eq(&stored.store))
+        .filter(shift::Column::Till.eq(stored.till))
+        .filter(shift::Column::Shift.eq(stored.shift))
+        .execute(transaction)
+        .await?;
+    if updated == 0 { Err(DbErr::RecordNotUpdated) } else { Ok(()) }
 }
 
 /// A movement has no number of its own: the id of its document is its key.
@@ -91,7 +109,7 @@ pub(super) async fn cash_moved(
     document: Uuid,
     moved: CashMoved,
 ) -> Result<ApplyOutcome, DbErr> {
-    if cash_movement::Entity::find_by_id(document).one(transaction).await?.is_some() {
+    if cash_movement::Entity::find_by_id(document).fetch_optional(transaction).await?.is_some() {
         return Ok(ApplyOutcome::Duplicate);
     }
     let (store, till, number) = key(moved.store.as_str(), moved.till.0, moved.shift);
@@ -107,6 +125,6 @@ pub(super) async fn cash_moved(
         kind: Set(word_of(&moved.kind).to_owned()),
         offset_s: Set(offset(moved.at)),
     };
-    cash_movement::Entity::insert(row).exec_without_returning(transaction).await?;
+    cash_movement::Entity::insert(row).execute(transaction).await?;
     Ok(ApplyOutcome::Applied)
 }

@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use db::SelectExt;
 use db::bulk::{self, UpsertSpec};
 use db::writes::Writes;
 use messages::v1::document::{ShiftClosed, ShiftOpened};
@@ -22,7 +23,7 @@ impl TillStates {
     pub(super) async fn load(transaction: &DatabaseTransaction, stores: BTreeSet<&str>) -> Result<TillStates, DbErr> {
         let mut states = BTreeMap::new();
         for store in stores {
-            for row in Entity::find().filter(Column::Store.eq(store)).all(transaction).await? {
+            for row in Entity::find().filter(Column::Store.eq(store)).fetch_all(transaction).await? {
                 states.insert((row.store.clone(), row.till), row);
             }
         }

@@ -1,5 +1,6 @@
 //! The loss prevention report: supervisor approvals, drawer openings, reprints, locks and wrong PINs.
 
+use db::SelectExt;
 use futures_util::future::BoxFuture;
 use migrations::trade::audit::{Column as AuditColumn, Entity};
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, QueryFilter, QuerySelect};
@@ -45,7 +46,7 @@ fn run<'a>(
             .filter(within(arguments))
             .filter(Condition::all().add_option(kind))
             .limit(DOCUMENTS_MAX as u64 + 1)
-            .all(database)
+            .fetch_all(database)
             .await?;
         let mut rows = not_too_many(rows, DOCUMENTS_MAX)?;
         rows.sort_by_cached_key(|row| (row.at_ms, row.store.clone(), row.till, row.document));

@@ -1,6 +1,7 @@
 //! Cash by shift: the float, each movement with its kind and reason, the closing count and the over/short. `note` holds
 //! a movement's reason or a count's denominations.
 
+use db::SelectExt;
 use futures_util::future::BoxFuture;
 use messages::v1::document::{DenominationCount, ShiftClosed};
 use migrations::trade::cash_movement::{Column as MovementColumn, Entity as Movement};
@@ -30,7 +31,7 @@ fn run<'a>(
                 .filter(MovementColumn::Shift.eq(shift.shift))
                 .order_by_asc(MovementColumn::AtMs)
                 .order_by_asc(MovementColumn::Document)
-                .all(database)
+                .fetch_all(database)
                 .await?;
             for moved in movements {
                 let at = local_ms(moved.at_ms, moved.offset_s);

@@ -3,9 +3,11 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use futures_util::future::{BoxFuture, try_join_all};
-use sea_orm::sea_query::{Expr, Query};
-use sea_orm::{ConnectionTrait, DatabaseConnection};
+use db::QueryExt;
+use futures_util::future::BoxFuture;
+use futures_util::try_join;
+use sea_orm::sea_query::{Expr, Query, SelectStatement};
+use sea_orm::{DatabaseConnection, FromQueryResult};
 use web::report::{ReportBuilder, ReportTable};
 
 use super::rows::{DOCUMENTS_MAX, not_too_many, operator_names, within};
@@ -13,44 +15,106 @@ use super::{ReportArguments, ReportDefinition, ReportError};
 
 pub const CASHIERS: ReportDefinition = ReportDefinition { name: "cashiers", by: &[], takes: &[], run };
 
-/// Each table with its condition and what is summed, in the order of the report's columns.
-const SOURCES: [(&str, &str, &[&str]); 3] = [
-    ("sales_cashier", "TRUE", &["receipts", "sales - returns", "discounts", "without_receipt"]),
-    ("voided_line", "TRUE", &["1", "amount"]),
-    ("audit", "kind = 'drawer_opened'", &["1"]),
-];
+#[derive(Default, FromQueryResult)]
+struct CashierSales {
+    receipts: i64,
+    net: i64,
+    discounts: i64,
+    without_receipt: i64,
+}
+
+#[derive(Default, FromQueryResult)]
+struct VoidSums {
+    lines: i64,
+    amount: i64,
+}
+
+#[derive(FromQueryResult)]
+struct SalesRow {
+    operator: String,
+    #[sea_orm(nested)]
+    sums: CashierSales,
+}
+
+#[derive(FromQueryResult)]
+struct VoidsRow {
+    operator: String,
+    #[sea_orm(nested)]
+    sums: VoidSums,
+}
+
+#[derive(FromQueryResult)]
+struct DrawerRow {
+    operator: String,
+    openings: i64,
+}
+
+#[derive(Default)]
+struct CashierFigures {
+    sales: CashierSales,
+    voids: VoidSums,
+    drawer_openings: i64,
+}
+
+const SALES_SUMS: &str = "CAST(SUM(receipts) AS BIGINT) AS receipts, CAST(SUM(sales - returns) AS BIGINT) AS net, \
+                          CAST(SUM(discounts) AS BIGINT) AS discounts, \
+                          CAST(SUM(without_receipt) AS BIGINT) AS without_receipt";
+const VOID_SUMS: &str = "COUNT(*) AS lines, CAST(SUM(amount) AS BIGINT) AS amount";
+
+fn select_by_operator(arguments: &ReportArguments, table: &'static str, sums: &'static str) -> SelectStatement {
+    let mut select = Query::select();
+    select.column("operator").expr(Expr::cust(sums)).from(table).cond_where(within(arguments));
+    select.group_by_col("operator").limit(DOCUMENTS_MAX as u64 + 1).take()
+}
+
+async fn read_figures(
+    database: &DatabaseConnection,
+    arguments: &ReportArguments,
+) -> Result<BTreeMap<String, CashierFigures>, ReportError> {
+    let mut openings = select_by_operator(arguments, "audit", "COUNT(*) AS openings");
+    openings.cond_where(Expr::cust("kind = 'drawer_opened'"));
+    let (sales, voids, drawers) = try_join!(
+        select_by_operator(arguments, "sales_cashier", SALES_SUMS).fetch_rows::<SalesRow>(database),
+        select_by_operator(arguments, "voided_line", VOID_SUMS).fetch_rows::<VoidsRow>(database),
+        openings.fetch_rows::<DrawerRow>(database),
+    )?;
+    let mut all = BTreeMap::<String, CashierFigures>::new();
+    for row in not_too_many(sales, DOCUMENTS_MAX)? {
+        all.entry(row.operator).or_default().sales = row.sums;
+    }
+    for row in not_too_many(voids, DOCUMENTS_MAX)? {
+        all.entry(row.operator).or_default().voids = row.sums;
+    }
+    for row in not_too_many(drawers, DOCUMENTS_MAX)? {
+        all.entry(row.operator).or_default().drawer_openings = row.openings;
+    }
+    Ok(all)
+}
 
 fn run<'a>(
     database: &'a DatabaseConnection,
     arguments: &'a ReportArguments,
 ) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
     Box::pin(async move {
-        let selects = SOURCES.map(|(table, only, sums)| {
-            let mut select = Query::select();
-            select.column("operator").exprs(sums.iter().map(|sum| Expr::cust(format!("CAST(SUM({sum}) AS BIGINT)"))));
-            select.from(table).cond_where(within(arguments).add(Expr::cust(only))).group_by_col("operator");
-            select.limit(DOCUMENTS_MAX as u64 + 1).take()
-        });
-        let found = try_join_all(selects.iter().map(|select| database.query_all(select))).await?;
-        let mut all = BTreeMap::<String, [i64; 7]>::new();
-        let mut first = 0;
-        for ((.., sums), rows) in SOURCES.into_iter().zip(found) {
-            for row in not_too_many(rows, DOCUMENTS_MAX)? {
-                let known = all.entry(row.try_get_by_index(0)?).or_default();
-                for nth in 0..sums.len() {
-                    known[first + nth] = row.try_get_by_index(nth + 1)?;
-                }
-            }
-            first += sums.len();
-        }
+        let all = read_figures(database, arguments).await?;
         let names = operator_names(database, all.keys().map(String::as_str).collect()).await?;
         let mut all = Vec::from_iter(all);
-        all.sort_by_key(|(_, sums)| Reverse(sums[5]));
-        let rows = ReportBuilder::new(all).text("operator", |it| it.0.clone());
-        let rows = rows.text("operator_name", |it| names.get(&it.0).cloned().unwrap_or_default());
-        let rows = rows.count("receipts", |it| it.1[0]).summed().money("net", |it| it.1[1]).summed();
-        let rows = rows.money("hand_discounts", |it| it.1[2]).summed().money("without_receipt", |it| it.1[3]).summed();
-        let rows = rows.count("voided_lines", |it| it.1[4]).summed().money("voided", |it| it.1[5]).summed();
-        Ok(rows.count("drawers_opened", |it| it.1[6]).summed().table())
+        all.sort_by_key(|(_, sums)| Reverse(sums.voids.amount));
+        let rows = ReportBuilder::new(all)
+            .text("operator", |(operator, _)| operator.clone())
+            .text("operator_name", |(operator, _)| names.get(operator).cloned().unwrap_or_default())
+            .count("receipts", |(_, sums)| sums.sales.receipts)
+            .summed()
+            .money("net", |(_, sums)| sums.sales.net)
+            .summed()
+            .money("hand_discounts", |(_, sums)| sums.sales.discounts)
+            .summed()
+            .money("without_receipt", |(_, sums)| sums.sales.without_receipt)
+            .summed()
+            .count("voided_lines", |(_, sums)| sums.voids.lines)
+            .summed()
+            .money("voided", |(_, sums)| sums.voids.amount)
+            .summed();
+        Ok(rows.count("drawers_opened", |(_, sums)| sums.drawer_openings).summed().table())
     })
 }

@@ -5,6 +5,7 @@
 
 use std::collections::HashMap;
 
+use db::{QueryExt, SelectExt};
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
@@ -13,7 +14,7 @@ use messages::v1::document::{DeviceTotals, ShiftClosed, ShiftTotals};
 use messages::v1::receipt::Receipt;
 use migrations::trade::shift;
 use sea_orm::sea_query::{Expr, Query};
-use sea_orm::{ColumnTrait, Condition, ConnectionTrait, DatabaseConnection, EntityTrait};
+use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, FromQueryResult};
 use web::report::ReportTable;
 
 use super::reconcile;
@@ -30,11 +31,37 @@ const NAMED_MAX: usize = 10;
 /// A word for what differs, and the documents: receipts by their numbers, fiscal ones after "#".
 type Finding = (&'static str, Vec<String>);
 
+/// The count and net sum of the stored sales and returns.
+#[derive(Default, FromQueryResult)]
+struct StoredSums {
+    receipts: i64,
+    net: i64,
+}
+
+#[derive(FromQueryResult)]
+struct ShiftSumsRow {
+    store: String,
+    till: i64,
+    shift: i64,
+    #[sea_orm(nested)]
+    sums: StoredSums,
+}
+
+#[derive(FromQueryResult)]
+struct ReceiptBody {
+    kind: String,
+    body: Vec<u8>,
+}
+
+struct ShiftReceipt {
+    is_closed: bool,
+    receipt: Receipt,
+}
+
 struct ShiftCounts {
     shift: shift::Model,
     totals: ShiftTotals,
-    /// The count and net sum of the stored sales and returns.
-    stored: (i64, i64),
+    stored: StoredSums,
     devices: Option<DeviceTotals>,
 }
 
@@ -60,29 +87,30 @@ impl ShiftCounts {
         self.devices.iter().flat_map(|devices| devices.terminals.iter().copied())
     }
 
-    /// Each with whether it was closed.
-    async fn receipts(&self, database: &DatabaseConnection) -> Result<Vec<(bool, Receipt)>, ReportError> {
+    async fn receipts(&self, database: &DatabaseConnection) -> Result<Vec<ShiftReceipt>, ReportError> {
         let select = "SELECT kind, body FROM receipt WHERE business_day = $1 AND store = $2 AND till + 0 = $3 AND shift + 0 = $4 ORDER BY at_ms LIMIT $5";
         let shift::Model { business_day, ref store, till, shift, .. } = self.shift;
         let values = [business_day.into(), store.into(), till.into(), shift.into(), (DOCUMENTS_MAX as i64 + 1).into()];
-        let rows: Vec<(String, Vec<u8>)> =
-            not_too_many(db::scratch::rows(database, select, values).await?, DOCUMENTS_MAX)?;
-        rows.iter().map(|(kind, body)| Ok((is_closed(kind), read_of(&self.shift, body)?))).collect()
+        let rows: Vec<ReceiptBody> = not_too_many(db::sql(select, values).fetch_rows(database).await?, DOCUMENTS_MAX)?;
+        rows.iter()
+            .map(|row| Ok(ShiftReceipt { is_closed: is_closed(&row.kind), receipt: read_of(&self.shift, &row.body)? }))
+            .collect()
     }
 
     async fn findings(&self, database: &DatabaseConnection) -> Result<Vec<Finding>, ReportError> {
         let mut findings = Vec::new();
-        if self.stored != ((self.totals.sales_count + self.totals.returns_count).cast_signed(), self.journal().minor())
-        {
+        let journal_receipts = (self.totals.sales_count + self.totals.returns_count).cast_signed();
+        if self.stored.receipts != journal_receipts || self.stored.net != self.journal().minor() {
             findings.push(("office_differs", reconcile::suspects(database, &self.shift).await?));
         }
         if let Some(devices) =
             self.devices.as_ref().filter(|devices| devices.fiscal.is_some_and(|sum| sum != self.journal()))
         {
             let receipts = self.receipts(database).await?;
-            let unknown = receipts.iter().filter(|(is_closed, it)| *is_closed && it.fiscal.is_none());
+            let unknown = receipts.iter().filter(|row| row.is_closed && row.receipt.fiscal.is_none());
             let strays = devices.strays.iter().map(|(number, total)| format!("#{number} ({total})"));
-            findings.push(("fiscal_differs", strays.chain(unknown.map(|it| it.1.sequence.to_string())).collect()));
+            findings
+                .push(("fiscal_differs", strays.chain(unknown.map(|row| row.receipt.sequence.to_string())).collect()));
         }
         for (kind, reading) in self.terminals() {
             match reading {
@@ -101,9 +129,11 @@ impl ShiftCounts {
             return Ok(());
         }
         let before = shift::Entity::find_by_id((self.shift.store.clone(), self.shift.till, self.shift.shift - 1));
-        let before = before.one(database).await?.as_ref().map(devices_of).transpose()?.flatten().unwrap_or_default();
+        let before =
+            before.fetch_optional(database).await?.as_ref().map(devices_of).transpose()?.flatten().unwrap_or_default();
         let own = |(kind, reading): (TenderKind, Option<Money>)| {
-            let before = before.terminals.iter().find(|it| it.0 == kind).and_then(|it| it.1).unwrap_or_default();
+            let before =
+                before.terminals.iter().find(|(other, _)| *other == kind).and_then(|(_, sum)| *sum).unwrap_or_default();
             (
                 kind,
                 reading.map(|amount| {
@@ -124,13 +154,16 @@ impl ShiftCounts {
     ) -> Result<Finding, ReportError> {
         let gap = (reading - self.paid_by(kind)).abs();
         // A payment without the terminal's proof, or any receipt with just the sum that is missing.
-        let is_suspect = |(is_closed, receipt): &&(bool, Receipt)| {
+        let is_suspect = |ShiftReceipt { is_closed, receipt }: &&ShiftReceipt| {
             let mut paid = receipt.tenders.iter().filter(|tender| tender.tender == kind);
             paid.any(|tender| tender.proof.is_none() || tender.amount == gap)
                 || (!is_closed && receipt.kind == ReceiptKind::Sale && receipt.total == gap)
         };
         let receipts = self.receipts(database).await?;
-        Ok(("terminal_differs", receipts.iter().filter(is_suspect).map(|it| it.1.sequence.to_string()).collect()))
+        Ok((
+            "terminal_differs",
+            receipts.iter().filter(is_suspect).map(|row| row.receipt.sequence.to_string()).collect(),
+        ))
     }
 }
 
@@ -140,16 +173,18 @@ fn run<'a>(
 ) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
     Box::pin(async move {
         let closed = shifts(database, arguments, Condition::all().add(shift::Column::ClosedMs.is_not_null())).await?;
-        let sums = "COUNT(*), CAST(SUM(CASE WHEN kind = 'sale' THEN total ELSE -total END) AS BIGINT)";
+        let sums =
+            "COUNT(*) AS receipts, CAST(SUM(CASE WHEN kind = 'sale' THEN total ELSE -total END) AS BIGINT) AS net";
         let mut select = Query::select();
         select.columns(["store", "till", "shift"]).expr(Expr::cust(sums)).from("receipt");
         select.cond_where(within(arguments).add(Expr::cust("kind IN ('sale', 'return')")));
         let mut stored = HashMap::new();
         // By day too, so that SQLite stays on the index of days.
-        for row in database.query_all(select.add_group_by([Expr::cust("business_day, store, till, shift")])).await? {
-            let (store, till, shift, count, net): (String, i64, i64, i64, i64) = row.try_get_many_by_index()?;
-            let sums: &mut (i64, i64) = stored.entry((store, till, shift)).or_default();
-            *sums = (sums.0 + count, sums.1 + net);
+        select.add_group_by([Expr::cust("business_day, store, till, shift")]);
+        for row in select.fetch_rows::<ShiftSumsRow>(database).await? {
+            let sums: &mut StoredSums = stored.entry((row.store, row.till, row.shift)).or_default();
+            sums.receipts += row.sums.receipts;
+            sums.net += row.sums.net;
         }
         let mut all = Vec::new();
         for shift in closed {
@@ -166,17 +201,18 @@ fn run<'a>(
         }
         let rows = all.iter().flat_map(|(counted, findings)| findings.iter().map(move |finding| (counted, finding)));
         let sum = |amounts: Vec<Money>| (!amounts.is_empty()).then(|| amounts.into_iter().sum::<Money>().minor());
-        let mut made = of_shifts(rows.collect(), |it| &it.0.shift)
-            .money("journal", |it| it.0.journal().minor())
-            .money("office", |it| it.0.stored.1);
+        let mut made = of_shifts(rows.collect(), |(counted, _)| &counted.shift)
+            .money("journal", |(counted, _)| counted.journal().minor())
+            .money("office", |(counted, _)| counted.stored.net);
         if all.is_empty() || !all.iter().all(|(counted, _)| counted.had_no_fiscal_device()) {
-            made =
-                made.money("fiscal", |it| it.0.devices.as_ref().and_then(|devices| devices.fiscal).map(Money::minor));
+            made = made.money("fiscal", |(counted, _)| {
+                counted.devices.as_ref().and_then(|devices| devices.fiscal).map(Money::minor)
+            });
         }
         let made = made
-            .money("cashless", |it| sum(it.0.terminals().map(|(kind, _)| it.0.paid_by(kind)).collect()))
-            .money("terminal", |it| sum(it.0.terminals().filter_map(|(_, reading)| reading).collect()))
-            .word("result", |it| it.1.0)
+            .money("cashless", |(counted, _)| sum(counted.terminals().map(|(kind, _)| counted.paid_by(kind)).collect()))
+            .money("terminal", |(counted, _)| sum(counted.terminals().filter_map(|(_, reading)| reading).collect()))
+            .word("result", |(_, (result, _))| *result)
             .text("document", |(_, (_, named))| named[..named.len().min(NAMED_MAX)].join(", "));
         Ok(made.table())
     })

@@ -3,8 +3,9 @@
 //! Pages go by business day, then by store. One store's day is never split across pages.
 
 use chrono::NaiveDate;
+use db::QueryExt;
 use sea_orm::sea_query::{Expr, Order, Query};
-use sea_orm::{Condition, ConnectionTrait, DatabaseConnection, DbErr, ExprTrait};
+use sea_orm::{Condition, DatabaseConnection, DbErr, ExprTrait, FromQueryResult};
 
 use super::ReportArguments;
 use super::rows::within;
@@ -47,6 +48,13 @@ const COSTS: [(&str, &str, &str, &str); 8] = [
     ("four_way", "sales_store", "TRUE", "5 + receipts / 20"),
 ];
 
+#[derive(FromQueryResult)]
+struct RowCost {
+    business_day: NaiveDate,
+    store: String,
+    cost: i64,
+}
+
 /// The arguments of the page that begins after `after`. It is the last page if its `part.last` is `None`.
 pub async fn narrow(
     database: &DatabaseConnection,
@@ -54,30 +62,32 @@ pub async fn narrow(
     mut arguments: ReportArguments,
     after: Option<PagingKey>,
 ) -> Result<ReportArguments, DbErr> {
-    let Some((_, table, counted, cost)) = COSTS.into_iter().find(|it| it.0 == report) else { return Ok(arguments) };
+    let Some((_, table, counted, cost)) = COSTS.into_iter().find(|(name, ..)| *name == report) else {
+        return Ok(arguments);
+    };
     let is_within =
         |key: &PagingKey| arguments.from.is_none_or(|from| from <= key.0) && arguments.to.is_none_or(|to| key.0 <= to);
     arguments.part.after = after.filter(is_within);
     arguments.from = arguments.part.after.as_ref().map(|key| key.0).or(arguments.from);
     let mut select = Query::select();
-    select.columns(["business_day", "store"]).expr(Expr::cust(format!("CAST({cost} AS BIGINT)"))).from(table);
+    select.columns(["business_day", "store"]).expr(Expr::cust(format!("CAST({cost} AS BIGINT) AS cost"))).from(table);
     select.cond_where(within(&arguments).add(Expr::cust(counted))).limit(BUDGET.cast_unsigned() + 1);
-    let found = database.query_all(select.order_by("business_day", Order::Asc).order_by("store", Order::Asc)).await?;
-    let rows = found.iter().map(|row| row.try_get_many_by_index().map(|(day, store, cost)| ((day, store), cost)));
-    arguments.part.last = last_key(&rows.collect::<Result<Vec<_>, DbErr>>()?);
+    select.order_by("business_day", Order::Asc).order_by("store", Order::Asc);
+    arguments.part.last = last_key(&select.fetch_rows(database).await?);
     arguments.to = arguments.part.last.as_ref().map(|key| key.0).or(arguments.to);
     Ok(arguments)
 }
 
 /// `rows` are the first of those that are left, one more than the budget at most. `None` if nothing is left over.
-fn last_key(rows: &[(PagingKey, i64)]) -> Option<PagingKey> {
+fn last_key(rows: &[RowCost]) -> Option<PagingKey> {
     let mut spent = 0;
-    let (over, _) = rows.iter().find(|(_, cost)| {
-        spent += cost;
+    let over = rows.iter().find(|row| {
+        spent += row.cost;
         spent > BUDGET
     })?;
-    let fitting = rows.iter().map(|row| &row.0).take_while(|key| *key != over).last();
+    let has_other_key = |row: &RowCost| row.business_day != over.business_day || row.store != over.store;
+    let fitting = rows.iter().take_while(|row| has_other_key(row)).last();
     // The first key is taken even if it is over the budget by itself.
-    let may_have_more = rows.len() > BUDGET as usize || rows.iter().any(|row| row.0 != *over);
-    fitting.or(may_have_more.then_some(over)).cloned()
+    let may_have_more = rows.len() > BUDGET as usize || rows.iter().any(has_other_key);
+    fitting.or(may_have_more.then_some(over)).map(|row| (row.business_day, row.store.clone()))
 }

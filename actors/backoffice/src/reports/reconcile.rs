@@ -3,6 +3,7 @@
 
 mod sums;
 
+use db::{QueryExt, SelectExt};
 use futures_util::future::BoxFuture;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
@@ -40,7 +41,7 @@ fn run<'a>(
     Box::pin(async move {
         let mut rows = Vec::new();
         for shift in shifts(database, arguments, Condition::all().add(shift::Column::ClosedMs.is_not_null())).await? {
-            let (receipts, mut findings) = look(database, &shift).await?;
+            let (receipts, mut findings) = check_shift(database, &shift).await?;
             if findings.is_empty() {
                 findings.push(Finding { number: String::new(), text: OK.to_owned() });
             }
@@ -58,21 +59,21 @@ fn run<'a>(
 
 /// The numbers of the shift's receipts that are missing or wrong. Without any, the ones that are missing are its last.
 pub(super) async fn suspects(database: &DatabaseConnection, shift: &shift::Model) -> Result<Vec<String>, ReportError> {
-    let findings = look(database, shift).await?.1;
+    let findings = check_shift(database, shift).await?.1;
     let numbers =
         Vec::from_iter(findings.into_iter().map(|finding| finding.number).filter(|number| !number.is_empty()));
     if !numbers.is_empty() {
         return Ok(numbers);
     }
-    let last =
+    let select =
         "SELECT sequence FROM receipt WHERE store = $1 AND till = $2 AND shift <= $3 ORDER BY sequence DESC LIMIT 1";
-    let last: Vec<i64> =
-        db::scratch::rows(database, last, [(&shift.store).into(), shift.till.into(), shift.shift.into()]).await?;
-    Ok(vec![format!("{}…", last.first().unwrap_or(&0) + 1)])
+    let last: Option<i64> =
+        db::sql(select, [(&shift.store).into(), shift.till.into(), shift.shift.into()]).fetch_value(database).await?;
+    Ok(vec![format!("{}…", last.unwrap_or(0) + 1)])
 }
 
 /// The shift's receipt count and findings.
-async fn look(database: &DatabaseConnection, shift: &shift::Model) -> Result<(i64, Vec<Finding>), ReportError> {
+async fn check_shift(database: &DatabaseConnection, shift: &shift::Model) -> Result<(i64, Vec<Finding>), ReportError> {
     let mut findings = Vec::new();
     let mut sums = ShiftSums::default();
     let mut receipts = 0;
@@ -85,7 +86,7 @@ async fn look(database: &DatabaseConnection, shift: &shift::Model) -> Result<(i6
             .filter(ReceiptColumn::Sequence.gt(last.unwrap_or(i64::MIN)))
             .order_by_asc(ReceiptColumn::Sequence)
             .limit(PAGE_ROWS)
-            .all(database)
+            .fetch_all(database)
             .await?;
         let is_last = (page.len() as u64) < PAGE_ROWS;
         for row in page {
@@ -100,7 +101,7 @@ async fn look(database: &DatabaseConnection, shift: &shift::Model) -> Result<(i6
             match Receipt::from_stored(&row.body) {
                 Ok(receipt) => {
                     sums.add(&row.kind, &receipt);
-                    if let Err(text) = judge(&row, &receipt) {
+                    if let Err(text) = check_receipt(&row, &receipt) {
                         wrong(text);
                     }
                 }
@@ -119,16 +120,15 @@ async fn look(database: &DatabaseConnection, shift: &shift::Model) -> Result<(i6
 
 /// The till's previous receipt number in any shift; zero if none is stored.
 async fn number_before(database: &DatabaseConnection, row: &Model) -> Result<i64, ReportError> {
-    let before: Option<Option<i64>> = Entity::find()
+    let before: Option<i64> = Entity::find()
         .select_only()
         .column_as(ReceiptColumn::Sequence.max(), "before")
         .filter(ReceiptColumn::Store.eq(row.store.as_str()))
         .filter(ReceiptColumn::Till.eq(row.till))
         .filter(ReceiptColumn::Sequence.lt(row.sequence))
-        .into_tuple()
-        .one(database)
+        .fetch_value(database)
         .await?;
-    Ok(before.flatten().unwrap_or(0))
+    Ok(before.unwrap_or(0))
 }
 
 fn missing(before: i64, number: i64) -> Option<Finding> {
@@ -141,7 +141,7 @@ fn missing(before: i64, number: i64) -> Option<Finding> {
 }
 
 /// Check a stored receipt for internal consistency.
-fn judge(row: &Model, receipt: &Receipt) -> Result<(), String> {
+fn check_receipt(row: &Model, receipt: &Receipt) -> Result<(), String> {
     if receipt.uid.0 != row.uid || receipt.sequence != u64::try_from(row.sequence).unwrap_or(0) {
         return Err(format!("its body is that of receipt {} with number {}", receipt.uid, receipt.sequence));
     }

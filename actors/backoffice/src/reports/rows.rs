@@ -3,6 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use chrono::{DateTime, FixedOffset};
+use db::{QueryExt, SelectExt};
 use domain::rights::TillRight;
 use link::datasets::read::by_keys;
 use messages::codec::from_body;
@@ -18,6 +19,7 @@ use uuid::Uuid;
 use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable};
 
 use super::{ReportArguments, ReportError};
+use crate::find_receipt::{ReceiptNumberRow, select_numbers};
 
 /// Limit per report: each document is decoded in full, and nobody reads a longer list.
 pub(super) const DOCUMENTS_MAX: usize = 20_000;
@@ -104,7 +106,7 @@ pub(super) async fn receipts(
         // Must match the partial index's condition literally.
         .filter(Expr::cust("kind <> 'sale'"))
         .limit(DOCUMENTS_MAX as u64 + 1)
-        .all(database)
+        .fetch_all(database)
         .await?;
     let mut rows = not_too_many(rows, DOCUMENTS_MAX)?;
     rows.sort_by_cached_key(|row| (row.business_day, row.store.clone(), row.till, row.sequence));
@@ -150,14 +152,9 @@ pub(super) async fn numbers(
 ) -> Result<HashMap<Uuid, String>, ReportError> {
     let mut numbers = HashMap::new();
     for some in uids.chunks(UIDS_MAX) {
-        let found: Vec<(Uuid, String, i64, i64)> = ReceiptEntity::find()
-            .select_only()
-            .columns([ReceiptColumn::Uid, ReceiptColumn::Store, ReceiptColumn::Till, ReceiptColumn::Sequence])
-            .filter(ReceiptColumn::Uid.is_in(some.to_vec()))
-            .into_tuple()
-            .all(database)
-            .await?;
-        numbers.extend(found.into_iter().map(|(uid, store, till, number)| (uid, format!("{store}/{till}/{number}"))));
+        let found: Vec<ReceiptNumberRow> =
+            select_numbers().filter(ReceiptColumn::Uid.is_in(some.to_vec())).fetch_rows(database).await?;
+        numbers.extend(found.into_iter().map(|row| (row.uid, format!("{}/{}/{}", row.store, row.till, row.sequence))));
     }
     Ok(numbers)
 }
@@ -168,8 +165,12 @@ pub(super) async fn shifts(
     arguments: &ReportArguments,
     also: Condition,
 ) -> Result<Vec<shift::Model>, ReportError> {
-    let rows =
-        shift::Entity::find().filter(within(arguments)).filter(also).limit(SHIFTS_MAX as u64 + 1).all(database).await?;
+    let rows = shift::Entity::find()
+        .filter(within(arguments))
+        .filter(also)
+        .limit(SHIFTS_MAX as u64 + 1)
+        .fetch_all(database)
+        .await?;
     let mut rows = not_too_many(rows, SHIFTS_MAX)?;
     rows.sort_by_cached_key(|row| (row.business_day, row.store.clone(), row.till, row.shift));
     Ok(rows)

@@ -8,12 +8,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::NaiveDate;
+use db::QueryExt;
 use domain::vat::VatRate;
 use futures_util::future::BoxFuture;
 use link::datasets::read::by_keys;
 use messages::v1::catalogue::{ITEMS, Item};
 use sea_orm::sea_query::{Expr, Query};
-use sea_orm::{ConnectionTrait, DatabaseConnection, ExprTrait};
+use sea_orm::{DatabaseConnection, ExprTrait};
 use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable};
 
 use super::rows::{operator_names, within};
@@ -93,6 +94,5 @@ pub async fn newest_day(
 ) -> Result<Option<NaiveDate>, ReportError> {
     let newest =
         Query::select().expr(Expr::col("business_day").max()).from("sales_hour").cond_where(within(arguments)).take();
-    let row = database.query_one(&newest).await?;
-    Ok(row.map(|row| row.try_get_by_index(0)).transpose()?.flatten())
+    Ok(newest.fetch_value(database).await?)
 }

@@ -2,10 +2,11 @@
 
 use std::collections::HashMap;
 
+use db::QueryExt;
 use futures_util::future::BoxFuture;
 use messages::v1::document::ShiftTotals;
 use sea_orm::sea_query::{Expr, Query};
-use sea_orm::{Condition, ConnectionTrait, DatabaseConnection, ExprTrait};
+use sea_orm::{Condition, DatabaseConnection, ExprTrait, FromQueryResult};
 use web::report::{ReportColumn, ReportTable};
 
 use super::rows::{local_ms, of_shifts, opening_time, read_of, shifts, within};
@@ -20,7 +21,7 @@ fn run<'a>(
     Box::pin(async move {
         let mut rows = Vec::new();
         let shifts = shifts(database, arguments, Condition::all()).await?;
-        let mut open = so_far(database, arguments).await?;
+        let mut open = running_totals(database, arguments).await?;
         for shift in shifts {
             let figures = match &shift.totals {
                 Some(body) => closed(&read_of(&shift, body)?),
@@ -76,8 +77,18 @@ fn closed(totals: &ShiftTotals) -> ShiftFigures {
     }
 }
 
+#[derive(FromQueryResult)]
+struct KindTotal {
+    store: String,
+    till: i64,
+    shift: i64,
+    kind: String,
+    receipts: i64,
+    total: i64,
+}
+
 /// Running totals of open shifts, keyed by store, till and shift number.
-async fn so_far(
+async fn running_totals(
     database: &DatabaseConnection,
     arguments: &ReportArguments,
 ) -> Result<HashMap<(String, i64, i64), ShiftFigures>, ReportError> {
@@ -88,20 +99,18 @@ async fn so_far(
     let mut select = Query::select();
     select
         .columns(["store", "till", "shift", "kind"])
-        .expr(Expr::cust("COUNT(*), CAST(SUM(total) AS BIGINT)"))
+        .expr(Expr::cust("COUNT(*) AS receipts, CAST(SUM(total) AS BIGINT) AS total"))
         .from("receipt");
     select
         .and_where(Expr::tuple(["store", "till", "shift"].map(Expr::col)).in_subquery(open))
         .group_by_columns(["store", "till", "shift", "kind"]);
     let mut all = HashMap::new();
-    for row in database.query_all(&select).await? {
-        let (store, till, shift, kind, count, total): (String, i64, i64, String, i64, i64) =
-            row.try_get_many_by_index()?;
+    for KindTotal { store, till, shift, kind, receipts, total } in select.fetch_rows(database).await? {
         let figures: &mut ShiftFigures = all.entry((store, till, shift)).or_default();
         match kind.as_str() {
-            "sale" => (figures.receipts, figures.sales) = (figures.receipts + count, total),
-            "return" => (figures.receipts, figures.returns) = (figures.receipts + count, total),
-            "cancelled" => (figures.cancelled, figures.cancelled_total) = (count, total),
+            "sale" => (figures.receipts, figures.sales) = (figures.receipts + receipts, total),
+            "return" => (figures.receipts, figures.returns) = (figures.receipts + receipts, total),
+            "cancelled" => (figures.cancelled, figures.cancelled_total) = (receipts, total),
             _ => {}
         }
     }

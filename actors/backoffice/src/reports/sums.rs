@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 
 use chrono::NaiveDate;
+use db::{Executor, QueryExt};
 use futures_util::future::try_join_all;
 use link::datasets::read::by_keys;
 use messages::v1::catalogue::ITEMS;
 use sea_orm::sea_query::{Expr, Query};
-use sea_orm::{Condition, ConnectionTrait, DatabaseConnection, DbErr, ExprTrait};
+use sea_orm::{Condition, DatabaseConnection, DbErr, ExprTrait, FromQueryResult};
 use serde::Deserialize;
 use web::rights::StoreScope;
 
@@ -21,7 +22,12 @@ const ROWS_MAX: usize = 200_000;
 pub(crate) const LARGE_DAY_RECEIPTS: i64 = 5_000;
 
 /// The values of [`Grouping::columns`].
-pub(crate) type SumsRow = (String, String, i64, i64, i64, i64);
+#[derive(FromQueryResult)]
+pub(crate) struct SumsRow {
+    pub(crate) key: String,
+    #[sea_orm(nested)]
+    pub(crate) sums: SalesSums,
+}
 
 #[derive(Clone, Copy)]
 pub(crate) struct Grouping {
@@ -33,7 +39,7 @@ pub(crate) struct Grouping {
     pub(crate) is_chained: bool,
 }
 
-pub(crate) const SHAPES: [Grouping; 9] = [
+pub(crate) const GROUPINGS: [Grouping; 9] = [
     Grouping { by: "day", table: "sales_store", group: "business_day", is_chained: false },
     Grouping { by: "store", table: "sales_store", group: "store", is_chained: false },
     Grouping { by: "till", table: "sales_hour", group: "store, till", is_chained: true },
@@ -45,8 +51,12 @@ pub(crate) const SHAPES: [Grouping; 9] = [
     Grouping { by: "cashier", table: "sales_cashier", group: "operator", is_chained: false },
 ];
 
-fn sums(columns: [&str; 4]) -> String {
-    columns.map(|column| format!("CAST(SUM({column}) AS BIGINT)")).join(", ")
+/// The columns of a [`SumsRow`]. The arguments are the expressions that differ between tables.
+fn sums_columns(key: &str, name: &str, counted: &str, vat: &str) -> String {
+    format!(
+        "{key} AS key, {name} AS name, CAST(SUM({counted}) AS BIGINT) AS counted, CAST(SUM(sales) AS BIGINT) AS sales, \
+         CAST(SUM(returns) AS BIGINT) AS returns, CAST(SUM({vat}) AS BIGINT) AS vat"
+    )
 }
 
 impl Grouping {
@@ -57,17 +67,14 @@ impl Grouping {
         let is_items = self.table == "sales_item";
         let counted = if is_items { "lines" } else { "receipts" };
         let vat = if self.by == "tender" { "0" } else { "vat" };
-        format!(
-            "{key}, {}, {}",
-            if is_items && is_named { "MAX(name)" } else { "''" },
-            sums([counted, "sales", "returns", vat])
-        )
+        let name = if is_items && is_named { "MAX(name)" } else { "''" };
+        sums_columns(&key, name, counted, vat)
     }
 }
 
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, FromQueryResult)]
 pub(crate) struct SalesSums {
-    /// Of an item, as on a receipt.
+    /// An item's name, as it is on a receipt.
     pub(crate) name: String,
     /// Receipts, or lines of items.
     pub(crate) counted: i64,
@@ -88,32 +95,30 @@ impl SalesSums {
 
 /// Hours are two digits, and rates are the numbers that they are stored as. Without `is_named`, names are empty.
 pub(crate) async fn summed(
-    database: &impl ConnectionTrait,
+    database: &dyn Executor,
     arguments: &ReportArguments,
     by: &str,
     is_named: bool,
 ) -> Result<BTreeMap<String, SalesSums>, ReportError> {
     let of = if by == "group" { "product" } else { by };
-    let mut shape = *SHAPES.iter().find(|shape| shape.by == of).unwrap_or(&SHAPES[0]);
+    let mut grouping = *GROUPINGS.iter().find(|grouping| grouping.by == of).unwrap_or(&GROUPINGS[0]);
     if arguments.is_before_upgrade {
-        shape = Grouping {
-            table: if shape.table == "sales_store" { "sales_hour" } else { shape.table },
+        grouping = Grouping {
+            table: if grouping.table == "sales_store" { "sales_hour" } else { grouping.table },
             is_chained: false,
-            ..shape
+            ..grouping
         };
     }
-    let mut parts = vec![(shape.table, shape.columns(is_named), shape.group, within(arguments))];
-    if shape.is_chained {
+    let mut parts = vec![(grouping.table, grouping.columns(is_named), grouping.group, within(arguments))];
+    if grouping.is_chained {
         let DaySources { chained, others, .. } = days(database, arguments, by).await?;
         let on = |days| Condition::all().add(Expr::col("business_day").is_in(days));
         if !chained.is_empty() {
-            let columns = format!(
-                "key, {}, {}",
-                if is_named { "MAX(name)" } else { "''" },
-                sums(["counted", "sales", "returns", "vat"])
-            );
+            let columns = sums_columns("key", if is_named { "MAX(name)" } else { "''" }, "counted", "vat");
             parts.clear();
-            parts.extend((!others.is_empty()).then(|| (shape.table, shape.columns(is_named), shape.group, on(others))));
+            parts.extend(
+                (!others.is_empty()).then(|| (grouping.table, grouping.columns(is_named), grouping.group, on(others))),
+            );
             parts.push(("sales_chain", columns, "key", on(chained).add(Expr::col("summed_by").eq(of))));
         }
     }
@@ -121,14 +126,13 @@ pub(crate) async fn summed(
     for (table, columns, group, condition) in parts {
         let mut select = Query::select();
         select.expr(Expr::cust(columns)).from(table).cond_where(condition).add_group_by([Expr::cust(group)]);
-        selects.push(select.limit(ROWS_MAX as u64 + 1).take());
+        selects.push(select.limit(ROWS_MAX as u64 + 1).take().fetch_rows(database));
     }
     let mut all = BTreeMap::<String, SalesSums>::new();
-    for rows in try_join_all(selects.iter().map(|select| database.query_all(select))).await? {
-        for row in not_too_many(rows, ROWS_MAX)? {
-            let (key, name, counted, sales, returns, vat): SumsRow = row.try_get_many_by_index()?;
+    for rows in try_join_all(selects).await? {
+        for SumsRow { key, sums } in not_too_many(rows, ROWS_MAX)? {
             let key = if by == "hour" { format!("{key:0>2}") } else { key };
-            all.entry(key).or_default().add(SalesSums { name, counted, sales, returns, vat });
+            all.entry(key).or_default().add(sums);
         }
     }
     Ok(if by == "group" { grouped(database, all).await? } else { all })
@@ -160,7 +164,7 @@ pub(crate) async fn summed_without(
         }
     }
     snapshot.commit().await?;
-    all.retain(|_, it| [it.counted, it.sales, it.returns] != [0; 3]);
+    all.retain(|_, sums| [sums.counted, sums.sales, sums.returns] != [0; 3]);
     Ok(all)
 }
 
@@ -173,28 +177,33 @@ pub(crate) struct DaySources {
     pub(crate) left_out: i64,
 }
 
+/// `stamp` is the number of receipts that the day had when the chain's sums were made.
+#[derive(FromQueryResult)]
+struct DayCount {
+    business_day: NaiveDate,
+    counted: i64,
+    stamp: Option<i64>,
+}
+
 /// Empty unless the report is of the whole chain.
-pub(crate) async fn days(
-    database: &impl ConnectionTrait,
-    arguments: &ReportArguments,
-    by: &str,
-) -> Result<DaySources, DbErr> {
+pub(crate) async fn days(database: &dyn Executor, arguments: &ReportArguments, by: &str) -> Result<DaySources, DbErr> {
     let mut days = DaySources::default();
     if !arguments.is_whole_chain() {
         return Ok(days);
     }
-    let counts = "CAST(SUM(receipts) AS BIGINT), (SELECT receipts FROM sales_chain_day c WHERE c.business_day = sales_store.business_day)";
+    let counts = "CAST(SUM(receipts) AS BIGINT) AS counted, \
+                  (SELECT receipts FROM sales_chain_day c WHERE c.business_day = sales_store.business_day) AS stamp";
     let mut select = Query::select();
     select.column("business_day").expr(Expr::cust(counts)).from("sales_store").cond_where(within(arguments));
     let may_lag = arguments.may_lag && matches!(by, "product" | "group");
-    for row in database.query_all(select.group_by_col("business_day")).await? {
-        let (day, count, stamp): (NaiveDate, i64, Option<i64>) = row.try_get_many_by_index()?;
-        match stamp.filter(|stamp| *stamp == count || (may_lag && *stamp >= LARGE_DAY_RECEIPTS)) {
+    select.group_by_col("business_day");
+    for DayCount { business_day, counted, stamp } in select.fetch_rows(database).await? {
+        match stamp.filter(|stamp| *stamp == counted || (may_lag && *stamp >= LARGE_DAY_RECEIPTS)) {
             Some(stamp) => {
-                days.chained.push(day);
-                days.left_out += count - stamp;
+                days.chained.push(business_day);
+                days.left_out += counted - stamp;
             }
-            None => days.others.push(day),
+            None => days.others.push(business_day),
         }
     }
     Ok(days)
@@ -202,7 +211,7 @@ pub(crate) async fn days(
 
 /// By the group that each item has in the catalogue now; the key is empty for an item without one.
 async fn grouped(
-    database: &impl ConnectionTrait,
+    database: &dyn Executor,
     items: BTreeMap<String, SalesSums>,
 ) -> Result<BTreeMap<String, SalesSums>, DbErr> {
     #[derive(Deserialize)]

@@ -2,10 +2,11 @@
 //!
 //! Goods with two taxes are in the base of both, so only the tax has a total.
 
+use db::QueryExt;
 use domain::vat::VatRate;
 use futures_util::future::BoxFuture;
 use sea_orm::sea_query::{Expr, Query};
-use sea_orm::{ConnectionTrait, DatabaseConnection};
+use sea_orm::{DatabaseConnection, FromQueryResult};
 use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable};
 
 use super::rows::{DOCUMENTS_MAX, not_too_many, within};
@@ -14,15 +15,22 @@ use super::{ReportArguments, ReportDefinition, ReportError};
 pub const TAXES: ReportDefinition = ReportDefinition { name: "taxes", by: &["tax", "store", "day"], takes: &[], run };
 
 /// Amounts are in minor units.
+#[derive(FromQueryResult)]
 struct TaxRow {
     /// The store or the day; empty if the report has no such column.
     key: String,
-    name: String,
-    rate: VatRate,
+    tax_name: String,
+    rate_number: i64,
     receipts: i64,
     base: i64,
     exempt: i64,
     tax: i64,
+}
+
+impl TaxRow {
+    fn rate(&self) -> VatRate {
+        VatRate::from_number(self.rate_number)
+    }
 }
 
 fn run<'a>(
@@ -32,18 +40,18 @@ fn run<'a>(
     Box::pin(async move {
         let by = TAXES.by.iter().copied().find(|by| Some(*by) == arguments.by.as_deref()).filter(|by| *by != "tax");
         let mut found = read(database, arguments, by).await?;
-        found.sort_by_key(|row| (row.key.clone(), row.rate == VatRate::None, row.name.clone(), row.rate));
+        found.sort_by_key(|row| (row.key.clone(), row.rate() == VatRate::None, row.tax_name.clone(), row.rate()));
         let mut rows = ReportBuilder::new(&found);
         if let Some(by) = by {
             rows = rows.text(by, |row| row.key.clone());
         }
-        let rows = rows.column(ReportColumn::text("tax_name"), |row| match (row.name.as_str(), row.rate) {
+        let rows = rows.column(ReportColumn::text("tax_name"), |row| match (row.tax_name.as_str(), row.rate()) {
             ("", VatRate::None) => ReportCell::Word("untaxed".to_owned()),
             ("", _) => ReportCell::Word("unnamed_tax".to_owned()),
             (name, _) => ReportCell::Text(name.to_owned()),
         });
         let percent = |rate: VatRate| if rate == VatRate::None { String::new() } else { rate.to_string() };
-        let rows = rows.text("tax_rate", |row| percent(row.rate)).count("tax_receipts", |row| row.receipts);
+        let rows = rows.text("tax_rate", |row| percent(row.rate())).count("tax_receipts", |row| row.receipts);
         let rows = rows.money("tax_base", |row| row.base).money("exempt_sales", |row| row.exempt);
         Ok(rows.money("tax_amount", |row| row.tax).summed().table())
     })
@@ -61,15 +69,12 @@ async fn read(
     };
     let text = |column: Option<&str>| Expr::cust(format!("CAST({} AS TEXT)", column.unwrap_or("''")));
     let mut select = Query::select();
-    select.exprs([text(column), text(name), Expr::cust("rate")]);
-    select.exprs(sums.map(|sum| Expr::cust(format!("CAST(SUM({sum}) AS BIGINT)"))));
+    select.expr_as(text(column), "key").expr_as(text(name), "tax_name").expr_as(Expr::cust("rate"), "rate_number");
+    for (sum, field) in sums.into_iter().zip(["receipts", "base", "exempt", "tax"]) {
+        select.expr_as(Expr::cust(format!("CAST(SUM({sum}) AS BIGINT)")), field);
+    }
     select.from(table).cond_where(within(arguments));
     select.add_group_by(column.into_iter().chain(name).chain(["rate"]).map(Expr::cust));
-    let found = database.query_all(select.limit(DOCUMENTS_MAX as u64 + 1)).await?;
-    let mut rows = Vec::new();
-    for row in not_too_many(found, DOCUMENTS_MAX)? {
-        let (key, name, rate, receipts, base, exempt, tax) = row.try_get_many_by_index()?;
-        rows.push(TaxRow { key, name, rate: VatRate::from_number(rate), receipts, base, exempt, tax });
-    }
-    Ok(rows)
+    select.limit(DOCUMENTS_MAX as u64 + 1);
+    not_too_many(select.fetch_rows(database).await?, DOCUMENTS_MAX)
 }

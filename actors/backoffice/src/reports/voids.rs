@@ -2,10 +2,11 @@
 
 use std::cmp::Reverse;
 
+use db::{QueryExt, SelectExt};
 use domain::quantity::Quantity;
 use futures_util::future::BoxFuture;
 use migrations::trade::voided_line::{Column as VoidColumn, Entity};
-use sea_orm::{ColumnTrait, DatabaseConnection, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
+use sea_orm::{ColumnTrait, DatabaseConnection, EntityTrait, ExprTrait, FromQueryResult, QueryFilter, QuerySelect};
 use web::report::{ColumnKind, ReportBuilder, ReportCell, ReportColumn, ReportTable};
 
 use super::rows::{DOCUMENTS_MAX, local_ms, not_too_many, operator_names, within};
@@ -20,7 +21,7 @@ fn lines<'a>(
     arguments: &'a ReportArguments,
 ) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
     Box::pin(async move {
-        let rows = Entity::find().filter(within(arguments)).limit(DOCUMENTS_MAX as u64 + 1).all(database).await?;
+        let rows = Entity::find().filter(within(arguments)).limit(DOCUMENTS_MAX as u64 + 1).fetch_all(database).await?;
         let mut rows = not_too_many(rows, DOCUMENTS_MAX)?;
         rows.sort_by_cached_key(|row| {
             (row.business_day, row.store.clone(), row.till, row.sequence, row.line, !row.partial)
@@ -46,12 +47,19 @@ fn lines<'a>(
     })
 }
 
+#[derive(FromQueryResult)]
+struct CashierVoids {
+    operator: String,
+    lines: i64,
+    amount: i64,
+}
+
 fn by_cashier<'a>(
     database: &'a DatabaseConnection,
     arguments: &'a ReportArguments,
 ) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
     Box::pin(async move {
-        let rows: Vec<(String, i64, i64)> = Entity::find()
+        let rows: Vec<CashierVoids> = Entity::find()
             .select_only()
             .column(VoidColumn::Operator)
             .column_as(VoidColumn::Line.count(), "lines")
@@ -59,18 +67,17 @@ fn by_cashier<'a>(
             .filter(within(arguments))
             .group_by(VoidColumn::Operator)
             .limit(DOCUMENTS_MAX as u64 + 1)
-            .into_tuple()
-            .all(database)
+            .fetch_rows(database)
             .await?;
         let mut rows = not_too_many(rows, DOCUMENTS_MAX)?;
-        rows.sort_by_cached_key(|(operator, _, amount)| (Reverse(*amount), operator.clone()));
-        let names = operator_names(database, rows.iter().map(|(operator, ..)| operator.as_str()).collect()).await?;
+        rows.sort_by_cached_key(|row| (Reverse(row.amount), row.operator.clone()));
+        let names = operator_names(database, rows.iter().map(|row| row.operator.as_str()).collect()).await?;
         let made = ReportBuilder::new(rows)
-            .text("operator", |(operator, ..)| operator.clone())
-            .text("operator_name", |(operator, ..)| names.get(operator).cloned().unwrap_or_default())
-            .count("lines", |(_, lines, _)| *lines)
+            .text("operator", |row| row.operator.clone())
+            .text("operator_name", |row| names.get(&row.operator).cloned().unwrap_or_default())
+            .count("lines", |row| row.lines)
             .summed()
-            .money("amount", |(.., amount)| *amount)
+            .money("amount", |row| row.amount)
             .summed();
         Ok(made.table())
     })

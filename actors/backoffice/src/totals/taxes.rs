@@ -9,7 +9,7 @@ use domain::receipt::ReceiptKind;
 use domain::tax::{TaxSum, TaxSummary};
 use domain::vat::VatRate;
 use messages::v1::receipt::{Receipt, ReceiptLine};
-use sea_orm::{DbErr, Value};
+use sea_orm::{DbErr, FromQueryResult, Value};
 
 use super::DayKey;
 
@@ -25,7 +25,7 @@ pub(crate) struct TaxKey {
 }
 
 /// Amounts are in minor units.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, FromQueryResult)]
 pub(crate) struct TaxSums {
     pub(crate) receipts: i64,
     pub(crate) base: i64,

@@ -1,10 +1,11 @@
 //! The incident for a line returned in excess. Its text names the sale and every return.
 
+use db::QueryExt;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use messages::v1::receipt::Receipt;
 use migrations::trade::{receipt, returned_line};
-use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QuerySelect, Value};
+use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect, Value};
 use uuid::Uuid;
 
 use super::super::incident::{self, RETURNED_MORE_THAN_SOLD};
@@ -46,7 +47,7 @@ pub(super) async fn incident(
         "{subject} {} for {} came back: {}. All of it is kept: see who allowed it.",
         Quantity::from_thousandths(back.quantity),
         Money::from_minor(back.amount),
-        brought(transaction, rows).await?,
+        describe_returns(transaction, rows).await?,
     );
     let place = (cause.store.to_string(), i64::from(cause.till.0));
     let at_ms = cause.at.timestamp_millis();
@@ -54,20 +55,28 @@ pub(super) async fn incident(
     Ok(Some(incident::row(RETURNED_MORE_THAN_SOLD, cause.uid.0, place, at_ms, &about, text)))
 }
 
+#[derive(FromQueryResult)]
+struct ReturnReceipt {
+    at_ms: i64,
+    uid: Uuid,
+    store: String,
+    till: i64,
+    sequence: i64,
+}
+
 /// "2 by receipt 2 of S1/1, 2 by receipt 1 of S2/1", in the order in which they were made.
-async fn brought(transaction: &DatabaseTransaction, rows: &[returned_line::Model]) -> Result<String, DbErr> {
+async fn describe_returns(transaction: &DatabaseTransaction, rows: &[returned_line::Model]) -> Result<String, DbErr> {
     use receipt::Column;
     let uids: Vec<Uuid> = rows.iter().take(NAMED_MAX).map(|row| row.by_receipt).collect();
-    let found: Vec<(i64, Uuid, String, i64, i64)> = receipt::Entity::find()
+    let found: Vec<ReturnReceipt> = receipt::Entity::find()
         .select_only()
         .columns([Column::AtMs, Column::Uid, Column::Store, Column::Till, Column::Sequence])
         .filter(Column::Uid.is_in(uids))
-        .into_tuple()
-        .all(transaction)
+        .fetch_rows(transaction)
         .await?;
     let mut named: Vec<_> = found
         .into_iter()
-        .filter_map(|(at_ms, uid, store, till, sequence)| {
+        .filter_map(|ReturnReceipt { at_ms, uid, store, till, sequence }| {
             let row = rows.iter().find(|row| row.by_receipt == uid)?;
             let quantity = Quantity::from_thousandths(row.quantity);
             Some((at_ms, uid, format!("{quantity} by receipt {sequence} of {store}/{till}")))

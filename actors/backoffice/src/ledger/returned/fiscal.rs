@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
+use db::SelectExt;
 use db::bulk::{self, UpsertSpec, VARIABLES_MAX};
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use migrations::trade::returned_fiscal;
@@ -59,7 +60,7 @@ async fn waiting(
             let rows = returned_fiscal::Entity::find()
                 .filter(returned_fiscal::Column::Device.eq(device))
                 .filter(returned_fiscal::Column::Number.is_in(some.to_vec()))
-                .all(transaction)
+                .fetch_all(transaction)
                 .await?;
             found.extend(rows.iter().filter_map(|row| Some((row.by_receipt, *sales.get(&row.number)?))));
         }
