@@ -4,6 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::NaiveDate;
 use db::bulk::{self, UpsertSpec};
+use db::filter::SqlFilter;
+use db::{Executor, QueryExt};
 use domain::barcode::in_store::{InStoreLabel, InStoreRules};
 use domain::barcode::{self, BarcodeContent, ScannedCode};
 use domain::item::{Item, search_form};
@@ -17,10 +19,11 @@ use messages::codec::from_body;
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS};
 use messages::v1::promotions::PRICES;
 use messages::v1::settings::TaxRules;
-use sea_orm::{ConnectionTrait, DbErr};
+use migrations::stock::stock_item;
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect};
 
-use crate::Stock;
-use crate::rows::{self, unreadable, values};
+use crate::rows::{self, KEYS_MAX, in_keys, unreadable, values};
+use crate::{Stock, settings};
 
 const VERSION: &str = "catalogue";
 const STEP_ITEMS: i64 = 2_000;
@@ -34,7 +37,7 @@ impl Stock {
     pub(crate) async fn index_catalogue(&self) -> Result<(), DbErr> {
         let reader = &self.database.reader;
         for _ in 0..STEPS_MAX {
-            if rows::setting::<u64>(reader, VERSION).await? >= link::datasets::version(reader, ITEMS).await? {
+            if settings::read::<u64>(reader, VERSION).await? >= link::datasets::version(reader, ITEMS).await? {
                 break;
             }
             let transaction = self.begin().await?.transaction;
@@ -43,17 +46,16 @@ impl Stock {
             let changed: Vec<(String, i64, bool, Vec<u8>)> = rows::all(
                 &transaction,
                 text,
-                values![ITEMS, rows::setting::<i64>(&transaction, VERSION).await?, STEP_ITEMS],
+                values![ITEMS, settings::read::<i64>(&transaction, VERSION).await?, STEP_ITEMS],
             )
             .await?;
-            for text in ["DELETE FROM stock_item WHERE code IN", "DELETE FROM stock_barcode WHERE item IN"] {
-                rows::among::<String>(
-                    &transaction,
-                    text,
-                    values![],
-                    changed.iter().map(|row| row.0.as_str()).collect(),
-                )
-                .await?;
+            let codes = Vec::from_iter(changed.iter().map(|row| row.0.as_str()));
+            for (table, column) in [(ITEM.table, "code"), (BARCODE.table, "item")] {
+                for codes in codes.chunks(KEYS_MAX) {
+                    let filter = in_keys(&transaction, column, codes);
+                    let text = format!("DELETE FROM {table} WHERE {}", filter.sql);
+                    db::sql(text, filter.values).execute(&transaction).await?;
+                }
             }
             let mut items = Vec::new();
             let mut barcodes = Vec::new();
@@ -77,7 +79,7 @@ impl Stock {
             }
             bulk::write(&transaction, &ITEM, items).await?;
             bulk::write(&transaction, &BARCODE, barcodes).await?;
-            rows::set(&transaction, VERSION, changed.last().map_or(head, |row| row.1).to_string()).await?;
+            settings::write(&transaction, VERSION, changed.last().map_or(head, |row| row.1).to_string()).await?;
             transaction.commit().await?;
         }
         Ok(())
@@ -93,12 +95,12 @@ fn name_key(name: &str) -> String {
     format!("name\n{}", search_form(name))
 }
 
-pub(crate) async fn items(db: &impl ConnectionTrait, codes: Vec<&str>) -> Result<BTreeMap<String, Item>, DbErr> {
+pub(crate) async fn items(db: &dyn Executor, codes: Vec<&str>) -> Result<BTreeMap<String, Item>, DbErr> {
     by_keys(db, ITEMS, codes).await
 }
 
 /// Pieces if the item is not in the catalogue.
-pub(crate) async fn unit_of(db: &impl ConnectionTrait, code: &str) -> Result<Unit, DbErr> {
+pub(crate) async fn unit_of(db: &dyn Executor, code: &str) -> Result<Unit, DbErr> {
     Ok(items(db, vec![code]).await?.get(code).map(|item| item.unit).unwrap_or_default())
 }
 
@@ -109,15 +111,51 @@ pub(crate) fn purchase_rate(item: &Item, rules: &TaxRules) -> VatRate {
     if has_sales_taxes { VatRate::None } else { item.rate_among(&rules.classes) }
 }
 
+/// Line breaks separate the barcodes.
+#[derive(FromQueryResult)]
+pub(crate) struct IndexedItem {
+    pub(crate) code: String,
+    pub(crate) name: String,
+    pub(crate) barcodes: String,
+}
+
+/// The filter is on `stock_item i`.
+pub(crate) async fn search(db: &dyn Executor, filter: SqlFilter, limit: usize) -> Result<Vec<IndexedItem>, DbErr> {
+    let text =
+        format!("SELECT code, name, barcodes FROM stock_item i WHERE {} ORDER BY code LIMIT {limit}", filter.sql);
+    db::sql(text, filter.values).fetch_rows(db).await
+}
+
+pub(crate) async fn items_after(db: &dyn Executor, code: &str, limit: u64) -> Result<Vec<IndexedItem>, DbErr> {
+    stock_item::Entity::find()
+        .select_only()
+        .columns([stock_item::Column::Code, stock_item::Column::Name, stock_item::Column::Barcodes])
+        .filter(stock_item::Column::Code.gt(code))
+        .order_by_asc(stock_item::Column::Code)
+        .limit(limit)
+        .fetch_rows(db)
+        .await
+}
+
+#[derive(FromQueryResult)]
+struct NameRow {
+    code: String,
+    name: String,
+}
+
 /// Names by code.
 #[derive(serde::Serialize)]
 pub(crate) struct NamesByCode(BTreeMap<String, String>);
 
 impl NamesByCode {
-    pub(crate) async fn of(db: &impl ConnectionTrait, codes: Vec<&str>) -> Result<NamesByCode, DbErr> {
-        let found =
-            rows::among::<(String, String)>(db, "SELECT code, name FROM stock_item WHERE code IN", values![], codes);
-        Ok(NamesByCode(found.await?.into_iter().collect()))
+    pub(crate) async fn of(db: &dyn Executor, codes: Vec<&str>) -> Result<NamesByCode, DbErr> {
+        let mut found = Vec::new();
+        for codes in codes.chunks(KEYS_MAX) {
+            let filter = in_keys(db, "code", codes);
+            let text = format!("SELECT code, name FROM stock_item WHERE {}", filter.sql);
+            found.extend(db::sql(text, filter.values).fetch_rows::<NameRow>(db).await?);
+        }
+        Ok(NamesByCode(found.into_iter().map(|row| (row.code, row.name)).collect()))
     }
 
     /// Empty if the item is not in the catalogue.
@@ -141,33 +179,33 @@ impl ItemMatch {
     }
 }
 
-pub(crate) struct ItemFinder<'a, C> {
-    db: &'a C,
+pub(crate) struct ItemFinder<'a> {
+    db: &'a dyn Executor,
     rules: InStoreRules,
     today: NaiveDate,
 }
 
-impl<'a, C: ConnectionTrait> ItemFinder<'a, C> {
-    pub(crate) async fn new(db: &'a C, today: NaiveDate) -> Result<ItemFinder<'a, C>, DbErr> {
+impl<'a> ItemFinder<'a> {
+    pub(crate) async fn new(db: &'a dyn Executor, today: NaiveDate) -> Result<ItemFinder<'a>, DbErr> {
         let mut rules = Vec::new();
         scan(db, BARCODE_RULES, |_, rule: BarcodeRule| rules.extend(rule.checked())).await?;
         Ok(ItemFinder { db, rules: InStoreRules::new(rules), today })
     }
 
     /// `None` if no item has the key, or several have.
-    async fn only(&self, key: String) -> Result<Option<String>, DbErr> {
-        let mut found: Vec<String> =
-            rows::all(self.db, "SELECT item FROM stock_barcode WHERE barcode = ? LIMIT 2", values![key]).await?;
+    async fn by_barcode(&self, key: String) -> Result<Option<String>, DbErr> {
+        let text = "SELECT item FROM stock_barcode WHERE barcode = $1 LIMIT 2";
+        let mut found: Vec<String> = db::sql(text, values![key]).fetch_column(self.db).await?;
         Ok(found.pop().filter(|_| found.is_empty()))
     }
 
-    async fn coded(&self, code: &str) -> Result<Option<String>, DbErr> {
-        rows::one(self.db, "SELECT code FROM stock_item WHERE code = ?", values![code]).await
+    async fn by_code(&self, code: &str) -> Result<Option<String>, DbErr> {
+        db::sql("SELECT code FROM stock_item WHERE code = $1", values![code]).fetch_value(self.db).await
     }
 
     pub(crate) async fn find(&self, text: &str) -> Result<Option<ItemMatch>, DbErr> {
         let text = text.replace('\0', "");
-        if let Some(item) = self.coded(&text).await? {
+        if let Some(item) = self.by_code(&text).await? {
             return Ok(Some(ItemMatch::one(item)));
         }
         let scanned = ScannedCode::parse(&text);
@@ -180,7 +218,7 @@ impl<'a, C: ConnectionTrait> ItemFinder<'a, C> {
             _ => (scanned.text.as_str(), None, None),
         };
         let key = barcode::key(code);
-        if let Some(item) = self.only(key.clone()).await? {
+        if let Some(item) = self.by_barcode(key.clone()).await? {
             let prices: BTreeMap<String, ItemPrices> = by_keys(self.db, PRICES, [item.as_str()]).await?;
             let packs = prices
                 .values()
@@ -199,7 +237,7 @@ impl<'a, C: ConnectionTrait> ItemFinder<'a, C> {
         }
         match self.rules.read(&scanned.text) {
             Some(Ok(label)) => self.labelled(label).await,
-            _ => Ok(self.only(name_key(&text)).await?.map(ItemMatch::one)),
+            _ => Ok(self.by_barcode(name_key(&text)).await?.map(ItemMatch::one)),
         }
     }
 
@@ -207,7 +245,7 @@ impl<'a, C: ConnectionTrait> ItemFinder<'a, C> {
     /// be the supplier's.
     pub(crate) async fn find_typed(&self, text: &str) -> Result<Option<ItemMatch>, DbErr> {
         match self.find(text).await? {
-            None if text.parse::<u32>().is_ok() => Ok(self.only(plu_key(text)).await?.map(ItemMatch::one)),
+            None if text.parse::<u32>().is_ok() => Ok(self.by_barcode(plu_key(text)).await?.map(ItemMatch::one)),
             found => Ok(found),
         }
     }
@@ -218,7 +256,7 @@ impl<'a, C: ConnectionTrait> ItemFinder<'a, C> {
         else {
             return Ok(None);
         };
-        let Some(item) = self.only(plu_key(item)).await?.or(self.coded(item).await?) else { return Ok(None) };
+        let Some(item) = self.by_barcode(plu_key(item)).await?.or(self.by_code(item).await?) else { return Ok(None) };
         let each = match label {
             InStoreLabel::Weight { quantity, .. } => {
                 let unit = unit_of(self.db, &item).await?;

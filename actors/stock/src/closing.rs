@@ -1,18 +1,19 @@
 //! Closed periods.
 
 use chrono::{Datelike, NaiveDate};
+use db::{Executor, QueryExt};
 use domain::require;
 use domain::validation::ValidationError;
-use sea_orm::{ConnectionTrait, DbErr};
+use sea_orm::DbErr;
 
 use crate::rows::{self, sum, to_json, values};
-use crate::{Stock, StockError, documents};
+use crate::{Stock, StockError, documents, settings};
 
 const KEY: &str = "closed";
 
 /// The last day of the closed periods.
-pub(crate) async fn closed(db: &impl ConnectionTrait) -> Result<Option<NaiveDate>, DbErr> {
-    rows::setting(db, KEY).await
+pub(crate) async fn closed(db: &dyn Executor) -> Result<Option<NaiveDate>, DbErr> {
+    settings::read(db, KEY).await
 }
 
 /// The VAT of sales that no closing has fixed yet, in the columns of `stock_vat`, with its values. Receipts that came
@@ -47,13 +48,13 @@ impl Stock {
         let change = self.begin().await?;
         let opens = change.closed.is_some_and(|closed| day < closed);
         if opens {
-            rows::run(&change.transaction, "DELETE FROM stock_vat WHERE day > ?", values![day]).await?;
+            db::sql("DELETE FROM stock_vat WHERE day > $1", values![day]).execute(&change.transaction).await?;
         } else {
             let (open, values) = open_vat(change.closed);
             let text = format!("INSERT INTO stock_vat SELECT * FROM ({open}) unfixed WHERE day <= ?");
             rows::run(&change.transaction, &text, [values, values![day]].concat()).await?;
         }
-        rows::set(&change.transaction, KEY, to_json(&day)).await?;
+        settings::write(&change.transaction, KEY, to_json(&day)).await?;
         documents::note(&change, 0, who, if opens { "reopened" } else { "closed" }, day.to_string()).await?;
         Ok(change.transaction.commit().await?)
     }

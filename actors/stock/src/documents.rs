@@ -2,19 +2,22 @@
 
 mod body;
 pub(crate) mod posting;
+pub(crate) mod queries;
 
 use db::bulk::{self, UpsertSpec};
-use db::counters;
 use db::trail::{self, TrailAction};
+use db::{QueryExt, SelectExt, counters};
 use domain::require;
 use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
 use domain::validation::ValidationError;
 use domain::word::word_of;
-use sea_orm::{ConnectionTrait, DbErr, Value};
+use migrations::stock::stock_supplier;
+use sea_orm::{DbErr, EntityTrait};
 
 use crate::catalogue::NamesByCode;
-use crate::rows::{self, values};
+use crate::rows::values;
 use crate::{Stock, StockError, StockTransaction};
+pub(crate) use queries::{answers, get};
 
 const DOCUMENT: UpsertSpec = UpsertSpec {
     key: &["id"],
@@ -34,29 +37,10 @@ const DOCUMENT: UpsertSpec = UpsertSpec {
     ..UpsertSpec::new("stock_document", &["store", "kind"])
 };
 
-/// `filter` follows `WHERE`.
-pub(crate) async fn find(
-    db: &impl ConnectionTrait,
-    filter: &str,
-    values: Vec<Value>,
-) -> Result<Vec<StockDocument>, DbErr> {
-    let bodies: Vec<String> = rows::all(db, &format!("SELECT body FROM stock_document WHERE {filter}"), values).await?;
-    bodies.iter().map(|text| body::decode(text)).collect()
-}
-
-pub(crate) async fn get(db: &impl ConnectionTrait, id: i64) -> Result<StockDocument, StockError> {
-    find(db, "id = ?", values![id]).await?.pop().ok_or(StockError::Unknown)
-}
-
-/// The posted deliveries of an order, or the arrivals of a transfer.
-pub(crate) async fn answers(db: &impl ConnectionTrait, id: i64) -> Result<Vec<StockDocument>, DbErr> {
-    find(db, "basis = ? AND state = 'posted' ORDER BY id", values![id]).await
-}
-
 /// Gives a new document its id.
 pub(crate) async fn store(change: &StockTransaction, document: &mut StockDocument) -> Result<(), DbErr> {
     if document.id == 0 {
-        let last = rows::one(&change.transaction, "SELECT COALESCE(MAX(id), 0) FROM stock_document", values![]).await?;
+        let last = db::sql("SELECT MAX(id) FROM stock_document", []).fetch_value(&change.transaction).await?;
         document.id = counters::next(&change.transaction, "stock document", last.unwrap_or(0)).await?;
     }
     document.version += 1;
@@ -87,10 +71,9 @@ pub(crate) async fn note(
     detail: String,
 ) -> Result<(), DbErr> {
     let text = "INSERT INTO stock_change (document, number, at_ms, who, action, detail) \
-                SELECT ?, COALESCE(MAX(number), 0) + 1, ?, ?, ?, ? FROM stock_change WHERE document = ?";
-    rows::run(&change.transaction, text, values![id, change.now.timestamp_millis(), who, action, detail, id])
-        .await
-        .map(drop)
+                SELECT $1, COALESCE(MAX(number), 0) + 1, $2, $3, $4, $5 FROM stock_change WHERE document = $1";
+    let values = values![id, change.now.timestamp_millis(), who, action, detail];
+    db::sql(text, values).execute(&change.transaction).await.map(drop)
 }
 
 /// Tells the trail what somebody needs to enter the document again after a restore.
@@ -104,19 +87,17 @@ pub(crate) async fn note_in_trail(
     let StockDocument { store, number, party, reference, lines, .. } = document;
     let kind = web::texts::humanise(word_of(&document.kind));
     let subject = if *number == 0 { format!("{kind} {store}") } else { format!("{kind} {store}-{number}") };
-    let supplier =
-        rows::one::<String>(&change.transaction, "SELECT name FROM stock_supplier WHERE id = ?", values![party])
-            .await?;
-    let party = supplier.filter(|_| document.kind.has_supplier()).unwrap_or_else(|| party.clone());
+    let supplier = stock_supplier::Entity::find_by_id(party).fetch_optional(&change.transaction).await?;
+    let party = supplier.filter(|_| document.kind.has_supplier()).map_or_else(|| party.clone(), |known| known.name);
     let head = [change.time_of(document).format("%Y-%m-%d %H:%M").to_string(), party, reference.clone()];
     let names = NamesByCode::of(
         &change.transaction,
         lines.iter().take(LINES_NAMED_MAX).map(|line| line.item.as_str()).collect(),
     )
     .await?;
-    let line = |it: &DocumentLine| {
-        let price = it.price.map(|price| format!(" × {price}")).unwrap_or_default();
-        format!("{} {}: {}{price}", it.item, names.get(&it.item), it.quantity)
+    let line = |line: &DocumentLine| {
+        let price = line.price.map(|price| format!(" × {price}")).unwrap_or_default();
+        format!("{} {}: {}{price}", line.item, names.get(&line.item), line.quantity)
     };
     let details = head.into_iter().filter(|part| !part.is_empty()).chain(lines.iter().take(LINES_NAMED_MAX).map(line));
     let action = TrailAction::new(crate::RECOVERY.area, verb, &subject)
@@ -222,7 +203,7 @@ impl Stock {
 
     /// A draft that corrects a posted document.
     pub async fn correct(&self, who: &str, id: i64) -> Result<StockDocument, StockError> {
-        let open = find(&self.database.reader, "replaces = ? AND state = 'draft'", values![id]).await?.pop();
+        let open = queries::correction_of(&self.database.reader, id, DocumentState::Draft).await?;
         match open {
             Some(draft) => Ok(draft),
             None => self.save(who, correction(self.document(id).await?)).await,
@@ -232,7 +213,7 @@ impl Stock {
     /// A draft that receives what an order or a transfer has not brought yet.
     pub async fn receive(&self, who: &str, id: i64) -> Result<StockDocument, StockError> {
         let reader = &self.database.reader;
-        if let Some(draft) = find(reader, "basis = ? AND state = 'draft' AND replaces = 0", values![id]).await?.pop() {
+        if let Some(draft) = queries::draft_answer(reader, id).await? {
             return Ok(draft);
         }
         let basis = get(reader, id).await?;

@@ -2,6 +2,7 @@
 
 use std::io::{Seek, Write};
 
+use db::{Executor, QueryExt};
 use domain::money::{Money, Price};
 use domain::quantity::{Quantity, Unit};
 use domain::stock::document::{DocumentLine, LINES_MAX, StockDocument, StockDocumentKind};
@@ -10,7 +11,7 @@ use domain::vat::VatRate;
 use domain::{require, validation_error};
 use program::directory::read_business;
 use program::taxes::read_tax_rules;
-use sea_orm::{ConnectionTrait, DbErr};
+use sea_orm::DbErr;
 use sheets::cell::{DateOrder, StatedQuantity};
 use sheets::{DecimalMark, Row, Sheet, SheetOptions, cell, find_column, is_named};
 
@@ -226,16 +227,16 @@ fn read(bytes: &[u8], currency: Option<&'static str>) -> Result<(InvoiceLayout, 
 /// The barcode says most; then what this supplier's article meant before; then our own code, and the name.
 /// Returns the pieces in one unit of the line.
 async fn identify(
-    db: &impl ConnectionTrait,
-    finder: &ItemFinder<'_, impl ConnectionTrait>,
+    db: &dyn Executor,
+    finder: &ItemFinder<'_>,
     supplier: &str,
     given: &mut InvoiceRow,
 ) -> Result<Quantity, DbErr> {
     let line = &mut given.line;
     let names = [&given.code, &given.barcode, &line.description];
     line.article = names.into_iter().find(|name| !name.is_empty()).cloned().unwrap_or_default();
-    let text = "SELECT item FROM stock_article WHERE supplier = ? AND article = ?";
-    let learned = rows::one::<String>(db, text, values![supplier, &line.article]).await?.unwrap_or_default();
+    let text = "SELECT item FROM stock_article WHERE supplier = $1 AND article = $2";
+    let learned: String = db::sql(text, values![supplier, &line.article]).fetch_value(db).await?.unwrap_or_default();
     for name in [&given.barcode, &learned, &given.code, &line.description].into_iter().filter(|name| !name.is_empty()) {
         if let Some(meant) = finder.find(name).await? {
             line.item = meant.item;

@@ -7,15 +7,17 @@ use std::mem::take;
 
 use chrono::NaiveDate;
 use db::bulk::{self, UpsertSpec};
+use db::{Executor, QueryExt};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::stock::{MovementEffect, MovementType, StockBalance, StockMovement, StockValue};
 use messages::codec::{from_body, to_body};
-use sea_orm::{ConnectionTrait, DbErr};
+use sea_orm::{DbErr, FromQueryResult};
 
 use crate::StockTransaction;
-use crate::rows::{self, unreadable, values};
-pub(crate) use stored::{StoredMovement, of_document, read};
+use crate::rows::{KEYS_MAX, in_keys, unreadable, values};
+use stored::MovementTail;
+pub(crate) use stored::{StoredMovement, newest_of_item, of_document, quantity_before};
 
 /// Every so many movements of an item carry the balance after them, from which a late one is folded in.
 const CHECKPOINT_INTERVAL: u64 = 32;
@@ -61,14 +63,25 @@ pub(crate) struct StorePosting<'a> {
     sources: BTreeSet<i64>,
 }
 
+#[derive(FromQueryResult)]
+struct BalanceRow {
+    item: String,
+    balance: Vec<u8>,
+}
+
 pub(crate) async fn balances(
-    db: &impl ConnectionTrait,
+    db: &dyn Executor,
     store: &str,
     items: Vec<&str>,
 ) -> Result<BTreeMap<String, StockBalance>, DbErr> {
-    let text = "SELECT item, balance FROM stock_balance WHERE store = ? AND item IN";
-    let found: Vec<(String, Vec<u8>)> = rows::among(db, text, values![store], items).await?;
-    found.into_iter().map(|(item, body)| Ok((item, from_body(&body).map_err(unreadable)?))).collect()
+    let mut found = Vec::new();
+    for items in items.chunks(KEYS_MAX) {
+        let mut filter = in_keys(db, "item", items);
+        filter.and("store = ?", store);
+        let text = format!("SELECT item, balance FROM stock_balance WHERE {}", filter.sql);
+        found.extend(db::sql(text, filter.values).fetch_rows::<BalanceRow>(db).await?);
+    }
+    found.into_iter().map(|row| Ok((row.item, from_body(&row.balance).map_err(unreadable)?))).collect()
 }
 
 impl<'a> StorePosting<'a> {
@@ -123,7 +136,7 @@ impl<'a> StorePosting<'a> {
         let (value, in_stock, negative) = take(&mut self.totals);
         let totals = values![store, value.average.minor(), value.fifo.minor(), in_stock, negative];
         let all = [
-            (&stored::SHAPE, take(&mut self.movements)),
+            (&stored::MOVEMENT, take(&mut self.movements)),
             (&BALANCE, take(&mut self.balances)),
             (&DAY, days),
             (&REVALUATION, take(&mut self.revaluations)),
@@ -139,18 +152,17 @@ impl<'a> StorePosting<'a> {
     async fn fold(&mut self, item: &str, before: StockBalance, new: &[&StockMovement]) -> Result<(), DbErr> {
         let first_ms = new.iter().map(|movement| movement.key.at_ms).min().unwrap_or_default();
         let is_late = before.movements > 0 && first_ms <= before.last_ms;
-        let (mut balance, old) = match is_late {
+        let MovementTail { mut balance, rows, mut reversed } = match is_late {
             true => stored::since_checkpoint(&self.change.transaction, self.store, item, first_ms).await?,
-            false => (before.clone(), stored::MovementTail::default()),
+            false => MovementTail { balance: before.clone(), rows: Vec::new(), reversed: BTreeSet::new() },
         };
-        let mut reversed = old.reversed;
         reversed.extend(
             new.iter().filter(|movement| movement.kind == MovementType::Reversal).map(|movement| movement.key.number),
         );
 
         let mut revalued = 0_i64;
         let mut difference = StockValue::default();
-        for (movement, known) in merged(old.rows, new) {
+        for (movement, known) in merged(rows, new) {
             let key = movement.key;
             let is_void = key.till == 0 && reversed.contains(&key.number);
             let effect = if is_void { balance.skip(&movement) } else { balance.apply(&movement) };
@@ -168,7 +180,7 @@ impl<'a> StorePosting<'a> {
             }
             row.add_to(&mut self.movements);
             if self.movements.len() > WAITING_MAX {
-                bulk::write(&self.change.transaction, &stored::SHAPE, take(&mut self.movements)).await?;
+                bulk::write(&self.change.transaction, &stored::MOVEMENT, take(&mut self.movements)).await?;
             }
         }
         let document = match self.cause {

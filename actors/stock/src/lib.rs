@@ -11,6 +11,7 @@
 //!
 //! Must never: delay or refuse a sale, or take part in the transaction that applies receipts.
 
+mod balances;
 mod catalogue;
 mod closing;
 pub mod commands;
@@ -24,6 +25,7 @@ mod reports;
 mod rows;
 pub mod sales;
 pub mod scans;
+mod settings;
 pub mod setup;
 
 use std::sync::{Arc, LazyLock};
@@ -43,7 +45,7 @@ use runtime::clock::Clock;
 use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::Strategy;
-use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr};
+use sea_orm::{DatabaseTransaction, DbErr};
 use web::texts::{Language, Localizer, Texts};
 
 use crate::pages::{BackendLocation, StockBackend};
@@ -173,9 +175,8 @@ impl Stock {
 
     async fn begin(&self) -> Result<StockTransaction, DbErr> {
         let transaction = self.database.begin().await?;
-        let lock =
-            "INSERT INTO stock_setting (key, body) VALUES ('lock', '') ON CONFLICT (key) DO UPDATE SET body = ''";
-        transaction.execute_unprepared(lock).await?;
+        // Every change writes this row first, so the next one waits for it.
+        settings::write(&transaction, "lock", String::new()).await?;
         Ok(StockTransaction {
             closed: closing::closed(&transaction).await?,
             transaction,

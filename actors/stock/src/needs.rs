@@ -3,20 +3,25 @@
 use std::collections::BTreeMap;
 
 use chrono::{DateTime, Days, FixedOffset, NaiveDate};
+use db::{Executor, QueryExt};
 use domain::quantity::Quantity;
 use domain::stock::document::StockDocumentKind;
 use domain::stock::supply::{DEMAND_DAYS, ItemDemand};
-use sea_orm::{ConnectionTrait, DbErr};
+use sea_orm::{DbErr, FromQueryResult};
 
-use crate::rows::{self, sum, values};
+use crate::rows::{KEYS_MAX, in_keys, sum, values};
 use crate::setup::{self, SupplyTerms};
-use crate::{documents, ledger};
+use crate::{balances, documents, ledger};
 
 const DAY_MS: i64 = 86_400_000;
 /// For an item without a supplier.
 const DEFAULT_DAYS: (u32, u32) = (2, 7);
-/// Open documents of a store that are looked at, newest first.
-const OPEN_MAX: i64 = 2_000;
+
+#[derive(FromQueryResult)]
+struct ItemQuantity {
+    item: String,
+    quantity: i64,
+}
 
 #[derive(Default)]
 pub(crate) struct ItemNeed {
@@ -36,34 +41,32 @@ impl ItemNeed {
 
 /// Every item that the store has had, has ordered, or has terms of its own for.
 pub(crate) async fn of_store(
-    db: &impl ConnectionTrait,
+    db: &dyn Executor,
     store: &str,
     reader_stores: &web::rights::StoreScope,
     now: DateTime<FixedOffset>,
 ) -> Result<BTreeMap<String, ItemNeed>, DbErr> {
     let mut all = BTreeMap::<String, ItemNeed>::new();
     let today = now.date_naive();
-    let text = "SELECT item, quantity FROM stock_balance WHERE store = ? UNION ALL SELECT item, 0 FROM stock_terms WHERE store = ?";
-    for (item, quantity) in rows::all::<(String, i64)>(db, text, values![store, store]).await? {
+    let text = "SELECT item, quantity FROM stock_balance WHERE store = $1 \
+                UNION ALL SELECT item, 0 FROM stock_terms WHERE store = $1";
+    for ItemQuantity { item, quantity } in db::sql(text, values![store]).fetch_rows(db).await? {
         let need = &mut all.entry(item).or_default().need;
         need.stock = need.stock + Quantity::from_thousandths(quantity);
     }
-    let since_ms =
-        rows::one::<Option<i64>>(db, "SELECT since_ms FROM stock_store WHERE store = ?", values![store]).await?;
-    let kept_ms = since_ms.flatten().map_or(0, |since_ms| now.timestamp_millis() - since_ms);
+    let since_ms = balances::kept_since_ms(db, store).await?;
+    let kept_ms = since_ms.map_or(0, |since_ms| now.timestamp_millis() - since_ms);
     let days = ((kept_ms + DAY_MS - 1) / DAY_MS).clamp(1, DEMAND_DAYS);
     let text = format!(
-        "SELECT item, {} FROM stock_day WHERE store = ? AND day > ? AND kind IN ('sale', 'return', 'ingredient', 'dispatch') GROUP BY item",
+        "SELECT item, {} AS quantity FROM stock_day WHERE store = $1 AND day > $2 \
+         AND kind IN ('sale', 'return', 'ingredient', 'dispatch') GROUP BY item",
         sum("-quantity")
     );
-    for (item, used) in
-        rows::all::<(String, i64)>(db, &text, values![store, today - Days::new(DEMAND_DAYS.unsigned_abs())]).await?
-    {
+    let since = today - Days::new(DEMAND_DAYS.unsigned_abs());
+    for ItemQuantity { item, quantity: used } in db::sql(text, values![store, since]).fetch_rows(db).await? {
         all.get_mut(&item).into_iter().for_each(|need| need.need.used = Quantity::from_thousandths(used));
     }
-    let open =
-        "is_open AND ((store = ? AND kind = 'order') OR (party = ? AND kind = 'transfer')) ORDER BY id DESC LIMIT ?";
-    for document in documents::find(db, open, values![store, store, OPEN_MAX]).await? {
+    for document in documents::queries::incoming(db, store).await? {
         for line in document.outstanding(&documents::answers(db, document.id).await?) {
             let it = all.entry(line.item).or_default();
             it.need.coming = it.need.coming + line.quantity;
@@ -85,19 +88,23 @@ pub(crate) async fn of_store(
 
 /// For each of these negative items, the key of the text that names the probable cause.
 pub(crate) async fn causes(
-    db: &impl ConnectionTrait,
+    db: &dyn Executor,
     store: &str,
     items: &[(&String, &ItemNeed)],
 ) -> Result<Vec<&'static str>, DbErr> {
     let codes = || items.iter().map(|(item, _)| item.as_str());
-    let drafts =
-        "store = ? AND state = 'draft' AND kind IN ('delivery', 'arrival', 'production') ORDER BY id DESC LIMIT ?";
-    let drafts = documents::find(db, drafts, values![store, OPEN_MAX]).await?;
+    let drafts = documents::queries::incoming_drafts(db, store).await?;
     let drafted: std::collections::BTreeSet<&String> =
         drafts.iter().flat_map(|document| &document.lines).map(|line| &line.item).collect();
     let recipes = setup::recipes_of(db, codes().collect()).await?;
-    let text = "SELECT DISTINCT item FROM stock_movement WHERE store = ? AND till = 0 AND quantity > 0 AND item IN";
-    let stocked: Vec<String> = rows::among(db, text, values![store], codes().collect()).await?;
+    let mut stocked = Vec::new();
+    for codes in Vec::from_iter(codes()).chunks(KEYS_MAX) {
+        let mut filter = in_keys(db, "item", codes);
+        filter.and("store = ?", store);
+        let text =
+            format!("SELECT DISTINCT item FROM stock_movement WHERE {} AND till = 0 AND quantity > 0", filter.sql);
+        stocked.extend(db::sql(text, filter.values).fetch_column::<String>(db).await?);
+    }
     let stocked = std::collections::BTreeSet::from_iter(stocked);
     let balances = ledger::balances(db, store, codes().collect()).await?;
     let cause = |(item, need): &(&String, &ItemNeed)| match () {

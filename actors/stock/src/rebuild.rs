@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use sea_orm::DbErr;
+use db::QueryExt;
+use sea_orm::{DbErr, FromQueryResult};
 
 use crate::ledger::PostingCause;
-use crate::rows::{self, sum, values};
+use crate::rows::{sum, values};
 use crate::sales::{STEPS_MAX, post_store};
 use crate::{Stock, StockError, StockTransaction, documents};
 
@@ -20,7 +21,7 @@ async fn advance(
         if reached_ms.is_none_or(|reached_ms| reached_ms > at_ms) {
             break;
         }
-        *reached_ms = post_store(change, store, PostingCause::Rebuild).await?.1;
+        *reached_ms = post_store(change, store, PostingCause::Rebuild).await?.reached_ms;
     }
     Ok(())
 }
@@ -28,33 +29,32 @@ async fn advance(
 /// Computes one store again, or all. Closed days stay.
 pub(crate) async fn compute(change: &StockTransaction, only: Option<&str>) -> Result<(), StockError> {
     // No store has an empty code, so the second condition takes them all, with the same number of values.
-    let chosen = if only.is_some() { "store = ?" } else { "store <> ?" };
+    let chosen = if only.is_some() { "store = $1" } else { "store <> $1" };
     let store = only.unwrap_or_default();
     let transaction = &change.transaction;
     let closed = change.closed.unwrap_or_default();
     for table in ["stock_movement", "stock_balance", "stock_cursor"] {
-        rows::run(transaction, &format!("DELETE FROM {table} WHERE {chosen}"), values![store]).await?;
+        db::sql(format!("DELETE FROM {table} WHERE {chosen}"), values![store]).execute(transaction).await?;
     }
     let reset = format!("UPDATE stock_store SET average = 0, fifo = 0, in_stock = 0, negative = 0 WHERE {chosen}");
-    rows::run(transaction, &reset, values![store]).await?;
-    rows::run(transaction, &format!("DELETE FROM stock_day WHERE day > ? AND {chosen}"), values![closed, store])
-        .await?;
+    db::sql(reset, values![store]).execute(transaction).await?;
+    let open_days = format!("DELETE FROM stock_day WHERE {chosen} AND day > $2");
+    db::sql(open_days, values![store, closed]).execute(transaction).await?;
     // Movements of closed days are booked to the first open day, so that day starts with their opposite.
     let sums = ["quantity", "average", "fifo", "sold", "revenue"].map(|column| format!("-{}", sum(column))).join(", ");
     let text = format!(
-        "INSERT INTO stock_day SELECT store, ?, kind, item, about, {sums} FROM stock_day WHERE {chosen} \
+        "INSERT INTO stock_day SELECT store, $2, kind, item, about, {sums} FROM stock_day WHERE {chosen} \
          GROUP BY store, kind, item, about"
     );
-    rows::run(transaction, &text, values![closed.succ_opt(), store]).await?;
+    db::sql(text, values![store, closed.succ_opt()]).execute(transaction).await?;
     // Documents and receipts go in together, in about the order of time. Either first would make all of the other late.
-    let stores =
-        rows::all::<String>(transaction, &format!("SELECT store FROM stock_store WHERE {chosen}"), values![store])
-            .await?;
+    let stores = format!("SELECT store FROM stock_store WHERE {chosen}");
+    let stores: Vec<String> = db::sql(stores, values![store]).fetch_column(transaction).await?;
     let mut reached: BTreeMap<String, Option<i64>> = stores.into_iter().map(|store| (store, Some(i64::MIN))).collect();
     let posted = format!(
         "SELECT id FROM stock_document WHERE state = 'posted' AND kind <> 'order' AND {chosen} ORDER BY day, id"
     );
-    for id in rows::all::<i64>(transaction, &posted, values![store]).await? {
+    for id in db::sql(posted, values![store]).fetch_column::<i64>(transaction).await? {
         let document = documents::get(transaction, id).await?;
         let store = &document.store;
         let at_ms = document.at.unwrap_or_default().timestamp_millis();
@@ -67,6 +67,15 @@ pub(crate) async fn compute(change: &StockTransaction, only: Option<&str>) -> Re
     Ok(())
 }
 
+#[derive(FromQueryResult)]
+struct BalanceFigures {
+    store: String,
+    item: String,
+    quantity: i64,
+    average: i64,
+    fifo: i64,
+}
+
 impl Stock {
     /// Closed days stay. Returns how many balances there are, and how many of them differ from before.
     pub async fn rebuild(&self) -> Result<(usize, usize), StockError> {
@@ -77,15 +86,12 @@ impl Stock {
         change.transaction.commit().await?;
         let after = self.fingerprints().await?;
         let gone = before.keys().filter(|key| !after.contains_key(*key)).count();
-        Ok((after.len(), gone + after.iter().filter(|(key, it)| before.get(*key) != Some(it)).count()))
+        Ok((after.len(), gone + after.iter().filter(|(key, figures)| before.get(*key) != Some(figures)).count()))
     }
 
     async fn fingerprints(&self) -> Result<BTreeMap<(String, String), [i64; 3]>, DbErr> {
         let text = "SELECT store, item, quantity, average, fifo FROM stock_balance WHERE quantity <> 0 OR average <> 0 OR fifo <> 0";
-        let all: Vec<(String, String, i64, i64, i64)> = rows::all(&self.database.reader, text, values![]).await?;
-        Ok(all
-            .into_iter()
-            .map(|(store, item, quantity, average, fifo)| ((store, item), [quantity, average, fifo]))
-            .collect())
+        let all: Vec<BalanceFigures> = db::sql(text, []).fetch_rows(&self.database.reader).await?;
+        Ok(all.into_iter().map(|row| ((row.store, row.item), [row.quantity, row.average, row.fifo])).collect())
     }
 }

@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 
 use chrono::NaiveDate;
+use db::filter::SqlFilter;
+use db::{Executor, QueryExt};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
@@ -10,11 +12,11 @@ use domain::stock::{PER_LINE, StockValue};
 use domain::validation::check_count;
 use domain::vat::VatRate;
 use messages::v1::exchange::ExchangedStockDocument;
-use sea_orm::{DatabaseConnection, DbErr};
+use sea_orm::{DatabaseConnection, DbErr, FromQueryResult};
 use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable, percent};
 
 use crate::catalogue::{self, NamesByCode};
-use crate::rows::{self, sum, values};
+use crate::rows::{self, in_stores, sum, values};
 use crate::{StockError, closing, documents, ledger, setup};
 
 pub(crate) const NAMES: [&str; 8] =
@@ -52,20 +54,68 @@ pub(crate) struct StockPeriod<'a> {
     pub(crate) method: CostMethod,
 }
 
-/// A condition on the column `store`, with its values. Every key begins with the store, so the chain is a list too.
-pub(crate) fn in_stores(stores: Option<&[String]>) -> (String, Vec<sea_orm::Value>) {
-    match stores {
-        Some(stores) => {
-            (format!("store IN ({})", vec!["?"; stores.len()].join(",")), stores.iter().map(Into::into).collect())
-        }
-        None => ("store IN (SELECT store FROM stock_store)".to_owned(), Vec::new()),
+/// The label is an item, a group, a store or a day.
+#[derive(FromQueryResult)]
+struct MarginRow {
+    label: String,
+    sold: i64,
+    revenue: i64,
+    cost: i64,
+}
+
+#[derive(FromQueryResult)]
+struct TurnoverRow {
+    store: String,
+    opening: i64,
+    delivered: i64,
+    transferred_in: i64,
+    transferred_out: i64,
+    produced: i64,
+    cost_of_sales: i64,
+    written_off: i64,
+    stocktakes: i64,
+}
+
+impl TurnoverRow {
+    /// Returns the changes of value in the order of the report's columns.
+    fn changes(&self) -> [i64; 7] {
+        [
+            self.delivered,
+            self.transferred_in,
+            self.transferred_out,
+            self.produced,
+            self.cost_of_sales,
+            self.written_off,
+            self.stocktakes,
+        ]
     }
 }
 
+#[derive(FromQueryResult)]
+struct LossRow {
+    item: String,
+    reason: String,
+    quantity: i64,
+    value: i64,
+}
+
+#[derive(FromQueryResult)]
+struct RevaluationRow {
+    item: String,
+    day: NaiveDate,
+    store: String,
+    cause: String,
+    number: String,
+    movements: i64,
+    value_change: i64,
+}
+
 impl StockPeriod<'_> {
-    fn filter(&self) -> (String, Vec<sea_orm::Value>) {
-        let (stores, values) = in_stores(self.stores.as_deref());
-        (format!("{stores} AND day BETWEEN ? AND ?"), [values, values![self.from, self.to]].concat())
+    fn filter(&self) -> SqlFilter {
+        let mut filter = in_stores(self.stores.as_deref());
+        filter.and("day >= ?", self.from);
+        filter.and("day <= ?", self.to);
+        filter
     }
 
     pub(crate) async fn report(&self, name: &str, by: &str) -> Result<ReportTable, StockError> {
@@ -89,26 +139,29 @@ impl StockPeriod<'_> {
             "group" => ("group", format!("COALESCE((SELECT item_group FROM stock_item WHERE code = {SOLD}), '')")),
             _ => ("item", SOLD.to_owned()),
         };
-        let (filter, values) = self.filter();
+        let SqlFilter { sql: filter, values } = self.filter();
         let cost = sum(&format!("-{}", self.method));
         let sold = sum("sold");
         let revenue = sum("revenue");
         let text = format!(
-            "SELECT {key}, {sold}, {revenue}, {cost} FROM stock_day WHERE {filter} AND kind IN ('sale', 'return', 'shortfall') \
+            "SELECT {key} AS label, {sold} AS sold, {revenue} AS revenue, {cost} AS cost FROM stock_day \
+             WHERE {filter} AND kind IN ('sale', 'return', 'shortfall') \
              GROUP BY 1 HAVING {sold} <> 0 OR {revenue} <> 0 OR {cost} <> 0"
         );
-        let mut found: Vec<(String, i64, i64, i64)> = rows::all(self.db, &text, values).await?;
-        found.sort_by_cached_key(|it| (if by == "day" { 0 } else { it.3 - it.2 }, it.0.clone()));
-        let mut rows = ReportBuilder::new(&found).text(by, |it| &it.0);
+        let mut found: Vec<MarginRow> = db::sql(text, values).fetch_rows(self.db).await?;
+        found.sort_by_cached_key(|row| (if by == "day" { 0 } else { row.cost - row.revenue }, row.label.clone()));
+        let mut rows = ReportBuilder::new(&found).text(by, |row| &row.label);
         if by == "item" {
-            let names = NamesByCode::of(self.db, found.iter().map(|it| it.0.as_str()).collect()).await?;
-            rows = rows.text("name", |it| names.get(&it.0)).quantity("sold", |it| Quantity::from_thousandths(it.1));
+            let names = NamesByCode::of(self.db, found.iter().map(|row| row.label.as_str()).collect()).await?;
+            rows = rows
+                .text("name", |row| names.get(&row.label))
+                .quantity("sold", |row| Quantity::from_thousandths(row.sold));
         }
-        let rows = rows.money("revenue", |it| it.2).summed().money("cost", |it| it.3).summed();
+        let rows = rows.money("revenue", |row| row.revenue).summed().money("cost", |row| row.cost).summed();
         Ok(rows
-            .money("margin", |it| it.2 - it.3)
+            .money("margin", |row| row.revenue - row.cost)
             .summed()
-            .quantity("margin_percent", |it| percent(it.2 - it.3, it.2))
+            .quantity("margin_percent", |row| percent(row.revenue - row.cost, row.revenue))
             .table())
     }
 
@@ -124,40 +177,52 @@ impl StockPeriod<'_> {
             ("stocktakes", "'count'"),
         ];
         let method = self.method;
-        let (stores, values) = in_stores(self.stores.as_deref());
-        let sums =
-            COLUMNS.map(|(_, kinds)| sum(&format!("CASE WHEN day <= ? AND kind IN ({kinds}) THEN d.{method} END")));
+        let mut filter = in_stores(self.stores.as_deref());
+        let from = filter.bind(self.from);
+        let to = filter.bind(self.to);
+        let sums = COLUMNS.map(|(name, kinds)| {
+            let total = sum(&format!("CASE WHEN day <= {to} AND kind IN ({kinds}) THEN d.{method} END"));
+            format!("{total} AS {name}")
+        });
         let text = format!(
-            "SELECT s.store, MAX(s.{method}) - {}, {} FROM (SELECT store, {method} FROM stock_store WHERE {stores}) s \
-             LEFT JOIN stock_day d ON d.store = s.store AND day >= ? GROUP BY s.store ORDER BY s.store",
+            "SELECT s.store AS store, MAX(s.{method}) - {} AS opening, {} \
+             FROM (SELECT store, {method} FROM stock_store WHERE {}) s \
+             LEFT JOIN stock_day d ON d.store = s.store AND day >= {from} GROUP BY s.store ORDER BY s.store",
             sum(&format!("d.{method}")),
             sums.join(", "),
+            filter.sql,
         );
-        let values = [vec![self.to.into(); COLUMNS.len()], values, values![self.from]].concat();
-        let found = rows::all::<(String, i64, i64, i64, i64, i64, i64, i64, i64)>(self.db, &text, values).await?;
-        let found = found.into_iter().map(|it| (it.0, it.1, [it.2, it.3, it.4, it.5, it.6, it.7, it.8]));
-        let mut rows = ReportBuilder::new(found).text("store", |it| it.0.clone()).money("opening", |it| it.1).summed();
+        let found: Vec<TurnoverRow> = db::sql(text, filter.values).fetch_rows(self.db).await?;
+        let mut rows = ReportBuilder::new(found)
+            .text("store", |row| row.store.clone())
+            .money("opening", |row| row.opening)
+            .summed();
         for (nth, (name, _)) in COLUMNS.into_iter().enumerate() {
-            rows = rows.money(name, |it| it.2[nth]).summed();
+            rows = rows.money(name, |row| row.changes()[nth]).summed();
         }
-        Ok(rows.money("closing", |it| it.1 + it.2.iter().sum::<i64>()).summed().table())
+        Ok(rows.money("closing", |row| row.opening + row.changes().iter().sum::<i64>()).summed().table())
     }
 
     async fn losses(&self) -> Result<ReportTable, DbErr> {
-        let (filter, values) = self.filter();
+        let SqlFilter { sql: filter, values } = self.filter();
         let quantity = sum("quantity");
         let value = sum(&self.method.to_string());
         let text = format!(
-            "SELECT item, CASE WHEN kind = 'count' THEN kind ELSE about END, {quantity}, {value} FROM stock_day \
-             WHERE {filter} AND kind IN ('write_off', 'count') GROUP BY 1, 2 HAVING {quantity} <> 0 OR {value} <> 0 ORDER BY 4, 1, 2"
+            "SELECT item, CASE WHEN kind = 'count' THEN kind ELSE about END AS reason, {quantity} AS quantity, \
+             {value} AS value FROM stock_day WHERE {filter} AND kind IN ('write_off', 'count') \
+             GROUP BY 1, 2 HAVING {quantity} <> 0 OR {value} <> 0 ORDER BY 4, 1, 2"
         );
-        let found: Vec<(String, String, i64, i64)> = rows::all(self.db, &text, values).await?;
-        let names = NamesByCode::of(self.db, found.iter().map(|it| it.0.as_str()).collect()).await?;
+        let found: Vec<LossRow> = db::sql(text, values).fetch_rows(self.db).await?;
+        let names = NamesByCode::of(self.db, found.iter().map(|row| row.item.as_str()).collect()).await?;
         let rows = ReportBuilder::new(&found)
-            .text("item", |it| &it.0)
-            .text("name", |it| names.get(&it.0))
-            .word("reason", |it| &it.1);
-        Ok(rows.quantity("quantity", |it| Quantity::from_thousandths(it.2)).money("value", |it| it.3).summed().table())
+            .text("item", |row| &row.item)
+            .text("name", |row| names.get(&row.item))
+            .word("reason", |row| &row.reason);
+        Ok(rows
+            .quantity("quantity", |row| Quantity::from_thousandths(row.quantity))
+            .money("value", |row| row.value)
+            .summed()
+            .table())
     }
 
     /// Passes on the period's posted documents of these kinds, a page at a time.
@@ -166,18 +231,14 @@ impl StockPeriod<'_> {
         kinds: &str,
         mut see: impl FnMut(StockDocument) -> Result<(), StockError>,
     ) -> Result<(), StockError> {
-        let (filter, values) = self.filter();
+        let SqlFilter { sql: filter, values } = self.filter();
         let text = format!(
             "SELECT id FROM stock_document WHERE {filter} AND state = 'posted' AND kind IN ({kinds}) ORDER BY day, id"
         );
-        let ids: Vec<i64> = rows::all(self.db, &text, values).await?;
+        let ids: Vec<i64> = db::sql(text, values).fetch_column(self.db).await?;
         check_count("documents", ids.len(), DOCUMENTS_MAX)?;
         for some in ids.chunks(PAGE_DOCUMENTS) {
-            let filter = format!("id IN ({}) ORDER BY day, id", vec!["?"; some.len()].join(","));
-            documents::find(self.db, &filter, some.iter().map(|id| (*id).into()).collect())
-                .await?
-                .into_iter()
-                .try_for_each(&mut see)?;
+            documents::queries::by_ids(self.db, some).await?.into_iter().try_for_each(&mut see)?;
         }
         Ok(())
     }
@@ -229,8 +290,12 @@ impl StockPeriod<'_> {
     async fn vat_sales(&self) -> Result<ReportTable, StockError> {
         let (open, values) = closing::open_vat(closing::closed(self.db).await?);
         // Stores that keep no stock pay VAT too.
-        let (stores, named) =
-            if self.stores.is_some() { in_stores(self.stores.as_deref()) } else { ("1 = 1".to_owned(), Vec::new()) };
+        let (stores, named) = match &self.stores {
+            Some(stores) => {
+                (format!("store IN ({})", vec!["?"; stores.len()].join(",")), stores.iter().map(Into::into).collect())
+            }
+            None => ("1 = 1".to_owned(), Vec::new()),
+        };
         let text = format!(
             "SELECT day, store, rate, late, gross, vat FROM (SELECT * FROM stock_vat UNION ALL {open}) book \
              WHERE {stores} AND day BETWEEN ? AND ? ORDER BY day, store, rate, late LIMIT ?"
@@ -267,7 +332,7 @@ impl StockPeriod<'_> {
     /// What has been sent and has not arrived, now.
     async fn on_the_way(&self) -> Result<ReportTable, DbErr> {
         let mut all = Vec::new();
-        for transfer in documents::find(self.db, "is_open AND kind = 'transfer' ORDER BY id", values![]).await? {
+        for transfer in documents::queries::open_transfers(self.db).await? {
             if self
                 .stores
                 .as_ref()
@@ -296,8 +361,7 @@ impl StockPeriod<'_> {
     }
 
     async fn revaluations(&self) -> Result<ReportTable, StockError> {
-        let (filter, values) = self.filter();
-        revaluations(self.db, self.method, &filter, values).await
+        revaluations(self.db, self.method, self.filter()).await
     }
 
     /// The period's documents that change the value of stock. Goods that leave have their cost by the method.
@@ -320,7 +384,7 @@ impl StockPeriod<'_> {
             let items =
                 catalogue::items(self.db, document.lines.iter().map(|line| line.item.as_str()).collect()).await?;
             let effects = line_effects(self.db, &document).await?;
-            let line = |(line, (quantity, value)): (&DocumentLine, (Quantity, StockValue))| {
+            let line = |(line, LineEffect { quantity, value }): (&DocumentLine, LineEffect)| {
                 let (name, unit) = items
                     .get(&line.item)
                     .map_or((line.item.clone(), Default::default()), |item| (item.name.clone(), item.unit));
@@ -355,40 +419,59 @@ pub(crate) fn number(document: &StockDocument) -> String {
     if document.number == 0 { String::new() } else { format!("{}-{}", document.store, document.number) }
 }
 
-/// What each line of a posted document did to its own item.
-pub(crate) async fn line_effects(
-    db: &DatabaseConnection,
-    document: &StockDocument,
-) -> Result<Vec<(Quantity, StockValue)>, DbErr> {
+#[derive(Clone, Copy, Default)]
+pub(crate) struct LineEffect {
+    pub(crate) quantity: Quantity,
+    pub(crate) value: StockValue,
+}
+
+/// Returns what each line of a posted document did to its own item.
+pub(crate) async fn line_effects(db: &DatabaseConnection, document: &StockDocument) -> Result<Vec<LineEffect>, DbErr> {
     let mut effects = vec![Default::default(); document.lines.len()];
     for row in ledger::of_document(db, document.id).await? {
         let nth = row.movement.key.line / PER_LINE - 1;
         let part = row.movement.key.line % PER_LINE;
         let is_own = if document.kind == StockDocumentKind::Production { part == PER_LINE - 1 } else { part == 0 };
         let effect = usize::try_from(nth).ok().filter(|_| is_own).and_then(|nth| effects.get_mut(nth));
-        effect.into_iter().for_each(|effect| *effect = (row.effect.quantity, row.effect.value));
+        if let Some(effect) = effect {
+            *effect = LineEffect { quantity: row.effect.quantity, value: row.effect.value };
+        }
     }
     Ok(effects)
 }
 
-/// What late documents and receipts changed in the movements after them. `filter` follows `WHERE`.
-pub(crate) async fn revaluations(
-    db: &DatabaseConnection,
+pub(crate) async fn revaluations_by(
+    db: &dyn Executor,
     method: CostMethod,
-    filter: &str,
-    values: Vec<sea_orm::Value>,
+    document: i64,
 ) -> Result<ReportTable, StockError> {
+    // The partial index needs the first condition.
+    let filter = SqlFilter { sql: "document > 0 AND document = $1".to_owned(), values: values![document] };
+    revaluations(db, method, filter).await
+}
+
+/// Lists what late documents and receipts changed in the movements after them.
+async fn revaluations(db: &dyn Executor, method: CostMethod, filter: SqlFilter) -> Result<ReportTable, StockError> {
     let text = format!(
-        "SELECT r.item, r.day, r.store, COALESCE(d.kind, 'late_receipts'), COALESCE(d.store || '-' || CAST(d.number AS TEXT), ''), \
-         r.movements, r.{method} FROM (SELECT * FROM stock_revaluation WHERE {filter}) r \
-         LEFT JOIN stock_document d ON d.id = r.document ORDER BY r.day DESC, r.store, r.item LIMIT {ROWS_MAX} + 1"
+        "SELECT r.item AS item, r.day AS day, r.store AS store, COALESCE(d.kind, 'late_receipts') AS cause, \
+         COALESCE(d.store || '-' || CAST(d.number AS TEXT), '') AS number, r.movements AS movements, \
+         r.{method} AS value_change FROM (SELECT * FROM stock_revaluation WHERE {}) r \
+         LEFT JOIN stock_document d ON d.id = r.document ORDER BY r.day DESC, r.store, r.item LIMIT {ROWS_MAX} + 1",
+        filter.sql
     );
-    let found: Vec<(String, NaiveDate, String, String, String, i64, i64)> = rows::all(db, &text, values).await?;
+    let found: Vec<RevaluationRow> = db::sql(text, filter.values).fetch_rows(db).await?;
     check_count("lines", found.len(), ROWS_MAX)?;
-    let rows = ReportBuilder::new(&found).text("item", |it| &it.0).text("day", |it| it.1).text("store", |it| &it.2);
-    let rows = rows.word("cause", |it| &it.3).text("number", |it| &it.4).count("movements", |it| it.5).summed();
+    let rows = ReportBuilder::new(&found)
+        .text("item", |row| &row.item)
+        .text("day", |row| row.day)
+        .text("store", |row| &row.store);
+    let rows = rows
+        .word("cause", |row| &row.cause)
+        .text("number", |row| &row.number)
+        .count("movements", |row| row.movements)
+        .summed();
     Ok(rows
-        .column(ReportColumn::money("value_change"), |it| ReportCell::Money(Money::from_minor(it.6)))
+        .column(ReportColumn::money("value_change"), |row| ReportCell::Money(Money::from_minor(row.value_change)))
         .summed()
         .table())
 }

@@ -1,11 +1,13 @@
-//! Plain SQL for both databases, with `?` for each value.
+//! The parts that the ledger's statements share: values, lists of keys, sums and JSON bodies.
 
-use sea_orm::{ConnectionTrait, DbBackend, DbErr, Statement, TryGetableMany, Value};
+use db::filter::SqlFilter;
+use db::{Executor, QueryExt};
+use sea_orm::{DbBackend, DbErr, TryGetableMany, Value};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-/// Values in one `IN` list.
-const LIST_MAX: usize = 500;
+/// One `IN` list takes at most this many keys.
+pub(crate) const KEYS_MAX: usize = 500;
 
 /// The values of a statement.
 macro_rules! values {
@@ -13,62 +15,57 @@ macro_rules! values {
 }
 pub(crate) use values;
 
-pub(crate) fn statement(db: &impl ConnectionTrait, text: &str, values: Vec<Value>) -> Statement {
-    if db.get_database_backend() != DbBackend::Postgres {
-        return db::scratch::sql(db, text, values);
+/// Numbers each `?` for PostgreSQL. Only statements on other features' tables are written that way; they run through
+/// [`all`], [`one`] and [`run`].
+fn numbered(db: &dyn Executor, text: &str) -> String {
+    if db.backend() != DbBackend::Postgres {
+        return text.to_owned();
     }
-    let numbered = |(nth, part): (usize, &str)| if nth == 0 { part.to_owned() } else { format!("${nth}{part}") };
-    db::scratch::sql(db, &text.split('?').enumerate().map(numbered).collect::<String>(), values)
+    let number = |(nth, part): (usize, &str)| if nth == 0 { part.to_owned() } else { format!("${nth}{part}") };
+    text.split('?').enumerate().map(number).collect()
 }
 
-pub(crate) async fn all<T: TryGetableMany>(
-    db: &impl ConnectionTrait,
-    text: &str,
-    values: Vec<Value>,
-) -> Result<Vec<T>, DbErr> {
-    db.query_all_raw(statement(db, text, values)).await?.iter().map(|row| row.try_get_many_by_index()).collect()
+pub(crate) async fn all<T: TryGetableMany>(db: &dyn Executor, text: &str, values: Vec<Value>) -> Result<Vec<T>, DbErr> {
+    db::scratch::rows(db, &numbered(db, text), values).await
 }
 
 pub(crate) async fn one<T: TryGetableMany>(
-    db: &impl ConnectionTrait,
+    db: &dyn Executor,
     text: &str,
     values: Vec<Value>,
 ) -> Result<Option<T>, DbErr> {
-    db.query_one_raw(statement(db, text, values)).await?.map(|row| row.try_get_many_by_index()).transpose()
+    Ok(all(db, text, values).await?.into_iter().next())
 }
 
 /// Returns how many rows were changed.
-pub(crate) async fn run(db: &impl ConnectionTrait, text: &str, values: Vec<Value>) -> Result<u64, DbErr> {
-    Ok(db.execute_raw(statement(db, text, values)).await?.rows_affected())
+pub(crate) async fn run(db: &dyn Executor, text: &str, values: Vec<Value>) -> Result<u64, DbErr> {
+    db::sql(numbered(db, text), values).execute(db).await
 }
 
-/// `text` ends in `IN`, and is run for any number of `keys`.
-pub(crate) async fn among<T: TryGetableMany>(
-    db: &impl ConnectionTrait,
-    text: &str,
-    values: Vec<Value>,
-    keys: Vec<&str>,
-) -> Result<Vec<T>, DbErr> {
-    among_then(db, text, "", values, keys).await
+/// Starts a filter for rows whose `column` is one of at most [`KEYS_MAX`] keys.
+///
+/// SQLite gets `?`, since it looks each `$n` up by name. The keys are the first values, so further conditions can still
+/// use `$n`, though not in a batch of writes. The query builder would copy every key once more.
+pub(crate) fn in_keys(db: &dyn Executor, column: &str, keys: &[&str]) -> SqlFilter {
+    // Lists have few lengths, so that few statements are compiled.
+    let length = keys.len().next_power_of_two();
+    let places = match db.backend() {
+        DbBackend::Postgres => Vec::from_iter((1..=length).map(|number| format!("${number}"))).join(","),
+        _ => vec!["?"; length].join(","),
+    };
+    let values = keys.iter().cycle().take(length).map(|key| Value::from(key.replace('\0', ""))).collect();
+    SqlFilter { sql: format!("{column} IN ({places})"), values }
 }
 
-/// The same with more text after the list.
-pub(crate) async fn among_then<T: TryGetableMany>(
-    db: &impl ConnectionTrait,
-    text: &str,
-    then: &str,
-    values: Vec<Value>,
-    keys: Vec<&str>,
-) -> Result<Vec<T>, DbErr> {
-    let mut found = Vec::new();
-    for some in keys.chunks(LIST_MAX) {
-        // Few lengths, so that few statements are compiled.
-        let length = some.len().next_power_of_two();
-        let listed = some.iter().cycle().take(length).map(|key| Value::from(key.replace('\0', "")));
-        let values = values.iter().cloned().chain(listed).collect();
-        found.extend(all(db, &format!("{text} ({}) {then}", vec!["?"; length].join(",")), values).await?);
-    }
-    Ok(found)
+/// Starts a filter on the column `store`. Every key begins with the store, so the whole chain (`None`) is a list too.
+pub(crate) fn in_stores(stores: Option<&[String]>) -> SqlFilter {
+    let mut filter = SqlFilter::default();
+    let list = match stores {
+        Some(stores) => Vec::from_iter(stores.iter().map(|store| filter.bind(store))).join(","),
+        None => "SELECT store FROM stock_store".to_owned(),
+    };
+    filter.sql = format!("store IN ({list})");
+    filter
 }
 
 /// PostgreSQL would make the sum a `NUMERIC`.
@@ -86,15 +83,4 @@ pub(crate) fn from_json<T: DeserializeOwned>(text: &str) -> Result<T, DbErr> {
 
 pub(crate) fn unreadable(error: impl std::fmt::Display) -> DbErr {
     DbErr::Custom(format!("a row of the stock ledger cannot be read: {error}"))
-}
-
-pub(crate) async fn setting<T: DeserializeOwned + Default>(db: &impl ConnectionTrait, key: &str) -> Result<T, DbErr> {
-    let body: Option<String> = one(db, "SELECT body FROM stock_setting WHERE key = ?", values![key]).await?;
-    body.map_or_else(|| Ok(T::default()), |body| from_json(&body))
-}
-
-pub(crate) async fn set(db: &impl ConnectionTrait, key: &str, body: String) -> Result<(), DbErr> {
-    let text =
-        "INSERT INTO stock_setting (key, body) VALUES (?, ?) ON CONFLICT (key) DO UPDATE SET body = excluded.body";
-    run(db, text, values![key, body]).await.map(drop)
 }

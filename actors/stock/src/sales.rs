@@ -3,6 +3,7 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use chrono::{DateTime, NaiveDate, NaiveTime};
+use db::QueryExt;
 use db::bulk::{self, UpsertSpec};
 use domain::numbers::NumberSet;
 use domain::receipt::ReceiptKind;
@@ -94,9 +95,9 @@ impl Stock {
             let mut receipts = 0;
             for _ in 0..STEP_STORES {
                 let Some(store) = stores.pop_front_if(|_| receipts < STEP_RECEIPTS) else { break };
-                let (count, reached_ms) = post_store(&change, &store, PostingCause::Receipts).await?;
-                receipts += count;
-                stores.extend(reached_ms.map(|_| store));
+                let progress = post_store(&change, &store, PostingCause::Receipts).await?;
+                receipts += progress.receipts;
+                stores.extend(progress.reached_ms.map(|_| store));
             }
             change.transaction.commit().await?;
         }
@@ -128,15 +129,23 @@ impl Stock {
     }
 }
 
-/// Returns how many receipts were read and, if there are more, up to which moment they are posted.
+#[derive(Default)]
+pub(crate) struct PostingProgress {
+    /// This many receipts were read.
+    receipts: usize,
+    /// Receipts are posted up to this moment. It is `None` once all are.
+    pub(crate) reached_ms: Option<i64>,
+}
+
+/// Posts the next receipts of a store.
 pub(crate) async fn post_store(
     change: &StockTransaction,
     store: &str,
     cause: PostingCause,
-) -> Result<(usize, Option<i64>), DbErr> {
+) -> Result<PostingProgress, DbErr> {
     let changed: Vec<ChangedTillRow> =
         rows::all(&change.transaction, &format!("{CHANGED} AND t.store = ?"), values![store]).await?;
-    let Some(since_ms) = changed.first().map(|till| till.2) else { return Ok((0, None)) };
+    let Some(since_ms) = changed.first().map(|till| till.2) else { return Ok(PostingProgress::default()) };
     let limit = (STEP_RECEIPTS / changed.len()).max(TILL_RECEIPTS_MIN);
     let mut tills = Vec::new();
     for till in changed {
@@ -179,7 +188,7 @@ pub(crate) async fn post_store(
     let sources = booking.write(movements).await?;
     documents::posting::follow_sources(change, sources, cause).await?;
     bulk::write(&change.transaction, &CURSOR, cursors).await?;
-    Ok((count, has_more.then_some(until_ms)))
+    Ok(PostingProgress { receipts: count, reached_ms: has_more.then_some(until_ms) })
 }
 
 /// A receipt cannot be from the future, or from long before its business day. One that says so has the time of a wrong
@@ -225,12 +234,8 @@ async fn read_till(change: &StockTransaction, changed: ChangedTillRow, limit: us
             let corrected =
                 corrected_ms(at_ms, business_day, now_ms).filter(|_| redated_ms.is_none() && now_ms >= since_ms);
             if let Some(at_ms) = corrected {
-                rows::run(
-                    db,
-                    "INSERT INTO stock_redated VALUES (?, ?, ?, ?)",
-                    values![&store, number, sequence, at_ms],
-                )
-                .await?;
+                let row = values![&store, number, sequence, at_ms];
+                db::sql("INSERT INTO stock_redated VALUES ($1, $2, $3, $4)", row).execute(db).await?;
             }
             till.receipts.push((sequence, redated_ms.or(corrected).unwrap_or(at_ms), kind, body));
         }

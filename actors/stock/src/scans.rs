@@ -3,15 +3,17 @@
 use std::collections::BTreeMap;
 
 use chrono::{DateTime, FixedOffset, TimeDelta};
+use db::{Executor, QueryExt, SelectExt};
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, DocumentState, LINES_MAX, StockDocument, StockDocumentKind};
 use domain::validation::{ValidationError, check_count, check_text};
-use sea_orm::DbErr;
+use migrations::stock::stock_change;
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter};
 use serde::Deserialize;
 use web::rights::StoreScope;
 
 use crate::catalogue::{ItemFinder, ItemMatch};
-use crate::rows::{self, values};
+use crate::rows::values;
 use crate::{Stock, StockError, StockTransaction, documents, setup};
 
 pub(crate) const BATCH_MAX: usize = 200;
@@ -57,8 +59,7 @@ async fn draft_for(change: &StockTransaction, id: i64, stores: &StoreScope) -> R
         return Err(StockError::Unknown);
     }
     for _ in 0..CORRECTIONS_MAX {
-        let filter = "replaces = ? AND state <> 'deleted' ORDER BY id DESC LIMIT 1";
-        let Some(next) = documents::find(&change.transaction, filter, values![document.id]).await?.pop() else { break };
+        let Some(next) = documents::queries::latest_correction(&change.transaction, document.id).await? else { break };
         document = next;
     }
     Ok(match document.state {
@@ -165,7 +166,7 @@ impl Stock {
 /// Returns the item, and whether the scan is new.
 async fn take(
     change: &StockTransaction,
-    finder: &ItemFinder<'_, impl sea_orm::ConnectionTrait>,
+    finder: &ItemFinder<'_>,
     document: &mut StockDocument,
     who: &str,
     now: DateTime<FixedOffset>,
@@ -177,22 +178,21 @@ async fn take(
     check_text("item", code.trim(), CODE_CHARS_MAX)?;
     DocumentLine::new("-", scan.quantity).check()?;
     let meant = finder.find(scan.code.trim()).await?.unwrap_or_else(|| ItemMatch::one(code.trim()));
-    let is_new = rows::one::<String>(&change.transaction, "SELECT id FROM stock_scan WHERE id = ?", values![&scan.id])
-        .await?
-        .is_none();
+    let known = db::sql("SELECT id FROM stock_scan WHERE id = $1", values![&scan.id]);
+    let is_new = known.fetch_value::<String>(&change.transaction).await?.is_none();
     if is_new {
         let at = now - TimeDelta::milliseconds(scan.age_ms.clamp(0, AGE_MAX.num_milliseconds()));
         add(document, scan, &meant, at)?;
         let quantity = if scan.is_undo { -scan.quantity } else { scan.quantity }.thousandths();
         let row = values![&scan.id, scan.document, code, quantity, at.timestamp_millis(), who];
-        rows::run(&change.transaction, "INSERT INTO stock_scan VALUES (?, ?, ?, ?, ?, ?)", row).await?;
+        db::sql("INSERT INTO stock_scan VALUES ($1, $2, $3, $4, $5, $6)", row).execute(&change.transaction).await?;
     }
     Ok((meant.item, is_new))
 }
 
 /// Lines without a price get that of the item's last delivery.
 pub(crate) async fn fill_prices(
-    db: &impl sea_orm::ConnectionTrait,
+    db: &dyn Executor,
     document: &mut StockDocument,
     reader_stores: &StoreScope,
 ) -> Result<(), DbErr> {
@@ -208,8 +208,11 @@ pub(crate) async fn fill_prices(
 
 /// The history names everybody who scanned, but not every scan.
 async fn note_once(change: &StockTransaction, id: i64, who: &str) -> Result<(), DbErr> {
-    let text = "SELECT who FROM stock_change WHERE document = ? AND who = ? AND action = 'scanned'";
-    match rows::one::<String>(&change.transaction, text, values![id, who]).await? {
+    let noted = stock_change::Entity::find()
+        .filter(stock_change::Column::Document.eq(id))
+        .filter(stock_change::Column::Who.eq(who))
+        .filter(stock_change::Column::Action.eq("scanned"));
+    match noted.fetch_optional(&change.transaction).await? {
         Some(_) => Ok(()),
         None => documents::note(change, id, who, "scanned", String::new()).await,
     }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use db::bulk::{self, UpsertSpec};
+use db::{Executor, QueryExt, SelectExt};
 use domain::ids::StoreId;
 use domain::limits::QUANTITY_MAX;
 use domain::money::Price;
@@ -14,11 +15,12 @@ use domain::stock::recipe::{Recipe, Recipes};
 use domain::stock::supply::MarginRule;
 use domain::validation::{ValidationError, check_count, check_range, check_text};
 use messages::v1::business::Directory;
-use sea_orm::{ConnectionTrait, DbErr};
+use migrations::stock::{stock_recipe, stock_supplier, stock_terms};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter};
 use web::rights::StoreScope;
 
-use crate::rows::{self, from_json, to_json, values};
-use crate::{Stock, StockError, StockTransaction, ledger};
+use crate::rows::{self, KEYS_MAX, from_json, in_keys, to_json, values};
+use crate::{Stock, StockError, StockTransaction, ledger, settings};
 
 const SUPPLIERS_MAX: usize = 10_000;
 const NAME_CHARS_MAX: usize = 200;
@@ -96,18 +98,18 @@ impl SupplyTerms {
     }
 }
 
-pub(crate) async fn suppliers(db: &impl ConnectionTrait) -> Result<BTreeMap<String, Supplier>, DbErr> {
-    let all: Vec<(String, String, String, String, i64, i64)> =
-        rows::all(db, "SELECT * FROM stock_supplier", values![]).await?;
-    let supplier = |(id, name, tax_number, contact, lead, interval): (String, _, _, _, i64, i64)| {
-        let [lead_days, interval_days] = [lead, interval].map(|days| u32::try_from(days).unwrap_or_default());
+pub(crate) async fn suppliers(db: &dyn Executor) -> Result<BTreeMap<String, Supplier>, DbErr> {
+    let all = stock_supplier::Entity::find().fetch_all(db).await?;
+    let supplier = |stock_supplier::Model { id, name, tax_number, contact, lead_days, interval_days }| {
+        let lead_days = u32::try_from(lead_days).unwrap_or_default();
+        let interval_days = u32::try_from(interval_days).unwrap_or_default();
         (id.clone(), Supplier { id, name, tax_number, contact, lead_days, interval_days })
     };
     Ok(all.into_iter().map(supplier).collect())
 }
 
 /// Stores that may link or have sold, and warehouses.
-pub(crate) async fn stores(db: &impl ConnectionTrait, directory: &Directory) -> Result<BTreeSet<String>, DbErr> {
+pub(crate) async fn stores(db: &dyn Executor, directory: &Directory) -> Result<BTreeSet<String>, DbErr> {
     // A warehouse that was just added, or a store whose first receipts were just imported, gets its record in a moment.
     let text = "SELECT store FROM stock_store UNION SELECT store FROM till_state";
     let own = rows::all::<String>(db, text, values![]).await?;
@@ -116,27 +118,35 @@ pub(crate) async fn stores(db: &impl ConnectionTrait, directory: &Directory) -> 
 
 /// The terms in `store`, of `items` or else of all. An empty `store` is the chain.
 pub(crate) async fn terms(
-    db: &impl ConnectionTrait,
+    db: &dyn Executor,
     store: &str,
     items: Option<Vec<&str>>,
     reader_stores: &StoreScope,
 ) -> Result<BTreeMap<String, SupplyTerms>, DbErr> {
-    let text = "SELECT store, item, supplier, price, pack, least_stock FROM stock_terms WHERE store IN ('', ?)";
-    type Row = (String, String, Option<String>, Option<i64>, Option<i64>, Option<i64>);
-    let found: Vec<Row> = match items {
-        Some(items) => rows::among(db, &format!("{text} AND item IN"), values![store], items).await?,
-        None => rows::all(db, text, values![store]).await?,
-    };
+    let mut found: Vec<stock_terms::Model> = Vec::new();
+    if let Some(items) = items {
+        for items in items.chunks(KEYS_MAX) {
+            let mut filter = in_keys(db, "item", items);
+            filter.and("store IN ('', ?)", store);
+            let text =
+                format!("SELECT store, item, supplier, price, pack, least_stock FROM stock_terms WHERE {}", filter.sql);
+            found.extend(db::sql(text, filter.values).fetch_rows(db).await?);
+        }
+    } else {
+        found = stock_terms::Entity::find().filter(stock_terms::Column::Store.is_in(["", store])).fetch_all(db).await?;
+    }
     let mut all = BTreeMap::<String, SupplyTerms>::new();
-    for (of, item, supplier, price, pack, least) in found {
-        let [pack, least] = [pack, least].map(|it| it.map(Quantity::from_thousandths));
+    for stock_terms::Model { store, item, supplier, price, pack, least_stock } in found {
+        let is_of_chain = store.is_empty();
+        let pack = pack.map(Quantity::from_thousandths);
+        let least = least_stock.map(Quantity::from_thousandths);
         // The chain's last price is what some store has paid, which users of other stores must not learn.
-        let price = price.filter(|_| !of.is_empty() || reader_stores.is_all());
+        let price = price.filter(|_| !is_of_chain || reader_stores.is_all());
         // Both have three decimals.
-        let price = price.and_then(|it| Price::from_decimal_exact(Quantity::from_thousandths(it).to_decimal()));
+        let price = price.and_then(|price| Price::from_decimal_exact(Quantity::from_thousandths(price).to_decimal()));
         let new = SupplyTerms { supplier, price, pack, least };
         let known = all.remove(&item).unwrap_or_default();
-        all.insert(item, if of.is_empty() { known.or(new) } else { new.or(known) });
+        all.insert(item, if is_of_chain { known.or(new) } else { new.or(known) });
     }
     Ok(all)
 }
@@ -172,24 +182,27 @@ pub(crate) async fn learn(
     .await
 }
 
-fn add_recipes(recipes: &mut Recipes, found: Vec<(String, i64, String)>) -> Result<(), DbErr> {
-    for (item, from_ms, body) in found {
+fn add_recipes(recipes: &mut Recipes, found: Vec<stock_recipe::Model>) -> Result<(), DbErr> {
+    for stock_recipe::Model { item, from_ms, body } in found {
         recipes.0.entry(item).or_default().insert(from_ms, from_json(&body)?);
     }
     Ok(())
 }
 
 /// The recipes of these items and of their parts.
-pub(crate) async fn recipes_of(db: &impl ConnectionTrait, items: BTreeSet<&str>) -> Result<Recipes, DbErr> {
+pub(crate) async fn recipes_of(db: &dyn Executor, items: BTreeSet<&str>) -> Result<Recipes, DbErr> {
     let mut recipes = Recipes::default();
-    if rows::one::<String>(db, "SELECT item FROM stock_recipe LIMIT 1", values![]).await?.is_none() {
+    if db::sql("SELECT item FROM stock_recipe LIMIT 1", []).fetch_value::<String>(db).await?.is_none() {
         return Ok(recipes);
     }
     let mut asked: BTreeSet<String> = items.into_iter().map(str::to_owned).collect();
     let mut open = Vec::from_iter(asked.clone());
     for _ in 0..DEPTH_MAX {
-        let text = "SELECT item, from_ms, body FROM stock_recipe WHERE item IN";
-        add_recipes(&mut recipes, rows::among(db, text, values![], open.iter().map(String::as_str).collect()).await?)?;
+        for items in Vec::from_iter(open.iter().map(String::as_str)).chunks(KEYS_MAX) {
+            let filter = in_keys(db, "item", items);
+            let text = format!("SELECT item, from_ms, body FROM stock_recipe WHERE {}", filter.sql);
+            add_recipes(&mut recipes, db::sql(text, filter.values).fetch_rows(db).await?)?;
+        }
         let parts = recipes.0.values().flat_map(BTreeMap::values).flat_map(|recipe| &recipe.parts);
         open = parts.filter(|(part, _)| asked.insert(part.clone())).map(|(part, _)| part.clone()).collect();
         if open.is_empty() {
@@ -199,9 +212,15 @@ pub(crate) async fn recipes_of(db: &impl ConnectionTrait, items: BTreeSet<&str>)
     Ok(recipes)
 }
 
-/// The rules, and whether shelf prices are without VAT.
-pub(crate) async fn margin_rules(db: &impl ConnectionTrait) -> Result<(Vec<MarginRule>, bool), DbErr> {
-    rows::setting(db, MARGINS).await
+pub(crate) struct MarginSettings {
+    pub(crate) rules: Vec<MarginRule>,
+    /// Shelf prices are without VAT.
+    pub(crate) is_vat_on_top: bool,
+}
+
+pub(crate) async fn margin_settings(db: &dyn Executor) -> Result<MarginSettings, DbErr> {
+    let (rules, is_vat_on_top) = settings::read(db, MARGINS).await?;
+    Ok(MarginSettings { rules, is_vat_on_top })
 }
 
 fn check_rules(rules: &[MarginRule]) -> Result<(), ValidationError> {
@@ -280,10 +299,7 @@ impl Stock {
         let mut recipes = Recipes::default();
         let from_ms = now.timestamp_millis();
         let body = to_json(&recipe);
-        add_recipes(
-            &mut recipes,
-            rows::all(&transaction, "SELECT item, from_ms, body FROM stock_recipe", values![]).await?,
-        )?;
+        add_recipes(&mut recipes, stock_recipe::Entity::find().fetch_all(&transaction).await?)?;
         recipes.put(item, from_ms, recipe)?;
         bulk::write(&transaction, &RECIPE, values![item, from_ms, body]).await?;
         Ok(transaction.commit().await?)
@@ -291,7 +307,7 @@ impl Stock {
 
     pub async fn put_margin_rules(&self, rules: Vec<MarginRule>, is_vat_on_top: bool) -> Result<(), StockError> {
         check_rules(&rules)?;
-        Ok(rows::set(&self.database.writer, MARGINS, to_json(&(rules, is_vat_on_top))).await?)
+        Ok(settings::write(&self.database.writer, MARGINS, to_json(&(rules, is_vat_on_top))).await?)
     }
 
     /// A store without tills.

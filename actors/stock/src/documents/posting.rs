@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{Days, TimeDelta};
-use db::{bulk, counters, incidents};
+use db::{QueryExt, bulk, counters, incidents};
 use domain::item::Item;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
@@ -11,15 +11,17 @@ use domain::stock::{self, MovementKey, PER_LINE, StockMovement, StockValue};
 use domain::validation::ValidationError;
 use domain::word::word_of;
 use domain::{require, validation_error};
+use migrations::stock::{stock_cursor, stock_store};
 use program::taxes::read_tax_rules;
-use sea_orm::DbErr;
+use sea_orm::sea_query::Expr;
+use sea_orm::{ColumnTrait, Condition, DbErr, EntityTrait, QueryFilter, UpdateMany};
 use uuid::Uuid;
 
-use super::{answers, find, get, note, note_in_trail, store};
+use super::{answers, get, note, note_in_trail, queries, store};
 use crate::ledger::{self, ITEMS_AT_ONCE, PostingCause, StorePosting, StoredMovement};
-use crate::rows::{self, values};
+use crate::rows::{sum, values};
 use crate::sales::FRESH;
-use crate::{StockError, StockTransaction, catalogue, setup};
+use crate::{StockError, StockTransaction, balances, catalogue, setup};
 
 /// Documents that one change revalues in turn. Values only flow forward in time, so the work always ends.
 const SOURCES_MAX: usize = 1_000_000;
@@ -45,7 +47,7 @@ pub(super) async fn post(
         if old.state != DocumentState::Reversed {
             reversals = cancel(change, who, old).await?;
         }
-        if !find(transaction, "replaces = ? AND state = 'posted'", values![document.replaces]).await?.is_empty() {
+        if queries::correction_of(transaction, document.replaces, DocumentState::Posted).await?.is_some() {
             return Err(validation_error!("", "bad-not-posted").into());
         }
     }
@@ -55,8 +57,8 @@ pub(super) async fn post(
         return Err(validation_error!("at", "bad-years-ago").into());
     }
     check_references(change, &document).await?;
-    let last = "SELECT COALESCE(MAX(number), 0) FROM stock_document WHERE store = ? AND kind = ?";
-    let last = rows::one(transaction, last, values![&document.store, word_of(&document.kind)]).await?;
+    let last = "SELECT COALESCE(MAX(number), 0) FROM stock_document WHERE store = $1 AND kind = $2";
+    let last = db::sql(last, values![&document.store, word_of(&document.kind)]).fetch_value(transaction).await?;
     let counter = format!("stock {} {}", word_of(&document.kind), document.store);
     document.number = counters::next(transaction, &counter, last.unwrap_or(0)).await?;
     document.state = DocumentState::Posted;
@@ -166,11 +168,12 @@ async fn complete(change: &StockTransaction, document: &mut StockDocument) -> Re
         let at = document.at.unwrap_or(change.now);
         let codes = BTreeSet::from_iter(document.lines.iter().map(|line| line.item.clone()));
         let text = format!(
-            "SELECT item FROM stock_movement WHERE store = ? AND place = ? AND at_ms <= ? GROUP BY item HAVING {} <> 0",
-            rows::sum("quantity")
+            "SELECT item FROM stock_movement WHERE store = $1 AND place = $2 AND at_ms <= $3 \
+             GROUP BY item HAVING {} <> 0",
+            sum("quantity")
         );
-        let there: Vec<String> =
-            rows::all(transaction, &text, values![&document.store, &document.place, at.timestamp_millis()]).await?;
+        let values = values![&document.store, &document.place, at.timestamp_millis()];
+        let there: Vec<String> = db::sql(text, values).fetch_column(transaction).await?;
         document.lines.extend(
             there.into_iter().filter(|item| !codes.contains(item)).map(|item| DocumentLine::new(item, Quantity::ZERO)),
         );
@@ -190,13 +193,9 @@ async fn check_references(change: &StockTransaction, document: &StockDocument) -
         return Err(validation_error!("to_store", "bad-store", given = party).into());
     }
     if document.kind == StockDocumentKind::Delivery && !document.reference.is_empty() {
-        let text = "SELECT number FROM stock_document WHERE party = ? AND kind = 'delivery' AND store = ? \
-                    AND reference = ? AND day > ? AND state = 'posted'";
         // Suppliers number their invoices from 1 again every year.
         let since = document.at.unwrap_or(change.now).date_naive() - Days::new(300);
-        if let Some(number) =
-            rows::one::<i64>(transaction, text, values![party, &document.store, &document.reference, since]).await?
-        {
+        if let Some(number) = queries::same_invoice(transaction, document, since).await? {
             return Err(validation_error!(
                 "reference",
                 "bad-invoice-twice",
@@ -208,8 +207,7 @@ async fn check_references(change: &StockTransaction, document: &StockDocument) -
     if document.basis == 0 && document.kind != StockDocumentKind::Arrival {
         return Ok(());
     }
-    let basis =
-        find(transaction, "id = ? AND state = 'posted'", values![document.basis]).await?.pop().unwrap_or_default();
+    let basis = queries::posted(transaction, document.basis).await?.unwrap_or_default();
     match (document.kind, basis.kind) {
         (StockDocumentKind::Delivery, StockDocumentKind::Order)
             if basis.store == document.store && basis.party == *party =>
@@ -225,20 +223,27 @@ async fn check_references(change: &StockTransaction, document: &StockDocument) -
     }
 }
 
+fn set_kept_since(store: &str, since_ms: Option<i64>) -> UpdateMany<stock_store::Entity> {
+    stock_store::Entity::update_many()
+        .col_expr(stock_store::Column::SinceMs, Expr::value(since_ms))
+        .filter(stock_store::Column::Store.eq(store))
+}
+
 /// A store keeps stock from the moment of its earliest document.
 async fn begin_keeping(change: &StockTransaction, document: &StockDocument) -> Result<(), DbErr> {
     let transaction = &change.transaction;
     let store = &document.store;
     let since_ms = first_moment_ms(document);
     bulk::write(transaction, &ledger::STORE, values![store, 0_i64, 0_i64, 0_i64, 0_i64]).await?;
-    let text = "UPDATE stock_store SET since_ms = ? WHERE store = ? AND (since_ms IS NULL OR since_ms > ?)";
-    if rows::run(transaction, text, values![since_ms, store, since_ms]).await? > 0 {
-        rows::run(
-            transaction,
-            "UPDATE stock_cursor SET seen = posted, version = ? WHERE store = ?",
-            values![FRESH, store],
-        )
-        .await?;
+    let begins_later =
+        Condition::any().add(stock_store::Column::SinceMs.is_null()).add(stock_store::Column::SinceMs.gt(since_ms));
+    if set_kept_since(store, since_ms).filter(begins_later).execute(transaction).await? > 0 {
+        stock_cursor::Entity::update_many()
+            .col_expr(stock_cursor::Column::Seen, Expr::col(stock_cursor::Column::Posted))
+            .col_expr(stock_cursor::Column::Version, Expr::value(FRESH))
+            .filter(stock_cursor::Column::Store.eq(store))
+            .execute(transaction)
+            .await?;
     }
     Ok(())
 }
@@ -247,19 +252,16 @@ async fn begin_keeping(change: &StockTransaction, document: &StockDocument) -> R
 async fn begin_later(change: &StockTransaction, reversed: &StockDocument) -> Result<(), StockError> {
     let transaction = &change.transaction;
     let store = &reversed.store;
-    let since_ms =
-        rows::one::<Option<i64>>(transaction, "SELECT since_ms FROM stock_store WHERE store = ?", values![store])
-            .await?
-            .flatten();
+    let since_ms = balances::kept_since_ms(transaction, store).await?;
     if reversed.kind == StockDocumentKind::Order || first_moment_ms(reversed) != since_ms {
         return Ok(());
     }
     let next = "SELECT MIN(m.at_ms) FROM stock_document d JOIN stock_movement m ON m.till = 0 AND m.number = d.id \
-                WHERE d.store = ? AND d.state = 'posted'";
-    let next_ms = rows::one::<Option<i64>>(transaction, next, values![store]).await?.flatten();
-    rows::run(transaction, "UPDATE stock_store SET since_ms = ? WHERE store = ?", values![next_ms, store]).await?;
-    let earlier = "SELECT number FROM stock_movement WHERE store = ? AND till > 0 AND at_ms < ? LIMIT 1";
-    if rows::one::<i64>(transaction, earlier, values![store, next_ms.unwrap_or(i64::MAX)]).await?.is_some() {
+                WHERE d.store = $1 AND d.state = 'posted'";
+    let next_ms: Option<i64> = db::sql(next, values![store]).fetch_value(transaction).await?;
+    set_kept_since(store, next_ms).execute(transaction).await?;
+    let earlier = "SELECT number FROM stock_movement WHERE store = $1 AND till > 0 AND at_ms < $2 LIMIT 1";
+    if db::sql(earlier, values![store, next_ms.unwrap_or(i64::MAX)]).fetch_value::<i64>(transaction).await?.is_some() {
         crate::rebuild::compute(change, Some(store)).await?;
     }
     Ok(())
@@ -294,7 +296,7 @@ pub(crate) async fn follow_sources(
 ) -> Result<(), DbErr> {
     for _ in 0..SOURCES_MAX {
         let Some(id) = sources.pop_first() else { return Ok(()) };
-        let Some(source) = find(&change.transaction, "id = ? AND state = 'posted'", values![id]).await?.pop() else {
+        let Some(source) = queries::posted(&change.transaction, id).await? else {
             continue;
         };
         let mut taken = BTreeMap::<i64, StockValue>::new();

@@ -2,16 +2,18 @@
 
 use std::collections::BTreeSet;
 
+use chrono::NaiveDate;
 use db::bulk::UpsertSpec;
+use db::{Executor, QueryExt};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::stock::{MovementEffect, MovementKey, MovementType, StockBalance, StockMovement, StockValue};
 use messages::codec::from_body;
-use sea_orm::{ConnectionTrait, DbErr, QueryResult};
+use sea_orm::{DbErr, FromQueryResult};
 
-use crate::rows::{self, statement, unreadable, values};
+use crate::rows::{unreadable, values};
 
-pub(super) const SHAPE: UpsertSpec = UpsertSpec {
+pub(super) const MOVEMENT: UpsertSpec = UpsertSpec {
     key: &["store", "item", "at_ms", "till", "number", "line"],
     replace: &[
         "cost_average",
@@ -33,64 +35,103 @@ pub(crate) struct StoredMovement {
     pub(super) checkpoint: Option<Vec<u8>>,
 }
 
+#[derive(FromQueryResult)]
+struct MovementRow {
+    store: String,
+    item: String,
+    at_ms: i64,
+    till: i64,
+    number: i64,
+    line: i64,
+    kind: String,
+    day: NaiveDate,
+    place: String,
+    given: i64,
+    expires: Option<NaiveDate>,
+    about: String,
+    cost_average: Option<i64>,
+    cost_fifo: Option<i64>,
+    quantity: i64,
+    average: i64,
+    fifo: i64,
+    shortfall_average: i64,
+    shortfall_fifo: i64,
+    balance: Option<Vec<u8>>,
+}
+
 impl StoredMovement {
     pub(super) fn add_to(self, row: &mut Vec<sea_orm::Value>) {
         let StockMovement { store, item, key, kind, day, place, quantity, cost, expires, about } = self.movement;
         let MovementEffect { value, shortfall, .. } = self.effect;
         row.extend(values![store, item, key.at_ms, key.till, key.number, key.line]);
         row.extend(values![<&str>::from(kind), day, place, quantity.thousandths(), expires, about]);
-        row.extend(values![cost.map(|it| it.average.minor()), cost.map(|it| it.fifo.minor())]);
+        row.extend(values![cost.map(|cost| cost.average.minor()), cost.map(|cost| cost.fifo.minor())]);
         row.push(self.effect.quantity.thousandths().into());
         row.extend([value.average, value.fifo, shortfall.average, shortfall.fifo].map(|amount| amount.minor().into()));
         row.push(self.checkpoint.into());
     }
 
-    /// The columns are in the order of the table.
-    fn of(row: &QueryResult) -> Result<StoredMovement, DbErr> {
-        let whole = |at: usize| row.try_get_by_index::<i64>(at);
-        let value = |at: usize| {
-            Ok::<_, DbErr>(StockValue {
-                average: Money::from_minor(whole(at)?),
-                fifo: Money::from_minor(whole(at + 1)?),
-            })
-        };
+    fn from_row(row: MovementRow) -> Result<StoredMovement, DbErr> {
+        let value = |average, fifo| StockValue { average: Money::from_minor(average), fifo: Money::from_minor(fifo) };
         let movement = StockMovement {
-            store: row.try_get_by_index(0)?,
-            item: row.try_get_by_index(1)?,
-            key: MovementKey { at_ms: whole(2)?, till: whole(3)?, number: whole(4)?, line: whole(5)? },
-            kind: row.try_get_by_index::<String>(6)?.parse().map_err(unreadable)?,
-            day: row.try_get_by_index(7)?,
-            place: row.try_get_by_index(8)?,
-            quantity: Quantity::from_thousandths(whole(9)?),
-            expires: row.try_get_by_index(10)?,
-            about: row.try_get_by_index(11)?,
-            cost: row.try_get_by_index::<Option<i64>>(12)?.map(|_| value(12)).transpose()?,
+            store: row.store,
+            item: row.item,
+            key: MovementKey { at_ms: row.at_ms, till: row.till, number: row.number, line: row.line },
+            kind: row.kind.parse().map_err(unreadable)?,
+            day: row.day,
+            place: row.place,
+            quantity: Quantity::from_thousandths(row.given),
+            expires: row.expires,
+            about: row.about,
+            cost: row.cost_average.zip(row.cost_fifo).map(|(average, fifo)| value(average, fifo)),
         };
         let effect = MovementEffect {
-            quantity: Quantity::from_thousandths(whole(14)?),
-            value: value(15)?,
-            shortfall: value(17)?,
+            quantity: Quantity::from_thousandths(row.quantity),
+            value: value(row.average, row.fifo),
+            shortfall: value(row.shortfall_average, row.shortfall_fifo),
         };
-        Ok(StoredMovement { movement, effect, checkpoint: row.try_get_by_index(19)? })
+        Ok(StoredMovement { movement, effect, checkpoint: row.balance })
     }
 }
 
 /// `filter` follows `WHERE`.
-pub(crate) async fn read(
-    db: &impl ConnectionTrait,
-    filter: &str,
-    values: Vec<sea_orm::Value>,
-) -> Result<Vec<StoredMovement>, DbErr> {
+async fn read(db: &dyn Executor, filter: &str, values: Vec<sea_orm::Value>) -> Result<Vec<StoredMovement>, DbErr> {
     let text = format!("SELECT * FROM stock_movement WHERE {filter}");
-    db.query_all_raw(statement(db, &text, values)).await?.iter().map(StoredMovement::of).collect()
+    db::sql(text, values).fetch_rows(db).await?.into_iter().map(StoredMovement::from_row).collect()
 }
 
-pub(crate) async fn of_document(db: &impl ConnectionTrait, id: i64) -> Result<Vec<StoredMovement>, DbErr> {
-    read(db, "till = 0 AND number = ?", values![id]).await
+pub(crate) async fn of_document(db: &dyn Executor, id: i64) -> Result<Vec<StoredMovement>, DbErr> {
+    read(db, "till = 0 AND number = $1", values![id]).await
 }
 
-#[derive(Default)]
+pub(crate) async fn newest_of_item(
+    db: &dyn Executor,
+    store: &str,
+    item: &str,
+    limit: usize,
+) -> Result<Vec<StoredMovement>, DbErr> {
+    let filter =
+        format!("store = $1 AND item = $2 ORDER BY at_ms DESC, till DESC, number DESC, line DESC LIMIT {limit}");
+    read(db, &filter, values![store, item]).await
+}
+
+/// Returns how much of the item the books had in one place just before `at_ms`.
+pub(crate) async fn quantity_before(
+    db: &dyn Executor,
+    store: &str,
+    item: &str,
+    place: &str,
+    at_ms: i64,
+) -> Result<Quantity, DbErr> {
+    let text = "SELECT CAST(SUM(quantity) AS BIGINT) FROM stock_movement \
+                WHERE store = $1 AND item = $2 AND place = $3 AND at_ms < $4";
+    let thousandths = db::sql(text, values![store, item, place, at_ms]).fetch_value(db).await?;
+    Ok(Quantity::from_thousandths(thousandths.unwrap_or(0)))
+}
+
 pub(super) struct MovementTail {
+    /// The rows follow this balance.
+    pub(super) balance: StockBalance,
     pub(super) rows: Vec<StoredMovement>,
     /// Ids of documents. A reversal has the moment of what it reverses, but may be on the other side of the checkpoint.
     pub(super) reversed: BTreeSet<i64>,
@@ -98,15 +139,15 @@ pub(super) struct MovementTail {
 
 /// The last balance that was kept before `at_ms`, and the movements after it.
 pub(super) async fn since_checkpoint(
-    db: &impl ConnectionTrait,
+    db: &dyn Executor,
     store: &str,
     item: &str,
     at_ms: i64,
-) -> Result<(StockBalance, MovementTail), DbErr> {
-    let last = "SELECT at_ms FROM stock_movement WHERE store = ? AND item = ? AND at_ms < ? AND balance IS NOT NULL \
+) -> Result<MovementTail, DbErr> {
+    let last = "SELECT at_ms FROM stock_movement WHERE store = $1 AND item = $2 AND at_ms < $3 AND balance IS NOT NULL \
                 ORDER BY at_ms DESC LIMIT 1";
-    let last: Option<i64> = rows::one(db, last, values![store, item, at_ms]).await?;
-    let filter = "store = ? AND item = ? AND at_ms >= ? ORDER BY at_ms, till, number, line";
+    let last: Option<i64> = db::sql(last, values![store, item, at_ms]).fetch_value(db).await?;
+    let filter = "store = $1 AND item = $2 AND at_ms >= $3 ORDER BY at_ms, till, number, line";
     let mut rows = read(db, filter, values![store, item, last.unwrap_or(i64::MIN)]).await?;
     let reversed = rows
         .iter()
@@ -116,5 +157,5 @@ pub(super) async fn since_checkpoint(
     let checkpoint = rows.iter().rposition(|row| row.checkpoint.is_some() && row.movement.key.at_ms < at_ms);
     let checkpoint = checkpoint.and_then(|nth| rows.drain(..=nth).next_back()?.checkpoint);
     let balance = checkpoint.map(|body| from_body(&body)).transpose().map_err(unreadable)?;
-    Ok((balance.unwrap_or_default(), MovementTail { rows, reversed }))
+    Ok(MovementTail { balance: balance.unwrap_or_default(), rows, reversed })
 }

@@ -14,9 +14,8 @@ use super::listing::address_of;
 use super::page_request::{PageRequest, address};
 use super::{DOCUMENTS, ITEM, PageResult, SCAN, editor, label};
 use crate::catalogue::NamesByCode;
-use crate::reports::{self, line_effects, number};
-use crate::rows::{self, sum, values};
-use crate::{StockError, documents, setup};
+use crate::reports::{self, LineEffect, line_effects, number};
+use crate::{StockError, documents, ledger, setup};
 
 /// Lines on paper; a longer document is for its file.
 const PRINTED_MAX: usize = 3_000;
@@ -97,9 +96,7 @@ pub(super) async fn page(request: &PageRequest) -> PageResult {
     } else {
         sections[0].forms.extend(actions(request, &document, is_own).await?);
     }
-    let revalued =
-        reports::revaluations(request.db(), request.method(), "document > 0 AND document = ?", values![document.id])
-            .await?;
+    let revalued = reports::revaluations_by(request.db(), request.method(), document.id).await?;
     if !revalued.rows.is_empty() && request.principal.stores.has(&document.store) {
         let own = ReportTable {
             rows: revalued
@@ -159,11 +156,7 @@ async fn links(request: &PageRequest, document: &StockDocument) -> Result<Vec<(S
     if document.kind == StockDocumentKind::Count || document.lines.iter().any(DocumentLine::differs) {
         links.push((request.tr("differences"), address(super::DOCUMENT, &[("id", &id), ("view", "differences")])));
     }
-    let filter = "(id IN (?, ?) OR basis = ? OR replaces = ?) AND state <> 'deleted' ORDER BY id LIMIT 50";
-    for other in
-        documents::find(request.db(), filter, values![document.basis, document.replaces, document.id, document.id])
-            .await?
-    {
+    for other in documents::queries::related(request.db(), document).await? {
         if visible(request, other.id).await.is_ok() {
             links.push((title(request, &other), address_of(other.id, "")));
         }
@@ -212,7 +205,7 @@ async fn lines(
     let is_posted = document.state == DocumentState::Posted;
     let effects = line_effects(request.db(), document).await?.into_iter();
     let all = (1..).zip(document.lines.iter().zip(effects));
-    let all = all.map(|(number, (line, (change, value)))| LineView {
+    let all = all.map(|(number, (line, LineEffect { quantity: change, value }))| LineView {
         number,
         line,
         change,
@@ -227,19 +220,15 @@ async fn lines(
     let has_more = shown.len() > limit;
     shown.truncate(limit);
     if kind == StockDocumentKind::Count && !is_posted {
-        let text = format!(
-            "SELECT {} FROM stock_movement WHERE store = ? AND item = ? AND place = ? AND at_ms < ?",
-            sum("quantity")
-        );
         let dated =
             StockDocument { at: document.at.or(Some(request.asked.now)), lines: Vec::new(), ..document.clone() };
         let counted = document.quantities();
         let mut seen = std::collections::BTreeSet::new();
-        for it in shown.iter_mut().rev().filter(|line| seen.insert(line.line.item.clone())) {
-            let values =
-                values![&document.store, &it.line.item, &document.place, dated.moment_of(it.line).timestamp_millis()];
-            let book = Quantity::from_thousandths(rows::one(request.db(), &text, values).await?.unwrap_or_default());
-            it.change = counted[it.line.item.as_str()] - book;
+        for view in shown.iter_mut().rev().filter(|line| seen.insert(line.line.item.clone())) {
+            let item = view.line.item.as_str();
+            let at_ms = dated.moment_of(view.line).timestamp_millis();
+            let book = ledger::quantity_before(request.db(), &document.store, item, &document.place, at_ms).await?;
+            view.change = counted[item] - book;
         }
         shown.retain(|line| !only_differing || !line.change.is_zero());
     }
@@ -304,15 +293,12 @@ async fn lines(
     Ok((rows.table(), shown.iter().map(known).collect(), has_more))
 }
 
-/// Of a document of `store`, or with id 0 of the periods.
+/// Shows the history of a document of `store`, or with id 0 that of the periods.
 pub(super) async fn history(request: &PageRequest, store: &str, id: i64) -> Result<Section, StockError> {
-    let text = format!(
-        "SELECT at_ms, who, action, detail FROM stock_change WHERE document = ? ORDER BY number DESC LIMIT {ROWS_SHOWN}"
-    );
-    let found: Vec<(i64, String, String, String)> = rows::all(request.db(), &text, values![id]).await?;
+    let found = documents::queries::history(request.db(), id, ROWS_SHOWN).await?;
     let rows = ReportBuilder::new(&found)
-        .text("at", |it| request.time(store, it.0))
-        .text("who", |it| &it.1)
-        .word("action", |it| &it.2);
-    Ok(request.table(request.tr("history"), &rows.text("note", |it| &it.3).table(), |_| None))
+        .text("at", |change| request.time(store, change.at_ms))
+        .text("who", |change| &change.who)
+        .word("action", |change| &change.action);
+    Ok(request.table(request.tr("history"), &rows.text("note", |change| &change.detail).table(), |_| None))
 }

@@ -6,7 +6,6 @@ use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind, Wr
 use domain::validation::ValidationError;
 use domain::validation_error;
 use domain::word::word_of;
-use sea_orm::DatabaseConnection;
 use serde_json::json;
 use sheets::cell;
 use strum::VariantArray;
@@ -131,11 +130,7 @@ pub(super) async fn sections(
 }
 
 /// A row as it was typed.
-async fn read_line(
-    request: &PageRequest,
-    finder: &ItemFinder<'_, DatabaseConnection>,
-    row: [&str; 7],
-) -> Result<DocumentLine, StockError> {
+async fn read_line(request: &PageRequest, finder: &ItemFinder<'_>, row: [&str; 7]) -> Result<DocumentLine, StockError> {
     let [name, quantity, expected, damaged, price, vat, expires] = row;
     let meant = finder.find_typed(name).await?.unwrap_or_else(|| ItemMatch::one(name));
     let unit = unit_of(request.db(), &meant.item).await?;

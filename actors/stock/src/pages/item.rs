@@ -15,12 +15,10 @@ use web::rights::Right;
 use super::list::unit_cost;
 use super::page_request::{FILE_ROWS_MAX, PageRequest, PageResponse, address};
 use super::{DOCUMENT, PageResult, STOCK, label};
-use crate::StockError;
 use crate::catalogue::{ItemFinder, NamesByCode, unit_of};
 use crate::ledger::{self, StoredMovement};
-use crate::reports::in_stores;
-use crate::rows::{self, values};
 use crate::setup::{self, SupplyTerms};
+use crate::{StockError, balances, documents};
 
 pub(super) async fn page(request: &PageRequest) -> PageResult {
     let stores = request.stores().await?;
@@ -65,18 +63,17 @@ pub(super) async fn page(request: &PageRequest) -> PageResult {
 }
 
 async fn in_all_stores(request: &PageRequest, item: &str) -> Result<(ReportTable, Vec<Option<String>>), StockError> {
-    let (scope, stores) = in_stores(request.scope("").as_deref());
-    let text = format!(
-        "SELECT store, quantity, {} FROM stock_balance WHERE item = ? AND {scope} ORDER BY store",
-        request.method()
-    );
-    let found: Vec<(String, i64, i64)> = rows::all(request.db(), &text, [values![item], stores].concat()).await?;
+    let found = balances::of_item(request.db(), item, request.scope("").as_deref(), request.method()).await?;
     let rows = ReportBuilder::new(&found)
-        .text("store", |it| &it.0)
-        .quantity("quantity", |it| Quantity::from_thousandths(it.1))
+        .text("store", |row| &row.store)
+        .quantity("quantity", |row| Quantity::from_thousandths(row.quantity))
         .summed();
-    let table = rows.money("unit_cost", |it| unit_cost(it.1, it.2)).money("value", |it| it.2).summed().table();
-    Ok((table, found.iter().map(|it| Some(request.address_with("store", &it.0))).collect()))
+    let table = rows
+        .money("unit_cost", |row| unit_cost(row.quantity, row.value))
+        .money("value", |row| row.value)
+        .summed()
+        .table();
+    Ok((table, found.iter().map(|row| Some(request.address_with("store", &row.store))).collect()))
 }
 
 /// Places and expiry dates, if the store uses them.
@@ -107,16 +104,12 @@ async fn movements(
     balance: &StockBalance,
 ) -> Result<(ReportTable, Vec<Option<String>>), StockError> {
     let limit = if request.wants_file() { FILE_ROWS_MAX } else { ROWS_SHOWN + 1 };
-    let filter = format!("store = ? AND item = ? ORDER BY at_ms DESC, till DESC, number DESC, line DESC LIMIT {limit}");
-    let found = ledger::read(request.db(), &filter, values![store, item]).await?;
+    let found = ledger::newest_of_item(request.db(), store, item, limit).await?;
     let ids: BTreeSet<i64> =
         found.iter().map(|row| row.movement.key).filter(|key| key.till == 0).map(|key| key.number).collect();
     let mut numbers = BTreeMap::new();
     for id in ids {
-        numbers.insert(
-            id,
-            rows::one::<i64>(request.db(), "SELECT number FROM stock_document WHERE id = ?", values![id]).await?,
-        );
+        numbers.insert(id, documents::queries::number_of(request.db(), id).await?);
     }
     let source = |MovementKey { till, number, .. }: MovementKey| match till {
         0 => format!("{store}-{}", numbers.get(&number).copied().flatten().unwrap_or_default()),

@@ -1,6 +1,6 @@
 //! The list of documents, and new ones: from the page, or whole from a program.
 
-use chrono::NaiveDate;
+use db::filter::SqlFilter;
 use domain::stock::document::{DocumentState, StockDocument, StockDocumentKind};
 use domain::validation_error;
 use domain::word::word_of;
@@ -13,8 +13,8 @@ use web::rights::Right;
 
 use super::page_request::{FILE_ROWS_MAX, PageRequest, PageResponse, address};
 use super::{DOCUMENT, DOCUMENTS, PageResult};
+use crate::documents::queries::{self, StockDocumentSummary};
 use crate::reports::number;
-use crate::rows::{self, values};
 use crate::{StockError, setup};
 
 pub(super) fn address_of(id: i64, done: &str) -> String {
@@ -26,33 +26,25 @@ pub(super) fn named<T: VariantArray + serde::Serialize + Copy>(word: &str) -> Op
     T::VARIANTS.iter().copied().find(|it| word_of(it) == word)
 }
 
-type DocumentListRow = (i64, String, String, i64, String, NaiveDate, String, String, bool, i64, i64);
-
-async fn listed(request: &PageRequest, store: &str) -> Result<Vec<DocumentListRow>, StockError> {
-    let mut filter = "id < ?".to_owned();
-    let mut values = values![request.param("before").parse().unwrap_or(i64::MAX)];
+async fn listed(request: &PageRequest, store: &str) -> Result<Vec<StockDocumentSummary>, StockError> {
+    let mut filter = SqlFilter::default();
+    filter.and("id < ?", request.param("before").parse().unwrap_or(i64::MAX));
     if let Some(stores) = request.scope(store) {
         // A transfer also concerns the store that it goes to.
-        let list = vec!["?"; stores.len()].join(",");
-        filter +=
+        let list = Vec::from_iter(stores.iter().map(|store| filter.bind(store))).join(",");
+        filter.sql +=
             &format!(" AND (store IN ({list}) OR (party IN ({list}) AND kind = 'transfer' AND state = 'posted'))");
-        values.extend(stores.iter().chain(&stores).map(Into::into));
     }
     for column in ["kind", "state"].into_iter().filter(|column| !["", "open"].contains(&request.param(column))) {
-        filter += &format!(" AND {column} = ?");
-        values.push(request.param(column).into());
+        filter.and(&format!("{column} = ?"), request.param(column));
     }
-    filter += match request.param("state") {
+    filter.sql += match request.param("state") {
         "" => " AND state <> 'deleted'",
         "open" => " AND is_open",
         _ => "",
     };
     let limit = if request.wants_file() { FILE_ROWS_MAX } else { ROWS_SHOWN };
-    let text = format!(
-        "SELECT id, store, kind, number, state, day, party, reference, is_open, lines, amount FROM stock_document \
-         WHERE {filter} ORDER BY id DESC LIMIT {limit}"
-    );
-    Ok(rows::all(request.db(), &text, values).await?)
+    Ok(queries::summaries(request.db(), filter, limit).await?)
 }
 
 pub(super) async fn page(request: &PageRequest) -> PageResult {
@@ -61,24 +53,28 @@ pub(super) async fn page(request: &PageRequest) -> PageResult {
     let store = request.store(&stores)?;
     let found = listed(request, store).await?;
     let has_supplier =
-        |it: &DocumentListRow| named::<StockDocumentKind>(&it.2).is_some_and(StockDocumentKind::has_supplier);
-    let party = |it: &DocumentListRow| {
-        if matches!(named(&it.2), Some(StockDocumentKind::Transfer | StockDocumentKind::Arrival))
+        |row: &StockDocumentSummary| named::<StockDocumentKind>(&row.kind).is_some_and(StockDocumentKind::has_supplier);
+    let party = |row: &StockDocumentSummary| {
+        if matches!(named(&row.kind), Some(StockDocumentKind::Transfer | StockDocumentKind::Arrival))
             && !request.wants_file()
         {
-            return request.store_name(&it.6);
+            return request.store_name(&row.party);
         }
-        suppliers.get(&it.6).filter(|_| has_supplier(it)).map_or(it.6.clone(), |known| known.name.clone())
+        suppliers.get(&row.party).filter(|_| has_supplier(row)).map_or(row.party.clone(), |known| known.name.clone())
     };
-    let rows = ReportBuilder::new(&found).word("kind", |it| &it.2);
-    let rows = rows.text("number", |it| if it.3 == 0 { it.1.clone() } else { format!("{}-{}", it.1, it.3) });
-    let rows = rows.text("day", |it| it.5).text("party", |it| party(it)).text("reference", |it| &it.7);
-    let rows = rows.word("state", |it| if it.8 { "open" } else { &it.4 }).count("lines", |it| it.9);
-    let table = rows.money("amount", |it| Some(it.10).filter(|_| has_supplier(it))).table();
+    let rows = ReportBuilder::new(&found).word("kind", |row| &row.kind);
+    let rows =
+        rows.text(
+            "number",
+            |row| if row.number == 0 { row.store.clone() } else { format!("{}-{}", row.store, row.number) },
+        );
+    let rows = rows.text("day", |row| row.day).text("party", |row| party(row)).text("reference", |row| &row.reference);
+    let rows = rows.word("state", |row| if row.is_open { "open" } else { &row.state }).count("lines", |row| row.lines);
+    let table = rows.money("amount", |row| Some(row.amount).filter(|_| has_supplier(row))).table();
     if request.wants_file() {
         return request.file("documents", table).await;
     }
-    let mut list = request.table(request.tr("tab-documents"), &table, |row| Some(address_of(found[row].0, "")));
+    let mut list = request.table(request.tr("tab-documents"), &table, |row| Some(address_of(found[row].id, "")));
     let any = |mut choices: Vec<_>| {
         choices.insert(0, choice("", request.tr("any")));
         FieldKind::Choice(choices)
@@ -90,7 +86,7 @@ pub(super) async fn page(request: &PageRequest) -> PageResult {
     );
     list.filter = Some(Form::get(DOCUMENTS, fields, request.tr("show")));
     let last = found.last().filter(|_| found.len() == ROWS_SHOWN);
-    list.links.extend(last.map(|last| (request.tr("next-page"), request.address_with("before", &last.0.to_string()))));
+    list.links.extend(last.map(|last| (request.tr("next-page"), request.address_with("before", &last.id.to_string()))));
     let mut new = Section::new(request.tr("new-document"));
     let kinds = request.word_choices(
         StockDocumentKind::VARIANTS.iter().filter(|kind| **kind != StockDocumentKind::Arrival).map(word_of),

@@ -23,9 +23,9 @@ use web::report::{ReportBuilder, percent};
 use super::list::unit_cost;
 use super::page_request::{PageRequest, PageResponse, typed};
 use super::{MARGINS, PageResult, label};
-use crate::reports::in_stores;
-use crate::rows::{self, sum};
-use crate::{StockError, catalogue, setup};
+use crate::balances::{self, ItemBalance};
+use crate::setup::{self, MarginSettings};
+use crate::{StockError, catalogue};
 
 const RULE_COLUMNS: [&str; 3] = ["group", "margin_percent", "ending"];
 
@@ -48,18 +48,12 @@ impl PriceProposal {
 /// For a store by its own cost, or else for the chain by the cost of all its stock.
 async fn proposals(request: &PageRequest, store: &str) -> Result<Vec<PriceProposal>, StockError> {
     let db = request.db();
-    let (rules, is_vat_on_top) = setup::margin_rules(request.db()).await?;
+    let MarginSettings { rules, is_vat_on_top } = setup::margin_settings(request.db()).await?;
     if rules.is_empty() {
         return Ok(Vec::new());
     }
-    let (scope, values) = in_stores(request.scope(store).as_deref());
-    let quantity = sum("quantity");
-    let value = sum(&request.method().to_string());
-    let text = format!(
-        "SELECT item, {quantity}, {value} FROM stock_balance WHERE {scope} AND quantity > 0 GROUP BY item ORDER BY item"
-    );
-    let stock: Vec<(String, i64, i64)> = rows::all(db, &text, values).await?;
-    let codes = || stock.iter().map(|it| it.0.as_str());
+    let stock = balances::item_totals(db, request.scope(store).as_deref(), request.method()).await?;
+    let codes = || stock.iter().map(|balance| balance.item.as_str());
     let mut items = catalogue::items(db, codes().collect()).await?;
     let prices: BTreeMap<String, ItemPrices> = by_keys(db, PRICES, codes().collect::<Vec<_>>()).await?;
     let groups: TargetGroups = by_keys(db, PROMOTIONS, [GROUPS_KEY]).await?.remove(GROUPS_KEY).unwrap_or_default();
@@ -70,7 +64,7 @@ async fn proposals(request: &PageRequest, store: &str) -> Result<Vec<PricePropos
     let tax = read_tax_rules(db, Some(store).filter(|store| !store.is_empty())).await?;
     let is_tax_added = is_vat_on_top || tax.price_vat == PriceVat::Added;
     let vat_in_price = |item: &Item| if is_tax_added { VatRate::None } else { item.rate_among(&tax.classes) };
-    let propose = |(code, quantity, value): &(String, i64, i64)| {
+    let propose = |ItemBalance { item: code, quantity, value }: &ItemBalance| {
         let mut item = items.remove(code).filter(|item| item.open_price.is_none() && !item.gift_card)?;
         prices.get(code).into_iter().for_each(|prices| prices.put_on(&mut item, wanted));
         let cost = unit_cost(*quantity, *value).filter(|cost| (1..=domain::limits::AMOUNT_MAX.minor()).contains(cost));
@@ -85,7 +79,7 @@ async fn proposals(request: &PageRequest, store: &str) -> Result<Vec<PricePropos
 
 pub(super) async fn page(request: &PageRequest) -> PageResult {
     let stores = request.stores().await?;
-    let (rules, is_vat_on_top) = setup::margin_rules(request.db()).await?;
+    let MarginSettings { rules, is_vat_on_top } = setup::margin_settings(request.db()).await?;
     let store = request.store(&stores)?;
     let all = proposals(request, store).await?;
     let rows = ReportBuilder::new(&all)

@@ -15,8 +15,7 @@ use super::page_request::{PageRequest, PageResponse, address};
 use super::{DOCUMENTS, ITEM, ORDERS, PageResult, WARNINGS};
 use crate::catalogue::NamesByCode;
 use crate::needs::{self, ItemNeed};
-use crate::rows::{self, values};
-use crate::{StockError, documents, ledger, setup};
+use crate::{StockError, balances, documents, ledger, setup};
 
 const IDLE_AFTER: TimeDelta = TimeDelta::days(60);
 const EXPIRY_HORIZON: Days = Days::new(7);
@@ -95,9 +94,7 @@ pub(super) async fn create(request: &PageRequest) -> PageResult {
     for (party, lines) in orders {
         let due = suppliers.get(&party).map(|supplier| request.today() + Days::new(supplier.lead_days.into()));
         // Pressing the button again must not order twice.
-        let drafted =
-            "store = ? AND kind = 'order' AND number = 0 AND state = 'draft' AND party = ? ORDER BY id LIMIT 1";
-        let known = documents::find(request.db(), drafted, values![store, &party]).await?.pop();
+        let known = documents::queries::draft_order(request.db(), store, &party).await?;
         let mut draft =
             known.unwrap_or(StockDocument { party, due, ..StockDocument::new(StockDocumentKind::Order, store) });
         let listed: BTreeSet<String> = draft.lines.iter().map(|line| line.item.clone()).collect();
@@ -156,8 +153,7 @@ pub(super) async fn warnings(request: &PageRequest) -> PageResult {
     let short = short.await?;
 
     let until = today + EXPIRY_HORIZON;
-    let dated: Vec<String> =
-        rows::all(db, "SELECT item FROM stock_balance WHERE store = ? AND expires <= ?", values![store, until]).await?;
+    let dated = balances::expiring_items(db, store, until).await?;
     let balances = ledger::balances(db, store, dated.iter().map(String::as_str).collect()).await?;
     let mut lots: Vec<_> = balances
         .iter()
@@ -168,21 +164,16 @@ pub(super) async fn warnings(request: &PageRequest) -> PageResult {
         table(request, &lots, |it| it.1, |rows| rows.text("expires", |it| it.0).quantity("quantity", |it| it.2))
             .await?;
 
-    let text = format!(
-        "SELECT item, quantity, idle_since_ms, {} FROM stock_balance WHERE store = ? AND quantity > 0 AND idle_since_ms < ? ORDER BY 4 DESC, item",
-        request.method()
-    );
-    let idle: Vec<(String, i64, i64, i64)> =
-        rows::all(db, &text, values![store, (request.asked.now - IDLE_AFTER).timestamp_millis()]).await?;
+    let idle = balances::idle(db, store, (request.asked.now - IDLE_AFTER).timestamp_millis(), request.method()).await?;
     let idle = table(
         request,
         &idle,
-        |it| &it.0,
+        |row| &row.item,
         |rows| {
             let rows = rows
-                .quantity("stock", |it| Quantity::from_thousandths(it.1))
-                .text("idle_since", |it| request.time(store, it.2));
-            rows.money("value", |it| it.3).summed()
+                .quantity("stock", |row| Quantity::from_thousandths(row.quantity))
+                .text("idle_since", |row| request.time(store, row.idle_since_ms));
+            rows.money("value", |row| row.value).summed()
         },
     );
 

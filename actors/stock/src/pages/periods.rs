@@ -10,8 +10,7 @@ use web::rights::Right;
 use super::page_request::{PageRequest, PageResponse, address};
 use super::{DOCUMENTS, PERIODS, PageResult, REPORTS, document, label};
 use crate::reports::{self, MARGIN_BY, StockPeriod};
-use crate::rows::{self, sum, values};
-use crate::{StockError, closing};
+use crate::{StockError, balances, closing, documents};
 
 /// This month, unless the address says otherwise. Returns the fields of its filter too.
 async fn period(request: &PageRequest) -> Result<(StockPeriod<'_>, Vec<Field>), StockError> {
@@ -75,13 +74,9 @@ pub(super) async fn page(request: &PageRequest) -> PageResult {
     let mut sections = Vec::new();
     if request.principal.may(Right::ManageStock) {
         let last_month = request.today() - Days::new(request.today().day().into());
-        let drafts =
-            rows::one::<i64>(request.db(), "SELECT COUNT(*) FROM stock_document WHERE state = 'draft'", values![])
-                .await?;
-        let negative =
-            rows::one::<i64>(request.db(), &format!("SELECT {} FROM stock_store", sum("negative")), values![]).await?;
-        let count =
-            |(name, count): (_, Option<i64>)| (label(&request.l10n, name), request.l10n.count(count.unwrap_or(0)));
+        let drafts = documents::queries::count_drafts(request.db()).await?.cast_signed();
+        let negative = balances::count_negative(request.db()).await?;
+        let count = |(name, count): (_, i64)| (label(&request.l10n, name), request.l10n.count(count));
         state.facts.extend([("drafts", drafts), ("negative", negative)].map(count));
         state.links.push((label(&request.l10n, "drafts"), address(DOCUMENTS, &[("state", "draft")])));
         let form = Form::post("", PERIODS, vec![button("close", request.tr("close"))]);

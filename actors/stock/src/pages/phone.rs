@@ -12,13 +12,12 @@ use web::texts::Localizer;
 use super::listing::address_of;
 use super::page_request::{PageRequest, PageResponse};
 use super::{PageResult, document, error_message, list};
-use crate::StockError;
-use crate::catalogue::NamesByCode;
-use crate::rows::{self, values};
+use crate::catalogue::{self, IndexedItem, NamesByCode};
 use crate::scans::{BATCH_MAX, CountScan, ScanOutcome};
+use crate::{StockError, rows};
 
 /// Of the catalogue, in one answer; fewer if they are long.
-const PAGE_ITEMS: i64 = 5_000;
+const PAGE_ITEMS: u64 = 5_000;
 const PAGE_BYTES: usize = 400_000;
 const SUGGESTED: usize = 20;
 
@@ -64,20 +63,21 @@ pub(super) async fn page(request: &PageRequest) -> PageResult {
 /// first that match `q`.
 pub(super) async fn items(request: &PageRequest) -> PageResult {
     if !request.param("q").is_empty() {
-        let (condition, values) = list::searched(request).await?;
-        let text =
-            format!("SELECT code, name, barcodes FROM stock_item i WHERE {condition} ORDER BY code LIMIT {SUGGESTED}");
-        return Ok(PageResponse::json(&rows::all::<(String, String, String)>(request.db(), &text, values).await?));
+        let found = catalogue::search(request.db(), list::searched(request).await?, SUGGESTED).await?;
+        return Ok(items_response(&found));
     }
-    let text = "SELECT code, name, barcodes FROM stock_item WHERE code > ? ORDER BY code LIMIT ?";
-    let mut found: Vec<(String, String, String)> =
-        rows::all(request.db(), text, values![request.param("after"), PAGE_ITEMS]).await?;
+    let mut found = catalogue::items_after(request.db(), request.param("after"), PAGE_ITEMS).await?;
     let mut bytes = 0;
-    found.retain(|(code, name, barcodes)| {
+    found.retain(|IndexedItem { code, name, barcodes }| {
         bytes += code.len() + name.len() + barcodes.len();
         bytes < PAGE_BYTES
     });
-    Ok(PageResponse::json(&found))
+    Ok(items_response(&found))
+}
+
+/// The scripts read each item as an array.
+fn items_response(items: &[IndexedItem]) -> PageResponse {
+    PageResponse::json(&Vec::from_iter(items.iter().map(|item| [&item.code, &item.name, &item.barcodes])))
 }
 
 pub(super) async fn scans(request: &PageRequest) -> PageResult {

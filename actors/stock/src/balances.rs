@@ -1,0 +1,197 @@
+//! Reads the stock of stores and items for lists. Quantities are in thousandths, and values in minor units by the
+//! chosen [`CostMethod`].
+
+use std::collections::BTreeMap;
+
+use chrono::NaiveDate;
+use db::filter::SqlFilter;
+use db::{Executor, QueryExt};
+use migrations::stock::{stock_balance, stock_store};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect};
+
+use crate::reports::CostMethod;
+use crate::rows::{KEYS_MAX, in_keys, in_stores, sum, values};
+
+#[derive(FromQueryResult)]
+pub(crate) struct StoreStock {
+    pub(crate) store: String,
+    pub(crate) since_ms: i64,
+    pub(crate) in_stock: i64,
+    pub(crate) negative: i64,
+    pub(crate) value: i64,
+}
+
+#[derive(FromQueryResult)]
+pub(crate) struct StoreBalance {
+    pub(crate) store: String,
+    pub(crate) quantity: i64,
+    pub(crate) value: i64,
+}
+
+#[derive(FromQueryResult)]
+pub(crate) struct ItemBalance {
+    pub(crate) item: String,
+    pub(crate) quantity: i64,
+    pub(crate) value: i64,
+}
+
+/// The name is empty if the item is not in the catalogue.
+#[derive(FromQueryResult)]
+pub(crate) struct NamedBalance {
+    pub(crate) item: String,
+    pub(crate) name: String,
+    pub(crate) quantity: i64,
+    pub(crate) value: i64,
+}
+
+#[derive(FromQueryResult)]
+pub(crate) struct IdleBalance {
+    pub(crate) item: String,
+    pub(crate) quantity: i64,
+    pub(crate) idle_since_ms: i64,
+    pub(crate) value: i64,
+}
+
+/// Chooses the items of a store's list.
+pub(crate) enum ListedItems {
+    NonZero,
+    EverStocked,
+    /// The filter is on `stock_item i`, so it also finds items that the store never had.
+    Matching(SqlFilter),
+}
+
+/// Returns the moment from which the store keeps stock, if it does.
+pub(crate) async fn kept_since_ms(db: &dyn Executor, store: &str) -> Result<Option<i64>, DbErr> {
+    stock_store::Entity::find_by_id(store).select_only().column(stock_store::Column::SinceMs).fetch_value(db).await
+}
+
+/// Leaves out the stores that keep no stock.
+pub(crate) async fn store_totals(
+    db: &dyn Executor,
+    stores: Option<&[String]>,
+    method: CostMethod,
+) -> Result<Vec<StoreStock>, DbErr> {
+    let SqlFilter { sql: scope, values } = in_stores(stores);
+    let text = format!(
+        "SELECT store, since_ms, in_stock, negative, {method} AS value FROM stock_store \
+         WHERE {scope} AND since_ms IS NOT NULL ORDER BY store"
+    );
+    db::sql(text, values).fetch_rows(db).await
+}
+
+pub(crate) async fn count_negative(db: &dyn Executor) -> Result<i64, DbErr> {
+    let text = format!("SELECT {} FROM stock_store", sum("negative"));
+    Ok(db::sql(text, []).fetch_value(db).await?.unwrap_or(0))
+}
+
+pub(crate) async fn of_item(
+    db: &dyn Executor,
+    item: &str,
+    stores: Option<&[String]>,
+    method: CostMethod,
+) -> Result<Vec<StoreBalance>, DbErr> {
+    let mut filter = in_stores(stores);
+    filter.and("item = ?", item);
+    let text =
+        format!("SELECT store, quantity, {method} AS value FROM stock_balance WHERE {} ORDER BY store", filter.sql);
+    db::sql(text, filter.values).fetch_rows(db).await
+}
+
+/// Adds up each item over those of the stores that have some of it.
+pub(crate) async fn item_totals(
+    db: &dyn Executor,
+    stores: Option<&[String]>,
+    method: CostMethod,
+) -> Result<Vec<ItemBalance>, DbErr> {
+    let SqlFilter { sql: scope, values } = in_stores(stores);
+    let quantity = sum("quantity");
+    let value = sum(&method.to_string());
+    let text = format!(
+        "SELECT item, {quantity} AS quantity, {value} AS value FROM stock_balance b \
+         WHERE {scope} AND b.quantity > 0 GROUP BY item ORDER BY item"
+    );
+    db::sql(text, values).fetch_rows(db).await
+}
+
+/// Lists a store's items in the order of their codes, beginning behind the code `after`.
+pub(crate) async fn of_store(
+    db: &dyn Executor,
+    store: &str,
+    items: ListedItems,
+    after: &str,
+    limit: usize,
+    method: CostMethod,
+) -> Result<Vec<NamedBalance>, DbErr> {
+    if let ListedItems::Matching(mut filter) = items {
+        filter.and("i.code > ?", after);
+        let store = filter.bind(store);
+        let text = format!(
+            "SELECT i.code AS item, name, COALESCE(quantity, 0) AS quantity, COALESCE({method}, 0) AS value \
+             FROM stock_item i LEFT JOIN stock_balance b ON b.store = {store} AND b.item = i.code \
+             WHERE {} ORDER BY i.code LIMIT {limit}",
+            filter.sql
+        );
+        return db::sql(text, filter.values).fetch_rows(db).await;
+    }
+    let is_there = if matches!(items, ListedItems::NonZero) { "AND quantity <> 0" } else { "" };
+    let text = format!(
+        "SELECT item, COALESCE((SELECT name FROM stock_item WHERE code = b.item), '') AS name, quantity, \
+         {method} AS value FROM stock_balance b WHERE store = $1 AND item > $2 {is_there} ORDER BY item LIMIT {limit}"
+    );
+    db::sql(text, values![store, after]).fetch_rows(db).await
+}
+
+/// Takes the movements after `at_ms` off the balances.
+pub(crate) async fn rewind(
+    db: &dyn Executor,
+    store: &str,
+    balances: &mut [NamedBalance],
+    at_ms: i64,
+    method: CostMethod,
+) -> Result<(), DbErr> {
+    let quantity = sum("quantity");
+    let value = sum(&format!("{method} + shortfall_{method}"));
+    for balances in balances.chunks_mut(KEYS_MAX) {
+        let codes = Vec::from_iter(balances.iter().map(|balance| balance.item.as_str()));
+        let mut filter = in_keys(db, "item", &codes);
+        filter.and("store = ?", store);
+        filter.and("at_ms > ?", at_ms);
+        let text = format!(
+            "SELECT item, {quantity} AS quantity, {value} AS value FROM stock_movement WHERE {} GROUP BY item",
+            filter.sql
+        );
+        let changes: Vec<ItemBalance> = db::sql(text, filter.values).fetch_rows(db).await?;
+        let changes = BTreeMap::from_iter(changes.iter().map(|change| (&change.item, change)));
+        for balance in balances {
+            if let Some(change) = changes.get(&balance.item) {
+                balance.quantity -= change.quantity;
+                balance.value -= change.value;
+            }
+        }
+    }
+    Ok(())
+}
+
+pub(crate) async fn expiring_items(db: &dyn Executor, store: &str, until: NaiveDate) -> Result<Vec<String>, DbErr> {
+    stock_balance::Entity::find()
+        .select_only()
+        .column(stock_balance::Column::Item)
+        .filter(stock_balance::Column::Store.eq(store))
+        .filter(stock_balance::Column::Expires.lte(until))
+        .fetch_column(db)
+        .await
+}
+
+/// Lists the stock that has been idle since before `before_ms`, the most valuable first.
+pub(crate) async fn idle(
+    db: &dyn Executor,
+    store: &str,
+    before_ms: i64,
+    method: CostMethod,
+) -> Result<Vec<IdleBalance>, DbErr> {
+    let text = format!(
+        "SELECT item, quantity, idle_since_ms, {method} AS value FROM stock_balance \
+         WHERE store = $1 AND quantity > 0 AND idle_since_ms < $2 ORDER BY {method} DESC, item"
+    );
+    db::sql(text, values![store, before_ms]).fetch_rows(db).await
+}

@@ -1,0 +1,190 @@
+//! Finds documents and their history.
+
+use chrono::NaiveDate;
+use db::filter::SqlFilter;
+use db::{Executor, QueryExt, SelectExt};
+use domain::stock::document::{DocumentState, StockDocument, StockDocumentKind};
+use domain::word::word_of;
+use migrations::stock::stock_change;
+use migrations::stock::stock_document::{Column, Entity};
+use sea_orm::sea_query::Expr;
+use sea_orm::{
+    ColumnTrait, Condition, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect, Select,
+};
+
+use super::body;
+use crate::StockError;
+
+/// At most this many of a store's open documents or drafts are looked at, newest first.
+const OPEN_MAX: u64 = 2_000;
+const RELATED_MAX: u64 = 50;
+
+#[derive(FromQueryResult)]
+pub(crate) struct StockDocumentSummary {
+    pub(crate) id: i64,
+    pub(crate) store: String,
+    pub(crate) kind: String,
+    pub(crate) number: i64,
+    pub(crate) state: String,
+    pub(crate) day: NaiveDate,
+    pub(crate) party: String,
+    pub(crate) reference: String,
+    pub(crate) is_open: bool,
+    pub(crate) lines: i64,
+    pub(crate) amount: i64,
+}
+
+fn in_state(state: DocumentState) -> Select<Entity> {
+    Entity::find().filter(Column::State.eq(word_of(&state)))
+}
+
+fn not_deleted() -> Select<Entity> {
+    Entity::find().filter(Column::State.ne(word_of(&DocumentState::Deleted)))
+}
+
+/// The partial index needs the bare column, without a bound value.
+fn still_open() -> Select<Entity> {
+    Entity::find().filter(Expr::col(Column::IsOpen))
+}
+
+fn is_kind(kind: StockDocumentKind) -> Expr {
+    Column::Kind.eq(word_of(&kind))
+}
+
+async fn find(db: &dyn Executor, query: Select<Entity>) -> Result<Vec<StockDocument>, DbErr> {
+    let bodies: Vec<String> = query.select_only().column(Column::Body).fetch_column(db).await?;
+    bodies.iter().map(|text| body::decode(text)).collect()
+}
+
+pub(crate) async fn get(db: &dyn Executor, id: i64) -> Result<StockDocument, StockError> {
+    find(db, Entity::find_by_id(id)).await?.pop().ok_or(StockError::Unknown)
+}
+
+pub(super) async fn posted(db: &dyn Executor, id: i64) -> Result<Option<StockDocument>, DbErr> {
+    Ok(find(db, in_state(DocumentState::Posted).filter(Column::Id.eq(id))).await?.pop())
+}
+
+/// Returns the documents in the order of their days.
+pub(crate) async fn by_ids(db: &dyn Executor, ids: &[i64]) -> Result<Vec<StockDocument>, DbErr> {
+    let query = Entity::find().filter(Column::Id.is_in(ids.iter().copied()));
+    find(db, query.order_by_asc(Column::Day).order_by_asc(Column::Id)).await
+}
+
+/// Returns the posted deliveries of an order, or the arrivals of a transfer.
+pub(crate) async fn answers(db: &dyn Executor, id: i64) -> Result<Vec<StockDocument>, DbErr> {
+    find(db, in_state(DocumentState::Posted).filter(Column::Basis.eq(id)).order_by_asc(Column::Id)).await
+}
+
+/// Finds the draft that receives an order or a transfer, and is no correction.
+pub(super) async fn draft_answer(db: &dyn Executor, id: i64) -> Result<Option<StockDocument>, DbErr> {
+    let query = in_state(DocumentState::Draft).filter(Column::Basis.eq(id)).filter(Column::Replaces.eq(0_i64));
+    Ok(find(db, query).await?.pop())
+}
+
+pub(super) async fn correction_of(
+    db: &dyn Executor,
+    id: i64,
+    state: DocumentState,
+) -> Result<Option<StockDocument>, DbErr> {
+    Ok(find(db, in_state(state).filter(Column::Replaces.eq(id))).await?.pop())
+}
+
+pub(crate) async fn latest_correction(db: &dyn Executor, id: i64) -> Result<Option<StockDocument>, DbErr> {
+    Ok(find(db, not_deleted().filter(Column::Replaces.eq(id)).order_by_desc(Column::Id).limit(1)).await?.pop())
+}
+
+/// Returns the documents that this one answers or corrects, and those that answer or correct it.
+pub(crate) async fn related(db: &dyn Executor, document: &StockDocument) -> Result<Vec<StockDocument>, DbErr> {
+    let is_related = Condition::any()
+        .add(Column::Id.is_in([document.basis, document.replaces]))
+        .add(Column::Basis.eq(document.id))
+        .add(Column::Replaces.eq(document.id));
+    find(db, not_deleted().filter(is_related).order_by_asc(Column::Id).limit(RELATED_MAX)).await
+}
+
+pub(crate) async fn open_transfers(db: &dyn Executor) -> Result<Vec<StockDocument>, DbErr> {
+    find(db, still_open().filter(is_kind(StockDocumentKind::Transfer)).order_by_asc(Column::Id)).await
+}
+
+/// Returns the store's open orders, and the open transfers to it.
+pub(crate) async fn incoming(db: &dyn Executor, store: &str) -> Result<Vec<StockDocument>, DbErr> {
+    let ordered = Condition::all().add(Column::Store.eq(store)).add(is_kind(StockDocumentKind::Order));
+    let sent = Condition::all().add(Column::Party.eq(store)).add(is_kind(StockDocumentKind::Transfer));
+    let query = still_open().filter(Condition::any().add(ordered).add(sent));
+    find(db, query.order_by_desc(Column::Id).limit(OPEN_MAX)).await
+}
+
+/// Returns the drafts that would bring goods into the store.
+pub(crate) async fn incoming_drafts(db: &dyn Executor, store: &str) -> Result<Vec<StockDocument>, DbErr> {
+    let kinds = [StockDocumentKind::Delivery, StockDocumentKind::Arrival, StockDocumentKind::Production];
+    let query = in_state(DocumentState::Draft)
+        .filter(Column::Store.eq(store))
+        .filter(Column::Kind.is_in(kinds.iter().map(word_of)));
+    find(db, query.order_by_desc(Column::Id).limit(OPEN_MAX)).await
+}
+
+pub(crate) async fn draft_order(
+    db: &dyn Executor,
+    store: &str,
+    supplier: &str,
+) -> Result<Option<StockDocument>, DbErr> {
+    let query = in_state(DocumentState::Draft)
+        .filter(Column::Store.eq(store))
+        .filter(is_kind(StockDocumentKind::Order))
+        .filter(Column::Number.eq(0_i64))
+        .filter(Column::Party.eq(supplier))
+        .order_by_asc(Column::Id)
+        .limit(1);
+    Ok(find(db, query).await?.pop())
+}
+
+pub(crate) async fn count_drafts(db: &dyn Executor) -> Result<u64, DbErr> {
+    in_state(DocumentState::Draft).fetch_count(db).await
+}
+
+/// Returns the number of a delivery after `since` that has the store, the supplier and the invoice of this one.
+pub(super) async fn same_invoice(
+    db: &dyn Executor,
+    delivery: &StockDocument,
+    since: NaiveDate,
+) -> Result<Option<i64>, DbErr> {
+    in_state(DocumentState::Posted)
+        .select_only()
+        .column(Column::Number)
+        .filter(Column::Party.eq(&delivery.party))
+        .filter(is_kind(StockDocumentKind::Delivery))
+        .filter(Column::Store.eq(&delivery.store))
+        .filter(Column::Reference.eq(&delivery.reference))
+        .filter(Column::Day.gt(since))
+        .fetch_value(db)
+        .await
+}
+
+/// The statement is written out because an item's page runs it for each document among its movements.
+pub(crate) async fn number_of(db: &dyn Executor, id: i64) -> Result<Option<i64>, DbErr> {
+    db::sql("SELECT number FROM stock_document WHERE id = $1", [id.into()]).fetch_value(db).await
+}
+
+/// Returns the newest first.
+pub(crate) async fn summaries(
+    db: &dyn Executor,
+    filter: SqlFilter,
+    limit: usize,
+) -> Result<Vec<StockDocumentSummary>, DbErr> {
+    let text = format!(
+        "SELECT id, store, kind, number, state, day, party, reference, is_open, lines, amount FROM stock_document \
+         WHERE {} ORDER BY id DESC LIMIT {limit}",
+        filter.sql
+    );
+    db::sql(text, filter.values).fetch_rows(db).await
+}
+
+/// Returns the newest first.
+pub(crate) async fn history(db: &dyn Executor, id: i64, limit: usize) -> Result<Vec<stock_change::Model>, DbErr> {
+    stock_change::Entity::find()
+        .filter(stock_change::Column::Document.eq(id))
+        .order_by_desc(stock_change::Column::Number)
+        .limit(limit as u64)
+        .fetch_all(db)
+        .await
+}
