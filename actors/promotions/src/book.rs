@@ -3,6 +3,7 @@
 //! It has no actor. Each change is one transaction that first locks the book, so any process may make it.
 
 mod records;
+mod storage;
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -10,7 +11,7 @@ use std::sync::Arc;
 
 use chrono::{Datelike, NaiveDateTime, TimeDelta, Timelike};
 use db::database::Database;
-use db::{changes, counters};
+use db::{Executor, QueryExt, changes, counters};
 use domain::prices::PriceDocument;
 use domain::promotion::{ID_MAX, TargetGroups};
 use domain::validation::{ValidationError, check_period, check_year};
@@ -20,12 +21,14 @@ use link::notifier::Notifier;
 use messages::codec::to_body;
 use messages::v1::business::Directory;
 use messages::v1::promotions::{GROUPS_KEY, PROMOTIONS};
+use migrations::promotions::{pricing_change, pricing_record, promotion_counter};
 use runtime::clock::Clock;
-use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, FromQueryResult};
+use sea_orm::sea_query::OnConflict;
+use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, Set};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::{catalogue, recovery, sql};
+use crate::{catalogue, recovery};
 
 pub use records::BookRecord;
 
@@ -89,15 +92,6 @@ pub(crate) struct RecordSummary {
     pub(crate) until_at: String,
 }
 
-#[derive(FromQueryResult)]
-pub(crate) struct HistoryEntry {
-    pub(crate) at: String,
-    pub(crate) who: String,
-    pub(crate) action: String,
-    /// JSON: for each field that changed, what it was and what it became.
-    pub(crate) changes: String,
-}
-
 #[derive(Clone)]
 pub struct PromotionBook {
     pub(crate) database: Database,
@@ -123,9 +117,12 @@ impl PromotionBook {
 
     async fn begin(&self) -> Result<DatabaseTransaction, DbErr> {
         let transaction = self.database.begin().await?;
-        let lock =
-            "INSERT INTO promotion_counter (key, used) VALUES ('book', 0) ON CONFLICT (key) DO UPDATE SET used = 0";
-        transaction.execute_unprepared(lock).await?;
+        // Every change writes this row first, so the next one waits for it.
+        let lock = promotion_counter::ActiveModel { key: Set("book".to_owned()), used: Set(0) };
+        let replace = OnConflict::column(promotion_counter::Column::Key)
+            .update_column(promotion_counter::Column::Used)
+            .to_owned();
+        promotion_counter::Entity::insert(lock).on_conflict(replace).execute(&transaction).await?;
         Ok(transaction)
     }
 
@@ -137,10 +134,7 @@ impl PromotionBook {
 
     /// The newest first; at most `limit`, below the id `before`.
     pub(crate) async fn list<R: BookRecord>(&self, before: u32, limit: u32) -> Result<Vec<RecordSummary>, DbErr> {
-        let text = "SELECT id, name, state, from_at, until_at FROM pricing_record \
-                    WHERE kind = $1 AND id < $2 AND state <> 'deleted' ORDER BY id DESC LIMIT $3";
-        let values = [R::KIND.into(), i64::from(before).into(), i64::from(limit).into()];
-        RecordSummary::find_by_statement(sql(&self.database.reader, text, values)).all(&self.database.reader).await
+        storage::summaries(&self.database.reader, R::KIND, before, limit).await
     }
 
     pub async fn get<R: BookRecord>(&self, id: u32) -> Result<(R, PublishState), BookError> {
@@ -151,20 +145,15 @@ impl PromotionBook {
     }
 
     /// The newest first.
-    pub(crate) async fn history(&self, kind: &str, id: u32, limit: u32) -> Result<Vec<HistoryEntry>, DbErr> {
-        let text = "SELECT at, who, action, changes FROM pricing_change WHERE kind = $1 AND id = $2 \
-                    ORDER BY number DESC LIMIT $3";
-        let values = [kind.into(), i64::from(id).into(), i64::from(limit).into()];
-        HistoryEntry::find_by_statement(sql(&self.database.reader, text, values)).all(&self.database.reader).await
+    pub(crate) async fn history(&self, kind: &str, id: u32, limit: u32) -> Result<Vec<pricing_change::Model>, DbErr> {
+        storage::history(&self.database.reader, kind, id, limit).await
     }
 
     /// Stores a draft, and publishes it if `state` says so. A record with id 0 gets the next one, which is returned.
     pub async fn put<R: BookRecord>(&self, who: &str, mut record: R, state: PublishState) -> Result<u32, BookError> {
         let transaction = self.begin().await?;
         if record.id() == 0 {
-            let last = "SELECT COALESCE(MAX(id), 0) FROM pricing_record WHERE kind = $1";
-            let last = transaction.query_one_raw(sql(&transaction, last, [R::KIND.into()])).await?;
-            let last: i64 = last.map_or(Ok(0), |row| row.try_get_by_index(0))?;
+            let last = storage::highest_id(&transaction, R::KIND).await?;
             let next = counters::next(&transaction, R::KIND, last).await?;
             record.set_id(u32::try_from(next).unwrap_or(ID_MAX + 1));
         }
@@ -268,11 +257,8 @@ impl PromotionBook {
     }
 
     pub(crate) async fn retire(&self) -> Result<(), DbErr> {
-        let text = "SELECT id FROM pricing_record WHERE kind = 'promotion' AND until_at <> '' AND until_at < $1";
         let reader = &self.database.reader;
-        let old = (self.now() - KEPT_AT_TILLS).to_string();
-        let rows = reader.query_all_raw(sql(reader, text, [old.into()])).await?;
-        let old: BTreeSet<i64> = rows.iter().map(|row| row.try_get_by_index(0)).collect::<Result<_, _>>()?;
+        let old = BTreeSet::from_iter(storage::promotions_ended_before(reader, self.now() - KEPT_AT_TILLS).await?);
         let ids = catalogue::rules(reader).await?.promotions.into_iter().map(|promotion| promotion.id);
         let keys: Vec<String> = ids.filter(|id| old.contains(&i64::from(*id))).map(|id| id.to_string()).collect();
         let transaction = self.begin().await?;
@@ -289,18 +275,20 @@ impl PromotionBook {
         record: &R,
         state: PublishState,
     ) -> Result<(), DbErr> {
-        let text = "INSERT INTO pricing_record (kind, id, name, state, from_at, until_at, body) \
-            VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT (kind, id) DO UPDATE SET name = excluded.name, \
-            state = excluded.state, from_at = excluded.from_at, until_at = excluded.until_at, body = excluded.body";
-        let moment = |at: Option<NaiveDateTime>| at.map(|at| at.to_string()).unwrap_or_default().into();
+        let moment = |at: Option<NaiveDateTime>| at.map(|at| at.to_string()).unwrap_or_default();
         let id = i64::from(record.id());
         let (from, until) = record.period();
         let body = json!(record);
-        let name = record.name().into();
-        let state_name = state.to_string().into();
-        let values =
-            [R::KIND.into(), id.into(), name, state_name, moment(from), moment(until), body.to_string().into()];
-        transaction.execute_raw(sql(transaction, text, values)).await?;
+        let row = pricing_record::ActiveModel {
+            kind: Set(R::KIND.to_owned()),
+            id: Set(id),
+            name: Set(record.name().to_owned()),
+            state: Set(state.to_string()),
+            from_at: Set(moment(from)),
+            until_at: Set(moment(until)),
+            body: Set(body.to_string()),
+        };
+        storage::put(transaction, row).await?;
 
         // A new record is its own history.
         let before = before.map(|before| json!(before));
@@ -338,7 +326,7 @@ impl PromotionBook {
             action.into(),
             json!(fields).to_string().into(),
         ];
-        transaction.execute_raw(sql(transaction, text, values)).await?;
+        db::sql(text, values).execute(transaction).await?;
         let area = if kind == PriceDocument::KIND { "prices" } else { "promotions" };
         let name = after["name"].as_str().unwrap_or(kind).to_owned();
         Ok(changes::LoggedChange {
@@ -364,12 +352,11 @@ fn differences(before: &Value, after: &Value) -> serde_json::Map<String, Value> 
     changed.map(|name| (name.clone(), json!([short(&before[name]), short(&after[name])]))).collect()
 }
 
-async fn read<R: BookRecord>(db: &impl ConnectionTrait, id: u32) -> Result<Option<(R, PublishState)>, DbErr> {
-    let text = "SELECT body, state FROM pricing_record WHERE kind = $1 AND id = $2";
-    let Some(row) = db.query_one_raw(sql(db, text, [R::KIND.into(), i64::from(id).into()])).await? else {
+async fn read<R: BookRecord>(db: &dyn Executor, id: u32) -> Result<Option<(R, PublishState)>, DbErr> {
+    let Some(row) = storage::get(db, R::KIND, id).await? else {
         return Ok(None);
     };
     let unreadable = |error: &dyn std::fmt::Display| DbErr::Custom(format!("{} {id} cannot be read: {error}", R::KIND));
-    let record = serde_json::from_str(&row.try_get_by_index::<String>(0)?).map_err(|error| unreadable(&error))?;
-    Ok(Some((record, row.try_get_by_index::<String>(1)?.parse().map_err(|error| unreadable(&error))?)))
+    let record = serde_json::from_str(&row.body).map_err(|error| unreadable(&error))?;
+    Ok(Some((record, row.state.parse().map_err(|error| unreadable(&error))?)))
 }

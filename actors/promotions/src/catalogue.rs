@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use db::{Executor, QueryExt};
 use domain::item::{Item, search_form};
 use domain::prices::ItemPrices;
 use domain::promotion::PromotionRules;
-use link::datasets::read::live;
+use link::datasets::read::{LiveDatasetRow, live};
 pub(crate) use link::datasets::read::{by_keys, scan};
 use messages::v1::catalogue::ITEMS;
 use messages::v1::promotions::{PRICES, PROMOTIONS, rules_of};
@@ -16,15 +17,16 @@ use sea_orm::{ColumnTrait, ConnectionTrait, DbErr, EntityTrait, QueryFilter, Que
 const FOUND_MAX: usize = domain::prices::ROWS_MAX + 1;
 
 pub(crate) async fn prices(
-    db: &impl ConnectionTrait,
+    db: &dyn Executor,
     codes: impl IntoIterator<Item = &str>,
 ) -> Result<BTreeMap<String, ItemPrices>, DbErr> {
     by_keys(db, PRICES, codes).await
 }
 
-/// What the tills have, or will have.
-pub(crate) async fn rules(db: &impl ConnectionTrait) -> Result<PromotionRules, DbErr> {
-    Ok(rules_of(live(PROMOTIONS).into_tuple::<(String, Vec<u8>)>().all(db).await?).0)
+/// Returns the rules that the tills have, or will have.
+pub(crate) async fn rules(db: &dyn Executor) -> Result<PromotionRules, DbErr> {
+    let rows: Vec<LiveDatasetRow> = live(PROMOTIONS).fetch_rows(db).await?;
+    Ok(rules_of(rows.into_iter().map(|row| (row.key, row.body))).0)
 }
 
 /// What one typed name means.
@@ -39,7 +41,7 @@ pub(crate) struct NameMatch {
 }
 
 /// Codes are found at once; anything else takes one pass through the catalogue. `groups` are never taken for items.
-pub(crate) async fn look_up(db: &impl ConnectionTrait, names: &[&str], groups: &[&str]) -> Result<FoundItems, DbErr> {
+pub(crate) async fn look_up(db: &dyn Executor, names: &[&str], groups: &[&str]) -> Result<FoundItems, DbErr> {
     let coded: BTreeMap<String, Item> = by_keys(db, ITEMS, names.iter().copied()).await?;
     let others = names.iter().filter(|name| !coded.contains_key(**name)).chain(groups);
     let mut found: BTreeMap<String, NameMatch> = others.map(|name| (search_form(name), NameMatch::default())).collect();

@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use db::QueryExt;
 use db::database::Database;
 use domain::promotion::PromotionUse;
 use futures_util::future::BoxFuture;
@@ -49,13 +50,13 @@ pub(crate) async fn apply(transaction: &DatabaseTransaction, change: &UseChange)
         true => "INSERT INTO promotion_use (receipt, key, place) VALUES ($1, $2, '') ON CONFLICT DO NOTHING",
         false => "DELETE FROM promotion_use WHERE receipt = $1 AND key = $2",
     };
-    if db::scratch::run(transaction, statement, [(&change.receipt).into(), (&change.key).into()]).await? == 0 {
+    if db::sql(statement, [(&change.receipt).into(), (&change.key).into()]).execute(transaction).await? == 0 {
         return Ok(None);
     }
     let count = "INSERT INTO promotion_counter (key, used) VALUES ($1, $2) \
                  ON CONFLICT (key) DO UPDATE SET used = promotion_counter.used + $2 RETURNING used";
     let step: i64 = if change.is_held { 1 } else { -1 };
-    Ok(db::scratch::rows(transaction, count, [(&change.key).into(), step.into()]).await?.pop())
+    db::sql(count, [(&change.key).into(), step.into()]).fetch_value(transaction).await
 }
 
 pub(crate) fn is_well_formed(wanted: &PromotionUse) -> bool {

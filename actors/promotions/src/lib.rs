@@ -26,7 +26,6 @@ mod tally;
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
-use db::scratch::sql;
 use link::notifier::Notifier;
 use program::feature::{NodeContext, Registration};
 use program::recovery::FeatureRecovery;

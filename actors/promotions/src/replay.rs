@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use chrono::NaiveDate;
+use db::scratch::sql;
 use domain::item::Item;
 use domain::money::Money;
 use domain::promotion::{Basket, Promotion, PromotionOutcome, PromotionRules, PromotionVerdict};
@@ -15,8 +16,8 @@ use sea_orm::{ConnectionTrait, DatabaseConnection};
 use web::report::{ReportBuilder, ReportTable};
 use web::texts::Localizer;
 
+use crate::catalogue;
 use crate::explain::name_of;
-use crate::{catalogue, sql};
 
 const PAGE_RECEIPTS: i64 = 500;
 

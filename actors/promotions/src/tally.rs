@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use chrono::NaiveDate;
-use db::incidents;
 use db::writes::Writes;
+use db::{Executor, QueryExt, incidents};
 use domain::promotion::PromotionUse;
 use domain::receipt::ReceiptKind;
 use futures_util::future::BoxFuture;
@@ -14,19 +14,29 @@ use link::apply::{Apply, ApplyOutcome, Peer};
 use link::document::ReceivedDocument;
 use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
-use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, Statement};
+use migrations::promotions::promotion_use;
+use sea_orm::{
+    ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect, TryGetable,
+};
+use web::page_layout::ROWS_SHOWN;
 
-use crate::{counters, sql};
+use crate::counters;
 
 /// Bodies have the names of their fields, so those without this word need not be decoded again.
 const WORD: &[u8] = b"promotion";
 /// Receipts that an incident names.
-const NAMED_MAX: i64 = 5;
+const NAMED_MAX: u64 = 5;
 /// No line of a real receipt is larger, in minor units; sums of millions of such still fit.
 const AMOUNT_MAX: i64 = domain::limits::AMOUNT_MAX.minor();
 
 pub(crate) struct Tally {
     pub(crate) next: Arc<dyn Apply>,
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord, FromQueryResult)]
+struct HeldUse {
+    receipt: String,
+    key: String,
 }
 
 /// The receipt that a document ends, and whether it was paid.
@@ -41,27 +51,24 @@ fn ended(received: &ReceivedDocument) -> Option<(Receipt, bool)> {
 }
 
 async fn settle(transaction: &DatabaseTransaction, receipts: &[(Receipt, bool)]) -> Result<(), DbErr> {
-    let reported = || receipts.iter().filter_map(|(it, is_paid)| Some((it, it.promotions.as_deref()?, *is_paid)));
+    let reported =
+        || receipts.iter().filter_map(|(receipt, is_paid)| Some((receipt, receipt.promotions.as_deref()?, *is_paid)));
     let uids: Vec<sea_orm::Value> = reported().map(|(receipt, ..)| receipt.uid.to_string().into()).collect();
     if uids.is_empty() {
         return Ok(());
     }
-    let places: Vec<String> = (1..=uids.len()).map(|number| format!("${number}")).collect();
-    let text = format!("SELECT receipt, key FROM promotion_use WHERE receipt IN ({})", places.join(","));
-    let mut held: BTreeSet<(String, String)> = BTreeSet::new();
-    for row in transaction
-        .query_all_raw(Statement::from_sql_and_values(transaction.get_database_backend(), text, uids))
-        .await?
-    {
-        held.insert((row.try_get_by_index(0)?, row.try_get_by_index(1)?));
-    }
+    let held = promotion_use::Entity::find()
+        .select_only()
+        .columns([promotion_use::Column::Receipt, promotion_use::Column::Key])
+        .filter(promotion_use::Column::Receipt.is_in(uids));
+    let mut held = BTreeSet::from_iter(held.fetch_rows::<HeldUse>(transaction).await?);
     for (receipt, report, _) in reported().filter(|(.., is_paid)| *is_paid) {
         for used in report.uses.iter().filter(|used| counters::is_well_formed(used)) {
-            held.remove(&(receipt.uid.to_string(), used.key.clone()));
+            held.remove(&HeldUse { receipt: receipt.uid.to_string(), key: used.key.clone() });
             confirm(transaction, receipt, used).await?;
         }
     }
-    for (receipt, key) in held {
+    for HeldUse { receipt, key } in held {
         counters::release(transaction, &receipt, &key).await?;
     }
     Ok(())
@@ -73,15 +80,18 @@ async fn confirm(transaction: &DatabaseTransaction, receipt: &Receipt, used: &Pr
     let is_within = counters::take(transaction, &uid, used).await?;
     let place = format!("{}/{}-{}", receipt.store, receipt.till, receipt.sequence);
     let name = "UPDATE promotion_use SET place = $3 WHERE receipt = $1 AND key = $2";
-    transaction.execute_raw(sql(transaction, name, [uid.into(), key.into(), place.as_str().into()])).await?;
+    db::sql(name, [uid.into(), key.into(), place.as_str().into()]).execute(transaction).await?;
     if is_within {
         return Ok(());
     }
-    let others = "SELECT place FROM promotion_use WHERE key = $1 AND place <> '' AND place <> $2 LIMIT $3";
-    let others = transaction
-        .query_all_raw(sql(transaction, others, [key.into(), place.as_str().into(), NAMED_MAX.into()]))
+    let others: Vec<String> = promotion_use::Entity::find()
+        .select_only()
+        .column(promotion_use::Column::Place)
+        .filter(promotion_use::Column::Key.eq(key))
+        .filter(promotion_use::Column::Place.is_not_in(["", place.as_str()]))
+        .limit(NAMED_MAX)
+        .fetch_column(transaction)
         .await?;
-    let others: Vec<String> = others.iter().map(|row| row.try_get_by_index(0)).collect::<Result<_, _>>()?;
     let others = if others.is_empty() { "a receipt that is still open".to_owned() } else { others.join(", ") };
     let text = format!(
         "Receipt {place} took {key} without the head office, past its limit of {}. It was also taken by {others}.",
@@ -115,9 +125,34 @@ async fn add_up(transaction: &DatabaseTransaction, receipts: &[(Receipt, bool)])
     let mut writes = Writes::new(transaction);
     for ((id, day, store), [receipts, sales, given]) in sums {
         let values = [i64::from(id).into(), day.into(), store.into(), receipts.into(), sales.into(), given.into()];
-        writes.add(sql(transaction, text, values)).await?;
+        writes.add(db::sql(text, values)).await?;
     }
     writes.flush().await
+}
+
+/// The label is the value of the column by which the sums are grouped.
+#[derive(FromQueryResult)]
+pub(crate) struct PromotionSums<K: TryGetable> {
+    pub(crate) label: K,
+    pub(crate) receipts: i64,
+    pub(crate) sales: i64,
+    pub(crate) given: i64,
+}
+
+/// Adds up a promotion's results by the column `by`. `order` names a field of the sums, whose largest come first.
+pub(crate) async fn sums<K: TryGetable + 'static>(
+    db: &dyn Executor,
+    id: u32,
+    by: &str,
+    order: &str,
+) -> Result<Vec<PromotionSums<K>>, DbErr> {
+    let sums =
+        ["receipts", "sales", "given"].map(|column| format!("CAST(SUM({column}) AS BIGINT) AS {column}")).join(", ");
+    let text = format!(
+        "SELECT {by} AS label, {sums} FROM sales_promotion WHERE promotion = $1 \
+         GROUP BY {by} ORDER BY {order} DESC LIMIT {ROWS_SHOWN}"
+    );
+    db::sql(text, [i64::from(id).into()]).fetch_rows(db).await
 }
 
 impl Apply for Tally {

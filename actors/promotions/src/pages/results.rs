@@ -5,44 +5,25 @@ use chrono::NaiveDate;
 use domain::money::Money;
 use domain::promotion::{Promotion, coupon};
 use domain::validation::check_range;
-use sea_orm::{ConnectionTrait, DbErr, TryGetable};
+use sea_orm::TryGetable;
 use web::forms::{FieldKind, Form, FormData, text};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::page_layout::{Flash, ROWS_SHOWN, Section};
+use web::page_layout::{Flash, Section};
 use web::report::{ReportBuilder, ReportTable, export};
 use web::rights::{Right, ViewSales};
 
 use super::editor::field;
 use super::{EXPLAIN, EditorPage, PROMOTIONS, refusal, render, typed};
 use crate::book::PromotionBook;
-use crate::{explain, sql};
+use crate::explain;
+use crate::tally::{PromotionSums, sums};
 
 /// Coupons in one file.
 const RUN_MAX: u32 = 100_000;
 
-async fn sums<K: TryGetable>(
-    book: &PromotionBook,
-    id: u32,
-    by: &str,
-    order: &str,
-) -> Result<Vec<(K, i64, i64, i64)>, DbErr> {
-    let sum = |column: &str| format!("CAST(SUM({column}) AS BIGINT)");
-    let receipts = sum("receipts");
-    let sales = sum("sales");
-    let given = sum("given");
-    let limit = ROWS_SHOWN;
-    let text = format!(
-        "SELECT {by}, {receipts}, {sales}, {given} FROM sales_promotion WHERE promotion = $1 \
-         GROUP BY {by} ORDER BY {order} DESC LIMIT {limit}"
-    );
-    let reader = &book.database.reader;
-    let rows = reader.query_all_raw(sql(reader, &text, [i64::from(id).into()])).await?;
-    rows.iter().map(|row| row.try_get_many_by_index()).collect()
-}
-
-fn figures<K>(rows: ReportBuilder<(K, i64, i64, i64)>) -> ReportTable {
-    rows.count("receipts", |it| it.1).money("sales", |it| it.2).money("given", |it| it.3).table()
+fn figures<K: TryGetable>(rows: ReportBuilder<PromotionSums<K>>) -> ReportTable {
+    rows.count("receipts", |row| row.receipts).money("sales", |row| row.sales).money("given", |row| row.given).table()
 }
 
 pub(super) async fn sections(
@@ -51,9 +32,10 @@ pub(super) async fn sections(
 ) -> Result<Vec<Section>, HttpError> {
     let l10n = &page.l10n;
     let id = promotion.id;
+    let reader = &page.database.reader;
     let mut all = Section::new(l10n.tr("results")).note(l10n.tr("results-note"));
-    let Some((_, receipts, sales, given)) =
-        sums::<i64>(page, id, "promotion", "1").await.map_err(HttpError::internal)?.pop()
+    let Some(PromotionSums { receipts, sales, given, .. }) =
+        sums::<i64>(reader, id, "promotion", "label").await.map_err(HttpError::internal)?.pop()
     else {
         return Ok(vec![all.note(l10n.tr("results-none"))]);
     };
@@ -61,10 +43,10 @@ pub(super) async fn sections(
     let facts =
         [("column-receipts", l10n.count(receipts)), ("column-sales", money(sales)), ("column-given", money(given))];
     all.facts = facts.map(|(key, value)| (l10n.tr(key), value)).into();
-    let days = sums::<NaiveDate>(page, id, "business_day", "1").await.map_err(HttpError::internal)?;
-    let stores = sums::<String>(page, id, "store", "3").await.map_err(HttpError::internal)?;
-    let days = figures(ReportBuilder::new(days).text("day", |it| l10n.day(it.0)));
-    let stores = figures(ReportBuilder::new(stores).text("store", |it| it.0.clone()));
+    let days = sums::<NaiveDate>(reader, id, "business_day", "label").await.map_err(HttpError::internal)?;
+    let stores = sums::<String>(reader, id, "store", "sales").await.map_err(HttpError::internal)?;
+    let days = figures(ReportBuilder::new(days).text("day", |row| l10n.day(row.label)));
+    let stores = figures(ReportBuilder::new(stores).text("store", |row| row.label.clone()));
     Ok(vec![
         all.table(l10n, &days, "", |_| None),
         Section::new(l10n.tr("results-stores")).table(l10n, &stores.with_names(&page.directory()), "", |_| None),
