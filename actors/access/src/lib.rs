@@ -15,10 +15,12 @@ pub mod people;
 mod recovery;
 pub mod second_factor;
 pub mod sign_in;
+mod tokens;
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use db::QueryExt;
 use link::requests::Question;
 use program::feature::{NodeContext, Registration};
 use program::recovery::FeatureRecovery;
@@ -70,8 +72,7 @@ fn prune_changes(context: &mut NodeContext) {
     let clock = context.clock.clone();
     // The oldest 10,000 at most, so that other writers do not wait long.
     let old = "DELETE FROM change_log WHERE at_ms < $1 AND id IN (SELECT id FROM change_log ORDER BY id LIMIT 10000)";
-    let prune =
-        async move || db::scratch::run(&database.writer, old, [(clock.now_ms() - CHANGES_KEPT_MS).into()]).await;
+    let prune = async move || db::sql(old, [(clock.now_ms() - CHANGES_KEPT_MS).into()]).execute(&database.writer).await;
     context.tree.group("access", Strategy::OneForOne).child(PeriodicTask::spec(
         "access/prune",
         PRUNE_INTERVAL,

@@ -75,7 +75,7 @@ impl OfficeUser {
     /// With the rights that they have for this store at the head office. A store's pages know no other stores, so the
     /// limit of a user who is bound to stores becomes a list of rights.
     pub(crate) fn principal(&self, name: String) -> Principal {
-        let narrowed = self.rights.as_deref().map(|rights| crate::sign_in::scopes(rights, true)).unwrap_or_default();
+        let narrowed = self.rights.as_deref().map(crate::sign_in::user_scopes).unwrap_or_default();
         let is_held = |right: &Right| narrowed.has(*right) && (self.stores.is_empty() || Role::StoreAdmin.may(*right));
         let held = self.role.rights().iter().copied().filter(is_held);
         let scopes = RightScopes::only(held.map(Right::id));

@@ -3,29 +3,30 @@
 use db::changes::{self, LoggedChange};
 use db::database::Database;
 use db::trail::Redo;
+use db::{Executor, QueryExt, SelectExt};
 use migrations::access::{session, user_account};
 use runtime::clock::Clock;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{
-    ColumnTrait, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, IntoActiveModel, PaginatorTrait,
-    QueryFilter, QueryOrder,
+    ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QueryTrait,
 };
 use serde_json::{Value, json};
 
+use crate::second_factor::FactorSecret;
 use crate::{recovery, second_factor};
 
 pub use migrations::access::user_account::Model as Account;
 
-pub async fn count(database: &impl ConnectionTrait) -> Result<u64, DbErr> {
-    user_account::Entity::find().count(database).await
+pub async fn count(database: &dyn Executor) -> Result<u64, DbErr> {
+    user_account::Entity::find().fetch_count(database).await
 }
 
-pub async fn all(database: &impl ConnectionTrait) -> Result<Vec<Account>, DbErr> {
-    user_account::Entity::find().order_by_asc(user_account::Column::Name).all(database).await
+pub async fn all(database: &dyn Executor) -> Result<Vec<Account>, DbErr> {
+    user_account::Entity::find().order_by_asc(user_account::Column::Name).fetch_all(database).await
 }
 
-pub async fn find(database: &impl ConnectionTrait, name: &str) -> Result<Option<Account>, DbErr> {
-    user_account::Entity::find_by_id(name.replace('\0', " ")).one(database).await
+pub async fn find(database: &dyn Executor, name: &str) -> Result<Option<Account>, DbErr> {
+    user_account::Entity::find_by_id(name).fetch_optional(database).await
 }
 
 /// What the log of changes has of an account.
@@ -52,7 +53,7 @@ pub(crate) async fn log(
 pub(crate) async fn put(database: &Database, who: &str, name: &str, account: Option<Account>) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
     let before = find(&transaction, name).await?;
-    let records = [&before, &account].map(|it| it.as_ref().map_or(Value::Null, record));
+    let records = [&before, &account].map(|account| account.as_ref().map_or(Value::Null, record));
     store(&transaction, name, account).await?;
     let redo = Some(recovery::of_user(&transaction, name).await?).filter(|_| before.is_some());
     log(&transaction, who, "users", name, records, redo).await?;
@@ -67,18 +68,15 @@ pub(crate) async fn store(
 ) -> Result<(), DbErr> {
     use user_account::Column;
 
-    session::Entity::delete_many().filter(session::Column::UserName.eq(name)).exec(transaction).await?;
+    session::Entity::delete_many().filter(session::Column::UserName.eq(name)).execute(transaction).await?;
     let Some(account) = account else {
-        user_account::Entity::delete_by_id(name).exec(transaction).await?;
+        user_account::Entity::delete_by_id(name).into_query().execute(transaction).await?;
         return second_factor::store(transaction, name, None).await;
     };
     let replace = OnConflict::column(Column::Name)
         .update_columns([Column::Role, Column::PasswordHash, Column::Enabled, Column::Stores, Column::Rights])
         .to_owned();
-    user_account::Entity::insert(account.into_active_model())
-        .on_conflict(replace)
-        .exec_without_returning(transaction)
-        .await?;
+    user_account::Entity::insert(account.into_active_model()).on_conflict(replace).execute(transaction).await?;
     Ok(())
 }
 
@@ -95,12 +93,12 @@ pub(crate) async fn log_field(
     log(transaction, who, "users", name, records, Some(recovery::of_user(transaction, name).await?)).await
 }
 
-/// The secret with the step of the code that proved it; `None` takes the second factor away.
+/// Sets the second factor of a user, or with `None` takes it away.
 pub(crate) async fn set_second_factor(
     database: &Database,
     who: &str,
     name: &str,
-    secret: Option<(Vec<u8>, i64)>,
+    secret: Option<FactorSecret>,
 ) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
     let states = [second_factor::secret_of(&transaction, name).await?.is_some(), secret.is_some()];
@@ -110,29 +108,25 @@ pub(crate) async fn set_second_factor(
 }
 
 pub async fn open_session(
-    database: &impl ConnectionTrait,
+    database: &dyn Executor,
     token_hash: Vec<u8>,
     user_name: String,
     now_ms: i64,
     expires_ms: i64,
 ) -> Result<(), DbErr> {
-    session::Entity::delete_many().filter(session::Column::ExpiresMs.lte(now_ms)).exec(database).await?;
+    session::Entity::delete_many().filter(session::Column::ExpiresMs.lte(now_ms)).execute(database).await?;
     let row = session::Model { token_hash, user_name, created_ms: now_ms, expires_ms };
-    session::Entity::insert(row.into_active_model()).exec_without_returning(database).await?;
+    session::Entity::insert(row.into_active_model()).execute(database).await?;
     Ok(())
 }
 
-/// Whose unexpired session this is.
-pub async fn of_session(
-    database: &impl ConnectionTrait,
-    token_hash: &[u8],
-    now_ms: i64,
-) -> Result<Option<String>, DbErr> {
-    let found = session::Entity::find_by_id(token_hash.to_vec()).one(database).await?;
+/// Returns the name of the user, unless the session has expired.
+pub async fn of_session(database: &dyn Executor, token_hash: &[u8], now_ms: i64) -> Result<Option<String>, DbErr> {
+    let found = session::Entity::find_by_id(token_hash.to_vec()).fetch_optional(database).await?;
     Ok(found.filter(|open| open.expires_ms > now_ms).map(|open| open.user_name))
 }
 
-pub async fn end_session(database: &impl ConnectionTrait, token_hash: &[u8]) -> Result<(), DbErr> {
-    session::Entity::delete_by_id(token_hash.to_vec()).exec(database).await?;
+pub async fn end_session(database: &dyn Executor, token_hash: &[u8]) -> Result<(), DbErr> {
+    session::Entity::delete_by_id(token_hash.to_vec()).into_query().execute(database).await?;
     Ok(())
 }

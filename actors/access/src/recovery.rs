@@ -3,16 +3,16 @@
 //! Users and tokens that the backup lacks do not come back, because a restore may be the answer to a break-in.
 
 use db::database::Database;
-use db::node_settings;
-use db::scratch::{rows, run};
 use db::trail::Redo;
+use db::{Executor, QueryExt, node_settings};
+use migrations::access::{api_token, office_user, session};
 use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
-use sea_orm::{ConnectionTrait, DbErr};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QuerySelect};
 use serde::{Deserialize, Serialize};
 
 use crate::people::{self, Account};
-use crate::second_factor;
+use crate::second_factor::{self, FactorSecret};
 
 const REDO: &str = "access";
 
@@ -42,7 +42,7 @@ struct Credentials {
 }
 
 /// Makes a restore put the user back as they are now.
-pub(crate) async fn of_user(db: &impl ConnectionTrait, name: &str) -> Result<Redo, DbErr> {
+pub(crate) async fn of_user(db: &dyn Executor, name: &str) -> Result<Redo, DbErr> {
     let second_factor = second_factor::secret_of(db, name).await?;
     let recovery_hashes = second_factor::recovery_hashes(db, name).await?;
     let credentials =
@@ -59,8 +59,9 @@ pub(crate) async fn of_user(db: &impl ConnectionTrait, name: &str) -> Result<Red
 }
 
 /// Makes a restore revoke the token that has this name now, if there is one.
-pub(crate) async fn of_token(db: &impl ConnectionTrait, name: &str) -> Result<Option<Redo>, DbErr> {
-    let hash = rows(db, "SELECT hash FROM api_token WHERE name = $1", [name.into()]).await?.pop();
+pub(crate) async fn of_token(db: &dyn Executor, name: &str) -> Result<Option<Redo>, DbErr> {
+    let hash =
+        api_token::Entity::find_by_id(name).select_only().column(api_token::Column::Hash).fetch_value(db).await?;
     Ok(hash.map(|hash| Redo::step(REDO, &AccessChange::TokenRevoked { hash })))
 }
 
@@ -72,9 +73,8 @@ pub(crate) fn take_part(context: &NodeContext) {
     let writer = context.database.writer.clone();
     context.restore_steps.prepare(REDO, async move || {
         // Nobody knows which sessions have been ended since, and a store gets the head office's users afresh.
-        for table in ["session", "office_user"] {
-            run(&writer, &format!("DELETE FROM {table}"), []).await?;
-        }
+        session::Entity::delete_many().execute(&writer).await?;
+        office_user::Entity::delete_many().execute(&writer).await?;
         Ok(())
     });
     let database = context.database.clone();
@@ -96,11 +96,12 @@ async fn redo(database: &Database, change: AccessChange) -> Result<RedoOutcome, 
                 Some(Account { name: name.clone(), role, password_hash, enabled, stores, rights }),
             )
             .await?;
-            second_factor::store(&transaction, &name, credentials.second_factor.map(|secret| (secret, 0))).await?;
+            let secret = credentials.second_factor.map(|secret| FactorSecret { secret, last_step: 0 });
+            second_factor::store(&transaction, &name, secret).await?;
             second_factor::store_recovery_hashes(&transaction, &name, credentials.recovery_hashes).await?;
         }
         AccessChange::TokenRevoked { hash } => {
-            run(&transaction, "DELETE FROM api_token WHERE hash = $1", [hash.into()]).await?;
+            api_token::Entity::delete_many().filter(api_token::Column::Hash.eq(hash)).execute(&transaction).await?;
         }
         AccessChange::SecondFactorRequired(is_required) => {
             node_settings::write(&transaction, second_factor::REQUIRED, &is_required).await?;

@@ -6,6 +6,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use messages::codec::from_body;
 use messages::v1::catalogue::{OPERATORS, Operator};
+use migrations::access::api_token;
 use migrations::link::dataset_row;
 use sea_orm::{DbErr, EntityTrait};
 use web::authentication::{Principal, User, UserStore};
@@ -14,7 +15,7 @@ use web::rights::{Right, RightScopes, Role, StoreScope};
 
 use crate::office_users::{CopiedUser, OfficeUsers};
 use crate::people::{self, Account};
-use crate::second_factor;
+use crate::{second_factor, tokens};
 
 /// The first user, when there is nobody else yet.
 pub const FIRST_NAME: &str = "admin";
@@ -52,7 +53,7 @@ impl PeopleTable {
     async fn office_person(&self, name: &str) -> Result<Option<User>, String> {
         let Some(office_users) = &self.office_users else { return Ok(None) };
         office_users.catch_up().await;
-        Ok(office_users.find(name).await.map_err(told)?.map(|CopiedUser { name, user, stamp }| User {
+        Ok(office_users.find(name).await.map_err(error_text)?.map(|CopiedUser { name, user, stamp }| User {
             name: format!("{OFFICE}{stamp} {name}"),
             role: user.role,
             password_hash: user.password_hash,
@@ -65,13 +66,13 @@ impl PeopleTable {
         let (Some(office_users), Some((stamp, name))) = (&self.office_users, stamped.split_once(' ')) else {
             return Ok(None);
         };
-        Ok(office_users.find(name).await.map_err(told)?.filter(|copied| copied.stamp == stamp))
+        Ok(office_users.find(name).await.map_err(error_text)?.filter(|copied| copied.stamp == stamp))
     }
 
     async fn office_visitor(&self, stamped: &str) -> Result<Option<Principal>, String> {
         let Some(CopiedUser { name, user, .. }) = self.office_user(stamped).await? else { return Ok(None) };
         // The log of changes must tell them from the store's own account of that name.
-        let has_namesake = people::find(&self.database.reader, &name).await.map_err(told)?.is_some();
+        let has_namesake = people::find(&self.database.reader, &name).await.map_err(error_text)?.is_some();
         Ok(Some(user.principal(if has_namesake { format!("{name} (HQ)") } else { name })))
     }
 
@@ -82,13 +83,13 @@ impl PeopleTable {
         if !is_required || second_factor::secret_of(reader, &user.name).await?.is_some() {
             return Ok(user);
         }
-        Ok(Principal { scopes: scopes("", true), must_visit: Some(crate::pages::ME), ..user })
+        Ok(Principal { scopes: user_scopes(""), must_visit: Some(crate::pages::ME), ..user })
     }
 
     async fn waiter(&self, number: &str) -> Result<Option<Operator>, String> {
         let Some(store) = &self.waiters_of else { return Ok(None) };
         let row = dataset_row::Entity::find_by_id((OPERATORS.to_owned(), number.to_owned()));
-        let row = row.one(&self.database.reader).await.map_err(told)?.filter(|row| !row.deleted);
+        let row = row.one(&self.database.reader).await.map_err(error_text)?.filter(|row| !row.deleted);
         Ok(row.and_then(|row| from_body::<Operator>(&row.body).ok()).filter(|operator| operator.works_in(store)))
     }
 }
@@ -115,27 +116,27 @@ pub fn stores_of(account: &Account) -> serde_json::Result<StoreScope> {
 }
 
 /// `rights` are ids with commas. Users always keep their own account.
-pub(crate) fn scopes(rights: &str, is_user: bool) -> RightScopes {
-    RightScopes::only(rights.split(',').chain(is_user.then_some(Right::KeepOwnAccount.id())))
+pub(crate) fn user_scopes(rights: &str) -> RightScopes {
+    RightScopes::only(rights.split(',').chain([Right::KeepOwnAccount.id()]))
 }
 
 /// The user with this name, with the rights that they have now; `None` if they may not sign in.
 pub async fn principal(database: &Database, name: &str) -> Result<Option<Principal>, String> {
-    let account = people::find(&database.reader, name).await.map_err(told)?;
+    let account = people::find(&database.reader, name).await.map_err(error_text)?;
     let Some(account) = account.filter(|account| account.enabled) else { return Ok(None) };
     let stores = stores_of(&account).map_err(|error| error.to_string())?;
-    let scopes = account.rights.as_deref().map(|rights| scopes(rights, true)).unwrap_or_default();
+    let scopes = account.rights.as_deref().map(user_scopes).unwrap_or_default();
     Ok(person(account).map(|person| Principal { scopes, ..Principal::new(person.name, person.role, stores) }))
 }
 
-fn told(error: DbErr) -> String {
+fn error_text(error: DbErr) -> String {
     error.to_string()
 }
 
 impl UserStore for PeopleTable {
     fn find<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Vec<User>, String>> {
         async move {
-            let own = match people::find(&self.database.reader, name).await.map_err(told)? {
+            let own = match people::find(&self.database.reader, name).await.map_err(error_text)? {
                 Some(account) => person(account),
                 None => self.waiter(name).await?.map(|operator| User {
                     name: format!("{WAITER}{} {name}", pin_stamp(&operator)),
@@ -152,11 +153,11 @@ impl UserStore for PeopleTable {
     fn passes_second_factor<'a>(&'a self, name: &'a str, code: &'a str) -> BoxFuture<'a, Result<bool, String>> {
         async move {
             let Some(stamped) = name.strip_prefix(OFFICE) else {
-                return second_factor::passes(&self.database, name, code).await.map_err(told);
+                return second_factor::passes(&self.database, name, code).await.map_err(error_text);
             };
             match (&self.office_users, self.office_user(stamped).await?) {
                 (Some(office_users), Some(copied)) => {
-                    office_users.passes_second_factor(&copied, code).await.map_err(told)
+                    office_users.passes_second_factor(&copied, code).await.map_err(error_text)
                 }
                 _ => Ok(false),
             }
@@ -166,13 +167,11 @@ impl UserStore for PeopleTable {
 
     fn of_token(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Principal>, String>> {
         async move {
-            let select = "SELECT name, role, stores, rights FROM api_token WHERE hash = $1 AND expires_ms > $2";
-            let found =
-                db::scratch::rows(&self.database.reader, select, [token_hash.to_vec().into(), now_ms.into()]).await;
-            Ok(found.map_err(told)?.pop().and_then(|(name, role, stores, rights): (String, String, String, String)| {
+            let found = tokens::find_unexpired(&self.database.reader, &token_hash, now_ms).await.map_err(error_text)?;
+            Ok(found.and_then(|api_token::Model { name, role, stores, rights, .. }| {
                 let principal =
                     Principal::new(format!("{name} (token)"), role.parse().ok()?, serde_json::from_str(&stores).ok()?);
-                Some(Principal { scopes: scopes(&rights, false), ..principal })
+                Some(Principal { scopes: RightScopes::only(rights.split(',')), ..principal })
             }))
         }
         .boxed()
@@ -187,14 +186,14 @@ impl UserStore for PeopleTable {
     ) -> BoxFuture<'_, Result<(), String>> {
         async move {
             let opened = people::open_session(&self.database.writer, token_hash.to_vec(), name, now_ms, expires_ms);
-            opened.await.map_err(told)
+            opened.await.map_err(error_text)
         }
         .boxed()
     }
 
     fn of_session(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Principal>, String>> {
         async move {
-            let name = people::of_session(&self.database.reader, &token_hash, now_ms).await.map_err(told)?;
+            let name = people::of_session(&self.database.reader, &token_hash, now_ms).await.map_err(error_text)?;
             let Some(name) = name else { return Ok(None) };
             if let Some(stamped) = name.strip_prefix(WAITER) {
                 let (stamp, number) = stamped.split_once(' ').unwrap_or_default();
@@ -205,13 +204,13 @@ impl UserStore for PeopleTable {
                 return self.office_visitor(stamped).await;
             }
             let Some(user) = principal(&self.database, &name).await? else { return Ok(None) };
-            self.held_to_second_factor(user).await.map(Some).map_err(told)
+            self.held_to_second_factor(user).await.map(Some).map_err(error_text)
         }
         .boxed()
     }
 
     fn end_session(&self, token_hash: [u8; 32]) -> BoxFuture<'_, Result<(), String>> {
-        async move { people::end_session(&self.database.writer, &token_hash).await.map_err(told) }.boxed()
+        async move { people::end_session(&self.database.writer, &token_hash).await.map_err(error_text) }.boxed()
     }
 }
 

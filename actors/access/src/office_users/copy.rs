@@ -5,11 +5,13 @@ use std::time::Duration;
 
 use data_encoding::HEXLOWER;
 use db::database::Database;
-use db::scratch::{rows, run};
+use db::{QueryExt, SelectExt};
 use link::requests::{OFFICE_USERS, Question, RequestError, put};
 use messages::codec::{from_body, to_body};
+use migrations::access::office_user;
 use runtime::reference::ActorRef;
-use sea_orm::DbErr;
+use sea_orm::sea_query::{Expr, OnConflict};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QueryTrait};
 use tokio::sync::Mutex;
 
 use super::{AskUsers, OfficeUser, OfficeUserRecords, StoreUsers, digest_of};
@@ -89,8 +91,8 @@ impl OfficeUsers {
 
     async fn sync(&self) -> Result<(), SyncError> {
         let _turn = self.syncing.lock().await;
-        let known = rows::<(String, String)>(&self.database.reader, "SELECT name, record FROM office_user", []).await?;
-        let known: OfficeUserRecords = known.into_iter().collect();
+        let stored = office_user::Entity::find().fetch_all(&self.database.reader).await?;
+        let known: OfficeUserRecords = stored.into_iter().map(|user| (user.name, user.record)).collect();
         let asked = to_body(&AskUsers { digest: digest_of(&known) });
         let answer = put(&self.upstream, OFFICE_USERS, asked, ANSWER_TIMEOUT).await?;
         let answer: StoreUsers = from_body(&answer).map_err(|error| SyncError::Unreadable(error.to_string()))?;
@@ -104,25 +106,29 @@ impl OfficeUsers {
     async fn replace(&self, known: &OfficeUserRecords, records: &OfficeUserRecords) -> Result<(), DbErr> {
         let transaction = self.database.begin().await?;
         for name in known.keys().filter(|name| !records.contains_key(*name)) {
-            run(&transaction, "DELETE FROM office_user WHERE name = $1", [name.into()]).await?;
+            office_user::Entity::delete_by_id(name).into_query().execute(&transaction).await?;
         }
-        let upsert = "INSERT INTO office_user (name, record, stamp, last_step) VALUES ($1, $2, $3, 0) \
-                      ON CONFLICT (name) DO UPDATE SET record = $2, stamp = $3";
+        let replace = OnConflict::column(office_user::Column::Name)
+            .update_columns([office_user::Column::Record, office_user::Column::Stamp])
+            .to_owned();
         for (name, record) in records.iter().filter(|(name, record)| known.get(*name) != Some(record)) {
             let stamp = format!("{:016x}", rand::random::<u64>());
-            run(&transaction, upsert, [name.into(), record.into(), stamp.into()]).await?;
+            let row = office_user::Model { name: name.clone(), record: record.clone(), stamp, last_step: 0 };
+            office_user::Entity::insert(row.into_active_model())
+                .on_conflict(replace.clone())
+                .execute(&transaction)
+                .await?;
         }
         transaction.commit().await
     }
 
     pub(crate) async fn all(&self) -> Result<Vec<CopiedUser>, DbErr> {
-        let select = "SELECT name, record, stamp FROM office_user ORDER BY name";
-        Ok(rows(&self.database.reader, select, []).await?.into_iter().filter_map(copied).collect())
+        let by_name = office_user::Entity::find().order_by_asc(office_user::Column::Name);
+        Ok(by_name.fetch_all(&self.database.reader).await?.into_iter().filter_map(decode_user).collect())
     }
 
     pub(crate) async fn find(&self, name: &str) -> Result<Option<CopiedUser>, DbErr> {
-        let select = "SELECT name, record, stamp FROM office_user WHERE name = $1";
-        Ok(rows(&self.database.reader, select, [name.into()]).await?.pop().and_then(copied))
+        Ok(office_user::Entity::find_by_id(name).fetch_optional(&self.database.reader).await?.and_then(decode_user))
     }
 
     /// True also for a user without a second factor. A code is good only once at this store.
@@ -130,12 +136,15 @@ impl OfficeUsers {
         let Some(key) = &copied.user.second_factor else { return Ok(true) };
         let step = HEXLOWER.decode(key.as_bytes()).ok().and_then(|key| second_factor::step_of(&key, typed));
         let Some(step) = step else { return Ok(false) };
-        let used = "UPDATE office_user SET last_step = $2 WHERE name = $1 AND last_step < $2";
-        Ok(run(&self.database.writer, used, [copied.name.as_str().into(), step.into()]).await? > 0)
+        let use_step = office_user::Entity::update_many()
+            .col_expr(office_user::Column::LastStep, Expr::value(step))
+            .filter(office_user::Column::Name.eq(&copied.name))
+            .filter(office_user::Column::LastStep.lt(step));
+        Ok(use_step.execute(&self.database.writer).await? > 0)
     }
 }
 
 /// `None` for a role that only a later release knows.
-fn copied((name, record, stamp): (String, String, String)) -> Option<CopiedUser> {
-    Some(CopiedUser { name, user: serde_json::from_str(&record).ok()?, stamp })
+fn decode_user(row: office_user::Model) -> Option<CopiedUser> {
+    Some(CopiedUser { name: row.name, user: serde_json::from_str(&row.record).ok()?, stamp: row.stamp })
 }

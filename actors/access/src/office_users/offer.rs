@@ -1,6 +1,6 @@
 //! The head office's side: it tells each store the users who may enter that store, and no others.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -92,8 +92,7 @@ impl UserOffers {
             return Ok(roster);
         }
         let accounts = people::all(&self.database.reader).await?;
-        let keys = db::scratch::rows(&self.database.reader, "SELECT name, secret FROM second_factor", []).await?;
-        let keys: BTreeMap<String, Vec<u8>> = keys.into_iter().collect();
+        let keys = crate::second_factor::secrets_by_user(&self.database.reader).await?;
         let needs_key = crate::second_factor::is_required(&self.database.reader).await?;
         for account in accounts.into_iter().filter(|account| account.enabled) {
             let (Ok(role), Ok(stores)) = (account.role.parse::<Role>(), sign_in::stores_of(&account)) else { continue };

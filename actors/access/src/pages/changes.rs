@@ -2,8 +2,10 @@
 
 use actix_web::HttpResponse;
 use actix_web::web::Query;
+use db::QueryExt;
 use db::changes::HIDDEN;
 use db::filter::SqlFilter;
+use migrations::shared::change_log;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 use web::address::{escaped, with_query};
@@ -25,7 +27,7 @@ const ENTRIES_SHOWN: usize = 100;
 const SEARCHED_MAX: usize = 50_000;
 const FIELDS_LISTED: usize = 3;
 const VALUE_CHARS_MAX: usize = 300;
-/// Of a value in the list.
+/// The list cuts each value to this length.
 const LISTED_CHARS_MAX: usize = 60;
 
 /// Each area with the right to read it, whether users who are bound to stores see its entries of the whole chain, and
@@ -75,7 +77,8 @@ async fn search(page: &ChangeLogPage, query: &FormData) -> Result<(Vec<ChangeLog
     // The empty text keeps the planner from the index of areas, which would have to sort them all.
     filter.among("area || ''", Some(areas(page).map(|(area, _)| area).collect()));
     if let Some(stores) = page.principal.stores.only() {
-        let shared: Vec<_> = areas(page).filter(|it| it.1).map(|(area, _)| format!("'{area}'")).collect();
+        let shared: Vec<_> =
+            areas(page).filter(|(_, is_shared)| *is_shared).map(|(area, _)| format!("'{area}'")).collect();
         let own: Vec<_> = stores.into_iter().map(|store| filter.bind(store)).collect();
         filter.sql +=
             &format!(" AND (store IN ({}) OR store = '' AND area IN ({}))", own.join(", "), shared.join(", "));
@@ -85,15 +88,16 @@ async fn search(page: &ChangeLogPage, query: &FormData) -> Result<(Vec<ChangeLog
         let last =
             format!("SELECT id FROM change_log WHERE {} ORDER BY id DESC LIMIT 1 OFFSET {SEARCHED_MAX}", filter.sql);
         searched_to =
-            db::scratch::rows::<String>(reader, &last, filter.values.clone()).await.map_err(HttpError::internal)?.pop();
+            db::sql(last, filter.values.clone()).fetch_value::<String>(reader).await.map_err(HttpError::internal)?;
         filter.and("id >= ?", searched_to.clone().unwrap_or_default());
         filter.contains(reader, &["subject", "name", "who"], wanted);
     }
     let select = format!(
-        "SELECT id, at_ms, who, area, subject, name, action, fields FROM change_log WHERE {} ORDER BY id DESC LIMIT {ENTRIES_SHOWN}",
+        "SELECT id, at_ms, who, area, subject, name, store, action, fields FROM change_log \
+         WHERE {} ORDER BY id DESC LIMIT {ENTRIES_SHOWN}",
         filter.sql
     );
-    let entry = |(id, at_ms, who, area, subject, name, action, fields): (_, _, _, _, _, _, _, String)| ChangeLogEntry {
+    let entry = |change_log::Model { id, at_ms, who, area, subject, name, action, fields, .. }| ChangeLogEntry {
         id,
         at_ms,
         who,
@@ -103,12 +107,8 @@ async fn search(page: &ChangeLogPage, query: &FormData) -> Result<(Vec<ChangeLog
         action,
         fields: serde_json::from_str(&fields).unwrap_or_default(),
     };
-    let entries: Vec<ChangeLogEntry> = db::scratch::rows(reader, &select, filter.values)
-        .await
-        .map_err(HttpError::internal)?
-        .into_iter()
-        .map(entry)
-        .collect();
+    let rows = db::sql(select, filter.values).fetch_rows(reader).await.map_err(HttpError::internal)?;
+    let entries: Vec<ChangeLogEntry> = rows.into_iter().map(entry).collect();
     let next = entries.get(ENTRIES_SHOWN - 1).map(|last| last.id.clone()).or(searched_to);
     Ok((entries, next))
 }
@@ -211,8 +211,8 @@ pub(super) async fn entry(page: ChangeLogPage, query: Query<FormData>) -> HttpRe
     let is_possible = !is_hidden && entry.action != "imported" && (entry.area != "users" || entry.action == "changed");
     let route = AREAS
         .into_iter()
-        .find(|it| it.0 == entry.area)
-        .map(|it| it.3)
+        .find(|(area, ..)| *area == entry.area)
+        .map(|(.., undo_route)| undo_route)
         .filter(|route| is_possible && page.site.leads_to(route, &page.principal));
     match route {
         Some(route) => section.forms.push(

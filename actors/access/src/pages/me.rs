@@ -14,7 +14,7 @@ use web::rights::KeepOwnAccount;
 use super::grants::role_name;
 use super::{AccessState, ME, qr};
 use crate::people::{self, Account};
-use crate::second_factor::{self, SECRET_BYTES};
+use crate::second_factor::{self, FactorSecret, SECRET_BYTES};
 
 type OwnAccountPage = Page<KeepOwnAccount, AccessState>;
 
@@ -108,8 +108,10 @@ async fn changed(page: &OwnAccountPage, sent: &FormData) -> Result<Vec<String>, 
             second_factor::make_recovery_codes(&page.database, name).await.map(|made| codes = made)
         }
         "factor_on" if !has_factor => {
-            let proved = secret_of(sent)
-                .and_then(|secret| second_factor::step_of(&secret, text(sent, "code")).map(|step| (secret, step)));
+            let proved = secret_of(sent).and_then(|secret| {
+                let last_step = second_factor::step_of(&secret, text(sent, "code"))?;
+                Some(FactorSecret { secret, last_step })
+            });
             people::set_second_factor(&page.database, name, name, Some(proved.ok_or_else(|| wrong("me-wrong-code"))?))
                 .await
         }

@@ -1,8 +1,8 @@
 //! Tokens of machines: issued with a role, stores, scopes and an expiry, shown once, and revoked.
 
-use db::scratch::{rows, run};
+use migrations::access::api_token;
 use runtime::clock::Clock;
-use serde_json::{Value, json};
+use serde_json::json;
 use web::authentication::{hash_of, random_token};
 use web::body::FormBody;
 use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, choice, text};
@@ -13,7 +13,7 @@ use web::table::{Cell, TableOf};
 
 use super::grants::{self, AccessGrant, role_name};
 use super::{AdminPage, TOKENS, render};
-use crate::people::log;
+use crate::tokens;
 
 const DAYS: [i64; 4] = [365, 30, 90, 1_825];
 const TOKENS_MAX: usize = 2_000;
@@ -26,21 +26,16 @@ struct TokenRow {
 }
 
 async fn all(page: &AdminPage) -> Result<Vec<TokenRow>, HttpError> {
-    let select = "SELECT name, role, stores, rights, issued_by, expires_ms FROM api_token ORDER BY name";
-    let token = |(name, role, stores, rights, issued_by, expires_ms): (_, String, String, String, _, _)| {
+    let token = |api_token::Model { name, role, stores, rights, issued_by, expires_ms, .. }| {
         let rights = rights.split(',').map(str::to_owned).collect();
         let grant = AccessGrant { role: role.parse().ok()?, stores: serde_json::from_str(&stores).ok()?, rights };
         Some(TokenRow { name, grant, issued_by, expires_ms })
     };
-    Ok(rows(&page.database.reader, select, [])
-        .await
-        .map_err(HttpError::internal)?
-        .into_iter()
-        .filter_map(token)
-        .collect())
+    let stored = tokens::all(&page.database.reader).await.map_err(HttpError::internal)?;
+    Ok(stored.into_iter().filter_map(token).collect())
 }
 
-async fn shown(page: &AdminPage, flash: Flash) -> HttpResult {
+async fn render_tokens(page: &AdminPage, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let mut tokens = all(page).await?;
     let clock = &page.clock;
@@ -74,56 +69,49 @@ async fn shown(page: &AdminPage, flash: Flash) -> HttpResult {
 }
 
 pub(super) async fn page(page: AdminPage) -> HttpResult {
-    shown(&page, Flash::default()).await
+    render_tokens(&page, Flash::default()).await
 }
 
-/// The sentence that says what was done.
-async fn changed(page: &AdminPage, sent: &FormData) -> Result<String, HttpError> {
+/// Returns the sentence that says what was done.
+async fn issue_or_revoke(page: &AdminPage, sent: &FormData) -> Result<String, HttpError> {
     let who = &page.principal.name;
     let name = grants::name(&page.l10n, sent)?;
     let tokens = all(page).await?;
     let known = tokens.iter().find(|token| token.name == name);
-    let (statement, values, records, done) = if text(sent, ACTION) == "revoke" {
+    if text(sent, ACTION) == "revoke" {
         let grant = &known.ok_or_else(HttpError::no_such_page)?.grant;
         grant.require_within(&page.principal)?;
-        ("DELETE FROM api_token WHERE name = $1", vec![name.into()], [json!(grant), Value::Null], page.tr("done"))
-    } else if known.is_some() || tokens.len() >= TOKENS_MAX {
+        tokens::revoke(&page.database, who, name, json!(grant)).await.map_err(HttpError::internal)?;
+        return Ok(page.tr("done"));
+    }
+    if known.is_some() || tokens.len() >= TOKENS_MAX {
         return Err(HttpError::conflict(page.tr(if known.is_some() { "name-taken" } else { "tokens-limit" })));
-    } else {
-        let mut grant = AccessGrant::read(page, sent)?;
-        let token = format!("os_{}", random_token());
-        // A token that could issue tokens would never expire.
-        let rights = grant.rights().filter(|right| ![Right::ManageUsers, Right::KeepOwnAccount].contains(right));
-        grant.rights = rights.map(|right| right.id().to_owned()).collect();
-        if grant.rights.is_empty() {
-            return Err(HttpError::against_rules(page.tr("no-right-of-role")));
-        }
-        let days = text(sent, "days").parse().ok().filter(|days| DAYS.contains(days)).unwrap_or(DAYS[0]);
-        let values = vec![
-            name.into(),
-            hash_of(&token).to_vec().into(),
-            grant.role.as_str().into(),
-            json!(grant.stores).to_string().into(),
-            grant.rights.join(",").into(),
-            who.into(),
-            (Clock::system().now_ms() + days * 86_400_000).into(),
-        ];
-        let done = page.l10n.tr_with("token-is", [("token", token.into())]);
-        ("INSERT INTO api_token VALUES ($1, $2, $3, $4, $5, $6, $7)", values, [Value::Null, json!(grant)], done)
+    }
+    let mut grant = AccessGrant::read(page, sent)?;
+    let token = format!("os_{}", random_token());
+    // A token that could issue tokens would never expire.
+    let rights = grant.rights().filter(|right| ![Right::ManageUsers, Right::KeepOwnAccount].contains(right));
+    grant.rights = rights.map(|right| right.id().to_owned()).collect();
+    if grant.rights.is_empty() {
+        return Err(HttpError::against_rules(page.tr("no-right-of-role")));
+    }
+    let days = text(sent, "days").parse().ok().filter(|days| DAYS.contains(days)).unwrap_or(DAYS[0]);
+    let row = api_token::Model {
+        name: name.to_owned(),
+        hash: hash_of(&token).to_vec(),
+        role: grant.role.as_str().to_owned(),
+        stores: json!(grant.stores).to_string(),
+        rights: grant.rights.join(","),
+        issued_by: who.clone(),
+        expires_ms: Clock::system().now_ms() + days * 86_400_000,
     };
-    let stored = async {
-        let transaction = page.database.begin().await?;
-        let redo = crate::recovery::of_token(&transaction, name).await?;
-        run(&transaction, statement, values).await?;
-        log(&transaction, who, "tokens", name, records, redo).await?;
-        transaction.commit().await
-    };
-    stored.await.map(|()| done).map_err(HttpError::internal)
+    tokens::issue(&page.database, row, json!(grant)).await.map_err(HttpError::internal)?;
+    Ok(page.l10n.tr_with("token-is", [("token", token.into())]))
 }
 
 pub(super) async fn change(page: AdminPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let flash = changed(&page, &sent)
+    let flash = issue_or_revoke(&page, &sent)
         .await
         .map_or_else(|refusal| Flash::refused(refusal, sent.clone()), |done| Flash::done(Some(done)));
-    shown(&page, flash).await
+    render_tokens(&page, flash).await
 }
