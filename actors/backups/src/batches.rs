@@ -8,14 +8,18 @@ use std::time::Duration;
 use anyhow::{Context, anyhow};
 use data_encoding::BASE64;
 use db::database::Database;
-use db::filter::SqlFilter;
-use db::scratch::{rows, run};
 use db::trail::{ACTION_BYTES_MAX, TrailAction};
+use db::{Executor, QueryExt, SelectExt};
 use link::notifier::Notifier;
+use migrations::backups::{trail_batch, trail_head};
+use migrations::shared::trail_action;
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
-use sea_orm::{ConnectionTrait, DbErr};
+use sea_orm::sea_query::Expr;
+use sea_orm::{
+    ColumnTrait, DbErr, EntityTrait, FromQueryResult, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect, Select,
+};
 use serde::{Deserialize, Serialize};
 
 use crate::{losses, now_ms};
@@ -30,51 +34,81 @@ pub(crate) const BATCHES_MAX: usize = 100;
 /// The owner of this server's own batches.
 const SELF: &str = "";
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize, FromQueryResult)]
 pub(crate) struct TrailBatch {
     pub(crate) number: i64,
     /// Lines of JSON, compressed, encrypted, and in Base64.
     body: String,
 }
 
-/// The batches of one database. A server that begins anew has another key, and so another shelf.
+#[derive(FromQueryResult)]
+pub(crate) struct TrailActionRow {
+    pub(crate) id: String,
+    /// It holds a [`TrailAction`] as JSON.
+    pub(crate) body: String,
+}
+
+/// The batches of one database. A server that begins anew has another key, and so another store of batches.
 pub(crate) struct BatchStore<'a> {
     pub(crate) owner: &'a str,
     pub(crate) key_id: &'a str,
 }
 
-/// The first of `things` that together have at most the bytes of the largest action, and at least one.
-fn fitting<T>(things: Vec<(T, String)>) -> impl Iterator<Item = (T, String)> {
+/// Returns the first rows whose bodies together have at most the bytes of the largest action, and at least one.
+fn take_fitting<T>(rows: Vec<T>, body_bytes: fn(&T) -> usize) -> impl Iterator<Item = T> {
     let mut bytes = 0;
-    things.into_iter().take_while(move |(_, body)| {
+    rows.into_iter().take_while(move |row| {
         let is_first = bytes == 0;
-        bytes += body.len();
+        bytes += body_bytes(row);
         is_first || bytes <= ACTION_BYTES_MAX
     })
 }
 
 impl BatchStore<'_> {
-    /// The highest number up to `limit`, or 0.
-    pub(crate) async fn newest(&self, db: &impl ConnectionTrait, limit: i64) -> Result<i64, DbErr> {
-        let select = "SELECT number FROM trail_batch WHERE owner = $1 AND key_id = $2 AND number <= $3 \
-                      ORDER BY number DESC LIMIT 1";
-        Ok(rows(db, select, [self.owner.into(), self.key_id.into(), limit.into()]).await?.pop().unwrap_or(0))
+    fn select_numbers(&self) -> Select<trail_batch::Entity> {
+        trail_batch::Entity::find()
+            .select_only()
+            .column(trail_batch::Column::Number)
+            .filter(trail_batch::Column::Owner.eq(self.owner))
+            .filter(trail_batch::Column::KeyId.eq(self.key_id))
     }
 
-    /// As many as fit a request.
-    pub(crate) async fn after(&self, db: &impl ConnectionTrait, number: i64) -> Result<Vec<TrailBatch>, DbErr> {
-        let select = format!(
-            "SELECT number, body FROM trail_batch WHERE owner = $1 AND key_id = $2 AND number > $3 \
-             ORDER BY number LIMIT {BATCHES_MAX}"
-        );
-        let found = rows(db, &select, [self.owner.into(), self.key_id.into(), number.into()]).await?;
-        Ok(fitting(found).map(|(number, body)| TrailBatch { number, body }).collect())
+    /// Returns the highest number up to `limit`, or 0.
+    pub(crate) async fn newest(&self, db: &dyn Executor, limit: i64) -> Result<i64, DbErr> {
+        let newest = self
+            .select_numbers()
+            .filter(trail_batch::Column::Number.lte(limit))
+            .order_by_desc(trail_batch::Column::Number)
+            .limit(1);
+        Ok(newest.fetch_value(db).await?.unwrap_or(0))
     }
 
-    pub(crate) async fn put(&self, db: &impl ConnectionTrait, batch: TrailBatch) -> Result<(), DbErr> {
-        let insert = "INSERT INTO trail_batch VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING";
-        let values = [self.owner.into(), self.key_id.into(), batch.number.into(), now_ms().into(), batch.body.into()];
-        run(db, insert, values).await.map(drop)
+    /// Returns as many batches as fit a request.
+    pub(crate) async fn after(&self, db: &dyn Executor, number: i64) -> Result<Vec<TrailBatch>, DbErr> {
+        let found: Vec<TrailBatch> = self
+            .select_numbers()
+            .column(trail_batch::Column::Body)
+            .filter(trail_batch::Column::Number.gt(number))
+            .order_by_asc(trail_batch::Column::Number)
+            .limit(BATCHES_MAX as u64)
+            .fetch_rows(db)
+            .await?;
+        Ok(take_fitting(found, |batch| batch.body.len()).collect())
+    }
+
+    pub(crate) async fn put(&self, db: &dyn Executor, batch: TrailBatch) -> Result<(), DbErr> {
+        let row = trail_batch::Model {
+            owner: self.owner.to_owned(),
+            key_id: self.key_id.to_owned(),
+            number: batch.number,
+            kept_ms: now_ms(),
+            body: batch.body,
+        };
+        trail_batch::Entity::insert(row.into_active_model())
+            .on_conflict(db::keep_existing())
+            .execute(db)
+            .await
+            .map(drop)
     }
 }
 
@@ -86,7 +120,7 @@ pub(crate) struct TrailHead {
 }
 
 impl TrailHead {
-    pub(crate) fn shelf(&self) -> BatchStore<'_> {
+    pub(crate) fn batch_store(&self) -> BatchStore<'_> {
         BatchStore { owner: SELF, key_id: &self.key_id }
     }
 
@@ -130,15 +164,22 @@ impl OwnTrail {
 
     /// The key is made at the first call. It lives in the database, so every backup has it.
     pub(crate) async fn head(&self) -> anyhow::Result<TrailHead> {
-        let select = "SELECT key_id, secret, pruned_to FROM trail_head";
-        let mut found = rows::<(String, Vec<u8>, i64)>(&self.database.reader, select, []).await?;
-        if found.is_empty() {
-            let values = [format!("{:016x}", rand::random::<u64>()).into(), rand::random::<[u8; 32]>().to_vec().into()];
-            run(&self.database.writer, "INSERT INTO trail_head VALUES (1, $1, $2, 0) ON CONFLICT DO NOTHING", values)
+        let mut found = trail_head::Entity::find().fetch_optional(&self.database.reader).await?;
+        if found.is_none() {
+            let writer = &self.database.writer;
+            let row = trail_head::Model {
+                id: 1,
+                key_id: format!("{:016x}", rand::random::<u64>()),
+                secret: rand::random::<[u8; 32]>().to_vec(),
+                pruned_to: 0,
+            };
+            trail_head::Entity::insert(row.into_active_model())
+                .on_conflict(db::keep_existing())
+                .execute(writer)
                 .await?;
-            found = rows(&self.database.writer, select, []).await?;
+            found = trail_head::Entity::find().fetch_optional(writer).await?;
         }
-        let (key_id, secret, pruned_to) = found.pop().context("the key of the trail was not kept")?;
+        let trail_head::Model { key_id, secret, pruned_to, .. } = found.context("the key of the trail was not kept")?;
         let key =
             UnboundKey::new(&CHACHA20_POLY1305, &secret).map_err(|_| anyhow!("the key of the trail is damaged"))?;
         Ok(TrailHead { key_id, key: LessSafeKey::new(key), pruned_to })
@@ -146,20 +187,23 @@ impl OwnTrail {
 
     /// Seals one batch. Returns whether more actions may be waiting.
     pub(crate) async fn seal(&self) -> anyhow::Result<bool> {
+        // The condition is spelled as in its partial index.
         let select = format!("SELECT id, body FROM trail_action WHERE NOT is_sealed ORDER BY id LIMIT {ACTIONS_MAX}");
-        let waiting = rows::<(String, String)>(&self.database.reader, &select, []).await?;
+        let waiting: Vec<TrailActionRow> = db::sql(select, []).fetch_rows(&self.database.reader).await?;
         let waiting_count = waiting.len();
         if waiting.is_empty() {
             return Ok(false);
         }
-        let (ids, lines): (Vec<String>, Vec<String>) = fitting(waiting).unzip();
+        let (ids, lines): (Vec<String>, Vec<String>) =
+            take_fitting(waiting, |row| row.body.len()).map(|row| (row.id, row.body)).unzip();
         let head = self.head().await?;
         let transaction = self.database.begin().await?;
-        let last = head.shelf().newest(&transaction, i64::MAX).await?.max(head.pruned_to);
-        head.shelf().put(&transaction, head.seal(now_ms().max(last + 1), &lines.join("\n"))?).await?;
-        let mut sealed = SqlFilter::default();
-        sealed.among("id", Some(ids.iter().map(String::as_str).collect()));
-        run(&transaction, &format!("UPDATE trail_action SET is_sealed = TRUE WHERE {}", sealed.sql), sealed.values)
+        let last = head.batch_store().newest(&transaction, i64::MAX).await?.max(head.pruned_to);
+        head.batch_store().put(&transaction, head.seal(now_ms().max(last + 1), &lines.join("\n"))?).await?;
+        trail_action::Entity::update_many()
+            .col_expr(trail_action::Column::IsSealed, Expr::value(true))
+            .filter(trail_action::Column::Id.is_in(&ids))
+            .execute(&transaction)
             .await?;
         transaction.commit().await?;
         self.sealed.notify();
@@ -171,10 +215,10 @@ impl OwnTrail {
         let transaction = self.database.begin().await?;
         for batch in batches.into_iter().take(BATCHES_MAX).filter(|batch| batch.number > head.pruned_to) {
             let actions = head.open(&batch)?;
-            if head.shelf().newest(&transaction, batch.number).await? != batch.number {
+            if head.batch_store().newest(&transaction, batch.number).await? != batch.number {
                 let restore_ms = losses::restore_after(&transaction, batch.number).await?;
                 losses::add(&transaction, restore_ms, actions.into_iter()).await?;
-                head.shelf().put(&transaction, batch).await?;
+                head.batch_store().put(&transaction, batch).await?;
             }
         }
         transaction.commit().await?;
@@ -201,7 +245,7 @@ impl OwnTrail {
         ];
         let oldest_ms = now_ms() - KEPT_MS;
         for statement in statements {
-            run(&self.database.writer, &statement, [oldest_ms.into()]).await?;
+            db::sql(statement, [oldest_ms.into()]).execute(&self.database.writer).await?;
         }
         Ok(())
     }

@@ -67,32 +67,32 @@ async fn answer_as_owner(trail: &OwnTrail, keeper: FromKeeper, has_other_keepers
     if !keeper.batches.is_empty() {
         trail.take_back(&head, keeper.batches).await?;
     }
-    let known = head.shelf().newest(&trail.database.reader, keeper.newest).await?.max(head.pruned_to);
+    let known = head.batch_store().newest(&trail.database.reader, keeper.newest).await?.max(head.pruned_to);
     if known < keeper.newest {
         answer.wants_after = Some(known);
     } else if has_other_keepers {
         answer.has_other_keepers = true;
     } else {
-        answer.batches = head.shelf().after(&trail.database.reader, keeper.newest).await?;
+        answer.batches = head.batch_store().after(&trail.database.reader, keeper.newest).await?;
     }
     Ok(answer)
 }
 
 async fn answer_as_keeper(database: &Database, name: &str, owner: FromOwner) -> anyhow::Result<FromKeeper> {
     ensure!(owner.key_id.len() <= KEY_ID_BYTES_MAX && owner.batches.len() <= BATCHES_MAX, "this is no part of a trail");
-    let shelf = BatchStore { owner: name, key_id: &owner.key_id };
+    let batch_store = BatchStore { owner: name, key_id: &owner.key_id };
     if !owner.batches.is_empty() {
         let transaction = database.begin().await?;
         for batch in owner.batches {
-            shelf.put(&transaction, batch).await?;
+            batch_store.put(&transaction, batch).await?;
         }
         transaction.commit().await?;
     }
     let batches = match owner.wants_after {
-        Some(number) => shelf.after(&database.reader, number).await?,
+        Some(number) => batch_store.after(&database.reader, number).await?,
         None => Vec::new(),
     };
-    Ok(FromKeeper { newest: shelf.newest(&database.reader, i64::MAX).await?, key_id: owner.key_id, batches })
+    Ok(FromKeeper { newest: batch_store.newest(&database.reader, i64::MAX).await?, key_id: owner.key_id, batches })
 }
 
 pub(crate) fn register_at_store(context: &mut NodeContext, trail: OwnTrail, upstream: ActorRef<Question>) {

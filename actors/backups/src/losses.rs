@@ -1,9 +1,12 @@
 //! The restores of this server, and the actions that they have undone.
 
-use db::node_settings;
-use db::scratch::{rows, run};
 use db::trail::{self, TrailAction};
-use sea_orm::{ConnectionTrait, DbErr};
+use db::{Executor, QueryExt, SelectExt, node_settings};
+use migrations::shared::{node_restore, trail_action};
+use sea_orm::sea_query::Expr;
+use sea_orm::{
+    ColumnTrait, DbErr, EntityTrait, FromQueryResult, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect, Select,
+};
 use serde::Serialize;
 
 use crate::now_ms;
@@ -31,7 +34,7 @@ impl UndoneOutcome {
     }
 }
 
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, FromQueryResult)]
 pub(crate) struct RestoreRecord {
     pub(crate) at_ms: i64,
     /// `None` if the database was restored by other means than the command.
@@ -41,28 +44,30 @@ pub(crate) struct RestoreRecord {
     pub(crate) reviewed_by: Option<String>,
 }
 
-pub(crate) async fn last_restore(db: &impl ConnectionTrait) -> Result<Option<RestoreRecord>, DbErr> {
-    let select = "SELECT at_ms, backup_ms, is_complete, reviewed_by FROM node_restore ORDER BY at_ms DESC LIMIT 1";
-    let restore =
-        |(at_ms, backup_ms, is_complete, reviewed_by)| RestoreRecord { at_ms, backup_ms, is_complete, reviewed_by };
-    Ok(rows(db, select, []).await?.pop().map(restore))
+pub(crate) async fn last_restore(db: &dyn Executor) -> Result<Option<RestoreRecord>, DbErr> {
+    node_restore::Entity::find().order_by_desc(node_restore::Column::AtMs).limit(1).fetch_row(db).await
 }
 
 /// Records a restore at `at_ms` or just after the one before, and returns that time.
-pub(crate) async fn add_restore(db: &impl ConnectionTrait, at_ms: i64, notice: &RestoreNotice) -> Result<i64, DbErr> {
+pub(crate) async fn add_restore(db: &dyn Executor, at_ms: i64, notice: &RestoreNotice) -> Result<i64, DbErr> {
     let before = last_restore(db).await?;
     let at_ms = before.as_ref().map_or(at_ms, |before| at_ms.max(before.at_ms + 1));
-    let insert = "INSERT INTO node_restore VALUES ($1, $2, $3, NULL)";
-    run(db, insert, [at_ms.into(), notice.backup_ms.into(), notice.is_complete.into()]).await?;
+    let row =
+        node_restore::Model { at_ms, backup_ms: notice.backup_ms, is_complete: notice.is_complete, reviewed_by: None };
+    node_restore::Entity::insert(row.into_active_model()).execute(db).await?;
     if let Some(before) = before.filter(|before| before.reviewed_by.is_none()) {
-        let carry_over = "UPDATE trail_action SET restore_ms = $1 WHERE outcome IS NOT NULL AND restore_ms = $2";
-        run(db, carry_over, [at_ms.into(), before.at_ms.into()]).await?;
+        trail_action::Entity::update_many()
+            .col_expr(trail_action::Column::RestoreMs, Expr::value(at_ms))
+            .filter(trail_action::Column::Outcome.is_not_null())
+            .filter(trail_action::Column::RestoreMs.eq(before.at_ms))
+            .execute(db)
+            .await?;
     }
     Ok(at_ms)
 }
 
 /// The restore that has lost a batch of this time. If none is known, the database was set back by other means.
-pub(crate) async fn restore_after(db: &impl ConnectionTrait, sealed_ms: i64) -> Result<i64, DbErr> {
+pub(crate) async fn restore_after(db: &dyn Executor, sealed_ms: i64) -> Result<i64, DbErr> {
     match last_restore(db).await? {
         // A server whose clock is behind would otherwise count a restore for each batch.
         Some(restore) if restore.at_ms > sealed_ms || sealed_ms > now_ms() => Ok(restore.at_ms),
@@ -75,14 +80,17 @@ pub(crate) async fn restore_after(db: &impl ConnectionTrait, sealed_ms: i64) -> 
 
 /// Keeps those of `actions` that the trail lacks.
 pub(crate) async fn add(
-    db: &impl ConnectionTrait,
+    db: &dyn Executor,
     restore_ms: i64,
     actions: impl Iterator<Item = TrailAction>,
 ) -> Result<(), DbErr> {
     for action in actions {
         if trail::write(db, &action).await? {
-            let mark = "UPDATE trail_action SET restore_ms = $2 WHERE id = $1";
-            run(db, mark, [(&action.id).into(), restore_ms.into()]).await?;
+            trail_action::Entity::update_many()
+                .col_expr(trail_action::Column::RestoreMs, Expr::value(restore_ms))
+                .filter(trail_action::Column::Id.eq(&action.id))
+                .execute(db)
+                .await?;
             settle(db, &action, if action.redo.is_some() { UndoneOutcome::Waiting } else { UndoneOutcome::Lost })
                 .await?;
         }
@@ -91,12 +99,12 @@ pub(crate) async fn add(
 }
 
 /// A new loss needs a new review.
-pub(crate) async fn settle(
-    db: &impl ConnectionTrait,
-    action: &TrailAction,
-    outcome: UndoneOutcome,
-) -> Result<(), DbErr> {
-    run(db, "UPDATE trail_action SET outcome = $2 WHERE id = $1", [(&action.id).into(), outcome.name().into()]).await?;
+pub(crate) async fn settle(db: &dyn Executor, action: &TrailAction, outcome: UndoneOutcome) -> Result<(), DbErr> {
+    trail_action::Entity::update_many()
+        .col_expr(trail_action::Column::Outcome, Expr::value(outcome.name()))
+        .filter(trail_action::Column::Id.eq(&action.id))
+        .execute(db)
+        .await?;
     if outcome == UndoneOutcome::Lost && !action.area.is_empty() {
         review(db, None).await?;
     }
@@ -104,18 +112,18 @@ pub(crate) async fn settle(
 }
 
 /// Says who has gone through the list of the last restore.
-pub(crate) async fn review(db: &impl ConnectionTrait, by: Option<&str>) -> Result<(), DbErr> {
+pub(crate) async fn review(db: &dyn Executor, by: Option<&str>) -> Result<(), DbErr> {
     let update = "UPDATE node_restore SET reviewed_by = $1 WHERE at_ms = (SELECT MAX(at_ms) FROM node_restore)";
-    run(db, update, [by.map(str::to_owned).into()]).await.map(drop)
+    db::sql(update, [by.map(str::to_owned).into()]).execute(db).await.map(drop)
 }
 
 pub(crate) type PreparedSteps = std::collections::BTreeMap<String, i64>;
 
-pub(crate) async fn prepared(db: &impl ConnectionTrait) -> Result<PreparedSteps, DbErr> {
+pub(crate) async fn prepared(db: &dyn Executor) -> Result<PreparedSteps, DbErr> {
     node_settings::read(db, PREPARED).await
 }
 
-pub(crate) async fn set_prepared(db: &impl ConnectionTrait, prepared: &PreparedSteps) -> Result<(), DbErr> {
+pub(crate) async fn set_prepared(db: &dyn Executor, prepared: &PreparedSteps) -> Result<(), DbErr> {
     node_settings::write(db, PREPARED, prepared).await
 }
 
@@ -124,42 +132,56 @@ fn decode(bodies: Vec<String>) -> Result<Vec<TrailAction>, DbErr> {
     actions.map_err(|error| DbErr::Custom(format!("an action of the trail cannot be read: {error}")))
 }
 
-pub(crate) async fn waiting_kinds(db: &impl ConnectionTrait) -> Result<Vec<String>, DbErr> {
-    rows(db, "SELECT DISTINCT redo_kind FROM trail_action WHERE outcome = 'waiting' ORDER BY redo_kind", []).await
+/// The outcome is a literal here and in [`waiting`], so that the planner knows how few rows have it.
+pub(crate) async fn waiting_kinds(db: &dyn Executor) -> Result<Vec<String>, DbErr> {
+    let select = "SELECT DISTINCT redo_kind FROM trail_action WHERE outcome = 'waiting' ORDER BY redo_kind";
+    db::sql(select, []).fetch_column(db).await
 }
 
 /// Returns the oldest hundred.
-pub(crate) async fn waiting(db: &impl ConnectionTrait, kind: &str) -> Result<Vec<TrailAction>, DbErr> {
+pub(crate) async fn waiting(db: &dyn Executor, kind: &str) -> Result<Vec<TrailAction>, DbErr> {
     let select = "SELECT body FROM trail_action WHERE outcome = 'waiting' AND redo_kind = $1 ORDER BY id LIMIT 100";
-    decode(rows(db, select, [kind.into()]).await?)
+    decode(db::sql(select, [kind.into()]).fetch_column(db).await?)
 }
 
 /// Whether the record that this action has changed is in a later state by now.
-pub(crate) async fn is_overtaken(db: &impl ConnectionTrait, action: &TrailAction) -> Result<bool, DbErr> {
+pub(crate) async fn is_overtaken(db: &dyn Executor, action: &TrailAction) -> Result<bool, DbErr> {
     let Some(trail::Redo { kind, key: Some(key), .. }) = &action.redo else { return Ok(false) };
     let select = "SELECT id FROM trail_action WHERE redo_kind = $1 AND redo_key = $2 AND id > $3 \
                   AND (outcome IS NULL OR outcome = 'redone') LIMIT 1";
-    Ok(!rows::<String>(db, select, [kind.into(), key.into(), (&action.id).into()]).await?.is_empty())
+    let later = db::sql(select, [kind.into(), key.into(), (&action.id).into()]).fetch_value::<String>(db).await?;
+    Ok(later.is_some())
 }
 
-const LISTED: &str = "FROM trail_action WHERE outcome = $1 AND restore_ms = $2 AND area <> ''";
-
 impl RestoreRecord {
-    pub(crate) async fn count(&self, db: &impl ConnectionTrait, outcome: UndoneOutcome) -> Result<i64, DbErr> {
-        let counted = rows(db, &format!("SELECT COUNT(*) {LISTED}"), [outcome.name().into(), self.at_ms.into()]).await;
-        Ok(counted?.pop().unwrap_or(0))
+    /// Bookkeeping has no area, and is not listed.
+    fn listed_actions(&self, outcome: UndoneOutcome) -> Select<trail_action::Entity> {
+        trail_action::Entity::find()
+            .filter(trail_action::Column::Outcome.eq(outcome.name()))
+            .filter(trail_action::Column::RestoreMs.eq(self.at_ms))
+            .filter(trail_action::Column::Area.ne(""))
+    }
+
+    pub(crate) async fn count_actions(&self, db: &dyn Executor, outcome: UndoneOutcome) -> Result<u64, DbErr> {
+        self.listed_actions(outcome).fetch_count(db).await
     }
 
     /// At most `limit` actions after the id `after`, oldest first, without their secrets.
     pub(crate) async fn list(
         &self,
-        db: &impl ConnectionTrait,
+        db: &dyn Executor,
         outcome: UndoneOutcome,
         after: &str,
         limit: usize,
     ) -> Result<Vec<TrailAction>, DbErr> {
-        let select = format!("SELECT body {LISTED} AND id > $3 ORDER BY id LIMIT {limit}");
-        let actions = decode(rows(db, &select, [outcome.name().into(), self.at_ms.into(), after.into()]).await?)?;
+        let bodies = self
+            .listed_actions(outcome)
+            .select_only()
+            .column(trail_action::Column::Body)
+            .filter(trail_action::Column::Id.gt(after))
+            .order_by_asc(trail_action::Column::Id)
+            .limit(limit as u64);
+        let actions = decode(bodies.fetch_column(db).await?)?;
         Ok(actions.into_iter().map(|action| TrailAction { redo: None, ..action }).collect())
     }
 }

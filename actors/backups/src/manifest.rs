@@ -7,6 +7,7 @@ use std::path::{Component, Path, PathBuf};
 
 use anyhow::{Context, ensure};
 use data_encoding::HEXLOWER;
+use db::QueryExt;
 use db::database::Location;
 use ring::digest;
 use sea_orm::{ConnectOptions, DatabaseConnection, DbErr};
@@ -115,7 +116,7 @@ pub(crate) async fn open_to_read(location: &Location) -> Result<DatabaseConnecti
 /// Lets SQLite read every page of the file.
 pub(crate) async fn check_database(file: &Path) -> anyhow::Result<()> {
     let database = open_to_read(&Location::File(file.to_owned())).await?;
-    let findings = db::scratch::rows::<String>(&database, "PRAGMA quick_check(1)", []).await;
+    let findings = db::sql("PRAGMA quick_check(1)", []).fetch_column::<String>(&database).await;
     database.close().await?;
     let findings = findings?.join("; ");
     ensure!(findings == "ok", "{findings}");

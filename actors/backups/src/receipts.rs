@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use db::node_settings;
 use db::scratch::rows;
-use sea_orm::{ConnectionTrait, DbErr};
+use db::{Executor, node_settings};
+use sea_orm::DbErr;
 use serde::Serialize;
 
 const SETTING: &str = "restore_receipts";
@@ -19,7 +19,7 @@ pub(crate) struct MissingReceipts {
     pub(crate) last: i64,
 }
 
-async fn stored(db: &impl ConnectionTrait) -> Result<LastReceipts, DbErr> {
+async fn stored(db: &dyn Executor) -> Result<LastReceipts, DbErr> {
     let found = rows::<(String, i64, i64)>(db, "SELECT store, till, last_sequence FROM till_state", []).await?;
     Ok(found.into_iter().map(|(store, till, last)| (format!("{store}/{till}"), last)).collect())
 }
@@ -32,17 +32,17 @@ pub(crate) fn merge(known: &mut LastReceipts, more: LastReceipts) {
 }
 
 /// What a database has or still awaits, as far as it can be read.
-pub(crate) async fn last_known(db: &impl ConnectionTrait) -> LastReceipts {
+pub(crate) async fn last_known(db: &dyn Executor) -> LastReceipts {
     let mut known = stored(db).await.unwrap_or_default();
     merge(&mut known, node_settings::read(db, SETTING).await.unwrap_or_default());
     known
 }
 
-pub(crate) async fn await_again(db: &impl ConnectionTrait, known: &LastReceipts) -> Result<(), DbErr> {
+pub(crate) async fn await_again(db: &dyn Executor, known: &LastReceipts) -> Result<(), DbErr> {
     node_settings::write(db, SETTING, known).await
 }
 
-pub(crate) async fn missing(db: &impl ConnectionTrait) -> Result<Vec<MissingReceipts>, DbErr> {
+pub(crate) async fn missing(db: &dyn Executor) -> Result<Vec<MissingReceipts>, DbErr> {
     let awaited: LastReceipts = node_settings::read(db, SETTING).await?;
     let stored = stored(db).await?;
     let gaps = awaited.into_iter().map(|(till, last)| MissingReceipts {

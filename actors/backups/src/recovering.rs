@@ -100,7 +100,7 @@ impl RecoveryRunner {
         let is_unreviewed = match restore {
             Some(restore) => {
                 restore.reviewed_by.is_none()
-                    || restore.count(&self.trail.database.reader, UndoneOutcome::Waiting).await? > 0
+                    || restore.count_actions(&self.trail.database.reader, UndoneOutcome::Waiting).await? > 0
             }
             None => false,
         };

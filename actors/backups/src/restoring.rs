@@ -6,8 +6,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail, ensure};
+use db::SelectExt;
 use db::database::Location;
+use migrations::shared::node_restore;
 use program::recovery::RESTORED_FILE;
+use sea_orm::{ColumnTrait, EntityTrait, QueryFilter};
 
 use self::salvage::Lineage;
 pub(crate) use self::salvage::{RestoreNotice, SalvageSummary};
@@ -118,11 +121,14 @@ fn part_for(machine: &BackupMachine, backup: &VerifiedBackup) -> anyhow::Result<
 async fn require_same_history(machine: &BackupMachine, backup_ms: i64) -> anyhow::Result<()> {
     let Some(location) = machine.nodes.first().and_then(NodeData::location) else { return Ok(()) };
     let Ok(database) = open_to_read(location).await else { return Ok(()) };
-    let select = "SELECT at_ms FROM node_restore WHERE backup_ms < $1 AND at_ms > $1";
-    let restores = db::scratch::rows::<i64>(&database, select, [backup_ms.into()]).await.unwrap_or_default();
+    let restores = node_restore::Entity::find()
+        .filter(node_restore::Column::BackupMs.lt(backup_ms))
+        .filter(node_restore::Column::AtMs.gt(backup_ms));
+    // The database of an earlier release has no such table.
+    let restore_count = restores.fetch_count(&database).await.unwrap_or(0);
     database.close().await?;
     ensure!(
-        restores.is_empty(),
+        restore_count == 0,
         "an older backup has been restored since this one was made. Restore the whole shop with `store-node restore`"
     );
     Ok(())

@@ -32,7 +32,7 @@ pub(super) async fn status(page: Page<ViewStores, BackupsState>) -> HttpResult {
             let Some(restore) = losses::last_restore(&server.database.reader).await? else { continue };
             let mut about = json!(restore);
             about["node"] = json!(server.name);
-            about["lost"] = json!(restore.count(&server.database.reader, UndoneOutcome::Lost).await?);
+            about["lost"] = json!(restore.count_actions(&server.database.reader, UndoneOutcome::Lost).await?);
             about["is_redoing"] = json!(!losses::waiting_kinds(&server.database.reader).await?.is_empty());
             about["missing_receipts"] = json!(receipts::missing(&server.database.reader).await?);
             restores.push(about);

@@ -64,7 +64,7 @@ pub(super) async fn section(
         UndoneOutcome::Lost => "list-incomplete",
     });
     for other in OUTCOMES {
-        let count = restore.count(reader, other).await?;
+        let count = restore.count_actions(reader, other).await?;
         if count > 0 || other != UndoneOutcome::Waiting {
             let label = format!("{} ({})", l10n.tr(&format!("outcome-{}", other.name())), l10n.count(count));
             section.switch.push((label, address(other, ""), other == outcome));

@@ -1,23 +1,31 @@
 //! Saves the trail of a database that is about to be replaced, as a notice for the server's next start.
 //!
 //! The notice has a line of JSON for each action, and then one with the [`RestoreNotice`] itself.
+//!
+//! The databases may be of an earlier release, so queries name the columns that they need and never read whole rows.
 
 use std::collections::HashSet;
 use std::fs::File;
 use std::io::{BufRead, BufReader, BufWriter, Write};
 use std::path::Path;
 
+use db::QueryExt;
 use db::database::Location;
 use db::scratch::rows;
 use db::trail::TrailAction;
-use sea_orm::{DatabaseConnection, DbErr};
+use migrations::backups::trail_head;
+use migrations::shared::trail_action;
+use sea_orm::{
+    ColumnTrait, DatabaseConnection, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect,
+};
 use serde::{Deserialize, Serialize};
 
+use crate::batches::TrailActionRow;
 use crate::copying::create_private;
 use crate::manifest::open_to_read;
 use crate::receipts::{self, LastReceipts};
 
-const ACTIONS_AT_ONCE: usize = 500;
+const ACTIONS_AT_ONCE: u64 = 500;
 /// The command prints this many; the page has all.
 const PRINTED_MAX: usize = 200;
 
@@ -48,8 +56,14 @@ impl RestoreNotice {
 
     /// When the database was made, in Unix seconds. Every release records that.
     pub(crate) async fn created_s(database: &DatabaseConnection) -> Result<Option<i64>, DbErr> {
-        Ok(rows(database, "SELECT applied_at FROM seaql_migrations ORDER BY version LIMIT 1", []).await?.pop())
+        db::sql("SELECT applied_at FROM seaql_migrations ORDER BY version LIMIT 1", []).fetch_value(database).await
     }
+}
+
+#[derive(FromQueryResult)]
+struct HeadRow {
+    key_id: String,
+    pruned_to: i64,
 }
 
 /// Tells the databases of two installations apart.
@@ -66,12 +80,18 @@ impl Lineage {
     pub(super) async fn of(location: &Location) -> Option<Lineage> {
         let database = open_to_read(location).await.ok()?;
         let created_s = RestoreNotice::created_s(&database).await;
-        let head = rows::<(String, i64)>(&database, "SELECT key_id, pruned_to FROM trail_head", []).await;
-        let (key_id, pruned_to_ms) = head.unwrap_or_default().pop().unzip();
+        let head: Option<HeadRow> = trail_head::Entity::find()
+            .select_only()
+            .columns([trail_head::Column::KeyId, trail_head::Column::PrunedTo])
+            .fetch_row(&database)
+            .await
+            .unwrap_or_default();
+        let pruned_to_ms = head.as_ref().map_or(0, |head| head.pruned_to);
+        let key_id = head.map(|head| head.key_id);
         let has_receipts =
             rows::<i64>(&database, "SELECT sequence FROM receipt LIMIT 1", []).await.is_ok_and(|it| !it.is_empty());
         database.close().await.ok();
-        Some(Lineage { created_s: created_s.ok()??, key_id, pruned_to_ms: pruned_to_ms.unwrap_or(0), has_receipts })
+        Some(Lineage { created_s: created_s.ok()??, key_id, pruned_to_ms, has_receipts })
     }
 
     pub(super) fn is_same_as(&self, other: &Lineage) -> bool {
@@ -112,11 +132,12 @@ impl Salvage {
         let Some((first, last)) = actions.first().zip(actions.last()) else { return Ok(()) };
         let mut known = HashSet::new();
         if let Some(backup) = &self.backup {
-            let select = "SELECT id FROM trail_action WHERE id BETWEEN $1 AND $2";
+            let ids = trail_action::Entity::find()
+                .select_only()
+                .column(trail_action::Column::Id)
+                .filter(trail_action::Column::Id.between(&first.id, &last.id));
             // The backup of an earlier release has no trail.
-            known.extend(
-                rows::<String>(backup, select, [(&first.id).into(), (&last.id).into()]).await.unwrap_or_default(),
-            );
+            known.extend(ids.fetch_column::<String>(backup).await.unwrap_or_default());
         }
         for action in actions.into_iter().filter(|action| !known.contains(&action.id)) {
             writeln!(self.notice, "{}", action.to_json())?;
@@ -135,13 +156,18 @@ impl Salvage {
 
     /// Returns false if the database is damaged. What was read until then is kept.
     async fn add_trail(&mut self, database: &DatabaseConnection) -> anyhow::Result<bool> {
-        let select = format!("SELECT id, body FROM trail_action WHERE id > $1 ORDER BY id LIMIT {ACTIONS_AT_ONCE}");
         let mut after = String::new();
         loop {
-            let Ok(page) = rows::<(String, String)>(database, &select, [after.into()]).await else { return Ok(false) };
-            let Some((last, _)) = page.last() else { return Ok(true) };
-            after = last.clone();
-            let Ok(actions) = page.iter().map(|(_, body)| serde_json::from_str(body)).collect() else {
+            let select = trail_action::Entity::find()
+                .select_only()
+                .columns([trail_action::Column::Id, trail_action::Column::Body])
+                .filter(trail_action::Column::Id.gt(after))
+                .order_by_asc(trail_action::Column::Id)
+                .limit(ACTIONS_AT_ONCE);
+            let Ok(page) = select.fetch_rows::<TrailActionRow>(database).await else { return Ok(false) };
+            let Some(last) = page.last() else { return Ok(true) };
+            after = last.id.clone();
+            let Ok(actions) = page.iter().map(|row| serde_json::from_str(&row.body)).collect() else {
                 return Ok(false);
             };
             self.add(actions).await?;
