@@ -4,11 +4,13 @@ use std::sync::Arc;
 
 use chrono::{DateTime, SecondsFormat};
 use db::database::Database;
+use db::{QueryExt, RawSql, SelectExt};
 use futures_util::future::join_all;
 use lettre::Message;
 use lettre::message::{Mailbox, MultiPart, SinglePart};
+use migrations::dispatch::delivery;
 use program::feature::NodeContext;
-use sea_orm::{ConnectionTrait, DbErr, Statement};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect};
 use serde_json::{Value, json};
 use uuid::Uuid;
 use web::http_error::HttpError;
@@ -23,8 +25,9 @@ const KEPT_MS: i64 = 7 * 86_400_000;
 /// RFC 5321.
 const ADDRESS_BYTES_MAX: usize = 254;
 /// With this many mails unsent, no more are taken from people and programs. Alarms and reports still are.
-const WAITING_MAX: i64 = 10_000;
-/// Of one mail; its subject counts all.
+const WAITING_MAX: u64 = 10_000;
+const DELIVERIES_LISTED_MAX: u64 = 200;
+/// One mail lists this many alarms, and its subject counts all.
 const ALARMS_LISTED_MAX: usize = 200;
 
 #[derive(Clone)]
@@ -52,7 +55,44 @@ pub(crate) struct Delivery {
     body: Vec<u8>,
 }
 
-/// What a webhook tells about.
+impl Delivery {
+    /// Returns the statement that queues it. It may run for every receipt, so its SQL is written out.
+    pub(crate) fn into_insert(self) -> RawSql {
+        let insert = "INSERT INTO delivery VALUES ($1, $2, $3, $4, $5, $6, 0, $2, '', $7)";
+        let Delivery { event_id, channel, target, subject, body } = self;
+        let id = Uuid::now_v7().simple().to_string();
+        let values = [
+            id.into(),
+            now_ms().into(),
+            channel.into(),
+            target.into(),
+            subject.replace('\0', "").into(),
+            body.into(),
+            event_id.into(),
+        ];
+        db::sql(insert, values)
+    }
+}
+
+/// A list shows these columns of a delivery.
+#[derive(FromQueryResult)]
+pub(crate) struct DeliverySummary {
+    pub(crate) at_ms: i64,
+    pub(crate) channel: String,
+    pub(crate) target: String,
+    pub(crate) subject: String,
+    pub(crate) tries: i64,
+    pub(crate) due_ms: Option<i64>,
+    pub(crate) error: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum DeliveryFilter {
+    All,
+    Failed,
+}
+
+/// A webhook is called to tell about such an event.
 pub(crate) struct WebhookEvent<'a> {
     pub(crate) kind: &'a str,
     /// The id of its document. Receivers drop repeats by the id of a call, so that must be the same after a restore.
@@ -96,31 +136,9 @@ impl DeliveryQueue {
         self.settings.mail.is_some()
     }
 
-    pub(crate) fn queued(&self, delivery: Delivery) -> Statement {
-        let insert = "INSERT INTO delivery VALUES ($1, $2, $3, $4, $5, $6, 0, $2, '', $7)";
-        let Delivery { event_id, channel, target, subject, body } = delivery;
-        let id = Uuid::now_v7().simple().to_string();
-        let values = [
-            id.into(),
-            now_ms().into(),
-            channel.into(),
-            target.into(),
-            subject.replace('\0', "").into(),
-            body.into(),
-            event_id.into(),
-        ];
-        db::scratch::sql(&self.database.writer, insert, values)
-    }
-
     /// `None` if this node sends no mail.
-    pub(crate) fn mail(
-        &self,
-        to: &Mailbox,
-        subject: &str,
-        text: String,
-        file: Option<SinglePart>,
-    ) -> Option<Statement> {
-        self.letter(to, subject, text, file).map(|letter| self.queued(letter))
+    pub(crate) fn mail(&self, to: &Mailbox, subject: &str, text: String, file: Option<SinglePart>) -> Option<RawSql> {
+        self.letter(to, subject, text, file).map(Delivery::into_insert)
     }
 
     fn letter(&self, to: &Mailbox, subject: &str, text: String, file: Option<SinglePart>) -> Option<Delivery> {
@@ -149,13 +167,13 @@ impl DeliveryQueue {
         let l10n = Localizer::new(&TEXTS, language);
         let mail = self.mail(&address(&l10n, to)?, subject, text, None);
         let mail = mail.ok_or_else(|| HttpError::against_rules(l10n.tr("no-mail")))?;
-        let waiting = "SELECT COUNT(*) FROM delivery WHERE channel = $1 AND due_ms IS NOT NULL";
-        let waiting: Vec<i64> =
-            db::scratch::rows(&self.database.reader, waiting, [MAIL.into()]).await.map_err(HttpError::internal)?;
-        if waiting.iter().any(|count| *count >= WAITING_MAX) {
+        let waiting = delivery::Entity::find()
+            .filter(delivery::Column::Channel.eq(MAIL))
+            .filter(delivery::Column::DueMs.is_not_null());
+        if waiting.fetch_count(&self.database.reader).await.map_err(HttpError::internal)? >= WAITING_MAX {
             return Err(HttpError::busy(l10n.tr("mail-queue-full")));
         }
-        self.database.writer.execute_raw(mail).await.map(drop).map_err(HttpError::internal)
+        mail.execute(&self.database.writer).await.map(drop).map_err(HttpError::internal)
     }
 
     /// A call for each webhook that wants this event of this store.
@@ -164,8 +182,8 @@ impl DeliveryQueue {
         hooks.map(|hook| event.call(hook)).collect()
     }
 
-    pub fn alarms(&self, alarms: &[AlarmNotification]) -> Vec<Statement> {
-        self.about_alarms(alarms).into_iter().map(|delivery| self.queued(delivery)).collect()
+    pub fn alarms(&self, alarms: &[AlarmNotification]) -> Vec<RawSql> {
+        self.about_alarms(alarms).into_iter().map(Delivery::into_insert).collect()
     }
 
     /// Sends an alarm past the queue, for when the database takes no writes. Returns false if every attempt has failed.
@@ -175,7 +193,10 @@ impl DeliveryQueue {
         let mut attempts = Vec::new();
         for Delivery { event_id, channel, target, body, .. } in &deliveries {
             attempts.extend(
-                channels.iter().find(|it| it.name() == *channel).map(|channel| channel.send(event_id, target, body)),
+                channels
+                    .iter()
+                    .find(|known| known.name() == *channel)
+                    .map(|channel| channel.send(event_id, target, body)),
             );
         }
         attempts.is_empty() || join_all(attempts).await.iter().any(Result::is_ok)
@@ -211,9 +232,20 @@ impl DeliveryQueue {
         deliveries
     }
 
+    pub(crate) async fn newest(&self, filter: DeliveryFilter) -> Result<Vec<DeliverySummary>, DbErr> {
+        use delivery::Column::{AtMs, Channel, DueMs, Error, Id, Subject, Target, Tries};
+
+        let mut select =
+            delivery::Entity::find().select_only().columns([AtMs, Channel, Target, Subject, Tries, DueMs, Error]);
+        if filter == DeliveryFilter::Failed {
+            select = select.filter(Error.ne(""));
+        }
+        select.order_by_desc(Id).limit(DELIVERIES_LISTED_MAX).fetch_rows(&self.database.reader).await
+    }
+
     /// Ids begin with their time, so the oldest are found without an index of their own.
     pub(crate) async fn prune(&self) -> Result<u64, DbErr> {
         let old = "DELETE FROM delivery WHERE id IN (SELECT id FROM delivery WHERE id < $1 ORDER BY id LIMIT 20000)";
-        db::scratch::run(&self.database.writer, old, [format!("{:012x}", now_ms() - KEPT_MS).into()]).await
+        db::sql(old, [format!("{:012x}", now_ms() - KEPT_MS).into()]).execute(&self.database.writer).await
     }
 }

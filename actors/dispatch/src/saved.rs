@@ -5,13 +5,17 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use chrono::{DateTime, Datelike, Days, FixedOffset, NaiveDate, Weekday};
-use db::scratch::{rows, run};
+use db::changes::{self, LoggedChange};
+use db::{QueryExt, RawSql, SelectExt};
 use futures_util::future::BoxFuture;
 use lettre::message::Attachment;
 use lettre::message::header::ContentType;
+use migrations::dispatch::saved_report;
 use runtime::clock::Clock;
-use sea_orm::{ConnectionTrait, DbErr, Statement};
+use sea_orm::sea_query::Expr;
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect, QueryTrait};
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 use strum::{IntoStaticStr, VariantArray};
 use web::authentication::Principal;
 use web::http_error::HttpError;
@@ -24,7 +28,7 @@ use crate::{DeliveryQueue, TEXTS};
 
 /// Mail servers commonly refuse more, once it is encoded.
 const ATTACHED_BYTES_MAX: usize = 15_000_000;
-/// Of each report; older ones are deleted.
+/// Each report keeps this many files. Older ones are deleted.
 const FILES_KEPT: usize = 400;
 /// A report that failed is made again after this.
 const RETRY_MS: i64 = 15 * 60_000;
@@ -125,6 +129,14 @@ impl SavedReport {
     }
 }
 
+pub(crate) struct StoredReport {
+    pub(crate) id: String,
+    pub(crate) owner: String,
+    pub(crate) report: SavedReport,
+    pub(crate) due_ms: Option<i64>,
+    pub(crate) error: String,
+}
+
 #[derive(Clone)]
 pub(crate) struct SavedReports {
     pub(crate) outbox: DeliveryQueue,
@@ -134,7 +146,7 @@ pub(crate) struct SavedReports {
 }
 
 /// A program that watches the folder never sees half a file.
-fn keep(folder: &Path, name: &str, bytes: &[u8]) -> std::io::Result<()> {
+fn write_file(folder: &Path, name: &str, bytes: &[u8]) -> std::io::Result<()> {
     std::fs::create_dir_all(folder)?;
     let unfinished = folder.join(".unfinished");
     std::fs::write(&unfinished, bytes)?;
@@ -146,8 +158,48 @@ fn keep(folder: &Path, name: &str, bytes: &[u8]) -> std::io::Result<()> {
 }
 
 impl SavedReports {
+    /// The visitor's own reports come first.
+    pub(crate) async fn visible_to(&self, visitor: &Principal) -> Result<Vec<StoredReport>, DbErr> {
+        let sees_all = visitor.may(Right::ManageUsers) && visitor.stores.is_all();
+        let mut select = saved_report::Entity::find()
+            .order_by_asc(saved_report::Column::Owner.ne(&visitor.name))
+            .order_by_asc(saved_report::Column::Id)
+            .limit(500);
+        if !sees_all {
+            select = select.filter(saved_report::Column::Owner.eq(&visitor.name));
+        }
+        let decode = |saved_report::Model { id, owner, body, due_ms, error }| {
+            Some(StoredReport { id, owner, report: serde_json::from_str(&body).ok()?, due_ms, error })
+        };
+        Ok(select.fetch_all(&self.outbox.database.reader).await?.into_iter().filter_map(decode).collect())
+    }
+
+    pub(crate) async fn add_report(&self, owner: &str, report: &SavedReport) -> Result<(), DbErr> {
+        let record = json!(report);
+        let row = saved_report::Model {
+            id: uuid::Uuid::now_v7().simple().to_string(),
+            owner: owner.to_owned(),
+            body: record.to_string(),
+            due_ms: report.due_ms(&self.clock),
+            error: String::new(),
+        };
+        let change = LoggedChange::between("saved_reports", owner, &Value::Null, &record);
+        let transaction = self.outbox.database.begin().await?;
+        saved_report::Entity::insert(row.into_active_model()).execute(&transaction).await?;
+        changes::write(&transaction, owner, self.clock.now_ms(), [change]).await?;
+        transaction.commit().await
+    }
+
+    pub(crate) async fn delete_report(&self, who: &str, stored: &StoredReport) -> Result<(), DbErr> {
+        let change = LoggedChange::between("saved_reports", &stored.owner, &json!(stored.report), &Value::Null);
+        let transaction = self.outbox.database.begin().await?;
+        saved_report::Entity::delete_by_id(&stored.id).into_query().execute(&transaction).await?;
+        changes::write(&transaction, who, self.clock.now_ms(), [change]).await?;
+        transaction.commit().await
+    }
+
     /// Writes the file, or returns the statements that queue the mails.
-    pub(crate) async fn make(&self, id: &str, owner: &str, saved: &SavedReport) -> Result<Vec<Statement>, HttpError> {
+    pub(crate) async fn make(&self, id: &str, owner: &str, saved: &SavedReport) -> Result<Vec<RawSql>, HttpError> {
         let l10n = Localizer::new(&TEXTS, saved.language);
         let today = self.clock.now().date_naive();
         let owner = self
@@ -170,8 +222,9 @@ impl SavedReports {
         let (kind, _, bytes) = written.await.map_err(HttpError::internal)??;
         if saved.to.is_empty() {
             let folder = self.folder.join(saved.folder(id));
-            let kept =
-                tokio::task::spawn_blocking(move || keep(&folder, &name, &bytes)).await.map_err(HttpError::internal)?;
+            let kept = tokio::task::spawn_blocking(move || write_file(&folder, &name, &bytes))
+                .await
+                .map_err(HttpError::internal)?;
             return kept.map(|()| Vec::new()).map_err(|error| HttpError::busy(error.to_string()));
         }
         if bytes.len() > ATTACHED_BYTES_MAX {
@@ -198,10 +251,11 @@ impl SavedReports {
     pub(crate) async fn make_due(&self) -> Result<(), DbErr> {
         let database = &self.outbox.database;
         let now = self.clock.now();
-        let due = "SELECT id, owner, body, due_ms FROM saved_report WHERE due_ms <= $1 ORDER BY due_ms LIMIT 100";
-        for (id, owner, body, due_ms) in
-            rows::<(String, String, String, i64)>(&database.reader, due, [now.timestamp_millis().into()]).await?
-        {
+        let due = saved_report::Entity::find()
+            .filter(saved_report::Column::DueMs.lte(now.timestamp_millis()))
+            .order_by_asc(saved_report::Column::DueMs)
+            .limit(100);
+        for saved_report::Model { id, owner, body, due_ms, .. } in due.fetch_all(&database.reader).await? {
             let saved: SavedReport = serde_json::from_str(&body).map_err(|error| DbErr::Json(error.to_string()))?;
             let made = self.make(&id, &owner, &saved).await;
             let is_passing = made.as_ref().is_err_and(|refusal| refusal.status().is_server_error());
@@ -212,10 +266,14 @@ impl SavedReports {
                 .map(|refusal| refusal.message(&Localizer::new(&TEXTS, saved.language)))
                 .unwrap_or_default();
             let transaction = database.begin().await?;
-            let moved = "UPDATE saved_report SET due_ms = $1, error = $2 WHERE id = $3 AND due_ms = $4";
-            if run(&transaction, moved, [next_ms.into(), error.into(), id.into(), due_ms.into()]).await? > 0 {
+            let reschedule = saved_report::Entity::update_many()
+                .col_expr(saved_report::Column::DueMs, Expr::value(next_ms))
+                .col_expr(saved_report::Column::Error, Expr::value(error))
+                .filter(saved_report::Column::Id.eq(id))
+                .filter(saved_report::Column::DueMs.eq(due_ms));
+            if reschedule.execute(&transaction).await? > 0 {
                 for mail in made.unwrap_or_default() {
-                    transaction.execute_raw(mail).await?;
+                    mail.execute(&transaction).await?;
                 }
             }
             transaction.commit().await?;

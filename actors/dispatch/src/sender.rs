@@ -2,9 +2,11 @@
 
 use data_encoding::HEXLOWER;
 use db::database::Database;
-use db::scratch::{rows, run, sql};
+use db::{Executor, QueryExt, SelectExt};
 use futures_util::future::join_all;
-use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult};
+use migrations::dispatch::{delivery, delivery_pause};
+use sea_orm::sea_query::{Expr, OnConflict};
+use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, IntoActiveModel, QueryFilter};
 
 use crate::channel::{DeliveryChannel, DeliveryError, RetryAdvice};
 use crate::settings::Webhook;
@@ -16,7 +18,7 @@ const CLAIM_MS: i64 = 60_000;
 const WAITS_S: [i64; 9] = [5, 30, 120, 600, 1_800, 3_600, 10_800, 21_600, 43_200];
 const ERROR_CHARS_MAX: usize = 300;
 /// It is spelled as in the index of such deliveries.
-pub(crate) const GIVEN_UP: &str = "due_ms IS NULL AND error <> ''";
+const GIVEN_UP: &str = "due_ms IS NULL AND error <> ''";
 
 #[derive(FromQueryResult)]
 struct ClaimedDelivery {
@@ -35,22 +37,22 @@ fn address_hash(hook: &Webhook) -> String {
 /// Whether the receiver wants calls now. If it wants none any more, those that wait are given up.
 async fn is_open(channel: &DeliveryChannel, database: &Database) -> Result<bool, DbErr> {
     let DeliveryChannel::Webhook(hook, _) = channel else { return Ok(true) };
-    let select = "SELECT until_ms FROM delivery_pause WHERE channel = $1 AND address_hash = $2";
-    match rows::<Option<i64>>(&database.reader, select, [hook.channel().into(), address_hash(hook).into()]).await?.pop()
-    {
-        None => Ok(true),
-        Some(Some(until_ms)) => Ok(until_ms <= now_ms()),
-        Some(None) => {
-            let give_up = "UPDATE delivery SET due_ms = NULL, error = $2 WHERE channel = $1 AND due_ms IS NOT NULL";
-            run(
-                &database.writer,
-                give_up,
-                [hook.channel().into(), "not sent, because an earlier answer was 410 Gone".into()],
-            )
-            .await?;
-            Ok(false)
-        }
+    let pause = delivery_pause::Entity::find_by_id(hook.channel())
+        .filter(delivery_pause::Column::AddressHash.eq(address_hash(hook)))
+        .fetch_optional(&database.reader)
+        .await?;
+    let Some(pause) = pause else { return Ok(true) };
+    if let Some(until_ms) = pause.until_ms {
+        return Ok(until_ms <= now_ms());
     }
+    delivery::Entity::update_many()
+        .col_expr(delivery::Column::DueMs, Expr::value(None::<i64>))
+        .col_expr(delivery::Column::Error, Expr::value("not sent, because an earlier answer was 410 Gone"))
+        .filter(delivery::Column::Channel.eq(hook.channel()))
+        .filter(delivery::Column::DueMs.is_not_null())
+        .execute(&database.writer)
+        .await?;
+    Ok(false)
 }
 
 /// Goes on until nothing is due, or nothing of a batch got through.
@@ -63,9 +65,10 @@ pub(crate) async fn send_due(channel: &DeliveryChannel, database: &Database) -> 
          RETURNING id, COALESCE(event_id, id) AS event_id, target, body, tries"
     );
     let now = || [channel.name().into(), now_ms().into()];
-    while !rows::<String>(&database.reader, &due, now()).await?.is_empty() && is_open(channel, database).await? {
-        let batch =
-            ClaimedDelivery::find_by_statement(sql(&database.writer, &claim, now())).all(&database.writer).await?;
+    while db::sql(&due, now()).fetch_value::<String>(&database.reader).await?.is_some()
+        && is_open(channel, database).await?
+    {
+        let batch: Vec<ClaimedDelivery> = db::sql(&claim, now()).fetch_rows(&database.writer).await?;
         let outcomes =
             join_all(batch.iter().map(|delivery| channel.send(&delivery.event_id, &delivery.target, &delivery.body)))
                 .await;
@@ -75,7 +78,7 @@ pub(crate) async fn send_due(channel: &DeliveryChannel, database: &Database) -> 
                 note_failure(&transaction, channel, delivery, error).await?;
             } else {
                 let done = "UPDATE delivery SET tries = tries + 1, due_ms = NULL, error = '', body = $2 WHERE id = $1";
-                run(&transaction, done, [(&delivery.id).into(), Vec::<u8>::new().into()]).await?;
+                db::sql(done, [(&delivery.id).into(), Vec::<u8>::new().into()]).execute(&transaction).await?;
             }
         }
         transaction.commit().await?;
@@ -102,12 +105,15 @@ async fn note_failure(
     }
     if let (DeliveryChannel::Webhook(hook, _), RetryAdvice::PauseUntil(_) | RetryAdvice::Stop) = (channel, error.advice)
     {
-        let pause = "INSERT INTO delivery_pause VALUES ($1, $2, $3) \
-                     ON CONFLICT (channel) DO UPDATE SET address_hash = $2, until_ms = $3";
-        run(transaction, pause, [hook.channel().into(), address_hash(hook).into(), pause_ms.into()]).await?;
+        let pause =
+            delivery_pause::Model { channel: hook.channel(), address_hash: address_hash(hook), until_ms: pause_ms };
+        let replace = OnConflict::column(delivery_pause::Column::Channel)
+            .update_columns([delivery_pause::Column::AddressHash, delivery_pause::Column::UntilMs])
+            .to_owned();
+        delivery_pause::Entity::insert(pause.into_active_model()).on_conflict(replace).execute(transaction).await?;
     }
     let failed = "UPDATE delivery SET tries = tries + 1, due_ms = $2, error = $3 WHERE id = $1";
-    run(transaction, failed, [(&delivery.id).into(), due_ms.into(), reason.into()]).await.map(drop)
+    db::sql(failed, [(&delivery.id).into(), due_ms.into(), reason.into()]).execute(transaction).await.map(drop)
 }
 
 /// Names the channels of the settings that have given up on a delivery.
@@ -116,7 +122,22 @@ pub(crate) async fn failures(outbox: &DeliveryQueue) -> Result<Option<String>, D
     let mail = outbox.sends_mail().then(|| crate::outbox::MAIL.to_owned());
     let mut failed = Vec::new();
     for channel in mail.into_iter().chain(outbox.settings.webhooks.iter().map(Webhook::channel)) {
-        failed.extend(rows::<String>(&outbox.database.reader, &select, [channel.into()]).await?);
+        failed.extend(db::sql(&select, [channel.into()]).fetch_value::<String>(&outbox.database.reader).await?);
     }
     Ok((!failed.is_empty()).then(|| failed.join(", ")))
+}
+
+/// Makes every delivery that has failed due now, and ends all pauses.
+pub(crate) async fn retry_failed(db: &dyn Executor) -> Result<(), DbErr> {
+    delivery::Entity::update_many()
+        .col_expr(delivery::Column::DueMs, Expr::value(now_ms()))
+        .col_expr(delivery::Column::Tries, Expr::value(0_i64))
+        .filter(delivery::Column::Error.ne(""))
+        .execute(db)
+        .await?;
+    delivery_pause::Entity::delete_many().execute(db).await.map(drop)
+}
+
+pub(crate) async fn discard_given_up(db: &dyn Executor) -> Result<(), DbErr> {
+    db::sql(format!("DELETE FROM delivery WHERE {GIVEN_UP}"), []).execute(db).await.map(drop)
 }

@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
+use db::QueryExt;
 use futures_util::future::BoxFuture;
 use link::apply::{Apply, ApplyOutcome, Peer};
 use link::document::ReceivedDocument;
 use messages::v1::document::{Document, RECEIPT_CLOSED, SHIFT_CLOSED};
-use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr};
+use sea_orm::{DatabaseTransaction, DbErr};
 use serde_json::json;
 
 use crate::DeliveryQueue;
@@ -46,7 +47,7 @@ impl Apply for WebhookApply {
                 };
                 let event = WebhookEvent { kind: event, cause: received.id, data: &data };
                 for call in self.outbox.calls(&event, received.origin.store.as_str()) {
-                    transaction.execute_raw(self.outbox.queued(call)).await?;
+                    call.into_insert().execute(transaction).await?;
                 }
             }
             Ok(outcomes)

@@ -1,7 +1,8 @@
 //! The newest mails and webhook calls, with a way to try the failed ones again and to send a test.
 
 use actix_web::web::Query;
-use sea_orm::ConnectionTrait;
+use db::QueryExt;
+use sea_orm::DbErr;
 use serde_json::json;
 use web::body::FormBody;
 use web::forms::{ACTION, Form, FormData, button, text};
@@ -11,26 +12,19 @@ use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::rights::OperateNode;
 use web::table::{Cell, TableOf};
 
-use crate::now_ms;
-use crate::outbox::WebhookEvent;
+use crate::outbox::{DeliveryFilter, DeliverySummary, WebhookEvent};
 use crate::saved::SavedReports;
-use crate::sender::GIVEN_UP;
+use crate::sender;
 
 pub(super) const PATH: &str = "/deliveries";
-
-type DeliveryRow = (i64, String, String, String, i64, Option<i64>, String);
 
 pub(super) async fn page(page: Page<OperateNode, SavedReports>, query: Query<FormData>) -> HttpResult {
     let l10n = &page.l10n;
     let settings = &page.outbox.settings;
     let clock = &page.clock;
-    let only = if text(&query, "only").is_empty() { "" } else { "WHERE error <> ''" };
-    let select = format!(
-        "SELECT at_ms, channel, target, subject, tries, due_ms, error FROM delivery {only} ORDER BY id DESC LIMIT 200"
-    );
-    let rows: Vec<DeliveryRow> =
-        db::scratch::rows(&page.outbox.database.reader, &select, []).await.map_err(HttpError::internal)?;
-    let state = |row: &DeliveryRow| match (row.5, row.6.is_empty()) {
+    let filter = if text(&query, "only").is_empty() { DeliveryFilter::All } else { DeliveryFilter::Failed };
+    let rows = page.outbox.newest(filter).await.map_err(HttpError::internal)?;
+    let state = |row: &DeliverySummary| match (row.due_ms, row.error.is_empty()) {
         (None, true) => Cell::text(l10n.tr("delivered")).tone("good"),
         (None, false) => Cell::text(l10n.tr("given-up")).tone("bad"),
         (Some(_), true) => Cell::text(l10n.tr("queued")),
@@ -39,16 +33,16 @@ pub(super) async fn page(page: Page<OperateNode, SavedReports>, query: Query<For
         }
     };
     let table = TableOf::new(l10n.tr("deliveries-newest"), rows)
-        .text(l10n.tr("column-at"), |row| l10n.time(row.0, clock))
-        .text(l10n.tr("column-channel"), |row| format!("{}: {}", row.1, row.2))
-        .text(l10n.tr("column-subject"), |row| Cell::text(&row.3).tone("wide"))
+        .text(l10n.tr("column-at"), |row| l10n.time(row.at_ms, clock))
+        .text(l10n.tr("column-channel"), |row| format!("{}: {}", row.channel, row.target))
+        .text(l10n.tr("column-subject"), |row| Cell::text(&row.subject).tone("wide"))
         .text(l10n.tr("column-state"), state)
-        .number(l10n.tr("column-tries"), |row| l10n.count(row.4))
-        .text(l10n.tr("column-error"), |row| Cell::text(&row.6).tone("wide"));
+        .number(l10n.tr("column-tries"), |row| l10n.count(row.tries))
+        .text(l10n.tr("column-error"), |row| Cell::text(&row.error).tone("wide"));
     let mut list = Section::of(table.or(l10n.tr("deliveries-none")));
     list.switch = vec![
-        (l10n.tr("all"), PATH.to_owned(), only.is_empty()),
-        (l10n.tr("failed"), format!("{PATH}?only=failed"), !only.is_empty()),
+        (l10n.tr("all"), PATH.to_owned(), filter == DeliveryFilter::All),
+        (l10n.tr("failed"), format!("{PATH}?only=failed"), filter == DeliveryFilter::Failed),
     ];
     list.forms.push(Form::post(
         "",
@@ -72,30 +66,30 @@ pub(super) async fn page(page: Page<OperateNode, SavedReports>, query: Query<For
     )
 }
 
-pub(super) async fn change(page: Page<OperateNode, SavedReports>, FormBody(sent): FormBody<FormData>) -> HttpResult {
+async fn queue_tests(page: &Page<OperateNode, SavedReports>) -> Result<(), DbErr> {
     let outbox = &page.outbox;
     let by = &page.principal.name;
-    let statements = if text(&sent, ACTION) == "test" {
-        let event = WebhookEvent { kind: "test", cause: uuid::Uuid::now_v7(), data: &json!({ "by": by }) };
-        let calls = outbox.settings.webhooks.iter().map(|hook| outbox.queued(event.call(hook)));
-        let mails = outbox
-            .settings
-            .alarms
-            .iter()
-            .filter_map(|recipient| outbox.mail(&recipient.to, &page.tr("test-mail"), by.clone(), None));
-        calls.chain(mails).collect()
-    } else if text(&sent, ACTION) == "discard" {
-        vec![db::scratch::sql(&outbox.database.writer, &format!("DELETE FROM delivery WHERE {GIVEN_UP}"), [])]
-    } else {
-        let again = "UPDATE delivery SET due_ms = $1, tries = 0 WHERE error <> ''";
-        vec![
-            db::scratch::sql(&outbox.database.writer, again, [now_ms().into()]),
-            db::scratch::sql(&outbox.database.writer, "DELETE FROM delivery_pause", []),
-        ]
-    };
-    for statement in statements {
-        outbox.database.writer.execute_raw(statement).await.map_err(HttpError::internal)?;
+    let event = WebhookEvent { kind: "test", cause: uuid::Uuid::now_v7(), data: &json!({ "by": by }) };
+    let calls = outbox.settings.webhooks.iter().map(|hook| event.call(hook).into_insert());
+    let mails = outbox
+        .settings
+        .alarms
+        .iter()
+        .filter_map(|recipient| outbox.mail(&recipient.to, &page.tr("test-mail"), by.clone(), None));
+    for insert in calls.chain(mails) {
+        insert.execute(&outbox.database.writer).await?;
     }
+    Ok(())
+}
+
+pub(super) async fn change(page: Page<OperateNode, SavedReports>, FormBody(sent): FormBody<FormData>) -> HttpResult {
+    let writer = &page.outbox.database.writer;
+    let changed = match text(&sent, ACTION) {
+        "test" => queue_tests(&page).await,
+        "discard" => sender::discard_given_up(writer).await,
+        _ => sender::retry_failed(writer).await,
+    };
+    changed.map_err(HttpError::internal)?;
     let done = if text(&sent, ACTION) == "discard" { "" } else { "yes" };
     Ok(redirect(&format!("{PATH}?done={done}")))
 }

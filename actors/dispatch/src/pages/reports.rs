@@ -2,9 +2,7 @@
 //! Those who manage users of the whole chain see and delete everybody's.
 
 use actix_web::web::Query;
-use db::changes::{self, LoggedChange};
-use db::scratch::{rows, run};
-use sea_orm::ConnectionTrait;
+use db::QueryExt;
 use serde_json::{Value, json};
 use strum::VariantArray;
 use web::address::{escaped, with_query};
@@ -13,13 +11,13 @@ use web::forms::{self, ACTION, Field, FieldKind, Form, FormData, button, choice,
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
-use web::rights::{Right, ViewSales};
+use web::rights::ViewSales;
 
 use crate::outbox::address;
-use crate::saved::{self, RelativePeriod, ReportSchedule, SavedReport, SavedReports};
+use crate::saved::{self, RelativePeriod, ReportSchedule, SavedReport, SavedReports, StoredReport};
 
 pub(super) const PATH: &str = "/saved-reports";
-/// Of one user.
+/// One user may save this many.
 const SAVED_MAX: usize = 50;
 const RECIPIENTS_MAX: usize = 20;
 const NAME_CHARS_MAX: usize = 80;
@@ -28,22 +26,8 @@ const KEPT: &str = "kept";
 
 type SavedReportsPage = Page<ViewSales, SavedReports>;
 
-struct StoredReport {
-    id: String,
-    owner: String,
-    report: SavedReport,
-    due_ms: Option<i64>,
-    error: String,
-}
-
 async fn visible(page: &SavedReportsPage) -> Result<Vec<StoredReport>, HttpError> {
-    let select = "SELECT id, owner, body, due_ms, error FROM saved_report WHERE owner = $1 OR $2 ORDER BY owner <> $1, id LIMIT 500";
-    let sees_all = page.may(Right::ManageUsers) && page.principal.stores.is_all();
-    let found = rows(&page.outbox.database.reader, select, [(&page.principal.name).into(), sees_all.into()]).await;
-    let stored = |(id, owner, body, due_ms, error): (_, _, String, _, _)| {
-        Some(StoredReport { id, owner, report: serde_json::from_str(&body).ok()?, due_ms, error })
-    };
-    Ok(found.map_err(HttpError::internal)?.into_iter().filter_map(stored).collect())
+    page.visible_to(&page.principal).await.map_err(HttpError::internal)
 }
 
 fn fields(page: &SavedReportsPage) -> Vec<Field> {
@@ -66,22 +50,22 @@ fn fields(page: &SavedReportsPage) -> Vec<Field> {
     fields
 }
 
-fn section(page: &SavedReportsPage, StoredReport { id, owner, report: it, due_ms, error }: &StoredReport) -> Section {
+fn section(page: &SavedReportsPage, StoredReport { id, owner, report, due_ms, error }: &StoredReport) -> Section {
     let l10n = &page.l10n;
-    let mut section = Section::new(&it.name);
-    let to = if it.to.is_empty() { format!("reports/{}/", it.folder(id)) } else { it.to.join(", ") };
+    let mut section = Section::new(&report.name);
+    let to = if report.to.is_empty() { format!("reports/{}/", report.folder(id)) } else { report.to.join(", ") };
     let facts = [
         ("field-owner", if *owner == page.principal.name { String::new() } else { owner.clone() }),
-        ("field-period", l10n.word(it.period.into())),
-        ("field-schedule", l10n.word(it.schedule.into())),
+        ("field-period", l10n.word(report.period.into())),
+        ("field-schedule", l10n.word(report.schedule.into())),
         ("field-next", due_ms.map(|due_ms| l10n.time(due_ms, &page.clock)).unwrap_or_default()),
         ("field-to", to),
         ("column-error", error.clone()),
     ];
     section.facts =
-        facts.into_iter().filter(|it| !it.1.is_empty()).map(|(name, value)| (l10n.tr(name), value)).collect();
-    let query = it.query_on(page.clock.now().date_naive());
-    let path = format!("/reports/{}", escaped(&it.report));
+        facts.into_iter().filter(|(_, value)| !value.is_empty()).map(|(name, value)| (l10n.tr(name), value)).collect();
+    let query = report.query_on(page.clock.now().date_naive());
+    let path = format!("/reports/{}", escaped(&report.report));
     section
         .links
         .push((l10n.tr("open"), with_query(&path, query.iter().map(|(name, value)| (name.as_str(), value.as_str())))));
@@ -92,7 +76,7 @@ fn section(page: &SavedReportsPage, StoredReport { id, owner, report: it, due_ms
 }
 
 /// `new` is the address's query as JSON, if it names a report.
-async fn shown(page: &SavedReportsPage, new: Option<String>, flash: Flash) -> HttpResult {
+async fn render_reports(page: &SavedReportsPage, new: Option<String>, flash: Flash) -> HttpResult {
     let mut sections = Vec::from_iter(new.map(|kept| {
         let form = Form::post("", PATH, vec![button("save", page.tr("save"))]).fields(fields(page)).hidden(KEPT, kept);
         let mut section = Section::new(page.tr("saved-new"));
@@ -109,7 +93,7 @@ async fn shown(page: &SavedReportsPage, new: Option<String>, flash: Flash) -> Ht
 
 pub(super) async fn page(page: SavedReportsPage, Query(query): Query<saved::ReportParameters>) -> HttpResult {
     let flash = Flash::done(query.get("done").and_then(|done| page.l10n.find(&format!("done-{done}"))));
-    shown(&page, query.contains_key("report").then(|| json!(query).to_string()), flash).await
+    render_reports(&page, query.contains_key("report").then(|| json!(query).to_string()), flash).await
 }
 
 /// The report is made once, so that what cannot work is refused now and not at night.
@@ -127,7 +111,7 @@ async fn read(page: &SavedReportsPage, sent: &FormData) -> Result<SavedReport, H
         .to
         .iter()
         .flat_map(|line| line.split([',', ';', ' ']))
-        .filter(|it| !it.is_empty())
+        .filter(|address| !address.is_empty())
         .map(str::to_owned)
         .collect();
     if report.name.chars().count() > NAME_CHARS_MAX || report.to.len() > RECIPIENTS_MAX {
@@ -143,57 +127,36 @@ async fn read(page: &SavedReportsPage, sent: &FormData) -> Result<SavedReport, H
     Ok(report)
 }
 
-async fn changed(page: &SavedReportsPage, sent: &FormData) -> Result<(), HttpError> {
+async fn apply_action(page: &SavedReportsPage, sent: &FormData) -> Result<(), HttpError> {
     let database = &page.outbox.database;
     let who = &page.principal.name;
     let all = visible(page).await?;
     let known = all.iter().find(|report| report.id == text(sent, "id")).ok_or_else(HttpError::no_such_page);
-    let (statement, values, change) = match text(sent, ACTION) {
+    match text(sent, ACTION) {
         "save" if all.iter().filter(|report| report.owner == *who).count() >= SAVED_MAX => {
-            return Err(HttpError::conflict(page.tr("saved-limit")));
+            Err(HttpError::conflict(page.tr("saved-limit")))
         }
         "save" => {
-            let id = uuid::Uuid::now_v7().simple().to_string();
             let report = read(page, sent).await?;
-            let values =
-                vec![(&id).into(), who.into(), json!(report).to_string().into(), report.due_ms(&page.clock).into()];
-            (
-                "INSERT INTO saved_report VALUES ($1, $2, $3, $4, '')",
-                values,
-                LoggedChange::between("saved_reports", who, &Value::Null, &json!(report)),
-            )
+            page.add_report(who, &report).await.map_err(HttpError::internal)
         }
-        "delete" => {
-            let StoredReport { id, owner, report, .. } = known?;
-            (
-                "DELETE FROM saved_report WHERE id = $1",
-                vec![id.into()],
-                LoggedChange::between("saved_reports", owner, &json!(report), &Value::Null),
-            )
-        }
+        "delete" => page.delete_report(who, known?).await.map_err(HttpError::internal),
         _ => {
             let StoredReport { id, owner, report, .. } = known?;
             for mail in page.make(id, owner, report).await? {
-                database.writer.execute_raw(mail).await.map_err(HttpError::internal)?;
+                mail.execute(&database.writer).await.map_err(HttpError::internal)?;
             }
-            return Ok(());
+            Ok(())
         }
-    };
-    let stored = async {
-        let transaction = database.begin().await?;
-        run(&transaction, statement, values).await?;
-        changes::write(&transaction, who, page.clock.now_ms(), [change]).await?;
-        transaction.commit().await
-    };
-    stored.await.map_err(HttpError::internal)
+    }
 }
 
 pub(super) async fn change(page: SavedReportsPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    match changed(&page, &sent).await {
+    match apply_action(&page, &sent).await {
         Ok(()) => Ok(redirect(&with_query(PATH, [("done", text(&sent, ACTION))]))),
         Err(refusal) => {
             let kept = Some(text(&sent, KEPT).to_owned()).filter(|kept| !kept.is_empty());
-            shown(&page, kept, Flash::refused(refusal, sent)).await
+            render_reports(&page, kept, Flash::refused(refusal, sent)).await
         }
     }
 }
