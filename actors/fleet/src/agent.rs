@@ -11,7 +11,7 @@ use uuid::Uuid;
 
 use crate::LocalNode;
 use crate::wire::GridContent::{Number, Text, Time, Word};
-use crate::wire::{Grid, NodeAction, NodeEvent, NodeOrder, NodeOrderResult, NodeReport, OrderRejection};
+use crate::wire::{ActionEvent, Grid, NodeAction, NodeEvent, NodeOrder, NodeOrderResult, NodeReport, OrderRejection};
 
 /// Of an actor's state; the node's own `/ops` has all of it.
 const STATE_CHARS_MAX: usize = 300;
@@ -21,6 +21,12 @@ pub(crate) struct NodeAgent {
     pub(crate) name: String,
     pub(crate) node: Arc<OnceLock<Node>>,
     pub(crate) local: Option<Arc<dyn LocalNode>>,
+}
+
+pub(crate) struct NewEvents {
+    pub(crate) events: Vec<NodeEvent>,
+    /// The next read goes on after this number.
+    pub(crate) last_number: u64,
 }
 
 impl NodeAgent {
@@ -50,15 +56,15 @@ impl NodeAgent {
         Some(report)
     }
 
-    /// The events after number `after`, and the number of the last. An event has the same id however often it is read.
-    pub(crate) fn events(&self, after: u64) -> (Vec<NodeEvent>, u64) {
+    /// Returns the events after number `after`. An event has the same id however often it is read.
+    pub(crate) fn events(&self, after: u64) -> NewEvents {
         let events = self.node.get().map(|node| node.events().after(after)).unwrap_or_default();
-        let last = events.last().map_or(after, |last| last.number);
+        let last_number = events.last().map_or(after, |last| last.number);
         let event = |runtime::events::RuntimeEvent { number, at_ms, kind, subject, who, why }| {
             let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, format!("{} {number} {at_ms}", self.name).as_bytes());
             NodeEvent { id, at_ms, node: self.name.clone(), kind: String::from(kind), subject, who, why }
         };
-        (events.into_iter().map(event).collect(), last)
+        NewEvents { events: events.into_iter().map(event).collect(), last_number }
     }
 
     /// `own` carries out what only a server can.
@@ -90,7 +96,7 @@ impl NodeAgent {
                 done.unwrap_or_else(|| Err(OrderRejection::new("unknown_act", "this node cannot do that")))
             }
         };
-        if let Some((kind, subject)) = order.act.event().filter(|_| outcome.is_ok()) {
+        if let Some(ActionEvent { kind, subject }) = order.act.event().filter(|_| outcome.is_ok()) {
             node.events().note(kind, &subject, &order.who, &order.why);
         }
         outcome

@@ -6,17 +6,22 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use db::database::Database;
-use db::scratch::{rows, run};
+use db::{Executor, QueryExt, RawSql, SelectExt};
 use futures_util::future::BoxFuture;
 use messages::v1::business::Directory;
-use sea_orm::{ConnectionTrait, DbErr, Statement};
+use migrations::fleet::{alarm, alarm_limit, alarm_silence};
+use sea_orm::sea_query::{Expr, OnConflict};
+use sea_orm::{
+    ColumnTrait, DbErr, EntityTrait, FromQueryResult, IntoActiveModel, QueryFilter, QueryOrder, QueryTrait, Set,
+    UpdateMany,
+};
 use serde::Serialize;
 use serde_json::{Value, json};
 use web::texts::{Language, Localizer};
 
-use crate::events::{self, event};
+use crate::events::{self, EventForwarding, event};
 use crate::view::{FaultKind, NodeContact, NodeNow};
-use crate::wire::store_of;
+use crate::wire::{NodeEvent, store_of};
 use crate::{TEXTS, pages};
 
 /// An alarm that began or ended, for those who have subscribed.
@@ -30,7 +35,7 @@ pub struct AlarmNotice {
 }
 
 /// Returns the statements that queue the mail and webhooks for these notices.
-pub type AlarmAnnouncer = Arc<dyn Fn(Vec<AlarmNotice>) -> Vec<Statement> + Send + Sync>;
+pub type AlarmAnnouncer = Arc<dyn Fn(Vec<AlarmNotice>) -> Vec<RawSql> + Send + Sync>;
 /// Sends a notice without the database. Returns whether anybody has got it.
 pub type AnnounceAtOnce = Arc<dyn Fn(AlarmNotice) -> BoxFuture<'static, bool> + Send + Sync>;
 
@@ -54,7 +59,7 @@ impl Alarm {
 }
 
 /// Covers a node and, for a store, its tills.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, FromQueryResult)]
 pub struct Silence {
     pub node: String,
     /// Empty: every kind.
@@ -92,7 +97,8 @@ impl PendingFaults {
         let mut before = std::mem::take(&mut self.0);
         for (node, trouble) in nodes.iter().flat_map(|node| node.troubles.iter().map(move |trouble| (node, trouble))) {
             // A node that is still receiving prices is not stuck on old ones, however often they change.
-            let versions = trouble.detail.split(", ").filter_map(|it| it.split_once('/')).map(|(has, _)| has);
+            let versions =
+                trouble.detail.split(", ").filter_map(|versions| versions.split_once('/')).map(|(has, _)| has);
             let progress: String = versions.filter(|_| trouble.kind == FaultKind::OldPrices).collect();
             let key = (node.name.clone(), trouble.kind);
             let since_ms = before.remove(&key).filter(|(_, known)| *known == progress).map_or(now_ms, |(ms, _)| ms);
@@ -128,29 +134,86 @@ impl PendingFaults {
     }
 }
 
-pub(crate) async fn limits(db: &impl ConnectionTrait) -> Result<AlarmDelays, DbErr> {
-    let stored: Vec<(String, i64)> = rows(db, "SELECT kind, minutes FROM alarm_limit", []).await?;
-    Ok(AlarmDelays(stored.into_iter().filter_map(|(kind, minutes)| Some((kind.parse().ok()?, minutes))).collect()))
+pub(crate) async fn limits(db: &dyn Executor) -> Result<AlarmDelays, DbErr> {
+    let stored = alarm_limit::Entity::find().fetch_all(db).await?;
+    Ok(AlarmDelays(stored.into_iter().filter_map(|limit| Some((limit.kind.parse().ok()?, limit.minutes))).collect()))
 }
 
-pub(crate) async fn silences(db: &impl ConnectionTrait, now_ms: i64) -> Result<Vec<Silence>, DbErr> {
-    let select = "SELECT node, kind, until_ms, who, why FROM alarm_silence WHERE until_ms > $1 ORDER BY until_ms";
-    let silence = |(node, kind, until_ms, who, why)| Silence { node, kind, until_ms, who, why };
-    Ok(rows(db, select, [now_ms.into()]).await?.into_iter().map(silence).collect())
+pub(crate) async fn store_limits(db: &dyn Executor, limits: &AlarmDelays) -> Result<(), DbErr> {
+    let rows = limits
+        .0
+        .iter()
+        .map(|(kind, minutes)| alarm_limit::ActiveModel { kind: Set(kind.name().to_owned()), minutes: Set(*minutes) });
+    let replace = OnConflict::column(alarm_limit::Column::Kind).update_column(alarm_limit::Column::Minutes).to_owned();
+    db::insert_all(db, rows.collect(), Some(replace)).await.map(drop)
+}
+
+pub(crate) async fn silences(db: &dyn Executor, now_ms: i64) -> Result<Vec<Silence>, DbErr> {
+    alarm_silence::Entity::find()
+        .filter(alarm_silence::Column::UntilMs.gt(now_ms))
+        .order_by_asc(alarm_silence::Column::UntilMs)
+        .fetch_rows(db)
+        .await
+}
+
+/// A person makes such a change on the page of alarms.
+pub(crate) enum AlarmChange<'a> {
+    Acknowledge { node: &'a str, kind: &'a str },
+    Silence { node: &'a str, kind: &'a str, until_ms: i64 },
+    EndSilences { node: &'a str },
+}
+
+impl AlarmChange<'_> {
+    /// Returns the event that tells about it, or `None` if it has changed nothing.
+    pub(crate) async fn apply(self, db: &dyn Executor, who: &str, why: &str) -> Result<Option<NodeEvent>, DbErr> {
+        Ok(match self {
+            AlarmChange::Acknowledge { node, kind } => {
+                let changed = update_alarm(node, kind)
+                    .col_expr(alarm::Column::AcknowledgedBy, Expr::value(who))
+                    .filter(alarm::Column::AcknowledgedBy.eq(""))
+                    .execute(db)
+                    .await?;
+                (changed > 0).then(|| event(node, "alarm_acknowledged", [kind, who, why]))
+            }
+            AlarmChange::Silence { node, kind, until_ms } => {
+                use alarm_silence::Column;
+
+                let row = alarm_silence::Model {
+                    node: node.to_owned(),
+                    kind: kind.to_owned(),
+                    until_ms,
+                    who: who.to_owned(),
+                    why: why.to_owned(),
+                };
+                let replace = OnConflict::columns([Column::Node, Column::Kind])
+                    .update_columns([Column::UntilMs, Column::Who, Column::Why])
+                    .to_owned();
+                alarm_silence::Entity::insert(row.into_active_model()).on_conflict(replace).execute(db).await?;
+                Some(event(node, "alarm_silenced", [kind, who, why]))
+            }
+            AlarmChange::EndSilences { node } => {
+                let delete = alarm_silence::Entity::delete_many().filter(alarm_silence::Column::Node.eq(node));
+                (delete.execute(db).await? > 0).then(|| event(node, "alarm_silence_ended", ["", who, why]))
+            }
+        })
+    }
+}
+
+fn update_alarm(node: &str, kind: &str) -> UpdateMany<alarm::Entity> {
+    alarm::Entity::update_many().filter(alarm::Column::Node.eq(node)).filter(alarm::Column::Kind.eq(kind))
 }
 
 /// The most urgent first.
-pub(crate) async fn load(db: &impl ConnectionTrait, now_ms: i64) -> Result<Vec<Alarm>, DbErr> {
-    let select = "SELECT node, kind, detail, since_ms, announced, acknowledged_by FROM alarm";
-    let stored: Vec<(String, String, String, i64, i64, String)> = rows(db, select, []).await?;
+pub(crate) async fn load(db: &dyn Executor, now_ms: i64) -> Result<Vec<Alarm>, DbErr> {
+    let stored = alarm::Entity::find().fetch_all(db).await?;
     let silences = if stored.is_empty() { Vec::new() } else { silences(db, now_ms).await? };
     let silences: BTreeMap<_, _> =
         silences.iter().map(|silence| ((silence.node.as_str(), silence.kind.as_str()), silence.until_ms)).collect();
-    let alarm = |(node, kind, detail, since_ms, announced, by): (String, String, _, _, i64, String)| {
+    let alarm = |alarm::Model { node, kind, detail, since_ms, announced, acknowledged_by }| {
         let keys = [&node, store_of(&node)].into_iter().flat_map(|node| [(node, kind.as_str()), (node, "")]);
         let silenced_until_ms = keys.filter_map(|key| silences.get(&key).copied()).max();
         let is_announced = announced != 0;
-        let acknowledged_by = Some(by).filter(|by| !by.is_empty());
+        let acknowledged_by = Some(acknowledged_by).filter(|by| !by.is_empty());
         Some(Alarm {
             kind: kind.parse().ok()?,
             node,
@@ -179,8 +242,33 @@ fn notice(event: &'static str, alarm: &Alarm, directory: &Directory) -> AlarmNot
     AlarmNotice { event, store: store_of(&alarm.node).to_owned(), lines: Language::ALL.map(line), data }
 }
 
+/// Returns whether a row has changed.
+async fn store_step(db: &dyn Executor, step: &AlarmStep) -> Result<bool, DbErr> {
+    let changed = match step {
+        AlarmStep::Raise(alarm) => {
+            let row = alarm::Model {
+                node: alarm.node.clone(),
+                kind: alarm.kind.name().to_owned(),
+                detail: alarm.detail.clone(),
+                since_ms: alarm.since_ms,
+                announced: 0,
+                acknowledged_by: String::new(),
+            };
+            alarm::Entity::insert(row.into_active_model()).on_conflict(db::keep_existing()).execute(db)
+        }
+        AlarmStep::Announce(alarm) => update_alarm(&alarm.node, alarm.kind.name())
+            .col_expr(alarm::Column::Announced, Expr::value(1_i64))
+            .filter(alarm::Column::Announced.eq(0_i64))
+            .execute(db),
+        AlarmStep::Clear(alarm) => {
+            alarm::Entity::delete_by_id((alarm.node.clone(), alarm.kind.name().to_owned())).into_query().execute(db)
+        }
+    };
+    Ok(changed.await? > 0)
+}
+
 /// Of several processes that take the same step, only the one whose statement changes a row tells about it.
-pub(crate) async fn take(
+pub(crate) async fn apply_steps(
     database: &Database,
     steps: Vec<AlarmStep>,
     directory: &Directory,
@@ -191,16 +279,7 @@ pub(crate) async fn take(
     let mut notices = Vec::new();
     for step in &steps {
         let (AlarmStep::Raise(alarm) | AlarmStep::Announce(alarm) | AlarmStep::Clear(alarm)) = step;
-        let mut values = vec![(&alarm.node).into(), alarm.kind.name().into()];
-        let statement = match step {
-            AlarmStep::Raise(_) => {
-                values.extend([(&alarm.detail).into(), alarm.since_ms.into()]);
-                "INSERT INTO alarm VALUES ($1, $2, $3, $4, 0, '') ON CONFLICT DO NOTHING"
-            }
-            AlarmStep::Announce(_) => "UPDATE alarm SET announced = 1 WHERE node = $1 AND kind = $2 AND announced = 0",
-            AlarmStep::Clear(_) => "DELETE FROM alarm WHERE node = $1 AND kind = $2",
-        };
-        if run(&transaction, statement, values).await? > 0 {
+        if store_step(&transaction, step).await? {
             let noted = |kind| event(&alarm.node, kind, [alarm.kind.name(), "", &alarm.detail]);
             match step {
                 AlarmStep::Raise(_) => happened.push(noted("alarm_raised")),
@@ -212,9 +291,9 @@ pub(crate) async fn take(
             }
         }
     }
-    events::save(&transaction, happened, false).await?;
+    events::save(&transaction, happened, EventForwarding::KeepHere).await?;
     for statement in announce.map(|announce| announce(notices)).unwrap_or_default() {
-        transaction.execute_raw(statement).await?;
+        statement.execute(&transaction).await?;
     }
     transaction.commit().await
 }

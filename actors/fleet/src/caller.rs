@@ -48,7 +48,9 @@ impl ReportOrigin {
         let mut sent = sent.clone();
         let heard: Vec<ReceivedReport> = match self {
             ReportOrigin::Till(agent) => {
-                (call.events, sent.last_event) = agent.events(sent.last_event);
+                let new = agent.events(sent.last_event);
+                call.events = new.events;
+                sent.last_event = new.last_number;
                 Vec::from_iter(
                     agent.report().await.map(|report| ReceivedReport { report: report.into(), at_ms: now_ms() }),
                 )

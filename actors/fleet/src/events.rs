@@ -3,8 +3,10 @@
 use std::time::Duration;
 
 use db::database::Database;
-use db::scratch::{rows, run};
-use sea_orm::{ConnectionTrait, DbErr, Value};
+use db::{Executor, QueryExt};
+use migrations::fleet::{alarm_silence, node_event, node_order, node_report};
+use sea_orm::sea_query::Expr;
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, Value};
 use uuid::Uuid;
 use web::rights::StoreScope;
 
@@ -12,9 +14,16 @@ use crate::now_ms;
 use crate::wire::{NodeEvent, store_of};
 
 const KEPT: Duration = Duration::from_secs(90 * 86_400);
-/// Of one call. A node's own list is no longer.
+/// One insert takes this many events. A node's own list is no longer.
 const AT_ONCE: usize = 500;
-const SELECT: &str = "SELECT id, at_ms, node, kind, subject, who, why FROM node_event";
+const SELECT: &str = "SELECT id, at_ms, node, store, kind, subject, who, why, unsent FROM node_event";
+
+/// It says whether stored events are passed on.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum EventForwarding {
+    KeepHere,
+    ToHeadOffice,
+}
 
 /// An event of the server's own, such as an alarm.
 pub(crate) fn event(node: &str, kind: &str, [subject, who, why]: [&str; 3]) -> NodeEvent {
@@ -22,24 +31,26 @@ pub(crate) fn event(node: &str, kind: &str, [subject, who, why]: [&str; 3]) -> N
     NodeEvent { id: Uuid::now_v7(), at_ms: now_ms(), node, kind, subject, who, why }
 }
 
-/// An event that is there already is left alone. With `is_unsent` they will be passed on to the head office.
-pub(crate) async fn save(db: &impl ConnectionTrait, events: Vec<NodeEvent>, is_unsent: bool) -> Result<(), DbErr> {
-    for some in events.chunks(AT_ONCE) {
+/// An event that is there already is left alone.
+pub(crate) async fn save(db: &dyn Executor, events: Vec<NodeEvent>, forwarding: EventForwarding) -> Result<(), DbErr> {
+    let is_unsent = forwarding == EventForwarding::ToHeadOffice;
+    for chunk in events.chunks(AT_ONCE) {
         let mut insert = "INSERT INTO node_event (id, at_ms, unsent, node, store, kind, subject, who, why) ".to_owned();
-        db::bulk::places(&mut insert, db.get_database_backend(), some.len(), 9);
-        let row = |it: &NodeEvent| {
-            let texts = [&it.node, store_of(&it.node), &it.kind, &it.subject, &it.who, &it.why].map(Value::from);
-            [it.id.to_string().into(), it.at_ms.into(), i64::from(is_unsent).into()].into_iter().chain(texts)
+        db::bulk::places(&mut insert, db.backend(), chunk.len(), 9);
+        let row = |event: &NodeEvent| {
+            let texts = [&event.node, store_of(&event.node), &event.kind, &event.subject, &event.who, &event.why]
+                .map(Value::from);
+            [event.id.to_string().into(), event.at_ms.into(), i64::from(is_unsent).into()].into_iter().chain(texts)
         };
-        run(db, &(insert + " ON CONFLICT DO NOTHING"), some.iter().flat_map(row).collect::<Vec<_>>()).await?;
+        let insert = db::sql(insert + " ON CONFLICT DO NOTHING", chunk.iter().flat_map(row));
+        insert.execute(db).await?;
     }
     Ok(())
 }
 
-async fn read(db: &impl ConnectionTrait, rest: &str, values: Vec<Value>) -> Result<Vec<NodeEvent>, DbErr> {
-    let found: Vec<(String, i64, String, String, String, String, String)> =
-        rows(db, &format!("{SELECT} {rest}"), values).await?;
-    let event = |(id, at_ms, node, kind, subject, who, why): (String, _, _, _, _, _, _)| NodeEvent {
+async fn read(db: &dyn Executor, rest: &str, values: Vec<Value>) -> Result<Vec<NodeEvent>, DbErr> {
+    let found = db::sql(format!("{SELECT} {rest}"), values).fetch_rows(db).await?;
+    let event = |node_event::Model { id, at_ms, node, kind, subject, who, why, .. }| NodeEvent {
         id: id.parse().unwrap_or_default(),
         at_ms,
         node,
@@ -57,8 +68,12 @@ pub(crate) async fn unsent(database: &Database) -> Result<Vec<NodeEvent>, DbErr>
 
 pub(crate) async fn mark_sent(database: &Database, events: &[NodeEvent]) -> Result<(), DbErr> {
     if !events.is_empty() {
-        let ids: Vec<_> = events.iter().map(|event| format!("'{}'", event.id)).collect();
-        run(&database.writer, &format!("UPDATE node_event SET unsent = 0 WHERE id IN ({})", ids.join(",")), []).await?;
+        let ids = Vec::from_iter(events.iter().map(|event| event.id.to_string()));
+        node_event::Entity::update_many()
+            .col_expr(node_event::Column::Unsent, Expr::value(0_i64))
+            .filter(node_event::Column::Id.is_in(ids))
+            .execute(&database.writer)
+            .await?;
     }
     Ok(())
 }
@@ -90,15 +105,11 @@ pub(crate) async fn search(database: &Database, wanted: EventFilter<'_>) -> Resu
 }
 
 pub(crate) async fn prune(database: &Database) -> Result<(), DbErr> {
-    let old = [
-        "node_event WHERE at_ms",
-        "node_report WHERE heard_ms",
-        "alarm_silence WHERE until_ms",
-        "node_order WHERE expires_ms",
-    ];
-    for old in old {
-        run(&database.writer, &format!("DELETE FROM {old} < $1"), [(now_ms() - KEPT.as_millis() as i64).into()])
-            .await?;
-    }
+    let writer = &database.writer;
+    let oldest_ms = now_ms() - KEPT.as_millis() as i64;
+    node_event::Entity::delete_many().filter(node_event::Column::AtMs.lt(oldest_ms)).execute(writer).await?;
+    node_report::Entity::delete_many().filter(node_report::Column::HeardMs.lt(oldest_ms)).execute(writer).await?;
+    alarm_silence::Entity::delete_many().filter(alarm_silence::Column::UntilMs.lt(oldest_ms)).execute(writer).await?;
+    node_order::Entity::delete_many().filter(node_order::Column::ExpiresMs.lt(oldest_ms)).execute(writer).await?;
     Ok(())
 }

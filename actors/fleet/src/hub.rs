@@ -128,7 +128,7 @@ impl Fleet {
             self.compare_clock(&from.name, clock_ms);
         }
         let own = call.events.into_iter().filter(|event| is_below(&event.node)).collect();
-        events::save(&self.database.writer, own, self.ports.upstream.is_some())
+        events::save(&self.database.writer, own, self.ports.event_forwarding())
             .await
             .map_err(|error| error.to_string())?;
         for (id, outcome) in &call.outcomes {

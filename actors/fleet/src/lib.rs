@@ -43,6 +43,7 @@ use web::texts::Texts;
 
 use agent::NodeAgent;
 use alarms::AlarmAnnouncer;
+use events::EventForwarding;
 pub use hub::Fleet;
 pub use metrics::register_metrics;
 use wire::{NodeAction, NodeOrderResult, NodeReport};
@@ -79,6 +80,12 @@ pub struct FleetPorts {
     pub elsewhere: Option<Arc<dyn Fn() -> Vec<PeerStatus> + Send + Sync>>,
     pub announce: Option<AlarmAnnouncer>,
     pub announce_at_once: Option<alarms::AnnounceAtOnce>,
+}
+
+impl FleetPorts {
+    fn event_forwarding(&self) -> EventForwarding {
+        if self.upstream.is_some() { EventForwarding::ToHeadOffice } else { EventForwarding::KeepHere }
+    }
 }
 
 /// The time of operations is the machine's, even where a script sets that of the shop.

@@ -3,13 +3,16 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use db::QueryExt;
 use db::database::Database;
-use db::scratch::{rows, run};
+use db::scratch::rows;
 use domain::ids::{StoreId, TillAddress, TillId};
 use link::downlinks::{ComparePeer, RetryParked};
 use link::inbox::parked;
 use messages::codec::{from_body, to_body};
-use sea_orm::DbErr;
+use migrations::fleet::node_order;
+use sea_orm::sea_query::Expr;
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect};
 use tokio::time::{Instant, sleep, timeout};
 use uuid::Uuid;
 
@@ -24,23 +27,22 @@ pub(crate) const LIFETIME: Duration = Duration::from_secs(30);
 /// Orders from another process or a command are noticed within this time.
 pub(crate) const RETRY: Duration = Duration::from_secs(1);
 const POLL_MAX: Duration = Duration::from_millis(200);
-const PENDING_MAX: i64 = 200;
+const PENDING_MAX: u64 = 200;
 const PARKED_SHOWN: u64 = 200;
 
 /// Stores an order and waits for its outcome. `stored` is called once it is in the database.
 pub(crate) async fn issue(database: &Database, order: &NodeOrder, stored: impl FnOnce()) -> NodeOrderResult {
     let id = order.id.to_string();
     let began = Instant::now();
-    let insert = "INSERT INTO node_order (id, expires_ms, body) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING";
-    let values = [(&id).into(), (now_ms() + LIFETIME.as_millis() as i64).into(), to_body(order).into()];
-    run(&database.writer, insert, values).await.map_err(OrderRejection::failed)?;
+    let expires_ms = now_ms() + LIFETIME.as_millis() as i64;
+    let row = node_order::Model { id: id.clone(), expires_ms, body: to_body(order), outcome: None };
+    let insert = node_order::Entity::insert(row.into_active_model()).on_conflict(db::keep_existing());
+    insert.execute(&database.writer).await.map_err(OrderRejection::failed)?;
     stored();
     while began.elapsed() < LIFETIME {
         sleep((began.elapsed() / 4).clamp(POLL_MAX / 50, POLL_MAX)).await;
-        let select = "SELECT outcome FROM node_order WHERE id = $1 AND outcome IS NOT NULL";
-        if let Some(body) =
-            rows::<Vec<u8>>(&database.reader, select, [(&id).into()]).await.map_err(OrderRejection::failed)?.pop()
-        {
+        let outcome = node_order::Entity::find_by_id(&id).select_only().column(node_order::Column::Outcome);
+        if let Some(body) = outcome.fetch_value::<Vec<u8>>(&database.reader).await.map_err(OrderRejection::failed)? {
             return from_body(&body).map_err(OrderRejection::failed)?;
         }
     }
@@ -49,14 +51,14 @@ pub(crate) async fn issue(database: &Database, order: &NodeOrder, stored: impl F
 
 pub(crate) async fn finish(database: &Database, id: Uuid, outcome: &NodeOrderResult) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
-    let update = "UPDATE node_order SET outcome = $1 WHERE id = $2 AND outcome IS NULL";
-    run(&transaction, update, [to_body(outcome).into(), id.to_string().into()]).await?;
-    run(
-        &transaction,
-        "DELETE FROM node_order WHERE expires_ms < $1",
-        [(now_ms() - LIFETIME.as_millis() as i64).into()],
-    )
-    .await?;
+    node_order::Entity::update_many()
+        .col_expr(node_order::Column::Outcome, Expr::value(to_body(outcome)))
+        .filter(node_order::Column::Id.eq(id.to_string()))
+        .filter(node_order::Column::Outcome.is_null())
+        .execute(&transaction)
+        .await?;
+    let oldest_ms = now_ms() - LIFETIME.as_millis() as i64;
+    node_order::Entity::delete_many().filter(node_order::Column::ExpiresMs.lt(oldest_ms)).execute(&transaction).await?;
     transaction.commit().await
 }
 
@@ -67,9 +69,15 @@ pub(crate) async fn hand_out(fleet: &Fleet) -> Result<(), DbErr> {
     // What was ordered before this start may have been carried out already.
     let started_ms = now_ms() + LIFETIME.as_millis() as i64;
     loop {
-        let select = "SELECT body FROM node_order WHERE outcome IS NULL AND expires_ms > $1 ORDER BY id LIMIT $2";
-        let bodies: Vec<Vec<u8>> =
-            rows(&fleet.database.reader, select, [now_ms().max(started_ms).into(), PENDING_MAX.into()]).await?;
+        let bodies: Vec<Vec<u8>> = node_order::Entity::find()
+            .select_only()
+            .column(node_order::Column::Body)
+            .filter(node_order::Column::Outcome.is_null())
+            .filter(node_order::Column::ExpiresMs.gt(now_ms().max(started_ms)))
+            .order_by_asc(node_order::Column::Id)
+            .limit(PENDING_MAX)
+            .fetch_column(&fleet.database.reader)
+            .await?;
         let orders = bodies.iter().filter_map(|body| from_body::<NodeOrder>(body).ok());
         let (own, below): (Vec<_>, Vec<_>) = orders.partition(|order| order.node == fleet.ports.name);
         fleet.pending.send_if_modified(|pending| std::mem::replace(pending, below) != *pending);

@@ -5,14 +5,15 @@ use std::time::Duration;
 
 use anyhow::Context;
 use db::bulk::{self, UpsertSpec};
-use db::lease;
 use db::scratch::rows;
+use db::{SelectExt, lease};
 use link::datasets;
 use link::downlinks::{PeerStatus, refresh_peers};
 use link::inbox::parked;
 use messages::codec::{from_body, to_body};
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
-use sea_orm::{DbErr, Value};
+use migrations::fleet::node_report;
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, Value};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
@@ -131,7 +132,7 @@ impl AlarmWatcher {
         );
         let decided = async {
             if self.decides().await? && !steps.is_empty() {
-                alarms::take(&fleet.database, steps, &directory, ports.announce.as_ref()).await?;
+                alarms::apply_steps(&fleet.database, steps, &directory, ports.announce.as_ref()).await?;
                 alarms = alarms::load(reader, at_ms).await?;
             }
             Ok(())
@@ -145,9 +146,9 @@ impl AlarmWatcher {
 
     async fn store(&self, memory: &mut WatcherState) -> Result<(), DbErr> {
         let ports = &self.fleet.ports;
-        let (own_events, last) = self.fleet.agent.events(memory.last_event);
-        events::save(&self.fleet.database.writer, own_events, ports.upstream.is_some()).await?;
-        memory.last_event = last;
+        let own = self.fleet.agent.events(memory.last_event);
+        events::save(&self.fleet.database.writer, own.events, ports.event_forwarding()).await?;
+        memory.last_event = own.last_number;
         if memory.looks.is_multiple_of(if ports.elsewhere.is_some() { SHARE_INTERVAL } else { STORE_INTERVAL }) {
             self.store_reports(memory).await?;
         }
@@ -169,10 +170,11 @@ impl AlarmWatcher {
         let fleet = &self.fleet;
         let read_ms = now_ms();
         if memory.read_ms == 0 || fleet.ports.elsewhere.is_some() {
-            let select = "SELECT node, heard_ms, body FROM node_report WHERE heard_ms > $1";
-            let stored: Vec<(String, i64, Vec<u8>)> =
-                rows(&fleet.database.reader, select, [(memory.read_ms - SHARED_WITHIN_MS).into()]).await?;
-            for (node, at_ms, body) in stored {
+            let stored = node_report::Entity::find()
+                .filter(node_report::Column::HeardMs.gt(memory.read_ms - SHARED_WITHIN_MS))
+                .fetch_all(&fleet.database.reader)
+                .await?;
+            for node_report::Model { node, heard_ms: at_ms, body } in stored {
                 if memory.stored.insert(node, at_ms) != Some(at_ms) {
                     from_body(&body).into_iter().for_each(|report| fleet.receive_report(report, at_ms));
                 }
@@ -180,16 +182,18 @@ impl AlarmWatcher {
             memory.read_ms = read_ms;
         }
         let heard = fleet.latest_reports().clone();
-        let newer: Vec<_> =
-            heard.iter().filter(|(node, it)| memory.stored.get(*node).is_none_or(|ms| *ms < it.at_ms)).collect();
+        let newer: Vec<_> = heard
+            .iter()
+            .filter(|(node, latest)| memory.stored.get(*node).is_none_or(|ms| *ms < latest.at_ms))
+            .collect();
         let values: Vec<Value> = newer
             .iter()
-            .flat_map(|(node, it)| [(*node).into(), it.at_ms.into(), to_body(&*it.report).into()])
+            .flat_map(|(node, latest)| [(*node).into(), latest.at_ms.into(), to_body(&*latest.report).into()])
             .collect();
         let transaction = fleet.database.begin().await?;
         bulk::write(&transaction, &NODE_REPORT, values).await?;
         transaction.commit().await?;
-        memory.stored.extend(newer.into_iter().map(|(node, it)| (node.clone(), it.at_ms)));
+        memory.stored.extend(newer.into_iter().map(|(node, latest)| (node.clone(), latest.at_ms)));
         Ok(())
     }
 

@@ -173,10 +173,15 @@ pub enum NodeAction {
     Unknown,
 }
 
+pub(crate) struct ActionEvent {
+    pub(crate) kind: &'static str,
+    pub(crate) subject: String,
+}
+
 impl NodeAction {
-    /// The kind and subject of its event; `None` if it changes nothing, or has an event of its own.
-    pub(crate) fn event(&self) -> Option<(&'static str, String)> {
-        Some(match self {
+    /// Returns `None` if the action changes nothing, or has an event of its own.
+    pub(crate) fn event(&self) -> Option<ActionEvent> {
+        let (kind, subject) = match self {
             NodeAction::PutAwayLetters => ("letters_put_away", String::new()),
             NodeAction::RetryParked => ("parked_retried", String::new()),
             NodeAction::PutAwayParked { till, sequence } => ("parked_put_away", format!("{till} #{sequence}")),
@@ -185,7 +190,8 @@ impl NodeAction {
             NodeAction::Lock => ("till_locked", String::new()),
             NodeAction::CloseShift { shift } => ("shift_closed_remotely", shift.to_string()),
             _ => return None,
-        })
+        };
+        Some(ActionEvent { kind, subject })
     }
 }
 

@@ -5,9 +5,12 @@ use std::time::Duration;
 
 use anyhow::Context;
 use clap::Args;
+use db::QueryExt;
 use db::database::Database;
+use migrations::fleet::node_report;
 use program::hq_location::HqLocation;
 use runtime::clock::Clock;
+use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
 use uuid::Uuid;
 use web::texts::{Language, Localizer};
 
@@ -39,7 +42,8 @@ pub struct TopArgs {
 fn text(l10n: &Localizer, grid: &Grid, rows: usize, clock: &Clock) -> String {
     let table = pages::table(l10n, grid, clock);
     // Names come from other machines, and must not steer this terminal.
-    let plain = |text: &str| text.chars().filter(|it| !it.is_control()).take(CELL_CHARS_MAX).collect::<String>();
+    let plain =
+        |text: &str| text.chars().filter(|letter| !letter.is_control()).take(CELL_CHARS_MAX).collect::<String>();
     let cells = table.rows.iter().take(rows).map(|row| row.iter().map(|cell| plain(&cell.text)).collect());
     let lines: Vec<Vec<String>> =
         std::iter::once(table.columns.iter().map(|column| column.title.to_uppercase()).collect())
@@ -58,10 +62,16 @@ fn text(l10n: &Localizer, grid: &Grid, rows: usize, clock: &Clock) -> String {
 }
 
 async fn screen(database: &Database, top: &TopArgs, clock: &Clock) -> anyhow::Result<String> {
-    let select = "SELECT node FROM node_report WHERE node LIKE $1 AND heard_ms > $2 ORDER BY heard_ms DESC LIMIT 1";
-    let values = [format!("{OFFICE}%").into(), (now_ms() - ALIVE_WITHIN_MS).into()];
-    let office: String =
-        db::scratch::rows(&database.reader, select, values).await?.pop().context("the head office is not running")?;
+    let office: String = node_report::Entity::find()
+        .select_only()
+        .column(node_report::Column::Node)
+        .filter(node_report::Column::Node.starts_with(OFFICE))
+        .filter(node_report::Column::HeardMs.gt(now_ms() - ALIVE_WITHIN_MS))
+        .order_by_desc(node_report::Column::HeardMs)
+        .limit(1)
+        .fetch_value(&database.reader)
+        .await?
+        .context("the head office is not running")?;
     let (node, act) = match top.node.as_deref() {
         None => (office, NodeAction::Nodes),
         Some("hq") => (office, NodeAction::Look),

@@ -2,8 +2,7 @@
 
 use actix_web::web::Query;
 use db::changes::{self, LoggedChange};
-use db::scratch::run;
-use sea_orm::{DbErr, Value};
+use sea_orm::DbErr;
 use serde_json::json;
 use strum::VariantArray;
 use web::body::FormBody;
@@ -17,8 +16,8 @@ use web::texts::Localizer;
 
 use super::acts::{reason, why};
 use super::{ACTORS, ALARMS, LIMITS, address, called, clock_of, fault_text, find, is_visible, node_link, render};
-use crate::alarms::{self, Alarm, AlarmDelays, Silence};
-use crate::events::{self, event};
+use crate::alarms::{self, Alarm, AlarmChange, AlarmDelays, Silence};
+use crate::events::{self, EventForwarding};
 use crate::view::FaultKind;
 use crate::{Fleet, now_ms};
 
@@ -37,8 +36,10 @@ fn limits_form(l10n: &Localizer, limits: &AlarmDelays) -> Form {
 fn raised<R>(page: &Page<R, Fleet>, alarms: &[Alarm]) -> Section {
     let l10n = &page.l10n;
     let now = page.now();
-    let state = |it: &Alarm| match (it.silenced_until_ms, &it.acknowledged_by) {
-        (Some(ms), _) => l10n.tr_with("alarm-silenced", [("until", l10n.time(ms, &clock_of(page, &it.node)).into())]),
+    let state = |alarm: &Alarm| match (alarm.silenced_until_ms, &alarm.acknowledged_by) {
+        (Some(ms), _) => {
+            l10n.tr_with("alarm-silenced", [("until", l10n.time(ms, &clock_of(page, &alarm.node)).into())])
+        }
         (None, Some(who)) => l10n.tr_with("alarm-acknowledged", [("who", who.as_str().into())]),
         (None, None) => l10n.tr("alarm-new"),
     };
@@ -99,8 +100,10 @@ fn silenced<R>(page: &Page<R, Fleet>, silences: &[Silence], node: &str) -> Secti
         .text(l10n.tr("column-why"), |silence| super::wide(&silence.why));
     let mut section = Section::of(table.or(l10n.tr("nothing"))).note(l10n.tr("silences-note"));
     if page.may(Right::OperateTills) {
-        let kinds =
-            [""].into_iter().chain(FaultKind::VARIANTS.iter().map(|kind| kind.name())).map(|it| choice(it, kind(it)));
+        let kinds = [""]
+            .into_iter()
+            .chain(FaultKind::VARIANTS.iter().map(|kind| kind.name()))
+            .map(|name| choice(name, kind(name)));
         let hours = SILENCE_HOURS.map(|hours| choice(hours.to_string(), l10n.ago(0, hours * 3_600_000)));
         let fields = vec![
             Field::new("node", l10n.tr("column-node"), forms::FieldKind::Text).with(node),
@@ -115,7 +118,7 @@ fn silenced<R>(page: &Page<R, Fleet>, silences: &[Silence], node: &str) -> Secti
     section
 }
 
-async fn shown<R>(page: &Page<R, Fleet>, node: &str, flash: Flash) -> HttpResult {
+async fn render_alarms<R>(page: &Page<R, Fleet>, node: &str, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let reader = &page.database.reader;
     let stores = &page.principal.stores;
@@ -139,60 +142,38 @@ async fn shown<R>(page: &Page<R, Fleet>, node: &str, flash: Flash) -> HttpResult
 }
 
 pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<FormData>) -> HttpResult {
-    shown(&page, text(&query, "node"), Flash::default()).await
+    render_alarms(&page, text(&query, "node"), Flash::default()).await
 }
 
-/// A statement, with the node, kind and subject of its event.
-type AlarmChange<'a> = (&'static str, Vec<Value>, [&'a str; 3]);
-
-fn deeds<'a>(page: &Page<OperateTills, Fleet>, sent: &'a FormData) -> Result<Vec<AlarmChange<'a>>, HttpError> {
-    let who = page.principal.name.as_str();
+fn read_changes<'a>(page: &Page<OperateTills, Fleet>, sent: &'a FormData) -> Result<Vec<AlarmChange<'a>>, HttpError> {
     let node = text(sent, "node");
     let kind = text(sent, "kind");
     if text(sent, ACTION) == "acknowledge" {
-        let deed = |(kind, node): (&'a str, &'a str)| {
-            let update = "UPDATE alarm SET acknowledged_by = $3 WHERE node = $1 AND kind = $2 AND acknowledged_by = ''";
-            find(page, node)
-                .map(|_| (update, vec![node.into(), kind.into(), who.into()], [node, "alarm_acknowledged", kind]))
-        };
+        let acknowledge =
+            |(kind, node): (&'a str, &'a str)| find(page, node).map(|_| AlarmChange::Acknowledge { node, kind });
         return text(sent, "alarms")
             .split('\\')
             .take(ROWS_SHOWN)
-            .filter_map(|it| it.split_once(' '))
-            .map(deed)
+            .filter_map(|alarm| alarm.split_once(' '))
+            .map(acknowledge)
             .collect();
     }
     find(page, node)?;
     let hours = text(sent, "hours").parse().ok().filter(|hours| SILENCE_HOURS.contains(hours));
     Ok(vec![match (text(sent, ACTION), hours.filter(|_| kind.is_empty() || kind.parse::<FaultKind>().is_ok())) {
-        ("silence", Some(hours)) => {
-            let insert = "INSERT INTO alarm_silence VALUES ($1, $2, $3, $4, $5) ON CONFLICT (node, kind) \
-                          DO UPDATE SET until_ms = excluded.until_ms, who = excluded.who, why = excluded.why";
-            let values = vec![
-                node.into(),
-                kind.into(),
-                (now_ms() + hours * 3_600_000).into(),
-                who.into(),
-                reason(&page.l10n, sent)?.into(),
-            ];
-            (insert, values, [node, "alarm_silenced", kind])
-        }
-        ("end_silence", _) => {
-            ("DELETE FROM alarm_silence WHERE node = $1", vec![node.into()], [node, "alarm_silence_ended", ""])
-        }
+        ("silence", Some(hours)) => AlarmChange::Silence { node, kind, until_ms: now_ms() + hours * 3_600_000 },
+        ("end_silence", _) => AlarmChange::EndSilences { node },
         _ => return Err(HttpError::bad_request(page.tr("refused-unknown-act"))),
     }])
 }
 
-async fn store(page: &Page<OperateTills, Fleet>, deeds: Vec<AlarmChange<'_>>, why: &str) -> Result<(), DbErr> {
+async fn store(page: &Page<OperateTills, Fleet>, changes: Vec<AlarmChange<'_>>, why: &str) -> Result<(), DbErr> {
     let transaction = page.database.begin().await?;
     let mut happened = Vec::new();
-    for (statement, values, [node, kind, subject]) in deeds {
-        if run(&transaction, statement, values).await? > 0 {
-            happened.push(event(node, kind, [subject, &page.principal.name, why]));
-        }
+    for change in changes {
+        happened.extend(change.apply(&transaction, &page.principal.name, why).await?);
     }
-    events::save(&transaction, happened, false).await?;
+    events::save(&transaction, happened, EventForwarding::KeepHere).await?;
     transaction.commit().await?;
     // So that the banner of the next page is right.
     let alarms = alarms::load(&page.database.reader, now_ms()).await?;
@@ -201,9 +182,9 @@ async fn store(page: &Page<OperateTills, Fleet>, deeds: Vec<AlarmChange<'_>>, wh
 }
 
 pub(super) async fn act(page: Page<OperateTills, Fleet>, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    match deeds(&page, &sent).and_then(|deeds| Ok((deeds, reason(&page.l10n, &sent)?))) {
-        Ok((deeds, why)) => store(&page, deeds, why).await.map(|()| redirect(ALARMS)).map_err(HttpError::internal),
-        Err(refusal) => shown(&page, "", Flash::refused(refusal, sent.clone())).await,
+    match read_changes(&page, &sent).and_then(|changes| Ok((changes, reason(&page.l10n, &sent)?))) {
+        Ok((changes, why)) => store(&page, changes, why).await.map(|()| redirect(ALARMS)).map_err(HttpError::internal),
+        Err(refusal) => render_alarms(&page, "", Flash::refused(refusal, sent.clone())).await,
     }
 }
 
@@ -211,22 +192,19 @@ pub(super) async fn set_limits(page: Page<OperateNode, Fleet>, FormBody(sent): F
     let l10n = &page.l10n;
     let before = alarms::limits(&page.database.reader).await.map_err(HttpError::internal)?;
     if let Some(flash) = limits_form(l10n, &before).stale(l10n, &sent) {
-        return shown(&page, "", flash).await;
+        return render_alarms(&page, "", flash).await;
     }
     let read = |kind: &FaultKind| {
-        Some((*kind, text(&sent, kind.name()).parse().ok().filter(|it| (0..=LIMIT_MINUTES_MAX).contains(it))?))
+        let minutes = text(&sent, kind.name()).parse().ok()?;
+        (0..=LIMIT_MINUTES_MAX).contains(&minutes).then_some((*kind, minutes))
     };
     let Some(after) = FaultKind::VARIANTS.iter().map(read).collect::<Option<_>>().map(AlarmDelays) else {
         let refusal = HttpError::against_rules(l10n.tr_with("limits-range", [("max", LIMIT_MINUTES_MAX.into())]));
-        return shown(&page, "", Flash::refused(refusal, sent)).await;
+        return render_alarms(&page, "", Flash::refused(refusal, sent)).await;
     };
     let stored = async {
         let transaction = page.database.begin().await?;
-        for (kind, minutes) in &after.0 {
-            let upsert =
-                "INSERT INTO alarm_limit VALUES ($1, $2) ON CONFLICT (kind) DO UPDATE SET minutes = excluded.minutes";
-            run(&transaction, upsert, [kind.name().into(), (*minutes).into()]).await?;
-        }
+        alarms::store_limits(&transaction, &after).await?;
         let [before, after] = [&before, &after]
             .map(|limits| FaultKind::VARIANTS.iter().map(|kind| (kind.name(), json!(limits.minutes(*kind)))).collect());
         changes::write(
