@@ -19,6 +19,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 
+use db::QueryExt;
 use db::database::Database;
 use domain::barcode::elements::Gs1Elements;
 use domain::barcode::in_store::{InStoreLabel, InStoreRules, LabelKind};
@@ -35,7 +36,7 @@ use messages::v1::catalogue::{ITEMS, Item, Unit};
 use messages::v1::promotions::PRICES;
 use messages::v1::settings::SettingsSection;
 use migrations::CatalogueMigrator;
-use sea_orm::{ConnectionTrait, DbErr};
+use sea_orm::DbErr;
 use settings::SettingsSnapshot;
 use tokio::sync::watch;
 
@@ -144,8 +145,8 @@ impl Catalogue {
     /// Opens or creates the file. Call it once per process.
     pub async fn open(file: &Path) -> Result<Catalogue, DbErr> {
         let database = Database::open_sqlite::<CatalogueMigrator>(file).await?;
-        database.writer.execute_unprepared(SETTINGS).await?;
-        rows::load_again_unless(&database.writer, LAYOUT).await?;
+        db::sql(SETTINGS, []).execute(&database.writer).await?;
+        rows::reset_outdated_cursors(&database.writer, LAYOUT).await?;
         let rules = rows::rules(&database.reader).await?;
         let items_version = rows::cursor(&database.reader, ITEMS).await?;
         let settings = SettingsSnapshot::new(rows::bodies(&database.reader, "till_setting").await?);

@@ -118,11 +118,11 @@ pub(crate) async fn list_parked(till_state: &mut TillState) -> Result<TillReply,
 /// The store's parked receipts, plus this till's that have not reached it yet.
 async fn all_parked(till_state: &mut TillState) -> Result<Vec<ParkedReceipt>, TillError> {
     let own = store::parked(&till_state.database.reader).await.map_err(not_read)?;
-    let question = ListParked { own: own.iter().map(|(_, receipt)| receipt.uid).collect() };
+    let question = ListParked { own: own.iter().map(|parked| parked.receipt.uid).collect() };
     let above = ask(till_state.upstream.as_ref(), LIST_PARKED, &question, PARKED_DEADLINE).await;
     let ParkedList { parked: mut all, gone } = above.unwrap_or_default();
-    let own = own.into_iter().filter(|(_, receipt)| !gone.contains(&receipt.uid));
-    let own: Vec<ParkedReceipt> = own.map(|(name, receipt)| listed(&name, &receipt)).collect();
+    let own = own.into_iter().filter(|parked| !gone.contains(&parked.receipt.uid));
+    let own: Vec<ParkedReceipt> = own.map(|parked| listed(&parked.name, &parked.receipt)).collect();
     till_state.parked = u32::try_from(own.len()).unwrap_or(u32::MAX);
     for parked in own.into_iter().chain(till_state.status().unsettled.iter().map(|unsettled| unsettled.parked.clone()))
     {
@@ -140,7 +140,7 @@ async fn all_parked(till_state: &mut TillState) -> Result<Vec<ParkedReceipt>, Ti
 /// The parked receipt, from the store, or this till's own while the store does not answer or does not have it yet.
 async fn take_parked(till_state: &TillState, uid: ReceiptId) -> Result<Parked, TillError> {
     let own = store::parked(&till_state.database.reader).await.map_err(not_read)?;
-    let own = own.into_iter().map(|(_, receipt)| receipt).find(|receipt| receipt.uid == uid);
+    let own = own.into_iter().map(|parked| parked.receipt).find(|receipt| receipt.uid == uid);
     let above =
         ask(till_state.upstream.as_ref(), TAKE_PARKED, &TakeParked { uid, has_named_taxes: true }, PARKED_DEADLINE)
             .await;

@@ -7,10 +7,10 @@ use domain::receipt::ReceiptEvent;
 use messages::codec::from_body;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
-use sea_orm::{ConnectionTrait, DbErr, QueryResult};
+use sea_orm::DbErr;
 
 pub use crate::store::error_message;
-use crate::store::{self, body, statement, unreadable};
+use crate::store::{self, unreadable};
 use crate::till_status::JournalRecord;
 use crate::wire;
 
@@ -46,11 +46,10 @@ pub async fn verify_journal(database: &Database) -> Result<JournalHead, JournalE
 
 /// The same for the entries since the last shift was closed.
 pub(crate) async fn verify_shift(database: &Database) -> Result<JournalHead, JournalError> {
-    let sql = "SELECT seq FROM journal WHERE kind = 'closing_shift' ORDER BY seq DESC LIMIT 1";
-    let Some(closed) = database.reader.query_one_raw(statement(sql, [])).await? else {
+    let Some(closed) = store::last_shift_closing(&database.reader).await? else {
         return verify_journal(database).await;
     };
-    let closed = store::entries(&database.reader, closed.try_get_by_index::<i64>(0)?.unsigned_abs(), 1).await?;
+    let closed = store::entries(&database.reader, closed, 1).await?;
     verify_after(
         database,
         closed.first().map_or(JournalHead::START, |entry| JournalHead { sequence: entry.sequence, hash: entry.hash }),
@@ -85,8 +84,7 @@ pub async fn journal(database: &Database, from: u64, limit: u64) -> Result<Vec<J
 
 /// The last `limit` entries before number `before`, oldest first.
 pub async fn journal_before(database: &Database, before: u64, limit: u64) -> Result<Vec<JournalEntry>, DbErr> {
-    let last: Vec<Option<i64>> = db::scratch::rows(&database.reader, "SELECT MAX(seq) FROM journal", []).await?;
-    let before = before.min(last.into_iter().flatten().next().unwrap_or(0).unsigned_abs() + 1);
+    let before = before.min(store::last_entry_number(&database.reader).await? + 1);
     let from = before.saturating_sub(limit);
     Ok(journal(database, from, limit).await?.into_iter().filter(|entry| entry.sequence < before).collect())
 }
@@ -94,17 +92,17 @@ pub async fn journal_before(database: &Database, before: u64, limit: u64) -> Res
 /// The entries from the opening of a receipt to its end, `limit` at most. Empty if the journal no longer has them.
 pub async fn steps(database: &Database, sequence: u64, limit: u64) -> Result<Vec<JournalEntry>, DbErr> {
     // Receipts open in the order of their numbers, so the journal can be bisected.
-    let opening = "SELECT seq FROM journal WHERE seq >= $1 AND kind = $2 ORDER BY seq LIMIT 1";
     let mut low = 0;
     let mut high = journal_before(database, u64::MAX, 1).await?.pop().map_or(0, |last| last.sequence);
     while low <= high {
         let middle = low.midpoint(high);
-        let values = [middle.cast_signed().into(), "receipt_opened".into()];
-        let found = db::scratch::rows::<i64>(&database.reader, opening, values).await?.pop().map(i64::unsigned_abs);
+        let found = store::next_receipt_opening(&database.reader, middle).await?;
         let first = journal(database, found.unwrap_or(high + 1), u64::from(found.is_some())).await?.pop();
         match first.as_ref().map(record).transpose()?.zip(found) {
-            Some((JournalRecord::Receipt(ReceiptEvent::Opened(it)), at)) if it.sequence < sequence => low = at + 1,
-            Some((JournalRecord::Receipt(ReceiptEvent::Opened(it)), at)) if it.sequence == sequence => {
+            Some((JournalRecord::Receipt(ReceiptEvent::Opened(opening)), at)) if opening.sequence < sequence => {
+                low = at + 1
+            }
+            Some((JournalRecord::Receipt(ReceiptEvent::Opened(opening)), at)) if opening.sequence == sequence => {
                 let mut entries = journal(database, at, limit).await?;
                 let is_end = |entry: &JournalEntry| {
                     matches!(
@@ -131,19 +129,12 @@ pub fn record(entry: &JournalEntry) -> Result<JournalRecord, DbErr> {
 
 /// Up to `limit` ended receipts with a number above `after`, by number.
 pub async fn receipts(database: &Database, after: u64, limit: u64) -> Result<Vec<EndedReceipt>, DbErr> {
-    let sql = "SELECT kind, body FROM receipt WHERE sequence > $1 ORDER BY sequence LIMIT $2";
-    let values = [after, limit].map(|number| i64::try_from(number).unwrap_or(i64::MAX).into());
-    database.reader.query_all_raw(statement(sql, values)).await?.iter().map(ended_of).collect()
-}
-
-fn ended_of(row: &QueryResult) -> Result<EndedReceipt, DbErr> {
-    Ok(EndedReceipt { receipt: body(row)?, kind: row.try_get("", "kind")? })
+    store::ended_after(&database.reader, after, limit).await
 }
 
 /// The receipt with this id, however it ended here.
 pub async fn ended(database: &Database, uid: ReceiptId) -> Result<Option<EndedReceipt>, DbErr> {
-    let sql = "SELECT kind, body FROM receipt WHERE uid = $1";
-    database.reader.query_one_raw(statement(sql, [uid.to_string().into()])).await?.as_ref().map(ended_of).transpose()
+    store::ended(&database.reader, uid).await
 }
 
 /// The receipt with this id, if this till closed it.
@@ -153,12 +144,11 @@ pub async fn receipt(database: &Database, uid: ReceiptId) -> Result<Option<Recei
 
 /// The receipt that ended last.
 pub async fn last_receipt(database: &Database) -> Result<Option<EndedReceipt>, DbErr> {
-    let sql = "SELECT kind, body FROM receipt ORDER BY sequence DESC LIMIT 1";
-    database.reader.query_one_raw(statement(sql, [])).await?.as_ref().map(ended_of).transpose()
+    store::last_ended(&database.reader).await
 }
 
 /// Totals of the open shift. None if it is closed.
 pub async fn shift(database: &Database) -> Result<Option<ShiftTotals>, DbErr> {
-    let (standing, _) = store::load(&database.reader).await?;
-    Ok(standing.status.shift.as_ref().map(|shift| wire::totals(shift, standing.head)))
+    let state = store::load(&database.reader).await?.state;
+    Ok(state.status.shift.as_ref().map(|shift| wire::totals(shift, state.head)))
 }

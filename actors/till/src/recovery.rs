@@ -58,8 +58,9 @@ struct MissingDocuments {
 pub struct TillRestore;
 
 async fn put_back(transaction: &DatabaseTransaction, documents: &[ReceivedDocument]) -> Result<(), DbErr> {
-    let (mut standing, open) = store::load(transaction).await?;
-    let mut open = open.map(|receipt| receipt.opening().uid);
+    let loaded = store::load(transaction).await?;
+    let mut standing = loaded.state;
+    let mut open = loaded.open_receipt.map(|receipt| receipt.opening().uid);
     let mut taken = store::recovered_documents(transaction).await?.unwrap_or_default();
     let mut writes = Writes::new(transaction);
     for received in documents {
@@ -86,7 +87,7 @@ async fn put_back(transaction: &DatabaseTransaction, documents: &[ReceivedDocume
                 end(&mut writes, &mut standing, &mut open, parked.receipt, ReceiptEnd::Parked(parked.name)).await?;
             }
             Document::ParkedRecalled(recalled) => {
-                store::take_up(&mut writes, recalled.parked, recalled.at.timestamp_millis()).await?;
+                store::mark_recalled(&mut writes, recalled.parked, recalled.at.timestamp_millis()).await?;
             }
             Document::ShiftOpened(opened) => open_shift(status, opened)?,
             Document::ShiftClosed(_) => {

@@ -1,19 +1,24 @@
 //! The till's tables: the journal, the desk as it last changed, and the receipts that ended.
+//!
+//! The statements of every scan and every receipt are written out, because building them would cost time.
 
 use chrono::{DateTime, FixedOffset};
 use db::database::Database;
 use db::sqlite_error::SqliteFailure;
 use db::writes::Writes;
+use db::{Executor, QueryExt, SelectExt};
 use domain::ids::ReceiptId;
 use domain::journal::{Hash, JournalEntry, JournalHead};
 use domain::quantity::Quantity;
 use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptKind};
 use link::outbox;
-use messages::codec::stored::{compress, decompress_chained, from_stored};
+use messages::codec::stored::{compress, from_stored};
 use messages::codec::{from_body, to_body};
 use messages::v1::document::{AuditNoted, Document};
 use messages::v1::receipt as v1;
-use sea_orm::{ConnectionTrait, DatabaseTransaction, DbBackend, DbErr, QueryResult, Statement, Value};
+use migrations::till::{put_aside, receipt, till_state};
+use sea_orm::sea_query::{Expr, OnConflict};
+use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, Set};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -21,12 +26,19 @@ use crate::recovery::RecoveredDocuments;
 use crate::settings::TillSettings;
 use crate::till_status::{JournalRecord, TillStatus};
 
-mod kept;
+mod journal;
+mod receipts;
 
-pub(crate) use kept::*;
+pub(crate) use journal::*;
+pub(crate) use receipts::*;
 
 /// Most entries per INSERT; a receipt that is paid in cash has three.
 const INSERT_ROWS_MAX: usize = 8;
+
+// These are the ids of the rows in `till_state`.
+const STATE_ROW: i64 = 1;
+const RECOVERED_ROW: i64 = 2;
+const JOURNAL_START_ROW: i64 = 3;
 
 /// The till's persistent state. Its row is written only when more than the journal's head changes.
 #[derive(Clone, Debug)]
@@ -40,7 +52,7 @@ pub(crate) struct PersistedState {
 }
 
 #[derive(Serialize, Deserialize)]
-struct StandingRow {
+struct StateRow {
     sequence: u64,
     hash: [u8; 32],
     receipt_from: Option<u64>,
@@ -109,29 +121,30 @@ pub(crate) enum CommitError {
     Unknown(DbErr),
 }
 
-/// The time of the journal's last entry, in milliseconds since 1970.
-async fn last_at_ms(connection: &impl ConnectionTrait) -> Result<Option<i64>, DbErr> {
-    let sql = "SELECT at_ms FROM journal ORDER BY seq DESC LIMIT 1";
-    connection.query_one_raw(statement(sql, [])).await?.map(|row| row.try_get("", "at_ms")).transpose()
+/// A till starts from this.
+pub(crate) struct LoadedTill {
+    pub(crate) state: PersistedState,
+    pub(crate) open_receipt: Option<OpenReceipt>,
 }
 
-pub(crate) async fn load(connection: &impl ConnectionTrait) -> Result<(PersistedState, Option<OpenReceipt>), DbErr> {
+pub(crate) async fn load(connection: &dyn Executor) -> Result<LoadedTill, DbErr> {
     let head = last_head(connection).await?;
     let last_ms = last_at_ms(connection).await?;
     // The journal may have entries before there is a state row, for example after closing a stray shift.
-    let Some(row) = state::<StandingRow>(connection, 1).await? else {
-        return Ok((PersistedState { head, receipt_from: None, status: TillStatus::new(), latest_ms: last_ms }, None));
+    let Some(row) = read_state_row::<StateRow>(connection, STATE_ROW).await? else {
+        let state = PersistedState { head, receipt_from: None, status: TillStatus::new(), latest_ms: last_ms };
+        return Ok(LoadedTill { state, open_receipt: None });
     };
     let latest_ms = row.latest_ms.max(last_ms);
-    let standing = PersistedState { head, receipt_from: row.receipt_from, status: row.desk, latest_ms };
-    let receipt = match standing.receipt_from {
+    let state = PersistedState { head, receipt_from: row.receipt_from, status: row.desk, latest_ms };
+    let open_receipt = match state.receipt_from {
         Some(from) => Some(rebuild(connection, from).await?),
         None => None,
     };
-    Ok((standing, receipt))
+    Ok(LoadedTill { state, open_receipt })
 }
 
-async fn rebuild(connection: &impl ConnectionTrait, from: u64) -> Result<OpenReceipt, DbErr> {
+async fn rebuild(connection: &dyn Executor, from: u64) -> Result<OpenReceipt, DbErr> {
     let mut receipt = None;
     for entry in entries(connection, from, u64::MAX).await? {
         if let JournalRecord::Receipt(event) = from_body(&entry.body).map_err(unreadable)? {
@@ -145,16 +158,16 @@ async fn rebuild(connection: &impl ConnectionTrait, from: u64) -> Result<OpenRec
     receipt.ok_or_else(|| DbErr::Custom(format!("the journal does not open a receipt at entry {from}")))
 }
 
-/// Journal, standing, receipt and documents in one transaction. `standing` is given if more than its head changed.
+/// Stores journal, state, receipt and documents in one transaction. `state` is given if more than its head changed.
 pub(crate) async fn commit(
     database: &Database,
     settings: &TillSettings,
     at: DateTime<FixedOffset>,
     entries: &[JournalEntry],
-    standing: Option<&PersistedState>,
+    state: Option<&PersistedState>,
     changes: &TillChanges,
 ) -> Result<(), CommitError> {
-    let more = standing.is_some()
+    let more = state.is_some()
         || changes.ended.is_some()
         || changes.taken.is_some()
         || changes.copied.is_some()
@@ -162,14 +175,14 @@ pub(crate) async fn commit(
     if !more && (1..=INSERT_ROWS_MAX).contains(&entries.len()) {
         // A single statement is its own transaction: one round trip to the database thread instead of three.
         let insert = insert_entries(entries).map_err(CommitError::Aborted)?;
-        let stored = database.writer.execute_raw(insert).await;
+        let stored = insert.execute(&database.writer).await;
         return stored.map(|_| ()).map_err(|error| match SqliteFailure::of(&error) {
             Some(failure) if failure != SqliteFailure::InputOutput => CommitError::Aborted(error),
             _ => CommitError::Unknown(error),
         });
     }
     let transaction = database.begin().await.map_err(CommitError::Aborted)?;
-    let written = write(&transaction, settings, at, entries, standing, changes).await;
+    let written = write(&transaction, settings, at, entries, state, changes).await;
     if let Err(error) = written {
         transaction.rollback().await.ok();
         return Err(CommitError::Aborted(error));
@@ -186,7 +199,7 @@ async fn write(
     settings: &TillSettings,
     at: DateTime<FixedOffset>,
     entries: &[JournalEntry],
-    standing: Option<&PersistedState>,
+    state: Option<&PersistedState>,
     changes: &TillChanges,
 ) -> Result<(), DbErr> {
     let mut writes = Writes::new(transaction);
@@ -200,58 +213,63 @@ async fn write(
         write_ended(&mut writes, ended).await?;
     }
     if let Some(taken) = changes.taken {
-        take_up(&mut writes, taken, at.timestamp_millis()).await?;
+        mark_recalled(&mut writes, taken, at.timestamp_millis()).await?;
     }
     if changes.records.iter().any(|record| matches!(record, JournalRecord::TakenBack { .. })) {
-        writes.add(statement("DELETE FROM till_state WHERE id = 2", [])).await?;
+        writes.add(till_state::Entity::delete_many().filter(till_state::Column::Id.eq(RECOVERED_ROW))).await?;
     }
     if let Some(sequence) = changes.copied {
-        let sql = "UPDATE receipt SET copies = copies + 1 WHERE sequence = $1";
-        writes.add(statement(sql, [signed(sequence)?.into()])).await?;
+        let count_copy = receipt::Entity::update_many()
+            .col_expr(receipt::Column::Copies, Expr::cust("copies + 1"))
+            .filter(receipt::Column::Sequence.eq(signed(sequence)?));
+        writes.add(count_copy).await?;
     }
-    if let Some(standing) = standing {
-        write_state(&mut writes, standing).await?;
+    if let Some(state) = state {
+        write_state(&mut writes, state).await?;
     }
     writes.flush().await
 }
 
-pub(crate) async fn write_state(writes: &mut Writes<'_>, standing: &PersistedState) -> Result<(), DbErr> {
-    let row = StandingRow {
-        sequence: standing.head.sequence,
-        hash: standing.head.hash.0,
-        receipt_from: standing.receipt_from,
-        desk: standing.status.clone(),
-        latest_ms: standing.latest_ms,
+pub(crate) async fn write_state(writes: &mut Writes<'_>, state: &PersistedState) -> Result<(), DbErr> {
+    let row = StateRow {
+        sequence: state.head.sequence,
+        hash: state.head.hash.0,
+        receipt_from: state.receipt_from,
+        desk: state.status.clone(),
+        latest_ms: state.latest_ms,
     };
-    write_state_row(writes, 1, to_body(&row)).await
+    write_state_row(writes, STATE_ROW, to_body(&row)).await
 }
 
 /// Notes that documents were restored and the fiscal device has not been checked yet.
 pub(crate) async fn save_recovered(writes: &mut Writes<'_>, taken: &RecoveredDocuments) -> Result<(), DbErr> {
-    write_state_row(writes, 2, to_body(taken)).await
+    write_state_row(writes, RECOVERED_ROW, to_body(taken)).await
 }
 
-pub(crate) async fn recovered_documents(
-    connection: &impl ConnectionTrait,
-) -> Result<Option<RecoveredDocuments>, DbErr> {
-    state(connection, 2).await
+pub(crate) async fn recovered_documents(connection: &dyn Executor) -> Result<Option<RecoveredDocuments>, DbErr> {
+    read_state_row(connection, RECOVERED_ROW).await
 }
 
-async fn state<T: DeserializeOwned>(connection: &impl ConnectionTrait, id: i64) -> Result<Option<T>, DbErr> {
-    let sql = "SELECT body FROM till_state WHERE id = $1";
-    connection.query_one_raw(statement(sql, [id.into()])).await?.map(|row| body(&row)).transpose()
+async fn read_state_row<T: DeserializeOwned>(connection: &dyn Executor, id: i64) -> Result<Option<T>, DbErr> {
+    till_state::Entity::find_by_id(id).fetch_optional(connection).await?.map(|row| decode(&row.body)).transpose()
 }
 
 async fn write_state_row(writes: &mut Writes<'_>, id: i64, body: Vec<u8>) -> Result<(), DbErr> {
     let sql = "INSERT INTO till_state (id, body) VALUES ($1, $2) ON CONFLICT (id) DO UPDATE SET body = excluded.body";
-    writes.add(statement(sql, [id.into(), body.into()])).await
+    writes.add(db::sql(sql, [id.into(), body.into()])).await
 }
 
 /// Marks a parked receipt as recalled. One from another till gets a new row, so that it cannot be recalled here twice.
-pub(crate) async fn take_up(writes: &mut Writes<'_>, taken: ReceiptId, at_ms: i64) -> Result<(), DbErr> {
-    let sql = "INSERT INTO put_aside (uid, taken, at_ms, name, body) VALUES ($1, 1, $2, '', $3) \
-               ON CONFLICT (uid) DO UPDATE SET taken = 1";
-    writes.add(statement(sql, [taken.to_string().into(), at_ms.into(), Vec::<u8>::new().into()])).await
+pub(crate) async fn mark_recalled(writes: &mut Writes<'_>, taken: ReceiptId, at_ms: i64) -> Result<(), DbErr> {
+    let row = put_aside::ActiveModel {
+        uid: Set(taken.to_string()),
+        taken: Set(1),
+        at_ms: Set(at_ms),
+        name: Set(String::new()),
+        body: Set(Vec::new()),
+    };
+    let only_mark = OnConflict::column(put_aside::Column::Uid).update_column(put_aside::Column::Taken).to_owned();
+    writes.add(put_aside::Entity::insert(row).on_conflict(only_mark)).await
 }
 
 /// Describes a database failure to the cashier, with what to do about it.
@@ -272,23 +290,6 @@ pub fn error_message(error: &DbErr) -> String {
         }
         _ => error.to_string(),
     }
-}
-
-fn insert_entries(rows: &[JournalEntry]) -> Result<Statement, DbErr> {
-    let places = vec!["(?, ?, ?, ?, ?, ?)"; rows.len()].join(", ");
-    let sql = format!("INSERT INTO journal (seq, at_ms, kind, body, prev, hash) VALUES {places}");
-    let mut values: Vec<Value> = Vec::with_capacity(rows.len() * 6);
-    for entry in rows {
-        values.extend([
-            signed(entry.sequence)?.into(),
-            entry.at_ms.into(),
-            entry.kind.as_ref().into(),
-            compress(&entry.body).into(),
-            entry.previous.0.to_vec().into(),
-            entry.hash.0.to_vec().into(),
-        ]);
-    }
-    Ok(statement(&sql, values))
 }
 
 pub(crate) async fn write_ended(writes: &mut Writes<'_>, ended: &ReceiptOutcome) -> Result<(), DbErr> {
@@ -313,20 +314,19 @@ pub(crate) async fn write_ended(writes: &mut Writes<'_>, ended: &ReceiptOutcome)
         fiscal.map(|fiscal| fiscal.device.clone()).into(),
         fiscal.map(|fiscal| i64::from(fiscal.number)).into(),
     ];
-    writes.add(statement(sql, values)).await?;
+    writes.add(db::sql(sql, values)).await?;
     match &ended.how {
         ReceiptEnd::Closed => write_marks(writes, receipt).await?,
         ReceiptEnd::Cancelled => return Ok(()),
         ReceiptEnd::Parked(name) => {
-            let sql = "INSERT INTO put_aside (uid, taken, at_ms, name, body) VALUES ($1, 0, $2, $3, $4) \
-                       ON CONFLICT (uid) DO NOTHING";
-            let values = [
-                receipt.uid.to_string().into(),
-                receipt.at.timestamp_millis().into(),
-                name.as_str().into(),
-                to_body(receipt).into(),
-            ];
-            return writes.add(statement(sql, values)).await;
+            let row = put_aside::ActiveModel {
+                uid: Set(receipt.uid.to_string()),
+                taken: Set(0),
+                at_ms: Set(receipt.at.timestamp_millis()),
+                name: Set(name.clone()),
+                body: Set(to_body(receipt)),
+            };
+            return writes.add(put_aside::Entity::insert(row).on_conflict(db::keep_existing())).await;
         }
     }
     let Some(of) = receipt.of else { return Ok(()) };
@@ -345,7 +345,7 @@ pub(crate) async fn write_ended(writes: &mut Writes<'_>, ended: &ReceiptOutcome)
             receipt.uid.to_string().into(),
             quantity.thousandths().into(),
         ];
-        writes.add(statement(sql, values)).await?;
+        writes.add(db::sql(sql, values)).await?;
     }
     Ok(())
 }
@@ -357,83 +357,31 @@ async fn write_marks(writes: &mut Writes<'_>, receipt: &v1::Receipt) -> Result<(
             ReceiptKind::Sale => {
                 let sql = "INSERT INTO mark_sold (identity, receipt) VALUES ($1, $2) \
                            ON CONFLICT (identity) DO UPDATE SET receipt = excluded.receipt";
-                statement(sql, [mark.as_str().into(), receipt.uid.to_string().into()])
+                db::sql(sql, [mark.as_str().into(), receipt.uid.to_string().into()])
             }
-            ReceiptKind::Return => statement("DELETE FROM mark_sold WHERE identity = $1", [mark.as_str().into()]),
+            ReceiptKind::Return => db::sql("DELETE FROM mark_sold WHERE identity = $1", [mark.as_str().into()]),
         };
         writes.add(written).await?;
     }
     Ok(())
 }
 
-/// Entries from number `from` on, `limit` at most.
-pub(crate) async fn entries(
-    connection: &impl ConnectionTrait,
-    from: u64,
-    limit: u64,
-) -> Result<Vec<JournalEntry>, DbErr> {
-    let sql = "SELECT seq, at_ms, kind, body, prev, hash FROM journal WHERE seq >= $1 ORDER BY seq LIMIT $2";
-    let values = [signed(from)?.into(), signed(limit.min(1 << 40))?.into()];
-    connection.query_all_raw(statement(sql, values)).await?.iter().map(entry).collect()
-}
-
-fn entry(row: &QueryResult) -> Result<JournalEntry, DbErr> {
-    let stored: Vec<u8> = row.try_get("", "body")?;
-    let body = decompress_chained(&stored);
-    Ok(JournalEntry {
-        sequence: unsigned(row.try_get("", "seq")?)?,
-        at_ms: row.try_get("", "at_ms")?,
-        kind: row.try_get::<String>("", "kind")?.into(),
-        body,
-        previous: hash(row.try_get("", "prev")?)?,
-        hash: hash(row.try_get("", "hash")?)?,
-    })
-}
-
-/// The head of the journal as stored.
-async fn last_head(connection: &impl ConnectionTrait) -> Result<JournalHead, DbErr> {
-    let sql = "SELECT seq, hash FROM journal ORDER BY seq DESC LIMIT 1";
-    let row = connection.query_one_raw(statement(sql, [])).await?;
-    row.map_or(Ok(JournalHead::START), |row| head_of(&row))
-}
-
-pub(crate) fn head_of(row: &QueryResult) -> Result<JournalHead, DbErr> {
-    Ok(JournalHead { sequence: unsigned(row.try_get("", "seq")?)?, hash: hash(row.try_get("", "hash")?)? })
-}
-
-/// Remove the entries up to `last` from the journal. Its chain is checked from there on.
-pub(crate) async fn begin_journal_after(writes: &mut Writes<'_>, last: JournalHead) -> Result<(), DbErr> {
-    write_state_row(writes, 3, to_body(&(last.sequence, last.hash.0))).await?;
-    writes.add(statement("DELETE FROM journal WHERE seq <= $1", [signed(last.sequence)?.into()])).await
-}
-
 /// The first entry that is needed to rebuild the open receipt or one parked with its payment. None: there is neither.
-pub(crate) async fn receipt_from(connection: &impl ConnectionTrait) -> Result<Option<u64>, DbErr> {
-    Ok(state::<StandingRow>(connection, 1)
+async fn receipt_from(connection: &dyn Executor) -> Result<Option<u64>, DbErr> {
+    Ok(read_state_row::<StateRow>(connection, STATE_ROW)
         .await?
         .and_then(|row| row.desk.unsettled.map(|parked| parked.first_entry).or(row.receipt_from)))
 }
 
-/// The head before the oldest entry that is still kept.
-pub(crate) async fn journal_begins_after(connection: &impl ConnectionTrait) -> Result<JournalHead, DbErr> {
-    let row: Option<(u64, [u8; 32])> = state(connection, 3).await?;
-    Ok(row.map_or(JournalHead::START, |(sequence, hash)| JournalHead { sequence, hash: Hash(hash) }))
-}
-
 /// The head saved in the state row. The journal reached at least this far, which reveals a truncated end.
-pub(crate) async fn written_head(connection: &impl ConnectionTrait) -> Result<JournalHead, DbErr> {
-    let row: Option<StandingRow> = state(connection, 1).await?;
+pub(crate) async fn written_head(connection: &dyn Executor) -> Result<JournalHead, DbErr> {
+    let row: Option<StateRow> = read_state_row(connection, STATE_ROW).await?;
     Ok(row.map_or(JournalHead::START, |row| JournalHead { sequence: row.sequence, hash: Hash(row.hash) }))
 }
 
-/// A till's databases are always SQLite.
-pub(crate) fn statement(sql: &str, values: impl IntoIterator<Item = Value>) -> Statement {
-    Statement::from_sql_and_values(DbBackend::Sqlite, sql, values)
-}
-
-/// Decodes the column `body`.
-pub(crate) fn body<T: DeserializeOwned>(row: &QueryResult) -> Result<T, DbErr> {
-    from_stored(&row.try_get::<Vec<u8>>("", "body")?).map_err(unreadable)
+/// Decodes a body, which may be compressed.
+fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T, DbErr> {
+    from_stored(body).map_err(unreadable)
 }
 
 fn signed(number: u64) -> Result<i64, DbErr> {
@@ -442,10 +390,6 @@ fn signed(number: u64) -> Result<i64, DbErr> {
 
 fn unsigned(number: i64) -> Result<u64, DbErr> {
     u64::try_from(number).map_err(unreadable)
-}
-
-fn hash(bytes: Vec<u8>) -> Result<Hash, DbErr> {
-    bytes.try_into().map(Hash).map_err(|_| unreadable("a hash has the wrong length"))
 }
 
 pub(crate) fn unreadable(error: impl std::fmt::Display) -> DbErr {

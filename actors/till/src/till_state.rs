@@ -59,10 +59,10 @@ pub struct TillState {
 
 impl TillState {
     pub(crate) async fn open(settings: TillSettings, ports: &TillPorts) -> Result<TillState, DbErr> {
-        let (standing, receipt) = store::load(&ports.database.writer).await?;
+        let loaded = store::load(&ports.database.writer).await?;
         let mut till_state = TillState {
-            standing,
-            receipt,
+            standing: loaded.state,
+            receipt: loaded.open_receipt,
             next_uid: ReceiptId(Uuid::now_v7()),
             commits: 0,
             outbox_bell: ports.outbox_bell.clone(),
@@ -84,7 +84,9 @@ impl TillState {
 
     /// Reloads the state after lost documents were restored into the database.
     pub(crate) async fn read_again(&mut self) -> Result<(), DbErr> {
-        (self.standing, self.receipt) = store::load(&self.database.writer).await?;
+        let loaded = store::load(&self.database.writer).await?;
+        self.standing = loaded.state;
+        self.receipt = loaded.open_receipt;
         self.count_parked().await
     }
 

@@ -5,18 +5,32 @@
 
 use std::collections::HashMap;
 
+use db::{Executor, QueryExt};
 use domain::ids::ItemCode;
 use link::datasets::DatasetRow;
 use link::datasets::digest::Buckets;
 use messages::codec::from_body;
-use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, Value};
+use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult};
 use serde::Deserialize;
 
 use super::items;
 use super::sink::BodyTable;
-use crate::store::statement;
 
 const PAGE_ROWS: i64 = 2_000;
+
+#[derive(FromQueryResult)]
+struct ItemRow {
+    id: i64,
+    version: i64,
+    body: Vec<u8>,
+}
+
+#[derive(FromQueryResult)]
+struct BodyRow {
+    row_key: String,
+    version: i64,
+    body: Vec<u8>,
+}
 
 /// The only field of an item that a comparison needs.
 #[derive(Deserialize)]
@@ -35,8 +49,8 @@ pub(super) struct BucketRows {
 }
 
 impl BucketRows {
-    pub(super) async fn read<C: ConnectionTrait>(
-        db: &C,
+    pub(super) async fn read(
+        db: &dyn Executor,
         table: Option<BodyTable>,
         buckets: Buckets,
     ) -> Result<BucketRows, DbErr> {
@@ -57,38 +71,48 @@ impl BucketRows {
     }
 }
 
-/// Calls `look` with the id and content of every row. An unreadable item has an empty key.
-pub(super) async fn for_each_row<C: ConnectionTrait>(
-    db: &C,
+/// Calls `visit` with the id and content of every row. An unreadable item has an empty key.
+pub(super) async fn for_each_row(
+    db: &dyn Executor,
     table: Option<BodyTable>,
-    mut look: impl FnMut(i64, DatasetRow),
+    mut visit: impl FnMut(i64, DatasetRow) + Send,
 ) -> Result<(), DbErr> {
-    let (first, select) = match table {
-        None => (Value::from(0_i64), "SELECT id, version, body FROM item WHERE id > ? ORDER BY id LIMIT ?".to_owned()),
-        Some(BodyTable { table, key }) => (
-            Value::from(""),
-            format!("SELECT {key}, version, body FROM {table} WHERE {key} > ? ORDER BY {key} LIMIT ?"),
-        ),
-    };
-    let mut after = first;
+    match table {
+        None => for_each_item(db, &mut visit).await,
+        Some(table) => for_each_body(db, table, &mut visit).await,
+    }
+}
+
+type RowVisitor<'a> = &'a mut (dyn FnMut(i64, DatasetRow) + Send);
+
+async fn for_each_item(db: &dyn Executor, visit: RowVisitor<'_>) -> Result<(), DbErr> {
+    let select = "SELECT id, version, body FROM item WHERE id > $1 ORDER BY id LIMIT $2";
+    let mut after = 0_i64;
     loop {
-        let page = db.query_all_raw(statement(&select, [after.clone(), PAGE_ROWS.into()])).await?;
+        let page: Vec<ItemRow> = db::sql(select, [after.into(), PAGE_ROWS.into()]).fetch_rows(db).await?;
         let Some(last) = page.last() else { return Ok(()) };
-        after = match table {
-            None => last.try_get_by_index::<i64>(0)?.into(),
-            Some(_) => last.try_get_by_index::<String>(0)?.into(),
-        };
-        for row in &page {
-            let body: Vec<u8> = row.try_get_by_index(2)?;
-            let (id, key) = match table {
-                None => (
-                    row.try_get_by_index(0)?,
-                    from_body::<ItemKey>(&body).map_or_else(|_| String::new(), |key| key.code.0),
-                ),
-                Some(_) => (0, row.try_get_by_index(0)?),
-            };
-            let version = row.try_get_by_index::<i64>(1)?.cast_unsigned();
-            look(id, DatasetRow { key, version, deleted: false, body });
+        after = last.id;
+        for ItemRow { id, version, body } in page {
+            let key = from_body::<ItemKey>(&body).map_or_else(|_| String::new(), |key| key.code.0);
+            visit(id, DatasetRow { key, version: version.cast_unsigned(), deleted: false, body });
+        }
+    }
+}
+
+async fn for_each_body(
+    db: &dyn Executor,
+    BodyTable { table, key }: BodyTable,
+    visit: RowVisitor<'_>,
+) -> Result<(), DbErr> {
+    let select =
+        format!("SELECT {key} AS row_key, version, body FROM {table} WHERE {key} > $1 ORDER BY {key} LIMIT $2");
+    let mut after = String::new();
+    loop {
+        let page: Vec<BodyRow> = db::sql(&select, [after.into(), PAGE_ROWS.into()]).fetch_rows(db).await?;
+        let Some(last) = page.last() else { return Ok(()) };
+        after = last.row_key.clone();
+        for BodyRow { row_key, version, body } in page {
+            visit(0, DatasetRow { key: row_key, version: version.cast_unsigned(), deleted: false, body });
         }
     }
 }
@@ -103,11 +127,11 @@ pub(super) async fn items(
 ) -> Result<(), DbErr> {
     let wrong = put.iter().map(|change| &change.key).chain(gone).filter_map(|key| ids.get(key).copied());
     for id in wrong.chain(broken) {
-        transaction.execute_raw(statement("DELETE FROM item WHERE id = ?", [id.into()])).await?;
+        db::sql("DELETE FROM item WHERE id = $1", [id.into()]).execute(transaction).await?;
     }
     for (table, number) in [("pos_identity", "item"), ("pos_identity_recent", "item"), ("item_words", "rowid")] {
         let orphans = format!("DELETE FROM {table} WHERE {number} NOT IN (SELECT id FROM item)");
-        transaction.execute_raw(statement(&orphans, [])).await?;
+        db::sql(orphans, []).execute(transaction).await?;
     }
     items::save(transaction, put).await
 }

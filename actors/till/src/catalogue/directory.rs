@@ -2,13 +2,14 @@
 
 use std::sync::Arc;
 
+use db::QueryExt;
 use domain::ids::TillAddress;
 use messages::v1::business::{Business, Directory, StoreRecord, TillRecord};
-use sea_orm::{ConnectionTrait, DbErr};
+use sea_orm::DbErr;
 use tokio::sync::watch;
 
+use super::rows::CatalogueRecord;
 use super::{Catalogue, CatalogueInner};
-use crate::store::statement;
 
 impl Catalogue {
     /// Says which till this catalogue serves, and reads its records. Until then the directory is empty.
@@ -31,11 +32,9 @@ impl CatalogueInner {
     pub(super) async fn reload_directory(&self) -> Result<(), DbErr> {
         let Some(till) = self.till.get() else { return Ok(()) };
         let keys = [Business::KEY.into(), StoreRecord::key(&till.store).into(), TillRecord::key(till).into()];
-        let select = statement("SELECT key, body FROM business_record WHERE key IN (?, ?, ?)", keys);
+        let select = db::sql("SELECT key, body FROM business_record WHERE key IN ($1, $2, $3)", keys);
         let mut directory = Directory::default();
-        for row in self.database.reader.query_all_raw(select).await? {
-            let key: String = row.try_get_by_index(0)?;
-            let body: Vec<u8> = row.try_get_by_index(1)?;
+        for CatalogueRecord { key, body } in select.fetch_rows(&self.database.reader).await? {
             if let Err(error) = directory.put(&key, &body) {
                 tracing::error!(key, %error, "a record of the business cannot be read");
             }

@@ -5,20 +5,27 @@
 
 use std::collections::{BTreeSet, HashMap};
 
+use db::QueryExt;
 use domain::barcode::identity;
 use domain::item::word_form;
 use link::datasets::DatasetRow;
 use messages::codec::from_body;
 use messages::v1::catalogue::Item;
-use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, Value};
+use sea_orm::{DatabaseTransaction, DbErr, FromQueryResult, Value};
 
 use super::rows::{BARCODE, CODE, PLU};
 use super::sink::{batch_of, insert, signed};
-use crate::store::statement;
 
 /// How many identities collect in the small table before they move to the large one: enough to spread each page write
 /// over many rows, few enough to move in a fraction of a second.
 const IDENTITIES_RECENT_MAX: i64 = 100_000;
+
+#[derive(FromQueryResult)]
+struct ItemRow {
+    code: String,
+    id: i64,
+    body: Vec<u8>,
+}
 
 /// An item that is already stored.
 struct StoredItem {
@@ -37,11 +44,11 @@ struct ItemWrites {
 
 pub(super) async fn save(transaction: &DatabaseTransaction, changes: Vec<DatasetRow>) -> Result<(), DbErr> {
     let last_id = last_id(transaction).await?;
-    let mut olds = if last_id == 0 { HashMap::new() } else { olds(transaction, &changes).await? };
+    let mut stored = if last_id == 0 { HashMap::new() } else { stored_items(transaction, &changes).await? };
     let mut next_id = last_id + 1;
     let mut writes = ItemWrites::default();
     for change in changes {
-        let old = olds.remove(&change.key);
+        let old = stored.remove(&change.key);
         let Some(item) = read(&change) else {
             if let Some(old) = old {
                 delete(transaction, &old).await?;
@@ -98,8 +105,8 @@ async fn write(transaction: &DatabaseTransaction, mut writes: ItemWrites) -> Res
     insert(transaction, "INSERT INTO item (id, version, body)", writes.items, newer).await?;
     insert(transaction, "INSERT OR IGNORE INTO pos_identity_recent (value, kind, item)", writes.identities, "").await?;
     insert(transaction, "INSERT INTO item_words (rowid, name)", writes.words, "").await?;
-    let count = transaction.query_one_raw(statement("SELECT COUNT(*) FROM pos_identity_recent", [])).await?;
-    if count.map_or(Ok(0), |row| row.try_get_by_index::<i64>(0))? > IDENTITIES_RECENT_MAX {
+    let count = db::sql("SELECT COUNT(*) FROM pos_identity_recent", []).fetch_value::<i64>(transaction).await?;
+    if count.unwrap_or(0) > IDENTITIES_RECENT_MAX {
         settle(transaction).await?;
     }
     Ok(())
@@ -108,8 +115,8 @@ async fn write(transaction: &DatabaseTransaction, mut writes: ItemWrites) -> Res
 /// Move the recent identities to the large table.
 pub(super) async fn settle(transaction: &DatabaseTransaction) -> Result<(), DbErr> {
     let settle = "INSERT OR IGNORE INTO pos_identity SELECT value, kind, item FROM pos_identity_recent";
-    transaction.execute_raw(statement(settle, [])).await?;
-    transaction.execute_raw(statement("DELETE FROM pos_identity_recent", [])).await?;
+    db::sql(settle, []).execute(transaction).await?;
+    db::sql("DELETE FROM pos_identity_recent", []).execute(transaction).await?;
     Ok(())
 }
 
@@ -118,13 +125,15 @@ fn text(value: &Value) -> &str {
 }
 
 async fn last_id(transaction: &DatabaseTransaction) -> Result<i64, DbErr> {
-    let row = transaction.query_one_raw(statement("SELECT COALESCE(MAX(id), 0) FROM item", [])).await?;
-    row.map_or(Ok(0), |row| row.try_get_by_index(0))
+    Ok(db::sql("SELECT MAX(id) FROM item", []).fetch_value(transaction).await?.unwrap_or(0))
 }
 
 /// The stored versions of the changed items, by code.
-async fn olds(transaction: &DatabaseTransaction, changes: &[DatasetRow]) -> Result<HashMap<String, StoredItem>, DbErr> {
-    let mut olds = HashMap::new();
+async fn stored_items(
+    transaction: &DatabaseTransaction,
+    changes: &[DatasetRow],
+) -> Result<HashMap<String, StoredItem>, DbErr> {
+    let mut stored = HashMap::new();
     let mut left = changes;
     while !left.is_empty() {
         let (batch, rest) = left.split_at(batch_of(left.len()));
@@ -133,17 +142,15 @@ async fn olds(transaction: &DatabaseTransaction, changes: &[DatasetRow]) -> Resu
             "WITH wanted (kind, value) AS (VALUES {}), claim (value, item) AS (
                 SELECT value, item FROM wanted CROSS JOIN pos_identity USING (kind, value) UNION
                 SELECT value, item FROM wanted CROSS JOIN pos_identity_recent USING (kind, value))
-            SELECT claim.value, item.id, item.body FROM claim CROSS JOIN item ON item.id = claim.item",
+            SELECT claim.value AS code, item.id, item.body FROM claim CROSS JOIN item ON item.id = claim.item",
             vec![format!("({CODE}, ?)"); batch.len()].join(", ")
         );
         let codes = batch.iter().map(|change| change.key.as_str().into());
-        for row in transaction.query_all_raw(statement(&select, codes)).await? {
-            let body: Vec<u8> = row.try_get_by_index(2)?;
-            let old = StoredItem { id: row.try_get_by_index(1)?, item: from_body(&body).ok() };
-            olds.insert(row.try_get_by_index(0)?, old);
+        for row in db::sql(select, codes).fetch_rows::<ItemRow>(transaction).await? {
+            stored.insert(row.code, StoredItem { id: row.id, item: from_body(&row.body).ok() });
         }
     }
-    Ok(olds)
+    Ok(stored)
 }
 
 async fn delete(transaction: &DatabaseTransaction, old: &StoredItem) -> Result<(), DbErr> {
@@ -151,21 +158,21 @@ async fn delete(transaction: &DatabaseTransaction, old: &StoredItem) -> Result<(
         delete_identity(transaction, kind, &value, old.id).await?;
     }
     delete_words(transaction, old.id).await?;
-    transaction.execute_raw(statement("DELETE FROM item WHERE id = ?", [old.id.into()])).await?;
+    db::sql("DELETE FROM item WHERE id = $1", [old.id.into()]).execute(transaction).await?;
     Ok(())
 }
 
 async fn delete_identity(transaction: &DatabaseTransaction, kind: i32, value: &str, id: i64) -> Result<(), DbErr> {
     for delete in [
-        "DELETE FROM pos_identity WHERE value = ? AND kind = ? AND item = ?",
-        "DELETE FROM pos_identity_recent WHERE value = ? AND kind = ? AND item = ?",
+        "DELETE FROM pos_identity WHERE value = $1 AND kind = $2 AND item = $3",
+        "DELETE FROM pos_identity_recent WHERE value = $1 AND kind = $2 AND item = $3",
     ] {
-        transaction.execute_raw(statement(delete, [value.into(), kind.into(), id.into()])).await?;
+        db::sql(delete, [value.into(), kind.into(), id.into()]).execute(transaction).await?;
     }
     Ok(())
 }
 
 async fn delete_words(transaction: &DatabaseTransaction, id: i64) -> Result<(), DbErr> {
-    transaction.execute_raw(statement("DELETE FROM item_words WHERE rowid = ?", [id.into()])).await?;
+    db::sql("DELETE FROM item_words WHERE rowid = $1", [id.into()]).execute(transaction).await?;
     Ok(())
 }

@@ -4,16 +4,16 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, PoisonError};
 
 use chrono::{DateTime, FixedOffset};
+use db::{Executor, QueryExt};
 use domain::ids::{ItemCode, StoreId};
 use domain::money::Money;
 use domain::prices::{ItemPrices, PriceQuery};
 use domain::promotion::{LineFacts, PromotionRules};
 use messages::v1::catalogue::Item;
 use messages::v1::promotions::rules_of;
-use sea_orm::{ConnectionTrait, DbErr};
+use sea_orm::DbErr;
 
 use super::{Catalogue, rows};
-use crate::store::statement;
 
 #[derive(Clone, Debug)]
 pub(super) struct PriceContext {
@@ -23,7 +23,7 @@ pub(super) struct PriceContext {
 }
 
 /// A row that this version cannot use is logged and skipped, so that the other promotions still run.
-pub(super) async fn rules<C: ConnectionTrait>(db: &C) -> Result<Arc<PromotionRules>, DbErr> {
+pub(super) async fn rules(db: &dyn Executor) -> Result<Arc<PromotionRules>, DbErr> {
     let (rules, unusable) = rules_of(rows::bodies(db, "promotion").await?);
     if !unusable.is_empty() {
         tracing::error!(?unusable, "skipping promotions that cannot be read");
@@ -54,11 +54,11 @@ impl Catalogue {
         read: impl FnOnce(&ItemPrices, PriceQuery<'_>) -> T,
     ) -> Result<Option<T>, DbErr> {
         let Some(PriceContext { store, at, version }) = self.pricing.as_deref() else { return Ok(None) };
-        let select = statement("SELECT body FROM item_price WHERE key = ?", [code.0.as_str().into()]);
-        let Some(row) = self.reader().query_one_raw(select).await? else { return Ok(None) };
+        let select = db::sql("SELECT body FROM item_price WHERE key = $1", [code.0.as_str().into()]);
+        let Some(body) = select.fetch_value::<Vec<u8>>(self.reader()).await? else { return Ok(None) };
         let rules = self.promotions();
         Ok(Some(read(
-            &rows::body(&row, 0)?,
+            &rows::decode(&body)?,
             PriceQuery { places: &rules.groups.places(store), at: *at, version: *version },
         )))
     }

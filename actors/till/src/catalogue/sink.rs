@@ -9,6 +9,7 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use db::QueryExt;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use link::datasets::digest::{BucketSums, Buckets, RepairSummary, repair};
@@ -17,10 +18,11 @@ use messages::v1::business::BUSINESS;
 use messages::v1::catalogue::{BARCODE_RULES, ITEMS, OPERATORS};
 use messages::v1::promotions::{PRICES, PROMOTIONS};
 use messages::v1::settings::TILL_SETTINGS;
-use sea_orm::{ConnectionTrait, DatabaseTransaction, DbErr, Value};
+use migrations::till::dataset_cursor;
+use sea_orm::sea_query::OnConflict;
+use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, Set, Value};
 
 use super::{CatalogueInner, LAYOUT, dataset_repair, items, rows};
-use crate::store::statement;
 
 /// Rows per statement. Only these sizes are used, so that few statements are prepared and cached.
 const BATCH_ROWS: [usize; 3] = [256, 16, 1];
@@ -49,13 +51,18 @@ impl DatasetSink for CatalogueSink {
             let changes = newest_of_each_key(newer);
             match table_of(dataset)? {
                 None => items::save(&transaction, changes).await?,
-                Some(table) => keep_bodies(&transaction, table, changes).await?,
+                Some(table) => save_bodies(&transaction, table, changes).await?,
             }
             let reached = reached.max(upto);
-            let move_cursor = "INSERT INTO dataset_cursor (dataset, version, layout) VALUES (?, ?, ?)
-                ON CONFLICT (dataset) DO UPDATE SET version = excluded.version";
-            let cursor = [dataset.into(), signed(reached)?.into(), LAYOUT.into()];
-            transaction.execute_raw(statement(move_cursor, cursor)).await?;
+            let cursor = dataset_cursor::ActiveModel {
+                dataset: Set(dataset.to_owned()),
+                version: Set(signed(reached)?),
+                layout: Set(LAYOUT),
+            };
+            let move_cursor = OnConflict::column(dataset_cursor::Column::Dataset)
+                .update_column(dataset_cursor::Column::Version)
+                .to_owned();
+            dataset_cursor::Entity::insert(cursor).on_conflict(move_cursor).execute(&transaction).await?;
             transaction.commit().await?;
             self.changed(dataset, reached).await
         }
@@ -98,7 +105,7 @@ impl DatasetSink for CatalogueSink {
                         deleted: true,
                         body: Vec::new(),
                     });
-                    keep_bodies(&transaction, table, repair.put.into_iter().chain(gone).collect()).await?;
+                    save_bodies(&transaction, table, repair.put.into_iter().chain(gone).collect()).await?;
                 }
             }
             transaction.commit().await?;
@@ -154,7 +161,7 @@ pub(super) fn signed(version: u64) -> Result<i64, DbErr> {
     i64::try_from(version).map_err(|_| DbErr::Custom(format!("version {version} is too large")))
 }
 
-async fn keep_bodies(
+async fn save_bodies(
     transaction: &DatabaseTransaction,
     BodyTable { table, key }: BodyTable,
     changes: Vec<DatasetRow>,
@@ -162,8 +169,8 @@ async fn keep_bodies(
     let mut kept = Vec::with_capacity(changes.len());
     for change in changes {
         if change.deleted {
-            let delete = format!("DELETE FROM {table} WHERE {key} = ?");
-            transaction.execute_raw(statement(&delete, [change.key.into()])).await?;
+            let delete = format!("DELETE FROM {table} WHERE {key} = $1");
+            db::sql(delete, [change.key.into()]).execute(transaction).await?;
         } else {
             kept.push([change.key.into(), signed(change.version)?.into(), change.body.into()]);
         }
@@ -187,7 +194,7 @@ pub(super) async fn insert<const COLUMNS: usize>(
         let row = format!("({})", ["?"; COLUMNS].join(", "));
         let sql = format!("{into} VALUES {} {on_conflict}", vec![row.as_str(); size].join(", "));
         while left >= size {
-            transaction.execute_raw(statement(&sql, rows.by_ref().take(size).flatten())).await?;
+            db::sql(&sql, rows.by_ref().take(size).flatten()).execute(transaction).await?;
             left -= size;
         }
     }

@@ -8,7 +8,7 @@ use messages::codec::to_body;
 use messages::v1::catalogue::{
     BARCODE_RULES, BarcodeKind, BarcodeRule, ITEMS, OPERATORS, Operator, OperatorRole, Unit,
 };
-use sea_orm::TransactionTrait;
+use sea_orm::{ConnectionTrait, TransactionTrait};
 
 use super::*;
 
