@@ -4,9 +4,11 @@ use std::fmt::Display;
 use std::sync::Arc;
 
 use db::database::Database;
-use messages::codec::to_body;
+use db::{QueryExt, RawSql, SelectExt};
+use messages::codec::{from_body, to_body};
 use messages::v1::kitchen::{KitchenTicket, KitchenTicketId};
-use sea_orm::{ConnectionTrait, DbBackend, DbErr, QueryResult, Statement, Value};
+use migrations::restaurant::record;
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, Value};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use uuid::Uuid;
@@ -43,26 +45,23 @@ impl From<RowKind> for Value {
     }
 }
 
-pub(crate) fn sql(text: &str, values: impl IntoIterator<Item = Value>) -> Statement {
-    Statement::from_sql_and_values(DbBackend::Sqlite, text, values)
+fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T, DbErr> {
+    from_body(body).map_err(|error| DbErr::Custom(error.to_string()))
 }
 
-fn body<T: DeserializeOwned>(row: &QueryResult) -> Result<T, DbErr> {
-    messages::codec::from_body(&row.try_get_by_index::<Vec<u8>>(0)?).map_err(|error| DbErr::Custom(error.to_string()))
-}
-
-/// The statements of one transaction.
+/// The statements of one transaction. They are written out, because every command waits for them.
 #[derive(Debug, Default)]
-pub(crate) struct WriteBatch(pub(crate) Vec<Statement>);
+pub(crate) struct WriteBatch(pub(crate) Vec<RawSql>);
 
 impl WriteBatch {
     pub(crate) fn put(&mut self, kind: RowKind, id: impl Display, record: &impl Serialize) {
-        let text = "INSERT INTO record (kind, id, body) VALUES (?, ?, ?) ON CONFLICT (kind, id) DO UPDATE SET body = excluded.body";
-        self.0.push(sql(text, [kind.into(), id.to_string().into(), to_body(record).into()]));
+        let text = "INSERT INTO record (kind, id, body) VALUES ($1, $2, $3) \
+                    ON CONFLICT (kind, id) DO UPDATE SET body = excluded.body";
+        self.0.push(db::sql(text, [kind.into(), id.to_string().into(), to_body(record).into()]));
     }
 
     pub(crate) fn delete(&mut self, kind: RowKind, id: impl Display) {
-        self.0.push(sql("DELETE FROM record WHERE kind = ? AND id = ?", [kind.into(), id.to_string().into()]));
+        self.0.push(db::sql("DELETE FROM record WHERE kind = $1 AND id = $2", [kind.into(), id.to_string().into()]));
     }
 
     /// Stores what differs between two floors. With a `version`, the changed orders get it.
@@ -86,8 +85,8 @@ impl WriteBatch {
 
     /// A refused command has no `sequence`.
     pub(crate) fn command(&mut self, id: Uuid, sequence: Option<u64>, at_ms: i64, outcome: &OrderResult) {
-        let row = [id.to_string().into(), sequence.map(|it| it as i64).into(), at_ms.into(), to_body(outcome).into()];
-        self.0.push(sql("INSERT OR REPLACE INTO command VALUES (?, ?, ?, ?)", row));
+        let row = [id.to_string().into(), sequence.map(u64::cast_signed).into(), at_ms.into(), to_body(outcome).into()];
+        self.0.push(db::sql("INSERT OR REPLACE INTO command VALUES ($1, $2, $3, $4)", row));
     }
 }
 
@@ -102,11 +101,11 @@ impl OrderStore {
         limit: Option<i64>,
     ) -> Result<Vec<T>, DbErr> {
         // The plus keeps SQLite on the order of positions, so that it stops at the limit instead of sorting a backlog.
-        let select = sql(
-            "SELECT body FROM record WHERE +kind = ? ORDER BY position LIMIT ?",
+        let select = db::sql(
+            "SELECT body FROM record WHERE +kind = $1 ORDER BY position LIMIT $2",
             [kind.into(), limit.unwrap_or(-1).into()],
         );
-        self.0.reader.query_all_raw(select).await?.iter().map(body).collect()
+        select.fetch_column::<Vec<u8>>(&self.0.reader).await?.iter().map(|body| decode(body)).collect()
     }
 
     pub(crate) async fn only<T: DeserializeOwned + Default>(&self, kind: RowKind) -> Result<T, DbErr> {
@@ -119,29 +118,25 @@ impl OrderStore {
         Ok(Floor { orders, counts: self.only(RowKind::Counts).await? })
     }
 
-    async fn number(&self, select: Statement) -> Result<u64, DbErr> {
-        let row = self.0.reader.query_one_raw(select).await?;
-        Ok(row.map(|row| row.try_get_by_index::<Option<i64>>(0)).transpose()?.flatten().unwrap_or(0).unsigned_abs())
-    }
-
     pub(crate) async fn count(&self, kind: RowKind) -> Result<u64, DbErr> {
-        self.number(sql("SELECT COUNT(*) FROM record WHERE kind = ?", [kind.into()])).await
+        record::Entity::find().filter(record::Column::Kind.eq(kind)).fetch_count(&self.0.reader).await
     }
 
     pub(crate) async fn last_sequence(&self) -> Result<u64, DbErr> {
-        self.number(sql("SELECT MAX(sequence) FROM command", [])).await
+        let last = db::sql("SELECT MAX(sequence) FROM command", []).fetch_value(&self.0.reader).await?;
+        Ok(last.map_or(0, i64::unsigned_abs))
     }
 
     /// How the command with this id ended, if it is known.
     pub(crate) async fn outcome(&self, id: Uuid) -> Result<Option<OrderResult>, DbErr> {
-        let select = sql("SELECT outcome FROM command WHERE id = ?", [id.to_string().into()]);
-        self.0.reader.query_one_raw(select).await?.as_ref().map(body).transpose()
+        let select = db::sql("SELECT outcome FROM command WHERE id = $1", [id.to_string().into()]);
+        select.fetch_value::<Vec<u8>>(&self.0.reader).await?.as_deref().map(decode).transpose()
     }
 
     /// The last command stays, so that sequence numbers never begin again.
     pub(crate) async fn forget_old(&self, now_ms: i64) -> Result<(), DbErr> {
-        let text = "DELETE FROM command WHERE at_ms < ? AND sequence IS NOT (SELECT MAX(sequence) FROM command)";
-        self.0.writer.execute_raw(sql(text, [(now_ms - COMMANDS_KEPT_MS).into()])).await.map(drop)
+        let text = "DELETE FROM command WHERE at_ms < $1 AND sequence IS NOT (SELECT MAX(sequence) FROM command)";
+        db::sql(text, [(now_ms - COMMANDS_KEPT_MS).into()]).execute(&self.0.writer).await.map(drop)
     }
 
     /// After an error nothing was stored.
@@ -154,7 +149,7 @@ impl OrderStore {
         }
         let transaction = self.0.begin().await?;
         for statement in batch.0 {
-            transaction.execute_raw(statement).await?;
+            statement.execute(&transaction).await?;
         }
         transaction.commit().await.expect("I-R7: it is known whether a commit was stored");
         Ok(())
