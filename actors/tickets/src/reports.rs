@@ -1,16 +1,17 @@
 //! Sales, refunds and incidents, which are kept for good; the history of live sessions' seats; and the reports.
 
 use chrono::{NaiveDate, NaiveDateTime};
+use db::{QueryExt, RawSql};
 use domain::ids::TillId;
 use domain::money::Money;
-use sea_orm::{ConnectionTrait, DatabaseConnection, DbErr, Statement, Value};
-use web::report::{ColumnKind, ReportCell, ReportColumn, ReportTable};
+use sea_orm::{DatabaseConnection, DbErr, FromQueryResult, Value};
+use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable};
 
 use crate::VenueTime;
 use crate::programme::SessionId;
 use crate::seats::{SeatRef, SeatState};
 use crate::ticket::{Ticket, TicketIssue};
-use crate::writer::{inserts, sql};
+use crate::writer::inserts;
 
 /// A month of a large multiplex. A longer list is refused rather than cut.
 pub const ROWS_MAX: usize = 200_000;
@@ -32,23 +33,36 @@ pub(crate) enum TicketIncident {
 #[derive(Debug, Default)]
 pub(crate) struct ReportLog {
     /// In order and before the rest, because a seat may be refunded and sold within one commit.
-    first: Vec<Statement>,
+    first: Vec<RawSql>,
     sales: Vec<[Value; 18]>,
     history: Vec<[Value; 5]>,
     incidents: Vec<[Value; 4]>,
+}
+
+/// The money that a till paid back for a ticket.
+#[derive(Clone, Copy)]
+pub(crate) struct RefundPayout {
+    pub(crate) till: TillId,
+    pub(crate) amount: Money,
+    pub(crate) at: VenueTime,
+}
+
+#[derive(Clone, Copy)]
+struct SaleEvent {
+    at: NaiveDateTime,
+    /// A sale counts 1 and a refund -1.
+    count: i64,
+    has_seat: bool,
+    till: TillId,
+    amount: Money,
 }
 
 fn time(at: NaiveDateTime) -> Value {
     at.format("%Y-%m-%d %H:%M:%S").to_string().into()
 }
 
-fn sale_row(
-    ticket: &Ticket,
-    issue: &TicketIssue,
-    certificate: &str,
-    event: (NaiveDateTime, i64, bool, TillId, Money),
-) -> [Value; 18] {
-    let (at, count, has_seat, till, amount) = event;
+fn sale_row(ticket: &Ticket, issue: &TicketIssue, certificate: &str, event: SaleEvent) -> [Value; 18] {
+    let SaleEvent { at, count, has_seat, till, amount } = event;
     [
         time(at),
         count.into(),
@@ -73,7 +87,8 @@ fn sale_row(
 
 impl ReportLog {
     pub(crate) fn sale(&mut self, ticket: &Ticket, issue: &TicketIssue, certificate: &str, has_seat: bool) {
-        self.sales.push(sale_row(ticket, issue, certificate, (issue.at, 1, has_seat, issue.till, issue.paid)));
+        let event = SaleEvent { at: issue.at, count: 1, has_seat, till: issue.till, amount: issue.paid };
+        self.sales.push(sale_row(ticket, issue, certificate, event));
     }
 
     /// `freed` is the seat that it gives up.
@@ -82,14 +97,15 @@ impl ReportLog {
         ticket: &Ticket,
         issue: &TicketIssue,
         certificate: &str,
-        (till, amount, now): (TillId, Money, VenueTime),
+        RefundPayout { till, amount, at }: RefundPayout,
         freed: Option<SeatRef>,
     ) {
-        self.sales.push(sale_row(ticket, issue, certificate, (now.naive_local(), -1, false, till, amount)));
+        let event = SaleEvent { at: at.naive_local(), count: -1, has_seat: false, till, amount };
+        self.sales.push(sale_row(ticket, issue, certificate, event));
         if let Some((session, seat)) = freed {
             self.first.extend(inserts("INSERT INTO sale", std::mem::take(&mut self.sales)));
-            let vacate = "UPDATE sale SET has_seat = 0 WHERE session = ? AND seat = ? AND has_seat = 1";
-            self.first.push(sql(vacate, [session.into(), seat.into()]));
+            let vacate = "UPDATE sale SET has_seat = 0 WHERE session = $1 AND seat = $2 AND has_seat = 1";
+            self.first.push(db::sql(vacate, [session.into(), seat.into()]));
         }
     }
 
@@ -99,7 +115,7 @@ impl ReportLog {
     }
 
     pub(crate) fn forget_history(&mut self, session: SessionId) {
-        self.first.push(sql("DELETE FROM history WHERE session = ?", [session.into()]));
+        self.first.push(db::sql("DELETE FROM history WHERE session = $1", [session.into()]));
     }
 
     pub(crate) fn incident(&mut self, now: VenueTime, what: TicketIncident, who: &str, about: String) {
@@ -107,7 +123,7 @@ impl ReportLog {
         self.incidents.push([time(now.naive_local()), <&str>::from(what).into(), who.into(), about.into()]);
     }
 
-    pub(crate) fn statements(self) -> Vec<Statement> {
+    pub(crate) fn statements(self) -> Vec<RawSql> {
         let sales = inserts("INSERT INTO sale", self.sales);
         let history = inserts("INSERT INTO history", self.history);
         [self.first, sales, history, inserts("INSERT INTO incident", self.incidents)].concat()
@@ -126,73 +142,166 @@ pub enum TicketReport {
     Incidents,
 }
 
-const SUMS: &str = "SUM(count > 0), SUM(count < 0), SUM(MAX(amount, 0)), -SUM(MIN(amount, 0)), SUM(amount) FROM sale";
+const BOX_OFFICE: &str = "SELECT iif(count > 0, 'sale', 'refund') AS what, at, title, certificate, hall,
+    substr(starts, 1, 16) AS start_minute, section, row_label, seat_label, tariff, series, number, amount,
+    iif(count > 0, MAX(price - amount, 0), 0) AS discount
+    FROM sale WHERE at BETWEEN $1 AND $2 ORDER BY count DESC, at, series, number";
+
+const INCIDENTS: &str = "SELECT at, what, who, about FROM incident WHERE at BETWEEN $1 AND $2 ORDER BY rowid DESC";
+
+const SUMS: &str = "SUM(count > 0) AS sold, SUM(count < 0) AS refunded, SUM(MAX(amount, 0)) AS sales,
+    -SUM(MIN(amount, 0)) AS refunds, SUM(amount) AS net";
+
+/// Only the sums of a session have a title and a hall.
+#[derive(FromQueryResult)]
+struct SumsRow {
+    label: String,
+    title: Option<String>,
+    hall: Option<String>,
+    sold: i64,
+    refunded: i64,
+    sales: i64,
+    refunds: i64,
+    net: i64,
+}
+
+#[derive(FromQueryResult)]
+struct BoxOfficeRow {
+    what: String,
+    at: String,
+    title: String,
+    certificate: String,
+    hall: String,
+    start_minute: String,
+    section: String,
+    row_label: String,
+    seat_label: String,
+    tariff: String,
+    series: i64,
+    number: i64,
+    amount: i64,
+    discount: i64,
+}
+
+#[derive(FromQueryResult)]
+struct IncidentRow {
+    at: String,
+    what: String,
+    who: String,
+    about: String,
+}
+
+#[derive(FromQueryResult)]
+struct HistoryRow {
+    at: String,
+    what: String,
+    who: String,
+}
 
 impl TicketReport {
-    /// For the days from the first to the second. At most one row more than [`ROWS_MAX`].
+    /// Covers the days from the first to the second. The table has at most one row more than [`ROWS_MAX`].
     pub async fn run(self, reader: &DatabaseConnection, [from, to]: [NaiveDate; 2]) -> Result<ReportTable, DbErr> {
-        let sums = [
-            ReportColumn::count("sold"),
-            ReportColumn::count("refunded"),
-            ReportColumn::money("sales"),
-            ReportColumn::money("refunds"),
-            ReportColumn::money("net"),
-        ];
-        let grouped = |names: &[&'static str]| {
-            names
-                .iter()
-                .map(|name| ReportColumn::text(name))
-                .chain(sums.map(|column| ReportColumn { summed: true, ..column }))
-                .collect()
+        let in_period = |select: &str| {
+            db::sql(format!("{select} LIMIT {}", ROWS_MAX + 1), [from.to_string().into(), format!("{to} 24").into()])
         };
-        let (select, columns): (String, Vec<ReportColumn>) = match self {
-            TicketReport::Session => (
-                format!("substr(starts, 1, 16), title, hall, {SUMS} WHERE starts BETWEEN ? AND ? GROUP BY 1, 3, 2"),
-                grouped(&["starts", "show", "hall"]),
+        let select = match self {
+            TicketReport::Session => format!(
+                "SELECT substr(starts, 1, 16) AS label, title, hall, {SUMS}
+                FROM sale WHERE starts BETWEEN $1 AND $2 GROUP BY 1, 3, 2"
             ),
-            TicketReport::Tariff => (format!("tariff, {SUMS} WHERE at BETWEEN ? AND ? GROUP BY 1"), grouped(&["tariff"])),
-            TicketReport::Till => (format!("'' || till, {SUMS} WHERE at BETWEEN ? AND ? GROUP BY till"), grouped(&["till"])),
-            TicketReport::BoxOffice => (
-                "iif(count > 0, 'sale', 'refund'), at, title, certificate, hall, substr(starts, 1, 16), section, row_label, \
-                 seat_label, tariff, '' || series, '' || number, amount, iif(count > 0, MAX(price - amount, 0), 0) \
-                 FROM sale WHERE at BETWEEN ? AND ? ORDER BY count DESC, at, series, number"
-                    .to_owned(),
-                ["what", "time", "show", "certificate", "hall", "starts", "section", "row", "seat", "tariff", "form_series", "number"]
-                    .map(ReportColumn::text)
-                    .into_iter()
-                    .chain(["amount", "discount"].map(|name| ReportColumn { summed: true, ..ReportColumn::money(name) }))
-                    .collect(),
-            ),
-            TicketReport::Incidents => (
-                "at, what, who, about FROM incident WHERE at BETWEEN ? AND ? ORDER BY rowid DESC".to_owned(),
-                ["time", "what", "who", "about"].map(ReportColumn::text).into(),
-            ),
+            TicketReport::Tariff => {
+                format!("SELECT tariff AS label, {SUMS} FROM sale WHERE at BETWEEN $1 AND $2 GROUP BY 1")
+            }
+            TicketReport::Till => {
+                format!("SELECT '' || till AS label, {SUMS} FROM sale WHERE at BETWEEN $1 AND $2 GROUP BY till")
+            }
+            TicketReport::BoxOffice => return Ok(box_office(in_period(BOX_OFFICE).fetch_rows(reader).await?)),
+            TicketReport::Incidents => return Ok(incidents(in_period(INCIDENTS).fetch_rows(reader).await?)),
         };
-        let period = [from.to_string().into(), format!("{to} 24").into()];
-        table(reader, sql(format!("SELECT {select} LIMIT {}", ROWS_MAX + 1), period), columns).await
+        Ok(self.sums(in_period(&select).fetch_rows(reader).await?))
     }
+
+    fn sums(self, rows: Vec<SumsRow>) -> ReportTable {
+        let report = ReportBuilder::new(rows);
+        let labelled = if self == TicketReport::Session {
+            report
+                .text("starts", |row| row.label.clone())
+                .text("show", |row| row.title.clone().unwrap_or_default())
+                .text("hall", |row| row.hall.clone().unwrap_or_default())
+        } else {
+            report.text(self.into(), |row| row.label.clone())
+        };
+        labelled
+            .count("sold", |row| row.sold)
+            .summed()
+            .count("refunded", |row| row.refunded)
+            .summed()
+            .money("sales", |row| row.sales)
+            .summed()
+            .money("refunds", |row| row.refunds)
+            .summed()
+            .money("net", |row| row.net)
+            .summed()
+            .table()
+    }
+}
+
+/// This report is long, so its texts are moved into the cells, where a [`ReportBuilder`] would copy them.
+fn box_office(rows: Vec<BoxOfficeRow>) -> ReportTable {
+    let texts = [
+        "what",
+        "time",
+        "show",
+        "certificate",
+        "hall",
+        "starts",
+        "section",
+        "row",
+        "seat",
+        "tariff",
+        "form_series",
+        "number",
+    ];
+    let sums = ["amount", "discount"].map(|name| ReportColumn { summed: true, ..ReportColumn::money(name) });
+    let columns = texts.into_iter().map(ReportColumn::text).chain(sums).collect();
+    let cells = |row: BoxOfficeRow| {
+        vec![
+            ReportCell::Word(row.what),
+            ReportCell::Text(row.at),
+            ReportCell::Text(row.title),
+            ReportCell::Text(row.certificate),
+            ReportCell::Text(row.hall),
+            ReportCell::Text(row.start_minute),
+            ReportCell::Text(row.section),
+            ReportCell::Text(row.row_label),
+            ReportCell::Text(row.seat_label),
+            ReportCell::Text(row.tariff),
+            ReportCell::Text(row.series.to_string()),
+            ReportCell::Text(row.number.to_string()),
+            ReportCell::Money(Money::from_minor(row.amount)),
+            ReportCell::Money(Money::from_minor(row.discount)),
+        ]
+    };
+    ReportTable { columns, rows: rows.into_iter().map(cells).collect() }
+}
+
+fn incidents(rows: Vec<IncidentRow>) -> ReportTable {
+    ReportBuilder::new(rows)
+        .text("time", |row| row.at.clone())
+        .word("what", |row| row.what.clone())
+        .text("who", |row| row.who.clone())
+        .text("about", |row| row.about.clone())
+        .table()
 }
 
 /// The last changes of a seat, the newest first.
 pub async fn history(reader: &DatabaseConnection, (session, seat): SeatRef) -> Result<ReportTable, DbErr> {
-    let select = "SELECT at, what, who FROM history WHERE session = ? AND seat = ? ORDER BY rowid DESC LIMIT ?";
-    let columns = ["time", "what", "who"].map(ReportColumn::text).into();
-    table(reader, sql(select, [session.into(), seat.into(), HISTORY_SHOWN_MAX.into()]), columns).await
-}
-
-async fn table(
-    reader: &DatabaseConnection,
-    select: Statement,
-    columns: Vec<ReportColumn>,
-) -> Result<ReportTable, DbErr> {
-    let mut rows = Vec::new();
-    for row in reader.query_all_raw(select).await? {
-        let cell = |(at, column): (usize, &ReportColumn)| match column.kind {
-            ColumnKind::Count => row.try_get_by_index(at).map(ReportCell::Count),
-            ColumnKind::Money => row.try_get_by_index(at).map(|minor| ReportCell::Money(Money::from_minor(minor))),
-            _ => row.try_get_by_index(at).map(if column.name == "what" { ReportCell::Word } else { ReportCell::Text }),
-        };
-        rows.push(columns.iter().enumerate().map(cell).collect::<Result<_, _>>()?);
-    }
-    Ok(ReportTable { columns, rows })
+    let select = "SELECT at, what, who FROM history WHERE session = $1 AND seat = $2 ORDER BY rowid DESC LIMIT $3";
+    let values = [session.into(), seat.into(), HISTORY_SHOWN_MAX.into()];
+    let rows: Vec<HistoryRow> = db::sql(select, values).fetch_rows(reader).await?;
+    Ok(ReportBuilder::new(rows)
+        .text("time", |row| row.at.clone())
+        .word("what", |row| row.what.clone())
+        .text("who", |row| row.who.clone())
+        .table())
 }

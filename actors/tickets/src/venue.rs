@@ -16,9 +16,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use chrono::TimeDelta;
+use db::RawSql;
 use db::trail::TrailAction;
 use domain::ids::TillId;
-use sea_orm::Statement;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use uuid::Uuid;
@@ -139,7 +139,7 @@ impl WriterState for Venue {
         self.publish(now);
     }
 
-    fn statements(&mut self) -> Vec<Statement> {
+    fn statements(&mut self) -> Vec<RawSql> {
         std::mem::take(&mut self.log).statements()
     }
 

@@ -8,14 +8,16 @@ use std::sync::Arc;
 use actix::Message;
 use db::database::Database;
 use db::trail::TrailAction;
+use db::{QueryExt, RawSql};
 use futures_util::TryStreamExt;
+use migrations::tickets::record;
 use program::recovery::TrailWriter;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
 use runtime::node::Tree;
 use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, Overflow, StartError};
-use sea_orm::{ConnectionTrait, DbBackend, DbErr, Statement, StreamTrait, Value};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect, Value};
 use tokio::sync::oneshot;
 
 use crate::VenueTime;
@@ -32,11 +34,11 @@ pub trait WriterState: Default + Unpin + 'static {
     fn tables(&mut self) -> Vec<(&'static str, &mut dyn StoredTable)>;
     /// The tables have been read: build what follows from them.
     fn loaded(&mut self, now: VenueTime);
-    /// What else belongs in the next commit.
-    fn statements(&mut self) -> Vec<Statement> {
+    /// Takes the other statements that belong in the next commit.
+    fn statements(&mut self) -> Vec<RawSql> {
         Vec::new()
     }
-    /// What the trail gets after that commit.
+    /// Takes the actions that the trail gets after that commit.
     fn actions(&mut self) -> Vec<TrailAction> {
         Vec::new()
     }
@@ -119,27 +121,32 @@ impl<S: WriterState> WriterHandle<S> {
     }
 }
 
-pub(crate) fn sql(text: impl Into<String>, values: impl IntoIterator<Item = Value>) -> Statement {
-    Statement::from_sql_and_values(DbBackend::Sqlite, text, values)
-}
-
 /// `head` followed by the rows as VALUES, in as few statements as possible.
-pub(crate) fn inserts<const N: usize>(head: &str, rows: Vec<[Value; N]>) -> Vec<Statement> {
+pub(crate) fn inserts<const N: usize>(head: &str, rows: Vec<[Value; N]>) -> Vec<RawSql> {
     let row = format!("({})", ["?"; N].join(","));
     let insert = |rows: &[[Value; N]]| {
-        sql(format!("{head} VALUES {}", vec![row.as_str(); rows.len()].join(",")), rows.iter().flatten().cloned())
+        db::sql(format!("{head} VALUES {}", vec![row.as_str(); rows.len()].join(",")), rows.iter().flatten().cloned())
     };
     rows.chunks(ROWS_AT_ONCE_MAX).map(insert).collect()
 }
 
-/// What the database holds.
+#[derive(FromQueryResult)]
+struct RecordRow {
+    id: Vec<u8>,
+    body: Vec<u8>,
+}
+
+/// Reads the state that the database holds.
 pub async fn load<S: WriterState>(database: &Database, now: VenueTime) -> Result<S, DbErr> {
     let mut state = S::default();
     for (kind, table) in state.tables() {
-        let mut rows =
-            database.reader.stream_raw(sql("SELECT id, body FROM record WHERE kind = ?", [kind.into()])).await?;
+        let select = record::Entity::find()
+            .select_only()
+            .columns([record::Column::Id, record::Column::Body])
+            .filter(record::Column::Kind.eq(kind));
+        let mut rows = select.fetch_stream::<RecordRow>(&database.reader);
         while let Some(row) = rows.try_next().await? {
-            let loaded = table.load(&row.try_get_by_index::<Vec<u8>>(0)?, &row.try_get_by_index::<Vec<u8>>(1)?);
+            let loaded = table.load(&row.id, &row.body);
             loaded.map_err(|error| DbErr::Custom(format!("a record of the kind {kind} cannot be read: {error}")))?;
         }
     }
@@ -155,9 +162,8 @@ impl<S: WriterState> StateWriter<S> {
             for (id, body) in table.changes() {
                 match body {
                     Some(body) => rows.push([kind.into(), id.into(), body.into()]),
-                    None => {
-                        statements.push(sql("DELETE FROM record WHERE kind = ? AND id = ?", [kind.into(), id.into()]))
-                    }
+                    None => statements
+                        .push(db::sql("DELETE FROM record WHERE kind = $1 AND id = $2", [kind.into(), id.into()])),
                 }
             }
         }
@@ -167,7 +173,7 @@ impl<S: WriterState> StateWriter<S> {
         }
         let transaction = self.database.begin().await?;
         for statement in statements {
-            transaction.execute_raw(statement).await?;
+            statement.execute(&transaction).await?;
         }
         transaction.commit().await
     }

@@ -10,7 +10,7 @@ use web::texts::Localizer;
 use super::recovery::VenueChange;
 use super::{Venue, who};
 use crate::admission::{BarReason, GateScan};
-use crate::reports::TicketIncident;
+use crate::reports::{RefundPayout, TicketIncident};
 use crate::seats::{SeatHolder, SeatMark, SeatSlot};
 use crate::ticket::{Ticket, TicketId, TicketIssue};
 use crate::ticket_error::{TicketError, ensure};
@@ -132,7 +132,7 @@ impl Venue {
         let seat = self.known_seat_of(&ticket).filter(|seat| self.slot(*seat).taker == Some(SeatHolder::Ticket(id)));
         seat.into_iter().for_each(|seat| self.put(seat, SeatSlot::default(), &who(till), now));
         let certificate = self.setup.show(&ticket.title).map_or("", |show| &show.certificate);
-        self.log.refund(&ticket, &issue, certificate, (till, amount, now), seat);
+        self.log.refund(&ticket, &issue, certificate, RefundPayout { till, amount, at: now }, seat);
         self.tell_gates(id);
     }
 
