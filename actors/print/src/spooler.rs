@@ -23,7 +23,7 @@ use tokio::time::Instant;
 use crate::queue::{OutletOutage, PrintJob, PrintOutcome, QueueContext, ScreenAction, TicketQueue};
 use crate::recovery::{RecoveryPorts, RedoJob};
 use crate::routing;
-use crate::store::QueueStore;
+use crate::store::{QueueStore, StoredQueue};
 
 /// Open jobs; more than two hours of the busiest kitchen.
 const JOBS_MAX: usize = 5_000;
@@ -126,7 +126,7 @@ fn sentence(error: DbErr) -> String {
 
 impl Spooler {
     pub(crate) async fn open(ports: SpoolerPorts) -> Result<Spooler, StartError> {
-        let (mut queue, last_position) = ports.store.load().await.map_err(StartError::new)?;
+        let StoredQueue { mut queue, last_position } = ports.store.load().await.map_err(StartError::new)?;
         if ports.recovery.as_ref().is_some_and(|recovery| recovery.notice_file.exists()) {
             let doubtful =
                 Vec::from_iter(queue.jobs().filter(|job| !job.stage.is_final()).cloned().map(PrintJob::after_restore));
@@ -173,7 +173,9 @@ impl Spooler {
         if let Err(error) = self.ports.store.put(&jobs, now_ms).await {
             tracing::error!(%error, "the print queue cannot be stored");
             // The commit may have been stored all the same.
-            (self.queue, self.last_position) = self.ports.store.load().await.expect("the print queue is readable");
+            let stored = self.ports.store.load().await.expect("the print queue is readable");
+            self.queue = stored.queue;
+            self.last_position = stored.last_position;
             return Err(sentence(error));
         }
         if jobs.iter().any(|job| job.stage == TicketState::Queued) {
