@@ -1,6 +1,7 @@
 //! Persists the known contents of scales: read at startup, updated before and after every step.
 
 use db::database::Database;
+use db::{QueryExt, SelectExt};
 use migrations::scales::{scale, scale_article};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ActiveValue::Set, ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, IntoActiveModel, QueryFilter};
@@ -26,14 +27,14 @@ impl ScaleRecords {
         device: &str,
     ) -> Result<(ScaleRecords, ScaleContents), DbErr> {
         let records = ScaleRecords { database, scale: scale.to_owned() };
-        let row = scale::Entity::find_by_id(scale).one(&records.database.reader).await?;
+        let row = scale::Entity::find_by_id(scale).fetch_optional(&records.database.reader).await?;
         let Some(row) = row.filter(|row| row.device == device) else {
             records.start(device).await?;
             return Ok((records, ScaleContents::default()));
         };
         let articles = scale_article::Entity::find()
             .filter(scale_article::Column::Scale.eq(scale))
-            .all(&records.database.reader)
+            .fetch_all(&records.database.reader)
             .await?;
         let items = articles.into_iter().filter_map(|article| Some((article.plu.try_into().ok()?, article.digest)));
         let known = ScaleContents {
@@ -49,7 +50,7 @@ impl ScaleRecords {
     async fn start(&self, device: &str) -> Result<(), DbErr> {
         let transaction = self.database.begin().await?;
         self.forget_articles(&transaction).await?;
-        scale::Entity::delete_by_id(&self.scale).exec(&transaction).await?;
+        scale::Entity::delete_many().filter(scale::Column::Name.eq(&self.scale)).execute(&transaction).await?;
         let row = scale::ActiveModel {
             name: Set(self.scale.clone()),
             device: Set(device.to_owned()),
@@ -58,7 +59,7 @@ impl ScaleRecords {
             keys_digest: Set(None),
             checked_ms: Set(None),
         };
-        scale::Entity::insert(row).exec_without_returning(&transaction).await?;
+        scale::Entity::insert(row).execute(&transaction).await?;
         transaction.commit().await
     }
 
@@ -69,18 +70,18 @@ impl ScaleRecords {
         }
         let transaction = self.database.begin().await?;
         for note in notes {
-            self.keep_one(&transaction, note).await?;
+            self.save_change(&transaction, note).await?;
         }
         transaction.commit().await
     }
 
-    async fn keep_one(&self, transaction: &DatabaseTransaction, note: &ContentsChange) -> Result<(), DbErr> {
+    async fn save_change(&self, transaction: &DatabaseTransaction, note: &ContentsChange) -> Result<(), DbErr> {
         let row = match note {
             ContentsChange::Strange => {
                 scale_article::Entity::update_many()
                     .col_expr(scale_article::Column::Digest, Expr::value(None::<i64>))
                     .filter(scale_article::Column::Scale.eq(&self.scale))
-                    .exec(transaction)
+                    .execute(transaction)
                     .await?;
                 scale::ActiveModel { begun: Set(false), ..Default::default() }
             }
@@ -97,7 +98,7 @@ impl ScaleRecords {
                     scale_article::Entity::delete_many()
                         .filter(scale_article::Column::Scale.eq(&self.scale))
                         .filter(scale_article::Column::Plu.is_in(plus.iter().map(|plu| i64::from(*plu))))
-                        .exec(transaction)
+                        .execute(transaction)
                         .await?;
                 }
                 return Ok(());
@@ -110,7 +111,7 @@ impl ScaleRecords {
             }
             ContentsChange::Paused(is_paused) => scale::ActiveModel { paused: Set(*is_paused), ..Default::default() },
         };
-        scale::Entity::update_many().set(row).filter(scale::Column::Name.eq(&self.scale)).exec(transaction).await?;
+        scale::Entity::update_many().set(row).filter(scale::Column::Name.eq(&self.scale)).execute(transaction).await?;
         Ok(())
     }
 
@@ -123,21 +124,16 @@ impl ScaleRecords {
             .map(|(plu, digest)| scale_article::Model { scale: self.scale.clone(), plu: plu.into(), digest })
             .map(IntoActiveModel::into_active_model)
             .collect();
-        for rows in rows.chunks(ROWS_MAX) {
-            let replaced = OnConflict::columns([scale_article::Column::Scale, scale_article::Column::Plu])
-                .update_column(scale_article::Column::Digest)
-                .to_owned();
-            scale_article::Entity::insert_many(rows.to_vec())
-                .on_conflict(replaced)
-                .exec_without_returning(transaction)
-                .await?;
-        }
+        let replace = OnConflict::columns([scale_article::Column::Scale, scale_article::Column::Plu])
+            .update_column(scale_article::Column::Digest)
+            .to_owned();
+        db::insert_all(transaction, rows, Some(replace)).await?;
         Ok(())
     }
 
     async fn forget_articles(&self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
         let of_scale = scale_article::Column::Scale.eq(&self.scale);
-        scale_article::Entity::delete_many().filter(of_scale).exec(transaction).await?;
+        scale_article::Entity::delete_many().filter(of_scale).execute(transaction).await?;
         Ok(())
     }
 }

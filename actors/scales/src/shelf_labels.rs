@@ -7,13 +7,12 @@ use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
 
 use db::database::Database;
+use db::{QueryExt, SelectExt};
 use domain::ids::ItemCode;
 use messages::v1::catalogue::{ITEMS, Item};
 use migrations::scales::{shelf_label, shelf_label_head};
 use sea_orm::sea_query::{Expr, OnConflict};
-use sea_orm::{
-    ActiveValue::Set, ColumnTrait, DbErr, EntityTrait, ExprTrait, PaginatorTrait, QueryFilter, QueryOrder, QuerySelect,
-};
+use sea_orm::{ActiveValue::Set, ColumnTrait, DbErr, EntityTrait, ExprTrait, QueryFilter, QueryOrder, QuerySelect};
 
 use crate::coherence::CorrectShare;
 
@@ -25,7 +24,7 @@ const ROWS_MAX: usize = 5_000;
 pub(crate) struct ShelfLabels {
     database: Database,
     /// Maps the code's hash to the label's hash, to save memory on a million items.
-    said: HashMap<u64, u64>,
+    label_hashes: HashMap<u64, u64>,
     hasher: RandomState,
     /// The catalogue version recorded so far; `None` in a new store.
     noted: Option<u64>,
@@ -35,11 +34,11 @@ pub(crate) struct ShelfLabels {
 
 impl ShelfLabels {
     pub(crate) async fn open(database: Database) -> Result<ShelfLabels, DbErr> {
-        let head = shelf_label_head::Entity::find_by_id(ITEMS).one(&database.reader).await?;
+        let head = shelf_label_head::Entity::find_by_id(ITEMS).fetch_optional(&database.reader).await?;
         Ok(ShelfLabels {
             noted: head.and_then(|head| head.version.try_into().ok()),
             database,
-            said: HashMap::new(),
+            label_hashes: HashMap::new(),
             hasher: RandomState::new(),
             changed: Vec::new(),
             gone: Vec::new(),
@@ -55,15 +54,15 @@ impl ShelfLabels {
     pub(crate) fn see(&mut self, code: &str, version: u64, item: Option<&Item>) {
         let key = self.hasher.hash_one(code);
         let Some(item) = item else {
-            self.said.remove(&key);
+            self.label_hashes.remove(&key);
             self.gone.push(code.to_owned());
             return;
         };
-        let says = self.hasher.hash_one((&item.name, item.price, item.unit, &item.barcodes));
-        let before = self.said.insert(key, says);
+        let label_hash = self.hasher.hash_one((&item.name, item.price, item.unit, &item.barcodes));
+        let before = self.label_hashes.insert(key, label_hash);
         // A price document changes the label without a new version of the item.
         let is_news = self.noted.is_some_and(|noted| version > noted || before.is_some());
-        if is_news && before != Some(says) {
+        if is_news && before != Some(label_hash) {
             self.changed.push((code.to_owned(), version));
         }
     }
@@ -75,24 +74,25 @@ impl ShelfLabels {
         }
         let transaction = self.database.begin().await?;
         for gone in self.gone.chunks(ROWS_MAX) {
-            shelf_label::Entity::delete_many().filter(shelf_label::Column::Item.is_in(gone)).exec(&transaction).await?;
+            shelf_label::Entity::delete_many()
+                .filter(shelf_label::Column::Item.is_in(gone))
+                .execute(&transaction)
+                .await?;
         }
-        for changed in self.changed.chunks(ROWS_MAX) {
-            let rows = changed.iter().map(|(item, version)| shelf_label::ActiveModel {
-                item: Set(item.clone()),
-                version: Set(signed(*version)),
-                hung: Set(false),
-            });
-            let replaced = OnConflict::column(shelf_label::Column::Item)
-                .update_columns([shelf_label::Column::Version, shelf_label::Column::Hung])
-                .to_owned();
-            shelf_label::Entity::insert_many(rows).on_conflict(replaced).exec_without_returning(&transaction).await?;
-        }
+        let rows = self.changed.iter().map(|(item, version)| shelf_label::ActiveModel {
+            item: Set(item.clone()),
+            version: Set(signed(*version)),
+            hung: Set(false),
+        });
+        let replaced = OnConflict::column(shelf_label::Column::Item)
+            .update_columns([shelf_label::Column::Version, shelf_label::Column::Hung])
+            .to_owned();
+        db::insert_all(&transaction, rows.collect(), Some(replaced)).await?;
         let head = shelf_label_head::ActiveModel { dataset: Set(ITEMS.to_owned()), version: Set(signed(version)) };
         let replaced = OnConflict::column(shelf_label_head::Column::Dataset)
             .update_column(shelf_label_head::Column::Version)
             .to_owned();
-        shelf_label_head::Entity::insert(head).on_conflict(replaced).exec_without_returning(&transaction).await?;
+        shelf_label_head::Entity::insert(head).on_conflict(replaced).execute(&transaction).await?;
         transaction.commit().await?;
         self.noted = Some(version);
         self.changed.clear();
@@ -102,9 +102,9 @@ impl ShelfLabels {
 
     /// How many of the changed labels have been replaced.
     pub(crate) async fn count(&self) -> Result<CorrectShare, DbErr> {
-        let of = shelf_label::Entity::find().count(&self.database.reader).await?;
+        let of = shelf_label::Entity::find().fetch_count(&self.database.reader).await?;
         let hung = shelf_label::Entity::find().filter(shelf_label::Column::Hung.eq(true));
-        Ok(CorrectShare { right: hung.count(&self.database.reader).await?, of })
+        Ok(CorrectShare { right: hung.fetch_count(&self.database.reader).await?, of })
     }
 
     /// Items whose label must be replaced, in the order of their codes.
@@ -114,7 +114,7 @@ impl ShelfLabels {
             .filter(shelf_label::Column::Item.gt(after))
             .order_by_asc(shelf_label::Column::Item)
             .limit(limit)
-            .all(&self.database.reader)
+            .fetch_all(&self.database.reader)
             .await?;
         Ok(rows.into_iter().map(|row| ItemCode(row.item)).collect())
     }
@@ -123,7 +123,7 @@ impl ShelfLabels {
         let later = shelf_label::Entity::find()
             .filter(shelf_label::Column::Item.is_in(items.iter().map(|item| &item.0)))
             .filter(shelf_label::Column::Version.gt(signed(version)));
-        Ok(later.count(&self.database.reader).await? > 0)
+        Ok(later.fetch_count(&self.database.reader).await? > 0)
     }
 
     /// Mark these items' labels, printed at this catalogue version, as replaced.
@@ -134,7 +134,7 @@ impl ShelfLabels {
                 .col_expr(shelf_label::Column::Hung, Expr::value(true))
                 .filter(shelf_label::Column::Item.is_in(items.iter().map(|item| &item.0)))
                 .filter(shelf_label::Column::Version.lte(signed(version)))
-                .exec(&transaction)
+                .execute(&transaction)
                 .await?;
         }
         transaction.commit().await
@@ -143,7 +143,7 @@ impl ShelfLabels {
     /// The change is complete: replaced labels no longer count as changed.
     pub(crate) async fn close(&self, version: u64) -> Result<(), DbErr> {
         let everywhere = shelf_label::Column::Hung.eq(true).and(shelf_label::Column::Version.lte(signed(version)));
-        shelf_label::Entity::delete_many().filter(everywhere).exec(&self.database.writer).await?;
+        shelf_label::Entity::delete_many().filter(everywhere).execute(&self.database.writer).await?;
         Ok(())
     }
 }
