@@ -4,8 +4,11 @@ use std::collections::VecDeque;
 
 use anyhow::{Context, ensure};
 use chrono::NaiveDate;
+use db::{QueryExt, SelectExt};
 use messages::v1::document::Document;
-use sea_orm::{ConnectionTrait, Statement};
+use migrations::exchange::exchange_cursor;
+use sea_orm::sea_query::{OnConflict, UpdateStatement};
+use sea_orm::{DatabaseTransaction, DbErr, EntityTrait, Set};
 
 use crate::batch::{BatchItem, ExportBatch};
 use crate::cursor::ExportCursor;
@@ -31,6 +34,27 @@ fn is_full(items: &[BatchItem]) -> bool {
     items.len() >= DOCUMENTS_MAX || lines.sum::<usize>() >= LINES_MAX
 }
 
+/// The place in the ledger that a cut has reached.
+enum CutPosition {
+    Cursors(Vec<exchange_cursor::ActiveModel>),
+    Resend(Box<UpdateStatement>),
+}
+
+impl CutPosition {
+    async fn save(self, transaction: &DatabaseTransaction) -> Result<(), DbErr> {
+        use exchange_cursor::Column;
+        match self {
+            CutPosition::Cursors(cursors) => {
+                let replace = OnConflict::columns([Column::Partner, Column::Store, Column::Till])
+                    .update_columns([Column::Version, Column::Taken])
+                    .to_owned();
+                db::insert_all(transaction, cursors, Some(replace)).await.map(drop)
+            }
+            CutPosition::Resend(update) => update.execute(transaction).await.map(drop),
+        }
+    }
+}
+
 impl Partner {
     /// Queue the next part of `tills`, or else of a period to resend. Returns false if nothing is left of either.
     pub(crate) async fn cut(&self, tills: &mut VecDeque<TillSnapshot>) -> anyhow::Result<bool> {
@@ -39,7 +63,7 @@ impl Partner {
         let position = if !tills.is_empty() {
             self.read_new(tills, &mut items).await?
         } else if let Some(resend) = self.journal.queue(EntryKind::Resend).await?.first() {
-            vec![self.read_again(resend, &mut items).await?]
+            self.read_again(resend, &mut items).await?
         } else {
             return Ok(false);
         };
@@ -57,16 +81,13 @@ impl Partner {
         .await?;
 
         let transaction = self.journal.begin().await?;
-        let claim = "UPDATE exchange_partner SET cuts = cuts + 1 WHERE partner = $1 AND cuts = $2";
-        let claimed = transaction.execute_raw(self.journal.sql(claim, &[cuts.into()])).await?;
-        ensure!(claimed.rows_affected() == 1, "another process is exporting to this partner; try again");
+        let is_claimed = self.journal.claim_cut(&transaction, cuts).await?;
+        ensure!(is_claimed, "another process is exporting to this partner; try again");
         for (packed, batch) in batches.into_iter().filter(|(_, batch)| batch.count > 0) {
             let entry = |number| self.entry_of(EntryKind::Export, &batch.queued_as(&self.name, number));
             self.journal.append(&transaction, entry, Some(packed)).await?;
         }
-        for statement in position {
-            transaction.execute_raw(statement).await?;
-        }
+        position.save(&transaction).await?;
         transaction.commit().await?;
         Ok(true)
     }
@@ -82,17 +103,14 @@ impl Partner {
         &self,
         tills: &mut VecDeque<TillSnapshot>,
         items: &mut Vec<BatchItem>,
-    ) -> anyhow::Result<Vec<Statement>> {
-        const LOAD: &str = "SELECT taken FROM exchange_cursor WHERE partner = $1 AND store = $2 AND till = $3";
-        const STORE: &str = "INSERT INTO exchange_cursor (partner, store, till, version, taken) \
-            VALUES ($1, $2, $3, $4, $5) ON CONFLICT (partner, store, till) DO UPDATE SET version = $4, taken = $5";
+    ) -> anyhow::Result<CutPosition> {
         let reader = &self.journal.database.reader;
         let mut cursors = Vec::new();
         let days = self.settings.since.unwrap_or(NaiveDate::MIN)..=LAST_DAY;
         while let Some(till) = tills.front().filter(|_| cursors.len() < TILLS_MAX && !is_full(items)) {
-            let mut values = vec![till.store.as_str().into(), till.till.into()];
-            let mut cursor = match reader.query_one_raw(self.journal.sql(LOAD, &values)).await? {
-                Some(row) => serde_json::from_str(&row.try_get_by_index::<String>(0)?)?,
+            let key = (self.journal.partner.clone(), till.store.clone(), till.till);
+            let mut cursor = match exchange_cursor::Entity::find_by_id(key).fetch_optional(reader).await? {
+                Some(row) => serde_json::from_str(&row.taken)?,
                 None if self.settings.since.is_some() => till.narrow(reader, &days).await?.1,
                 None => ExportCursor::default(),
             };
@@ -100,19 +118,21 @@ impl Partner {
             while !is_finished && !is_full(items) {
                 is_finished = till.read_page(reader, &mut cursor, &days, items).await?;
             }
-            values.push(if is_finished { till.version } else { UNFINISHED }.into());
-            values.push(serde_json::to_string(&cursor)?.into());
-            cursors.push(self.journal.sql(STORE, &values));
+            cursors.push(exchange_cursor::ActiveModel {
+                partner: Set(self.journal.partner.clone()),
+                store: Set(till.store.clone()),
+                till: Set(till.till),
+                version: Set(if is_finished { till.version } else { UNFINISHED }),
+                taken: Set(serde_json::to_string(&cursor)?),
+            });
             if is_finished {
                 tills.pop_front();
             }
         }
-        Ok(cursors)
+        Ok(CutPosition::Cursors(cursors))
     }
 
-    async fn read_again(&self, resend: &ExchangeEntry, items: &mut Vec<BatchItem>) -> anyhow::Result<Statement> {
-        const STORE: &str = "UPDATE exchange_entry SET count = count + $3, updated_ms = $4, state = $5, body = $6 \
-                             WHERE partner = $1 AND number = $2 AND state <> 'failed'";
+    async fn read_again(&self, resend: &ExchangeEntry, items: &mut Vec<BatchItem>) -> anyhow::Result<CutPosition> {
         let reader = &self.journal.database.reader;
         let stored = self.journal.body(resend.number).await?.context("the period to resend is missing")?;
         let mut walk: ExportScan = serde_json::from_slice(&stored)?;
@@ -122,8 +142,8 @@ impl Partner {
         }
         items.retain(|item| self.format.stream(&item.document).is_some());
         let state = if tills.is_empty() { ExchangeState::Done } else { ExchangeState::Working };
-        let mut values = vec![resend.number.into(), i64::try_from(items.len())?.into(), self.clock.now_ms().into()];
-        values.extend([state.to_string().into(), serde_json::to_vec(&walk)?.into()]);
-        Ok(self.journal.sql(STORE, &values))
+        let added = i64::try_from(items.len())?;
+        let update = self.journal.resend_progress(resend.number, added, state, serde_json::to_vec(&walk)?);
+        Ok(CutPosition::Resend(Box::new(update)))
     }
 }

@@ -4,10 +4,11 @@ use std::collections::VecDeque;
 use std::path::Path;
 
 use anyhow::{Context, ensure};
+use sea_orm::Set;
 
 use crate::batch::{ExportBatch, ExportPeriod};
 use crate::folder;
-use crate::journal::{EntryKind, ExchangeEntry, ExchangeState, WAITING_MAX};
+use crate::journal::{EntryKind, ExchangeEntry, ExchangeState, PartnerUpdate, WAITING_MAX};
 use crate::partner::{Partner, blocking};
 use crate::settings::PartnerAddress;
 use crate::source::{self, ExportSource, TillSnapshot};
@@ -43,7 +44,7 @@ impl Partner {
     /// A folder is created only until its first use: later a missing one is a share that is away.
     async fn prepare(&self, to: &PartnerAddress) -> anyhow::Result<()> {
         let PartnerAddress::Folder(to) = to else { return Ok(()) };
-        match self.journal.newest("kind = 'export' AND state IN ('done', 'failed')", &[]).await? {
+        match self.journal.last_finished_export().await? {
             Some(last) => self.on_disk(to, move |_, to| folder::unstage(to, &last.digest)).await,
             None => self.on_disk(to, |_, to| Ok(std::fs::create_dir_all(to)?)).await,
         }
@@ -130,7 +131,7 @@ impl Partner {
 
     async fn pulled(&self, entry: ExchangeEntry) -> anyhow::Result<()> {
         let entry = self.journal.add(ExchangeEntry { state: ExchangeState::Done, attempts: 1, ..entry }, None).await?;
-        self.journal.set("last_sent_ms = $2", &[entry.created_ms.into()]).await
+        self.journal.set(PartnerUpdate { last_sent_ms: Set(Some(entry.created_ms)), ..Default::default() }).await
     }
 
     /// For a partner that pulls: the same batch until [`Partner::confirm`]; `None` if nothing is new.

@@ -11,19 +11,17 @@ use chrono::NaiveDateTime;
 use data_encoding::HEXLOWER;
 use messages::v1::exchange::{self as port, ImportObserver, ImportRecord, ImportWarning, IntakeError};
 use runtime::clock::Clock;
-use sea_orm::ConnectionTrait;
 use sha2::{Digest, Sha256};
 
 use crate::folder::FileStamp;
 use crate::format::{ExchangeFormat, FormatSink};
-use crate::journal::{ExchangeEntry, ExchangeState, OPEN, one_line};
+use crate::journal::{ExchangeEntry, ExchangeState, one_line};
 use crate::partner::{Partner, blocking};
 use crate::settings::PartnerSettings;
 
 const WARNINGS_KEPT: usize = 1_000;
 /// A running import stores its progress, which also tells it from one whose process died.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(2);
-const ABANDONED_AFTER_MS: i64 = 60_000;
 
 impl Partner {
     /// Import `file` from its start, and return the entry: done, repeated, or failed if the file is refused. A file is
@@ -50,7 +48,7 @@ impl Partner {
 
     /// The latest import with this key.
     pub async fn import_state(&self, key: &str) -> anyhow::Result<Option<ExchangeEntry>> {
-        self.journal.newest("kind = 'import' AND tag = $2", &[one_line(key).into()]).await
+        self.journal.last_tagged_import(&one_line(key)).await
     }
 
     /// Covers the settings that decide how the file is read: under other ones it is another import.
@@ -78,7 +76,7 @@ impl Partner {
         let name = one_line(name);
         let tag = one_line(key);
         let digest = self.digest(file).await?;
-        let last = self.journal.newest("kind = 'import'", &[]).await?.filter(|last| {
+        let last = self.journal.last_import().await?.filter(|last| {
             matches!(last.state, ExchangeState::Failed | ExchangeState::Repeated)
                 && (&last.name, &last.tag, &last.digest) == (&name, &tag, &digest)
         });
@@ -153,39 +151,23 @@ impl Partner {
 
     /// The import that `entry` repeats. Without a key only the previous one counts: prices A, B, A must end at A.
     async fn original(&self, entry: &ExchangeEntry) -> anyhow::Result<Option<ExchangeEntry>> {
-        let previous = "kind = 'import' AND state <> 'repeated' AND number < $2";
-        let previous = self.journal.newest(previous, &[entry.number.into()]).await?;
+        let previous = self.journal.import_before(entry.number).await?;
         let previous =
             previous.filter(|previous| previous.state == ExchangeState::Done && previous.digest == entry.digest);
         if previous.is_some() || entry.tag.is_empty() {
             return Ok(previous);
         }
-        let same_key = "kind = 'import' AND state IN ('done', 'repeated') AND tag = $2";
-        let same_key = self.journal.newest(same_key, &[entry.tag.as_str().into()]).await?;
+        let same_key = self.journal.last_accepted_import(&entry.tag).await?;
         Ok(same_key.filter(|earlier| earlier.digest == entry.digest))
     }
 
     async fn heartbeat(&self, number: i64, records: Arc<AtomicI64>) -> std::convert::Infallible {
         loop {
             tokio::time::sleep(HEARTBEAT_INTERVAL).await;
-            let touch = "UPDATE exchange_entry SET updated_ms = $3, count = $4 \
-                         WHERE partner = $1 AND number = $2 AND state = 'working'";
-            let values = [number, self.clock.now_ms(), records.load(Ordering::Relaxed)];
-            let touch = self.journal.sql(touch, &values.map(Into::into));
-            if let Err(error) = self.journal.database.writer.execute_raw(touch).await {
+            if let Err(error) = self.journal.save_import_progress(number, records.load(Ordering::Relaxed)).await {
                 tracing::warn!(partner = self.name, %error, "heartbeat of an import was not stored");
             }
         }
-    }
-
-    /// Mark the imports of a process that died as failed, so that their partner sends them again.
-    pub(crate) async fn fail_abandoned(&self) -> anyhow::Result<()> {
-        let text = format!(
-            "UPDATE exchange_entry SET state = 'failed', answer = 'interrupted by a restart' \
-             WHERE partner = $1 AND {OPEN} AND kind = 'import' AND ABS(updated_ms - $2) > {ABANDONED_AFTER_MS}"
-        );
-        self.journal.database.writer.execute_raw(self.journal.sql(&text, &[self.clock.now_ms().into()])).await?;
-        Ok(())
     }
 }
 

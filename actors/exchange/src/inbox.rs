@@ -66,7 +66,7 @@ impl Partner {
             let is_taken = match task {
                 Ok(None) => continue,
                 Ok(Some((IncomingKind::Data, file))) => {
-                    let own = self.journal.newest("kind <> 'import' AND name = $2", &[name.as_str().into()]).await?;
+                    let own = self.journal.last_outgoing(&name).await?;
                     let is_own = own.is_some() && self.settings.to == self.settings.from;
                     !is_own && self.import(&name, None, file).await?.state != ExchangeState::Failed
                 }

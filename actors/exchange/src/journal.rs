@@ -1,96 +1,38 @@
 //! A partner's journal: what was sent and received, and what was answered. Its unfinished exports are the send queue.
 
+mod entry;
+mod lookups;
+
 use anyhow::{Context, ensure};
 use db::counters;
 use db::database::Database;
-use db::scratch::sql;
 use db::trail::{self, TrailAction};
+use db::{Executor, QueryExt};
+use migrations::exchange::exchange_entry::{self, Column};
+use migrations::exchange::exchange_partner;
 use runtime::clock::Clock;
-use sea_orm::{ConnectionTrait, DatabaseTransaction, FromQueryResult, QueryResult, Statement, Value};
-use strum::{Display, EnumString};
+use sea_orm::sea_query::{Expr, OnConflict, UpdateStatement};
+use sea_orm::{
+    ColumnTrait, Condition, DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect,
+    QueryTrait, Set, UpdateMany,
+};
 
 use crate::batch::ExportPeriod;
 use crate::source::ExportScan;
+pub use entry::{EntryKind, ExchangeEntry, ExchangeState};
 
 const ENTRIES_KEPT: i64 = 10_000;
 /// Older entries lose their documents and their list of oddities.
 const DETAILS_KEPT: i64 = 500;
 const PRUNE_EVERY_ENTRIES: i64 = 100;
 const STOPPED_AFTER_MS: i64 = 30_000;
+const ABANDONED_AFTER_MS: i64 = 60_000;
+const NO_ODDITIES: &str = "[]";
 const TEXT_CHARS_MAX: usize = 500;
 /// Batches and periods that may wait for one partner. The rest of a backlog waits in the ledger.
 pub(crate) const WAITING_MAX: u64 = 100;
-/// Spelled as in the index of unfinished entries.
-pub(crate) const OPEN: &str = "state IN ('waiting', 'working')";
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Display, EnumString)]
-#[strum(serialize_all = "lowercase")]
-pub enum EntryKind {
-    #[default]
-    Import,
-    Export,
-    /// An order to queue a period again.
-    Resend,
-    /// A period that the partner asked for.
-    Pull,
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Display, EnumString)]
-#[strum(serialize_all = "lowercase")]
-pub enum ExchangeState {
-    #[default]
-    Waiting,
-    /// An import is running, or a batch is being handed over.
-    Working,
-    Done,
-    /// The file was imported before.
-    Repeated,
-    Failed,
-}
-
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ExchangeEntry {
-    pub number: i64,
-    pub kind: EntryKind,
-    pub state: ExchangeState,
-    /// The file or the period.
-    pub name: String,
-    /// The stream of an export, or the partner's key of an import.
-    pub tag: String,
-    /// The id of a batch, or the hash of an imported file.
-    pub digest: String,
-    pub created_ms: i64,
-    pub updated_ms: i64,
-    pub attempts: i64,
-    /// Documents or records.
-    pub count: i64,
-    pub answer: String,
-    /// Line and reason of the first thousand.
-    pub oddities: Vec<(u64, String)>,
-    pub oddity_count: i64,
-}
-
-impl ExchangeEntry {
-    fn of(row: &QueryResult) -> anyhow::Result<ExchangeEntry> {
-        let text = |name| row.try_get::<String>("", name);
-        let whole = |name| row.try_get::<i64>("", name);
-        Ok(ExchangeEntry {
-            number: whole("number")?,
-            kind: text("kind")?.parse()?,
-            state: text("state")?.parse()?,
-            name: text("name")?,
-            tag: text("tag")?,
-            digest: text("digest")?,
-            created_ms: whole("created_ms")?,
-            updated_ms: whole("updated_ms")?,
-            attempts: whole("attempts")?,
-            count: whole("count")?,
-            answer: text("answer")?,
-            oddities: serde_json::from_str(&text("oddities")?)?,
-            oddity_count: whole("oddity_count")?,
-        })
-    }
-}
+/// The partial index of unfinished entries is used only if its condition is spelled out like this.
+const OPEN: &str = "state IN ('waiting', 'working')";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PartnerStatus {
@@ -129,7 +71,18 @@ pub(crate) fn one_line(text: &str) -> String {
     text.trim().chars().take(TEXT_CHARS_MAX).map(|c| if c.is_control() { ' ' } else { c }).collect()
 }
 
-/// In its statements `$1` is the partner's name, and further values count from `$2`.
+/// Lists the partners that have a journal.
+pub(crate) async fn partner_names(db: &dyn Executor) -> Result<Vec<String>, DbErr> {
+    exchange_partner::Entity::find().select_only().column(exchange_partner::Column::Partner).fetch_column(db).await
+}
+
+fn increased(column: impl ColumnTrait, by: i64) -> Expr {
+    sea_orm::sea_query::ExprTrait::add(Expr::col(column), by)
+}
+
+/// The columns of a partner's row that are to change.
+pub(crate) type PartnerUpdate = exchange_partner::ActiveModel;
+
 pub(crate) struct ExchangeJournal {
     pub(crate) partner: String,
     pub(crate) database: Database,
@@ -137,8 +90,18 @@ pub(crate) struct ExchangeJournal {
 }
 
 impl ExchangeJournal {
-    pub(crate) fn sql(&self, text: &str, values: &[Value]) -> Statement {
-        sql(&self.database.reader, text, [self.partner.as_str().into()].into_iter().chain(values.iter().cloned()))
+    fn update_partner(&self) -> UpdateMany<exchange_partner::Entity> {
+        exchange_partner::Entity::update_many().filter(exchange_partner::Column::Partner.eq(&self.partner))
+    }
+
+    fn increment(&self, column: exchange_partner::Column) -> UpdateMany<exchange_partner::Entity> {
+        self.update_partner().col_expr(column, increased(column, 1))
+    }
+
+    fn update_entry(&self, number: i64) -> UpdateMany<exchange_entry::Entity> {
+        exchange_entry::Entity::update_many()
+            .filter(Column::Partner.eq(&self.partner))
+            .filter(Column::Number.eq(number))
     }
 
     pub(crate) async fn head(&self) -> anyhow::Result<PartnerRow> {
@@ -146,7 +109,7 @@ impl ExchangeJournal {
             "SELECT *, (SELECT COUNT(*) FROM exchange_entry WHERE partner = $1 AND {OPEN} AND kind <> 'import') \
              AS waiting FROM exchange_partner WHERE partner = $1"
         );
-        Ok(PartnerRow::find_by_statement(self.sql(&text, &[])).one(&self.database.reader).await?.unwrap_or_default())
+        Ok(db::sql(text, [self.partner.as_str().into()]).fetch_row(&self.database.reader).await?.unwrap_or_default())
     }
 
     pub(crate) async fn status(&self) -> anyhow::Result<PartnerStatus> {
@@ -154,7 +117,7 @@ impl ExchangeJournal {
             waiting, last_sent_ms, last_received_ms, send_error, receive_error, retry_ms, alive_ms, ..
         } = self.head().await?;
         // A refused file is no error of the connection, but the tills lack its prices.
-        let refused = self.newest("kind = 'import'", &[]).await?.filter(|last| last.state == ExchangeState::Failed);
+        let refused = self.last_import().await?.filter(|last| last.state == ExchangeState::Failed);
         let receive_error = receive_error.or(refused.map(|last| format!("{}: {}", last.name, last.answer)));
         let error = send_error.into_iter().chain(receive_error).reduce(|first, second| format!("{first}; {second}"));
         let is_running = alive_ms.is_some_and(|at_ms| Clock::system().now_ms() - at_ms < STOPPED_AFTER_MS);
@@ -171,48 +134,24 @@ impl ExchangeJournal {
     /// A transaction in which the partner's row exists and is locked.
     pub(crate) async fn begin(&self) -> anyhow::Result<DatabaseTransaction> {
         let transaction = self.database.begin().await?;
-        let lock =
-            "INSERT INTO exchange_partner (partner) VALUES ($1) ON CONFLICT (partner) DO UPDATE SET partner = $1";
-        transaction.execute_raw(self.sql(lock, &[])).await?;
+        let row = exchange_partner::ActiveModel { partner: Set(self.partner.clone()), ..Default::default() };
+        let key = exchange_partner::Column::Partner;
+        let lock = OnConflict::column(key).update_column(key).to_owned();
+        exchange_partner::Entity::insert(row).on_conflict(lock).execute(&transaction).await?;
         Ok(transaction)
     }
 
     /// Change the partner's row.
-    pub(crate) async fn set(&self, assignments: &str, values: &[Value]) -> anyhow::Result<()> {
+    pub(crate) async fn set(&self, update: PartnerUpdate) -> anyhow::Result<()> {
         let transaction = self.begin().await?;
-        let text = format!("UPDATE exchange_partner SET {assignments} WHERE partner = $1");
-        transaction.execute_raw(self.sql(&text, values)).await?;
+        self.update_partner().set(update).execute(&transaction).await?;
         Ok(transaction.commit().await?)
     }
 
-    /// `clause` is a condition with its order.
-    pub(crate) async fn list(&self, clause: &str, values: &[Value], limit: u64) -> anyhow::Result<Vec<ExchangeEntry>> {
-        let text = format!(
-            "SELECT number, kind, state, name, tag, digest, created_ms, updated_ms, attempts, count, answer, oddities, \
-             oddity_count FROM exchange_entry WHERE partner = $1 AND {clause} LIMIT {}",
-            limit.min(ENTRIES_KEPT.unsigned_abs())
-        );
-        self.database.reader.query_all_raw(self.sql(&text, values)).await?.iter().map(ExchangeEntry::of).collect()
-    }
-
-    pub(crate) async fn newest(&self, condition: &str, values: &[Value]) -> anyhow::Result<Option<ExchangeEntry>> {
-        Ok(self.list(&format!("{condition} ORDER BY number DESC"), values, 1).await?.pop())
-    }
-
-    pub(crate) async fn page(&self, before: Option<i64>, limit: u64) -> anyhow::Result<Vec<ExchangeEntry>> {
-        self.list("number < $2 ORDER BY number DESC", &[before.unwrap_or(i64::MAX).into()], limit).await
-    }
-
-    /// The unfinished entries of a kind, oldest first.
-    pub(crate) async fn queue(&self, kind: EntryKind) -> anyhow::Result<Vec<ExchangeEntry>> {
-        self.list(&format!("{OPEN} AND kind = '{kind}' ORDER BY number"), &[], u64::MAX).await
-    }
-
-    /// The documents of an export, or the position of a resend.
-    pub(crate) async fn body(&self, number: i64) -> anyhow::Result<Option<Vec<u8>>> {
-        let query = self.sql("SELECT body FROM exchange_entry WHERE partner = $1 AND number = $2", &[number.into()]);
-        let Some(row) = self.database.reader.query_one_raw(query).await? else { return Ok(None) };
-        Ok(row.try_get_by_index(0)?)
+    /// Counts a cut. Returns false if another process has made one since the count was `cuts`.
+    pub(crate) async fn claim_cut(&self, transaction: &DatabaseTransaction, cuts: i64) -> Result<bool, DbErr> {
+        let claim = self.increment(exchange_partner::Column::Cuts).filter(exchange_partner::Column::Cuts.eq(cuts));
+        Ok(claim.execute(transaction).await? == 1)
     }
 
     /// Append the entry that `make` builds for the next number, and prune old ones.
@@ -222,37 +161,67 @@ impl ExchangeJournal {
         make: impl FnOnce(i64) -> ExchangeEntry,
         body: Option<Vec<u8>>,
     ) -> anyhow::Result<ExchangeEntry> {
-        let next = "UPDATE exchange_partner SET last_number = last_number + 1 WHERE partner = $1 RETURNING last_number";
-        let row = transaction.query_one_raw(self.sql(next, &[])).await?.context("the partner has no journal")?;
-        let last = row.try_get_by_index::<i64>(0)? - 1;
+        let mut next = self.increment(exchange_partner::Column::LastNumber).into_query();
+        next.returning_col(exchange_partner::Column::LastNumber);
+        let last = next.fetch_value::<i64>(transaction).await?.context("the partner has no journal")? - 1;
         // A partner may take a batch with a number that it has seen for a repeat.
         let number = counters::next(transaction, &format!("exchange {}", self.partner), last).await?;
-        transaction
-            .execute_raw(self.sql("UPDATE exchange_partner SET last_number = $2 WHERE partner = $1", &[number.into()]))
+        self.update_partner()
+            .col_expr(exchange_partner::Column::LastNumber, Expr::value(number))
+            .execute(transaction)
             .await?;
         let now_ms = self.clock.now_ms();
         let entry = ExchangeEntry { number, created_ms: now_ms, updated_ms: now_ms, ..make(number) };
         if entry.kind == EntryKind::Import {
             trail::write(transaction, &TrailAction::new("exchange", "imported", &entry.name).by(&self.partner)).await?;
         }
-        let insert = "INSERT INTO exchange_entry (partner, number, created_ms, updated_ms, attempts, count, kind, state, \
-                      name, tag, digest, answer, body, oddity_count, oddities) \
-                      VALUES ($1, $2, $3, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, 0, '[]')";
-        let mut values = [number, now_ms, entry.attempts, entry.count].map(Value::from).to_vec();
-        values.extend([entry.kind.to_string(), entry.state.to_string()].map(Value::from));
-        values.extend([&entry.name, &entry.tag, &entry.digest, &entry.answer].map(|text| Value::from(one_line(text))));
-        values.push(body.into());
-        transaction.execute_raw(self.sql(insert, &values)).await?;
+        let row = exchange_entry::ActiveModel {
+            partner: Set(self.partner.clone()),
+            number: Set(number),
+            kind: Set(entry.kind.to_string()),
+            state: Set(entry.state.to_string()),
+            name: Set(one_line(&entry.name)),
+            tag: Set(one_line(&entry.tag)),
+            digest: Set(one_line(&entry.digest)),
+            created_ms: Set(now_ms),
+            updated_ms: Set(now_ms),
+            attempts: Set(entry.attempts),
+            count: Set(entry.count),
+            answer: Set(one_line(&entry.answer)),
+            oddity_count: Set(0),
+            oddities: Set(NO_ODDITIES.to_owned()),
+            body: Set(body),
+        };
+        exchange_entry::Entity::insert(row).execute(transaction).await?;
         if number % PRUNE_EVERY_ENTRIES == 0 {
-            let old = format!("WHERE partner = $1 AND number <= $2 AND NOT {OPEN}");
-            let delete = format!("DELETE FROM exchange_entry {old}");
-            transaction.execute_raw(self.sql(&delete, &[(number - ENTRIES_KEPT).into()])).await?;
-            let strip = format!(
-                "UPDATE exchange_entry SET body = NULL, oddities = '[]' {old} AND (body IS NOT NULL OR oddities <> '[]')"
-            );
-            transaction.execute_raw(self.sql(&strip, &[(number - DETAILS_KEPT).into()])).await?;
+            self.prune(transaction, number).await?;
         }
         Ok(entry)
+    }
+
+    async fn prune(&self, transaction: &DatabaseTransaction, last_number: i64) -> Result<(), DbErr> {
+        let finished_up_to = |number: i64| {
+            Condition::all()
+                .add(Column::Partner.eq(&self.partner))
+                .add(Column::Number.lte(number))
+                .add(Expr::cust(format!("NOT {OPEN}")))
+        };
+        exchange_entry::Entity::delete_many()
+            .filter(finished_up_to(last_number - ENTRIES_KEPT))
+            .execute(transaction)
+            .await?;
+        let stripped = exchange_entry::ActiveModel {
+            body: Set(None),
+            oddities: Set(NO_ODDITIES.to_owned()),
+            ..Default::default()
+        };
+        exchange_entry::Entity::update_many()
+            .set(stripped)
+            .filter(finished_up_to(last_number - DETAILS_KEPT))
+            .filter(Condition::any().add(Column::Body.is_not_null()).add(Column::Oddities.ne(NO_ODDITIES)))
+            .execute(transaction)
+            .await?;
+        Ok(())
     }
 
     pub(crate) async fn add(&self, entry: ExchangeEntry, body: Option<Vec<u8>>) -> anyhow::Result<ExchangeEntry> {
@@ -266,34 +235,85 @@ impl ExchangeJournal {
     pub(crate) async fn update(&self, entry: &ExchangeEntry) -> anyhow::Result<bool> {
         let transaction = self.begin().await?;
         let now_ms = self.clock.now_ms();
-        let update = "UPDATE exchange_entry SET updated_ms = $3, attempts = $4, count = $5, oddity_count = $6, \
-                      state = $7, answer = $8, oddities = $9 WHERE partner = $1 AND number = $2 \
-                      AND (kind = 'import' OR state IN ('waiting', 'working'))";
-        let numbers = [entry.number, now_ms, entry.attempts, entry.count, entry.oddity_count].map(Value::from);
-        let texts = [entry.state.to_string(), one_line(&entry.answer), serde_json::to_string(&entry.oddities)?];
-        let values = [&numbers[..], &texts.map(Value::from)].concat();
-        let is_changed = transaction.execute_raw(self.sql(update, &values)).await?.rows_affected() > 0;
+        let outcome = exchange_entry::ActiveModel {
+            updated_ms: Set(now_ms),
+            attempts: Set(entry.attempts),
+            count: Set(entry.count),
+            oddity_count: Set(entry.oddity_count),
+            state: Set(entry.state.to_string()),
+            answer: Set(one_line(&entry.answer)),
+            oddities: Set(serde_json::to_string(&entry.oddities)?),
+            ..Default::default()
+        };
+        let may_change = Condition::any().add(Column::Kind.eq(EntryKind::Import)).add(Expr::cust(OPEN));
+        let is_changed =
+            self.update_entry(entry.number).set(outcome).filter(may_change).execute(&transaction).await? > 0;
         if is_changed && entry.state == ExchangeState::Done {
-            let column = if entry.kind == EntryKind::Import { "last_received_ms" } else { "last_sent_ms" };
-            let text = format!("UPDATE exchange_partner SET {column} = $2 WHERE partner = $1");
-            transaction.execute_raw(self.sql(&text, &[now_ms.into()])).await?;
+            let column = if entry.kind == EntryKind::Import {
+                exchange_partner::Column::LastReceivedMs
+            } else {
+                exchange_partner::Column::LastSentMs
+            };
+            self.update_partner().col_expr(column, Expr::value(now_ms)).execute(&transaction).await?;
         }
         transaction.commit().await?;
         Ok(is_changed)
+    }
+
+    /// Stores how many records a running import has read.
+    pub(crate) async fn save_import_progress(&self, number: i64, count: i64) -> Result<(), DbErr> {
+        self.update_entry(number)
+            .col_expr(Column::UpdatedMs, Expr::value(self.clock.now_ms()))
+            .col_expr(Column::Count, Expr::value(count))
+            .filter(Column::State.eq(ExchangeState::Working))
+            .execute(&self.database.writer)
+            .await
+            .map(drop)
+    }
+
+    /// Marks the imports of a process that died as failed, so that their partner sends them again.
+    pub(crate) async fn fail_abandoned(&self) -> anyhow::Result<()> {
+        let text = format!(
+            "UPDATE exchange_entry SET state = 'failed', answer = 'interrupted by a restart' \
+             WHERE partner = $1 AND {OPEN} AND kind = 'import' AND ABS(updated_ms - $2) > {ABANDONED_AFTER_MS}"
+        );
+        db::sql(text, [self.partner.as_str().into(), self.clock.now_ms().into()])
+            .execute(&self.database.writer)
+            .await?;
+        Ok(())
+    }
+
+    /// Builds the update that stores how far a resend has come, unless it was skipped meanwhile.
+    pub(crate) fn resend_progress(
+        &self,
+        number: i64,
+        added: i64,
+        state: ExchangeState,
+        position: Vec<u8>,
+    ) -> UpdateStatement {
+        self.update_entry(number)
+            .col_expr(Column::Count, increased(Column::Count, added))
+            .col_expr(Column::UpdatedMs, Expr::value(self.clock.now_ms()))
+            .col_expr(Column::State, Expr::value(state))
+            .col_expr(Column::Body, Expr::value(position))
+            .filter(Column::State.ne(ExchangeState::Failed))
+            .into_query()
     }
 
     /// Take a batch or a period out of the queue. The actor goes on at once.
     pub(crate) async fn skip(&self, number: i64, by: &str) -> anyhow::Result<()> {
         let not_waiting = || format!("entry {number} is not waiting to be sent");
         let entry =
-            self.newest("kind <> 'import' AND number = $2", &[number.into()]).await?.with_context(not_waiting)?;
+            self.entry(number).await?.filter(|entry| entry.kind != EntryKind::Import).with_context(not_waiting)?;
         let answer = format!("skipped by {by}. {}", entry.answer);
         ensure!(self.update(&ExchangeEntry { state: ExchangeState::Failed, answer, ..entry }).await?, not_waiting());
         self.ask_for_run().await
     }
 
     pub(crate) async fn ask_for_run(&self) -> anyhow::Result<()> {
-        self.set("runs_asked = runs_asked + 1", &[]).await
+        let transaction = self.begin().await?;
+        self.increment(exchange_partner::Column::RunsAsked).execute(&transaction).await?;
+        Ok(transaction.commit().await?)
     }
 
     /// Queue `period`, unless it is queued already.

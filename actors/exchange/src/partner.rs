@@ -141,7 +141,7 @@ impl Partner {
     }
 
     pub async fn entry(&self, number: i64) -> anyhow::Result<Option<ExchangeEntry>> {
-        self.journal.newest("number = $2", &[number.into()]).await
+        self.journal.entry(number).await
     }
 
     /// Queue `period` again, in new batches. `by` names the person for the journal.

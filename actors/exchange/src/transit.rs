@@ -12,9 +12,10 @@ use std::sync::Arc;
 
 use anyhow::{Context, bail};
 use db::database::begin_deferred;
+use db::{Executor, QueryExt};
 use futures_util::future::LocalBoxFuture;
 use messages::v1::document::Document;
-use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseConnection, DbErr, Statement, Value};
+use sea_orm::{ConnectOptions, DatabaseConnection, DbErr};
 
 use crate::batch::ExportBatch;
 use crate::format::{ExchangeFormat, FormatDefinition, FormatOptions, FormatSink};
@@ -117,10 +118,6 @@ async fn in_time<T>(partner: &Partner, step: impl Future<Output = Result<T, DbEr
         .map_err(anyhow::Error::msg)
 }
 
-fn statement(database: &impl ConnectionTrait, sql: &str, values: impl IntoIterator<Item = Value>) -> Statement {
-    Statement::from_sql_and_values(database.get_database_backend(), sql, values)
-}
-
 /// One transaction. The row in `out_batches` stops a repeat even if the partner has deleted what the batch brought.
 async fn deliver(partner: &Partner, database: &DatabaseConnection, batch: &ExportBatch) -> anyhow::Result<String> {
     let transaction = in_time(partner, begin_deferred(database)).await?;
@@ -150,7 +147,7 @@ async fn deliver(partner: &Partner, database: &DatabaseConnection, batch: &Expor
 
 /// Add the rows whose keys are not there yet, and count them. An empty cell is NULL.
 async fn insert(
-    database: &impl ConnectionTrait,
+    database: &dyn Executor,
     table: &str,
     columns: &[(&str, ColumnType)],
     rows: &[Vec<String>],
@@ -158,15 +155,14 @@ async fn insert(
     let mut count = 0;
     for rows in rows.chunks(ROWS_PER_INSERT) {
         let names: Vec<&str> = columns.iter().map(|(name, _)| *name).collect();
-        let types = columns.iter().map(|(_, kind)| schema::type_name(database.get_database_backend(), *kind)).cycle();
+        let types = columns.iter().map(|(_, kind)| schema::type_name(database.backend(), *kind)).cycle();
         let cells: Vec<_> =
             (1..=rows.len() * columns.len()).zip(types).map(|(at, kind)| format!("CAST(${at} AS {kind})")).collect();
         let tuples: Vec<_> = cells.chunks(columns.len()).map(|row| format!("({})", row.join(", "))).collect();
         let sql =
             format!("INSERT INTO {table} ({}) VALUES {} ON CONFLICT DO NOTHING", names.join(", "), tuples.join(", "));
-        // PostgreSQL cannot store NUL.
-        let values = rows.iter().flatten().map(|cell| (!cell.is_empty()).then(|| cell.replace('\0', " ")).into());
-        count += database.execute_raw(statement(database, &sql, values)).await?.rows_affected();
+        let values = rows.iter().flatten().map(|cell| (!cell.is_empty()).then(|| cell.clone()).into());
+        count += db::sql(sql, values).execute(database).await?;
     }
     Ok(count)
 }

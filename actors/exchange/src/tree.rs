@@ -15,12 +15,12 @@ use runtime::actor::{Actor, Scope};
 use runtime::clock::Clock;
 use runtime::node::Tree;
 use runtime::spec::{ChildSpec, StartError, Strategy};
-use sea_orm::DbBackend;
+use sea_orm::{DbBackend, Set};
 use serde::Serialize;
 use tokio::time::{Instant, sleep, timeout};
 use uuid::Uuid;
 
-use crate::journal::one_line;
+use crate::journal::{PartnerUpdate, one_line};
 use crate::partner::{Exchange, Partner, blocking};
 use crate::settings::ExchangeSettings;
 use crate::{folder, pages};
@@ -92,7 +92,9 @@ impl Actor for PartnerWorker {
         scope.spawn(async move {
             loop {
                 let spool = partner.spool.clone();
-                if let Err(error) = blocking(move || folder::sweep(&spool)).await.and(partner.fail_abandoned().await) {
+                if let Err(error) =
+                    blocking(move || folder::sweep(&spool)).await.and(partner.journal.fail_abandoned().await)
+                {
                     tracing::warn!(partner = partner.name, %error, "abandoned imports were not cleaned up");
                 }
                 sleep(SWEEP_INTERVAL).await;
@@ -114,7 +116,8 @@ impl PartnerWorker {
         }
         let renew = async {
             loop {
-                self.partner.journal.set("alive_ms = $2", &[Clock::system().now_ms().into()]).await?;
+                let alive_ms = Some(Clock::system().now_ms());
+                self.partner.journal.set(PartnerUpdate { alive_ms: Set(alive_ms), ..Default::default() }).await?;
                 sleep(LEASE_RENEWAL_INTERVAL).await;
                 ensure!(
                     timeout(LEASE_LIFETIME / 2, self.holds_lease()).await??,
@@ -157,7 +160,8 @@ impl PartnerWorker {
             Some(Duration::from_secs(settings.every_s)).filter(|every| settings.at.is_empty() && !every.is_zero());
         let first = journal.head().await?;
         if first.scheduled_ms.is_none() {
-            journal.set("scheduled_ms = $2", &[settings.scheduled_ms(partner.clock.now()).into()]).await?;
+            let scheduled_ms = settings.scheduled_ms(partner.clock.now());
+            journal.set(PartnerUpdate { scheduled_ms: Set(scheduled_ms), ..Default::default() }).await?;
         }
         let mut pace = RoundTimer::new(first.runs_asked);
         let mut wants_new = false;
@@ -176,13 +180,22 @@ impl PartnerWorker {
                 let pause = pace.after(sent.is_ok(), if is_held { TICK } else { every.unwrap_or_default() });
                 if let Some(error) = self.report(if is_held { Ok(()) } else { sent }, head.send_error.as_ref()) {
                     let retry_ms = partner.clock.now_ms() + i64::try_from(pause.as_millis())?;
-                    journal.set("send_error = $2, retry_ms = $3", &[error.into(), retry_ms.into()]).await?;
+                    let failure = PartnerUpdate {
+                        send_error: Set(Some(error)),
+                        retry_ms: Set(Some(retry_ms)),
+                        ..Default::default()
+                    };
+                    journal.set(failure).await?;
                 } else {
                     wants_new &= is_held;
                     if head.send_error.is_some() || scheduled_ms != head.scheduled_ms {
-                        journal
-                            .set("send_error = NULL, retry_ms = NULL, scheduled_ms = $2", &[scheduled_ms.into()])
-                            .await?;
+                        let success = PartnerUpdate {
+                            send_error: Set(None),
+                            retry_ms: Set(None),
+                            scheduled_ms: Set(scheduled_ms),
+                            ..Default::default()
+                        };
+                        journal.set(success).await?;
                     }
                 }
             }
@@ -203,7 +216,7 @@ impl PartnerWorker {
                 pace.after(received.is_ok(), partner.settings.poll());
                 let error = self.report(received, head.receive_error.as_ref());
                 if error != head.receive_error {
-                    partner.journal.set("receive_error = $2", &[error.into()]).await?;
+                    partner.journal.set(PartnerUpdate { receive_error: Set(error), ..Default::default() }).await?;
                 }
             }
             sleep(TICK).await;

@@ -6,12 +6,10 @@ use std::process::ExitCode;
 
 use anyhow::{Context, ensure};
 use clap::Args;
-use db::scratch::sql;
 use runtime::clock::Clock;
-use sea_orm::ConnectionTrait;
 
 use super::{OpenedNode, PeriodChoice};
-use crate::journal::{ExchangeEntry, ExchangeJournal};
+use crate::journal::{ExchangeEntry, ExchangeJournal, partner_names};
 
 #[derive(Args)]
 pub(super) struct StatusArgs {
@@ -50,7 +48,7 @@ impl StatusArgs {
                 exit = ExitCode::FAILURE;
             }
             if let Some(number) = self.entry {
-                let entry = journal.newest("number = $2", &[number.into()]).await?;
+                let entry = journal.entry(number).await?;
                 let entry = entry.with_context(|| format!("the journal has no entry {number}"))?;
                 writeln!(out, "{}", row(&entry))?;
                 entry
@@ -120,14 +118,12 @@ impl SkipArgs {
     }
 }
 
-/// Of the partners in the settings or, without any, of those that the database knows.
+/// Opens the journals of the partners in the settings or, without any, of those that the database knows.
 async fn journals(opened: &OpenedNode, only: Option<&String>) -> anyhow::Result<Vec<ExchangeJournal>> {
     let reader = &opened.database.reader;
     let mut names = BTreeSet::from_iter(opened.settings.0.keys().cloned());
     if names.is_empty() {
-        for row in reader.query_all_raw(sql(reader, "SELECT partner FROM exchange_partner", [])).await? {
-            names.insert(row.try_get_by_index(0)?);
-        }
+        names.extend(partner_names(reader).await?);
     }
     if let Some(only) = only {
         ensure!(names.contains(only), "unknown partner \"{only}\"; `exchange status` lists them");

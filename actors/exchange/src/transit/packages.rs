@@ -1,16 +1,18 @@
 //! Packages that come in: each is copied to a temporary file, imported like any file, and answered in its signal row.
 
+use std::ffi::CString;
 use std::fs::File;
 use std::io::{BufRead, BufReader, BufWriter, Read, Write};
 
 use anyhow::{bail, ensure};
 use db::database::begin_deferred;
+use db::{Executor, QueryExt};
 use messages::v1::exchange::ImportRecord;
-use sea_orm::{ConnectionTrait, DatabaseConnection, DbErr};
+use sea_orm::{DatabaseConnection, DbBackend, DbErr, FromQueryResult};
 use sheets::cell::DateOrder;
 use uuid::Uuid;
 
-use super::{in_time, insert, schema, statement};
+use super::{in_time, insert, schema};
 use crate::format::FormatSink;
 use crate::formats::mapped::fields::{Cells, RecordKind};
 use crate::formats::mapped::tables::ColumnType;
@@ -32,6 +34,38 @@ struct PackageStatus {
     problems: Vec<(u64, String)>,
 }
 
+#[derive(FromQueryResult)]
+struct SignalRow {
+    id: i64,
+    kind: String,
+    attempt: Option<String>,
+}
+
+struct ClaimedPackage {
+    id: i64,
+    kind: String,
+    attempt: String,
+}
+
+#[derive(FromQueryResult)]
+struct IncomingRow {
+    id: i64,
+    /// A JSON array, since the columns depend on the kind of package.
+    cells: Vec<u8>,
+}
+
+impl IncomingRow {
+    /// SQLite stores any bytes as text. Those that are not UTF-8 cost their row, not the package.
+    fn texts(&self) -> serde_json::Result<Vec<String>> {
+        // A `CString` takes any bytes but zero, and SQLite's `substr` ends a text at the first zero.
+        let cells: Vec<Option<CString>> = serde_json::from_slice(&self.cells)?;
+        let text = |cell: Option<CString>| {
+            cell.unwrap_or_default().into_string().unwrap_or_else(|_| char::REPLACEMENT_CHARACTER.to_string())
+        };
+        Ok(cells.into_iter().map(text).collect())
+    }
+}
+
 fn records_of(kind: &str) -> anyhow::Result<RecordKind> {
     match kind {
         "items" | "all_items" => Ok(RecordKind::Items),
@@ -43,7 +77,7 @@ fn records_of(kind: &str) -> anyhow::Result<RecordKind> {
 /// Import the signalled packages in the order of their ids.
 pub(super) async fn fetch(partner: &Partner, database: &DatabaseConnection) -> anyhow::Result<()> {
     for _ in 0..PACKAGES_PER_ROUND {
-        let Some((id, kind, attempt)) = in_time(partner, claim(database)).await? else { break };
+        let Some(ClaimedPackage { id, kind, attempt }) = in_time(partner, claim(database)).await? else { break };
         let outcome = match copy(partner, database, id, &kind).await? {
             Some(file) => {
                 let entry = partner.import(&format!("package {id}"), Some(&attempt), file).await?;
@@ -65,17 +99,17 @@ pub(super) async fn fetch(partner: &Partner, database: &DatabaseConnection) -> a
     Ok(())
 }
 
-/// The next package's id, kind and attempt. The attempt outlives a crash, so that the import is not repeated; a
+/// Marks the next package as working. Its attempt outlives a crash, so that the import is not repeated; a
 /// package that is signalled again gets a new one.
-async fn claim(database: &DatabaseConnection) -> Result<Option<(i64, String, String)>, DbErr> {
-    let sql = "SELECT id, kind, CASE WHEN state = 'working' THEN attempt END FROM in_packages \
+async fn claim(database: &DatabaseConnection) -> Result<Option<ClaimedPackage>, DbErr> {
+    // Without an alias, SQLite names a column in the case in which the partner declared it.
+    let sql = "SELECT id AS id, kind AS kind, CASE WHEN state = 'working' THEN attempt END AS attempt FROM in_packages \
                WHERE state IN ('ready', 'working') ORDER BY id LIMIT 1";
-    let Some(row) = database.query_one_raw(statement(database, sql, [])).await? else { return Ok(None) };
-    let (id, kind, attempt): (i64, String, Option<String>) = row.try_get_many_by_index()?;
+    let Some(SignalRow { id, kind, attempt }) = db::sql(sql, []).fetch_row(database).await? else { return Ok(None) };
     let attempt = attempt.unwrap_or_else(|| Uuid::now_v7().to_string());
     let sql = "UPDATE in_packages SET state = 'working', attempt = $1 WHERE id = $2";
-    database.execute_raw(statement(database, sql, [attempt.as_str().into(), id.into()])).await?;
-    Ok(Some((id, kind, attempt)))
+    db::sql(sql, [attempt.as_str().into(), id.into()]).execute(database).await?;
+    Ok(Some(ClaimedPackage { id, kind, attempt }))
 }
 
 /// The kind on one line, then each row as a JSON pair of its id and its cells. `None` past the partner's size limit.
@@ -87,10 +121,14 @@ async fn copy(
 ) -> anyhow::Result<Option<File>> {
     let records = records_of(kind)?;
     let as_text = |column| format!("substr(CAST({column} AS TEXT), 1, {})", CELL_CHARS_MAX + 1);
-    let columns: Vec<String> = schema::incoming_columns(records).map(as_text).collect();
+    let columns = schema::incoming_columns(records).map(as_text).collect::<Vec<_>>().join(", ");
+    let cells = match database.backend() {
+        DbBackend::Postgres => format!("convert_to(CAST(json_build_array({columns}) AS TEXT), 'UTF8')"),
+        _ => format!("CAST(json_array({columns}) AS BLOB)"),
+    };
     let sql = format!(
-        "SELECT id, {} FROM in_{} WHERE package = $1 AND id > $2 ORDER BY id LIMIT {ROWS_PER_QUERY}",
-        columns.join(", "),
+        "SELECT id AS id, {cells} AS cells FROM in_{} \
+         WHERE package = $1 AND id > $2 ORDER BY id LIMIT {ROWS_PER_QUERY}",
         records.name()
     );
     let mut file = BufWriter::new(partner.temp_file()?);
@@ -98,17 +136,14 @@ async fn copy(
     let mut bytes = 0;
     writeln!(file, "{kind}")?;
     while bytes <= partner.settings.file_bytes_max() {
-        let rows =
-            in_time(partner, database.query_all_raw(statement(database, &sql, [package.into(), id.into()]))).await?;
+        let rows: Vec<IncomingRow> =
+            in_time(partner, db::sql(&sql, [package.into(), id.into()]).fetch_rows(database)).await?;
         if rows.is_empty() {
             return Ok(Some(file.into_inner()?));
         }
         for row in rows {
-            id = row.try_get_by_index(0)?;
-            // SQLite stores any bytes as text. Those that are not UTF-8 cost their row, not the package.
-            let broken = |_| Some(char::REPLACEMENT_CHARACTER.to_string());
-            let cell = |index| row.try_get_by_index::<Option<String>>(index).unwrap_or_else(broken).unwrap_or_default();
-            let line = serde_json::to_vec(&(id.max(0), (1..=columns.len()).map(cell).collect::<Vec<_>>()))?;
+            id = row.id;
+            let line = serde_json::to_vec(&(id.max(0), row.texts()?))?;
             file.write_all(&line)?;
             bytes += line.len() as u64;
         }
@@ -145,8 +180,8 @@ async fn answer(database: &DatabaseConnection, id: i64, answer: PackageStatus) -
     let sql = "UPDATE in_packages SET state = $1, result = $2, problems = $3 WHERE id = $4 AND state = 'working'";
     let state = if answer.done { "done" } else { "failed" };
     let values = [state.into(), answer.result.into(), answer.problem_count.into(), id.into()];
-    transaction.execute_raw(statement(database, sql, values)).await?;
-    transaction.execute_raw(statement(database, "DELETE FROM in_problems WHERE package = $1", [id.into()])).await?;
+    db::sql(sql, values).execute(&transaction).await?;
+    db::sql("DELETE FROM in_problems WHERE package = $1", [id.into()]).execute(&transaction).await?;
     let rows: Vec<_> =
         answer.problems.into_iter().map(|(row, reason)| vec![id.to_string(), row.to_string(), reason]).collect();
     let columns = [("package", ColumnType::Integer), ("row_id", ColumnType::Integer), ("reason", ColumnType::Text)];

@@ -45,6 +45,11 @@ fn type_id(price: &Element) -> &str {
     price.text_of("ИдТипаЦены").unwrap_or_default()
 }
 
+pub(super) struct ChosenPrice {
+    pub(super) amount: Price,
+    pub(super) includes_vat: bool,
+}
+
 impl<'a> PriceTypes<'a> {
     pub(super) fn new(options: &'a CommerceMl) -> PriceTypes<'a> {
         let is_decided = options.price_type.is_some();
@@ -69,8 +74,8 @@ impl<'a> PriceTypes<'a> {
         Ok(())
     }
 
-    /// The price of one base unit, and whether it includes VAT.
-    pub(super) fn choose(&mut self, prices: &Element, sink: &mut dyn FormatSink) -> anyhow::Result<(Price, bool)> {
+    /// Finds the price of one base unit.
+    pub(super) fn choose(&mut self, prices: &Element, sink: &mut dyn FormatSink) -> anyhow::Result<ChosenPrice> {
         let mut chosen = None;
         for price in prices.all("Цена").filter(|price| self.may_use(price)) {
             let is_for_pack = number_at(price, "Коэффициент")?.is_some_and(|units| units != Decimal::ONE);
@@ -104,7 +109,7 @@ impl<'a> PriceTypes<'a> {
                 );
             }
         }
-        Ok((amount, includes_vat))
+        Ok(ChosenPrice { amount, includes_vat })
     }
 
     fn type_of(&self, price: &Element) -> Option<&PriceType> {

@@ -113,7 +113,10 @@ impl CommerceMlReader<'_> {
         }
         if let Some(prices) = item.child("Цены").filter(|prices| !prices.children.is_empty()) {
             match self.prices.choose(prices, self.sink) {
-                Ok((price, includes_vat)) => (change.price, change.price_excludes_vat) = (Some(price), !includes_vat),
+                Ok(price) => {
+                    change.price = Some(price.amount);
+                    change.price_excludes_vat = !price.includes_vat;
+                }
                 Err(why) => self.sink.oddity(prices.line, format!("price of {} skipped: {why}", excerpt(id))),
             }
         }

@@ -9,7 +9,7 @@ use serde::Deserialize;
 use sheets::excerpt;
 use web::routes::{GuardedRoute, get, post};
 
-use super::uploads::UploadFolder;
+use super::uploads::{TakenUpload, UploadFolder};
 use super::{KIND, STREAM, has_extension};
 use crate::batch::ExportBatch;
 use crate::journal::ExchangeState;
@@ -84,7 +84,7 @@ async fn answer(partner: &Partner, query: &str, body: Payload) -> anyhow::Result
 
 async fn import(partner: &Partner, uploads: UploadFolder, filename: String) -> anyhow::Result<String> {
     let name = excerpt(&filename);
-    let (key, file) = block(move || uploads.take(&filename)).await?.context(name.clone())?;
+    let TakenUpload { key, file } = block(move || uploads.take(&filename)).await?.context(name.clone())?;
     if let Some(file) = file {
         partner.submit(&name, &key, file).await?;
     }

@@ -24,6 +24,13 @@ pub(super) struct UploadFolder {
     bytes_max: u64,
 }
 
+pub(super) struct TakenUpload {
+    /// The key of its import in the journal.
+    pub(super) key: String,
+    /// The file is handed out only once.
+    pub(super) file: Option<File>,
+}
+
 impl UploadFolder {
     pub(super) fn of(partner: &Partner) -> UploadFolder {
         UploadFolder { folder: partner.spool.join("uploads"), bytes_max: partner.settings.file_bytes_max() }
@@ -40,8 +47,7 @@ impl UploadFolder {
         Ok(())
     }
 
-    /// The key of the import of `name`, with the file if it was not handed out before.
-    pub(super) fn take(&self, name: &str) -> anyhow::Result<(String, Option<File>)> {
+    pub(super) fn take(&self, name: &str) -> anyhow::Result<TakenUpload> {
         for upload in self.files()?.iter().filter(|file| has_extension(file, UPLOADED)) {
             self.unpack(upload).context("the archive cannot be unpacked")?;
         }
@@ -49,7 +55,8 @@ impl UploadFolder {
         let key_file = self.path(name, KEY);
         let file = match File::open(&ready) {
             Err(error) if error.kind() == ErrorKind::NotFound => {
-                return Ok((fs::read_to_string(key_file).ok().context("the file was not uploaded")?, None));
+                let key = fs::read_to_string(key_file).ok().context("the file was not uploaded")?;
+                return Ok(TakenUpload { key, file: None });
             }
             file => file?,
         };
@@ -57,7 +64,7 @@ impl UploadFolder {
         let key = Uuid::now_v7().to_string();
         fs::write(key_file, &key)?;
         fs::remove_file(ready)?;
-        Ok((key, Some(file)))
+        Ok(TakenUpload { key, file: Some(file) })
     }
 
     /// Pictures stay packed, and go with the archive.
