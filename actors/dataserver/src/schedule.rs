@@ -3,7 +3,7 @@
 //! A price without an end becomes the regular price. One with an end applies instead of it until then, or until a
 //! regular price starts after it. Of several that are running, the last to start applies.
 
-use chrono::{NaiveDateTime, TimeDelta};
+use chrono::{NaiveDate, NaiveDateTime, TimeDelta};
 use domain::money::Price;
 use messages::v1::exchange::PriceChange;
 use serde::{Deserialize, Serialize};
@@ -13,6 +13,19 @@ pub(crate) const SCHEDULES: &str = "price_schedules";
 const ENTRIES_MAX: usize = 100;
 /// Back-offices write "no end" as a distant date.
 const LONGEST_TERM: TimeDelta = TimeDelta::days(366);
+
+/// The reason why a change of price is skipped.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum PriceChangeError {
+    #[error("the price ended on {0}")]
+    Ended(NaiveDate),
+    #[error("the price ends before it starts")]
+    EndsBeforeStart,
+    #[error("the limit of {ENTRIES_MAX} future prices is reached")]
+    TooMany,
+    #[error("the deleted future price is unknown")]
+    UnknownPrice,
+}
 
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 struct ScheduledPrice {
@@ -73,11 +86,10 @@ impl PriceSchedule {
         self.entries.iter().any(is_meant)
     }
 
-    /// The error says why the change is skipped.
-    pub(crate) fn change(&mut self, change: PriceChange, now: NaiveDateTime) -> Result<(), String> {
+    pub(crate) fn change(&mut self, change: PriceChange, now: NaiveDateTime) -> Result<(), PriceChangeError> {
         let end = |until: Option<NaiveDateTime>, from: Option<NaiveDateTime>| match (until, from.unwrap_or(now)) {
-            (Some(until), _) if until <= now => Err(format!("the price ended on {}", until.date())),
-            (Some(until), from) if until <= from => Err("the price ends before it starts".to_owned()),
+            (Some(until), _) if until <= now => Err(PriceChangeError::Ended(until.date())),
+            (Some(until), from) if until <= from => Err(PriceChangeError::EndsBeforeStart),
             (until, from) => Ok(until.filter(|until| *until - from.max(now) < LONGEST_TERM)),
         };
         match change {
@@ -86,7 +98,7 @@ impl PriceSchedule {
                 self.entries.retain(|entry| (entry.from, entry.until.is_some()) != (from, until.is_some()));
                 if self.entries.len() >= ENTRIES_MAX {
                     let oldest = self.entries.iter().position(|entry| entry.price.is_none() || entry.from <= Some(now));
-                    self.entries.remove(oldest.ok_or(format!("the limit of {ENTRIES_MAX} future prices is reached"))?);
+                    self.entries.remove(oldest.ok_or(PriceChangeError::TooMany)?);
                 }
                 self.entries.push(ScheduledPrice { price: Some(price), from, until });
                 self.entries.sort_by_key(|entry| entry.from);
@@ -96,7 +108,7 @@ impl PriceSchedule {
                 let is_future = from > Some(now);
                 match self.cancel(|entry| entry.from == from && (entry.until.is_some() || is_future && !has_end)) {
                     true => self.price = self.regular,
-                    false if is_future => return Err("the deleted future price is unknown".to_owned()),
+                    false if is_future => return Err(PriceChangeError::UnknownPrice),
                     false => self.withdraw(now),
                 }
             }

@@ -7,7 +7,7 @@ use domain::validation::ValidationError;
 use domain::validation_error;
 use domain::vat::VatRate;
 use program::taxes::read_tax_rules;
-use sea_orm::{ConnectionTrait, DbErr};
+use sea_orm::{DatabaseConnection, DbErr};
 
 /// The classes of the chain's section "tax". A store may give them other taxes, but has no items of its own.
 #[derive(Clone, Debug, Default)]
@@ -17,7 +17,7 @@ pub(crate) struct TaxClasses {
 }
 
 impl TaxClasses {
-    pub(crate) async fn read(db: &impl ConnectionTrait) -> Result<TaxClasses, DbErr> {
+    pub(crate) async fn read(db: &DatabaseConnection) -> Result<TaxClasses, DbErr> {
         let rules = read_tax_rules(db, None).await?;
         Ok(TaxClasses { classes: rules.classes, prices: rules.price_vat })
     }

@@ -1,13 +1,18 @@
 //! What imports keep in the database: the blocks of the last one, and people's own column mappings.
 
-use db::scratch::sql;
+use db::{Executor, QueryExt};
 use messages::codec::{from_body, to_body};
-use sea_orm::{ConnectionTrait, DbErr, Value};
+use migrations::dataserver::{import_block, import_mapping};
+use sea_orm::sea_query::OnConflict;
+use sea_orm::{
+    ColumnTrait, Condition, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
+    Select, Set,
+};
 
 use super::layout::ColumnMapping;
 
 /// Mappings kept for each dataset; the least recently used go first.
-const MAPPINGS_MAX: i64 = 100;
+const MAPPINGS_MAX: u64 = 100;
 
 /// Names a stored block. Import ids sort by time.
 #[derive(Clone, Debug)]
@@ -18,60 +23,104 @@ pub(crate) struct BlockId {
     pub(crate) file: String,
 }
 
+#[derive(FromQueryResult)]
+struct BlockHeader {
+    import_id: String,
+    number: i64,
+    file: String,
+}
+
 impl BlockId {
     /// The last block of the import that can be undone.
-    pub(crate) async fn last(db: &impl ConnectionTrait, dataset: &'static str) -> Result<Option<BlockId>, DbErr> {
-        let select = "SELECT import_id, number, file FROM import_block WHERE dataset = $1 \
-                      ORDER BY import_id DESC, number DESC LIMIT 1";
-        let Some(row) = db.query_one_raw(sql(db, select, [dataset.into()])).await? else { return Ok(None) };
-        let (import, number, file) = row.try_get_many_by_index()?;
-        Ok(Some(BlockId { dataset, import, number, file }))
+    pub(crate) async fn last(db: &dyn Executor, dataset: &'static str) -> Result<Option<BlockId>, DbErr> {
+        use import_block::{Column, Entity};
+        let last = Entity::find()
+            .select_only()
+            .columns([Column::ImportId, Column::Number, Column::File])
+            .filter(Column::Dataset.eq(dataset))
+            .order_by_desc(Column::ImportId)
+            .order_by_desc(Column::Number)
+            .limit(1)
+            .fetch_row(db)
+            .await?;
+        Ok(last.map(|BlockHeader { import_id, number, file }| BlockId { dataset, import: import_id, number, file }))
     }
 
-    fn key(&self) -> [Value; 3] {
-        [self.dataset.into(), self.import.as_str().into(), self.number.into()]
+    fn key(&self) -> Condition {
+        Condition::all()
+            .add(import_block::Column::Dataset.eq(self.dataset))
+            .add(import_block::Column::ImportId.eq(&self.import))
+            .add(import_block::Column::Number.eq(self.number))
     }
 
-    pub(crate) async fn load(&self, db: &impl ConnectionTrait) -> Result<Option<Vec<u8>>, DbErr> {
-        let select = "SELECT edits FROM import_block WHERE dataset = $1 AND import_id = $2 AND number = $3";
-        db.query_one_raw(sql(db, select, self.key())).await?.map(|row| row.try_get_by_index(0)).transpose()
+    pub(crate) async fn load(&self, db: &dyn Executor) -> Result<Option<Vec<u8>>, DbErr> {
+        import_block::Entity::find()
+            .select_only()
+            .column(import_block::Column::Edits)
+            .filter(self.key())
+            .fetch_value(db)
+            .await
     }
 
     /// The first block of an import replaces the import before it.
-    pub(crate) async fn store(&self, db: &impl ConnectionTrait, packed: &[u8]) -> Result<(), DbErr> {
+    pub(crate) async fn store(&self, db: &dyn Executor, packed: &[u8]) -> Result<(), DbErr> {
         if self.number == 0 {
-            db.execute_raw(sql(db, "DELETE FROM import_block WHERE dataset = $1", [self.dataset.into()])).await?;
+            import_block::Entity::delete_many()
+                .filter(import_block::Column::Dataset.eq(self.dataset))
+                .execute(db)
+                .await?;
         }
-        let insert = "INSERT INTO import_block (dataset, import_id, number, file, edits) VALUES ($1, $2, $3, $4, $5)";
-        let values: Vec<Value> = self.key().into_iter().chain([self.file.as_str().into(), packed.into()]).collect();
-        db.execute_raw(sql(db, insert, values)).await.map(drop)
+        let block = import_block::ActiveModel {
+            dataset: Set(self.dataset.to_owned()),
+            import_id: Set(self.import.clone()),
+            number: Set(self.number),
+            file: Set(self.file.clone()),
+            edits: Set(packed.to_vec()),
+        };
+        import_block::Entity::insert(block).execute(db).await.map(drop)
     }
 
-    pub(crate) async fn delete(&self, db: &impl ConnectionTrait) -> Result<(), DbErr> {
-        let delete = "DELETE FROM import_block WHERE dataset = $1 AND import_id = $2 AND number = $3";
-        db.execute_raw(sql(db, delete, self.key())).await.map(drop)
+    pub(crate) async fn delete(&self, db: &dyn Executor) -> Result<(), DbErr> {
+        import_block::Entity::delete_many().filter(self.key()).execute(db).await.map(drop)
     }
+}
+
+fn newest_mappings(dataset: &str) -> Select<import_mapping::Entity> {
+    import_mapping::Entity::find()
+        .filter(import_mapping::Column::Dataset.eq(dataset))
+        .order_by_desc(import_mapping::Column::ImportId)
 }
 
 /// The remembered mappings, newest first.
-pub(crate) async fn mappings(db: &impl ConnectionTrait, dataset: &str) -> Result<Vec<ColumnMapping>, DbErr> {
-    let select = "SELECT mapping FROM import_mapping WHERE dataset = $1 ORDER BY import_id DESC";
-    let rows = db.query_all_raw(sql(db, select, [dataset.into()])).await?;
+pub(crate) async fn mappings(db: &dyn Executor, dataset: &str) -> Result<Vec<ColumnMapping>, DbErr> {
+    let bodies =
+        newest_mappings(dataset).select_only().column(import_mapping::Column::Mapping).fetch_column(db).await?;
     let decode = |body: Vec<u8>| from_body(&body).map_err(|error| DbErr::Custom(error.to_string()));
-    rows.iter().map(|row| decode(row.try_get_by_index(0)?)).collect()
+    bodies.into_iter().map(decode).collect()
 }
 
 pub(crate) async fn remember(
-    db: &impl ConnectionTrait,
+    db: &dyn Executor,
     dataset: &str,
     import: &str,
     mapping: &ColumnMapping,
 ) -> Result<(), DbErr> {
-    let put = "INSERT INTO import_mapping (dataset, header_hash, import_id, mapping) VALUES ($1, $2, $3, $4) \
-               ON CONFLICT (dataset, header_hash) DO UPDATE SET import_id = $3, mapping = $4";
-    let values = [dataset.into(), mapping.header_hash().into(), import.into(), to_body(mapping).into()];
-    db.execute_raw(sql(db, put, values)).await?;
-    let trim = "DELETE FROM import_mapping WHERE dataset = $1 AND import_id NOT IN \
-                (SELECT import_id FROM import_mapping WHERE dataset = $1 ORDER BY import_id DESC LIMIT $2)";
-    db.execute_raw(sql(db, trim, [dataset.into(), MAPPINGS_MAX.into()])).await.map(drop)
+    use import_mapping::{ActiveModel, Column, Entity};
+    let row = ActiveModel {
+        dataset: Set(dataset.to_owned()),
+        header_hash: Set(mapping.header_hash()),
+        import_id: Set(import.to_owned()),
+        mapping: Set(to_body(mapping)),
+    };
+    let replace = OnConflict::columns([Column::Dataset, Column::HeaderHash])
+        .update_columns([Column::ImportId, Column::Mapping])
+        .to_owned();
+    Entity::insert(row).on_conflict(replace).execute(db).await?;
+    let kept = newest_mappings(dataset).select_only().column(Column::ImportId).limit(MAPPINGS_MAX).into_query();
+    Entity::delete_many()
+        .filter(Column::Dataset.eq(dataset))
+        .filter(Column::ImportId.not_in_subquery(kept))
+        .execute(db)
+        .await
+        .map(drop)
 }

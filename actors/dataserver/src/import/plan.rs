@@ -68,24 +68,31 @@ pub(super) fn field_names(objects: [&Value; 2]) -> BTreeSet<&str> {
     objects.into_iter().filter_map(Value::as_object).flat_map(|object| object.keys().map(String::as_str)).collect()
 }
 
+/// The result of an edit on a row that may have changed since the edit was planned.
+pub(crate) struct MergedRow {
+    pub(crate) body: Option<Vec<u8>>,
+    /// A later change was kept in place of the edit's (DS-6).
+    pub(crate) is_kept: bool,
+}
+
 impl PlannedEdit {
-    /// The body that the edit makes of `current`, and whether a later change was kept in place of the edit's (DS-6).
+    /// Applies the edit to `current`.
     /// `comparable` drops what nobody edits; a merged row that is not `valid` leaves `current` alone.
     pub(crate) fn merge<T: Serialize + DeserializeOwned + PartialEq>(
         &self,
         current: Option<&[u8]>,
         comparable: impl Fn(T) -> T,
         valid: impl Fn(&T) -> bool,
-    ) -> Result<(Option<Vec<u8>>, bool), BodyError> {
+    ) -> Result<MergedRow, BodyError> {
         let decode = |body: Option<&[u8]>| body.map(|body| from_body(body).map(&comparable)).transpose();
         if current == self.before.as_deref() || decode(current)? == decode(self.before.as_deref())? {
-            return Ok((self.after.as_deref().map(Vec::from), false));
+            return Ok(MergedRow { body: self.after.as_deref().map(Vec::from), is_kept: false });
         }
         let before = json!(decode(self.before.as_deref())?);
         let after = json!(decode(self.after.as_deref())?);
         let mut merged = json!(decode(current)?);
         if [&before, &after, &merged].iter().any(|row| row.is_null()) {
-            return Ok((current.map(Vec::from), merged != after));
+            return Ok(MergedRow { body: current.map(Vec::from), is_kept: merged != after });
         }
         let mut is_kept = false;
         for name in field_names([&before, &after]).into_iter().filter(|name| before[name] != after[name]) {
@@ -99,8 +106,8 @@ impl PlannedEdit {
             fields.retain(|_, value| !value.is_null());
         }
         Ok(match serde_json::from_value::<T>(merged).ok().filter(valid) {
-            Some(merged) => (Some(to_body(&merged)), is_kept),
-            None => (current.map(Vec::from), true),
+            Some(merged) => MergedRow { body: Some(to_body(&merged)), is_kept },
+            None => MergedRow { body: current.map(Vec::from), is_kept: true },
         })
     }
 }

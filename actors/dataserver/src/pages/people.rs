@@ -18,7 +18,7 @@ use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
 use super::edit::{self, EditForm};
-use super::staff::{self, StaffPage};
+use super::staff::{self, OperatorPage, StaffPage};
 use super::till_settings::sections::ROLES;
 use super::{failed, imports};
 use crate::browse;
@@ -39,7 +39,7 @@ pub struct PeopleQuery {
 
 pub async fn page(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
     let l10n = &page.l10n;
-    let (people, next) = staff::list(&page, &query.after, ROWS_SHOWN).await?;
+    let OperatorPage { operators: people, next } = staff::list(&page, &query.after, ROWS_SHOWN).await?;
     let mut section = Section::new(l10n.tr("people-title"));
     section.table = Some(table(l10n, &page.site.directory(), &people));
     section.links.push((l10n.tr("person-add"), PERSON.to_owned()));

@@ -17,12 +17,14 @@ use crate::{browse, pin};
 
 pub(super) type StaffPage = Page<ChangePeople, CatalogueState>;
 
-/// Up to `limit` of the visitor's operators after the number `after`, and where the next page begins, if there is one.
-pub(super) async fn list(
-    page: &StaffPage,
-    after: &str,
-    limit: usize,
-) -> Result<(Vec<Operator>, Option<String>), HttpError> {
+pub(super) struct OperatorPage {
+    pub(super) operators: Vec<Operator>,
+    /// The number after which the next page begins, if there is one.
+    pub(super) next: Option<String>,
+}
+
+/// Up to `limit` of the visitor's operators after the number `after`.
+pub(super) async fn list(page: &StaffPage, after: &str, limit: usize) -> Result<OperatorPage, HttpError> {
     let mut found = Vec::new();
     let mut last = Some(after.to_owned()).filter(|after| !after.is_empty());
     for _ in (0..browse::SEARCHED_ROWS_MAX).step_by(browse::PAGE_ROWS_MAX) {
@@ -36,10 +38,10 @@ pub(super) async fn list(
             break;
         }
         if is_last {
-            return Ok((found, None));
+            return Ok(OperatorPage { operators: found, next: None });
         }
     }
-    Ok((found, last))
+    Ok(OperatorPage { operators: found, next: last })
 }
 
 /// The operator with this number, if there is one, and the version of that row; 403 if it is not the visitor's.

@@ -16,7 +16,7 @@ use sea_orm::DatabaseTransaction;
 
 use super::{CataloguePublisher, log};
 use crate::import::history::BlockId;
-use crate::import::plan::{self, PlannedEdit};
+use crate::import::plan::{self, MergedRow, PlannedEdit};
 use crate::invalid::InvalidRecord;
 use crate::items::PutItem;
 use crate::requests::{PublishError, PublishSummary};
@@ -52,8 +52,14 @@ impl EditBlock {
 /// Repeat: no.
 #[derive(Clone, derive_more::Debug, Message)]
 #[debug("WriteBlock({:?})", _0.id)]
-#[rtype(result = "Result<(PublishSummary, Vec<String>), PublishError>")]
+#[rtype(result = "Result<BlockOutcome, PublishError>")]
 pub(super) struct WriteBlock(pub(super) Arc<EditBlock>);
+
+pub(super) struct BlockOutcome {
+    pub(super) published: PublishSummary,
+    /// The keys of the rows in which a later change was kept.
+    pub(super) kept: Vec<String>,
+}
 
 /// The item `new` with the price history that follows from `old` (DS-5).
 pub(super) fn with_history(new: &[u8], old: &[u8], now: DateTime<FixedOffset>) -> Result<Vec<u8>, BodyError> {
@@ -61,11 +67,7 @@ pub(super) fn with_history(new: &[u8], old: &[u8], now: DateTime<FixedOffset>) -
 }
 
 impl Handle<WriteBlock> for CataloguePublisher {
-    async fn handle(
-        &mut self,
-        block: WriteBlock,
-        _: &Scope<Self>,
-    ) -> Result<(PublishSummary, Vec<String>), PublishError> {
+    async fn handle(&mut self, block: WriteBlock, _: &Scope<Self>) -> Result<BlockOutcome, PublishError> {
         let EditBlock { id, edits, schedules, direction, who } = &*block.0;
         let transaction = self.ports.database.begin().await?;
         rows::hold(&transaction, id.dataset).await?;
@@ -108,7 +110,7 @@ impl Handle<WriteBlock> for CataloguePublisher {
             .await?;
         transaction.commit().await?;
         let published = PublishSummary { version, changed: edits.len() as u64, unchanged: 0 };
-        Ok((self.committed(id.dataset, WriteSummary { published, added, removed }), kept))
+        Ok(BlockOutcome { published: self.committed(id.dataset, WriteSummary { published, added, removed }), kept })
     }
 }
 
@@ -126,7 +128,7 @@ impl CataloguePublisher {
         let now = self.ports.clock.now();
         for edit in edits {
             let before = stored.remove(&edit.key);
-            let (mut after, is_kept) = if dataset == ITEMS {
+            let MergedRow { body: mut after, is_kept } = if dataset == ITEMS {
                 let comparable = |item| Item { past_prices: Vec::new(), ..item };
                 edit.merge(before.as_deref(), comparable, |item| item::check(item).is_ok())?
             } else {

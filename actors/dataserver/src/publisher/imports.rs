@@ -16,7 +16,7 @@ use sheets::Sheet;
 use tokio::sync::oneshot;
 use uuid::Uuid;
 
-use super::blocks::{EditBlock, EditDirection, WriteBlock, with_history};
+use super::blocks::{BlockOutcome, EditBlock, EditDirection, WriteBlock, with_history};
 use super::{CataloguePublisher, ITEMS, PublisherPorts};
 use crate::import::history::{self, BlockId};
 use crate::import::items::{self, FileCheck};
@@ -271,7 +271,7 @@ impl ImportJob {
     async fn write(&mut self, block: EditBlock) -> Result<(), PublishError> {
         let message = WriteBlock(Arc::new(block));
         let deadline = tokio::time::Instant::now() + BLOCK_DEADLINE;
-        let (published, kept) = loop {
+        let BlockOutcome { published, kept } = loop {
             match self.publisher.ask_within(BLOCK_DEADLINE, message.clone()).await {
                 Err(SendError::Full) if tokio::time::Instant::now() < deadline => tokio::time::sleep(BLOCK_RETRY).await,
                 answer => break answer.map_err(super::not_stored)??,

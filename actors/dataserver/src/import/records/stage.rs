@@ -3,9 +3,10 @@
 use std::collections::{BTreeMap, HashMap};
 
 use bytes::Bytes;
+use db::{QueryExt, bulk};
 use domain::item::Item;
 use messages::codec::{from_body, to_body};
-use sea_orm::{ConnectOptions, ConnectionTrait, DatabaseConnection, DbBackend, DbErr, Statement, Value};
+use sea_orm::{ConnectOptions, DatabaseConnection, DbBackend, DbErr, FromQueryResult, Value};
 use serde::{Deserialize, Serialize};
 
 use crate::import::BLOCK_ROWS;
@@ -40,6 +41,12 @@ impl StagedItem {
 /// By code.
 pub(super) type StagedItems = BTreeMap<String, StagedItem>;
 
+#[derive(FromQueryResult)]
+struct StagedRow {
+    code: String,
+    body: Vec<u8>,
+}
+
 pub(super) struct StagingDatabase(DatabaseConnection);
 
 impl StagingDatabase {
@@ -51,15 +58,14 @@ impl StagingDatabase {
             sqlite.filename("").statement_cache_capacity(4).pragma("journal_mode", "OFF")
         });
         let db = db::database::connect(options).await?;
-        db.execute_unprepared("CREATE TABLE staged (code TEXT PRIMARY KEY, body BLOB NOT NULL)").await?;
+        db::sql("CREATE TABLE staged (code TEXT PRIMARY KEY, body BLOB NOT NULL)", []).execute(&db).await?;
         Ok(StagingDatabase(db))
     }
 
     async fn select(&self, clause: &str, values: Vec<Value>) -> anyhow::Result<StagedItems> {
         let sql = format!("SELECT code, body FROM staged WHERE {clause}");
         let mut page = StagedItems::new();
-        for row in self.0.query_all_raw(Statement::from_sql_and_values(DbBackend::Sqlite, sql, values)).await? {
-            let (code, body): (String, Vec<u8>) = row.try_get_many_by_index()?;
+        for StagedRow { code, body } in db::sql(sql, values).fetch_rows(&self.0).await? {
             page.insert(code, from_body(&body)?);
         }
         Ok(page)
@@ -67,21 +73,22 @@ impl StagingDatabase {
 
     /// Those of up to a few thousand codes that are staged.
     pub(super) async fn get(&self, codes: &[&str]) -> anyhow::Result<StagedItems> {
+        // SQLite takes quadratic time for a long list of numbered placeholders.
         let clause = format!("code IN ({})", vec!["?"; codes.len()].join(","));
         self.select(&clause, codes.iter().map(|code| (*code).into()).collect()).await
     }
 
     pub(super) async fn after(&self, code: &str) -> anyhow::Result<StagedItems> {
-        self.select(&format!("code > ? ORDER BY code LIMIT {BLOCK_ROWS}"), vec![code.into()]).await
+        self.select(&format!("code > $1 ORDER BY code LIMIT {BLOCK_ROWS}"), vec![code.into()]).await
     }
 
     pub(super) async fn put(&self, page: StagedItems) -> Result<(), DbErr> {
         if page.is_empty() {
             return Ok(());
         }
-        let sql = format!("REPLACE INTO staged VALUES {}", vec!["(?,?)"; page.len()].join(","));
+        let mut sql = "REPLACE INTO staged ".to_owned();
+        bulk::places(&mut sql, DbBackend::Sqlite, page.len(), 2);
         let values = page.into_iter().flat_map(|(code, staged)| [code.into(), to_body(&staged).into()]);
-        let statement = Statement::from_sql_and_values(DbBackend::Sqlite, sql, values);
-        self.0.execute_raw(statement).await.map(drop)
+        db::sql(sql, values).execute(&self.0).await.map(drop)
     }
 }

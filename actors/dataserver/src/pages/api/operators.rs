@@ -11,7 +11,7 @@ use web::http_error::{HttpError, HttpResult};
 
 use super::{NoQuery, PagingQuery, english};
 use crate::browse;
-use crate::pages::staff::{self, StaffPage};
+use crate::pages::staff::{self, OperatorPage, StaffPage};
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::requests::NewOperator;
 
@@ -26,7 +26,8 @@ fn shown(operator: &Operator) -> Value {
 }
 
 pub async fn list(page: StaffPage, query: Query<PagingQuery>) -> HttpResult {
-    let (found, next) = staff::list(&page, &query.after, browse::PAGE_ROWS_MAX).await.map_err(HttpError::as_json)?;
+    let OperatorPage { operators: found, next } =
+        staff::list(&page, &query.after, browse::PAGE_ROWS_MAX).await.map_err(HttpError::as_json)?;
     let operators: Vec<Value> = found.iter().map(shown).collect();
     Ok(HttpResponse::Ok().json(json!({ "operators": operators, "next_after": next })))
 }
