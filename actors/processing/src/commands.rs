@@ -307,8 +307,12 @@ async fn run(what: AccountsAction) -> anyhow::Result<()> {
         AccountsAction::Holds(shown) => look::holds(&shown).await,
         AccountsAction::Stores(shown) => look::stores(&shown).await,
         AccountsAction::Alerts(shown) => look::alerts(&shown).await,
-        AccountsAction::Fence { store, asker, at } => change::store(&at, &store, asker, true).await,
-        AccountsAction::WriteOff { store, asker, at } => change::store(&at, &store, asker, false).await,
+        AccountsAction::Fence { store, asker, at } => {
+            change::store(&at, &store, asker, change::StoreRequestKind::Fence).await
+        }
+        AccountsAction::WriteOff { store, asker, at } => {
+            change::store(&at, &store, asker, change::StoreRequestKind::WriteOff).await
+        }
         AccountsAction::Budget { campaign: Some(campaign), asset, most, shown } => {
             change::budget(&shown.at, campaign, asset.unwrap_or_default(), most.as_deref()).await
         }

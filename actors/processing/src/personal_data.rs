@@ -6,11 +6,14 @@ use chrono::NaiveDate;
 use db::database::Database;
 use db::scratch::{rows, run};
 use db::trail::TrailAction;
+use db::{Executor, QueryExt};
 use domain::loyalty::phone;
 use messages::codec::stored::decompress_containing;
 use messages::codec::{BodyError, from_body};
 use messages::v1::receipt::Receipt;
-use sea_orm::{ConnectionTrait, DbErr};
+use migrations::shared::{change_log, trail_action};
+use sea_orm::sea_query::Expr;
+use sea_orm::{ColumnTrait, Condition, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
@@ -29,7 +32,7 @@ pub(crate) struct Purchases {
 }
 
 /// Returns the purchases with this card or phone, however it was typed.
-pub(crate) async fn purchases(db: &impl ConnectionTrait, number: &str) -> Result<Purchases, DbErr> {
+pub(crate) async fn purchases(db: &dyn Executor, number: &str) -> Result<Purchases, DbErr> {
     let mut purchases = Purchases::default();
     for spelling in phone::spellings(number) {
         let Purchases { found, damaged } = purchases_as_typed(db, &spelling).await?;
@@ -42,7 +45,7 @@ pub(crate) async fn purchases(db: &impl ConnectionTrait, number: &str) -> Result
 }
 
 /// The day's sums say where the customer has been. The staff are left out, because they are other people.
-async fn purchases_as_typed(db: &impl ConnectionTrait, number: &str) -> Result<Purchases, DbErr> {
+async fn purchases_as_typed(db: &dyn Executor, number: &str) -> Result<Purchases, DbErr> {
     let visits = "SELECT DISTINCT business_day, store FROM sales_customer WHERE number = $1 ORDER BY business_day DESC";
     let of_day = "SELECT uid, body FROM receipt WHERE business_day = $1 AND store = $2";
     let mut purchases = Purchases::default();
@@ -76,14 +79,31 @@ fn purchase(receipt: &Receipt) -> Value {
     })
 }
 
+#[derive(FromQueryResult)]
+struct ChangeRow {
+    at_ms: i64,
+    action: String,
+    fields: String,
+}
+
+fn changes_of(owner: u64) -> Condition {
+    Condition::all().add(change_log::Column::Area.eq(AREA)).add(change_log::Column::Subject.eq(owner.to_string()))
+}
+
 /// The customer's entries in the log of changes, which have their earlier names and numbers.
-pub(crate) async fn changes(db: &impl ConnectionTrait, owner: u64) -> Result<Vec<Value>, DbErr> {
-    let select = "SELECT at_ms, action, fields FROM change_log WHERE area = $1 AND subject = $2 ORDER BY id";
-    let entry = |(at_ms, action, fields): (i64, String, String)| {
+pub(crate) async fn changes(db: &dyn Executor, owner: u64) -> Result<Vec<Value>, DbErr> {
+    let logged = change_log::Entity::find()
+        .select_only()
+        .columns([change_log::Column::AtMs, change_log::Column::Action, change_log::Column::Fields])
+        .filter(changes_of(owner))
+        .order_by_asc(change_log::Column::Id)
+        .fetch_rows(db)
+        .await?;
+    let entry = |ChangeRow { at_ms, action, fields }| {
         let fields: Value = serde_json::from_str(&fields).unwrap_or_default();
         json!({ "at": chrono::DateTime::from_timestamp_millis(at_ms), "action": action, "fields": fields })
     };
-    Ok(rows(db, select, [AREA.into(), owner.to_string().into()]).await?.into_iter().map(entry).collect())
+    Ok(logged.into_iter().map(entry).collect())
 }
 
 /// Removes these records' names and numbers from the log of changes and the trail, and deletes their sums of purchases.
@@ -91,14 +111,16 @@ pub(crate) async fn forget(database: &Database, records: &[Customer]) -> Result<
     let transaction = database.begin().await?;
     for record in records {
         let owner = record.owner.to_string();
-        let blank = "UPDATE change_log SET name = '', fields = '{}' WHERE area = $1 AND subject = $2";
-        run(&transaction, blank, [AREA.into(), (&owner).into()]).await?;
+        change_log::Entity::update_many()
+            .col_expr(change_log::Column::Name, Expr::value(""))
+            .col_expr(change_log::Column::Fields, Expr::value("{}"))
+            .filter(changes_of(record.owner))
+            .execute(&transaction)
+            .await?;
         for number in record.cards.iter().flat_map(|card| phone::spellings(&card.number)) {
             run(&transaction, "DELETE FROM sales_customer WHERE number = $1", [number.into()]).await?;
         }
-        let noted = "SELECT body FROM trail_action WHERE (redo_kind IN ($1, $2) AND redo_key = $3) OR (area = $4 AND body LIKE $5)";
-        let values = [DESK, BLOCKS, &owner, AREA, &format!("%\"subject\":\"{owner} %")].map(Into::into);
-        for body in rows::<String>(&transaction, noted, values).await? {
+        for body in trail_bodies(&transaction, &owner).await? {
             let mut action: TrailAction =
                 serde_json::from_str(&body).map_err(|error| DbErr::Custom(error.to_string()))?;
             action.subject.clone_from(&owner);
@@ -110,13 +132,22 @@ pub(crate) async fn forget(database: &Database, records: &[Customer]) -> Result<
                 let nameless = Customer { owner: record.owner, wallets: record.wallets.clone(), ..Customer::default() };
                 redo.state = DeskChange::Edited(nameless).redo().state;
             }
-            run(
-                &transaction,
-                "UPDATE trail_action SET body = $2 WHERE id = $1",
-                [(&action.id).into(), action.to_json().into()],
-            )
-            .await?;
+            trail_action::Entity::update_many()
+                .col_expr(trail_action::Column::Body, Expr::value(action.to_json()))
+                .filter(trail_action::Column::Id.eq(&action.id))
+                .execute(&transaction)
+                .await?;
         }
     }
     transaction.commit().await
+}
+
+/// Returns the JSON of each action in the trail that is about this customer.
+async fn trail_bodies(db: &dyn Executor, owner: &str) -> Result<Vec<String>, DbErr> {
+    use trail_action::{Column, Entity};
+    let by_key = Condition::all().add(Column::RedoKind.is_in([DESK, BLOCKS])).add(Column::RedoKey.eq(owner));
+    let subject = format!("%\"subject\":\"{owner} %");
+    let by_subject = Condition::all().add(Column::Area.eq(AREA)).add(Column::Body.like(subject));
+    let about_owner = Condition::any().add(by_key).add(by_subject);
+    Entity::find().select_only().column(Column::Body).filter(about_owner).fetch_column(db).await
 }

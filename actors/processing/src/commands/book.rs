@@ -10,10 +10,12 @@ use std::time::Duration;
 use anyhow::Context;
 use db::database::{Database, Location};
 use db::trail::TrailAction;
+use db::{QueryExt, SelectExt};
 use domain::ledger::transfer::LedgerTime;
+use migrations::processing::account_block;
 use program::hq_location::HqLocation;
 use runtime::clock::Clock;
-use sea_orm::{ConnectOptions, ConnectionTrait};
+use sea_orm::{ConnectOptions, EntityTrait};
 
 use crate::FILE;
 use crate::book_lease::{LEASE_LIFETIME, LeaseCandidate, SCHEMA};
@@ -33,7 +35,7 @@ const SNAPSHOT_LIFETIME: Duration = Duration::from_secs(7 * 24 * 3600);
 /// The book as of now, regardless of later writes.
 pub(super) async fn snapshot(at: &HqLocation) -> anyhow::Result<DatabaseStore> {
     let place = at.location()?;
-    let (mut options, first) = match &place {
+    let (mut options, begin) = match &place {
         Location::File(_) => {
             let file = at.folder()?.join(FILE);
             anyhow::ensure!(
@@ -59,8 +61,8 @@ pub(super) async fn snapshot(at: &HqLocation) -> anyhow::Result<DatabaseStore> {
     let open = async {
         let database = db::database::connect(options).await?;
         // The first read of a transaction determines what all later ones see.
-        database.execute_unprepared(first).await?;
-        database.execute_unprepared("SELECT count(*) FROM account_block").await?;
+        db::sql(begin, []).execute(&database).await?;
+        account_block::Entity::find().fetch_count(&database).await?;
         Ok::<_, sea_orm::DbErr>(database)
     };
     let database = open.await.with_context(|| format!("the account book of {place} cannot be read"))?;
@@ -81,11 +83,18 @@ async fn load(store: &DatabaseStore) -> anyhow::Result<(Root, BlockSealer)> {
     Ok((root, writer))
 }
 
+/// The root and its book, as they were at one moment.
+pub(super) struct RootSnapshot {
+    pub(super) root: Root,
+    pub(super) now: InputTime,
+    pub(super) store: DatabaseStore,
+}
+
 /// Read the root as of now.
-pub(super) async fn read_root(at: &HqLocation) -> anyhow::Result<(Root, InputTime, DatabaseStore)> {
+pub(super) async fn read_root(at: &HqLocation) -> anyhow::Result<RootSnapshot> {
     let store = snapshot(at).await?;
     let (root, writer) = load(&store).await?;
-    Ok((root, now(&at.clock().await?, writer.elapsed_ms()), store))
+    Ok(RootSnapshot { root, now: now(&at.clock().await?, writer.elapsed_ms()), store })
 }
 
 /// The root as of now, or an empty one if the head office has no book file yet.
@@ -93,7 +102,7 @@ pub(crate) async fn read_root_or_empty(at: &HqLocation) -> anyhow::Result<Root> 
     if matches!(at.location()?, Location::File(_)) && !at.folder()?.join(FILE).exists() {
         return Ok(Root::new(RootPolicy::default()));
     }
-    Ok(read_root(at).await?.0)
+    Ok(read_root(at).await?.root)
 }
 
 /// Change the root of a head office that is not running, in one block.

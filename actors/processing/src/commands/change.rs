@@ -71,7 +71,7 @@ pub(super) async fn unmerge(at: &HqLocation, merge: u64) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn told(done: &DeskOutcome) {
+fn print_outcome(done: &DeskOutcome) {
     match done {
         DeskOutcome::Waits { operation } => println!("{} waits for a second person", operation_text(*operation)),
         DeskOutcome::Posted { operation, .. } => println!("{} is done", operation_text(*operation)),
@@ -85,7 +85,7 @@ pub(super) async fn adjust(at: &HqLocation, of: &OfWallet, amount: &str, asker: 
         let what = DeskAction::Adjust { account, amount, reason: asker.reason };
         Ok::<DeskOutcome, ChangeError>(submit(root, new_operation(), OperatorNumber(asker.by), what, now)?)
     });
-    told(&done.await?);
+    print_outcome(&done.await?);
     Ok(())
 }
 
@@ -96,14 +96,27 @@ pub(super) async fn judge(at: &HqLocation, operation: &str, by: String, allow: b
     Ok(())
 }
 
-pub(super) async fn store(at: &HqLocation, name: &str, asker: RequesterArgs, fence: bool) -> anyhow::Result<()> {
+pub(super) enum StoreRequestKind {
+    Fence,
+    WriteOff,
+}
+
+pub(super) async fn store(
+    at: &HqLocation,
+    name: &str,
+    asker: RequesterArgs,
+    kind: StoreRequestKind,
+) -> anyhow::Result<()> {
     let done = change(at, |root, now| {
         let store = root.store_named(name).ok_or(DeskError::NoStore)?;
         let reason = asker.reason;
-        let what = if fence { DeskAction::Fence { store, reason } } else { DeskAction::WriteOff { store, reason } };
+        let what = match kind {
+            StoreRequestKind::Fence => DeskAction::Fence { store, reason },
+            StoreRequestKind::WriteOff => DeskAction::WriteOff { store, reason },
+        };
         submit(root, new_operation(), OperatorNumber(asker.by), what, now)
     });
-    told(&done.await?);
+    print_outcome(&done.await?);
     Ok(())
 }
 

@@ -5,7 +5,7 @@ use std::io::Write as _;
 use anyhow::Context;
 use web::report::{ReportTable, render};
 
-use super::book::read_root;
+use super::book::{RootSnapshot, read_root};
 use super::{OfWallet, OutputArgs, OutputFormat};
 use crate::desk::changes::wallet_by_number;
 use crate::desk::english;
@@ -28,13 +28,13 @@ fn print(table: &ReportTable, form: OutputFormat) -> anyhow::Result<()> {
 }
 
 pub(super) async fn customers(shown: &OutputArgs) -> anyhow::Result<()> {
-    let (root, ..) = read_root(&shown.at).await?;
+    let root = read_root(&shown.at).await?.root;
     let all: Vec<_> = root.customers().cloned().collect();
     print(&tables::customers(&english(), Notation::at(&shown.at).await?, &all), shown.format)
 }
 
 pub(super) async fn customer(number: &str, shown: &OutputArgs) -> anyhow::Result<()> {
-    let (root, now, _) = read_root(&shown.at).await?;
+    let RootSnapshot { root, now, .. } = read_root(&shown.at).await?;
     let customer = root.owner_of_number(number).with_context(|| format!("the card or phone {number} is not known"))?;
     let wallets = root.wallets_now(customer.owner, now.moment.day);
     let names = StoreNames::of(&root);
@@ -46,7 +46,7 @@ pub(super) async fn customer(number: &str, shown: &OutputArgs) -> anyhow::Result
 }
 
 pub(super) async fn requests(shown: &OutputArgs) -> anyhow::Result<()> {
-    let (root, ..) = read_root(&shown.at).await?;
+    let root = read_root(&shown.at).await?.root;
     let clock = shown.at.clock().await?;
     print(&tables::requests(&english(), root.requests(), &StoreNames::of(&root), &clock), shown.format)
 }
@@ -61,7 +61,7 @@ pub(super) async fn statement(
     let clock = shown.at.clock().await?;
     let not_a_moment = |text: &str| format!("\"{text}\" is not a moment");
     let as_of = as_of.map(|text| moment(text, &clock).with_context(|| not_a_moment(text))).transpose()?;
-    let (root, _, store) = read_root(&shown.at).await?;
+    let RootSnapshot { root, store, .. } = read_root(&shown.at).await?;
     let wallet = wallet_by_number(&root, &of.number, of.wallet, of.asset)?;
     let head = store.head().await?.number;
     let mut place = Some(StatementCursor { block: head, balance: root.total(wallet), turnover: root.turnover(wallet) });
@@ -82,7 +82,7 @@ pub(super) async fn statement(
 }
 
 pub(super) async fn holds(shown: &OutputArgs) -> anyhow::Result<()> {
-    let (root, now, store) = read_root(&shown.at).await?;
+    let RootSnapshot { root, now, store } = read_root(&shown.at).await?;
     let holds = root.open_holds(LISTED_MAX, now);
     let ids: Vec<_> = holds.iter().map(|hold| hold.id).collect();
     let made = statement::posted_at(&store, &ids).await?;
@@ -91,19 +91,19 @@ pub(super) async fn holds(shown: &OutputArgs) -> anyhow::Result<()> {
 }
 
 pub(super) async fn stores(shown: &OutputArgs) -> anyhow::Result<()> {
-    let (root, now, _) = read_root(&shown.at).await?;
+    let RootSnapshot { root, now, .. } = read_root(&shown.at).await?;
     let names = StoreNames::of(&root);
     print(&tables::stores(&english(), &root.peers(), &names, now), shown.format)?;
     print(&tables::leases(&english(), Notation::at(&shown.at).await?, &root.leases(), &names), shown.format)
 }
 
 pub(super) async fn alerts(shown: &OutputArgs) -> anyhow::Result<()> {
-    let (root, ..) = read_root(&shown.at).await?;
+    let root = read_root(&shown.at).await?.root;
     let clock = shown.at.clock().await?;
     print(&tables::alerts(&english(), &root.last_alerts(LISTED_MAX), &StoreNames::of(&root), &clock), shown.format)
 }
 
 pub(super) async fn budgets(shown: &OutputArgs) -> anyhow::Result<()> {
-    let (root, ..) = read_root(&shown.at).await?;
+    let root = read_root(&shown.at).await?.root;
     print(&tables::budgets(&english(), &root.budgets_now()), shown.format)
 }

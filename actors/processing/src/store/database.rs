@@ -9,13 +9,14 @@ use std::path::Path;
 use async_trait::async_trait;
 use db::database::Database;
 use db::lease::{Fence, FenceError};
+use db::{Executor, QueryExt, SelectExt};
 use futures_util::TryStreamExt;
 use migrations::AccountsMigrator;
 use migrations::processing::{account_block, account_page, account_row, account_run, account_run_page};
 use sea_orm::sea_query::{Expr, Func, OnConflict};
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QueryOrder,
-    QuerySelect, RuntimeErr,
+    ActiveValue::Set, ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
+    QuerySelect, QueryTrait, RuntimeErr,
 };
 use tokio::sync::Mutex;
 
@@ -24,7 +25,7 @@ use super::run::{RunHead, RunPage};
 use super::{AccountPage, Block, BookHead, BookSink, BookStore, READ_BYTES_MAX, SavedPage, StateRow, StoreError};
 
 /// Batch sizes. The largest binds 2,048 values in four columns; SQLite allows 32,766 and PostgreSQL 65,535.
-const ROWS_A_STATEMENT: [usize; 4] = [512, 64, 8, 1];
+const BATCH_SIZES: [usize; 4] = [512, 64, 8, 1];
 /// Blocks that loading asks for at once.
 const LOAD_BLOCKS: usize = 1024;
 /// Upper bound on page numbers within a run.
@@ -38,6 +39,12 @@ pub struct DatabaseStore {
     head: Mutex<Option<BookHead>>,
     /// Checked in every transaction that writes, if several processes could write.
     fence: Option<Fence>,
+}
+
+#[derive(FromQueryResult)]
+struct HeadRow {
+    number: i64,
+    hash: Vec<u8>,
 }
 
 impl DatabaseStore {
@@ -71,11 +78,11 @@ impl DatabaseStore {
             .select_only()
             .columns([account_block::Column::Number, account_block::Column::Hash])
             .order_by_desc(account_block::Column::Number)
-            .into_tuple::<(i64, Vec<u8>)>()
-            .one(&self.database.writer)
+            .limit(1)
+            .fetch_row(&self.database.writer)
             .await?;
-        last.map_or(Ok(BookHead::default()), |(number, bytes)| {
-            Ok(BookHead { number: number as u64, hash: hash(number, bytes)? })
+        last.map_or(Ok(BookHead::default()), |last: HeadRow| {
+            Ok(BookHead { number: last.number as u64, hash: hash(last.number, last.hash)? })
         })
     }
 
@@ -92,7 +99,7 @@ impl DatabaseStore {
 
     async fn write(&self, block: Block, pages: Vec<AccountPage>) -> Result<(), StoreError> {
         let as_of = block.number as i64;
-        let failed = |error| sort_out(as_of as u64, error);
+        let failed = |error| classify_write_error(as_of as u64, error);
         let changes = account_block::ActiveModel {
             number: Set(as_of),
             elapsed_ms: Set(block.elapsed_ms as i64),
@@ -105,18 +112,18 @@ impl DatabaseStore {
         };
         let insert = account_block::Entity::insert(changes);
         if block.rows.is_empty() && pages.is_empty() && self.fence.is_none() {
-            insert.exec_without_returning(&self.database.writer).await.map_err(failed)?;
+            insert.execute(&self.database.writer).await.map_err(failed)?;
             return Ok(());
         }
         let transaction = self.begin().await?;
-        insert.exec_without_returning(&transaction).await.map_err(failed)?;
+        insert.execute(&transaction).await.map_err(failed)?;
         write_rows(&transaction, block.rows).await.map_err(failed)?;
         write_pages(&transaction, as_of, pages).await.map_err(failed)?;
         transaction.commit().await.map_err(failed)
     }
 
     /// How many blocks from `from` on are small enough to be read at once; at least one.
-    async fn fitting(&self, from: u64, limit: usize) -> Result<usize, StoreError> {
+    async fn count_fitting_blocks(&self, from: u64, limit: usize) -> Result<usize, StoreError> {
         use sea_orm::sea_query::ExprTrait;
         let length = |column| Expr::expr(Func::cust("octet_length").arg(Expr::col(column))).cast_as("bigint");
         let sizes: Vec<i64> = account_block::Entity::find()
@@ -125,8 +132,7 @@ impl DatabaseStore {
             .filter(account_block::Column::Number.gte(from as i64))
             .order_by_asc(account_block::Column::Number)
             .limit(limit as u64)
-            .into_tuple()
-            .all(&self.database.reader)
+            .fetch_column(&self.database.reader)
             .await?;
         let within = sizes.iter().scan(0, |sum, size| {
             *sum += *size as usize;
@@ -136,15 +142,15 @@ impl DatabaseStore {
     }
 }
 
-/// Split into batches of the sizes in [`ROWS_A_STATEMENT`].
-fn parts<T>(mut items: Vec<T>) -> impl Iterator<Item = Vec<T>> {
+/// Split into batches of the sizes in [`BATCH_SIZES`].
+fn batches<T>(mut items: Vec<T>) -> impl Iterator<Item = Vec<T>> {
     std::iter::from_fn(move || {
-        let size = ROWS_A_STATEMENT.into_iter().find(|size| *size <= items.len())?;
+        let size = BATCH_SIZES.into_iter().find(|size| *size <= items.len())?;
         Some(items.split_off(items.len() - size))
     })
 }
 
-async fn write_rows(database: &impl ConnectionTrait, rows: Vec<StateRow>) -> Result<(), DbErr> {
+async fn write_rows(database: &dyn Executor, rows: Vec<StateRow>) -> Result<(), DbErr> {
     // The last write of a key is the one that counts, and PostgreSQL accepts a key only once per statement.
     let last: BTreeMap<(u16, Vec<u8>), Option<Vec<u8>>> =
         rows.into_iter().map(|row| ((row.space, row.key), row.value)).collect();
@@ -158,45 +164,47 @@ async fn write_rows(database: &impl ConnectionTrait, rows: Vec<StateRow>) -> Res
             None => removed.entry(space).or_default().push(key),
         }
     }
-    for part in parts(written) {
-        account_row::Entity::insert_many(part)
+    for batch in batches(written) {
+        account_row::Entity::insert_many(batch)
             .on_conflict(
                 OnConflict::columns([account_row::Column::Space, account_row::Column::Key])
                     .update_column(account_row::Column::Value)
                     .to_owned(),
             )
-            .exec_without_returning(database)
+            .into_query()
+            .execute(database)
             .await?;
     }
     for (space, keys) in removed {
-        for part in parts(keys) {
+        for batch in batches(keys) {
             account_row::Entity::delete_many()
                 .filter(account_row::Column::Space.eq(i32::from(space)))
-                .filter(account_row::Column::Key.is_in(part))
-                .exec(database)
+                .filter(account_row::Column::Key.is_in(batch))
+                .execute(database)
                 .await?;
         }
     }
     Ok(())
 }
 
-async fn write_pages(database: &impl ConnectionTrait, as_of: i64, pages: Vec<AccountPage>) -> Result<(), DbErr> {
+async fn write_pages(database: &dyn Executor, as_of: i64, pages: Vec<AccountPage>) -> Result<(), DbErr> {
     let last: BTreeMap<u32, Vec<u8>> = pages.into_iter().map(|page| (page.number, page.bytes)).collect();
-    let of = |(number, bytes): (u32, Vec<u8>)| account_page::ActiveModel {
+    let to_model = |(number, bytes): (u32, Vec<u8>)| account_page::ActiveModel {
         number: Set(number.into()),
         as_of: Set(as_of),
         checksum: Set(page_checksum(number.into(), as_of, &bytes).into()),
         bytes: Set(bytes),
     };
-    for part in parts(last.into_iter().map(of).collect()) {
+    for batch in batches(last.into_iter().map(to_model).collect()) {
         use account_page::Column;
-        account_page::Entity::insert_many(part)
+        account_page::Entity::insert_many(batch)
             .on_conflict(
                 OnConflict::column(Column::Number)
                     .update_columns([Column::AsOf, Column::Checksum, Column::Bytes])
                     .to_owned(),
             )
-            .exec_without_returning(database)
+            .into_query()
+            .execute(database)
             .await?;
     }
     Ok(())
@@ -246,7 +254,7 @@ fn hash(number: i64, bytes: Vec<u8>) -> Result<[u8; 32], StoreError> {
 }
 
 /// Classify a write error by whether the block is certainly not written.
-fn sort_out(block: u64, error: DbErr) -> StoreError {
+fn classify_write_error(block: u64, error: DbErr) -> StoreError {
     if matches!(error, DbErr::ConnectionAcquire(_)) {
         return StoreError::Database(error);
     }
@@ -287,10 +295,8 @@ impl BookStore for DatabaseStore {
 
     async fn load(&self, into: &mut dyn BookSink) -> Result<BookHead, StoreError> {
         let mut oldest: Option<u64> = None;
-        let mut pages = account_page::Entity::find()
-            .order_by_asc(account_page::Column::Number)
-            .stream(&self.database.reader)
-            .await?;
+        let mut pages =
+            account_page::Entity::find().order_by_asc(account_page::Column::Number).fetch_stream(&self.database.reader);
         while let Some(model) = pages.try_next().await? {
             let page = saved_page(model)?;
             oldest = Some(oldest.map_or(page.as_of, |oldest| oldest.min(page.as_of)));
@@ -302,8 +308,7 @@ impl BookStore for DatabaseStore {
             .filter(account_row::Column::Space.is_not_in(left_out))
             .order_by_asc(account_row::Column::Space)
             .order_by_asc(account_row::Column::Key)
-            .stream(&self.database.reader)
-            .await?;
+            .fetch_stream(&self.database.reader);
         while let Some(model) = rows.try_next().await? {
             into.row(saved_row(model)?)?;
         }
@@ -333,7 +338,7 @@ impl BookStore for DatabaseStore {
             .filter(account_row::Column::Key.lt(to.to_vec()))
             .order_by_asc(account_row::Column::Key)
             .limit(limit as u64)
-            .all(&self.database.reader)
+            .fetch_all(&self.database.reader)
             .await?;
         rows.into_iter().map(saved_row).collect()
     }
@@ -344,19 +349,18 @@ impl BookStore for DatabaseStore {
             .column(account_row::Column::Space)
             .distinct()
             .order_by_asc(account_row::Column::Space)
-            .into_tuple()
-            .all(&self.database.reader)
+            .fetch_column(&self.database.reader)
             .await?;
         spaces.into_iter().map(space).collect()
     }
 
     async fn blocks(&self, from: u64, limit: usize) -> Result<Vec<Block>, StoreError> {
-        let limit = if limit > 1 { self.fitting(from, limit).await? } else { limit };
+        let limit = if limit > 1 { self.count_fitting_blocks(from, limit).await? } else { limit };
         let blocks = account_block::Entity::find()
             .filter(account_block::Column::Number.gte(from as i64))
             .order_by_asc(account_block::Column::Number)
             .limit(limit as u64)
-            .all(&self.database.reader)
+            .fetch_all(&self.database.reader)
             .await?;
         blocks.into_iter().map(saved_block).collect()
     }
@@ -366,7 +370,7 @@ impl BookStore for DatabaseStore {
             .filter(account_page::Column::Number.gte(i64::from(from)))
             .order_by_asc(account_page::Column::Number)
             .limit(limit as u64)
-            .all(&self.database.reader)
+            .fetch_all(&self.database.reader)
             .await?;
         pages.into_iter().map(saved_page).collect()
     }
@@ -380,16 +384,17 @@ impl BookStore for DatabaseStore {
     }
 
     async fn save_run_pages(&self, pages: Vec<RunPage>) -> Result<(), StoreError> {
-        let of = |page: RunPage| account_run_page::ActiveModel {
+        let to_model = |page: RunPage| account_run_page::ActiveModel {
             number: Set(i64::from(page.run) * RUN_PAGES + i64::from(page.page)),
             bytes: Set(page.bytes),
         };
         let transaction = self.begin().await?;
-        for part in parts(pages.into_iter().map(of).collect()) {
+        for batch in batches(pages.into_iter().map(to_model).collect()) {
             use account_run_page::Column;
-            account_run_page::Entity::insert_many(part)
+            account_run_page::Entity::insert_many(batch)
                 .on_conflict(OnConflict::column(Column::Number).update_column(Column::Bytes).to_owned())
-                .exec_without_returning(&transaction)
+                .into_query()
+                .execute(&transaction)
                 .await?;
         }
         Ok(transaction.commit().await?)
@@ -403,13 +408,15 @@ impl BookStore for DatabaseStore {
             bytes: Set(run.bytes),
         };
         let transaction = self.begin().await?;
-        account_run::Entity::insert(run).exec_without_returning(&transaction).await?;
+        account_run::Entity::insert(run).execute(&transaction).await?;
         Ok(transaction.commit().await?)
     }
 
     async fn runs(&self) -> Result<Vec<RunHead>, StoreError> {
-        let runs =
-            account_run::Entity::find().order_by_asc(account_run::Column::Number).all(&self.database.reader).await?;
+        let runs = account_run::Entity::find()
+            .order_by_asc(account_run::Column::Number)
+            .fetch_all(&self.database.reader)
+            .await?;
         let head = |run: account_run::Model| RunHead {
             number: run.number as u32,
             first_block: run.first_block as u64,
@@ -421,14 +428,14 @@ impl BookStore for DatabaseStore {
 
     async fn run_page(&self, run: u32, page: u32) -> Result<Option<Vec<u8>>, StoreError> {
         let number = i64::from(run) * RUN_PAGES + i64::from(page);
-        let page = account_run_page::Entity::find_by_id(number).one(&self.database.reader).await?;
+        let page = account_run_page::Entity::find_by_id(number).fetch_optional(&self.database.reader).await?;
         Ok(page.map(|page| page.bytes))
     }
 
     async fn forget_runs(&self) -> Result<(), StoreError> {
         let transaction = self.begin().await?;
-        account_run::Entity::delete_many().exec(&transaction).await?;
-        account_run_page::Entity::delete_many().exec(&transaction).await?;
+        account_run::Entity::delete_many().execute(&transaction).await?;
+        account_run_page::Entity::delete_many().execute(&transaction).await?;
         Ok(transaction.commit().await?)
     }
 }
