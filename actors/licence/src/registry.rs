@@ -5,14 +5,13 @@ use std::sync::Arc;
 
 use db::database::Database;
 use db::trail::{self, Redo, TrailAction};
+use db::{Executor, QueryExt, SelectExt};
 use domain::ids::{StoreId, TillId};
 use migrations::licence::licence_store::{Column, Entity, Model};
 use program::recovery::RedoOutcome;
 use runtime::clock::Clock;
 use sea_orm::sea_query::OnConflict;
-use sea_orm::{
-    ColumnTrait, ConnectionTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect, Select,
-};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect, Select};
 use tokio::sync::Mutex;
 
 use crate::check_in::{CheckIn, CheckInGrant};
@@ -66,7 +65,7 @@ impl Registry {
     /// The same without reading their shares.
     pub(crate) async fn store_codes(&self) -> RegistryResult<Vec<String>> {
         let in_pool = Entity::find().filter(Column::UntilMs.is_not_null());
-        Ok(in_pool.select_only().column(Column::Store).into_tuple().all(&self.database.reader).await?)
+        Ok(in_pool.select_only().column(Column::Store).fetch_column(&self.database.reader).await?)
     }
 
     pub(crate) async fn find_stores(&self, code: Option<&str>, limit: Option<u64>) -> RegistryResult<Vec<StoreShare>> {
@@ -193,17 +192,17 @@ fn licensee(pool: &SeatPool) -> &str {
     pool.terms().map_or("", |terms| &terms.customer)
 }
 
-async fn shares(db: &impl ConnectionTrait, query: Select<Entity>) -> Result<Vec<StoreShare>, DbErr> {
-    query.all(db).await?.iter().map(|row| from_json(&row.body)).collect()
+async fn shares(db: &dyn Executor, query: Select<Entity>) -> Result<Vec<StoreShare>, DbErr> {
+    query.fetch_all(db).await?.iter().map(|row| from_json(&row.body)).collect()
 }
 
-async fn share(db: &impl ConnectionTrait, store: Option<&StoreId>) -> Result<Option<StoreShare>, DbErr> {
+async fn share(db: &dyn Executor, store: Option<&StoreId>) -> Result<Option<StoreShare>, DbErr> {
     let Some(store) = store else { return Ok(None) };
     Ok(shares(db, Entity::find_by_id(store.as_str())).await?.pop())
 }
 
-async fn save(db: &impl ConnectionTrait, share: &StoreShare) -> Result<(), DbErr> {
+async fn save(db: &dyn Executor, share: &StoreShare) -> Result<(), DbErr> {
     let row = Model { store: share.store.to_string(), until_ms: share.until_ms, body: to_json(share)? };
     let replace = OnConflict::column(Column::Store).update_columns([Column::UntilMs, Column::Body]).to_owned();
-    Entity::insert(row.into_active_model()).on_conflict(replace).exec_without_returning(db).await.map(drop)
+    Entity::insert(row.into_active_model()).on_conflict(replace).execute(db).await.map(drop)
 }
