@@ -69,7 +69,9 @@ impl TradeLedger {
                 }
                 Err(DocumentError::UnknownType(_)) => ApplyOutcome::Unsupported,
                 Err(error) => ApplyOutcome::Park { reason: error.to_string() },
-                Ok(document) => self.one(transaction, received, document, &mut known, &mut tills, &mut page).await?,
+                Ok(document) => {
+                    self.apply_document(transaction, received, document, &mut known, &mut tills, &mut page).await?
+                }
             };
             if let ApplyOutcome::Park { reason } = &outcome {
                 tracing::warn!(store = %received.origin.store, till = %received.origin.till,
@@ -87,7 +89,7 @@ impl TradeLedger {
         Ok(outcomes)
     }
 
-    async fn one(
+    async fn apply_document(
         &self,
         transaction: &DatabaseTransaction,
         received: &ReceivedDocument,

@@ -16,7 +16,7 @@ use runtime::spec::ChildSpec;
 use sea_orm::sea_query::OnConflict;
 use sea_orm::{DbErr, EntityTrait, FromQueryResult, Set, Value};
 
-use crate::reports::sums::{GROUPINGS, LARGE_DAY_RECEIPTS, SumsRow};
+use crate::reports::sums::{GROUPINGS, LARGE_DAY_RECEIPTS, SalesSumsRow};
 use crate::totals::{DayTotals, Sums, write_cashiers};
 
 /// Leaves most of the time to new receipts.
@@ -117,7 +117,7 @@ async fn sum_day(database: &Database, day: NaiveDate, count: i64) -> Result<(), 
             grouping.table,
             grouping.group
         );
-        for SumsRow { key, sums } in db::sql(select, [day.into()]).fetch_rows(&database.reader).await? {
+        for SalesSumsRow { key, sums } in db::sql(select, [day.into()]).fetch_rows(&database.reader).await? {
             values.extend([grouping.by.into(), day.into(), key.into(), sums.name.into()]);
             values.extend([sums.counted, sums.sales, sums.returns, sums.vat].map(Value::from));
         }

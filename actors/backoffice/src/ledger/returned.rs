@@ -76,7 +76,7 @@ impl ReturnChanges {
         let wanted = self.brought_by.keys().copied().chain(pairs.keys().map(|(sale, _)| *sale));
         let missing: BTreeSet<Uuid> = wanted.filter(|uid| !self.sales.contains_key(uid)).collect();
         self.sales.extend(load(transaction, missing.into_iter().collect()).await?);
-        self.count(transaction, pairs).await?;
+        self.allocate_to_lines(transaction, pairs).await?;
         let mut rows: Vec<Value> = Vec::new();
         for ((uid, line, by), back) in &self.back {
             rows.extend([Value::from(*uid), (*line).into(), (*by).into(), back.quantity.into(), back.amount.into()]);
@@ -86,7 +86,7 @@ impl ReturnChanges {
     }
 
     /// Allocate returns by fiscal document to the lines of their sales.
-    async fn count(
+    async fn allocate_to_lines(
         &mut self,
         transaction: &DatabaseTransaction,
         pairs: BTreeMap<(Uuid, Uuid), Receipt>,

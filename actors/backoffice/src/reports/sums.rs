@@ -23,7 +23,7 @@ pub(crate) const LARGE_DAY_RECEIPTS: i64 = 5_000;
 
 /// The values of [`Grouping::columns`].
 #[derive(FromQueryResult)]
-pub(crate) struct SumsRow {
+pub(crate) struct SalesSumsRow {
     pub(crate) key: String,
     #[sea_orm(nested)]
     pub(crate) sums: SalesSums,
@@ -51,7 +51,7 @@ pub(crate) const GROUPINGS: [Grouping; 9] = [
     Grouping { by: "cashier", table: "sales_cashier", group: "operator", is_chained: false },
 ];
 
-/// The columns of a [`SumsRow`]. The arguments are the expressions that differ between tables.
+/// The columns of a [`SalesSumsRow`]. The arguments are the expressions that differ between tables.
 fn sums_columns(key: &str, name: &str, counted: &str, vat: &str) -> String {
     format!(
         "{key} AS key, {name} AS name, CAST(SUM({counted}) AS BIGINT) AS counted, CAST(SUM(sales) AS BIGINT) AS sales, \
@@ -130,7 +130,7 @@ pub(crate) async fn summed(
     }
     let mut all = BTreeMap::<String, SalesSums>::new();
     for rows in try_join_all(selects).await? {
-        for SumsRow { key, sums } in not_too_many(rows, ROWS_MAX)? {
+        for SalesSumsRow { key, sums } in not_too_many(rows, ROWS_MAX)? {
             let key = if by == "hour" { format!("{key:0>2}") } else { key };
             all.entry(key).or_default().add(sums);
         }
