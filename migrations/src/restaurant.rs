@@ -2,5 +2,4 @@
 
 pub(crate) mod m20261225_restaurant;
 
-pub mod command;
 pub mod record;

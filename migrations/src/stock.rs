@@ -2,16 +2,13 @@
 
 pub(crate) mod m20261226_stock;
 
-pub mod stock_article;
 pub mod stock_balance;
-pub mod stock_barcode;
 pub mod stock_change;
 pub mod stock_cursor;
 pub mod stock_document;
 pub mod stock_item;
 pub mod stock_recipe;
 pub mod stock_redated;
-pub mod stock_scan;
 pub mod stock_setting;
 pub mod stock_store;
 pub mod stock_supplier;

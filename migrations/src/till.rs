@@ -11,7 +11,6 @@ pub(crate) mod m20261227_compact_till;
 
 pub mod dataset_cursor;
 pub mod journal;
-pub mod mark_sold;
 pub mod put_aside;
 pub mod receipt;
 pub mod returned;

@@ -70,7 +70,7 @@ pub(crate) async fn store(
 
     session::Entity::delete_many().filter(session::Column::UserName.eq(name)).execute(transaction).await?;
     let Some(account) = account else {
-        user_account::Entity::delete_by_id(name).into_query().execute(transaction).await?;
+        user_account::Entity::delete_by_id(name).execute(transaction).await?;
         return second_factor::store(transaction, name, None).await;
     };
     let replace = OnConflict::column(Column::Name)
@@ -127,6 +127,6 @@ pub async fn of_session(database: &dyn Executor, token_hash: &[u8], now_ms: i64)
 }
 
 pub async fn end_session(database: &dyn Executor, token_hash: &[u8]) -> Result<(), DbErr> {
-    session::Entity::delete_by_id(token_hash.to_vec()).into_query().execute(database).await?;
+    session::Entity::delete_by_id(token_hash.to_vec()).execute(database).await?;
     Ok(())
 }

@@ -74,7 +74,7 @@ pub(crate) async fn secret_of(db: &dyn Executor, name: &str) -> Result<Option<Ve
 
 /// Replaces the secret and its last step. The recovery codes of the old one end.
 pub(crate) async fn store(db: &dyn Executor, name: &str, secret: Option<FactorSecret>) -> Result<(), DbErr> {
-    second_factor::Entity::delete_by_id(name).into_query().execute(db).await?;
+    second_factor::Entity::delete_by_id(name).execute(db).await?;
     if let Some(FactorSecret { secret, last_step }) = secret {
         let row = second_factor::Model { name: name.to_owned(), secret, last_step };
         second_factor::Entity::insert(row.into_active_model()).execute(db).await?;

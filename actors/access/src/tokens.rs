@@ -34,7 +34,7 @@ pub(crate) async fn issue(database: &Database, token: api_token::Model, grant: V
 pub(crate) async fn revoke(database: &Database, who: &str, name: &str, grant: Value) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
     let redo = recovery::of_token(&transaction, name).await?;
-    api_token::Entity::delete_by_id(name).into_query().execute(&transaction).await?;
+    api_token::Entity::delete_by_id(name).execute(&transaction).await?;
     people::log(&transaction, who, "tokens", name, [grant, Value::Null], redo).await?;
     transaction.commit().await
 }

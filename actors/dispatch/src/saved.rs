@@ -193,7 +193,7 @@ impl SavedReports {
     pub(crate) async fn delete_report(&self, who: &str, stored: &StoredReport) -> Result<(), DbErr> {
         let change = LoggedChange::between("saved_reports", &stored.owner, &json!(stored.report), &Value::Null);
         let transaction = self.outbox.database.begin().await?;
-        saved_report::Entity::delete_by_id(&stored.id).into_query().execute(&transaction).await?;
+        saved_report::Entity::delete_by_id(&stored.id).execute(&transaction).await?;
         changes::write(&transaction, who, self.clock.now_ms(), [change]).await?;
         transaction.commit().await
     }

@@ -261,7 +261,7 @@ async fn store_step(db: &dyn Executor, step: &AlarmStep) -> Result<bool, DbErr> 
             .filter(alarm::Column::Announced.eq(0_i64))
             .execute(db),
         AlarmStep::Clear(alarm) => {
-            alarm::Entity::delete_by_id((alarm.node.clone(), alarm.kind.name().to_owned())).into_query().execute(db)
+            alarm::Entity::delete_by_id((alarm.node.clone(), alarm.kind.name().to_owned())).execute(db)
         }
     };
     Ok(changed.await? > 0)

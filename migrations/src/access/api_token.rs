@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A token with which a machine calls the API; only its SHA-256 is kept. `stores` is JSON, and `rights` are ids with
+//! commas.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A store's copy of a head office's user. `record` is JSON, `stamp` changes with it, and `last_step` is the time step
+//! of the last authenticator code used here.
 
 use crate::entity::*;
 

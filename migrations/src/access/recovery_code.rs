@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! The hash of an unused code that stands in for the second factor of the user `name`.
 
 use crate::entity::*;
 

@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! The secret of a user's authenticator app. Codes up to the 30-second step `last_step` are used up.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A sealed batch of a server's trail; `owner` is empty for this server's own. `body` is lines of JSON, compressed,
+//! encrypted, and in Base64.
 
 use crate::entity::*;
 

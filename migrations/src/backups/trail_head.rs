@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! The single row with the key that seals this server's trail. Batches up to the number `pruned_to` were deleted for
+//! their age.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A block of a dataset's last import, kept so that it can be undone. `edits` holds the packed rows before and after;
+//! import ids sort by time.
 
 use crate::entity::*;
 

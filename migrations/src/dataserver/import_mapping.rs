@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! The column mapping that a person chose for files with this header, as MessagePack. `import_id` names the last import
+//! that used it.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A mail or a webhook call, whose `body` is emptied once it is sent. Without `due_ms` it was delivered, or given up if
+//! it has an `error`.
 
 use crate::entity::*;
 

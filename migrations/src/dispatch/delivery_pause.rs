@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! A pause that the receiver of a webhook has asked for, valid for one URL. Without `until_ms` it wants no more calls.
 
 use crate::entity::*;
 

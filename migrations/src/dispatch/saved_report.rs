@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! A user's saved report. `body` has its parameters and schedule as JSON, and `due_ms` is when it is made next.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! How far a till's documents were exported to a partner. `taken` is the cursor as JSON; `version` is the till's
+//! version when all were taken, or -1 while some are left.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! An entry in a partner's journal; unfinished exports are the send queue. `body` holds an export's packed documents or
+//! a resend's position, and `oddities` is a JSON list of lines and reasons.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! The state of the exchange with a partner, through which processes and commands coordinate. `cuts` counts the
+//! transactions that queued batches; `alive_ms` is by the machine's clock.
 
 use crate::entity::*;
 

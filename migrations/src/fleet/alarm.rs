@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! An alarm that is raised now. `announced` is 0 or 1, and `acknowledged_by` is empty until somebody has seen to it.
 
 use crate::entity::*;
 

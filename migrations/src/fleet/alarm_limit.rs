@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! The minutes that a kind of fault must last before its alarm is raised, where the chain has set its own.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A time during which the alarms of a node, and of a store's tills, are not announced. An empty `kind` means every
+//! kind.
 
 use crate::entity::*;
 

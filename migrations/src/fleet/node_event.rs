@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! An event of this server or of a node below it. `unsent` is 1 while it waits to be passed on to the head office.
 
 use crate::entity::*;
 

@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! An order on its way to a node. `body` is a `NodeOrder` and `outcome` its result, both as MessagePack.
 
 use crate::entity::*;
 

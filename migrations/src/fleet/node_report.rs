@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! The last report of a node. `body` is a `NodeReport` as MessagePack.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! The head office's latest order to revoke each node that this server has carried out. `ordered_ms` only tells orders
+//! apart, so that none is carried out twice.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! Parked documents that an operator put away for good. `id` is the document's UUID as text, and `body` is as it was
+//! received.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! The print job of the kitchen ticket `id`, last stored at `at_ms`. Open jobs are read at a start; the others stay for
+//! a while, so that a repeated ticket is recognised.
 
 use crate::entity::*;
 

@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! The only row holds the routes of kitchen tickets, as MessagePack.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A row is one line of the history of a promotion, a price document or the groups. `changes` holds the old and the new
+//! value of each changed field as JSON.
 
 use crate::entity::*;
 

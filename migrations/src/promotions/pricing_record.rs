@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A row is a promotion or a price document, which `body` holds as JSON. `from_at` and `until_at` are local times, or
+//! empty for an open end.
 
 use crate::entity::*;
 

@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! A row counts the uses of a coupon or of a promotion's limit. The row `book` is only a lock.
 
 use crate::entity::*;
 

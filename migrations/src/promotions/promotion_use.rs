@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! A row is a use that a receipt holds or has taken. `place` is the receipt's number, or empty while it is open.
 
 use crate::entity::*;
 

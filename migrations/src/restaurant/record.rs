@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A live record of a restaurant, such as an open order, a kitchen ticket or the menu, as MessagePack. `position` is
+//! the order in which records were first stored.
 
 use crate::entity::*;
 

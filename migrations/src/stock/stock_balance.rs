@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A row is one item's stock in one store: its quantity in thousandths, and its value in minor units by both cost
+//! methods. `balance` holds the whole `StockBalance` as MessagePack.
 
 use crate::entity::*;
 

@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! A row is one line of a stock document's history. Document 0 stands for the closing of periods.
 
 use crate::entity::*;
 

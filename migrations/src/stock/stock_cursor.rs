@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A row says which receipts of a till the stock ledger has seen and posted. `seen` and `posted` hold a `NumberSet` as
+//! JSON.
 
 use crate::entity::*;
 

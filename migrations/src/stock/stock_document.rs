@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A row is a stock document, with `amount` in minor units. `body` holds all of it as JSON, which for a long one is
+//! compressed with Zstandard and written in Base64.
 
 use crate::entity::*;
 

@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! A row is a catalogue item in the stock ledger's search index. Line breaks separate its `barcodes`.
 
 use crate::entity::*;
 

@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! A row is an item's recipe from the moment `from_ms` on. `body` holds the `Recipe` as JSON.
 
 use crate::entity::*;
 

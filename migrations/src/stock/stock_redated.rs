@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! The time at which a receipt was posted, where its own time was not believed.
 
 use crate::entity::*;
 

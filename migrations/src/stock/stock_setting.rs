@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! A row is a named value of the stock ledger, as JSON. Every change first writes the empty row `lock`.
 
 use crate::entity::*;
 

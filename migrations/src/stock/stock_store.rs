@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A row holds a store's stock value in minor units, and how many of its items are in stock or negative. `since_ms` is
+//! NULL while the store keeps no stock.
 
 use crate::entity::*;
 

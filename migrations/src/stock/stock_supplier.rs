@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! A row is a supplier, with the days from an order to its delivery and to the next order.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A row says how a store buys an item; an empty `store` is the chain. `price`, `pack` and `least_stock` are in
+//! thousandths.
 
 use crate::entity::*;
 

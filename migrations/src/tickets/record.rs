@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A live record of a ticket server or of a till's part of it. `kind` names its table in memory; `id` and `body` are
+//! MessagePack.
 
 use crate::entity::*;
 

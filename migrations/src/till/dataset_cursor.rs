@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! The version up to which a till's catalogue holds a dataset. A dataset that is stored in another `layout` is loaded
+//! again.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! An entry of a till's append-only journal. `body` is a journal record, which may be compressed, and `prev` is the
+//! hash of the entry before.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A receipt that was parked or recalled at this till; `taken` becomes 1 when it is recalled. `body` is the receipt, or
+//! empty if another till parked it.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! A receipt that has ended at this till, of the `kind` "sale", "return", "cancelled" or "parked". `total` is in minor
+//! units, and `body` is the receipt, which may be compressed.
 
 use crate::entity::*;
 

@@ -1,4 +1,4 @@
-//! UNDOCUMENTED
+//! The quantity, in thousandths, that the return `by_uid` took back from a line of the sale `of_uid`.
 
 use crate::entity::*;
 

@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! Row 1 holds a till's state, row 2 notes restored documents that were not yet compared with the fiscal device, and
+//! row 3 holds the head before the oldest journal entry that is kept.
 
 use crate::entity::*;
 

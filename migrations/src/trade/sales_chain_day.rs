@@ -1,4 +1,5 @@
-//! UNDOCUMENTED
+//! The business days that are summed in `sales_chain`, each with its count of receipts at that time. A higher count in
+//! `sales_store` means that the sums are out of date.
 
 use crate::entity::*;
 

@@ -106,7 +106,7 @@ impl OfficeUsers {
     async fn replace(&self, known: &OfficeUserRecords, records: &OfficeUserRecords) -> Result<(), DbErr> {
         let transaction = self.database.begin().await?;
         for name in known.keys().filter(|name| !records.contains_key(*name)) {
-            office_user::Entity::delete_by_id(name).into_query().execute(&transaction).await?;
+            office_user::Entity::delete_by_id(name).execute(&transaction).await?;
         }
         let replace = OnConflict::column(office_user::Column::Name)
             .update_columns([office_user::Column::Record, office_user::Column::Stamp])

@@ -8,9 +8,9 @@ use futures_util::stream::BoxStream;
 use futures_util::{StreamExt, TryFutureExt};
 use sea_orm::sea_query::{DeleteStatement, Expr, InsertStatement, OnConflict, SelectStatement, UpdateStatement};
 use sea_orm::{
-    ActiveModelTrait, ConnectionTrait, DatabaseConnection, DbBackend, DbErr, DeleteMany, EntityTrait, ExecResult,
-    FromQueryResult, Insert, Iterable, QueryResult, QuerySelect, QueryTrait, Select, Statement, StreamTrait,
-    TryGetable, UpdateMany, Value,
+    ActiveModelTrait, ConnectionTrait, DbBackend, DbErr, DeleteMany, EntityTrait, ExecResult, FromQueryResult, Insert,
+    Iterable, QueryResult, QuerySelect, QueryTrait, Select, Statement, StreamTrait, TryGetable, UpdateMany,
+    ValidatedDeleteOne, Value,
 };
 
 use crate::bulk::VARIABLES_MAX;
@@ -92,8 +92,9 @@ pub trait QueryExt: Sized {
     }
 
     /// Reads rows while the database is still finding the next. The stream holds a connection until it is dropped.
-    fn fetch_stream<R: FromQueryResult + 'static>(self, pool: &DatabaseConnection) -> BoxStream<'_, Result<R, DbErr>> {
-        stream(pool, self.into_statement(pool.backend())).map(decode_streamed).boxed()
+    fn fetch_stream<R: FromQueryResult + 'static>(self, db: &impl StreamTrait) -> BoxStream<'_, Result<R, DbErr>> {
+        let statement = with_storable_values(self.into_statement(db.get_database_backend()));
+        db.stream_raw(statement).try_flatten_stream().map(decode_streamed).boxed()
     }
 }
 
@@ -217,6 +218,12 @@ impl<E: EntityTrait> QueryExt for DeleteMany<E> {
     }
 }
 
+impl<E: EntityTrait> QueryExt for ValidatedDeleteOne<E> {
+    fn into_statement(self, backend: DbBackend) -> Statement {
+        self.into_query().into_statement(backend)
+    }
+}
+
 fn with_storable_values(mut statement: Statement) -> Statement {
     for value in statement.values.iter_mut().flat_map(|values| &mut values.0) {
         replace_zeros(value);
@@ -273,20 +280,4 @@ fn count_rows(mut select: SelectStatement, db: &dyn Executor) -> DbFuture<'_, u6
     select.clear_selects().expr(Expr::cust("COUNT(*)"));
     let count = select.fetch_value::<i64>(db);
     Box::pin(async move { Ok(count.await?.unwrap_or(0).unsigned_abs()) })
-}
-
-fn stream(pool: &DatabaseConnection, statement: Statement) -> BoxStream<'_, Result<QueryResult, DbErr>> {
-    pool.stream_raw(with_storable_values(statement)).try_flatten_stream().boxed()
-}
-
-// TRANSITIONAL
-impl QueryExt for Statement {
-    fn into_statement(self, _: DbBackend) -> Statement {
-        self
-    }
-}
-impl<A: ActiveModelTrait> QueryExt for sea_orm::InsertMany<A> {
-    fn into_statement(self, backend: DbBackend) -> Statement {
-        self.build(backend)
-    }
 }

@@ -5,7 +5,7 @@
 use db::bulk::{self, UpsertSpec};
 use db::database::Database;
 use db::writes::Writes;
-use migrations::{AccountsMigrator, m20261126_accounts};
+use migrations::AccountsMigrator;
 use sea_orm::{ConnectionTrait, DbBackend, DbErr, Statement, Value};
 use sea_orm_migration::{MigrationName, MigrationTrait, MigratorTrait, SchemaManager, async_trait};
 
@@ -100,7 +100,7 @@ impl db::NodeSchema for FirstAccounts {}
 
 impl MigratorTrait for FirstAccounts {
     fn migrations() -> Vec<Box<dyn MigrationTrait>> {
-        vec![Box::new(m20261126_accounts::Migration)]
+        AccountsMigrator::migrations().into_iter().take(1).collect()
     }
 }
 

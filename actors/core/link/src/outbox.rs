@@ -277,7 +277,7 @@ pub(crate) async fn acknowledge(
     let mut noted = heads.acked;
     let mut writes = Writes::new(transaction);
     for _ in 0..BLOCKS_AT_ONCE_MAX {
-        let rows = Box::pin(pending_after(noted.sequence, BATCH_DOCUMENTS_MAX)?.stream(transaction).await?);
+        let rows = Box::pin(pending_after(noted.sequence, BATCH_DOCUMENTS_MAX)?.fetch_stream::<outbox::Model>(transaction));
         let mut block = read_page(rows, BATCH_DOCUMENTS_MAX, BATCH_BYTES_MAX).await?.documents;
         block.retain(|numbered| numbered.place.sequence <= acked.sequence);
         let Some(last) = block.last() else { break };
