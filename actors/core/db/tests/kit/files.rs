@@ -1,7 +1,5 @@
 //! SQLite files: their schema comes whole or not at all, and small writes go there together.
 
-#![allow(clippy::unwrap_used, reason = "a test binary: a failed step is a failed test")]
-
 use db::bulk::{self, UpsertSpec};
 use db::database::Database;
 use db::writes::Writes;
@@ -74,24 +72,19 @@ async fn writes_that_go_together_keep_their_values_and_their_order() {
     let database = Database::open_sqlite::<Whole>(&folder.path().join("node.sqlite")).await.unwrap();
     let transaction = database.begin().await.unwrap();
     let mut writes = Writes::new(&transaction);
-    let statement = |sql: &str, values: Vec<Value>| Statement::from_sql_and_values(DbBackend::Sqlite, sql, values);
+
     for number in 2..40_i64 {
-        let insert =
-            statement("INSERT INTO a (b, c) VALUES (?, ?)", vec![number.into(), format!("no {number}").into()]);
+        let insert = db::sql("INSERT INTO a (b, c) VALUES (?, ?)", vec![number.into(), format!("no {number}").into()]);
         writes.add(insert).await.unwrap();
-        let update = statement("UPDATE a SET c = c || $2, d = $2 WHERE b = $1", vec![number.into(), (-number).into()]);
+        let update = db::sql("UPDATE a SET c = c || $2, d = $2 WHERE b = $1", vec![number.into(), (-number).into()]);
         writes.add(update).await.unwrap();
     }
-    writes.add(statement("DELETE FROM a WHERE b < 12", vec![])).await.unwrap();
+    writes.add(db::sql("DELETE FROM a WHERE b < 12", vec![])).await.unwrap();
     writes.flush().await.unwrap();
     transaction.commit().await.unwrap();
-    let rows = database.reader.query_all_raw(statement("SELECT b, c, d FROM a ORDER BY b", vec![])).await.unwrap();
-    let rows: Vec<(i64, String, i64)> = rows.iter().map(|row| row.try_get_many("", &cols()).unwrap()).collect();
+    let rows: Vec<(i64, String, i64)> =
+        db::scratch::rows(&database.reader, "SELECT b, c, d FROM a ORDER BY b", []).await.unwrap();
     assert_eq!(rows, (12..40).map(|number| (number, format!("no {number}-{number}"), -number)).collect::<Vec<_>>());
-}
-
-fn cols() -> [String; 3] {
-    ["b", "c", "d"].map(str::to_owned)
 }
 
 struct FirstAccounts;

@@ -1,7 +1,5 @@
 //! The tables of the trade in months, on a PostgreSQL server for tests; without one, in a file, nothing is partitioned.
 
-#![allow(clippy::unwrap_used, reason = "a test binary: a failed step is a failed test")]
-
 use std::collections::BTreeMap;
 
 use chrono::NaiveDate;

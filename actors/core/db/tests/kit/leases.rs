@@ -1,7 +1,5 @@
 //! Leases and migrations on a real database: a SQLite file, or PostgreSQL where one is given.
 
-#![allow(clippy::unwrap_used, reason = "a test binary: a failed step is a failed test")]
-
 use std::time::{Duration, Instant};
 
 use db::database::{Database, Location};

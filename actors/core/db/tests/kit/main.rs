@@ -1,0 +1,8 @@
+//! The kit on a real database: a SQLite file, or PostgreSQL where one is given.
+
+#![allow(clippy::unwrap_used, reason = "a test binary: a failed step is a failed test")]
+
+mod files;
+mod leases;
+mod months;
+mod queries;

@@ -1,0 +1,51 @@
+//! Statements give the same results on both databases, however they were made.
+
+use db::{QueryExt, SelectExt, scratch};
+use futures_util::TryStreamExt;
+use migrations::ServerMigrator;
+use migrations::shared::counter::{ActiveModel, Column, Entity, Model};
+use sea_orm::{ColumnTrait, EntityTrait, QueryFilter, QueryOrder, Set};
+
+fn counter(name: &str, last: i64) -> ActiveModel {
+    ActiveModel { name: Set(name.to_owned()), last: Set(last), restores: Set(0) }
+}
+
+#[tokio::test]
+async fn a_zero_in_text_is_stored_and_sought_as_a_space() {
+    let folder = tempfile::tempdir().unwrap();
+    let database = scratch::open::<ServerMigrator>(folder.path(), "zeros.sqlite").await;
+    let transaction = database.begin().await.unwrap();
+    Entity::insert(counter("by\0entity", 1)).execute(&transaction).await.unwrap();
+    db::sql("INSERT INTO counter VALUES ($1, 2, 0)", ["by\0text".into()]).execute(&transaction).await.unwrap();
+    let spec = db::bulk::UpsertSpec::new("counter", &["name", "last", "restores"]);
+    db::bulk::write(&transaction, &spec, vec!["in\0bulk".into(), 3_i64.into(), 0_i64.into()]).await.unwrap();
+    transaction.commit().await.unwrap();
+
+    let names: Vec<String> = Entity::find().order_by_asc(Column::Last).fetch_column(&database.reader).await.unwrap();
+    assert_eq!(names, ["by entity", "by text", "in bulk"]);
+    let found = Entity::find_by_id("in\0bulk").fetch_optional(&database.reader).await.unwrap();
+    assert_eq!(found.map(|row| row.last), Some(3));
+}
+
+#[tokio::test]
+async fn any_number_of_rows_is_inserted_counted_and_streamed() {
+    let folder = tempfile::tempdir().unwrap();
+    let database = scratch::open::<ServerMigrator>(folder.path(), "rows.sqlite").await;
+    let counters = |count: i64| Vec::from_iter((1..=count).map(|number| counter(&number.to_string(), number)));
+    let highest = || db::sql("SELECT MAX(last) FROM counter", []).fetch_value::<i64>(&database.reader);
+
+    assert_eq!(db::insert_all(&database.writer, counters(0), None).await.unwrap(), 0);
+    assert_eq!(highest().await.unwrap(), None);
+    assert_eq!(db::insert_all(&database.writer, counters(10), None).await.unwrap(), 10);
+    assert!(db::insert_all(&database.writer, counters(10), None).await.is_err());
+    // These have more values than SQLite takes in one statement.
+    let inserted = db::insert_all(&database.writer, counters(11_001), Some(db::keep_existing())).await.unwrap();
+    assert_eq!(inserted, 10_991);
+    assert_eq!(highest().await.unwrap(), Some(11_001));
+
+    let last_two = Entity::find().filter(Column::Last.gte(11_000_i64));
+    assert_eq!(last_two.clone().fetch_count(&database.reader).await.unwrap(), 2);
+    let streamed = last_two.order_by_desc(Column::Last).fetch_stream::<Model>(&database.reader);
+    let numbers: Vec<i64> = streamed.map_ok(|row| row.last).try_collect().await.unwrap();
+    assert_eq!(numbers, [11_001, 11_000]);
+}
