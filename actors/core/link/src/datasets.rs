@@ -4,6 +4,8 @@
 //! No two rows of a dataset have the same version, so a version is an exact place to resume from.
 
 pub mod digest;
+pub mod encoded;
+pub mod local;
 pub mod read;
 pub mod table;
 
@@ -14,7 +16,9 @@ use db::{Executor, QueryExt, SelectExt};
 use futures_util::future::BoxFuture;
 use migrations::link::dataset_head;
 use sea_orm::sea_query::{Expr, ExprTrait, OnConflict};
-use sea_orm::{ActiveValue::Set, ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QueryTrait};
+use sea_orm::{
+    ActiveValue::Set, ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, QueryFilter, QuerySelect, QueryTrait,
+};
 
 use crate::chain::{number, signed};
 use digest::{BucketSums, Buckets, RepairSummary};
@@ -123,6 +127,18 @@ pub async fn versions(db: &dyn Executor, datasets: &[&'static str]) -> Result<BT
         versions.insert(*dataset, number(head.map_or(0, |head| head.version))?);
     }
     Ok(versions)
+}
+
+/// Keeps other writers from an existing dataset until the transaction ends. All take their versions from the locked row.
+pub async fn lock(transaction: &DatabaseTransaction, dataset: &str) -> Result<(), DbErr> {
+    dataset_head::Entity::find_by_id(dataset.to_owned()).lock_exclusive().fetch_optional(transaction).await.map(drop)
+}
+
+/// Works like [`lock`], also before the dataset's first row.
+pub async fn create_and_lock(transaction: &DatabaseTransaction, dataset: &str) -> Result<(), DbErr> {
+    let lock = "INSERT INTO dataset_head (dataset, version) VALUES ($1, 0) \
+                ON CONFLICT (dataset) DO UPDATE SET version = dataset_head.version";
+    db::sql(lock, [dataset.into()]).execute(transaction).await.map(drop)
 }
 
 async fn change(

@@ -90,6 +90,19 @@ pub async fn trust_another(database: &Database, peer: &str) -> Result<(), DbErr>
     transaction.commit().await
 }
 
+/// How far the documents of a peer have been applied here, and when the last ones were.
+#[derive(Clone, Debug, PartialEq, Eq, sea_orm::FromQueryResult)]
+pub struct PeerProgress {
+    pub peer: String,
+    pub applied_seq: i64,
+    pub updated_ms: i64,
+}
+
+/// Lists every peer that has delivered documents.
+pub async fn progress(db: &dyn Executor) -> Result<Vec<PeerProgress>, DbErr> {
+    inbox_cursor::Entity::find().fetch_rows(db).await
+}
+
 /// How far the documents of `peer` are committed here.
 pub async fn cursor(db: &dyn Executor, peer: &str) -> Result<ChainPosition, DbErr> {
     match inbox_cursor::Entity::find_by_id((peer.to_owned(), i32::from(DOCUMENTS))).fetch_optional(db).await? {

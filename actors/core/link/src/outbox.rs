@@ -146,6 +146,12 @@ pub(crate) async fn unsent_at(db: &dyn Executor, heads: OutboxHeads) -> Result<U
     Ok(UnsentBacklog { count, oldest_created_ms })
 }
 
+/// Counts the documents that the node above has not confirmed. It reads only columns that every release has had.
+pub async fn count_unconfirmed(db: &dyn Executor) -> Result<i64, DbErr> {
+    let by_channel: Vec<i64> = db::sql("SELECT seq - acked_seq FROM out_head", []).fetch_column(db).await?;
+    Ok(by_channel.iter().sum())
+}
+
 /// The last document of this till and its chain; `None` if it has made none, or the database belongs to another till.
 pub async fn chain_head(db: &dyn Executor, store: &StoreId, till: TillId) -> Result<Option<(u64, ChainHash)>, DbErr> {
     let head = out_head::Entity::find_by_id(i32::from(DOCUMENTS)).fetch_optional(db).await?;
@@ -277,7 +283,8 @@ pub(crate) async fn acknowledge(
     let mut noted = heads.acked;
     let mut writes = Writes::new(transaction);
     for _ in 0..BLOCKS_AT_ONCE_MAX {
-        let rows = Box::pin(pending_after(noted.sequence, BATCH_DOCUMENTS_MAX)?.fetch_stream::<outbox::Model>(transaction));
+        let rows =
+            Box::pin(pending_after(noted.sequence, BATCH_DOCUMENTS_MAX)?.fetch_stream::<outbox::Model>(transaction));
         let mut block = read_page(rows, BATCH_DOCUMENTS_MAX, BATCH_BYTES_MAX).await?.documents;
         block.retain(|numbered| numbered.place.sequence <= acked.sequence);
         let Some(last) = block.last() else { break };

@@ -4,24 +4,13 @@ use std::collections::BTreeMap;
 
 use db::{Executor, QueryExt, SelectExt};
 use messages::codec::from_body;
-use migrations::link::dataset_row::{Column, Entity};
-use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect, Select};
+use migrations::link::dataset_row::Column;
+use sea_orm::{ColumnTrait, DbErr, QueryFilter};
 use serde::de::DeserializeOwned;
 
+use super::encoded::{self, LiveDatasetRow, live};
+
 const PAGE_ROWS: usize = 2_000;
-
-/// A row that [`live`] selects.
-#[derive(Debug, FromQueryResult)]
-pub struct LiveDatasetRow {
-    pub key: String,
-    pub body: Vec<u8>,
-}
-
-/// The keys and bodies of the rows that are not deleted.
-pub fn live(dataset: &str) -> Select<Entity> {
-    let rows = Entity::find().select_only().columns([Column::Key, Column::Body]);
-    rows.filter(Column::Dataset.eq(dataset)).filter(Column::Deleted.eq(false))
-}
 
 fn decoded<T: DeserializeOwned>(key: &str, body: &[u8]) -> Result<T, DbErr> {
     from_body(body).map_err(|error| DbErr::Custom(format!("the row \"{key}\" cannot be read: {error}")))
@@ -35,8 +24,7 @@ pub async fn scan<T: DeserializeOwned>(
 ) -> Result<(), DbErr> {
     let mut after = String::new();
     loop {
-        let page = live(dataset).filter(Column::Key.gt(&after)).order_by_asc(Column::Key).limit(PAGE_ROWS as u64);
-        let page: Vec<LiveDatasetRow> = page.fetch_rows(db).await?;
+        let page = encoded::page(db, dataset, "", Some(&after), PAGE_ROWS as u64).await?;
         let Some(last) = page.last() else { return Ok(()) };
         after = last.key.clone();
         for LiveDatasetRow { key, body } in page {
@@ -67,4 +55,9 @@ pub async fn by_keys<T: DeserializeOwned>(
 /// Whether the dataset has a row with this key that is not deleted.
 pub async fn contains_key(db: &dyn Executor, dataset: &str, key: &str) -> Result<bool, DbErr> {
     Ok(live(dataset).filter(Column::Key.eq(key)).fetch_count(db).await? > 0)
+}
+
+/// Counts the rows that are not deleted.
+pub async fn count(db: &dyn Executor, dataset: &str) -> Result<u64, DbErr> {
+    live(dataset).fetch_count(db).await
 }

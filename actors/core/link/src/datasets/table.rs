@@ -171,7 +171,7 @@ impl TableDatasets {
     }
 }
 
-fn change(row: dataset_row::Model) -> Result<DatasetRow, DbErr> {
+pub(super) fn change(row: dataset_row::Model) -> Result<DatasetRow, DbErr> {
     Ok(DatasetRow { key: row.key, version: number(row.version)?, deleted: row.deleted, body: row.body })
 }
 
@@ -181,17 +181,7 @@ impl DatasetSource for TableDatasets {
     }
 
     fn changes(&self, dataset: &'static str, after: u64, limit: u64) -> BoxFuture<'_, Result<Vec<DatasetRow>, DbErr>> {
-        async move {
-            let rows = dataset_row::Entity::find()
-                .filter(dataset_row::Column::Dataset.eq(dataset))
-                .filter(dataset_row::Column::Version.gt(signed(after)?))
-                .order_by_asc(dataset_row::Column::Version)
-                .limit(limit)
-                .fetch_all(&self.database.reader)
-                .await?;
-            rows.into_iter().map(change).collect()
-        }
-        .boxed()
+        super::encoded::changes(&self.database.reader, dataset, after, limit).boxed()
     }
 
     fn generation(&self) -> u64 {

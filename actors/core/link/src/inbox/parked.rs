@@ -1,6 +1,6 @@
 //! Documents that were received and could not be applied: kept in order, shown to the operator, retried.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::Utc;
 use db::database::Database;
@@ -85,6 +85,30 @@ pub async fn list(db: &dyn Executor, stores: Option<Vec<&str>>, limit: u64) -> R
 
 pub async fn count(db: &dyn Executor) -> Result<u64, DbErr> {
     parked::Entity::find().fetch_count(db).await
+}
+
+pub async fn count_by_store(db: &dyn Executor) -> Result<BTreeMap<String, i64>, DbErr> {
+    #[derive(sea_orm::FromQueryResult)]
+    struct CountRow {
+        store: String,
+        documents: i64,
+    }
+    let select = "SELECT store, COUNT(*) AS documents FROM parked GROUP BY store";
+    let rows: Vec<CountRow> = db::sql(select, []).fetch_rows(db).await?;
+    Ok(rows.into_iter().map(|row| (row.store, row.documents)).collect())
+}
+
+/// Says why the documents of a till are held up, if they are.
+pub async fn first_reason(db: &dyn Executor, till: &TillAddress) -> Result<Option<String>, DbErr> {
+    parked::Entity::find()
+        .select_only()
+        .column(parked::Column::Reason)
+        .filter(parked::Column::Store.eq(till.store.as_str()))
+        .filter(parked::Column::Till.eq(i64::from(till.till.0)))
+        .order_by_asc(parked::Column::Sequence)
+        .limit(1)
+        .fetch_value(db)
+        .await
 }
 
 fn distinct_tills() -> sea_orm::Select<parked::Entity> {
