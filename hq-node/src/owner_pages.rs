@@ -180,9 +180,6 @@ impl TillData for PublishedCatalogue {
     }
 
     fn has_sales(&self) -> SettingsResult<'_, bool> {
-        Box::pin(async move {
-            let found = db::scratch::rows::<(String,)>(&self.database.reader, "SELECT store FROM receipt LIMIT 1", []);
-            Ok(!found.await.map_err(HttpError::internal)?.is_empty())
-        })
+        Box::pin(async move { trade::receipts::exist(&self.database.reader).await.map_err(HttpError::internal) })
     }
 }

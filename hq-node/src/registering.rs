@@ -1,23 +1,32 @@
 //! Where the head office meets stores and tills, for the feature that gives each of them a record.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use backoffice::now::TradeNow;
 use business::records::BusinessRecords;
 use db::database::Database;
 use futures_util::FutureExt;
+use link::admit::TokenTable;
+use link::apply::PeerRole;
 use program::feature::{NodeContext, Registration};
 use sea_orm::DbErr;
 
 use crate::tree::HqDeps;
 
-/// Tokens, trade, documents of any kind, seats, and stock, which also has warehouses. A token that was revoked does not
-/// count by itself, since it may have been made by mistake.
-const KNOWN_NODES: &str = "SELECT name FROM link_peer WHERE role = 'store' AND NOT revoked \
-    UNION SELECT store || '/' || CAST(till AS TEXT) FROM till_state \
-    UNION SELECT peer FROM inbox_cursor \
-    UNION SELECT store FROM licence_store WHERE until_ms IS NOT NULL \
-    UNION SELECT store FROM stock_store";
+/// Collects the nodes that have a token, trade, documents of any kind, seats, or stock, which warehouses have too. A
+/// token that was revoked does not count by itself, since it may have been made by mistake.
+async fn stored_nodes(database: &Database) -> Result<BTreeSet<String>, DbErr> {
+    let reader = &database.reader;
+    let peers = TokenTable::new(database.clone()).peers().await?;
+    let mut nodes =
+        BTreeSet::from_iter(peers.into_iter().filter(|peer| peer.role == PeerRole::Store).map(|peer| peer.name));
+    nodes.extend(trade::stores::last_receipts(reader).await?.keys().map(ToString::to_string));
+    nodes.extend(link::inbox::progress(reader).await?.into_iter().map(|progress| progress.peer));
+    nodes.extend(licence::registry::leasing_stores(reader).await?);
+    nodes.extend(stock::setup::ledger_stores(reader).await?);
+    Ok(nodes)
+}
 
 pub(crate) fn register(context: &mut NodeContext, deps: &HqDeps) -> Registration {
     let database = context.database.clone();
@@ -29,7 +38,7 @@ pub(crate) fn register(context: &mut NodeContext, deps: &HqDeps) -> Registration
 
 /// `trade` adds the tills that have linked to their store and sold nothing yet.
 pub(crate) async fn known_nodes(database: Database, trade: Arc<TradeNow>) -> Result<Vec<String>, DbErr> {
-    let mut nodes: Vec<String> = db::scratch::rows(&database.reader, KNOWN_NODES, []).await?;
+    let mut nodes = Vec::from_iter(stored_nodes(&database).await?);
     nodes.extend(link::below::expected(&database).await?);
     for store in &trade.stores {
         let reported = store.link.iter().filter_map(|link| link.presence.as_ref()).flat_map(|report| &report.tills);

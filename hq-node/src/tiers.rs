@@ -15,6 +15,7 @@ use backoffice::customers::{self, MONEY};
 use backoffice::today;
 use chrono::{FixedOffset, NaiveDate};
 use dataserver::{browse, sections};
+use db::Executor;
 use db::database::Database;
 use domain::loyalty::{LoyaltyProgramme, TierBasis, TierNow, Tiers, phone, programme_on, tier};
 use domain::money::Money;
@@ -27,7 +28,7 @@ use processing::machine::root::Root;
 use runtime::actor::{Actor, Scope};
 use runtime::clock::Clock;
 use runtime::spec::StartError;
-use sea_orm::{ConnectionTrait, DatabaseConnection, DbErr};
+use sea_orm::{DatabaseConnection, DbErr};
 use serde::Serialize;
 use tokio::sync::watch;
 
@@ -114,7 +115,7 @@ fn tiers_among(programmes: &[LoyaltyProgramme], day: NaiveDate) -> Option<TiersT
 
 /// The customers' tiers today, in the same order.
 pub async fn tiers_now(
-    database: &impl ConnectionTrait,
+    database: &dyn Executor,
     today: &TiersToday,
     customers: &[Customer],
 ) -> Result<Vec<TierNow>, DbErr> {
@@ -203,16 +204,16 @@ impl TierWatch {
             .await?;
         let Some(today) = today else { return Ok(()) };
         if self.done.as_ref() != Some(&today) {
-            self.all(&today).await?;
+            self.check_all(&today).await?;
             self.state.send_modify(|state| state.done = Some(day));
             self.done = Some(today.clone());
         }
-        self.due(&today).await?;
+        self.check_due(&today).await?;
         self.state.send_modify(|state| state.last_error = None);
         Ok(())
     }
 
-    async fn all(&self, today: &TiersToday) -> Result<(), TierError> {
+    async fn check_all(&self, today: &TiersToday) -> Result<(), TierError> {
         let mut next = Some(0);
         while let Some(from) = next {
             let part = move |root: &mut Root, _| root.in_order(from, SCAN_MAX, AT_ONCE);
@@ -224,7 +225,7 @@ impl TierWatch {
     }
 
     /// Check the customers whose receipts have arrived since the last time.
-    async fn due(&self, today: &TiersToday) -> Result<(), TierError> {
+    async fn check_due(&self, today: &TiersToday) -> Result<(), TierError> {
         loop {
             let rows = customers::due(&self.ports.database.reader, AT_ONCE as u64).await?;
             if rows.is_empty() {

@@ -7,9 +7,7 @@ use db::{Executor, QueryExt, SelectExt};
 use migrations::access::{session, user_account};
 use runtime::clock::Clock;
 use sea_orm::sea_query::OnConflict;
-use sea_orm::{
-    ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QueryTrait,
-};
+use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder};
 use serde_json::{Value, json};
 
 use crate::second_factor::FactorSecret;

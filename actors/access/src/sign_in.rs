@@ -4,11 +4,11 @@ use db::database::Database;
 use domain::ids::StoreId;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
+use link::datasets::encoded;
 use messages::codec::from_body;
 use messages::v1::catalogue::{OPERATORS, Operator};
 use migrations::access::api_token;
-use migrations::link::dataset_row;
-use sea_orm::{DbErr, EntityTrait};
+use sea_orm::DbErr;
 use web::authentication::{Principal, User, UserStore};
 use web::password::{self, PasswordError};
 use web::rights::{Right, RightScopes, Role, StoreScope};
@@ -88,8 +88,7 @@ impl PeopleTable {
 
     async fn waiter(&self, number: &str) -> Result<Option<Operator>, String> {
         let Some(store) = &self.waiters_of else { return Ok(None) };
-        let row = dataset_row::Entity::find_by_id((OPERATORS.to_owned(), number.to_owned()));
-        let row = row.one(&self.database.reader).await.map_err(error_text)?.filter(|row| !row.deleted);
+        let row = encoded::row(&self.database.reader, OPERATORS, number).await.map_err(error_text)?;
         Ok(row.and_then(|row| from_body::<Operator>(&row.body).ok()).filter(|operator| operator.works_in(store)))
     }
 }

@@ -3,7 +3,7 @@
 use db::database::Database;
 use db::{Executor, QueryExt, SelectExt};
 use migrations::access::api_token;
-use sea_orm::{DbErr, EntityTrait, IntoActiveModel, QueryOrder, QueryTrait};
+use sea_orm::{DbErr, EntityTrait, IntoActiveModel, QueryOrder};
 use serde_json::Value;
 
 use crate::{people, recovery};

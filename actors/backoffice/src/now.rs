@@ -11,20 +11,19 @@ use std::time::{Duration, Instant};
 
 use actix::Message;
 use chrono::NaiveDate;
+use db::QueryExt;
 use db::database::Database;
 use link::downlinks::{PeerStatus, Status, refresh_peers};
+use link::inbox::{self, PeerProgress, parked};
 use link::notifier::Notifier;
 use link::presence::Presence;
 use messages::v1::business::Directory;
-use migrations::link::{inbox_cursor, parked};
-use migrations::shared::incident;
 use program::directory::DirectoryCache;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use runtime::spec::StartError;
-use sea_orm::sea_query::Expr;
-use sea_orm::{DatabaseConnection, DbErr, EntityTrait, QuerySelect};
+use sea_orm::{DatabaseConnection, DbErr, FromQueryResult};
 use serde::Serialize;
 use tokio::sync::watch;
 
@@ -50,7 +49,7 @@ pub struct StoreNow {
     /// `None` if it has not connected since the head office started.
     pub link: Option<PeerStatus>,
     /// How many of its documents are here, and when the last one arrived.
-    pub received: Option<inbox_cursor::Model>,
+    pub received: Option<PeerProgress>,
     pub tills: Vec<TillState>,
     /// The store's current business day.
     pub day: NaiveDate,
@@ -88,8 +87,8 @@ pub struct TradeNow {
     /// The records as they were then.
     pub directory: Arc<Directory>,
     /// Counts by store.
-    incidents: Vec<(String, i64)>,
-    parked: Vec<(String, i64)>,
+    incidents: BTreeMap<String, i64>,
+    parked: BTreeMap<String, i64>,
 }
 
 /// Returns the links held by other processes of the head office.
@@ -220,7 +219,7 @@ async fn look(ports: &TradePorts, today: &mut TodayByStore, links: Vec<PeerStatu
     for (code, store) in &mut stores {
         store.day = clock.of_store(code).now().date_naive();
     }
-    for cursor in inbox_cursor::Entity::find().all(reader).await? {
+    for cursor in inbox::progress(reader).await? {
         if let Some(store) = stores.get_mut(&cursor.peer) {
             store.received = Some(cursor);
         }
@@ -236,12 +235,18 @@ async fn look(ports: &TradePorts, today: &mut TodayByStore, links: Vec<PeerStatu
         at_ms: now.timestamp_millis(),
         valid_until_ms: 0,
         stores: stores.into_iter().map(|(code, store)| StoreNow { code, ..store }).collect(),
-        incidents: count_by_store::<incident::Entity>(reader).await?,
-        parked: count_by_store::<parked::Entity>(reader).await?,
+        incidents: incidents_by_store(reader).await?,
+        parked: parked::count_by_store(reader).await?,
     })
 }
 
-async fn count_by_store<E: EntityTrait>(reader: &DatabaseConnection) -> Result<Vec<(String, i64)>, DbErr> {
-    let counts = E::find().select_only().exprs([Expr::col("store"), Expr::cust("COUNT(*)")]);
-    counts.group_by(Expr::col("store")).into_tuple().all(reader).await
+async fn incidents_by_store(reader: &DatabaseConnection) -> Result<BTreeMap<String, i64>, DbErr> {
+    #[derive(FromQueryResult)]
+    struct CountRow {
+        store: String,
+        incidents: i64,
+    }
+    let select = "SELECT store, COUNT(*) AS incidents FROM incident GROUP BY store";
+    let rows: Vec<CountRow> = db::sql(select, []).fetch_rows(reader).await?;
+    Ok(rows.into_iter().map(|row| (row.store, row.incidents)).collect())
 }

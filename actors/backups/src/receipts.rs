@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use db::scratch::rows;
 use db::{Executor, node_settings};
 use sea_orm::DbErr;
 use serde::Serialize;
@@ -20,8 +19,8 @@ pub(crate) struct MissingReceipts {
 }
 
 async fn stored(db: &dyn Executor) -> Result<LastReceipts, DbErr> {
-    let found = rows::<(String, i64, i64)>(db, "SELECT store, till, last_sequence FROM till_state", []).await?;
-    Ok(found.into_iter().map(|(store, till, last)| (format!("{store}/{till}"), last)).collect())
+    let found = trade::stores::last_receipts(db).await?;
+    Ok(found.into_iter().map(|(till, last)| (till.to_string(), last)).collect())
 }
 
 /// Raises the numbers of `known` to those of `more`.

@@ -162,8 +162,7 @@ async fn is_spared(machine: &BackupMachine, till: &NodeData) -> anyhow::Result<b
         return Ok(true);
     }
     let database = open_to_read(&Location::File(machine.data.join(&till.file))).await?;
-    let unsent: i64 =
-        db::scratch::rows::<i64>(&database, "SELECT seq - acked_seq FROM out_head", []).await?.iter().sum();
+    let unsent = link::outbox::count_unconfirmed(&database).await?;
     database.close().await?;
     ensure!(
         unsent == 0,

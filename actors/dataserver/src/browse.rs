@@ -3,14 +3,11 @@
 use domain::barcode;
 use domain::ids::StoreId;
 use domain::item::search_form;
+use link::datasets::encoded::{self, LiveDatasetRow};
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS, Item, OPERATORS, Operator};
 use messages::v1::settings::TILL_SETTINGS;
-use migrations::link::dataset_row::{Column, Entity, Model};
-use sea_orm::sea_query::Expr;
-use sea_orm::{
-    ColumnTrait, Condition, DatabaseConnection, DbBackend, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect,
-};
+use sea_orm::{DatabaseConnection, DbErr};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
@@ -59,11 +56,11 @@ pub async fn items(
     let mut searched = 0;
     let step = if wanted.is_empty() { limit as u64 + 1 } else { SEARCH_STEP_ROWS };
     loop {
-        let rows = rows_after(db, ITEMS, code_prefix, last.as_deref(), step).await?;
+        let rows = encoded::page(db, ITEMS, code_prefix, last.as_deref(), step).await?;
         let at_end = (rows.len() as u64) < step;
         searched += rows.len() as u64;
         for row in rows {
-            let item: Item = body(&row)?;
+            let item: Item = decode(ITEMS, &row)?;
             if wanted.is_empty() || search_form(&item.name).contains(&wanted) {
                 if page.items.len() == limit {
                     page.next_after = last;
@@ -87,21 +84,16 @@ pub async fn items(
 /// Up to a page of the items that have this barcode in any of its forms. The database scans the stored bytes.
 pub async fn with_barcode(db: &DatabaseConnection, wanted: &str) -> Result<Vec<Item>, DbErr> {
     let spellings = barcode::spellings(wanted);
-    let contains = match db.get_database_backend() {
-        DbBackend::Postgres => "position($1 in body) > 0",
-        _ => "instr(body, ?) > 0",
-    };
-    let mut any = Condition::any();
-    if let [only] = spellings.as_slice() {
+    let patterns = if let [only] = spellings.as_slice() {
         // With its length before it, a short code does not match inside longer ones.
-        any = any.add(Expr::cust_with_values(contains, [to_body(only)]));
+        vec![to_body(only)]
     } else {
-        for form in spellings.iter().filter(|form| !spellings.iter().any(|rest| form.strip_prefix('0') == Some(rest))) {
-            any = any.add(Expr::cust_with_values(contains, [form.as_bytes().to_vec()]));
-        }
-    }
-    let rows = Entity::find().filter(Column::Dataset.eq(ITEMS)).filter(any).limit(SEARCHED_ROWS_MAX).all(db).await?;
-    let mut items = rows.iter().map(body).collect::<Result<Vec<Item>, DbErr>>()?;
+        let shortest =
+            spellings.iter().filter(|form| !spellings.iter().any(|rest| form.strip_prefix('0') == Some(rest)));
+        shortest.map(|form| form.as_bytes().to_vec()).collect()
+    };
+    let rows = encoded::containing(db, ITEMS, patterns, SEARCHED_ROWS_MAX).await?;
+    let mut items = rows.iter().map(|row| decode(ITEMS, row)).collect::<Result<Vec<Item>, DbErr>>()?;
     items.retain(|item| item.barcodes.iter().any(|barcode| spellings.contains(barcode)));
     items.sort_by(|a, b| a.code.0.cmp(&b.code.0));
     items.truncate(PAGE_ROWS_MAX);
@@ -126,7 +118,7 @@ impl CatalogueScan {
         wanted: impl Fn(&str) -> bool,
     ) -> Result<Option<Vec<Item>>, DbErr> {
         let Some(rows) = self.next_rows(db, ITEMS).await? else { return Ok(None) };
-        rows.iter().filter(|row| wanted(&row.key)).map(body).collect::<Result<_, _>>().map(Some)
+        rows.iter().filter(|row| wanted(&row.key)).map(|row| decode(ITEMS, row)).collect::<Result<_, _>>().map(Some)
     }
 
     /// The same for the live rows of any dataset, not decoded.
@@ -134,8 +126,8 @@ impl CatalogueScan {
         &mut self,
         db: &DatabaseConnection,
         dataset: &str,
-    ) -> Result<Option<Vec<Model>>, DbErr> {
-        let rows = rows_after(db, dataset, "", self.after.as_deref(), SEARCH_STEP_ROWS).await?;
+    ) -> Result<Option<Vec<LiveDatasetRow>>, DbErr> {
+        let rows = encoded::page(db, dataset, "", self.after.as_deref(), SEARCH_STEP_ROWS).await?;
         let Some(last) = rows.last() else { return Ok(None) };
         self.after = Some(last.key.clone());
         Ok(Some(rows))
@@ -143,36 +135,38 @@ impl CatalogueScan {
 }
 
 pub async fn item(db: &DatabaseConnection, code: &str) -> Result<Option<Item>, DbErr> {
-    let row = Entity::find_by_id((ITEMS.to_owned(), code.to_owned())).one(db).await?;
-    row.filter(|row| !row.deleted).map(|row| body(&row)).transpose()
+    encoded::row(db, ITEMS, code).await?.map(|row| decode(ITEMS, &row)).transpose()
 }
 
 /// The in-store barcode rules; a shop has a handful.
 pub async fn barcode_rules(db: &DatabaseConnection) -> Result<Vec<BarcodeRule>, DbErr> {
-    rows_after(db, BARCODE_RULES, "", None, PAGE_ROWS_MAX as u64).await?.iter().map(body).collect()
+    encoded::page(db, BARCODE_RULES, "", None, PAGE_ROWS_MAX as u64)
+        .await?
+        .iter()
+        .map(|row| decode(BARCODE_RULES, row))
+        .collect()
 }
 
 /// A page of operators, ordered by number, starting after `after`.
 pub async fn operators(db: &DatabaseConnection, after: Option<&str>, limit: usize) -> Result<Vec<Operator>, DbErr> {
     let limit = limit.clamp(1, PAGE_ROWS_MAX) as u64;
-    rows_after(db, OPERATORS, "", after, limit).await?.iter().map(body).collect()
+    encoded::page(db, OPERATORS, "", after, limit).await?.iter().map(|row| decode(OPERATORS, row)).collect()
 }
 
 pub async fn operator(db: &DatabaseConnection, number: &str) -> Result<Option<Operator>, DbErr> {
-    let row = Entity::find_by_id((OPERATORS.to_owned(), number.to_owned())).one(db).await?;
-    row.filter(|row| !row.deleted).map(|row| body(&row)).transpose()
+    encoded::row(db, OPERATORS, number).await?.map(|row| decode(OPERATORS, &row)).transpose()
 }
 
 /// A page of the keys of published till settings ("cash", "cash/S0012"), starting after `after`.
 pub async fn till_settings(db: &DatabaseConnection, after: Option<&str>, limit: usize) -> Result<Vec<String>, DbErr> {
     let limit = limit.clamp(1, PAGE_ROWS_MAX) as u64;
-    Ok(rows_after(db, TILL_SETTINGS, "", after, limit).await?.into_iter().map(|row| row.key).collect())
+    Ok(encoded::page(db, TILL_SETTINGS, "", after, limit).await?.into_iter().map(|row| row.key).collect())
 }
 
 /// The codes of the first `limit` stores that have a `section` of their own.
 pub async fn stores_with_section(db: &DatabaseConnection, section: &str, limit: u64) -> Result<Vec<String>, DbErr> {
     let prefix = format!("{section}/");
-    let rows = rows_after(db, TILL_SETTINGS, &prefix, None, limit).await?;
+    let rows = encoded::page(db, TILL_SETTINGS, &prefix, None, limit).await?;
     Ok(rows.iter().filter_map(|row| row.key.strip_prefix(&prefix)).map(str::to_owned).collect())
 }
 
@@ -183,33 +177,14 @@ pub async fn till_section(
     store: Option<&StoreId>,
 ) -> Result<Option<Value>, DbErr> {
     let key = SettingsKey { section: section.name.to_owned(), store: store.cloned() }.to_string();
-    let row = Entity::find_by_id((TILL_SETTINGS.to_owned(), key)).one(db).await?;
-    let read = |row: Model| {
-        section
-            .json(&row.body)
-            .map_err(|error| DbErr::Custom(format!("row \"{}\" of {}: {error}", row.key, row.dataset)))
-    };
-    row.filter(|row| !row.deleted).map(read).transpose()
+    let row = encoded::row(db, TILL_SETTINGS, &key).await?;
+    row.map(|row| section.json(&row.body).map_err(|error| unreadable(TILL_SETTINGS, &row, &error))).transpose()
 }
 
-async fn rows_after(
-    db: &DatabaseConnection,
-    dataset: &str,
-    prefix: &str,
-    after: Option<&str>,
-    limit: u64,
-) -> Result<Vec<Model>, DbErr> {
-    let mut select = Entity::find().filter(Column::Dataset.eq(dataset)).filter(Column::Deleted.eq(false));
-    if !prefix.is_empty() {
-        // Express the prefix as a range, so that the query is a scan of the key's index.
-        select = select.filter(Column::Key.gte(prefix)).filter(Column::Key.lt(format!("{prefix}\u{10ffff}")));
-    }
-    if let Some(after) = after {
-        select = select.filter(Column::Key.gt(after));
-    }
-    select.order_by_asc(Column::Key).limit(limit).all(db).await
+fn decode<T: DeserializeOwned>(dataset: &str, row: &LiveDatasetRow) -> Result<T, DbErr> {
+    from_body(&row.body).map_err(|error| unreadable(dataset, row, &error))
 }
 
-fn body<T: DeserializeOwned>(row: &Model) -> Result<T, DbErr> {
-    from_body(&row.body).map_err(|error| DbErr::Custom(format!("row \"{}\" of {}: {error}", row.key, row.dataset)))
+fn unreadable(dataset: &str, row: &LiveDatasetRow, error: &dyn std::fmt::Display) -> DbErr {
+    DbErr::Custom(format!("row \"{}\" of {dataset}: {error}", row.key))
 }

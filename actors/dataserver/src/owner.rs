@@ -10,11 +10,10 @@ use db::database::Database;
 use futures_util::future::BoxFuture;
 use link::datasets::digest::{BucketSums, Buckets, RepairSummary};
 use link::datasets::table::TableDatasets;
-use link::datasets::{self, DatasetRow, DatasetSink, Versioned};
+use link::datasets::{self, DatasetRow, DatasetSink, Versioned, encoded, local};
 use messages::v1::catalogue::ITEMS;
-use migrations::link::dataset_head;
 use program::settings::ConfigSections;
-use sea_orm::{ConnectionTrait, DbErr, EntityTrait};
+use sea_orm::DbErr;
 use serde::Deserialize;
 use tokio::sync::Mutex;
 
@@ -59,30 +58,17 @@ pub struct StoreDatasets {
     copying: Mutex<()>,
 }
 
-async fn exists(db: &impl ConnectionTrait, dataset: &str) -> Result<bool, DbErr> {
-    Ok(dataset_head::Entity::find_by_id(dataset.to_owned()).one(db).await?.is_some())
-}
-
 /// Whether the store server was started as the owner of its items, so that they may be written.
 pub async fn is_taken_over(database: &Database) -> Result<bool, DbErr> {
-    exists(&database.reader, DIVERGED).await
+    local::exists(&database.reader, DIVERGED).await
 }
 
 async fn take_over(database: &Database) -> Result<(), DbErr> {
     let transaction = database.begin().await?;
-    if !exists(&transaction, MIRROR).await? {
-        let copy = format!(
-            "INSERT INTO dataset_row (dataset, key, version, deleted, body) \
-             SELECT '{MIRROR}', key, version, deleted, body FROM dataset_row WHERE dataset = '{ITEMS}'"
-        );
-        transaction.execute_unprepared(&copy).await?;
+    if !local::exists(&transaction, MIRROR).await? {
+        local::copy(&transaction, ITEMS, MIRROR).await?;
     }
-    let version = datasets::version(&transaction, ITEMS).await?;
-    let heads = format!(
-        "INSERT INTO dataset_head (dataset, version) VALUES ('{MIRROR}', {version}), ('{DIVERGED}', 0) \
-         ON CONFLICT DO NOTHING"
-    );
-    transaction.execute_unprepared(&heads).await?;
+    local::create(&transaction, DIVERGED, 0).await?;
     transaction.commit().await
 }
 
@@ -96,7 +82,7 @@ impl StoreDatasets {
         if owner == CatalogueOwner::Store {
             take_over(database).await?;
         }
-        let has_mirror = exists(&database.reader, MIRROR).await?;
+        let has_mirror = local::exists(&database.reader, MIRROR).await?;
         let datasets =
             StoreDatasets { database: database.clone(), tables, owner, has_mirror, copying: Mutex::default() };
         if datasets.copies(ITEMS) && is_taken_over(database).await? {
@@ -128,7 +114,7 @@ impl StoreDatasets {
     /// Make the items equal to the mirror, unless that would leave the tills with nothing to sell.
     async fn copy_all(&self) -> Result<(), DbErr> {
         let db = &self.database.reader;
-        if rows::count(db, MIRROR).await? == 0 {
+        if datasets::read::count(db, MIRROR).await? == 0 {
             tracing::warn!("the head office has no items: the store keeps its own");
             return Ok(());
         }
@@ -138,13 +124,12 @@ impl StoreDatasets {
         }
         let mut scan = CatalogueScan::default();
         while let Some(page) = scan.next_rows(db, ITEMS).await? {
-            let known = rows::live(db, MIRROR, page.iter().map(|row| row.key.as_str())).await?;
+            let known = encoded::bodies(db, MIRROR, page.iter().map(|row| row.key.as_str())).await?;
             let others = page.into_iter().map(|row| row.key).filter(|key| !known.contains_key(key));
             self.write(Vec::new(), others.collect()).await?;
         }
-        let schedules = format!("DELETE FROM dataset_row WHERE dataset = '{SCHEDULES}'");
-        self.database.writer.execute_unprepared(&schedules).await?;
-        dataset_head::Entity::delete_by_id(DIVERGED.to_owned()).exec(&self.database.writer).await.map(drop)
+        local::clear(&self.database.writer, SCHEDULES).await?;
+        local::delete_empty(&self.database.writer, DIVERGED).await
     }
 }
 

@@ -88,7 +88,7 @@ impl Actor for CataloguePublisher {
     async fn started(&mut self, _: &Scope<Self>) -> Result<(), StartError> {
         for dataset in DATASETS {
             let version = datasets::version(&self.ports.database.reader, dataset).await.map_err(StartError::new)?;
-            let rows = rows::count(&self.ports.database.reader, dataset).await.map_err(StartError::new)?;
+            let rows = datasets::read::count(&self.ports.database.reader, dataset).await.map_err(StartError::new)?;
             self.datasets.insert(dataset, DatasetState { version, rows });
         }
         let phase = self.ports.imports.borrow().phase;

@@ -8,11 +8,14 @@ use std::path::Path;
 
 use anyhow::Context;
 use chrono::NaiveDate;
-use db::scratch::sql;
+use db::QueryExt;
+use domain::ids::{TillAddress, TillId};
 use domain::numbers::NumberSet;
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
-use sea_orm::{ConnectionTrait, DatabaseConnection, FromQueryResult};
+use migrations::exchange::exchange_cursor::{Column, Entity};
+use sea_orm::{ColumnTrait, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QuerySelect};
 use serde::{Deserialize, Serialize};
+use trade::feed::{self, CursorVersion, FeedTotals, TillHead};
 
 use crate::batch::{BatchBuilder, BatchItem, ExportBatch, ExportPeriod};
 use crate::cursor::{DocumentKey, ExportCursor};
@@ -20,7 +23,7 @@ use crate::format::ExchangeFormat;
 use crate::settings::PartnerSettings;
 
 /// A till as the ledger had it at one moment. Reading stops there, so that a Z report never overtakes its receipts.
-#[derive(Clone, Serialize, Deserialize, FromQueryResult)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct TillSnapshot {
     pub(crate) store: String,
     pub(crate) till: i64,
@@ -33,77 +36,73 @@ pub(crate) struct TillSnapshot {
     parked: i64,
 }
 
-/// The tills of `settings` that have changed since `partner` took everything, or all of them. One statement that reads
-/// no documents.
+/// The tills of `settings` that have changed since `partner` took everything, or all of them. It reads no documents.
 pub(crate) async fn tills(
     reader: &DatabaseConnection,
     settings: &PartnerSettings,
     partner: Option<&str>,
 ) -> anyhow::Result<VecDeque<TillSnapshot>> {
-    const ALL: &str = "SELECT t.* FROM (SELECT s.store, s.till, s.last_sequence, s.shift, s.shift_open, \
-        COALESCE(p.parked, 0) AS parked, COALESCE(h.sequence, s.last_sequence) - COALESCE(p.parked, 0) AS version \
-        FROM till_state s LEFT JOIN origin_head h ON h.store = s.store AND h.till = s.till \
-        LEFT JOIN (SELECT store, till, COUNT(*) AS parked FROM parked GROUP BY store, till) p \
-        ON p.store = s.store AND p.till = s.till) t";
-    const CHANGED: &str = "LEFT JOIN exchange_cursor c ON c.partner = $1 AND c.store = t.store AND c.till = t.till \
-        WHERE c.version IS NULL OR c.version <> t.version";
-    let query = match partner {
-        Some(partner) => sql(reader, &format!("{ALL} {CHANGED}"), [partner.into()]),
+    let mut heads = match partner {
+        Some(partner) => changed_heads(reader, partner).await?,
         // The database of an earlier version has no cursors.
-        None => sql(reader, ALL, []),
+        None => feed::heads(reader, None).await?,
     };
-    let mut tills = TillSnapshot::find_by_statement(query).all(reader).await?;
-    tills.retain(|till| {
-        settings.has_store(&till.store) && (settings.foreign || till.till < FIRST_FOREIGN_TILL.0.into())
+    heads.retain(|TillHead { address, .. }| {
+        settings.has_store(address.store.as_str()) && (settings.foreign || address.till < FIRST_FOREIGN_TILL)
     });
-    // Sorted here, because databases collate differently.
-    tills.sort_by(|a, b| a.key().cmp(&b.key()));
-    Ok(tills.into())
+    Ok(heads.into_iter().map(TillSnapshot::of).collect())
+}
+
+async fn changed_heads(reader: &DatabaseConnection, partner: &str) -> Result<Vec<TillHead>, DbErr> {
+    let totals = "SELECT COUNT(*) AS tills, CAST(COALESCE(SUM(version), 0) AS BIGINT) AS versions \
+                  FROM exchange_cursor WHERE partner = $1";
+    let taken: Option<FeedTotals> = db::sql(totals, [partner.into()]).fetch_row(reader).await?;
+    if taken == Some(feed::totals(reader).await?) {
+        return Ok(Vec::new());
+    }
+    let cursors = Entity::find().select_only().columns([Column::Store, Column::Till, Column::Version]);
+    let cursors: Vec<CursorVersion> = cursors.filter(Column::Partner.eq(partner)).fetch_rows(reader).await?;
+    feed::changed(reader, &cursors).await
 }
 
 impl TillSnapshot {
+    fn of(head: TillHead) -> TillSnapshot {
+        let TillHead { address, version, last_sequence, shift, shift_open, parked, .. } = head;
+        TillSnapshot {
+            store: address.store.to_string(),
+            till: address.till.0.into(),
+            version,
+            last_sequence,
+            shift,
+            shift_open,
+            parked,
+        }
+    }
+
+    fn address(&self) -> anyhow::Result<TillAddress> {
+        Ok(TillAddress { store: self.store.parse()?, till: TillId(self.till.try_into()?) })
+    }
+
     fn key(&self) -> (&str, i64) {
         (&self.store, self.till)
     }
 
-    /// A cursor that skips what is before these days, and the till as it was after them. Receipts have no index by
-    /// day, so the search goes through the shifts.
+    /// A cursor that skips what is before these days, and the till as it was after them.
     pub(crate) async fn narrow(
         &self,
         reader: &DatabaseConnection,
         days: &RangeInclusive<NaiveDate>,
     ) -> anyhow::Result<(TillSnapshot, ExportCursor)> {
-        const OF_TILL: &str = "WHERE store = $1 AND till = $2";
-        let values = [self.store.as_str().into(), self.till.into(), (*days.start()).into(), (*days.end()).into()];
-        let range = async |text: String| {
-            let row = reader.query_one_raw(sql(reader, &text, values.clone())).await?.context("no row")?;
-            anyhow::Ok((row.try_get_by_index::<Option<i64>>(0)?, row.try_get_by_index::<Option<i64>>(1)?))
-        };
-        let (before, after) = range(format!(
-            "SELECT (SELECT MAX(shift) FROM shift {OF_TILL} AND shift < \
-             (SELECT COALESCE(MIN(shift), {max}) FROM shift {OF_TILL} AND business_day >= $3)), \
-             (SELECT MIN(shift) FROM shift {OF_TILL} AND shift > \
-             (SELECT COALESCE(MAX(shift), 0) FROM shift {OF_TILL} AND business_day <= $4))",
-            max = i64::MAX
-        ))
-        .await?;
-        let before = before.unwrap_or(0);
-        let after = after.unwrap_or(i64::MAX);
-        // The "+ 0" keeps planners from walking the till's whole history in the order of its numbers.
-        let (first, last) = range(format!(
-            "SELECT MIN(sequence + 0), MAX(sequence + 0) FROM receipt {OF_TILL} \
-             AND shift BETWEEN {before} AND {after} AND business_day BETWEEN $3 AND $4"
-        ))
-        .await?;
+        let bounds = trade::shifts::bounds(reader, &self.address()?, days).await?;
         let cursor = ExportCursor {
-            receipts: NumberSet::below(first.unwrap_or(self.last_sequence)),
-            openings: NumberSet::below(before),
-            closings: NumberSet::below(before),
-            cash_from_shift: before,
+            receipts: NumberSet::below(bounds.first_receipt.unwrap_or(self.last_sequence)),
+            openings: NumberSet::below(bounds.shift_before),
+            closings: NumberSet::below(bounds.shift_before),
+            cash_from_shift: bounds.shift_before,
             ..ExportCursor::default()
         };
-        let last_sequence = self.last_sequence.min(last.unwrap_or(0));
-        let shift = self.shift.min(after);
+        let last_sequence = self.last_sequence.min(bounds.last_receipt.unwrap_or(0));
+        let shift = self.shift.min(bounds.shift_after);
         Ok((TillSnapshot { last_sequence, shift, ..self.clone() }, cursor))
     }
 

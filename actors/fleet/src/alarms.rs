@@ -12,8 +12,7 @@ use messages::v1::business::Directory;
 use migrations::fleet::{alarm, alarm_limit, alarm_silence};
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{
-    ColumnTrait, DbErr, EntityTrait, FromQueryResult, IntoActiveModel, QueryFilter, QueryOrder, QueryTrait, Set,
-    UpdateMany,
+    ColumnTrait, DbErr, EntityTrait, FromQueryResult, IntoActiveModel, QueryFilter, QueryOrder, Set, UpdateMany,
 };
 use serde::Serialize;
 use serde_json::{Value, json};

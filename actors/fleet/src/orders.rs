@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use db::QueryExt;
 use db::database::Database;
-use db::scratch::rows;
 use domain::ids::{StoreId, TillAddress, TillId};
 use link::downlinks::{ComparePeer, RetryParked};
 use link::inbox::parked;
@@ -14,6 +13,7 @@ use migrations::fleet::node_order;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect};
 use tokio::time::{Instant, sleep, timeout};
+use trade::receipts::{self, ReceiptKey};
 use uuid::Uuid;
 
 use crate::agent::by;
@@ -189,15 +189,12 @@ impl Fleet {
 
     /// One row: the state of the receipt here, and a note on it.
     async fn trace(&self, till: &str, sequence: u64) -> NodeOrderResult {
-        let TillAddress { store, till } = address(till)?;
+        let till = address(till)?;
         let reader = &self.database.reader;
-        let of_till = || [store.as_str().into(), i64::from(till.0).into()];
-        let stored = "SELECT kind FROM receipt WHERE store = $1 AND till = $2 AND sequence = $3";
-        let values = of_till().into_iter().chain([sequence.cast_signed().into()]);
-        let stored: Vec<String> = rows(reader, stored, values).await.map_err(OrderRejection::failed)?;
-        let parked = "SELECT reason FROM parked WHERE store = $1 AND till = $2 ORDER BY sequence LIMIT 1";
-        let row = match rows::<String>(reader, parked, of_till()).await.map_err(OrderRejection::failed)?.pop() {
-            _ if !stored.is_empty() => ["stored".to_owned(), String::new()],
+        let key = ReceiptKey::Number { till: till.clone(), sequence: sequence.cast_signed() };
+        let stored = receipts::listing(reader, &key).await.map_err(OrderRejection::failed)?;
+        let row = match parked::first_reason(reader, &till).await.map_err(OrderRejection::failed)? {
+            _ if stored.is_some() => ["stored".to_owned(), String::new()],
             Some(reason) => ["held_up".to_owned(), reason],
             None => ["not_here".to_owned(), String::new()],
         };

@@ -5,13 +5,11 @@ use std::time::Duration;
 
 use anyhow::Context;
 use db::bulk::{self, UpsertSpec};
-use db::scratch::rows;
 use db::{SelectExt, lease};
 use link::datasets;
 use link::downlinks::{PeerStatus, refresh_peers};
 use link::inbox::parked;
 use messages::codec::{from_body, to_body};
-use messages::v1::exchange::FIRST_FOREIGN_TILL;
 use migrations::fleet::node_report;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, Value};
 use tokio::sync::Mutex;
@@ -200,16 +198,15 @@ impl AlarmWatcher {
     /// Tills of other systems have no link, so they are left out.
     async fn known(&self) -> Result<Vec<KnownNode>, DbErr> {
         let reader = &self.fleet.database.reader;
-        let tills = "SELECT store, till, last_receipt_ms, shift_open FROM till_state WHERE till < $1 AND shift > 0";
-        let tills: Vec<(String, i64, i64, bool)> =
-            rows(reader, tills, [i64::from(FIRST_FOREIGN_TILL.0).into()]).await?;
-        let tills = tills.into_iter().map(|(store, till, last_ms, has_open_shift)| KnownNode {
-            name: format!("{store}/{till}"),
-            last_ms,
-            has_open_shift,
+        let tills = trade::stores::own_tills(reader).await?.into_iter().map(|till| KnownNode {
+            name: till.address.to_string(),
+            last_ms: till.last_receipt_ms,
+            has_open_shift: till.shift_open,
         });
-        let peers: Vec<(String, i64)> = rows(reader, "SELECT peer, updated_ms FROM inbox_cursor", []).await?;
-        let stores = peers.into_iter().filter(|(name, _)| !name.contains('/') && self.fleet.ports.upstream.is_none());
-        Ok(stores.map(|(name, last_ms)| KnownNode { name, last_ms, has_open_shift: false }).chain(tills).collect())
+        let peers = link::inbox::progress(reader).await?;
+        let stores = peers.into_iter().filter(|node| !node.peer.contains('/') && self.fleet.ports.upstream.is_none());
+        let stores =
+            stores.map(|store| KnownNode { name: store.peer, last_ms: store.updated_ms, has_open_shift: false });
+        Ok(stores.chain(tills).collect())
     }
 }

@@ -39,6 +39,11 @@ pub enum RegistryError {
 
 type RegistryResult<T> = Result<T, RegistryError>;
 
+/// Returns the codes of the stores that hold a lease of seats.
+pub async fn leasing_stores(db: &dyn Executor) -> Result<Vec<String>, DbErr> {
+    Entity::find().select_only().column(Column::Store).filter(Column::UntilMs.is_not_null()).fetch_column(db).await
+}
+
 #[derive(Clone, Debug)]
 pub struct Registry {
     database: Database,

@@ -2,19 +2,18 @@
 
 use std::collections::BTreeSet;
 
-use chrono::NaiveDate;
 use db::database::Database;
-use db::scratch::{rows, run};
 use db::trail::TrailAction;
 use db::{Executor, QueryExt};
 use domain::loyalty::phone;
-use messages::codec::stored::decompress_containing;
 use messages::codec::{BodyError, from_body};
 use messages::v1::receipt::Receipt;
 use migrations::shared::{change_log, trail_action};
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect};
 use serde_json::{Value, json};
+use trade::sales;
+use trade::search::{self, ScannedReceipt};
 use uuid::Uuid;
 
 use crate::machine::customer::Customer;
@@ -46,17 +45,15 @@ pub(crate) async fn purchases(db: &dyn Executor, number: &str) -> Result<Purchas
 
 /// The day's sums say where the customer has been. The staff are left out, because they are other people.
 async fn purchases_as_typed(db: &dyn Executor, number: &str) -> Result<Purchases, DbErr> {
-    let visits = "SELECT DISTINCT business_day, store FROM sales_customer WHERE number = $1 ORDER BY business_day DESC";
-    let of_day = "SELECT uid, body FROM receipt WHERE business_day = $1 AND store = $2";
     let mut purchases = Purchases::default();
-    for (day, store) in rows::<(NaiveDate, String)>(db, visits, [number.into()]).await? {
+    for visit in sales::visits(db, number).await? {
         if purchases.found.len() >= RECEIPTS_MAX {
             break;
         }
-        for (uid, stored) in rows::<(Uuid, Vec<u8>)>(db, of_day, [day.into(), store.into()]).await? {
+        for stored in search::store_day(db, &visit.store, visit.day).await? {
             match purchase_with(number, &stored) {
                 Ok(purchase) => purchases.found.extend(purchase),
-                Err(_) => purchases.damaged.extend([uid]),
+                Err(_) => purchases.damaged.extend([stored.uid]),
             }
         }
     }
@@ -64,8 +61,8 @@ async fn purchases_as_typed(db: &dyn Executor, number: &str) -> Result<Purchases
 }
 
 /// `None` if the stored receipt is not one with this card or phone.
-fn purchase_with(number: &str, stored: &[u8]) -> Result<Option<Value>, BodyError> {
-    let Some(body) = decompress_containing(stored, &[number])? else { return Ok(None) };
+fn purchase_with(number: &str, stored: &ScannedReceipt) -> Result<Option<Value>, BodyError> {
+    let Some(body) = stored.body_containing(&[number])? else { return Ok(None) };
     let receipt: Receipt = from_body(&body)?;
     Ok((receipt.customer.as_deref() == Some(number)).then(|| purchase(&receipt)))
 }
@@ -118,7 +115,7 @@ pub(crate) async fn forget(database: &Database, records: &[Customer]) -> Result<
             .execute(&transaction)
             .await?;
         for number in record.cards.iter().flat_map(|card| phone::spellings(&card.number)) {
-            run(&transaction, "DELETE FROM sales_customer WHERE number = $1", [number.into()]).await?;
+            sales::forget_customer(&transaction, &number).await?;
         }
         for body in trail_bodies(&transaction, &owner).await? {
             let mut action: TrailAction =

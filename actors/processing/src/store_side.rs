@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use db::database::Database;
 use domain::ledger::{AccountId, TransferId};
+use domain::numbers::NumberSet;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::requests::{AUTHORISE, IDENTIFY, RELEASE, RequestHandler, TILL_OPERATIONS};
@@ -15,12 +16,12 @@ use messages::v1::accounts::{
     TillOperations,
 };
 use messages::v1::receipt::Receipt;
-use migrations::trade::receipt;
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
-use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
+use sea_orm::DbErr;
 use tokio::sync::watch;
 use tokio::time::Instant;
+use trade::feed::{self, FeedPage, TillHead};
 
 use crate::ledger_writer::{LedgerHandle, LedgerUnavailable};
 use crate::machine::InputTime;
@@ -40,7 +41,7 @@ const READY_POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The interval for expiring holds, returning unused rights and polling the root.
 const TICK: Duration = Duration::from_secs(1);
 /// Receipts per batch.
-const FEED_AT_ONCE: u64 = 64;
+const FEED_AT_ONCE: usize = 64;
 /// The pause after a failed exchange with the root.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 
@@ -387,29 +388,25 @@ impl SettlementFeed {
             return Ok(false);
         }
         let mut more = false;
-        for (address, _, _) in link::apply::origin_heads(&self.database.reader).await? {
-            if address.store.as_str() == self.store {
-                more |= self.till(address.till.0).await?;
+        for head in feed::heads(&self.database.reader, Some(&self.store)).await? {
+            if head.is_linked {
+                more |= self.till(&head).await?;
             }
         }
         Ok(more)
     }
 
-    async fn till(&self, till: u32) -> Result<bool, FeedError> {
+    async fn till(&self, head: &TillHead) -> Result<bool, FeedError> {
+        let till = head.address.till.0;
         let from = self.handle.ask(Vec::new(), move |store, _| store.fed(till)).await?;
-        let rows = receipt::Entity::find()
-            .filter(receipt::Column::Store.eq(self.store.clone()))
-            .filter(receipt::Column::Till.eq(i64::from(till)))
-            .filter(receipt::Column::Sequence.gt(from))
-            .order_by_asc(receipt::Column::Sequence)
-            .limit(FEED_AT_ONCE)
-            .all(&self.database.reader)
-            .await?;
+        let taken = NumberSet::below(from + 1);
+        let page = FeedPage { till: &head.address, taken: &taken, last: head.last_sequence, limit: FEED_AT_ONCE };
+        let rows = feed::receipts(&self.database.reader, page).await?;
         let Some(last) = rows.last().map(|row| row.sequence) else { return Ok(false) };
-        let full = rows.len() as u64 == FEED_AT_ONCE;
+        let full = rows.len() == FEED_AT_ONCE;
         let mut settled = Vec::new();
-        for row in rows.into_iter().filter(|row| row.kind == "sale" || row.kind == "return") {
-            let receipt = Receipt::from_stored(&row.body).map_err(|error| FeedError::Body(row.uid, error))?;
+        for row in rows.into_iter().filter(|row| row.kind.is_closed()) {
+            let receipt = row.decode().map_err(|error| FeedError::Body(row.uid, error))?;
             if !receipt.accounts.is_empty() {
                 settled.push(settled_of(receipt));
             }

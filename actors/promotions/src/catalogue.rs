@@ -2,16 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use db::{Executor, QueryExt};
+use db::Executor;
 use domain::item::{Item, search_form};
 use domain::prices::ItemPrices;
 use domain::promotion::PromotionRules;
-use link::datasets::read::{LiveDatasetRow, live};
+use link::datasets::encoded;
 pub(crate) use link::datasets::read::{by_keys, scan};
 use messages::v1::catalogue::ITEMS;
 use messages::v1::promotions::{PRICES, PROMOTIONS, rules_of};
-use migrations::link::dataset_row::{Column, Entity};
-use sea_orm::{ColumnTrait, ConnectionTrait, DbErr, EntityTrait, QueryFilter, QuerySelect};
+use sea_orm::DbErr;
 
 /// Items of a name or of a group that are collected: no price document or promotion takes more.
 const FOUND_MAX: usize = domain::prices::ROWS_MAX + 1;
@@ -25,7 +24,7 @@ pub(crate) async fn prices(
 
 /// Returns the rules that the tills have, or will have.
 pub(crate) async fn rules(db: &dyn Executor) -> Result<PromotionRules, DbErr> {
-    let rows: Vec<LiveDatasetRow> = live(PROMOTIONS).fetch_rows(db).await?;
+    let rows = encoded::all(db, PROMOTIONS).await?;
     Ok(rules_of(rows.into_iter().map(|row| (row.key, row.body))).0)
 }
 
@@ -84,9 +83,4 @@ impl FoundItems {
             None => self.others.get(&search_form(name)).cloned().unwrap_or_default(),
         }
     }
-}
-
-pub(crate) async fn count(db: &impl ConnectionTrait, dataset: &str) -> Result<usize, DbErr> {
-    let rows = Entity::find().select_only().column(Column::Key).filter(Column::Dataset.eq(dataset));
-    Ok(rows.filter(Column::Deleted.eq(false)).into_tuple::<String>().all(db).await?.len())
 }

@@ -5,7 +5,8 @@ use domain::promotion::{CARD_PRICE, ConsideredPromotion, PromotionVerdict};
 use domain::word::word_of;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use messages::v1::till::PriceExplanation;
-use sea_orm::{ColumnTrait, DatabaseConnection, DbErr, EntityTrait, QueryFilter};
+use sea_orm::{DatabaseConnection, DbErr};
+use trade::receipts::{self, ReceiptKey};
 use web::report::{ReportBuilder, ReportTable};
 use web::texts::Localizer;
 
@@ -127,13 +128,7 @@ pub(crate) fn of_receipt(l10n: &Localizer, receipt: Receipt) -> ReportTable {
 
 /// A stored receipt by its uid, or by store, till and number as in "S1/2-117".
 pub(crate) async fn find(reader: &DatabaseConnection, text: &str) -> Result<Option<Receipt>, DbErr> {
-    use migrations::trade::receipt::{Column, Entity};
-    let numbered = || {
-        let (store, till, sequence) = messages::v1::receipt::parse_number(text)?;
-        Some(Entity::find_by_number(store.as_str(), till.0, sequence.cast_signed()))
-    };
-    let by_uid = text.trim().parse::<uuid::Uuid>().ok().map(|uid| Entity::find().filter(Column::Uid.eq(uid)));
-    let Some(query) = by_uid.or_else(numbered) else { return Ok(None) };
-    let row = query.one(reader).await?;
-    row.map(|row| Receipt::from_stored(&row.body).map_err(|error| DbErr::Custom(error.to_string()))).transpose()
+    let Some(key) = ReceiptKey::parse(text) else { return Ok(None) };
+    let row = receipts::find(reader, &key).await?;
+    row.map(|row| row.decode().map_err(|error| DbErr::Custom(error.to_string()))).transpose()
 }

@@ -6,13 +6,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use chrono::NaiveDate;
-use db::scratch::sql;
 use domain::item::Item;
 use domain::money::Money;
 use domain::promotion::{Basket, Promotion, PromotionOutcome, PromotionRules, PromotionVerdict};
 use messages::v1::catalogue::ITEMS;
 use messages::v1::receipt::Receipt;
-use sea_orm::{ConnectionTrait, DatabaseConnection};
+use sea_orm::DatabaseConnection;
 use web::report::{ReportBuilder, ReportTable};
 use web::texts::Localizer;
 
@@ -72,26 +71,13 @@ pub async fn run(
         discountable: BTreeMap::new(),
         out: ReplayResults::default(),
     };
-    // Receipts have no index by day, so the way to them is through the shifts. The "+ 0" keeps planners on that index.
-    let shifts = "SELECT s.business_day, s.store, s.till, MIN(r.sequence + 0), MAX(r.sequence + 0) FROM shift s \
-        JOIN receipt r ON r.store = s.store AND r.till = s.till AND r.shift = s.shift AND r.business_day = s.business_day \
-        WHERE s.business_day BETWEEN $1 AND $2 GROUP BY s.business_day, s.store, s.till, s.shift ORDER BY 1, 2, 3, 4";
-    let mut runs: Vec<(NaiveDate, String, i64, i64, i64)> = Vec::new();
-    for row in reader.query_all_raw(sql(reader, shifts, [(*days.start()).into(), (*days.end()).into()])).await? {
-        runs.push(row.try_get_many_by_index()?);
-    }
+    let shifts = trade::shifts::with_receipts(reader, &days).await?;
     let mut done = 0;
-    let all = runs.iter().map(|(.., first, last)| last.abs_diff(*first) + 1).sum();
-    let page = "SELECT body FROM receipt WHERE store = $1 AND till = $2 AND sequence BETWEEN $3 AND $4 \
-                AND business_day = $5 AND kind = 'sale' ORDER BY sequence";
-    for (day, store, till, first, last) in runs {
-        for from in (first..=last).step_by(PAGE_RECEIPTS as usize) {
-            let to = last.min(from.saturating_add(PAGE_RECEIPTS - 1));
-            let values = [store.as_str().into(), till.into(), from.into(), to.into(), day.into()];
-            let mut receipts: Vec<Receipt> = Vec::new();
-            for row in reader.query_all_raw(sql(reader, page, values)).await? {
-                receipts.push(Receipt::from_stored(&row.try_get_by_index::<Vec<u8>>(0)?)?);
-            }
+    let all = shifts.iter().map(|shift| shift.last.abs_diff(shift.first) + 1).sum();
+    for shift in shifts {
+        for from in (shift.first..=shift.last).step_by(PAGE_RECEIPTS as usize) {
+            let to = shift.last.min(from.saturating_add(PAGE_RECEIPTS - 1));
+            let receipts: Vec<Receipt> = shift.sales(reader, from..=to).await?.collect::<Result<_, _>>()?;
             replay.look_up(reader, &receipts).await?;
             receipts.iter().for_each(|receipt| replay.add(receipt));
             done += to.abs_diff(from) + 1;

@@ -12,7 +12,7 @@ use crate::view::{ReceiptPath, find, send};
 
 pub(crate) async fn receipt(page: ReceiptsPage, number: Path<ReceiptPath>) -> HttpResult {
     let (state, receipt) = find(&page, &number).await.map_err(HttpError::as_json)?;
-    Ok(HttpResponse::Ok().json(json!({ "state": state, "receipt": receipt })))
+    Ok(HttpResponse::Ok().json(json!({ "state": state.as_str(), "receipt": receipt })))
 }
 
 #[derive(Deserialize)]

@@ -10,12 +10,11 @@ use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use link::datasets::read::{by_keys, scan};
 use messages::v1::catalogue::{ITEMS, OPERATORS, Operator};
-use messages::v1::receipt::{Receipt, parse_number};
-use migrations::trade::receipt::{Column, Entity};
-use migrations::trade::till_state;
-use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
+use messages::v1::receipt::Receipt;
+use sea_orm::DbErr;
 use sheets::cell::{self, DateOrder};
 use sheets::{DecimalMark, excerpt};
+use trade::receipts::{self, ReceiptKey, StoredReceiptKind};
 use web::address::with_query;
 use web::forms::{Field, FieldKind, Form, FormData, choice, text};
 use web::http_error::{HttpError, HttpResult};
@@ -109,12 +108,10 @@ async fn complete(page: &ReceiptsPage, query: &FormData, receipt_filter: &mut Re
 
 /// The address of the receipt with this number or uid, if the visitor may see it.
 async fn by_number(page: &ReceiptsPage, asked: &str) -> Result<Option<String>, DbErr> {
-    let numbered = parse_number(asked)
-        .map(|(store, till, sequence)| Entity::find_by_number(store.as_str(), till.0, sequence.cast_signed()));
-    let by_uid = || asked.parse::<uuid::Uuid>().ok().map(|uid| Entity::find().filter(Column::Uid.eq(uid)));
-    let Some(query) = numbered.or_else(by_uid) else { return Ok(None) };
-    let row = query.one(&page.reader).await?.filter(|row| page.principal.stores.has(&row.store));
-    Ok(row.map(|row| address(&row.store, row.till, row.sequence)))
+    let Some(key) = ReceiptKey::parse(asked) else { return Ok(None) };
+    let found = receipts::listing(&page.reader, &key).await?;
+    let visible = found.filter(|found| page.principal.stores.has(found.address.store.as_str()));
+    Ok(visible.map(|found| address(found.address.store.as_str(), found.address.till, found.sequence)))
 }
 
 async fn filter(page: &ReceiptsPage, query: &FormData, from: Option<NaiveDate>) -> Result<Form, DbErr> {
@@ -126,8 +123,7 @@ async fn filter(page: &ReceiptsPage, query: &FormData, from: Option<NaiveDate>) 
     let among = |none: &str, choices: Vec<_>| {
         FieldKind::Choice([choice("", l10n.tr(none))].into_iter().chain(choices).collect())
     };
-    let stores = till_state::Entity::find().select_only().column(till_state::Column::Store).distinct();
-    let mut stores: Vec<String> = stores.order_by_asc(till_state::Column::Store).into_tuple().all(&page.reader).await?;
+    let mut stores = Vec::from_iter(trade::stores::all(&page.reader).await?.iter().map(ToString::to_string));
     stores.retain(|store| page.principal.stores.has(store));
     let stores = store_choices(&page.site.directory(), stores, &[text(query, "store")]);
     let first = field("from", FieldKind::Day).heading(l10n.tr("known"));
@@ -149,7 +145,7 @@ async fn filter(page: &ReceiptsPage, query: &FormData, from: Option<NaiveDate>) 
     Ok(Form::get(PATH, fields, l10n.tr("find")))
 }
 
-async fn table(page: &ReceiptsPage, receipts: &[(String, Receipt)]) -> Result<ReportTable, DbErr> {
+async fn table(page: &ReceiptsPage, receipts: &[(StoredReceiptKind, Receipt)]) -> Result<ReportTable, DbErr> {
     let l10n = &page.l10n;
     let staff = OperatorNames::of(&page.reader, receipts.iter().map(|it| it.1.operator.0.as_str())).await?;
     let goods = |receipt: &Receipt| {
@@ -159,7 +155,9 @@ async fn table(page: &ReceiptsPage, receipts: &[(String, Receipt)]) -> Result<Re
         names[..names.len().min(NAMED_MAX)].join(", ") + &more.unwrap_or_default()
     };
     let rows = ReportBuilder::new(receipts).text("number", |(_, it)| number(it.store.as_str(), it.till.0, it.sequence));
-    let rows = rows.text("at", |(_, it)| l10n.time(it.at.timestamp_millis(), *it.at.offset())).word("kind", |it| &it.0);
+    let rows = rows
+        .text("at", |(_, it)| l10n.time(it.at.timestamp_millis(), *it.at.offset()))
+        .word("kind", |(kind, _)| kind.as_str());
     let rows = rows.money("total", |it| it.1.total.minor()).text("cashier", |it| staff.called(&it.1.operator.0));
     Ok(rows.text("items", |it| goods(&it.1)).table())
 }

@@ -5,20 +5,18 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use chrono::{NaiveDate, NaiveTime, Timelike};
+use domain::ids::{ReceiptId, TillId};
 use domain::item::search_form;
 use domain::money::Money;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
 use futures_util::TryStreamExt;
-use messages::codec::stored::decompress_containing;
 use messages::codec::{BodyError, from_body};
 use messages::v1::receipt::{Receipt, ReceiptLine};
-use migrations::trade::receipt::{Column, Entity};
-use sea_orm::sea_query::Expr;
-use sea_orm::{
-    ColumnTrait, Condition, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect, QueryTrait,
-    Select,
-};
+use sea_orm::{DatabaseConnection, DbErr};
+use trade::receipts::{self, ReceiptKey, StoredReceiptKind};
+use trade::sales::{self, SalesSubject};
+use trade::search::{DayReceipts, ReceiptCriteria};
 use uuid::Uuid;
 
 /// A page has this many, and more if they have the same moment as the last.
@@ -79,7 +77,7 @@ pub(crate) struct SearchCursor {
 
 pub(crate) struct SearchResults {
     /// Each with its stored kind, newest first.
-    pub(crate) receipts: Vec<(String, Receipt)>,
+    pub(crate) receipts: Vec<(StoredReceiptKind, Receipt)>,
     /// `None` if all days were searched.
     pub(crate) next: Option<SearchCursor>,
     /// The numbers of the receipts that were passed over because they cannot be read.
@@ -90,7 +88,7 @@ pub(crate) struct SearchResults {
 struct Candidate {
     uid: Uuid,
     at_ms: i64,
-    kind: String,
+    kind: StoredReceiptKind,
     body: Result<Vec<u8>, BodyError>,
 }
 
@@ -105,41 +103,29 @@ struct SearchWindow {
 impl ReceiptFilter {
     /// The stores to look in on this day; `None` for all. The day's sums say which sold the item or served the customer.
     async fn stores_on(&self, db: &DatabaseConnection, day: NaiveDate) -> Result<Option<Vec<String>>, DbErr> {
-        // Given the stores, a database goes straight to the item's row of each.
-        let sold = "SELECT store FROM sales_item WHERE business_day = $1 AND code = $2 \
-                    AND store IN (SELECT store FROM sales_store WHERE business_day = $1)";
-        let served = "SELECT DISTINCT store FROM sales_customer WHERE business_day = $1 AND number = $2";
-        let (select, key) = match (&self.customer, &self.goods) {
+        let subject = match (&self.customer, &self.goods) {
             _ if !matches!(self.kind, "closed" | "sale" | "return") => return Ok(self.stores.clone()),
-            (Some(number), _) => (served, number),
-            (None, Some(ItemFilter::Code(code))) if self.stores.is_none() => (sold, code),
+            (Some(number), _) => SalesSubject::Customer(number),
+            (None, Some(ItemFilter::Code(code))) if self.stores.is_none() => SalesSubject::ItemCode(code),
             _ => return Ok(self.stores.clone()),
         };
-        let mut stores: Vec<String> = db::scratch::rows(db, select, [day.into(), key.into()]).await?;
+        let mut stores = sales::stores_with(db, day, subject).await?;
         stores.retain(|store| self.stores.as_ref().is_none_or(|allowed| allowed.contains(store)));
         Ok(Some(stores))
     }
 
-    /// What the other columns answer. The "+ 0" keeps planners on the index of days.
-    fn columns(&self) -> Condition {
-        let equals =
-            |column: &str, number: Option<i64>| number.map(|number| Expr::cust(format!("{column} + 0 = {number}")));
-        let hours = self.times.map(|(from, to)| {
-            let after = Column::Hour.gte(i64::from(from.hour()));
-            let before = Column::Hour.lte(i64::from(to.hour()));
-            if from <= to { Condition::all() } else { Condition::any() }.add(after).add(before)
-        });
-        let kinds: &[&str] = match self.kind {
-            "closed" => &["sale", "return"],
-            "sale" | "return" | "cancelled" | "parked" => std::slice::from_ref(&self.kind),
+    /// Returns the part of the filter that the database can check.
+    fn criteria(&self) -> ReceiptCriteria {
+        let kinds: &[StoredReceiptKind] = match self.kind {
+            "closed" => &[StoredReceiptKind::Sale, StoredReceiptKind::Return],
+            "sale" => &[StoredReceiptKind::Sale],
+            "return" => &[StoredReceiptKind::Return],
+            "cancelled" => &[StoredReceiptKind::Cancelled],
+            "parked" => &[StoredReceiptKind::Parked],
             _ => &[],
         };
-        Condition::all()
-            .add_option(equals("till", self.till.map(i64::from)))
-            .add_option(equals("shift", self.shift.map(i64::from)))
-            .add_option(equals("total", self.total.map(Money::minor)))
-            .add_option(hours)
-            .add_option((!kinds.is_empty()).then(|| Column::Kind.is_in(kinds.to_vec())))
+        let times = self.times.map(|(from, to)| from..=to);
+        ReceiptCriteria { till: self.till.map(TillId), shift: self.shift, total: self.total, times, kinds }
     }
 
     /// Returns the texts that every receipt that is sought contains.
@@ -187,11 +173,7 @@ async fn last_day(
     day: Option<NaiveDate>,
 ) -> Result<Option<SearchCursor>, DbErr> {
     let Some(day) = day.filter(|day| *day >= receipt_filter.from) else { return Ok(None) };
-    let days = Entity::find()
-        .select_only()
-        .column(Column::BusinessDay)
-        .filter(Column::BusinessDay.between(receipt_filter.from, day));
-    let day = days.order_by_desc(Column::BusinessDay).into_tuple().one(db).await?;
+    let day = trade::search::last_day(db, receipt_filter.from..=day).await?;
     Ok(day.map(|day| SearchCursor { day, before_ms: i64::MAX }))
 }
 
@@ -199,16 +181,16 @@ async fn last_day(
 async fn read_window(
     db: &DatabaseConnection,
     receipt_filter: &ReceiptFilter,
-    rows: Select<Entity>,
+    receipts: DayReceipts<'_>,
+    from_ms: i64,
 ) -> Result<SearchWindow, DbErr> {
     let texts = receipt_filter.texts();
-    let rows = rows.columns([Column::Uid, Column::AtMs, Column::Kind, Column::Body]).filter(receipt_filter.columns());
-    let mut rows = rows.limit(ROWS_MAX).into_tuple::<(Uuid, i64, String, Vec<u8>)>().stream(db).await?;
+    let mut rows = receipts.stream(db, from_ms, &receipt_filter.criteria(), ROWS_MAX);
     let mut window = SearchWindow::default();
-    while let Some((uid, at_ms, kind, stored)) = rows.try_next().await? {
+    while let Some(row) = rows.try_next().await? {
         window.rows_read += 1;
-        if let Some(body) = decompress_containing(&stored, &texts).transpose() {
-            window.candidates.push(Candidate { uid, at_ms, kind, body });
+        if let Some(body) = row.body_containing(&texts).transpose() {
+            window.candidates.push(Candidate { uid: row.uid, at_ms: row.at_ms, kind: row.kind, body });
         }
     }
     window.candidates.sort_by_key(|candidate| std::cmp::Reverse(candidate.at_ms));
@@ -216,8 +198,11 @@ async fn read_window(
 }
 
 async fn number_of(db: &DatabaseConnection, uid: Uuid) -> Result<String, DbErr> {
-    let row = Entity::find().filter(Column::Uid.eq(uid)).one(db).await?;
-    Ok(row.map_or_else(|| uid.to_string(), |row| crate::number(&row.store, row.till, row.sequence)))
+    let row = receipts::listing(db, &ReceiptKey::Uid(ReceiptId(uid))).await?;
+    Ok(row.map_or_else(
+        || uid.to_string(),
+        |row| crate::number(row.address.store.as_str(), row.address.till, row.sequence),
+    ))
 }
 
 pub(crate) async fn search(
@@ -237,15 +222,16 @@ pub(crate) async fn search(
         if stores_day.replace(day) != Some(day) {
             stores = receipt_filter.stores_on(db, day).await?;
         }
-        let rows = Entity::find().select_only().filter(Column::BusinessDay.eq(day)).filter(Column::AtMs.lt(before_ms));
-        let rows = rows.apply_if(stores.clone(), |rows, stores| rows.filter(Column::Store.is_in(stores)));
-        let moments = rows.clone().column(Column::AtMs).order_by_desc(Column::AtMs).limit(window);
-        let moments: Vec<i64> = moments.into_tuple().all(db).await?;
+        let receipts = DayReceipts { day, before_ms, stores: stores.as_deref() };
+        let moments = receipts.last_moments(db, window).await?;
         // Receipts of one moment are never parted, so that a position is exact.
         let first_ms = moments.last().copied().filter(|_| moments.len() as u64 == window);
-        let rows = rows.filter(Column::AtMs.gte(first_ms.unwrap_or(i64::MIN)));
-        let read =
-            if moments.is_empty() { SearchWindow::default() } else { read_window(db, receipt_filter, rows).await? };
+        let from_ms = first_ms.unwrap_or(i64::MIN);
+        let read = if moments.is_empty() {
+            SearchWindow::default()
+        } else {
+            read_window(db, receipt_filter, receipts, from_ms).await?
+        };
         searched += WINDOW_COST + read.rows_read.max(moments.len() as u64 / SKIPPED_PER_READ);
         let mut last_ms = before_ms;
         for Candidate { uid, at_ms, kind, body } in read.candidates {

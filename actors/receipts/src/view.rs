@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use actix_web::HttpResponse;
 use actix_web::web::{Path, Query};
 use askama::Template;
-use domain::ids::TillAddress;
+use domain::ids::{TillAddress, TillId};
 use domain::loyalty::phone;
 use domain::money::Money;
 use domain::receipt::PriceVat;
@@ -14,10 +14,8 @@ use link::datasets::read::by_keys;
 use messages::v1::business::Directory;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use messages::v1::settings::{ReceiptText, SettingsSection as _, TILL_SETTINGS};
-use migrations::trade::receipt::{Column, Entity};
-use migrations::trade::{audit, returned_line};
-use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
-use uuid::Uuid;
+use sea_orm::DbErr;
+use trade::receipts::{self, ReceiptAudit, ReceiptKey, ReceiptListing, StoredReceiptKind};
 use web::address::{escaped, with_query};
 use web::body::FormBody;
 use web::forms::{Field, FieldKind, Form, FormData, button, text};
@@ -46,12 +44,13 @@ pub(crate) type ReceiptPath = (String, u32, i64);
 pub(crate) async fn find(
     page: &ReceiptsPage,
     (store, till, sequence): &ReceiptPath,
-) -> Result<(String, Receipt), HttpError> {
+) -> Result<(StoredReceiptKind, Receipt), HttpError> {
     page.principal.require_store(store)?;
-    let row = Entity::find_by_number(&store.replace('\0', "/"), *till, *sequence);
-    let row = row.one(&page.reader).await.map_err(HttpError::internal)?;
+    let address = TillAddress { store: store.parse().map_err(|_| HttpError::no_such_page())?, till: TillId(*till) };
+    let key = ReceiptKey::Number { till: address, sequence: *sequence };
+    let row = receipts::find(&page.reader, &key).await.map_err(HttpError::internal)?;
     let row = row.ok_or_else(HttpError::no_such_page)?;
-    let receipt = Receipt::from_stored(&row.body).map_err(|error| {
+    let receipt = row.decode().map_err(|error| {
         let number = number(store, till, sequence);
         tracing::error!(number, %error, "a stored receipt cannot be read");
         HttpError::conflict(page.l10n.tr_with("receipt-damaged", [("number", number.into())]))
@@ -59,8 +58,8 @@ pub(crate) async fn find(
     Ok((row.kind, receipt))
 }
 
-fn title(page: &ReceiptsPage, kind: &str, receipt: &Receipt) -> String {
-    format!("{} {}", page.l10n.word(kind), number(receipt.store.as_str(), receipt.till.0, receipt.sequence))
+fn title(page: &ReceiptsPage, kind: StoredReceiptKind, receipt: &Receipt) -> String {
+    format!("{} {}", page.l10n.word(kind.as_str()), number(receipt.store.as_str(), receipt.till.0, receipt.sequence))
 }
 
 async fn shown(page: &ReceiptsPage, number: &ReceiptPath, query: &FormData, flash: Flash) -> HttpResult {
@@ -69,8 +68,8 @@ async fn shown(page: &ReceiptsPage, number: &ReceiptPath, query: &FormData, flas
         return Ok(HttpResponse::Ok().json(receipt));
     }
     let sections =
-        sections(page, &receipt, &kind, !text(query, "copy").is_empty()).await.map_err(HttpError::internal)?;
-    page.render_sheet(&title(page, &kind, &receipt), PATH, &PageLayout { flash, sections, ..PageLayout::default() })
+        sections(page, &receipt, kind, !text(query, "copy").is_empty()).await.map_err(HttpError::internal)?;
+    page.render_sheet(&title(page, kind, &receipt), PATH, &PageLayout { flash, sections, ..PageLayout::default() })
 }
 
 pub(crate) async fn page(page: ReceiptsPage, number: Path<ReceiptPath>, query: Query<FormData>) -> HttpResult {
@@ -92,16 +91,11 @@ pub(crate) async fn mail(
 pub(crate) async fn send(page: &ReceiptsPage, number: &ReceiptPath, to: &str) -> Result<(), HttpError> {
     let (kind, receipt) = find(page, number).await?;
     let mail = page.mail.as_ref().ok_or_else(|| HttpError::against_rules(page.tr("mail-not-set-up")))?;
-    if !is_printed(&kind) {
+    if !kind.is_closed() {
         return Err(HttpError::against_rules(page.tr("mail-never-printed")));
     }
     let lines = printed(page, &receipt, None).await.map_err(HttpError::internal)?;
-    mail(page.principal.language, to.to_owned(), title(page, &kind, &receipt), lines.join("\n")).await
-}
-
-/// A receipt that was cancelled or parked was never printed, and must not look like a sale.
-fn is_printed(kind: &str) -> bool {
-    matches!(kind, "sale" | "return")
+    mail(page.principal.language, to.to_owned(), title(page, kind, &receipt), lines.join("\n")).await
 }
 
 /// A copy has a number, and names who printed it.
@@ -119,19 +113,23 @@ async fn printed(page: &ReceiptsPage, receipt: &Receipt, copy: Option<u32>) -> R
     Ok((page.print)(&settings, &page.directory.current(), receipt, cashier.clone(), copy))
 }
 
-async fn sections(page: &ReceiptsPage, receipt: &Receipt, kind: &str, is_copy: bool) -> Result<Vec<Section>, DbErr> {
+async fn sections(
+    page: &ReceiptsPage,
+    receipt: &Receipt,
+    kind: StoredReceiptKind,
+    is_copy: bool,
+) -> Result<Vec<Section>, DbErr> {
     let l10n = &page.l10n;
     let here = address(receipt.store.as_str(), receipt.till.0, receipt.sequence);
-    let noted =
-        audit::Entity::find().filter(audit::Column::Receipt.eq(receipt.uid.0)).order_by_asc(audit::Column::AtMs);
-    let noted = noted.limit(RELATED_MAX).all(&page.reader).await?;
+    let noted = receipts::audit_events(&page.reader, receipt.uid, RELATED_MAX).await?;
     let approvers = receipt
         .approvals
         .iter()
         .map(|action| action.approver.0.as_str())
         .chain(noted.iter().filter_map(|row| row.approver.as_deref()));
     let staff = OperatorNames::of(&page.reader, approvers.chain([receipt.operator.0.as_str()])).await?;
-    let mut slip = is_printed(kind).then(|| Section::new(l10n.tr("as-printed")));
+    // A receipt that was cancelled or parked was never printed, and must not look like a sale.
+    let mut slip = kind.is_closed().then(|| Section::new(l10n.tr("as-printed")));
     if let Some(slip) = &mut slip {
         let copy =
             u32::try_from(noted.iter().filter(|row| row.kind == "reprinted").count() + 1).ok().filter(|_| is_copy);
@@ -190,23 +188,15 @@ fn facts(l10n: &Localizer, directory: &Directory, receipt: &Receipt, staff: &Ope
 
 /// Its sale or its returns, as far as the visitor may see them, and its shift.
 async fn related(page: &ReceiptsPage, receipt: &Receipt) -> Result<Vec<(String, String)>, DbErr> {
-    let returns = returned_line::Entity::find().select_only().column(returned_line::Column::ByReceipt).distinct();
-    let returns = returns.filter(returned_line::Column::Receipt.eq(receipt.uid.0)).limit(RELATED_MAX);
-    let mut uids: Vec<Uuid> = returns.into_tuple().all(&page.reader).await?;
-    uids.extend(receipt.of.map(|of| of.0));
-    let others = Entity::find()
-        .select_only()
-        .columns([Column::Store, Column::Till, Column::Sequence])
-        .filter(Column::Uid.is_in(uids));
-    let others: Vec<(String, i64, i64)> = others.order_by_asc(Column::AtMs).into_tuple().all(&page.reader).await?;
-    let link = |(store, till, sequence): (String, i64, i64)| {
-        let returned = || page.l10n.tr_with("returned-by", [("number", number(&store, till, sequence).into())]);
-        (if receipt.of.is_some() { page.tr("sale-of") } else { returned() }, address(&store, till, sequence))
+    let others = receipts::related(&page.reader, receipt, RELATED_MAX).await?;
+    let link = |ReceiptListing { address: TillAddress { store, till }, sequence, .. }| {
+        let returned = || page.l10n.tr_with("returned-by", [("number", number(store.as_str(), till, sequence).into())]);
+        (if receipt.of.is_some() { page.tr("sale-of") } else { returned() }, address(store.as_str(), till, sequence))
     };
     let Receipt { store, till, shift, business_day: day, .. } = receipt;
     let of_shift =
         format!("{PATH}?from={day}&to={day}&store={}&till={}&shift={shift}", escaped(store.as_str()), till.0);
-    let others = others.into_iter().filter(|it| page.principal.stores.has(&it.0)).map(link);
+    let others = others.into_iter().filter(|other| page.principal.stores.has(other.address.store.as_str())).map(link);
     Ok(others.chain([(page.tr("shift-receipts"), of_shift)]).collect())
 }
 
@@ -266,7 +256,7 @@ fn payments(receipt: &Receipt) -> ReportTable {
     rows.text("authorisation", |it| it.2.map_or("", |proof| &proof.authorisation)).table()
 }
 
-fn events(l10n: &Localizer, receipt: &Receipt, noted: &[audit::Model], staff: &OperatorNames) -> ReportTable {
+fn events(l10n: &Localizer, receipt: &Receipt, noted: &[ReceiptAudit], staff: &OperatorNames) -> ReportTable {
     #[derive(Default)]
     struct Event<'a> {
         kind: &'a str,
@@ -305,7 +295,7 @@ fn events(l10n: &Localizer, receipt: &Receipt, noted: &[audit::Model], staff: &O
     let noted = noted.iter().filter(|row| row.kind != "approved").map(|row| Event {
         kind: &row.kind,
         subject: l10n.time(row.at_ms, *receipt.at.offset()),
-        amount: row.amount.map(Money::from_minor),
+        amount: row.amount,
         reason: &row.reason,
         approver: row.approver.as_deref(),
     });

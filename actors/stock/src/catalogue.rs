@@ -15,6 +15,7 @@ use domain::receipt::PriceVat;
 use domain::rounding::quantity_for;
 use domain::vat::VatRate;
 use link::datasets::read::{by_keys, scan};
+use link::datasets::{DatasetRow, encoded};
 use messages::codec::from_body;
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS};
 use messages::v1::promotions::PRICES;
@@ -22,11 +23,11 @@ use messages::v1::settings::TaxRules;
 use migrations::stock::stock_item;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder, QuerySelect};
 
-use crate::rows::{self, KEYS_MAX, in_keys, unreadable, values};
+use crate::rows::{KEYS_MAX, in_keys, unreadable, values};
 use crate::{Stock, settings};
 
 const VERSION: &str = "catalogue";
-const STEP_ITEMS: i64 = 2_000;
+const STEP_ITEMS: u64 = 2_000;
 /// Ten million items.
 const STEPS_MAX: usize = 5_000;
 const ITEM: UpsertSpec = UpsertSpec::new("stock_item", &["code", "name", "search", "item_group", "barcodes"]);
@@ -41,15 +42,10 @@ impl Stock {
                 break;
             }
             let transaction = self.begin().await?.transaction;
-            let head = i64::try_from(link::datasets::version(&transaction, ITEMS).await?).unwrap_or(i64::MAX);
-            let text = "SELECT key, version, deleted, body FROM dataset_row WHERE dataset = ? AND version > ? ORDER BY version LIMIT ?";
-            let changed: Vec<(String, i64, bool, Vec<u8>)> = rows::all(
-                &transaction,
-                text,
-                values![ITEMS, settings::read::<i64>(&transaction, VERSION).await?, STEP_ITEMS],
-            )
-            .await?;
-            let codes = Vec::from_iter(changed.iter().map(|row| row.0.as_str()));
+            let head = link::datasets::version(&transaction, ITEMS).await?;
+            let indexed = settings::read(&transaction, VERSION).await?;
+            let changed = encoded::changes(&transaction, ITEMS, indexed, STEP_ITEMS).await?;
+            let codes = Vec::from_iter(changed.iter().map(|row| row.key.as_str()));
             for (table, column) in [(ITEM.table, "code"), (BARCODE.table, "item")] {
                 for codes in codes.chunks(KEYS_MAX) {
                     let filter = in_keys(&transaction, column, codes);
@@ -59,7 +55,7 @@ impl Stock {
             }
             let mut items = Vec::new();
             let mut barcodes = Vec::new();
-            for (code, _, _, body) in changed.iter().filter(|row| !row.2) {
+            for DatasetRow { key: code, body, .. } in changed.iter().filter(|row| !row.deleted) {
                 let item: Item = from_body(body).map_err(unreadable)?;
                 let keys = item
                     .barcodes
@@ -79,7 +75,7 @@ impl Stock {
             }
             bulk::write(&transaction, &ITEM, items).await?;
             bulk::write(&transaction, &BARCODE, barcodes).await?;
-            settings::write(&transaction, VERSION, changed.last().map_or(head, |row| row.1).to_string()).await?;
+            settings::write(&transaction, VERSION, changed.last().map_or(head, |row| row.version).to_string()).await?;
             transaction.commit().await?;
         }
         Ok(())

@@ -13,6 +13,7 @@
 
 mod balances;
 mod catalogue;
+mod changed_tills;
 mod closing;
 pub mod commands;
 pub mod documents;
@@ -27,6 +28,7 @@ pub mod sales;
 pub mod scans;
 mod settings;
 pub mod setup;
+mod vat_book;
 
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
@@ -46,6 +48,7 @@ use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::Strategy;
 use sea_orm::{DatabaseTransaction, DbErr};
+use tokio::sync::Mutex;
 use web::texts::{Language, Localizer, Texts};
 
 use crate::pages::{BackendLocation, StockBackend};
@@ -136,6 +139,8 @@ impl std::error::Error for StockError {}
 pub struct Stock {
     database: Database,
     clock: Clock,
+    /// The last poll found nothing to post at these totals.
+    idle_at: Arc<Mutex<Option<changed_tills::PollTotals>>>,
 }
 
 /// One change of the ledger.
@@ -170,7 +175,7 @@ impl StockTransaction {
 
 impl Stock {
     pub fn new(database: Database, clock: Clock) -> Stock {
-        Stock { database, clock }
+        Stock { database, clock, idle_at: Arc::default() }
     }
 
     async fn begin(&self) -> Result<StockTransaction, DbErr> {

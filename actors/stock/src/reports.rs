@@ -16,7 +16,8 @@ use sea_orm::{DatabaseConnection, DbErr, FromQueryResult};
 use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable, percent};
 
 use crate::catalogue::{self, NamesByCode};
-use crate::rows::{self, in_stores, sum, values};
+use crate::rows::{in_stores, sum, values};
+use crate::vat_book;
 use crate::{StockError, closing, documents, ledger, setup};
 
 pub(crate) const NAMES: [&str; 8] =
@@ -288,24 +289,14 @@ impl StockPeriod<'_> {
     }
 
     async fn vat_sales(&self) -> Result<ReportTable, StockError> {
-        let (open, values) = closing::open_vat(closing::closed(self.db).await?);
+        let closed = closing::closed(self.db).await?;
         // Stores that keep no stock pay VAT too.
-        let (stores, named) = match &self.stores {
-            Some(stores) => {
-                (format!("store IN ({})", vec!["?"; stores.len()].join(",")), stores.iter().map(Into::into).collect())
-            }
-            None => ("1 = 1".to_owned(), Vec::new()),
-        };
-        let text = format!(
-            "SELECT day, store, rate, late, gross, vat FROM (SELECT * FROM stock_vat UNION ALL {open}) book \
-             WHERE {stores} AND day BETWEEN ? AND ? ORDER BY day, store, rate, late LIMIT ?"
-        );
-        let values = [values, named, values![self.from, self.to, ROWS_MAX as i64 + 1]].concat();
-        let found: Vec<(NaiveDate, String, i64, i64, i64, i64)> = rows::all(self.db, &text, values).await?;
+        let found =
+            vat_book::entries(self.db, closed, self.from..=self.to, self.stores.as_deref(), ROWS_MAX + 1).await?;
         check_count("lines", found.len(), ROWS_MAX)?;
-        let rows = ReportBuilder::new(&found).text("day", |it| it.0).text("store", |it| &it.1);
-        let rows = rows.word("entry", |it| if it.3 == 0 { "receipts" } else { "late_receipts" });
-        Ok(vat_columns(rows, |it| (VatRate::from_number(it.2), it.4 - it.5, it.5)))
+        let rows = ReportBuilder::new(&found).text("day", |entry| entry.day).text("store", |entry| &entry.store);
+        let rows = rows.word("entry", |entry| if entry.is_late { "late_receipts" } else { "receipts" });
+        Ok(vat_columns(rows, |entry| (VatRate::from_number(entry.rate), entry.gross - entry.vat, entry.vat)))
     }
 
     async fn vat_purchases(&self) -> Result<ReportTable, StockError> {

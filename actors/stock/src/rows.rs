@@ -1,8 +1,8 @@
 //! The parts that the ledger's statements share: values, lists of keys, sums and JSON bodies.
 
+use db::Executor;
 use db::filter::SqlFilter;
-use db::{Executor, QueryExt};
-use sea_orm::{DbBackend, DbErr, TryGetableMany, Value};
+use sea_orm::{DbBackend, DbErr, Value};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -14,33 +14,6 @@ macro_rules! values {
     ($($value:expr),* $(,)?) => { Vec::<sea_orm::Value>::from([$(sea_orm::Value::from($value)),*]) };
 }
 pub(crate) use values;
-
-/// Numbers each `?` for PostgreSQL. Only statements on other features' tables are written that way; they run through
-/// [`all`], [`one`] and [`run`].
-fn numbered(db: &dyn Executor, text: &str) -> String {
-    if db.backend() != DbBackend::Postgres {
-        return text.to_owned();
-    }
-    let number = |(nth, part): (usize, &str)| if nth == 0 { part.to_owned() } else { format!("${nth}{part}") };
-    text.split('?').enumerate().map(number).collect()
-}
-
-pub(crate) async fn all<T: TryGetableMany>(db: &dyn Executor, text: &str, values: Vec<Value>) -> Result<Vec<T>, DbErr> {
-    db::scratch::rows(db, &numbered(db, text), values).await
-}
-
-pub(crate) async fn one<T: TryGetableMany>(
-    db: &dyn Executor,
-    text: &str,
-    values: Vec<Value>,
-) -> Result<Option<T>, DbErr> {
-    Ok(all(db, text, values).await?.into_iter().next())
-}
-
-/// Returns how many rows were changed.
-pub(crate) async fn run(db: &dyn Executor, text: &str, values: Vec<Value>) -> Result<u64, DbErr> {
-    db::sql(numbered(db, text), values).execute(db).await
-}
 
 /// Starts a filter for rows whose `column` is one of at most [`KEYS_MAX`] keys.
 ///

@@ -1,20 +1,24 @@
 //! Posts receipts, after the head office has applied them: a cursor for each till, as the exchange has.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use chrono::{DateTime, NaiveDate, NaiveTime};
-use db::QueryExt;
 use db::bulk::{self, UpsertSpec};
+use db::{QueryExt, SelectExt};
 use domain::numbers::NumberSet;
 use domain::receipt::ReceiptKind;
 use domain::stock::recipe::Recipes;
 use domain::stock::{MovementKey, MovementType, PER_LINE, StockMovement};
 use messages::v1::receipt::Receipt;
-use sea_orm::DbErr;
+use migrations::stock::stock_redated;
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter};
 use tokio::time::{Duration, Instant, sleep};
+use trade::feed::{self, FeedPage};
+use trade::receipts::StoredReceipt;
 
+use crate::changed_tills::{self, ChangedTill};
 use crate::ledger::{PostingCause, StorePosting};
-use crate::rows::{self, from_json, sum, to_json, unreadable, values};
+use crate::rows::{from_json, to_json, unreadable, values};
 use crate::{Stock, StockTransaction, documents, setup};
 
 /// Of one transaction. Incoming receipts wait for it if the database is a file.
@@ -36,23 +40,11 @@ pub(crate) const STEPS_MAX: usize = 10_000_000;
 pub(crate) const FRESH: i64 = -2;
 const BEHIND: i64 = -1;
 
-/// Tills of stores that keep stock, from which something has come since their cursor was written.
-const CHANGED: &str = "SELECT t.store, t.till, t.since_ms, t.last_sequence, t.version, c.version, c.seen, c.posted FROM \
-    (SELECT s.store, s.till, k.since_ms, s.last_sequence, \
-     COALESCE(h.sequence, s.last_sequence) - COALESCE(p.parked, 0) AS version \
-     FROM stock_store k JOIN till_state s ON s.store = k.store \
-     LEFT JOIN origin_head h ON h.store = s.store AND h.till = s.till \
-     LEFT JOIN (SELECT store, till, COUNT(*) AS parked FROM parked GROUP BY store, till) p \
-     ON p.store = s.store AND p.till = s.till WHERE k.since_ms IS NOT NULL) t \
-    LEFT JOIN stock_cursor c ON c.store = t.store AND c.till = t.till \
-    WHERE (c.version IS NULL OR c.version <> t.version)";
 const CURSOR: UpsertSpec = UpsertSpec {
     key: &["store", "till"],
     replace: &["version", "seen", "posted"],
     ..UpsertSpec::new("stock_cursor", &[])
 };
-
-type ChangedTillRow = (String, i64, i64, i64, i64, Option<i64>, Option<String>, Option<String>);
 
 struct TillCursor {
     number: i64,
@@ -60,8 +52,8 @@ struct TillCursor {
     /// Posted, or from before the store kept stock.
     seen: NumberSet,
     posted: NumberSet,
-    /// Number, moment, kind and body.
-    receipts: Vec<(i64, i64, String, Vec<u8>)>,
+    /// Their moments are corrected where the till's clock was wrong.
+    receipts: Vec<StoredReceipt>,
     has_more: bool,
 }
 
@@ -77,8 +69,7 @@ impl Stock {
     }
 
     async fn post_receipts(&self, gives_way: bool) -> Result<(), DbErr> {
-        let text = format!("SELECT DISTINCT store FROM ({CHANGED}) changed");
-        let mut stores = VecDeque::from(rows::all::<String>(&self.database.reader, &text, values![]).await?);
+        let mut stores = VecDeque::from_iter(self.changed_stores().await?);
         if !stores.is_empty() {
             // So that no visitor waits for it after a large import.
             self.index_catalogue().await?;
@@ -106,10 +97,9 @@ impl Stock {
 
     /// Rests while receipts pour in. Takes and returns when they were last counted, and their count.
     async fn give_way(&self, last: Option<(Instant, i64)>) -> Result<(Instant, i64), DbErr> {
-        let text = format!("SELECT {} FROM till_state", sum("last_sequence"));
         let count = async || {
-            let arrived = rows::one::<i64>(&self.database.reader, &text, values![]).await?;
-            Ok::<_, DbErr>((Instant::now(), arrived.unwrap_or_default()))
+            let arrived = feed::receipt_count(&self.database.reader).await?;
+            Ok::<_, DbErr>((Instant::now(), arrived))
         };
         let is_first = last.is_none();
         let mut last = if let Some(last) = last { last } else { count().await? };
@@ -143,23 +133,28 @@ pub(crate) async fn post_store(
     store: &str,
     cause: PostingCause,
 ) -> Result<PostingProgress, DbErr> {
-    let changed: Vec<ChangedTillRow> =
-        rows::all(&change.transaction, &format!("{CHANGED} AND t.store = ?"), values![store]).await?;
-    let Some(since_ms) = changed.first().map(|till| till.2) else { return Ok(PostingProgress::default()) };
+    let changed = changed_tills::of_store(&change.transaction, store).await?;
+    let Some(since_ms) = changed.first().map(|till| till.cursor.since_ms) else {
+        return Ok(PostingProgress::default());
+    };
     let limit = (STEP_RECEIPTS / changed.len()).max(TILL_RECEIPTS_MIN);
     let mut tills = Vec::new();
     for till in changed {
         tills.push(read_till(change, till, limit).await?);
     }
     // All tills advance together. One that ran ahead would make every receipt of the others a late one.
-    let ends = tills.iter().filter(|till| till.has_more).filter_map(|till| till.receipts.iter().map(|it| it.1).max());
+    let ends = tills
+        .iter()
+        .filter(|till| till.has_more)
+        .filter_map(|till| till.receipts.iter().map(|stored| stored.at_ms).max());
     let until_ms = ends.min().unwrap_or(i64::MAX);
     let mut receipts = Vec::new();
     let mut cursors = Vec::new();
     let mut count = 0;
     let mut has_more = false;
     for mut till in tills {
-        for (sequence, at_ms, kind, body) in till.receipts {
+        for stored in till.receipts {
+            let StoredReceipt { sequence, at_ms, .. } = stored;
             till.has_more |= at_ms > until_ms;
             if at_ms > until_ms {
                 continue;
@@ -168,8 +163,7 @@ pub(crate) async fn post_store(
             till.seen.insert(sequence);
             if at_ms >= since_ms {
                 till.posted.insert(sequence);
-                let is_closed = matches!(kind.as_str(), "sale" | "return");
-                let receipt = is_closed.then(|| Receipt::from_stored(&body)).transpose().map_err(unreadable)?;
+                let receipt = stored.kind.is_closed().then(|| stored.decode()).transpose().map_err(unreadable)?;
                 receipts.extend(receipt.map(|receipt| dated(receipt, at_ms)));
             }
         }
@@ -200,51 +194,49 @@ fn corrected_ms(at_ms: i64, business_day: NaiveDate, now_ms: i64) -> Option<i64>
     is_wrong.then(|| now_ms.min(day_ms + 2 * DAY_MS))
 }
 
-async fn read_till(change: &StockTransaction, changed: ChangedTillRow, limit: usize) -> Result<TillCursor, DbErr> {
+async fn read_till(change: &StockTransaction, changed: ChangedTill, limit: usize) -> Result<TillCursor, DbErr> {
+    let db = &change.transaction;
+    let ChangedTill { head, cursor } = &changed;
+    let numbers = |text: Option<&str>| text.map_or_else(|| Ok(NumberSet::default()), from_json);
+    let mut seen = numbers(cursor.seen.as_deref())?;
+    let posted = numbers(cursor.posted.as_deref())?;
+    if cursor.version.is_none_or(|version| version == FRESH) {
+        let before = trade::shifts::last_receipt_before(db, &head.address, cursor.since_ms).await?;
+        before.into_iter().for_each(|before| seen.insert_all(1, before));
+    }
+    let page = FeedPage { till: &head.address, taken: &seen, last: head.last_sequence, limit };
+    let mut receipts = feed::receipts(db, page).await?;
+    redate(change, &changed, &mut receipts).await?;
+    let has_more = receipts.len() == limit;
+    Ok(TillCursor { number: head.address.till.0.into(), version: head.version, seen, posted, receipts, has_more })
+}
+
+/// Corrects the moments that a wrong clock gave. A correction is stored, so that a rebuild comes to the same result.
+async fn redate(change: &StockTransaction, till: &ChangedTill, receipts: &mut [StoredReceipt]) -> Result<(), DbErr> {
+    use stock_redated::{Column, Entity};
+    let Some((first, last)) = receipts.first().zip(receipts.last()) else { return Ok(()) };
     let db = &change.transaction;
     let now_ms = change.now.timestamp_millis();
-    let (store, number, since_ms, last, version, known, seen, posted) = changed;
-    let numbers = |text: Option<String>| text.map_or_else(|| Ok(NumberSet::default()), |text| from_json(&text));
-    let mut till = TillCursor {
-        number,
-        version,
-        seen: numbers(seen)?,
-        posted: numbers(posted)?,
-        receipts: Vec::new(),
-        has_more: false,
-    };
-    if known.is_none_or(|known| known == FRESH) {
-        // No index has a till's receipts by time, so the shifts say where to begin.
-        let text = "SELECT MAX(sequence + 0) FROM receipt WHERE store = ? AND till = ? AND shift = \
-            (SELECT MAX(shift) FROM shift WHERE store = ? AND till = ? AND shift < (SELECT COALESCE(MIN(shift), ?) \
-            FROM shift WHERE store = ? AND till = ? AND (closed_ms IS NULL OR closed_ms >= ?)))";
-        let values = values![&store, number, &store, number, i64::MAX, &store, number, since_ms];
-        let before = rows::one::<Option<i64>>(db, text, values).await?.flatten();
-        before.into_iter().for_each(|before| till.seen.insert_all(1, before));
+    let store = till.head.address.store.as_str();
+    let number = i64::from(till.head.address.till.0);
+    let mut redated = BTreeMap::new();
+    if till.cursor.last_redated.is_none_or(|sequence| sequence >= first.sequence) {
+        let of_till = Entity::find().filter(Column::Store.eq(store)).filter(Column::Till.eq(number));
+        let rows = of_till.filter(Column::Sequence.between(first.sequence, last.sequence)).fetch_all(db).await?;
+        redated.extend(rows.into_iter().map(|row| (row.sequence, row.at_ms)));
     }
-    for (first, last) in till.seen.gaps(last) {
-        let text = "SELECT sequence, r.at_ms, d.at_ms, business_day, kind, body FROM receipt r \
-                    LEFT JOIN stock_redated d USING (store, till, sequence) WHERE store = ? AND till = ? \
-                    AND sequence BETWEEN ? AND ? ORDER BY sequence LIMIT ?";
-        let room = i64::try_from(limit - till.receipts.len()).unwrap_or_default();
-        let found: Vec<(i64, i64, Option<i64>, _, _, _)> =
-            rows::all(db, text, values![&store, number, first, last, room]).await?;
-        for (sequence, at_ms, redated_ms, business_day, kind, body) in found {
-            // A head office whose own clock is before its first document is no judge of time.
-            let corrected =
-                corrected_ms(at_ms, business_day, now_ms).filter(|_| redated_ms.is_none() && now_ms >= since_ms);
-            if let Some(at_ms) = corrected {
-                let row = values![&store, number, sequence, at_ms];
-                db::sql("INSERT INTO stock_redated VALUES ($1, $2, $3, $4)", row).execute(db).await?;
-            }
-            till.receipts.push((sequence, redated_ms.or(corrected).unwrap_or(at_ms), kind, body));
-        }
-        till.has_more = till.receipts.len() == limit;
-        if till.has_more {
-            break;
+    // A head office whose own clock is before its first document is no judge of time.
+    let may_judge = now_ms >= till.cursor.since_ms;
+    for receipt in receipts {
+        if let Some(at_ms) = redated.get(&receipt.sequence) {
+            receipt.at_ms = *at_ms;
+        } else if let Some(at_ms) = corrected_ms(receipt.at_ms, receipt.business_day, now_ms).filter(|_| may_judge) {
+            let row = values![store, number, receipt.sequence, at_ms];
+            db::sql("INSERT INTO stock_redated VALUES ($1, $2, $3, $4)", row).execute(db).await?;
+            receipt.at_ms = at_ms;
         }
     }
-    Ok(till)
+    Ok(())
 }
 
 fn dated(receipt: Receipt, at_ms: i64) -> Receipt {

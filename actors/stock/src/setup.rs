@@ -15,11 +15,11 @@ use domain::stock::recipe::{Recipe, Recipes};
 use domain::stock::supply::MarginRule;
 use domain::validation::{ValidationError, check_count, check_range, check_text};
 use messages::v1::business::Directory;
-use migrations::stock::{stock_recipe, stock_supplier, stock_terms};
-use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter};
+use migrations::stock::{stock_recipe, stock_store, stock_supplier, stock_terms};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QuerySelect};
 use web::rights::StoreScope;
 
-use crate::rows::{self, KEYS_MAX, from_json, in_keys, to_json, values};
+use crate::rows::{KEYS_MAX, from_json, in_keys, to_json, values};
 use crate::{Stock, StockError, StockTransaction, ledger, settings};
 
 const SUPPLIERS_MAX: usize = 10_000;
@@ -111,9 +111,14 @@ pub(crate) async fn suppliers(db: &dyn Executor) -> Result<BTreeMap<String, Supp
 /// Stores that may link or have sold, and warehouses.
 pub(crate) async fn stores(db: &dyn Executor, directory: &Directory) -> Result<BTreeSet<String>, DbErr> {
     // A warehouse that was just added, or a store whose first receipts were just imported, gets its record in a moment.
-    let text = "SELECT store FROM stock_store UNION SELECT store FROM till_state";
-    let own = rows::all::<String>(db, text, values![]).await?;
-    Ok(directory.store_codes().map(str::to_owned).chain(own).collect())
+    let own = ledger_stores(db).await?;
+    let trading = trade::stores::all(db).await?;
+    Ok(directory.store_codes().map(str::to_owned).chain(own).chain(trading.iter().map(ToString::to_string)).collect())
+}
+
+/// Returns the codes of the stores and warehouses that the stock ledger knows.
+pub async fn ledger_stores(db: &dyn Executor) -> Result<Vec<String>, DbErr> {
+    stock_store::Entity::find().select_only().column(stock_store::Column::Store).fetch_column(db).await
 }
 
 /// The terms in `store`, of `items` or else of all. An empty `store` is the chain.

@@ -11,7 +11,7 @@ use messages::codec::{from_body, to_body};
 use migrations::access::office_user;
 use runtime::reference::ActorRef;
 use sea_orm::sea_query::{Expr, OnConflict};
-use sea_orm::{ColumnTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder, QueryTrait};
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder};
 use tokio::sync::Mutex;
 
 use super::{AskUsers, OfficeUser, OfficeUserRecords, StoreUsers, digest_of};

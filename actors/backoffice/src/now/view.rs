@@ -1,5 +1,6 @@
 //! What a snapshot of the chain tells one visitor at one moment: only their stores, and "unknown" where data is old.
 
+use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
@@ -62,7 +63,7 @@ impl TradeNow {
     pub fn view(&self, allowed: &StoreScope, now_ms: i64) -> ChainView<'_> {
         let stale_ms = (now_ms > self.valid_until_ms).then_some(self.at_ms);
         let stores = self.stores.iter().filter(|store| allowed.has(&store.code));
-        let sum = |counts: &[(String, i64)]| {
+        let sum = |counts: &BTreeMap<String, i64>| {
             counts.iter().filter(|(store, _)| allowed.has(store)).map(|(_, count)| count).sum()
         };
         ChainView {

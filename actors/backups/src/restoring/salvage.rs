@@ -11,7 +11,6 @@ use std::path::Path;
 
 use db::QueryExt;
 use db::database::Location;
-use db::scratch::rows;
 use db::trail::TrailAction;
 use migrations::backups::trail_head;
 use migrations::shared::trail_action;
@@ -88,8 +87,7 @@ impl Lineage {
             .unwrap_or_default();
         let pruned_to_ms = head.as_ref().map_or(0, |head| head.pruned_to);
         let key_id = head.map(|head| head.key_id);
-        let has_receipts =
-            rows::<i64>(&database, "SELECT sequence FROM receipt LIMIT 1", []).await.is_ok_and(|it| !it.is_empty());
+        let has_receipts = trade::receipts::exist(&database).await.unwrap_or(false);
         database.close().await.ok();
         Some(Lineage { created_s: created_s.ok()??, key_id, pruned_to_ms, has_receipts })
     }

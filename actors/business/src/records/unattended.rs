@@ -60,12 +60,10 @@ impl BusinessRecords {
         self.commit_and_tell(transaction).await
     }
 
-    /// Every writer of the dataset takes its versions from this row, so none can commit in between.
+    /// No other writer of the dataset can commit before this transaction ends.
     async fn begin_locked(&self) -> Result<DatabaseTransaction, DbErr> {
         let transaction = self.database.begin().await?;
-        let lock = "INSERT INTO dataset_head (dataset, version) VALUES ($1, 0) \
-                    ON CONFLICT (dataset) DO UPDATE SET version = dataset_head.version";
-        db::scratch::run(&transaction, lock, [BUSINESS.into()]).await?;
+        datasets::create_and_lock(&transaction, BUSINESS).await?;
         Ok(transaction)
     }
 

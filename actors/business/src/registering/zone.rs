@@ -17,13 +17,13 @@ use link::apply::{Peer, PeerRole};
 use link::requests::{OFFER_ZONE, Question, RequestHandler, put};
 use link::uplink::ASK_TIMEOUT;
 use messages::codec::{from_body, to_body};
-use messages::v1::exchange::FIRST_FOREIGN_TILL;
 use program::feature::{NodeContext, Registration};
 use runtime::clock::Clock;
 use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::Strategy;
 use sea_orm::{DatabaseConnection, DbErr};
+use trade::shifts::{self, ShiftClock};
 
 use crate::records::BusinessRecords;
 
@@ -80,10 +80,8 @@ impl LastShift {
 
 /// The last shift of each till that a server knows, except those of other systems.
 pub async fn last_shifts(reader: &DatabaseConnection) -> Result<Vec<LastShift>, DbErr> {
-    let select = "SELECT t.store, COALESCE(s.closed_ms, s.opened_ms, 0), s.offset_s FROM till_state t \
-                  JOIN shift s ON s.store = t.store AND s.till = t.till AND s.shift = t.shift WHERE t.till < $1";
-    let rows = db::scratch::rows(reader, select, [i64::from(FIRST_FOREIGN_TILL.0).into()]).await?;
-    Ok(rows.into_iter().map(|(store, at_ms, offset_s)| LastShift { store, at_ms, offset_s }).collect())
+    let shift = |ShiftClock { store, at_ms, offset_s }| LastShift { store: store.to_string(), at_ms, offset_s };
+    Ok(shifts::last_clocks(reader).await?.into_iter().map(shift).collect())
 }
 
 /// Takes the offers at the head office.

@@ -5,6 +5,8 @@ use std::collections::HashMap;
 use domain::ids::{OperatorNumber, StoreId};
 use domain::validation::{ValidationError, check_count};
 use domain::{require, validation_error};
+use link::datasets::encoded;
+use link::datasets::encoded::LiveDatasetRow;
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::{OPERATORS, Operator, OperatorRole};
 use sheets::{Row, Sheet, cell};
@@ -16,7 +18,7 @@ use super::{BLOCK_ROWS, in_background};
 use crate::invalid::InvalidRecord;
 use crate::publisher::operators::hashed;
 use crate::requests::{NewOperator, PublishError};
-use crate::{pin, rows, rules};
+use crate::{pin, rules};
 
 const ROLES: [(OperatorRole, &str); 3] = [
     (OperatorRole::Cashier, "cashier|кассир|касир|продавец|продавець|продавец-кассир|продавець-касир"),
@@ -32,7 +34,7 @@ const ROLES: [(OperatorRole, &str); 3] = [
 pub(crate) async fn check(check: FileCheck<'_>, mut sheet: Sheet) -> Result<(), PublishError> {
     let FileCheck { db, layout, view, progress, plan, .. } = check;
     let mut all = HashMap::new();
-    for body in rows::all(db, OPERATORS).await? {
+    for LiveDatasetRow { body, .. } in encoded::all(db, OPERATORS).await? {
         let operator: Operator = from_body(&body)?;
         all.insert(operator.number.0.clone(), operator);
     }

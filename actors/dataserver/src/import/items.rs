@@ -8,6 +8,7 @@ use domain::quantity::Unit;
 use domain::validation::{ValidationError, check_count};
 use domain::vat::VatRate;
 use domain::{barcode, validation_error};
+use link::datasets::{self, encoded};
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::ITEMS;
 use program::directory::read_business;
@@ -25,8 +26,8 @@ use super::view::ImportView;
 use super::{hash, in_background};
 use crate::browse::CatalogueScan;
 use crate::requests::PublishError;
+use crate::rules;
 use crate::tax_classes::TaxClasses;
-use crate::{rows, rules};
 
 /// Items of one file. Each takes about 80 bytes of memory during the check.
 const ITEMS_MAX: usize = 5_000_000;
@@ -129,7 +130,7 @@ impl Comparison<'_> {
         // A stored code is taken as it is, even if it looks like a spreadsheet's damage.
         let codes = batch.drafts.iter().map(|draft| draft.code.as_str());
         let odd = codes.filter(|code| !code.contains('\0') && !cell::code(code).is_ok_and(|clean| clean == *code));
-        let stored = rows::live(self.check.db, ITEMS, odd).await?;
+        let stored = encoded::bodies(self.check.db, ITEMS, odd).await?;
         let mut drafts = Vec::with_capacity(batch.drafts.len());
         for mut draft in batch.drafts {
             if draft.invalid.is_none() && !stored.contains_key(&draft.code) {
@@ -142,7 +143,7 @@ impl Comparison<'_> {
         check_count("row", self.seen.len(), ITEMS_MAX)?;
         let wanted = drafts.iter().filter(|draft| !catalogue_is_empty && draft.invalid.is_none());
         let codes = wanted.map(|draft| draft.code.as_str()).filter(|code| !code.contains('\0'));
-        let mut olds = rows::live(self.check.db, ITEMS, codes).await?;
+        let mut olds = encoded::bodies(self.check.db, ITEMS, codes).await?;
         let mut edits = Vec::new();
         for draft in drafts {
             self.check.view.rows += 1;
@@ -314,7 +315,7 @@ impl Comparison<'_> {
     async fn finish(mut self) -> Result<(), PublishError> {
         let db = self.check.db;
         let matched = self.check.view.updated + self.check.view.unchanged;
-        if self.has_new_keys && rows::count(db, ITEMS).await? > matched {
+        if self.has_new_keys && datasets::read::count(db, ITEMS).await? > matched {
             self.barcodes.sort()?;
             self.codes.sort()?;
             let mut scan = CatalogueScan::default();

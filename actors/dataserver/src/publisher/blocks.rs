@@ -8,7 +8,8 @@ use chrono::{DateTime, FixedOffset};
 use db::changes;
 use db::trail::{self, TrailAction};
 use domain::{item, validation_error};
-use link::datasets;
+use link::datasets::encoded::LiveDatasetRow;
+use link::datasets::{self, encoded, local};
 use messages::codec::{BodyError, from_body};
 use messages::v1::catalogue::{ITEMS, Item, OPERATORS, Operator};
 use runtime::actor::{Handle, Scope};
@@ -20,7 +21,7 @@ use crate::import::plan::{self, MergedRow, PlannedEdit};
 use crate::invalid::InvalidRecord;
 use crate::items::PutItem;
 use crate::requests::{PublishError, PublishSummary};
-use crate::rows::{self, NewRow, WriteSummary};
+use crate::rows::{NewRow, WriteSummary};
 use crate::schedule::SCHEDULES;
 
 pub(super) enum EditDirection {
@@ -70,7 +71,7 @@ impl Handle<WriteBlock> for CataloguePublisher {
     async fn handle(&mut self, block: WriteBlock, _: &Scope<Self>) -> Result<BlockOutcome, PublishError> {
         let EditBlock { id, edits, schedules, direction, who } = &*block.0;
         let transaction = self.ports.database.begin().await?;
-        rows::hold(&transaction, id.dataset).await?;
+        datasets::lock(&transaction, id.dataset).await?;
         let current = datasets::version(&transaction, id.dataset).await?;
         let mut kept = write_schedules(&transaction, schedules).await?;
         if !kept.is_empty() && !matches!(direction, EditDirection::Undo) {
@@ -123,7 +124,7 @@ impl CataloguePublisher {
         edits: &[PlannedEdit],
         kept: &mut Vec<String>,
     ) -> Result<Vec<PlannedEdit>, PublishError> {
-        let mut stored = rows::live(transaction, dataset, edits.iter().map(|edit| edit.key.as_str())).await?;
+        let mut stored = encoded::bodies(transaction, dataset, edits.iter().map(|edit| edit.key.as_str())).await?;
         let mut merged = Vec::new();
         let now = self.ports.clock.now();
         for edit in edits {
@@ -153,7 +154,7 @@ async fn write_schedules(
     transaction: &DatabaseTransaction,
     edits: &[PlannedEdit],
 ) -> Result<Vec<String>, PublishError> {
-    let stored = rows::live(transaction, SCHEDULES, edits.iter().map(|edit| edit.key.as_str())).await?;
+    let stored = encoded::bodies(transaction, SCHEDULES, edits.iter().map(|edit| edit.key.as_str())).await?;
     let mut put = Vec::new();
     let mut gone = Vec::new();
     let mut kept = Vec::new();
@@ -165,14 +166,14 @@ async fn write_schedules(
         }
     }
     datasets::put(transaction, SCHEDULES, put).await?;
-    rows::delete(transaction, SCHEDULES, gone).await?;
+    local::delete_rows(transaction, SCHEDULES, gone).await?;
     Ok(kept)
 }
 
 /// A card may have gone to somebody else since the preview or the import.
 async fn require_own_cards(transaction: &DatabaseTransaction) -> Result<(), PublishError> {
     let mut holders = HashMap::new();
-    for body in rows::all(transaction, OPERATORS).await? {
+    for LiveDatasetRow { body, .. } in encoded::all(transaction, OPERATORS).await? {
         let Operator { number, card_hash, .. } = from_body(&body)?;
         if let Some(holder) = card_hash.and_then(|card| holders.insert(card, number.clone())) {
             return Err(

@@ -6,7 +6,7 @@ use std::cell::Cell;
 use actix::Message;
 use chrono::NaiveDateTime;
 use domain::item::{self, Item};
-use link::datasets;
+use link::datasets::{self, encoded, local};
 use messages::codec::{from_body, to_body};
 use runtime::actor::{Handle, Scope};
 
@@ -53,8 +53,8 @@ impl Handle<PublishDue> for CataloguePublisher {
     async fn handle(&mut self, PublishDue(codes): PublishDue, _: &Scope<Self>) -> Result<(), PublishError> {
         let transaction = self.ports.database.begin().await?;
         let now = self.ports.clock.now();
-        rows::hold(&transaction, ITEMS).await?;
-        let read = |dataset| rows::live(&transaction, dataset, codes.iter().map(String::as_str));
+        datasets::lock(&transaction, ITEMS).await?;
+        let read = |dataset| encoded::bodies(&transaction, dataset, codes.iter().map(String::as_str));
         let on_sale = read(ITEMS).await?;
         let off_sale = read(WAITING).await?;
         let mut items = Vec::new();
@@ -76,8 +76,8 @@ impl Handle<PublishDue> for CataloguePublisher {
                 Ok(()) => waiting.push((code, to_body(&(item, awaits_vat)))),
             }
         }
-        rows::delete(&transaction, WAITING, items.iter().map(|put| put.item.code.0.clone()).collect()).await?;
-        rows::delete(&transaction, SCHEDULES, codes).await?;
+        local::delete_rows(&transaction, WAITING, items.iter().map(|put| put.item.code.0.clone()).collect()).await?;
+        local::delete_rows(&transaction, SCHEDULES, codes).await?;
         datasets::put(&transaction, WAITING, waiting).await?;
         datasets::put(&transaction, SCHEDULES, schedules).await?;
         let before =

@@ -2,10 +2,10 @@
 
 use actix::Message;
 use domain::ids::{ItemCode, OperatorNumber};
+use link::datasets::encoded;
 use messages::v1::catalogue::{BarcodeRule, Item};
-use migrations::link::dataset_row::Entity;
 use runtime::actor::{Handle, Scope};
-use sea_orm::{DatabaseConnection, DbErr, EntityTrait};
+use sea_orm::{DatabaseConnection, DbErr};
 
 use super::{CataloguePublisher, not_stored};
 use crate::requests::{
@@ -19,13 +19,13 @@ pub struct RowVersion {
     dataset: &'static str,
     key: String,
     /// `None` if the row never existed.
-    version: Option<i64>,
+    version: Option<u64>,
 }
 
 impl RowVersion {
     pub async fn read(reader: &DatabaseConnection, dataset: &'static str, key: &str) -> Result<RowVersion, DbErr> {
-        let row = Entity::find_by_id((dataset.to_owned(), key.to_owned())).one(reader).await?;
-        Ok(RowVersion { dataset, key: key.to_owned(), version: row.map(|row| row.version) })
+        let version = encoded::row_version(reader, dataset, key).await?;
+        Ok(RowVersion { dataset, key: key.to_owned(), version })
     }
 }
 

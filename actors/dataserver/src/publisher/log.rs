@@ -4,6 +4,7 @@ use std::collections::HashMap;
 
 use actix::Message;
 use db::changes::{self, LoggedChange};
+use link::datasets::{self, encoded};
 use messages::codec::from_body;
 use messages::v1::catalogue::{BarcodeRule, ITEMS, Item, OPERATORS, Operator};
 use messages::v1::settings::TILL_SETTINGS;
@@ -13,7 +14,7 @@ use serde_json::{Value, json};
 
 use super::CataloguePublisher;
 use crate::import::plan::PlannedEdit;
-use crate::{rows, sections};
+use crate::sections;
 
 /// A request in the name of a person or a token. One that comes without it is logged as a command's.
 #[derive(Clone, Debug)]
@@ -101,8 +102,8 @@ impl PreviousRows {
     ) -> Result<PreviousRows, DbErr> {
         keys.sort();
         keys.dedup();
-        rows::hold(transaction, dataset).await?;
-        let bodies = rows::live(transaction, dataset, keys.iter().map(String::as_str)).await?;
+        datasets::lock(transaction, dataset).await?;
+        let bodies = encoded::bodies(transaction, dataset, keys.iter().map(String::as_str)).await?;
         Ok(PreviousRows { dataset, keys, bodies })
     }
 
@@ -112,7 +113,7 @@ impl PreviousRows {
         let section =
             |key: &'_ str| key.split_once('/').filter(|_| dataset == TILL_SETTINGS).map(|(name, _)| name.to_owned());
         let sections: Vec<String> = keys.iter().filter_map(|key| section(key)).collect();
-        let now = rows::live(transaction, dataset, keys.iter().chain(&sections).map(String::as_str)).await?;
+        let now = encoded::bodies(transaction, dataset, keys.iter().chain(&sections).map(String::as_str)).await?;
         let entry = |key: &String| {
             let fallback = section(key).and_then(|name| now.get(&name)).map(Vec::as_slice);
             change(dataset, key, [&bodies, &now].map(|rows| rows.get(key).map(Vec::as_slice)), fallback)

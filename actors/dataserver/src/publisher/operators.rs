@@ -4,6 +4,8 @@ use std::collections::{BTreeMap, HashMap};
 
 use domain::ids::OperatorNumber;
 use domain::validation_error;
+use link::datasets::encoded;
+use link::datasets::encoded::LiveDatasetRow;
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::{OPERATORS, Operator};
 use runtime::actor::{Handle, Scope};
@@ -13,14 +15,14 @@ use crate::invalid::InvalidRecord;
 use crate::requests::{
     NewOperator, OPERATORS_MAX, PublishError, PublishSummary, PutOperators, ROWS_MAX, RemoveOperators,
 };
-use crate::{pin, rows, rules};
+use crate::{pin, rules};
 
 impl Handle<PutOperators> for CataloguePublisher {
     async fn handle(&mut self, message: PutOperators, _: &Scope<Self>) -> Result<PublishSummary, PublishError> {
         limit(message.operators.len(), OPERATORS_MAX)?;
         message.operators.iter().try_for_each(rules::refuse_operator)?;
         let numbers = message.operators.iter().map(|operator| operator.number.0.as_str());
-        let olds = rows::live(&self.ports.database.reader, OPERATORS, numbers).await.map_err(not_stored)?;
+        let olds = encoded::bodies(&self.ports.database.reader, OPERATORS, numbers).await.map_err(not_stored)?;
         let sets_card = message.operators.iter().any(|new| new.card.as_ref().is_some_and(|card| !card.is_empty()));
         let work = message.operators.into_iter().map(|new| {
             let old = olds.get(&new.number.0).and_then(|body| from_body(body).ok());
@@ -50,7 +52,9 @@ impl CataloguePublisher {
     /// Refuse `news` if it would give two operators the same card.
     async fn refuse_shared_cards(&self, news: &[Operator]) -> Result<(), PublishError> {
         let mut all: BTreeMap<OperatorNumber, Operator> = BTreeMap::new();
-        for body in rows::all(&self.ports.database.reader, OPERATORS).await.map_err(not_stored)? {
+        for LiveDatasetRow { body, .. } in
+            encoded::all(&self.ports.database.reader, OPERATORS).await.map_err(not_stored)?
+        {
             let operator: Operator = from_body(&body).map_err(not_stored)?;
             all.insert(operator.number.clone(), operator);
         }

@@ -3,17 +3,13 @@
 use std::collections::VecDeque;
 
 use anyhow::Context;
-use chrono::{DateTime, FixedOffset, NaiveDate};
-use db::scratch::sql;
-use domain::ids::{OperatorNumber, TillId};
-use domain::money::Money;
-use messages::codec::from_body;
-use messages::v1::document::ShiftTotals;
-use messages::v1::document::{CashKind, CashMoved, Document, ReceiptCancelled, ShiftClosed, ShiftOpened};
-use messages::v1::receipt::Receipt;
-use migrations::trade::{cash_movement, receipt, shift};
-use runtime::clock::WallTime;
-use sea_orm::{ConnectionTrait, DatabaseConnection, EntityTrait, FromQueryResult, QueryResult};
+use chrono::NaiveDate;
+use messages::v1::document::{Document, ReceiptCancelled, ShiftOpened};
+use sea_orm::DatabaseConnection;
+use trade::cash::{self, StoredCashMovement};
+use trade::feed::{self, FeedPage};
+use trade::receipts::{self, ReceiptKey, StoredReceipt, StoredReceiptKind};
+use trade::shifts::{self, StoredClosing};
 
 use super::TillSnapshot;
 use crate::batch::Sale;
@@ -21,21 +17,11 @@ use crate::cursor::{DocumentKey, ExportCursor};
 
 const PAGE_ROWS: usize = 250;
 
-const RECEIPTS: &str =
-    "SELECT * FROM receipt WHERE store = $1 AND till = $2 AND sequence BETWEEN $3 AND $4 ORDER BY sequence";
-const OPENINGS: &str = "SELECT * FROM shift WHERE store = $1 AND till = $2 AND shift BETWEEN $3 AND $4 \
-                        AND opened_ms IS NOT NULL ORDER BY shift";
-const CLOSINGS: &str = "SELECT * FROM shift WHERE store = $1 AND till = $2 AND shift BETWEEN $3 AND $4 \
-                        AND closed_ms IS NOT NULL ORDER BY shift";
-const CASH: &str = "SELECT c.*, s.business_day FROM cash_movement c \
-                    LEFT JOIN shift s ON s.store = c.store AND s.till = c.till AND s.shift = c.shift \
-                    WHERE c.store = $1 AND c.till = $2 AND c.shift BETWEEN $3 AND $4 \
-                    ORDER BY c.shift, c.at_ms, c.document";
-
 pub(super) struct DocumentRow {
     pub(super) key: DocumentKey,
     pub(super) shift: i64,
     pub(super) day: NaiveDate,
+    /// An opening has the lowest value and a closing the highest, whatever the till's clock said.
     at_ms: i64,
     /// `None` for a parked receipt, which only uses up a number.
     pub(super) document: Option<Document>,
@@ -43,11 +29,7 @@ pub(super) struct DocumentRow {
 
 impl DocumentRow {
     pub(super) fn order(&self) -> (i64, i64) {
-        match self.key {
-            DocumentKey::Opening => (self.shift, i64::MIN),
-            DocumentKey::Receipt(_) | DocumentKey::Cash(_) => (self.shift, self.at_ms),
-            DocumentKey::Closing => (self.shift, i64::MAX),
-        }
+        (self.shift, self.at_ms)
     }
 }
 
@@ -57,34 +39,31 @@ pub(super) struct DocumentQueue {
     pub(super) has_more: bool,
 }
 
+impl DocumentQueue {
+    fn new(rows: VecDeque<DocumentRow>, limit: usize) -> DocumentQueue {
+        DocumentQueue { has_more: rows.len() == limit, rows }
+    }
+}
+
 pub(super) async fn load(
     reader: &DatabaseConnection,
     till: &TillSnapshot,
     cursor: &ExportCursor,
 ) -> anyhow::Result<[DocumentQueue; 4]> {
-    type Decode = fn(&QueryResult) -> anyhow::Result<DocumentRow>;
-    let page = async |query: &str, ranges: Vec<(i64, i64)>, limit: usize, decode: Decode| {
-        let query = format!("{query} LIMIT $5");
-        let mut rows = VecDeque::new();
-        for (first, last) in ranges {
-            let room = i64::try_from(limit - rows.len())?;
-            let values = [till.store.as_str().into(), till.till.into(), first.into(), last.into(), room.into()];
-            for row in reader.query_all_raw(sql(reader, &query, values)).await? {
-                rows.push_back(decode(&row)?);
-            }
-            if rows.len() == limit {
-                break;
-            }
-        }
-        anyhow::Ok(DocumentQueue { has_more: rows.len() == limit, rows })
-    };
-    let mut cash = page(CASH, vec![(cursor.cash_from_shift, till.shift)], cursor.cash.len() + PAGE_ROWS, cash).await?;
+    let address = till.address()?;
+    let cash_limit = cursor.cash.len() + PAGE_ROWS;
+    let movements = cash::movements(reader, &address, cursor.cash_from_shift..=till.shift, cash_limit).await?;
+    let mut cash = DocumentQueue::new(movements.into_iter().map(movement).collect(), cash_limit);
     cash.rows.retain(|row| !matches!(row.key, DocumentKey::Cash(id) if cursor.cash.contains(&(row.shift, id))));
+    let page = |taken, last| FeedPage { till: &address, taken, last, limit: PAGE_ROWS };
+    let openings = shifts::openings(reader, page(&cursor.openings, till.shift)).await?;
+    let receipts = feed::receipts(reader, page(&cursor.receipts, till.last_sequence)).await?;
+    let closings = shifts::closings(reader, page(&cursor.closings, till.shift - i64::from(till.shift_open))).await?;
     Ok([
-        page(OPENINGS, cursor.openings.gaps(till.shift), PAGE_ROWS, opening).await?,
-        page(RECEIPTS, cursor.receipts.gaps(till.last_sequence), PAGE_ROWS, receipt).await?,
+        DocumentQueue::new(openings.into_iter().map(opening).collect(), PAGE_ROWS),
+        DocumentQueue::new(receipts.iter().map(receipt).collect::<Result<_, _>>()?, PAGE_ROWS),
         cash,
-        page(CLOSINGS, cursor.closings.gaps(till.shift - i64::from(till.shift_open)), PAGE_ROWS, closing).await?,
+        DocumentQueue::new(closings.iter().map(closing).collect::<Result<_, _>>()?, PAGE_ROWS),
     ])
 }
 
@@ -92,17 +71,16 @@ pub(super) async fn load(
 pub(super) async fn sale(reader: &DatabaseConnection, document: &Document) -> anyhow::Result<Option<Sale>> {
     let uid = if let Document::ReceiptClosed(receipt) = document { receipt.of } else { None };
     let Some(uid) = uid else { return Ok(None) };
-    let found = receipt::Entity::find_by_id(uid.0).one(reader).await?;
-    found.map(|row| Ok(Sale::of(&Receipt::from_stored(&row.body)?))).transpose()
+    let found = receipts::find(reader, &ReceiptKey::Uid(uid)).await?;
+    found.map(|row| Ok(Sale::of(&row.decode()?))).transpose()
 }
 
-fn receipt(row: &QueryResult) -> anyhow::Result<DocumentRow> {
-    let row = receipt::Model::from_query_result(row, "")?;
-    let receipt = Receipt::from_stored(&row.body).with_context(|| format!("receipt {}", row.sequence))?;
-    let document = match row.kind.as_str() {
-        "parked" => None,
-        "cancelled" => Some(Document::ReceiptCancelled(Box::new(ReceiptCancelled { receipt }))),
-        _ => Some(Document::ReceiptClosed(Box::new(receipt))),
+fn receipt(row: &StoredReceipt) -> anyhow::Result<DocumentRow> {
+    let receipt = row.decode().with_context(|| format!("receipt {}", row.sequence))?;
+    let document = match row.kind {
+        StoredReceiptKind::Parked => None,
+        StoredReceiptKind::Cancelled => Some(Document::ReceiptCancelled(Box::new(ReceiptCancelled { receipt }))),
+        StoredReceiptKind::Sale | StoredReceiptKind::Return => Some(Document::ReceiptClosed(Box::new(receipt))),
     };
     Ok(DocumentRow {
         key: DocumentKey::Receipt(row.sequence),
@@ -113,51 +91,27 @@ fn receipt(row: &QueryResult) -> anyhow::Result<DocumentRow> {
     })
 }
 
-fn opening(row: &QueryResult) -> anyhow::Result<DocumentRow> {
-    let row = shift::Model::from_query_result(row, "")?;
-    let at_ms = row.opened_ms.unwrap_or_default();
-    // The row of a closed shift has the offset of its closing, and the clocks may have changed in between.
-    let totals = row.totals.as_deref().and_then(|body| from_body::<ShiftTotals>(body).ok());
-    let document = Some(Document::ShiftOpened(ShiftOpened {
-        store: row.store.parse()?,
-        till: TillId(row.till.try_into()?),
-        shift: row.shift.try_into()?,
-        business_day: row.business_day,
-        at: totals.map_or(local_time(at_ms, row.offset_s)?, |totals| totals.opened_at.timezone().local(at_ms)),
-        operator: OperatorNumber(row.operator),
-        float: Money::from_minor(row.drawer_float),
-    }));
-    Ok(DocumentRow { key: DocumentKey::Opening, shift: row.shift, day: row.business_day, at_ms, document })
+fn opening(opened: ShiftOpened) -> DocumentRow {
+    DocumentRow {
+        key: DocumentKey::Opening,
+        shift: opened.shift.into(),
+        day: opened.business_day,
+        at_ms: i64::MIN,
+        document: Some(Document::ShiftOpened(opened)),
+    }
 }
 
-fn closing(row: &QueryResult) -> anyhow::Result<DocumentRow> {
-    let row = shift::Model::from_query_result(row, "")?;
-    let closed = row.closing.as_deref().map(from_body::<Box<ShiftClosed>>).transpose()?;
-    let at_ms = row.closed_ms.unwrap_or_default();
-    let document = closed.map(Document::ShiftClosed);
-    Ok(DocumentRow { key: DocumentKey::Closing, shift: row.shift, day: row.business_day, at_ms, document })
+fn closing(row: &StoredClosing) -> anyhow::Result<DocumentRow> {
+    let document = row.decode()?.map(Document::ShiftClosed);
+    Ok(DocumentRow { key: DocumentKey::Closing, shift: row.shift, day: row.business_day, at_ms: i64::MAX, document })
 }
 
-fn cash(row: &QueryResult) -> anyhow::Result<DocumentRow> {
-    let day: Option<NaiveDate> = row.try_get("", "business_day")?;
-    let row = cash_movement::Model::from_query_result(row, "")?;
-    let at = local_time(row.at_ms, row.offset_s)?;
-    let by_sign = if row.amount < 0 { CashKind::Pickup } else { CashKind::Loan };
-    let document = Some(Document::CashMoved(CashMoved {
-        store: row.store.parse()?,
-        till: TillId(row.till.try_into()?),
-        shift: row.shift.try_into()?,
-        at,
-        operator: OperatorNumber(row.operator),
-        amount: Money::from_minor(row.amount),
-        reason: row.reason,
-        kind: serde_json::from_value(row.kind.into()).unwrap_or(by_sign),
-    }));
-    let day = day.unwrap_or(at.date_naive());
-    Ok(DocumentRow { key: DocumentKey::Cash(row.document), shift: row.shift, day, at_ms: row.at_ms, document })
-}
-
-fn local_time(at_ms: i64, offset_s: i64) -> anyhow::Result<DateTime<FixedOffset>> {
-    let zone = FixedOffset::east_opt(offset_s.try_into()?).context("invalid time zone")?;
-    Ok(DateTime::from_timestamp_millis(at_ms).context("invalid time")?.with_timezone(&zone))
+fn movement(row: StoredCashMovement) -> DocumentRow {
+    DocumentRow {
+        key: DocumentKey::Cash(row.document),
+        shift: row.moved.shift.into(),
+        day: row.business_day,
+        at_ms: row.moved.at.timestamp_millis(),
+        document: Some(Document::CashMoved(row.moved)),
+    }
 }

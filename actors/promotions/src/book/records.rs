@@ -117,7 +117,7 @@ impl BookRecord for Promotion {
     }
 
     async fn publish(&self, transaction: &DatabaseTransaction, _: NaiveDateTime) -> Result<(), BookError> {
-        if catalogue::count(transaction, PROMOTIONS).await? >= AT_TILLS_MAX {
+        if link::datasets::read::count(transaction, PROMOTIONS).await? >= AT_TILLS_MAX as u64 {
             return Err(validation_error!("", "bad-too-many", max = AT_TILLS_MAX).into());
         }
         put(transaction, self).await

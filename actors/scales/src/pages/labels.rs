@@ -7,10 +7,9 @@ use actix_web::http::header;
 use actix_web::web::Query;
 use askama::Template;
 use domain::ids::ItemCode;
+use link::datasets::encoded;
 use messages::codec::from_body;
 use messages::v1::catalogue::{ITEMS, Item};
-use migrations::link::dataset_row;
-use sea_orm::EntityTrait;
 use serde::Deserialize;
 use web::address::escaped;
 use web::body::FormBody;
@@ -39,8 +38,7 @@ type LabelsPage = Page<OperateScales, ScalesState>;
 async fn items(page: &LabelsPage, codes: &[ItemCode]) -> Result<Vec<Item>, HttpError> {
     let mut items = Vec::with_capacity(codes.len());
     for ItemCode(code) in codes {
-        let row = dataset_row::Entity::find_by_id((ITEMS.to_owned(), code.clone())).one(&page.reader).await;
-        if let Some(row) = row.map_err(HttpError::internal)?.filter(|row| !row.deleted) {
+        if let Some(row) = encoded::row(&page.reader, ITEMS, code).await.map_err(HttpError::internal)? {
             items.push(from_body(&row.body).map_err(HttpError::internal)?);
         }
     }

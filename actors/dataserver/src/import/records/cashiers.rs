@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use domain::ids::OperatorNumber;
 use domain::validation_error;
+use link::datasets::encoded;
+use link::datasets::encoded::LiveDatasetRow;
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::{OPERATORS, Operator, OperatorRole};
 use messages::v1::exchange::{CashierChange, ImportCounts, ImportRecord, RecordFeed};
@@ -15,7 +17,7 @@ use crate::import::{BLOCK_ROWS, in_background};
 use crate::invalid::InvalidRecord;
 use crate::publisher::operators::hashed;
 use crate::requests::{NewOperator, PublishError};
-use crate::{pin, rows, rules};
+use crate::{pin, rules};
 
 type Staff = BTreeMap<OperatorNumber, Operator>;
 
@@ -25,7 +27,7 @@ pub(super) async fn plan(
     plan: &mut ImportPlan,
 ) -> anyhow::Result<ImportCounts> {
     let mut staff = Staff::new();
-    for body in rows::all(db, OPERATORS).await? {
+    for LiveDatasetRow { body, .. } in encoded::all(db, OPERATORS).await? {
         let operator: Operator = from_body(&body)?;
         staff.insert(operator.number.clone(), operator);
     }

@@ -10,7 +10,7 @@ use domain::item::{GROUP_CHARS_MAX, Item, check_code};
 use domain::receipt::PriceVat;
 use domain::tax::TaxClass;
 use domain::vat::VatRate;
-use link::datasets;
+use link::datasets::{self, encoded, local};
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::ITEMS;
 use messages::v1::exchange::{ImportCounts, ImportRecord, ImportWarning, IntakeError, ItemChange, RecordFeed};
@@ -99,8 +99,8 @@ pub(super) async fn plan(
 pub(super) async fn forget_published(database: &Database) -> Result<(), DbErr> {
     let mut scan = CatalogueScan::default();
     while let Some(page) = scan.next_rows(&database.reader, WAITING).await? {
-        let published = rows::live(&database.reader, ITEMS, page.iter().map(|row| row.key.as_str())).await?;
-        rows::delete(&database.writer, WAITING, published.into_keys().collect()).await?;
+        let published = encoded::bodies(&database.reader, ITEMS, page.iter().map(|row| row.key.as_str())).await?;
+        local::delete_rows(&database.writer, WAITING, published.into_keys().collect()).await?;
     }
     Ok(())
 }
@@ -135,7 +135,7 @@ fn tidy(record: &mut ImportRecord) -> bool {
 
 impl GoodsImport<'_> {
     async fn schedules(&self, codes: &[&str]) -> Result<HashMap<String, Vec<u8>>, DbErr> {
-        rows::live(&self.database.reader, SCHEDULES, codes.iter().copied().filter(|_| self.has_schedules)).await
+        encoded::bodies(&self.database.reader, SCHEDULES, codes.iter().copied().filter(|_| self.has_schedules)).await
     }
 
     /// The items that the records name, as they stand. Also loads their groups.
@@ -153,7 +153,7 @@ impl GoodsImport<'_> {
                 _ => {}
             }
         }
-        for (id, name) in rows::live(db, GROUPS, groups.into_iter()).await? {
+        for (id, name) in encoded::bodies(db, GROUPS, groups.into_iter()).await? {
             self.groups.insert(id, String::from_utf8(name)?);
         }
         let mut page = self.stage.get(&codes).await?;
@@ -161,7 +161,7 @@ impl GoodsImport<'_> {
         let mut schedules = self.schedules(&codes).await?;
         for dataset in [ITEMS, WAITING] {
             codes.retain(|code| !page.contains_key(*code));
-            for (code, body) in rows::live(db, dataset, codes.iter().copied()).await? {
+            for (code, body) in encoded::bodies(db, dataset, codes.iter().copied()).await? {
                 let schedule = schedules.remove(&code);
                 page.insert(code, stored(dataset, body)?.with_schedule(schedule)?);
             }
@@ -390,7 +390,7 @@ impl GoodsImport<'_> {
         }
         let transaction = self.database.begin().await?;
         rows::put(&transaction, dataset, put).await?;
-        rows::delete(&transaction, dataset, gone).await?;
+        local::delete_rows(&transaction, dataset, gone).await?;
         transaction.commit().await
     }
 }

@@ -1,0 +1,126 @@
+//! Reads the daily sums of closed receipts: by item, by customer and by VAT rate.
+
+use std::ops::RangeInclusive;
+
+use chrono::NaiveDate;
+use db::filter::SqlFilter;
+use db::{Executor, QueryExt};
+use domain::ids::StoreId;
+use domain::money::Money;
+use migrations::trade::sales_customer;
+use sea_orm::{ColumnTrait, DbErr, EntityTrait, FromQueryResult, QueryFilter};
+
+use crate::columns::store_id;
+
+#[derive(Clone, Copy, Debug)]
+pub enum SalesSubject<'a> {
+    ItemCode(&'a str),
+    /// The number of a card or phone is compared as the cashier typed it.
+    Customer(&'a str),
+}
+
+/// Returns the codes of the stores that sold the item or served the customer on this day, as a filter for a search.
+pub async fn stores_with(db: &dyn Executor, day: NaiveDate, subject: SalesSubject<'_>) -> Result<Vec<String>, DbErr> {
+    // Given the stores, a database goes straight to the item's row of each.
+    let sold = "SELECT store FROM sales_item WHERE business_day = $1 AND code = $2 \
+                AND store IN (SELECT store FROM sales_store WHERE business_day = $1)";
+    let served = "SELECT DISTINCT store FROM sales_customer WHERE business_day = $1 AND number = $2";
+    let select = match subject {
+        SalesSubject::ItemCode(code) => db::sql(sold, [day.into(), code.into()]),
+        SalesSubject::Customer(number) => db::sql(served, [day.into(), number.into()]),
+    };
+    select.fetch_column(db).await
+}
+
+#[derive(Clone, Debug)]
+pub struct CustomerVisit {
+    pub day: NaiveDate,
+    pub store: StoreId,
+}
+
+/// Says where and when a card or phone was used, the newest day first.
+pub async fn visits(db: &dyn Executor, number: &str) -> Result<Vec<CustomerVisit>, DbErr> {
+    #[derive(FromQueryResult)]
+    struct VisitRow {
+        business_day: NaiveDate,
+        store: String,
+    }
+    let select = "SELECT DISTINCT business_day, store FROM sales_customer WHERE number = $1 ORDER BY business_day DESC";
+    let rows: Vec<VisitRow> = db::sql(select, [number.into()]).fetch_rows(db).await?;
+    rows.into_iter().map(|row| Ok(CustomerVisit { day: row.business_day, store: store_id(&row.store)? })).collect()
+}
+
+/// Deletes the sums of a card or phone. Its receipts stay.
+pub async fn forget_customer(db: &dyn Executor, number: &str) -> Result<(), DbErr> {
+    sales_customer::Entity::delete_many().filter(sales_customer::Column::Number.eq(number)).execute(db).await.map(drop)
+}
+
+/// The sales less the returns of a store at one VAT rate.
+#[derive(Clone, Debug)]
+pub struct VatTurnover {
+    pub store: StoreId,
+    /// This is the last business day that is in the sums.
+    pub day: NaiveDate,
+    /// The rate is as `VatRate::number` gives it.
+    pub rate: i64,
+    pub gross: Money,
+    pub vat: Money,
+}
+
+#[derive(FromQueryResult)]
+struct VatRow {
+    store: String,
+    business_day: NaiveDate,
+    rate: i64,
+    gross: i64,
+    vat: i64,
+}
+
+impl VatRow {
+    fn into_turnover(self) -> Result<VatTurnover, DbErr> {
+        Ok(VatTurnover {
+            store: store_id(&self.store)?,
+            day: self.business_day,
+            rate: self.rate,
+            gross: Money::from_minor(self.gross),
+            vat: Money::from_minor(self.vat),
+        })
+    }
+}
+
+/// Returns the sums of each of these days, the earliest first. `None` stands for all stores.
+pub async fn vat_by_day(
+    db: &dyn Executor,
+    days: RangeInclusive<NaiveDate>,
+    stores: Option<&[String]>,
+    limit: Option<usize>,
+) -> Result<Vec<VatTurnover>, DbErr> {
+    let mut filter = SqlFilter::default();
+    filter.and("business_day >= ?", *days.start());
+    filter.and("business_day <= ?", *days.end());
+    filter.among("store", stores.map(|stores| stores.iter().map(String::as_str).collect()));
+    let select = format!(
+        "SELECT store, business_day, rate, sales - returns AS gross, vat FROM sales_vat \
+         WHERE {} ORDER BY business_day {}",
+        filter.sql,
+        limit.map(|limit| format!("LIMIT {limit}")).unwrap_or_default()
+    );
+    db::sql(select, filter.values).fetch_rows(db).await?.into_iter().map(VatRow::into_turnover).collect()
+}
+
+/// Adds up all days up to `last_day`, for each store and rate. `None` stands for all stores.
+pub async fn vat_until(
+    db: &dyn Executor,
+    last_day: NaiveDate,
+    stores: Option<&[String]>,
+) -> Result<Vec<VatTurnover>, DbErr> {
+    let mut filter = SqlFilter::default();
+    filter.and("sales_vat.business_day <= ?", last_day);
+    filter.among("store", stores.map(|stores| stores.iter().map(String::as_str).collect()));
+    let select = format!(
+        "SELECT store, MAX(business_day) AS business_day, rate, CAST(SUM(sales - returns) AS BIGINT) AS gross, \
+         CAST(SUM(vat) AS BIGINT) AS vat FROM sales_vat WHERE {} GROUP BY store, rate",
+        filter.sql
+    );
+    db::sql(select, filter.values).fetch_rows(db).await?.into_iter().map(VatRow::into_turnover).collect()
+}

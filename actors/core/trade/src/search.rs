@@ -1,0 +1,118 @@
+//! Goes through the receipts of a business day. Only day, store and time have an index; what is inside a receipt is
+//! found by reading it.
+
+use std::ops::RangeInclusive;
+
+use chrono::{NaiveDate, NaiveTime, Timelike};
+use db::{Executor, QueryExt};
+use domain::ids::{StoreId, TillId};
+use domain::money::Money;
+use futures_util::stream::BoxStream;
+use messages::codec::BodyError;
+use messages::codec::stored::decompress_containing;
+use migrations::trade::receipt::{Column, Entity};
+use sea_orm::sea_query::Expr;
+use sea_orm::{
+    ColumnTrait, Condition, DatabaseConnection, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
+    QuerySelect, QueryTrait, Select,
+};
+use uuid::Uuid;
+
+use crate::receipts::StoredReceiptKind;
+
+/// A receipt with no more columns than a search needs.
+#[derive(Debug, FromQueryResult)]
+pub struct ScannedReceipt {
+    pub uid: Uuid,
+    pub at_ms: i64,
+    pub kind: StoredReceiptKind,
+    body: Vec<u8>,
+}
+
+impl ScannedReceipt {
+    /// Returns the encoded receipt if it contains all of `texts`. That is much faster to tell than to decode it.
+    pub fn body_containing(&self, texts: &[&str]) -> Result<Option<Vec<u8>>, BodyError> {
+        decompress_containing(&self.body, texts)
+    }
+}
+
+/// The database checks these without reading a receipt. Everything that is given must hold.
+#[derive(Clone, Debug, Default)]
+pub struct ReceiptCriteria {
+    pub till: Option<TillId>,
+    pub shift: Option<u32>,
+    pub total: Option<Money>,
+    /// Only whole hours are compared, by the till's clock. An end before the start is on the next day.
+    pub times: Option<RangeInclusive<NaiveTime>>,
+    /// An empty list allows all.
+    pub kinds: &'static [StoredReceiptKind],
+}
+
+impl ReceiptCriteria {
+    /// The "+ 0" keeps planners on the index of days.
+    fn condition(&self) -> Condition {
+        let equals =
+            |column: &str, number: Option<i64>| number.map(|number| Expr::cust(format!("{column} + 0 = {number}")));
+        let hours = self.times.as_ref().map(|times| {
+            let after = Column::Hour.gte(i64::from(times.start().hour()));
+            let before = Column::Hour.lte(i64::from(times.end().hour()));
+            if times.start() <= times.end() { Condition::all() } else { Condition::any() }.add(after).add(before)
+        });
+        Condition::all()
+            .add_option(equals("till", self.till.map(|till| till.0.into())))
+            .add_option(equals("shift", self.shift.map(i64::from)))
+            .add_option(equals("total", self.total.map(Money::minor)))
+            .add_option(hours)
+            .add_option(
+                (!self.kinds.is_empty()).then(|| Column::Kind.is_in(self.kinds.iter().map(|kind| kind.as_str()))),
+            )
+    }
+}
+
+/// The receipts of a business day that ended before a moment.
+#[derive(Clone, Copy, Debug)]
+pub struct DayReceipts<'a> {
+    pub day: NaiveDate,
+    pub before_ms: i64,
+    /// `None` stands for all stores.
+    pub stores: Option<&'a [String]>,
+}
+
+impl DayReceipts<'_> {
+    fn select(self) -> Select<Entity> {
+        let rows = Entity::find()
+            .select_only()
+            .filter(Column::BusinessDay.eq(self.day))
+            .filter(Column::AtMs.lt(self.before_ms));
+        rows.apply_if(self.stores, |rows, stores| rows.filter(Column::Store.is_in(stores)))
+    }
+
+    /// Returns when the last of them ended, the newest first. It reads only an index.
+    pub async fn last_moments(self, db: &dyn Executor, limit: u64) -> Result<Vec<i64>, DbErr> {
+        self.select().column(Column::AtMs).order_by_desc(Column::AtMs).limit(limit).fetch_column(db).await
+    }
+
+    /// Streams those from `from_ms` on, in no order.
+    pub fn stream<'db>(
+        self,
+        db: &'db DatabaseConnection,
+        from_ms: i64,
+        criteria: &ReceiptCriteria,
+        limit: u64,
+    ) -> BoxStream<'db, Result<ScannedReceipt, DbErr>> {
+        let rows = self.select().columns([Column::Uid, Column::AtMs, Column::Kind, Column::Body]);
+        rows.filter(Column::AtMs.gte(from_ms)).filter(criteria.condition()).limit(limit).fetch_stream(db)
+    }
+}
+
+/// Reads a whole day of one store, in no order.
+pub async fn store_day(db: &dyn Executor, store: &StoreId, day: NaiveDate) -> Result<Vec<ScannedReceipt>, DbErr> {
+    let select = "SELECT uid, at_ms, kind, body FROM receipt WHERE business_day = $1 AND store = $2";
+    db::sql(select, [day.into(), store.as_str().into()]).fetch_rows(db).await
+}
+
+/// Returns the last of `days` that has a receipt.
+pub async fn last_day(db: &dyn Executor, days: RangeInclusive<NaiveDate>) -> Result<Option<NaiveDate>, DbErr> {
+    let rows = Entity::find().filter(Column::BusinessDay.between(*days.start(), *days.end()));
+    rows.select_only().column(Column::BusinessDay).order_by_desc(Column::BusinessDay).limit(1).fetch_value(db).await
+}

@@ -1,0 +1,182 @@
+//! Reads shifts, and finds receipts through them, since no index has a till's receipts by day or time.
+//!
+//! Each "+ 0" keeps planners from walking a till's whole history in the order of its numbers.
+
+use std::ops::RangeInclusive;
+
+use chrono::NaiveDate;
+use db::{Executor, QueryExt};
+use domain::ids::{OperatorNumber, StoreId, TillAddress};
+use domain::money::Money;
+use messages::codec::{BodyError, from_body};
+use messages::v1::document::{ShiftClosed, ShiftOpened, ShiftTotals};
+use messages::v1::exchange::FIRST_FOREIGN_TILL;
+use messages::v1::receipt::Receipt;
+use migrations::trade::shift;
+use sea_orm::{DbErr, FromQueryResult};
+
+use crate::columns::{invalid, local_time, store_id, till_address, till_sql};
+use crate::feed::FeedPage;
+
+const OF_TILL: &str = "WHERE store = $1 AND till = $2";
+
+pub async fn openings(db: &dyn Executor, page: FeedPage<'_>) -> Result<Vec<ShiftOpened>, DbErr> {
+    let select =
+        format!("SELECT * FROM shift {OF_TILL} AND shift BETWEEN $3 AND $4 AND opened_ms IS NOT NULL ORDER BY shift");
+    let opening = |row: shift::Model| {
+        let at = local_time(row.opened_ms.unwrap_or_default(), row.offset_s)?;
+        // The row of a closed shift has the offset of its closing, and the clocks may have changed in between.
+        let totals = row.totals.as_deref().and_then(|body| from_body::<ShiftTotals>(body).ok());
+        Ok(ShiftOpened {
+            store: page.till.store.clone(),
+            till: page.till.till,
+            shift: row.shift.try_into().map_err(invalid)?,
+            business_day: row.business_day,
+            at: totals.map_or(at, |totals| at.with_timezone(totals.opened_at.offset())),
+            operator: OperatorNumber(row.operator),
+            float: Money::from_minor(row.drawer_float),
+        })
+    };
+    page.fetch(db, &select).await?.into_iter().map(opening).collect()
+}
+
+#[derive(Debug, FromQueryResult)]
+pub struct StoredClosing {
+    pub shift: i64,
+    pub business_day: NaiveDate,
+    closing: Option<Vec<u8>>,
+}
+
+impl StoredClosing {
+    /// Returns `None` if the document was not kept.
+    pub fn decode(&self) -> Result<Option<Box<ShiftClosed>>, BodyError> {
+        self.closing.as_deref().map(from_body).transpose()
+    }
+}
+
+pub async fn closings(db: &dyn Executor, page: FeedPage<'_>) -> Result<Vec<StoredClosing>, DbErr> {
+    let select = format!(
+        "SELECT shift, business_day, closing FROM shift {OF_TILL} AND shift BETWEEN $3 AND $4 \
+         AND closed_ms IS NOT NULL ORDER BY shift"
+    );
+    page.fetch(db, &select).await
+}
+
+/// Says when a shift was last written, and how many seconds the till's clock was east of UTC.
+#[derive(Clone, Debug)]
+pub struct ShiftClock {
+    pub store: StoreId,
+    pub at_ms: i64,
+    pub offset_s: i64,
+}
+
+/// Looks at the last shift of each till, except those of other systems.
+pub async fn last_clocks(db: &dyn Executor) -> Result<Vec<ShiftClock>, DbErr> {
+    #[derive(FromQueryResult)]
+    struct ClockRow {
+        store: String,
+        at_ms: i64,
+        offset_s: i64,
+    }
+    let select = "SELECT t.store, COALESCE(s.closed_ms, s.opened_ms, 0) AS at_ms, s.offset_s FROM till_state t \
+                  JOIN shift s ON s.store = t.store AND s.till = t.till AND s.shift = t.shift WHERE t.till < $1";
+    let rows = db::sql(select, [i64::from(FIRST_FOREIGN_TILL.0).into()]).fetch_rows(db).await?;
+    rows.into_iter()
+        .map(|ClockRow { store, at_ms, offset_s }| Ok(ShiftClock { store: store_id(&store)?, at_ms, offset_s }))
+        .collect()
+}
+
+/// Returns the number of the last receipt before the first shift that had not ended by `at_ms`.
+pub async fn last_receipt_before(db: &dyn Executor, till: &TillAddress, at_ms: i64) -> Result<Option<i64>, DbErr> {
+    let select = format!(
+        "SELECT MAX(sequence + 0) FROM receipt {OF_TILL} AND shift = \
+         (SELECT MAX(shift) FROM shift {OF_TILL} AND shift < \
+         (SELECT COALESCE(MIN(shift), $3) FROM shift {OF_TILL} AND (closed_ms IS NULL OR closed_ms >= $4)))"
+    );
+    till_sql(&select, till, &[i64::MAX.into(), at_ms.into()]).fetch_value(db).await
+}
+
+/// Says where some business days lie among a till's numbers.
+#[derive(Clone, Copy, Debug)]
+pub struct PeriodBounds {
+    /// It is 0 if no shift is before the days.
+    pub shift_before: i64,
+    /// It is `i64::MAX` if no shift is after the days.
+    pub shift_after: i64,
+    pub first_receipt: Option<i64>,
+    pub last_receipt: Option<i64>,
+}
+
+pub async fn bounds(
+    db: &dyn Executor,
+    till: &TillAddress,
+    days: &RangeInclusive<NaiveDate>,
+) -> Result<PeriodBounds, DbErr> {
+    #[derive(Default, FromQueryResult)]
+    struct RangeRow {
+        low: Option<i64>,
+        high: Option<i64>,
+    }
+    let days = [(*days.start()).into(), (*days.end()).into()];
+    let select = format!(
+        "SELECT (SELECT MAX(shift) FROM shift {OF_TILL} AND shift < \
+         (SELECT COALESCE(MIN(shift), {max}) FROM shift {OF_TILL} AND business_day >= $3)) AS low, \
+         (SELECT MIN(shift) FROM shift {OF_TILL} AND shift > \
+         (SELECT COALESCE(MAX(shift), 0) FROM shift {OF_TILL} AND business_day <= $4)) AS high",
+        max = i64::MAX
+    );
+    let shifts: RangeRow = till_sql(&select, till, &days).fetch_row(db).await?.unwrap_or_default();
+    let shift_before = shifts.low.unwrap_or(0);
+    let shift_after = shifts.high.unwrap_or(i64::MAX);
+    let select = format!(
+        "SELECT MIN(sequence + 0) AS low, MAX(sequence + 0) AS high FROM receipt {OF_TILL} \
+         AND shift BETWEEN {shift_before} AND {shift_after} AND business_day BETWEEN $3 AND $4"
+    );
+    let receipts: RangeRow = till_sql(&select, till, &days).fetch_row(db).await?.unwrap_or_default();
+    Ok(PeriodBounds { shift_before, shift_after, first_receipt: receipts.low, last_receipt: receipts.high })
+}
+
+/// The numbers of the first and the last receipt of a shift.
+#[derive(Clone, Debug)]
+pub struct ShiftReceipts {
+    pub till: TillAddress,
+    pub business_day: NaiveDate,
+    pub first: i64,
+    pub last: i64,
+}
+
+/// Lists the shifts of these days that have receipts, by day, till and number.
+pub async fn with_receipts(db: &dyn Executor, days: &RangeInclusive<NaiveDate>) -> Result<Vec<ShiftReceipts>, DbErr> {
+    #[derive(FromQueryResult)]
+    struct ShiftRow {
+        business_day: NaiveDate,
+        store: String,
+        till: i64,
+        low: i64,
+        high: i64,
+    }
+    let select = "SELECT s.business_day, s.store, s.till, MIN(r.sequence + 0) AS low, MAX(r.sequence + 0) AS high \
+        FROM shift s JOIN receipt r \
+        ON r.store = s.store AND r.till = s.till AND r.shift = s.shift AND r.business_day = s.business_day \
+        WHERE s.business_day BETWEEN $1 AND $2 GROUP BY s.business_day, s.store, s.till, s.shift ORDER BY 1, 2, 3, 4";
+    let rows = db::sql(select, [(*days.start()).into(), (*days.end()).into()]).fetch_rows(db).await?;
+    let shift = |ShiftRow { business_day, store, till, low, high }| {
+        Ok(ShiftReceipts { till: till_address(&store, till)?, business_day, first: low, last: high })
+    };
+    rows.into_iter().map(shift).collect()
+}
+
+impl ShiftReceipts {
+    /// Reads the sales among these numbers, in order. Each is decoded when the caller comes to it.
+    pub async fn sales(
+        &self,
+        db: &dyn Executor,
+        numbers: RangeInclusive<i64>,
+    ) -> Result<impl Iterator<Item = Result<Receipt, BodyError>> + use<>, DbErr> {
+        let select = "SELECT body FROM receipt WHERE store = $1 AND till = $2 AND sequence BETWEEN $3 AND $4 \
+                      AND business_day = $5 AND kind = 'sale' ORDER BY sequence";
+        let values = [(*numbers.start()).into(), (*numbers.end()).into(), self.business_day.into()];
+        let bodies: Vec<Vec<u8>> = till_sql(select, &self.till, &values).fetch_column(db).await?;
+        Ok(bodies.into_iter().map(|body| Receipt::from_stored(&body)))
+    }
+}
