@@ -4,9 +4,9 @@ use std::io::Write;
 use std::path::Path;
 use std::time::Duration;
 
-use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use domain::ids::{ItemCode, StoreId, TillId};
 use domain::quantity::Quantity;
+use emulators::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use exchange::partner::Exchange;
 use runtime::clock::Clock;
 use sea_orm::ConnectionTrait;

@@ -10,12 +10,12 @@ mod money;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use devices::sim::shtrih::{RegisterOperation, StoredDocument, StoredKind};
 use devices::terminal::TerminalOperation;
 use domain::ids::{StoreId, TillId};
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
+use emulators::shtrih::{RegisterOperation, StoredDocument, StoredKind};
 use messages::v1::document::ShiftTotals;
 use messages::v1::view::TillMode;
 use rand::rngs::StdRng;

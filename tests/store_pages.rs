@@ -9,10 +9,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use devices::label_scale::{self, LabelScaleTiming, ScaleTransport};
-use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use domain::ids::{ItemCode, StoreId};
 use domain::money::Money;
 use domain::vat::VatRate;
+use emulators::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use link::settings::LinkSettings;
 use messages::v1::catalogue::{BarcodeKind, BarcodeRule, Item, Unit};
 use reqwest::header::{COOKIE, LOCATION, ORIGIN, SET_COOKIE};

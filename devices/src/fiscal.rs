@@ -4,11 +4,7 @@
 //! [`FiscalError::NoAnswer`] and the caller checks with [`FiscalDevice::state`] and [`FiscalDevice::find_document`]
 //! before it registers anything again. Any other error means that no document was made.
 //!
-//! To add a protocol: write its driver and, beside it, its emulator, and add it to [`all`]. The emulator implements
-//! `RegisterFrontEnd` on top of the shared `CashRegister`, and [`Emulated`] for its `RegistrarHandle`.
-
-use std::io;
-use std::path::Path;
+//! To add a protocol: write its driver and add it to [`all`]. Its emulator goes into `emulators::fiscal`.
 
 use domain::money::Money;
 use domain::quantity::{Quantity, Unit};
@@ -19,10 +15,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::choice::{ChosenProtocol, Protocol};
 use crate::port::Connector;
-use crate::sim::EmulatorSettings;
-use crate::sim::emulator::Emulator;
-use crate::sim::listen::Emulated;
-use crate::sim::register::handle::{RegisterFrontEnd, RegistrarHandle};
 
 mod absent;
 pub mod atol;
@@ -249,46 +241,25 @@ fn cannot<'a, T: Send + 'a>(what: &'static str) -> BoxFuture<'a, Result<T, Fisca
 }
 
 type Driver = fn(Connector, FiscalSettings) -> Box<dyn FiscalDevice>;
-type Standalone = fn(EmulatorSettings, Option<&Path>) -> io::Result<Box<dyn Emulator>>;
 
 /// A protocol that the till can be set to.
 pub struct FiscalProtocol {
     /// Its name in the settings.
     pub name: &'static str,
     pub driver: Driver,
-    /// Starts an emulator in this process, with its memory in the given file. All protocols share the file format.
-    pub emulator: fn(EmulatorSettings, &Path) -> io::Result<Connector>,
-    /// Starts the same emulator for other processes to connect to, with or without a memory file.
-    pub standalone: Standalone,
-}
-
-impl FiscalProtocol {
-    /// A protocol whose emulator is `S`.
-    const fn new<S: RegisterFrontEnd>(name: &'static str, driver: Driver) -> FiscalProtocol
-    where
-        RegistrarHandle<S>: Emulated,
-    {
-        FiscalProtocol {
-            name,
-            driver,
-            emulator: |settings, memory| Ok(RegistrarHandle::<S>::with_memory(settings, memory)?.connector()),
-            standalone: |settings, memory| match memory {
-                Some(path) => Ok(Box::new(RegistrarHandle::<S>::with_memory(settings, path)?)),
-                None => Ok(Box::new(RegistrarHandle::<S>::new(settings))),
-            },
-        }
-    }
 }
 
 /// Every supported fiscal protocol.
 pub fn all() -> &'static [FiscalProtocol] {
     const ALL: &[FiscalProtocol] = &[
-        FiscalProtocol::new::<shtrih::emulator::ShtrihFrontEnd>("shtrih", |connector, settings| {
-            Box::new(shtrih::Shtrih::new(connector).with_settings(settings))
-        }),
-        FiscalProtocol::new::<atol::emulator::AtolServer>("atol", |connector, settings| {
-            Box::new(atol::Atol::new(connector).with_settings(settings))
-        }),
+        FiscalProtocol {
+            name: "shtrih",
+            driver: |connector, settings| Box::new(shtrih::Shtrih::new(connector).with_settings(settings)),
+        },
+        FiscalProtocol {
+            name: "atol",
+            driver: |connector, settings| Box::new(atol::Atol::new(connector).with_settings(settings)),
+        },
     ];
     ALL
 }

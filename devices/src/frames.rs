@@ -51,12 +51,12 @@ impl<I> FrameDecoder<I> {
     }
 
     /// The unconsumed bytes: an incomplete frame, once all items have been taken.
-    pub(crate) fn rest(&self) -> &[u8] {
+    pub fn rest(&self) -> &[u8] {
         &self.bytes[self.at..]
     }
 
     /// True while a frame has begun and not ended.
-    pub(crate) fn is_mid_frame(&self) -> bool {
+    pub fn is_mid_frame(&self) -> bool {
         !self.rest().is_empty()
     }
 

@@ -162,7 +162,7 @@ pub(crate) fn put_request(method: &str, path: &str, more: &str, body: &[u8], out
 }
 
 /// Append a response. `more` holds extra headers, each ending in CRLF.
-pub(crate) fn put_response(status: &str, content_type: &str, more: &str, body: &[u8], out: &mut Vec<u8>) {
+pub fn put_response(status: &str, content_type: &str, more: &str, body: &[u8], out: &mut Vec<u8>) {
     let head = format!(
         "HTTP/1.1 {status}\r\nContent-Type: {content_type}\r\nContent-Length: {}\r\nCache-Control: no-store\r\n\
          {more}Connection: close\r\n\r\n",

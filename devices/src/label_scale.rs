@@ -6,7 +6,7 @@
 //!
 //! Must never: take a late answer to one article for an answer to the next; decide which articles a scale holds.
 //!
-//! To add a protocol: write its driver and, beside it, its emulator, and add it to [`all`].
+//! To add a protocol: write its driver and add it to [`all`]. Its emulator goes into `emulators::label_scale`.
 
 use chrono::NaiveDateTime;
 use domain::money::Money;
@@ -15,7 +15,6 @@ use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
 
 use crate::port::Connector;
-use crate::sim::label_scale::ScaleFrontEnd;
 
 pub mod cas_cl5000;
 pub mod item;
@@ -206,8 +205,6 @@ pub struct LabelScaleProtocol {
     /// The address in the factory settings.
     pub address: &'static str,
     pub driver: fn(Connector, LabelScaleSetup) -> Box<dyn LabelScale>,
-    /// Creates the protocol-specific part of a simulated scale.
-    pub(crate) emulator: fn() -> Box<dyn ScaleFrontEnd>,
 }
 
 /// Every supported label scale protocol.
@@ -218,35 +215,30 @@ pub fn all() -> &'static [LabelScaleProtocol] {
             title: "Shtrih-Print over Ethernet",
             address: "udp://192.168.1.1:1111",
             driver: |connector, setup| Box::new(ShtrihPrint::new(connector, ScaleTransport::Datagram, setup)),
-            emulator: || Box::new(shtrih_print::emulator::EmulatedShtrihPrint::default()),
         },
         LabelScaleProtocol {
             name: "shtrih-print-serial",
             title: "Shtrih-Print over a serial line",
             address: "serial:///dev/ttyS0?baud=9600",
             driver: |connector, setup| Box::new(ShtrihPrint::new(connector, ScaleTransport::Serial, setup)),
-            emulator: || Box::new(shtrih_print::emulator::EmulatedShtrihPrint::default()),
         },
         LabelScaleProtocol {
             name: "massak-vpm",
             title: "Massa-K VPM, TB-P3",
             address: "tcp://192.168.1.1:5001",
             driver: |connector, setup| Box::new(MassakVpm::new(connector, setup)),
-            emulator: || Box::new(massak_vpm::emulator::EmulatedMassak::default()),
         },
         LabelScaleProtocol {
             name: "mertech",
             title: "Mertech M-ER 725 PM and others",
             address: "tcp://192.168.1.1:1111",
             driver: |connector, setup| Box::new(Mertech::new(connector, setup)),
-            emulator: || Box::new(mertech::emulator::EmulatedMertech::default()),
         },
         LabelScaleProtocol {
             name: "cas-cl5000",
             title: "CAS CL5000",
             address: "tcp://192.168.1.1:20304",
             driver: |connector, setup| Box::new(CasCl5000::new(connector, setup)),
-            emulator: || Box::new(cas_cl5000::emulator::EmulatedCas::default()),
         },
     ]
 }

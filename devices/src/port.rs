@@ -18,7 +18,7 @@ mod serial;
 mod udp;
 mod usb;
 
-pub(crate) use serial::{SerialPort, raw};
+pub use serial::{SerialPort, raw};
 use udp::DatagramPort;
 
 /// A device on the same local network answers within milliseconds; two seconds covers a switch that is waking up.

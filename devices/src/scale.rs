@@ -1,6 +1,6 @@
 //! Checkout scales: what a till asks of one, and the list of supported protocols.
 //!
-//! To add a protocol: write one file here and add one line to [`all`].
+//! To add a protocol: write one file here and add one line to [`all`]. Its emulator goes into `emulators::scale`.
 
 use domain::quantity::{Measure, Quantity, Unit};
 use domain::reason::{Reason, ReasonKind};
@@ -8,8 +8,6 @@ use futures_util::future::BoxFuture;
 
 use crate::choice::{ChosenProtocol, Protocol};
 use crate::port::Connector;
-use crate::sim;
-use crate::sim::scale::{Platform, ScaleEmulator};
 
 pub mod cas;
 pub mod massa_100;
@@ -62,40 +60,15 @@ pub struct ScaleProtocol {
     /// Its name in the settings.
     pub name: &'static str,
     pub driver: fn(Connector) -> Box<dyn Scale>,
-    /// Creates a simulated scale that reports the load on this platform.
-    pub emulator: fn(&Platform) -> ScaleEmulator,
-}
-
-impl ScaleProtocol {
-    /// A driver of a simulated scale.
-    pub fn simulated(&self, platform: &Platform) -> Box<dyn Scale> {
-        (self.driver)((self.emulator)(platform).connector())
-    }
 }
 
 /// Every supported checkout scale protocol.
 pub fn all() -> &'static [ScaleProtocol] {
     &[
-        ScaleProtocol {
-            name: "cas",
-            driver: |connector| Box::new(cas::Cas::new(connector)),
-            emulator: |platform| ScaleEmulator::new(platform, sim::scale::cas),
-        },
-        ScaleProtocol {
-            name: "mettler-8217",
-            driver: |connector| Box::new(mettler_8217::Mettler8217::new(connector)),
-            emulator: |platform| ScaleEmulator::new(platform, sim::scale::mettler_8217),
-        },
-        ScaleProtocol {
-            name: "massa-100",
-            driver: |connector| Box::new(massa_100::Massa100::new(connector)),
-            emulator: |platform| ScaleEmulator::new(platform, sim::scale::massa_100),
-        },
-        ScaleProtocol {
-            name: "pos2",
-            driver: |connector| Box::new(pos2::Pos2::new(connector)),
-            emulator: |platform| ScaleEmulator::new(platform, sim::scale::pos2),
-        },
+        ScaleProtocol { name: "cas", driver: |connector| Box::new(cas::Cas::new(connector)) },
+        ScaleProtocol { name: "mettler-8217", driver: |connector| Box::new(mettler_8217::Mettler8217::new(connector)) },
+        ScaleProtocol { name: "massa-100", driver: |connector| Box::new(massa_100::Massa100::new(connector)) },
+        ScaleProtocol { name: "pos2", driver: |connector| Box::new(pos2::Pos2::new(connector)) },
     ]
 }
 

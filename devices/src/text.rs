@@ -8,7 +8,7 @@ const PRINTED: &Encoding = WINDOWS_1251;
 const STORED: &Encoding = IBM866;
 
 /// Append at most `max` bytes of a printed text.
-pub(crate) fn put_printed(text: &str, max: usize, out: &mut Vec<u8>) {
+pub fn put_printed(text: &str, max: usize, out: &mut Vec<u8>) {
     put(PRINTED, text, max, out);
 }
 
@@ -18,19 +18,19 @@ pub(crate) fn put_stored(text: &str, max: usize, out: &mut Vec<u8>) {
 }
 
 /// A printed text of exactly `width` bytes, padded with zeros.
-pub(crate) fn put_padded(text: &str, width: usize, out: &mut Vec<u8>) {
+pub fn put_padded(text: &str, width: usize, out: &mut Vec<u8>) {
     let end = out.len() + width;
     put_printed(text, width, out);
     out.resize(end, 0);
 }
 
 /// A printed text up to its padding.
-pub(crate) fn printed(bytes: &[u8]) -> String {
+pub fn printed(bytes: &[u8]) -> String {
     let end = bytes.iter().position(|byte| *byte == 0).unwrap_or(bytes.len());
     PRINTED.decode_without_bom_handling(&bytes[..end]).0.into_owned()
 }
 
-pub(crate) fn stored(bytes: &[u8]) -> String {
+pub fn stored(bytes: &[u8]) -> String {
     STORED.decode_without_bom_handling(bytes).0.into_owned()
 }
 

@@ -19,8 +19,8 @@ use chrono::{DateTime, FixedOffset};
 use db::database::Location;
 use devices::fiscal::NoFiscalDevice;
 use devices::fiscal::shtrih::Shtrih;
-use devices::sim::shtrih::{EmulatorHandle, EmulatorSettings};
 use domain::ids::{StoreId, TillId};
+use emulators::shtrih::{EmulatorHandle, EmulatorSettings};
 use futures_util::future::{BoxFuture, FutureExt};
 use hq_node::node::HqNode;
 use link::admit::Admit;
@@ -36,11 +36,11 @@ use runtime::reference::{ActorRef, SendError};
 use till::{SagaStep, StepHook, TillSettings};
 use tokio_util::sync::CancellationToken;
 
-use emulated_devices::EmulatedDevices;
-pub use options::ChainOptions;
-
 use crate::node_thread::NodeThread;
 use crate::nodes::{ServerNode, ServerParts, TillNode, TillParts, server_file, till_folder};
+use emulated_devices::EmulatedDevices;
+
+pub use options::ChainOptions;
 
 /// The name of the head office in this process's network and in [`ChainOptions`].
 pub const HQ: &str = "hq";

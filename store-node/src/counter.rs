@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use devices::port::{Connector, PortAddress, connector};
-use devices::sim::cd5220::DisplayHandle;
-use devices::sim::escpos::PrinterHandle;
-use devices::sim::scale::Platform;
-use devices::sim::zvt::{TerminalHandle, TerminalSettings};
 use devices::{display, terminal};
+use emulators::cd5220::DisplayHandle;
+use emulators::escpos::PrinterHandle;
+use emulators::scale::{Platform, ScaleEmulator};
+use emulators::zvt::{TerminalHandle, TerminalSettings};
 use till::{Peripherals, TerminalFactory};
 
 use crate::pole::DisplayFactory;
@@ -17,7 +17,7 @@ use crate::settings::TillNodeSettings;
 pub fn counter(settings: &TillNodeSettings) -> Peripherals {
     let scales = settings.scale_protocol.unwrap_or_default().0;
     let printers = settings.printer_protocol.unwrap_or_default().0.driver;
-    let scale = at(settings.scale.as_ref(), || (scales.emulator)(&Platform::new()).connector());
+    let scale = at(settings.scale.as_ref(), || ScaleEmulator::speaking(scales, &Platform::new()).connector());
     let printer = at(settings.printer.as_ref(), || PrinterHandle::new().connector());
     let currency = settings.terminal_currency.unwrap_or(terminal::ROUBLE);
     Peripherals {

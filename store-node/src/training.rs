@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use devices::fiscal::FiscalDevice;
 use devices::fiscal::shtrih::Shtrih;
-use devices::sim::shtrih::{EmulatorHandle, EmulatorSettings};
-use devices::sim::zvt::{TerminalHandle, TerminalSettings};
 use devices::terminal::PaymentTerminal;
 use devices::terminal::zvt::Zvt;
+use emulators::shtrih::{EmulatorHandle, EmulatorSettings};
+use emulators::zvt::{TerminalHandle, TerminalSettings};
 use till::{Peripherals, PrinterFactory, TerminalFactory, TrainingGround};
 
 /// Each training starts with a new fiscal device. The paper is real, if the till has a printer.

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use chrono::{NaiveDate, TimeDelta};
-use devices::sim::escpos::PrinterHandle;
-use devices::sim::listen::{DeviceListener, listen_tcp};
 use domain::ids::{ItemCode, OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
+use emulators::escpos::PrinterHandle;
+use emulators::listen::{DeviceListener, listen_tcp};
 use messages::v1::catalogue::Item;
 use messages::v1::kitchen::{KitchenPrinter, OrderKind, Outlet, Route, Routing, SetRouting, TicketState};
 use messages::v1::licence::Product;

@@ -4,8 +4,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use devices::port::BytePort;
-use devices::sim::escpos::PrinterHandle;
-use devices::sim::listen::{Emulated, listen_tcp};
+use emulators::escpos::PrinterHandle;
+use emulators::listen::{Emulated, listen_tcp};
 use futures_util::future::join_all;
 use messages::v1::kitchen::{Deliver, KitchenTicket, KitchenTicketId, OrderKind, Outlet, TicketItem, TicketState};
 use print::routing::PRINTERS_MAX;

@@ -1,7 +1,7 @@
 //! A waiter's evening at a till in a real terminal.
 
-use devices::sim::fault::InjectedFault;
 use domain::ids::OperatorNumber;
+use emulators::fault::InjectedFault;
 use link::settings::LinkSettings;
 use messages::v1::catalogue::OperatorRole;
 use restaurant::command::Request;

@@ -4,8 +4,8 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use devices::sim::fault::InjectedFault;
 use domain::ids::{ItemCode, TillId};
+use emulators::fault::InjectedFault;
 use futures_util::future::join_all;
 use messages::v1::kitchen::{Decision, Deliver, OrderKind};
 use messages::v1::till::TillCommand;

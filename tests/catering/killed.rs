@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use devices::sim::escpos::PrinterHandle;
-use devices::sim::fault::InjectedFault;
-use devices::sim::listen::listen_tcp;
+use emulators::escpos::PrinterHandle;
+use emulators::fault::InjectedFault;
+use emulators::listen::listen_tcp;
 use messages::v1::kitchen::TicketState;
 use program::settings::ConfigSections;
 use rand::rngs::StdRng;

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use devices::sim::fault::InjectedFault;
 use domain::ids::TillId;
+use emulators::fault::InjectedFault;
 use futures_util::future::join_all;
 use restaurant::command::{MoveTarget, OrderCommand};
 use restaurant::menu::{ChosenModifier, DishChoice};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use devices::sim::escpos::PrinterHandle;
+use emulators::escpos::PrinterHandle;
 
 /// One ticket, or as much of it as came out.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

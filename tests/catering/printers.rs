@@ -1,6 +1,6 @@
 //! Printers that are off: backups, alarms, and tickets that have become too old.
 
-use devices::sim::fault::InjectedFault;
+use emulators::fault::InjectedFault;
 use messages::v1::kitchen::{OutletFault, TicketState};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};

@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::process::Command;
 
-use devices::sim::escpos::PrinterHandle;
-use devices::sim::listen::{DeviceListener, listen_tcp};
+use emulators::escpos::PrinterHandle;
+use emulators::listen::{DeviceListener, listen_tcp};
 use portable_pty::CommandBuilder;
 use tempfile::TempDir;
 

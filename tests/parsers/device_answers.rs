@@ -11,7 +11,6 @@ use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use chrono::NaiveDate;
-use devices::fiscal::atol::emulator::AtolHandle;
 use devices::fiscal::shtrih::codec as shtrih;
 use devices::fiscal::{
     self, FiscalDevice, FiscalKind, FiscalLine, FiscalPayments, FiscalReceipt, FiscalTotals, LineMark,
@@ -21,15 +20,16 @@ use devices::port::{BytePort, Connector};
 use devices::printer::{self, PrintLine, ReceiptPrinter};
 use devices::scale::{self, Scale};
 use devices::scanner::line::{LineScanner, ScannerEvent};
-use devices::sim::escpos::PrinterHandle;
-use devices::sim::label_scale::{LabelScaleHandle, LabelScaleSettings};
-use devices::sim::scale::Platform;
-use devices::sim::shtrih::EmulatorHandle;
-use devices::sim::zvt::{TerminalHandle, TerminalSettings};
 use devices::terminal::{self, CancelSignal, PaymentTerminal, TerminalOperation, TerminalRequest};
 use domain::money::Money;
 use domain::quantity::{Quantity, Unit};
 use domain::vat::VatRate;
+use emulators::atol::AtolHandle;
+use emulators::escpos::PrinterHandle;
+use emulators::label_scale::{LabelScaleHandle, LabelScaleSettings};
+use emulators::scale::{Platform, ScaleEmulator};
+use emulators::shtrih::EmulatorHandle;
+use emulators::zvt::{TerminalHandle, TerminalSettings};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::timeout;
 
@@ -123,7 +123,7 @@ impl Device {
             Device::Scale(protocol) => {
                 let platform = Platform::new();
                 platform.put(Quantity::from_thousandths(535));
-                (protocol.emulator)(&platform).connector()
+                ScaleEmulator::speaking(protocol, &platform).connector()
             }
             Device::Printer(_) => PrinterHandle::default().connector(),
             Device::Scanner => playing(self, format!("\x004601234567893\r\n]d2{MARK}\t").as_bytes()),

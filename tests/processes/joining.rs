@@ -2,8 +2,8 @@
 
 mod owner;
 
-use devices::sim::escpos::PrinterHandle;
 use domain::ids::StoreId;
+use emulators::escpos::PrinterHandle;
 use link::enrolment::code::JoinCode;
 use reqwest::{Method, StatusCode};
 use serde_json::json;

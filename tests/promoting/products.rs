@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use domain::ids::{StoreId, TillId};
 use domain::promotion::Promotion;
 use domain::quantity::Quantity;
+use emulators::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use promotions::book::PublishState;
 use restaurant::bill;
 use serde_json::{Value, json};

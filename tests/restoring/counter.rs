@@ -6,13 +6,14 @@ use std::time::Duration;
 
 use devices::fiscal::NoFiscalDevice;
 use devices::printer::escpos::EscPos;
-use devices::sim::escpos::PrinterHandle;
 use domain::ids::OperatorNumber;
 use domain::money::Money;
 use domain::tender::TenderKind;
+use emulators::escpos::PrinterHandle;
 use licence::fingerprint::Computer;
 use link::transport::websocket::WebSocketDial;
-use link::trust::{self, credentials::Credentials};
+use link::trust;
+use link::trust::credentials::Credentials;
 use link::uplink::{Status, UplinkStatus};
 use messages::v1::receipt::Receipt;
 use messages::v1::till::{TillCommand, TillError, TillReply};

@@ -1,10 +1,11 @@
 //! Money: cash and its rounding, terminals and their faults, power cuts, refusals of the fiscal device, copies.
 
-use crate::sandbox::{check, check_and};
-use devices::sim::zvt::Charge;
 use domain::ids::{StoreId, TillId};
 use domain::money::Money;
+use emulators::zvt::Charge;
 use store_node::chain::Chain;
+
+use crate::sandbox::{check, check_and};
 
 fn s1() -> StoreId {
     StoreId::new("S1").expect("a store")

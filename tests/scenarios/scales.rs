@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use devices::label_scale::{self, LabelScaleTiming, ScaleTransport};
-use devices::sim::fault::InjectedFault;
-use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use domain::ids::{ItemCode, OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
+use emulators::fault::InjectedFault;
+use emulators::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use messages::v1::catalogue::{BarcodeKind, BarcodeRule, Item, Unit};
 use messages::v1::till::TillCommand;
 use runtime::clock::Clock;

@@ -10,10 +10,11 @@ mod counter;
 
 use std::time::{Duration, Instant};
 
-use counter::{Counter, PATIENCE, Place, all_priced, is_equal, place, priced, prices};
 use devices::label_scale::LabelScaleSetup;
-use devices::sim::fault::InjectedFault;
+use emulators::fault::InjectedFault;
 use scales::plan;
+
+use counter::{Counter, PATIENCE, Place, all_priced, is_equal, place, priced, prices};
 
 const GOODS: u32 = 2_000;
 const SCALES: usize = 40;

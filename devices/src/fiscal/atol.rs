@@ -34,10 +34,9 @@ use link::{AtolResponse, NoResponse, exchange};
 use tasks::REQUESTS;
 
 pub mod answers;
-pub mod emulator;
-mod errors;
+pub mod errors;
 mod link;
-mod tasks;
+pub mod tasks;
 
 /// Consecutive failed exchanges after which the server counts as unreachable.
 const FAILURES_MAX: u32 = 3;

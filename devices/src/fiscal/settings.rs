@@ -16,7 +16,7 @@ pub enum TaxSystem {
 
 impl TaxSystem {
     /// Its bit of tag 1055.
-    pub(crate) fn bit(self) -> u8 {
+    pub fn bit(self) -> u8 {
         match self {
             TaxSystem::General => 1,
             TaxSystem::SimplifiedIncome => 1 << 1,

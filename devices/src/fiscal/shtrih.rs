@@ -23,8 +23,7 @@ use link::ShtrihLink;
 pub use link::ShtrihTiming;
 
 pub mod codec;
-mod commands;
-pub mod emulator;
+pub mod commands;
 mod errors;
 mod link;
 mod marks;

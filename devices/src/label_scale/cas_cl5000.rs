@@ -14,24 +14,23 @@ use crate::port::Connector;
 use codec::CasFrame;
 
 pub mod codec;
-pub(crate) mod emulator;
 pub mod record;
 
-pub(crate) const ARTICLE: u8 = b'L';
+pub const ARTICLE: u8 = b'L';
 /// The wildcard scale number; a connection reaches only one scale anyway.
 const ANY_SCALE: u32 = 0;
 /// Department 0 and PLU 0 mean all articles.
 const ALL_ARTICLES: [u8; 6] = [0; 6];
-pub(crate) const PLU_MAX: u32 = 999_999;
+pub const PLU_MAX: u32 = 999_999;
 /// Answers identify an article as department × this + PLU.
-pub(crate) const DEPARTMENT_FACTOR: u32 = 1_000_000;
+pub const DEPARTMENT_FACTOR: u32 = 1_000_000;
 
-pub(crate) const NUMBER_OVER: u8 = 82;
-pub(crate) const BAD_FRAME: u8 = 84;
-pub(crate) const MEMORY_FULL: u8 = 89;
-pub(crate) const UNKNOWN_TYPE: u8 = 95;
-pub(crate) const BAD_LENGTH: u8 = 97;
-pub(crate) const NO_DATA: u8 = 98;
+pub const NUMBER_OVER: u8 = 82;
+pub const BAD_FRAME: u8 = 84;
+pub const MEMORY_FULL: u8 = 89;
+pub const UNKNOWN_TYPE: u8 = 95;
+pub const BAD_LENGTH: u8 = 97;
+pub const NO_DATA: u8 = 98;
 
 pub struct CasCl5000 {
     link: ScaleLink<CasFrame>,

@@ -25,31 +25,30 @@ use crate::port::Connector;
 use codec::MassakFrame;
 
 pub mod codec;
-pub(crate) mod emulator;
 pub mod record;
 
-pub(crate) const DISCOVER: u8 = 0x00;
-pub(crate) const DISCOVERED: u8 = 0x01;
-pub(crate) const STATUS_ANSWER: u8 = 0x40;
-pub(crate) const RESET_ANSWER: u8 = 0x41;
-pub(crate) const PART_TAKEN: u8 = 0x42;
-pub(crate) const PART_REFUSED: u8 = 0x43;
-pub(crate) const PART_ANSWER: u8 = 0x45;
-pub(crate) const NO_PART: u8 = 0x46;
-pub(crate) const STATUS: u8 = 0x80;
-pub(crate) const RESET: u8 = 0x81;
-pub(crate) const PART: u8 = 0x82;
-pub(crate) const READ_PART: u8 = 0x85;
+pub const DISCOVER: u8 = 0x00;
+pub const DISCOVERED: u8 = 0x01;
+pub const STATUS_ANSWER: u8 = 0x40;
+pub const RESET_ANSWER: u8 = 0x41;
+pub const PART_TAKEN: u8 = 0x42;
+pub const PART_REFUSED: u8 = 0x43;
+pub const PART_ANSWER: u8 = 0x45;
+pub const NO_PART: u8 = 0x46;
+pub const STATUS: u8 = 0x80;
+pub const RESET: u8 = 0x81;
+pub const PART: u8 = 0x82;
+pub const READ_PART: u8 = 0x85;
 /// The frame had a wrong checksum.
-pub(crate) const BAD_SUM: u8 = 0xF0;
+pub const BAD_SUM: u8 = 0xF0;
 
-pub(crate) const FILE_ARTICLES: u8 = 1;
+pub const FILE_ARTICLES: u8 = 1;
 pub const FILE_BARCODES: u8 = 3;
-pub(crate) const FILE_KEYS: u8 = 6;
-pub(crate) const FILE_TOTALS: u8 = 7;
+pub const FILE_KEYS: u8 = 6;
+pub const FILE_TOTALS: u8 = 7;
 pub const FILE_SIMPLE_MODE: u8 = 9;
 /// Articles that are added to those in memory.
-pub(crate) const FILE_MORE_ARTICLES: u8 = 101;
+pub const FILE_MORE_ARTICLES: u8 = 101;
 /// Articles in one file: at most 300 kB, which the scale takes in under a minute.
 const FILE_ARTICLES_MAX: usize = 200;
 /// The most parts read of one file: twice as many as the largest file has.
@@ -348,7 +347,7 @@ impl LabelScale for MassakVpm {
     }
 }
 
-pub(crate) fn bit(file: u8) -> u32 {
+pub fn bit(file: u8) -> u32 {
     1 << (file - 1)
 }
 

@@ -24,26 +24,25 @@ use super::{
 };
 use crate::port::Connector;
 
-pub(crate) mod emulator;
 pub mod products;
 
 /// The first byte of two-byte commands.
-pub(crate) const LONG: u8 = 0xFF;
-pub(crate) const DELETE: u8 = 0x0F;
-pub(crate) const PRODUCTS: u8 = 0x13;
-pub(crate) const INFO: u8 = 0x17;
+pub const LONG: u8 = 0xFF;
+pub const DELETE: u8 = 0x0F;
+pub const PRODUCTS: u8 = 0x13;
+pub const INFO: u8 = 0x17;
 /// Steps of sending a file.
-pub(crate) const STEP_HASH: u8 = 2;
-pub(crate) const STEP_PART: u8 = 3;
-pub(crate) const STEP_CHECK: u8 = 9;
+pub const STEP_HASH: u8 = 2;
+pub const STEP_PART: u8 = 3;
+pub const STEP_CHECK: u8 = 9;
 /// Parameter ids in the hash step.
-pub(crate) const VALUE_SIZE: u8 = 4;
-pub(crate) const VALUE_KEEPS: u8 = 1;
+pub const VALUE_SIZE: u8 = 4;
+pub const VALUE_KEEPS: u8 = 1;
 /// Selects the article to delete by its four-byte PLU.
-pub(crate) const BY_PLU: u8 = 2;
-pub(crate) const LOADED: u8 = 0;
+pub const BY_PLU: u8 = 2;
+pub const LOADED: u8 = 0;
 pub(crate) const LOADING: u8 = 1;
-pub(crate) const DISK_FULL: u8 = 203;
+pub const DISK_FULL: u8 = 203;
 pub(crate) const IN_PROGRESS: u8 = 172;
 /// A third of the scale's limit, and the size that the vendor's own program uses.
 pub(crate) const PART_BYTES_MAX: usize = 6000;

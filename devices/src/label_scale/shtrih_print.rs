@@ -24,34 +24,33 @@ use codec::ShtrihPrintFrame;
 use record::ShtrihPrintState;
 
 pub mod codec;
-pub(crate) mod emulator;
-pub(crate) mod errors;
+pub mod errors;
 pub mod record;
 
-pub(crate) const STATE: u8 = 0x11;
-pub(crate) const MODE: u8 = 0x12;
-pub(crate) const CLEAR_ARTICLES: u8 = 0x18;
-pub(crate) const SET_TIME: u8 = 0x21;
-pub(crate) const SET_DATE: u8 = 0x22;
-pub(crate) const WRITE_TEXT_LINE: u8 = 0x52;
-pub(crate) const READ_TEXT_LINE: u8 = 0x53;
-pub(crate) const DELETE_ARTICLE: u8 = 0x54;
-pub(crate) const WRITE_ARTICLE: u8 = 0x57;
-pub(crate) const READ_ARTICLE: u8 = 0x58;
-pub(crate) const READ_TOTAL: u8 = 0x60;
+pub const STATE: u8 = 0x11;
+pub const MODE: u8 = 0x12;
+pub const CLEAR_ARTICLES: u8 = 0x18;
+pub const SET_TIME: u8 = 0x21;
+pub const SET_DATE: u8 = 0x22;
+pub const WRITE_TEXT_LINE: u8 = 0x52;
+pub const READ_TEXT_LINE: u8 = 0x53;
+pub const DELETE_ARTICLE: u8 = 0x54;
+pub const WRITE_ARTICLE: u8 = 0x57;
+pub const READ_ARTICLE: u8 = 0x58;
+pub const READ_TOTAL: u8 = 0x60;
 pub(crate) const SET_PREFIX_TYPE: u8 = 0x73;
-pub(crate) const SET_BARCODE_FORMAT: u8 = 0x75;
-pub(crate) const SET_PREFIX: u8 = 0x77;
+pub const SET_BARCODE_FORMAT: u8 = 0x75;
+pub const SET_PREFIX: u8 = 0x77;
 pub(crate) const SET_KEEPS_TOTALS: u8 = 0x87;
-pub(crate) const SET_HOT_KEY: u8 = 0xB1;
+pub const SET_HOT_KEY: u8 = 0xB1;
 /// `PP CCCCC WWWWW K` and `PP CCCCC SSSSS K`: formats with a goods code of five digits, and without a check digit whose
 /// rule is undocumented.
-pub(crate) const FORMAT_AMOUNT: u8 = 7;
-pub(crate) const FORMAT_SUM: u8 = 4;
+pub const FORMAT_AMOUNT: u8 = 7;
+pub const FORMAT_SUM: u8 = 4;
 const PREFIX_OF_UNIT: u8 = 2;
 pub(crate) const PREFIX_WEIGHT: u8 = 0;
 pub(crate) const PREFIX_PIECE: u8 = 1;
-pub(crate) const KEY_CALLS_PLU: u8 = 1;
+pub const KEY_CALLS_PLU: u8 = 1;
 const PRICE_MAX: Money = Money::from_minor(999_999);
 /// Five digits of the barcode.
 const CODE_MAX: u32 = 99_999;

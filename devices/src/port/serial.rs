@@ -24,7 +24,7 @@ pub(super) fn is_baud(baud: u32) -> bool {
 }
 
 /// Put the simulator's end of a terminal in raw mode, so that every byte passes as it is.
-pub(crate) fn raw(line: impl AsFd) -> io::Result<()> {
+pub fn raw(line: impl AsFd) -> io::Result<()> {
     let mut settings = termios::tcgetattr(&line)?;
     termios::cfmakeraw(&mut settings);
     settings.control_flags |= ControlFlags::CLOCAL | ControlFlags::CREAD;
@@ -48,13 +48,13 @@ pub(super) fn open(path: &str, baud: u32, frame: SerialFraming) -> io::Result<Se
     SerialPort::new(line)
 }
 
-pub(crate) struct SerialPort<L: AsRawFd = File> {
+pub struct SerialPort<L: AsRawFd = File> {
     line: AsyncFd<L>,
 }
 
 impl<L: AsRawFd> SerialPort<L> {
     /// Reading and writing the line must not block.
-    pub(crate) fn new(line: L) -> io::Result<SerialPort<L>> {
+    pub fn new(line: L) -> io::Result<SerialPort<L>> {
         // The replacement of this call is unsafe code, which the workspace forbids. Its one condition, that the file is
         // owned and never swapped while it is watched, holds here: nothing hands the file out.
         #[expect(deprecated, reason = "the file is owned by this port for as long as it is watched")]

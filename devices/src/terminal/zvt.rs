@@ -27,7 +27,7 @@ use link::{PASSWORD, ZvtFailure, ZvtLink, ZvtReport};
 use report::StatusInformation;
 
 pub mod codec;
-pub(crate) mod errors;
+pub mod errors;
 pub mod fields;
 mod link;
 pub mod report;

@@ -7,16 +7,16 @@ use devices::display::CustomerDisplay;
 use devices::display::cd5220::Cd5220;
 use devices::printer::ReceiptPrinter;
 use devices::printer::escpos::EscPos;
-use devices::sim::cd5220::DisplayHandle;
-use devices::sim::escpos::PrinterHandle;
-use devices::sim::fault::InjectedFault;
-use devices::sim::scale::Platform;
-use devices::sim::zvt::{TerminalHandle, TerminalSettings};
-use devices::sim::{escpos, scale, shtrih, zvt};
 use devices::terminal::PaymentTerminal;
 use devices::terminal::zvt::{Deadlines, Zvt};
 use domain::ids::{StoreId, TillId};
 use domain::quantity::Quantity;
+use emulators::cd5220::DisplayHandle;
+use emulators::escpos::{self, PrinterHandle};
+use emulators::fault::InjectedFault;
+use emulators::scale::{self, Platform};
+use emulators::shtrih;
+use emulators::zvt::{self, TerminalHandle, TerminalSettings};
 use till::{Peripherals, TerminalFactory};
 
 use super::Chain;
@@ -52,7 +52,7 @@ impl EmulatedDevices {
         Peripherals {
             card_terminal: Some(quick_terminal(self.card_terminal.clone())),
             qr_terminal: Some(quick_terminal(self.qr_terminal.clone())),
-            scale: Some(Arc::new(move || devices::scale::all()[0].simulated(&scale))),
+            scale: Some(Arc::new(move || scale.driver(&devices::scale::all()[0]))),
             printer: Some(Arc::new(move || Box::new(EscPos::new(printer.connector())) as Box<dyn ReceiptPrinter>)),
             ..Peripherals::default()
         }

@@ -7,10 +7,10 @@ pub mod waiter;
 use std::time::Duration;
 
 use anyhow::Context;
-use devices::sim::escpos::PrinterHandle;
-use devices::sim::fault::InjectedFault;
-use devices::sim::listen::{DeviceListener, listen_tcp};
 use domain::ids::StoreId;
+use emulators::escpos::PrinterHandle;
+use emulators::fault::InjectedFault;
+use emulators::listen::{DeviceListener, listen_tcp};
 use messages::v1::kitchen::{KitchenPrinter, Outlet, Route, Routing, SetRouting, TicketState};
 use print::queue::ScreenAction;
 use print::spooler::{ListJobs, Watch};
@@ -22,6 +22,7 @@ use tokio::time::sleep;
 
 use super::shopper::DemoPace;
 use crate::chain::Chain;
+
 pub use menu::{items, setup};
 
 pub(super) const FOLDER: &str = "openstore-demo-service";

@@ -1,7 +1,7 @@
 //! Label scales of the demonstration: simulators that speak the real protocols, one for each manufacturer.
 
 use devices::label_scale::{self, LabelScaleTiming, ScaleTransport};
-use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
+use emulators::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use scales::keeper::ScaleSettings;
 
 const SCALES: [(&str, &str, LabelScaleKind, ScaleTransport); 2] = [

@@ -5,7 +5,8 @@ use std::sync::Arc;
 use anyhow::Context;
 use devices::fiscal::{FiscalSettings, Login, NoFiscalDevice};
 use devices::port::{PortAddress, connector};
-use devices::sim::shtrih::EmulatorSettings;
+use emulators::fiscal::FiscalEmulator;
+use emulators::shtrih::EmulatorSettings;
 use licence::fingerprint::Computer;
 use runtime::clock::Clock;
 use runtime::disk::Disk;
@@ -83,7 +84,10 @@ fn fiscal_device(settings: &StoreSettings, own: &TillNodeSettings) -> anyhow::Re
         // For trying things out: an emulated registrar in this process, which keeps its documents next to the database.
         FiscalPort::At(PortAddress::Memory) => {
             let (device, memory) = chain::remembering_device(&settings.data, &settings.store, own.number)?;
-            (protocol.emulator)(EmulatorSettings { tax_system: own.fiscal_tax_system, ..device }, &memory)?
+            (FiscalEmulator::speaking(protocol).in_process)(
+                EmulatorSettings { tax_system: own.fiscal_tax_system, ..device },
+                &memory,
+            )?
         }
         FiscalPort::At(address) => connector(address),
     };

@@ -2,8 +2,8 @@
 
 use devices::port::{BytePort, PortAddress, connector};
 use devices::scanner::WedgeSettings;
-use devices::sim::listen::{Emulated, listen_pty};
 use domain::tender::TenderKind;
+use emulators::listen::{Emulated, listen_pty};
 use messages::v1::till::{PromptAnswer, TillCommand, TillPrompt};
 use messages::v1::view::{TillMode, TillView};
 use runtime::node::{Node, Tree};

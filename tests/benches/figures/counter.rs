@@ -12,12 +12,12 @@ use devices::fiscal::shtrih::Shtrih;
 use devices::fiscal::{
     FiscalDevice, FiscalDocument, FiscalError, FiscalReceipt, FiscalSign, FiscalState, FiscalTotals,
 };
-use devices::sim::shtrih::{EmulatorHandle, EmulatorSettings};
 use domain::barcode::expected_check_digit;
 use domain::ids::{ItemCode, OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
+use emulators::shtrih::{EmulatorHandle, EmulatorSettings};
 use futures_util::future::BoxFuture;
 use link::admit::StaticTokens;
 use link::apply::{Peer, PeerRole};

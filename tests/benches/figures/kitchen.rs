@@ -4,8 +4,8 @@
 use std::cell::RefCell;
 use std::time::{Duration, Instant};
 
-use devices::sim::fault::InjectedFault;
 use domain::ids::TillId;
+use emulators::fault::InjectedFault;
 use futures_util::future::join_all;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};

@@ -5,7 +5,7 @@ use db::changes::{self, undone};
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
 use messages::v1::catalogue::{ITEMS, OPERATORS, Operator};
 use messages::v1::settings::TILL_SETTINGS;
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 use web::address::with_query;
 use web::body::FormBody;
 use web::forms::{FormData, text};

@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use db::database::Database;
 use devices::label_scale::{self, LabelScaleTiming, ScaleItem, ScaleTransport};
-use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use domain::barcode::in_store::InStoreRules;
 use domain::ids::ItemCode;
 use domain::money::Money;
 use domain::vat::VatRate;
+use emulators::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use messages::v1::catalogue::{BarcodeKind, BarcodeRule, Item, Unit};
 use migrations::ScalesMigrator;
 use runtime::clock::Clock;

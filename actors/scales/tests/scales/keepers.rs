@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use devices::sim::fault::InjectedFault;
 use domain::barcode::in_store::InStoreRules;
 use domain::quantity::Quantity;
+use emulators::fault::InjectedFault;
 use messages::v1::catalogue::BarcodeKind;
 use messages::v1::scales::{LabelValue, ScaleDepartment, Scales};
 use runtime::node::Node;

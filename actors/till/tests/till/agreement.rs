@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use devices::sim::shtrih::{RegisterOperation, StoredKind};
 use domain::money::Money;
 use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptKind};
 use domain::tender::TenderKind;
+use emulators::shtrih::{RegisterOperation, StoredKind};
 use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
 use messages::v1::till::TillCommand;

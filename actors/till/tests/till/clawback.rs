@@ -4,12 +4,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use chrono::TimeDelta;
-use devices::sim::fault::InjectedFault;
 use domain::loyalty::{Clawback, LoyaltyProgramme};
 use domain::money::Money;
 use domain::receipt::account::MovementKind;
-use domain::tender::TenderKind::{Card, Cash, Points};
-use domain::tender::{TenderKind, Wallet};
+use domain::tender::TenderKind::{self, Card, Cash, Points};
+use domain::tender::Wallet;
+use emulators::fault::InjectedFault;
 use messages::v1::receipt::Receipt;
 use messages::v1::settings::Loyalty;
 use messages::v1::till::TillCommand;

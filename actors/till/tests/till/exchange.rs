@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use devices::sim::fault::InjectedFault;
 use domain::ids::ReceiptId;
 use domain::receipt::PriceVat;
 use domain::tender::TenderKind::{self, Card, Cash};
+use emulators::fault::InjectedFault;
 use messages::v1::document::AuditKind;
 use messages::v1::settings::{CashRules, TaxRules};
 use messages::v1::till::{TillCommand, TillReply};

@@ -2,8 +2,8 @@
 
 use devices::fiscal::shtrih::Shtrih;
 use devices::fiscal::{FiscalDevice, FiscalKind, FiscalLine, FiscalPayments, FiscalReceipt};
-use devices::sim::fault::InjectedFault;
 use domain::tender::TenderKind;
+use emulators::fault::InjectedFault;
 use messages::v1::document::CashKind;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillMode;

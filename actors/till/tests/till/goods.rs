@@ -1,8 +1,8 @@
 //! Goods that need more than a scan: by age and hour, by the scale, with a deposit; repeats, price checks, customers.
 
-use devices::sim::fault::InjectedFault;
 use domain::quantity::Unit;
 use domain::tender::TenderKind;
+use emulators::fault::InjectedFault;
 use messages::v1::document::AuditKind;
 use messages::v1::till::{PromptAnswer, TillCommand, TillPrompt};
 

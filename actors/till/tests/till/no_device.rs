@@ -3,13 +3,13 @@
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
-use devices::sim::fault::InjectedFault;
 use domain::country::Country;
 use domain::ids::{ItemCode, StoreId, TillAddress, TillId};
 use domain::reason::ReasonKind;
 use domain::receipt::{PriceVat, VatRounding};
 use domain::tax::{Tax, TaxClass, TaxClassId};
 use domain::tender::TenderKind;
+use emulators::fault::InjectedFault;
 use messages::codec::to_body;
 use messages::v1::business::{BUSINESS, Business, StoreRecord, TillRecord};
 use messages::v1::catalogue::Item;

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use devices::sim::fault::InjectedFault;
 use domain::tender::TenderKind;
+use emulators::fault::InjectedFault;
 use messages::v1::document::AuditKind;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillMode;

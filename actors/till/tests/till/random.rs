@@ -3,10 +3,10 @@
 
 use std::sync::{Arc, Mutex};
 
-use devices::sim::fault::InjectedFault;
 use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::tender::TenderKind;
+use emulators::fault::InjectedFault;
 use messages::v1::document::CashKind;
 use messages::v1::till::{PromptAnswer, TillCommand, TillError, TillReply};
 use messages::v1::view::TillMode;

@@ -1,12 +1,12 @@
 //! Goods that come back by what is on paper, and how their money goes back.
 
 use chrono::TimeDelta;
-use devices::sim::fault::InjectedFault;
 use devices::terminal::TerminalOperation;
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::rounding::RoundingDirection;
 use domain::tender::TenderKind::{Card, Cash};
+use emulators::fault::InjectedFault;
 use messages::v1::receipt::FoundReceipt;
 use messages::v1::settings::{CashRules, SaleRules};
 use messages::v1::till::{ItemChoice, TillCommand};

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use devices::sim::fault::InjectedFault;
 use domain::money::Money;
 use domain::tender::TenderKind::{Card, Cash};
+use emulators::fault::InjectedFault;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillMode;
 use till::SagaStep;

@@ -1,10 +1,10 @@
 //! Limits of a role, and a supervisor's word for one act.
 
 use chrono::TimeDelta;
-use devices::sim::fault::InjectedFault;
 use domain::receipt::DiscountBy;
 use domain::rights::{Permissions, TillRight};
 use domain::tender::TenderKind;
+use emulators::fault::InjectedFault;
 use messages::v1::catalogue::OperatorRole;
 use messages::v1::document::AuditKind;
 use messages::v1::settings::Roles;

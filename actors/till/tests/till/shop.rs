@@ -10,14 +10,14 @@ use chrono::TimeDelta;
 use db::database::Database;
 use devices::fiscal::shtrih::{Shtrih, ShtrihTiming};
 use devices::printer::escpos::EscPos;
-use devices::sim::escpos::PrinterHandle;
-use devices::sim::scale::Platform;
-use devices::sim::shtrih::{EmulatorHandle, EmulatorSettings, StoredDocument, StoredKind};
-use devices::sim::zvt::{TerminalHandle, TerminalSettings};
 use devices::terminal::CancelSignal;
 use devices::terminal::zvt::{Deadlines, Zvt};
 use domain::ids::{ItemCode, StoreId, TillId};
 use domain::tender::TenderKind;
+use emulators::escpos::PrinterHandle;
+use emulators::scale::Platform;
+use emulators::shtrih::{EmulatorHandle, EmulatorSettings, StoredDocument, StoredKind};
+use emulators::zvt::{TerminalHandle, TerminalSettings};
 use messages::codec::to_body;
 use messages::v1::catalogue::{ITEMS, Item};
 use messages::v1::document::{AuditKind, AuditNoted, Document};
@@ -213,7 +213,7 @@ impl Shop {
             card_terminal: Some(terminal(&self.card)),
             qr_terminal: Some(terminal(&self.qr)),
             cancel: self.cancel.clone(),
-            scale: Some(Arc::new(move || devices::scale::all()[0].simulated(&scale))),
+            scale: Some(Arc::new(move || scale.driver(&devices::scale::all()[0]))),
             printer: Some(Arc::new(move || Box::new(EscPos::new(printer.connector())))),
             training: Some(training),
         }

@@ -1,11 +1,11 @@
 //! A cashier's slips and second thoughts: what can be undone, and which rules hold for later changes.
 
-use devices::sim::fault::InjectedFault;
 use domain::ids::StoreId;
 use domain::reason::ReasonKind;
 use domain::receipt::DiscountBy;
 use domain::rights::RightRequest;
 use domain::tender::TenderKind::{Card, Cash};
+use emulators::fault::InjectedFault;
 use link::datasets::{DatasetRow, DatasetSink};
 use messages::codec::to_body;
 use messages::v1::catalogue::OPERATORS;

@@ -1,12 +1,12 @@
 //! Refunds of a sale that several tenders paid.
 
-use devices::sim::fault::InjectedFault;
 use domain::ids::ReceiptId;
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::rounding::RoundingDirection;
 use domain::tender::TenderKind::{Card, Cash, Gift, Qr};
 use domain::tender::Wallet;
+use emulators::fault::InjectedFault;
 use messages::v1::receipt::{FoundReceipt, Receipt, ReceiptTender};
 use messages::v1::settings::CashRules;
 use messages::v1::till::{TillCommand, WholeReceipt};

@@ -1,10 +1,10 @@
 //! Payment terminals: money moves once, whatever is lost on the way.
 
-use devices::sim::fault::InjectedFault;
-use devices::sim::zvt::Charge;
 use devices::terminal::TerminalOperation;
 use domain::money::Money;
 use domain::tender::TenderKind::{Card, Cash, Qr};
+use emulators::fault::InjectedFault;
+use emulators::zvt::Charge;
 use messages::v1::document::AuditKind;
 use messages::v1::till::{TillCommand, TillError};
 use messages::v1::view::TillMode;

@@ -208,7 +208,7 @@ fn sign(tag: Option<Tag>, qr: &str) -> String {
 
 /// Roubles as a JSON number.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct JsonAmount(pub(crate) Money);
+pub struct JsonAmount(pub Money);
 
 impl<'de> Deserialize<'de> for JsonAmount {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<JsonAmount, D::Error> {
@@ -222,7 +222,7 @@ impl<'de> Deserialize<'de> for JsonAmount {
 
 /// A quantity as a JSON number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct JsonQuantity(pub(crate) Quantity);
+pub struct JsonQuantity(pub Quantity);
 
 impl<'de> Deserialize<'de> for JsonQuantity {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<JsonQuantity, D::Error> {

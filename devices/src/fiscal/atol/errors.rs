@@ -2,20 +2,20 @@
 
 use crate::fiscal::FiscalError;
 
-pub(crate) const NO_PAPER: u16 = 44;
-pub(crate) const NON_CASH_TOO_MUCH: u16 = 52;
-pub(crate) const BAD_PAYMENT: u16 = 60;
-pub(crate) const PAID_TOO_LITTLE: u16 = 66;
-pub(crate) const SHIFT_EXPIRED: u16 = 68;
-pub(crate) const SHIFT_CLOSED: u16 = 73;
-pub(crate) const NOT_ENOUGH_CASH: u16 = 80;
-pub(crate) const SHIFT_OPEN: u16 = 83;
-pub(crate) const STORAGE_FULL: u16 = 121;
-pub(crate) const NO_DATA: u16 = 123;
-pub(crate) const BAD_TAX: u16 = 144;
-pub(crate) const BAD_TASK: u16 = 170;
-pub(crate) const NO_TOTAL: u16 = 205;
-pub(crate) const BAD_TOTAL: u16 = 227;
+pub const NO_PAPER: u16 = 44;
+pub const NON_CASH_TOO_MUCH: u16 = 52;
+pub const BAD_PAYMENT: u16 = 60;
+pub const PAID_TOO_LITTLE: u16 = 66;
+pub const SHIFT_EXPIRED: u16 = 68;
+pub const SHIFT_CLOSED: u16 = 73;
+pub const NOT_ENOUGH_CASH: u16 = 80;
+pub const SHIFT_OPEN: u16 = 83;
+pub const STORAGE_FULL: u16 = 121;
+pub const NO_DATA: u16 = 123;
+pub const BAD_TAX: u16 = 144;
+pub const BAD_TASK: u16 = 170;
+pub const NO_TOTAL: u16 = 205;
+pub const BAD_TOTAL: u16 = 227;
 
 /// A refusal with this number; the device's own description is used if we have nothing better.
 pub(super) fn refusal(code: i64, description: &str) -> FiscalError {

@@ -17,7 +17,7 @@ use crate::fiscal::measure;
 use crate::fiscal::{FiscalError, FiscalKind, FiscalLine, FiscalPayments, FiscalReceipt, LineMark, TaxSystem, prices};
 
 /// Requests are posted to this path; results are polled at `PATH/ID`.
-pub(crate) const REQUESTS: &str = "/api/v2/requests";
+pub const REQUESTS: &str = "/api/v2/requests";
 /// The largest sum of the tax format, in kopecks. Its decimal text survives a conversion to a float and back.
 const MONEY_MAX: i64 = 0xFF_FFFF_FFFF;
 /// Likewise, in thousandths.
@@ -149,7 +149,7 @@ fn position(line: &FiscalLine) -> Result<Value, FiscalError> {
     }))
 }
 
-pub(crate) fn taxation(system: TaxSystem) -> &'static str {
+pub fn taxation(system: TaxSystem) -> &'static str {
     match system {
         TaxSystem::General => "osn",
         TaxSystem::SimplifiedIncome => "usnIncome",
@@ -194,7 +194,7 @@ fn check_money(amount: Money) -> Result<(), FiscalError> {
 }
 
 /// A JSON number from a value's decimal text.
-pub(crate) fn number(value: impl ToString) -> Value {
+pub fn number(value: impl ToString) -> Value {
     value.to_string().parse::<Number>().map_or(Value::Null, Value::Number)
 }
 

@@ -42,7 +42,7 @@ const TAX_GROUPS: usize = 6;
 /// With 5 % and 7 %, and their computed rates. Devices that know these rates have a command of their own for them.
 const TAX_GROUPS_WITH_NEWER: usize = 10;
 /// The tag for the unit of measure.
-pub(crate) const TAG_MEASURE: u16 = 2108;
+pub const TAG_MEASURE: u16 = 2108;
 
 /// One command: its code, its human-readable name, and the rules for sending it.
 #[derive(Debug)]

@@ -112,7 +112,7 @@ pub fn simple_mode_file_instead(there: &[u8], prefix: u8, value: BarcodeValue) -
 }
 
 /// What barcodes encode according to this file, for articles with a label format; `None` for an unknown layout.
-pub(crate) fn barcode_file_value(file: &[u8]) -> Option<BarcodeValue> {
+pub fn barcode_file_value(file: &[u8]) -> Option<BarcodeValue> {
     let records = records(file)?;
     let layout = records.into_iter().find(|record| number(record) == u32::from(BARCODE_NUMBER))?.get(HEAD_BYTES..)?;
     [(BARCODE_AMOUNT, BarcodeValue::Amount), (BARCODE_SUM, BarcodeValue::Sum)]
@@ -121,7 +121,7 @@ pub(crate) fn barcode_file_value(file: &[u8]) -> Option<BarcodeValue> {
 }
 
 /// The same for articles without one, from the file of the simple mode.
-pub(crate) fn simple_mode_value(file: &[u8]) -> Option<BarcodeValue> {
+pub fn simple_mode_value(file: &[u8]) -> Option<BarcodeValue> {
     match simple_mode(file)? {
         [_, SIMPLE_AMOUNT] => Some(BarcodeValue::Amount),
         [_, SIMPLE_SUM] => Some(BarcodeValue::Sum),
@@ -169,7 +169,7 @@ pub fn total(record: &[u8]) -> Option<ScaleTotal> {
 }
 
 /// A totals record with equal daily and monthly figures, for the emulator.
-pub(crate) fn total_record(total: &ScaleTotal, unit: ItemUnit, last: [u8; 4]) -> Vec<u8> {
+pub fn total_record(total: &ScaleTotal, unit: ItemUnit, last: [u8; 4]) -> Vec<u8> {
     let is_piece = unit == ItemUnit::Piece;
     let amount = total.quantity.thousandths() / if is_piece { Quantity::ONE.thousandths() } else { 1 };
     let count = &(total.labels as u16).to_le_bytes()[..];
@@ -190,7 +190,7 @@ pub fn records(mut file: &[u8]) -> Option<Vec<&[u8]>> {
     Some(records)
 }
 
-pub(crate) fn number(record: &[u8]) -> u32 {
+pub fn number(record: &[u8]) -> u32 {
     record.first_chunk().map_or(0, |number| u32::from_le_bytes(*number))
 }
 

@@ -8,11 +8,11 @@ use crate::fiscal::shtrih::codec as serial;
 use crate::frames::{DecodeStep, FrameDecoder};
 use crate::label_scale::ScaleTransport;
 
-pub(crate) use serial::{ACK, ENQ, NAK, STX};
+pub use serial::{ACK, ENQ, NAK, STX};
 /// Starts a synchronised command or its answer. The scale stays locked to the host until it acknowledges the answer.
-pub(crate) const HELD: u8 = 0x03;
+pub const HELD: u8 = 0x03;
 /// The scale is held by another host, whose address follows.
-pub(crate) const BUSY: u8 = 0x0B;
+pub const BUSY: u8 = 0x0B;
 /// The most that LEN can express; the length is then that of the datagram.
 const LENGTH_MAX: usize = 0xFF;
 /// The longest frame over TCP: a part of a file, and more.
@@ -45,13 +45,13 @@ pub fn encode(wire: ScaleTransport, body: &[u8], out: &mut Vec<u8>) {
 }
 
 /// Append a datagram that begins with `first`.
-pub(crate) fn put_datagram(first: u8, body: &[u8], out: &mut Vec<u8>) {
+pub fn put_datagram(first: u8, body: &[u8], out: &mut Vec<u8>) {
     out.extend([first, body.len().min(LENGTH_MAX) as u8]);
     out.extend_from_slice(body);
 }
 
 /// The body of a datagram that begins with `first`.
-pub(crate) fn body_of(first: u8, datagram: &[u8]) -> Option<&[u8]> {
+pub fn body_of(first: u8, datagram: &[u8]) -> Option<&[u8]> {
     let body = datagram.strip_prefix(&[first])?;
     let (length, body) = body.split_first()?;
     let whole =

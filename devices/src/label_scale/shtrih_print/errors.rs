@@ -1,24 +1,24 @@
 //! What the error codes of Shtrih-Print and Mertech label scales mean, in words that say what to do.
 
 /// The codes that a driver or the emulator acts on by itself.
-pub(crate) const NO_PAPER: u8 = 1;
-pub(crate) const UNKNOWN_COMMAND: u8 = 120;
-pub(crate) const BAD_LENGTH: u8 = 121;
-pub(crate) const WRONG_PASSWORD: u8 = 122;
-pub(crate) const NOT_IN_THIS_MODE: u8 = 123;
-pub(crate) const BAD_VALUE: u8 = 124;
-pub(crate) const BAD_PLU: u8 = 128;
-pub(crate) const BAD_LINE: u8 = 129;
-pub(crate) const BAD_CODE: u8 = 130;
-pub(crate) const BAD_PRICE: u8 = 131;
-pub(crate) const BAD_SHELF_LIFE: u8 = 132;
-pub(crate) const BAD_GROUP: u8 = 134;
-pub(crate) const BAD_MESSAGE: u8 = 135;
-pub(crate) const PLU_EMPTY: u8 = 140;
-pub(crate) const PLU_SELECTED: u8 = 141;
-pub(crate) const TOO_MANY_PASSWORDS: u8 = 170;
+pub const NO_PAPER: u8 = 1;
+pub const UNKNOWN_COMMAND: u8 = 120;
+pub const BAD_LENGTH: u8 = 121;
+pub const WRONG_PASSWORD: u8 = 122;
+pub const NOT_IN_THIS_MODE: u8 = 123;
+pub const BAD_VALUE: u8 = 124;
+pub const BAD_PLU: u8 = 128;
+pub const BAD_LINE: u8 = 129;
+pub const BAD_CODE: u8 = 130;
+pub const BAD_PRICE: u8 = 131;
+pub const BAD_SHELF_LIFE: u8 = 132;
+pub const BAD_GROUP: u8 = 134;
+pub const BAD_MESSAGE: u8 = 135;
+pub const PLU_EMPTY: u8 = 140;
+pub const PLU_SELECTED: u8 = 141;
+pub const TOO_MANY_PASSWORDS: u8 = 170;
 
-pub(crate) fn message(code: u8) -> &'static str {
+pub fn message(code: u8) -> &'static str {
     match code {
         NO_PAPER => "there is no tape; put a roll in",
         2 => "the label is not in position; feed the tape",

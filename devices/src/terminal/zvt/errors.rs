@@ -3,16 +3,16 @@
 //! Codes up to 99 come from the bank; the others are the terminal's own.
 
 /// The codes that a driver or the simulator acts on by itself.
-pub(crate) const NOT_REGISTERED: u8 = 0x6B;
-pub(crate) const TURNOVER_FULL: u8 = 0x6A;
-pub(crate) const ABORTED: u8 = 0x6C;
-pub(crate) const WRONG_CURRENCY: u8 = 0x6F;
-pub(crate) const NOT_POSSIBLE: u8 = 0x83;
-pub(crate) const PROTOCOL: u8 = 0x9A;
-pub(crate) const PLEASE_WAIT: u8 = 0x9C;
-pub(crate) const ALREADY_REVERSED: u8 = 0xB4;
-pub(crate) const REVERSAL_NOT_POSSIBLE: u8 = 0xB5;
-pub(crate) const AMOUNT_TOO_LARGE: u8 = 0xC3;
+pub const NOT_REGISTERED: u8 = 0x6B;
+pub const TURNOVER_FULL: u8 = 0x6A;
+pub const ABORTED: u8 = 0x6C;
+pub const WRONG_CURRENCY: u8 = 0x6F;
+pub const NOT_POSSIBLE: u8 = 0x83;
+pub const PROTOCOL: u8 = 0x9A;
+pub const PLEASE_WAIT: u8 = 0x9C;
+pub const ALREADY_REVERSED: u8 = 0xB4;
+pub const REVERSAL_NOT_POSSIBLE: u8 = 0xB5;
+pub const AMOUNT_TOO_LARGE: u8 = 0xC3;
 
 /// The message for a code, including the code itself.
 pub(crate) fn text(code: u8) -> String {

@@ -2,9 +2,9 @@
 
 use devices::printer::escpos::{EscPos, to_text};
 use devices::printer::{Align, PrintLine, ReceiptPrinter};
-use devices::sim::escpos::PrinterHandle;
 use domain::fiscal_code::FiscalCode;
 use domain::receipt::ReceiptKind;
+use emulators::escpos::PrinterHandle;
 use messages::v1::receipt::FiscalProof;
 
 use super::super::{PrintContext, built_in, check, receipt};

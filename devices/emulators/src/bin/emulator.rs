@@ -1,0 +1,124 @@
+//! `emulator KIND`: a simulated device as a process of its own, for any program that talks to the real one.
+//!
+//! Fiscal registrars and scales come from their protocol lists. Any other kind needs one arm in [`device`].
+
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+use anyhow::{Context, Result, bail};
+use clap::Parser;
+use devices::fiscal::{self, FiscalChoice};
+use devices::label_scale;
+use devices::scale::ScaleKind;
+use emulators::EmulatorSettings;
+use emulators::cd5220::DisplayHandle;
+use emulators::emulator::Emulator;
+use emulators::escpos::PrinterHandle;
+use emulators::fiscal::FiscalEmulator;
+use emulators::label_scale::{LabelScaleHandle, LabelScaleSettings};
+use emulators::scale::{Platform, ScaleEmulator};
+use emulators::zvt::{TerminalHandle, TerminalSettings};
+use tokio::signal::unix::{SignalKind, signal};
+
+/// A simulated device.
+#[derive(Parser)]
+struct EmulatorArgs {
+    #[arg(help = format!(
+        "{} (fiscal registrars), zvt (bank terminal), escpos (printer), cd5220 (display), the protocol of a label \
+         scale: shtrih-print, massak-vpm, mertech, cas-cl5000, or that of a checkout scale: cas, mettler-8217, \
+         massa-100, pos2",
+        registrars(" or ")
+    ))]
+    kind: String,
+    /// Listen for hosts on this address, such as 127.0.0.1:7778.
+    #[arg(long)]
+    tcp: Option<SocketAddr>,
+    /// Listen for the datagrams of a label scale, such as 127.0.0.1:1111.
+    #[arg(long)]
+    udp: Option<SocketAddr>,
+    /// Open a pseudo-terminal and link it to this path, such as /tmp/kkt.
+    #[arg(long)]
+    pty: Option<PathBuf>,
+    /// Serve a page for setting faults on this local address; scripts use `POST /fault`.
+    #[arg(long)]
+    control: Option<SocketAddr>,
+    #[arg(long, help = format!("Remember documents or payments in this file ({}, zvt)", registrars(", ")))]
+    memory: Option<PathBuf>,
+    #[arg(long, help = format!("Number of the fiscal storage ({})", registrars(", ")))]
+    storage: Option<String>,
+    /// Start with a fault, such as offline, "slow 5s" or "refuse 4F".
+    #[arg(long)]
+    fault: Option<String>,
+}
+
+fn registrars(separator: &str) -> String {
+    fiscal::all().iter().map(|protocol| protocol.name).collect::<Vec<_>>().join(separator)
+}
+
+#[tokio::main]
+async fn main() -> Result<()> {
+    tracing_subscriber::fmt().with_writer(std::io::stderr).init();
+    let arguments = EmulatorArgs::parse();
+    // Watch the signals before any address is printed: a script may stop the process as soon as it has read one.
+    let mut interrupt = signal(SignalKind::interrupt())?;
+    let mut terminate = signal(SignalKind::terminate())?;
+    let device = device(&arguments)?;
+    // Set the fault before any host can connect.
+    if let Some(fault) = &arguments.fault {
+        device.inject(fault).map_err(anyhow::Error::msg)?;
+    }
+    // Dropped on return, which closes the ports and removes the link to the pseudo-terminal.
+    let mut listening = Vec::new();
+    if let Some(address) = arguments.udp {
+        listening.extend(device.udp(address).await.with_context(|| format!("cannot listen on {address}"))?);
+    }
+    if let Some(address) = arguments.tcp {
+        listening.push(device.tcp(address).await.with_context(|| format!("cannot listen on {address}"))?);
+    }
+    if let Some(path) = &arguments.pty {
+        listening.push(device.pty(path).with_context(|| format!("cannot open {}", path.display()))?);
+    }
+    if listening.is_empty() {
+        bail!("give --tcp ADDRESS, --pty PATH, or, for a label scale, --udp ADDRESS");
+    }
+    for link in &listening {
+        println!("listening on {}", link.address());
+    }
+    let controlled = async {
+        let Some(address) = arguments.control else { return std::future::pending().await };
+        let (bound, work) = device.control(address).await?;
+        println!("control on http://{bound}");
+        Err::<(), _>(anyhow::Error::from(work.await))
+    };
+    tokio::select! {
+        ended = controlled => ended,
+        _ = interrupt.recv() => Ok(()),
+        _ = terminate.recv() => Ok(()),
+    }
+}
+
+fn device(arguments: &EmulatorArgs) -> Result<Box<dyn Emulator>> {
+    let kind = arguments.kind.as_str();
+    let memory = arguments.memory.as_deref();
+    let no_memory = || format!("cannot open the memory file {memory:?}");
+    if let Ok(protocol) = kind.parse::<FiscalChoice>() {
+        let default = EmulatorSettings::default();
+        let settings = EmulatorSettings { storage: arguments.storage.clone().unwrap_or(default.storage), ..default };
+        return (FiscalEmulator::speaking(protocol.0).standalone)(settings, memory).with_context(no_memory);
+    }
+    if let Ok(protocol) = kind.parse::<ScaleKind>() {
+        return Ok(Box::new(ScaleEmulator::speaking(protocol.0, &Platform::new())));
+    }
+    if let Some(protocol) = label_scale::find(kind) {
+        return Ok(Box::new(LabelScaleHandle::speaking(protocol, LabelScaleSettings::default())));
+    }
+    Ok(match kind {
+        "zvt" => Box::new(match memory {
+            Some(path) => TerminalHandle::with_memory(TerminalSettings::default(), path).with_context(no_memory)?,
+            None => TerminalHandle::new(TerminalSettings::default()),
+        }),
+        "escpos" => Box::new(PrinterHandle::new()),
+        "cd5220" => Box::new(DisplayHandle::new()),
+        _ => bail!("\"{kind}\" is not a kind of device: see --help"),
+    })
+}
