@@ -24,6 +24,7 @@ mod sandbox;
 mod saved_files;
 mod scenarios;
 mod schemes;
+mod screens;
 mod set_retail;
 mod stocking;
 mod store_list;

@@ -20,13 +20,18 @@ use program::feature::{NodeContext, Registration};
 use restaurant::order_replica::OwnPrinting;
 use restaurant::server::PrintConnection;
 use restaurant::tree::TillDesk;
+use restaurant::tui::KitchenTexts;
 use runtime::clock::Clock;
 use runtime::node::Tree;
 use runtime::reference::ActorRef;
 use till::ParticipantFactory;
+use web::texts::Language;
 
 use crate::tree::StoreDeps;
-use crate::tui::Language;
+
+/// The waiter's screen speaks of the kitchen in the words of the print server.
+pub const KITCHEN_TEXTS: KitchenTexts =
+    KitchenTexts { localizer: print::localizer, heading: print::paper::heading, item: print::paper::item };
 
 /// The databases of a node that runs OpenService.
 #[derive(Clone)]

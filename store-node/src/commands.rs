@@ -13,8 +13,8 @@ use std::time::Duration;
 use clap::Subcommand;
 use messages::v1::licence::Product;
 use program::commands::{RunCommand, one_of};
+use web::texts::Language;
 
-use crate::tui::Language;
 use crate::{demo, replay, settings};
 
 #[derive(Debug, Subcommand)]

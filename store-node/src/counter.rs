@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use cashier::pole::DisplayFactory;
 use devices::port::{Connector, PortAddress, connector};
 use devices::{display, terminal};
 use emulators::cd5220::DisplayHandle;
@@ -10,7 +11,6 @@ use emulators::scale::{Platform, ScaleEmulator};
 use emulators::zvt::{TerminalHandle, TerminalSettings};
 use till::{Peripherals, TerminalFactory};
 
-use crate::pole::DisplayFactory;
 use crate::settings::TillNodeSettings;
 
 /// Terminals, scale and printer of a till.

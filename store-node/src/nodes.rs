@@ -9,6 +9,8 @@ use std::time::Duration;
 use access::sign_in::PeopleTable;
 use actix_web::web::{Data, ServiceConfig};
 use anyhow::Context;
+use cashier::pole::DisplayFactory;
+use cashier::{GoodsFinder, ScreenOptions, SettingSource};
 use chrono::Months;
 use db::database::{Database, Location};
 use devices::port::Connector;
@@ -56,10 +58,7 @@ use web::site::Site;
 
 use crate::catering::CateringDatabases;
 use crate::outfit::EquipmentFactory;
-use crate::pole::DisplayFactory;
-use crate::training;
-use crate::tree;
-use crate::tui::{GoodsFinder, ScreenOptions, SettingSource};
+use crate::{training, tree};
 
 /// Back-off, at least and at most, for redialling a till's line to its store. It is short because a cashier is
 /// waiting.
@@ -92,10 +91,20 @@ pub struct TillParts {
     pub reconnect: (Duration, Duration),
     /// How long receipts are kept; `None`: for ever.
     pub kept: Option<Months>,
-    pub screen: Option<(ScreenOptions, watch::Sender<bool>)>,
+    pub screen: Option<ScreenParts>,
     /// The machine that takes a licensed seat. `None` in demonstrations and replays, which need none.
     pub computer: Option<Computer>,
     pub product: Product,
+}
+
+/// A till's screen is built from these.
+#[derive(Clone)]
+pub struct ScreenParts {
+    pub options: ScreenOptions,
+    /// The waiter's screen works by order numbers even if there are tables.
+    pub is_counter: bool,
+    /// It becomes true when the cashier leaves.
+    pub quit: watch::Sender<bool>,
 }
 
 /// A running till.
@@ -139,9 +148,10 @@ impl TillNode {
         parts.clock = parts.clock.following(catalogue.watch_directory()).of_store(store.as_str());
         let printer = parts.counter.printer.clone();
         parts.counter.training.get_or_insert_with(|| training::training_setup(&folder, printer));
-        parts.screen = parts
-            .screen
-            .map(|(options, quit)| (fitted(options, store, &catalogue, &parts.clock, &parts.counter), quit));
+        parts.screen = parts.screen.map(|screen| ScreenParts {
+            options: fitted(screen.options, store, &catalogue, &parts.clock, &parts.counter),
+            ..screen
+        });
         let catering = CateringDatabases::open(parts.product, &folder).await?;
         let tickets = crate::ticketing::open(parts.product, &folder).await?;
         Ok(tree::till(parts, database, catalogue, catering, tickets).await)
@@ -183,6 +193,7 @@ fn fitted(
     });
     ScreenOptions {
         clock: clock.clone(),
+        command_deadline: till::COMMAND_DEADLINE,
         look_up: Some(look_up),
         limits: section(store, catalogue),
         cancel: counter.cancel.clone(),

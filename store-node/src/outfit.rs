@@ -3,6 +3,7 @@
 //! The part of the record that is in force is kept in the till's folder. A till that restarts in the middle of a
 //! payment or shift therefore comes back with the devices that it had, whatever the record says by then.
 
+pub(crate) mod fitted;
 pub(crate) mod fitter;
 
 use std::io::{self, Write};
@@ -15,9 +16,10 @@ use domain::ids::TillAddress;
 use messages::v1::business::{DeviceRecord, Directory, TillDevices};
 use serde::{Deserialize, Serialize};
 use till::ShiftBar;
+use web::texts::Language;
 
 use crate::settings::{FiscalPort, TillNodeSettings};
-use crate::tui::Language;
+
 pub use fitter::{Equipment, EquipmentFactory, MakeFiscal};
 
 const FILE: &str = "outfit.json";

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use access::sign_in::FIRST_NAME;
 use anyhow::Context;
 use business::setup::FirstRun;
+use cashier::ScreenOptions;
 use domain::ids::TillId;
 use hq_node::node::HqNode;
 use hq_node::settings::HqSettings;
@@ -17,7 +18,8 @@ use link::admit::StaticTokens;
 use link::transport::Dial;
 use link::transport::memory::MemoryHub;
 use link::transport::websocket::WebSocketDial;
-use link::trust::{self, credentials::Credentials};
+use link::trust;
+use link::trust::credentials::Credentials;
 use program::hq_location::DATABASE_FILE;
 use runtime::clock::Clock;
 use runtime::logging::{self, LogForm, LogTo};
@@ -25,14 +27,14 @@ use runtime::node::Node;
 use runtime::node_lock::{ClaimError, NodeLock};
 use tokio::sync::watch;
 use web::ops::OpsToken;
+use web::texts::Language;
 
 use crate::catering::print_node::{self, PrintNode};
 use crate::demo::Invitation;
 use crate::node_thread::NodeThread;
-use crate::nodes::{self, STORE_RECONNECT, ServerNode, ServerParts};
+use crate::nodes::{self, STORE_RECONNECT, ScreenParts, ServerNode, ServerParts};
 use crate::settings::{MachineRole, ServerSettings, StoreSettings};
 use crate::tree::till_peer;
-use crate::tui::{Language, ScreenOptions};
 
 /// What is logged if `RUST_LOG` is not set.
 const LOG_FILTER: &str = "info,sea_orm_migration=warn,actix_server=warn";
@@ -142,9 +144,8 @@ pub async fn machine(mut settings: StoreSettings, with_screen: bool) -> anyhow::
     }
     let (quit, mut quits) = watch::channel(false);
     if let Some(own) = settings.own_till() {
-        let options =
-            ScreenOptions { is_counter: own.counter, has_server: server.is_some(), ..ScreenOptions::default() };
-        let screen = with_screen.then(|| (options, quit.clone()));
+        let options = ScreenOptions { has_server: server.is_some(), ..ScreenOptions::default() };
+        let screen = with_screen.then(|| ScreenParts { options, is_counter: own.counter, quit: quit.clone() });
         let node = till.insert(till::start_till(&settings, own, &local, screen).await?);
         // A till without a server serves its own pages; otherwise the server's pages cover the machine.
         if settings.own_server().is_none() && printing.is_none() && !settings.listen.is_empty() {

@@ -25,9 +25,10 @@ use program::settings::{self, ConfigSections, SettingsError, from_text};
 use scales::settings::ScaleSetting;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
+use web::texts::Language;
 
 use crate::nodes;
-use crate::tui::Language;
+
 pub(crate) use joined::{Placement, note_product, save_product};
 
 /// What the first run and `join` write into their folder.

@@ -20,16 +20,18 @@ use messages::v1::licence::Product;
 use messages::v1::till::{Slip, TillError};
 use migrations::TicketsMigrator;
 use program::feature::{NodeContext, Registration};
+use runtime::reference::ActorRef;
 use rust_decimal::Decimal;
 use tickets::office::BoxOfficeHandle;
 use tickets::ticket::{self, Ticket, TicketId, TicketOrder};
 use tickets::ticket_error::TicketError;
 use tickets::ticket_replica::{ReceiptEnding, ReceiptTickets};
 use tickets::wire::TicketRequest;
-use till::{HookResult, JournalRecord, Participant, ParticipantFactory, ReceiptHook, TillState};
+use till::{HookResult, JournalRecord, Participant, ParticipantFactory, ReceiptHook, TellEnds, TillState};
+use tui::plugin::PluginFactory;
+use web::texts::Language;
 
 use crate::tree::StoreDeps;
-use crate::tui::Language;
 
 /// The item code of every ticket, and its group in loyalty programmes.
 const CODE: &str = "ticket";
@@ -54,6 +56,16 @@ pub(crate) fn participant(office: &BoxOfficeHandle, store: &StoreId, language: L
     let office = office.clone();
     let store = store.clone();
     Arc::new(move || Box::new(SeatsParticipant { office: office.clone(), store: store.clone(), language }))
+}
+
+/// Makes the box office's screen, whose tickets `till` prints.
+pub(crate) fn screen(office: BoxOfficeHandle, till: ActorRef<TellEnds>) -> PluginFactory {
+    tickets::tui::plugin(
+        office,
+        Arc::new(move || {
+            till.tell_lossy(TellEnds);
+        }),
+    )
 }
 
 struct SeatsParticipant {

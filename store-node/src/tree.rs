@@ -8,6 +8,9 @@ use std::time::Duration;
 
 use backoffice::answers::TradeAnswers;
 use backoffice::ledger::TradeLedger;
+use cashier::pole::PoleDisplay;
+use cashier::scanner::Scanner;
+use cashier::{CashierScreen, ScreenOptions, SettingSource};
 use dataserver::owner::{CatalogueOwner, StoreDatasets};
 use db::database::Database;
 use domain::ids::{StoreId, TillAddress, TillId};
@@ -37,16 +40,15 @@ use runtime::spec::{ChildSpec, Overflow, Strategy};
 use scales::shop::ShopNow;
 use tickets::office::BoxOfficeHandle;
 use till::catalogue::Catalogue;
+use till::receipt_text::money_in;
 use till::{Till, TillPorts, TillRestore};
 use tokio::sync::watch;
 
 use crate::catering::{self, CateringDatabases};
-use crate::nodes::{self, ServerNode, ServerParts, TillNode, TillParts};
+use crate::nodes::{self, ScreenParts, ServerNode, ServerParts, TillNode, TillParts};
 use crate::outfit::Equipment;
+use crate::outfit::fitted::{FittedDisplay, FittedScanner};
 use crate::outfit::fitter::{ActiveEquipment, EquipmentSync, MakeParticipants, RecordFollower};
-use crate::pole::{FittedDisplay, PoleDisplay};
-use crate::scanner::Scanner;
-use crate::tui::{CashierScreen, ScreenOptions, SettingSource};
 use crate::window::{self, TerminalWindow};
 use crate::{managing, ticketing};
 
@@ -105,7 +107,7 @@ pub async fn till(
     let office = tickets
         .clone()
         .map(|database| tickets::tree::register_office(&mut tree, number, database, &clock, uplink.reference()));
-    let language = screen.as_ref().map(|(options, _)| options.language).unwrap_or_default();
+    let language = screen.as_ref().map(|screen| screen.options.language).unwrap_or_default();
 
     // A till that fails comes back with the same open receipt.
     tree.group("sales", Strategy::OneForOne);
@@ -154,23 +156,24 @@ pub async fn till(
     if has_display {
         let seen = seen.clone();
         let fitted = fitted.subscribe();
-        let pole = move || PoleDisplay::new(Box::new(FittedDisplay::new(fitted.clone())), seen.clone());
+        let pole = move || PoleDisplay::new(Box::new(FittedDisplay::new(fitted.clone())), seen.clone(), money_in);
         tree.child(ChildSpec::of("screen/display", "display", pole));
     }
-    if let Some((options, quit)) = screen {
+    if let Some(ScreenParts { options, is_counter, quit }) = screen {
         let codes = options.scanner.clone();
-        let office = office.clone().map(|office| (office, till.reference()));
+        let waiter = desk.clone().map(|desk| restaurant::tui::plugin(desk, is_counter, catering::KITCHEN_TEXTS));
+        let plugin = waiter.or_else(|| office.clone().map(|office| ticketing::screen(office, till.reference())));
         let in_force = fitted.subscribe();
         let language_now: SettingSource<_> = Arc::new(move || in_force.borrow().outfit.language);
         let language_now = Some(language_now);
-        let options = ScreenOptions { trouble: Some(troubles), desk: desk.clone(), office, language_now, ..options };
+        let options = ScreenOptions { trouble: Some(troubles), plugin, language_now, ..options };
         let screen = CashierScreen::spec("screen/cashier", till.reference(), seen.clone(), options, quit);
         let cashier = tree.child(screen);
         // Started after the screen, so that the screen does not restart with it.
         if has_scanner {
             let fitted = fitted.subscribe();
             tree.child(ChildSpec::of("screen/scanner", "scanner", move || {
-                Scanner::fitted(fitted.clone(), codes.clone(), cashier.reference())
+                Scanner::new(FittedScanner(fitted.clone()), codes.clone(), cashier.reference())
             }));
         }
     }

@@ -9,8 +9,8 @@ use restaurant::command::{MoveTarget, OrderCommand};
 use restaurant::menu::{ChosenModifier, DishChoice};
 use restaurant::order_error::OrderError;
 use restaurant::reports::RestaurantReport;
+use restaurant::tui::{WaiterEffect, WaiterScreen};
 use restaurant::view::KitchenStatus;
-use store_node::tui::waiter::{WaiterEffect, WaiterScreen};
 
 use super::cafe::*;
 use super::line::Faults;
@@ -260,9 +260,8 @@ fn after_one_check_is_paid_the_keys_mean_the_next_even_before_the_server_knows()
         cafe.run(1, OrderCommand::PreBill { check: checks[1].id, parts: 1, print: None }).await;
 
         let view = cafe.view(1);
-        let press =
-            |waiter: &mut WaiterScreen, key| waiter.press(&view, store_node::tui::keys::named(key).expect("a key"));
-        let mut waiter = WaiterScreen::new(store_node::tui::Language::En, false);
+        let press = |waiter: &mut WaiterScreen, key| waiter.press(&view, tui::key_names::named(key).expect("a key"));
+        let mut waiter = WaiterScreen::new(web::texts::Language::En, false, store_node::catering::KITCHEN_TEXTS);
         press(&mut waiter, "Enter");
         assert_eq!(press(&mut waiter, "+"), Some(WaiterEffect::Pay(checks[1].id)));
         waiter.paid(&view, checks[1].id);

@@ -33,6 +33,7 @@ pub mod server;
 pub mod setup;
 mod store;
 pub mod tree;
+pub mod tui;
 pub mod view;
 mod wire;
 

@@ -36,6 +36,7 @@ pub mod ticket;
 pub mod ticket_error;
 pub mod ticket_replica;
 pub mod tree;
+pub mod tui;
 pub mod venue;
 pub mod wire;
 pub mod writer;

@@ -15,8 +15,7 @@ use restaurant::order_replica::{ClaimCheck, CurrentMenu, EndClaim, Holds, OrderR
 use runtime::node::ChildRef;
 use runtime::reference::SendError;
 use till::{HookResult, JournalRecord, Participant, ReceiptHook, TillState};
-
-use crate::tui::Language;
+use web::texts::Language;
 
 /// The till that opened the order stores a claim within a second, if it is there at all.
 const PIN_TRIES_MAX: u32 = 12;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use cashier::pole::DisplayFactory;
 use devices::display::CustomerDisplay;
 use devices::display::cd5220::Cd5220;
 use devices::printer::ReceiptPrinter;
@@ -20,7 +21,6 @@ use emulators::zvt::{self, TerminalHandle, TerminalSettings};
 use till::{Peripherals, TerminalFactory};
 
 use super::Chain;
-use crate::pole::DisplayFactory;
 
 /// How long an emulated terminal may stay silent.
 const TERMINAL_DEADLINE: Duration = Duration::from_secs(1);

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use cashier::pole::DisplayFactory;
 use devices::port::{Connector, PortAddress, connector};
 use domain::ids::TillAddress;
 use messages::v1::business::{Directory, TillDevices};
@@ -15,11 +16,10 @@ use runtime::spec::ChildSpec;
 use till::catalogue::Catalogue;
 use till::{COMMAND_DEADLINE, DeviceFactory, ParticipantFactory, Peripherals, Refit, TillPorts, TillSettings};
 use tokio::sync::watch;
+use web::texts::Language;
 
 use super::{RecordedSetup, overridden};
-use crate::pole::DisplayFactory;
 use crate::settings::{self, TillNodeSettings};
-use crate::tui::Language;
 use crate::{counter, training};
 
 /// How often the record is compared with what is in force. That reads only memory.

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::io::Write;
 use std::time::Duration;
 
+use cashier::keyboard::{KeyOutcome, Keyboard};
 use domain::ids::{OperatorNumber, ReceiptId, StoreId, TillId};
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use serde_json::{Map, Value, json};
@@ -11,7 +12,6 @@ use serde_json::{Map, Value, json};
 use super::expect::{expects_refusal, unmet};
 use super::script::{ScriptAction, ScriptNode, ScriptOperation};
 use crate::chain::Chain;
-use crate::tui::keys::{KeyOutcome, Keyboard};
 
 /// How long one operation may take; a receipt of 2,000 lines on a slow fiscal device takes a minute.
 const OPERATION_DEADLINE: Duration = Duration::from_secs(120);
@@ -281,7 +281,7 @@ impl Runner {
 
     async fn keys(&mut self, operation: &ScriptOperation, text: &str) -> Result<Map<String, Value>, OperationError> {
         let (store, till) = self.place(operation).await?;
-        let keys = crate::tui::keys::parse(text).map_err(|error| refuse("bad_keys", error.to_string()))?;
+        let keys = tui::key_names::parse(text).map_err(|error| refuse("bad_keys", error.to_string()))?;
         let mut keyboard = self.keyboards.remove(&(store.clone(), till)).unwrap_or_default();
         let view = self.chain.view(&store, till).await?;
         let chain = &self.chain;

@@ -11,20 +11,18 @@ use licence::fingerprint::Computer;
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use till::{DeviceFactory, FiscalLight, SagaStep, StepHook, TillSettings, UnknownOperators};
-use tokio::sync::watch;
 
 use super::{LocalLinks, SERVER, way_over_network};
 use crate::chain;
-use crate::nodes::{self, TILL_RECONNECT, TillNode, TillParts};
+use crate::nodes::{self, ScreenParts, TILL_RECONNECT, TillNode, TillParts};
 use crate::outfit::{EquipmentFactory, MakeFiscal};
 use crate::settings::{FiscalPort, StoreSettings, TillNodeSettings};
-use crate::tui::ScreenOptions;
 
 pub(super) async fn start_till(
     settings: &StoreSettings,
     own: &TillNodeSettings,
     local: &LocalLinks,
-    screen: Option<(ScreenOptions, watch::Sender<bool>)>,
+    mut screen: Option<ScreenParts>,
 ) -> anyhow::Result<TillNode> {
     let mut till = TillSettings::new(settings.store.clone(), own.number);
     if own.unknown_operators {
@@ -47,7 +45,9 @@ pub(super) async fn start_till(
     });
     let outfitter = EquipmentFactory::open(own, folder, make_fiscal)?;
     let outfit = outfitter.first(till)?;
-    let screen = screen.map(|(options, quit)| (ScreenOptions { language: outfit.language, ..options }, quit));
+    if let Some(screen) = &mut screen {
+        screen.options.language = outfit.language;
+    }
     TillNode::start(TillParts {
         settings: outfit.settings,
         data: settings.data.clone(),

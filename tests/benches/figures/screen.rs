@@ -3,14 +3,16 @@
 
 use std::time::{Duration, Instant};
 
+use cashier::{CashierScreen, ScreenOptions};
 use domain::money::Money;
 use runtime::node::Tree;
 use runtime::spec::Strategy;
-use store_node::tui::display::{Headless, HeadlessContents, TimedKey};
-use store_node::tui::keys::parse;
-use store_node::tui::{CashierScreen, Language, ScreenOptions};
 use tokio::sync::{mpsc, watch};
 use tokio::time::MissedTickBehavior;
+use tui::display::{Headless, HeadlessContents};
+use tui::key::TimedKey;
+use tui::key_names::parse;
+use web::texts::Language;
 
 use crate::counter::{Counter, barcode, name};
 use crate::table::{Table, Times, ms};

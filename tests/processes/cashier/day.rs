@@ -1,8 +1,8 @@
 //! A day full of slips, in any language, with a scanner whose keys arrive one by one.
 
+use cashier::texts::ScreenTexts;
 use domain::money::Money;
 use serde_json::json;
-use store_node::tui::texts::ScreenTexts;
 use till::SagaStep;
 
 use crate::processes::shop::{Counter, Shop};

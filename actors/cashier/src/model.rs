@@ -1,0 +1,137 @@
+//! Builds the view-model of the cashier's screen from its state and the till's view.
+
+mod dialogs;
+mod figures;
+mod frame;
+mod taxes;
+
+use std::time::Duration;
+
+use chrono::{DateTime, FixedOffset};
+use domain::receipt::ReceiptKind;
+use domain::tender::TenderKind;
+use messages::v1::view::{TillMode, TillView};
+use tui::model::{FrameMode, ViewModel};
+
+use super::actions::{self, CashierAction};
+use super::screen::{Screen, ScreenStage};
+use super::shop::ShopKeys;
+use super::texts::ScreenTexts;
+
+/// `busy` is how long the current command has been running.
+pub fn view_model(
+    screen: &Screen,
+    view: &TillView,
+    texts: &ScreenTexts,
+    now: DateTime<FixedOffset>,
+    busy: Option<Duration>,
+) -> ViewModel {
+    let texts = &texts.at(&view.place);
+    let stage = screen.stage(view);
+    let (last, change, total) = figures::figures(screen, view, stage, texts);
+    ViewModel {
+        mood: match view.mode {
+            _ if stage == ScreenStage::Stopped => FrameMode::Stopped,
+            _ if view.training => FrameMode::Training,
+            _ if stage == ScreenStage::Back => FrameMode::Return,
+            TillMode::Selling | TillMode::Paying if !view.shift_expired => match view.kind {
+                ReceiptKind::Sale => FrameMode::Sale,
+                ReceiptKind::Return => FrameMode::Return,
+            },
+            _ => FrameMode::Stopped,
+        },
+        place: frame::place(view, texts),
+        document: frame::document(view, texts, now),
+        table: frame::table(screen, view, texts),
+        last,
+        change,
+        total,
+        cover: None,
+        dialog: dialogs::dialog(screen, view, stage, texts, now),
+        message: frame::message(screen, view, texts),
+        prompt: frame::prompt(screen, view, stage, texts, busy),
+        mode: frame::mode(view, stage, texts),
+        lights: frame::lights(view, texts, now),
+        unsent: frame::backlog_text(view, texts, now),
+        keys: match screen.help {
+            Some(_) => vec![("Esc".to_owned(), texts.tr("key-close"))],
+            None => frame::keys(screen, view, stage, texts),
+        },
+        panel: frame::panel(screen, stage, texts),
+        training: if view.training { texts.tr("mode-training") } else { String::new() },
+        banner: frame::banner(view, texts),
+        too_small: texts.tr("too-small"),
+    }
+}
+
+/// The keys in the bottom line, with the Fluent keys of their words.
+pub(crate) fn keys_of(stage: ScreenStage, shop: &ShopKeys) -> Vec<(String, &'static str)> {
+    use CashierAction::Pay;
+    use TenderKind::{Card, Cash, Gift, Qr};
+    const SALE: [CashierAction; 10] = [
+        CashierAction::Total,
+        CashierAction::Void,
+        CashierAction::Quantity,
+        CashierAction::Search,
+        CashierAction::Menu,
+        CashierAction::Help,
+        CashierAction::Weigh,
+        CashierAction::Return,
+        CashierAction::Customer,
+        CashierAction::Park,
+    ];
+    const PAYMENT: [CashierAction; 9] = [
+        Pay(Cash),
+        Pay(Card),
+        Pay(Qr),
+        CashierAction::ToReceipt,
+        CashierAction::GiveBack,
+        CashierAction::Menu,
+        CashierAction::Help,
+        CashierAction::Burn,
+        Pay(Gift),
+    ];
+    const GO_ON: &[(&str, &str)] = &[("Enter", "key-next"), ("Esc", "key-back"), ("F1", "key-help")];
+    const CHOOSE: &[(&str, &str)] = &[("1-9", "key-choose"), ("Esc", "key-back"), ("F1", "key-help")];
+    let keys: &[(&str, &str)] = match stage {
+        ScreenStage::Sale => return acts(SALE.iter(), shop),
+        ScreenStage::Payment { begun } => {
+            let useless = if begun { CashierAction::ToReceipt } else { CashierAction::GiveBack };
+            return acts(PAYMENT.iter().filter(|act| **act != useless), shop);
+        }
+        ScreenStage::SignOn => &[
+            ("Enter", "key-next"),
+            ("Esc", "key-back"),
+            ("F9", "key-menu"),
+            ("F1", "key-help"),
+            ("Ctrl+Q", "key-leave"),
+        ],
+        ScreenStage::Stopped => &[("Ctrl+Q", "key-leave")],
+        ScreenStage::Expired => &[("Z", "key-close-shift"), ("F9", "key-menu"), ("Ctrl+Q", "key-leave")],
+        ScreenStage::Terminal { lost: false } => &[("Esc", "key-stop")],
+        ScreenStage::Terminal { lost: true } => {
+            &[("R", "key-resume"), ("S", "key-settle"), ("F7", "key-park"), ("F1", "key-help"), ("Ctrl+Q", "key-leave")]
+        }
+        ScreenStage::Waiting => &[
+            ("R", "key-resume"),
+            ("T", "key-take-out"),
+            ("9", "key-give-up"),
+            ("S", "key-settle"),
+            ("F1", "key-help"),
+            ("Ctrl+Q", "key-leave"),
+        ],
+        ScreenStage::Asking | ScreenStage::Form | ScreenStage::Count => GO_ON,
+        ScreenStage::Menu | ScreenStage::List | ScreenStage::QuickKeys => CHOOSE,
+        ScreenStage::Search => &[("Enter", "key-choose"), ("Esc", "key-back")],
+        ScreenStage::Back => {
+            &[("+", "key-next"), ("*", "key-all"), ("-", "key-none"), ("F8", "key-exchange"), ("Esc", "key-back")]
+        }
+        ScreenStage::Ask => &[("Enter", "key-yes"), ("Esc", "key-no")],
+        ScreenStage::Report => &[("Esc", "key-close")],
+    };
+    keys.iter().map(|(key, text)| ((*key).to_owned(), *text)).collect()
+}
+
+fn acts<'act>(acts: impl Iterator<Item = &'act CashierAction>, shop: &ShopKeys) -> Vec<(String, &'static str)> {
+    acts.filter_map(|act| Some((shop.keys_of(*act).next()?.to_owned(), actions::of(*act).text))).collect()
+}

@@ -1,0 +1,98 @@
+//! Dialogs for the till's prompts.
+
+use domain::quantity::Unit;
+use domain::rights::RightRequest;
+use messages::v1::till::TillPrompt;
+use messages::v1::view::{ApprovalShown, TillView};
+use tui::model::{Dialog, DialogRow};
+
+use super::{fields, warning_dialog};
+use crate::screen::PromptDialog;
+use crate::texts::ScreenTexts;
+
+pub(super) fn asking(asking: &PromptDialog, view: &TillView, texts: &ScreenTexts) -> Dialog {
+    let of_item = |title, name: &String, what| {
+        (texts.tr(title), vec![DialogRow::Text(name.clone()), DialogRow::Text(what)], "foot-answer")
+    };
+    let (title, mut rows, foot) = match &asking.ask {
+        TillPrompt::Age { years, name } => {
+            let question = texts.tr_with("asks-age", [("years", u32::from(*years).into())]);
+            let title = texts.tr_with("asks-age-title", [("years", u32::from(*years).into())]);
+            (title, vec![DialogRow::Text(name.clone()), DialogRow::Blank, DialogRow::Text(question)], "foot-age")
+        }
+        TillPrompt::Clock { till, other, is_set_back } => {
+            let line = |key, time: &str| DialogRow::Text(texts.tr_with(key, [("time", time.to_owned().into())]));
+            let rows = vec![
+                line("asks-clock-till", till),
+                line(if *is_set_back { "asks-clock-last" } else { "asks-clock-store" }, other),
+                DialogRow::Blank,
+                DialogRow::Text(texts.tr("asks-clock-harm")),
+                DialogRow::Text(texts.tr("asks-clock")),
+            ];
+            (texts.tr("asks-clock-title"), rows, "foot-age")
+        }
+        TillPrompt::Mark { name } => of_item("asks-mark-title", name, texts.tr("asks-mark")),
+        TillPrompt::Price { name, from, to } => {
+            let range = [("from", texts.money(*from).into()), ("to", texts.money(*to).into())];
+            of_item("asks-price-title", name, texts.tr_with("asks-price", range))
+        }
+        TillPrompt::Quantity { name, unit: Unit::Kilogram } => {
+            of_item("asks-quantity-title", name, texts.tr("asks-quantity"))
+        }
+        TillPrompt::Quantity { name, unit } if unit.is_weight() => {
+            of_item("asks-quantity-title", name, texts.tr("asks-weight"))
+        }
+        TillPrompt::Quantity { name, .. } => of_item("asks-measure-title", name, texts.tr("asks-measure")),
+        TillPrompt::Gift { name } => of_item("asks-gift-title", name, texts.tr("lead-gift")),
+        TillPrompt::Pin { name } => of_item("asks-pin-title", name, texts.tr("asks-pin")),
+        TillPrompt::Item { code, items } => {
+            let rows = items.iter().enumerate().map(|(index, item)| DialogRow::Choice {
+                key: (index + 1).to_string(),
+                left: item.name.clone(),
+                right: format!("{:>14} {:>12}", item.code.0, texts.money(item.price)),
+                chosen: asking.at == Some(index),
+            });
+            (texts.tr_with("asks-item-title", [("code", code.as_str().into())]), rows.collect(), "foot-item")
+        }
+        TillPrompt::Approval { right } => {
+            (texts.tr("asks-approval-title"), approval(right, view.approval.as_deref(), texts), "foot-approval")
+        }
+    };
+    if let Some(form) = &asking.form {
+        rows.push(DialogRow::Blank);
+        rows.extend(fields(form, texts));
+    }
+    warning_dialog(title, rows, texts.tr(foot))
+}
+
+/// Why a supervisor is needed, and for what item and amount.
+fn approval(right: &str, shown: Option<&ApprovalShown>, texts: &ScreenTexts) -> Vec<DialogRow> {
+    if shown.is_some_and(|shown| shown.asked == RightRequest::ShiftInGrace) {
+        return ["asks-licence", "asks-licence-confirm"].map(|key| DialogRow::Text(texts.tr(key))).into();
+    }
+    if shown.is_some_and(|shown| shown.asked == RightRequest::FullRefund) {
+        return vec![DialogRow::Text(texts.tr("asks-full-refund"))];
+    }
+    let size = |asked| match asked {
+        RightRequest::Discount { hundredths } => Some(format!("{} %", texts.percent(hundredths.into()))),
+        RightRequest::Voids { sum } | RightRequest::ReturnsWithoutReceipt { sum } => Some(texts.money(sum)),
+        _ => None,
+    };
+    let mut rows = Vec::new();
+    if let Some(limit) = shown.and_then(|shown| size(shown.limit?)) {
+        rows.push(DialogRow::Text(texts.tr_with("asks-over-limit", [("limit", limit.into())])));
+    }
+    let right = texts.find(&format!("right-{}", right.replace('_', "-"))).unwrap_or_else(|| right.to_owned());
+    let what = match shown.and_then(|shown| size(shown.asked)) {
+        Some(size) => format!("{right}, {size}"),
+        None => right,
+    };
+    rows.push(DialogRow::Text(texts.tr_with("asks-approval", [("right", what.into())])));
+    if let Some(ApprovalShown { item, amount, .. }) =
+        shown.filter(|shown| shown.item.is_some() || shown.amount.is_some())
+    {
+        let left = item.clone().unwrap_or_else(|| texts.tr("field-amount"));
+        rows.push(DialogRow::Sum { left, right: amount.map(|amount| texts.money(amount)).unwrap_or_default() });
+    }
+    rows
+}

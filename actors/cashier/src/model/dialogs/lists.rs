@@ -1,0 +1,129 @@
+//! Dialogs for choosing receipts, lines or goods.
+
+use domain::tender::TenderKind;
+use messages::v1::view::TillView;
+use tui::model::{Dialog, DialogRow};
+
+use super::{NARROW, WIDE, line_name, sum, warning_dialog};
+use crate::model::figures::tender_key;
+use crate::screen::{ListChoices, ListDialog, ListPurpose, ReturnDialog, Screen, SearchDialog};
+use crate::texts::ScreenTexts;
+
+/// The digit of a row, if it has one.
+fn digit(index: usize) -> String {
+    if index < 9 { (index + 1).to_string() } else { String::new() }
+}
+
+pub(super) fn list(list: &ListDialog, view: &TillView, texts: &ScreenTexts) -> Dialog {
+    let choice = |index: usize, left: String, right: String| DialogRow::Choice {
+        key: digit(index),
+        left,
+        right,
+        chosen: index == list.at,
+    };
+    let (title, foot, rows): (_, _, Vec<DialogRow>) = match &list.choices {
+        ListChoices::Parked(parked) => {
+            let rows = parked.iter().enumerate().map(|(index, parked)| {
+                let till = texts.tr_with("till-number", [("n", parked.till.0.into())]);
+                let left = format!("{}  {till}  {}", texts.time(parked.at.time()), parked.name);
+                let lines = texts.tr_with("lines", [("n", u64::from(parked.lines).into())]);
+                choice(index, left, format!("{lines}  {}", texts.money(parked.total)))
+            });
+            ("list-parked", "foot-list", rows.collect())
+        }
+        ListChoices::Receipts { receipts, purpose } => {
+            let rows = receipts.iter().enumerate().map(|(index, receipt)| {
+                let number = format!("{:08}", receipt.sequence);
+                let tenders: Vec<String> =
+                    receipt.tenders.iter().map(|paid| texts.tr(&tender_key(paid.tender))).collect();
+                let left =
+                    format!("{}  {number}  {}", texts.day_and_time(receipt.at.naive_local()), tenders.join(", "));
+                let total =
+                    if receipt.kind == domain::receipt::ReceiptKind::Return { -receipt.total } else { receipt.total };
+                choice(index, left, texts.money(total))
+            });
+            let title = match purpose {
+                ListPurpose::Read => "menu-journal",
+                ListPurpose::Print => "menu-reprint",
+                ListPurpose::CorrectTender => "menu-correct",
+            };
+            (title, "foot-list", rows.collect())
+        }
+        ListChoices::TakeOut => {
+            let lines = view.lines.iter().filter(|line| !line.voided).enumerate();
+            let rows = lines.map(|(index, line)| choice(index, line_name(line), texts.money(line.amount)));
+            ("list-take-out", "foot-take-out", rows.collect())
+        }
+    };
+    Dialog::new(texts.tr(title), rows, texts.tr(foot), WIDE)
+}
+
+pub(super) fn back(back: &ReturnDialog, texts: &ScreenTexts) -> Dialog {
+    let sale = &back.found.receipt;
+    let title = texts.tr_with("back-title", [("n", format!("{:08}", sale.sequence).into())]);
+    if let Some(refund) = &back.refund {
+        let (withheld, money): (Vec<_>, Vec<_>) = refund.iter().partition(|part| part.tender == TenderKind::Points);
+        let mut rows = vec![sum(texts, "to-give-back", money.iter().map(|part| part.amount).sum())];
+        rows.extend(money.iter().map(|part| {
+            let card = part.proof.as_ref().map_or("", |proof| &proof.card);
+            let left = format!("  {} {card}", texts.tr(&tender_key(part.tender)));
+            DialogRow::Sum { left, right: texts.money(part.amount) }
+        }));
+        rows.extend(withheld.iter().map(|part| sum(texts, "back-withheld", part.amount)));
+        rows.extend([DialogRow::Blank, DialogRow::Text(texts.tr("back-how"))]);
+        let only_cash = money.iter().all(|part| part.tender == TenderKind::Cash);
+        let ways = [("F2", "back-as-paid"), ("+", "back-in-cash"), ("F8", "back-exchange")];
+        let ways = ways.into_iter().skip(usize::from(only_cash));
+        rows.extend(ways.map(|(key, text)| DialogRow::Pair { left: key.to_owned(), right: texts.tr(text) }));
+        return warning_dialog(title, rows, texts.tr("foot-back-pay"));
+    }
+    let mut rows = vec![DialogRow::Choice {
+        key: String::new(),
+        left: texts.date_and_time(sale.at),
+        right: texts.tr("back-heads"),
+        chosen: false,
+    }];
+    rows.extend(back.lines.iter().enumerate().filter_map(|(index, row)| {
+        let line = sale.lines.iter().find(|line| line.line == row.line)?;
+        let counted = format!("{:>8} / {:<8}", texts.quantity(row.taken), texts.measure(row.left, line.unit));
+        Some(DialogRow::Choice {
+            key: line.line.to_string(),
+            left: line.name.clone(),
+            right: format!("{counted} {:>12}", texts.money(line.amount)),
+            chosen: index == back.at,
+        })
+    }));
+    rows.push(DialogRow::Blank);
+    rows.push(DialogRow::Field { label: texts.tr("field-quantity"), value: back.entry.as_str().into(), at: true });
+    Dialog::new(title, rows, texts.tr("foot-back"), WIDE)
+}
+
+pub(super) fn search(search: &SearchDialog, texts: &ScreenTexts) -> Dialog {
+    let mut rows = vec![DialogRow::Field {
+        label: texts.tr("field-search"),
+        value: search.entry.as_str().to_owned(),
+        at: search.at.is_none(),
+    }];
+    rows.push(DialogRow::Blank);
+    let in_list = search.at.is_some();
+    rows.extend(search.items.iter().enumerate().map(|(index, item)| DialogRow::Choice {
+        key: if in_list { digit(index) } else { "·".to_owned() },
+        left: item.name.clone(),
+        right: format!("{:>14} {:>12}", item.code.0, texts.money(item.price)),
+        chosen: search.at == Some(index),
+    }));
+    if search.items.is_empty() && search.found_for.is_some() && !search.is_searching() {
+        rows.push(DialogRow::Text(texts.tr("search-nothing")));
+    }
+    let foot = texts.tr(if in_list { "foot-search-list" } else { "foot-search" });
+    Dialog::new(texts.tr("search-title"), rows, foot, WIDE)
+}
+
+pub(super) fn quick_keys(screen: &Screen, texts: &ScreenTexts) -> Dialog {
+    let keys = screen.shop.quick_keys.keys.iter().enumerate();
+    let rows = keys.map(|(index, key)| DialogRow::Pair {
+        left: if index < 9 { digit(index) } else { format!(".{}", index + 1) },
+        right: key.label.clone(),
+    });
+    Dialog::new(texts.tr("quick-title"), rows.collect(), texts.tr("foot-quick"), NARROW)
+}

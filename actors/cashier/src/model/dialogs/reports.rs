@@ -1,0 +1,187 @@
+//! Dialogs with figures: reports, counts, a price check, a past receipt.
+
+use domain::money::Money;
+use domain::reason::ReasonKind;
+use domain::receipt::ReceiptKind;
+use messages::v1::document::ShiftTotals;
+use messages::v1::receipt::Receipt;
+use messages::v1::till::{ItemShown, PriceExplanation, Printout};
+use tui::model::{Dialog, DialogRow};
+
+use super::{NARROW, WIDE, sum};
+use crate::model::figures::{masked, tender_key};
+use crate::model::frame::calculation;
+use crate::model::taxes::{self, TaxCaption};
+use crate::screen::{CountDialog, InfoDialog};
+use crate::texts::ScreenTexts;
+
+pub(super) fn report(report: &InfoDialog, from: usize, texts: &ScreenTexts) -> Dialog {
+    let (title, rows, width) = match report {
+        InfoDialog::X { totals, printout } => {
+            let mut rows = printout_rows(printout.as_ref(), false, texts);
+            rows.extend(totals_rows(totals, texts));
+            (texts.tr_with("report-x", [("n", totals.shift.into())]), rows, NARROW)
+        }
+        InfoDialog::Z { totals, over_short, printout } => {
+            let mut rows = printout_rows(printout.as_ref(), true, texts);
+            rows.extend(totals.iter().flat_map(|totals| totals_rows(totals, texts)));
+            rows.extend(over_short.map(|amount| over_short_row(amount, texts)));
+            (texts.tr("report-z"), rows, NARROW)
+        }
+        InfoDialog::Count { counted, over_short } => {
+            let rows = count_rows(*counted, *over_short, texts);
+            return Dialog::new(texts.tr("menu-count"), rows, texts.tr("foot-recount"), NARROW);
+        }
+        InfoDialog::Item(item) => (texts.tr("form-price"), item_rows(item, texts), WIDE),
+        InfoDialog::Receipt(receipt) => {
+            let number = format!("{:08}", receipt.sequence);
+            (texts.tr_with("receipt-number", [("n", number.into())]), receipt_rows(receipt, texts), WIDE)
+        }
+        InfoDialog::Explained(explained, first) => {
+            (texts.tr("explain-title"), explained_rows(explained, *first, texts), WIDE)
+        }
+        InfoDialog::Notes(notes) => {
+            (texts.tr("notes-title"), notes.iter().map(|note| DialogRow::Text(texts.note(note))).collect(), WIDE)
+        }
+    };
+    Dialog { from, ..Dialog::new(title, rows, texts.tr("foot-close"), width) }
+}
+
+/// Whether the report is on paper. `is_retried`: the till prints it when the printer works again.
+fn printout_rows(printout: Option<&Printout>, is_retried: bool, texts: &ScreenTexts) -> Vec<DialogRow> {
+    let reason = match printout {
+        None => return Vec::new(),
+        Some(Printout::Printed) => return vec![DialogRow::Text(texts.tr("paper-report-printed"))],
+        Some(Printout::NotPrinted(reason)) => reason,
+    };
+    let why = [("why", texts.printer_fault(reason).into())];
+    let text = match reason.kind {
+        ReasonKind::NoneHere => texts.tr("paper-report-no-printer"),
+        ReasonKind::NoAnswer => texts.tr("paper-report-unconfirmed"),
+        _ if is_retried => texts.tr_with("paper-report-later", why),
+        _ => texts.tr_with("paper-report-missing", why),
+    };
+    vec![DialogRow::Text(text)]
+}
+
+/// What was counted and, unless the count is blind, how it differs.
+pub(super) fn count_rows(counted: Money, over_short: Option<Money>, texts: &ScreenTexts) -> Vec<DialogRow> {
+    let differs =
+        over_short.map(|amount| [sum(texts, "cash-expected", counted - amount), over_short_row(amount, texts)]);
+    [sum(texts, "counted", counted)].into_iter().chain(differs.into_iter().flatten()).collect()
+}
+
+pub(super) fn count(count: &CountDialog, texts: &ScreenTexts) -> Dialog {
+    let counted = count.counted().map(|counted| texts.money(counted.amount)).unwrap_or_default();
+    let mut rows = vec![DialogRow::Field {
+        label: texts.tr("field-counted"),
+        value: if count.by_pieces() { counted } else { count.sum.as_str().to_owned() },
+        at: count.at == 0,
+    }];
+    rows.extend(count.pieces.iter().enumerate().map(|(index, (worth, pieces))| DialogRow::Field {
+        label: format!("{:>14} ×", texts.money(*worth)),
+        value: pieces.as_str().to_owned(),
+        at: count.at == index + 1,
+    }));
+    let (title, lead) = if count.closing { ("menu-z", "lead-close") } else { ("menu-count", "lead-count") };
+    rows.insert(0, DialogRow::Text(texts.tr(lead)));
+    Dialog::new(texts.tr(title), rows, texts.tr("foot-count"), WIDE)
+}
+
+fn explained_rows(explained: &PriceExplanation, first: Option<u32>, texts: &ScreenTexts) -> Vec<DialogRow> {
+    let mut lines = promotions::explain::lines(&promotions::localizer(texts.language()), explained);
+    lines.retain(|(_, reasons)| !reasons.is_empty());
+    lines.sort_by_key(|(line, _)| Some(line.line) != first);
+    let mut rows = Vec::new();
+    for (line, reasons) in lines {
+        rows.push(DialogRow::Sum { left: format!("{}  {}", line.line, line.name), right: texts.money(line.amount) });
+        rows.extend(reasons.into_iter().map(|reason| match reason.saved {
+            Some(saved) => DialogRow::Sum { left: format!("✓ {}", reason.promotion), right: texts.money(-saved) },
+            None => DialogRow::Text(format!("✗ {}: {}", reason.promotion, reason.why)),
+        }));
+        rows.push(DialogRow::Blank);
+    }
+    if rows.pop().is_none() { vec![DialogRow::Text(texts.tr("explain-none"))] } else { rows }
+}
+
+fn item_rows(item: &ItemShown, texts: &ScreenTexts) -> Vec<DialogRow> {
+    let unit = texts.unit(item.unit);
+    vec![
+        DialogRow::Text(item.name.clone()),
+        DialogRow::Blank,
+        DialogRow::Sum { left: texts.tr("column-price"), right: format!("{} / {unit}", texts.money(item.price)) },
+        DialogRow::Sum { left: texts.tr("field-code"), right: item.code.0.clone() },
+        DialogRow::Sum { left: texts.tr("item-barcode"), right: item.barcode.clone() },
+    ]
+}
+
+fn receipt_rows(receipt: &Receipt, texts: &ScreenTexts) -> Vec<DialogRow> {
+    let back = receipt.kind == ReceiptKind::Return;
+    let mut rows = vec![DialogRow::Sum {
+        left: texts.tr(if back { "mode-return" } else { "mode-sale" }),
+        right: texts.date_and_time(receipt.at),
+    }];
+    for line in &receipt.lines {
+        let amount = if line.voided {
+            texts.tr("voided")
+        } else {
+            texts.money(line.shelf_amount(receipt.price_vat()) - line.taxed().rounding())
+        };
+        rows.push(DialogRow::Sum { left: format!("{}  {}", line.line, line.name), right: amount });
+        rows.push(DialogRow::Text(format!("     {}", calculation(line, texts))));
+    }
+    rows.push(DialogRow::Blank);
+    let discount = receipt.discount + receipt.tax_summary().rounding;
+    if !discount.is_zero() {
+        rows.push(sum(texts, "discount", -discount));
+    }
+    rows.extend(taxes::below_lines(&receipt.tax_summary(), texts).into_iter().map(|row| tax_row(row, texts)));
+    rows.push(sum(texts, if back { "total-return" } else { "total" }, receipt.total));
+    rows.extend(receipt.tenders.iter().map(|paid| sum(texts, &tender_key(paid.tender), paid.amount)));
+    if !receipt.change.is_zero() {
+        rows.push(sum(texts, "change", receipt.change));
+    }
+    let customer = receipt.customer.iter().map(|customer| (texts.tr("customer"), masked(customer)));
+    let fiscal =
+        receipt.fiscal.iter().map(|fiscal| (texts.tr("light-fiscal"), format!("{} {}", fiscal.number, fiscal.sign)));
+    rows.extend(customer.chain(fiscal).map(|(left, right)| DialogRow::Sum { left, right }));
+    rows
+}
+
+fn totals_rows(totals: &ShiftTotals, texts: &ScreenTexts) -> Vec<DialogRow> {
+    let counted = |key, n: u64, amount| DialogRow::Sum {
+        left: texts.tr_with(key, [("n", n.into())]),
+        right: texts.money(amount),
+    };
+    let mut rows = vec![
+        counted("report-sales", totals.sales_count, totals.sales),
+        counted("report-returns", totals.returns_count, totals.returns),
+        counted("report-cancelled", totals.cancelled_count, totals.cancelled),
+        DialogRow::Blank,
+    ];
+    rows.extend(totals.tenders.iter().map(|total| sum(texts, &tender_key(total.tender), total.sales - total.returns)));
+    let taxes = taxes::of_shift(totals, texts);
+    rows.extend((!taxes.is_empty()).then_some(DialogRow::Blank));
+    rows.extend(taxes.into_iter().map(|row| tax_row(row, texts)));
+    rows.extend([
+        DialogRow::Blank,
+        sum(texts, "report-float", totals.float),
+        sum(texts, "report-cash-in", totals.cash_in),
+        sum(texts, "report-cash-out", totals.cash_out),
+        sum(texts, "cash-expected", totals.cash_expected),
+    ]);
+    rows
+}
+
+fn tax_row(row: TaxCaption, texts: &ScreenTexts) -> DialogRow {
+    DialogRow::Sum { left: row.label, right: texts.money(row.amount) }
+}
+
+fn over_short_row(amount: Money, texts: &ScreenTexts) -> DialogRow {
+    let key = match amount {
+        amount if amount.is_negative() => "short",
+        amount if amount.is_positive() => "over",
+        _ => "exact",
+    };
+    sum(texts, key, amount.abs())
+}

@@ -1,0 +1,83 @@
+//! Dialogs of a blocked till: waiting for the fiscal device or a payment terminal, or with an expired shift.
+
+use chrono::{DateTime, FixedOffset};
+use messages::v1::view::TillView;
+use tui::model::{Dialog, DialogRow};
+
+use super::{sum, warning_dialog};
+use crate::model::figures::tender_key;
+use crate::screen::Screen;
+use crate::texts::ScreenTexts;
+
+fn reason(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> Option<DialogRow> {
+    let reason = screen.waiting_reason.as_ref().or(view.fiscal.reason.as_ref()).map(|reason| texts.reason(reason))?;
+    Some(DialogRow::Text(texts.tr_with("waiting-why", [("reason", reason.into())])))
+}
+
+fn all(texts: &ScreenTexts, keys: &[&str]) -> impl Iterator<Item = DialogRow> {
+    keys.iter().map(|key| DialogRow::Text(texts.tr(key)))
+}
+
+pub(super) fn fiscal(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> Dialog {
+    // Opening and closing a shift, cash in and out are on the device too; then there is no receipt.
+    let (title, what, keys): (_, _, &[&str]) = if view.printer.is_some() {
+        // Without a fiscal device only a failed commit leaves a receipt unfinished.
+        ("paper-unstored-title", "paper-unstored", &["waiting-safe", "waiting-do-9"])
+    } else if view.lines.is_empty() {
+        ("waiting-operation-title", "waiting-operation", &["waiting-do-1", "waiting-do-2", "waiting-do-s"])
+    } else {
+        const KEYS: [&str; 6] =
+            ["waiting-safe", "waiting-do-1", "waiting-do-2", "waiting-do-t", "waiting-do-9", "waiting-do-s"];
+        ("waiting-title", "waiting-what", &KEYS)
+    };
+    let mut rows = vec![DialogRow::Text(texts.tr(what))];
+    rows.extend(reason(screen, view, texts));
+    rows.push(DialogRow::Blank);
+    rows.extend(all(texts, keys));
+    warning_dialog(texts.tr(title), rows, texts.tr("waiting-foot"))
+}
+
+pub(super) fn terminal(
+    screen: &Screen,
+    view: &TillView,
+    lost: bool,
+    texts: &ScreenTexts,
+    now: DateTime<FixedOffset>,
+) -> Dialog {
+    let work = view.terminal.as_ref();
+    let mut rows: Vec<DialogRow> = Vec::new();
+    rows.extend(work.map(|work| sum(texts, &tender_key(work.tender), work.amount)));
+    if lost {
+        rows.push(DialogRow::Text(texts.tr("terminal-lost")));
+        rows.extend(reason(screen, view, texts));
+        rows.push(DialogRow::Blank);
+        rows.extend(all(texts, &["waiting-safe", "terminal-do-r", "terminal-do-s", "terminal-do-park"]));
+        return warning_dialog(texts.tr("terminal-lost-title"), rows, texts.tr("terminal-lost-foot"));
+    }
+    let seconds = work.map_or(0, |work| now.signed_duration_since(work.since).num_seconds().max(0));
+    let back = work.is_some_and(|work| work.gives_back);
+    rows.push(DialogRow::Sum { left: texts.tr("terminal-waits"), right: texts.seconds(seconds) });
+    rows.push(DialogRow::Blank);
+    rows.extend(all(texts, if screen.cancelling { &["terminal-cancelling"] } else { &["terminal-nothing-else"] }));
+    let title = texts.tr(if back { "terminal-back-title" } else { "terminal-title" });
+    warning_dialog(title, rows, texts.tr("terminal-foot"))
+}
+
+/// The till cannot start.
+pub(super) fn stopped(screen: &Screen, texts: &ScreenTexts) -> Dialog {
+    let reason = texts.reason(&screen.trouble.as_deref().unwrap_or_default().into());
+    let mut rows = vec![DialogRow::Text(texts.tr_with("waiting-why", [("reason", reason.into())])), DialogRow::Blank];
+    rows.extend(all(texts, &["stopped-what", "stopped-do-1", "stopped-do-2", "stopped-do-3"]));
+    warning_dialog(texts.tr("stopped-title"), rows, texts.tr("stopped-foot"))
+}
+
+pub(super) fn expired(view: &TillView, texts: &ScreenTexts) -> Dialog {
+    let mut rows: Vec<DialogRow> = all(texts, &["expired-what"]).collect();
+    rows.push(DialogRow::Blank);
+    let open = !view.lines.is_empty();
+    rows.extend(all(
+        texts,
+        if open { &["expired-cancel", "expired-z", "expired-count"] } else { &["expired-z", "expired-count"] },
+    ));
+    warning_dialog(texts.tr("expired-title"), rows, texts.tr("expired-foot"))
+}

@@ -1,0 +1,286 @@
+//! The parts that are always there: frame, receipt, message line, input line, status line.
+
+use std::time::Duration;
+
+use chrono::{DateTime, FixedOffset};
+use domain::reason::{Reason, ReasonKind};
+use domain::receipt::ReceiptKind;
+use messages::v1::licence::NextShift;
+use messages::v1::receipt::ReceiptLine;
+use messages::v1::view::{StatusLight, TillMode, TillView};
+use tui::model::{LightModel, MessageKind, Prompt, ReceiptRow, ReceiptTable, ScreenMessage};
+use web::texts::Language;
+
+use super::keys_of;
+use crate::actions::{self, ActionScope};
+use crate::screen::{Confirmation, Notice, Screen, ScreenPage, ScreenStage};
+use crate::texts::ScreenTexts;
+
+/// A command that takes longer than this shows the busy indicator.
+const BUSY_SHOWN_AFTER: Duration = Duration::from_millis(700);
+/// The names of the store and the till must leave room for the cashier's.
+const NAME_CHARS_MAX: usize = 20;
+
+pub(super) fn place(view: &TillView, texts: &ScreenTexts) -> String {
+    let store = view.place.store_name.as_deref().map_or_else(|| view.store.to_string(), shortened);
+    let numbered = || texts.tr_with("till-number", [("n", view.till.0.into())]);
+    let till = view.place.till_name.as_deref().map_or_else(numbered, shortened);
+    let operator = view.operator.clone().unwrap_or_else(|| texts.tr("nobody"));
+    let training = if view.training { texts.tr("mode-training") + " ▸ " } else { String::new() };
+    format!("{training}{store} ▸ {till} ▸ {operator}")
+}
+
+fn shortened(name: &str) -> String {
+    if name.chars().count() <= NAME_CHARS_MAX {
+        return name.to_owned();
+    }
+    name.chars().take(NAME_CHARS_MAX - 1).chain(['…']).collect()
+}
+
+pub(super) fn document(view: &TillView, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> String {
+    let shift = match view.shift {
+        Some(shift) => texts.tr_with("shift-number", [("n", shift.into())]),
+        None => texts.tr("shift-none"),
+    };
+    let receipt = texts.tr_with("receipt-number", [("n", format!("{:08}", view.sequence).into())]);
+    format!("{shift} ▸ {receipt} ▸ {}", texts.time(now.time()))
+}
+
+pub(super) fn mode(view: &TillView, stage: ScreenStage, texts: &ScreenTexts) -> String {
+    let word = mode_word(view, if view.training { ScreenStage::Sale } else { stage }, texts);
+    if view.training { format!("{}: {word}", texts.tr("mode-training")) } else { word }
+}
+
+fn mode_word(view: &TillView, stage: ScreenStage, texts: &ScreenTexts) -> String {
+    texts.tr(match (view.mode, view.kind, stage) {
+        (_, _, ScreenStage::Stopped) => "mode-stopped",
+        (TillMode::WaitingForFiscal, ..) => "mode-waiting",
+        (TillMode::WaitingForTerminal, ..) => "mode-terminal",
+        (TillMode::Locked, ..) => "mode-locked",
+        (TillMode::SignedOff | TillMode::ShiftClosed, ..) => "mode-closed",
+        (_, _, ScreenStage::Expired) => "mode-expired",
+        (_, ReceiptKind::Return, ScreenStage::Payment { .. }) => "mode-return-payment",
+        (_, ReceiptKind::Return, _) | (_, _, ScreenStage::Back) => "mode-return",
+        (_, ReceiptKind::Sale, ScreenStage::Payment { .. }) => "mode-payment",
+        (_, ReceiptKind::Sale, _) if view.exchange.is_some() => "mode-exchange",
+        (_, ReceiptKind::Sale, _) => "mode-sale",
+    })
+}
+
+pub(super) fn table(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> ReceiptTable {
+    let lines = screen.closed.as_ref().map_or(&view.lines, |receipt| &receipt.lines);
+    let selected = screen.selected.filter(|_| screen.closed.is_none());
+    let last = view.last_line.filter(|_| screen.closed.is_none());
+    let taken_back = match &screen.closed {
+        Some(_) => view.returned.as_ref().map(|returned| &returned.lines),
+        None => view.exchange.as_ref().map(|exchange| &exchange.lines),
+    };
+    let taken_back = taken_back.into_iter().flatten().map(|line| ReceiptRow {
+        number: "←".to_owned(),
+        name: line.name.clone(),
+        quantity: texts.measure(-line.quantity, line.unit),
+        price: texts.money(line.unit_price),
+        amount: texts.money(-line.amount),
+        ..ReceiptRow::default()
+    });
+    let tax = screen.closed.as_ref().map_or_else(|| view.tax.clone(), |receipt| receipt.tax_summary());
+    let below = super::taxes::below_lines(&tax, texts).into_iter().filter(|_| !lines.is_empty());
+    let below =
+        below.map(|row| ReceiptRow { name: row.label, amount: texts.money(row.amount), ..ReceiptRow::default() });
+    let sold = lines.iter().map(|line| ReceiptRow {
+        number: line.line.to_string(),
+        name: line.name.clone(),
+        quantity: texts.measure(line.quantity, line.unit),
+        price: texts.money(line.unit_price),
+        amount: if line.voided {
+            texts.tr("voided")
+        } else {
+            texts.money(line.shelf_amount(tax.prices) - line.taxed().rounding())
+        },
+        voided: line.voided,
+        selected: selected == Some(line.line),
+        last: last == Some(line.line),
+    });
+    let rows: Vec<ReceiptRow> = taken_back.chain(sold).chain(below).collect();
+    let in_sight = rows.iter().position(|row| row.selected);
+    let heads = ["column-number", "column-item", "column-quantity", "column-price", "column-amount"];
+    let [number, name, quantity, price, amount] = heads.map(|key| texts.tr(key));
+    ReceiptTable {
+        heads: ReceiptRow { number, name, quantity, price, amount, ..ReceiptRow::default() },
+        in_sight: in_sight.unwrap_or(rows.len().saturating_sub(1)),
+        rows,
+    }
+}
+
+pub(super) fn message(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> Option<ScreenMessage> {
+    if screen.refusal().is_some() && screen.notice.is_none() {
+        let rows: Vec<String> = screen.refusals_shown().map(|refusal| texts.refusal(refusal)).collect();
+        let way_out = match screen.refusals.len() {
+            1 => texts.tr("way-out"),
+            n => texts.tr_with("way-out-of-several", [("n", (n as u64).into())]),
+        };
+        return Some(ScreenMessage { kind: MessageKind::Refusal, text: rows.join("\n"), way_out });
+    }
+    let text = match screen.notice {
+        Some(Notice::Plain(text)) => texts.tr(text),
+        Some(Notice::Amount(text, amount)) => texts.tr_with(text, [("amount", texts.money(amount).into())]),
+        Some(Notice::Receipt(text, number)) => texts.tr_with(text, [("n", number.into())]),
+        None if view.restored.is_some() && !screen.restored_read => {
+            let code = view.restored.as_deref().unwrap_or_default();
+            let key = format!("restored-{}", code.trim_start_matches("restored_").replace('_', "-"));
+            texts.find(&key).unwrap_or_else(|| texts.tr("restored"))
+        }
+        None => unprinted_receipt(view, texts)?,
+    };
+    Some(ScreenMessage { kind: MessageKind::Notice, text, way_out: String::new() })
+}
+
+/// It is shown between customers, until another receipt or a copy comes out.
+fn unprinted_receipt(view: &TillView, texts: &ScreenTexts) -> Option<String> {
+    let printer = view.printer.as_ref().filter(|_| view.lines.is_empty())?;
+    let number = ("n", printer.unprinted?.to_string().into());
+    Some(match &printer.light.reason {
+        Some(reason) => texts.tr_with("paper-receipt-missing", [number, ("why", texts.printer_fault(reason).into())]),
+        None => texts.tr_with("paper-receipt-copy", [number]),
+    })
+}
+
+pub(super) fn prompt(
+    screen: &Screen,
+    view: &TillView,
+    stage: ScreenStage,
+    texts: &ScreenTexts,
+    busy: Option<Duration>,
+) -> Prompt {
+    let busy = busy.filter(|busy| *busy >= BUSY_SHOWN_AFTER);
+    let hint = match stage {
+        ScreenStage::Sale if screen.closed.is_some() => "hint-next-customer",
+        ScreenStage::Sale => "hint-sale",
+        ScreenStage::Payment { .. } if view.kind == ReceiptKind::Return => "hint-payment-return",
+        ScreenStage::Payment { .. } => "hint-payment",
+        ScreenStage::Waiting | ScreenStage::Terminal { lost: true } => "hint-waiting",
+        ScreenStage::Terminal { lost: false } => "terminal-foot",
+        ScreenStage::SignOn if view.locked.is_some() => "hint-locked",
+        ScreenStage::SignOn => "hint-sign-on",
+        _ => "hint-dialog",
+    };
+    Prompt {
+        text: screen.entry.as_str().to_owned(),
+        hint: texts.tr(hint),
+        busy: busy.map_or_else(String::new, |busy| texts.tr_with("busy", [("n", busy.as_secs().into())])),
+        active: matches!(stage, ScreenStage::Sale | ScreenStage::Payment { .. }) && screen.help.is_none(),
+    }
+}
+
+/// What licence trouble means for the cashier, its reason, and the code to tell the administrator.
+pub(super) fn banner(view: &TillView, texts: &ScreenTexts) -> Option<String> {
+    if let Some(message) = &view.message {
+        return Some(texts.tr_with("banner-message", [("text", message.as_str().into())]));
+    }
+    let Some(notice) = &view.licence else { return view.returns_only.then(|| texts.tr("banner-reopen")) };
+    let effect = match (notice.next_shift, notice.days_left) {
+        (NextShift::Refused, _) if view.returns_only => texts.tr("banner-returns-only"),
+        _ if view.returns_only => return Some(texts.tr("banner-reopen")),
+        (NextShift::Refused, _) => texts.tr("banner-refused"),
+        (_, Some(days)) => texts.tr_with("banner-days", [("n", days.into())]),
+        (_, None) => texts.tr("banner-unlicensed"),
+    };
+    let reason = texts.find(&format!("reason-licence-{}", notice.reason));
+    Some(format!("{effect}: {} ({})", reason.unwrap_or_else(|| texts.tr("banner-ask")), notice.code))
+}
+
+pub(super) fn lights(view: &TillView, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> Vec<LightModel> {
+    let light = |key, light: &StatusLight| {
+        let (works, detail) = match &light.reason {
+            _ if !light.works => (Some(false), why_dark(light, texts, now)),
+            Some(Reason { kind: ReasonKind::NoneHere, .. }) => (None, texts.tr("light-none")),
+            _ => (Some(true), String::new()),
+        };
+        LightModel { word: texts.tr(key), works, detail }
+    };
+    // While the till waits for a terminal, this light stands for the terminal.
+    let device = match &view.printer {
+        _ if view.mode == TillMode::WaitingForTerminal => light("light-terminal", &view.fiscal),
+        None => light("light-fiscal", &view.fiscal),
+        Some(printer) => {
+            let mut shown = light("light-printer", &printer.light);
+            if let Some(reason) = printer.light.reason.as_ref().filter(|_| !printer.light.works) {
+                shown.detail = texts.printer_fault(reason);
+            }
+            shown
+        }
+    };
+    let mut lights = vec![device, light("light-server", &view.server)];
+    if view.unsettled.is_some() {
+        lights.push(LightModel { word: texts.tr("light-terminal"), works: Some(false), detail: "F7".to_owned() });
+    }
+    lights
+}
+
+fn why_dark(light: &StatusLight, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> String {
+    let age = light.since.map(|since| texts.age(now.signed_duration_since(since)));
+    let translated = |reason: &&Reason| reason.kind != ReasonKind::Other || texts.language() == Language::En;
+    let reason = light.reason.as_ref().filter(translated).map(|reason| texts.reason(reason));
+    reason.into_iter().chain(age).collect::<Vec<_>>().join(", ")
+}
+
+/// The number of unsent documents, and the disk usage once it is high.
+pub(super) fn backlog_text(view: &TillView, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> String {
+    let unsent = unsent(view, texts, now);
+    match view.disk_percent {
+        Some(percent) => format!("{}, {unsent}", texts.tr_with("disk", [("percent", percent.into())])),
+        None => unsent,
+    }
+}
+
+fn unsent(view: &TillView, texts: &ScreenTexts, now: DateTime<FixedOffset>) -> String {
+    if view.unsent == 0 {
+        return texts.tr("unsent-none");
+    }
+    let unsent = texts.tr_with("unsent", [("n", view.unsent.into())]);
+    match view.oldest_unsent {
+        Some(oldest) => format!("{unsent} ({})", texts.age(now.signed_duration_since(oldest))),
+        None => unsent,
+    }
+}
+
+pub(super) fn keys(screen: &Screen, view: &TillView, stage: ScreenStage, texts: &ScreenTexts) -> Vec<(String, String)> {
+    let fixed: &[(&str, &'static str)] = match (&screen.page, stage) {
+        (ScreenPage::Ask(Confirmation::Number { .. }), _) => &[("*", "key-yes"), ("Esc", "key-no")],
+        (ScreenPage::Ask(Confirmation::CloseShift { .. }), _) => {
+            &[("Z", "key-close-shift"), ("R", "key-recount"), ("Esc", "key-back")]
+        }
+        (_, ScreenStage::Asking) if screen.asks_yes_or_no() => {
+            &[("+", "key-yes"), ("Esc", "key-no"), ("F1", "key-help")]
+        }
+        (ScreenPage::Back(back), ScreenStage::Back) if back.refund.is_some() => {
+            &[("+", "key-cash"), ("F2", "key-as-paid"), ("F8", "key-exchange"), ("Esc", "key-back")]
+        }
+        (ScreenPage::Ask(Confirmation::CorrectTender(_)), _) => &[("Esc", "key-back")],
+        _ => &[],
+    };
+    // A till that is locked has no menu.
+    let stage = if view.mode == TillMode::Locked && stage == ScreenStage::SignOn { ScreenStage::Form } else { stage };
+    match fixed {
+        [] => keys_of(stage, &screen.shop).into_iter().map(|(key, word)| (key, texts.tr(word))).collect(),
+        fixed => fixed.iter().map(|(key, word)| ((*key).to_owned(), texts.tr(word))).collect(),
+    }
+}
+
+/// The keys beside the receipt, while they can be used: quick keys first, then the actions.
+pub(super) fn panel(screen: &Screen, stage: ScreenStage, texts: &ScreenTexts) -> Vec<(String, String)> {
+    let place = match stage {
+        ScreenStage::Sale | ScreenStage::QuickKeys => ActionScope::Sale,
+        ScreenStage::Payment { .. } => ActionScope::Payment,
+        _ => return Vec::new(),
+    };
+    let quick = screen.shop.quick_keys.keys.iter().enumerate().filter(|_| place == ActionScope::Sale);
+    let here = actions::ALL.iter().filter(|known| known.on.includes(place));
+    let acts = here.filter_map(|known| Some((screen.shop.keys_of(known.act).next()?.to_owned(), texts.tr(known.text))));
+    quick.map(|(index, key)| (format!(".{}", index + 1), key.label.clone())).chain(acts).collect()
+}
+
+/// "0.475 kg × 749.00 =".
+pub(super) fn calculation(line: &ReceiptLine, texts: &ScreenTexts) -> String {
+    format!("{} × {} =", texts.measure(line.quantity, line.unit), texts.money(line.unit_price))
+}

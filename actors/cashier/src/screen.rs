@@ -1,0 +1,333 @@
+//! What the screen itself knows: which page is open, what is half typed, which refusals were not read yet.
+//!
+//! Everything else comes from the till's view, so a crash of the screen loses at most a half-typed code.
+//! [`Screen::reduce`] takes one input, [`Screen::answered`] one answer. Both are pure and are given the current view.
+
+mod answer;
+mod count;
+mod form;
+mod host;
+mod limits;
+mod list;
+mod menu;
+mod page;
+mod payment;
+mod prompt_dialog;
+mod refusals;
+mod return_dialog;
+mod run;
+mod sale;
+mod search;
+mod stage;
+mod typing;
+mod waiting;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use domain::ids::ItemCode;
+use domain::reason::Reason;
+use messages::v1::receipt::Receipt;
+use messages::v1::settings::EntryLimits;
+use messages::v1::till::{TillCommand, TillPrompt};
+use messages::v1::view::{TillMode, TillView};
+use tui::entry::InputLine;
+use tui::input::{ScreenEffect, ScreenInput};
+use tui::key::{KeyCode, KeyEvent, KeyEventKind};
+
+use super::shop::ShopKeys;
+use typing::{PendingLookup, TypingState};
+
+pub use count::CountDialog;
+pub use form::{DialogField, DialogFieldKind, FormDialog, FormKind};
+pub(crate) use limits::UnusualNumber;
+pub use list::{ListChoices, ListDialog, ListPurpose};
+pub use menu::{CashierMenu, MenuRow, rows};
+pub(crate) use page::{Confirmation, ScreenPage};
+pub use page::{InfoDialog, Notice};
+pub use prompt_dialog::PromptDialog;
+pub use refusals::UnreadError;
+pub use return_dialog::ReturnDialog;
+pub use search::{FOUND_MAX, SearchDialog};
+pub use stage::ScreenStage;
+
+#[derive(Clone, Debug, Default)]
+pub struct Screen {
+    pub(crate) shop: Arc<ShopKeys>,
+    pub(crate) limits: EntryLimits,
+    /// Leaving stops the store's server too.
+    pub(crate) has_server: bool,
+    pub(crate) page: ScreenPage,
+    /// The scroll position of the help, while it is open.
+    pub(crate) help: Option<usize>,
+    pub(crate) entry: InputLine,
+    /// The line selected with the arrow keys; `None` means the last one.
+    pub(crate) selected: Option<u32>,
+    pub(crate) sign_on: FormDialog,
+    pub(crate) asking: Option<PromptDialog>,
+    pub(crate) refusals: VecDeque<UnreadError>,
+    pub(crate) notice: Option<Notice>,
+    /// The receipt that was closed last, until the next key.
+    pub(crate) closed: Option<Box<Receipt>>,
+    pub(crate) waiting_reason: Option<Reason>,
+    pub(crate) restored_read: bool,
+    /// Why the till cannot start.
+    pub(crate) trouble: Option<String>,
+    /// The cashier asked the terminal to stop.
+    pub(crate) cancelling: bool,
+    /// A prompt that came in an answer, and the view's version at the time. A newer view overrides it.
+    said: Option<(TillPrompt, u64)>,
+    /// The command that caused the prompt.
+    asked_for: Option<TillCommand>,
+    /// A command is in flight.
+    sent: bool,
+    /// The command in flight was typed, not scanned, so its success dismisses earlier refusals.
+    by_hand: bool,
+    /// What the list of receipts is wanted for.
+    purpose: ListPurpose,
+    /// The first view of a started till has been seen.
+    started: bool,
+    typing: TypingState,
+    doubt: Option<PendingLookup>,
+    /// The number in the command that is about to be sent needs no question any more.
+    confirmed: bool,
+    /// The item that the cashier has picked; it answers the till's question about a code that several items share.
+    chosen_item: Option<ItemCode>,
+    /// The lock screen has been given its operator's number.
+    lock_seen: bool,
+    /// The keys come from a script, which cannot read: see [`Screen::scripted`].
+    scripted: bool,
+}
+
+impl Screen {
+    /// A screen for the keys of a script, whose meaning must not depend on a shop's limits. It does not ask about large
+    /// numbers or before closing a shift, fills in no field, and Esc goes back one field at a time.
+    pub fn scripted() -> Screen {
+        Screen { scripted: true, ..Screen::default() }
+    }
+
+    /// A screen with a notice that it was restarted.
+    pub fn restarted() -> Screen {
+        Screen { notice: Some(Notice::Plain("screen-restarted")), ..Screen::default() }
+    }
+
+    /// Replaces the shop's key bindings, command words and quick keys.
+    pub fn set_shop(&mut self, shop: Arc<ShopKeys>) {
+        self.shop = shop;
+    }
+
+    /// Why the till cannot start; `None` once it has started.
+    pub fn set_start_error(&mut self, trouble: Option<String>) {
+        self.trouble = trouble;
+    }
+
+    /// The newest unread refusal.
+    pub fn refusal(&self) -> Option<&UnreadError> {
+        self.refusals.back()
+    }
+
+    pub fn refusals_unread(&self) -> usize {
+        self.refusals.len()
+    }
+
+    /// Reports that the input queue overflowed.
+    pub fn too_fast(&mut self) {
+        self.refuse("too_fast", None);
+    }
+
+    /// Handles one input against the current view.
+    pub fn reduce(&mut self, view: &TillView, input: ScreenInput) -> Option<ScreenEffect> {
+        self.follow(view);
+        let action = match input {
+            ScreenInput::Key(key) if key.kind == KeyEventKind::Release => None,
+            ScreenInput::Key(key) => self.typed(view, key, false),
+            ScreenInput::Early(key) => self.typed(view, key, true),
+            ScreenInput::Scan(data) => self.burst(view, data),
+            ScreenInput::Known(items) => self.looked_up(view, &items),
+            ScreenInput::Found { text, items } => {
+                self.found(&text, items);
+                None
+            }
+        };
+        let checked = std::mem::take(&mut self.confirmed) || self.scripted;
+        let action = match action {
+            Some(ScreenEffect::Send(command)) if !checked => self.check_limits(view, command),
+            action => action,
+        };
+        if matches!(action, Some(ScreenEffect::Send(_))) {
+            self.restored_read = true;
+            self.sent = true;
+        }
+        action
+    }
+
+    /// Catches up with the till, discarding state that no longer fits its mode.
+    pub(crate) fn follow(&mut self, view: &TillView) {
+        let kind = match view.shift {
+            Some(_) if matches!(view.mode, TillMode::SignedOff | TillMode::Locked) => FormKind::SignOn,
+            _ => FormKind::OpenShift,
+        };
+        if self.sign_on.kind != kind {
+            self.sign_on = FormDialog::new(kind);
+        }
+        // After a crash the customer may still be waiting for the change.
+        if !self.started && view.version > 0 && !self.scripted {
+            self.started = true;
+            self.closed = view.closed.clone().filter(|_| view.mode == TillMode::Selling);
+        }
+        // At a locked till cashiers type the PIN first, so focus the PIN field.
+        if let Some(locked) = view.locked.as_ref().filter(|_| !self.lock_seen && !self.scripted) {
+            self.sign_on = FormDialog::prefilled(kind, &locked.number.0);
+            self.sign_on.go_to(DialogFieldKind::Pin);
+        }
+        self.lock_seen = view.locked.is_some();
+        if self.selected.is_some_and(|selected| view.lines.iter().all(|line| line.line != selected)) {
+            self.selected = None;
+        }
+        if self.page == ScreenPage::Payment && view.lines.is_empty() && view.exchange.is_none() {
+            self.page = ScreenPage::Base;
+            self.entry.clear();
+        }
+        if view.mode != TillMode::WaitingForTerminal {
+            self.cancelling = false;
+        }
+        self.follow_asks(view);
+    }
+
+    fn pressed(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
+        let control = key.is_control;
+        if key.code == KeyCode::Esc && self.stage(view) == (ScreenStage::Terminal { lost: false }) {
+            self.cancelling = true;
+            return Some(ScreenEffect::CancelTerminal);
+        }
+        let confirms = matches!(
+            self.stage(view),
+            ScreenStage::Payment { .. } | ScreenStage::Ask | ScreenStage::Back | ScreenStage::Report
+        );
+        if key.kind == KeyEventKind::Repeat && (confirms || self.asks_yes_or_no() || self.closed.is_some()) {
+            return Some(ScreenEffect::Bell);
+        }
+        // A notice is newer than the refusals and covers them, so Esc uncovers them first.
+        let covered = self.notice.take().is_some() && !self.refusals.is_empty();
+        if key.code == KeyCode::Esc && (covered || self.dismiss()) {
+            return None;
+        }
+        if control && matches!(key.code, KeyCode::Char('c' | 'q')) {
+            self.help = None;
+            self.closed = None;
+            return self.turn_to(ScreenPage::Ask(Confirmation::Leave));
+        }
+        if let Some(from) = self.help {
+            self.help = scrolled(from, key.code);
+            return None;
+        }
+        if key.code == KeyCode::F(1) {
+            self.help = Some(0);
+            return None;
+        }
+        if self.closed.take().is_some() && matches!(key.code, KeyCode::Enter | KeyCode::Esc | KeyCode::Char('+')) {
+            return None;
+        }
+        match self.stage(view) {
+            ScreenStage::Stopped => Some(ScreenEffect::Bell),
+            ScreenStage::SignOn => self.key_on_sign_on(view, key),
+            ScreenStage::Sale => self.key_on_sale(view, key),
+            ScreenStage::Payment { begun } => self.key_on_payment(view, key, begun),
+            ScreenStage::Expired => self.key_on_expired(key),
+            ScreenStage::Terminal { lost } => self.key_on_terminal(key, lost),
+            ScreenStage::Waiting => self.key_on_waiting(view, key),
+            ScreenStage::Asking => self.key_on_asking(view, key),
+            ScreenStage::Menu => self.key_on_menu(view, key),
+            ScreenStage::Form => self.key_on_form(key),
+            ScreenStage::Ask => self.key_on_question(key),
+            ScreenStage::List => self.key_on_list(view, key),
+            ScreenStage::Back => self.key_on_back(key),
+            ScreenStage::Search => self.key_on_search(key),
+            ScreenStage::Count => self.key_on_count(key),
+            ScreenStage::QuickKeys => self.key_on_quick_keys(key),
+            ScreenStage::Report => self.key_on_report(key),
+        }
+    }
+
+    fn key_on_report(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
+        if matches!(self.page, ScreenPage::Report { report: InfoDialog::Count { .. }, .. }) && count::is_recount(key) {
+            return self.open(ScreenPage::Count(CountDialog::new(false, &self.shop.cash)));
+        }
+        if let ScreenPage::Report { from, .. } = &mut self.page {
+            match scrolled(*from, key.code) {
+                Some(to) => *from = to,
+                None => self.page = ScreenPage::Base,
+            }
+        }
+        None
+    }
+
+    fn scanned(&mut self, view: &TillView, data: String) -> Option<ScreenEffect> {
+        match self.stage(view) {
+            ScreenStage::Stopped => return self.refuse("till_restarting", Some(data)),
+            ScreenStage::SignOn => return self.scan_on_sign_on(view, data),
+            ScreenStage::Asking => return self.scan_on_asking(data),
+            ScreenStage::Form => return self.scan_on_form(data),
+            ScreenStage::Back => return self.scan_on_back(data),
+            ScreenStage::Sale => {}
+            // A new item changes the total, so clear the typed amount.
+            ScreenStage::Payment { begun: false } => self.entry.clear(),
+            ScreenStage::Report if view.mode == TillMode::Selling => self.page = ScreenPage::Base,
+            ScreenStage::Payment { begun: true } | ScreenStage::Terminal { .. } => {
+                return self.refuse("scan_while_paying", Some(data));
+            }
+            ScreenStage::Waiting => return self.refuse("scan_while_waiting", Some(data)),
+            ScreenStage::Expired => return self.refuse("shift_expired", Some(data)),
+            ScreenStage::Menu
+            | ScreenStage::Ask
+            | ScreenStage::List
+            | ScreenStage::Search
+            | ScreenStage::Count
+            | ScreenStage::QuickKeys
+            | ScreenStage::Report => return self.refuse("scan_not_here", Some(data)),
+        }
+        self.help = None;
+        self.closed = None;
+        self.notice = None;
+        self.scan_on_sale(data)
+    }
+
+    fn open(&mut self, page: ScreenPage) -> Option<ScreenEffect> {
+        self.entry.clear();
+        self.turn_to(page)
+    }
+
+    /// Unlike `open`, keeps the input line.
+    fn turn_to(&mut self, page: ScreenPage) -> Option<ScreenEffect> {
+        self.page = page;
+        None
+    }
+
+    fn open_form(&mut self, kind: FormKind) -> Option<ScreenEffect> {
+        self.open(ScreenPage::Form(FormDialog::new(kind)))
+    }
+
+    fn send_by_hand(&mut self, command: TillCommand) -> Option<ScreenEffect> {
+        self.by_hand = true;
+        Some(ScreenEffect::Send(command))
+    }
+
+    fn send_scanned(&mut self, command: TillCommand) -> Option<ScreenEffect> {
+        self.by_hand = false;
+        Some(ScreenEffect::Send(command))
+    }
+}
+
+/// The scroll position after a key; `None` if the key closes the text.
+fn scrolled(from: usize, code: KeyCode) -> Option<usize> {
+    const PAGE: usize = 10;
+    match code {
+        KeyCode::Up => Some(from.saturating_sub(1)),
+        KeyCode::Down => Some(from + 1),
+        KeyCode::PageUp => Some(from.saturating_sub(PAGE)),
+        KeyCode::PageDown => Some(from + PAGE),
+        KeyCode::Home => Some(0),
+        KeyCode::Esc | KeyCode::Enter | KeyCode::F(1) => None,
+        _ => Some(from),
+    }
+}

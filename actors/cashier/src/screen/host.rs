@@ -1,0 +1,70 @@
+//! The cashier's screen as the host of a product's own screen.
+
+use domain::sale_error::ErrorDetails;
+use messages::v1::receipt::Receipt;
+use messages::v1::till::{ReturnLine, TillCommand, TillReply};
+use messages::v1::view::TillView;
+use tui::input::{CommandFailure, ScreenEffect};
+use tui::plugin::ScreenHost;
+use web::texts::Language;
+
+use super::{Screen, ScreenPage, ScreenStage, UnreadError};
+use crate::texts::ScreenTexts;
+
+impl ScreenHost for Screen {
+    fn takes_items(&self, till: &TillView) -> bool {
+        self.is_on_receipt(till) && self.help.is_none() && self.refusal().is_none()
+    }
+
+    fn is_on_receipt(&self, till: &TillView) -> bool {
+        self.stage(till) == ScreenStage::Sale
+    }
+
+    fn shows_change(&self) -> bool {
+        self.closed.is_some()
+    }
+
+    fn awaits_answer(&self) -> bool {
+        self.sent
+    }
+
+    fn clear_notices(&mut self) {
+        self.closed = None;
+        self.notice = None;
+        self.restored_read = true;
+    }
+
+    fn open_payment(&mut self) {
+        self.page = ScreenPage::Payment;
+    }
+
+    fn returned_sale(&self) -> Option<&Receipt> {
+        let ScreenPage::Back(dialog) = &self.page else { return None };
+        Some(&dialog.found.receipt)
+    }
+
+    fn pick_for_return(&mut self, lines: &[ReturnLine]) -> bool {
+        let ScreenPage::Back(dialog) = &mut self.page else { return false };
+        dialog.pick(lines)
+    }
+
+    fn refusal_text(&self, language: Language, code: &str, text: &str, facts: &ErrorDetails) -> String {
+        let refusal = UnreadError {
+            code: code.to_owned(),
+            text: text.to_owned(),
+            facts: facts.clone(),
+            subject: None,
+            keyed: false,
+        };
+        ScreenTexts::new(language).refusal(&refusal)
+    }
+
+    fn on_answer(
+        &mut self,
+        till: &TillView,
+        command: &TillCommand,
+        answer: Result<TillReply, CommandFailure>,
+    ) -> Option<ScreenEffect> {
+        self.answered(till, command, answer)
+    }
+}

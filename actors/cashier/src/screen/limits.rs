@@ -1,0 +1,100 @@
+//! The question about a typed number that is over the shop's limit. A number within it is sent at once.
+
+use std::mem::take;
+
+use domain::money::Money;
+use domain::quantity::{Measure, Quantity, Unit};
+use domain::tender::TenderKind;
+use messages::v1::catalogue::Item;
+use messages::v1::till::{PromptAnswer, TillCommand, TillPrompt};
+use messages::v1::view::TillView;
+use tui::input::ScreenEffect;
+
+use super::typing::PendingLookup;
+use super::{Confirmation, DialogFieldKind, Screen, ScreenPage};
+
+/// A number that is probably a mistake.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum UnusualNumber {
+    /// Cash from the customer.
+    Cash(Money),
+    /// With the key of the question's text.
+    Amount(&'static str, Money),
+    Quantity(Quantity, Unit),
+}
+
+impl Screen {
+    /// Sends the command, or asks about its number first.
+    pub(super) fn check_limits(&mut self, view: &TillView, command: TillCommand) -> Option<ScreenEffect> {
+        let limits = self.limits;
+        let amount = |text, amount: Money, max| (amount > max).then_some(UnusualNumber::Amount(text, amount));
+        let unusual = match &command {
+            TillCommand::Pay { tender: TenderKind::Cash, amount: cash, .. } | TillCommand::ChangeToPoints { cash } => {
+                (*cash - view.due_in_cash > limits.change_max).then_some(UnusualNumber::Cash(*cash))
+            }
+            TillCommand::MoveCash { kind, amount: cash, .. } => {
+                amount(if kind.goes_out() { "ask-cash-out" } else { "ask-cash-in" }, *cash, limits.cash_movement_max)
+            }
+            TillCommand::OpenShift { float, .. } => amount("ask-float", *float, limits.cash_movement_max),
+            TillCommand::ChangePrice { price, .. } | TillCommand::Answer(PromptAnswer::Price(price)) => {
+                amount("ask-price", *price, limits.price_max)
+            }
+            TillCommand::Answer(PromptAnswer::Quantity(quantity)) => {
+                match self.asking.as_ref().map(|asking| &asking.ask) {
+                    Some(TillPrompt::Quantity { unit, .. }) => self.unusual(*quantity, *unit),
+                    _ => None,
+                }
+            }
+            TillCommand::BuyBack { quantity: Some(pieces), .. } => self.unusual(*pieces, Unit::Piece),
+            TillCommand::ChangeQuantity { line, quantity } => {
+                view.lines.iter().find(|of| of.line == *line).and_then(|line| self.unusual(*quantity, line.unit))
+            }
+            TillCommand::Scan { data, quantity: Some(quantity) }
+                if *quantity > limits.weight_max.min(limits.quantity_max) =>
+            {
+                return self.look_up(data.clone(), PendingLookup::Unit(command));
+            }
+            _ => None,
+        };
+        self.ask_or_send(unusual, command)
+    }
+
+    /// `items` are those that the command's code means.
+    pub(super) fn check_quantity(&mut self, command: TillCommand, items: &[Item]) -> Option<ScreenEffect> {
+        let TillCommand::Scan { quantity: Some(quantity), .. } = command else { return None };
+        let unusual = match items {
+            [] => self.unusual(quantity, Unit::Piece),
+            items => items.iter().find_map(|item| self.unusual(quantity, item.unit)),
+        };
+        self.confirmed = unusual.is_none();
+        self.ask_or_send(unusual, command)
+    }
+
+    fn unusual(&self, quantity: Quantity, unit: Unit) -> Option<UnusualNumber> {
+        // What cannot be weighed has the limit of pieces.
+        let max =
+            Measure::new(self.limits.weight_max, Unit::Kilogram).in_unit(unit).unwrap_or(self.limits.quantity_max);
+        (quantity > max).then_some(UnusualNumber::Quantity(quantity, unit))
+    }
+
+    fn ask_or_send(&mut self, unusual: Option<UnusualNumber>, command: TillCommand) -> Option<ScreenEffect> {
+        let Some(number) = unusual else { return Some(ScreenEffect::Send(command)) };
+        let behind = Box::new(take(&mut self.page));
+        self.page = ScreenPage::Ask(Confirmation::Number { number, command: Box::new(command), behind });
+        Some(ScreenEffect::Bell)
+    }
+
+    /// After a "no", the cursor is in the number's field, which is empty.
+    pub(super) fn type_number_again(&mut self) {
+        self.chosen_item = None;
+        let form = match (&mut self.asking, &mut self.page) {
+            (Some(asking), _) => asking.form.as_mut(),
+            (None, ScreenPage::Form(form)) => Some(form),
+            (None, _) => Some(&mut self.sign_on).filter(|form| form.at > 0),
+        };
+        if let Some(form) = form {
+            form.again_from(DialogFieldKind::Amount);
+            form.again_from(DialogFieldKind::Quantity);
+        }
+    }
+}

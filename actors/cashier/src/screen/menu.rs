@@ -1,0 +1,241 @@
+//! Menus and confirmations. No irreversible action takes only one key press.
+
+use domain::tender::TenderKind;
+use messages::v1::document::CashKind;
+use messages::v1::till::TillCommand;
+use messages::v1::view::TillView;
+use tui::input::ScreenEffect;
+use tui::key::{KeyCode, KeyEvent};
+
+use super::count::is_recount;
+use super::{Confirmation, CountDialog, FormDialog, FormKind, Screen, ScreenPage};
+use crate::actions::{self, ActionScope, CashierAction};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CashierMenu {
+    /// F9.
+    Cashier,
+    CashIn,
+    CashOut,
+    /// Leave the till for a while, or for good.
+    Away,
+    Discounts,
+    Returns,
+    /// What a supervisor saw on the paper.
+    Settle,
+}
+
+/// What a row of a menu leads to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum MenuAction {
+    Act(CashierAction),
+    Form(FormKind),
+    LineDiscount {
+        percent: bool,
+    },
+    LinePrice,
+    RemoveDiscount {
+        of_line: bool,
+    },
+    /// Exempt the buyer from tax or, on an exempt receipt, charge it again.
+    Exemption,
+    NoReceipt,
+    CancelExchange,
+}
+
+#[derive(Clone, Copy)]
+pub struct MenuRow {
+    pub digit: char,
+    /// Key of its text.
+    pub text: &'static str,
+    pub(super) pick: MenuAction,
+}
+
+impl MenuRow {
+    /// The row's entry in the list of actions, if it has one.
+    pub fn act(&self) -> Option<CashierAction> {
+        match self.pick {
+            MenuAction::Act(act) => Some(act),
+            _ => None,
+        }
+    }
+}
+
+const fn row(digit: char, text: &'static str, pick: MenuAction) -> MenuRow {
+    MenuRow { digit, text, pick }
+}
+
+const fn cash(digit: char, text: &'static str, kind: CashKind) -> MenuRow {
+    row(digit, text, MenuAction::Form(FormKind::MoveCash(kind)))
+}
+
+const CASH_IN: [MenuRow; 2] = [cash('1', "menu-loan", CashKind::Loan), cash('2', "menu-paid-in", CashKind::PaidIn)];
+const CASH_OUT: [MenuRow; 2] =
+    [cash('1', "menu-pickup", CashKind::Pickup), cash('2', "menu-paid-out", CashKind::PaidOut)];
+const AWAY: [MenuRow; 3] = [
+    row('1', "menu-lock", MenuAction::Act(CashierAction::Lock)),
+    row('2', "menu-break", MenuAction::Act(CashierAction::Break)),
+    row('3', "menu-sign-off", MenuAction::Act(CashierAction::SignOff)),
+];
+const DISCOUNTS: [MenuRow; 8] = [
+    row('1', "menu-line-percent", MenuAction::LineDiscount { percent: true }),
+    row('2', "menu-line-sum", MenuAction::LineDiscount { percent: false }),
+    row('3', "menu-receipt-percent", MenuAction::Form(FormKind::Discount { line: None, percent: true })),
+    row('4', "menu-line-price", MenuAction::LinePrice),
+    row('5', "menu-receipt-sum", MenuAction::Form(FormKind::Discount { line: None, percent: false })),
+    row('6', "menu-line-remove", MenuAction::RemoveDiscount { of_line: true }),
+    row('7', "menu-receipt-remove", MenuAction::RemoveDiscount { of_line: false }),
+    // It has a letter, so that a barcode which is scanned into this menu cannot take an exemption back.
+    row('x', "menu-exempt", MenuAction::Exemption),
+];
+const RETURNS: [MenuRow; 6] = [
+    row('1', "menu-return-receipt", MenuAction::Form(FormKind::FindSale)),
+    row('2', "menu-return-no-receipt", MenuAction::NoReceipt),
+    row('3', "menu-return-fiscal", MenuAction::Form(FormKind::ReturnByFiscalCode)),
+    row('4', "menu-buy-back", MenuAction::Act(CashierAction::BuyBack)),
+    row('5', "menu-correct", MenuAction::Act(CashierAction::CorrectTender)),
+    row('6', "menu-cancel-exchange", MenuAction::CancelExchange),
+];
+const SETTLE: [MenuRow; 2] = [
+    row('1', "menu-settle-made", MenuAction::Form(FormKind::Settle { made: true })),
+    row('2', "menu-settle-not-made", MenuAction::Form(FormKind::Settle { made: false })),
+];
+
+/// The rows of a menu in digit order; the cashier's menu lists the actions that have a digit. Never change a digit:
+/// cashiers know them by heart.
+pub fn rows(menu: CashierMenu, view: &TillView) -> Vec<MenuRow> {
+    let rows: &[MenuRow] = match menu {
+        CashierMenu::Cashier => {
+            let with_digit = |known: &actions::ActionDefinition| {
+                known.digit.map(|digit| row(digit, known.text, MenuAction::Act(known.act)))
+            };
+            return actions::ALL.iter().filter_map(with_digit).collect();
+        }
+        CashierMenu::CashIn => &CASH_IN,
+        CashierMenu::CashOut => &CASH_OUT,
+        CashierMenu::Away => &AWAY,
+        CashierMenu::Discounts => &DISCOUNTS,
+        CashierMenu::Returns => &RETURNS,
+        CashierMenu::Settle => &SETTLE,
+    };
+    let has_fiscal_device = view.printer.is_none();
+    let is_offered = |row: &&MenuRow| has_fiscal_device || row.pick != MenuAction::Form(FormKind::ReturnByFiscalCode);
+    rows.iter().filter(is_offered).copied().collect()
+}
+
+impl Screen {
+    pub(super) fn open_menu(&mut self) -> Option<ScreenEffect> {
+        self.turn_to(ScreenPage::Menu { menu: CashierMenu::Cashier, at: 0 })
+    }
+
+    pub(super) fn key_on_menu(&mut self, view: &TillView, key: KeyEvent) -> Option<ScreenEffect> {
+        let ScreenPage::Menu { menu, at } = self.page else { return None };
+        let rows = rows(menu, view);
+        match key.code {
+            KeyCode::Esc | KeyCode::F(9) => {
+                let inner = matches!(menu, CashierMenu::CashIn | CashierMenu::CashOut | CashierMenu::Away)
+                    && key.code == KeyCode::Esc;
+                if inner { self.open_menu() } else { self.turn_to(ScreenPage::Base) }
+            }
+            KeyCode::Up => self.turn_to(ScreenPage::Menu { menu, at: at.checked_sub(1).unwrap_or(rows.len() - 1) }),
+            KeyCode::Down => self.turn_to(ScreenPage::Menu { menu, at: (at + 1) % rows.len() }),
+            KeyCode::Enter => rows.get(at).and_then(|row| self.pick(view, row.pick)),
+            KeyCode::Char(c) => match rows.iter().find(|row| row.digit == c) {
+                Some(row) => self.pick(view, row.pick),
+                None => Some(ScreenEffect::Bell),
+            },
+            _ => None,
+        }
+    }
+
+    fn pick(&mut self, view: &TillView, pick: MenuAction) -> Option<ScreenEffect> {
+        match pick {
+            MenuAction::Act(act) => {
+                self.page = ScreenPage::Base;
+                self.act(view, act, None)
+            }
+            MenuAction::Form(kind) => self.open_form(kind),
+            MenuAction::LineDiscount { .. } | MenuAction::LinePrice => {
+                let Some(line) = self.chosen(view).map(|line| line.line) else {
+                    self.page = ScreenPage::Base;
+                    return self.refuse("no_line", None);
+                };
+                self.open_form(match pick {
+                    MenuAction::LineDiscount { percent } => FormKind::Discount { line: Some(line), percent },
+                    _ => FormKind::ChangePrice { line },
+                })
+            }
+            MenuAction::RemoveDiscount { of_line } => {
+                let line = self.chosen(view).map(|line| line.line).filter(|_| of_line);
+                self.open(ScreenPage::Ask(Confirmation::RemoveDiscount { line }))
+            }
+            MenuAction::Exemption if view.tax.exemption.is_none() => self.open_form(FormKind::Exempt),
+            MenuAction::Exemption => {
+                self.page = ScreenPage::Base;
+                self.send_by_hand(TillCommand::Exempt { reason: None })
+            }
+            MenuAction::CancelExchange => self.open(ScreenPage::Ask(Confirmation::CancelExchange)),
+            MenuAction::NoReceipt => {
+                self.page = ScreenPage::Base;
+                self.send_by_hand(TillCommand::ToggleReturn)
+            }
+        }
+    }
+
+    pub(super) fn key_on_question(&mut self, key: KeyEvent) -> Option<ScreenEffect> {
+        let ScreenPage::Ask(question) = &self.page else { return None };
+        let question = question.clone();
+        let tender = match self.shop.act_of(&key, ActionScope::Payment) {
+            Some(CashierAction::Pay(tender @ (TenderKind::Cash | TenderKind::Card | TenderKind::Qr))) => Some(tender),
+            _ => None,
+        };
+        // Questions that follow a typed number have keys of their own: Enter and + are what the hand presses next.
+        let yes = match question {
+            Confirmation::Number { .. } => matches!(key.code, KeyCode::Char('*' | 'y' | 'Y' | 'д' | 'Д')),
+            Confirmation::CloseShift { .. } if is_recount(key) => {
+                return self.open(ScreenPage::Count(CountDialog::new(true, &self.shop.cash)));
+            }
+            Confirmation::CloseShift { .. } => matches!(key.code, KeyCode::Char('z' | 'Z' | 'я' | 'Я')),
+            Confirmation::Void { .. } => matches!(key.code, KeyCode::Enter | KeyCode::Char('-') | KeyCode::Delete),
+            Confirmation::CorrectTender(_) => tender.is_some(),
+            _ => key.code == KeyCode::Enter,
+        };
+        if !yes && key.code != KeyCode::Esc {
+            return Some(ScreenEffect::Bell);
+        }
+        self.page = ScreenPage::Base;
+        match question {
+            Confirmation::Number { command, behind, .. } => {
+                (self.page, self.confirmed) = (*behind, yes);
+                if !yes {
+                    self.type_number_again();
+                    return None;
+                }
+                self.send_by_hand(*command)
+            }
+            _ if !yes => None,
+            Confirmation::CloseShift { counted, .. } => {
+                self.send_by_hand(TillCommand::CloseShift { counted: Some(counted) })
+            }
+            Confirmation::Void { line } => self.send_by_hand(TillCommand::VoidLine { line, quantity: None }),
+            Confirmation::Cancel | Confirmation::GiveUp => self.send_by_hand(TillCommand::Cancel),
+            Confirmation::CloseExpired => self.send_by_hand(TillCommand::CloseShift { counted: None }),
+            Confirmation::RemoveDiscount { line } => self.send_by_hand(TillCommand::RemoveDiscount { line }),
+            Confirmation::CancelExchange => self.send_by_hand(TillCommand::CancelExchange),
+            Confirmation::CorrectTender(sale) => {
+                self.send_by_hand(TillCommand::CorrectTender { sequence: Some(sale.sequence), tender: tender? })
+            }
+            Confirmation::Leave => Some(ScreenEffect::Leave),
+        }
+    }
+
+    /// A number typed before F5 is the percentage, so the form opens at the reason.
+    pub(super) fn discount_form(&mut self, line: Option<u32>, percent: &str) -> Option<ScreenEffect> {
+        let mut form = FormDialog::prefilled(FormKind::Discount { line, percent: true }, percent);
+        if tui::entry::hundredths(percent).is_none() {
+            return self.refuse("bad_percent", None);
+        }
+        form.at = 1;
+        self.open(ScreenPage::Form(form))
+    }
+}

@@ -1,0 +1,95 @@
+//! What can be shown over the sale: pages, confirmations, reports and notices.
+
+use domain::money::Money;
+use messages::v1::document::ShiftTotals;
+use messages::v1::receipt::Receipt;
+use messages::v1::till::{CountedCash, ItemShown, PriceExplanation, Printout, TillCommand};
+
+use super::{CashierMenu, CountDialog, FormDialog, ListDialog, ReturnDialog, SearchDialog, UnusualNumber};
+
+/// A success message, cleared by the next key. The first field is the key of its text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Notice {
+    Plain(&'static str),
+    Amount(&'static str, Money),
+    /// With the number of a receipt.
+    Receipt(&'static str, u64),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Confirmation {
+    Void {
+        line: u32,
+    },
+    Cancel,
+    /// Of a line, or of the whole receipt.
+    RemoveDiscount {
+        line: Option<u32>,
+    },
+    CancelExchange,
+    /// How was this sale really paid?
+    CorrectTender(Box<Receipt>),
+    /// Cancel a receipt that is paid but not fiscalised.
+    GiveUp,
+    /// Close a shift that is too old, without a count.
+    CloseExpired,
+    /// Close the shift with this count. A blind count has no `over_short`.
+    CloseShift {
+        counted: CountedCash,
+        over_short: Option<Money>,
+    },
+    /// Is the number in the command meant? Either answer leads back to the page `behind`.
+    Number {
+        number: UnusualNumber,
+        command: Box<TillCommand>,
+        behind: Box<ScreenPage>,
+    },
+    Leave,
+}
+
+/// A read-only dialog.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum InfoDialog {
+    X {
+        totals: Box<ShiftTotals>,
+        printout: Option<Printout>,
+    },
+    Z {
+        totals: Option<Box<ShiftTotals>>,
+        over_short: Option<Money>,
+        printout: Option<Printout>,
+    },
+    Count {
+        counted: Money,
+        over_short: Option<Money>,
+    },
+    Item(Box<ItemShown>),
+    Receipt(Box<Receipt>),
+    /// With the line that is shown first.
+    Explained(Box<PriceExplanation>, Option<u32>),
+    /// The notes in the till's reply.
+    Notes(Vec<String>),
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) enum ScreenPage {
+    /// The default page for the till's mode.
+    #[default]
+    Base,
+    Payment,
+    Menu {
+        menu: CashierMenu,
+        at: usize,
+    },
+    Form(FormDialog),
+    Ask(Confirmation),
+    List(ListDialog),
+    Back(Box<ReturnDialog>),
+    Search(SearchDialog),
+    Count(CountDialog),
+    QuickKeys,
+    Report {
+        report: InfoDialog,
+        from: usize,
+    },
+}

@@ -1,0 +1,101 @@
+//! Keys of the payment screen. An amount, then the tender; the tender alone is the exact amount.
+
+use domain::money::Money;
+use domain::receipt::ReceiptKind;
+use domain::tender::TenderKind;
+use messages::v1::till::TillCommand;
+use messages::v1::view::TillView;
+use tui::entry;
+use tui::input::ScreenEffect;
+use tui::key::{KeyCode, KeyEvent};
+
+use super::{FormDialog, FormKind, Screen, ScreenPage};
+use crate::actions::{ActionScope, CashierAction};
+
+impl Screen {
+    pub(super) fn key_on_payment(&mut self, view: &TillView, key: KeyEvent, begun: bool) -> Option<ScreenEffect> {
+        match self.shop.act_of(&key, ActionScope::Payment) {
+            Some(CashierAction::ToReceipt) if begun => return self.refuse("payment_begun", None),
+            Some(CashierAction::Clear) if self.entry.is_empty() && begun => return self.refuse("payment_begun", None),
+            Some(CashierAction::Clear) if self.entry.is_empty() => {
+                return self.act(view, CashierAction::ToReceipt, None);
+            }
+            Some(act) => return self.act(view, act, None),
+            None if key.is_control => return None,
+            None => {}
+        }
+        match key.code {
+            // Enter alone is too easy to press by accident.
+            KeyCode::Enter if self.entry.is_empty() => None,
+            KeyCode::Enter => self.entered_on_payment(view, begun),
+            KeyCode::Backspace => {
+                self.entry.erase();
+                None
+            }
+            KeyCode::Char(c) if c.is_alphanumeric() || c == '.' || c == ',' => {
+                (!self.entry.push(c)).then_some(ScreenEffect::Bell)
+            }
+            KeyCode::Char(_) => Some(ScreenEffect::Bell),
+            _ => None,
+        }
+    }
+
+    /// An amount in cash, or a word.
+    fn entered_on_payment(&mut self, view: &TillView, begun: bool) -> Option<ScreenEffect> {
+        let typed = self.entry.take();
+        match self.shop.command_word(&typed, ActionScope::Payment) {
+            Some(spoken) if spoken.act == CashierAction::ToReceipt && begun => self.refuse("payment_begun", None),
+            Some(spoken) => self.act(view, spoken.act, Some(spoken)),
+            None => self.pay(view, TenderKind::Cash, &typed),
+        }
+    }
+
+    /// Redeems the typed number of points, or opens a form that suggests the maximum.
+    pub(super) fn burn(&mut self, view: &TillView, typed: &str) -> Option<ScreenEffect> {
+        self.entry.clear();
+        let Some(account) = &view.account else { return self.refuse("no_customer", None) };
+        if typed.is_empty() {
+            let most = account.points_max;
+            let proposed = if most.is_positive() { most.to_string() } else { String::new() };
+            return self.open(ScreenPage::Form(FormDialog::prefilled(FormKind::Burn, &proposed)));
+        }
+        match entry::amount(typed) {
+            Some(points) => self.send_by_hand(TillCommand::Burn { points: Some(points) }),
+            None => self.refuse("bad_amount", None),
+        }
+    }
+
+    /// In a script the key undoes an account's payment first, even if cash was taken after it.
+    pub(super) fn undo_tender(&mut self, view: &TillView) -> Option<ScreenEffect> {
+        let points = view.account.as_ref().is_some_and(|account| account.burned.is_positive());
+        let account = points || view.tenders.iter().any(|paid| paid.tender.wallet().is_some());
+        self.entry.clear();
+        self.send_by_hand(if self.scripted && account { TillCommand::GiveBack } else { TillCommand::UndoTender })
+    }
+
+    /// The cash that was typed; its change is taken in points.
+    pub(super) fn change_to_points(&mut self, typed: &str) -> Option<ScreenEffect> {
+        self.entry.clear();
+        match entry::amount(typed).filter(|cash| cash.is_positive()) {
+            Some(cash) => self.send_by_hand(TillCommand::ChangeToPoints { cash }),
+            None => self.refuse("bad_amount", None),
+        }
+    }
+
+    pub(super) fn pay(&mut self, view: &TillView, tender: TenderKind, typed: &str) -> Option<ScreenEffect> {
+        let exact = if tender == TenderKind::Cash { view.due_in_cash } else { view.due };
+        let exact = view.due_by_tender.iter().find(|(own, _)| *own == tender).map_or(exact, |(_, due)| *due);
+        let amount = if typed.is_empty() { Some(exact) } else { entry::amount(typed) };
+        self.entry.clear();
+        match amount {
+            Some(amount) if tender == TenderKind::Gift && view.kind == ReceiptKind::Sale && amount.is_positive() => {
+                self.open_form(FormKind::Gift { amount })
+            }
+            // A zero total is closed with a zero tender.
+            Some(amount) if amount.is_positive() || view.due == Money::ZERO => {
+                self.send_by_hand(TillCommand::Pay { tender, amount, number: None })
+            }
+            _ => self.refuse("bad_amount", None),
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! Unread refusals: which are shown, and when they go away.
+
+use domain::sale_error::ErrorDetails;
+use messages::v1::till::TillCommand;
+use tui::input::ScreenEffect;
+
+use super::Screen;
+use super::run::CODE_DIGITS_MIN;
+
+/// Most unread refusals; in a longer run the oldest are dropped.
+const REFUSALS_MAX: usize = 20;
+
+/// More would cover the receipt.
+const SHOWN_MAX: usize = 3;
+
+/// What a refused scan turns into once a later one has succeeded.
+const REMINDER: &str = "not_added_earlier";
+
+/// An unread refusal. `text` is English; `code` selects the translation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct UnreadError {
+    pub code: String,
+    pub text: String,
+    pub facts: ErrorDetails,
+    /// The code that was scanned or keyed.
+    pub subject: Option<String>,
+    /// The subject came key by key: typed, or from a slow scanner.
+    pub keyed: bool,
+}
+
+impl Screen {
+    /// A refusal by the screen itself; even its English text comes from the locale files.
+    pub(super) fn refuse(&mut self, code: &str, subject: Option<String>) -> Option<ScreenEffect> {
+        self.show(UnreadError {
+            code: code.to_owned(),
+            text: String::new(),
+            facts: ErrorDetails::default(),
+            subject,
+            keyed: false,
+        });
+        Some(ScreenEffect::Bell)
+    }
+
+    pub(super) fn show(&mut self, refusal: UnreadError) {
+        self.notice = None;
+        self.refusals.retain(|unread| *unread != refusal);
+        if self.refusals.len() == REFUSALS_MAX {
+            self.refusals.pop_front();
+        }
+        self.refusals.push_back(refusal);
+    }
+
+    /// Newest first. Reminders take one line together, so that new lines of the receipt stay in sight.
+    pub(crate) fn refusals_shown(&self) -> impl Iterator<Item = &UnreadError> {
+        let older = self.refusals.iter().rev().skip(1).filter(|refusal| refusal.code != REMINDER);
+        self.refusal().into_iter().chain(older).take(SHOWN_MAX)
+    }
+
+    /// Dismisses all refusals; in a script only the newest. False if there were none.
+    pub(super) fn dismiss(&mut self) -> bool {
+        let any = self.refusals.pop_back().is_some();
+        if !self.scripted {
+            self.refusals.clear();
+        }
+        any
+    }
+
+    /// A scan has succeeded. Cashiers scan without looking, so unsold goods and faults of devices stay on the screen.
+    pub(super) fn outdate_refusals(&mut self, done: &TillCommand) {
+        self.refusals.retain_mut(|refusal| match &refusal.subject {
+            _ if matches!(refusal.code.as_str(), "outcome_unknown" | "paper_ran_out" | "too_fast") => true,
+            None => refusal.facts.reason.is_some(),
+            Some(code) if refusal.keyed && code.len() < CODE_DIGITS_MIN => false,
+            Some(code) => {
+                REMINDER.clone_into(&mut refusal.code);
+                !matches!(done, TillCommand::Scan { data, .. } if data == code)
+            }
+        });
+    }
+}

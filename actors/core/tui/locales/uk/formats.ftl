@@ -1,0 +1,4 @@
+age-seconds = { $n } с
+age-minutes = { $n } хв
+age-hours = { $n } год
+age-days = { $n } дн

@@ -1,0 +1,97 @@
+//! Figures, dates and times as a till's screens write them.
+
+use std::sync::LazyLock;
+
+use chrono::{DateTime, FixedOffset, NaiveDateTime, NaiveTime, TimeDelta};
+use domain::country::{Country, LocalFormats, day_and_time};
+use domain::money::Price;
+use domain::quantity::Quantity;
+use messages::v1::view::PlaceShown;
+use web::texts::{Language, Localizer, Texts, grouped};
+
+static TEXTS: LazyLock<Texts> = web::locales!("formats.ftl");
+
+/// The formats of one language.
+#[derive(Clone, Copy, Debug)]
+pub struct ScreenFormats {
+    language: Language,
+    /// `None`: figures are written as usual in the language.
+    formats: Option<&'static LocalFormats>,
+}
+
+impl ScreenFormats {
+    pub fn new(language: Language) -> ScreenFormats {
+        ScreenFormats { language, formats: None }
+    }
+
+    /// Takes the figures, dates and times of the till's country, if its records name one.
+    #[must_use]
+    pub fn at(&self, place: &PlaceShown) -> ScreenFormats {
+        let country = place.country.as_deref().and_then(Country::with_code);
+        ScreenFormats { formats: country.map(|country| &country.formats), ..*self }
+    }
+
+    pub fn language(&self) -> Language {
+        self.language
+    }
+
+    pub fn formats(&self) -> Option<&'static LocalFormats> {
+        self.formats
+    }
+
+    pub fn time(&self, at: NaiveTime) -> String {
+        self.formats.map_or_else(|| at.format("%H:%M").to_string(), |formats| formats.time(at))
+    }
+
+    pub fn date_and_time(&self, at: DateTime<FixedOffset>) -> String {
+        let date =
+            self.formats.map_or_else(|| at.format("%d.%m.%Y").to_string(), |formats| formats.date(at.date_naive()));
+        format!("{date} {}", self.time(at.time()))
+    }
+
+    /// For things that are near in time, and so need no year.
+    pub fn day_and_time(&self, at: NaiveDateTime) -> String {
+        day_and_time(self.formats, at)
+    }
+
+    /// 1,234.56 or 1 234,56.
+    pub fn money(&self, money: impl Into<Price>) -> String {
+        self.grouped(&money.into().to_string())
+    }
+
+    pub fn quantity(&self, quantity: Quantity) -> String {
+        self.grouped(&quantity.to_string())
+    }
+
+    /// 7.5 for 750.
+    pub fn percent(&self, hundredths: i64) -> String {
+        self.quantity(Quantity::from_thousandths(hundredths.saturating_mul(10)))
+    }
+
+    pub fn grouped(&self, plain: &str) -> String {
+        if let Some(formats) = self.formats {
+            return formats.number(plain);
+        }
+        let (group, point) = match self.language {
+            Language::En => (',', '.'),
+            Language::Ru | Language::Uk => (' ', ','),
+        };
+        grouped(plain, group, point)
+    }
+
+    /// An elapsed time, in the largest unit that fits.
+    pub fn age(&self, age: TimeDelta) -> String {
+        let seconds = age.num_seconds().max(0);
+        let (key, n) = match seconds {
+            0..60 => return self.seconds(seconds),
+            60..3_600 => ("age-minutes", seconds / 60),
+            3_600..86_400 => ("age-hours", seconds / 3_600),
+            _ => ("age-days", seconds / 86_400),
+        };
+        Localizer::new(&TEXTS, self.language).tr_with(key, [("n", n.into())])
+    }
+
+    pub fn seconds(&self, seconds: i64) -> String {
+        Localizer::new(&TEXTS, self.language).tr_with("age-seconds", [("n", seconds.into())])
+    }
+}

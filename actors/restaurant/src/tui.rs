@@ -1,0 +1,339 @@
+//! The waiter's screen: tables or order numbers, one order, and the menu. It stands in front of the cashier's screen
+//! while no receipt is open; payments, shifts and supervisors' approvals are that screen's.
+//!
+//! Pure, like the cashier's: [`WaiterScreen::press`] and [`WaiterScreen::on_result`] take the current view and ask for at most one
+//! [`WaiterEffect`]. It knows only what is selected and half typed.
+
+mod dialogs;
+mod model;
+mod order;
+mod picker;
+mod session;
+
+use std::sync::LazyLock;
+
+use messages::v1::kitchen::{Decision, KitchenTicket, KitchenTicketId, OrderKind, TicketItem};
+use messages::v1::till::TillCommand;
+use tui::entry::InputLine;
+use tui::formats::ScreenFormats;
+use tui::key::{KeyCode, KeyEvent, KeyEventKind};
+use tui::model::{MessageKind, ScreenMessage};
+use web::texts::{Language, Localizer, Texts};
+
+use crate::bill;
+use crate::command::{MoveTarget, OrderCommand, OrderResult};
+use crate::order::{CheckId, LinePick, Order, OrderId};
+use crate::order_error::OrderError;
+use crate::view::RestaurantView;
+use dialogs::{WaiterDialog, WaiterPrompt};
+use picker::DishRequest;
+
+pub use session::plugin;
+
+static TEXTS: LazyLock<Texts> = web::locales!("waiter.ftl");
+
+/// The print server lends its words, so that the screen says the same as the kitchen's paper.
+#[derive(Clone, Copy, Debug)]
+pub struct KitchenTexts {
+    pub localizer: fn(Language) -> Localizer,
+    pub heading: fn(&KitchenTicket, &Localizer) -> String,
+    pub item: fn(&TicketItem, &Localizer) -> String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum WaiterEffect {
+    /// For the desk, once the till has granted what it needs. The answer goes to [`WaiterScreen::on_result`].
+    Run(OrderCommand),
+    Decide(KitchenTicketId, Decision),
+    /// Open a receipt for the check.
+    Pay(CheckId),
+    Print(TillCommand),
+    /// The key is one of the cashier's screen.
+    Pass(KeyEvent),
+    Bell,
+}
+
+/// What follows once an order is open.
+#[derive(Clone, Debug, Default)]
+enum AfterOpening {
+    #[default]
+    Show,
+    Add(DishRequest),
+    MoveThere(Vec<LinePick>),
+}
+
+#[derive(Clone, Debug)]
+pub struct WaiterScreen {
+    language: Language,
+    kitchen_texts: KitchenTexts,
+    /// It writes sums, dates and times as the till's country does.
+    figures: ScreenFormats,
+    /// The till is set to work by order numbers even if there are tables.
+    is_counter: bool,
+    /// Which order is shown, and `None` within it for the one that the first dish will open. `None`: the list.
+    order: Option<Option<OrderId>>,
+    entry: InputLine,
+    /// In the list of orders.
+    listed: Option<OrderId>,
+    /// Among the rows of the order's checks; `None` is the last.
+    row: Option<usize>,
+    /// The check that this till has paid last. The view has it until the server has heard of the payment.
+    paid_check: Option<CheckId>,
+    /// Among the dishes that are shown, while the keys are in the menu.
+    dish: Option<usize>,
+    /// For the dishes that are added next; 0 is the whole table.
+    seat: u8,
+    course: Option<u8>,
+    dialog: Option<WaiterDialog>,
+    then: AfterOpening,
+    message: Option<ScreenMessage>,
+    /// The waiter has asked for the list, so a counter does not go straight to a new order.
+    wants_list: bool,
+}
+
+impl WaiterScreen {
+    pub fn new(language: Language, is_counter: bool, kitchen_texts: KitchenTexts) -> WaiterScreen {
+        WaiterScreen {
+            language,
+            kitchen_texts,
+            figures: ScreenFormats::new(language),
+            is_counter,
+            order: None,
+            entry: InputLine::default(),
+            listed: None,
+            row: None,
+            paid_check: None,
+            dish: None,
+            seat: 0,
+            course: None,
+            dialog: None,
+            then: AfterOpening::Show,
+            message: None,
+            wants_list: false,
+        }
+    }
+
+    pub fn localizer(&self) -> Localizer {
+        Localizer::new(&TEXTS, self.language)
+    }
+
+    fn is_counter(&self, view: &RestaurantView) -> bool {
+        self.is_counter || view.menu.rooms.is_empty()
+    }
+
+    fn current_order<'a>(&self, view: &'a RestaurantView) -> Option<&'a Order> {
+        view.floor.orders.get(&self.order??).map(|order| &**order)
+    }
+
+    fn show(&mut self, order: Option<Option<OrderId>>) {
+        self.listed = order.flatten().or(self.order.flatten());
+        (self.order, self.row, self.dish, self.seat, self.course) = (order, None, None, 0, None);
+        (self.dialog, self.wants_list) = (None, false);
+        self.entry.clear();
+    }
+
+    /// Leaves an order that has been paid or merged, here or elsewhere.
+    pub fn follow(&mut self, view: &RestaurantView) {
+        self.paid_check.take_if(|paid| view.floor.check(*paid).is_none_or(|(_, check)| !check.is_locked()));
+        if self.order.flatten().is_some() && self.current_order(view).is_none() {
+            let typed = self.entry.take();
+            self.show(None);
+            // At a counter the next order may be half typed by the time the last one is settled.
+            self.entry.set(if self.is_counter(view) { &typed } else { "" });
+        }
+        if self.order.is_none() && self.is_counter(view) && !self.wants_list && !view.menu.dishes.is_empty() {
+            self.order = Some(None);
+        }
+    }
+
+    /// A receipt has paid the check. What is typed from now on must not go to its order, if nothing is left of that.
+    pub fn paid(&mut self, view: &RestaurantView, check: CheckId) {
+        let is_undivided = view.floor.check(check).is_some_and(|(_, paid)| paid.parts.len() <= 1);
+        self.paid_check = is_undivided.then_some(check);
+        let is_last = |order: &Order| order.checks.len() == 1 && order.checks[0].parts.len() <= 1;
+        if self.current_order(view).is_some_and(|order| order.checks[0].id == check && is_last(order)) {
+            self.show(None);
+        }
+    }
+
+    pub fn refuse(&mut self, text: String) -> Option<WaiterEffect> {
+        self.message = Some(ScreenMessage { kind: MessageKind::Refusal, text, way_out: String::new() });
+        Some(WaiterEffect::Bell)
+    }
+
+    fn refused(&mut self, refusal: &OrderError) -> Option<WaiterEffect> {
+        self.refuse(refusal.message(&crate::localizer(self.language)))
+    }
+
+    fn tell(&mut self, key: &str) {
+        self.message =
+            Some(ScreenMessage { kind: MessageKind::Notice, text: self.localizer().tr(key), way_out: String::new() });
+    }
+
+    /// Whether a barcode should be sold on the cashier's screen instead of being typed here.
+    pub fn is_idle(&self) -> bool {
+        self.order.flatten().is_none() && !self.is_asking()
+    }
+
+    pub fn is_asking(&self) -> bool {
+        self.dialog.is_some()
+    }
+
+    pub fn press(&mut self, view: &RestaurantView, key: KeyEvent) -> Option<WaiterEffect> {
+        self.follow(view);
+        // A bouncing key must not pay, void or fire twice.
+        let is_repeat = key.kind == KeyEventKind::Repeat && self.dialog.is_none() && self.entry.is_empty();
+        if key.kind == KeyEventKind::Release || (is_repeat && !matches!(key.code, KeyCode::F(4 | 5))) {
+            return None;
+        }
+        if self.message.take().is_some_and(|message| message.kind == MessageKind::Refusal) && key.code == KeyCode::Esc {
+            return None;
+        }
+        if key.is_control || key.code == KeyCode::F(9) {
+            return Some(WaiterEffect::Pass(key));
+        }
+        match (self.dialog.take(), key.code) {
+            (Some(dialog), _) => self.key_in_dialog(view, dialog, key.code),
+            (None, KeyCode::F(1)) => self.open(WaiterDialog::Help),
+            (None, KeyCode::F(10)) => self.list_tickets(view),
+            (None, KeyCode::Esc) if !self.entry.is_empty() || self.dish.is_some() => {
+                self.entry.clear();
+                self.dish = None;
+                None
+            }
+            (None, code) if self.order.is_some() => self.key_in_order(view, code),
+            (None, code) => self.key_in_list(view, code),
+        }
+    }
+
+    fn open(&mut self, dialog: WaiterDialog) -> Option<WaiterEffect> {
+        self.dialog = Some(dialog);
+        None
+    }
+
+    fn edit(&mut self, code: KeyCode) -> Option<WaiterEffect> {
+        match code {
+            KeyCode::Backspace => self.entry.erase(),
+            KeyCode::Char(c) if !self.entry.push(c) => return Some(WaiterEffect::Bell),
+            _ => {}
+        }
+        None
+    }
+
+    fn key_in_list(&mut self, view: &RestaurantView, code: KeyCode) -> Option<WaiterEffect> {
+        let orders = listed(view);
+        let at = orders.iter().position(|order| Some(order.head.id) == self.listed).unwrap_or(0);
+        match code {
+            KeyCode::Enter if self.entry.is_empty() => self.show(Some(Some(orders.get(at)?.head.id))),
+            KeyCode::Enter => {
+                let typed = self.entry.take();
+                return self.go_to(view, typed.trim());
+            }
+            KeyCode::Char('+') | KeyCode::F(2) => self.show(Some(None)),
+            KeyCode::Esc => self.wants_list = false,
+            KeyCode::F(8) => return self.offer_more(view),
+            code => match moved(at, orders.len(), code) {
+                Some(to) => self.listed = Some(orders[to].head.id),
+                None => return self.edit(code),
+            },
+        }
+        None
+    }
+
+    /// A table, or the number of an order.
+    fn go_to(&mut self, view: &RestaurantView, typed: &str) -> Option<WaiterEffect> {
+        let table = view.menu.table(typed);
+        let is_meant = |order: &&Order| {
+            table.map_or(order.head.number.to_string() == typed, |it| order.head.table.as_ref() == Some(it))
+        };
+        match (listed(view).into_iter().find(is_meant), table) {
+            (Some(order), _) => self.show(Some(Some(order.head.id))),
+            (None, Some(table)) => return self.open(WaiterDialog::Ask(WaiterPrompt::NewGuests(table.clone()))),
+            (None, None) => return self.refused(&OrderError::NoTable(typed.to_owned())),
+        }
+        None
+    }
+
+    fn open_order(
+        &mut self,
+        kind: OrderKind,
+        table: Option<String>,
+        guests: u8,
+        then: AfterOpening,
+    ) -> Option<WaiterEffect> {
+        self.then = then;
+        Some(WaiterEffect::Run(OrderCommand::Open { kind, table, guests }))
+    }
+
+    /// Takes the answer to [`WaiterEffect::Run`], with the view that follows it.
+    pub fn on_result(
+        &mut self,
+        view: &RestaurantView,
+        command: &OrderCommand,
+        outcome: OrderResult,
+    ) -> Option<WaiterEffect> {
+        let then = std::mem::take(&mut self.then);
+        let opened = match outcome {
+            Ok(opened) => opened,
+            Err(refusal) => return self.refused(&refusal),
+        };
+        match (command, opened, then) {
+            (_, Some(order), AfterOpening::MoveThere(picks)) => {
+                return Some(WaiterEffect::Run(OrderCommand::Move { picks, to: MoveTarget::Order(order) }));
+            }
+            (_, Some(order), AfterOpening::Add(wish)) => {
+                self.order = Some(Some(order));
+                return self.add(view, wish);
+            }
+            (_, Some(order), AfterOpening::Show) => self.show(Some(Some(order))),
+            (OrderCommand::Add { .. } | OrderCommand::Repeat { .. }, ..) => self.select_newest(view),
+            (OrderCommand::Send { .. } | OrderCommand::Fire { .. }, ..) => self.tell("done-sent"),
+            (OrderCommand::Transfer { table, .. }, ..) => {
+                let there = view.menu.table(table).and_then(|table| view.floor.at_table(table).next());
+                self.show(there.map(|order| Some(order.head.id)));
+                self.tell("done-moved");
+            }
+            (OrderCommand::PreBill { check, .. }, ..) => {
+                let (order, check) = view.floor.check(*check)?;
+                let l10n = crate::localizer(self.language).with_formats(self.figures.formats());
+                let slip = bill::pre_bill(&order.head, check, &view.menu, &l10n);
+                let rows = bill::parts(check, &l10n, true);
+                self.tell("done-pre-bill");
+                return Some(WaiterEffect::Print(match &rows[..] {
+                    [rows] => bill::with_promotions(slip, rows, &view.menu, &l10n),
+                    _ => TillCommand::PrintSlip(slip),
+                }));
+            }
+            (OrderCommand::Close { .. }, ..) => {}
+            _ => self.tell("done-done"),
+        }
+        self.follow(view);
+        None
+    }
+}
+
+/// The open orders: tables in the order of the rooms, then the others by age.
+fn listed(view: &RestaurantView) -> Vec<&Order> {
+    let tables: Vec<&String> = view.menu.rooms.iter().flat_map(|room| &room.tables).collect();
+    let mut orders: Vec<&Order> = view.floor.orders.values().map(|order| &**order).collect();
+    orders.sort_by_cached_key(|order| {
+        let place = tables.iter().position(|table| order.head.table.as_ref() == Some(table));
+        (place.unwrap_or(usize::MAX), order.head.opened)
+    });
+    orders
+}
+
+/// Where a key moves the selection among `count` rows; `None` if it is no such key.
+fn moved(at: usize, count: usize, code: KeyCode) -> Option<usize> {
+    const PAGE: usize = 10;
+    let to = match code {
+        KeyCode::Up => at.saturating_sub(1),
+        KeyCode::Down => at + 1,
+        KeyCode::PageUp => at.saturating_sub(PAGE),
+        KeyCode::PageDown => at + PAGE,
+        KeyCode::Home => 0,
+        KeyCode::End => usize::MAX,
+        _ => return None,
+    };
+    Some(to.min(count.checked_sub(1)?))
+}

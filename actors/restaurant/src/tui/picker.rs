@@ -1,0 +1,97 @@
+//! Choosing the modifiers of a dish, one group after another and into nested ones.
+
+use std::collections::VecDeque;
+
+use crate::menu::{ChosenModifier, Dish, DishChoice, Menu};
+use crate::setup::ModifierGroup;
+
+/// A choice and its number of portions.
+#[derive(Clone, Debug)]
+pub(super) struct DishRequest {
+    pub(super) choice: DishChoice,
+    pub(super) count: u32,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct ModifierPicker {
+    wish: DishRequest,
+    pub(super) dish: String,
+    /// That of the dish, then one for each chosen modifier whose own groups are being asked for. Never empty.
+    levels: Vec<PickerLevel>,
+    /// The highlighted modifier.
+    pub(super) at: usize,
+}
+
+#[derive(Clone, Debug)]
+struct PickerLevel {
+    /// The first is being asked for.
+    groups: VecDeque<String>,
+    chosen: Vec<ChosenModifier>,
+}
+
+impl PickerLevel {
+    fn of(groups: &[String]) -> PickerLevel {
+        PickerLevel { groups: groups.iter().cloned().collect(), chosen: Vec::new() }
+    }
+}
+
+impl ModifierPicker {
+    pub(super) fn new(wish: DishRequest, dish: &Dish) -> ModifierPicker {
+        ModifierPicker { wish, dish: dish.name.clone(), levels: vec![PickerLevel::of(&dish.groups)], at: 0 }
+    }
+
+    fn level(&mut self) -> &mut PickerLevel {
+        self.levels.last_mut().expect("the dish's own level stays")
+    }
+
+    pub(super) fn group<'a>(&self, menu: &'a Menu) -> Option<&'a ModifierGroup> {
+        menu.groups.get(self.levels.last()?.groups.front()?)
+    }
+
+    /// The names that are chosen from `group`, the current one.
+    pub(super) fn chosen<'a>(&'a self, group: &'a ModifierGroup) -> impl Iterator<Item = &'a String> {
+        let chosen = self.levels.last().into_iter().flat_map(|level| &level.chosen);
+        chosen.filter(|chosen| chosen.group == group.name).map(|chosen| &chosen.name)
+    }
+
+    pub(super) fn choose(&mut self, group: &ModifierGroup, index: usize) {
+        let Some(modifier) = group.modifiers.get(index) else { return };
+        self.level().chosen.push(ChosenModifier {
+            group: group.name.clone(),
+            name: modifier.name.clone(),
+            nested: Vec::new(),
+        });
+        self.levels.push(PickerLevel::of(&modifier.groups));
+        self.at = if modifier.groups.is_empty() { index } else { 0 };
+    }
+
+    pub(super) fn undo(&mut self, group: &ModifierGroup) {
+        self.level().chosen.pop_if(|chosen| chosen.group == group.name);
+    }
+
+    pub(super) fn skip(&mut self) {
+        self.level().groups.pop_front();
+        self.at = 0;
+    }
+
+    /// Passes the groups that are full. `None`: it stands at a group that needs an answer.
+    pub(super) fn finish(&mut self, menu: &Menu) -> Option<DishRequest> {
+        loop {
+            if !self.level().groups.is_empty() {
+                match self.group(menu) {
+                    Some(group) if self.chosen(group).count() < group.most as usize => return None,
+                    _ => self.skip(),
+                }
+                continue;
+            }
+            let chosen = self.levels.pop().map(|level| level.chosen).unwrap_or_default();
+            match self.levels.last_mut().and_then(|level| level.chosen.last_mut()) {
+                Some(parent) => parent.nested = chosen,
+                None => {
+                    let choice = DishChoice { modifiers: chosen, ..self.wish.choice.clone() };
+                    return Some(DishRequest { choice, ..self.wish });
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,428 @@
+//! The box office's screen: sessions, a hall, a ticket that is shown at the window; at a gate, the usher's answer. It
+//! stands in front of the cashier's screen, which has the receipt, the payment and the supervisors' approvals.
+//!
+//! Pure, like the cashier's: [`BoxOffice::press`] and [`BoxOffice::on_job_done`] take the current view and ask for at most one
+//! [`BoxOfficeEffect`]. It knows only what is selected and half typed.
+
+mod hall;
+mod model;
+mod session;
+
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
+use tui::entry::InputLine;
+use tui::formats::ScreenFormats;
+use tui::key::{KeyCode, KeyEvent, KeyEventKind};
+use tui::model::{MessageKind, ScreenMessage};
+use tui::navigation::{by_digit, moved};
+use web::texts::{Language, Localizer, Texts};
+
+use crate::VenueTime;
+use crate::admission::{GateLight, GateVerdict};
+use crate::programme::SessionId;
+use crate::ticket::{TicketId, TicketOrder};
+use crate::ticket_error::TicketError;
+use crate::ticket_replica::{PendingPrint, ReplicaView};
+use crate::venue::bookings::{Booking, BookingRequest};
+use crate::venue::sales::FoundTicket;
+use hall::HallView;
+
+pub use session::{PrintTrigger, plugin};
+
+static TEXTS: LazyLock<Texts> = web::locales!("box_office.ftl");
+
+/// Work for the till's [`SiteLocation`](crate::office::SiteLocation). Its result goes to [`BoxOffice::on_job_done`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum BoxOfficeJob {
+    Watch(Option<SessionId>),
+    /// A ticket, by its code or number.
+    Find(String),
+    Bookings(String),
+    Book(BookingRequest),
+    /// `None`: the tickets of the last sale.
+    Reprint(Option<Box<PendingPrint>>),
+    /// With the ticket's code.
+    Excuse(TicketId, String),
+    Scan {
+        code: String,
+        is_exit: bool,
+        is_waved: bool,
+    },
+}
+
+#[derive(Clone, Debug)]
+pub enum JobOutcome {
+    Nothing,
+    Found(Box<FoundTicket>),
+    Bookings(Vec<Booking>),
+    Booked(Box<Booking>),
+    Reprinted(usize),
+    Judged(GateVerdict),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum BoxOfficeEffect {
+    /// Into the receipt.
+    Add(TicketOrder),
+    Run(BoxOfficeJob),
+    /// Open the cashier's return of this ticket's sale.
+    Refund(Box<FoundTicket>),
+    /// The key is one of the cashier's screen.
+    Pass(KeyEvent),
+    Bell,
+}
+
+/// A row of the first list.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Offer {
+    Session(SessionId),
+    Season(String),
+    Pass(String),
+}
+
+#[derive(Clone, Debug, Default)]
+enum BoxOfficePage {
+    #[default]
+    Offers,
+    /// The sessions of a season are chosen.
+    Season(String, BTreeSet<SessionId>),
+    Hall(Box<HallView>),
+}
+
+#[derive(Clone, Debug)]
+enum BoxOfficeDialog {
+    Help,
+    Ticket(Box<FoundTicket>),
+    Bookings(Vec<Booking>),
+    /// The name for a reservation of the chosen seats.
+    Name,
+}
+
+#[derive(Clone, Debug)]
+pub struct BoxOffice {
+    language: Language,
+    /// It writes sums, dates and times as the till's country does.
+    figures: ScreenFormats,
+    page: BoxOfficePage,
+    entry: InputLine,
+    /// In the list of the page. By its content, since sessions come and go.
+    selected: Option<Offer>,
+    dialog: Option<BoxOfficeDialog>,
+    message: Option<ScreenMessage>,
+    /// At a gate.
+    is_exit: bool,
+    /// The last code, its answer, and when that came.
+    verdict: Option<(String, GateVerdict, VenueTime)>,
+}
+
+impl BoxOffice {
+    pub fn new(language: Language) -> BoxOffice {
+        let page = BoxOfficePage::Offers;
+        let entry = InputLine::default();
+        BoxOffice {
+            language,
+            figures: ScreenFormats::new(language),
+            page,
+            entry,
+            selected: None,
+            dialog: None,
+            message: None,
+            is_exit: false,
+            verdict: None,
+        }
+    }
+
+    pub fn localizer(&self) -> Localizer {
+        Localizer::new(&TEXTS, self.language)
+    }
+
+    pub fn refuse(&mut self, text: String) -> Option<BoxOfficeEffect> {
+        self.message = Some(ScreenMessage { kind: MessageKind::Refusal, text, way_out: String::new() });
+        Some(BoxOfficeEffect::Bell)
+    }
+
+    fn refused(&mut self, refusal: &TicketError) -> Option<BoxOfficeEffect> {
+        self.refuse(refusal.message(&crate::localizer(self.language)))
+    }
+
+    fn tell(&mut self, text: String) -> Option<BoxOfficeEffect> {
+        self.message = Some(ScreenMessage { kind: MessageKind::Notice, text, way_out: String::new() });
+        None
+    }
+
+    pub fn is_asking(&self) -> bool {
+        self.dialog.is_some()
+    }
+
+    /// The chosen seats are in the receipt. The session stays selected for the next customer.
+    pub fn added(&mut self) -> Option<BoxOfficeEffect> {
+        (self.page, self.dialog) = (BoxOfficePage::Offers, None);
+        self.entry.clear();
+        Some(BoxOfficeEffect::Run(BoxOfficeJob::Watch(None)))
+    }
+
+    /// What is on sale and fits the typed words.
+    fn offers(&self, view: &ReplicaView, now: VenueTime) -> Vec<Offer> {
+        let programme = &view.programme;
+        let typed = self.entry.as_str().to_lowercase();
+        let fits = |text: String| typed.split_whitespace().all(|word| text.to_lowercase().contains(word));
+        let sessions = programme.coming(now).into_iter().filter(|(_, it)| match &self.page {
+            BoxOfficePage::Season(name, _) => {
+                let seasons = programme.setup.seasons.iter().filter(|season| season.name == *name);
+                seasons.flat_map(|season| season.groups()).any(|(series, _)| series == it.series)
+            }
+            _ => fits(format!("{} {} {}", self.figures.day_and_time(it.starts), it.show, programme.hall_name(it.hall))),
+        });
+        let mut offers: Vec<Offer> = sessions.map(|(id, _)| Offer::Session(id)).collect();
+        if matches!(self.page, BoxOfficePage::Offers) {
+            let seasons = programme
+                .setup
+                .seasons
+                .iter()
+                .filter(|it| fits(format!("{} {}", self.localizer().tr("season"), it.name)));
+            offers.extend(seasons.map(|season| Offer::Season(season.name.clone())));
+            let passes =
+                programme.setup.passes.iter().filter(|it| fits(format!("{} {}", self.localizer().tr("pass"), it.name)));
+            offers.extend(passes.map(|pass| Offer::Pass(pass.name.clone())));
+        }
+        offers
+    }
+
+    /// Without a selection: the first session that has not begun.
+    fn at(&self, offers: &[Offer], view: &ReplicaView, now: VenueTime) -> usize {
+        let is_next =
+            |it: &Offer| matches!(it, Offer::Session(id) if view.programme.sessions[id].starts > now.naive_local());
+        let selected = offers.iter().position(|offer| Some(offer) == self.selected.as_ref());
+        selected.or_else(|| offers.iter().position(is_next)).unwrap_or(0)
+    }
+
+    pub fn press(&mut self, view: &ReplicaView, now: VenueTime, key: KeyEvent) -> Option<BoxOfficeEffect> {
+        let is_bounce = key.kind == KeyEventKind::Repeat && matches!(key.code, KeyCode::Enter | KeyCode::F(_));
+        if key.kind == KeyEventKind::Release || is_bounce {
+            return None;
+        }
+        if self.message.take().is_some_and(|message| message.kind == MessageKind::Refusal) && key.code == KeyCode::Esc {
+            return None;
+        }
+        if key.is_control || key.code == KeyCode::F(9) {
+            return Some(BoxOfficeEffect::Pass(key));
+        }
+        match (self.dialog.take(), key.code) {
+            (Some(dialog), code) => return self.key_in_dialog(dialog, code),
+            (None, KeyCode::F(1)) => self.dialog = Some(BoxOfficeDialog::Help),
+            (None, KeyCode::Esc) if !self.entry.is_empty() => self.entry.clear(),
+            (None, KeyCode::Esc) => return self.added(),
+            (None, code) if matches!(self.page, BoxOfficePage::Hall(_)) => return self.key_in_hall(view, code),
+            (None, code) => return self.key_in_list(view, now, code),
+        }
+        None
+    }
+
+    fn edit(&mut self, code: KeyCode) -> Option<BoxOfficeEffect> {
+        match code {
+            KeyCode::Backspace => self.entry.erase(),
+            KeyCode::Char(c) if !self.entry.push(c) => return Some(BoxOfficeEffect::Bell),
+            _ => {}
+        }
+        None
+    }
+
+    fn key_in_list(&mut self, view: &ReplicaView, now: VenueTime, code: KeyCode) -> Option<BoxOfficeEffect> {
+        let offers = self.offers(view, now);
+        let typed = self.entry.as_str().trim().to_owned();
+        let at = self.at(&offers, view, now);
+        let is_number = |text: &str| !text.is_empty() && text.bytes().all(|it| it.is_ascii_digit());
+        match (code, &mut self.page, offers.get(at)) {
+            (KeyCode::Char(' '), BoxOfficePage::Season(_, chosen), Some(Offer::Session(id))) => {
+                if !chosen.remove(id) {
+                    chosen.insert(*id);
+                }
+                None
+            }
+            (KeyCode::Enter, BoxOfficePage::Season(name, chosen), _) => {
+                let first = *chosen.first()?;
+                let season = (name.clone(), chosen.iter().copied().collect());
+                self.open_hall(view, first, Some(season))
+            }
+            (KeyCode::F(7), ..) => Some(BoxOfficeEffect::Run(BoxOfficeJob::Reprint(None))),
+            (KeyCode::F(6), ..) => {
+                Some(BoxOfficeEffect::Run(BoxOfficeJob::Bookings(self.entry.take().trim().to_owned())))
+            }
+            (KeyCode::Enter, _, None) if is_number(&typed) => {
+                Some(BoxOfficeEffect::Run(BoxOfficeJob::Bookings(self.entry.take())))
+            }
+            (KeyCode::Enter, ..)
+                if typed.split_once('-').is_some_and(|(till, it)| is_number(till) && is_number(it)) =>
+            {
+                Some(BoxOfficeEffect::Run(BoxOfficeJob::Find(self.entry.take())))
+            }
+            (KeyCode::Enter, _, Some(offer)) => {
+                self.entry.clear();
+                self.selected = Some(offer.clone());
+                self.choose(view, now, offer)
+            }
+            (code, page, _) => match moved(at, offers.len(), code) {
+                Some(to) => {
+                    self.selected = offers.get(to).cloned();
+                    None
+                }
+                None if matches!(page, BoxOfficePage::Offers) => self.edit(code),
+                None => None,
+            },
+        }
+    }
+
+    fn choose(&mut self, view: &ReplicaView, now: VenueTime, offer: &Offer) -> Option<BoxOfficeEffect> {
+        match offer {
+            Offer::Session(id) => self.open_hall(view, *id, None),
+            Offer::Pass(name) => Some(BoxOfficeEffect::Add(TicketOrder::Pass(name.clone()))),
+            Offer::Season(name) => {
+                // The first sessions of each series are proposed.
+                let season = view.programme.setup.seasons.iter().find(|season| season.name == *name)?;
+                let coming = view.programme.coming(now);
+                let first = |(series, count): (&'_ str, u32)| {
+                    coming
+                        .iter()
+                        .filter(|(_, it)| it.series == series)
+                        .map(|(id, _)| *id)
+                        .take(count as usize)
+                        .collect::<Vec<_>>()
+                };
+                self.page = BoxOfficePage::Season(name.clone(), season.groups().into_iter().flat_map(first).collect());
+                None
+            }
+        }
+    }
+
+    fn open_hall(
+        &mut self,
+        view: &ReplicaView,
+        session: SessionId,
+        season: Option<(String, Vec<SessionId>)>,
+    ) -> Option<BoxOfficeEffect> {
+        let Some(plan) = view.plan(session) else { return self.refused(&TicketError::NeedsServer) };
+        self.page = BoxOfficePage::Hall(Box::new(HallView::new(session, plan.clone(), season)));
+        Some(BoxOfficeEffect::Run(BoxOfficeJob::Watch(Some(session))))
+    }
+
+    fn key_in_hall(&mut self, view: &ReplicaView, code: KeyCode) -> Option<BoxOfficeEffect> {
+        let BoxOfficePage::Hall(hall) = &mut self.page else { return None };
+        let done = match code {
+            KeyCode::Char(c) if c.is_ascii_digit() => return self.edit(code),
+            KeyCode::Backspace => return self.edit(code),
+            KeyCode::Enter if !self.entry.is_empty() => {
+                match hall.take_best(view, self.entry.take().parse().unwrap_or(0)) {
+                    Ok(true) => return self.tell(self.localizer().tr("leaves-one")),
+                    taken => taken.map(drop),
+                }
+            }
+            KeyCode::Enter | KeyCode::Char('+') | KeyCode::F(6) if hall.chosen.is_empty() => Err(TicketError::NoSeat),
+            KeyCode::Enter | KeyCode::Char('+') => return Some(BoxOfficeEffect::Add(hall.order())),
+            KeyCode::F(6) if hall.season.is_none() => {
+                self.entry.clear();
+                self.dialog = Some(BoxOfficeDialog::Name);
+                Ok(())
+            }
+            code => hall.press(view, code),
+        };
+        self.refused(&done.err()?)
+    }
+
+    fn key_in_dialog(&mut self, dialog: BoxOfficeDialog, code: KeyCode) -> Option<BoxOfficeEffect> {
+        match (dialog, by_digit(code), code) {
+            (_, _, KeyCode::Esc) | (BoxOfficeDialog::Help, ..) => {
+                self.entry.clear();
+                None
+            }
+            (BoxOfficeDialog::Ticket(found), Some(0), _) => Some(BoxOfficeEffect::Refund(found)),
+            (BoxOfficeDialog::Ticket(found), Some(1), _) => {
+                let paper = PendingPrint { ticket: found.sold.ticket, issue: found.sold.issue, is_copy: true };
+                Some(BoxOfficeEffect::Run(BoxOfficeJob::Reprint(Some(Box::new(paper)))))
+            }
+            (BoxOfficeDialog::Ticket(found), Some(2), _) => {
+                Some(BoxOfficeEffect::Run(BoxOfficeJob::Excuse(found.sold.ticket.grant.id, found.sold.issue.code)))
+            }
+            (BoxOfficeDialog::Bookings(found), Some(at), _) if at < found.len() => {
+                Some(BoxOfficeEffect::Add(TicketOrder::Booking(found[at].number)))
+            }
+            (BoxOfficeDialog::Bookings(found), _, KeyCode::Enter) if found.len() == 1 => {
+                Some(BoxOfficeEffect::Add(TicketOrder::Booking(found[0].number)))
+            }
+            (BoxOfficeDialog::Name, _, KeyCode::Enter) => {
+                let BoxOfficePage::Hall(hall) = &self.page else { return None };
+                let id = uuid::Uuid::from_u128(rand::random());
+                let name = self.entry.take().trim().to_owned();
+                Some(BoxOfficeEffect::Run(BoxOfficeJob::Book(BookingRequest {
+                    visitor: None,
+                    id,
+                    session: hall.session,
+                    seats: hall.chosen.clone(),
+                    name,
+                    ..BookingRequest::default()
+                })))
+            }
+            (dialog, ..) => {
+                let is_typed = matches!(dialog, BoxOfficeDialog::Name);
+                self.dialog = Some(dialog);
+                if is_typed { self.edit(code) } else { None }
+            }
+        }
+    }
+
+    pub fn scan_at_gate(&mut self, code: String) -> Option<BoxOfficeEffect> {
+        self.entry.clear();
+        self.verdict = None;
+        Some(BoxOfficeEffect::Run(BoxOfficeJob::Scan { code, is_exit: self.is_exit, is_waved: false }))
+    }
+
+    pub fn press_at_gate(&mut self, key: KeyEvent) -> Option<BoxOfficeEffect> {
+        match key.code {
+            _ if key.kind != KeyEventKind::Press => {}
+            _ if key.is_control => return Some(BoxOfficeEffect::Pass(key)),
+            KeyCode::Enter if !self.entry.is_empty() => {
+                let code = self.entry.take();
+                return self.scan_at_gate(code);
+            }
+            // Not Enter, which scanners send.
+            KeyCode::F(2) => {
+                let (code, ..) = self.verdict.take_if(|(_, verdict, _)| verdict.light() == GateLight::Amber)?;
+                return Some(BoxOfficeEffect::Run(BoxOfficeJob::Scan { code, is_exit: self.is_exit, is_waved: true }));
+            }
+            KeyCode::F(4) => (self.is_exit, self.verdict) = (!self.is_exit, None),
+            KeyCode::Esc => (self.entry, self.verdict) = (InputLine::default(), None),
+            code => return self.edit(code),
+        }
+        None
+    }
+
+    pub fn on_job_done(
+        &mut self,
+        now: VenueTime,
+        job: BoxOfficeJob,
+        done: Result<JobOutcome, TicketError>,
+    ) -> Option<BoxOfficeEffect> {
+        match (job, done) {
+            (_, Err(refusal)) => return self.refused(&refusal),
+            (BoxOfficeJob::Scan { code, .. }, Ok(JobOutcome::Judged(verdict))) => {
+                let is_green = verdict.light() == GateLight::Green;
+                self.verdict = Some((code, verdict, now));
+                return (!is_green).then_some(BoxOfficeEffect::Bell);
+            }
+            (_, Ok(JobOutcome::Found(found))) => self.dialog = Some(BoxOfficeDialog::Ticket(found)),
+            (_, Ok(JobOutcome::Bookings(found))) if found.is_empty() => return self.refused(&TicketError::NoBooking),
+            (_, Ok(JobOutcome::Bookings(found))) => self.dialog = Some(BoxOfficeDialog::Bookings(found)),
+            (_, Ok(JobOutcome::Booked(booking))) => {
+                let number = booking.number.to_string();
+                let time = self.figures.day_and_time(booking.until);
+                self.tell(self.localizer().tr_with("booked", [("number", number.into()), ("time", time.into())]));
+                return self.added();
+            }
+            (_, Ok(JobOutcome::Reprinted(count))) => {
+                return self.tell(self.localizer().tr_with("reprinted", [("count", count.into())]));
+            }
+            (_, Ok(JobOutcome::Nothing | JobOutcome::Judged(_))) => {}
+        }
+        None
+    }
+}
