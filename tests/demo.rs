@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
+use demo::shopper::{self, DemoPace};
 use domain::ids::{StoreId, TillId};
-use store_node::demo::shopper::{self, DemoPace};
 
 use crate::sandbox::{check_and, eventually};
 

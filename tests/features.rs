@@ -12,12 +12,12 @@ use hq_node::settings::HqSettings;
 use link::admit::StaticTokens;
 use link::settings::LinkSettings;
 use link::transport::websocket::WebSocketDial;
+use machine::nodes::{self, STORE_RECONNECT, ServerNode, ServerParts};
 use program::feature::Feature;
 use reqwest::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, COOKIE, ORIGIN, SET_COOKIE};
 use reqwest::{Client, redirect};
 use runtime::clock::Clock;
 use runtime::node::Node;
-use store_node::nodes::{self, STORE_RECONNECT, ServerNode, ServerParts};
 use web::ops::OpsToken;
 use web::rights::Role;
 
@@ -99,7 +99,7 @@ fn one_row_adds_an_actor_a_setting_a_page_a_report_and_a_command() {
             sections,
             licensing: true,
         };
-        let server = ServerNode::start(parts, with_example(store_node::features::all())).await.unwrap();
+        let server = ServerNode::start(parts, with_example(machine::features::all())).await.unwrap();
         let at = nodes::serve_store("127.0.0.1:0", &LinkSettings::default(), &server, OpsToken::random(), false).await;
         shows_the_example(&server.node, &server.database, &format!("http://{}", at.unwrap())).await;
         server.node.shutdown().await;

@@ -20,6 +20,8 @@ use licence::reason::LicenceReason;
 use licence::store::may_add_till;
 use link::requests::{LICENCE_HEARTBEAT, RequestHandler};
 use link::settings::LinkSettings;
+use machine::nodes::serve_store;
+use machine::tree::till_peer;
 use messages::codec::{from_body, to_body};
 use messages::v1::licence::NextShift::{Marked, NeedsSupervisor, Opens, Refused};
 use messages::v1::till::TillCommand;
@@ -30,8 +32,6 @@ use reqwest::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, COOKIE, ORIGIN, SET_COOKIE}
 use reqwest::{Client, redirect};
 use runtime::clock::Clock;
 use sea_orm::{EntityTrait, PaginatorTrait};
-use store_node::nodes::serve_store;
-use store_node::tree::till_peer;
 use web::ops::OpsToken;
 use web::rights::Role;
 

@@ -4,6 +4,7 @@ use std::cell::Cell;
 use std::time::{Duration, Instant};
 
 use chrono::{DateTime, FixedOffset};
+use demo::chain::{Chain, ChainOptions};
 use domain::ids::{ItemCode, StoreId, TillId};
 use domain::money::Money;
 use domain::quantity::Quantity;
@@ -20,7 +21,6 @@ use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use runtime::supervisor::SupervisorOrder;
 use rust_decimal::Decimal;
-use store_node::chain::{Chain, ChainOptions};
 use till::SagaStep;
 
 use crate::effort;

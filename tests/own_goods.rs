@@ -4,14 +4,14 @@ use std::io::Write;
 use std::path::Path;
 use std::time::Duration;
 
+use demo::chain::{Chain, ChainOptions};
+use demo::replay::runner::Runner;
 use domain::ids::{ItemCode, StoreId, TillId};
 use domain::quantity::Quantity;
 use emulators::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use exchange::partner::Exchange;
 use runtime::clock::Clock;
 use sea_orm::ConnectionTrait;
-use store_node::chain::{Chain, ChainOptions};
-use store_node::replay::runner::Runner;
 
 use crate::sandbox::{FIXTURE, eventually, in_system, labels_known, parse};
 
@@ -26,7 +26,7 @@ impl Shop {
         let file = data.join("store.toml");
         let partner = format!("[exchange.erp]\nformat = \"frontol\"\nfrom = {:?}", data.join("in"));
         std::fs::write(&file, format!("[catalogue]\nowner = \"{owner}\"\n{partner}")).unwrap();
-        let known: Vec<_> = store_node::features::all().iter().filter_map(|feature| feature.section).collect();
+        let known: Vec<_> = machine::features::all().iter().filter_map(|feature| feature.section).collect();
         let (_, sections): (serde_json::Value, _) = program::settings::read(&file, "OWN_GOODS", &known).unwrap();
         let mut options = ChainOptions::new(data.to_owned(), Clock::by_hand(parse(FIXTURE)[0].at));
         options.sections.insert("S1".to_owned(), sections);

@@ -10,6 +10,8 @@ mod money;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use demo::chain::{Chain, ChainOptions};
+use demo::replay::runner::{Runner, SETTLE_DEADLINE};
 use devices::terminal::TerminalOperation;
 use domain::ids::{StoreId, TillId};
 use domain::money::Money;
@@ -21,8 +23,6 @@ use messages::v1::view::TillMode;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
-use store_node::chain::{Chain, ChainOptions};
-use store_node::replay::runner::{Runner, SETTLE_DEADLINE};
 use till::records;
 
 use crate::effort;

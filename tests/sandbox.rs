@@ -7,13 +7,13 @@ use std::path::Path;
 use std::time::Duration;
 
 use db::scratch;
+use demo::chain::{Chain, ChainOptions};
+use demo::replay::runner::{ReplaySummary, Runner};
+use demo::replay::script::{ScriptOperation, ScriptReader};
 use domain::ids::{StoreId, TillId};
 use messages::v1::licence::Product;
 use runtime::clock::Clock;
 use serde_json::Value;
-use store_node::chain::{Chain, ChainOptions};
-use store_node::replay::runner::{ReplaySummary, Runner};
-use store_node::replay::script::{ScriptOperation, ScriptReader};
 
 /// Goods and rules of the acceptance scenarios.
 pub(crate) const FIXTURE: &str = r#"

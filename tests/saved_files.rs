@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use store_node::replay::script;
+use demo::replay::script;
 
 use crate::processes::program::binary;
 use crate::sandbox::{self, in_system};

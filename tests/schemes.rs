@@ -8,9 +8,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 use hq_node::node::HqNode;
+use machine::node_thread::NodeThread;
 use nix::sys::signal::Signal;
 use portable_pty::CommandBuilder;
-use store_node::node_thread::NodeThread;
 
 use crate::processes::PATIENCE;
 use crate::processes::program::{Program, binary, free_port};
@@ -253,7 +253,7 @@ fn a_shop_in_one_process_is_refused_if_its_nodes_do_not_fit_together() {
             let text = fs::read_to_string(shipped.join(file)).unwrap();
             fs::write(folder.path().join(file), text.replace(right, wrong)).unwrap();
         }
-        let refusal = store_node::settings::read(&folder.path().join("store.toml")).unwrap_err().to_string();
+        let refusal = machine::settings::read(&folder.path().join("store.toml")).unwrap_err().to_string();
         assert!(refusal.contains(reason), "{refusal}");
     }
 }

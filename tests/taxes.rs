@@ -5,10 +5,10 @@ mod sales;
 mod witnesses;
 
 use backoffice::rebuild::{RebuildScope, rebuild};
+use demo::chain::{Chain, ChainOptions};
+use demo::replay::runner::Runner;
 use runtime::clock::Clock;
 use serde_json::Value;
-use store_node::chain::{Chain, ChainOptions};
-use store_node::replay::runner::Runner;
 
 use crate::sandbox::{in_system, options, parse, unexpected};
 

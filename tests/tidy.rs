@@ -266,10 +266,10 @@ fn libraries_do_not_print() {
     /// Files that print the output of commands.
     const COMMANDS: &[&str] = &[
         "actors/core/program/src/commands.rs",
-        "store-node/src/demo.rs",
-        "store-node/src/replay.rs",
-        "store-node/src/run.rs",
-        "store-node/src/run/first_run.rs",
+        "store-node/demo/src/lib.rs",
+        "store-node/demo/src/replay.rs",
+        "store-node/machine/src/run.rs",
+        "store-node/machine/src/run/first_run.rs",
     ];
     let may_print = |path: &str| {
         let program = ["/src/bin/", "/examples/", "/benches/", "/commands/"].iter().any(|place| path.contains(place));
@@ -316,9 +316,14 @@ fn only_the_clock_knows_the_zone_of_the_machine() {
         "Clock::system().now()",
     ];
     // An emulated device has a clock of its own, like the real one.
-    let may_ask = |path: &str| path == "actors/core/runtime/src/clock.rs" || path.starts_with("devices/src/sim/");
+    const MAY_ASK: &[&str] = &[
+        "actors/core/runtime/src/clock.rs",
+        "devices/emulators/src/label_scale.rs",
+        "devices/emulators/src/register/handle.rs",
+        "devices/emulators/src/zvt.rs",
+    ];
     none(lines(
-        |source| !may_ask(&source.path),
+        |source| !MAY_ASK.contains(&source.path.as_str()),
         |line| !line.is_test && SIGNS.iter().any(|sign| line.code.contains(sign)),
         "goes by the machine's zone or by today's offset; ask the node's Clock (`of_store`, `local`, `instant_of`)",
     ));
@@ -327,8 +332,27 @@ fn only_the_clock_knows_the_zone_of_the_machine() {
 #[test]
 fn no_database_behind_a_screen() {
     none(lines(
-        |source| source.path.contains("/tui/") || source.path.starts_with("actors/core/web/"),
+        |source| {
+            ["/tui/", "/tui.rs", "actors/cashier/"].iter().any(|place| source.path.contains(place))
+                || source.path.starts_with("actors/core/web/")
+        },
         |line| line.code.contains("sea_orm"),
         "reaches into the database from a screen; ask the actor that owns the data",
+    ));
+}
+
+/// The state of a screen and its view-model must serve a touch screen too.
+#[test]
+fn only_the_terminal_view_names_its_libraries() {
+    const VIEW: &[&str] = &[
+        "actors/core/tui/src/display.rs",
+        "actors/core/tui/src/draw.rs",
+        "actors/core/tui/src/draw/",
+        "actors/core/tui/src/events.rs",
+    ];
+    none(lines(
+        |source| !VIEW.iter().any(|start| source.path.starts_with(start)),
+        |line| !line.is_test && (has_word(&line.code, "ratatui") || has_word(&line.code, "crossterm")),
+        "ties a screen to the terminal; use tui::key and tui::model, and draw in tui::draw",
     ));
 }

@@ -8,7 +8,8 @@
 //! Invariants: a command that may have changed the device is never sent twice blindly; every wait for an answer has a
 //! deadline.
 //!
-//! Must never: know a receipt's rules, a database, an actor, a screen or an emulator. Only value types of `domain` are used.
+//! Must never: know a receipt's rules, a database, an actor, a screen or an emulator. Only value types of `domain` are
+//! used.
 
 pub mod choice;
 pub mod display;

@@ -11,14 +11,14 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::Subcommand;
+use demo::replay;
+use machine::settings;
 use messages::v1::licence::Product;
 use program::commands::{RunCommand, one_of};
 use web::texts::Language;
 
-use crate::{demo, replay, settings};
-
 #[derive(Debug, Subcommand)]
-pub enum MachineCommand {
+pub(crate) enum MachineCommand {
     /// Run this machine as its settings say. In a folder without settings, set up a new shop in the browser.
     Run(run::RunMachine),
     /// Open a cashier's terminal: with the machine's settings or, without them, as another till of the running demo.
@@ -69,8 +69,11 @@ impl RunCommand for MachineCommand {
         match self {
             MachineCommand::Run(command) => run::run(command).await,
             MachineCommand::Till { config, language, data } => {
-                let settings = config.as_deref().map(settings::read).transpose()?;
-                crate::run::till(settings, language, data).await
+                let settings = match config {
+                    Some(file) => settings::read(&file)?,
+                    None => demo::Invitation::find()?.settings(data)?,
+                };
+                machine::run::till(settings, language).await
             }
             MachineCommand::Demo { product, scheme, runs_for, data, listen } => {
                 return demo::run(product, scheme, runs_for, data, &listen).await;

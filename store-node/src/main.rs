@@ -1,16 +1,19 @@
 //! The program of a store's machines.
 
+mod commands;
+
 use std::process::ExitCode;
 
 use program::commands::Commands;
-use store_node::commands::MachineCommand;
+
+use commands::MachineCommand;
 
 /// The system's allocator never releases the 19 MiB that each thread once needed to check a password.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    let of_features = store_node::features::all().into_iter().filter_map(|feature| feature.commands);
+    let of_features = machine::features::all().into_iter().filter_map(|feature| feature.commands);
     let commands: Vec<_> = [Commands::of::<MachineCommand>()].into_iter().chain(of_features).collect();
     let mut arguments: Vec<_> = std::env::args_os().collect();
     // The aliases `cargo demo` and `cargo till` already contain the `--` that people type out of habit.

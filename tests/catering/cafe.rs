@@ -6,6 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use chrono::{NaiveDate, TimeDelta};
+use demo::cafe;
+use demo::chain::{Chain, ChainOptions};
 use domain::ids::{ItemCode, OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use domain::tender::TenderKind;
@@ -32,8 +34,6 @@ use restaurant::tree::{RestaurantHandle, TillDesk};
 use restaurant::view::RestaurantView;
 use runtime::clock::Clock;
 use serde_json::Value;
-use store_node::chain::{Chain, ChainOptions};
-use store_node::demo::cafe as demo;
 
 use super::line::{self, Line};
 use super::paper::{self, Copy};
@@ -70,8 +70,8 @@ impl Plan {
     pub(crate) fn cafe(tills: u32) -> Plan {
         Plan {
             tills,
-            items: demo::items(),
-            setup: demo::setup(),
+            items: cafe::items(),
+            setup: cafe::setup(),
             stations: ["grill", "bar", "kitchen", "pass"].map(str::to_owned).into(),
             clock: Clock::by_hand("2026-06-01T12:00:00+03:00".parse().expect("a time")),
             sections: ConfigSections::default(),

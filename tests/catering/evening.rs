@@ -3,11 +3,11 @@
 use domain::ids::OperatorNumber;
 use emulators::fault::InjectedFault;
 use link::settings::LinkSettings;
+use machine::nodes;
 use messages::v1::catalogue::OperatorRole;
 use restaurant::command::Request;
 use restaurant::reports::RestaurantReport;
 use runtime::clock::Clock;
-use store_node::nodes;
 use web::ops::OpsToken;
 
 use super::cafe::*;

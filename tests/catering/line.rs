@@ -6,11 +6,11 @@ use std::time::Duration;
 use futures_util::future::BoxFuture;
 use link::apply::Peer;
 use link::requests::{ORDERS, RequestHandler, TICKETS};
+use machine::tree::StoreDeps;
 use program::feature::Feature;
 use program::recovery::FeatureRecovery;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-use store_node::tree::StoreDeps;
 use tokio::time::sleep;
 
 /// A second copy arrives up to this much later, behind newer requests.
@@ -47,7 +47,7 @@ pub(crate) fn features() -> Vec<Feature<StoreDeps>> {
         context.answer = Arc::new(Spoiled { line, server: context.answer.clone() });
         Ok(None)
     });
-    store_node::features::all().into_iter().chain([spoil]).collect()
+    machine::features::all().into_iter().chain([spoil]).collect()
 }
 
 struct Spoiled {

@@ -261,7 +261,7 @@ fn after_one_check_is_paid_the_keys_mean_the_next_even_before_the_server_knows()
 
         let view = cafe.view(1);
         let press = |waiter: &mut WaiterScreen, key| waiter.press(&view, tui::key_names::named(key).expect("a key"));
-        let mut waiter = WaiterScreen::new(web::texts::Language::En, false, store_node::catering::KITCHEN_TEXTS);
+        let mut waiter = WaiterScreen::new(web::texts::Language::En, false, machine::catering::KITCHEN_TEXTS);
         press(&mut waiter, "Enter");
         assert_eq!(press(&mut waiter, "+"), Some(WaiterEffect::Pay(checks[1].id)));
         waiter.paid(&view, checks[1].id);

@@ -1,9 +1,9 @@
 //! A server that has lost orders together with their part of the trail.
 
 use domain::ids::TillId;
+use machine::nodes::store_folder;
 use rusqlite::backup::Progress;
 use rusqlite::{Connection, MAIN_DB};
-use store_node::nodes::store_folder;
 
 use super::cafe::{Cafe, Plan, numbered_dishes};
 use crate::sandbox::in_system;

@@ -1,12 +1,12 @@
 //! Somebody who is signed in at the pages of a store server or a print server.
 
+use demo::chain::Chain;
 use domain::ids::StoreId;
 use link::settings::LinkSettings;
+use machine::nodes;
 use reqwest::header::{ACCEPT_LANGUAGE, COOKIE, ORIGIN, SET_COOKIE};
 use reqwest::{Client, Method, RequestBuilder, StatusCode, redirect};
 use serde_json::Value;
-use store_node::chain::Chain;
-use store_node::nodes;
 use web::address::escaped;
 use web::ops::OpsToken;
 use web::rights::Role;

@@ -26,14 +26,14 @@ use licence::store::StoreAgent;
 use link::admit::StaticTokens;
 use link::transport::memory::MemoryHub;
 use link::uplink::{SetLine, Status};
+use machine::nodes::{self, ServerNode, ServerParts, TillNode, TillParts};
+use machine::tree::till_peer;
 use messages::v1::catalogue::OperatorRole;
 use messages::v1::licence::NextShift;
 use messages::v1::till::{CountedCash, ItemChoice, PromptAnswer, TillCommand, TillReply};
 use program::settings::ConfigSections;
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
-use store_node::nodes::{self, ServerNode, ServerParts, TillNode, TillParts};
-use store_node::tree::till_peer;
 use till::{TillSettings, UnknownOperators};
 
 use crate::sandbox::eventually;
@@ -144,7 +144,7 @@ impl Chain {
             sections: self.sections.clone(),
             licensing: true,
         };
-        let node = ServerNode::start(parts, store_node::features::all()).await.unwrap();
+        let node = ServerNode::start(parts, machine::features::all()).await.unwrap();
         self.hub.up(id.as_str(), node.accept.clone());
         let agent = node.site.app_state::<StoreAgent>().unwrap().clone();
         let store = Store { folder: nodes::store_folder(data, &id), id, node, agent };

@@ -152,7 +152,7 @@ fn an_alarm_waits_for_its_limit_and_does_not_end_while_its_node_is_unknown() {
 }
 
 /// The head office of a chain that was started without a password.
-async fn admin(chain: &store_node::chain::Chain) -> Visitor {
+async fn admin(chain: &demo::chain::Chain) -> Visitor {
     let hq = chain.hq().expect("it runs");
     Visitor::sign_in(&hq.pages_url(), "admin", hq.first_password().expect("a first start")).await.expect("a session")
 }

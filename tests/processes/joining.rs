@@ -164,7 +164,7 @@ fn a_second_store_joins_and_its_till_is_revoked_while_it_is_away() {
         let port = free_port();
         let mut store = owner.starts("store-2", &["join", &code, "--listen", &format!("127.0.0.1:{port}")]);
         store.listens(port).await;
-        let settings = store_node::settings::read(&owner.folder("store-2").join("store.toml")).unwrap();
+        let settings = machine::settings::read(&owner.folder("store-2").join("store.toml")).unwrap();
         assert_eq!((&settings.store, settings.link.tls), (&StoreId::new("S0002").unwrap(), true));
         owner.sees_node("S0002/1", "online").await;
 

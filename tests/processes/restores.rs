@@ -130,7 +130,7 @@ fn a_year_of_saved_reports_does_not_stop_backups() {
 fn every_topic_that_a_feature_declares_has_a_text() {
     let texts = include_str!("../../actors/backups/locales/en/backups.ftl");
     let at_office = hq_node::features::all().into_iter().map(|feature| feature.recovery);
-    for recovery in at_office.chain(store_node::features::all().into_iter().map(|feature| feature.recovery)) {
+    for recovery in at_office.chain(machine::features::all().into_iter().map(|feature| feature.recovery)) {
         for topic in [recovery.comes_back, recovery.jumps, recovery.loses].concat() {
             assert!(texts.contains(&format!("topic-{topic} = ")), "{topic}");
         }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use demo::chain::Chain;
 use domain::ids::{StoreId, TillId};
 use domain::promotion::Promotion;
 use domain::quantity::Quantity;
@@ -9,7 +10,6 @@ use emulators::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSetting
 use promotions::book::PublishState;
 use restaurant::bill;
 use serde_json::{Value, json};
-use store_node::chain::Chain;
 use tickets::ticket::TicketOrder;
 
 use super::shop::Shop;

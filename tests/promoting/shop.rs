@@ -1,12 +1,12 @@
 //! A chain with the goods of the scenarios, whose script goes on between a test's other steps.
 
 use db::scratch;
+use demo::chain::{Chain, ChainOptions};
+use demo::replay::runner::Runner;
 use domain::ids::{StoreId, TillId};
 use domain::promotion::{Promotion, coupon};
 use runtime::clock::Clock;
 use serde_json::Value;
-use store_node::chain::{Chain, ChainOptions};
-use store_node::replay::runner::Runner;
 
 use crate::catering::visitor::{PASSWORD, Visitor};
 use crate::sandbox::{FIXTURE, options, parse, unexpected};

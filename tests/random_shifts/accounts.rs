@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use demo::chain::Chain;
 use domain::ledger::{AccountId, AccountKind};
 use domain::money::Money;
 use domain::receipt::account::MovementKind;
@@ -11,7 +12,6 @@ use processing::machine::root::views::WalletNow;
 use rand::RngExt;
 use rand::rngs::StdRng;
 use serde_json::{Value, json};
-use store_node::chain::Chain;
 use till::records;
 
 /// Opening balance of every wallet: more than is ever spent.

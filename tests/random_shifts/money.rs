@@ -6,6 +6,8 @@
 
 use std::collections::BTreeMap;
 
+use demo::chain::Chain;
+use demo::replay::runner::SETTLE_DEADLINE;
 use domain::ids::{ItemCode, ReceiptId, StoreId, TillId};
 use domain::loyalty::gift::gift_number;
 use domain::money::Money;
@@ -19,8 +21,6 @@ use processing::desk::changes::wallet_by_number;
 use processing::machine::root::Root;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-use store_node::chain::Chain;
-use store_node::replay::runner::SETTLE_DEADLINE;
 
 use crate::effort;
 use crate::sandbox::{check_and, eventually};

@@ -15,12 +15,12 @@ use link::transport::websocket::WebSocketDial;
 use link::trust;
 use link::trust::credentials::Credentials;
 use link::uplink::{Status, UplinkStatus};
+use machine::node_thread::NodeThread;
+use machine::nodes::{TillNode, TillParts, till_folder};
 use messages::v1::receipt::Receipt;
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use runtime::clock::Clock;
 use runtime::disk::Disk;
-use store_node::node_thread::NodeThread;
-use store_node::nodes::{TillNode, TillParts, till_folder};
 use till::{Peripherals, TillSettings};
 
 use super::company::PIN;
@@ -37,7 +37,7 @@ pub(super) fn operator() -> OperatorNumber {
 
 impl Till {
     pub(super) async fn start(settings_file: &Path, clock: Clock) -> Till {
-        let settings = store_node::settings::read(settings_file).expect("the settings are right");
+        let settings = machine::settings::read(settings_file).expect("the settings are right");
         let own = settings.till.expect("they are those of a till");
         let folder = till_folder(&settings.data, &settings.store, own.number);
         let credentials = Credentials::open(&folder.join(trust::FOLDER)).expect("it is enrolled").map(Arc::new);

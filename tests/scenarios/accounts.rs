@@ -9,6 +9,7 @@ mod steps;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
+use demo::chain::Chain;
 use domain::ids::{ItemCode, StoreId, TillId};
 use domain::money::Money;
 use domain::quantity::Quantity;
@@ -18,7 +19,6 @@ use messages::v1::till::{ItemChoice, TillCommand, TillError, TillReply};
 use processing::machine::customer::CardState;
 use processing::machine::root::Root;
 use processing::machine::subordinate::Subordinate;
-use store_node::chain::Chain;
 
 use crate::sandbox::{check, check_and, eventually};
 

@@ -4,12 +4,12 @@
 
 use std::time::Duration;
 
+use demo::chain::Chain;
 use domain::ids::{ItemCode, StoreId, TillId};
 use domain::money::{Money, Price};
 use domain::vat::VatRate;
 use messages::v1::catalogue::Item;
 use runtime::clock::Clock;
-use store_node::chain::Chain;
 
 use crate::sandbox::{FIXTURE, in_system, options, parse};
 

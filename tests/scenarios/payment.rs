@@ -1,9 +1,9 @@
 //! Money: cash and its rounding, terminals and their faults, power cuts, refusals of the fiscal device, copies.
 
+use demo::chain::Chain;
 use domain::ids::{StoreId, TillId};
 use domain::money::Money;
 use emulators::zvt::Charge;
-use store_node::chain::Chain;
 
 use crate::sandbox::{check, check_and};
 

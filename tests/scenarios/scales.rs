@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use demo::chain::Chain;
 use devices::label_scale::{self, LabelScaleTiming, ScaleTransport};
 use domain::ids::{ItemCode, OperatorNumber, StoreId, TillId};
 use domain::money::Money;
@@ -17,7 +18,6 @@ use runtime::clock::Clock;
 use scales::keeper::ScaleSettings;
 use scales::requests::{HangLabels, OutdatedLabels};
 use serde_json::json;
-use store_node::chain::Chain;
 
 use crate::sandbox::{FIXTURE, in_system, labels_known, options, parse};
 

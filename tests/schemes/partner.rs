@@ -3,16 +3,16 @@
 use std::fs;
 use std::path::Path;
 
+use demo::chain::{Chain, ChainOptions, HQ};
+use demo::replay::runner::Runner;
 use domain::ids::StoreId;
 use link::settings::LinkSettings;
+use machine::nodes::serve_store;
 use program::settings::ConfigSections;
 use reqwest::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, COOKIE, ORIGIN, SET_COOKIE};
 use reqwest::{Client, Response, StatusCode, redirect};
 use runtime::clock::Clock;
 use serde_json::json;
-use store_node::chain::{Chain, ChainOptions, HQ};
-use store_node::nodes::serve_store;
-use store_node::replay::runner::Runner;
 use web::ops::OpsToken;
 use web::rights::Role;
 

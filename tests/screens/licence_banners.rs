@@ -1,15 +1,12 @@
 //! Every reason of the licence server has a banner on the cashier's screen.
 
 use cashier::texts::ScreenTexts;
-use domain::rights::RightRequest;
-use domain::sale_error::SaleError;
 use licence::reason::LicenceReason;
 use messages::v1::licence::{LicenceNotice, NextShift};
-use messages::v1::till::TillPrompt;
-use messages::v1::view::{ApprovalShown, TillMode, TillView};
+use messages::v1::view::{TillMode, TillView};
 use web::texts::Language;
 
-use super::fixture::{Fingers, empty, refused_by, text};
+use super::fixture::{Fingers, empty, text};
 
 fn closed(reason: LicenceReason, next_shift: NextShift, days_left: Option<u32>) -> TillView {
     let notice = LicenceNotice { reason: reason.name().into(), code: reason.code().into(), days_left, next_shift };

@@ -3,12 +3,12 @@
 use std::time::{Duration, Instant};
 
 use cashier::{CashierScreen, ScreenOptions};
+use demo::chain::{Chain, ChainOptions};
 use domain::ids::{ItemCode, StoreId, TillId};
 use messages::v1::till::{ItemChoice, TillCommand};
 use runtime::clock::Clock;
 use runtime::node::{Node, Tree};
 use runtime::spec::Strategy;
-use store_node::chain::{Chain, ChainOptions};
 use tokio::sync::{mpsc, watch};
 use tui::display::{Headless, HeadlessContents};
 use tui::key::TimedKey;

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use cashier::{CashierScreen, ScreenOptions};
 use domain::ids::{StoreId, TillId};
+use machine::window::{TerminalWindow, telling};
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::node::Tree;
 use runtime::spec::{ChildSpec, StartError, Strategy};
-use store_node::window::{TerminalWindow, telling};
 use tokio::sync::{mpsc, watch};
 use tui::display::Headless;
 use web::texts::Language;

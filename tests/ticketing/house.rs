@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 
 use chrono::{NaiveDateTime, TimeDelta};
+use demo::chain::{Chain, ChainOptions};
+use demo::cinema;
 use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use domain::tender::TenderKind;
@@ -12,8 +14,6 @@ use messages::v1::till::{ReturnLine, TillCommand, TillError, TillReply};
 use program::settings::ConfigSections;
 use runtime::clock::Clock;
 use serde_json::{Value, json};
-use store_node::chain::{Chain, ChainOptions};
-use store_node::demo::cinema as demo;
 use tickets::VenueTime;
 use tickets::admission::{GateLight, GateVerdict};
 use tickets::office::BoxOfficeHandle;
@@ -89,7 +89,7 @@ pub(crate) fn seats(session: SessionId, seats: impl IntoIterator<Item = SeatNo>)
 /// The demonstration's set-up, with that many gates.
 pub(crate) fn setup(gates: u32) -> VenueSetup {
     let gate = |at: u32| Gate { name: format!("G{}", at + 1), till: Some(FIRST_GATE + at), admits: Vec::new() };
-    VenueSetup { gates: (0..gates).map(gate).collect(), ..demo::setup() }
+    VenueSetup { gates: (0..gates).map(gate).collect(), ..cinema::setup() }
 }
 
 /// A film in any hall but the theatre, where it is a play.
@@ -112,9 +112,9 @@ impl House {
         (options.product, options.features) = (Product::Show, line::features);
         options.sections.insert(store.to_string(), sections.with(line.clone()));
         let mut house = House { chain: Chain::start(options).await.expect("the chain starts"), store, line, folder };
-        house.chain.put_items(demo::items()).await.expect("the goods are published");
+        house.chain.put_items(cinema::items()).await.expect("the goods are published");
         house.chain.ensure_store(&house.store).await.expect("the store starts");
-        for design in demo::halls() {
+        for design in cinema::halls() {
             house.add_hall(design).await;
         }
         house.set_up(setup(gates)).await;

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::TimeDelta;
+use demo::cinema;
 use domain::ids::{ReceiptId, TillId};
 use domain::money::Money;
 use messages::codec::from_body;
@@ -11,7 +12,6 @@ use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, IteratorRandom};
 use rand::{RngExt, SeedableRng};
 use serde::de::DeserializeOwned;
-use store_node::demo::cinema;
 use tickets::VenueTime;
 use tickets::admission::{GateLight, GateScan, GateVerdict};
 use tickets::plan::SeatingPlan;

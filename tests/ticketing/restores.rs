@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use db::database::Database;
 use domain::ids::TillId;
+use machine::nodes;
 use sea_orm::ConnectionTrait;
-use store_node::nodes;
 use tickets::reports::TicketReport;
 use tickets::seats::SeatState::Allotted;
 use tickets::wire::TicketRequest;

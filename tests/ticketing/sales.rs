@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use demo::chain::accounts::ScriptCustomer;
 use domain::ids::TillId;
 use domain::money::Money;
 use domain::tender::TenderKind::{Card, Cash};
 use messages::v1::till::TillCommand;
-use store_node::chain::accounts::ScriptCustomer;
 use tickets::admission::GateVerdict;
 use tickets::reports::TicketReport;
 use tickets::seats::SeatState::{Allotted, Free, Held, Paying, Reserved, Sold};

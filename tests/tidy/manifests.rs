@@ -19,17 +19,23 @@ const FRAME: &[&str] = &[
     "trade",
     "sheets",
     "web",
+    "tui",
     "program",
     "devices",
+    "emulators",
     "migrations",
     "hq-node",
+    "machine",
+    "demo",
     "store-node",
     "tests",
 ];
 /// Stands for every feature in the lists below.
 const FEATURE: &str = "features";
 /// Features that drive devices.
-const WITH_DEVICES: &[&str] = &["till", "scales", "restaurant", "tickets", "print"];
+const WITH_DEVICES: &[&str] = &["till", "scales", "print"];
+/// Features that have a screen at the till. They may drive devices too.
+const WITH_SCREENS: &[&str] = &["cashier", "restaurant", "tickets"];
 
 fn layer(name: &str) -> &str {
     if FRAME.contains(&name) { name } else { FEATURE }
@@ -45,6 +51,8 @@ fn allowed(name: &str) -> Option<Vec<&'static str>> {
         "domain" | "codec" | "migrations" => vec![],
         "messages" => vec!["domain", "codec"],
         "devices" | "sheets" => vec!["domain"],
+        "emulators" => vec!["domain", "devices"],
+        "tui" => vec!["domain", "messages", "runtime", "web", "devices"],
         "runtime" => vec!["domain", "messages"],
         "link" => vec!["domain", "messages", "runtime", "migrations", "db"],
         "db" => vec!["migrations"],
@@ -53,21 +61,25 @@ fn allowed(name: &str) -> Option<Vec<&'static str>> {
         "program" => vec!["messages", "runtime", "link", "sheets", "web", "migrations", "db", "trade"],
         "tests" => return None,
         "hq-node" => kits_and(&["devices", FEATURE]),
-        "store-node" => kits_and(&["devices", FEATURE, "hq-node"]),
-        feature if WITH_DEVICES.contains(&feature) => kits_and(&["devices"]),
+        "machine" => kits_and(&["devices", "emulators", "tui", FEATURE, "hq-node"]),
+        "demo" => kits_and(&["devices", "emulators", "tui", FEATURE, "hq-node", "machine"]),
+        "store-node" => kits_and(&[FEATURE, "hq-node", "machine", "demo"]),
+        feature if WITH_SCREENS.contains(&feature) => kits_and(&["devices", "emulators", "tui"]),
+        feature if WITH_DEVICES.contains(&feature) => kits_and(&["devices", "emulators"]),
         _ => kits_and(&[]),
     })
 }
 
-/// External crates that only certain crates of ours may use.
+/// Crates that only certain crates of ours may use.
 const HOMES: &[(&str, &[&str])] = &[
-    ("actix-web", &["web", "link", FEATURE, "hq-node", "store-node", "tests"]),
+    ("actix-web", &["web", "link", FEATURE, "hq-node", "machine", "demo", "tests"]),
     ("calamine", &["sheets"]),
     ("serialport", &["devices"]),
-    ("ratatui", &["store-node", "tests"]),
-    ("crossterm", &["store-node", "tests"]),
-    ("clap", &["program", FEATURE, "store-node", "hq-node", "devices"]),
-    ("anyhow", &["program", FEATURE, "store-node", "hq-node", "devices", "tests"]),
+    ("ratatui", &["tui"]),
+    ("crossterm", &["tui"]),
+    ("clap", &["program", FEATURE, "store-node", "machine", "demo", "hq-node", "emulators"]),
+    ("anyhow", &["program", FEATURE, "store-node", "machine", "demo", "hq-node", "emulators", "tests"]),
+    ("emulators", &["machine", "demo", "tests"]),
     ("bincode", &["link", "messages"]),
 ];
 
@@ -90,6 +102,8 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
     ("till", &["actix-web", "clap", "anyhow"]),
     ("runtime", &["sea-orm", "sea-orm-migration"]),
     ("web", &["sea-orm", "sea-orm-migration"]),
+    ("tui", &["sea-orm", "sea-orm-migration"]),
+    ("emulators", &["sea-orm", "sea-orm-migration", "actix-web"]),
     ("devices", &["sea-orm", "sea-orm-migration", "actix-web"]),
 ];
 

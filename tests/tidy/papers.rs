@@ -189,7 +189,7 @@ fn keys_of(value: &Value, keys: &mut BTreeSet<String>) {
 /// Every setting appears in a settings file in `deploy/`, if only as a comment, and every key there is valid.
 #[test]
 fn every_setting_is_in_a_deployed_file_and_back() {
-    let mut settings = settings_of("store-node");
+    let mut settings = settings_of("store-node/machine");
     settings.extend(settings_of("hq-node"));
     settings.extend(settings_of("actors/core/link"));
     let mut findings = Vec::new();

@@ -17,7 +17,7 @@ use actix::Message;
 use devices::scanner::WedgeSettings;
 use devices::terminal::CancelSignal;
 use futures_util::future::BoxFuture;
-use futures_util::stream::{self, Stream, StreamExt};
+use futures_util::stream::{self, StreamExt};
 use messages::v1::catalogue::Item;
 use messages::v1::settings::{CashRules, EntryLimits, KeyBindings, QuickKeys};
 use messages::v1::till::TillCommand;
@@ -35,6 +35,7 @@ use tui::key::TimedKey;
 use tui::plugin::PluginFactory;
 use web::texts::Language;
 
+use crate::promotion_texts::PromotionTexts;
 use session::ScreenSession;
 
 /// Capacity of the scan channel from the mailbox to the session, which drains it at once.
@@ -60,6 +61,7 @@ pub struct ScreenOptions {
     pub finder: Option<GoodsFinder>,
     /// Finds the goods that a whole code means. None: no code is known.
     pub look_up: Option<GoodsFinder>,
+    pub promotion_texts: PromotionTexts,
     pub limits: SettingSource<EntryLimits>,
     pub bindings: SettingSource<KeyBindings>,
     pub quick_keys: SettingSource<QuickKeys>,
@@ -84,6 +86,7 @@ impl Default for ScreenOptions {
             cancel: CancelSignal::default(),
             finder: None,
             look_up: None,
+            promotion_texts: PromotionTexts::default(),
             limits: Arc::new(EntryLimits::default),
             bindings: Arc::new(KeyBindings::default),
             quick_keys: Arc::new(QuickKeys::default),

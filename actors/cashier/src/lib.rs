@@ -1,9 +1,9 @@
 //! The cashier's screen, its scanner, and the customer's display.
 //!
-//! Data flows one way. A key or a scan goes through [`tui::wedge`], which tells scanning from typing; [`screen`] reduces it
-//! against the till's view to at most one action; a command is sent and awaited before the next input is handled;
-//! [`model`] builds the texts and figures to show, and [`tui::draw`] puts them into cells. [`CashierScreen`] is the
-//! supervised actor around it; [`keyboard`] runs the same reducers for scripts, without a terminal.
+//! Data flows one way. A key or a scan goes through [`tui::wedge`], which tells scanning from typing; [`screen`]
+//! reduces it against the till's view to at most one action; a command is sent and awaited before the next input is
+//! handled; [`model`] builds the texts and figures to show, and [`tui::draw`] puts them into cells. [`CashierScreen`]
+//! is the supervised actor around it; [`keyboard`] runs the same reducers for scripts, without a terminal.
 //!
 //! Invariants:
 //! - UI-1 What a scanner sends never confirms anything and never acknowledges a refusal.
@@ -22,6 +22,7 @@ pub mod cashier_screen;
 pub mod keyboard;
 pub mod model;
 pub mod pole;
+pub mod promotion_texts;
 pub mod scanner;
 pub mod screen;
 pub mod shop;

@@ -11,6 +11,7 @@ use tui::formats::ScreenFormats;
 use web::texts::{FluentValue, Language, Localizer, Texts as Files};
 
 use super::screen::UnreadError;
+use crate::promotion_texts::PromotionTexts;
 
 static FILES: LazyLock<Files> = web::locales!("till.ftl");
 
@@ -34,25 +35,32 @@ const DETAILED: [&str; 11] = [
 
 /// The cashier's texts in one language, on top of the formats that all screens share.
 #[derive(Clone, Copy, Debug)]
-pub struct ScreenTexts(ScreenFormats);
+pub struct ScreenTexts {
+    formats: ScreenFormats,
+    pub(crate) promotions: PromotionTexts,
+}
 
 impl Deref for ScreenTexts {
     type Target = ScreenFormats;
 
     fn deref(&self) -> &ScreenFormats {
-        &self.0
+        &self.formats
     }
 }
 
 impl ScreenTexts {
     pub fn new(language: Language) -> ScreenTexts {
-        ScreenTexts(ScreenFormats::new(language))
+        ScreenTexts::with_promotions(language, PromotionTexts::default())
+    }
+
+    pub fn with_promotions(language: Language, promotions: PromotionTexts) -> ScreenTexts {
+        ScreenTexts { formats: ScreenFormats::new(language), promotions }
     }
 
     /// The same texts with the figures, dates and times of the till's country, if its records name one.
     #[must_use]
     pub fn at(&self, place: &PlaceShown) -> ScreenTexts {
-        ScreenTexts(self.0.at(place))
+        ScreenTexts { formats: self.formats.at(place), ..*self }
     }
 
     /// Why a printer does not print, in a few words where the kind of fault has them.

@@ -30,8 +30,6 @@ mod pages;
 mod paper;
 #[path = "tui/pole.rs"]
 mod pole;
-#[path = "tui/promotions.rs"]
-mod promotions;
 #[path = "tui/questions.rs"]
 mod questions;
 #[path = "tui/scanner.rs"]
@@ -48,3 +46,6 @@ mod texts;
 mod wedge;
 #[path = "tui/words.rs"]
 mod words;
+
+/// The recorded frames lie in this folder of the package.
+const FRAMES: &str = "tests/tui/frames";

@@ -8,13 +8,12 @@ use anyhow::Context;
 use backups::commands::{self, BackupArgs, WholeTill};
 use backups::machine::SETTINGS_FOLDER;
 use clap::Args;
+use machine::settings::{self, FILE_IN_FOLDER, HEAD_OFFICE_FILE};
+use machine::{nodes, run};
 use processing::head_note::HeadNote;
 
-use crate::settings::{FILE_IN_FOLDER, HEAD_OFFICE_FILE};
-use crate::{nodes, run, settings};
-
 #[derive(Debug, Args)]
-pub struct StoreBackupArgs {
+pub(crate) struct StoreBackupArgs {
     #[command(flatten)]
     pub backup: BackupArgs,
     #[arg(long, default_value_os_t = settings::default_file())]
@@ -22,7 +21,7 @@ pub struct StoreBackupArgs {
 }
 
 #[derive(Debug, Args)]
-pub struct StoreRestoreArgs {
+pub(crate) struct StoreRestoreArgs {
     /// A folder that `backup` has written.
     pub from: PathBuf,
     /// Replace the till's data even if it is whole. Receipts that only the till has are then lost.

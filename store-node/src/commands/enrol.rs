@@ -8,13 +8,12 @@ use link::apply::{Peer, PeerRole};
 use link::enrolment::ask::enrol;
 use link::enrolment::token::EnrolmentToken;
 use link::trust;
-
-use crate::nodes;
-use crate::settings::{self, MachineRole};
-use crate::tree::till_peer;
+use machine::nodes;
+use machine::settings::{self, MachineRole};
+use machine::tree::till_peer;
 
 #[derive(Debug, Args)]
-pub struct EnrolArgs {
+pub(crate) struct EnrolArgs {
     /// The node above: wss://HOST:PORT of the head office, or of the store's server for a till.
     pub url: String,
     /// The token that `hq-node node add`, or `store-node node add` for a till, has printed.

@@ -13,14 +13,13 @@ use link::enrolment::ask::enrol;
 use link::enrolment::code::{JoinCode, ServerAddress};
 use link::enrolment::introduction::{Introduction, introduce};
 use link::trust;
-
-use crate::settings::{DATA_FOLDER, FILE_IN_FOLDER};
-use crate::{nodes, run, settings};
+use machine::settings::{self, DATA_FOLDER, FILE_IN_FOLDER};
+use machine::{nodes, run};
 
 const SERVER_LISTEN: &str = "0.0.0.0:7800";
 
 #[derive(Debug, Args)]
-pub struct JoinArgs {
+pub(crate) struct JoinArgs {
     /// The code from "Add a store" or "Add a till" on the head office's page "Stores and tills".
     #[arg(required = true)]
     pub code: Vec<String>,

@@ -6,13 +6,12 @@ use anyhow::Context;
 use clap::{Args, Subcommand};
 use domain::ids::TillId;
 use link::{below, trust};
+use machine::settings;
+use machine::tree::till_peer;
 use program::server_database;
 
-use crate::settings;
-use crate::tree::till_peer;
-
 #[derive(Debug, Args)]
-pub struct StoreNodeArgs {
+pub(crate) struct StoreNodeArgs {
     #[command(subcommand)]
     pub what: NodeCommand,
     #[arg(long, default_value_os_t = settings::default_file(), global = true)]
@@ -20,7 +19,7 @@ pub struct StoreNodeArgs {
 }
 
 #[derive(Debug, Subcommand)]
-pub enum NodeCommand {
+pub(crate) enum NodeCommand {
     /// Print a token with which a till can be enrolled once, within a day.
     Add {
         #[arg(value_parser = ["till"])]
@@ -42,7 +41,7 @@ pub(super) async fn run(StoreNodeArgs { what, config }: StoreNodeArgs) -> anyhow
     let settings = settings::read(&config)?;
     let data = &settings.data;
     let store = &settings.store;
-    let folder = crate::nodes::store_folder(data, store);
+    let folder = machine::nodes::store_folder(data, store);
     std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
     let at = settings.server_location()?;
     let database = server_database::open_for_command(&at, &folder).await?;

@@ -6,11 +6,10 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context;
 use clap::Args;
-
-use crate::settings::{self, FILE_IN_FOLDER, first_run};
+use machine::settings::{self, FILE_IN_FOLDER, first_run};
 
 #[derive(Debug, Args)]
-pub struct RunMachine {
+pub(crate) struct RunMachine {
     /// The settings. By default they are deploy/store.toml, or else store.toml; with neither, a new shop is set up here.
     #[arg(long)]
     pub config: Option<PathBuf>,
@@ -45,5 +44,5 @@ pub(super) async fn run(command: RunMachine) -> anyhow::Result<()> {
     let settings = settings::read(&file)?;
     let is_at_terminal = std::io::stdin().is_terminal() && std::io::stdout().is_terminal();
     let shows_by_itself = is_of_folder && is_at_terminal && settings.own_till().is_some() && !command.no_screen;
-    crate::run::machine(settings, command.screen || shows_by_itself).await
+    machine::run::machine(settings, command.screen || shows_by_itself).await
 }

@@ -4,11 +4,11 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use demo::chain::{Chain, ChainOptions};
+use demo::replay::runner::{Runner, SETTLE_DEADLINE};
+use demo::replay::script::{ScriptOperation, ScriptReader};
 use messages::codec::stored::decompress;
 use runtime::clock::Clock;
-use store_node::chain::{Chain, ChainOptions};
-use store_node::replay::runner::{Runner, SETTLE_DEADLINE};
-use store_node::replay::script::{ScriptOperation, ScriptReader};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 

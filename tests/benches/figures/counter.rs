@@ -25,6 +25,7 @@ use link::datasets::{DatasetRow, DatasetSink};
 use link::downlinks::{DownlinkSettings, Downlinks};
 use link::transport::Acceptor;
 use link::transport::memory::MemoryHub;
+use machine::nodes::{TILL_RECONNECT, TillNode, TillParts};
 use messages::codec::to_body;
 use messages::v1::catalogue::{ITEMS, Item};
 use messages::v1::till::{TillCommand, TillReply};
@@ -33,7 +34,6 @@ use runtime::clock::Clock;
 use runtime::disk::Disk;
 use runtime::node::{Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
-use store_node::nodes::{TILL_RECONNECT, TillNode, TillParts};
 use till::catalogue::Catalogue;
 use till::{TillSettings, UnknownOperators};
 

@@ -4,11 +4,11 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use demo::chain::{Chain, ChainOptions};
+use demo::replay::runner::Runner;
+use demo::replay::script::{ScriptOperation, ScriptReader};
 use domain::ids::StoreId;
 use runtime::clock::Clock;
-use store_node::chain::{Chain, ChainOptions};
-use store_node::replay::runner::Runner;
-use store_node::replay::script::{ScriptOperation, ScriptReader};
 
 use crate::bare::Bare;
 use crate::counter::{bytes_written, commits};

@@ -101,7 +101,7 @@ impl ScreenSession {
         again: bool,
     ) -> ScreenSession {
         ScreenSession {
-            texts: ScreenTexts::new(ports.options.language),
+            texts: ScreenTexts::with_promotions(ports.options.language, ports.options.promotion_texts),
             wedge: KeyboardWedge::new(ports.options.scanner.clone(), Instant::now()),
             finding: SearchRunner::new(ports.options.finder.clone()),
             plugin: ports.options.plugin.as_ref().map(|make| make(ports.options.language)),
@@ -222,7 +222,7 @@ impl ScreenSession {
             return;
         }
         options.language = language;
-        self.texts = ScreenTexts::new(language);
+        self.texts = ScreenTexts::with_promotions(language, options.promotion_texts);
         self.plugin = options.plugin.as_ref().map(|make| make(language));
         self.state.borrow_mut().language = language;
     }

@@ -113,7 +113,7 @@ fn last(screen: &Screen, view: &TillView, texts: &ScreenTexts) -> LargeFigure {
 fn promotion_names(line: &ReceiptLine, view: &TillView, texts: &ScreenTexts) -> String {
     let name = |(id, _)| {
         let known = view.promotions.iter().find(|(own, _)| *own == id).map(|(_, name)| name.as_str());
-        promotions::explain::name_of(&promotions::localizer(texts.language()), id, known)
+        (texts.promotions.name)(texts.language(), id, known)
     };
     line.promotions().filter(|_| !line.voided).map(name).collect::<Vec<_>>().join(", ")
 }

@@ -10,8 +10,7 @@ use messages::v1::receipt::{ReceiptPoints, ReceiptTender};
 use messages::v1::till::{AccountDebit, PromptAnswer, TillCommand, TillPrompt, TillReply};
 use messages::v1::view::{CustomerAccount, TillView};
 
-use super::fixture::{Fingers, asks, closed, empty, money, sale};
-use super::frames::check;
+use super::fixture::{Fingers, asks, check, closed, empty, money, sale};
 
 fn customer(online: bool) -> Identification {
     let points = WalletState {

@@ -1,10 +1,12 @@
 //! Views and answers that tests begin from.
 
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
 use cashier::keyboard::{KeyOutcome, Keyboard};
 use cashier::model::view_model;
+use cashier::promotion_texts::PromotionTexts;
 use cashier::shop::ShopKeys;
 use cashier::texts::ScreenTexts;
 use chrono::{DateTime, FixedOffset};
@@ -25,6 +27,8 @@ use messages::v1::view::{PlaceShown, StatusLight, TillMode, TillView};
 use tui::display::{Headless, HeadlessContents, ScreenOutput};
 use tui::key_names;
 use web::texts::Language;
+
+use super::FRAMES;
 
 pub(crate) fn money(text: &str) -> Money {
     text.parse().unwrap()
@@ -222,11 +226,16 @@ pub(crate) fn refused_by(rule: SaleError) -> Result<TillReply, TillError> {
 pub(crate) struct Fingers {
     pub(crate) keyboard: Keyboard,
     pub(crate) view: Arc<TillView>,
+    pub(crate) promotion_texts: PromotionTexts,
 }
 
 impl Fingers {
     pub(crate) fn on(view: TillView) -> Fingers {
-        Fingers { keyboard: Keyboard::of_cashier(look_up), view: Arc::new(view) }
+        Fingers {
+            keyboard: Keyboard::of_cashier(look_up),
+            view: Arc::new(view),
+            promotion_texts: PromotionTexts::default(),
+        }
     }
 
     /// Press keys; every command is answered with `answer`.
@@ -334,7 +343,8 @@ pub(crate) fn shown(
     busy: Option<Duration>,
 ) -> HeadlessContents {
     let (mut display, frames) = Headless::new(width, height);
-    let model = view_model(fingers.keyboard.screen(), &fingers.view, &ScreenTexts::new(language), now(), busy);
+    let texts = ScreenTexts::with_promotions(language, fingers.promotion_texts);
+    let model = view_model(fingers.keyboard.screen(), &fingers.view, &texts, now(), busy);
     display.draw(&model).unwrap();
     frames.borrow().clone()
 }
@@ -352,4 +362,30 @@ pub(crate) fn place(country: &str, currency: &str, language: &str) -> Box<PlaceS
         currency: Some(currency.to_owned()),
         language: Some(language.to_owned()),
     })
+}
+
+pub(crate) fn check_sized(name: &str, fingers: &Fingers, width: u16, height: u16, busy: Option<Duration>) {
+    for (language, folder) in [(Language::En, "en"), (Language::Ru, "ru"), (Language::Uk, "uk")] {
+        let frame = shown(fingers, language, width, height, busy).text();
+        let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("{FRAMES}/{folder}/{name}.txt"));
+        if std::env::var_os("UPDATE_EXPECT").is_some() {
+            std::fs::create_dir_all(file.parent().unwrap()).unwrap();
+            std::fs::write(&file, &frame).unwrap();
+        }
+        let expected = std::fs::read_to_string(&file).unwrap_or_default();
+        assert!(frame == expected, "{} differs; the frame is now:\n{frame}", file.display());
+        for text in frame.lines() {
+            assert!(!text.contains("Unknown localization"), "a text is missing: {text}");
+        }
+    }
+}
+
+pub(crate) fn check(name: &str, fingers: &Fingers) {
+    check_sized(name, fingers, 80, 25, None);
+}
+
+pub(crate) async fn pressed(view: TillView, keys: &str) -> Fingers {
+    let mut fingers = Fingers::on(view);
+    fingers.press(keys).await;
+    fingers
 }

@@ -1,47 +1,19 @@
 //! Every screen as text, in every language. `UPDATE_EXPECT=1 cargo test` writes the frames anew; read the difference.
 
-use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use cashier::model::view_model;
-use cashier::texts::ScreenTexts;
 use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
 use messages::v1::receipt::ReceiptTender;
 use messages::v1::till::{TillError, TillReply};
 use messages::v1::view::{StatusLight, TillMode, TillView};
 use ratatui::style::{Color, Modifier};
-use tui::display::{Headless, HeadlessContents, ScreenOutput};
 use web::texts::Language;
 
-use super::fixture::{Fingers, at, closed, empty, line, money, now, refused, sale, shown, sum, text, totals};
-
-pub(crate) fn check_sized(name: &str, fingers: &Fingers, width: u16, height: u16, busy: Option<Duration>) {
-    for (language, folder) in [(Language::En, "en"), (Language::Ru, "ru"), (Language::Uk, "uk")] {
-        let frame = shown(fingers, language, width, height, busy).text();
-        let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/tui/frames/{folder}/{name}.txt"));
-        if std::env::var_os("UPDATE_EXPECT").is_some() {
-            std::fs::create_dir_all(file.parent().unwrap()).unwrap();
-            std::fs::write(&file, &frame).unwrap();
-        }
-        let expected = std::fs::read_to_string(&file).unwrap_or_default();
-        assert!(frame == expected, "{} differs; the frame is now:\n{frame}", file.display());
-        for text in frame.lines() {
-            assert!(!text.contains("Unknown localization"), "a text is missing: {text}");
-        }
-    }
-}
-
-pub(crate) fn check(name: &str, fingers: &Fingers) {
-    check_sized(name, fingers, 80, 25, None);
-}
-
-pub(crate) async fn pressed(view: TillView, keys: &str) -> Fingers {
-    let mut fingers = Fingers::on(view);
-    fingers.press(keys).await;
-    fingers
-}
+use super::fixture::{
+    Fingers, at, check, check_sized, closed, empty, line, money, pressed, refused, sale, shown, sum, text, totals,
+};
 
 fn signed_off(shift: Option<u32>) -> TillView {
     let mode = if shift.is_some() { TillMode::SignedOff } else { TillMode::ShiftClosed };

@@ -1,15 +1,12 @@
 //! Licence trouble on the cashier's screen.
 
-use cashier::texts::ScreenTexts;
 use domain::rights::RightRequest;
 use domain::sale_error::SaleError;
 use messages::v1::licence::{LicenceNotice, NextShift};
 use messages::v1::till::TillPrompt;
 use messages::v1::view::{ApprovalShown, TillMode, TillView};
-use web::texts::Language;
 
-use super::fixture::{Fingers, empty, refused_by, text};
-use super::frames::{check, pressed};
+use super::fixture::{Fingers, check, empty, pressed, refused_by};
 
 fn closed(reason: &str, code: &str, next_shift: NextShift, days_left: Option<u32>) -> TillView {
     let notice = LicenceNotice { reason: reason.into(), code: code.into(), days_left, next_shift };

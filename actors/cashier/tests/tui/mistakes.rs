@@ -14,9 +14,8 @@ use tui::input::{ScreenEffect, ScreenInput};
 use web::texts::Language;
 
 use super::fixture::{
-    Fingers, asks, command, done, empty, money, quantity, refused, refused_by, sale, shop, text, two_items,
+    Fingers, asks, check, command, done, empty, money, quantity, refused, refused_by, sale, shop, text, two_items,
 };
-use super::frames::check;
 use super::scripted::{Till, run};
 use super::terminals::locked;
 

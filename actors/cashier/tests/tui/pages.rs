@@ -11,8 +11,7 @@ use messages::v1::till::{ItemShown, TillPrompt, TillReply};
 use messages::v1::view::{TillMode, TillView};
 use tui::input::ScreenInput;
 
-use super::fixture::{Fingers, asks, empty, item, money, refused_by, sale, shop, sum};
-use super::frames::{check, check_sized, pressed};
+use super::fixture::{Fingers, asks, check, check_sized, empty, item, money, pressed, refused_by, sale, shop, sum};
 use super::lists::{with_parked, with_receipts, with_sale};
 use super::terminals::{at_work, locked, lost};
 

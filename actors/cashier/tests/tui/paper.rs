@@ -2,10 +2,10 @@
 
 use domain::reason::{Reason, ReasonKind};
 use messages::v1::till::{Printout, TillCommand, TillReply};
-use messages::v1::view::{PlaceShown, PrinterShown, StatusLight, TillView};
+use messages::v1::view::{PrinterShown, StatusLight, TillView};
 use web::texts::Language;
 
-use super::fixture::{Fingers, empty, line, money, place, sale, text, totals};
+use super::fixture::{Fingers, empty, line, place, sale, text, totals};
 
 fn with_printer(fault: Option<ReasonKind>, unprinted: Option<u64>) -> TillView {
     let works = fault.is_none_or(|kind| kind == ReasonKind::NoneHere);

@@ -100,7 +100,7 @@ async fn what_was_asked_about_is_done_when_it_is_answered() {
     fingers.press_with("<F9>3", asks(TillPrompt::Approval { right: "see_expected_cash".into() })).await;
     let totals = TillReply { totals: Some(Box::new(super::fixture::totals())), ..TillReply::default() };
     fingers.press_with("9<Enter>1<Enter><Enter>", Ok(totals)).await;
-    super::frames::check("approved_report", &fingers);
+    super::fixture::check("approved_report", &fingers);
 }
 
 #[tokio::test]

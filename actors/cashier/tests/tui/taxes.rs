@@ -6,8 +6,7 @@ use messages::v1::receipt::ReceiptLine;
 use messages::v1::till::TillCommand;
 use messages::v1::view::TillView;
 
-use super::fixture::{Fingers, empty, line, money};
-use super::frames::check;
+use super::fixture::{Fingers, check, empty, line, money};
 
 /// Payment has not begun, so the lines hold no tax yet.
 fn in_new_york() -> TillView {

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use devices::scanner::WedgeSettings;
 use tui::input::ScreenInput;
+use tui::key::KeyEventKind;
 use tui::key_names::parse;
 use tui::wedge::KeyboardWedge;
 
@@ -64,7 +65,7 @@ fn a_bouncing_contact_is_one_press_and_a_held_arrow_is_many() {
     assert_eq!(typed("<Enter><Enter>", bounce), keys("<Enter>"));
     assert_eq!(typed("<Down><Down>", bounce), keys("<Down><Down>"));
     let quick = typed("<+><+>", Duration::from_millis(300));
-    assert!(matches!(quick[..], [_, ScreenInput::Key(second)] if second.is_repeat()), "{quick:?}");
+    assert!(matches!(quick[..], [_, ScreenInput::Key(second)] if second.kind == KeyEventKind::Repeat), "{quick:?}");
     assert_eq!(typed("<+><+>", Duration::from_millis(301)), keys("<+><+>"));
 }
 

@@ -12,6 +12,7 @@ use super::{NARROW, WIDE, sum};
 use crate::model::figures::{masked, tender_key};
 use crate::model::frame::calculation;
 use crate::model::taxes::{self, TaxCaption};
+use crate::promotion_texts::LineExplanation;
 use crate::screen::{CountDialog, InfoDialog};
 use crate::texts::ScreenTexts;
 
@@ -89,11 +90,11 @@ pub(super) fn count(count: &CountDialog, texts: &ScreenTexts) -> Dialog {
 }
 
 fn explained_rows(explained: &PriceExplanation, first: Option<u32>, texts: &ScreenTexts) -> Vec<DialogRow> {
-    let mut lines = promotions::explain::lines(&promotions::localizer(texts.language()), explained);
-    lines.retain(|(_, reasons)| !reasons.is_empty());
-    lines.sort_by_key(|(line, _)| Some(line.line) != first);
+    let mut lines = (texts.promotions.explain)(texts.language(), explained);
+    lines.retain(|explanation| !explanation.reasons.is_empty());
+    lines.sort_by_key(|explanation| Some(explanation.line.line) != first);
     let mut rows = Vec::new();
-    for (line, reasons) in lines {
+    for LineExplanation { line, reasons } in lines {
         rows.push(DialogRow::Sum { left: format!("{}  {}", line.line, line.name), right: texts.money(line.amount) });
         rows.extend(reasons.into_iter().map(|reason| match reason.saved {
             Some(saved) => DialogRow::Sum { left: format!("✓ {}", reason.promotion), right: texts.money(-saved) },

@@ -140,7 +140,7 @@ pub(super) fn fill(venue: &mut Venue, now: VenueTime) -> Result<(), ValidationEr
             SessionSeries { show: show.to_owned(), hall, scale: scale.to_owned(), series: series.to_owned(), starts };
         for session in venue.plan(run, now, &Clock::by_hand(now)).unwrap_or_default() {
             // So that the visitor's till has something to sell when the demonstration stops.
-            venue.mark(session, &(0..4).collect(), &SeatMark::Allotted(crate::demo::GUEST_TILL), "demo", now).ok();
+            venue.mark(session, &(0..4).collect(), &SeatMark::Allotted(crate::GUEST_TILL), "demo", now).ok();
         }
     }
     Ok(())

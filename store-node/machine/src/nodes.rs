@@ -58,6 +58,7 @@ use web::site::Site;
 
 use crate::catering::CateringDatabases;
 use crate::outfit::EquipmentFactory;
+use crate::promoting::PROMOTION_TEXTS;
 use crate::{training, tree};
 
 /// Back-off, at least and at most, for redialling a till's line to its store. It is short because a cashier is
@@ -194,6 +195,7 @@ fn fitted(
     ScreenOptions {
         clock: clock.clone(),
         command_deadline: till::COMMAND_DEADLINE,
+        promotion_texts: PROMOTION_TEXTS,
         look_up: Some(look_up),
         limits: section(store, catalogue),
         cancel: counter.cancel.clone(),

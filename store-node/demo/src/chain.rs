@@ -11,7 +11,7 @@ pub mod look;
 mod options;
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -20,7 +20,7 @@ use db::database::Location;
 use devices::fiscal::NoFiscalDevice;
 use devices::fiscal::shtrih::Shtrih;
 use domain::ids::{StoreId, TillId};
-use emulators::shtrih::{EmulatorHandle, EmulatorSettings};
+use emulators::shtrih::EmulatorHandle;
 use futures_util::future::{BoxFuture, FutureExt};
 use hq_node::node::HqNode;
 use link::admit::Admit;
@@ -29,6 +29,9 @@ use link::transport::Dial;
 use link::transport::memory::MemoryHub;
 use link::transport::websocket::WebSocketDial;
 use link::uplink::SetLine;
+use machine::counter::{device_settings, remembering_device};
+use machine::node_thread::NodeThread;
+use machine::nodes::{ServerNode, ServerParts, TillNode, TillParts, server_file, till_folder};
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use runtime::clock::Clock;
 use runtime::disk::Disk;
@@ -36,8 +39,6 @@ use runtime::reference::{ActorRef, SendError};
 use till::{SagaStep, StepHook, TillSettings};
 use tokio_util::sync::CancellationToken;
 
-use crate::node_thread::NodeThread;
-use crate::nodes::{ServerNode, ServerParts, TillNode, TillParts, server_file, till_folder};
 use emulated_devices::EmulatedDevices;
 
 pub use options::ChainOptions;
@@ -437,28 +438,4 @@ fn device(data: &Path, store: &StoreId, till: TillId, remembers: bool) -> anyhow
     }
     let (settings, memory) = remembering_device(data, store, till)?;
     Ok(EmulatorHandle::with_memory(settings, &memory)?)
-}
-
-/// The identity of a till's emulated fiscal device, and the file in which it remembers its documents.
-pub(crate) fn remembering_device(
-    data: &Path,
-    store: &StoreId,
-    till: TillId,
-) -> anyhow::Result<(EmulatorSettings, PathBuf)> {
-    let folder = till_folder(data, store, till);
-    std::fs::create_dir_all(&folder)?;
-    Ok((device_settings(store, till), folder.join("fiscal-device.jsonl")))
-}
-
-fn device_settings(store: &StoreId, till: TillId) -> EmulatorSettings {
-    EmulatorSettings { storage: device_number(store, till), ..EmulatorSettings::default() }
-}
-
-/// A fiscal storage number with sixteen digits, the same for a till in every run.
-fn device_number(store: &StoreId, till: TillId) -> String {
-    let hash = store
-        .as_str()
-        .bytes()
-        .fold(u64::from(till.0), |hash, byte| hash.wrapping_mul(131).wrapping_add(u64::from(byte)));
-    format!("9999{:012}", hash % 1_000_000_000_000)
 }

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use domain::promotion::{ConsideredPromotion, PromotionVerdict};
 use domain::receipt::off::{Deduction, OffBy};
 use domain::tender::TenderKind;
+use machine::promoting::PROMOTION_TEXTS;
 use messages::v1::till::{PriceExplanation, TillCommand, TillReply};
 use messages::v1::view::TillView;
 
-use super::fixture::{Fingers, closed, command, empty, line, money, sum};
-use super::frames::{check, pressed};
+use super::fixture::{Fingers, check, closed, command, empty, line, money, sum};
 
 fn promoted() -> TillView {
     let mut view = empty();
@@ -24,10 +24,15 @@ fn promoted() -> TillView {
     view
 }
 
+fn on_promoted() -> Fingers {
+    Fingers { promotion_texts: PROMOTION_TEXTS, ..Fingers::on(promoted()) }
+}
+
 #[tokio::test]
 async fn the_saving_is_shown_while_scanning_at_the_payment_and_after_it() {
-    check("promoted", &Fingers::on(promoted()));
-    let mut fingers = pressed(promoted(), "<+>").await;
+    check("promoted", &on_promoted());
+    let mut fingers = on_promoted();
+    fingers.press("<+>").await;
     check("promoted_payment", &fingers);
     let after = Arc::new(TillView { sequence: 42_918, ..empty() });
     let reply = TillReply { receipt: Some(Box::new(closed(&promoted(), "200"))), ..TillReply::default() };
@@ -39,7 +44,7 @@ async fn the_saving_is_shown_while_scanning_at_the_payment_and_after_it() {
 
 #[tokio::test]
 async fn the_card_key_asks_for_the_sum_with_the_cards_promotion() {
-    let paid = Fingers::on(promoted()).press("<+><F2>").await;
+    let paid = on_promoted().press("<+><F2>").await;
     assert!(
         matches!(paid[..], [TillCommand::Pay { tender: TenderKind::Card, amount, .. }] if amount == money("119.04"))
     );
@@ -59,7 +64,7 @@ async fn a_key_says_why_each_line_costs_what_it_does() {
         lines,
     });
     let explained = Some(Box::new(PriceExplanation { lines: promoted().lines, considered: considered.into() }));
-    let mut fingers = Fingers::on(promoted());
+    let mut fingers = on_promoted();
     let sent = fingers.press_with("<Ctrl+E>", Ok(TillReply { explained, ..TillReply::default() })).await;
     assert!(matches!(sent.into_iter().find_map(command), Some(TillCommand::Explain)));
     check("promoted_why", &fingers);

@@ -4,14 +4,13 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use domain::ids::{StoreId, TillId};
+use machine::tree::StoreDeps;
 use messages::v1::licence::Product;
 use program::feature::Feature;
 use program::settings::ConfigSections;
 use runtime::clock::Clock;
 use scales::keeper::ScaleSettings;
 use till::UnknownOperators;
-
-use crate::tree::StoreDeps;
 
 pub struct ChainOptions {
     pub data: PathBuf,
@@ -64,7 +63,7 @@ impl ChainOptions {
             databases: BTreeMap::new(),
             sections: BTreeMap::new(),
             product: Product::default(),
-            features: crate::features::all,
+            features: machine::features::all,
         }
     }
 }

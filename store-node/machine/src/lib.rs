@@ -5,21 +5,17 @@
 //!
 //! Invariants:
 //! - SN-1 A till can sell while its store is down, for as long as its disk has room.
-//! - SN-2 A replay drives the same actors, links, databases and device protocols as a person does.
 //!
 //! Must never: decide a price, a tax or a right.
 
 pub mod catering;
-pub mod chain;
-pub mod commands;
 pub mod counter;
-pub mod demo;
 pub mod features;
 mod managing;
 pub mod node_thread;
 pub mod nodes;
 pub mod outfit;
-pub mod replay;
+pub mod promoting;
 pub mod run;
 pub mod settings;
 pub mod ticketing;

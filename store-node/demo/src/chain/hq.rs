@@ -9,11 +9,11 @@ use db::database::Database;
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
 use hq_node::node::HqNode;
 use hq_node::settings::HqSettings;
+use machine::node_thread::NodeThread;
 use messages::v1::catalogue::{BarcodeRule, Item, OperatorRole};
 use runtime::reference::SendError;
 
 use super::{Chain, HQ};
-use crate::node_thread::NodeThread;
 
 /// The display name of the head office.
 const NAME: &str = "Head office";

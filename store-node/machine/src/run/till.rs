@@ -13,7 +13,7 @@ use runtime::disk::Disk;
 use till::{DeviceFactory, FiscalLight, SagaStep, StepHook, TillSettings, UnknownOperators};
 
 use super::{LocalLinks, SERVER, way_over_network};
-use crate::chain;
+use crate::counter;
 use crate::nodes::{self, ScreenParts, TILL_RECONNECT, TillNode, TillParts};
 use crate::outfit::{EquipmentFactory, MakeFiscal};
 use crate::settings::{FiscalPort, StoreSettings, TillNodeSettings};
@@ -83,7 +83,7 @@ fn fiscal_device(settings: &StoreSettings, own: &TillNodeSettings) -> anyhow::Re
         FiscalPort::None => return Ok(Arc::new(|| Box::new(NoFiscalDevice))),
         // For trying things out: an emulated registrar in this process, which keeps its documents next to the database.
         FiscalPort::At(PortAddress::Memory) => {
-            let (device, memory) = chain::remembering_device(&settings.data, &settings.store, own.number)?;
+            let (device, memory) = counter::remembering_device(&settings.data, &settings.store, own.number)?;
             (FiscalEmulator::speaking(protocol).in_process)(
                 EmulatorSettings { tax_system: own.fiscal_tax_system, ..device },
                 &memory,

@@ -17,7 +17,7 @@ const TILLS_PORT_OFFSET: u16 = 100;
 const PORTS_TRIED: u16 = 50;
 
 /// Writes the files into the current folder. It overwrites nothing, and leaves nothing behind if it fails.
-pub(crate) fn write(listen: Option<SocketAddr>) -> anyhow::Result<()> {
+pub fn write(listen: Option<SocketAddr>) -> anyhow::Result<()> {
     for name in [HEAD_OFFICE_FILE, DATA_FOLDER] {
         anyhow::ensure!(
             fs::symlink_metadata(name).is_err(),

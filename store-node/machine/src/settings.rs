@@ -1,7 +1,7 @@
 //! Settings of a store's machine: read whole and checked before a port is opened. Every key is in `deploy/store.toml`.
 
 mod backup;
-pub(crate) mod first_run;
+pub mod first_run;
 mod joined;
 
 use std::collections::BTreeSet;
@@ -29,12 +29,13 @@ use web::texts::Language;
 
 use crate::nodes;
 
-pub(crate) use joined::{Placement, note_product, save_product};
+pub use joined::save_product;
+pub(crate) use joined::{Placement, note_product};
 
 /// What the first run and `join` write into their folder.
-pub(crate) const FILE_IN_FOLDER: &str = "store.toml";
-pub(crate) const HEAD_OFFICE_FILE: &str = "hq.toml";
-pub(crate) const DATA_FOLDER: &str = "data";
+pub const FILE_IN_FOLDER: &str = "store.toml";
+pub const HEAD_OFFICE_FILE: &str = "hq.toml";
+pub const DATA_FOLDER: &str = "data";
 const FILE_IN_CHECKOUT: &str = "deploy/store.toml";
 
 /// The settings of a command that names none. The checkout's come first, as they always have.

@@ -31,7 +31,7 @@ fn kept_product(store_folder: &Path) -> Option<Product> {
     serde_json::from_slice(&std::fs::read(store_folder.join(PRODUCT_FILE)).ok()?).ok()
 }
 
-pub(crate) fn save_product(store_folder: &Path, product: Product) -> io::Result<()> {
+pub fn save_product(store_folder: &Path, product: Product) -> io::Result<()> {
     replace_file(&store_folder.join(PRODUCT_FILE), &serde_json::to_vec(&product)?)
 }
 

@@ -11,6 +11,7 @@ use anyhow::Context;
 use domain::ids::{StoreId, TillId};
 use domain::money::Money;
 use domain::tender::TenderKind;
+use machine::nodes::TillNode;
 use messages::v1::till::{TillCommand, TillReply};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
@@ -27,7 +28,7 @@ use tokio::time::sleep;
 use super::goods;
 use super::shopper::DemoPace;
 use crate::chain::Chain;
-use crate::nodes::TillNode;
+
 pub use bill::{GATE, halls, items, setup};
 
 pub(super) const FOLDER: &str = "openstore-demo-show";

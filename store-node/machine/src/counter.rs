@@ -1,16 +1,20 @@
 //! The devices on a till's counter, from the settings: drivers for real addresses, emulated devices for `memory`.
 
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use cashier::pole::DisplayFactory;
 use devices::port::{Connector, PortAddress, connector};
 use devices::{display, terminal};
+use domain::ids::{StoreId, TillId};
+use emulators::EmulatorSettings;
 use emulators::cd5220::DisplayHandle;
 use emulators::escpos::PrinterHandle;
 use emulators::scale::{Platform, ScaleEmulator};
 use emulators::zvt::{TerminalHandle, TerminalSettings};
 use till::{Peripherals, TerminalFactory};
 
+use crate::nodes::till_folder;
 use crate::settings::TillNodeSettings;
 
 /// Terminals, scale and printer of a till.
@@ -48,4 +52,25 @@ fn at(address: Option<&PortAddress>, emulated: impl FnOnce() -> Connector) -> Op
         PortAddress::Memory => emulated(),
         address => connector(address.clone()),
     })
+}
+
+/// The identity of a till's emulated fiscal device, and the file in which it remembers its documents.
+pub fn remembering_device(data: &Path, store: &StoreId, till: TillId) -> anyhow::Result<(EmulatorSettings, PathBuf)> {
+    let folder = till_folder(data, store, till);
+    std::fs::create_dir_all(&folder)?;
+    Ok((device_settings(store, till), folder.join("fiscal-device.jsonl")))
+}
+
+/// The identity of a till's emulated fiscal device.
+pub fn device_settings(store: &StoreId, till: TillId) -> EmulatorSettings {
+    EmulatorSettings { storage: device_number(store, till), ..EmulatorSettings::default() }
+}
+
+/// A fiscal storage number with sixteen digits, the same for a till in every run.
+fn device_number(store: &StoreId, till: TillId) -> String {
+    let hash = store
+        .as_str()
+        .bytes()
+        .fold(u64::from(till.0), |hash, byte| hash.wrapping_mul(131).wrapping_add(u64::from(byte)));
+    format!("9999{:012}", hash % 1_000_000_000_000)
 }

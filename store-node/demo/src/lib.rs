@@ -1,12 +1,19 @@
 //! `store-node demo`: a deployment scheme with simulated shoppers at its tills, in one process on real files.
+//!
+//! [`chain`] runs its nodes, and [`replay`] runs till scripts on such a chain.
+//!
+//! Invariants:
+//! - SN-2 A replay drives the same actors, links, databases and device protocols as a person does.
 
 mod accounts;
 pub mod cafe;
+pub mod chain;
 pub mod cinema;
 mod customers;
 mod deliveries;
 mod goods;
 mod offers;
+pub mod replay;
 mod scales;
 pub mod shopper;
 mod summary;
@@ -21,6 +28,8 @@ use anyhow::Context;
 use db::database::Database;
 use domain::ids::{StoreId, TillId};
 use link::settings::LinkSettings;
+use machine::nodes;
+use machine::settings::StoreSettings;
 use messages::v1::business::StoreRecord;
 use messages::v1::licence::Product;
 use runtime::clock::Clock;
@@ -33,8 +42,6 @@ use till::records::{self, EndedReceipt};
 use web::ops::OpsToken;
 
 use crate::chain::{Chain, ChainOptions, HQ};
-use crate::nodes;
-use crate::settings::StoreSettings;
 use shopper::DemoPace;
 use third_party::ThirdParty;
 

@@ -6,6 +6,7 @@ use domain::ids::{OperatorNumber, TillId};
 use domain::money::Money;
 use domain::tender::TenderKind;
 use futures_util::future::join_all;
+use machine::nodes::TillNode;
 use messages::v1::kitchen::OrderKind;
 use messages::v1::till::{TillCommand, TillReply};
 use rand::rngs::StdRng;
@@ -18,9 +19,8 @@ use restaurant::order::{Order, OrderId};
 use restaurant::tree::TillDesk;
 use tokio::sync::Mutex;
 
-use crate::demo::goods;
-use crate::demo::shopper::DemoPace;
-use crate::nodes::TillNode;
+use crate::goods;
+use crate::shopper::DemoPace;
 
 const TABLES_EACH: u32 = 4;
 const FLOAT: Money = Money::from_minor(500_000);

@@ -4,7 +4,7 @@ mod first_run;
 mod site;
 mod till;
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
 use access::sign_in::FIRST_NAME;
@@ -30,7 +30,6 @@ use web::ops::OpsToken;
 use web::texts::Language;
 
 use crate::catering::print_node::{self, PrintNode};
-use crate::demo::Invitation;
 use crate::node_thread::NodeThread;
 use crate::nodes::{self, STORE_RECONNECT, ScreenParts, ServerNode, ServerParts};
 use crate::settings::{MachineRole, ServerSettings, StoreSettings};
@@ -216,16 +215,8 @@ fn show_first_password(password: Option<&str>, with_screen: bool) -> std::io::Re
     Ok(())
 }
 
-/// Open a cashier's terminal alone: with the machine's settings, or as another till of the running demo.
-pub async fn till(
-    settings: Option<StoreSettings>,
-    language: Option<Language>,
-    data: Option<PathBuf>,
-) -> anyhow::Result<()> {
-    let mut settings = match settings {
-        Some(settings) => settings,
-        None => Invitation::find()?.settings(data)?,
-    };
+/// Open a cashier's terminal alone, whatever other roles the settings name.
+pub async fn till(mut settings: StoreSettings, language: Option<Language>) -> anyhow::Result<()> {
     let own = settings.till.as_mut().context("the settings have no [till] section")?;
     anyhow::ensure!(
         own.server.is_some(),
@@ -236,7 +227,7 @@ pub async fn till(
 }
 
 /// Claims the databases of the nodes that this process runs, and no others.
-pub(crate) fn claims(settings: &StoreSettings) -> Result<Vec<NodeLock>, ClaimError> {
+pub fn claims(settings: &StoreSettings) -> Result<Vec<NodeLock>, ClaimError> {
     let files = [
         settings.head_office.as_ref().map(|hq| hq.data.join(DATABASE_FILE)),
         settings.own_server().map(|_| nodes::server_file(&settings.data, &settings.store)),
