@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
+use demo::chain::Chain;
 use domain::ids::{StoreId, TillId};
 use domain::promotion::Promotion;
 use domain::quantity::Quantity;
+use emulators::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use promotions::book::PublishState;
 use restaurant::bill;
 use serde_json::{Value, json};
-use store_node::chain::Chain;
 use tickets::ticket::TicketOrder;
 
 use super::shop::Shop;

@@ -3,21 +3,21 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use demo::chain::Chain;
 use devices::label_scale::{self, LabelScaleTiming, ScaleTransport};
-use devices::sim::fault::InjectedFault;
-use devices::sim::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use domain::ids::{ItemCode, OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
+use emulators::fault::InjectedFault;
+use emulators::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings};
 use messages::v1::catalogue::{BarcodeKind, BarcodeRule, Item, Unit};
 use messages::v1::till::TillCommand;
 use runtime::clock::Clock;
 use scales::keeper::ScaleSettings;
 use scales::requests::{HangLabels, OutdatedLabels};
 use serde_json::json;
-use store_node::chain::Chain;
 
 use crate::sandbox::{FIXTURE, in_system, labels_known, options, parse};
 

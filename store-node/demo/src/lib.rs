@@ -1,0 +1,370 @@
+//! `store-node demo`: a deployment scheme with simulated shoppers at its tills, in one process on real files.
+//!
+//! [`chain`] runs its nodes, and [`replay`] runs till scripts on such a chain.
+//!
+//! Invariants:
+//! - SN-2 A replay drives the same actors, links, databases and device protocols as a person does.
+
+mod accounts;
+pub mod cafe;
+pub mod chain;
+pub mod cinema;
+mod customers;
+mod deliveries;
+mod goods;
+mod offers;
+pub mod replay;
+mod scales;
+pub mod shopper;
+mod summary;
+mod third_party;
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::time::Duration;
+
+use anyhow::Context;
+use db::database::Database;
+use domain::ids::{StoreId, TillId};
+use link::settings::LinkSettings;
+use machine::nodes;
+use machine::settings::StoreSettings;
+use messages::v1::business::StoreRecord;
+use messages::v1::licence::Product;
+use runtime::clock::Clock;
+use runtime::logging::{self, LogForm, LogTo};
+use runtime::node_lock::NodeLock;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use till::UnknownOperators;
+use till::records::{self, EndedReceipt};
+use web::ops::OpsToken;
+
+use crate::chain::{Chain, ChainOptions, HQ};
+use shopper::DemoPace;
+use third_party::ThirdParty;
+
+const STORES: [&str; 2] = ["S0001", "S0002"];
+const STORE_NAMES: [&str; 2] = ["High Street", "Station Square"];
+const TILLS: [u32; 2] = [1, 2];
+/// The till that `cargo till` opens in the first store.
+const GUEST_TILL: TillId = TillId(3);
+/// Where the first store accepts links; if this is in use, a free port is taken.
+const STORE_LISTEN: &str = "127.0.0.1:7801";
+const ANY_PORT: &str = "127.0.0.1:0";
+/// The password for the pages. It may be public, since the demonstration only listens on this machine.
+const PASSWORD: &str = "openstore-demo";
+const ADMIN: &str = "admin";
+/// How much faster the shoppers are than in a real shop.
+const PACE: DemoPace = DemoPace(6);
+/// How long to wait at the end until everything has arrived.
+const SETTLE_DEADLINE: Duration = Duration::from_secs(60);
+const LOG_FILTER: &str = "warn";
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+
+/// The ways to deploy, named like the folders of `deploy/schemes`.
+#[derive(Clone, Copy, Debug, Default, clap::ValueEnum)]
+pub enum Scheme {
+    /// One shop with the built-in back-office.
+    General,
+    /// One shop with a third-party back-office.
+    GeneralThirdParty,
+    /// A chain with the built-in back-office.
+    #[default]
+    Distributed,
+    /// A chain with a third-party back-office.
+    DistributedThirdParty,
+}
+
+impl Scheme {
+    /// Its stores, and its nodes in words.
+    fn size(self) -> (&'static [&'static str], &'static str) {
+        match self {
+            Scheme::General | Scheme::GeneralThirdParty => (&STORES[..1], "a single shop with two tills"),
+            Scheme::Distributed | Scheme::DistributedThirdParty => {
+                (&STORES, "a head office, two stores and four tills")
+            }
+        }
+    }
+
+    fn has_third_party(self) -> bool {
+        matches!(self, Scheme::GeneralThirdParty | Scheme::DistributedThirdParty)
+    }
+
+    fn folder(self) -> &'static str {
+        match self {
+            Scheme::General => "openstore-demo-general",
+            Scheme::GeneralThirdParty => "openstore-demo-general-third-party",
+            Scheme::Distributed => "openstore-demo",
+            Scheme::DistributedThirdParty => "openstore-demo-distributed-third-party",
+        }
+    }
+}
+
+/// What a till in another process needs to join the running demo; written while it runs.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Invitation {
+    store: StoreId,
+    #[serde(default)]
+    product: Product,
+    till: TillId,
+    server: String,
+    token: String,
+    ops_token: String,
+    data: PathBuf,
+}
+
+impl Invitation {
+    /// Where the running demo leaves it. There can be only one demo per machine.
+    fn file() -> PathBuf {
+        std::env::temp_dir().join("openstore-demo.json")
+    }
+
+    pub fn find() -> anyhow::Result<Invitation> {
+        let text = std::fs::read(Invitation::file())
+            .context("no demo is running on this machine: start one with `cargo demo`, or give --config")?;
+        serde_json::from_slice(&text).context("the running demo left an invitation that cannot be read")
+    }
+
+    /// Settings for a till that accepts it.
+    pub fn settings(self, data: Option<PathBuf>) -> anyhow::Result<StoreSettings> {
+        let settings = json!({
+            "roles": ["till"],
+            "product": self.product,
+            "store": self.store,
+            "data": self.data,
+            "listen": ANY_PORT,
+            "ops_token": self.ops_token,
+            "ballast_mib": 0,
+            "till": {
+                "number": self.till,
+                "server": self.server,
+                "token": self.token,
+                // In the till's own process, so that it can sell after the demo has ended.
+                "fiscal": "memory",
+                "card_terminal": "memory",
+                "qr_terminal": "memory",
+                "scale": "memory",
+                "printer": "memory",
+            },
+        });
+        let settings: StoreSettings = serde_json::from_value(settings)?;
+        Ok(StoreSettings { data: data.unwrap_or_else(|| settings.data.clone()), ..settings })
+    }
+}
+
+/// Run the command.
+pub async fn run(
+    product: Product,
+    scheme: Scheme,
+    runs_for: Option<Duration>,
+    data: Option<PathBuf>,
+    listen: &str,
+) -> anyhow::Result<ExitCode> {
+    logging::start(LOG_FILTER, LogForm::Text, &LogTo::Stderr)?;
+    // Kept between demos, so that a till that went on selling finds its store again.
+    let (folder, (stores, size), items) = match product {
+        Product::Store => (scheme.folder(), scheme.size(), goods::items()),
+        Product::Service => (cafe::FOLDER, (&STORES[..1], cafe::SIZE), cafe::items()),
+        Product::Show => (cinema::FOLDER, (&STORES[..1], cinema::SIZE), cinema::items()),
+    };
+    let data = data.unwrap_or_else(|| std::env::temp_dir().join(folder));
+    let is_retail = product == Product::Store;
+    let ops_token = OpsToken::random();
+    let _claim = NodeLock::take(&data.join("demo"))?;
+    println!("OpenStore is starting: {size}, with databases in {}", data.display());
+    let mut options = ChainOptions::new(data.clone(), Clock::system());
+    options.hq_listen = listen.to_owned();
+    options.ops_token = Some(ops_token.reveal().to_owned());
+    options.admin_password = Some(PASSWORD.to_owned());
+    options.unknown_operators = UnknownOperators::Refuse;
+    options.devices_remember = true;
+    options.product = product;
+    if is_retail {
+        options.scales = BTreeMap::from([(StoreId::new(STORES[0])?, scales::of_store())]);
+    }
+    let third_party = scheme.has_third_party().then(|| ThirdParty::open(&data)).transpose()?;
+    if let Some(third_party) = &third_party {
+        options.sections.insert(HQ.to_owned(), third_party.exchange_settings()?);
+    }
+    let token = options.token.clone();
+    let mut chain = Chain::start(options).await?;
+    name_stores(&chain, stores).await?;
+    match &third_party {
+        Some(third_party) => third_party.send_goods(&items, SETTLE_DEADLINE).await?,
+        None => chain.put_items(items).await.map_err(anyhow::Error::msg)?,
+    }
+    let taking = third_party.clone().map(|third_party| actix::spawn(third_party.work()));
+    fill(&chain).await.map_err(|text| anyhow::anyhow!(text))?;
+    offers::publish(&chain).await?;
+    if is_retail && third_party.is_none() {
+        deliveries::enter(&chain, stores).await?;
+    }
+
+    let mut shoppers = Vec::new();
+    let mut seed = 1;
+    for &store in stores {
+        let store = StoreId::new(store)?;
+        for till in TILLS.map(TillId) {
+            chain.ensure_till(&store, till).await?;
+            chain.settle_catalogue(&store, till, SETTLE_DEADLINE).await?;
+            let commands = chain.commands(&store, till)?;
+            shoppers.extend(is_retail.then(|| actix::spawn(shopper::work(commands, seed, PACE))));
+            seed += 1;
+        }
+    }
+    let store = StoreId::new(STORES[0])?;
+    let own = chain.store(&store)?.clone();
+    let (cafe, cinema) = match product {
+        Product::Store => (None, None),
+        Product::Service => (Some(cafe::Cafe::open(&chain, &store, PACE).await?), None),
+        Product::Show => (None, Some(cinema::Cinema::open(&mut chain, &store, PACE).await?)),
+    };
+    access::sign_in::first(&own.database, web::rights::Role::StoreAdmin, Some(PASSWORD)).await?;
+    let link = LinkSettings::default();
+    let door = match nodes::serve_store(STORE_LISTEN, &link, &own, ops_token.clone(), false).await {
+        Ok(door) => door,
+        Err(_) => nodes::serve_store(ANY_PORT, &link, &own, ops_token.clone(), false).await?,
+    };
+    let invitation = Invitation {
+        store,
+        product,
+        till: GUEST_TILL,
+        server: format!("ws://{door}/link"),
+        token,
+        ops_token: ops_token.reveal().to_owned(),
+        data: data.clone(),
+    };
+    invite(&invitation)?;
+    welcome(&chain, &invitation, size, third_party.as_ref(), runs_for)?;
+    let sold = actix::spawn(tell_first_receipt(chain.till(&invitation.store, TillId(TILLS[0]))?.database.clone()));
+
+    let stop = async {
+        match runs_for {
+            Some(runs_for) => tokio::time::sleep(runs_for).await,
+            None => std::future::pending().await,
+        }
+    };
+    tokio::select! {
+        () = stop => {}
+        asked = runtime::shutdown::stop_signal() => { asked?; }
+    }
+    sold.abort();
+    taking.inspect(|taking| taking.abort());
+    for shopper in shoppers {
+        shopper.abort();
+    }
+    // Remove the invitation at the end, unless a newer demo has replaced it.
+    if Invitation::find().is_ok_and(|found| found.ops_token == invitation.ops_token) {
+        std::fs::remove_file(Invitation::file()).ok();
+    }
+    let (of_product, is_accounted) = match (&cafe, &cinema) {
+        (Some(cafe), _) => cafe.close().await?,
+        (_, Some(cinema)) => cinema.close().await?,
+        _ => (String::new(), true),
+    };
+    let (text, same) = summary::of(&chain, third_party.as_ref(), SETTLE_DEADLINE).await?;
+    print!("{of_product}{text}");
+    chain.stop().await;
+    Ok(if same && is_accounted { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+}
+
+/// Announces the first receipt: from then on the pages have something to show.
+async fn tell_first_receipt(till: Database) {
+    let newest = async || records::last_receipt(&till).await.ok().flatten().filter(EndedReceipt::is_closed);
+    let before = newest().await.map_or(0, |ended| ended.receipt.sequence);
+    loop {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        if let Some(EndedReceipt { receipt, .. }) = newest().await.filter(|ended| ended.receipt.sequence > before) {
+            let lines = receipt.lines.len();
+            let total = receipt.total;
+            return println!("\nThe first receipt: {}, till {}, {lines} lines, {total}", receipt.store, receipt.till);
+        }
+    }
+}
+
+async fn fill(chain: &Chain) -> Result<(), String> {
+    chain.put_items(goods::particular_items()).await?;
+    for rule in goods::barcode_rules() {
+        chain.put_barcode_rule(rule).await?;
+    }
+    for (number, name, pin, role) in goods::operators() {
+        chain.put_operator(number, name.to_owned(), pin.to_owned(), role, None).await?;
+    }
+    customers::open(chain).await
+}
+
+fn invite(invitation: &Invitation) -> anyhow::Result<()> {
+    use std::io::Write;
+    use std::os::unix::fs::OpenOptionsExt;
+    let file = Invitation::file();
+    std::fs::remove_file(&file).ok();
+    // It contains tokens: only this user may read it.
+    let mut out = std::fs::OpenOptions::new().write(true).create_new(true).mode(0o600).open(&file)?;
+    out.write_all(&serde_json::to_vec_pretty(invitation)?)?;
+    Ok(())
+}
+
+fn welcome(
+    chain: &Chain,
+    invitation: &Invitation,
+    size: &str,
+    third_party: Option<&ThirdParty>,
+    runs_for: Option<Duration>,
+) -> anyhow::Result<()> {
+    let hq = chain.hq()?.addr();
+    let door = invitation.server.trim_start_matches("ws://").trim_end_matches("/link");
+    let exchange = third_party.map_or_else(String::new, |third_party| {
+        format!(
+            "
+  Exchange         http://{hq}/exchange    an emulated back-office sent the groceries and takes the sales
+                   {}    its Frontol files",
+            third_party.folder.display()
+        )
+    });
+    let (at_work, store_pages, hint) = match invitation.product {
+        Product::Store => (
+            ", with shoppers at every till",
+            format!("  A store          http://{door}/        its prices, scales and labels; the same user"),
+            format!("F4 {} is a customer", customers::card(1)),
+        ),
+        Product::Service => ("", cafe::pages(door), "tables 21 to 26 are yours".to_owned()),
+        Product::Show => ("", cinema::pages(door), "Enter, 4, Enter, Enter takes four seats".to_owned()),
+    };
+    let until = match runs_for {
+        Some(runs_for) => format!("It stops by itself in {} s.", runs_for.as_secs()),
+        None => "Ctrl+C stops it.".to_owned(),
+    };
+    println!(
+        "\
+OpenStore is running: {size}{at_work}.
+
+  Head office      http://{hq}/        user {ADMIN}, password {PASSWORD}
+{store_pages}{exchange}
+  Operations       http://{hq}/ops     of the head office
+                   http://{door}/ops     of store {}
+  Operator's token {}
+  Your own till    cargo till          in another terminal; operator 1, PIN 1111; {hint}
+  Databases        {}
+
+{until}",
+        invitation.store,
+        invitation.ops_token,
+        invitation.data.display(),
+    );
+    Ok(())
+}
+
+/// The folder is kept between demos, so a store that a visitor has renamed keeps its name.
+async fn name_stores(chain: &Chain, stores: &[&str]) -> anyhow::Result<()> {
+    let records = chain.hq()?.records();
+    for (code, name) in stores.iter().zip(STORE_NAMES) {
+        let code = StoreId::new(code)?;
+        let store = records.directory().stores.get(&code).cloned().unwrap_or_else(|| StoreRecord::new(code));
+        if store.name == store.code.as_str() {
+            records.put_store("", &StoreRecord { name: name.to_owned(), ..store }).await?;
+        }
+    }
+    Ok(())
+}

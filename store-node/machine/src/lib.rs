@@ -1,0 +1,24 @@
+//! A store's machines: the till at the counter, the server in the back room, or a whole shop in one process.
+//!
+//! [`tree`] lists every supervised child of both; [`nodes`] builds them from [`settings`] and returns handles to them.
+//! The terminal UI, the replay of till scripts and the demonstration build on those handles and only send messages.
+//!
+//! Invariants:
+//! - SN-1 A till can sell while its store is down, for as long as its disk has room.
+//!
+//! Must never: decide a price, a tax or a right.
+
+pub mod catering;
+pub mod counter;
+pub mod features;
+mod managing;
+pub mod node_thread;
+pub mod nodes;
+pub mod outfit;
+pub mod promoting;
+pub mod run;
+pub mod settings;
+pub mod ticketing;
+pub mod training;
+pub mod tree;
+pub mod window;

@@ -1,0 +1,357 @@
+//! The nodes of a store's machines: opens databases, builds and starts the tree, and provides the handles through which
+//! others reach them.
+
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use access::sign_in::PeopleTable;
+use actix_web::web::{Data, ServiceConfig};
+use anyhow::Context;
+use cashier::pole::DisplayFactory;
+use cashier::{GoodsFinder, ScreenOptions, SettingSource};
+use chrono::Months;
+use db::database::{Database, Location};
+use devices::port::Connector;
+use domain::ids::{StoreId, TillAddress, TillId};
+use futures_util::FutureExt;
+use licence::fingerprint::Computer;
+use licence::till::LeaseClient;
+use link::admit::{Admit, KeysAndTokens};
+use link::apply::{Peer, PeerRole};
+use link::gate::LinkGate;
+use link::settings::LinkSettings;
+use link::transport::{Accept, Dial, websocket};
+use link::trust::authority::CertificateAuthority;
+use link::trust::credentials::Credentials;
+use link::{enrolment, trust, uplink};
+use messages::v1::catalogue::Item;
+use messages::v1::licence::Product;
+use messages::v1::settings::SettingsSection;
+use messages::v1::till::TillCommand;
+use messages::v1::view::TillView;
+use migrations::{ScalesMigrator, TillMigrator};
+use processing::ledger_writer::LedgerHandle;
+use processing::machine::subordinate::Subordinate;
+use program::feature::Feature;
+use program::server_database;
+use program::settings::ConfigSections;
+use program::storage::StorageCheck;
+use restaurant::tree::{RestaurantHandle, TillDesk};
+use runtime::clock::Clock;
+use runtime::disk::Disk;
+use runtime::node::Node;
+use runtime::reference::ActorRef;
+use scales::keeper::ScaleSettings;
+use scales::shop::ShopNow;
+use tickets::office::BoxOfficeHandle;
+use tickets::tree::TicketServer;
+use till::catalogue::{Catalogue, LookupResult};
+use till::{DeviceFactory, Peripherals, ShowTill, TillSettings};
+use tokio::sync::watch;
+use web::authentication::Authenticator;
+use web::client::TrustedProxies;
+use web::ops::{self, OpsState, OpsToken};
+use web::server::{Routes, Serve};
+use web::site::Site;
+
+use crate::catering::CateringDatabases;
+use crate::outfit::EquipmentFactory;
+use crate::promoting::PROMOTION_TEXTS;
+use crate::{training, tree};
+
+/// Back-off, at least and at most, for redialling a till's line to its store. It is short because a cashier is
+/// waiting.
+pub const TILL_RECONNECT: (Duration, Duration) = (Duration::from_millis(500), Duration::from_secs(10));
+/// The same for a store's line to the head office. After an outage a thousand stores redial.
+pub const STORE_RECONNECT: (Duration, Duration) = (Duration::from_millis(500), Duration::from_secs(60));
+/// The session cookie for this kind of node.
+const COOKIE: &str = "openstore_store";
+/// Most goods that a search shows: more than fit on a screen, but few enough to read.
+const FOUND_MAX: usize = 30;
+
+/// What is needed to start a till.
+pub struct TillParts {
+    pub settings: TillSettings,
+    /// Folder of the store machine's databases.
+    pub data: PathBuf,
+    pub clock: Clock,
+    pub disk: Disk,
+    pub device: DeviceFactory,
+    pub counter: Peripherals,
+    pub display: Option<DisplayFactory>,
+    /// The scanner for the screen, if there is one.
+    pub scanner: Option<Connector>,
+    /// Changes the devices above, and the language, when the till's record does. `None`: they never change.
+    pub outfitter: Option<EquipmentFactory>,
+    pub dial: Arc<dyn Dial>,
+    pub token: String,
+    /// Used instead of the token by a till that was enrolled.
+    pub credentials: Option<Arc<Credentials>>,
+    pub reconnect: (Duration, Duration),
+    /// How long receipts are kept; `None`: for ever.
+    pub kept: Option<Months>,
+    pub screen: Option<ScreenParts>,
+    /// The machine that takes a licensed seat. `None` in demonstrations and replays, which need none.
+    pub computer: Option<Computer>,
+    pub product: Product,
+}
+
+/// A till's screen is built from these.
+#[derive(Clone)]
+pub struct ScreenParts {
+    pub options: ScreenOptions,
+    /// The waiter's screen works by order numbers even if there are tables.
+    pub is_counter: bool,
+    /// It becomes true when the cashier leaves.
+    pub quit: watch::Sender<bool>,
+}
+
+/// A running till.
+#[derive(Clone)]
+pub struct TillNode {
+    pub node: Node,
+    /// Told what to serve, if anything.
+    pub http: ActorRef<Serve>,
+    pub commands: ActorRef<TillCommand>,
+    pub show: ActorRef<ShowTill>,
+    pub line: ActorRef<uplink::SetLine>,
+    pub link: ActorRef<uplink::Status>,
+    /// Whether the store has checked the state of the till's database: until then the till does not sell.
+    pub compared: watch::Receiver<bool>,
+    /// What its screens show.
+    pub views: watch::Receiver<Arc<TillView>>,
+    pub database: Database,
+    pub catalogue: Catalogue,
+    pub licence: Option<LeaseClient>,
+    /// Both are `None` unless it runs OpenService.
+    pub catering: Option<CateringDatabases>,
+    pub desk: Option<TillDesk>,
+    /// Both are `None` unless it runs OpenShow.
+    pub tickets: Option<Database>,
+    pub office: Option<BoxOfficeHandle>,
+}
+
+impl TillNode {
+    pub async fn start(mut parts: TillParts) -> anyhow::Result<TillNode> {
+        let store = &parts.settings.store;
+        let number = parts.settings.till;
+        let folder = till_folder(&parts.data, store, number);
+        std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
+        let file = till_file(&parts.data, store, number);
+        let database = Database::open_sqlite::<TillMigrator>(&file)
+            .await
+            .map_err(|error| anyhow::anyhow!("{} ({})", till::records::error_message(&error), file.display()))?;
+        let file = folder.join("catalogue.sqlite");
+        let catalogue = Catalogue::open(&file).await.with_context(|| format!("cannot open {}", file.display()))?;
+        catalogue.serve(TillAddress { store: store.clone(), till: number }).await?;
+        parts.clock = parts.clock.following(catalogue.watch_directory()).of_store(store.as_str());
+        let printer = parts.counter.printer.clone();
+        parts.counter.training.get_or_insert_with(|| training::training_setup(&folder, printer));
+        parts.screen = parts.screen.map(|screen| ScreenParts {
+            options: fitted(screen.options, store, &catalogue, &parts.clock, &parts.counter),
+            ..screen
+        });
+        let catering = CateringDatabases::open(parts.product, &folder).await?;
+        let tickets = crate::ticketing::open(parts.product, &folder).await?;
+        Ok(tree::till(parts, database, catalogue, catering, tickets).await)
+    }
+}
+
+/// The screen's options, with access to this till's catalogue, settings and terminals.
+fn fitted(
+    options: ScreenOptions,
+    store: &StoreId,
+    catalogue: &Catalogue,
+    clock: &Clock,
+    counter: &Peripherals,
+) -> ScreenOptions {
+    fn section<S: SettingsSection>(store: &StoreId, catalogue: &Catalogue) -> SettingSource<S> {
+        let store = store.clone();
+        let catalogue = catalogue.clone();
+        Arc::new(move || S::clone(&catalogue.section(&store)))
+    }
+    let goods = catalogue.clone();
+    let own = store.clone();
+    let own_clock = clock.clone();
+    let finder: GoodsFinder = Arc::new(move |text: String| {
+        let goods = goods.priced_at(&own, own_clock.now(), goods.price_version());
+        async move {
+            let found = goods.search(&text, FOUND_MAX).await;
+            found.inspect_err(|error| tracing::error!(%error, "the catalogue cannot be searched")).unwrap_or_default()
+        }
+        .boxed()
+    });
+    let goods = catalogue.clone();
+    let look_up: GoodsFinder = Arc::new(move |code: String| {
+        let goods = goods.clone();
+        async move {
+            let found = goods.find(&code).await;
+            found.inspect_err(|error| tracing::error!(%error, "the catalogue cannot be read")).map_or(Vec::new(), items)
+        }
+        .boxed()
+    });
+    ScreenOptions {
+        clock: clock.clone(),
+        command_deadline: till::COMMAND_DEADLINE,
+        promotion_texts: PROMOTION_TEXTS,
+        look_up: Some(look_up),
+        limits: section(store, catalogue),
+        cancel: counter.cancel.clone(),
+        finder: Some(finder),
+        bindings: section(store, catalogue),
+        quick_keys: section(store, catalogue),
+        cash: section(store, catalogue),
+        ..options
+    }
+}
+
+/// The items that a code means.
+fn items(found: LookupResult) -> Vec<Item> {
+    match found {
+        LookupResult::Several(all) => all.iter().filter_map(LookupResult::item).cloned().collect(),
+        one => one.item().cloned().into_iter().collect(),
+    }
+}
+
+/// What is needed to start a store server.
+pub struct ServerParts {
+    pub store: StoreId,
+    /// Folder of the store machine's databases.
+    pub data: PathBuf,
+    /// The database of the trade; the others are files in the folder.
+    pub database: Location,
+    pub dial: Arc<dyn Dial>,
+    pub token: String,
+    /// Used instead of the token by a store that was enrolled.
+    pub credentials: Option<Arc<Credentials>>,
+    /// Which tills may link with a token.
+    pub admit: Arc<dyn Admit>,
+    pub clock: Clock,
+    pub reconnect: (Duration, Duration),
+    /// How long receipts are kept; `None`: for ever.
+    pub kept: Option<Months>,
+    pub scales: Vec<ScaleSettings>,
+    /// The tills of the store that its settings name.
+    pub tills: Vec<String>,
+    /// Also holds the [`Product`], unless that is retail.
+    pub sections: ConfigSections,
+    /// False in demonstrations and replays, which need no licence.
+    pub licensing: bool,
+}
+
+/// A running store server.
+#[derive(Clone)]
+pub struct ServerNode {
+    pub node: Node,
+    /// Told what to serve, if anything.
+    pub http: ActorRef<Serve>,
+    pub accept: ActorRef<Accept>,
+    pub line: ActorRef<uplink::SetLine>,
+    pub link: ActorRef<uplink::Status>,
+    pub accounts: LedgerHandle<Subordinate>,
+    pub database: Database,
+    /// Admits tills that were enrolled.
+    pub gate: LinkGate,
+    pub storage: StorageCheck,
+    pub site: Site,
+    pub shop: watch::Receiver<Arc<ShopNow>>,
+}
+
+impl ServerNode {
+    pub async fn start(mut parts: ServerParts, features: Vec<Feature<tree::StoreDeps>>) -> anyhow::Result<ServerNode> {
+        let folder = store_folder(&parts.data, &parts.store);
+        std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
+        let at = &parts.database;
+        let database = server_database::open_for_node(at, &folder).await?;
+        let authority = CertificateAuthority::open_or_make(&folder.join(trust::FOLDER))?;
+        let me = Peer { name: parts.store.to_string(), role: PeerRole::Store };
+        let gate = LinkGate::new(database.clone(), authority, me)?;
+        parts.tills.extend(gate.nodes().peers().await?.into_iter().map(|peer| peer.name));
+        parts.tills.sort();
+        parts.tills.dedup();
+        parts.admit = Arc::new(KeysAndTokens { gate: gate.clone(), tokens: parts.admit });
+        let file = folder.join("scales.sqlite");
+        let scales = Database::open_sqlite::<ScalesMigrator>(&file).await;
+        let scales = scales.with_context(|| format!("cannot open the database {}", file.display()))?;
+        tree::server(parts, &features, database, scales, gate).await
+    }
+}
+
+/// Serve a store's pages, its operations endpoints, and the link for its tills. Returns the bound address.
+pub async fn serve_store(
+    listen: &str,
+    link: &LinkSettings,
+    server: &ServerNode,
+    token: OpsToken,
+    https: bool,
+) -> anyhow::Result<SocketAddr> {
+    let tls = link.listener(listen, &server.gate)?;
+    let site = match &tls {
+        Some(tls) => server.site.with_pages(access::trust_pages(tls.browsers.clone(), server.node.concerns())),
+        None => server.site.clone(),
+    };
+    let waiters_of = server.node.name().parse().ok().filter(|_| has_staff_pages(&site));
+    let people = PeopleTable::new(server.database.clone());
+    let people = people.with_waiters(waiters_of).with_office_users(access::office_users_of(&site));
+    let authenticator = Authenticator::new(people, Vec::new(), COOKIE, https).reporting_to(server.node.concerns());
+    let for_machines = machine_routes(server, token);
+    let routes = Routes::new(move |config: &mut ServiceConfig| {
+        config.app_data(Data::new(authenticator.clone()));
+        for_machines(config);
+        site.configure(config, scales::pages::LIMITS);
+    });
+    let tls = tls.map(|tls| tls.config);
+    let plain_on_loopback = link.plain_on_loopback;
+    let proxies = TrustedProxies::new(&link.trusted_proxies);
+    serve(&server.http, Serve { tls, proxies, plain_on_loopback, https, ..Serve::plain(listen, routes) }).await
+}
+
+/// Whether the store has pages for waiters or ushers.
+pub(crate) fn has_staff_pages(site: &Site) -> bool {
+    site.app_state::<RestaurantHandle>().is_some() || site.app_state::<TicketServer>().is_some()
+}
+
+/// What a store's own port always serves: operations and health, and the enrolment and link of its tills.
+pub(crate) fn machine_routes(server: &ServerNode, token: OpsToken) -> impl Fn(&mut ServiceConfig) + use<> {
+    let ops = OpsState::new(server.node.clone(), token, |registry| fleet::register_metrics(&server.site, registry));
+    let ops = ops.needing(server.storage.need());
+    let acceptor = server.accept.clone();
+    let gate = server.gate.clone();
+    move |config| {
+        ops::configure(config, ops.clone());
+        enrolment::serve::configure(config, gate.clone());
+        websocket::configure(config, acceptor.clone());
+    }
+}
+
+/// Serve a till's operations endpoints. Returns the bound address.
+pub async fn serve_till(listen: &str, till: &TillNode, token: OpsToken) -> anyhow::Result<SocketAddr> {
+    let ops = OpsState::new(till.node.clone(), token, |_| {});
+    let routes = Routes::new(move |config: &mut ServiceConfig| ops::configure(config, ops.clone()));
+    serve(&till.http, Serve::plain(listen, routes)).await
+}
+
+pub(crate) async fn serve(http: &ActorRef<Serve>, serve: Serve) -> anyhow::Result<SocketAddr> {
+    let listen = serve.address.clone();
+    http.ask(serve).await?.with_context(|| format!("cannot listen on {listen}"))
+}
+
+/// The database of a store server.
+pub fn server_file(data: &Path, store: &StoreId) -> PathBuf {
+    store_folder(data, store).join("store.sqlite")
+}
+
+/// The database of a till.
+pub fn till_file(data: &Path, store: &StoreId, till: TillId) -> PathBuf {
+    till_folder(data, store, till).join("till.sqlite")
+}
+
+pub fn store_folder(data: &Path, store: &StoreId) -> PathBuf {
+    data.join(store.as_str())
+}
+
+pub fn till_folder(data: &Path, store: &StoreId, till: TillId) -> PathBuf {
+    store_folder(data, store).join(format!("till-{till}"))
+}

@@ -1,0 +1,284 @@
+//! Runs this machine: starts the nodes that its settings name, until it is asked to stop.
+
+mod first_run;
+mod site;
+mod till;
+
+use std::path::Path;
+use std::sync::Arc;
+
+use access::sign_in::FIRST_NAME;
+use anyhow::Context;
+use business::setup::FirstRun;
+use cashier::ScreenOptions;
+use domain::ids::TillId;
+use hq_node::node::HqNode;
+use hq_node::settings::HqSettings;
+use link::admit::StaticTokens;
+use link::transport::Dial;
+use link::transport::memory::MemoryHub;
+use link::transport::websocket::WebSocketDial;
+use link::trust;
+use link::trust::credentials::Credentials;
+use program::hq_location::DATABASE_FILE;
+use runtime::clock::Clock;
+use runtime::logging::{self, LogForm, LogTo};
+use runtime::node::Node;
+use runtime::node_lock::{ClaimError, NodeLock};
+use tokio::sync::watch;
+use web::ops::OpsToken;
+use web::texts::Language;
+
+use crate::catering::print_node::{self, PrintNode};
+use crate::node_thread::NodeThread;
+use crate::nodes::{self, STORE_RECONNECT, ScreenParts, ServerNode, ServerParts};
+use crate::settings::{MachineRole, ServerSettings, StoreSettings};
+use crate::tree::till_peer;
+
+/// What is logged if `RUST_LOG` is not set.
+const LOG_FILTER: &str = "info,sea_orm_migration=warn,actix_server=warn";
+/// The names of the nodes in a [`LocalLinks`] network.
+const HQ: &str = "hq";
+const SERVER: &str = "server";
+
+/// The links between the nodes of this process. They need neither a port nor a secret in the settings.
+struct LocalLinks {
+    hub: MemoryHub,
+    token: String,
+}
+
+/// How a node reaches the one above: the line, its token, and its key if it was enrolled.
+type WayUp = (Arc<dyn Dial>, String, Option<Arc<Credentials>>);
+
+impl LocalLinks {
+    fn new() -> LocalLinks {
+        LocalLinks { hub: MemoryHub::new(), token: OpsToken::random().reveal().to_owned() }
+    }
+
+    fn way_to(&self, node: &str) -> WayUp {
+        (Arc::new(self.hub.way_to(node)), self.token.clone(), None)
+    }
+}
+
+/// `folder` is that of the node that dials.
+fn way_over_network(settings: &StoreSettings, url: &str, token: &str, folder: &Path) -> anyhow::Result<WayUp> {
+    let credentials = Credentials::open(&folder.join(trust::FOLDER))?.map(Arc::new);
+    let dial = WebSocketDial::new(url).credentials(credentials.clone()).allow_plain(settings.link.allow_plain);
+    Ok((Arc::new(dial), token.to_owned(), credentials))
+}
+
+/// Run the nodes of `settings` until SIGTERM, Ctrl+C or, `with_screen`, until the cashier leaves. Each has its own
+/// thread, so that a long report does not hold up the till.
+pub async fn machine(mut settings: StoreSettings, with_screen: bool) -> anyhow::Result<()> {
+    let _claims = claims(&settings)?;
+    let log = match settings.own_till() {
+        // The screen uses the terminal, so the log goes next to the database.
+        Some(own) if with_screen => {
+            LogTo::File(nodes::till_folder(&settings.data, &settings.store, own.number).join("till.log"))
+        }
+        None if with_screen => anyhow::bail!("--screen needs the role \"till\" in the settings"),
+        _ => LogTo::Stderr,
+    };
+    logging::start(LOG_FILTER, LogForm::Text, &log)?;
+    runtime::files::allow_all();
+    let token = ops_token(&settings)?;
+    let local = LocalLinks::new();
+    let mut hq = None;
+    let mut server = None;
+    let mut till = None;
+    let machine = settings.machine()?;
+    let first_run = settings.guided_setup.then(|| FirstRun::new(settings.store.clone(), with_screen));
+    if let Some(own) = settings.head_office.clone() {
+        let own = HqSettings { first_run: first_run.clone(), sections: own.sections.with(machine.clone()), ..own };
+        let start = async {
+            let node = hq.insert(NodeThread::start(HQ, move |_| HqNode::start(own)).await?).handle();
+            if first_run.is_none() {
+                eprintln!("the head office serves its pages at {}/", node.pages_url());
+            }
+            show_first_password(node.first_password(), with_screen)?;
+            if settings.own_server().is_some_and(|own| own.hq.is_none()) {
+                node.admit_store(&settings.store, &local.token).await?;
+                local.hub.up(HQ, node.acceptor());
+            }
+            Ok(())
+        };
+        start.await.or_else(|error| sell_despite(error, "the head office", with_screen))?;
+    }
+    let mut asked_to_stop = std::pin::pin!(runtime::shutdown::stop_signal());
+    if let (Some(first_run), Some(office)) = (&first_run, &hq) {
+        tokio::select! {
+            guided = first_run::guide(first_run, office.handle(), &settings) => guided?,
+            signal = &mut asked_to_stop => {
+                stop_head_office(hq).await;
+                return Ok(signal.map(drop)?);
+            }
+        }
+        settings = first_run::with_chosen_product(&settings, office.handle())?;
+    }
+    settings.sections = settings.sections.with(machine);
+    if let Some(own) = settings.own_server() {
+        let start = async {
+            let node = server.insert(start_server(&settings, own, &local).await?).handle();
+            local.hub.up(SERVER, node.accept.clone());
+            let served = site::serve(&settings, own, node, hq.as_ref().map(NodeThread::handle), token.clone()).await?;
+            let announced = served.announcement.map(|announcement| eprintln!("{announcement}"));
+            show_first_password(served.first_password.as_deref(), with_screen)?;
+            announced
+        };
+        start.await.or_else(|error| sell_despite(error, "the store server", with_screen))?;
+    }
+    let mut printing = None;
+    if let Some(own) = settings.own_print().cloned() {
+        let store = settings.store.clone();
+        let listen = settings.listen.clone();
+        let token = token.clone();
+        let file = print_node::file(&settings.data, &store);
+        let build = move |_| async move { PrintNode::start(&file, &store, &listen, &own, token).await };
+        let start = async {
+            let node = printing.insert(NodeThread::start("print", build).await?).handle();
+            eprintln!("the print server serves its pages at http://{}/", node.address);
+            Ok(show_first_password(node.first_password.as_deref(), with_screen)?)
+        };
+        start.await.or_else(|error| sell_despite(error, "the print server", with_screen))?;
+    }
+    let (quit, mut quits) = watch::channel(false);
+    if let Some(own) = settings.own_till() {
+        let options = ScreenOptions { has_server: server.is_some(), ..ScreenOptions::default() };
+        let screen = with_screen.then(|| ScreenParts { options, is_counter: own.counter, quit: quit.clone() });
+        let node = till.insert(till::start_till(&settings, own, &local, screen).await?);
+        // A till without a server serves its own pages; otherwise the server's pages cover the machine.
+        if settings.own_server().is_none() && printing.is_none() && !settings.listen.is_empty() {
+            let served = nodes::serve_till(&settings.listen, node, token).await;
+            if !with_screen {
+                eprintln!("till {}/{} serves its operations at http://{}/ops", settings.store, own.number, served?);
+            } else if let Err(error) = served {
+                tracing::warn!(error = format!("{error:#}"), "the operations endpoints are not served");
+            }
+        }
+    }
+    if let (Some(first_run), Some(server)) = (&first_run, &server) {
+        first_run::announce(first_run, server.handle(), settings.product);
+    }
+    let why = tokio::select! {
+        _ = quits.wait_for(|left| *left) => "the cashier left",
+        signal = asked_to_stop => signal?,
+    };
+    tracing::info!(why, "stopping");
+    if let Some(till) = till {
+        stop(&till.node).await;
+    }
+    if let Some(server) = server {
+        stop(&server.handle().node).await;
+        server.kill().await;
+    }
+    if let Some(printing) = printing {
+        stop(&printing.handle().node).await;
+        printing.kill().await;
+    }
+    stop_head_office(hq).await;
+    Ok(())
+}
+
+async fn stop_head_office(hq: Option<NodeThread<HqNode>>) {
+    if let Some(hq) = hq {
+        hq.handle().clone().shutdown().await;
+        hq.kill().await;
+    }
+}
+
+async fn stop(node: &Node) {
+    let cut = node.shutdown().await;
+    if !cut.is_empty() {
+        tracing::warn!(node = node.name(), cut = cut.join(" "), "some actors had to be cut off");
+    }
+}
+
+/// A cashier must be able to sell without the servers. A service exits instead, so that it is restarted.
+fn sell_despite(error: anyhow::Error, node: &str, with_screen: bool) -> anyhow::Result<()> {
+    if !with_screen {
+        return Err(error);
+    }
+    tracing::error!(node, error = format!("{error:#}"), "start failed; the till opens anyway");
+    eprintln!("{node} did not start: {error:#}");
+    eprintln!("press Enter to sell without it; no sale is lost. Restart when the cause is fixed");
+    std::io::stdin().read_line(&mut String::new())?;
+    Ok(())
+}
+
+fn show_first_password(password: Option<&str>, with_screen: bool) -> std::io::Result<()> {
+    let Some(password) = password else { return Ok(()) };
+    eprintln!("sign in as {FIRST_NAME} with the password {password}; it is shown only now");
+    if with_screen {
+        eprintln!("write it down and press Enter: the till's screen will cover it");
+        std::io::stdin().read_line(&mut String::new())?;
+    }
+    Ok(())
+}
+
+/// Open a cashier's terminal alone, whatever other roles the settings name.
+pub async fn till(mut settings: StoreSettings, language: Option<Language>) -> anyhow::Result<()> {
+    let own = settings.till.as_mut().context("the settings have no [till] section")?;
+    anyhow::ensure!(
+        own.server.is_some(),
+        "[till] has no address `server`: add it, or start the till with its server by `store-node run --screen`"
+    );
+    own.language = language.or(own.language);
+    machine(StoreSettings { roles: vec![MachineRole::Till], head_office: None, ..settings }, true).await
+}
+
+/// Claims the databases of the nodes that this process runs, and no others.
+pub fn claims(settings: &StoreSettings) -> Result<Vec<NodeLock>, ClaimError> {
+    let files = [
+        settings.head_office.as_ref().map(|hq| hq.data.join(DATABASE_FILE)),
+        settings.own_server().map(|_| nodes::server_file(&settings.data, &settings.store)),
+        settings.own_print().map(|_| print_node::file(&settings.data, &settings.store)),
+        settings.own_till().map(|own| nodes::till_file(&settings.data, &settings.store, own.number)),
+    ];
+    files.iter().flatten().map(|file| NodeLock::take(file)).collect()
+}
+
+async fn start_server(
+    settings: &StoreSettings,
+    own: &ServerSettings,
+    local: &LocalLinks,
+) -> anyhow::Result<NodeThread<ServerNode>> {
+    let tills = own.tills.iter().map(|(number, token)| {
+        let number = number.parse().map(TillId).with_context(|| format!("\"{number}\" is not a till's number"))?;
+        anyhow::Ok((till_peer(&settings.store, number), token.clone()))
+    });
+    let mut tills = tills.collect::<Result<Vec<_>, _>>()?;
+    if let Some(till) = settings.own_till().filter(|till| till.server.is_none()) {
+        tills.push((till_peer(&settings.store, till.number), local.token.clone()));
+    }
+    let (dial, token, credentials) = match &own.hq {
+        Some(url) => {
+            way_over_network(settings, url, &own.token, &nodes::store_folder(&settings.data, &settings.store))?
+        }
+        None => local.way_to(HQ),
+    };
+    let parts = ServerParts {
+        store: settings.store.clone(),
+        data: settings.data.clone(),
+        database: settings.server_location()?,
+        dial,
+        token,
+        credentials,
+        admit: settings.link.admitting(StaticTokens::new(tills.clone())),
+        clock: Clock::system(),
+        reconnect: STORE_RECONNECT,
+        kept: settings.retention(),
+        scales: own.scales.iter().map(|scale| scale.scale().map_err(anyhow::Error::msg)).collect::<Result<_, _>>()?,
+        tills: tills.into_iter().map(|(peer, _)| peer.name).collect(),
+        licensing: true,
+        sections: settings.sections.clone(),
+    };
+    NodeThread::start(SERVER, move |_| ServerNode::start(parts, crate::features::all())).await
+}
+
+fn ops_token(settings: &StoreSettings) -> anyhow::Result<OpsToken> {
+    match &settings.ops_token {
+        Some(token) => OpsToken::new(token).context("the setting ops_token"),
+        // Nobody knows this token, so the pages stay closed.
+        None => Ok(OpsToken::random()),
+    }
+}

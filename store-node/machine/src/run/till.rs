@@ -1,0 +1,109 @@
+//! Starts the till of this machine with the devices that its settings or its record name.
+
+use std::sync::Arc;
+
+use anyhow::Context;
+use devices::fiscal::{FiscalSettings, Login, NoFiscalDevice};
+use devices::port::{PortAddress, connector};
+use emulators::fiscal::FiscalEmulator;
+use emulators::shtrih::EmulatorSettings;
+use licence::fingerprint::Computer;
+use runtime::clock::Clock;
+use runtime::disk::Disk;
+use till::{DeviceFactory, FiscalLight, SagaStep, StepHook, TillSettings, UnknownOperators};
+
+use super::{LocalLinks, SERVER, way_over_network};
+use crate::counter;
+use crate::nodes::{self, ScreenParts, TILL_RECONNECT, TillNode, TillParts};
+use crate::outfit::{EquipmentFactory, MakeFiscal};
+use crate::settings::{FiscalPort, StoreSettings, TillNodeSettings};
+
+pub(super) async fn start_till(
+    settings: &StoreSettings,
+    own: &TillNodeSettings,
+    local: &LocalLinks,
+    mut screen: Option<ScreenParts>,
+) -> anyhow::Result<TillNode> {
+    let mut till = TillSettings::new(settings.store.clone(), own.number);
+    if own.unknown_operators {
+        till.unknown_operators = UnknownOperators::Allow;
+    }
+    let folder = nodes::till_folder(&settings.data, &settings.store, own.number);
+    std::fs::create_dir_all(&folder).with_context(|| format!("cannot make the folder {}", folder.display()))?;
+    let ballast_bytes = settings.ballast_mib.saturating_mul(1024 * 1024);
+    let disk = Disk::of(&folder);
+    let disk = if ballast_bytes > 0 { disk.with_ballast(folder.join("ballast"), ballast_bytes) } else { disk };
+    till.on_step = own.kill_at.as_deref().map(kill_at).transpose()?;
+    let (dial, token, credentials) = match &own.server {
+        Some(url) => way_over_network(settings, url, &own.token, &folder)?,
+        None => local.way_to(SERVER),
+    };
+    let machine = settings.clone();
+    let make_fiscal: MakeFiscal = Arc::new(move |own, till| {
+        till.fiscal_light = fiscal_light(own);
+        fiscal_device(&machine, own)
+    });
+    let outfitter = EquipmentFactory::open(own, folder, make_fiscal)?;
+    let outfit = outfitter.first(till)?;
+    if let Some(screen) = &mut screen {
+        screen.options.language = outfit.language;
+    }
+    TillNode::start(TillParts {
+        settings: outfit.settings,
+        data: settings.data.clone(),
+        clock: Clock::system(),
+        disk,
+        device: outfit.device,
+        counter: outfit.counter,
+        display: outfit.display,
+        scanner: outfit.scanner,
+        outfitter: Some(outfitter),
+        dial,
+        token,
+        credentials,
+        reconnect: TILL_RECONNECT,
+        kept: settings.retention(),
+        screen,
+        computer: Some(Computer::this()),
+        product: settings.product,
+    })
+    .await
+}
+
+fn fiscal_light(own: &TillNodeSettings) -> FiscalLight {
+    match own.fiscal {
+        None | Some(FiscalPort::None | FiscalPort::At(PortAddress::Memory)) => FiscalLight::NoDevice,
+        Some(FiscalPort::At(_)) => FiscalLight::Checked,
+    }
+}
+
+fn fiscal_device(settings: &StoreSettings, own: &TillNodeSettings) -> anyhow::Result<DeviceFactory> {
+    let protocol = own.fiscal_protocol.unwrap_or_default().0;
+    let connector = match own.fiscal.clone().unwrap_or(FiscalPort::None) {
+        FiscalPort::None => return Ok(Arc::new(|| Box::new(NoFiscalDevice))),
+        // For trying things out: an emulated registrar in this process, which keeps its documents next to the database.
+        FiscalPort::At(PortAddress::Memory) => {
+            let (device, memory) = counter::remembering_device(&settings.data, &settings.store, own.number)?;
+            (FiscalEmulator::speaking(protocol).in_process)(
+                EmulatorSettings { tax_system: own.fiscal_tax_system, ..device },
+                &memory,
+            )?
+        }
+        FiscalPort::At(address) => connector(address),
+    };
+    let login = own.fiscal_user.clone().map(|user| Login { user, password: own.fiscal_password.clone() });
+    let told = FiscalSettings { tax_system: own.fiscal_tax_system, login };
+    let make = protocol.driver;
+    Ok(Arc::new(move || make(connector.clone(), told.clone())))
+}
+
+/// A hook that ends this process like a power cut, for recovery tests.
+fn kill_at(step: &str) -> anyhow::Result<StepHook> {
+    let step: SagaStep = step.parse().context("the setting till.kill_at")?;
+    Ok(Arc::new(move |reached| {
+        if reached == step {
+            // Nothing is flushed, closed or unwound.
+            nix::sys::signal::raise(nix::sys::signal::Signal::SIGKILL).expect("a process may kill itself");
+        }
+    }))
+}

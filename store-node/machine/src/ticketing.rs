@@ -1,0 +1,222 @@
+//! OpenShow: where the box office and the till meet. An order that is scanned claims its seats and adds their lines,
+//! and the receipt's end issues or refunds the tickets.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::Arc;
+
+use anyhow::Context;
+use db::database::Database;
+use domain::country::LocalFormats;
+use domain::ids::{ItemCode, ReceiptId, StoreId};
+use domain::money::Money;
+use domain::promotion::LineFacts;
+use domain::quantity::Quantity;
+use domain::receipt::{LineSource, LineTraits, NewLine, ReceiptKind, off};
+use domain::rounding::to_money;
+use futures_util::FutureExt;
+use futures_util::future::LocalBoxFuture;
+use messages::v1::licence::Product;
+use messages::v1::till::{Slip, TillError};
+use migrations::TicketsMigrator;
+use program::feature::{NodeContext, Registration};
+use runtime::reference::ActorRef;
+use rust_decimal::Decimal;
+use tickets::office::BoxOfficeHandle;
+use tickets::ticket::{self, Ticket, TicketId, TicketOrder};
+use tickets::ticket_error::TicketError;
+use tickets::ticket_replica::{ReceiptEnding, ReceiptTickets};
+use tickets::wire::TicketRequest;
+use till::{HookResult, JournalRecord, Participant, ParticipantFactory, ReceiptHook, TellEnds, TillState};
+use tui::plugin::PluginFactory;
+use web::texts::Language;
+
+use crate::tree::StoreDeps;
+
+/// The item code of every ticket, and its group in loyalty programmes.
+const CODE: &str = "ticket";
+
+/// The database of a node that runs OpenShow; `None` for another product.
+pub async fn open(product: Product, folder: &Path) -> anyhow::Result<Option<Database>> {
+    if product != Product::Show {
+        return Ok(None);
+    }
+    let file = folder.join(tickets::FILE);
+    let database = Database::open_sqlite::<TicketsMigrator>(&file).await;
+    database.map(Some).with_context(|| format!("cannot open the database {}", file.display()))
+}
+
+pub(crate) fn server(context: &mut NodeContext, deps: &StoreDeps) -> Registration {
+    let Some(database) = deps.tickets.clone() else { return Ok(None) };
+    Ok(Some(tickets::pages::pages(tickets::tree::register(context, database).map_err(anyhow::Error::msg)?)))
+}
+
+/// `language` is that of refusals and tickets.
+pub(crate) fn participant(office: &BoxOfficeHandle, store: &StoreId, language: Language) -> ParticipantFactory {
+    let office = office.clone();
+    let store = store.clone();
+    Arc::new(move || Box::new(SeatsParticipant { office: office.clone(), store: store.clone(), language }))
+}
+
+/// Makes the box office's screen, whose tickets `till` prints.
+pub(crate) fn screen(office: BoxOfficeHandle, till: ActorRef<TellEnds>) -> PluginFactory {
+    tickets::tui::plugin(
+        office,
+        Arc::new(move || {
+            till.tell_lossy(TellEnds);
+        }),
+    )
+}
+
+struct SeatsParticipant {
+    office: BoxOfficeHandle,
+    store: StoreId,
+    language: Language,
+}
+
+fn line(ticket: &Ticket, formats: Option<&LocalFormats>) -> NewLine {
+    let key = Some(ticket::key(ticket.grant.id));
+    let group = Some(CODE.to_owned());
+    let facts = LineFacts { tags: vec![ticket.title.clone(), ticket.tariff.clone()], ..LineFacts::default() };
+    NewLine {
+        code: ItemCode(CODE.to_owned()),
+        name: ticket.line_name(formats),
+        price: ticket.price.into(),
+        quantity: Quantity::ONE,
+        off: Vec::new(),
+        amount: Some(ticket.price),
+        vat_rate: ticket.vat,
+        vat: None,
+        taxes: Vec::new(),
+        source: LineSource::Label,
+        of_line: None,
+        traits: LineTraits { ticket: key, group, facts, ..LineTraits::default() },
+    }
+}
+
+fn id_of(key: &Option<String>) -> Option<TicketId> {
+    ticket::read_key(key.as_ref()?)
+}
+
+/// The rounding of cash belongs to the receipt: equal tickets must show equal prices.
+fn before_rounding(amount: Money, parts: &[off::Deduction]) -> Money {
+    amount + parts.iter().filter(|part| part.by == off::OffBy::Rounding).map(|part| part.amount).sum::<Money>()
+}
+
+fn wanted(till_state: &TillState, is_paying: bool) -> ReceiptTickets {
+    let sale = till_state.receipt().filter(|receipt| receipt.opening().kind == ReceiptKind::Sale);
+    let kept = sale.iter().flat_map(|sale| sale.live_lines()).filter_map(|line| id_of(&line.traits.ticket)).collect();
+    let back = till_state.returned_lines().into_iter().filter(|_| is_paying);
+    let refunds =
+        back.filter_map(|line| Some((id_of(&line.traits.ticket)?, before_rounding(line.amount, line.off())))).collect();
+    ReceiptTickets { kept, refunds, is_paying, ..ReceiptTickets::default() }
+}
+
+/// Keeps the rest of the money. The price falls with it, so that it does not count as a discount.
+fn lower(line: &mut NewLine, percent: u32) {
+    let share = |sum: Money| to_money(sum.to_decimal() * Decimal::new(percent.into(), 2));
+    (line.amount, line.vat) = (line.amount.map(share), line.vat.map(share));
+    line.taxes.iter_mut().for_each(|tax| tax.waived = share(tax.waived));
+    line.price = (line.amount.unwrap_or_default() + off::sum(&line.off)).into();
+}
+
+impl SeatsParticipant {
+    fn formats(&self) -> Option<&'static LocalFormats> {
+        self.office.clock.directory().profile(&self.store).formats()
+    }
+
+    fn refused(&self, refusal: TicketError) -> TillError {
+        let text = refusal.message(&tickets::localizer(self.language));
+        TillError::Refused { code: format!("tickets_{}", refusal.code()), text, facts: Box::default() }
+    }
+
+    /// If the lines cannot be committed after all, the receipt's next change or its end releases the seats.
+    async fn add(&self, order: TicketOrder, till_state: &TillState) -> Result<Vec<JournalRecord>, TillError> {
+        if till_state.next_kind() != ReceiptKind::Sale {
+            return Err(self.refused(TicketError::NotOnSale));
+        }
+        // A receipt in payment takes no lines, and must keep its seats pinned.
+        till_state.adding(Vec::new())?;
+        let added = self.office.add(till_state.uid(), wanted(till_state, false), order).await;
+        let tickets = added.map_err(|refusal| self.refused(refusal))?;
+        let formats = self.formats();
+        let lines =
+            tickets.iter().map(|ticket| till_state.with_taxes(line(ticket, formats), ticket.tax_class.as_ref()));
+        till_state.adding(lines.collect::<Result<_, _>>()?)
+    }
+
+    async fn answer(&self, moment: ReceiptHook<'_>, till_state: &TillState) -> Result<Vec<JournalRecord>, TillError> {
+        let done = match moment {
+            ReceiptHook::Scanned(code) => match TicketOrder::read(code) {
+                Some(order) => return self.add(order, till_state).await,
+                None => Ok(()),
+            },
+            ReceiptHook::Changed | ReceiptHook::Paying => {
+                let wanted = wanted(till_state, matches!(moment, ReceiptHook::Paying));
+                let has_hold = self.office.views.borrow().holds.contains(&till_state.uid());
+                if till_state.receipt().is_none() || (!has_hold && wanted.refunds.is_empty() && wanted.kept.is_empty())
+                {
+                    return Ok(Vec::new());
+                }
+                self.office.want(till_state.uid(), wanted).await
+            }
+            ReceiptHook::Ended(ended) => {
+                let lines = ended.receipt.lines.iter().filter(|line| !line.voided);
+                let amounts: BTreeMap<_, _> = lines
+                    .filter_map(|line| Some((id_of(&line.ticket)?, before_rounding(line.amount, &line.off))))
+                    .collect();
+                let ending = match ended.receipt.kind {
+                    _ if !ended.is_closed() => ReceiptEnding::Cancelled,
+                    ReceiptKind::Sale => ReceiptEnding::Sale(amounts),
+                    ReceiptKind::Return => ReceiptEnding::Return(amounts),
+                };
+                self.office.end(ended.receipt.uid, ending).await
+            }
+            ReceiptHook::Unknown(receipt) => self.office.end(receipt, ReceiptEnding::Unknown).await,
+            ReceiptHook::Adding { .. } | ReceiptHook::Pinned => Ok(()),
+        };
+        done.map(|()| Vec::new()).map_err(|refusal| self.refused(refusal))
+    }
+
+    async fn quote(&self, lines: &mut [NewLine]) -> Result<(), TicketError> {
+        let lines: Vec<_> = lines.iter_mut().filter_map(|line| Some((id_of(&line.traits.ticket)?, line))).collect();
+        if lines.is_empty() {
+            return Ok(());
+        }
+        if lines.iter().any(|(_, line)| line.quantity != Quantity::ONE) {
+            return Err(TicketError::WholeTickets);
+        }
+        let percents: Vec<u32> =
+            self.office.ask(&TicketRequest::Quote(lines.iter().map(|(id, _)| *id).collect())).await?;
+        lines
+            .into_iter()
+            .zip(percents)
+            .filter(|(_, percent)| *percent < 100)
+            .for_each(|((_, line), it)| lower(line, it));
+        Ok(())
+    }
+}
+
+impl Participant for SeatsParticipant {
+    fn at<'a>(&'a mut self, moment: ReceiptHook<'a>, till_state: &'a TillState) -> HookResult<'a> {
+        self.answer(moment, till_state).boxed_local()
+    }
+
+    fn holds(&mut self) -> LocalBoxFuture<'_, Vec<ReceiptId>> {
+        std::future::ready(self.office.views.borrow().holds.clone()).boxed_local()
+    }
+
+    fn price_return<'a>(&'a mut self, lines: &'a mut [NewLine]) -> LocalBoxFuture<'a, Result<(), TillError>> {
+        async { self.quote(lines).await.map_err(|refusal| self.refused(refusal)) }.boxed_local()
+    }
+
+    fn paper(&mut self) -> Option<Slip> {
+        let paper = self.office.views.borrow().paper.clone()?;
+        let l10n = tickets::localizer(self.language).with_formats(self.formats());
+        Some(paper.ticket.slip(&paper.issue, paper.is_copy, &l10n))
+    }
+
+    fn printed(&mut self) -> LocalBoxFuture<'_, ()> {
+        self.office.step(|counter| counter.printed()).map(drop).boxed_local()
+    }
+}
