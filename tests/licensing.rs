@@ -18,11 +18,10 @@ use licence::grace::GraceStage;
 use licence::heartbeat::{Heartbeat, HeartbeatReason, HeartbeatReply};
 use licence::reason::LicenceReason;
 use licence::store::may_add_till;
-use link::requests::{LICENCE_HEARTBEAT, RequestHandler};
+use link::requests::Responder;
 use link::settings::LinkSettings;
 use machine::nodes::serve_store;
 use machine::tree::till_peer;
-use messages::codec::{from_body, to_body};
 use messages::v1::licence::NextShift::{Marked, NeedsSupervisor, Opens, Refused};
 use messages::v1::till::TillCommand;
 use migrations::trade::receipt;
@@ -45,8 +44,8 @@ const ASKS_SUPERVISOR: &str = "asks_approval";
 /// Hands a heartbeat to the store's handler of link requests. Returns whether the till got a lease.
 async fn leases(store: &Store, till: u32, occasion: HeartbeatReason) -> bool {
     let beat = Heartbeat { product: RETAIL.to_owned(), modules: Vec::new(), computer: computer(till), occasion };
-    let answer = store.agent.handle(&till_peer(&store.id, TillId(till)), LICENCE_HEARTBEAT, to_body(&beat)).await;
-    let HeartbeatReply { grant, lease, .. } = from_body(&answer.unwrap()).unwrap();
+    let answer = store.agent.respond(&till_peer(&store.id, TillId(till)), beat).await;
+    let HeartbeatReply { grant, lease, .. } = answer.unwrap().unwrap();
     let lease = lease.verify(&[grant.allotment.verify(&[grant.authority]).unwrap().store_key]).unwrap();
     lease.until_ms > lease.issued_ms
 }

@@ -21,7 +21,7 @@ use processing::ledger_writer::{LedgerFactory, LedgerWriter};
 use processing::machine::root::{Root, RootPolicy};
 use processing::pages::AccountsState;
 use processing::port::{AccountsPort, PortServer};
-use processing::root_side::{RootRequestHandler, RootTicks};
+use processing::root_side::{RootTicks, root_router};
 use program::directory::recorded_clock;
 use program::feature::{DownlinksHandle, Feature, NodeContext, Registration};
 use program::hq_location::{self, HqLocation};
@@ -180,7 +180,7 @@ fn accounts(context: &mut NodeContext, deps: &HqDeps) -> Registration {
     }
     let root = deps.accounts.clone();
     let clock = context.clock.clone();
-    context.answer = Arc::new(RootRequestHandler::new(root.clone(), Some(context.answer.clone())));
+    context.requests.merge(root_router(root.clone()));
     let tier = tiers::port(context.database.reader.clone(), clock.clone());
     Ok(Some(processing::pages::pages(AccountsState {
         root,

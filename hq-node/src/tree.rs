@@ -36,10 +36,12 @@ use link::datasets::table::TableDatasets;
 use link::downlinks::{DownlinkSettings, Downlinks};
 use link::intake::{DocumentIntake, LocalIntake};
 use link::notifier::Notifier;
+use link::requests::LinkRequest;
 use link::transport::Acceptor;
 use messages::v1::catalogue::DATASETS;
 use processing::ledger_writer::LedgerHandle;
 use processing::machine::root::Root;
+use processing::root_client::AccountsSyncRpc;
 use program::directory::DirectoryCache;
 use program::feature::{Feature, NodeContext, housekeeping};
 use program::recovery::{self, RestoreSteps, TrailWriter};
@@ -138,7 +140,7 @@ pub async fn tree(
         datasets,
         datasets_changed: Notifier::new(),
         apply: Arc::new(TradeLedger::new(false).tells_last_zone(deps.last_zone.clone())),
-        answer: Arc::new(TradeAnswers::new(database.clone(), clock.clone())),
+        requests: TradeAnswers::new(database.clone(), clock.clone()).into_router(),
         clock,
     };
     let http = web::server::register(&mut context.tree);
@@ -177,7 +179,7 @@ fn links(context: &mut NodeContext, deps: &HqDeps, admit: Arc<dyn Admit>) -> Chi
 
 /// Connects this process to the others: requests go to the one that keeps the accounts, documents to the courier.
 fn processes(context: &mut NodeContext, deps: &HqDeps, cluster: &Cluster) -> Courier {
-    let NodeContext { tree, database, committed, datasets_changed, apply, answer, .. } = context;
+    let NodeContext { tree, database, committed, datasets_changed, apply, requests, .. } = context;
     tree.group("processes", Strategy::OneForOne);
     let bells = NotificationRelay {
         cluster: cluster.clone(),
@@ -188,7 +190,7 @@ fn processes(context: &mut NodeContext, deps: &HqDeps, cluster: &Cluster) -> Cou
     if deps.settings.does(ProcessRole::Root) {
         let cluster = cluster.clone();
         let handle = deps.accounts.clone();
-        let answer = answer.clone();
+        let answer = Arc::new(requests.clone());
         let service = move || RootService::new(cluster.clone(), handle.clone(), answer.clone());
         tree.child(ChildSpec::of("processes/root", "root_service", service));
     }
@@ -203,6 +205,6 @@ fn processes(context: &mut NodeContext, deps: &HqDeps, cluster: &Cluster) -> Cou
     let courier = Courier::new(cluster.clone(), database.clone(), apply.clone());
     let answers = ResponseRouter(courier.clone());
     tree.child(ChildSpec::of("processes/answers", "gateway_answers", move || answers.clone()));
-    *answer = Arc::new(AnyRoot::new(cluster.clone(), deps.accounts.clone(), answer.clone()));
+    requests.wrap(AccountsSyncRpc::ID, |here| AnyRoot::new(cluster.clone(), deps.accounts.clone(), here));
     courier
 }

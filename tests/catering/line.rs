@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use link::apply::Peer;
-use link::requests::{ORDERS, RequestHandler, TICKETS};
+use link::requests::RequestHandler;
 use machine::tree::StoreDeps;
 use program::feature::Feature;
 use program::recovery::FeatureRecovery;
@@ -13,6 +13,8 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use tokio::time::sleep;
 
+/// Orders and tickets have these numbers in `docs/reference/protocol.md`.
+const SPOILED_REQUESTS: [u32; 2] = [17, 18];
 /// A second copy arrives up to this much later, behind newer requests.
 const LATE_MS_MAX: u64 = 400;
 
@@ -44,7 +46,9 @@ impl Line {
 pub(crate) fn features() -> Vec<Feature<StoreDeps>> {
     let spoil = Feature::new(FeatureRecovery::stateless("spoiling"), |context, _| {
         let line = context.sections.get::<Line>().expect("the line is among the sections").clone();
-        context.answer = Arc::new(Spoiled { line, server: context.answer.clone() });
+        for type_id in SPOILED_REQUESTS {
+            context.requests.wrap(type_id, |server| Spoiled { line: line.clone(), server });
+        }
         Ok(None)
     });
     machine::features::all().into_iter().chain([spoil]).collect()
@@ -57,9 +61,6 @@ struct Spoiled {
 
 impl RequestHandler for Spoiled {
     fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, mut body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        if ![ORDERS, TICKETS].contains(&type_id) {
-            return self.server.handle(from, type_id, body);
-        }
         let (faults, random) = &mut *self.line.0.lock().expect("no panic");
         if let Some(field) = faults.missing_field
             && let Some(at) = body.windows(field.len()).position(|bytes| bytes == field.as_bytes())

@@ -14,7 +14,7 @@ use link::datasets::version;
 use link::document::{Origin, ReceivedDocument};
 use link::notifier::Notifier;
 use link::outbox;
-use link::requests::{ACCOUNTS_SYNC, AskAbove};
+use link::requests::{AskAbove, LinkRequest};
 use link::transport::websocket::WebSocketDial;
 use link::uplink::{Status, Uplink, UplinkSettings};
 use messages::v1::catalogue::{DATASETS, ITEMS};
@@ -22,6 +22,7 @@ use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
 use migrations::ServerMigrator;
 use processing::machine::wire::RootRequest;
+use processing::root_client::AccountsSyncRpc;
 use runtime::node::{ChildRef, Node, Tree};
 use runtime::spec::{ChildSpec, Strategy};
 use sea_orm::ConnectionTrait;
@@ -169,7 +170,7 @@ impl Store {
     pub(crate) async fn asks_the_root(&self) -> String {
         comes("an answer of the root", async || {
             let body = RootRequest { node: 0, messages: Vec::new(), waits: false }.to_body();
-            let ask = AskAbove { type_id: ACCOUNTS_SYNC, body };
+            let ask = AskAbove { type_id: AccountsSyncRpc::ID, body };
             match self.uplink.reference::<AskAbove>().ask(ask).await.unwrap() {
                 Ok(_) => Ok("answered".to_owned()),
                 Err(error) => Err(error.to_string()),

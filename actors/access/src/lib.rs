@@ -17,7 +17,6 @@ pub mod second_factor;
 pub mod sign_in;
 mod tokens;
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use db::QueryExt;
@@ -46,8 +45,7 @@ const PRUNE_INTERVAL: Duration = Duration::from_secs(3_600);
 /// At the head office, which also tells its stores who may sign in there.
 pub fn register(context: &mut NodeContext) -> Registration {
     let settings: office_users::AccessSettings = context.sections.get().copied().unwrap_or_default();
-    context.answer =
-        Arc::new(UserOffers::new(context.database.clone(), settings.users_at_stores, context.answer.clone()));
+    UserOffers::new(context.database.clone(), settings.users_at_stores).route(&mut context.requests);
     prune_changes(context);
     recovery::take_part(context);
     Ok(Some(pages::pages(context, None)))

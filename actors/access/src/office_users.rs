@@ -1,7 +1,7 @@
 //! Users of the head office at its stores.
 //!
 //! They are no dataset, because a dataset goes to every store and on to the tills. Each store asks for its own list
-//! ([`link::requests::OFFICE_USERS`]) and keeps it, so that people can sign in while the line is down.
+//! ([`OfficeUsersRpc`]) and keeps it, so that people can sign in while the line is down.
 
 mod copy;
 mod offer;
@@ -9,6 +9,7 @@ mod offer;
 use std::collections::BTreeMap;
 
 use data_encoding::HEXLOWER;
+use link::requests::LinkRequest;
 use messages::codec::to_body;
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
@@ -18,6 +19,15 @@ use web::rights::{Right, RightScopes, Role, StoreScope};
 pub use copy::OfficeUsers;
 pub(crate) use copy::{CopiedUser, SYNC_INTERVAL};
 pub(crate) use offer::UserOffers;
+
+/// A store asks for the head office's users who may sign in there.
+enum OfficeUsersRpc {}
+
+impl LinkRequest for OfficeUsersRpc {
+    const ID: u32 = 23;
+    type Params = AskUsers;
+    type Response = StoreUsers;
+}
 
 /// The section `[access]` of the head office's settings.
 #[derive(Clone, Copy, Debug, Default, Deserialize)]

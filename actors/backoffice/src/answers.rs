@@ -16,15 +16,19 @@ use db::database::Database;
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::requests::{
-    BUSINESS_DAY, CLAIM_MARK, FIND_RECEIPT, FIND_SALE, LIST_PARKED, Question, RequestError, RequestHandler,
-    TAKE_PARKED, put,
+    self, BusinessDayRpc, ClaimMarkRpc, FindSaleRpc, LinkRequest, ListParkedRpc, PlainText, Question, RequestError,
+    RequestRefusal, RequestRouter, Responder, TakeParkedRpc, WireBody, decode_answer,
 };
-use messages::codec::{BodyError, from_body, to_body};
+use messages::codec::BodyError;
+use messages::v1::receipt::FoundReceipt;
+use messages::v1::requests::{
+    AskBusinessDay, BusinessDay, ClaimMark, ListParked, MarkClaimed, ParkedList, RecallOutcome, SaleBy, TakeParked,
+};
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use sea_orm::DbErr;
 
-use crate::find_receipt::FindError;
+use crate::find_receipt::{FindError, not_found};
 
 pub use marks::CLAIM_LAPSES;
 pub use parked::TAKE_LAPSES;
@@ -32,32 +36,56 @@ pub use parked::TAKE_LAPSES;
 /// Timeout for the head office's answer. It must be shorter than the three seconds a till waits for its store.
 const UPSTREAM_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// An earlier till looks for a receipt by its uid.
+pub enum FindReceiptRpc {}
+
+impl LinkRequest for FindReceiptRpc {
+    const ID: u32 = 1;
+    type Params = PlainText;
+    type Response = FoundReceipt;
+}
+
 /// The connection to the parent node.
 pub trait Upstream: Send + Sync + 'static {
     fn ask(&self, type_id: u32, body: Vec<u8>) -> BoxFuture<'_, Result<Vec<u8>, RequestError>>;
 }
 
+impl dyn Upstream {
+    async fn call<R: LinkRequest>(&self, params: &R::Params) -> Result<R::Response, RequestError> {
+        decode_answer::<R>(self.ask(R::ID, params.to_wire()).await?)
+    }
+}
+
 impl Upstream for ActorRef<Question> {
     fn ask(&self, type_id: u32, body: Vec<u8>) -> BoxFuture<'_, Result<Vec<u8>, RequestError>> {
-        Box::pin(put(self, type_id, body, UPSTREAM_TIMEOUT))
+        Box::pin(requests::put(self, type_id, body, UPSTREAM_TIMEOUT))
     }
 }
 
 #[derive(Debug, thiserror::Error)]
 enum AnswerError {
-    #[error("questions of kind {0} are not answered here")]
-    Kind(u32),
     #[error("the question cannot be read: {0}")]
     Body(#[from] BodyError),
+
     #[error("\"{0}\" is no till and no store")]
     Asker(String),
     #[error(transparent)]
     Find(#[from] FindError),
     /// The parent node refused, or could not be reached.
     #[error("{0}")]
-    Above(String),
+    Above(RequestRefusal),
     #[error("the database did not answer: {0}")]
     Database(#[from] DbErr),
+}
+
+impl From<AnswerError> for RequestRefusal {
+    fn from(error: AnswerError) -> RequestRefusal {
+        match error {
+            AnswerError::Above(refusal) => refusal,
+            AnswerError::Find(FindError::Unknown { what }) => not_found(&what),
+            other => RequestRefusal::other(other),
+        }
+    }
 }
 
 /// The caller: its store, and the till if it is one.
@@ -106,22 +134,50 @@ impl TradeAnswers {
         self
     }
 
-    async fn work(&self, from: &Peer, type_id: u32, body: Vec<u8>) -> Result<Vec<u8>, AnswerError> {
-        let asker = Requester::of(from)?;
-        Ok(match type_id {
-            FIND_RECEIPT => to_body(&self.receipt(&asker, &body).await?),
-            FIND_SALE => to_body(&self.sale(&asker, from_body(&body)?).await?),
-            LIST_PARKED => to_body(&self.list_parked(&asker, from_body(&body)?).await?),
-            TAKE_PARKED => to_body(&self.take_parked(&asker, from_body(&body)?).await?),
-            CLAIM_MARK => to_body(&self.claim_mark(&asker, from_body(&body)?).await?),
-            BUSINESS_DAY => to_body(&self.business_day(&asker, from_body(&body)?).await?),
-            other => return Err(AnswerError::Kind(other)),
-        })
+    pub fn into_router(self) -> RequestRouter {
+        let mut router = RequestRouter::default();
+        router.route::<FindReceiptRpc>(self.clone());
+        router.route::<FindSaleRpc>(self.clone());
+        router.route::<ListParkedRpc>(self.clone());
+        router.route::<TakeParkedRpc>(self.clone());
+        router.route::<ClaimMarkRpc>(self.clone());
+        router.route::<BusinessDayRpc>(self);
+        router
     }
 }
 
-impl RequestHandler for TradeAnswers {
-    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        Box::pin(async move { self.work(from, type_id, body).await.map_err(|error| error.to_string()) })
+impl Responder<FindReceiptRpc> for TradeAnswers {
+    async fn respond(&self, from: &Peer, params: PlainText) -> Result<FoundReceipt, RequestRefusal> {
+        Ok(self.receipt(&Requester::of(from)?, params).await?)
+    }
+}
+
+impl Responder<FindSaleRpc> for TradeAnswers {
+    async fn respond(&self, from: &Peer, params: SaleBy) -> Result<FoundReceipt, RequestRefusal> {
+        Ok(self.sale(&Requester::of(from)?, params).await?)
+    }
+}
+
+impl Responder<ListParkedRpc> for TradeAnswers {
+    async fn respond(&self, from: &Peer, params: ListParked) -> Result<ParkedList, RequestRefusal> {
+        Ok(self.list_parked(&Requester::of(from)?, params).await?)
+    }
+}
+
+impl Responder<TakeParkedRpc> for TradeAnswers {
+    async fn respond(&self, from: &Peer, params: TakeParked) -> Result<RecallOutcome, RequestRefusal> {
+        Ok(self.take_parked(&Requester::of(from)?, params).await?)
+    }
+}
+
+impl Responder<ClaimMarkRpc> for TradeAnswers {
+    async fn respond(&self, from: &Peer, params: ClaimMark) -> Result<MarkClaimed, RequestRefusal> {
+        Ok(self.claim_mark(&Requester::of(from)?, params).await?)
+    }
+}
+
+impl Responder<BusinessDayRpc> for TradeAnswers {
+    async fn respond(&self, from: &Peer, params: AskBusinessDay) -> Result<BusinessDay, RequestRefusal> {
+        Ok(self.business_day(&Requester::of(from)?, params).await?)
     }
 }

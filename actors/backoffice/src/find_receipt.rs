@@ -7,7 +7,7 @@ use db::bulk::VARIABLES_MAX;
 use db::{Executor, SelectExt};
 use domain::ids::ReceiptId;
 use domain::quantity::Quantity;
-use link::requests::NOT_KNOWN;
+use link::requests::RequestRefusal;
 use messages::v1::receipt::{FiscalCode, FoundReceipt, Receipt, ReturnedLine};
 use messages::v1::requests::SaleBy;
 use migrations::trade::receipt::{Column, Entity, Model};
@@ -21,8 +21,7 @@ use uuid::Uuid;
 pub enum FindError {
     #[error("\"{text}\" is not the number of a receipt")]
     NotUid { text: String },
-    /// Begins with [`NOT_KNOWN`]: tills rely on it.
-    #[error("{NOT_KNOWN}: there is no {what} here")]
+    #[error("{}", not_found(.what))]
     Unknown { what: String },
     #[error("receipt {uid} was cancelled: nothing was sold")]
     Cancelled { uid: Uuid },
@@ -32,6 +31,11 @@ pub enum FindError {
     Unreadable { uid: Uuid, reason: String },
     #[error("the database did not answer: {0}")]
     Database(#[from] DbErr),
+}
+
+/// Tills tell this refusal from all others.
+pub(crate) fn not_found(what: &str) -> RequestRefusal {
+    RequestRefusal::not_known(format_args!("there is no {what} here"))
 }
 
 #[derive(FromQueryResult)]

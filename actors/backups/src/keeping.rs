@@ -9,14 +9,11 @@ use std::time::{Duration, Instant};
 
 use anyhow::ensure;
 use db::database::Database;
-use futures_util::future::BoxFuture;
-use link::apply::{Peer, PeerRole};
-use link::requests::{KEEP_TRAIL, OFFER_TRAIL, Question, RequestHandler, put};
-use messages::codec::{from_body, to_body};
+use link::apply::Peer;
+use link::requests::{self, LinkRequest, Question, RequestError, RequestRefusal, Responder, require_store};
 use program::feature::NodeContext;
 use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tokio::time::{sleep, timeout};
 
@@ -32,6 +29,24 @@ const HOLD: Duration = Duration::from_secs(5);
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(60);
 const RETRY: Duration = Duration::from_secs(1);
 const KEY_ID_BYTES_MAX: usize = 64;
+
+/// A store gives the head office its trail to keep, or asks for it back.
+enum OfferTrailRpc {}
+
+impl LinkRequest for OfferTrailRpc {
+    const ID: u32 = 25;
+    type Params = FromOwner;
+    type Response = FromKeeper;
+}
+
+/// A store asks for the head office's trail to keep, or gives it back.
+enum KeepTrailRpc {}
+
+impl LinkRequest for KeepTrailRpc {
+    const ID: u32 = 26;
+    type Params = FromKeeper;
+    type Response = FromOwner;
+}
 
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -107,9 +122,10 @@ pub(crate) fn register_at_store(context: &mut NodeContext, trail: OwnTrail, upst
 }
 
 /// `None` if the head office is away, or is of a release that keeps no trails.
-async fn ask<T: DeserializeOwned>(upstream: &ActorRef<Question>, type_id: u32, message: &impl Serialize) -> Option<T> {
-    match put(upstream, type_id, to_body(message), ANSWER_TIMEOUT).await {
-        Ok(answer) => from_body(&answer).ok(),
+async fn ask<R: LinkRequest>(upstream: &ActorRef<Question>, message: &R::Params) -> Option<R::Response> {
+    match requests::ask::<R>(upstream, message, ANSWER_TIMEOUT).await {
+        Ok(answer) => Some(answer),
+        Err(RequestError::Undecodable(_)) => None,
         Err(error) if error.is_unreachable() => None,
         Err(error) => {
             tracing::debug!(%error, "the head office does not exchange trails");
@@ -123,7 +139,7 @@ async fn ask<T: DeserializeOwned>(upstream: &ActorRef<Question>, type_id: u32, m
 async fn offer(trail: &OwnTrail, upstream: &ActorRef<Question>) -> anyhow::Result<()> {
     let mut sealed = trail.sealed.listen();
     let mut message = answer_as_owner(trail, FromKeeper::default(), false).await?;
-    while let Some(keeper) = ask(upstream, OFFER_TRAIL, &message).await {
+    while let Some(keeper) = ask::<OfferTrailRpc>(upstream, &message).await {
         message = answer_as_owner(trail, keeper, false).await?;
         if message.is_idle() {
             timeout(IDLE_INTERVAL, sealed.notified()).await.ok();
@@ -135,7 +151,7 @@ async fn offer(trail: &OwnTrail, upstream: &ActorRef<Question>) -> anyhow::Resul
 /// Goes on until the line fails.
 async fn keep(database: &Database, upstream: &ActorRef<Question>) -> anyhow::Result<()> {
     let mut message = FromKeeper::default();
-    while let Some(owner) = ask::<FromOwner>(upstream, KEEP_TRAIL, &message).await {
+    while let Some(owner) = ask::<KeepTrailRpc>(upstream, &message).await {
         if owner.has_other_keepers {
             sleep(IDLE_INTERVAL).await;
         }
@@ -145,7 +161,9 @@ async fn keep(database: &Database, upstream: &ActorRef<Question>) -> anyhow::Res
 }
 
 pub(crate) fn register_at_office(context: &mut NodeContext, trail: OwnTrail) {
-    context.answer = Arc::new(StoreCalls { trail, keepers: Arc::default(), next: context.answer.clone() });
+    let calls = StoreCalls { trail, keepers: Arc::default() };
+    context.requests.route_spawned::<OfferTrailRpc>(calls.clone());
+    context.requests.route_spawned::<KeepTrailRpc>(calls);
 }
 
 #[derive(Clone)]
@@ -153,7 +171,6 @@ struct StoreCalls {
     trail: OwnTrail,
     /// When each has last called.
     keepers: Arc<Mutex<BTreeMap<String, Instant>>>,
-    next: Arc<dyn RequestHandler>,
 }
 
 impl StoreCalls {
@@ -166,30 +183,31 @@ impl StoreCalls {
         }
         keepers.contains_key(store)
     }
+}
 
-    async fn respond(self, store: Peer, type_id: u32, body: Vec<u8>) -> anyhow::Result<Vec<u8>> {
-        ensure!(store.role == PeerRole::Store, "only a store exchanges trails");
-        if type_id == OFFER_TRAIL {
-            return Ok(to_body(&answer_as_keeper(&self.trail.database, &store.name, from_body(&body)?).await?));
-        }
-        let keeper: FromKeeper = from_body(&body)?;
-        let known_key_id = keeper.key_id.clone();
-        let mut sealed = self.trail.sealed.listen();
-        let answer = answer_as_owner(&self.trail, keeper, !self.is_keeper(&store.name)).await?;
-        if answer.is_idle() && !answer.has_other_keepers && answer.key_id == known_key_id {
-            timeout(HOLD, sealed.notified()).await.ok();
-        }
-        Ok(to_body(&answer))
+impl Responder<OfferTrailRpc> for StoreCalls {
+    fn admit(&self, from: &Peer) -> Result<(), RequestRefusal> {
+        require_store(from, "only a store exchanges trails")
+    }
+
+    async fn respond(&self, from: &Peer, owner: FromOwner) -> Result<FromKeeper, RequestRefusal> {
+        answer_as_keeper(&self.trail.database, &from.name, owner).await.map_err(RequestRefusal::other)
     }
 }
 
-impl RequestHandler for StoreCalls {
-    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        if ![OFFER_TRAIL, KEEP_TRAIL].contains(&type_id) {
-            return self.next.handle(from, type_id, body);
+impl Responder<KeepTrailRpc> for StoreCalls {
+    fn admit(&self, from: &Peer) -> Result<(), RequestRefusal> {
+        require_store(from, "only a store exchanges trails")
+    }
+
+    async fn respond(&self, from: &Peer, keeper: FromKeeper) -> Result<FromOwner, RequestRefusal> {
+        let known_key_id = keeper.key_id.clone();
+        let mut sealed = self.trail.sealed.listen();
+        let answer =
+            answer_as_owner(&self.trail, keeper, !self.is_keeper(&from.name)).await.map_err(RequestRefusal::other)?;
+        if answer.is_idle() && !answer.has_other_keepers && answer.key_id == known_key_id {
+            timeout(HOLD, sealed.notified()).await.ok();
         }
-        // The link's session does not poll this while it waits for the database itself.
-        let answering = tokio::spawn(self.clone().respond(from.clone(), type_id, body));
-        Box::pin(async move { answering.await.map_err(|error| error.to_string())?.map_err(|error| error.to_string()) })
+        Ok(answer)
     }
 }

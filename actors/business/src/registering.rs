@@ -29,7 +29,7 @@ pub type KnownNodes = Arc<dyn Fn() -> BoxFuture<'static, Result<Vec<String>, DbE
 
 /// At the head office, in every process. While `registering/nodes` is down, new stores are missing from choices.
 pub fn register(context: &mut NodeContext, records: BusinessRecords, known: KnownNodes) -> Registration {
-    context.answer = Arc::new(zone::ZoneOffers::new(records.clone(), context.answer.clone()));
+    context.requests.route_spawned::<zone::OfferZoneRpc>(zone::ZoneOffers { records: records.clone() });
     let register_known = async move || register_nodes(&records, &known().await?).await;
     context.tree.group("registering", Strategy::OneForOne);
     context.tree.child(PeriodicTask::spec("registering/nodes", Duration::ZERO, POLL_INTERVAL, register_known));

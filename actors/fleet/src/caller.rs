@@ -5,8 +5,7 @@ use std::time::Duration;
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
-use link::requests::{NODE_REPORT, Question, put};
-use messages::codec::{from_body, to_body};
+use link::requests::{self, Question, RequestError};
 use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::ChildSpec;
@@ -16,7 +15,7 @@ use uuid::Uuid;
 
 use crate::agent::NodeAgent;
 use crate::hub::{HEARTBEAT, ReceivedReport};
-use crate::wire::{NodeEvent, NodeOrder, NodeOrderResult, NodeReport, NodeReportRequest};
+use crate::wire::{NodeEvent, NodeOrder, NodeOrderResult, NodeReport, NodeReportRequest, NodeReportRpc};
 use crate::{Fleet, events, now_ms, orders};
 
 /// How long a call is held when there are no orders, and so how old a report can be. A store's line may be metered.
@@ -115,7 +114,11 @@ async fn keep_calling(source: &ReportOrigin, upstream: &ActorRef<Question>) -> R
         // An order may hold the database's writer, so orders go on while this waits for it.
         let calling = async {
             let will_have = source.news(&sent, &mut call).await?;
-            let answer = put(upstream, NODE_REPORT, to_body(&call), ANSWER_TIMEOUT).await;
+            let answer = match requests::ask::<NodeReportRpc>(upstream, &call, ANSWER_TIMEOUT).await {
+                // The report has arrived even if the orders cannot be read.
+                Err(RequestError::Undecodable(_)) => Ok(Vec::new()),
+                answer => answer,
+            };
             match &answer {
                 Ok(_) => source.delivered(&call.events).await?,
                 Err(error) => sleep(if error.is_unreachable() { RETRY } else { REFUSED_RETRY }).await,
@@ -130,7 +133,7 @@ async fn keep_calling(source: &ReportOrigin, upstream: &ActorRef<Question>) -> R
                 continue;
             }
         };
-        let Some((has, answer)) = answered else {
+        let Some((has, orders)) = answered else {
             // The node above may have restarted, and nobody waits for these outcomes any more.
             sent.reports.clear();
             outcomes.retain(|(id, _)| received.iter().any(|(known, _)| known == id));
@@ -138,7 +141,6 @@ async fn keep_calling(source: &ReportOrigin, upstream: &ActorRef<Question>) -> R
         };
         sent = has;
         outcomes.drain(..call.outcomes.len());
-        let orders: Vec<NodeOrder> = from_body(&answer).unwrap_or_default();
         let is_idle = orders.is_empty() && hold_ms > 0 && began.elapsed() < hold / 2;
         for order in orders.into_iter().take(ORDERS_REMEMBERED.saturating_sub(received.len())) {
             received.push_back((order.id, Instant::now()));

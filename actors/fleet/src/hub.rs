@@ -6,11 +6,10 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
 use db::database::Database;
-use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::notifier::Notifier;
-use link::requests::{NODE_REPORT, RequestHandler};
-use messages::codec::{from_body, to_body};
+use link::requests::{RequestRefusal, Responder};
+use messages::codec::to_body;
 use program::directory::DirectoryCache;
 use program::feature::{DownlinksHandle, NodeContext};
 use runtime::clock::Clock;
@@ -19,7 +18,7 @@ use tokio::sync::watch;
 
 use crate::agent::NodeAgent;
 use crate::view::FleetNow;
-use crate::wire::{NodeOrder, NodeReport, NodeReportRequest, store_of};
+use crate::wire::{NodeOrder, NodeReport, NodeReportRequest, NodeReportRpc, store_of};
 use crate::{FleetPorts, events, now_ms, orders};
 
 /// A report that has not changed is repeated this often.
@@ -117,47 +116,31 @@ impl Fleet {
     pub fn now(&self) -> Arc<FleetNow> {
         self.0.now.borrow().clone()
     }
+}
 
-    async fn answer(self, from: Peer, call: NodeReportRequest) -> Result<Vec<u8>, String> {
+impl Responder<NodeReportRpc> for Fleet {
+    async fn respond(&self, from: &Peer, call: NodeReportRequest) -> Result<Vec<NodeOrder>, RequestRefusal> {
         let is_below = |node: &str| node == from.name || (from.role == PeerRole::Store && store_of(node) == from.name);
         let reports = call.reports.into_iter().take(REPORTS_MAX);
-        for (report, age_ms) in reports.filter(|(it, _)| is_below(&it.node) && to_body(it).len() <= REPORT_BYTES_MAX) {
+        for (report, age_ms) in
+            reports.filter(|(report, _)| is_below(&report.node) && to_body(report).len() <= REPORT_BYTES_MAX)
+        {
             self.receive_report(report, now_ms().saturating_sub(age_ms.max(0)));
         }
         if let Some(clock_ms) = call.clock_ms {
             self.compare_clock(&from.name, clock_ms);
         }
         let own = call.events.into_iter().filter(|event| is_below(&event.node)).collect();
-        events::save(&self.database.writer, own, self.ports.event_forwarding())
-            .await
-            .map_err(|error| error.to_string())?;
+        events::save(&self.database.writer, own, self.ports.event_forwarding()).await.map_err(RequestRefusal::other)?;
         for (id, outcome) in &call.outcomes {
             if self.pending.borrow().iter().any(|order| order.id == *id && is_below(&order.node)) {
-                orders::finish(&self.database, *id, outcome).await.map_err(|error| error.to_string())?;
+                orders::finish(&self.database, *id, outcome).await.map_err(RequestRefusal::other)?;
             }
         }
         let is_new = |order: &NodeOrder| is_below(&order.node) && !call.received.contains(&order.id);
         let mut pending = self.pending.subscribe();
         let hold = Duration::from_millis(call.hold_ms).min(HOLD_MAX);
         tokio::time::timeout(hold, async { pending.wait_for(|all| all.iter().any(is_new)).await.is_ok() }).await.ok();
-        Ok(to_body(&pending.borrow().iter().filter(|order| is_new(order)).collect::<Vec<_>>()))
-    }
-}
-
-pub(crate) struct NodeReportHandler {
-    pub(crate) fleet: Fleet,
-    pub(crate) next: Arc<dyn RequestHandler>,
-}
-
-impl RequestHandler for NodeReportHandler {
-    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        if type_id != NODE_REPORT {
-            return self.next.handle(from, type_id, body);
-        }
-        Box::pin(async move {
-            let call = from_body(&body).map_err(|error| error.to_string())?;
-            // A task of its own: the link's session does not poll this while it waits for the database itself.
-            tokio::spawn(self.fleet.clone().answer(from.clone(), call)).await.map_err(|error| error.to_string())?
-        })
+        Ok(pending.borrow().iter().filter(|order| is_new(order)).cloned().collect())
     }
 }

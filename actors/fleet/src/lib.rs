@@ -96,7 +96,7 @@ fn now_ms() -> i64 {
 /// Takes the calls of the nodes below. It must come before the links; [`register`] finishes the feature after them.
 pub fn listen(context: &mut NodeContext, ports: FleetPorts) -> Fleet {
     let fleet = Fleet::new(context, ports);
-    context.answer = Arc::new(hub::NodeReportHandler { fleet: fleet.clone(), next: context.answer.clone() });
+    context.requests.route_spawned::<wire::NodeReportRpc>(fleet.clone());
     fleet
 }
 

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use chrono::NaiveDate;
 use domain::money::Money;
+use link::requests::LinkRequest;
 use messages::v1::business::TillDevices;
 use messages::v1::catalogue::ITEMS;
 use messages::v1::machines::{ServerSetup, TillInvitation, TillSetup};
@@ -19,6 +20,15 @@ use web::texts::{Language, Localizer};
 pub const OFFICE: &str = "/hq";
 /// The datasets that decide what a customer pays.
 pub const PRICE_DATASETS: [&str; 3] = [ITEMS, PRICES, PROMOTIONS];
+
+/// A node reports its state and gets its orders.
+pub(crate) enum NodeReportRpc {}
+
+impl LinkRequest for NodeReportRpc {
+    const ID: u32 = 22;
+    type Params = NodeReportRequest;
+    type Response = Vec<NodeOrder>;
+}
 
 /// The code of the store that a node belongs to; empty for the head office.
 pub fn store_of(node: &str) -> &str {

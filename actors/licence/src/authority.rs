@@ -4,19 +4,15 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::Context;
-use futures_util::FutureExt;
-use futures_util::future::BoxFuture;
-use link::apply::{Peer, PeerRole};
-use link::requests::{LICENCE_CHECK_IN, RequestHandler};
-use messages::codec::{from_body, to_body};
+use link::apply::Peer;
+use link::requests::{RequestRefusal, Responder, require_store};
 use program::directory::DirectoryCache;
 use program::feature::{NodeContext, Registration};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::Strategy;
-use tokio::sync::{OnceCell, Semaphore, watch};
+use tokio::sync::{OnceCell, Semaphore, SemaphorePermit, watch};
 
-use crate::check_in::CheckIn;
+use crate::check_in::{CheckIn, CheckInGrant, CheckInRpc};
 use crate::grace::LicenceFault;
 use crate::pool::SeatPool;
 use crate::registry::{Registry, RegistryError};
@@ -36,9 +32,8 @@ pub fn register(context: &mut NodeContext, modules: Option<Vec<String>>) -> Regi
         trouble: watch::Sender::default(),
         started: Arc::default(),
     };
-    let next = context.answer.clone();
     let room = Semaphore::new(CHECK_INS_MAX);
-    context.answer = Arc::new(CheckIns { authority: authority.clone(), next, room });
+    context.requests.route::<CheckInRpc>(CheckIns { authority: authority.clone(), room });
     let pages = crate::pages::pages(authority.clone());
     let for_restores = authority.clone();
     context.restore_steps.redo(crate::registry::REDO, async move |licence| {
@@ -103,27 +98,32 @@ impl LicenceAuthority {
 
 struct CheckIns {
     authority: LicenceAuthority,
-    next: Arc<dyn RequestHandler>,
     room: Semaphore,
 }
 
 impl CheckIns {
-    async fn check_in(&self, from: &Peer, body: Vec<u8>) -> anyhow::Result<Vec<u8>> {
-        anyhow::ensure!(from.role == PeerRole::Store, "only stores check in");
-        anyhow::ensure!(!self.authority.directory.current().is_closed(&from.name), "the store was closed");
-        let _place = self.room.try_acquire().context("too many stores are checking in: try again")?;
-        let store = from.name.parse()?;
-        let report = from_body::<CheckIn>(&body)?;
-        anyhow::ensure!(report.is_within_limits(), "the check-in lists too many seats or machines");
-        Ok(to_body(&self.authority.registry().await?.check_in(&store, &report).await?))
+    fn take_place(&self) -> Result<SemaphorePermit<'_>, RequestRefusal> {
+        self.room.try_acquire().map_err(|_| RequestRefusal::other("too many stores are checking in: try again"))
     }
 }
 
-impl RequestHandler for CheckIns {
-    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        match type_id {
-            LICENCE_CHECK_IN => self.check_in(from, body).map(|done| done.map_err(|error| error.to_string())).boxed(),
-            _ => self.next.handle(from, type_id, body),
+impl Responder<CheckInRpc> for CheckIns {
+    fn admit(&self, from: &Peer) -> Result<(), RequestRefusal> {
+        require_store(from, "only stores check in")?;
+        if self.authority.directory.current().is_closed(&from.name) {
+            return Err(RequestRefusal::other("the store was closed"));
         }
+        // A check-in that finds no room is not worth decoding.
+        self.take_place().map(drop)
+    }
+
+    async fn respond(&self, from: &Peer, report: CheckIn) -> Result<CheckInGrant, RequestRefusal> {
+        let _place = self.take_place()?;
+        let store = from.name.parse().map_err(RequestRefusal::other)?;
+        if !report.is_within_limits() {
+            return Err(RequestRefusal::other("the check-in lists too many seats or machines"));
+        }
+        let registry = self.authority.registry().await.map_err(RequestRefusal::other)?;
+        registry.check_in(&store, &report).await.map_err(RequestRefusal::other)
     }
 }

@@ -1,6 +1,7 @@
-//! What a store and the head office tell each other: the bodies of [`link::requests::LICENCE_CHECK_IN`].
+//! What a store and the head office tell each other: the bodies of [`CheckInRpc`].
 
 use domain::ids::TillId;
+use link::requests::LinkRequest;
 use serde::{Deserialize, Serialize};
 
 use crate::documents::{Allotment, Licence, SeatRelease, Seats};
@@ -13,6 +14,15 @@ const PRODUCTS_MAX: usize = 16;
 const MODULES_MAX: usize = 16;
 /// For names of machines, products and modules.
 pub const NAME_BYTES_MAX: usize = 100;
+
+/// A store asks the head office for its share of the licensed seats.
+pub enum CheckInRpc {}
+
+impl LinkRequest for CheckInRpc {
+    const ID: u32 = 15;
+    type Params = CheckIn;
+    type Response = CheckInGrant;
+}
 
 /// Sent every minute. Safe to repeat.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,7 +1,8 @@
-//! What a till and its store tell each other, in [`link::requests::LICENCE_HEARTBEAT`], and the terms that both keep.
+//! What a till and its store tell each other, in [`HeartbeatRpc`], and the terms that both keep.
 
 use std::time::Duration;
 
+use link::requests::LinkRequest;
 use serde::{Deserialize, Serialize};
 
 use crate::check_in::{CheckInGrant, NAME_BYTES_MAX};
@@ -21,6 +22,15 @@ pub(crate) const PAUSE: Duration = Duration::from_secs(60);
 pub(crate) const SHORT_PAUSE: Duration = Duration::from_secs(5);
 /// The same while the line is down, when trying sends nothing.
 pub(crate) const OFFLINE_PAUSE: Duration = Duration::from_secs(1);
+
+/// A till takes, renews or gives back its seat at its store.
+pub enum HeartbeatRpc {}
+
+impl LinkRequest for HeartbeatRpc {
+    const ID: u32 = 16;
+    type Params = Heartbeat;
+    type Response = Option<HeartbeatReply>;
+}
 
 /// Safe to repeat. The answer is a [`HeartbeatReply`], or nil from a store that has never heard from the head office.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -10,11 +10,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use domain::ids::{StoreId, TillId};
-use futures_util::future::BoxFuture;
 use link::apply::Peer;
-use link::requests::{LICENCE_CHECK_IN, LICENCE_HEARTBEAT, Question, RequestError, RequestHandler, put};
+use link::requests::{self, Question, RequestError, RequestRefusal, Responder};
 use link::uplink::ASK_TIMEOUT;
-use messages::codec::{from_body, to_body};
 use messages::v1::licence::Product;
 use program::directory::DirectoryCache;
 use program::feature::{NodeContext, Registration};
@@ -26,9 +24,10 @@ use serde_json::{Value, json};
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep, timeout};
 
+use crate::check_in::CheckInRpc;
 use crate::documents::Seats;
 use crate::grace::{GraceStage, LicenceFault};
-use crate::heartbeat::{Heartbeat, HeartbeatReason, HeartbeatReply, OFFLINE_PAUSE, PAUSE, SHORT_PAUSE};
+use crate::heartbeat::{Heartbeat, HeartbeatReason, HeartbeatReply, HeartbeatRpc, OFFLINE_PAUSE, PAUSE, SHORT_PAUSE};
 use crate::reason::LicenceReason;
 use crate::state_file::StateFile;
 use leases::Leases;
@@ -54,9 +53,8 @@ pub fn register(
         upstream,
         leases: StateFile::open(&context.folder),
         last: Arc::default(),
-        next: context.answer.clone(),
     };
-    context.answer = Arc::new(agent.clone());
+    context.requests.route::<HeartbeatRpc>(agent.clone());
     let pages = page::pages(agent.clone());
     context.tree.group("licence", Strategy::OneForOne);
     context.tree.child(ChildSpec::of("licence/agent", "licence_agent", move || agent.clone()));
@@ -98,8 +96,6 @@ pub struct StoreAgent {
     leases: Arc<StateFile<Leases>>,
     /// Locked during a check-in, so that answers are applied in order.
     last: Arc<Mutex<Option<CheckInAttempt>>>,
-    /// Answers the requests of other features.
-    next: Arc<dyn RequestHandler>,
 }
 
 struct CheckInAttempt {
@@ -132,12 +128,14 @@ impl StoreAgent {
         let mut check_in = self.leases.lock().check_in(&expected, self.product, &self.modules, self.clock.now_ms());
         // A restart must not bring back seats that were released.
         check_in.release.take_if(|_| !self.leases.is_saved());
-        let answer = put(&self.upstream, LICENCE_CHECK_IN, to_body(&check_in), ASK_TIMEOUT).await?;
-        let grant = from_body(&answer).map_err(|_| LicenceReason::Unreadable);
+        let grant = match requests::ask::<CheckInRpc>(&self.upstream, &check_in, ASK_TIMEOUT).await {
+            Err(RequestError::Undecodable(_)) => Err(LicenceReason::Unreadable),
+            answer => Ok(answer?),
+        };
         if let Err(reason) = grant.and_then(|grant| self.leases.lock().accept(&self.store, grant, self.clock.now_ms()))
         {
             tracing::warn!(%reason, "refused an allotment from the head office");
-            return Err(RequestError::Refused(reason.to_string()));
+            return Err(RequestError::Refused(RequestRefusal::other(reason)));
         }
         self.leases.save().await;
         Ok(())
@@ -189,19 +187,23 @@ impl StoreAgent {
     }
 }
 
-impl RequestHandler for StoreAgent {
-    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        if type_id != LICENCE_HEARTBEAT {
-            return self.next.handle(from, type_id, body);
+fn till_of(peer: &Peer) -> Result<TillId, RequestRefusal> {
+    number(&peer.name).ok_or_else(|| RequestRefusal::other("only a till can lease a seat"))
+}
+
+impl Responder<HeartbeatRpc> for StoreAgent {
+    fn admit(&self, from: &Peer) -> Result<(), RequestRefusal> {
+        if self.closed_tills().contains(&till_of(from)?) {
+            return Err(RequestRefusal::other("the till was closed at the head office"));
         }
-        Box::pin(async move {
-            let till = number(&from.name).ok_or("only a till can lease a seat")?;
-            if self.closed_tills().contains(&till) {
-                return Err("the till was closed at the head office".to_owned());
-            }
-            let beat = from_body(&body).ok().filter(Heartbeat::is_valid).ok_or("the heartbeat is not valid")?;
-            Ok(to_body(&self.heartbeat(till, &beat).await))
-        })
+        Ok(())
+    }
+
+    async fn respond(&self, from: &Peer, beat: Heartbeat) -> Result<Option<HeartbeatReply>, RequestRefusal> {
+        if !beat.is_valid() {
+            return Err(RequestRefusal::other("the heartbeat is not valid"));
+        }
+        Ok(self.heartbeat(till_of(from)?, &beat).await)
     }
 }
 

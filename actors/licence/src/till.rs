@@ -7,9 +7,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use link::requests::{LICENCE_HEARTBEAT, Question, RequestError, put};
+use link::requests::{self, Question, RequestError};
 use link::uplink::ASK_TIMEOUT;
-use messages::codec::{from_body, to_body};
 use messages::v1::licence::{CheckLicence, LicenceNotice, NextShift, Product};
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
@@ -19,7 +18,7 @@ use serde_json::{Value, json};
 
 use crate::fingerprint::Computer;
 use crate::grace::{GraceStage, LicenceFault};
-use crate::heartbeat::{Heartbeat, HeartbeatReason, HeartbeatReply, OFFLINE_PAUSE, PAUSE, SHORT_PAUSE};
+use crate::heartbeat::{Heartbeat, HeartbeatReason, HeartbeatReply, HeartbeatRpc, OFFLINE_PAUSE, PAUSE, SHORT_PAUSE};
 use crate::state_file::StateFile;
 use seat::TillSeat;
 
@@ -72,20 +71,19 @@ impl LeaseClient {
         Some(LicenceNotice { reason: reason.name().to_owned(), code: reason.code().to_owned(), days_left, next_shift })
     }
 
-    async fn send(&self, occasion: HeartbeatReason, within: Duration) -> Result<Vec<u8>, RequestError> {
-        put(&self.store, LICENCE_HEARTBEAT, to_body(&Heartbeat { occasion, ..Heartbeat::clone(&self.beat) }), within)
-            .await
+    async fn send(&self, occasion: HeartbeatReason, within: Duration) -> Result<Option<HeartbeatReply>, RequestError> {
+        let beat = Heartbeat { occasion, ..Heartbeat::clone(&self.beat) };
+        requests::ask::<HeartbeatRpc>(&self.store, &beat, within).await
     }
 
     /// Sends a heartbeat and returns the pause until the next. After an error the till keeps what it has.
     pub async fn renew(&self, occasion: HeartbeatReason) -> Duration {
-        let pause = match self.send(occasion, ASK_TIMEOUT).await.map(|body| from_body::<Option<HeartbeatReply>>(&body))
-        {
+        let pause = match self.send(occasion, ASK_TIMEOUT).await {
             Err(RequestError::NoLine) => return OFFLINE_PAUSE,
-            Err(RequestError::Deadline) | Ok(Ok(None)) => SHORT_PAUSE,
+            Err(RequestError::Deadline) | Ok(None) => SHORT_PAUSE,
             // An older store does not know the request.
-            Err(RequestError::Refused(_)) | Ok(Err(_)) => PAUSE,
-            Ok(Ok(Some(reply))) => {
+            Err(RequestError::Refused(_) | RequestError::Undecodable(_)) => PAUSE,
+            Ok(Some(reply)) => {
                 let pause = if reply.refusal.is_some() { SHORT_PAUSE } else { PAUSE };
                 if let Err(reason) = self.seat.lock().accept(reply, self.clock.now_ms()) {
                     tracing::warn!(%reason, "refused a lease from the store");

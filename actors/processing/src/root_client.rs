@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::future::BoxFuture;
-use link::requests::{ACCOUNTS_SYNC, Question, RequestError, put};
+use link::requests::{self, LinkRequest, Question, RequestError};
 use messages::codec::from_body;
 use runtime::reference::ActorRef;
 use tokio::sync::Mutex;
@@ -22,6 +22,15 @@ pub const LONG_POLL_TIMEOUT: Duration = Duration::from_millis(2_500);
 /// Round trips per exchange: about a month's backlog of an offline store. The rest goes in the next exchange.
 const ROUNDS_MAX: usize = 512;
 
+/// A store exchanges its messages with the root.
+pub enum AccountsSyncRpc {}
+
+impl LinkRequest for AccountsSyncRpc {
+    const ID: u32 = 11;
+    type Params = RootRequest;
+    type Response = RootResponse;
+}
+
 /// Carries a body to the root and its answer back. Messages may be lost, repeated or delayed.
 pub trait RootConnection: Send + Sync + 'static {
     fn exchange(&self, body: Vec<u8>, within: Duration) -> BoxFuture<'_, Result<Vec<u8>, RequestError>>;
@@ -29,7 +38,7 @@ pub trait RootConnection: Send + Sync + 'static {
 
 impl RootConnection for ActorRef<Question> {
     fn exchange(&self, body: Vec<u8>, within: Duration) -> BoxFuture<'_, Result<Vec<u8>, RequestError>> {
-        Box::pin(put(self, ACCOUNTS_SYNC, body, within))
+        Box::pin(requests::put(self, AccountsSyncRpc::ID, body, within))
     }
 }
 

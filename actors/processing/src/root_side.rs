@@ -1,13 +1,11 @@
 //! The root's shell: answers the stores' requests and runs timed work.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use domain::ledger::{OperationId, TransferCode, TransferId};
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
-use link::requests::{ACCOUNTS_SYNC, RequestError, RequestHandler};
-use messages::codec::to_body;
+use link::requests::{LinkRequest, RequestError, RequestHandler, RequestRefusal, RequestRouter, Responder};
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
 use serde::Serialize;
@@ -19,7 +17,7 @@ use crate::machine::root::{PeerStanding, Root, RootOutput};
 use crate::machine::subordinate::MOVED;
 use crate::machine::wire::{RootReply, RootRequest, RootResponse, StoreMessage, ToRoot};
 use crate::pipe;
-use crate::root_client::{LONG_POLL_TIMEOUT, RootConnection};
+use crate::root_client::{AccountsSyncRpc, LONG_POLL_TIMEOUT, RootConnection};
 use crate::store::StoreError;
 
 const TICK: Duration = Duration::from_secs(1);
@@ -33,10 +31,6 @@ const BRINGING_MAX: usize = 4;
 
 #[derive(Debug, thiserror::Error)]
 enum RootError {
-    #[error("\"{0}\" is no store")]
-    Asker(String),
-    #[error("the question cannot be read: {0}")]
-    Body(#[from] messages::codec::BodyError),
     #[error("a store has at most {MESSAGES_MAX} things to say at once")]
     TooMuch,
     #[error(transparent)]
@@ -45,24 +39,20 @@ enum RootError {
     Store(#[from] StoreError),
 }
 
-/// Handles the stores' account requests and passes all others to `next`.
-#[derive(Clone)]
-pub struct RootRequestHandler {
+/// The route of the stores' account requests.
+pub fn root_router(handle: LedgerHandle<Root>) -> RequestRouter {
+    let mut router = RequestRouter::default();
+    router.route::<AccountsSyncRpc>(RootRequestHandler { handle, bringing: Semaphore::new(BRINGING_MAX) });
+    router
+}
+
+struct RootRequestHandler {
     handle: LedgerHandle<Root>,
-    next: Option<Arc<dyn RequestHandler>>,
-    bringing: Arc<Semaphore>,
+    bringing: Semaphore,
 }
 
 impl RootRequestHandler {
-    pub fn new(handle: LedgerHandle<Root>, next: Option<Arc<dyn RequestHandler>>) -> RootRequestHandler {
-        RootRequestHandler { handle, next, bringing: Arc::new(Semaphore::new(BRINGING_MAX)) }
-    }
-
-    async fn work(&self, from: &Peer, body: &[u8]) -> Result<Vec<u8>, RootError> {
-        if from.role != PeerRole::Store {
-            return Err(RootError::Asker(from.name.clone()));
-        }
-        let envelope = RootRequest::from_body(body)?;
+    async fn work(&self, from: &Peer, envelope: RootRequest) -> Result<RootResponse, RootError> {
         if envelope.messages.len() > MESSAGES_MAX {
             return Err(RootError::TooMuch);
         }
@@ -93,7 +83,7 @@ impl RootRequestHandler {
             let work = move |root: &mut Root, now| again.into_iter().flat_map(|m| root.on_store(m, now)).collect();
             replies = self.replies(self.handle.ask(Vec::new(), work).await?).await?;
         }
-        Ok(to_body(&RootResponse { node, replies }))
+        Ok(RootResponse { node, replies })
     }
 
     async fn replies(&self, out: Vec<RootOutput>) -> Result<Vec<RootReply>, RootError> {
@@ -136,30 +126,31 @@ fn ids_of(message: &ToRoot) -> Vec<TransferId> {
     }
 }
 
-impl RequestHandler for RootRequestHandler {
-    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        if type_id == ACCOUNTS_SYNC {
-            return Box::pin(async move { self.work(from, &body).await.map_err(|error| error.to_string()) });
+impl Responder<AccountsSyncRpc> for RootRequestHandler {
+    fn admit(&self, from: &Peer) -> Result<(), RequestRefusal> {
+        if from.role != PeerRole::Store {
+            return Err(RequestRefusal::Other(format!("\"{}\" is no store", from.name)));
         }
-        match &self.next {
-            Some(next) => next.handle(from, type_id, body),
-            None => Box::pin(async move { Err(format!("questions of kind {type_id} are not answered here")) }),
-        }
+        Ok(())
+    }
+
+    async fn respond(&self, from: &Peer, envelope: RootRequest) -> Result<RootResponse, RequestRefusal> {
+        self.work(from, envelope).await.map_err(RequestRefusal::other)
     }
 }
 
 /// A direct connection for a store and root in the same process.
 pub struct LocalConnection {
-    pub root: RootRequestHandler,
+    pub root: RequestRouter,
     pub store: Peer,
 }
 
 impl RootConnection for LocalConnection {
     fn exchange(&self, body: Vec<u8>, within: Duration) -> BoxFuture<'_, Result<Vec<u8>, RequestError>> {
         Box::pin(async move {
-            let answer = self.root.handle(&self.store, ACCOUNTS_SYNC, body);
+            let answer = self.root.handle(&self.store, AccountsSyncRpc::ID, body);
             match tokio::time::timeout(within, answer).await {
-                Ok(answer) => answer.map_err(RequestError::Refused),
+                Ok(answer) => answer.map_err(RequestError::refused),
                 Err(_) => Err(RequestError::Deadline),
             }
         })

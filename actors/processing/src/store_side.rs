@@ -1,19 +1,18 @@
 //! The store's shell: answers its tills, syncs with the root, and settles closed receipts.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::time::Duration;
 
 use db::database::Database;
 use domain::ledger::{AccountId, TransferId};
 use domain::numbers::NumberSet;
-use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
-use link::requests::{AUTHORISE, IDENTIFY, RELEASE, RequestHandler, TILL_OPERATIONS};
-use messages::codec::{from_body, to_body};
+use link::requests::{
+    AuthoriseRpc, IdentifyRpc, ReleaseRpc, RequestRefusal, RequestRouter, Responder, TillOperationsRpc,
+};
 use messages::v1::accounts::{
-    Authorisation, Authorise, DeclineCode, Declined, Identification, IdentifyCustomer, ReceiptSettlement, ReleaseHold,
-    TillOperations,
+    Authorisation, Authorise, DeclineCode, Declined, Identification, IdentifyCustomer, OperationsTaken,
+    ReceiptSettlement, ReleaseHold, TillOperations,
 };
 use messages::v1::receipt::Receipt;
 use runtime::actor::{Actor, Scope};
@@ -45,59 +44,70 @@ const FEED_AT_ONCE: usize = 64;
 /// The pause after a failed exchange with the root.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 
-/// Handles the tills' account requests and passes all others to `next`.
-pub struct AccountRequestHandler {
-    root_client: RootClient,
-    next: Arc<dyn RequestHandler>,
+/// The routes of the tills' account requests.
+pub fn account_router(root_client: RootClient) -> RequestRouter {
+    let mut router = RequestRouter::default();
+    router.route::<IdentifyRpc>(root_client.clone());
+    router.route::<AuthoriseRpc>(root_client.clone());
+    router.route::<ReleaseRpc>(root_client.clone());
+    router.route::<TillOperationsRpc>(root_client);
+    router
 }
 
-impl AccountRequestHandler {
-    pub fn new(root_client: RootClient, next: Arc<dyn RequestHandler>) -> AccountRequestHandler {
-        AccountRequestHandler { root_client, next }
-    }
-
-    async fn work(&self, from: &Peer, type_id: u32, body: &[u8]) -> Result<Vec<u8>, String> {
-        let till = till_of(from)?;
-        let unreadable = |error: messages::codec::BodyError| format!("the question cannot be read: {error}");
-        Ok(match type_id {
-            IDENTIFY => to_body(&self.root_client.identify(from_body(body).map_err(unreadable)?).await),
-            AUTHORISE => to_body(&self.root_client.authorise(from_body(body).map_err(unreadable)?).await),
-            RELEASE => {
-                let released = self.root_client.release(from_body(body).map_err(unreadable)?).await;
-                to_body(&Authorisation::Declined(released.map_err(|error| error.to_string())?))
-            }
-            _ => {
-                let told: TillOperations = from_body(body).map_err(unreadable)?;
-                let ids = told.settled.iter().flat_map(ids_of_settled).collect::<Vec<_>>();
-                let open = told.open.iter().flat_map(|open| lines(*open));
-                let ids = ids.into_iter().chain(open).collect();
-                let answer = self.root_client.handle.ask(ids, move |store, now| match store.is_enrolled() {
-                    true => Some(store.till_operations(till, &told, now)),
-                    false => None,
-                });
-                let answer = answer.await.map_err(|error| error.to_string())?;
-                to_body(&answer.ok_or("this store has no number of the root yet")?)
-            }
-        })
-    }
-}
-
-fn till_of(peer: &Peer) -> Result<u32, String> {
+fn till_of(peer: &Peer) -> Result<u32, RequestRefusal> {
     let till = match peer.role {
         PeerRole::Till => peer.name.rsplit_once('/').and_then(|(_, till)| till.parse().ok()),
         _ => None,
     };
-    till.ok_or_else(|| format!("\"{}\" is no till", peer.name))
+    till.ok_or_else(|| RequestRefusal::Other(format!("\"{}\" is no till", peer.name)))
 }
 
-impl RequestHandler for AccountRequestHandler {
-    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        match type_id {
-            IDENTIFY | AUTHORISE | RELEASE | TILL_OPERATIONS => {
-                Box::pin(async move { self.work(from, type_id, &body).await })
-            }
-            _ => self.next.handle(from, type_id, body),
-        }
+impl Responder<IdentifyRpc> for RootClient {
+    fn admit(&self, from: &Peer) -> Result<(), RequestRefusal> {
+        till_of(from).map(drop)
+    }
+
+    async fn respond(&self, _: &Peer, asked: IdentifyCustomer) -> Result<Identification, RequestRefusal> {
+        Ok(self.identify(asked).await)
+    }
+}
+
+impl Responder<AuthoriseRpc> for RootClient {
+    fn admit(&self, from: &Peer) -> Result<(), RequestRefusal> {
+        till_of(from).map(drop)
+    }
+
+    async fn respond(&self, _: &Peer, asked: Authorise) -> Result<Authorisation, RequestRefusal> {
+        Ok(self.authorise(asked).await)
+    }
+}
+
+impl Responder<ReleaseRpc> for RootClient {
+    fn admit(&self, from: &Peer) -> Result<(), RequestRefusal> {
+        till_of(from).map(drop)
+    }
+
+    async fn respond(&self, _: &Peer, asked: ReleaseHold) -> Result<Authorisation, RequestRefusal> {
+        self.release(asked).await.map(Authorisation::Declined).map_err(RequestRefusal::other)
+    }
+}
+
+impl Responder<TillOperationsRpc> for RootClient {
+    fn admit(&self, from: &Peer) -> Result<(), RequestRefusal> {
+        till_of(from).map(drop)
+    }
+
+    async fn respond(&self, from: &Peer, told: TillOperations) -> Result<OperationsTaken, RequestRefusal> {
+        let till = till_of(from)?;
+        let ids = told.settled.iter().flat_map(ids_of_settled).collect::<Vec<_>>();
+        let open = told.open.iter().flat_map(|open| lines(*open));
+        let ids = ids.into_iter().chain(open).collect();
+        let answer = self.handle.ask(ids, move |store, now| match store.is_enrolled() {
+            true => Some(store.till_operations(till, &told, now)),
+            false => None,
+        });
+        let answer = answer.await.map_err(RequestRefusal::other)?;
+        answer.ok_or_else(|| RequestRefusal::other("this store has no number of the root yet"))
     }
 }
 

@@ -1,7 +1,6 @@
 //! The children of a store's tree that keep customer accounts, in the order in which they start: the store's part of
 //! the book, its talk with the root, and what it learns from receipts.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use domain::ids::StoreId;
@@ -12,14 +11,14 @@ use runtime::spec::{ChildSpec, Strategy};
 use crate::ledger_writer::{LedgerFactory, LedgerWriter};
 use crate::machine::subordinate::{Subordinate, SubordinatePolicy};
 use crate::root_client::RootClient;
-use crate::store_side::{AccountRequestHandler, RootSync, SettlementFeed};
+use crate::store_side::{RootSync, SettlementFeed, account_router};
 
 const RETIRED_TILLS_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Add the children to a store's tree, and answer the tills' requests. If they fail, customers can still pay in cash.
 pub fn register(context: &mut NodeContext, store: &StoreId, root_client: &RootClient) -> Registration {
     let excusing = excuse_retired_tills(context, store.clone(), root_client.clone());
-    let NodeContext { tree, folder, database, clock, committed, answer, .. } = context;
+    let NodeContext { tree, folder, database, clock, committed, requests, .. } = context;
     tree.group("accounts", Strategy::OneForOne);
     let empty = || Subordinate::new(0, SubordinatePolicy::default(), false);
     let factory = LedgerFactory::in_file(folder.join(crate::FILE), empty, Subordinate::restored);
@@ -38,7 +37,7 @@ pub fn register(context: &mut NodeContext, store: &StoreId, root_client: &RootCl
         SettlementFeed::new(store.to_string(), database.clone(), handle.clone(), committed.clone())
     }));
     tree.child(excusing);
-    *answer = Arc::new(AccountRequestHandler::new(root_client.clone(), answer.clone()));
+    requests.merge(account_router(root_client.clone()));
     Ok(None)
 }
 

@@ -3,15 +3,11 @@
 //! `promotion_use` has a row for each receipt that holds or has taken a use; `promotion_counter` has their number, and
 //! its row is what two processes lock.
 
-use std::sync::Arc;
-
 use db::QueryExt;
 use db::database::Database;
 use domain::promotion::PromotionUse;
-use futures_util::future::BoxFuture;
 use link::apply::Peer;
-use link::requests::{CLAIM_USES, RequestHandler};
-use messages::codec::{from_body, to_body};
+use link::requests::{ClaimUsesRpc, RequestRefusal, Responder};
 use messages::v1::promotions::ClaimUses;
 use sea_orm::{DatabaseTransaction, DbErr};
 
@@ -23,7 +19,6 @@ const KEY_BYTES_MAX: usize = 100;
 
 pub(crate) struct UsageCounters {
     pub(crate) database: Database,
-    pub(crate) next: Arc<dyn RequestHandler>,
 }
 
 /// Counts a use for the receipt, unless it has it already. Returns whether the counter is within its limit.
@@ -64,8 +59,7 @@ pub(crate) fn is_well_formed(wanted: &PromotionUse) -> bool {
 }
 
 impl UsageCounters {
-    async fn claim(&self, body: &[u8]) -> anyhow::Result<bool> {
-        let ClaimUses { receipt, mut uses } = from_body(body)?;
+    async fn claim(&self, ClaimUses { receipt, mut uses }: ClaimUses) -> anyhow::Result<bool> {
         anyhow::ensure!(uses.len() <= USES_MAX && uses.iter().all(is_well_formed), "these are no uses of a promotion");
         // The same order everywhere, or two claims could wait for each other.
         uses.sort();
@@ -81,11 +75,8 @@ impl UsageCounters {
     }
 }
 
-impl RequestHandler for UsageCounters {
-    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        if type_id != CLAIM_USES {
-            return self.next.handle(from, type_id, body);
-        }
-        Box::pin(async move { self.claim(&body).await.map(|it| to_body(&it)).map_err(|error| error.to_string()) })
+impl Responder<ClaimUsesRpc> for UsageCounters {
+    async fn respond(&self, _: &Peer, claim: ClaimUses) -> Result<bool, RequestRefusal> {
+        self.claim(claim).await.map_err(RequestRefusal::other)
     }
 }

@@ -27,6 +27,7 @@ use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use link::notifier::Notifier;
+use link::requests::ClaimUsesRpc;
 use program::feature::{NodeContext, Registration};
 use program::recovery::FeatureRecovery;
 use runtime::periodic_task::PeriodicTask;
@@ -60,8 +61,7 @@ pub fn register(context: &mut NodeContext, published: Notifier) -> Registration 
         vec![context.datasets_changed.clone(), published],
     );
     context.apply = Arc::new(tally::Tally { next: context.apply.clone() });
-    context.answer =
-        Arc::new(counters::UsageCounters { database: context.database.clone(), next: context.answer.clone() });
+    context.requests.route::<ClaimUsesRpc>(counters::UsageCounters { database: context.database.clone() });
     recovery::take_part(context, &book);
     let own = book.clone();
     context.tree.group("promotions", Strategy::OneForOne);

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
-use chrono::NaiveDateTime;
+use chrono::{DateTime, FixedOffset, NaiveDateTime};
 use domain::ids::StoreId;
 use domain::item::Item;
 use domain::money::Price;
@@ -14,7 +14,9 @@ use futures_util::future::BoxFuture;
 use link::apply::Peer;
 use link::datasets::{DatasetRow, DatasetSource};
 use link::notifier::Notifier;
-use link::requests::{CLAIM_USES, Question, RequestHandler, STORE_TIME, put};
+use link::requests::{
+    self, ClaimUsesRpc, EncodedBody, NilBody, Question, RequestRefusal, Responder, StoreTimeRpc, Undecoded,
+};
 use messages::codec::{from_body, to_body};
 use messages::v1::catalogue::ITEMS;
 use messages::v1::promotions::{PRICES, PROMOTIONS};
@@ -30,26 +32,24 @@ const UPSTREAM_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Answers the tills' questions about promotions.
 pub fn register(context: &mut NodeContext, upstream: ActorRef<Question>) -> Registration {
-    context.answer =
-        Arc::new(PromotionRequestHandler { clock: context.clock.clone(), upstream, next: context.answer.clone() });
+    context.requests.route::<StoreTimeRpc>(TimeResponder(context.clock.clone()));
+    context.requests.route::<Undecoded<ClaimUsesRpc>>(ClaimForwarder(upstream));
     Ok(None)
 }
 
-struct PromotionRequestHandler {
-    clock: Clock,
-    upstream: ActorRef<Question>,
-    next: Arc<dyn RequestHandler>,
+struct TimeResponder(Clock);
+
+impl Responder<StoreTimeRpc> for TimeResponder {
+    async fn respond(&self, _: &Peer, _: NilBody) -> Result<DateTime<FixedOffset>, RequestRefusal> {
+        Ok(self.0.now())
+    }
 }
 
-impl RequestHandler for PromotionRequestHandler {
-    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        match type_id {
-            STORE_TIME => Box::pin(std::future::ready(Ok(to_body(&self.clock.now())))),
-            CLAIM_USES => Box::pin(async move {
-                put(&self.upstream, type_id, body, UPSTREAM_TIMEOUT).await.map_err(|error| error.to_string())
-            }),
-            _ => self.next.handle(from, type_id, body),
-        }
+struct ClaimForwarder(ActorRef<Question>);
+
+impl Responder<Undecoded<ClaimUsesRpc>> for ClaimForwarder {
+    async fn respond(&self, _: &Peer, claim: EncodedBody) -> Result<EncodedBody, RequestRefusal> {
+        requests::ask::<Undecoded<ClaimUsesRpc>>(&self.0, &claim, UPSTREAM_TIMEOUT).await.map_err(RequestRefusal::other)
     }
 }
 

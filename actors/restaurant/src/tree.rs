@@ -5,11 +5,9 @@ use std::time::Duration;
 
 use db::database::Database;
 use domain::ids::{StoreId, TillId};
-use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::datasets::DatasetSource;
-use link::requests::{ORDERS, Question, RequestHandler};
-use messages::codec::{from_body, to_body};
+use link::requests::{Question, RequestRefusal, Responder};
 use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
 use runtime::clock::Clock;
@@ -26,7 +24,7 @@ use crate::order_replica::{self, OrderReplica, OwnPrinting};
 use crate::server::{self, FromTill, PrintConnection, RestaurantServer};
 use crate::store::OrderStore;
 use crate::view::RestaurantView;
-use crate::wire::OrderSyncRequest;
+use crate::wire::{OrderSyncRequest, OrderSyncResponse, OrdersRpc};
 
 const FORGET_INTERVAL: Duration = Duration::from_secs(3_600);
 
@@ -80,31 +78,28 @@ pub fn register(
         redoing.ask(server::RedoFact(fact)).await??;
         Ok(RedoOutcome::Done)
     });
-    context.answer = Arc::new(TillSyncHandler { server: server.reference(), next: context.answer.clone() });
+    context.requests.route::<OrdersRpc>(TillSyncHandler { server: server.reference() });
     RestaurantHandle { requests: server.reference(), put_setup: keeper.reference(), views, menu, reader, clock }
 }
 
 /// Takes the tills' reports off the link.
 struct TillSyncHandler {
     server: ActorRef<FromTill>,
-    /// Answers the requests of other features.
-    next: Arc<dyn RequestHandler>,
 }
 
-impl RequestHandler for TillSyncHandler {
-    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        if type_id != ORDERS {
-            return self.next.handle(from, type_id, body);
-        }
-        Box::pin(async move {
-            let till = from.name.rsplit('/').next().and_then(|number| number.parse().ok()).map(TillId);
-            let till = till.filter(|_| from.role == PeerRole::Till).ok_or("only a till takes orders")?;
-            // An empty body only asks whether the server is there.
-            let probe = || Ok(OrderSyncRequest { has_more: true, ..OrderSyncRequest::default() });
-            let report = if body.is_empty() { probe() } else { from_body(&body) }.map_err(|error| error.to_string())?;
-            let news = self.server.ask(FromTill(till, report)).await.map_err(|error| error.to_string())?;
-            Ok(to_body(&news.map_err(|refusal| refusal.code())?))
-        })
+impl Responder<OrdersRpc> for TillSyncHandler {
+    /// An empty body only asks whether the server is there.
+    fn default_params() -> Option<OrderSyncRequest> {
+        Some(OrderSyncRequest { has_more: true, ..OrderSyncRequest::default() })
+    }
+
+    async fn respond(&self, from: &Peer, report: OrderSyncRequest) -> Result<OrderSyncResponse, RequestRefusal> {
+        let till = from.name.rsplit('/').next().and_then(|number| number.parse().ok()).map(TillId);
+        let till = till
+            .filter(|_| from.role == PeerRole::Till)
+            .ok_or_else(|| RequestRefusal::other("only a till takes orders"))?;
+        let news = self.server.ask(FromTill(till, report)).await.map_err(RequestRefusal::other)?;
+        news.map_err(|refusal| RequestRefusal::other(refusal.code()))
     }
 }
 

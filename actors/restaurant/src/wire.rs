@@ -1,10 +1,11 @@
-//! The one request from a till's desk to its server, and the answer (`link::requests::ORDERS`). Fields may only be
+//! The one request from a till's desk to its server, and the answer ([`OrdersRpc`]). Fields may only be
 //! added, with defaults.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use domain::ids::TillId;
+use link::requests::LinkRequest;
 use messages::codec::to_body;
 use messages::v1::kitchen::{Decision, KitchenTicket, KitchenTicketId, Routing};
 use serde::{Deserialize, Serialize};
@@ -19,6 +20,15 @@ use crate::order::{Order, OrderId};
 
 /// What one list in a request or an answer may take, beyond its first member. A link carries 1 MiB.
 const LIST_BYTES_MAX: usize = 128 * 1024;
+
+/// A till gives its server what was ordered, and gets what has changed.
+pub(crate) enum OrdersRpc {}
+
+impl LinkRequest for OrdersRpc {
+    const ID: u32 = 17;
+    type Params = OrderSyncRequest;
+    type Response = OrderSyncResponse;
+}
 
 /// May be repeated: the server knows facts, requests and tickets by their ids.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]

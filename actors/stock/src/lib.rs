@@ -84,7 +84,7 @@ pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> 
         ports,
         trail: context.trail.clone(),
     };
-    context.answer = Arc::new(pages::relay::RelayHandler { office: office.clone(), next: context.answer.clone() });
+    pages::relay::route(&mut context.requests, office.clone());
     if follows {
         let stock = office.stock.clone();
         context.tree.group("stock", Strategy::OneForOne);

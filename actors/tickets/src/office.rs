@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use domain::ids::{ReceiptId, TillId};
 use link::notifier::Notifier;
-use link::requests::{self, Question, RequestError, TICKETS};
-use messages::codec::{from_body, to_body};
+use link::requests::{self, EncodedBody, Question, RequestError};
+use messages::codec::from_body;
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use serde::de::DeserializeOwned;
@@ -22,7 +22,7 @@ use crate::ticket::{Ticket, TicketOrder};
 use crate::ticket_error::TicketError;
 use crate::ticket_replica::{GateDecision, ReceiptEnding, ReceiptTickets, ReplicaView, TicketReplica};
 use crate::venue::bookings::Booking;
-use crate::wire::{ReceiptNeeds, TicketRequest};
+use crate::wire::{ReceiptNeeds, TicketRequest, TicketsRpc};
 use crate::writer::WriterHandle;
 
 /// For one request, with all its tries.
@@ -57,12 +57,11 @@ impl BoxOfficeHandle {
 
     /// `T` is the answer that [`TicketRequest`] names. Without one the error is [`TicketError::NeedsServer`].
     pub async fn ask<T: DeserializeOwned>(&self, request: &TicketRequest) -> Result<T, TicketError> {
-        let body = to_body(request);
         let deadline = Instant::now() + ANSWER_TIMEOUT;
         for _ in 0..TRIES_MAX {
             let within = TRY_TIMEOUT.min(deadline.saturating_duration_since(Instant::now()));
-            match requests::put(&self.server, TICKETS, body.clone(), within).await {
-                Ok(answer) => return from_body(&answer).unwrap_or(Err(TicketError::NeedsServer)),
+            match requests::ask::<TicketsRpc>(&self.server, request, within).await {
+                Ok(EncodedBody(answer)) => return from_body(&answer).unwrap_or(Err(TicketError::NeedsServer)),
                 Err(error) if error == RequestError::NoLine || Instant::now() >= deadline => break,
                 Err(_) => {}
             }
@@ -111,8 +110,8 @@ impl BoxOfficeHandle {
         if self.views.borrow().has_heard {
             return Ok(());
         }
-        let probe = to_body(&TicketRequest::Quote(Vec::new()));
-        if requests::put(&self.server, TICKETS, probe, TRY_TIMEOUT).await.is_err() {
+        let probe = TicketRequest::Quote(Vec::new());
+        if requests::ask::<TicketsRpc>(&self.server, &probe, TRY_TIMEOUT).await.is_err() {
             return Ok(());
         }
         self.notifier.notify();

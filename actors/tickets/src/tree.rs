@@ -6,10 +6,9 @@ use std::time::Duration;
 
 use db::database::Database;
 use domain::ids::TillId;
-use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::notifier::Notifier;
-use link::requests::{Question, RequestHandler, TICKETS};
+use link::requests::{EncodedBody, Question, RequestRefusal, Responder};
 use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
 use runtime::clock::Clock;
@@ -25,6 +24,7 @@ use crate::server_sync::ServerSync;
 use crate::ticket_error::TicketError;
 use crate::ticket_replica::TicketReplica;
 use crate::venue::{Venue, recovery};
+use crate::wire::{TicketRequest, TicketsRpc};
 use crate::writer::WriterHandle;
 
 const TICK_INTERVAL: Duration = Duration::from_secs(1);
@@ -81,7 +81,7 @@ pub fn register(context: &mut NodeContext, database: Database) -> Result<TicketS
         tick.await.map_err(|refusal: TicketError| refusal.code())
     }));
     take_part_in_restores(context, &venue);
-    context.answer = Arc::new(TicketRequestHandler { venue: venue.clone(), next: context.answer.clone() });
+    context.requests.route::<TicketsRpc>(TicketRequestHandler { venue: venue.clone() });
     Ok(TicketServer { settings: context.database.clone(), venue, database, awaited, clock, agents })
 }
 
@@ -104,22 +104,16 @@ fn take_part_in_restores(context: &NodeContext, venue: &WriterHandle<Venue>) {
 /// Takes the requests of tills and gates off the link.
 struct TicketRequestHandler {
     venue: WriterHandle<Venue>,
-    /// Answers the requests of other features.
-    next: Arc<dyn RequestHandler>,
 }
 
-impl RequestHandler for TicketRequestHandler {
-    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        if type_id != TICKETS {
-            return self.next.handle(from, type_id, body);
-        }
-        Box::pin(async move {
-            let till = from.name.rsplit('/').next().and_then(|number| number.parse().ok()).map(TillId);
-            let till = till.filter(|_| from.role == PeerRole::Till).ok_or("only a till sells tickets")?;
-            let request = messages::codec::from_body(&body).map_err(|error| error.to_string())?;
-            let answer = self.venue.run(move |venue, now| Ok(venue.handle_request(till, request, now))).await;
-            answer.map_err(|refusal| refusal.code().to_owned())
-        })
+impl Responder<TicketsRpc> for TicketRequestHandler {
+    async fn respond(&self, from: &Peer, request: TicketRequest) -> Result<EncodedBody, RequestRefusal> {
+        let till = from.name.rsplit('/').next().and_then(|number| number.parse().ok()).map(TillId);
+        let till = till
+            .filter(|_| from.role == PeerRole::Till)
+            .ok_or_else(|| RequestRefusal::other("only a till sells tickets"))?;
+        let answer = self.venue.run(move |venue, now| Ok(venue.handle_request(till, request, now))).await;
+        answer.map(EncodedBody).map_err(|refusal| RequestRefusal::other(refusal.code()))
     }
 }
 

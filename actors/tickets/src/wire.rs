@@ -1,10 +1,11 @@
-//! What a till or a gate asks its server (`link::requests::TICKETS`). Each answer is a `Result` with a
+//! What a till or a gate asks its server ([`TicketsRpc`]). Each answer is a `Result` with a
 //! [`TicketError`](crate::refusal::TicketError). Every request may be lost, repeated or late. Fields may only be added.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use domain::money::Money;
+use link::requests::{EncodedBody, LinkRequest};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -18,6 +19,15 @@ use crate::venue::bookings::BookingRequest;
 
 /// What one list in a request or an answer may take, beyond its first member. A link carries 1 MiB.
 const LIST_BYTES_MAX: usize = 200 * 1024;
+
+/// A till or a gate asks its server. The type of the answer depends on the variant of [`TicketRequest`].
+pub enum TicketsRpc {}
+
+impl LinkRequest for TicketsRpc {
+    const ID: u32 = 18;
+    type Params = TicketRequest;
+    type Response = EncodedBody;
+}
 
 pub type SeatAllotment = BTreeMap<SessionId, BTreeSet<SeatNo>>;
 

@@ -6,8 +6,7 @@ use domain::fiscal_code::FiscalCode;
 use domain::ids::{ReceiptId, TillId};
 use domain::receipt::ReceiptKind;
 use domain::sale_error::SaleError;
-use link::requests::{AskAbove, FIND_SALE};
-use messages::codec::{from_body, to_body};
+use link::requests::{FindSaleRpc, RequestError, ask_above};
 use messages::v1::receipt::{FoundReceipt, Receipt as Closed, ReturnedLine};
 use messages::v1::requests::SaleBy;
 use messages::v1::till::{TillError, TillReply};
@@ -93,14 +92,14 @@ async fn own_sale(till_state: &TillState, by: &SaleBy) -> Result<Option<Closed>,
 /// `Ok(None)`: no node above knows the sale. `Err`: there was no usable answer.
 pub(crate) async fn ask_upstream(till_state: &TillState, by: &SaleBy) -> Result<Option<FoundReceipt>, ()> {
     let Some(upstream) = &till_state.upstream else { return Ok(None) };
-    let question = AskAbove { type_id: FIND_SALE, body: to_body(by) };
-    match upstream.ask_within(FIND_DEADLINE, question).await {
-        Ok(Ok(body)) => from_body(&body)
-            .map(Some)
-            .map_err(|error| tracing::error!(%error, "cannot decode the answer to a sale look-up")),
-        Ok(Err(error)) if error.is_unreachable() => Err(()),
-        Ok(Err(_)) => Ok(None),
-        Err(_) => Err(()),
+    match ask_above::<FindSaleRpc>(upstream, by, FIND_DEADLINE).await {
+        Ok(found) => Ok(Some(found)),
+        Err(RequestError::Undecodable(error)) => {
+            tracing::error!(%error, "cannot decode the answer to a sale look-up");
+            Err(())
+        }
+        Err(error) if error.is_unreachable() => Err(()),
+        Err(_) => Ok(None),
     }
 }
 

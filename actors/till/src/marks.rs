@@ -8,7 +8,7 @@ use std::time::Duration;
 use domain::claims::ClaimKind;
 use domain::receipt::ReceiptKind;
 use domain::sale_error::SaleError;
-use link::requests::CLAIM_MARK;
+use link::requests::ClaimMarkRpc;
 use messages::v1::requests::{ClaimMark, MarkClaimed};
 use messages::v1::settings::SaleRules;
 use messages::v1::till::TillError;
@@ -53,7 +53,7 @@ async fn claim(till_state: &TillState, identity: &str) -> Result<Option<JournalR
     let now = till_state.now();
     let answered = till_state.status().marks_answered;
     let question = ClaimMark { identity: identity.to_owned(), receipt: till_state.uid(), returns: false };
-    let claimed = ask(till_state.upstream.as_ref(), CLAIM_MARK, &question, CLAIM_DEADLINE).await;
+    let claimed = ask::<ClaimMarkRpc>(till_state.upstream.as_ref(), &question, CLAIM_DEADLINE).await;
     if claimed.is_none() && till_state.upstream.is_some() {
         tracing::warn!("cannot check a marked unit: the node above does not answer");
     }

@@ -11,7 +11,7 @@ use domain::receipt::{FiscalBaseline, FiscalProof};
 use domain::rights::{RightRequest, TillRight};
 use domain::sale_error::SaleError;
 use domain::shift::Shift;
-use link::requests::{AskAbove, BUSINESS_DAY, PROGRAM, STORE_TIME, is_ahead};
+use link::requests::{BusinessDayRpc, NilBody, PlainText, ProgramRpc, StoreTimeRpc, ask_above, is_ahead};
 use messages::v1::document::{AuditKind, CashKind, CashMoved, Document, ShiftClosed, ShiftOpened, ShiftTotals};
 use messages::v1::requests::{AskBusinessDay, BusinessDay};
 use messages::v1::settings::CashRules;
@@ -79,7 +79,7 @@ pub(crate) async fn open_shift(
 /// The store's clock decides. Without an answer from the store, the till's own last entry does.
 async fn doubt_about_clock(till_state: &TillState) -> Option<TillPrompt> {
     let at_store: Option<DateTime<FixedOffset>> =
-        ask(till_state.upstream.as_ref(), STORE_TIME, &(), DAY_DEADLINE).await;
+        ask::<StoreTimeRpc>(till_state.upstream.as_ref(), &NilBody, DAY_DEADLINE).await;
     let now = till_state.now();
     let other = match at_store {
         Some(at_store) => Some(at_store.with_timezone(now.offset())).filter(|it| (*it - now).abs() > CLOCKS_DIFFER_MAX),
@@ -93,9 +93,8 @@ async fn doubt_about_clock(till_state: &TillState) -> Option<TillPrompt> {
 async fn store_is_not_older(till_state: &TillState) -> Result<(), TillError> {
     let Some(upstream) = &till_state.upstream else { return Ok(()) };
     let till = &till_state.settings.software;
-    let question = AskAbove { type_id: PROGRAM, body: till.clone().into_bytes() };
-    let Ok(Ok(answer)) = upstream.ask_within(DAY_DEADLINE, question).await else { return Ok(()) };
-    let store = String::from_utf8_lossy(&answer).into_owned();
+    let answer = ask_above::<ProgramRpc>(upstream, &PlainText(till.clone()), DAY_DEADLINE).await;
+    let Ok(PlainText(store)) = answer else { return Ok(()) };
     if is_ahead(till, &store) {
         return Err(refused(SaleError::StoreIsOlder { till: till.clone(), store }));
     }
@@ -105,7 +104,7 @@ async fn store_is_not_older(till_state: &TillState) -> Result<(), TillError> {
 /// The store keeps the business day; a till that cannot ask goes by its own clock.
 async fn business_day(till_state: &TillState) -> Option<NaiveDate> {
     let question = AskBusinessDay { at: till_state.now() };
-    let answer: BusinessDay = ask(till_state.upstream.as_ref(), BUSINESS_DAY, &question, DAY_DEADLINE).await?;
+    let answer: BusinessDay = ask::<BusinessDayRpc>(till_state.upstream.as_ref(), &question, DAY_DEADLINE).await?;
     Some(answer.day)
 }
 

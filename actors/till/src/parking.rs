@@ -14,7 +14,7 @@ use domain::receipt::{LineSource, NewLine, PriceVat, ReceiptInput, ReceiptKind, 
 use domain::sale_error::SaleError;
 use domain::tax::LineTax;
 use domain::vat::VatRate;
-use link::requests::{LIST_PARKED, TAKE_PARKED};
+use link::requests::{ListParkedRpc, TakeParkedRpc};
 use messages::v1::catalogue::Item;
 use messages::v1::document::{Document, ParkedRecalled, ReceiptParked};
 use messages::v1::receipt::{Receipt as Parked, ReceiptLine};
@@ -119,7 +119,7 @@ pub(crate) async fn list_parked(till_state: &mut TillState) -> Result<TillReply,
 async fn all_parked(till_state: &mut TillState) -> Result<Vec<ParkedReceipt>, TillError> {
     let own = store::parked(&till_state.database.reader).await.map_err(not_read)?;
     let question = ListParked { own: own.iter().map(|parked| parked.receipt.uid).collect() };
-    let above = ask(till_state.upstream.as_ref(), LIST_PARKED, &question, PARKED_DEADLINE).await;
+    let above = ask::<ListParkedRpc>(till_state.upstream.as_ref(), &question, PARKED_DEADLINE).await;
     let ParkedList { parked: mut all, gone } = above.unwrap_or_default();
     let own = own.into_iter().filter(|parked| !gone.contains(&parked.receipt.uid));
     let own: Vec<ParkedReceipt> = own.map(|parked| listed(&parked.name, &parked.receipt)).collect();
@@ -142,7 +142,7 @@ async fn take_parked(till_state: &TillState, uid: ReceiptId) -> Result<Parked, T
     let own = store::parked(&till_state.database.reader).await.map_err(not_read)?;
     let own = own.into_iter().map(|parked| parked.receipt).find(|receipt| receipt.uid == uid);
     let above =
-        ask(till_state.upstream.as_ref(), TAKE_PARKED, &TakeParked { uid, has_named_taxes: true }, PARKED_DEADLINE)
+        ask::<TakeParkedRpc>(till_state.upstream.as_ref(), &TakeParked { uid, has_named_taxes: true }, PARKED_DEADLINE)
             .await;
     match (above, own) {
         (Some(RecallOutcome::Yes(receipt)), _) => Ok(*receipt),

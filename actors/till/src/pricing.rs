@@ -13,7 +13,7 @@ use domain::quantity::Quantity;
 use domain::receipt::{LineSource, NewLine};
 use domain::rounding::{line_amount, to_money};
 use domain::sale_error::SaleError;
-use link::requests::STORE_TIME;
+use link::requests::{NilBody, StoreTimeRpc};
 use messages::v1::document::AuditKind;
 use messages::v1::till::TillError;
 use runtime::actor::Scope;
@@ -55,7 +55,8 @@ impl TillState {
         let differs = self.store_clock.differs.clone();
         scope.spawn(async move {
             let before = clock.now();
-            let there: Option<DateTime<FixedOffset>> = ask(upstream.as_ref(), STORE_TIME, &(), ASK_TIME_TIMEOUT).await;
+            let there: Option<DateTime<FixedOffset>> =
+                ask::<StoreTimeRpc>(upstream.as_ref(), &NilBody, ASK_TIME_TIMEOUT).await;
             let here = clock.now();
             // A clock that was set meanwhile says nothing.
             if let Some(there) =

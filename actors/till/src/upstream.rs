@@ -2,27 +2,23 @@
 
 use std::time::Duration;
 
-use link::requests::AskAbove;
-use messages::codec::{from_body, to_body};
+use link::requests::{AskAbove, LinkRequest, RequestError, ask_above};
 use runtime::reference::ActorRef;
-use serde::Serialize;
-use serde::de::DeserializeOwned;
 
 /// `None` if there is no node above, it does not answer in time, or its answer cannot be decoded.
-pub(crate) async fn ask<A: DeserializeOwned>(
+pub(crate) async fn ask<R: LinkRequest>(
     upstream: Option<&ActorRef<AskAbove>>,
-    type_id: u32,
-    question: &impl Serialize,
+    question: &R::Params,
     within: Duration,
-) -> Option<A> {
-    match upstream?.ask_within(within, AskAbove { type_id, body: to_body(question) }).await {
-        Ok(Ok(body)) => from_body(&body)
-            .inspect_err(|error| tracing::error!(type_id, %error, "cannot decode the answer from the node above"))
-            .ok(),
-        Ok(Err(reason)) => {
-            tracing::debug!(type_id, %reason, "a request to the node above failed");
-            None
+) -> Option<R::Response> {
+    ask_above::<R>(upstream?, question, within).await.inspect_err(|error| log_failure(R::ID, error)).ok()
+}
+
+fn log_failure(type_id: u32, reason: &RequestError) {
+    match reason {
+        RequestError::Undecodable(error) => {
+            tracing::error!(type_id, %error, "cannot decode the answer from the node above")
         }
-        Err(_) => None,
+        _ => tracing::debug!(type_id, %reason, "a request to the node above failed"),
     }
 }

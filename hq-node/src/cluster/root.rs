@@ -4,9 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_nats::{Message, Request, RequestErrorKind};
+use futures_util::TryFutureExt;
 use futures_util::future::BoxFuture;
 use link::apply::Peer;
-use link::requests::{ACCOUNTS_SYNC, RequestHandler, UNREACHABLE};
+use link::requests::{RequestHandler, RequestRefusal};
 use processing::ledger_writer::LedgerHandle;
 use processing::machine::root::Root;
 use runtime::actor::{Actor, Scope};
@@ -38,25 +39,29 @@ impl AnyRoot {
         AnyRoot { cluster, handle, here }
     }
 
-    async fn there(&self, from: &Peer, type_id: u32, body: Vec<u8>) -> Result<Vec<u8>, String> {
+    async fn there(&self, from: &Peer, type_id: u32, body: Vec<u8>) -> Result<Vec<u8>, RequestRefusal> {
         let request =
             Request::new().headers(question(from, type_id)).payload(body.into()).timeout(Some(ANSWER_TIMEOUT));
         let reply = self.cluster.client.send_request(SUBJECT, request).await.map_err(|error| match error.kind() {
-            RequestErrorKind::NoResponders => format!("{UNREACHABLE}: no process keeps the accounts just now"),
-            _ => format!("{UNREACHABLE}: the process that keeps the accounts did not answer: {error}"),
+            RequestErrorKind::NoResponders => RequestRefusal::unreachable("no process keeps the accounts just now"),
+            _ => {
+                RequestRefusal::unreachable(format_args!("the process that keeps the accounts did not answer: {error}"))
+            }
         })?;
         match reply.payload.split_first() {
             Some((&ANSWERED, body)) => Ok(body.to_vec()),
-            Some((&REFUSED, sentence)) => Err(String::from_utf8_lossy(sentence).into_owned()),
-            _ => Err(format!("{UNREACHABLE}: the answer of the process that keeps the accounts cannot be read")),
+            Some((&REFUSED, sentence)) => {
+                Err(RequestRefusal::from_text(String::from_utf8_lossy(sentence).into_owned()))
+            }
+            _ => Err(RequestRefusal::unreachable("the answer of the process that keeps the accounts cannot be read")),
         }
     }
 }
 
 impl RequestHandler for AnyRoot {
     fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        if type_id == ACCOUNTS_SYNC && !self.handle.is_open() {
-            Box::pin(self.there(from, type_id, body))
+        if !self.handle.is_open() {
+            Box::pin(self.there(from, type_id, body).map_err(RequestRefusal::into_text))
         } else {
             self.here.handle(from, type_id, body)
         }

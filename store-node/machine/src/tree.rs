@@ -283,7 +283,7 @@ pub async fn server(
     }));
 
     let upstream = Arc::new(uplink.reference::<Question>());
-    let answer = Arc::new(TradeAnswers::new(database.clone(), clock.clone()).asks(upstream.clone()));
+    let requests = TradeAnswers::new(database.clone(), clock.clone()).asks(upstream.clone()).into_router();
     let apply = Arc::new(TradeLedger::new(true));
     let sections = parts.sections.clone();
     let mut context = NodeContext {
@@ -300,7 +300,7 @@ pub async fn server(
         datasets_changed,
         directory,
         apply,
-        answer,
+        requests,
     };
     recovery::datasets::take_part(&context, own_datasets, Notifier::new());
     let accounts = RootClient::new(LedgerHandle::default(), upstream);

@@ -8,7 +8,7 @@ use hq_node::node::HqNode;
 use link::apply::PeerRole;
 use link::frame::{Agreed, Frame, Hello, Pong, Request};
 use link::presence::{Presence, TillLink};
-use link::requests::{NODE_REPORT, TILL_PRESENCE};
+use link::requests::{LinkRequest, TillPresenceRpc};
 use link::transport::Dial;
 use link::transport::websocket::WebSocketDial;
 use messages::v1::view::TillMode;
@@ -41,10 +41,13 @@ fn call(store: &str, tills: u32, id: u64) -> Frame {
     Frame::Request(Request { id, ttl_ms: 15_000, type_id: NODE_REPORT, body })
 }
 
+/// The number of the request in `docs/reference/protocol.md`.
+const NODE_REPORT: u32 = 22;
+
 fn presence(tills: u32, id: u64) -> Frame {
     let tills = (1..=tills).map(|till| TillLink { till, connected: true, since_ms: 0 }).collect();
     let body = messages::codec::to_body(&Presence { tills, ..Presence::default() });
-    Frame::Request(Request { id, ttl_ms: 15_000, type_id: TILL_PRESENCE, body })
+    Frame::Request(Request { id, ttl_ms: 15_000, type_id: TillPresenceRpc::ID, body })
 }
 
 async fn report(url: String, name: String, tills: u32) {

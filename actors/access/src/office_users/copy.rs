@@ -6,15 +6,14 @@ use std::time::Duration;
 use data_encoding::HEXLOWER;
 use db::database::Database;
 use db::{QueryExt, SelectExt};
-use link::requests::{OFFICE_USERS, Question, RequestError, put};
-use messages::codec::{from_body, to_body};
+use link::requests::{self, Question, RequestError};
 use migrations::access::office_user;
 use runtime::reference::ActorRef;
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, QueryOrder};
 use tokio::sync::Mutex;
 
-use super::{AskUsers, OfficeUser, OfficeUserRecords, StoreUsers, digest_of};
+use super::{AskUsers, OfficeUser, OfficeUserRecords, OfficeUsersRpc, digest_of};
 use crate::second_factor;
 
 /// How long a change at the head office takes at most to arrive, while the line is up.
@@ -93,9 +92,11 @@ impl OfficeUsers {
         let _turn = self.syncing.lock().await;
         let stored = office_user::Entity::find().fetch_all(&self.database.reader).await?;
         let known: OfficeUserRecords = stored.into_iter().map(|user| (user.name, user.record)).collect();
-        let asked = to_body(&AskUsers { digest: digest_of(&known) });
-        let answer = put(&self.upstream, OFFICE_USERS, asked, ANSWER_TIMEOUT).await?;
-        let answer: StoreUsers = from_body(&answer).map_err(|error| SyncError::Unreadable(error.to_string()))?;
+        let asked = AskUsers { digest: digest_of(&known) };
+        let answer = match requests::ask::<OfficeUsersRpc>(&self.upstream, &asked, ANSWER_TIMEOUT).await {
+            Err(RequestError::Undecodable(reason)) => return Err(SyncError::Unreadable(reason)),
+            answer => answer?,
+        };
         if let Some(records) = answer.records {
             self.replace(&known, &records).await?;
             tracing::info!(users = records.len(), "the head office's users have changed");

@@ -6,15 +6,13 @@ use std::time::Duration;
 
 use data_encoding::HEXLOWER;
 use db::database::Database;
-use futures_util::future::BoxFuture;
-use link::apply::{Peer, PeerRole};
-use link::requests::{OFFICE_USERS, RequestHandler};
-use messages::codec::{from_body, to_body};
+use link::apply::Peer;
+use link::requests::{RequestRefusal, RequestRouter, Responder, require_store};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 use web::rights::{Right, Role};
 
-use super::{AskUsers, OfficeUser, OfficeUserRecords, StoreUsers, UsersAtStores, digest_of};
+use super::{AskUsers, OfficeUser, OfficeUserRecords, OfficeUsersRpc, StoreUsers, UsersAtStores, digest_of};
 use crate::{people, sign_in};
 
 /// So many records fit one frame of the link.
@@ -24,12 +22,10 @@ const USERS_MAX: usize = 1_000;
 const REUSE_FACTOR: u32 = 20;
 const REUSE_MAX: Duration = Duration::from_secs(10);
 
-#[derive(Clone)]
 pub(crate) struct UserOffers {
     database: Database,
     policy: UsersAtStores,
-    latest: Arc<Mutex<Option<CachedRoster>>>,
-    next: Arc<dyn RequestHandler>,
+    latest: Mutex<Option<CachedRoster>>,
 }
 
 struct CachedRoster {
@@ -55,9 +51,12 @@ impl Roster {
 }
 
 impl UserOffers {
-    /// Other requests go to `next`.
-    pub(crate) fn new(database: Database, policy: UsersAtStores, next: Arc<dyn RequestHandler>) -> UserOffers {
-        UserOffers { database, policy, latest: Arc::default(), next }
+    pub(crate) fn new(database: Database, policy: UsersAtStores) -> UserOffers {
+        UserOffers { database, policy, latest: Mutex::default() }
+    }
+
+    pub(crate) fn route(self, router: &mut RequestRouter) {
+        router.route_spawned::<OfficeUsersRpc>(self);
     }
 
     async fn users_of(&self, store: &str, asked: &AskUsers) -> anyhow::Result<StoreUsers> {
@@ -122,22 +121,12 @@ impl UserOffers {
     }
 }
 
-impl RequestHandler for UserOffers {
-    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        if type_id != OFFICE_USERS {
-            return self.next.handle(from, type_id, body);
-        }
-        Box::pin(async move {
-            if from.role != PeerRole::Store {
-                return Err("only a store may ask for users".to_owned());
-            }
-            let asked: AskUsers = from_body(&body).map_err(|error| error.to_string())?;
-            let offers = self.clone();
-            let store = from.name.clone();
-            // The link's session does not poll this while it waits for the database, and others would wait for the lock.
-            let answered = tokio::spawn(async move { offers.users_of(&store, &asked).await }).await;
-            let users = answered.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
-            Ok(to_body(&users))
-        })
+impl Responder<OfficeUsersRpc> for UserOffers {
+    fn admit(&self, from: &Peer) -> Result<(), RequestRefusal> {
+        require_store(from, "only a store may ask for users")
+    }
+
+    async fn respond(&self, from: &Peer, asked: AskUsers) -> Result<StoreUsers, RequestRefusal> {
+        self.users_of(&from.name, &asked).await.map_err(RequestRefusal::other)
     }
 }

@@ -6,8 +6,7 @@
 use chrono::TimeDelta;
 use db::{QueryExt, SelectExt};
 use domain::ids::ReceiptId;
-use link::requests::CLAIM_MARK;
-use messages::codec::{from_body, to_body};
+use link::requests::{ClaimMarkRpc, RequestError};
 use messages::v1::requests::{ClaimMark, MarkClaimed};
 use migrations::trade::mark;
 use migrations::trade::mark_claim::{ActiveModel, Column, Entity};
@@ -57,10 +56,9 @@ impl TradeAnswers {
 
     /// `None` if there is no parent node or it does not answer.
     async fn claim_above(&self, claim: &ClaimMark) -> Option<MarkClaimed> {
-        let answer = self.upstream.as_ref()?.ask(CLAIM_MARK, to_body(claim)).await;
-        match answer.map(|body| from_body(&body)) {
-            Ok(Ok(claimed)) => Some(claimed),
-            Ok(Err(error)) => {
+        match self.upstream.as_ref()?.call::<ClaimMarkRpc>(claim).await {
+            Ok(claimed) => Some(claimed),
+            Err(RequestError::Undecodable(error)) => {
                 tracing::error!(error = %error, "the answer about a marked unit cannot be read");
                 None
             }

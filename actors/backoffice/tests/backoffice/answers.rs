@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use backoffice::answers::{TradeAnswers, Upstream};
+use backoffice::answers::{FindReceiptRpc, TradeAnswers, Upstream};
 use futures_util::future::BoxFuture;
-use link::requests::{BUSINESS_DAY, FIND_RECEIPT, FIND_SALE, RequestError, RequestHandler};
+use link::requests::{BusinessDayRpc, FindSaleRpc, LinkRequest, RequestError, RequestHandler, RequestRouter};
 use messages::codec::{from_body, to_body};
 use messages::v1::document::ShiftOpened;
 use messages::v1::receipt::{FiscalCode, FiscalProof, FoundReceipt};
@@ -17,7 +17,7 @@ use super::*;
 
 /// The head office as store S1 reaches it, while there is a line.
 struct Office {
-    answers: TradeAnswers,
+    answers: RequestRouter,
     line: AtomicBool,
 }
 
@@ -28,7 +28,7 @@ impl Upstream for Office {
                 return Err(RequestError::NoLine);
             }
             let store = Peer { name: "S1".to_owned(), role: PeerRole::Store };
-            self.answers.handle(&store, type_id, body).await.map_err(RequestError::Refused)
+            self.answers.handle(&store, type_id, body).await.map_err(RequestError::refused)
         })
     }
 }
@@ -37,27 +37,27 @@ struct Chain {
     store: Shop,
     hq: Shop,
     office: Arc<Office>,
-    answers: TradeAnswers,
+    answers: RequestRouter,
 }
 
 impl Chain {
     async fn open() -> Chain {
         let store = Shop::open().await;
         let hq = Shop::open().await;
-        let answers = TradeAnswers::new(hq.database.clone(), Clock::system());
+        let answers = TradeAnswers::new(hq.database.clone(), Clock::system()).into_router();
         let office = Arc::new(Office { answers, line: AtomicBool::new(true) });
-        let answers = TradeAnswers::new(store.database.clone(), Clock::system()).asks(office.clone());
+        let answers = TradeAnswers::new(store.database.clone(), Clock::system()).asks(office.clone()).into_router();
         Chain { store, hq, office, answers }
     }
 
     async fn ask(&self, type_id: u32, body: Vec<u8>) -> Result<FoundReceipt, RequestError> {
         let till = Peer { name: "S1/2".to_owned(), role: PeerRole::Till };
         let answer = self.answers.handle(&till, type_id, body).await;
-        answer.map(|body| from_body(&body).unwrap()).map_err(RequestError::Refused)
+        answer.map(|body| from_body(&body).unwrap()).map_err(RequestError::refused)
     }
 
     async fn sale(&self, by: SaleBy) -> Result<FoundReceipt, RequestError> {
-        self.ask(FIND_SALE, to_body(&by)).await
+        self.ask(FindSaleRpc::ID, to_body(&by)).await
     }
 
     fn line(&self, up: bool) {
@@ -88,7 +88,7 @@ async fn a_store_finds_its_own_sales_in_every_way_without_a_line() {
     for by in [SaleBy::Uid(sold.uid), number(None), number(Some("S1")), code(8)] {
         assert_eq!(chain.sale(by).await.unwrap().receipt, sold);
     }
-    assert_eq!(chain.ask(FIND_RECEIPT, sold.uid.to_string().into_bytes()).await.unwrap().receipt, sold);
+    assert_eq!(chain.ask(FindReceiptRpc::ID, sold.uid.to_string().into_bytes()).await.unwrap().receipt, sold);
     let refused = chain.sale(number(Some("S2"))).await.unwrap_err();
     assert!(refused.is_unreachable() && !refused.is_not_known());
     expect!["the other node refused: unreachable: there is no receipt 4 of S2/1 here, and the head office cannot be asked now"]
@@ -110,7 +110,7 @@ async fn a_store_asks_the_head_office_for_what_it_does_not_know() {
         let by: Vec<_> = found.returned.iter().map(|line| line.by).collect();
         assert_eq!(by, [elsewhere.uid, here.uid], "what is still on its way up counts too");
     }
-    let refused = chain.ask(FIND_RECEIPT, Uuid::nil().to_string().into_bytes()).await.unwrap_err();
+    let refused = chain.ask(FindReceiptRpc::ID, Uuid::nil().to_string().into_bytes()).await.unwrap_err();
     assert!(refused.is_not_known() && !refused.is_unreachable(), "{refused}");
     assert!(chain.sale(code(9)).await.unwrap_err().is_not_known());
 }
@@ -168,12 +168,12 @@ async fn a_unit_that_came_back_in_another_store_is_free_where_it_was_sold() {
 async fn a_shift_that_opens_after_midnight_joins_the_day_of_the_others() {
     let shop = Shop::open().await;
     let ask = async |till: &str, when: &str| {
-        let answers = TradeAnswers::new(shop.database.clone(), Clock::by_hand(at(when)));
+        let answers = TradeAnswers::new(shop.database.clone(), Clock::by_hand(at(when))).into_router();
         // The till's own clock is a year ahead.
         let when = &when.replace("2026", "2027");
         let from = Peer { name: till.to_owned(), role: PeerRole::Till };
         let body = to_body(&AskBusinessDay { at: at(when) });
-        let day: BusinessDay = from_body(&answers.handle(&from, BUSINESS_DAY, body).await.unwrap()).unwrap();
+        let day: BusinessDay = from_body(&answers.handle(&from, BusinessDayRpc::ID, body).await.unwrap()).unwrap();
         day.day.to_string()
     };
     assert_eq!(ask("S1/2", "2026-11-26T00:30:00+03:00").await, "2026-11-26");

@@ -1,7 +1,7 @@
 //! Marked units: claimed by one open receipt, sold once, and sellable again when they came back.
 
 use backoffice::answers::{CLAIM_LAPSES, TradeAnswers};
-use link::requests::{CLAIM_MARK, RequestHandler};
+use link::requests::{ClaimMarkRpc, LinkRequest, RequestHandler, RequestRouter};
 use messages::codec::{from_body, to_body};
 use messages::v1::document::ReceiptCancelled;
 use messages::v1::requests::{ClaimMark, MarkClaimed};
@@ -21,11 +21,11 @@ fn marked(till: u32, sequence: u64, when: &str, marks: &[&str]) -> Receipt {
     receipt
 }
 
-pub(super) async fn claim(answers: &TradeAnswers, peer: &str, receipt: &Receipt, returns: bool) -> MarkClaimed {
+pub(super) async fn claim(answers: &RequestRouter, peer: &str, receipt: &Receipt, returns: bool) -> MarkClaimed {
     let role = if peer.contains('/') { PeerRole::Till } else { PeerRole::Store };
     let from = Peer { name: peer.to_owned(), role };
     let body = to_body(&ClaimMark { identity: UNIT.to_owned(), receipt: receipt.uid, returns });
-    from_body(&answers.handle(&from, CLAIM_MARK, body).await.unwrap()).unwrap()
+    from_body(&answers.handle(&from, ClaimMarkRpc::ID, body).await.unwrap()).unwrap()
 }
 
 fn taken(receipt: &Receipt) -> MarkClaimed {
@@ -36,7 +36,7 @@ fn taken(receipt: &Receipt) -> MarkClaimed {
 async fn a_unit_is_held_by_one_receipt_and_free_when_that_ends_without_it() {
     let shop = Shop::open().await;
     let clock = Clock::by_hand(at("2026-11-25T09:00:00+03:00"));
-    let answers = TradeAnswers::new(shop.database.clone(), clock.clone());
+    let answers = TradeAnswers::new(shop.database.clone(), clock.clone()).into_router();
     let first = marked(1, 1, "2026-11-25T09:15:00+03:00", &[UNIT]);
     let second = marked(2, 1, "2026-11-25T09:16:00+03:00", &[UNIT]);
     assert_eq!(claim(&answers, "S1/1", &first, false).await, MarkClaimed::Yes);
@@ -61,7 +61,7 @@ async fn a_unit_is_held_by_one_receipt_and_free_when_that_ends_without_it() {
 #[tokio::test]
 async fn a_unit_is_sold_comes_back_and_is_sold_again() {
     let shop = Shop::open().await;
-    let answers = TradeAnswers::new(shop.database.clone(), Clock::system());
+    let answers = TradeAnswers::new(shop.database.clone(), Clock::system()).into_router();
     let first = marked(1, 1, "2026-11-25T09:15:00+03:00", &[UNIT]);
     let second = marked(2, 1, "2026-11-25T12:00:00+03:00", &[UNIT]);
     assert_eq!(claim(&answers, "S1/1", &first, false).await, MarkClaimed::Yes);
@@ -90,7 +90,7 @@ async fn a_unit_that_two_tills_sold_is_kept_and_becomes_an_incident() {
     expect!["The marked unit 0104600439931256215Qbag! was sold twice: by receipt 1 of S1/2 and by receipt 5 of S1/1. Both are kept: see which code was scanned wrongly."].assert_eq(&shop.incidents().await.join("\n"));
     assert_eq!(shop.receipts(&[early, late.clone()]).await, vec![ApplyOutcome::Duplicate; 2]);
     assert_eq!(shop.incidents().await.len(), 1);
-    let answers = TradeAnswers::new(shop.database.clone(), Clock::system());
+    let answers = TradeAnswers::new(shop.database.clone(), Clock::system()).into_router();
     let third = marked(3, 1, "2026-11-25T12:00:00+03:00", &[UNIT]);
     assert_eq!(claim(&answers, "S1/3", &third, false).await, taken(&late), "the later sale counts");
 }

@@ -1,7 +1,7 @@
 //! Receipts that were put aside: listed, taken by one till, taken up by one receipt.
 
 use backoffice::answers::{TAKE_LAPSES, TradeAnswers};
-use link::requests::{LIST_PARKED, RequestHandler, TAKE_PARKED};
+use link::requests::{LinkRequest, ListParkedRpc, RequestHandler, RequestRouter, TakeParkedRpc};
 use messages::codec::{from_body, to_body};
 use messages::v1::document::{ParkedRecalled, ReceiptParked};
 use messages::v1::requests::{ListParked, ParkedList, ParkedReceipt, RecallOutcome, TakeParked};
@@ -38,27 +38,27 @@ impl Shop {
 }
 
 struct Tills {
-    answers: TradeAnswers,
+    answers: RequestRouter,
     clock: Clock,
 }
 
 impl Tills {
     fn of(shop: &Shop) -> Tills {
         let clock = Clock::by_hand(at("2026-11-25T09:20:00+03:00"));
-        Tills { answers: TradeAnswers::new(shop.database.clone(), clock.clone()), clock }
+        Tills { answers: TradeAnswers::new(shop.database.clone(), clock.clone()).into_router(), clock }
     }
 
     async fn list(&self, till: &str) -> Vec<ParkedReceipt> {
         let from = Peer { name: till.to_owned(), role: PeerRole::Till };
         let body = to_body(&ListParked::default());
-        let list: ParkedList = from_body(&self.answers.handle(&from, LIST_PARKED, body).await.unwrap()).unwrap();
+        let list: ParkedList = from_body(&self.answers.handle(&from, ListParkedRpc::ID, body).await.unwrap()).unwrap();
         list.parked
     }
 
     async fn take(&self, till: &str, parked: &ReceiptParked) -> RecallOutcome {
         let from = Peer { name: till.to_owned(), role: PeerRole::Till };
         let body = to_body(&TakeParked { uid: parked.receipt.uid, has_named_taxes: true });
-        from_body(&self.answers.handle(&from, TAKE_PARKED, body).await.unwrap()).unwrap()
+        from_body(&self.answers.handle(&from, TakeParkedRpc::ID, body).await.unwrap()).unwrap()
     }
 }
 
@@ -151,7 +151,7 @@ async fn a_till_of_an_earlier_release_cannot_take_what_it_would_sell_wrongly() {
     let take_at_earlier_till = async |parked: &ReceiptParked| -> RecallOutcome {
         let from = Peer { name: "S1/2".to_owned(), role: PeerRole::Till };
         let body = to_body(&TakeParked { uid: parked.receipt.uid, has_named_taxes: false });
-        from_body(&tills.answers.handle(&from, TAKE_PARKED, body).await.unwrap()).unwrap()
+        from_body(&tills.answers.handle(&from, TakeParkedRpc::ID, body).await.unwrap()).unwrap()
     };
     assert!(matches!(take_at_earlier_till(&plain).await, RecallOutcome::Yes(_)));
     assert_eq!(take_at_earlier_till(&by_the_pound).await, RecallOutcome::Unknown);

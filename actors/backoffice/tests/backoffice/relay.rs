@@ -1,5 +1,8 @@
 //! A store server passes on what it applied, in the same transaction, and nothing else.
 
+use backoffice::answers::FindReceiptRpc;
+use link::requests::{LinkRequest, RequestHandler};
+
 use super::*;
 
 #[tokio::test]
@@ -31,13 +34,11 @@ async fn a_store_relays_what_it_applied_and_answers_for_receipts() {
 
     let uid = trade()[0].uid.to_string();
     let clock = runtime::clock::Clock::system();
-    let answerer = backoffice::answers::TradeAnswers::new(shop.database.clone(), clock);
-    let ask = async |type_id, text: &str| {
-        link::requests::RequestHandler::handle(&answerer, &from, type_id, text.as_bytes().to_vec()).await
-    };
-    let body = ask(link::requests::FIND_RECEIPT, &uid).await.unwrap();
+    let answerer = backoffice::answers::TradeAnswers::new(shop.database.clone(), clock).into_router();
+    let ask = async |type_id, text: &str| answerer.handle(&from, type_id, text.as_bytes().to_vec()).await;
+    let body = ask(FindReceiptRpc::ID, &uid).await.unwrap();
     let found: messages::v1::receipt::FoundReceipt = messages::codec::from_body(&body).unwrap();
     assert_eq!((found.receipt, found.returned.len()), (trade()[0].clone(), 2));
-    assert_eq!(ask(link::requests::FIND_RECEIPT, "42").await.unwrap_err(), "\"42\" is not the number of a receipt");
+    assert_eq!(ask(FindReceiptRpc::ID, "42").await.unwrap_err(), "\"42\" is not the number of a receipt");
     assert_eq!(ask(99, &uid).await.unwrap_err(), "questions of kind 99 are not answered here");
 }

@@ -5,18 +5,13 @@
 //! no shift yet, so it takes the zone that its owner chooses for the business.
 
 use std::cell::Cell;
-use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::Context;
 use chrono::DateTime;
 use domain::zone::Zone;
-use futures_util::FutureExt;
-use futures_util::future::BoxFuture;
-use link::apply::{Peer, PeerRole};
-use link::requests::{OFFER_ZONE, Question, RequestHandler, put};
+use link::apply::Peer;
+use link::requests::{self, EmptyBody, LinkRequest, Question, RequestRefusal, Responder, require_store};
 use link::uplink::ASK_TIMEOUT;
-use messages::codec::{from_body, to_body};
 use program::feature::{NodeContext, Registration};
 use runtime::clock::Clock;
 use runtime::periodic_task::PeriodicTask;
@@ -30,6 +25,15 @@ use crate::records::BusinessRecords;
 /// The pause between attempts while the store has no shift or no line.
 const OFFER_INTERVAL: Duration = Duration::from_secs(2);
 
+/// A store offers the time zone of its machine.
+pub(super) enum OfferZoneRpc {}
+
+impl LinkRequest for OfferZoneRpc {
+    const ID: u32 = 24;
+    type Params = Zone;
+    type Response = EmptyBody;
+}
+
 /// At a store server: `registering/zone` offers the machine's zone until the head office has answered once.
 pub fn register_at_store(context: &mut NodeContext, upstream: ActorRef<Question>) -> Registration {
     let Some(zone) = machine_zone().filter(|_| context.clock.is_system()) else { return Ok(None) };
@@ -39,7 +43,7 @@ pub fn register_at_store(context: &mut NodeContext, upstream: ActorRef<Question>
     let offer = async move || {
         if !is_answered.get() && is_worth_offering(&zone, &clock, &reader).await? {
             // A head office of an earlier release refuses the request, which is an answer too.
-            let answer = put(&upstream, OFFER_ZONE, to_body(&zone), ASK_TIMEOUT).await;
+            let answer = requests::ask::<OfferZoneRpc>(&upstream, &zone, ASK_TIMEOUT).await;
             is_answered.set(!answer.is_err_and(|error| error.is_unreachable()));
         }
         Ok::<(), DbErr>(())
@@ -86,32 +90,17 @@ pub async fn last_shifts(reader: &DatabaseConnection) -> Result<Vec<LastShift>, 
 
 /// Takes the offers at the head office.
 pub(super) struct ZoneOffers {
-    records: BusinessRecords,
-    next: Arc<dyn RequestHandler>,
+    pub(super) records: BusinessRecords,
 }
 
-impl ZoneOffers {
-    pub(super) fn new(records: BusinessRecords, next: Arc<dyn RequestHandler>) -> ZoneOffers {
-        ZoneOffers { records, next }
+impl Responder<OfferZoneRpc> for ZoneOffers {
+    fn admit(&self, from: &Peer) -> Result<(), RequestRefusal> {
+        require_store(from, "only a store has a time zone")
     }
 
-    async fn take(&self, from: &Peer, body: Vec<u8>) -> anyhow::Result<()> {
-        anyhow::ensure!(from.role == PeerRole::Store, "only a store has a time zone");
-        let store = from.name.parse()?;
-        let zone: Zone = from_body(&body)?;
-        let records = self.records.clone();
-        // The link's session does not poll this future while it waits for the database itself, so the transaction
-        // needs a task of its own.
-        let adopted = tokio::spawn(async move { records.adopt_zone(&store, zone).await });
-        Ok(adopted.await.context("the zone was not stored")??)
-    }
-}
-
-impl RequestHandler for ZoneOffers {
-    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        if type_id != OFFER_ZONE {
-            return self.next.handle(from, type_id, body);
-        }
-        self.take(from, body).map(|taken| taken.map(|()| Vec::new()).map_err(|error| error.to_string())).boxed()
+    async fn respond(&self, from: &Peer, zone: Zone) -> Result<EmptyBody, RequestRefusal> {
+        let store = from.name.parse().map_err(RequestRefusal::other)?;
+        self.records.adopt_zone(&store, zone).await.map_err(RequestRefusal::other)?;
+        Ok(EmptyBody)
     }
 }

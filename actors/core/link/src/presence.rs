@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use chrono::Utc;
-use messages::codec::{from_body, to_body};
+use messages::codec::from_body;
 use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::ChildSpec;
@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
 use crate::downlinks::{PeerStatus, Status, refresh_peers};
-use crate::requests::{Question, TILL_PRESENCE, put};
+use crate::requests::{self, Question, TillPresenceRpc};
 use crate::uplink::ASK_TIMEOUT;
 
 /// A change is reported within this time.
@@ -89,7 +89,7 @@ pub fn reporter(
         if is_known && is_due {
             let versions = highest_versions(&peers, own_datasets);
             let report = Presence { at_ms: Utc::now().timestamp_millis(), tills, versions };
-            let answer = put(&upstream, TILL_PRESENCE, to_body(&report), ASK_TIMEOUT).await;
+            let answer = requests::ask::<TillPresenceRpc>(&upstream, &report, ASK_TIMEOUT).await;
             // An older head office refuses; asking it again at once would not help.
             let is_lost = answer.is_err_and(|error| error.is_unreachable());
             sent.replace((!is_lost).then(|| (Instant::now(), report.tills)));
@@ -100,6 +100,8 @@ pub fn reporter(
 
 #[cfg(test)]
 mod tests {
+    use messages::codec::to_body;
+
     use super::*;
 
     #[test]

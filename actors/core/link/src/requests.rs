@@ -1,68 +1,40 @@
 //! Requests between nodes. Each has a deadline and ends in an answer or an error. None moves money by itself.
 
+mod body;
+mod refusal;
+mod router;
+mod shared;
+
+use std::marker::PhantomData;
 use std::time::Duration;
 
-use futures_util::future::BoxFuture;
 use runtime::reference::ActorRef;
 use tokio::sync::oneshot;
 
-use crate::apply::Peer;
+pub use body::{EmptyBody, EncodedBody, NilBody, PlainText, WireBody};
+pub use refusal::{RequestRefusal, require_store};
+pub use router::{DuplicateRoute, RequestHandler, RequestRouter, Responder};
+pub use shared::{
+    AuthoriseRpc, BusinessDayRpc, ClaimMarkRpc, ClaimUsesRpc, FindSaleRpc, IdentifyRpc, ListParkedRpc, ProgramRpc,
+    ReleaseRpc, RenewRpc, StoreTimeRpc, TakeParkedRpc, TillOperationsRpc, TillPresenceRpc,
+};
 
-/// Find a receipt: body is a receipt uid as text, answer a `v1::receipt::Receipt` body with what has already been
-/// returned.
-pub const FIND_RECEIPT: u32 = 1;
-/// Find a sale: body `v1::requests::SaleBy`, answer as for [`FIND_RECEIPT`].
-pub const FIND_SALE: u32 = 2;
-/// What is parked in the store: body `v1::requests::ListParked`, answer `ParkedList`.
-pub const LIST_PARKED: u32 = 3;
-/// Body `v1::requests::TakeParked`, answer `Taken`.
-pub const TAKE_PARKED: u32 = 4;
-/// Body `v1::requests::ClaimMark`, answer `MarkClaimed`.
-pub const CLAIM_MARK: u32 = 5;
-/// Body `v1::requests::AskBusinessDay`, answer `BusinessDay`.
-pub const BUSINESS_DAY: u32 = 6;
-/// Body `v1::accounts::IdentifyCustomer`, answer `Identified`.
-pub const IDENTIFY: u32 = 7;
-/// Body `v1::accounts::Authorise`, answer `Authorisation`.
-pub const AUTHORISE: u32 = 8;
-/// Body `v1::accounts::Release`, answer `Authorisation`.
-pub const RELEASE: u32 = 9;
-/// Body `v1::accounts::TillOperations`, answer `OperationsTaken`.
-pub const TILL_OPERATIONS: u32 = 10;
-/// From a subordinate to its root: the processing centre defines both bodies.
-pub const ACCOUNTS_SYNC: u32 = 11;
-/// Renew the certificate of a node that links by key; handled by the link itself. No body. The answer is PEM text, with
-/// the node's own certificate first.
-pub const RENEW: u32 = 12;
+/// A kind of request, named by a marker type. A feature that holds both ends of a request declares it itself.
+pub trait LinkRequest: 'static {
+    /// The number on the wire. `docs/reference/protocol.md` lists all numbers, and none is ever reused.
+    const ID: u32;
+    type Params: WireBody;
+    type Response: WireBody;
+}
 
-/// Exchange program names and versions; both bodies are text. Every node answers it.
-pub const PROGRAM: u32 = 13;
-/// A store reports which of its tills are connected; handled by the link itself, see [`crate::presence`].
-pub const TILL_PRESENCE: u32 = 14;
-/// A store asks the head office for its share of the licensed seats. Licensing defines both bodies.
-pub const LICENCE_CHECK_IN: u32 = 15;
-/// A till takes, renews or gives back its seat at its store. Licensing defines both bodies.
-pub const LICENCE_HEARTBEAT: u32 = 16;
-/// A till gives its restaurant server what was ordered, and gets what has changed. The restaurant defines both bodies.
-pub const ORDERS: u32 = 17;
-/// A till or a gate asks its ticket server. The tickets feature defines both bodies.
-pub const TICKETS: u32 = 18;
-/// Body `v1::promotions::ClaimUses`, answer a `bool`. A store passes it on to the head office.
-pub const CLAIM_USES: u32 = 19;
-/// No body; the answer is the store's time with its offset.
-pub const STORE_TIME: u32 = 20;
-/// A store passes a visit to its stock pages on to the head office. The stock feature defines both bodies.
-pub const STOCK_PAGE: u32 = 21;
-/// A node reports its state and gets its orders. The fleet feature defines both bodies.
-pub const NODE_REPORT: u32 = 22;
-/// A store asks for the head office's users who may sign in there. The access feature defines both bodies.
-pub const OFFICE_USERS: u32 = 23;
-/// A store offers the time zone of its machine: body `domain::zone::Zone`, empty answer.
-pub const OFFER_ZONE: u32 = 24;
-/// A store gives the head office its trail to keep, or asks for it back. The backups feature defines both bodies.
-pub const OFFER_TRAIL: u32 = 25;
-/// A store asks for the head office's trail to keep, or gives it back. The bodies are those of [`OFFER_TRAIL`], swapped.
-pub const KEEP_TRAIL: u32 = 26;
+/// The request `R` with both bodies left as bytes, so that a store passes on fields that only newer nodes know.
+pub struct Undecoded<R>(PhantomData<R>);
+
+impl<R: LinkRequest> LinkRequest for Undecoded<R> {
+    const ID: u32 = R::ID;
+    type Params = EncodedBody;
+    type Response = EncodedBody;
+}
 
 /// Name and version of this program.
 pub const SOFTWARE: &str = concat!("openstore ", env!("CARGO_PKG_VERSION"));
@@ -77,11 +49,6 @@ pub fn is_ahead(software: &str, of: &str) -> bool {
     release(software).zip(release(of)).is_some_and(|(ours, theirs)| ours > theirs)
 }
 
-/// The prefix of a refusal when neither the asked node nor any above it has what was requested.
-pub const NOT_KNOWN: &str = "not known";
-/// The prefix of a refusal when the asked node does not have it and cannot reach the node above.
-pub const UNREACHABLE: &str = "unreachable";
-
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RequestError {
     #[error("there is no line to the other node")]
@@ -89,36 +56,45 @@ pub enum RequestError {
     #[error("the other node did not answer in time")]
     Deadline,
     #[error("the other node refused: {0}")]
-    Refused(String),
+    Refused(RequestRefusal),
+    /// The other node has carried out the request.
+    #[error("the answer of the other node cannot be decoded: {0}")]
+    Undecodable(String),
 }
 
 impl RequestError {
+    /// Reads the text of a refusal, as it came over the line.
+    pub fn refused(text: String) -> RequestError {
+        RequestError::Refused(RequestRefusal::from_text(text))
+    }
+
     /// Every node was asked, and none has it.
     pub fn is_not_known(&self) -> bool {
-        matches!(self, RequestError::Refused(text) if text.starts_with(NOT_KNOWN))
+        matches!(self, RequestError::Refused(RequestRefusal::NotKnown(_)))
     }
 
     /// The result is inconclusive, because a node could not be reached.
     pub fn is_unreachable(&self) -> bool {
-        match self {
-            RequestError::NoLine | RequestError::Deadline => true,
-            RequestError::Refused(text) => text.starts_with(UNREACHABLE),
-        }
+        matches!(
+            self,
+            RequestError::NoLine | RequestError::Deadline | RequestError::Refused(RequestRefusal::Unreachable(_))
+        )
     }
 }
 
-/// Handles requests from other nodes.
-pub trait RequestHandler: Send + Sync + 'static {
-    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>>;
-}
-
 /// Send a request to the node above without blocking the uplink's mailbox, so that many can be pending. Sender:
-/// features, through [`put`]. Answer: a receiver for the reply. Repeat: yes.
+/// features, through [`ask`]. Answer: a receiver for the reply. Repeat: yes.
 #[derive(Clone, Debug, actix::Message)]
 #[rtype(result = "Result<PendingResponse, RequestError>")]
 pub struct Question {
     pub type_id: u32,
     pub body: Vec<u8>,
+}
+
+impl Question {
+    pub fn new<R: LinkRequest>(params: &R::Params) -> Question {
+        Question { type_id: R::ID, body: params.to_wire() }
+    }
 }
 
 /// A pending reply.
@@ -134,6 +110,19 @@ impl PendingResponse {
 }
 
 /// Ask the node above, with a timeout. Other requests can run concurrently.
+pub async fn ask<R: LinkRequest>(
+    upstream: &ActorRef<Question>,
+    params: &R::Params,
+    within: Duration,
+) -> Result<R::Response, RequestError> {
+    decode_answer::<R>(put(upstream, R::ID, params.to_wire(), within).await?)
+}
+
+pub fn decode_answer<R: LinkRequest>(body: Vec<u8>) -> Result<R::Response, RequestError> {
+    R::Response::from_wire(body).map_err(|error| RequestError::Undecodable(error.to_string()))
+}
+
+/// This is [`ask`] in bytes, for a connection that tests replace with a line of their own.
 pub async fn put(
     upstream: &ActorRef<Question>,
     type_id: u32,
@@ -153,6 +142,25 @@ pub async fn put(
 pub struct AskAbove {
     pub type_id: u32,
     pub body: Vec<u8>,
+}
+
+/// Ask the node above through [`AskAbove`], with a timeout.
+pub async fn ask_above<R: LinkRequest>(
+    upstream: &ActorRef<AskAbove>,
+    params: &R::Params,
+    within: Duration,
+) -> Result<R::Response, RequestError> {
+    let question = AskAbove { type_id: R::ID, body: params.to_wire() };
+    decode_answer::<R>(put_above(upstream, question, within).await?)
+}
+
+async fn put_above(
+    upstream: &ActorRef<AskAbove>,
+    question: AskAbove,
+    within: Duration,
+) -> Result<Vec<u8>, RequestError> {
+    // The request may have left even if the uplink has not answered.
+    upstream.ask_within(within, question).await.unwrap_or(Err(RequestError::Deadline))
 }
 
 #[cfg(test)]

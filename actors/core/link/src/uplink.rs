@@ -329,7 +329,7 @@ impl Uplink {
             return Err(RequestError::NoLine);
         }
         if body.len() > BODY_BYTES_MAX {
-            return Err(RequestError::Refused("the question is too large for the line".to_owned()));
+            return Err(RequestError::refused("the question is too large for the line".to_owned()));
         }
         let (answer, answered) = oneshot::channel();
         let ask = QueuedRequest { type_id, body, until: Instant::now() + ASK_TIMEOUT, answer };

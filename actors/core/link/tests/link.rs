@@ -31,6 +31,8 @@ mod mending;
 mod office;
 #[path = "link/recovery.rs"]
 mod recovery;
+#[path = "link/requests.rs"]
+mod requests;
 #[path = "link/rules.rs"]
 mod rules;
 #[path = "link/script.rs"]

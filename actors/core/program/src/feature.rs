@@ -10,7 +10,7 @@ use link::apply::Apply;
 use link::datasets::table::TableDatasets;
 use link::downlinks::{DownlinkSettings, Downlinks};
 use link::notifier::Notifier;
-use link::requests::RequestHandler;
+use link::requests::RequestRouter;
 use runtime::clock::Clock;
 use runtime::disk::Disk;
 use runtime::node::{ChildRef, Tree};
@@ -51,8 +51,8 @@ pub struct NodeContext {
     pub directory: DirectoryCache,
     /// Applies documents from below. A feature that starts before the links may wrap it to take its own kinds.
     pub apply: Arc<dyn Apply>,
-    /// Answers requests from below, and is wrapped in the same way.
-    pub answer: Arc<dyn RequestHandler>,
+    /// Answers requests from below. Only a feature that starts before the links can add its routes.
+    pub requests: RequestRouter,
     pub trail: TrailWriter,
     pub restore_steps: RestoreSteps,
     /// What all features of this server have declared.
@@ -116,6 +116,7 @@ impl NodeContext {
                 *pages = register(self, node)?;
             }
         }
+        self.requests.check()?;
         let links = links(self);
         for (feature, pages) in features.iter().zip(&mut pages) {
             if let Register::AfterLinks(register) = feature.register {
@@ -134,7 +135,7 @@ impl NodeContext {
     pub fn downlinks(&self, settings: DownlinkSettings, admit: Arc<dyn Admit>) -> impl Fn() -> Downlinks + use<> {
         let database = self.database.clone();
         let apply = self.apply.clone();
-        let answer = self.answer.clone();
+        let answer = Arc::new(self.requests.clone());
         let changed = self.datasets_changed.clone();
         let committed = self.committed.clone();
         let settings = settings.clock(self.clock.clone());

@@ -13,7 +13,7 @@ use domain::receipt::account::{Lot, MovementKind};
 use domain::tender::Wallet;
 use futures_util::future::join_all;
 use link::apply::{Peer, PeerRole};
-use link::requests::{ACCOUNTS_SYNC, RequestHandler};
+use link::requests::{LinkRequest, RequestHandler, RequestRouter};
 use messages::codec::from_body;
 use messages::v1::accounts::{AccountOperation, ReceiptSettlement};
 use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
@@ -21,7 +21,8 @@ use processing::machine::root::Root;
 use processing::machine::subordinate::{Subordinate, SubordinatePolicy};
 use processing::machine::wire::{RootRequest, RootResponse, ToRoot, WantTarget};
 use processing::machine::{InputTime, LedgerMachine};
-use processing::root_side::RootRequestHandler;
+use processing::root_client::AccountsSyncRpc;
+use processing::root_side::root_router;
 use runtime::clock::Clock;
 
 use crate::{number, per_mille, root_in, timed};
@@ -40,11 +41,11 @@ pub(crate) async fn measure() {
 struct Store {
     machine: Subordinate,
     peer: Peer,
-    root: RootRequestHandler,
+    root: RequestRouter,
 }
 
 impl Store {
-    fn new(name: String, root: &RootRequestHandler) -> Store {
+    fn new(name: String, root: &RequestRouter) -> Store {
         let peer = Peer { name, role: PeerRole::Store };
         Store { machine: Subordinate::new(0, SubordinatePolicy::default(), false), peer, root: root.clone() }
     }
@@ -54,7 +55,7 @@ impl Store {
         let mut messages = vec![first];
         while !messages.is_empty() {
             let body = RootRequest { node: self.machine.me(), messages, waits: false }.to_body();
-            let answer = self.root.handle(&self.peer, ACCOUNTS_SYNC, body).await.expect("answered");
+            let answer = self.root.handle(&self.peer, AccountsSyncRpc::ID, body).await.expect("answered");
             let answered: RootResponse = from_body(&answer).expect("an answer");
             messages = if self.machine.is_enrolled() {
                 answered.replies.into_iter().flat_map(|reply| self.machine.on_reply(reply, NOW)).collect()
@@ -110,7 +111,7 @@ async fn run() {
         }
     };
     handle.ask(Vec::new(), open).await.expect("opened");
-    let root = RootRequestHandler::new(handle.clone(), None);
+    let root = root_router(handle.clone());
     let mut stores: Vec<Store> = (0..STORES).map(|n| Store::new(format!("S{n}"), &root)).collect();
     let each = documents / STORES;
     for (n, store) in (0..).zip(&mut stores) {

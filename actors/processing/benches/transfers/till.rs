@@ -15,7 +15,7 @@ use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
 use processing::machine::root::{self, DeskAction, DeskRequest, Root};
 use processing::machine::subordinate::{Subordinate, SubordinatePolicy};
 use processing::root_client::RootClient;
-use processing::root_side::{LocalConnection, RootRequestHandler};
+use processing::root_side::{LocalConnection, root_router};
 use processing::store_side::RootSync;
 use runtime::clock::Clock;
 use runtime::node::Tree;
@@ -56,7 +56,7 @@ async fn run() {
         std::future::ready(Ok(LedgerWriter::new(factory.clone(), opened.clone(), Clock::system())))
     }));
     let store = Peer { name: "S1".to_owned(), role: PeerRole::Store };
-    let line = Arc::new(LocalConnection { root: RootRequestHandler::new(root_door.clone(), None), store });
+    let line = Arc::new(LocalConnection { root: root_router(root_door.clone()), store });
     let root_client = RootClient::new(store_door, line);
     let talking = root_client.clone();
     tree.child(ChildSpec::new("accounts/talk", "store_talk", move || {

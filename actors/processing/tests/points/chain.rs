@@ -20,7 +20,7 @@ use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
 use processing::machine::root::{self, DeskAction, DeskRequest, Root};
 use processing::machine::subordinate::{Subordinate, SubordinatePolicy};
 use processing::root_client::{RootClient, RootConnection};
-use processing::root_side::{LocalConnection, RootRequestHandler};
+use processing::root_side::{LocalConnection, root_router};
 use processing::store::BookStore;
 use processing::store_side::RootSync;
 use runtime::clock::Clock;
@@ -106,7 +106,7 @@ impl Chain {
             }));
             let up = Arc::new(AtomicBool::new(true));
             let peer = Peer { name: store.clone(), role: PeerRole::Store };
-            let line = LocalConnection { root: RootRequestHandler::new(root.clone(), None), store: peer };
+            let line = LocalConnection { root: root_router(root.clone()), store: peer };
             let root_client = RootClient::new(handle, Arc::new(CutLine { line, up: up.clone() }));
             let talking = root_client.clone();
             tree.child(ChildSpec::new(format!("talk/{store}"), "store_talk", move || {

@@ -9,13 +9,10 @@ use actix::System;
 use chrono::{DateTime, FixedOffset};
 use domain::ledger::OperationId;
 use domain::ledger::transfer::Day;
-use futures_util::future::BoxFuture;
-use link::apply::Peer;
-use link::requests::RequestHandler;
+use link::requests::RequestRouter;
 use processing::machine::root::{DeskAction, PeerStanding, Root};
 use processing::machine::subordinate::{Subordinate, SyncStatus};
 use processing::root_client::RootClient;
-use processing::store_side::AccountRequestHandler;
 use runtime::clock::Clock;
 use tokio::sync::Notify;
 use tokio::time::Instant;
@@ -64,16 +61,8 @@ impl Ear {
     }
 }
 
-struct Nobody;
-
-impl RequestHandler for Nobody {
-    fn handle<'a>(&'a self, _: &'a Peer, _: u32, _: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        Box::pin(std::future::ready(Err("nobody else answers here".to_owned())))
-    }
-}
-
 struct Shop {
-    life: Option<(Life<Subordinate>, Arc<AccountRequestHandler>, RootClient)>,
+    life: Option<(Life<Subordinate>, Arc<RequestRouter>, RootClient)>,
     clock: Clock,
 }
 

@@ -7,11 +7,11 @@ use processing::ledger_writer::LedgerHandle;
 use processing::machine::root::Root;
 use processing::machine::subordinate::Subordinate;
 use processing::root_client::RootClient;
-use processing::root_side::{RootRequestHandler, RootTicks};
-use processing::store_side::{AccountRequestHandler, RootSync};
+use processing::root_side::{RootTicks, root_router};
+use processing::store_side::{RootSync, account_router};
 use runtime::spec::ChildSpec;
 
-use super::{FAR, Live, Nobody};
+use super::{FAR, Live};
 use crate::desk::store_name;
 use crate::life::{Life, Power, making, steady, tree};
 use crate::shop::ShopSays;
@@ -55,7 +55,7 @@ impl Live {
             std::future::ready(Ok(RootTicks::new(ticks.clone())))
         })));
         let life = Life::begin(tree, handle.clone(), power);
-        let there = (life.jobs.clone(), RootRequestHandler::new(handle.clone(), None), handle);
+        let there = (life.jobs.clone(), root_router(handle.clone()), handle);
         *self.wire.root.lock().expect("nobody panics with it") = Some(there);
         self.root = Some(life);
     }
@@ -121,7 +121,7 @@ impl Live {
         tree.child(steady(ChildSpec::new("accounts/talk", "store_talk", move || {
             std::future::ready(Ok(RootSync::new(talking.clone())))
         })));
-        let answers = Arc::new(AccountRequestHandler::new(root_client.clone(), Arc::new(Nobody)));
+        let answers = Arc::new(account_router(root_client.clone()));
         self.shops[shop].life = Some((Life::begin(tree, handle, power), answers, root_client));
         for till in self.tills_of(shop) {
             self.world.send_to_till(till, ShopSays::Tell);

@@ -1,7 +1,7 @@
 //! Tills' questions to the actors of their store, as they go over the line: in bytes.
 
 use link::apply::{Peer, PeerRole};
-use link::requests::{AUTHORISE, RELEASE, RequestHandler, TILL_OPERATIONS};
+use link::requests::{AuthoriseRpc, LinkRequest, ReleaseRpc, RequestHandler, TillOperationsRpc};
 use messages::codec::{from_body, to_body};
 use messages::v1::accounts::{OperationsTaken, ReleaseHold};
 use processing::machine::subordinate::Subordinate;
@@ -42,13 +42,14 @@ impl Live {
                         let work = move |store: &mut Subordinate, now| spoils::needs_no_right(store, &asked, now);
                         root_client.handle.ask(Vec::new(), work).await.ok();
                     }
-                    if let Ok(body) = answers.handle(&peer, AUTHORISE, speaks(to_body(&*asked))).await {
+                    if let Ok(body) = answers.handle(&peer, AuthoriseRpc::ID, speaks(to_body(&*asked))).await {
                         let answer = from_body(&speaks(body)).expect("an answer");
                         tell(ShopSays::Authorised(asked.operation, Box::new(answer)));
                     }
                 }
                 TillSays::Release(operation) => {
-                    if answers.handle(&peer, RELEASE, speaks(to_body(&ReleaseHold { operation }))).await.is_ok() {
+                    if answers.handle(&peer, ReleaseRpc::ID, speaks(to_body(&ReleaseHold { operation }))).await.is_ok()
+                    {
                         tell(ShopSays::Released(operation));
                     }
                 }
@@ -59,7 +60,7 @@ impl Live {
                     }
                 }
                 TillSays::Operations(told) => {
-                    if let Ok(body) = answers.handle(&peer, TILL_OPERATIONS, speaks(to_body(&*told))).await {
+                    if let Ok(body) = answers.handle(&peer, TillOperationsRpc::ID, speaks(to_body(&*told))).await {
                         let taken: OperationsTaken = from_body(&speaks(body)).expect("an answer");
                         told.settled.iter().for_each(|settled| tell(ShopSays::Taken(settled.receipt.0)));
                         tell(ShopSays::Heard(taken.mark));

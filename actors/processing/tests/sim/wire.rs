@@ -7,13 +7,12 @@ use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
-use link::requests::{ACCOUNTS_SYNC, RequestError, RequestHandler};
+use link::requests::{LinkRequest, RequestError, RequestHandler, RequestRouter};
 use messages::codec::from_body;
 use processing::ledger_writer::LedgerHandle;
 use processing::machine::root::Root;
 use processing::machine::wire::{RootRequest, RootResponse};
-use processing::root_client::RootConnection;
-use processing::root_side::RootRequestHandler;
+use processing::root_client::{AccountsSyncRpc, RootConnection};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
@@ -29,7 +28,7 @@ use crate::versions::spoken;
 const ANSWERS_MAX: usize = 4;
 
 /// The root as lines reach it: what it has to do, who answers there, and its book.
-type There = (mpsc::Sender<Job>, RootRequestHandler, LedgerHandle<Root>);
+type There = (mpsc::Sender<Job>, RequestRouter, LedgerHandle<Root>);
 
 pub(crate) struct Wire {
     pub(crate) root: Mutex<Option<There>>,
@@ -131,7 +130,7 @@ async fn travels(wire: Arc<Wire>, shop: usize, body: Vec<u8>, tell: Told) {
             let take = move |root: &mut Root, now| said.messages.iter().for_each(|one| takes_twice(root, one, now));
             book.ask(Vec::new(), take).await.ok();
         }
-        let answer = root.handle(&peer, ACCOUNTS_SYNC, body).await;
+        let answer = root.handle(&peer, AccountsSyncRpc::ID, body).await;
         if wire.copies() > 0 {
             // It has left: the root may end now.
             tokio::spawn(returns(wire, shop, answer, tell));
@@ -165,7 +164,7 @@ impl RootConnection for WireOf {
                 tokio::spawn(travels(self.wire.clone(), self.shop, body.clone(), tell.clone()));
             }
             match tokio::time::timeout(within, told.recv()).await {
-                Ok(Some(answer)) => answer.map_err(RequestError::Refused),
+                Ok(Some(answer)) => answer.map_err(RequestError::refused),
                 Ok(None) | Err(_) => Err(RequestError::Deadline),
             }
         })

@@ -4,9 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use actix::Message;
-use link::requests::{ORDERS, Question, RequestError, put};
+use link::requests::{self, EncodedBody, Question, RequestError, Undecoded, decode_answer};
 use link::uplink::ASK_TIMEOUT;
-use messages::codec::{from_body, to_body};
 use messages::v1::kitchen::{HandOver, KitchenTicket, KitchenTicketId, SetRouting};
 use runtime::actor::{Handle, Scope};
 
@@ -15,7 +14,7 @@ use crate::command::{OrderResult, Request};
 use crate::event::OrderFact;
 use crate::floor::Floor;
 use crate::store::{ONLY, RowKind, WriteBatch};
-use crate::wire::{OrderSyncRequest, OrderSyncResponse, fitting, version};
+use crate::wire::{OrderSyncRequest, OrderSyncResponse, OrdersRpc, fitting, version};
 
 /// Other waiters' changes and the kitchen's light are at most this old.
 const SYNC_INTERVAL: Duration = Duration::from_millis(400);
@@ -41,7 +40,10 @@ impl OrderReplica {
             let mut is_online = false;
             loop {
                 // Probed from here, so that a line that swallows requests does not hold up the waiter again and again.
-                let is_reachable = is_online || put(&server, ORDERS, Vec::new(), ASK_TIMEOUT).await.is_ok();
+                let is_reachable = is_online
+                    || requests::ask::<Undecoded<OrdersRpc>>(&server, &EncodedBody::default(), ASK_TIMEOUT)
+                        .await
+                        .is_ok();
                 is_online = me.ask(Tick { is_reachable }).await == Ok(true);
                 tokio::time::sleep(SYNC_INTERVAL).await;
             }
@@ -121,10 +123,9 @@ impl OrderReplica {
     }
 
     async fn exchange(&self, report: &OrderSyncRequest) -> Result<OrderSyncResponse, InDoubt> {
-        let asked =
-            self.ports.server.ask_within(ASK_TIMEOUT, Question { type_id: ORDERS, body: to_body(report) }).await;
+        let asked = self.ports.server.ask_within(ASK_TIMEOUT, Question::new::<OrdersRpc>(report)).await;
         let answering = asked.map_err(|_| true)?.map_err(|error| error != RequestError::NoLine)?;
-        from_body(&answering.within(ASK_TIMEOUT).await.map_err(|_| true)?).map_err(|_| true)
+        decode_answer::<OrdersRpc>(answering.within(ASK_TIMEOUT).await.map_err(|_| true)?).map_err(|_| true)
     }
 
     /// Sends `report`, and asks on until it has all the news; only a whole picture is stored, so that a line which was

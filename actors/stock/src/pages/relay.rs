@@ -3,13 +3,12 @@
 //!
 //! Both bodies are the length of a header in four bytes, the header in MessagePack, and the file or the page.
 
-use std::sync::Arc;
+use std::marker::PhantomData;
 use std::time::Duration;
 
-use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
-use link::requests::{Question, RequestHandler, STOCK_PAGE, put};
-use messages::codec::{from_body, to_body};
+use link::requests::{self, LinkRequest, Question, RequestRefusal, RequestRouter, Responder, WireBody};
+use messages::codec::{BodyError, from_body, to_body};
 use runtime::reference::ActorRef;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -25,6 +24,15 @@ use super::page_request::{PageRequest, RelayedRequest};
 pub(super) const BYTES_MAX: usize = 900 * 1024;
 /// Posting a count of a whole store takes the longest.
 const TIMEOUT: Duration = Duration::from_secs(30);
+
+/// A store passes on a visit to its stock pages.
+enum StockPageRpc {}
+
+impl LinkRequest for StockPageRpc {
+    const ID: u32 = 21;
+    type Params = PackedBody<RelayedRequest>;
+    type Response = PackedBody<RelayHeader>;
+}
 
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -59,15 +67,35 @@ impl RelayRefusal {
     }
 }
 
-/// `None` if it is too large.
-fn pack(head: &impl Serialize, body: &[u8]) -> Option<Vec<u8>> {
-    let head = to_body(head);
-    let packed = [&u32::try_from(head.len()).ok()?.to_be_bytes(), &head[..], body].concat();
-    (packed.len() <= link::document::DOCUMENT_BYTES_MAX).then_some(packed)
+/// A header `H` with its file or page. It is held packed, so that its size is known before it is sent.
+struct PackedBody<H> {
+    bytes: Vec<u8>,
+    header: PhantomData<H>,
 }
 
-fn unpack<T: DeserializeOwned>(packed: &[u8]) -> Option<(T, Vec<u8>)> {
-    let (length, rest) = packed.split_first_chunk()?;
+impl<H: Send> WireBody for PackedBody<H> {
+    fn to_wire(&self) -> Vec<u8> {
+        self.bytes.clone()
+    }
+
+    fn into_wire(self) -> Vec<u8> {
+        self.bytes
+    }
+
+    fn from_wire(bytes: Vec<u8>) -> Result<PackedBody<H>, BodyError> {
+        Ok(PackedBody { bytes, header: PhantomData })
+    }
+}
+
+/// `None` if it is too large.
+fn pack<H: Serialize>(head: &H, body: &[u8]) -> Option<PackedBody<H>> {
+    let head = to_body(head);
+    let packed = [&u32::try_from(head.len()).ok()?.to_be_bytes(), &head[..], body].concat();
+    (packed.len() <= link::document::DOCUMENT_BYTES_MAX).then_some(PackedBody { bytes: packed, header: PhantomData })
+}
+
+fn unpack<H: DeserializeOwned>(packed: &PackedBody<H>) -> Option<(H, Vec<u8>)> {
+    let (length, rest) = packed.bytes.split_first_chunk()?;
     let (head, body) = rest.split_at_checked(usize::try_from(u32::from_be_bytes(*length)).ok()?)?;
     Some((from_body(head).ok()?, body.to_vec()))
 }
@@ -83,7 +111,7 @@ pub(super) async fn ask(
     body: &[u8],
 ) -> (RelayHeader, Vec<u8>) {
     let Some(packed) = pack(asked, body) else { return (too_large(l10n), Vec::new()) };
-    let head = match put(upstream, STOCK_PAGE, packed, TIMEOUT).await {
+    let head = match requests::ask::<StockPageRpc>(upstream, &packed, TIMEOUT).await {
         Ok(answer) => match unpack(&answer) {
             Some(reply) => return reply,
             None => {
@@ -96,26 +124,27 @@ pub(super) async fn ask(
     (head, Vec::new())
 }
 
-pub(crate) struct RelayHandler {
-    pub(crate) office: StockBackend,
-    pub(crate) next: Arc<dyn RequestHandler>,
+pub(crate) fn route(router: &mut RequestRouter, office: StockBackend) {
+    router.route_spawned::<StockPageRpc>(RelayHandler { office });
 }
 
-impl RequestHandler for RelayHandler {
-    fn handle<'a>(&'a self, from: &'a Peer, type_id: u32, body: Vec<u8>) -> BoxFuture<'a, Result<Vec<u8>, String>> {
-        if type_id != STOCK_PAGE {
-            return self.next.handle(from, type_id, body);
-        }
-        Box::pin(async move {
-            let store =
-                from.name.parse().ok().filter(|_| from.role == PeerRole::Store).ok_or("only a store may ask")?;
-            let (mut asked, body): (RelayedRequest, _) = unpack(&body).ok_or("the visit cannot be read")?;
-            asked.who = format!("{} ({store})", asked.who.replace(char::is_control, ""));
-            let request = PageRequest::new(self.office.clone(), asked, StoreScope(vec![store]), body);
-            let l10n = request.l10n;
-            // A task of its own: the link's session does not poll this while it waits for the database itself.
-            let (head, body) = tokio::spawn(super::reply(request)).await.map_err(|error| error.to_string())?;
-            pack(&head, &body).or_else(|| pack(&too_large(&l10n), &[])).ok_or_else(String::new)
-        })
+struct RelayHandler {
+    office: StockBackend,
+}
+
+impl Responder<StockPageRpc> for RelayHandler {
+    async fn respond(
+        &self,
+        from: &Peer,
+        visit: PackedBody<RelayedRequest>,
+    ) -> Result<PackedBody<RelayHeader>, RequestRefusal> {
+        let store = from.name.parse().ok().filter(|_| from.role == PeerRole::Store);
+        let store = store.ok_or_else(|| RequestRefusal::other("only a store may ask"))?;
+        let (mut asked, body) = unpack(&visit).ok_or_else(|| RequestRefusal::other("the visit cannot be read"))?;
+        asked.who = format!("{} ({store})", asked.who.replace(char::is_control, ""));
+        let request = PageRequest::new(self.office.clone(), asked, StoreScope(vec![store]), body);
+        let l10n = request.l10n;
+        let (head, body) = super::reply(request).await;
+        pack(&head, &body).or_else(|| pack(&too_large(&l10n), &[])).ok_or_else(|| RequestRefusal::other(""))
     }
 }

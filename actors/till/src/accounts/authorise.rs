@@ -7,7 +7,7 @@ use domain::receipt::{ReceiptInput, Tender};
 use domain::sale_error::{ErrorDetails, SaleError};
 use domain::tender::{TenderKind, Wallet};
 use domain::word::word_of;
-use link::requests::AUTHORISE;
+use link::requests::AuthoriseRpc;
 use messages::v1::accounts::{AccountApproval, Authorisation, Authorise, DeclineCode, Declined};
 use messages::v1::settings::Loyalty;
 use messages::v1::till::{AccountDebit, TillError, TillPrompt, TillReply};
@@ -168,7 +168,7 @@ async fn ask_for(till_state: &TillState, asked: &AccountAsked, pin: Option<&str>
         timeout_s: 0,
         once: asked.wallet == Wallet::Gift && till_state.section::<Loyalty>().gift.remainder_to_breakage,
     };
-    upstream::ask(till_state.upstream.as_ref(), AUTHORISE, &question, COUNTER_DEADLINE).await
+    upstream::ask::<AuthoriseRpc>(till_state.upstream.as_ref(), &question, COUNTER_DEADLINE).await
 }
 
 /// The number of the account that pays.

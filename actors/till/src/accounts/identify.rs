@@ -8,10 +8,9 @@ use domain::receipt::account::{KnownCustomer, PointsGiven};
 use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptInput};
 use domain::sale_error::SaleError;
 use domain::tender::Wallet;
-use link::requests::{AskAbove, IDENTIFY, TILL_OPERATIONS};
+use link::requests::{AskAbove, IdentifyRpc, TillOperationsRpc};
 use messages::v1::accounts::{
-    Identification, IdentifiedCustomer, IdentifyCustomer, OperationsTaken, ReceiptSettlement, TillOperations,
-    WalletState,
+    Identification, IdentifiedCustomer, IdentifyCustomer, ReceiptSettlement, TillOperations, WalletState,
 };
 use messages::v1::receipt::FoundReceipt;
 use messages::v1::till::{TillError, TillReply};
@@ -204,9 +203,9 @@ pub(super) async fn look_up(
         if !unreported.is_empty() {
             // With `more`, the store does not take this for the till's complete report.
             let report = TillOperations { settled: unreported, open: Vec::new(), more: true, mark: 0 };
-            ask::<OperationsTaken>(upstream, TILL_OPERATIONS, &report, within).await;
+            ask::<TillOperationsRpc>(upstream, &report, within).await;
         }
-        ask(upstream, IDENTIFY, question, within).await
+        ask::<IdentifyRpc>(upstream, question, within).await
     };
     tokio::time::timeout(within, Box::pin(both)).await.ok().flatten()
 }

@@ -1,7 +1,7 @@
 //! Releases unused holds, retrying until the store confirms.
 
 use actix::Message;
-use link::requests::RELEASE;
+use link::requests::ReleaseRpc;
 use messages::v1::accounts::{Authorisation, DeclineCode, Declined, ReleaseHold};
 use uuid::Uuid;
 
@@ -36,7 +36,7 @@ impl TillAccounts {
         scope.spawn(async move {
             let mut operations = Vec::new();
             for operation in waiting {
-                match ask(Some(&upstream), RELEASE, &ReleaseHold { operation }, BACKGROUND_DEADLINE).await {
+                match ask::<ReleaseRpc>(Some(&upstream), &ReleaseHold { operation }, BACKGROUND_DEADLINE).await {
                     Some(answer) if is_final(&answer) => operations.push(operation),
                     _ => break,
                 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use actix::Message;
 use chrono::NaiveDate;
 use domain::receipt::OpenReceipt;
-use link::requests::TILL_OPERATIONS;
+use link::requests::TillOperationsRpc;
 use messages::v1::accounts::{OperationsTaken, ReceiptSettlement, TillOperations};
 use messages::v1::receipt::Receipt as Closed;
 use tokio::time::Instant;
@@ -78,7 +78,7 @@ impl TillAccounts {
         self.witness.asking = true;
         let me = scope.me::<Told>();
         scope.spawn(async move {
-            let taken = ask(Some(&upstream), TILL_OPERATIONS, &operations, BACKGROUND_DEADLINE).await;
+            let taken = ask::<TillOperationsRpc>(Some(&upstream), &operations, BACKGROUND_DEADLINE).await;
             me.ask(Told { taken, up_to, more }).await.ok();
         });
     }

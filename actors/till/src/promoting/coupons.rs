@@ -9,7 +9,7 @@ use domain::claims::{Claim, ClaimKind};
 use domain::promotion::{Promotion, PromotionSummary, PromotionUse, PromotionVerdict, coupon};
 use domain::receipt::{OpenReceipt, ReceiptEvent, ReceiptInput, ReceiptKind};
 use domain::sale_error::SaleError;
-use link::requests::CLAIM_USES;
+use link::requests::ClaimUsesRpc;
 use messages::v1::promotions::ClaimUses;
 use messages::v1::till::{TillError, TillReply};
 
@@ -85,7 +85,7 @@ impl Till {
         }
         let question = ClaimUses { receipt: self.till_state.uid(), uses };
         let upstream = self.till_state.upstream.as_ref().filter(|_| !self.promoting.is_cut_off);
-        let granted: Option<bool> = ask(upstream, CLAIM_USES, &question, CLAIM_DEADLINE).await;
+        let granted: Option<bool> = ask::<ClaimUsesRpc>(upstream, &question, CLAIM_DEADLINE).await;
         self.promoting.is_cut_off = granted.is_none();
         match granted {
             Some(false) => return Ok(Some(PromotionVerdict::UsedUp)),

@@ -16,7 +16,7 @@ use processing::ledger_writer::{LedgerFactory, LedgerHandle, LedgerWriter};
 use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
 use processing::machine::subordinate::{Subordinate, SubordinatePolicy};
 use processing::root_client::RootClient;
-use processing::root_side::{LocalConnection, RootRequestHandler};
+use processing::root_side::{LocalConnection, root_router};
 use processing::store_side::RootSync;
 use program::hq_location::DATABASE_FILE;
 use reqwest::{Client, Method, RequestBuilder, StatusCode, redirect};
@@ -198,7 +198,7 @@ impl Shop {
             Subordinate::restored,
         );
         let peer = Peer { name: name.to_owned(), role: PeerRole::Store };
-        let line = LocalConnection { root: RootRequestHandler::new(office.node.accounts().clone(), None), store: peer };
+        let line = LocalConnection { root: root_router(office.node.accounts().clone()), store: peer };
         let root_client = RootClient::new(handle.clone(), Arc::new(line));
         let mut tree = Tree::new(name);
         tree.group("accounts", Strategy::OneForOne);

@@ -7,7 +7,7 @@ use crate::connection::Connection;
 use crate::frame::{Frame, Hello, Reply, ReplyStatus, Request};
 use crate::gate::refusals::ConnectionRefusal;
 use crate::gate::{GateRegistration, LinkGate, NodeAccess};
-use crate::requests::RENEW;
+use crate::requests::{LinkRequest, RenewRpc};
 use crate::trust::proof;
 
 /// Authenticate the peer. Returns its seat if it used a key, `None` if it used a token.
@@ -54,7 +54,7 @@ async fn renew(
         Frame::Request(request) => request,
         other => return Err(unexpected(&hello.name, &other)),
     };
-    if type_id != RENEW {
+    if type_id != RenewRpc::ID {
         let sentence = "the certificate has expired: it may only be renewed".to_owned();
         return Err(DownlinkError::Refused(ConnectionRefusal::new("expired", sentence)));
     }

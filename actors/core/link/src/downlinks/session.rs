@@ -21,7 +21,7 @@ use crate::document::{BODY_BYTES_MAX, DOCUMENTS, NumberedDocument};
 use crate::frame::{Ack, Credit, Frame, Nack, Reply, ReplyStatus, Request};
 use crate::inbox::{self, CommittedBatch, TakeError};
 use crate::presence::Presence;
-use crate::requests::{PROGRAM, RENEW, SOFTWARE, TILL_PRESENCE};
+use crate::requests::{LinkRequest, ProgramRpc, RenewRpc, SOFTWARE, TillPresenceRpc};
 use crate::session::SendWindow;
 use crate::session::clocks::Clocks;
 use crate::session::document_receiver::{DocumentReceiver, ReceiverReply};
@@ -236,12 +236,12 @@ impl DownlinkSession<'_> {
 
     fn answer(&mut self, connection: &mut Connection, request: Request) -> Result<(), DownlinkError> {
         let Request { id, ttl_ms, type_id, body } = request;
-        if type_id == PROGRAM {
+        if type_id == ProgramRpc::ID {
             let body = SOFTWARE.as_bytes().to_vec();
             connection.send(&Frame::Reply(Reply { id, status: ReplyStatus::Answered, body }))?;
             return Ok(());
         }
-        if type_id == TILL_PRESENCE && self.peer.role == PeerRole::Store {
+        if type_id == TillPresenceRpc::ID && self.peer.role == PeerRole::Store {
             let (status, body) = match Presence::received(&body, self.context.settings.clock.now_ms()) {
                 Ok(mut presence) => {
                     self.on_till_versions(&std::mem::take(&mut presence.versions));
@@ -264,7 +264,7 @@ impl DownlinkSession<'_> {
             async move {
                 let answering = async {
                     match (gate, answer) {
-                        (Some(gate), _) if type_id == RENEW => gate.renew(&peer).await,
+                        (Some(gate), _) if type_id == RenewRpc::ID => gate.renew(&peer).await,
                         (_, Some(answer)) => answer.handle(&peer, type_id, body).await,
                         (_, None) => Err("this node answers no questions".to_owned()),
                     }

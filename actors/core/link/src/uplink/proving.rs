@@ -14,7 +14,7 @@ use super::{ASK_TIMEOUT, QueuedRequest, UplinkStatus};
 use crate::apply::PeerRole;
 use crate::connection::Connection;
 use crate::frame::{Auth, Challenge, Frame, Hello, Reply, ReplyStatus, Request};
-use crate::requests::RENEW;
+use crate::requests::{LinkRequest, RenewRpc};
 use crate::trust::certificate::{self, CertificateUsage};
 use crate::trust::credentials::Credentials;
 use crate::trust::{TrustError, proof};
@@ -44,7 +44,7 @@ pub(super) async fn prove(
         connection.send(&Frame::Request(Request {
             id: 0,
             ttl_ms: millis(ASK_TIMEOUT),
-            type_id: RENEW,
+            type_id: RenewRpc::ID,
             body: Vec::new(),
         }))?;
         match connection.frame().await? {
@@ -101,7 +101,7 @@ pub(super) async fn renew_certificate(
 
 async fn renew(credentials: &Credentials, asks: &mpsc::Sender<QueuedRequest>) -> Result<(), String> {
     let (answer, answered) = oneshot::channel();
-    let ask = QueuedRequest { type_id: RENEW, body: Vec::new(), until: Instant::now() + ASK_TIMEOUT, answer };
+    let ask = QueuedRequest { type_id: RenewRpc::ID, body: Vec::new(), until: Instant::now() + ASK_TIMEOUT, answer };
     asks.try_send(ask).map_err(|_| "too many requests are queued".to_owned())?;
     match tokio::time::timeout(ASK_TIMEOUT, answered).await {
         Ok(Ok(Ok(body))) => take(credentials, body).map_err(|error| error.to_string()),

@@ -409,7 +409,7 @@ impl UplinkSession<'_> {
         let answer = match reply.status {
             ReplyStatus::Answered => Ok(reply.body),
             ReplyStatus::TooLate => Err(RequestError::Deadline),
-            ReplyStatus::Refused => Err(RequestError::Refused(String::from_utf8_lossy(&reply.body).into_owned())),
+            ReplyStatus::Refused => Err(RequestError::refused(String::from_utf8_lossy(&reply.body).into_owned())),
         };
         // The caller may have given up meanwhile.
         asker.send(answer).ok();

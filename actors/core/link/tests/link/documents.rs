@@ -185,7 +185,7 @@ fn a_question_is_answered_or_fails_in_time() {
         until("linked", async || (till.status().await.connected, ())).await;
         assert_eq!(ask(1).await, Ok(b"S1/1: ".to_vec()));
         assert_eq!(ask(2).await, Err(RequestError::Deadline));
-        assert_eq!(ask(9).await, Err(RequestError::Refused("no such question".to_owned())));
+        assert_eq!(ask(9).await, Err(RequestError::refused("no such question".to_owned())));
 
         let cut = uplink::SetLine { up: false };
         till.uplink.reference().ask(cut).await.unwrap();

@@ -9,7 +9,7 @@ use futures_util::future::BoxFuture;
 use link::apply::Peer;
 use link::frame::{Auth, Challenge, Data, Frame, Hello, Reply, ReplyStatus, Request, Welcome};
 use link::gate::nodes::NodeTable;
-use link::requests::RENEW;
+use link::requests::{LinkRequest, RenewRpc};
 use link::transport::{Dial, DialError, Duplex, memory};
 use link::trust::authority::CertificateAuthority;
 use link::trust::credentials::Credentials;
@@ -339,7 +339,7 @@ fn an_expired_certificate_may_only_be_renewed() {
         }
         let (mut line, challenge) = challenged(&office, &hello).await;
         say(&line, signed(&hello, &challenge, &key, &certificate)).await;
-        say(&line, request(RENEW)).await;
+        say(&line, request(RenewRpc::ID)).await;
         let Some(Frame::Reply(Reply { id: 9, status: ReplyStatus::Answered, .. })) = hear(&mut line).await else {
             panic!("it was not renewed")
         };

@@ -6,7 +6,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use link::apply::PeerRole;
 use link::frame::{Agreed, DatasetHave, Frame, Hello, Ping, Pong, ReplyStatus, Request, Welcome};
-use link::requests::{PROGRAM, SOFTWARE};
+use link::requests::{LinkRequest, ProgramRpc, SOFTWARE};
 use link::transport::memory;
 use link::transport::{Accept, Dial, DialError, Duplex};
 use tempfile::TempDir;
@@ -48,11 +48,13 @@ fn a_newer_node_below_may_say_and_ask_what_is_not_known_here() {
         ours.sender.send(framed(201, 0, b"header", b"body")).await.unwrap();
         let future = DatasetHave { dataset: "holograms".to_owned(), kept: 7, received: 7 };
         say(&ours, Frame::DatasetHave(future)).await;
-        for (id, type_id) in [(1, 60_000), (2, PROGRAM)] {
+        for (id, type_id) in [(1, 60_000), (2, ProgramRpc::ID)] {
             say(&ours, Frame::Request(Request { id, ttl_ms: 3_000, type_id, body: b"?".to_vec() })).await;
             let Frame::Reply(reply) = hear(&mut ours).await else { panic!("no answer") };
             match type_id {
-                PROGRAM => assert_eq!((reply.status, &reply.body[..]), (ReplyStatus::Answered, SOFTWARE.as_bytes())),
+                ProgramRpc::ID => {
+                    assert_eq!((reply.status, &reply.body[..]), (ReplyStatus::Answered, SOFTWARE.as_bytes()))
+                }
                 _ => assert_eq!((reply.status, &reply.body[..]), (ReplyStatus::Refused, &b"no such question"[..])),
             }
         }

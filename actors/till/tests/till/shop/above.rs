@@ -6,8 +6,8 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use chrono::NaiveDate;
 use domain::ids::{ReceiptId, TillId};
 use link::requests::{
-    AUTHORISE, AskAbove, BUSINESS_DAY, CLAIM_MARK, FIND_SALE, IDENTIFY, LIST_PARKED, NOT_KNOWN, PROGRAM, RELEASE,
-    RequestError, TAKE_PARKED, TILL_OPERATIONS,
+    AskAbove, AuthoriseRpc, BusinessDayRpc, ClaimMarkRpc, FindSaleRpc, IdentifyRpc, LinkRequest, ListParkedRpc,
+    ProgramRpc, ReleaseRpc, RequestError, RequestRefusal, StoreTimeRpc, TakeParkedRpc, TillOperationsRpc,
 };
 use messages::codec::{from_body, to_body};
 use messages::v1::accounts::{IdentifyCustomer, ReleaseHold};
@@ -56,18 +56,18 @@ impl Handle<AskAbove> for Above {
             return Err(RequestError::NoLine);
         }
         match question.type_id {
-            FIND_SALE => {
+            FindSaleRpc::ID => {
                 let by: SaleBy = from_body(&question.body).expect("a question");
                 let found = knows.sales.iter().find(|sale| is(&sale.receipt, &by));
-                found.map(to_body).ok_or_else(|| RequestError::Refused(format!("{NOT_KNOWN}: the sale")))
+                found.map(to_body).ok_or_else(|| RequestError::Refused(RequestRefusal::not_known("the sale")))
             }
-            LIST_PARKED => {
+            ListParkedRpc::ID => {
                 let ListParked { own } = from_body(&question.body).expect("a question");
                 let (free, taken): (Vec<_>, Vec<_>) = knows.parked.iter().partition(|(_, taken)| taken.is_none());
                 let gone = taken.iter().map(|(receipt, _)| receipt.uid).filter(|uid| own.contains(uid)).collect();
                 Ok(to_body(&ParkedList { parked: free.iter().map(|(receipt, _)| listed(receipt)).collect(), gone }))
             }
-            TAKE_PARKED => {
+            TakeParkedRpc::ID => {
                 let TakeParked { uid, .. } = from_body(&question.body).expect("a question");
                 let asking = TillId(1);
                 Ok(to_body(&match knows.parked.iter_mut().find(|(receipt, _)| receipt.uid == uid) {
@@ -79,7 +79,7 @@ impl Handle<AskAbove> for Above {
                     }
                 }))
             }
-            CLAIM_MARK => {
+            ClaimMarkRpc::ID => {
                 let ClaimMark { identity, receipt, .. } = from_body(&question.body).expect("a question");
                 let holder = *knows.marks.entry(identity).or_insert(receipt);
                 Ok(to_body(&match holder == receipt {
@@ -87,31 +87,31 @@ impl Handle<AskAbove> for Above {
                     false => MarkClaimed::Taken { receipt: holder },
                 }))
             }
-            BUSINESS_DAY => match knows.day {
+            BusinessDayRpc::ID => match knows.day {
                 Some(day) => Ok(to_body(&BusinessDay { day })),
-                None => Err(RequestError::Refused("no day".to_owned())),
+                None => Err(RequestError::refused("no day".to_owned())),
             },
-            link::requests::STORE_TIME => Err(RequestError::Refused("it has no clock".to_owned())),
-            PROGRAM => {
-                let software = knows.software.clone().ok_or_else(|| RequestError::Refused("not known".to_owned()));
+            StoreTimeRpc::ID => Err(RequestError::refused("it has no clock".to_owned())),
+            ProgramRpc::ID => {
+                let software = knows.software.clone().ok_or_else(|| RequestError::refused("not known".to_owned()));
                 software.map(String::into_bytes)
             }
-            IDENTIFY => {
+            IdentifyRpc::ID => {
                 let IdentifyCustomer { number, .. } = from_body(&question.body).expect("a question");
                 Ok(to_body(&knows.accounts.identify(&number)))
             }
-            AUTHORISE => {
+            AuthoriseRpc::ID => {
                 let answer = knows.accounts.authorise(from_body(&question.body).expect("a question"));
                 match std::mem::take(&mut knows.accounts.loses_answer) {
                     true => Err(RequestError::Deadline),
                     false => Ok(to_body(&answer)),
                 }
             }
-            RELEASE => {
+            ReleaseRpc::ID => {
                 let ReleaseHold { operation } = from_body(&question.body).expect("a question");
                 Ok(to_body(&knows.accounts.release(operation)))
             }
-            TILL_OPERATIONS => Ok(to_body(&knows.accounts.tell(from_body(&question.body).expect("a question")))),
+            TillOperationsRpc::ID => Ok(to_body(&knows.accounts.tell(from_body(&question.body).expect("a question")))),
             other => panic!("a till does not ask {other}"),
         }
     }

@@ -1,0 +1,140 @@
+//! The requests that two features share, and those that the link answers itself.
+
+use chrono::{DateTime, FixedOffset};
+use messages::v1::accounts::{
+    Authorisation, Authorise, Identification, IdentifyCustomer, OperationsTaken, ReleaseHold, TillOperations,
+};
+use messages::v1::promotions::ClaimUses;
+use messages::v1::receipt::FoundReceipt;
+use messages::v1::requests::{
+    AskBusinessDay, BusinessDay, ClaimMark, ListParked, MarkClaimed, ParkedList, RecallOutcome, SaleBy, TakeParked,
+};
+
+use super::{EmptyBody, LinkRequest, NilBody, PlainText};
+use crate::presence::Presence;
+
+/// A till looks for a sale, with what has already been returned.
+pub enum FindSaleRpc {}
+
+impl LinkRequest for FindSaleRpc {
+    const ID: u32 = 2;
+    type Params = SaleBy;
+    type Response = FoundReceipt;
+}
+
+/// A till asks which receipts are parked in the store.
+pub enum ListParkedRpc {}
+
+impl LinkRequest for ListParkedRpc {
+    const ID: u32 = 3;
+    type Params = ListParked;
+    type Response = ParkedList;
+}
+
+/// A till takes a parked receipt.
+pub enum TakeParkedRpc {}
+
+impl LinkRequest for TakeParkedRpc {
+    const ID: u32 = 4;
+    type Params = TakeParked;
+    type Response = RecallOutcome;
+}
+
+/// A till claims a marked unit for a receipt.
+pub enum ClaimMarkRpc {}
+
+impl LinkRequest for ClaimMarkRpc {
+    const ID: u32 = 5;
+    type Params = ClaimMark;
+    type Response = MarkClaimed;
+}
+
+/// A till asks for the store's business day.
+pub enum BusinessDayRpc {}
+
+impl LinkRequest for BusinessDayRpc {
+    const ID: u32 = 6;
+    type Params = AskBusinessDay;
+    type Response = BusinessDay;
+}
+
+/// A till looks up a customer.
+pub enum IdentifyRpc {}
+
+impl LinkRequest for IdentifyRpc {
+    const ID: u32 = 7;
+    type Params = IdentifyCustomer;
+    type Response = Identification;
+}
+
+/// A till asks for a hold on an account.
+pub enum AuthoriseRpc {}
+
+impl LinkRequest for AuthoriseRpc {
+    const ID: u32 = 8;
+    type Params = Authorise;
+    type Response = Authorisation;
+}
+
+/// A till gives a hold back.
+pub enum ReleaseRpc {}
+
+impl LinkRequest for ReleaseRpc {
+    const ID: u32 = 9;
+    type Params = ReleaseHold;
+    type Response = Authorisation;
+}
+
+/// A till reports its settled and open operations.
+pub enum TillOperationsRpc {}
+
+impl LinkRequest for TillOperationsRpc {
+    const ID: u32 = 10;
+    type Params = TillOperations;
+    type Response = OperationsTaken;
+}
+
+/// A node that links by key renews its certificate. The link answers in PEM, with the node's own certificate first.
+pub enum RenewRpc {}
+
+impl LinkRequest for RenewRpc {
+    const ID: u32 = 12;
+    type Params = EmptyBody;
+    type Response = PlainText;
+}
+
+/// Two nodes exchange the names and versions of their programs. The link answers it.
+pub enum ProgramRpc {}
+
+impl LinkRequest for ProgramRpc {
+    const ID: u32 = 13;
+    type Params = PlainText;
+    type Response = PlainText;
+}
+
+/// A store reports which of its tills are connected. The link answers it.
+pub enum TillPresenceRpc {}
+
+impl LinkRequest for TillPresenceRpc {
+    const ID: u32 = 14;
+    type Params = Presence;
+    type Response = EmptyBody;
+}
+
+/// A till claims a coupon or a limited promotion. Its store passes the claim on to the head office.
+pub enum ClaimUsesRpc {}
+
+impl LinkRequest for ClaimUsesRpc {
+    const ID: u32 = 19;
+    type Params = ClaimUses;
+    type Response = bool;
+}
+
+/// A till asks for the store's time with its offset.
+pub enum StoreTimeRpc {}
+
+impl LinkRequest for StoreTimeRpc {
+    const ID: u32 = 20;
+    type Params = NilBody;
+    type Response = DateTime<FixedOffset>;
+}
