@@ -7,6 +7,7 @@ mod manifests;
 mod papers;
 mod readability;
 pub(crate) mod source;
+mod sql;
 mod texts;
 
 use std::path::Path;

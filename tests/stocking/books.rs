@@ -7,7 +7,6 @@ use backoffice::ledger::TradeLedger;
 use chrono::{DateTime, FixedOffset};
 use db::database::Database;
 use db::scratch;
-use db::scratch::sql;
 use domain::ids::{ItemCode, StoreId, TillId};
 use domain::item::Item;
 use domain::money::Money;
@@ -23,7 +22,7 @@ use messages::v1::document::Document as Sent;
 use messages::v1::receipt::Receipt;
 use migrations::ServerMigrator;
 use runtime::clock::Clock;
-use sea_orm::{ConnectionTrait, TryGetableMany};
+use sea_orm::TryGetableMany;
 use serde_json::json;
 use stock::Stock;
 use stock::setup::Supplier;
@@ -122,7 +121,7 @@ impl Books {
                 let count = "INSERT INTO origin_head (store, till, sequence, chain) VALUES ($1, $2, 1, $3) \
                              ON CONFLICT (store, till) DO UPDATE SET sequence = origin_head.sequence + 1";
                 let values = [store.as_str().into(), i64::from(till.0).into(), vec![0_u8; 16].into()];
-                transaction.execute_raw(sql(&transaction, count, values)).await.expect("counted");
+                scratch::run(&transaction, count, values).await.expect("counted");
                 let origin = Origin { store: store.clone(), till: *till, sequence: 1, chain: [0; 16] };
                 let type_id = document.type_id();
                 let body = document.to_body();
@@ -136,8 +135,7 @@ impl Books {
     }
 
     pub(crate) async fn rows<T: TryGetableMany>(&self, text: &str) -> Vec<T> {
-        let rows = self.database.reader.query_all_raw(sql(&self.database.reader, text, [])).await.expect(text);
-        rows.iter().map(|row| row.try_get_many_by_index().expect(text)).collect()
+        scratch::rows(&self.database.reader, text, []).await.expect(text)
     }
 
     pub(crate) async fn held(&self, store: &str, item: &str) -> Held {

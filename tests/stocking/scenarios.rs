@@ -201,11 +201,8 @@ fn a_changed_journal_is_named_at_the_close_and_an_opened_drawer_is_reported() {
             sell(&mut shop, &format!("1{shift}:00"), "BAG", 1, "7.00").await;
             let store = shop.store.clone();
             let database = shop.chain().till(&store, TillId(1)).expect("it runs").database.clone();
-            let head = database
-                .reader
-                .query_one_raw(db::scratch::sql(&database.reader, "SELECT MAX(seq) FROM journal", []))
-                .await;
-            let entry = head.expect("read").expect("a row").try_get_by_index::<i64>(0).expect("a number") - 3;
+            let head = db::scratch::rows::<i64>(&database.reader, "SELECT MAX(seq) FROM journal", []).await;
+            let entry = head.expect("read")[0] - 3;
             database.writer.execute_unprepared(&format!("{change} WHERE seq = {entry}")).await.expect("changed");
             shop.run("{\"do\":\"close_shift\",\"counted\":\"7.00\",\"approver\":\"9\"}\n{\"do\":\"settle\"}").await;
             let incidents = shop.incidents().await;

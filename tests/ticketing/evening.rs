@@ -101,7 +101,7 @@ fn a_cashier_sells_reserves_and_refunds_and_goes_on_without_the_server() {
         nodes::serve_store(&address, &LinkSettings::default(), server, OpsToken::random(), false)
             .await
             .expect("it listens");
-        let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../devices/testdata/emupos_printer.py");
+        let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../devices/emulators/testdata/emupos_printer.py");
         let mut printer =
             tokio::process::Command::new(std::env::var("EMUPOS_PYTHON").expect("EMUPOS_PYTHON names a Python"));
         let mut printer = printer

@@ -34,7 +34,9 @@ fn words(text: &str) -> Vec<&str> {
 /// Finds sea-orm's `.one(db).await` and its like. The methods of iterators with these names are never awaited.
 fn awaits_own_method(code: &str) -> bool {
     let calls = [".one(", ".all(", ".exec("].into_iter().flat_map(|method| code.split(method).skip(1));
-    calls.filter_map(|call| call.split_once(')')).any(|(argument, rest)| !argument.is_empty() && rest.starts_with(".await"))
+    calls
+        .filter_map(|call| call.split_once(')'))
+        .any(|(argument, rest)| !argument.is_empty() && rest.starts_with(".await"))
 }
 
 #[test]
@@ -44,7 +46,8 @@ fn every_statement_runs_through_the_kit() {
     let mut findings = lines(
         |source| crate_of(source).is_some(),
         |line| {
-            !line.is_test && (BYPASSES.iter().any(|word| has_word(&line.code, word)) || line.code.contains("db::scratch"))
+            !line.is_test
+                && (BYPASSES.iter().any(|word| has_word(&line.code, word)) || line.code.contains("db::scratch"))
         },
         advice,
     );
@@ -100,7 +103,10 @@ fn a_crate_names_only_its_own_tables() {
     let mut findings = BTreeSet::new();
     for source in sources() {
         let Some(user) = crate_of(source) else { continue };
-        let product = source.lines.iter().filter(|line| (!line.is_test || source.is_test()) && !line.text.trim().starts_with("//"));
+        let product = source
+            .lines
+            .iter()
+            .filter(|line| (!line.is_test || source.is_test()) && !line.text.trim().starts_with("//"));
         let text: String = product.map(|line| format!("{}\n", line.text)).collect();
         for phrase in words(&text).windows(2) {
             let is_foreign = match *phrase {
@@ -112,7 +118,8 @@ fn a_crate_names_only_its_own_tables() {
             };
             if is_foreign {
                 let phrase = phrase.join(" ");
-                findings.insert(format!("{}: \"{phrase}\" is another crate's; ask `trade` or `link` for it", source.path));
+                findings
+                    .insert(format!("{}: \"{phrase}\" is another crate's; ask `trade` or `link` for it", source.path));
             }
         }
     }

@@ -11,7 +11,6 @@ use std::cell::{Cell, RefCell};
 use std::io;
 use std::rc::Rc;
 use std::sync::Arc;
-use std::time::Duration;
 
 use actix::Message;
 use devices::scanner::WedgeSettings;
@@ -72,8 +71,6 @@ pub struct ScreenOptions {
     pub has_server: bool,
     /// The product's own screen, such as the waiter's or the box office's.
     pub plugin: Option<PluginFactory>,
-    /// How long the till may take for a command. A node passes the deadline that its till states.
-    pub command_deadline: Duration,
 }
 
 impl Default for ScreenOptions {
@@ -95,7 +92,6 @@ impl Default for ScreenOptions {
 
             has_server: false,
             plugin: None,
-            command_deadline: Duration::from_secs(240),
         }
     }
 }

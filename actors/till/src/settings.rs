@@ -4,7 +4,6 @@ use std::path::PathBuf;
 use std::str::FromStr;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use std::time::Duration;
 
 use db::database::Database;
 use devices::fiscal::FiscalDevice;
@@ -25,10 +24,6 @@ use crate::FiscalLight;
 use crate::catalogue::Catalogue;
 use crate::participants::Participant;
 use crate::refitting::ShiftBar;
-
-/// How long a screen or a script waits for a command. A customer at the payment terminal takes up to two minutes, and a
-/// silent device is then retried three times, for seconds each.
-pub const COMMAND_DEADLINE: Duration = Duration::from_secs(240);
 
 /// What to do with an operator number that is not in the staff list.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -4,20 +4,19 @@ use std::fmt::Write as _;
 
 use domain::ledger::{AccountId, AccountKind};
 use domain::money::Money;
+use domain::numbers::NumberSet;
 use domain::receipt::account::MovementKind;
 use domain::tender::Wallet;
 use messages::v1::accounts::AccountOperation;
-use messages::v1::receipt::Receipt;
-use migrations::trade::receipt;
 use processing::machine::root::Root;
-use sea_orm::{EntityTrait, QueryOrder, QuerySelect};
+use trade::feed::{self, FeedPage};
 
 use super::customers::{self, CAMPAIGN, CUSTOMERS};
 use crate::chain::Chain;
 use crate::chain::accounts::{MONEY, POINTS};
 
 /// Receipts read at a time.
-const PAGE: u64 = 500;
+const PAGE: usize = 500;
 
 /// Sums of everything that receipts did to accounts, less what returns undid.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -70,22 +69,20 @@ async fn receipts(chain: &Chain) -> anyhow::Result<(AccountSums, u64)> {
     let database = chain.hq()?.database();
     let mut sums = AccountSums::default();
     let mut with_card = 0;
-    let mut read = 0;
-    loop {
-        let page = receipt::Entity::find().order_by_asc(receipt::Column::Uid).offset(read).limit(PAGE);
-        let page = page.all(&database.reader).await?;
-        if page.is_empty() {
-            return Ok((sums, with_card));
-        }
-        read += page.len() as u64;
-        for row in page {
-            let receipt = Receipt::from_stored(&row.body)?;
-            with_card += u64::from(receipt.customer.is_some());
-            if row.kind == "sale" || row.kind == "return" {
-                receipt.accounts.iter().for_each(|what| sums.add(what));
+    for head in feed::heads(&database.reader, None).await? {
+        for first in (1..=head.last_sequence).step_by(PAGE) {
+            let last = head.last_sequence.min(first + PAGE as i64 - 1);
+            let page = FeedPage { till: &head.address, taken: &NumberSet::below(first), last, limit: PAGE };
+            for stored in feed::receipts(&database.reader, page).await? {
+                let receipt = stored.decode()?;
+                with_card += u64::from(receipt.customer.is_some());
+                if stored.kind.is_closed() {
+                    receipt.accounts.iter().for_each(|operation| sums.add(operation));
+                }
             }
         }
     }
+    Ok((sums, with_card))
 }
 
 fn booked(root: &mut Root) -> AccountSums {

@@ -12,7 +12,7 @@ use domain::ids::{StoreId, TillId};
 use domain::money::Money;
 use domain::tender::TenderKind;
 use machine::nodes::TillNode;
-use messages::v1::till::{TillCommand, TillReply};
+use messages::v1::till::{COMMAND_DEADLINE, TillCommand, TillReply};
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
@@ -134,7 +134,7 @@ struct Cashier {
 
 impl Cashier {
     async fn key(&self, command: TillCommand) -> Option<TillReply> {
-        self.node.commands.ask_within(till::COMMAND_DEADLINE, command).await.ok()?.ok()
+        self.node.commands.ask_within(COMMAND_DEADLINE, command).await.ok()?.ok()
     }
 
     async fn pause(&mut self, about_ms: u64) {

@@ -194,7 +194,6 @@ fn fitted(
     });
     ScreenOptions {
         clock: clock.clone(),
-        command_deadline: till::COMMAND_DEADLINE,
         promotion_texts: PROMOTION_TEXTS,
         look_up: Some(look_up),
         limits: section(store, catalogue),

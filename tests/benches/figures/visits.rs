@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 
 use backoffice::summing::sum_chain;
 use chrono::{DateTime, TimeDelta};
+use db::QueryExt;
 use db::scratch;
-use db::scratch::sql;
 use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
@@ -69,7 +69,13 @@ pub(crate) async fn measure(table: &mut Table, hq: &Office, what: &str, path: &s
     let first = Instant::now();
     for _ in (0..VISITS).take_while(|_| first.elapsed() < BARE_FOR) {
         let began = Instant::now();
-        assert!(!reader.query_all_raw(sql(reader, bare, [])).await.expect(bare).is_empty());
+        assert!(
+            !reader
+                .query_all_raw(db::sql(bare, []).into_statement(reader.get_database_backend()))
+                .await
+                .expect(bare)
+                .is_empty()
+        );
         query.add(began.elapsed());
     }
     let shown = format!("{:.2} ms, longest {:.1}", ms(page.median()), ms(page.per_mille(1_000)));
@@ -99,7 +105,7 @@ async fn all_pages(table: &mut Table, hq: &Office, what: &str, path: String, bar
     }
     let took = ms(began.elapsed());
     let began = Instant::now();
-    reader.query_all_raw(sql(reader, bare, [])).await.expect(bare);
+    reader.query_all_raw(db::sql(bare, []).into_statement(reader.get_database_backend())).await.expect(bare);
     let bare = ms(began.elapsed());
     table.row(
         what,

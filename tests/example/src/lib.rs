@@ -9,14 +9,13 @@ use std::time::Duration;
 use actix_web::web::Query;
 use clap::Subcommand;
 use domain::money::Money;
-use migrations::trade::receipt::{Column, Entity};
 use program::commands::RunCommand;
 use program::feature::{Feature, NodeContext, Registration};
 use program::hq_location::HqLocation;
 use program::recovery::FeatureRecovery;
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::Strategy;
-use sea_orm::{ColumnTrait, DatabaseConnection, DbErr, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
+use sea_orm::{DatabaseConnection, DbErr};
 use serde::Deserialize;
 use web::http_error::{HttpError, HttpResult};
 use web::page::{AppState, Page};
@@ -68,9 +67,9 @@ struct Large {
 impl Large {
     /// Scans all receipts. A real report reads sums or an index.
     async fn report(&self) -> Result<ReportTable, DbErr> {
-        let large = Entity::find().filter(Column::Total.gt(self.above.minor())).order_by_desc(Column::Total);
-        let rows = ReportBuilder::new(large.limit(ROWS_MAX).all(&self.reader).await?);
-        Ok(rows.text("store", |receipt| receipt.store.clone()).money("total", |receipt| receipt.total).table())
+        let rows = ReportBuilder::new(trade::receipts::largest(&self.reader, self.above, ROWS_MAX).await?);
+        let rows = rows.text("store", |receipt| receipt.address.store.to_string());
+        Ok(rows.money("total", |receipt| receipt.total.minor()).table())
     }
 }
 

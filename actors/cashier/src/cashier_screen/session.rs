@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use futures_util::StreamExt;
 use futures_util::future::{FutureExt, LocalBoxFuture, OptionFuture};
 use messages::v1::catalogue::Item;
-use messages::v1::till::{TillCommand, TillError, TillReply};
+use messages::v1::till::{COMMAND_DEADLINE, TillCommand, TillError, TillReply};
 use messages::v1::view::{TillMode, TillView};
 use runtime::reference::SendError;
 use tokio::sync::mpsc;
@@ -444,7 +444,7 @@ fn disarm(inputs: &mut VecDeque<ScreenInput>) {
 
 /// Waits for the till's answer and for the view that follows it, which the next input needs.
 async fn answer(mut ports: ScreenPorts, command: TillCommand, version: u64, heard: Rc<Cell<bool>>) -> TillResponse {
-    let answer = ports.till.ask_within(ports.options.command_deadline, command).await;
+    let answer = ports.till.ask_within(COMMAND_DEADLINE, command).await;
     if answer.is_ok() {
         heard.set(true);
         let at_work = matches!(answer, Ok(Err(TillError::WaitingForTerminal { .. })));

@@ -44,10 +44,7 @@ pub async fn open<M: NodeSchema>(folder: &Path, file: &str) -> Database {
     Database::open::<M>(&at).await.unwrap_or_else(|error| panic!("{at} cannot be opened: {error}"))
 }
 
-pub fn sql(on: &dyn Executor, text: &str, values: impl IntoIterator<Item = Value>) -> Statement {
-    crate::sql(text, values).into_statement(on.backend())
-}
-
+/// Runs a statement, and returns how many rows it changed.
 pub async fn run(db: &dyn Executor, text: &str, values: impl IntoIterator<Item = Value>) -> Result<u64, DbErr> {
     crate::sql(text, values).execute(db).await
 }

@@ -10,7 +10,6 @@ use processing::machine::customer::{Card, CardState, Customer, CustomerWallet, k
 use processing::machine::derived;
 use processing::machine::root::{DeskAction, DeskRequest, Root};
 use processing::machine::subordinate::limits::pin_of;
-use sea_orm::{ConnectionTrait, Statement};
 use serde_json::{Value, json};
 
 use super::Chain;
@@ -85,15 +84,9 @@ impl Chain {
             // The root has never answered, so nothing can have been done here.
             return Ok(!line_up);
         }
-        let reader = &node.database.reader;
-        let last = "SELECT till, MAX(sequence) AS last FROM receipt WHERE store = $1 GROUP BY till";
-        let values = [store.as_str().into()];
-        let rows = reader.query_all_raw(Statement::from_sql_and_values(reader.get_database_backend(), last, values));
-        for row in rows.await? {
-            let till: i64 = row.try_get("", "till")?;
-            let last: i64 = row.try_get("", "last")?;
-            let till = u32::try_from(till)?;
-            if node.accounts.ask(Vec::new(), move |store, _| store.fed(till)).await? < last {
+        for head in trade::feed::heads(&node.database.reader, Some(store.as_str())).await? {
+            let till = head.address.till.0;
+            if node.accounts.ask(Vec::new(), move |store, _| store.fed(till)).await? < head.last_sequence {
                 return Ok(false);
             }
         }

@@ -9,12 +9,13 @@ use devices::port::{Connector, PortAddress, connector};
 use domain::ids::TillAddress;
 use messages::v1::business::{Directory, TillDevices};
 use messages::v1::machines::TillSetup;
+use messages::v1::till::COMMAND_DEADLINE;
 use messages::v1::view::{TillMode, TillView};
 use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::ChildSpec;
 use till::catalogue::Catalogue;
-use till::{COMMAND_DEADLINE, DeviceFactory, ParticipantFactory, Peripherals, Refit, TillPorts, TillSettings};
+use till::{DeviceFactory, ParticipantFactory, Peripherals, Refit, TillPorts, TillSettings};
 use tokio::sync::watch;
 use web::texts::Language;
 

@@ -51,8 +51,7 @@ impl RequestRouter {
         self.insert(R::ID, Arc::new(TypedRoute::<R, _> { responder, request: PhantomData }));
     }
 
-    /// The handler runs to its end in a task of its own. The session does not poll its requests while it waits for the
-    /// database itself, so a handler that holds a transaction or a lock would otherwise keep it, or others, waiting.
+    /// The handler runs to its end in a task of its own, even if the request's deadline passes or the link is cut.
     pub fn route_spawned<R: LinkRequest>(&mut self, responder: impl Responder<R>) {
         self.route::<R>(responder);
         self.wrap(R::ID, SpawnedRoute);

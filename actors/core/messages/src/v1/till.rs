@@ -1,5 +1,7 @@
 //! The commands of a till, the same for screens, scripts and tests.
 
+use std::time::Duration;
+
 use actix::Message;
 use domain::ids::{ItemCode, OperatorNumber, ReceiptId};
 use domain::money::{Money, Price};
@@ -18,6 +20,10 @@ use super::catalogue::Unit;
 use super::document::{CashKind, DenominationCount, ShiftTotals};
 use super::receipt::{FoundReceipt, Receipt, ReceiptLine, ReceiptTender};
 use super::requests::ParkedReceipt;
+
+/// How long a screen or a script waits for a command. A customer at the payment terminal takes up to two minutes, and a
+/// silent device is then retried three times, for seconds each.
+pub const COMMAND_DEADLINE: Duration = Duration::from_secs(240);
 
 /// One thing a cashier does.
 ///
