@@ -1,8 +1,10 @@
-//! Golden files of what other programs rely on: commands, routes, OpenAPI documents, metrics and serialised types.
+//! Golden files of what other programs rely on: commands, routes, OpenAPI documents, metrics, link requests and
+//! serialised types.
 //!
 //! A line may be added to these files. A line that changes or goes may break a program or the data of a release.
 //! `UPDATE_EXPECT=1 cargo test --workspace --test all public_interface` writes them again.
 
+mod link_requests;
 mod serialised;
 
 use std::collections::BTreeSet;
@@ -134,4 +136,14 @@ fn routes_and_operations_of_a_store_server_are_as_recorded_in_every_product() {
 #[test]
 fn serialised_types_keep_their_fields_and_variants() {
     assert_golden("serialised", serialised::shapes());
+}
+
+/// The numbers reach the wire. The names do not, so a line may change when a type is only renamed.
+#[test]
+fn link_requests_keep_their_own_numbers() {
+    let requests = link_requests::declared();
+    for pair in requests.windows(2) {
+        assert_ne!(pair[0].number, pair[1].number, "`{}` and `{}` share a number", pair[0].line(), pair[1].line());
+    }
+    assert_golden("link-requests", requests.iter().map(link_requests::DeclaredRequest::line));
 }

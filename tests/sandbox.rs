@@ -129,16 +129,8 @@ where
     Look: Fn() -> Looking,
     Looking: Future<Output = Option<T>>,
 {
-    let waited = tokio::time::timeout(deadline, async {
-        let mut ticks = tokio::time::interval(Duration::from_millis(10));
-        loop {
-            ticks.tick().await;
-            if let Some(seen) = look().await {
-                return seen;
-            }
-        }
-    });
-    waited.await.unwrap_or_else(|_| panic!("within {deadline:?}: {what} did not come"))
+    let found = async || look().await.ok_or_else(|| "nothing".to_owned());
+    harness::eventually(what, deadline, Duration::from_millis(10), found).await
 }
 
 /// Wait until a store knows its current shelf labels: every later price change needs a new label.

@@ -114,15 +114,8 @@ pub(crate) struct Cafe {
 
 /// Waits until `look` finds something.
 pub(crate) async fn until<T>(what: &str, look: impl AsyncFn() -> Option<T>) -> T {
-    let found = async {
-        loop {
-            match look().await {
-                Some(found) => return found,
-                None => tokio::time::sleep(Duration::from_millis(20)).await,
-            }
-        }
-    };
-    tokio::time::timeout(PATIENCE, found).await.unwrap_or_else(|_| panic!("within {PATIENCE:?}, not: {what}"))
+    let found = async || look().await.ok_or_else(|| "nothing".to_owned());
+    harness::eventually(what, PATIENCE, Duration::from_millis(20), found).await
 }
 
 pub(crate) fn outlet(name: &str, address: String) -> Outlet {

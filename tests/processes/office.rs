@@ -40,21 +40,8 @@ pub(crate) struct Office {
 }
 
 /// Wait until `look` succeeds. If it never does, the panic shows its last error.
-pub(crate) async fn comes<T>(what: &str, mut look: impl AsyncFnMut() -> Result<T, String>) -> T {
-    let mut last = String::new();
-    let found = async {
-        loop {
-            match look().await {
-                Ok(found) => return found,
-                Err(why) => last = why,
-            }
-            tokio::time::sleep(POLL_INTERVAL).await;
-        }
-    };
-    match tokio::time::timeout(PATIENCE, found).await {
-        Ok(found) => found,
-        Err(_) => panic!("{what} did not come: {last}"),
-    }
+pub(crate) async fn comes<T>(what: &str, look: impl AsyncFnMut() -> Result<T, String>) -> T {
+    harness::eventually(what, PATIENCE, POLL_INTERVAL, look).await
 }
 
 /// A NATS server that keeps its streams in `folder`.

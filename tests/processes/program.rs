@@ -5,6 +5,7 @@ use std::fs::{File, OpenOptions};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicU16, Ordering};
+use std::time::Duration;
 
 use nix::sys::signal::Signal;
 use nix::unistd::Pid;
@@ -93,19 +94,13 @@ impl Program {
 
     /// Wait until it accepts connections on `port`.
     pub(crate) async fn listens(&mut self, port: u16) {
-        let connected = async {
-            let mut ticks = tokio::time::interval(std::time::Duration::from_millis(20));
-            loop {
-                ticks.tick().await;
-                if let Some(status) = self.child.try_wait().expect("a child can be asked") {
-                    panic!("it ended with {status} before it listened at {port}:\n{}", self.said());
-                }
-                if tokio::net::TcpStream::connect(("127.0.0.1", port)).await.is_ok() {
-                    return;
-                }
+        let look = async || {
+            if let Some(status) = self.child.try_wait().expect("a child can be asked") {
+                panic!("it ended with {status} before it listened at {port}:\n{}", self.said());
             }
+            tokio::net::TcpStream::connect(("127.0.0.1", port)).await.map(drop).map_err(|error| error.to_string())
         };
-        tokio::time::timeout(super::PATIENCE, connected).await.expect("it listens in time");
+        harness::eventually(&format!("a listener at {port}"), super::PATIENCE, Duration::from_millis(20), look).await;
     }
 
     pub(crate) fn is_running(&mut self) -> bool {
@@ -139,12 +134,8 @@ impl Program {
     /// Sends the signal, and waits for the end.
     pub(crate) async fn end_by(mut self, signal: Signal) {
         self.signal(signal);
-        let ended = async {
-            while self.is_running() {
-                tokio::time::sleep(std::time::Duration::from_millis(20)).await;
-            }
-        };
-        tokio::time::timeout(super::PATIENCE, ended).await.expect("it ends in time");
+        let look = async || if self.is_running() { Err("it runs".to_owned()) } else { Ok(()) };
+        harness::eventually("the end of the program", super::PATIENCE, Duration::from_millis(20), look).await;
     }
 
     pub(crate) fn said(&self) -> String {

@@ -1,7 +1,7 @@
 //! What must be true after a restore.
 
 use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::ensure;
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
@@ -22,14 +22,8 @@ use crate::ticketing::house::seats;
 
 /// Tries until `attempt` succeeds, and otherwise fails with its last error.
 pub(super) async fn soon<T>(attempt: impl AsyncFn() -> anyhow::Result<T>) -> T {
-    let deadline = Instant::now() + PATIENCE;
-    loop {
-        match attempt().await {
-            Ok(done) => return done,
-            Err(error) => assert!(Instant::now() < deadline, "after {PATIENCE:?}: {error:#}"),
-        }
-        tokio::time::sleep(Duration::from_millis(100)).await;
-    }
+    let look = async || attempt().await.map_err(|error| format!("{error:#}"));
+    harness::eventually("a successful attempt", PATIENCE, Duration::from_millis(100), look).await
 }
 
 fn rows(list: &Value) -> &[Value] {

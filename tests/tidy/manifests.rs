@@ -29,6 +29,7 @@ const FRAME: &[&str] = &[
     "demo",
     "store-node",
     "tests",
+    "harness",
 ];
 /// Stands for every feature in the lists below.
 const FEATURE: &str = "features";
@@ -48,7 +49,7 @@ fn allowed(name: &str) -> Option<Vec<&'static str>> {
             .concat()
     };
     Some(match name {
-        "domain" | "codec" | "migrations" => vec![],
+        "domain" | "codec" | "migrations" | "harness" => vec![],
         "messages" => vec!["domain", "codec"],
         "devices" | "sheets" => vec!["domain"],
         "emulators" => vec!["domain", "devices"],
@@ -162,7 +163,9 @@ fn dependencies_run_down() {
     let mut findings = Vec::new();
     for manifest in &manifests {
         let Some(allowed) = allowed(&manifest.name) else { continue };
-        for used in ALL_SECTIONS.iter().flat_map(|section| manifest.uses(section)) {
+        // Any crate may use the harness, but only in its tests.
+        let in_tests = manifest.uses("dev-dependencies").into_iter().filter(|used| used != "harness");
+        for used in in_tests.chain(manifest.uses("dependencies")).chain(manifest.uses("build-dependencies")) {
             let ours = manifests.iter().any(|other| other.name == used);
             if ours && !allowed.contains(&layer(&used)) {
                 findings.push(format!(

@@ -1,10 +1,7 @@
 //! What a running head office makes of the records of a partner's file.
 
-#[path = "intake/items.rs"]
 mod items;
-#[path = "intake/people.rs"]
 mod people;
-#[path = "intake/receipts.rs"]
 mod receipts;
 
 use std::sync::{Arc, Mutex};

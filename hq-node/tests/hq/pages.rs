@@ -1,5 +1,7 @@
 //! A head office on a free port, tested over HTTP as browsers and machines use it.
 
+use std::time::Duration;
+
 use chrono::{DateTime, FixedOffset};
 use db::scratch;
 use domain::ids::{OperatorNumber, StoreId, TillId};
@@ -371,7 +373,7 @@ async fn a_page_stays_fresh() {
     assert!(line.headers()["content-type"].to_str().unwrap().starts_with("text/event-stream"));
     let mut seen = String::new();
     while !seen.contains("S77") {
-        let chunk = tokio::time::timeout(std::time::Duration::from_secs(20), line.chunk()).await.expect("news in time");
+        let chunk = tokio::time::timeout(Duration::from_secs(20), line.chunk()).await.expect("news in time");
         seen.push_str(&String::from_utf8_lossy(&chunk.unwrap().expect("the stream goes on")));
     }
     assert!(seen.contains("event: fragment"), "{seen}");
@@ -400,12 +402,12 @@ async fn a_server_that_fails_is_back_at_its_address() {
     for order in [SupervisorOrder::PanicInTask, SupervisorOrder::PanicInHandler] {
         let failed = server.generation();
         node.order("http/server", order).await.unwrap();
-        let back = async {
-            while server.generation() == failed || server.status() != ActorStatus::Running {
-                tokio::time::sleep(std::time::Duration::from_millis(10)).await;
-            }
+        let look = async || {
+            let is_back = server.generation() != failed && server.status() == ActorStatus::Running;
+            if is_back { Ok(()) } else { Err(format!("{:?}", server.status())) }
         };
-        tokio::time::timeout(std::time::Duration::from_secs(20), back).await.expect("it is back in time");
+        harness::eventually("the restart of the server", Duration::from_secs(20), Duration::from_millis(10), look)
+            .await;
         let live = format!("{}/health/live", office.node.pages_url());
         assert_eq!(Client::new().get(live).send().await.unwrap().status(), StatusCode::OK);
     }

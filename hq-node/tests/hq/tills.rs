@@ -1,17 +1,11 @@
 //! What the head office tells its tills about people, settings and single items: through pages, the API and
 //! commands.
 
-#[path = "tills/browser.rs"]
 mod browser;
-#[path = "tills/forms.rs"]
 mod forms;
-#[path = "tills/imports.rs"]
 mod imports;
-#[path = "tills/languages.rs"]
 mod languages;
-#[path = "tills/stores.rs"]
 mod stores;
-#[path = "tills/taxes.rs"]
 mod taxes;
 
 use std::path::Path;

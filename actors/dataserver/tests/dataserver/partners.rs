@@ -86,11 +86,11 @@ impl Hq {
     }
 
     async fn await_prices(&self, expected: &str) {
-        let deadline = tokio::time::Instant::now() + Duration::from_secs(30);
-        while self.prices().await != expected && tokio::time::Instant::now() < deadline {
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
-        assert_eq!(self.prices().await, expected);
+        let look = async || {
+            let prices = self.prices().await;
+            if prices == expected { Ok(()) } else { Err(prices) }
+        };
+        harness::eventually(expected, Duration::from_secs(30), Duration::from_millis(20), look).await;
     }
 
     async fn expect_at(&self, hours: i64, expected: &str) {

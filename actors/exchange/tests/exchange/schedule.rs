@@ -22,12 +22,11 @@ async fn start(office: &Office) -> Node {
 }
 
 async fn until(office: &Office, is_reached: impl Fn(&PartnerStatus) -> bool) {
-    let waiting = async {
-        while !is_reached(&office.partner.status().await.expect("status")) {
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
+    let look = async || {
+        let status = office.partner.status().await.expect("status");
+        if is_reached(&status) { Ok(()) } else { Err(format!("{status:?}")) }
     };
-    tokio::time::timeout(Duration::from_secs(30), waiting).await.expect("the state is reached");
+    harness::eventually("a status of the partner", Duration::from_secs(30), Duration::from_millis(20), look).await;
 }
 
 #[actix::test]

@@ -28,9 +28,7 @@ use crate::spoils::{self, Spoilt};
 use crate::wire::Wire;
 use crate::world::{Event, HOUR_MS, MINUTE_MS, SECOND_MS, World};
 
-#[path = "live_nodes.rs"]
 mod nodes;
-#[path = "live_tills.rs"]
 mod tills;
 
 const SHOP_TICK_MS: u64 = 5 * SECOND_MS;

@@ -83,7 +83,7 @@ impl World {
 }
 
 /// Two offline stores sell for exactly the rights that they hold.
-pub(crate) fn s02_same_card_two_parted_stores() {
+pub(crate) fn spend_one_card_at_two_offline_stores() {
     let mut world = script(|plan| (plan.opening, plan.standing_max) = (1000, 600));
     world.reads_card(0, 0);
     world.pass(5 * SECOND_MS);
@@ -105,7 +105,7 @@ pub(crate) fn s02_same_card_two_parted_stores() {
 }
 
 /// Every message three times and in any order: the balances are those of the clean run.
-pub(crate) fn s06_duplicates() {
+pub(crate) fn repeat_every_message() {
     let play = |copies: Option<u64>, most_ms: u64| {
         let mut world = script(|plan| {
             plan.opening = 1_000_000;
@@ -131,7 +131,7 @@ pub(crate) fn s06_duplicates() {
 }
 
 /// A store gets yesterday's book back: all comes back, from the root and from its tills.
-pub(crate) fn s09_store_restored_from_a_backup() {
+pub(crate) fn restore_a_store_from_a_backup() {
     let mut plan = Plan::calm(Work::Plain);
     (plan.till_every_ms, plan.opening) = (40 * SECOND_MS, 1_000_000);
     let mut world = World::new(plan, 9, false);
@@ -154,7 +154,7 @@ pub(crate) fn s09_store_restored_from_a_backup() {
 }
 
 /// A machine is set back, nobody declares it, and it is offline: it approves nothing until the root has spoken.
-pub(crate) fn s10_silent_rollback_without_a_line() {
+pub(crate) fn roll_back_an_offline_store_silently() {
     let mut world = script(|_| ());
     world.reads_card(0, 0);
     world.pass(5 * SECOND_MS);
@@ -177,7 +177,7 @@ pub(crate) fn s10_silent_rollback_without_a_line() {
 }
 
 /// The root's disk is lost and its backup is six hours old: stores sell on, and all of it comes back.
-pub(crate) fn s11_root_lost() {
+pub(crate) fn lose_the_root() {
     let mut plan = Plan::calm(Work::Plain);
     (plan.shops, plan.tills, plan.opening, plan.standing_max) = (16, 1, 1_000_000, 50_000);
     plan.till_every_ms = 2 * MINUTE_MS;
@@ -201,7 +201,7 @@ pub(crate) fn s11_root_lost() {
 }
 
 /// A store burns down: two people fence it and write it off, and what it held is the customers' again.
-pub(crate) fn s12_dead_store() {
+pub(crate) fn write_off_a_dead_store() {
     let mut world = script(|_| ());
     world.reads_card(0, 0);
     world.pass(5 * SECOND_MS);
@@ -226,7 +226,7 @@ pub(crate) fn s12_dead_store() {
 }
 
 /// A blocked card is refused where there is a line; where there is none the loss is what was shown before.
-pub(crate) fn s13_block() {
+pub(crate) fn block_a_card() {
     let mut world = script(|plan| plan.standing_max = 5_000);
     for shop in [0, 1] {
         world.reads_card(shop, 0);
@@ -254,7 +254,7 @@ pub(crate) fn s13_block() {
 
 /// No store gets a right to spend for a blocked customer: not when it asks, and not when it asked before and waits for
 /// another store to give its own back.
-pub(crate) fn s13_a_blocked_customer_gets_no_rights() {
+pub(crate) fn ask_rights_for_a_blocked_customer() {
     let mut world = script(|plan| {
         (plan.opening, plan.standing_max) = (2_000, 2_000);
         (plan.line.least_ms, plan.line.most_ms) = (25, 25);
@@ -281,7 +281,7 @@ pub(crate) fn s13_a_blocked_customer_gets_no_rights() {
 }
 
 /// A day without the root: customers in their usual store pay, and all gather points.
-pub(crate) fn s14_offline_day() {
+pub(crate) fn trade_a_day_offline() {
     let mut world = script(|plan| {
         (plan.cards, plan.opening, plan.standing_max, plan.idle_ms) = (100, 20_000, 200_000, 48 * HOUR_MS);
     });
@@ -321,7 +321,7 @@ fn points(amount: i64) -> Lot {
 }
 
 /// One store holds all, the customer stands in another: it is there within 300 ms.
-pub(crate) fn s15_recall() {
+pub(crate) fn recall_rights() {
     let mut world = script(|plan| {
         (plan.opening, plan.standing_max, plan.batch_per_mille) = (2_000, 2_000, 0);
         (plan.line.least_ms, plan.line.most_ms) = (25, 25);
@@ -336,7 +336,7 @@ pub(crate) fn s15_recall() {
 }
 
 /// A merge and its undoing while a store is offline and holds rights and an open hold.
-pub(crate) fn s22_merge_in_a_partition() {
+pub(crate) fn merge_in_a_partition() {
     let mut world = script(|plan| plan.standing_max = 5_000);
     for (shop, card) in [(0, 0), (0, 1), (1, 0)] {
         world.reads_card(shop, card);
@@ -366,7 +366,7 @@ pub(crate) fn s22_merge_in_a_partition() {
 }
 
 /// Sixteen stores are updated one after another while people pay at all of them: a payment waits, none is declined.
-pub(crate) fn s25_rolling_update() {
+pub(crate) fn update_stores_in_turn() {
     let mut plan = Plan::calm(Work::Plain);
     (plan.shops, plan.cards, plan.till_every_ms) = (16, 200, 15 * SECOND_MS);
     (plan.opening, plan.standing_max, plan.spend_max) = (10_000_000, 100_000, 1_000);

@@ -75,14 +75,11 @@ impl Store {
 
     /// The first goods are all there, and the labels that hang are taken for right.
     async fn has_begun(&self) {
-        let noted = async {
-            let mut ticks = tokio::time::interval(Duration::from_millis(100));
-            let own = &self.own.reader;
-            while shelf_label_head::Entity::find().one(own).await.expect("an answer").is_none() {
-                ticks.tick().await;
-            }
+        let look = async || {
+            let head = shelf_label_head::Entity::find().one(&self.own.reader).await.expect("an answer");
+            head.ok_or_else(|| "no row".to_owned())
         };
-        tokio::time::timeout(PATIENCE, noted).await.expect("in time");
+        harness::eventually("the first labels", PATIENCE, Duration::from_millis(100), look).await;
     }
 
     async fn told(&self) -> String {

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use chrono::NaiveDate;
 use domain::loyalty::{BurnRule, EarnFormula, EarnRule, Expiry, LoyaltyProgramme, Stacking};
@@ -86,11 +87,8 @@ pub(crate) async fn settle(shop: &Shop, counter: &Counter) {
 
 /// What the till does beside its commands is done.
 pub(crate) async fn until(what: &str, done: impl AsyncFn() -> bool) {
-    let begun = std::time::Instant::now();
-    while !done().await {
-        assert!(begun.elapsed() < std::time::Duration::from_secs(20), "{what}");
-        tokio::task::yield_now().await;
-    }
+    let look = async || if done().await { Ok(()) } else { Err("not yet".to_owned()) };
+    harness::eventually(what, Duration::from_secs(20), Duration::ZERO, look).await;
 }
 
 pub(crate) fn card() -> TillCommand {

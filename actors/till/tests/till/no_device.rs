@@ -1,7 +1,7 @@
 //! A till without a fiscal device: what it prints, and that it sells whatever its printer does.
 
 use std::sync::atomic::Ordering;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use domain::country::Country;
 use domain::ids::{ItemCode, StoreId, TillAddress, TillId};
@@ -61,14 +61,8 @@ async fn set_up(counter: &Counter, country: &str) {
 }
 
 async fn eventually<T>(what: &str, mut look: impl AsyncFnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + Duration::from_secs(30);
-    loop {
-        if let Some(found) = look().await {
-            return found;
-        }
-        assert!(Instant::now() < deadline, "{what} never happened");
-        tokio::time::sleep(Duration::from_millis(10)).await;
-    }
+    let found = async || look().await.ok_or_else(|| "nothing".to_owned());
+    harness::eventually(what, Duration::from_secs(30), Duration::from_millis(10), found).await
 }
 
 /// Waits for a piece of paper and tears it off. Gaps between columns are one space.

@@ -42,13 +42,9 @@ use till::{
 pub(crate) use above::Above;
 pub(crate) use commands::*;
 
-#[path = "shop/above.rs"]
 mod above;
-#[path = "shop/accounts.rs"]
 pub(crate) mod accounts;
-#[path = "shop/commands.rs"]
 mod commands;
-#[path = "shop/goods.rs"]
 mod goods;
 
 /// Waits short enough for a test and long enough for a busy machine.

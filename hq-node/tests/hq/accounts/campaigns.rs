@@ -1,7 +1,7 @@
 //! Published programmes reach the root: budgets of campaigns, and rules that limit what one customer gets.
 
 use std::collections::BTreeSet;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use processing::machine::root::Root;
 
@@ -14,16 +14,12 @@ async fn until<T: PartialEq + std::fmt::Debug + Send + 'static>(
     look: impl Fn(&Root) -> T + Clone + Send + 'static,
     expected: T,
 ) {
-    let until = Instant::now() + TIMEOUT;
-    loop {
+    let reached = async || {
         let look = look.clone();
-        let is = office.node.accounts().ask(Vec::new(), move |root, _| look(root)).await.unwrap();
-        if is == expected {
-            return;
-        }
-        assert!(Instant::now() < until, "{is:?}, not {expected:?}");
-        tokio::task::yield_now().await;
-    }
+        let seen = office.node.accounts().ask(Vec::new(), move |root, _| look(root)).await.unwrap();
+        if seen == expected { Ok(()) } else { Err(format!("{seen:?}")) }
+    };
+    harness::eventually(&format!("{expected:?}"), TIMEOUT, Duration::ZERO, reached).await;
 }
 
 fn programme(budget: &str, rest: &str) -> String {

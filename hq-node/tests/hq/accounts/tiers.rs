@@ -38,17 +38,13 @@ fn bought(number: &str, on: NaiveDate, sales: i64, returns: i64) -> ActiveModel 
 }
 
 async fn until(office: &Office, number: &str, tier: &str) {
-    let until = Instant::now() + TIMEOUT;
-    loop {
+    let look = async || {
         let asked = number.to_owned();
         let whose = move |root: &mut Root, _| root.owner_of_number(&asked).unwrap().tier.clone();
         let has = office.node.accounts().ask(Vec::new(), whose).await.unwrap();
-        if has == tier {
-            return;
-        }
-        assert!(Instant::now() < until, "customer {number} has \"{has}\", not \"{tier}\"");
-        tokio::task::yield_now().await;
-    }
+        if has == tier { Ok(()) } else { Err(format!("tier {has:?}")) }
+    };
+    harness::eventually(&format!("customer {number} in tier {tier:?}"), TIMEOUT, Duration::ZERO, look).await;
 }
 
 fn at(office: &Office, on: &str) {

@@ -4,7 +4,7 @@ use db::bulk::{self, UpsertSpec};
 use db::database::Database;
 use db::writes::Writes;
 use migrations::AccountsMigrator;
-use sea_orm::{ConnectionTrait, DbBackend, DbErr, Statement, Value};
+use sea_orm::{ConnectionTrait, DbErr};
 use sea_orm_migration::{MigrationName, MigrationTrait, MigratorTrait, SchemaManager, async_trait};
 
 struct Step(&'static str, [&'static str; 2]);

@@ -35,14 +35,11 @@ impl World {
 
     /// Take it as soon as it has expired.
     async fn wait_for(&self, role: &str, holder: &str) -> Fence {
-        let until = Instant::now() + Duration::from_secs(20);
-        loop {
-            if let Some(fence) = self.take(role, holder, LONG, 1).await.into_iter().next() {
-                return fence;
-            }
-            assert!(Instant::now() < until, "\"{role}\" never became free");
-            tokio::time::sleep(Duration::from_millis(20)).await;
-        }
+        let look = async || {
+            let taken = self.take(role, holder, LONG, 1).await;
+            taken.into_iter().next().ok_or_else(|| "the role is not free".to_owned())
+        };
+        harness::eventually(role, Duration::from_secs(20), Duration::from_millis(20), look).await
     }
 
     async fn write_under(&self, fence: &Fence) -> Result<(), FenceError> {

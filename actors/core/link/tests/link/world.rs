@@ -7,7 +7,7 @@ use std::panic::{AssertUnwindSafe, resume_unwind};
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use actix_web::dev::ServerHandle;
 use actix_web::{App, HttpServer};
@@ -66,15 +66,11 @@ pub fn started(node: Node) -> Node {
 
 /// Wait until `look` sees what it wants; fail with what it saw last.
 pub async fn until<T: std::fmt::Debug>(what: &str, mut look: impl AsyncFnMut() -> (bool, T)) -> T {
-    let begun = Instant::now();
-    loop {
-        let (seen, state) = look().await;
-        if seen {
-            return state;
-        }
-        assert!(begun.elapsed() < DEADLINE, "{what}: not within {DEADLINE:?}, last seen {state:?}");
-        tokio::time::sleep(Duration::from_millis(5)).await;
-    }
+    let reached = async || {
+        let (is_reached, state) = look().await;
+        if is_reached { Ok(state) } else { Err(format!("{state:?}")) }
+    };
+    harness::eventually(what, DEADLINE, Duration::from_millis(5), reached).await
 }
 
 pub fn store() -> StoreId {

@@ -22,7 +22,6 @@ use crate::random::Random;
 use crate::seen::Seen;
 use crate::wire::{Wire, WireDial};
 
-#[path = "quiet.rs"]
 mod quiet;
 
 const SAVED_MAX: usize = 3;

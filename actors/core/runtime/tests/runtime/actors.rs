@@ -200,11 +200,6 @@ pub(crate) async fn view(node: &Node, path: &str) -> ChildView {
 
 /// Wait until `done`, for a minute of the clock at most.
 pub(crate) async fn eventually(what: &str, mut done: impl AsyncFnMut() -> bool) {
-    for _ in 0..6_000 {
-        if done().await {
-            return;
-        }
-        tokio::time::sleep(Duration::from_millis(10)).await;
-    }
-    panic!("never happened: {what}");
+    let look = async || if done().await { Ok(()) } else { Err("not yet".to_owned()) };
+    harness::eventually(what, Duration::from_secs(60), Duration::from_millis(10), look).await;
 }

@@ -3,7 +3,6 @@
 //! `OPENSTORE_KILLS` says how often, and `OPENSTORE_TRANSFERS` how many transfers are in the book before; the suite
 //! does a few kills of an empty one.
 
-#[path = "power/client.rs"]
 #[allow(dead_code)]
 mod client;
 

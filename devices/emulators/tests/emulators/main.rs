@@ -19,7 +19,6 @@ use emulators::scale::{Platform, ScaleEmulator};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
-#[path = "emulators/faults.rs"]
 mod faults;
 
 const ANY: &str = "127.0.0.1:0";

@@ -16,23 +16,15 @@
 //! TigerBeetle on the same kind of machine: 439-785, 3,736-7,657, 16,554-39,980 and 261,187-271,766 a second at the
 //! four sizes.
 
-#[path = "transfers/bare.rs"]
 mod bare;
-#[path = "../tests/power/client.rs"]
+#[path = "../../tests/power/client.rs"]
 mod client;
-#[path = "transfers/gifts.rs"]
 mod gifts;
-#[path = "transfers/ingest.rs"]
 mod ingest;
-#[path = "transfers/load.rs"]
 mod load;
-#[path = "transfers/midnight.rs"]
 mod midnight;
-#[path = "transfers/server.rs"]
 mod server;
-#[path = "transfers/start.rs"]
 mod start;
-#[path = "transfers/till.rs"]
 mod till;
 
 use std::path::Path;

@@ -2,9 +2,8 @@
 //! points move as they really did, and nobody ever goes below zero. On generated data always, on the real data if they
 //! are there.
 
-#[path = "points/chain.rs"]
 mod chain;
-#[path = "journal/store.rs"]
+#[path = "../journal/store.rs"]
 #[allow(dead_code)]
 mod journal_store;
 

@@ -18,60 +18,38 @@
 //! | I6 | in quiet: what a till settled and what a second copy says is at the root, once and whole |
 //! | I7 | in quiet: both logs of each store are equal on both sides, with their chains |
 //! | I8 | after every commit: incarnations, epochs and positions only grow, except after a restore |
-//! | I11, I12 | `s13_block`, `s22_merge_in_a_partition`; I3 with merges in every run |
+//! | I11, I12 | `block_a_card`, `merge_in_a_partition`; I3 with merges in every run |
 //! | I13 | in quiet, within a minute and what a cashier has open: all acknowledged, nobody recovers, nothing waits |
 //! | I14 | in quiet: a book made anew from its blocks is the same; after a crash: what was answered is known |
 //! | I15 | in quiet: a store's tenders and redemptions are equal in both books and are what its tills did |
 
-#[path = "sim/checks.rs"]
 mod checks;
-#[path = "sim/cores.rs"]
 mod cores;
-#[path = "sim/customers.rs"]
 mod customers;
-#[path = "sim/desk.rs"]
 mod desk;
-#[path = "../../../tests/effort.rs"]
+#[path = "../../../../tests/effort.rs"]
 #[allow(dead_code)]
 mod effort;
-#[path = "sim/faults.rs"]
 mod faults;
-#[path = "sim/ghost.rs"]
 mod ghost;
-#[path = "journal/store.rs"]
+#[path = "../journal/store.rs"]
 #[allow(dead_code)]
 mod journal_store;
-#[path = "sim/life.rs"]
 mod life;
-#[path = "sim/live.rs"]
 mod live;
-#[path = "sim/mutants.rs"]
 mod mutants;
-#[path = "sim/node.rs"]
 mod node;
-#[path = "sim/plan.rs"]
 mod plan;
-#[path = "sim/random.rs"]
 mod random;
-#[path = "sim/regressions.rs"]
 mod regressions;
-#[path = "sim/run.rs"]
 mod run;
-#[path = "sim/scenarios.rs"]
 mod scenarios;
-#[path = "sim/shop.rs"]
 mod shop;
-#[path = "sim/shown.rs"]
 mod shown;
-#[path = "sim/spoils.rs"]
 mod spoils;
-#[path = "sim/till.rs"]
 mod till;
-#[path = "sim/versions.rs"]
 mod versions;
-#[path = "sim/wire.rs"]
 mod wire;
-#[path = "sim/world.rs"]
 mod world;
 
 use effort::{first_seed, setting, share, some_of};
@@ -169,57 +147,57 @@ fn processing_mutants_are_noticed() {
 
 #[test]
 fn same_card_two_parted_stores() {
-    scenarios::s02_same_card_two_parted_stores();
+    scenarios::spend_one_card_at_two_offline_stores();
 }
 
 #[test]
 fn a_repeated_operation_is_posted_once() {
-    scenarios::s06_duplicates();
+    scenarios::repeat_every_message();
 }
 
 #[test]
 fn store_restored_from_a_backup() {
-    scenarios::s09_store_restored_from_a_backup();
+    scenarios::restore_a_store_from_a_backup();
 }
 
 #[test]
 fn silent_rollback_without_a_line() {
-    scenarios::s10_silent_rollback_without_a_line();
+    scenarios::roll_back_an_offline_store_silently();
 }
 
 #[test]
 fn accounts_survive_the_loss_of_the_root() {
-    scenarios::s11_root_lost();
+    scenarios::lose_the_root();
 }
 
 #[test]
 fn accounts_survive_a_store_that_never_comes_back() {
-    scenarios::s12_dead_store();
+    scenarios::write_off_a_dead_store();
 }
 
 #[test]
 fn a_block_reaches_the_stores() {
-    scenarios::s13_block();
+    scenarios::block_a_card();
 }
 
 #[test]
 fn a_blocked_customer_gets_no_rights() {
-    scenarios::s13_a_blocked_customer_gets_no_rights();
+    scenarios::ask_rights_for_a_blocked_customer();
 }
 
 #[test]
 fn accounts_agree_after_a_day_offline() {
-    scenarios::s14_offline_day();
+    scenarios::trade_a_day_offline();
 }
 
 #[test]
 fn rights_are_recalled_for_a_store_that_needs_them() {
-    scenarios::s15_recall();
+    scenarios::recall_rights();
 }
 
 #[test]
 fn merge_in_a_partition() {
-    scenarios::s22_merge_in_a_partition();
+    scenarios::merge_in_a_partition();
 }
 
 #[test]
@@ -357,7 +335,7 @@ fn logs_of_other_versions() {
 
 #[test]
 fn accounts_hold_through_a_rolling_update() {
-    scenarios::s25_rolling_update();
+    scenarios::update_stores_in_turn();
 }
 
 #[test]

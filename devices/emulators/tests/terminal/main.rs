@@ -13,13 +13,9 @@ use emulators::fault::InjectedFault;
 use emulators::listen::{listen_pty, listen_tcp};
 use emulators::zvt::{Charge, TerminalHandle, TerminalSettings};
 
-#[path = "terminal/bytes.rs"]
 mod bytes;
-#[path = "terminal/foreign.rs"]
 mod foreign;
-#[path = "terminal/noise.rs"]
 mod noise;
-#[path = "terminal/recorded.rs"]
 mod recorded;
 
 /// Waits short enough for a test and long enough for a busy machine.

@@ -17,13 +17,9 @@ use emulators::listen::Emulated;
 use emulators::shtrih::{EmulatorHandle, EmulatorSettings, StoredDocument, StoredKind};
 use uuid::Uuid;
 
-#[path = "fiscal/beside_trade.rs"]
 mod beside_trade;
-#[path = "fiscal/atol.rs"]
 mod over_http;
-#[path = "fiscal/shtrih.rs"]
 mod over_line;
-#[path = "fiscal/scripts.rs"]
 mod scripts;
 
 /// The numbers with which a registrar refuses.

@@ -14,7 +14,6 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use super::scripts::{finds, trade};
 use super::{TOTAL, groceries, line, money, receipts};
 
-#[path = "noise.rs"]
 mod noise;
 
 /// Waits short enough for a test and long enough for a busy machine.

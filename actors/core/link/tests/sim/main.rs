@@ -23,28 +23,20 @@
     reason = "a test binary: nothing is exported, and a failed step is a failed test"
 )]
 
-#[path = "sim/books.rs"]
 mod books;
-#[path = "../../../processing/tests/sim/cores.rs"]
+#[path = "../../../../processing/tests/sim/cores.rs"]
 mod cores;
-#[path = "sim/disk.rs"]
 mod disk;
-#[path = "../../../../tests/effort.rs"]
+#[path = "../../../../../tests/effort.rs"]
 #[allow(dead_code)]
 mod effort;
-#[path = "sim/mutants.rs"]
 mod mutants;
-#[path = "sim/node.rs"]
 mod node;
-#[path = "sim/plan.rs"]
 mod plan;
-#[path = "../../../processing/tests/sim/random.rs"]
+#[path = "../../../../processing/tests/sim/random.rs"]
 mod random;
-#[path = "sim/seen.rs"]
 mod seen;
-#[path = "sim/wire.rs"]
 mod wire;
-#[path = "sim/world.rs"]
 mod world;
 
 use std::process::ExitCode;

@@ -15,15 +15,10 @@ use emulators::fault::InjectedFault;
 use emulators::label_scale::{LabelScaleHandle, LabelScaleKind, LabelScaleSettings, NotWeighed};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
-#[path = "label_scales/bytes.rs"]
 mod bytes;
-#[path = "label_scales/discovery.rs"]
 mod discovery;
-#[path = "label_scales/lines.rs"]
 mod lines;
-#[path = "label_scales/noise.rs"]
 mod noise;
-#[path = "label_scales/picture.rs"]
 mod picture;
 
 /// Waits short enough for a test and long enough for a busy machine.

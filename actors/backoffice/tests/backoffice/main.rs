@@ -25,25 +25,15 @@ use sea_orm::ConnectionTrait;
 use uuid::Uuid;
 use web::report::render;
 
-#[path = "backoffice/answers.rs"]
 mod answers;
-#[path = "backoffice/documents.rs"]
 mod documents;
-#[path = "backoffice/marks.rs"]
 mod marks;
-#[path = "backoffice/parked.rs"]
 mod parked_receipts;
-#[path = "backoffice/reconcile.rs"]
 mod reconcile;
-#[path = "backoffice/relay.rs"]
 mod relay;
-#[path = "backoffice/returned.rs"]
 mod returned;
-#[path = "backoffice/sales.rs"]
 mod sales;
-#[path = "backoffice/shifts.rs"]
 mod shifts;
-#[path = "backoffice/voids.rs"]
 mod voids;
 
 struct Shop {

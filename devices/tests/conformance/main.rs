@@ -21,11 +21,8 @@ use futures_util::future::BoxFuture;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream};
 use tokio::time::Instant;
 
-#[path = "conformance/atol.rs"]
 mod atol;
-#[path = "conformance/exchanges.rs"]
 mod exchanges;
-#[path = "conformance/scanner.rs"]
 mod scanner;
 
 /// Means nothing in any of the protocols.

@@ -1,0 +1,29 @@
+//! The cashier's screen, seen from outside: its frames, its keys, its texts, and its life as an actor.
+
+#![allow(clippy::unwrap_used, reason = "a test that cannot go on stops where it stands")]
+
+mod accounts;
+mod barcodes;
+mod fixture;
+mod frames;
+mod impatient;
+mod keyboard;
+mod layout;
+mod licensing;
+mod lists;
+mod live;
+mod mistakes;
+mod pages;
+mod paper;
+mod pole;
+mod questions;
+mod scanner;
+mod scripted;
+mod taxes;
+mod terminals;
+mod texts;
+mod wedge;
+mod words;
+
+/// The recorded frames lie in this folder of the package.
+const FRAMES: &str = "tests/tui/frames";
