@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::TimeDelta;
+use db::QueryExt;
 use demo::cinema;
 use domain::ids::{ReceiptId, TillId};
 use domain::money::Money;
@@ -11,6 +12,7 @@ use messages::codec::from_body;
 use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, IteratorRandom};
 use rand::{RngExt, SeedableRng};
+use sea_orm::DbBackend;
 use serde::de::DeserializeOwned;
 use tickets::VenueTime;
 use tickets::admission::{GateLight, GateScan, GateVerdict};
@@ -356,8 +358,10 @@ impl World {
             _ => self.sync(any),
         }
         self.server.state.tick(now);
-        let statements = self.server.state.statements();
-        assert!(!statements.iter().any(|it| it.sql.contains("incident")), "{statements:?}");
+        for statement in self.server.state.statements() {
+            let statement = statement.into_statement(DbBackend::Sqlite);
+            assert!(!statement.sql.contains("incident"), "{statement:?}");
+        }
         let map = self.server.state.map(SESSION).expect("the session");
         let (.., taken) = self.server.state.sessions().next().expect("the session");
         assert_eq!(
