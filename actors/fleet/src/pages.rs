@@ -88,25 +88,22 @@ fn routes() -> Vec<GuardedRoute> {
 
 /// The head office itself belongs to no store.
 fn is_visible(stores: &StoreScope, node: &str) -> bool {
-    stores.has(store_of(node))
+    stores.is_all() || stores.has(store_of(node))
 }
 
 /// Troubles are named at once, and in red when one has become an alarm. Those that somebody has seen to are left out.
 fn banner(l10n: &Localizer, principal: &Principal, now: &FleetNow) -> Option<Banner> {
-    let is_own = |node: &str| principal.may(ViewStores) && is_visible(&principal.stores, node);
-    let alarms: BTreeMap<_, _> =
-        now.alarms.iter().map(|alarm| ((alarm.node.as_str(), alarm.kind), alarm.is_new())).collect();
-    let troubles = now.nodes.iter().flat_map(|node| node.troubles.iter().map(|fault| (node.name.as_str(), fault.kind)));
-    let early = troubles.filter(|key| !alarms.contains_key(key)).map(|(node, kind)| (true, kind, node));
-    let new = alarms.iter().filter(|(_, is_new)| **is_new).map(|((node, kind), _)| (false, *kind, *node));
-    let mut all = Vec::from_iter(new.chain(early).filter(|it| is_own(it.2)));
-    all.sort_unstable();
+    if !principal.may(ViewStores) {
+        return None;
+    }
+    let all: Vec<_> =
+        now.unattended_faults().iter().filter(|fault| is_visible(&principal.stores, &fault.node)).collect();
     let named = all
         .iter()
         .take(NAMED_MAX)
-        .map(|(_, kind, node)| format!("{}: {}", called(l10n, &now.directory, node), l10n.word(kind.name())));
+        .map(|fault| format!("{}: {}", called(l10n, &now.directory, &fault.node), l10n.word(fault.kind.name())));
     let named = Vec::from_iter(named).join("; ") + if all.len() > NAMED_MAX { "…" } else { "." };
-    let is_urgent = !all.first()?.0;
+    let is_urgent = all.first()?.is_alarm;
     let text = l10n.tr_with("alarm-banner", [("count", all.len().into()), ("named", named.into())]);
     Some(Banner { text, href: if is_urgent { ALARMS } else { NODES }, is_urgent })
 }

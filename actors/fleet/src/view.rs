@@ -1,7 +1,7 @@
 //! The state of all nodes, and what is wrong with each, from their links and reports. Pure.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use domain::ability::Capability;
 use link::downlinks::PeerStatus;
@@ -147,9 +147,48 @@ pub struct FleetNow {
     pub alarms: Vec<Alarm>,
     /// What the nodes are called.
     pub directory: Arc<Directory>,
+    /// Every page names these, so they are collected only once.
+    unattended: OnceLock<Vec<UnattendedFault>>,
+}
+
+/// A fault that nobody has acknowledged or silenced.
+#[derive(Clone, Debug)]
+pub(crate) struct UnattendedFault {
+    pub(crate) node: String,
+    pub(crate) kind: FaultKind,
+    pub(crate) is_alarm: bool,
 }
 
 impl FleetNow {
+    pub(crate) fn new(at_ms: i64, nodes: Vec<NodeNow>, alarms: Vec<Alarm>, directory: Arc<Directory>) -> FleetNow {
+        FleetNow { at_ms, nodes, alarms, directory, unattended: OnceLock::new() }
+    }
+
+    pub(crate) fn set_alarms(&mut self, alarms: Vec<Alarm>) {
+        self.alarms = alarms;
+        self.unattended.take();
+    }
+
+    /// Alarms come first, and among equals the most urgent kind.
+    pub(crate) fn unattended_faults(&self) -> &[UnattendedFault] {
+        self.unattended.get_or_init(|| {
+            let alarms: BTreeMap<_, _> =
+                self.alarms.iter().map(|alarm| ((alarm.node.as_str(), alarm.kind), alarm)).collect();
+            let mut faults = Vec::new();
+            for alarm in alarms.values().filter(|alarm| alarm.is_new()) {
+                faults.push(UnattendedFault { node: alarm.node.clone(), kind: alarm.kind, is_alarm: true });
+            }
+            for node in &self.nodes {
+                for fault in node.troubles.iter().filter(|fault| !alarms.contains_key(&(&node.name, fault.kind))) {
+                    faults.push(UnattendedFault { node: node.name.clone(), kind: fault.kind, is_alarm: false });
+                }
+            }
+            // The nodes stay in the order of their names.
+            faults.sort_by_key(|fault| (!fault.is_alarm, fault.kind));
+            faults
+        })
+    }
+
     pub fn node(&self, name: &str) -> Option<&NodeNow> {
         self.nodes.binary_search_by(|node| node.name.as_str().cmp(name)).ok().map(|at| &self.nodes[at])
     }

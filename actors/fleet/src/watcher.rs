@@ -137,7 +137,7 @@ impl AlarmWatcher {
         };
         let decided = decided.await;
         alarms.splice(..0, memory.storage_alarm.raised.clone());
-        fleet.now.send_replace(Arc::new(FleetNow { at_ms, nodes, alarms, directory }));
+        fleet.now.send_replace(Arc::new(FleetNow::new(at_ms, nodes, alarms, directory)));
         tokio::time::sleep(pause.min(POLL_INTERVAL * 10)).await;
         Ok(stored.and(decided)?)
     }

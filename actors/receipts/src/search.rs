@@ -223,16 +223,17 @@ pub(crate) async fn search(
             stores = receipt_filter.stores_on(db, day).await?;
         }
         let receipts = DayReceipts { day, before_ms, stores: stores.as_deref() };
-        let moments = receipts.last_moments(db, window).await?;
+        let span = receipts.newest(db, window).await?;
+        let in_window = span.receipts.unsigned_abs();
         // Receipts of one moment are never parted, so that a position is exact.
-        let first_ms = moments.last().copied().filter(|_| moments.len() as u64 == window);
+        let first_ms = span.first_ms.filter(|_| in_window == window);
         let from_ms = first_ms.unwrap_or(i64::MIN);
-        let read = if moments.is_empty() {
+        let read = if in_window == 0 {
             SearchWindow::default()
         } else {
             read_window(db, receipt_filter, receipts, from_ms).await?
         };
-        searched += WINDOW_COST + read.rows_read.max(moments.len() as u64 / SKIPPED_PER_READ);
+        searched += WINDOW_COST + read.rows_read.max(in_window / SKIPPED_PER_READ);
         let mut last_ms = before_ms;
         for Candidate { uid, at_ms, kind, body } in read.candidates {
             if found.receipts.len() >= FOUND_ENOUGH && at_ms < last_ms {

@@ -1,7 +1,6 @@
 //! What a snapshot of the chain tells one visitor at one moment: only their stores, and "unknown" where data is old.
 
 use std::collections::BTreeMap;
-use std::collections::BTreeSet;
 
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
 use web::rights::StoreScope;
@@ -92,7 +91,14 @@ impl TradeNow {
         // Tills of other systems have no link, so they are never offline.
         let own = now.tills.iter().filter(|till| till.till < i64::from(FIRST_FOREIGN_TILL.0));
         let numbers = own.map(|till| till.till).chain(links.iter().map(|link| i64::from(link.till)));
-        let numbers = numbers.filter(|number| !self.directory.is_closed(&format!("{}/{number}", now.code)));
+        let mut numbers: Vec<i64> = numbers.collect();
+        numbers.sort_unstable();
+        numbers.dedup();
+        if let Some(store) = self.directory.stores.get(now.code.as_str()) {
+            let closed = self.directory.tills_of(&store.code).filter(|till| till.is_closed);
+            let closed: Vec<i64> = closed.map(|till| i64::from(till.number.0)).collect();
+            numbers.retain(|number| !store.is_closed && !closed.contains(number));
+        }
         let till = |number: i64| {
             let link = links.iter().find(|link| i64::from(link.till) == number);
             let (contact, since_ms) = match is_reported {
@@ -101,7 +107,7 @@ impl TradeNow {
             };
             TillOverview { number, state: now.tills.iter().find(|till| till.till == number), contact, since_ms }
         };
-        let tills = numbers.collect::<BTreeSet<_>>().into_iter().map(till).collect();
+        let tills = numbers.into_iter().map(till).collect();
         StoreView { now, name: self.directory.store_name(&now.code), contact, since_ms, tills }
     }
 }

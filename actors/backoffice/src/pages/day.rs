@@ -3,6 +3,7 @@
 use actix_web::web::Query;
 use chrono::{Days, NaiveDate};
 use domain::money::Money;
+use futures_util::try_join;
 use web::address::with_query;
 use web::forms::{Field, FieldKind, Form, FormData, choice, text};
 use web::http_error::{HttpError, HttpResult};
@@ -124,8 +125,7 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<FormData>) -> 
         Ok::<_, HttpError>((section(title, COMPARE.name, &made, &arguments), made))
     };
 
-    let (mut hours, by_hour) = compared("hour").await?;
-    let (mut of_stores, by_store) = compared("store").await?;
+    let ((mut hours, by_hour), (mut of_stores, by_store)) = try_join!(compared("hour"), compared("store"))?;
     let chart = sales::chart(l10n, "hour", &by_hour, &Default::default());
     hours.html = chart
         .map(|(picture, _)| format!(r#"<div class="chart" aria-hidden="true">{picture}</div>"#))

@@ -13,7 +13,7 @@ use web::places::store_choices;
 use web::report::{FILES, ReportCell, ReportColumn, ReportTable};
 use web::rights::ViewSales;
 use web::table::{Cell, Column, Table};
-use web::texts::Localizer;
+use web::texts::{Language, Localizer};
 
 use super::query::{self, last_days, link, refused_in};
 use super::sales::{item_cell, item_names};
@@ -182,7 +182,8 @@ pub fn table(
 
 fn shown(l10n: &Localizer, column: &ReportColumn, cell: &ReportCell) -> String {
     match cell {
-        ReportCell::Text(text) if MOMENTS.contains(&column.name) => {
+        // Reports write dates as English pages do.
+        ReportCell::Text(text) if l10n.language() != Language::En && MOMENTS.contains(&column.name) => {
             let (day, time) = text.split_at_checked("2026-11-25".len()).unwrap_or((text, ""));
             day.parse::<NaiveDate>().map_or_else(|_| text.clone(), |day| l10n.day(day) + time)
         }

@@ -94,8 +94,10 @@ fn run<'a>(
         let mut names = HashMap::new();
         for (nth, period) in [periods.0, periods.1].into_iter().enumerate() {
             for (key, sold) in period {
-                names.entry(key.clone()).or_insert(sold.name);
-                let day = key.parse::<NaiveDate>().ok().filter(|_| *by == "day" && nth == 1);
+                if *by == "product" && !names.contains_key(&key) {
+                    names.insert(key.clone(), sold.name);
+                }
+                let day = if *by == "day" && nth == 1 { key.parse::<NaiveDate>().ok() } else { None };
                 all.entry(day.map_or(key, |day| (day + distance).to_string())).or_default()[nth] =
                     (sold.counted, sold.sales - sold.returns);
             }

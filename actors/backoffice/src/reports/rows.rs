@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use chrono::{DateTime, FixedOffset};
+use chrono::{DateTime, FixedOffset, SubsecRound};
 use db::{QueryExt, SelectExt};
 use domain::rights::TillRight;
 use link::datasets::read::by_keys;
@@ -40,7 +40,7 @@ pub(super) fn word(word: impl Into<String>) -> ReportCell {
 
 /// Local time of the till.
 pub(super) fn local(at: DateTime<FixedOffset>) -> ReportCell {
-    text(at.format("%Y-%m-%d %H:%M:%S").to_string())
+    text(at.naive_local().trunc_subsecs(0).to_string())
 }
 
 /// When a shift opened. The row of a closed one has the offset of its closing, which differs after a clock change.

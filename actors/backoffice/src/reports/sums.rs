@@ -130,9 +130,13 @@ pub(crate) async fn summed(
     }
     let mut all = BTreeMap::<String, SalesSums>::new();
     for rows in try_join_all(selects).await? {
-        for SalesSumsRow { key, sums } in not_too_many(rows, ROWS_MAX)? {
-            let key = if by == "hour" { format!("{key:0>2}") } else { key };
-            all.entry(key).or_default().add(sums);
+        let entry = |SalesSumsRow { key, sums }| (if by == "hour" { format!("{key:0>2}") } else { key }, sums);
+        let entries = not_too_many(rows, ROWS_MAX)?.into_iter().map(entry);
+        if all.is_empty() {
+            // The keys of one query are distinct, and a map is built much faster than it is filled.
+            all = entries.collect();
+        } else {
+            entries.for_each(|(key, sums)| all.entry(key).or_default().add(sums));
         }
     }
     Ok(if by == "group" { grouped(database, all).await? } else { all })

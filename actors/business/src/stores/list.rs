@@ -55,9 +55,8 @@ impl StoreFilter {
     fn stores<'a>(&self, directory: &'a Directory, visible: &StoreScope) -> Vec<&'a StoreRecord> {
         let sought = self.q.trim().to_lowercase();
         let is_found = |store: &StoreRecord| {
-            [store.name.as_str(), store.code.as_str(), &store.address]
-                .iter()
-                .any(|it| it.to_lowercase().contains(&sought))
+            let texts = [store.name.as_str(), store.code.as_str(), &store.address];
+            sought.is_empty() || texts.iter().any(|text| text.to_lowercase().contains(&sought))
         };
         let listed = directory.stores.values().filter(|store| store.is_closed != self.closed.is_empty());
         let mut found: Vec<_> = listed.filter(|store| visible.has(store.code.as_str()) && is_found(store)).collect();

@@ -1,5 +1,6 @@
 //! Names of places, people and documents. Ids of different kinds do not mix.
 
+use std::borrow::Borrow;
 use std::str::FromStr;
 
 use derive_more::Display;
@@ -39,6 +40,13 @@ impl StoreId {
     }
 
     pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+/// A map of stores can be searched with a code as pages and tables have it.
+impl Borrow<str> for StoreId {
+    fn borrow(&self) -> &str {
         &self.0
     }
 }

@@ -85,7 +85,9 @@ impl fmt::Display for Money {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let sign = if self.0 < 0 { "-" } else { "" };
         let minor = self.0.unsigned_abs();
-        f.pad(&format!("{sign}{}.{:02}", minor / 100, minor % 100))
+        let amount = format_args!("{sign}{}.{:02}", minor / 100, minor % 100);
+        // Only padding needs the whole text first.
+        if f.width().or(f.precision()).is_some() { f.pad(&amount.to_string()) } else { f.write_fmt(amount) }
     }
 }
 

@@ -11,7 +11,7 @@ use futures_util::stream::BoxStream;
 use messages::codec::BodyError;
 use messages::codec::stored::decompress_containing;
 use migrations::trade::receipt::{Column, Entity};
-use sea_orm::sea_query::Expr;
+use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{
     ColumnTrait, Condition, DatabaseConnection, DbErr, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
     QuerySelect, QueryTrait, Select,
@@ -69,6 +69,13 @@ impl ReceiptCriteria {
     }
 }
 
+/// A number of receipts in a row, and when the oldest of them ended.
+#[derive(Clone, Copy, Debug, Default, FromQueryResult)]
+pub struct ReceiptSpan {
+    pub receipts: i64,
+    pub first_ms: Option<i64>,
+}
+
 /// The receipts of a business day that ended before a moment.
 #[derive(Clone, Copy, Debug)]
 pub struct DayReceipts<'a> {
@@ -87,9 +94,13 @@ impl DayReceipts<'_> {
         rows.apply_if(self.stores, |rows, stores| rows.filter(Column::Store.is_in(stores)))
     }
 
-    /// Returns when the last of them ended, the newest first. It reads only an index.
-    pub async fn last_moments(self, db: &dyn Executor, limit: u64) -> Result<Vec<i64>, DbErr> {
-        self.select().column(Column::AtMs).order_by_desc(Column::AtMs).limit(limit).fetch_column(db).await
+    /// Measures the newest of them, up to `limit`. It reads only an index.
+    pub async fn newest(self, db: &dyn Executor, limit: u64) -> Result<ReceiptSpan, DbErr> {
+        let moments = self.select().column(Column::AtMs).order_by_desc(Column::AtMs).limit(limit);
+        let mut span = Query::select();
+        span.expr(Expr::cust("COUNT(*) AS receipts, MIN(at_ms) AS first_ms"));
+        span.from_subquery(moments.into_query(), "newest");
+        Ok(span.fetch_row(db).await?.unwrap_or_default())
     }
 
     /// Streams those from `from_ms` on, in no order.

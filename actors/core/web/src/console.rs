@@ -13,7 +13,7 @@ const SPRITE: &str = include_str!("../assets/icons.svg");
 
 /// The markup of an icon. `name` is the id of a symbol in `icons.svg`, without its "i-".
 pub fn icon(name: &str) -> Safe<String> {
-    Safe(format!("<svg class=\"icon\" aria-hidden=\"true\"><use href=\"#i-{name}\"/></svg>"))
+    Safe([r##"<svg class="icon" aria-hidden="true"><use href="#i-"##, name, r#""/></svg>"#].concat())
 }
 
 fn initials(name: &str) -> String {
@@ -43,11 +43,11 @@ struct ConsolePage<'a> {
 /// A page in the console's frame. `body` brings its own heading.
 pub fn page(frame: &PageFrame<'_>, body: &impl Template) -> HttpResult {
     let l10n = Localizer::of_kit(frame.principal.language);
-    let menu = frame.site.menu_lines(frame.principal);
-    let section = |group: MenuGroup| {
-        let lines: Vec<MenuLine> = menu.iter().filter(|line| line.group == group).cloned().collect();
+    let mut menu = frame.site.menu_lines(frame.principal);
+    let mut section = |group: MenuGroup| {
+        let lines: Vec<MenuLine> = menu.extract_if(.., |line| line.group == group).collect();
         let is_open = lines.iter().any(|line| line.href == frame.here);
-        (!lines.is_empty()).then_some(MenuSection { group, label: l10n.tr(&group.label()), lines, is_open })
+        (!lines.is_empty()).then(|| MenuSection { group, label: l10n.tr(&group.label()), lines, is_open })
     };
     let page = ConsolePage {
         frame,
@@ -55,8 +55,8 @@ pub fn page(frame: &PageFrame<'_>, body: &impl Template) -> HttpResult {
         live: frame.live,
         l10n,
         menu: [
-            MenuGroup::DAILY.into_iter().filter_map(section).collect(),
-            MenuGroup::RARE.into_iter().filter_map(section).collect(),
+            MenuGroup::DAILY.into_iter().filter_map(&mut section).collect(),
+            MenuGroup::RARE.into_iter().filter_map(&mut section).collect(),
         ],
         body: body.render().map_err(render_error)?,
     };

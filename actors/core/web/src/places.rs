@@ -1,7 +1,6 @@
 //! Stores and tills as pages show them: by name. Addresses, forms, files and the API keep their codes.
 
 use std::borrow::Cow;
-use std::collections::BTreeSet;
 
 use messages::v1::business::Directory;
 
@@ -14,9 +13,19 @@ pub fn store_choices<C: AsRef<str>>(
     codes: impl IntoIterator<Item = C>,
     chosen: &[&str],
 ) -> Vec<Choice> {
-    let codes: BTreeSet<String> = codes.into_iter().map(|code| code.as_ref().to_owned()).collect();
-    let offered = codes.iter().filter(|code| !directory.is_closed(code) || chosen.contains(&code.as_str()));
-    let mut choices: Vec<Choice> = offered.map(|code| choice(code, directory.store_name(code))).collect();
+    let codes: Vec<C> = codes.into_iter().collect();
+    choices_by_name(directory, codes.iter().map(AsRef::as_ref).collect(), chosen)
+}
+
+fn choices_by_name(directory: &Directory, mut codes: Vec<&str>, chosen: &[&str]) -> Vec<Choice> {
+    codes.sort();
+    codes.dedup();
+    let offer = |code: &str| match directory.stores.get(code) {
+        Some(store) if store.is_closed && !chosen.contains(&code) => None,
+        Some(store) => Some(choice(code, &store.name)),
+        None => Some(choice(code, code)),
+    };
+    let mut choices: Vec<Choice> = codes.into_iter().filter_map(offer).collect();
     choices.sort_by_cached_key(|choice| choice.label.to_lowercase());
     choices
 }

@@ -172,12 +172,16 @@ pub fn configure(config: &mut web::ServiceConfig, mut routes: Vec<GuardedRoute>,
     config
         .app_data(limits)
         .app_data(web::QueryConfig::default().error_handler(unusable("address")))
-        .app_data(web::PathConfig::default().error_handler(unusable("address")))
-        .configure(assets::configure);
-    // Routes are tried in order, and each one with a parameter costs a regular expression.
-    routes.sort_by_key(|route| route.path.contains('{'));
-    for guarded in routes {
-        guarded.add_to(config);
+        .app_data(web::PathConfig::default().error_handler(unusable("address")));
+    // Routes are tried in order. Most requests are GETs, and each route with a parameter costs a regular expression.
+    routes.sort_by_key(|route| (route.path.contains('{'), route.method != "GET"));
+    let with_parameters = routes.split_off(routes.partition_point(|route| !route.path.contains('{')));
+    for route in routes {
+        route.add_to(config);
+    }
+    assets::configure(config);
+    for route in with_parameters {
+        route.add_to(config);
     }
     config.default_service(web::to(async |request: HttpRequest| {
         Err::<actix_web::HttpResponse, HttpError>(HttpError::no_such_page().for_request(&request))

@@ -164,6 +164,9 @@ impl Pages {
 
     /// Whether a visitor with these stores gets past the guard of `path`, if they have its right.
     fn is_in_reach(&self, path: &str, stores: &StoreScope) -> bool {
+        if stores.is_all() {
+            return true;
+        }
         let is_for_stores = self.paths.iter().any(|&(known, _, is_for_stores)| is_for_stores && known == path);
         RouteScope::of(is_for_stores, self.origin.as_ref()).admits(stores)
     }
@@ -305,17 +308,17 @@ impl Site {
     }
 
     pub(crate) fn menu_lines(&self, principal: &Principal) -> Vec<MenuLine> {
-        let lines = self.features.iter().flat_map(|feature| {
+        let mut lines = Vec::new();
+        for feature in self.features.iter() {
             let l10n = Localizer::new(feature.texts, principal.language);
-            let is_open = move |item: &&MenuItem| {
-                self.is_served(feature, item.href) && feature.is_in_reach(item.href, &principal.stores)
-            };
-            feature.menu.iter().filter(is_open).map(move |item| (item, l10n))
-        });
+            for item in feature.menu {
+                let is_open = self.is_served(feature, item.href) && feature.is_in_reach(item.href, &principal.stores);
+                if is_open && principal.may(item.right) {
+                    lines.push(MenuLine { href: item.href, label: l10n.tr(item.label), group: item.group });
+                }
+            }
+        }
         lines
-            .filter(|(item, _)| principal.may(item.right))
-            .map(|(item, l10n)| MenuLine { href: item.href, label: l10n.tr(item.label), group: item.group })
-            .collect()
     }
 
     /// Whether this node has a route with this path that the visitor may use: for links to other features.

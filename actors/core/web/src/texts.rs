@@ -19,6 +19,7 @@ use serde::{Deserialize, Serialize};
 pub const COOKIE: &str = "language";
 /// Between groups of digits: narrow, and never a line break.
 const GROUP: char = '\u{202f}';
+const WORD_PREFIX: &str = "word-";
 /// Shown in place of a missing value.
 pub const NOTHING: &str = "\u{2013}";
 
@@ -187,7 +188,12 @@ impl Localizer {
     /// A word of a closed list, as tables and interfaces have it, in the visitor's language: "drawer_opened" is looked
     /// up as "word-drawer-opened", and shown as "Drawer opened" if there is no such text.
     pub fn word(&self, word: &str) -> String {
-        self.find(&format!("word-{}", word.to_lowercase().replace(['_', ' '], "-"))).unwrap_or_else(|| humanise(word))
+        let mut key = String::with_capacity(WORD_PREFIX.len() + word.len());
+        key.push_str(WORD_PREFIX);
+        key.extend(word.chars().map(|letter| if matches!(letter, '_' | ' ') { '-' } else { letter }));
+        // The names of Fluent texts are ASCII.
+        key.make_ascii_lowercase();
+        self.find(&key).unwrap_or_else(|| humanise(word))
     }
 
     /// "1 234 567.89" with narrow spaces; a comma where people write one.
@@ -208,8 +214,12 @@ impl Localizer {
     }
 
     pub fn day(&self, day: NaiveDate) -> String {
-        let usual = if self.language == Language::En { "%Y-%m-%d" } else { "%d.%m.%Y" };
-        day.format(self.formats.map_or(usual, |formats| &formats.date)).to_string()
+        match self.formats {
+            Some(formats) => formats.date(day),
+            // This is the same as "%Y-%m-%d", but no pattern is parsed for each cell of a table.
+            None if self.language == Language::En => day.to_string(),
+            None => day.format("%d.%m.%Y").to_string(),
+        }
     }
 
     /// The day and time of a wall clock.

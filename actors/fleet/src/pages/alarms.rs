@@ -177,7 +177,7 @@ async fn store(page: &Page<OperateTills, Fleet>, changes: Vec<AlarmChange<'_>>, 
     transaction.commit().await?;
     // So that the banner of the next page is right.
     let alarms = alarms::load(&page.database.reader, now_ms()).await?;
-    page.now.send_modify(|now| std::sync::Arc::make_mut(now).alarms = alarms);
+    page.now.send_modify(|now| std::sync::Arc::make_mut(now).set_alarms(alarms));
     Ok(())
 }
 

@@ -1,6 +1,7 @@
 //! Reading the catalogue's tables. Every look-up goes by an index; statements have few shapes, each prepared once.
 
 use std::collections::HashMap;
+use std::fmt::Write;
 
 use db::{Executor, QueryExt, RawSql, SelectExt};
 use domain::barcode::in_store::InStoreRules;
@@ -60,17 +61,17 @@ pub(super) async fn reset_outdated_cursors(db: &dyn Executor, layout: i64) -> Re
 /// The items that have any of these identities, each once: in the order of `ways`, which must not be empty, then by
 /// code. A placeholder barcode may be on thousands of items, so only a few are read for each identity.
 pub(super) async fn items(db: &dyn Executor, ways: &[KnownAs<'_>]) -> Result<Vec<Item>, DbErr> {
-    let claims = ways.iter().zip(1..).flat_map(|((kind, _), place)| {
-        ["pos_identity", "pos_identity_recent"].map(|table| {
-            format!(
-                "SELECT {place} AS place, item FROM
-                    (SELECT item FROM {table} WHERE value = ${place} AND kind = {kind} LIMIT {CHOICES_MAX})"
-            )
-        })
-    });
-    let claims = claims.collect::<Vec<_>>().join(" UNION ALL ");
-    let select =
-        format!("SELECT claim.place, item.body FROM ({claims}) AS claim CROSS JOIN item ON item.id = claim.item");
+    let mut select = String::from("SELECT claim.place, item.body FROM (");
+    let mut union = "";
+    for ((kind, _), place) in ways.iter().zip(1..) {
+        for table in ["pos_identity", "pos_identity_recent"] {
+            let claim = format_args!("SELECT item FROM {table} WHERE value = ${place} AND kind = {kind}");
+            write!(select, "{union}SELECT {place} AS place, item FROM ({claim} LIMIT {CHOICES_MAX})")
+                .expect("a string takes all that is written to it");
+            union = " UNION ALL ";
+        }
+    }
+    select.push_str(") AS claim CROSS JOIN item ON item.id = claim.item");
     let values = ways.iter().map(|(_, value)| (*value).into());
     let mut found = Vec::new();
     for row in db::sql(select, values).fetch_rows::<MatchRow>(db).await? {

@@ -42,14 +42,15 @@ pub async fn by_keys<T: DeserializeOwned>(
 ) -> Result<BTreeMap<String, T>, DbErr> {
     // PostgreSQL takes no text with a zero in it.
     let keys: Vec<&str> = keys.into_iter().filter(|key| !key.contains('\0')).collect();
-    let mut found = BTreeMap::new();
+    let mut found = Vec::new();
     for some in keys.chunks(PAGE_ROWS) {
         let rows: Vec<LiveDatasetRow> = live(dataset).filter(Column::Key.is_in(some.to_vec())).fetch_rows(db).await?;
         for LiveDatasetRow { key, body } in rows {
-            found.insert(key.clone(), decoded(&key, &body)?);
+            let row = decoded(&key, &body)?;
+            found.push((key, row));
         }
     }
-    Ok(found)
+    Ok(found.into_iter().collect())
 }
 
 /// Whether the dataset has a row with this key that is not deleted.

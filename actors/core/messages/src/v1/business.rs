@@ -197,8 +197,7 @@ impl Directory {
 
     /// What people call the store with this code. That is the code itself if the store has no record.
     pub fn store_name<'a>(&'a self, code: &'a str) -> &'a str {
-        let record = StoreId::new(code).ok().and_then(|code| self.stores.get(&code));
-        record.map_or(code, |store| &store.name)
+        self.stores.get(code).map_or(code, |store| &store.name)
     }
 
     /// The name that somebody gave this till, if any.
@@ -226,14 +225,14 @@ impl Directory {
     /// Whether the store `S1` or the till `S1/2` was closed. A till closes with its store; what has no record is open.
     pub fn is_closed(&self, node: &str) -> bool {
         let (code, number) = node.split_once('/').unwrap_or((node, ""));
-        let store = StoreId::new(code).ok().and_then(|code| self.stores.get(&code));
+        let store = self.stores.get(code);
         let till = till_address(code, number).and_then(|address| self.tills.get(&address));
         store.is_some_and(|store| store.is_closed) || till.is_some_and(|till| till.is_closed)
     }
 
     /// The code of the store that somebody means by typing its code, or an open store's name. Other text stays as it is.
     pub fn code_of<'a>(&'a self, typed: &'a str) -> &'a str {
-        let is_code = StoreId::new(typed).is_ok_and(|code| self.stores.contains_key(&code));
+        let is_code = self.stores.contains_key(typed);
         let name = typed.to_lowercase();
         let named = || self.stores.values().find(|store| !store.is_closed && store.name.to_lowercase() == name);
         if is_code { typed } else { named().map_or(typed, |store| store.code.as_str()) }
