@@ -7,7 +7,7 @@ use clap::Args;
 use db::database::{Database, Location};
 use runtime::clock::Clock;
 use runtime::node_lock::NodeLock;
-use sea_orm::{ConnectOptions, DatabaseConnection};
+use sea_orm::DatabaseConnection;
 use serde::Deserialize;
 
 use crate::directory::recorded_clock;
@@ -87,18 +87,7 @@ impl HqLocation {
     /// The database, which must exist and is not changed.
     pub async fn read_only(&self) -> anyhow::Result<DatabaseConnection> {
         self.must_exist()?;
-        let at = self.location()?;
-        server_database::refuse_emptied(&at, &self.folder()?)?;
-        let mut options = match &at {
-            Location::File(file) => ConnectOptions::new(format!("sqlite://{}?mode=ro", file.display())),
-            Location::Postgres(url) => {
-                let mut options = ConnectOptions::new(url);
-                options.map_sqlx_postgres_opts(|postgres| postgres.options([("default_transaction_read_only", "on")]));
-                options
-            }
-        };
-        options.max_connections(1).sqlx_logging(false);
-        db::database::connect(options).await.with_context(|| format!("the database {at} cannot be read"))
+        server_database::open_read_only(&self.location()?, &self.folder()?).await
     }
 
     /// The machine's clock in the zone of the business. A head office that has no database yet has no zone either.

@@ -9,6 +9,7 @@ pub mod hq_location;
 pub mod http;
 mod memory;
 pub mod recovery;
+pub mod report_command;
 pub mod server_database;
 pub mod settings;
 pub mod storage;

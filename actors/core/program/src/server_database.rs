@@ -6,6 +6,7 @@ use anyhow::Context;
 use db::database::{Database, Location, RESTORE_ADVICE};
 use link::trust;
 use migrations::ServerMigrator;
+use sea_orm::{ConnectOptions, DatabaseConnection};
 
 /// Opens or creates the database, and upgrades its schema.
 pub async fn open_for_node(location: &Location, folder: &Path) -> anyhow::Result<Database> {
@@ -21,8 +22,23 @@ pub async fn open_for_command(location: &Location, folder: &Path) -> anyhow::Res
     database.with_context(|| format!("the database {location} cannot be opened"))
 }
 
+/// Opens a database that exists, and never changes it.
+pub async fn open_read_only(location: &Location, folder: &Path) -> anyhow::Result<DatabaseConnection> {
+    refuse_emptied(location, folder)?;
+    let mut options = match location {
+        Location::File(file) => ConnectOptions::new(format!("sqlite://{}?mode=ro", file.display())),
+        Location::Postgres(url) => {
+            let mut options = ConnectOptions::new(url);
+            options.map_sqlx_postgres_opts(|postgres| postgres.options([("default_transaction_read_only", "on")]));
+            options
+        }
+    };
+    options.max_connections(1).sqlx_logging(false);
+    db::database::connect(options).await.with_context(|| format!("the database {location} cannot be read"))
+}
+
 /// SQLite takes an empty file for a new database. The keys are made after the database, so they show that it is not new.
-pub(crate) fn refuse_emptied(location: &Location, folder: &Path) -> anyhow::Result<()> {
+fn refuse_emptied(location: &Location, folder: &Path) -> anyhow::Result<()> {
     let Location::File(file) = location else { return Ok(()) };
     let is_empty = file.metadata().is_ok_and(|file| file.len() == 0);
     if is_empty && folder.join(trust::FOLDER).exists() {

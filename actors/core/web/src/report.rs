@@ -1,6 +1,11 @@
-//! The result of a report, or a list: named columns and typed cells. Pages, files and commands show the same.
+//! Every report implements [`Report`]. Its result, like any list, is a table of named columns and typed cells, so that
+//! pages, files and commands show the same.
 
+mod arguments;
+mod definition;
+mod error;
 pub mod export;
+mod registry;
 pub mod render;
 mod rows;
 
@@ -9,6 +14,10 @@ use domain::quantity::Quantity;
 
 use crate::texts::{Localizer, humanise};
 
+pub use arguments::{PagingKey, ReportArguments, ReportRange};
+pub use definition::{Report, ReportFuture, ReportParameter, ReportResult, ReportScope, ReportSpec};
+pub use error::ReportError;
+pub use registry::{BoundReport, PrepareReport, ReportHome, ReportNode, ReportRegistry, ReportSet};
 pub use rows::ReportBuilder;
 
 /// Download formats: the label, and the value of `format` in the address.

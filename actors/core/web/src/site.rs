@@ -13,6 +13,7 @@ use crate::authentication::Principal;
 use crate::layout::PageFrame;
 use crate::live::StreamSlots;
 use crate::page::AppState;
+use crate::report::ReportRegistry;
 use crate::rights::{Right, StoreScope};
 use crate::routes::{self, BodyLimits, GuardedRoute, RequestObserver, RouteScope, StoreOrigin};
 use crate::sign_in;
@@ -122,6 +123,7 @@ pub struct Pages {
     share: ShareState,
     banner: Option<BannerSource>,
     figures: Option<FigureSource>,
+    reports: ReportRegistry,
     description: Option<&'static str>,
     observer: Option<RequestObserver>,
     origin: Option<StoreOrigin>,
@@ -152,6 +154,7 @@ impl Pages {
             share,
             banner: None,
             figures: None,
+            reports: ReportRegistry::default(),
             description: None,
             observer: None,
             origin: None,
@@ -183,6 +186,13 @@ impl Pages {
         Pages { description: Some(openapi), ..self }
     }
 
+    /// Adds the feature's reports to those of the node.
+    #[must_use]
+    pub fn reports(mut self, reports: ReportRegistry) -> Pages {
+        self.reports.merge(reports);
+        self
+    }
+
     /// Today's figures of these stores, for the dashboards of other features. `source` must only read memory.
     #[must_use]
     pub fn figures(self, source: impl Fn(&Localizer, &StoreScope) -> Vec<Figure> + Send + Sync + 'static) -> Pages {
@@ -196,6 +206,20 @@ impl Pages {
     }
 }
 
+/// `store` is the code of the store whose server has these features.
+fn reports_of(features: &[Pages], store: Option<&str>) -> Arc<ReportRegistry> {
+    let mut all = ReportRegistry::default();
+    for feature in features {
+        let reports = feature.reports.clone();
+        all.merge(match (&feature.origin, store) {
+            (Some(origin), _) => reports.taken_from(origin),
+            (None, Some(code)) => reports.of_store(code),
+            (None, None) => reports,
+        });
+    }
+    Arc::new(all)
+}
+
 /// What is around every page of a node.
 #[derive(Clone)]
 pub struct Site {
@@ -203,6 +227,7 @@ pub struct Site {
     pub name: Arc<str>,
     pub clock: Clock,
     pub viewers: StreamSlots,
+    pub reports: Arc<ReportRegistry>,
     features: Arc<[Pages]>,
     /// The code of the store whose server this is.
     store: Option<Arc<str>>,
@@ -217,6 +242,7 @@ impl Site {
             name: name.into(),
             clock,
             viewers: StreamSlots::default(),
+            reports: reports_of(&features, None),
             features: features.into(),
             store: None,
             directory: watch::Sender::default().subscribe(),
@@ -254,7 +280,8 @@ impl Site {
     }
 
     fn with_features(&self, features: Vec<Pages>) -> Site {
-        Site { features: features.into(), openapi: Arc::default(), ..self.clone() }
+        let reports = reports_of(&features, self.store.as_deref());
+        Site { reports, features: features.into(), openapi: Arc::default(), ..self.clone() }
     }
 
     /// Whether the node itself has a route with this path.
@@ -270,7 +297,7 @@ impl Site {
     /// The site of the server of the store with this code.
     #[must_use]
     pub fn of_store(self, code: &str) -> Site {
-        Site { store: Some(code.into()), ..self }
+        Site { store: Some(code.into()), reports: reports_of(&self.features, Some(code)), ..self }
     }
 
     /// The business, its stores and their tills, as they are now.
