@@ -5,6 +5,7 @@
 mod counting;
 mod packing;
 
+use std::future::{Ready, ready};
 use std::ops::Deref;
 use std::time::Duration;
 
@@ -53,6 +54,48 @@ impl RequestBodyError {
     }
 }
 
+/// Holds a body that a layer has read before the handler, within limits of its own. If it is among the extensions of
+/// a request, every reader of this module takes it. The route's observer is not told of its fields.
+pub struct BufferedBody {
+    /// A form is kept encoded. It is empty if something else was sent.
+    pub(crate) form: Vec<u8>,
+    /// This is any body but a form.
+    pub bytes: Vec<u8>,
+}
+
+impl BufferedBody {
+    /// Reads the body, unless an earlier layer has done so.
+    pub async fn read(
+        request: &HttpRequest,
+        payload: Payload,
+        bytes_max: usize,
+        format: BodyFormat,
+    ) -> Result<BufferedBody, RequestBodyError> {
+        if let Some(buffered) = BufferedBody::take(request) {
+            return Ok(buffered);
+        }
+        let bytes = read(request, payload, bytes_max, format).await?;
+        Ok(if matches!(format, BodyFormat::Form) && request.content_type() == FORM_TYPE {
+            BufferedBody { form: bytes, bytes: Vec::new() }
+        } else {
+            BufferedBody { form: Vec::new(), bytes }
+        })
+    }
+
+    fn take(request: &HttpRequest) -> Option<BufferedBody> {
+        request.extensions_mut().remove()
+    }
+}
+
+impl FromRequest for BufferedBody {
+    type Error = HttpError;
+    type Future = Ready<Result<BufferedBody, HttpError>>;
+
+    fn from_request(request: &HttpRequest, _: &mut Payload) -> Self::Future {
+        ready(BufferedBody::take(request).ok_or_else(|| HttpError::internal("no layer has read the body")))
+    }
+}
+
 /// Reads a whole body, and unpacks it if it is compressed. The limits are those of the unpacked body.
 pub async fn read(
     request: &HttpRequest,
@@ -60,6 +103,9 @@ pub async fn read(
     bytes_max: usize,
     format: BodyFormat,
 ) -> Result<Vec<u8>, RequestBodyError> {
+    if let Some(buffered) = BufferedBody::take(request) {
+        return Ok(if matches!(format, BodyFormat::Form) { buffered.form } else { buffered.bytes });
+    }
     let packing = Compression::of(request);
     let read =
         read_chunks(request, &mut payload, bytes_max, if packing.is_some() { BodyFormat::File } else { format }).await;
@@ -187,6 +233,9 @@ impl<T: DeserializeOwned> FromRequest for FormBody<T> {
 /// The future is boxed so that it is compiled here, and not again for every form.
 fn read_form(request: &HttpRequest, payload: Payload) -> LocalBoxFuture<'_, Result<Vec<u8>, HttpError>> {
     Box::pin(async move {
+        if let Some(buffered) = BufferedBody::take(request) {
+            return Ok(buffered.form);
+        }
         if !request.content_type().eq_ignore_ascii_case(FORM_TYPE) {
             return Err(unusable_form(request, &format!("its content type is not {FORM_TYPE}")));
         }

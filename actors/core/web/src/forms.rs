@@ -3,6 +3,7 @@
 //! A form's state is the name-value pairs that the browser sends, so a refused form is redrawn as it was filled in.
 
 mod form;
+pub mod lenient;
 pub mod stale;
 
 use askama::Template;

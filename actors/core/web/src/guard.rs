@@ -10,6 +10,7 @@ use futures_util::future::LocalBoxFuture;
 use crate::authentication::{Authenticator, Principal, bearer};
 use crate::channel::ConnectionSecurity;
 use crate::http_error::HttpError;
+use crate::page::relay::RelayedVisitor;
 use crate::page_layout::redirect;
 use crate::rights::{Right, Role};
 use crate::routes::RouteScope;
@@ -27,10 +28,11 @@ pub(crate) fn authorise(request: &HttpRequest, right: Right) -> LocalBoxFuture<'
 
 async fn admitted(request: &HttpRequest, right: Right, reach: &RouteScope) -> Result<Principal, HttpError> {
     let told = |refusal: HttpError| refusal.for_request(request);
-    let Some(authenticator) = request.app_data::<web::Data<Authenticator>>() else {
-        return Err(told(HttpError::internal("this server has no doors")));
+    let visitor = match request.app_data::<web::Data<Authenticator>>() {
+        Some(authenticator) => authenticator.authenticate(request).await.map_err(told)?,
+        None => Some(relayed_principal(request).ok_or_else(|| told(HttpError::internal("this server has no doors")))?),
     };
-    match authenticator.authenticate(request).await.map_err(told)? {
+    match visitor {
         None => Err(told(HttpError::sign_in_needed(request))),
         Some(principal) if principal.may(right) && reach.admits(&principal.stores) => Ok(principal),
         Some(principal) if principal.role.may(right) && principal.scopes.has(right) => {
@@ -41,6 +43,11 @@ async fn admitted(request: &HttpRequest, right: Right, reach: &RouteScope) -> Re
             Err(told(HttpError::right_missing(&principal, right)))
         }
     }
+}
+
+/// The routes behind a relay have no authenticator, because the store has checked who the visitor is.
+fn relayed_principal(request: &HttpRequest) -> Option<Principal> {
+    request.extensions().get::<RelayedVisitor>().map(|visitor| visitor.principal.clone())
 }
 
 /// For a route: a visitor without the right is turned away before the body is read.

@@ -1,15 +1,19 @@
 //! What a handler works with: a visitor who has the right, the texts of the feature, and what its pages are drawn from.
 
+pub mod relay;
+
 use std::marker::PhantomData;
 use std::ops::Deref;
 
 use actix_web::dev::Payload;
 use actix_web::web::Data;
-use actix_web::{FromRequest, HttpRequest};
+use actix_web::{FromRequest, HttpMessage, HttpRequest};
 use askama::Template;
+use chrono::{DateTime, FixedOffset};
 use futures_util::future::LocalBoxFuture;
 use tokio::sync::watch;
 
+use self::relay::RelayedVisitor;
 use crate::authentication::Principal;
 use crate::console;
 use crate::guard;
@@ -32,6 +36,8 @@ pub struct Page<R, G> {
     pub site: Data<Site>,
     pub l10n: Localizer,
     ground: Data<G>,
+    /// A store that has passed the request on says what time it is there.
+    relayed_at: Option<DateTime<FixedOffset>>,
     right: PhantomData<R>,
 }
 
@@ -53,12 +59,27 @@ impl<R: RequiredRight + 'static, G: AppState> FromRequest for Page<R, G> {
             let shared = request.app_data::<Data<Site>>().cloned().zip(request.app_data::<Data<G>>().cloned());
             let (site, ground) = shared.ok_or_else(|| HttpError::internal("the feature is not in the node's list"))?;
             let l10n = Localizer::new(G::texts(), principal.language);
-            Ok(Page { principal, site, l10n, ground, right: PhantomData })
+            Ok(Page { principal, site, l10n, ground, relayed_at: relayed_at(&request), right: PhantomData })
         })
     }
 }
 
+fn relayed_at(request: &HttpRequest) -> Option<DateTime<FixedOffset>> {
+    request.extensions().get::<RelayedVisitor>().map(|visitor| visitor.now)
+}
+
 impl<R, G: AppState> Page<R, G> {
+    /// Drops the right from the type, so that code which handlers of several rights share is compiled once.
+    pub fn erase_right(self) -> Page<(), G> {
+        let Page { principal, site, l10n, ground, relayed_at, right: _ } = self;
+        Page { principal, site, l10n, ground, relayed_at, right: PhantomData }
+    }
+
+    /// Returns the time at the server that was visited, which is a store's if the request was relayed.
+    pub fn now(&self) -> DateTime<FixedOffset> {
+        self.relayed_at.unwrap_or_else(|| self.site.clock.now())
+    }
+
     pub fn may(&self, right: Right) -> bool {
         self.principal.may(right)
     }
@@ -70,6 +91,9 @@ impl<R, G: AppState> Page<R, G> {
 
     /// `here` is the line of the menu to which the page belongs.
     pub fn render(&self, title: &str, here: &str, body: &impl Template) -> HttpResult {
+        if self.relayed_at.is_some() {
+            return relay::unframed(title, body.render());
+        }
         layout::page(&self.site.frame(title, here, &self.principal), body)
     }
 
@@ -82,20 +106,32 @@ impl<R, G: AppState> Page<R, G> {
 
     /// A page whose parts are kept fresh from the address `live`.
     pub fn render_live(&self, title: &str, here: &str, live: &str, body: &impl Template) -> HttpResult {
+        if self.relayed_at.is_some() {
+            return relay::unframed(title, body.render());
+        }
         layout::page(&PageFrame { live: Some(live), ..self.site.frame(title, here, &self.principal) }, body)
     }
 
     /// A page in the console's frame. If `live` is given, its parts are kept fresh from that address.
     pub fn render_console(&self, title: &str, here: &str, live: Option<&str>, body: &impl Template) -> HttpResult {
+        if self.relayed_at.is_some() {
+            return relay::unframed(title, body.render());
+        }
         console::page(&PageFrame { live, ..self.site.frame(title, here, &self.principal) }, body)
     }
 
     pub fn render_sheet(&self, title: &str, here: &str, layout: &PageLayout) -> HttpResult {
+        if self.relayed_at.is_some() {
+            return relay::unframed_sheet(title, self.principal.language, layout);
+        }
         layout.respond(&self.site.frame(title, here, &self.principal))
     }
 
     /// A sheet whose live tables are kept fresh from the address `live`.
     pub fn render_live_sheet(&self, title: &str, here: &str, live: &str, layout: &PageLayout) -> HttpResult {
+        if self.relayed_at.is_some() {
+            return relay::unframed_sheet(title, self.principal.language, layout);
+        }
         layout.respond(&PageFrame { live: Some(live), ..self.site.frame(title, here, &self.principal) })
     }
 

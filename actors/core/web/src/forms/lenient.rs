@@ -1,0 +1,212 @@
+//! Reads a form or a query into a struct without refusing it, so that the page can explain each mistake in its own
+//! words and show the form again as it was filled in.
+
+use std::collections::BTreeMap;
+use std::ops::Deref;
+use std::str::FromStr;
+
+use serde::de::value::{Error, MapDeserializer, SeqDeserializer};
+use serde::de::{DeserializeOwned, Error as _, IntoDeserializer, Visitor};
+use serde::{Deserialize, Deserializer, forward_to_deserialize_any};
+
+use super::FormData;
+
+/// Wraps the struct of a `Query` or a `FormBody`. Texts are trimmed, a missing field is empty, and of a repeated
+/// field the first counts.
+///
+/// A field of `T` is a `String`, a `bool` that says whether anything was sent, an enum with a `#[serde(other)]`
+/// variant, or it is read with [`parsed`] or [`filled_rows`].
+pub struct Lenient<T> {
+    pub value: T,
+    /// All that was sent is kept, for links that repeat a query and for a refused form.
+    pub pairs: FormData,
+}
+
+impl<T> Deref for Lenient<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.value
+    }
+}
+
+impl<'de, T: DeserializeOwned> Deserialize<'de> for Lenient<T> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Lenient<T>, D::Error> {
+        let pairs = without_zeros(FormData::deserialize(deserializer)?);
+        let value = T::deserialize(Record(&trimmed(&pairs))).map_err(D::Error::custom)?;
+        Ok(Lenient { value, pairs })
+    }
+}
+
+/// Reads a field by `FromStr`. A text that cannot be parsed counts as missing.
+pub fn parsed<'de, D: Deserializer<'de>, T: FromStr>(deserializer: D) -> Result<Option<T>, D::Error> {
+    Ok(String::deserialize(deserializer)?.parse().ok())
+}
+
+/// Reads the rows of a [`FieldKind::Rows`](super::FieldKind::Rows) field in which something was typed.
+pub fn filled_rows<'de, D, T>(deserializer: D) -> Result<Vec<T>, D::Error>
+where
+    D: Deserializer<'de>,
+    T: Deserialize<'de> + Default + PartialEq,
+{
+    let mut rows = Vec::<T>::deserialize(deserializer)?;
+    rows.retain(|row| *row != T::default());
+    Ok(rows)
+}
+
+/// PostgreSQL takes no text with a zero in it.
+pub(crate) fn without_zeros(mut pairs: FormData) -> FormData {
+    for text in pairs.iter_mut().flat_map(|(name, value)| [name, value]).filter(|text| text.contains('\0')) {
+        *text = text.replace('\0', " ");
+    }
+    pairs
+}
+
+struct Input<'a> {
+    name: &'a str,
+    text: &'a str,
+}
+
+fn trimmed(pairs: &FormData) -> Vec<Input<'_>> {
+    pairs.iter().map(|(name, text)| Input { name, text: text.trim() }).collect()
+}
+
+/// Holds the inputs of a whole form, or of one row of a table.
+struct Record<'a>(&'a [Input<'a>]);
+
+struct RecordField<'a> {
+    inputs: &'a [Input<'a>],
+    name: &'static str,
+}
+
+impl<'a> RecordField<'a> {
+    fn text(&self) -> &'a str {
+        self.inputs.iter().find(|input| input.name == self.name).map_or("", |input| input.text)
+    }
+
+    /// The nth input that is called `field.column` belongs to the nth row.
+    fn rows(&self) -> Vec<Vec<Input<'a>>> {
+        let mut rows: Vec<Vec<Input>> = Vec::new();
+        let mut next_rows = BTreeMap::<&str, usize>::new();
+        for input in self.inputs {
+            let Some(column) = input.name.strip_prefix(self.name).and_then(|rest| rest.strip_prefix('.')) else {
+                continue;
+            };
+            let row = next_rows.entry(column).or_default();
+            if !input.text.is_empty() {
+                rows.resize_with(rows.len().max(*row + 1), Vec::new);
+                rows[*row].push(Input { name: column, text: input.text });
+            }
+            *row += 1;
+        }
+        rows
+    }
+}
+
+impl<'de> Deserializer<'de> for Record<'_> {
+    type Error = Error;
+
+    fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Error> {
+        Err(Error::custom("only a struct can be read leniently"))
+    }
+
+    fn deserialize_struct<V: Visitor<'de>>(
+        self,
+        _: &'static str,
+        names: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, Error> {
+        visitor.visit_map(MapDeserializer::new(self.fields(names)))
+    }
+
+    forward_to_deserialize_any! {
+        bool i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 char str string bytes byte_buf option unit unit_struct
+        newtype_struct seq tuple tuple_struct map enum identifier ignored_any
+    }
+}
+
+impl<'a> Record<'a> {
+    /// The iterator is made here so that all structs share its type, and its code.
+    fn fields(self, names: &'static [&'static str]) -> impl Iterator<Item = (&'static str, RecordField<'a>)> {
+        names.iter().map(move |&name| (name, RecordField { inputs: self.0, name }))
+    }
+}
+
+impl<'de> Deserializer<'de> for RecordField<'_> {
+    type Error = Error;
+
+    fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
+        visitor.visit_str(self.text())
+    }
+
+    fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
+        visitor.visit_bool(!self.text().is_empty())
+    }
+
+    fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
+        let rows = self.rows();
+        visitor.visit_seq(SeqDeserializer::new(rows.iter().map(|row| Record(row))))
+    }
+
+    fn deserialize_enum<V: Visitor<'de>>(
+        self,
+        _: &'static str,
+        _: &'static [&'static str],
+        visitor: V,
+    ) -> Result<V::Value, Error> {
+        visitor.visit_enum(self.text().into_deserializer())
+    }
+
+    forward_to_deserialize_any! {
+        i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 char str string bytes byte_buf option unit unit_struct
+        newtype_struct tuple tuple_struct map struct identifier ignored_any
+    }
+}
+
+impl IntoDeserializer<'_> for Record<'_> {
+    type Deserializer = Self;
+
+    fn into_deserializer(self) -> Self {
+        self
+    }
+}
+
+impl IntoDeserializer<'_> for RecordField<'_> {
+    type Deserializer = Self;
+
+    fn into_deserializer(self) -> Self {
+        self
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[derive(Deserialize)]
+    struct Order {
+        name: String,
+        note: String,
+        is_urgent: bool,
+        #[serde(deserialize_with = "parsed")]
+        version: Option<u32>,
+        #[serde(deserialize_with = "filled_rows")]
+        lines: Vec<OrderLine>,
+    }
+
+    #[derive(Default, PartialEq, Deserialize)]
+    struct OrderLine {
+        item: String,
+        count: String,
+    }
+
+    #[test]
+    fn odd_input_is_read_and_not_refused() {
+        let sent = "name=+a%00b%00&name=c&is_urgent=on&version=x&lines.other=1\
+            &lines.item=&lines.count=+&lines.item=&lines.count=2&lines.item=tea";
+        let order: Lenient<Order> = serde_urlencoded::from_str(sent).expect("it is read");
+        assert_eq!((&*order.name, &*order.note, order.is_urgent, order.version), ("a b", "", true, None));
+        let lines = Vec::from_iter(order.lines.iter().map(|line| [&*line.item, &*line.count]));
+        assert_eq!(lines, [["", "2"], ["tea", ""]]);
+    }
+}
