@@ -51,7 +51,8 @@ use sea_orm::{DatabaseTransaction, DbErr};
 use tokio::sync::Mutex;
 use web::texts::{Language, Localizer, Texts};
 
-use crate::pages::{BackendLocation, StockBackend};
+use crate::pages::StockBackend;
+use crate::pages::relay::StockUpstream;
 
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     area: "stock",
@@ -84,7 +85,7 @@ pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> 
         ports,
         trail: context.trail.clone(),
     };
-    pages::relay::route(&mut context.requests, office.clone());
+    pages::relay::serve(context, office.clone());
     if follows {
         let stock = office.stock.clone();
         context.tree.group("stock", Strategy::OneForOne);
@@ -92,12 +93,12 @@ pub fn register(context: &mut NodeContext, ports: StockPorts, follows: bool) -> 
             stock.follow().await
         }));
     }
-    Ok(Some(pages::pages(BackendLocation::Here(Box::new(office)))))
+    Ok(Some(pages::at_office(office)))
 }
 
 /// At a store server.
 pub fn register_at_store(upstream: ActorRef<Question>) -> Registration {
-    Ok(Some(pages::pages(BackendLocation::Above(upstream))))
+    Ok(Some(pages::at_store(StockUpstream(upstream))))
 }
 
 #[derive(Debug)]

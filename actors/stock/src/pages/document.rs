@@ -1,18 +1,23 @@
 //! The page of a document, which is also its paper form, and its report of differences.
 
+use actix_web::web::Query;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
 use domain::word::word_of;
+use serde::Deserialize;
+use web::forms::lenient::{Lenient, parsed};
 use web::forms::{Form, button};
+use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section};
 use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable};
-use web::rights::Right;
+use web::rights::{Right, ViewStock};
 
+use super::context::{StockContext, ViewQuery, address};
+use super::editor::StockDraftForm;
 use super::item::place_name;
 use super::listing::address_of;
-use super::page_request::{PageRequest, address};
-use super::{DOCUMENTS, ITEM, PageResult, SCAN, editor, label};
+use super::{DOCUMENT, DOCUMENTS, ITEM, PageResult, SCAN, StockBackend, editor, label};
 use crate::catalogue::NamesByCode;
 use crate::reports::{self, LineEffect, line_effects, number};
 use crate::{StockError, documents, ledger, setup};
@@ -20,103 +25,128 @@ use crate::{StockError, documents, ledger, setup};
 /// Lines on paper; a longer document is for its file.
 const PRINTED_MAX: usize = 3_000;
 
+#[derive(Deserialize)]
+pub(super) struct StockDocumentQuery {
+    #[serde(deserialize_with = "parsed")]
+    id: Option<i64>,
+    view: String,
+    #[serde(deserialize_with = "parsed")]
+    pub(super) from: Option<usize>,
+}
+
 /// A posted transfer is also seen by the store that it goes to.
-pub(super) async fn visible(request: &PageRequest, id: i64) -> Result<StockDocument, StockError> {
-    let document = request.stock().document(id).await?;
-    let stores = &request.principal.stores;
+pub(super) async fn visible(context: &StockContext, id: i64) -> Result<StockDocument, StockError> {
+    let document = context.stock().document(id).await?;
+    let stores = &context.principal.stores;
     let is_coming = document.kind == StockDocumentKind::Transfer
         && document.state != DocumentState::Draft
         && stores.has(&document.party);
     if stores.has(&document.store) || is_coming { Ok(document) } else { Err(StockError::Unknown) }
 }
 
-pub(super) async fn requested_document(request: &PageRequest) -> Result<StockDocument, StockError> {
-    visible(request, request.param("id").parse().map_err(|_| StockError::Unknown)?).await
+pub(super) async fn requested_document(
+    context: &StockContext,
+    query: &StockDocumentQuery,
+) -> Result<StockDocument, StockError> {
+    visible(context, query.id.ok_or(StockError::Unknown)?).await
 }
 
-pub(super) fn title(request: &PageRequest, document: &StockDocument) -> String {
+pub(super) fn title(context: &StockContext, document: &StockDocument) -> String {
     let state = if document.state == DocumentState::Posted {
         String::new()
     } else {
-        format!(" ({})", request.l10n.word(word_of(&document.state)))
+        format!(" ({})", context.l10n.word(word_of(&document.state)))
     };
     let called = if document.number == 0 { document.store.clone() } else { number(document) };
-    format!("{} {called}{state}", request.l10n.word(word_of(&document.kind)))
+    format!("{} {called}{state}", context.l10n.word(word_of(&document.kind)))
 }
 
-pub(super) async fn page(request: &PageRequest) -> PageResult {
-    let document = requested_document(request).await?;
-    let view = request.param("view");
-    let from = editor::first_line(request, &document);
+pub(super) async fn page(
+    page: Page<ViewStock, StockBackend>,
+    view: Query<Lenient<ViewQuery>>,
+    query: Query<Lenient<StockDocumentQuery>>,
+) -> PageResult {
+    let context = &StockContext::new(page.erase_right(), DOCUMENT, view);
+    draw(context, &query, None).await
+}
+
+pub(super) async fn draw(
+    context: &StockContext,
+    query: &StockDocumentQuery,
+    refused: Option<&StockDraftForm>,
+) -> PageResult {
+    let document = requested_document(context, query).await?;
+    let view = &query.view;
+    let from = editor::first_line(context, query, &document);
     let is_paper = !view.is_empty();
-    let limit = if request.wants_file() {
+    let limit = if context.wants_file() {
         usize::MAX
     } else if is_paper {
         PRINTED_MAX
     } else {
         ROWS_SHOWN
     };
-    let (table, items, has_more) = lines(request, &document, from, limit, view == "differences").await?;
-    if request.wants_file() {
-        return request.file("document", table).await;
+    let (table, items, has_more) = lines(context, &document, from, limit, view == "differences").await?;
+    if context.wants_file() {
+        return context.file("document", table).await;
     }
-    let mut about = Section::new(request.tr("about"));
-    about.facts = facts(request, &document).await?;
+    let mut about = Section::new(context.tr("about"));
+    about.facts = facts(context, &document).await?;
     let link = |row: usize| {
         Some(address(ITEM, &[("item", &items[row]), ("store", &document.store)]))
             .filter(|_| !is_paper && !items[row].is_empty())
     };
-    let mut lines = Section::new(label(&request.l10n, "lines")).table_of(
-        &request.l10n,
+    let mut lines = Section::new(label(&context.l10n, "lines")).table_of(
+        &context.l10n,
         &table,
         limit,
-        &request.tr("no-lines"),
+        &context.tr("no-lines"),
         link,
     );
     if from == 0 && !has_more {
-        lines = lines.totals(&request.l10n, &table);
+        lines = lines.totals(&context.l10n, &table);
     }
     lines
         .links
-        .extend(has_more.then(|| (request.tr("next-page"), request.address_with("from", &(from + limit).to_string()))));
+        .extend(has_more.then(|| (context.tr("next-page"), context.address_with("from", &(from + limit).to_string()))));
     if is_paper {
-        let mut signatures = Section::new(request.tr("signatures"));
-        signatures.facts = ["handed-over", "taken-by"].map(|key| (request.tr(key), "_".repeat(32))).into();
-        signatures.links.push((request.tr("go-back"), address_of(document.id, "")));
-        let heading = if view == "differences" { format!("{}: ", request.tr("differences")) } else { String::new() };
-        return request.render(heading + &title(request, &document), DOCUMENTS, vec![about, lines, signatures]);
+        let mut signatures = Section::new(context.tr("signatures"));
+        signatures.facts = ["handed-over", "taken-by"].map(|key| (context.tr(key), "_".repeat(32))).into();
+        signatures.links.push((context.tr("go-back"), address_of(document.id, "")));
+        let heading = if view == "differences" { format!("{}: ", context.tr("differences")) } else { String::new() };
+        return context.render(heading + &title(context, &document), DOCUMENTS, vec![about, lines, signatures]);
     }
-    about.links = links(request, &document).await?;
-    let is_own = request.principal.may(Right::KeepStock) && request.principal.stores.has(&document.store);
+    about.links = links(context, &document).await?;
+    let is_own = context.principal.may(Right::KeepStock) && context.principal.stores.has(&document.store);
     let mut sections = vec![about, lines.files(&address_of(document.id, ""))];
     if document.state == DocumentState::Draft && is_own {
-        let editor = editor::sections(request, &document, from).await?;
+        let editor = editor::sections(context, &document, from, refused).await?;
         sections.truncate(if document.lines.is_empty() { 1 } else { 2 });
         sections.extend(editor);
     } else {
-        sections[0].forms.extend(actions(request, &document, is_own).await?);
+        sections[0].forms.extend(actions(context, &document, is_own).await?);
     }
-    let revalued = reports::revaluations_by(request.db(), request.method(), document.id).await?;
-    if !revalued.rows.is_empty() && request.principal.stores.has(&document.store) {
+    let revalued = reports::revaluations_by(context.db(), context.method(), document.id).await?;
+    if !revalued.rows.is_empty() && context.principal.stores.has(&document.store) {
         let own = ReportTable {
             rows: revalued
                 .rows
                 .iter()
-                .filter(|row| request.principal.stores.has(&row[2].to_string()))
+                .filter(|row| context.principal.stores.has(&row[2].to_string()))
                 .cloned()
                 .collect(),
             ..revalued
         };
-        sections.push(request.table(request.tr("revalued"), &own, |_| None).note(request.tr("revalued-note")));
+        sections.push(context.table(context.tr("revalued"), &own, |_| None).note(context.tr("revalued-note")));
     }
-    sections.push(history(request, &document.store, document.id).await?);
-    request.render(title(request, &document), DOCUMENTS, sections)
+    sections.push(history(context, &document.store, document.id).await?);
+    context.render(title(context, &document), DOCUMENTS, sections)
 }
 
-async fn facts(request: &PageRequest, document: &StockDocument) -> Result<Vec<(String, String)>, StockError> {
+async fn facts(context: &StockContext, document: &StockDocument) -> Result<Vec<(String, String)>, StockError> {
     let kind = document.kind;
-    let l10n = &request.l10n;
-    let supplier = setup::suppliers(request.db())
+    let l10n = &context.l10n;
+    let supplier = setup::suppliers(context.db())
         .await?
         .remove(&document.party)
         .filter(|_| kind.has_supplier())
@@ -124,64 +154,64 @@ async fn facts(request: &PageRequest, document: &StockDocument) -> Result<Vec<(S
     let only = |of: StockDocumentKind, text: String| if kind == of { text } else { String::new() };
     let vat: Money = document.lines.iter().map(DocumentLine::vat_amount).sum();
     let facts = [
-        ("store", request.store_name(&document.store)),
-        ("at", document.at.map(|at| request.time(&document.store, at.timestamp_millis())).unwrap_or_default()),
+        ("store", context.store_name(&document.store)),
+        ("at", document.at.map(|at| context.time(&document.store, at.timestamp_millis())).unwrap_or_default()),
         (
             "place",
-            if kind == StockDocumentKind::Move { place_name(request, &document.place) } else { document.place.clone() },
+            if kind == StockDocumentKind::Move { place_name(context, &document.place) } else { document.place.clone() },
         ),
-        ("to_place", only(StockDocumentKind::Move, place_name(request, &document.party))),
-        ("to_store", only(StockDocumentKind::Transfer, request.store_name(&document.party))),
-        ("from_store", only(StockDocumentKind::Arrival, request.store_name(&document.party))),
+        ("to_place", only(StockDocumentKind::Move, place_name(context, &document.party))),
+        ("to_store", only(StockDocumentKind::Transfer, context.store_name(&document.party))),
+        ("from_store", only(StockDocumentKind::Arrival, context.store_name(&document.party))),
         ("supplier", supplier.name),
         ("tax_number", supplier.tax_number),
         ("contact", only(StockDocumentKind::Order, supplier.contact)),
         ("reference", document.reference.clone()),
         ("due", document.due.map(|due| l10n.day(due)).unwrap_or_default()),
         ("reason", only(StockDocumentKind::WriteOff, l10n.word(word_of(&document.reason)))),
-        ("is_full", if document.is_full { request.tr("yes") } else { String::new() }),
+        ("is_full", if document.is_full { context.tr("yes") } else { String::new() }),
         ("gross", if kind.has_supplier() { l10n.money(document.amount() + vat) } else { String::new() }),
         ("note", document.note.clone()),
     ];
     Ok(facts.into_iter().filter(|(_, text)| !text.is_empty()).map(|(name, text)| (label(l10n, name), text)).collect())
 }
 
-async fn links(request: &PageRequest, document: &StockDocument) -> Result<Vec<(String, String)>, StockError> {
+async fn links(context: &StockContext, document: &StockDocument) -> Result<Vec<(String, String)>, StockError> {
     let id = document.id.to_string();
     let mut links = Vec::new();
-    if document.state == DocumentState::Draft && request.principal.may(Right::KeepStock) {
-        links.push((request.tr("scan-by-phone"), address(SCAN, &[("id", &id)])));
+    if document.state == DocumentState::Draft && context.principal.may(Right::KeepStock) {
+        links.push((context.tr("scan-by-phone"), address(SCAN, &[("id", &id)])));
     }
-    links.push((request.tr("paper"), address(super::DOCUMENT, &[("id", &id), ("view", "paper")])));
+    links.push((context.tr("paper"), address(DOCUMENT, &[("id", &id), ("view", "paper")])));
     if document.kind == StockDocumentKind::Count || document.lines.iter().any(DocumentLine::differs) {
-        links.push((request.tr("differences"), address(super::DOCUMENT, &[("id", &id), ("view", "differences")])));
+        links.push((context.tr("differences"), address(DOCUMENT, &[("id", &id), ("view", "differences")])));
     }
-    for other in documents::queries::related(request.db(), document).await? {
-        if visible(request, other.id).await.is_ok() {
-            links.push((title(request, &other), address_of(other.id, "")));
+    for other in documents::queries::related(context.db(), document).await? {
+        if visible(context, other.id).await.is_ok() {
+            links.push((title(context, &other), address_of(other.id, "")));
         }
     }
     Ok(links)
 }
 
-async fn actions(request: &PageRequest, document: &StockDocument, is_own: bool) -> Result<Option<Form>, StockError> {
+async fn actions(context: &StockContext, document: &StockDocument, is_own: bool) -> Result<Option<Form>, StockError> {
     let mut buttons = Vec::new();
     let is_posted = document.state == DocumentState::Posted;
     let receiver = if document.kind == StockDocumentKind::Transfer { &document.party } else { &document.store };
     if is_posted
         && matches!(document.kind, StockDocumentKind::Order | StockDocumentKind::Transfer)
-        && request.principal.stores.has(receiver)
+        && context.principal.stores.has(receiver)
     {
-        let is_open = !document.outstanding(&documents::answers(request.db(), document.id).await?).is_empty();
-        buttons.extend(is_open.then(|| button("receive", request.tr("receive"))));
-        let lose = button("lose", request.tr("lose")).asks(request.tr("lose-sure"));
+        let is_open = !document.outstanding(&documents::answers(context.db(), document.id).await?).is_empty();
+        buttons.extend(is_open.then(|| button("receive", context.tr("receive"))));
+        let lose = button("lose", context.tr("lose")).asks(context.tr("lose-sure"));
         buttons.extend((is_open && document.kind == StockDocumentKind::Transfer).then_some(lose));
     }
     if is_own && is_posted {
-        buttons.push(button("correct", request.tr("correct")));
-        buttons.push(button("reverse", request.tr("reverse")).asks(request.tr("reverse-sure")));
+        buttons.push(button("correct", context.tr("correct")));
+        buttons.push(button("reverse", context.tr("reverse")).asks(context.tr("reverse-sure")));
     }
-    let may = request.principal.may(Right::KeepStock) && !buttons.is_empty();
+    let may = context.principal.may(Right::KeepStock) && !buttons.is_empty();
     Ok(may.then(|| Form::post("", address_of(document.id, ""), buttons)))
 }
 
@@ -195,7 +225,7 @@ struct LineView<'a> {
 
 /// The table, the items of its rows (empty for unknown ones), and whether more follow.
 async fn lines(
-    request: &PageRequest,
+    context: &StockContext,
     document: &StockDocument,
     from: usize,
     limit: usize,
@@ -203,38 +233,37 @@ async fn lines(
 ) -> Result<(ReportTable, Vec<String>, bool), StockError> {
     let kind = document.kind;
     let is_posted = document.state == DocumentState::Posted;
-    let effects = line_effects(request.db(), document).await?.into_iter();
+    let effects = line_effects(context.db(), document).await?.into_iter();
     let all = (1..).zip(document.lines.iter().zip(effects));
     let all = all.map(|(number, (line, LineEffect { quantity: change, value }))| LineView {
         number,
         line,
         change,
-        value: is_posted.then(|| request.method().of(value)),
+        value: is_posted.then(|| context.method().of(value)),
     });
-    let is_shown = |it: &LineView| {
+    let is_shown = |view: &LineView| {
         !only_differing
-            || it.line.differs()
-            || (kind == StockDocumentKind::Count && !(is_posted && it.change.is_zero()))
+            || view.line.differs()
+            || (kind == StockDocumentKind::Count && !(is_posted && view.change.is_zero()))
     };
     let mut shown: Vec<LineView> = all.filter(is_shown).skip(from).take(limit.saturating_add(1)).collect();
     let has_more = shown.len() > limit;
     shown.truncate(limit);
     if kind == StockDocumentKind::Count && !is_posted {
-        let dated =
-            StockDocument { at: document.at.or(Some(request.asked.now)), lines: Vec::new(), ..document.clone() };
+        let dated = StockDocument { at: document.at.or(Some(context.now)), lines: Vec::new(), ..document.clone() };
         let counted = document.quantities();
         let mut seen = std::collections::BTreeSet::new();
         for view in shown.iter_mut().rev().filter(|line| seen.insert(line.line.item.clone())) {
             let item = view.line.item.as_str();
             let at_ms = dated.moment_of(view.line).timestamp_millis();
-            let book = ledger::quantity_before(request.db(), &document.store, item, &document.place, at_ms).await?;
+            let book = ledger::quantity_before(context.db(), &document.store, item, &document.place, at_ms).await?;
             view.change = counted[item] - book;
         }
         shown.retain(|line| !only_differing || !line.change.is_zero());
     }
-    let names = NamesByCode::of(request.db(), shown.iter().map(|line| line.line.item.as_str()).collect()).await?;
+    let names = NamesByCode::of(context.db(), shown.iter().map(|line| line.line.item.as_str()).collect()).await?;
     let name = |line: &DocumentLine| match names.get(&line.item) {
-        "" => request.tr("not-in-catalogue"),
+        "" => context.tr("not-in-catalogue"),
         name => name.to_owned(),
     };
     let any = |has: fn(&DocumentLine) -> bool| shown.iter().any(|line| has(line.line));
@@ -251,7 +280,7 @@ async fn lines(
     rows = match kind {
         StockDocumentKind::Count => {
             let rows = rows.text("at", |line| {
-                line.line.counted_ms.map(|at_ms| request.time(&document.store, at_ms)).unwrap_or_default()
+                line.line.counted_ms.map(|at_ms| context.time(&document.store, at_ms)).unwrap_or_default()
             });
             let rows = rows
                 .quantity("book", |line| line.line.quantity - line.change)
@@ -289,16 +318,17 @@ async fn lines(
             })
             .summed();
     }
-    let known = |it: &LineView| if names.get(&it.line.item).is_empty() { String::new() } else { it.line.item.clone() };
+    let known =
+        |view: &LineView| if names.get(&view.line.item).is_empty() { String::new() } else { view.line.item.clone() };
     Ok((rows.table(), shown.iter().map(known).collect(), has_more))
 }
 
 /// Shows the history of a document of `store`, or with id 0 that of the periods.
-pub(super) async fn history(request: &PageRequest, store: &str, id: i64) -> Result<Section, StockError> {
-    let found = documents::queries::history(request.db(), id, ROWS_SHOWN).await?;
+pub(super) async fn history(context: &StockContext, store: &str, id: i64) -> Result<Section, StockError> {
+    let found = documents::queries::history(context.db(), id, ROWS_SHOWN).await?;
     let rows = ReportBuilder::new(&found)
-        .text("at", |change| request.time(store, change.at_ms))
+        .text("at", |change| context.time(store, change.at_ms))
         .text("who", |change| &change.who)
         .word("action", |change| &change.action);
-    Ok(request.table(request.tr("history"), &rows.text("note", |change| &change.detail).table(), |_| None))
+    Ok(context.table(context.tr("history"), &rows.text("note", |change| &change.detail).table(), |_| None))
 }

@@ -2,68 +2,116 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use actix_web::web::Query;
 use domain::quantity::Quantity;
 use domain::stock::recipe::Recipe;
 use domain::stock::{MovementEffect, MovementKey, StockBalance};
 use domain::validation_error;
+use serde::Deserialize;
 use serde_json::json;
+use web::body::FormBody;
+use web::forms::lenient::{Lenient, filled_rows};
 use web::forms::{FieldKind, Form, button, choice};
+use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section};
 use web::report::{ReportBuilder, ReportTable};
-use web::rights::Right;
+use web::rights::{KeepStock, Right, ViewStock};
 
+use super::context::{FILE_ROWS_MAX, StockContext, ViewQuery, address};
 use super::list::unit_cost;
-use super::page_request::{FILE_ROWS_MAX, PageRequest, PageResponse, address};
-use super::{DOCUMENT, PageResult, STOCK, label};
+use super::{DOCUMENT, ITEM, PageResult, STOCK, StockBackend, StockPageError, label};
 use crate::catalogue::{ItemFinder, NamesByCode, unit_of};
 use crate::ledger::{self, StoredMovement};
 use crate::setup::{self, SupplyTerms};
 use crate::{StockError, balances, documents};
 
-pub(super) async fn page(request: &PageRequest) -> PageResult {
-    let stores = request.stores().await?;
-    let item = request.param("item");
-    let store = request.store(&stores)?;
-    let names = NamesByCode::of(request.db(), vec![item]).await?;
+#[derive(Deserialize)]
+pub(super) struct StockItemQuery {
+    item: String,
+}
+
+/// The forms of the terms and of the recipe are sent to the same address.
+#[derive(Deserialize)]
+pub(super) struct StockItemForm {
+    #[serde(rename = "do")]
+    action: ItemAction,
+    supplier: String,
+    pack: String,
+    least: String,
+    to_order: bool,
+    yields: String,
+    #[serde(deserialize_with = "filled_rows")]
+    parts: Vec<PartRow>,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum ItemAction {
+    Terms,
+    Recipe,
+    #[serde(other)]
+    Unknown,
+}
+
+#[derive(Default, PartialEq, Deserialize)]
+struct PartRow {
+    item: String,
+    quantity: String,
+}
+
+pub(super) async fn page(
+    page: Page<ViewStock, StockBackend>,
+    view: Query<Lenient<ViewQuery>>,
+    query: Query<Lenient<StockItemQuery>>,
+) -> PageResult {
+    let context = &StockContext::new(page.erase_right(), ITEM, view);
+    draw(context, &query).await
+}
+
+async fn draw(context: &StockContext, query: &StockItemQuery) -> PageResult {
+    let stores = context.stores().await?;
+    let item = query.item.as_str();
+    let store = context.store(&stores)?;
+    let names = NamesByCode::of(context.db(), vec![item]).await?;
     let mut figures = Vec::new();
     let mut sections = Vec::new();
     let (table, links) = if store.is_empty() {
-        in_all_stores(request, item).await?
+        in_all_stores(context, item).await?
     } else {
-        let balance = ledger::balances(request.db(), store, vec![item]).await?.remove(item).unwrap_or_default();
-        let value = request.method().of(balance.value());
-        let cost = request.method().of(balance.cost_of(Quantity::ONE));
+        let balance = ledger::balances(context.db(), store, vec![item]).await?.remove(item).unwrap_or_default();
+        let value = context.method().of(balance.value());
+        let cost = context.method().of(balance.cost_of(Quantity::ONE));
         let cost =
             unit_cost(balance.quantity().thousandths(), value.minor()).map_or(cost, domain::money::Money::from_minor);
-        let unit = unit_of(request.db(), item).await?;
-        let number = request.l10n.number(&balance.quantity().to_string());
-        let on_hand = if unit.is_piece() { number } else { format!("{number} {}", request.l10n.word(unit.symbol())) };
+        let unit = unit_of(context.db(), item).await?;
+        let number = context.l10n.number(&balance.quantity().to_string());
+        let on_hand = if unit.is_piece() { number } else { format!("{number} {}", context.l10n.word(unit.symbol())) };
         figures.push(("quantity", on_hand));
-        figures.extend([("unit_cost", request.l10n.money(cost)), ("value", request.l10n.money(value))]);
-        sections.extend(whereabouts(request, &balance));
-        movements(request, store, item, &balance).await?
+        figures.extend([("unit_cost", context.l10n.money(cost)), ("value", context.l10n.money(value))]);
+        sections.extend(whereabouts(context, &balance));
+        movements(context, store, item, &balance).await?
     };
     if table.rows.is_empty() && names.get(item).is_empty() {
-        return Err(StockError::Unknown);
+        return Err(StockError::Unknown.into());
     }
-    if request.wants_file() {
-        return request.file("item", table).await;
+    if context.wants_file() {
+        return context.file("item", table).await;
     }
     let title = if store.is_empty() {
-        request.tr("all-stores")
+        context.tr("all-stores")
     } else {
-        request.l10n.tr_with("movements-in", [("store", request.store_name(store).into())])
+        context.l10n.tr_with("movements-in", [("store", context.store_name(store).into())])
     };
-    let mut main = request.table(title, &table, |row| links[row].clone()).files(&request.current_address());
-    let fields = request.store_field(&stores, store, true).into_iter().chain([request.method_field()]).collect();
-    main.filter = Some(Form::get(super::ITEM, fields, request.tr("show")).hidden("item", item));
+    let mut main = context.table(title, &table, |row| links[row].clone()).files(&context.current_address());
+    let fields = context.store_field(&stores, store, true).into_iter().chain([context.method_field()]).collect();
+    main.filter = Some(Form::get(ITEM, fields, context.tr("show")).hidden("item", item));
     sections.push(main);
-    sections.extend([terms(request, &stores, store, item).await?, recipe(request, item).await?]);
-    request.render_with(format!("{item} {}", names.get(item)), STOCK, figures, sections)
+    sections.extend([terms(context, &stores, store, item).await?, recipe(context, item).await?]);
+    context.render_with(format!("{item} {}", names.get(item)), STOCK, figures, sections)
 }
 
-async fn in_all_stores(request: &PageRequest, item: &str) -> Result<(ReportTable, Vec<Option<String>>), StockError> {
-    let found = balances::of_item(request.db(), item, request.scope("").as_deref(), request.method()).await?;
+async fn in_all_stores(context: &StockContext, item: &str) -> Result<(ReportTable, Vec<Option<String>>), StockError> {
+    let found = balances::of_item(context.db(), item, context.scope("").as_deref(), context.method()).await?;
     let rows = ReportBuilder::new(&found)
         .text("store", |row| &row.store)
         .quantity("quantity", |row| Quantity::from_thousandths(row.quantity))
@@ -73,60 +121,60 @@ async fn in_all_stores(request: &PageRequest, item: &str) -> Result<(ReportTable
         .money("value", |row| row.value)
         .summed()
         .table();
-    Ok((table, found.iter().map(|row| Some(request.address_with("store", &row.store))).collect()))
+    Ok((table, found.iter().map(|row| Some(context.address_with("store", &row.store))).collect()))
 }
 
 /// Places and expiry dates, if the store uses them.
-fn whereabouts(request: &PageRequest, balance: &StockBalance) -> Option<Section> {
-    let mut section = Section::new(request.tr("whereabouts"));
-    let shown = |quantity: &Quantity| request.l10n.number(&quantity.to_string());
+fn whereabouts(context: &StockContext, balance: &StockBalance) -> Option<Section> {
+    let mut section = Section::new(context.tr("whereabouts"));
+    let shown = |quantity: &Quantity| context.l10n.number(&quantity.to_string());
     if balance.places.keys().any(|place| !place.is_empty()) {
         section
             .facts
-            .extend(balance.places.iter().map(|(place, quantity)| (place_name(request, place), shown(quantity))));
+            .extend(balance.places.iter().map(|(place, quantity)| (place_name(context, place), shown(quantity))));
     }
     let dated = |(day, quantity): (_, &Quantity)| {
-        (format!("{} {}", label(&request.l10n, "expires"), request.l10n.day(day)), shown(quantity))
+        (format!("{} {}", label(&context.l10n, "expires"), context.l10n.day(day)), shown(quantity))
     };
     section.facts.extend(balance.lots.iter().take(ROWS_SHOWN).map(|(day, quantity)| dated((*day, quantity))));
     (!section.facts.is_empty()).then_some(section)
 }
 
-pub(super) fn place_name(request: &PageRequest, place: &str) -> String {
-    if place.is_empty() { request.tr("sales-floor") } else { place.to_owned() }
+pub(super) fn place_name(context: &StockContext, place: &str) -> String {
+    if place.is_empty() { context.tr("sales-floor") } else { place.to_owned() }
 }
 
 /// The newest first, each with the stock after it.
 async fn movements(
-    request: &PageRequest,
+    context: &StockContext,
     store: &str,
     item: &str,
     balance: &StockBalance,
 ) -> Result<(ReportTable, Vec<Option<String>>), StockError> {
-    let limit = if request.wants_file() { FILE_ROWS_MAX } else { ROWS_SHOWN + 1 };
-    let found = ledger::newest_of_item(request.db(), store, item, limit).await?;
+    let limit = if context.wants_file() { FILE_ROWS_MAX } else { ROWS_SHOWN + 1 };
+    let found = ledger::newest_of_item(context.db(), store, item, limit).await?;
     let ids: BTreeSet<i64> =
         found.iter().map(|row| row.movement.key).filter(|key| key.till == 0).map(|key| key.number).collect();
     let mut numbers = BTreeMap::new();
     for id in ids {
-        numbers.insert(id, documents::queries::number_of(request.db(), id).await?);
+        numbers.insert(id, documents::queries::number_of(context.db(), id).await?);
     }
     let source = |MovementKey { till, number, .. }: MovementKey| match till {
         0 => format!("{store}-{}", numbers.get(&number).copied().flatten().unwrap_or_default()),
         till => format!("{store}/{}-{number}", till - 1),
     };
     let mut left = balance.quantity();
-    let method = request.method();
+    let method = context.method();
     let with_stock = found.iter().map(|row| {
         left = left - row.effect.quantity;
         (&row.movement, row.effect, left + row.effect.quantity)
     });
     let about = |movement: &domain::stock::StockMovement| match movement.kind {
-        domain::stock::MovementType::WriteOff => request.l10n.word(&movement.about),
+        domain::stock::MovementType::WriteOff => context.l10n.word(&movement.about),
         _ => movement.about.clone(),
     };
     let rows = ReportBuilder::new(with_stock)
-        .text("at", |it| request.time(store, it.0.key.at_ms))
+        .text("at", |it| context.time(store, it.0.key.at_ms))
         .word("kind", |it| <&str>::from(it.0.kind));
     let rows = rows
         .text("number", |it| source(it.0.key))
@@ -141,46 +189,46 @@ async fn movements(
 }
 
 async fn terms(
-    request: &PageRequest,
+    context: &StockContext,
     stores: &BTreeSet<String>,
     store: &str,
     item: &str,
 ) -> Result<Section, StockError> {
-    let terms = setup::terms(request.db(), store, Some(vec![item]), &request.principal.stores)
+    let terms = setup::terms(context.db(), store, Some(vec![item]), &context.principal.stores)
         .await?
         .remove(item)
         .unwrap_or_default();
-    let suppliers = setup::suppliers(request.db()).await?;
+    let suppliers = setup::suppliers(context.db()).await?;
     let is_chain = store.is_empty() && stores.len() > 1;
-    let mut section = Section::new(request.tr(if is_chain { "terms-chain" } else { "terms" }));
+    let mut section = Section::new(context.tr(if is_chain { "terms-chain" } else { "terms" }));
     let text = |quantity: Option<Quantity>| quantity.map(|quantity| quantity.to_string()).unwrap_or_default();
     let supplier = terms.supplier.as_ref().and_then(|id| suppliers.get(id)).map(|supplier| supplier.name.clone());
     let facts = [
         ("supplier", supplier),
-        ("last_price", terms.price.map(|price| request.l10n.money(price))),
-        ("pack", terms.pack.map(|quantity| request.l10n.number(&quantity.to_string()))),
-        ("least", terms.least.map(|quantity| request.l10n.number(&quantity.to_string()))),
+        ("last_price", terms.price.map(|price| context.l10n.money(price))),
+        ("pack", terms.pack.map(|quantity| context.l10n.number(&quantity.to_string()))),
+        ("least", terms.least.map(|quantity| context.l10n.number(&quantity.to_string()))),
     ];
     section.facts = facts
-        .map(|(name, it)| (label(&request.l10n, name), it.unwrap_or_else(|| web::texts::NOTHING.to_owned())))
+        .map(|(name, it)| (label(&context.l10n, name), it.unwrap_or_else(|| web::texts::NOTHING.to_owned())))
         .into();
     let fields = vec![
-        request
-            .field("supplier", FieldKind::Choice(super::suppliers::choices(request, &suppliers)))
+        context
+            .field("supplier", FieldKind::Choice(super::suppliers::choices(context, &suppliers)))
             .with(terms.supplier.unwrap_or_default()),
-        request.field("pack", FieldKind::Price).with(text(terms.pack)),
-        request.field("least", FieldKind::Price).with(text(terms.least)),
+        context.field("pack", FieldKind::Price).with(text(terms.pack)),
+        context.field("least", FieldKind::Price).with(text(terms.least)),
     ];
-    let form = Form::post(request.tr("edit"), request.current_address(), vec![button("terms", request.tr("save"))])
+    let form = Form::post(context.tr("edit"), context.current_address(), vec![button("terms", context.tr("save"))])
         .fields(fields);
     section.forms.extend(
-        request.principal.may(if store.is_empty() { Right::ManageStock } else { Right::KeepStock }).then_some(form),
+        context.principal.may(if store.is_empty() { Right::ManageStock } else { Right::KeepStock }).then_some(form),
     );
     Ok(section)
 }
 
-async fn recipe(request: &PageRequest, item: &str) -> Result<Section, StockError> {
-    let recipes = setup::recipes_of(request.db(), BTreeSet::from([item])).await?;
+async fn recipe(context: &StockContext, item: &str) -> Result<Section, StockError> {
+    let recipes = setup::recipes_of(context.db(), BTreeSet::from([item])).await?;
     let recipe = recipes.of(item, i64::MAX).cloned().unwrap_or(Recipe { yields: Quantity::ONE, ..Recipe::default() });
     let note = match (recipe.is_made_to_order, recipe.parts.is_empty()) {
         (true, true) => "recipe-service",
@@ -188,65 +236,79 @@ async fn recipe(request: &PageRequest, item: &str) -> Result<Section, StockError
         (false, true) => "recipe-none",
         (false, false) => "recipe-ahead",
     };
-    let mut section = Section::new(request.tr("recipe"));
-    let names = NamesByCode::of(request.db(), recipe.parts.iter().map(|it| it.0.as_str()).collect()).await?;
+    let mut section = Section::new(context.tr("recipe"));
+    let names = NamesByCode::of(context.db(), recipe.parts.iter().map(|it| it.0.as_str()).collect()).await?;
     if !recipe.parts.is_empty() {
         let rows = ReportBuilder::new(&recipe.parts).text("item", |it| &it.0).text("name", |it| names.get(&it.0));
-        let link = |row: usize| Some(request.address_with("item", &recipe.parts[row].0));
-        section = request.table(request.tr("recipe"), &rows.quantity("quantity", |it| it.1).table(), link);
-        section.facts.push((label(&request.l10n, "yields"), request.l10n.number(&recipe.yields.to_string())));
+        let link = |row: usize| Some(context.address_with("item", &recipe.parts[row].0));
+        section = context.table(context.tr("recipe"), &rows.quantity("quantity", |it| it.1).table(), link);
+        section.facts.push((label(&context.l10n, "yields"), context.l10n.number(&recipe.yields.to_string())));
     }
-    let columns = ["item", "quantity"].map(|name| choice(name, label(&request.l10n, name))).into();
+    let columns = ["item", "quantity"].map(|name| choice(name, label(&context.l10n, name))).into();
     let fields = vec![
-        request.field("to_order", FieldKind::Flag),
-        request.field("yields", FieldKind::Price),
-        request.field("parts", FieldKind::Rows(columns)),
+        context.field("to_order", FieldKind::Flag),
+        context.field("yields", FieldKind::Price),
+        context.field("parts", FieldKind::Rows(columns)),
     ];
     let parts: Vec<_> =
         recipe.parts.iter().map(|(item, quantity)| json!({ "item": item, "quantity": quantity })).collect();
-    let form = Form::post(request.tr("edit"), request.current_address(), vec![button("recipe", request.tr("save"))])
+    let form = Form::post(context.tr("edit"), context.current_address(), vec![button("recipe", context.tr("save"))])
         .fields(fields);
     let form = form.editing(&json!({ "to_order": recipe.is_made_to_order, "yields": recipe.yields, "parts": parts }));
-    if request.principal.may(Right::ManageStock) {
+    if context.principal.may(Right::ManageStock) {
         section.forms.push(form);
         section.html = super::editor::helper(&names)?;
     }
-    Ok(section.note(request.tr(note)))
+    Ok(section.note(context.tr(note)))
 }
 
-pub(super) async fn act(request: &PageRequest) -> PageResult {
-    let stores = request.stores().await?;
-    let item = request.param("item");
-    let store = request.store(&stores)?;
-    if !["terms", "recipe"].contains(&request.action()) {
-        return Err(StockError::Unknown);
+pub(super) async fn act(
+    page: Page<KeepStock, StockBackend>,
+    view: Query<Lenient<ViewQuery>>,
+    query: Query<Lenient<StockItemQuery>>,
+    FormBody(form): FormBody<Lenient<StockItemForm>>,
+) -> PageResult {
+    let context = &StockContext::new(page.erase_right(), ITEM, view);
+    match save(context, &query, &form).await {
+        Ok(next) => Ok(context.note_and_redirect(form.pairs, &next)),
+        Err(error) => {
+            context.refuse_form(error, form.pairs)?;
+            draw(context, &query).await
+        }
     }
-    if (request.action() != "terms" || store.is_empty()) && !request.principal.may(Right::ManageStock) {
-        return Ok(PageResponse::NotYours);
+}
+
+/// Returns the address to go on to.
+async fn save(context: &StockContext, query: &StockItemQuery, form: &StockItemForm) -> Result<String, StockPageError> {
+    let stores = context.stores().await?;
+    let item = query.item.as_str();
+    let store = context.store(&stores)?;
+    if form.action == ItemAction::Unknown {
+        return Err(StockError::Unknown.into());
     }
-    let unit = unit_of(request.db(), item).await?;
-    if request.action() == "terms" {
-        let known = setup::suppliers(request.db()).await?;
-        let supplier = Some(request.sent("supplier").to_owned()).filter(|id| known.contains_key(id));
-        let pack = request.quantity("pack", request.sent("pack"), unit)?;
-        let least = request.quantity("least", request.sent("least"), unit)?;
-        request.stock().put_terms(store, item, SupplyTerms { supplier, price: None, pack, least }).await?;
+    if (form.action != ItemAction::Terms || store.is_empty()) && !context.principal.may(Right::ManageStock) {
+        return Err(context.other_stores());
+    }
+    let unit = unit_of(context.db(), item).await?;
+    if form.action == ItemAction::Terms {
+        let known = setup::suppliers(context.db()).await?;
+        let supplier = Some(form.supplier.clone()).filter(|id| known.contains_key(id));
+        let pack = context.quantity("pack", &form.pack, unit)?;
+        let least = context.quantity("least", &form.least, unit)?;
+        context.stock().put_terms(store, item, SupplyTerms { supplier, price: None, pack, least }).await?;
     } else {
-        let finder = ItemFinder::new(request.db(), request.today()).await?;
+        let finder = ItemFinder::new(context.db(), context.today()).await?;
         let mut parts = Vec::new();
-        for (number, [name, quantity]) in request.sent_rows("parts", ["item", "quantity"]) {
+        for (number, PartRow { item: name, quantity }) in (1..).zip(&form.parts) {
             let part = finder.find(name).await?.ok_or_else(|| {
                 validation_error!(format!("{number}.item"), "bad-item", given = sheets::excerpt(name))
             })?;
-            let part_unit = unit_of(request.db(), &part.item).await?;
-            let quantity = request.quantity(&format!("{number}.quantity"), quantity, part_unit)?;
+            let part_unit = unit_of(context.db(), &part.item).await?;
+            let quantity = context.quantity(&format!("{number}.quantity"), quantity, part_unit)?;
             parts.push((part.item, quantity.unwrap_or_default()));
         }
-        let yields = request.quantity("yields", request.sent("yields"), unit)?.unwrap_or(Quantity::ONE);
-        request
-            .stock()
-            .put_recipe(item, Recipe { is_made_to_order: !request.sent("to_order").is_empty(), yields, parts })
-            .await?;
+        let yields = context.quantity("yields", &form.yields, unit)?.unwrap_or(Quantity::ONE);
+        context.stock().put_recipe(item, Recipe { is_made_to_order: form.to_order, yields, parts }).await?;
     }
-    Ok(PageResponse::Go(request.address_with("done", "saved")))
+    Ok(context.address_with("done", "saved"))
 }

@@ -1,64 +1,105 @@
 //! The list of documents, and new ones: from the page, or whole from a program.
 
+use actix_web::web::Query;
 use db::filter::SqlFilter;
 use domain::stock::document::{DocumentState, StockDocument, StockDocumentKind};
 use domain::validation_error;
 use domain::word::word_of;
-use serde_json::json;
+use serde::{Deserialize, Serialize};
 use strum::VariantArray;
+use web::body::{BufferedBody, FormBody};
+use web::forms::lenient::{Lenient, parsed};
 use web::forms::{FieldKind, Form, button, choice};
-use web::page_layout::{ROWS_SHOWN, Section};
+use web::page::Page;
+use web::page_layout::{ROWS_SHOWN, Section, redirect};
 use web::report::ReportBuilder;
-use web::rights::Right;
+use web::rights::{KeepStock, Right, ViewStock};
 
-use super::page_request::{FILE_ROWS_MAX, PageRequest, PageResponse, address};
-use super::{DOCUMENT, DOCUMENTS, PageResult};
+use super::context::{FILE_ROWS_MAX, StockContext, ViewQuery, address};
+use super::{API_DOCUMENTS, DOCUMENT, DOCUMENTS, PageResult, StockBackend, json_response, parse_json};
 use crate::documents::queries::{self, StockDocumentSummary};
 use crate::reports::number;
 use crate::{StockError, setup};
+
+#[derive(Deserialize)]
+pub(super) struct StockDocumentsQuery {
+    kind: String,
+    state: String,
+    #[serde(deserialize_with = "parsed")]
+    before: Option<i64>,
+}
+
+#[derive(Deserialize)]
+pub(super) struct NewStockDocumentForm {
+    new: String,
+    store: String,
+}
+
+#[derive(Serialize)]
+struct EnteredDocument {
+    id: i64,
+    /// It is empty for a draft.
+    number: String,
+    state: DocumentState,
+}
 
 pub(super) fn address_of(id: i64, done: &str) -> String {
     address(DOCUMENT, &[("id", &id.to_string()), ("done", done)])
 }
 
 /// The variant with this word.
-pub(super) fn named<T: VariantArray + serde::Serialize + Copy>(word: &str) -> Option<T> {
-    T::VARIANTS.iter().copied().find(|it| word_of(it) == word)
+pub(super) fn named<T: VariantArray + Serialize + Copy>(word: &str) -> Option<T> {
+    T::VARIANTS.iter().copied().find(|variant| word_of(variant) == word)
 }
 
-async fn listed(request: &PageRequest, store: &str) -> Result<Vec<StockDocumentSummary>, StockError> {
+async fn listed(
+    context: &StockContext,
+    query: &StockDocumentsQuery,
+    store: &str,
+) -> Result<Vec<StockDocumentSummary>, StockError> {
     let mut filter = SqlFilter::default();
-    filter.and("id < ?", request.param("before").parse().unwrap_or(i64::MAX));
-    if let Some(stores) = request.scope(store) {
+    filter.and("id < ?", query.before.unwrap_or(i64::MAX));
+    if let Some(stores) = context.scope(store) {
         // A transfer also concerns the store that it goes to.
         let list = Vec::from_iter(stores.iter().map(|store| filter.bind(store))).join(",");
         filter.sql +=
             &format!(" AND (store IN ({list}) OR (party IN ({list}) AND kind = 'transfer' AND state = 'posted'))");
     }
-    for column in ["kind", "state"].into_iter().filter(|column| !["", "open"].contains(&request.param(column))) {
-        filter.and(&format!("{column} = ?"), request.param(column));
+    for (column, word) in [("kind", query.kind.as_str()), ("state", query.state.as_str())] {
+        if !["", "open"].contains(&word) {
+            filter.and(&format!("{column} = ?"), word);
+        }
     }
-    filter.sql += match request.param("state") {
+    filter.sql += match query.state.as_str() {
         "" => " AND state <> 'deleted'",
         "open" => " AND is_open",
         _ => "",
     };
-    let limit = if request.wants_file() { FILE_ROWS_MAX } else { ROWS_SHOWN };
-    Ok(queries::summaries(request.db(), filter, limit).await?)
+    let limit = if context.wants_file() { FILE_ROWS_MAX } else { ROWS_SHOWN };
+    Ok(queries::summaries(context.db(), filter, limit).await?)
 }
 
-pub(super) async fn page(request: &PageRequest) -> PageResult {
-    let stores = request.stores().await?;
-    let suppliers = setup::suppliers(request.db()).await?;
-    let store = request.store(&stores)?;
-    let found = listed(request, store).await?;
+pub(super) async fn page(
+    page: Page<ViewStock, StockBackend>,
+    view: Query<Lenient<ViewQuery>>,
+    query: Query<Lenient<StockDocumentsQuery>>,
+) -> PageResult {
+    let context = &StockContext::new(page.erase_right(), DOCUMENTS, view);
+    draw(context, &query).await
+}
+
+async fn draw(context: &StockContext, query: &StockDocumentsQuery) -> PageResult {
+    let stores = context.stores().await?;
+    let suppliers = setup::suppliers(context.db()).await?;
+    let store = context.store(&stores)?;
+    let found = listed(context, query, store).await?;
     let has_supplier =
         |row: &StockDocumentSummary| named::<StockDocumentKind>(&row.kind).is_some_and(StockDocumentKind::has_supplier);
     let party = |row: &StockDocumentSummary| {
         if matches!(named(&row.kind), Some(StockDocumentKind::Transfer | StockDocumentKind::Arrival))
-            && !request.wants_file()
+            && !context.wants_file()
         {
-            return request.store_name(&row.party);
+            return context.store_name(&row.party);
         }
         suppliers.get(&row.party).filter(|_| has_supplier(row)).map_or(row.party.clone(), |known| known.name.clone())
     };
@@ -71,71 +112,88 @@ pub(super) async fn page(request: &PageRequest) -> PageResult {
     let rows = rows.text("day", |row| row.day).text("party", |row| party(row)).text("reference", |row| &row.reference);
     let rows = rows.word("state", |row| if row.is_open { "open" } else { &row.state }).count("lines", |row| row.lines);
     let table = rows.money("amount", |row| Some(row.amount).filter(|_| has_supplier(row))).table();
-    if request.wants_file() {
-        return request.file("documents", table).await;
+    if context.wants_file() {
+        return context.file("documents", table).await;
     }
-    let mut list = request.table(request.tr("tab-documents"), &table, |row| Some(address_of(found[row].id, "")));
+    let mut list = context.table(context.tr("tab-documents"), &table, |row| Some(address_of(found[row].id, "")));
     let any = |mut choices: Vec<_>| {
-        choices.insert(0, choice("", request.tr("any")));
+        choices.insert(0, choice("", context.tr("any")));
         FieldKind::Choice(choices)
     };
-    let mut fields = Vec::from_iter(request.store_field(&stores, store, true));
-    fields.push(request.filter("kind", any(request.word_choices(StockDocumentKind::VARIANTS.iter().map(word_of)))));
+    let mut fields = Vec::from_iter(context.store_field(&stores, store, true));
+    fields.push(context.filter("kind", any(context.word_choices(StockDocumentKind::VARIANTS.iter().map(word_of)))));
     fields.push(
-        request.filter("state", any(request.word_choices(DocumentState::VARIANTS.iter().map(word_of).chain(["open"])))),
+        context.filter("state", any(context.word_choices(DocumentState::VARIANTS.iter().map(word_of).chain(["open"])))),
     );
-    list.filter = Some(Form::get(DOCUMENTS, fields, request.tr("show")));
+    list.filter = Some(Form::get(DOCUMENTS, fields, context.tr("show")));
     let last = found.last().filter(|_| found.len() == ROWS_SHOWN);
-    list.links.extend(last.map(|last| (request.tr("next-page"), request.address_with("before", &last.id.to_string()))));
-    let mut new = Section::new(request.tr("new-document"));
-    let kinds = request.word_choices(
+    list.links.extend(last.map(|last| (context.tr("next-page"), context.address_with("before", &last.id.to_string()))));
+    let mut new = Section::new(context.tr("new-document"));
+    let kinds = context.word_choices(
         StockDocumentKind::VARIANTS.iter().filter(|kind| **kind != StockDocumentKind::Arrival).map(word_of),
     );
-    let fields = [request.filter("new", FieldKind::Choice(kinds))]
+    let fields = [context.filter("new", FieldKind::Choice(kinds))]
         .into_iter()
-        .chain(request.store_field(&stores, store, false))
+        .chain(context.store_field(&stores, store, false))
         .collect();
     new.forms
-        .push(Form::post("", request.current_address(), vec![button("create", request.tr("create"))]).fields(fields));
-    let new = request.principal.may(Right::KeepStock).then_some(new);
-    request.render(
-        request.tr("menu-stock"),
+        .push(Form::post("", context.current_address(), vec![button("create", context.tr("create"))]).fields(fields));
+    let new = context.principal.may(Right::KeepStock).then_some(new);
+    context.render(
+        context.tr("menu-stock"),
         DOCUMENTS,
-        new.into_iter().chain([list.files(&request.current_address())]).collect(),
+        new.into_iter().chain([list.files(&context.current_address())]).collect(),
     )
 }
 
-pub(super) async fn create(request: &PageRequest) -> PageResult {
-    let stores = request.stores().await?;
-    let store = stores
-        .get(request.sent("store"))
-        .or(stores.first().filter(|_| stores.len() == 1 && request.sent("store").is_empty()));
-    let store =
-        store.ok_or_else(|| validation_error!("store", "bad-store", given = sheets::excerpt(request.sent("store"))))?;
-    let kind = named(request.sent("new"))
+pub(super) async fn create(
+    page: Page<KeepStock, StockBackend>,
+    view: Query<Lenient<ViewQuery>>,
+    query: Query<Lenient<StockDocumentsQuery>>,
+    FormBody(form): FormBody<Lenient<NewStockDocumentForm>>,
+) -> PageResult {
+    let context = &StockContext::new(page.erase_right(), DOCUMENTS, view);
+    match create_draft(context, &form).await {
+        Ok(next) => Ok(redirect(&next)),
+        Err(error) => {
+            context.refuse_form(error.into(), form.pairs)?;
+            draw(context, &query).await
+        }
+    }
+}
+
+/// Returns the address to go on to.
+async fn create_draft(context: &StockContext, form: &NewStockDocumentForm) -> Result<String, StockError> {
+    let stores = context.stores().await?;
+    let store = stores.get(&form.store).or(stores.first().filter(|_| stores.len() == 1 && form.store.is_empty()));
+    let store = store.ok_or_else(|| validation_error!("store", "bad-store", given = sheets::excerpt(&form.store)))?;
+    let kind = named(&form.new)
         .filter(|kind| *kind != StockDocumentKind::Arrival)
         .ok_or_else(|| validation_error!("new", "bad-empty"))?;
-    let draft = request.stock().save(&request.principal.name, StockDocument::new(kind, store)).await?;
-    Ok(PageResponse::Go(address_of(draft.id, "")))
+    let draft = context.stock().save(&context.principal.name, StockDocument::new(kind, store)).await?;
+    Ok(address_of(draft.id, ""))
 }
 
 /// Takes a new document as JSON. It is posted if its `state` says so.
-pub(super) async fn enter(request: &PageRequest) -> PageResult {
-    let read = serde_json::from_slice::<StockDocument>(&request.take_body());
-    let document =
-        StockDocument { id: 0, version: 0, ..read.map_err(|error| validation_error!("", "bad-json", why = error))? };
-    if !request.stores().await?.contains(&document.store) {
+pub(super) async fn enter(
+    page: Page<KeepStock, StockBackend>,
+    view: Query<Lenient<ViewQuery>>,
+    body: BufferedBody,
+) -> PageResult {
+    let context = &StockContext::new(page.erase_right(), API_DOCUMENTS, view);
+    let document = StockDocument { id: 0, version: 0, ..parse_json(body)? };
+    if !context.stores().await?.contains(&document.store) {
         return Err(validation_error!("store", "bad-store", given = sheets::excerpt(&document.store)).into());
     }
-    let stock = request.stock();
-    let who = &request.principal.name;
+    let stock = context.stock();
+    let who = &context.principal.name;
     for id in [document.basis, document.replaces].into_iter().filter(|id| *id != 0) {
-        super::document::visible(request, id).await?;
+        super::document::visible(context, id).await?;
     }
     let document = if document.state == DocumentState::Posted {
         stock.enter(who, document).await?
     } else {
         stock.save(who, document).await?
     };
-    Ok(PageResponse::json(&json!({ "id": document.id, "number": number(&document), "state": document.state })))
+    Ok(json_response(&EnteredDocument { id: document.id, number: number(&document), state: document.state }))
 }

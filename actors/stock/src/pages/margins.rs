@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use actix_web::web::Query;
 use domain::item::Item;
 use domain::money::Money;
 use domain::prices::{ItemPrices, PriceDocument, PriceQuery, PriceRow};
@@ -14,20 +15,62 @@ use domain::vat::VatRate;
 use link::datasets::read::by_keys;
 use messages::v1::promotions::{GROUPS_KEY, PRICES, PROMOTIONS};
 use program::taxes::read_tax_rules;
+use serde::Deserialize;
 use serde_json::json;
 use sheets::cell;
+use web::body::FormBody;
+use web::forms::lenient::{Lenient, filled_rows};
 use web::forms::{FieldKind, Form, button, choice};
+use web::page::Page;
 use web::page_layout::Section;
 use web::report::{ReportBuilder, percent};
+use web::rights::ChangeCatalogue;
 
+use super::context::{StockContext, ViewQuery, typed};
 use super::list::unit_cost;
-use super::page_request::{PageRequest, PageResponse, typed};
-use super::{MARGINS, PageResult, label};
+use super::{MARGINS, PageResult, StockBackend, label};
 use crate::balances::{self, ItemBalance};
 use crate::setup::{self, MarginSettings};
 use crate::{StockError, catalogue};
 
 const RULE_COLUMNS: [&str; 3] = ["group", "margin_percent", "ending"];
+
+#[derive(Deserialize)]
+pub(super) struct MarginsQuery {
+    direction: PriceDirection,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum PriceDirection {
+    Both,
+    #[serde(other)]
+    OnlyRaise,
+}
+
+#[derive(Deserialize)]
+pub(super) struct MarginsForm {
+    #[serde(rename = "do")]
+    action: MarginsAction,
+    #[serde(deserialize_with = "filled_rows")]
+    rules: Vec<RuleRow>,
+    vat_on_top: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum MarginsAction {
+    Rules,
+    #[serde(other)]
+    Draft,
+}
+
+#[derive(Default, PartialEq, Deserialize)]
+struct RuleRow {
+    group: String,
+    margin_percent: String,
+    ending: String,
+}
 
 struct PriceProposal {
     /// With the price that is in force.
@@ -46,21 +89,25 @@ impl PriceProposal {
 }
 
 /// For a store by its own cost, or else for the chain by the cost of all its stock.
-async fn proposals(request: &PageRequest, store: &str) -> Result<Vec<PriceProposal>, StockError> {
-    let db = request.db();
-    let MarginSettings { rules, is_vat_on_top } = setup::margin_settings(request.db()).await?;
+async fn proposals(
+    context: &StockContext,
+    store: &str,
+    direction: PriceDirection,
+) -> Result<Vec<PriceProposal>, StockError> {
+    let db = context.db();
+    let MarginSettings { rules, is_vat_on_top } = setup::margin_settings(context.db()).await?;
     if rules.is_empty() {
         return Ok(Vec::new());
     }
-    let stock = balances::item_totals(db, request.scope(store).as_deref(), request.method()).await?;
+    let stock = balances::item_totals(db, context.scope(store).as_deref(), context.method()).await?;
     let codes = || stock.iter().map(|balance| balance.item.as_str());
     let mut items = catalogue::items(db, codes().collect()).await?;
     let prices: BTreeMap<String, ItemPrices> = by_keys(db, PRICES, codes().collect::<Vec<_>>()).await?;
     let groups: TargetGroups = by_keys(db, PROMOTIONS, [GROUPS_KEY]).await?.remove(GROUPS_KEY).unwrap_or_default();
     let id = store.parse().ok();
     let places = id.as_ref().map(|id| groups.places(id)).unwrap_or_default();
-    let wanted = PriceQuery { places: &places, at: request.now_in(store), version: u64::MAX };
-    let only_raise = request.param("direction") != "both";
+    let wanted = PriceQuery { places: &places, at: context.now_in(store), version: u64::MAX };
+    let only_raise = direction == PriceDirection::OnlyRaise;
     let tax = read_tax_rules(db, Some(store).filter(|store| !store.is_empty())).await?;
     let is_tax_added = is_vat_on_top || tax.price_vat == PriceVat::Added;
     let vat_in_price = |item: &Item| if is_tax_added { VatRate::None } else { item.rate_among(&tax.classes) };
@@ -77,11 +124,20 @@ async fn proposals(request: &PageRequest, store: &str) -> Result<Vec<PricePropos
     Ok(stock.iter().filter_map(propose).collect())
 }
 
-pub(super) async fn page(request: &PageRequest) -> PageResult {
-    let stores = request.stores().await?;
-    let MarginSettings { rules, is_vat_on_top } = setup::margin_settings(request.db()).await?;
-    let store = request.store(&stores)?;
-    let all = proposals(request, store).await?;
+pub(super) async fn page(
+    page: Page<ChangeCatalogue, StockBackend>,
+    view: Query<Lenient<ViewQuery>>,
+    query: Query<Lenient<MarginsQuery>>,
+) -> PageResult {
+    let context = &StockContext::new(page.erase_right(), MARGINS, view);
+    draw(context, &query).await
+}
+
+async fn draw(context: &StockContext, query: &MarginsQuery) -> PageResult {
+    let stores = context.stores().await?;
+    let MarginSettings { rules, is_vat_on_top } = setup::margin_settings(context.db()).await?;
+    let store = context.store(&stores)?;
+    let all = proposals(context, store, query.direction).await?;
     let rows = ReportBuilder::new(&all)
         .text("item", |proposal| &proposal.item.code)
         .text("name", |proposal| &proposal.item.name)
@@ -93,45 +149,62 @@ pub(super) async fn page(request: &PageRequest) -> PageResult {
         .money("new_price", |proposal| proposal.price.minor())
         .quantity("new_margin_percent", |proposal| proposal.margin(proposal.price))
         .table();
-    if request.wants_file() {
-        return request.file("prices", table).await;
+    if context.wants_file() {
+        return context.file("prices", table).await;
     }
-    let mut proposed = request.table(request.tr("proposed-prices"), &table, |_| None).files(&request.current_address());
-    let mut fields = Vec::from_iter(request.store_field(&stores, store, true));
+    let mut proposed = context.table(context.tr("proposed-prices"), &table, |_| None).files(&context.current_address());
+    let mut fields = Vec::from_iter(context.store_field(&stores, store, true));
     fields.extend([
-        request.filter("direction", FieldKind::Choice(request.word_choices(["only_raise", "both"]))),
-        request.method_field(),
+        context.filter("direction", FieldKind::Choice(context.word_choices(["only_raise", "both"]))),
+        context.method_field(),
     ]);
-    proposed.filter = Some(Form::get(MARGINS, fields, request.tr("show")));
+    proposed.filter = Some(Form::get(MARGINS, fields, context.tr("show")));
     proposed.forms.extend(
         (!all.is_empty())
-            .then(|| Form::post("", request.current_address(), vec![button("draft", request.tr("draft-prices"))])),
+            .then(|| Form::post("", context.current_address(), vec![button("draft", context.tr("draft-prices"))])),
     );
-    let columns = RULE_COLUMNS.map(|name| choice(name, label(&request.l10n, name))).into();
+    let columns = RULE_COLUMNS.map(|name| choice(name, label(&context.l10n, name))).into();
     let listed: Vec<_> = rules
         .iter()
         .map(|rule| json!({ "group": rule.group, "margin_percent": rule.margin, "ending": rule.ending }))
         .collect();
     let form = Form::post(
-        if rules.is_empty() { String::new() } else { request.tr("edit") },
-        request.current_address(),
-        vec![button("rules", request.tr("save"))],
+        if rules.is_empty() { String::new() } else { context.tr("edit") },
+        context.current_address(),
+        vec![button("rules", context.tr("save"))],
     );
     let form = form
-        .fields(vec![request.field("rules", FieldKind::Rows(columns)), request.field("vat_on_top", FieldKind::Flag)]);
-    let mut edit = Section::new(label(&request.l10n, "rules")).note(request.tr("rules-note"));
-    let group = |rule: &MarginRule| if rule.group.is_empty() { request.tr("all-goods") } else { rule.group.clone() };
+        .fields(vec![context.field("rules", FieldKind::Rows(columns)), context.field("vat_on_top", FieldKind::Flag)]);
+    let mut edit = Section::new(label(&context.l10n, "rules")).note(context.tr("rules-note"));
+    let group = |rule: &MarginRule| if rule.group.is_empty() { context.tr("all-goods") } else { rule.group.clone() };
     edit.facts = rules
         .iter()
-        .map(|rule| (group(rule), format!("{} %", request.l10n.number(&rule.margin.to_string()))))
+        .map(|rule| (group(rule), format!("{} %", context.l10n.number(&rule.margin.to_string()))))
         .collect();
     edit.forms.push(form.editing(&json!({ "rules": listed, "vat_on_top": is_vat_on_top })));
-    request.render(request.tr("menu-stock"), MARGINS, vec![edit, proposed])
+    context.render(context.tr("menu-stock"), MARGINS, vec![edit, proposed])
 }
 
-pub(super) async fn act(request: &PageRequest) -> PageResult {
-    if request.action() == "rules" {
-        let rule = |(number, [group, margin, ending]): (usize, [&str; 3])| {
+pub(super) async fn act(
+    page: Page<ChangeCatalogue, StockBackend>,
+    view: Query<Lenient<ViewQuery>>,
+    query: Query<Lenient<MarginsQuery>>,
+    FormBody(form): FormBody<Lenient<MarginsForm>>,
+) -> PageResult {
+    let context = &StockContext::new(page.erase_right(), MARGINS, view);
+    match save(context, &query, &form).await {
+        Ok(next) => Ok(context.note_and_redirect(form.pairs, &next)),
+        Err(error) => {
+            context.refuse_form(error.into(), form.pairs)?;
+            draw(context, &query).await
+        }
+    }
+}
+
+/// Returns the address to go on to.
+async fn save(context: &StockContext, query: &MarginsQuery, form: &MarginsForm) -> Result<String, StockError> {
+    if form.action == MarginsAction::Rules {
+        let rule = |(number, RuleRow { group, margin_percent: margin, ending }): (usize, &RuleRow)| {
             let percent = margin.trim_end_matches('%').trim().replace(',', ".").parse();
             let margin = percent.map_err(|_| {
                 validation_error!(
@@ -140,25 +213,22 @@ pub(super) async fn act(request: &PageRequest) -> PageResult {
                     given = sheets::excerpt(margin)
                 )
             })?;
-            let ending = typed(&format!("{number}.ending"), ending, |text| cell::money(text, request.decimals()))?;
+            let ending = typed(&format!("{number}.ending"), ending, |text| cell::money(text, context.decimals()))?;
             Ok::<_, StockError>(MarginRule { group: group.to_owned(), margin, ending })
         };
-        let rules = request.sent_rows("rules", RULE_COLUMNS).into_iter().map(rule).collect::<Result<_, _>>()?;
-        request.stock().put_margin_rules(rules, !request.sent("vat_on_top").is_empty()).await?;
-        return Ok(PageResponse::Go(request.address_with("done", "saved")));
+        let rules = (1..).zip(&form.rules).map(rule).collect::<Result<_, _>>()?;
+        context.stock().put_margin_rules(rules, form.vat_on_top).await?;
+        return Ok(context.address_with("done", "saved"));
     }
-    let stores = request.stores().await?;
-    let store = request.store(&stores)?;
-    let row = |it: PriceProposal| PriceRow { item: it.item.code, price: it.price.into(), pack: None };
+    let stores = context.stores().await?;
+    let store = context.store(&stores)?;
+    let row = |proposal: PriceProposal| PriceRow { item: proposal.item.code, price: proposal.price.into(), pack: None };
     let prices = PriceDocument {
-        name: format!("{} {}", request.tr("tab-margins"), request.l10n.day(request.today())),
+        name: format!("{} {}", context.tr("tab-margins"), context.l10n.day(context.today())),
         stores: BTreeSet::from_iter((stores.len() > 1 && !store.is_empty()).then(|| store.to_owned())),
-        rows: proposals(request, store).await?.into_iter().map(row).collect(),
+        rows: proposals(context, store, query.direction).await?.into_iter().map(row).collect(),
         ..PriceDocument::default()
     };
-    let id = (request.office.ports.draft_prices)(request.principal.name.clone(), prices).await;
-    Ok(PageResponse::Go(format!(
-        "/price-documents/{}",
-        id.map_err(|why| validation_error!("", "bad-prices-draft", why = why))?
-    )))
+    let id = (context.page.ports.draft_prices)(context.principal.name.clone(), prices).await;
+    Ok(format!("/price-documents/{}", id.map_err(|why| validation_error!("", "bad-prices-draft", why = why))?))
 }

@@ -1,25 +1,46 @@
 //! The page for a phone with a scanner or a camera. Its script keeps every scan until the server has taken it.
 
 use actix_web::HttpResponse;
+use actix_web::http::header::{HeaderName, HeaderValue};
+use actix_web::web::Query;
 use askama::Template;
 use domain::validation::check_count;
-use domain::validation_error;
-use serde_json::json;
-use web::rights::Right;
+use serde::{Deserialize, Serialize};
+use web::body::BufferedBody;
+use web::forms::lenient::Lenient;
+use web::page::Page;
+use web::rights::{KeepStock, Right};
 use web::routes::{GuardedRoute, get};
 use web::texts::Localizer;
 
+use super::context::{StockContext, ViewQuery};
+use super::document::StockDocumentQuery;
 use super::listing::address_of;
-use super::page_request::{PageRequest, PageResponse};
-use super::{PageResult, document, error_message, list};
+use super::{
+    API_SCANS, PageResult, SCAN, SCAN_ITEMS, STOCK, StockBackend, document, error_message, json_response, list,
+    parse_json,
+};
+use crate::StockError;
 use crate::catalogue::{self, IndexedItem, NamesByCode};
 use crate::scans::{BATCH_MAX, CountScan, ScanOutcome};
-use crate::{StockError, rows};
 
 /// Of the catalogue, in one answer; fewer if they are long.
 const PAGE_ITEMS: u64 = 5_000;
 const PAGE_BYTES: usize = 400_000;
 const SUGGESTED: usize = 20;
+
+#[derive(Deserialize)]
+pub(super) struct ScanItemsQuery {
+    q: String,
+    after: String,
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+enum ScanAnswer {
+    Taken { id: String, is_late: bool, name: String, total: String },
+    Refused { id: String, refused: String },
+}
 
 pub(super) fn assets() -> [GuardedRoute; 5] {
     macro_rules! asset {
@@ -50,23 +71,38 @@ struct ScanPage<'a> {
     receives: bool,
 }
 
-pub(super) async fn page(request: &PageRequest) -> PageResult {
-    let document = document::requested_document(request).await?;
+pub(super) async fn page(
+    page: Page<KeepStock, StockBackend>,
+    view: Query<Lenient<ViewQuery>>,
+    query: Query<Lenient<StockDocumentQuery>>,
+) -> PageResult {
+    let context = &StockContext::new(page.erase_right(), SCAN, view);
+    let document = document::requested_document(context, &query).await?;
     let id = document.id;
     let receives = document.kind.receives();
-    let html =
-        ScanPage { l10n: &request.l10n, id, back: address_of(id, ""), receives }.render().map_err(rows::unreadable)?;
-    Ok(PageResponse::Page { title: document::title(request, &document), status: 200, html })
+    let body = ScanPage { l10n: &context.l10n, id, back: address_of(id, ""), receives };
+    Ok(allow_camera(context.page.render(&document::title(context, &document), STOCK, &body)?))
+}
+
+pub(super) fn allow_camera(mut answer: HttpResponse) -> HttpResponse {
+    let policy = HeaderValue::from_static("camera=(self), microphone=(), geolocation=()");
+    answer.headers_mut().insert(HeaderName::from_static("permissions-policy"), policy);
+    answer
 }
 
 /// Code, name and barcodes of the items after `after`, so that the phone can name them without a line; or of the
 /// first that match `q`.
-pub(super) async fn items(request: &PageRequest) -> PageResult {
-    if !request.param("q").is_empty() {
-        let found = catalogue::search(request.db(), list::searched(request).await?, SUGGESTED).await?;
+pub(super) async fn items(
+    page: Page<KeepStock, StockBackend>,
+    view: Query<Lenient<ViewQuery>>,
+    query: Query<Lenient<ScanItemsQuery>>,
+) -> PageResult {
+    let context = &StockContext::new(page.erase_right(), SCAN_ITEMS, view);
+    if !query.q.is_empty() {
+        let found = catalogue::search(context.db(), list::searched(context, &query.q).await?, SUGGESTED).await?;
         return Ok(items_response(&found));
     }
-    let mut found = catalogue::items_after(request.db(), request.param("after"), PAGE_ITEMS).await?;
+    let mut found = catalogue::items_after(context.db(), &query.after, PAGE_ITEMS).await?;
     let mut bytes = 0;
     found.retain(|IndexedItem { code, name, barcodes }| {
         bytes += code.len() + name.len() + barcodes.len();
@@ -76,27 +112,31 @@ pub(super) async fn items(request: &PageRequest) -> PageResult {
 }
 
 /// The scripts read each item as an array.
-fn items_response(items: &[IndexedItem]) -> PageResponse {
-    PageResponse::json(&Vec::from_iter(items.iter().map(|item| [&item.code, &item.name, &item.barcodes])))
+fn items_response(items: &[IndexedItem]) -> HttpResponse {
+    json_response(&Vec::from_iter(items.iter().map(|item| [&item.code, &item.name, &item.barcodes])))
 }
 
-pub(super) async fn scans(request: &PageRequest) -> PageResult {
-    let scans: Vec<CountScan> =
-        serde_json::from_slice(&request.take_body()).map_err(|error| validation_error!("", "bad-json", why = error))?;
+pub(super) async fn scans(
+    page: Page<KeepStock, StockBackend>,
+    view: Query<Lenient<ViewQuery>>,
+    body: BufferedBody,
+) -> PageResult {
+    let context = &StockContext::new(page.erase_right(), API_SCANS, view);
+    let scans: Vec<CountScan> = parse_json(body)?;
     check_count("lines", scans.len(), BATCH_MAX)?;
-    let results = request
-        .stock()
-        .take_scans(&request.principal.name, &request.principal.stores, request.asked.now, &scans)
-        .await?;
+    let results =
+        context.stock().take_scans(&context.principal.name, &context.principal.stores, context.now, &scans).await?;
     let names =
-        NamesByCode::of(request.db(), results.iter().flatten().map(|taken| taken.item.as_str()).collect()).await?;
+        NamesByCode::of(context.db(), results.iter().flatten().map(|taken| taken.item.as_str()).collect()).await?;
     let answer = |(scan, result): (&CountScan, &Result<ScanOutcome, StockError>)| match result {
         Ok(ScanOutcome { item, total, is_late }) => {
-            let total = request.l10n.number(&total.to_string());
-            json!({ "id": scan.id, "name": names.get(item), "total": total, "is_late": is_late })
+            let total = context.l10n.number(&total.to_string());
+            ScanAnswer::Taken { id: scan.id.clone(), is_late: *is_late, name: names.get(item).to_owned(), total }
         }
-        Err(StockError::Invalid(invalid)) => json!({ "id": scan.id, "refused": error_message(&request.l10n, invalid) }),
-        Err(_) => json!({ "id": scan.id, "refused": request.tr("refusal-no-such-page") }),
+        Err(StockError::Invalid(invalid)) => {
+            ScanAnswer::Refused { id: scan.id.clone(), refused: error_message(&context.l10n, invalid) }
+        }
+        Err(_) => ScanAnswer::Refused { id: scan.id.clone(), refused: context.tr("refusal-no-such-page") },
     };
-    Ok(PageResponse::json(&scans.iter().zip(&results).map(answer).collect::<Vec<_>>()))
+    Ok(json_response(&scans.iter().zip(&results).map(answer).collect::<Vec<_>>()))
 }

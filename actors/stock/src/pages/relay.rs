@@ -1,27 +1,29 @@
-//! Passes a visit from a store server to the head office and its reply back. The store has checked who the visitor is;
-//! the head office keeps them to that store.
-//!
-//! Both bodies are the length of a header in four bytes, the header in MessagePack, and the file or the page.
+//! Carries the stock pages over the link, for both ends of [`web::page::relay`].
 
 use std::marker::PhantomData;
 use std::time::Duration;
 
+use actix_web::HttpRequest;
+use actix_web::web::Payload;
 use link::apply::{Peer, PeerRole};
-use link::requests::{self, LinkRequest, Question, RequestRefusal, RequestRouter, Responder, WireBody};
-use messages::codec::{BodyError, from_body, to_body};
+use link::document::DOCUMENT_BYTES_MAX;
+use link::requests::{self, LinkRequest, Question, RequestRefusal, Responder, WireBody};
+use messages::codec::BodyError;
+use program::feature::NodeContext;
 use runtime::reference::ActorRef;
-use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
-use web::authentication::Principal;
-use web::http_error::HttpError;
-use web::rights::StoreScope;
-use web::texts::Localizer;
+use serde::Serialize;
+use web::http_error::HttpResult;
+use web::page::relay::{self, RelayHeader, RelayRefusal, RelayServer, RelayedRequest, RelayedResponse};
+use web::page::{AppState, Page};
+use web::rights::ViewStock;
+use web::routes::{GuardedRoute, get, post};
+use web::site::Site;
+use web::texts::{Localizer, Texts};
 
-use super::StockBackend;
-use super::page_request::{PageRequest, RelayedRequest};
+use super::{SCAN, STOCK, StockBackend, layer, phone};
 
 /// With its header it fits a frame of the link.
-pub(super) const BYTES_MAX: usize = 900 * 1024;
+const BYTES_MAX: usize = 900 * 1024;
 /// Posting a count of a whole store takes the longest.
 const TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -32,39 +34,6 @@ impl LinkRequest for StockPageRpc {
     const ID: u32 = 21;
     type Params = PackedBody<RelayedRequest>;
     type Response = PackedBody<RelayHeader>;
-}
-
-#[derive(Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(super) enum RelayHeader {
-    Page { title: String, status: u16 },
-    Go(String),
-    File { content_type: String, name: Option<String> },
-    Refused(RelayRefusal, String),
-}
-
-#[derive(Clone, Copy, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(super) enum RelayRefusal {
-    Invalid,
-    Unknown,
-    NotYours,
-    TooLarge,
-    NoLine,
-    Failed,
-}
-
-impl RelayRefusal {
-    pub(super) fn refusal(self, principal: &Principal, text: String) -> HttpError {
-        match self {
-            RelayRefusal::Invalid => HttpError::against_rules(text),
-            RelayRefusal::Unknown => HttpError::no_such_page(),
-            RelayRefusal::NotYours => HttpError::other_stores(principal),
-            RelayRefusal::TooLarge => HttpError::too_large(text),
-            RelayRefusal::NoLine => HttpError::busy(text),
-            RelayRefusal::Failed => HttpError::internal(text),
-        }
-    }
 }
 
 /// A header `H` with its file or page. It is held packed, so that its size is known before it is sent.
@@ -87,50 +56,66 @@ impl<H: Send> WireBody for PackedBody<H> {
     }
 }
 
-/// `None` if it is too large.
-fn pack<H: Serialize>(head: &H, body: &[u8]) -> Option<PackedBody<H>> {
-    let head = to_body(head);
-    let packed = [&u32::try_from(head.len()).ok()?.to_be_bytes(), &head[..], body].concat();
-    (packed.len() <= link::document::DOCUMENT_BYTES_MAX).then_some(PackedBody { bytes: packed, header: PhantomData })
+/// Returns `None` if it is too large.
+fn pack<H: Serialize>(header: &H, body: &[u8]) -> Option<PackedBody<H>> {
+    Some(PackedBody { bytes: relay::pack(header, body, DOCUMENT_BYTES_MAX)?, header: PhantomData })
 }
 
-fn unpack<H: DeserializeOwned>(packed: &PackedBody<H>) -> Option<(H, Vec<u8>)> {
-    let (length, rest) = packed.bytes.split_first_chunk()?;
-    let (head, body) = rest.split_at_checked(usize::try_from(u32::from_be_bytes(*length)).ok()?)?;
-    Some((from_body(head).ok()?, body.to_vec()))
+fn too_large(l10n: &Localizer) -> RelayedResponse {
+    RelayedResponse::refused(RelayRefusal::TooLarge, layer::too_large(l10n, BYTES_MAX))
 }
 
-fn too_large(l10n: &Localizer) -> RelayHeader {
-    RelayHeader::Refused(RelayRefusal::TooLarge, l10n.tr_with("too-large", [("max", (BYTES_MAX >> 10).into())]))
+/// A store server gets the pages through this link.
+#[derive(Clone)]
+pub(crate) struct StockUpstream(pub(crate) ActorRef<Question>);
+
+impl AppState for StockUpstream {
+    fn texts() -> &'static Texts {
+        &crate::TEXTS
+    }
 }
 
-pub(super) async fn ask(
-    upstream: &ActorRef<Question>,
-    l10n: &Localizer,
-    asked: &RelayedRequest,
-    body: &[u8],
-) -> (RelayHeader, Vec<u8>) {
-    let Some(packed) = pack(asked, body) else { return (too_large(l10n), Vec::new()) };
-    let head = match requests::ask::<StockPageRpc>(upstream, &packed, TIMEOUT).await {
-        Ok(answer) => match unpack(&answer) {
-            Some(reply) => return reply,
-            None => {
-                RelayHeader::Refused(RelayRefusal::Failed, "the head office's stock page cannot be read".to_owned())
-            }
-        },
-        Err(error) if error.is_unreachable() => RelayHeader::Refused(RelayRefusal::NoLine, l10n.tr("no-line")),
-        Err(error) => RelayHeader::Refused(RelayRefusal::Failed, error.to_string()),
+impl StockUpstream {
+    async fn ask(&self, l10n: &Localizer, request: &RelayedRequest, body: &[u8]) -> RelayedResponse {
+        let Some(packed) = pack(request, body) else { return too_large(l10n) };
+        match requests::ask::<StockPageRpc>(&self.0, &packed, TIMEOUT).await {
+            Ok(answer) => match relay::unpack(&answer.bytes) {
+                Some((header, body)) => RelayedResponse { header, body },
+                None => RelayedResponse::refused(RelayRefusal::Failed, "the head office's stock page cannot be read"),
+            },
+            Err(error) if error.is_unreachable() => RelayedResponse::refused(RelayRefusal::NoLine, l10n.tr("no-line")),
+            Err(error) => RelayedResponse::refused(RelayRefusal::Failed, error.to_string()),
+        }
+    }
+}
+
+pub(super) fn store_routes() -> Vec<GuardedRoute> {
+    let forwarded = |at_office: GuardedRoute| {
+        let with_method = if at_office.method == "POST" { post } else { get };
+        with_method(at_office.path, at_office.right, |route| route.to(forward)).for_stores()
     };
-    (head, Vec::new())
+    super::routes().into_iter().filter(|route| route.is_for_stores).map(forwarded).collect()
 }
 
-pub(crate) fn route(router: &mut RequestRouter, office: StockBackend) {
-    router.route_spawned::<StockPageRpc>(RelayHandler { office });
+async fn forward(page: Page<ViewStock, StockUpstream>, request: HttpRequest, payload: Payload) -> HttpResult {
+    let format = layer::body_format(&request);
+    let body = layer::read_body(&page.l10n, &request, payload.into_inner(), BYTES_MAX, format).await?;
+    let relayed = RelayedRequest::new(&page.site, &page.principal, &request, &body);
+    let answer = page.ask(&page.l10n, &relayed, &body.bytes).await.respond(&page.site, &page.principal, STOCK);
+    let answer = answer.map_err(|refusal| layer::for_sender(refusal, format))?;
+    // Headers do not travel over the link.
+    Ok(if relayed.path == SCAN { phone::allow_camera(answer) } else { answer })
 }
 
-struct RelayHandler {
-    office: StockBackend,
+/// Makes the head office answer its stores.
+pub(crate) fn serve(context: &mut NodeContext, backend: StockBackend) {
+    // The site needs no name and no menu, because the store draws the frame.
+    let site = Site::new("", context.clock.clone(), Vec::new()).with_directory(context.directory.subscribe());
+    // The server needs the session's local task, and itself runs each handler to its end.
+    context.requests.route::<StockPageRpc>(RelayHandler(RelayServer::new(site, super::routes, backend)));
 }
+
+struct RelayHandler(RelayServer);
 
 impl Responder<StockPageRpc> for RelayHandler {
     async fn respond(
@@ -140,11 +125,10 @@ impl Responder<StockPageRpc> for RelayHandler {
     ) -> Result<PackedBody<RelayHeader>, RequestRefusal> {
         let store = from.name.parse().ok().filter(|_| from.role == PeerRole::Store);
         let store = store.ok_or_else(|| RequestRefusal::other("only a store may ask"))?;
-        let (mut asked, body) = unpack(&visit).ok_or_else(|| RequestRefusal::other("the visit cannot be read"))?;
-        asked.who = format!("{} ({store})", asked.who.replace(char::is_control, ""));
-        let request = PageRequest::new(self.office.clone(), asked, StoreScope(vec![store]), body);
-        let l10n = request.l10n;
-        let (head, body) = super::reply(request).await;
-        pack(&head, &body).or_else(|| pack(&too_large(&l10n), &[])).ok_or_else(|| RequestRefusal::other(""))
+        let (request, body) = relay::unpack::<RelayedRequest>(&visit.bytes)
+            .ok_or_else(|| RequestRefusal::other("the visit cannot be read"))?;
+        let l10n = Localizer::new(&crate::TEXTS, request.language);
+        let RelayedResponse { header, body } = self.0.answer(store, request, body).await;
+        pack(&header, &body).or_else(|| pack(&too_large(&l10n).header, &[])).ok_or_else(|| RequestRefusal::other(""))
     }
 }

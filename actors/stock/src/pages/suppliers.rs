@@ -2,15 +2,47 @@
 
 use std::collections::BTreeMap;
 
+use actix_web::web::Query;
+use serde::Deserialize;
 use sheets::cell;
+use web::body::FormBody;
+use web::forms::lenient::Lenient;
 use web::forms::{Choice, FieldKind, Form, button, choice};
+use web::page::Page;
 use web::page_layout::Section;
 use web::report::ReportBuilder;
-use web::rights::Right;
+use web::rights::{ManageStock, Right, ViewStock};
 
-use super::page_request::{PageRequest, PageResponse, address, typed};
-use super::{PageResult, SUPPLIERS};
+use super::context::{StockContext, ViewQuery, address, typed};
+use super::{PageResult, SUPPLIERS, StockBackend};
+use crate::StockError;
 use crate::setup::{self, Supplier};
+
+#[derive(Deserialize)]
+pub(super) struct SupplierQuery {
+    id: String,
+}
+
+/// The forms of a supplier and of a warehouse are sent to the same address.
+#[derive(Deserialize)]
+pub(super) struct SupplierForm {
+    #[serde(rename = "do")]
+    action: SupplierAction,
+    name: String,
+    tax_number: String,
+    contact: String,
+    lead_days: String,
+    interval_days: String,
+    warehouse: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum SupplierAction {
+    Warehouse,
+    #[serde(other)]
+    Supplier,
+}
 
 fn by_name(suppliers: &BTreeMap<String, Supplier>) -> Vec<&Supplier> {
     let mut all: Vec<_> = suppliers.values().collect();
@@ -18,17 +50,26 @@ fn by_name(suppliers: &BTreeMap<String, Supplier>) -> Vec<&Supplier> {
     all
 }
 
-pub(super) fn choices(request: &PageRequest, suppliers: &BTreeMap<String, Supplier>) -> Vec<Choice> {
-    [choice("", request.tr("none"))]
+pub(super) fn choices(context: &StockContext, suppliers: &BTreeMap<String, Supplier>) -> Vec<Choice> {
+    [choice("", context.tr("none"))]
         .into_iter()
         .chain(by_name(suppliers).into_iter().map(|supplier| choice(&supplier.id, &supplier.name)))
         .collect()
 }
 
-pub(super) async fn page(request: &PageRequest) -> PageResult {
-    let suppliers = setup::suppliers(request.db()).await?;
+pub(super) async fn page(
+    page: Page<ViewStock, StockBackend>,
+    view: Query<Lenient<ViewQuery>>,
+    query: Query<Lenient<SupplierQuery>>,
+) -> PageResult {
+    let context = &StockContext::new(page.erase_right(), SUPPLIERS, view);
+    draw(context, &query).await
+}
+
+async fn draw(context: &StockContext, query: &SupplierQuery) -> PageResult {
+    let suppliers = setup::suppliers(context.db()).await?;
     let all = by_name(&suppliers);
-    let may = request.principal.may(Right::ManageStock);
+    let may = context.principal.may(Right::ManageStock);
     let rows = ReportBuilder::new(&all)
         .text("name", |supplier| &supplier.name)
         .text("tax_number", |supplier| &supplier.tax_number)
@@ -37,55 +78,75 @@ pub(super) async fn page(request: &PageRequest) -> PageResult {
         .count("lead_days", |supplier| supplier.lead_days)
         .count("interval_days", |supplier| supplier.interval_days);
     let table = rows.text("id", |supplier| &supplier.id).table();
-    if request.wants_file() {
-        return request.file("suppliers", table).await;
+    if context.wants_file() {
+        return context.file("suppliers", table).await;
     }
     let link = |row: usize| may.then(|| address(SUPPLIERS, &[("id", &all[row].id)]));
-    let list = Section::new(request.tr("tab-suppliers")).table_of(
-        &request.l10n,
+    let list = Section::new(context.tr("tab-suppliers")).table_of(
+        &context.l10n,
         &table,
         usize::MAX,
-        &request.tr("nothing-here"),
+        &context.tr("nothing-here"),
         link,
     );
     let mut sections = vec![list.files(SUPPLIERS)];
     if may {
-        let known = suppliers.get(request.param("id"));
-        let it = known.cloned().unwrap_or(Supplier { lead_days: 2, interval_days: 7, ..Supplier::default() });
+        let known = suppliers.get(&query.id);
+        let supplier = known.cloned().unwrap_or(Supplier { lead_days: 2, interval_days: 7, ..Supplier::default() });
         let fields = vec![
-            request
+            context
                 .field("name", FieldKind::Text)
-                .with(&it.name)
-                .heading(known.map_or_else(|| request.tr("about"), |it| it.name.clone())),
-            request.field("tax_number", FieldKind::Text).with(it.tax_number),
-            request.field("contact", FieldKind::Text).with(it.contact),
-            request.field("lead_days", FieldKind::Whole).with(it.lead_days.to_string()),
-            request.field("interval_days", FieldKind::Whole).with(it.interval_days.to_string()),
+                .with(&supplier.name)
+                .heading(known.map_or_else(|| context.tr("about"), |supplier| supplier.name.clone())),
+            context.field("tax_number", FieldKind::Text).with(supplier.tax_number),
+            context.field("contact", FieldKind::Text).with(supplier.contact),
+            context.field("lead_days", FieldKind::Whole).with(supplier.lead_days.to_string()),
+            context.field("interval_days", FieldKind::Whole).with(supplier.interval_days.to_string()),
         ];
-        let mut edit = Section::new(request.tr(if known.is_some() { "edit" } else { "new-supplier" }));
+        let mut edit = Section::new(context.tr(if known.is_some() { "edit" } else { "new-supplier" }));
         edit.forms.push(
-            Form::post("", request.current_address(), vec![button("supplier", request.tr("save"))]).fields(fields),
+            Form::post("", context.current_address(), vec![button("supplier", context.tr("save"))]).fields(fields),
         );
         sections.insert(usize::from(known.is_none()), edit);
-        let mut warehouses = Section::new(request.tr("warehouses")).note(request.tr("warehouses-note"));
-        let form = Form::post("", SUPPLIERS, vec![button("warehouse", request.tr("create"))]);
-        warehouses.forms.push(form.fields(vec![request.field("warehouse", FieldKind::Text)]));
+        let mut warehouses = Section::new(context.tr("warehouses")).note(context.tr("warehouses-note"));
+        let form = Form::post("", SUPPLIERS, vec![button("warehouse", context.tr("create"))]);
+        warehouses.forms.push(form.fields(vec![context.field("warehouse", FieldKind::Text)]));
         sections.push(warehouses);
     }
-    request.render(request.tr("menu-stock"), SUPPLIERS, sections)
+    context.render(context.tr("menu-stock"), SUPPLIERS, sections)
 }
 
-pub(super) async fn act(request: &PageRequest) -> PageResult {
-    if request.action() == "warehouse" {
-        request.stock().add_warehouse(request.sent("warehouse")).await?;
-    } else {
-        let days =
-            |name| typed(name, request.sent(name), |text| cell::whole(text, u32::MAX)).map(Option::unwrap_or_default);
-        let [name, tax_number, contact] = ["name", "tax_number", "contact"].map(|name| request.sent(name).to_owned());
-        let id = request.param("id").to_owned();
-        let lead_days = days("lead_days")?;
-        let interval_days = days("interval_days")?;
-        request.stock().put_supplier(Supplier { id, name, tax_number, contact, lead_days, interval_days }).await?;
+pub(super) async fn act(
+    page: Page<ManageStock, StockBackend>,
+    view: Query<Lenient<ViewQuery>>,
+    query: Query<Lenient<SupplierQuery>>,
+    FormBody(form): FormBody<Lenient<SupplierForm>>,
+) -> PageResult {
+    let context = &StockContext::new(page.erase_right(), SUPPLIERS, view);
+    match save(context, &query, &form).await {
+        Ok(next) => Ok(context.note_and_redirect(form.pairs, &next)),
+        Err(error) => {
+            context.refuse_form(error.into(), form.pairs)?;
+            draw(context, &query).await
+        }
     }
-    Ok(PageResponse::Go(address(SUPPLIERS, &[("done", "saved")])))
+}
+
+/// Returns the address to go on to.
+async fn save(context: &StockContext, query: &SupplierQuery, form: &SupplierForm) -> Result<String, StockError> {
+    if form.action == SupplierAction::Warehouse {
+        context.stock().add_warehouse(&form.warehouse).await?;
+    } else {
+        let days = |name, text| typed(name, text, |text| cell::whole(text, u32::MAX)).map(Option::unwrap_or_default);
+        let supplier = Supplier {
+            id: query.id.clone(),
+            name: form.name.clone(),
+            tax_number: form.tax_number.clone(),
+            contact: form.contact.clone(),
+            lead_days: days("lead_days", &form.lead_days)?,
+            interval_days: days("interval_days", &form.interval_days)?,
+        };
+        context.stock().put_supplier(supplier).await?;
+    }
+    Ok(address(SUPPLIERS, &[("done", "saved")]))
 }

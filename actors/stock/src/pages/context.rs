@@ -1,79 +1,65 @@
-//! A request for a stock page, and what all views need to answer it.
+//! What the handlers of all stock pages share: the chosen store and its clock, fields, tables and the tabs.
 
+use std::cell::Cell;
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
+use actix_web::HttpResponse;
+use actix_web::web::Query;
 use chrono::{DateTime, FixedOffset, NaiveDate, NaiveDateTime};
 use domain::quantity::{Quantity, Unit};
 use domain::validation::ValidationError;
 use domain::validation_error;
 use messages::v1::business::Directory;
+use program::recovery::action_of;
 use runtime::clock::Clock;
 use sea_orm::DatabaseConnection;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use sheets::cell::DateOrder;
 use sheets::{DecimalMark, cell};
 use strum::VariantArray;
 use web::address::escaped;
 use web::authentication::Principal;
-use web::forms::{ACTION, Choice, Field, FieldKind, FormData, choice, text};
-use web::page_layout::{Flash, PageLayout, Section};
+use web::forms::lenient::Lenient;
+use web::forms::{Choice, Field, FieldKind, FormData, choice, text};
+use web::http_error::HttpError;
+use web::page::Page;
+use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::places::store_choices;
 use web::report::{ReportTable, export};
-use web::rights::{Right, Role, StoreScope};
+use web::rights::{Right, RightScopes};
+use web::routes::AcceptedRequest;
 use web::texts::{Language, Localizer};
 
 use super::{
-    DOCUMENTS, MARGINS, ORDERS, PERIODS, PageResult, REPORTS, STOCK, SUPPLIERS, StockBackend, WARNINGS, label,
+    DOCUMENTS, MARGINS, ORDERS, PERIODS, PageResult, REPORTS, STOCK, SUPPLIERS, StockBackend, StockPageError, WARNINGS,
+    error_message, label,
 };
 use crate::reports::CostMethod;
-use crate::{Stock, StockError, rows, setup};
+use crate::{Stock, StockError, setup};
 
-/// What travels from a store server to the head office.
-#[derive(Serialize, Deserialize)]
-pub(super) struct RelayedRequest {
-    pub(super) who: String,
-    pub(super) role: Role,
-    pub(super) language: Language,
-    /// By the clock of the server that was visited. Its offset counts while the store has no recorded zone.
-    pub(super) now: DateTime<FixedOffset>,
-    pub(super) path: String,
-    pub(super) is_post: bool,
-    pub(super) query: FormData,
-    pub(super) form: FormData,
+/// These parameters mean the same on every stock page.
+#[derive(Deserialize)]
+pub(super) struct ViewQuery {
+    pub(super) store: String,
+    pub(super) method: String,
+    /// It asks for the table as a file.
+    format: String,
+    /// It names what the form before has done.
+    done: String,
 }
 
-pub(super) struct PageRequest {
-    pub(super) office: StockBackend,
-    pub(super) asked: RelayedRequest,
+pub(super) struct StockContext {
+    pub(super) page: Page<(), StockBackend>,
+    /// It has all the rights of its role, since the link carries only that. Narrower rights count at the route.
     pub(super) principal: Principal,
     pub(super) l10n: Localizer,
-    /// Of a request that is not a form.
-    body: Mutex<Vec<u8>>,
+    /// The server that was visited gives it. Its offset counts while the store has no recorded zone.
+    pub(super) now: DateTime<FixedOffset>,
+    pub(super) path: &'static str,
+    pub(super) view: Lenient<ViewQuery>,
     /// The page takes it, with the whole of a refused form.
-    pub(super) flash: Mutex<Flash>,
-}
-
-pub(super) enum PageResponse {
-    Page {
-        title: String,
-        status: u16,
-        html: String,
-    },
-    Go(String),
-    File {
-        content_type: &'static str,
-        name: Option<String>,
-        body: Vec<u8>,
-    },
-    /// It concerns another store, or the whole chain.
-    NotYours,
-}
-
-impl PageResponse {
-    pub(super) fn json(value: &impl Serialize) -> PageResponse {
-        PageResponse::File { content_type: "application/json", name: None, body: rows::to_json(value).into_bytes() }
-    }
+    flash: Cell<Flash>,
 }
 
 /// A path with those of the parameters that are not empty.
@@ -84,34 +70,47 @@ pub(super) fn address(path: &str, query: &[(&str, &str)]) -> String {
     if query.is_empty() { path.to_owned() } else { format!("{path}?{query}") }
 }
 
-impl PageRequest {
-    pub(super) fn new(office: StockBackend, asked: RelayedRequest, stores: StoreScope, body: Vec<u8>) -> PageRequest {
-        let l10n = Localizer::new(&crate::TEXTS, asked.language);
-        let principal = Principal { language: asked.language, ..Principal::new(asked.who.clone(), asked.role, stores) };
-        let flash = Flash::done(l10n.find(&format!("done-{}", text(&asked.query, "done"))));
-        PageRequest { office, asked, principal, l10n, body: Mutex::new(body), flash: Mutex::new(flash) }
+impl StockContext {
+    pub(super) fn new(
+        page: Page<(), StockBackend>,
+        path: &'static str,
+        Query(view): Query<Lenient<ViewQuery>>,
+    ) -> StockContext {
+        let principal = Principal { scopes: RightScopes::default(), ..page.principal.clone() };
+        let flash = Cell::new(Flash::done(page.l10n.find(&format!("done-{}", view.done))));
+        StockContext { principal, l10n: page.l10n, now: page.now(), path, view, flash, page }
     }
 
-    /// What a refused form had in this field.
-    pub(super) fn refused_text(&self, name: &str) -> String {
-        text(&self.flash.lock().unwrap_or_else(PoisonError::into_inner).form_data, name).to_owned()
+    /// Makes the page show a mistake, and the form as it was filled in. Any other error is returned.
+    pub(super) fn refuse_form(&self, error: StockPageError, form: FormData) -> Result<(), StockPageError> {
+        let StockPageError::Ledger(StockError::Invalid(invalid)) = error else { return Err(error) };
+        self.flash.set(Flash::refused(HttpError::against_rules(error_message(&self.l10n, &invalid)), form));
+        Ok(())
     }
 
-    /// A large body must not stay in memory beside all that is made of it.
-    pub(super) fn take_body(&self) -> Vec<u8> {
-        std::mem::take(&mut self.body.lock().unwrap_or_else(PoisonError::into_inner))
+    /// Notes an accepted form in the trail. Documents do without this, because they write the trail themselves.
+    pub(super) fn note_and_redirect(&self, form: FormData, next: &str) -> HttpResponse {
+        let form = self.view.pairs.iter().cloned().chain(form).collect();
+        let accepted = AcceptedRequest { who: self.principal.name.clone(), path: self.path.to_owned(), form };
+        self.page.trail.note(action_of(crate::RECOVERY.area, &accepted));
+        redirect(next)
+    }
+
+    /// Refuses what concerns another store, or the whole chain.
+    pub(super) fn other_stores(&self) -> StockPageError {
+        HttpError::other_stores(&self.principal).into()
     }
 
     pub(super) fn stock(&self) -> &Stock {
-        &self.office.stock
+        &self.page.stock
     }
 
     pub(super) fn db(&self) -> &DatabaseConnection {
-        &self.office.stock.database.reader
+        &self.page.stock.database.reader
     }
 
     pub(super) fn directory(&self) -> Arc<Directory> {
-        self.office.stock.clock.directory()
+        self.page.stock.clock.directory()
     }
 
     pub(super) fn store_name(&self, code: &str) -> String {
@@ -124,56 +123,31 @@ impl PageRequest {
 
     /// The clock by which the times of `store` are typed and shown. An empty `store` is the chain.
     pub(super) fn clock_of(&self, store: &str) -> Clock {
-        let clock = self.office.stock.clock.of_store(store);
-        let agrees = clock.local(self.asked.now.timestamp_millis()).timezone() == self.asked.now.timezone();
-        if agrees || clock.zone().is_some() { clock } else { Clock::by_hand(self.asked.now) }
+        let clock = self.page.stock.clock.of_store(store);
+        let agrees = clock.local(self.now.timestamp_millis()).timezone() == self.now.timezone();
+        if agrees || clock.zone().is_some() { clock } else { Clock::by_hand(self.now) }
     }
 
     pub(super) fn now_in(&self, store: &str) -> DateTime<FixedOffset> {
-        self.clock_of(store).local(self.asked.now.timestamp_millis())
+        self.clock_of(store).local(self.now.timestamp_millis())
     }
 
     /// In the store of the address or the visitor's only store, or else in the zone of the business.
     pub(super) fn today(&self) -> NaiveDate {
         let only_own = self.principal.stores.only().filter(|own| own.len() == 1).map(|own| own[0]);
-        self.now_in(only_own.unwrap_or(self.param("store"))).date_naive()
+        self.now_in(only_own.unwrap_or(&self.view.store)).date_naive()
     }
 
     pub(super) fn time(&self, store: &str, at_ms: i64) -> String {
         self.l10n.time(at_ms, &self.clock_of(store))
     }
 
-    /// A parameter of the address.
-    pub(super) fn param(&self, name: &str) -> &str {
-        text(&self.asked.query, name)
-    }
-
-    /// A field of the form.
-    pub(super) fn sent(&self, name: &str) -> &str {
-        text(&self.asked.form, name)
-    }
-
-    pub(super) fn action(&self) -> &str {
-        self.sent(ACTION)
-    }
-
-    /// The rows of a table of inputs that are not empty, each with its number on the page.
-    pub(super) fn sent_rows<const N: usize>(&self, table: &str, columns: [&str; N]) -> Vec<(usize, [&str; N])> {
-        let columns = columns.map(|column| {
-            let name = format!("{table}.{column}");
-            self.asked.form.iter().filter(|(of, _)| *of == name).map(|(_, text)| text.trim()).collect::<Vec<_>>()
-        });
-        let row = |nth: usize| columns.each_ref().map(|column| column.get(nth).copied().unwrap_or_default());
-        let rows = (0..columns.iter().map(Vec::len).max().unwrap_or(0)).map(row);
-        (1..).zip(rows.filter(|row| row.iter().any(|text| !text.is_empty()))).collect()
-    }
-
     /// This address, with one parameter changed.
     pub(super) fn address_with(&self, name: &str, value: &str) -> String {
-        let kept = self.asked.query.iter().filter(|(of, _)| ![name, "done", "format"].contains(&of.as_str()));
+        let kept = self.view.pairs.iter().filter(|(of, _)| ![name, "done", "format"].contains(&of.as_str()));
         let kept = kept.filter(|(of, _)| of.bytes().all(|letter| letter.is_ascii_lowercase() || letter == b'_'));
         let pairs: Vec<_> = kept.map(|(of, value)| (of.as_str(), value.as_str())).chain([(name, value)]).collect();
-        address(&self.asked.path, &pairs)
+        address(self.path, &pairs)
     }
 
     pub(super) fn current_address(&self) -> String {
@@ -190,7 +164,7 @@ impl PageRequest {
 
     /// The store of the address, or the only one. Empty if there are several.
     pub(super) fn store<'a>(&'a self, stores: &'a BTreeSet<String>) -> Result<&'a str, StockError> {
-        match self.param("store") {
+        match self.view.store.as_str() {
             "" => Ok(stores.first().filter(|_| stores.len() == 1).map_or("", String::as_str)),
             store => stores.get(store).map(String::as_str).ok_or(StockError::Unknown),
         }
@@ -203,7 +177,7 @@ impl PageRequest {
     }
 
     pub(super) fn method(&self) -> CostMethod {
-        self.param("method").parse().unwrap_or_default()
+        self.view.method.parse().unwrap_or_default()
     }
 
     pub(super) fn field(&self, name: &str, kind: FieldKind) -> Field {
@@ -216,7 +190,7 @@ impl PageRequest {
 
     /// A field of a filter, with the address's value.
     pub(super) fn filter(&self, name: &str, kind: FieldKind) -> Field {
-        Field::new(name, label(&self.l10n, name), kind).optional().with(self.param(name))
+        Field::new(name, label(&self.l10n, name), kind).optional().with(text(&self.view.pairs, name))
     }
 
     pub(super) fn word_choices<'a>(&self, words: impl IntoIterator<Item = &'a str>) -> Vec<Choice> {
@@ -237,7 +211,7 @@ impl PageRequest {
     }
 
     pub(super) fn decimals(&self) -> DecimalMark {
-        if self.asked.language == Language::En { DecimalMark::Point } else { DecimalMark::Unknown }
+        if self.principal.language == Language::En { DecimalMark::Point } else { DecimalMark::Unknown }
     }
 
     /// In `unit`, which a bare number means too.
@@ -279,18 +253,16 @@ impl PageRequest {
 
     /// The table as a file, if the address asks for one.
     pub(super) fn wants_file(&self) -> bool {
-        !self.param("format").is_empty()
+        !self.view.format.is_empty()
     }
 
     pub(super) async fn file(&self, name: &'static str, table: ReportTable) -> PageResult {
-        let format = self.param("format").to_owned();
+        let format = self.view.format.clone();
         domain::validation::check_count("lines", table.rows.len(), FILE_ROWS_MAX)?;
         if !web::report::FILES.iter().any(|(_, known)| *known == format) {
             return Err(validation_error!("", "form-not-choice", given = sheets::excerpt(&format)).into());
         }
-        let made = tokio::task::spawn_blocking(move || export::file(name, &format, &table)).await;
-        let (content_type, name, body) = made.map_err(rows::unreadable)?.map_err(rows::unreadable)?;
-        Ok(PageResponse::File { content_type, name, body })
+        Ok(export::respond_off_thread(name, format, table).await?)
     }
 
     pub(super) fn render(&self, title: String, tab: &'static str, sections: Vec<Section>) -> PageResult {
@@ -318,13 +290,11 @@ impl PageRequest {
         let tabs = tabs.map(|(path, key)| (path, self.tr(key))).collect();
         let figures =
             figures.into_iter().map(|(name, value)| (label(&self.l10n, name), value, String::new())).collect();
-        let flash = std::mem::take(&mut *self.flash.lock().unwrap_or_else(PoisonError::into_inner));
-        let layout = PageLayout { flash, tabs, tab, figures, sections };
-        let html = layout.html(self.asked.language, &self.tr("menu-stock")).map_err(rows::unreadable)?.0;
-        Ok(PageResponse::Page {
-            title,
-            status: layout.flash.refusal.as_ref().map_or(200, |refusal| refusal.status().as_u16()),
-            html,
+        let layout = PageLayout { flash: self.flash.take(), tabs, tab, figures, sections };
+        let html = layout.html(self.principal.language, &self.tr("menu-stock"))?;
+        Ok(match &layout.flash.refusal {
+            Some(refusal) => self.page.render_refused(&title, STOCK, &html, refusal)?,
+            None => self.page.render(&title, STOCK, &html)?,
         })
     }
 }

@@ -1,0 +1,139 @@
+//! The middleware of the stock routes: it reads the body within stock's limits, brings the index of the catalogue up
+//! to date, and words errors in the visitor's language.
+
+use std::fmt;
+
+use actix_web::body::BoxBody;
+use actix_web::dev::{Payload, ServiceRequest, ServiceResponse};
+use actix_web::middleware::{Next, from_fn};
+use actix_web::{Error, HttpMessage, HttpRequest, HttpResponse, ResponseError, Route};
+use domain::stock::document::LINES_MAX;
+use web::body::{BodyFormat, BufferedBody, JsonLimits, RequestBodyError};
+use web::http_error::HttpError;
+use web::page::Page;
+use web::page::relay::RelayedCause;
+use web::rights::ViewStock;
+use web::texts::Localizer;
+
+use super::{API_DOCUMENTS, API_SCANS, LINES_FILE, StockBackend, error_message};
+use crate::StockError;
+
+/// It has room for an invoice of 100,000 lines.
+const BODY_BYTES_MAX: usize = 16 << 20;
+/// A page of a document has 200 lines.
+const FORM_BYTES_MAX: usize = 1 << 20;
+/// It leaves room for a line too many, so that the refusal can speak of lines.
+const DOCUMENT_LIMITS: JsonLimits = JsonLimits { containers: LINES_MAX + 1_000, values: 12 * LINES_MAX };
+
+/// A handler returns it, and the middleware turns it into a refusal.
+#[derive(Debug)]
+pub(super) enum StockPageError {
+    Ledger(StockError),
+    Refused(HttpError),
+}
+
+impl<E: Into<StockError>> From<E> for StockPageError {
+    fn from(error: E) -> StockPageError {
+        StockPageError::Ledger(error.into())
+    }
+}
+
+impl From<HttpError> for StockPageError {
+    fn from(refusal: HttpError) -> StockPageError {
+        StockPageError::Refused(refusal)
+    }
+}
+
+impl fmt::Display for StockPageError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            StockPageError::Ledger(error) => error.fmt(f),
+            StockPageError::Refused(refusal) => refusal.fmt(f),
+        }
+    }
+}
+
+impl ResponseError for StockPageError {
+    /// The middleware replaces it. The default would show the database's words on a route that lacks the middleware.
+    fn error_response(&self) -> HttpResponse {
+        HttpResponse::InternalServerError().finish()
+    }
+}
+
+impl StockPageError {
+    fn response(&self, l10n: &Localizer, format: BodyFormat) -> HttpResponse {
+        let refusal = match self {
+            StockPageError::Ledger(StockError::Invalid(invalid)) => {
+                HttpError::against_rules(error_message(l10n, invalid))
+            }
+            StockPageError::Ledger(StockError::Unknown) => HttpError::no_such_page(),
+            StockPageError::Ledger(StockError::Database(error)) => HttpError::internal(error),
+            StockPageError::Refused(refusal) => refusal.clone(),
+        };
+        let mut response = HttpResponse::from_error(for_sender(refusal, format));
+        if let StockPageError::Ledger(StockError::Database(error)) = self {
+            response.extensions_mut().insert(RelayedCause(error.to_string()));
+        }
+        response
+    }
+}
+
+pub(super) fn layered(route: Route) -> Route {
+    route.wrap(from_fn(around_handler))
+}
+
+/// Refusals are responses, because an error would bypass the middleware that adds the security headers.
+async fn around_handler(mut request: ServiceRequest, next: Next<BoxBody>) -> Result<ServiceResponse, Error> {
+    // Every route shows stock, so it needs this right beside its own.
+    let page = match request.extract::<Page<ViewStock, StockBackend>>().await {
+        Ok(page) => page,
+        Err(refusal) => return Ok(request.error_response(refusal)),
+    };
+    let format = body_format(request.request());
+    let payload = request.take_payload();
+    match read_body(&page.l10n, request.request(), payload, BODY_BYTES_MAX, format).await {
+        Ok(body) => request.extensions_mut().insert(body),
+        Err(refusal) => return Ok(request.error_response(refusal)),
+    };
+    let answer = match page.stock.index_catalogue().await {
+        Ok(()) => next.call(request).await?,
+        Err(error) => request.error_response(StockPageError::from(error)),
+    };
+    let error = answer.response().error().and_then(Error::as_error::<StockPageError>);
+    Ok(match error.map(|error| error.response(&page.l10n, format)) {
+        Some(refusal) => answer.into_response(refusal),
+        None => answer,
+    })
+}
+
+pub(super) fn body_format(request: &HttpRequest) -> BodyFormat {
+    match request.match_pattern().as_deref() {
+        Some(LINES_FILE) => BodyFormat::File,
+        Some(API_DOCUMENTS) => BodyFormat::Json(DOCUMENT_LIMITS),
+        Some(API_SCANS) => BodyFormat::Json(JsonLimits::USUAL),
+        _ => BodyFormat::Form,
+    }
+}
+
+pub(super) async fn read_body(
+    l10n: &Localizer,
+    request: &HttpRequest,
+    payload: Payload,
+    bytes_max: usize,
+    format: BodyFormat,
+) -> Result<BufferedBody, HttpError> {
+    let bytes_max = if matches!(format, BodyFormat::Form) { bytes_max.min(FORM_BYTES_MAX) } else { bytes_max };
+    BufferedBody::read(request, payload, bytes_max, format).await.map_err(|error| match error {
+        RequestBodyError::TooManyBytes(_) => HttpError::too_large(too_large(l10n, bytes_max)).as_json(),
+        other => other.refusal().for_request(request),
+    })
+}
+
+pub(super) fn too_large(l10n: &Localizer, bytes_max: usize) -> String {
+    l10n.tr_with("too-large", [("max", (bytes_max >> 10).into())])
+}
+
+/// Files and JSON are sent by scripts, which read refusals as JSON.
+pub(super) fn for_sender(refusal: HttpError, format: BodyFormat) -> HttpError {
+    if matches!(format, BodyFormat::Form) { refusal } else { refusal.as_json() }
+}
