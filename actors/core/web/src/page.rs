@@ -76,7 +76,7 @@ impl<R, G: AppState> Page<R, G> {
     }
 
     /// Returns the time at the server that was visited, which is a store's if the request was relayed.
-    pub fn now(&self) -> DateTime<FixedOffset> {
+    pub fn visited_at(&self) -> DateTime<FixedOffset> {
         self.relayed_at.unwrap_or_else(|| self.site.clock.now())
     }
 

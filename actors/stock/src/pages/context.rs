@@ -78,7 +78,7 @@ impl StockContext {
     ) -> StockContext {
         let principal = Principal { scopes: RightScopes::default(), ..page.principal.clone() };
         let flash = Cell::new(Flash::done(page.l10n.find(&format!("done-{}", view.done))));
-        StockContext { principal, l10n: page.l10n, now: page.now(), path, view, flash, page }
+        StockContext { principal, l10n: page.l10n, now: page.visited_at(), path, view, flash, page }
     }
 
     /// Makes the page show a mistake, and the form as it was filled in. Any other error is returned.
