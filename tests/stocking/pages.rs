@@ -8,7 +8,7 @@ use web::rights::Role;
 
 use super::books::{document, pieces};
 use super::scenarios::{at, enter, open, rows, sell};
-use crate::catering::visitor::{PASSWORD, Visitor};
+use crate::catering::visitor::{PASSWORD, Visitor, shown_password};
 use crate::sandbox::in_system;
 
 async fn status(visitor: &Visitor, path: &str) -> u16 {
@@ -329,6 +329,27 @@ fn a_closed_day_keeps_its_reports_and_late_receipts_stand_on_the_next() {
         let read =
             std::process::Command::new("xmllint").args(["--xpath", read]).arg(&file).output().expect("xmllint runs");
         assert_eq!(String::from_utf8_lossy(&read.stdout).trim(), "488.00 40.00 Dairy & <Sons>");
+        shop.close().await;
+    });
+}
+
+#[test]
+fn the_margin_comes_by_rest_only_to_those_who_may_view_stock() {
+    in_system(async {
+        let (mut shop, stock, admin) = open().await;
+        for (time, price) in [("09:00", "40.00"), ("09:10", "60.00")] {
+            enter(&stock, document(StockDocumentKind::Delivery, "S1", at(time), &[("PASTE", 10, price)])).await;
+        }
+        sell(&mut shop, "10:00", "PASTE", 1, "100.00").await;
+        let path = "/api/v1/reports/stock_margin?from=2026-06-01&to=2026-06-01";
+        assert_eq!(rows(&admin, path).await, ["PASTE,Toothpaste,1,81.97,50.00,31.97,39"]);
+        assert_eq!(rows(&admin, &format!("{path}&by=store&method=fifo")).await, ["S1,81.97,40.00,41.97,51.2"]);
+
+        let user = [("do", "add"), ("name", "sales"), ("role", "hq_analyst"), ("stores", ""), ("rights", "ViewSales")];
+        let added = admin.submit("/users", &user).await;
+        let sales_only = Visitor::sign_in(&admin.at, "sales", shown_password(&added)).await.expect("a session");
+        assert_eq!(status(&sales_only, "/api/v1/reports/sales").await, 200);
+        assert_eq!(status(&sales_only, path).await, 403);
         shop.close().await;
     });
 }

@@ -22,7 +22,7 @@ mod ledger;
 mod needs;
 mod pages;
 mod rebuild;
-mod reports;
+pub mod reports;
 mod rows;
 pub mod sales;
 pub mod scans;

@@ -67,7 +67,8 @@ impl AppState for StockBackend {
 type PageResult = Result<HttpResponse, StockPageError>;
 
 pub(crate) fn at_office(backend: StockBackend) -> Pages {
-    Pages::new(&MENU, || with_assets(routes()), backend).described(OPENAPI)
+    let reports = crate::reports::registry(backend.stock.clone());
+    Pages::new(&MENU, || with_assets(routes()), backend).reports(reports).described(OPENAPI)
 }
 
 pub(crate) fn at_store(upstream: StockUpstream) -> Pages {

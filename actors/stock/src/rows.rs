@@ -34,6 +34,8 @@ pub(crate) fn in_keys(db: &dyn Executor, column: &str, keys: &[&str]) -> SqlFilt
 pub(crate) fn in_stores(stores: Option<&[String]>) -> SqlFilter {
     let mut filter = SqlFilter::default();
     let list = match stores {
+        // PostgreSQL takes no empty list.
+        Some([]) => "NULL".to_owned(),
         Some(stores) => Vec::from_iter(stores.iter().map(|store| filter.bind(store))).join(","),
         None => "SELECT store FROM stock_store".to_owned(),
     };

@@ -12,12 +12,13 @@ use web::forms::lenient::Lenient;
 use web::forms::{Field, FieldKind, Form, button};
 use web::page::Page;
 use web::page_layout::Section;
+use web::report::ReportArguments;
 use web::report::export::attachment;
 use web::rights::{ManageStock, Right, ViewStock};
 
 use super::context::{StockContext, ViewQuery, address};
 use super::{DOCUMENTS, PERIODS, PageResult, REPORTS, StockBackend, document, label};
-use crate::reports::{self, MARGIN_BY, StockPeriod};
+use crate::reports::{self, METHOD, StockPeriod};
 use crate::{StockError, balances, closing, documents};
 
 #[derive(Deserialize)]
@@ -34,11 +35,11 @@ pub(super) struct PeriodClosingForm {
     until: String,
 }
 
-/// This month, unless the address says otherwise. Returns the fields of its filter too.
-async fn period<'a>(
-    context: &'a StockContext,
+/// The period is this month, unless the address says otherwise. Returns the fields of its filter too.
+async fn arguments(
+    context: &StockContext,
     query: &StockPeriodQuery,
-) -> Result<(StockPeriod<'a>, Vec<Field>), StockError> {
+) -> Result<(ReportArguments, Vec<Field>), StockError> {
     let stores = context.stores().await?;
     let today = context.today();
     let store = context.store(&stores)?;
@@ -49,7 +50,19 @@ async fn period<'a>(
         [("from", from), ("to", to)].map(|(name, day)| context.filter(name, FieldKind::Day).with(day.to_string())),
     );
     fields.push(context.method_field());
-    Ok((StockPeriod { db: context.db(), stores: context.scope(store), from, to, method: context.method() }, fields))
+    let arguments = ReportArguments {
+        by: Some(query.by.clone()),
+        store: (!store.is_empty()).then(|| store.to_owned()),
+        allowed: context.principal.stores.clone(),
+        more: [(METHOD.name.to_owned(), context.view.method.clone())].into(),
+        ..ReportArguments::between(from, to)
+    };
+    Ok((arguments, fields))
+}
+
+/// This page and its files name a report without the prefix that it has among those of other features.
+fn short_name(name: &str) -> &str {
+    name.trim_start_matches("stock_")
 }
 
 pub(super) async fn report(
@@ -58,20 +71,27 @@ pub(super) async fn report(
     query: Query<Lenient<StockPeriodQuery>>,
 ) -> PageResult {
     let context = &StockContext::new(page.erase_right(), REPORTS, view);
-    let (period, mut fields) = period(context, &query).await?;
-    let name = reports::NAMES.into_iter().find(|name| *name == query.report).unwrap_or(reports::NAMES[0]);
-    let table = period.report(name, &query.by).await?;
+    let (arguments, mut fields) = arguments(context, &query).await?;
+    let all = reports::REPORTS.reports;
+    let report = all.iter().find(|report| short_name(report.spec().name) == query.report).unwrap_or(&all[0]);
+    let spec = report.spec();
+    let name = short_name(spec.name);
+    // The one filter serves all reports, so arguments that this one does not take are ignored and not refused.
+    let table = report.table(context.db(), &arguments).await?;
     if context.wants_file() {
         return context.file(name, table).await;
     }
-    fields.insert(0, context.filter("report", FieldKind::Choice(context.word_choices(reports::NAMES))));
-    fields.extend((name == "margin").then(|| context.filter("by", FieldKind::Choice(context.word_choices(MARGIN_BY)))));
+    let names = reports::REPORTS.names().map(short_name);
+    fields.insert(0, context.filter("report", FieldKind::Choice(context.word_choices(names))));
+    if !spec.by.is_empty() {
+        fields.push(context.filter("by", FieldKind::Choice(context.word_choices(spec.by.iter().copied()))));
+    }
     let of_item =
         |row: usize| address(super::ITEM, &[("item", &table.rows[row][0].to_string()), ("store", &context.view.store)]);
     let section =
         context.table(context.l10n.word(name), &table, |row| (table.columns[0].name == "item").then(|| of_item(row)));
     let mut section =
-        section.note(context.tr(&format!("about-{}", name.replace('_', "-")))).files(&context.current_address());
+        section.note(context.tr(&format!("about-{}", spec.name.replace('_', "-")))).files(&context.current_address());
     section.filter = Some(Form::get(REPORTS, fields, context.tr("show")));
     context.render(context.tr("menu-stock"), REPORTS, vec![section])
 }
@@ -86,7 +106,7 @@ pub(super) async fn page(
 }
 
 async fn draw(context: &StockContext, query: &StockPeriodQuery) -> PageResult {
-    let (period, mut fields) = period(context, query).await?;
+    let (arguments, mut fields) = arguments(context, query).await?;
     let own_currency = read_business(context.db()).await?.currency().map(|currency| currency.code.as_str());
     if context.wants_file() {
         let currency = query.currency.to_uppercase();
@@ -96,6 +116,7 @@ async fn draw(context: &StockContext, query: &StockPeriodQuery) -> PageResult {
         if let Some(own) = own_currency.filter(|own| *own != currency) {
             return Err(validation_error!("currency", "bad-other-currency", given = currency, currency = own).into());
         }
+        let period = StockPeriod::new(context.db(), &arguments);
         let xml =
             (context.page.ports.commerceml)(&period.for_accountant().await?, &currency, context.now.naive_local());
         return Ok(HttpResponse::Ok()

@@ -1,0 +1,65 @@
+//! The report on revenue, cost and margin, by item, group, store or day.
+
+use db::QueryExt;
+use db::filter::SqlFilter;
+use domain::quantity::Quantity;
+use sea_orm::{DatabaseConnection, FromQueryResult};
+use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec, percent};
+
+use super::{METHOD, StockPeriod, stock_spec};
+use crate::catalogue::NamesByCode;
+use crate::rows::sum;
+
+pub(super) struct StockMarginReport;
+
+impl Report<DatabaseConnection> for StockMarginReport {
+    fn spec(&self) -> ReportSpec {
+        stock_spec("stock_margin").grouped_by(&["item", "group", "store", "day"]).taking(&[METHOD])
+    }
+
+    fn table<'a>(&'a self, database: &'a DatabaseConnection, arguments: &'a ReportArguments) -> ReportFuture<'a> {
+        Box::pin(read_table(StockPeriod::new(database, arguments), self.spec().grouping(arguments)))
+    }
+}
+
+/// The label is an item, a group, a store or a day.
+#[derive(FromQueryResult)]
+struct MarginRow {
+    label: String,
+    sold: i64,
+    revenue: i64,
+    cost: i64,
+}
+
+async fn read_table(period: StockPeriod<'_>, by: &str) -> ReportResult {
+    const SOLD: &str = "CASE WHEN about = '' THEN item ELSE about END";
+    let (by, key) = match by {
+        "store" => ("store", "store".to_owned()),
+        "day" => ("day", "CAST(day AS TEXT)".to_owned()),
+        "group" => ("group", format!("COALESCE((SELECT item_group FROM stock_item WHERE code = {SOLD}), '')")),
+        _ => ("item", SOLD.to_owned()),
+    };
+    let SqlFilter { sql: filter, values } = period.filter();
+    let cost = sum(&format!("-{}", period.method));
+    let sold = sum("sold");
+    let revenue = sum("revenue");
+    let text = format!(
+        "SELECT {key} AS label, {sold} AS sold, {revenue} AS revenue, {cost} AS cost FROM stock_day \
+         WHERE {filter} AND kind IN ('sale', 'return', 'shortfall') \
+         GROUP BY 1 HAVING {sold} <> 0 OR {revenue} <> 0 OR {cost} <> 0"
+    );
+    let mut found: Vec<MarginRow> = db::sql(text, values).fetch_rows(period.db).await?;
+    found.sort_by_cached_key(|row| (if by == "day" { 0 } else { row.cost - row.revenue }, row.label.clone()));
+    let mut rows = ReportBuilder::new(&found).text(by, |row| &row.label);
+    if by == "item" {
+        let names = NamesByCode::of(period.db, found.iter().map(|row| row.label.as_str()).collect()).await?;
+        rows =
+            rows.text("name", |row| names.get(&row.label)).quantity("sold", |row| Quantity::from_thousandths(row.sold));
+    }
+    let rows = rows.money("revenue", |row| row.revenue).summed().money("cost", |row| row.cost).summed();
+    Ok(rows
+        .money("margin", |row| row.revenue - row.cost)
+        .summed()
+        .quantity("margin_percent", |row| percent(row.revenue - row.cost, row.revenue))
+        .table())
+}
