@@ -15,7 +15,7 @@ use link::transport::websocket::WebSocketDial;
 use machine::nodes::{self, STORE_RECONNECT, ServerNode, ServerParts};
 use program::feature::Feature;
 use reqwest::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, COOKIE, ORIGIN, SET_COOKIE};
-use reqwest::{Client, redirect};
+use reqwest::redirect;
 use runtime::clock::Clock;
 use runtime::node::Node;
 use web::ops::OpsToken;
@@ -47,7 +47,7 @@ async fn shows_the_example(node: &Node, database: &Database, at: &str) {
     assert_eq!(warning.await, "there are receipts above 100.00");
 
     access::sign_in::put(database, "analyst", Role::HqAnalyst, "a-long-password").await.unwrap();
-    let browser = Client::builder().redirect(redirect::Policy::none()).build().unwrap();
+    let browser = harness::http_client_builder().redirect(redirect::Policy::none()).build().unwrap();
     let form = browser.post(format!("{at}/sign-in")).header(CONTENT_TYPE, "application/x-www-form-urlencoded");
     let signed_in = form.header(ORIGIN, at).body("name=analyst&password=a-long-password").send().await.unwrap();
     let session = signed_in.headers()[SET_COOKIE].to_str().unwrap().split(';').next().unwrap();

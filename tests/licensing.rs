@@ -28,7 +28,7 @@ use migrations::trade::receipt;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use reqwest::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, COOKIE, ORIGIN, SET_COOKIE};
-use reqwest::{Client, redirect};
+use reqwest::redirect;
 use runtime::clock::Clock;
 use sea_orm::{EntityTrait, PaginatorTrait};
 use web::ops::OpsToken;
@@ -438,7 +438,7 @@ fn an_administrator_drops_a_dead_machine_on_the_page_and_can_then_add_a_till() {
         access::sign_in::put(&store.node.database, "ann", Role::StoreAdmin, "a-long-password").await.unwrap();
         let at = serve_store("127.0.0.1:0", &LinkSettings::default(), &store.node, OpsToken::random(), false).await;
         let at = format!("http://{}", at.unwrap());
-        let browser = Client::builder().redirect(redirect::Policy::none()).build().unwrap();
+        let browser = harness::http_client_builder().redirect(redirect::Policy::none()).build().unwrap();
         let post = async |path: &str, session: &str, form: &'static str| {
             let request = browser.post(format!("{at}{path}")).header(ORIGIN, &at).header(COOKIE, session);
             request.header(CONTENT_TYPE, "application/x-www-form-urlencoded").body(form).send().await.unwrap()

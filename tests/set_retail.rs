@@ -74,7 +74,7 @@ fn zeep_sends_goods_and_pulls_and_receives_reports() {
         let statuses = json!({ "goods": 3, "prices": 3, "cards": 3, "truncated": -1 });
         assert_eq!(seen, json!({ "statuses": statuses, "pulled": reports, "pushed": reports }));
 
-        let request = reqwest::Client::new().get(format!("http://127.0.0.1:{hq_port}/api/v1/items/TEA"));
+        let request = harness::http_client().get(format!("http://127.0.0.1:{hq_port}/api/v1/items/TEA"));
         let item: Value = request.bearer_auth(TOKEN).send().await.unwrap().json().await.unwrap();
         assert_eq!((&item["name"], &item["price"]), (&json!("Чай & мята"), &json!("210.49")), "{item}");
     });

@@ -89,7 +89,7 @@ impl Store {
         let address = nodes::serve_store("127.0.0.1:0", &LinkSettings::default(), &server, OpsToken::random(), false)
             .await
             .expect("it listens");
-        let browser = Client::builder().redirect(redirect::Policy::none()).build().expect("a client");
+        let browser = harness::http_client_builder().redirect(redirect::Policy::none()).build().expect("a client");
         Store { chain, store, device, at: format!("http://{address}"), browser, site, _folder: folder }
     }
 

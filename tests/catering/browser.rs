@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use reqwest::{Client, Method};
+use reqwest::Method;
 use serde_json::{Value, json};
 
 use super::cafe::until;
@@ -14,7 +14,7 @@ pub(crate) struct Browser {
 }
 
 async fn call(method: Method, address: &str, body: Value) -> Result<Value, Value> {
-    let answer = Client::new().request(method, address).json(&body).send().await.expect("the driver answers");
+    let answer = harness::http_client().request(method, address).json(&body).send().await.expect("the driver answers");
     let is_done = answer.status().is_success();
     let value = answer.json::<Value>().await.expect("JSON")["value"].take();
     if is_done { Ok(value) } else { Err(value) }

@@ -54,7 +54,7 @@ fn a_print_server_killed_twenty_times_accounts_for_two_hundred_tickets() {
         let admin = Visitor::sign_in(&at, "admin", PASSWORD).await.expect("a session");
         admin.save_printers(&[["s0", &cable.address().to_string(), ""]]).await.expect("it is saved");
         let stranger =
-            reqwest::Client::new().post(format!("{at}/api/v1/print/deliver")).bearer_auth("another-token-0123456789");
+            harness::http_client().post(format!("{at}/api/v1/print/deliver")).bearer_auth("another-token-0123456789");
         assert_eq!(stranger.send().await.expect("an answer").status(), 401);
 
         for dish in 0..TICKETS {

@@ -47,7 +47,7 @@ impl Visitor {
 
     pub(crate) async fn sign_in(at: &str, name: &str, password: &str) -> Option<Visitor> {
         // A server closes a connection that has been idle for five seconds, maybe just when it is used again.
-        let client = Client::builder()
+        let client = harness::http_client_builder()
             .redirect(redirect::Policy::none())
             .pool_idle_timeout(std::time::Duration::from_secs(2))
             .build()

@@ -2,7 +2,7 @@
 
 use access::second_factor::code;
 use data_encoding::BASE32_NOPAD;
-use reqwest::{Client, Method};
+use reqwest::Method;
 use runtime::clock::Clock;
 use serde_json::json;
 use web::rights::Role;
@@ -81,7 +81,7 @@ fn nobody_gives_more_than_they_have_and_a_token_keeps_to_its_scopes() {
         let issued = own.post("/users/tokens", &form).await.expect("a token");
         let token = format!("os_{}", between(&issued, "os_", "<").split([' ', '.']).next().expect("a token"));
         let asked = async |path: &str| {
-            Client::new()
+            harness::http_client()
                 .get(format!("{}/api/v1/{path}", own.at))
                 .bearer_auth(&token)
                 .send()

@@ -1,6 +1,6 @@
 //! The first run refuses strangers and bad input, and keeps what was typed.
 
-use reqwest::{Client, Method, StatusCode, redirect};
+use reqwest::{Method, StatusCode, redirect};
 
 use super::shop::{NewShop, OWNER, PASSWORD, link_in, run_in};
 use crate::catering::visitor::Visitor;
@@ -11,7 +11,7 @@ use crate::sandbox::in_system;
 pub(super) async fn claim(at: &str, key: &str, name: &str) -> StatusCode {
     let password = PASSWORD.replace(' ', "+");
     let form = format!("key={key}&owner={name}&password={password}&repeated={password}");
-    let client = Client::builder().redirect(redirect::Policy::none()).build().expect("a client");
+    let client = harness::http_client_builder().redirect(redirect::Policy::none()).build().expect("a client");
     let request = client.post(format!("{at}/start")).header("content-type", "application/x-www-form-urlencoded");
     request.body(form).send().await.expect("an answer").status()
 }
@@ -34,7 +34,7 @@ fn only_the_newest_link_claims_the_installation_and_only_once() {
         for wrong in ["", "guess", key_of(&old_link)] {
             assert_eq!(claim(&at, wrong, "Stranger").await, StatusCode::FORBIDDEN, "{wrong}");
         }
-        let unsigned = reqwest::get(format!("{at}/setup/business")).await.expect("an answer");
+        let unsigned = harness::http_client().get(format!("{at}/setup/business")).send().await.expect("an answer");
         assert_eq!(unsigned.url().path(), "/sign-in");
         let (first, second) = tokio::join!(claim(&at, key_of(&link), OWNER), claim(&at, key_of(&link), OWNER));
         let mut statuses = [first, second];

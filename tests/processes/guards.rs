@@ -14,7 +14,7 @@ fn a_hundred_passwords_at_once_stay_within_the_lockout() {
         let shop = Shop::new();
         let (hq, _store) = shop.start().await;
         let before_mib = hq.peak_memory_mib();
-        let client = reqwest::Client::new();
+        let client = harness::http_client();
         let guess = async |number: u32| {
             let request = client.post(format!("{}/sign-in", shop.site())).header("origin", shop.site());
             // No proxy is trusted, so this must not make them a hundred visitors.

@@ -45,7 +45,7 @@ fn a_head_office_takes_the_links_of_thousands_of_stores() {
         let linked: Vec<Duplex> =
             stream::iter(0..stores).map(|n| links(port, n)).buffer_unordered(TOGETHER).collect().await;
         assert_eq!(linked.len(), stores);
-        let page = reqwest::Client::new().get(format!("http://127.0.0.1:{port}/")).bearer_auth(TOKEN);
+        let page = harness::http_client().get(format!("http://127.0.0.1:{port}/")).bearer_auth(TOKEN);
         let all = format!("{stores} of {stores}");
         eventually("all are online", ANSWERS_TIMEOUT, async || {
             let page = page.try_clone().expect("it has no body").send().await.ok()?.text().await.ok()?;

@@ -275,7 +275,7 @@ impl Office {
     async fn ops(&self, name: &str, path: &str) -> Value {
         let port = self.processes[name].port;
         let url = format!("http://127.0.0.1:{port}/ops/tree");
-        let answer = reqwest::Client::new().get(url).bearer_auth(OPS_TOKEN).send().await;
+        let answer = harness::http_client().get(url).bearer_auth(OPS_TOKEN).send().await;
         let Ok(answer) = answer else { return Value::Null };
         let tree: Value = answer.json().await.unwrap_or_default();
         let children = tree["children"].as_array().cloned().unwrap_or_default();
@@ -305,7 +305,7 @@ impl Office {
         let form = [("name", "Anna"), ("numbers", phone)];
         let body: String = form.map(|(key, value)| format!("{key}={value}")).join("&");
         let url = format!("http://127.0.0.1:{port}/accounts");
-        let client = reqwest::Client::builder().redirect(reqwest::redirect::Policy::none()).build().unwrap();
+        let client = harness::http_client_builder().redirect(reqwest::redirect::Policy::none()).build().unwrap();
         let answer = client
             .post(url)
             .bearer_auth(MACHINE_TOKEN)
@@ -321,7 +321,7 @@ impl Office {
     /// A request of a program with all rights.
     pub(crate) fn ask(&self, name: &str, method: reqwest::Method, path: &str) -> reqwest::RequestBuilder {
         let url = format!("http://127.0.0.1:{}{path}", self.processes[name].port);
-        reqwest::Client::new().request(method, url).bearer_auth(MACHINE_TOKEN)
+        harness::http_client().request(method, url).bearer_auth(MACHINE_TOKEN)
     }
 
     pub(crate) async fn publish_item(&self, name: &str, code: &str) {

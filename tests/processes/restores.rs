@@ -58,7 +58,7 @@ fn a_restore_keeps_revocations_skips_used_numbers_and_lists_what_is_lost() {
             admin.post("/users/tokens", &[("do", "issue"), ("name", "old"), ("role", "hq_admin")]).await.unwrap();
         let token = &issued[issued.find("os_").unwrap()..][..67];
         let try_token = async || {
-            let request = reqwest::Client::new().get(format!("{}/api/v1/nodes", shop.site()));
+            let request = harness::http_client().get(format!("{}/api/v1/nodes", shop.site()));
             request.bearer_auth(token).send().await.unwrap().status()
         };
         assert_eq!(try_token().await, StatusCode::OK);

@@ -153,7 +153,7 @@ impl Shop {
 
     /// Import goods.
     pub(crate) async fn import(&self, goods: String) {
-        accepted(reqwest::Client::new().post(self.address("items/import?name=items.csv")).body(goods)).await;
+        accepted(harness::http_client().post(self.address("items/import?name=items.csv")).body(goods)).await;
     }
 
     pub(crate) fn path(&self, name: &str) -> PathBuf {
@@ -216,7 +216,7 @@ impl Shop {
 
     /// Posts JSON to the head office's API.
     pub(crate) async fn post(&self, path: &str, body: String) -> reqwest::Response {
-        let request = reqwest::Client::new().post(self.address(path)).bearer_auth(MACHINE_TOKEN);
+        let request = harness::http_client().post(self.address(path)).bearer_auth(MACHINE_TOKEN);
         request.header("content-type", "application/json").body(body).send().await.expect("the head office answers")
     }
 
@@ -229,12 +229,12 @@ impl Shop {
 
     /// Send something to the head office's API.
     pub(crate) async fn put(&self, path: &str, body: &Value) {
-        accepted(reqwest::Client::new().put(self.address(path)).json(body)).await;
+        accepted(harness::http_client().put(self.address(path)).json(body)).await;
     }
 
     /// Reads something from the head office's API, if it answers.
     pub(crate) async fn get(&self, path: &str) -> Option<Value> {
-        let answer = reqwest::Client::new().get(self.address(path)).bearer_auth(MACHINE_TOKEN).send().await.ok()?;
+        let answer = harness::http_client().get(self.address(path)).bearer_auth(MACHINE_TOKEN).send().await.ok()?;
         answer.json().await.ok()
     }
 

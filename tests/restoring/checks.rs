@@ -170,7 +170,7 @@ impl Trial {
                 self.company.admin(*server).try_password(name, password, &from).await != StatusCode::UNAUTHORIZED
             }
             Grant::Token { server, secret, .. } => {
-                let request = reqwest::Client::new().get(format!("{}/api/v1/nodes", self.company.admin(*server).at));
+                let request = harness::http_client().get(format!("{}/api/v1/nodes", self.company.admin(*server).at));
                 request.bearer_auth(secret).send().await.expect("the server answers").status()
                     != StatusCode::UNAUTHORIZED
             }

@@ -33,7 +33,11 @@ pub(super) struct Browser {
 
 impl Browser {
     pub(super) async fn sign_in(at: String, name: &str, password: &str) -> Browser {
-        let client = Client::builder().redirect(redirect::Policy::none()).timeout(PATIENCE).build().expect("a client");
+        let client = harness::http_client_builder()
+            .redirect(redirect::Policy::none())
+            .timeout(PATIENCE)
+            .build()
+            .expect("a client");
         let browser = Browser { client, at, session: String::new(), language: "en" };
         let answer = browser.post("/sign-in", &format!("name={name}&password={password}")).await;
         let cookie = answer.headers().get(SET_COOKIE).expect("the password is accepted").to_str().expect("text");

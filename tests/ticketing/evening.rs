@@ -11,7 +11,6 @@ use machine::nodes;
 use messages::v1::catalogue::OperatorRole;
 use program::settings::ConfigSections;
 use runtime::clock::Clock;
-use tickets::reports::TicketReport;
 use tickets::seats::{SeatMark, SeatState};
 use tokio::io::{AsyncBufReadExt, BufReader};
 use web::ops::OpsToken;
@@ -137,7 +136,9 @@ fn a_cashier_sells_reserves_and_refunds_and_goes_on_without_the_server() {
         enter(&mut till, "11", "Popcorn").await;
         pay(&mut till, 1, "1,050.00").await;
         let codes = [read_paper(&folder, 0).await, read_paper(&folder, 1).await];
-        let keys: Vec<String> = reqwest::get(format!("http://{address}/api/v1/tickets/keys"))
+        let keys: Vec<String> = harness::http_client()
+            .get(format!("http://{address}/api/v1/tickets/keys"))
+            .send()
             .await
             .expect("an answer")
             .json()
@@ -169,7 +170,7 @@ fn a_cashier_sells_reserves_and_refunds_and_goes_on_without_the_server() {
         gate.scan(&codes[0]).await;
         gate.shows("Квиток повернуто.").await;
         until("the refund", async || (house.count(session, SeatState::Sold).await == 4).then_some(())).await;
-        assert_eq!(house.report(TicketReport::Till).await[0]["net"], "3800.00");
+        assert_eq!(house.report("tickets_till").await[0]["net"], "3800.00");
 
         house.chain.kill_store(&house.store).await.expect("it dies");
         till.shows("No server: only this till's own seats.").await;

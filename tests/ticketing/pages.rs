@@ -3,7 +3,7 @@
 use domain::ids::{OperatorNumber, TillId};
 use messages::v1::catalogue::OperatorRole;
 use program::settings::ConfigSections;
-use reqwest::{Client, Method, StatusCode};
+use reqwest::{Method, StatusCode};
 use runtime::clock::Clock;
 use serde_json::{Value, json};
 use tickets::seats::SeatState::{Blocked, Free, Quota, Reserved};
@@ -124,7 +124,10 @@ fn a_manager_draws_a_hall_prices_it_and_plans_two_weeks() {
                 assert_eq!(raw.iter().find(|text| page.contains(*text)), None, "{path} in {language}");
             }
         }
-        assert_eq!(Client::new().get(format!("{}/book", admin.at)).send().await.expect("an answer").status(), 404);
+        assert_eq!(
+            harness::http_client().get(format!("{}/book", admin.at)).send().await.expect("an answer").status(),
+            404
+        );
         house.close().await;
     });
 }
@@ -148,7 +151,8 @@ fn a_web_site_and_an_agent_reserve_within_their_shares_and_the_till_takes_the_mo
             .await
             .expect("a quota");
         let call = async |method: Method, path: &str, token: Option<&str>, body: Value| {
-            let request = Client::new().request(method, format!("{}/api/v1/tickets/{path}", admin.at)).json(&body);
+            let request =
+                harness::http_client().request(method, format!("{}/api/v1/tickets/{path}", admin.at)).json(&body);
             let answer =
                 token.into_iter().fold(request, reqwest::RequestBuilder::bearer_auth).send().await.expect("an answer");
             (answer.status(), answer.json::<Value>().await.expect("JSON"))

@@ -9,7 +9,7 @@ use licence::check_in::{CheckIn, LicensedMachine};
 use licence::documents::{RETAIL, Seats};
 use licence::keys::SecretKey;
 use licence::registry::Registry;
-use reqwest::{Client, StatusCode};
+use reqwest::StatusCode;
 use runtime::clock::Clock;
 use web::rights::{Role, StoreScope};
 
@@ -78,13 +78,13 @@ impl Office {
     }
 
     async fn get(&self, path: &str) -> String {
-        let answer = Client::new().get(self.node.pages_url() + path).bearer_auth(TOKEN).send().await.unwrap();
+        let answer = harness::http_client().get(self.node.pages_url() + path).bearer_auth(TOKEN).send().await.unwrap();
         answer.error_for_status().unwrap().text().await.unwrap()
     }
 
     async fn post(&self, path: &str, form: &str) -> (StatusCode, String) {
         let request =
-            Client::new().post(self.node.pages_url() + path).bearer_auth(TOKEN).body(form.replace('+', "%2B"));
+            harness::http_client().post(self.node.pages_url() + path).bearer_auth(TOKEN).body(form.replace('+', "%2B"));
         let answer = request.header("content-type", "application/x-www-form-urlencoded").send().await.unwrap();
         (answer.status(), answer.text().await.unwrap())
     }

@@ -52,7 +52,7 @@ impl Office {
             })
             .collect();
         let node = HqNode::start(settings).await.unwrap();
-        let browser = Client::builder().redirect(redirect::Policy::none()).build().unwrap();
+        let browser = harness::http_client_builder().redirect(redirect::Policy::none()).build().unwrap();
         Office { node, browser, _folder: folder }
     }
 
@@ -339,10 +339,13 @@ async fn every_report_is_a_page_and_a_file() {
     let first = get("/reports").await;
     assert_eq!(first.status(), StatusCode::SEE_OTHER);
     assert_eq!(first.headers()[LOCATION], "/reports/shifts");
-    for report in backoffice::reports::all() {
+    let served = Vec::from_iter(office.node.site().reports.all().iter().map(|report| report.spec));
+    let of_command = hq_node::reports::SETS.iter().flat_map(|set| set.names());
+    assert!(of_command.eq(served.iter().map(|report| report.name)), "the command has the reports of the pages");
+    for report in served {
         let page = get(&format!("/reports/{}?from=2026-11-25&to=2026-11-25", report.name)).await;
         assert_eq!(page.status(), StatusCode::OK, "{}", report.name);
-        for choice in report.takes {
+        for choice in report.takes.iter().filter(|choice| !choice.values.is_empty()) {
             let chosen = format!("/reports/{}?{}={}", report.name, choice.name, choice.values[0]);
             let text = get(&chosen).await.text().await.unwrap();
             assert!(text.contains(" selected"), "{text}");
@@ -409,7 +412,7 @@ async fn a_server_that_fails_is_back_at_its_address() {
         harness::eventually("the restart of the server", Duration::from_secs(20), Duration::from_millis(10), look)
             .await;
         let live = format!("{}/health/live", office.node.pages_url());
-        assert_eq!(Client::new().get(live).send().await.unwrap().status(), StatusCode::OK);
+        assert_eq!(harness::http_client().get(live).send().await.unwrap().status(), StatusCode::OK);
     }
     office.node.shutdown().await;
 }

@@ -66,7 +66,7 @@ impl Office {
         let of_north = json!({"machine": "north", "token": NORTH_TOKEN, "role": "hq_admin", "stores": ["North"]});
         settings.machines.push(serde_json::from_value(of_north).unwrap());
         let node = HqNode::start(settings).await.unwrap();
-        let browser = Client::builder().redirect(redirect::Policy::none()).build().unwrap();
+        let browser = harness::http_client_builder().redirect(redirect::Policy::none()).build().unwrap();
         Office { node, browser, _folder: folder }
     }
 

@@ -53,7 +53,7 @@ pub(crate) async fn office(folder: &Path) -> Office {
 }
 
 pub(crate) async fn measure(table: &mut Table, hq: &Office, what: &str, path: &str, bare: &str) {
-    let client = reqwest::Client::new();
+    let client = harness::http_client();
     let reader = &hq.bare;
     let mut page = Times::default();
     let mut query = Times::default();
@@ -89,7 +89,7 @@ pub(crate) async fn measure(table: &mut Table, hq: &Office, what: &str, path: &s
 
 /// Follows the links to next pages, as a browser does while it finds nothing.
 async fn all_pages(table: &mut Table, hq: &Office, what: &str, path: String, bare: &str) {
-    let client = reqwest::Client::new();
+    let client = harness::http_client();
     let reader = &hq.bare;
     let mut next = Some(path);
     let mut pages = 0;
@@ -296,7 +296,7 @@ pub(crate) async fn receipts(table: &mut Table) {
     for path in ["/", "/stores", "/nodes", "/alarms", "/events", "/today?day=2026-03-11"] {
         measure(table, &hq, &format!("reporting: {path}"), path, &tills).await;
     }
-    let nodes = reqwest::Client::new().get(format!("{}/api/v1/nodes", hq.node.pages_url())).bearer_auth(TOKEN);
+    let nodes = harness::http_client().get(format!("{}/api/v1/nodes", hq.node.pages_url())).bearer_auth(TOKEN);
     let nodes = nodes.send().await.expect("an answer").text().await.expect("its body");
     assert!(
         reporting.try_join_next().is_none() && nodes.matches("\"online\"").count() as u64 > STORES * u64::from(TILLS)

@@ -1,6 +1,10 @@
-//! The polling loop that the tests of all crates share.
+//! The polling loop and the HTTP client that the tests of all crates share.
 
+use std::sync::Arc;
 use std::time::Duration;
+
+use reqwest::{Client, ClientBuilder};
+use rustls::{ClientConfig, RootCertStore};
 
 /// Calls `look` until it succeeds, with a pause of `interval` between calls. A zero interval only yields to other tasks.
 ///
@@ -32,4 +36,20 @@ pub async fn eventually<T>(
     });
     let outcome = tokio::time::timeout(deadline, polling).await;
     outcome.unwrap_or_else(|_| panic!("waited {deadline:?} in vain for: {what}; last seen: {last_seen}"))
+}
+
+/// Starts a client for plain HTTP. A client without a TLS configuration panics, because no process installs a default
+/// provider of cryptography.
+pub fn http_client_builder() -> ClientBuilder {
+    let tls = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
+        .with_safe_default_protocol_versions()
+        .expect("ring supports the default versions")
+        .with_root_certificates(RootCertStore::empty())
+        .with_no_client_auth();
+    Client::builder().tls_backend_preconfigured(tls)
+}
+
+/// Returns a client for plain HTTP that follows redirects.
+pub fn http_client() -> Client {
+    http_client_builder().build().expect("a client")
 }

@@ -81,7 +81,7 @@ impl Owner {
         std::fs::write(folder.join("store.toml"), store).unwrap();
         let mut shop = start_in(&folder, &["run", "--config", "store.toml"], root.path().join("shop.log"));
         shop.listens(store_port).await;
-        let owner = Owner { address, client: reqwest::Client::new(), shop, root };
+        let owner = Owner { address, client: harness::http_client(), shop, root };
         let milk = json!({ "code": "MILK", "name": "Milk", "price": "2.40", "vat": "20", "barcodes": [MILK] });
         for (path, body) in [
             ("/api/v1/stores/S0001", json!({ "name": "Mill Lane" })),

@@ -60,7 +60,7 @@ impl Office {
         let clock = Clock::by_hand(DateTime::parse_from_rfc3339("2026-11-25T12:00:00+03:00").unwrap());
         let database = settings.database.clone();
         let node = HqNode::start_at(settings, clock.clone()).await.unwrap();
-        let client = Client::builder().redirect(redirect::Policy::none()).build().unwrap();
+        let client = harness::http_client_builder().redirect(redirect::Policy::none()).build().unwrap();
         Office { node, clock, folder, database, client }
     }
 

@@ -48,7 +48,7 @@ async fn served() -> Served {
         .expect("a free port");
     let base = format!("http://{}", server.addrs()[0]);
     actix_web::rt::spawn(server.run());
-    let client = Client::builder().redirect(reqwest::redirect::Policy::none()).build().expect("a client");
+    let client = harness::http_client_builder().redirect(reqwest::redirect::Policy::none()).build().expect("a client");
     Served { node, child, disk, base, client }
 }
 

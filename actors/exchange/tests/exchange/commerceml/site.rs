@@ -3,7 +3,7 @@
 use std::io::{Cursor, Write};
 
 use messages::v1::exchange::ImportRecord;
-use reqwest::{Client, Method, RequestBuilder};
+use reqwest::{Method, RequestBuilder};
 use serde_json::json;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
@@ -31,7 +31,7 @@ impl Session {
     }
 
     fn request(&self, method: Method, mode: &str) -> RequestBuilder {
-        let client = Client::builder().no_proxy().build().expect("a client");
+        let client = harness::http_client_builder().no_proxy().build().expect("a client");
         client.request(method, format!("{}&mode={mode}", self.url)).header("Cookie", &self.cookie)
     }
 

@@ -44,7 +44,7 @@ impl Erp {
     }
 
     async fn call(&self, service: &str, operation: &str, fields: &str) -> Node {
-        let request = reqwest::Client::new().post(format!("{}/{service}", self.url)).basic_auth("erp", Some(PASSWORD));
+        let request = harness::http_client().post(format!("{}/{service}", self.url)).basic_auth("erp", Some(PASSWORD));
         let response = request.body(envelope(operation, fields)).send().await.expect("an answer");
         let status = response.status();
         let answer = message_of(&response.bytes().await.expect("a body"));
@@ -101,7 +101,7 @@ async fn bad_calls_get_a_reason_and_change_nothing() {
         assert_eq!(fault.text_of("faultcode"), "soap:Client");
         assert!(fault.text_of("faultstring").contains(reason), "{fault:?}");
     }
-    let stranger = reqwest::Client::new().post(format!("{}/{GOODS}", erp.url));
+    let stranger = harness::http_client().post(format!("{}/{GOODS}", erp.url));
     assert_eq!(stranger.body(envelope("getGoodsCatalog", &goods(ONE_PRICE))).send().await.unwrap().status(), 401);
     assert!(erp.office.imported().is_empty());
 }
@@ -115,7 +115,7 @@ async fn only_a_listed_address_may_call_without_a_password() {
         ("127.0.0.1", ("Origin", "null"), 401),
     ] {
         let office = Office::new(json!({ "format": FORMAT, "allow_from": [listed] })).await;
-        let client = reqwest::Client::new();
+        let client = harness::http_client();
         let url = office.serve();
         let call = client.post(format!("{url}/SET-ERPIntegration/{GOODS}")).header(header, value);
         let answer = call.body(envelope("getGoodsCatalog", &goods(ONE_PRICE))).send().await.expect("an answer");
