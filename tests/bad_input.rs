@@ -293,7 +293,7 @@ fn a_report_that_does_not_exist() {
         &["report", "profit", "--data", "hq"],
         &expect![[r#"
             exit 1
-            hq-node: there is no report "profit": choose one of sales, store_sales, shifts, cash, returns, cancelled, voids, voids_by_cashier, audit, reconcile, compare, weekdays, cashiers, four_way, taxes
+            hq-node: there is no report "profit": choose one of sales, store_sales, shifts, cash, returns, cancelled, voids, voids_by_cashier, audit, reconcile, compare, weekdays, cashiers, four_way, taxes, promotion_results, stock_margin, stock_turnover, stock_losses, stock_suppliers, stock_vat_sales, stock_vat_purchases, stock_on_the_way, stock_revaluations
         "#]],
     );
     check(

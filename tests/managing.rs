@@ -1,6 +1,7 @@
 //! What the managers of a chain see and do: nodes and alarms, people and changes, reports, mail, and the interface.
 
 mod failures;
+mod feature_reports;
 mod interface;
 mod nodes;
 mod paging;

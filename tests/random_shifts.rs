@@ -417,11 +417,12 @@ fn of_device(documents: &[StoredDocument]) -> BTreeMap<&'static str, i64> {
 }
 
 async fn of_reports(database: &sea_orm::DatabaseConnection) -> Sums {
-    use backoffice::reports::{ReportArguments, find};
+    use backoffice::reports::REPORTS;
+    use web::report::ReportArguments;
     use web::report::render;
     let mut sums = Sums::default();
     for by in ["tender", "vat"] {
-        let report = find("sales").expect("the report");
+        let report = REPORTS.find("sales").expect("the report");
         let arguments = ReportArguments { by: Some(by.to_owned()), ..ReportArguments::default() };
         let rows = render::json(&report.run(database, &arguments).await.expect("rows"));
         for row in rows.as_array().expect("rows") {
@@ -445,9 +446,10 @@ async fn of_reports(database: &sea_orm::DatabaseConnection) -> Sums {
 
 /// Rows of the reconciliation that show a problem.
 async fn not_reconciled(database: &sea_orm::DatabaseConnection) -> Vec<Value> {
-    use backoffice::reports::{ReportArguments, find};
+    use backoffice::reports::REPORTS;
+    use web::report::ReportArguments;
     use web::report::render;
-    let report = find("reconcile").expect("the report");
+    let report = REPORTS.find("reconcile").expect("the report");
     let rows = render::json(&report.run(database, &ReportArguments::default()).await.expect("rows"));
     rows.as_array().expect("rows").iter().filter(|row| !row.to_string().contains("\"ok\"")).cloned().collect()
 }

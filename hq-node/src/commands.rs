@@ -1,7 +1,8 @@
-//! The head office's own commands: running it, its copies, and which nodes may link. All others belong to features.
+//! The head office's own commands: running it, its copies, its reports, and which nodes may link. Features add more.
 
 mod backup;
 mod nodes;
+mod report;
 mod serve;
 mod stores;
 
@@ -22,6 +23,8 @@ pub enum OfficeCommand {
     Backup(backup::HqBackupArgs),
     /// Restore a copy while the head office is stopped.
     Restore(backup::HqRestoreArgs),
+    /// Print a report.
+    Report(report::HqReportArgs),
 }
 
 impl RunCommand for OfficeCommand {
@@ -32,6 +35,7 @@ impl RunCommand for OfficeCommand {
             OfficeCommand::Node(command) => nodes::run(command).await,
             OfficeCommand::Backup(command) => backup::back_up(command).await,
             OfficeCommand::Restore(command) => backup::restore(command).await,
+            OfficeCommand::Report(command) => report::run(command).await,
         }?;
         Ok(ExitCode::SUCCESS)
     }

@@ -28,9 +28,11 @@ use program::hq_location::{self, HqLocation};
 use promotions::book::{PromotionBook, PublishState};
 use runtime::clock::Clock;
 use runtime::spec::{ChildSpec, StartError, Strategy};
+use web::report::ReportRegistry;
 
 use crate::intake::{ChainWriters, ImportWriters};
 use crate::managing;
+use crate::reports::HOMES;
 use crate::settings::ProcessRole;
 use crate::tiers::{self, TierPorts, TierWatch};
 use crate::tree::HqDeps;
@@ -102,7 +104,8 @@ fn trade(context: &mut NodeContext, deps: &HqDeps, links: &DownlinksHandle) -> R
     let reader = context.database.reader.clone();
     let clock = context.clock.clone();
     let now = deps.trade.subscribe();
-    Ok(Some(backoffice::pages::pages(TradeState { reader, clock, now, compare: Some(links.reference()) })))
+    let pages = backoffice::pages::pages(TradeState { reader, clock, now, compare: Some(links.reference()) });
+    Ok(Some(pages.reports(ReportRegistry::with_homes(HOMES))))
 }
 
 /// `catalogue/publisher` is the only writer of items, barcode rules, operators and till settings. It only acts on

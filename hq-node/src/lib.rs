@@ -23,6 +23,7 @@ mod managing;
 pub mod node;
 mod owner_pages;
 mod registering;
+pub mod reports;
 pub mod settings;
 pub mod tiers;
 pub mod tree;

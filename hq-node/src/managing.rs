@@ -11,9 +11,10 @@ use fleet::wire::OFFICE;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use program::feature::{DownlinksHandle, NodeContext, Registration};
+use tokio::sync::watch;
 use web::authentication::Principal;
 use web::http_error::HttpError;
-use web::report::ReportTable;
+use web::report::{ReportRegistry, ReportTable};
 
 use crate::settings::ProcessRole;
 use crate::tree::HqDeps;
@@ -29,11 +30,14 @@ pub(crate) fn receipts(context: &mut NodeContext, _: &HqDeps) -> Registration {
     receipts::register(context, till::receipt_text::plain, mail)
 }
 
-struct TradeReports(Database);
+struct SiteReports {
+    database: Database,
+    reports: watch::Receiver<Arc<ReportRegistry>>,
+}
 
-impl ReportSource for TradeReports {
+impl ReportSource for SiteReports {
     fn user<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Option<Principal>, String>> {
-        access::sign_in::principal(&self.0, name).boxed()
+        access::sign_in::principal(&self.database, name).boxed()
     }
 
     fn run<'a>(
@@ -42,12 +46,14 @@ impl ReportSource for TradeReports {
         report: &'a str,
         query: ReportParameters,
     ) -> BoxFuture<'a, Result<(String, ReportTable), HttpError>> {
-        backoffice::pages::query::run_for(&self.0.reader, principal, report, query).boxed()
+        let reports = self.reports.borrow().clone();
+        async move { backoffice::pages::query::run_for(&reports, principal, report, query).await }.boxed()
     }
 }
 
 pub(crate) fn dispatch(context: &mut NodeContext, deps: &HqDeps) -> Registration {
-    dispatch::register(context, Arc::new(TradeReports(context.database.clone())), deps.settings.does(ProcessRole::Web))
+    let source = SiteReports { database: context.database.clone(), reports: deps.reports.subscribe() };
+    dispatch::register(context, Arc::new(source), deps.settings.does(ProcessRole::Web))
 }
 
 pub(crate) fn listen(context: &mut NodeContext, deps: &HqDeps) -> Registration {

@@ -152,6 +152,7 @@ impl HqNode {
     /// with their numbers and PINs. Sessions and connections go on.
     pub fn serve_store_pages(&self, store: &StoreSite<'_>, admits_staff: bool) {
         let site = self.front.site.with_store(store);
+        self.parts.reports.send_replace(site.reports.clone());
         let people = self.front.people.clone().with_waiters(admits_staff.then(|| store.store.clone()));
         self.routes.replace(HttpFront { site, people, ..HttpFront::clone(&self.front) }.routes());
     }

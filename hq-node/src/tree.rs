@@ -51,6 +51,7 @@ use runtime::node::{ChildRef, Tree};
 use runtime::reference::ActorRef;
 use runtime::spec::{ChildSpec, Overflow, Strategy};
 use tokio::sync::watch;
+use web::report::ReportRegistry;
 use web::server::Serve;
 use web::site::Site;
 
@@ -88,6 +89,8 @@ pub struct HqDeps {
     /// Set by the catalogue, for the features after it.
     pub importer: OnceLock<RecordImporter>,
     pub fleet: fleet::PendingFleet,
+    /// These reports can be saved. They are known only when all features have registered.
+    pub reports: watch::Sender<Arc<ReportRegistry>>,
 }
 
 /// How the tree is reached from outside.
@@ -97,6 +100,8 @@ pub struct HqHandles {
     pub acceptor: Acceptor,
     pub accounts: LedgerHandle<Root>,
     pub site: Site,
+    /// A store that shares the site adds its reports to those that can be saved.
+    pub reports: watch::Sender<Arc<ReportRegistry>>,
     pub records: BusinessRecords,
     pub storage: StorageCheck,
 }
@@ -123,6 +128,7 @@ pub async fn tree(
         accounts,
         importer,
         fleet,
+        reports: watch::Sender::default(),
     };
     let datasets = Arc::new(TableDatasets::new(database.clone()));
     let directory = DirectoryCache::open(datasets.clone()).await?;
@@ -148,10 +154,12 @@ pub async fn tree(
     let storage = housekeeping(&mut context.tree, &settings.data, database);
     context.tree.child(context.directory.follower(&context.datasets_changed));
     let (links, site) = context.register(&settings.name, features, &deps, |context| links(context, &deps, admit))?;
+    deps.reports.send_replace(site.reports.clone());
     let records = BusinessRecords::new(&context, deps.published.clone());
     // The first page after an upgrade already has the whole list of stores.
     register_nodes(&records, &known_nodes(database.clone(), Arc::default()).await?).await?;
-    Ok((context.tree, HqHandles { http, acceptor: links.reference(), accounts: deps.accounts, site, records, storage }))
+    let HqDeps { accounts, reports, .. } = deps;
+    Ok((context.tree, HqHandles { http, acceptor: links.reference(), accounts, site, reports, records, storage }))
 }
 
 fn links(context: &mut NodeContext, deps: &HqDeps, admit: Arc<dyn Admit>) -> ChildRef<Downlinks> {

@@ -60,6 +60,8 @@ pub(crate) enum MachineCommand {
     Backup(backup::StoreBackupArgs),
     /// Restore a copy while this machine's nodes are stopped.
     Restore(backup::StoreRestoreArgs),
+    /// Print a report of this store's server.
+    Report(machine::reports::StoreReportArgs),
     /// Run a till script (docs/reference/till-script.md).
     Replay(replay::ReplayScriptArgs),
 }
@@ -83,6 +85,7 @@ impl RunCommand for MachineCommand {
             MachineCommand::Node(command) => nodes::run(command).await,
             MachineCommand::Backup(command) => backup::back_up(command).await,
             MachineCommand::Restore(command) => backup::restore(command).await,
+            MachineCommand::Report(command) => machine::reports::print(command).await,
             MachineCommand::Replay(arguments) => return Ok(replay::run(arguments).await),
         }?;
         Ok(ExitCode::SUCCESS)

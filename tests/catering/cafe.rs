@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use chrono::{NaiveDate, TimeDelta};
+use chrono::TimeDelta;
 use demo::cafe;
 use demo::chain::{Chain, ChainOptions};
 use domain::ids::{ItemCode, OperatorNumber, StoreId, TillId};
@@ -28,7 +28,6 @@ use restaurant::command::{OrderCommand, OrderResult, Request};
 use restaurant::menu::DishChoice;
 use restaurant::menu_keeper::PutSetup;
 use restaurant::order::{CheckId, Order, OrderId};
-use restaurant::reports::RestaurantReport;
 use restaurant::setup::{MenuEntry, RestaurantSetup, Room};
 use restaurant::tree::{RestaurantHandle, TillDesk};
 use restaurant::view::RestaurantView;
@@ -338,10 +337,10 @@ impl Cafe {
         self.printers.keys().flat_map(|name| self.paper(name)).collect()
     }
 
-    /// Of all days.
-    pub(crate) async fn report(&self, report: RestaurantReport) -> Vec<Value> {
-        let days = [2000, 2100].map(|year| NaiveDate::from_yo_opt(year, 1).expect("a day"));
-        let table = report.run(&self.server().reader, days).await.expect("the report runs");
+    /// Returns the rows of all days.
+    pub(crate) async fn report(&self, name: &str) -> Vec<Value> {
+        let report = restaurant::reports::REPORTS.find(name).expect("a report");
+        let table = report.run(&self.server().reader, &Default::default()).await.expect("the report runs");
         serde_json::from_value(web::report::render::json(&table)).expect("rows")
     }
 

@@ -15,7 +15,6 @@ use restaurant::bill::{self, SERVICE_CODE};
 use restaurant::command::{MoveTarget, OrderCommand, Request};
 use restaurant::order::OrderId;
 use restaurant::order_error::OrderError;
-use restaurant::reports::RestaurantReport;
 use web::texts::Language;
 
 use super::cafe::*;
@@ -206,7 +205,7 @@ fn one_of_two_tills_gets_the_check_and_keeps_it_until_a_supervisor_takes_it_over
         assert_eq!(cafe.cash(winner, due).await.expect_err("its claim is stale").code(), "claim_lost");
         cafe.key(winner, TillCommand::Cancel).await.expect("the receipt is cancelled");
         assert_eq!(cafe.receipts().await.len(), 1);
-        let noted = cafe.report(RestaurantReport::Incidents).await;
+        let noted = cafe.report("restaurant_incidents").await;
         assert_eq!((noted.len(), noted[0]["incident"].as_str()), (1, Some("taken_over")));
         cafe.close().await;
     });
@@ -253,7 +252,7 @@ fn what_an_offline_till_voids_and_bills_is_found_although_others_have_split_and_
         cafe.agree().await;
         assert_eq!(totals(&[vec![first], pay_all(&cafe, order).await].concat()), "90.01 90.01");
         assert_eq!(cafe.order(0, other).lines().count(), 0);
-        assert_eq!(cafe.report(RestaurantReport::Incidents).await, [0; 0]);
+        assert_eq!(cafe.report("restaurant_incidents").await, [0; 0]);
         cafe.printed(1).await;
         cafe.close().await;
     });
@@ -278,7 +277,7 @@ fn three_portions_are_sold_three_times_and_an_offline_till_sells_its_share() {
         cafe.run(1, add(orders[0], BURGER, 3)).await;
         cafe.link(5, true).await;
         cafe.agree().await;
-        let noted = &cafe.report(RestaurantReport::Incidents).await[0];
+        let noted = &cafe.report("restaurant_incidents").await[0];
         assert_eq!([&noted["incident"], &noted["dish"], &noted["waiter"]], ["oversold", "Burger", "Waiter 5"]);
         assert_eq!(noted["portions"], 1);
         cafe.close().await;
@@ -311,10 +310,10 @@ fn a_refused_service_charge_is_on_no_receipt_and_a_tip_is_no_revenue() {
             cafe.chain.emulator(&cafe.store, TillId(1)).expect("a device").documents().pop().expect("a receipt");
         assert_eq!(Vec::from_iter(fiscal.lines.iter().map(|line| line.name.as_str())), ["Burger", "Black tea"]);
         assert_eq!(fiscal.total.to_string(), "770.00");
-        let noted = &cafe.report(RestaurantReport::Incidents).await[0];
+        let noted = &cafe.report("restaurant_incidents").await[0];
         let told = ["time", "incident", "waiter", "table", "amount", "reason"].map(|column| &noted[column]);
         assert_eq!(told, ["2026-06-01 12:42:00", "service_refused", "Waiter 1", "5", "77.00", "The tea was cold"]);
-        let waiter = &cafe.report(RestaurantReport::Waiter).await[0];
+        let waiter = &cafe.report("restaurant_waiter").await[0];
         assert_eq!(["sales", "service", "cash_tips"].map(|column| &waiter[column]), ["770.00", "0.00", "50.00"]);
         cafe.close().await;
     });

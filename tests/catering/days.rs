@@ -12,7 +12,6 @@ use messages::v1::catalogue::Item;
 use messages::v1::till::TillCommand;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
-use restaurant::reports::RestaurantReport;
 use runtime::clock::Clock;
 use serde_json::Value;
 
@@ -54,7 +53,7 @@ fn a_fast_food_day_at_four_tills_and_six_stations_loses_nothing() {
         cafe.chain.settle(PATIENCE).await.expect("all receipts arrive");
         assert_eq!(numbered_without_a_gap(&cafe.chain).await, 4 * rounds);
         assert_eq!(sales(&mut cafe.chain, "store").await["S1"].sales, total.to_decimal(), "seed {seed}");
-        assert_eq!(cafe.report(RestaurantReport::Day).await[0]["sales"], total.to_string());
+        assert_eq!(cafe.report("restaurant_day").await[0]["sales"], total.to_string());
         cafe.close().await;
     });
 }
@@ -142,7 +141,7 @@ fn on_real_data_orders_are_cooked_once_and_reported_to_the_penny() {
 
         let dishes = reference("item", 4);
         let cooked_portions = portions(&cooked);
-        assert_eq!(columns(&cafe.report(RestaurantReport::Dish).await, ["code", "portions", "sales"]), dishes);
+        assert_eq!(columns(&cafe.report("restaurant_dish").await, ["code", "portions", "sales"]), dishes);
         for dish in &menu {
             // A long name goes on in the next line.
             let printed =
@@ -155,7 +154,7 @@ fn on_real_data_orders_are_cooked_once_and_reported_to_the_penny() {
             );
         }
         // The reference also counts 27 orders without any dish, so only its money is compared.
-        for (report, by) in [(RestaurantReport::Day, "day"), (RestaurantReport::Hour, "hour")] {
+        for (report, by) in [("restaurant_day", "day"), ("restaurant_hour", "hour")] {
             assert_eq!(money(columns(&cafe.report(report).await, [by, "orders", "sales"])), money(reference(by, 1)));
         }
         for (by, name) in [("day", "day"), ("product", "item")] {

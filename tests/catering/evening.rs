@@ -6,7 +6,6 @@ use link::settings::LinkSettings;
 use machine::nodes;
 use messages::v1::catalogue::OperatorRole;
 use restaurant::command::Request;
-use restaurant::reports::RestaurantReport;
 use runtime::clock::Clock;
 use web::ops::OpsToken;
 
@@ -131,7 +130,7 @@ fn a_waiter_serves_two_tables_through_an_empty_roll_and_a_dead_server() {
         .await;
         cafe.printed(6).await;
         assert_eq!(listed(&cafe.all_paper()), "Black tea 1, Borscht 1, Caesar salad 1/2 1, Fries 1, Ribeye steak 1");
-        let anna = &cafe.report(RestaurantReport::Waiter).await[0];
+        let anna = &cafe.report("restaurant_waiter").await[0];
         assert_eq!(["waiter", "sales", "service"].map(|column| &anna[column]), ["Anna", "2610.00", "39.00"]);
         till.back_to(" ORDERS ").await;
         till.leave().await;

@@ -15,7 +15,6 @@ use rand::{RngExt, SeedableRng};
 use restaurant::command::{MoveTarget, OrderCommand};
 use restaurant::order::{CheckId, Order};
 use restaurant::order_error::OrderError;
-use restaurant::reports::RestaurantReport;
 
 use super::cafe::*;
 use super::line::Faults;
@@ -178,7 +177,7 @@ async fn judge(cafe: &Cafe, ledger: &BTreeMap<u32, Told>, seed: u64) {
     }
     let paper = cafe.all_paper();
     let jobs = cafe.jobs().await;
-    let incidents = cafe.report(RestaurantReport::Incidents).await;
+    let incidents = cafe.report("restaurant_incidents").await;
     let noted = |kind: &'static str| incidents.iter().filter(move |row| row["incident"] == kind);
     let ordered = |is_counted: fn(&super::paper::Copy) -> bool, name: &str| -> i64 {
         let items = paper.iter().filter(|copy| is_counted(copy)).flat_map(|copy| &copy.items);

@@ -2,7 +2,6 @@
 
 use restaurant::command::{MoveTarget, OrderCommand};
 use restaurant::order::{LinePick, OrderId};
-use restaurant::reports::RestaurantReport;
 
 use super::cafe::*;
 use crate::sandbox::in_system;
@@ -55,7 +54,7 @@ async fn settle(cafe: &mut Cafe, till: u32) -> i64 {
 }
 
 async fn overpayments(cafe: &Cafe) -> usize {
-    cafe.report(RestaurantReport::Incidents).await.iter().filter(|row| row["incident"] == "overpaid").count()
+    cafe.report("restaurant_incidents").await.iter().filter(|row| row["incident"] == "overpaid").count()
 }
 
 #[test]

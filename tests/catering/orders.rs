@@ -8,7 +8,6 @@ use futures_util::future::join_all;
 use restaurant::command::{MoveTarget, OrderCommand};
 use restaurant::menu::{ChosenModifier, DishChoice};
 use restaurant::order_error::OrderError;
-use restaurant::reports::RestaurantReport;
 use restaurant::tui::{WaiterEffect, WaiterScreen};
 use restaurant::view::KitchenStatus;
 
@@ -165,9 +164,9 @@ fn tills_serve_and_print_through_half_an_hour_without_their_store() {
         cafe.chain.settle(PATIENCE).await.expect("all receipts arrive");
         assert_eq!(numbered_without_a_gap(&cafe.chain).await, 19);
         assert_eq!(sales(&mut cafe.chain, "store").await["S1"].sales.to_string(), "15675.00");
-        let day = &cafe.report(RestaurantReport::Day).await[0];
+        let day = &cafe.report("restaurant_day").await[0];
         assert_eq!([&day["sales"], &day["service"]], ["14250.00", "1425.00"]);
-        assert!(cafe.report(RestaurantReport::Incidents).await.is_empty());
+        assert!(cafe.report("restaurant_incidents").await.is_empty());
         cafe.close().await;
     });
 }
@@ -239,7 +238,7 @@ fn a_course_is_held_until_it_is_fired_and_a_void_is_cancelled_in_the_kitchen() {
         cafe.printed(3).await;
         let grill: Vec<_> = cafe.paper("grill").iter().map(|copy| listed([copy])).collect();
         assert_eq!(grill, ["Burger 2", "Burger -1"]);
-        let noted = &cafe.report(RestaurantReport::Incidents).await[0];
+        let noted = &cafe.report("restaurant_incidents").await[0];
         assert_eq!(
             [&noted["incident"], &noted["dish"], &noted["amount"], &noted["reason"]],
             ["waste", "Burger", "590.00", "Burnt"]

@@ -11,6 +11,7 @@ use domain::ids::TillId;
 use domain::money::Money;
 use domain::vat::VatRate;
 use expect_test::expect;
+use web::report::Report;
 
 use super::{TWO_MONDAYS, between, office, store};
 use crate::catering::visitor::Visitor;
@@ -24,7 +25,7 @@ async fn csv(visitor: &Visitor, report: &str) -> String {
 
 async fn all_sales(visitor: &Visitor) -> String {
     let mut all = String::new();
-    for by in backoffice::reports::sales::SALES.by {
+    for by in backoffice::reports::sales::SALES.spec().by {
         all += &csv(visitor, &format!("sales?by={by}")).await;
     }
     all + &csv(visitor, "compare?by=product").await

@@ -60,7 +60,7 @@ fn a_drink_that_was_ordered_in_the_happy_hour_is_cheaper_whenever_it_is_paid() {
         let amounts: Vec<String> = receipt.lines.iter().map(|line| line.amount.to_string()).collect();
         assert_eq!(amounts, ["390.00", "90.00", "180.00", "75.00"]);
         cafe.sees(0, "a closed order", |view| view.floor.orders.is_empty()).await;
-        assert_eq!(cafe.report(restaurant::reports::RestaurantReport::Incidents).await, [0; 0]);
+        assert_eq!(cafe.report("restaurant_incidents").await, [0; 0]);
         cafe.close().await;
     });
 }

@@ -1,6 +1,7 @@
 //! Split refunds, exchanges and corrected tenders, as the head office counts them.
 
-use backoffice::reports::{ReportArguments, find};
+use backoffice::reports::REPORTS;
+use web::report::ReportArguments;
 use web::report::render;
 
 use crate::sandbox::{check, check_and};
@@ -30,7 +31,7 @@ fn the_head_office_agrees_after_split_refunds_an_exchange_and_a_correction() {
             let database = chain.hq().expect("a head office").database().reader.clone();
             let rows = async |name: &str, by: Option<&str>| {
                 let arguments = ReportArguments { by: by.map(str::to_owned), ..ReportArguments::default() };
-                let table = find(name).expect("a report").run(&database, &arguments).await.expect("rows");
+                let table = REPORTS.find(name).expect("a report").run(&database, &arguments).await.expect("rows");
                 render::json(&table).as_array().expect("rows").clone()
             };
             let sales = rows("sales", Some("tender")).await;

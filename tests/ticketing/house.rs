@@ -20,7 +20,6 @@ use tickets::office::BoxOfficeHandle;
 use tickets::plan::drawn::{self, DrawnRow};
 use tickets::plan::{HallDesign, HallId, SeatNo};
 use tickets::programme::SessionId;
-use tickets::reports::TicketReport;
 use tickets::seats::{SeatMap, SeatMark, SeatState};
 use tickets::setup::{Gate, VenueSetup};
 use tickets::ticket::TicketOrder;
@@ -301,16 +300,16 @@ impl House {
         until("green or red", scan).await
     }
 
-    /// Of all days.
-    pub(crate) async fn report(&self, report: TicketReport) -> Vec<Value> {
-        let days = [2000, 2100].map(|year| chrono::NaiveDate::from_yo_opt(year, 1).expect("a day"));
-        let table = report.run(&self.server().database.reader, days).await.expect("the report runs");
+    /// Returns the rows of all days.
+    pub(crate) async fn report(&self, name: &str) -> Vec<Value> {
+        let report = tickets::reports::REPORTS.find(name).expect("a report");
+        let table = report.run(&self.server().database.reader, &Default::default()).await.expect("the report runs");
         serde_json::from_value(web::report::render::json(&table)).expect("rows")
     }
 
     /// Their kinds, the oldest first.
     pub(crate) async fn incidents(&self) -> Vec<String> {
-        self.report(TicketReport::Incidents)
+        self.report("tickets_incidents")
             .await
             .iter()
             .rev()

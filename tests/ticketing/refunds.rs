@@ -6,7 +6,6 @@ use domain::tender::TenderKind::{Card, Cash};
 use domain::vat::VatRate;
 use messages::v1::till::{DiscountBy, ReturnLine, TillCommand};
 use tickets::admission::GateVerdict;
-use tickets::reports::TicketReport;
 use tickets::seats::SeatState::Sold;
 use tickets::setup::{Season, VenueSetup};
 use tickets::ticket::{TicketOrder, read_key};
@@ -42,12 +41,12 @@ fn refunds_follow_the_calendar_and_illness_gets_all() {
         assert_eq!(house.refund(2, &sale, 1).await, Ok(money("2500")));
         assert!(house.refund(1, &sale, 1).await.is_err(), "once only");
         house.agree().await;
-        let tariff = &house.report(TicketReport::Tariff).await[0];
+        let tariff = &house.report("tickets_tariff").await[0];
         assert_eq!(
             (&tariff["sales"], &tariff["refunds"], &tariff["net"]),
             (&"17500.00".into(), &"11500.00".into(), &"6000.00".into())
         );
-        let export = house.report(TicketReport::BoxOffice).await;
+        let export = house.report("tickets_box_office").await;
         assert_eq!(Vec::from_iter(export.iter().map(|row| row["what"] == "sale")), [[true; 7], [false; 7]].concat());
         house.chain.settle(crate::catering::cafe::PATIENCE).await.expect("all arrives");
         let by = [("by".to_owned(), "store".into())].into();
@@ -100,7 +99,7 @@ fn an_exchange_frees_the_old_seat_and_takes_the_difference() {
             [gate.scan(&old[0], false).await, gate.scan(&new[0], false).await],
             [GateVerdict::Refunded, GateVerdict::Admitted(None)]
         );
-        assert_eq!(house.report(TicketReport::Session).await[0]["net"], "700.00");
+        assert_eq!(house.report("tickets_session").await[0]["net"], "700.00");
         assert_eq!(house.chain.next_sequence(&house.store, TillId(1)).await.expect("a number"), 4);
         house.close().await;
     });

@@ -6,7 +6,6 @@ use db::database::Database;
 use domain::ids::TillId;
 use machine::nodes;
 use sea_orm::ConnectionTrait;
-use tickets::reports::TicketReport;
 use tickets::seats::SeatState::Allotted;
 use tickets::wire::TicketRequest;
 
@@ -61,13 +60,13 @@ fn a_restored_server_learns_the_later_sales_again_and_a_restored_till_gives_its_
         house.refund(1, &sale, 2).await.expect("refunded");
         house.sell(2, seats(session, [10])).await;
         house.agree().await;
-        let before = (house.map(session).await, house.report(TicketReport::Till).await);
+        let before = (house.map(session).await, house.report("tickets_till").await);
 
         house.chain.kill_store(&house.store).await.expect("it dies");
         server().await;
         house.chain.crash_store(&house.store).await.expect("it comes back");
         until("the sales are back", async || (house.map(session).await == before.0).then_some(())).await;
-        assert_eq!(house.report(TicketReport::Till).await, before.1);
+        assert_eq!(house.report("tickets_till").await, before.1);
 
         house.chain.till(&house.store, TillId(2)).expect("it runs").node.shutdown().await;
         till().await;
@@ -125,7 +124,7 @@ fn a_session_is_forgotten_after_fifteen_days_and_stays_in_the_reports() {
                 3 * kept
             );
         }
-        assert_eq!(house.report(TicketReport::Session).await[0]["net"], "450.00");
+        assert_eq!(house.report("tickets_session").await[0]["net"], "450.00");
         house.close().await;
     });
 }

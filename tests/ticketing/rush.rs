@@ -13,7 +13,6 @@ use rand::rngs::StdRng;
 use rand::seq::IteratorRandom;
 use rand::{RngExt, SeedableRng};
 use tickets::programme::SessionId;
-use tickets::reports::TicketReport;
 use tickets::seats::SeatState;
 use tokio::time::{Instant, sleep};
 
@@ -100,7 +99,7 @@ pub(crate) async fn sell_out(
     let mut numbers = BTreeMap::<TillId, BTreeSet<u64>>::new();
     tickets.iter().for_each(|it| assert!(numbers.entry(it.issue.till).or_default().insert(it.issue.number)));
     assert!(numbers.values().all(|of_till| of_till.last() == Some(&(of_till.len() as u64))), "I-T6");
-    let report = house.report(TicketReport::Session).await;
+    let report = house.report("tickets_session").await;
     let row = report.iter().find(|row| row["hall"] == format!("Arena {kills}")).expect("the session is reported");
     assert_eq!((&row["sold"], &row["net"]), (&capacity.into(), &takings.get().to_string().into()));
     assert_eq!(house.incidents().await, [""; 0]);

@@ -8,7 +8,6 @@ use domain::money::Money;
 use domain::tender::TenderKind::{Card, Cash};
 use messages::v1::till::TillCommand;
 use tickets::admission::GateVerdict;
-use tickets::reports::TicketReport;
 use tickets::seats::SeatState::{Allotted, Free, Held, Paying, Reserved, Sold};
 use tickets::ticket::TicketOrder;
 use tickets::ticket_error::TicketError;
@@ -97,7 +96,7 @@ fn a_till_that_was_written_off_brings_conflicts_when_it_comes_back() {
         house.link(1, true).await;
         house.agree().await;
         assert_eq!(house.incidents().await, ["written_off", "sold_twice", "sold_late"]);
-        assert_eq!(house.report(TicketReport::Incidents).await[2]["who"], "admin, Anna");
+        assert_eq!(house.report("tickets_incidents").await[2]["who"], "admin, Anna");
         assert_eq!(house.count(session, Sold).await, 2);
         house.sees(1, "no allotment", |view| view.allotted.values().all(BTreeSet::is_empty)).await;
         assert_eq!(house.refund(1, &late, 1).await, Ok(money("450")));
@@ -162,7 +161,7 @@ fn a_sale_whose_answers_are_lost_is_one_ticket() {
             .venue(|venue, _| venue.tickets().map(|it| (it.issue.number, it.issue.code.clone())).collect::<Vec<_>>())
             .await;
         assert_eq!(tickets, [(1, code)]);
-        assert_eq!(house.report(TicketReport::BoxOffice).await.len(), 1);
+        assert_eq!(house.report("tickets_box_office").await.len(), 1);
         house.close().await;
     });
 }
@@ -206,7 +205,7 @@ fn tickets_popcorn_and_points_close_once_after_the_fiscal_device_failed() {
         house.chain.settle(crate::catering::cafe::PATIENCE).await.expect("all arrives");
         assert_eq!((receipt.sequence, receipt.total, house.count(session, Sold).await), (1, money("1130"), 2));
         let tickets: Money = receipt.lines[..2].iter().map(|line| line.amount).sum();
-        assert_eq!((tickets, &house.report(TicketReport::Till).await[0]["net"]), (money("813.60"), &"813.60".into()));
+        assert_eq!((tickets, &house.report("tickets_till").await[0]["net"]), (money("813.60"), &"813.60".into()));
         let accounts = house.chain.customer_accounts("7000000001").await.expect("an answer").expect("accounts");
         assert!(accounts.to_string().contains("380.00"), "{accounts}");
         house.close().await;

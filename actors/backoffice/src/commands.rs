@@ -1,7 +1,6 @@
-//! Commands for sales reports.
+//! The command that repairs the sums of sales reports.
 
 mod rebuild;
-mod report;
 
 use std::process::ExitCode;
 
@@ -10,8 +9,6 @@ use program::commands::RunCommand;
 
 #[derive(Debug, Subcommand)]
 pub enum TradeCommand {
-    /// Print a report.
-    Report(report::ReportArgs),
     /// Recompute the sums of reports from the receipts, and correct what differs.
     Rebuild(rebuild::RebuildArgs),
 }
@@ -19,7 +16,6 @@ pub enum TradeCommand {
 impl RunCommand for TradeCommand {
     async fn run(self) -> anyhow::Result<ExitCode> {
         match self {
-            TradeCommand::Report(command) => report::run(command).await,
             TradeCommand::Rebuild(command) => rebuild::run(command).await,
         }?;
         Ok(ExitCode::SUCCESS)

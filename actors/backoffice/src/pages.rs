@@ -19,13 +19,14 @@ use runtime::reference::ActorRef;
 use sea_orm::DatabaseConnection;
 use tokio::sync::watch;
 use web::page::AppState;
+use web::report::ReportArguments;
 use web::rights::Right::{OperateNode, ViewOverview, ViewSales, ViewStores};
 use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::Texts;
 
 use crate::now::TradeNow;
-use crate::reports::ReportArguments;
+use crate::reports::REPORTS;
 
 /// What the pages of the head office are drawn from.
 #[derive(Clone)]
@@ -46,7 +47,7 @@ impl TradeState {
     }
 }
 
-static TEXTS: LazyLock<Texts> = web::locales!("trade.ftl", "reports.ftl", "days.ftl");
+pub(crate) static TEXTS: LazyLock<Texts> = web::locales!("trade.ftl", "reports.ftl", "days.ftl");
 
 impl AppState for TradeState {
     fn texts() -> &'static Texts {
@@ -55,13 +56,17 @@ impl AppState for TradeState {
 }
 
 pub fn pages(trade: TradeState) -> Pages {
-    Pages::new(&MENU, || sales_routes().into_iter().chain(chain_routes()).collect(), trade).described(OPENAPI)
+    let reports = REPORTS.bind(trade.reader.clone());
+    Pages::new(&MENU, || sales_routes().into_iter().chain(chain_routes()).collect(), trade)
+        .reports(reports)
+        .described(OPENAPI)
 }
 
 /// The sales and reports of a store server's own database.
 pub fn at_store(reader: DatabaseConnection, clock: Clock) -> Pages {
     let trade = TradeState { reader, clock, now: watch::Sender::default().subscribe(), compare: None };
-    Pages::new(&MENU[1..4], sales_routes, trade).described(OPENAPI)
+    let reports = REPORTS.bind(trade.reader.clone());
+    Pages::new(&MENU[1..4], sales_routes, trade).reports(reports).described(OPENAPI)
 }
 
 const OPENAPI: &str = include_str!("../openapi.json");

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use actix_web::http::StatusCode;
 use chrono::{DateTime, Datelike, Days, FixedOffset, NaiveDate, Weekday};
 use db::changes::{self, LoggedChange};
 use db::{QueryExt, RawSql, SelectExt};
@@ -41,7 +42,7 @@ pub trait ReportSource: Send + Sync {
     /// `None` if they may no longer sign in.
     fn user<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Option<Principal>, String>>;
 
-    /// The title and the table, limited to the visitor's stores.
+    /// Returns the title and the table, limited to the visitor's stores. It refuses a visitor without the report's rights.
     fn run<'a>(
         &'a self,
         principal: &'a Principal,
@@ -258,7 +259,9 @@ impl SavedReports {
         for saved_report::Model { id, owner, body, due_ms, .. } in due.fetch_all(&database.reader).await? {
             let saved: SavedReport = serde_json::from_str(&body).map_err(|error| DbErr::Json(error.to_string()))?;
             let made = self.make(&id, &owner, &saved).await;
-            let is_passing = made.as_ref().is_err_and(|refusal| refusal.status().is_server_error());
+            // A report that could be saved is missing only while the store server in this process has not started.
+            let status = made.as_ref().err().map(HttpError::status);
+            let is_passing = status.is_some_and(|status| status.is_server_error() || status == StatusCode::NOT_FOUND);
             let next_ms = if is_passing { Some(now.timestamp_millis() + RETRY_MS) } else { saved.due_ms(&self.clock) };
             let error = made
                 .as_ref()

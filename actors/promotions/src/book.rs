@@ -12,6 +12,7 @@ use std::sync::Arc;
 use chrono::{Datelike, NaiveDateTime, TimeDelta, Timelike};
 use db::database::Database;
 use db::{Executor, QueryExt, changes, counters};
+use domain::ids::StoreId;
 use domain::prices::PriceDocument;
 use domain::promotion::{ID_MAX, TargetGroups};
 use domain::validation::{ValidationError, check_period, check_year};
@@ -186,7 +187,7 @@ impl PromotionBook {
     /// The clocks of the stores where `record` holds. A price zone may have any store in it.
     fn clocks_of(&self, record: &impl BookRecord) -> Vec<Clock> {
         let directory = self.directory();
-        let is_store = |place: &String| place.parse().is_ok_and(|code| directory.stores.contains_key(&code));
+        let is_store = |place: &String| place.parse::<StoreId>().is_ok_and(|code| directory.stores.contains_key(&code));
         if record.places().is_empty() || !record.places().iter().all(is_store) {
             return self.clock.of_every_zone();
         }

@@ -20,6 +20,7 @@ pub mod explain;
 mod pages;
 mod recovery;
 pub mod replay;
+pub mod reports;
 pub mod store;
 mod tally;
 

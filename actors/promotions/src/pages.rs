@@ -25,6 +25,7 @@ use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::{Localizer, Texts};
 
 use crate::book::{BookError, PromotionBook};
+use crate::reports::REPORTS;
 
 type ViewerPage = Page<ViewCatalogue, PromotionBook>;
 type EditorPage = Page<ChangeCatalogue, PromotionBook>;
@@ -44,7 +45,8 @@ impl AppState for PromotionBook {
 }
 
 pub(crate) fn pages(book: PromotionBook) -> Pages {
-    Pages::new(&MENU, routes, book).described(include_str!("../openapi.json"))
+    let reports = REPORTS.bind(book.database.reader.clone());
+    Pages::new(&MENU, routes, book).reports(reports).described(include_str!("../openapi.json"))
 }
 
 fn routes() -> Vec<GuardedRoute> {

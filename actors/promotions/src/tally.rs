@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use chrono::NaiveDate;
 use db::writes::Writes;
-use db::{Executor, QueryExt, incidents};
+use db::{QueryExt, incidents};
 use domain::promotion::PromotionUse;
 use domain::receipt::ReceiptKind;
 use futures_util::future::BoxFuture;
@@ -15,10 +15,7 @@ use link::document::ReceivedDocument;
 use messages::v1::document::Document;
 use messages::v1::receipt::Receipt;
 use migrations::promotions::promotion_use;
-use sea_orm::{
-    ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect, TryGetable,
-};
-use web::page_layout::ROWS_SHOWN;
+use sea_orm::{ColumnTrait, DatabaseTransaction, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect};
 
 use crate::counters;
 
@@ -128,31 +125,6 @@ async fn add_up(transaction: &DatabaseTransaction, receipts: &[(Receipt, bool)])
         writes.add(db::sql(text, values)).await?;
     }
     writes.flush().await
-}
-
-/// The label is the value of the column by which the sums are grouped.
-#[derive(FromQueryResult)]
-pub(crate) struct PromotionSums<K: TryGetable> {
-    pub(crate) label: K,
-    pub(crate) receipts: i64,
-    pub(crate) sales: i64,
-    pub(crate) given: i64,
-}
-
-/// Adds up a promotion's results by the column `by`. `order` names a field of the sums, whose largest come first.
-pub(crate) async fn sums<K: TryGetable + 'static>(
-    db: &dyn Executor,
-    id: u32,
-    by: &str,
-    order: &str,
-) -> Result<Vec<PromotionSums<K>>, DbErr> {
-    let sums =
-        ["receipts", "sales", "given"].map(|column| format!("CAST(SUM({column}) AS BIGINT) AS {column}")).join(", ");
-    let text = format!(
-        "SELECT {by} AS label, {sums} FROM sales_promotion WHERE promotion = $1 \
-         GROUP BY {by} ORDER BY {order} DESC LIMIT {ROWS_SHOWN}"
-    );
-    db::sql(text, [i64::from(id).into()]).fetch_rows(db).await
 }
 
 impl Apply for Tally {

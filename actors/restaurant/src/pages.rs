@@ -17,6 +17,7 @@ use web::texts::Texts;
 use crate::command::{OrderCommand, OrderResult, Request};
 use crate::order::derived;
 use crate::order_error::OrderError;
+use crate::reports::REPORTS;
 use crate::tree::RestaurantHandle;
 
 const MENU: [MenuItem; 4] = [
@@ -35,7 +36,8 @@ impl AppState for RestaurantHandle {
 /// A print server on another machine cannot put its alarm on this node's pages, so with `repeats_alarm` these do.
 pub fn pages(restaurant: RestaurantHandle, repeats_alarm: bool) -> Pages {
     let views = restaurant.views.clone();
-    Pages::new(&MENU, routes, restaurant).banner(move |l10n, _| {
+    let reports = REPORTS.bind(restaurant.reader.clone());
+    Pages::new(&MENU, routes, restaurant).reports(reports).banner(move |l10n, _| {
         let kitchen = &views.borrow().kitchen;
         let count = kitchen.board.flagged_count;
         let silent = kitchen.is_silent.then(|| l10n.tr("alarm-silent"));

@@ -27,6 +27,7 @@ use web::site::{Banner, MenuGroup, MenuItem, Pages};
 use web::texts::{Localizer, Texts};
 
 use crate::VenueTime;
+use crate::reports::REPORTS;
 use crate::ticket_error::TicketError;
 use crate::tree::TicketServer;
 use crate::venue::Venue;
@@ -50,14 +51,17 @@ impl AppState for TicketServer {
 
 pub fn pages(server: TicketServer) -> Pages {
     let awaited = server.awaited.clone();
-    Pages::new(&MENU, routes, server).described(include_str!("../openapi.json")).banner(move |l10n, _| {
-        let numbers = Vec::from_iter(awaited.borrow().iter().map(ToString::to_string)).join(", ");
-        (!numbers.is_empty()).then(|| Banner {
-            text: l10n.tr_with("tills-awaited", [("name", numbers.into())]),
-            href: tills::PATH,
-            is_urgent: true,
-        })
-    })
+    let reports = REPORTS.bind(server.database.reader.clone());
+    Pages::new(&MENU, routes, server).reports(reports).described(include_str!("../openapi.json")).banner(
+        move |l10n, _| {
+            let numbers = Vec::from_iter(awaited.borrow().iter().map(ToString::to_string)).join(", ");
+            (!numbers.is_empty()).then(|| Banner {
+                text: l10n.tr_with("tills-awaited", [("name", numbers.into())]),
+                href: tills::PATH,
+                is_urgent: true,
+            })
+        },
+    )
 }
 
 fn routes() -> Vec<GuardedRoute> {

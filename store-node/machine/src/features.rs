@@ -9,6 +9,7 @@ use db::database::Location;
 use exchange::commands::{ExchangeCommand, OpenedNode};
 use exchange::settings::ExchangeSettings;
 use hq_node::intake::ImportWriters;
+use hq_node::reports::HOMES;
 use licence::documents::{EXCHANGE, SCALES};
 use messages::v1::exchange::FileIntake;
 use program::directory::recorded_clock;
@@ -18,6 +19,7 @@ use program::server_database;
 use runtime::spec::Strategy;
 use scales::ScalesGround;
 use scales::pages::ScalesState;
+use web::report::ReportRegistry;
 
 use crate::tree::StoreDeps;
 use crate::{catering, managing, nodes, settings, ticketing};
@@ -110,7 +112,8 @@ fn business_days(context: &mut NodeContext, deps: &StoreDeps, links: &DownlinksH
 fn sales(context: &mut NodeContext, _: &StoreDeps) -> Registration {
     context.tree.group("trade", Strategy::OneForOne).child(backoffice::summing::old_cashiers(context.database.clone()));
     context.tree.child(backoffice::voids::backfill(context.database.clone()));
-    Ok(Some(backoffice::pages::at_store(context.database.reader.clone(), context.clock.clone())))
+    let pages = backoffice::pages::at_store(context.database.reader.clone(), context.clock.clone());
+    Ok(Some(pages.reports(ReportRegistry::with_homes(HOMES))))
 }
 
 fn licensing(context: &mut NodeContext, deps: &StoreDeps) -> Registration {

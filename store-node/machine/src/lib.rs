@@ -16,6 +16,7 @@ pub mod node_thread;
 pub mod nodes;
 pub mod outfit;
 pub mod promoting;
+pub mod reports;
 pub mod run;
 pub mod settings;
 pub mod ticketing;

@@ -10,16 +10,15 @@ use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{PageLayout, Section};
 use web::places::store_choices;
-use web::report::{ReportCell, ReportTable};
+use web::report::{Report, ReportArguments, ReportCell, ReportError, ReportTable};
 use web::rights::{StoreScope, ViewSales};
 use web::site::Figure;
 use web::texts::{Localizer, NOTHING};
 
 use super::query::{link, refused_in};
 use super::{TradeState, drill, reports, sales};
-use crate::reports::cashiers::CASHIERS;
-use crate::reports::compare::{COMPARE, average};
-use crate::reports::{ReportArguments, ReportError};
+use crate::reports::cashiers::CashiersReport;
+use crate::reports::compare::{CompareReport, average};
 
 pub const PATH: &str = "/today";
 
@@ -58,7 +57,7 @@ fn figures(l10n: &Localizer, hours: &ReportTable, is_today: bool) -> Vec<Figure>
     vec![
         figure("column-net", net.map(|net| money(Some(net)))),
         figure("column-receipts", receipts.map(|count| l10n.count(count))),
-        figure("column-basket", [0, 1].map(|nth| money(average((receipts[nth], net[nth]))))),
+        figure("column-basket", [0, 1].map(|nth| money(average(net[nth], receipts[nth])))),
     ]
 }
 
@@ -110,7 +109,7 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<FormData>) -> 
     };
     let directory = page.site.directory();
     let section = |title: String, report: &str, made: &ReportTable, arguments: &ReportArguments| {
-        let mut table = reports::table(l10n, title, "sales-empty", &made.with_names(&directory), |_| None);
+        let mut table = reports::table(l10n, title, l10n.tr("sales-empty"), &made.with_names(&directory), |_| None);
         drill::link_rows(&mut table, report, made, arguments);
         let mut section = Section::of(table);
         section
@@ -120,9 +119,9 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<FormData>) -> 
     };
     let compared = async |by: &str| {
         let arguments = ReportArguments { by: Some(by.to_owned()), ..of_day.clone() };
-        let made = COMPARE.run(&page.reader, &arguments).await.map_err(refused)?;
+        let made = CompareReport.run(&page.reader, &arguments).await.map_err(refused)?;
         let title = l10n.tr_with("sales-by-what", [("by", l10n.tr(&format!("by-{by}")).into())]);
-        Ok::<_, HttpError>((section(title, COMPARE.name, &made, &arguments), made))
+        Ok::<_, HttpError>((section(title, CompareReport.spec().name, &made, &arguments), made))
     };
 
     let ((mut hours, by_hour), (mut of_stores, by_store)) = try_join!(compared("hour"), compared("store"))?;
@@ -140,8 +139,8 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<FormData>) -> 
         for by in ["till", "group", "cashier"] {
             sections.push(compared(by).await?.0);
         }
-        let made = CASHIERS.run(&page.reader, &of_day).await.map_err(refused)?;
-        sections.push(section(reports::title(l10n, CASHIERS.name), CASHIERS.name, &made, &of_day));
+        let made = CashiersReport.run(&page.reader, &of_day).await.map_err(refused)?;
+        sections.push(section(CashiersReport.spec().title(l10n), CashiersReport.spec().name, &made, &of_day));
     }
     let mut figures = figures(l10n, &by_hour, day == today);
     if day == today {

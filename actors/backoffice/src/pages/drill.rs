@@ -1,10 +1,8 @@
 //! Links from the rows of a report to the receipts that they sum up.
 
 use web::address::{escaped, with_query};
-use web::report::ReportTable;
+use web::report::{ReportArguments, ReportTable};
 use web::table::Table;
-
-use crate::reports::ReportArguments;
 
 const RECEIPTS: &str = "/receipts";
 /// Columns that narrow down receipts, and the search's name for each.

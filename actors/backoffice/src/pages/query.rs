@@ -3,18 +3,19 @@
 use std::collections::BTreeMap;
 
 use chrono::{NaiveDate, TimeDelta};
-use sea_orm::DatabaseConnection;
 use serde::Deserialize;
 use web::address::with_query;
 use web::authentication::Principal;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::report::{ReportTable, export};
+use web::report::{
+    BoundReport, PagingKey, ReportArguments, ReportError, ReportNode, ReportRegistry, ReportTable, export,
+};
 use web::rights::ViewSales;
 use web::texts::Localizer;
 
 use super::TradeState;
-use crate::reports::{self, ReportArguments, ReportDefinition, ReportError, paging};
+use crate::reports::{self, paging};
 
 type SalesPage = Page<ViewSales, TradeState>;
 
@@ -66,47 +67,61 @@ impl ReportQuery {
     pub async fn part(
         &self,
         page: &SalesPage,
-        report: &ReportDefinition,
+        report: &BoundReport,
         arguments: &ReportArguments,
     ) -> Result<ReportArguments, HttpError> {
-        let after =
-            self.after.split_once('/').and_then(|(day, store)| Some((day.parse().ok()?, store.replace('\0', ""))));
+        let after = self
+            .after
+            .split_once('/')
+            .and_then(|(day, store)| Some(PagingKey { day: day.parse().ok()?, store: store.replace('\0', "") }));
         if self.check(&page.principal, refused).is_err() {
             return Ok(arguments.clone());
         }
-        paging::narrow(&page.reader, report.name, arguments.clone(), after).await.map_err(HttpError::internal)
+        paging::narrow(&page.reader, report.spec.name, arguments.clone(), after).await.map_err(HttpError::internal)
     }
 
     /// The report for a page. If it is refused, the table is empty, so that the page can still show its filter.
     pub async fn run(
         &self,
         page: &SalesPage,
-        report: &ReportDefinition,
+        report: &BoundReport,
         arguments: &ReportArguments,
     ) -> (ReportTable, Option<HttpError>) {
         let refused = |error| refused_in(&page.l10n, error);
         let made = async {
             self.check(&page.principal, refused)?;
-            report.run(&page.reader, &ReportArguments { may_lag: true, ..arguments.clone() }).await.map_err(refused)
+            report.run(&ReportArguments { may_lag: true, ..arguments.clone() }).await.map_err(refused)
         };
         made.await.map_or_else(|refusal| (ReportTable::default(), Some(refusal)), |made| (made, None))
     }
 
     /// The report as a file, or as data for a program.
     pub async fn export(self, page: &SalesPage, name: &str, is_for_program: bool) -> HttpResult {
-        let report = reports::find(name).map_err(refused)?;
+        let report = find_for(&page.site.reports, &page.principal, name, &refused)?;
         self.check(&page.principal, refused)?;
-        let made = report.run(&page.reader, &self.arguments(&page.principal)).await.map_err(refused)?;
+        let made = report.run(&self.arguments(&page.principal)).await.map_err(refused)?;
         if is_for_program {
-            return export::respond_to_api(report.name, self.format, made).await;
+            return export::respond_to_api(report.spec.name, self.format, made).await;
         }
-        export::respond_off_thread(report.name, self.format, made).await
+        export::respond_off_thread(report.spec.name, self.format, made).await
     }
+}
+
+/// Finds a report that the visitor may read. Pages, exports, the REST API and saved reports all come through here.
+pub(super) fn find_for<'a>(
+    reports: &'a ReportRegistry,
+    principal: &Principal,
+    name: &str,
+    refused: &dyn Fn(ReportError) -> HttpError,
+) -> Result<&'a BoundReport, HttpError> {
+    let report = reports.find(name).map_err(refused)?;
+    report.authorise(principal)?;
+    Ok(report)
 }
 
 /// A report with its title, as `principal` would get it with this query. For reports that are made on a schedule.
 pub async fn run_for(
-    reader: &DatabaseConnection,
+    reports: &ReportRegistry,
     principal: &Principal,
     name: &str,
     query: BTreeMap<String, String>,
@@ -115,8 +130,9 @@ pub async fn run_for(
     let refused = |error| refused_in(&l10n, error);
     let query: ReportQuery = serde_json::from_value(serde_json::json!(query)).map_err(HttpError::internal)?;
     query.check(principal, refused)?;
-    let made = reports::find(name).map_err(refused)?.run(reader, &query.arguments(principal)).await;
-    Ok((super::reports::title(&l10n, name), made.map_err(refused)?))
+    let report = find_for(reports, principal, name, &refused)?;
+    let table = report.run(&query.arguments(principal)).await.map_err(refused)?;
+    Ok((report.full_title(principal.language), table))
 }
 
 /// The page's `note`, after a sentence on the receipts that it leaves out, if it does.
@@ -139,7 +155,7 @@ pub fn last_days(arguments: ReportArguments, days: i64, to: NaiveDate) -> Report
 
 pub fn refused(error: ReportError) -> HttpError {
     match error {
-        ReportError::NoSuchReport { .. } => HttpError::not_found(format!("{error}.")),
+        ReportError::NoSuchReport { .. } | ReportError::Elsewhere { .. } => HttpError::not_found(format!("{error}.")),
         ReportError::Database(error) => HttpError::internal(error),
         other => HttpError::bad_request(format!("{other}.")),
     }
@@ -162,6 +178,18 @@ pub fn refused_in(l10n: &Localizer, error: ReportError) -> HttpError {
             return HttpError::not_found(
                 l10n.tr_with("report-unknown", [("given", name.into()), ("known", known.into())]),
             );
+        }
+        ReportError::Elsewhere { name, node } => {
+            let given = [("given", name.into())];
+            return HttpError::not_found(match node {
+                ReportNode::HeadOffice => l10n.tr_with("report-at-office", given),
+                ReportNode::StoreServer => l10n.tr_with("report-at-store", given),
+            });
+        }
+        ReportError::OtherStore { store, .. } => l10n.tr_with("report-other-store", [("store", store.into())]),
+        ReportError::NotANumber(given) => l10n.tr_with("form-not-whole", [("given", given.into())]),
+        ReportError::Invalid(invalid) => {
+            l10n.tr_with("report-over-limit", [("why", web::forms::explain(l10n, &invalid).into())])
         }
         other => return refused(other),
     })

@@ -1,4 +1,4 @@
-//! The generic report page and its exports. The sales report has its own page, with a chart.
+//! The page and the exports of any feature's report. The sales report has its own page, with a chart.
 
 use std::collections::BTreeMap;
 
@@ -6,11 +6,15 @@ use actix_web::HttpRequest;
 use actix_web::web::{Path, Query};
 use askama::Template;
 use chrono::{Datelike, Days, NaiveDate};
+use web::forms::{Choice, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::redirect;
 use web::places::store_choices;
-use web::report::{FILES, ReportCell, ReportColumn, ReportTable};
+use web::report::{
+    BoundReport, FILES, PagingKey, Report, ReportArguments, ReportCell, ReportColumn, ReportParameter, ReportScope,
+    ReportSpec, ReportTable,
+};
 use web::rights::ViewSales;
 use web::table::{Cell, Column, Table};
 use web::texts::{Language, Localizer};
@@ -18,7 +22,7 @@ use web::texts::{Language, Localizer};
 use super::query::{self, last_days, link, refused_in};
 use super::sales::{item_cell, item_names};
 use super::{TradeState, drill};
-use crate::reports::{self, ReportArguments, ReportDefinition, compare};
+use crate::reports::{REPORTS, compare};
 
 pub const PATH: &str = "/reports";
 /// Exports are not limited.
@@ -36,7 +40,8 @@ pub struct ReportTemplate<'a> {
     pub l10n: &'a Localizer,
     pub path: &'a str,
     pub arguments: &'a ReportArguments,
-    pub stores: Vec<web::forms::Choice>,
+    /// A report on the database of a single store offers no choice.
+    pub stores: Option<Vec<Choice>>,
     /// The code of the store that is selected; empty for all.
     pub store: &'a str,
     pub table: Table,
@@ -75,8 +80,10 @@ pub struct ParameterSelect {
     title: String,
     /// The label of choosing nothing, if that is possible.
     all: Option<String>,
-    /// Each option's value and label, and whether it is selected.
-    values: Vec<(&'static str, String, bool)>,
+    /// A parameter without options is typed as a number.
+    options: Vec<Choice>,
+    /// It is empty if nothing is chosen.
+    chosen: String,
 }
 
 impl<'a> ReportTemplate<'a> {
@@ -111,7 +118,7 @@ impl<'a> ReportTemplate<'a> {
             l10n: &page.l10n,
             path,
             arguments,
-            stores: store_choices(&page.site.directory(), codes, store.as_slice()),
+            stores: Some(store_choices(&page.site.directory(), codes, store.as_slice())),
             store: store.unwrap_or_default(),
             table,
             cut_at: (made.rows.len() > ROWS_SHOWN).then_some(ROWS_SHOWN),
@@ -151,7 +158,7 @@ impl<'a> ReportTemplate<'a> {
 pub fn table(
     l10n: &Localizer,
     caption: String,
-    empty: &str,
+    empty: String,
     made: &ReportTable,
     key: impl Fn(&ReportCell) -> Option<Cell>,
 ) -> Table {
@@ -176,7 +183,7 @@ pub fn table(
         columns: made.columns.iter().map(column).collect(),
         rows: made.rows.iter().take(ROWS_SHOWN).map(row).collect(),
         totals: if is_summed { totals.iter().enumerate().map(total).collect() } else { Vec::new() },
-        empty: l10n.tr(empty),
+        empty,
     }
 }
 
@@ -187,27 +194,21 @@ fn shown(l10n: &Localizer, column: &ReportColumn, cell: &ReportCell) -> String {
             let (day, time) = text.split_at_checked("2026-11-25".len()).unwrap_or((text, ""));
             day.parse::<NaiveDate>().map_or_else(|_| text.clone(), |day| l10n.day(day) + time)
         }
-        ReportCell::Text(text) if text.is_empty() && column.name == "group" => l10n.tr("no-group"),
+        ReportCell::Text(text) if text.is_empty() && column.name == "group" => {
+            l10n.find("no-group").unwrap_or_default()
+        }
         _ => cell.display(l10n),
     }
-}
-
-fn shown_here() -> impl Iterator<Item = &'static ReportDefinition> {
-    reports::all().iter().filter(|report| !WITH_OWN_PAGE.contains(&report.name))
 }
 
 fn path(name: &str) -> String {
     format!("{PATH}/{name}")
 }
 
-pub(super) fn title(l10n: &Localizer, name: &str) -> String {
-    l10n.tr(&format!("report-{}", name.replace('_', "-")))
-}
-
-/// Redirect to the first report.
+/// Redirects to the first report.
 pub async fn first(_: Page<ViewSales, TradeState>) -> HttpResult {
-    let report = shown_here().next().ok_or_else(HttpError::no_such_page)?;
-    Ok(redirect(&path(report.name)))
+    let name = REPORTS.names().find(|name| !WITH_OWN_PAGE.contains(name)).ok_or_else(HttpError::no_such_page)?;
+    Ok(redirect(&path(name)))
 }
 
 pub async fn page(
@@ -217,7 +218,9 @@ pub async fn page(
 ) -> HttpResult {
     let refused = |error| refused_in(&page.l10n, error);
     let l10n = &page.l10n;
-    let report = reports::find(&name).map_err(refused)?;
+    let report = query::find_for(&page.site.reports, &page.principal, &name, &refused)?;
+    let spec = &report.spec;
+    let feature_l10n = report.localizer(l10n.language());
     let mut arguments = query.arguments(&page.principal);
     if arguments.from.or(arguments.to).is_none() {
         let today = page.today(&arguments);
@@ -226,38 +229,32 @@ pub async fn page(
     let part = query.part(&page, report, &arguments).await?;
     let (made, refusal) = query.run(&page, report, &part).await;
     // The filter would send a refused grouping again.
-    arguments.by.take_if(|by| !report.by.contains(&by.as_str()));
-    let elsewhere = ReportArguments { by: None, more: BTreeMap::new(), ..arguments.clone() };
-    let choice = |each: &ReportDefinition| SwitchLink {
-        label: title(l10n, each.name),
-        href: link(&path(each.name), &elsewhere, None),
-        here: each.name == report.name,
-    };
-    let title = title(l10n, report.name);
-    let path = path(report.name);
-    let empty = if part.part.last.is_some() { "report-part-empty" } else { "report-empty" };
+    arguments.by.take_if(|by| !spec.by.contains(&by.as_str()));
+
+    let title = report.full_title(l10n.language());
+    let path = path(spec.name);
+    let empty = l10n.tr(if part.part.last.is_some() { "report-part-empty" } else { "report-empty" });
     let directory = page.site.directory();
     let names = item_names(&page, &arguments, &made).await?;
     let key = |key: &ReportCell| item_cell(&names, key);
-    let mut table = table(l10n, title.clone(), empty, &made.with_names(&directory), key);
-    drill::link_rows(&mut table, report.name, &made, &arguments);
-    let mut takes: Vec<ParameterSelect> = report.takes.iter().map(|taken| taken_by(l10n, *taken, &arguments)).collect();
-    if !report.by.is_empty() {
-        let values =
-            report.by.iter().map(|by| (*by, l10n.tr(&format!("by-{by}")), arguments.by.as_deref() == Some(by)));
-        takes
-            .insert(0, ParameterSelect { name: "by", title: l10n.tr("sales-by"), all: None, values: values.collect() });
-    }
-    let note = compared_with(l10n, report, &arguments).unwrap_or_else(|| l10n.tr("report-note"));
-    let saved = page.link("reports-saved", "/saved-reports".to_owned());
-    let next = part.part.last.as_ref().map(|(day, store)| {
+    let mut table = table(&feature_l10n, title.clone(), empty, &made.with_names(&directory), key);
+    // Only the rows of this feature's reports stand for receipts.
+    let note = if report.is_in(&REPORTS) {
+        drill::link_rows(&mut table, spec.name, &made, &arguments);
+        let note = compared_with(l10n, spec, &arguments).unwrap_or_else(|| l10n.tr("report-note"));
+        query::with_lag(&page, &arguments, note).await?
+    } else {
+        feature_l10n.find(&format!("about-{}", spec.name.replace('_', "-"))).unwrap_or_default()
+    };
+
+    let next = part.part.last.as_ref().map(|PagingKey { day, store }| {
         let mut next = arguments.clone();
         next.more.insert("after".to_owned(), format!("{day}/{store}"));
         link(&path, &next, None)
     });
     let covered =
         match &part.part.last {
-            Some((day, store)) => Some(l10n.tr_with(
+            Some(PagingKey { day, store }) => Some(l10n.tr_with(
                 "report-part",
                 [("day", l10n.day(*day).into()), ("store", directory.store_name(store).into())],
             )),
@@ -266,39 +263,92 @@ pub async fn page(
     if let Some(total) = table.totals.first_mut().filter(|_| covered.is_some()) {
         *total = l10n.tr("report-part-total");
     }
-    let body = ReportTemplate {
+
+    let parameters = spec.takes.iter().map(|parameter| parameter_select(l10n, &feature_l10n, parameter, &arguments));
+    let mut body = ReportTemplate {
         part: covered,
         next,
         switch_of: l10n.tr("reports-menu"),
-        switch: shown_here()
-            .map(choice)
-            .chain(saved.map(|(label, href)| SwitchLink { label, href, here: false }))
-            .collect(),
-        takes,
-        note: query::with_lag(&page, &arguments, note).await?,
+        switch: switch_links(&page, report, &arguments),
+        takes: grouping_select(l10n, &feature_l10n, spec, &arguments).into_iter().chain(parameters).collect(),
+        note,
         refusal,
         ..ReportTemplate::new(&page, &path, &arguments, &made, table)
     };
+    if spec.scope == ReportScope::OwnStore {
+        body.stores = None;
+    }
     body.respond(&page, &title, PATH)
 }
 
+/// Links to each report of the same feature, to the first of every other feature, and to the saved ones.
+fn switch_links(
+    page: &Page<ViewSales, TradeState>,
+    shown: &BoundReport,
+    arguments: &ReportArguments,
+) -> Vec<SwitchLink> {
+    let language = page.l10n.language();
+    let query = link("", &ReportArguments { by: None, more: BTreeMap::new(), ..arguments.clone() }, None);
+    let link_to = |report: &BoundReport, label: String| SwitchLink {
+        label,
+        href: path(report.spec.name) + &query,
+        here: report.spec.name == shown.spec.name,
+    };
+    let is_offered =
+        |report: &&BoundReport| !WITH_OWN_PAGE.contains(&report.spec.name) && report.is_open_to(&page.principal);
+    let mut links = Vec::new();
+    let mut other_features = Vec::new();
+    for reports in page.site.reports.all().chunk_by(BoundReport::is_of_same_feature) {
+        let mut offered = reports.iter().filter(is_offered);
+        if reports[0].is_of_same_feature(shown) {
+            links.extend(offered.map(|report| link_to(report, report.spec.title(&report.localizer(language)))));
+        } else if let Some(first) = offered.next() {
+            other_features.push(link_to(first, first.heading(language).unwrap_or_else(|| page.tr("reports-of-tills"))));
+        }
+    }
+    links.append(&mut other_features);
+    let saved = page.link("reports-saved", "/saved-reports".to_owned());
+    links.extend(saved.map(|(label, href)| SwitchLink { label, href, here: false }));
+    links
+}
+
 /// Names the earlier period of a comparison.
-fn compared_with(l10n: &Localizer, report: &ReportDefinition, arguments: &ReportArguments) -> Option<String> {
-    let distance = compare::distance(arguments).filter(|_| report.name == compare::COMPARE.name)?;
+fn compared_with(l10n: &Localizer, spec: &ReportSpec, arguments: &ReportArguments) -> Option<String> {
+    let distance = compare::distance(arguments).filter(|_| spec.name == compare::CompareReport.spec().name)?;
     let [from, to] =
         [arguments.from?, arguments.to?].map(|day| day.checked_sub_signed(distance).map(|day| l10n.day(day)));
     Some(l10n.tr_with("compare-note", [("from", from?.into()), ("to", to?.into())]))
 }
 
-fn taken_by(l10n: &Localizer, taken: reports::ReportParameter, arguments: &ReportArguments) -> ParameterSelect {
-    let chosen = arguments.chosen(taken.name);
-    let values = taken.values.iter().map(|value| (*value, l10n.word(value), chosen == Some(value)));
-    let all = l10n.find(&format!("without-{}", taken.name.replace('_', "-"))).or_else(|| Some(l10n.tr("report-all")));
+fn grouping_select(
+    l10n: &Localizer,
+    feature_l10n: &Localizer,
+    spec: &ReportSpec,
+    arguments: &ReportArguments,
+) -> Option<ParameterSelect> {
+    let label = |by: &str| l10n.find(&format!("by-{by}")).unwrap_or_else(|| feature_l10n.word(by));
+    (!spec.by.is_empty()).then(|| ParameterSelect {
+        name: "by",
+        title: l10n.tr("sales-by"),
+        all: None,
+        options: spec.by.iter().map(|by| choice(*by, label(by))).collect(),
+        chosen: arguments.by.clone().unwrap_or_default(),
+    })
+}
+
+fn parameter_select(
+    l10n: &Localizer,
+    feature_l10n: &Localizer,
+    parameter: &ReportParameter,
+    arguments: &ReportArguments,
+) -> ParameterSelect {
+    let without = feature_l10n.find(&format!("without-{}", parameter.name.replace('_', "-")));
     ParameterSelect {
-        name: taken.name,
-        all,
-        title: ReportColumn::text(taken.name).title(l10n),
-        values: values.collect(),
+        name: parameter.name,
+        title: ReportColumn::text(parameter.name).title(feature_l10n),
+        all: without.or_else(|| Some(l10n.tr("report-all"))),
+        options: parameter.values.iter().map(|value| choice(*value, feature_l10n.word(value))).collect(),
+        chosen: arguments.chosen(parameter.name).unwrap_or_default().to_owned(),
     }
 }
 

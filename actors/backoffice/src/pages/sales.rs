@@ -10,7 +10,7 @@ use web::address::escaped;
 use web::charts;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::report::{ReportCell, ReportTable};
+use web::report::{ReportArguments, ReportCell, ReportTable};
 use web::rights::ViewSales;
 use web::table::Cell;
 use web::texts::{Language, Localizer};
@@ -18,7 +18,6 @@ use web::texts::{Language, Localizer};
 use super::query::{self, last_days, link, refused_in};
 use super::reports::{ROWS_SHOWN, ReportTemplate, SwitchLink, table};
 use super::{TradeState, drill};
-use crate::reports::ReportArguments;
 use crate::reports::gaps::with_gaps;
 use crate::reports::sales::{ItemNames, SALES, names, newest_day};
 
@@ -33,16 +32,17 @@ const LABEL_CHARS_MAX: usize = 28;
 pub async fn page(page: Page<ViewSales, TradeState>, query: Query<query::ReportQuery>) -> HttpResult {
     let refused = |error| refused_in(&page.l10n, error);
     let l10n = &page.l10n;
+    let report = query::find_for(&page.site.reports, &page.principal, SALES.name, &refused)?;
     let mut arguments = query.arguments(&page.principal);
     if arguments.from.or(arguments.to).is_none() {
         let newest = newest_day(&page.reader, &arguments).await.map_err(refused)?;
         let last = newest.unwrap_or_else(|| page.today(&arguments));
         arguments = last_days(arguments, DAYS_SHOWN, last);
     }
-    let (made, refusal) = query.run(&page, &SALES, &arguments).await;
+    let (made, refusal) = query.run(&page, report, &arguments).await;
     // The filter would send a refused grouping again.
-    arguments.by.take_if(|by| !SALES.by.contains(&by.as_str()));
-    let by = arguments.by.get_or_insert_with(|| SALES.by[0].to_owned()).clone();
+    arguments.by.take_if(|by| !report.spec.by.contains(&by.as_str()));
+    let by = arguments.by.get_or_insert_with(|| report.spec.by[0].to_owned()).clone();
     let names = item_names(&page, &arguments, &made).await?;
     let title_of = |by: &str| l10n.tr(&format!("by-{by}"));
 
@@ -57,11 +57,11 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<query::ReportQ
         here: **each == by,
     };
     let named = made.with_names(&page.site.directory());
-    let mut table = table(l10n, caption, "sales-empty", &named, key);
+    let mut table = table(l10n, caption, l10n.tr("sales-empty"), &named, key);
     drill::link_rows(&mut table, SALES.name, &made, &arguments);
     let body = ReportTemplate {
         switch_of: l10n.tr("sales-by"),
-        switch: SALES.by.iter().map(choice).collect(),
+        switch: report.spec.by.iter().map(choice).collect(),
         chart: chart(l10n, &by, &with_gaps(&named, &arguments, page.today(&arguments)), &names.by_code),
         note: query::with_lag(&page, &arguments, l10n.tr("sales-note")).await?,
         refusal,

@@ -1,14 +1,15 @@
 //! The loss prevention report: supervisor approvals, drawer openings, reprints, locks and wrong PINs.
 
 use db::SelectExt;
-use futures_util::future::BoxFuture;
 use migrations::trade::audit::{Column as AuditColumn, Entity};
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, QueryFilter, QuerySelect};
 use uuid::Uuid;
-use web::report::{ReportBuilder, ReportColumn, ReportTable};
+use web::report::{
+    Report, ReportArguments, ReportBuilder, ReportColumn, ReportFuture, ReportParameter, ReportResult, ReportSpec,
+};
 
 use super::rows::{DOCUMENTS_MAX, local_ms, not_too_many, numbers, text, within, word};
-use super::{ReportArguments, ReportDefinition, ReportError, ReportParameter};
+use super::trade_spec;
 
 const KIND: ReportParameter = ReportParameter {
     name: "kind",
@@ -34,41 +35,46 @@ const KIND: ReportParameter = ReportParameter {
 /// Kinds whose subject is translatable, such as a right. Other subjects are codes or numbers.
 const SUBJECT_IS_WORD: [&str; 5] = ["approved", "drawer_opened", "declined", "locked", "conflict_settled"];
 
-pub const AUDIT: ReportDefinition = ReportDefinition { name: "audit", by: &[], takes: &[KIND], run };
+pub struct AuditReport;
 
-fn run<'a>(
-    database: &'a DatabaseConnection,
-    arguments: &'a ReportArguments,
-) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
-    Box::pin(async move {
-        let kind = arguments.chosen(KIND.name).map(|kind| AuditColumn::Kind.eq(kind));
-        let rows = Entity::find()
-            .filter(within(arguments))
-            .filter(Condition::all().add_option(kind))
-            .limit(DOCUMENTS_MAX as u64 + 1)
-            .fetch_all(database)
-            .await?;
-        let mut rows = not_too_many(rows, DOCUMENTS_MAX)?;
-        rows.sort_by_cached_key(|row| (row.at_ms, row.store.clone(), row.till, row.document));
-        let receipts = numbers(database, rows.iter().filter_map(|row| row.receipt).collect()).await?;
-        let receipt = |uid: Uuid| receipts.get(&uid).cloned().unwrap_or_else(|| uid.to_string());
-        let subject = |kind: &str, subject: &str| match SUBJECT_IS_WORD.contains(&kind) {
-            true => word(subject),
-            false => text(subject),
-        };
-        let made = ReportBuilder::new(rows)
-            .text("day", |row| row.business_day)
-            .text("store", |row| row.store.clone())
-            .text("till", |row| row.till)
-            .text("shift", |row| row.shift)
-            .column(ReportColumn::text("at"), |row| local_ms(row.at_ms, row.offset_s))
-            .word("kind", |row| row.kind.clone())
-            .text("operator", |row| row.operator.clone())
-            .column(ReportColumn::text("subject"), |row| subject(&row.kind, &row.subject))
-            .text("reason", |row| row.reason.clone())
-            .text("approver", |row| row.approver.clone().unwrap_or_default())
-            .money("amount", |row| row.amount)
-            .text("receipt", |row| row.receipt.map(receipt).unwrap_or_default());
-        Ok(made.table())
-    })
+impl Report<DatabaseConnection> for AuditReport {
+    fn spec(&self) -> ReportSpec {
+        trade_spec("audit").taking(&[KIND])
+    }
+
+    fn table<'a>(&'a self, database: &'a DatabaseConnection, arguments: &'a ReportArguments) -> ReportFuture<'a> {
+        Box::pin(read_table(database, arguments))
+    }
+}
+
+async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
+    let kind = arguments.chosen(KIND.name).map(|kind| AuditColumn::Kind.eq(kind));
+    let rows = Entity::find()
+        .filter(within(arguments))
+        .filter(Condition::all().add_option(kind))
+        .limit(DOCUMENTS_MAX as u64 + 1)
+        .fetch_all(database)
+        .await?;
+    let mut rows = not_too_many(rows, DOCUMENTS_MAX)?;
+    rows.sort_by_cached_key(|row| (row.at_ms, row.store.clone(), row.till, row.document));
+    let receipts = numbers(database, rows.iter().filter_map(|row| row.receipt).collect()).await?;
+    let receipt = |uid: Uuid| receipts.get(&uid).cloned().unwrap_or_else(|| uid.to_string());
+    let subject = |kind: &str, subject: &str| match SUBJECT_IS_WORD.contains(&kind) {
+        true => word(subject),
+        false => text(subject),
+    };
+    let made = ReportBuilder::new(rows)
+        .text("day", |row| row.business_day)
+        .text("store", |row| row.store.clone())
+        .text("till", |row| row.till)
+        .text("shift", |row| row.shift)
+        .column(ReportColumn::text("at"), |row| local_ms(row.at_ms, row.offset_s))
+        .word("kind", |row| row.kind.clone())
+        .text("operator", |row| row.operator.clone())
+        .column(ReportColumn::text("subject"), |row| subject(&row.kind, &row.subject))
+        .text("reason", |row| row.reason.clone())
+        .text("approver", |row| row.approver.clone().unwrap_or_default())
+        .money("amount", |row| row.amount)
+        .text("receipt", |row| row.receipt.map(receipt).unwrap_or_default());
+    Ok(made.table())
 }

@@ -1,21 +1,25 @@
 //! Cancelled receipts: goods were rung up but not paid for.
 
 use domain::rights::TillRight;
-use futures_util::future::BoxFuture;
 use sea_orm::DatabaseConnection;
-use web::report::ReportTable;
+use web::report::{Report, ReportArguments, ReportFuture, ReportResult, ReportSpec};
 
 use super::rows::{allowed, of_receipts, receipts};
-use super::{ReportArguments, ReportDefinition, ReportError};
+use super::trade_spec;
 
-pub const CANCELLED: ReportDefinition = ReportDefinition { name: "cancelled", by: &[], takes: &[], run };
+pub struct CancelledReport;
 
-fn run<'a>(
-    database: &'a DatabaseConnection,
-    arguments: &'a ReportArguments,
-) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
-    Box::pin(async move {
-        let found = receipts(database, "cancelled", arguments).await?;
-        Ok(allowed(of_receipts(found), &[TillRight::CancelReceipt]))
-    })
+impl Report<DatabaseConnection> for CancelledReport {
+    fn spec(&self) -> ReportSpec {
+        trade_spec("cancelled")
+    }
+
+    fn table<'a>(&'a self, database: &'a DatabaseConnection, arguments: &'a ReportArguments) -> ReportFuture<'a> {
+        Box::pin(read_table(database, arguments))
+    }
+}
+
+async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
+    let found = receipts(database, "cancelled", arguments).await?;
+    Ok(allowed(of_receipts(found), &[TillRight::CancelReceipt]))
 }

@@ -4,16 +4,13 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use db::QueryExt;
-use futures_util::future::BoxFuture;
 use futures_util::try_join;
 use sea_orm::sea_query::{Expr, Query, SelectStatement};
 use sea_orm::{DatabaseConnection, FromQueryResult};
-use web::report::{ReportBuilder, ReportTable};
+use web::report::{Report, ReportArguments, ReportBuilder, ReportError, ReportFuture, ReportResult, ReportSpec};
 
 use super::rows::{DOCUMENTS_MAX, not_too_many, operator_names, within};
-use super::{ReportArguments, ReportDefinition, ReportError};
-
-pub const CASHIERS: ReportDefinition = ReportDefinition { name: "cashiers", by: &[], takes: &[], run };
+use super::trade_spec;
 
 #[derive(Default, FromQueryResult)]
 struct CashierSales {
@@ -91,30 +88,37 @@ async fn read_figures(
     Ok(all)
 }
 
-fn run<'a>(
-    database: &'a DatabaseConnection,
-    arguments: &'a ReportArguments,
-) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
-    Box::pin(async move {
-        let all = read_figures(database, arguments).await?;
-        let names = operator_names(database, all.keys().map(String::as_str).collect()).await?;
-        let mut all = Vec::from_iter(all);
-        all.sort_by_key(|(_, sums)| Reverse(sums.voids.amount));
-        let rows = ReportBuilder::new(all)
-            .text("operator", |(operator, _)| operator.clone())
-            .text("operator_name", |(operator, _)| names.get(operator).cloned().unwrap_or_default())
-            .count("receipts", |(_, sums)| sums.sales.receipts)
-            .summed()
-            .money("net", |(_, sums)| sums.sales.net)
-            .summed()
-            .money("hand_discounts", |(_, sums)| sums.sales.discounts)
-            .summed()
-            .money("without_receipt", |(_, sums)| sums.sales.without_receipt)
-            .summed()
-            .count("voided_lines", |(_, sums)| sums.voids.lines)
-            .summed()
-            .money("voided", |(_, sums)| sums.voids.amount)
-            .summed();
-        Ok(rows.count("drawers_opened", |(_, sums)| sums.drawer_openings).summed().table())
-    })
+pub struct CashiersReport;
+
+impl Report<DatabaseConnection> for CashiersReport {
+    fn spec(&self) -> ReportSpec {
+        trade_spec("cashiers")
+    }
+
+    fn table<'a>(&'a self, database: &'a DatabaseConnection, arguments: &'a ReportArguments) -> ReportFuture<'a> {
+        Box::pin(read_table(database, arguments))
+    }
+}
+
+async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
+    let all = read_figures(database, arguments).await?;
+    let names = operator_names(database, all.keys().map(String::as_str).collect()).await?;
+    let mut all = Vec::from_iter(all);
+    all.sort_by_key(|(_, sums)| Reverse(sums.voids.amount));
+    let rows = ReportBuilder::new(all)
+        .text("operator", |(operator, _)| operator.clone())
+        .text("operator_name", |(operator, _)| names.get(operator).cloned().unwrap_or_default())
+        .count("receipts", |(_, sums)| sums.sales.receipts)
+        .summed()
+        .money("net", |(_, sums)| sums.sales.net)
+        .summed()
+        .money("hand_discounts", |(_, sums)| sums.sales.discounts)
+        .summed()
+        .money("without_receipt", |(_, sums)| sums.sales.without_receipt)
+        .summed()
+        .count("voided_lines", |(_, sums)| sums.voids.lines)
+        .summed()
+        .money("voided", |(_, sums)| sums.voids.amount)
+        .summed();
+    Ok(rows.count("drawers_opened", |(_, sums)| sums.drawer_openings).summed().table())
 }

@@ -1,22 +1,24 @@
 //! Net sales beside those of an earlier period, with the difference. Without dates it is the newest day of trade.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::{NaiveDate, TimeDelta};
 use domain::ids::StoreId;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::rounding::worth;
-use futures_util::future::BoxFuture;
 use futures_util::try_join;
 use sea_orm::DatabaseConnection;
-use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable, percent};
+use web::report::{
+    Report, ReportArguments, ReportBuilder, ReportError, ReportFuture, ReportParameter, ReportResult, ReportSpec,
+    ReportTable, percent,
+};
 use web::rights::StoreScope;
 
 use super::rows::operator_names;
 use super::sales::newest_day;
 use super::sums::{SalesSums, summed, summed_without};
-use super::{ReportArguments, ReportDefinition, ReportError, ReportParameter};
+use super::trade_spec;
 
 /// Without it, the same weekdays in the weeks just before.
 const WITH: ReportParameter = ReportParameter { name: "with", values: &["days_before", "year_before"] };
@@ -26,13 +28,6 @@ const LIKE_FOR_LIKE: ReportParameter = ReportParameter { name: "like_for_like", 
 const FIRST: ReportParameter = ReportParameter { name: "first", values: &["losses"] };
 /// Whole weeks, so that weekdays match.
 const YEAR: TimeDelta = TimeDelta::weeks(52);
-
-pub const COMPARE: ReportDefinition = ReportDefinition {
-    name: "compare",
-    by: &["store", "day", "hour", "till", "product", "group", "cashier"],
-    takes: &[WITH, LIKE_FOR_LIKE, FIRST],
-    run,
-};
 
 /// How long ago the other period was.
 pub fn distance(arguments: &ReportArguments) -> Option<TimeDelta> {
@@ -56,7 +51,8 @@ async fn stores_of(database: &DatabaseConnection, period: &ReportArguments) -> R
 async fn in_both(
     database: &DatabaseConnection,
     period: &ReportArguments,
-    [own, others]: [&BTreeSet<StoreId>; 2],
+    own: &BTreeSet<StoreId>,
+    others: &BTreeSet<StoreId>,
     by: &str,
 ) -> Result<BTreeMap<String, SalesSums>, ReportError> {
     let (both, rest): (Vec<_>, Vec<_>) = own.iter().cloned().partition(|store| others.contains(store));
@@ -69,65 +65,133 @@ async fn in_both(
     }
 }
 
-fn run<'a>(
-    database: &'a DatabaseConnection,
-    arguments: &'a ReportArguments,
-) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
-    Box::pin(async move {
-        let by = COMPARE.by.iter().find(|by| Some(**by) == arguments.by.as_deref()).unwrap_or(&COMPARE.by[0]);
-        let to = match arguments.to {
-            Some(to) => to,
-            None => newest_day(database, arguments).await?.or(arguments.from).unwrap_or_default(),
-        };
-        let now = ReportArguments { from: arguments.from.or(Some(to)), to: Some(to), ..arguments.clone() };
-        let distance = distance(&now).unwrap_or(YEAR);
-        let earlier = |day: Option<NaiveDate>| day.map(|day| day.checked_sub_signed(distance).unwrap_or(day));
-        let before = ReportArguments { from: earlier(now.from), to: earlier(now.to), ..now.clone() };
-        let periods = if is_like_for_like(arguments) {
-            let (these, those) = try_join!(stores_of(database, &now), stores_of(database, &before))?;
-            try_join!(in_both(database, &now, [&these, &those], by), in_both(database, &before, [&those, &these], by))?
-        } else {
-            try_join!(summed(database, &now, by, *by == "product"), summed(database, &before, by, *by == "product"))?
-        };
-        // Receipts or lines, and net sales, of both periods.
-        let mut all = BTreeMap::<String, [(i64, i64); 2]>::new();
-        let mut names = HashMap::new();
-        for (nth, period) in [periods.0, periods.1].into_iter().enumerate() {
-            for (key, sold) in period {
-                if *by == "product" && !names.contains_key(&key) {
-                    names.insert(key.clone(), sold.name);
-                }
-                let day = if *by == "day" && nth == 1 { key.parse::<NaiveDate>().ok() } else { None };
-                all.entry(day.map_or(key, |day| (day + distance).to_string())).or_default()[nth] =
-                    (sold.counted, sold.sales - sold.returns);
-            }
-        }
-        let mut all = Vec::from_iter(all);
-        if !["day", "hour"].contains(by) {
-            let sign = if arguments.chosen(FIRST.name).is_some() { 1 } else { -1 };
-            all.sort_by_key(|(_, [now, before])| sign * (now.1 - before.1));
-        }
-        if *by == "cashier" {
-            names = operator_names(database, all.iter().map(|it| it.0.as_str()).collect()).await?;
-        }
-        let mut rows = ReportBuilder::new(all).column(ReportColumn::text(by), |it| ReportCell::Text(it.0.clone()));
-        if matches!(*by, "product" | "cashier") {
-            let column = if *by == "product" { "item_name" } else { "operator_name" };
-            rows = rows.text(column, |it| names.get(&it.0).cloned().unwrap_or_default());
-        }
-        let rows = rows.money("net", |it| it.1[0].1).summed().money("net_before", |it| it.1[1].1).summed();
-        let rows = rows.money("difference", |it| it.1[0].1 - it.1[1].1).summed();
-        let rows = rows.quantity("percent", |it| percent(it.1[0].1 - it.1[1].1, it.1[1].1));
-        if matches!(*by, "product" | "group") {
-            return Ok(rows.table());
-        }
-        let rows = rows.count("receipts", |it| it.1[0].0).summed().count("receipts_before", |it| it.1[1].0).summed();
-        Ok(rows.money("basket", |it| average(it.1[0])).money("basket_before", |it| average(it.1[1])).table())
-    })
+pub struct CompareReport;
+
+impl Report<DatabaseConnection> for CompareReport {
+    fn spec(&self) -> ReportSpec {
+        trade_spec("compare").grouped_by(&["store", "day", "hour", "till", "product", "group", "cashier"]).taking(&[
+            WITH,
+            LIKE_FOR_LIKE,
+            FIRST,
+        ])
+    }
+
+    fn table<'a>(&'a self, database: &'a DatabaseConnection, arguments: &'a ReportArguments) -> ReportFuture<'a> {
+        Box::pin(read_table(database, arguments))
+    }
 }
 
-/// Minor units for each of `count`.
-pub(crate) fn average((count, minor): (i64, i64)) -> Option<i64> {
-    let [one, all] = [1, count].map(Quantity::from_thousandths);
+/// The sales of one row in one period.
+#[derive(Clone, Copy, Default)]
+struct PeriodSales {
+    /// By item or group these are lines.
+    receipts: i64,
+    net: i64,
+}
+
+impl PeriodSales {
+    fn of(sums: &SalesSums) -> PeriodSales {
+        PeriodSales { receipts: sums.counted, net: sums.sales - sums.returns }
+    }
+}
+
+#[derive(Default)]
+struct ComparedRow {
+    key: String,
+    /// Only items and cashiers have one.
+    name: String,
+    now: PeriodSales,
+    before: PeriodSales,
+}
+
+impl ComparedRow {
+    fn difference(&self) -> i64 {
+        self.now.net - self.before.net
+    }
+}
+
+async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
+    let by = CompareReport.spec().grouping(arguments);
+    let to = match arguments.to {
+        Some(to) => to,
+        None => newest_day(database, arguments).await?.or(arguments.from).unwrap_or_default(),
+    };
+    let now = ReportArguments { from: arguments.from.or(Some(to)), to: Some(to), ..arguments.clone() };
+    let distance = distance(&now).unwrap_or(YEAR);
+    let earlier = |day: Option<NaiveDate>| day.map(|day| day.checked_sub_signed(distance).unwrap_or(day));
+    let before = ReportArguments { from: earlier(now.from), to: earlier(now.to), ..now.clone() };
+    let (sums_now, sums_before) = if is_like_for_like(arguments) {
+        let (these, those) = try_join!(stores_of(database, &now), stores_of(database, &before))?;
+        try_join!(in_both(database, &now, &these, &those, by), in_both(database, &before, &those, &these, by))?
+    } else {
+        try_join!(summed(database, &now, by, by == "product"), summed(database, &before, by, by == "product"))?
+    };
+
+    let mut rows = side_by_side(sums_now, sums_before, (by == "day").then_some(distance));
+    if !matches!(by, "day" | "hour") {
+        let sign = if arguments.chosen(FIRST.name).is_some() { 1 } else { -1 };
+        rows.sort_by_key(|row| sign * row.difference());
+    }
+    if by == "cashier" {
+        let mut names = operator_names(database, rows.iter().map(|row| row.key.as_str()).collect()).await?;
+        for row in &mut rows {
+            row.name = names.remove(&row.key).unwrap_or_default();
+        }
+    }
+    Ok(table_of(rows, by))
+}
+
+/// Joins both periods in the order of their keys. If the keys are days, `day_shift` moves the earlier onto the later.
+fn side_by_side(
+    now: BTreeMap<String, SalesSums>,
+    before: BTreeMap<String, SalesSums>,
+    day_shift: Option<TimeDelta>,
+) -> Vec<ComparedRow> {
+    let mut rows = BTreeMap::new();
+    for (key, sums) in now {
+        rows.insert(key, ComparedRow { now: PeriodSales::of(&sums), name: sums.name, ..ComparedRow::default() });
+    }
+    for (key, sums) in before {
+        let later_day = day_shift.and_then(|shift| Some(key.parse::<NaiveDate>().ok()? + shift));
+        let key = later_day.map_or(key, |day| day.to_string());
+        let sales = PeriodSales::of(&sums);
+        let row = rows.entry(key).or_insert(ComparedRow { name: sums.name, ..ComparedRow::default() });
+        row.before = sales;
+    }
+    rows.into_iter().map(|(key, row)| ComparedRow { key, ..row }).collect()
+}
+
+fn table_of(rows: Vec<ComparedRow>, by: &'static str) -> ReportTable {
+    let report = ReportBuilder::new(&rows).text(by, |row| row.key.as_str());
+    let report = match by {
+        "product" => report.text("item_name", |row| row.name.as_str()),
+        "cashier" => report.text("operator_name", |row| row.name.as_str()),
+        _ => report,
+    };
+    let report = report
+        .money("net", |row| row.now.net)
+        .summed()
+        .money("net_before", |row| row.before.net)
+        .summed()
+        .money("difference", |row| row.difference())
+        .summed()
+        .quantity("percent", |row| percent(row.difference(), row.before.net));
+    if matches!(by, "product" | "group") {
+        return report.table();
+    }
+    report
+        .count("receipts", |row| row.now.receipts)
+        .summed()
+        .count("receipts_before", |row| row.before.receipts)
+        .summed()
+        .money("basket", |row| average(row.now.net, row.now.receipts))
+        .money("basket_before", |row| average(row.before.net, row.before.receipts))
+        .table()
+}
+
+/// Divides an amount in minor units by `count`, if that is positive.
+pub(crate) fn average(minor: i64, count: i64) -> Option<i64> {
+    let one = Quantity::from_thousandths(1);
+    let all = Quantity::from_thousandths(count);
     (count > 0).then(|| worth(Money::from_minor(minor), one, all).minor())
 }

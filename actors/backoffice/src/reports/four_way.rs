@@ -9,21 +9,19 @@ use db::{QueryExt, SelectExt};
 use domain::money::Money;
 use domain::receipt::ReceiptKind;
 use domain::tender::TenderKind;
-use futures_util::future::BoxFuture;
 use messages::v1::document::{DeviceTotals, ShiftClosed, ShiftTotals};
 use messages::v1::receipt::Receipt;
 use migrations::trade::shift;
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, FromQueryResult};
-use web::report::ReportTable;
+use web::report::{Report, ReportArguments, ReportError, ReportFuture, ReportParameter, ReportResult, ReportSpec};
 
 use super::reconcile;
 use super::rows::{DOCUMENTS_MAX, not_too_many, of_shifts, read_of, shifts, within};
-use super::{ReportArguments, ReportDefinition, ReportError, ReportParameter};
+use super::trade_spec;
 use crate::find_receipt::is_closed;
 
 const ONLY: ReportParameter = ReportParameter { name: "only", values: &["differences"] };
-pub const FOUR_WAY: ReportDefinition = ReportDefinition { name: "four_way", by: &[], takes: &[ONLY], run };
 
 /// Documents that are named for one difference.
 const NAMED_MAX: usize = 10;
@@ -167,53 +165,59 @@ impl ShiftCounts {
     }
 }
 
-fn run<'a>(
-    database: &'a DatabaseConnection,
-    arguments: &'a ReportArguments,
-) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
-    Box::pin(async move {
-        let closed = shifts(database, arguments, Condition::all().add(shift::Column::ClosedMs.is_not_null())).await?;
-        let sums =
-            "COUNT(*) AS receipts, CAST(SUM(CASE WHEN kind = 'sale' THEN total ELSE -total END) AS BIGINT) AS net";
-        let mut select = Query::select();
-        select.columns(["store", "till", "shift"]).expr(Expr::cust(sums)).from("receipt");
-        select.cond_where(within(arguments).add(Expr::cust("kind IN ('sale', 'return')")));
-        let mut stored = HashMap::new();
-        // By day too, so that SQLite stays on the index of days.
-        select.add_group_by([Expr::cust("business_day, store, till, shift")]);
-        for row in select.fetch_rows::<ShiftSumsRow>(database).await? {
-            let sums: &mut StoredSums = stored.entry((row.store, row.till, row.shift)).or_default();
-            sums.receipts += row.sums.receipts;
-            sums.net += row.sums.net;
+pub struct FourWayReport;
+
+impl Report<DatabaseConnection> for FourWayReport {
+    fn spec(&self) -> ReportSpec {
+        trade_spec("four_way").taking(&[ONLY])
+    }
+
+    fn table<'a>(&'a self, database: &'a DatabaseConnection, arguments: &'a ReportArguments) -> ReportFuture<'a> {
+        Box::pin(read_table(database, arguments))
+    }
+}
+
+async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
+    let closed = shifts(database, arguments, Condition::all().add(shift::Column::ClosedMs.is_not_null())).await?;
+    let sums = "COUNT(*) AS receipts, CAST(SUM(CASE WHEN kind = 'sale' THEN total ELSE -total END) AS BIGINT) AS net";
+    let mut select = Query::select();
+    select.columns(["store", "till", "shift"]).expr(Expr::cust(sums)).from("receipt");
+    select.cond_where(within(arguments).add(Expr::cust("kind IN ('sale', 'return')")));
+    let mut stored = HashMap::new();
+    // By day too, so that SQLite stays on the index of days.
+    select.add_group_by([Expr::cust("business_day, store, till, shift")]);
+    for row in select.fetch_rows::<ShiftSumsRow>(database).await? {
+        let sums: &mut StoredSums = stored.entry((row.store, row.till, row.shift)).or_default();
+        sums.receipts += row.sums.receipts;
+        sums.net += row.sums.net;
+    }
+    let mut all = Vec::new();
+    for shift in closed {
+        let totals = read_of(&shift, shift.totals.as_deref().unwrap_or_default())?;
+        let devices = devices_of(&shift)?;
+        let stored = stored.remove(&(shift.store.clone(), shift.till, shift.shift)).unwrap_or_default();
+        let mut counted = ShiftCounts { shift, totals, stored, devices };
+        counted.leave_out_earlier_payments(database).await?;
+        let mut findings = counted.findings(database).await?;
+        if findings.is_empty() && arguments.chosen(ONLY.name).is_none() {
+            findings.push(("ok", Vec::new()));
         }
-        let mut all = Vec::new();
-        for shift in closed {
-            let totals = read_of(&shift, shift.totals.as_deref().unwrap_or_default())?;
-            let devices = devices_of(&shift)?;
-            let stored = stored.remove(&(shift.store.clone(), shift.till, shift.shift)).unwrap_or_default();
-            let mut counted = ShiftCounts { shift, totals, stored, devices };
-            counted.leave_out_earlier_payments(database).await?;
-            let mut findings = counted.findings(database).await?;
-            if findings.is_empty() && arguments.chosen(ONLY.name).is_none() {
-                findings.push(("ok", Vec::new()));
-            }
-            all.push((counted, findings));
-        }
-        let rows = all.iter().flat_map(|(counted, findings)| findings.iter().map(move |finding| (counted, finding)));
-        let sum = |amounts: Vec<Money>| (!amounts.is_empty()).then(|| amounts.into_iter().sum::<Money>().minor());
-        let mut made = of_shifts(rows.collect(), |(counted, _)| &counted.shift)
-            .money("journal", |(counted, _)| counted.journal().minor())
-            .money("office", |(counted, _)| counted.stored.net);
-        if all.is_empty() || !all.iter().all(|(counted, _)| counted.had_no_fiscal_device()) {
-            made = made.money("fiscal", |(counted, _)| {
-                counted.devices.as_ref().and_then(|devices| devices.fiscal).map(Money::minor)
-            });
-        }
-        let made = made
-            .money("cashless", |(counted, _)| sum(counted.terminals().map(|(kind, _)| counted.paid_by(kind)).collect()))
-            .money("terminal", |(counted, _)| sum(counted.terminals().filter_map(|(_, reading)| reading).collect()))
-            .word("result", |(_, (result, _))| *result)
-            .text("document", |(_, (_, named))| named[..named.len().min(NAMED_MAX)].join(", "));
-        Ok(made.table())
-    })
+        all.push((counted, findings));
+    }
+    let rows = all.iter().flat_map(|(counted, findings)| findings.iter().map(move |finding| (counted, finding)));
+    let sum = |amounts: Vec<Money>| (!amounts.is_empty()).then(|| amounts.into_iter().sum::<Money>().minor());
+    let mut made = of_shifts(rows.collect(), |(counted, _)| &counted.shift)
+        .money("journal", |(counted, _)| counted.journal().minor())
+        .money("office", |(counted, _)| counted.stored.net);
+    if all.is_empty() || !all.iter().all(|(counted, _)| counted.had_no_fiscal_device()) {
+        made = made.money("fiscal", |(counted, _)| {
+            counted.devices.as_ref().and_then(|devices| devices.fiscal).map(Money::minor)
+        });
+    }
+    let made = made
+        .money("cashless", |(counted, _)| sum(counted.terminals().map(|(kind, _)| counted.paid_by(kind)).collect()))
+        .money("terminal", |(counted, _)| sum(counted.terminals().filter_map(|(_, reading)| reading).collect()))
+        .word("result", |(_, (result, _))| *result)
+        .text("document", |(_, (_, named))| named[..named.len().min(NAMED_MAX)].join(", "));
+    Ok(made.table())
 }

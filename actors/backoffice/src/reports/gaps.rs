@@ -5,9 +5,7 @@ use std::borrow::Cow;
 use chrono::NaiveDate;
 use domain::money::Money;
 use web::charts::BARS_MAX;
-use web::report::{ColumnKind, ReportCell, ReportTable};
-
-use super::ReportArguments;
+use web::report::{ColumnKind, ReportArguments, ReportCell, ReportTable};
 
 /// `made` with a row for each day of the period up to `today`, or for each hour from the first sale to the last. A long
 /// period is cut to one day more than a chart shows. Other groupings are returned as they are.

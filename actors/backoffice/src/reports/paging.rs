@@ -6,29 +6,17 @@ use chrono::NaiveDate;
 use db::QueryExt;
 use sea_orm::sea_query::{Expr, Order, Query};
 use sea_orm::{Condition, DatabaseConnection, DbErr, ExprTrait, FromQueryResult};
+use web::report::{PagingKey, ReportArguments, ReportRange};
 
-use super::ReportArguments;
 use super::rows::within;
 
-/// A business day of a store.
-pub type PagingKey = (NaiveDate, String);
-
-/// `None` leaves that end as the period has it.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ReportRange {
-    pub after: Option<PagingKey>,
-    pub last: Option<PagingKey>,
-}
-
-impl ReportRange {
-    /// The days themselves are narrowed by [`narrow`], so that any index of days serves.
-    pub(super) fn condition(&self) -> Condition {
-        let day = || Expr::col("business_day");
-        let store = || Expr::col("store");
-        Condition::all()
-            .add_option(self.after.as_ref().map(|key| day().gt(key.0).or(store().gt(&key.1))))
-            .add_option(self.last.as_ref().map(|key| day().lt(key.0).or(store().lte(&key.1))))
-    }
+/// The days themselves are narrowed by [`narrow`], so that any index of days serves.
+pub(super) fn condition(range: &ReportRange) -> Condition {
+    let day = || Expr::col("business_day");
+    let store = || Expr::col("store");
+    Condition::all()
+        .add_option(range.after.as_ref().map(|key| day().gt(key.day).or(store().gt(&key.store))))
+        .add_option(range.last.as_ref().map(|key| day().lt(key.day).or(store().lte(&key.store))))
 }
 
 /// The work of a page, in the units of [`COSTS`].
@@ -65,16 +53,17 @@ pub async fn narrow(
     let Some((_, table, counted, cost)) = COSTS.into_iter().find(|(name, ..)| *name == report) else {
         return Ok(arguments);
     };
-    let is_within =
-        |key: &PagingKey| arguments.from.is_none_or(|from| from <= key.0) && arguments.to.is_none_or(|to| key.0 <= to);
+    let is_within = |key: &PagingKey| {
+        arguments.from.is_none_or(|from| from <= key.day) && arguments.to.is_none_or(|to| key.day <= to)
+    };
     arguments.part.after = after.filter(is_within);
-    arguments.from = arguments.part.after.as_ref().map(|key| key.0).or(arguments.from);
+    arguments.from = arguments.part.after.as_ref().map(|key| key.day).or(arguments.from);
     let mut select = Query::select();
     select.columns(["business_day", "store"]).expr(Expr::cust(format!("CAST({cost} AS BIGINT) AS cost"))).from(table);
     select.cond_where(within(&arguments).add(Expr::cust(counted))).limit(BUDGET.cast_unsigned() + 1);
     select.order_by("business_day", Order::Asc).order_by("store", Order::Asc);
     arguments.part.last = last_key(&select.fetch_rows(database).await?);
-    arguments.to = arguments.part.last.as_ref().map(|key| key.0).or(arguments.to);
+    arguments.to = arguments.part.last.as_ref().map(|key| key.day).or(arguments.to);
     Ok(arguments)
 }
 
@@ -89,5 +78,5 @@ fn last_key(rows: &[RowCost]) -> Option<PagingKey> {
     let fitting = rows.iter().take_while(|row| has_other_key(row)).last();
     // The first key is taken even if it is over the budget by itself.
     let may_have_more = rows.len() > BUDGET as usize || rows.iter().any(has_other_key);
-    fitting.or(may_have_more.then_some(over)).map(|row| (row.business_day, row.store.clone()))
+    fitting.or(may_have_more.then_some(over)).map(|row| PagingKey { day: row.business_day, store: row.store.clone() })
 }

@@ -4,21 +4,18 @@
 mod sums;
 
 use db::{QueryExt, SelectExt};
-use futures_util::future::BoxFuture;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
 use migrations::trade::receipt::{Column as ReceiptColumn, Entity, Model};
 use migrations::trade::shift;
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, QueryFilter, QueryOrder, QuerySelect};
-use web::report::{ReportColumn, ReportTable};
+use web::report::{Report, ReportArguments, ReportColumn, ReportError, ReportFuture, ReportResult, ReportSpec};
 
 use super::rows::{of_shifts, read_of, shifts, text, word};
-use super::{ReportArguments, ReportDefinition, ReportError};
+use super::trade_spec;
 use crate::find_receipt::is_closed;
 use crate::ledger::check;
 use sums::ShiftSums;
-
-pub const RECONCILE: ReportDefinition = ReportDefinition { name: "reconcile", by: &[], takes: &[], run };
 
 /// Receipts read at a time.
 const PAGE_ROWS: u64 = 1_000;
@@ -34,27 +31,34 @@ struct Finding {
     text: String,
 }
 
-fn run<'a>(
-    database: &'a DatabaseConnection,
-    arguments: &'a ReportArguments,
-) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
-    Box::pin(async move {
-        let mut rows = Vec::new();
-        for shift in shifts(database, arguments, Condition::all().add(shift::Column::ClosedMs.is_not_null())).await? {
-            let (receipts, mut findings) = check_shift(database, &shift).await?;
-            if findings.is_empty() {
-                findings.push(Finding { number: String::new(), text: OK.to_owned() });
-            }
-            findings.truncate(TOLD_MAX);
-            rows.extend(findings.into_iter().map(|finding| (shift.clone(), receipts, finding)));
+pub struct ReconcileReport;
+
+impl Report<DatabaseConnection> for ReconcileReport {
+    fn spec(&self) -> ReportSpec {
+        trade_spec("reconcile")
+    }
+
+    fn table<'a>(&'a self, database: &'a DatabaseConnection, arguments: &'a ReportArguments) -> ReportFuture<'a> {
+        Box::pin(read_table(database, arguments))
+    }
+}
+
+async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
+    let mut rows = Vec::new();
+    for shift in shifts(database, arguments, Condition::all().add(shift::Column::ClosedMs.is_not_null())).await? {
+        let (receipts, mut findings) = check_shift(database, &shift).await?;
+        if findings.is_empty() {
+            findings.push(Finding { number: String::new(), text: OK.to_owned() });
         }
-        let result = |found: &str| if [OK, MISSING].contains(&found) { word(found) } else { text(found) };
-        let made = of_shifts(rows, |(shift, ..)| shift)
-            .count("receipts", |(_, receipts, _)| *receipts)
-            .text("number", |(.., finding)| finding.number.clone())
-            .column(ReportColumn::text("result"), |(.., finding)| result(&finding.text));
-        Ok(made.table())
-    })
+        findings.truncate(TOLD_MAX);
+        rows.extend(findings.into_iter().map(|finding| (shift.clone(), receipts, finding)));
+    }
+    let result = |found: &str| if [OK, MISSING].contains(&found) { word(found) } else { text(found) };
+    let made = of_shifts(rows, |(shift, ..)| shift)
+        .count("receipts", |(_, receipts, _)| *receipts)
+        .text("number", |(.., finding)| finding.number.clone())
+        .column(ReportColumn::text("result"), |(.., finding)| result(&finding.text));
+    Ok(made.table())
 }
 
 /// The numbers of the shift's receipts that are missing or wrong. Without any, the ones that are missing are its last.

@@ -16,9 +16,9 @@ use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
 use serde::de::DeserializeOwned;
 use uuid::Uuid;
-use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable};
+use web::report::{ReportArguments, ReportBuilder, ReportCell, ReportColumn, ReportError, ReportTable};
 
-use super::{ReportArguments, ReportError};
+use super::paging;
 use crate::find_receipt::{ReceiptNumberRow, select_numbers};
 
 /// Limit per report: each document is decoded in full, and nobody reads a longer list.
@@ -78,7 +78,7 @@ pub(super) fn within(arguments: &ReportArguments) -> Condition {
         .add_option(arguments.to.filter(|_| period.is_none()).map(|to| day().lte(to)))
         .add_option(arguments.store.as_deref().map(|code| store.eq(code)))
         .add_option(arguments.allowed.only().map(|codes| Expr::col("store").is_in(codes)))
-        .add(arguments.part.condition())
+        .add(paging::condition(&arguments.part))
 }
 
 pub(super) fn not_too_many<T>(rows: Vec<T>, rows_max: usize) -> Result<Vec<T>, ReportError> {

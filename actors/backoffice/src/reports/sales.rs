@@ -10,55 +10,67 @@ use std::collections::{BTreeMap, BTreeSet};
 use chrono::NaiveDate;
 use db::QueryExt;
 use domain::vat::VatRate;
-use futures_util::future::BoxFuture;
 use link::datasets::read::by_keys;
 use messages::v1::catalogue::{ITEMS, Item};
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{DatabaseConnection, ExprTrait};
-use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable};
+use web::report::{
+    Report, ReportArguments, ReportBuilder, ReportCell, ReportColumn, ReportError, ReportFuture, ReportResult,
+    ReportSpec,
+};
 
 use super::rows::{operator_names, within};
 use super::sums::summed;
-use super::{ReportArguments, ReportDefinition, ReportError};
+use super::trade_spec;
 
 const BY: [&str; 9] = ["day", "store", "till", "product", "hour", "tender", "vat", "group", "cashier"];
 
-pub const SALES: ReportDefinition = ReportDefinition { name: "sales", by: &BY, takes: &[], run };
-pub const STORE_SALES: ReportDefinition = ReportDefinition { name: "store_sales", by: &BY, takes: &[], run };
+pub const SALES: SalesReport = SalesReport { name: "sales" };
+/// Till scripts run this one on a store's own database.
+pub const STORE_SALES: SalesReport = SalesReport { name: "store_sales" };
 
-fn run<'a>(
-    database: &'a DatabaseConnection,
-    arguments: &'a ReportArguments,
-) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
-    Box::pin(async move {
-        let by = BY.into_iter().find(|by| Some(*by) == arguments.by.as_deref()).unwrap_or(BY[0]);
-        let mut rows = Vec::from_iter(summed(database, arguments, by, false).await?);
-        let rate = |key: &str| VatRate::from_number(key.parse().unwrap_or_default());
-        if by == "vat" {
-            rows.sort_by_key(|(key, _)| rate(key));
-        }
-        let key = |key: &str| match by {
-            "tender" => ReportCell::Word(key.to_owned()),
-            "vat" if rate(key) == VatRate::None => ReportCell::Word(rate(key).to_string()),
-            "vat" => ReportCell::Text(rate(key).to_string()),
-            _ => ReportCell::Text(key.to_owned()),
-        };
-        let mut made = ReportBuilder::new(&rows).column(ReportColumn::text(by), |row| key(&row.0));
-        if by == "cashier" {
-            let names = operator_names(database, rows.iter().map(|row| row.0.as_str()).collect()).await?;
-            made = made.text("operator_name", |row| names.get(&row.0).cloned().unwrap_or_default());
-        }
-        // Receipt counts by tender or rate cannot be summed: a receipt may have several of each.
-        let counted = ReportColumn::count(if matches!(by, "product" | "group") { "lines" } else { "receipts" });
-        let made = made.column(ReportColumn { summed: !matches!(by, "tender" | "vat"), ..counted }, |row| {
-            ReportCell::Count(row.1.counted)
-        });
-        let made = made.money("sales", |row| row.1.sales).summed().money("returns", |row| row.1.returns).summed();
-        let made = made.money("net", |row| row.1.sales - row.1.returns).summed();
-        // When grouping by rate the key column is named "vat", so the amount needs another name.
-        let vat = if by == "vat" { "vat_amount" } else { "vat" };
-        Ok(if by == "tender" { made.table() } else { made.money(vat, |row| row.1.vat).summed().table() })
-    })
+pub struct SalesReport {
+    pub name: &'static str,
+}
+
+impl Report<DatabaseConnection> for SalesReport {
+    fn spec(&self) -> ReportSpec {
+        trade_spec(self.name).grouped_by(&BY)
+    }
+
+    fn table<'a>(&'a self, database: &'a DatabaseConnection, arguments: &'a ReportArguments) -> ReportFuture<'a> {
+        Box::pin(read_table(database, arguments))
+    }
+}
+
+async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
+    let by = SALES.spec().grouping(arguments);
+    let mut rows = Vec::from_iter(summed(database, arguments, by, false).await?);
+    let rate = |key: &str| VatRate::from_number(key.parse().unwrap_or_default());
+    if by == "vat" {
+        rows.sort_by_key(|(key, _)| rate(key));
+    }
+    let key = |key: &str| match by {
+        "tender" => ReportCell::Word(key.to_owned()),
+        "vat" if rate(key) == VatRate::None => ReportCell::Word(rate(key).to_string()),
+        "vat" => ReportCell::Text(rate(key).to_string()),
+        _ => ReportCell::Text(key.to_owned()),
+    };
+    let mut made = ReportBuilder::new(&rows).column(ReportColumn::text(by), |(label, _)| key(label));
+    if by == "cashier" {
+        let names = operator_names(database, rows.iter().map(|(number, _)| number.as_str()).collect()).await?;
+        made = made.text("operator_name", |(number, _)| names.get(number).cloned().unwrap_or_default());
+    }
+    // Receipt counts by tender or rate cannot be summed: a receipt may have several of each.
+    let counted = ReportColumn::count(if matches!(by, "product" | "group") { "lines" } else { "receipts" });
+    let made = made.column(ReportColumn { summed: !matches!(by, "tender" | "vat"), ..counted }, |(_, sums)| {
+        ReportCell::Count(sums.counted)
+    });
+    let made = made.money("sales", |(_, sums)| sums.sales).summed().money("returns", |(_, sums)| sums.returns).summed();
+    let made = made.money("net", |(_, sums)| sums.sales - sums.returns).summed();
+    // When grouping by rate the key column is named "vat", so the amount needs another name.
+    let vat = if by == "vat" { "vat_amount" } else { "vat" };
+    Ok(if by == "tender" { made.table() } else { made.money(vat, |(_, sums)| sums.vat).summed().table() })
 }
 
 /// The names of sold items.

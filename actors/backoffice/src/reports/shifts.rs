@@ -3,56 +3,60 @@
 use std::collections::HashMap;
 
 use db::QueryExt;
-use futures_util::future::BoxFuture;
 use messages::v1::document::ShiftTotals;
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{Condition, DatabaseConnection, ExprTrait, FromQueryResult};
-use web::report::{ReportColumn, ReportTable};
+use web::report::{Report, ReportArguments, ReportColumn, ReportError, ReportFuture, ReportResult, ReportSpec};
 
 use super::rows::{local_ms, of_shifts, opening_time, read_of, shifts, within};
-use super::{ReportArguments, ReportDefinition, ReportError};
+use super::trade_spec;
 
-pub const SHIFTS: ReportDefinition = ReportDefinition { name: "shifts", by: &[], takes: &[], run };
+pub struct ShiftsReport;
 
-fn run<'a>(
-    database: &'a DatabaseConnection,
-    arguments: &'a ReportArguments,
-) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
-    Box::pin(async move {
-        let mut rows = Vec::new();
-        let shifts = shifts(database, arguments, Condition::all()).await?;
-        let mut open = running_totals(database, arguments).await?;
-        for shift in shifts {
-            let figures = match &shift.totals {
-                Some(body) => closed(&read_of(&shift, body)?),
-                None => open.remove(&(shift.store.clone(), shift.till, shift.shift)).unwrap_or_default(),
-            };
-            rows.push((shift, figures));
-        }
-        let made = of_shifts(rows, |(shift, _)| shift)
-            .column(ReportColumn::text("opened"), |(shift, _)| opening_time(shift))
-            .column(ReportColumn::text("closed"), |(shift, _)| local_ms(shift.closed_ms, shift.offset_s))
-            .text("operator", |(shift, _)| shift.operator.clone())
-            .count("receipts", |(_, made)| made.receipts)
-            .summed()
-            .money("sales", |(_, made)| made.sales)
-            .summed()
-            .money("returns", |(_, made)| made.returns)
-            .summed()
-            .money("net", |(_, made)| made.sales - made.returns)
-            .summed()
-            .count("cancelled", |(_, made)| made.cancelled)
-            .summed()
-            .money("cancelled_total", |(_, made)| made.cancelled_total)
-            .summed()
-            .money("expected", |(_, made)| made.expected)
-            .summed()
-            .money("counted", |(shift, _)| shift.counted)
-            .summed()
-            .money("over_short", |(shift, _)| shift.over_short)
-            .summed();
-        Ok(made.table())
-    })
+impl Report<DatabaseConnection> for ShiftsReport {
+    fn spec(&self) -> ReportSpec {
+        trade_spec("shifts")
+    }
+
+    fn table<'a>(&'a self, database: &'a DatabaseConnection, arguments: &'a ReportArguments) -> ReportFuture<'a> {
+        Box::pin(read_table(database, arguments))
+    }
+}
+
+async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
+    let mut rows = Vec::new();
+    let shifts = shifts(database, arguments, Condition::all()).await?;
+    let mut open = running_totals(database, arguments).await?;
+    for shift in shifts {
+        let figures = match &shift.totals {
+            Some(body) => closed(&read_of(&shift, body)?),
+            None => open.remove(&(shift.store.clone(), shift.till, shift.shift)).unwrap_or_default(),
+        };
+        rows.push((shift, figures));
+    }
+    let made = of_shifts(rows, |(shift, _)| shift)
+        .column(ReportColumn::text("opened"), |(shift, _)| opening_time(shift))
+        .column(ReportColumn::text("closed"), |(shift, _)| local_ms(shift.closed_ms, shift.offset_s))
+        .text("operator", |(shift, _)| shift.operator.clone())
+        .count("receipts", |(_, made)| made.receipts)
+        .summed()
+        .money("sales", |(_, made)| made.sales)
+        .summed()
+        .money("returns", |(_, made)| made.returns)
+        .summed()
+        .money("net", |(_, made)| made.sales - made.returns)
+        .summed()
+        .count("cancelled", |(_, made)| made.cancelled)
+        .summed()
+        .money("cancelled_total", |(_, made)| made.cancelled_total)
+        .summed()
+        .money("expected", |(_, made)| made.expected)
+        .summed()
+        .money("counted", |(shift, _)| shift.counted)
+        .summed()
+        .money("over_short", |(shift, _)| shift.over_short)
+        .summed();
+    Ok(made.table())
 }
 
 #[derive(Default)]

@@ -4,15 +4,15 @@
 
 use db::QueryExt;
 use domain::vat::VatRate;
-use futures_util::future::BoxFuture;
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{DatabaseConnection, FromQueryResult};
-use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable};
+use web::report::{
+    Report, ReportArguments, ReportBuilder, ReportCell, ReportColumn, ReportError, ReportFuture, ReportResult,
+    ReportSpec,
+};
 
 use super::rows::{DOCUMENTS_MAX, not_too_many, within};
-use super::{ReportArguments, ReportDefinition, ReportError};
-
-pub const TAXES: ReportDefinition = ReportDefinition { name: "taxes", by: &["tax", "store", "day"], takes: &[], run };
+use super::trade_spec;
 
 /// Amounts are in minor units.
 #[derive(FromQueryResult)]
@@ -33,28 +33,35 @@ impl TaxRow {
     }
 }
 
-fn run<'a>(
-    database: &'a DatabaseConnection,
-    arguments: &'a ReportArguments,
-) -> BoxFuture<'a, Result<ReportTable, ReportError>> {
-    Box::pin(async move {
-        let by = TAXES.by.iter().copied().find(|by| Some(*by) == arguments.by.as_deref()).filter(|by| *by != "tax");
-        let mut found = read(database, arguments, by).await?;
-        found.sort_by_key(|row| (row.key.clone(), row.rate() == VatRate::None, row.tax_name.clone(), row.rate()));
-        let mut rows = ReportBuilder::new(&found);
-        if let Some(by) = by {
-            rows = rows.text(by, |row| row.key.clone());
-        }
-        let rows = rows.column(ReportColumn::text("tax_name"), |row| match (row.tax_name.as_str(), row.rate()) {
-            ("", VatRate::None) => ReportCell::Word("untaxed".to_owned()),
-            ("", _) => ReportCell::Word("unnamed_tax".to_owned()),
-            (name, _) => ReportCell::Text(name.to_owned()),
-        });
-        let percent = |rate: VatRate| if rate == VatRate::None { String::new() } else { rate.to_string() };
-        let rows = rows.text("tax_rate", |row| percent(row.rate())).count("tax_receipts", |row| row.receipts);
-        let rows = rows.money("tax_base", |row| row.base).money("exempt_sales", |row| row.exempt);
-        Ok(rows.money("tax_amount", |row| row.tax).summed().table())
-    })
+pub struct TaxesReport;
+
+impl Report<DatabaseConnection> for TaxesReport {
+    fn spec(&self) -> ReportSpec {
+        trade_spec("taxes").grouped_by(&["tax", "store", "day"])
+    }
+
+    fn table<'a>(&'a self, database: &'a DatabaseConnection, arguments: &'a ReportArguments) -> ReportFuture<'a> {
+        Box::pin(read_table(database, arguments))
+    }
+}
+
+async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
+    let by = Some(TaxesReport.spec().grouping(arguments)).filter(|by| *by != "tax");
+    let mut found = read(database, arguments, by).await?;
+    found.sort_by_key(|row| (row.key.clone(), row.rate() == VatRate::None, row.tax_name.clone(), row.rate()));
+    let mut rows = ReportBuilder::new(&found);
+    if let Some(by) = by {
+        rows = rows.text(by, |row| row.key.clone());
+    }
+    let rows = rows.column(ReportColumn::text("tax_name"), |row| match (row.tax_name.as_str(), row.rate()) {
+        ("", VatRate::None) => ReportCell::Word("untaxed".to_owned()),
+        ("", _) => ReportCell::Word("unnamed_tax".to_owned()),
+        (name, _) => ReportCell::Text(name.to_owned()),
+    });
+    let percent = |rate: VatRate| if rate == VatRate::None { String::new() } else { rate.to_string() };
+    let rows = rows.text("tax_rate", |row| percent(row.rate())).count("tax_receipts", |row| row.receipts);
+    let rows = rows.money("tax_base", |row| row.base).money("exempt_sales", |row| row.exempt);
+    Ok(rows.money("tax_amount", |row| row.tax).summed().table())
 }
 
 async fn read(

@@ -95,7 +95,7 @@ async fn the_audit_by_kind() {
     let refusal = async |name: &str, more: (&str, &str)| {
         let more = [(more.0.to_owned(), more.1.to_owned())].into();
         let arguments = ReportArguments { more, ..ReportArguments::default() };
-        reports::find(name).unwrap().run(&shop.database.reader, &arguments).await.unwrap_err().to_string()
+        reports::REPORTS.find(name).unwrap().run(&shop.database.reader, &arguments).await.unwrap_err().to_string()
     };
     expect![[r#"report "cash" takes no "kind""#]].assert_eq(&refusal("cash", ("kind", "loan")).await);
     expect![[r#""without_receipt" of report "returns" cannot be "no": choose one of yes"#]]
@@ -124,7 +124,7 @@ fn the_audit_knows_all_kinds() {
         JournalBroken,
     ];
     let words = kinds.map(|kind| serde_json::to_value(kind).unwrap().as_str().unwrap().to_owned());
-    assert_eq!(reports::find("audit").unwrap().takes[0].values, words);
+    assert_eq!(reports::REPORTS.find("audit").unwrap().spec().takes[0].values, words);
 }
 
 #[tokio::test]

@@ -4,7 +4,7 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use backoffice::ledger::TradeLedger;
-use backoffice::reports::{self, ReportArguments};
+use backoffice::reports;
 use backoffice::{incidents, rebuild};
 use chrono::{DateTime, FixedOffset, TimeDelta};
 use db::database::{Database, Location};
@@ -23,7 +23,7 @@ use messages::v1::receipt::{Receipt, ReceiptLine, ReceiptTender, VatSum};
 use migrations::ServerMigrator;
 use sea_orm::ConnectionTrait;
 use uuid::Uuid;
-use web::report::render;
+use web::report::{ReportArguments, render};
 
 mod answers;
 mod documents;
@@ -196,13 +196,13 @@ impl Shop {
     async fn csv(&self, name: &str, more: &[(&str, &str)]) -> String {
         let more = more.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
         let arguments = ReportArguments { more, ..ReportArguments::default() };
-        let table = reports::find(name).unwrap().run(&self.database.reader, &arguments).await.unwrap();
+        let table = reports::REPORTS.find(name).unwrap().run(&self.database.reader, &arguments).await.unwrap();
         String::from_utf8(render::csv(&table)).unwrap()
     }
 
     async fn report(&self, by: &str, expected: Expect) {
         let arguments = ReportArguments { by: Some(by.to_owned()), ..ReportArguments::default() };
-        let table = reports::find("sales").unwrap().run(&self.database.reader, &arguments).await.unwrap();
+        let table = reports::REPORTS.find("sales").unwrap().run(&self.database.reader, &arguments).await.unwrap();
         expected.assert_eq(&render::text(&table));
     }
 

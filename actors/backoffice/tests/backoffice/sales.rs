@@ -98,7 +98,7 @@ async fn a_report_takes_days_and_a_store_and_refuses_what_it_does_not_know() {
             store: store.map(str::to_owned),
             ..ReportArguments::default()
         };
-        reports::find("store_sales").unwrap().run(&shop.database.reader, &arguments).await
+        reports::REPORTS.find("store_sales").unwrap().run(&shop.database.reader, &arguments).await
     };
     let table = run("store", "2026-11-26", "2026-11-26", None).await.unwrap();
     expect![[r#"
@@ -115,7 +115,7 @@ async fn a_report_takes_days_and_a_store_and_refuses_what_it_does_not_know() {
     let refusal = run("day", "2026-11-27", "2026-11-26", None).await.unwrap_err().to_string();
     expect!["the first day, 2026-11-27, is after the last, 2026-11-26"].assert_eq(&refusal);
     expect![[r#"there is no report "profit": choose one of sales, store_sales, shifts, cash, returns, cancelled, voids, voids_by_cashier, audit, reconcile, compare, weekdays, cashiers, four_way, taxes"#]]
-        .assert_eq(&reports::find("profit").unwrap_err().to_string());
+        .assert_eq(&reports::REPORTS.find("profit").err().unwrap().to_string());
 }
 
 #[tokio::test]

@@ -39,7 +39,7 @@ async fn voided_lines_are_listed_once_and_summed_by_cashier() {
     );
     let own = ReportArguments { allowed: StoreScope(vec![StoreId::new("S2").unwrap()]), ..ReportArguments::default() };
     for name in ["voids", "voids_by_cashier"] {
-        assert_eq!(reports::find(name).unwrap().run(&shop.database.reader, &own).await.unwrap().rows.len(), 1);
+        assert_eq!(reports::REPORTS.find(name).unwrap().run(&shop.database.reader, &own).await.unwrap().rows.len(), 1);
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use domain::ids::StoreId;
 use domain::item::Item;
 use domain::promotion::PromotionGoods;
 use domain::{require, validation_error};
@@ -71,7 +72,7 @@ pub(super) async fn stores(book: &PromotionBook, text: &str) -> Result<BTreeSet<
     let directory = book.directory();
     let place = |name: &str| {
         let name = if zones.contains_key(name) { name } else { directory.code_of(name) };
-        let is_store = name.parse().is_ok_and(|code| directory.stores.contains_key(&code));
+        let is_store = name.parse::<StoreId>().is_ok_and(|code| directory.stores.contains_key(&code));
         let is_known = is_store || zones.contains_key(name) || zones.values().any(|it| it.contains(name));
         require!(is_known, "stores", "bad-store", given = name);
         Ok(name.to_owned())

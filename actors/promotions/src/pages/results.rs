@@ -2,28 +2,28 @@
 
 use actix_web::web::{Path, Query};
 use chrono::NaiveDate;
-use domain::money::Money;
 use domain::promotion::{Promotion, coupon};
 use domain::validation::check_range;
-use sea_orm::TryGetable;
 use web::forms::{FieldKind, Form, FormData, text};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::page_layout::{Flash, Section};
-use web::report::{ReportBuilder, ReportTable, export};
+use web::page_layout::{Flash, ROWS_SHOWN, Section};
+use web::report::{Report, ReportArguments, ReportBuilder, ReportCell, ReportTable, export};
 use web::rights::{Right, ViewSales};
 
 use super::editor::field;
 use super::{EXPLAIN, EditorPage, PROMOTIONS, refusal, render, typed};
 use crate::book::PromotionBook;
 use crate::explain;
-use crate::tally::{PromotionSums, sums};
+use crate::reports::results::{PROMOTION, PromotionResultsReport};
 
 /// Coupons in one file.
 const RUN_MAX: u32 = 100_000;
 
-fn figures<K: TryGetable>(rows: ReportBuilder<PromotionSums<K>>) -> ReportTable {
-    rows.count("receipts", |row| row.receipts).money("sales", |row| row.sales).money("given", |row| row.given).table()
+async fn results_by(book: &PromotionBook, promotion: &Promotion, by: &str) -> Result<ReportTable, HttpError> {
+    let more = [(PROMOTION.name.to_owned(), promotion.id.to_string())].into();
+    let arguments = ReportArguments { by: Some(by.to_owned()), more, ..ReportArguments::default() };
+    PromotionResultsReport.run(&book.database.reader, &arguments).await.map_err(HttpError::internal)
 }
 
 pub(super) async fn sections(
@@ -31,22 +31,25 @@ pub(super) async fn sections(
     promotion: &Promotion,
 ) -> Result<Vec<Section>, HttpError> {
     let l10n = &page.l10n;
-    let id = promotion.id;
-    let reader = &page.database.reader;
+
     let mut all = Section::new(l10n.tr("results")).note(l10n.tr("results-note"));
-    let Some(PromotionSums { receipts, sales, given, .. }) =
-        sums::<i64>(reader, id, "promotion", "label").await.map_err(HttpError::internal)?.pop()
-    else {
+    let mut days = results_by(page, promotion, "day").await?;
+    if days.rows.is_empty() {
         return Ok(vec![all.note(l10n.tr("results-none"))]);
-    };
-    let money = |minor| l10n.money(Money::from_minor(minor));
-    let facts =
-        [("column-receipts", l10n.count(receipts)), ("column-sales", money(sales)), ("column-given", money(given))];
-    all.facts = facts.map(|(key, value)| (l10n.tr(key), value)).into();
-    let days = sums::<NaiveDate>(reader, id, "business_day", "label").await.map_err(HttpError::internal)?;
-    let stores = sums::<String>(reader, id, "store", "sales").await.map_err(HttpError::internal)?;
-    let days = figures(ReportBuilder::new(days).text("day", |row| l10n.day(row.label)));
-    let stores = figures(ReportBuilder::new(stores).text("store", |row| row.label.clone()));
+    }
+    let totals = days.columns.iter().zip(days.totals());
+    all.facts = totals.filter_map(|(column, total)| Some((column.title(l10n), total?.display(l10n)))).collect();
+    all.links
+        .push((l10n.tr("results-report"), format!("/reports/promotion_results?by=day&promotion={}", promotion.id)));
+
+    let mut stores = results_by(page, promotion, "store").await?;
+    stores.rows.truncate(ROWS_SHOWN);
+    days.rows.truncate(ROWS_SHOWN);
+    for row in &mut days.rows {
+        if let Ok(day) = row[0].to_string().parse::<NaiveDate>() {
+            row[0] = ReportCell::Text(l10n.day(day));
+        }
+    }
     Ok(vec![
         all.table(l10n, &days, "", |_| None),
         Section::new(l10n.tr("results-stores")).table(l10n, &stores.with_names(&page.directory()), "", |_| None),

@@ -233,11 +233,11 @@ setup-doors-minutes = Minutes before the start when doors open
 ## Reports
 sales-title = Ticket sales
 sales-report = Report
-sales-session = By session
-sales-tariff = By tariff
-sales-till = By till
-sales-box-office = Box-office export
-sales-incidents = Incidents
+report-tickets-session = By session
+report-tickets-tariff = By tariff
+report-tickets-till = By till
+report-tickets-box-office = Box-office export
+report-tickets-incidents = Incidents
 sales-none = Nothing in this period.
 sales-ticket-number = Number, as 2-117
 sales-block = Block the ticket

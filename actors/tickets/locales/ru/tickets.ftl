@@ -233,11 +233,11 @@ setup-doors-minutes = За сколько минут до начала откр�
 ## Reports
 sales-title = Продажи билетов
 sales-report = Отчёт
-sales-session = По сеансам
-sales-tariff = По тарифам
-sales-till = По кассам
-sales-box-office = Выгрузка кассовых сборов
-sales-incidents = Происшествия
+report-tickets-session = По сеансам
+report-tickets-tariff = По тарифам
+report-tickets-till = По кассам
+report-tickets-box-office = Выгрузка кассовых сборов
+report-tickets-incidents = Происшествия
 sales-none = За этот период ничего нет.
 sales-ticket-number = Номер, например 2-117
 sales-block = Заблокировать билет

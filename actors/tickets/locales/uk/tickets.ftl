@@ -233,11 +233,11 @@ setup-doors-minutes = За скільки хвилин до початку ві�
 ## Reports
 sales-title = Продажі квитків
 sales-report = Звіт
-sales-session = За сеансами
-sales-tariff = За тарифами
-sales-till = За касами
-sales-box-office = Вивантаження касових зборів
-sales-incidents = Інциденти
+report-tickets-session = За сеансами
+report-tickets-tariff = За тарифами
+report-tickets-till = За касами
+report-tickets-box-office = Вивантаження касових зборів
+report-tickets-incidents = Інциденти
 sales-none = За цей період нічого немає.
 sales-ticket-number = Номер, наприклад 2-117
 sales-block = Заблокувати квиток

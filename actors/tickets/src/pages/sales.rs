@@ -2,22 +2,27 @@
 
 use actix_web::web::Query;
 use chrono::NaiveDate;
-use strum::VariantArray;
 use web::address::escaped;
 use web::body::FormBody;
 use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, choice, text};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{PageLayout, Section, redirect};
-use web::report::export;
+use web::report::{ReportArguments, ReportError, ReportSpec, export};
 use web::rights::ViewSales;
 
 use super::ManagerPage;
 use crate::admission::BarReason;
-use crate::reports::{ROWS_MAX, TicketReport};
+use crate::reports::REPORTS;
 use crate::tree::TicketServer;
 
 pub(super) const PATH: &str = "/tickets/sales";
+/// The address of this page leaves out the beginning that the names of all its reports share.
+const NAME_PREFIX: &str = "tickets_";
+
+fn short_name(spec: &ReportSpec) -> &'static str {
+    spec.name.trim_start_matches(NAME_PREFIX)
+}
 
 async fn ticket(page: &Page<ViewSales, TicketServer>, number: &str) -> Section {
     let l10n = &page.l10n;
@@ -49,26 +54,30 @@ pub(super) async fn page(page: Page<ViewSales, TicketServer>, query: Query<FormD
     };
     let from = day("from")?;
     let to = day("to")?;
-    let by = text(&query, "by");
-    let report =
-        if by.is_empty() { TicketReport::Session } else { by.parse().map_err(|_| unknown("form-not-choice", by))? };
-    let table = report.run(&page.database.reader, [from, to]).await.map_err(HttpError::internal)?;
-    if table.rows.len() > ROWS_MAX {
-        return Err(HttpError::too_large(l10n.tr_with("bad-report-size", [("max", ROWS_MAX.into())])));
-    }
+    let report = match text(&query, "by") {
+        "" => REPORTS.reports[0],
+        given => REPORTS.find(&format!("{NAME_PREFIX}{given}")).map_err(|_| unknown("form-not-choice", given))?,
+    };
+    let table = report.table(&page.database.reader, &ReportArguments::between(from, to)).await;
+    let table = table.map_err(|error| match error {
+        ReportError::TooLong { rows_max } => {
+            HttpError::too_large(l10n.tr_with("bad-report-size", [("max", rows_max.into())]))
+        }
+        other => HttpError::internal(other),
+    })?;
     if !text(&query, "format").is_empty() {
         return export::respond_off_thread("tickets", text(&query, "format").to_owned(), table).await;
     }
-    let title = |report: &TicketReport| l10n.tr(&format!("sales-{}", <&str>::from(report).replace('_', "-")));
-    let reports = TicketReport::VARIANTS.iter().map(|report| choice(<&str>::from(report), title(report))).collect();
+    let name = short_name(&report.spec());
+    let specs = REPORTS.reports.iter().map(|report| report.spec());
+    let reports = specs.map(|spec| choice(short_name(&spec), spec.title(l10n))).collect();
     let filter = vec![
-        Field::new("by", l10n.tr("sales-report"), FieldKind::Choice(reports)).with(<&str>::from(report)),
+        Field::new("by", l10n.tr("sales-report"), FieldKind::Choice(reports)).with(name),
         Field::new("from", l10n.tr("period-from"), FieldKind::Day).with(from.to_string()),
         Field::new("to", l10n.tr("period-to"), FieldKind::Day).with(to.to_string()),
     ];
-    let section = Section::new(title(&report)).table(l10n, &table, &l10n.tr("sales-none"), |_| None);
-    let mut section =
-        section.totals(l10n, &table).files(&format!("{PATH}?by={}&from={from}&to={to}", <&str>::from(report)));
+    let section = Section::new(report.spec().title(l10n)).table(l10n, &table, &l10n.tr("sales-none"), |_| None);
+    let mut section = section.totals(l10n, &table).files(&format!("{PATH}?by={name}&from={from}&to={to}"));
     section.filter = Some(Form::get(PATH, filter, l10n.tr("show")));
     let mut sections = vec![section, ticket(&page, text(&query, "ticket")).await];
     sections.rotate_left(usize::from(!text(&query, "ticket").is_empty()));

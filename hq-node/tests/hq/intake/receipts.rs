@@ -1,11 +1,12 @@
 //! Receipts of other systems' tills.
 
-use backoffice::reports::{self, ReportArguments};
+use backoffice::reports;
 use expect_test::expect;
 use messages::v1::exchange::{ForeignReceipt, ImportRecord};
 use sea_orm::ConnectionTrait;
 use serde_json::json;
 use uuid::Uuid;
+use web::report::ReportArguments;
 
 use super::with_office;
 
@@ -56,7 +57,7 @@ fn foreign_receipts_are_booked_once_and_apart_from_our_tills() {
             "receipts: 1 new, 1 unchanged"
         );
         let arguments = ReportArguments { by: Some("till".into()), ..ReportArguments::default() };
-        let table = reports::find("sales").unwrap().run(&database.reader, &arguments).await.unwrap();
+        let table = reports::REPORTS.find("sales").unwrap().run(&database.reader, &arguments).await.unwrap();
         let rows = table.rows.iter().map(|row| row.iter().map(ToString::to_string).collect::<Vec<_>>().join(" "));
         expect![[r#"
             S1/1000001 2 15.00 0.00 15.00 0.00

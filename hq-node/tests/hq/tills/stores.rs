@@ -215,7 +215,11 @@ async fn pages_feeds_exports_and_rest_show_only_the_visitors_stores() {
         assert!(!is_private(&office.get(path).await.1), "{path}");
     }
     let mut closed = vec!["/tills/settings/cash?store=South".to_owned(), "/api/v1/till-settings/cash/South".to_owned()];
-    for report in backoffice::reports::all() {
+    for report in office.node.site().reports.all().iter().map(|report| report.spec) {
+        if report.scope == web::report::ReportScope::WholeChain {
+            closed.push(format!("/api/v1/reports/{}", report.name));
+            continue;
+        }
         for by in report.by.iter().chain(&[""]) {
             for address in ["/reports/*?", "/reports/*/export?format=csv&", "/api/v1/reports/*?"] {
                 let path = format!("{}by={by}", address.replace('*', report.name));

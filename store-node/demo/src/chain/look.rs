@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
-use backoffice::reports::{self, ReportArguments};
+use backoffice::reports;
 use dataserver::owner::CatalogueOwner;
 use domain::ids::{StoreId, TillId};
 use link::uplink::{Status, UplinkStatus};
@@ -14,6 +14,7 @@ use messages::v1::receipt::Receipt;
 use messages::v1::view::TillView;
 use serde_json::Value;
 use till::{ShowTill, records};
+use web::report::ReportArguments;
 
 use super::Chain;
 
@@ -160,7 +161,7 @@ impl Chain {
             };
             return self.customer_accounts(card).await;
         }
-        let report = match reports::find(name) {
+        let report = match reports::REPORTS.find(name) {
             Ok(report) => report,
             Err(error) => return Ok(Err(error.to_string())),
         };

@@ -9,19 +9,25 @@ use fleet::wire::{Grid, NodeAction, NodeFigure, NodeOrderResult, NodeReport, Ord
 use futures_util::future::BoxFuture;
 use link::uplink::Status;
 use program::feature::{DownlinksHandle, NodeContext, Registration};
+use restaurant::reports::dishes::DishesReport;
+use restaurant::reports::sales::{BY_DAY, BY_HOUR, BY_WAITER};
 use runtime::clock::Clock;
 use runtime::reference::ActorRef;
 use scales::shop::ShopNow;
-use sea_orm::{DatabaseConnection, DbErr};
+use sea_orm::DatabaseConnection;
+use tickets::reports::sales::{BY_SESSION, BY_TARIFF};
 use tokio::sync::{Mutex, watch};
 use tokio::time::Instant;
-use web::report::{ReportCell, ReportTable};
+use web::report::{Report, ReportArguments, ReportCell, ReportError, ReportTable};
 use web::texts::Language;
 
 use super::joining::JoinSettings;
 use crate::tree::StoreDeps;
 
 const FIGURES_INTERVAL: Duration = Duration::from_secs(15);
+/// The head office shows these reports on the store's page.
+const RESTAURANT_SALES: [&dyn Report<DatabaseConnection>; 3] = [&DishesReport, &BY_WAITER, &BY_HOUR];
+const TICKET_SALES: [&dyn Report<DatabaseConnection>; 2] = [&BY_SESSION, &BY_TARIFF];
 
 struct LocalStore {
     link: ActorRef<Status>,
@@ -64,22 +70,22 @@ fn total(table: &ReportTable, column: &str) -> i64 {
 }
 
 impl LocalStore {
-    async fn counts(&self, day: NaiveDate) -> Result<Vec<(&'static str, i64)>, DbErr> {
+    async fn counts(&self, day: NaiveDate) -> Result<Vec<(&'static str, i64)>, ReportError> {
+        let period = ReportArguments::between(day, day);
         let mut counts = Vec::new();
         if let Some(orders) = &self.orders {
-            use restaurant::reports::RestaurantReport::{Day, Dish};
-            counts.push(("covers", total(&Day.run(orders, [day; 2]).await?, "guests")));
-            counts.push(("dishes", total(&Dish.run(orders, [day; 2]).await?, "portions")));
+            counts.push(("covers", total(&BY_DAY.run(orders, &period).await?, "guests")));
+            counts.push(("dishes", total(&DishesReport.run(orders, &period).await?, "portions")));
         }
         if let Some(tickets) = &self.tickets {
-            let sessions = tickets::reports::TicketReport::Session.run(tickets, [day; 2]).await?;
+            let sessions = BY_SESSION.run(tickets, &period).await?;
             counts.push(("seats", total(&sessions, "sold") - total(&sessions, "refunded")));
             counts.push(("sessions", i64::try_from(sessions.rows.len()).unwrap_or_default()));
         }
         Ok(counts)
     }
 
-    async fn figures(&self) -> Result<Vec<NodeFigure>, DbErr> {
+    async fn figures(&self) -> Result<Vec<NodeFigure>, ReportError> {
         let mut known = self.figures.lock().await;
         if let Some((_, figures)) = known.as_ref().filter(|(at, _)| at.elapsed() < FIGURES_INTERVAL) {
             return Ok(figures.clone());
@@ -91,24 +97,22 @@ impl LocalStore {
         Ok(known.insert((Instant::now(), figures.collect())).1.clone())
     }
 
-    async fn sales(&self, language: Language, days: [NaiveDate; 2]) -> Result<Vec<Grid>, DbErr> {
-        let mut tables = Vec::new();
+    async fn sales(&self, language: Language, [from, to]: [NaiveDate; 2]) -> Result<Vec<Grid>, ReportError> {
+        let period = ReportArguments::between(from, to);
+        let mut grids = Vec::new();
         if let Some(orders) = &self.orders {
-            use restaurant::reports::RestaurantReport::{Dish, Hour, Waiter};
-            for report in [Dish, Waiter, Hour] {
-                tables.push((restaurant::localizer(language), <&str>::from(report), report.run(orders, days).await?));
+            let l10n = restaurant::localizer(language);
+            for report in RESTAURANT_SALES {
+                grids.push(Grid::of_report(&l10n, report.spec().title(&l10n), &report.table(orders, &period).await?));
             }
         }
         if let Some(tickets) = &self.tickets {
-            use tickets::reports::TicketReport::{Session, Tariff};
-            for report in [Session, Tariff] {
-                tables.push((tickets::localizer(language), report.into(), report.run(tickets, days).await?));
+            let l10n = tickets::localizer(language);
+            for report in TICKET_SALES {
+                grids.push(Grid::of_report(&l10n, report.spec().title(&l10n), &report.table(tickets, &period).await?));
             }
         }
-        Ok(tables
-            .iter()
-            .map(|(l10n, name, table)| Grid::of_report(l10n, l10n.tr(&format!("sales-{name}")), table))
-            .collect())
+        Ok(grids)
     }
 }
 
