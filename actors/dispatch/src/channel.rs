@@ -156,7 +156,7 @@ async fn call(hook: &Webhook, key: &hmac::Key, id: &str, body: &[u8]) -> Result<
         ("webhook-timestamp", &timestamp),
         ("webhook-signature", &signature),
     ];
-    let (answer, _) = http::call(Method::POST, &hook.url, &headers, body.to_vec(), hook.ca_file.clone()).await?;
+    let answer = http::call(Method::POST, &hook.url, &headers, body.to_vec(), hook.ca_file.clone()).await?;
     let retry_at_ms = answer.headers().get("retry-after").and_then(|value| retry_at_ms(value.to_str().ok()?));
     let advice = match answer.status().as_u16() {
         200..300 => return Ok(()),

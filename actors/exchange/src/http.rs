@@ -4,10 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
 use data_encoding::BASE64;
-use http_body_util::{BodyExt, Limited};
-use hyper::body::Incoming;
-use hyper::{Method, Response, StatusCode, Uri};
-use program::http::HttpConnection;
+use program::http::{Method, Response, StatusCode, Uri, read_body, read_chunk};
 use tokio::io::AsyncWriteExt;
 
 use crate::batch::ExportBatch;
@@ -33,11 +30,11 @@ pub async fn post(
     body: Vec<u8>,
 ) -> anyhow::Result<PartnerResponse> {
     let answer = async {
-        let (response, _connection) = call(partner, Method::POST, url, headers, body).await?;
+        let response = call(partner, Method::POST, url, headers, body).await?;
         let status = response.status().as_u16();
-        let body = Limited::new(response.into_body(), ANSWER_BYTES_MAX).collect().await;
+        let body = read_body(response, ANSWER_BYTES_MAX).await;
         let body = body.map_err(|error| anyhow!("cannot read the answer: {error}"))?;
-        Ok(PartnerResponse { status, body: body.to_bytes().into() })
+        Ok(PartnerResponse { status, body })
     };
     partner.in_time(answer).await
 }
@@ -56,7 +53,7 @@ pub async fn deliver(partner: &Partner, url: &str, batch: &ExportBatch) -> anyho
 
 /// Download a file, and import it if it differs from the last download.
 pub async fn fetch(partner: &Partner, url: &str) -> anyhow::Result<()> {
-    let (mut response, connection) = partner.in_time(call(partner, Method::GET, url, &[], Vec::new())).await?;
+    let mut response = partner.in_time(call(partner, Method::GET, url, &[], Vec::new())).await?;
     if response.status() == StatusCode::NO_CONTENT {
         return Ok(());
     }
@@ -64,8 +61,7 @@ pub async fn fetch(partner: &Partner, url: &str) -> anyhow::Result<()> {
     let mut file = tokio::fs::File::from_std(partner.temp_file()?);
     let mut bytes = 0;
     let download = async {
-        while let Some(frame) = partner.in_time(async { Ok(response.frame().await.transpose()?) }).await? {
-            let data = frame.into_data().unwrap_or_default();
+        while let Some(data) = partner.in_time(read_chunk(&mut response)).await? {
             bytes += data.len() as u64;
             let settings = &partner.settings;
             ensure!(bytes <= settings.file_bytes_max(), "the file is larger than {} MB", settings.file_mb_max);
@@ -74,7 +70,7 @@ pub async fn fetch(partner: &Partner, url: &str) -> anyhow::Result<()> {
         Ok(file.flush().await?)
     };
     tokio::time::timeout(TRANSFER_TIMEOUT, download).await.context("the download takes more than an hour")??;
-    drop(connection);
+    drop(response);
     let file = file.into_std().await;
     let mut inbox = partner.inbox.lock().await;
     let digest = Some(partner.digest(&file).await?);
@@ -97,14 +93,13 @@ pub(crate) fn parse(url: &str) -> anyhow::Result<Uri> {
     Ok(uri)
 }
 
-/// The connection lasts as long as the handle.
 async fn call(
     partner: &Partner,
     method: Method,
     url: &str,
     headers: &[(&str, &str)],
     body: Vec<u8>,
-) -> anyhow::Result<(Response<Incoming>, HttpConnection)> {
+) -> anyhow::Result<Response> {
     let settings = &partner.settings;
     let basic = settings.remote_user.as_ref().map(|user| {
         let pair = format!("{user}:{}", settings.remote_password.as_deref().unwrap_or_default());
@@ -112,6 +107,6 @@ async fn call(
     });
     let credentials = basic.or_else(|| settings.remote_token.as_ref().map(|token| format!("Bearer {token}")));
     let headers: Vec<_> =
-        credentials.iter().map(|it| ("authorization", it.as_str())).chain(headers.iter().copied()).collect();
+        credentials.iter().map(|value| ("authorization", value.as_str())).chain(headers.iter().copied()).collect();
     program::http::call(method, &parse(url)?, &headers, body, settings.ca_file.clone()).await
 }

@@ -7,14 +7,9 @@ use std::time::Duration;
 
 use actix_web::HttpResponse;
 use anyhow::{Context, anyhow, ensure};
-use bytes::Bytes;
-use http_body_util::{BodyExt, Full, Limited};
-use hyper::Uri;
-use hyper::header::{AUTHORIZATION, HOST};
-use hyper_util::rt::TokioIo;
 use messages::v1::kitchen::{DELIVERED_MAX, Deliver, DeliveryResponse};
+use program::http::{self, Method, Uri};
 use serde::Deserialize;
-use tokio::net::TcpStream;
 use web::body::Json;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
@@ -66,20 +61,12 @@ impl PrintSettings {
 
     async fn post(&self, deliver: &Deliver) -> anyhow::Result<DeliveryResponse> {
         let address = self.address().context("no address")?;
-        let request = hyper::Request::post(PATH).header(HOST, &address);
-        let request = request.header(AUTHORIZATION, format!("Bearer {}", self.token));
-        let request = request.body(Full::new(Bytes::from(serde_json::to_vec(deliver)?)))?;
-        let socket = TcpStream::connect(&address).await.context("cannot connect")?;
-        socket.set_nodelay(true)?;
-        let (mut sender, connection) = hyper::client::conn::http1::handshake(TokioIo::new(socket)).await?;
-        let talk = async move {
-            let answer = sender.send_request(request).await?;
-            ensure!(answer.status().is_success(), "HTTP {}", answer.status());
-            let body = Limited::new(answer.into_body(), BODY_BYTES_MAX).collect().await;
-            Ok(serde_json::from_slice(&body.map_err(|error| anyhow!(error))?.to_bytes())?)
-        };
-        // The connection ends when the talk drops its sender.
-        tokio::join!(talk, connection).0
+        let uri: Uri = format!("http://{address}{PATH}").parse()?;
+        let bearer = format!("Bearer {}", self.token);
+        let body = serde_json::to_vec(deliver)?;
+        let answer = http::call(Method::POST, &uri, &[("authorization", &bearer)], body, None).await?;
+        ensure!(answer.status().is_success(), "HTTP {}", answer.status());
+        Ok(serde_json::from_slice(&http::read_body(answer, BODY_BYTES_MAX).await?)?)
     }
 }
 

@@ -1,64 +1,76 @@
-//! One request to somebody else's server, over HTTP or HTTPS. Redirects are not followed.
+//! One request to somebody else's server, over HTTP or HTTPS. Redirects are not followed, and no proxy is used.
 
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use anyhow::{Context, ensure};
+use anyhow::{Context, anyhow, ensure};
 use bytes::Bytes;
-use http_body_util::Full;
-use hyper::body::Incoming;
-use hyper::header::{HOST, USER_AGENT};
-pub use hyper::{Method, Uri};
-use hyper::{Request, Response};
-use hyper_util::rt::TokioIo;
+pub use hyper::Uri;
+use reqwest::{Client, redirect, retry};
+pub use reqwest::{Method, Response, StatusCode};
+use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{ClientConfig, RootCertStore};
-use tokio::net::TcpStream;
-use tokio_rustls::TlsConnector;
-use tokio_util::either::Either;
-use tokio_util::task::AbortOnDropHandle;
 
 const TLS_FAILED: &str = "TLS failed (a private certificate needs `ca_file`, the host as subjectAltName, and CA:FALSE)";
 
-/// The answer's body can be read as long as this is kept.
-pub type HttpConnection = AbortOnDropHandle<hyper::Result<()>>;
-
 /// The caller sets the deadline. Without `ca_file` the system's certificates are trusted.
+///
+/// Each call has a connection of its own and reads the certificates again, so a renewed file needs no restart.
 pub async fn call(
     method: Method,
     uri: &Uri,
     headers: &[(&str, &str)],
     body: Vec<u8>,
     ca_file: Option<PathBuf>,
-) -> anyhow::Result<(Response<Incoming>, HttpConnection)> {
-    let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
-    let request = Request::builder()
-        .method(method)
-        .uri(format!("{}{query}", uri.path()))
-        .header(HOST, uri.authority().map_or("", |authority| authority.as_str()))
-        .header(USER_AGENT, concat!("OpenStore/", env!("CARGO_PKG_VERSION")));
-    let request = headers.iter().fold(request, |request, (name, value)| request.header(*name, *value));
-    let request = request.body(Full::new(Bytes::from(body)))?;
-
-    let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
-    let is_tls = uri.scheme_str() == Some("https");
-    let port = uri.port_u16().unwrap_or(if is_tls { 443 } else { 80 });
-    let socket = TcpStream::connect((host, port)).await.context("cannot connect")?;
-    let stream = if is_tls {
-        let connector = tokio::task::spawn_blocking(move || tls(ca_file.as_deref())).await??;
-        Either::Left(connector.connect(ServerName::try_from(host.to_owned())?, socket).await.context(TLS_FAILED)?)
-    } else {
-        Either::Right(socket)
+) -> anyhow::Result<Response> {
+    let roots = match uri.scheme_str() {
+        Some("https") => tokio::task::spawn_blocking(move || trusted_roots(ca_file.as_deref())).await??,
+        _ => RootCertStore::empty(),
     };
-    // Some old servers expect header names in their usual case.
-    let handshake = hyper::client::conn::http1::Builder::new().title_case_headers(true).handshake(TokioIo::new(stream));
-    let (mut sender, connection) = handshake.await?;
-    let connection = AbortOnDropHandle::new(tokio::spawn(connection));
-    Ok((sender.send_request(request).await?, connection))
+    let request = client(roots)?.request(method, uri.to_string()).body(body);
+    let request = headers.iter().fold(request, |request, (name, value)| request.header(*name, *value));
+    request.send().await.map_err(explain)
 }
 
-fn tls(ca_file: Option<&Path>) -> anyhow::Result<TlsConnector> {
+/// Returns the next part of an answer's body, or `None` at its end.
+pub async fn read_chunk(response: &mut Response) -> anyhow::Result<Option<Bytes>> {
+    response.chunk().await.map_err(explain)
+}
+
+/// Reads the whole body of an answer, and gives up as soon as it is longer than `bytes_max`.
+pub async fn read_body(mut response: Response, bytes_max: usize) -> anyhow::Result<Vec<u8>> {
+    let mut body = Vec::new();
+    while let Some(chunk) = read_chunk(&mut response).await? {
+        ensure!(body.len() + chunk.len() <= bytes_max, "length limit exceeded");
+        body.extend_from_slice(&chunk);
+    }
+    Ok(body)
+}
+
+fn client(roots: RootCertStore) -> anyhow::Result<Client> {
+    let tls = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
+        .with_safe_default_protocol_versions()?
+        .with_root_certificates(roots)
+        .with_no_client_auth();
+    let builder = Client::builder()
+        .tls_backend_preconfigured(tls)
+        .user_agent(concat!("OpenStore/", env!("CARGO_PKG_VERSION")))
+        // Some old servers expect header names in their usual case.
+        .http1_title_case_headers()
+        .redirect(redirect::Policy::none())
+        .retry(retry::never())
+        .no_proxy()
+        .pool_max_idle_per_host(0);
+    // The library's own limits on a silent peer may be shorter than the caller's deadline.
+    let builder = builder.tcp_keepalive(None).tcp_keepalive_interval(None).tcp_keepalive_retries(None);
+    #[cfg(target_os = "linux")]
+    let builder = builder.tcp_user_timeout(None);
+    Ok(builder.build()?)
+}
+
+fn trusted_roots(ca_file: Option<&Path>) -> anyhow::Result<RootCertStore> {
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(match ca_file {
         Some(file) => CertificateDer::pem_file_iter(file)
@@ -67,9 +79,18 @@ fn tls(ca_file: Option<&Path>) -> anyhow::Result<TlsConnector> {
         None => rustls_native_certs::load_native_certs().certs,
     });
     ensure!(!roots.is_empty(), "no trusted certificates were found: check `ca_file`");
-    let config = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
-        .with_safe_default_protocol_versions()?
-        .with_root_certificates(roots)
-        .with_no_client_auth();
-    Ok(Arc::new(config).into())
+    Ok(roots)
+}
+
+/// Keeps the step that failed and its cause. The address is dropped, because its query may hold a secret.
+fn explain(error: reqwest::Error) -> anyhow::Error {
+    let is_connect = error.is_connect();
+    let error = anyhow::Error::new(error.without_url());
+    let cause = anyhow!(error.root_cause().to_string());
+    if !is_connect {
+        return cause;
+    }
+    // Only the error of a TLS handshake arrives as one I/O error within another.
+    let mut wrapped = error.chain().filter_map(|link| link.downcast_ref::<io::Error>()?.get_ref());
+    cause.context(if wrapped.any(|inner| inner.is::<io::Error>()) { TLS_FAILED } else { "cannot connect" })
 }
