@@ -122,7 +122,10 @@ fn routes_and_operations_of_a_store_server_are_as_recorded_in_every_product() {
 
             // The files of the other products list only what they add.
             let lines = &routes | &operations;
-            assert_eq!(&retail_lines - &lines, BTreeSet::new(), "{name} lacks these");
+            let mut lacking = &retail_lines - &lines;
+            // This operation names the product's own reports, so each file records it.
+            lacking.retain(|line| !line.starts_with("/api/v1/reports/{name} get "));
+            assert_eq!(lacking, BTreeSet::new(), "{name} lacks these");
             assert_golden(&format!("routes-{name}"), &routes - &retail_lines);
             assert_golden(&format!("openapi-{name}"), &operations - &retail_lines);
             if product == Product::Store {

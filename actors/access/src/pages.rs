@@ -17,7 +17,7 @@ use web::http_error::HttpResult;
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, Section};
 use web::rights::Right::{KeepOwnAccount, ManageUsers, ViewStores};
-use web::routes::{GuardedRoute, get, post};
+use web::routes::{GuardedRoute, api, get, post};
 use web::site::{MenuGroup, MenuItem, Pages, Site};
 use web::texts::Texts;
 use web::throttle::Throttle;
@@ -75,14 +75,15 @@ pub(crate) fn pages(context: &NodeContext, office_users: Option<OfficeUsers>) ->
         office_users,
         throttle: Arc::default(),
     };
-    Pages::new(&MENU, routes, access).described(include_str!("../openapi.json"))
+    Pages::new(&MENU, routes, access)
 }
 
 fn routes() -> Vec<GuardedRoute> {
     let routes = [
         get(CHANGES, Some(ViewStores), |route| route.to(changes::page)),
         get(CHANGE, Some(ViewStores), |route| route.to(changes::entry)),
-        get("/api/v1/changes", Some(ViewStores), |route| route.to(changes::api)),
+        api::get("/api/v1/changes", Some(ViewStores), changes::api, "The log of changes, newest first.")
+            .documented(|operation| operation.note("It has only the areas and stores that the token may see.")),
         get(USERS, Some(ManageUsers), |route| route.to(users::list)),
         post(USERS, Some(ManageUsers), |route| route.to(users::add)),
         get(USER, Some(ManageUsers), |route| route.to(users::page)),

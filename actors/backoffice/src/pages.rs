@@ -1,5 +1,6 @@
 //! Pages of the trade: those of the chain at the head office, and the business days of a store.
 
+mod api;
 pub mod day;
 pub mod days;
 mod drill;
@@ -57,19 +58,15 @@ impl AppState for TradeState {
 
 pub fn pages(trade: TradeState) -> Pages {
     let reports = REPORTS.bind(trade.reader.clone());
-    Pages::new(&MENU, || sales_routes().into_iter().chain(chain_routes()).collect(), trade)
-        .reports(reports)
-        .described(OPENAPI)
+    Pages::new(&MENU, || sales_routes().into_iter().chain(chain_routes()).collect(), trade).reports(reports)
 }
 
 /// The sales and reports of a store server's own database.
 pub fn at_store(reader: DatabaseConnection, clock: Clock) -> Pages {
     let trade = TradeState { reader, clock, now: watch::Sender::default().subscribe(), compare: None };
     let reports = REPORTS.bind(trade.reader.clone());
-    Pages::new(&MENU[1..4], sales_routes, trade).reports(reports).described(OPENAPI)
+    Pages::new(&MENU[1..4], sales_routes, trade).reports(reports)
 }
-
-const OPENAPI: &str = include_str!("../openapi.json");
 
 static MENU: [MenuItem; 6] = [
     MenuItem { href: overview::PATH, label: "overview-menu", right: ViewOverview, group: MenuGroup::Home },
@@ -88,7 +85,7 @@ fn sales_routes() -> Vec<GuardedRoute> {
         get(reports::PATH, Some(ViewSales), |route| route.to(reports::first)).for_stores(),
         get("/reports/{name}", Some(ViewSales), |route| route.to(reports::page)).for_stores(),
         get("/reports/{name}/export", Some(ViewSales), |route| route.to(reports::export)).for_stores(),
-        get("/api/v1/reports/{name}", Some(ViewSales), |route| route.to(reports::export)).for_stores(),
+        api::route(),
     ]
 }
 

@@ -3,6 +3,7 @@
 use db::trail::{self, TrailAction};
 use db::{Executor, QueryExt, SelectExt, node_settings};
 use migrations::shared::{node_restore, trail_action};
+use schemars::JsonSchema;
 use sea_orm::sea_query::Expr;
 use sea_orm::{
     ColumnTrait, DbErr, EntityTrait, FromQueryResult, IntoActiveModel, QueryFilter, QueryOrder, QuerySelect, Select,
@@ -34,7 +35,8 @@ impl UndoneOutcome {
     }
 }
 
-#[derive(Clone, Debug, Serialize, FromQueryResult)]
+#[derive(Clone, Debug, Serialize, FromQueryResult, JsonSchema)]
+#[schemars(inline)]
 pub(crate) struct RestoreRecord {
     pub(crate) at_ms: i64,
     /// `None` if the database was restored by other means than the command.

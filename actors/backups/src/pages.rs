@@ -50,7 +50,7 @@ impl AppState for BackupsState {
 }
 
 pub(crate) fn pages(backups: BackupsState) -> Pages {
-    let pages = Pages::new(&MENU, routes, backups.clone()).described(include_str!("../openapi.json"));
+    let pages = Pages::new(&MENU, routes, backups.clone());
     pages.banner(move |l10n, principal| {
         let is_shown = principal.may(RIGHT)
             && principal.stores.is_all()
@@ -60,13 +60,8 @@ pub(crate) fn pages(backups: BackupsState) -> Pages {
 }
 
 fn routes() -> Vec<GuardedRoute> {
-    vec![
-        get(PATH, Some(RIGHT), |route| route.to(page)),
-        post(PATH, Some(RIGHT), |route| route.to(act)),
-        get("/api/v1/backups", Some(Right::ViewStores), |route| route.to(api::status)),
-        post("/api/v1/backups", Some(Right::OperateNode), |route| route.to(api::back_up)),
-        get("/api/v1/backups/undone", Some(RIGHT), |route| route.to(api::undone)),
-    ]
+    let pages = [get(PATH, Some(RIGHT), |route| route.to(page)), post(PATH, Some(RIGHT), |route| route.to(act))];
+    pages.into_iter().chain(api::routes()).collect()
 }
 
 pub(crate) fn who(action: &TrailAction) -> String {

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use db::{Executor, node_settings};
+use schemars::JsonSchema;
 use sea_orm::DbErr;
 use serde::Serialize;
 
@@ -11,7 +12,8 @@ const SETTING: &str = "restore_receipts";
 /// The number of each till's last receipt, by the till's name.
 pub(crate) type LastReceipts = BTreeMap<String, i64>;
 
-#[derive(Serialize)]
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
 pub(crate) struct MissingReceipts {
     pub(crate) till: String,
     pub(crate) first: i64,

@@ -15,6 +15,7 @@ use runtime::concerns::{Concern, Concerns};
 use runtime::disk::{Disk, SCARCE_PERCENT};
 use runtime::periodic_task::PeriodicTask;
 use runtime::spec::ChildSpec;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
@@ -70,7 +71,8 @@ impl BackupSchedule {
     }
 }
 
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[schemars(inline)]
 pub(crate) struct StoredBackup {
     pub(crate) folder: PathBuf,
     pub(crate) at_ms: i64,

@@ -3,15 +3,10 @@
 use domain::country::Country;
 use domain::validation::{ValidationError, check_text};
 use domain::{require, validation_error};
+pub use messages::v1::business::{ADDRESS_CHARS_MAX, NAME_CHARS_MAX, NUMBER_CHARS_MAX};
 use messages::v1::business::{Business, Directory, StoreRecord, TillRecord};
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
 use web::texts::Language;
-
-/// A name must fit two lines of the narrowest receipt.
-pub const NAME_CHARS_MAX: usize = 64;
-pub const ADDRESS_CHARS_MAX: usize = 200;
-/// Of a tax number or a phone number, with its spaces.
-pub const NUMBER_CHARS_MAX: usize = 32;
 
 pub fn check_business(business: &Business, directory: &Directory) -> Result<(), ValidationError> {
     check_country(&business.country, &business.currency)?;

@@ -20,7 +20,7 @@ use web::authentication::Principal;
 use web::http_error::HttpError;
 use web::page::{AppState, Page};
 use web::rights::{ManageBusiness, Right};
-use web::routes::{GuardedRoute, get, post, put};
+use web::routes::{GuardedRoute, api, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::Texts;
 
@@ -53,15 +53,24 @@ const MENU: [MenuItem; 3] = [
 ];
 
 pub fn pages(settings: BusinessSettings) -> Pages {
-    Pages::new(&MENU, routes, settings).described(include_str!("../settings.openapi.json"))
+    Pages::new(&MENU, routes, settings)
 }
 
 fn routes() -> Vec<GuardedRoute> {
     vec![
         get(company::PATH, Some(RIGHT), |route| route.to(company::page)),
         post(company::PATH, Some(RIGHT), |route| route.to(company::save)),
-        get(company::API, Some(Right::ViewStores), |route| route.to(company::show_json)).for_stores(),
-        put(company::API, Some(RIGHT), |route| route.to(company::put_json)),
+        api::get(
+            company::API,
+            Some(Right::ViewStores),
+            company::show_json,
+            "The business: its name, country, currency and time zone.",
+        )
+        .documented(|operation| operation.note("The answer is 404 until it has been set up."))
+        .for_stores(),
+        api::put(company::API, Some(RIGHT), company::put_json, "Set up or change the business.").documented(
+            |operation| operation.note("It may be repeated. The currency cannot change once a receipt has arrived."),
+        ),
         get(taxes::PATH, Some(RIGHT), |route| route.to(taxes::page)),
         post(taxes::PATH, Some(RIGHT), |route| route.to(taxes::save)),
         get(receipt::PATH, Some(RIGHT), |route| route.to(receipt::page)),

@@ -18,6 +18,7 @@ use messages::v1::business::{StoreRecord, TillRecord};
 use messages::v1::licence::Product;
 use messages::v1::machines::ListenAddress;
 use runtime::clock::Clock;
+use schemars::JsonSchema;
 use serde::Deserialize;
 use tokio::sync::Mutex;
 use web::address::with_query;
@@ -25,7 +26,7 @@ use web::forms::{Choice, Field, FormData, choice, stale, text};
 use web::http_error::{HttpError, HttpResult};
 use web::page::{AppState, Page};
 use web::rights::Right::{ManageBusiness, OperateTills, ViewStores};
-use web::routes::{GuardedRoute, get, post, put};
+use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::{Language, Localizer, Texts};
 
@@ -68,7 +69,7 @@ impl AppState for StoresState {
 }
 
 pub fn pages(estate: StoresState) -> Pages {
-    Pages::new(&MENU, routes, estate).described(include_str!("../openapi.json"))
+    Pages::new(&MENU, routes, estate)
 }
 
 fn routes() -> Vec<GuardedRoute> {
@@ -81,29 +82,24 @@ fn routes() -> Vec<GuardedRoute> {
         get(STORE, Some(ViewStores), |route| route.to(store::page)),
         get(TILL, Some(ViewStores), |route| route.to(till::page)),
         post(TILL, Some(OperateTills), |route| route.to(till::act)),
-        get("/api/v1/stores", Some(ViewStores), |route| route.to(api::stores)),
-        get("/api/v1/stores/{store}", Some(ViewStores), |route| route.to(api::store)),
-        put("/api/v1/stores/{store}/tills/{till}", Some(OperateTills), |route| route.to(api::put_till)),
-        post("/api/v1/stores/{store}/tills/{till}/code", Some(OperateTills), |route| route.to(api::till_code)),
-        post("/api/v1/stores/{store}/tills/{till}/revoke", Some(OperateTills), |route| route.to(api::revoke_till)),
     ];
     let of_chain = [
         get(ADD_STORE, Some(ManageBusiness), |route| route.to(joining::ask_store)),
         post(ADD_STORE, Some(ManageBusiness), |route| route.to(joining::add_store)),
         post(STORE, Some(ManageBusiness), |route| route.to(store::act)),
-        put("/api/v1/stores/{store}", Some(ManageBusiness), |route| route.to(api::put_store)),
-        post("/api/v1/stores/{store}/code", Some(ManageBusiness), |route| route.to(api::store_code)),
     ];
-    for_stores.into_iter().map(GuardedRoute::for_stores).chain(of_chain).collect()
+    for_stores.into_iter().map(GuardedRoute::for_stores).chain(of_chain).chain(api::routes()).collect()
 }
 
 /// The store or till that an address names.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 struct StoreOrTill {
     store: String,
+    #[schemars(with = "String")]
     till: Option<TillId>,
     /// What was just done, as the end of a text's key.
     #[serde(default)]
+    #[schemars(skip)]
     done: String,
 }
 

@@ -20,7 +20,7 @@ use tokio::sync::watch;
 use web::http_error::HttpError;
 use web::page::AppState;
 use web::rights::Right::{ChangeCatalogue, ChangePeople, ViewCatalogue};
-use web::routes::{GuardedRoute, delete, get, post, put};
+use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::Texts;
 
@@ -47,7 +47,7 @@ impl AppState for CatalogueState {
 }
 
 pub fn pages(catalogue: CatalogueState) -> Pages {
-    Pages::new(&MENU, routes, catalogue).described(include_str!("../openapi.json"))
+    Pages::new(&MENU, routes, catalogue)
 }
 
 const MENU: [MenuItem; 3] = [
@@ -71,32 +71,9 @@ fn routes() -> Vec<GuardedRoute> {
         get(till_settings::PATH, Some(ViewCatalogue), |route| route.to(till_settings::index)).for_stores(),
         get("/tills/settings/{section}", Some(ViewCatalogue), |route| route.to(till_settings::page)).for_stores(),
         post("/tills/settings/{section}", Some(ChangeCatalogue), |route| route.to(till_settings::save)),
-        get("/api/v1/items", Some(ViewCatalogue), |route| route.to(api::items)).for_stores(),
-        post("/api/v1/items", Some(ChangeCatalogue), |route| route.to(api::put_items)),
-        get("/api/v1/items/{code:.+}", Some(ViewCatalogue), |route| route.to(api::item)).for_stores(),
-        put("/api/v1/items/{code:.+}", Some(ChangeCatalogue), |route| route.to(api::put_item)),
-        delete("/api/v1/items/{code:.+}", Some(ChangeCatalogue), |route| route.to(api::remove_item)),
-        put("/api/v1/barcode-rules", Some(ChangeCatalogue), |route| route.to(api::put_barcode_rules)),
-        get("/api/v1/operators", Some(ChangePeople), |route| route.to(api::operators::list)).for_stores(),
-        get("/api/v1/operators/{number}", Some(ChangePeople), |route| route.to(api::operators::show)).for_stores(),
-        put("/api/v1/operators/{number}", Some(ChangePeople), |route| route.to(api::operators::put)).for_stores(),
-        delete("/api/v1/operators/{number}", Some(ChangePeople), |route| route.to(api::operators::remove)).for_stores(),
-        get("/api/v1/till-settings", Some(ViewCatalogue), |route| route.to(api::till_settings::list)).for_stores(),
-        get("/api/v1/till-settings/{section}", Some(ViewCatalogue), |route| route.to(api::till_settings::show))
-            .for_stores(),
-        put("/api/v1/till-settings/{section}", Some(ChangeCatalogue), |route| route.to(api::till_settings::put)),
-        delete("/api/v1/till-settings/{section}", Some(ChangeCatalogue), |route| route.to(api::till_settings::remove)),
-        get("/api/v1/till-settings/{section}/{store}", Some(ViewCatalogue), |route| route.to(api::till_settings::show))
-            .for_stores(),
-        put("/api/v1/till-settings/{section}/{store}", Some(ChangeCatalogue), |route| {
-            route.to(api::till_settings::put)
-        }),
-        delete("/api/v1/till-settings/{section}/{store}", Some(ChangeCatalogue), |route| {
-            route.to(api::till_settings::remove)
-        }),
     ];
     let imports = [imports::routes::<web::rights::ChangeCatalogue>(), imports::routes::<web::rights::ChangePeople>()];
-    imports.into_iter().flatten().chain(own).collect()
+    imports.into_iter().flatten().chain(own).chain(api::routes()).collect()
 }
 
 fn failed(error: DbErr) -> HttpError {

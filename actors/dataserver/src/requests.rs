@@ -8,6 +8,7 @@ use domain::ids::{ItemCode, OperatorNumber, StoreId};
 use domain::validation::ValidationError;
 use messages::codec::BodyError;
 use messages::v1::catalogue::{BarcodeRule, ITEMS, Item, OPERATORS, OperatorRole};
+use schemars::JsonSchema;
 use serde::Serialize;
 use tokio::sync::oneshot;
 
@@ -177,7 +178,8 @@ pub enum ImportStep {
 }
 
 /// How a file is read: the flags of the command and the query parameters of the REST API.
-#[derive(Clone, Debug, Default, PartialEq, Eq, clap::Args)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, clap::Args, JsonSchema)]
+#[schemars(default)]
 pub struct ImportOptions {
     /// Show what would change, and change nothing.
     #[arg(long, alias = "dry-run")]
@@ -187,6 +189,7 @@ pub struct ImportOptions {
     pub skip_bad: bool,
     /// Read a column as this field; "COLUMN=" ignores it. May be repeated, and is remembered for later files.
     #[arg(long, value_name = "COLUMN=FIELD")]
+    #[schemars(with = "String")]
     pub map: Vec<String>,
     /// The VAT rate of new items that have none in the file.
     #[arg(long, value_name = "RATE")]
@@ -200,7 +203,8 @@ pub struct ImportOptions {
 }
 
 /// What a request changed.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "Published")]
 pub struct PublishSummary {
     /// The version of the dataset after it.
     pub version: u64,

@@ -10,6 +10,7 @@ use db::{Executor, QueryExt, RawSql, SelectExt};
 use futures_util::future::BoxFuture;
 use messages::v1::business::Directory;
 use migrations::fleet::{alarm, alarm_limit, alarm_silence};
+use schemars::JsonSchema;
 use sea_orm::sea_query::{Expr, OnConflict};
 use sea_orm::{
     ColumnTrait, DbErr, EntityTrait, FromQueryResult, IntoActiveModel, QueryFilter, QueryOrder, Set, UpdateMany,
@@ -38,11 +39,12 @@ pub type AlarmAnnouncer = Arc<dyn Fn(Vec<AlarmNotice>) -> Vec<RawSql> + Send + S
 /// Sends a notice without the database. Returns whether anybody has got it.
 pub type AnnounceAtOnce = Arc<dyn Fn(AlarmNotice) -> BoxFuture<'static, bool> + Send + Sync>;
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Alarm {
     pub node: String,
     pub kind: FaultKind,
     pub detail: String,
+    /// It counts milliseconds since 1970.
     pub since_ms: i64,
     #[serde(skip)]
     pub is_announced: bool,

@@ -57,7 +57,6 @@ pub(crate) fn pages(fleet: Fleet) -> Pages {
     let for_banner = fleet.clone();
     let for_figures = fleet.clone();
     Pages::new(&MENU, routes, fleet)
-        .described(include_str!("../openapi.json"))
         .banner(move |l10n, principal| banner(l10n, principal, &for_banner.now()))
         .figures(move |l10n, stores| figures(l10n, stores, &for_figures.now()))
 }
@@ -74,16 +73,13 @@ fn routes() -> Vec<GuardedRoute> {
         get(ALARMS, Some(ViewStores), |route| route.to(alarms::page)),
         post(ALARMS, Some(OperateTills), |route| route.to(alarms::act)),
         get(EVENTS, Some(ViewStores), |route| route.to(events::page)),
-        get("/api/v1/nodes", Some(ViewStores), |route| route.to(api::nodes)),
-        get("/api/v1/alarms", Some(ViewStores), |route| route.to(api::alarms)),
-        get("/api/v1/events", Some(ViewStores), |route| route.to(api::events)),
     ];
     let of_chain = [
         get(ACTORS, Some(OperateNode), |route| route.to(acts::actors)),
         post(ACTORS, Some(OperateNode), |route| route.to(acts::at_node)),
         post(LIMITS, Some(OperateNode), |route| route.to(alarms::set_limits)),
     ];
-    for_stores.into_iter().map(GuardedRoute::for_stores).chain(of_chain).collect()
+    for_stores.into_iter().chain(api::routes()).map(GuardedRoute::for_stores).chain(of_chain).collect()
 }
 
 /// The head office itself belongs to no store.

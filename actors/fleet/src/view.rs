@@ -7,6 +7,7 @@ use domain::ability::Capability;
 use link::downlinks::PeerStatus;
 use messages::v1::business::Directory;
 use messages::v1::view::TillMode;
+use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::alarms::Alarm;
@@ -21,8 +22,9 @@ const FRESH_MS: i64 = 30_000;
 /// Fewer are just on their way.
 const UNSENT_MIN: u64 = 20;
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(inline)]
 pub enum NodeContact {
     Online,
     Offline,
@@ -44,9 +46,11 @@ pub enum NodeContact {
     strum::EnumString,
     strum::IntoStaticStr,
     strum::VariantArray,
+    JsonSchema,
 )]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
+#[schemars(rename = "TroubleKind")]
 pub enum FaultKind {
     TillStuck,
     StorageFailed,
@@ -96,7 +100,8 @@ impl FaultKind {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(inline)]
 pub struct NodeFault {
     pub kind: FaultKind,
     /// In English, or just a number.

@@ -11,6 +11,7 @@ use messages::v1::catalogue::ITEMS;
 use messages::v1::machines::{ServerSetup, TillInvitation, TillSetup};
 use messages::v1::promotions::{PRICES, PROMOTIONS};
 use messages::v1::view::TillMode;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use web::report::ReportTable;
@@ -103,13 +104,17 @@ pub struct NodeFigure {
     pub week_ago: i64,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Event")]
 pub struct NodeEvent {
+    #[schemars(with = "String")]
     pub id: Uuid,
+    /// It counts milliseconds since 1970.
     pub at_ms: i64,
     pub node: String,
     pub kind: String,
     pub subject: String,
+    /// It is empty if nobody ordered it.
     pub who: String,
     pub why: String,
 }

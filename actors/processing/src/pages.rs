@@ -35,8 +35,8 @@ use web::http_error::{HttpError, HttpResult};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, Section};
 use web::report::{ReportTable, export};
-use web::rights::Right::{ChangeAccounts, UseAccounts, ViewAccounts};
-use web::routes::{GuardedRoute, delete, get, post};
+use web::rights::Right::{ChangeAccounts, ViewAccounts};
+use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::{Localizer, Texts};
 
@@ -46,8 +46,6 @@ use crate::ledger_writer::LedgerHandle;
 use crate::machine::InputTime;
 use crate::machine::customer::Customer;
 use crate::machine::root::Root;
-use api::body::{CaptureBody, HoldBody, SpendBody, TopUp, TransferBody, VoidBody};
-use api::posts;
 pub use import::PendingUploads;
 use refused::LocalizedReason;
 
@@ -74,7 +72,7 @@ impl AppState for AccountsState {
 }
 
 pub fn pages(accounts: AccountsState) -> Pages {
-    Pages::new(&MENU, routes, accounts).described(api::OPENAPI)
+    Pages::new(&MENU, routes, accounts)
 }
 
 const PATH: &str = "/accounts";
@@ -97,8 +95,7 @@ const TABS: [(&str, &str); 7] = [
 fn routes() -> Vec<GuardedRoute> {
     let view = Some(ViewAccounts);
     let change = Some(ChangeAccounts);
-    let pay = Some(UseAccounts);
-    vec![
+    let pages = [
         get(PATH, view, |route| route.to(customers::page)),
         post(PATH, change, |route| route.to(customers::add)),
         get(requests::PATH, view, |route| route.to(requests::page)),
@@ -118,20 +115,8 @@ fn routes() -> Vec<GuardedRoute> {
         get("/accounts/{owner}", view, |route| route.to(customer::page)),
         post("/accounts/{owner}", change, |route| route.to(customer::change)),
         get("/accounts/{owner}/personal-data", change, |route| route.to(personal::download)),
-        get("/api/accounts/customers/{number}/personal-data", change, |route| route.to(personal::api_export)),
-        delete("/api/accounts/customers/{number}/personal-data", change, |route| route.to(personal::api_erase)),
-        get("/api/accounts/openapi.json", view, |route| route.to(api::openapi)),
-        get("/api/accounts/customers/{number}", view, |route| route.to(api::customer)),
-        get("/api/accounts/customers/{number}/balance", view, |route| route.to(api::balance)),
-        get("/api/accounts/customers/{number}/statement", view, |route| route.to(api::statement)),
-        post("/api/accounts/import", change, |route| route.to(api::import::post)),
-        post("/api/accounts/hold", pay, |route| route.to(posts::post::<HoldBody>)),
-        post("/api/accounts/capture", pay, |route| route.to(posts::post::<CaptureBody>)),
-        post("/api/accounts/void", pay, |route| route.to(posts::post::<VoidBody>)),
-        post("/api/accounts/topup", pay, |route| route.to(posts::post::<TopUp>)),
-        post("/api/accounts/spend", pay, |route| route.to(posts::post::<SpendBody>)),
-        post("/api/accounts/transfer", pay, |route| route.to(posts::post::<TransferBody>)),
-    ]
+    ];
+    pages.into_iter().chain(api::routes()).collect()
 }
 
 /// Query parameters of lists.

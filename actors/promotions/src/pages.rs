@@ -12,15 +12,13 @@ mod results;
 mod trial;
 mod typed;
 
-use domain::prices::PriceDocument;
-use domain::promotion::Promotion;
 use domain::validation::ValidationError;
 use web::http_error::{HttpError, HttpResult};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, Section};
 use web::rights::Right::{ChangeCatalogue as Change, ViewCatalogue as View, ViewSales};
 use web::rights::{ChangeCatalogue, ViewCatalogue};
-use web::routes::{GuardedRoute, get, post, put};
+use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::{Localizer, Texts};
 
@@ -46,11 +44,11 @@ impl AppState for PromotionBook {
 
 pub(crate) fn pages(book: PromotionBook) -> Pages {
     let reports = REPORTS.bind(book.database.reader.clone());
-    Pages::new(&MENU, routes, book).reports(reports).described(include_str!("../openapi.json"))
+    Pages::new(&MENU, routes, book).reports(reports)
 }
 
 fn routes() -> Vec<GuardedRoute> {
-    vec![
+    let pages = [
         get(PROMOTIONS, Some(View), |route| route.to(promotion::list)).for_stores(),
         get("/promotions/new", Some(Change), |route| route.to(promotion::new)),
         get(TRIAL, Some(View), |route| route.to(trial::page)),
@@ -63,13 +61,8 @@ fn routes() -> Vec<GuardedRoute> {
         get(PRICES, Some(View), |route| route.to(prices::list)).for_stores(),
         get("/price-documents/{id}", Some(View), |route| route.to(prices::page)).for_stores(),
         post("/price-documents/{id}", Some(Change), |route| route.to(prices::act)),
-        get("/api/v1/promotions", Some(View), |route| route.to(api::promotions)),
-        post("/api/v1/promotions", Some(Change), |route| route.to(api::publish::<Promotion>)),
-        post("/api/v1/promotions/{id}/end", Some(Change), |route| route.to(api::end::<Promotion>)),
-        put("/api/v1/promotions/groups", Some(Change), |route| route.to(api::groups)),
-        post("/api/v1/price-documents", Some(Change), |route| route.to(api::publish::<PriceDocument>)),
-        post("/api/v1/price-documents/{id}/end", Some(Change), |route| route.to(api::end::<PriceDocument>)),
-    ]
+    ];
+    pages.into_iter().chain(api::routes()).collect()
 }
 
 fn label(l10n: &Localizer, field: &str) -> String {

@@ -2,25 +2,61 @@
 
 use actix_web::HttpResponse;
 use actix_web::web::Path;
-use serde::Deserialize;
-use serde_json::json;
+use messages::v1::receipt::Receipt;
+use schemars::JsonSchema;
+use sea_orm::Iterable;
+use serde::{Deserialize, Serialize};
+use trade::receipts::StoredReceiptKind;
 use web::body::Json;
-use web::http_error::{HttpError, HttpResult};
+use web::rights::Right;
+use web::routes::GuardedRoute;
+use web::routes::api::{JsonError, JsonResponse, JsonResult, get, post};
 
 use crate::ReceiptsPage;
 use crate::view::{ReceiptPath, find, send};
 
-pub(crate) async fn receipt(page: ReceiptsPage, number: Path<ReceiptPath>) -> HttpResult {
-    let (state, receipt) = find(&page, &number).await.map_err(HttpError::as_json)?;
-    Ok(HttpResponse::Ok().json(json!({ "state": state.as_str(), "receipt": receipt })))
+pub(crate) fn routes() -> [GuardedRoute; 2] {
+    let routes = [
+        get("/api/v1/receipts/{store}/{till}/{sequence}", Some(Right::ViewSales), receipt, "One receipt."),
+        post(
+            "/api/v1/receipts/{store}/{till}/{sequence}/mail",
+            Some(Right::MailReceipts),
+            mail,
+            "Queue a sale or a return as a mail.",
+        )
+        .documented(|operation| {
+            operation.note("Each request sends one mail. It is refused with 422 if this server sends no mail.");
+            operation.status("202", "The mail is queued.");
+        }),
+    ];
+    routes.map(GuardedRoute::for_stores)
 }
 
-#[derive(Deserialize)]
-pub(crate) struct MailBody {
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct FoundReceipt {
+    #[schemars(extend("enum" = Vec::from_iter(StoredReceiptKind::iter().map(StoredReceiptKind::as_str))))]
+    state: &'static str,
+    receipt: Receipt,
+}
+
+async fn receipt(page: ReceiptsPage, number: Path<ReceiptPath>) -> JsonResult<FoundReceipt> {
+    let (state, receipt) = find(&page, &number).await?;
+    Ok(JsonResponse::ok(&FoundReceipt { state: state.as_str(), receipt }))
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[schemars(inline)]
+struct MailBody {
+    #[schemars(email)]
     to: String,
 }
 
-pub(crate) async fn mail(page: ReceiptsPage, number: Path<ReceiptPath>, recipient: Json<MailBody>) -> HttpResult {
-    send(&page, &number, &recipient.to).await.map_err(HttpError::as_json)?;
+async fn mail(
+    page: ReceiptsPage,
+    number: Path<ReceiptPath>,
+    recipient: Json<MailBody>,
+) -> Result<HttpResponse, JsonError> {
+    send(&page, &number, &recipient.to).await?;
     Ok(HttpResponse::Accepted().finish())
 }

@@ -75,19 +75,18 @@ pub fn register(context: &mut NodeContext, print: ReceiptRenderer, mail: Option<
         print,
         mail,
     };
-    Ok(Some(Pages::new(&MENU, routes, archive).described(include_str!("../openapi.json"))))
+    Ok(Some(Pages::new(&MENU, routes, archive)))
 }
 
 fn routes() -> Vec<GuardedRoute> {
     let right = Some(Right::ViewSales);
     let to_mail = Some(Right::MailReceipts);
-    vec![
+    let pages = [
         get(PATH, right, |route| route.to(list::page)).for_stores(),
         get("/receipts/{store}/{till}/{sequence}", right, |route| route.to(view::page)).for_stores(),
         post("/receipts/{store}/{till}/{sequence}", to_mail, |route| route.to(view::mail)).for_stores(),
-        get("/api/v1/receipts/{store}/{till}/{sequence}", right, |route| route.to(api::receipt)).for_stores(),
-        post("/api/v1/receipts/{store}/{till}/{sequence}/mail", to_mail, |route| route.to(api::mail)).for_stores(),
-    ]
+    ];
+    pages.into_iter().chain(api::routes()).collect()
 }
 
 /// As people say it: "S1/2-117".

@@ -14,7 +14,9 @@ use link::datasets::read::by_keys;
 use messages::v1::business::Directory;
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use messages::v1::settings::{ReceiptText, SettingsSection as _, TILL_SETTINGS};
+use schemars::JsonSchema;
 use sea_orm::DbErr;
+use serde::Deserialize;
 use trade::receipts::{self, ReceiptAudit, ReceiptKey, ReceiptListing, StoredReceiptKind};
 use web::address::{escaped, with_query};
 use web::body::FormBody;
@@ -38,12 +40,18 @@ struct SlipTemplate {
 }
 
 /// The store, the till and the receipt's number there.
-pub(crate) type ReceiptPath = (String, u32, i64);
+#[derive(Deserialize, JsonSchema)]
+pub(crate) struct ReceiptPath {
+    store: String,
+    till: u32,
+    #[schemars(range(min = 1))]
+    sequence: i64,
+}
 
 /// The receipt with its stored kind.
 pub(crate) async fn find(
     page: &ReceiptsPage,
-    (store, till, sequence): &ReceiptPath,
+    ReceiptPath { store, till, sequence }: &ReceiptPath,
 ) -> Result<(StoredReceiptKind, Receipt), HttpError> {
     page.principal.require_store(store)?;
     let address = TillAddress { store: store.parse().map_err(|_| HttpError::no_such_page())?, till: TillId(*till) };
@@ -82,7 +90,7 @@ pub(crate) async fn mail(
     FormBody(sent): FormBody<FormData>,
 ) -> HttpResult {
     match send(&page, &number, text(&sent, "to")).await {
-        Ok(()) => Ok(redirect(&format!("{}?done=mail", address(&number.0, number.1, number.2)))),
+        Ok(()) => Ok(redirect(&format!("{}?done=mail", address(&number.store, number.till, number.sequence)))),
         Err(refusal) => shown(&page, &number, &FormData::new(), Flash::refused(refusal, sent)).await,
     }
 }

@@ -16,6 +16,7 @@ mod suppliers;
 
 use actix_web::HttpResponse;
 use actix_web::http::header;
+use domain::stock::document::StockDocument;
 use domain::validation::ValidationError;
 use domain::validation_error;
 use program::recovery::TrailWriter;
@@ -24,12 +25,14 @@ use serde::de::DeserializeOwned;
 use web::body::BufferedBody;
 use web::page::AppState;
 use web::rights::Right::{ChangeCatalogue, KeepStock, ManageStock, ViewStock};
+use web::routes::api::{self, JsonResponse};
 use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::{Localizer, Texts};
 
 use self::layer::{StockPageError, layered};
 use self::relay::StockUpstream;
+use crate::scans::CountScan;
 use crate::{Stock, StockPorts};
 
 const STOCK: &str = "/stock";
@@ -48,7 +51,6 @@ const SCAN_ITEMS: &str = "/stock/scan/items";
 const API_SCANS: &str = "/api/v1/stock/scans";
 const API_DOCUMENTS: &str = "/api/v1/stock/documents";
 const MENU: [MenuItem; 1] = [MenuItem { href: STOCK, label: "menu-stock", right: ViewStock, group: MenuGroup::Stock }];
-const OPENAPI: &str = include_str!("../openapi.json");
 
 /// The head office draws the pages from this.
 #[derive(Clone)]
@@ -64,15 +66,15 @@ impl AppState for StockBackend {
     }
 }
 
-type PageResult = Result<HttpResponse, StockPageError>;
+type PageResult<T = HttpResponse> = Result<T, StockPageError>;
 
 pub(crate) fn at_office(backend: StockBackend) -> Pages {
     let reports = crate::reports::registry(backend.stock.clone());
-    Pages::new(&MENU, || with_assets(routes()), backend).reports(reports).described(OPENAPI)
+    Pages::new(&MENU, || with_assets(routes()), backend).reports(reports)
 }
 
 pub(crate) fn at_store(upstream: StockUpstream) -> Pages {
-    Pages::new(&MENU, || with_assets(relay::store_routes()), upstream).described(OPENAPI)
+    Pages::new(&MENU, || with_assets(relay::store_routes()), upstream)
 }
 
 /// Store servers reach those that are for stores through the relay. The others concern the whole chain.
@@ -98,8 +100,14 @@ fn routes() -> Vec<GuardedRoute> {
         post(PERIODS, Some(ManageStock), |route| layered(route.to(periods::close))),
         get(SCAN, Some(KeepStock), |route| layered(route.to(phone::page))).for_stores(),
         get(SCAN_ITEMS, Some(KeepStock), |route| layered(route.to(phone::items))).for_stores(),
-        post(API_SCANS, Some(KeepStock), |route| layered(route.to(phone::scans))).for_stores(),
-        post(API_DOCUMENTS, Some(KeepStock), |route| layered(route.to(listing::enter))).for_stores(),
+        api::post(API_SCANS, Some(KeepStock), phone::scans, "Add scans to documents.")
+            .documented(|operation| operation.body::<Vec<CountScan>>())
+            .map_handler(layered)
+            .for_stores(),
+        api::post(API_DOCUMENTS, Some(KeepStock), listing::enter, "Make a new stock document with each request.")
+            .documented(|operation| operation.body::<StockDocument>())
+            .map_handler(layered)
+            .for_stores(),
     ]
 }
 
@@ -113,8 +121,8 @@ fn parse_json<T: DeserializeOwned>(body: BufferedBody) -> Result<T, ValidationEr
     serde_json::from_slice(&body.bytes).map_err(|error| validation_error!("", "bad-json", why = error))
 }
 
-fn json_response(value: &impl Serialize) -> HttpResponse {
-    HttpResponse::Ok().insert_header((header::CACHE_CONTROL, "no-store")).json(value)
+fn json_response<T: Serialize>(value: &T) -> JsonResponse<T> {
+    JsonResponse::with(HttpResponse::Ok().insert_header((header::CACHE_CONTROL, "no-store")), value)
 }
 
 fn label(l10n: &Localizer, field: &str) -> String {

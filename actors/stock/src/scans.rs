@@ -8,6 +8,7 @@ use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, DocumentState, LINES_MAX, StockDocument, StockDocumentKind};
 use domain::validation::{ValidationError, check_count, check_text};
 use migrations::stock::stock_change;
+use schemars::JsonSchema;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter};
 use serde::Deserialize;
 use web::rights::StoreScope;
@@ -25,8 +26,9 @@ const AGE_MAX: TimeDelta = TimeDelta::days(60);
 /// Corrections of corrections that are followed.
 const CORRECTIONS_MAX: usize = 1_000;
 
-#[derive(Clone, Debug, Default, Deserialize)]
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
+#[schemars(inline, extend("required" = ["id", "document", "code", "quantity"]))]
 pub struct CountScan {
     /// Made by the phone; a second scan with it changes nothing.
     pub id: String,

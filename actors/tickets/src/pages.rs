@@ -22,7 +22,7 @@ use web::http_error::HttpError;
 use web::page::{AppState, Page};
 use web::rights::ManageTickets;
 use web::rights::Right::{AdmitGuests, ManageTickets as Manage, ViewSales};
-use web::routes::{GuardedRoute, delete, get, post};
+use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, MenuGroup, MenuItem, Pages};
 use web::texts::{Localizer, Texts};
 
@@ -52,20 +52,18 @@ impl AppState for TicketServer {
 pub fn pages(server: TicketServer) -> Pages {
     let awaited = server.awaited.clone();
     let reports = REPORTS.bind(server.database.reader.clone());
-    Pages::new(&MENU, routes, server).reports(reports).described(include_str!("../openapi.json")).banner(
-        move |l10n, _| {
-            let numbers = Vec::from_iter(awaited.borrow().iter().map(ToString::to_string)).join(", ");
-            (!numbers.is_empty()).then(|| Banner {
-                text: l10n.tr_with("tills-awaited", [("name", numbers.into())]),
-                href: tills::PATH,
-                is_urgent: true,
-            })
-        },
-    )
+    Pages::new(&MENU, routes, server).reports(reports).banner(move |l10n, _| {
+        let numbers = Vec::from_iter(awaited.borrow().iter().map(ToString::to_string)).join(", ");
+        (!numbers.is_empty()).then(|| Banner {
+            text: l10n.tr_with("tills-awaited", [("name", numbers.into())]),
+            href: tills::PATH,
+            is_urgent: true,
+        })
+    })
 }
 
 fn routes() -> Vec<GuardedRoute> {
-    vec![
+    let pages = [
         get(usher::PATH, Some(AdmitGuests), |route| route.to(usher::page)),
         post(usher::PATH, Some(AdmitGuests), |route| route.to(usher::scan)),
         post("/gate/frame", Some(AdmitGuests), |route| route.to(usher::frame)),
@@ -91,12 +89,6 @@ fn routes() -> Vec<GuardedRoute> {
         get("/book/{id}/seats", None, |route| route.to(public::seats)),
         get("/booking/{id}", None, |route| route.to(public::booking)),
         post("/booking/{id}", None, |route| route.to(public::cancel)),
-        get("/api/v1/tickets/sessions", None, |route| route.to(api::sessions)),
-        get("/api/v1/tickets/sessions/{id}", None, |route| route.to(api::seats)),
-        post("/api/v1/tickets/bookings", None, |route| route.to(api::book)),
-        get("/api/v1/tickets/bookings/{id}", None, |route| route.to(api::booking)),
-        delete("/api/v1/tickets/bookings/{id}", None, |route| route.to(api::cancel)),
-        get("/api/v1/tickets/keys", None, |route| route.to(api::keys)),
         get("/tickets/pages.css", None, |route| route.to(async || asset("css", include_str!("../assets/pages.css")))),
         get("/tickets/plan.js", None, |route| {
             route.to(async || asset("javascript", include_str!("../assets/plan.js")))
@@ -104,7 +96,8 @@ fn routes() -> Vec<GuardedRoute> {
         get("/tickets/gate.js", None, |route| {
             route.to(async || asset("javascript", include_str!("../assets/gate.js")))
         }),
-    ]
+    ];
+    pages.into_iter().chain(api::routes()).collect()
 }
 
 fn asset(kind: &str, text: &'static str) -> HttpResponse {

@@ -1,20 +1,24 @@
 //! The log of changes: searching it, one entry with all its fields, and the way to the feature that can undo it.
 
-use actix_web::HttpResponse;
+use std::collections::BTreeMap;
+
 use actix_web::web::Query;
 use db::QueryExt;
 use db::changes::HIDDEN;
 use db::filter::SqlFilter;
 use migrations::shared::change_log;
-use serde::Serialize;
-use serde_json::{Map, Value, json};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
 use web::address::{escaped, with_query};
 use web::differences::{Difference, Wording};
-use web::forms::{Field, FieldKind, Form, FormData, button, choice, text};
+use web::forms::lenient::Lenient;
+use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{PageLayout, Section};
 use web::rights::{Right, ViewStores};
+use web::routes::api::{JsonResponse, JsonResult};
 use web::table::{Cell, TableOf};
 use web::texts::Localizer;
 
@@ -48,30 +52,57 @@ const AREAS: [(&str, Right, bool, &str); 13] = [
     ("backups", Right::ManageUsers, false, ""),
 ];
 
-#[derive(Serialize)]
+#[derive(Serialize, JsonSchema)]
+#[schemars(rename = "Change")]
 struct ChangeLogEntry {
     id: String,
+    /// It counts milliseconds since 1970.
     at_ms: i64,
+    /// It is empty for a command or a partner's file.
     who: String,
     area: String,
     subject: String,
     name: String,
     action: String,
+    /// It has the old and the new value of each field that differs.
+    #[schemars(with = "BTreeMap<String, Vec<Value>>")]
     fields: Map<String, Value>,
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+pub(super) struct ChangeList {
+    changes: Vec<ChangeLogEntry>,
+    next_before: Option<String>,
+}
+
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(super) struct ChangeQuery {
+    #[schemars(skip)]
+    id: String,
+    /// An area such as items, prices, operators or users.
+    area: String,
+    /// The key of what was changed.
+    subject: String,
+    /// A part of the subject, of its name, or of who changed it.
+    text: String,
+    /// The last answer's `next_before`.
+    before: String,
 }
 
 fn areas(page: &ChangeLogPage) -> impl Iterator<Item = (&'static str, bool)> {
     AREAS.into_iter().filter(|(_, right, ..)| page.may(*right)).map(|(area, _, is_shared, _)| (area, is_shared))
 }
 
-/// The newest first, and the id before which the next page begins.
-async fn search(page: &ChangeLogPage, query: &FormData) -> Result<(Vec<ChangeLogEntry>, Option<String>), HttpError> {
+/// Returns the newest entries first.
+async fn search(page: &ChangeLogPage, query: &ChangeQuery) -> Result<ChangeList, HttpError> {
     let mut filter = SqlFilter::default();
     let reader = &page.database.reader;
-    let [id, area, subject, before, wanted] = ["id", "area", "subject", "before", "text"].map(|name| text(query, name));
+    let ChangeQuery { id, area, subject, before, text: wanted } = query;
     for (condition, value) in [("id = ?", id), ("area = ?", area), ("subject = ?", subject), ("id < ?", before)] {
         if !value.is_empty() {
-            filter.and(condition, value);
+            filter.and(condition, value.as_str());
         }
     }
     // The empty text keeps the planner from the index of areas, which would have to sort them all.
@@ -110,7 +141,7 @@ async fn search(page: &ChangeLogPage, query: &FormData) -> Result<(Vec<ChangeLog
     let rows = db::sql(select, filter.values).fetch_rows(reader).await.map_err(HttpError::internal)?;
     let entries: Vec<ChangeLogEntry> = rows.into_iter().map(entry).collect();
     let next = entries.get(ENTRIES_SHOWN - 1).map(|last| last.id.clone()).or(searched_to);
-    Ok((entries, next))
+    Ok(ChangeList { changes: entries, next_before: next })
 }
 
 fn cut(text: &str, chars_max: usize) -> String {
@@ -151,10 +182,10 @@ impl ChangeLogEntry {
     }
 }
 
-pub(super) async fn page(page: ChangeLogPage, query: Query<FormData>) -> HttpResult {
+pub(super) async fn page(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>>) -> HttpResult {
     let l10n = &page.l10n;
     let clock = &page.clock;
-    let (entries, next) = search(&page, &query).await?;
+    let ChangeList { changes: entries, next_before: next } = search(&page, &query).await?;
     let summary = |entry: &ChangeLogEntry| {
         let all = entry.differences(l10n);
         let listed = all.iter().take(FIELDS_LISTED).map(|Difference { label, before, after }| {
@@ -174,7 +205,7 @@ pub(super) async fn page(page: ChangeLogPage, query: Query<FormData>) -> HttpRes
         })
         .text(l10n.tr("column-action"), |entry| l10n.word(&entry.action))
         .text(l10n.tr("column-change"), |entry| summary(entry));
-    let given = ["area", "subject", "text"].map(|name| (name, text(&query, name)));
+    let given = [("area", query.area.as_str()), ("subject", &query.subject), ("text", &query.text)];
     let choices = areas(&page).map(|(area, _)| choice(area, l10n.tr(&format!("area-{}", area.replace('_', "-")))));
     let choices = FieldKind::Choice([choice("", l10n.tr("area-all"))].into_iter().chain(choices).collect());
     let kinds = given.into_iter().zip([choices, FieldKind::Text, FieldKind::Search]);
@@ -189,8 +220,8 @@ pub(super) async fn page(page: ChangeLogPage, query: Query<FormData>) -> HttpRes
     page.render_sheet(&l10n.tr("menu-changes"), CHANGES, &PageLayout { sections: vec![list], ..PageLayout::default() })
 }
 
-pub(super) async fn entry(page: ChangeLogPage, query: Query<FormData>) -> HttpResult {
-    let found = search(&page, &query).await?.0.pop().filter(|entry| entry.id == text(&query, "id"));
+pub(super) async fn entry(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>>) -> HttpResult {
+    let found = search(&page, &query).await?.changes.pop().filter(|entry| entry.id == query.id);
     let l10n = &page.l10n;
     let entry = found.ok_or_else(HttpError::no_such_page)?;
     let table = TableOf::new(l10n.word(&entry.action), entry.differences(l10n))
@@ -224,7 +255,6 @@ pub(super) async fn entry(page: ChangeLogPage, query: Query<FormData>) -> HttpRe
     page.render_sheet(&entry.title(l10n), CHANGES, &PageLayout { sections: vec![section], ..PageLayout::default() })
 }
 
-pub(super) async fn api(page: ChangeLogPage, query: Query<FormData>) -> HttpResult {
-    let (entries, next) = search(&page, &query).await.map_err(HttpError::as_json)?;
-    Ok(HttpResponse::Ok().json(json!({ "changes": entries, "next_before": next })))
+pub(super) async fn api(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>>) -> JsonResult<ChangeList> {
+    Ok(JsonResponse::ok(&search(&page, &query).await?))
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use chrono::{NaiveDate, TimeDelta};
+use schemars::JsonSchema;
 use serde::Deserialize;
 use web::address::with_query;
 use web::authentication::Principal;
@@ -20,18 +21,27 @@ use crate::reports::{self, paging};
 type SalesPage = Page<ViewSales, TradeState>;
 
 /// Empty fields count as left out.
-#[derive(Clone, Debug, Default, Deserialize)]
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct ReportQuery {
     by: String,
+    /// The first business day.
+    #[schemars(with = "NaiveDate")]
     from: String,
+    /// The last business day.
+    #[schemars(with = "NaiveDate")]
     to: String,
+    /// A store's code.
     store: String,
+    /// The default of the API is json.
+    #[schemars(extend("enum" = ["json", "csv", "xlsx"]))]
     format: String,
     /// On a page only: the day and store at which the page before ended, as "2026-11-25/S1".
+    #[schemars(skip)]
     after: String,
     /// Report-specific parameters.
     #[serde(flatten)]
+    #[schemars(skip)]
     more: BTreeMap<String, String>,
 }
 

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use actix_web::HttpRequest;
 use actix_web::web::{Path, Query};
 use askama::Template;
 use chrono::{Datelike, Days, NaiveDate};
@@ -352,13 +351,10 @@ fn parameter_select(
     }
 }
 
-/// Serves both downloads and `/api`.
 pub async fn export(
     page: Page<ViewSales, TradeState>,
     name: Path<String>,
     query: Query<query::ReportQuery>,
-    request: HttpRequest,
 ) -> HttpResult {
-    let exported = query.into_inner().export(&page, &name, request.path().starts_with("/api/")).await;
-    exported.map_err(|refusal| refusal.for_request(&request))
+    query.into_inner().export(&page, &name, false).await
 }

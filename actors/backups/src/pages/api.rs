@@ -1,76 +1,143 @@
-//! The same for programs.
+//! The REST API for backups, and for the actions that a restore has undone.
 
-use actix_web::HttpResponse;
 use actix_web::web::Query;
 use db::trail::TrailAction;
-use serde_json::json;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use web::differences::Wording;
-use web::forms::{FormData, text};
-use web::http_error::{HttpError, HttpResult};
+use web::forms::lenient::Lenient;
+use web::http_error::HttpError;
 use web::page::Page;
-use web::rights::{OperateNode, ViewStores};
+use web::rights::{OperateNode, Right, ViewStores};
+use web::routes::GuardedRoute;
+use web::routes::api::{JsonResponse, JsonResult, get, post};
 use web::texts::{Language, Localizer};
 
-use super::{BackupsPage, BackupsState, details, restores, scheduling};
-use crate::losses::{self, UndoneOutcome};
-use crate::receipts;
+use super::{BackupsPage, BackupsState, RIGHT, details, restores, scheduling};
+use crate::losses::{self, RestoreRecord, UndoneOutcome};
+use crate::receipts::{self, MissingReceipts};
+use crate::schedule::StoredBackup;
 
 const ACTIONS_MAX: usize = 1_000;
 
-fn answer(body: anyhow::Result<serde_json::Value>) -> HttpResult {
-    body.map(|body| HttpResponse::Ok().json(body)).map_err(|error| HttpError::internal(error).as_json())
+pub(super) fn routes() -> [GuardedRoute; 3] {
+    [
+        get(
+            "/api/v1/backups",
+            Some(Right::ViewStores),
+            status,
+            "The scheduled backups, newest first, and the last restore.",
+        ),
+        post("/api/v1/backups", Some(Right::OperateNode), back_up, "Make a backup now."),
+        get(
+            "/api/v1/backups/undone",
+            Some(RIGHT),
+            undone,
+            "The actions that the last restore had undone, oldest first.",
+        ),
+    ]
 }
 
-pub(super) async fn status(page: Page<ViewStores, BackupsState>) -> HttpResult {
-    let status = async {
-        let backups = match &page.scheduler {
-            Some(scheduler) => scheduler.stored(&scheduler.schedule().await?).await?,
-            None => Vec::new(),
-        };
-        let mut restores = Vec::new();
-        for server in page.servers() {
-            let Some(restore) = losses::last_restore(&server.database.reader).await? else { continue };
-            let mut about = json!(restore);
-            about["node"] = json!(server.name);
-            about["lost"] = json!(restore.count_actions(&server.database.reader, UndoneOutcome::Lost).await?);
-            about["is_redoing"] = json!(!losses::waiting_kinds(&server.database.reader).await?.is_empty());
-            about["missing_receipts"] = json!(receipts::missing(&server.database.reader).await?);
-            restores.push(about);
-        }
-        Ok(json!({ "backups": backups, "restores": restores }))
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct BackupOverview {
+    backups: Vec<StoredBackup>,
+    restores: Vec<LastRestore>,
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct LastRestore {
+    node: String,
+    #[serde(flatten)]
+    record: RestoreRecord,
+    lost: u64,
+    is_redoing: bool,
+    /// The replaced data had these receipts, and no till or store has delivered them again.
+    missing_receipts: Vec<MissingReceipts>,
+}
+
+async fn overview(state: &BackupsState) -> anyhow::Result<BackupOverview> {
+    let backups = match &state.scheduler {
+        Some(scheduler) => scheduler.stored(&scheduler.schedule().await?).await?,
+        None => Vec::new(),
     };
-    answer(status.await)
+    let mut restores = Vec::new();
+    for server in state.servers() {
+        let reader = &server.database.reader;
+        let Some(record) = losses::last_restore(reader).await? else { continue };
+        restores.push(LastRestore {
+            node: server.name.clone(),
+            lost: record.count_actions(reader, UndoneOutcome::Lost).await?,
+            is_redoing: !losses::waiting_kinds(reader).await?.is_empty(),
+            missing_receipts: receipts::missing(reader).await?,
+            record,
+        });
+    }
+    Ok(BackupOverview { backups, restores })
 }
 
-pub(super) async fn back_up(page: Page<OperateNode, BackupsState>) -> HttpResult {
-    let is_made = scheduling::back_up(&page).await.map_err(HttpError::as_json)?;
-    Ok(HttpResponse::Ok().json(json!({ "is_made": is_made })))
+async fn status(page: Page<ViewStores, BackupsState>) -> JsonResult<BackupOverview> {
+    Ok(JsonResponse::ok(&overview(&page).await.map_err(HttpError::internal)?))
 }
 
-pub(super) async fn undone(page: BackupsPage, query: Query<FormData>) -> HttpResult {
-    let listed = async {
-        let mut actions = Vec::new();
-        for server in page.servers() {
-            let reader = &server.database.reader;
-            if let Some(restore) = losses::last_restore(reader).await? {
-                actions.extend(
-                    restore.list(reader, restores::chosen_outcome(&query), text(&query, "after"), ACTIONS_MAX).await?,
-                );
-            }
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct BackupProgress {
+    /// After 20 seconds the answer says that it is not made yet, and the backup goes on.
+    is_made: bool,
+}
+
+async fn back_up(page: Page<OperateNode, BackupsState>) -> JsonResult<BackupProgress> {
+    Ok(JsonResponse::ok(&BackupProgress { is_made: scheduling::back_up(&page).await? }))
+}
+
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(default)]
+struct UndoneQuery {
+    /// It is lost (the default), redone or waiting.
+    outcome: String,
+    /// The last answer's `next_after`.
+    after: String,
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct UndoneList {
+    actions: Vec<UndoneEntry>,
+    next_after: Option<String>,
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct UndoneEntry {
+    id: String,
+    at_ms: i64,
+    who: String,
+    area: String,
+    action: String,
+    subject: String,
+    details: String,
+}
+
+async fn undone(page: BackupsPage, query: Query<Lenient<UndoneQuery>>) -> JsonResult<UndoneList> {
+    let outcome = restores::chosen_outcome(&query.outcome);
+    let mut actions = Vec::new();
+    for server in page.servers() {
+        let reader = &server.database.reader;
+        if let Some(restore) = losses::last_restore(reader).await.map_err(HttpError::internal)? {
+            let listed = restore.list(reader, outcome, &query.after, ACTIONS_MAX).await;
+            actions.extend(listed.map_err(HttpError::internal)?);
         }
-        actions.sort_by(|one, other| one.id.cmp(&other.id));
-        actions.truncate(ACTIONS_MAX);
-        let next_after = actions.get(ACTIONS_MAX - 1).map(|last| last.id.clone());
-        let english = Localizer::new(&crate::TEXTS, Language::En);
-        let shown = |action: TrailAction| {
-            let details = details(Wording { l10n: &english, site: Some(&page.site) }, &action);
-            let TrailAction { id, at_ms, who, area, verb, subject, .. } = action;
-            json!({
-                "id": id, "at_ms": at_ms, "who": who, "area": area, "action": verb, "subject": subject,
-                "details": details,
-            })
-        };
-        Ok(json!({ "actions": Vec::from_iter(actions.into_iter().map(shown)), "next_after": next_after }))
+    }
+    actions.sort_by(|one, other| one.id.cmp(&other.id));
+    actions.truncate(ACTIONS_MAX);
+    let next_after = actions.get(ACTIONS_MAX - 1).map(|last| last.id.clone());
+    let english = Localizer::new(&crate::TEXTS, Language::En);
+    let entry = |action: TrailAction| {
+        let details = details(Wording { l10n: &english, site: Some(&page.site) }, &action);
+        let TrailAction { id, at_ms, who, area, verb, subject, .. } = action;
+        UndoneEntry { id, at_ms, who, area, action: verb, subject, details }
     };
-    answer(listed.await)
+    Ok(JsonResponse::ok(&UndoneList { actions: actions.into_iter().map(entry).collect(), next_after }))
 }

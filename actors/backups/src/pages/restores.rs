@@ -19,8 +19,8 @@ use crate::receipts;
 const OUTCOMES: [UndoneOutcome; 3] = [UndoneOutcome::Lost, UndoneOutcome::Redone, UndoneOutcome::Waiting];
 
 /// Without a choice, people see what is lost.
-pub(super) fn chosen_outcome(query: &FormData) -> UndoneOutcome {
-    OUTCOMES.into_iter().find(|outcome| outcome.name() == text(query, "outcome")).unwrap_or(UndoneOutcome::Lost)
+pub(super) fn chosen_outcome(name: &str) -> UndoneOutcome {
+    OUTCOMES.into_iter().find(|outcome| outcome.name() == name).unwrap_or(UndoneOutcome::Lost)
 }
 
 pub(super) async fn section(
@@ -38,7 +38,7 @@ pub(super) async fn section(
     };
     let no_choice = FormData::new();
     let query = if text(query, "node") == server.name { query } else { &no_choice };
-    let outcome = chosen_outcome(query);
+    let outcome = chosen_outcome(text(query, "outcome"));
     let address = |outcome: UndoneOutcome, after: &str| {
         with_query(PATH, [("node", server.name.as_str()), ("outcome", outcome.name()), ("after", after)])
     };

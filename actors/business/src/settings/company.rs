@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use actix_web::HttpResponse;
 use actix_web::web::Query;
 use askama::Template;
 use domain::country::{Country, FiscalLaw};
@@ -18,6 +17,7 @@ use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::redirect;
 use web::rights::ViewStores;
+use web::routes::api::{JsonResponse, JsonResult};
 use web::texts::{Language, Localizer};
 
 use super::form::{FormError, FormState};
@@ -280,20 +280,24 @@ async fn save_as_owner(page: &OwnerPage, business: Business) -> Result<(), FormE
     page.save_business(&page.principal, &Business { is_setup_pending, ..business }).await
 }
 
-pub(super) async fn show_json(page: Page<ViewStores, BusinessSettings>) -> HttpResult {
-    match &page.records.directory().business {
-        Some(business) => Ok(HttpResponse::Ok().json(business)),
-        None => Err(HttpError::not_found("The business has not been set up.").as_json()),
+fn stored_json(settings: &BusinessSettings) -> JsonResult<Business> {
+    match &settings.records.directory().business {
+        Some(business) => Ok(JsonResponse::ok(business)),
+        None => Err(HttpError::not_found("The business has not been set up.").into()),
     }
 }
 
-pub(super) async fn put_json(page: OwnerPage, Json(business): Json<Business>) -> HttpResult {
+pub(super) async fn show_json(page: Page<ViewStores, BusinessSettings>) -> JsonResult<Business> {
+    stored_json(&page)
+}
+
+pub(super) async fn put_json(page: OwnerPage, Json(business): Json<Business>) -> JsonResult<Business> {
     match save_as_owner(&page, business).await {
-        Ok(()) => Ok(HttpResponse::Ok().json(&page.records.directory().business)),
-        Err(FormError::Refused(refusal)) => Err(refusal.as_json()),
+        Ok(()) => stored_json(&page),
+        Err(FormError::Refused(refusal)) => Err(refusal.into()),
         Err(FormError::Field(invalid)) => {
             let why = web::forms::explain(&page.l10n, &invalid);
-            Err(HttpError::against_rules(format!("{}: {why}", invalid.field)).as_json())
+            Err(HttpError::against_rules(format!("{}: {why}", invalid.field)).into())
         }
     }
 }

@@ -1,62 +1,99 @@
 //! The records of stores and tills for programs. A PUT replaces a record or adds it, so it may be repeated.
 
+use actix_web::HttpRequest;
 use actix_web::web::{Path, Query};
-use actix_web::{HttpRequest, HttpResponse};
 use domain::ids::TillAddress;
 use domain::zone::Zone;
 use messages::v1::business::{Directory, StoreRecord, TillDevices, TillRecord};
 use messages::v1::licence::Product;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use web::body::Json;
-use web::http_error::{HttpError, HttpResult};
+use web::http_error::HttpError;
 use web::page::Page;
-use web::rights::{ManageBusiness, OperateTills, ViewStores};
+use web::rights::{ManageBusiness, OperateTills, Right, ViewStores};
+use web::routes::GuardedRoute;
+use web::routes::api::{JsonResponse, JsonResult, get, post, put};
 
 use super::joining::{self, IssuedCode};
 use super::{FormRejection, StoreOrTill, StoresState, till};
 use crate::devices;
 
-#[derive(Serialize)]
+pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
+    let view = Some(Right::ViewStores);
+    let operate = Some(Right::OperateTills);
+    let manage = Some(Right::ManageBusiness);
+    let for_stores = [
+        get("/api/v1/stores", view, stores, "Every store with its tills, closed ones too, by code."),
+        get("/api/v1/stores/{store}", view, store, "One store with its tills."),
+        put("/api/v1/stores/{store}/tills/{till}", operate, put_till, "Add a till or replace its record."),
+        post("/api/v1/stores/{store}/tills/{till}/code", operate, till_code, "Make a code for `store-node join`.")
+            .documented(|operation| operation.note("It replaces the till's unused ones. The store must be online.")),
+        post("/api/v1/stores/{store}/tills/{till}/revoke", operate, revoke_till, "Revoke the till's machine.")
+            .documented(|operation| operation.note("Its store refuses it at once, or when the store is back online.")),
+    ];
+    let of_chain = [
+        put("/api/v1/stores/{store}", manage, put_store, "Add a store or replace its record."),
+        post("/api/v1/stores/{store}/code", manage, store_code, "Make a code for `store-node join`.")
+            .documented(|operation| operation.note("It replaces the store's unused ones.")),
+    ];
+    for_stores.into_iter().map(GuardedRoute::for_stores).chain(of_chain)
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(rename = "StoreRecord")]
 struct StoreWithTills<'a> {
     #[serde(flatten)]
     store: &'a StoreRecord,
-    tills: Vec<&'a TillRecord>,
+    /// Only the answer to a GET has them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Vec<TillRecord>")]
+    tills: Option<Vec<&'a TillRecord>>,
 }
 
 impl<'a> StoreWithTills<'a> {
     fn of(directory: &'a Directory, store: &'a StoreRecord) -> StoreWithTills<'a> {
-        StoreWithTills { store, tills: directory.tills_of(&store.code).collect() }
+        StoreWithTills { store, tills: Some(directory.tills_of(&store.code).collect()) }
     }
 }
 
-#[derive(Default, Deserialize)]
+/// A field that is left out becomes empty. A null stands for the value of the business.
+#[derive(Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub(super) struct StoreFields {
+#[schemars(extend("required" = ["name"]))]
+struct StoreFields {
     name: String,
     address: String,
     phone: String,
     tax_number: Option<String>,
+    /// A code of ISO 3166.
     country: Option<String>,
+    /// It is en, ru or uk.
     language: Option<String>,
+    /// An IANA time zone, such as "Europe/London".
     zone: Option<Zone>,
     product: Option<Product>,
     is_closed: bool,
 }
 
-#[derive(Default, Deserialize)]
+/// A field that is left out becomes empty.
+#[derive(Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub(super) struct TillFields {
+struct TillFields {
     name: String,
+    /// It is en, ru or uk. A null stands for the language of the store.
     language: Option<String>,
-    /// It is read in a second step, because a record ignores the kinds of device that it does not know.
+    // It is read in a second step, because a record ignores the kinds of device that it does not know.
+    #[schemars(with = "TillDevices")]
     devices: serde_json::Map<String, Value>,
     is_closed: bool,
 }
 
-#[derive(Default, Deserialize)]
+#[derive(Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
-pub(super) struct CodeOptions {
+struct CodeOptions {
+    /// The HOST:PORT at which the new machine reaches its server, if not the likeliest.
     server: String,
 }
 
@@ -64,37 +101,29 @@ fn refusal<R>(page: &Page<R, StoresState>, why: impl Into<FormRejection>) -> Htt
     why.into().refusal(&page.l10n)
 }
 
-/// Every refusal of the API is JSON.
-fn in_json(answer: Result<impl Serialize, HttpError>) -> HttpResult {
-    answer.map(|body| HttpResponse::Ok().json(body)).map_err(HttpError::as_json)
-}
-
-pub(super) async fn stores(page: Page<ViewStores, StoresState>) -> HttpResponse {
+async fn stores(page: Page<ViewStores, StoresState>) -> JsonResponse<Vec<StoreWithTills<'static>>> {
     let directory = page.records.directory();
     let own = directory.stores.values().filter(|store| page.principal.stores.has(store.code.as_str()));
-    HttpResponse::Ok().json(own.map(|store| StoreWithTills::of(&directory, store)).collect::<Vec<_>>())
+    JsonResponse::ok(&own.map(|store| StoreWithTills::of(&directory, store)).collect::<Vec<_>>())
 }
 
-pub(super) async fn store(page: Page<ViewStores, StoresState>, subject: Path<StoreOrTill>) -> HttpResult {
-    let store = subject.store(&page).map_err(HttpError::as_json)?;
-    Ok(HttpResponse::Ok().json(StoreWithTills::of(&page.records.directory(), &store)))
+async fn store(page: Page<ViewStores, StoresState>, subject: Path<StoreOrTill>) -> JsonResult<StoreWithTills<'static>> {
+    let store = subject.store(&page)?;
+    Ok(JsonResponse::ok(&StoreWithTills::of(&page.records.directory(), &store)))
 }
 
-pub(super) async fn put_store(
+async fn put_store(
     page: Page<ManageBusiness, StoresState>,
     subject: Path<StoreOrTill>,
     Json(fields): Json<StoreFields>,
-) -> HttpResult {
+) -> JsonResult<StoreWithTills<'static>> {
     let _editing = page.editing.lock().await;
-    let putting = async {
-        let known = subject.store(&page).map(|store| store.code);
-        let code = known.or_else(|_| joining::new_store_code(&subject.store)).map_err(|why| refusal(&page, why))?;
-        let StoreFields { name, address, phone, tax_number, country, language, zone, product, is_closed } = fields;
-        let store = StoreRecord { code, name, address, phone, tax_number, country, language, zone, product, is_closed };
-        page.records.put_store(&page.principal.name, &store).await.map_err(|why| refusal(&page, why))?;
-        Ok(store)
-    };
-    in_json(putting.await)
+    let known = subject.store(&page).map(|store| store.code);
+    let code = known.or_else(|_| joining::new_store_code(&subject.store)).map_err(|why| refusal(&page, why))?;
+    let StoreFields { name, address, phone, tax_number, country, language, zone, product, is_closed } = fields;
+    let store = StoreRecord { code, name, address, phone, tax_number, country, language, zone, product, is_closed };
+    page.records.put_store(&page.principal.name, &store).await.map_err(|why| refusal(&page, why))?;
+    Ok(JsonResponse::ok(&StoreWithTills { store: &store, tills: None }))
 }
 
 fn read_devices(
@@ -113,63 +142,66 @@ fn read_devices(
     }
 }
 
-pub(super) async fn put_till(
+async fn put_till(
     page: Page<OperateTills, StoresState>,
     subject: Path<StoreOrTill>,
     Json(fields): Json<TillFields>,
-) -> HttpResult {
+) -> JsonResult<TillRecord> {
     let _editing = page.editing.lock().await;
-    let putting = async {
-        let store = subject.store(&page)?.code;
-        let number = subject.till.ok_or_else(HttpError::no_such_page)?;
-        let address = TillAddress { store: store.clone(), till: number };
-        let known = page.records.directory().tills.get(&address).cloned();
-        let till = TillRecord {
-            name: fields.name,
-            language: fields.language,
-            is_closed: fields.is_closed,
-            ..known.unwrap_or_else(|| TillRecord::new(store, number))
-        };
-        let till = till.with_devices(read_devices(&page, fields.devices)?);
-        page.records.put_till(&page.principal.name, &till).await.map_err(|why| refusal(&page, why))?;
-        Ok(till)
+    let store = subject.store(&page)?.code;
+    let number = subject.till.ok_or_else(HttpError::no_such_page)?;
+    let address = TillAddress { store: store.clone(), till: number };
+    let known = page.records.directory().tills.get(&address).cloned();
+    let till = TillRecord {
+        name: fields.name,
+        language: fields.language,
+        is_closed: fields.is_closed,
+        ..known.unwrap_or_else(|| TillRecord::new(store, number))
     };
-    in_json(putting.await)
+    let till = till.with_devices(read_devices(&page, fields.devices)?);
+    page.records.put_till(&page.principal.name, &till).await.map_err(|why| refusal(&page, why))?;
+    Ok(JsonResponse::ok(&till))
 }
 
-pub(super) async fn revoke_till(page: Page<OperateTills, StoresState>, subject: Path<StoreOrTill>) -> HttpResult {
+async fn revoke_till(page: Page<OperateTills, StoresState>, subject: Path<StoreOrTill>) -> JsonResult<TillRecord> {
     let _editing = page.editing.lock().await;
-    let revoking = async {
-        let till = till::revoked(&page, &subject.till(&page)?).map_err(|why| refusal(&page, why))?;
-        page.records.put_till(&page.principal.name, &till).await.map_err(|why| refusal(&page, why))?;
-        Ok(till)
-    };
-    in_json(revoking.await)
+    let till = till::revoked(&page, &subject.till(&page)?).map_err(|why| refusal(&page, why))?;
+    page.records.put_till(&page.principal.name, &till).await.map_err(|why| refusal(&page, why))?;
+    Ok(JsonResponse::ok(&till))
 }
 
-fn code_body(IssuedCode { code, expires_ms, .. }: IssuedCode) -> Value {
-    json!({ "code": code.to_string(), "server": code.server.to_string(), "expires_ms": expires_ms })
+#[derive(Serialize, JsonSchema)]
+#[schemars(rename = "JoinCode")]
+struct CodeResponse {
+    code: String,
+    server: String,
+    /// It counts milliseconds since 1970.
+    expires_ms: i64,
 }
 
-pub(super) async fn store_code(
+fn code_response(IssuedCode { code, expires_ms, .. }: IssuedCode) -> JsonResponse<CodeResponse> {
+    JsonResponse::ok(&CodeResponse { code: code.to_string(), server: code.server.to_string(), expires_ms })
+}
+
+async fn store_code(
     page: Page<ManageBusiness, StoresState>,
     request: HttpRequest,
     subject: Path<StoreOrTill>,
     options: Query<CodeOptions>,
-) -> HttpResult {
-    let store = subject.store(&page).map_err(HttpError::as_json)?;
+) -> JsonResult<CodeResponse> {
+    let store = subject.store(&page)?;
     let issued =
         joining::issue_for_store(&page, &store, &joining::office_listener(&page, &request), &options.server).await;
-    in_json(issued.map(code_body).map_err(|why| refusal(&page, why)))
+    Ok(code_response(issued.map_err(|why| refusal(&page, why))?))
 }
 
-pub(super) async fn till_code(
+async fn till_code(
     page: Page<OperateTills, StoresState>,
     subject: Path<StoreOrTill>,
     options: Query<CodeOptions>,
-) -> HttpResult {
-    let store = subject.store(&page).map_err(HttpError::as_json)?;
-    let till = subject.till(&page).map_err(HttpError::as_json)?;
+) -> JsonResult<CodeResponse> {
+    let store = subject.store(&page)?;
+    let till = subject.till(&page)?;
     let issued = joining::issue_for_till(&page, &store, &till, &options.server).await;
-    in_json(issued.map(code_body).map_err(|why| refusal(&page, why)))
+    Ok(code_response(issued.map_err(|why| refusal(&page, why))?))
 }

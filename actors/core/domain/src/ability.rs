@@ -1,11 +1,13 @@
 //! What the programs of earlier releases cannot do. A node tells the head office which of these it has.
 
+use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::word::word_of;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(inline)]
 pub enum Capability {
     /// Units other than the piece and the kilogram.
     Units,

@@ -6,6 +6,7 @@
 mod stored;
 
 use chrono::{DateTime, FixedOffset};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::barcode::{expected_check_digit, has_check_digit};
@@ -39,17 +40,22 @@ const SHELF_LIFE_DAYS_MAX: u16 = 9_999;
 const INGREDIENTS_CHARS_MAX: usize = 1_000;
 
 /// Published by the head office to every till.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 // The derived code becomes plain functions, which `stored` calls.
 #[serde(remote = "Self")]
+#[schemars(rename = "Item", deny_unknown_fields, extend("required" = ["name", "price"]))]
 pub struct Item {
+    /// A request may leave it out where the address has it.
     pub code: ItemCode,
     pub name: String,
     pub price: Price,
-    /// With a class: the sum of the chain's rates for it when the item was saved. Tills then go by the class.
+    /// A rate such as "22" or "8.875", or "none". A request may leave it out if the item has a class: it is then the
+    /// sum of the chain's rates for the class when the item was saved, and tills go by the class.
     pub vat: VatRate,
-    /// Without a class the item is taxed at `vat`, and its tax has no name.
+    /// Without a class the item is taxed at `vat`, and its tax has no name. A request may give the name of the class
+    /// in place of its id.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "TaxClassId")]
     pub tax_class: Option<TaxClassId>,
     #[serde(default)]
     pub unit: Unit,
@@ -66,7 +72,7 @@ pub struct Item {
     pub min_age: Option<u8>,
     #[serde(default = "yes")]
     pub discountable: bool,
-    /// Hours in which it may not be sold.
+    /// It may not be sold in these hours, such as "22:00-08:00".
     #[serde(default)]
     pub no_sale: Option<Hours>,
     /// The cashier enters the price, between these two.
@@ -139,9 +145,11 @@ impl Item {
 }
 
 /// A price that held until `until`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline)]
 pub struct PastPrice {
     pub price: Price,
+    #[schemars(with = "String")]
     pub until: DateTime<FixedOffset>,
 }
 

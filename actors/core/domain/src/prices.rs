@@ -7,6 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use chrono::{DateTime, FixedOffset, NaiveDateTime, TimeDelta};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::ItemCode;
@@ -14,6 +15,7 @@ use crate::item::{Item, PastPrice, check_code};
 use crate::limits::AMOUNT_MAX;
 use crate::money::{Money, Price};
 use crate::promotion::{LineFacts, NAME_CHARS_MAX, Percent};
+use crate::schema::LOCAL_TIME_PATTERN;
 use crate::validation::{ValidationError, check_amount, check_count, check_period, check_range, check_text};
 use crate::{require, rounding};
 
@@ -25,8 +27,11 @@ const PACK_MAX: u32 = 10_000;
 /// Returns without a receipt look this far back for a lower price.
 const KEPT: TimeDelta = TimeDelta::days(31);
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, strum::VariantArray)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, strum::VariantArray, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
+#[schemars(inline)]
 pub enum PriceKind {
     #[default]
     Retail,
@@ -37,22 +42,26 @@ pub enum PriceKind {
     Least,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
+#[schemars(inline, extend("required" = ["name", "rows"]))]
 pub struct PriceDocument {
     pub id: u32,
     pub name: String,
     pub kind: PriceKind,
     /// In each store's own time; `until` is exclusive.
+    #[schemars(pattern(LOCAL_TIME_PATTERN))]
     pub from: Option<NaiveDateTime>,
+    #[schemars(pattern(LOCAL_TIME_PATTERN))]
     pub until: Option<NaiveDateTime>,
     /// Codes of stores and names of zones; empty: the whole chain.
     pub stores: BTreeSet<String>,
     pub rows: Vec<PriceRow>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[schemars(inline)]
 pub struct PriceRow {
     pub item: ItemCode,
     /// Of a piece or a kilogram, or of the whole pack.
@@ -62,8 +71,9 @@ pub struct PriceRow {
 }
 
 /// One barcode of an item that has a price of its own.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[schemars(inline)]
 pub struct PackPrice {
     pub barcode: String,
     pub pieces: u32,

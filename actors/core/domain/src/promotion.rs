@@ -26,10 +26,12 @@ mod settle;
 use std::collections::{BTreeMap, BTreeSet};
 
 use chrono::NaiveDateTime;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::StoreId;
 use crate::require;
+use crate::schema::offer_schema;
 use crate::validation::{ValidationError, check_count, check_range, check_text};
 
 pub use basket::{Basket, BasketCustomer, BasketLine, LineFacts, SaleContext};
@@ -54,7 +56,8 @@ pub const PLACES_MAX: usize = 1_000;
 const MEMBERS_MAX: usize = 15_000;
 const PRIORITY_MAX: u32 = 99;
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// `docs/guides/promotions.md` lists every offer and condition.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Promotion {
     /// From 1 to [`ID_MAX`].
@@ -72,8 +75,10 @@ pub struct Promotion {
     pub stores: BTreeSet<String>,
     #[serde(default)]
     pub goods: PromotionGoods,
+    #[schemars(schema_with = "offer_schema")]
     pub offer: Offer,
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<String>")]
     pub when: Option<Condition>,
     #[serde(default)]
     pub combine: CombineMode,
@@ -87,6 +92,7 @@ pub struct Promotion {
     pub limits: PromotionLimits,
     /// A till prints a coupon of this promotion with each sale that meets this.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<String>")]
     pub issue: Option<Condition>,
     /// The key of its coupons' check digits.
     #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -94,8 +100,9 @@ pub struct Promotion {
 }
 
 /// What a promotion does when others are for the same goods.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, strum::VariantArray)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, strum::VariantArray, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(inline)]
 pub enum CombineMode {
     /// A piece gets one such promotion, and those that stack on top of it.
     #[default]
@@ -106,8 +113,9 @@ pub enum CombineMode {
     Stack,
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
+#[schemars(inline)]
 pub struct PromotionLimits {
     /// Pieces, kilograms or sets on one receipt.
     pub receipt: Option<u32>,
@@ -192,8 +200,9 @@ impl Promotion {
 }
 
 /// Named sets of stores and of customers.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
+#[schemars(inline)]
 pub struct TargetGroups {
     /// The codes of each zone's stores.
     pub zones: BTreeMap<String, BTreeSet<String>>,

@@ -5,6 +5,7 @@ mod summary;
 use std::collections::BTreeSet;
 
 use derive_more::Display;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 pub use summary::{TaxSum, TaxSummary, TaxedLine};
@@ -86,7 +87,8 @@ pub fn check_classes(classes: &[TaxClass]) -> Result<(), ValidationError> {
 }
 
 /// One tax on one line of a receipt.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline)]
 pub struct LineTax {
     /// Empty for the rate of an item without a class, which is listed only if the buyer is exempt from it.
     pub name: String,
@@ -124,15 +126,17 @@ pub(crate) fn share_out(total: Money, taxes: &mut [LineTax]) {
 }
 
 /// Why the buyer of a receipt pays no tax.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline)]
 pub struct Exemption {
     /// The number of the certificate, or what the cashier entered in its place.
     pub reason: String,
     pub by: ExemptBy,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(inline)]
 pub enum ExemptBy {
     /// The record of the receipt's customer has a certificate.
     Customer,

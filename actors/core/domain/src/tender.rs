@@ -1,6 +1,7 @@
 //! Ways to pay: the only list, for receipts, documents, fiscal devices and texts.
 
 use derive_more::Display;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantArray;
 
@@ -89,7 +90,7 @@ impl TenderKind {
 }
 
 /// Which of a customer's accounts pays. The asset says in which currency or programme.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Display)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, Display, JsonSchema)]
 #[display("{}", self.claim().name())]
 #[serde(rename_all = "snake_case")]
 pub enum Wallet {

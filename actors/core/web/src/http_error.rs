@@ -10,7 +10,8 @@ use actix_web::middleware::Next;
 use actix_web::web::Data;
 use actix_web::{Error, HttpMessage, HttpRequest, HttpResponse, HttpResponseBuilder, ResponseError};
 use askama::Template;
-use serde_json::json;
+use schemars::JsonSchema;
+use serde::Serialize;
 
 use crate::address::path_escaped;
 use crate::authentication::{Authenticator, Principal};
@@ -42,6 +43,14 @@ pub struct HttpError {
     language: Language,
     form: ErrorFormat,
     next: String,
+}
+
+/// A refusal. The code is stable; the text is for people.
+#[derive(Serialize, JsonSchema)]
+#[schemars(rename = "Problem")]
+pub struct ProblemBody<'a> {
+    code: &'a str,
+    text: &'a str,
 }
 
 /// Paths with this prefix are answered in JSON.
@@ -152,6 +161,10 @@ impl HttpError {
         self.code
     }
 
+    pub fn problem(&self) -> ProblemBody<'_> {
+        ProblemBody { code: self.code, text: &self.text }
+    }
+
     pub fn text(&self) -> &str {
         &self.text
     }
@@ -248,7 +261,7 @@ impl ResponseError for HttpError {
         let mut answer = HttpResponse::build(self.status);
         answer.insert_header((header::CACHE_CONTROL, "no-store"));
         match self.form {
-            ErrorFormat::Json => answer.json(json!({ "code": self.code, "text": self.text })),
+            ErrorFormat::Json => answer.json(self.problem()),
             ErrorFormat::SignIn => HttpResponse::SeeOther()
                 .insert_header((header::LOCATION, format!("/sign-in?next={}", path_escaped(&self.next))))
                 .finish(),

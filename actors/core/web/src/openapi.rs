@@ -1,23 +1,30 @@
-//! The node's OpenAPI document, and a page for reading it. Paths, methods, rights and path parameters come from the
-//! routes that the node serves; features add what goes in and out ([`Pages::described`]).
+//! The node's OpenAPI document. It is derived from the routes that the node serves, and from the types of their
+//! handlers ([`crate::routes::api`]).
+
+pub mod operation;
+mod page;
+mod schemas;
 
 use std::sync::LazyLock;
 
 use actix_web::HttpResponse;
 use actix_web::web::Data;
-use askama::Template;
+use schemars::SchemaGenerator;
 use serde_json::{Map, Value, json};
 
-use crate::http_error::{API, HttpResult};
-use crate::page::{AppState, Page};
-use crate::rights::{KeepOwnAccount, Right};
+use self::operation::JSON;
+use self::schemas::SchemaSet;
+use crate::http_error::{API, ProblemBody};
+use crate::page::AppState;
+use crate::report::ReportRegistry;
+use crate::rights::Right;
+use crate::routes::api::{self, JsonResponse};
 use crate::routes::{GuardedRoute, get};
 use crate::site::{Pages, Site};
-use crate::texts::{Localizer, Texts};
+use crate::texts::Texts;
 
 pub const PAGE: &str = "/interface";
 const DOCUMENT: &str = "/api/openapi.json";
-const OWN: &str = include_str!("../openapi.json");
 
 static TEXTS: LazyLock<Texts> = crate::locales!("interface.ftl");
 
@@ -34,61 +41,63 @@ impl AppState for ApiDocsState {
 pub fn pages() -> Pages {
     let routes = || {
         vec![
-            get(DOCUMENT, None, |route| route.to(async |site: Data<Site>| HttpResponse::Ok().json(document(&site)))),
-            get(PAGE, Some(Right::KeepOwnAccount), |route| route.to(page)).for_stores(),
+            api::get(DOCUMENT, None, serve, "This description."),
+            get(PAGE, Some(Right::KeepOwnAccount), |route| route.to(page::page)).for_stores(),
         ]
     };
-    Pages::new(&[], routes, ApiDocsState).described(OWN)
+    Pages::new(&[], routes, ApiDocsState)
 }
 
-/// A route that no feature describes has no `summary`.
-///
-/// # Panics
-/// If a description is not JSON. They are built in, so a test sees it.
+async fn serve(site: Data<Site>) -> JsonResponse<Map<String, Value>> {
+    JsonResponse::unchecked(HttpResponse::Ok().json(document(&site)))
+}
+
 pub fn document(site: &Site) -> &Value {
-    site.openapi.get_or_init(|| build(site))
-}
-
-fn build(site: &Site) -> Value {
-    let parts: Vec<Value> =
-        site.descriptions().map(|part| serde_json::from_str(part).expect("built-in JSON")).collect();
-    let mut paths = json!({});
-    for route in site.routes().iter().filter(|route| route.path.starts_with(API)) {
-        let path = route.path.replace(":.+}", "}");
-        let method = route.method.to_lowercase();
-        let described = parts.iter().map(|part| &part["paths"][&path]).find(|item| item[&method].is_object());
-        let operation = operation(route, &path, &method, described.unwrap_or(&Value::Null));
-        paths[path][method] = operation;
-    }
-    let schemas = parts.iter().filter_map(|part| part["components"]["schemas"].as_object()).flatten();
-    let schemas: Map<_, _> = schemas.map(|(name, schema)| (name.clone(), schema.clone())).collect();
-    json!({
-        "openapi": "3.1.0",
-        "info": { "title": "OpenStore", "version": env!("CARGO_PKG_VERSION") },
-        "paths": paths,
-        "components": { "schemas": schemas, "securitySchemes": { "token": { "type": "http", "scheme": "bearer" } } },
+    site.openapi.get_or_init(|| {
+        let mut routes = site.routes();
+        routes.retain(|route| route.path.starts_with(API));
+        let mut schemas = SchemaSet::new();
+        let problem = schemas.of_response(SchemaGenerator::subschema_for::<ProblemBody<'_>>);
+        let mut document = build(&routes, &site.reports, schemas);
+        document["info"] = json!({ "title": "OpenStore", "version": env!("CARGO_PKG_VERSION") });
+        for route in &routes {
+            add_usual(operation_mut(&mut document, route), route, &problem);
+        }
+        document
     })
 }
 
-fn operation(route: &GuardedRoute, path: &str, method: &str, item: &Value) -> Value {
-    let mut operation = Value::Object(item[method].as_object().cloned().unwrap_or_default());
-    let lists = [&item["parameters"], &operation["parameters"]].into_iter().filter_map(Value::as_array);
-    let mut parameters: Vec<Value> = lists.flatten().cloned().collect();
-    for name in path.split('/').filter_map(|part| part.strip_prefix('{')?.strip_suffix('}')) {
-        if parameters.iter().all(|known| known["name"] != name) {
-            parameters.push(json!({ "name": name, "in": "path", "required": true, "schema": { "type": "string" } }));
-        }
+/// Describes a part of the API that has a document of its own. The caller adds `info` and `security`.
+pub fn partial_document(routes: &[GuardedRoute]) -> Value {
+    build(routes, &ReportRegistry::default(), SchemaSet::new())
+}
+
+fn build(routes: &[GuardedRoute], reports: &ReportRegistry, mut schemas: SchemaSet) -> Value {
+    let mut document = json!({ "openapi": "3.1.0", "paths": {} });
+    for route in routes {
+        *operation_mut(&mut document, route) =
+            operation::describe(&path_of(route), route.operation.as_ref(), reports, &mut schemas);
     }
-    operation["parameters"] = parameters.into();
-    if operation["operationId"].is_null() {
-        let words =
-            path.split(|letter: char| !letter.is_ascii_alphanumeric()).filter(|it| !["", "api", "v1"].contains(it));
-        operation["operationId"] = [method].into_iter().chain(words).collect::<Vec<_>>().join("_").into();
-    }
-    let refusal = |about: &str| {
-        let schema = json!({ "$ref": "#/components/schemas/Problem" });
-        json!({ "description": about, "content": { "application/json": { "schema": schema } } })
-    };
+    document["components"]["schemas"] = schemas.into_components().into();
+    document["components"]["securitySchemes"]["token"] = json!({ "type": "http", "scheme": "bearer" });
+    document
+}
+
+fn path_of(route: &GuardedRoute) -> String {
+    route.path.replace(":.+}", "}")
+}
+
+fn operation_mut<'a>(document: &'a mut Value, route: &GuardedRoute) -> &'a mut Value {
+    &mut document["paths"][path_of(route)][route.method.to_lowercase()]
+}
+
+/// Adds the id, the right and the refusals that follow from the route alone.
+fn add_usual(operation: &mut Value, route: &GuardedRoute, problem: &Value) {
+    let method = route.method.to_lowercase();
+    let words = route.path.split(|letter: char| !letter.is_ascii_alphanumeric());
+    let words = words.filter(|word| !["", "api", "v1"].contains(word));
+    operation["operationId"] = [method.as_str()].into_iter().chain(words).collect::<Vec<_>>().join("_").into();
+    let refusal = |about: &str| json!({ "description": about, "content": { JSON: { "schema": problem } } });
     let mut usual = vec![
         ("400", "The request is malformed."),
         ("404", "There is no such thing."),
@@ -111,84 +120,12 @@ fn operation(route: &GuardedRoute, path: &str, method: &str, item: &Value) -> Va
             operation["responses"][status] = refusal(about);
         }
     }
-    operation
-}
-
-struct OperationView {
-    title: String,
-    summary: String,
-    facts: Vec<(String, String)>,
-}
-
-#[derive(Template)]
-#[template(path = "interface.html")]
-struct ApiDocsTemplate<'a> {
-    l10n: &'a Localizer,
-    parts: [(String, Vec<OperationView>); 2],
 }
 
 fn entries(object: &Value) -> impl Iterator<Item = (&String, &Value)> {
     object.as_object().into_iter().flatten()
 }
 
-fn text(value: &Value) -> String {
-    value.as_str().unwrap_or_default().to_owned()
-}
-
-/// A schema in one line: "[Item]", "string | null".
-fn outline(schema: &Value) -> String {
-    let list = |key: &str, each: fn(&Value) -> String| {
-        schema[key].as_array().map(|all| all.iter().map(each).collect::<Vec<_>>().join(" | "))
-    };
-    let named = schema["$ref"].as_str().and_then(|name| name.rsplit('/').next()).map(str::to_owned);
-    let choice = list("enum", Value::to_string).or(list("oneOf", outline)).or(list("anyOf", outline));
-    named.or(choice).or(list("type", text)).unwrap_or_else(|| match schema["type"].as_str() {
-        Some("array") => format!("[{}]", outline(&schema["items"])),
-        _ if schema["properties"].is_object() => {
-            let fields = entries(&schema["properties"]).map(|(name, it)| format!("{name}: {}", outline(it)));
-            format!("{{{}}}", fields.collect::<Vec<_>>().join(", "))
-        }
-        plain => plain.unwrap_or("any").to_owned(),
-    })
-}
-
-/// A parameter, a field, a body or an answer.
-fn about(thing: &Value, schema: &Value) -> String {
-    let bodies = entries(&thing["content"]).map(|(kind, body)| format!("{kind}: {}.", outline(&body["schema"])));
-    let own = schema.is_object().then(|| outline(schema) + ".");
-    own.into_iter().chain(bodies).chain([text(&thing["description"])]).collect::<Vec<_>>().join(" ")
-}
-
-async fn page(page: Page<KeepOwnAccount, ApiDocsState>) -> HttpResult {
-    let l10n = &page.l10n;
-    let document = document(&page.site);
-    let operation = |path: &str, method: &str, value: &Value| {
-        let right = crate::rights::Role::HqAdmin.rights().iter().find(|right| value["x-right"] == right.id());
-        let mut facts = Vec::from_iter(right.map(|right| (l10n.tr("interface-right"), right.label(l10n))));
-        facts.extend(value["description"].as_str().map(|note| (l10n.tr("interface-note"), note.to_owned())));
-        let parameters = value["parameters"].as_array().into_iter().flatten();
-        facts.extend(parameters.map(|value| {
-            (format!("{} ({})", text(&value["name"]), text(&value["in"])), about(value, &value["schema"]))
-        }));
-        facts.extend(value.get("requestBody").map(|body| (l10n.tr("interface-body"), about(body, &Value::Null))));
-        facts
-            .extend(entries(&value["responses"]).map(|(status, answer)| (status.clone(), about(answer, &Value::Null))));
-        OperationView { title: format!("{} {path}", method.to_uppercase()), summary: text(&value["summary"]), facts }
-    };
-    let schema = |(name, it): (&String, &Value)| {
-        let is_needed = |field: &String| it["required"].as_array().is_some_and(|all| all.contains(&json!(field)));
-        let field = |(name, field)| (format!("{name}{}", if is_needed(name) { " *" } else { "" }), about(field, field));
-        let mut facts: Vec<_> = entries(&it["properties"]).map(field).collect();
-        facts.extend(facts.is_empty().then(|| (name.clone(), outline(it))));
-        OperationView { title: name.clone(), summary: text(&it["description"]), facts }
-    };
-    let all =
-        entries(&document["paths"]).flat_map(|(path, item)| entries(item).map(move |(method, it)| (path, method, it)));
-    let operations = all.map(|(path, method, it)| operation(path, method, it)).collect();
-    let schemas = entries(&document["components"]["schemas"]).map(schema).collect();
-    let body = ApiDocsTemplate {
-        l10n,
-        parts: [(l10n.tr("interface-operations"), operations), (l10n.tr("interface-schemas"), schemas)],
-    };
-    page.render(&l10n.tr("interface-title"), "", &body)
+fn is_required(schema: &Value, field: &str) -> bool {
+    schema["required"].as_array().is_some_and(|names| names.iter().any(|name| name == field))
 }

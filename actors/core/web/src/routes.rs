@@ -1,5 +1,7 @@
 //! The routes of a node, each with the right it needs, and readable refusals of malformed requests.
 
+pub mod api;
+
 use std::fmt::Display;
 use std::sync::Arc;
 
@@ -14,6 +16,7 @@ use futures_util::future::BoxFuture;
 use crate::authentication::Principal;
 use crate::forms::FormData;
 use crate::http_error::HttpError;
+use crate::openapi::operation::OperationSource;
 use crate::rights::{Right, StoreScope};
 use crate::{assets, guard};
 
@@ -25,6 +28,8 @@ pub struct GuardedRoute {
     pub is_for_stores: bool,
     pub(crate) origin: Option<StoreOrigin>,
     pub(crate) observer: Option<RequestObserver>,
+    /// Only routes of the API have one.
+    pub(crate) operation: Option<OperationSource>,
     route: Route,
 }
 
@@ -64,7 +69,7 @@ impl RouteScope {
 
 impl GuardedRoute {
     fn new(method: &'static str, path: &'static str, right: Option<Right>, route: Route) -> GuardedRoute {
-        GuardedRoute { method, path, right, is_for_stores: false, origin: None, observer: None, route }
+        GuardedRoute { method, path, right, is_for_stores: false, origin: None, observer: None, operation: None, route }
     }
 
     /// Open the route to visitors who are bound to stores. Its handler must keep to `Principal::stores` (WB-5).
@@ -73,8 +78,21 @@ impl GuardedRoute {
         GuardedRoute { is_for_stores: true, ..self }
     }
 
+    /// Puts a middleware around the handler.
+    #[must_use]
+    pub fn map_handler(self, change: AttachHandler) -> GuardedRoute {
+        GuardedRoute { route: change(self.route), ..self }
+    }
+
+    /// Replaces the handler with its middleware. The path, the right and the operation stay.
+    #[must_use]
+    pub fn with_handler(self, attach: AttachHandler) -> GuardedRoute {
+        let method = self.method.parse().expect("the constructors name a method");
+        GuardedRoute { route: attach(web::method(method)), ..self }
+    }
+
     fn add_to(self, config: &mut web::ServiceConfig) {
-        let GuardedRoute { method, path, right, is_for_stores, origin, observer, route } = self;
+        let GuardedRoute { method, path, right, is_for_stores, origin, observer, route, .. } = self;
         let route = match observer {
             Some(observer) => route.wrap(from_fn(move |request, next| observe(observer.clone(), request, next))),
             None => route,

@@ -124,7 +124,6 @@ pub struct Pages {
     banner: Option<BannerSource>,
     figures: Option<FigureSource>,
     reports: ReportRegistry,
-    description: Option<&'static str>,
     observer: Option<RequestObserver>,
     origin: Option<StoreOrigin>,
 }
@@ -155,7 +154,6 @@ impl Pages {
             banner: None,
             figures: None,
             reports: ReportRegistry::default(),
-            description: None,
             observer: None,
             origin: None,
         }
@@ -178,12 +176,6 @@ impl Pages {
     #[must_use]
     pub fn observed(self, observer: RequestObserver) -> Pages {
         Pages { observer: Some(observer), ..self }
-    }
-
-    /// The operations and schemas of the feature's `/api` routes, as a part of an OpenAPI document.
-    #[must_use]
-    pub fn described(self, openapi: &'static str) -> Pages {
-        Pages { description: Some(openapi), ..self }
     }
 
     /// Adds the feature's reports to those of the node.
@@ -363,10 +355,6 @@ impl Site {
     pub fn figures(&self, language: Language, stores: &StoreScope) -> Vec<Figure> {
         let of = |feature: &Pages| Some(feature.figures.as_ref()?(&Localizer::new(feature.texts, language), stores));
         self.features.iter().filter_map(of).flatten().collect()
-    }
-
-    pub(crate) fn descriptions(&self) -> impl Iterator<Item = &'static str> {
-        self.features.iter().filter_map(|feature| feature.description)
     }
 
     pub fn banners(&self, principal: &Principal) -> Vec<Banner> {

@@ -3,6 +3,7 @@
 use std::fmt::Display;
 
 use domain::validation::ValidationError;
+use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 use web::texts::Localizer;
@@ -27,10 +28,12 @@ const WARNINGS: [&str; 9] = [
     "tax-class-wins",
 ];
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "FileImport")]
 pub struct ImportView {
     /// Names this import when it is applied or undone.
     pub id: String,
+    #[schemars(skip)]
     pub subject: ImportSubject,
     pub name: String,
     pub phase: ImportPhase,
@@ -38,6 +41,7 @@ pub struct ImportView {
     pub source: String,
     /// The program whose export was recognised.
     pub system: Option<&'static str>,
+    #[schemars(skip)]
     pub columns: Vec<ColumnView>,
     /// Rows read, without those that were skipped.
     pub rows: u64,
@@ -50,19 +54,24 @@ pub struct ImportView {
     /// Rows published so far, new ones included.
     pub changed: u64,
     /// The first of the new and of the updated rows.
+    #[schemars(skip)]
     pub changes: Vec<RowChange>,
+    #[schemars(skip)]
     pub notes: Vec<ImportNote>,
     pub bad_rows: u64,
     /// The first of the bad rows, as `file:line column: why`.
+    #[schemars(with = "Vec<serde_json::Value>")]
     pub bad: Vec<InvalidRecord>,
+    #[schemars(skip)]
     pub failure: Option<InvalidRecord>,
     /// Set while the file is kept and can be checked again.
     #[serde(skip)]
     pub options: Option<ImportOptions>,
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(inline)]
 pub enum ImportPhase {
     /// No import has run since the node started, or its preview was dropped.
     #[default]

@@ -1,103 +1,131 @@
 //! The REST API for items, operators, barcode rules and till settings. Errors are JSON: `{"code", "text"}`.
 
-pub mod operators;
-pub mod till_settings;
+mod operators;
+mod till_settings;
 
+use actix_web::HttpRequest;
 use actix_web::web::{Path, Payload, Query};
-use actix_web::{HttpRequest, HttpResponse};
 use domain::ids::ItemCode;
 use domain::item::FIELDS;
 use messages::v1::catalogue::{BarcodeRule, Item};
-use sea_orm::DbErr;
-use serde::Deserialize;
+use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use serde_json::value::RawValue;
-use serde_json::{Value, json};
 use web::body::{self, Json, JsonLimits};
-use web::http_error::{HttpError, HttpResult};
+use web::http_error::HttpError;
 use web::page::Page;
-use web::rights::{ChangeCatalogue, ViewCatalogue};
+use web::rights::{ChangeCatalogue, Right, ViewCatalogue};
+use web::routes::GuardedRoute;
+use web::routes::api::{JsonError, JsonResponse, JsonResult, delete, get, post, put};
 
-use super::{CatalogueState, exports};
+use super::{CatalogueState, exports, failed};
 use crate::browse;
 use crate::invalid::english;
 use crate::publisher::edits::RowEdit;
-use crate::requests::{PublishError, ROWS_MAX};
+use crate::requests::{PublishError, PublishSummary, ROWS_MAX};
 
 /// It has room for 10,000 items with all their fields.
 const ITEMS_LIMITS: JsonLimits = JsonLimits { containers: 200_000, values: 800_000 };
 const ITEM_BYTES_MAX: usize = 128 * 1024;
 
+pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
+    const ITEMS: &str = "/api/v1/items";
+    const ITEM: &str = "/api/v1/items/{code:.+}";
+    let view = Some(Right::ViewCatalogue);
+    let change = Some(Right::ChangeCatalogue);
+    let own = [
+        get(ITEMS, view, items, "Items by code, a page at a time, or all as a file.")
+            .documented(|operation| operation.table_files())
+            .for_stores(),
+        post(ITEMS, change, put_items, "Add or replace items: all of them or none.")
+            .documented(|operation| operation.body::<Vec<Item>>()),
+        get(ITEM, view, item, "One item.").for_stores(),
+        put(ITEM, change, put_item, "Add or replace an item.").documented(|operation| operation.body::<Item>()),
+        delete(ITEM, change, remove_item, "Remove an item."),
+        put("/api/v1/barcode-rules", change, put_barcode_rules, "Replace the rules of in-store barcodes.")
+            .documented(|operation| operation.body::<Vec<BarcodeRule>>()),
+    ];
+    own.into_iter().chain(operators::routes()).chain(till_settings::routes())
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct ItemList {
+    items: Vec<Item>,
+    next_after: Option<String>,
+}
+
 /// Query parameters of a paged list.
-#[derive(Debug, Default, Deserialize)]
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub struct PagingQuery {
+struct PagingQuery {
+    /// The last answer's `next_after`.
     after: String,
 }
 
-#[derive(Debug, Default, Deserialize)]
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default)]
-pub struct ItemSearchQuery {
+struct ItemSearchQuery {
+    /// The start of a code.
     code: String,
+    /// Words of the name.
     name: String,
+    /// It cannot be combined with other parameters.
     barcode: String,
+    /// The last answer's `next_after`.
     after: String,
-    /// "csv" or "xlsx" exports the whole catalogue.
+    /// "csv" or "xlsx" exports the whole catalogue, and cannot be combined with other parameters.
+    #[schemars(extend("enum" = ["json", "csv", "xlsx"]))]
     format: String,
 }
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct NoParameters {}
+struct NoParameters {}
 
 /// Refuses any query parameter by name, so that a hopeful `?preview=true` changes nothing.
-pub(super) type NoQuery = Query<NoParameters>;
+type NoQuery = Query<NoParameters>;
 
 /// The publisher's result or error as JSON.
-async fn published<R>(page: &Page<R, CatalogueState>, edit: RowEdit) -> HttpResult {
-    let done = page.change.edit(&english(), &page.principal, None, edit).await;
-    done.map(|done| HttpResponse::Ok().json(done)).map_err(HttpError::as_json)
+async fn published<R>(page: &Page<R, CatalogueState>, edit: RowEdit) -> JsonResult<PublishSummary> {
+    Ok(JsonResponse::ok(&page.change.edit(&english(), &page.principal, None, edit).await?))
 }
 
-fn failed(error: DbErr) -> HttpError {
-    super::failed(error).as_json()
-}
-
-pub async fn items(page: Page<ViewCatalogue, CatalogueState>, asked: Query<ItemSearchQuery>) -> HttpResult {
+async fn items(page: Page<ViewCatalogue, CatalogueState>, asked: Query<ItemSearchQuery>) -> JsonResult<ItemList> {
     let is_filtered = [&asked.code, &asked.name, &asked.after].iter().any(|text| !text.is_empty());
     let is_export = !["", "json"].contains(&asked.format.as_str());
     if [is_filtered, is_export, !asked.barcode.is_empty()].into_iter().filter(|is_so| *is_so).count() > 1 {
-        return Err(
-            HttpError::bad_request("`format` and `barcode` cannot be combined with other parameters.").as_json()
-        );
+        return Err(HttpError::bad_request("`format` and `barcode` cannot be combined with other parameters.").into());
     }
     if is_export {
-        return exports::download(&page, &english(), &asked.format).await.map_err(HttpError::as_json);
+        return Ok(JsonResponse::unchecked(exports::download(&page, &english(), &asked.format).await?));
     }
     if !asked.barcode.is_empty() {
         let items = browse::with_barcode(&page.reader, asked.barcode.trim()).await.map_err(failed)?;
-        return Ok(HttpResponse::Ok().json(json!({ "items": items, "next_after": null })));
+        return Ok(JsonResponse::ok(&ItemList { items, next_after: None }));
     }
     let after = Some(asked.after.as_str()).filter(|after| !after.is_empty());
     let found = browse::items(&page.reader, &asked.code, &asked.name, after, browse::PAGE_ROWS_MAX).await;
     let found = found.map_err(failed)?;
-    Ok(HttpResponse::Ok().json(json!({ "items": found.items, "next_after": found.next_after })))
+    Ok(JsonResponse::ok(&ItemList { items: found.items, next_after: found.next_after }))
 }
 
-pub async fn item(page: Page<ViewCatalogue, CatalogueState>, code: Path<String>) -> HttpResult {
+async fn item(page: Page<ViewCatalogue, CatalogueState>, code: Path<String>) -> JsonResult<Item> {
     let found = browse::item(&page.reader, &code).await.map_err(failed)?;
-    let item = found.ok_or_else(|| HttpError::not_found(english().tr("item-unknown")).as_json())?;
-    Ok(HttpResponse::Ok().json(item))
+    let item = found.ok_or_else(|| HttpError::not_found(english().tr("item-unknown")))?;
+    Ok(JsonResponse::ok(&item))
 }
 
 /// The body may omit the code, since it is in the URL.
-pub async fn put_item(
+async fn put_item(
     page: Page<ChangeCatalogue, CatalogueState>,
     code: Path<String>,
     _: NoQuery,
     body: Json<Value>,
-) -> HttpResult {
-    let refuse = |text: String| HttpError::bad_request(text).as_json();
+) -> JsonResult<PublishSummary> {
+    let refuse = |text: String| JsonError::from(HttpError::bad_request(text));
     let mut body = body.into_inner();
     let Some(fields) = body.as_object_mut() else { return Err(refuse("An item is a JSON object.".to_owned())) };
     let code = code.into_inner();
@@ -109,25 +137,29 @@ pub async fn put_item(
     published(&page, RowEdit::PutItem(Box::new(item))).await
 }
 
-pub async fn put_items(
+async fn put_items(
     page: Page<ChangeCatalogue, CatalogueState>,
     _: NoQuery,
     request: HttpRequest,
     payload: Payload,
-) -> HttpResult {
+) -> JsonResult<PublishSummary> {
     let items = read_items(body::read_json(&request, payload.into_inner(), ITEMS_LIMITS).await?)?;
     published(&page, RowEdit::PutItems(items)).await
 }
 
-pub async fn remove_item(page: Page<ChangeCatalogue, CatalogueState>, code: Path<String>, _: NoQuery) -> HttpResult {
+async fn remove_item(
+    page: Page<ChangeCatalogue, CatalogueState>,
+    code: Path<String>,
+    _: NoQuery,
+) -> JsonResult<PublishSummary> {
     published(&page, RowEdit::RemoveItem(ItemCode(code.into_inner()))).await
 }
 
-pub async fn put_barcode_rules(
+async fn put_barcode_rules(
     page: Page<ChangeCatalogue, CatalogueState>,
     _: NoQuery,
     body: Json<Vec<Value>>,
-) -> HttpResult {
+) -> JsonResult<PublishSummary> {
     let fields = ["prefix", "length", "item", "value", "decimals", "kind"];
     let rules = body.into_inner().into_iter().map(|rule| strictly::<BarcodeRule>("rule", rule, &fields));
     published(&page, RowEdit::PutBarcodeRules(rules.collect::<Result<_, _>>()?)).await
@@ -135,17 +167,16 @@ pub async fn put_barcode_rules(
 
 /// A tree of values takes many times its text, so each item is converted before the next is parsed.
 fn read_items(body: Vec<u8>) -> Result<Vec<Item>, HttpError> {
-    let malformed = |error| body::malformed(&error).as_json();
+    let malformed = |error| body::malformed(&error);
     let texts: Vec<&RawValue> = serde_json::from_slice(&body).map_err(malformed)?;
     if texts.len() > ROWS_MAX {
         return Err(HttpError::too_large(
             PublishError::TooMany { count: texts.len(), count_max: ROWS_MAX }.to_string(),
-        )
-        .as_json());
+        ));
     }
     let read = |text: &RawValue| {
         if text.get().len() > ITEM_BYTES_MAX {
-            return Err(HttpError::too_large(format!("An item has at most {ITEM_BYTES_MAX} bytes.")).as_json());
+            return Err(HttpError::too_large(format!("An item has at most {ITEM_BYTES_MAX} bytes.")));
         }
         read_item(serde_json::from_str(text.get()).map_err(malformed)?)
     };
@@ -163,7 +194,7 @@ fn read_item(mut body: Value) -> Result<Item, HttpError> {
 
 /// Refuse unknown fields by name. The types themselves must take them, so that a till reads a newer head office's rows.
 fn strictly<T: DeserializeOwned>(what: &str, body: Value, fields: &[&str]) -> Result<T, HttpError> {
-    let refuse = |why: String| HttpError::bad_request(format!("The {what} cannot be used: {why}.")).as_json();
+    let refuse = |why: String| HttpError::bad_request(format!("The {what} cannot be used: {why}."));
     let mut given = body.as_object().into_iter().flat_map(|object| object.keys());
     if let Some(unknown) = given.find(|name| !fields.contains(&name.as_str())) {
         return Err(refuse(format!("unknown field `{unknown:.80}`, expected one of {}", fields.join(", "))));

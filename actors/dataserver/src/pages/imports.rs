@@ -71,15 +71,13 @@ impl ImportRight for ChangePeople {
 
 pub(super) fn routes<R: ImportRight>() -> Vec<GuardedRoute> {
     let right = Some(R::RIGHT);
-    vec![
+    let pages = [
         get(R::PAGE, right, |route| route.to(page::<R>)),
         post(R::PAGE, right, |route| route.to(upload::<R>)),
         post(R::STEP, right, |route| route.to(step::<R>)),
         get(R::LIVE, right, |route| route.to(live::<R>)),
-        post(R::API[0], right, |route| route.to(rest::upload::<R>)),
-        post(R::API[1], right, |route| route.to(rest::step::<R>)),
-        get(R::API[2], right, |route| route.to(rest::state::<R>)),
-    ]
+    ];
+    pages.into_iter().chain(rest::routes::<R>()).collect()
 }
 
 /// The view, unless it is of another subject, which needs another right.

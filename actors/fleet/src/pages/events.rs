@@ -3,8 +3,11 @@
 use actix_web::web::Query;
 use messages::v1::business::Directory;
 use runtime::clock::Clock;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use web::address::with_query;
-use web::forms::{Field, FieldKind, Form, FormData, text};
+use web::forms::lenient::{Lenient, parsed};
+use web::forms::{Field, FieldKind, Form};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{PageLayout, ROWS_SHOWN, Section};
@@ -30,27 +33,42 @@ pub(super) fn table(l10n: &Localizer, directory: &Directory, events: &[NodeEvent
         .or(l10n.tr("nothing"))
 }
 
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(default)]
+pub(super) struct EventQuery {
+    /// A store with its tills, or one till.
+    node: String,
+    /// A part of the subject, the name or the reason.
+    text: String,
+    /// The last answer's `next_until_ms`.
+    #[serde(deserialize_with = "parsed")]
+    until_ms: Option<i64>,
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+pub(super) struct EventList {
+    events: Vec<NodeEvent>,
+    next_until_ms: Option<i64>,
+}
+
 /// A page of events, and the time at which the next begins. Events of that moment may be on both.
-pub(super) async fn found(
-    page: &Page<ViewStores, Fleet>,
-    query: &FormData,
-) -> Result<(Vec<NodeEvent>, Option<i64>), HttpError> {
-    let node = text(query, "node");
-    let until_ms = text(query, "until_ms").parse().unwrap_or(i64::MAX);
+pub(super) async fn found(page: &Page<ViewStores, Fleet>, query: &EventQuery) -> Result<EventList, HttpError> {
+    let node = query.node.as_str();
+    let until_ms = query.until_ms.unwrap_or(i64::MAX);
     if !node.is_empty() {
         page.principal.require_store(store_of(node))?;
     }
-    let wanted =
-        EventFilter { stores: &page.principal.stores, node, text: text(query, "text"), until_ms, limit: ROWS_SHOWN };
+    let wanted = EventFilter { stores: &page.principal.stores, node, text: &query.text, until_ms, limit: ROWS_SHOWN };
     let found = search(&page.database, wanted).await.map_err(HttpError::internal)?;
     let next = found.get(ROWS_SHOWN - 1).map(|last| last.at_ms.min(until_ms.saturating_sub(1)));
-    Ok((found, next))
+    Ok(EventList { events: found, next_until_ms: next })
 }
 
-pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<FormData>) -> HttpResult {
+pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<Lenient<EventQuery>>) -> HttpResult {
     let l10n = &page.l10n;
-    let (found, next) = found(&page, &query).await?;
-    let given = ["node", "text"].map(|name| (name, text(&query, name)));
+    let EventList { events: found, next_until_ms: next } = found(&page, &query).await?;
+    let given = [("node", query.node.as_str()), ("text", &query.text)];
     let field =
         |(name, value)| Field::new(name, l10n.tr(&format!("events-{name}")), FieldKind::Search).optional().with(value);
     let mut list =

@@ -30,12 +30,12 @@ const LISTED_MAX: usize = 100;
 const GIFT_LABEL: &str = "import";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct FieldChange {
-    row: u64,
-    number: String,
-    field: CustomerField,
-    old: String,
-    new: String,
+pub(crate) struct CustomerFieldChange {
+    pub(crate) row: u64,
+    pub(crate) number: String,
+    pub(crate) field: CustomerField,
+    pub(crate) old: String,
+    pub(crate) new: String,
 }
 
 /// What an import would do, or did.
@@ -58,8 +58,8 @@ pub struct CustomerImportReport {
     pub points: i64,
     pub money: i64,
     pub(crate) bad: Vec<(u64, ValidationError)>,
-    additions: Vec<FieldChange>,
-    changes: Vec<FieldChange>,
+    additions: Vec<CustomerFieldChange>,
+    changes: Vec<CustomerFieldChange>,
     /// Covers the changes that are not listed too, so that equal reports mean equal imports.
     digest: u128,
 }
@@ -102,9 +102,9 @@ impl CustomerImportReport {
         let merged = merged(root, entry, &self.programmes);
         let (old, new) = merged.map_err(|invalid| self.refuse(entry.row, invalid)).ok()?;
         let number = if entry.is_gift_card { masked(&entry.numbers[0]) } else { entry.numbers[0].clone() };
-        let change = |field, old, new| FieldChange { row: entry.row, number: number.clone(), field, old, new };
+        let change = |field, old, new| CustomerFieldChange { row: entry.row, number: number.clone(), field, old, new };
         let pairs = values(old.unwrap_or(&Customer::default())).into_iter().zip(values(&new));
-        let mut changes: Vec<FieldChange> =
+        let mut changes: Vec<CustomerFieldChange> =
             pairs.filter(|(old, new)| old != new).map(|((field, old), (_, new))| change(field, old, new)).collect();
         let mut balances = entry.balances.iter().filter(|(_, amount)| *amount > 0);
         if old.is_some() {
@@ -124,7 +124,7 @@ impl CustomerImportReport {
             self.unchanged += 1;
             return None;
         }
-        for FieldChange { row, old, new, .. } in &changes {
+        for CustomerFieldChange { row, old, new, .. } in &changes {
             self.digest = hash(&[&self.digest.to_le_bytes(), &row.to_le_bytes(), old.as_bytes(), new.as_bytes()]);
         }
         let (count, listed) =
@@ -172,17 +172,23 @@ impl CustomerImportReport {
     }
 
     /// Changes of known customers first: they overwrite something.
+    pub(crate) fn listed_changes(&self) -> impl Iterator<Item = &CustomerFieldChange> {
+        self.changes.iter().chain(&self.additions)
+    }
+
     pub fn changes_table(&self, l10n: &Localizer) -> ReportTable {
-        let shown =
-            |field, value: &String| if field == CustomerField::Blocked { l10n.tr(value) } else { value.clone() };
-        ReportBuilder::new(self.changes.iter().chain(&self.additions))
+        ReportBuilder::new(self.listed_changes())
             .count("row", |change| change.row)
             .text("number", |change| change.number.clone())
             .word("field", |change| change.field.name())
-            .text("old", |change| shown(change.field, &change.old))
-            .text("new", |change| shown(change.field, &change.new))
+            .text("old", |change| value_text(l10n, change.field, &change.old))
+            .text("new", |change| value_text(l10n, change.field, &change.new))
             .table()
     }
+}
+
+pub(crate) fn value_text(l10n: &Localizer, field: CustomerField, value: &str) -> String {
+    if field == CustomerField::Blocked { l10n.tr(value) } else { value.to_owned() }
 }
 
 fn is_credit(held: &CustomerWallet) -> bool {

@@ -6,6 +6,7 @@ use domain::ledger::transfer::Day;
 use domain::ledger::{AccountId, AccountKind};
 use domain::loyalty::phone;
 use domain::tender::Wallet;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::NodeId;
@@ -69,8 +70,9 @@ pub struct Card {
     pub pin: Option<String>,
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(inline)]
 pub enum CardState {
     #[default]
     Active,

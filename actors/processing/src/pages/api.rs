@@ -1,70 +1,99 @@
-//! The accounts API for web shops and apps: customers, balances and statements. Payments are in [`posts`].
+//! The accounts API for web shops and apps: customers, balances and statements. Payments are in `posts`.
 //!
 //! Amounts are decimal strings. Refusals are JSON `{"code", "text"}` with the codes of [`error`]: one for each kind, so
 //! that a program can act on it.
 
 pub mod body;
 pub mod error;
-pub(super) mod import;
-pub mod posts;
+mod import;
+mod posts;
+mod views;
+
+use std::sync::LazyLock;
 
 use actix_web::HttpResponse;
 use actix_web::web::{Path, Query};
-use chrono::SecondsFormat;
-use runtime::clock::Clock;
+use domain::tender::Wallet;
+use schemars::JsonSchema;
 use serde::Deserialize;
-use serde_json::{Value, json};
+use serde_json::json;
 use web::page::Page;
-use web::rights::ViewAccounts;
+use web::rights::{Right, ViewAccounts};
+use web::routes::GuardedRoute;
+use web::routes::api::{JsonResponse, get};
 
-use super::AccountsState;
 use super::statement::{place_text, read};
+use super::{AccountsState, personal};
 use crate::desk::english;
 use crate::desk::notation::Notation;
-use crate::desk::tables::{StoreNames, account_text};
-use crate::desk::words::{MONEY_ASSET, card_word, date_of, decimal, moment, operation_text, wallet_named, wallet_word};
+use crate::desk::tables::StoreNames;
+use crate::desk::words::{moment, wallet_named};
 use crate::machine::InputTime;
 use crate::machine::customer::Customer;
 use crate::machine::root::Root;
 use crate::machine::root::views::WalletNow;
-use crate::statement::{StatementLine, StatementQuery};
+use crate::machine::wire::NUMBER_BYTES_MAX;
+use crate::statement::StatementQuery;
 use error::{ApiError, ApiErrorKind};
+use views::{CustomerResponse, ShownMovement, StatementResponse, WalletResponse};
 
 /// Most movements in one answer.
 const LINES_MAX: usize = 100;
 
-/// The OpenAPI description, for generating clients.
-pub(super) const OPENAPI: &str = include_str!("../../../../deploy/accounts-openapi.json");
+type ApiResult<T> = Result<JsonResponse<T>, ApiError>;
 
-type ApiResult = Result<HttpResponse, ApiError>;
-
-pub async fn openapi(_: Page<ViewAccounts, AccountsState>) -> HttpResponse {
-    HttpResponse::Ok().content_type("application/json").body(OPENAPI)
+pub(super) fn routes() -> Vec<GuardedRoute> {
+    let view = Some(Right::ViewAccounts);
+    let own = [
+        get("/api/accounts/openapi.json", view, openapi, "This description.")
+            .documented(|operation| operation.status("200", "This description.")),
+        get("/api/accounts/customers/{number}", view, customer, "A customer with cards and wallets."),
+        get("/api/accounts/customers/{number}/balance", view, balance, "One wallet."),
+        get("/api/accounts/customers/{number}/statement", view, statement, "Movements of a wallet, newest first."),
+        import::route(),
+    ];
+    personal::api_routes().into_iter().chain(own).chain(posts::routes()).collect()
 }
 
-/// Which wallet; may be left out if the customer has only one.
-#[derive(Debug, Default, Deserialize)]
-#[serde(default)]
-pub struct WalletQuery {
-    wallet: String,
-    asset: String,
-    as_of: String,
-    before: String,
-}
-
-fn shown(now: &WalletNow, today: i32, notation: Notation) -> Value {
-    let expiring = now
-        .expiring(today)
-        .map(|(amount, day)| json!({ "amount": decimal(amount), "last_day": date_of(day).map(|day| day.to_string()) }));
-    let mut wallet = json!({
-        "wallet": wallet_word(now.wallet), "asset": now.asset, "balance": decimal(now.balance), "free": decimal(now.free),
-        "held": decimal(now.held), "at_stores": decimal(now.at_stores()), "set_aside": decimal(now.set_aside()),
-        "pending": decimal(now.pending), "owed": decimal(now.owed), "credit_limit": decimal(now.limit), "expiring": expiring,
+/// Describes these routes alone, so that a web shop can generate a small client.
+async fn openapi(_: Page<ViewAccounts, AccountsState>) -> HttpResponse {
+    static DOCUMENT: LazyLock<String> = LazyLock::new(|| {
+        let mut document = web::openapi::partial_document(&routes());
+        let about = "See docs/guides/accounts.md.";
+        document["info"] = json!({ "title": "OpenStore customer accounts", "version": "1", "description": about });
+        document["security"] = json!([{ "token": [] }]);
+        document.to_string()
     });
-    if let Some(code) = notation.currency_code().filter(|_| now.asset == MONEY_ASSET) {
-        wallet["currency"] = code.into();
-    }
-    wallet
+    HttpResponse::Ok().content_type("application/json").body(DOCUMENT.as_str())
+}
+
+#[derive(Deserialize, JsonSchema)]
+pub(super) struct CustomerPath {
+    /// A card, a phone or a gift card.
+    #[schemars(length(max = NUMBER_BYTES_MAX))]
+    pub(super) number: String,
+}
+
+/// The fields are read as texts, so that a mistake is refused with a code of this API.
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(default)]
+struct WalletQuery {
+    /// It may be left out if the customer has only one.
+    #[schemars(with = "Wallet")]
+    wallet: String,
+    /// It is needed if the customer has several wallets of the kind.
+    #[schemars(with = "u32")]
+    asset: String,
+}
+
+#[derive(Default, Deserialize, JsonSchema)]
+#[serde(default)]
+struct MovementsQuery {
+    /// Later movements are left out.
+    #[schemars(extend("format" = "date-time"))]
+    as_of: String,
+    /// The last answer's `before`.
+    before: String,
 }
 
 struct FoundCustomer {
@@ -93,16 +122,9 @@ async fn found(page: &Page<ViewAccounts, AccountsState>, number: String) -> Resu
     found.ok_or_else(|| ApiErrorKind::UnknownCard.into())
 }
 
-pub async fn customer(page: Page<ViewAccounts, AccountsState>, number: Path<String>) -> ApiResult {
-    let FoundCustomer { customer, wallets, today, notation, .. } = found(&page, number.into_inner()).await?;
-    let cards = customer.cards.iter().map(
-        |card| json!({ "number": card.number, "state": card_word(card.state), "day_max": card.day_max.map(decimal) }),
-    );
-    Ok(HttpResponse::Ok().json(json!({
-        "owner": customer.owner, "name": customer.name, "tier": customer.tier, "blocked": customer.blocked,
-        "closed": customer.closed, "cards": cards.collect::<Vec<_>>(),
-        "wallets": wallets.iter().map(|now| shown(now, today, notation)).collect::<Vec<_>>(),
-    })))
+async fn customer(page: Page<ViewAccounts, AccountsState>, path: Path<CustomerPath>) -> ApiResult<CustomerResponse> {
+    let found = found(&page, path.into_inner().number).await?;
+    Ok(JsonResponse::ok(&CustomerResponse::new(found)))
 }
 
 fn chosen<'f>(found: &'f FoundCustomer, which: &WalletQuery) -> Result<&'f WalletNow, ApiError> {
@@ -118,35 +140,26 @@ fn chosen<'f>(found: &'f FoundCustomer, which: &WalletQuery) -> Result<&'f Walle
     found.wallets.iter().find(|now| Some(now.account) == account).ok_or_else(none)
 }
 
-pub async fn balance(
+async fn balance(
     page: Page<ViewAccounts, AccountsState>,
-    number: Path<String>,
+    path: Path<CustomerPath>,
     which: Query<WalletQuery>,
-) -> ApiResult {
-    let found = found(&page, number.into_inner()).await?;
-    Ok(HttpResponse::Ok().json(shown(chosen(&found, &which)?, found.today, found.notation)))
-}
-
-fn line(line: &StatementLine, names: &StoreNames, clock: &Clock) -> Value {
-    json!({
-        "at": line.at_ms.map(|at_ms| clock.local(at_ms).to_rfc3339_opts(SecondsFormat::Millis, false)),
-        "business_day": date_of(line.day).map(|day| day.to_string()),
-        "movement": line.code, "amount": decimal(line.amount), "pending": decimal(line.pending), "held": decimal(line.held),
-        "balance": decimal(line.balance), "other_side": account_text(&english(), line.other, names),
-        "operation": operation_text(line.id.operation()), "block": line.block,
-    })
+) -> ApiResult<WalletResponse> {
+    let found = found(&page, path.into_inner().number).await?;
+    Ok(JsonResponse::ok(&WalletResponse::new(chosen(&found, &which)?, &found)))
 }
 
 /// Newest first. Pass the answer's `before` to get the next page.
-pub async fn statement(
+async fn statement(
     page: Page<ViewAccounts, AccountsState>,
-    number: Path<String>,
+    path: Path<CustomerPath>,
     which: Query<WalletQuery>,
-) -> ApiResult {
-    let found = found(&page, number.into_inner()).await?;
+    range: Query<MovementsQuery>,
+) -> ApiResult<StatementResponse> {
+    let found = found(&page, path.into_inner().number).await?;
     let now = chosen(&found, &which)?;
     let clock = &page.clock;
-    let as_of = match which.as_of.as_str() {
+    let as_of = match range.as_of.as_str() {
         "" => None,
         text => {
             Some(moment(text, clock).map_err(|why| ApiError::address(format!("\"{text}\" is not a moment: {why}")))?)
@@ -154,10 +167,12 @@ pub async fn statement(
     };
     let wanted = StatementQuery { wallet: now.account, as_of, lines_max: LINES_MAX, with_rights: false };
     let read =
-        read(&english(), &page.root, &which.before, &wanted).await.map_err(|refusal| ApiError::of_refusal(&refusal))?;
-    Ok(HttpResponse::Ok().json(json!({
-        "wallet": wallet_word(now.wallet), "asset": now.asset, "balance": read.balance.map(decimal),
-        "lines": read.lines.iter().map(|each| line(each, &found.names, clock)).collect::<Vec<_>>(),
-        "before": read.next.as_ref().map(place_text),
-    })))
+        read(&english(), &page.root, &range.before, &wanted).await.map_err(|refusal| ApiError::of_refusal(&refusal))?;
+    Ok(JsonResponse::ok(&StatementResponse {
+        wallet: now.wallet,
+        asset: now.asset,
+        balance: read.balance.map(Into::into),
+        lines: read.lines.iter().map(|line| ShownMovement::new(line, &found.names, clock)).collect(),
+        before: read.next.as_ref().map(place_text),
+    }))
 }

@@ -3,17 +3,23 @@
 use actix_web::HttpResponse;
 use actix_web::http::header;
 use actix_web::web::Path;
+use chrono::{DateTime, FixedOffset};
 use db::changes::LoggedChange;
 use db::trail::{LOG_ONLY, Redo};
+use schemars::JsonSchema;
+use serde::Serialize;
 use serde_json::{Value, json};
 use web::forms::{Form, button};
-use web::http_error::{HttpError, HttpResult};
+use web::http_error::{HttpError, HttpResult, ProblemBody};
 use web::page::Page;
 use web::page_layout::Section;
 use web::report::export;
-use web::rights::ChangeAccounts;
+use web::rights::{ChangeAccounts, Right};
+use web::routes::GuardedRoute;
+use web::routes::api::{JsonResponse, JsonResult, delete, get};
 use web::texts::Localizer;
 
+use super::api::CustomerPath;
 use super::{AccountsState, change, log, query_root, statement};
 use crate::desk::english;
 use crate::desk::tables::{self, StoreNames};
@@ -66,6 +72,14 @@ async fn wallets(page: &PersonalDataPage, owner: u64) -> Result<Vec<Value>, Http
     Ok(wallets)
 }
 
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct PersonalDataCopy {
+    at: DateTime<FixedOffset>,
+    /// The records are for people to read, so their fields may change.
+    records: Vec<Value>,
+}
+
 async fn copy_of(page: &PersonalDataPage, owner: u64) -> HttpResult {
     let mut copies = Vec::new();
     for record in records(page, owner).await? {
@@ -88,7 +102,8 @@ async fn copy_of(page: &PersonalDataPage, owner: u64) -> HttpResult {
         }));
     }
     log::write_change(page, entry(owner, "exported").redone_by(Redo::step(LOG_ONLY, &())), None).await;
-    let body = format!("{:#}", json!({ "at": page.clock.now(), "records": copies }));
+    let copy = PersonalDataCopy { at: page.clock.now(), records: copies };
+    let body = serde_json::to_string_pretty(&copy).map_err(HttpError::internal)?;
     Ok(HttpResponse::Ok()
         .content_type("application/json")
         .insert_header((header::CACHE_CONTROL, "no-store"))
@@ -121,13 +136,30 @@ async fn owner_of(page: &PersonalDataPage, number: String) -> Result<u64, HttpEr
         .map_err(|_| HttpError::not_found(page.tr("refused-no-customer")))
 }
 
-pub(super) async fn api_export(page: PersonalDataPage, number: Path<String>) -> HttpResult {
-    let copy = async { copy_of(&page, owner_of(&page, number.into_inner()).await?).await };
-    copy.await.map_err(HttpError::as_json)
+pub(super) fn api_routes() -> [GuardedRoute; 2] {
+    const PATH: &str = "/api/accounts/customers/{number}/personal-data";
+    const REFUSED: &str = "Not done; the code is one of the pages' own, such as OS-1102.";
+    let right = Some(Right::ChangeAccounts);
+    let routes = [
+        get(PATH, right, api_export, "Everything that is kept about the customer."),
+        delete(PATH, right, api_erase, "Erase the customer's personal data, unless they have or owe money."),
+    ];
+    routes.map(|route| route.documented(|operation| operation.response::<ProblemBody<'_>>("default", REFUSED)))
 }
 
-pub(super) async fn api_erase(page: PersonalDataPage, number: Path<String>) -> HttpResult {
-    let owner = owner_of(&page, number.into_inner()).await.map_err(HttpError::as_json)?;
-    erase(&page, owner).await.map_err(HttpError::as_json)?;
-    Ok(HttpResponse::Ok().json(json!({ "customer": owner })))
+async fn api_export(page: PersonalDataPage, path: Path<CustomerPath>) -> JsonResult<PersonalDataCopy> {
+    let owner = owner_of(&page, path.into_inner().number).await?;
+    Ok(JsonResponse::unchecked(copy_of(&page, owner).await?))
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct ErasedCustomer {
+    customer: u64,
+}
+
+async fn api_erase(page: PersonalDataPage, path: Path<CustomerPath>) -> JsonResult<ErasedCustomer> {
+    let owner = owner_of(&page, path.into_inner().number).await?;
+    erase(&page, owner).await?;
+    Ok(JsonResponse::ok(&ErasedCustomer { customer: owner }))
 }

@@ -1,14 +1,18 @@
-//! The same for programs, in JSON. What they send is published at once.
+//! The REST API for promotions and price documents. What a program sends is published at once.
 
 use actix_web::HttpResponse;
 use actix_web::web::Path;
 use chrono::NaiveDateTime;
+use domain::prices::PriceDocument;
 use domain::promotion::{Promotion, TargetGroups};
-use serde::Deserialize;
-use serde_json::{Value, json};
+use domain::schema::LOCAL_TIME_PATTERN;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use web::body::Json;
-use web::http_error::HttpResult;
 use web::report::export::attachment;
+use web::rights::Right;
+use web::routes::GuardedRoute;
+use web::routes::api::{EmptyObject, JsonError, JsonResponse, JsonResult, get, post, put};
 
 use super::{EditorPage, ViewerPage, refusal};
 use crate::book::{BookError, BookRecord, PublishState};
@@ -16,42 +20,65 @@ use crate::book::{BookError, BookRecord, PublishState};
 /// The newest of the book that a download has.
 const DOWNLOAD_MAX: u32 = 5_000;
 
-fn answer(done: Result<Value, BookError>) -> HttpResult {
-    let refused = |error| refusal(&crate::localizer(Default::default()), error).as_json();
-    done.map(|value| HttpResponse::Ok().json(value)).map_err(refused)
+pub(super) fn routes() -> [GuardedRoute; 6] {
+    let change = Some(Right::ChangeCatalogue);
+    [
+        get("/api/v1/promotions", Some(Right::ViewCatalogue), promotions, "All promotions, with drafts."),
+        post("/api/v1/promotions", change, publish::<Promotion>, "Publish a promotion."),
+        post("/api/v1/promotions/{id}/end", change, end::<Promotion>, "End a promotion, at once or later."),
+        put("/api/v1/promotions/groups", change, groups, "Replace the named groups of stores and of customers."),
+        post("/api/v1/price-documents", change, publish::<PriceDocument>, "Publish prices."),
+        post("/api/v1/price-documents/{id}/end", change, end::<PriceDocument>, "End prices, at once or later."),
+    ]
 }
 
-/// Drafts too, without their secrets: the file that `replay-promotions` reads.
-pub(super) async fn promotions(page: ViewerPage) -> HttpResult {
-    let all = async {
-        let mut promotions = Vec::new();
-        for listed in page.list::<Promotion>(u32::MAX, DOWNLOAD_MAX).await?.into_iter().rev() {
-            let (promotion, _) = page.get::<Promotion>(u32::try_from(listed.id).unwrap_or(0)).await?;
-            promotions.push(Promotion { secret: String::new(), ..promotion });
-        }
-        Ok(json!({ "promotions": promotions }))
-    };
-    let mut answer = answer(all.await)?;
-    let (name, value) = attachment("promotions.json");
-    value.parse().into_iter().for_each(|value| drop(answer.headers_mut().insert(name.clone(), value)));
-    Ok(answer)
+fn refused(error: impl Into<BookError>) -> JsonError {
+    refusal(&crate::localizer(Default::default()), error.into()).into()
 }
 
-pub(super) async fn publish<R: BookRecord>(page: EditorPage, Json(record): Json<R>) -> HttpResult {
-    answer(page.put(&page.principal.name, record, PublishState::Published).await.map(|id| json!({ "id": id })))
+/// It includes drafts, but no secrets. `replay-promotions` reads this file.
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct PromotionFile {
+    promotions: Vec<Promotion>,
 }
 
-#[derive(Deserialize)]
+async fn promotions(page: ViewerPage) -> JsonResult<PromotionFile> {
+    let mut promotions = Vec::new();
+    for listed in page.list::<Promotion>(u32::MAX, DOWNLOAD_MAX).await.map_err(refused)?.into_iter().rev() {
+        let (promotion, _) = page.get::<Promotion>(u32::try_from(listed.id).unwrap_or(0)).await.map_err(refused)?;
+        promotions.push(Promotion { secret: String::new(), ..promotion });
+    }
+    let file = PromotionFile { promotions };
+    Ok(JsonResponse::with(HttpResponse::Ok().insert_header(attachment("promotions.json")), &file))
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct ChangedRecord {
+    id: u32,
+}
+
+async fn publish<R: BookRecord>(page: EditorPage, Json(record): Json<R>) -> JsonResult<ChangedRecord> {
+    let id = page.put(&page.principal.name, record, PublishState::Published).await.map_err(refused)?;
+    Ok(JsonResponse::ok(&ChangedRecord { id }))
+}
+
+#[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub(super) struct EndBody {
-    /// Without it, at once.
+#[schemars(inline)]
+struct EndBody {
+    /// It goes by each store's clock. Without it the record ends at once.
+    #[schemars(pattern(LOCAL_TIME_PATTERN))]
     until: Option<NaiveDateTime>,
 }
 
-pub(super) async fn end<R: BookRecord>(page: EditorPage, id: Path<u32>, end: Json<EndBody>) -> HttpResult {
-    answer(page.end::<R>(&page.principal.name, *id, end.until).await.map(|()| json!({ "id": *id })))
+async fn end<R: BookRecord>(page: EditorPage, id: Path<u32>, end: Json<EndBody>) -> JsonResult<ChangedRecord> {
+    page.end::<R>(&page.principal.name, *id, end.until).await.map_err(refused)?;
+    Ok(JsonResponse::ok(&ChangedRecord { id: *id }))
 }
 
-pub(super) async fn groups(page: EditorPage, groups: Json<TargetGroups>) -> HttpResult {
-    answer(page.put_groups(&page.principal.name, &groups).await.map(|()| json!({})))
+async fn groups(page: EditorPage, groups: Json<TargetGroups>) -> JsonResult<EmptyObject> {
+    page.put_groups(&page.principal.name, &groups).await.map_err(refused)?;
+    Ok(JsonResponse::ok(&EmptyObject {}))
 }

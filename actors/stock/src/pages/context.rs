@@ -13,6 +13,7 @@ use domain::validation_error;
 use messages::v1::business::Directory;
 use program::recovery::action_of;
 use runtime::clock::Clock;
+use schemars::JsonSchema;
 use sea_orm::DatabaseConnection;
 use serde::Deserialize;
 use sheets::cell::DateOrder;
@@ -29,6 +30,7 @@ use web::places::store_choices;
 use web::report::{ReportTable, export};
 use web::rights::{Right, RightScopes};
 use web::routes::AcceptedRequest;
+use web::routes::api::EmptyObject;
 use web::texts::{Language, Localizer};
 
 use super::{
@@ -39,7 +41,9 @@ use crate::reports::CostMethod;
 use crate::{Stock, StockError, setup};
 
 /// These parameters mean the same on every stock page.
-#[derive(Deserialize)]
+#[derive(Deserialize, JsonSchema)]
+// Its fields are for pages, so the API lists none of them.
+#[schemars(with = "EmptyObject")]
 pub(super) struct ViewQuery {
     pub(super) store: String,
     pub(super) method: String,

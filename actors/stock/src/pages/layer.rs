@@ -10,6 +10,7 @@ use actix_web::{Error, HttpMessage, HttpRequest, HttpResponse, ResponseError, Ro
 use domain::stock::document::LINES_MAX;
 use web::body::{BodyFormat, BufferedBody, JsonLimits, RequestBodyError};
 use web::http_error::HttpError;
+use web::openapi::operation::OperationPart;
 use web::page::Page;
 use web::page::relay::RelayedCause;
 use web::rights::ViewStock;
@@ -52,6 +53,8 @@ impl fmt::Display for StockPageError {
         }
     }
 }
+
+impl OperationPart for StockPageError {}
 
 impl ResponseError for StockPageError {
     /// The middleware replaces it. The default would show the database's words on a route that lacks the middleware.

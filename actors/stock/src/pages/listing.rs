@@ -5,6 +5,7 @@ use db::filter::SqlFilter;
 use domain::stock::document::{DocumentState, StockDocument, StockDocumentKind};
 use domain::validation_error;
 use domain::word::word_of;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantArray;
 use web::body::{BufferedBody, FormBody};
@@ -14,6 +15,7 @@ use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section, redirect};
 use web::report::ReportBuilder;
 use web::rights::{KeepStock, Right, ViewStock};
+use web::routes::api::JsonResponse;
 
 use super::context::{FILE_ROWS_MAX, StockContext, ViewQuery, address};
 use super::{API_DOCUMENTS, DOCUMENT, DOCUMENTS, PageResult, StockBackend, json_response, parse_json};
@@ -35,11 +37,13 @@ pub(super) struct NewStockDocumentForm {
     store: String,
 }
 
-#[derive(Serialize)]
-struct EnteredDocument {
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+pub(super) struct EnteredDocument {
     id: i64,
     /// It is empty for a draft.
     number: String,
+    #[schemars(with = "String")]
     state: DocumentState,
 }
 
@@ -179,7 +183,7 @@ pub(super) async fn enter(
     page: Page<KeepStock, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     body: BufferedBody,
-) -> PageResult {
+) -> PageResult<JsonResponse<EnteredDocument>> {
     let context = &StockContext::new(page.erase_right(), API_DOCUMENTS, view);
     let document = StockDocument { id: 0, version: 0, ..parse_json(body)? };
     if !context.stores().await?.contains(&document.store) {

@@ -5,11 +5,13 @@ use actix_web::http::header::{HeaderName, HeaderValue};
 use actix_web::web::Query;
 use askama::Template;
 use domain::validation::check_count;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use web::body::BufferedBody;
 use web::forms::lenient::Lenient;
 use web::page::Page;
 use web::rights::{KeepStock, Right};
+use web::routes::api::JsonResponse;
 use web::routes::{GuardedRoute, get};
 use web::texts::Localizer;
 
@@ -35,11 +37,23 @@ pub(super) struct ScanItemsQuery {
     after: String,
 }
 
-#[derive(Serialize)]
-#[serde(untagged)]
-enum ScanAnswer {
-    Taken { id: String, is_late: bool, name: String, total: String },
-    Refused { id: String, refused: String },
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+pub(super) struct ScanAnswer {
+    id: String,
+    #[serde(flatten)]
+    taken: Option<TakenScan>,
+    /// It says why the scan was not taken.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "String")]
+    refused: Option<String>,
+}
+
+#[derive(Serialize, JsonSchema)]
+struct TakenScan {
+    is_late: bool,
+    name: String,
+    total: String,
 }
 
 pub(super) fn assets() -> [GuardedRoute; 5] {
@@ -96,7 +110,7 @@ pub(super) async fn items(
     page: Page<KeepStock, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     query: Query<Lenient<ScanItemsQuery>>,
-) -> PageResult {
+) -> PageResult<ItemsResponse> {
     let context = &StockContext::new(page.erase_right(), SCAN_ITEMS, view);
     if !query.q.is_empty() {
         let found = catalogue::search(context.db(), list::searched(context, &query.q).await?, SUGGESTED).await?;
@@ -112,7 +126,9 @@ pub(super) async fn items(
 }
 
 /// The scripts read each item as an array.
-fn items_response(items: &[IndexedItem]) -> HttpResponse {
+type ItemsResponse = JsonResponse<Vec<[&'static String; 3]>>;
+
+fn items_response(items: &[IndexedItem]) -> ItemsResponse {
     json_response(&Vec::from_iter(items.iter().map(|item| [&item.code, &item.name, &item.barcodes])))
 }
 
@@ -120,7 +136,7 @@ pub(super) async fn scans(
     page: Page<KeepStock, StockBackend>,
     view: Query<Lenient<ViewQuery>>,
     body: BufferedBody,
-) -> PageResult {
+) -> PageResult<JsonResponse<Vec<ScanAnswer>>> {
     let context = &StockContext::new(page.erase_right(), API_SCANS, view);
     let scans: Vec<CountScan> = parse_json(body)?;
     check_count("lines", scans.len(), BATCH_MAX)?;
@@ -131,12 +147,13 @@ pub(super) async fn scans(
     let answer = |(scan, result): (&CountScan, &Result<ScanOutcome, StockError>)| match result {
         Ok(ScanOutcome { item, total, is_late }) => {
             let total = context.l10n.number(&total.to_string());
-            ScanAnswer::Taken { id: scan.id.clone(), is_late: *is_late, name: names.get(item).to_owned(), total }
+            let taken = Some(TakenScan { is_late: *is_late, name: names.get(item).to_owned(), total });
+            ScanAnswer { id: scan.id.clone(), taken, refused: None }
         }
         Err(StockError::Invalid(invalid)) => {
-            ScanAnswer::Refused { id: scan.id.clone(), refused: error_message(&context.l10n, invalid) }
+            ScanAnswer { id: scan.id.clone(), taken: None, refused: Some(error_message(&context.l10n, invalid)) }
         }
-        Err(_) => ScanAnswer::Refused { id: scan.id.clone(), refused: context.tr("refusal-no-such-page") },
+        Err(_) => ScanAnswer { id: scan.id.clone(), taken: None, refused: Some(context.tr("refusal-no-such-page")) },
     };
     Ok(json_response(&scans.iter().zip(&results).map(answer).collect::<Vec<_>>()))
 }

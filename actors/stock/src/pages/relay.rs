@@ -16,7 +16,7 @@ use web::http_error::HttpResult;
 use web::page::relay::{self, RelayHeader, RelayRefusal, RelayServer, RelayedRequest, RelayedResponse};
 use web::page::{AppState, Page};
 use web::rights::ViewStock;
-use web::routes::{GuardedRoute, get, post};
+use web::routes::GuardedRoute;
 use web::site::Site;
 use web::texts::{Localizer, Texts};
 
@@ -90,10 +90,7 @@ impl StockUpstream {
 }
 
 pub(super) fn store_routes() -> Vec<GuardedRoute> {
-    let forwarded = |at_office: GuardedRoute| {
-        let with_method = if at_office.method == "POST" { post } else { get };
-        with_method(at_office.path, at_office.right, |route| route.to(forward)).for_stores()
-    };
+    let forwarded = |at_office: GuardedRoute| at_office.with_handler(|route| route.to(forward));
     super::routes().into_iter().filter(|route| route.is_for_stores).map(forwarded).collect()
 }
 

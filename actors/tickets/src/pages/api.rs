@@ -1,30 +1,56 @@
 //! The interface for web sites and agents, described in `docs/guides/tickets.md`.
 
+use actix_web::HttpRequest;
 use actix_web::http::header::AUTHORIZATION;
 use actix_web::web::{Data, Path};
-use actix_web::{HttpRequest, HttpResponse};
+use chrono::NaiveDateTime;
 use data_encoding::HEXLOWER;
 use domain::money::Money;
-use serde_json::{Value, json};
+use schemars::JsonSchema;
+use serde::Serialize;
 use uuid::Uuid;
 use web::body::Json;
-use web::http_error::{HttpError, HttpResult};
+use web::http_error::{HttpError, ProblemBody};
+use web::openapi::operation::OperationDoc;
+use web::routes::GuardedRoute;
+use web::routes::api::{EmptyObject, JsonResponse, JsonResult, delete, get, post};
 use web::texts::Language;
 
 use crate::VenueTime;
+use crate::plan::SeatNo;
 use crate::programme::{Session, SessionId};
+use crate::seats::BookingNo;
 use crate::ticket::Ticket;
 use crate::ticket_error::{TicketError, ensure};
 use crate::tree::TicketServer;
 use crate::venue::Venue;
 use crate::venue::bookings::{Booking, BookingChannel, BookingRequest};
 
+pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
+    let selling = [
+        get("/api/v1/tickets/sessions", None, sessions, "The coming sessions."),
+        get("/api/v1/tickets/sessions/{id}", None, seats, "The free seats of a session, and their prices."),
+        post("/api/v1/tickets/bookings", None, book, "Book seats."),
+        get("/api/v1/tickets/bookings/{id}", None, booking, "One booking."),
+        delete("/api/v1/tickets/bookings/{id}", None, cancel, "Cancel a booking."),
+    ];
+    let keys = get("/api/v1/tickets/keys", None, keys, "The public keys that sign tickets, in hexadecimal.");
+    selling.into_iter().map(|route| route.documented(for_agents)).chain([keys])
+}
+
+fn for_agents(operation: &mut OperationDoc<'_>) {
+    operation.note("The public sends no token, and an agent sends its bearer token.");
+    operation.response::<ProblemBody<'_>>("401", "An agent's token is needed.");
+    operation.response::<ProblemBody<'_>>("409", "The seat is taken.");
+    operation.response::<ProblemBody<'_>>("422", "It is not on sale, or there is no such booking.");
+}
+
 /// Runs the step for the agent whose token is shown or, without a token, for the public.
-async fn answer(
+async fn answer<T: Serialize + Send + 'static>(
     server: &TicketServer,
     request: &HttpRequest,
-    step: impl FnOnce(&mut Venue, BookingChannel, VenueTime) -> Result<Value, TicketError> + Send + 'static,
-) -> HttpResult {
+    step: impl FnOnce(&mut Venue, BookingChannel, VenueTime) -> Result<T, TicketError> + Send + 'static,
+) -> JsonResult<T> {
     let channel = match request.headers().get(AUTHORIZATION) {
         None => Some(BookingChannel::Public),
         Some(shown) => {
@@ -39,48 +65,137 @@ async fn answer(
         channel.map(|channel| step(venue, channel, now)).transpose()
     });
     let done = done.await.and_then(|done| done.ok_or_else(|| HttpError::sign_in_needed(request)));
-    Ok(HttpResponse::Ok().json(done.map_err(HttpError::as_json)?))
+    Ok(JsonResponse::ok(&done?))
 }
 
-fn of_booking(Booking { id, number, name, until, tickets, .. }: Booking) -> Value {
-    let seat = |it: &Ticket| json!({ "seat": it.grant.seat, "section": it.section, "row": it.row, "number": it.seat, "tariff": it.tariff, "price": it.price });
+#[derive(Serialize, JsonSchema)]
+#[schemars(rename = "Booking")]
+struct BookingResponse {
+    id: Uuid,
+    number: BookingNo,
+    name: String,
+    session: Option<SessionId>,
+    until: NaiveDateTime,
+    total: Money,
+    seats: Vec<BookedSeat>,
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct BookedSeat {
+    seat: SeatNo,
+    section: String,
+    row: String,
+    number: String,
+    tariff: String,
+    price: Money,
+}
+
+fn of_booking(Booking { id, number, name, until, tickets, .. }: Booking) -> BookingResponse {
+    let seat = |Ticket { grant, section, row, seat, tariff, price, .. }| BookedSeat {
+        seat: grant.seat,
+        section,
+        row,
+        number: seat,
+        tariff,
+        price,
+    };
     let total = tickets.iter().map(|ticket| ticket.price).sum::<Money>();
     let session = tickets.first().map(|ticket| ticket.grant.session);
-    json!({ "id": id, "number": number, "name": name, "session": session, "until": until, "total": total, "seats": Value::from_iter(tickets.iter().map(seat)) })
+    BookingResponse { id, number, name, session, until, total, seats: tickets.into_iter().map(seat).collect() }
 }
 
-pub(super) async fn sessions(server: Data<TicketServer>, request: HttpRequest) -> HttpResult {
+/// Its times are the venue's local ones.
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct ComingSession {
+    id: SessionId,
+    show: String,
+    hall: String,
+    starts: NaiveDateTime,
+    ends: NaiveDateTime,
+}
+
+async fn sessions(server: Data<TicketServer>, request: HttpRequest) -> JsonResult<Vec<ComingSession>> {
     answer(&server, &request, |venue, _, now| {
         let programme = venue.programme();
-        let session = |(id, it): (SessionId, &Session)| json!({ "id": id, "show": it.show, "hall": programme.hall_name(it.hall), "starts": it.starts, "ends": it.ends });
+        let session = |(id, session): (SessionId, &Session)| ComingSession {
+            id,
+            show: session.show.clone(),
+            hall: programme.hall_name(session.hall).to_owned(),
+            starts: session.starts,
+            ends: session.ends,
+        };
         Ok(programme.coming(now).into_iter().map(session).collect())
     })
     .await
 }
 
-pub(super) async fn seats(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> HttpResult {
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct SeatsOnSale {
+    prices: Vec<ZonePrice>,
+    seats: Vec<FreeSeat>,
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct ZonePrice {
+    zone: String,
+    tariff: String,
+    price: Money,
+    /// The tariff needs at least so many tickets. It is null if there is no such limit.
+    #[schemars(with = "u32")]
+    least: Option<u32>,
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct FreeSeat {
+    seat: SeatNo,
+    section: String,
+    row: String,
+    number: String,
+    zone: String,
+    x: i32,
+    y: i32,
+}
+
+async fn seats(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> JsonResult<SeatsOnSale> {
     answer(&server, &request, move |venue, channel, now| {
         let programme = venue.programme();
         let plan = venue.session(*id)?.1;
         let scale = &programme.on_sale(*id, now)?.scale;
         let tariffs: Vec<_> = plan.zones.iter().map(|zone| programme.setup.tariffs(scale, &zone.name)).collect();
         let open = venue.open_to(*id, &channel)?.into_iter().map(|number| (number, &plan.seats[number as usize]));
-        let seats = open.filter(|(_, seat)| !tariffs[usize::from(seat.zone)].is_empty()).map(|(number, it)| {
-            json!({ "seat": number, "section": plan.section_of(it), "row": it.row, "number": it.number, "zone": plan.zone_of(it).name, "x": it.x, "y": it.y })
-        });
+        let seats =
+            open.filter(|(_, seat)| !tariffs[usize::from(seat.zone)].is_empty()).map(|(number, seat)| FreeSeat {
+                seat: number,
+                section: plan.section_of(seat).to_owned(),
+                row: seat.row.clone(),
+                number: seat.number.clone(),
+                zone: plan.zone_of(seat).name.clone(),
+                x: seat.x,
+                y: seat.y,
+            });
         let prices = plan.zones.iter().zip(&tariffs).flat_map(|(zone, tariffs)| {
-            tariffs.iter().map(|it| json!({ "zone": zone.name, "tariff": it.tariff, "price": it.price, "least": it.least }))
+            tariffs.iter().map(|listed| ZonePrice {
+                zone: zone.name.clone(),
+                tariff: listed.tariff.clone(),
+                price: listed.price,
+                least: listed.least,
+            })
         });
-        Ok(json!({ "prices": Value::from_iter(prices), "seats": Value::from_iter(seats) }))
+        Ok(SeatsOnSale { prices: prices.collect(), seats: seats.collect() })
     })
     .await
 }
 
-pub(super) async fn book(
+async fn book(
     server: Data<TicketServer>,
     request: HttpRequest,
     Json(wish): Json<BookingRequest>,
-) -> HttpResult {
+) -> JsonResult<BookingResponse> {
     let wish = BookingRequest { visitor: Some(web::client::address(&request)), ..wish };
     answer(&server, &request, move |venue, channel, now| {
         ensure(!wish.id.is_nil(), TicketError::NoBooking)?;
@@ -89,23 +204,20 @@ pub(super) async fn book(
     .await
 }
 
-pub(super) async fn booking(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> HttpResult {
+async fn booking(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> JsonResult<BookingResponse> {
     answer(&server, &request, move |venue, _, _| venue.booking(*id).map(of_booking)).await
 }
 
-pub(super) async fn cancel(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> HttpResult {
+async fn cancel(server: Data<TicketServer>, request: HttpRequest, id: Path<Uuid>) -> JsonResult<EmptyObject> {
     answer(&server, &request, move |venue, channel, now| {
         let by = if let BookingChannel::Agent(name) = &channel { name } else { "web" };
-        venue.cancel_booking(*id, by, now).map(|()| json!({}))
+        venue.cancel_booking(*id, by, now).map(|()| EmptyObject {})
     })
     .await
 }
 
 /// Public keys are no secret, so this needs neither a token nor the public page.
-pub(super) async fn keys(server: Data<TicketServer>) -> HttpResult {
-    let programme = server
-        .run(&crate::localizer(Language::En), |venue, _| Ok(venue.programme()))
-        .await
-        .map_err(HttpError::as_json)?;
-    Ok(HttpResponse::Ok().json(Value::from_iter(programme.keys.iter().map(|key| HEXLOWER.encode(key)))))
+async fn keys(server: Data<TicketServer>) -> JsonResult<Vec<String>> {
+    let programme = server.run(&crate::localizer(Language::En), |venue, _| Ok(venue.programme())).await?;
+    Ok(JsonResponse::ok(&Vec::from_iter(programme.keys.iter().map(|key| HEXLOWER.encode(key)))))
 }

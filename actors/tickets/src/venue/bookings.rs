@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use chrono::NaiveDateTime;
 use domain::item::search_form;
 use domain::validation::is_plain;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -35,13 +36,14 @@ pub enum BookingChannel {
     Agent(String),
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
+#[schemars(inline, extend("required" = ["id", "session"]))]
 pub struct BookingRequest {
     /// Chosen by the customer's side. The same wish again is the same booking, and the id is the right to cancel it.
     pub id: Uuid,
     pub session: SessionId,
-    /// With their tariffs. If there are none, the best `count` seats are taken.
+    /// Each is a pair of a seat and its tariff. If there are none, the best `count` seats are taken.
     pub seats: Vec<(SeatNo, String)>,
     pub count: usize,
     /// For the best seats. Empty: any zone, and its first tariff.

@@ -4,6 +4,7 @@
 //! - The rule with the longest prefix is tried first; a label matches at most one rule.
 //! - If the label has the length of a GTIN, its last digit is a check digit and is always verified.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::barcode::{expected_check_digit, is_gtin_length};
@@ -17,8 +18,9 @@ pub const ITEM_DIGITS_MAX: usize = 14;
 /// Most digits of a weight, a sum or a count, which must stay far below what money can hold.
 pub const VALUE_DIGITS_MAX: usize = 9;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(inline)]
 pub enum LabelKind {
     Weight,
     Price,

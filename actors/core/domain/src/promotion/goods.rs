@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::BasketLine;
@@ -13,8 +14,9 @@ const ITEMS_MAX: usize = 5_000;
 const GROUPS_MAX: usize = 100;
 
 /// With neither items nor groups: all goods. A group includes those below it, as "Dairy" does "Dairy/Cheese".
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
+#[schemars(inline)]
 pub struct PromotionGoods {
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub items: BTreeSet<String>,

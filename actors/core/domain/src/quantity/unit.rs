@@ -3,6 +3,7 @@
 use std::fmt;
 
 use rust_decimal::Decimal;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Quantity;
@@ -10,7 +11,8 @@ use crate::rounding;
 use crate::word::word_of;
 
 /// The unit in which an item is priced, sold and kept in stock. It is written as its symbol, such as "kg".
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline)]
 pub enum Unit {
     #[default]
     #[serde(rename = "pc")]

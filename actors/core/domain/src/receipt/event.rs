@@ -3,6 +3,7 @@
 
 use crate::tender::TenderKind;
 use chrono::{DateTime, FixedOffset};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::SupervisorApproval;
@@ -22,8 +23,9 @@ use crate::vat::VatRate;
 use crate::word::word_of;
 use uuid::Uuid;
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(inline)]
 pub enum ReceiptKind {
     #[default]
     Sale,
@@ -44,8 +46,9 @@ pub enum VatRounding {
 }
 
 /// Whether prices include VAT.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(inline)]
 pub enum PriceVat {
     #[default]
     Included,
@@ -318,7 +321,8 @@ pub struct ReceiptOpening {
 }
 
 /// The fiscal device's proof of registration.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline)]
 pub struct FiscalProof {
     pub device: String,
     pub number: u32,

@@ -6,6 +6,7 @@ mod movements;
 use std::collections::BTreeMap;
 
 use chrono::{DateTime, FixedOffset, NaiveDate, TimeDelta};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::ids::StoreId;
@@ -27,8 +28,9 @@ const AHEAD_MAX: TimeDelta = TimeDelta::minutes(10);
 /// A unit price times any quantity still fits an amount.
 const PRICE_MAX: Money = Money::from_minor(100_000_000_000);
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, strum::VariantArray)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, strum::VariantArray, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(inline)]
 pub enum StockDocumentKind {
     /// Goods receipt.
     #[default]
@@ -68,8 +70,9 @@ pub enum DocumentState {
     Deleted,
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, strum::VariantArray)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, strum::VariantArray, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(inline)]
 pub enum WriteOffReason {
     #[default]
     Damaged,
@@ -81,8 +84,9 @@ pub enum WriteOffReason {
     InTransit,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
+#[schemars(inline, !deny_unknown_fields, extend("required" = ["item", "quantity"]))]
 pub struct DocumentLine {
     pub item: String,
     /// Ordered, received, counted or made, in the item's own unit.
@@ -95,6 +99,7 @@ pub struct DocumentLine {
     pub expected: Option<Quantity>,
     /// Of a unit, without VAT. In a count it values a surplus, as for opening stock.
     #[serde(skip_serializing_if = "is_default")]
+    #[schemars(with = "Price")]
     pub price: Option<Price>,
     /// The invoice's sum for `expected`, without VAT. It is more exact than the price.
     #[serde(skip_serializing_if = "is_default")]
@@ -105,9 +110,11 @@ pub struct DocumentLine {
     pub expires: Option<NaiveDate>,
     /// When the item was counted, if not at the document's moment.
     #[serde(skip_serializing_if = "is_default")]
+    #[schemars(skip)]
     pub counted_ms: Option<i64>,
     /// Seconds east of UTC at that moment, if the clocks have changed since the document's own time.
     #[serde(skip_serializing_if = "is_default")]
+    #[schemars(skip)]
     pub counted_offset_s: Option<i32>,
     /// What the supplier's invoice calls the item.
     #[serde(skip_serializing_if = "is_default")]
@@ -116,9 +123,11 @@ pub struct DocumentLine {
     pub description: String,
     /// Scans that were not undone.
     #[serde(skip_serializing_if = "is_default")]
+    #[schemars(skip)]
     pub scans: u32,
     /// Of a production, by the recipe at the time of posting.
     #[serde(skip_serializing_if = "is_default")]
+    #[schemars(skip)]
     pub parts: Vec<(String, Quantity)>,
 }
 
@@ -177,14 +186,19 @@ fn check_texts<const N: usize>(texts: [(&str, &String, usize); N]) -> Result<(),
         .try_for_each(|(field, text, max)| check_text(field, text, max))
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
+#[schemars(inline, !deny_unknown_fields, extend("required" = ["kind", "store", "lines"]))]
 pub struct StockDocument {
+    #[schemars(skip)]
     pub id: i64,
     /// Given at posting: from 1 for each store and kind, without gaps.
+    #[schemars(skip)]
     pub number: i64,
     /// Rises with every change.
+    #[schemars(skip)]
     pub version: u32,
+    #[schemars(with = "String", extend("enum" = ["draft", "posted"]))]
     pub state: DocumentState,
     pub kind: StockDocumentKind,
     pub store: String,
@@ -197,6 +211,7 @@ pub struct StockDocument {
     /// The id of the document that is reversed when this one is posted, or 0.
     pub replaces: i64,
     /// When the goods moved. A draft without it gets the moment of posting.
+    #[schemars(with = "DateTime<FixedOffset>")]
     pub at: Option<DateTime<FixedOffset>>,
     /// When an order is to be delivered.
     pub due: Option<NaiveDate>,
@@ -207,6 +222,7 @@ pub struct StockDocument {
     /// A count of everything in the place: what is not on it is gone.
     pub is_full: bool,
     /// Quantities come from a scanner, no longer from the order or the invoice.
+    #[schemars(skip)]
     pub is_scanned: bool,
     #[serde(deserialize_with = "lines::read")]
     pub lines: Vec<DocumentLine>,

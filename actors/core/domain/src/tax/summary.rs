@@ -1,5 +1,6 @@
 //! The figures below the lines of a receipt: the subtotal at shelf prices, and each tax with its base.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{Exemption, LineTax, is_zero};
@@ -57,7 +58,8 @@ impl TaxedLine<'_> {
 }
 
 /// One tax over all lines of a receipt.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline)]
 pub struct TaxSum {
     /// Empty for the rate of items without a class, which readers call "VAT" in their language.
     pub name: String,
@@ -71,8 +73,9 @@ pub struct TaxSum {
 }
 
 /// The total of a receipt is `subtotal + added() - waived + rounding`.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
+#[schemars(inline)]
 pub struct TaxSummary {
     /// Whether the taxes are inside the subtotal or go on top of it.
     pub prices: PriceVat,
@@ -90,6 +93,7 @@ pub struct TaxSummary {
     #[serde(skip_serializing_if = "is_zero")]
     pub rounding: Money,
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Exemption")]
     pub exemption: Option<Exemption>,
 }
 

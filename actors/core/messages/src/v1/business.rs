@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use domain::country::{Country, Currency, LocalFormats};
 use domain::ids::{StoreId, TillAddress, TillId};
 use domain::zone::Zone;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::licence::Product;
@@ -16,26 +17,38 @@ use crate::codec::{BodyError, from_body};
 /// Name of the dataset on the wire.
 pub const BUSINESS: &str = "business";
 
+/// A name must fit two lines of the narrowest receipt.
+pub const NAME_CHARS_MAX: usize = 64;
+pub const ADDRESS_CHARS_MAX: usize = 200;
+/// Of a tax number or a phone number, with its spaces.
+pub const NUMBER_CHARS_MAX: usize = 32;
+
 /// The whole business. A store's record may differ from it in everything but the currency.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Business {
+    #[schemars(length(max = NAME_CHARS_MAX))]
     pub name: String,
-    /// The code of a [`Country`].
+    /// The code of a [`Country`]: AU, CA, GB, IE, RU, UA, US or "other".
     pub country: String,
     /// The letters of ISO 4217. Amounts carry no currency, so a chain has exactly one.
     pub currency: String,
+    /// An IANA time zone, such as "Europe/London".
     pub zone: Zone,
     /// The language of receipts and tills: "en", "ru" or "uk".
+    #[schemars(extend("enum" = ["en", "ru", "uk"]))]
     pub language: String,
     /// What a new store runs unless it is told otherwise.
     pub product: Product,
     /// The registered address, on one line. It may be empty.
     #[serde(default)]
+    #[schemars(length(max = ADDRESS_CHARS_MAX))]
     pub address: String,
     #[serde(default)]
+    #[schemars(length(max = NUMBER_CHARS_MAX))]
     pub tax_number: String,
     /// The owner has begun the first run in the browser, and has not come to its end.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(skip)]
     pub is_setup_pending: bool,
 }
 
@@ -45,7 +58,8 @@ impl Business {
 }
 
 /// A store. What it leaves open is taken from the [`Business`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline)]
 pub struct StoreRecord {
     pub code: StoreId,
     pub name: String,
@@ -92,7 +106,7 @@ impl StoreRecord {
 }
 
 /// A till. Whatever its machine's settings file says wins over this record.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct TillRecord {
     pub store: StoreId,
     pub number: TillId,
@@ -112,6 +126,7 @@ pub struct TillRecord {
     pub is_closed: bool,
     /// When it was last revoked, in milliseconds since 1970. Its store revokes its keys once for each new value.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "i64")]
     pub revoked_ms: Option<i64>,
 }
 
@@ -146,20 +161,29 @@ impl TillRecord {
 }
 
 /// What stands on a till's counter. A till sells without any of it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
+#[schemars(inline, deny_unknown_fields)]
 pub struct TillDevices {
+    #[schemars(with = "DeviceRecord")]
     pub fiscal: Option<DeviceRecord>,
+    #[schemars(with = "DeviceRecord")]
     pub printer: Option<DeviceRecord>,
+    #[schemars(with = "DeviceRecord")]
     pub card_terminal: Option<DeviceRecord>,
+    #[schemars(with = "DeviceRecord")]
     pub qr_terminal: Option<DeviceRecord>,
+    #[schemars(with = "DeviceRecord")]
     pub scale: Option<DeviceRecord>,
+    #[schemars(with = "DeviceRecord")]
     pub scanner: Option<DeviceRecord>,
+    #[schemars(with = "DeviceRecord")]
     pub display: Option<DeviceRecord>,
 }
 
 /// A device, in the words of a settings file.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "TillDevice", extend("type" = ["object", "null"]))]
 pub struct DeviceRecord {
     /// `tcp://192.168.1.30:9100`, `serial:///dev/ttyS0?baud=9600` or `memory`.
     pub address: String,

@@ -5,6 +5,7 @@ use domain::barcode::in_store::{BadRule, InStoreRule};
 use domain::ids::{OperatorNumber, StoreId};
 pub use domain::item::{Item, PastPrice};
 pub use domain::quantity::Unit;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::business::BUSINESS;
@@ -19,7 +20,8 @@ pub const OPERATORS: &str = "operators";
 pub const DATASETS: [&str; 7] = [BUSINESS, OPERATORS, TILL_SETTINGS, BARCODE_RULES, PROMOTIONS, PRICES, ITEMS];
 
 /// An in-store barcode rule (dataset [`BARCODE_RULES`], key = prefix and length). Positions count from 0.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline, deny_unknown_fields)]
 pub struct BarcodeRule {
     pub prefix: String,
     pub length: usize,
@@ -39,8 +41,9 @@ impl BarcodeRule {
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(inline)]
 pub enum OperatorRole {
     Cashier,
     SeniorCashier,

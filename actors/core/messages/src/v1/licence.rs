@@ -1,6 +1,7 @@
 //! All that a till knows about licensing: one question when a shift opens, and a notice for its screen.
 
 use actix::Message;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// May a shift be opened?
@@ -37,8 +38,9 @@ pub enum NextShift {
 }
 
 /// What a store's machines run.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
+#[schemars(inline)]
 pub enum Product {
     /// Retail.
     #[default]

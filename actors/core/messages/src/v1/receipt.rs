@@ -14,13 +14,17 @@ use domain::receipt::{PaymentProof, PriceVat, ReceiptKind};
 use domain::tax::{LineTax, TaxSummary, TaxedLine};
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use super::accounts::AccountOperation;
 
 /// Amounts of a return are positive too: `kind` says which way they go.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+///
+/// It is also the data of the webhook `receipt.closed`. It has more fields than the API describes, and later versions
+/// may add others.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Receipt {
     pub uid: ReceiptId,
     pub store: StoreId,
@@ -43,6 +47,7 @@ pub struct Receipt {
     pub vat: Vec<VatSum>,
     /// Only where `vat` does not say it all; read it by [`Receipt::tax_summary`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "TaxSummary")]
     pub tax: Option<Box<TaxSummary>>,
     /// As given: cash is what the customer handed over, `change` what went back.
     pub tenders: Vec<ReceiptTender>,
@@ -56,30 +61,37 @@ pub struct Receipt {
     pub of_number: Option<String>,
     /// The fiscal code of the sale that is being returned, if the sale could not be found.
     #[serde(default)]
+    #[schemars(skip)]
     pub of_fiscal: Option<FiscalCode>,
     /// The card or the phone that identifies the customer.
     #[serde(default)]
     pub customer: Option<String>,
     /// Manual discounts, in the order in which they were given. Their sums are in the lines.
     #[serde(default)]
+    #[schemars(skip)]
     pub discounts: Vec<ManualDiscount>,
     /// Partial voids, at most one entry per line.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(skip)]
     pub reductions: Vec<QuantityReduction>,
     /// What a supervisor allowed on this receipt.
     #[serde(default)]
+    #[schemars(skip)]
     pub approvals: Vec<ApprovedAction>,
     /// The parked receipt from which this one was taken.
     #[serde(default)]
     pub recalled: Option<ReceiptId>,
     /// What it did to customers' accounts.
     #[serde(default)]
+    #[schemars(skip)]
     pub accounts: Vec<AccountOperation>,
     /// What it did to the customer's points.
     #[serde(default)]
+    #[schemars(skip)]
     pub points: Option<Box<ReceiptPoints>>,
     /// Why it got its promotions and no others. What they took off is in the lines.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(skip)]
     pub promotions: Option<Box<PromotionSummary>>,
     /// The version of the price documents by which it was priced, if there were any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -149,7 +161,8 @@ pub struct ApprovedAction {
     pub reason: String,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline)]
 pub struct ReceiptLine {
     /// From 1; a voided line keeps its number.
     pub line: u32,
@@ -186,6 +199,7 @@ pub struct ReceiptLine {
     pub points: Money,
     /// Why it costs less: the parts of `discount`. Receipts of earlier versions say only `points`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(skip)]
     pub off: Vec<Deduction>,
     /// The line loads a gift card or a prepaid account, and cannot be returned.
     #[serde(default)]
@@ -194,21 +208,26 @@ pub struct ReceiptLine {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ticket: Option<String>,
     #[serde(default, skip_serializing_if = "LineFacts::are_none")]
+    #[schemars(skip)]
     pub facts: LineFacts,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline)]
 pub struct VatSum {
     pub rate: VatRate,
     pub amount: Money,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(inline)]
 pub struct ReceiptTender {
+    #[schemars(with = "String")]
     pub tender: TenderKind,
     pub amount: Money,
     /// What the terminal said: it is needed to refund the payment.
     #[serde(default)]
+    #[schemars(skip)]
     pub proof: Option<PaymentProof>,
 }
 

@@ -1,74 +1,110 @@
 //! The REST API for till operators. PINs and card codes are write-only.
 
-use actix_web::HttpResponse;
 use actix_web::web::{Path, Query};
 use domain::ids::{OperatorNumber, StoreId};
 use messages::v1::catalogue::{Operator, OperatorRole};
-use serde::Deserialize;
-use serde_json::{Value, json};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use web::body::Json;
-use web::http_error::{HttpError, HttpResult};
+use web::http_error::HttpError;
+use web::rights::Right;
+use web::routes::GuardedRoute;
+use web::routes::api::{JsonResponse, JsonResult, delete, get, put};
 
 use super::{NoQuery, PagingQuery, english};
 use crate::browse;
 use crate::pages::staff::{self, OperatorPage, StaffPage};
 use crate::publisher::edits::{RowEdit, RowVersion};
-use crate::requests::NewOperator;
+use crate::requests::{NewOperator, PublishSummary};
 
-fn shown(operator: &Operator) -> Value {
-    let mut shown = json!({
-        "number": operator.number, "name": operator.name, "role": operator.role, "has_card": operator.card_hash.is_some(),
-    });
-    if !operator.stores.is_empty() {
-        shown["stores"] = json!(operator.stores);
-    }
-    shown
+pub(super) fn routes() -> [GuardedRoute; 4] {
+    const OPERATOR: &str = "/api/v1/operators/{number}";
+    let right = Some(Right::ChangePeople);
+    let routes = [
+        get("/api/v1/operators", right, list, "The tills' people, a page at a time."),
+        get(OPERATOR, right, show, "One person."),
+        put(OPERATOR, right, save, "Add or change a person.")
+            .documented(|operation| operation.note("A PIN, card or list of stores that is left out stays as it is.")),
+        delete(OPERATOR, right, remove, "Remove a person."),
+    ];
+    routes.map(GuardedRoute::for_stores)
 }
 
-pub async fn list(page: StaffPage, query: Query<PagingQuery>) -> HttpResult {
-    let OperatorPage { operators: found, next } =
-        staff::list(&page, &query.after, browse::PAGE_ROWS_MAX).await.map_err(HttpError::as_json)?;
-    let operators: Vec<Value> = found.iter().map(shown).collect();
-    Ok(HttpResponse::Ok().json(json!({ "operators": operators, "next_after": next })))
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct OperatorList {
+    operators: Vec<ShownOperator>,
+    next_after: Option<String>,
 }
 
-pub async fn show(page: StaffPage, number: Path<String>) -> HttpResult {
-    let (found, _) = staff::find(&page, &number).await.map_err(HttpError::as_json)?;
-    let operator = found.ok_or_else(|| HttpError::not_found(english().tr("person-unknown")).as_json())?;
-    Ok(HttpResponse::Ok().json(shown(&operator)))
+#[derive(Serialize, JsonSchema)]
+#[schemars(rename = "Operator")]
+struct ShownOperator {
+    number: OperatorNumber,
+    name: String,
+    role: OperatorRole,
+    has_card: bool,
+    /// It is left out for a person who may sign on in every store.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    stores: Vec<StoreId>,
 }
 
-#[derive(Deserialize)]
+fn shown(Operator { number, name, role, card_hash, stores, .. }: Operator) -> ShownOperator {
+    ShownOperator { number, name, role, has_card: card_hash.is_some(), stores }
+}
+
+async fn list(page: StaffPage, query: Query<PagingQuery>) -> JsonResult<OperatorList> {
+    let OperatorPage { operators: found, next } = staff::list(&page, &query.after, browse::PAGE_ROWS_MAX).await?;
+    let operators = found.into_iter().map(shown).collect();
+    Ok(JsonResponse::ok(&OperatorList { operators, next_after: next }))
+}
+
+async fn show(page: StaffPage, number: Path<String>) -> JsonResult<ShownOperator> {
+    let (found, _) = staff::find(&page, &number).await?;
+    let operator = found.ok_or_else(|| HttpError::not_found(english().tr("person-unknown")))?;
+    Ok(JsonResponse::ok(&shown(operator)))
+}
+
+#[derive(Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub struct OperatorBody {
+#[schemars(inline)]
+struct OperatorBody {
     name: String,
     #[serde(default)]
+    #[schemars(with = "String")]
     pin: Option<String>,
     role: OperatorRole,
     /// If omitted, the card is kept; if empty, it is removed.
     #[serde(default)]
+    #[schemars(with = "String")]
     card: Option<String>,
     /// Empty: every store. If omitted, they are kept; a new operator gets the caller's.
     #[serde(default)]
+    #[schemars(with = "Vec<StoreId>")]
     stores: Option<Vec<StoreId>>,
 }
 
-async fn publish(page: &StaffPage, version: RowVersion, edit: RowEdit) -> HttpResult {
+async fn publish(page: &StaffPage, version: RowVersion, edit: RowEdit) -> JsonResult<PublishSummary> {
     // Only a store-bound caller's permission depends on the row that was read.
     let expected = (!page.principal.stores.is_all()).then_some(version);
-    let done = page.change.edit(&english(), &page.principal, expected, edit).await.map_err(HttpError::as_json)?;
-    Ok(HttpResponse::Ok().json(done))
+    let done = page.change.edit(&english(), &page.principal, expected, edit).await?;
+    Ok(JsonResponse::ok(&done))
 }
 
-pub async fn put(page: StaffPage, number: Path<String>, body: Json<OperatorBody>, _: NoQuery) -> HttpResult {
-    let (stored, version) = staff::find(&page, &number).await.map_err(HttpError::as_json)?;
+async fn save(
+    page: StaffPage,
+    number: Path<String>,
+    body: Json<OperatorBody>,
+    _: NoQuery,
+) -> JsonResult<PublishSummary> {
+    let (stored, version) = staff::find(&page, &number).await?;
     let OperatorBody { name, pin, role, card, stores } = body.into_inner();
     let operator = NewOperator { number: OperatorNumber(number.into_inner()), name, pin, role, card, stores };
-    let edit = staff::put(&page, &english(), operator, stored.is_some()).map_err(HttpError::as_json)?;
+    let edit = staff::put(&page, &english(), operator, stored.is_some())?;
     publish(&page, version, edit).await
 }
 
-pub async fn remove(page: StaffPage, number: Path<String>, _: NoQuery) -> HttpResult {
-    let (_, version) = staff::find(&page, &number).await.map_err(HttpError::as_json)?;
+async fn remove(page: StaffPage, number: Path<String>, _: NoQuery) -> JsonResult<PublishSummary> {
+    let (_, version) = staff::find(&page, &number).await?;
     publish(&page, version, RowEdit::RemoveOperator(OperatorNumber(number.into_inner()))).await
 }

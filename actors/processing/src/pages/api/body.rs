@@ -5,11 +5,14 @@ use actix_web::web::Payload;
 use domain::ledger::{AccountId, OperationId};
 use domain::tender::Wallet;
 use futures_util::StreamExt as _;
+use schemars::JsonSchema;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use uuid::Uuid;
 
 use super::error::{ApiError, ApiErrorKind};
+use super::views::AmountText;
 use crate::desk::words::{BadAmount, amount, operation_of};
 use crate::machine::hash;
 use crate::machine::root::DeskAction;
@@ -30,63 +33,81 @@ const TENDER_MAX: u64 = 999;
 const VERSION: (u128, u128) = (0xF << 76, 0x5 << 76);
 const VARIANT: (u128, u128) = (0x3 << 62, 0x2 << 62);
 
-#[derive(Deserialize, Serialize)]
+#[derive(Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[schemars(rename = "Spend")]
 pub struct SpendBody {
     number: String,
     wallet: Wallet,
     #[serde(default)]
+    #[schemars(with = "u32")]
     asset: Option<u32>,
+    #[schemars(with = "AmountText")]
     amount: Value,
 }
 
-#[derive(Deserialize, Serialize)]
+#[derive(Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[schemars(rename = "Hold")]
 pub struct HoldBody {
     number: String,
     wallet: Wallet,
     #[serde(default)]
+    #[schemars(with = "u32")]
     asset: Option<u32>,
+    #[schemars(with = "AmountText")]
     amount: Value,
     #[serde(default)]
+    #[schemars(with = "u32", range(min = 1, max = TIMEOUT_S_MAX), extend("x-default" = TIMEOUT_S))]
     timeout_s: Option<u32>,
 }
 
-#[derive(Deserialize, Serialize)]
+#[derive(Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct TopUp {
     number: String,
     wallet: Wallet,
     #[serde(default)]
+    #[schemars(with = "u32")]
     asset: Option<u32>,
+    #[schemars(with = "AmountText")]
     amount: Value,
     /// How it was paid elsewhere.
     #[serde(default)]
+    #[schemars(range(max = TENDER_MAX), extend("x-default" = 0))]
     tender: u64,
 }
 
-#[derive(Deserialize, Serialize)]
+#[derive(Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[schemars(rename = "Transfer")]
 pub struct TransferBody {
     from: String,
     to: String,
     wallet: Wallet,
     #[serde(default)]
+    #[schemars(with = "u32")]
     asset: Option<u32>,
+    #[schemars(with = "AmountText")]
     amount: Value,
 }
 
-#[derive(Deserialize, Serialize)]
+#[derive(Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[schemars(rename = "Capture")]
 pub struct CaptureBody {
+    #[schemars(with = "Uuid")]
     hold: String,
     #[serde(default)]
+    #[schemars(with = "AmountText")]
     amount: Option<Value>,
 }
 
-#[derive(Deserialize, Serialize)]
+#[derive(Deserialize, Serialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[schemars(rename = "Void")]
 pub struct VoidBody {
+    #[schemars(with = "Uuid")]
     hold: String,
 }
 
@@ -139,7 +160,7 @@ impl OperationPlan {
     }
 }
 
-pub trait OperationBody: DeserializeOwned + Serialize {
+pub trait OperationBody: DeserializeOwned + Serialize + JsonSchema + 'static {
     /// Part of the fingerprint.
     const NAME: &'static str;
 
@@ -241,6 +262,11 @@ pub async fn read<T: OperationBody>(mut payload: Payload) -> Result<(T, u128), A
     let same = serde_json::to_vec(&body).map_err(ApiError::body)?;
     Ok((body, hash(&[T::NAME.as_bytes(), &same])))
 }
+
+/// Use one for each thing that is to be done once. The same key is the same operation for ever.
+#[derive(JsonSchema)]
+#[schemars(with = "String", extend("minLength" = 1, "maxLength" = KEY_BYTES_MAX, "pattern" = "^[!-~]+$"))]
+pub(super) struct IdempotencyKey;
 
 /// Derive a stable operation id from the client's name and idempotency key.
 pub fn operation(request: &HttpRequest, machine: &str) -> Result<OperationId, ApiError> {

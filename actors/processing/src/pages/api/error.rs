@@ -6,8 +6,10 @@ use actix_web::http::StatusCode;
 use actix_web::http::header;
 use actix_web::{HttpResponse, ResponseError};
 use domain::ledger::ResultCode;
-use serde_json::json;
+use schemars::JsonSchema;
+use serde::Serialize;
 use web::http_error::HttpError;
+use web::openapi::operation::{OperationDoc, OperationPart};
 
 use crate::desk::notation::OtherCurrency;
 use crate::desk::words::{BadAmount, as_sentence};
@@ -204,6 +206,20 @@ impl From<DeskError> for ApiError {
     }
 }
 
+#[derive(Serialize, JsonSchema)]
+#[schemars(rename = "Refusal")]
+pub(super) struct RefusalBody<'a> {
+    #[schemars(extend("enum" = Vec::from_iter(ApiErrorKind::ALL.iter().map(|kind| kind.code()))))]
+    pub(super) code: &'static str,
+    pub(super) text: &'a str,
+}
+
+impl OperationPart for ApiError {
+    fn describe(operation: &mut OperationDoc<'_>) {
+        operation.response::<RefusalBody<'_>>("default", "Not done; the code says why.");
+    }
+}
+
 impl ResponseError for ApiError {
     fn status_code(&self) -> StatusCode {
         self.status
@@ -216,6 +232,6 @@ impl ResponseError for ApiError {
         if matches!(self.kind, Busy | Elsewhere | NotReady | Recovering) {
             answer.insert_header((header::RETRY_AFTER, RETRY_AFTER_S));
         }
-        answer.json(json!({ "code": self.kind.code(), "text": self.text }))
+        answer.json(RefusalBody { code: self.kind.code(), text: &self.text })
     }
 }

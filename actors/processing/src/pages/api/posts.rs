@@ -5,20 +5,28 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use actix_web::HttpRequest;
 use actix_web::web::Payload;
-use actix_web::{HttpRequest, HttpResponse};
 use db::trail::TrailAction;
 use domain::ids::OperatorNumber;
 use domain::ledger::{AccountId, OperationId};
 use domain::loyalty::phone::masked;
 use domain::word::word_of;
-use serde_json::json;
+use schemars::JsonSchema;
+use serde::Serialize;
+use uuid::Uuid;
 use web::page::Page;
-use web::rights::UseAccounts;
+use web::rights::{Right, UseAccounts};
+use web::routes::GuardedRoute;
+use web::routes::api::{JsonResponse, post};
 
 use super::ApiResult;
-use super::body::{self, OperationBody, OperationPlan, WalletRef};
+use super::body::{
+    self, CaptureBody, HoldBody, IdempotencyKey, OperationBody, OperationPlan, SpendBody, TopUp, TransferBody,
+    VoidBody, WalletRef,
+};
 use super::error::{ApiError, ApiErrorKind};
+use super::views::AmountText;
 use crate::desk::notation::Notation;
 use crate::desk::words::{decimal, operation_text};
 use crate::machine::InputTime;
@@ -31,6 +39,33 @@ use crate::recovery::{AREA, DeskChange};
 const WAITS: Duration = Duration::from_millis(1_500);
 /// The longest pause between retries while waiting.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+pub(super) fn routes() -> [GuardedRoute; 6] {
+    [
+        route::<HoldBody>("/api/accounts/hold", "Take aside for an order."),
+        route::<CaptureBody>("/api/accounts/capture", "Pay with what is held; the rest is free again."),
+        route::<VoidBody>("/api/accounts/void", "Give a hold back."),
+        route::<TopUp>("/api/accounts/topup", "Money taken elsewhere comes onto a wallet."),
+        route::<SpendBody>("/api/accounts/spend", "Pay at once."),
+        route::<TransferBody>("/api/accounts/transfer", "From one customer to another."),
+    ]
+}
+
+fn route<B: OperationBody>(path: &'static str, summary: &'static str) -> GuardedRoute {
+    post(path, Some(Right::UseAccounts), pay::<B>, summary).documented(|operation| {
+        operation.required_header::<IdempotencyKey>("Idempotency-Key");
+        operation.body::<B>();
+    })
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(rename = "Posted")]
+struct PostedOperation {
+    /// A hold is captured or given back by this id.
+    #[schemars(with = "Uuid")]
+    operation: String,
+    amount: AmountText,
+}
 
 /// The wallet's account, its customer, and the card or phone that was given.
 type FoundWallet = (AccountId, Customer, String);
@@ -112,11 +147,11 @@ fn carry(
 }
 
 /// The idempotency key is checked before the body is read.
-pub async fn post<B: OperationBody>(
+async fn pay<B: OperationBody>(
     shop: Page<UseAccounts, AccountsState>,
     request: HttpRequest,
     payload: Payload,
-) -> ApiResult {
+) -> ApiResult<PostedOperation> {
     let operation = body::operation(&request, &shop.principal.name)?;
     let (body, same) = body::read::<B>(payload).await?;
     let by = OperatorNumber(shop.principal.name.clone());
@@ -151,6 +186,5 @@ pub async fn post<B: OperationBody>(
     }
     let (DeskOutcome::Posted { operation, .. } | DeskOutcome::Waits { operation }) = done;
     let amount = if let DeskOutcome::Posted { amount, .. } = done { amount } else { 0 };
-    let answer = json!({ "operation": operation_text(operation), "amount": decimal(amount) });
-    Ok(HttpResponse::Ok().json(answer))
+    Ok(JsonResponse::ok(&PostedOperation { operation: operation_text(operation), amount: amount.into() }))
 }
