@@ -175,7 +175,11 @@ fn failures_are_handled_not_unwrapped() {
 
 #[test]
 fn only_calls_to_c_libraries_are_unsafe() {
-    const CALLERS: &[&str] = &["actors/core/db/src/sqlite_options.rs", "actors/core/program/src/memory.rs"];
+    const CALLERS: &[&str] = &[
+        "actors/core/db/src/sqlite_options.rs",
+        "actors/core/db/src/sqlite_options/allocator.rs",
+        "actors/core/program/src/memory.rs",
+    ];
     none(lines(
         |source| !CALLERS.contains(&source.path.as_str()),
         |line| has_word(&line.code, "unsafe") || has_word(&line.code, "unsafe_code"),
