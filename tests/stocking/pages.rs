@@ -353,3 +353,20 @@ fn the_margin_comes_by_rest_only_to_those_who_may_view_stock() {
         shop.close().await;
     });
 }
+
+#[test]
+fn an_administrator_who_is_narrowed_to_keeping_stock_cannot_change_recipes() {
+    in_system(async {
+        let (shop, _stock, admin) = open().await;
+        let user = [("do", "add"), ("name", "keeper"), ("role", "hq_admin"), ("stores", "")];
+        let rights = [("rights", "ViewStock"), ("rights", "KeepStock")];
+        let added = admin.submit("/users", &[user.as_slice(), &rights].concat()).await;
+        let keeper = Visitor::sign_in(&admin.at, "keeper", shown_password(&added)).await.expect("a session");
+        let path = "/stock/item?item=PASTE&store=S1";
+        assert!(admin.page(path).await.contains(r#"value="recipe""#));
+        assert!(!keeper.page(path).await.contains(r#"value="recipe""#));
+        assert!(keeper.post(path, &[("do", "recipe")]).await.is_err());
+        admin.submit(path, &[("do", "recipe")]).await;
+        shop.close().await;
+    });
+}

@@ -28,7 +28,7 @@ use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::places::store_choices;
 use web::report::{ReportTable, export};
-use web::rights::{Right, RightScopes};
+use web::rights::Right;
 use web::routes::AcceptedRequest;
 use web::routes::api::EmptyObject;
 use web::texts::{Language, Localizer};
@@ -55,7 +55,7 @@ pub(super) struct ViewQuery {
 
 pub(super) struct StockContext {
     pub(super) page: Page<(), StockBackend>,
-    /// It has all the rights of its role, since the link carries only that. Narrower rights count at the route.
+    /// A store's visitor has all the rights of their role here. The store checks narrower rights at the route.
     pub(super) principal: Principal,
     pub(super) l10n: Localizer,
     /// The server that was visited gives it. Its offset counts while the store has no recorded zone.
@@ -80,7 +80,7 @@ impl StockContext {
         path: &'static str,
         Query(view): Query<Lenient<ViewQuery>>,
     ) -> StockContext {
-        let principal = Principal { scopes: RightScopes::default(), ..page.principal.clone() };
+        let principal = page.principal.clone();
         let flash = Cell::new(Flash::done(page.l10n.find(&format!("done-{}", view.done))));
         StockContext { principal, l10n: page.l10n, now: page.visited_at(), path, view, flash, page }
     }
