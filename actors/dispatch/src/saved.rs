@@ -256,12 +256,15 @@ impl SavedReports {
             .filter(saved_report::Column::DueMs.lte(now.timestamp_millis()))
             .order_by_asc(saved_report::Column::DueMs)
             .limit(100);
-        for saved_report::Model { id, owner, body, due_ms, .. } in due.fetch_all(&database.reader).await? {
+        for saved_report::Model { id, owner, body, due_ms, error: last_error, .. } in
+            due.fetch_all(&database.reader).await?
+        {
             let saved: SavedReport = serde_json::from_str(&body).map_err(|error| DbErr::Json(error.to_string()))?;
             let made = self.make(&id, &owner, &saved).await;
-            // A report that could be saved is missing only while the store server in this process has not started.
             let status = made.as_ref().err().map(HttpError::status);
-            let is_passing = status.is_some_and(|status| status.is_server_error() || status == StatusCode::NOT_FOUND);
+            // A missing report gets one more try, since the store server in this process may not have started yet.
+            let is_newly_missing = status == Some(StatusCode::NOT_FOUND) && last_error.is_empty();
+            let is_passing = is_newly_missing || status.is_some_and(|status| status.is_server_error());
             let next_ms = if is_passing { Some(now.timestamp_millis() + RETRY_MS) } else { saved.due_ms(&self.clock) };
             let error = made
                 .as_ref()

@@ -5,15 +5,15 @@ pub mod incidents;
 mod log;
 pub mod sales;
 
-use db::RawSql;
-use sea_orm::DatabaseConnection;
-use web::report::{ReportArguments, ReportScope, ReportSet, ReportSpec};
+use db::QueryExt;
+use sea_orm::{DatabaseConnection, FromQueryResult};
+use web::report::{ReportArguments, ReportError, ReportScope, ReportSet, ReportSpec};
 use web::rights::Right;
 
 pub(crate) use log::note;
 
 /// A report has at most this many rows, which is far more than a year has.
-const ROWS_MAX: u32 = 100_000;
+const ROWS_MAX: usize = 100_000;
 
 pub static REPORTS: ReportSet<DatabaseConnection> = ReportSet {
     heading: Some("sales-title"),
@@ -33,7 +33,13 @@ const fn restaurant_spec(name: &'static str) -> ReportSpec {
 }
 
 /// Fills in `IN_PERIOD`. Sales count on the business day of their receipt, and the rest on the day of the calendar.
-fn in_period(select: &str, arguments: &ReportArguments) -> RawSql {
-    let select = format!("{select} LIMIT {ROWS_MAX}").replace("IN_PERIOD", "day BETWEEN $1 AND $2");
-    db::sql(select, [arguments.first_day().to_string().into(), arguments.last_day().to_string().into()])
+async fn in_period<R: FromQueryResult + 'static>(
+    database: &DatabaseConnection,
+    select: &str,
+    arguments: &ReportArguments,
+) -> Result<Vec<R>, ReportError> {
+    let select = format!("{select} LIMIT {}", ROWS_MAX + 1).replace("IN_PERIOD", "day BETWEEN $1 AND $2");
+    let days = [arguments.first_day().to_string().into(), arguments.last_day().to_string().into()];
+    let rows = db::sql(select, days).fetch_rows(database).await?;
+    if rows.len() > ROWS_MAX { Err(ReportError::TooLong { rows_max: ROWS_MAX }) } else { Ok(rows) }
 }

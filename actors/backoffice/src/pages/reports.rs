@@ -287,10 +287,13 @@ fn switch_links(
     arguments: &ReportArguments,
 ) -> Vec<SwitchLink> {
     let language = page.l10n.language();
-    let query = link("", &ReportArguments { by: None, more: BTreeMap::new(), ..arguments.clone() }, None);
+    let common = ReportArguments { by: None, more: BTreeMap::new(), ..arguments.clone() };
+    let with_store = link("", &common, None);
+    let without_store = link("", &ReportArguments { store: None, ..common }, None);
     let link_to = |report: &BoundReport, label: String| SwitchLink {
         label,
-        href: path(report.spec.name) + &query,
+        href: path(report.spec.name)
+            + if report.spec.scope == ReportScope::OwnStore { &without_store } else { &with_store },
         here: report.spec.name == shown.spec.name,
     };
     let is_offered =

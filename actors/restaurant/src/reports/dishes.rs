@@ -1,6 +1,5 @@
 //! The portions and sales of each dish, with the largest sales first.
 
-use db::QueryExt;
 use domain::quantity::Quantity;
 use sea_orm::{DatabaseConnection, FromQueryResult};
 use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec};
@@ -33,7 +32,7 @@ impl Report<DatabaseConnection> for DishesReport {
 }
 
 async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
-    let rows: Vec<DishRow> = in_period(DISHES, arguments).fetch_rows(database).await?;
+    let rows: Vec<DishRow> = in_period(database, DISHES, arguments).await?;
     Ok(ReportBuilder::new(rows)
         .text("dish", |row| row.name.clone())
         .text("code", |row| row.code.clone())

@@ -1,6 +1,5 @@
 //! Voids, discounts, refused service charges and conflicts, each with who and when.
 
-use db::QueryExt;
 use sea_orm::{DatabaseConnection, FromQueryResult};
 use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec};
 
@@ -35,7 +34,7 @@ impl Report<DatabaseConnection> for OrderIncidentsReport {
 }
 
 async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
-    let rows: Vec<IncidentRow> = in_period(INCIDENTS, arguments).fetch_rows(database).await?;
+    let rows: Vec<IncidentRow> = in_period(database, INCIDENTS, arguments).await?;
     Ok(ReportBuilder::new(rows)
         .text("time", |row| format!("{} {}", row.day, row.time))
         .word("incident", |row| row.kind.clone())

@@ -1,6 +1,5 @@
 //! Orders, guests, sales and tips by waiter, table, hour or day.
 
-use db::QueryExt;
 use sea_orm::{DatabaseConnection, FromQueryResult};
 use web::report::{
     Report, ReportArguments, ReportBuilder, ReportCell, ReportColumn, ReportFuture, ReportResult, ReportSpec,
@@ -54,7 +53,7 @@ impl Report<DatabaseConnection> for OrderSalesReport {
 
 impl OrderSalesReport {
     async fn read_table(&self, database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
-        let rows: Vec<SalesRow> = in_period(&SALES.replace("KEY", self.key), arguments).fetch_rows(database).await?;
+        let rows: Vec<SalesRow> = in_period(database, &SALES.replace("KEY", self.key), arguments).await?;
         let key_cell = |row: &SalesRow| match row.key.as_str() {
             "counter" | "takeaway" if self.column == BY_TABLE.column => ReportCell::Word(row.key.clone()),
             _ => ReportCell::Text(row.key.clone()),
