@@ -100,6 +100,11 @@ fn routes_operations_and_metrics_of_the_head_office_are_as_recorded() {
         assert_golden("routes-hq", route_lines(shop.chain().hq().unwrap().site()));
         assert_golden("openapi-hq", openapi_lines(&admin, "/api/openapi.json").await);
         assert_golden("openapi-accounts", openapi_lines(&admin, "/api/accounts/openapi.json").await);
+        // The package ships this copy.
+        let accounts: serde_json::Value =
+            serde_json::from_str(&admin.page("/api/accounts/openapi.json").await).unwrap();
+        expect_file![concat!(env!("CARGO_MANIFEST_DIR"), "/../deploy/accounts-openapi.json")]
+            .assert_eq(&format!("{accounts:#}\n"));
 
         let response = admin.ask(Method::GET, "/metrics").bearer_auth(OPS_TOKEN).send().await.unwrap();
         let metrics = response.text().await.unwrap();

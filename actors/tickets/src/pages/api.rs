@@ -145,7 +145,6 @@ struct ZonePrice {
     tariff: String,
     price: Money,
     /// The tariff needs at least so many tickets. It is null if there is no such limit.
-    #[schemars(with = "u32")]
     least: Option<u32>,
 }
 
