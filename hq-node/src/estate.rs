@@ -137,9 +137,10 @@ impl ChainPorts for ChainMachines {
     fn trade<'a>(&'a self, store: &'a StoreId) -> BoxFuture<'a, Result<BTreeMap<TillId, TillTrade>, DbErr>> {
         let now = self.trade.borrow().clone();
         Box::pin(async move {
-            let Some(store) = now.stores.iter().find(|it| it.code == store.as_str()) else {
+            let Ok(index) = now.stores.binary_search_by(|known| known.code.as_str().cmp(store.as_str())) else {
                 return Ok(BTreeMap::new());
             };
+            let store = &now.stores[index];
             let sold = backoffice::tills::sold_on(&self.database.reader, &store.code, store.day).await?;
             let trade = |state: &backoffice::tills::TillState| {
                 let sold = sold.get(&state.till).copied().unwrap_or_default();

@@ -83,6 +83,7 @@ pub struct TradeNow {
     pub at_ms: i64,
     /// After this moment it says nothing about who is online.
     pub valid_until_ms: i64,
+    /// They are in the order of their codes.
     pub stores: Vec<StoreNow>,
     /// The records as they were then.
     pub directory: Arc<Directory>,

@@ -8,6 +8,7 @@ pub mod compare;
 pub mod four_way;
 pub(crate) mod gaps;
 pub mod paging;
+mod receipt_rows;
 pub mod reconcile;
 pub mod returns;
 mod rows;

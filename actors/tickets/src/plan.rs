@@ -6,7 +6,7 @@
 pub mod drawn;
 pub mod pretix;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 
 use domain::require;
 use domain::validation::{ValidationError, is_plain};
@@ -160,7 +160,9 @@ impl SeatingPlan {
         require!(count <= SEATS_MAX, "", "bad-many-seats", max = SEATS_MAX);
         let mut plan = SeatingPlan { runs: Vec::new(), captions: draft.captions.clone(), ..self.clone() };
         plan.seats.iter_mut().for_each(|seat| seat.is_removed = true);
-        let mut numbers: BTreeMap<u64, usize> = self.seats.iter().map(|seat| seat.id).zip(0..).collect();
+        let mut numbers: HashMap<u64, usize> = self.seats.iter().map(|seat| seat.id).zip(0..).collect();
+        numbers.reserve(count);
+        plan.seats.reserve(count.saturating_sub(self.seats.len()));
         let mut put = |plan: &mut SeatingPlan, seat: Seat| {
             let number = *numbers.entry(seat.id).or_insert(plan.seats.len());
             plan.seats.resize(plan.seats.len().max(number + 1), Seat { is_removed: true, ..Seat::default() });

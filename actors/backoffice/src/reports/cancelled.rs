@@ -4,7 +4,7 @@ use domain::rights::TillRight;
 use sea_orm::DatabaseConnection;
 use web::report::{Report, ReportArguments, ReportFuture, ReportResult, ReportSpec};
 
-use super::rows::{allowed, of_receipts, receipts};
+use super::receipt_rows::{leading_columns, read_receipts, trailing_columns};
 use super::trade_spec;
 
 pub struct CancelledReport;
@@ -20,6 +20,6 @@ impl Report<DatabaseConnection> for CancelledReport {
 }
 
 async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
-    let found = receipts(database, "cancelled", arguments).await?;
-    Ok(allowed(of_receipts(found), &[TillRight::CancelReceipt]))
+    let found = read_receipts(database, "cancelled", arguments).await?;
+    Ok(trailing_columns(leading_columns(found), &[TillRight::CancelReceipt]))
 }

@@ -1,11 +1,11 @@
 //! Returns, each with its original sale if known.
 
 use domain::rights::TillRight;
-use messages::v1::receipt::Receipt;
 use sea_orm::DatabaseConnection;
 use web::report::{Report, ReportArguments, ReportFuture, ReportParameter, ReportResult, ReportSpec};
 
-use super::rows::{allowed, numbers, of_receipts, receipts};
+use super::receipt_rows::{ReceiptDetails, leading_columns, read_receipts, trailing_columns};
+use super::rows::numbers;
 use super::trade_spec;
 
 const WITHOUT_RECEIPT: ReportParameter = ReportParameter { name: "without_receipt", values: &["yes"] };
@@ -31,16 +31,16 @@ impl Report<DatabaseConnection> for ReturnsReport {
 }
 
 async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
-    let mut found = receipts(database, "return", arguments).await?;
+    let mut found = read_receipts(database, "return", arguments).await?;
     if arguments.chosen(WITHOUT_RECEIPT.name).is_some() {
-        found.retain(|(_, receipt)| receipt.of.is_none() && receipt.of_fiscal.is_none());
+        found.retain(|receipt| receipt.details.of.is_none() && receipt.details.of_fiscal.is_none());
     }
-    let sales = found.iter().filter_map(|(_, receipt)| receipt.of.map(|of| of.0)).collect();
+    let sales = found.iter().filter_map(|receipt| receipt.details.of.map(|of| of.0)).collect();
     let sales = numbers(database, sales).await?;
-    let sale = |receipt: &Receipt| match (receipt.of, &receipt.of_fiscal) {
+    let sale = |receipt: &ReceiptDetails| match (receipt.of, &receipt.of_fiscal) {
         (Some(of), _) => sales.get(&of.0).cloned().unwrap_or_else(|| of.to_string()),
         (None, Some(code)) => format!("fiscal document {} of {}", code.number, code.device),
         (None, None) => String::new(),
     };
-    Ok(allowed(of_receipts(found).text("sale", |(_, receipt)| sale(receipt)), &RIGHTS))
+    Ok(trailing_columns(leading_columns(found).text("sale", |receipt| sale(&receipt.details)), &RIGHTS))
 }

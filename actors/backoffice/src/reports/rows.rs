@@ -4,19 +4,17 @@ use std::collections::{BTreeSet, HashMap};
 
 use chrono::{DateTime, FixedOffset, SubsecRound};
 use db::{QueryExt, SelectExt};
-use domain::rights::TillRight;
 use link::datasets::read::by_keys;
 use messages::codec::from_body;
 use messages::codec::stored::from_stored;
 use messages::v1::catalogue::{OPERATORS, Operator};
-use messages::v1::receipt::{ApprovedAction, Receipt};
-use migrations::trade::receipt::{Column as ReceiptColumn, Entity as ReceiptEntity, Model};
+use migrations::trade::receipt::Column as ReceiptColumn;
 use migrations::trade::shift;
 use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
 use serde::de::DeserializeOwned;
 use uuid::Uuid;
-use web::report::{ReportArguments, ReportBuilder, ReportCell, ReportColumn, ReportError, ReportTable};
+use web::report::{ReportArguments, ReportBuilder, ReportCell, ReportError};
 
 use super::paging;
 use crate::find_receipt::{ReceiptNumberRow, select_numbers};
@@ -92,57 +90,6 @@ pub(super) fn read<T: DeserializeOwned>(what: impl FnOnce() -> String, body: &[u
 /// Decode a body stored with a shift.
 pub(super) fn read_of<T: DeserializeOwned>(shift: &shift::Model, body: &[u8]) -> Result<T, ReportError> {
     read(|| format!("shift {} of {}/{}", shift.shift, shift.store, shift.till), body)
-}
-
-/// Receipts of a kind that is not a sale, by day, store, till and number.
-pub(super) async fn receipts(
-    database: &DatabaseConnection,
-    kind: &str,
-    arguments: &ReportArguments,
-) -> Result<Vec<(Model, Receipt)>, ReportError> {
-    let rows = ReceiptEntity::find()
-        .filter(within(arguments))
-        .filter(ReceiptColumn::Kind.eq(kind))
-        // Must match the partial index's condition literally.
-        .filter(Expr::cust("kind <> 'sale'"))
-        .limit(DOCUMENTS_MAX as u64 + 1)
-        .fetch_all(database)
-        .await?;
-    let mut rows = not_too_many(rows, DOCUMENTS_MAX)?;
-    rows.sort_by_cached_key(|row| (row.business_day, row.store.clone(), row.till, row.sequence));
-    rows.into_iter()
-        .map(|row| {
-            let receipt = read(|| format!("receipt {}", row.uid), &row.body)?;
-            Ok((row, receipt))
-        })
-        .collect()
-}
-
-/// The leading columns of every receipt report.
-pub(super) fn of_receipts(found: Vec<(Model, Receipt)>) -> ReportBuilder<(Model, Receipt)> {
-    ReportBuilder::new(found)
-        .text("day", |(row, _)| row.business_day)
-        .text("store", |(row, _)| row.store.clone())
-        .text("till", |(row, _)| row.till)
-        .text("number", |(row, _)| row.sequence)
-        .column(ReportColumn::text("at"), |(_, receipt)| local(receipt.at))
-        .text("operator", |(_, receipt)| receipt.operator.0.clone())
-}
-
-/// The trailing columns of a receipt report: the total, and who approved any of `rights` and why.
-pub(super) fn allowed(report: ReportBuilder<(Model, Receipt)>, rights: &[TillRight]) -> ReportTable {
-    let joined = |receipt: &Receipt, part: fn(&ApprovedAction) -> &str| {
-        let of = receipt.approvals.iter().filter(|approved| rights.iter().any(|right| approved.right == right.name()));
-        let mut parts: Vec<&str> = of.map(part).filter(|part| !part.is_empty()).collect();
-        parts.dedup();
-        parts.join(", ")
-    };
-    report
-        .money("total", |(row, _)| row.total)
-        .summed()
-        .text("approver", |(_, receipt)| joined(receipt, |approved| &approved.approver.0))
-        .text("reason", |(_, receipt)| joined(receipt, |approved| &approved.reason))
-        .table()
 }
 
 /// Receipt numbers such as "S0012/3/1045", for the uids that are stored here.

@@ -123,6 +123,8 @@ async fn render<R>(page: &Page<R, StoresState>, subject: &StoreOrTill, draft: Fo
         board.devices_warning(&till).filter(|_| !has_own_fiscal && !is_too_old),
         board.old_server_warning(&till.store),
     ];
+    let controls = controls(page, &till, &draft.values, &draft.mistakes);
+    let stamp = draft.stamp(&controls.iter().cloned().chain(devices.controls()).collect::<Vec<_>>());
     let body = TillPage {
         l10n,
         till: &till,
@@ -130,9 +132,9 @@ async fn render<R>(page: &Page<R, StoresState>, subject: &StoreOrTill, draft: Fo
         outcome: draft.outcome.clone(),
         notes: [notes(&l10n, row.kind, machine.as_ref()), other_notes.into_iter().flatten().collect()].concat(),
         row,
-        controls: controls(page, &till, &draft.values, &draft.mistakes),
+        controls,
         devices,
-        stamp: draft.stamp(&all_controls(page, &till, &draft.values)),
+        stamp,
         may_edit: page.may(Right::OperateTills),
         is_local: is_local(page, &till),
         has_joined: machine.is_some(),

@@ -144,11 +144,11 @@ pub(super) async fn since_checkpoint(
     item: &str,
     at_ms: i64,
 ) -> Result<MovementTail, DbErr> {
-    let last = "SELECT at_ms FROM stock_movement WHERE store = $1 AND item = $2 AND at_ms < $3 AND balance IS NOT NULL \
-                ORDER BY at_ms DESC LIMIT 1";
-    let last: Option<i64> = db::sql(last, values![store, item, at_ms]).fetch_value(db).await?;
-    let filter = "store = $1 AND item = $2 AND at_ms >= $3 ORDER BY at_ms, till, number, line";
-    let mut rows = read(db, filter, values![store, item, last.unwrap_or(i64::MIN)]).await?;
+    let filter = "store = $1 AND item = $2 AND at_ms >= COALESCE(( \
+            SELECT k.at_ms FROM stock_movement k \
+            WHERE k.store = $1 AND k.item = $2 AND k.at_ms < $3 AND k.balance IS NOT NULL ORDER BY k.at_ms DESC LIMIT 1 \
+        ), $4) ORDER BY at_ms, till, number, line";
+    let mut rows = read(db, filter, values![store, item, at_ms, i64::MIN]).await?;
     let reversed = rows
         .iter()
         .filter(|row| row.movement.kind == MovementType::Reversal)

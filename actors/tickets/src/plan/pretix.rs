@@ -3,7 +3,7 @@
 //! Real files break their own schema: sizes are fractions, fields are null, and ids repeat. What can be sold all the
 //! same is imported with a warning. Of the drawn shapes only the words are kept.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use domain::validation::{ValidationError, is_plain};
 use domain::{require, validation_error};
@@ -103,13 +103,13 @@ pub fn read(bytes: &[u8]) -> Result<(String, PlanDraft), ValidationError> {
     require!(file.categories.len().max(file.zones.len()) <= ZONES_MAX, "", "bad-many-zones", max = ZONES_MAX);
     let zones = (1..).zip(&file.categories).map(|(number, category)| zone(number, category)).collect();
     let mut draft = PlanDraft { zones, ..PlanDraft::default() };
-    let mut guids: BTreeMap<&str, u32> = BTreeMap::new();
+    let mut guids: HashMap<&str, u32> = HashMap::new();
     for place in file.zones.iter().flat_map(|section| &section.rows).flat_map(|row| &row.seats) {
         *guids.entry(&place.seat_guid).or_default() += 1;
     }
-    let mut ids = BTreeSet::new();
-    let mut labels = BTreeSet::new();
-    let mut spots = BTreeSet::new();
+    let mut ids = HashSet::with_capacity(guids.len());
+    let mut labels = HashSet::with_capacity(guids.len());
+    let mut spots = HashSet::with_capacity(guids.len());
     let mut warnings: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for section in &file.zones {
         let name = plain_name(section.name.as_deref());
