@@ -46,13 +46,16 @@ pub(crate) async fn of_store(
     reader_stores: &web::rights::StoreScope,
     now: DateTime<FixedOffset>,
 ) -> Result<BTreeMap<String, ItemNeed>, DbErr> {
-    let mut all = BTreeMap::<String, ItemNeed>::new();
     let today = now.date_naive();
-    let text = "SELECT item, quantity FROM stock_balance WHERE store = $1 \
-                UNION ALL SELECT item, 0 FROM stock_terms WHERE store = $1";
-    for ItemQuantity { item, quantity } in db::sql(text, values![store]).fetch_rows(db).await? {
-        let need = &mut all.entry(item).or_default().need;
-        need.stock = need.stock + Quantity::from_thousandths(quantity);
+    let text = "SELECT item, quantity FROM stock_balance WHERE store = $1";
+    let in_stock = |ItemQuantity { item, quantity }| {
+        let need = ItemDemand { stock: Quantity::from_thousandths(quantity), ..ItemDemand::default() };
+        (item, ItemNeed { need, ..ItemNeed::default() })
+    };
+    let mut all: BTreeMap<String, ItemNeed> =
+        db::sql(text, values![store]).fetch_rows(db).await?.into_iter().map(in_stock).collect();
+    for item in db::sql("SELECT item FROM stock_terms WHERE store = $1", values![store]).fetch_column(db).await? {
+        all.entry(item).or_default();
     }
     let since_ms = balances::kept_since_ms(db, store).await?;
     let kept_ms = since_ms.map_or(0, |since_ms| now.timestamp_millis() - since_ms);

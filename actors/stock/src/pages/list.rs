@@ -96,13 +96,18 @@ pub(super) async fn searched(context: &StockContext, asked: &str) -> Result<SqlF
     let scanned = ItemFinder::new(context.db(), context.today()).await?.find(asked).await?.map(|meant| meant.item);
     let words: BTreeSet<&str> = words.split(' ').take(WORDS_MAX).collect();
     let mut filter = SqlFilter::default();
-    let code = filter.bind(scanned.unwrap_or_default());
+    let code = scanned.map(|code| filter.bind(code));
     let has_word = |word: &str| {
         let pattern = format!("%{}%", word.replace('!', "!!").replace('%', "!%").replace('_', "!_"));
-        format!("i.search LIKE {} ESCAPE '!'", filter.bind(pattern))
+        // SQLite checks the escape character again for every row. Without one, PostgreSQL takes a backslash for it.
+        let escape = if pattern.contains(['!', '\\']) { " ESCAPE '!'" } else { "" };
+        format!("i.search LIKE {}{escape}", filter.bind(pattern))
     };
     let has_words = Vec::from_iter(words.into_iter().map(has_word)).join(" AND ");
-    filter.sql = format!("(i.code = {code} OR ({has_words}))");
+    filter.sql = match code {
+        Some(code) => format!("(i.code = {code} OR ({has_words}))"),
+        None => has_words,
+    };
     Ok(filter)
 }
 
