@@ -150,8 +150,9 @@ pub(crate) async fn terms(
         // Both have three decimals.
         let price = price.and_then(|price| Price::from_decimal_exact(Quantity::from_thousandths(price).to_decimal()));
         let new = SupplyTerms { supplier, price, pack, least };
-        let known = all.remove(&item).unwrap_or_default();
-        all.insert(item, if is_of_chain { known.or(new) } else { new.or(known) });
+        let terms = all.entry(item).or_default();
+        let known = std::mem::take(terms);
+        *terms = if is_of_chain { known.or(new) } else { new.or(known) };
     }
     Ok(all)
 }
