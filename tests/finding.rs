@@ -258,3 +258,26 @@ fn pages_of_a_search_miss_and_repeat_nothing_and_periods_are_compared() {
         shop.close().await;
     });
 }
+
+#[test]
+fn links_lead_to_all_receipts_of_a_shift_and_only_to_returns_without_a_receipt() {
+    in_system(async {
+        let mut shop = Shop::open_on_server().await;
+        shop.run(DAY).await;
+        shop.run(
+            r#"{"do":"receipt","store":"S1","at":"2026-06-01T16:00:00+03:00","kind":"return","approver":"9","lines":[{"code":"MILK","quantity":"1"}],"tenders":[{"tender":"cash","amount":"89.90"}]}
+{"do":"close_shift","counted":"0.00","approver":"9"}
+{"do":"settle"}"#,
+        )
+        .await;
+        let admin = shop.visitor("admin").await;
+        let shifts = admin.page("/reports/shifts?store=S1").await;
+        let link = links(&shifts, "/receipts?").find(|link| link.contains("shift=1")).expect("a link");
+        assert!(!link.contains("cashier"), "{link}");
+        assert_eq!(found(&admin, &link).await, "S1/1-5 S1/1-4 S1/1-2 S1/1-1");
+        let cashiers = admin.page("/reports/cashiers?store=S1").await;
+        let link = links(&cashiers, "/receipts?").find(|link| link.contains("kind=return")).expect("a link");
+        assert_eq!(found(&admin, &link).await, "S1/1-5");
+        shop.close().await;
+    });
+}

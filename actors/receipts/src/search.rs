@@ -34,7 +34,8 @@ const SKIPPED_PER_READ: u64 = 4;
 /// Of a window, which is larger than asked only if receipts share a moment.
 const ROWS_MAX: u64 = 20_000;
 
-pub(crate) const KINDS: [&str; 7] = ["closed", "sale", "return", "cancelled", "parked", "with_voids", "with_discounts"];
+pub(crate) const KINDS: [&str; 8] =
+    ["closed", "sale", "return", "return_without_receipt", "cancelled", "parked", "with_voids", "with_discounts"];
 
 #[derive(Clone, Debug)]
 pub(crate) enum ItemFilter {
@@ -119,7 +120,7 @@ impl ReceiptFilter {
         let kinds: &[StoredReceiptKind] = match self.kind {
             "closed" => &[StoredReceiptKind::Sale, StoredReceiptKind::Return],
             "sale" => &[StoredReceiptKind::Sale],
-            "return" => &[StoredReceiptKind::Return],
+            "return" | "return_without_receipt" => &[StoredReceiptKind::Return],
             "cancelled" => &[StoredReceiptKind::Cancelled],
             "parked" => &[StoredReceiptKind::Parked],
             _ => &[],
@@ -149,6 +150,7 @@ impl ReceiptFilter {
         let mut proofs = receipt.tenders.iter().filter_map(|tender| tender.proof.as_ref());
         let is_kind = match self.kind {
             "with_voids" => receipt.lines.iter().any(|line| line.voided) || !receipt.reductions.is_empty(),
+            "return_without_receipt" => receipt.of.is_none() && receipt.of_fiscal.is_none(),
             "with_discounts" => !receipt.discounts.is_empty(),
             _ => true,
         };

@@ -34,8 +34,11 @@ pub(super) fn receipts(arguments: &ReportArguments, mut pairs: Vec<(&str, String
 }
 
 /// In the report of cashiers these columns lead to their own receipts.
-const KINDS: [(&str, &str); 3] =
-    [("hand_discounts", "with_discounts"), ("without_receipt", "return"), ("voided_lines", "with_voids")];
+const KINDS: [(&str, &str); 3] = [
+    ("hand_discounts", "with_discounts"),
+    ("without_receipt", "return_without_receipt"),
+    ("voided_lines", "with_voids"),
+];
 
 pub(super) fn link_rows(table: &mut Table, report: &str, made: &ReportTable, arguments: &ReportArguments) {
     for (column, kind) in KINDS.into_iter().filter_map(|(name, kind)| Some((made.column(name)?, kind))) {
@@ -61,6 +64,10 @@ pub(super) fn link_rows(table: &mut Table, report: &str, made: &ReportTable, arg
             _ => {
                 let mut pairs: Vec<_> =
                     KEYS.into_iter().filter_map(|(column, name)| Some((name, cell(column)?))).collect();
+                // The operator in a shift's row is only one of those who sold in it.
+                if made.column("shift").is_some() {
+                    pairs.retain(|(name, _)| *name != "cashier");
+                }
                 // Grouped by till, the key is "S1/2".
                 if let Some((store, till)) = cell("till").as_ref().and_then(|it| it.split_once('/')) {
                     pairs = vec![("store", store.to_owned()), ("till", till.to_owned())];

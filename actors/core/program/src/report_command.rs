@@ -18,6 +18,9 @@ enum ReportFormat {
     Xlsx,
 }
 
+/// These are parameters in an address, but flags in a command.
+const FLAGS: [&str; 5] = ["by", "format", "from", "to", "store"];
+
 // Each program puts the report's name before these, and the place of its data after them.
 #[derive(Debug, Args)]
 pub struct ReportOptions {
@@ -60,6 +63,9 @@ impl ReportOptions {
         database: &DatabaseConnection,
     ) -> anyhow::Result<()> {
         let ReportOptions { more, by, format, from, to, store } = self;
+        if let Some((flag, value)) = more.iter().find(|(name, _)| FLAGS.contains(&name.as_str())) {
+            anyhow::bail!("write --{flag} {value} instead of {flag}={value}");
+        }
         let upgraded = Database::require_upgraded::<ServerMigrator>(database).await;
         let more = more.into_iter().collect();
         let is_before_upgrade = upgraded.is_err();
