@@ -14,6 +14,7 @@ use futures_util::TryStreamExt;
 use messages::codec::{BodyError, from_body};
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use sea_orm::{DatabaseConnection, DbErr};
+use serde::Deserialize;
 use trade::receipts::{self, ReceiptKey, StoredReceiptKind};
 use trade::sales::{self, SalesSubject};
 use trade::search::{DayReceipts, ReceiptCriteria};
@@ -101,6 +102,23 @@ struct SearchWindow {
     candidates: Vec<Candidate>,
 }
 
+/// These fields of a receipt are much quicker to decode than all.
+#[derive(Deserialize)]
+struct LineNames {
+    lines: Vec<LineName>,
+}
+
+#[derive(Deserialize)]
+struct LineName {
+    code: String,
+    name: String,
+}
+
+fn has_words(code: &str, name: &str, words: &str) -> bool {
+    let text = search_form(&[code, name].join(" "));
+    words.split(' ').all(|word| text.contains(word))
+}
+
 impl ReceiptFilter {
     /// The stores to look in on this day; `None` for all. The day's sums say which sold the item or served the customer.
     async fn stores_on(&self, db: &DatabaseConnection, day: NaiveDate) -> Result<Option<Vec<String>>, DbErr> {
@@ -136,15 +154,19 @@ impl ReceiptFilter {
         texts.into_iter().flatten().map(String::as_str).collect()
     }
 
+    /// Tells whether words are sought that no line has. A damaged receipt is not ruled out, so that it gets named.
+    fn rules_out_by_words(&self, body: &[u8]) -> bool {
+        let Some(ItemFilter::Text(words)) = &self.goods else { return false };
+        from_body(body)
+            .is_ok_and(|LineNames { lines }| !lines.iter().any(|line| has_words(&line.code, &line.name, words)))
+    }
+
     fn holds_for(&self, receipt: &Receipt) -> bool {
         let lines = || receipt.lines.iter().filter(|line| !line.voided || self.kind == "with_voids");
         let is_goods = |line: &ReceiptLine| match &self.goods {
             None => true,
             Some(ItemFilter::Code(code)) => line.code.0 == *code,
-            Some(ItemFilter::Text(text)) => {
-                let name = search_form(&[line.code.0.as_str(), &line.name].join(" "));
-                text.split(' ').all(|word| name.contains(word))
-            }
+            Some(ItemFilter::Text(text)) => has_words(&line.code.0, &line.name, text),
         };
         let at = receipt.at.time().with_nanosecond(0).unwrap_or_default();
         let mut proofs = receipt.tenders.iter().filter_map(|tender| tender.proof.as_ref());
@@ -191,7 +213,9 @@ async fn read_window(
     let mut window = SearchWindow::default();
     while let Some(row) = rows.try_next().await? {
         window.rows_read += 1;
-        if let Some(body) = row.body_containing(&texts).transpose() {
+        if let Some(body) = row.body_containing(&texts).transpose()
+            && !body.as_ref().is_ok_and(|body| receipt_filter.rules_out_by_words(body))
+        {
             window.candidates.push(Candidate { uid: row.uid, at_ms: row.at_ms, kind: row.kind, body });
         }
     }

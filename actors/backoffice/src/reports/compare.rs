@@ -130,7 +130,7 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
     let mut rows = side_by_side(sums_now, sums_before, (by == "day").then_some(distance));
     if !matches!(by, "day" | "hour") {
         let sign = if arguments.chosen(FIRST.name).is_some() { 1 } else { -1 };
-        rows.sort_by_key(|row| sign * row.difference());
+        rows.sort_by_cached_key(|row| sign * row.difference());
     }
     if by == "cashier" {
         let mut names = operator_names(database, rows.iter().map(|row| row.key.as_str()).collect()).await?;
@@ -147,18 +147,28 @@ fn side_by_side(
     before: BTreeMap<String, SalesSums>,
     day_shift: Option<TimeDelta>,
 ) -> Vec<ComparedRow> {
-    let mut rows = BTreeMap::new();
-    for (key, sums) in now {
-        rows.insert(key, ComparedRow { now: PeriodSales::of(&sums), name: sums.name, ..ComparedRow::default() });
-    }
+    let current = |(key, sums): (String, SalesSums)| ComparedRow {
+        key,
+        now: PeriodSales::of(&sums),
+        name: sums.name,
+        ..ComparedRow::default()
+    };
+    let mut rows = Vec::with_capacity(now.len().max(before.len()));
+    let mut now = now.into_iter().map(current).peekable();
     for (key, sums) in before {
         let later_day = day_shift.and_then(|shift| Some(key.parse::<NaiveDate>().ok()? + shift));
         let key = later_day.map_or(key, |day| day.to_string());
-        let sales = PeriodSales::of(&sums);
-        let row = rows.entry(key).or_insert(ComparedRow { name: sums.name, ..ComparedRow::default() });
-        row.before = sales;
+        while let Some(row) = now.next_if(|row| row.key < key) {
+            rows.push(row);
+        }
+        let before = PeriodSales::of(&sums);
+        rows.push(match now.next_if(|row| row.key == key) {
+            Some(row) => ComparedRow { before, ..row },
+            None => ComparedRow { key, name: sums.name, before, ..ComparedRow::default() },
+        });
     }
-    rows.into_iter().map(|(key, row)| ComparedRow { key, ..row }).collect()
+    rows.extend(now);
+    rows
 }
 
 fn table_of(rows: Vec<ComparedRow>, by: &'static str) -> ReportTable {

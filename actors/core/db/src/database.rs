@@ -19,6 +19,10 @@ use crate::{NodeSchema, QueryExt, backup, lease, sqlite_options};
 const BUSY_TIMEOUT: Duration = Duration::from_secs(5);
 const WRITER: PoolSize = PoolSize { connections_max: 1, cache_kib: 8 * 1024 };
 
+/// The thread of a connection reads this many rows before it waits for the caller. With the driver's 50 it is woken
+/// for nearly every row of a report.
+const ROWS_READ_AHEAD: usize = 500;
+
 /// WAL pages between checkpoints: 16 MiB with pages of 4 KiB. Commits then seldom wait for a
 /// checkpoint, and a page that many receipts change is copied only once.
 const CHECKPOINT_PAGES: u32 = 4_096;
@@ -296,6 +300,7 @@ fn sqlite(url: &str, pool: PoolSize, page_bytes: u32) -> ConnectOptions {
                 .journal_mode(sea_orm::sqlx::sqlite::SqliteJournalMode::Wal)
                 .synchronous(sea_orm::sqlx::sqlite::SqliteSynchronous::Full)
                 .foreign_keys(true)
+                .row_buffer_size(ROWS_READ_AHEAD)
                 .busy_timeout(BUSY_TIMEOUT)
                 .pragma("cache_size", format!("-{}", pool.cache_kib))
                 // Statement journals are small, so keep them in memory.
