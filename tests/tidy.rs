@@ -18,6 +18,9 @@ use source::{Source, sources};
 const LONG_FILES: &[(&str, usize)] = &[];
 const LINES_MAX: usize = 500;
 
+/// The paths of pure rules begin like this: those that features share, and those of one feature.
+const PURE_RULES: &[&str] = &["actors/core/domain/src/", "actors/processing/src/rules", "actors/stock/src/rules"];
+
 /// What may be at the top level, so that a new reader sees the system at a glance. Dotfiles belong to tools.
 const TOP_LEVEL: &[&str] = &[
     "Cargo.toml",
@@ -60,6 +63,10 @@ fn has_word(code: &str, word: &str) -> bool {
         !code[..at].chars().next_back().is_some_and(is_part)
             && !code[at + word.len()..].chars().next().is_some_and(is_part)
     })
+}
+
+fn is_pure(source: &Source) -> bool {
+    PURE_RULES.iter().any(|start| source.path.starts_with(start))
 }
 
 fn any(_: &Source) -> bool {
@@ -216,16 +223,16 @@ fn bodies_are_read_within_their_limits() {
 
 #[test]
 fn money_and_quantity_know_no_floats() {
-    const EXACT: &[&str] = &["actors/core/domain/src/", "actors/core/messages/src/", "actors/till/src/"];
+    const EXACT: &[&str] = &["actors/core/messages/src/", "actors/till/src/"];
     none(lines(
-        |source| EXACT.iter().any(|start| source.path.starts_with(start)),
+        |source| is_pure(source) || EXACT.iter().any(|start| source.path.starts_with(start)),
         |line| has_word(&line.code, "f32") || has_word(&line.code, "f64"),
         "is a binary fraction; use Money, Quantity or rust_decimal",
     ));
 }
 
 #[test]
-fn the_domain_is_pure() {
+fn rules_are_pure() {
     const IMPURE: &[(&str, &str)] = &[
         ("Utc::now", "takes the time from the machine; let the caller say what time it is"),
         ("Local::now", "takes the time from the machine; let the caller say what time it is"),
@@ -246,7 +253,7 @@ fn the_domain_is_pure() {
     ];
     none(IMPURE.iter().flat_map(|(what, rule)| {
         lines(
-            |source| source.path.starts_with("actors/core/domain/src/"),
+            is_pure,
             // FxHashMap is fine: it hashes the same in every run, and is only looked up by key.
             |line| !line.is_test && line.code.replace("FxHashMap", "").contains(what),
             rule,

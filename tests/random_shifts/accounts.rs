@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use demo::chain::Chain;
-use domain::ledger::{AccountId, AccountKind};
 use domain::money::Money;
 use domain::receipt::account::MovementKind;
 use processing::machine::InputTime;
 use processing::machine::root::Root;
 use processing::machine::root::views::WalletNow;
+use processing::rules::ledger::{AccountId, AccountKind};
 use rand::RngExt;
 use rand::rngs::StdRng;
 use serde_json::{Value, json};

@@ -4,8 +4,8 @@ use chrono::TimeDelta;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
-use domain::stock::recipe::Recipe;
-use domain::stock::supply::ItemDemand;
+use stock::rules::recipe::Recipe;
+use stock::rules::supply::ItemDemand;
 
 use super::books::{Books, Moment, assert_same, document, pieces, receipt};
 use super::{model, retail};

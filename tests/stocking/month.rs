@@ -7,11 +7,11 @@ use chrono::TimeDelta;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
-use domain::stock::recipe::Recipe;
 use messages::v1::receipt::Receipt;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use rust_decimal::Decimal;
+use stock::rules::recipe::Recipe;
 
 use super::books::{Books, Moment, assert_same, document, pieces, receipt};
 use super::model::{self, Event, What};

@@ -5,8 +5,8 @@ use std::fs;
 
 use toml::{Table, Value};
 
-use super::none;
-use super::source::{root, sources};
+use super::source::{Line, Source, root, sources};
+use super::{has_word, is_pure, lines, none};
 
 /// The crates that are not features. Any other is one.
 const FRAME: &[&str] = &[
@@ -195,6 +195,27 @@ fn libraries_stay_in_their_homes() {
                 findings.push(format!("{place}: {} does without {used}; do that part in a shell", manifest.name));
             }
         }
+    }
+    none(findings);
+}
+
+/// Its manifest keeps `domain` away from shells. The rules of a feature share a crate with theirs, so paths are checked.
+#[test]
+fn rules_of_a_feature_use_no_shell() {
+    let manifests = manifests();
+    let domain = manifests.iter().find(|manifest| manifest.name == "domain").expect("it is a member");
+    let mut pure_crates = domain.uses("dependencies");
+    pure_crates.extend(["domain", "rustc-hash"].map(str::to_owned));
+    let mut findings = Vec::new();
+    for manifest in manifests.iter().filter(|manifest| layer(&manifest.name) == FEATURE) {
+        let others = manifest.uses("dependencies").into_iter().filter(|used| !pure_crates.contains(used));
+        let shells: Vec<String> = others.map(|used| used.replace('-', "_")).chain(["crate".to_owned()]).collect();
+        let is_rule = |source: &Source| is_pure(source) && source.path.starts_with(&manifest.folder);
+        let uses_shell = |line: &Line| {
+            let code = line.code.replace("crate::rules", "");
+            shells.iter().any(|name| has_word(&code, name) && code.contains(&format!("{name}::")))
+        };
+        findings.extend(lines(is_rule, uses_shell, "reaches out of the pure rules; let the caller give the value"));
     }
     none(findings);
 }

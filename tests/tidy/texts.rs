@@ -118,7 +118,7 @@ fn every_text_that_is_named_is_written() {
 /// The feature that shows the mistakes of a file of `domain`.
 fn shown_by(file: &Path) -> &'static str {
     let is_in = |name: &str| file.with_extension("").starts_with(root().join("actors/core/domain/src").join(name));
-    let owners = [("promotion", "actors/promotions"), ("prices", "actors/promotions"), ("stock", "actors/stock")];
+    let owners = [("promotion", "actors/promotions"), ("prices", "actors/promotions")];
     owners.into_iter().find(|(name, _)| is_in(name)).map_or("actors/dataserver", |(_, feature)| feature)
 }
 

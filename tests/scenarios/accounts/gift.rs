@@ -1,13 +1,13 @@
 //! The rules of gift cards, at tills and at the head office.
 
 use domain::ids::OperatorNumber;
-use domain::ledger::{AccountId, OperationId};
 use domain::loyalty::gift::GiftRefusal;
 use domain::tender::Wallet;
 use processing::desk::changes::{submit, wallet_by_number};
 use processing::desk::gift::{GiftCardBatch, issue};
 use processing::machine::InputTime;
 use processing::machine::root::{DeskAction, DeskError, Root};
+use processing::rules::ledger::{AccountId, OperationId};
 use serde_json::{Value, json};
 
 use super::money;
