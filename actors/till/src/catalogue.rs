@@ -242,8 +242,12 @@ impl Catalogue {
     async fn known(&self, text: &str, barcode: &str) -> Result<Vec<Item>, DbErr> {
         let forms = spellings(barcode);
         let forms_as = |kind| forms.iter().map(move |form| (kind, form.as_str()));
-        let exact: Vec<_> =
-            [(rows::CODE, text), (rows::PLU, text)].into_iter().chain(forms_as(rows::BARCODE)).collect();
+        let mut exact = vec![(rows::CODE, text)];
+        // Most scans are too long for a PLU, which saves two look-ups.
+        if text.parse::<u32>().is_ok() {
+            exact.push((rows::PLU, text));
+        }
+        exact.extend(forms_as(rows::BARCODE));
         let items = self.items(&exact).await?;
         if !items.is_empty() || !text.bytes().all(|byte| byte.is_ascii_digit()) {
             return Ok(items);

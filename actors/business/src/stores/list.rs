@@ -125,14 +125,10 @@ async fn cards(board: &StoreBoard, visible: &StoreScope, filter: &StoreFilter) -
 fn summary(board: &StoreBoard, visible: &StoreScope) -> String {
     let directory = board.directory();
     let mut statuses = Vec::new();
-    let open_tills: Vec<_> = directory.tills.values().filter(|till| !till.is_closed).collect();
-    for tills in open_tills.chunk_by(|one, next| one.store == next.store) {
-        let code = &tills[0].store;
-        if !visible.has(code.as_str()) || directory.stores.get(code).is_none_or(|store| store.is_closed) {
-            continue;
-        }
-        let server = board.server(code);
-        statuses.extend(tills.iter().map(|till| TillSummary::of(till, board.machine(till).as_ref(), server.as_ref())));
+    for store in directory.stores.values().filter(|store| !store.is_closed && visible.has(store.code.as_str())) {
+        let server = board.server(&store.code);
+        let open = directory.tills_of(&store.code).filter(|till| !till.is_closed);
+        statuses.extend(open.map(|till| TillSummary::of(till, board.machine(till).as_ref(), server.as_ref())));
     }
     let count = |kinds: &[TillSummary]| statuses.iter().filter(|status| kinds.contains(status)).count();
     let selling = count(&[TillSummary::Selling, TillSummary::Paused]);
