@@ -42,7 +42,7 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
 const CHANGES_KEPT_MS: i64 = 1_096 * 86_400_000;
 const PRUNE_INTERVAL: Duration = Duration::from_secs(3_600);
 
-/// At the head office, which also tells its stores who may sign in there.
+/// Registers the feature at the head office, which also tells its stores who may sign in there.
 pub fn register(context: &mut NodeContext) -> Registration {
     let settings: office_users::AccessSettings = context.sections.get().copied().unwrap_or_default();
     UserOffers::new(context.database.clone(), settings.users_at_stores).route(&mut context.requests);
@@ -51,8 +51,8 @@ pub fn register(context: &mut NodeContext) -> Registration {
     Ok(Some(pages::pages(context, None)))
 }
 
-/// At a store server, whose own users are not bound to stores. `access/users` follows the users of the head office; while
-/// it is down, their changes arrive only when somebody signs in.
+/// Registers the feature at a store server, whose own users are not bound to stores. `access/users` follows the users
+/// of the head office; while it is down, their changes arrive only when somebody signs in.
 pub fn register_at_store(context: &mut NodeContext, upstream: ActorRef<Question>) -> Registration {
     let users = OfficeUsers::new(context.database.clone(), upstream);
     prune_changes(context);

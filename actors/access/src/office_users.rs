@@ -14,7 +14,7 @@ use messages::codec::to_body;
 use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
 use web::authentication::Principal;
-use web::rights::{Right, RightScopes, Role, StoreScope};
+use web::rights::{Role, StoreScope};
 
 pub use copy::OfficeUsers;
 pub(crate) use copy::{CopiedUser, SYNC_INTERVAL};
@@ -53,7 +53,7 @@ type OfficeUserRecords = BTreeMap<String, String>;
 /// The body of the request.
 #[derive(Serialize, Deserialize)]
 struct AskUsers {
-    /// Of the records that the store has.
+    /// The digest covers the records that the store has.
     digest: String,
 }
 
@@ -68,7 +68,7 @@ fn digest_of(records: &OfficeUserRecords) -> String {
     HEXLOWER.encode(digest(&SHA256, &to_body(records)).as_ref())
 }
 
-/// What a store knows of a user of the head office.
+/// A user of the head office, as a store knows them.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct OfficeUser {
     pub(crate) role: Role,
@@ -82,13 +82,12 @@ pub(crate) struct OfficeUser {
 }
 
 impl OfficeUser {
-    /// With the rights that they have for this store at the head office. A store's pages know no other stores, so the
-    /// limit of a user who is bound to stores becomes a list of rights.
+    /// Gives them the rights that they have for this store at the head office. A store's pages know no other stores, so
+    /// the limit of a user who is bound to stores becomes a limit of their rights.
     pub(crate) fn principal(&self, name: String) -> Principal {
         let narrowed = self.rights.as_deref().map(crate::sign_in::user_scopes).unwrap_or_default();
-        let is_held = |right: &Right| narrowed.has(*right) && (self.stores.is_empty() || Role::StoreAdmin.may(*right));
-        let held = self.role.rights().iter().copied().filter(is_held);
-        let scopes = RightScopes::only(held.map(Right::id));
+        let ceiling = if self.stores.is_empty() { self.role } else { Role::StoreAdmin };
+        let scopes = narrowed.with_ceiling(ceiling);
         Principal { scopes, is_from_office: true, ..Principal::new(name, self.role, StoreScope::default()) }
     }
 }

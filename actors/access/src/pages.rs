@@ -16,7 +16,7 @@ use runtime::clock::Clock;
 use web::http_error::HttpResult;
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, Section};
-use web::rights::Right::{KeepOwnAccount, ManageUsers, ViewStores};
+use web::rights::{KeepOwnAccount, ManageUsers, ViewStores};
 use web::routes::{GuardedRoute, api, get, post};
 use web::site::{MenuGroup, MenuItem, Pages, Site};
 use web::texts::Texts;
@@ -47,9 +47,9 @@ struct AccessState {
     database: Database,
     clock: Clock,
     is_store: bool,
-    /// At a store.
+    /// Only a store has these.
     office_users: Option<OfficeUsers>,
-    /// Of passwords typed on the page of one's own account.
+    /// It limits the guesses of passwords typed on the page of one's own account.
     throttle: Arc<Throttle>,
 }
 
@@ -59,7 +59,7 @@ impl AppState for AccessState {
     }
 }
 
-type AdminPage = Page<web::rights::ManageUsers, AccessState>;
+type AdminPage = Page<ManageUsers, AccessState>;
 
 /// The copy of the head office's users, if `site` is a store's.
 pub fn office_users_of(site: &Site) -> Option<OfficeUsers> {

@@ -27,7 +27,7 @@ pub async fn find(database: &dyn Executor, name: &str) -> Result<Option<Account>
     user_account::Entity::find_by_id(name).fetch_optional(database).await
 }
 
-/// What the log of changes has of an account.
+/// Returns the account as the log of changes records it.
 pub(crate) fn record(account: &Account) -> Value {
     let stores: Value =
         account.stores.as_deref().and_then(|stores| serde_json::from_str(stores).ok()).unwrap_or(json!([]));

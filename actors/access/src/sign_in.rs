@@ -9,9 +9,9 @@ use messages::codec::from_body;
 use messages::v1::catalogue::{OPERATORS, Operator};
 use migrations::access::api_token;
 use sea_orm::DbErr;
-use web::authentication::{Principal, User, UserStore};
+use web::authentication::{Principal, User, UserStore, UserStoreError};
 use web::password::{self, PasswordError};
-use web::rights::{Right, RightScopes, Role, StoreScope};
+use web::rights::{KeepOwnAccount, RightScopes, Role, StoreScope};
 
 use crate::office_users::{CopiedUser, OfficeUsers};
 use crate::people::{self, Account};
@@ -31,7 +31,7 @@ pub struct PeopleTable {
     database: Database,
     /// The store whose till operators may sign in as waiters, with their numbers and PINs.
     waiters_of: Option<StoreId>,
-    /// At a store.
+    /// Only a store has these.
     office_users: Option<OfficeUsers>,
 }
 
@@ -50,10 +50,10 @@ impl PeopleTable {
         PeopleTable { office_users, ..self }
     }
 
-    async fn office_person(&self, name: &str) -> Result<Option<User>, String> {
+    async fn office_person(&self, name: &str) -> Result<Option<User>, UserStoreError> {
         let Some(office_users) = &self.office_users else { return Ok(None) };
         office_users.catch_up().await;
-        Ok(office_users.find(name).await.map_err(error_text)?.map(|CopiedUser { name, user, stamp }| User {
+        Ok(office_users.find(name).await?.map(|CopiedUser { name, user, stamp }| User {
             name: format!("{OFFICE}{stamp} {name}"),
             role: user.role,
             password_hash: user.password_hash,
@@ -62,33 +62,33 @@ impl PeopleTable {
     }
 
     /// `stamped` is what follows [`OFFICE`]. `None` if the head office has changed the user since.
-    async fn office_user(&self, stamped: &str) -> Result<Option<CopiedUser>, String> {
+    async fn office_user(&self, stamped: &str) -> Result<Option<CopiedUser>, UserStoreError> {
         let (Some(office_users), Some((stamp, name))) = (&self.office_users, stamped.split_once(' ')) else {
             return Ok(None);
         };
-        Ok(office_users.find(name).await.map_err(error_text)?.filter(|copied| copied.stamp == stamp))
+        Ok(office_users.find(name).await?.filter(|copied| copied.stamp == stamp))
     }
 
-    async fn office_visitor(&self, stamped: &str) -> Result<Option<Principal>, String> {
+    async fn office_visitor(&self, stamped: &str) -> Result<Option<Principal>, UserStoreError> {
         let Some(CopiedUser { name, user, .. }) = self.office_user(stamped).await? else { return Ok(None) };
         // The log of changes must tell them from the store's own account of that name.
-        let has_namesake = people::find(&self.database.reader, &name).await.map_err(error_text)?.is_some();
+        let has_namesake = people::find(&self.database.reader, &name).await?.is_some();
         Ok(Some(user.principal(if has_namesake { format!("{name} (HQ)") } else { name })))
     }
 
     /// Where a second factor is required, a user without one may do nothing but set it up.
     async fn held_to_second_factor(&self, user: Principal) -> Result<Principal, DbErr> {
         let reader = &self.database.reader;
-        let is_required = user.may(Right::KeepOwnAccount) && second_factor::is_required(reader).await?;
+        let is_required = user.may(KeepOwnAccount) && second_factor::is_required(reader).await?;
         if !is_required || second_factor::secret_of(reader, &user.name).await?.is_some() {
             return Ok(user);
         }
         Ok(Principal { scopes: user_scopes(""), must_visit: Some(crate::pages::ME), ..user })
     }
 
-    async fn waiter(&self, number: &str) -> Result<Option<Operator>, String> {
+    async fn waiter(&self, number: &str) -> Result<Option<Operator>, UserStoreError> {
         let Some(store) = &self.waiters_of else { return Ok(None) };
-        let row = encoded::row(&self.database.reader, OPERATORS, number).await.map_err(error_text)?;
+        let row = encoded::row(&self.database.reader, OPERATORS, number).await?;
         Ok(row.and_then(|row| from_body::<Operator>(&row.body).ok()).filter(|operator| operator.works_in(store)))
     }
 }
@@ -116,26 +116,22 @@ pub fn stores_of(account: &Account) -> serde_json::Result<StoreScope> {
 
 /// `rights` are ids with commas. Users always keep their own account.
 pub(crate) fn user_scopes(rights: &str) -> RightScopes {
-    RightScopes::only(rights.split(',').chain([Right::KeepOwnAccount.id()]))
+    RightScopes::only(rights.split(',').chain([KeepOwnAccount.id()]))
 }
 
 /// The user with this name, with the rights that they have now; `None` if they may not sign in.
-pub async fn principal(database: &Database, name: &str) -> Result<Option<Principal>, String> {
-    let account = people::find(&database.reader, name).await.map_err(error_text)?;
+pub async fn principal(database: &Database, name: &str) -> Result<Option<Principal>, UserStoreError> {
+    let account = people::find(&database.reader, name).await?;
     let Some(account) = account.filter(|account| account.enabled) else { return Ok(None) };
-    let stores = stores_of(&account).map_err(|error| error.to_string())?;
+    let stores = stores_of(&account)?;
     let scopes = account.rights.as_deref().map(user_scopes).unwrap_or_default();
     Ok(person(account).map(|person| Principal { scopes, ..Principal::new(person.name, person.role, stores) }))
 }
 
-fn error_text(error: DbErr) -> String {
-    error.to_string()
-}
-
 impl UserStore for PeopleTable {
-    fn find<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Vec<User>, String>> {
+    fn find<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Vec<User>, UserStoreError>> {
         async move {
-            let own = match people::find(&self.database.reader, name).await.map_err(error_text)? {
+            let own = match people::find(&self.database.reader, name).await? {
                 Some(account) => person(account),
                 None => self.waiter(name).await?.map(|operator| User {
                     name: format!("{WAITER}{} {name}", pin_stamp(&operator)),
@@ -149,14 +145,14 @@ impl UserStore for PeopleTable {
         .boxed()
     }
 
-    fn passes_second_factor<'a>(&'a self, name: &'a str, code: &'a str) -> BoxFuture<'a, Result<bool, String>> {
+    fn passes_second_factor<'a>(&'a self, name: &'a str, code: &'a str) -> BoxFuture<'a, Result<bool, UserStoreError>> {
         async move {
             let Some(stamped) = name.strip_prefix(OFFICE) else {
-                return second_factor::passes(&self.database, name, code).await.map_err(error_text);
+                return second_factor::passes(&self.database, name, code).await.map_err(UserStoreError::from);
             };
             match (&self.office_users, self.office_user(stamped).await?) {
                 (Some(office_users), Some(copied)) => {
-                    office_users.passes_second_factor(&copied, code).await.map_err(error_text)
+                    office_users.passes_second_factor(&copied, code).await.map_err(UserStoreError::from)
                 }
                 _ => Ok(false),
             }
@@ -164,9 +160,9 @@ impl UserStore for PeopleTable {
         .boxed()
     }
 
-    fn of_token(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Principal>, String>> {
+    fn of_token(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Principal>, UserStoreError>> {
         async move {
-            let found = tokens::find_unexpired(&self.database.reader, &token_hash, now_ms).await.map_err(error_text)?;
+            let found = tokens::find_unexpired(&self.database.reader, &token_hash, now_ms).await?;
             Ok(found.and_then(|api_token::Model { name, role, stores, rights, .. }| {
                 let principal =
                     Principal::new(format!("{name} (token)"), role.parse().ok()?, serde_json::from_str(&stores).ok()?);
@@ -182,17 +178,21 @@ impl UserStore for PeopleTable {
         name: String,
         now_ms: i64,
         expires_ms: i64,
-    ) -> BoxFuture<'_, Result<(), String>> {
+    ) -> BoxFuture<'_, Result<(), UserStoreError>> {
         async move {
             let opened = people::open_session(&self.database.writer, token_hash.to_vec(), name, now_ms, expires_ms);
-            opened.await.map_err(error_text)
+            opened.await.map_err(UserStoreError::from)
         }
         .boxed()
     }
 
-    fn of_session(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Principal>, String>> {
+    fn of_session(
+        &self,
+        token_hash: [u8; 32],
+        now_ms: i64,
+    ) -> BoxFuture<'_, Result<Option<Principal>, UserStoreError>> {
         async move {
-            let name = people::of_session(&self.database.reader, &token_hash, now_ms).await.map_err(error_text)?;
+            let name = people::of_session(&self.database.reader, &token_hash, now_ms).await?;
             let Some(name) = name else { return Ok(None) };
             if let Some(stamped) = name.strip_prefix(WAITER) {
                 let (stamp, number) = stamped.split_once(' ').unwrap_or_default();
@@ -203,13 +203,14 @@ impl UserStore for PeopleTable {
                 return self.office_visitor(stamped).await;
             }
             let Some(user) = principal(&self.database, &name).await? else { return Ok(None) };
-            self.held_to_second_factor(user).await.map(Some).map_err(error_text)
+            self.held_to_second_factor(user).await.map(Some).map_err(UserStoreError::from)
         }
         .boxed()
     }
 
-    fn end_session(&self, token_hash: [u8; 32]) -> BoxFuture<'_, Result<(), String>> {
-        async move { people::end_session(&self.database.writer, &token_hash).await.map_err(error_text) }.boxed()
+    fn end_session(&self, token_hash: [u8; 32]) -> BoxFuture<'_, Result<(), UserStoreError>> {
+        async move { people::end_session(&self.database.writer, &token_hash).await.map_err(UserStoreError::from) }
+            .boxed()
     }
 }
 

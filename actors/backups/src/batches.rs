@@ -24,7 +24,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{losses, now_ms};
 
-/// As long as links keep documents for a node that has lost them.
+/// This is as long as links keep documents for a node that has lost them.
 pub(crate) const KEPT_MS: i64 = 35 * 86_400_000;
 const PRUNE_INTERVAL: Duration = Duration::from_secs(600);
 /// Rows that one statement deletes, so that other writers do not wait long.

@@ -6,6 +6,7 @@ use chrono::DateTime;
 use clap::Args;
 use db::database::Location;
 use web::differences::Wording;
+use web::rights::RightRegistry;
 use web::texts::{Language, Localizer};
 
 use crate::copying::{self, PostgresHandling, dump_file};
@@ -85,8 +86,17 @@ async fn verify(backup: &Path) -> anyhow::Result<String> {
     Ok(format!("{} is whole: {files} {about}\n", backup.display()))
 }
 
-/// The caller has claimed the machine's databases.
 pub async fn restore(machine: &BackupMachine, from: &Path, whole_till: WholeTill) -> anyhow::Result<String> {
+    run_restore(machine, from, whole_till, &RightRegistry::default()).await
+}
+
+/// The caller has claimed the machine's databases. The report needs `rights` to describe lost users and tokens.
+pub async fn run_restore(
+    machine: &BackupMachine,
+    from: &Path,
+    whole_till: WholeTill,
+    rights: &RightRegistry,
+) -> anyhow::Result<String> {
     let restored = restoring::restore(machine, from, whole_till).await?;
     let mut lines = vec![format!("restored {} from {}", machine.data.display(), from.display())];
     lines.extend(restored.replaced_folder.map(|folder| format!("the replaced files are in {}", folder.display())));
@@ -98,7 +108,7 @@ pub async fn restore(machine: &BackupMachine, from: &Path, whole_till: WholeTill
         None => {}
     }
     for (node, salvaged) in &restored.servers {
-        lines.extend(losses(&node.name, salvaged));
+        lines.extend(losses(&node.name, salvaged, rights));
         if let Some(database @ Location::Postgres(_)) = node.location() {
             let dump = from.join(dump_file(node));
             let source = if dump.exists() { dump.display().to_string() } else { "your own dump or archive".to_owned() };
@@ -119,7 +129,7 @@ pub async fn restore(machine: &BackupMachine, from: &Path, whole_till: WholeTill
     Ok(lines.join("\n") + "\n")
 }
 
-fn losses(node: &str, salvaged: &SalvageSummary) -> Vec<String> {
+fn losses(node: &str, salvaged: &SalvageSummary, rights: &RightRegistry) -> Vec<String> {
     let SalvageSummary { is_complete, lost, lost_count, redone_count } = salvaged;
     let l10n = Localizer::new(&TEXTS, Language::En);
     let mut lines = Vec::new();
@@ -136,7 +146,7 @@ fn losses(node: &str, salvaged: &SalvageSummary) -> Vec<String> {
             time(action.at_ms),
             pages::who(action),
             pages::what(&l10n, action),
-            pages::details(Wording { l10n: &l10n, site: None }, action),
+            pages::details(Wording { l10n: &l10n, site: None, rights }, action),
         ];
         lines.push(format!("  {}", parts.join("  ").trim_end()));
     }

@@ -22,7 +22,7 @@ use crate::schedule::DEFAULT_FOLDER;
 const FILES_MAX: usize = 3_000_000;
 const DUMP_TIMEOUT: Duration = Duration::from_secs(6 * 3_600);
 
-/// What becomes of a database on PostgreSQL.
+/// Says whether a backup includes a database on PostgreSQL.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum PostgresHandling {
     Dumped,
@@ -193,7 +193,7 @@ async fn dump(url: &str, to: &Path) -> anyhow::Result<()> {
 struct BackupDraft {
     folder: PathBuf,
     label: BackupLabel,
-    /// What a restore copies into the data folder.
+    /// A restore copies these files into the data folder.
     listed: Vec<PathBuf>,
     extras: Vec<PathBuf>,
 }

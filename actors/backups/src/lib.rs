@@ -51,7 +51,7 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
     own_routes: &[pages::PATH, "/api/v1/backups"],
 };
 
-/// What a server gives the feature.
+/// A server passes these to the feature.
 pub struct BackupPorts {
     /// It is [`machine::HEAD_OFFICE`], or the code of the store.
     pub name: String,

@@ -16,7 +16,7 @@ use crate::restoring::RestoreNotice;
 /// The node's setting that has, for each kind of action, the last restore for which its feature has prepared.
 const PREPARED: &str = "restore_prepared";
 
-/// What has become of an action that a restore had undone.
+/// The fate of an action that a restore had undone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum UndoneOutcome {
     /// Its feature has yet to redo it.
@@ -168,7 +168,7 @@ impl RestoreRecord {
         self.listed_actions(outcome).fetch_count(db).await
     }
 
-    /// At most `limit` actions after the id `after`, oldest first, without their secrets.
+    /// Returns at most `limit` actions after the id `after`, oldest first, without their secrets.
     pub(crate) async fn list(
         &self,
         db: &dyn Executor,

@@ -7,9 +7,11 @@ mod scheduling;
 use actix_web::web::Query;
 use db::trail::TrailAction;
 use runtime::clock::Clock;
+use serde::Deserialize;
 use web::body::FormBody;
 use web::differences::{Difference, Wording};
-use web::forms::{ACTION, FormData, text};
+use web::forms::ACTION;
+use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, redirect};
@@ -23,10 +25,36 @@ use crate::schedule::BackupScheduler;
 
 pub(crate) const PATH: &str = "/backups";
 /// The administrators of both kinds of server have it, and the lists name users.
-const RIGHT: Right = Right::ManageUsers;
+const RIGHT: Right = ManageUsers;
 const MENU: [MenuItem; 1] = [MenuItem { href: PATH, label: "menu-backups", right: RIGHT, group: MenuGroup::System }];
 
 type BackupsPage = Page<ManageUsers, BackupsState>;
+
+#[derive(Default, Deserialize)]
+struct BackupsQuery {
+    /// `outcome` and `after` apply to the list of this server only.
+    node: String,
+    outcome: String,
+    after: String,
+    done: String,
+}
+
+#[derive(Deserialize)]
+struct BackupsForm {
+    #[serde(rename = "do")]
+    action: BackupsAction,
+    node: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum BackupsAction {
+    Review,
+    BackUp,
+    Save,
+    #[serde(other)]
+    Unknown,
+}
 
 #[derive(Clone)]
 pub(crate) struct BackupsState {
@@ -93,7 +121,7 @@ pub(crate) fn details(wording: Wording<'_>, action: &TrailAction) -> String {
     Vec::from_iter(parts.filter(|part| !part.is_empty())).join("; ")
 }
 
-async fn render(page: &BackupsPage, query: &FormData, flash: Flash) -> HttpResult {
+async fn render(page: &BackupsPage, query: &BackupsQuery, flash: Flash) -> HttpResult {
     let mut sections = Vec::new();
     let mut reviewed = Vec::new();
     for server in page.servers() {
@@ -107,19 +135,19 @@ async fn render(page: &BackupsPage, query: &FormData, flash: Flash) -> HttpResul
     page.render_sheet(&page.tr("menu-backups"), PATH, &PageLayout { flash, sections, ..PageLayout::default() })
 }
 
-async fn page(page: BackupsPage, query: Query<FormData>) -> HttpResult {
-    render(&page, &query, Flash::done(page.l10n.find(&format!("done-{}", text(&query, "done"))))).await
+async fn page(page: BackupsPage, query: Query<Lenient<BackupsQuery>>) -> HttpResult {
+    render(&page, &query, Flash::done(page.l10n.find(&format!("done-{}", query.done)))).await
 }
 
-async fn act(page: BackupsPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let done = match text(&sent, ACTION) {
-        "review" => restores::review(&page, text(&sent, "node")).await.map(|()| "review"),
-        "back_up" => scheduling::back_up(&page).await.map(|is_made| if is_made { "made" } else { "begun" }),
-        "save" => scheduling::save(&page, &sent).await.map(|()| "save"),
-        _ => Err(HttpError::no_such_page()),
+async fn act(page: BackupsPage, FormBody(sent): FormBody<Lenient<BackupsForm>>) -> HttpResult {
+    let done = match sent.action {
+        BackupsAction::Review => restores::review(&page, &sent.node).await.map(|()| "review"),
+        BackupsAction::BackUp => scheduling::back_up(&page).await.map(|is_made| if is_made { "made" } else { "begun" }),
+        BackupsAction::Save => scheduling::save(&page, &sent.pairs).await.map(|()| "save"),
+        BackupsAction::Unknown => Err(HttpError::no_such_page()),
     };
     match done {
         Ok(word) => Ok(redirect(&format!("{PATH}?done={word}"))),
-        Err(refusal) => render(&page, &FormData::new(), Flash::refused(refusal, sent)).await,
+        Err(refusal) => render(&page, &BackupsQuery::default(), Flash::refused(refusal, sent.pairs)).await,
     }
 }

@@ -32,7 +32,7 @@ pub(crate) fn merge(known: &mut LastReceipts, more: LastReceipts) {
     }
 }
 
-/// What a database has or still awaits, as far as it can be read.
+/// Returns the last receipts that a database has or still awaits, as far as it can be read.
 pub(crate) async fn last_known(db: &dyn Executor) -> LastReceipts {
     let mut known = stored(db).await.unwrap_or_default();
     merge(&mut known, node_settings::read(db, SETTING).await.unwrap_or_default());

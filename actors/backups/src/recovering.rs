@@ -126,7 +126,8 @@ impl RecoveryRunner {
                 losses::set_prepared(&database.writer, &prepared).await?;
             }
         }
-        for kind in losses::waiting_kinds(&database.reader).await?.iter().filter(|it| !unprepared.contains(it.as_str()))
+        for kind in
+            losses::waiting_kinds(&database.reader).await?.iter().filter(|kind| !unprepared.contains(kind.as_str()))
         {
             let own = handlers.get(kind.as_str()).cloned().unwrap_or_default();
             if let Err(error) = self.redo_waiting(kind, &own).await {

@@ -23,7 +23,7 @@ pub(crate) const REPLACED: &str = "replaced-";
 /// The backup is copied here first, so that a full disk leaves the data as it was.
 const STAGING_FOLDER: &str = "restoring.new";
 
-/// What becomes of a till whose own data is whole.
+/// Says whether a restore replaces a till whose own data is whole.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WholeTill {
     /// Beside a server it stays, and gives that its newer receipts. Alone, it is replaced only if it has sent them all.

@@ -206,7 +206,13 @@ impl BackupScheduler {
     async fn make_room(&self, folder: &Path, mut stored: Vec<StoredBackup>) -> anyhow::Result<()> {
         let data = self.machine.data.clone();
         let size = move || {
-            anyhow::Ok(copying::files(&data)?.iter().flat_map(|it| data.join(it).metadata()).map(|it| it.len()).sum())
+            anyhow::Ok(
+                copying::files(&data)?
+                    .iter()
+                    .flat_map(|file| data.join(file).metadata())
+                    .map(|metadata| metadata.len())
+                    .sum(),
+            )
         };
         let data_bytes: u64 = spawn_blocking(size).await??;
         let needed = stored.first().map_or(0, |newest| newest.bytes).max(data_bytes);

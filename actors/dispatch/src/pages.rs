@@ -4,7 +4,7 @@ mod deliveries;
 mod reports;
 
 use web::page::AppState;
-use web::rights::Right::{OperateNode, ViewSales};
+use web::rights::{OperateNode, ViewSales};
 use web::routes::{GuardedRoute, get, post};
 use web::site::Pages;
 use web::texts::Texts;

@@ -18,10 +18,10 @@ use sea_orm::{ColumnTrait, DbErr, EntityTrait, IntoActiveModel, QueryFilter, Que
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use strum::{IntoStaticStr, VariantArray};
-use web::authentication::Principal;
+use web::authentication::{Principal, UserStoreError};
 use web::http_error::HttpError;
 use web::report::{ReportTable, export};
-use web::rights::Right;
+use web::rights::{ManageUsers, ViewSales};
 use web::texts::{Language, Localizer};
 
 use crate::outbox::address;
@@ -37,10 +37,10 @@ const RETRY_MS: i64 = 15 * 60_000;
 /// A report's parameters by name, as in its address.
 pub type ReportParameters = BTreeMap<String, String>;
 
-/// What the node lends: its users and its reports.
+/// The node gives access to its users and its reports through this.
 pub trait ReportSource: Send + Sync {
     /// `None` if they may no longer sign in.
-    fn user<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Option<Principal>, String>>;
+    fn user<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Option<Principal>, UserStoreError>>;
 
     /// Returns the title and the table, limited to the visitor's stores. It refuses a visitor without the report's rights.
     fn run<'a>(
@@ -161,7 +161,7 @@ fn write_file(folder: &Path, name: &str, bytes: &[u8]) -> std::io::Result<()> {
 impl SavedReports {
     /// The visitor's own reports come first.
     pub(crate) async fn visible_to(&self, visitor: &Principal) -> Result<Vec<StoredReport>, DbErr> {
-        let sees_all = visitor.may(Right::ManageUsers) && visitor.stores.is_all();
+        let sees_all = visitor.may(ManageUsers) && visitor.stores.is_all();
         let mut select = saved_report::Entity::find()
             .order_by_asc(saved_report::Column::Owner.ne(&visitor.name))
             .order_by_asc(saved_report::Column::Id)
@@ -203,12 +203,8 @@ impl SavedReports {
     pub(crate) async fn make(&self, id: &str, owner: &str, saved: &SavedReport) -> Result<Vec<RawSql>, HttpError> {
         let l10n = Localizer::new(&TEXTS, saved.language);
         let today = self.clock.now().date_naive();
-        let owner = self
-            .reports
-            .user(owner)
-            .await
-            .map_err(HttpError::internal)?
-            .filter(|principal| principal.may(Right::ViewSales));
+        let owner =
+            self.reports.user(owner).await.map_err(HttpError::internal)?.filter(|principal| principal.may(ViewSales));
         let owner = Principal {
             language: saved.language,
             ..owner.ok_or_else(|| HttpError::against_rules(l10n.tr("owner-may-not")))?

@@ -31,7 +31,7 @@ pub struct MailSettings {
     pub url: String,
     #[serde(deserialize_with = "from_text")]
     pub from: Mailbox,
-    /// For a server with a private certificate.
+    /// A server with a private certificate needs this.
     pub ca_file: Option<PathBuf>,
 }
 
@@ -80,7 +80,10 @@ impl Webhook {
         let is_plain = self.name.bytes().all(|letter| letter.is_ascii_alphanumeric() || b"-_".contains(&letter));
         ensure!(is_plain && !self.name.is_empty(), "a name has only Latin letters, digits, \"-\" and \"_\"");
         ensure!(matches!(self.url.scheme_str(), Some("http" | "https")), "the URL must begin with https:// or http://");
-        ensure!(self.url.authority().is_some_and(|it| !it.as_str().contains('@')), "the URL cannot have a user name");
+        ensure!(
+            self.url.authority().is_some_and(|authority| !authority.as_str().contains('@')),
+            "the URL cannot have a user name"
+        );
         let are_known = self.events.iter().all(|event| EVENTS.contains(&event.as_str()));
         ensure!(are_known && !self.events.is_empty(), "choose its events from {}", EVENTS.join(", "));
         self.key().map(drop)

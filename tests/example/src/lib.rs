@@ -21,14 +21,13 @@ use web::http_error::{HttpError, HttpResult};
 use web::page::{AppState, Page};
 use web::page_layout::{PageLayout, Section};
 use web::report::{ReportBuilder, ReportTable, export, render};
-use web::rights::{Right, ViewSales};
+use web::rights::ViewSales;
 use web::routes::get;
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::Texts;
 
 const PATH: &str = "/large-receipts";
-const MENU: [MenuItem; 1] =
-    [MenuItem { href: PATH, label: "large-title", right: Right::ViewSales, group: MenuGroup::Sales }];
+const MENU: [MenuItem; 1] = [MenuItem { href: PATH, label: "large-title", right: ViewSales, group: MenuGroup::Sales }];
 const ROWS_MAX: u64 = 100;
 const CHECK_INTERVAL: Duration = Duration::from_secs(3_600);
 static TEXTS: LazyLock<Texts> = web::locales!("example.ftl");
@@ -55,7 +54,7 @@ fn register(context: &mut NodeContext) -> Registration {
         anyhow::ensure!(watched.report().await?.rows.is_empty(), "there are receipts above {above}");
         Ok(())
     }));
-    Ok(Some(Pages::new(&MENU, || vec![get(PATH, Some(Right::ViewSales), |route| route.to(page))], large)))
+    Ok(Some(Pages::new(&MENU, || vec![get(PATH, Some(ViewSales), |route| route.to(page))], large)))
 }
 
 #[derive(Clone)]

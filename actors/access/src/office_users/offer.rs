@@ -10,7 +10,7 @@ use link::apply::Peer;
 use link::requests::{RequestRefusal, RequestRouter, Responder, require_store};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
-use web::rights::{Right, Role};
+use web::rights::{KeepOwnAccount, Role};
 
 use super::{AskUsers, OfficeUser, OfficeUserRecords, OfficeUsersRpc, StoreUsers, UsersAtStores, digest_of};
 use crate::{people, sign_in};
@@ -99,7 +99,7 @@ impl UserOffers {
             if role == Role::Shop || (stores.is_all() && self.policy == UsersAtStores::Bound) {
                 continue;
             }
-            if needs_key && role.may(Right::KeepOwnAccount) && !keys.contains_key(&account.name) {
+            if needs_key && role.may(KeepOwnAccount) && !keys.contains_key(&account.name) {
                 continue;
             }
             let user = OfficeUser {

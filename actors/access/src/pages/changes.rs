@@ -17,7 +17,7 @@ use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{PageLayout, Section};
-use web::rights::{Right, ViewStores};
+use web::rights::{ChangePeople, ManageUsers, Right, ViewAccounts, ViewCatalogue, ViewStores};
 use web::routes::api::{JsonResponse, JsonResult};
 use web::table::{Cell, TableOf};
 use web::texts::Localizer;
@@ -34,22 +34,29 @@ const VALUE_CHARS_MAX: usize = 300;
 /// The list cuts each value to this length.
 const LISTED_CHARS_MAX: usize = 60;
 
-/// Each area with the right to read it, whether users who are bound to stores see its entries of the whole chain, and
-/// the route that undoes a change.
-const AREAS: [(&str, Right, bool, &str); 13] = [
-    ("business", Right::ViewStores, true, ""),
-    ("items", Right::ViewCatalogue, true, "/catalogue/undo"),
-    ("prices", Right::ViewCatalogue, false, ""),
-    ("promotions", Right::ViewCatalogue, false, ""),
-    ("barcode_rules", Right::ViewCatalogue, true, ""),
-    ("till_settings", Right::ViewCatalogue, true, "/catalogue/undo"),
-    ("operators", Right::ChangePeople, false, "/tills/people/undo"),
-    ("users", Right::ManageUsers, false, UNDO),
-    ("tokens", Right::ManageUsers, false, ""),
-    ("accounts", Right::ViewAccounts, false, ""),
-    ("alarms", Right::ViewStores, true, ""),
-    ("saved_reports", Right::ManageUsers, false, ""),
-    ("backups", Right::ManageUsers, false, ""),
+struct LogArea {
+    name: &'static str,
+    /// Readers of the area need this right.
+    right: Right,
+    /// Users who are bound to stores see its entries of the whole chain too.
+    is_shared: bool,
+    undo_route: Option<&'static str>,
+}
+
+const AREAS: [LogArea; 13] = [
+    LogArea { name: "business", right: ViewStores, is_shared: true, undo_route: None },
+    LogArea { name: "items", right: ViewCatalogue, is_shared: true, undo_route: Some("/catalogue/undo") },
+    LogArea { name: "prices", right: ViewCatalogue, is_shared: false, undo_route: None },
+    LogArea { name: "promotions", right: ViewCatalogue, is_shared: false, undo_route: None },
+    LogArea { name: "barcode_rules", right: ViewCatalogue, is_shared: true, undo_route: None },
+    LogArea { name: "till_settings", right: ViewCatalogue, is_shared: true, undo_route: Some("/catalogue/undo") },
+    LogArea { name: "operators", right: ChangePeople, is_shared: false, undo_route: Some("/tills/people/undo") },
+    LogArea { name: "users", right: ManageUsers, is_shared: false, undo_route: Some(UNDO) },
+    LogArea { name: "tokens", right: ManageUsers, is_shared: false, undo_route: None },
+    LogArea { name: "accounts", right: ViewAccounts, is_shared: false, undo_route: None },
+    LogArea { name: "alarms", right: ViewStores, is_shared: true, undo_route: None },
+    LogArea { name: "saved_reports", right: ManageUsers, is_shared: false, undo_route: None },
+    LogArea { name: "backups", right: ManageUsers, is_shared: false, undo_route: None },
 ];
 
 #[derive(Serialize, JsonSchema)]
@@ -91,8 +98,12 @@ pub(super) struct ChangeQuery {
     before: String,
 }
 
-fn areas(page: &ChangeLogPage) -> impl Iterator<Item = (&'static str, bool)> {
-    AREAS.into_iter().filter(|(_, right, ..)| page.may(*right)).map(|(area, _, is_shared, _)| (area, is_shared))
+fn readable_areas(page: &ChangeLogPage) -> impl Iterator<Item = LogArea> {
+    AREAS.into_iter().filter(|area| page.may(area.right))
+}
+
+fn area_label(l10n: &Localizer, area: &str) -> String {
+    l10n.tr(&format!("area-{}", area.replace('_', "-")))
 }
 
 /// Returns the newest entries first.
@@ -106,10 +117,10 @@ async fn search(page: &ChangeLogPage, query: &ChangeQuery) -> Result<ChangeList,
         }
     }
     // The empty text keeps the planner from the index of areas, which would have to sort them all.
-    filter.among("area || ''", Some(areas(page).map(|(area, _)| area).collect()));
+    filter.among("area || ''", Some(readable_areas(page).map(|area| area.name).collect()));
     if let Some(stores) = page.principal.stores.only() {
         let shared: Vec<_> =
-            areas(page).filter(|(_, is_shared)| *is_shared).map(|(area, _)| format!("'{area}'")).collect();
+            readable_areas(page).filter(|area| area.is_shared).map(|area| format!("'{}'", area.name)).collect();
         let own: Vec<_> = stores.into_iter().map(|store| filter.bind(store)).collect();
         filter.sql +=
             &format!(" AND (store IN ({}) OR store = '' AND area IN ({}))", own.join(", "), shared.join(", "));
@@ -149,8 +160,9 @@ fn cut(text: &str, chars_max: usize) -> String {
 }
 
 impl ChangeLogEntry {
-    fn differences(&self, l10n: &Localizer) -> Vec<Difference> {
-        let mut all = Wording { l10n, site: None }.differences(&self.fields);
+    fn differences(&self, page: &ChangeLogPage) -> Vec<Difference> {
+        let wording = Wording { l10n: &page.l10n, site: None, rights: &page.site.rights };
+        let mut all = wording.differences(&self.fields);
         all.retain(|difference| difference.before != difference.after || difference.before == HIDDEN);
         all
     }
@@ -162,7 +174,7 @@ impl ChangeLogEntry {
     fn title(&self, l10n: &Localizer) -> String {
         format!(
             "{}: {}",
-            l10n.tr(&format!("area-{}", self.area.replace('_', "-"))),
+            area_label(l10n, &self.area),
             [self.subject.as_str(), &self.name].join(" · ").trim_end_matches([' ', '·'])
         )
     }
@@ -187,7 +199,7 @@ pub(super) async fn page(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>>
     let clock = &page.clock;
     let ChangeList { changes: entries, next_before: next } = search(&page, &query).await?;
     let summary = |entry: &ChangeLogEntry| {
-        let all = entry.differences(l10n);
+        let all = entry.differences(&page);
         let listed = all.iter().take(FIELDS_LISTED).map(|Difference { label, before, after }| {
             format!("{label}: {} → {}", cut(before, LISTED_CHARS_MAX), cut(after, LISTED_CHARS_MAX))
         });
@@ -206,7 +218,7 @@ pub(super) async fn page(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>>
         .text(l10n.tr("column-action"), |entry| l10n.word(&entry.action))
         .text(l10n.tr("column-change"), |entry| summary(entry));
     let given = [("area", query.area.as_str()), ("subject", &query.subject), ("text", &query.text)];
-    let choices = areas(&page).map(|(area, _)| choice(area, l10n.tr(&format!("area-{}", area.replace('_', "-")))));
+    let choices = readable_areas(&page).map(|area| choice(area.name, area_label(l10n, area.name)));
     let choices = FieldKind::Choice([choice("", l10n.tr("area-all"))].into_iter().chain(choices).collect());
     let kinds = given.into_iter().zip([choices, FieldKind::Text, FieldKind::Search]);
     let fields = kinds.map(|((name, value), kind)| {
@@ -224,7 +236,7 @@ pub(super) async fn entry(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>
     let found = search(&page, &query).await?.changes.pop().filter(|entry| entry.id == query.id);
     let l10n = &page.l10n;
     let entry = found.ok_or_else(HttpError::no_such_page)?;
-    let table = TableOf::new(l10n.word(&entry.action), entry.differences(l10n))
+    let table = TableOf::new(l10n.word(&entry.action), entry.differences(&page))
         .text(l10n.tr("column-field"), |difference| difference.label.clone())
         .text(l10n.tr("column-before"), |difference| Cell::text(cut(&difference.before, VALUE_CHARS_MAX)).tone("wide"))
         .text(l10n.tr("column-after"), |difference| Cell::text(cut(&difference.after, VALUE_CHARS_MAX)).tone("wide"));
@@ -242,8 +254,8 @@ pub(super) async fn entry(page: ChangeLogPage, query: Query<Lenient<ChangeQuery>
     let is_possible = !is_hidden && entry.action != "imported" && (entry.area != "users" || entry.action == "changed");
     let route = AREAS
         .into_iter()
-        .find(|(area, ..)| *area == entry.area)
-        .map(|(.., undo_route)| undo_route)
+        .find(|area| area.name == entry.area)
+        .and_then(|area| area.undo_route)
         .filter(|route| is_possible && page.site.leads_to(route, &page.principal));
     match route {
         Some(route) => section.forms.push(

@@ -3,12 +3,11 @@
 use domain::ids::StoreId;
 use messages::v1::business::Directory;
 use serde::{Deserialize, Serialize};
-use web::authentication::Principal;
 use web::forms::{Field, FieldKind, FormData, choice, text, texts};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, Section};
 use web::places::store_names;
-use web::rights::{Right, Role};
+use web::rights::{KeepOwnAccount, Right, RightRegistry, Role};
 use web::table::{Cell, TableOf};
 use web::texts::{Localizer, NOTHING};
 
@@ -30,20 +29,19 @@ pub(super) fn role_name(l10n: &Localizer, role: Role) -> String {
 }
 
 impl AccessGrant {
-    pub(super) fn rights(&self) -> impl Iterator<Item = Right> {
-        self.role
-            .rights()
-            .iter()
-            .copied()
-            .filter(|right| self.rights.is_empty() || self.rights.iter().any(|id| id == right.id()))
+    pub(super) fn rights(&self, known: &RightRegistry) -> impl Iterator<Item = Right> {
+        known.of_role(self.role).filter(|right| self.rights.is_empty() || self.rights.iter().any(|id| id == right.id()))
     }
 
-    pub(super) fn is_within(&self, giver: &Principal) -> bool {
-        giver.stores.cover(&self.stores) && self.rights().all(|right| giver.may(right))
+    /// Whether the visitor of `page` has all these rights and stores.
+    pub(super) fn is_within(&self, page: &AdminPage) -> bool {
+        let giver = &page.principal;
+        giver.stores.cover(&self.stores) && self.rights(&page.site.rights).all(|right| giver.may(right))
     }
 
-    pub(super) fn require_within(&self, giver: &Principal) -> Result<(), HttpError> {
-        match self.rights().find(|right| !giver.may(*right)) {
+    pub(super) fn require_within(&self, page: &AdminPage) -> Result<(), HttpError> {
+        let giver = &page.principal;
+        match self.rights(&page.site.rights).find(|right| !giver.may(*right)) {
             _ if !giver.stores.cover(&self.stores) => Err(HttpError::other_stores(giver)),
             Some(right) => Err(HttpError::right_missing(giver, right)),
             None => Ok(()),
@@ -60,12 +58,12 @@ impl AccessGrant {
             .collect::<Result<_, _>>()?;
         let ticked: Vec<&str> = texts(sent, "rights").collect();
         let rights: Vec<_> =
-            role.rights().iter().map(|right| right.id()).filter(|id| ticked.contains(id)).map(str::to_owned).collect();
+            page.site.rights.of_role(role).map(Right::id).filter(|id| ticked.contains(id)).map(str::to_owned).collect();
         if rights.is_empty() && !ticked.is_empty() {
             return Err(HttpError::against_rules(page.tr("no-right-of-role")));
         }
         let grant = AccessGrant { role, stores, rights };
-        grant.require_within(&page.principal).map(|()| grant)
+        grant.require_within(page).map(|()| grant)
     }
 
     pub(super) fn stores_text(&self, l10n: &Localizer, directory: &Directory) -> String {
@@ -73,8 +71,9 @@ impl AccessGrant {
         if self.stores.is_empty() { l10n.tr("all-stores") } else { store_names(directory, codes) }
     }
 
-    pub(super) fn rights_text(&self, l10n: &Localizer) -> Cell {
-        let names: Vec<_> = self.rights().map(|right| right.label(l10n)).collect();
+    pub(super) fn rights_text(&self, page: &AdminPage) -> Cell {
+        let l10n = &page.l10n;
+        let names: Vec<_> = self.rights(&page.site.rights).map(|right| right.label(l10n)).collect();
         Cell::text(if self.rights.is_empty() { l10n.tr("rights-of-role") } else { names.join(", ") }).tone("wide")
     }
 }
@@ -82,11 +81,10 @@ impl AccessGrant {
 /// `current` is offered even if the visitor could give it only narrowed.
 pub(super) fn fields(page: &AdminPage, current: Option<Role>) -> Vec<Field> {
     let l10n = &page.l10n;
-    let own = |right: &Right| page.may(*right);
-    let roles = Role::ALL
-        .into_iter()
-        .filter(|role| Some(*role) == current || *role == page.principal.role || role.rights().iter().all(own));
-    let rights = Role::HqAdmin.rights().iter().filter(|right| own(right) && **right != Right::KeepOwnAccount);
+    let may_give = |role: Role| page.site.rights.of_role(role).all(|right| page.may(right));
+    let roles =
+        Role::ALL.into_iter().filter(|role| Some(*role) == current || *role == page.principal.role || may_give(*role));
+    let rights = page.site.rights.iter().filter(|right| page.may(*right) && *right != KeepOwnAccount);
     let stores = Field::new("stores", l10n.tr("field-stores"), FieldKind::Texts).help(l10n.tr("stores-help"));
     let fields = [
         Some(Field::new(
@@ -109,8 +107,8 @@ pub(super) fn fields(page: &AdminPage, current: Option<Role>) -> Vec<Field> {
 
 pub(super) fn name<'a>(l10n: &Localizer, sent: &'a FormData) -> Result<&'a str, HttpError> {
     let name = text(sent, "name");
-    let is_usable =
-        (1..=NAME_CHARS_MAX).contains(&name.chars().count()) && !name.contains(|it: char| it.is_control() || it == '(');
+    let is_usable = (1..=NAME_CHARS_MAX).contains(&name.chars().count())
+        && !name.contains(|letter: char| letter.is_control() || letter == '(');
     is_usable
         .then_some(name)
         .ok_or_else(|| HttpError::against_rules(l10n.tr_with("not-a-name", [("max", NAME_CHARS_MAX.into())])))
@@ -118,11 +116,11 @@ pub(super) fn name<'a>(l10n: &Localizer, sent: &'a FormData) -> Result<&'a str, 
 
 pub(super) async fn roles(page: AdminPage) -> HttpResult {
     let l10n = &page.l10n;
-    let mut table = TableOf::new(l10n.tr("tab-roles"), Role::HqAdmin.rights())
+    let mut table = TableOf::new(l10n.tr("tab-roles"), page.site.rights.iter())
         .text(l10n.tr("column-right"), |right| right.label(l10n));
     for role in Role::ALL {
-        let cell = |right: &&Right| {
-            if role.may(**right) { Cell::text(l10n.tr("yes")).tone("good") } else { Cell::text(NOTHING) }
+        let cell = |right: &Right| {
+            if role.may(*right) { Cell::text(l10n.tr("yes")).tone("good") } else { Cell::text(NOTHING) }
         };
         table = table.text(role_name(l10n, role), cell);
     }

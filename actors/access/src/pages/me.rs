@@ -18,19 +18,44 @@ use crate::second_factor::{self, FactorSecret, SECRET_BYTES};
 
 type OwnAccountPage = Page<KeepOwnAccount, AccessState>;
 
+/// It is not read with `Lenient`, which trims, because passwords may begin or end with a space.
+struct OwnAccountForm<'a> {
+    action: &'a str,
+    current_password: String,
+    new_password: String,
+    repeated_password: String,
+    code: &'a str,
+    secret: Option<Vec<u8>>,
+}
+
+impl OwnAccountForm<'_> {
+    fn read(sent: &FormData) -> OwnAccountForm<'_> {
+        let untrimmed =
+            |field: &str| sent.iter().find(|(name, _)| name == field).map(|(_, text)| text.clone()).unwrap_or_default();
+        OwnAccountForm {
+            action: text(sent, ACTION),
+            current_password: untrimmed("current"),
+            new_password: untrimmed("new"),
+            repeated_password: untrimmed("again"),
+            code: text(sent, "code"),
+            secret: secret_of(sent),
+        }
+    }
+}
+
 fn secret_of(sent: &FormData) -> Option<Vec<u8>> {
     BASE32_NOPAD.decode(text(sent, "secret").as_bytes()).ok().filter(|secret| secret.len() == SECRET_BYTES)
 }
 
-async fn shown(page: &OwnAccountPage, flash: Flash) -> HttpResult {
+async fn render_account(page: &OwnAccountPage, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let name = &page.principal.name;
     let secret = |name: &str| Field::new(name, l10n.tr(&format!("me-{name}")), FieldKind::Password);
     let form =
         |act: &'static str, label: &str, fields| Form::post("", ME, vec![button(act, l10n.tr(label))]).fields(fields);
     let mut about = Section::new(role_name(l10n, page.principal.role));
-    let rights: Vec<_> =
-        page.principal.role.rights().iter().filter(|right| page.may(**right)).map(|right| right.label(l10n)).collect();
+    let held = page.site.rights.of_role(page.principal.role).filter(|right| page.may(*right));
+    let rights: Vec<_> = held.map(|right| right.label(l10n)).collect();
     let stores = page
         .principal
         .stores
@@ -82,50 +107,45 @@ async fn shown(page: &OwnAccountPage, flash: Flash) -> HttpResult {
 }
 
 pub(super) async fn page(page: OwnAccountPage) -> HttpResult {
-    shown(&page, Flash::default()).await
+    render_account(&page, Flash::default()).await
 }
 
 /// Returns the recovery codes, if it has made new ones.
-async fn changed(page: &OwnAccountPage, sent: &FormData) -> Result<Vec<String>, HttpError> {
+async fn apply_action(page: &OwnAccountPage, form: OwnAccountForm<'_>) -> Result<Vec<String>, HttpError> {
     if page.principal.is_from_office {
         return Err(HttpError::against_rules(page.tr("me-office")));
     }
     let name = &page.principal.name;
     page.throttle.attempt(&[name]).map_err(HttpError::from)?;
-    // Passwords may begin or end with a space.
-    let typed =
-        |field: &str| sent.iter().find(|(name, _)| name == field).map(|(_, text)| text.clone()).unwrap_or_default();
     let wrong = |key: &str| HttpError::against_rules(page.tr(key));
     let account = people::find(&page.database.reader, name).await.map_err(HttpError::internal)?;
-    let current = typed("current");
+    let current = form.current_password;
     let stored = account.as_ref().map(|account| account.password_hash.clone());
     let is_right = HashingTurn::wait().await?.run(move || password::is_right(&current, stored.as_deref())).await?;
     let account = account.filter(|_| is_right).ok_or_else(|| wrong("me-wrong-password"))?;
     let has_factor = second_factor::users(&page.database).await.map_err(HttpError::internal)?.contains(name);
     let mut codes = Vec::new();
-    let stored = match text(sent, ACTION) {
+    let stored = match form.action {
         "recovery_codes" if has_factor => {
             second_factor::make_recovery_codes(&page.database, name).await.map(|made| codes = made)
         }
         "factor_on" if !has_factor => {
-            let proved = secret_of(sent).and_then(|secret| {
-                let last_step = second_factor::step_of(&secret, text(sent, "code"))?;
+            let proved = form.secret.and_then(|secret| {
+                let last_step = second_factor::step_of(&secret, form.code)?;
                 Some(FactorSecret { secret, last_step })
             });
             people::set_second_factor(&page.database, name, name, Some(proved.ok_or_else(|| wrong("me-wrong-code"))?))
                 .await
         }
         "factor_off"
-            if second_factor::passes(&page.database, name, text(sent, "code"))
-                .await
-                .map_err(HttpError::internal)? =>
+            if second_factor::passes(&page.database, name, form.code).await.map_err(HttpError::internal)? =>
         {
             people::set_second_factor(&page.database, name, name, None).await
         }
         "password" => {
             page.throttle.forgive(&[name]);
-            let new = typed("new");
-            let again = typed("again");
+            let new = form.new_password;
+            let again = form.repeated_password;
             let hash =
                 HashingTurn::wait().await?.run(move || password::hash(&new).ok().filter(|_| new == again)).await?;
             let lengths = [("min", PASSWORD_CHARS_MIN.into()), ("max", PASSWORD_CHARS_MAX.into())];
@@ -140,7 +160,7 @@ async fn changed(page: &OwnAccountPage, sent: &FormData) -> Result<Vec<String>, 
 }
 
 pub(super) async fn change(page: OwnAccountPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    match changed(&page, &sent).await {
+    match apply_action(&page, OwnAccountForm::read(&sent)).await {
         Ok(codes) if codes.is_empty() => Ok(redirect(ME)),
         Ok(codes) => {
             let mut section = Section::new(page.tr("field-recovery-codes")).note(page.tr("me-codes-made"));
@@ -152,6 +172,6 @@ pub(super) async fn change(page: OwnAccountPage, FormBody(sent): FormBody<FormDa
                 &PageLayout { sections: vec![section], ..PageLayout::default() },
             )
         }
-        Err(refusal) => shown(&page, Flash::refused(refusal, sent)).await,
+        Err(refusal) => render_account(&page, Flash::refused(refusal, sent)).await,
     }
 }

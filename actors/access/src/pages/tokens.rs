@@ -8,7 +8,7 @@ use web::body::FormBody;
 use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, choice, text};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, Section};
-use web::rights::Right;
+use web::rights::{KeepOwnAccount, ManageUsers};
 use web::table::{Cell, TableOf};
 
 use super::grants::{self, AccessGrant, role_name};
@@ -39,13 +39,13 @@ async fn render_tokens(page: &AdminPage, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let mut tokens = all(page).await?;
     let clock = &page.clock;
-    tokens.retain(|token| token.grant.is_within(&page.principal));
+    tokens.retain(|token| token.grant.is_within(page));
     let tone = |token: &TokenRow| if token.expires_ms < Clock::system().now_ms() { "bad" } else { "" };
     let table = TableOf::new(l10n.tr("tab-tokens"), &tokens)
         .text(l10n.tr("field-name"), |row| row.name.clone())
         .text(l10n.tr("field-role"), |row| role_name(l10n, row.grant.role))
         .text(l10n.tr("field-stores"), |row| row.grant.stores_text(l10n, &page.site.directory()))
-        .text(l10n.tr("field-rights"), |row| row.grant.rights_text(l10n))
+        .text(l10n.tr("field-rights"), |row| row.grant.rights_text(page))
         .text(l10n.tr("token-issued-by"), |row| row.issued_by.clone())
         .text(l10n.tr("token-expires"), |row| Cell::text(l10n.time(row.expires_ms, clock)).tone(tone(row)));
     let mut list = Section::of(table.or(l10n.tr("nothing"))).note(l10n.tr("tokens-note"));
@@ -72,25 +72,29 @@ pub(super) async fn page(page: AdminPage) -> HttpResult {
     render_tokens(&page, Flash::default()).await
 }
 
-/// Returns the sentence that says what was done.
-async fn issue_or_revoke(page: &AdminPage, sent: &FormData) -> Result<String, HttpError> {
-    let who = &page.principal.name;
+async fn revoke(page: &AdminPage, sent: &FormData) -> Result<Flash, HttpError> {
     let name = grants::name(&page.l10n, sent)?;
-    let tokens = all(page).await?;
-    let known = tokens.iter().find(|token| token.name == name);
-    if text(sent, ACTION) == "revoke" {
-        let grant = &known.ok_or_else(HttpError::no_such_page)?.grant;
-        grant.require_within(&page.principal)?;
-        tokens::revoke(&page.database, who, name, json!(grant)).await.map_err(HttpError::internal)?;
-        return Ok(page.tr("done"));
+    let token = all(page).await?.into_iter().find(|token| token.name == name).ok_or_else(HttpError::no_such_page)?;
+    token.grant.require_within(page)?;
+    tokens::revoke(&page.database, &page.principal.name, name, json!(token.grant))
+        .await
+        .map_err(HttpError::internal)?;
+    Ok(Flash::done(Some(page.tr("done"))))
+}
+
+async fn issue(page: &AdminPage, sent: &FormData) -> Result<Flash, HttpError> {
+    let name = grants::name(&page.l10n, sent)?;
+    let issued = all(page).await?;
+    if issued.iter().any(|token| token.name == name) {
+        return Err(HttpError::conflict(page.tr("name-taken")));
     }
-    if known.is_some() || tokens.len() >= TOKENS_MAX {
-        return Err(HttpError::conflict(page.tr(if known.is_some() { "name-taken" } else { "tokens-limit" })));
+    if issued.len() >= TOKENS_MAX {
+        return Err(HttpError::conflict(page.tr("tokens-limit")));
     }
     let mut grant = AccessGrant::read(page, sent)?;
     let token = format!("os_{}", random_token());
     // A token that could issue tokens would never expire.
-    let rights = grant.rights().filter(|right| ![Right::ManageUsers, Right::KeepOwnAccount].contains(right));
+    let rights = grant.rights(&page.site.rights).filter(|right| ![ManageUsers, KeepOwnAccount].contains(right));
     grant.rights = rights.map(|right| right.id().to_owned()).collect();
     if grant.rights.is_empty() {
         return Err(HttpError::against_rules(page.tr("no-right-of-role")));
@@ -102,16 +106,18 @@ async fn issue_or_revoke(page: &AdminPage, sent: &FormData) -> Result<String, Ht
         role: grant.role.as_str().to_owned(),
         stores: json!(grant.stores).to_string(),
         rights: grant.rights.join(","),
-        issued_by: who.clone(),
+        issued_by: page.principal.name.clone(),
         expires_ms: Clock::system().now_ms() + days * 86_400_000,
     };
     tokens::issue(&page.database, row, json!(grant)).await.map_err(HttpError::internal)?;
-    Ok(page.l10n.tr_with("token-is", [("token", token.into())]))
+    Ok(Flash::done(Some(page.l10n.tr_with("token-is", [("token", token.into())]))))
 }
 
 pub(super) async fn change(page: AdminPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let flash = issue_or_revoke(&page, &sent)
-        .await
-        .map_or_else(|refusal| Flash::refused(refusal, sent.clone()), |done| Flash::done(Some(done)));
+    let outcome = match text(&sent, ACTION) {
+        "revoke" => revoke(&page, &sent).await,
+        _ => issue(&page, &sent).await,
+    };
+    let flash = outcome.unwrap_or_else(|refusal| Flash::refused(refusal, sent));
     render_tokens(&page, flash).await
 }

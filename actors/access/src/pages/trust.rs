@@ -15,7 +15,7 @@ use web::channel::{TRUST_PAGE, is_loopback, requested_host};
 use web::console::{self, icon};
 use web::http_error::{HttpError, HttpResult};
 use web::page::AppState;
-use web::rights::Right;
+use web::rights::{KeepOwnAccount, ViewStores};
 use web::routes::{GuardedRoute, get};
 use web::site::{Banner, MenuGroup, MenuItem, Pages, Site};
 use web::texts::{Language, Localizer, Texts};
@@ -26,7 +26,7 @@ const DOWNLOAD: &str = "/trust/openstore.crt";
 const HTTPS_PORT: u16 = 443;
 const FINGERPRINT_BYTES_PER_LINE: usize = 8;
 const MENU: [MenuItem; 1] =
-    [MenuItem { href: TRUST_PAGE, label: "trust-menu", right: Right::KeepOwnAccount, group: MenuGroup::Connections }];
+    [MenuItem { href: TRUST_PAGE, label: "trust-menu", right: KeepOwnAccount, group: MenuGroup::Connections }];
 
 static TEXTS: LazyLock<Texts> = web::locales!("trust.ftl");
 
@@ -47,7 +47,7 @@ pub fn trust_pages(certificate: Arc<BrowserCertificate>, concerns: &Concerns) ->
     let watched = certificate.clone();
     concerns.watch(Concern::CertificateExpiring, move || watched.expiry_warning());
     Pages::new(&MENU, routes, TrustPageState { certificate: certificate.clone() }).banner(move |l10n, principal| {
-        certificate.problem().filter(|_| principal.may(Right::ViewStores))?;
+        certificate.problem().filter(|_| principal.may(ViewStores))?;
         Some(Banner { text: l10n.tr("trust-not-renewed"), href: TRUST_PAGE, is_urgent: false })
     })
 }
@@ -92,7 +92,7 @@ fn host_for_phones(request: &HttpRequest, addresses: &[IpAddr]) -> Option<String
     Some(SocketAddr::new(*address, port).to_string())
 }
 
-/// In short lines, so that people can compare it and no byte is broken across two.
+/// The lines are short, so that people can compare them and no byte is broken across two.
 fn fingerprint_lines(authority: &PublicAuthority) -> Vec<String> {
     let fingerprint = authority.fingerprint();
     let bytes: Vec<&str> = fingerprint.split_inclusive(':').collect();
@@ -117,7 +117,7 @@ async fn page(
         let qr_code = qr::picture(l10n.tr("trust-qr"), &trust_page).unwrap_or_default();
         PhoneAddress { trust_page, qr_code, first_page: format!("https://{host}/") }
     });
-    let looks_after_server = principal.as_ref().is_some_and(|principal| principal.may(Right::ViewStores));
+    let looks_after_server = principal.as_ref().is_some_and(|principal| principal.may(ViewStores));
     let body = TrustPage {
         l10n,
         authority: status.authority,

@@ -2,10 +2,12 @@
 
 use actix_web::web::Query;
 use db::changes;
+use serde::Deserialize;
 use serde_json::{Value, json};
 use web::address::with_query;
 use web::body::FormBody;
-use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, text};
+use web::forms::lenient::{Lenient, parsed};
+use web::forms::{Field, FieldKind, Form, FormData, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, ROWS_SHOWN, Section, redirect};
 use web::password;
@@ -17,9 +19,58 @@ use super::{AdminPage, CHANGES, USER, USERS, render};
 use crate::people::{self, Account, record};
 use crate::second_factor;
 
+#[derive(Deserialize)]
+pub(super) struct UserSearch {
+    search: String,
+}
+
+#[derive(Deserialize)]
+pub(super) struct UserQuery {
+    name: String,
+}
+
+/// [`AccessGrant::read`] reads the role, the stores and the rights.
+#[derive(Deserialize)]
+pub(super) struct UserForm {
+    #[serde(rename = "do")]
+    action: UserAction,
+    name: String,
+    #[serde(deserialize_with = "parsed")]
+    enabled: Option<bool>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum UserAction {
+    NewPassword,
+    DropSecondFactor,
+    Remove,
+    #[serde(other)]
+    Save,
+}
+
+#[derive(Deserialize)]
+pub(super) struct SecondFactorRuleForm {
+    #[serde(deserialize_with = "parsed")]
+    required: Option<bool>,
+}
+
+#[derive(Deserialize)]
+pub(super) struct UndoUserForm {
+    /// It names an entry of the log of changes.
+    id: String,
+}
+
+struct ManagedUser {
+    account: Account,
+    grant: AccessGrant,
+}
+
 /// `None` if the row is damaged; nobody manages such a user on the pages.
-fn grant_of(account: &Account) -> Option<AccessGrant> {
-    crate::sign_in::stores_of(account).ok().and(serde_json::from_value(record(account)).ok())
+fn managed_user(account: Account) -> Option<ManagedUser> {
+    crate::sign_in::stores_of(&account).ok()?;
+    let grant = serde_json::from_value(record(&account)).ok()?;
+    Some(ManagedUser { account, grant })
 }
 
 fn with_grant(account: Account, grant: &AccessGrant) -> Account {
@@ -46,30 +97,31 @@ async fn new_password() -> Result<(String, String), HttpError> {
         .map_err(HttpError::internal)
 }
 
-fn password_is(page: &AdminPage, name: &str, password: String) -> Flash {
+fn password_flash(page: &AdminPage, name: &str, password: String) -> Flash {
     Flash::done(Some(page.l10n.tr_with("password-is", [("name", name.into()), ("password", password.into())])))
 }
 
-async fn listed(page: &AdminPage, search: &str, flash: Flash) -> HttpResult {
+async fn render_list(page: &AdminPage, search: &str, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let all = people::all(&page.database.reader).await.map_err(HttpError::internal)?;
     let protected = second_factor::users(&page.database).await.map_err(HttpError::internal)?;
-    let all = all
-        .iter()
-        .filter_map(|account| Some((account, grant_of(account).filter(|grant| grant.is_within(&page.principal))?)));
-    let is_found = |(account, grant): &(&Account, AccessGrant)| {
-        account.name.to_lowercase().contains(&search.to_lowercase())
-            || grant.stores.iter().any(|store| store.as_str() == search)
+    let users = all.into_iter().filter_map(managed_user).filter(|user| user.grant.is_within(page));
+    let is_found = |user: &ManagedUser| {
+        user.account.name.to_lowercase().contains(&search.to_lowercase())
+            || user.grant.stores.iter().any(|store| store.as_str() == search)
     };
-    let found = all.filter(is_found).collect::<Vec<_>>();
-    let yes = |is_so| l10n.tr(if is_so { "yes" } else { "no" });
+    let found: Vec<ManagedUser> = users.filter(is_found).collect();
+    let directory = page.site.directory();
+    let yes_or_no = |is_so| l10n.tr(if is_so { "yes" } else { "no" });
     let table = TableOf::new(l10n.tr("menu-users"), found.iter().take(ROWS_SHOWN))
-        .text(l10n.tr("field-name"), |(it, _)| Cell::link(&it.name, address(&it.name)))
-        .text(l10n.tr("field-role"), |(_, it)| role_name(l10n, it.role))
-        .text(l10n.tr("field-stores"), |(_, it)| Cell::text(it.stores_text(l10n, &page.site.directory())).tone("wide"))
-        .text(l10n.tr("field-rights"), |(_, it)| it.rights_text(l10n))
-        .text(l10n.tr("field-enabled"), |(it, _)| Cell::text(yes(it.enabled)).tone(if it.enabled { "" } else { "bad" }))
-        .text(l10n.tr("field-second-factor"), |(it, _)| yes(protected.contains(&it.name)));
+        .text(l10n.tr("field-name"), |user| Cell::link(&user.account.name, address(&user.account.name)))
+        .text(l10n.tr("field-role"), |user| role_name(l10n, user.grant.role))
+        .text(l10n.tr("field-stores"), |user| Cell::text(user.grant.stores_text(l10n, &directory)).tone("wide"))
+        .text(l10n.tr("field-rights"), |user| user.grant.rights_text(page))
+        .text(l10n.tr("field-enabled"), |user| {
+            Cell::text(yes_or_no(user.account.enabled)).tone(if user.account.enabled { "" } else { "bad" })
+        })
+        .text(l10n.tr("field-second-factor"), |user| yes_or_no(protected.contains(&user.account.name)));
     let mut list = Section::of(table.or(l10n.tr("nothing")));
     if found.len() > ROWS_SHOWN {
         list.note = l10n.tr_with("users-cut", [("shown", ROWS_SHOWN.into()), ("all", found.len().into())]);
@@ -80,11 +132,12 @@ async fn listed(page: &AdminPage, search: &str, flash: Flash) -> HttpResult {
     let add =
         Form::post(l10n.tr("user-add"), USERS, vec![button("add", l10n.tr("user-add"))]).note(l10n.tr("user-add-note"));
     list.forms.push(add.fields([vec![name], grants::fields(page, None)].concat()));
-    let sections = [list].into_iter().chain(of_head_office(page).await?).chain(requirement(page).await?).collect();
+    let sections =
+        [list].into_iter().chain(office_users_section(page).await?).chain(second_factor_section(page).await?).collect();
     render(page, &l10n.tr("menu-users"), USERS, flash, sections)
 }
 
-async fn requirement(page: &AdminPage) -> Result<Option<Section>, HttpError> {
+async fn second_factor_section(page: &AdminPage) -> Result<Option<Section>, HttpError> {
     let is_required = second_factor::is_required(&page.database.reader).await.map_err(HttpError::internal)?;
     let field =
         Field::new("required", page.tr("field-second-factor-required"), FieldKind::Flag).with(is_required.to_string());
@@ -98,22 +151,25 @@ async fn requirement(page: &AdminPage) -> Result<Option<Section>, HttpError> {
 /// The rule binds every user, so nobody with narrowed rights or stores may lift it (AC-1).
 fn may_require(page: &AdminPage) -> bool {
     let highest = if page.is_store { Role::StoreAdmin } else { Role::HqAdmin };
-    page.principal.stores.is_all() && highest.rights().iter().all(|right| page.may(*right))
+    page.principal.stores.is_all() && page.site.rights.of_role(highest).all(|right| page.may(right))
 }
 
-pub(super) async fn require_second_factor(page: AdminPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+pub(super) async fn require_second_factor(
+    page: AdminPage,
+    FormBody(sent): FormBody<Lenient<SecondFactorRuleForm>>,
+) -> HttpResult {
     if !may_require(&page) {
         return Err(HttpError::against_rules(page.tr("factor-required-by-admin")));
     }
-    let is_required = text(&sent, "required") == "true";
+    let is_required = sent.required.unwrap_or(false);
     second_factor::set_required(&page.database, &page.principal.name, is_required)
         .await
         .map_err(HttpError::internal)?;
     Ok(redirect(USERS))
 }
 
-/// At a store: the users of the head office who may sign in here, if there are any.
-async fn of_head_office(page: &AdminPage) -> Result<Option<Section>, HttpError> {
+/// A store lists the users of the head office who may sign in here, if there are any.
+async fn office_users_section(page: &AdminPage) -> Result<Option<Section>, HttpError> {
     let Some(office_users) = &page.office_users else { return Ok(None) };
     let l10n = &page.l10n;
     let copied = office_users.all().await.map_err(HttpError::internal)?;
@@ -123,8 +179,8 @@ async fn of_head_office(page: &AdminPage) -> Result<Option<Section>, HttpError> 
     Ok((!copied.is_empty()).then(|| Section::of(table.or(l10n.tr("nothing"))).note(l10n.tr("users-office-note"))))
 }
 
-pub(super) async fn list(page: AdminPage, query: Query<FormData>) -> HttpResult {
-    listed(&page, text(&query, "search"), Flash::default()).await
+pub(super) async fn list(page: AdminPage, query: Query<Lenient<UserSearch>>) -> HttpResult {
+    render_list(&page, &query.search, Flash::default()).await
 }
 
 pub(super) async fn add(page: AdminPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
@@ -146,28 +202,28 @@ pub(super) async fn add(page: AdminPage, FormBody(sent): FormBody<FormData>) -> 
         people::put(&page.database, &page.principal.name, name, Some(with_grant(account, &grant)))
             .await
             .map_err(HttpError::internal)?;
-        Ok(password_is(&page, name, password))
+        Ok(password_flash(&page, name, password))
     };
     let flash = added.await.unwrap_or_else(|refusal| Flash::refused(refusal, sent.clone()));
-    listed(&page, "", flash).await
+    render_list(&page, "", flash).await
 }
 
-async fn find(page: &AdminPage, name: &str) -> Result<(Account, AccessGrant), HttpError> {
+async fn find(page: &AdminPage, name: &str) -> Result<ManagedUser, HttpError> {
     let account = people::find(&page.database.reader, name).await.map_err(HttpError::internal)?;
-    let found = account.and_then(|account| grant_of(&account).map(|grant| (account, grant)));
-    let (account, grant) = found.ok_or_else(|| HttpError::not_found(page.tr("user-unknown")))?;
-    grant.require_within(&page.principal).map(|()| (account, grant))
+    let user = account.and_then(managed_user).ok_or_else(|| HttpError::not_found(page.tr("user-unknown")))?;
+    user.grant.require_within(page)?;
+    Ok(user)
 }
 
-fn form(page: &AdminPage, account: &Account, grant: &AccessGrant) -> Form {
+fn edit_form(page: &AdminPage, account: &Account, grant: &AccessGrant) -> Form {
     let enabled = Field::new("enabled", page.tr("field-enabled"), FieldKind::Flag).heading(page.tr("field-rights"));
     let form = Form::post("", USER, vec![button("save", page.tr("save"))]).hidden("name", &account.name);
     form.fields([vec![enabled], grants::fields(page, Some(grant.role))].concat()).editing(&record(account))
 }
 
-async fn shown(page: &AdminPage, name: &str, flash: Flash) -> HttpResult {
+async fn render_user(page: &AdminPage, name: &str, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
-    let (account, grant) = find(page, name).await?;
+    let ManagedUser { account, grant } = find(page, name).await?;
     let mut section = Section::new(role_name(l10n, grant.role));
     section.links.extend(page.link("history", with_query(CHANGES, [("area", "users"), ("subject", name)])));
     if name == page.principal.name {
@@ -181,18 +237,20 @@ async fn shown(page: &AdminPage, name: &str, flash: Flash) -> HttpResult {
             let key = format!("user-{}", act.replace('_', "-"));
             button(act, l10n.tr(&key)).asks(l10n.tr(&format!("{key}-sure")))
         };
-        section.forms =
-            vec![form(page, &account, &grant), Form::post("", USER, acts.map(press).collect()).hidden("name", name)];
+        section.forms = vec![
+            edit_form(page, &account, &grant),
+            Form::post("", USER, acts.map(press).collect()).hidden("name", name),
+        ];
     }
     render(page, name, "", flash, vec![section])
 }
 
-pub(super) async fn page(page: AdminPage, query: Query<FormData>) -> HttpResult {
-    shown(&page, text(&query, "name"), Flash::default()).await
+pub(super) async fn page(page: AdminPage, query: Query<Lenient<UserQuery>>) -> HttpResult {
+    render_user(&page, &query.name, Flash::default()).await
 }
 
 /// Somebody else's account, which the visitor may change.
-async fn other(page: &AdminPage, name: &str) -> Result<(Account, AccessGrant), HttpError> {
+async fn find_other(page: &AdminPage, name: &str) -> Result<ManagedUser, HttpError> {
     if name == page.principal.name {
         Err(HttpError::against_rules(page.tr("user-is-you")))
     } else {
@@ -200,51 +258,53 @@ async fn other(page: &AdminPage, name: &str) -> Result<(Account, AccessGrant), H
     }
 }
 
-async fn changed(page: &AdminPage, name: &str, sent: &FormData) -> Result<Flash, HttpError> {
+async fn apply_action(page: &AdminPage, sent: &Lenient<UserForm>) -> Result<Flash, HttpError> {
+    let name = sent.name.as_str();
     let who = &page.principal.name;
-    let (account, grant) = other(page, name).await?;
+    let ManagedUser { account, grant } = find_other(page, name).await?;
     let put = async |account| people::put(&page.database, who, name, account).await.map_err(HttpError::internal);
-    match text(sent, ACTION) {
-        "new_password" => {
+    match sent.action {
+        UserAction::NewPassword => {
             let (password, password_hash) = new_password().await?;
             put(Some(Account { password_hash, ..account })).await?;
-            return Ok(password_is(page, name, password));
+            return Ok(password_flash(page, name, password));
         }
-        "drop_second_factor" => {
+        UserAction::DropSecondFactor => {
             people::set_second_factor(&page.database, who, name, None).await.map_err(HttpError::internal)?
         }
-        "remove" => put(None).await?,
-        _ => {
-            if let Some(stale) = form(page, &account, &grant).stale(&page.l10n, sent) {
+        UserAction::Remove => put(None).await?,
+        UserAction::Save => {
+            if let Some(stale) = edit_form(page, &account, &grant).stale(&page.l10n, &sent.pairs) {
                 return Ok(stale);
             }
-            let account = Account { enabled: text(sent, "enabled") == "true", ..account };
-            put(Some(with_grant(account, &AccessGrant::read(page, sent)?))).await?;
+            let account = Account { enabled: sent.enabled.unwrap_or(false), ..account };
+            put(Some(with_grant(account, &AccessGrant::read(page, &sent.pairs)?))).await?;
         }
     }
     Ok(Flash::done(Some(page.tr("done"))))
 }
 
-pub(super) async fn change(page: AdminPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let name = text(&sent, "name");
-    match changed(&page, name, &sent).await {
-        Ok(_) if text(&sent, ACTION) == "remove" => Ok(redirect(USERS)),
-        told => shown(&page, name, told.unwrap_or_else(|refusal| Flash::refused(refusal, sent.clone()))).await,
-    }
+pub(super) async fn change(page: AdminPage, FormBody(sent): FormBody<Lenient<UserForm>>) -> HttpResult {
+    let flash = match apply_action(&page, &sent).await {
+        Ok(_) if sent.action == UserAction::Remove => return Ok(redirect(USERS)),
+        Ok(flash) => flash,
+        Err(refusal) => Flash::refused(refusal, sent.pairs.clone()),
+    };
+    render_user(&page, &sent.name, flash).await
 }
 
 /// Takes back a change of role, stores, rights or the permission to sign in.
-pub(super) async fn undo(page: AdminPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let entry = changes::read(&page.database.reader, text(&sent, "id")).await.map_err(HttpError::internal)?;
+pub(super) async fn undo(page: AdminPage, FormBody(sent): FormBody<Lenient<UndoUserForm>>) -> HttpResult {
+    let entry = changes::read(&page.database.reader, &sent.id).await.map_err(HttpError::internal)?;
     let changes::StoredChange { subject: name, action, fields, .. } =
         entry.filter(|entry| entry.area == "users").ok_or_else(HttpError::no_such_page)?;
-    let (account, _) = other(&page, &name).await?;
+    let ManagedUser { account, .. } = find_other(&page, &name).await?;
     let earlier = changes::undone(&record(&account), &fields).filter(|_| action == "changed");
-    let earlier = earlier.and_then(|value| {
-        Some((value["enabled"] == Value::Bool(true), serde_json::from_value::<AccessGrant>(value).ok()?))
-    });
-    let (enabled, grant) = earlier.ok_or_else(|| HttpError::conflict(page.tr("undo-refused")))?;
-    grant.require_within(&page.principal)?;
+    let refused = || HttpError::conflict(page.tr("undo-refused"));
+    let earlier = earlier.ok_or_else(refused)?;
+    let enabled = earlier["enabled"] == Value::Bool(true);
+    let grant: AccessGrant = serde_json::from_value(earlier).map_err(|_| refused())?;
+    grant.require_within(&page)?;
     let account = with_grant(Account { enabled, ..account }, &grant);
     people::put(&page.database, &page.principal.name, &name, Some(account)).await.map_err(HttpError::internal)?;
     Ok(redirect(&with_query(CHANGES, [("area", "users"), ("subject", &name)])))

@@ -8,7 +8,7 @@ use web::differences::Wording;
 use web::forms::lenient::Lenient;
 use web::http_error::HttpError;
 use web::page::Page;
-use web::rights::{OperateNode, Right, ViewStores};
+use web::rights::{OperateNode, ViewStores};
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, JsonResult, get, post};
 use web::texts::{Language, Localizer};
@@ -22,13 +22,8 @@ const ACTIONS_MAX: usize = 1_000;
 
 pub(super) fn routes() -> [GuardedRoute; 3] {
     [
-        get(
-            "/api/v1/backups",
-            Some(Right::ViewStores),
-            status,
-            "The scheduled backups, newest first, and the last restore.",
-        ),
-        post("/api/v1/backups", Some(Right::OperateNode), back_up, "Make a backup now."),
+        get("/api/v1/backups", Some(ViewStores), status, "The scheduled backups, newest first, and the last restore."),
+        post("/api/v1/backups", Some(OperateNode), back_up, "Make a backup now."),
         get(
             "/api/v1/backups/undone",
             Some(RIGHT),
@@ -135,7 +130,7 @@ async fn undone(page: BackupsPage, query: Query<Lenient<UndoneQuery>>) -> JsonRe
     let next_after = actions.get(ACTIONS_MAX - 1).map(|last| last.id.clone());
     let english = Localizer::new(&crate::TEXTS, Language::En);
     let entry = |action: TrailAction| {
-        let details = details(Wording { l10n: &english, site: Some(&page.site) }, &action);
+        let details = details(Wording { l10n: &english, site: Some(&page.site), rights: &page.site.rights }, &action);
         let TrailAction { id, at_ms, who, area, verb, subject, .. } = action;
         UndoneEntry { id, at_ms, who, area, action: verb, subject, details }
     };

@@ -5,12 +5,12 @@ use runtime::concerns::Concern;
 use sea_orm::DbErr;
 use web::address::with_query;
 use web::differences::Wording;
-use web::forms::{Form, FormData, button, text};
+use web::forms::{Form, button};
 use web::http_error::HttpError;
 use web::page_layout::{ROWS_SHOWN, Section};
 use web::table::{Cell, TableOf};
 
-use super::{BackupsPage, PATH, details, what, who};
+use super::{BackupsPage, BackupsQuery, PATH, details, what, who};
 use crate::batches::KEPT_MS;
 use crate::losses::{self, UndoneOutcome};
 use crate::machine::{HEAD_OFFICE, RunningServer};
@@ -26,7 +26,7 @@ pub(super) fn chosen_outcome(name: &str) -> UndoneOutcome {
 pub(super) async fn section(
     page: &BackupsPage,
     server: &RunningServer,
-    query: &FormData,
+    query: &BackupsQuery,
 ) -> Result<Option<Section>, DbErr> {
     let l10n = &page.l10n;
     let reader = &server.database.reader;
@@ -36,9 +36,9 @@ pub(super) async fn section(
     else {
         return Ok(None);
     };
-    let no_choice = FormData::new();
-    let query = if text(query, "node") == server.name { query } else { &no_choice };
-    let outcome = chosen_outcome(text(query, "outcome"));
+    let no_choice = BackupsQuery::default();
+    let query = if query.node == server.name { query } else { &no_choice };
+    let outcome = chosen_outcome(&query.outcome);
     let address = |outcome: UndoneOutcome, after: &str| {
         with_query(PATH, [("node", server.name.as_str()), ("outcome", outcome.name()), ("after", after)])
     };
@@ -47,13 +47,14 @@ pub(super) async fn section(
         code => l10n.tr_with("restored-store", [("name", page.site.directory().store_name(code).into())]),
     };
 
-    let actions = restore.list(reader, outcome, text(query, "after"), ROWS_SHOWN).await?;
+    let actions = restore.list(reader, outcome, &query.after, ROWS_SHOWN).await?;
     let table = TableOf::new(title, &actions)
         .text(l10n.tr("column-at"), |action| l10n.time(action.at_ms, &page.clock))
         .text(l10n.tr("column-who"), |action| who(action))
         .text(l10n.tr("column-what"), |action| Cell::text(what(l10n, action)).tone("wide"))
         .text(l10n.tr("column-details"), |action| {
-            Cell::text(details(Wording { l10n, site: Some(&page.site) }, action)).tone("wide")
+            Cell::text(details(Wording { l10n, site: Some(&page.site), rights: &page.site.rights }, action))
+                .tone("wide")
         });
     let mut section = Section::of(table.or(l10n.tr("actions-none")));
     section.note = l10n.tr(match outcome {
@@ -101,7 +102,7 @@ pub(super) async fn review(page: &BackupsPage, node: &str) -> Result<(), HttpErr
     Ok(())
 }
 
-/// What the features have declared.
+/// Shows what a restore brings back, skips and loses, as the features declare it.
 pub(super) fn declarations(page: &BackupsPage) -> Section {
     let recoveries = Vec::from_iter(page.servers().into_iter().flat_map(|server| server.recoveries));
     let row = |title: &str, topics: fn(&FeatureRecovery) -> &'static [&'static str]| {
@@ -111,9 +112,9 @@ pub(super) fn declarations(page: &BackupsPage) -> Section {
     };
     let mut section = Section::new(page.tr("declared")).note(page.tr("declared-note"));
     section.facts = vec![
-        row("declared-back", |it| it.comes_back),
-        row("declared-jumps", |it| it.jumps),
-        row("declared-lost", |it| it.loses),
+        row("declared-back", |recovery| recovery.comes_back),
+        row("declared-jumps", |recovery| recovery.jumps),
+        row("declared-lost", |recovery| recovery.loses),
     ];
     section
 }

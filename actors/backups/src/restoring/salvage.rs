@@ -107,7 +107,7 @@ pub(super) struct SalvageSources<'a> {
     pub(super) backup_ms: i64,
 }
 
-/// What was done after the backup, for the operator.
+/// Tells the operator what was done after the backup.
 #[derive(Default)]
 pub(crate) struct SalvageSummary {
     pub(crate) is_complete: bool,

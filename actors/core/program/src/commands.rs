@@ -17,7 +17,7 @@ pub const EXIT_USAGE: u8 = 64;
 
 type CommandResult = anyhow::Result<ExitCode>;
 
-/// What a person can type.
+/// A set of subcommands that a feature adds to a program.
 pub trait RunCommand: Subcommand + 'static {
     /// Runs on a thread with an actix system.
     fn run(self) -> impl Future<Output = CommandResult>;

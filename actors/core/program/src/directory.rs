@@ -103,7 +103,7 @@ pub struct DirectoryFollower {
     changed: Notifier,
 }
 
-/// For operators.
+/// Operators see this state.
 #[derive(Debug, serde::Serialize)]
 pub struct DirectoryState {
     stores: usize,

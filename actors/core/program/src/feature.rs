@@ -18,6 +18,7 @@ use runtime::periodic_task::PeriodicTask;
 use runtime::spec::{ChildSpec, Strategy};
 use sea_orm::DbBackend;
 use serde::de::DeserializeOwned;
+use web::rights::{Right, RightRegistry};
 use web::site::{Pages, Site};
 
 use crate::commands::{Commands, RunCommand};
@@ -34,7 +35,7 @@ pub type DownlinksHandle = ChildRef<Downlinks>;
 /// The feature's pages, if it has any. An error keeps the node from starting.
 pub type Registration = anyhow::Result<Option<Pages>>;
 
-/// What both a head office and a store server offer their features while the tree is built.
+/// Both a head office and a store server offer this to their features while the tree is built.
 pub struct NodeContext {
     pub tree: Tree,
     /// The node's data folder.
@@ -55,7 +56,7 @@ pub struct NodeContext {
     pub requests: RequestRouter,
     pub trail: TrailWriter,
     pub restore_steps: RestoreSteps,
-    /// What all features of this server have declared.
+    /// Each feature of this server declares its part in a restore.
     pub recoveries: Vec<FeatureRecovery>,
 }
 
@@ -70,25 +71,43 @@ pub struct Feature<N> {
     pub recovery: FeatureRecovery,
     pub section: Option<ConfigSection>,
     pub commands: Option<Commands>,
+    rights: Vec<Right>,
 }
 
 impl<N> Feature<N> {
     /// `register` adds a group with the feature's actors to the tree. They start before the links and stop after them.
     pub fn new(recovery: FeatureRecovery, register: fn(&mut NodeContext, &N) -> Registration) -> Feature<N> {
-        Feature { register: Register::BeforeLinks(register), recovery, section: None, commands: None }
+        Feature {
+            register: Register::BeforeLinks(register),
+            recovery,
+            section: None,
+            commands: None,
+            rights: Vec::new(),
+        }
     }
 
-    /// For a feature whose actors query the links.
+    /// Makes a feature that starts after the links, because its actors query them.
     pub fn after_links(
         recovery: FeatureRecovery,
         register: fn(&mut NodeContext, &N, &DownlinksHandle) -> Registration,
     ) -> Feature<N> {
-        Feature { register: Register::AfterLinks(register), recovery, section: None, commands: None }
+        Feature {
+            register: Register::AfterLinks(register),
+            recovery,
+            section: None,
+            commands: None,
+            rights: Vec::new(),
+        }
     }
 
     /// The optional table `[name]` of the settings file; `register` finds it in [`NodeContext::sections`].
     pub fn section<S: DeserializeOwned + Send + Sync + 'static>(self, name: &'static str) -> Feature<N> {
         Feature { section: Some(ConfigSection::of::<S>(name)), ..self }
+    }
+
+    /// Makes these rights known to the node's site, besides those that guard its routes.
+    pub fn rights(self, rights: RightRegistry) -> Feature<N> {
+        Feature { rights: rights.iter().collect(), ..self }
     }
 
     pub fn commands<C: RunCommand>(self) -> Feature<N> {
@@ -128,7 +147,9 @@ impl NodeContext {
         };
         let pages = pages.into_iter().zip(&self.recoveries).filter_map(observed);
         let pages = pages.chain([web::openapi::pages(), web::ops::menu_entry()]).collect();
-        Ok((links, Site::new(name, self.clock.clone(), pages).with_directory(self.directory.subscribe())))
+        let rights = features.iter().flat_map(|feature| &feature.rights).copied().collect();
+        let site = Site::new(name, self.clock.clone(), pages).with_rights(rights);
+        Ok((links, site.with_directory(self.directory.subscribe())))
     }
 
     /// A factory for the actor of the links, with the handlers as features have wrapped them by now.

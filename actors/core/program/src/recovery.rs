@@ -31,7 +31,7 @@ const GATHER_FOR: std::time::Duration = std::time::Duration::from_millis(100);
 /// A gate or a web shop must get its answer even while a long import holds the trail's database.
 const ANSWER_HELD_MAX: std::time::Duration = std::time::Duration::from_secs(1);
 
-/// What a restore means for a feature. The page Backups shows each topic by its text `topic-…`.
+/// Declares what a restore means for a feature. The page Backups shows each topic by its text `topic-…`.
 #[derive(Clone, Copy, Debug)]
 pub struct FeatureRecovery {
     /// The area under which the trail has the feature's requests.
@@ -48,7 +48,7 @@ pub struct FeatureRecovery {
 }
 
 impl FeatureRecovery {
-    /// For a feature that stores nothing. Should it take a request all the same, the trail has that.
+    /// Declares a feature that stores nothing. Should it take a request all the same, the trail has that.
     pub const fn stateless(area: &'static str) -> FeatureRecovery {
         FeatureRecovery { area, comes_back: &[], jumps: &[], loses: &[], own_routes: &[] }
     }
@@ -60,7 +60,7 @@ pub fn declare_restored(folder: &Path) -> std::io::Result<()> {
     std::fs::File::options().append(true).create(true).open(folder.join(RESTORED_FILE))?.sync_all()
 }
 
-/// What became of an action that a feature was asked to do again.
+/// The result of an action that a feature was asked to do again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RedoOutcome {
     Done,
@@ -85,7 +85,7 @@ pub struct RedoHandlers {
     pub redo: Option<Rc<dyn Fn(Box<RawValue>) -> RedoFuture>>,
 }
 
-/// What the features do after a restore. Each step may run more than once, and while the node is already serving.
+/// Features take these steps after a restore. Each may run more than once, and while the node is already serving.
 /// Clones share their state.
 #[derive(Clone, Default)]
 pub struct RestoreSteps(Rc<RefCell<BTreeMap<&'static str, RedoHandlers>>>);

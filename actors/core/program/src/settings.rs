@@ -45,7 +45,7 @@ impl ConfigSection {
 pub struct ConfigSections(Vec<DecodedSection>);
 
 impl ConfigSections {
-    /// For a node that is set up in code.
+    /// Adds a section without a file, for a node that is set up in code.
     #[must_use]
     pub fn with<S: Send + Sync + 'static>(mut self, section: S) -> ConfigSections {
         self.0.push(Arc::new(section));
@@ -143,7 +143,7 @@ fn place_data(keys: &mut Map<String, Value>, file: &Path) -> Result<(), ConfigEr
     Ok(())
 }
 
-/// For a setting that is written as text, such as the address of a port.
+/// Parses a setting that is written as text, such as the address of a port.
 pub fn from_text<'de, T, D>(deserializer: D) -> Result<T, D::Error>
 where
     T: FromStr<Err: Display>,

@@ -40,14 +40,14 @@ pub struct Principal {
     pub scopes: RightScopes,
     /// Chosen, or asked for by the browser.
     pub language: Language,
-    /// At a store: the account is the head office's, and is changed only there.
+    /// A store sets this for an account of the head office, which is changed only there.
     pub is_from_office: bool,
     /// The page on which they must do something before any other opens.
     pub must_visit: Option<&'static str>,
 }
 
 impl Principal {
-    /// With all the rights of the role, in English.
+    /// The visitor gets all the rights of the role, and pages in English.
     pub fn new(name: String, role: Role, stores: StoreScope) -> Principal {
         Principal {
             name,
@@ -94,24 +94,28 @@ pub struct ApiClient {
     pub stores: StoreScope,
 }
 
-/// Where people and sessions are kept. The error is a sentence.
+/// The error is boxed because this crate cannot name the database's. It is logged and never shown to the visitor.
+pub type UserStoreError = Box<dyn std::error::Error + Send + Sync>;
+
+/// Keeps users, their sessions and the issued tokens.
 pub trait UserStore: Send + Sync + 'static {
     /// All who sign in with this name. The first whose password was typed is let in.
-    fn find<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Vec<User>, String>>;
+    fn find<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Vec<User>, UserStoreError>>;
     /// Whether the person has no second factor, or `code` is its current one and was not used before.
-    fn passes_second_factor<'a>(&'a self, name: &'a str, code: &'a str) -> BoxFuture<'a, Result<bool, String>>;
+    fn passes_second_factor<'a>(&'a self, name: &'a str, code: &'a str) -> BoxFuture<'a, Result<bool, UserStoreError>>;
     /// Whose token this is, if it was issued on the pages and has not expired.
-    fn of_token(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Principal>, String>>;
+    fn of_token(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Principal>, UserStoreError>>;
     fn open_session(
         &self,
         token_hash: [u8; 32],
         name: String,
         now_ms: i64,
         expires_ms: i64,
-    ) -> BoxFuture<'_, Result<(), String>>;
+    ) -> BoxFuture<'_, Result<(), UserStoreError>>;
     /// Who has the session, if it has not ended and they may still sign in.
-    fn of_session(&self, token_hash: [u8; 32], now_ms: i64) -> BoxFuture<'_, Result<Option<Principal>, String>>;
-    fn end_session(&self, token_hash: [u8; 32]) -> BoxFuture<'_, Result<(), String>>;
+    fn of_session(&self, token_hash: [u8; 32], now_ms: i64)
+    -> BoxFuture<'_, Result<Option<Principal>, UserStoreError>>;
+    fn end_session(&self, token_hash: [u8; 32]) -> BoxFuture<'_, Result<(), UserStoreError>>;
 }
 
 /// A token of a machine.
@@ -204,7 +208,7 @@ impl Authenticator {
         let opened = self.people.open_session(hash_of(&token), person.name.clone(), now_ms, now_ms + lasts_ms);
         opened.await.map_err(HttpError::internal)?;
         tracing::info!(name = %attempt.name, from = %attempt.address, "signed in");
-        Ok(self.cookie_of(request, token, false))
+        Ok(self.session_cookie(request, token))
     }
 
     /// End the session of this request. Returns a cookie that clears the old one.
@@ -212,18 +216,16 @@ impl Authenticator {
         if let Some(token) = request.cookie(self.cookie) {
             self.people.end_session(hash_of(token.value())).await.map_err(HttpError::internal)?;
         }
-        Ok(self.cookie_of(request, String::new(), true))
+        let mut cookie = self.session_cookie(request, String::new());
+        cookie.set_max_age(actix_web::cookie::time::Duration::ZERO);
+        Ok(cookie)
     }
 
-    fn cookie_of(&self, request: &HttpRequest, value: String, gone: bool) -> Cookie<'static> {
+    fn session_cookie(&self, request: &HttpRequest, value: String) -> Cookie<'static> {
         // Not every browser keeps a secure cookie from http://localhost.
         let is_secure = self.https && ConnectionSecurity::of(request) != ConnectionSecurity::PlainToTlsPort;
-        let mut cookie =
-            Cookie::build(self.cookie, value).path("/").http_only(true).same_site(SameSite::Strict).secure(is_secure);
-        if gone {
-            cookie = cookie.max_age(actix_web::cookie::time::Duration::ZERO);
-        }
-        cookie.finish()
+        let cookie = Cookie::build(self.cookie, value).path("/");
+        cookie.http_only(true).same_site(SameSite::Strict).secure(is_secure).finish()
     }
 
     /// Who sends this request, by the token of a machine or the session of a person.

@@ -29,7 +29,7 @@ const DISCARD_TIMEOUT: Duration = Duration::from_secs(1);
 const GROWING_BYTES_MAX: usize = 1024 * 1024;
 const ERROR_BYTES_MAX: usize = 1_000;
 pub const FORM_TYPE: &str = "application/x-www-form-urlencoded";
-/// Of a form, this much is kept to say what it was about.
+/// This much of a form is kept to say what it was about.
 const EXCERPT_BYTES_MAX: usize = 16 * 1024;
 
 #[derive(Debug, thiserror::Error)]

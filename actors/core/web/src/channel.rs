@@ -18,11 +18,11 @@ pub const TRUST_PAGE: &str = "/trust";
 /// Half a year, once a browser has seen the node over TLS.
 const HSTS: &str = "max-age=15552000";
 
-/// What a connection is.
+/// Says how a connection is protected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ConnectionSecurity {
     Tls,
-    /// To a port without TLS. A proxy may have ended TLS before.
+    /// It goes to a port without TLS. A proxy may have ended TLS before.
     Plain,
     PlainToTlsPort,
 }
@@ -33,7 +33,7 @@ impl ConnectionSecurity {
     }
 }
 
-/// What the settings of a server say about channels.
+/// A server's settings for plain and encrypted connections.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ChannelRules {
     pub(crate) https: bool,
@@ -60,11 +60,12 @@ fn is_localhost(host: &Authority) -> bool {
 /// has it too, and so has a foreign page whose name was pointed at 127.0.0.1.
 pub fn is_from_this_machine(request: &HttpRequest) -> bool {
     let is_near = request.peer_addr().is_some_and(|peer| peer.ip().to_canonical().is_loopback());
-    let is_forwarded = [header::FORWARDED, header::X_FORWARDED_FOR].iter().any(|it| request.headers().contains_key(it));
+    let is_forwarded =
+        [header::FORWARDED, header::X_FORWARDED_FOR].iter().any(|name| request.headers().contains_key(name));
     is_near && !is_forwarded && requested_host(request).is_some_and(|host| is_loopback(&host))
 }
 
-/// For the whole server, outside of everything else.
+/// This middleware wraps the whole server, outside of everything else.
 pub(crate) async fn apply_rules(
     rules: ChannelRules,
     mut request: ServiceRequest,

@@ -80,7 +80,7 @@ pub fn open_page(site: &Site, title: &str, language: Language, body: &impl Templ
     Ok(html(page.render().map_err(render_error)?))
 }
 
-/// What is around a step of a wizard: all its steps in place of the menu.
+/// The frame of a wizard shows all its steps in place of the menu.
 pub struct WizardFrame<'a> {
     pub title: &'a str,
     pub language: Language,

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::{Map, Value, json};
 
 use crate::forms::{ACTION, FormData, stale};
-use crate::rights::Role;
+use crate::rights::RightRegistry;
 use crate::site::Site;
 use crate::texts::{Localizer, NOTHING, humanise};
 
@@ -17,7 +17,7 @@ pub struct Difference {
     pub after: String,
 }
 
-/// What was typed into a form, as new values. Secrets are left out, and each row of a table is one text.
+/// Returns what was typed into a form, as new values. Secrets are left out, and each row of a table is one text.
 pub fn of_form(form: &FormData) -> Map<String, Value> {
     let is_secret =
         |name: &str| name.split(['.', '_']).any(|part| ["password", "pin", "secret", "token"].contains(&part));
@@ -41,6 +41,7 @@ pub fn of_form(form: &FormData) -> Map<String, Value> {
 pub struct Wording<'a> {
     pub l10n: &'a Localizer,
     pub site: Option<&'a Site>,
+    pub rights: &'a RightRegistry,
 }
 
 impl Wording<'_> {
@@ -93,10 +94,10 @@ impl Wording<'_> {
             Value::String(text) if text.is_empty() => NOTHING.to_owned(),
             Value::String(text) if field == "role" => self.text("role", text),
             Value::String(text) if field == "price" => l10n.number(text),
-            Value::String(text) => {
-                let right = Role::HqAdmin.rights().iter().find(|right| field == "rights" && right.id() == text);
-                right.map_or_else(|| text.clone(), |right| right.label(l10n))
+            Value::String(id) if field == "rights" => {
+                self.rights.find(id).map_or_else(|| id.clone(), |right| right.label(l10n))
             }
+            Value::String(text) => text.clone(),
             Value::Array(all) if all.is_empty() => NOTHING.to_owned(),
             Value::Array(all) => Vec::from_iter(all.iter().map(|value| self.plain(field, value))).join(", "),
             Value::Object(fields) => {

@@ -163,7 +163,7 @@ pub fn read(l10n: &Localizer, fields: &[Field], form_data: &FormData) -> Result<
     let mut group = None;
     for field in fields {
         group = field.heading.as_deref().or(group);
-        let value = value(field, form_data).map_err(|(key, given)| {
+        let value = value(field, form_data).map_err(|InvalidInput { key, given }| {
             let why = l10n.tr_with(key, [("given", given.into())]);
             let of_field = [("field", field.label.as_str().into()), ("why", why.into())];
             match group {
@@ -189,55 +189,64 @@ pub fn cell(row: &Value, column: &str) -> Option<String> {
     row[column].as_str().filter(|text| !text.is_empty()).map(str::to_owned)
 }
 
-/// What is wrong with a value, without the name of its field.
+/// Says what is wrong with a value, without the name of its field.
 pub fn explain(l10n: &Localizer, invalid: &ValidationError) -> String {
     l10n.find_with_args(invalid.key, &invalid.args).unwrap_or_else(|| invalid.key.to_owned())
 }
 
-/// The key of the error text, and the invalid input.
-type InvalidInput<'a> = (&'static str, &'a str);
+struct InvalidInput<'a> {
+    /// The text with this key explains the mistake.
+    key: &'static str,
+    given: &'a str,
+}
 
 fn amount(text: &str) -> Result<Money, InvalidInput<'_>> {
-    plain_amount(text).parse::<Money>().map_err(|_| ("form-not-amount", text))
+    plain_amount(text).parse::<Money>().map_err(|_| InvalidInput { key: "form-not-amount", given: text })
 }
 
 fn is_no_limit(text: &str) -> bool {
     let says_so = |language| Localizer::of_kit(language).tr("no-limit").to_lowercase() == text.to_lowercase();
-    amount(text) == Ok(AMOUNT_MAX) || Language::ALL.into_iter().any(says_so)
+    amount(text).ok() == Some(AMOUNT_MAX) || Language::ALL.into_iter().any(says_so)
 }
 
 fn value<'a>(field: &Field, form_data: &'a FormData) -> Result<Value, InvalidInput<'a>> {
     let given = text(form_data, &field.name);
-    let many = matches!(
+    let may_be_empty = matches!(
         field.kind,
         FieldKind::Flag | FieldKind::Amounts | FieldKind::Texts | FieldKind::Words(_) | FieldKind::Rows(_)
     );
-    if !many && given.is_empty() && !matches!(field.kind, FieldKind::Choice(_)) {
-        return if field.optional { Ok(Value::Null) } else { Err(("form-empty", "")) };
+    if !may_be_empty && given.is_empty() && !matches!(field.kind, FieldKind::Choice(_)) {
+        return if field.optional { Ok(Value::Null) } else { Err(InvalidInput { key: "form-empty", given: "" }) };
     }
     Ok(match &field.kind {
         FieldKind::Flag => Value::Bool(is_checked(given)),
-        FieldKind::Whole => given.parse::<u32>().map_err(|_| ("form-not-whole", given))?.into(),
+        FieldKind::Whole => given.parse::<u32>().map_err(|_| InvalidInput { key: "form-not-whole", given })?.into(),
         FieldKind::Limit if is_no_limit(given) => AMOUNT_MAX.to_string().into(),
         FieldKind::Amount | FieldKind::Limit => amount(given)?.to_string().into(),
-        FieldKind::Price => {
-            plain_amount(given).parse::<Price>().map_err(|_| ("form-not-amount", given))?.to_string().into()
-        }
+        FieldKind::Price => plain_amount(given)
+            .parse::<Price>()
+            .map_err(|_| InvalidInput { key: "form-not-amount", given })?
+            .to_string()
+            .into(),
         FieldKind::Amounts => {
             let amounts = lines(given).map(|line| Ok(amount(line)?.to_string().into()));
             Value::Array(amounts.collect::<Result<_, InvalidInput<'_>>>()?)
         }
         FieldKind::Percent => {
             let hundredths = amount(given).ok().and_then(|given| u32::try_from(given.minor()).ok());
-            hundredths.ok_or(("form-not-percent", given))?.into()
+            hundredths.ok_or(InvalidInput { key: "form-not-percent", given })?.into()
         }
-        FieldKind::Day => given.parse::<chrono::NaiveDate>().map_err(|_| ("form-not-day", given))?.to_string().into(),
+        FieldKind::Day => given
+            .parse::<chrono::NaiveDate>()
+            .map_err(|_| InvalidInput { key: "form-not-day", given })?
+            .to_string()
+            .into(),
         FieldKind::Text | FieldKind::Password | FieldKind::Search | FieldKind::Moment => given.into(),
         FieldKind::Texts => lines(given).map(Value::from).collect(),
         FieldKind::Area => given.replace("\r\n", "\n").into(),
         FieldKind::Choice(choices) => match choices.iter().find(|choice| choice.value == given) {
             Some(choice) => choice.value.as_str().into(),
-            None => return Err(("form-not-choice", given)),
+            None => return Err(InvalidInput { key: "form-not-choice", given }),
         },
         FieldKind::Words(_) => texts(form_data, &field.name).map(Value::from).collect(),
         FieldKind::Rows(columns) => {
@@ -352,12 +361,21 @@ fn render_field<'a>(field: &'a Field, value: &'a str, form_data: &FormData) -> F
         FieldKind::Amount | FieldKind::Price | FieldKind::Percent => drawn.control = "decimal",
         FieldKind::Limit => drawn.control = "limit",
         FieldKind::Text => (),
-        FieldKind::Password => (drawn.control, drawn.value) = ("password", ""),
+        FieldKind::Password => {
+            drawn.control = "password";
+            drawn.value = "";
+        }
         FieldKind::Search => drawn.control = "search",
         FieldKind::Day => drawn.control = "day",
         FieldKind::Moment => drawn.control = "moment",
-        FieldKind::Amounts | FieldKind::Texts => (drawn.control, drawn.lines) = ("area", value.lines().count().max(4)),
-        FieldKind::Area => (drawn.control, drawn.lines) = ("area", 16),
+        FieldKind::Amounts | FieldKind::Texts => {
+            drawn.control = "area";
+            drawn.lines = value.lines().count().max(4);
+        }
+        FieldKind::Area => {
+            drawn.control = "area";
+            drawn.lines = 16;
+        }
         FieldKind::Choice(choices) => {
             drawn.control = "choice";
             drawn.options = choices.iter().map(|choice| (choice, choice.value == value)).collect();

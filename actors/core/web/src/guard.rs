@@ -22,25 +22,27 @@ pub(crate) fn authorise(request: &HttpRequest, right: Right) -> LocalBoxFuture<'
     let seen = request.extensions().get::<Principal>().cloned();
     match seen {
         Some(principal) if principal.may(right) => Box::pin(std::future::ready(Ok(principal))),
-        _ => Box::pin(admitted(request, right, &RouteScope::WholeChain)),
+        _ => Box::pin(admit(request, right, &RouteScope::WholeChain)),
     }
 }
 
-async fn admitted(request: &HttpRequest, right: Right, reach: &RouteScope) -> Result<Principal, HttpError> {
-    let told = |refusal: HttpError| refusal.for_request(request);
+async fn admit(request: &HttpRequest, right: Right, scope: &RouteScope) -> Result<Principal, HttpError> {
+    let formatted = |refusal: HttpError| refusal.for_request(request);
     let visitor = match request.app_data::<web::Data<Authenticator>>() {
-        Some(authenticator) => authenticator.authenticate(request).await.map_err(told)?,
-        None => Some(relayed_principal(request).ok_or_else(|| told(HttpError::internal("this server has no doors")))?),
+        Some(authenticator) => authenticator.authenticate(request).await.map_err(formatted)?,
+        None => {
+            Some(relayed_principal(request).ok_or_else(|| formatted(HttpError::internal("this server has no doors")))?)
+        }
     };
     match visitor {
-        None => Err(told(HttpError::sign_in_needed(request))),
-        Some(principal) if principal.may(right) && reach.admits(&principal.stores) => Ok(principal),
+        None => Err(formatted(HttpError::sign_in_needed(request))),
+        Some(principal) if principal.may(right) && scope.admits(&principal.stores) => Ok(principal),
         Some(principal) if principal.role.may(right) && principal.scopes.has(right) => {
-            Err(told(HttpError::other_stores(&principal)))
+            Err(formatted(HttpError::other_stores(&principal)))
         }
         Some(principal) => {
             tracing::warn!(name = %principal.name, right = %right, path = request.path(), "right missing");
-            Err(told(HttpError::right_missing(&principal, right)))
+            Err(formatted(HttpError::right_missing(&principal, right)))
         }
     }
 }
@@ -50,32 +52,32 @@ fn relayed_principal(request: &HttpRequest) -> Option<Principal> {
     request.extensions().get::<RelayedVisitor>().map(|visitor| visitor.principal.clone())
 }
 
-/// For a route: a visitor without the right is turned away before the body is read.
-pub(crate) async fn needs<Body: MessageBody>(
+/// Guards a route: a visitor without the right is turned away before the body is read.
+pub(crate) async fn require_right<Body: MessageBody>(
     right: Right,
-    reach: RouteScope,
+    scope: RouteScope,
     request: ServiceRequest,
     next: Next<Body>,
 ) -> Result<ServiceResponse<EitherBody<Body>>, Error> {
-    match admitted(request.request(), right, &reach).await {
+    match admit(request.request(), right, &scope).await {
         // PostgreSQL takes no text with a zero in it.
-        Ok(_) if request.path().starts_with(crate::http_error::API) && request.uri().to_string().contains("%00") => Ok(
-            turned_away(request, HttpError::bad_request("The address cannot be used: it has a zero byte.").as_json()),
-        ),
+        Ok(_) if request.path().starts_with(crate::http_error::API) && request.uri().to_string().contains("%00") => {
+            Ok(refuse(request, HttpError::bad_request("The address cannot be used: it has a zero byte.").as_json()))
+        }
         Ok(principal) => {
             request.extensions_mut().insert(principal);
             Ok(next.call(request).await?.map_into_left_body())
         }
-        Err(refusal) if refusal.status().is_server_error() => Ok(turned_away(request, refusal)),
-        Err(refusal) => Ok(match own_first_page(request.request()).await {
+        Err(refusal) if refusal.status().is_server_error() => Ok(refuse(request, refusal)),
+        Err(refusal) => Ok(match landing_page(request.request()).await {
             Some(page) => request.into_response(redirect(page)).map_into_right_body(),
-            None => turned_away(request, refusal),
+            None => refuse(request, refusal),
         }),
     }
 }
 
 /// A waiter, an usher or a user with few rights may not see the first page.
-async fn own_first_page(request: &HttpRequest) -> Option<&'static str> {
+async fn landing_page(request: &HttpRequest) -> Option<&'static str> {
     let principal = request.app_data::<web::Data<Authenticator>>()?.authenticate(request).await.ok()??;
     if principal.must_visit.is_some() && !request.path().starts_with(crate::http_error::API) {
         return principal.must_visit;
@@ -87,24 +89,24 @@ async fn own_first_page(request: &HttpRequest) -> Option<&'static str> {
         .filter(|_| principal.role == Role::Waiter || principal.scopes != Default::default())
 }
 
-/// For the whole server: changes come only from this site's own pages, or from a machine with a token (WB-3).
+/// Guards the whole server: changes come only from this site's own pages, or from a machine with a token (WB-3).
 pub async fn same_origin<Body: MessageBody>(
     request: ServiceRequest,
     next: Next<Body>,
 ) -> Result<ServiceResponse<EitherBody<Body>>, Error> {
-    if is_from_here(request.request()) {
+    if is_same_origin(request.request()) {
         return Ok(next.call(request).await?.map_into_left_body());
     }
     let refusal = HttpError::other_site().for_request(request.request());
-    Ok(turned_away(request, refusal))
+    Ok(refuse(request, refusal))
 }
 
 /// A response, because an error would bypass the middleware that adds the security headers.
-fn turned_away<Body>(request: ServiceRequest, refusal: HttpError) -> ServiceResponse<EitherBody<Body>> {
+fn refuse<Body>(request: ServiceRequest, refusal: HttpError) -> ServiceResponse<EitherBody<Body>> {
     request.error_response(refusal).map_into_right_body()
 }
 
-fn is_from_here(request: &HttpRequest) -> bool {
+fn is_same_origin(request: &HttpRequest) -> bool {
     if [Method::GET, Method::HEAD, Method::OPTIONS].contains(request.method()) || bearer(request).is_some() {
         return true;
     }

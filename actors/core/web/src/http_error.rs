@@ -37,12 +37,15 @@ pub struct HttpError {
     text: String,
     /// Arguments of the Fluent text.
     args: Vec<(&'static str, String)>,
+    /// The missing right is named only when the language is known.
+    right: Option<Right>,
     /// The Fluent key, if it is not derived from the code.
     key: Option<&'static str>,
     /// The language of the error page.
     language: Language,
     form: ErrorFormat,
-    next: String,
+    /// The visitor comes back to this address after signing in.
+    next: Box<str>,
 }
 
 /// A refusal. The code is stable; the text is for people.
@@ -58,7 +61,7 @@ pub(crate) const API: &str = "/api/";
 const WRONG_CODE: &str = "refusal-wrong-code";
 const DISK_FULL: &str = "refusal-disk-full";
 
-/// What the handler of a page or of a REST route returns.
+/// The handler of a page or of a REST route returns this.
 pub type HttpResult = Result<HttpResponse, HttpError>;
 
 impl HttpError {
@@ -68,22 +71,26 @@ impl HttpError {
 
     /// A refusal with a fixed text, which `kit.ftl` has under its code.
     fn of_kit(status: StatusCode, code: &'static str, args: Vec<(&'static str, String)>) -> HttpError {
-        let refusal = HttpError { status, code, args, ..HttpError::default() };
-        HttpError { text: refusal.message(&Localizer::of_kit(Language::En)), ..refusal }
+        HttpError { status, code, args, ..HttpError::default() }.with_english_text()
+    }
+
+    fn with_english_text(self) -> HttpError {
+        HttpError { text: self.message(&Localizer::of_kit(Language::En)), ..self }
     }
 
     pub fn sign_in_needed(request: &HttpRequest) -> HttpError {
         let next = request.uri().path_and_query().map(ToString::to_string).unwrap_or_default();
         HttpError {
             form: ErrorFormat::SignIn,
-            next,
+            next: next.into(),
             ..HttpError::of_kit(StatusCode::UNAUTHORIZED, "OS-1001", Vec::new())
         }
     }
 
     pub fn right_missing(principal: &Principal, right: Right) -> HttpError {
-        let args = vec![("name", principal.name.clone()), ("id", right.id().to_owned()), ("right", right.to_string())];
-        HttpError::of_kit(StatusCode::FORBIDDEN, "OS-1002", args)
+        let args = vec![("name", principal.name.clone())];
+        let refusal = HttpError::new(StatusCode::FORBIDDEN, "OS-1002", "");
+        HttpError { args, right: Some(right), ..refusal }.with_english_text()
     }
 
     pub fn wrong_password() -> HttpError {
@@ -172,14 +179,16 @@ impl HttpError {
     /// The sentence in the visitor's language: fixed texts are translated here, others by their callers.
     pub fn message(&self, l10n: &Localizer) -> String {
         let key = self.key.map_or_else(|| format!("refusal-{}", self.code.to_lowercase()), str::to_owned);
-        l10n.find_with_args(&key, &self.args).unwrap_or_else(|| self.text.clone())
+        let mut args = self.args.clone();
+        args.extend(self.right.map(|right| ("right", right.label(l10n))));
+        l10n.find_with_args(&key, &args).unwrap_or_else(|| self.text.clone())
     }
 
     pub fn status(&self) -> StatusCode {
         self.status
     }
 
-    /// As JSON, whatever the request.
+    /// Answers in JSON, whatever the request.
     pub fn as_json(self) -> HttpError {
         HttpError { form: ErrorFormat::Json, ..self }
     }
@@ -192,7 +201,7 @@ impl HttpError {
         }
     }
 
-    /// As JSON for API paths, otherwise as a page.
+    /// Answers in JSON for API paths, and otherwise with a page.
     #[must_use]
     pub fn for_request(self, request: &HttpRequest) -> HttpError {
         if request.path().starts_with(API) { self.as_json() } else { self }
@@ -233,7 +242,12 @@ async fn in_frame(request: &HttpRequest, refusal: &HttpError) -> Option<HttpResp
     Some(answer)
 }
 
-/// Middleware that renders refusal pages in the visitor's language and with their menu.
+fn asks_for_json(request: &HttpRequest) -> bool {
+    request.query_string().split('&').any(|pair| pair == "format=json")
+}
+
+/// Middleware that renders refusal pages in the visitor's language and with their menu, or as JSON if the address has
+/// `format=json`.
 pub async fn in_language(
     request: ServiceRequest,
     next: Next<impl MessageBody + 'static>,
@@ -243,6 +257,9 @@ pub async fn in_language(
     let answer = next.call(request).await?;
     let refusal = answer.response().error().and_then(|error| error.as_error::<HttpError>());
     match refusal.filter(|refusal| refusal.form == ErrorFormat::Page).cloned() {
+        Some(refusal) if asks_for_json(answer.request()) => {
+            Ok(answer.into_response(refusal.as_json().error_response()))
+        }
         Some(refusal) => {
             let refusal = HttpError { language, ..refusal };
             let page = in_frame(answer.request(), &refusal).await;

@@ -12,7 +12,7 @@ use crate::http_error::{HttpError, HttpResult};
 use crate::site::Site;
 use crate::texts::{Language, Localizer};
 
-/// What is around a page.
+/// The title and the menu around a page.
 #[derive(Clone)]
 pub struct PageFrame<'a> {
     pub title: &'a str,

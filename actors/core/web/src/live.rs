@@ -59,7 +59,7 @@ struct FragmentUpdate<'a> {
     rows: Vec<(usize, &'a str)>,
 }
 
-/// What a browser currently shows: a hash of each row of each fragment.
+/// Remembers what a browser shows, as a hash of each row of each fragment.
 #[derive(Debug, Default)]
 struct BrowserState {
     parts: BTreeMap<&'static str, Vec<u64>>,

@@ -17,7 +17,7 @@ use self::schemas::SchemaSet;
 use crate::http_error::{API, ProblemBody};
 use crate::page::AppState;
 use crate::report::ReportRegistry;
-use crate::rights::Right;
+use crate::rights::KeepOwnAccount;
 use crate::routes::api::{self, JsonResponse};
 use crate::routes::{GuardedRoute, get};
 use crate::site::{Pages, Site};
@@ -42,7 +42,7 @@ pub fn pages() -> Pages {
     let routes = || {
         vec![
             api::get(DOCUMENT, None, serve, "This description."),
-            get(PAGE, Some(Right::KeepOwnAccount), |route| route.to(page::page)).for_stores(),
+            get(PAGE, Some(KeepOwnAccount), |route| route.to(page::page)).for_stores(),
         ]
     };
     Pages::new(&[], routes, ApiDocsState)

@@ -25,7 +25,7 @@ use crate::forms::{FormData, text};
 use runtime::node::{ChildView, Node};
 use runtime::supervisor::SupervisorOrder;
 
-/// What the endpoints work with. Made once per process and cloned into each worker of its HTTP server.
+/// The endpoints share this state. It is made once per process and cloned into each worker of its HTTP server.
 #[derive(Clone)]
 pub struct OpsState {
     node: Node,

@@ -25,7 +25,7 @@ use crate::rights::{RequiredRight, Right};
 use crate::site::Site;
 use crate::texts::{Localizer, Texts};
 
-/// What the pages of a feature are drawn from: databases, actors, views. Cheap to clone.
+/// The pages of a feature share this state: databases, actors, views. It must be cheap to clone.
 pub trait AppState: Clone + Send + Sync + 'static {
     fn texts() -> &'static Texts;
 }
@@ -35,7 +35,7 @@ pub struct Page<R, G> {
     pub principal: Principal,
     pub site: Data<Site>,
     pub l10n: Localizer,
-    ground: Data<G>,
+    app_state: Data<G>,
     /// A store that has passed the request on says what time it is there.
     relayed_at: Option<DateTime<FixedOffset>>,
     right: PhantomData<R>,
@@ -44,7 +44,7 @@ pub struct Page<R, G> {
 impl<R, G> Deref for Page<R, G> {
     type Target = G;
     fn deref(&self) -> &G {
-        &self.ground
+        &self.app_state
     }
 }
 
@@ -57,9 +57,10 @@ impl<R: RequiredRight + 'static, G: AppState> FromRequest for Page<R, G> {
         Box::pin(async move {
             let principal = guard::authorise(&request, R::RIGHT).await?;
             let shared = request.app_data::<Data<Site>>().cloned().zip(request.app_data::<Data<G>>().cloned());
-            let (site, ground) = shared.ok_or_else(|| HttpError::internal("the feature is not in the node's list"))?;
+            let (site, app_state) =
+                shared.ok_or_else(|| HttpError::internal("the feature is not in the node's list"))?;
             let l10n = Localizer::new(G::texts(), principal.language);
-            Ok(Page { principal, site, l10n, ground, relayed_at: relayed_at(&request), right: PhantomData })
+            Ok(Page { principal, site, l10n, app_state, relayed_at: relayed_at(&request), right: PhantomData })
         })
     }
 }
@@ -71,8 +72,8 @@ fn relayed_at(request: &HttpRequest) -> Option<DateTime<FixedOffset>> {
 impl<R, G: AppState> Page<R, G> {
     /// Drops the right from the type, so that code which handlers of several rights share is compiled once.
     pub fn erase_right(self) -> Page<(), G> {
-        let Page { principal, site, l10n, ground, relayed_at, right: _ } = self;
-        Page { principal, site, l10n, ground, relayed_at, right: PhantomData }
+        let Page { principal, site, l10n, app_state, relayed_at, right: _ } = self;
+        Page { principal, site, l10n, app_state, relayed_at, right: PhantomData }
     }
 
     /// Returns the time at the server that was visited, which is a store's if the request was relayed.

@@ -16,7 +16,7 @@ use crate::texts::{Localizer, humanise};
 
 pub use arguments::{PagingKey, ReportArguments, ReportRange};
 pub use definition::{Report, ReportFuture, ReportParameter, ReportResult, ReportScope, ReportSpec};
-pub use error::ReportError;
+pub use error::{ReportError, not_too_many};
 pub use registry::{BoundReport, PrepareReport, ReportHome, ReportNode, ReportRegistry, ReportSet};
 pub use rows::ReportBuilder;
 
@@ -39,7 +39,7 @@ impl ColumnKind {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ReportColumn {
-    /// As in CSV and JSON: lower case, one word.
+    /// CSV and JSON use this name, which is one word in lower case.
     pub name: &'static str,
     pub kind: ColumnKind,
     /// Whether the column has a total.
@@ -128,7 +128,7 @@ impl ReportTable {
     }
 }
 
-/// In per cent, with one decimal; `None` unless `of` is positive.
+/// Returns the share in per cent with one decimal, or `None` unless `of` is positive.
 pub fn percent(part: i64, of: i64) -> Option<Quantity> {
     let tenths = (of > 0)
         .then(|| (i128::from(part) * 2_000 + i128::from(of) * i128::from(part.signum())) / (2 * i128::from(of)))?;

@@ -1,10 +1,24 @@
-//! Roles, what each may do, and in which stores. One table; everything that is not in it is denied.
+//! Roles and rights. A feature declares its rights with [`declare_rights!`](crate::declare_rights), each with the roles
+//! that have it; whatever is not declared is denied.
+
+mod legacy;
+mod registry;
+mod scopes;
+mod shared;
 
 use std::fmt;
 use std::str::FromStr;
 
-use domain::ids::StoreId;
 use serde::{Deserialize, Serialize};
+
+pub use self::legacy::{
+    AdmitGuests, ChangeAccounts, CloseDays, FreeSeats, KeepStock, MailReceipts, ManageBusiness, ManageLicence,
+    ManageStock, ManageTickets, OperateExchange, OperateScales, Right, UseAccounts, ViewOverview, ViewStock,
+};
+pub use self::registry::RightRegistry;
+pub use self::scopes::{RightScopes, StoreScope};
+pub use self::shared::*;
+use crate::texts::{Language, Localizer, Texts};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -23,54 +37,9 @@ impl Role {
     pub const ALL: [Role; 6] =
         [Role::HqAnalyst, Role::HqAdmin, Role::Operator, Role::StoreAdmin, Role::Shop, Role::Waiter];
 
-    pub fn rights(self) -> &'static [Right] {
-        match self {
-            Role::HqAnalyst => &[
-                Right::ViewOverview,
-                Right::ViewSales,
-                Right::ViewStores,
-                Right::ViewCatalogue,
-                Right::ViewAccounts,
-                Right::ViewStock,
-                Right::KeepOwnAccount,
-            ],
-            Role::HqAdmin => EVERY_RIGHT,
-            Role::Operator => &[
-                Right::ViewOverview,
-                Right::ViewStores,
-                Right::OperateScales,
-                Right::OperateTills,
-                Right::OperateNode,
-                Right::KeepOwnAccount,
-            ],
-            Role::StoreAdmin => &[
-                Right::ViewOverview,
-                Right::ViewSales,
-                Right::ViewStores,
-                Right::ViewCatalogue,
-                Right::ChangePeople,
-                Right::OperateScales,
-                Right::CloseDays,
-                Right::FreeSeats,
-                Right::OperateExchange,
-                Right::ServeGuests,
-                Right::SetUpRestaurant,
-                Right::AdmitGuests,
-                Right::ManageTickets,
-                Right::ViewStock,
-                Right::KeepStock,
-                Right::OperateTills,
-                Right::MailReceipts,
-                Right::ManageUsers,
-                Right::KeepOwnAccount,
-            ],
-            Role::Shop => &[Right::ViewAccounts, Right::UseAccounts],
-            Role::Waiter => &[Right::ServeGuests, Right::AdmitGuests],
-        }
-    }
-
+    /// The head office's administrator has every right, and any other role has those that name it.
     pub fn may(self, right: Right) -> bool {
-        self.rights().contains(&right)
+        self == Role::HqAdmin || right.spec().roles.contains(&self)
     }
 
     pub fn as_str(self) -> &'static str {
@@ -97,52 +66,48 @@ impl FromStr for Role {
     }
 }
 
-/// The stores in which a visitor's rights hold. An empty list, the default, is the whole chain.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
-#[serde(transparent)]
-pub struct StoreScope(pub Vec<StoreId>);
+/// The declaration of a right.
+pub struct RightSpec {
+    /// Users and tokens store this name, so it never changes.
+    pub id: &'static str,
+    /// Pages list the rights of all features in the order of this number.
+    pub position: u16,
+    /// These roles have the right, besides [`Role::HqAdmin`].
+    pub roles: &'static [Role],
+    /// These texts name the right under the key `right-ID`.
+    pub texts: fn() -> &'static Texts,
+}
 
-impl StoreScope {
-    pub fn is_all(&self) -> bool {
-        self.0.is_empty()
+impl Right {
+    /// Returns the stored name, such as "ViewSales".
+    pub fn id(self) -> &'static str {
+        self.spec().id
     }
 
-    pub fn has(&self, code: &str) -> bool {
-        self.is_all() || self.0.iter().any(|store| store.as_str() == code)
-    }
-
-    /// The codes to filter by; `None` for the whole chain.
-    pub fn only(&self) -> Option<Vec<&str>> {
-        (!self.is_all()).then(|| self.0.iter().map(StoreId::as_str).collect())
-    }
-
-    /// Whether all of `others` are among these. An empty `others` is the whole chain too.
-    pub fn cover(&self, others: &[StoreId]) -> bool {
-        self.is_all() || (!others.is_empty() && others.iter().all(|store| self.0.contains(store)))
+    /// Returns the name for people, in the language of `l10n`.
+    pub fn label(self, l10n: &Localizer) -> String {
+        let texts = (self.spec().texts)();
+        Localizer::new(texts, l10n.language()).tr(&format!("right-{}", self.id()))
     }
 }
 
-impl fmt::Display for StoreScope {
+impl PartialEq for Right {
+    fn eq(&self, other: &Right) -> bool {
+        self.id() == other.id()
+    }
+}
+
+impl Eq for Right {}
+
+impl fmt::Debug for Right {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(&self.only().map_or_else(|| "all stores".to_owned(), |codes| codes.join(", ")))
+        f.pad(self.id())
     }
 }
 
-/// The rights to which a role is narrowed for one user or token. The default narrows nothing.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct RightScopes {
-    denied: u64,
-}
-
-impl RightScopes {
-    /// Only the rights with these ids.
-    pub fn only<'a>(ids: impl IntoIterator<Item = &'a str>) -> RightScopes {
-        let allowed = ids.into_iter().filter_map(|id| EVERY_RIGHT.iter().find(|right| right.id() == id));
-        RightScopes { denied: !allowed.fold(0, |bits, right| bits | 1 << *right as u32) }
-    }
-
-    pub fn has(self, right: Right) -> bool {
-        self.denied & 1 << right as u32 == 0
+impl fmt::Display for Right {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(&self.label(&Localizer::of_kit(Language::En)))
     }
 }
 
@@ -151,92 +116,34 @@ pub trait RequiredRight: 'static {
     const RIGHT: Right;
 }
 
-/// The table of rights: each with what a refusal calls it.
-macro_rules! rights {
-    ($($(#[$about:meta])* $name:ident: $called:literal,)*) => {
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-        pub enum Right {
-            $($(#[$about])* $name,)*
-        }
+/// Declares the rights of a crate, and `RIGHTS`, which lists them. [`RightSpec`] explains the fields. The texts come
+/// from the crate's `locales/*/rights.ftl`.
+///
+/// Like a unit struct, each name is both a value, as in `page.may(ViewSales)`, and a type, as in `Page<ViewSales, _>`.
+#[macro_export]
+macro_rules! declare_rights {
+    ($($(#[$about:meta])* $name:ident { position: $position:literal, roles: [$($role:ident),*] },)+) => {
+        static TEXTS: std::sync::LazyLock<$crate::texts::Texts> = $crate::locales!("rights.ftl");
 
-        const EVERY_RIGHT: &[Right] = &[$(Right::$name),*];
-
-        impl Right {
-            /// As it is stored: "ViewSales".
-            pub fn id(self) -> &'static str {
-                match self { $(Right::$name => stringify!($name),)* }
-            }
-
-            /// In the visitor's language.
-            pub fn label(self, l10n: &crate::texts::Localizer) -> String {
-                l10n.tr_with("right-name", [("id", self.id().into()), ("right", self.to_string().into())])
-            }
-        }
-
-        impl fmt::Display for Right {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.pad(match self {
-                    $(Right::$name => $called,)*
-                })
-            }
-        }
+        pub const RIGHTS: &[$crate::rights::Right] = &[$($name),+];
 
         $(
+            $(#[$about])*
+            #[allow(non_upper_case_globals, reason = "the value shares the name of its type")]
+            pub const $name: $crate::rights::Right = $crate::rights::Right::new(&$crate::rights::RightSpec {
+                id: stringify!($name),
+                position: $position,
+                roles: &[$($crate::rights::Role::$role),*],
+                texts: || &*TEXTS,
+            });
+
+            $(#[$about])*
             #[derive(Clone, Copy, Debug)]
-            pub struct $name;
+            pub enum $name {}
 
-            impl RequiredRight for $name {
-                const RIGHT: Right = Right::$name;
+            impl $crate::rights::RequiredRight for $name {
+                const RIGHT: $crate::rights::Right = $name;
             }
-        )*
+        )+
     };
-}
-
-rights! {
-    ViewOverview: "view the overview",
-    ViewSales: "view sales",
-    ViewStores: "view stores and tills",
-    ViewCatalogue: "view the catalogue",
-    ChangeCatalogue: "change the catalogue",
-    ChangePeople: "change people",
-    ViewAccounts: "view accounts",
-    /// Edit customers and correct balances.
-    ChangeAccounts: "change accounts",
-    /// Pay from accounts and top them up.
-    UseAccounts: "pay with accounts",
-    /// Load, compare and empty scales; print labels.
-    OperateScales: "operate scales",
-    /// Close a store's business days.
-    CloseDays: "close business days",
-    /// Install a licence and release the seats of machines.
-    ManageLicence: "manage the licence",
-    /// Release the seat of a dead machine at its own store.
-    FreeSeats: "free licensed seats",
-    /// See what was exchanged with other back-offices, which includes sales, and send it again.
-    OperateExchange: "operate the exchange",
-    /// Take orders, work a kitchen screen, keep the stop list, and decide about unprinted tickets.
-    ServeGuests: "serve guests",
-    /// Change the menu, tables, printers and routes.
-    SetUpRestaurant: "set up the restaurant",
-    /// Scan tickets at a gate.
-    AdmitGuests: "admit guests",
-    /// Change halls, sessions, ticket prices and gates; block and allot seats.
-    ManageTickets: "manage tickets",
-    /// Stock with its cost, documents and margins.
-    ViewStock: "view stock",
-    /// Write, post and reverse stock documents.
-    KeepStock: "keep stock",
-    /// Change suppliers, recipes and margin rules; close periods.
-    ManageStock: "manage stock",
-    /// Send orders to tills; acknowledge and silence alarms.
-    OperateTills: "operate tills",
-    /// To any address, in the chain's name.
-    MailReceipts: "mail receipts",
-    /// Only users and tokens whose rights and stores are among the visitor's own.
-    ManageUsers: "manage users",
-    /// Change one's own password and second factor.
-    KeepOwnAccount: "keep own account",
-    OperateNode: "operate the node",
-    /// Change the business, its taxes and its receipts; add, rename and close stores.
-    ManageBusiness: "manage the business",
 }

@@ -99,7 +99,9 @@ impl GuardedRoute {
         };
         let reach = RouteScope::of(is_for_stores, origin.as_ref());
         let route = match right {
-            Some(right) => route.wrap(from_fn(move |request, next| guard::needs(right, reach.clone(), request, next))),
+            Some(right) => {
+                route.wrap(from_fn(move |request, next| guard::require_right(right, reach.clone(), request, next)))
+            }
             None => route,
         };
         match origin {

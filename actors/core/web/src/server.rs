@@ -71,7 +71,7 @@ impl Serve {
 
 type Configure = Arc<dyn Fn(&mut ServiceConfig) + Send + Sync>;
 
-/// What a server serves. All clones are the same routes.
+/// The routes of a server. All clones are the same routes.
 #[derive(Clone)]
 pub struct Routes(watch::Sender<Configure>);
 
@@ -101,12 +101,12 @@ pub fn register(tree: &mut Tree) -> ActorRef<Serve> {
 }
 
 struct WebServer {
-    /// What is served, for the next start after a failure.
+    /// It is kept for the next start after a failure.
     served: Rc<RefCell<Option<Serve>>>,
     running: Option<RunningServer>,
 }
 
-/// What an operator sees of it.
+/// Operators see this state of the server.
 #[derive(Serialize)]
 struct WebServerState {
     /// None: this node serves nothing.

@@ -14,7 +14,7 @@ use crate::layout::PageFrame;
 use crate::live::StreamSlots;
 use crate::page::AppState;
 use crate::report::ReportRegistry;
-use crate::rights::{Right, StoreScope};
+use crate::rights::{Right, RightRegistry, StoreScope};
 use crate::routes::{self, BodyLimits, GuardedRoute, RequestObserver, RouteScope, StoreOrigin};
 use crate::sign_in;
 use crate::texts::{Language, Localizer, Texts};
@@ -111,15 +111,29 @@ pub type Figure = (String, String, String);
 type FigureSource = Arc<dyn Fn(&Localizer, &StoreScope) -> Vec<Figure> + Send + Sync>;
 type ShareState = Arc<dyn Fn(&mut ServiceConfig) + Send + Sync>;
 
+/// The part of a route that says who may use it.
+#[derive(Clone, Copy)]
+struct RouteAccess {
+    path: &'static str,
+    right: Option<Right>,
+    /// Visitors who are bound to stores may use the route too.
+    is_for_stores: bool,
+}
+
+impl RouteAccess {
+    fn of(route: &GuardedRoute) -> RouteAccess {
+        RouteAccess { path: route.path, right: route.right, is_for_stores: route.is_for_stores }
+    }
+}
+
 /// The pages of a feature.
 #[derive(Clone)]
 pub struct Pages {
     menu: &'static [MenuItem],
     texts: &'static Texts,
     routes: fn() -> Vec<GuardedRoute>,
-    /// The path and right of each route, and whether it is open to visitors who are bound to stores.
-    paths: Vec<(&'static str, Option<Right>, bool)>,
-    ground: Arc<dyn Any + Send + Sync>,
+    access: Vec<RouteAccess>,
+    state: Arc<dyn Any + Send + Sync>,
     share: ShareState,
     banner: Option<BannerSource>,
     figures: Option<FigureSource>,
@@ -136,20 +150,20 @@ pub struct StoreSite<'a> {
 }
 
 impl Pages {
-    pub fn new<G: AppState>(menu: &'static [MenuItem], routes: fn() -> Vec<GuardedRoute>, ground: G) -> Pages {
-        let ground = Arc::new(ground);
-        let data = Data::from(ground.clone());
+    pub fn new<G: AppState>(menu: &'static [MenuItem], routes: fn() -> Vec<GuardedRoute>, state: G) -> Pages {
+        let state = Arc::new(state);
+        let data = Data::from(state.clone());
         let share = move |config: &mut ServiceConfig| {
             config.app_data(data.clone());
         };
-        let paths = routes().iter().map(|route| (route.path, route.right, route.is_for_stores)).collect();
+        let access = routes().iter().map(RouteAccess::of).collect();
         let share = Arc::new(share);
         Pages {
             menu,
             texts: G::texts(),
             routes,
-            paths,
-            ground,
+            access,
+            state,
             share,
             banner: None,
             figures: None,
@@ -160,7 +174,7 @@ impl Pages {
     }
 
     fn has_path(&self, path: &str) -> bool {
-        self.paths.iter().any(|(known, ..)| *known == path)
+        self.access.iter().any(|route| route.path == path)
     }
 
     /// Whether a visitor with these stores gets past the guard of `path`, if they have its right.
@@ -168,7 +182,7 @@ impl Pages {
         if stores.is_all() {
             return true;
         }
-        let is_for_stores = self.paths.iter().any(|&(known, _, is_for_stores)| is_for_stores && known == path);
+        let is_for_stores = self.access.iter().any(|route| route.is_for_stores && route.path == path);
         RouteScope::of(is_for_stores, self.origin.as_ref()).admits(stores)
     }
 
@@ -212,14 +226,20 @@ fn reports_of(features: &[Pages], store: Option<&str>) -> Arc<ReportRegistry> {
     Arc::new(all)
 }
 
-/// What is around every page of a node.
+fn rights_of_routes(features: &[Pages]) -> Vec<Right> {
+    features.iter().flat_map(|feature| &feature.access).filter_map(|route| route.right).collect()
+}
+
+/// The pages of all features of a node, and the state that they share.
 #[derive(Clone)]
 pub struct Site {
-    /// What people call the node.
+    /// People know the node by this name.
     pub name: Arc<str>,
     pub clock: Clock,
     pub viewers: StreamSlots,
     pub reports: Arc<ReportRegistry>,
+    /// Every right that guards a route is among these, so that nobody can give it away unchecked as part of a role.
+    pub rights: RightRegistry,
     features: Arc<[Pages]>,
     /// The code of the store whose server this is.
     store: Option<Arc<str>>,
@@ -235,6 +255,7 @@ impl Site {
             clock,
             viewers: StreamSlots::default(),
             reports: reports_of(&features, None),
+            rights: RightRegistry::default().with(rights_of_routes(&features)),
             features: features.into(),
             store: None,
             directory: watch::Sender::default().subscribe(),
@@ -247,19 +268,25 @@ impl Site {
         Site { directory, ..self }
     }
 
-    /// With the pages of one more feature, at the end of the menu.
+    /// Adds rights that need not guard a route here, such as those of features that run on other nodes.
+    #[must_use]
+    pub fn with_rights(self, rights: Vec<Right>) -> Site {
+        Site { rights: self.rights.with(rights), ..self }
+    }
+
+    /// Adds the pages of one more feature, at the end of the menu.
     #[must_use]
     pub fn with_pages(&self, pages: Pages) -> Site {
         self.with_features(self.features.iter().cloned().chain([pages]).collect())
     }
 
-    /// With the features that only the store has. Where both have a feature or a path, this site's own is served.
+    /// Adds the features that only the store has. Where both have a feature or a path, this site's own is served.
     #[must_use]
     pub fn with_store(&self, store: &StoreSite<'_>) -> Site {
         let origin = StoreOrigin { store: store.store.clone(), limits: store.limits };
         let is_new = |theirs: &&Pages| {
-            let is_shared = self.features.iter().any(|ours| (*ours.ground).type_id() == (*theirs.ground).type_id());
-            !is_shared && theirs.paths.iter().any(|(path, ..)| !self.has_path(path))
+            let is_shared = self.features.iter().any(|ours| (*ours.state).type_id() == (*theirs.state).type_id());
+            !is_shared && theirs.access.iter().any(|route| !self.has_path(route.path))
         };
         let taken = store.site.features.iter().filter(is_new);
         let taken = taken.map(|pages| Pages { origin: Some(origin.clone()), ..pages.clone() });
@@ -273,7 +300,8 @@ impl Site {
 
     fn with_features(&self, features: Vec<Pages>) -> Site {
         let reports = reports_of(&features, self.store.as_deref());
-        Site { reports, features: features.into(), openapi: Arc::default(), ..self.clone() }
+        let rights = self.rights.with(rights_of_routes(&features));
+        Site { reports, rights, features: features.into(), openapi: Arc::default(), ..self.clone() }
     }
 
     /// Whether the node itself has a route with this path.
@@ -297,7 +325,7 @@ impl Site {
         self.directory.borrow().clone()
     }
 
-    /// What the head of every page shows: the name of the store or else of the business, once somebody has given one.
+    /// Every page is headed by the name of the store or else of the business, once somebody has given one.
     pub fn title(&self) -> String {
         let directory = self.directory();
         let given = match self.store.as_deref() {
@@ -307,9 +335,9 @@ impl Site {
         given.unwrap_or(&self.name).to_owned()
     }
 
-    /// What a feature's pages are drawn from, if the node has that feature.
+    /// Returns the state of a feature's pages, if the node has that feature.
     pub fn app_state<G: AppState>(&self) -> Option<&G> {
-        self.features.iter().find_map(|feature| feature.ground.downcast_ref())
+        self.features.iter().find_map(|feature| feature.state.downcast_ref())
     }
 
     pub fn frame<'a>(&'a self, title: &'a str, here: &'a str, principal: &'a Principal) -> PageFrame<'a> {
@@ -343,12 +371,12 @@ impl Site {
     /// Whether this node has a route with this path that the visitor may use: for links to other features.
     pub fn leads_to(&self, path: &str, principal: &Principal) -> bool {
         self.features.iter().any(|feature| {
-            let may_use = |&(known, right, is_for_stores): &(&str, Option<Right>, bool)| {
-                known == path
-                    && right.is_none_or(|right| principal.may(right))
-                    && RouteScope::of(is_for_stores, feature.origin.as_ref()).admits(&principal.stores)
+            let may_use = |route: &RouteAccess| {
+                route.path == path
+                    && route.right.is_none_or(|right| principal.may(right))
+                    && RouteScope::of(route.is_for_stores, feature.origin.as_ref()).admits(&principal.stores)
             };
-            feature.paths.iter().any(may_use) && self.is_served(feature, path)
+            feature.access.iter().any(may_use) && self.is_served(feature, path)
         })
     }
 

@@ -15,7 +15,7 @@ use fluent_bundle::{FluentArgs, FluentResource};
 use runtime::clock::WallTime;
 use serde::{Deserialize, Serialize};
 
-/// What a visitor chose, in a cookie.
+/// This cookie keeps the language that a visitor chose.
 pub const COOKIE: &str = "language";
 /// Between groups of digits: narrow, and never a line break.
 const GROUP: char = '\u{202f}';
@@ -35,7 +35,7 @@ pub enum Language {
 impl Language {
     pub const ALL: [Language; 3] = [Language::En, Language::Ru, Language::Uk];
 
-    /// As browsers and files name it.
+    /// Browsers and files name the language by this code.
     pub fn code(self) -> &'static str {
         match self {
             Language::En => "en",
@@ -44,7 +44,7 @@ impl Language {
         }
     }
 
-    /// As its speakers call it.
+    /// Returns the name that its speakers use.
     pub fn name(self) -> &'static str {
         match self {
             Language::En => "English",
@@ -64,11 +64,17 @@ impl Language {
     }
 }
 
-/// For settings and commands.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("\"{code}\" is none of en, ru, uk")]
+pub struct UnknownLanguage {
+    code: String,
+}
+
+/// Settings and commands name a language by its code.
 impl FromStr for Language {
-    type Err = String;
-    fn from_str(code: &str) -> Result<Language, String> {
-        Language::with_code(code).ok_or_else(|| format!("\"{code}\" is none of en, ru, uk"))
+    type Err = UnknownLanguage;
+    fn from_str(code: &str) -> Result<Language, UnknownLanguage> {
+        Language::with_code(code).ok_or_else(|| UnknownLanguage { code: code.to_owned() })
     }
 }
 

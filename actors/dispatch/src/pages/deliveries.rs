@@ -3,9 +3,11 @@
 use actix_web::web::Query;
 use db::QueryExt;
 use sea_orm::DbErr;
+use serde::Deserialize;
 use serde_json::json;
 use web::body::FormBody;
-use web::forms::{ACTION, Form, FormData, button, text};
+use web::forms::lenient::Lenient;
+use web::forms::{Form, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -18,11 +20,33 @@ use crate::sender;
 
 pub(super) const PATH: &str = "/deliveries";
 
-pub(super) async fn page(page: Page<OperateNode, SavedReports>, query: Query<FormData>) -> HttpResult {
+#[derive(Deserialize)]
+pub(super) struct DeliveriesQuery {
+    #[serde(rename = "only")]
+    only_failed: bool,
+    done: bool,
+}
+
+#[derive(Deserialize)]
+pub(super) struct DeliveriesForm {
+    #[serde(rename = "do")]
+    action: DeliveriesAction,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum DeliveriesAction {
+    Test,
+    Discard,
+    #[serde(other)]
+    Retry,
+}
+
+pub(super) async fn page(page: Page<OperateNode, SavedReports>, query: Query<Lenient<DeliveriesQuery>>) -> HttpResult {
     let l10n = &page.l10n;
     let settings = &page.outbox.settings;
     let clock = &page.clock;
-    let filter = if text(&query, "only").is_empty() { DeliveryFilter::All } else { DeliveryFilter::Failed };
+    let filter = if query.only_failed { DeliveryFilter::Failed } else { DeliveryFilter::All };
     let rows = page.outbox.newest(filter).await.map_err(HttpError::internal)?;
     let state = |row: &DeliverySummary| match (row.due_ms, row.error.is_empty()) {
         (None, true) => Cell::text(l10n.tr("delivered")).tone("good"),
@@ -58,7 +82,7 @@ pub(super) async fn page(page: Page<OperateNode, SavedReports>, query: Query<For
     channels.facts.extend(settings.mail.iter().map(|mail| (l10n.tr("mail-from"), mail.from.to_string())));
     channels.facts.extend(settings.alarms.iter().map(|recipient| (l10n.tr("alarms-to"), recipient.to.to_string())));
     channels.facts.extend(settings.webhooks.iter().map(|hook| (hook.channel(), hook.events.join(", "))));
-    let flash = Flash::done((!text(&query, "done").is_empty()).then(|| l10n.tr("queued-now")));
+    let flash = Flash::done(query.done.then(|| l10n.tr("queued-now")));
     page.render_sheet(
         &l10n.tr("deliveries"),
         "/nodes",
@@ -82,14 +106,17 @@ async fn queue_tests(page: &Page<OperateNode, SavedReports>) -> Result<(), DbErr
     Ok(())
 }
 
-pub(super) async fn change(page: Page<OperateNode, SavedReports>, FormBody(sent): FormBody<FormData>) -> HttpResult {
+pub(super) async fn change(
+    page: Page<OperateNode, SavedReports>,
+    FormBody(sent): FormBody<Lenient<DeliveriesForm>>,
+) -> HttpResult {
     let writer = &page.outbox.database.writer;
-    let changed = match text(&sent, ACTION) {
-        "test" => queue_tests(&page).await,
-        "discard" => sender::discard_given_up(writer).await,
-        _ => sender::retry_failed(writer).await,
+    let changed = match sent.action {
+        DeliveriesAction::Test => queue_tests(&page).await,
+        DeliveriesAction::Discard => sender::discard_given_up(writer).await,
+        DeliveriesAction::Retry => sender::retry_failed(writer).await,
     };
     changed.map_err(HttpError::internal)?;
-    let done = if text(&sent, ACTION) == "discard" { "" } else { "yes" };
+    let done = if sent.action == DeliveriesAction::Discard { "" } else { "yes" };
     Ok(redirect(&format!("{PATH}?done={done}")))
 }

@@ -3,11 +3,13 @@
 
 use actix_web::web::Query;
 use db::QueryExt;
+use serde::Deserialize;
 use serde_json::{Value, json};
 use strum::VariantArray;
 use web::address::{escaped, with_query};
 use web::body::FormBody;
-use web::forms::{self, ACTION, Field, FieldKind, Form, FormData, button, choice, text};
+use web::forms::lenient::{Lenient, parsed};
+use web::forms::{self, Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -21,10 +23,20 @@ pub(super) const PATH: &str = "/saved-reports";
 const SAVED_MAX: usize = 50;
 const RECIPIENTS_MAX: usize = 20;
 const NAME_CHARS_MAX: usize = 80;
-/// The hidden field that carries the report's own parameters.
-const KEPT: &str = "kept";
 
 type SavedReportsPage = Page<ViewSales, SavedReports>;
+
+/// The other fields of a new report are validated by [`forms::read`].
+#[derive(Deserialize)]
+pub(super) struct SavedReportForm {
+    #[serde(rename = "do")]
+    action: String,
+    id: String,
+    /// It has the report's own parameters as JSON.
+    kept: String,
+    #[serde(deserialize_with = "parsed")]
+    hour: Option<u32>,
+}
 
 async fn visible(page: &SavedReportsPage) -> Result<Vec<StoredReport>, HttpError> {
     page.visible_to(&page.principal).await.map_err(HttpError::internal)
@@ -78,7 +90,8 @@ fn section(page: &SavedReportsPage, StoredReport { id, owner, report, due_ms, er
 /// `new` is the address's query as JSON, if it names a report.
 async fn render_reports(page: &SavedReportsPage, new: Option<String>, flash: Flash) -> HttpResult {
     let mut sections = Vec::from_iter(new.map(|kept| {
-        let form = Form::post("", PATH, vec![button("save", page.tr("save"))]).fields(fields(page)).hidden(KEPT, kept);
+        let form =
+            Form::post("", PATH, vec![button("save", page.tr("save"))]).fields(fields(page)).hidden("kept", kept);
         let mut section = Section::new(page.tr("saved-new"));
         section.note = if page.outbox.sends_mail() { String::new() } else { page.tr("saved-to-file") };
         section.forms.push(form);
@@ -97,15 +110,16 @@ pub(super) async fn page(page: SavedReportsPage, Query(query): Query<saved::Repo
 }
 
 /// The report is made once, so that what cannot work is refused now and not at night.
-async fn read(page: &SavedReportsPage, sent: &FormData) -> Result<SavedReport, HttpError> {
+async fn read(page: &SavedReportsPage, sent: &Lenient<SavedReportForm>) -> Result<SavedReport, HttpError> {
     let refused = |key: &str| HttpError::against_rules(page.tr(key));
-    let mut values = Value::from(forms::read(&page.l10n, &fields(page), sent).map_err(HttpError::against_rules)?);
-    let mut query: saved::ReportParameters =
-        serde_json::from_str(text(sent, KEPT)).map_err(|_| refused("saved-how"))?;
+    let mut values =
+        Value::from(forms::read(&page.l10n, &fields(page), &sent.pairs).map_err(HttpError::against_rules)?);
+    let mut query: saved::ReportParameters = serde_json::from_str(&sent.kept).map_err(|_| refused("saved-how"))?;
     values["report"] = query.remove("report").unwrap_or_default().into();
     values["to"] = values["to"].as_array().cloned().unwrap_or_default().into();
-    (values["query"], values["language"]) = (json!(query), json!(page.principal.language));
-    values["hour"] = text(sent, "hour").parse::<u32>().unwrap_or_default().into();
+    values["query"] = json!(query);
+    values["language"] = json!(page.principal.language);
+    values["hour"] = sent.hour.unwrap_or_default().into();
     let mut report: SavedReport = serde_json::from_value(values).map_err(HttpError::internal)?;
     report.to = report
         .to
@@ -127,12 +141,12 @@ async fn read(page: &SavedReportsPage, sent: &FormData) -> Result<SavedReport, H
     Ok(report)
 }
 
-async fn apply_action(page: &SavedReportsPage, sent: &FormData) -> Result<(), HttpError> {
+async fn apply_action(page: &SavedReportsPage, sent: &Lenient<SavedReportForm>) -> Result<(), HttpError> {
     let database = &page.outbox.database;
     let who = &page.principal.name;
     let all = visible(page).await?;
-    let known = all.iter().find(|report| report.id == text(sent, "id")).ok_or_else(HttpError::no_such_page);
-    match text(sent, ACTION) {
+    let known = all.iter().find(|report| report.id == sent.id).ok_or_else(HttpError::no_such_page);
+    match sent.action.as_str() {
         "save" if all.iter().filter(|report| report.owner == *who).count() >= SAVED_MAX => {
             Err(HttpError::conflict(page.tr("saved-limit")))
         }
@@ -151,12 +165,12 @@ async fn apply_action(page: &SavedReportsPage, sent: &FormData) -> Result<(), Ht
     }
 }
 
-pub(super) async fn change(page: SavedReportsPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+pub(super) async fn change(page: SavedReportsPage, FormBody(sent): FormBody<Lenient<SavedReportForm>>) -> HttpResult {
     match apply_action(&page, &sent).await {
-        Ok(()) => Ok(redirect(&with_query(PATH, [("done", text(&sent, ACTION))]))),
+        Ok(()) => Ok(redirect(&with_query(PATH, [("done", sent.action.as_str())]))),
         Err(refusal) => {
-            let kept = Some(text(&sent, KEPT).to_owned()).filter(|kept| !kept.is_empty());
-            render_reports(&page, kept, Flash::refused(refusal, sent)).await
+            let kept = Some(sent.value.kept).filter(|kept| !kept.is_empty());
+            render_reports(&page, kept, Flash::refused(refusal, sent.pairs)).await
         }
     }
 }

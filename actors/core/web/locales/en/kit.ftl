@@ -66,10 +66,7 @@ rows-cut = Only the first { $rows } rows are shown; the files have all.
 
 ## Refusals, by their codes
 refusal-os-1001 = Sign in first: this address needs a session or a token.
-refusal-os-1002 = { $name } may not do this: the right "{ right-name }" is missing. Ask an administrator for it.
-right-name = { $id ->
-   *[other] { $right }
-}
+refusal-os-1002 = { $name } may not do this: the right "{ $right }" is missing. Ask an administrator for it.
 refusal-os-1003 = The name or the password is wrong.
 refusal-os-1004 = Too many wrong passwords: wait { $wait } s and try again.
 refusal-os-1005 = This request came from another site and was not carried out. Open the page here and try again.

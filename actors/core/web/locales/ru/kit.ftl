@@ -66,37 +66,7 @@ rows-cut = Показаны первые { $rows } строк; в файлах �
 
 ## Отказы по кодам
 refusal-os-1001 = Сначала войдите: для этого адреса нужен сеанс или ключ доступа.
-refusal-os-1002 = { $name }: нет права «{ right-name }». Попросите его у администратора.
-right-name = { $id ->
-    [ViewOverview] просмотр сводки
-    [ViewSales] просмотр продаж
-    [ViewStores] просмотр магазинов и касс
-    [ViewStock] просмотр остатков
-    [KeepStock] складские документы
-    [ManageStock] настройка склада
-    [ViewCatalogue] просмотр каталога
-    [ChangeCatalogue] изменение каталога
-    [ChangePeople] управление сотрудниками
-    [ViewAccounts] просмотр счетов
-    [ChangeAccounts] изменение счетов
-    [UseAccounts] оплата со счетов
-    [OperateScales] работа с весами
-    [CloseDays] закрытие операционных дней
-    [ManageLicence] управление лицензией
-    [FreeSeats] освобождение мест лицензии
-    [OperateExchange] управление обменом
-    [ServeGuests] обслуживание гостей
-    [SetUpRestaurant] настройка ресторана
-    [AdmitGuests] контроль билетов
-    [ManageTickets] управление билетами
-    [OperateTills] управление кассами
-    [MailReceipts] отправка чеков по почте
-    [ManageUsers] управление пользователями
-    [KeepOwnAccount] своя учётная запись
-    [OperateNode] обслуживание сервера
-    [ManageBusiness] управление компанией
-   *[other] { $right }
-}
+refusal-os-1002 = { $name }: нет права «{ $right }». Попросите его у администратора.
 refusal-os-1003 = Неверное имя или пароль.
 refusal-os-1004 = Слишком много неверных паролей: подождите { $wait } с и попробуйте снова.
 refusal-os-1005 = Запрос пришёл с другого сайта и не выполнен. Откройте страницу здесь и попробуйте снова.

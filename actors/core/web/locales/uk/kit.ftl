@@ -66,37 +66,7 @@ rows-cut = Показано перші { $rows } рядків; у файлах �
 
 ## Відмови за кодами
 refusal-os-1001 = Спершу увійдіть: для цієї адреси потрібен сеанс або ключ доступу.
-refusal-os-1002 = { $name }: немає права «{ right-name }». Попросіть його в адміністратора.
-right-name = { $id ->
-    [ViewOverview] перегляд зведення
-    [ViewSales] перегляд продажів
-    [ViewStores] перегляд магазинів і кас
-    [ViewStock] перегляд залишків
-    [KeepStock] складські документи
-    [ManageStock] налаштування складу
-    [ViewCatalogue] перегляд каталогу
-    [ChangeCatalogue] зміна каталогу
-    [ChangePeople] керування працівниками
-    [ViewAccounts] перегляд рахунків
-    [ChangeAccounts] зміна рахунків
-    [UseAccounts] оплата з рахунків
-    [OperateScales] робота з вагами
-    [CloseDays] закриття операційних днів
-    [ManageLicence] керування ліцензією
-    [FreeSeats] звільнення місць ліцензії
-    [OperateExchange] керування обміном
-    [ServeGuests] обслуговування гостей
-    [SetUpRestaurant] налаштування ресторану
-    [AdmitGuests] контроль квитків
-    [ManageTickets] керування квитками
-    [OperateTills] керування касами
-    [MailReceipts] надсилання чеків поштою
-    [ManageUsers] керування користувачами
-    [KeepOwnAccount] власний обліковий запис
-    [OperateNode] обслуговування сервера
-    [ManageBusiness] керування компанією
-   *[other] { $right }
-}
+refusal-os-1002 = { $name }: немає права «{ $right }». Попросіть його в адміністратора.
 refusal-os-1003 = Неправильне ім’я або пароль.
 refusal-os-1004 = Забагато неправильних паролів: зачекайте { $wait } с і спробуйте знову.
 refusal-os-1005 = Запит надійшов з іншого сайту й не виконаний. Відкрийте сторінку тут і спробуйте знову.

@@ -4,7 +4,7 @@ use super::RequestBodyError;
 
 /// The largest forms are tables of a few thousand rows.
 const FORM_FIELDS_MAX: usize = 30_000;
-/// Of one text in JSON. A logo is the longest.
+/// This limits one text in JSON. A logo is the longest.
 const TEXT_BYTES_MAX: usize = 1024 * 1024;
 
 #[derive(Clone, Copy, Debug)]

@@ -54,7 +54,7 @@ pub(super) async fn page(page: Page<KeepOwnAccount, ApiDocsState>) -> HttpResult
     let l10n = &page.l10n;
     let document = document(&page.site);
     let operation = |path: &str, method: &str, value: &Value| {
-        let right = crate::rights::Role::HqAdmin.rights().iter().find(|right| value["x-right"] == right.id());
+        let right = value["x-right"].as_str().and_then(|id| page.site.rights.find(id));
         let mut facts = Vec::from_iter(right.map(|right| (l10n.tr("interface-right"), right.label(l10n))));
         facts.extend(value["description"].as_str().map(|note| (l10n.tr("interface-note"), note.to_owned())));
         let parameters = value["parameters"].as_array().into_iter().flatten();

@@ -11,7 +11,7 @@ use runtime::clock::Clock;
 
 use super::{OpsState, gone, is_link};
 use crate::page::AppState;
-use crate::rights::Right;
+use crate::rights::OperateNode;
 use crate::site::Site;
 use crate::site::{MenuGroup, MenuItem, Pages};
 use crate::texts::{Language, Localizer, Texts};
@@ -39,7 +39,7 @@ impl AppState for OpsPageState {
 /// Links to this page from a node's menu. Its routes are not the site's: they are guarded by the operator's token.
 pub fn menu_entry() -> Pages {
     Pages::new(
-        &[MenuItem { href: "/ops", label: "operations", right: Right::OperateNode, group: MenuGroup::System }],
+        &[MenuItem { href: "/ops", label: "operations", right: OperateNode, group: MenuGroup::System }],
         Vec::new,
         OpsPageState,
     )
@@ -79,7 +79,7 @@ impl OpsPage<'_> {
         }
     }
 
-    /// What to ask before an order that interrupts work.
+    /// Returns the question to ask before an order that interrupts work.
     fn question(&self, child: &ChildView, order: &str) -> Option<String> {
         let question = self.l10n.find_with(&format!("ops-sure-{order}"), [("actor", child.path.as_str().into())])?;
         let cuts_link = is_link(child) && order != "pause";

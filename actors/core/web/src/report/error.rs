@@ -107,3 +107,8 @@ impl fmt::Display for ReportError {
         }
     }
 }
+
+/// Refuses more than `rows_max` rows. The query must ask for one row more than that, so that an excess shows.
+pub fn not_too_many<T>(rows: Vec<T>, rows_max: usize) -> Result<Vec<T>, ReportError> {
+    if rows.len() > rows_max { Err(ReportError::TooLong { rows_max }) } else { Ok(rows) }
+}

@@ -8,7 +8,7 @@ use super::{ReportTable, render};
 use crate::address::escaped;
 use crate::http_error::{HttpError, HttpResult};
 
-/// In the requested format: "csv", "xlsx", or "json", which is also the default.
+/// Answers in the requested format: "csv", "xlsx", or "json", which is also the default.
 pub fn respond(name: &str, format: &str, made: &ReportTable) -> HttpResult {
     Ok(file_response(name, written(name, format, made, UTF8_MARK)?))
 }

@@ -48,7 +48,7 @@ impl<T> ReportBuilder<T> {
         self.add(ReportColumn::count(name), &|thing| ReportCell::Count(count(thing).try_into().unwrap_or(i64::MAX)))
     }
 
-    /// In minor units. A cell without an amount is empty.
+    /// Amounts are given in minor units. A cell without an amount is empty.
     #[must_use]
     pub fn money<M: Into<Option<i64>>>(self, name: &'static str, minor: impl Fn(&T) -> M) -> ReportBuilder<T> {
         self.add(ReportColumn::money(name), &|thing| match minor(thing).into() {

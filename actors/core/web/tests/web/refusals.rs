@@ -9,35 +9,35 @@ use actix_web::test::{TestRequest, init_service, try_call_service};
 use actix_web::web::Data;
 use actix_web::{App, HttpResponse};
 use futures_util::future::{BoxFuture, ready};
-use web::authentication::{ApiToken, Authenticator, Principal, User, UserStore};
+use web::authentication::{ApiToken, Authenticator, Principal, User, UserStore, UserStoreError};
 use web::http_error::{HttpError, in_language};
-use web::rights::{Right, Role};
+use web::rights::{Role, ViewAccounts, ViewSales};
 use web::routes::{BodyLimits, configure, get};
 
 struct Nobody;
 
 impl UserStore for Nobody {
-    fn passes_second_factor<'a>(&'a self, _: &'a str, _: &'a str) -> BoxFuture<'a, Result<bool, String>> {
+    fn passes_second_factor<'a>(&'a self, _: &'a str, _: &'a str) -> BoxFuture<'a, Result<bool, UserStoreError>> {
         Box::pin(async { Ok(true) })
     }
 
-    fn of_token(&self, _: [u8; 32], _: i64) -> BoxFuture<'_, Result<Option<Principal>, String>> {
+    fn of_token(&self, _: [u8; 32], _: i64) -> BoxFuture<'_, Result<Option<Principal>, UserStoreError>> {
         Box::pin(async { Ok(None) })
     }
 
-    fn find<'a>(&'a self, _: &'a str) -> BoxFuture<'a, Result<Vec<User>, String>> {
+    fn find<'a>(&'a self, _: &'a str) -> BoxFuture<'a, Result<Vec<User>, UserStoreError>> {
         Box::pin(ready(Ok(Vec::new())))
     }
 
-    fn open_session(&self, _: [u8; 32], _: String, _: i64, _: i64) -> BoxFuture<'_, Result<(), String>> {
+    fn open_session(&self, _: [u8; 32], _: String, _: i64, _: i64) -> BoxFuture<'_, Result<(), UserStoreError>> {
         Box::pin(ready(Ok(())))
     }
 
-    fn of_session(&self, _: [u8; 32], _: i64) -> BoxFuture<'_, Result<Option<Principal>, String>> {
+    fn of_session(&self, _: [u8; 32], _: i64) -> BoxFuture<'_, Result<Option<Principal>, UserStoreError>> {
         Box::pin(ready(Ok(None)))
     }
 
-    fn end_session(&self, _: [u8; 32]) -> BoxFuture<'_, Result<(), String>> {
+    fn end_session(&self, _: [u8; 32]) -> BoxFuture<'_, Result<(), UserStoreError>> {
         Box::pin(ready(Ok(())))
     }
 }
@@ -57,9 +57,9 @@ async fn a_refusal_is_in_the_language_of_the_visitor() {
     let authenticator = Data::new(Authenticator::new(Nobody, vec![shop], "session", false));
     let app = App::new().wrap(from_fn(in_language)).app_data(authenticator).configure(|config| {
         let routes = vec![
-            get("/sales", Some(Right::ViewSales), |route| route.to(failing)),
-            get("/accounts", Some(Right::ViewAccounts), |route| route.to(failing)),
-            get("/api/sales", Some(Right::ViewSales), |route| route.to(failing)),
+            get("/sales", Some(ViewSales), |route| route.to(failing)),
+            get("/accounts", Some(ViewAccounts), |route| route.to(failing)),
+            get("/api/sales", Some(ViewSales), |route| route.to(failing)),
         ];
         configure(config, routes, BodyLimits { json_bytes_max: 1_000, form_bytes_max: 1_000 });
     });
@@ -82,6 +82,9 @@ async fn a_refusal_is_in_the_language_of_the_visitor() {
             assert!(page.contains(&format!("<html lang=\"{language}\">")) && page.contains(sentence), "{page}");
         }
     }
-    let (_, machine) = ask("/api/sales", "ru").await;
-    assert!(machine.contains("\"code\":\"OS-1002\"") && machine.contains("is missing"), "{machine}");
+    for path in ["/api/sales", "/sales?store=S1&format=json"] {
+        let (status, machine) = ask(path, "ru").await;
+        assert_eq!(status, StatusCode::FORBIDDEN, "{path}");
+        assert!(machine.contains("\"code\":\"OS-1002\"") && machine.contains("is missing"), "{machine}");
+    }
 }

@@ -213,7 +213,7 @@ mod tests {
     use crate::forms::{FormData, text};
     use crate::page::Page;
     use crate::page_layout::Html;
-    use crate::rights::{Right, Role, ViewStock};
+    use crate::rights::{Role, ViewSales};
     use crate::routes::post;
     use crate::texts::Texts;
 
@@ -227,15 +227,15 @@ mod tests {
         }
     }
 
-    async fn echo(page: Page<ViewStock, NoState>, query: Query<FormData>, form: FormBody<FormData>) -> HttpResult {
+    async fn echo(page: Page<ViewSales, NoState>, query: Query<FormData>, form: FormBody<FormData>) -> HttpResult {
         let body = format!("{} {} {}", page.principal.stores, text(&query, "q"), text(&form, "q"));
         page.render(&page.principal.name, "", &Html(body))
     }
 
     fn offered() -> Vec<GuardedRoute> {
         vec![
-            post("/own", Some(Right::ViewStock), |route| route.to(echo)).for_stores(),
-            post("/chain", Some(Right::ViewStock), |route| route.to(echo)),
+            post("/own", Some(ViewSales), |route| route.to(echo)).for_stores(),
+            post("/chain", Some(ViewSales), |route| route.to(echo)),
         ]
     }
 
