@@ -48,7 +48,7 @@ fn is_one_of(word: &str, spellings: &str) -> bool {
     spellings.split('|').any(|spelling| spelling == word)
 }
 
-/// In lower case, with plain digits and single plain spaces; empty if it is too long for a value.
+/// Returns the cell in lower case, with plain digits and single plain spaces, or empty if it is too long for a value.
 fn folded(cell: &str) -> Cow<'_, str> {
     if cell.len() > VALUE_BYTES_MAX {
         return "".into();

@@ -18,12 +18,12 @@ pub struct Row {
     spans: Vec<Range<usize>>,
     /// Cells including the empty ones on the right.
     pub(crate) width: usize,
-    /// For CSV: the header's width without and with its unnamed columns on the right.
+    /// A CSV row knows the header's width without and with its unnamed columns on the right.
     pub(crate) header_widths: Option<(usize, usize)>,
 }
 
 impl Row {
-    /// As a spreadsheet shows it: from 1, counting empty rows but not line breaks inside cells.
+    /// Rows are numbered as in a spreadsheet: from 1, counting empty rows but not line breaks inside cells.
     pub fn number(&self) -> u64 {
         self.number
     }

@@ -23,7 +23,7 @@ const WORKSHEETS_MAX: usize = 32;
 /// The user's choices, for when detection is wrong. An empty text is no choice.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SheetOptions {
-    /// Of a CSV file without a byte order mark: "windows-1251", "cp866" or another label that browsers know.
+    /// It applies to a CSV file without a byte order mark. Any label that browsers know will do, such as "cp866".
     pub encoding: Option<String>,
     /// The name of a worksheet.
     pub sheet: Option<String>,
@@ -62,7 +62,7 @@ pub(crate) trait RowSource: Send {
     fn bytes_done(&self, bytes_total: u64) -> u64;
 }
 
-/// What the first rows of one source show.
+/// The layout of one source, as guessed from its first rows.
 struct DetectedLayout {
     index: usize,
     source: SheetSource,
@@ -239,7 +239,7 @@ impl Sheet {
         self.rows.start(self.layout.index)
     }
 
-    /// For a progress bar: an estimate that reaches [`Sheet::bytes_total`] at the end.
+    /// Returns an estimate for a progress bar, which reaches [`Sheet::bytes_total`] at the end.
     pub fn bytes_done(&self) -> u64 {
         if self.ended { self.bytes_total } else { self.rows.bytes_done(self.bytes_total).min(self.bytes_total) }
     }

@@ -78,7 +78,7 @@ pub(crate) struct XlsxBook {
     names: Vec<String>,
     /// A row ends when a cell of another is read, so that one is kept here.
     ahead: Row,
-    /// As the worksheet declares; not all programs do.
+    /// The worksheet declares this number, but not all programs write it.
     rows_total: u64,
 }
 

@@ -64,7 +64,7 @@ impl ScreenOutput for Console {
     }
 }
 
-/// What a headless screen shows.
+/// The contents of a headless screen.
 #[derive(Clone, Debug)]
 pub struct HeadlessContents {
     pub buffer: Buffer,

@@ -155,7 +155,7 @@ fn rule(training: &str, columns: u16) -> String {
     words + &"─".repeat(usize::from(rest))
 }
 
-/// As many keys as fit; the first are the most needed.
+/// Lists as many keys as fit; the first are the most needed.
 fn keys(model: &ViewModel, room: u16) -> Line<'static> {
     let mut spans = vec![Span::raw(" ")];
     let mut used = 1;

@@ -49,7 +49,7 @@ impl ScreenFormats {
         format!("{date} {}", self.time(at.time()))
     }
 
-    /// For things that are near in time, and so need no year.
+    /// Leaves out the year, which things that are near in time do not need.
     pub fn day_and_time(&self, at: NaiveDateTime) -> String {
         day_and_time(self.formats, at)
     }

@@ -36,7 +36,7 @@ pub enum ScreenInput {
     },
 }
 
-/// What an input or an answer leads to, at most one.
+/// An input or an answer leads to at most one of these.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ScreenEffect {
     Send(TillCommand),

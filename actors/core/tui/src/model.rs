@@ -83,7 +83,7 @@ pub enum Overlay {
 pub struct SeatShown {
     pub column: usize,
     pub sign: char,
-    /// Of a free seat.
+    /// Only a free seat shows its zone.
     pub zone: Option<u8>,
 }
 
@@ -121,7 +121,7 @@ pub struct LargeFigure {
     pub second: String,
     pub third: String,
     pub fourth: String,
-    /// In big digits; empty if there is nothing to say.
+    /// It is drawn in big digits, and is empty if there is nothing to say.
     pub amount: String,
     /// The one thing to look at now.
     pub stressed: bool,

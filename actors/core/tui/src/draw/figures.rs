@@ -36,7 +36,7 @@ pub(super) fn total(figure: &LargeFigure, area: Rect, buffer: &mut Buffer) {
     draw(figure, area, style, buffer);
 }
 
-/// In the largest digits that leave room for the captions.
+/// Draws the figure in the largest digits that leave room for the captions.
 fn draw(figure: &LargeFigure, area: Rect, style: Style, buffer: &mut Buffer) {
     let has_room = |size: &Size| size.rows() <= area.height && columns(&figure.amount, *size) + CAPTIONS <= area.width;
     let size = [Size::Double, Size::Full].into_iter().find(has_room).unwrap_or(Size::Half);
