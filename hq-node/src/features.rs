@@ -65,7 +65,8 @@ pub fn all() -> Vec<Feature<HqDeps>> {
         Feature::after_links(fleet::RECOVERY, managing::fleet).commands::<fleet::commands::FleetCommand>(),
         Feature::new(access::RECOVERY, |context, _| access::register(context))
             .commands::<access::commands::AccessCommand>()
-            .section::<access::office_users::AccessSettings>("access"),
+            .section::<access::office_users::AccessSettings>("access")
+            .rights(crate::rights::all()),
         Feature::new(backups::RECOVERY, backups).section::<backups::schedule::BackupSchedule>("backup"),
     ]
 }

@@ -12,7 +12,6 @@
 //!
 //! Must never: dial a store, or keep any state outside its database.
 
-pub mod campaigns;
 pub mod cluster;
 pub mod commands;
 pub mod estate;
@@ -24,6 +23,7 @@ pub mod node;
 mod owner_pages;
 mod registering;
 pub mod reports;
+pub mod rights;
 pub mod settings;
 pub mod tiers;
 pub mod tree;

@@ -12,7 +12,7 @@ use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use program::feature::{DownlinksHandle, NodeContext, Registration};
 use tokio::sync::watch;
-use web::authentication::Principal;
+use web::authentication::{Principal, UserStoreError};
 use web::http_error::HttpError;
 use web::report::{ReportRegistry, ReportTable};
 
@@ -36,7 +36,7 @@ struct SiteReports {
 }
 
 impl ReportSource for SiteReports {
-    fn user<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Option<Principal>, String>> {
+    fn user<'a>(&'a self, name: &'a str) -> BoxFuture<'a, Result<Option<Principal>, UserStoreError>> {
         access::sign_in::principal(&self.database, name).boxed()
     }
 

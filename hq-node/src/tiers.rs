@@ -1,13 +1,14 @@
 //! Tiers follow from what customers bought: a customer moves up as soon as the receipt arrives, and down on the day
 //! after the tier's keep period, when the head office checks all customers once a day. This actor also tells the root
-//! what the programmes say about campaigns ([`crate::campaigns`]).
+//! what the programmes say about campaigns ([`processing::campaigns`]).
 //!
-//! The chain's programme decides: of those that apply today, the one with tiers that has the lowest number.
+//! It joins three features: the data server has the programmes, the back office has the sums of purchases, and
+//! [`processing::tiers`] decides.
+//!
 //! Owns nothing durable: sums belong to the trade, tiers to the customers. After a restart all customers are checked
 //! again.
 //! Must never: change a tier by anything but the documents.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -17,14 +18,14 @@ use chrono::{FixedOffset, NaiveDate};
 use dataserver::{browse, sections};
 use db::Executor;
 use db::database::Database;
-use domain::loyalty::{LoyaltyProgramme, TierBasis, TierNow, Tiers, phone, programme_on, tier};
-use domain::money::Money;
 use link::notifier::Notifier;
 use messages::v1::settings::{Loyalty, SettingsSection};
+use processing::campaigns;
 use processing::ledger_writer::{LedgerHandle, LedgerUnavailable};
 use processing::machine::customer::Customer;
-use processing::machine::day_of;
 use processing::machine::root::Root;
+use processing::rules::tiers::{TierNow, TiersToday};
+use processing::tiers::{PurchaseHistories, owners_of, record_tiers};
 use runtime::actor::{Actor, Scope};
 use runtime::clock::Clock;
 use runtime::spec::StartError;
@@ -32,14 +33,12 @@ use sea_orm::{DatabaseConnection, DbErr};
 use serde::Serialize;
 use tokio::sync::watch;
 
-use crate::campaigns;
-
-/// Checked even if nothing was committed, so that a new day begins also when nobody sells.
+/// Tiers are checked even if nothing was committed, so that a new day begins also when nobody sells.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// Pause between checks, so that several commits are handled together.
-const GATHER: Duration = Duration::from_millis(500);
+const BATCH_PAUSE: Duration = Duration::from_millis(500);
 /// Customers, or changed sums, in one step: this many numbers fit into one statement.
-const AT_ONCE: usize = 1_000;
+const BATCH_SIZE: usize = 1_000;
 /// Customers that one request scans, so that millions of gift cards between two real customers keep nobody waiting.
 const SCAN_MAX: usize = 20_000;
 
@@ -75,18 +74,9 @@ pub enum TierError {
     #[error(transparent)]
     Database(#[from] DbErr),
     #[error(transparent)]
-    Door(#[from] LedgerUnavailable),
+    Ledger(#[from] LedgerUnavailable),
     #[error("the published programmes cannot be read: {0}")]
     Programmes(#[from] serde_json::Error),
-}
-
-/// The tiers that apply today, and the sums that they depend on.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct TiersToday {
-    pub tiers: Tiers,
-    /// [`MONEY`], or the programme whose points are added up.
-    pub asset: i64,
-    pub day: NaiveDate,
 }
 
 /// The chain's loyalty settings, if it has any.
@@ -96,21 +86,9 @@ pub async fn published(database: &DatabaseConnection) -> Result<Option<Loyalty>,
     Ok(Some(serde_json::from_value(published)?))
 }
 
-/// None: no programme of the chain has tiers today.
+/// Returns `None` if no programme of the chain has tiers today.
 pub async fn tiers_of(database: &DatabaseConnection, day: NaiveDate) -> Result<Option<TiersToday>, TierError> {
-    Ok(published(database).await?.and_then(|loyalty| tiers_among(&loyalty.programmes, day)))
-}
-
-fn tiers_among(programmes: &[LoyaltyProgramme], day: NaiveDate) -> Option<TiersToday> {
-    let mut assets: Vec<u32> = programmes.iter().map(|programme| programme.asset).collect();
-    assets.sort_unstable();
-    let today = assets.into_iter().filter_map(|asset| programme_on(programmes, asset, day));
-    let with_tiers = |LoyaltyProgramme { asset, tiers, .. }: &LoyaltyProgramme| TiersToday {
-        asset: if tiers.by == TierBasis::Turnover { MONEY } else { i64::from(*asset) },
-        tiers: tiers.clone(),
-        day,
-    };
-    today.filter(|programme| !programme.tiers.levels.is_empty()).map(with_tiers).next()
+    Ok(published(database).await?.and_then(|loyalty| TiersToday::find(&loyalty.programmes, day)))
 }
 
 /// The customers' tiers today, in the same order.
@@ -119,24 +97,14 @@ pub async fn tiers_now(
     today: &TiersToday,
     customers: &[Customer],
 ) -> Result<Vec<TierNow>, DbErr> {
-    let from = today.day - chrono::Days::new(u64::from(today.tiers.history_days()));
-    // Receipts carry a phone number as the cashier typed it.
-    let mut owners: BTreeMap<String, BTreeSet<usize>> = BTreeMap::new();
-    for (at, customer) in customers.iter().enumerate() {
-        for number in customer.cards.iter().flat_map(|card| phone::spellings(&card.number)) {
-            owners.entry(number).or_default().insert(at);
+    let asset = today.points_asset.map_or(MONEY, i64::from);
+    let mut histories = PurchaseHistories::new(customers);
+    for numbers in histories.numbers().chunks(BATCH_SIZE) {
+        for sum in customers::by_day(database, numbers.to_vec(), asset, today.history_start()).await? {
+            histories.add(&sum.number, sum.business_day, sum.money());
         }
     }
-    let numbers: Vec<String> = owners.keys().cloned().collect();
-    let mut histories: Vec<Vec<(NaiveDate, Money)>> = vec![Vec::new(); customers.len()];
-    for numbers in numbers.chunks(AT_ONCE) {
-        for sum in customers::by_day(database, numbers.to_vec(), today.asset, from).await? {
-            for at in owners.get(&sum.number).into_iter().flatten() {
-                histories[*at].push((sum.business_day, sum.money()));
-            }
-        }
-    }
-    Ok(histories.iter().map(|history| tier(&today.tiers, history, today.day, None)).collect())
+    Ok(histories.tiers(today))
 }
 
 /// One customer's tier today. None: there are no tiers.
@@ -154,11 +122,11 @@ pub fn port(database: DatabaseConnection, clock: Clock) -> processing::pages::Ti
     Arc::new(move |customer| {
         let database = database.clone();
         let day = clock.now().date_naive();
-        Box::pin(async move { tier_now(&database, day, &customer).await.map_err(|error| error.to_string()) })
+        Box::pin(async move { Ok(tier_now(&database, day, &customer).await?) })
     })
 }
 
-/// For operators.
+/// Operators see this state of the actor.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct TierWatchState {
     /// The last day for which all customers were checked.
@@ -175,15 +143,15 @@ pub struct TierWatch {
     /// The rules and the day for which all customers were checked.
     done: Option<TiersToday>,
     /// The hour, since 1970, in which the chain's last time zone was looked up.
-    zone_of: Option<i64>,
+    zone_checked_hour: Option<i64>,
 }
 
 impl TierWatch {
     pub fn new(ports: TierPorts) -> TierWatch {
-        TierWatch { ports, state: watch::Sender::default(), done: None, zone_of: None }
+        TierWatch { ports, state: watch::Sender::default(), done: None, zone_checked_hour: None }
     }
 
-    async fn look(&mut self) -> Result<(), TierError> {
+    async fn check(&mut self) -> Result<(), TierError> {
         if !self.ports.accounts.is_open() {
             // Another process keeps the accounts, or nobody does right now: what was done there is unknown here.
             self.done = None;
@@ -192,12 +160,12 @@ impl TierWatch {
         let now = self.ports.clock.now();
         let day = now.date_naive();
         let hour = now.timestamp() / 3600;
-        if self.zone_of != Some(hour) {
+        if self.zone_checked_hour != Some(hour) {
             self.ports.see_last_zone().await?;
-            self.zone_of = Some(hour);
+            self.zone_checked_hour = Some(hour);
         }
         let loyalty = published(&self.ports.database.reader).await?;
-        let today = loyalty.as_ref().and_then(|loyalty| tiers_among(&loyalty.programmes, day));
+        let today = loyalty.as_ref().and_then(|loyalty| TiersToday::find(&loyalty.programmes, day));
         self.ports
             .accounts
             .ask(Vec::new(), move |root, _| campaigns::sync_to_root(root, loyalty.as_ref(), day))
@@ -216,9 +184,9 @@ impl TierWatch {
     async fn check_all(&self, today: &TiersToday) -> Result<(), TierError> {
         let mut next = Some(0);
         while let Some(from) = next {
-            let part = move |root: &mut Root, _| root.in_order(from, SCAN_MAX, AT_ONCE);
+            let part = move |root: &mut Root, _| root.in_order(from, SCAN_MAX, BATCH_SIZE);
             let (customers, then) = self.ports.accounts.ask(Vec::new(), part).await?;
-            self.judge(today, customers).await?;
+            self.update_tiers(today, customers).await?;
             next = then;
         }
         Ok(())
@@ -227,37 +195,21 @@ impl TierWatch {
     /// Check the customers whose receipts have arrived since the last time.
     async fn check_due(&self, today: &TiersToday) -> Result<(), TierError> {
         loop {
-            let rows = customers::due(&self.ports.database.reader, AT_ONCE as u64).await?;
+            let rows = customers::due(&self.ports.database.reader, BATCH_SIZE as u64).await?;
             if rows.is_empty() {
                 return Ok(());
             }
             let numbers: Vec<String> = rows.iter().map(|row| row.number.clone()).collect();
-            let whose = move |root: &mut Root, _| {
-                let known = numbers.iter().filter_map(|number| root.owner_of_number(number));
-                known.map(|customer| (customer.owner, customer.clone())).collect::<BTreeMap<_, _>>()
-            };
-            let customers = self.ports.accounts.ask(Vec::new(), whose).await?;
-            self.judge(today, customers.into_values().collect()).await?;
+            let customers = owners_of(&self.ports.accounts, numbers).await?;
+            self.update_tiers(today, customers).await?;
             customers::looked_at(&self.ports.database.writer, &rows).await?;
         }
     }
 
-    async fn judge(&self, today: &TiersToday, customers: Vec<Customer>) -> Result<(), TierError> {
+    async fn update_tiers(&self, today: &TiersToday, customers: Vec<Customer>) -> Result<(), TierError> {
         let looked_at = customers.len() as u64;
-        let now = tiers_now(&self.ports.database.reader, today, &customers).await?;
-        let tiers = customers.into_iter().zip(now).map(|(customer, now)| {
-            let tier = now.current.unwrap_or_default();
-            (customer.tier != tier).then_some((customer.owner, tier))
-        });
-        let changes: Vec<(u64, String)> = tiers.flatten().collect();
-        let mut changed = 0;
-        if !changes.is_empty() {
-            let day = day_of(today.day);
-            let set = move |root: &mut Root, _| {
-                changes.iter().filter(|(owner, tier)| root.set_tier(*owner, tier, day)).count() as u64
-            };
-            changed = self.ports.accounts.ask(Vec::new(), set).await?;
-        }
+        let tiers = tiers_now(&self.ports.database.reader, today, &customers).await?;
+        let changed = record_tiers(&self.ports.accounts, &customers, tiers, today.day).await?;
         self.state.send_modify(|state| {
             state.looked_at += looked_at;
             state.changed += changed;
@@ -270,15 +222,15 @@ impl Actor for TierWatch {
     type State = TierWatchState;
 
     async fn started(&mut self, scope: &Scope<TierWatch>) -> Result<(), StartError> {
-        let mut looking = self.clone();
+        let mut watcher = self.clone();
         let mut listener = self.ports.committed.listen();
         scope.spawn(async move {
             loop {
-                if let Err(error) = looking.look().await {
+                if let Err(error) = watcher.check().await {
                     tracing::warn!(%error, "tiers could not be checked");
-                    looking.state.send_modify(|state| state.last_error = Some(error.to_string()));
+                    watcher.state.send_modify(|state| state.last_error = Some(error.to_string()));
                 }
-                tokio::time::sleep(GATHER).await;
+                tokio::time::sleep(BATCH_PAUSE).await;
                 tokio::time::timeout(POLL_INTERVAL, listener.notified()).await.ok();
             }
         });

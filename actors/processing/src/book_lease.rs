@@ -73,13 +73,13 @@ impl LeaseCandidate {
     }
 
     /// Take the lease without waiting, or return its holder's name.
-    pub async fn take_now(&self) -> Result<Result<BookLease, String>, DbErr> {
+    pub async fn take_now(&self) -> Result<Result<BookLease, BookInUse>, DbErr> {
         let database = self.open().await?;
         if let Some(turn) = self.try_take(&database).await? {
             return Ok(Ok(turn));
         }
         let held = lease::all(&database.writer).await?.into_iter().find(|lease| lease.role == ROLE);
-        Ok(Err(held.map_or_else(String::new, |lease| lease.holder)))
+        Ok(Err(BookInUse { holder: held.map_or_else(String::new, |lease| lease.holder) }))
     }
 
     async fn try_take(&self, database: &Database) -> Result<Option<BookLease>, DbErr> {
@@ -126,4 +126,10 @@ impl BookLease {
             tracing::warn!(%error, "the lease on the account book could not be released: it will expire");
         }
     }
+}
+
+#[derive(Debug, thiserror::Error)]
+#[error("{holder} is using the account book: stop it, or use its pages")]
+pub struct BookInUse {
+    holder: String,
 }

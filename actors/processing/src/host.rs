@@ -5,9 +5,8 @@
 //!
 //! Must never: answer before the block is durable. The caller of [`BlockSealer::seal`] must ensure this.
 
-use domain::ledger::{Posting, decode, encode};
-
 use crate::machine::{BookChanges, InputTime, LedgerMachine};
+use crate::rules::ledger::{Posting, decode, encode};
 use crate::store::rounds::Rounds;
 use crate::store::{AccountPage, Block, BookHead, BookSink, SavedPage, StateRow, StoreError};
 
@@ -156,7 +155,7 @@ impl<M: LedgerMachine + Send> BookSink for BookLoader<'_, M> {
 
 #[cfg(test)]
 mod tests {
-    use domain::ledger::transfer::LedgerTime;
+    use crate::rules::ledger::transfer::LedgerTime;
 
     use super::*;
     use crate::machine::root::{Root, RootPolicy};

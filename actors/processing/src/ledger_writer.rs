@@ -13,8 +13,6 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use arc_swap::ArcSwapOption;
-use domain::ledger::transfer::LedgerTime;
-use domain::ledger::{Posting, TransferId};
 use futures_util::future::BoxFuture;
 use link::notifier::Notifier;
 use runtime::actor::{Actor, Scope};
@@ -28,6 +26,8 @@ use crate::blocks::BlockFeed;
 use crate::book_lease::BookLease;
 use crate::host::{BlockSealer, BookLoader, SealedBlock};
 use crate::machine::{InputTime, LedgerMachine, NodeId, day_of};
+use crate::rules::ledger::transfer::LedgerTime;
+use crate::rules::ledger::{Posting, TransferId};
 use crate::store::index::{PendingRun, TransferIndex};
 use crate::store::{BookStore, StoreError};
 

@@ -7,6 +7,7 @@
 
 pub mod blocks;
 pub mod book_lease;
+pub mod campaigns;
 pub mod commands;
 pub mod desk;
 pub mod head_note;
@@ -19,11 +20,14 @@ mod personal_data;
 pub mod pipe;
 pub mod port;
 pub mod recovery;
+pub mod rights;
 pub mod root_client;
 pub mod root_side;
+pub mod rules;
 pub mod statement;
 pub mod store;
 pub mod store_side;
+pub mod tiers;
 pub mod tree;
 
 use program::recovery::FeatureRecovery;

@@ -24,9 +24,9 @@ use std::collections::BTreeSet;
 
 pub use book::{AccountBook, BookChanges};
 use chrono::{Datelike, NaiveDate};
-use domain::ledger::OperationId;
-use domain::ledger::transfer::{Day, LedgerTime, LotSlice, NEVER};
 
+use crate::rules::ledger::OperationId;
+use crate::rules::ledger::transfer::{Day, LedgerTime, LotSlice, NEVER};
 use crate::store::{StateRow, StoreError};
 
 /// A node that keeps an account book. The root is 0.

@@ -23,8 +23,6 @@ use std::sync::Arc;
 
 use db::database::Database;
 use domain::ids::OperatorNumber;
-use domain::ledger::TransferId;
-use domain::loyalty::TierNow;
 use domain::money::plain_amount;
 use futures_util::future::BoxFuture;
 use program::recovery::TrailWriter;
@@ -35,7 +33,7 @@ use web::http_error::{HttpError, HttpResult};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, Section};
 use web::report::{ReportTable, export};
-use web::rights::Right::{ChangeAccounts, ViewAccounts};
+use web::rights::ViewAccounts;
 use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::{Localizer, Texts};
@@ -46,11 +44,14 @@ use crate::ledger_writer::LedgerHandle;
 use crate::machine::InputTime;
 use crate::machine::customer::Customer;
 use crate::machine::root::Root;
+use crate::rights::ChangeAccounts;
+use crate::rules::ledger::TransferId;
+use crate::rules::tiers::TierNow;
 pub use import::PendingUploads;
 use refused::LocalizedReason;
 
 /// A customer's current tier in the chain's programme; none: there are no tiers. The error is for the log.
-pub type TierLookup = Arc<dyn Fn(Customer) -> BoxFuture<'static, Result<Option<TierNow>, String>> + Send + Sync>;
+pub type TierLookup = Arc<dyn Fn(Customer) -> BoxFuture<'static, anyhow::Result<Option<TierNow>>> + Send + Sync>;
 
 /// What the pages are drawn from.
 #[derive(Clone)]
@@ -203,7 +204,11 @@ fn customer_path(owner: u64) -> String {
 
 /// What was typed into a field, if anything was.
 fn field_value<'f>(sent: &'f FormData, name: &str) -> Option<&'f str> {
-    Some(text(sent, name)).filter(|text| !text.is_empty())
+    filled(text(sent, name))
+}
+
+fn filled(text: &str) -> Option<&str> {
+    (!text.is_empty()).then_some(text)
 }
 
 /// An amount as the rules read it: people may write a comma.

@@ -10,8 +10,6 @@
 use std::io;
 use std::sync::Arc;
 
-use domain::ledger::transfer::Transfer;
-use domain::ledger::{ResultCode, TransferId, decode};
 use runtime::actor::{Actor, Scope};
 use runtime::spec::StartError;
 use serde::Deserialize;
@@ -22,6 +20,8 @@ use tokio::sync::{mpsc, oneshot};
 
 use crate::ledger_writer::{LedgerHandle, LedgerUnavailable};
 use crate::machine::root::Root;
+use crate::rules::ledger::transfer::Transfer;
+use crate::rules::ledger::{ResultCode, TransferId, decode};
 
 /// Transfers of one question.
 pub const TRANSFERS_MAX: usize = 8_189;

@@ -5,7 +5,6 @@ use std::time::Duration;
 use db::database::Database;
 use db::trail::{Redo, TrailAction};
 use domain::ids::OperatorNumber;
-use domain::ledger::OperationId;
 use messages::codec::{from_body, to_body};
 use program::feature::NodeContext;
 use program::recovery::RedoOutcome;
@@ -17,6 +16,7 @@ use crate::machine::book::{read, space};
 use crate::machine::customer::{CardState, Customer};
 use crate::machine::root::{DeskAction, DeskRequest, PendingApproval, RequestState, Root};
 use crate::personal_data;
+use crate::rules::ledger::OperationId;
 use crate::store::Block;
 
 /// These wait until every store has reported.
@@ -46,7 +46,9 @@ impl DeskChange {
     /// What must be in force before the stores have reported, if the change has such a part.
     pub(crate) fn urgent_part(&self) -> Option<TrailAction> {
         let is_urgent = match self {
-            DeskChange::Edited(it) => it.blocked || it.cards.iter().any(|card| card.state != CardState::Active),
+            DeskChange::Edited(customer) => {
+                customer.blocked || customer.cards.iter().any(|card| card.state != CardState::Active)
+            }
             DeskChange::Erased { .. } | DeskChange::Asked(_) | DeskChange::GiftCards(_) | DeskChange::Judged { .. } => {
                 false
             }

@@ -13,7 +13,7 @@ use crate::ledger_writer::{LedgerHandle, LedgerUnavailable};
 use crate::machine::log::{RootNotice, StoreDocument};
 use crate::machine::subordinate::Subordinate;
 use crate::machine::wire::{RootReply, RootRequest, RootResponse, ToRoot};
-use domain::ledger::TransferId;
+use crate::rules::ledger::TransferId;
 
 /// Timeout of an ordinary request.
 pub const ANSWER_TIMEOUT: Duration = Duration::from_millis(1_500);

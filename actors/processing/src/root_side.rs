@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use domain::ledger::{OperationId, TransferCode, TransferId};
 use futures_util::future::BoxFuture;
 use link::apply::{Peer, PeerRole};
 use link::requests::{LinkRequest, RequestError, RequestHandler, RequestRefusal, RequestRouter, Responder};
@@ -18,6 +17,7 @@ use crate::machine::subordinate::MOVED;
 use crate::machine::wire::{RootReply, RootRequest, RootResponse, StoreMessage, ToRoot};
 use crate::pipe;
 use crate::root_client::{AccountsSyncRpc, LONG_POLL_TIMEOUT, RootConnection};
+use crate::rules::ledger::{OperationId, TransferCode, TransferId};
 use crate::store::StoreError;
 
 const TICK: Duration = Duration::from_secs(1);

@@ -6,8 +6,6 @@
 //!
 //! Must never: block the writer. It reads only committed blocks, and a large book in parts.
 
-use domain::ledger::transfer::{Day, PENDING, POST_PENDING, TransferCode, VOID_PENDING};
-use domain::ledger::{AccountId, AccountKind, Posting, ResultCode, TransferId};
 use messages::codec::from_body;
 
 use crate::ledger_writer::{LedgerHandle, LedgerUnavailable};
@@ -16,6 +14,8 @@ use crate::machine::book::space;
 use crate::machine::customer::pending_of;
 use crate::machine::root::Root;
 use crate::machine::root::views::time_key;
+use crate::rules::ledger::transfer::{Day, PENDING, POST_PENDING, TransferCode, VOID_PENDING};
+use crate::rules::ledger::{AccountId, AccountKind, Posting, ResultCode, TransferId};
 use crate::store::index::each_posting;
 use crate::store::{Block, BookStore, StoreError};
 

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use db::database::Database;
-use domain::ledger::{AccountId, TransferId};
 use domain::numbers::NumberSet;
 use link::apply::{Peer, PeerRole};
 use link::requests::{
@@ -28,6 +27,7 @@ use crate::machine::subordinate::till::operation;
 use crate::machine::subordinate::{Subordinate, SyncStatus};
 use crate::machine::wire::{NUMBER_BYTES_MAX, WantTarget};
 use crate::root_client::RootClient;
+use crate::rules::ledger::{AccountId, TransferId};
 
 /// How long a payment waits for other stores to return the rights that it needs.
 const GRANT_TIMEOUT: Duration = Duration::from_millis(1_500);

@@ -2,8 +2,6 @@
 
 use chrono::NaiveDate;
 use domain::ids::{OperatorNumber, ReceiptId};
-use domain::ledger::transfer::{LedgerTime, Transfer, TransferCode};
-use domain::ledger::{AccountId, AccountKind, OperationId};
 use domain::money::Money;
 use domain::tender::Wallet;
 use expect_test::{Expect, expect};
@@ -15,6 +13,8 @@ use processing::machine::log::{LogEnd, LogEntry, OriginStamp, RootNotice, StoreA
 use processing::machine::root::{DeskAction, DeskRequest, Root, RootPolicy};
 use processing::machine::subordinate::{self, Subordinate};
 use processing::machine::wire::{RootReply, StoreMessage, ToRoot};
+use processing::rules::ledger::transfer::{LedgerTime, Transfer, TransferCode};
+use processing::rules::ledger::{AccountId, AccountKind, OperationId};
 use uuid::Uuid;
 
 const MONEY: u32 = 643;

@@ -60,7 +60,7 @@ impl Stock {
                 let keys = item
                     .barcodes
                     .iter()
-                    .map(|it| barcode::key(it))
+                    .map(|code| barcode::key(code))
                     .chain(item.plu.map(|plu| plu_key(&plu.to_string())));
                 let keys: BTreeSet<String> = keys.chain([name_key(&item.name)]).collect();
                 barcodes.extend(keys.into_iter().flat_map(|key| values![code, key]));

@@ -16,6 +16,7 @@ use sea_orm::{DbErr, EntityTrait};
 
 use crate::catalogue::NamesByCode;
 use crate::rows::values;
+use crate::rules::document::{check_draft, outstanding};
 use crate::{Stock, StockError, StockTransaction};
 pub(crate) use queries::{answers, get};
 
@@ -49,7 +50,7 @@ pub(crate) async fn store(change: &StockTransaction, document: &mut StockDocumen
         && match document.kind {
             StockDocumentKind::Order => answers(&change.transaction, document.id).await?.is_empty(),
             StockDocumentKind::Transfer => {
-                !document.outstanding(&answers(&change.transaction, document.id).await?).is_empty()
+                !outstanding(document, &answers(&change.transaction, document.id).await?).is_empty()
             }
             _ => false,
         };
@@ -135,7 +136,7 @@ fn changes(before: &StockDocument, after: &StockDocument) -> String {
 }
 
 async fn save(change: &StockTransaction, who: &str, mut document: StockDocument) -> Result<StockDocument, StockError> {
-    document.check()?;
+    check_draft(&document)?;
     let mut before = StockDocument::default();
     if document.id != 0 {
         before = get(&change.transaction, document.id).await?;
@@ -226,7 +227,7 @@ impl Stock {
             }
             _ => return Err(domain::validation_error!("", "bad-basis").into()),
         };
-        let lines = basis.outstanding(&answers(reader, id).await?);
+        let lines = outstanding(&basis, &answers(reader, id).await?);
         self.save(who, StockDocument { party: party.clone(), basis: id, lines, ..StockDocument::new(kind, store) })
             .await
     }

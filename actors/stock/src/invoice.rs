@@ -17,6 +17,7 @@ use sheets::{DecimalMark, Row, Sheet, SheetOptions, cell, find_column, is_named}
 
 use crate::catalogue::{self, ItemFinder};
 use crate::rows::{self, values};
+use crate::rules::document::check_line;
 use crate::{Stock, StockError};
 
 /// Lines of "field: name | name", the best name first.
@@ -56,21 +57,32 @@ impl InvoiceRow {
     }
 }
 
-/// Where a file has what.
+#[derive(Clone, Copy)]
+struct MoneyColumn {
+    index: usize,
+    includes_vat: bool,
+}
+
+#[derive(Clone, Copy)]
+struct VatColumn {
+    index: usize,
+    /// The heading says that the column has rates. Under a bare "VAT" there may be amounts.
+    is_rate: bool,
+}
+
+/// Says which column of a file holds each field.
 struct InvoiceLayout {
     barcode: Option<usize>,
     code: Option<usize>,
     name: Option<usize>,
     quantity: usize,
     unit: Option<usize>,
-    /// With whether it includes VAT.
-    price: Option<(usize, bool)>,
-    sum: Option<(usize, bool)>,
-    /// With whether its heading says that it is a rate. Under a bare "VAT" there may be amounts.
-    vat: Option<(usize, bool)>,
+    price: Option<MoneyColumn>,
+    sum: Option<MoneyColumn>,
+    vat: Option<VatColumn>,
     expires: Option<usize>,
     currency_column: Option<usize>,
-    /// The chain's, once the business is set up.
+    /// The chain's currency is known once the business is set up.
     currency: Option<&'static str>,
     decimals: DecimalMark,
     date_order: DateOrder,
@@ -79,15 +91,15 @@ struct InvoiceLayout {
 impl InvoiceLayout {
     fn of(sheet: &Sheet, currency: Option<&'static str>) -> Result<InvoiceLayout, ValidationError> {
         let column = |field| find_column(sheet.header(), &aliases(field));
-        let flagged = |field, flag| Ok::<_, ValidationError>(column(field)?.map(|at| (at, flag)));
+        let net = |index| MoneyColumn { index, includes_vat: false };
+        let gross = |index| MoneyColumn { index, includes_vat: true };
         // "Price, incl. VAT" also passes for "price", since what follows a comma is taken for a remark.
-        let bare = |field, gross: Option<(usize, bool)>| {
-            Ok::<_, ValidationError>(column(field)?.filter(|at| gross != Some((*at, true))))
-        };
-        let gross_price = flagged("gross_price", true)?;
-        let gross_sum = flagged("gross_sum", true)?;
-        let price = flagged("net_price", false)?.or(bare("price", gross_price)?.map(|at| (at, false))).or(gross_price);
-        let is_gross = gross_sum.is_none() && price.is_some_and(|(_, is_gross)| is_gross);
+        let bare =
+            |field, gross_index: Option<usize>| column(field).map(|found| found.filter(|_| found != gross_index));
+        let gross_price = column("gross_price")?;
+        let gross_sum = column("gross_sum")?;
+        let price = column("net_price")?.or(bare("price", gross_price)?).map(net).or(gross_price.map(gross));
+        let includes_vat = gross_sum.is_none() && price.is_some_and(|price| price.includes_vat);
         let layout = InvoiceLayout {
             barcode: column("barcode")?,
             code: column("code")?,
@@ -96,8 +108,13 @@ impl InvoiceLayout {
             // Forms such as the УПД have two such columns, for the code and the symbol.
             unit: column("unit").unwrap_or_default(),
             price,
-            sum: flagged("net_sum", false)?.or(bare("sum", gross_sum)?.map(|at| (at, is_gross))).or(gross_sum),
-            vat: flagged("vat_rate", true)?.or(flagged("vat", false)?),
+            sum: column("net_sum")?
+                .map(net)
+                .or(bare("sum", gross_sum)?.map(|index| MoneyColumn { index, includes_vat }))
+                .or(gross_sum.map(gross)),
+            vat: column("vat_rate")?
+                .map(|index| VatColumn { index, is_rate: true })
+                .or(column("vat")?.map(|index| VatColumn { index, is_rate: false })),
             expires: column("expires")?,
             currency_column: column("currency").unwrap_or_default(),
             currency,
@@ -111,7 +128,8 @@ impl InvoiceLayout {
 
     /// Refuses a row, or the header, that mentions another currency where it has money.
     fn require_currency<'a>(&self, cell_at: impl Fn(usize) -> &'a str) -> Result<(), ValidationError> {
-        let columns = [self.price.map(|it| it.0), self.sum.map(|it| it.0), self.currency_column];
+        let columns =
+            [self.price.map(|column| column.index), self.sum.map(|column| column.index), self.currency_column];
         let checked =
             columns.into_iter().flatten().try_for_each(|at| cell::require_currency(cell_at(at), self.currency));
         checked.map_err(|invalid| invalid.within("price", "."))
@@ -127,37 +145,40 @@ impl InvoiceLayout {
             cell.map(by).transpose().map_err(|invalid| invalid.within(field, "."))
         }
         let at = |column: Option<usize>| column.map(|column| row.cell(column)).filter(|cell| !cell.is_empty());
-        let [price, sum, vat] = [self.price, self.sum, self.vat].map(|column| at(column.map(|it| it.0)));
+        let price = at(self.price.map(|column| column.index));
+        let sum = at(self.sum.map(|column| column.index));
+        let vat = at(self.vat.map(|column| column.index));
         let numbers_columns = row.filled_cells() > 3
-            && row.cells().filter(|it| !it.is_empty()).zip(1..).all(|(it, n)| it.parse() == Ok(n));
+            && row.cells().filter(|text| !text.is_empty()).zip(1..).all(|(text, n)| text.parse() == Ok(n));
         if row.is_total() || numbers_columns || at(self.barcode).or(at(self.code)).or(at(self.name)).is_none() {
             return Ok(None);
         }
         let decimals = self.decimals;
-        let Some(stated) = read("quantity", at(Some(self.quantity)), |it| quantity(it, decimals))? else {
+        let Some(stated) = read("quantity", at(Some(self.quantity)), |text| quantity(text, decimals))? else {
             let is_charged =
-                price.is_some() && sum.is_some_and(|it| cell::money(it, decimals).is_ok_and(Money::is_positive));
+                price.is_some() && sum.is_some_and(|text| cell::money(text, decimals).is_ok_and(Money::is_positive));
             require!(!is_charged, "quantity", "bad-empty");
             return Ok(None);
         };
         row.check_width()?;
         self.require_currency(|at| row.cell(at))?;
         let mut line = DocumentLine::new("-", stated.in_unit(stated.unit.unwrap_or_default())?);
-        line.invoiced = read("amount", sum, |it| cell::money(it, decimals))?;
-        let price = read("price", price, |it| cell::price(it, decimals));
+        line.invoiced = read("amount", sum, |text| cell::money(text, decimals))?;
+        let price = read("price", price, |text| cell::price(text, decimals));
         // A price with four decimals cannot be kept, but its sum says all.
         line.price = if line.invoiced.is_some() { price.unwrap_or_default() } else { price? };
         match read("vat_rate", vat, cell::vat) {
             Err(_)
-                if matches!(self.vat, Some((_, false))) && vat.is_some_and(|it| cell::money(it, decimals).is_ok()) =>
+                if matches!(self.vat, Some(VatColumn { is_rate: false, .. }))
+                    && vat.is_some_and(|text| cell::money(text, decimals).is_ok()) =>
             {
                 self.vat = None
             }
             rate => line.vat = rate?,
         }
-        line.expires = read("expires", at(self.expires), |it| cell::date(it, self.date_order))?;
+        line.expires = read("expires", at(self.expires), |text| cell::date(text, self.date_order))?;
         line.description = read("name", at(self.name), cell::text)?.unwrap_or_default().into_owned();
-        line.check()?;
+        check_line(&line)?;
         let barcode = read("item", at(self.barcode), cell::barcodes)?.into_iter().flatten().next().unwrap_or_default();
         Ok(Some(InvoiceRow {
             barcode,
@@ -171,20 +192,22 @@ impl InvoiceLayout {
 
     /// Whether what was read as the line's rate is the amount of VAT at the catalogue's rate.
     fn has_vat_amount(&self, line: &DocumentLine, own: VatRate) -> bool {
-        let (Some((_, false)), Some(hundredths)) = (self.vat, line.vat.and_then(VatRate::hundredths)) else {
+        let (Some(VatColumn { is_rate: false, .. }), Some(hundredths)) =
+            (self.vat, line.vat.and_then(VatRate::hundredths))
+        else {
             return false;
         };
         let sum = line.invoiced.unwrap_or_else(|| line.amount());
-        let is_it = |vat: Money| (vat.minor() - i64::from(hundredths)).abs() <= 1;
-        line.vat != Some(own) && hundredths > 0 && (is_it(own.added_to(sum)) || is_it(own.contained_in(sum)))
+        let is_close = |vat: Money| (vat.minor() - i64::from(hundredths)).abs() <= 1;
+        line.vat != Some(own) && hundredths > 0 && (is_close(own.added_to(sum)) || is_close(own.contained_in(sum)))
     }
 
     /// Gives the line its sum without VAT, by the file's sum or price.
     fn make_net(&self, line: &mut DocumentLine) {
         let rate = line.vat.unwrap_or(VatRate::None);
         let by_price = line.price.map(|_| line.amount());
-        let net = |sum: Money, column: Option<(usize, bool)>| match column {
-            Some((_, true)) => sum - rate.contained_in(sum),
+        let net = |sum: Money, column: Option<MoneyColumn>| match column {
+            Some(MoneyColumn { includes_vat: true, .. }) => sum - rate.contained_in(sum),
             _ => sum,
         };
         // A bare "Total" beside a price without VAT may have the VAT in it.

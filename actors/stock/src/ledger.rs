@@ -10,12 +10,12 @@ use db::bulk::{self, UpsertSpec};
 use db::{Executor, QueryExt};
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::stock::{MovementEffect, MovementType, StockBalance, StockMovement, StockValue};
 use messages::codec::{from_body, to_body};
 use sea_orm::{DbErr, FromQueryResult};
 
 use crate::StockTransaction;
 use crate::rows::{KEYS_MAX, in_keys, unreadable, values};
+use crate::rules::{MovementEffect, MovementType, StockBalance, StockMovement, StockValue};
 use stored::MovementTail;
 pub(crate) use stored::{StoredMovement, newest_of_item, of_document, quantity_before};
 
@@ -105,7 +105,7 @@ impl<'a> StorePosting<'a> {
     pub(crate) async fn write(mut self, movements: Vec<StockMovement>) -> Result<BTreeSet<i64>, DbErr> {
         let mut sorted = Vec::from_iter(movements.iter().rev());
         sorted.sort_by_key(|movement| (&movement.item, movement.key));
-        sorted.dedup_by_key(|it| (&it.item, it.key));
+        sorted.dedup_by_key(|movement| (&movement.item, movement.key));
         let by_item = Vec::from_iter(sorted.chunk_by(|one, other| one.item == other.item));
         for items in by_item.chunks(ITEMS_AT_ONCE) {
             let codes = items.iter().map(|new| new[0].item.as_str()).collect();

@@ -1,4 +1,4 @@
-//! Stock and its cost: the ledger, its documents, proposals and reports. The rules are in `domain::stock`.
+//! Stock and its cost: the ledger, its documents, proposals and reports. The rules are in [`rules`].
 //!
 //! The head office keeps the one ledger. A store server passes visits to its stock pages on over the link.
 //!
@@ -23,7 +23,9 @@ mod needs;
 mod pages;
 mod rebuild;
 pub mod reports;
+pub mod rights;
 mod rows;
+pub mod rules;
 pub mod sales;
 pub mod scans;
 mod settings;
@@ -169,7 +171,8 @@ impl StockTransaction {
         document.at = Some(at);
         for line in &mut document.lines {
             let offset = line.counted_ms.filter(|_| is_own_zone).map(|at_ms| clock.local(at_ms).timezone());
-            line.counted_offset_s = offset.filter(|offset| *offset != at.timezone()).map(|it| it.local_minus_utc());
+            line.counted_offset_s =
+                offset.filter(|offset| *offset != at.timezone()).map(|offset| offset.local_minus_utc());
         }
     }
 }

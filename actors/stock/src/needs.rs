@@ -6,16 +6,18 @@ use chrono::{DateTime, Days, FixedOffset, NaiveDate};
 use db::{Executor, QueryExt};
 use domain::quantity::Quantity;
 use domain::stock::document::StockDocumentKind;
-use domain::stock::supply::{DEMAND_DAYS, ItemDemand};
 use sea_orm::{DbErr, FromQueryResult};
 
 use crate::rows::{KEYS_MAX, in_keys, sum, values};
+use crate::rules::document::outstanding;
+use crate::rules::supply::{DEMAND_DAYS, ItemDemand};
 use crate::setup::{self, SupplyTerms};
 use crate::{balances, documents, ledger};
 
 const DAY_MS: i64 = 86_400_000;
-/// For an item without a supplier.
-const DEFAULT_DAYS: (u32, u32) = (2, 7);
+/// An item without a supplier is taken to arrive in two days, and to be ordered weekly.
+const DEFAULT_LEAD_DAYS: u32 = 2;
+const DEFAULT_INTERVAL_DAYS: u32 = 7;
 
 #[derive(FromQueryResult)]
 struct ItemQuantity {
@@ -67,14 +69,16 @@ pub(crate) async fn of_store(
     );
     let since = today - Days::new(DEMAND_DAYS.unsigned_abs());
     for ItemQuantity { item, quantity: used } in db::sql(text, values![store, since]).fetch_rows(db).await? {
-        all.get_mut(&item).into_iter().for_each(|need| need.need.used = Quantity::from_thousandths(used));
+        if let Some(entry) = all.get_mut(&item) {
+            entry.need.used = Quantity::from_thousandths(used);
+        }
     }
     for document in documents::queries::incoming(db, store).await? {
-        for line in document.outstanding(&documents::answers(db, document.id).await?) {
-            let it = all.entry(line.item).or_default();
-            it.need.coming = it.need.coming + line.quantity;
-            it.due = it.due.into_iter().chain(document.due).min();
-            it.is_on_the_way |= document.kind == StockDocumentKind::Transfer;
+        for line in outstanding(&document, &documents::answers(db, document.id).await?) {
+            let entry = all.entry(line.item).or_default();
+            entry.need.coming = entry.need.coming + line.quantity;
+            entry.due = entry.due.into_iter().chain(document.due).min();
+            entry.is_on_the_way |= document.kind == StockDocumentKind::Transfer;
         }
     }
     let mut terms = setup::terms(db, store, None, reader_stores).await?;
@@ -82,9 +86,11 @@ pub(crate) async fn of_store(
     for (item, ItemNeed { need, terms: own, .. }) in &mut all {
         *own = terms.remove(item).unwrap_or_default();
         let supplier = own.supplier.as_ref().and_then(|id| suppliers.get(id));
-        let (lead, interval) = supplier.map_or(DEFAULT_DAYS, |supplier| (supplier.lead_days, supplier.interval_days));
-        (need.days, need.lead_days, need.interval_days) = (days, lead.into(), interval.into());
-        (need.least, need.pack) = (own.least.unwrap_or_default(), own.pack.unwrap_or_default());
+        need.days = days;
+        need.lead_days = supplier.map_or(DEFAULT_LEAD_DAYS, |supplier| supplier.lead_days).into();
+        need.interval_days = supplier.map_or(DEFAULT_INTERVAL_DAYS, |supplier| supplier.interval_days).into();
+        need.least = own.least.unwrap_or_default();
+        need.pack = own.pack.unwrap_or_default();
     }
     Ok(all)
 }

@@ -13,6 +13,7 @@ mod periods;
 mod phone;
 pub(crate) mod relay;
 mod suppliers;
+mod warnings;
 
 use actix_web::HttpResponse;
 use actix_web::http::header;
@@ -24,7 +25,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use web::body::BufferedBody;
 use web::page::AppState;
-use web::rights::Right::{ChangeCatalogue, KeepStock, ManageStock, ViewStock};
+use web::rights::ChangeCatalogue;
 use web::routes::api::{self, JsonResponse};
 use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
@@ -32,6 +33,7 @@ use web::texts::{Localizer, Texts};
 
 use self::layer::{StockPageError, layered};
 use self::relay::StockUpstream;
+use crate::rights::{KeepStock, ManageStock, ViewStock};
 use crate::scans::CountScan;
 use crate::{Stock, StockPorts};
 
@@ -90,7 +92,7 @@ fn routes() -> Vec<GuardedRoute> {
         post(LINES_FILE, Some(KeepStock), |route| layered(route.to(editor::upload))).for_stores(),
         get(ORDERS, Some(ViewStock), |route| layered(route.to(orders::page))).for_stores(),
         post(ORDERS, Some(KeepStock), |route| layered(route.to(orders::create))).for_stores(),
-        get(WARNINGS, Some(ViewStock), |route| layered(route.to(orders::warnings))).for_stores(),
+        get(WARNINGS, Some(ViewStock), |route| layered(route.to(warnings::page))).for_stores(),
         get(SUPPLIERS, Some(ViewStock), |route| layered(route.to(suppliers::page))).for_stores(),
         post(SUPPLIERS, Some(ManageStock), |route| layered(route.to(suppliers::act))),
         get(MARGINS, Some(ChangeCatalogue), |route| layered(route.to(margins::page))),

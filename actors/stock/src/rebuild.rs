@@ -7,6 +7,7 @@ use sea_orm::{DbErr, FromQueryResult};
 
 use crate::ledger::PostingCause;
 use crate::rows::{sum, values};
+use crate::rules::movements;
 use crate::sales::{STEPS_MAX, post_store};
 use crate::{Stock, StockError, StockTransaction, documents};
 
@@ -59,7 +60,7 @@ pub(crate) async fn compute(change: &StockTransaction, only: Option<&str>) -> Re
         let store = &document.store;
         let at_ms = document.at.unwrap_or_default().timestamp_millis();
         advance(change, store, reached.entry(store.clone()).or_default(), at_ms).await?;
-        documents::posting::book(change, &document, document.movements(), PostingCause::Rebuild).await?;
+        documents::posting::book(change, &document, movements::of_document(&document), PostingCause::Rebuild).await?;
     }
     for (store, reached_ms) in &mut reached {
         advance(change, store, reached_ms, i64::MAX).await?;

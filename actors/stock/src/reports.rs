@@ -17,7 +17,6 @@ use db::filter::SqlFilter;
 use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
-use domain::stock::{PER_LINE, StockValue};
 use domain::validation::check_count;
 use domain::vat::VatRate;
 use messages::v1::exchange::ExchangedStockDocument;
@@ -26,10 +25,11 @@ use web::report::{
     PrepareReport, ReportArguments, ReportBuilder, ReportError, ReportParameter, ReportRegistry, ReportScope,
     ReportSet, ReportSpec, ReportTable,
 };
-use web::rights::Right;
 
 pub(crate) use self::revaluations::revaluations_by;
+use crate::rights::ViewStock;
 use crate::rows::in_stores;
+use crate::rules::{PER_LINE, StockValue};
 use crate::{Stock, StockError, catalogue, documents, ledger, setup};
 
 pub static REPORTS: ReportSet<DatabaseConnection> = ReportSet {
@@ -72,7 +72,7 @@ impl CostMethod {
 }
 
 fn stock_spec(name: &'static str) -> ReportSpec {
-    ReportSpec::new(name, &[Right::ViewStock], ReportScope::AllowedStores)
+    ReportSpec::new(name, &[ViewStock], ReportScope::AllowedStores)
 }
 
 /// Names and groups come from the index of the catalogue, so a running node brings that up to date first.

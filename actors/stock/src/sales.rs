@@ -7,8 +7,6 @@ use db::bulk::{self, UpsertSpec};
 use db::{QueryExt, SelectExt};
 use domain::numbers::NumberSet;
 use domain::receipt::ReceiptKind;
-use domain::stock::recipe::Recipes;
-use domain::stock::{MovementKey, MovementType, PER_LINE, StockMovement};
 use messages::v1::receipt::Receipt;
 use migrations::stock::stock_redated;
 use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter};
@@ -19,6 +17,8 @@ use trade::receipts::StoredReceipt;
 use crate::changed_tills::{self, ChangedTill};
 use crate::ledger::{PostingCause, StorePosting};
 use crate::rows::{from_json, to_json, unreadable, values};
+use crate::rules::recipe::Recipes;
+use crate::rules::{MovementKey, MovementType, PER_LINE, StockMovement};
 use crate::{Stock, StockTransaction, documents, setup};
 
 /// Of one transaction. Incoming receipts wait for it if the database is a file.

@@ -15,6 +15,7 @@ use web::rights::StoreScope;
 
 use crate::catalogue::{ItemFinder, ItemMatch};
 use crate::rows::values;
+use crate::rules::document::check_line;
 use crate::{Stock, StockError, StockTransaction, documents, setup};
 
 pub(crate) const BATCH_MAX: usize = 200;
@@ -80,7 +81,7 @@ fn add(
     at: DateTime<FixedOffset>,
 ) -> Result<(), ValidationError> {
     let amount = meant.each.times(scan.quantity);
-    DocumentLine::new(&meant.item, amount).check()?;
+    check_line(&DocumentLine::new(&meant.item, amount))?;
     let is_meant = |line: &DocumentLine| line.item == meant.item;
     let dated = document.lines.iter().position(|line| is_meant(line) && line.expires == meant.expires);
     let nth = dated
@@ -102,7 +103,7 @@ fn add(
     if document.kind == StockDocumentKind::Count && !scan.is_undo {
         line.counted_ms = line.counted_ms.max(Some(at.timestamp_millis()));
     }
-    line.check()?;
+    check_line(&line)?;
     check_count("lines", document.lines.len() + usize::from(nth.is_none()), LINES_MAX)?;
     if resets {
         // What was ordered or invoiced was only assumed to be there.
@@ -178,7 +179,7 @@ async fn take(
     // GS1 codes have a control character as their separator.
     let code: String = scan.code.chars().filter(|letter| !letter.is_control()).collect();
     check_text("item", code.trim(), CODE_CHARS_MAX)?;
-    DocumentLine::new("-", scan.quantity).check()?;
+    check_line(&DocumentLine::new("-", scan.quantity))?;
     let meant = finder.find(scan.code.trim()).await?.unwrap_or_else(|| ItemMatch::one(code.trim()));
     let known = db::sql("SELECT id FROM stock_scan WHERE id = $1", values![&scan.id]);
     let is_new = known.fetch_value::<String>(&change.transaction).await?.is_none();

@@ -10,9 +10,7 @@ use domain::money::Price;
 use domain::promotion::Percent;
 use domain::quantity::Quantity;
 use domain::require;
-use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind, TEXT_CHARS_MAX};
-use domain::stock::recipe::{Recipe, Recipes};
-use domain::stock::supply::MarginRule;
+use domain::stock::document::{DocumentLine, StockDocument, StockDocumentKind};
 use domain::validation::{ValidationError, check_count, check_range, check_text};
 use messages::v1::business::Directory;
 use migrations::stock::{stock_recipe, stock_store, stock_supplier, stock_terms};
@@ -20,6 +18,9 @@ use sea_orm::{ColumnTrait, DbErr, EntityTrait, QueryFilter, QuerySelect};
 use web::rights::StoreScope;
 
 use crate::rows::{KEYS_MAX, from_json, in_keys, to_json, values};
+use crate::rules::document::TEXT_CHARS_MAX;
+use crate::rules::recipe::{Recipe, Recipes};
+use crate::rules::supply::MarginRule;
 use crate::{Stock, StockError, StockTransaction, ledger, settings};
 
 const SUPPLIERS_MAX: usize = 10_000;
@@ -242,7 +243,7 @@ fn check_rules(rules: &[MarginRule]) -> Result<(), ValidationError> {
             max = 99
         );
         require!(
-            rule.ending.is_none_or(|it| (0..100_000).contains(&it.minor())),
+            rule.ending.is_none_or(|ending| (0..100_000).contains(&ending.minor())),
             "ending",
             "bad-range",
             given = rule.ending.unwrap_or_default(),
@@ -293,7 +294,7 @@ impl Stock {
     pub async fn put_terms(&self, store: &str, item: &str, terms: SupplyTerms) -> Result<(), StockError> {
         check_terms(item, &terms)?;
         let transaction = self.begin().await?.transaction;
-        let [pack, least] = [terms.pack, terms.least].map(|it| it.map(Quantity::thousandths));
+        let [pack, least] = [terms.pack, terms.least].map(|quantity| quantity.map(Quantity::thousandths));
         bulk::write(&transaction, &TERMS, values![store, item, terms.supplier, pack, least]).await?;
         Ok(transaction.commit().await?)
     }

@@ -35,7 +35,7 @@ pub(super) async fn restore(HqRestoreArgs { from, at }: HqRestoreArgs) -> anyhow
     let data = at.folder()?;
     let _claim = NodeLock::take(&data.join(DATABASE_FILE))?;
     let machine = BackupMachine::head_office(data.clone(), at.location()?);
-    let report = commands::restore(&machine, &from, WholeTill::Spared).await?;
+    let report = commands::run_restore(&machine, &from, WholeTill::Spared, &crate::rights::all()).await?;
     // Stores report what it has given since the backup.
     HeadNote::beside(&data.join(processing::FILE)).declare_restored()?;
     print!("{report}");

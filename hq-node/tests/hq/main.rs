@@ -9,6 +9,7 @@ mod export;
 mod intake;
 mod licensing;
 mod pages;
+mod rights;
 mod settings;
 mod tills;
 mod words;

@@ -22,7 +22,7 @@ use runtime::stats::ActorStatus;
 use runtime::supervisor::SupervisorOrder;
 use serde_json::{Value, json};
 use web::authentication::ApiClient;
-use web::rights::{Right, Role, StoreScope};
+use web::rights::{ChangeCatalogue, Role, StoreScope, ViewSales};
 
 const PASSWORD: &str = "correct horse battery";
 
@@ -162,8 +162,8 @@ async fn every_route_has_a_guard_and_a_refusal_names_the_right() {
         assert!(!office.get(path).send().await.unwrap().status().is_success(), "{path}");
     }
     assert_eq!(office.get("/nothing/here").send().await.unwrap().status(), StatusCode::NOT_FOUND);
-    assert!(!Role::Operator.may(Right::ViewSales) && !Role::HqAnalyst.may(Right::ChangeCatalogue));
-    assert_eq!(Role::Shop.rights(), [Right::ViewAccounts, Right::UseAccounts]);
+    assert!(!Role::Operator.may(ViewSales) && !Role::HqAnalyst.may(ChangeCatalogue));
+    assert_eq!(office.node.site().rights, hq_node::rights::all());
     office.node.shutdown().await;
 }
 

@@ -19,7 +19,6 @@ pub mod hours;
 pub mod ids;
 pub mod item;
 pub mod journal;
-pub mod ledger;
 pub mod limits;
 pub mod loyalty;
 pub mod money;

@@ -33,7 +33,7 @@ pub use check::check_all;
 pub use earn::{BirthdayWindow, EarnCondition, EarnFormula, EarnRule, Stacking, earn};
 pub use expiry::{Expiry, expires_on};
 pub use returned::{Clawback, ClawbackSplit, OriginalLine, put_back, settle, take_back};
-pub use tiers::{HeldTier, NextTier, Tier, TierBasis, TierNow, Tiers, tier};
+pub use tiers::{Tier, TierBasis, Tiers};
 
 /// The most that one rule gives for one receipt: the same limit as for an amount on a receipt.
 pub const POINTS_MAX: Money = crate::limits::AMOUNT_MAX;
@@ -196,7 +196,7 @@ pub fn programme_on(programmes: &[LoyaltyProgramme], asset: u32, day: NaiveDate)
     programmes.iter().filter(counts).max_by_key(|programme| programme.from)
 }
 
-fn days_after(day: NaiveDate, days: u32) -> NaiveDate {
+pub fn days_after(day: NaiveDate, days: u32) -> NaiveDate {
     day.checked_add_days(Days::new(u64::from(days))).unwrap_or(NaiveDate::MAX)
 }
 

@@ -91,7 +91,7 @@ impl PriceDocument {
             check_amount("rows", row.price.rounded(), AMOUNT_MAX)?;
             require!(!row.price.is_zero(), "rows", "bad-zero-price", given = row.item);
             require!(
-                seen.insert((&row.item, row.pack.as_ref().map(|it| &it.barcode))),
+                seen.insert((&row.item, row.pack.as_ref().map(|pack| &pack.barcode))),
                 "rows",
                 "bad-twice",
                 given = row.item
@@ -112,7 +112,7 @@ impl PriceDocument {
 
 /// `price` raised or lowered by a percentage from −100 to 1,000.
 pub fn changed_by(price: Price, percent: Percent) -> Option<Money> {
-    let hundredths = Some(percent.hundredths()).filter(|it| (-10_000..=100_000).contains(it))?;
+    let hundredths = Some(percent.hundredths()).filter(|value| (-10_000..=100_000).contains(value))?;
     Some(rounding::share(price.rounded(), 10_000 + hundredths, 10_000))
 }
 
@@ -161,9 +161,10 @@ impl ItemPrices {
         at: NaiveDateTime,
         is_meant: impl Fn(&PriceEntry) -> bool,
     ) -> Option<&PriceEntry> {
-        let has_begun = |it: &PriceEntry| it.from <= at || (it.is_at_once && at == wanted.at.naive_local());
-        let runs =
-            |it: &&PriceEntry| has_begun(it) && it.until.is_none_or(|until| at < until) && it.version <= wanted.version;
+        let has_begun = |entry: &PriceEntry| entry.from <= at || (entry.is_at_once && at == wanted.at.naive_local());
+        let runs = |entry: &&PriceEntry| {
+            has_begun(entry) && entry.until.is_none_or(|until| at < until) && entry.version <= wanted.version
+        };
         let ranked = self.entries.iter().filter(runs).filter(|entry| is_meant(entry)).filter_map(|entry| {
             let place = wanted.places.iter().position(|place| entry.stores.contains(*place));
             Some((Reverse(place.or(entry.stores.is_empty().then_some(usize::MAX))?), entry.from, entry.version, entry))

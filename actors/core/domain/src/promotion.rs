@@ -241,7 +241,9 @@ impl PromotionRules {
     /// Those for this store, whatever their time.
     pub fn of_store<'a>(&'a self, store: &'a StoreId) -> impl Iterator<Item = &'a Promotion> {
         let places = self.groups.places(store);
-        let is_here = move |it: &&Promotion| it.stores.is_empty() || places.iter().any(|own| it.stores.contains(*own));
+        let is_here = move |promotion: &&Promotion| {
+            promotion.stores.is_empty() || places.iter().any(|own| promotion.stores.contains(*own))
+        };
         self.promotions.iter().filter(is_here)
     }
 

@@ -15,7 +15,7 @@ pub fn to_money(decimal: Decimal) -> Money {
 }
 
 /// `parts` of `all` parts of a sum that is not negative.
-pub(crate) fn share(sum: Money, parts: i64, all: i64) -> Money {
+pub fn share(sum: Money, parts: i64, all: i64) -> Money {
     let exact = i128::from(sum.minor()) * i128::from(parts);
     let all = i128::from(all);
     Money::from_minor(i64::try_from((2 * exact + all) / (2 * all)).expect("a share is within its sum"))

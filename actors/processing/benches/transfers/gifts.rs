@@ -1,11 +1,11 @@
 //! Gift cards issued in bulk, as the head office's page does it.
 
 use domain::ids::OperatorNumber;
-use domain::ledger::{AccountId, AccountKind, OperationId};
 use domain::loyalty::gift::gift_number;
 use domain::tender::Wallet;
 use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
 use processing::machine::root::{DeskAction, DeskRequest, Root};
+use processing::rules::ledger::{AccountId, AccountKind, OperationId};
 use runtime::clock::Clock;
 
 use crate::server::ASSET;

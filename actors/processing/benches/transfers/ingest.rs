@@ -6,8 +6,6 @@ use std::time::{Duration, Instant};
 
 use chrono::NaiveDate;
 use domain::ids::{OperatorNumber, ReceiptId};
-use domain::ledger::OperationId;
-use domain::ledger::transfer::LedgerTime;
 use domain::money::Money;
 use domain::receipt::account::{Lot, MovementKind};
 use domain::tender::Wallet;
@@ -23,6 +21,8 @@ use processing::machine::wire::{RootRequest, RootResponse, ToRoot, WantTarget};
 use processing::machine::{InputTime, LedgerMachine};
 use processing::root_client::AccountsSyncRpc;
 use processing::root_side::root_router;
+use processing::rules::ledger::OperationId;
+use processing::rules::ledger::transfer::LedgerTime;
 use runtime::clock::Clock;
 
 use crate::{number, per_mille, root_in, timed};

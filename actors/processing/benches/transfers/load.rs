@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use domain::ledger::transfer::{Transfer, TransferCode};
-use domain::ledger::{AccountId, AccountKind, OperationId, ResultCode};
+use processing::rules::ledger::transfer::{Transfer, TransferCode};
+use processing::rules::ledger::{AccountId, AccountKind, OperationId, ResultCode};
 
 use crate::client::Client;
 use crate::server::{ASSET, Server, TOKEN, wallet};

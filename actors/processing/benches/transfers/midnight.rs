@@ -4,11 +4,11 @@ use std::time::{Duration, Instant};
 
 use chrono::DateTime;
 use domain::ids::OperatorNumber;
-use domain::ledger::transfer::LotTerms;
-use domain::ledger::{AccountId, AccountKind, OperationId};
 use domain::tender::Wallet;
 use processing::machine::customer::{Customer, CustomerWallet};
 use processing::machine::root::{DeskAction, DeskRequest, Root};
+use processing::rules::ledger::transfer::LotTerms;
+use processing::rules::ledger::{AccountId, AccountKind, OperationId};
 use runtime::clock::Clock;
 
 use crate::{number, per_mille, root_in};

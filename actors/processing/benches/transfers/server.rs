@@ -6,12 +6,12 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use domain::ledger::{AccountId, AccountKind};
 use domain::tender::Wallet;
 use processing::ledger_writer::{LedgerFactory, LedgerHandle, LedgerWriter};
 use processing::machine::customer::{Customer, CustomerWallet};
 use processing::machine::root::{Root, RootPolicy};
 use processing::port;
+use processing::rules::ledger::{AccountId, AccountKind};
 use runtime::clock::Clock;
 use runtime::node::Tree;
 use runtime::spec::{ChildSpec, Strategy};

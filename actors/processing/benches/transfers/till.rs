@@ -5,7 +5,6 @@ use std::time::{Duration, Instant};
 
 use chrono::NaiveDate;
 use domain::ids::{OperatorNumber, ReceiptId};
-use domain::ledger::OperationId;
 use domain::money::Money;
 use domain::tender::Wallet;
 use link::apply::{Peer, PeerRole};
@@ -16,6 +15,7 @@ use processing::machine::root::{self, DeskAction, DeskRequest, Root};
 use processing::machine::subordinate::{Subordinate, SubordinatePolicy};
 use processing::root_client::RootClient;
 use processing::root_side::{LocalConnection, root_router};
+use processing::rules::ledger::OperationId;
 use processing::store_side::RootSync;
 use runtime::clock::Clock;
 use runtime::node::Tree;

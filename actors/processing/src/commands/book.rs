@@ -11,7 +11,6 @@ use anyhow::Context;
 use db::database::{Database, Location};
 use db::trail::TrailAction;
 use db::{QueryExt, SelectExt};
-use domain::ledger::transfer::LedgerTime;
 use migrations::processing::account_block;
 use program::hq_location::HqLocation;
 use runtime::clock::Clock;
@@ -25,6 +24,7 @@ use crate::head_note::HeadNote;
 use crate::host::{BlockSealer, BookLoader, SealedBlock};
 use crate::machine::root::{Root, RootPolicy};
 use crate::machine::{InputTime, ROOT, day_of};
+use crate::rules::ledger::transfer::LedgerTime;
 use crate::store::export::{ExportError, export as write_export, verify_export};
 use crate::store::verify::{VerifiedBook, VerifyError, verify};
 use crate::store::{Block, BookStore, DatabaseStore};
@@ -137,9 +137,7 @@ where
         }
         Location::Postgres(url) => {
             let queue = LeaseCandidate { url, holder: format!("the command of process {}", std::process::id()) };
-            let turn = queue.take_now().await.context("the account book cannot be opened")?;
-            let turn = turn
-                .map_err(|holder| anyhow::anyhow!("{holder} is using the account book: stop it, or use its pages"))?;
+            let turn = queue.take_now().await.context("the account book cannot be opened")??;
             let done = change_in(at, &turn.store(), &clock, None, work, actions).await;
             turn.release().await;
             done

@@ -1,7 +1,6 @@
 //! Changes to a customer: registration, cards, wallets, and requests that need a second person.
 
 use domain::ids::OperatorNumber;
-use domain::ledger::{AccountId, OperationId};
 use domain::tender::Wallet;
 
 use super::notation::OtherCurrency;
@@ -9,6 +8,7 @@ use super::words::{BadAmount, decimal, signed_amount, wallet_of};
 use crate::machine::customer::{Card, CardState, Customer, CustomerWallet};
 use crate::machine::root::{DeskAction, DeskError, DeskOutcome, DeskRequest, PeopleError, RequestState, Root};
 use crate::machine::{InputTime, ROOT};
+use crate::rules::ledger::{AccountId, OperationId};
 
 pub const NAME_BYTES_MAX: usize = 200;
 

@@ -3,7 +3,6 @@
 //! Each card is a customer of its own with one wallet. Anyone who knows the number can spend the money.
 
 use domain::ids::OperatorNumber;
-use domain::ledger::{AccountId, AccountKind, LotTerms};
 use domain::loyalty::gift::{PREFIX_DIGITS_MAX, gift_number};
 use domain::tender::Wallet;
 use rand::RngExt as _;
@@ -14,6 +13,7 @@ use super::words::{BadAmount, MONEY_ASSET, amount, new_operation};
 use crate::machine::InputTime;
 use crate::machine::customer::{Customer, CustomerWallet};
 use crate::machine::root::{DeskAction, DeskError, DeskRequest, PeopleError, Root};
+use crate::rules::ledger::{AccountId, AccountKind, LotTerms};
 
 /// Limit per batch.
 pub const CARDS_MAX: usize = 10_000;

@@ -7,7 +7,6 @@ mod columns;
 mod file;
 
 use domain::ids::OperatorNumber;
-use domain::ledger::{LotTerms, NEVER};
 use domain::require;
 use domain::tender::Wallet;
 use domain::validation::ValidationError;
@@ -21,7 +20,8 @@ use super::words::{MONEY_ASSET, amount_text, birthday_text, decimal, masked, new
 use crate::machine::customer::{CARDS_MAX, Customer, CustomerWallet};
 use crate::machine::root::{DeskAction, Root};
 use crate::machine::{InputTime, hash};
-pub use columns::{CustomerField, column_and_field};
+use crate::rules::ledger::{LotTerms, NEVER};
+pub use columns::{ColumnMappingError, CustomerField, column_and_field};
 pub use file::{CustomerEntry, FILE_BYTES_MAX, ImportChoices, read};
 
 /// Most bad rows, and most changes of new and of known customers, that a report lists.

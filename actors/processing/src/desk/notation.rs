@@ -4,7 +4,6 @@
 //! accounts, and tills of every release use it. So it means "the chain's money", and only its name follows the business.
 
 use domain::country::{Currency, PhoneFormat};
-use domain::ledger::AccountId;
 use domain::loyalty::phone;
 use domain::tender::Wallet;
 use messages::v1::business::Directory;
@@ -14,6 +13,7 @@ use web::texts::Localizer;
 
 use super::words::{MONEY_ASSET, wallet_of, wallet_word};
 use crate::machine::customer::Customer;
+use crate::rules::ledger::AccountId;
 
 /// The code of the currency until the business is set up.
 const FIRST_CURRENCY: &str = "RUB";

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use domain::ledger::{AccountId, AccountKind, NEVER, TransferId};
 use messages::v1::business::Directory;
 use runtime::clock::Clock;
 use web::report::{ReportBuilder, ReportTable};
@@ -14,6 +13,7 @@ use crate::machine::customer::{Card, Customer, kind_of};
 use crate::machine::root::views::{AccountTotals, BudgetNow, LotNow, OpenHold, SpendingRight, WalletNow};
 use crate::machine::root::{Alert, DeskAction, PeerStanding, PendingApproval, RequestState, Root};
 use crate::machine::{InputTime, NodeId};
+use crate::rules::ledger::{AccountId, AccountKind, NEVER, TransferId};
 use crate::statement::StatementLine;
 
 /// Names of stores by number.

@@ -1,8 +1,6 @@
 //! Parsing and formatting of account names, amounts and dates for pages, commands and the REST API.
 
 use chrono::{DateTime, NaiveDate, NaiveDateTime};
-use domain::ledger::transfer::Day;
-use domain::ledger::{AccountId, AccountKind, NEVER, OperationId, TransferCode};
 use domain::limits::AMOUNT_MAX;
 use domain::money::Money;
 use domain::tender::Wallet;
@@ -13,6 +11,8 @@ use web::texts::{Language, Localizer};
 
 use crate::machine::customer::{CardState, Customer, CustomerWallet};
 use crate::machine::day_of;
+use crate::rules::ledger::transfer::Day;
+use crate::rules::ledger::{AccountId, AccountKind, NEVER, OperationId, TransferCode};
 
 /// The asset of all wallets of money, in whatever currency the chain trades: see [`super::notation`].
 pub const MONEY_ASSET: u32 = 643;

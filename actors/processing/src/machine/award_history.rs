@@ -6,11 +6,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use domain::ledger::transfer::{Day, Transfer, TransferCode};
-use domain::ledger::{AccountId, AccountKind};
 use serde::{Deserialize, Serialize};
 
 use super::book::{AccountBook, space};
+use crate::rules::ledger::transfer::{Day, Transfer, TransferCode};
+use crate::rules::ledger::{AccountId, AccountKind};
 
 /// Campaigns tracked per customer. The one with the oldest award is dropped first.
 pub const CAMPAIGNS_MAX: usize = 32;

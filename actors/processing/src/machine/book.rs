@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use domain::ledger::transfer::{Posting, ResultCode, Transfer};
-use domain::ledger::{Account, AccountId, Ledger};
 use messages::codec::{from_body, to_body};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::InputTime;
+use crate::rules::ledger::transfer::{Posting, ResultCode, Transfer};
+use crate::rules::ledger::{Account, AccountId, Ledger};
 use crate::store::{StateRow, StoreError};
 
 /// Key spaces of rows. The numbers are stored in books: never reuse one.
@@ -104,7 +104,7 @@ impl AccountBook {
     }
 
     /// Release a hold that has timed out.
-    pub fn expire(&mut self, hold: domain::ledger::TransferId, now: InputTime) {
+    pub fn expire(&mut self, hold: crate::rules::ledger::TransferId, now: InputTime) {
         self.ledger.expire(hold, now.moment, &mut self.postings);
     }
 

@@ -2,8 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use domain::ledger::transfer::Day;
-use domain::ledger::{AccountId, AccountKind};
 use domain::loyalty::phone;
 use domain::tender::Wallet;
 use schemars::JsonSchema;
@@ -11,6 +9,8 @@ use serde::{Deserialize, Serialize};
 
 use super::NodeId;
 use super::subordinate::till::PROVISIONAL;
+use crate::rules::ledger::transfer::Day;
+use crate::rules::ledger::{AccountId, AccountKind};
 
 /// Most cards and phones of one customer.
 pub const CARDS_MAX: usize = 32;

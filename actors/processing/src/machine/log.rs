@@ -1,8 +1,6 @@
 //! The two logs between a store and the root: documents up, entries down, each numbered and chained by its writer.
 
 use domain::ids::{OperatorNumber, ReceiptId};
-use domain::ledger::transfer::{Day, Transfer};
-use domain::ledger::{AccountId, OperationId};
 use messages::codec::{BodyError, from_body};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -10,6 +8,8 @@ use serde::{Deserialize, Serialize};
 use super::award_history::AwardHistory;
 use super::customer::Customer;
 use super::{InputTime, NodeId};
+use crate::rules::ledger::transfer::{Day, Transfer};
+use crate::rules::ledger::{AccountId, OperationId};
 
 /// Hash over an entry and all before it in its log.
 pub type LogHash = [u8; 32];

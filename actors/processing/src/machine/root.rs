@@ -22,8 +22,6 @@ pub mod views;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use domain::ledger::transfer::{Day, Transfer};
-use domain::ledger::{AccountId, AccountKind, OperationId};
 use messages::codec::to_body;
 use serde::{Deserialize, Serialize};
 
@@ -34,6 +32,8 @@ use super::log::{LogEnd, LogRange, RootNotice};
 use super::subordinate::Mutant;
 use super::wire::RootReply;
 use super::{InputTime, LedgerMachine, NodeId};
+use crate::rules::ledger::transfer::{Day, Transfer};
+use crate::rules::ledger::{AccountId, AccountKind, OperationId};
 use crate::store::{StateRow, StoreError};
 
 pub use desk::{DeskAction, DeskError, DeskOutcome, DeskRequest, PendingApproval, RequestState};
@@ -398,12 +398,16 @@ impl Root {
     }
 
     /// Post raw transfers, for clients that apply their own rules.
-    pub fn post_plain(&mut self, transfers: &[Transfer], now: InputTime) -> Vec<domain::ledger::transfer::ResultCode> {
+    pub fn post_plain(
+        &mut self,
+        transfers: &[Transfer],
+        now: InputTime,
+    ) -> Vec<crate::rules::ledger::transfer::ResultCode> {
         self.book.post(transfers, now)
     }
 
     /// Post a movement made by the root or by a store.
-    fn post(&mut self, transfer: Transfer, now: InputTime) -> domain::ledger::transfer::ResultCode {
+    fn post(&mut self, transfer: Transfer, now: InputTime) -> crate::rules::ledger::transfer::ResultCode {
         for account in [transfer.debit, transfer.credit] {
             if account.kind() == Some(AccountKind::Expense) {
                 self.campaign(account);

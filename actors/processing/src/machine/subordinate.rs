@@ -16,8 +16,6 @@ pub mod till;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use domain::ledger::transfer::{Day, IMPORTED, Transfer, TransferCode, VOID_PENDING};
-use domain::ledger::{AccountId, AccountKind, OperationId, TransferId};
 use messages::codec::to_body;
 use serde::{Deserialize, Serialize};
 
@@ -28,6 +26,8 @@ use super::book::{AccountBook, account_of, log_key, number_of, read, space};
 use super::customer::{Customer, CustomerIndex};
 use super::log::{LogEnd, LogEntry, OriginStamp, StoreAction, StoreDocument};
 use super::{InputTime, LedgerMachine, NodeId};
+use crate::rules::ledger::transfer::{Day, IMPORTED, Transfer, TransferCode, VOID_PENDING};
+use crate::rules::ledger::{AccountId, AccountKind, OperationId, TransferId};
 use crate::store::{StateRow, StoreError};
 
 /// Acknowledged log entries that stay in memory, in case the root is restored from a backup.

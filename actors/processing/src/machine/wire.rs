@@ -3,12 +3,12 @@
 //! The store asks and the root answers, so the root never connects to a store. Normally `Push` is answered by `Downs`
 //! and `Ack`. After startup or a mismatch they exchange `Hello`, `Welcome` with a single-use nonce, and `LogSync`.
 
-use domain::ledger::AccountId;
 use messages::codec::{BodyError, from_body, to_body};
 use serde::{Deserialize, Serialize};
 
 use super::NodeId;
 use super::log::{LogEnd, LogEntry, LogHash};
+use crate::rules::ledger::AccountId;
 
 /// Most entries of one log in one message.
 pub const ENTRIES_MAX: usize = 256;

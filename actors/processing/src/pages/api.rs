@@ -18,7 +18,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::json;
 use web::page::Page;
-use web::rights::{Right, ViewAccounts};
+use web::rights::ViewAccounts;
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, get};
 
@@ -43,7 +43,7 @@ const LINES_MAX: usize = 100;
 type ApiResult<T> = Result<JsonResponse<T>, ApiError>;
 
 pub(super) fn routes() -> Vec<GuardedRoute> {
-    let view = Some(Right::ViewAccounts);
+    let view = Some(ViewAccounts);
     let own = [
         get("/api/accounts/openapi.json", view, openapi, "This description.")
             .documented(|operation| operation.status("200", "This description.")),

@@ -1,7 +1,5 @@
 //! One customer: cards, wallets with all their parts, what stores may still spend, merges, and a wallet's statement.
 
-use domain::ledger::AccountId;
-use domain::loyalty::TierNow;
 use domain::money::Money;
 use domain::tender::Wallet;
 use serde::Deserialize;
@@ -9,7 +7,7 @@ use web::forms::FormData;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
-use web::rights::{ChangeAccounts, Right, ViewAccounts};
+use web::rights::ViewAccounts;
 use web::texts::Localizer;
 
 use super::{
@@ -22,6 +20,9 @@ use crate::desk::words::{BadMoment, birthday_text, moment, operation_of, wallet_
 use crate::machine::customer::Customer;
 use crate::machine::root::Merge;
 use crate::machine::root::views::WalletNow;
+use crate::rights::ChangeAccounts;
+use crate::rules::ledger::AccountId;
+use crate::rules::tiers::TierNow;
 use crate::statement::StatementQuery;
 
 /// Movements shown on a page.
@@ -90,7 +91,7 @@ async fn shown<R>(page: &Page<R, AccountsState>, owner: &str, query: &CustomerQu
     let l10n = &page.l10n;
     let seen = seen(page, owner).await?;
     let path = customer_path(seen.customer.owner);
-    let may_change = page.may(Right::ChangeAccounts) && !seen.customer.erased;
+    let may_change = page.may(ChangeAccounts) && !seen.customer.erased;
     let tier = (page.tier)(seen.customer.clone()).await.map_err(HttpError::internal)?;
     let mut sections = vec![facts(l10n, &seen, tier.as_ref())];
 

@@ -1,19 +1,22 @@
 //! All customers: a search, sums of their money and points, and a form for a new one.
 
-use domain::ledger::AccountKind;
+use actix_web::web::Query;
 use domain::money::Money;
 use domain::tender::Wallet;
+use serde::Deserialize;
 use web::address::escaped;
-use web::forms::{FieldKind, Form, FormData, button, text};
+use web::body::FormBody;
+use web::forms::lenient::Lenient;
+use web::forms::{FieldKind, Form, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
-use web::rights::{ChangeAccounts, Right, ViewAccounts};
+use web::rights::ViewAccounts;
 use web::texts::Localizer;
 
 use super::{
-    AccountsState, ListQuery, PATH, SCANNED_AT_ONCE, against, change, customer_path, field, field_value, file,
-    flash_for, list, list_localizer, log, query_root, render,
+    AccountsState, ListQuery, PATH, SCANNED_AT_ONCE, against, change, customer_path, field, file, filled, flash_for,
+    list, list_localizer, log, query_root, render,
 };
 use crate::desk::changes::{ChangeError, NewCustomer, open};
 use crate::desk::notation::Notation;
@@ -22,6 +25,8 @@ use crate::desk::words::{MONEY_ASSET, birthday};
 use crate::machine::customer::{Customer, CustomerWallet};
 use crate::machine::root::RequestState;
 use crate::recovery::DeskChange;
+use crate::rights::ChangeAccounts;
+use crate::rules::ledger::AccountKind;
 use serde_json::Value;
 
 /// Most customers that a search finds.
@@ -57,14 +62,11 @@ async fn found<R>(page: &Page<R, AccountsState>, text: &str) -> Result<Vec<Custo
     Ok(found)
 }
 
-pub(super) async fn page(
-    page: Page<ViewAccounts, AccountsState>,
-    query: actix_web::web::Query<ListQuery>,
-) -> HttpResult {
-    shown(&page, &query, flash_for(&page.l10n, &query.done)).await
+pub(super) async fn page(page: Page<ViewAccounts, AccountsState>, query: Query<ListQuery>) -> HttpResult {
+    draw(&page, &query, flash_for(&page.l10n, &query.done)).await
 }
 
-async fn shown<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash) -> HttpResult {
+async fn draw<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let found = found(page, &query.q).await?;
     let made = tables::customers(&list_localizer(l10n, &query.format), Notation::of(&page.site.directory()), &found);
@@ -93,13 +95,13 @@ async fn shown<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash
     let search = field(l10n, "q", "customers-search", FieldKind::Search).optional().with(&query.q);
     customers.filter = Some(Form::get(PATH, vec![search], l10n.tr("search")));
     customers = customers.files(&format!("{PATH}?q={}", escaped(&query.q)));
-    if page.may(Right::ChangeAccounts) {
+    if page.may(ChangeAccounts) {
         customers.forms.push(new_customer(l10n));
     }
     let kinds = list(l10n, "sums-title", &tables::sums(l10n, Notation::of(&page.site.directory()), &sums), "sums-none");
     // What waits for this visitor's decision comes first.
     let mut sections = Vec::new();
-    if waiting > 0 && page.may(Right::ChangeAccounts) {
+    if waiting > 0 && page.may(ChangeAccounts) {
         let me = page.principal.name.clone();
         let (others, names) = query_root(page, move |root, _| {
             let others =
@@ -128,28 +130,42 @@ fn new_customer(l10n: &Localizer) -> Form {
     ])
 }
 
-fn wanted(sent: &FormData) -> Result<NewCustomer, ChangeError> {
-    let is_checked = |name: &str| text(sent, name) == "true";
+#[derive(Deserialize)]
+pub(super) struct NewCustomerForm {
+    name: String,
+    card: String,
+    phone: String,
+    birthday: String,
+    brought_by: String,
+    points: String,
+    asset: String,
+    prepaid: String,
+}
+
+fn parse_customer(sent: &NewCustomerForm) -> Result<NewCustomer, ChangeError> {
     let held = |wallet, asset| CustomerWallet { wallet, asset, limit: 0 };
     let mut wallets = Vec::new();
-    if is_checked("points") {
-        let asset = text(sent, "asset").parse().ok().filter(|asset| *asset > 0);
+    if sent.points == "true" {
+        let asset = sent.asset.parse().ok().filter(|asset| *asset > 0);
         wallets.push(held(Wallet::Points, asset.ok_or(ChangeError::Asset)?));
     }
-    if is_checked("prepaid") {
+    if sent.prepaid == "true" {
         wallets.push(held(Wallet::Prepaid, MONEY_ASSET));
     }
     Ok(NewCustomer {
-        name: text(sent, "name").to_owned(),
-        numbers: ["card", "phone"].iter().filter_map(|name| field_value(sent, name)).map(str::to_owned).collect(),
-        birthday: field_value(sent, "birthday").map(|text| birthday(text).ok_or(ChangeError::Birthday)).transpose()?,
-        brought_by: field_value(sent, "brought_by").map(str::to_owned),
+        name: sent.name.clone(),
+        numbers: filled(&sent.card).into_iter().chain(filled(&sent.phone)).map(str::to_owned).collect(),
+        birthday: filled(&sent.birthday).map(|text| birthday(text).ok_or(ChangeError::Birthday)).transpose()?,
+        brought_by: filled(&sent.brought_by).map(str::to_owned),
         wallets,
     })
 }
 
-pub(super) async fn add(page: Page<ChangeAccounts, AccountsState>, sent: web::body::FormBody<FormData>) -> HttpResult {
-    let opened = match wanted(&sent) {
+pub(super) async fn add(
+    page: Page<ChangeAccounts, AccountsState>,
+    FormBody(sent): FormBody<Lenient<NewCustomerForm>>,
+) -> HttpResult {
+    let opened = match parse_customer(&sent) {
         Ok(wanted) => change(&page, Vec::new(), move |root, now| open(root, wanted, now)).await,
         Err(error) => Err(against(&page.l10n, &error)),
     };
@@ -160,6 +176,6 @@ pub(super) async fn add(page: Page<ChangeAccounts, AccountsState>, sent: web::bo
             log::write(&page, &owner.to_string(), &Value::Null, &record, redo).await;
             Ok(redirect(&format!("{}?done=saved", customer_path(owner))))
         }
-        Err(refusal) => shown(&page, &ListQuery::default(), Flash::refused(refusal, sent.into_inner())).await,
+        Err(refusal) => draw(&page, &ListQuery::default(), Flash::refused(refusal, sent.pairs)).await,
     }
 }

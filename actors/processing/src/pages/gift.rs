@@ -5,29 +5,30 @@
 
 use std::collections::BTreeSet;
 
+use actix_web::web::Query;
+use domain::money::plain_amount;
+use serde::Deserialize;
 use web::address::escaped;
-use web::forms::{ACTION, FieldKind, Form, FormData, button, text};
+use web::body::FormBody;
+use web::forms::lenient::Lenient;
+use web::forms::{FieldKind, Form, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::{ReportCell, ReportColumn, ReportTable, export};
-use web::rights::{ChangeAccounts, Right, ViewAccounts};
+use web::rights::ViewAccounts;
 use web::texts::Localizer;
 
-use super::{
-    AccountsState, ListQuery, SCANNED_AT_ONCE, against, by, field, flash_for, query_root, render, typed_amount,
-};
+use super::{AccountsState, ListQuery, SCANNED_AT_ONCE, against, by, field, flash_for, query_root, render};
 use crate::desk::gift::{CARDS_AT_ONCE, GiftCardBatch, NAME, block, check_label, issue, random};
 use crate::desk::{english, tables};
 use crate::recovery::{DeskChange, actions_of_gift_cards};
+use crate::rights::ChangeAccounts;
 
 pub(super) const PATH: &str = "/accounts/gift";
 
-pub(super) async fn page(
-    page: Page<ViewAccounts, AccountsState>,
-    query: actix_web::web::Query<ListQuery>,
-) -> HttpResult {
-    shown(&page, flash_for(&page.l10n, &query.done)).await
+pub(super) async fn page(page: Page<ViewAccounts, AccountsState>, query: Query<ListQuery>) -> HttpResult {
+    draw(&page, flash_for(&page.l10n, &query.done)).await
 }
 
 async fn labels<R>(page: &Page<R, AccountsState>) -> Result<BTreeSet<String>, HttpError> {
@@ -42,12 +43,12 @@ async fn labels<R>(page: &Page<R, AccountsState>) -> Result<BTreeSet<String>, Ht
     Ok(labels)
 }
 
-async fn shown<R>(page: &Page<R, AccountsState>, flash: Flash) -> HttpResult {
+async fn draw<R>(page: &Page<R, AccountsState>, flash: Flash) -> HttpResult {
     let labels: Vec<String> = labels(page).await?.into_iter().collect();
     let rows = labels.iter().map(|label| vec![ReportCell::Text(label.clone())]).collect();
     let made = ReportTable { columns: vec![ReportColumn::text("batch")], rows };
     let l10n = &page.l10n;
-    let may_change = page.may(Right::ChangeAccounts);
+    let may_change = page.may(ChangeAccounts);
     let file = |row: usize| {
         let label = labels.get(row).filter(|_| may_change)?;
         Some(format!("{PATH}/numbers?q={}&format=csv", escaped(label)))
@@ -87,15 +88,28 @@ fn forms(l10n: &Localizer) -> Vec<Form> {
     ]
 }
 
+/// The form that blocks a card sends only `number`. The other fields describe a new batch.
+#[derive(Deserialize)]
+pub(super) struct GiftCardForm {
+    #[serde(rename = "do")]
+    action: String,
+    number: String,
+    label: String,
+    prefix: String,
+    count: String,
+    value: String,
+    valid_days: String,
+}
+
 pub(super) async fn change(
     page: Page<ChangeAccounts, AccountsState>,
-    sent: web::body::FormBody<FormData>,
+    FormBody(sent): FormBody<Lenient<GiftCardForm>>,
 ) -> HttpResult {
-    let done = match text(&sent, ACTION) {
+    let done = match sent.action.as_str() {
         // The cards are in the trail already, so the entry of the log needs none.
         "issue" => issue_all(&page, &sent).await.map(|()| Some(DeskChange::GiftCards(Vec::new()))),
         "block" => {
-            let number = text(&sent, "number").to_owned();
+            let number = sent.number.clone();
             super::change(&page, Vec::new(), move |root, _| {
                 block(root, &number).map(|()| root.owner_of_number(&number).cloned().map(DeskChange::Edited))
             })
@@ -105,17 +119,17 @@ pub(super) async fn change(
     };
     match done {
         Ok(redo) => {
-            super::log::write(&page, "gift cards", &serde_json::Value::Null, &super::log::form(&sent), redo).await;
+            super::log::write(&page, "gift cards", &serde_json::Value::Null, &super::log::form(&sent.pairs), redo)
+                .await;
             Ok(redirect(&format!("{PATH}?done=saved")))
         }
-        Err(refusal) => shown(&page, Flash::refused(refusal, sent.into_inner())).await,
+        Err(refusal) => draw(&page, Flash::refused(refusal, sent.pairs)).await,
     }
 }
 
-async fn issue_all(page: &Page<ChangeAccounts, AccountsState>, sent: &FormData) -> Result<(), HttpError> {
-    let typed = |name| text(sent, name);
-    let value = typed_amount(sent, "value");
-    let batch = GiftCardBatch::read(typed("label"), typed("prefix"), typed("count"), &value, typed("valid_days"))
+async fn issue_all(page: &Page<ChangeAccounts, AccountsState>, sent: &GiftCardForm) -> Result<(), HttpError> {
+    let value = plain_amount(&sent.value);
+    let batch = GiftCardBatch::read(&sent.label, &sent.prefix, &sent.count, &value, &sent.valid_days)
         .map_err(|error| against(&page.l10n, &error))?;
     let person = by(page);
     for (index, part) in random(batch.count).chunks(CARDS_AT_ONCE).enumerate() {
@@ -136,10 +150,7 @@ async fn issue_all(page: &Page<ChangeAccounts, AccountsState>, sent: &FormData) 
 }
 
 /// The numbers of a batch as a file.
-pub(super) async fn numbers(
-    page: Page<ChangeAccounts, AccountsState>,
-    query: actix_web::web::Query<ListQuery>,
-) -> HttpResult {
+pub(super) async fn numbers(page: Page<ChangeAccounts, AccountsState>, query: Query<ListQuery>) -> HttpResult {
     let name = format!("{NAME}{}", query.q);
     let mut cards = Vec::new();
     let mut from = Some(0);
@@ -148,8 +159,11 @@ pub(super) async fn numbers(
         let (part, further) = query_root(&page, move |root, now| {
             let (found, further) = root.named(&wanted, next, SCANNED_AT_ONCE, usize::MAX);
             let found = found.into_iter().filter(|card| card.name == wanted);
-            let with_wallet = found.map(|card| (root.wallets_now(card.owner, now.moment.day).into_iter().next(), card));
-            (with_wallet.map(|(wallet, card)| (card, wallet)).collect::<Vec<_>>(), further)
+            let with_wallet = found.map(|card| {
+                let wallet = root.wallets_now(card.owner, now.moment.day).into_iter().next();
+                (card, wallet)
+            });
+            (with_wallet.collect::<Vec<_>>(), further)
         })
         .await?;
         cards.extend(part);

@@ -1,20 +1,26 @@
 //! Pages of open holds, alerts and campaign budgets.
 
-use web::forms::{FieldKind, Form, FormData, button, text};
+use actix_web::web::Query;
+use domain::money::plain_amount;
+use serde::Deserialize;
+use web::body::FormBody;
+use web::forms::lenient::Lenient;
+use web::forms::{FieldKind, Form, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
-use web::rights::{ChangeAccounts, Right, ViewAccounts};
+use web::rights::ViewAccounts;
 use web::texts::Localizer;
 
 use super::refused::LocalizedReason;
 use super::{
-    AccountsState, ListQuery, ask, customer_path, field, field_value, file, flash_for, list, list_localizer,
-    query_root, render, typed_amount,
+    AccountsState, ListQuery, ask, customer_path, field, file, filled, flash_for, list, list_localizer, query_root,
+    render,
 };
 use crate::desk::tables::{self, StoreNames};
 use crate::desk::words::{amount, decimal};
 use crate::machine::root::views::BudgetNow;
+use crate::rights::ChangeAccounts;
 use crate::statement;
 
 pub(super) const HOLDS: &str = "/accounts/holds";
@@ -23,10 +29,7 @@ pub(super) const BUDGETS: &str = "/accounts/budgets";
 /// Most holds or alerts in a file.
 const LISTED_MAX: usize = 10_000;
 
-pub(super) async fn holds(
-    page: Page<ViewAccounts, AccountsState>,
-    query: actix_web::web::Query<ListQuery>,
-) -> HttpResult {
+pub(super) async fn holds(page: Page<ViewAccounts, AccountsState>, query: Query<ListQuery>) -> HttpResult {
     let (mut holds, wall_ms) = query_root(&page, |root, now| (root.open_holds(LISTED_MAX, now), now.wall_ms)).await?;
     let l10n = &page.l10n;
     let store = page.root.store().map_err(|error| HttpError::busy(error.message(l10n)))?;
@@ -45,10 +48,7 @@ pub(super) async fn holds(
     render(&page, &l10n.tr("holds-title"), PageLayout { tab: HOLDS, sections, ..PageLayout::default() })
 }
 
-pub(super) async fn alerts(
-    page: Page<ViewAccounts, AccountsState>,
-    query: actix_web::web::Query<ListQuery>,
-) -> HttpResult {
+pub(super) async fn alerts(page: Page<ViewAccounts, AccountsState>, query: Query<ListQuery>) -> HttpResult {
     let (alerts, names) = query_root(&page, |root, _| (root.last_alerts(LISTED_MAX), StoreNames::of(root))).await?;
     let l10n = &page.l10n;
     let names = super::names_for(&page, &query.format, names);
@@ -60,14 +60,11 @@ pub(super) async fn alerts(
     render(&page, &l10n.tr("alerts-title"), PageLayout { tab: ALERTS, sections, ..PageLayout::default() })
 }
 
-pub(super) async fn budgets(
-    page: Page<ViewAccounts, AccountsState>,
-    query: actix_web::web::Query<ListQuery>,
-) -> HttpResult {
-    budgets_shown(&page, &query, flash_for(&page.l10n, &query.done)).await
+pub(super) async fn budgets(page: Page<ViewAccounts, AccountsState>, query: Query<ListQuery>) -> HttpResult {
+    draw_budgets(&page, &query, flash_for(&page.l10n, &query.done)).await
 }
 
-async fn budgets_shown<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash) -> HttpResult {
+async fn draw_budgets<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let budgets = query_root(page, |root, _| root.budgets_now()).await?;
     let table = tables::budgets(&list_localizer(l10n, &query.format), &budgets);
@@ -75,48 +72,63 @@ async fn budgets_shown<R>(page: &Page<R, AccountsState>, query: &ListQuery, flas
         return file;
     }
     let mut section = list(l10n, "budgets-list", &table, "budgets-none").note(l10n.tr("budgets-note")).files(BUDGETS);
-    if page.may(Right::ChangeAccounts) {
+    if page.may(ChangeAccounts) {
         section.forms.push(budget_form(l10n, &budgets));
     }
     let layout = PageLayout { flash, tab: BUDGETS, sections: vec![section], ..PageLayout::default() };
     render(page, &l10n.tr("budgets-title"), layout)
 }
 
-/// Parse the programme, campaign and budget. The error is a translated message.
-fn budget_of(l10n: &Localizer, sent: &FormData) -> Result<(u32, u32, Option<i64>), String> {
-    let number = |name: &str, key: &str| {
-        let given = text(sent, name);
-        given.parse::<u32>().map_err(|_| l10n.tr_with(key, [("given", given.into())]))
+#[derive(Deserialize)]
+pub(super) struct CampaignBudgetForm {
+    asset: String,
+    campaign: String,
+    budget: String,
+}
+
+struct BudgetChange {
+    asset: u32,
+    campaign: u32,
+    budget: Option<i64>,
+}
+
+fn parse_budget(l10n: &Localizer, sent: &CampaignBudgetForm) -> Result<BudgetChange, HttpError> {
+    let number = |given: &str, key: &str| {
+        given.parse::<u32>().map_err(|_| HttpError::against_rules(l10n.tr_with(key, [("given", given.into())])))
     };
-    let most = field_value(sent, "budget").map(|_| amount(&typed_amount(sent, "budget")));
-    let most = most.transpose().map_err(|error| error.message(l10n))?;
-    Ok((number("asset", "refused-programme-number")?, number("campaign", "refused-campaign-number")?, most))
+    let budget = filled(&sent.budget).map(|typed| amount(&plain_amount(typed)));
+    Ok(BudgetChange {
+        budget: budget.transpose().map_err(|error| HttpError::against_rules(error.message(l10n)))?,
+        asset: number(&sent.asset, "refused-programme-number")?,
+        campaign: number(&sent.campaign, "refused-campaign-number")?,
+    })
 }
 
 pub(super) async fn set_budget(
     page: Page<ChangeAccounts, AccountsState>,
-    sent: web::body::FormBody<FormData>,
+    FormBody(sent): FormBody<Lenient<CampaignBudgetForm>>,
 ) -> HttpResult {
     let l10n = page.l10n;
-    let wanted = sent.clone();
+    let change = parse_budget(&l10n, &sent);
+    let pairs = sent.pairs.clone();
     let saved = ask(&page, Vec::new(), move |root, now| {
-        let (asset, campaign, most) = budget_of(&l10n, &wanted).map_err(HttpError::against_rules)?;
-        let stale = budget_form(&l10n, &root.budgets_now()).stale(&l10n, &wanted);
+        let BudgetChange { asset, campaign, budget } = change?;
+        let stale = budget_form(&l10n, &root.budgets_now()).stale(&l10n, &pairs);
         if stale.is_none() {
             root.mark_time(now);
-            root.set_budget(asset, campaign, most);
+            root.set_budget(asset, campaign, budget);
         }
         Ok(stale)
     });
     let flash = match saved.await.flatten() {
         Ok(None) => {
-            super::log::write(&page, "budgets", &serde_json::Value::Null, &super::log::form(&sent), None).await;
+            super::log::write(&page, "budgets", &serde_json::Value::Null, &super::log::form(&sent.pairs), None).await;
             return Ok(redirect(&format!("{BUDGETS}?done=saved")));
         }
         Ok(Some(stale)) => stale,
-        Err(refusal) => Flash::refused(refusal, sent.into_inner()),
+        Err(refusal) => Flash::refused(refusal, sent.pairs),
     };
-    budgets_shown(&page, &ListQuery::default(), flash).await
+    draw_budgets(&page, &ListQuery::default(), flash).await
 }
 
 fn budget_form(l10n: &Localizer, budgets: &[BudgetNow]) -> Form {

@@ -15,15 +15,15 @@ use crate::recovery::{AREA, DeskChange};
 
 /// What an administrator can change about a customer.
 pub(super) fn customer(root: &Root, owner: u64, now: InputTime) -> Value {
-    let Some(it) = root.customer(owner) else { return Value::Null };
-    let cards = it.cards.iter().map(|card| {
+    let Some(customer) = root.customer(owner) else { return Value::Null };
+    let cards = customer.cards.iter().map(|card| {
         format!("{} {} {}", masked(&card.number), card_word(card.state), card.day_max.map(decimal).unwrap_or_default())
     });
     let mut record = json!({
-        "name": it.name, "blocked": it.blocked, "birthday": it.birthday, "referred_by": it.referred_by,
+        "name": customer.name, "blocked": customer.blocked, "birthday": customer.birthday, "referred_by": customer.referred_by,
         "cards": Vec::from_iter(cards),
     });
-    if let Some(number) = &it.tax_certificate {
+    if let Some(number) = &customer.tax_certificate {
         record["tax_certificate"] = number.as_str().into();
     }
     for wallet in root.wallets_now(owner, now.moment.day) {

@@ -14,7 +14,6 @@ use web::http_error::{HttpError, HttpResult, ProblemBody};
 use web::page::Page;
 use web::page_layout::Section;
 use web::report::export;
-use web::rights::{ChangeAccounts, Right};
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, JsonResult, delete, get};
 use web::texts::Localizer;
@@ -28,6 +27,7 @@ use crate::machine::customer::Customer;
 use crate::machine::root::PeopleError;
 use crate::personal_data::{self, RECEIPTS_MAX};
 use crate::recovery::{AREA, DeskChange};
+use crate::rights::ChangeAccounts;
 use crate::statement::StatementQuery;
 
 type PersonalDataPage = Page<ChangeAccounts, AccountsState>;
@@ -139,7 +139,7 @@ async fn owner_of(page: &PersonalDataPage, number: String) -> Result<u64, HttpEr
 pub(super) fn api_routes() -> [GuardedRoute; 2] {
     const PATH: &str = "/api/accounts/customers/{number}/personal-data";
     const REFUSED: &str = "Not done; the code is one of the pages' own, such as OS-1102.";
-    let right = Some(Right::ChangeAccounts);
+    let right = Some(ChangeAccounts);
     let routes = [
         get(PATH, right, api_export, "Everything that is kept about the customer."),
         delete(PATH, right, api_erase, "Erase the customer's personal data, unless they have or owe money."),

@@ -1,6 +1,5 @@
 //! Why something was refused, in the visitor's language. Commands and programs get the rules' own English.
 
-use domain::ledger::ResultCode;
 use domain::limits::AMOUNT_MAX;
 use domain::loyalty::gift::{GiftRefusal, PREFIX_DIGITS_MAX};
 use domain::money::Money;
@@ -16,6 +15,7 @@ use crate::machine::root::desk::REASON_BYTES_MAX;
 use crate::machine::root::merges::UNMERGE_DAYS;
 use crate::machine::root::{DeskError, PeopleError};
 use crate::machine::wire::NUMBER_BYTES_MAX;
+use crate::rules::ledger::ResultCode;
 
 pub(super) trait LocalizedReason {
     fn message(&self, l10n: &Localizer) -> String;

@@ -1,10 +1,14 @@
 //! The page of requests that need a second person's approval.
 
-use web::forms::{ACTION, Form, FormData, button, text};
+use actix_web::web::Query;
+use serde::Deserialize;
+use web::body::FormBody;
+use web::forms::lenient::Lenient;
+use web::forms::{Form, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
-use web::rights::{ChangeAccounts, Right, ViewAccounts};
+use web::rights::ViewAccounts;
 use web::texts::Localizer;
 
 use super::{AccountsState, ListQuery, by, file, flash_for, list, list_localizer, log, query_root, render};
@@ -14,20 +18,18 @@ use crate::desk::tables::{self, StoreNames};
 use crate::desk::words::{operation_of, operation_text};
 use crate::machine::root::{PendingApproval, RequestState};
 use crate::recovery::DeskChange;
+use crate::rights::ChangeAccounts;
 use serde_json::json;
 
 pub(super) const PATH: &str = "/accounts/requests";
 /// Most waiting requests that are shown with their buttons.
 const WAITING_SHOWN: usize = 50;
 
-pub(super) async fn page(
-    page: Page<ViewAccounts, AccountsState>,
-    query: actix_web::web::Query<ListQuery>,
-) -> HttpResult {
-    shown(&page, &query, flash_for(&page.l10n, &query.done)).await
+pub(super) async fn page(page: Page<ViewAccounts, AccountsState>, query: Query<ListQuery>) -> HttpResult {
+    draw(&page, &query, flash_for(&page.l10n, &query.done)).await
 }
 
-async fn shown<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash) -> HttpResult {
+async fn draw<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash) -> HttpResult {
     let (requests, names) = query_root(page, |root, _| {
         let mut requests: Vec<_> = root.requests().cloned().collect();
         requests.sort_by_key(|request| std::cmp::Reverse(request.wall_ms));
@@ -65,7 +67,7 @@ pub(super) fn waiting<R>(
                 (l10n.tr("column-since"), l10n.time(request.wall_ms, clock)),
                 (l10n.tr("column-operation"), operation_text(request.operation)),
             ];
-            if page.may(Right::ChangeAccounts) {
+            if page.may(ChangeAccounts) {
                 section.forms.push(form(l10n, request, is_own));
             }
             if is_own { section.note(l10n.tr("refused-same-person")) } else { section }
@@ -85,20 +87,27 @@ fn form(l10n: &Localizer, request: &PendingApproval, is_own: bool) -> Form {
     Form::post("", PATH, buttons).hidden("operation", operation_text(request.operation))
 }
 
+#[derive(Deserialize)]
+pub(super) struct ApprovalForm {
+    #[serde(rename = "do")]
+    action: String,
+    operation: String,
+}
+
 pub(super) async fn judge(
     page: Page<ChangeAccounts, AccountsState>,
-    sent: web::body::FormBody<FormData>,
+    FormBody(sent): FormBody<Lenient<ApprovalForm>>,
 ) -> HttpResult {
     match decide(&page, &sent).await {
         Ok(()) => Ok(redirect(&format!("{PATH}?done=saved"))),
-        Err(refusal) => shown(&page, &ListQuery::default(), Flash::refused(refusal, sent.into_inner())).await,
+        Err(refusal) => draw(&page, &ListQuery::default(), Flash::refused(refusal, sent.pairs)).await,
     }
 }
 
-async fn decide(page: &Page<ChangeAccounts, AccountsState>, sent: &FormData) -> Result<(), HttpError> {
+async fn decide(page: &Page<ChangeAccounts, AccountsState>, sent: &ApprovalForm) -> Result<(), HttpError> {
     let bad = |key: &str| HttpError::bad_request(page.tr(key));
-    let operation = operation_of(text(sent, "operation")).ok_or_else(|| bad("refused-request-unnamed"))?;
-    let allow = match text(sent, ACTION) {
+    let operation = operation_of(&sent.operation).ok_or_else(|| bad("refused-request-unnamed"))?;
+    let allow = match sent.action.as_str() {
         "allow" => true,
         "refuse" => false,
         _ => return Err(bad("refused-action")),
@@ -112,8 +121,8 @@ async fn decide(page: &Page<ChangeAccounts, AccountsState>, sent: &FormData) -> 
         changes::judge(root, operation, &person, allow, now).map(|_| what)
     });
     let what = judged.await?;
-    let [before, after] =
-        ["waiting", if allow { "allowed" } else { "refused" }].map(|state| json!({ "name": what, "request": state }));
+    let before = json!({ "name": what, "request": "waiting" });
+    let after = json!({ "name": what, "request": if allow { "allowed" } else { "refused" } });
     log::write(
         page,
         &operation_text(operation),

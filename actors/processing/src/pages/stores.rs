@@ -1,10 +1,14 @@
 //! The page of stores and their rights, with the two-person forms for a lost store.
 
-use web::forms::{ACTION, FieldKind, Form, FormData, button, text};
+use actix_web::web::Query;
+use serde::Deserialize;
+use web::body::FormBody;
+use web::forms::lenient::Lenient;
+use web::forms::{FieldKind, Form, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, redirect};
-use web::rights::{ChangeAccounts, Right, ViewAccounts};
+use web::rights::ViewAccounts;
 use web::texts::Localizer;
 
 use super::{AccountsState, ListQuery, by, choices, field, file, flash_for, list, list_localizer, query_root, render};
@@ -13,17 +17,15 @@ use crate::desk::notation::Notation;
 use crate::desk::tables::{self, StoreNames};
 use crate::desk::words::{new_operation, operation_of, operation_text};
 use crate::machine::root::{DeskAction, DeskError, PeerStanding};
+use crate::rights::ChangeAccounts;
 
 pub(super) const PATH: &str = "/accounts/stores";
 
-pub(super) async fn page(
-    page: Page<ViewAccounts, AccountsState>,
-    query: actix_web::web::Query<ListQuery>,
-) -> HttpResult {
-    shown(&page, &query, flash_for(&page.l10n, &query.done)).await
+pub(super) async fn page(page: Page<ViewAccounts, AccountsState>, query: Query<ListQuery>) -> HttpResult {
+    draw(&page, &query, flash_for(&page.l10n, &query.done)).await
 }
 
-async fn shown<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash) -> HttpResult {
+async fn draw<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash) -> HttpResult {
     let (peers, leases, names, epoch, recovering, now) = query_root(page, |root, now| {
         (root.peers(), root.leases(), StoreNames::of(root), root.epoch(), root.is_recovering(), now)
     })
@@ -39,7 +41,7 @@ async fn shown<R>(page: &Page<R, AccountsState>, query: &ListQuery, flash: Flash
     let standing = tables::stores(l10n, &peers, &names, now);
     let mut stores = list(l10n, "tab-stores", &standing, "stores-none")
         .note(l10n.tr_with(note, [("epoch", epoch.to_string().into())]));
-    if page.may(Right::ChangeAccounts) && !peers.is_empty() {
+    if page.may(ChangeAccounts) && !peers.is_empty() {
         stores.forms = ["fence", "write_off"].map(|action| form(l10n, action, &peers, &names)).to_vec();
     }
     let sections = vec![stores, list(l10n, "leases-title", &made, "leases-none").files(PATH)];
@@ -62,25 +64,34 @@ fn form(l10n: &Localizer, action: &'static str, peers: &[PeerStanding], names: &
         ])
 }
 
+#[derive(Deserialize)]
+pub(super) struct StoreActionForm {
+    #[serde(rename = "do")]
+    action: String,
+    operation: String,
+    store: String,
+    reason: String,
+}
+
 pub(super) async fn change(
     page: Page<ChangeAccounts, AccountsState>,
-    sent: web::body::FormBody<FormData>,
+    FormBody(sent): FormBody<Lenient<StoreActionForm>>,
 ) -> HttpResult {
     match request(&page, &sent).await {
         Ok(()) => {
-            super::log::write(&page, "stores", &serde_json::Value::Null, &super::log::form(&sent), None).await;
+            super::log::write(&page, "stores", &serde_json::Value::Null, &super::log::form(&sent.pairs), None).await;
             Ok(redirect(&format!("{PATH}?done=asked")))
         }
-        Err(refusal) => shown(&page, &ListQuery::default(), Flash::refused(refusal, sent.into_inner())).await,
+        Err(refusal) => draw(&page, &ListQuery::default(), Flash::refused(refusal, sent.pairs)).await,
     }
 }
 
-async fn request(page: &Page<ChangeAccounts, AccountsState>, sent: &FormData) -> Result<(), HttpError> {
+async fn request(page: &Page<ChangeAccounts, AccountsState>, sent: &StoreActionForm) -> Result<(), HttpError> {
     let bad = |key: &str| HttpError::bad_request(page.tr(key));
-    let operation = operation_of(text(sent, "operation")).ok_or_else(|| bad("refused-old-page"))?;
-    let store = text(sent, "store").parse().map_err(|_| bad("refused-choose-store"))?;
-    let reason = text(sent, "reason").to_owned();
-    let what = match text(sent, ACTION) {
+    let operation = operation_of(&sent.operation).ok_or_else(|| bad("refused-old-page"))?;
+    let store = sent.store.parse().map_err(|_| bad("refused-choose-store"))?;
+    let reason = sent.reason.clone();
+    let what = match sent.action.as_str() {
         "fence" => DeskAction::Fence { store, reason },
         "write_off" => DeskAction::WriteOff { store, reason },
         _ => return Err(bad("refused-action")),

@@ -11,7 +11,6 @@ use tempfile::{NamedTempFile, TempPath};
 use tokio::io::AsyncWriteExt as _;
 use web::http_error::HttpError;
 use web::page::Page;
-use web::rights::ChangeAccounts;
 use web::texts::Localizer;
 
 use super::{AccountsState, by, change, query_root};
@@ -19,6 +18,7 @@ use crate::desk::import::{self, CustomerEntry, CustomerImportReport, FILE_BYTES_
 use crate::desk::notation::Notation;
 use crate::desk::words::as_sentence;
 use crate::recovery::AREA;
+use crate::rights::ChangeAccounts;
 
 /// Rows in one turn of the writer: a few milliseconds.
 const ROWS_AT_ONCE: usize = 250;

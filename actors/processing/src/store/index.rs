@@ -9,12 +9,12 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use domain::ledger::transfer::{POST_PENDING, VOID_PENDING};
-use domain::ledger::{Posting, ResultCode, TransferId, decode};
 use rustc_hash::FxHashMap;
 
 use super::run::{self, BuiltRun, IndexRun, RunHead};
 use super::{Block, BookStore, StoreError};
+use crate::rules::ledger::transfer::{POST_PENDING, VOID_PENDING};
+use crate::rules::ledger::{Posting, ResultCode, TransferId, decode};
 
 /// Ids of a run: about 20 MB on disk and 1.3 MB in memory.
 pub const RUN_IDS: usize = 1_000_000;

@@ -1,10 +1,9 @@
 //! One run of the index: sorted ids in pages that are read on demand. Its head stays in memory and locates the page.
 
-use domain::ledger::TransferId;
-
 use super::filter::IdFilter;
 use super::index::IndexTail;
 use super::{BookStore, StoreError};
+use crate::rules::ledger::TransferId;
 
 /// Ids on a page: one read of 10 KB finds an id.
 const PAGE_IDS: usize = 512;

@@ -6,11 +6,11 @@
 
 use std::collections::BTreeMap;
 
-use domain::ledger::{Account, AccountId, AccountKind, Ledger, OVER_LIMIT, Posting, ResultCode};
 use rustc_hash::FxHashMap;
 
 use super::index::each_posting;
 use super::{Block, BookHead, BookStore, SavedPage, StateRow, StoreError};
+use crate::rules::ledger::{Account, AccountId, AccountKind, Ledger, OVER_LIMIT, Posting, ResultCode};
 
 /// Duplicate ids are detected within a window of one to two times this size, which keeps memory bounded.
 const IDS_REMEMBERED: usize = 1_000_000;

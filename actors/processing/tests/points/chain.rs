@@ -7,7 +7,6 @@ use std::time::{Duration, Instant};
 
 use chrono::NaiveDate;
 use domain::ids::{OperatorNumber, ReceiptId};
-use domain::ledger::{AccountId, AccountKind, OperationId};
 use domain::money::Money;
 use domain::receipt::account::{Lot, MovementKind};
 use domain::tender::Wallet;
@@ -21,6 +20,7 @@ use processing::machine::root::{self, DeskAction, DeskRequest, Root};
 use processing::machine::subordinate::{Subordinate, SubordinatePolicy};
 use processing::root_client::{RootClient, RootConnection};
 use processing::root_side::{LocalConnection, root_router};
+use processing::rules::ledger::{AccountId, AccountKind, OperationId};
 use processing::store::BookStore;
 use processing::store_side::RootSync;
 use runtime::clock::Clock;

@@ -3,8 +3,8 @@
 use std::io;
 use std::net::SocketAddr;
 
-use domain::ledger::transfer::Transfer;
-use domain::ledger::{Posting, ResultCode, encode};
+use processing::rules::ledger::transfer::Transfer;
+use processing::rules::ledger::{Posting, ResultCode, encode};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};

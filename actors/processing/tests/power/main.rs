@@ -13,11 +13,11 @@ use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use client::Client;
-use domain::ledger::transfer::{Transfer, TransferCode};
-use domain::ledger::{AccountId, AccountKind, OperationId, ResultCode};
 use processing::ledger_writer::{LedgerFactory, LedgerHandle, LedgerWriter};
 use processing::machine::root::{Root, RootPolicy};
 use processing::port;
+use processing::rules::ledger::transfer::{Transfer, TransferCode};
+use processing::rules::ledger::{AccountId, AccountKind, OperationId, ResultCode};
 use runtime::clock::Clock;
 use runtime::node::Tree;
 use runtime::spec::{ChildSpec, Strategy};

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use domain::ledger::transfer::{TransferCode, VOID_PENDING};
-use domain::ledger::{Account, AccountId, AccountKind, Ledger, LedgerLot, OperationId, TransferId};
 use domain::receipt::account::MovementKind;
 use processing::machine::book::space;
 use processing::machine::log::{LogEntry, LogRange, RootNotice, StoreAction, StoreDocument};
 use processing::machine::root::{PeerStanding, Root};
 use processing::machine::subordinate::{Subordinate, SyncStatus};
+use processing::rules::ledger::transfer::{TransferCode, VOID_PENDING};
+use processing::rules::ledger::{Account, AccountId, AccountKind, Ledger, LedgerLot, OperationId, TransferId};
 
 use crate::ghost::{MONEY, POINTS};
 use crate::node::Node;

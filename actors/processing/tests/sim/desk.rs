@@ -2,12 +2,12 @@
 //! and merges. Callers repeat the same number when no answer came.
 
 use domain::ids::OperatorNumber;
-use domain::ledger::transfer::{LotTerms, NEVER};
-use domain::ledger::{AccountId, AccountKind, OperationId, TransferId};
 use domain::tender::Wallet;
 use processing::machine::InputTime;
 use processing::machine::customer::{Card, CardState, Customer, CustomerWallet};
 use processing::machine::root::{DeskAction, DeskError, DeskOutcome, DeskRequest, PeopleError, Root};
+use processing::rules::ledger::transfer::{LotTerms, NEVER};
+use processing::rules::ledger::{AccountId, AccountKind, OperationId, TransferId};
 
 use crate::ghost::{MONEY, POINTS};
 use crate::till::card_number;

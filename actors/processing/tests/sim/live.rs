@@ -7,12 +7,12 @@ use std::time::Duration;
 
 use actix::System;
 use chrono::{DateTime, FixedOffset};
-use domain::ledger::OperationId;
-use domain::ledger::transfer::Day;
 use link::requests::RequestRouter;
 use processing::machine::root::{DeskAction, PeerStanding, Root};
 use processing::machine::subordinate::{Subordinate, SyncStatus};
 use processing::root_client::RootClient;
+use processing::rules::ledger::OperationId;
+use processing::rules::ledger::transfer::Day;
 use runtime::clock::Clock;
 use tokio::sync::Notify;
 use tokio::time::Instant;

@@ -1,12 +1,12 @@
 //! A node: a machine, the writer of its blocks and a journal on a disk that fails.
 
-use domain::ledger::decode;
-use domain::ledger::transfer::{Day, LedgerTime, Posting};
 use processing::host::{BlockSealer, BookLoader};
 use processing::machine::book::log_key;
 use processing::machine::log::{LogEntry, LogRange};
 use processing::machine::{InputTime, LedgerMachine};
 use processing::pipe;
+use processing::rules::ledger::decode;
+use processing::rules::ledger::transfer::{Day, LedgerTime, Posting};
 use processing::store::Block;
 
 use crate::journal_store::JournalStore;

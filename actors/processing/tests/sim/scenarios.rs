@@ -1,7 +1,6 @@
 //! What must hold in well-known situations, each played on the machines without randomness in what is done.
 
 use domain::ids::OperatorNumber;
-use domain::ledger::{AccountId, AccountKind, OperationId};
 use domain::receipt::account::{Lot, MovementKind};
 use domain::tender::Wallet;
 use messages::v1::accounts::DeclineCode;
@@ -9,6 +8,7 @@ use processing::machine::InputTime;
 use processing::machine::customer::CardState;
 use processing::machine::root::{DeskAction, RequestState, Root};
 use processing::machine::wire::WantTarget;
+use processing::rules::ledger::{AccountId, AccountKind, OperationId};
 
 use crate::desk::{ask, wallet};
 use crate::ghost::{MONEY, POINTS};

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use domain::ledger::OperationId;
 use messages::v1::accounts::{Authorisation, Authorise, ReceiptSettlement, ReleaseHold, TillOperations};
 use processing::machine::subordinate::{Subordinate, SubordinatePolicy, SyncStatus};
 use processing::machine::wire::{RootReply, StoreMessage, ToRoot, WantTarget};
+use processing::rules::ledger::OperationId;
 use uuid::Uuid;
 
 use crate::node::{Commit, Node};

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use domain::ledger::transfer::{PENDING, Transfer, TransferCode, VOID_PENDING};
-use domain::ledger::{AccountId, OperationId};
 use messages::v1::accounts::{Authorisation, Declined};
 use processing::machine::customer::Customer;
 use processing::machine::log::{LogEntry, RootNotice, StoreAction, StoreDocument};
 use processing::machine::wire::{RootReply, StoreMessage};
+use processing::rules::ledger::transfer::{PENDING, Transfer, TransferCode, VOID_PENDING};
+use processing::rules::ledger::{AccountId, OperationId};
 
 use crate::checks::{is_customers, provisional};
 use crate::till::card_number;

@@ -1,13 +1,13 @@
 //! What nodes are made to do wrong from outside, to see that it is noticed.
 
-use domain::ledger::transfer::{IMPORTED, Transfer, TransferCode};
-use domain::ledger::{AccountId, AccountKind};
 use messages::v1::accounts::{Authorise, Identification, WalletState};
 use processing::machine::log::{RootNotice, StoreAction, StoreDocument};
 use processing::machine::root::Root;
 use processing::machine::subordinate::Subordinate;
 use processing::machine::wire::{RootReply, StoreMessage, ToRoot};
 use processing::machine::{InputTime, LedgerMachine, NodeId, derived};
+use processing::rules::ledger::transfer::{IMPORTED, Transfer, TransferCode};
+use processing::rules::ledger::{AccountId, AccountKind};
 
 use crate::world::MINUTE_MS;
 

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use chrono::NaiveDate;
 use domain::ids::{OperatorNumber, ReceiptId};
-use domain::ledger::AccountKind;
 use domain::money::Money;
 use domain::receipt::account::{Lot, MovementKind};
 use domain::tender::Wallet;
@@ -13,6 +12,7 @@ use messages::v1::accounts::{
     AccountOperation, Authorisation, Authorise, DeclineCode, ReceiptSettlement, TillOperations,
 };
 use processing::machine::date_of;
+use processing::rules::ledger::AccountKind;
 use uuid::Uuid;
 
 use crate::ghost::{MONEY, POINTS};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use domain::ledger::{Posting, TransferId};
+use processing::rules::ledger::{Posting, TransferId};
 use processing::store::export::{export, verify_export};
 use processing::store::verify::verify;
 use processing::store::{BookStore, DatabaseStore, TransferIndex};
@@ -73,7 +73,7 @@ async fn check(operations: usize) {
 }
 
 /// A node remembers ids that it may be asked for again.
-fn keep_known(mut node: Node, written: &BTreeMap<TransferId, Posting>) -> domain::ledger::Ledger {
+fn keep_known(mut node: Node, written: &BTreeMap<TransferId, Posting>) -> processing::rules::ledger::Ledger {
     let mut by_end: Vec<&Posting> = written.values().collect();
     // What ends a hold after the hold.
     by_end.sort_by_key(|posting| posting.transfer.pending != TransferId::NONE);

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use domain::ledger::{LedgerTime, TransferId};
 use processing::ledger_writer::{LedgerFactory, LedgerHandle, LedgerWriter};
 use processing::machine::{AccountBook, InputTime, LedgerMachine};
+use processing::rules::ledger::{LedgerTime, TransferId};
 use processing::store::{StateRow, StoreError};
 use runtime::clock::Clock;
 use runtime::node::{Node, Tree};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use domain::ledger::transfer::{POST_PENDING, VOID_PENDING};
-use domain::ledger::{Posting, ResultCode, TransferId};
+use processing::rules::ledger::transfer::{POST_PENDING, VOID_PENDING};
+use processing::rules::ledger::{Posting, ResultCode, TransferId};
 use processing::store::{BookStore, DatabaseStore, TransferIndex};
 
 use crate::journal_store::JournalStore;

@@ -1,6 +1,6 @@
 //! A journal on a disk that fails.
 
-use domain::ledger::Posting;
+use processing::rules::ledger::Posting;
 use processing::store::{AccountPage, Block, BookHead, StoreError};
 
 use crate::journal_store::JournalStore;

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use domain::ledger::transfer::{BALANCING, LINKED, PENDING, POST_PENDING, VOID_PENDING};
-use domain::ledger::{
+use processing::rules::ledger::transfer::{BALANCING, LINKED, PENDING, POST_PENDING, VOID_PENDING};
+use processing::rules::ledger::{
     AccountId, AccountKind, Ledger, LedgerTime, LotTerms, NEVER, OperationId, Posting, Transfer, TransferCode,
     TransferId, encode,
 };

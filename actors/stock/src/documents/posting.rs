@@ -7,7 +7,6 @@ use db::{QueryExt, bulk, counters, incidents};
 use domain::item::Item;
 use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
-use domain::stock::{self, MovementKey, PER_LINE, StockMovement, StockValue};
 use domain::validation::ValidationError;
 use domain::word::word_of;
 use domain::{require, validation_error};
@@ -20,6 +19,8 @@ use uuid::Uuid;
 use super::{answers, get, note, note_in_trail, queries, store};
 use crate::ledger::{self, ITEMS_AT_ONCE, PostingCause, StorePosting, StoredMovement};
 use crate::rows::{sum, values};
+use crate::rules::document::{check_arrival, check_open, check_posting, outstanding};
+use crate::rules::{MovementKey, MovementType, PER_LINE, StockMovement, StockValue, movements};
 use crate::sales::FRESH;
 use crate::{StockError, StockTransaction, balances, catalogue, setup};
 
@@ -52,7 +53,7 @@ pub(super) async fn post(
         }
     }
     complete(change, &mut document).await?;
-    document.check_posting(change.now, change.closed)?;
+    check_posting(&document, change.now, change.closed)?;
     if document.at.is_some_and(|at| change.now - at > AGE_MAX) {
         return Err(validation_error!("at", "bad-years-ago").into());
     }
@@ -68,7 +69,7 @@ pub(super) async fn post(
     if document.kind != StockDocumentKind::Order {
         begin_keeping(change, &document).await?;
     }
-    let mut movements = document.movements();
+    let mut movements = movements::of_document(&document);
     movements.append(&mut reversals);
     book(change, &document, movements, PostingCause::Document(document.id)).await?;
     if document.replaces != 0 {
@@ -95,14 +96,14 @@ async fn cancel(
     mut document: StockDocument,
 ) -> Result<Vec<StockMovement>, StockError> {
     check_reversal(&document, &answers(&change.transaction, document.id).await?)?;
-    document.check_open(change.closed)?;
+    check_open(&document, change.closed)?;
     document.state = DocumentState::Reversed;
     store(change, &mut document).await?;
     note(change, document.id, who, "reversed", String::new()).await?;
     note_in_trail(change, who, "reversed", &document).await?;
     let reversal = |StoredMovement { movement, .. }| {
         let key = MovementKey { line: -movement.key.line, ..movement.key };
-        StockMovement { key, quantity: -movement.quantity, kind: stock::MovementType::Reversal, cost: None, ..movement }
+        StockMovement { key, quantity: -movement.quantity, kind: MovementType::Reversal, cost: None, ..movement }
     };
     Ok(ledger::of_document(&change.transaction, document.id).await?.into_iter().map(reversal).collect())
 }
@@ -217,7 +218,7 @@ async fn check_references(change: &StockTransaction, document: &StockDocument) -
         (StockDocumentKind::Arrival, StockDocumentKind::Transfer)
             if basis.party == document.store && basis.store == *party =>
         {
-            Ok(document.check_arrival(&basis, &answers(transaction, basis.id).await?)?)
+            Ok(check_arrival(document, &basis, &answers(transaction, basis.id).await?)?)
         }
         _ => Err(validation_error!("", "bad-basis").into()),
     }
@@ -301,7 +302,7 @@ pub(crate) async fn follow_sources(
         };
         let mut taken = BTreeMap::<i64, StockValue>::new();
         for row in ledger::of_document(&change.transaction, id).await? {
-            if matches!(row.movement.kind, stock::MovementType::Dispatch | stock::MovementType::Ingredient) {
+            if matches!(row.movement.kind, MovementType::Dispatch | MovementType::Ingredient) {
                 let sum = taken.entry(row.movement.key.line / PER_LINE).or_default();
                 *sum = *sum - row.effect.value;
             }
@@ -310,9 +311,9 @@ pub(crate) async fn follow_sources(
             StockDocumentKind::Transfer => {
                 let mut arrivals = answers(&change.transaction, id).await?;
                 arrivals.sort_by_key(|arrival| arrival.at);
-                (&source.party, source.arrivals(&arrivals, &taken))
+                (&source.party, movements::of_arrivals(&source, &arrivals, &taken))
             }
-            _ => (&source.store, source.products(&taken)),
+            _ => (&source.store, movements::of_products(&source, &taken)),
         };
         if !movements.is_empty() {
             sources.extend(StorePosting::new(change, store, cause).write(movements).await?);
@@ -328,7 +329,7 @@ async fn update_basis(change: &StockTransaction, document: &StockDocument) -> Re
     }
     let mut basis = get(&change.transaction, document.basis).await?;
     store(change, &mut basis).await?;
-    let missing = basis.outstanding(&answers(&change.transaction, basis.id).await?);
+    let missing = outstanding(&basis, &answers(&change.transaction, basis.id).await?);
     if document.kind == StockDocumentKind::Arrival && document.state == DocumentState::Posted && !missing.is_empty() {
         let named: Vec<_> =
             missing.iter().take(NAMED_MAX).map(|line| format!("{} of {}", line.quantity, line.item)).collect();

@@ -42,7 +42,8 @@ fn not_deleted() -> Select<Entity> {
     Entity::find().filter(Column::State.ne(word_of(&DocumentState::Deleted)))
 }
 
-/// The partial index needs the bare column, without a bound value.
+/// Selects the orders and transfers that still wait for goods. The condition is the bare column, because a comparison
+/// with a bound value would not use the partial index.
 fn still_open() -> Select<Entity> {
     Entity::find().filter(Expr::col(Column::IsOpen))
 }
@@ -75,7 +76,7 @@ pub(crate) async fn answers(db: &dyn Executor, id: i64) -> Result<Vec<StockDocum
     find(db, in_state(DocumentState::Posted).filter(Column::Basis.eq(id)).order_by_asc(Column::Id)).await
 }
 
-/// Finds the draft that receives an order or a transfer, and is no correction.
+/// Finds the draft delivery of an order, or the draft arrival of a transfer. Drafts of corrections are left out.
 pub(super) async fn draft_answer(db: &dyn Executor, id: i64) -> Result<Option<StockDocument>, DbErr> {
     let query = in_state(DocumentState::Draft).filter(Column::Basis.eq(id)).filter(Column::Replaces.eq(0_i64));
     Ok(find(db, query).await?.pop())
@@ -93,7 +94,7 @@ pub(crate) async fn latest_correction(db: &dyn Executor, id: i64) -> Result<Opti
     Ok(find(db, not_deleted().filter(Column::Replaces.eq(id)).order_by_desc(Column::Id).limit(1)).await?.pop())
 }
 
-/// Returns the documents that this one answers or corrects, and those that answer or correct it.
+/// Returns the documents that this one is based on or corrects, and those that are based on it or correct it.
 pub(crate) async fn related(db: &dyn Executor, document: &StockDocument) -> Result<Vec<StockDocument>, DbErr> {
     let is_related = Condition::any()
         .add(Column::Id.is_in([document.basis, document.replaces]))
@@ -142,7 +143,8 @@ pub(crate) async fn count_drafts(db: &dyn Executor) -> Result<u64, DbErr> {
     in_state(DocumentState::Draft).fetch_count(db).await
 }
 
-/// Returns the number of a delivery after `since` that has the store, the supplier and the invoice of this one.
+/// Detects an invoice that is entered twice. Returns the number of a posted delivery, dated after `since`, with the same
+/// store, supplier and invoice number.
 pub(super) async fn same_invoice(
     db: &dyn Executor,
     delivery: &StockDocument,
@@ -160,12 +162,12 @@ pub(super) async fn same_invoice(
         .await
 }
 
-/// The statement is written out because an item's page runs it for each document among its movements.
+/// Returns a document's number. It uses raw SQL for speed: an item's page runs it for every document that it lists.
 pub(crate) async fn number_of(db: &dyn Executor, id: i64) -> Result<Option<i64>, DbErr> {
     db::sql("SELECT number FROM stock_document WHERE id = $1", [id.into()]).fetch_value(db).await
 }
 
-/// Returns the newest first.
+/// Lists documents without their lines, newest first.
 pub(crate) async fn summaries(
     db: &dyn Executor,
     filter: SqlFilter,
@@ -179,7 +181,7 @@ pub(crate) async fn summaries(
     db::sql(text, filter.values).fetch_rows(db).await
 }
 
-/// Returns the newest first.
+/// Lists the changes that were made to a document, newest first.
 pub(crate) async fn history(db: &dyn Executor, id: i64, limit: usize) -> Result<Vec<stock_change::Model>, DbErr> {
     stock_change::Entity::find()
         .filter(stock_change::Column::Document.eq(id))

@@ -7,11 +7,11 @@ use db::bulk::UpsertSpec;
 use db::{Executor, QueryExt};
 use domain::money::Money;
 use domain::quantity::Quantity;
-use domain::stock::{MovementEffect, MovementKey, MovementType, StockBalance, StockMovement, StockValue};
 use messages::codec::from_body;
 use sea_orm::{DbErr, FromQueryResult};
 
 use crate::rows::{unreadable, values};
+use crate::rules::{MovementEffect, MovementKey, MovementType, StockBalance, StockMovement, StockValue};
 
 pub(super) const MOVEMENT: UpsertSpec = UpsertSpec {
     key: &["store", "item", "at_ms", "till", "number", "line"],

@@ -19,7 +19,7 @@ use serde::Deserialize;
 use sheets::cell::DateOrder;
 use sheets::{DecimalMark, cell};
 use strum::VariantArray;
-use web::address::escaped;
+use web::address::with_query;
 use web::authentication::Principal;
 use web::forms::lenient::Lenient;
 use web::forms::{Choice, Field, FieldKind, FormData, choice, text};
@@ -28,7 +28,7 @@ use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::places::store_choices;
 use web::report::{ReportTable, export};
-use web::rights::Right;
+use web::rights::ChangeCatalogue;
 use web::routes::AcceptedRequest;
 use web::routes::api::EmptyObject;
 use web::texts::{Language, Localizer};
@@ -64,14 +64,6 @@ pub(super) struct StockContext {
     pub(super) view: Lenient<ViewQuery>,
     /// The page takes it, with the whole of a refused form.
     flash: Cell<Flash>,
-}
-
-/// A path with those of the parameters that are not empty.
-pub(super) fn address(path: &str, query: &[(&str, &str)]) -> String {
-    let pairs =
-        query.iter().filter(|(_, value)| !value.is_empty()).map(|(name, value)| format!("{name}={}", escaped(value)));
-    let query = pairs.collect::<Vec<_>>().join("&");
-    if query.is_empty() { path.to_owned() } else { format!("{path}?{query}") }
 }
 
 impl StockContext {
@@ -150,8 +142,7 @@ impl StockContext {
     pub(super) fn address_with(&self, name: &str, value: &str) -> String {
         let kept = self.view.pairs.iter().filter(|(of, _)| ![name, "done", "format"].contains(&of.as_str()));
         let kept = kept.filter(|(of, _)| of.bytes().all(|letter| letter.is_ascii_lowercase() || letter == b'_'));
-        let pairs: Vec<_> = kept.map(|(of, value)| (of.as_str(), value.as_str())).chain([(name, value)]).collect();
-        address(self.path, &pairs)
+        with_query(self.path, kept.map(|(of, value)| (of.as_str(), value.as_str())).chain([(name, value)]))
     }
 
     pub(super) fn current_address(&self) -> String {
@@ -290,7 +281,7 @@ impl StockContext {
             (MARGINS, "tab-margins"),
             (PERIODS, "tab-periods"),
         ];
-        let tabs = tabs.into_iter().filter(|(path, _)| *path != MARGINS || self.principal.may(Right::ChangeCatalogue));
+        let tabs = tabs.into_iter().filter(|(path, _)| *path != MARGINS || self.principal.may(ChangeCatalogue));
         let tabs = tabs.map(|(path, key)| (path, self.tr(key))).collect();
         let figures =
             figures.into_iter().map(|(name, value)| (label(&self.l10n, name), value, String::new())).collect();

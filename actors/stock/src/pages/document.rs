@@ -6,20 +6,22 @@ use domain::quantity::Quantity;
 use domain::stock::document::{DocumentLine, DocumentState, StockDocument, StockDocumentKind};
 use domain::word::word_of;
 use serde::Deserialize;
+use web::address::with_query;
 use web::forms::lenient::{Lenient, parsed};
 use web::forms::{Form, button};
 use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section};
 use web::report::{ReportBuilder, ReportCell, ReportColumn, ReportTable};
-use web::rights::{Right, ViewStock};
 
-use super::context::{StockContext, ViewQuery, address};
+use super::context::{StockContext, ViewQuery};
 use super::editor::StockDraftForm;
 use super::item::place_name;
 use super::listing::address_of;
 use super::{DOCUMENT, DOCUMENTS, ITEM, PageResult, SCAN, StockBackend, editor, label};
 use crate::catalogue::NamesByCode;
 use crate::reports::{self, LineEffect, line_effects, number};
+use crate::rights::{KeepStock, ViewStock};
+use crate::rules::document::outstanding;
 use crate::{StockError, documents, ledger, setup};
 
 /// Lines on paper; a longer document is for its file.
@@ -93,7 +95,7 @@ pub(super) async fn draw(
     let mut about = Section::new(context.tr("about"));
     about.facts = facts(context, &document).await?;
     let link = |row: usize| {
-        Some(address(ITEM, &[("item", &items[row]), ("store", &document.store)]))
+        Some(with_query(ITEM, [("item", items[row].as_str()), ("store", document.store.as_str())]))
             .filter(|_| !is_paper && !items[row].is_empty())
     };
     let mut lines = Section::new(label(&context.l10n, "lines")).table_of(
@@ -117,7 +119,7 @@ pub(super) async fn draw(
         return context.render(heading + &title(context, &document), DOCUMENTS, vec![about, lines, signatures]);
     }
     about.links = links(context, &document).await?;
-    let is_own = context.principal.may(Right::KeepStock) && context.principal.stores.has(&document.store);
+    let is_own = context.principal.may(KeepStock) && context.principal.stores.has(&document.store);
     let mut sections = vec![about, lines.files(&address_of(document.id, ""))];
     if document.state == DocumentState::Draft && is_own {
         let editor = editor::sections(context, &document, from, refused).await?;
@@ -179,12 +181,12 @@ async fn facts(context: &StockContext, document: &StockDocument) -> Result<Vec<(
 async fn links(context: &StockContext, document: &StockDocument) -> Result<Vec<(String, String)>, StockError> {
     let id = document.id.to_string();
     let mut links = Vec::new();
-    if document.state == DocumentState::Draft && context.principal.may(Right::KeepStock) {
-        links.push((context.tr("scan-by-phone"), address(SCAN, &[("id", &id)])));
+    if document.state == DocumentState::Draft && context.principal.may(KeepStock) {
+        links.push((context.tr("scan-by-phone"), with_query(SCAN, [("id", id.as_str())])));
     }
-    links.push((context.tr("paper"), address(DOCUMENT, &[("id", &id), ("view", "paper")])));
+    links.push((context.tr("paper"), with_query(DOCUMENT, [("id", id.as_str()), ("view", "paper")])));
     if document.kind == StockDocumentKind::Count || document.lines.iter().any(DocumentLine::differs) {
-        links.push((context.tr("differences"), address(DOCUMENT, &[("id", &id), ("view", "differences")])));
+        links.push((context.tr("differences"), with_query(DOCUMENT, [("id", id.as_str()), ("view", "differences")])));
     }
     for other in documents::queries::related(context.db(), document).await? {
         if visible(context, other.id).await.is_ok() {
@@ -202,7 +204,7 @@ async fn actions(context: &StockContext, document: &StockDocument, is_own: bool)
         && matches!(document.kind, StockDocumentKind::Order | StockDocumentKind::Transfer)
         && context.principal.stores.has(receiver)
     {
-        let is_open = !document.outstanding(&documents::answers(context.db(), document.id).await?).is_empty();
+        let is_open = !outstanding(document, &documents::answers(context.db(), document.id).await?).is_empty();
         buttons.extend(is_open.then(|| button("receive", context.tr("receive"))));
         let lose = button("lose", context.tr("lose")).asks(context.tr("lose-sure"));
         buttons.extend((is_open && document.kind == StockDocumentKind::Transfer).then_some(lose));
@@ -211,7 +213,7 @@ async fn actions(context: &StockContext, document: &StockDocument, is_own: bool)
         buttons.push(button("correct", context.tr("correct")));
         buttons.push(button("reverse", context.tr("reverse")).asks(context.tr("reverse-sure")));
     }
-    let may = context.principal.may(Right::KeepStock) && !buttons.is_empty();
+    let may = context.principal.may(KeepStock) && !buttons.is_empty();
     Ok(may.then(|| Form::post("", address_of(document.id, ""), buttons)))
 }
 

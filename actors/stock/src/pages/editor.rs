@@ -11,19 +11,21 @@ use serde::Deserialize;
 use serde_json::json;
 use sheets::cell;
 use strum::VariantArray;
+use web::address::with_query;
 use web::body::{BufferedBody, FormBody};
 use web::forms::lenient::{Lenient, filled_rows};
 use web::forms::{FieldKind, Form, button, choice};
 use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section, redirect};
 use web::places::store_choices;
-use web::rights::KeepStock;
 
-use super::context::{StockContext, ViewQuery, address, typed};
+use super::context::{StockContext, ViewQuery, typed};
 use super::document::StockDocumentQuery;
 use super::listing::{address_of, named};
 use super::{DOCUMENT, DOCUMENTS, LINES_FILE, PageResult, StockBackend, StockPageError, document, label, suppliers};
 use crate::catalogue::{ItemFinder, ItemMatch, NamesByCode, unit_of};
+use crate::rights::KeepStock;
+use crate::rules::document::{check_line, outstanding};
 use crate::{StockError, rows, scans, setup};
 
 const COLUMNS: [&str; 7] = ["item", "quantity", "expected", "damaged", "price", "vat_rate", "expires"];
@@ -183,7 +185,7 @@ pub(super) async fn sections(
     let codes = draft.lines.iter().skip(from).take(ROWS_SHOWN).map(|line| line.item.as_str());
     edit.html = helper(&NamesByCode::of(context.db(), codes.collect()).await?)?;
     let mut file = Section::new(context.tr("lines-file")).note(context.tr("lines-file-note"));
-    file.upload = Some(address(LINES_FILE, &[("id", &draft.id.to_string())]));
+    file.upload = Some(with_query(LINES_FILE, [("id", draft.id.to_string().as_str())]));
     Ok(vec![edit, file])
 }
 
@@ -195,7 +197,7 @@ async fn read_line(context: &StockContext, finder: &ItemFinder<'_>, row: &LineRo
     let quantity =
         context.quantity("quantity", quantity, unit)?.or((meant.each != Quantity::ONE).then_some(Quantity::ONE));
     let quantity = quantity.ok_or_else(|| validation_error!("quantity", "bad-empty"))?;
-    DocumentLine::new(&meant.item, quantity).check()?;
+    check_line(&DocumentLine::new(&meant.item, quantity))?;
     Ok(DocumentLine {
         damaged: context.quantity("damaged", damaged, unit)?.unwrap_or_default(),
         expected: context.quantity("expected", expected, unit)?,
@@ -324,7 +326,7 @@ async fn apply(
             stock.enter(who, dated(draft)).await.map(|_| address_of(id, "posted"))?
         }
         DocumentAction::Delete => {
-            stock.delete(who, id, version(form)?).await.map(|()| address(DOCUMENTS, &[("done", "deleted")]))?
+            stock.delete(who, id, version(form)?).await.map(|()| with_query(DOCUMENTS, [("done", "deleted")]))?
         }
         DocumentAction::Reverse => stock.reverse(who, id).await.map(|()| address_of(id, "reversed"))?,
         DocumentAction::Correct => address_of(stock.correct(who, id).await?.id, "correcting"),
@@ -332,8 +334,9 @@ async fn apply(
         DocumentAction::Lose if is_receiving => {
             let arrival = stock.receive(who, id).await?;
             let answers = crate::documents::answers(context.db(), id).await?;
-            let lost =
-                document.outstanding(&answers).into_iter().map(|line| DocumentLine { damaged: line.quantity, ..line });
+            let lost = outstanding(&document, &answers)
+                .into_iter()
+                .map(|line| DocumentLine { damaged: line.quantity, ..line });
             address_of(stock.enter(who, dated(StockDocument { lines: lost.collect(), ..arrival })).await?.id, "posted")
         }
         DocumentAction::Lose | DocumentAction::Unknown => return Err(StockError::Unknown.into()),

@@ -4,24 +4,25 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use actix_web::web::Query;
 use domain::quantity::Quantity;
-use domain::stock::recipe::Recipe;
-use domain::stock::{MovementEffect, MovementKey, StockBalance};
 use domain::validation_error;
 use serde::Deserialize;
 use serde_json::json;
+use web::address::with_query;
 use web::body::FormBody;
 use web::forms::lenient::{Lenient, filled_rows};
 use web::forms::{FieldKind, Form, button, choice};
 use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section};
 use web::report::{ReportBuilder, ReportTable};
-use web::rights::{KeepStock, Right, ViewStock};
 
-use super::context::{FILE_ROWS_MAX, StockContext, ViewQuery, address};
+use super::context::{FILE_ROWS_MAX, StockContext, ViewQuery};
 use super::list::unit_cost;
 use super::{DOCUMENT, ITEM, PageResult, STOCK, StockBackend, StockPageError, label};
 use crate::catalogue::{ItemFinder, NamesByCode, unit_of};
 use crate::ledger::{self, StoredMovement};
+use crate::rights::{KeepStock, ManageStock, ViewStock};
+use crate::rules::recipe::Recipe;
+use crate::rules::{MovementEffect, MovementKey, MovementType, StockBalance, StockMovement};
 use crate::setup::{self, SupplyTerms};
 use crate::{StockError, balances, documents};
 
@@ -144,7 +145,13 @@ pub(super) fn place_name(context: &StockContext, place: &str) -> String {
     if place.is_empty() { context.tr("sales-floor") } else { place.to_owned() }
 }
 
-/// The newest first, each with the stock after it.
+struct MovementRow<'a> {
+    movement: &'a StockMovement,
+    effect: MovementEffect,
+    stock_after: Quantity,
+}
+
+/// Lists the newest movement first, each with the stock after it.
 async fn movements(
     context: &StockContext,
     store: &str,
@@ -167,25 +174,24 @@ async fn movements(
     let method = context.method();
     let with_stock = found.iter().map(|row| {
         left = left - row.effect.quantity;
-        (&row.movement, row.effect, left + row.effect.quantity)
+        MovementRow { movement: &row.movement, effect: row.effect, stock_after: left + row.effect.quantity }
     });
-    let about = |movement: &domain::stock::StockMovement| match movement.kind {
-        domain::stock::MovementType::WriteOff => context.l10n.word(&movement.about),
+    let about = |movement: &StockMovement| match movement.kind {
+        MovementType::WriteOff => context.l10n.word(&movement.about),
         _ => movement.about.clone(),
     };
     let rows = ReportBuilder::new(with_stock)
-        .text("at", |it| context.time(store, it.0.key.at_ms))
-        .word("kind", |it| <&str>::from(it.0.kind));
-    let rows = rows
-        .text("number", |it| source(it.0.key))
-        .text("note", |it| [it.0.place.clone(), about(it.0)].join(" ").trim().to_owned());
-    let rows = rows
-        .quantity("change", |it| it.1.quantity)
-        .money("value_change", |it| method.of(MovementEffect::total(&it.1)).minor());
+        .text("at", |row| context.time(store, row.movement.key.at_ms))
+        .word("kind", |row| <&str>::from(row.movement.kind))
+        .text("number", |row| source(row.movement.key))
+        .text("note", |row| [row.movement.place.clone(), about(row.movement)].join(" ").trim().to_owned())
+        .quantity("change", |row| row.effect.quantity)
+        .money("value_change", |row| method.of(row.effect.total()).minor());
     let link = |row: &StoredMovement| {
-        (row.movement.key.till == 0).then(|| address(DOCUMENT, &[("id", &row.movement.key.number.to_string())]))
+        (row.movement.key.till == 0)
+            .then(|| with_query(DOCUMENT, [("id", row.movement.key.number.to_string().as_str())]))
     };
-    Ok((rows.quantity("stock", |it| it.2).table(), found.iter().map(link).collect()))
+    Ok((rows.quantity("stock", |row| row.stock_after).table(), found.iter().map(link).collect()))
 }
 
 async fn terms(
@@ -221,9 +227,7 @@ async fn terms(
     ];
     let form = Form::post(context.tr("edit"), context.current_address(), vec![button("terms", context.tr("save"))])
         .fields(fields);
-    section.forms.extend(
-        context.principal.may(if store.is_empty() { Right::ManageStock } else { Right::KeepStock }).then_some(form),
-    );
+    section.forms.extend(context.principal.may(if store.is_empty() { ManageStock } else { KeepStock }).then_some(form));
     Ok(section)
 }
 
@@ -237,11 +241,13 @@ async fn recipe(context: &StockContext, item: &str) -> Result<Section, StockErro
         (false, false) => "recipe-ahead",
     };
     let mut section = Section::new(context.tr("recipe"));
-    let names = NamesByCode::of(context.db(), recipe.parts.iter().map(|it| it.0.as_str()).collect()).await?;
+    let names = NamesByCode::of(context.db(), recipe.parts.iter().map(|(part, _)| part.as_str()).collect()).await?;
     if !recipe.parts.is_empty() {
-        let rows = ReportBuilder::new(&recipe.parts).text("item", |it| &it.0).text("name", |it| names.get(&it.0));
+        let rows =
+            ReportBuilder::new(&recipe.parts).text("item", |(part, _)| part).text("name", |(part, _)| names.get(part));
         let link = |row: usize| Some(context.address_with("item", &recipe.parts[row].0));
-        section = context.table(context.tr("recipe"), &rows.quantity("quantity", |it| it.1).table(), link);
+        section =
+            context.table(context.tr("recipe"), &rows.quantity("quantity", |(_, quantity)| *quantity).table(), link);
         section.facts.push((label(&context.l10n, "yields"), context.l10n.number(&recipe.yields.to_string())));
     }
     let columns = ["item", "quantity"].map(|name| choice(name, label(&context.l10n, name))).into();
@@ -255,7 +261,7 @@ async fn recipe(context: &StockContext, item: &str) -> Result<Section, StockErro
     let form = Form::post(context.tr("edit"), context.current_address(), vec![button("recipe", context.tr("save"))])
         .fields(fields);
     let form = form.editing(&json!({ "to_order": recipe.is_made_to_order, "yields": recipe.yields, "parts": parts }));
-    if context.principal.may(Right::ManageStock) {
+    if context.principal.may(ManageStock) {
         section.forms.push(form);
         section.html = super::editor::helper(&names)?;
     }
@@ -286,7 +292,7 @@ async fn save(context: &StockContext, query: &StockItemQuery, form: &StockItemFo
     if form.action == ItemAction::Unknown {
         return Err(StockError::Unknown.into());
     }
-    if (form.action != ItemAction::Terms || store.is_empty()) && !context.principal.may(Right::ManageStock) {
+    if (form.action != ItemAction::Terms || store.is_empty()) && !context.principal.may(ManageStock) {
         return Err(context.other_stores());
     }
     let unit = unit_of(context.db(), item).await?;

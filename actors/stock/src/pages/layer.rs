@@ -13,11 +13,11 @@ use web::http_error::HttpError;
 use web::openapi::operation::OperationPart;
 use web::page::Page;
 use web::page::relay::RelayedCause;
-use web::rights::ViewStock;
 use web::texts::Localizer;
 
 use super::{API_DOCUMENTS, API_SCANS, LINES_FILE, StockBackend, error_message};
 use crate::StockError;
+use crate::rights::ViewStock;
 
 /// It has room for an invoice of 100,000 lines.
 const BODY_BYTES_MAX: usize = 16 << 20;

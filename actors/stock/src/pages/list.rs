@@ -9,18 +9,19 @@ use domain::money::Money;
 use domain::quantity::Quantity;
 use domain::rounding::worth;
 use serde::Deserialize;
+use web::address::with_query;
 use web::forms::lenient::Lenient;
 use web::forms::{FieldKind, Form};
 use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section};
 use web::report::ReportBuilder;
-use web::rights::ViewStock;
 
-use super::context::{FILE_ROWS_MAX, StockContext, ViewQuery, address};
+use super::context::{FILE_ROWS_MAX, StockContext, ViewQuery};
 use super::{DOCUMENTS, ITEM, PageResult, STOCK, StockBackend};
 use crate::StockError;
 use crate::balances::{self, ListedItems, StoreStock};
 use crate::catalogue::{self, ItemFinder};
+use crate::rights::ViewStock;
 
 /// Words of a search that count.
 const WORDS_MAX: usize = 8;
@@ -61,7 +62,7 @@ pub(super) async fn page(
     let mut section = if kept.is_empty() && !context.wants_file() {
         figures.clear();
         let mut first = Section::new(context.tr("not-kept")).note(context.tr("not-kept-note"));
-        first.links.push((context.tr("new-document"), address(DOCUMENTS, &[("store", store), ("new", "count")])));
+        first.links.push((context.tr("new-document"), with_query(DOCUMENTS, [("store", store), ("new", "count")])));
         first
     } else if store.is_empty() && !query.q.is_empty() {
         found_items(context, &query.q).await?
@@ -114,7 +115,8 @@ pub(super) async fn searched(context: &StockContext, asked: &str) -> Result<SqlF
 async fn found_items(context: &StockContext, asked: &str) -> Result<Section, StockError> {
     let found = catalogue::search(context.db(), searched(context, asked).await?, ROWS_SHOWN + 1).await?;
     let table = ReportBuilder::new(&found).text("item", |row| &row.code).text("name", |row| &row.name).table();
-    Ok(context.table(context.tr("found-items"), &table, |row| Some(address(ITEM, &[("item", &found[row].code)]))))
+    Ok(context
+        .table(context.tr("found-items"), &table, |row| Some(with_query(ITEM, [("item", found[row].code.as_str())]))))
 }
 
 /// A page of the list, or as the error the whole of it in a file.
@@ -149,7 +151,10 @@ async fn of_store(
     }
     let title = context.l10n.tr_with("store-title", [("store", context.store_name(store).into())]);
     let link = |row: usize| {
-        Some(address(ITEM, &[("item", &found[row].item), ("store", store), ("method", &context.view.method)]))
+        Some(with_query(
+            ITEM,
+            [("item", found[row].item.as_str()), ("store", store), ("method", context.view.method.as_str())],
+        ))
     };
     let mut section = context.table(title, &table, link);
     section.links.extend(next.map(|next| (context.tr("next-page"), context.address_with("after", &next))));

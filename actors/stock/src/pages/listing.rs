@@ -8,19 +8,20 @@ use domain::word::word_of;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::VariantArray;
+use web::address::with_query;
 use web::body::{BufferedBody, FormBody};
 use web::forms::lenient::{Lenient, parsed};
 use web::forms::{FieldKind, Form, button, choice};
 use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, Section, redirect};
 use web::report::ReportBuilder;
-use web::rights::{KeepStock, Right, ViewStock};
 use web::routes::api::JsonResponse;
 
-use super::context::{FILE_ROWS_MAX, StockContext, ViewQuery, address};
+use super::context::{FILE_ROWS_MAX, StockContext, ViewQuery};
 use super::{API_DOCUMENTS, DOCUMENT, DOCUMENTS, PageResult, StockBackend, json_response, parse_json};
 use crate::documents::queries::{self, StockDocumentSummary};
 use crate::reports::number;
+use crate::rights::{KeepStock, ViewStock};
 use crate::{StockError, setup};
 
 #[derive(Deserialize)]
@@ -48,7 +49,7 @@ pub(super) struct EnteredDocument {
 }
 
 pub(super) fn address_of(id: i64, done: &str) -> String {
-    address(DOCUMENT, &[("id", &id.to_string()), ("done", done)])
+    with_query(DOCUMENT, [("id", id.to_string().as_str()), ("done", done)])
 }
 
 /// The variant with this word.
@@ -142,7 +143,7 @@ async fn draw(context: &StockContext, query: &StockDocumentsQuery) -> PageResult
         .collect();
     new.forms
         .push(Form::post("", context.current_address(), vec![button("create", context.tr("create"))]).fields(fields));
-    let new = context.principal.may(Right::KeepStock).then_some(new);
+    let new = context.principal.may(KeepStock).then_some(new);
     context.render(
         context.tr("menu-stock"),
         DOCUMENTS,

@@ -9,7 +9,6 @@ use domain::prices::{ItemPrices, PriceDocument, PriceQuery, PriceRow};
 use domain::promotion::TargetGroups;
 use domain::quantity::Quantity;
 use domain::receipt::PriceVat;
-use domain::stock::supply::MarginRule;
 use domain::validation_error;
 use domain::vat::VatRate;
 use link::datasets::read::by_keys;
@@ -30,6 +29,7 @@ use super::context::{StockContext, ViewQuery, typed};
 use super::list::unit_cost;
 use super::{MARGINS, PageResult, StockBackend, label};
 use crate::balances::{self, ItemBalance};
+use crate::rules::supply::MarginRule;
 use crate::setup::{self, MarginSettings};
 use crate::{StockError, catalogue};
 

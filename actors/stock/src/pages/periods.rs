@@ -7,6 +7,7 @@ use chrono::{Datelike, Days};
 use domain::validation_error;
 use program::directory::read_business;
 use serde::Deserialize;
+use web::address::with_query;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
 use web::forms::{Field, FieldKind, Form, button};
@@ -14,11 +15,11 @@ use web::page::Page;
 use web::page_layout::Section;
 use web::report::ReportArguments;
 use web::report::export::attachment;
-use web::rights::{ManageStock, Right, ViewStock};
 
-use super::context::{StockContext, ViewQuery, address};
+use super::context::{StockContext, ViewQuery};
 use super::{DOCUMENTS, PERIODS, PageResult, REPORTS, StockBackend, document, label};
 use crate::reports::{self, METHOD, StockPeriod};
+use crate::rights::{ManageStock, ViewStock};
 use crate::{StockError, balances, closing, documents};
 
 #[derive(Deserialize)]
@@ -86,8 +87,12 @@ pub(super) async fn report(
     if !spec.by.is_empty() {
         fields.push(context.filter("by", FieldKind::Choice(context.word_choices(spec.by.iter().copied()))));
     }
-    let of_item =
-        |row: usize| address(super::ITEM, &[("item", &table.rows[row][0].to_string()), ("store", &context.view.store)]);
+    let of_item = |row: usize| {
+        with_query(
+            super::ITEM,
+            [("item", table.rows[row][0].to_string().as_str()), ("store", context.view.store.as_str())],
+        )
+    };
     let section =
         context.table(context.l10n.word(name), &table, |row| (table.columns[0].name == "item").then(|| of_item(row)));
     let mut section =
@@ -131,13 +136,13 @@ async fn draw(context: &StockContext, query: &StockPeriodQuery) -> PageResult {
         .facts
         .push((label(&context.l10n, "closed"), closed.map_or_else(|| context.tr("none"), |day| context.l10n.day(day))));
     let mut sections = Vec::new();
-    if context.principal.may(Right::ManageStock) {
+    if context.principal.may(ManageStock) {
         let last_month = context.today() - Days::new(context.today().day().into());
         let drafts = documents::queries::count_drafts(context.db()).await?.cast_signed();
         let negative = balances::count_negative(context.db()).await?;
         let count = |(name, count): (_, i64)| (label(&context.l10n, name), context.l10n.count(count));
         state.facts.extend([("drafts", drafts), ("negative", negative)].map(count));
-        state.links.push((label(&context.l10n, "drafts"), address(DOCUMENTS, &[("state", "draft")])));
+        state.links.push((label(&context.l10n, "drafts"), with_query(DOCUMENTS, [("state", "draft")])));
         let form = Form::post("", PERIODS, vec![button("close", context.tr("close"))]);
         state.forms.push(form.fields(vec![context.field("until", FieldKind::Day).with(last_month.to_string())]));
         sections.push(document::history(context, "", 0).await?);
@@ -147,7 +152,7 @@ async fn draw(context: &StockContext, query: &StockPeriodQuery) -> PageResult {
         Field::new("currency", label(&context.l10n, "currency"), FieldKind::Text).with(own_currency.unwrap_or("RUB")),
     );
     files.forms.push(Form::get(PERIODS, fields, context.tr("download-commerceml")).hidden("format", "commerceml"));
-    let report = |name| (context.l10n.word(name), address(REPORTS, &[("report", name)]));
+    let report = |name| (context.l10n.word(name), with_query(REPORTS, [("report", name)]));
     files.links = ["turnover", "vat_sales", "vat_purchases"].map(report).into();
     context.render(context.tr("menu-stock"), PERIODS, [state, files].into_iter().chain(sections).collect())
 }
@@ -172,5 +177,5 @@ pub(super) async fn close(
 async fn close_until(context: &StockContext, form: &PeriodClosingForm) -> Result<String, StockError> {
     let day = context.day("until", &form.until)?.ok_or_else(|| validation_error!("until", "bad-empty"))?;
     context.stock().close(&context.principal.name, day).await?;
-    Ok(address(PERIODS, &[("done", "saved")]))
+    Ok(with_query(PERIODS, [("done", "saved")]))
 }

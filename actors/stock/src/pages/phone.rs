@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 use web::body::BufferedBody;
 use web::forms::lenient::Lenient;
 use web::page::Page;
-use web::rights::{KeepStock, Right};
 use web::routes::api::JsonResponse;
 use web::routes::{GuardedRoute, get};
 use web::texts::Localizer;
@@ -24,6 +23,7 @@ use super::{
 };
 use crate::StockError;
 use crate::catalogue::{self, IndexedItem, NamesByCode};
+use crate::rights::KeepStock;
 use crate::scans::{BATCH_MAX, CountScan, ScanOutcome};
 
 /// Of the catalogue, in one answer; fewer if they are long.
@@ -59,7 +59,7 @@ struct TakenScan {
 pub(super) fn assets() -> [GuardedRoute; 5] {
     macro_rules! asset {
         ($name:literal, $kind:literal) => {
-            get(concat!("/stock/", $name), Some(Right::KeepStock), |route| {
+            get(concat!("/stock/", $name), Some(KeepStock), |route| {
                 let text = || include_str!(concat!("../../assets/", $name));
                 route.to(move || async move {
                     HttpResponse::Ok().content_type(concat!($kind, "; charset=utf-8")).body(text())

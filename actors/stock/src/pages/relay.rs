@@ -15,12 +15,12 @@ use serde::Serialize;
 use web::http_error::HttpResult;
 use web::page::relay::{self, RelayHeader, RelayRefusal, RelayServer, RelayedRequest, RelayedResponse};
 use web::page::{AppState, Page};
-use web::rights::ViewStock;
 use web::routes::GuardedRoute;
 use web::site::Site;
 use web::texts::{Localizer, Texts};
 
 use super::{SCAN, STOCK, StockBackend, layer, phone};
+use crate::rights::ViewStock;
 
 /// With its header it fits a frame of the link.
 const BYTES_MAX: usize = 900 * 1024;

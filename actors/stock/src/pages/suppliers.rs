@@ -5,17 +5,18 @@ use std::collections::BTreeMap;
 use actix_web::web::Query;
 use serde::Deserialize;
 use sheets::cell;
+use web::address::with_query;
 use web::body::FormBody;
 use web::forms::lenient::Lenient;
 use web::forms::{Choice, FieldKind, Form, button, choice};
 use web::page::Page;
 use web::page_layout::Section;
 use web::report::ReportBuilder;
-use web::rights::{ManageStock, Right, ViewStock};
 
-use super::context::{StockContext, ViewQuery, address, typed};
+use super::context::{StockContext, ViewQuery, typed};
 use super::{PageResult, SUPPLIERS, StockBackend};
 use crate::StockError;
+use crate::rights::{ManageStock, ViewStock};
 use crate::setup::{self, Supplier};
 
 #[derive(Deserialize)]
@@ -69,7 +70,7 @@ pub(super) async fn page(
 async fn draw(context: &StockContext, query: &SupplierQuery) -> PageResult {
     let suppliers = setup::suppliers(context.db()).await?;
     let all = by_name(&suppliers);
-    let may = context.principal.may(Right::ManageStock);
+    let may = context.principal.may(ManageStock);
     let rows = ReportBuilder::new(&all)
         .text("name", |supplier| &supplier.name)
         .text("tax_number", |supplier| &supplier.tax_number)
@@ -81,7 +82,7 @@ async fn draw(context: &StockContext, query: &SupplierQuery) -> PageResult {
     if context.wants_file() {
         return context.file("suppliers", table).await;
     }
-    let link = |row: usize| may.then(|| address(SUPPLIERS, &[("id", &all[row].id)]));
+    let link = |row: usize| may.then(|| with_query(SUPPLIERS, [("id", all[row].id.as_str())]));
     let list = Section::new(context.tr("tab-suppliers")).table_of(
         &context.l10n,
         &table,
@@ -148,5 +149,5 @@ async fn save(context: &StockContext, query: &SupplierQuery, form: &SupplierForm
         };
         context.stock().put_supplier(supplier).await?;
     }
-    Ok(address(SUPPLIERS, &[("done", "saved")]))
+    Ok(with_query(SUPPLIERS, [("done", "saved")]))
 }

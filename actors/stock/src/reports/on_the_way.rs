@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use domain::stock::StockValue;
 use domain::stock::document::StockDocument;
 use sea_orm::DatabaseConnection;
 use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec};
 
 use super::{METHOD, StockPeriod, number, stock_spec};
 use crate::catalogue::NamesByCode;
+use crate::rules::StockValue;
+use crate::rules::document::outstanding;
 use crate::{documents, ledger};
 
 pub(super) struct StockOnTheWayReport;
@@ -37,13 +38,13 @@ async fn read_table(period: StockPeriod<'_>) -> ReportResult {
         let mut values = BTreeMap::<String, StockValue>::new();
         for id in arrivals.iter().map(|document| document.id).chain([transfer.id]) {
             let rows = ledger::of_document(period.db, id).await?.into_iter();
-            for row in rows.filter(|row| row.movement.kind != domain::stock::MovementType::WriteOff) {
+            for row in rows.filter(|row| row.movement.kind != crate::rules::MovementType::WriteOff) {
                 let value = values.entry(row.movement.item).or_default();
                 *value = *value - row.effect.value;
             }
         }
         let heading = StockDocument { lines: Vec::new(), ..transfer.clone() };
-        let lines = transfer.outstanding(&arrivals).into_iter();
+        let lines = outstanding(&transfer, &arrivals).into_iter();
         all.extend(lines.map(|line| (heading.clone(), values.remove(&line.item).unwrap_or_default(), line)));
     }
     let names = NamesByCode::of(period.db, all.iter().map(|(_, _, line)| line.item.as_str()).collect()).await?;

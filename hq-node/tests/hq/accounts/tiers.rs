@@ -5,11 +5,11 @@
 use std::time::{Duration, Instant};
 
 use chrono::{DateTime, NaiveDate};
-use domain::loyalty::tier;
 use domain::money::Money;
 use hq_node::tiers::tiers_of;
 use migrations::trade::sales_customer::{ActiveModel, Entity};
 use processing::machine::root::Root;
+use processing::rules::tiers::tier;
 use sea_orm::{ActiveValue::Set, EntityTrait, TransactionTrait};
 
 use super::office::{Office, customer_of};

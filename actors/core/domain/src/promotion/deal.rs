@@ -42,7 +42,11 @@ impl Percent {
     }
 
     pub fn from_decimal_exact(decimal: Decimal) -> Option<Percent> {
-        decimal.checked_mul(Decimal::ONE_HUNDRED).filter(|it| it.fract().is_zero())?.to_i64().map(Percent)
+        decimal
+            .checked_mul(Decimal::ONE_HUNDRED)
+            .filter(|hundredths| hundredths.fract().is_zero())?
+            .to_i64()
+            .map(Percent)
     }
 
     pub(super) fn of(self, sum: PreciseAmount) -> PreciseAmount {

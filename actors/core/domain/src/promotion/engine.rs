@@ -62,7 +62,9 @@ pub(super) fn apply<'a>(promotions: impl Iterator<Item = &'a Promotion>, basket:
     let first = times.clone().min();
     let last = times.max();
     let mut running: Vec<&Promotion> = Vec::new();
-    for promotion in promotions.filter(|it| it.from <= last && it.until.is_none_or(|until| Some(until) > first)) {
+    for promotion in
+        promotions.filter(|promotion| promotion.from <= last && promotion.until.is_none_or(|until| Some(until) > first))
+    {
         running.push(promotion);
     }
     running.push(&card_price);
@@ -158,8 +160,9 @@ impl<'a> PieceTable<'a> {
     /// Makes the pieces. Returns false if there were too many.
     fn take_apart(&mut self) -> bool {
         let mut is_counted = vec![false; self.articles.len()];
-        let counts =
-            |it: &&ActivePromotion<'_>| matches!(it.deal, Deal::Sets(_)) || it.promotion.limits.receipt.is_some();
+        let counts = |active: &&ActivePromotion<'_>| {
+            matches!(active.deal, Deal::Sets(_)) || active.promotion.limits.receipt.is_some()
+        };
         self.live
             .iter()
             .filter(counts)
@@ -241,24 +244,24 @@ impl<'a> PieceTable<'a> {
         let is_set = matches!(live.deal, Deal::Sets(_));
         match winner.map(|winner| &self.live[winner]) {
             _ if is_past_limit => PromotionVerdict::ReceiptLimit,
-            Some(it) if is_stacked && it.promotion.combine == CombineMode::Exclusive => {
-                PromotionVerdict::Excluded { by: it.promotion.id }
+            Some(winner) if is_stacked && winner.promotion.combine == CombineMode::Exclusive => {
+                PromotionVerdict::Excluded { by: winner.promotion.id }
             }
-            Some(it) if is_stacked && matches!(it.deal, Deal::Sets(_)) => {
-                PromotionVerdict::InSet { of: it.promotion.id }
+            Some(winner) if is_stacked && matches!(winner.deal, Deal::Sets(_)) => {
+                PromotionVerdict::InSet { of: winner.promotion.id }
             }
-            Some(it) if !is_stacked && it.promotion.priority > own.priority => {
-                PromotionVerdict::Outranked { by: it.promotion.id }
+            Some(winner) if !is_stacked && winner.promotion.priority > own.priority => {
+                PromotionVerdict::Outranked { by: winner.promotion.id }
             }
-            Some(it) if !is_stacked => PromotionVerdict::Worse { than: it.promotion.id },
+            Some(winner) if !is_stacked => PromotionVerdict::Worse { than: winner.promotion.id },
             _ if is_set && (sets.is_some() || !first.is_single) => PromotionVerdict::TooFew,
             _ if first.floor.is_positive() && settled.room[article].is_zero() => PromotionVerdict::LeastPrice,
             _ => {
                 // A set may have lost its other pieces.
                 let rival = live.reach.iter().filter(|_| is_set).find_map(|(piece, _)| settled.winners[*piece]);
                 let rival = rival.or(other.filter(|_| is_set || own.combine == CombineMode::Exclusive));
-                rival.map_or(PromotionVerdict::NoSaving, |it| PromotionVerdict::Worse {
-                    than: self.live[it].promotion.id,
+                rival.map_or(PromotionVerdict::NoSaving, |rival| PromotionVerdict::Worse {
+                    than: self.live[rival].promotion.id,
                 })
             }
         }

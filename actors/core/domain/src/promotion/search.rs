@@ -62,7 +62,7 @@ pub(super) fn best(
             let one = family[pair[0].0];
             let other = family[pair[1].0];
             if one != other {
-                family.iter_mut().filter(|it| **it == other).for_each(|it| *it = one);
+                family.iter_mut().filter(|member| **member == other).for_each(|member| *member = one);
             }
         }
     }

@@ -55,7 +55,7 @@ pub(super) fn settle(table: &PieceTable<'_>, admitted: impl Fn(&ActivePromotion<
     let given = BTreeMap::new();
     let sets = BTreeMap::new();
     let winners = vec![None; pieces.len()];
-    let mut it = Allocator {
+    let mut allocator = Allocator {
         table,
         out: Allocation { given, winners, sets, room: room.collect(), has_late_sums: false, is_cheapest: true },
         stacks: vec![Vec::new(); pieces.len()],
@@ -73,9 +73,9 @@ pub(super) fn settle(table: &PieceTable<'_>, admitted: impl Fn(&ActivePromotion<
             }
             (CombineMode::Stack, _) => {
                 for &(piece, quantity) in &live.reach {
-                    let has_room = it.stacks[piece].len() < STACKS_MAX;
-                    it.stacks[piece].extend(has_room.then_some((index, quantity)));
-                    it.out.is_cheapest &= has_room;
+                    let has_room = allocator.stacks[piece].len() < STACKS_MAX;
+                    allocator.stacks[piece].extend(has_room.then_some((index, quantity)));
+                    allocator.out.is_cheapest &= has_room;
                 }
                 stacking.push(index);
             }
@@ -83,13 +83,13 @@ pub(super) fn settle(table: &PieceTable<'_>, admitted: impl Fn(&ActivePromotion<
         }
     }
     for rivals in competing.chunk_by(|a, b| table.live[*a].promotion.priority == table.live[*b].promotion.priority) {
-        it.compete(rivals);
+        allocator.compete(rivals);
     }
-    it.stack();
-    it.round(competing.into_iter().chain(stacking));
-    it.out.has_late_sums = !late.is_empty();
-    late.into_iter().for_each(|index| it.take_sum(index));
-    it.out
+    allocator.stack();
+    allocator.round(competing.into_iter().chain(stacking));
+    allocator.out.has_late_sums = !late.is_empty();
+    late.into_iter().for_each(|index| allocator.take_sum(index));
+    allocator.out
 }
 
 impl PieceTable<'_> {
@@ -122,7 +122,8 @@ fn part_of(amount: PreciseAmount, quantity: Quantity, of: Quantity) -> PreciseAm
 
 /// `total` in proportion to `weights`, but no part above its room. The parts add up to it if the rooms allow.
 fn share_out(total: Money, weights: &[Money], rooms: &[Money]) -> Vec<Money> {
-    let mut parts: Vec<Money> = spread(total, weights).into_iter().zip(rooms).map(|(it, room)| it.min(*room)).collect();
+    let mut parts: Vec<Money> =
+        spread(total, weights).into_iter().zip(rooms).map(|(part, room)| part.min(*room)).collect();
     let over = total - parts.iter().copied().sum();
     if over.is_positive() {
         let rooms: Vec<Money> = rooms.iter().zip(&parts).map(|(room, part)| *room - *part).collect();
@@ -149,7 +150,7 @@ impl Allocator<'_, '_> {
     fn cost(&self, piece: usize, off: PreciseAmount, is_exclusive: bool) -> PreciseAmount {
         let floor = fine(self.table.pieces[piece].floor);
         let stacks = self.stacks[piece].iter().filter(|_| !is_exclusive);
-        stacks.fold((self.net[piece] - off).max(floor), |net, it| (net - self.wants(*it, piece, net)).max(floor))
+        stacks.fold((self.net[piece] - off).max(floor), |net, stack| (net - self.wants(*stack, piece, net)).max(floor))
     }
 
     /// Whether a stacking promotion goes on top of what the piece has got.
@@ -238,7 +239,7 @@ impl Allocator<'_, '_> {
                 fits[piece].extend(parts.map(|(part, _)| (kinds.len(), part)));
             }
             // A set is one thing: only what is for all its goods goes on top of it.
-            let stacks = |it: &(usize, &ActivePromotion<'_>)| it.1.promotion.combine == CombineMode::Stack;
+            let stacks = |(_, active): &(usize, &ActivePromotion<'_>)| active.promotion.combine == CombineMode::Stack;
             let has = |other: &ActivePromotion<'_>, piece| other.reach.binary_search(&(piece, Quantity::ONE)).is_ok();
             let others = table.live.iter().enumerate().filter(stacks);
             let covering = others.filter(|(_, other)| table.singles(live).all(|piece| has(other, piece)));
@@ -257,9 +258,11 @@ impl Allocator<'_, '_> {
             let charge = fine(set.charge) / PreciseAmount::from(shapes[shape].counts.iter().sum::<u32>());
             let net = fine(regular - set.parts[part].off(place, regular)) + charge;
             let is_open = table.live[index].promotion.combine != CombineMode::Exclusive;
-            let stacks = self.stacks[piece].iter().filter(|it| is_open && self.stacks_of_sets[&index].contains(&it.0));
+            let stacks = self.stacks[piece]
+                .iter()
+                .filter(|(stacked, _)| is_open && self.stacks_of_sets[&index].contains(stacked));
             // A set that gains nothing but the rounding of those shares is not made.
-            alone[piece] - stacks.fold(net, |net, it| net - self.wants(*it, piece, net)) - PENNY / 1_000_000_000
+            alone[piece] - stacks.fold(net, |net, stack| net - self.wants(*stack, piece, net)) - PENNY / 1_000_000_000
         });
         self.out.is_cheapest &= is_exact;
         let mut members: BTreeMap<Slot, Vec<usize>> = BTreeMap::new();

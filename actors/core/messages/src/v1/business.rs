@@ -20,7 +20,7 @@ pub const BUSINESS: &str = "business";
 /// A name must fit two lines of the narrowest receipt.
 pub const NAME_CHARS_MAX: usize = 64;
 pub const ADDRESS_CHARS_MAX: usize = 200;
-/// Of a tax number or a phone number, with its spaces.
+/// A tax number or a phone number has at most this many characters, spaces included.
 pub const NUMBER_CHARS_MAX: usize = 32;
 
 /// The whole business. A store's record may differ from it in everything but the currency.
@@ -37,7 +37,7 @@ pub struct Business {
     /// The language of receipts and tills: "en", "ru" or "uk".
     #[schemars(extend("enum" = ["en", "ru", "uk"]))]
     pub language: String,
-    /// What a new store runs unless it is told otherwise.
+    /// A new store runs this product unless it is given another.
     pub product: Product,
     /// The registered address, on one line. It may be empty.
     #[serde(default)]
@@ -53,11 +53,11 @@ pub struct Business {
 }
 
 impl Business {
-    /// The key of its row.
+    /// The dataset keeps the business under this key.
     pub const KEY: &str = "business";
 }
 
-/// A store. What it leaves open is taken from the [`Business`].
+/// A store. A field that it leaves unset is taken from the [`Business`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[schemars(inline)]
 pub struct StoreRecord {
@@ -83,7 +83,7 @@ pub struct StoreRecord {
 }
 
 impl StoreRecord {
-    /// An open store that is called by its code.
+    /// Makes an open store whose name is its code.
     pub fn new(code: StoreId) -> StoreRecord {
         StoreRecord {
             name: code.to_string(),
@@ -99,7 +99,7 @@ impl StoreRecord {
         }
     }
 
-    /// The key of the row of this store.
+    /// Returns the key under which the dataset keeps this store.
     pub fn key(code: &StoreId) -> String {
         format!("store/{code}")
     }
@@ -110,10 +110,10 @@ impl StoreRecord {
 pub struct TillRecord {
     pub store: StoreId,
     pub number: TillId,
-    /// Empty until somebody names it; people then see its number.
+    /// The name is empty until somebody gives one. Until then people see the number.
     #[serde(default)]
     pub name: String,
-    /// The language of its screen. `None`: that of its store.
+    /// The language of its screen. Without one, the till uses that of its store.
     #[serde(default)]
     pub language: Option<String>,
     #[serde(default)]
@@ -154,13 +154,13 @@ impl TillRecord {
         TillAddress { store: self.store.clone(), till: self.number }
     }
 
-    /// The key of the row of this till.
+    /// Returns the key under which the dataset keeps this till.
     pub fn key(address: &TillAddress) -> String {
         format!("till/{address}")
     }
 }
 
-/// What stands on a till's counter. A till sells without any of it.
+/// The devices on a till's counter. A till can sell without any of them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 #[schemars(inline, deny_unknown_fields)]
@@ -187,7 +187,7 @@ pub struct TillDevices {
 pub struct DeviceRecord {
     /// `tcp://192.168.1.30:9100`, `serial:///dev/ttyS0?baud=9600` or `memory`.
     pub address: String,
-    /// `None`: the usual one for this kind of device.
+    /// Without a protocol, the usual one for this kind of device is used.
     #[serde(default)]
     pub protocol: Option<String>,
 }
@@ -219,7 +219,7 @@ impl Directory {
         Ok(())
     }
 
-    /// What people call the store with this code. That is the code itself if the store has no record.
+    /// Returns the name of the store, or the code itself if the store has no record.
     pub fn store_name<'a>(&'a self, code: &'a str) -> &'a str {
         self.stores.get(code).map_or(code, |store| &store.name)
     }
@@ -229,12 +229,12 @@ impl Directory {
         self.tills.get(address).map(|till| till.name.as_str()).filter(|name| !name.is_empty())
     }
 
-    /// The same for a store's code and a till's number as tables have them.
+    /// Returns the name of a till whose store code and number are given as text, as in the rows of a report.
     pub fn till_name_at(&self, store: &str, number: &str) -> Option<&str> {
         self.till_name(&till_address(store, number)?)
     }
 
-    /// What people call the store `S1` or the till `S1/2`: "High Street", "High Street/Bakery" or "High Street/2".
+    /// Names the store `S1` or the till `S1/2`: "High Street", "High Street/Bakery" or "High Street/2".
     pub fn node_name(&self, node: &str) -> String {
         let Some((store, number)) = node.split_once('/') else { return self.store_name(node).to_owned() };
         format!("{}/{}", self.store_name(store), self.till_name_at(store, number).unwrap_or(number))
@@ -246,7 +246,7 @@ impl Directory {
         self.tills.get(&till_address(code, number)?)?.revoked_ms
     }
 
-    /// Whether the store `S1` or the till `S1/2` was closed. A till closes with its store; what has no record is open.
+    /// Whether the store `S1` or the till `S1/2` was closed. A till closes with its store; one without a record is open.
     pub fn is_closed(&self, node: &str) -> bool {
         let (code, number) = node.split_once('/').unwrap_or((node, ""));
         let store = self.stores.get(code);
@@ -254,7 +254,7 @@ impl Directory {
         store.is_some_and(|store| store.is_closed) || till.is_some_and(|till| till.is_closed)
     }
 
-    /// The code of the store that somebody means by typing its code, or an open store's name. Other text stays as it is.
+    /// Turns the typed name of an open store into its code. A code, or any other text, is returned as it is.
     pub fn code_of<'a>(&'a self, typed: &'a str) -> &'a str {
         let is_code = self.stores.contains_key(typed);
         let name = typed.to_lowercase();
@@ -284,7 +284,7 @@ impl Directory {
         Country::with_code(&business.country)?.currency(&business.currency)
     }
 
-    /// What holds for a store: its own record, completed from that of the business.
+    /// Returns the store's own record, completed from that of the business.
     pub fn profile(&self, code: &StoreId) -> StoreProfile {
         let store = self.stores.get(code).cloned().unwrap_or_else(|| StoreRecord::new(code.clone()));
         let business = self.business.as_ref();
@@ -308,7 +308,7 @@ fn till_address(store: &str, number: &str) -> Option<TillAddress> {
     Some(TillAddress { till: TillId(number.parse().ok()?), store: StoreId::new(store).ok()? })
 }
 
-/// What holds for one store. A `None` means that nobody has said, and the node behaves as its settings file says.
+/// The details in force for one store. Where neither record gives a value, the node follows its settings file.
 #[derive(Clone, Debug)]
 pub struct StoreProfile {
     pub business_name: Option<String>,

@@ -63,10 +63,13 @@ impl CustomerField {
     }
 }
 
+#[derive(Debug, thiserror::Error)]
+#[error("\"{0}\" is not like Column=field")]
+pub struct ColumnMappingError(String);
+
 /// Parse one pair of a mapping, written as `Column=field`.
-pub fn column_and_field(text: &str) -> Result<(String, String), String> {
-    let (column, field) =
-        text.rsplit_once('=').ok_or_else(|| format!("\"{}\" is not like Column=field", excerpt(text)))?;
+pub fn column_and_field(text: &str) -> Result<(String, String), ColumnMappingError> {
+    let (column, field) = text.rsplit_once('=').ok_or_else(|| ColumnMappingError(excerpt(text)))?;
     Ok((column.to_owned(), field.trim().to_owned()))
 }
 

@@ -4,7 +4,6 @@ use std::collections::HashMap;
 use std::path::Path;
 
 use chrono::Datelike;
-use domain::ledger::transfer::Day;
 use domain::limits::AMOUNT_MAX;
 use domain::loyalty::phone;
 use domain::money::Money;
@@ -22,6 +21,7 @@ use crate::desk::words::birthday;
 use crate::machine::customer::CARDS_MAX;
 use crate::machine::day_of;
 use crate::machine::wire::NUMBER_BYTES_MAX;
+use crate::rules::ledger::transfer::Day;
 
 /// Most rows of a file; all are held in memory.
 const ROWS_MAX: usize = 100_000;

@@ -1,9 +1,8 @@
 //! The budgets of campaigns. Each is the limit of the campaign's expense account.
 
-use domain::ledger::{AccountId, AccountKind};
-
 use super::Root;
 use crate::machine::book::space;
+use crate::rules::ledger::{AccountId, AccountKind};
 
 /// The budget of a campaign for which none was set.
 const UNLIMITED: i64 = i64::MAX / 4;

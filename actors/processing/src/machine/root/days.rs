@@ -1,11 +1,10 @@
 //! Timed work: activating points, expiring lots and holds. It runs in small steps so as not to delay requests.
 
-use domain::ledger::transfer::{Day, LotSlice, TransferCode};
-use domain::ledger::{AccountId, AccountKind};
-
 use super::Root;
 use crate::machine::subordinate::movement;
 use crate::machine::{InputTime, derived};
+use crate::rules::ledger::transfer::{Day, LotSlice, TransferCode};
+use crate::rules::ledger::{AccountId, AccountKind};
 
 /// Limits per turn on accounts scanned, lots moved and holds expired. They keep a turn to a few milliseconds.
 const ACCOUNTS_PER_TURN: u32 = 20_000;

@@ -2,10 +2,6 @@
 //! corrections. The caller supplies the operation id, which makes them idempotent.
 
 use domain::ids::OperatorNumber;
-use domain::ledger::transfer::{
-    Day, LotSlice, LotTerms, PENDING, POST_PENDING, ResultCode, Transfer, TransferCode, VOID_PENDING,
-};
-use domain::ledger::{AccountId, AccountKind, OperationId, TransferId};
 use domain::loyalty::gift::GiftRefusal;
 use serde::{Deserialize, Serialize};
 
@@ -16,6 +12,10 @@ use crate::machine::customer::pending_of;
 use crate::machine::log::RootNotice;
 use crate::machine::subordinate::movement;
 use crate::machine::{InputTime, NodeId, ROOT};
+use crate::rules::ledger::transfer::{
+    Day, LotSlice, LotTerms, PENDING, POST_PENDING, ResultCode, Transfer, TransferCode, VOID_PENDING,
+};
+use crate::rules::ledger::{AccountId, AccountKind, OperationId, TransferId};
 
 pub const REASON_BYTES_MAX: usize = 500;
 
@@ -298,7 +298,7 @@ impl Root {
         now: InputTime,
     ) -> Result<DeskOutcome, DeskError> {
         // Expired lots cannot be spent here, unlike in movements imported from stores.
-        transfer.flags &= !domain::ledger::transfer::IMPORTED;
+        transfer.flags &= !crate::rules::ledger::transfer::IMPORTED;
         let code = self.post(transfer, now);
         if !code.is_posted() {
             return Err(DeskError::Refused(code));
@@ -332,7 +332,7 @@ impl Root {
             // A capture is copied as a standalone movement that names its hold.
             copy.flags = 0;
         }
-        copy.flags |= domain::ledger::transfer::IMPORTED;
+        copy.flags |= crate::rules::ledger::transfer::IMPORTED;
         let copied = RootNotice::Copy { transfers: vec![copy.clone()] };
         let told = home.and_then(|home| Some((home, self.send_numbered_notice(home, &copied)?)));
         if wallets.iter().flatten().count() == wallets.len() {

@@ -1,10 +1,10 @@
 //! Erases a customer's personal data. The wallets stay, under the customer's number, so that every sum stays whole.
 
-use domain::ledger::Day;
 use domain::tender::Wallet;
 
 use super::{Merge, PeopleError, Root};
 use crate::machine::customer::Customer;
+use crate::rules::ledger::Day;
 
 impl Root {
     /// The customer and all who were merged with them.

@@ -1,14 +1,13 @@
 //! Granting rights to stores, and recalling them.
 
-use domain::ledger::transfer::{Transfer, TransferCode};
-use domain::ledger::{AccountId, AccountKind};
-
 use super::terms::is_gift;
 use super::{PendingGrant, Root};
 use crate::machine::customer::{CardState, pending_of};
 use crate::machine::log::RootNotice;
 use crate::machine::wire::{NUMBER_BYTES_MAX, WantTarget};
 use crate::machine::{InputTime, NodeId, ROOT, derived};
+use crate::rules::ledger::transfer::{Transfer, TransferCode};
+use crate::rules::ledger::{AccountId, AccountKind};
 
 /// Most stores that wait for one wallet.
 const WANTS_MAX: usize = 64;
@@ -196,7 +195,7 @@ impl Root {
             return;
         }
         let mut aside = transfer;
-        aside.id = domain::ledger::TransferId(aside.id.0 ^ 0x8);
+        aside.id = crate::rules::ledger::TransferId(aside.id.0 ^ 0x8);
         aside.debit = AccountId::house(AccountKind::Suspense, wallet.asset(), 0, wallet.owner());
         let code = self.post(aside, now);
         if !code.is_posted() {
@@ -206,7 +205,7 @@ impl Root {
     }
 
     fn has_slices(&self, wallet: AccountId, transfer: &Transfer) -> i64 {
-        let there = |slice: &domain::ledger::transfer::LotSlice| {
+        let there = |slice: &crate::rules::ledger::transfer::LotSlice| {
             let mut lots = self.book.ledger.lots(wallet);
             lots.any(|lot| {
                 lot.slice.origin == slice.origin

@@ -1,13 +1,12 @@
 //! Operations reported after their right was fenced. Any shortfall becomes a debt: a wallet never goes below zero.
 
-use domain::ledger::transfer::{BALANCING, LotSlice, ResultCode, Transfer, TransferCode};
-use domain::ledger::{AccountId, AccountKind, OperationId, TransferId};
-
 use super::Root;
 use crate::machine::customer::pending_of;
 use crate::machine::log::StoreDocument;
 use crate::machine::subordinate::{MOVED, Mutant, movement};
 use crate::machine::{InputTime, NodeId, ROOT, derived, first_of};
+use crate::rules::ledger::transfer::{BALANCING, LotSlice, ResultCode, Transfer, TransferCode};
+use crate::rules::ledger::{AccountId, AccountKind, OperationId, TransferId};
 
 /// The operation's line for the part taken from the free balance, when the quarantine is not enough.
 const FREE: u8 = 4;

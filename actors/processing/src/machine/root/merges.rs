@@ -6,8 +6,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use domain::ledger::transfer::{Day, LotSlice, Transfer, TransferCode};
-use domain::ledger::{AccountId, AccountKind};
 use serde::{Deserialize, Serialize};
 
 use super::Root;
@@ -18,6 +16,8 @@ use crate::machine::log::RootNotice;
 use crate::machine::subordinate::movement;
 use crate::machine::subordinate::till::{PROVISIONAL, provisional};
 use crate::machine::{InputTime, NodeId, derived};
+use crate::rules::ledger::transfer::{Day, LotSlice, Transfer, TransferCode};
+use crate::rules::ledger::{AccountId, AccountKind};
 
 /// Days in which a merge can be undone.
 pub const UNMERGE_DAYS: Day = 30;

@@ -1,7 +1,5 @@
 //! Customer data: cards, blocks and tiers. Only the root changes it, and notifies the stores.
 
-use domain::ledger::transfer::{Day, Transfer, TransferCode};
-use domain::ledger::{AccountId, AccountKind};
 use domain::loyalty::phone;
 use domain::tax::EXEMPTION_CHARS_MAX;
 use domain::tender::Wallet;
@@ -15,6 +13,8 @@ use crate::machine::book::space;
 use crate::machine::customer::{CARDS_MAX, Card, CardState, Customer, CustomerWallet, kind_of};
 use crate::machine::log::RootNotice;
 use crate::machine::wire::NUMBER_BYTES_MAX;
+use crate::rules::ledger::transfer::{Day, Transfer, TransferCode};
+use crate::rules::ledger::{AccountId, AccountKind};
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PeopleError {

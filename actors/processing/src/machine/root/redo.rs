@@ -2,13 +2,13 @@
 //! customers whom they know.
 
 use domain::ids::OperatorNumber;
-use domain::ledger::OperationId;
 use program::recovery::RedoOutcome;
 
 use super::{DeskAction, DeskError, DeskRequest, Root};
 use crate::machine::InputTime;
 use crate::machine::customer::{CardState, Customer};
 use crate::machine::subordinate::till::PROVISIONAL;
+use crate::rules::ledger::OperationId;
 
 /// An import may have opened this many customers since the backup.
 const OWNER_JUMP: u64 = 1_000_000;

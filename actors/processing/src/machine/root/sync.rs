@@ -1,7 +1,5 @@
 //! The root's side of the two logs.
 
-use domain::ledger::transfer::{ResultCode, Transfer, TransferCode, VOID_PENDING};
-use domain::ledger::{AccountId, AccountKind, TransferId};
 use domain::limits::AMOUNT_MAX;
 
 use super::terms::is_gift;
@@ -11,6 +9,8 @@ use crate::machine::log::{LogEntry, LogRange, RootNotice, StoreAction, StoreDocu
 use crate::machine::subordinate::{MOVED, Mutant, void};
 use crate::machine::wire::{ENTRIES_MAX, LogSync, RootReply, StoreMessage, ToRoot};
 use crate::machine::{InputTime, NodeId};
+use crate::rules::ledger::transfer::{ResultCode, Transfer, TransferCode, VOID_PENDING};
+use crate::rules::ledger::{AccountId, AccountKind, TransferId};
 
 /// The last line under which a part of a store's operation is posted.
 pub(super) const PARTS_LAST: u8 = 6;

@@ -5,8 +5,6 @@
 
 use std::collections::BTreeMap;
 
-use domain::ledger::transfer::{Day, LotSlice, NEVER, Transfer, TransferCode};
-use domain::ledger::{AccountId, AccountKind, SLICES_MAX};
 use domain::loyalty::gift::{GiftCard, GiftRefusal, GiftRules};
 use domain::money::Money;
 use serde::{Deserialize, Serialize};
@@ -16,6 +14,8 @@ use crate::machine::book::space;
 use crate::machine::log::StoreDocument;
 use crate::machine::subordinate::movement;
 use crate::machine::{InputTime, NodeId, ROOT, date_of, day_of, derived, last_date};
+use crate::rules::ledger::transfer::{Day, LotSlice, NEVER, Transfer, TransferCode};
+use crate::rules::ledger::{AccountId, AccountKind, SLICES_MAX};
 
 /// The campaign of lots that were paid for: gift card loads, and change taken in points.
 pub const PAID_FOR: u32 = 0;

@@ -6,8 +6,6 @@
 use std::collections::BTreeMap;
 
 use domain::item::search_form;
-use domain::ledger::transfer::{Day, LotSlice};
-use domain::ledger::{AccountId, AccountKind, NO_TIMEOUT, TransferId};
 use domain::tender::Wallet;
 use serde::Serialize;
 
@@ -16,6 +14,8 @@ use super::{DeskAction, DeskError, DeskOutcome, DeskRequest, Root};
 use crate::machine::book::{log_key, space};
 use crate::machine::customer::{Customer, pending_of};
 use crate::machine::{InputTime, NodeId, ROOT};
+use crate::rules::ledger::transfer::{Day, LotSlice};
+use crate::rules::ledger::{AccountId, AccountKind, NO_TIMEOUT, TransferId};
 
 /// The key of the time mark. It uses the root's own log, which is otherwise empty. Earlier values are in the blocks.
 pub(crate) fn time_key() -> [u8; 12] {
@@ -65,7 +65,7 @@ impl WalletNow {
 
     /// What expires next, with its last day.
     pub fn expiring(&self, today: Day) -> Option<(i64, Day)> {
-        let dated = self.lots.iter().filter(|lot| !lot.pending && lot.slice.expires_on != domain::ledger::NEVER);
+        let dated = self.lots.iter().filter(|lot| !lot.pending && lot.slice.expires_on != crate::rules::ledger::NEVER);
         let day = dated.clone().map(|lot| lot.slice.expires_on).filter(|day| *day >= today).min()?;
         let amount = dated.filter(|lot| lot.slice.expires_on == day).map(|lot| lot.slice.amount).sum();
         Some((amount, day))
@@ -316,7 +316,7 @@ impl Root {
         if !known.is_posted() {
             let code = match known.asked == again.amount {
                 true => known.code,
-                false => domain::ledger::ResultCode::ExistsWithDifferentAmount,
+                false => crate::rules::ledger::ResultCode::ExistsWithDifferentAmount,
             };
             return Some(Err(DeskError::Refused(code)));
         }

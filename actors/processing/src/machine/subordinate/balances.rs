@@ -3,14 +3,13 @@
 //! Points that are taken back may be part of the store's right. So a right above the whole balance is returned before
 //! anything more is spent, even while the root is unreachable.
 
-use domain::ledger::transfer::{Day, LotSlice, TransferCode};
-use domain::ledger::{AccountId, AccountKind, OperationId};
-
 use super::Subordinate;
 use crate::machine::book::space;
 use crate::machine::customer::pending_of;
 use crate::machine::log::{StoreAction, StoreDocument};
 use crate::machine::{InputTime, first_of};
+use crate::rules::ledger::transfer::{Day, LotSlice, TransferCode};
+use crate::rules::ledger::{AccountId, AccountKind, OperationId};
 
 /// Most unsent documents that are added to a figure of the root. With more, the store keeps its own figure.
 const UNSENT_COUNTED_MAX: usize = 1_024;
@@ -122,7 +121,7 @@ impl Subordinate {
 
 #[cfg(test)]
 mod tests {
-    use domain::ledger::transfer::LedgerTime;
+    use crate::rules::ledger::transfer::LedgerTime;
     use messages::codec::to_body;
     use serde_json::json;
 

@@ -1,11 +1,10 @@
 //! Returns unused rights and expires holds.
 
-use domain::ledger::transfer::{LotSlice, NEVER, TransferCode};
-use domain::ledger::{AccountId, AccountKind};
-
 use super::{MOVED, Subordinate, document, movement};
 use crate::machine::log::OriginStamp;
 use crate::machine::{InputTime, derived, first_of};
+use crate::rules::ledger::transfer::{LotSlice, NEVER, TransferCode};
+use crate::rules::ledger::{AccountId, AccountKind};
 
 /// Holds that end in one turn.
 const DUE_MAX: usize = 256;

@@ -1,13 +1,13 @@
 //! A card's daily limit and its PIN: each store keeps them for itself, so that both work offline.
 
-use domain::ledger::TransferId;
-use domain::ledger::transfer::Day;
 use messages::v1::accounts::DeclineCode;
 
 use super::Subordinate;
 use crate::machine::InputTime;
 use crate::machine::book::space;
 use crate::machine::customer::Customer;
+use crate::rules::ledger::TransferId;
+use crate::rules::ledger::transfer::Day;
 
 /// Wrong PINs before a card is locked.
 const PIN_TRIES_MAX: i64 = 5;

@@ -3,14 +3,13 @@
 //! Both sides merge by the same rule. A document is applied when its incarnation is current and every entry its writer
 //! had seen is applied. A fence is applied when all documents before it are. This gives the two logs one order.
 
-use domain::ledger::transfer::TransferCode;
-use domain::ledger::{AccountId, AccountKind};
-
 use super::{Mutant, Subordinate, movement, void};
 use crate::machine::book::{log_key, space};
 use crate::machine::log::{LogEnd, LogEntry, OriginStamp, RootNotice, StoreAction, StoreDocument};
 use crate::machine::wire::{ENTRIES_MAX, LogSync, RootReply, StoreMessage, ToRoot, WantTarget};
 use crate::machine::{InputTime, derived};
+use crate::rules::ledger::transfer::TransferCode;
+use crate::rules::ledger::{AccountId, AccountKind};
 
 /// How many sync nonces are remembered. Any of them may be answered with a fence; older ones no longer can be.
 const FENCES_ASKED_MAX: usize = 256;
@@ -265,7 +264,7 @@ impl Subordinate {
         }
     }
 
-    fn granted(&mut self, transfers: &[domain::ledger::transfer::Transfer], now: InputTime) {
+    fn granted(&mut self, transfers: &[crate::rules::ledger::transfer::Transfer], now: InputTime) {
         for transfer in transfers {
             let code = self.book.post_one(self.local(transfer, false), now);
             if !code.is_posted() {

@@ -4,10 +4,6 @@
 //! answer. "Not ready" is not final.
 
 use chrono::NaiveDate;
-use domain::ledger::transfer::{
-    BALANCING, Day, IMPORTED, LotSlice, LotTerms, NEVER, PENDING, POST_PENDING, ResultCode, Transfer, TransferCode,
-};
-use domain::ledger::{AccountId, AccountKind, OperationId, TransferId};
 use domain::money::Money;
 use domain::receipt::account::{Lot, MovementKind};
 use domain::tender::Wallet;
@@ -23,6 +19,10 @@ use crate::machine::customer::{Card, CardState, Customer, CustomerWallet, kind_o
 use crate::machine::log::{OriginStamp, StoreAction, StoreDocument};
 use crate::machine::wire::NUMBER_BYTES_MAX;
 use crate::machine::{InputTime, award_history, date_of, day_of, last_date};
+use crate::rules::ledger::transfer::{
+    BALANCING, Day, IMPORTED, LotSlice, LotTerms, NEVER, PENDING, POST_PENDING, ResultCode, Transfer, TransferCode,
+};
+use crate::rules::ledger::{AccountId, AccountKind, OperationId, TransferId};
 
 /// The line of an operation's hold.
 const HELD: u8 = 1;

@@ -2,7 +2,6 @@
 
 use actix_web::HttpRequest;
 use actix_web::web::Payload;
-use domain::ledger::{AccountId, OperationId};
 use domain::tender::Wallet;
 use futures_util::StreamExt as _;
 use schemars::JsonSchema;
@@ -17,6 +16,7 @@ use crate::desk::words::{BadAmount, amount, operation_of};
 use crate::machine::hash;
 use crate::machine::root::DeskAction;
 use crate::machine::wire::NUMBER_BYTES_MAX;
+use crate::rules::ledger::{AccountId, OperationId};
 
 /// Longest body, in bytes: two numbers, an amount and a few words.
 const BODY_BYTES_MAX: usize = 4 * 1024;

@@ -5,7 +5,6 @@ use std::fmt;
 use actix_web::http::StatusCode;
 use actix_web::http::header;
 use actix_web::{HttpResponse, ResponseError};
-use domain::ledger::ResultCode;
 use schemars::JsonSchema;
 use serde::Serialize;
 use web::http_error::HttpError;
@@ -15,6 +14,7 @@ use crate::desk::notation::OtherCurrency;
 use crate::desk::words::{BadAmount, as_sentence};
 use crate::ledger_writer::LedgerUnavailable;
 use crate::machine::root::{DeskError, PeopleError};
+use crate::rules::ledger::ResultCode;
 
 const RETRY_AFTER_S: &str = "1";
 

@@ -5,7 +5,6 @@ use actix_web::web::{Payload, Query};
 use schemars::JsonSchema;
 use serde::Serialize;
 use sheets::{SheetOptions, excerpt};
-use web::rights::Right;
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, post};
 
@@ -15,10 +14,11 @@ use crate::desk::english;
 use crate::desk::import::{CustomerImportReport, ImportChoices, column_and_field, explained, value_text};
 use crate::desk::words::decimal;
 use crate::pages::upload::{ImportPage, check, receive};
+use crate::rights::ChangeAccounts;
 
 pub(super) fn route() -> GuardedRoute {
     let summary = "Import customers, cards and gift cards from CSV, XLSX or XLS; see docs/guides/import.md.";
-    post("/api/accounts/import", Some(Right::ChangeAccounts), import, summary).documented(|operation| {
+    post("/api/accounts/import", Some(ChangeAccounts), import, summary).documented(|operation| {
         operation.query::<ImportParameters>();
         operation.file_body("application/octet-stream");
         operation.response::<ImportResponse<'_>>("422", "Some rows are bad; nothing was changed.");

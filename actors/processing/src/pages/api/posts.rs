@@ -9,14 +9,12 @@ use actix_web::HttpRequest;
 use actix_web::web::Payload;
 use db::trail::TrailAction;
 use domain::ids::OperatorNumber;
-use domain::ledger::{AccountId, OperationId};
 use domain::loyalty::phone::masked;
 use domain::word::word_of;
 use schemars::JsonSchema;
 use serde::Serialize;
 use uuid::Uuid;
 use web::page::Page;
-use web::rights::{Right, UseAccounts};
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, post};
 
@@ -34,6 +32,8 @@ use crate::machine::customer::{CardState, Customer};
 use crate::machine::root::{DeskOutcome, DeskRequest, Root};
 use crate::pages::AccountsState;
 use crate::recovery::{AREA, DeskChange};
+use crate::rights::UseAccounts;
+use crate::rules::ledger::{AccountId, OperationId};
 
 /// How long a caller waits for stores to return what was recalled.
 const WAITS: Duration = Duration::from_millis(1_500);
@@ -52,7 +52,7 @@ pub(super) fn routes() -> [GuardedRoute; 6] {
 }
 
 fn route<B: OperationBody>(path: &'static str, summary: &'static str) -> GuardedRoute {
-    post(path, Some(Right::UseAccounts), pay::<B>, summary).documented(|operation| {
+    post(path, Some(UseAccounts), pay::<B>, summary).documented(|operation| {
         operation.required_header::<IdempotencyKey>("Idempotency-Key");
         operation.body::<B>();
     })

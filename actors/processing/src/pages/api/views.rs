@@ -1,7 +1,6 @@
 //! Customers, wallets and statements as the accounts API shows them.
 
 use chrono::{NaiveDate, SecondsFormat};
-use domain::ledger::TransferCode;
 use domain::tender::Wallet;
 use runtime::clock::Clock;
 use schemars::JsonSchema;
@@ -14,6 +13,7 @@ use crate::desk::tables::{StoreNames, account_text};
 use crate::desk::words::{MONEY_ASSET, date_of, decimal, operation_text};
 use crate::machine::customer::{Card, CardState};
 use crate::machine::root::views::WalletNow;
+use crate::rules::ledger::TransferCode;
 use crate::statement::StatementLine;
 
 /// Digits with at most two decimals.

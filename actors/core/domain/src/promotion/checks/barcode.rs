@@ -15,5 +15,7 @@ pub(super) fn batch(given: &[String]) -> Option<Predicate> {
 
 pub(super) fn prefix(given: &[String]) -> Option<Predicate> {
     let prefixes: Vec<String> = all(given)?;
-    test(move |case| case.article.facts.barcode.iter().any(|code| prefixes.iter().any(|it| code.starts_with(it))))
+    test(move |case| {
+        case.article.facts.barcode.iter().any(|code| prefixes.iter().any(|prefix| code.starts_with(prefix)))
+    })
 }

@@ -33,6 +33,6 @@ pub(super) fn birthday(given: &[String]) -> Option<Predicate> {
         };
         // The 29th of February is the 28th in other years.
         let of = |year| NaiveDate::from_ymd_opt(year, month, day).or(NaiveDate::from_ymd_opt(year, month, 28));
-        (today.year() - 1..=today.year() + 1).filter_map(of).any(|it| around.contains(&(today - it).num_days()))
+        (today.year() - 1..=today.year() + 1).filter_map(of).any(|day| around.contains(&(today - day).num_days()))
     })
 }

@@ -2,11 +2,10 @@
 
 use std::collections::VecDeque;
 
+use domain::money::Money;
+use domain::quantity::Quantity;
+use domain::rounding::worth;
 use serde::{Deserialize, Serialize};
-
-use crate::money::Money;
-use crate::quantity::Quantity;
-use crate::rounding::worth;
 
 /// Thousandths, and their value in minor units. Unit costs are never stored, so the last piece takes the last penny.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

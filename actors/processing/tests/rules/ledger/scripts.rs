@@ -1,8 +1,8 @@
 //! One script per rule: what the ledger is asked, and what it answers.
 
-use domain::ledger::transfer::{PENDING, POST_PENDING};
-use domain::ledger::{ResultCode, Transfer, TransferId};
 use expect_test::expect;
+use processing::rules::ledger::transfer::{PENDING, POST_PENDING};
+use processing::rules::ledger::{ResultCode, Transfer, TransferId};
 
 use super::language::{account, check, plain};
 use super::lots::{accrual, desk_of_points};

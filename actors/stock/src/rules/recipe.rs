@@ -2,14 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use domain::limits::QUANTITY_MAX;
+use domain::quantity::Quantity;
+use domain::require;
+use domain::validation::{ValidationError, check_count};
 use serde::{Deserialize, Serialize};
 
-use crate::limits::QUANTITY_MAX;
-use crate::quantity::Quantity;
-use crate::require;
-use crate::validation::{ValidationError, check_count};
-
-/// Of one recipe.
+/// One recipe has at most this many parts.
 const PARTS_MAX: usize = 100;
 /// Parts that are looked at for one item, those of nested recipes included.
 const STEPS_MAX: usize = 900;

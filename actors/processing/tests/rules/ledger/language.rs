@@ -7,12 +7,12 @@
 
 use std::fmt::Write as _;
 
-use domain::ledger::transfer::{BALANCING, IMPORTED, LINKED, PENDING, POST_PENDING, VOID_PENDING};
-use domain::ledger::{
+use expect_test::Expect;
+use processing::rules::ledger::transfer::{BALANCING, IMPORTED, LINKED, PENDING, POST_PENDING, VOID_PENDING};
+use processing::rules::ledger::{
     AccountId, AccountKind, BLOCKED, CLOSED, Ledger, LedgerTime, LotSlice, NEVER, Posting, Transfer, TransferCode,
     TransferId, decode, encode,
 };
-use expect_test::Expect;
 
 pub(super) const MONEY: u32 = 643;
 pub(super) const POINTS: u32 = 1;
@@ -117,7 +117,7 @@ impl Desk {
         self.ledger.set_flags(id, flags);
     }
 
-    pub(super) fn post(&mut self, transfers: &[Transfer]) -> Vec<domain::ledger::ResultCode> {
+    pub(super) fn post(&mut self, transfers: &[Transfer]) -> Vec<processing::rules::ledger::ResultCode> {
         let mut postings = Vec::new();
         let codes = self.ledger.post(transfers, self.now, &mut postings);
         self.written.extend(postings.into_iter().map(|posting| (posting, self.now.elapsed_ms)));

@@ -1,8 +1,10 @@
 //! Scripts of lots: which are used, where they go, and what happens when there are very many.
 
-use domain::ledger::transfer::{IMPORTED, PENDING};
-use domain::ledger::{AccountId, AccountKind, LotSlice, LotTerms, ResultCode, SLICES_MAX, Transfer, TransferId};
 use expect_test::expect;
+use processing::rules::ledger::transfer::{IMPORTED, PENDING};
+use processing::rules::ledger::{
+    AccountId, AccountKind, LotSlice, LotTerms, ResultCode, SLICES_MAX, Transfer, TransferId,
+};
 
 use super::language::{Desk, POINTS, account, check, plain};
 

@@ -1,4 +1,4 @@
-//! What the root must know about the published loyalty settings: how much each campaign may give in total, which
+//! Tells the root what the published loyalty settings say: how much each campaign may give in total, which
 //! rules limit what one customer gets, which points a purchase keeps alive, and the rules of gift cards.
 //!
 //! A published budget takes precedence over one that an administrator sets. Programmes of single stores are ignored.
@@ -8,9 +8,10 @@ use std::collections::BTreeMap;
 use chrono::NaiveDate;
 use domain::loyalty::{Expiry, LoyaltyProgramme, programme_on};
 use messages::v1::settings::Loyalty;
-use processing::machine::award_history::LimitedRules;
-use processing::machine::root::Root;
-use processing::machine::root::terms::{LoyaltyTerms, PAID_FOR};
+
+use crate::machine::award_history::LimitedRules;
+use crate::machine::root::Root;
+use crate::machine::root::terms::{LoyaltyTerms, PAID_FOR};
 
 /// The campaigns of one programme.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -25,15 +26,15 @@ pub struct Campaigns {
 pub fn campaigns(programmes: &[LoyaltyProgramme], day: NaiveDate) -> BTreeMap<u32, Campaigns> {
     let mut all: BTreeMap<u32, Campaigns> = BTreeMap::new();
     for programme in programmes {
-        let of = all.entry(programme.asset).or_default();
-        of.limited.day |= programme.day_max.is_some();
+        let entry = all.entry(programme.asset).or_default();
+        entry.limited.day |= programme.day_max.is_some();
         let again = programme.earn.iter().filter(|rule| rule.again_after_days > 0);
-        of.limited.campaigns.extend(again.map(|rule| rule.campaign));
+        entry.limited.campaigns.extend(again.map(|rule| rule.campaign));
     }
-    for (asset, of) in &mut all {
+    for (asset, entry) in &mut all {
         let today = programme_on(programmes, *asset, day);
         let campaigns = today.iter().flat_map(|programme| &programme.campaigns);
-        of.budgets = campaigns.filter_map(|campaign| Some((campaign.id, campaign.budget?.minor()))).collect();
+        entry.budgets = campaigns.filter_map(|campaign| Some((campaign.id, campaign.budget?.minor()))).collect();
     }
     all
 }
@@ -55,9 +56,9 @@ pub fn sync_to_root(root: &mut Root, loyalty: Option<&Loyalty>, day: NaiveDate) 
     let today = all.keys().filter_map(|asset| programme_on(programmes, *asset, day));
     let days = today.map(|programme| (programme.asset, activity_days(programme))).filter(|(_, days)| !days.is_empty());
     root.set_terms(LoyaltyTerms { gift: loyalty.map(|loyalty| loyalty.gift.clone()), activity_days: days.collect() });
-    for (asset, of) in &all {
-        root.set_limited(*asset, of.limited.clone());
-        for (campaign, budget) in &of.budgets {
+    for (asset, entry) in &all {
+        root.set_limited(*asset, entry.limited.clone());
+        for (campaign, budget) in &entry.budgets {
             if root.budget_of(*asset, *campaign) != Some(*budget) {
                 root.set_budget(*asset, *campaign, Some(*budget));
             }

@@ -1,11 +1,18 @@
 //! Tiers, against a model that looks at every day separately.
 
 use chrono::{Days, NaiveDate};
-use domain::loyalty::{HeldTier, NextTier, Tier, TierBasis, TierNow, Tiers, tier};
+use domain::loyalty::{Tier, TierBasis, Tiers};
 use domain::money::Money;
+use processing::rules::tiers::{HeldTier, NextTier, TierNow, tier};
 use proptest::prelude::*;
 
-use crate::loyalty::{day, money};
+fn money(text: &str) -> Money {
+    text.parse().expect("money")
+}
+
+fn day(text: &str) -> NaiveDate {
+    text.parse().expect("a day")
+}
 
 fn level(name: &str, from: &str, keep_days: u32) -> Tier {
     Tier { name: name.to_owned(), from: money(from), keep_days, multiplier_hundredths: 100 }

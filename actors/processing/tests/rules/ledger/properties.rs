@@ -1,7 +1,7 @@
 //! What holds for all books: they agree with the naive model. No bytes break the readers.
 
-use domain::ledger::transfer::{BALANCING, IMPORTED, LINKED, PENDING, POST_PENDING, VOID_PENDING};
-use domain::ledger::{
+use processing::rules::ledger::transfer::{BALANCING, IMPORTED, LINKED, PENDING, POST_PENDING, VOID_PENDING};
+use processing::rules::ledger::{
     AccountId, BLOCKED, CLOSED, Ledger, LotSlice, LotTerms, NEVER, Transfer, TransferCode, TransferId, decode, encode,
 };
 use proptest::prelude::*;

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use domain::ledger::transfer::{BALANCING, LINKED, PENDING, POST_PENDING, VOID_PENDING};
-use domain::ledger::{AccountId, AccountKind, Ledger, LedgerTime, LotTerms, Posting, ResultCode, Transfer, TransferId};
+use processing::rules::ledger::transfer::{BALANCING, LINKED, PENDING, POST_PENDING, VOID_PENDING};
+use processing::rules::ledger::{
+    AccountId, AccountKind, Ledger, LedgerTime, LotTerms, Posting, ResultCode, Transfer, TransferId,
+};
 
 use super::language::{MONEY, POINTS, account, plain};
 

@@ -1,13 +1,12 @@
 //! How much to order, and what to charge.
 
+use domain::money::Money;
+use domain::prices::with_ending;
+use domain::promotion::Percent;
+use domain::quantity::Quantity;
+use domain::rounding::share;
+use domain::vat::VatRate;
 use serde::{Deserialize, Serialize};
-
-use crate::money::Money;
-use crate::prices::with_ending;
-use crate::promotion::Percent;
-use crate::quantity::Quantity;
-use crate::rounding::share;
-use crate::vat::VatRate;
 
 /// Demand is the average over this many days: whole weeks, so that every weekday counts alike.
 pub const DEMAND_DAYS: i64 = 28;
@@ -54,7 +53,7 @@ impl ItemDemand {
 pub struct MarginRule {
     /// With its subgroups; empty: all goods.
     pub group: String,
-    /// Of the price without VAT; from 0 to 99.
+    /// The margin is a share of the price without VAT, from 0 to 99.
     pub margin: Percent,
     /// Prices are raised to end in it.
     pub ending: Option<Money>,
@@ -71,7 +70,8 @@ impl MarginRule {
 
     /// The price of goods that cost `cost`, with `vat` in it.
     pub fn price(&self, cost: Money, vat: VatRate) -> Money {
-        let net = share(cost, 10_000, (10_000 - self.margin.hundredths()).max(100));
+        let margin: Money = self.margin.to_string().parse().expect("a percentage has two decimals, like money");
+        let net = share(cost, 10_000, (10_000 - margin.minor()).max(100));
         let gross = net + vat.added_to(net);
         self.ending.map_or(gross, |ending| with_ending(gross, ending))
     }

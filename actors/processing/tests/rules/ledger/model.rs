@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use domain::ledger::transfer::{BALANCING, IMPORTED, LINKED, PENDING, POST_PENDING, VOID_PENDING};
-use domain::ledger::{
+use processing::rules::ledger::transfer::{BALANCING, IMPORTED, LINKED, PENDING, POST_PENDING, VOID_PENDING};
+use processing::rules::ledger::{
     AccountId, BLOCKED, CLOSED, HoldEnd, LedgerTime, LotSlice, ResultCode, SLICES_MAX, Transfer, TransferId,
 };
 

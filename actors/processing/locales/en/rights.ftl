@@ -1,0 +1,2 @@
+right-ChangeAccounts = change accounts
+right-UseAccounts = pay with accounts

@@ -1,0 +1,2 @@
+right-ChangeAccounts = изменение счетов
+right-UseAccounts = оплата со счетов

@@ -1,0 +1,2 @@
+right-ChangeAccounts = зміна рахунків
+right-UseAccounts = оплата з рахунків

@@ -1,0 +1,3 @@
+right-ViewStock = view stock
+right-KeepStock = keep stock
+right-ManageStock = manage stock

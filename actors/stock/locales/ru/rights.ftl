@@ -1,0 +1,3 @@
+right-ViewStock = просмотр остатков
+right-KeepStock = складские документы
+right-ManageStock = настройка склада

@@ -1,0 +1,3 @@
+right-ViewStock = перегляд залишків
+right-KeepStock = складські документи
+right-ManageStock = налаштування складу

@@ -1,0 +1,139 @@
+//! Decides whether a stock document may be saved or posted, and what an order or a transfer still waits for.
+
+use std::collections::BTreeMap;
+
+use chrono::{DateTime, FixedOffset, NaiveDate, TimeDelta};
+use domain::ids::StoreId;
+use domain::item::CODE_CHARS_MAX;
+use domain::limits::{AMOUNT_MAX, QUANTITY_MAX};
+use domain::money::{Money, Price};
+use domain::quantity::Quantity;
+use domain::require;
+use domain::stock::document::{DocumentLine, LINES_MAX, StockDocument, StockDocumentKind};
+use domain::validation::{ValidationError, check_amount, check_count, check_text, check_year};
+
+pub(crate) const TEXT_CHARS_MAX: usize = 500;
+const PLACE_CHARS_MAX: usize = 60;
+/// Clocks of stores and phones differ.
+const AHEAD_MAX: TimeDelta = TimeDelta::minutes(10);
+/// A unit price times any quantity still fits an amount.
+const PRICE_MAX: Money = Money::from_minor(100_000_000_000);
+
+/// The lines of an order or a transfer that `answers` have not brought yet, ready to be received.
+pub(crate) fn outstanding(document: &StockDocument, answers: &[StockDocument]) -> Vec<DocumentLine> {
+    let mut came = BTreeMap::<&str, Quantity>::new();
+    for (item, quantity) in answers.iter().flat_map(StockDocument::quantities) {
+        came.entry(item).and_modify(|sum| *sum = *sum + quantity).or_insert(quantity);
+    }
+    let rest = document.lines.iter().map(|line| {
+        let came = came.entry(&line.item).or_default();
+        let covered = line.quantity.min(*came);
+        *came = *came - covered;
+        let rest = line.quantity - covered;
+        DocumentLine {
+            expected: Some(rest),
+            price: line.price,
+            vat: line.vat,
+            expires: line.expires,
+            ..DocumentLine::new(&line.item, rest)
+        }
+    });
+    rest.filter(|line| line.quantity.is_positive()).collect()
+}
+
+/// Even a draft must pass these checks.
+pub(crate) fn check_draft(document: &StockDocument) -> Result<(), ValidationError> {
+    require!(StoreId::new(&document.store).is_ok(), "store", "bad-store", given = document.store);
+    check_optional_text("place", &document.place, PLACE_CHARS_MAX)?;
+    check_optional_text("party", &document.party, PLACE_CHARS_MAX)?;
+    check_optional_text("reference", &document.reference, PLACE_CHARS_MAX)?;
+    check_optional_text("note", &document.note, TEXT_CHARS_MAX)?;
+    check_year("at", document.at)?;
+    check_year("due", document.due)?;
+    check_count("lines", document.lines.len(), LINES_MAX)?;
+    for (line, number) in document.lines.iter().zip(1..) {
+        check_line(line).map_err(|invalid| invalid.within(&format!("{number}"), "."))?;
+        require!(document.kind.receives() || line.damaged.is_zero(), format!("{number}.damaged"), "bad-not-here");
+    }
+    Ok(())
+}
+
+/// `closed` is the last day of the closed periods.
+pub(crate) fn check_posting(
+    document: &StockDocument,
+    now: DateTime<FixedOffset>,
+    closed: Option<NaiveDate>,
+) -> Result<(), ValidationError> {
+    check_draft(document)?;
+    require!(!document.lines.is_empty(), "", "bad-no-lines");
+    require!(!document.kind.has_supplier() || !document.party.is_empty(), "supplier", "bad-empty");
+    require!(document.kind != StockDocumentKind::Transfer || !document.party.is_empty(), "to_store", "bad-empty");
+    require!(
+        document.kind != StockDocumentKind::Transfer || document.party != document.store,
+        "to_store",
+        "bad-same-place"
+    );
+    require!(
+        document.kind != StockDocumentKind::Move || document.party != document.place,
+        "to_place",
+        "bad-same-place"
+    );
+    for (line, number) in document.lines.iter().zip(1..) {
+        let may_be_zero =
+            document.kind == StockDocumentKind::Count || (document.kind.receives() && line.expected.is_some());
+        require!(may_be_zero || line.quantity.is_positive(), format!("{number}.quantity"), "bad-empty");
+        let needs_price = matches!(document.kind, StockDocumentKind::Delivery | StockDocumentKind::SupplierReturn)
+            && line.accepted().is_positive();
+        require!(!needs_price || line.price.is_some(), format!("{number}.price"), "bad-empty");
+        let at = document.moment_of(line);
+        require!(at <= now + AHEAD_MAX, "at", "bad-future");
+        check_year("at", Some(at))?;
+    }
+    check_open(document, closed)
+}
+
+/// Nothing is posted or reversed in a closed period.
+pub(crate) fn check_open(document: &StockDocument, closed: Option<NaiveDate>) -> Result<(), ValidationError> {
+    let Some(closed) = closed.filter(|_| document.kind != StockDocumentKind::Order) else { return Ok(()) };
+    let is_open = document.lines.iter().all(|line| document.moment_of(line).date_naive() > closed);
+    require!(is_open, "", "bad-closed", given = closed);
+    Ok(())
+}
+
+/// Goods arrive only after they were sent, and no more than were sent. `others` are the arrivals before this one.
+pub(crate) fn check_arrival(
+    document: &StockDocument,
+    transfer: &StockDocument,
+    others: &[StockDocument],
+) -> Result<(), ValidationError> {
+    require!(document.at >= transfer.at, "at", "bad-before-dispatch");
+    let open = StockDocument { lines: outstanding(transfer, others), ..StockDocument::default() };
+    let open = open.quantities();
+    for (item, quantity) in document.quantities() {
+        let max = open.get(item).copied().unwrap_or_default();
+        require!(quantity <= max, "", "bad-more-than-sent", given = item, max = max);
+    }
+    Ok(())
+}
+
+pub(crate) fn check_line(line: &DocumentLine) -> Result<(), ValidationError> {
+    check_text("item", &line.item, CODE_CHARS_MAX)?;
+    for (field, quantity) in [("quantity", line.quantity), ("expected", line.expected.unwrap_or_default())] {
+        let fits = (Quantity::ZERO..=QUANTITY_MAX).contains(&quantity);
+        require!(fits, field, "bad-range", given = quantity, min = 0, max = QUANTITY_MAX);
+    }
+    let fits = (Quantity::ZERO..=line.quantity).contains(&line.damaged);
+    require!(fits, "damaged", "bad-range", given = line.damaged, min = 0, max = line.quantity);
+    let price = line.price.unwrap_or(Price::ZERO);
+    let fits = !price.is_negative() && price.rounded() <= PRICE_MAX;
+    require!(fits, "price", "bad-range", given = price, min = 0, max = PRICE_MAX);
+    check_amount("amount", line.invoiced.unwrap_or_default(), AMOUNT_MAX)?;
+    check_amount("amount", line.amount(), AMOUNT_MAX)?;
+    check_year("expires", line.expires)?;
+    check_optional_text("article", &line.article, TEXT_CHARS_MAX)?;
+    check_optional_text("name", &line.description, TEXT_CHARS_MAX)
+}
+
+fn check_optional_text(field: &str, text: &str, chars_max: usize) -> Result<(), ValidationError> {
+    if text.is_empty() { Ok(()) } else { check_text(field, text, chars_max) }
+}
