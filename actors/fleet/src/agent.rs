@@ -13,7 +13,7 @@ use crate::LocalNode;
 use crate::wire::GridContent::{Number, Text, Time, Word};
 use crate::wire::{ActionEvent, Grid, NodeAction, NodeEvent, NodeOrder, NodeOrderResult, NodeReport, OrderRejection};
 
-/// Of an actor's state; the node's own `/ops` has all of it.
+/// An actor's state is cut to this length; the node's own `/ops` has all of it.
 const STATE_CHARS_MAX: usize = 300;
 
 #[derive(Clone)]
@@ -45,7 +45,7 @@ impl NodeAgent {
                 .concerns()
                 .current()
                 .into_iter()
-                .map(|(it, detail)| (word_of(&it).to_owned(), detail))
+                .map(|(concern, detail)| (word_of(&concern).to_owned(), detail))
                 .collect(),
             down: down.map(|(child, status)| (child.path.clone(), status.as_str().to_owned())).collect(),
             ..NodeReport::default()
@@ -67,7 +67,7 @@ impl NodeAgent {
         NewEvents { events: events.into_iter().map(event).collect(), last_number }
     }
 
-    /// `own` carries out what only a server can.
+    /// A server passes `own`, its result for the part of the order that only servers can carry out.
     pub(crate) async fn carry_out(&self, order: &NodeOrder, own: Option<NodeOrderResult>) -> NodeOrderResult {
         let node = self.node.get().ok_or_else(|| OrderRejection::failed("the node is starting"))?;
         let outcome = match (&order.act, own) {
@@ -117,7 +117,7 @@ async fn look(node: &Node) -> NodeOrderResult {
         let state = child
             .state
             .map(|state| state.to_string().replace('"', ""))
-            .filter(|it| it != "{last_error:null}" && it != "null");
+            .filter(|state| state != "{last_error:null}" && state != "null");
         let state = child.last_failure.into_iter().chain(state).collect::<Vec<_>>().join(" ");
         let numbers = [child.restarts, child.mailbox_depth as u64, child.handled].map(|number| number.to_string());
         let [restarts, queued, handled] = numbers;

@@ -236,7 +236,7 @@ fn notice(event: &'static str, alarm: &Alarm, directory: &Directory) -> AlarmNot
         let what = pages::fault_text(&l10n, alarm.kind, &alarm.detail);
         l10n.tr_with(
             &event.replace('.', "-"),
-            [("node", pages::called(&l10n, directory, &alarm.node).into()), ("what", what.into())],
+            [("node", pages::node_title(&l10n, directory, &alarm.node).into()), ("what", what.into())],
         )
     };
     let data = json!({ "node": alarm.node, "kind": alarm.kind, "detail": alarm.detail, "since_ms": alarm.since_ms });

@@ -34,7 +34,7 @@ pub(crate) enum ReportOrigin {
     Store(Fleet),
 }
 
-/// What the node above has.
+/// Remembers what the node above has already received.
 #[derive(Clone, Default)]
 struct SentState {
     reports: BTreeMap<String, (NodeReport, i64)>,

@@ -80,7 +80,7 @@ pub(crate) async fn mark_sent(database: &Database, events: &[NodeEvent]) -> Resu
 
 pub(crate) struct EventFilter<'a> {
     pub(crate) stores: &'a StoreScope,
-    /// With a store, its tills too. Empty: all.
+    /// A store includes its tills. An empty name matches all nodes.
     pub(crate) node: &'a str,
     /// A part of the subject, the person or the reason.
     pub(crate) text: &'a str,

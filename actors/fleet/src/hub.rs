@@ -24,7 +24,7 @@ use crate::{FleetPorts, events, now_ms, orders};
 /// A report that has not changed is repeated this often.
 pub(crate) const HEARTBEAT: Duration = Duration::from_secs(120);
 const HOLD_MAX: Duration = Duration::from_secs(10);
-/// Of one call: a store with its tills.
+/// One call brings at most this many reports: those of a store with its tills.
 const REPORTS_MAX: usize = 1_001;
 const REPORT_BYTES_MAX: usize = 16 * 1024;
 /// Ten times the largest chain.

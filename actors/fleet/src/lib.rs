@@ -60,7 +60,7 @@ static TEXTS: LazyLock<Texts> = web::locales!("fleet.ftl");
 
 const PRUNE_INTERVAL: Duration = Duration::from_secs(6 * 3_600);
 
-/// What only one kind of node knows and can do.
+/// Adds the facts and orders that only one kind of node has.
 pub trait LocalNode: Send + Sync + 'static {
     /// Adds to the node's report.
     fn report<'a>(&'a self, report: &'a mut NodeReport) -> BoxFuture<'a, ()>;
@@ -68,13 +68,13 @@ pub trait LocalNode: Send + Sync + 'static {
     fn act<'a>(&'a self, act: &'a NodeAction, by: &'a str) -> BoxFuture<'a, Option<NodeOrderResult>>;
 }
 
-/// What a server gives the feature.
+/// A server hands these to the feature.
 #[derive(Clone, Default)]
 pub struct FleetPorts {
     /// The store's code, or a name of the head office's process that begins with [`wire::OFFICE`].
     pub name: String,
     pub local: Option<Arc<dyn LocalNode>>,
-    /// At a store.
+    /// Only a store has it.
     pub upstream: Option<ActorRef<Question>>,
     /// The links of the other processes, if the head office has several.
     pub elsewhere: Option<Arc<dyn Fn() -> Vec<PeerStatus> + Send + Sync>>,

@@ -48,7 +48,7 @@ impl Collector for Metrics {
             [("online", NodeContact::Online), ("offline", NodeContact::Offline), ("unknown", NodeContact::Unknown)];
         let by_contact = |is: fn(&NodeNow) -> bool| {
             contacts.map(|(name, contact)| {
-                (name, now.nodes.iter().filter(|node| is(node) && node.contact == contact).count())
+                (name, now.nodes().iter().filter(|node| is(node) && node.contact == contact).count())
             })
         };
         gauges(&mut encoder, "stores", "Store servers", "contact", &by_contact(NodeNow::is_store))?;
@@ -57,14 +57,14 @@ impl Collector for Metrics {
             FaultKind::VARIANTS.iter().map(|kind| (kind.name(), count(*kind))).collect::<Vec<_>>()
         };
         let troubles = by_kind(&|kind| {
-            now.nodes.iter().flat_map(|node| &node.troubles).filter(|fault| fault.kind == kind).count()
+            now.nodes().iter().flat_map(|node| &node.troubles).filter(|fault| fault.kind == kind).count()
         });
         gauges(&mut encoder, "troubles", "Nodes with this trouble, however short", "kind", &troubles)?;
         let alarms = by_kind(&|kind| {
-            now.alarms.iter().filter(|alarm| alarm.kind == kind && alarm.silenced_until_ms.is_none()).count()
+            now.alarms().iter().filter(|alarm| alarm.kind == kind && alarm.silenced_until_ms.is_none()).count()
         });
         gauges(&mut encoder, "alarms", "Alarms that are not silenced", "kind", &alarms)?;
-        let unsent: u64 = now.nodes.iter().filter_map(|node| node.report.as_ref()).map(|it| it.unsent).sum();
+        let unsent: u64 = now.nodes().iter().filter_map(|node| node.report.as_ref()).map(|report| report.unsent).sum();
         let age_s = u64::try_from((now_ms() - now.at_ms) / 1_000).unwrap_or_default();
         for (name, help, value) in [
             ("documents_unsent", "Documents that nodes last reported as not yet delivered", unsent),

@@ -153,8 +153,14 @@ impl Fleet {
 
     async fn parked(&self) -> NodeOrderResult {
         let parked = parked::list(&self.database.reader, None, PARKED_SHOWN).await.map_err(OrderRejection::failed)?;
-        let row = |it: parked::ParkedDocument| {
-            [it.origin.to_string(), it.sequence.to_string(), it.parked_ms.to_string(), it.tries.to_string(), it.reason]
+        let row = |document: parked::ParkedDocument| {
+            [
+                document.origin.to_string(),
+                document.sequence.to_string(),
+                document.parked_ms.to_string(),
+                document.tries.to_string(),
+                document.reason,
+            ]
         };
         let columns = [("till", Text), ("document", Number), ("since", Time), ("tries", Number), ("why", Text)];
         Ok(vec![Grid::new("parked", columns, parked.into_iter().map(row))])

@@ -1,28 +1,32 @@
 //! The pages of nodes, alarms and events, and what they share.
 
-mod acts;
+mod actors;
 mod alarms;
 mod api;
 mod events;
-mod looks;
+mod journal;
 mod node;
 pub(crate) mod nodes;
+mod orders;
+mod sales;
+mod till_orders;
+mod trace;
 
 use std::collections::BTreeMap;
 
 use chrono::DateTime;
 use messages::v1::business::Directory;
 use runtime::clock::Clock;
+use serde::Deserialize;
 use web::address::with_query;
 use web::authentication::Principal;
 use web::http_error::{HttpError, HttpResult};
 use web::page::{AppState, Page};
-use web::page_layout::PageLayout;
-use web::rights::Right::{OperateNode, OperateTills, ViewSales, ViewStores};
-use web::rights::StoreScope;
+use web::page_layout::{Flash, PageLayout};
+use web::rights::{OperateNode, OperateTills, StoreScope, ViewSales, ViewStores};
 use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, Figure, MenuGroup, MenuItem, Pages};
-use web::table::{Cell, Column, Table};
+use web::table::{Cell, Table, TableOf};
 use web::texts::{Localizer, NOTHING, Texts};
 
 use crate::view::{FaultKind, FleetNow, NodeNow};
@@ -39,13 +43,27 @@ const ALARMS: &str = "/alarms";
 const LIMITS: &str = "/alarms/limits";
 const EVENTS: &str = "/events";
 const LIVE: &str = "/live/nodes";
-/// Troubles that the banner names.
+/// The banner names at most this many faults.
 const NAMED_MAX: usize = 4;
+const BAD_STATES: [&str; 4] = ["failed", "stuck", "stopped", "paused"];
 
 const MENU: [MenuItem; 2] = [
     MenuItem { href: NODES, label: "menu-nodes", right: ViewStores, group: MenuGroup::System },
     MenuItem { href: ALARMS, label: "menu-alarms", right: ViewStores, group: MenuGroup::System },
 ];
+
+#[derive(Deserialize)]
+struct NodeQuery {
+    node: String,
+    /// The redirect after an order sets it.
+    done: bool,
+}
+
+impl NodeQuery {
+    fn flash(&self, l10n: &Localizer) -> Flash {
+        Flash::done(self.done.then(|| l10n.tr("act-done")))
+    }
+}
 
 impl AppState for Fleet {
     fn texts() -> &'static Texts {
@@ -66,17 +84,17 @@ fn routes() -> Vec<GuardedRoute> {
         get(NODES, Some(ViewStores), |route| route.to(nodes::page)),
         get(LIVE, Some(ViewStores), |route| route.to(nodes::live)),
         get(NODE, Some(ViewStores), |route| route.to(node::page)),
-        post(NODE, Some(OperateTills), |route| route.to(acts::at_till)),
-        get(JOURNAL, Some(ViewSales), |route| route.to(looks::journal)),
-        get(TRACE, Some(ViewStores), |route| route.to(looks::trace)),
-        get(SALES, Some(ViewSales), |route| route.to(looks::sales)),
+        post(NODE, Some(OperateTills), |route| route.to(node::submit)),
+        get(JOURNAL, Some(ViewSales), |route| route.to(journal::page)),
+        get(TRACE, Some(ViewStores), |route| route.to(trace::page)),
+        get(SALES, Some(ViewSales), |route| route.to(sales::page)),
         get(ALARMS, Some(ViewStores), |route| route.to(alarms::page)),
-        post(ALARMS, Some(OperateTills), |route| route.to(alarms::act)),
+        post(ALARMS, Some(OperateTills), |route| route.to(alarms::submit)),
         get(EVENTS, Some(ViewStores), |route| route.to(events::page)),
     ];
     let of_chain = [
-        get(ACTORS, Some(OperateNode), |route| route.to(acts::actors)),
-        post(ACTORS, Some(OperateNode), |route| route.to(acts::at_node)),
+        get(ACTORS, Some(OperateNode), |route| route.to(actors::page)),
+        post(ACTORS, Some(OperateNode), |route| route.to(actors::submit)),
         post(LIMITS, Some(OperateNode), |route| route.to(alarms::set_limits)),
     ];
     for_stores.into_iter().chain(api::routes()).map(GuardedRoute::for_stores).chain(of_chain).collect()
@@ -97,29 +115,38 @@ fn banner(l10n: &Localizer, principal: &Principal, now: &FleetNow) -> Option<Ban
     let named = all
         .iter()
         .take(NAMED_MAX)
-        .map(|fault| format!("{}: {}", called(l10n, &now.directory, &fault.node), l10n.word(fault.kind.name())));
+        .map(|fault| format!("{}: {}", node_title(l10n, &now.directory, &fault.node), l10n.word(fault.kind.name())));
     let named = Vec::from_iter(named).join("; ") + if all.len() > NAMED_MAX { "…" } else { "." };
     let is_urgent = all.first()?.is_alarm;
     let text = l10n.tr_with("alarm-banner", [("count", all.len().into()), ("named", named.into())]);
     Some(Banner { text, href: if is_urgent { ALARMS } else { NODES }, is_urgent })
 }
 
-/// Covers and dishes, seats and sessions. A store that is away has only the figures of an earlier day, if any.
+#[derive(Default)]
+struct FigureSum {
+    today: i64,
+    week_ago: i64,
+}
+
+/// Sums up covers, dishes, seats and sessions. A store that is away is left out, as its figures may be of an
+/// earlier day.
 fn figures(l10n: &Localizer, stores: &StoreScope, now: &FleetNow) -> Vec<Figure> {
-    let reports = now.nodes.iter().filter(|node| node.is_store() && stores.has(&node.name));
+    let reports = now.nodes().iter().filter(|node| node.is_store() && stores.has(&node.name));
     let reports = reports.filter(|node| node.silent_since_ms.is_none()).filter_map(|node| node.report.as_ref());
-    let mut sums = BTreeMap::<&str, (i64, i64)>::new();
+    let mut sums = BTreeMap::<&str, FigureSum>::new();
     for figure in reports.flat_map(|report| &report.figures) {
         let sum = sums.entry(&figure.name).or_default();
-        *sum = (sum.0.saturating_add(figure.today), sum.1.saturating_add(figure.week_ago));
+        sum.today = sum.today.saturating_add(figure.today);
+        sum.week_ago = sum.week_ago.saturating_add(figure.week_ago);
     }
-    let figure = |(name, (today, before)): (&str, (i64, i64))| {
-        (l10n.word(name), l10n.count(today), l10n.tr_with("figure-week-ago", [("count", l10n.count(before).into())]))
+    let figure = |(name, sum): (&str, FigureSum)| {
+        let note = l10n.tr_with("figure-week-ago", [("count", l10n.count(sum.week_ago).into())]);
+        (l10n.word(name), l10n.count(sum.today), note)
     };
     sums.into_iter().map(figure).collect()
 }
 
-pub(crate) fn called(l10n: &Localizer, directory: &Directory, node: &str) -> String {
+pub(crate) fn node_title(l10n: &Localizer, directory: &Directory, node: &str) -> String {
     node.strip_prefix(OFFICE).map_or_else(|| directory.node_name(node), |process| l10n.tr("head-office") + process)
 }
 
@@ -132,7 +159,7 @@ fn address(path: &str, node: &str) -> String {
 }
 
 fn node_link(l10n: &Localizer, directory: &Directory, node: &str) -> Cell {
-    Cell::link(called(l10n, directory, node), address(NODE, node))
+    Cell::link(node_title(l10n, directory, node), address(NODE, node))
 }
 
 /// The node with this name, if the visitor may see it.
@@ -160,33 +187,32 @@ fn wide(text: impl Into<String>) -> Cell {
     if cell.text.chars().count() > 40 { cell.tone("wide") } else { cell }
 }
 
-pub(crate) fn table(l10n: &Localizer, grid: &Grid, clock: &Clock) -> Table {
+/// Shows a cell of the kind [`GridContent::Time`].
+fn grid_moment(l10n: &Localizer, at_ms: &str, clock: &Clock) -> String {
+    at_ms.parse().map_or_else(|_| NOTHING.to_owned(), |at_ms| moment(l10n, at_ms, clock))
+}
+
+/// Turns a table as nodes send it into the table that pages and commands show.
+pub(crate) fn grid_table(l10n: &Localizer, grid: &Grid, clock: &Clock) -> Table {
     let title = |prefix: &str, name: &str| l10n.find(&format!("{prefix}-{name}")).unwrap_or_else(|| name.to_owned());
-    let cell = |(at, (name, content)): (usize, &(String, GridContent)), row: &Vec<String>| {
-        let text = row.get(at).map_or("", String::as_str);
-        match content {
-            GridContent::Time => Cell::text(moment(l10n, text.parse().unwrap_or(i64::MAX), clock)),
-            GridContent::Word => Cell::text(l10n.word(text))
-                .tone(if ["failed", "stuck", "stopped", "paused"].contains(&text) { "bad" } else { "" }),
-            GridContent::Text if name == "details" => Cell::text(text).tone("wide"),
-            GridContent::Number | GridContent::Text => wide(text),
-        }
-    };
-    Table {
-        caption: title("grid", &grid.title),
-        columns: grid
-            .columns
-            .iter()
-            .map(|(name, content)| Column { title: title("column", name), number: *content == GridContent::Number })
-            .collect(),
-        rows: grid
-            .rows
-            .iter()
-            .map(|row| grid.columns.iter().enumerate().map(|column| cell(column, row)).collect())
-            .collect(),
-        totals: Vec::new(),
-        empty: l10n.tr("nothing"),
+    let mut table = TableOf::new(title("grid", &grid.title), &grid.rows);
+    for (index, (name, content)) in grid.columns.iter().enumerate() {
+        let cell = |row: &&Vec<String>| {
+            let text = row.get(index).map_or("", String::as_str);
+            match content {
+                GridContent::Time => Cell::text(grid_moment(l10n, text, clock)),
+                GridContent::Word if BAD_STATES.contains(&text) => Cell::text(l10n.word(text)).tone("bad"),
+                GridContent::Word => Cell::text(l10n.word(text)),
+                GridContent::Text if name == "details" => Cell::text(text).tone("wide"),
+                GridContent::Number | GridContent::Text => wide(text),
+            }
+        };
+        table = match content {
+            GridContent::Number => table.number(title("column", name), cell),
+            _ => table.text(title("column", name), cell),
+        };
     }
+    table.or(l10n.tr("nothing"))
 }
 
 fn with_tabs<R>(page: &Page<R, Fleet>, tab: &'static str, layout: PageLayout) -> PageLayout {

@@ -124,7 +124,7 @@ impl NodeNow {
         !self.name.starts_with(OFFICE) && self.name.contains('/')
     }
 
-    /// What its last report does not claim; nothing while it has sent none.
+    /// Returns the capabilities that its last report does not claim, and none while it has sent no report.
     pub fn too_old_for(&self) -> Vec<Capability> {
         let Some(report) = &self.report else { return Vec::new() };
         Capability::ALL
@@ -146,13 +146,13 @@ impl NodeNow {
 #[derive(Clone, Debug, Default)]
 pub struct FleetNow {
     pub at_ms: i64,
-    /// By name.
-    pub nodes: Vec<NodeNow>,
-    /// The most urgent first.
-    pub alarms: Vec<Alarm>,
-    /// What the nodes are called.
+    /// They are sorted by name.
+    nodes: Vec<NodeNow>,
+    /// The most urgent comes first.
+    alarms: Vec<Alarm>,
+    /// It has the names of the stores and tills.
     pub directory: Arc<Directory>,
-    /// Every page names these, so they are collected only once.
+    /// Every page names these, so they are collected only once. Whatever changes `nodes` or `alarms` must clear them.
     unattended: OnceLock<Vec<UnattendedFault>>,
 }
 
@@ -167,6 +167,14 @@ pub(crate) struct UnattendedFault {
 impl FleetNow {
     pub(crate) fn new(at_ms: i64, nodes: Vec<NodeNow>, alarms: Vec<Alarm>, directory: Arc<Directory>) -> FleetNow {
         FleetNow { at_ms, nodes, alarms, directory, unattended: OnceLock::new() }
+    }
+
+    pub fn nodes(&self) -> &[NodeNow] {
+        &self.nodes
+    }
+
+    pub fn alarms(&self) -> &[Alarm] {
+        &self.alarms
     }
 
     pub(crate) fn set_alarms(&mut self, alarms: Vec<Alarm>) {

@@ -47,22 +47,22 @@ pub struct NodeReport {
     pub dead_letters: usize,
     /// The path and status of each actor that does not run.
     pub down: Vec<(String, String)>,
-    /// Of the price datasets, as received from above.
+    /// These are the versions of the price datasets, as received from above.
     pub received: Versions,
     /// The same as served to the nodes below. They differ at a store that owns its items.
     pub served: Versions,
     pub unsent: u64,
     pub parked: u64,
-    /// Only once somebody should do something about it.
+    /// It is set only once somebody should do something about it.
     pub disk_percent: Option<u64>,
     /// Label scales with an old price.
     pub scales_behind: u64,
     pub till: Option<TillFacts>,
     pub figures: Vec<NodeFigure>,
-    /// Of a till that follows its record.
+    /// Only a till that follows its record sends it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub till_setup: Option<TillSetup>,
-    /// Of a store server that takes [`NodeAction::InviteTill`].
+    /// It comes only from a store server that takes [`NodeAction::InviteTill`].
     #[serde(skip_serializing_if = "Option::is_none")]
     pub server_setup: Option<ServerSetup>,
     /// Why the receipt printer of a till without a fiscal device does not print.
@@ -145,7 +145,7 @@ pub enum NodeAction {
         till: String,
         sequence: u64,
     },
-    /// To the server above `node`.
+    /// This order goes to the server above `node`.
     SendCatalogue {
         node: String,
     },
@@ -159,7 +159,7 @@ pub enum NodeAction {
     },
     /// A till answers once it prints on these devices. Only for one that reports its [`TillSetup`].
     AwaitDevices(Box<TillDevices>),
-    /// Only for a store server that reports its [`ServerSetup`].
+    /// This order is only for a store server that reports its [`ServerSetup`].
     InviteTill(TillInvitation),
     /// A till prints an example receipt that is marked as a test. The refusals are `no_printer`, `paper_out`,
     /// `cover_open`, `printer_silent` and `printer`, each with the printer's error as its text.
@@ -169,7 +169,7 @@ pub enum NodeAction {
         before: u64,
         limit: u64,
     },
-    /// What a till's journal has about the receipt with this number.
+    /// Lists what a till's journal has about the receipt with this number.
     Steps {
         sequence: u64,
     },
@@ -183,7 +183,7 @@ pub enum NodeAction {
         language: Language,
         days: [NaiveDate; 2],
     },
-    /// Of a later version.
+    /// An action of a later version is read as this.
     #[serde(other)]
     Unknown,
 }
@@ -234,7 +234,8 @@ impl OrderRejection {
 
 pub type NodeOrderResult = Result<Vec<Grid>, OrderRejection>;
 
-/// A table of texts. Titles are the keys of texts, or already in the reader's language.
+/// A table as it travels between nodes; pages turn it into a [`web::table::Table`]. Titles are the keys of texts, or
+/// already in the reader's language.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Grid {
     pub title: String,
@@ -284,7 +285,7 @@ impl Grid {
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct NodeReportRequest {
-    /// Those that changed, each with its age in milliseconds.
+    /// Only the reports that changed are sent, each with its age in milliseconds.
     pub(crate) reports: Vec<(NodeReport, i64)>,
     pub(crate) events: Vec<NodeEvent>,
     pub(crate) outcomes: Vec<(Uuid, NodeOrderResult)>,

@@ -40,7 +40,7 @@ pub struct TopArgs {
 }
 
 fn text(l10n: &Localizer, grid: &Grid, rows: usize, clock: &Clock) -> String {
-    let table = pages::table(l10n, grid, clock);
+    let table = pages::grid_table(l10n, grid, clock);
     // Names come from other machines, and must not steer this terminal.
     let plain =
         |text: &str| text.chars().filter(|letter| !letter.is_control()).take(CELL_CHARS_MAX).collect::<String>();
@@ -91,7 +91,7 @@ async fn screen(database: &Database, top: &TopArgs, clock: &Clock) -> anyhow::Re
     let tables = grids.iter().filter(|grid| !grid.rows.is_empty()).map(|grid| text(&l10n, grid, top.rows, clock));
     Ok(format!(
         "{} {}\n\n{}",
-        pages::called(&l10n, &clock.directory(), &node),
+        pages::node_title(&l10n, &clock.directory(), &node),
         clock.now().format("%H:%M:%S"),
         tables.collect::<Vec<_>>().join("\n")
     ))

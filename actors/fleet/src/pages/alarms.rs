@@ -2,20 +2,25 @@
 
 use actix_web::web::Query;
 use db::changes::{self, LoggedChange};
+use messages::v1::business::Directory;
 use sea_orm::DbErr;
+use serde::Deserialize;
 use serde_json::json;
 use strum::VariantArray;
 use web::body::FormBody;
-use web::forms::{self, ACTION, Field, Form, FormData, button, choice, text};
+use web::forms::lenient::{Lenient, parsed};
+use web::forms::{self, Field, Form, FormData, button, choice, text};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, ROWS_SHOWN, Section, redirect};
-use web::rights::{OperateNode, OperateTills, Right, ViewStores};
+use web::rights::{OperateNode, OperateTills, ViewStores};
 use web::table::{Cell, TableOf};
 use web::texts::Localizer;
 
-use super::acts::{reason, why};
-use super::{ACTORS, ALARMS, LIMITS, address, called, clock_of, fault_text, find, is_visible, node_link, render};
+use super::orders::{check_reason, reason_field};
+use super::{
+    ACTORS, ALARMS, LIMITS, NodeQuery, address, clock_of, fault_text, find, is_visible, node_link, node_title, render,
+};
 use crate::alarms::{self, Alarm, AlarmChange, AlarmDelays, Silence};
 use crate::events::{self, EventForwarding};
 use crate::view::FaultKind;
@@ -23,6 +28,30 @@ use crate::{Fleet, now_ms};
 
 const SILENCE_HOURS: [i64; 5] = [1, 8, 24, 7 * 24, 90 * 24];
 const LIMIT_MINUTES_MAX: i64 = 7 * 24 * 60;
+
+#[derive(Deserialize)]
+pub(super) struct AlarmForm {
+    #[serde(rename = "do")]
+    button: AlarmButton,
+    /// Each alarm is a kind and a node with a space between them. Backslashes separate the alarms.
+    alarms: String,
+    node: String,
+    /// If it is empty, every kind of fault is silenced.
+    kind: String,
+    #[serde(deserialize_with = "parsed")]
+    hours: Option<i64>,
+    why: String,
+}
+
+#[derive(PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum AlarmButton {
+    Acknowledge,
+    Silence,
+    EndSilence,
+    #[serde(other)]
+    Unknown,
+}
 
 fn limits_form(l10n: &Localizer, limits: &AlarmDelays) -> Form {
     let field = |kind: &FaultKind| {
@@ -33,7 +62,7 @@ fn limits_form(l10n: &Localizer, limits: &AlarmDelays) -> Form {
     Form::post(l10n.tr("limits-change"), LIMITS, vec![button("limits", l10n.tr("save"))]).fields(fields).guarded()
 }
 
-fn raised<R>(page: &Page<R, Fleet>, alarms: &[Alarm]) -> Section {
+fn alarms_section<R>(page: &Page<R, Fleet>, alarms: &[Alarm]) -> Section {
     let l10n = &page.l10n;
     let now = page.now();
     let state = |alarm: &Alarm| match (alarm.silenced_until_ms, &alarm.acknowledged_by) {
@@ -62,34 +91,32 @@ fn raised<R>(page: &Page<R, Fleet>, alarms: &[Alarm]) -> Section {
     if alarms.len() > ROWS_SHOWN {
         section.note = l10n.tr_with("nodes-cut", [("shown", ROWS_SHOWN.into()), ("all", alarms.len().into())]);
     }
-    let new = alarms.iter().filter(|alarm| alarm.is_new()).take(ROWS_SHOWN);
-    let new: Vec<_> = new
-        .map(|alarm| {
-            choice(
-                format!("{} {}", alarm.kind.name(), alarm.node),
-                format!("{}: {}", called(l10n, &page.directory.current(), &alarm.node), l10n.word(alarm.kind.name())),
-            )
-        })
-        .collect();
-    if page.may(Right::OperateTills) && !new.is_empty() {
-        // "All" names the alarms that were on the page, so that a newer one is not acknowledged unseen.
-        let all = choice(
-            new.iter().map(|choice| choice.value.as_str()).collect::<Vec<_>>().join("\\"),
-            l10n.tr("alarms-all-listed"),
-        );
-        let which = Field::new(
-            "alarms",
-            l10n.tr("alarms-which"),
-            forms::FieldKind::Choice((new.len() > 1).then_some(all).into_iter().chain(new).collect()),
-        );
-        section.forms.push(
-            Form::post("", ALARMS, vec![button("acknowledge", l10n.tr("alarms-acknowledge"))]).fields(vec![which]),
-        );
+    if page.may(OperateTills) {
+        section.forms.extend(acknowledge_form(l10n, &page.directory.current(), alarms));
     }
     section
 }
 
-fn silenced<R>(page: &Page<R, Fleet>, silences: &[Silence], node: &str) -> Section {
+/// Returns `None` if no alarm is new.
+fn acknowledge_form(l10n: &Localizer, directory: &Directory, alarms: &[Alarm]) -> Option<Form> {
+    let mut choices = Vec::new();
+    for alarm in alarms.iter().filter(|alarm| alarm.is_new()).take(ROWS_SHOWN) {
+        let label = format!("{}: {}", node_title(l10n, directory, &alarm.node), l10n.word(alarm.kind.name()));
+        choices.push(choice(format!("{} {}", alarm.kind.name(), alarm.node), label));
+    }
+    if choices.is_empty() {
+        return None;
+    }
+    if choices.len() > 1 {
+        // "All" names the alarms that were on the page, so that a newer one is not acknowledged unseen.
+        let all = Vec::from_iter(choices.iter().map(|choice| choice.value.as_str())).join("\\");
+        choices.insert(0, choice(all, l10n.tr("alarms-all-listed")));
+    }
+    let field = Field::new("alarms", l10n.tr("alarms-which"), forms::FieldKind::Choice(choices));
+    Some(Form::post("", ALARMS, vec![button("acknowledge", l10n.tr("alarms-acknowledge"))]).fields(vec![field]))
+}
+
+fn silences_section<R>(page: &Page<R, Fleet>, silences: &[Silence], node: &str) -> Section {
     let l10n = &page.l10n;
     let kind = |kind: &str| if kind.is_empty() { l10n.tr("alarms-every-kind") } else { l10n.word(kind) };
     let table = TableOf::new(l10n.tr("silences"), silences.iter().take(ROWS_SHOWN))
@@ -99,7 +126,7 @@ fn silenced<R>(page: &Page<R, Fleet>, silences: &[Silence], node: &str) -> Secti
         .text(l10n.tr("column-who"), |silence| silence.who.clone())
         .text(l10n.tr("column-why"), |silence| super::wide(&silence.why));
     let mut section = Section::of(table.or(l10n.tr("nothing"))).note(l10n.tr("silences-note"));
-    if page.may(Right::OperateTills) {
+    if page.may(OperateTills) {
         let kinds = [""]
             .into_iter()
             .chain(FaultKind::VARIANTS.iter().map(|kind| kind.name()))
@@ -109,7 +136,7 @@ fn silenced<R>(page: &Page<R, Fleet>, silences: &[Silence], node: &str) -> Secti
             Field::new("node", l10n.tr("column-node"), forms::FieldKind::Text).with(node),
             Field::new("kind", l10n.tr("column-trouble"), forms::FieldKind::Choice(kinds.collect())),
             Field::new("hours", l10n.tr("silence-for"), forms::FieldKind::Choice(hours.into())),
-            why(l10n).optional(),
+            reason_field(l10n).optional(),
         ];
         let end = (!silences.is_empty()).then(|| button("end_silence", l10n.tr("silence-end")));
         let buttons = [button("silence", l10n.tr("silence"))].into_iter().chain(end).collect();
@@ -131,43 +158,48 @@ async fn render_alarms<R>(page: &Page<R, Fleet>, node: &str, flash: Flash) -> Ht
     let minutes = |kind: FaultKind| l10n.tr_with("ago-minutes", [("n", limits.minutes(kind).into())]);
     set.facts = FaultKind::VARIANTS.iter().map(|kind| (l10n.word(kind.name()), minutes(*kind))).collect();
     set.forms.extend(page.site.leads_to(LIMITS, &page.principal).then(|| limits_form(l10n, &limits)));
-    let mut first = raised(page, &alarms);
+    let mut first = alarms_section(page, &alarms);
     if page.now().is_stale(now_ms()) {
         first.note = l10n.tr("nodes-stale");
     } else if page.ports.upstream.is_some() && first.note.is_empty() {
         first.note = l10n.tr("alarms-of-store");
     }
-    let sections = vec![first, silenced(page, &silences, node), set];
+    let sections = vec![first, silences_section(page, &silences, node), set];
     render(page, &l10n.tr("menu-alarms"), ALARMS, PageLayout { flash, sections, ..PageLayout::default() })
 }
 
-pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<FormData>) -> HttpResult {
-    render_alarms(&page, text(&query, "node"), Flash::default()).await
+pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<Lenient<NodeQuery>>) -> HttpResult {
+    render_alarms(&page, &query.node, Flash::default()).await
 }
 
-fn read_changes<'a>(page: &Page<OperateTills, Fleet>, sent: &'a FormData) -> Result<Vec<AlarmChange<'a>>, HttpError> {
-    let node = text(sent, "node");
-    let kind = text(sent, "kind");
-    if text(sent, ACTION) == "acknowledge" {
-        let acknowledge =
-            |(kind, node): (&'a str, &'a str)| find(page, node).map(|_| AlarmChange::Acknowledge { node, kind });
-        return text(sent, "alarms")
-            .split('\\')
-            .take(ROWS_SHOWN)
-            .filter_map(|alarm| alarm.split_once(' '))
-            .map(acknowledge)
-            .collect();
+fn read_changes<'a>(page: &Page<OperateTills, Fleet>, form: &'a AlarmForm) -> Result<Vec<AlarmChange<'a>>, HttpError> {
+    let mut changes = Vec::new();
+    if form.button == AlarmButton::Acknowledge {
+        for (kind, node) in form.alarms.split('\\').take(ROWS_SHOWN).filter_map(|alarm| alarm.split_once(' ')) {
+            find(page, node)?;
+            changes.push(AlarmChange::Acknowledge { node, kind });
+        }
+    } else {
+        find(page, &form.node)?;
+        changes.push(read_silence(form).ok_or_else(|| HttpError::bad_request(page.tr("refused-unknown-act")))?);
     }
-    find(page, node)?;
-    let hours = text(sent, "hours").parse().ok().filter(|hours| SILENCE_HOURS.contains(hours));
-    Ok(vec![match (text(sent, ACTION), hours.filter(|_| kind.is_empty() || kind.parse::<FaultKind>().is_ok())) {
-        ("silence", Some(hours)) => AlarmChange::Silence { node, kind, until_ms: now_ms() + hours * 3_600_000 },
-        ("end_silence", _) => AlarmChange::EndSilences { node },
-        _ => return Err(HttpError::bad_request(page.tr("refused-unknown-act"))),
-    }])
+    check_reason(&page.l10n, &form.why)?;
+    Ok(changes)
 }
 
-async fn store(page: &Page<OperateTills, Fleet>, changes: Vec<AlarmChange<'_>>, why: &str) -> Result<(), DbErr> {
+fn read_silence(form: &AlarmForm) -> Option<AlarmChange<'_>> {
+    let AlarmForm { node, kind, .. } = form;
+    match form.button {
+        AlarmButton::Silence if kind.is_empty() || kind.parse::<FaultKind>().is_ok() => {
+            let hours = form.hours.filter(|hours| SILENCE_HOURS.contains(hours))?;
+            Some(AlarmChange::Silence { node, kind, until_ms: now_ms() + hours * 3_600_000 })
+        }
+        AlarmButton::EndSilence => Some(AlarmChange::EndSilences { node }),
+        _ => None,
+    }
+}
+
+async fn save_changes(page: &Page<OperateTills, Fleet>, changes: Vec<AlarmChange<'_>>, why: &str) -> Result<(), DbErr> {
     let transaction = page.database.begin().await?;
     let mut happened = Vec::new();
     for change in changes {
@@ -175,17 +207,22 @@ async fn store(page: &Page<OperateTills, Fleet>, changes: Vec<AlarmChange<'_>>, 
     }
     events::save(&transaction, happened, EventForwarding::KeepHere).await?;
     transaction.commit().await?;
-    // So that the banner of the next page is right.
+    // The view is updated at once, so that the banner of the next page is right.
     let alarms = alarms::load(&page.database.reader, now_ms()).await?;
     page.now.send_modify(|now| std::sync::Arc::make_mut(now).set_alarms(alarms));
     Ok(())
 }
 
-pub(super) async fn act(page: Page<OperateTills, Fleet>, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    match read_changes(&page, &sent).and_then(|changes| Ok((changes, reason(&page.l10n, &sent)?))) {
-        Ok((changes, why)) => store(&page, changes, why).await.map(|()| redirect(ALARMS)).map_err(HttpError::internal),
-        Err(refusal) => render_alarms(&page, "", Flash::refused(refusal, sent.clone())).await,
-    }
+pub(super) async fn submit(
+    page: Page<OperateTills, Fleet>,
+    FormBody(form): FormBody<Lenient<AlarmForm>>,
+) -> HttpResult {
+    let changes = match read_changes(&page, &form.value) {
+        Ok(changes) => changes,
+        Err(refusal) => return render_alarms(&page, "", Flash::refused(refusal, form.pairs)).await,
+    };
+    save_changes(&page, changes, &form.why).await.map_err(HttpError::internal)?;
+    Ok(redirect(ALARMS))
 }
 
 pub(super) async fn set_limits(page: Page<OperateNode, Fleet>, FormBody(sent): FormBody<FormData>) -> HttpResult {
@@ -194,27 +231,30 @@ pub(super) async fn set_limits(page: Page<OperateNode, Fleet>, FormBody(sent): F
     if let Some(flash) = limits_form(l10n, &before).stale(l10n, &sent) {
         return render_alarms(&page, "", flash).await;
     }
-    let read = |kind: &FaultKind| {
-        let minutes = text(&sent, kind.name()).parse().ok()?;
-        (0..=LIMIT_MINUTES_MAX).contains(&minutes).then_some((*kind, minutes))
-    };
-    let Some(after) = FaultKind::VARIANTS.iter().map(read).collect::<Option<_>>().map(AlarmDelays) else {
+    let Some(after) = read_limits(&sent) else {
         let refusal = HttpError::against_rules(l10n.tr_with("limits-range", [("max", LIMIT_MINUTES_MAX.into())]));
         return render_alarms(&page, "", Flash::refused(refusal, sent)).await;
     };
-    let stored = async {
-        let transaction = page.database.begin().await?;
-        alarms::store_limits(&transaction, &after).await?;
-        let [before, after] = [&before, &after]
-            .map(|limits| FaultKind::VARIANTS.iter().map(|kind| (kind.name(), json!(limits.minutes(*kind)))).collect());
-        changes::write(
-            &transaction,
-            &page.principal.name,
-            page.clock.now_ms(),
-            [LoggedChange::between("alarms", "limits", &before, &after)],
-        )
-        .await?;
-        transaction.commit().await
+    save_limits(&page, &before, &after).await.map_err(HttpError::internal)?;
+    Ok(redirect(ALARMS))
+}
+
+/// The form has a field for each kind of fault. Returns `None` if one is missing or out of range.
+fn read_limits(sent: &FormData) -> Option<AlarmDelays> {
+    let read = |kind: &FaultKind| {
+        let minutes = text(sent, kind.name()).parse().ok()?;
+        (0..=LIMIT_MINUTES_MAX).contains(&minutes).then_some((*kind, minutes))
     };
-    stored.await.map(|()| redirect(ALARMS)).map_err(HttpError::internal)
+    FaultKind::VARIANTS.iter().map(read).collect::<Option<_>>().map(AlarmDelays)
+}
+
+async fn save_limits(page: &Page<OperateNode, Fleet>, before: &AlarmDelays, after: &AlarmDelays) -> Result<(), DbErr> {
+    let to_json = |limits: &AlarmDelays| {
+        FaultKind::VARIANTS.iter().map(|kind| (kind.name(), json!(limits.minutes(*kind)))).collect()
+    };
+    let change = LoggedChange::between("alarms", "limits", &to_json(before), &to_json(after));
+    let transaction = page.database.begin().await?;
+    alarms::store_limits(&transaction, after).await?;
+    changes::write(&transaction, &page.principal.name, page.clock.now_ms(), [change]).await?;
+    transaction.commit().await
 }

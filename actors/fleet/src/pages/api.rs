@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use web::forms::lenient::Lenient;
 use web::page::Page;
-use web::rights::{Right, ViewStores};
+use web::rights::ViewStores;
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, JsonResult, get};
 
@@ -19,7 +19,7 @@ use crate::view::{NodeContact, NodeFault, NodeNow};
 type FleetPage = Page<ViewStores, Fleet>;
 
 pub(super) fn routes() -> [GuardedRoute; 3] {
-    let right = Some(Right::ViewStores);
+    let right = Some(ViewStores);
     [
         get("/api/v1/nodes", right, nodes, "Every node, as last seen."),
         get("/api/v1/alarms", right, alarms, "The alarms that stand, the most urgent first."),
@@ -64,7 +64,7 @@ fn listed(node: &NodeNow) -> ListedNode<'_> {
 
 async fn nodes(page: FleetPage) -> JsonResponse<NodeList<'static>> {
     let now = page.now();
-    let nodes = now.nodes.iter().filter(|node| is_visible(&page.principal.stores, &node.name)).map(listed).collect();
+    let nodes = now.nodes().iter().filter(|node| is_visible(&page.principal.stores, &node.name)).map(listed).collect();
     JsonResponse::ok(&NodeList { at_ms: now.at_ms, nodes })
 }
 
@@ -78,7 +78,7 @@ struct AlarmList<'a> {
 
 async fn alarms(page: FleetPage) -> JsonResponse<AlarmList<'static>> {
     let now = page.now();
-    let alarms = now.alarms.iter().filter(|alarm| is_visible(&page.principal.stores, &alarm.node)).collect();
+    let alarms = now.alarms().iter().filter(|alarm| is_visible(&page.principal.stores, &alarm.node)).collect();
     JsonResponse::ok(&AlarmList { at_ms: now.at_ms, alarms })
 }
 

@@ -21,8 +21,9 @@ use crate::events::{EventFilter, search};
 use crate::wire::{NodeEvent, store_of};
 
 pub(super) fn table(l10n: &Localizer, directory: &Directory, events: &[NodeEvent], clock: &Clock) -> Table {
-    let subject =
-        |it: &NodeEvent| if it.kind.starts_with("alarm_") { l10n.word(&it.subject) } else { it.subject.clone() };
+    let subject = |event: &NodeEvent| {
+        if event.kind.starts_with("alarm_") { l10n.word(&event.subject) } else { event.subject.clone() }
+    };
     TableOf::new(l10n.tr("tab-events"), events)
         .text(l10n.tr("column-at"), |event| moment(l10n, event.at_ms, &clock.of_store(store_of(&event.node))))
         .text(l10n.tr("column-node"), |event| node_link(l10n, directory, &event.node))

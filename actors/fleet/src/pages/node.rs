@@ -1,15 +1,19 @@
-//! One node: its state, what can be done to it, its tills and its latest events. It asks the node nothing.
+//! One node: its state, what can be done to it, its tills and its latest events. Showing it asks the node nothing.
 
 use actix_web::web::Query;
-use web::forms::{Field, FieldKind, Form, FormData, button, text};
+use web::body::FormBody;
+use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::page_layout::{Flash, PageLayout, Section};
-use web::rights::{Right, ViewStores};
+use web::page_layout::{Flash, PageLayout, Section, redirect};
+use web::rights::{OperateTills, ViewSales, ViewStores};
 use web::texts::Localizer;
 
-use super::acts::{MESSAGE_CHARS_MAX, why};
-use super::{ACTORS, ALARMS, EVENTS, JOURNAL, NODE, SALES, address, called, events, fault_text, find, nodes, render};
+use super::till_orders::{self, TillOrderForm};
+use super::{
+    ACTORS, ALARMS, EVENTS, JOURNAL, NODE, NodeQuery, SALES, address, events, fault_text, find, node_title, nodes,
+    render,
+};
 use crate::Fleet;
 use crate::events::{EventFilter, search};
 use crate::view::{NodeContact, NodeNow};
@@ -37,28 +41,7 @@ fn facts(l10n: &Localizer, node: &NodeNow, at_ms: i64) -> Vec<(String, String)> 
     all.filter_map(|(name, value)| Some((l10n.tr(&format!("column-{name}")), value?))).collect()
 }
 
-fn forms(l10n: &Localizer, node: &NodeNow, is_here: bool) -> Vec<Form> {
-    let form = |act: &'static str, fields: Vec<Field>| {
-        let key = format!("act-{}", act.replace('_', "-"));
-        let form = Form::post(l10n.tr(&key), NODE, vec![button(act, l10n.tr(&key))]);
-        form.note(l10n.tr(&format!("{key}-note"))).hidden("node", &node.name).fields(fields)
-    };
-    let mut forms = Vec::new();
-    if let Some(till) = nodes::till(node) {
-        let message = Field::new("text", l10n.tr("column-message"), FieldKind::Text).optional();
-        forms.push(form(
-            "message",
-            vec![message.help(l10n.tr_with("act-message-help", [("max", MESSAGE_CHARS_MAX.into())]))],
-        ));
-        forms.extend(till.cashier.is_some().then(|| form("lock", vec![why(l10n)])));
-        forms.extend(till.shift.map(|shift| form("close_shift", vec![why(l10n)]).hidden("shift", shift.to_string())));
-        forms.push(form("restart", vec![why(l10n)]));
-    }
-    forms.extend((!is_here && !store_of(&node.name).is_empty()).then(|| form("send_catalogue", Vec::new())));
-    forms
-}
-
-pub(super) async fn render_node<R>(page: &Page<R, Fleet>, name: &str, flash: Flash) -> HttpResult {
+async fn render_node<R>(page: &Page<R, Fleet>, name: &str, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let node = find(page, name)?;
     let now = page.now();
@@ -67,27 +50,27 @@ pub(super) async fn render_node<R>(page: &Page<R, Fleet>, name: &str, flash: Fla
     if node.contact != NodeContact::Online {
         about.note = l10n.tr("node-away");
     }
-    let has_figures = node.report.as_ref().is_some_and(|it| !it.figures.is_empty());
+    let has_figures = node.report.as_ref().is_some_and(|report| !report.figures.is_empty());
     let links = [
         page.link("link-actors", address(ACTORS, name)),
         page.link("link-journal", address(JOURNAL, name)).filter(|_| node.is_till()),
         page.link("link-product-sales", address(SALES, name)).filter(|_| has_figures),
         page.link("link-today", web::address::with_query("/today", [("store", store_of(name))]))
             .filter(|_| node.is_store()),
-        page.link("link-silence", address(ALARMS, name)).filter(|_| page.may(Right::OperateTills)),
+        page.link("link-silence", address(ALARMS, name)).filter(|_| page.may(OperateTills)),
         (node.is_till()).then(|| (now.directory.node_name(store_of(name)), address(NODE, store_of(name)))),
     ];
     about.links = links.into_iter().flatten().collect();
     let mut sections = vec![about];
 
-    let forms = forms(l10n, &node, name == page.ports.name);
-    if page.may(Right::OperateTills) && node.contact == NodeContact::Online && !forms.is_empty() {
+    let forms = till_orders::forms(page, &node);
+    if page.may(OperateTills) && node.contact == NodeContact::Online && !forms.is_empty() {
         let mut acts = Section::new(l10n.tr("node-acts"));
         acts.forms = forms;
         sections.push(acts);
     }
     if node.is_store() {
-        let tills: Vec<_> = now.nodes.iter().filter(|node| node.is_till() && store_of(&node.name) == name).collect();
+        let tills: Vec<_> = now.nodes().iter().filter(|node| node.is_till() && store_of(&node.name) == name).collect();
         let mut tills = Section::of(nodes::table(l10n, &now.directory, &tills, now.at_ms));
         tills.title = l10n.tr("node-tills");
         sections.push(tills);
@@ -100,16 +83,26 @@ pub(super) async fn render_node<R>(page: &Page<R, Fleet>, name: &str, flash: Fla
     sections.push(latest);
     let stores =
         store_of(name).parse().ok().filter(|_| node.is_store()).map(|store| web::rights::StoreScope(vec![store]));
-    let figures = stores.map(|stores| super::figures(l10n, &stores, &now)).filter(|_| page.may(Right::ViewSales));
+    let figures = stores.map(|stores| super::figures(l10n, &stores, &now)).filter(|_| page.may(ViewSales));
     render(
         page,
-        &called(l10n, &now.directory, name),
+        &node_title(l10n, &now.directory, name),
         "",
         PageLayout { flash, sections, figures: figures.unwrap_or_default(), ..PageLayout::default() },
     )
 }
 
-pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<FormData>) -> HttpResult {
-    let done = (!text(&query, "done").is_empty()).then(|| page.tr("act-done"));
-    render_node(&page, text(&query, "node"), Flash::done(done)).await
+pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<Lenient<NodeQuery>>) -> HttpResult {
+    render_node(&page, &query.node, query.flash(&page.l10n)).await
+}
+
+pub(super) async fn submit(
+    page: Page<OperateTills, Fleet>,
+    FormBody(form): FormBody<Lenient<TillOrderForm>>,
+) -> HttpResult {
+    let node = find(&page, &form.node)?;
+    match till_orders::carry_out(&page, &node, &form).await {
+        Ok(()) => Ok(redirect(&(address(NODE, &node.name) + "&done=yes"))),
+        Err(refusal) => render_node(&page, &node.name, Flash::refused(refusal, form.pairs)).await,
+    }
 }

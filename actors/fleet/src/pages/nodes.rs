@@ -4,8 +4,10 @@ use actix_web::web::Query;
 use askama::Template;
 use domain::word::word_of;
 use messages::v1::business::Directory;
+use serde::Deserialize;
 use web::address::with_query;
-use web::forms::{self, Field, Form, FormData, text};
+use web::forms::lenient::Lenient;
+use web::forms::{self, Field, Form};
 use web::http_error::HttpResult;
 use web::live::Fragment;
 use web::page::Page;
@@ -21,6 +23,14 @@ use crate::{Fleet, TEXTS, now_ms};
 
 const FILTERS: [&str; 5] = ["all", "in_trouble", "silent", "silent_for_an_hour", "to_update"];
 const HOUR_MS: i64 = 3_600_000;
+
+#[derive(Default, Deserialize)]
+pub(super) struct NodeListQuery {
+    /// A node's code or name must begin with this.
+    name: String,
+    /// It is one of [`FILTERS`]; anything else shows all nodes.
+    show: String,
+}
 
 pub(super) fn till(node: &NodeNow) -> Option<&TillFacts> {
     node.report.as_ref().filter(|_| node.contact == NodeContact::Online)?.till.as_ref()
@@ -66,10 +76,9 @@ pub(super) fn too_old(l10n: &Localizer, node: &NodeNow) -> Option<String> {
     (!lacking.is_empty()).then(|| l10n.tr_with("too-old-for", [("abilities", lacking.join(", ").into())]))
 }
 
-fn chosen<'a>(now: &'a FleetNow, stores: &StoreScope, query: &FormData) -> Vec<&'a NodeNow> {
-    let name = text(query, "name").to_lowercase();
-    let show = text(query, "show");
-    let is_shown = |node: &&NodeNow| match show {
+fn matching_nodes<'a>(now: &'a FleetNow, stores: &StoreScope, query: &NodeListQuery) -> Vec<&'a NodeNow> {
+    let name = query.name.to_lowercase();
+    let is_shown = |node: &&NodeNow| match query.show.as_str() {
         "in_trouble" => !node.troubles.is_empty(),
         "to_update" => node.may_be_too_old() || !node.too_old_for().is_empty(),
         "silent" => node.contact != NodeContact::Online,
@@ -83,7 +92,7 @@ fn chosen<'a>(now: &'a FleetNow, stores: &StoreScope, query: &FormData) -> Vec<&
         name.is_empty() || begins(&node.name) || begins(&now.directory.node_name(&node.name))
     };
     let mut nodes: Vec<_> =
-        now.nodes.iter().filter(|node| is_visible(stores, &node.name)).filter(is_shown).filter(is_named).collect();
+        now.nodes().iter().filter(|node| is_visible(stores, &node.name)).filter(is_shown).filter(is_named).collect();
     nodes.sort_by_key(|node| (node.troubles.is_empty(), node.troubles.first().map(|fault| fault.kind)));
     nodes
 }
@@ -117,38 +126,48 @@ pub(super) fn table(l10n: &Localizer, directory: &Directory, nodes: &[&NodeNow],
     table
 }
 
-/// For `hq-node top`.
+/// Lists the nodes for `hq-node top`. That is another process, so the table travels as a [`Grid`].
 pub(crate) fn grid(now: &FleetNow) -> Grid {
     let l10n = Localizer::new(&TEXTS, Language::En);
     // The command takes a code as its argument, so it lists codes.
-    let table = table(&l10n, &Directory::default(), &chosen(now, &StoreScope::default(), &FormData::new()), now.at_ms);
+    let table = table(
+        &l10n,
+        &Directory::default(),
+        &matching_nodes(now, &StoreScope::default(), &NodeListQuery::default()),
+        now.at_ms,
+    );
     let content = |is_number| if is_number { GridContent::Number } else { GridContent::Text };
-    let online = now.nodes.iter().filter(|node| node.contact == NodeContact::Online).count();
+    let online = now.nodes().iter().filter(|node| node.contact == NodeContact::Online).count();
     Grid {
-        title: format!("{online} of {} nodes online, {} alarms. Listed", now.nodes.len(), now.alarms.len()),
+        title: format!("{online} of {} nodes online, {} alarms. Listed", now.nodes().len(), now.alarms().len()),
         columns: table.columns.into_iter().map(|column| (column.title, content(column.number))).collect(),
         rows: table.rows.into_iter().map(|row| row.into_iter().map(|cell| cell.text).collect()).collect(),
     }
 }
 
 /// A view that has stopped shows no nodes rather than green ones.
-fn current(l10n: &Localizer, now: &FleetNow, stores: &StoreScope, query: &FormData) -> Table {
+fn current_table(l10n: &Localizer, now: &FleetNow, stores: &StoreScope, query: &NodeListQuery) -> Table {
     match now.is_stale(now_ms()) {
         true => Table { empty: l10n.tr("nodes-stale"), ..table(l10n, &now.directory, &[], now.at_ms) },
-        false => table(l10n, &now.directory, &chosen(now, stores, query), now.at_ms),
+        false => table(l10n, &now.directory, &matching_nodes(now, stores, query), now.at_ms),
     }
 }
 
-pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<FormData>) -> HttpResult {
+pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<Lenient<NodeListQuery>>) -> HttpResult {
     let l10n = &page.l10n;
     let now = page.now();
-    let [name, show] = ["name", "show"].map(|name| text(&query, name));
-    let mut list = Section::of(current(l10n, &now, &page.principal.stores, &query));
+    let name = query.name.as_str();
+    let show = query.show.as_str();
+    let mut list = Section::of(current_table(l10n, &now, &page.principal.stores, &query));
     let field = Field::new("name", l10n.tr("nodes-name"), forms::FieldKind::Search).optional().with(name);
-    let filter = Form::get(NODES, vec![field], l10n.tr("search")).hidden("show", show);
-    let shown = FILTERS.into_iter().find(|it| *it == show).unwrap_or(FILTERS[0]);
-    let filters = FILTERS.map(|it| (l10n.word(it), with_query(NODES, [("name", name), ("show", it)]), it == shown));
-    (list.title, list.switch, list.filter, list.live) = (l10n.word(shown), filters.into(), Some(filter), Some("nodes"));
+    let search = Form::get(NODES, vec![field], l10n.tr("search")).hidden("show", show);
+    let shown = FILTERS.into_iter().find(|filter| *filter == show).unwrap_or(FILTERS[0]);
+    let filters = FILTERS
+        .map(|filter| (l10n.word(filter), with_query(NODES, [("name", name), ("show", filter)]), filter == shown));
+    list.title = l10n.word(shown);
+    list.switch = filters.into();
+    list.filter = Some(search);
+    list.live = Some("nodes");
     let live = with_query(LIVE, [("name", name), ("show", show)]);
     let title = l10n.tr("menu-nodes");
     page.render_live_sheet(
@@ -159,9 +178,9 @@ pub(super) async fn page(page: Page<ViewStores, Fleet>, query: Query<FormData>) 
     )
 }
 
-pub(super) async fn live(page: Page<ViewStores, Fleet>, Query(query): Query<FormData>) -> HttpResult {
+pub(super) async fn live(page: Page<ViewStores, Fleet>, Query(query): Query<Lenient<NodeListQuery>>) -> HttpResult {
     let stores = page.principal.stores.clone();
     page.stream(page.now.subscribe(), move |l10n, now| {
-        vec![Fragment { name: "nodes", html: current(l10n, now, &stores, &query).render().unwrap_or_default() }]
+        vec![Fragment { name: "nodes", html: current_table(l10n, now, &stores, &query).render().unwrap_or_default() }]
     })
 }
