@@ -51,7 +51,7 @@ pub fn register(context: &mut NodeContext, links: &DownlinksHandle, store: Optio
     context.tree.group("admission", Strategy::OneForOne).child(look);
 }
 
-/// At a store: lets the bearer of the head office's code enrol as one of its tills.
+/// A store lets the bearer of the head office's code enrol as one of its tills.
 pub async fn invite_till(database: &Database, store: &StoreId, invitation: &TillInvitation) -> Result<(), DbErr> {
     let name = TillAddress { store: store.clone(), till: invitation.till }.to_string();
     if let Some(revoked_ms) = invitation.revoked_ms {
@@ -76,7 +76,7 @@ struct Admission {
     open_shifts: OpenShifts,
     /// The revocations that the database is known to have, which saves a write at every look.
     revoked: RefCell<BTreeMap<TillAddress, i64>>,
-    /// By the node's name.
+    /// The key is the node's name.
     closing: RefCell<BTreeMap<String, ClosingState>>,
 }
 

@@ -22,7 +22,7 @@ pub(crate) struct FormControl {
     pub(crate) hint: String,
     pub(crate) error: Option<String>,
     pub(crate) choices: Vec<Choice>,
-    /// For the style sheet, which hides the controls that do not apply.
+    /// The style sheet uses it to hide the controls that do not apply.
     pub(crate) class: &'static str,
 }
 

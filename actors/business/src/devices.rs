@@ -28,7 +28,7 @@ const SERIAL: &str = "serial://";
 const USB_PRINTER: &str = "/dev/usb/lp";
 const MEMORY: &str = "memory";
 const BAUD: &str = "?baud=";
-/// What follows [`BAUD`] in an address. The last two are the usual settings of Mettler and Massa-K scales.
+/// One of these follows [`BAUD`] in an address. The last two are the usual settings of Mettler and Massa-K scales.
 const SPEEDS: [&str; 8] = ["9600", "4800", "19200", "38400", "57600", "115200", "9600&frame=7e1", "4800&frame=8e1"];
 const ADDRESS_CHARS_MAX: usize = 300;
 
@@ -44,7 +44,7 @@ pub enum DeviceKind {
 }
 
 impl DeviceKind {
-    /// In the order of the form.
+    /// The form shows them in this order.
     const ALL: [DeviceKind; 7] = [
         DeviceKind::Printer,
         DeviceKind::CardTerminal,
@@ -109,7 +109,7 @@ impl DeviceKind {
 pub struct OrderRefused {
     /// A word that chooses a translated text, such as "offline".
     pub code: String,
-    /// In English.
+    /// It is in English.
     pub text: String,
 }
 
@@ -122,7 +122,7 @@ impl OrderRefused {
     }
 }
 
-/// What the head office knows of drivers, and its way to a till.
+/// Gives the head office its knowledge of drivers, and a way to reach a till.
 pub trait DevicePorts: Send + Sync + 'static {
     /// The protocols that can be chosen, the usual one first. It is empty if there is no choice.
     fn protocols(&self, kind: DeviceKind) -> Vec<&'static str>;
@@ -260,7 +260,7 @@ impl DevicesForm {
         DevicesForm { l10n, folds: folds.into() }
     }
 
-    /// For a country whose law requires a fiscal device: its fold comes first and says so.
+    /// Where the country's law requires a fiscal device, its fold comes first and says so.
     #[must_use]
     pub fn requiring_fiscal(mut self, is_required: bool) -> DevicesForm {
         if is_required {
@@ -334,7 +334,7 @@ fn fold(
     DeviceFold { kind, title: l10n.tr(&format!("device-{name}")), summary, note: None, is_open, controls }
 }
 
-/// What came of something, as a notice: `{{ outcome|safe }}`.
+/// A notice that reports the outcome of an action. A template shows it with `{{ outcome|safe }}`.
 #[derive(Clone, Debug, Template)]
 #[template(path = "stores/outcome.html")]
 pub struct OutcomeNotice {

@@ -11,6 +11,7 @@ mod controls;
 pub mod devices;
 pub mod records;
 pub mod registering;
+pub mod rights;
 pub mod settings;
 pub mod setup;
 pub mod stores;

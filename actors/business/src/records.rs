@@ -72,7 +72,7 @@ impl BusinessRecords {
         Ok(self.publish_lasting(who, to_body(store), change).await?)
     }
 
-    /// For a store that only follows a change of the business. A restore takes back both, so that they still agree.
+    /// Saves a store that only follows a change of the business. A restore takes back both, so that they still agree.
     pub(crate) async fn put_following_store(&self, who: &str, store: &StoreRecord) -> Result<(), RecordError> {
         let change = self.store_change(store).await?;
         Ok(self.publish(who, to_body(store), change).await?)

@@ -27,7 +27,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// Lists the stores (`S1`) and tills (`S1/2`) that other features know. Repetitions and other names do no harm.
 pub type KnownNodes = Arc<dyn Fn() -> BoxFuture<'static, Result<Vec<String>, DbErr>> + Send + Sync>;
 
-/// At the head office, in every process. While `registering/nodes` is down, new stores are missing from choices.
+/// Runs in every process of the head office. While `registering/nodes` is down, new stores are missing from
+/// choices.
 pub fn register(context: &mut NodeContext, records: BusinessRecords, known: KnownNodes) -> Registration {
     context.requests.route_spawned::<zone::OfferZoneRpc>(zone::ZoneOffers { records: records.clone() });
     let register_known = async move || register_nodes(&records, &known().await?).await;

@@ -19,15 +19,16 @@ use serde::Deserialize;
 use web::authentication::Principal;
 use web::http_error::HttpError;
 use web::page::{AppState, Page};
-use web::rights::{ManageBusiness, Right};
+use web::rights::{Right, ViewStores};
 use web::routes::{GuardedRoute, api, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::Texts;
 
 use crate::records::BusinessRecords;
+use crate::rights::ManageBusiness;
 use ports::{DrawExample, TillData};
 
-/// What the pages are drawn from.
+/// The state that the settings pages share.
 #[derive(Clone)]
 pub struct BusinessSettings {
     pub records: BusinessRecords,
@@ -45,7 +46,7 @@ impl AppState for BusinessSettings {
 
 type OwnerPage = Page<ManageBusiness, BusinessSettings>;
 
-const RIGHT: Right = Right::ManageBusiness;
+const RIGHT: Right = ManageBusiness;
 const MENU: [MenuItem; 3] = [
     MenuItem { href: company::PATH, label: "business-title", right: RIGHT, group: MenuGroup::Settings },
     MenuItem { href: taxes::PATH, label: "taxes-title", right: RIGHT, group: MenuGroup::Settings },
@@ -62,7 +63,7 @@ fn routes() -> Vec<GuardedRoute> {
         post(company::PATH, Some(RIGHT), |route| route.to(company::save)),
         api::get(
             company::API,
-            Some(Right::ViewStores),
+            Some(ViewStores),
             company::show_json,
             "The business: its name, country, currency and time zone.",
         )

@@ -21,7 +21,7 @@ use web::console::{self, WizardFrame, WizardStep};
 use web::http_error::{HttpError, HttpResult};
 use web::page::{AppState, Page};
 use web::page_layout::redirect;
-use web::rights::{ManageBusiness, Right};
+use web::rights::Right;
 use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, MenuGroup, MenuItem, Pages};
 use web::texts::{Localizer, Texts};
@@ -29,10 +29,11 @@ use web::texts::{Localizer, Texts};
 pub use first_run::{FirstRun, RunningStore, SampleTariff, StoreSamples};
 
 use crate::devices::DevicePorts;
+use crate::rights::ManageBusiness;
 use crate::settings::BusinessSettings;
 
 const PATH: &str = "/setup";
-const RIGHT: Right = Right::ManageBusiness;
+const RIGHT: Right = ManageBusiness;
 const MENU: [MenuItem; 1] = [MenuItem { href: PATH, label: "setup-menu", right: RIGHT, group: MenuGroup::Settings }];
 
 /// The first user's name and password.
@@ -44,7 +45,7 @@ pub struct OwnerCredentials {
 /// Adds the first user as an administrator. It answers false, and adds nobody, if there is a user already.
 pub type AddOwner = Arc<dyn Fn(OwnerCredentials) -> BoxFuture<'static, Result<bool, HttpError>> + Send + Sync>;
 
-/// What the steps are drawn from.
+/// The state that the steps share.
 #[derive(Clone)]
 pub struct SetupState {
     pub settings: BusinessSettings,

@@ -25,7 +25,7 @@ use web::address::with_query;
 use web::forms::{Choice, Field, FormData, choice, stale, text};
 use web::http_error::{HttpError, HttpResult};
 use web::page::{AppState, Page};
-use web::rights::Right::{ManageBusiness, OperateTills, ViewStores};
+use web::rights::{OperateTills, ViewStores};
 use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::{Language, Localizer, Texts};
@@ -33,6 +33,7 @@ use web::texts::{Language, Localizer, Texts};
 use crate::controls::{FormControl, as_sentence};
 use crate::devices::{DevicePorts, OutcomeNotice};
 use crate::records::{BusinessRecords, RecordError};
+use crate::rights::ManageBusiness;
 use ports::ChainPorts;
 
 pub const LIST: &str = "/business/stores";
@@ -48,7 +49,7 @@ static TEXTS: LazyLock<Texts> = web::locales!("records.ftl", "stores.ftl");
 static MENU: [MenuItem; 1] =
     [MenuItem { href: LIST, label: "stores-title", right: ViewStores, group: MenuGroup::Stores }];
 
-/// What the pages are drawn from.
+/// The state that the pages of stores and tills share.
 #[derive(Clone)]
 pub struct StoresState {
     pub records: BusinessRecords,
@@ -68,8 +69,8 @@ impl AppState for StoresState {
     }
 }
 
-pub fn pages(estate: StoresState) -> Pages {
-    Pages::new(&MENU, routes, estate)
+pub fn pages(state: StoresState) -> Pages {
+    Pages::new(&MENU, routes, state)
 }
 
 fn routes() -> Vec<GuardedRoute> {
@@ -81,12 +82,12 @@ fn routes() -> Vec<GuardedRoute> {
         post(ADD_TILL, Some(OperateTills), |route| route.to(joining::add_till)),
         get(STORE, Some(ViewStores), |route| route.to(store::page)),
         get(TILL, Some(ViewStores), |route| route.to(till::page)),
-        post(TILL, Some(OperateTills), |route| route.to(till::act)),
+        post(TILL, Some(OperateTills), |route| route.to(till::submit)),
     ];
     let of_chain = [
         get(ADD_STORE, Some(ManageBusiness), |route| route.to(joining::ask_store)),
         post(ADD_STORE, Some(ManageBusiness), |route| route.to(joining::add_store)),
-        post(STORE, Some(ManageBusiness), |route| route.to(store::act)),
+        post(STORE, Some(ManageBusiness), |route| route.to(store::submit)),
     ];
     for_stores.into_iter().map(GuardedRoute::for_stores).chain(of_chain).chain(api::routes()).collect()
 }
@@ -97,7 +98,7 @@ struct StoreOrTill {
     store: String,
     #[schemars(with = "String")]
     till: Option<TillId>,
-    /// What was just done, as the end of a text's key.
+    /// It names the action that was just done, as the end of a text's key.
     #[serde(default)]
     #[schemars(skip)]
     done: String,
@@ -139,9 +140,8 @@ fn till_title(l10n: &Localizer, till: &TillRecord) -> String {
     }
 }
 
-/// What was typed into a field that may be left empty.
-fn optional(sent: &FormData, name: &str) -> Option<String> {
-    Some(text(sent, name).to_owned()).filter(|typed| !typed.is_empty())
+fn non_empty(text: &str) -> Option<String> {
+    (!text.is_empty()).then(|| text.to_owned())
 }
 
 fn languages() -> [Choice; 3] {
@@ -156,12 +156,12 @@ fn products(l10n: &Localizer) -> [Choice; 3] {
     PRODUCTS.map(|product| choice(product.name(), product_title(l10n, product)))
 }
 
-fn read_product(sent: &FormData) -> Result<Option<Product>, ValidationError> {
+fn read_product(name: &str) -> Result<Option<Product>, ValidationError> {
     let read = |name: String| {
         let known = PRODUCTS.into_iter().find(|product| product.name() == name);
         known.ok_or_else(|| domain::validation_error!("product", "bad-product", given = name))
     };
-    optional(sent, "product").map(read).transpose()
+    non_empty(name).map(read).transpose()
 }
 
 /// Why a form was not carried out. The first two are shown with the form and what was typed.
@@ -194,7 +194,7 @@ impl From<sea_orm::DbErr> for FormRejection {
 }
 
 impl FormRejection {
-    /// For a caller that has no form.
+    /// Words the rejection for a caller that has no form.
     fn refusal(self, l10n: &Localizer) -> HttpError {
         match self {
             FormRejection::Mistakes(mistakes) => {

@@ -160,7 +160,7 @@ impl FormState {
         Language::ALL.into_iter().map(|language| choice(language.code(), language.name())).collect()
     }
 
-    /// What the owner must know about the country's fiscal law before trading.
+    /// Returns what the owner must know about the country's fiscal law before trading.
     pub(crate) fn law_warning(&self) -> Option<String> {
         match self.country()?.fiscal_law {
             FiscalLaw::NoDevice => None,

@@ -89,7 +89,7 @@ fn decode(file: &[u8]) -> Result<DynamicImage, ImageError> {
     Ok(picture)
 }
 
-/// What is transparent becomes white.
+/// Transparent pixels become white.
 fn on_white_paper(picture: &DynamicImage) -> GrayImage {
     let pixels = picture.to_luma_alpha8();
     GrayImage::from_fn(pixels.width(), pixels.height(), |x, y| {

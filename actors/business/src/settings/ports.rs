@@ -63,7 +63,7 @@ pub struct NewCashier {
     pub pin: String,
 }
 
-/// What an example receipt is drawn from.
+/// An example receipt is drawn from these settings.
 pub struct ExampleReceipt {
     pub profile: StoreProfile,
     pub text: ReceiptText,

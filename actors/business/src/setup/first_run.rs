@@ -35,7 +35,7 @@ pub struct RunningStore {
     pub add_samples: Arc<dyn Fn(StoreSamples) -> BoxFuture<'static, anyhow::Result<()>> + Send + Sync>,
 }
 
-/// What a restaurant or a venue needs beside items before it can sell.
+/// A restaurant or a venue needs these beside items before it can sell.
 pub enum StoreSamples {
     Restaurant { room: String },
     Venue { hall: String, zone: String, show: String, tax_class: Option<TaxClass>, tariffs: Vec<SampleTariff> },
@@ -93,7 +93,7 @@ impl FirstRun {
         self.running.send_replace(Some(store));
     }
 
-    /// What the store server runs, if it has started.
+    /// Returns the product that the store server runs, if it has started.
     pub(super) fn running_product(&self) -> Option<Product> {
         self.running.borrow().as_ref().map(|store| store.product)
     }

@@ -11,7 +11,7 @@ use messages::v1::licence::Product;
 use messages::v1::settings::TaxRules;
 use web::texts::Localizer;
 
-/// What the law of a country usually tells apart.
+/// The law of a country usually tells these kinds of goods apart.
 #[derive(Clone, Copy)]
 enum TaxCategory {
     AsGroceries,
@@ -25,7 +25,7 @@ struct SampleItem {
     key: &'static str,
     /// Its group is the text "sample-group-GROUP".
     group: &'static str,
-    /// In cents, where the country's price level is 1.
+    /// This is the price in cents where the country's price level is 1.
     cents: i64,
     taxed: TaxCategory,
     is_weighed: bool,

@@ -12,18 +12,19 @@ use serde_json::{Value, json};
 use web::body::Json;
 use web::http_error::HttpError;
 use web::page::Page;
-use web::rights::{ManageBusiness, OperateTills, Right, ViewStores};
+use web::rights::{OperateTills, ViewStores};
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, JsonResult, get, post, put};
 
 use super::joining::{self, IssuedCode};
 use super::{FormRejection, StoreOrTill, StoresState, till};
 use crate::devices;
+use crate::rights::ManageBusiness;
 
 pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
-    let view = Some(Right::ViewStores);
-    let operate = Some(Right::OperateTills);
-    let manage = Some(Right::ManageBusiness);
+    let view = Some(ViewStores);
+    let operate = Some(OperateTills);
+    let manage = Some(ManageBusiness);
     let for_stores = [
         get("/api/v1/stores", view, stores, "Every store with its tills, closed ones too, by code."),
         get("/api/v1/stores/{store}", view, store, "One store with its tills."),

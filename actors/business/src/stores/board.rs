@@ -11,7 +11,7 @@ use messages::v1::view::TillMode;
 use sea_orm::DbErr;
 use web::console::icon;
 use web::page::Page;
-use web::rights::Right;
+use web::rights::ViewSales;
 use web::texts::{Localizer, NOTHING};
 
 use super::ports::{MachineContact, MachineStatus, TillTrade};
@@ -111,7 +111,7 @@ pub(super) struct StoreCard {
     pub(super) tills: Vec<TillRow>,
 }
 
-/// What one visitor sees. It outlives the request, for a live page.
+/// The stores and tills as one visitor sees them. It outlives the request, for a live page.
 #[derive(Clone)]
 pub(super) struct StoreBoard {
     pub(super) estate: StoresState,
@@ -121,7 +121,7 @@ pub(super) struct StoreBoard {
 
 impl StoreBoard {
     pub(super) fn new<R>(page: &Page<R, StoresState>) -> StoreBoard {
-        StoreBoard { estate: StoresState::clone(page), l10n: page.l10n, shows_sales: page.may(Right::ViewSales) }
+        StoreBoard { estate: StoresState::clone(page), l10n: page.l10n, shows_sales: page.may(ViewSales) }
     }
 
     pub(super) fn directory(&self) -> Arc<Directory> {

@@ -18,21 +18,25 @@ use messages::v1::business::{Directory, StoreRecord, TillRecord};
 use messages::v1::exchange::FIRST_FOREIGN_TILL;
 use messages::v1::machines::{ListenAddress, ServerSetup, TillInvitation};
 use sea_orm::DbErr;
+use serde::Deserialize;
 use web::body::FormBody;
 use web::console::icon;
-use web::forms::{FormData, choice, text};
+use web::forms::lenient::Lenient;
+use web::forms::{FormData, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::rights::{ManageBusiness, OperateTills, Right};
+use web::rights::OperateTills;
 use web::texts::Localizer;
 
 use super::board::StoreBoard;
 use super::list::{self, StoreFilter};
 use super::ports::MachineContact;
+use super::store::StoreRecordForm;
 use super::{ADD_STORE, ADD_TILL, FormDraft, FormRejection, LIST, StoreOrTill, StoresState};
-use super::{optional, products, store_address, till_address, till_title};
+use super::{products, store_address, till_address, till_title};
 use crate::controls::FormControl;
 use crate::devices::OutcomeNotice;
+use crate::rights::ManageBusiness;
 use crate::settings::taxes;
 
 /// The field in which the owner corrects the server's address.
@@ -83,7 +87,8 @@ pub(super) struct IssuedCode {
     pub(super) expires_ms: i64,
 }
 
-/// What the owner typed, or else the likeliest address of `listener`. A host alone gets the listener's port.
+/// Returns the address that the owner typed, or else the likeliest address of `listener`. A host alone gets the
+/// listener's port.
 fn server_address(listener: &ListenAddress, typed: &str) -> Result<ServerAddress, ValidationError> {
     let likeliest = listener.addresses.first().map_or("", String::as_str);
     let port = likeliest.rsplit(':').next().unwrap_or_default();
@@ -182,7 +187,7 @@ pub(super) async fn issue_for_till<R>(
     Ok(IssuedCode { code, id: token.id_text(), expires_ms: page.clock.now_ms() + CODE_LIFE_MS })
 }
 
-/// What the licence says to the open stores and tills, with those that are about to be added.
+/// Checks the licence against the open stores and tills, counting those that are about to be added.
 async fn licence_warning(
     estate: &StoresState,
     l10n: &Localizer,
@@ -253,19 +258,19 @@ async fn store_dialog(page: &Page<ManageBusiness, StoresState>, draft: FormDraft
 
 pub(super) async fn add_store(
     page: Page<ManageBusiness, StoresState>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(form): FormBody<Lenient<StoreRecordForm>>,
 ) -> HttpResult {
     let adding = async {
         let _editing = page.editing.lock().await;
-        let code = free_store_code(&page.records.directory(), text(&sent, "code"))?;
-        let store = super::store::read(&StoreRecord::new(code.clone()), &sent)?;
+        let code = free_store_code(&page.records.directory(), &form.code)?;
+        let store = super::store::read(&StoreRecord::new(code.clone()), &form)?;
         page.records.put_store(&page.principal.name, &store).await?;
         page.records.put_till(&page.principal.name, &TillRecord::new(code.clone(), TillId(1))).await?;
         Ok(code)
     };
     match adding.await {
         Ok(code) => Ok(sent_on(store_address(LIST, &code))),
-        Err(why) => store_dialog(&page, FormDraft::rejected(&page.l10n, sent, why)?).await,
+        Err(why) => store_dialog(&page, FormDraft::rejected(&page.l10n, form.pairs, why)?).await,
     }
 }
 
@@ -297,8 +302,17 @@ async fn till_dialog(page: &Page<OperateTills, StoresState>, draft: FormDraft) -
     list::render(page, &StoreFilter::default(), &draft, Some(dialog)).await
 }
 
-pub(super) async fn add_till(page: Page<OperateTills, StoresState>, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let store = StoreOrTill { store: text(&sent, "store").to_owned(), till: None, done: String::new() }.store(&page)?;
+#[derive(Deserialize)]
+pub(super) struct NewTillForm {
+    store: String,
+    name: String,
+}
+
+pub(super) async fn add_till(
+    page: Page<OperateTills, StoresState>,
+    FormBody(form): FormBody<Lenient<NewTillForm>>,
+) -> HttpResult {
+    let store = StoreOrTill { store: form.store.clone(), till: None, done: String::new() }.store(&page)?;
     let adding = async {
         let server = ready_server(&page, &store)?;
         let _editing = page.editing.lock().await;
@@ -308,15 +322,19 @@ pub(super) async fn add_till(page: Page<OperateTills, StoresState>, FormBody(sen
         let number = Some(last.map_or(1, |last| last.0.saturating_add(1)))
             .filter(|number| *number < FIRST_FOREIGN_TILL.0)
             .ok_or_else(|| conflict(&page.l10n, "join-no-number"))?;
-        let name = optional(&sent, "name").unwrap_or_default();
-        let till = TillRecord { name, ..TillRecord::new(store.code.clone(), TillId(number)) };
+        let till = TillRecord { name: form.name.clone(), ..TillRecord::new(store.code.clone(), TillId(number)) };
         page.records.put_till(&page.principal.name, &till).await?;
         Ok(till)
     };
     match adding.await {
         Ok(till) => Ok(sent_on(till_address(LIST, &till))),
-        Err(why) => till_dialog(&page, FormDraft::rejected(&page.l10n, sent, why)?).await,
+        Err(why) => till_dialog(&page, FormDraft::rejected(&page.l10n, form.pairs, why)?).await,
     }
+}
+
+#[derive(Deserialize)]
+pub(super) struct JoinCodeForm {
+    server: String,
 }
 
 /// Makes a code for the store or till that the address names, and shows it above the list.
@@ -324,21 +342,21 @@ pub(super) async fn show_code(
     page: Page<OperateTills, StoresState>,
     request: HttpRequest,
     Query(subject): Query<StoreOrTill>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(form): FormBody<Lenient<JoinCodeForm>>,
 ) -> HttpResult {
     let l10n = page.l10n;
     let store = subject.store(&page)?;
     let till = subject.till.map(|_| subject.till(&page)).transpose()?;
-    let typed = text(&sent, SERVER);
+    let typed = form.server.as_str();
     let issued = match &till {
         Some(till) => issue_for_till(&page, &store, till, typed).await,
-        None if page.may(Right::ManageBusiness) => {
+        None if page.may(ManageBusiness) => {
             issue_for_store(&page, &store, &office_listener(&page, &request), typed).await
         }
-        None => return Err(HttpError::right_missing(&page.principal, Right::ManageBusiness)),
+        None => return Err(HttpError::right_missing(&page.principal, ManageBusiness)),
     };
     let label = l10n.tr(if till.is_some() { "join-store-address" } else { "join-office-address" });
-    let address = FormControl::new(SERVER, label, &sent).hint(l10n.tr("join-address-hint"));
+    let address = FormControl::new(SERVER, label, &form.pairs).hint(l10n.tr("join-address-hint"));
     let mut dialog = JoinDialog {
         l10n,
         title: till
@@ -354,7 +372,7 @@ pub(super) async fn show_code(
     let IssuedCode { code, id, expires_ms } = match issued {
         Ok(issued) => issued,
         Err(why) => {
-            let draft = FormDraft::rejected(&l10n, sent, why)?;
+            let draft = FormDraft::rejected(&l10n, form.pairs, why)?;
             dialog.outcome.clone_from(&draft.outcome);
             dialog
                 .controls

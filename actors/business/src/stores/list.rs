@@ -13,12 +13,13 @@ use web::console::icon;
 use web::http_error::{HttpError, HttpResult};
 use web::live::Fragment;
 use web::page::Page;
-use web::rights::{Right, StoreScope, ViewStores};
+use web::rights::{OperateTills, StoreScope, ViewStores};
 use web::texts::Localizer;
 
 use super::board::{StoreBoard, StoreCard, TillSummary};
 use super::joining::{self, JoinDialog};
 use super::{ADD_STORE, ADD_TILL, FormDraft, LIST, LIVE, StoresState};
+use crate::rights::ManageBusiness;
 
 const STORES_PER_PAGE: usize = 20;
 /// A shorter list needs no search field.
@@ -166,8 +167,8 @@ pub(super) async fn render<R>(
         cards: cards(&board, visible, filter).await.map_err(HttpError::internal)?,
         is_searchable: open.len() + closed.len() >= SEARCHABLE_FROM,
         closed_stores: closed.len(),
-        may_add_store: page.may(Right::ManageBusiness),
-        may_add_till: page.may(Right::OperateTills) && !open.is_empty(),
+        may_add_store: page.may(ManageBusiness),
+        may_add_till: page.may(OperateTills) && !open.is_empty(),
         dialog,
     };
     draft.render(page, &page.tr("stores-title"), Some(&filter.address(LIVE, filter.skip)), &list)

@@ -51,7 +51,7 @@ pub struct TillActivity {
     pub mode: TillMode,
     pub cashier: Option<String>,
     pub has_open_shift: bool,
-    /// In English.
+    /// It is in English.
     pub device_fault: Option<String>,
     pub has_payment_to_check: bool,
     /// `None` for a till of a release that does not follow its record.
@@ -63,7 +63,7 @@ pub struct TillTrade {
     pub receipts: i64,
     /// Sales less returns.
     pub net_sales: Money,
-    /// Of any day.
+    /// The receipt may be from an earlier day.
     pub last_receipt_ms: Option<i64>,
 }
 

@@ -8,20 +8,23 @@ use domain::validation_error;
 use domain::zone::Zone;
 use link::gate::nodes::NodeTable;
 use messages::v1::business::StoreRecord;
+use serde::Deserialize;
 use web::body::FormBody;
 use web::console::icon;
-use web::forms::{ACTION, Choice, FormData, choice, stale, text};
+use web::forms::lenient::Lenient;
+use web::forms::{Choice, FormData, choice, stale};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::redirect;
-use web::rights::{ManageBusiness, Right, ViewStores};
+use web::rights::{OperateTills, ViewStores};
 use web::texts::{Language, Localizer};
 
 use super::board::{StoreBoard, StoreCard};
 use super::{ADD_TILL, FormDraft, FormRejection, LIST, STORE, StoreOrTill, StoresState};
-use super::{languages, optional, product_title, products, read_product, store_address};
+use super::{languages, non_empty, product_title, products, read_product, store_address};
 use crate::controls::FormControl;
 use crate::devices::OutcomeNotice;
+use crate::rights::ManageBusiness;
 use crate::settings::taxes;
 
 /// The controls after these are folded away.
@@ -47,6 +50,22 @@ struct StorePage<'a> {
     has_joined: bool,
 }
 
+#[derive(Deserialize)]
+pub(super) struct StoreRecordForm {
+    #[serde(rename = "do")]
+    action: String,
+    /// Only the form that adds a store has it.
+    pub(super) code: String,
+    name: String,
+    address: String,
+    phone: String,
+    tax_number: String,
+    country: String,
+    language: String,
+    zone: String,
+    product: String,
+}
+
 fn values(store: &StoreRecord) -> FormData {
     let pairs = [
         ("name", store.name.as_str()),
@@ -61,18 +80,18 @@ fn values(store: &StoreRecord) -> FormData {
     pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).into()
 }
 
-pub(super) fn read(store: &StoreRecord, sent: &FormData) -> Result<StoreRecord, ValidationError> {
+pub(super) fn read(store: &StoreRecord, form: &StoreRecordForm) -> Result<StoreRecord, ValidationError> {
     let zone =
         |name: String| name.parse::<Zone>().map_err(|_| validation_error!("zone", "bad-store-zone", given = name));
     Ok(StoreRecord {
-        name: text(sent, "name").to_owned(),
-        address: text(sent, "address").to_owned(),
-        phone: text(sent, "phone").to_owned(),
-        tax_number: optional(sent, "tax_number"),
-        country: optional(sent, "country"),
-        language: optional(sent, "language"),
-        zone: optional(sent, "zone").map(zone).transpose()?,
-        product: read_product(sent)?,
+        name: form.name.clone(),
+        address: form.address.clone(),
+        phone: form.phone.clone(),
+        tax_number: non_empty(&form.tax_number),
+        country: non_empty(&form.country),
+        language: non_empty(&form.language),
+        zone: non_empty(&form.zone).map(zone).transpose()?,
+        product: read_product(&form.product)?,
         ..store.clone()
     })
 }
@@ -127,7 +146,8 @@ async fn render<R>(page: &Page<R, StoresState>, store: &StoreRecord, draft: Form
         store.is_closed.then(|| l10n.tr("store-is-closed")),
         board.old_server_warning(&store.code),
         (unsent > 0).then(|| l10n.tr_with("machine-unsent", [("count", unsent.into())])),
-        other_product.map(|it| l10n.tr_with("store-other-product", [("product", product_title(&l10n, it).into())])),
+        other_product
+            .map(|product| l10n.tr_with("store-other-product", [("product", product_title(&l10n, product).into())])),
     ];
     let controls = controls(page, &draft.values, &draft.mistakes);
     let (shown, folded) = controls.split_at(SHOWN_CONTROLS);
@@ -141,8 +161,8 @@ async fn render<R>(page: &Page<R, StoresState>, store: &StoreRecord, draft: Form
         folded,
         is_fold_open: folded.iter().any(|control| control.error.is_some() || !control.value.is_empty()),
         stamp: draft.stamp(&controls),
-        may_edit: page.may(Right::ManageBusiness),
-        add_till: (page.may(Right::OperateTills) && !store.is_closed).then(|| store_address(ADD_TILL, &store.code)),
+        may_edit: page.may(ManageBusiness),
+        add_till: (page.may(OperateTills) && !store.is_closed).then(|| store_address(ADD_TILL, &store.code)),
         taxes_address: store_address(taxes::PATH, &store.code),
         is_remote: !setup.is_some_and(|setup| setup.is_local),
         has_joined: machine.is_some(),
@@ -160,24 +180,24 @@ pub(super) async fn page(page: Page<ViewStores, StoresState>, Query(subject): Qu
     .await
 }
 
-pub(super) async fn act(
+pub(super) async fn submit(
     page: Page<ManageBusiness, StoresState>,
     Query(subject): Query<StoreOrTill>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(form): FormBody<Lenient<StoreRecordForm>>,
 ) -> HttpResult {
     let _editing = page.editing.lock().await;
     let store = subject.store(&page)?;
     let current = values(&store);
-    let action = text(&sent, ACTION);
+    let action = form.value.action.as_str();
     if action == "save"
-        && let Some(merged) = FormDraft::if_stale(&page.l10n, &controls(&page, &current, &[]), &current, &sent)
+        && let Some(merged) = FormDraft::if_stale(&page.l10n, &controls(&page, &current, &[]), &current, &form.pairs)
     {
         return render(&page, &store, merged).await;
     }
-    match carry_out(&page, &store, action, &sent).await {
+    match carry_out(&page, &store, &form).await {
         Ok(()) => Ok(redirect(&format!("{}&done=store-{action}", store_address(STORE, &store.code)))),
         Err(why) => {
-            let shown = if action == "save" { sent } else { current };
+            let shown = if action == "save" { form.pairs } else { current };
             render(&page, &store, FormDraft::rejected(&page.l10n, shown, why)?).await
         }
     }
@@ -186,12 +206,11 @@ pub(super) async fn act(
 async fn carry_out(
     page: &Page<ManageBusiness, StoresState>,
     store: &StoreRecord,
-    action: &str,
-    sent: &FormData,
+    form: &StoreRecordForm,
 ) -> Result<(), FormRejection> {
     let who = &page.principal.name;
-    let changed = match action {
-        "save" => read(store, sent)?,
+    let changed = match form.action.as_str() {
+        "save" => read(store, form)?,
         "close" => StoreRecord { is_closed: true, ..store.clone() },
         "reopen" => StoreRecord { is_closed: false, ..store.clone() },
         "revoke" => return revoke(page, store).await,

@@ -4,20 +4,22 @@ use actix_web::web::Query;
 use askama::Template;
 use domain::validation::ValidationError;
 use messages::v1::business::TillRecord;
+use serde::Deserialize;
 use web::address::with_query;
 use web::body::FormBody;
 use web::console::icon;
-use web::forms::{ACTION, FormData, choice, stale, text};
+use web::forms::lenient::Lenient;
+use web::forms::{FormData, choice, stale};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::redirect;
-use web::rights::{OperateTills, Right, ViewStores};
+use web::rights::{OperateTills, ViewStores};
 use web::texts::{Language, Localizer};
 
 use super::board::{StoreBoard, TillRow, TillSummary};
 use super::ports::MachineStatus;
 use super::{FormDraft, FormRejection, LIST, STORE, StoreOrTill, StoresState, TILL};
-use super::{languages, optional, store_address, till_address, till_title};
+use super::{languages, non_empty, store_address, till_address, till_title};
 use crate::checks::check_till;
 use crate::controls::FormControl;
 use crate::devices::{self, DevicesForm, OutcomeNotice};
@@ -42,6 +44,15 @@ struct TillPage<'a> {
     is_local: bool,
     has_joined: bool,
     node_page: Option<String>,
+}
+
+/// The form also has fields for each kind of device, which [`devices::read`] reads.
+#[derive(Deserialize)]
+pub(super) struct TillRecordForm {
+    #[serde(rename = "do")]
+    action: String,
+    name: String,
+    language: String,
 }
 
 fn values(till: &TillRecord) -> FormData {
@@ -78,7 +89,7 @@ fn is_local<R>(page: &Page<R, StoresState>, till: &TillRecord) -> bool {
     server.is_some_and(|server| server.local_tills.contains(&till.number))
 }
 
-/// What the owner should know about the till's machine now.
+/// Lists what the owner should know about the till's machine now.
 fn notes(l10n: &Localizer, status: TillSummary, machine: Option<&MachineStatus>) -> Vec<String> {
     let state = machine.and_then(|machine| machine.till.as_ref());
     let setup = state.and_then(|state| state.setup.as_ref());
@@ -135,7 +146,7 @@ async fn render<R>(page: &Page<R, StoresState>, subject: &StoreOrTill, draft: Fo
         controls,
         devices,
         stamp,
-        may_edit: page.may(Right::OperateTills),
+        may_edit: page.may(OperateTills),
         is_local: is_local(page, &till),
         has_joined: machine.is_some(),
         node_page: (machine.is_some() && page.site.leads_to(NODE_PAGE, &page.principal)).then_some(node_page),
@@ -148,22 +159,23 @@ pub(super) async fn page(page: Page<ViewStores, StoresState>, Query(subject): Qu
     render(&page, &subject, FormDraft { values, outcome: subject.outcome(&page.l10n), ..FormDraft::default() }).await
 }
 
-pub(super) async fn act(
+pub(super) async fn submit(
     page: Page<OperateTills, StoresState>,
     Query(subject): Query<StoreOrTill>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(form): FormBody<Lenient<TillRecordForm>>,
 ) -> HttpResult {
     let editing = page.editing.lock().await;
     let till = subject.till(&page)?;
     let current = values(&till);
-    let action = text(&sent, ACTION);
+    let action = form.value.action.as_str();
     let is_saving = matches!(action, "save" | "print");
     if is_saving
-        && let Some(merged) = FormDraft::if_stale(&page.l10n, &all_controls(&page, &till, &current), &current, &sent)
+        && let Some(merged) =
+            FormDraft::if_stale(&page.l10n, &all_controls(&page, &till, &current), &current, &form.pairs)
     {
         return render(&page, &subject, merged).await;
     }
-    let done = carry_out(&page, &till, action, &sent).await;
+    let done = carry_out(&page, &till, &form).await;
     drop(editing);
     match done {
         Ok(saved) if action == "print" => {
@@ -177,7 +189,8 @@ pub(super) async fn act(
         }
         Ok(_) => Ok(redirect(&format!("{}&done=till-{action}", till_address(TILL, &till)))),
         Err(why) => {
-            render(&page, &subject, FormDraft::rejected(&page.l10n, if is_saving { sent } else { current }, why)?).await
+            render(&page, &subject, FormDraft::rejected(&page.l10n, if is_saving { form.pairs } else { current }, why)?)
+                .await
         }
     }
 }
@@ -186,11 +199,10 @@ pub(super) async fn act(
 async fn carry_out(
     page: &Page<OperateTills, StoresState>,
     till: &TillRecord,
-    action: &str,
-    sent: &FormData,
+    form: &Lenient<TillRecordForm>,
 ) -> Result<TillRecord, FormRejection> {
-    let changed = match action {
-        "save" | "print" => read(page, till, sent).map_err(FormRejection::Mistakes)?,
+    let changed = match form.action.as_str() {
+        "save" | "print" => read(page, till, form).map_err(FormRejection::Mistakes)?,
         "close" => TillRecord { is_closed: true, ..till.clone() },
         "reopen" => TillRecord { is_closed: false, ..till.clone() },
         "revoke" => revoked(page, till)?,
@@ -203,12 +215,11 @@ async fn carry_out(
 fn read(
     page: &Page<OperateTills, StoresState>,
     till: &TillRecord,
-    sent: &FormData,
+    form: &Lenient<TillRecordForm>,
 ) -> Result<TillRecord, Vec<ValidationError>> {
-    let named =
-        TillRecord { name: text(sent, "name").to_owned(), language: optional(sent, "language"), ..till.clone() };
+    let named = TillRecord { name: form.name.clone(), language: non_empty(&form.language), ..till.clone() };
     let own_mistake = check_till(&named, &page.records.directory()).err();
-    match (devices::read(&*page.devices, sent), own_mistake) {
+    match (devices::read(&*page.devices, &form.pairs), own_mistake) {
         (Ok(devices), None) => Ok(named.with_devices(devices)),
         (devices, own) => Err(own.into_iter().chain(devices.err().unwrap_or_default()).collect()),
     }

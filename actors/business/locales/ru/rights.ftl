@@ -1,0 +1,1 @@
+right-ManageBusiness = управление компанией
