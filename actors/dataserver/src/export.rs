@@ -13,8 +13,17 @@ use crate::import::in_background;
 use crate::import::view::plain;
 use crate::requests::PublishError;
 
-/// Write all items in the order of their codes, in constant memory. Returns the file and the number of items.
-pub async fn items(db: &DatabaseConnection, format: SheetFormat, file: File) -> Result<(File, usize), PublishError> {
+pub struct ExportedCatalogue {
+    pub file: File,
+    pub item_count: usize,
+}
+
+/// Writes all items in the order of their codes, in constant memory.
+pub async fn items(
+    db: &DatabaseConnection,
+    format: SheetFormat,
+    file: File,
+) -> Result<ExportedCatalogue, PublishError> {
     let header: Vec<&str> = FIELDS.iter().flat_map(|field| field.columns()).copied().collect();
     let mut writer = SheetWriter::new(format, BufWriter::new(file), &header)?;
     let mut scan = CatalogueScan::default();
@@ -27,7 +36,8 @@ pub async fn items(db: &DatabaseConnection, format: SheetFormat, file: File) -> 
         })
         .await?;
     }
-    in_background(move || Ok((writer.finish()?.into_inner().map_err(io::Error::from)?, count))).await
+    let file = in_background(move || Ok(writer.finish()?.into_inner().map_err(io::Error::from)?)).await?;
+    Ok(ExportedCatalogue { file, item_count: count })
 }
 
 fn write(writer: &mut SheetWriter<BufWriter<File>>, item: &Item) -> io::Result<()> {

@@ -19,7 +19,7 @@ use sea_orm::{DatabaseConnection, DbErr};
 use tokio::sync::watch;
 use web::http_error::HttpError;
 use web::page::AppState;
-use web::rights::Right::{ChangeCatalogue, ChangePeople, ViewCatalogue};
+use web::rights::{ChangeCatalogue, ChangePeople, ViewCatalogue};
 use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::Texts;
@@ -28,7 +28,7 @@ pub use changes::PublisherHandle;
 
 use crate::requests::ImportView;
 
-/// What the pages are drawn from.
+/// The state that the catalogue's pages share.
 #[derive(Clone)]
 pub struct CatalogueState {
     pub reader: DatabaseConnection,
@@ -72,7 +72,7 @@ fn routes() -> Vec<GuardedRoute> {
         get("/tills/settings/{section}", Some(ViewCatalogue), |route| route.to(till_settings::page)).for_stores(),
         post("/tills/settings/{section}", Some(ChangeCatalogue), |route| route.to(till_settings::save)),
     ];
-    let imports = [imports::routes::<web::rights::ChangeCatalogue>(), imports::routes::<web::rights::ChangePeople>()];
+    let imports = [imports::routes::<ChangeCatalogue>(), imports::routes::<ChangePeople>()];
     imports.into_iter().flatten().chain(own).chain(api::routes()).collect()
 }
 

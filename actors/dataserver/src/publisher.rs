@@ -54,7 +54,7 @@ pub struct CataloguePublisher {
     ports: PublisherPorts,
     datasets: BTreeMap<&'static str, DatasetState>,
     preview: imports::PendingPreview,
-    /// In whose name the current request was made.
+    /// The current request was made in this person's name.
     who: String,
 }
 

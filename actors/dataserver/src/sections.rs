@@ -7,7 +7,7 @@ mod scales;
 
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
-use messages::codec::{from_body, to_body};
+use messages::codec::{BodyError, from_body, to_body};
 use messages::v1::scales::Scales;
 use messages::v1::settings::{
     CashRules, EntryLimits, KeyBindings, Loyalty, QuickKeys, ReceiptText, Roles, SaleRules, SettingsSection, TaxRules,
@@ -22,11 +22,11 @@ use checks::SectionCheck;
 pub struct SectionKind {
     pub name: &'static str,
     body: fn(&str) -> Result<Vec<u8>, ValidationError>,
-    json: fn(&[u8]) -> Result<Value, String>,
+    json: fn(&[u8]) -> Result<Value, BodyError>,
     defaults: fn() -> Value,
 }
 
-/// In the order in which pages list them.
+/// Pages list them in this order.
 pub const SECTIONS: [SectionKind; 10] = [
     kind::<Roles>(),
     kind::<CashRules>(),
@@ -52,11 +52,11 @@ impl SectionKind {
     }
 
     /// Decode a published body to JSON.
-    pub fn json(self, body: &[u8]) -> Result<Value, String> {
+    pub fn json(self, body: &[u8]) -> Result<Value, BodyError> {
         (self.json)(body)
     }
 
-    /// What tills use if nothing was published.
+    /// Tills use these values if nothing was published.
     pub fn defaults(self) -> Value {
         (self.defaults)()
     }
@@ -88,8 +88,8 @@ fn body<S: SettingsSection + SectionCheck>(json: &str) -> Result<Vec<u8>, Valida
     Ok(to_body(&section))
 }
 
-fn json<S: SettingsSection>(body: &[u8]) -> Result<Value, String> {
-    from_body::<S>(body).map(|section| written(&section)).map_err(|error| error.to_string())
+fn json<S: SettingsSection>(body: &[u8]) -> Result<Value, BodyError> {
+    from_body::<S>(body).map(|section| written(&section))
 }
 
 fn written<S: SettingsSection>(section: &S) -> Value {

@@ -26,7 +26,7 @@ pub(super) async fn run(ExportCommand::Items { file, at }: ExportCommand) -> any
     };
     let db = at.read_only().await?;
     let out = File::create(&file).with_context(|| format!("{} cannot be written", file.display()))?;
-    let (_, count) = crate::export::items(&db, format, out).await?;
+    let count = crate::export::items(&db, format, out).await?.item_count;
     println!("{}: {count} items", file.display());
     Ok(db.close().await?)
 }

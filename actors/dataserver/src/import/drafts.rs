@@ -23,7 +23,7 @@ pub(super) const MONEY_COLUMNS: [&str; 4] = ["price", "open_price_from", "open_p
 /// Stands in the cell of the unit if the file says that goods are weighed, but not in what.
 pub(super) const BY_WEIGHT: &str = "by weight";
 
-/// What a file says about an item, still as text.
+/// An item as a file describes it, still as text.
 #[derive(Debug, Default)]
 pub(super) struct ItemDraft {
     pub(super) line: u64,
@@ -70,7 +70,7 @@ pub(super) struct DraftBatch {
     pub(super) is_last: bool,
 }
 
-/// What the variations of a product take from it.
+/// The variations of a product inherit these values from it.
 #[derive(Clone)]
 struct ParentProduct {
     group: String,

@@ -15,7 +15,7 @@ use super::drafts::{BY_WEIGHT, ItemDraft};
 
 /// The open price of an item that came without a price: the till asks for one, and never sells it for nothing.
 pub(super) const UNPRICED: [Money; 2] = [Money::from_minor(1), Money::from_minor(99_999_999)];
-/// What Square and Loyverse write for a price that is entered at the till, and suppliers for one given on request.
+/// Square and Loyverse write these for a price that is entered at the till, and suppliers for one given on request.
 const NO_PRICE: &str = "variable|переменная|змінна|call|call for price|on request|price on request|poa|n/a|\
                         по запросу|цена по запросу|договорная|звоните|уточняйте|н/д|\
                         за запитом|ціна за запитом|договірна|дзвоніть|уточнюйте";
@@ -31,7 +31,7 @@ pub(super) struct CellReader {
     pub(super) decimals: DecimalMark,
     /// Our own columns separated by commas: a point is always decimal, as in 12.500 from a database.
     pub(super) is_plain_csv: bool,
-    /// For goods of which the file says only that they are sold by weight.
+    /// This unit is for goods of which the file says only that they are sold by weight.
     pub(super) weight_unit: Unit,
     pub(super) is_native: bool,
     /// Another program wrote the file, with its own idea of a valid barcode.

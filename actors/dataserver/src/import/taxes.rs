@@ -26,7 +26,7 @@ impl TaxNote {
     }
 }
 
-/// What new items get if their row names no tax.
+/// New items get this if their row names no tax.
 enum FallbackTax {
     Class(TaxClass),
     Rate(VatRate),

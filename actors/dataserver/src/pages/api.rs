@@ -16,7 +16,7 @@ use serde_json::value::RawValue;
 use web::body::{self, Json, JsonLimits};
 use web::http_error::HttpError;
 use web::page::Page;
-use web::rights::{ChangeCatalogue, Right, ViewCatalogue};
+use web::rights::{ChangeCatalogue, ViewCatalogue};
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonError, JsonResponse, JsonResult, delete, get, post, put};
 
@@ -33,8 +33,8 @@ const ITEM_BYTES_MAX: usize = 128 * 1024;
 pub(super) fn routes() -> impl Iterator<Item = GuardedRoute> {
     const ITEMS: &str = "/api/v1/items";
     const ITEM: &str = "/api/v1/items/{code:.+}";
-    let view = Some(Right::ViewCatalogue);
-    let change = Some(Right::ChangeCatalogue);
+    let view = Some(ViewCatalogue);
+    let change = Some(ChangeCatalogue);
     let own = [
         get(ITEMS, view, items, "Items by code, a page at a time, or all as a file.")
             .documented(|operation| operation.table_files())

@@ -13,7 +13,7 @@ use web::forms::{self, Field, Form};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{PageLayout, Section};
-use web::rights::{Right, ViewCatalogue};
+use web::rights::{ChangeCatalogue, ViewCatalogue};
 use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
@@ -60,7 +60,7 @@ pub async fn page(page: Page<ViewCatalogue, CatalogueState>, query: Query<Catalo
         Field::new("name", l10n.tr("catalogue-name"), forms::FieldKind::Search).optional().with(name),
     ];
     search.filter = Some(Form::get(PATH, fields, l10n.tr("search")));
-    if page.may(Right::ChangeCatalogue) {
+    if page.may(ChangeCatalogue) {
         search.links =
             vec![(l10n.tr("import-file"), imports::PATH.to_owned()), (l10n.tr("item-add"), items::PATH.to_owned())];
     }
@@ -110,7 +110,7 @@ pub async fn item(page: Page<ViewCatalogue, CatalogueState>, code: Path<String>)
     let l10n = &page.l10n;
     let mut section = Section::new(l10n.tr("item-facts"));
     section.facts = facts(l10n, &item, &TaxClasses::read(&page.reader).await.map_err(failed)?);
-    if page.may(Right::ChangeCatalogue) {
+    if page.may(ChangeCatalogue) {
         section.links.push((l10n.tr("item-change"), format!("{}?code={}", items::PATH, escaped(&item.code.0))));
     }
     section.links.extend(page.link("history", with_query("/changes", [("area", ITEMS), ("subject", &item.code.0)])));

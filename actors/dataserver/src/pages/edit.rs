@@ -19,7 +19,7 @@ pub(super) struct EditForm<'a> {
     pub(super) note: String,
     pub(super) action: String,
     pub(super) hidden: (&'static str, String),
-    /// As HTML.
+    /// They are already rendered as HTML.
     pub(super) fields: String,
     pub(super) may_change: bool,
     /// The remove button's label and confirmation text.

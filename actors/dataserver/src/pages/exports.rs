@@ -38,7 +38,7 @@ pub(super) async fn download(catalogue: &CatalogueState, l10n: &Localizer, exten
         SheetFormat::of_extension(extension).ok_or_else(|| HttpError::bad_request(l10n.tr("export-formats")))?;
     let permit = EXPORTS.try_acquire().map_err(|_| HttpError::busy(l10n.tr("export-busy")))?;
     let file = tempfile::tempfile_in(&*catalogue.data).map_err(HttpError::internal)?;
-    let (mut file, _) = answered(l10n, Ok(export::items(&catalogue.reader, format, file).await))?;
+    let mut file = answered(l10n, Ok(export::items(&catalogue.reader, format, file).await))?.file;
     file.rewind().map_err(HttpError::internal)?;
     let chunks = futures_util::stream::try_unfold((tokio::fs::File::from_std(file), permit), async |mut open| {
         let mut chunk = BytesMut::with_capacity(CHUNK_BYTES);

@@ -47,8 +47,9 @@ pub(super) trait ImportRight: RequiredRight + 'static {
     const PAGE: &str;
     const STEP: &str;
     const LIVE: &str;
-    /// Upload, later steps, and state.
-    const API: [&str; 3];
+    const API_UPLOAD: &str;
+    const API_STEP: &str;
+    const API_STATE: &str;
 }
 
 impl ImportRight for ChangeCatalogue {
@@ -57,7 +58,9 @@ impl ImportRight for ChangeCatalogue {
     const PAGE: &str = PATH;
     const STEP: &str = "/catalogue/import/step";
     const LIVE: &str = "/live/import";
-    const API: [&str; 3] = ["/api/v1/items/import", "/api/v1/items/import/{step}", "/api/v1/imports/items"];
+    const API_UPLOAD: &str = "/api/v1/items/import";
+    const API_STEP: &str = "/api/v1/items/import/{step}";
+    const API_STATE: &str = "/api/v1/imports/items";
 }
 
 impl ImportRight for ChangePeople {
@@ -66,7 +69,9 @@ impl ImportRight for ChangePeople {
     const PAGE: &str = PEOPLE;
     const STEP: &str = "/tills/import/step";
     const LIVE: &str = "/live/import-cashiers";
-    const API: [&str; 3] = ["/api/v1/operators/import", "/api/v1/operators/import/{step}", "/api/v1/imports/operators"];
+    const API_UPLOAD: &str = "/api/v1/operators/import";
+    const API_STEP: &str = "/api/v1/operators/import/{step}";
+    const API_STATE: &str = "/api/v1/imports/operators";
 }
 
 pub(super) fn routes<R: ImportRight>() -> Vec<GuardedRoute> {
@@ -80,8 +85,8 @@ pub(super) fn routes<R: ImportRight>() -> Vec<GuardedRoute> {
     pages.into_iter().chain(rest::routes::<R>()).collect()
 }
 
-/// The view, unless it is of another subject, which needs another right.
-fn visible<R: ImportRight>(view: &ImportView) -> ImportView {
+/// Imports of items and of cashiers need different rights, so the report of the other kind is shown as empty.
+fn visible_report<R: ImportRight>(view: &ImportView) -> ImportView {
     if view.subject == R::SUBJECT { view.clone() } else { ImportView { subject: R::SUBJECT, ..ImportView::default() } }
 }
 
@@ -109,7 +114,7 @@ fn options<'a>(
     Ok(options)
 }
 
-async fn ask<R: ImportRight>(
+async fn start_step<R: ImportRight>(
     page: &Page<R, CatalogueState>,
     l10n: &Localizer,
     id: Option<String>,
@@ -119,8 +124,8 @@ async fn ask<R: ImportRight>(
     answered(l10n, page.change.import_by.ask_within(Import::DEADLINE, import).await)
 }
 
-/// Save the upload and start importing it. The file loses its name on return; the import has it open by then.
-async fn begin<R: ImportRight>(
+/// Saves the upload and starts importing it. The temporary file is unlinked on return; the import has it open by then.
+async fn start_import<R: ImportRight>(
     page: &Page<R, CatalogueState>,
     l10n: &Localizer,
     (request, query, mut body): (HttpRequest, Query<FormData>, Payload),
@@ -152,7 +157,7 @@ async fn begin<R: ImportRight>(
     }
     let name: String = forms::text(&query, "name").chars().filter(|c| !c.is_control()).take(NAME_CHARS_MAX).collect();
     let name = if name.is_empty() { format!("{}.csv", R::SUBJECT.dataset()) } else { name };
-    ask(
+    start_step(
         page,
         l10n,
         None,
@@ -177,7 +182,7 @@ async fn render<R: ImportRight>(page: &Page<R, CatalogueState>, refusal: Option<
     let l10n = &page.l10n;
     let subject = domain::word::word_of(&R::SUBJECT);
     let last = BlockId::last(&page.reader, R::SUBJECT.dataset()).await.map_err(failed)?;
-    let view = visible::<R>(&page.imports.borrow());
+    let view = visible_report::<R>(&page.imports.borrow());
     let body = ImportTemplate {
         l10n,
         refusal: refusal.as_ref().map(|refusal| refusal.message(l10n)),
@@ -203,7 +208,7 @@ async fn upload<R: ImportRight>(
     sent: (HttpRequest, Query<FormData>, Payload),
 ) -> HttpResult {
     // The page's script sends the file and shows the sentence.
-    begin(&page, &page.l10n, sent).await.map_err(HttpError::as_json)?;
+    start_import(&page, &page.l10n, sent).await.map_err(HttpError::as_json)?;
     Ok(HttpResponse::Accepted().finish())
 }
 
@@ -225,7 +230,7 @@ async fn step<R: ImportRight>(page: Page<R, CatalogueState>, FormBody(sent): For
             ImportStep::Recheck(report::with_chosen_columns(options, &page.imports.borrow(), &sent))
         }
     };
-    match ask(&page, &page.l10n, Some(forms::text(&sent, "id").to_owned()), step).await {
+    match start_step(&page, &page.l10n, Some(forms::text(&sent, "id").to_owned()), step).await {
         Ok(outcome) => {
             tokio::time::timeout(PAGE_TIMEOUT, outcome).await.ok();
             Ok(redirect(R::PAGE))
@@ -237,6 +242,6 @@ async fn step<R: ImportRight>(page: Page<R, CatalogueState>, FormBody(sent): For
 async fn live<R: ImportRight>(page: Page<R, CatalogueState>) -> HttpResult {
     let last = BlockId::last(&page.reader, R::SUBJECT.dataset()).await.map_err(failed)?;
     page.stream(page.imports.clone(), move |l10n, view| {
-        vec![Fragment { name: "import", html: report::html(l10n, &visible::<R>(view), last.as_ref(), R::STEP) }]
+        vec![Fragment { name: "import", html: report::html(l10n, &visible_report::<R>(view), last.as_ref(), R::STEP) }]
     })
 }

@@ -77,8 +77,8 @@ fn to_form(item: &Item) -> Value {
     form
 }
 
-fn from_form(l10n: &Localizer, mut form: Map<String, Value>) -> Result<Item, String> {
-    let unusable = |why: String| l10n.tr_with("item-unusable", [("why", why.into())]);
+fn from_form(l10n: &Localizer, mut form: Map<String, Value>) -> Result<Item, HttpError> {
+    let unusable = |why: String| HttpError::against_rules(l10n.tr_with("item-unusable", [("why", why.into())]));
     form.retain(|name, value| {
         !["vat", "tax_class"].contains(&name.as_str()) || value.as_str().is_some_and(|text| !text.is_empty())
     });
@@ -86,7 +86,7 @@ fn from_form(l10n: &Localizer, mut form: Map<String, Value>) -> Result<Item, Str
         // The publisher gives an item the rate of its class.
         (true, false) => drop(form.insert("vat".to_owned(), "none".into())),
         (false, true) => (),
-        (true, true) | (false, false) => return Err(l10n.tr("item-tax-class-or-rate")),
+        (true, true) | (false, false) => return Err(HttpError::against_rules(l10n.tr("item-tax-class-or-rate"))),
     }
     for field in FIELDS {
         match field.kind {
@@ -94,7 +94,7 @@ fn from_form(l10n: &Localizer, mut form: Map<String, Value>) -> Result<Item, Str
                 let ends = names.map(|name| form.remove(name).unwrap_or_default());
                 let value = match ends.iter().filter(|end| !end.is_null()).count() {
                     0 => Value::Null,
-                    1 => return Err(l10n.tr("item-half-a-range")),
+                    1 => return Err(HttpError::against_rules(l10n.tr("item-half-a-range"))),
                     _ => json!(ends),
                 };
                 form.insert(field.name.to_owned(), value);
@@ -191,8 +191,8 @@ async fn change(page: &ItemPage, sent: &mut FormData) -> HttpResult {
         page.change.edit(l10n, &page.principal, Some(version), RowEdit::RemoveItem(code)).await?;
         return Ok(redirect(catalogue::PATH));
     }
-    let read = forms::read(l10n, &fields, sent);
-    let item = read.and_then(|form| from_form(l10n, form)).map_err(HttpError::against_rules)?;
+    let form = forms::read(l10n, &fields, sent).map_err(HttpError::against_rules)?;
+    let item = from_form(l10n, form)?;
     // Nobody is asked to confirm what would then be refused.
     rules::refuse_item(&item).map_err(|invalid| HttpError::against_rules(invalid.message(l10n)))?;
     let price = item.price.to_string();

@@ -151,7 +151,7 @@ pub async fn person(page: StaffPage, query: Query<PeopleQuery>) -> HttpResult {
     if query.number.is_empty() {
         return render(&page, true, false, &forms::fill(&fields, &json!({ "stores": page.principal.stores.0 })), None);
     }
-    let (found, _) = staff::find(&page, &query.number).await?;
+    let found = staff::find(&page, &query.number).await?.stored;
     let found = found.ok_or_else(|| HttpError::not_found(page.tr("person-unknown")))?;
     render(&page, false, found.card_hash.is_some(), &edit::opened(&fields, &to_form(&found)), None)
 }
@@ -191,18 +191,19 @@ pub async fn change(page: StaffPage, FormBody(mut sent): FormBody<FormData>) -> 
     let l10n = &page.l10n;
     let number = forms::text(&sent, "number").to_owned();
     let found = staff::find(&page, &number).await;
-    let has_card = !edit::is_new(&sent) && matches!(&found, Ok((Some(Operator { card_hash: Some(_), .. }), _)));
+    let operator = found.as_ref().ok().and_then(|found| found.stored.as_ref());
+    let has_card = !edit::is_new(&sent) && operator.is_some_and(|operator| operator.card_hash.is_some());
     let saved = async {
         if edit::is_new(&sent) {
             require_free(&page, &number).await?;
         }
-        let (stored, version) = found?;
+        let staff::OperatorLookup { stored, version } = found?;
         let fields = fields(&page, edit::is_new(&sent), &sent);
         edit::require_fresh(l10n, &fields, stored.as_ref().map(to_form).as_ref(), &mut sent)?;
         let edit = if edit::removes(&sent) {
             RowEdit::RemoveOperator(OperatorNumber(number))
         } else {
-            staff::put(&page, l10n, from_form(l10n, &fields, &sent)?, stored.is_some())?
+            staff::put(&page, l10n, from_form(l10n, &fields, &sent)?, stored.as_ref())?
         };
         page.change.edit(l10n, &page.principal, Some(version), edit).await
     };

@@ -44,32 +44,37 @@ pub(super) async fn list(page: &StaffPage, after: &str, limit: usize) -> Result<
     Ok(OperatorPage { operators: found, next: last })
 }
 
-/// The operator with this number, if there is one, and the version of that row; 403 if it is not the visitor's.
-pub(super) async fn find(page: &StaffPage, number: &str) -> Result<(Option<Operator>, RowVersion), HttpError> {
+pub(super) struct OperatorLookup {
+    pub(super) stored: Option<Operator>,
+    pub(super) version: RowVersion,
+}
+
+/// Looks up the operator with this number. One who is not the visitor's is refused with 403.
+pub(super) async fn find(page: &StaffPage, number: &str) -> Result<OperatorLookup, HttpError> {
     let version = RowVersion::read(&page.reader, OPERATORS, number).await.map_err(failed)?;
     match browse::operator(&page.reader, number).await.map_err(failed)? {
         Some(operator) if !page.principal.stores.cover(&operator.stores) => {
             Err(HttpError::other_stores(&page.principal))
         }
-        found => Ok((found, version)),
+        stored => Ok(OperatorLookup { stored, version }),
     }
 }
 
-/// The checked change. A new operator for whom no stores are named gets the visitor's.
+/// Checks the operator and returns the edit. A new operator for whom no stores are named gets the visitor's.
 pub(super) fn put(
     page: &StaffPage,
     l10n: &Localizer,
     mut new: NewOperator,
-    is_stored: bool,
+    stored: Option<&Operator>,
 ) -> Result<RowEdit, HttpError> {
     let own = &page.principal.stores;
-    if !is_stored {
+    if stored.is_none() {
         new.stores.get_or_insert_with(|| own.0.clone());
     }
     if new.stores.as_ref().is_some_and(|stores| !own.cover(stores)) {
         return Err(HttpError::other_stores(&page.principal));
     }
-    match pin::check(&new, is_stored) {
+    match pin::check(&new, stored.is_some()) {
         Ok(()) => Ok(RowEdit::PutOperator(new)),
         Err(invalid) => Err(HttpError::against_rules(InvalidRecord::Operator(new.number, invalid).message(l10n))),
     }

@@ -18,7 +18,7 @@ use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{PageLayout, Section, redirect};
 use web::places::{store_choices, store_names};
-use web::rights::{ChangeCatalogue, Right, StoreScope, ViewCatalogue};
+use web::rights::{ChangeCatalogue, StoreScope, ViewCatalogue};
 use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
@@ -63,14 +63,14 @@ pub(super) fn is_visible(stores: &StoreScope, key: &str) -> bool {
 fn table(l10n: &Localizer, directory: &Directory, keys: &[String]) -> Table {
     let own =
         |name: &str| store_names(directory, keys.iter().filter_map(|key| key.strip_prefix(name)?.strip_prefix('/')));
-    TableOf::new(l10n.tr("settings-sections"), SECTIONS.map(|kind| (kind.name, sections::title(l10n, kind.name))))
-        .text(l10n.tr("settings-section"), |(name, (title, _))| Cell::link(title, format!("{PATH}/{name}")))
-        .text(l10n.tr("settings-about"), |(_, (_, about))| Cell::text(about).tone("wide"))
-        .text(l10n.tr("settings-all-stores"), |(name, _)| match keys.iter().any(|key| key == name) {
+    TableOf::new(l10n.tr("settings-sections"), SECTIONS.map(|kind| kind.name))
+        .text(l10n.tr("settings-section"), |name| Cell::link(sections::title(l10n, name), format!("{PATH}/{name}")))
+        .text(l10n.tr("settings-about"), |name| Cell::text(sections::description(l10n, name)).tone("wide"))
+        .text(l10n.tr("settings-all-stores"), |name| match keys.iter().any(|key| key == name) {
             true => Cell::text(l10n.tr("settings-changed")),
             false => Cell::text(l10n.tr("settings-built-in")).tone("quiet"),
         })
-        .text(l10n.tr("settings-own-stores"), |&(name, _)| Cell::text(own(name)).tone("wide"))
+        .text(l10n.tr("settings-own-stores"), |name| Cell::text(own(name)).tone("wide"))
         .or(String::new())
 }
 
@@ -93,13 +93,13 @@ struct SettingsTemplate<'a> {
     edit: EditForm<'a>,
 }
 
-fn place(store: &str) -> Result<Option<StoreId>, HttpError> {
+fn parse_store(store: &str) -> Result<Option<StoreId>, HttpError> {
     let store = store.trim();
     let parsed = (!store.is_empty()).then(|| StoreId::new(store)).transpose();
     parsed.map_err(|error| HttpError::bad_request(format!("{error}.")))
 }
 
-fn known(l10n: &Localizer, section: &str) -> Result<SectionKind, HttpError> {
+fn find_section(l10n: &Localizer, section: &str) -> Result<SectionKind, HttpError> {
     find(section).map_err(|error| HttpError::not_found(error.message(l10n) + "."))
 }
 
@@ -112,17 +112,25 @@ pub enum SettingsOrigin {
     BuiltIn,
 }
 
-/// The effective settings for a store or the chain.
+pub struct EffectiveSettings {
+    pub value: Value,
+    pub origin: SettingsOrigin,
+}
+
+/// Reads the effective settings for a store or the chain.
 pub async fn in_force(
     reader: &DatabaseConnection,
     kind: SectionKind,
     store: Option<&StoreId>,
-) -> Result<(Value, SettingsOrigin), DbErr> {
+) -> Result<EffectiveSettings, DbErr> {
     if let Some(own) = browse::till_section(reader, kind, store).await? {
-        return Ok((own, SettingsOrigin::Own));
+        return Ok(EffectiveSettings { value: own, origin: SettingsOrigin::Own });
     }
     let chain = if store.is_some() { browse::till_section(reader, kind, None).await? } else { None };
-    Ok(chain.map_or_else(|| (kind.defaults(), SettingsOrigin::BuiltIn), |chain| (chain, SettingsOrigin::Chain)))
+    Ok(match chain {
+        Some(value) => EffectiveSettings { value, origin: SettingsOrigin::Chain },
+        None => EffectiveSettings { value: kind.defaults(), origin: SettingsOrigin::BuiltIn },
+    })
 }
 
 /// The effective settings as the API and the command show them.
@@ -133,7 +141,7 @@ pub async fn for_programs(
     kind: SectionKind,
     store: Option<&StoreId>,
 ) -> Result<Value, DbErr> {
-    let (mut value, _) = in_force(reader, kind, store).await?;
+    let mut value = in_force(reader, kind, store).await?.value;
     if let Some(fields) =
         value.as_object_mut().filter(|_| kind.name == <ReceiptText as settings::SettingsSection>::NAME)
     {
@@ -153,7 +161,7 @@ async fn render<R>(
 ) -> HttpResult {
     let l10n = &page.l10n;
     store.map_or(Ok(()), |store| page.principal.require_store(store.as_str()))?;
-    let (value, whose) = in_force(&page.reader, kind, store).await.map_err(failed)?;
+    let EffectiveSettings { value, origin } = in_force(&page.reader, kind, store).await.map_err(failed)?;
     let fields = sections::fields(l10n, kind.name);
     let form_data = match refused {
         Some((form_data, _)) => form_data.clone(),
@@ -163,7 +171,7 @@ async fn render<R>(
     let directory = page.site.directory();
     let codes = directory.store_codes().filter(|code| page.principal.stores.has(code));
     let stores = store_choices(&directory, codes.chain(store.map(StoreId::as_str)), &[code]);
-    let note = match (whose, store) {
+    let note = match (origin, store) {
         (SettingsOrigin::Own, Some(_)) => "section-store-own",
         (SettingsOrigin::Chain, _) => "section-store-of-chain",
         (SettingsOrigin::BuiltIn, Some(_)) => "section-store-built-in",
@@ -171,7 +179,8 @@ async fn render<R>(
         (SettingsOrigin::BuiltIn, None) => "section-chain-built-in",
     };
     let back_to = if store.is_some() { "section-use-chain" } else { "section-use-built-in" };
-    let (title, about) = sections::title(l10n, kind.name);
+    let title = sections::title(l10n, kind.name);
+    let about = sections::description(l10n, kind.name);
     let address = format!("{PATH}/{}", kind.name);
     let refusal = refused.map(|(_, refusal)| refusal);
     let edit = EditForm {
@@ -182,8 +191,8 @@ async fn render<R>(
         action: address.clone(),
         hidden: ("store", code.to_owned()),
         fields: forms::render(l10n, "section", &fields, &form_data)?,
-        may_change: page.may(Right::ChangeCatalogue),
-        remove: (whose == SettingsOrigin::Own).then(|| (l10n.tr(back_to), l10n.tr("section-remove-sure"))),
+        may_change: page.may(ChangeCatalogue),
+        remove: (origin == SettingsOrigin::Own).then(|| (l10n.tr(back_to), l10n.tr("section-remove-sure"))),
         back: (l10n.tr("section-all"), PATH),
     };
     let body = SettingsTemplate { l10n, about, address: &address, store: code, stores, saved, edit };
@@ -195,7 +204,7 @@ pub async fn page(
     section: Path<String>,
     query: Query<SettingsQuery>,
 ) -> HttpResult {
-    render(&page, known(&page.l10n, &section)?, place(&query.store)?.as_ref(), query.saved, None).await
+    render(&page, find_section(&page.l10n, &section)?, parse_store(&query.store)?.as_ref(), query.saved, None).await
 }
 
 type SettingsPage = Page<ChangeCatalogue, CatalogueState>;
@@ -210,16 +219,16 @@ async fn change(
     let fields = sections::fields(&page.l10n, kind.name);
     let key = SettingsKey { section: kind.name.to_owned(), store: store.cloned() };
     let version = RowVersion::read(&page.reader, TILL_SETTINGS, &key.to_string()).await.map_err(failed)?;
-    let (current, whose) = in_force(&page.reader, kind, store).await.map_err(failed)?;
+    let EffectiveSettings { value: current, origin } = in_force(&page.reader, kind, store).await.map_err(failed)?;
     edit::require_fresh(l10n, &fields, Some(&sections::to_form(kind.name, &current)), sent)?;
     let edit = if edit::removes(sent) {
         RowEdit::RemoveSettings(key)
     } else {
-        let value = forms::read(l10n, &fields, sent).and_then(|read| sections::from_form(l10n, kind.name, read));
-        let mut value = value.map_err(HttpError::against_rules)?;
+        let form = forms::read(l10n, &fields, sent).map_err(HttpError::against_rules)?;
+        let mut value = sections::from_form(l10n, kind.name, form)?;
         sections::keep_receipt_design(kind.name, &current, &mut value);
         // Tax classes have a page of their own. A store that has none of its own goes on following the chain's.
-        if let Some(classes) = current.get("classes").filter(|_| whose == SettingsOrigin::Own) {
+        if let Some(classes) = current.get("classes").filter(|_| origin == SettingsOrigin::Own) {
             value["classes"] = classes.clone();
         }
         RowEdit::PutSettings(PutTillSettings { key, json: value.to_string() })
@@ -228,8 +237,8 @@ async fn change(
 }
 
 pub async fn save(page: SettingsPage, section: Path<String>, FormBody(mut sent): FormBody<FormData>) -> HttpResult {
-    let kind = known(&page.l10n, &section)?;
-    let store = place(forms::text(&sent, "store"))?;
+    let kind = find_section(&page.l10n, &section)?;
+    let store = parse_store(forms::text(&sent, "store"))?;
     match change(&page, kind, store.as_ref(), &mut sent).await {
         Ok(()) => {
             let store = store.map(|store| escaped(store.as_str())).unwrap_or_default();

@@ -5,24 +5,31 @@ use db::changes::{self, undone};
 use domain::ids::{ItemCode, OperatorNumber, StoreId};
 use messages::v1::catalogue::{ITEMS, OPERATORS, Operator};
 use messages::v1::settings::TILL_SETTINGS;
+use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use web::address::with_query;
 use web::body::FormBody;
-use web::forms::{FormData, text};
+use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::redirect;
 use web::rights::ChangeCatalogue;
 
-use super::till_settings::{SettingsOrigin, in_force};
+use super::till_settings::{EffectiveSettings, SettingsOrigin, in_force};
 use super::{CatalogueState, failed, staff};
 use crate::publisher::edits::{RowEdit, RowVersion};
 use crate::publisher::log::item_record;
 use crate::requests::{NewOperator, PutTillSettings, SettingsKey};
 use crate::{browse, sections};
 
-async fn entry<R>(page: &Page<R, CatalogueState>, sent: &FormData, areas: &[&str]) -> Result<StoredChange, HttpError> {
-    let entry = changes::read(&page.reader, text(sent, "id")).await.map_err(failed)?;
+#[derive(Deserialize)]
+pub(super) struct UndoChangeForm {
+    /// It names an entry of the log of changes.
+    id: String,
+}
+
+async fn find_entry<R>(page: &Page<R, CatalogueState>, id: &str, areas: &[&str]) -> Result<StoredChange, HttpError> {
+    let entry = changes::read(&page.reader, id).await.map_err(failed)?;
     entry.filter(|entry| areas.contains(&entry.area.as_str())).ok_or_else(HttpError::no_such_page)
 }
 
@@ -39,45 +46,59 @@ async fn publish<R>(
 
 pub(super) async fn item_or_settings(
     page: Page<ChangeCatalogue, CatalogueState>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(form): FormBody<Lenient<UndoChangeForm>>,
 ) -> HttpResult {
-    let entry = entry(&page, &sent, &[ITEMS, TILL_SETTINGS]).await?;
-    let StoredChange { area, subject: key, action, fields } = &entry;
-    let version =
-        RowVersion::read(&page.reader, if area == ITEMS { ITEMS } else { TILL_SETTINGS }, key).await.map_err(failed)?;
-    let edit = if area == ITEMS {
-        let current = browse::item(&page.reader, key).await.map_err(failed)?.map_or(Value::Null, item_record);
-        undone(&current, fields).and_then(|earlier| match action.as_str() {
-            "added" => Some(RowEdit::RemoveItem(ItemCode(key.clone()))),
-            _ => serde_json::from_value(earlier).ok().map(RowEdit::PutItem),
-        })
-    } else {
-        let (section, store) =
-            key.split_once('/').map_or((key.as_str(), None), |(name, store)| (name, StoreId::new(store).ok()));
-        let kind = sections::find(section).map_err(|_| HttpError::no_such_page())?;
-        let (current, whose) = in_force(&page.reader, kind, store.as_ref()).await.map_err(failed)?;
-        let key = SettingsKey { section: section.to_owned(), store };
-        undone(&current, fields).filter(|_| (whose == SettingsOrigin::Own) != (action == "removed")).map(|earlier| {
-            match action.as_str() {
-                "added" => RowEdit::RemoveSettings(key),
-                _ => RowEdit::PutSettings(PutTillSettings { key, json: earlier.to_string() }),
-            }
-        })
+    let entry = find_entry(&page, &form.id, &[ITEMS, TILL_SETTINGS]).await?;
+    let dataset = if entry.area == ITEMS { ITEMS } else { TILL_SETTINGS };
+    let version = RowVersion::read(&page.reader, dataset, &entry.subject).await.map_err(failed)?;
+    let edit = match dataset {
+        ITEMS => undo_item(&page, &entry).await?,
+        _ => undo_settings(&page, &entry).await?,
     };
     publish(&page, &entry, version, edit).await
 }
 
+/// Returns `None` if the change can no longer be taken back.
+async fn undo_item(catalogue: &CatalogueState, entry: &StoredChange) -> Result<Option<RowEdit>, HttpError> {
+    let item = browse::item(&catalogue.reader, &entry.subject).await.map_err(failed)?;
+    let current = item.map_or(Value::Null, item_record);
+    Ok(undone(&current, &entry.fields).and_then(|earlier| match entry.action.as_str() {
+        "added" => Some(RowEdit::RemoveItem(ItemCode(entry.subject.clone()))),
+        _ => serde_json::from_value(earlier).ok().map(RowEdit::PutItem),
+    }))
+}
+
+/// Returns `None` if the change can no longer be taken back.
+async fn undo_settings(catalogue: &CatalogueState, entry: &StoredChange) -> Result<Option<RowEdit>, HttpError> {
+    let key = match entry.subject.split_once('/') {
+        Some((section, store)) => SettingsKey { section: section.to_owned(), store: StoreId::new(store).ok() },
+        None => SettingsKey { section: entry.subject.clone(), store: None },
+    };
+    let kind = sections::find(&key.section).map_err(|_| HttpError::no_such_page())?;
+    let EffectiveSettings { value, origin } =
+        in_force(&catalogue.reader, kind, key.store.as_ref()).await.map_err(failed)?;
+    // A section that was removed must still be missing, and any other must still be there.
+    let is_missing = origin != SettingsOrigin::Own;
+    if is_missing != (entry.action == "removed") {
+        return Ok(None);
+    }
+    Ok(undone(&value, &entry.fields).map(|earlier| match entry.action.as_str() {
+        "added" => RowEdit::RemoveSettings(key),
+        _ => RowEdit::PutSettings(PutTillSettings { key, json: earlier.to_string() }),
+    }))
+}
+
 /// The log has no PINs and cards, so a change of those stays, and a removed cashier must be added anew.
-pub(super) async fn cashier(page: staff::StaffPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let entry = entry(&page, &sent, &[OPERATORS]).await?;
+pub(super) async fn cashier(page: staff::StaffPage, FormBody(form): FormBody<Lenient<UndoChangeForm>>) -> HttpResult {
+    let entry = find_entry(&page, &form.id, &[OPERATORS]).await?;
     let StoredChange { subject: number, action, fields, .. } = &entry;
-    let (stored, version) = staff::find(&page, number).await?;
+    let staff::OperatorLookup { stored, version } = staff::find(&page, number).await?;
     let open: Map<_, _> = fields
         .clone()
         .into_iter()
         .filter(|(name, _)| action != "added" || !["pin", "card"].contains(&name.as_str()))
         .collect();
-    let edit = match stored.and_then(|stored| undone(&json!(stored), &open)) {
+    let edit = match stored.as_ref().and_then(|stored| undone(&json!(stored), &open)) {
         Some(_) if action == "added" => Some(RowEdit::RemoveOperator(OperatorNumber(number.clone()))),
         earlier => {
             let earlier = earlier.and_then(|value| serde_json::from_value::<Operator>(value).ok());
@@ -89,7 +110,7 @@ pub(super) async fn cashier(page: staff::StaffPage, FormBody(sent): FormBody<For
                 card: None,
                 stores: Some(operator.stores),
             });
-            new.map(|new| staff::put(&page, &page.l10n, new, true)).transpose()?
+            new.map(|new| staff::put(&page, &page.l10n, new, stored.as_ref())).transpose()?
         }
     };
     publish(&page, &entry, version, edit).await

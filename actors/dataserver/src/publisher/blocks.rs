@@ -116,7 +116,7 @@ impl Handle<WriteBlock> for CataloguePublisher {
 }
 
 impl CataloguePublisher {
-    /// What is left of `edits` on the rows as they are now.
+    /// Returns what is left of `edits` on the rows as they are now.
     async fn merge(
         &self,
         transaction: &DatabaseTransaction,

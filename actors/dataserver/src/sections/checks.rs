@@ -25,7 +25,7 @@ const LABEL_CHARS_MAX: usize = 40;
 const BINDINGS_MAX: usize = 200;
 const KEY_CHARS_MAX: usize = 40;
 const ACTION_CHARS_MAX: usize = 64;
-/// From the narrowest paper in use (57 mm) to the widest (80 mm in small letters).
+/// The range goes from the narrowest paper in use (57 mm) to the widest (80 mm in small letters).
 const COLUMNS: std::ops::RangeInclusive<u32> = 24..=80;
 /// Longest template, in bytes: hundreds of lines.
 const TEMPLATE_BYTES_MAX: usize = 20_000;
@@ -36,7 +36,7 @@ const HOURS_MAX: u32 = 8_760;
 const DAYS_MAX: u32 = 3_650;
 /// 100 %.
 const HUNDREDTHS_MAX: u32 = 10_000;
-/// For all programmes together: half the limit on a body, and enough to name thousands of items.
+/// All programmes share it. It is half the limit on a body, and enough to name thousands of items.
 const LOYALTY_BYTES_MAX: usize = 500_000;
 
 pub(super) trait SectionCheck {

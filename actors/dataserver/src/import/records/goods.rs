@@ -43,16 +43,16 @@ struct GoodsImport<'a> {
     stage: StagingDatabase,
     now: NaiveDateTime,
     has_schedules: bool,
-    /// For new items without a rate.
+    /// New items without a rate get this one.
     vat: VatRate,
     classes: TaxClasses,
     /// The first line and the count of the items that got `vat`.
     assumed_vat: Option<(u64, u64)>,
     groups: HashMap<String, String>,
     removals: Removals,
-    /// Of the current record, as in [`StagedItem`].
+    /// This is the position of the current record, as in [`StagedItem`].
     position: u64,
-    /// Of the last records that left an item on sale, and that gave a barcode.
+    /// These are the positions of the last records that left an item on sale, and that gave a barcode.
     sold_at: u64,
     barcode_at: u64,
     /// The line and the hash of the item's code, by the hash of a barcode that is new to the item.

@@ -38,7 +38,7 @@ impl StagedItem {
     }
 }
 
-/// By code.
+/// The key is the item's code.
 pub(super) type StagedItems = BTreeMap<String, StagedItem>;
 
 #[derive(FromQueryResult)]
@@ -71,7 +71,7 @@ impl StagingDatabase {
         Ok(page)
     }
 
-    /// Those of up to a few thousand codes that are staged.
+    /// Returns the staged items among `codes`, which may be a few thousand at most.
     pub(super) async fn get(&self, codes: &[&str]) -> anyhow::Result<StagedItems> {
         // SQLite takes quadratic time for a long list of numbered placeholders.
         let clause = format!("code IN ({})", vec!["?"; codes.len()].join(","));

@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use web::body::Json;
 use web::http_error::HttpError;
-use web::rights::Right;
+use web::rights::ChangePeople;
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, JsonResult, delete, get, put};
 
@@ -19,7 +19,7 @@ use crate::requests::{NewOperator, PublishSummary};
 
 pub(super) fn routes() -> [GuardedRoute; 4] {
     const OPERATOR: &str = "/api/v1/operators/{number}";
-    let right = Some(Right::ChangePeople);
+    let right = Some(ChangePeople);
     let routes = [
         get("/api/v1/operators", right, list, "The tills' people, a page at a time."),
         get(OPERATOR, right, show, "One person."),
@@ -60,7 +60,7 @@ async fn list(page: StaffPage, query: Query<PagingQuery>) -> JsonResult<Operator
 }
 
 async fn show(page: StaffPage, number: Path<String>) -> JsonResult<ShownOperator> {
-    let (found, _) = staff::find(&page, &number).await?;
+    let found = staff::find(&page, &number).await?.stored;
     let operator = found.ok_or_else(|| HttpError::not_found(english().tr("person-unknown")))?;
     Ok(JsonResponse::ok(&shown(operator)))
 }
@@ -97,14 +97,14 @@ async fn save(
     body: Json<OperatorBody>,
     _: NoQuery,
 ) -> JsonResult<PublishSummary> {
-    let (stored, version) = staff::find(&page, &number).await?;
+    let staff::OperatorLookup { stored, version } = staff::find(&page, &number).await?;
     let OperatorBody { name, pin, role, card, stores } = body.into_inner();
     let operator = NewOperator { number: OperatorNumber(number.into_inner()), name, pin, role, card, stores };
-    let edit = staff::put(&page, &english(), operator, stored.is_some())?;
+    let edit = staff::put(&page, &english(), operator, stored.as_ref())?;
     publish(&page, version, edit).await
 }
 
 async fn remove(page: StaffPage, number: Path<String>, _: NoQuery) -> JsonResult<PublishSummary> {
-    let (_, version) = staff::find(&page, &number).await?;
+    let version = staff::find(&page, &number).await?.version;
     publish(&page, version, RowEdit::RemoveOperator(OperatorNumber(number.into_inner()))).await
 }

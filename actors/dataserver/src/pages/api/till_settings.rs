@@ -10,7 +10,7 @@ use web::body::{self, BodyFormat, JsonLimits};
 use web::http_error::HttpError;
 use web::openapi::operation::OperationDoc;
 use web::page::Page;
-use web::rights::{ChangeCatalogue, Right, ViewCatalogue};
+use web::rights::{ChangeCatalogue, ViewCatalogue};
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, JsonResult, delete, get, put};
 
@@ -24,8 +24,8 @@ use crate::sections::{SECTIONS, SectionKind, find};
 pub(super) fn routes() -> [GuardedRoute; 7] {
     const OF_CHAIN: &str = "/api/v1/till-settings/{section}";
     const OF_STORE: &str = "/api/v1/till-settings/{section}/{store}";
-    let view = Some(Right::ViewCatalogue);
-    let change = Some(Right::ChangeCatalogue);
+    let view = Some(ViewCatalogue);
+    let change = Some(ChangeCatalogue);
     [
         get("/api/v1/till-settings", view, list, "The sections that were published.").for_stores(),
         get(OF_CHAIN, view, show, "The section that is in force for the chain.").for_stores(),

@@ -1,4 +1,5 @@
-//! Imports through the REST API. Each step answers with the report when it has ended, or with 202 if it takes longer.
+//! Imports through the REST API. A request waits for its step and returns the import's report. If the step takes
+//! too long, the answer is 202, and the caller polls the state of the import.
 
 use std::time::Duration;
 
@@ -15,31 +16,32 @@ use web::page::Page;
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, JsonResult, get, post};
 
-use super::{CatalogueState, ImportRight, ask, begin, step_named, visible};
+use super::{CatalogueState, ImportRight, start_import, start_step, step_named, visible_report};
 use crate::invalid::english;
 use crate::requests::{ImportOptions, ImportPhase, ImportView};
 
-/// How long a request waits for its import. After that the import continues in the background.
+/// A request waits this long for its import. After that the import continues in the background.
 const IMPORT_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub(super) fn routes<R: ImportRight>() -> [GuardedRoute; 3] {
     let right = Some(R::RIGHT);
-    let [upload_path, step_path, state_path] = R::API;
     [
-        post(upload_path, right, upload::<R>, "Import a table.").documented(takes_file).documented(may_go_on),
-        post(step_path, right, step::<R>, "Go on with the import.").documented(may_go_on),
-        get(state_path, right, state::<R>, "The last import."),
+        post(R::API_UPLOAD, right, upload::<R>, "Import a table.")
+            .documented(document_upload)
+            .documented(document_timeout),
+        post(R::API_STEP, right, step::<R>, "Go on with the import.").documented(document_timeout),
+        get(R::API_STATE, right, state::<R>, "The last import."),
     ]
 }
 
-fn takes_file(operation: &mut OperationDoc<'_>) {
+fn document_upload(operation: &mut OperationDoc<'_>) {
     operation.note("The body is a CSV, XLSX or XLS file as it is.");
     operation.query_parameter("name", json!({ "type": "string", "description": "The file's name." }));
     operation.query::<ImportOptions>();
     operation.file_body("text/csv");
 }
 
-fn may_go_on(operation: &mut OperationDoc<'_>) {
+fn document_timeout(operation: &mut OperationDoc<'_>) {
     operation.response::<ImportView>("202", "It goes on in the background.");
 }
 
@@ -49,6 +51,7 @@ struct StepPath {
     step: String,
 }
 
+/// The error carries the report, so that the caller learns which rows are wrong.
 #[derive(Serialize)]
 struct RefusedImport<'a> {
     #[serde(flatten)]
@@ -59,7 +62,7 @@ struct RefusedImport<'a> {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct ImportSelector {
-    /// With it, the step is refused if another import has begun since.
+    /// This is the `id` from an import's report. If it is given, the step is refused once another import has begun.
     id: Option<String>,
 }
 
@@ -67,29 +70,33 @@ async fn upload<R: ImportRight>(
     page: Page<R, CatalogueState>,
     sent: (HttpRequest, Query<FormData>, Payload),
 ) -> JsonResult<ImportView> {
-    answer(&page, begin(&page, &english(), sent).await?).await
+    let outcome = start_import(&page, &english(), sent).await?;
+    await_report(&page, outcome).await
 }
 
 async fn step<R: ImportRight>(
     page: Page<R, CatalogueState>,
     path: Path<StepPath>,
-    which: Query<ImportSelector>,
+    selector: Query<ImportSelector>,
 ) -> JsonResult<ImportView> {
     let step = step_named(&path.step).ok_or_else(|| HttpError::not_found("The steps are apply, discard and undo."))?;
-    answer(&page, ask(&page, &english(), which.into_inner().id, step).await?).await
+    let outcome = start_step(&page, &english(), selector.into_inner().id, step).await?;
+    await_report(&page, outcome).await
 }
 
 async fn state<R: ImportRight>(page: Page<R, CatalogueState>) -> JsonResult<ImportView> {
-    Ok(JsonResponse::ok(&visible::<R>(&page.imports.borrow())))
+    Ok(JsonResponse::ok(&visible_report::<R>(&page.imports.borrow())))
 }
 
-async fn answer<R: ImportRight>(
+/// Waits for the step to end. An import that failed or was refused for its bad rows is answered as an error.
+async fn await_report<R: ImportRight>(
     page: &Page<R, CatalogueState>,
     outcome: oneshot::Receiver<ImportView>,
 ) -> JsonResult<ImportView> {
     let Ok(ended) = tokio::time::timeout(IMPORT_TIMEOUT, outcome).await else {
-        return Ok(JsonResponse::with(&mut HttpResponse::Accepted(), &visible::<R>(&page.imports.borrow())));
+        return Ok(JsonResponse::with(&mut HttpResponse::Accepted(), &visible_report::<R>(&page.imports.borrow())));
     };
+    // The channel closes without a report if the publisher restarts during the step.
     let view = ended.map_err(|_| HttpError::busy(english().tr("bad-import-restarted")))?;
     let refusal = HttpError::against_rules(match &view.failure {
         Some(failure) => failure.to_string(),

@@ -6,6 +6,7 @@ use messages::v1::catalogue::OperatorRole;
 use messages::v1::settings::Roles;
 use serde_json::{Map, Value, json};
 use web::forms::{Field, FieldKind, choice, explain};
+use web::http_error::HttpError;
 use web::texts::Localizer;
 
 use crate::import;
@@ -18,10 +19,12 @@ pub const ROLES: [(OperatorRole, &str); 3] = [
     (OperatorRole::StoreAdmin, "store_admin"),
 ];
 
-/// A section's title and description.
-pub fn title(l10n: &Localizer, section: &str) -> (String, String) {
-    let key = format!("section-{}", section.replace('_', "-"));
-    (l10n.tr(&key), l10n.tr(&format!("{key}-about")))
+pub fn title(l10n: &Localizer, section: &str) -> String {
+    l10n.tr(&format!("section-{}", section.replace('_', "-")))
+}
+
+pub fn description(l10n: &Localizer, section: &str) -> String {
+    l10n.tr(&format!("section-{}-about", section.replace('_', "-")))
 }
 
 pub fn fields(l10n: &Localizer, section: &str) -> Vec<Field> {
@@ -127,8 +130,8 @@ pub fn to_form(section: &str, value: &Value) -> Value {
     }
 }
 
-/// Convert form values to the section's JSON. The error is a translated message.
-pub fn from_form(l10n: &Localizer, section: &str, mut form: Map<String, Value>) -> Result<Value, String> {
+/// Convert form values to the section's JSON.
+pub fn from_form(l10n: &Localizer, section: &str, mut form: Map<String, Value>) -> Result<Value, HttpError> {
     match section {
         // A role equal to its built-in default is not stored, so it gains the rights that later versions add.
         "roles" => {
@@ -153,15 +156,16 @@ pub fn from_form(l10n: &Localizer, section: &str, mut form: Map<String, Value>) 
                 let key = row["key"].as_str().unwrap_or_default();
                 let action = row["action"].clone();
                 if bindings.insert(key.to_owned(), action).is_some() {
-                    return Err(l10n.tr_with("bindings-twice", [("key", key.into())]));
+                    return Err(HttpError::against_rules(l10n.tr_with("bindings-twice", [("key", key.into())])));
                 }
             }
             Ok(json!({ "bindings": bindings }))
         }
         "loyalty" | "scales" => {
             let text = form.get("json").and_then(Value::as_str).unwrap_or_default();
-            serde_json::from_str(text)
-                .map_err(|error| l10n.tr_with("section-bad-json", [("why", error.to_string().into())]))
+            serde_json::from_str(text).map_err(|error| {
+                HttpError::against_rules(l10n.tr_with("section-bad-json", [("why", error.to_string().into())]))
+            })
         }
         "receipt_text" => {
             form.retain(|name, value| name != "language" || *value != json!(""));
@@ -183,9 +187,12 @@ pub fn from_form(l10n: &Localizer, section: &str, mut form: Map<String, Value>) 
 }
 
 /// Rewrites a typed rate or weight ("5,5") as the section's JSON has it.
-fn normalise(l10n: &Localizer, kind: item::ItemFieldKind, value: &mut Value) -> Result<(), String> {
+fn normalise(l10n: &Localizer, kind: item::ItemFieldKind, value: &mut Value) -> Result<(), HttpError> {
     match value {
-        Value::String(text) => *value = import::read(kind, text, true).map_err(|invalid| explain(l10n, &invalid))?,
+        Value::String(text) => {
+            *value =
+                import::read(kind, text, true).map_err(|invalid| HttpError::against_rules(explain(l10n, &invalid)))?
+        }
         Value::Array(values) => values.iter_mut().try_for_each(|value| normalise(l10n, kind, value))?,
         _ => {}
     }
@@ -211,7 +218,8 @@ mod tests {
             let back = from_form(&l10n, kind.name, read(&l10n, &fields, &form_data).unwrap()).unwrap();
             assert_eq!(back, kind.defaults(), "{} in {language:?}", kind.name);
             // A missing text would show as its lower-case key.
-            let (title, about) = title(&l10n, kind.name);
+            let title = title(&l10n, kind.name);
+            let about = description(&l10n, kind.name);
             let mut shown = fields.iter().map(|field| &field.label).chain([&title, &about]);
             assert!(shown.all(|text| text.contains(char::is_uppercase)), "{} in {language:?}", kind.name);
         }
