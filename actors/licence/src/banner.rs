@@ -7,7 +7,7 @@ use web::texts::Localizer;
 use crate::grace::{GraceStage, LicenceFault};
 use crate::reason::LicenceReason;
 
-/// What is wrong and what follows from it.
+/// The banner says what is wrong and what follows from it.
 pub(crate) fn banner(l10n: &Localizer, trouble: LicenceFault) -> Banner {
     let consequence = match (trouble.reason, trouble.stage, trouble.days_left) {
         (LicenceReason::Expiring, _, Some(days)) => l10n.tr_with("licence-days-left", [("days", days.into())]),

@@ -12,7 +12,7 @@ use crate::signed::Signed;
 pub const MACHINES_MAX: usize = 1_000;
 const PRODUCTS_MAX: usize = 16;
 const MODULES_MAX: usize = 16;
-/// For names of machines, products and modules.
+/// It limits the names of machines, products and modules.
 pub const NAME_BYTES_MAX: usize = 100;
 
 /// A store asks the head office for its share of the licensed seats.
@@ -28,7 +28,7 @@ impl LinkRequest for CheckInRpc {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckIn {
     pub store_key: LicencePublicKey,
-    /// What the store holds, in case the head office was restored from a backup.
+    /// The store sends the licence that it holds, in case the head office was restored from a backup.
     pub licence: Option<Signed<Licence>>,
     pub allotment: Option<Signed<Allotment>>,
     pub release: Option<Signed<SeatRelease>>,

@@ -32,7 +32,7 @@ pub fn seats_of(seats: &Seats, product: &str) -> u32 {
     seats.get(product).copied().unwrap_or(0)
 }
 
-/// What a chain bought.
+/// The terms that a chain has bought.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Licence {
     pub customer: String,
@@ -156,7 +156,7 @@ pub struct SeatLease {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SeatRelease {
     pub store: StoreId,
-    /// Of the allotment that the store has saved.
+    /// It identifies the allotment that the store has saved.
     pub serial: u64,
     /// The allotment's seats, or the live leases where those are more.
     pub keeps: Seats,

@@ -59,7 +59,7 @@ impl LicenceFault {
     }
 }
 
-/// What is wrong with `licence` at the trusted time `now_ms`, if the head office last confirmed it at `confirmed_ms`.
+/// Finds the fault of `licence` at the trusted time `now_ms`, if the head office last confirmed it at `confirmed_ms`.
 pub fn fault(licence: &Licence, removed_ms: Option<i64>, confirmed_ms: i64, now_ms: i64) -> Option<LicenceFault> {
     let day = |since_ms: i64| now_ms.saturating_sub(since_ms).div_euclid(DAY_MS);
     let ladder = |reason, day, days| LicenceFault::on_day(reason, day, days, licence.after_grace);

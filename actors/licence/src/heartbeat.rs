@@ -108,7 +108,7 @@ impl VerifiedGrant {
         }
     }
 
-    /// What is wrong for all the store's tills at the trusted time `now_ms`.
+    /// Returns the fault that concerns all the store's tills at the trusted time `now_ms`.
     pub(crate) fn fault(&self, now_ms: i64) -> Option<LicenceFault> {
         let Allotment { removed_ms, module_grace_ms, issued_ms, remark, .. } = self.allotment;
         match &self.licence {

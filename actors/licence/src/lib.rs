@@ -25,6 +25,7 @@ mod pages;
 pub mod pool;
 pub mod reason;
 pub mod registry;
+pub mod rights;
 pub mod signed;
 mod state;
 mod state_file;

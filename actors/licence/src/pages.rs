@@ -4,12 +4,13 @@ use actix_web::web::Query;
 use domain::ids::{StoreId, TillId};
 use serde::Deserialize;
 use web::body::FormBody;
-use web::forms::{Field, FieldKind, Form, FormData, button, text};
+use web::forms::lenient::{Lenient, parsed};
+use web::forms::{Field, FieldKind, Form, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, ROWS_SHOWN, Section, redirect};
 use web::report::export;
-use web::rights::{ManageLicence, Right, ViewStores};
+use web::rights::ViewStores;
 use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::Texts;
@@ -17,6 +18,7 @@ use web::texts::Texts;
 use crate::authority::LicenceAuthority;
 use crate::pool::PoolError;
 use crate::registry::RegistryError;
+use crate::rights::ManageLicence;
 use crate::signed::Signed;
 use crate::{banner, tables};
 
@@ -24,7 +26,7 @@ pub(crate) const STATUS: &str = "/licence";
 const STORES: &str = "/licence/stores";
 const MACHINES: &str = "/licence/machines";
 const MENU: [MenuItem; 1] =
-    [MenuItem { href: STATUS, label: "licence-title", right: Right::ViewStores, group: MenuGroup::Settings }];
+    [MenuItem { href: STATUS, label: "licence-title", right: ViewStores, group: MenuGroup::Settings }];
 const TABS: [(&str, &str); 3] = [(STATUS, "pool-status"), (STORES, "pool-stores"), (MACHINES, "pool-machines")];
 
 type ViewerPage = Page<ViewStores, LicenceAuthority>;
@@ -42,8 +44,8 @@ pub(crate) fn pages(authority: LicenceAuthority) -> Pages {
 }
 
 fn routes() -> Vec<GuardedRoute> {
-    let view = Some(Right::ViewStores);
-    let manage = Some(Right::ManageLicence);
+    let view = Some(ViewStores);
+    let manage = Some(ManageLicence);
     vec![
         get(STATUS, view, |route| route.to(|page, query| show(STATUS, page, query))),
         get(STORES, view, |route| route.to(|page, query| show(STORES, page, query))),
@@ -60,6 +62,15 @@ struct LicenceQuery {
     store: String,
     format: Option<String>,
     done: bool,
+}
+
+/// The form of each tab fills only its own fields.
+#[derive(Deserialize)]
+struct LicenceForm {
+    licence: String,
+    store: String,
+    #[serde(deserialize_with = "parsed")]
+    till: Option<u32>,
 }
 
 async fn show(tab: &'static str, page: ViewerPage, options: Query<LicenceQuery>) -> HttpResult {
@@ -98,7 +109,7 @@ async fn render<R>(
             .files(tab);
         let filter = Field::new("store", page.tr("column-store"), FieldKind::Search).optional().with(&options.store);
         list.filter = Some(Form::get(tab, vec![filter], page.tr("pool-show")));
-        list.forms.extend(page.may(Right::ManageLicence).then(|| drop_form(tab, page)));
+        list.forms.extend(page.may(ManageLicence).then(|| drop_form(tab, page)));
         vec![list]
     };
     let tabs = TABS.map(|(href, label)| (href, page.tr(label))).into();
@@ -127,7 +138,7 @@ async fn status<R>(page: &Page<R, LicenceAuthority>) -> Result<Vec<Section>, Htt
         }
         None => terms.note = page.tr("pool-no-licence"),
     }
-    if page.may(Right::ManageLicence) {
+    if page.may(ManageLicence) {
         let file = Field::new("licence", page.tr("pool-file"), FieldKind::Area).help(page.tr("pool-file-help"));
         let install = vec![button("install", page.tr("pool-install"))];
         terms.forms.push(Form::post(page.tr("pool-install"), STATUS, install).fields(vec![file]));
@@ -146,8 +157,8 @@ fn drop_form<R>(tab: &'static str, page: &Page<R, LicenceAuthority>) -> Form {
     Form::post(page.tr(title), tab, vec![button("drop", page.tr("pool-drop")).asks(page.tr(question))]).fields(fields)
 }
 
-async fn submit(tab: &'static str, page: AdminPage, sent: FormBody<FormData>) -> HttpResult {
-    let why = match apply(tab, &page, &sent).await {
+async fn submit(tab: &'static str, page: AdminPage, FormBody(form): FormBody<Lenient<LicenceForm>>) -> HttpResult {
+    let why = match apply(tab, &page, &form).await {
         Ok(()) => return Ok(redirect(&format!("{tab}?done=true"))),
         Err(RegistryError::Database(error)) => return Err(HttpError::internal(error)),
         Err(RegistryError::Refused(PoolError::Licence(reason))) => banner::refusal(&page.l10n, reason),
@@ -155,26 +166,26 @@ async fn submit(tab: &'static str, page: AdminPage, sent: FormBody<FormData>) ->
         Err(RegistryError::Refused(PoolError::NotFound)) => page.tr("pool-not-found"),
         Err(RegistryError::Refused(PoolError::TooManyDrops)) => page.tr("pool-too-many-drops"),
     };
-    render(tab, &page, &LicenceQuery::default(), Flash::refused(HttpError::against_rules(why), sent.into_inner())).await
+    render(tab, &page, &LicenceQuery::default(), Flash::refused(HttpError::against_rules(why), form.pairs)).await
 }
 
-async fn apply(tab: &str, page: &AdminPage, sent: &FormData) -> Result<(), RegistryError> {
+async fn apply(tab: &str, page: &AdminPage, form: &LicenceForm) -> Result<(), RegistryError> {
     let registry = page.registry().await?;
     let by = &page.principal.name;
-    let store = || store_called(page, text(sent, "store")).ok_or(PoolError::NotFound);
+    let store = || store_called(page, &form.store).ok_or(PoolError::NotFound);
     match tab {
         STATUS => {
-            registry.install(&Signed::from_file(text(sent, "licence").as_bytes()).map_err(PoolError::from)?).await?;
+            registry.install(&Signed::from_file(form.licence.as_bytes()).map_err(PoolError::from)?).await?;
             tracing::info!(%by, "licence installed");
         }
         STORES => {
             registry.drop_store(&store()?).await?;
-            tracing::info!(%by, store = text(sent, "store"), "store dropped from the licence");
+            tracing::info!(%by, store = form.store.as_str(), "store dropped from the licence");
         }
         _ => {
-            let till = text(sent, "till").parse().map_err(|_| PoolError::NotFound)?;
+            let till = form.till.ok_or(PoolError::NotFound)?;
             registry.drop_machine(&store()?, TillId(till)).await?;
-            tracing::info!(%by, store = text(sent, "store"), till, "machine dropped from the licence");
+            tracing::info!(%by, store = form.store.as_str(), till, "machine dropped from the licence");
         }
     }
     page.refresh().await.map(drop)

@@ -96,7 +96,7 @@ impl SeatPool {
         self.key.public().chain_id()
     }
 
-    /// Of the newest licence, even if it was removed.
+    /// Returns the terms of the newest licence, even if it was removed.
     pub fn terms(&self) -> Option<&Licence> {
         self.terms.as_ref()
     }
@@ -113,7 +113,7 @@ impl SeatPool {
         self.ceiling(product).saturating_sub(self.totals.usage(product).held)
     }
 
-    /// What the head office's banner says.
+    /// Returns the fault that the head office's banner names.
     pub fn fault(&self) -> Option<LicenceFault> {
         let Some(terms) = self.terms() else {
             return self.needs_licence().then_some(LicenceFault::new(LicenceReason::Unlicensed, GraceStage::Marked));

@@ -20,7 +20,7 @@ const OWNER_ONLY: u32 = 0o600;
 pub(crate) struct StateFile<T> {
     path: PathBuf,
     state: Mutex<T>,
-    /// What was written last. Locked during a write.
+    /// It holds the bytes that were written last, and is locked during a write.
     written: Mutex<Vec<u8>>,
     is_saved: AtomicBool,
 }

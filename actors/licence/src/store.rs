@@ -74,7 +74,7 @@ pub fn may_add_till(folder: &Path, existing: &[String], till: TillId, clock: &Cl
     })
 }
 
-/// Of `S1/3` or `3`.
+/// Reads the till's number from `S1/3` or `3`.
 fn number(name: &str) -> Option<TillId> {
     name.rsplit('/').next()?.parse().ok().map(TillId)
 }

@@ -37,7 +37,7 @@ pub struct LeaseClient {
 }
 
 impl LeaseClient {
-    /// For a till whose files are in `folder`.
+    /// The till's files are in `folder`.
     pub fn new(
         product: Product,
         folder: &Path,
@@ -58,7 +58,7 @@ impl LeaseClient {
         self.seat.lock().fault(&self.beat.computer, self.clock.now_ms())
     }
 
-    /// What the cashier should know. Only reads memory.
+    /// Returns the notice for the cashier. It only reads memory.
     pub fn notice(&self) -> Option<LicenceNotice> {
         let LicenceFault { reason, stage, days_left } = self.trouble()?;
         let next_shift = match stage {

@@ -11,7 +11,7 @@ use crate::keys::LicencePublicKey;
 /// The seats of one product, in a store or in the chain.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SeatUsage {
-    /// By the latest allotment.
+    /// The latest allotment gave this many seats.
     pub allotted: u32,
     /// Allotted, or taken back but not released yet. This is what the ceiling limits.
     pub held: u32,

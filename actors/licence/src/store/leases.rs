@@ -47,7 +47,7 @@ pub(super) struct LeaseEntry {
 #[serde(rename_all = "snake_case")]
 pub(super) enum LeaseState {
     Seated,
-    /// Without a seat, and not refused: there is no licence, or seats cannot be counted now.
+    /// The till has no seat, but is not refused: there is no licence, or seats cannot be counted now.
     Running,
     /// Counts on a seat that was spare when the head office last answered.
     Provisional,
@@ -234,7 +234,7 @@ impl Leases {
         Ok(())
     }
 
-    /// What the store's administrator should know.
+    /// Returns the fault that the store's administrator should know of.
     pub fn fault(&mut self, clock_ms: i64) -> Option<LicenceFault> {
         let now_ms = self.sweep(clock_ms);
         let refusals = self.machines.iter().filter_map(|machine| machine.state.refusal());

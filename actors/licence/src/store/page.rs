@@ -2,13 +2,15 @@
 
 use actix_web::web::Query;
 use domain::ids::TillId;
+use serde::Deserialize;
 use web::body::FormBody;
-use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, choice, text};
+use web::forms::lenient::{Lenient, parsed};
+use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
-use web::rights::{FreeSeats, Right, ViewStores};
+use web::rights::ViewStores;
 use web::routes::{get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::Texts;
@@ -18,10 +20,11 @@ use super::leases::{LeaseState, Leases};
 use crate::banner::{advice, banner};
 use crate::documents::seats_of;
 use crate::heartbeat::VerifiedGrant;
+use crate::rights::FreeSeats;
 
 const PATH: &str = "/licence";
 const MENU: [MenuItem; 1] =
-    [MenuItem { href: PATH, label: "licence-title", right: Right::ViewStores, group: MenuGroup::Settings }];
+    [MenuItem { href: PATH, label: "licence-title", right: ViewStores, group: MenuGroup::Settings }];
 
 impl AppState for StoreAgent {
     fn texts() -> &'static Texts {
@@ -31,21 +34,40 @@ impl AppState for StoreAgent {
 
 pub(super) fn pages(agent: StoreAgent) -> Pages {
     let routes = || {
-        vec![
-            get(PATH, Some(Right::ViewStores), |route| route.to(show)),
-            post(PATH, Some(Right::FreeSeats), |route| route.to(change)),
-        ]
+        vec![get(PATH, Some(ViewStores), |route| route.to(show)), post(PATH, Some(FreeSeats), |route| route.to(change))]
     };
     Pages::new(&MENU, routes, agent.clone()).banner(move |l10n, _| Some(banner(l10n, agent.fault()?)))
 }
 
-async fn show(page: Page<ViewStores, StoreAgent>, query: Query<FormData>) -> HttpResult {
-    draw(&page, Flash::done(page.l10n.find(&format!("seats-done-{}", text(&query, "done")))))
+#[derive(Deserialize)]
+struct SeatsQuery {
+    /// The redirect after a change names it here.
+    done: String,
 }
 
-async fn change(page: Page<FreeSeats, StoreAgent>, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let refusal = if text(&sent, ACTION) == "drop" {
-        if text(&sent, "till").parse().is_ok_and(|till| page.leases.lock().drop_till(TillId(till))) {
+#[derive(Deserialize)]
+struct SeatsForm {
+    #[serde(rename = "do")]
+    button: SeatsButton,
+    #[serde(deserialize_with = "parsed")]
+    till: Option<u32>,
+}
+
+#[derive(PartialEq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum SeatsButton {
+    Drop,
+    #[serde(other)]
+    Check,
+}
+
+async fn show(page: Page<ViewStores, StoreAgent>, query: Query<Lenient<SeatsQuery>>) -> HttpResult {
+    render(&page, Flash::done(page.l10n.find(&format!("seats-done-{}", query.done))))
+}
+
+async fn change(page: Page<FreeSeats, StoreAgent>, FormBody(form): FormBody<Lenient<SeatsForm>>) -> HttpResult {
+    let refusal = if form.button == SeatsButton::Drop {
+        if form.till.is_some_and(|till| page.leases.lock().drop_till(TillId(till))) {
             page.leases.save().await;
             return Ok(redirect(&format!("{PATH}?done=drop")));
         }
@@ -55,14 +77,14 @@ async fn change(page: Page<FreeSeats, StoreAgent>, FormBody(sent): FormBody<Form
     } else {
         HttpError::busy(page.tr("seats-no-answer"))
     };
-    draw(&page, Flash::refused(refusal, sent))
+    render(&page, Flash::refused(refusal, form.pairs))
 }
 
-fn draw<R>(page: &Page<R, StoreAgent>, flash: Flash) -> HttpResult {
+fn render<R>(page: &Page<R, StoreAgent>, flash: Flash) -> HttpResult {
     let mut leases = page.leases.lock().clone();
     let mut sections = Vec::from_iter(leases.fault(page.clock.now_ms()).map(|trouble| advice(&page.l10n, trouble)));
     sections.extend([terms(page, &leases), machines(page, &leases)]);
-    if !page.may(Right::FreeSeats) {
+    if !page.may(FreeSeats) {
         sections.iter_mut().for_each(|section| section.forms.clear());
     }
     page.render_sheet(&page.tr("licence-title"), PATH, &PageLayout { flash, sections, ..PageLayout::default() })

@@ -12,12 +12,12 @@ use crate::time::{DAY_MS, TrustedTime, start_ms};
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct TillSeat {
     time: TrustedTime,
-    /// By the till's clock and fiscal documents alone.
+    /// This time goes by the till's clock and fiscal documents alone.
     local: TrustedTime,
     /// How far a wrong date on the till has put `time` ahead of the store's.
     lead_ms: i64,
     heard: Option<VerifiedReply>,
-    /// By `time`.
+    /// It is measured by `time`.
     heard_ms: i64,
 }
 

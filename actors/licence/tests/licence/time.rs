@@ -113,7 +113,7 @@ fn the_ladder_steps_on_days_1_8_24_and_31() {
 #[test]
 fn expiry_is_announced_and_a_short_grace_does_not_shorten_an_outage() {
     let licence = Licence { expires: "2027-03-16".parse().ok(), grace_days: 0, ..terms(1, 1) };
-    let on = |number| fault(&licence, None, day(number), day(number)).map(|it| (it.reason, it.days_left));
+    let on = |number| fault(&licence, None, day(number), day(number)).map(|fault| (fault.reason, fault.days_left));
     let expiring = |days| Some((LicenceReason::Expiring, Some(days)));
     assert_eq!([0, 1, 15, 16].map(on), [None, expiring(15), expiring(1), Some((LicenceReason::Expired, None))]);
     assert_eq!(fault(&licence, None, day(-30), day(0)).unwrap().stage, GraceStage::Supervisor);

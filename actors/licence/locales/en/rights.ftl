@@ -1,0 +1,2 @@
+right-ManageLicence = manage the licence
+right-FreeSeats = free licensed seats

@@ -1,0 +1,2 @@
+right-ManageLicence = управление лицензией
+right-FreeSeats = освобождение мест лицензии

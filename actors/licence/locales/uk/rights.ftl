@@ -1,0 +1,2 @@
+right-ManageLicence = керування ліцензією
+right-FreeSeats = звільнення місць ліцензії
