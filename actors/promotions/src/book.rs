@@ -31,13 +31,13 @@ use serde_json::{Value, json};
 
 use crate::{catalogue, recovery};
 
-pub use records::BookRecord;
+pub use records::{BookRecord, RecordEnding, RecordPeriod};
 
 /// Tills keep an ended promotion this long, to reprice returns.
 const KEPT_AT_TILLS: TimeDelta = TimeDelta::days(100);
 /// A later start has a mistyped year.
 const START_YEARS_MAX: i32 = 100;
-/// Of a value in the history; the record itself has all of it.
+/// The history cuts a value to this length; the record itself has all of it.
 const VALUE_CHARS_MAX: usize = 300;
 /// The kind under which the history of zones and groups stands.
 pub(crate) const GROUPS: &str = "groups";
@@ -62,7 +62,7 @@ impl From<DbErr> for BookError {
 }
 
 impl BookError {
-    /// In English, for scripts and programs.
+    /// Scripts and programs get this message.
     pub fn english_message(&self) -> String {
         match self {
             BookError::Invalid(invalid) => crate::pages::error_message(&crate::localizer(Default::default()), invalid),
@@ -84,6 +84,11 @@ pub enum PublishState {
     Deleted,
 }
 
+pub struct BookEntry<R> {
+    pub record: R,
+    pub state: PublishState,
+}
+
 #[derive(FromQueryResult)]
 pub(crate) struct RecordSummary {
     pub(crate) id: i64,
@@ -97,13 +102,13 @@ pub(crate) struct RecordSummary {
 pub struct PromotionBook {
     pub(crate) database: Database,
     clock: Clock,
-    bells: Vec<Notifier>,
+    notifiers: Vec<Notifier>,
 }
 
 impl PromotionBook {
-    /// `bells` ring after every change.
-    pub fn new(database: Database, clock: Clock, bells: Vec<Notifier>) -> PromotionBook {
-        PromotionBook { database, clock, bells }
+    /// Every change is announced through `notifiers`.
+    pub fn new(database: Database, clock: Clock, notifiers: Vec<Notifier>) -> PromotionBook {
+        PromotionBook { database, clock, notifiers }
     }
 
     pub(crate) fn directory(&self) -> Arc<Directory> {
@@ -129,7 +134,7 @@ impl PromotionBook {
 
     async fn commit(&self, transaction: DatabaseTransaction) -> Result<(), BookError> {
         transaction.commit().await?;
-        self.bells.iter().for_each(Notifier::notify);
+        self.notifiers.iter().for_each(Notifier::notify);
         Ok(())
     }
 
@@ -138,10 +143,10 @@ impl PromotionBook {
         storage::summaries(&self.database.reader, R::KIND, before, limit).await
     }
 
-    pub async fn get<R: BookRecord>(&self, id: u32) -> Result<(R, PublishState), BookError> {
+    pub async fn get<R: BookRecord>(&self, id: u32) -> Result<BookEntry<R>, BookError> {
         read(&self.database.reader, id)
             .await?
-            .filter(|(_, state)| *state != PublishState::Deleted)
+            .filter(|entry| entry.state != PublishState::Deleted)
             .ok_or(BookError::Unknown)
     }
 
@@ -158,15 +163,15 @@ impl PromotionBook {
             let next = counters::next(&transaction, R::KIND, last).await?;
             record.set_id(u32::try_from(next).unwrap_or(ID_MAX + 1));
         }
-        let before: Option<(R, PublishState)> = read(&transaction, record.id()).await?;
-        if before.as_ref().is_some_and(|(_, state)| *state != PublishState::Draft) {
+        let before: Option<BookEntry<R>> = read(&transaction, record.id()).await?;
+        if before.as_ref().is_some_and(|entry| entry.state != PublishState::Draft) {
             return Err(validation_error!("", "bad-published").into());
         }
-        let before = before.map(|(before, _)| before);
+        let before = before.map(|entry| entry.record);
         record.complete(before.as_ref());
         record.check()?;
         if state != PublishState::Deleted {
-            let (from, until) = record.period();
+            let RecordPeriod { from, until } = record.period();
             // Only entries are held to sensible years. Tills must still read older records, and those ended "in 1970".
             check_period(from, until)?;
             if from.is_some_and(|from| from.year() > self.now().year() + START_YEARS_MAX) {
@@ -214,7 +219,11 @@ impl PromotionBook {
 
     fn may_publish(&self, record: &impl BookRecord) -> Result<(), ValidationError> {
         // No store's clock is a day behind.
-        require!(record.period().1.is_none_or(|until| until + TimeDelta::days(1) > self.now()), "until", "bad-past");
+        require!(
+            record.period().until.is_none_or(|until| until + TimeDelta::days(1) > self.now()),
+            "until",
+            "bad-past"
+        );
         Ok(())
     }
 
@@ -222,9 +231,9 @@ impl PromotionBook {
     pub async fn end<R: BookRecord>(&self, who: &str, id: u32, until: Option<NaiveDateTime>) -> Result<(), BookError> {
         check_year("until", until.filter(|until| until.year() != 9999))?;
         let transaction = self.begin().await?;
-        let (before, state): (R, PublishState) = read(&transaction, id).await?.ok_or(BookError::Unknown)?;
+        let BookEntry { record: before, state } = read::<R>(&transaction, id).await?.ok_or(BookError::Unknown)?;
         self.check_exists("until", until, &before)?;
-        let (from, old) = before.period();
+        let RecordPeriod { from, until: old } = before.period();
         let new = until.unwrap_or(self.now());
         if state != PublishState::Published || (until.is_some() && old.is_some_and(|old| old <= new)) {
             return Err(validation_error!("until", "bad-not-earlier").into());
@@ -232,7 +241,8 @@ impl PromotionBook {
         let is_at_once = until.is_none_or(|until| from.is_some_and(|from| until <= from));
         let mut record = before.clone();
         record.set_until(old.map_or(new, |old| old.min(new)));
-        record.end(&transaction, is_at_once, self.now()).await?;
+        let ending = if is_at_once { RecordEnding::AtOnce } else { RecordEnding::Scheduled };
+        record.end(&transaction, ending, self.now()).await?;
         let state = if is_at_once { PublishState::Stopped } else { PublishState::Published };
         self.write(&transaction, who, "ended", Some(&before), &record, state).await?;
         self.commit(transaction).await
@@ -247,7 +257,7 @@ impl PromotionBook {
     pub async fn put_groups(&self, who: &str, groups: &TargetGroups) -> Result<(), BookError> {
         groups.check()?;
         let flat = |groups: &TargetGroups| {
-            groups.zones.iter().chain(&groups.customers).map(|(name, it)| (name.clone(), json!(it))).collect()
+            groups.zones.iter().chain(&groups.customers).map(|(name, members)| (name.clone(), json!(members))).collect()
         };
         let before = self.groups().await?;
         let transaction = self.begin().await?;
@@ -278,7 +288,7 @@ impl PromotionBook {
     ) -> Result<(), DbErr> {
         let moment = |at: Option<NaiveDateTime>| at.map(|at| at.to_string()).unwrap_or_default();
         let id = i64::from(record.id());
-        let (from, until) = record.period();
+        let RecordPeriod { from, until } = record.period();
         let body = json!(record);
         let row = pricing_record::ActiveModel {
             kind: Set(R::KIND.to_owned()),
@@ -344,7 +354,7 @@ impl PromotionBook {
 /// The old and the new value of each field that differs, in short.
 fn differences(before: &Value, after: &Value) -> serde_json::Map<String, Value> {
     let names: BTreeSet<&String> =
-        [before, after].into_iter().filter_map(Value::as_object).flat_map(|it| it.keys()).collect();
+        [before, after].into_iter().filter_map(Value::as_object).flat_map(|object| object.keys()).collect();
     let short = |value: &Value| -> String {
         let text = value.as_str().map_or_else(|| value.to_string().replace('"', ""), str::to_owned);
         if value.is_null() { String::new() } else { text.chars().take(VALUE_CHARS_MAX).collect() }
@@ -353,11 +363,12 @@ fn differences(before: &Value, after: &Value) -> serde_json::Map<String, Value> 
     changed.map(|name| (name.clone(), json!([short(&before[name]), short(&after[name])]))).collect()
 }
 
-async fn read<R: BookRecord>(db: &dyn Executor, id: u32) -> Result<Option<(R, PublishState)>, DbErr> {
+async fn read<R: BookRecord>(db: &dyn Executor, id: u32) -> Result<Option<BookEntry<R>>, DbErr> {
     let Some(row) = storage::get(db, R::KIND, id).await? else {
         return Ok(None);
     };
     let unreadable = |error: &dyn std::fmt::Display| DbErr::Custom(format!("{} {id} cannot be read: {error}", R::KIND));
     let record = serde_json::from_str(&row.body).map_err(|error| unreadable(&error))?;
-    Ok(Some((record, row.state.parse().map_err(|error| unreadable(&error))?)))
+    let state = row.state.parse().map_err(|error| unreadable(&error))?;
+    Ok(Some(BookEntry { record, state }))
 }

@@ -28,10 +28,10 @@ pub(crate) async fn rules(db: &dyn Executor) -> Result<PromotionRules, DbErr> {
     Ok(rules_of(rows.into_iter().map(|row| (row.key, row.body))).0)
 }
 
-/// What one typed name means.
+/// The items and groups that one typed name may mean.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct NameMatch {
-    /// By code, or else by barcode or name.
+    /// They are found by code, or else by barcode or name.
     pub(crate) items: Vec<Item>,
     /// Groups of that name, with their paths.
     pub(crate) groups: BTreeSet<String>,
@@ -77,10 +77,16 @@ pub(crate) struct FoundItems {
 }
 
 impl FoundItems {
-    pub(crate) fn resolve(&self, name: &str, is_group: bool) -> NameMatch {
-        match self.coded.get(name).filter(|_| !is_group) {
+    /// An item's code wins over any other meaning of `name`.
+    pub(crate) fn resolve(&self, name: &str) -> NameMatch {
+        match self.coded.get(name) {
             Some(item) => NameMatch { items: vec![item.clone()], ..NameMatch::default() },
-            None => self.others.get(&search_form(name)).cloned().unwrap_or_default(),
+            None => self.resolve_name(name),
         }
+    }
+
+    /// Never takes `name` for an item's code, so it suits the name of a group.
+    pub(crate) fn resolve_name(&self, name: &str) -> NameMatch {
+        self.others.get(&search_form(name)).cloned().unwrap_or_default()
     }
 }

@@ -142,8 +142,9 @@ impl ReplayArgs {
             .iter_mut()
             .filter(|_| self.ignore_dates)
             .for_each(|promotion| (promotion.from, promotion.until) = (None, None));
-        let runs = |it: &&Promotion| {
-            it.from.is_none_or(|at| at.date() <= self.to) && it.until.is_none_or(|at| at.date() >= self.from)
+        let runs = |promotion: &&Promotion| {
+            promotion.from.is_none_or(|at| at.date() <= self.to)
+                && promotion.until.is_none_or(|at| at.date() >= self.from)
         };
         let idle = promotions.len() - promotions.iter().filter(runs).count();
         let mut notes = std::io::stderr();

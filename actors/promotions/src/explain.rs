@@ -26,14 +26,15 @@ pub fn name_of(l10n: &Localizer, id: u32, name: Option<&str>) -> String {
     }
 }
 
-/// What a condition asks for: "only on sat, sun".
+/// Words what a condition asks for: "only on sat, sun".
 pub(crate) fn condition(l10n: &Localizer, check: &str, given: &str) -> String {
     let each = |argument: &str| match check {
         "weekdays" | "tender" => l10n.find(&format!("{check}-{}", argument.to_lowercase())),
         "sum" | "goods_sum" => argument.parse::<Money>().ok().map(|sum| l10n.money(sum)),
         _ => None,
     };
-    let given: Vec<String> = given.split(", ").map(|it| each(it).unwrap_or_else(|| it.to_owned())).collect();
+    let given: Vec<String> =
+        given.split(", ").map(|argument| each(argument).unwrap_or_else(|| argument.to_owned())).collect();
     let args = || [("given", given.join(", ").into())];
     let key = format!("only-{}", check.replace('_', "-"));
     l10n.find_with(&key, args()).unwrap_or_else(|| l10n.tr_with("only-if", args()))
@@ -55,7 +56,7 @@ fn why(l10n: &Localizer, verdict: &PromotionVerdict, all: &[ConsideredPromotion]
     l10n.tr_with(&format!("why-{}", word_of(verdict).replace('_', "-")), [("other", other.into())])
 }
 
-/// Those that the line got come first. `taken` is what each took off it.
+/// The promotions that the line got come first. `taken` is what each took off it.
 pub fn reasons(l10n: &Localizer, line: u32, taken: &[(u32, Money)], all: &[ConsideredPromotion]) -> Vec<LinePromotion> {
     let got = taken.iter().map(|&(id, saved)| LinePromotion {
         promotion: name_of(
@@ -69,10 +70,10 @@ pub fn reasons(l10n: &Localizer, line: u32, taken: &[(u32, Money)], all: &[Consi
     let refused = all
         .iter()
         .filter(|promotion| promotion.verdict != PromotionVerdict::Taken && promotion.lines.contains(&line))
-        .map(|it| LinePromotion {
-            promotion: name_of(l10n, it.promotion, Some(&it.name)),
+        .map(|refused| LinePromotion {
+            promotion: name_of(l10n, refused.promotion, Some(&refused.name)),
             saved: None,
-            why: why(l10n, &it.verdict, all),
+            why: why(l10n, &refused.verdict, all),
         });
     got.chain(refused).collect()
 }

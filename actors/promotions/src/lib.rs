@@ -52,7 +52,7 @@ pub fn localizer(language: Language) -> Localizer {
     Localizer::new(&TEXTS, language)
 }
 
-/// At the head office. `published` tells its other processes about a new dataset version.
+/// Runs at the head office. `published` tells its other processes about a new dataset version.
 ///
 /// `promotions/retire` takes promotions that ended long ago off the tills. While it is down they only stay longer.
 pub fn register(context: &mut NodeContext, published: Notifier) -> Registration {

@@ -13,13 +13,14 @@ mod trial;
 mod typed;
 
 use domain::validation::ValidationError;
+use web::forms::{Field, FieldKind};
 use web::http_error::{HttpError, HttpResult};
 use web::page::{AppState, Page};
 use web::page_layout::{Flash, PageLayout, Section};
-use web::rights::Right::{ChangeCatalogue as Change, ViewCatalogue as View, ViewSales};
-use web::rights::{ChangeCatalogue, ViewCatalogue};
+use web::rights::{ChangeCatalogue, ViewCatalogue, ViewSales};
 use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
+use web::table::Cell;
 use web::texts::{Localizer, Texts};
 
 use crate::book::{BookError, PromotionBook};
@@ -33,8 +34,9 @@ const PRICES: &str = "/price-documents";
 const GROUPS: &str = "/promotions/groups";
 const TRIAL: &str = "/promotions/try";
 const EXPLAIN: &str = "/promotions/explain";
+const UNWRAPPED_CHARS_MAX: usize = 60;
 const MENU: [MenuItem; 1] =
-    [MenuItem { href: PROMOTIONS, label: "menu-promotions", right: View, group: MenuGroup::Promotions }];
+    [MenuItem { href: PROMOTIONS, label: "menu-promotions", right: ViewCatalogue, group: MenuGroup::Promotions }];
 
 impl AppState for PromotionBook {
     fn texts() -> &'static Texts {
@@ -49,18 +51,18 @@ pub(crate) fn pages(book: PromotionBook) -> Pages {
 
 fn routes() -> Vec<GuardedRoute> {
     let pages = [
-        get(PROMOTIONS, Some(View), |route| route.to(promotion::list)).for_stores(),
-        get("/promotions/new", Some(Change), |route| route.to(promotion::new)),
-        get(TRIAL, Some(View), |route| route.to(trial::page)),
+        get(PROMOTIONS, Some(ViewCatalogue), |route| route.to(promotion::list)).for_stores(),
+        get("/promotions/new", Some(ChangeCatalogue), |route| route.to(promotion::new)),
+        get(TRIAL, Some(ViewCatalogue), |route| route.to(trial::page)),
         get(EXPLAIN, Some(ViewSales), |route| route.to(results::explain)),
-        get(GROUPS, Some(Change), |route| route.to(groups::page)),
-        post(GROUPS, Some(Change), |route| route.to(groups::save)),
-        get("/promotions/{id}", Some(View), |route| route.to(promotion::page)).for_stores(),
-        post("/promotions/{id}", Some(Change), |route| route.to(promotion::act)),
-        get("/promotions/{id}/coupons", Some(Change), |route| route.to(results::coupons)),
-        get(PRICES, Some(View), |route| route.to(prices::list)).for_stores(),
-        get("/price-documents/{id}", Some(View), |route| route.to(prices::page)).for_stores(),
-        post("/price-documents/{id}", Some(Change), |route| route.to(prices::act)),
+        get(GROUPS, Some(ChangeCatalogue), |route| route.to(groups::page)),
+        post(GROUPS, Some(ChangeCatalogue), |route| route.to(groups::save)),
+        get("/promotions/{id}", Some(ViewCatalogue), |route| route.to(promotion::page)).for_stores(),
+        post("/promotions/{id}", Some(ChangeCatalogue), |route| route.to(promotion::submit)),
+        get("/promotions/{id}/coupons", Some(ChangeCatalogue), |route| route.to(results::coupons)),
+        get(PRICES, Some(ViewCatalogue), |route| route.to(prices::list)).for_stores(),
+        get("/price-documents/{id}", Some(ViewCatalogue), |route| route.to(prices::page)).for_stores(),
+        post("/price-documents/{id}", Some(ChangeCatalogue), |route| route.to(prices::submit)),
     ];
     pages.into_iter().chain(api::routes()).collect()
 }
@@ -69,7 +71,19 @@ fn label(l10n: &Localizer, field: &str) -> String {
     l10n.find(&format!("field-{}", field.replace('_', "-"))).unwrap_or_else(|| field.to_owned())
 }
 
-/// A mistake as a sentence, with the label of its field.
+/// Makes an optional field with the label and the help that belong to its name.
+fn field(l10n: &Localizer, name: &str, kind: FieldKind) -> Field {
+    let help = l10n.find(&format!("help-{}", name.replace('_', "-"))).unwrap_or_default();
+    Field::new(name, label(l10n, name), kind).optional().help(help)
+}
+
+/// Makes a cell that takes several lines if its text is long.
+fn wrapping(text: String) -> Cell {
+    let tone = if text.chars().count() > UNWRAPPED_CHARS_MAX { "wide" } else { "" };
+    Cell::text(text).tone(tone)
+}
+
+/// Words a mistake as a sentence, with the label of its field.
 pub(crate) fn error_message(l10n: &Localizer, invalid: &ValidationError) -> String {
     let why = web::forms::explain(l10n, invalid);
     if invalid.field.is_empty() {
@@ -94,11 +108,11 @@ fn render<R>(
     sections: Vec<Section>,
 ) -> HttpResult {
     let tabs = [
-        (PROMOTIONS, "tab-promotions", View),
-        (PRICES, "tab-prices", View),
-        (TRIAL, "tab-trial", View),
+        (PROMOTIONS, "tab-promotions", ViewCatalogue),
+        (PRICES, "tab-prices", ViewCatalogue),
+        (TRIAL, "tab-trial", ViewCatalogue),
         (EXPLAIN, "tab-explain", ViewSales),
-        (GROUPS, "tab-groups", Change),
+        (GROUPS, "tab-groups", ChangeCatalogue),
     ];
     let tabs = tabs
         .into_iter()

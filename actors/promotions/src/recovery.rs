@@ -39,7 +39,7 @@ impl UseChange {
 }
 
 pub(crate) fn of_ending<R: BookRecord>(who: &str, record: &R, state: PublishState) -> Redo {
-    let until = record.period().1.filter(|_| state != PublishState::Stopped);
+    let until = record.period().until.filter(|_| state != PublishState::Stopped);
     Redo::step(ENDINGS, &EarlyEnd { kind: R::KIND.to_owned(), id: record.id(), who: who.to_owned(), until })
 }
 

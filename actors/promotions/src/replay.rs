@@ -23,10 +23,10 @@ const PAGE_RECEIPTS: i64 = 500;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ReplaySums {
     pub name: String,
-    /// By promotion: the receipts that would have got it.
+    /// For a promotion, it counts the receipts that would have got it.
     pub receipts: u64,
     pub regular: Money,
-    /// What promotions took off, and what they would have.
+    /// These two say what promotions took off, and what they would have.
     pub given: Money,
     pub would_give: Money,
 }
@@ -36,7 +36,7 @@ pub struct ReplayResults {
     pub all: ReplaySums,
     /// Receipts on which some line would have cost something else.
     pub changed: u64,
-    /// By id and name, since a file may give an old id to a new promotion.
+    /// The key is the id and the name, since a file may give an old id to a new promotion.
     pub promotions: BTreeMap<(u32, String), ReplaySums>,
     pub items: BTreeMap<String, ReplaySums>,
     pub stores: BTreeMap<String, ReplaySums>,
@@ -45,10 +45,10 @@ pub struct ReplayResults {
 struct Replay<'a> {
     rules: &'a PromotionRules,
     l10n: &'a Localizer,
-    /// Those whose uses are counted.
+    /// The uses of these promotions are counted.
     limited: Vec<&'a Promotion>,
     used: BTreeMap<String, u32>,
-    /// For receipts that do not say it: whether each item takes discounts now.
+    /// It says whether each item takes discounts now, for receipts that do not record that.
     discountable: BTreeMap<String, bool>,
     out: ReplayResults,
 }
@@ -91,7 +91,7 @@ impl Replay<'_> {
     async fn look_up(&mut self, reader: &DatabaseConnection, receipts: &[Receipt]) -> anyhow::Result<()> {
         let lines = receipts.iter().filter(|receipt| receipt.promotions.is_none()).flat_map(|receipt| &receipt.lines);
         let codes: BTreeSet<&str> =
-            lines.map(|line| line.code.0.as_str()).filter(|it| !self.discountable.contains_key(*it)).collect();
+            lines.map(|line| line.code.0.as_str()).filter(|code| !self.discountable.contains_key(*code)).collect();
         let items: BTreeMap<String, Item> = catalogue::by_keys(reader, ITEMS, codes.iter().copied()).await?;
         let known =
             codes.into_iter().map(|code| (code.to_owned(), items.get(code).is_none_or(|item| item.discountable)));
@@ -203,7 +203,7 @@ impl ReplayResults {
             .table()
     }
 
-    /// Those that would have cost something else, the largest difference first.
+    /// Lists the items that would have cost something else, the largest difference first.
     pub fn by_item(&self) -> ReportTable {
         let mut items: Vec<_> = self.items.iter().filter(|(_, sums)| sums.given != sums.would_give).collect();
         items.sort_by_key(|(_, sums)| std::cmp::Reverse((sums.given - sums.would_give).abs()));

@@ -64,7 +64,7 @@ pub struct PricedItems {
     changed: Notifier,
     prices: RwLock<BTreeMap<String, Price>>,
     generation: AtomicU64,
-    /// What `prices` were computed from, and when the next one begins or ends.
+    /// It holds the versions that `prices` were computed from, and when the next one begins or ends.
     read: tokio::sync::Mutex<Option<([u64; 3], Option<NaiveDateTime>)>>,
 }
 
@@ -82,7 +82,7 @@ impl PricedItems {
         })
     }
 
-    /// As of the last time that somebody asked for the version of the items.
+    /// The price is that of the last time that somebody asked for the version of the items.
     pub fn put_price_on(&self, item: &mut Item) {
         let prices = self.prices.read().unwrap_or_else(PoisonError::into_inner);
         item.price = prices.get(&item.code.0).copied().unwrap_or(item.price);

@@ -21,7 +21,7 @@ use crate::counters;
 
 /// Bodies have the names of their fields, so those without this word need not be decoded again.
 const WORD: &[u8] = b"promotion";
-/// Receipts that an incident names.
+/// An incident names at most this many receipts.
 const NAMED_MAX: u64 = 5;
 /// No line of a real receipt is larger, in minor units; sums of millions of such still fit.
 const AMOUNT_MAX: i64 = domain::limits::AMOUNT_MAX.minor();
@@ -36,21 +36,36 @@ struct HeldUse {
     key: String,
 }
 
-/// The receipt that a document ends, and whether it was paid.
-fn ended(received: &ReceivedDocument) -> Option<(Receipt, bool)> {
+struct EndedReceipt {
+    receipt: Receipt,
+    is_paid: bool,
+}
+
+#[derive(Default)]
+struct DaySums {
+    receipts: i64,
+    sales: i64,
+    given: i64,
+}
+
+/// Returns the receipt that a document ends, if it may have promotions.
+fn ended(received: &ReceivedDocument) -> Option<EndedReceipt> {
     memchr::memmem::find(&received.body, WORD)?;
     match Document::from_body(received.type_id, &received.body).ok()? {
-        Document::ReceiptClosed(receipt) => Some((*receipt, true)),
-        Document::ReceiptCancelled(cancelled) => Some((cancelled.receipt, false)),
-        Document::ReceiptParked(parked) => Some((parked.receipt, false)),
+        Document::ReceiptClosed(receipt) => Some(EndedReceipt { receipt: *receipt, is_paid: true }),
+        Document::ReceiptCancelled(cancelled) => Some(EndedReceipt { receipt: cancelled.receipt, is_paid: false }),
+        Document::ReceiptParked(parked) => Some(EndedReceipt { receipt: parked.receipt, is_paid: false }),
         _ => None,
     }
 }
 
-async fn settle(transaction: &DatabaseTransaction, receipts: &[(Receipt, bool)]) -> Result<(), DbErr> {
-    let reported =
-        || receipts.iter().filter_map(|(receipt, is_paid)| Some((receipt, receipt.promotions.as_deref()?, *is_paid)));
-    let uids: Vec<sea_orm::Value> = reported().map(|(receipt, ..)| receipt.uid.to_string().into()).collect();
+fn paid(receipts: &[EndedReceipt]) -> impl Iterator<Item = &Receipt> {
+    receipts.iter().filter(|ended| ended.is_paid).map(|ended| &ended.receipt)
+}
+
+async fn settle(transaction: &DatabaseTransaction, receipts: &[EndedReceipt]) -> Result<(), DbErr> {
+    let reported = receipts.iter().filter(|ended| ended.receipt.promotions.is_some());
+    let uids: Vec<sea_orm::Value> = reported.map(|ended| ended.receipt.uid.to_string().into()).collect();
     if uids.is_empty() {
         return Ok(());
     }
@@ -59,7 +74,8 @@ async fn settle(transaction: &DatabaseTransaction, receipts: &[(Receipt, bool)])
         .columns([promotion_use::Column::Receipt, promotion_use::Column::Key])
         .filter(promotion_use::Column::Receipt.is_in(uids));
     let mut held = BTreeSet::from_iter(held.fetch_rows::<HeldUse>(transaction).await?);
-    for (receipt, report, _) in reported().filter(|(.., is_paid)| *is_paid) {
+    for receipt in paid(receipts) {
+        let Some(report) = &receipt.promotions else { continue };
         for used in report.uses.iter().filter(|used| counters::is_well_formed(used)) {
             held.remove(&HeldUse { receipt: receipt.uid.to_string(), key: used.key.clone() });
             confirm(transaction, receipt, used).await?;
@@ -100,18 +116,17 @@ async fn confirm(transaction: &DatabaseTransaction, receipt: &Receipt, used: &Pr
         .await
 }
 
-async fn add_up(transaction: &DatabaseTransaction, receipts: &[(Receipt, bool)]) -> Result<(), DbErr> {
-    let mut sums: BTreeMap<(u32, NaiveDate, &str), [i64; 3]> = BTreeMap::new();
-    for (receipt, _) in receipts.iter().filter(|(_, is_paid)| *is_paid) {
+async fn add_up(transaction: &DatabaseTransaction, receipts: &[EndedReceipt]) -> Result<(), DbErr> {
+    let mut sums: BTreeMap<(u32, NaiveDate, &str), DaySums> = BTreeMap::new();
+    for receipt in paid(receipts) {
         let sign = if receipt.kind == ReceiptKind::Sale { 1 } else { -1 };
         let mut counted = BTreeSet::new();
         for line in receipt.lines.iter().filter(|line| !line.voided) {
             for (id, given) in line.promotions() {
-                let [receipts, sales, all] =
-                    sums.entry((id, receipt.business_day, receipt.store.as_str())).or_default();
-                *receipts += i64::from(counted.insert(id) && sign > 0);
-                *sales += sign * line.amount.minor();
-                *all += sign * given.minor().clamp(-AMOUNT_MAX, AMOUNT_MAX);
+                let sum = sums.entry((id, receipt.business_day, receipt.store.as_str())).or_default();
+                sum.receipts += i64::from(counted.insert(id) && sign > 0);
+                sum.sales += sign * line.amount.minor();
+                sum.given += sign * given.minor().clamp(-AMOUNT_MAX, AMOUNT_MAX);
             }
         }
     }
@@ -120,7 +135,7 @@ async fn add_up(transaction: &DatabaseTransaction, receipts: &[(Receipt, bool)])
         receipts = sales_promotion.receipts + excluded.receipts, sales = sales_promotion.sales + excluded.sales, \
         given = sales_promotion.given + excluded.given";
     let mut writes = Writes::new(transaction);
-    for ((id, day, store), [receipts, sales, given]) in sums {
+    for ((id, day, store), DaySums { receipts, sales, given }) in sums {
         let values = [i64::from(id).into(), day.into(), store.into(), receipts.into(), sales.into(), given.into()];
         writes.add(db::sql(text, values)).await?;
     }
@@ -137,7 +152,7 @@ impl Apply for Tally {
         Box::pin(async move {
             let outcomes = self.next.apply(transaction, from, batch).await?;
             let applied = batch.iter().zip(&outcomes).filter(|(_, outcome)| **outcome == ApplyOutcome::Applied);
-            let receipts: Vec<(Receipt, bool)> = applied.filter_map(|(received, _)| ended(received)).collect();
+            let receipts: Vec<EndedReceipt> = applied.filter_map(|(received, _)| ended(received)).collect();
             settle(transaction, &receipts).await?;
             add_up(transaction, &receipts).await?;
             Ok(outcomes)

@@ -20,6 +20,21 @@ use crate::catalogue;
 /// Promotions that a till holds in memory: running, planned and lately ended.
 const AT_TILLS_MAX: usize = 5_000;
 
+/// Both ends go by each store's own clock. An end that is left out is open.
+#[derive(Clone, Copy)]
+pub struct RecordPeriod {
+    pub from: Option<NaiveDateTime>,
+    pub until: Option<NaiveDateTime>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum RecordEnding {
+    /// The record is over whatever a store's clock says.
+    AtOnce,
+    /// The record holds until the new end of its period.
+    Scheduled,
+}
+
 pub trait BookRecord: Clone + Serialize + DeserializeOwned + 'static {
     /// Its name in tables.
     const KIND: &'static str;
@@ -27,7 +42,7 @@ pub trait BookRecord: Clone + Serialize + DeserializeOwned + 'static {
     fn id(&self) -> u32;
     fn set_id(&mut self, id: u32);
     fn name(&self) -> &str;
-    fn period(&self) -> (Option<NaiveDateTime>, Option<NaiveDateTime>);
+    fn period(&self) -> RecordPeriod;
     /// Codes of stores and names of price zones; none means the whole chain.
     fn places(&self) -> &BTreeSet<String>;
     fn set_until(&mut self, until: NaiveDateTime);
@@ -49,7 +64,7 @@ pub trait BookRecord: Clone + Serialize + DeserializeOwned + 'static {
     fn end(
         &self,
         transaction: &DatabaseTransaction,
-        is_at_once: bool,
+        ending: RecordEnding,
         now: NaiveDateTime,
     ) -> impl Future<Output = Result<(), BookError>>;
 }
@@ -70,8 +85,8 @@ macro_rules! fields {
             &self.name
         }
 
-        fn period(&self) -> (Option<NaiveDateTime>, Option<NaiveDateTime>) {
-            (self.from, self.until)
+        fn period(&self) -> RecordPeriod {
+            RecordPeriod { from: self.from, until: self.until }
         }
 
         fn places(&self) -> &BTreeSet<String> {
@@ -105,7 +120,10 @@ impl BookRecord for Promotion {
     fields!("promotion", Promotion);
 
     fn make_new(&mut self) {
-        (self.id, self.from, self.until, self.secret) = (0, None, None, String::new());
+        self.id = 0;
+        self.from = None;
+        self.until = None;
+        self.secret.clear();
     }
 
     /// Coupons that were printed from a draft stay valid.
@@ -126,11 +144,15 @@ impl BookRecord for Promotion {
     async fn end(
         &self,
         transaction: &DatabaseTransaction,
-        is_at_once: bool,
+        ending: RecordEnding,
         _: NaiveDateTime,
     ) -> Result<(), BookError> {
-        let (from, until) = if is_at_once { (None, Some(NaiveDateTime::default())) } else { self.period() };
-        put(transaction, &Promotion { from, until, ..self.clone() }).await
+        let mut ended = self.clone();
+        if ending == RecordEnding::AtOnce {
+            ended.from = None;
+            ended.until = Some(NaiveDateTime::default());
+        }
+        put(transaction, &ended).await
     }
 }
 
@@ -138,7 +160,9 @@ impl BookRecord for PriceDocument {
     fields!("prices", PriceDocument);
 
     fn make_new(&mut self) {
-        (self.id, self.from, self.until) = (0, None, None);
+        self.id = 0;
+        self.from = None;
+        self.until = None;
     }
 
     async fn publish(&self, transaction: &DatabaseTransaction, now: NaiveDateTime) -> Result<(), BookError> {
@@ -167,13 +191,13 @@ impl BookRecord for PriceDocument {
     async fn end(
         &self,
         transaction: &DatabaseTransaction,
-        is_at_once: bool,
+        ending: RecordEnding,
         now: NaiveDateTime,
     ) -> Result<(), BookError> {
         let mut all = catalogue::prices(transaction, self.rows.iter().map(|row| row.item.0.as_str())).await?;
         for prices in all.values_mut() {
             prices.forget_old(now);
-            prices.entries.retain(|entry| entry.document != self.id || !is_at_once);
+            prices.entries.retain(|entry| entry.document != self.id || ending == RecordEnding::Scheduled);
             prices
                 .entries
                 .iter_mut()

@@ -10,7 +10,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use web::body::Json;
 use web::report::export::attachment;
-use web::rights::Right;
+use web::rights::{ChangeCatalogue, ViewCatalogue};
 use web::routes::GuardedRoute;
 use web::routes::api::{EmptyObject, JsonError, JsonResponse, JsonResult, get, post, put};
 
@@ -21,9 +21,9 @@ use crate::book::{BookError, BookRecord, PublishState};
 const DOWNLOAD_MAX: u32 = 5_000;
 
 pub(super) fn routes() -> [GuardedRoute; 6] {
-    let change = Some(Right::ChangeCatalogue);
+    let change = Some(ChangeCatalogue);
     [
-        get("/api/v1/promotions", Some(Right::ViewCatalogue), promotions, "All promotions, with drafts."),
+        get("/api/v1/promotions", Some(ViewCatalogue), promotions, "All promotions, with drafts."),
         post("/api/v1/promotions", change, publish::<Promotion>, "Publish a promotion."),
         post("/api/v1/promotions/{id}/end", change, end::<Promotion>, "End a promotion, at once or later."),
         put("/api/v1/promotions/groups", change, groups, "Replace the named groups of stores and of customers."),
@@ -46,7 +46,7 @@ struct PromotionFile {
 async fn promotions(page: ViewerPage) -> JsonResult<PromotionFile> {
     let mut promotions = Vec::new();
     for listed in page.list::<Promotion>(u32::MAX, DOWNLOAD_MAX).await.map_err(refused)?.into_iter().rev() {
-        let (promotion, _) = page.get::<Promotion>(u32::try_from(listed.id).unwrap_or(0)).await.map_err(refused)?;
+        let promotion = page.get::<Promotion>(u32::try_from(listed.id).unwrap_or(0)).await.map_err(refused)?.record;
         promotions.push(Promotion { secret: String::new(), ..promotion });
     }
     let file = PromotionFile { promotions };

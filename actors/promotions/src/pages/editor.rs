@@ -6,53 +6,50 @@ use domain::validation_error;
 use domain::word::word_of;
 use serde_json::{Value, json};
 use strum::VariantArray;
-use web::forms::{self, Field, FieldKind, Form, FormData, button, choice, text};
+use web::forms::lenient::Lenient;
+use web::forms::{self, Field, FieldKind, Form, button, choice, text};
 use web::http_error::HttpError;
 use web::texts::Localizer;
 
-use super::kinds::{self, InputKind};
-use super::{PROMOTIONS, goods, label, record, refusal, typed};
-use crate::book::{BookError, PromotionBook};
+use super::kinds::{self, OfferKind, OfferValues};
+use super::record::{self, RecordForm};
+use super::{PROMOTIONS, field, goods, label, refusal, typed};
+use crate::book::{BookError, PromotionBook, RecordPeriod};
 
 #[derive(Clone, Copy)]
 enum ArgumentKind {
     Flag,
     Text,
-    /// Several, between commas.
+    /// Commas separate its values.
     List,
     Sum,
     /// Each has the text `CHECK-ARGUMENT`.
-    Some(&'static [&'static str]),
+    Choices(&'static [&'static str]),
 }
 
 pub(super) const TENDERS: &[&str] = &["cash", "card", "qr", "gift", "prepaid", "credit"];
 const CHECKS: [(&str, ArgumentKind); 11] = [
     ("sum", ArgumentKind::Sum),
     ("hours", ArgumentKind::List),
-    ("weekdays", ArgumentKind::Some(&["mon", "tue", "wed", "thu", "fri", "sat", "sun"])),
+    ("weekdays", ArgumentKind::Choices(&["mon", "tue", "wed", "thu", "fri", "sat", "sun"])),
     ("member", ArgumentKind::Flag),
     ("customers", ArgumentKind::List),
     ("birthday", ArgumentKind::Text),
     ("code", ArgumentKind::List),
     ("coupon", ArgumentKind::Flag),
-    ("tender", ArgumentKind::Some(TENDERS)),
+    ("tender", ArgumentKind::Choices(TENDERS)),
     ("points", ArgumentKind::Sum),
     ("expires", ArgumentKind::Text),
 ];
 const LIMITS: [&str; 5] = ["limit_receipt", "limit_customer", "limit_customer_day", "limit_day", "limit_total"];
 
-pub(super) fn field(l10n: &Localizer, name: &str, kind: FieldKind) -> Field {
-    let help = l10n.find(&format!("help-{}", name.replace('_', "-"))).unwrap_or_default();
-    Field::new(name, label(l10n, name), kind).optional().help(help)
-}
-
-fn fields(l10n: &Localizer, kind: &str, inputs: &'static [InputKind]) -> Vec<Field> {
+fn fields(l10n: &Localizer, kind: OfferKind) -> Vec<Field> {
     let plain = |name: &str, kind: FieldKind| field(l10n, name, kind);
     let mut all = vec![Field::new("name", label(l10n, "name"), FieldKind::Text).help(l10n.tr("help-name"))];
-    if kind != "kit" {
+    if kind.name != "kit" {
         all.extend([plain("goods", FieldKind::Texts), plain("except", FieldKind::Text)]);
     }
-    all.extend(kinds::fields(l10n, inputs));
+    all.extend(kinds::fields(l10n, kind.inputs));
     let mut group = |heading: &str, fields: Vec<Field>| {
         let start = all.len();
         all.extend(fields);
@@ -61,21 +58,24 @@ fn fields(l10n: &Localizer, kind: &str, inputs: &'static [InputKind]) -> Vec<Fie
     group("heading-where", record::period_fields(l10n));
     let check = |(word, asked): (&str, ArgumentKind)| match asked {
         ArgumentKind::Flag => plain(word, FieldKind::Flag),
-        ArgumentKind::Some(all) => {
-            plain(word, FieldKind::Words(all.iter().map(|it| choice(*it, l10n.tr(&format!("{word}-{it}")))).collect()))
-        }
+        ArgumentKind::Choices(all) => plain(
+            word,
+            FieldKind::Words(
+                all.iter().map(|argument| choice(*argument, l10n.tr(&format!("{word}-{argument}")))).collect(),
+            ),
+        ),
         ArgumentKind::Text | ArgumentKind::List | ArgumentKind::Sum => plain(word, FieldKind::Text),
     };
     let more = [plain("when", FieldKind::Text), plain("line_time", FieldKind::Flag), plain("issue", FieldKind::Text)];
     group("heading-when", CHECKS.into_iter().map(check).chain(more).collect());
     let combines = CombineMode::VARIANTS.iter().map(|mode| choice(word_of(mode), combine(l10n, *mode))).collect();
     // A discount of the receipt usually goes on top of what is on the shelves.
-    let usual = if kind == "threshold" { CombineMode::Stack } else { CombineMode::BestPrice };
+    let usual = if kind.name == "threshold" { CombineMode::Stack } else { CombineMode::BestPrice };
     group(
         "heading-others",
         vec![plain("combine", FieldKind::Choice(combines)).with(word_of(&usual)), plain("priority", FieldKind::Text)],
     );
-    let limits = LIMITS.into_iter().filter(|name| kind != "threshold" || *name != "limit_receipt");
+    let limits = LIMITS.into_iter().filter(|name| kind.name != "threshold" || *name != "limit_receipt");
     group(
         "heading-limits",
         limits.map(|name| plain(name, FieldKind::Text)).chain([plain("unchecked", FieldKind::Flag)]).collect(),
@@ -88,17 +88,17 @@ pub(super) fn combine(l10n: &Localizer, combine: CombineMode) -> String {
     l10n.tr(&format!("combine-{}", word_of(&combine).replace('_', "-")))
 }
 
-fn bare(l10n: &Localizer, title: String, id: u32, kind: &'static str, inputs: &'static [InputKind]) -> Form {
+fn empty_form(l10n: &Localizer, title: String, id: u32, kind: OfferKind) -> Form {
     let form = Form::post(title, format!("{PROMOTIONS}/{id}"), vec![button("save", l10n.tr("save-draft"))]);
-    form.hidden("kind", kind).fields(fields(l10n, kind, inputs))
+    form.hidden("kind", kind.name).fields(fields(l10n, kind))
 }
 
-pub(super) fn new(l10n: &Localizer, kind: &'static str, inputs: &'static [InputKind]) -> Form {
-    bare(l10n, String::new(), 0, kind, inputs)
+pub(super) fn new_form(l10n: &Localizer, kind: OfferKind) -> Form {
+    empty_form(l10n, String::new(), 0, kind)
 }
 
-pub(super) fn of(l10n: &Localizer, promotion: &Promotion) -> Form {
-    let (kind, inputs, offer) = kinds::values(l10n, &promotion.offer);
+pub(super) fn edit_form(l10n: &Localizer, promotion: &Promotion) -> Form {
+    let OfferValues { kind, values: offer } = kinds::values(l10n, &promotion.offer);
     let Promotion { goods, limits, .. } = promotion;
     let mut values = json!({
         "name": promotion.name,
@@ -111,15 +111,17 @@ pub(super) fn of(l10n: &Localizer, promotion: &Promotion) -> Form {
         "unchecked": limits.unchecked,
     });
     offer.into_iter().for_each(|(name, value)| values[name] = value);
-    record::period_values(&mut values, promotion.from, promotion.until, &promotion.stores);
-    LIMITS.into_iter().zip(numbers(limits)).for_each(|(name, limit)| values[name] = json!(limit));
+    record::period_values(&mut values, promotion);
+    LIMITS.into_iter().zip(limit_values(limits)).for_each(|(name, limit)| values[name] = json!(limit));
     let mut rest = Vec::new();
     for part in promotion.when.iter().flat_map(Condition::parts) {
         let own = part.as_check().filter(|(word, _)| values.get(word).is_none()).and_then(|(word, given)| {
             let value = match CHECKS.iter().find(|(known, _)| *known == word)?.1 {
                 ArgumentKind::Flag => json!(true),
-                ArgumentKind::Some(all) => json!(given.iter().all(|it| all.contains(&it.as_str())).then_some(given)?),
-                _ if given.is_empty() || given.iter().any(|it| it.contains(',')) => return None,
+                ArgumentKind::Choices(all) => {
+                    json!(given.iter().all(|argument| all.contains(&argument.as_str())).then_some(given)?)
+                }
+                _ if given.is_empty() || given.iter().any(|argument| argument.contains(',')) => return None,
                 ArgumentKind::Text | ArgumentKind::List | ArgumentKind::Sum => json!(given.join(", ")),
             };
             Some((word, value))
@@ -131,10 +133,10 @@ pub(super) fn of(l10n: &Localizer, promotion: &Promotion) -> Form {
         }
     }
     values["when"] = json!(rest.join(" and "));
-    bare(l10n, l10n.tr("edit"), promotion.id, kind, inputs).editing(&values)
+    empty_form(l10n, l10n.tr("edit"), promotion.id, kind).editing(&values)
 }
 
-pub(super) fn numbers(limits: &PromotionLimits) -> [Option<u32>; 5] {
+pub(super) fn limit_values(limits: &PromotionLimits) -> [Option<u32>; 5] {
     [limits.receipt, limits.customer, limits.customer_day, limits.day, limits.total]
 }
 
@@ -142,24 +144,34 @@ pub(super) fn limit_labels(l10n: &Localizer) -> [String; 5] {
     LIMITS.map(|name| label(l10n, name))
 }
 
-fn condition(values: &Value) -> Result<Option<Condition>, ValidationError> {
+fn read_condition(values: &Value) -> Result<Option<Condition>, ValidationError> {
     let mut parts = Vec::new();
     for (word, asked) in CHECKS {
         let value = &values[word];
         let given = values[word].as_str().unwrap_or_default();
         let arguments: Vec<String> = match asked {
             ArgumentKind::Flag if value == &json!(true) => Vec::new(),
-            ArgumentKind::Some(_) if value != &json!([]) => serde_json::from_value(value.clone()).unwrap_or_default(),
+            ArgumentKind::Choices(_) if value != &json!([]) => {
+                serde_json::from_value(value.clone()).unwrap_or_default()
+            }
             _ if given.is_empty() => continue,
             ArgumentKind::Sum => vec![typed::money(word, given)?.to_string()],
             ArgumentKind::List if word == "hours" => typed::list(given, &[',', ';'])
-                .map(|it| it.replace(['–', '—'], "-").replace(' ', "").replace('.', ":"))
+                .map(|argument| argument.replace(['–', '—'], "-").replace(' ', "").replace('.', ":"))
                 .collect(),
             ArgumentKind::List => typed::list(given, &[',', ';']).map(str::to_owned).collect(),
             _ => typed::list(given, &[',', ' ']).map(str::to_owned).collect(),
         };
-        domain::require!(arguments.iter().all(|it| !it.contains('"')), word, "bad-check", check = word, given = given);
-        parts.push(arguments.iter().fold(word.to_owned(), |part, it| format!("{part} {}", Condition::quoted(it))));
+        domain::require!(
+            arguments.iter().all(|argument| !argument.contains('"')),
+            word,
+            "bad-check",
+            check = word,
+            given = given
+        );
+        parts.push(
+            arguments.iter().fold(word.to_owned(), |part, argument| format!("{part} {}", Condition::quoted(argument))),
+        );
     }
     if let Some(more) = values["when"].as_str() {
         parts.extend(Condition::read(more)?.parts().iter().map(|part| format!("({part})")));
@@ -171,44 +183,41 @@ pub(super) async fn read(
     book: &PromotionBook,
     l10n: &Localizer,
     id: u32,
-    sent: &FormData,
+    form: &Lenient<RecordForm>,
 ) -> Result<Promotion, HttpError> {
-    let (kind, inputs) = kinds::of(text(sent, "kind")).ok_or_else(HttpError::no_such_page)?;
-    let values = Value::Object(forms::read(l10n, &fields(l10n, kind, inputs), sent).map_err(HttpError::against_rules)?);
+    let sent = &form.pairs;
+    let kind = kinds::find(&form.kind).ok_or_else(HttpError::no_such_page)?;
+    let values = Value::Object(forms::read(l10n, &fields(l10n, kind), sent).map_err(HttpError::against_rules)?);
     let promotion = async {
-        let offer = json!({ kind: kinds::read(book, l10n, inputs, &values).await? });
+        let offer = json!({ kind.name: kinds::read(book, l10n, kind.inputs, &values).await? });
         let offer =
             serde_json::from_value(offer).map_err(|error| validation_error!("", "bad-number", given = error))?;
         let goods = goods::read(book, "goods", text(sent, "goods")).await?;
-        let except = text(sent, "except");
-        let except = goods::read(book, "except", except).await?;
+        let except = goods::read(book, "except", text(sent, "except")).await?;
         let [receipt, customer, customer_day, day, total] = LIMITS.map(|name| typed::whole(name, text(sent, name)));
-        let receipt = receipt?;
-        let customer = customer?;
-        let customer_day = customer_day?;
-        let day = day?;
-        let total = total?;
+        let limits = PromotionLimits {
+            receipt: receipt?,
+            customer: customer?,
+            customer_day: customer_day?,
+            day: day?,
+            total: total?,
+            unchecked: values["unchecked"] == json!(true),
+        };
         let issue = values["issue"].as_str().map(Condition::read).transpose();
-        let (from, until, stores) = record::read_period(book, sent).await?;
+        let RecordPeriod { from, until } = form.period()?;
+        let stores = goods::stores(book, &form.stores).await?;
         Ok::<_, BookError>(Promotion {
             from,
             until,
             stores,
             goods: PromotionGoods { except_items: except.items, except_groups: except.groups, ..goods },
-            when: condition(&values)?,
+            when: read_condition(&values)?,
             combine: serde_json::from_value(values["combine"].clone()).unwrap_or_default(),
             priority: typed::whole("priority", text(sent, "priority"))?.unwrap_or(0),
             line_time: values["line_time"] == json!(true),
-            limits: PromotionLimits {
-                receipt,
-                customer,
-                customer_day,
-                day,
-                total,
-                unchecked: values["unchecked"] == json!(true),
-            },
+            limits,
             issue: issue.map_err(|invalid| ValidationError { field: "issue".to_owned(), ..invalid })?,
-            ..Promotion::new(id, text(sent, "name"), offer)
+            ..Promotion::new(id, form.name.as_str(), offer)
         })
     };
     promotion.await.map_err(|error| refusal(l10n, error))

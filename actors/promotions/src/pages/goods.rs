@@ -14,7 +14,7 @@ use super::typed::list;
 use crate::book::{BookError, PromotionBook};
 use crate::catalogue;
 
-/// Items that a summary names.
+/// A summary names at most this many items.
 const NAMED_MAX: usize = 30;
 
 /// The name after "group:", in any of our languages.
@@ -32,11 +32,11 @@ pub(super) async fn read(book: &PromotionBook, field: &str, text: &str) -> Resul
     let known = catalogue::look_up(&book.database.reader, &names, &groups).await?;
     let mut goods = PromotionGoods::default();
     for name in groups {
-        let found = known.resolve(name, true).groups;
+        let found = known.resolve_name(name).groups;
         goods.groups.extend(if found.is_empty() { BTreeSet::from([name.to_owned()]) } else { found });
     }
     for name in names {
-        let found = known.resolve(name, false);
+        let found = known.resolve(name);
         if found.items.is_empty() && found.groups.is_empty() {
             return Err(validation_error!(field, "bad-goods", given = name).into());
         }
@@ -46,18 +46,19 @@ pub(super) async fn read(book: &PromotionBook, field: &str, text: &str) -> Resul
     Ok(goods)
 }
 
-/// What [`read`] reads.
+/// Writes goods in the form that [`read`] takes.
 pub(super) fn text(l10n: &Localizer, items: &BTreeSet<String>, groups: &BTreeSet<String>, between: &str) -> String {
     let groups = groups.iter().map(|group| format!("{}: {group}", l10n.tr("goods-group")));
     groups.chain(items.iter().cloned()).collect::<Vec<_>>().join(between)
 }
 
-/// With the names of the items.
+/// Lists the goods of `text` with the names of the items.
 pub(super) async fn describe(book: &PromotionBook, l10n: &Localizer, text: &str) -> Result<String, DbErr> {
     let entries: Vec<&str> = list(text, &[';']).collect();
     let first = || entries.iter().copied().take(NAMED_MAX);
     let items: BTreeMap<String, Item> = catalogue::by_keys(&book.database.reader, ITEMS, first()).await?;
-    let named = first().map(|it| items.get(it).map_or_else(|| it.to_owned(), |item| format!("{} ({it})", item.name)));
+    let named =
+        first().map(|code| items.get(code).map_or_else(|| code.to_owned(), |item| format!("{} ({code})", item.name)));
     let more = entries.len().checked_sub(NAMED_MAX).filter(|more| *more > 0);
     Ok(named
         .chain(more.map(|more| l10n.tr_with("goods-more", [("count", more.into())])))
@@ -73,7 +74,7 @@ pub(super) async fn stores(book: &PromotionBook, text: &str) -> Result<BTreeSet<
     let place = |name: &str| {
         let name = if zones.contains_key(name) { name } else { directory.code_of(name) };
         let is_store = name.parse::<StoreId>().is_ok_and(|code| directory.stores.contains_key(&code));
-        let is_known = is_store || zones.contains_key(name) || zones.values().any(|it| it.contains(name));
+        let is_known = is_store || zones.contains_key(name) || zones.values().any(|zone| zone.contains(name));
         require!(is_known, "stores", "bad-store", given = name);
         Ok(name.to_owned())
     };

@@ -31,51 +31,82 @@ const OFF: &[InputKind] = &[Share("percent", "percent"), Sum("amount", "amount")
 const EACH: &[InputKind] = &[Amount("price", "price"), Share("percent", "percent"), Sum("amount", "amount")];
 const SET: &[InputKind] = &[Amount("set_price", "price"), Share("percent", "percent"), Sum("amount", "amount")];
 
-/// In the order in which they are offered. A kind has the texts `kind-…` and `example-…`.
-pub(super) const KINDS: &[(&str, &[InputKind])] = &[
-    ("price", &[Amount("price", "")]),
-    ("off", &[OneOf(OFF, "")]),
-    ("x_for_y", &[Whole("count", "count"), Whole("paid", "paid"), Share("rest_percent", "percent")]),
-    ("mix", &[Whole("count", "count"), OneOf(SET, "by")]),
-    ("steps", &[Rows("steps", "", &[Number("from_quantity", "from"), OneOf(EACH, "by")])]),
-    ("kit", &[Rows("parts", "parts", &[Items("part", "goods"), Whole("part_count", "count")]), OneOf(SET, "by")]),
-    ("gift", &[Whole("bought", "count"), Items("gift", "gift"), Share("gift_percent", "percent")]),
-    (
-        "threshold",
-        &[Rows("steps", "", &[Sum("from_sum", "from"), Share("percent", "percent"), Sum("amount", "amount")])],
-    ),
+#[derive(Clone, Copy)]
+pub(super) struct OfferKind {
+    pub(super) name: &'static str,
+    pub(super) inputs: &'static [InputKind],
+}
+
+impl OfferKind {
+    pub(super) fn title(self, l10n: &Localizer) -> String {
+        l10n.tr(&format!("kind-{}", self.name.replace('_', "-")))
+    }
+
+    pub(super) fn example(self, l10n: &Localizer) -> String {
+        l10n.tr(&format!("example-{}", self.name.replace('_', "-")))
+    }
+}
+
+/// The page offers them in this order.
+pub(super) const KINDS: &[OfferKind] = &[
+    OfferKind { name: "price", inputs: &[Amount("price", "")] },
+    OfferKind { name: "off", inputs: &[OneOf(OFF, "")] },
+    OfferKind {
+        name: "x_for_y",
+        inputs: &[Whole("count", "count"), Whole("paid", "paid"), Share("rest_percent", "percent")],
+    },
+    OfferKind { name: "mix", inputs: &[Whole("count", "count"), OneOf(SET, "by")] },
+    OfferKind { name: "steps", inputs: &[Rows("steps", "", &[Number("from_quantity", "from"), OneOf(EACH, "by")])] },
+    OfferKind {
+        name: "kit",
+        inputs: &[Rows("parts", "parts", &[Items("part", "goods"), Whole("part_count", "count")]), OneOf(SET, "by")],
+    },
+    OfferKind {
+        name: "gift",
+        inputs: &[Whole("bought", "count"), Items("gift", "gift"), Share("gift_percent", "percent")],
+    },
+    OfferKind {
+        name: "threshold",
+        inputs: &[Rows("steps", "", &[Sum("from_sum", "from"), Share("percent", "percent"), Sum("amount", "amount")])],
+    },
 ];
 
-pub(super) fn of(kind: &str) -> Option<(&'static str, &'static [InputKind])> {
-    KINDS.iter().copied().find(|(name, _)| *name == kind)
+pub(super) fn find(name: &str) -> Option<OfferKind> {
+    KINDS.iter().copied().find(|kind| kind.name == name)
 }
 
 impl InputKind {
-    fn names(self) -> (&'static str, &'static str) {
+    fn field_name(self) -> &'static str {
         match self {
-            Whole(name, key) | Sum(name, key) | Amount(name, key) | Number(name, key) | Share(name, key) => (name, key),
-            Items(name, key) | Rows(name, key, _) => (name, key),
-            OneOf(_, key) => ("", key),
+            Whole(name, _) | Sum(name, _) | Amount(name, _) | Number(name, _) | Share(name, _) => name,
+            Items(name, _) | Rows(name, ..) => name,
+            OneOf(..) => "",
+        }
+    }
+
+    fn json_key(self) -> &'static str {
+        match self {
+            Whole(_, key) | Sum(_, key) | Amount(_, key) | Number(_, key) | Share(_, key) => key,
+            Items(_, key) | Rows(_, key, _) | OneOf(_, key) => key,
         }
     }
 }
 
-/// Without the grouping of [`OneOf`].
+/// Lists the inputs with each [`OneOf`] replaced by its alternatives.
 pub(super) fn flat(inputs: &'static [InputKind]) -> impl Iterator<Item = InputKind> {
     inputs.iter().flat_map(|input| if let OneOf(all, _) = input { all } else { std::slice::from_ref(input) }).copied()
 }
 
 pub(super) fn fields(l10n: &Localizer, inputs: &'static [InputKind]) -> Vec<Field> {
     let field = |input: InputKind| {
-        let name = input.names().0;
+        let name = input.field_name();
         let kind = match input {
-            Rows(.., columns) => {
-                FieldKind::Rows(flat(columns).map(|kind| choice(kind.names().0, label(l10n, kind.names().0))).collect())
-            }
+            Rows(.., columns) => FieldKind::Rows(
+                flat(columns).map(|kind| choice(kind.field_name(), label(l10n, kind.field_name()))).collect(),
+            ),
             _ => FieldKind::Text,
         };
-        let help = l10n.find(&format!("help-{}", name.replace('_', "-"))).unwrap_or_default();
-        Field::new(name, label(l10n, name), kind).optional().help(help)
+        super::field(l10n, name, kind)
     };
     flat(inputs).map(field).collect()
 }
@@ -89,7 +120,8 @@ pub(super) async fn read(
 ) -> Result<Value, BookError> {
     let mut object = Map::new();
     for &input in inputs {
-        let (name, key) = input.names();
+        let name = input.field_name();
+        let key = input.json_key();
         let given = values[name].as_str().unwrap_or_default();
         let value = match input {
             OneOf(all, _) => {
@@ -97,7 +129,7 @@ pub(super) async fn read(
                 one.as_object_mut().into_iter().for_each(|one| one.retain(|_, value| !value.is_null()));
                 if one.as_object().is_none_or(|one| one.len() != 1) {
                     let names: Vec<String> =
-                        all.iter().map(|kind| format!("“{}”", label(l10n, kind.names().0))).collect();
+                        all.iter().map(|kind| format!("“{}”", label(l10n, kind.field_name()))).collect();
                     return Err(validation_error!("", "bad-one-of", given = names.join(", ")).into());
                 }
                 one
@@ -134,17 +166,23 @@ pub(super) async fn read(
 /// More than any offer takes; each row of a kit may search the catalogue.
 const ROWS_READ_MAX: usize = 13;
 
-/// The kind of an offer, and the values of its fields.
-pub(super) fn values(l10n: &Localizer, offer: &Offer) -> (&'static str, &'static [InputKind], Map<String, Value>) {
+/// An offer as its form shows it.
+pub(super) struct OfferValues {
+    pub(super) kind: OfferKind,
+    pub(super) values: Map<String, Value>,
+}
+
+pub(super) fn values(l10n: &Localizer, offer: &Offer) -> OfferValues {
     let json = json!(offer);
-    let &(kind, inputs) = KINDS.iter().find(|(kind, _)| json.get(kind).is_some()).expect("every kind has its fields");
-    (kind, inputs, write(l10n, inputs, &json[kind]))
+    let kind = *KINDS.iter().find(|kind| json.get(kind.name).is_some()).expect("every kind has its fields");
+    OfferValues { kind, values: write(l10n, kind.inputs, &json[kind.name]) }
 }
 
 fn write(l10n: &Localizer, inputs: &[InputKind], json: &Value) -> Map<String, Value> {
     let mut values = Map::new();
     for &input in inputs {
-        let (name, key) = input.names();
+        let name = input.field_name();
+        let key = input.json_key();
         let own = if key.is_empty() { json } else { &json[key] };
         let value = match input {
             OneOf(all, _) => {
@@ -173,7 +211,7 @@ pub(super) async fn facts(
 ) -> Result<Vec<(String, String)>, sea_orm::DbErr> {
     let mut facts = Vec::new();
     for input in flat(inputs) {
-        let name = input.names().0;
+        let name = input.field_name();
         match (input, &values[name]) {
             (Rows(_, _, columns), Value::Array(rows)) => {
                 for (number, row) in (1..).zip(rows.iter().filter_map(Value::as_object)) {

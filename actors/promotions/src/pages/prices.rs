@@ -13,27 +13,28 @@ use messages::v1::catalogue::ITEMS;
 use serde_json::json;
 use strum::VariantArray;
 use web::body::FormBody;
-use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, choice, text};
+use web::forms::lenient::Lenient;
+use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, Section, redirect};
 use web::report::{ReportBuilder, export};
-use web::rights::Right;
+use web::rights::ChangeCatalogue;
 use web::texts::Localizer;
 
-use super::editor::field;
-use super::{EditorPage, PRICES, ViewerPage, goods, label, record, refusal, render, typed};
-use crate::book::{BookError, BookRecord, PromotionBook, PublishState};
+use super::record::{self, RecordButton, RecordForm, RecordListQuery, RecordPageQuery};
+use super::{EditorPage, PRICES, ViewerPage, field, goods, label, refusal, render, typed};
+use crate::book::{BookEntry, BookError, BookRecord, PromotionBook, PublishState, RecordPeriod};
 use crate::catalogue::{self, NameMatch};
 
-/// In minor units.
+/// A price can be rounded to one of these endings, in minor units.
 const ENDINGS: [i64; 7] = [0, 90, 99, 900, 990, 999, 9_900];
 
 fn kind_text(l10n: &Localizer, kind: PriceKind) -> String {
     l10n.tr(&format!("prices-{}", word_of(&kind)))
 }
 
-fn form(l10n: &Localizer, title: String, id: u32) -> Form {
+fn empty_form(l10n: &Localizer, title: String, id: u32) -> Form {
     let kinds = PriceKind::VARIANTS.iter().map(|kind| choice(word_of(kind), kind_text(l10n, *kind))).collect();
     let endings = ENDINGS
         .map(Money::from_minor)
@@ -49,15 +50,15 @@ fn form(l10n: &Localizer, title: String, id: u32) -> Form {
     form.fields(own.into_iter().chain(record::period_fields(l10n)).collect())
 }
 
-fn editing(l10n: &Localizer, document: &PriceDocument) -> Form {
+fn edit_form(l10n: &Localizer, document: &PriceDocument) -> Form {
     let row = |row: &PriceRow| match &row.pack {
         Some(pack) => format!("{}; {}; {}", pack.barcode, row.price, pack.pieces),
         None => format!("{}; {}", row.item, row.price),
     };
     let rows = document.rows.iter().map(row).collect::<Vec<_>>().join("\n");
     let mut values = json!({ "name": document.name, "price_kind": document.kind, "rows": rows });
-    record::period_values(&mut values, document.from, document.until, &document.stores);
-    form(l10n, l10n.tr("edit"), document.id).editing(&values)
+    record::period_values(&mut values, document);
+    empty_form(l10n, l10n.tr("edit"), document.id).editing(&values)
 }
 
 /// The rows that one typed line stands for: one item, or all of a group.
@@ -94,46 +95,47 @@ fn rows_of(
     items.into_iter().map(row).collect()
 }
 
-async fn read(book: &PromotionBook, l10n: &Localizer, id: u32, sent: &FormData) -> Result<PriceDocument, BookError> {
+async fn read(book: &PromotionBook, l10n: &Localizer, id: u32, form: &RecordForm) -> Result<PriceDocument, BookError> {
     let cells = |line| typed::list(line, &[';', '\t']).collect::<Vec<&str>>();
-    let lines: Vec<Vec<&str>> = text(sent, "rows").lines().map(cells).filter(|cells| !cells.is_empty()).collect();
+    let lines: Vec<Vec<&str>> = form.rows.lines().map(cells).filter(|cells| !cells.is_empty()).collect();
     check_count("rows", lines.len().saturating_sub(1), ROWS_MAX)?;
     let names: Vec<&str> = lines.iter().map(|cells| cells[0]).filter(|name| goods::group_in(name).is_none()).collect();
     let groups: Vec<&str> = lines.iter().filter_map(|cells| goods::group_in(cells[0])).collect();
     let known = catalogue::look_up(&book.database.reader, &names, &groups).await?;
-    let ending = text(sent, "ending").parse::<Money>().ok().filter(|ending| ENDINGS.contains(&ending.minor()));
+    let ending = form.ending.parse::<Money>().ok().filter(|ending| ENDINGS.contains(&ending.minor()));
     let mut rows = Vec::new();
     for (nth, cells) in lines.iter().enumerate() {
-        let found = goods::group_in(cells[0])
-            .map_or_else(|| known.resolve(cells[0], false), |group| known.resolve(group, true));
-        let has_no_price = cells.get(1).is_some_and(|price| !price.contains(|it: char| it.is_ascii_digit()));
-        // The heading of a spreadsheet.
+        let found =
+            goods::group_in(cells[0]).map_or_else(|| known.resolve(cells[0]), |group| known.resolve_name(group));
+        let has_no_price = cells.get(1).is_some_and(|price| !price.contains(|letter: char| letter.is_ascii_digit()));
+        // The first line may be the heading of a spreadsheet.
         if nth == 0 && has_no_price && found.items.is_empty() && found.members.is_empty() {
             continue;
         }
         rows.extend(rows_of(l10n, cells, found, ending)?);
         check_count("rows", rows.len(), ROWS_MAX)?;
     }
-    let (from, until, stores) = record::read_period(book, sent).await?;
-    let kind = serde_json::from_value(text(sent, "price_kind").into()).unwrap_or_default();
-    Ok(PriceDocument { id, name: text(sent, "name").to_owned(), kind, from, until, stores, rows })
+    let RecordPeriod { from, until } = form.period()?;
+    let stores = goods::stores(book, &form.stores).await?;
+    let kind = serde_json::from_value(form.price_kind.as_str().into()).unwrap_or_default();
+    Ok(PriceDocument { id, name: form.name.clone(), kind, from, until, stores, rows })
 }
 
-async fn render_list(page: &Page<impl Sized, PromotionBook>, query: &FormData, flash: Flash) -> HttpResult {
+async fn render_list(page: &Page<impl Sized, PromotionBook>, query: &RecordListQuery, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let mut all =
         record::list::<PriceDocument>(page, PRICES, l10n.tr("tab-prices"), query).await?.note(l10n.tr("prices-note"));
-    all.forms.extend(page.may(Right::ChangeCatalogue).then(|| form(l10n, l10n.tr("new-prices"), 0)));
+    all.forms.extend(page.may(ChangeCatalogue).then(|| empty_form(l10n, l10n.tr("new-prices"), 0)));
     render(page, &l10n.tr("tab-prices"), PRICES, flash, vec![all])
 }
 
-pub(super) async fn list(page: ViewerPage, query: Query<FormData>) -> HttpResult {
+pub(super) async fn list(page: ViewerPage, query: Query<Lenient<RecordListQuery>>) -> HttpResult {
     render_list(&page, &query, Flash::default()).await
 }
 
 async fn render_one(page: &Page<impl Sized, PromotionBook>, id: u32, format: &str, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
-    let (document, state) =
+    let BookEntry { record: document, state } =
         record::visible::<PriceDocument>(page, id).await?.ok_or_else(|| HttpError::other_stores(&page.principal))?;
     let codes = document.rows.iter().map(|row| row.item.0.as_str());
     let items: BTreeMap<String, Item> =
@@ -156,7 +158,7 @@ async fn render_one(page: &Page<impl Sized, PromotionBook>, id: u32, format: &st
     }
     let mut about = Section::new(kind_text(l10n, document.kind));
     about.facts = record::facts(page, &document, state, &document.stores);
-    about.forms = record::forms(page, PRICES, &document, state, editing(l10n, &document));
+    about.forms = record::forms(page, PRICES, &document, state, edit_form(l10n, &document));
     let rows = Section::new(label(l10n, "rows")).table(l10n, &table, "", |_| None).files(&format!("{PRICES}/{id}"));
     render(
         page,
@@ -167,31 +169,37 @@ async fn render_one(page: &Page<impl Sized, PromotionBook>, id: u32, format: &st
     )
 }
 
-pub(super) async fn page(page: ViewerPage, id: Path<u32>, query: Query<FormData>) -> HttpResult {
-    render_one(&page, *id, text(&query, "format"), record::flash_for(&page.l10n, &query)).await
+pub(super) async fn page(page: ViewerPage, id: Path<u32>, query: Query<Lenient<RecordPageQuery>>) -> HttpResult {
+    render_one(&page, *id, &query.format, query.flash(&page.l10n)).await
 }
 
-pub(super) async fn act(page: EditorPage, id: Path<u32>, FormBody(sent): FormBody<FormData>) -> HttpResult {
+pub(super) async fn submit(
+    page: EditorPage,
+    id: Path<u32>,
+    FormBody(form): FormBody<Lenient<RecordForm>>,
+) -> HttpResult {
     let id = *id;
     let l10n = &page.l10n;
-    let done = match text(&sent, ACTION) {
-        "save" => {
+    let done = match form.button {
+        RecordButton::Save => {
             if id > 0 {
-                let (known, _) = page.get::<PriceDocument>(id).await.map_err(|error| refusal(l10n, error))?;
-                if let Some(stale) = editing(l10n, &known).stale(l10n, &sent) {
+                let known = page.get::<PriceDocument>(id).await.map_err(|error| refusal(l10n, error))?.record;
+                if let Some(stale) = edit_form(l10n, &known).stale(l10n, &form.pairs) {
                     return render_one(&page, id, "", stale).await;
                 }
             }
             let saved = async {
-                page.put(&page.principal.name, read(&page, l10n, id, &sent).await?, PublishState::Draft).await
+                page.put(&page.principal.name, read(&page, l10n, id, &form).await?, PublishState::Draft).await
             };
             saved.await.map(|id| format!("{PRICES}/{id}?done=save")).map_err(|error| refusal(l10n, error))
         }
-        _ => record::act::<PriceDocument>(&page, PRICES, id, &sent).await,
+        _ => record::carry_out::<PriceDocument>(&page, PRICES, id, &form).await.map_err(|error| refusal(l10n, error)),
     };
     match done {
         Ok(address) => Ok(redirect(&address)),
-        Err(refusal) if id == 0 => render_list(&page, &FormData::new(), Flash::refused(refusal, sent)).await,
-        Err(refusal) => render_one(&page, id, "", Flash::refused(refusal, sent)).await,
+        Err(refusal) if id == 0 => {
+            render_list(&page, &RecordListQuery::default(), Flash::refused(refusal, form.pairs)).await
+        }
+        Err(refusal) => render_one(&page, id, "", Flash::refused(refusal, form.pairs)).await,
     }
 }

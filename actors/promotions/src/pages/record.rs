@@ -4,21 +4,80 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 use chrono::NaiveDateTime;
+use domain::validation::ValidationError;
+use domain::validation_error;
+use serde::Deserialize;
 use serde_json::{Value, json};
-use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, text};
+use web::forms::lenient::parsed;
+use web::forms::{Field, FieldKind, Form, button};
 use web::http_error::HttpError;
 use web::page::Page;
 use web::page_layout::{Flash, ROWS_SHOWN, Section};
 use web::places::store_names;
-use web::report::ReportBuilder;
-use web::rights::Right;
+use web::rights::ChangeCatalogue;
+use web::table::{Cell, TableOf};
 use web::texts::Localizer;
 
-use super::editor::field;
-use super::{EditorPage, goods, label, refusal, typed};
-use crate::book::{BookError, BookRecord, PromotionBook, PublishState};
+use super::{EditorPage, field, label, refusal, typed, wrapping};
+use crate::book::{BookEntry, BookError, BookRecord, PromotionBook, PublishState, RecordPeriod, RecordSummary};
 
-type ValidityPeriod = (Option<NaiveDateTime>, Option<NaiveDateTime>);
+#[derive(Default, Deserialize)]
+pub(super) struct RecordListQuery {
+    /// Only records with a lower number are listed.
+    #[serde(deserialize_with = "parsed")]
+    before: Option<u32>,
+}
+
+#[derive(Deserialize)]
+pub(super) struct RecordPageQuery {
+    /// The redirect after a change names it here.
+    done: String,
+    /// A price document can be downloaded in this format.
+    pub(super) format: String,
+}
+
+impl RecordPageQuery {
+    pub(super) fn flash(&self, l10n: &Localizer) -> Flash {
+        Flash::done(l10n.find(&format!("done-{}", self.done)))
+    }
+}
+
+/// All forms on a record's page post to one address, and each fills only its own fields.
+#[derive(Deserialize)]
+pub(super) struct RecordForm {
+    #[serde(rename = "do")]
+    pub(super) button: RecordButton,
+    digest: String,
+    end: String,
+    pub(super) name: String,
+    from: String,
+    until: String,
+    pub(super) stores: String,
+    /// The kind of a promotion's offer decides which further fields its form has.
+    pub(super) kind: String,
+    /// Only a price document has this field and those below.
+    pub(super) price_kind: String,
+    pub(super) rows: String,
+    pub(super) ending: String,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum RecordButton {
+    Save,
+    Publish,
+    Delete,
+    End,
+    Copy,
+    #[serde(other)]
+    Unknown,
+}
+
+impl RecordForm {
+    pub(super) fn period(&self) -> Result<RecordPeriod, ValidationError> {
+        Ok(RecordPeriod { from: typed::moment("from", &self.from)?, until: typed::moment("until", &self.until)? })
+    }
+}
 
 pub(super) fn period_fields(l10n: &Localizer) -> Vec<Field> {
     vec![
@@ -28,29 +87,17 @@ pub(super) fn period_fields(l10n: &Localizer) -> Vec<Field> {
     ]
 }
 
-pub(super) fn period_values(
-    values: &mut Value,
-    from: Option<NaiveDateTime>,
-    until: Option<NaiveDateTime>,
-    stores: &BTreeSet<String>,
-) {
-    (values["from"], values["until"]) = (json!(typed::moment_text(from)), json!(typed::moment_text(until)));
-    values["stores"] = json!(stores.iter().cloned().collect::<Vec<_>>().join(", "));
-}
-
-pub(super) async fn read_period(
-    book: &PromotionBook,
-    sent: &FormData,
-) -> Result<(Option<NaiveDateTime>, Option<NaiveDateTime>, BTreeSet<String>), BookError> {
-    let [from, until] = ["from", "until"].map(|name| typed::moment(name, text(sent, name)));
-    Ok((from?, until?, goods::stores(book, text(sent, "stores")).await?))
+pub(super) fn period_values(values: &mut Value, record: &impl BookRecord) {
+    values["from"] = json!(typed::moment_text(record.period().from));
+    values["until"] = json!(typed::moment_text(record.period().until));
+    values["stores"] = json!(Vec::from_iter(record.places().iter().cloned()).join(", "));
 }
 
 /// It runs from its start in the first store to its end in the last. `now` spans the stores' local times.
-fn standing(
+fn state_text(
     l10n: &Localizer,
     state: PublishState,
-    (from, until): ValidityPeriod,
+    RecordPeriod { from, until }: RecordPeriod,
     now: RangeInclusive<NaiveDateTime>,
 ) -> String {
     l10n.tr(match state {
@@ -61,7 +108,7 @@ fn standing(
     })
 }
 
-fn period(l10n: &Localizer, (from, until): ValidityPeriod) -> String {
+fn period_text(l10n: &Localizer, RecordPeriod { from, until }: RecordPeriod) -> String {
     let shown = |at| typed::display_moment(l10n, at);
     format!("{} – {}", from.map_or_else(|| l10n.tr("at-once"), shown), until.map_or_else(|| l10n.tr("no-end"), shown))
 }
@@ -75,8 +122,8 @@ pub(super) fn facts<R: BookRecord>(
     let l10n = &page.l10n;
     let listed = store_names(&page.directory(), stores);
     vec![
-        (l10n.tr("column-state"), standing(l10n, state, record.period(), page.times_in_stores(record))),
-        (l10n.tr("column-period"), period(l10n, record.period())),
+        (l10n.tr("column-state"), state_text(l10n, state, record.period(), page.times_in_stores(record))),
+        (l10n.tr("column-period"), period_text(l10n, record.period())),
         (label(l10n, "stores"), if listed.is_empty() { l10n.tr("all-stores") } else { listed }),
     ]
 }
@@ -85,28 +132,28 @@ pub(super) fn facts<R: BookRecord>(
 pub(super) async fn visible<R: BookRecord>(
     page: &Page<impl Sized, PromotionBook>,
     id: u32,
-) -> Result<Option<(R, PublishState)>, HttpError> {
-    let (record, state) = page.get::<R>(id).await.map_err(|error| refusal(&page.l10n, error))?;
+) -> Result<Option<BookEntry<R>>, HttpError> {
+    let BookEntry { record, state } = page.get::<R>(id).await.map_err(|error| refusal(&page.l10n, error))?;
     let stores = &page.principal.stores;
     if stores.is_all() {
-        return Ok(Some((record, state)));
+        return Ok(Some(BookEntry { record, state }));
     }
     let zones = page.groups().await.map_err(HttpError::internal)?.zones;
     let is_theirs = |place: &String| {
-        stores.has(place) || zones.get(place).is_some_and(|zone| zone.iter().any(|it| stores.has(it.as_str())))
+        stores.has(place) || zones.get(place).is_some_and(|zone| zone.iter().any(|store| stores.has(store.as_str())))
     };
     let applies = record.places().is_empty() || record.places().iter().any(is_theirs);
-    Ok((applies && state != PublishState::Draft).then_some((record, state)))
+    Ok((applies && state != PublishState::Draft).then_some(BookEntry { record, state }))
 }
 
 pub(super) async fn list<R: BookRecord>(
     page: &Page<impl Sized, PromotionBook>,
     path: &str,
     title: String,
-    query: &FormData,
+    query: &RecordListQuery,
 ) -> Result<Section, HttpError> {
     let l10n = &page.l10n;
-    let before = text(query, "before").parse().unwrap_or(u32::MAX);
+    let before = query.before.unwrap_or(u32::MAX);
     let listed = page.list::<R>(before, ROWS_SHOWN as u32).await.map_err(HttpError::internal)?;
     let mut all = Vec::new();
     for row in &listed {
@@ -116,19 +163,18 @@ pub(super) async fn list<R: BookRecord>(
     }
     // The list does not read which stores a record is for, so it goes by the clock of the business.
     let now = page.now();
-    let moments = |it: &crate::book::RecordSummary| {
-        (typed::moment("", &it.from_at).ok().flatten(), typed::moment("", &it.until_at).ok().flatten())
+    let period = |summary: &RecordSummary| RecordPeriod {
+        from: typed::moment("", &summary.from_at).ok().flatten(),
+        until: typed::moment("", &summary.until_at).ok().flatten(),
     };
-    let table = ReportBuilder::new(all.iter().copied())
-        .text("name", |summary| &summary.name)
-        .count("number", |summary| summary.id)
-        .text("state", |summary| {
-            standing(l10n, summary.state.parse().unwrap_or(PublishState::Draft), moments(summary), now..=now)
+    let table = TableOf::new(title, all)
+        .text(l10n.tr("column-name"), |summary| Cell::link(&summary.name, format!("{path}/{}", summary.id)))
+        .number(l10n.tr("column-number"), |summary| l10n.count(summary.id))
+        .text(l10n.tr("column-state"), |summary| {
+            state_text(l10n, summary.state.parse().unwrap_or(PublishState::Draft), period(summary), now..=now)
         })
-        .text("period", |summary| period(l10n, moments(summary)))
-        .table();
-    let link = |row: usize| Some(format!("{path}/{}", all[row].id));
-    let mut section = Section::new(title).table(l10n, &table, &l10n.tr("none-yet"), link);
+        .text(l10n.tr("column-period"), |summary| period_text(l10n, period(summary)));
+    let mut section = Section::of(table.or(l10n.tr("none-yet")));
     let last = listed.get(ROWS_SHOWN - 1);
     section.links.extend(last.map(|last| (l10n.tr("next-page"), format!("{path}?before={}", last.id))));
     Ok(section)
@@ -146,10 +192,10 @@ pub(super) fn forms<R: BookRecord>(
     let action = format!("{path}/{}", record.id());
     let copy = button("copy", l10n.tr("copy"));
     match state {
-        _ if !page.may(Right::ChangeCatalogue) => Vec::new(),
+        _ if !page.may(ChangeCatalogue) => Vec::new(),
         PublishState::Draft => vec![publishing(l10n, action, record), edit],
         PublishState::Published
-            if record.period().1.is_none_or(|until| *page.times_in_stores(record).start() < until) =>
+            if record.period().until.is_none_or(|until| *page.times_in_stores(record).start() < until) =>
         {
             let end = button("end", l10n.tr("end")).asks(l10n.tr("end-question"));
             let form = Form::post(l10n.tr("end-early"), &action, vec![end]).fields(vec![field(
@@ -177,40 +223,35 @@ fn digest(record: &impl BookRecord) -> String {
 }
 
 /// Carries out any button but "save". Returns the address to go to.
-pub(super) async fn act<R: BookRecord>(
+pub(super) async fn carry_out<R: BookRecord>(
     page: &EditorPage,
     path: &str,
     id: u32,
-    sent: &FormData,
-) -> Result<String, HttpError> {
+    form: &RecordForm,
+) -> Result<String, BookError> {
     let who = &page.principal.name;
-    let action = text(sent, ACTION);
-    let done = async {
-        let (mut record, _) = page.get::<R>(id).await?;
-        match action {
-            "publish" if text(sent, "digest") != digest(&record) => {
-                Err(domain::validation_error!("", "bad-changed").into())
-            }
-            "publish" => {
-                page.put(who, record, PublishState::Published).await.map(|id| format!("{path}/{id}?done=publish"))
-            }
-            "delete" => page.put(who, record, PublishState::Deleted).await.map(|_| path.to_owned()),
-            "end" => page
-                .end::<R>(who, id, typed::moment("end", text(sent, "end"))?)
-                .await
-                .map(|()| format!("{path}/{id}?done=end")),
-            "copy" => {
-                record.make_new();
-                page.put(who, record, PublishState::Draft).await.map(|id| format!("{path}/{id}?done=save"))
-            }
-            _ => Err(BookError::Unknown),
+    let mut record = page.get::<R>(id).await?.record;
+    match form.button {
+        RecordButton::Publish if form.digest != digest(&record) => Err(validation_error!("", "bad-changed").into()),
+        RecordButton::Publish => {
+            page.put(who, record, PublishState::Published).await?;
+            Ok(format!("{path}/{id}?done=publish"))
         }
-    };
-    done.await.map_err(|error| refusal(&page.l10n, error))
-}
-
-pub(super) fn flash_for(l10n: &Localizer, query: &FormData) -> Flash {
-    Flash::done(l10n.find(&format!("done-{}", text(query, "done"))))
+        RecordButton::Delete => {
+            page.put(who, record, PublishState::Deleted).await?;
+            Ok(path.to_owned())
+        }
+        RecordButton::End => {
+            page.end::<R>(who, id, typed::moment("end", &form.end)?).await?;
+            Ok(format!("{path}/{id}?done=end"))
+        }
+        RecordButton::Copy => {
+            record.make_new();
+            let copy = page.put(who, record, PublishState::Draft).await?;
+            Ok(format!("{path}/{copy}?done=save"))
+        }
+        RecordButton::Save | RecordButton::Unknown => Err(BookError::Unknown),
+    }
 }
 
 pub(super) async fn history(page: &Page<impl Sized, PromotionBook>, kind: &str, id: u32) -> Result<Section, HttpError> {
@@ -220,11 +261,11 @@ pub(super) async fn history(page: &Page<impl Sized, PromotionBook>, kind: &str, 
         let each = all.iter().map(|(name, [old, new])| format!("{}: {old} → {new}", label(l10n, name)));
         each.collect::<Vec<_>>().join("; ")
     };
-    let table = ReportBuilder::new(page.history(kind, id, ROWS_SHOWN as u32).await.map_err(HttpError::internal)?)
-        .text("when", |entry| entry.at.clone())
-        .text("who", |entry| entry.who.clone())
-        .word("what", |entry| entry.action.clone())
-        .text("changes", |entry| changes(&entry.changes))
-        .table();
-    Ok(Section::new(l10n.tr("history")).table(l10n, &table, &l10n.tr("none-yet"), |_| None))
+    let entries = page.history(kind, id, ROWS_SHOWN as u32).await.map_err(HttpError::internal)?;
+    let table = TableOf::new(l10n.tr("history"), entries)
+        .text(l10n.tr("column-when"), |entry| entry.at.clone())
+        .text(l10n.tr("column-who"), |entry| wrapping(entry.who.clone()))
+        .text(l10n.tr("column-what"), |entry| l10n.word(&entry.action))
+        .text(l10n.tr("column-changes"), |entry| wrapping(changes(&entry.changes)));
+    Ok(Section::of(table.or(l10n.tr("none-yet"))))
 }

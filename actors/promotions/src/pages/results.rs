@@ -1,29 +1,52 @@
 //! What a promotion has sold, its printed coupons, and why one receipt cost what it did.
 
+use std::ops::Range;
+
 use actix_web::web::{Path, Query};
 use chrono::NaiveDate;
+use domain::money::Money;
 use domain::promotion::{Promotion, coupon};
-use domain::validation::check_range;
-use web::forms::{FieldKind, Form, FormData, text};
+use domain::validation::{ValidationError, check_range};
+use serde::Deserialize;
+use web::forms::lenient::Lenient;
+use web::forms::{FieldKind, Form};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, ROWS_SHOWN, Section};
-use web::report::{Report, ReportArguments, ReportBuilder, ReportCell, ReportTable, export};
-use web::rights::{Right, ViewSales};
+use web::report::{ReportBuilder, export};
+use web::rights::{ChangeCatalogue, ViewSales};
+use web::table::{Table, TableOf};
+use web::texts::Localizer;
 
-use super::editor::field;
-use super::{EXPLAIN, EditorPage, PROMOTIONS, refusal, render, typed};
+use super::{EXPLAIN, EditorPage, PROMOTIONS, field, refusal, render, typed};
 use crate::book::PromotionBook;
 use crate::explain;
-use crate::reports::results::{PROMOTION, PromotionResultsReport};
+use crate::reports::results::{PromotionSales, best_stores, latest_days};
 
-/// Coupons in one file.
+/// One file holds at most this many coupons.
 const RUN_MAX: u32 = 100_000;
 
-async fn results_by(book: &PromotionBook, promotion: &Promotion, by: &str) -> Result<ReportTable, HttpError> {
-    let more = [(PROMOTION.name.to_owned(), promotion.id.to_string())].into();
-    let arguments = ReportArguments { by: Some(by.to_owned()), more, ..ReportArguments::default() };
-    PromotionResultsReport.run(&book.database.reader, &arguments).await.map_err(HttpError::internal)
+#[derive(Deserialize)]
+pub(super) struct CouponRunQuery {
+    first: String,
+    /// It says how many coupons are printed.
+    run: String,
+    format: String,
+}
+
+impl CouponRunQuery {
+    fn serials(&self) -> Result<Range<u64>, ValidationError> {
+        let first = typed::whole("first", &self.first)?.unwrap_or(1);
+        check_range("first", first, 1..=coupon::PRINTED_MAX - RUN_MAX)?;
+        let count = typed::whole("run", &self.run)?.unwrap_or(1);
+        check_range("run", count, 1..=RUN_MAX)?;
+        Ok(u64::from(first)..u64::from(first + count))
+    }
+}
+
+#[derive(Deserialize)]
+pub(super) struct ExplainQuery {
+    receipt: String,
 }
 
 pub(super) async fn sections(
@@ -31,29 +54,36 @@ pub(super) async fn sections(
     promotion: &Promotion,
 ) -> Result<Vec<Section>, HttpError> {
     let l10n = &page.l10n;
+    let reader = &page.database.reader;
+    let days = latest_days(reader, promotion.id, ROWS_SHOWN).await.map_err(HttpError::internal)?;
+    let Some(latest) = days.first() else {
+        return Ok(vec![Section::new(l10n.tr("results")).note(l10n.tr("results-none"))]);
+    };
+    let by_day = TableOf::new(l10n.tr("results"), &days).text(l10n.tr("column-day"), |row| {
+        row.label.parse::<NaiveDate>().map_or_else(|_| row.label.clone(), |day| l10n.day(day))
+    });
+    let mut summary = Section::of(with_sums(l10n, by_day)).note(l10n.tr("results-note"));
+    summary.facts = vec![
+        (l10n.tr("column-receipts"), l10n.count(latest.total_receipts)),
+        (l10n.tr("column-sales"), l10n.money(Money::from_minor(latest.total_sales))),
+        (l10n.tr("column-given"), l10n.money(Money::from_minor(latest.total_given))),
+    ];
+    let report = format!("/reports/promotion_results?by=day&promotion={}", promotion.id);
+    summary.links.push((l10n.tr("results-report"), report));
 
-    let mut all = Section::new(l10n.tr("results")).note(l10n.tr("results-note"));
-    let mut days = results_by(page, promotion, "day").await?;
-    if days.rows.is_empty() {
-        return Ok(vec![all.note(l10n.tr("results-none"))]);
-    }
-    let totals = days.columns.iter().zip(days.totals());
-    all.facts = totals.filter_map(|(column, total)| Some((column.title(l10n), total?.display(l10n)))).collect();
-    all.links
-        .push((l10n.tr("results-report"), format!("/reports/promotion_results?by=day&promotion={}", promotion.id)));
+    let stores = best_stores(reader, promotion.id, ROWS_SHOWN).await.map_err(HttpError::internal)?;
+    let directory = page.directory();
+    let by_store = TableOf::new(l10n.tr("results-stores"), &stores)
+        .text(l10n.tr("column-store"), |row| directory.store_name(&row.label).to_owned());
+    Ok(vec![summary, Section::of(with_sums(l10n, by_store))])
+}
 
-    let mut stores = results_by(page, promotion, "store").await?;
-    stores.rows.truncate(ROWS_SHOWN);
-    days.rows.truncate(ROWS_SHOWN);
-    for row in &mut days.rows {
-        if let Ok(day) = row[0].to_string().parse::<NaiveDate>() {
-            row[0] = ReportCell::Text(l10n.day(day));
-        }
-    }
-    Ok(vec![
-        all.table(l10n, &days, "", |_| None),
-        Section::new(l10n.tr("results-stores")).table(l10n, &stores.with_names(&page.directory()), "", |_| None),
-    ])
+fn with_sums(l10n: &Localizer, table: TableOf<&PromotionSales>) -> Table {
+    table
+        .number(l10n.tr("column-receipts"), |row| l10n.count(row.receipts))
+        .number(l10n.tr("column-sales"), |row| l10n.money(Money::from_minor(row.sales)))
+        .number(l10n.tr("column-given"), |row| l10n.money(Money::from_minor(row.given)))
+        .or(String::new())
 }
 
 pub(super) fn coupon_section(page: &Page<impl Sized, PromotionBook>, promotion: &Promotion) -> Option<Section> {
@@ -66,28 +96,22 @@ pub(super) fn coupon_section(page: &Page<impl Sized, PromotionBook>, promotion: 
         fields,
         l10n.tr("coupons-download"),
     ));
-    (promotion.asks("coupon") && page.may(Right::ChangeCatalogue)).then_some(section)
+    (promotion.asks("coupon") && page.may(ChangeCatalogue)).then_some(section)
 }
 
-/// A workbook, since Excel would round the codes of a CSV file to fifteen digits.
-pub(super) async fn coupons(page: EditorPage, id: Path<u32>, query: Query<FormData>) -> HttpResult {
+/// The default is a workbook, since Excel would round the codes of a CSV file to fifteen digits.
+pub(super) async fn coupons(page: EditorPage, id: Path<u32>, query: Query<Lenient<CouponRunQuery>>) -> HttpResult {
     let l10n = &page.l10n;
-    let (promotion, _) = page.get::<Promotion>(*id).await.map_err(|error| refusal(l10n, error))?;
-    let number = |name, max| {
-        let number = typed::whole(name, text(&query, name))?.unwrap_or(1);
-        check_range(name, number, 1..=max).map(|()| u64::from(number))
-    };
-    let run =
-        number("first", coupon::PRINTED_MAX - RUN_MAX).and_then(|first| Ok(first..first + number("run", RUN_MAX)?));
-    let rows = ReportBuilder::new(run.map_err(|invalid| refusal(l10n, invalid))?);
+    let promotion = page.get::<Promotion>(*id).await.map_err(|error| refusal(l10n, error))?.record;
+    let rows = ReportBuilder::new(query.serials().map_err(|invalid| refusal(l10n, invalid))?);
     let table = rows.count("number", |serial| *serial).text("code", |serial| coupon::code(&promotion, *serial)).table();
-    let format = Some(text(&query, "format")).filter(|format| !format.is_empty()).unwrap_or("xlsx");
+    let format = if query.format.is_empty() { "xlsx" } else { &query.format };
     export::respond_off_thread("coupons", format.to_owned(), table).await
 }
 
-pub(super) async fn explain(page: Page<ViewSales, PromotionBook>, query: Query<FormData>) -> HttpResult {
+pub(super) async fn explain(page: Page<ViewSales, PromotionBook>, query: Query<Lenient<ExplainQuery>>) -> HttpResult {
     let l10n = &page.l10n;
-    let asked = text(&query, "receipt");
+    let asked = query.receipt.as_str();
     let mut flash = Flash::default();
     let mut section = Section::new(l10n.tr("tab-explain"));
     match explain::find(&page.database.reader, asked).await.map_err(HttpError::internal)? {

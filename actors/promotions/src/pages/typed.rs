@@ -48,7 +48,7 @@ pub(super) fn moment(field: &str, text: &str) -> Result<Option<NaiveDateTime>, V
     }
 }
 
-/// As a field for a moment wants it.
+/// Formats the value of a date-and-time field.
 pub(super) fn moment_text(at: Option<NaiveDateTime>) -> String {
     at.map(|at| at.format("%Y-%m-%dT%H:%M").to_string()).unwrap_or_default()
 }

@@ -4,20 +4,23 @@ use db::QueryExt;
 use db::filter::SqlFilter;
 use domain::money::Money;
 use domain::promotion::Promotion;
-use sea_orm::{DatabaseConnection, FromQueryResult};
+use sea_orm::{DatabaseConnection, DbErr, FromQueryResult};
 use web::report::{
     Report, ReportArguments, ReportBuilder, ReportCell, ReportColumn, ReportFuture, ReportParameter, ReportResult,
     ReportScope, ReportSpec,
 };
-use web::rights::Right;
+use web::rights::{ViewCatalogue, ViewSales};
 
 use crate::book::BookRecord;
 
 /// Narrows the report to the promotion with this number.
-pub(crate) const PROMOTION: ReportParameter = ReportParameter { name: "promotion", values: &[] };
+const PROMOTION: ReportParameter = ReportParameter { name: "promotion", values: &[] };
 
 const SUMS: &str = "CAST(SUM(receipts) AS BIGINT) AS receipts, CAST(SUM(sales) AS BIGINT) AS sales, \
     CAST(SUM(given) AS BIGINT) AS given";
+/// A window is computed before `LIMIT` applies, so the totals need no query of their own.
+const TOTALS: &str = "CAST(SUM(SUM(receipts)) OVER () AS BIGINT) AS total_receipts, \
+    CAST(SUM(SUM(sales)) OVER () AS BIGINT) AS total_sales, CAST(SUM(SUM(given)) OVER () AS BIGINT) AS total_given";
 
 #[derive(FromQueryResult)]
 struct ResultsRow {
@@ -35,7 +38,7 @@ pub(crate) struct PromotionResultsReport;
 
 impl Report<DatabaseConnection> for PromotionResultsReport {
     fn spec(&self) -> ReportSpec {
-        ReportSpec::new("promotion_results", &[Right::ViewSales, Right::ViewCatalogue], ReportScope::WholeChain)
+        ReportSpec::new("promotion_results", &[ViewSales, ViewCatalogue], ReportScope::WholeChain)
             .grouped_by(&["promotion", "day", "store"])
             .taking(&[PROMOTION])
     }
@@ -91,4 +94,48 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
         .money("given", |row| row.given)
         .summed()
         .table())
+}
+
+/// The results of one promotion on one day or in one store.
+#[derive(FromQueryResult)]
+pub(crate) struct PromotionSales {
+    /// It is a day or a store's code.
+    pub(crate) label: String,
+    pub(crate) receipts: i64,
+    pub(crate) sales: i64,
+    pub(crate) given: i64,
+    /// The totals are the same in every row, and include the rows beyond the limit.
+    pub(crate) total_receipts: i64,
+    pub(crate) total_sales: i64,
+    pub(crate) total_given: i64,
+}
+
+pub(crate) async fn latest_days(
+    database: &DatabaseConnection,
+    promotion: u32,
+    limit: usize,
+) -> Result<Vec<PromotionSales>, DbErr> {
+    first_rows(database, promotion, "business_day", "business_day DESC", limit).await
+}
+
+pub(crate) async fn best_stores(
+    database: &DatabaseConnection,
+    promotion: u32,
+    limit: usize,
+) -> Result<Vec<PromotionSales>, DbErr> {
+    first_rows(database, promotion, "store", "sales DESC, store", limit).await
+}
+
+async fn first_rows(
+    database: &DatabaseConnection,
+    promotion: u32,
+    column: &str,
+    order: &str,
+    limit: usize,
+) -> Result<Vec<PromotionSales>, DbErr> {
+    let select = format!(
+        "SELECT CAST({column} AS TEXT) AS label, {SUMS}, {TOTALS} FROM sales_promotion WHERE promotion = $1 \
+         GROUP BY {column} ORDER BY {order} LIMIT {limit}"
+    );
+    db::sql(select, [i64::from(promotion).into()]).fetch_rows(database).await
 }
