@@ -66,7 +66,7 @@ impl Shop {
     /// One of a printed run.
     pub(crate) async fn coupon(&mut self, promotion: u32, serial: u64) -> String {
         let book = self.chain().hq().expect("it runs").promotions();
-        coupon::code(&book.get::<Promotion>(promotion).await.expect("it is in the book").0, serial)
+        coupon::code(&book.get::<Promotion>(promotion).await.expect("it is in the book").record, serial)
     }
 
     pub(crate) fn paper(&mut self, till: u32) -> String {
