@@ -22,10 +22,22 @@ use crate::gate::LinkGate;
 use crate::revocations;
 use crate::revocations::TURNED_OUT;
 
+/// Operators on both sides see these texts, so they must not hint at valid credentials.
+#[derive(Debug, PartialEq, Eq, thiserror::Error)]
+pub enum TokenRefusal {
+    #[error("{role} \"{name}\" is not admitted: check its name and its token")]
+    Unknown { role: PeerRole, name: String },
+    #[error("{name} is not admitted: check its token")]
+    WrongSharedToken { name: String },
+    #[error("\"{name}\" {TURNED_OUT}")]
+    Revoked { name: String },
+    #[error("the list of peers cannot be read just now: try again later")]
+    Unavailable,
+}
+
 /// Decides whether a peer may link.
 pub trait Admit: Send + Sync + 'static {
-    /// `Err` is the reason for the refusal. Operators on both sides see it, so it must not hint at valid credentials.
-    fn admit<'a>(&'a self, peer: &'a Peer, token: &'a str) -> BoxFuture<'a, Result<(), String>>;
+    fn admit<'a>(&'a self, peer: &'a Peer, token: &'a str) -> BoxFuture<'a, Result<(), TokenRefusal>>;
 
     /// The gate for nodes that prove a key instead of showing a token. Without one, only tokens are accepted.
     fn gate(&self) -> Option<&LinkGate> {
@@ -40,7 +52,7 @@ pub struct KeysAndTokens {
 }
 
 impl Admit for KeysAndTokens {
-    fn admit<'a>(&'a self, peer: &'a Peer, token: &'a str) -> BoxFuture<'a, Result<(), String>> {
+    fn admit<'a>(&'a self, peer: &'a Peer, token: &'a str) -> BoxFuture<'a, Result<(), TokenRefusal>> {
         self.tokens.admit(peer, token)
     }
 
@@ -63,8 +75,8 @@ fn token_hash(token: &str) -> [u8; 32] {
     Sha256::digest(token.as_bytes()).into()
 }
 
-fn unknown(peer: &Peer) -> String {
-    format!("{} \"{}\" is not admitted: check its name and its token", peer.role, peer.name)
+fn unknown(peer: &Peer) -> TokenRefusal {
+    TokenRefusal::Unknown { role: peer.role, name: peer.name.clone() }
 }
 
 /// Tokens listed in code, for several nodes in one process.
@@ -80,7 +92,7 @@ impl StaticTokens {
 }
 
 impl Admit for StaticTokens {
-    fn admit<'a>(&'a self, peer: &'a Peer, token: &'a str) -> BoxFuture<'a, Result<(), String>> {
+    fn admit<'a>(&'a self, peer: &'a Peer, token: &'a str) -> BoxFuture<'a, Result<(), TokenRefusal>> {
         let right = self.hashes.get(peer) == Some(&token_hash(token));
         std::future::ready(if right { Ok(()) } else { Err(unknown(peer)) }).boxed()
     }
@@ -130,15 +142,15 @@ impl TokenTable {
 }
 
 impl Admit for TokenTable {
-    fn admit<'a>(&'a self, peer: &'a Peer, token: &'a str) -> BoxFuture<'a, Result<(), String>> {
+    fn admit<'a>(&'a self, peer: &'a Peer, token: &'a str) -> BoxFuture<'a, Result<(), TokenRefusal>> {
         async move {
             let row = link_peer::Entity::find_by_id(peer.name.clone()).fetch_optional(&self.database.reader).await;
             match row {
                 Err(error) => {
                     tracing::error!(peer = peer.name, error = %error, "cannot look up a peer");
-                    Err("the list of peers cannot be read just now: try again later".to_owned())
+                    Err(TokenRefusal::Unavailable)
                 }
-                Ok(Some(row)) if row.revoked => Err(format!("\"{}\" {TURNED_OUT}", peer.name)),
+                Ok(Some(row)) if row.revoked => Err(TokenRefusal::Revoked { name: peer.name.clone() }),
                 Ok(Some(row)) if row.role == peer.role.as_str() && row.token_sha256 == token_hash(token) => Ok(()),
                 Ok(_) => Err(unknown(peer)),
             }

@@ -23,6 +23,7 @@ use futures_util::future::BoxFuture;
 use runtime::actor::{Actor, Handle, Scope};
 use runtime::clock::Clock;
 use runtime::spec::StartError;
+use sea_orm::DbErr;
 use tokio::sync::{Notify, oneshot, watch};
 use tokio::time::Instant;
 use tokio_util::sync::{CancellationToken, DropGuard};
@@ -276,8 +277,12 @@ pub struct ComparePeer(pub String);
 /// Retry a batch of parked documents, in order for each till. Sender: operators, and this actor for the next batch.
 /// Answer: the result, or the database error. Repeat: yes.
 #[derive(Clone, Copy, Debug, actix::Message)]
-#[rtype(result = "Result<RetrySummary, String>")]
+#[rtype(result = "Result<RetrySummary, RetryParkedError>")]
 pub struct RetryParked;
+
+#[derive(Debug, thiserror::Error)]
+#[error("cannot retry parked documents: {0}")]
+pub struct RetryParkedError(DbErr);
 
 impl Actor for Downlinks {
     type State = DownlinksStatus;
@@ -393,10 +398,9 @@ impl Handle<Lives> for Downlinks {
 }
 
 impl Handle<RetryParked> for Downlinks {
-    async fn handle(&mut self, _: RetryParked, scope: &Scope<Downlinks>) -> Result<RetrySummary, String> {
-        let retried = parked::retry(&self.context.database, self.context.apply.as_ref())
-            .await
-            .map_err(|error| format!("cannot retry parked documents: {error}"))?;
+    async fn handle(&mut self, _: RetryParked, scope: &Scope<Downlinks>) -> Result<RetrySummary, RetryParkedError> {
+        let retried =
+            parked::retry(&self.context.database, self.context.apply.as_ref()).await.map_err(RetryParkedError)?;
         if retried.applied > 0 {
             self.context.ring_committed();
         }

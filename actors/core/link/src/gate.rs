@@ -79,6 +79,19 @@ pub(crate) struct GateRegistration {
     revoked: CancellationToken,
 }
 
+/// A node that gets no new certificate is sent one of these texts.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum RenewalRefusal {
+    #[error("a node that links by a token has no certificate")]
+    NoCertificate,
+    #[error("\"{name}\" {TURNED_OUT}")]
+    Revoked { name: String },
+    #[error(transparent)]
+    Signing(#[from] TrustError),
+    #[error(transparent)]
+    Database(ConnectionRefusal),
+}
+
 impl LinkGate {
     /// `me`: this node, as those below see it.
     pub fn new(database: Database, authority: CertificateAuthority, me: Peer) -> Result<LinkGate, TrustError> {
@@ -197,17 +210,17 @@ impl LinkGate {
     }
 
     /// A new certificate for the node that is linked as `peer`.
-    pub(crate) async fn renew(&self, peer: &Peer) -> Result<Vec<u8>, String> {
+    pub(crate) async fn renew(&self, peer: &Peer) -> Result<Vec<u8>, RenewalRefusal> {
         let key = self.live().values().rev().find(|live| live.name == peer.name).map(|live| live.key);
-        let key = key.ok_or_else(|| "a node that links by a token has no certificate".to_owned())?;
-        let (issued, text) = self.certify(peer, key).map_err(|error| error.to_string())?;
+        let key = key.ok_or(RenewalRefusal::NoCertificate)?;
+        let (issued, text) = self.certify(peer, key)?;
         match self.0.nodes.renew(&issued).await {
             Ok(true) => {
                 tracing::info!(peer = peer.name, until_s = issued.until_s, "a certificate was renewed");
                 Ok(text.into_bytes())
             }
-            Ok(false) => Err(format!("\"{}\" {TURNED_OUT}", peer.name)),
-            Err(error) => Err(ConnectionRefusal::from(error).sentence),
+            Ok(false) => Err(RenewalRefusal::Revoked { name: peer.name.clone() }),
+            Err(error) => Err(RenewalRefusal::Database(error.into())),
         }
     }
 
@@ -242,7 +255,7 @@ impl GateRegistration {
         self.revoked.cancelled().await;
     }
 
-    pub(crate) async fn renew(&self) -> Result<Vec<u8>, String> {
+    pub(crate) async fn renew(&self) -> Result<Vec<u8>, RenewalRefusal> {
         self.gate.renew(&self.peer).await
     }
 }

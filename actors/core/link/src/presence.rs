@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use chrono::Utc;
-use messages::codec::from_body;
+use messages::codec::{BodyError, from_body};
 use runtime::periodic_task::PeriodicTask;
 use runtime::reference::ActorRef;
 use runtime::spec::ChildSpec;
@@ -43,12 +43,21 @@ pub struct Presence {
     pub versions: BTreeMap<String, u64>,
 }
 
+/// The head office refuses a store's report for these reasons.
+#[derive(Debug, thiserror::Error)]
+pub enum PresenceError {
+    #[error(transparent)]
+    Unreadable(#[from] BodyError),
+    #[error("a store may report at most {TILLS_MAX} tills")]
+    TooManyTills,
+}
+
 impl Presence {
     /// Decode a report that arrived at `now_ms`, and shift its times to this node's clock. Fails above 1,000 tills.
-    pub fn received(body: &[u8], now_ms: i64) -> Result<Presence, String> {
-        let Presence { at_ms, mut tills, versions } = from_body(body).map_err(|error| error.to_string())?;
+    pub fn received(body: &[u8], now_ms: i64) -> Result<Presence, PresenceError> {
+        let Presence { at_ms, mut tills, versions } = from_body(body)?;
         if tills.len() > TILLS_MAX {
-            return Err(format!("a store may report at most {TILLS_MAX} tills"));
+            return Err(PresenceError::TooManyTills);
         }
         for till in &mut tills {
             till.since_ms = now_ms.saturating_sub(at_ms.saturating_sub(till.since_ms).max(0));

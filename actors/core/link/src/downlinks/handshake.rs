@@ -10,6 +10,7 @@ use tokio::time::Instant;
 
 use super::pending_connections::PendingConnection;
 use super::{DownlinkContext, LiveSession, PeerStatus, SessionTable, crowd, greeting, proving, session};
+use crate::admit::TokenRefusal;
 use crate::apply::Peer;
 use crate::connection::{Connection, DisconnectReason};
 use crate::frame::{ByeReason, Frame, Hello};
@@ -46,7 +47,7 @@ pub(super) enum DownlinkError {
     #[error("the upper node was put back, or is new, and has to be compared with the node above it first")]
     NotCompared,
     #[error("{0}")]
-    NotAdmitted(String),
+    NotAdmitted(TokenRefusal),
     #[error(transparent)]
     Refused(#[from] ConnectionRefusal),
     #[error("the certificate was renewed: link again")]

@@ -58,8 +58,10 @@ async fn renew(
         let sentence = "the certificate has expired: it may only be renewed".to_owned();
         return Err(DownlinkError::Refused(ConnectionRefusal::new("expired", sentence)));
     }
-    let body =
-        seat.renew().await.map_err(|sentence| DownlinkError::Refused(ConnectionRefusal::new("expired", sentence)))?;
+    let body = seat
+        .renew()
+        .await
+        .map_err(|refusal| DownlinkError::Refused(ConnectionRefusal::new("expired", refusal.to_string())))?;
     connection.send(&Frame::Reply(Reply { id, status: ReplyStatus::Answered, body }))?;
     Ok(DownlinkError::Renewed)
 }

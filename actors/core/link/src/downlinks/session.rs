@@ -248,7 +248,7 @@ impl DownlinkSession<'_> {
                     self.show(connection, |status| status.presence = Some(presence));
                     (ReplyStatus::Answered, Vec::new())
                 }
-                Err(reason) => (ReplyStatus::Refused, reason.into_bytes()),
+                Err(error) => (ReplyStatus::Refused, error.to_string().into_bytes()),
             };
             return Ok(connection.send(&Frame::Reply(Reply { id, status, body }))?);
         }
@@ -264,7 +264,9 @@ impl DownlinkSession<'_> {
             async move {
                 let answering = async {
                     match (gate, answer) {
-                        (Some(gate), _) if type_id == RenewRpc::ID => gate.renew(&peer).await,
+                        (Some(gate), _) if type_id == RenewRpc::ID => {
+                            gate.renew(&peer).await.map_err(|refusal| refusal.to_string())
+                        }
                         (_, Some(answer)) => answer.handle(&peer, type_id, body).await,
                         (_, None) => Err("this node answers no questions".to_owned()),
                     }

@@ -14,7 +14,7 @@ use super::{ASK_TIMEOUT, QueuedRequest, UplinkStatus};
 use crate::apply::PeerRole;
 use crate::connection::Connection;
 use crate::frame::{Auth, Challenge, Frame, Hello, Reply, ReplyStatus, Request};
-use crate::requests::{LinkRequest, RenewRpc};
+use crate::requests::{LinkRequest, RenewRpc, RequestError};
 use crate::trust::certificate::{self, CertificateUsage};
 use crate::trust::credentials::Credentials;
 use crate::trust::{TrustError, proof};
@@ -22,7 +22,7 @@ use crate::trust::{TrustError, proof};
 /// How often to check whether the certificate is due for renewal.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The retry delay after a failed renewal.
-const AGAIN_AFTER: Duration = Duration::from_secs(60);
+const RETRY_DELAY: Duration = Duration::from_secs(60);
 
 /// Answer the Challenge that follows `hello`. With a certificate that has expired, the session only gets a new one.
 pub(super) async fn prove(
@@ -36,7 +36,8 @@ pub(super) async fn prove(
         Frame::Welcome(_) => return Err(UplinkError::Unproven("it did not prove who it is".to_owned())),
         other => return Err(unexpected(&other)),
     };
-    let upper = believe(credentials, hello, &challenge).map_err(|reason| UplinkError::Unproven(reason.to_owned()))?;
+    let upper =
+        verify_upper(credentials, hello, &challenge).map_err(|reason| UplinkError::Unproven(reason.to_owned()))?;
     credentials.set_time(challenge.time_ms);
     let signature = credentials.sign(&proof::lower_text(hello, &challenge.nonce, &upper))?;
     connection.send(&Frame::Auth(Auth { certificate: credentials.certificate().to_vec(), signature }))?;
@@ -48,7 +49,7 @@ pub(super) async fn prove(
             body: Vec::new(),
         }))?;
         match connection.frame().await? {
-            Frame::Reply(Reply { status: ReplyStatus::Answered, body, .. }) => take(credentials, body)?,
+            Frame::Reply(Reply { status: ReplyStatus::Answered, body, .. }) => install_certificate(credentials, body)?,
             other => return Err(unexpected(&other)),
         }
     }
@@ -56,7 +57,7 @@ pub(super) async fn prove(
 }
 
 /// Verify the upper node's certificate, its role and its signature over our Hello. Returns the certificate.
-fn believe(
+fn verify_upper(
     credentials: &Credentials,
     hello: &Hello,
     challenge: &Challenge,
@@ -91,26 +92,38 @@ pub(super) async fn renew_certificate(
         }
         match renew(&credentials, &asks).await {
             Ok(()) => tracing::info!(until_s = credentials.until_s(), "the certificate of this node was renewed"),
-            Err(reason) => {
-                tracing::warn!(reason, "the certificate of this node was not renewed");
-                tokio::time::sleep(AGAIN_AFTER).await;
+            Err(error) => {
+                tracing::warn!(reason = error.to_string(), "the certificate of this node was not renewed");
+                tokio::time::sleep(RETRY_DELAY).await;
             }
         }
     }
 }
 
-async fn renew(credentials: &Credentials, asks: &mpsc::Sender<QueuedRequest>) -> Result<(), String> {
-    let (answer, answered) = oneshot::channel();
-    let ask = QueuedRequest { type_id: RenewRpc::ID, body: Vec::new(), until: Instant::now() + ASK_TIMEOUT, answer };
-    asks.try_send(ask).map_err(|_| "too many requests are queued".to_owned())?;
-    match tokio::time::timeout(ASK_TIMEOUT, answered).await {
-        Ok(Ok(Ok(body))) => take(credentials, body).map_err(|error| error.to_string()),
-        Ok(Ok(Err(error))) => Err(error.to_string()),
-        Ok(Err(_)) | Err(_) => Err("the node above did not answer in time".to_owned()),
-    }
+/// A failed renewal is logged and tried again.
+#[derive(Debug, thiserror::Error)]
+enum RenewalError {
+    #[error("too many requests are queued")]
+    QueueFull,
+    #[error("the node above did not answer in time")]
+    TimedOut,
+    #[error(transparent)]
+    Request(#[from] RequestError),
+    #[error(transparent)]
+    Certificate(#[from] TrustError),
 }
 
-fn take(credentials: &Credentials, body: Vec<u8>) -> Result<(), TrustError> {
+async fn renew(credentials: &Credentials, asks: &mpsc::Sender<QueuedRequest>) -> Result<(), RenewalError> {
+    let (answer, answered) = oneshot::channel();
+    let ask = QueuedRequest { type_id: RenewRpc::ID, body: Vec::new(), until: Instant::now() + ASK_TIMEOUT, answer };
+    asks.try_send(ask).map_err(|_| RenewalError::QueueFull)?;
+    let Ok(Ok(response)) = tokio::time::timeout(ASK_TIMEOUT, answered).await else {
+        return Err(RenewalError::TimedOut);
+    };
+    Ok(install_certificate(credentials, response?)?)
+}
+
+fn install_certificate(credentials: &Credentials, body: Vec<u8>) -> Result<(), TrustError> {
     let text = String::from_utf8(body).map_err(|_| TrustError::Answer("it is not text".to_owned()))?;
     credentials.renew(&text)
 }

@@ -27,7 +27,10 @@ fn tokens_in_the_table_are_checked_and_revoked() {
         assert!(tokens.admit(&as_till, "second").await.is_err());
         assert!(tokens.admit(&till_peer(1), "second").await.is_err());
         link::below::revoke(&database, "S1").await.unwrap();
-        assert_eq!(tokens.admit(&store_peer(), "second").await.unwrap_err(), "\"S1\" is no longer admitted");
+        assert_eq!(
+            tokens.admit(&store_peer(), "second").await.unwrap_err().to_string(),
+            "\"S1\" is no longer admitted"
+        );
         assert!(tokens.peers().await.unwrap().is_empty());
     });
 }

@@ -15,7 +15,7 @@ use domain::ids::{OperatorNumber, StoreId, TillId};
 use domain::money::Money;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
-use link::admit::Admit;
+use link::admit::{Admit, TokenRefusal};
 use link::apply::{Apply, ApplyOutcome, Peer, PeerRole};
 use link::document::ReceivedDocument;
 use link::downlinks::{DownlinkSettings, Downlinks};
@@ -166,7 +166,7 @@ impl RestoreDocuments for Memory {
 struct Everybody;
 
 impl Admit for Everybody {
-    fn admit<'a>(&'a self, _: &'a Peer, _: &'a str) -> BoxFuture<'a, Result<(), String>> {
+    fn admit<'a>(&'a self, _: &'a Peer, _: &'a str) -> BoxFuture<'a, Result<(), TokenRefusal>> {
         std::future::ready(Ok(())).boxed()
     }
 }
