@@ -70,8 +70,8 @@ impl Generation {
                 biased;
                 () = ended.cancelled() => {}
                 done = panics::caught(task) => {
-                    if let Err(text) = done {
-                        slot.control(Control::TaskPanicked { generation: number, text });
+                    if let Err(panic) = done {
+                        slot.control(Control::TaskPanicked { generation: number, text: panic.text });
                     }
                 }
             }

@@ -21,7 +21,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::actor::Generation;
 use crate::erased::{AnyActor, Envelope, InstanceFactory};
-use crate::panics;
+use crate::panics::{self, CaughtPanic};
 use crate::slot::{ActorSlot, GenerationHandle};
 use crate::spec::StartError;
 use crate::stats::ActorStatus;
@@ -112,7 +112,7 @@ impl CellParts {
     /// A destructor that unwinds must not take the host with it.
     fn discard(&self, living: RunningActor) {
         living.generation.ended.cancel();
-        if let Err(text) = panics::caught_now(|| drop(living)) {
+        if let Err(CaughtPanic { text }) = panics::caught_now(|| drop(living)) {
             self.slot.stats.panicked(text);
         }
     }
@@ -138,7 +138,7 @@ impl CellParts {
                 return Some(RunningActor { instance, generation });
             }
             Ok(Ok(Err(error))) => self.not_started(error.to_string()),
-            Ok(Err(text)) => {
+            Ok(Err(CaughtPanic { text })) => {
                 stats.panicked(text.clone());
                 FailureCause::Panicked(text)
             }
@@ -161,7 +161,7 @@ impl CellParts {
             tokio::time::timeout(self.slot.policy.shutdown_timeout, panics::caught(living.instance.stopping()));
         match stopping.await {
             Ok(Ok(())) => {}
-            Ok(Err(text)) => self.slot.stats.panicked(text),
+            Ok(Err(CaughtPanic { text })) => self.slot.stats.panicked(text),
             Err(_) => tracing::warn!(actor = %self.slot.path, "actor did not finish stopping in time"),
         }
         self.discard(living);
@@ -324,7 +324,7 @@ impl Handler<Envelope> for ActorCell {
                 host.drop_living();
             }
             match done {
-                Some(Err(text)) => host.panicked(text, context),
+                Some(Err(CaughtPanic { text })) => host.panicked(text, context),
                 _ if !host.is_settled(false) => host.settle(context),
                 _ => {}
             }
@@ -358,7 +358,8 @@ impl Handler<Control> for ActorCell {
             }
             Control::Attend | Control::TaskPanicked { .. } => {}
             Control::PanicInHandler => {
-                if let Err(text) = panics::caught_now::<()>(|| panic!("a panic ordered in the handler")) {
+                if let Err(CaughtPanic { text }) = panics::caught_now::<()>(|| panic!("a panic ordered in the handler"))
+                {
                     self.panicked(text, context);
                 }
             }

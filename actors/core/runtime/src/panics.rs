@@ -25,16 +25,21 @@ pub fn install_hook() {
                 before(info);
                 return;
             }
-            let said = info.payload_as_str().unwrap_or(WORDLESS);
+            let message = info.payload_as_str().unwrap_or(NO_MESSAGE);
             let place = info.location().map(|at| format!(" at {}:{}", at.file(), at.line())).unwrap_or_default();
-            let text = format!("{said}{place}");
+            let text = format!("{message}{place}");
             tracing::error!(panic = %text, "an actor panicked");
             LAST.with(|last| *last.borrow_mut() = Some(text));
         }));
     });
 }
 
-const WORDLESS: &str = "a panic without a message";
+const NO_MESSAGE: &str = "a panic without a message";
+
+pub(crate) struct CaughtPanic {
+    /// The message is followed by its place in the source, if that is known.
+    pub(crate) text: String,
+}
 
 struct ActorGuard;
 
@@ -52,22 +57,22 @@ impl Drop for ActorGuard {
 }
 
 /// Run `work`. A panic becomes an error with its message.
-pub(crate) fn caught_now<T>(work: impl FnOnce() -> T) -> Result<T, String> {
+pub(crate) fn caught_now<T>(work: impl FnOnce() -> T) -> Result<T, CaughtPanic> {
     let _inside = ActorGuard::enter();
-    panic::catch_unwind(AssertUnwindSafe(work)).map_err(|_| take_last())
+    panic::catch_unwind(AssertUnwindSafe(work)).map_err(|_| CaughtPanic { text: take_last() })
 }
 
 /// Await `work`. A panic becomes an error with its message.
-pub(crate) async fn caught<F: Future>(work: F) -> Result<F::Output, String> {
+pub(crate) async fn caught<F: Future>(work: F) -> Result<F::Output, CaughtPanic> {
     let mut work = pin!(work);
     std::future::poll_fn(|context| match caught_now(|| work.as_mut().poll(context)) {
         Ok(Poll::Pending) => Poll::Pending,
         Ok(Poll::Ready(done)) => Poll::Ready(Ok(done)),
-        Err(text) => Poll::Ready(Err(text)),
+        Err(panic) => Poll::Ready(Err(panic)),
     })
     .await
 }
 
 fn take_last() -> String {
-    LAST.with(|last| last.borrow_mut().take()).unwrap_or_else(|| WORDLESS.to_owned())
+    LAST.with(|last| last.borrow_mut().take()).unwrap_or_else(|| NO_MESSAGE.to_owned())
 }
