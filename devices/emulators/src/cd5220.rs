@@ -6,7 +6,7 @@
 use encoding_rs::IBM866;
 use serde_json::{Value, json};
 
-use super::control::Controllable;
+use super::control::{ControlError, Controllable};
 use super::link::{AtOnce, DeviceMachine};
 
 const COLUMNS: usize = 20;
@@ -45,7 +45,7 @@ impl Controllable for DisplayHandle {
 
     const SHOWN: &'static [&'static str] = &["lines"];
 
-    fn obey(&self, word: &str, _: &str) -> Option<Result<Value, String>> {
+    fn obey(&self, word: &str, _: &str) -> Option<Result<Value, ControlError>> {
         (word == "lines").then(|| Ok(json!(self.lines())))
     }
 }

@@ -7,6 +7,7 @@
 //!
 //! Must never: accept connections from other machines, because anyone who reaches it can do anything with the device.
 
+use std::error::Error;
 use std::net::SocketAddr;
 use std::time::Duration;
 
@@ -17,7 +18,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
-use super::fault::{self, InjectedFault};
+use super::fault::{self, InjectedFault, NotFault};
 
 /// A browser sends less than a kilobyte; a request that is longer is refused.
 const REQUEST_BYTES_MAX: usize = 8192;
@@ -27,6 +28,25 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 const CONTROLLERS_MAX: usize = 8;
 /// Redirects a browser back to the page after a command.
 const SEE_PAGE: &str = "303 See Other";
+
+/// A device knows the command, but did not carry it out.
+#[derive(Debug, thiserror::Error)]
+pub enum ControlError {
+    #[error("this device has no faults")]
+    NoFaults,
+    #[error(transparent)]
+    UnknownFault(#[from] NotFault),
+    #[error("\"{0}\" is not a number")]
+    NotANumber(String),
+    #[error("\"{0}\" is not a PLU")]
+    NotAPlu(String),
+    #[error("a PLU and a quantity are expected")]
+    MissingPluOrQuantity,
+    #[error(transparent)]
+    BadArgument(Box<dyn Error + Send + Sync>),
+    #[error(transparent)]
+    Refused(Box<dyn Error + Send + Sync>),
+}
 
 /// A device that supports fault injection and inspection.
 pub trait Controllable: Clone + Send + Sync + 'static {
@@ -38,7 +58,7 @@ pub trait Controllable: Clone + Send + Sync + 'static {
     const FAULTS: &'static [&'static str] = &[];
 
     /// Run a command; `None` if it is unknown.
-    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, String>>;
+    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>>;
 
     /// Its latest printout, as SVG.
     fn picture(&self) -> Option<String> {
@@ -75,17 +95,17 @@ pub async fn listen(
 }
 
 /// Parse a command's argument and pass it to `set`.
-pub(super) fn set<T: std::str::FromStr<Err: std::fmt::Display>>(
+pub(super) fn set<T: std::str::FromStr<Err: Error + Send + Sync + 'static>>(
     text: &str,
     set: impl FnOnce(T),
-) -> Result<Value, String> {
-    set(text.parse::<T>().map_err(|error| error.to_string())?);
+) -> Result<Value, ControlError> {
+    set(text.parse::<T>().map_err(|error| ControlError::BadArgument(error.into()))?);
     Ok(Value::Null)
 }
 
 /// Set a fault that the device knows.
-pub(super) fn set_fault<D: Controllable>(text: &str, set: impl FnOnce(InjectedFault)) -> Result<Value, String> {
-    set(InjectedFault::of(text, D::FAULTS).map_err(|error| error.to_string())?);
+pub(super) fn set_fault<D: Controllable>(text: &str, set: impl FnOnce(InjectedFault)) -> Result<Value, ControlError> {
+    set(InjectedFault::of(text, D::FAULTS)?);
     Ok(Value::Null)
 }
 
@@ -151,7 +171,7 @@ fn answer<D: Controllable>(device: &D, request: &DeviceRequest<'_>) -> ControlRe
     };
     match device.obey(word, &rest(&String::from_utf8_lossy(request.body))) {
         Some(Ok(value)) => ControlResponse::json(status, &json!({ "ok": value })),
-        Some(Err(problem)) => refusal("400 Bad Request", &problem),
+        Some(Err(problem)) => refusal("400 Bad Request", &problem.to_string()),
         None => refusal("404 Not Found", &format!("\"{word}\" is not a command: {} is expected", D::WORDS)),
     }
 }

@@ -7,7 +7,7 @@ use std::path::Path;
 use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 
-use super::control::{self, Controllable};
+use super::control::{self, ControlError, Controllable};
 use super::listen::{DeviceListener, Emulated, listen_pty, listen_tcp};
 
 /// The bound address of a control port, and the future that serves it until it fails.
@@ -21,7 +21,7 @@ pub trait Emulator: Send + Sync {
     fn pty(&self, link: &Path) -> io::Result<DeviceListener>;
     fn control(&self, address: SocketAddr) -> BoxFuture<'_, io::Result<ControlPort>>;
     /// Set a fault given as text, such as `slow 5s`.
-    fn inject(&self, fault: &str) -> Result<(), String>;
+    fn inject(&self, fault: &str) -> Result<(), ControlError>;
 }
 
 impl<D: Emulated + Controllable> Emulator for D {
@@ -41,7 +41,7 @@ impl<D: Emulated + Controllable> Emulator for D {
         async move { control::listen(self.clone(), address).await.map(|(bound, work)| (bound, work.boxed())) }.boxed()
     }
 
-    fn inject(&self, fault: &str) -> Result<(), String> {
-        self.obey("fault", fault).ok_or("this device has no faults")?.map(drop)
+    fn inject(&self, fault: &str) -> Result<(), ControlError> {
+        self.obey("fault", fault).ok_or(ControlError::NoFaults)?.map(drop)
     }
 }

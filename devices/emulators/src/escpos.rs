@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 use encoding_rs::{Encoding, IBM866, WINDOWS_1251, WINDOWS_1252};
 use serde_json::{Value, json};
 
-use super::control::{Controllable, set_fault};
+use super::control::{ControlError, Controllable, set_fault};
 use super::fault::InjectedFault;
 use super::link::{AtOnce, DeviceMachine};
 use parser::EscposCommand;
@@ -97,7 +97,7 @@ impl Controllable for PrinterHandle {
     const SHOWN: &'static [&'static str] = &["paper", "pulses"];
     const FAULTS: &'static [&'static str] = FAULTS;
 
-    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, String>> {
+    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
         Some(match word {
             "fault" => set_fault::<Self>(rest, |fault| self.set_fault(fault)),
             "paper" => Ok(json!(self.paper())),

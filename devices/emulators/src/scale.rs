@@ -11,7 +11,7 @@ use devices::scale::{Scale, ScaleProtocol};
 use domain::quantity::{Measure, Quantity, Unit};
 use serde_json::{Value, json};
 
-use super::control::{Controllable, set, set_fault};
+use super::control::{ControlError, Controllable, set, set_fault};
 use super::fault::InjectedFault;
 use super::link::{AtOnce, DeviceMachine};
 use super::listen::{self, Emulated};
@@ -172,7 +172,7 @@ impl Controllable for ScaleEmulator {
     const SHOWN: &'static [&'static str] = &["platform"];
     const FAULTS: &'static [&'static str] = FAULTS;
 
-    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, String>> {
+    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
         Some(match word {
             "fault" => set_fault::<Self>(rest, |fault| self.platform.set_fault(fault)),
             "put" => set(rest, |gross| self.platform.put(gross)),

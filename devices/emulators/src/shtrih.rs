@@ -8,6 +8,7 @@
 use domain::money::Money;
 use serde_json::{Value, json};
 
+use crate::control::ControlError;
 use crate::register::CashRegister;
 use crate::register::handle::{RegisterFrontEnd, RegistrarHandle};
 use line::LineState;
@@ -43,8 +44,8 @@ impl RegisterFrontEnd for ShtrihFrontEnd {
         &mut self.registrar.register
     }
 
-    fn obey(&mut self, word: &str, rest: &str) -> Option<Result<Value, String>> {
-        let no_number = |_| format!("\"{rest}\" is not a number");
+    fn obey(&mut self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
+        let no_number = |_| ControlError::NotANumber(rest.to_owned());
         Some(match word {
             "register" => {
                 let number = u16::from_str_radix(rest, 16).map_err(no_number);

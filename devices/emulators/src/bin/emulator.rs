@@ -65,7 +65,7 @@ async fn main() -> Result<()> {
     let device = device(&arguments)?;
     // Set the fault before any host can connect.
     if let Some(fault) = &arguments.fault {
-        device.inject(fault).map_err(anyhow::Error::msg)?;
+        device.inject(fault)?;
     }
     // Dropped on return, which closes the ports and removes the link to the pseudo-terminal.
     let mut listening = Vec::new();

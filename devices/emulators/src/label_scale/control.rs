@@ -4,7 +4,7 @@ use domain::quantity::Quantity;
 use serde_json::{Value, json};
 
 use super::LabelScaleHandle;
-use crate::control::{Controllable, set, set_fault};
+use crate::control::{ControlError, Controllable, set, set_fault};
 
 impl Controllable for LabelScaleHandle {
     const WORDS: &'static str = "fault WORD, busy, free, select PLU, items, labels, totals, weigh PLU QUANTITY or cut";
@@ -13,7 +13,7 @@ impl Controllable for LabelScaleHandle {
     const FAULTS: &'static [&'static str] =
         &["offline", "slow", "no_answer_after_commit", "loses", "garbage", "refuse", "memory_full", "paper_out"];
 
-    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, String>> {
+    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
         Some(match word {
             "fault" => set_fault::<Self>(rest, |fault| self.set_fault(fault)),
             "busy" => Ok(json!(self.set_busy(true))),
@@ -34,11 +34,11 @@ impl Controllable for LabelScaleHandle {
 }
 
 impl LabelScaleHandle {
-    fn weigh_as_told(&self, text: &str) -> Result<Value, String> {
-        let (plu, quantity) = text.split_once(' ').ok_or("a PLU and a quantity are expected")?;
-        let plu = plu.parse().map_err(|_| format!("\"{plu}\" is not a PLU"))?;
-        let quantity = quantity.parse::<Quantity>().map_err(|error| error.to_string())?;
-        let label = self.weigh(plu, quantity).map_err(|error| error.to_string())?;
+    fn weigh_as_told(&self, text: &str) -> Result<Value, ControlError> {
+        let (plu, quantity) = text.split_once(' ').ok_or(ControlError::MissingPluOrQuantity)?;
+        let plu = plu.parse().map_err(|_| ControlError::NotAPlu(plu.to_owned()))?;
+        let quantity = quantity.parse::<Quantity>().map_err(|error| ControlError::BadArgument(error.into()))?;
+        let label = self.weigh(plu, quantity).map_err(|error| ControlError::Refused(error.into()))?;
         Ok(json!({ "label": label, "svg": self.last_label() }))
     }
 }

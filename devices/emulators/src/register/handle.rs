@@ -12,7 +12,7 @@ use tokio::sync::watch;
 
 use super::memory::{RegisterMemory, StoredDocument};
 use super::{CashRegister, EmulatorSettings};
-use crate::control::{Controllable, set, set_fault};
+use crate::control::{ControlError, Controllable, set, set_fault};
 use crate::fault::InjectedFault;
 use crate::journal;
 use crate::listen::{self, Emulated};
@@ -28,7 +28,7 @@ pub trait RegisterFrontEnd: Send + 'static {
     fn register(&mut self) -> &mut CashRegister;
 
     /// Run a protocol-specific control command; `None` if it is unknown.
-    fn obey(&mut self, _word: &str, _rest: &str) -> Option<Result<Value, String>> {
+    fn obey(&mut self, _word: &str, _rest: &str) -> Option<Result<Value, ControlError>> {
         None
     }
 }
@@ -176,7 +176,7 @@ impl<S: RegisterFrontEnd> Controllable for RegistrarHandle<S> {
     const SHOWN: &'static [&'static str] = &["printed", "documents"];
     const FAULTS: &'static [&'static str] = S::FAULTS;
 
-    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, String>> {
+    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
         Some(match word {
             "fault" => set_fault::<Self>(rest, |fault| self.set_fault(fault)),
             "documents" => Ok(json!(self.documents())),

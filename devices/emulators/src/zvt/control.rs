@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::TerminalHandle;
-use crate::control::{Controllable, set_fault};
+use crate::control::{ControlError, Controllable, set_fault};
 
 impl Controllable for TerminalHandle {
     const WORDS: &'static str = "fault WORD, charges, totals or cut";
@@ -11,7 +11,7 @@ impl Controllable for TerminalHandle {
     const SHOWN: &'static [&'static str] = &["charges", "totals"];
     const FAULTS: &'static [&'static str] = super::FAULTS;
 
-    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, String>> {
+    fn obey(&self, word: &str, rest: &str) -> Option<Result<Value, ControlError>> {
         Some(match word {
             "fault" => set_fault::<Self>(rest, |fault| self.set_fault(fault)),
             "charges" => Ok(json!(self.charges())),
