@@ -7,7 +7,7 @@ mod nodes;
 use std::fs;
 use std::process::ExitCode;
 
-use backups::commands::{BackupArgs, WholeTill, restore};
+use backups::commands::{BackupArgs, WholeTill, run_restore};
 use backups::machine::BackupMachine;
 use chrono::TimeDelta;
 use db::database::Location;
@@ -333,7 +333,9 @@ fn a_head_office_restored_from_yesterday_gives_no_seat_twice_and_stops_no_till()
         near.check_in().await;
         far.set_line(false).await;
 
-        restore(&machine("restored"), &root.join("backup"), WholeTill::Spared).await.unwrap();
+        run_restore(&machine("restored"), &root.join("backup"), WholeTill::Spared, &hq_node::rights::all())
+            .await
+            .unwrap();
         chain.restart_hq("restored").await;
         near.check_in().await;
         assert_eq!(chain.registry().pool().await.unwrap().terms(), Some(&terms(2, 5)), "a store brings it back");

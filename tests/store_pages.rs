@@ -21,8 +21,9 @@ use reqwest::header::{COOKIE, LOCATION, ORIGIN, SET_COOKIE};
 use reqwest::{Client, Method, RequestBuilder, StatusCode, redirect};
 use runtime::clock::Clock;
 use scales::keeper::ScaleSettings;
+use scales::rights::OperateScales;
 use web::ops::OpsToken;
-use web::rights::{Right, Role};
+use web::rights::Role;
 use web::site::Site;
 
 use crate::sandbox::{eventually, in_system, labels_known};
@@ -171,7 +172,8 @@ fn every_page_of_a_store_asks_who_comes_and_what_they_may() {
                 "GET /api/openapi.json"
             ]
         );
-        assert!(Role::StoreAdmin.may(Right::OperateScales) && !Role::HqAnalyst.may(Right::OperateScales));
+        assert_eq!(store.site.rights, hq_node::rights::all(), "a store knows the head office's rights too");
+        assert!(Role::StoreAdmin.may(OperateScales) && !Role::HqAnalyst.may(OperateScales));
         let (_, analyst) = &sessions[0];
         let read =
             store.ask(Method::GET, "/scales/deli/articles/1?read=true", analyst).send().await.expect("an answer");

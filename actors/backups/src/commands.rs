@@ -86,10 +86,6 @@ async fn verify(backup: &Path) -> anyhow::Result<String> {
     Ok(format!("{} is whole: {files} {about}\n", backup.display()))
 }
 
-pub async fn restore(machine: &BackupMachine, from: &Path, whole_till: WholeTill) -> anyhow::Result<String> {
-    run_restore(machine, from, whole_till, &RightRegistry::default()).await
-}
-
 /// The caller has claimed the machine's databases. The report needs `rights` to describe lost users and tokens.
 pub async fn run_restore(
     machine: &BackupMachine,

@@ -1,7 +1,6 @@
 //! Roles and rights. A feature declares its rights with [`declare_rights!`](crate::declare_rights), each with the roles
 //! that have it; whatever is not declared is denied.
 
-mod legacy;
 mod registry;
 mod scopes;
 mod shared;
@@ -11,10 +10,6 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-pub use self::legacy::{
-    AdmitGuests, ChangeAccounts, CloseDays, FreeSeats, KeepStock, MailReceipts, ManageBusiness, ManageLicence,
-    ManageStock, ManageTickets, OperateExchange, OperateScales, Right, UseAccounts, ViewOverview, ViewStock,
-};
 pub use self::registry::RightRegistry;
 pub use self::scopes::{RightScopes, StoreScope};
 pub use self::shared::*;
@@ -39,7 +34,7 @@ impl Role {
 
     /// The head office's administrator has every right, and any other role has those that name it.
     pub fn may(self, right: Right) -> bool {
-        self == Role::HqAdmin || right.spec().roles.contains(&self)
+        self == Role::HqAdmin || right.spec.roles.contains(&self)
     }
 
     pub fn as_str(self) -> &'static str {
@@ -78,15 +73,25 @@ pub struct RightSpec {
     pub texts: fn() -> &'static Texts,
 }
 
+/// A permission to use pages and routes. Two rights are the same if their ids are.
+#[derive(Clone, Copy)]
+pub struct Right {
+    spec: &'static RightSpec,
+}
+
 impl Right {
+    pub const fn new(spec: &'static RightSpec) -> Right {
+        Right { spec }
+    }
+
     /// Returns the stored name, such as "ViewSales".
     pub fn id(self) -> &'static str {
-        self.spec().id
+        self.spec.id
     }
 
     /// Returns the name for people, in the language of `l10n`.
     pub fn label(self, l10n: &Localizer) -> String {
-        let texts = (self.spec().texts)();
+        let texts = (self.spec.texts)();
         Localizer::new(texts, l10n.language()).tr(&format!("right-{}", self.id()))
     }
 }

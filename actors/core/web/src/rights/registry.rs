@@ -12,7 +12,7 @@ pub struct RightRegistry {
 
 impl Default for RightRegistry {
     fn default() -> RightRegistry {
-        RightRegistry { rights: Arc::default() }.with(shared::RIGHTS.to_vec()).with(super::legacy::RIGHTS.to_vec())
+        RightRegistry { rights: Arc::default() }.with(shared::RIGHTS.to_vec())
     }
 }
 
@@ -21,7 +21,7 @@ impl RightRegistry {
     #[must_use]
     pub fn with(&self, mut rights: Vec<Right>) -> RightRegistry {
         rights.extend(self.iter());
-        rights.sort_by_key(|right| (right.spec().position, right.id()));
+        rights.sort_by_key(|right| (right.spec.position, right.id()));
         rights.dedup();
         RightRegistry { rights: rights.into() }
     }
