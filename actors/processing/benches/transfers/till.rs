@@ -39,7 +39,7 @@ async fn run() {
     let store_door: LedgerHandle<Subordinate> = LedgerHandle::default();
     let mut tree = Tree::new("bench");
     tree.group("accounts", Strategy::OneForOne);
-    let policy = root::RootPolicy { standing_max: 10_000_000, ..root::RootPolicy::default() };
+    let policy = root::RootPolicy { standing_max: 10_000_000 };
     let factory =
         LedgerFactory::in_file(folder.path().join("root.sqlite"), move || Root::new(policy.clone()), Root::restored);
     let opened = root_door.clone();

@@ -29,7 +29,6 @@ use super::award_history::{AllGiven, LimitedRules};
 use super::book::{AccountBook, account_of, log_key, number_of, read, space};
 use super::customer::CustomerIndex;
 use super::log::{LogEnd, LogRange, RootNotice};
-use super::subordinate::Mutant;
 use super::wire::RootReply;
 use super::{InputTime, LedgerMachine, NodeId};
 use crate::rules::ledger::transfer::{Day, Transfer};
@@ -48,13 +47,11 @@ const EPOCHS_APART: u32 = 1 << 16;
 pub struct RootPolicy {
     /// A store that asks for a customer gets rights up to this much of each wallet, in minor units.
     pub standing_max: i64,
-    /// Only for the simulator, never set in production: a rule that is left out on purpose.
-    pub mutant: Option<Mutant>,
 }
 
 impl Default for RootPolicy {
     fn default() -> RootPolicy {
-        RootPolicy { standing_max: 200_000, mutant: None }
+        RootPolicy { standing_max: 200_000 }
     }
 }
 
@@ -380,9 +377,7 @@ impl Root {
 
     fn may_grant(&self, store: NodeId) -> bool {
         let Some(peer) = self.peers.get(&store) else { return false };
-        let early = self.policy.mutant == Some(Mutant::GrantsEarly);
-        let recovering = self.meta.recovering && !early;
-        !recovering && peer.row.synced == self.meta.epoch && !peer.row.waits() && !peer.row.retired
+        !self.meta.recovering && peer.row.synced == self.meta.epoch && !peer.row.waits() && !peer.row.retired
     }
 
     /// Grant rights again when every store has reported.

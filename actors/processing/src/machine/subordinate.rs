@@ -58,17 +58,14 @@ impl Default for SubordinatePolicy {
     }
 }
 
-/// Rules that the simulator leaves out to see that their absence is noticed.
+/// Rules that the simulator leaves out to see that their absence is noticed. These two decide whether a store trusts
+/// its own book, which no message or posting from outside can override without breaking other rules too.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mutant {
     /// A restored store does not report the restore and keeps its rights.
     KeepsRights,
     /// Trusts its book at once after a start.
     NoWitness,
-    /// A restored root grants before all stores have reported.
-    GrantsEarly,
-    /// A fence gives the rights back at once.
-    NoQuarantine,
 }
 
 /// Persistent state other than customers and logs.

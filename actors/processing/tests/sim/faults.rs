@@ -118,7 +118,7 @@ impl World {
     }
 
     pub(crate) fn root_policy(&self) -> RootPolicy {
-        RootPolicy { standing_max: self.plan.standing_max, mutant: self.plan.mutant }
+        RootPolicy { standing_max: self.plan.standing_max }
     }
 
     pub(crate) fn boot_root(&mut self, restored: bool) {

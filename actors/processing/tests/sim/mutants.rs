@@ -28,8 +28,8 @@ const ALL: [(Left, u64); 8] = [
     (Left::Rule(Mutant::KeepsRights), 1),
     (Left::Rule(Mutant::NoWitness), 1),
     (Left::Spoilt(Spoilt::ReclaimsSilent), 1),
-    (Left::Rule(Mutant::GrantsEarly), 1),
-    (Left::Rule(Mutant::NoQuarantine), 20),
+    (Left::Spoilt(Spoilt::GrantsEarly), 1),
+    (Left::Spoilt(Spoilt::NoQuarantine), 20),
 ];
 
 /// With the actors of production: each with the seed to begin with, which of the first seeds noticed it soonest.
@@ -39,8 +39,8 @@ const LIVE: [(Left, u64); 7] = [
     (Left::Rule(Mutant::KeepsRights), 2),
     (Left::Rule(Mutant::NoWitness), 3),
     (Left::Spoilt(Spoilt::ReclaimsSilent), 1),
-    (Left::Rule(Mutant::GrantsEarly), 5),
-    (Left::Rule(Mutant::NoQuarantine), 4),
+    (Left::Spoilt(Spoilt::GrantsEarly), 5),
+    (Left::Spoilt(Spoilt::NoQuarantine), 4),
 ];
 
 /// Each must be noticed. `at_once`: seeds that are run before it is looked whether one noticed.
@@ -60,8 +60,9 @@ fn are_noticed(kinds: &[(Left, u64)], plan: &Plan, run: fn(&Plan, u64) -> Ended,
         let mut plan = plan.clone();
         match *left {
             // Only a restored store puts rights in quarantine, and only a nearly empty card shows that they were not.
-            Left::Rule(Mutant::NoQuarantine) => {
-                (plan.mutant, plan.faults.shop_restored_per_mille) = (Some(Mutant::NoQuarantine), 500);
+            Left::Spoilt(Spoilt::NoQuarantine) => {
+                plan.spoilt = Some(Spoilt::NoQuarantine);
+                plan.faults.shop_restored_per_mille = 500;
                 (plan.cards, plan.spend_max) = (20, 8_000);
             }
             Left::Rule(mutant) => plan.mutant = Some(mutant),

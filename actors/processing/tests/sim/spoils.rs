@@ -1,10 +1,12 @@
 //! What nodes are made to do wrong from outside, to see that it is noticed.
 
+use messages::codec::to_body;
 use messages::v1::accounts::{Authorise, Identification, WalletState};
-use processing::machine::log::{RootNotice, StoreAction, StoreDocument};
-use processing::machine::root::Root;
+use processing::machine::award_history::AwardHistory;
+use processing::machine::log::{LogEnd, RootNotice, StoreAction, StoreDocument};
+use processing::machine::root::{PeerStanding, Root, RootOutput};
 use processing::machine::subordinate::Subordinate;
-use processing::machine::wire::{RootReply, StoreMessage, ToRoot};
+use processing::machine::wire::{LogSync, RootReply, StoreMessage, ToRoot, WantTarget};
 use processing::machine::{InputTime, LedgerMachine, NodeId, derived};
 use processing::rules::ledger::transfer::{IMPORTED, Transfer, TransferCode};
 use processing::rules::ledger::{AccountId, AccountKind};
@@ -22,10 +24,28 @@ pub(crate) enum Spoilt {
     NoLeases,
     /// The root takes rights back from a store that is silent.
     ReclaimsSilent,
+    /// A restored root grants before all stores have reported.
+    GrantsEarly,
+    /// A fence gives the rights back at once.
+    NoQuarantine,
+}
+
+/// A fault that the root commits just before it handles a store's message.
+pub(crate) type RootFault = fn(&mut Root, &ToRoot, InputTime);
+
+impl Spoilt {
+    pub(crate) fn before_message(self) -> Option<RootFault> {
+        match self {
+            Spoilt::NoDedup => Some(takes_twice),
+            Spoilt::GrantsEarly => Some(grants_early),
+            Spoilt::NoQuarantine => Some(|root, _, now| empties_quarantine(root, now)),
+            Spoilt::NoLeases | Spoilt::ReclaimsSilent => None,
+        }
+    }
 }
 
 /// Documents that the root has already, once more, as if they were others.
-pub(crate) fn takes_twice(root: &mut Root, message: &ToRoot, now: InputTime) {
+fn takes_twice(root: &mut Root, message: &ToRoot, now: InputTime) {
     let StoreMessage::Push { epoch, inc, up, .. } = &message.say else { return };
     let Some(peer) = root.peers().into_iter().find(|peer| peer.store == message.from) else { return };
     if *epoch != root.epoch() || *inc != peer.incarnation || !peer.synced {
@@ -79,18 +99,85 @@ pub(crate) fn reclaims(root: &mut Root, now: InputTime) {
     let is_silent = |heard_ms: u64| now.moment.elapsed_ms.saturating_sub(heard_ms) > RECLAIM_MS;
     let peers = root.peers().into_iter().filter(|peer| is_silent(peer.heard_ms));
     let silent: Vec<NodeId> = peers.map(|peer| peer.store).collect();
-    let ledger = &root.book().ledger;
-    let rights = ledger.accounts().map(|(_, account)| account).filter(|account| {
-        account.id.kind() == Some(AccountKind::Escrow) && silent.contains(&account.id.node()) && account.balance() > 0
+    return_to_wallets(root, TransferCode::LeaseReturn, now, |id| {
+        id.kind() == Some(AccountKind::Escrow) && silent.contains(&id.node())
     });
+}
+
+/// The rights of fenced stores go back to their wallets before the tills have reported.
+pub(crate) fn empties_quarantine(root: &mut Root, now: InputTime) {
+    return_to_wallets(root, TransferCode::QuarantineRelease, now, |id| id.kind() == Some(AccountKind::Quarantine));
+}
+
+fn return_to_wallets(root: &mut Root, code: TransferCode, now: InputTime, is_chosen: impl Fn(AccountId) -> bool) {
+    let ledger = &root.book().ledger;
+    let rights =
+        ledger.accounts().map(|(_, account)| account).filter(|account| is_chosen(account.id) && account.balance() > 0);
     let back = rights.filter_map(|right| {
         let about: [&[u8]; 3] = [b"reclaim", &right.id.0.to_le_bytes(), &right.credits_posted.to_le_bytes()];
         let id = derived(now, &about).line(1);
         let wallet = right.id.underlying()?;
-        let plain = Transfer::plain(id, TransferCode::LeaseReturn, right.id, wallet, right.balance());
+        let plain = Transfer::plain(id, code, right.id, wallet, right.balance());
         let slices = ledger.lots(right.id).map(|lot| lot.slice).collect();
         Some(Transfer { flags: IMPORTED, slices, ..plain })
     });
     let back: Vec<Transfer> = back.collect();
     root.post_plain(&back, now);
+}
+
+/// A store that has reported gets the right that it wants, although the root still waits for other stores.
+fn grants_early(root: &mut Root, message: &ToRoot, now: InputTime) {
+    let StoreMessage::Want { epoch, inc, who: WantTarget::Account { account, amount }, .. } = message.say else {
+        return;
+    };
+    let Some(peer) = root.peers().into_iter().find(|peer| peer.store == message.from) else { return };
+    let has_reported =
+        epoch == root.epoch() && inc == peer.incarnation && peer.synced && !peer.recovering && !peer.retired;
+    if !root.is_recovering() || !has_reported {
+        return;
+    }
+    let right = account.at(AccountKind::Escrow, peer.store);
+    let available = |id| root.book().ledger.available(id, now.moment.day);
+    // Like the root, this grants twice the amount if the wallet has it.
+    let granted = available(account).min(2 * amount - available(right));
+    if available(right) >= amount || granted <= 0 {
+        return;
+    }
+    let id = derived(now, &[b"early", &peer.store.to_le_bytes(), &peer.down_next.to_le_bytes()]).line(1);
+    let grant = Transfer::plain(id, TransferCode::LeaseGrant, account, right, granted);
+    if !root.book_mut().post_one(grant, now).is_posted() {
+        return;
+    }
+    let transfers = vec![root.book().last_posting().expect("it was just posted").transfer.clone()];
+    let balance = RootNotice::Balance {
+        account,
+        balance: root.net_balance(account),
+        given: AwardHistory::default(),
+        up_seen: Some(peer.up_next),
+        valid_until: None,
+    };
+    append_notices(root, &peer, &[balance, RootNotice::Grant { transfers }], now);
+}
+
+/// Puts notices into the root's log for a store, by handing them in as entries that the root had lost.
+fn append_notices(root: &mut Root, peer: &PeerStanding, notices: &[RootNotice], now: InputTime) {
+    let epoch = root.epoch();
+    let mut send = |say| root.on_store(ToRoot { from: peer.store, epoch, say }, now).pop();
+    let Some(RootOutput::Reply(RootReply::Welcome { nonce, up, down_next, down_chain, .. })) =
+        send(StoreMessage::Hello)
+    else {
+        panic!("the root welcomes a store that has reported")
+    };
+    let mut down = LogEnd { next: down_next, chain: down_chain };
+    let mut downs = Vec::new();
+    for notice in notices {
+        let entry = down.entry(epoch, 0, to_body(notice));
+        down.advance(&entry);
+        downs.push(entry);
+    }
+    let sync =
+        LogSync { nonce, inc: peer.incarnation, restored: false, unheard: false, up, down, ups: Vec::new(), downs };
+    let answer = send(StoreMessage::Sync(Box::new(sync)));
+    // This tells a mistake in this function from the harm that the early grant does.
+    assert!(matches!(answer, Some(RootOutput::Reply(RootReply::Ack { down_next, .. })) if down_next >= down.next));
 }

@@ -21,7 +21,7 @@ use crate::life::Job;
 use crate::plan;
 use crate::random::Random;
 use crate::shown::{short, short_reply};
-use crate::spoils::{Spoilt, takes_twice};
+use crate::spoils::{RootFault, Spoilt};
 use crate::versions::spoken;
 
 /// Answers to one question and its doubles.
@@ -37,7 +37,7 @@ pub(crate) struct Wire {
     random: Mutex<Random>,
     line: plan::Line,
     mixed: bool,
-    is_twice: bool,
+    root_fault: Option<RootFault>,
     began: Instant,
     log: Option<Mutex<Vec<(u64, String)>>>,
 }
@@ -51,7 +51,7 @@ impl Wire {
             random: Mutex::new(Random::new(!seed)),
             line: plan.line.clone(),
             mixed: plan.mixed,
-            is_twice: plan.spoilt == Some(Spoilt::NoDedup),
+            root_fault: plan.spoilt.and_then(Spoilt::before_message),
             began: Instant::now(),
             log: log.then(Mutex::default),
         }
@@ -124,10 +124,10 @@ async fn travels(wire: Arc<Wire>, shop: usize, body: Vec<u8>, tell: Told) {
     });
     let job = async move {
         let peer = Peer { name: store_name(shop), role: PeerRole::Store };
-        if wire.is_twice
+        if let Some(fault) = wire.root_fault
             && let Ok(said) = RootRequest::from_body(&body)
         {
-            let take = move |root: &mut Root, now| said.messages.iter().for_each(|one| takes_twice(root, one, now));
+            let take = move |root: &mut Root, now| said.messages.iter().for_each(|one| fault(root, one, now));
             book.ask(Vec::new(), take).await.ok();
         }
         let answer = root.handle(&peer, AccountsSyncRpc::ID, body).await;

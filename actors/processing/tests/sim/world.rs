@@ -331,10 +331,14 @@ impl World {
         }
         let now = self.root.now(self.at_ms);
         let life = self.root.life.as_mut().expect("it is up");
-        if self.plan.spoilt == Some(Spoilt::NoDedup) {
-            spoils::takes_twice(&mut life.machine, &message, now);
+        if let Some(fault) = self.plan.spoilt.and_then(Spoilt::before_message) {
+            fault(&mut life.machine, &message, now);
         }
         let out = life.machine.on_store(message, now);
+        if self.plan.spoilt == Some(Spoilt::NoQuarantine) {
+            // The release then shares a block with its fence, so no crash separates the two.
+            spoils::empties_quarantine(&mut life.machine, now);
+        }
         self.root_out.extend(out.into_iter().map(|out| (store, out)));
         self.after_root();
     }

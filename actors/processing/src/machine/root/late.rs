@@ -3,7 +3,7 @@
 use super::Root;
 use crate::machine::customer::pending_of;
 use crate::machine::log::StoreDocument;
-use crate::machine::subordinate::{MOVED, Mutant, movement};
+use crate::machine::subordinate::{MOVED, movement};
 use crate::machine::{InputTime, NodeId, ROOT, derived, first_of};
 use crate::rules::ledger::transfer::{BALANCING, LotSlice, ResultCode, Transfer, TransferCode};
 use crate::rules::ledger::{AccountId, AccountKind, OperationId, TransferId};
@@ -16,10 +16,9 @@ const OWED: u8 = 5;
 impl Root {
     /// Rights of a fenced incarnation are set aside until its tills have reported what they did with them.
     pub(super) fn quarantine(&mut self, store: NodeId, inc: u32, now: InputTime) {
-        let at_once = self.policy.mutant == Some(Mutant::NoQuarantine);
         for right in self.rights(AccountKind::Escrow, store) {
             let Some(wallet) = right.underlying() else { continue };
-            let to = if at_once { wallet } else { wallet.at(AccountKind::Quarantine, store) };
+            let to = wallet.at(AccountKind::Quarantine, store);
             self.move_all(right, to, TransferCode::Fence, &[b"fence", &inc.to_le_bytes()], now);
         }
     }

@@ -6,7 +6,7 @@ use super::terms::is_gift;
 use super::{Root, RootOutput};
 use crate::machine::book::{log_key, space};
 use crate::machine::log::{LogEntry, LogRange, RootNotice, StoreAction, StoreDocument};
-use crate::machine::subordinate::{MOVED, Mutant, void};
+use crate::machine::subordinate::{MOVED, void};
 use crate::machine::wire::{ENTRIES_MAX, LogSync, RootReply, StoreMessage, ToRoot};
 use crate::machine::{InputTime, NodeId};
 use crate::rules::ledger::transfer::{ResultCode, Transfer, TransferCode, VOID_PENDING};
@@ -271,7 +271,7 @@ impl Root {
                 let mut posted = transfer.clone();
                 if document.recovered && posted.credit.kind() == Some(AccountKind::Escrow) {
                     // A till may hold an approval on it that it has not reported yet.
-                    let aside = self.peers[&store].row.recover && self.policy.mutant != Some(Mutant::NoQuarantine);
+                    let aside = self.peers[&store].row.recover;
                     posted.credit = if aside { wallet.at(AccountKind::Quarantine, store) } else { wallet };
                 }
                 let code = self.post(posted, now);
