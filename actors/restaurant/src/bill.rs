@@ -29,7 +29,7 @@ pub struct BillRow {
     pub name: String,
     pub section: Option<String>,
     pub is_discountable: bool,
-    /// In whole portions.
+    /// The quantity is counted in whole portions.
     pub quantity: Quantity,
     pub price: Money,
     pub discount: Money,
@@ -37,9 +37,9 @@ pub struct BillRow {
     pub amount: Money,
     pub vat_rate: VatRate,
     pub vat: Money,
-    /// Of a dish; see [`BillRow::tax_class`].
+    /// Only a dish has one; see [`BillRow::tax_class`].
     dish_tax_class: Option<TaxClassId>,
-    /// Of its first portion.
+    /// The row's first portion was ordered at this time.
     pub ordered: Option<NaiveDateTime>,
 }
 
@@ -116,47 +116,56 @@ pub fn rows(check: &Check, l10n: &Localizer) -> Vec<BillRow> {
 
 fn rows_by(check: &Check, l10n: &Localizer, by_time: bool) -> Vec<BillRow> {
     let wanted = || check.lines.iter().filter(|line| line.count > 0);
-    let sum = |lines: &[&OrderLine], of: fn(&OrderLine) -> Money| lines.iter().map(|line| of(line)).sum::<Money>();
-    let dishes =
-        grouped(wanted(), |a, b| is_same_row(a, b) && (!by_time || a.ordered == b.ordered)).into_iter().map(|lines| {
-            let portion = &lines[0].portion;
-            let amount = sum(&lines, |line| line.sums.amount);
-            let count = lines.iter().map(|line| i64::from(line.count)).sum::<i64>();
-            let in_one = 1 + i64::from(portion.is_half);
-            BillRow {
-                code: portion.code.clone(),
-                name: portion.full_name(),
-                section: portion.section.clone(),
-                is_discountable: portion.is_discountable,
-                quantity: Quantity::from_thousandths(count * 1_000 / in_one),
-                price: Money::from_minor(portion.price.minor() * in_one),
-                discount: sum(&lines, OrderLine::regular) - amount,
-                amount,
-                vat_rate: portion.vat,
-                vat: sum(&lines, |line| line.sums.vat),
-                dish_tax_class: portion.tax_class.clone(),
-                ordered: lines[0].ordered,
-            }
-        });
-    let charges = grouped(wanted(), |a, b| a.terms.service == b.terms.service).into_iter().filter_map(|lines| {
-        let service = lines[0].terms.service?;
-        let amount = sum(&lines, |line| line.sums.service);
-        amount.is_positive().then(|| BillRow {
-            code: ItemCode(SERVICE_CODE.to_owned()),
-            name: l10n.tr_with("bill-service", [("percent", percent(service.hundredths).into())]),
-            section: None,
-            is_discountable: false,
-            quantity: Quantity::ONE,
-            price: amount,
-            discount: Money::ZERO,
-            amount,
-            vat_rate: service.vat,
-            vat: sum(&lines, |line| line.sums.service_vat),
-            dish_tax_class: None,
-            ordered: None,
-        })
-    });
-    dishes.chain(charges).collect()
+    let dishes = grouped(wanted(), |a, b| is_same_row(a, b) && (!by_time || a.ordered == b.ordered));
+    let charges = grouped(wanted(), |a, b| a.terms.service == b.terms.service);
+    let dish_rows = dishes.iter().map(|lines| dish_row(lines));
+    let service_rows = charges.iter().filter_map(|lines| service_row(lines, l10n));
+    dish_rows.chain(service_rows).collect()
+}
+
+fn sum(lines: &[&OrderLine], amount_of: fn(&OrderLine) -> Money) -> Money {
+    lines.iter().map(|line| amount_of(line)).sum()
+}
+
+fn dish_row(lines: &[&OrderLine]) -> BillRow {
+    let portion = &lines[0].portion;
+    let amount = sum(lines, |line| line.sums.amount);
+    let count = lines.iter().map(|line| i64::from(line.count)).sum::<i64>();
+    let per_whole = if portion.is_half { 2 } else { 1 };
+    BillRow {
+        code: portion.code.clone(),
+        name: portion.full_name(),
+        section: portion.section.clone(),
+        is_discountable: portion.is_discountable,
+        quantity: Quantity::from_thousandths(count * 1_000 / per_whole),
+        price: Money::from_minor(portion.price.minor() * per_whole),
+        discount: sum(lines, OrderLine::regular) - amount,
+        amount,
+        vat_rate: portion.vat,
+        vat: sum(lines, |line| line.sums.vat),
+        dish_tax_class: portion.tax_class.clone(),
+        ordered: lines[0].ordered,
+    }
+}
+
+/// Returns `None` if no service is charged on these lines.
+fn service_row(lines: &[&OrderLine], l10n: &Localizer) -> Option<BillRow> {
+    let service = lines[0].terms.service?;
+    let amount = sum(lines, |line| line.sums.service);
+    amount.is_positive().then(|| BillRow {
+        code: ItemCode(SERVICE_CODE.to_owned()),
+        name: l10n.tr_with("bill-service", [("percent", percent(service.hundredths).into())]),
+        section: None,
+        is_discountable: false,
+        quantity: Quantity::ONE,
+        price: amount,
+        discount: Money::ZERO,
+        amount,
+        vat_rate: service.vat,
+        vat: sum(lines, |line| line.sums.service_vat),
+        dish_tax_class: None,
+        ordered: None,
+    })
 }
 
 /// "12.5" for 1250.
@@ -203,7 +212,7 @@ pub fn article((line, row): (u32, &BillRow)) -> BasketLine {
     }
 }
 
-/// For a till to print `slip`, and below it what promotions take off these rows.
+/// Makes a till print `slip`, and below it what promotions take off these rows.
 pub fn with_promotions(slip: Slip, rows: &[BillRow], menu: &Menu, l10n: &Localizer) -> TillCommand {
     let key = if menu.added_tax.is_some() { "bill-promoted-before-tax" } else { "bill-promoted" };
     let label = l10n.tr(key);

@@ -50,7 +50,7 @@ pub enum OrderCommand {
         order: OrderId,
         guests: u8,
     },
-    /// For an order without a table.
+    /// Only an order without a table can be changed so.
     Takeaway {
         order: OrderId,
         is_takeaway: bool,
@@ -161,7 +161,7 @@ pub enum OrderCommand {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MoveTarget {
-    /// In the lines' own order.
+    /// The new check belongs to the order that the lines are in.
     NewCheck,
     Check(CheckId),
     /// Its first open check.
@@ -206,7 +206,7 @@ impl OrderCommand {
     pub fn needs(&self, floor: &Floor) -> Option<RightRequest> {
         match self {
             OrderCommand::Void { picks, .. } => {
-                let lines = picks.iter().filter_map(|(id, count)| Some((floor.line(*id)?.2, i64::from(*count))));
+                let lines = picks.iter().filter_map(|(id, count)| Some((floor.line(*id)?.line, i64::from(*count))));
                 let sent: Vec<_> = lines.filter(|(line, _)| line.sent > 0).collect();
                 let sum = sent.iter().map(|(line, count)| Money::from_minor(line.portion.price.minor() * count)).sum();
                 (!sent.is_empty()).then_some(RightRequest::Voids { sum })

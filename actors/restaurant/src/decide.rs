@@ -8,8 +8,9 @@ mod tickets;
 use std::collections::BTreeMap;
 
 use chrono::{DateTime, FixedOffset};
-use domain::ids::TillId;
+use domain::ids::{ItemCode, TillId};
 use domain::limits::AMOUNT_MAX;
+use domain::money::Money;
 use messages::v1::kitchen::OrderKind;
 use uuid::Uuid;
 
@@ -23,7 +24,7 @@ use crate::order_error::OrderError;
 const ORDERS_MAX: usize = 1_000;
 const GUESTS_MAX: u32 = 99;
 const STOCK_MAX: u32 = 99_999;
-/// Of a note or a reason.
+/// A note or a reason has at most this many characters.
 const TEXT_CHARS_MAX: u32 = 100;
 
 /// What a decision depends on besides the floor.
@@ -86,9 +87,13 @@ impl<'a> DecisionDraft<'a> {
     fn destination(&self, order: &Order, wanted: Option<CheckId>) -> Destination {
         let open = || order.checks.iter().filter(|check| !check.is_locked());
         let check = open().find(|check| Some(check.id) == wanted).or(open().next());
-        let new = || (CheckId(derived(self.fact.id, "check")), self.terms(&order.head));
-        let (check, terms) = check.map_or_else(new, |check| (check.id, check.terms));
-        Destination { head: order.head.clone(), check, terms }
+        let head = order.head.clone();
+        match check {
+            Some(check) => Destination { head, check: check.id, terms: check.terms },
+            None => {
+                Destination { head, check: CheckId(derived(self.fact.id, "check")), terms: self.terms(&order.head) }
+            }
+        }
     }
 
     fn table(&self, typed: &str) -> Result<String, OrderError> {
@@ -124,6 +129,41 @@ impl<'a> DecisionDraft<'a> {
         (0..99).map(next).find(is_free).unwrap_or(next(0))
     }
 
+    fn take_over(&mut self, id: OrderId) -> Result<(), OrderError> {
+        let order = self.order(id)?;
+        let till = self.context.till.ok_or(OrderError::Changed)?;
+        let incident =
+            OrderIncident { amount: order.total(), ..OrderIncident::new(IncidentKind::TakenOver, order.head.place()) };
+        self.push(OrderEvent::TakenOver { order: id, till });
+        self.push(OrderEvent::Noted(incident));
+        Ok(())
+    }
+
+    fn tip(&mut self, order: Option<OrderId>, amount: Money, is_by_card: bool) -> Result<(), OrderError> {
+        if !amount.is_positive() || amount > AMOUNT_MAX {
+            return Err(OrderError::BadAmount);
+        }
+        let order = order.map(|id| self.order(id)).transpose()?;
+        let waiter = order.map_or(&self.fact.waiter, |order| &order.head.waiter).clone();
+        let place = order.map(|order| order.head.place()).unwrap_or_default();
+        self.push(OrderEvent::Tipped { waiter, place, amount, is_by_card });
+        Ok(())
+    }
+
+    fn change_stop_list(&mut self, item: &ItemCode, left: Option<u32>) -> Result<(), OrderError> {
+        if self.context.sequence.is_none() {
+            return Err(OrderError::NeedsServer);
+        }
+        if left.is_some_and(|left| left > STOCK_MAX) {
+            return Err(OrderError::BadNumber(STOCK_MAX));
+        }
+        if left.is_some() && self.context.menu.name_of(item).is_none() {
+            return Err(OrderError::NotOnMenu(item.0.chars().take(20).collect()));
+        }
+        self.push(OrderEvent::Stopped { item: item.clone(), left });
+        Ok(())
+    }
+
     fn carry_out(&mut self, command: &OrderCommand) -> Result<Option<OrderId>, OrderError> {
         match command {
             OrderCommand::Open { kind, table, guests } => return self.open(*kind, table.as_deref(), *guests).map(Some),
@@ -132,7 +172,8 @@ impl<'a> DecisionDraft<'a> {
             }
             OrderCommand::Close { order } => self.push(OrderEvent::Closed(*order)),
             OrderCommand::Guests { order, guests } => {
-                self.order(*order).and(require_number((*guests).into(), GUESTS_MAX))?;
+                self.order(*order)?;
+                require_number((*guests).into(), GUESTS_MAX)?;
                 self.push(OrderEvent::Guests { order: *order, guests: *guests });
             }
             OrderCommand::Takeaway { order, .. } if self.order(*order)?.head.table.is_some() => {
@@ -149,13 +190,14 @@ impl<'a> DecisionDraft<'a> {
                 self.add(self.destination(self.order(*order)?, *check), choice, *count, *seat, *course)?;
             }
             OrderCommand::Repeat { line, count } => self.repeat(*line, *count)?,
-            OrderCommand::Void { picks, reason, is_wasted } => self.void(picks, reason, *is_wasted)?,
+            OrderCommand::Void { picks, reason, is_wasted } => {
+                let kind = if *is_wasted { IncidentKind::Waste } else { IncidentKind::Void };
+                self.void(picks, reason, kind)?;
+            }
             OrderCommand::Send { order } => self.send(*order)?,
             OrderCommand::Fire { order } => {
-                self.push(OrderEvent::Fired {
-                    order: *order,
-                    course: self.order(*order)?.held().ok_or(OrderError::NothingHeld)?,
-                });
+                let course = self.order(*order)?.held().ok_or(OrderError::NothingHeld)?;
+                self.push(OrderEvent::Fired { order: *order, course });
                 self.send(*order)?;
             }
             OrderCommand::Move { picks, to } => self.move_lines(picks, *to)?,
@@ -163,50 +205,36 @@ impl<'a> DecisionDraft<'a> {
             OrderCommand::Transfer { order, table } => self.transfer(*order, table)?,
             OrderCommand::Merge { from, into } => from.iter().try_for_each(|from| self.merge(*from, *into))?,
             OrderCommand::Discount { check, hundredths, reason } => self.discount(*check, *hundredths, reason)?,
-            OrderCommand::Service { check, is_charged, reason } => self.service(*check, *is_charged, reason)?,
+            OrderCommand::Service { check, is_charged: true, .. } => self.charge_service(*check)?,
+            OrderCommand::Service { check, is_charged: false, reason } => self.waive_service(*check, reason)?,
             OrderCommand::PreBill { check, parts, print } => self.pre_bill(*check, *parts, *print)?,
             OrderCommand::Reopen { check } => self.reopen(*check)?,
-            OrderCommand::TakeOver { order } => {
-                let (head, amount) = self.order(*order).map(|order| (&order.head, order.total()))?;
-                let noted = OrderIncident { amount, ..OrderIncident::new(IncidentKind::TakenOver, head.place()) };
-                self.push(OrderEvent::TakenOver { order: *order, till: self.context.till.ok_or(OrderError::Changed)? });
-                self.push(OrderEvent::Noted(noted));
-            }
+            OrderCommand::TakeOver { order } => self.take_over(*order)?,
             OrderCommand::Claim { check, part, receipt } => self.claim(*check, *part, *receipt)?,
             OrderCommand::Pin { receipt } => self.pin(*receipt)?,
             OrderCommand::Release { receipt } => self.release(*receipt),
             OrderCommand::Settle(payment) => self.settle(payment),
-            OrderCommand::Tip { amount, .. } if !amount.is_positive() || *amount > AMOUNT_MAX => {
-                return Err(OrderError::BadAmount);
-            }
-            OrderCommand::Tip { order, amount, is_by_card } => {
-                let head = order.map(|order| self.order(order)).transpose()?.map(|order| &order.head);
-                let (waiter, place) =
-                    head.map_or((self.fact.waiter.clone(), String::new()), |head| (head.waiter.clone(), head.place()));
-                self.push(OrderEvent::Tipped { waiter, place, amount: *amount, is_by_card: *is_by_card });
-            }
-            OrderCommand::Stop { .. } if self.context.sequence.is_none() => return Err(OrderError::NeedsServer),
-            OrderCommand::Stop { left: Some(left), .. } if *left > STOCK_MAX => {
-                return Err(OrderError::BadNumber(STOCK_MAX));
-            }
-            OrderCommand::Stop { item, left: Some(_) } if self.context.menu.name_of(item).is_none() => {
-                return Err(OrderError::NotOnMenu(item.0.chars().take(20).collect()));
-            }
-            OrderCommand::Stop { item, left } => self.push(OrderEvent::Stopped { item: item.clone(), left: *left }),
+            OrderCommand::Tip { order, amount, is_by_card } => self.tip(*order, *amount, *is_by_card)?,
+            OrderCommand::Stop { item, left } => self.change_stop_list(item, *left)?,
         }
         Ok(None)
     }
 }
 
-/// The events of a request, and the order that an `Open` led to.
+pub(crate) struct DecidedCommand {
+    pub(crate) fact: OrderFact,
+    /// Only an `Open` leads to an order.
+    pub(crate) order: Option<OrderId>,
+}
+
 pub(crate) fn decide(
     floor: &Floor,
     context: DecisionContext<'_>,
     request: &Request,
-) -> Result<(OrderFact, Option<OrderId>), OrderError> {
+) -> Result<DecidedCommand, OrderError> {
     let mut draft = DecisionDraft::new(floor, context, request.id, &request.waiter);
     let order = draft.carry_out(&request.command)?;
-    Ok((draft.fact, order))
+    Ok(DecidedCommand { fact: draft.fact, order })
 }
 
 /// Cancels in the kitchen what a till without its server has voided, believing that it had not been sent.

@@ -27,7 +27,7 @@ pub struct OrderFact {
 pub struct Destination {
     pub head: OrderHead,
     pub check: CheckId,
-    /// Of the check, if it has to be made.
+    /// The check gets these terms if it has to be made.
     pub terms: LineTerms,
 }
 
@@ -93,7 +93,7 @@ pub enum OrderEvent {
         is_prebilled: bool,
     },
     Unlocked(CheckId),
-    /// Or pinned. `index` is that of the part.
+    /// The part with this index was claimed, or its claim was pinned.
     Claimed {
         check: CheckId,
         index: usize,
@@ -136,7 +136,7 @@ impl LineLabel {
 pub struct OrderIncident {
     pub kind: IncidentKind,
     pub place: String,
-    /// Of the dish, if it is about one.
+    /// This names the dish, if the incident is about one.
     pub name: String,
     pub count: u32,
     pub amount: Money,

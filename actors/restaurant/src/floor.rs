@@ -3,6 +3,8 @@
 //! An event may have been decided long ago on a till's old copy. Applying it therefore never fails: it does as much as
 //! still makes sense, loses no line, and reports the rest.
 
+mod payment;
+
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -12,11 +14,9 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 use crate::bill::reprice;
-use crate::command::CheckPayment;
 use crate::event::{Destination, IncidentKind, LineLabel, OrderEvent, OrderIncident};
 use crate::order::{
-    Check, CheckId, CheckPart, LineId, LinePick, LineTerms, Order, OrderHead, OrderId, OrderLine, PaymentClaim,
-    derived, portions,
+    Check, CheckId, CheckPart, LineId, LinePick, LineTerms, Order, OrderHead, OrderId, OrderLine, PaymentClaim, derived,
 };
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -32,12 +32,28 @@ pub struct FloorCounts {
     pub numbers: BTreeMap<u32, u64>,
 }
 
-/// In portions; half a portion counts as one.
+/// Stock is counted in portions; half a portion counts as one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PortionsLeft {
     pub left: u32,
     /// What the kitchen said. Voids give portions back, but never more than this.
     pub most: u32,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct FoundLine<'a> {
+    pub order: &'a Order,
+    pub check: &'a Check,
+    pub line: &'a OrderLine,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct FoundClaim<'a> {
+    pub order: &'a Order,
+    pub check: &'a Check,
+    /// This is an index into [`Check::parts`].
+    pub part: usize,
+    pub claim: PaymentClaim,
 }
 
 impl Floor {
@@ -49,17 +65,18 @@ impl Floor {
         self.orders.values().flat_map(|order| order.checks.iter().map(move |check| (&**order, check)))
     }
 
-    pub fn line(&self, id: LineId) -> Option<(&Order, &Check, &OrderLine)> {
-        self.checks().find_map(|(order, check)| Some((order, check, check.lines.iter().find(|line| line.id == id)?)))
+    pub fn line(&self, id: LineId) -> Option<FoundLine<'_>> {
+        self.checks().find_map(|(order, check)| {
+            let line = check.lines.iter().find(|line| line.id == id)?;
+            Some(FoundLine { order, check, line })
+        })
     }
 
-    /// With the index of the part.
-    pub fn claim(&self, receipt: ReceiptId) -> Option<(&Order, &Check, usize, PaymentClaim)> {
+    /// Finds the part of a check that this receipt is paying.
+    pub fn claim(&self, receipt: ReceiptId) -> Option<FoundClaim<'_>> {
         self.checks().find_map(|(order, check)| {
-            check
-                .claims()
-                .find(|(_, claim)| claim.receipt == receipt)
-                .map(|(index, claim)| (order, check, index, claim))
+            let (part, claim) = check.claims().find(|(_, claim)| claim.receipt == receipt)?;
+            Some(FoundClaim { order, check, part, claim })
         })
     }
 
@@ -73,13 +90,13 @@ impl Floor {
     }
 
     fn check_mut(&mut self, id: CheckId) -> Option<&mut Check> {
-        let order = self.check(id)?.0.head.id;
-        self.order_mut(order)?.checks.iter_mut().find(|check| check.id == id)
+        let (order, _) = self.check(id)?;
+        self.order_mut(order.head.id)?.checks.iter_mut().find(|check| check.id == id)
     }
 
     /// The check of a line, and the line's index in it.
     fn line_mut(&mut self, id: LineId) -> Option<(&mut Check, usize)> {
-        let check = self.line(id)?.1.id;
+        let check = self.line(id)?.check.id;
         let check = self.check_mut(check)?;
         let index = check.lines.iter().position(|line| line.id == id)?;
         Some((check, index))
@@ -93,10 +110,13 @@ impl Floor {
                 let unbilled = self.mark_sent((*line, by.unsigned_abs()), tickets);
                 return Vec::from_iter((unbilled > 0).then(|| about.incident(IncidentKind::Unbilled, unbilled)));
             }
-            OrderEvent::Voided(pick, about) => {
-                let found = self.trace(&[*pick], |check| !check.has_money());
-                let missed =
-                    pick.1 - found.into_iter().filter_map(|pick| self.void(pick).map(|()| pick.1)).sum::<u32>();
+            OrderEvent::Voided((line, wanted), about) => {
+                let mut missed = *wanted;
+                for (found, count) in self.trace(&[(*line, *wanted)], |check| !check.has_money()) {
+                    if self.void((found, count)).is_some() {
+                        missed -= count;
+                    }
+                }
                 return Vec::from_iter((missed > 0).then(|| about.incident(IncidentKind::VoidMissed, missed)));
             }
             OrderEvent::Paid(payment) => return Vec::from_iter(self.pay(payment)),
@@ -116,14 +136,18 @@ impl Floor {
             OrderEvent::Closed(order) => self.remove_if_empty(*order),
             OrderEvent::Seated { order, kind, table } => {
                 let head = &mut self.order_mut(*order)?.head;
-                (head.kind, head.table) = (*kind, table.clone());
+                head.kind = *kind;
+                head.table = table.clone();
             }
             OrderEvent::Guests { order, guests } => self.order_mut(*order)?.head.guests = *guests,
             OrderEvent::Adopted { order, waiter } => self.order_mut(*order)?.head.waiter.clone_from(waiter),
             OrderEvent::TakenOver { order, till } => self.order_mut(*order)?.take_over(*till),
-            OrderEvent::Moved { pick, split, to, seats } => {
+            OrderEvent::Moved { pick: pick @ (line, _), split, to, seats } => {
+                let check = self.line(*line)?.check;
                 // A part of every portion may be paid already. On another check it would be paid in full again.
-                self.line(pick.0).filter(|(_, check, _)| !(check.has_money() && check.parts.len() > 1))?;
+                if check.has_money() && check.parts.len() > 1 {
+                    return None;
+                }
                 self.relocate(*pick, *split, to, *seats, sequence)?
             }
             OrderEvent::Fired { order, course } => {
@@ -152,8 +176,8 @@ impl Floor {
             }
             OrderEvent::Unlocked(check) => self.check_mut(*check)?.unlock(),
             OrderEvent::Released(receipt) => {
-                let (_, check, index, _) = self.claim(*receipt)?;
-                self.check_mut(check.id)?.release(index);
+                let FoundClaim { check, part, .. } = self.claim(*receipt)?;
+                self.check_mut(check.id)?.release(part);
             }
             OrderEvent::Claimed { check, index, claim } => {
                 let slot = self.check_mut(*check)?.parts.get_mut(*index).filter(|slot| **slot != CheckPart::Paid)?;
@@ -175,12 +199,13 @@ impl Floor {
     /// The check that is meant, or else an open one. `seed` names a new check if the one that is meant is locked.
     fn destination(&mut self, Destination { head, check, terms }: &Destination, seed: Uuid) -> &mut Check {
         let order = Arc::make_mut(self.orders.entry(head.id).or_insert_with(|| Arc::new(Order::new(head.clone()))));
-        let index = match order.checks.iter().position(|it| it.id == *check) {
-            Some(index) if !order.checks[index].is_locked() => Ok(index),
-            Some(_) => order.checks.iter().position(|check| !check.is_locked()).ok_or(CheckId(derived(seed, "check"))),
-            None => Err(*check),
+        let meant = order.checks.iter().position(|existing| existing.id == *check);
+        let open = match meant {
+            Some(index) if order.checks[index].is_locked() => order.checks.iter().position(|other| !other.is_locked()),
+            _ => meant,
         };
-        let index = index.unwrap_or_else(|id| {
+        let index = open.unwrap_or_else(|| {
+            let id = if meant.is_some() { CheckId(derived(seed, "check")) } else { *check };
             order.checks.push(Check::new(id, *terms));
             order.checks.len() - 1
         });
@@ -240,13 +265,15 @@ impl Floor {
             return Some(check.lines.remove(index));
         }
         let sent = line.sent.min(count);
-        (line.count, line.sent) = (line.count - count, line.sent - sent);
+        line.count -= count;
+        line.sent -= sent;
         let sums = line.sums.split_off(count, line.count);
         Some(OrderLine { id: split, count, sent, sums, ..line.clone() })
     }
 
     fn relocate(&mut self, pick: LinePick, split: LineId, to: &Destination, seats: u8, sequence: u64) -> Option<()> {
-        let (from, check, _) = self.line(pick.0)?;
+        let (id, _) = pick;
+        let FoundLine { order: from, check, .. } = self.line(id)?;
         let mut homes = from.former_homes.clone();
         let home = from.head.home;
         let from = from.head.id;
@@ -274,100 +301,17 @@ impl Floor {
         let mut found = Vec::new();
         for is_exact in [true, false] {
             for (id, wanted) in &mut wanted {
-                for (line, left) in there.iter_mut().filter(|(it, _)| it == id || (!is_exact && it.origin == id.origin))
+                for (line, left) in
+                    there.iter_mut().filter(|(other, _)| other == id || (!is_exact && other.origin == id.origin))
                 {
                     let count = (*wanted).min(*left);
-                    (*wanted, *left) = (*wanted - count, *left - count);
+                    *wanted -= count;
+                    *left -= count;
                     found.extend((count > 0).then_some((*line, count)));
                 }
             }
         }
         found
-    }
-
-    fn lock(
-        &mut self,
-        to: &Destination,
-        lines: &[LinePick],
-        parts: usize,
-        is_prebilled: bool,
-        sequence: u64,
-    ) -> Option<()> {
-        let id = to.check;
-        if self.check(id).is_some_and(|(_, check)| check.has_money()) {
-            return None;
-        }
-        self.check_mut(id).into_iter().for_each(Check::unlock);
-        let lines = self.trace(lines, |check| !check.has_money());
-        for (line, _) in &lines {
-            let billed = lines.iter().filter(|(it, _)| it == line).map(|(_, count)| count).sum();
-            self.split_surplus(*line, billed);
-            if self.line(*line).is_some_and(|(_, check, _)| check.id != id) {
-                self.relocate((*line, u32::MAX), *line, to, 0, sequence);
-            }
-        }
-        let mut others = self.check(id).filter(|_| !lines.is_empty())?.1.picks();
-        others.retain(|(line, _)| lines.iter().all(|(it, _)| it != line));
-        let check = self.check_mut(id)?;
-        (check.parts, check.is_prebilled) = (vec![CheckPart::Due; parts], is_prebilled);
-        for pick in &others {
-            let line = self.take(*pick, pick.0)?;
-            let other = self.destination(to, line.id.seed());
-            other.lines.push(line);
-            reprice(&mut other.lines);
-        }
-        if !others.is_empty() {
-            reprice(&mut self.check_mut(id)?.lines);
-        }
-        Some(())
-    }
-
-    /// Leaves `count` portions in a line, and makes another line of the rest.
-    fn split_surplus(&mut self, id: LineId, count: u32) -> Option<()> {
-        let (_, check, line) = self.line(id)?;
-        let check = check.id;
-        let surplus = line.count.checked_sub(count).filter(|surplus| *surplus > 0)?;
-        // A line's count never grows, so no two splits get one name.
-        let split = LineId { piece: derived(id.seed(), line.count).as_u64_pair().0, ..id };
-        let rest = self.take((id, surplus), split)?;
-        self.check_mut(check)?.lines.push(rest);
-        Some(())
-    }
-
-    /// The lines leave with the last part, wherever they are by then.
-    fn pay(&mut self, CheckPayment { hold, sold, .. }: &CheckPayment) -> Option<OrderIncident> {
-        let amount = sold.iter().map(|sold| sold.amount).sum();
-        let overpaid = OrderIncident { amount, ..OrderIncident::new(IncidentKind::Overpaid, hold.head.place()) };
-        if hold.parts > 1 {
-            let check = self.check_mut(hold.check).filter(|check| check.parts.len() == hold.parts);
-            let Some(check) =
-                check.filter(|check| check.parts.get(hold.part).is_some_and(|part| *part != CheckPart::Paid))
-            else {
-                self.change(&OrderEvent::Released(hold.receipt), 0);
-                return Some(overpaid);
-            };
-            check.parts[hold.part] = CheckPart::Paid;
-            if check.parts.iter().any(|part| *part != CheckPart::Paid) {
-                // The later parts are made from the check as it is now, so they will not show what this one paid for.
-                let owed = portions(&check.picks());
-                let is_owed = |(origin, count): (&Uuid, &u32)| owed.get(origin) >= Some(count);
-                return (!portions(&hold.lines).iter().all(is_owed)).then_some(overpaid);
-            }
-        }
-        let found = self.trace(&hold.lines, |check| check.id == hold.check || !check.has_money());
-        let mut places = vec![(hold.head.id, hold.check)];
-        for pick in &found {
-            places.extend(self.line(pick.0).map(|(order, check, _)| (order.head.id, check.id)));
-            self.take(*pick, pick.0);
-        }
-        for (order, check) in places {
-            if let Some(check) = self.check_mut(check).filter(|check| check.id == hold.check || !check.has_money()) {
-                (check.parts, check.is_prebilled) = (Vec::new(), false);
-            }
-            self.order_mut(order).into_iter().for_each(|order| order.drop_if_empty(check));
-            self.remove_if_empty(order);
-        }
-        (portions(&found) != portions(&hold.lines)).then_some(overpaid)
     }
 
     fn remove_if_empty(&mut self, id: OrderId) {
@@ -409,7 +353,8 @@ impl Check {
     /// Also ends the claims on it, whose tills are then refused their payment; but never once money was taken.
     fn unlock(&mut self) {
         if !self.has_money() {
-            (self.parts, self.is_prebilled) = (Vec::new(), false);
+            self.parts = Vec::new();
+            self.is_prebilled = false;
         }
     }
 

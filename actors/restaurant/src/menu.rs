@@ -26,7 +26,7 @@ const CHOSEN_MAX: usize = 40;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Menu {
-    /// In the order of the entries, then by group and name.
+    /// Dishes are sorted by their entries, then by group and name.
     pub dishes: Vec<Dish>,
     pub groups: BTreeMap<String, ModifierGroup>,
     pub rooms: Vec<Room>,
@@ -63,7 +63,7 @@ pub struct DishChoice {
     pub dish: ItemCode,
     pub is_half: bool,
     pub modifiers: Vec<ChosenModifier>,
-    /// For the kitchen only.
+    /// Only the kitchen sees the note.
     pub note: String,
 }
 
@@ -154,7 +154,7 @@ impl Menu {
             let section = search_form(dish.section.as_deref().unwrap_or_default());
             let has_words = wanted.split(' ').all(|word| name.contains(word) || section.contains(word));
             // "tea" means the tea before the steak.
-            let begins_words = wanted.split(' ').all(|word| name.split(' ').any(|it| it.starts_with(word)));
+            let begins_words = wanted.split(' ').all(|word| name.split(' ').any(|part| part.starts_with(word)));
             [dish.code.0.to_lowercase() == wanted, name == wanted, name.starts_with(&wanted), begins_words, has_words]
                 .iter()
                 .position(|is| *is)
@@ -237,7 +237,7 @@ impl Menu {
 }
 
 impl ModifierGroup {
-    /// "choose 1", "0 to 3, 1 free". `l10n` are those of [`crate::words`].
+    /// "choose 1", "0 to 3, 1 free". `l10n` must come from [`crate::localizer`].
     pub fn rule(&self, l10n: &Localizer) -> String {
         let key = if self.least == self.most { "group-exactly" } else { "group-between" };
         let rule = l10n.tr_with(key, [("least", self.least.into()), ("most", self.most.into())]);

@@ -42,7 +42,7 @@ pub struct PublishedMenu {
     pub for_earlier_tills: EarlierMenu,
     /// Items that an entry names, but that cannot be ordered or did not fit.
     pub left_out: Vec<String>,
-    /// Of this store.
+    /// These are the rules of this store.
     pub tax: TaxRules,
 }
 
@@ -57,21 +57,27 @@ pub(crate) struct MenuPorts {
     pub(crate) published: watch::Sender<Arc<PublishedMenu>>,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct CatalogueHead {
+    generation: u64,
+    version: u64,
+}
+
 pub struct MenuKeeper {
     ports: MenuPorts,
     setup: RestaurantSetup,
     /// Those that an entry names, by code.
     items: BTreeMap<String, Item>,
-    /// The generation and the version of the catalogue that `items` are of; `None` if they must be read anew.
-    read: Option<(u64, u64)>,
+    /// `items` are up to date with this state of the catalogue. It is `None` if they must be read anew.
+    read: Option<CatalogueHead>,
     tax: TaxRules,
 }
 
 /// Replace the set-up, which has passed [`RestaurantSetup::check`].
 ///
-/// Sender: a page. Answer: none, once the menu is published; an error is a sentence. Repeat: yes.
+/// Sender: a page. Answer: none, once the menu is published. Repeat: yes.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<(), String>")]
+#[rtype(result = "Result<(), DbErr>")]
 pub struct PutSetup(pub RestaurantSetup);
 
 /// Sender: its own task. Answer: none. Repeat: yes.
@@ -94,21 +100,21 @@ impl MenuKeeper {
             self.publish();
         }
         let catalogue = &self.ports.catalogue;
-        let now = (catalogue.generation(), catalogue.head(ITEMS).await?);
+        let now = CatalogueHead { generation: catalogue.generation(), version: catalogue.head(ITEMS).await? };
         let mut after = match self.read.take() {
             Some(read) if read == now => {
                 self.read = Some(read);
                 return Ok(());
             }
-            Some((generation, version)) if generation == now.0 && self.items.len() <= DISHES_MAX => version,
+            Some(read) if read.generation == now.generation && self.items.len() <= DISHES_MAX => read.version,
             _ => {
                 self.items.clear();
                 0
             }
         };
-        while after < now.1 && !self.setup.entries.is_empty() {
+        while after < now.version && !self.setup.entries.is_empty() {
             let changes = catalogue.changes(ITEMS, after, PAGE_ROWS).await?;
-            after = changes.last().map_or(now.1, |last| last.version);
+            after = changes.last().map_or(now.version, |last| last.version);
             for change in changes {
                 self.items.remove(&change.key);
                 let item = from_body::<Item>(&change.body)
@@ -160,7 +166,8 @@ impl Actor for MenuKeeper {
     }
 
     fn observe(&self) -> Value {
-        json!({ "dishes": self.ports.published.borrow().menu.dishes.len(), "catalogue": self.read.map(|(_, it)| it) })
+        let dishes = self.ports.published.borrow().menu.dishes.len();
+        json!({ "dishes": dishes, "catalogue": self.read.map(|read| read.version) })
     }
 }
 
@@ -173,11 +180,12 @@ impl Handle<Refresh> for MenuKeeper {
 }
 
 impl Handle<PutSetup> for MenuKeeper {
-    async fn handle(&mut self, PutSetup(setup): PutSetup, _: &Scope<MenuKeeper>) -> Result<(), String> {
+    async fn handle(&mut self, PutSetup(setup): PutSetup, _: &Scope<MenuKeeper>) -> Result<(), DbErr> {
         let mut batch = WriteBatch::default();
         batch.put(RowKind::Setup, ONLY, &setup);
-        self.ports.store.commit(batch).await.map_err(|error| error.to_string())?;
-        (self.setup, self.read) = (setup, None);
-        self.refresh().await.map_err(|error| error.to_string())
+        self.ports.store.commit(batch).await?;
+        self.setup = setup;
+        self.read = None;
+        self.refresh().await
     }
 }

@@ -1,6 +1,7 @@
 //! Orders, their checks and their lines. Stored and sent as they are: fields may only be added, with defaults.
 
 use std::collections::BTreeMap;
+use std::str::FromStr;
 
 use chrono::{DateTime, FixedOffset, NaiveDateTime};
 use derive_more::Display;
@@ -17,6 +18,14 @@ use crate::setup::ServiceCharge;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Display)]
 pub struct OrderId(pub Uuid);
 
+impl FromStr for OrderId {
+    type Err = uuid::Error;
+
+    fn from_str(text: &str) -> Result<OrderId, uuid::Error> {
+        text.parse().map(OrderId)
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Display)]
 pub struct CheckId(pub Uuid);
 
@@ -30,6 +39,12 @@ pub struct LineId {
 }
 
 impl LineId {
+    /// Names portions that are split off this line. `unique` must differ for each split.
+    pub(crate) fn split(self, unique: Uuid) -> LineId {
+        let (piece, _) = unique.as_u64_pair();
+        LineId { piece, ..self }
+    }
+
     /// Unique to the line.
     pub(crate) fn seed(self) -> Uuid {
         derived(self.origin, self.piece)
@@ -39,7 +54,7 @@ impl LineId {
 /// A line and a number of its portions.
 pub type LinePick = (LineId, u32);
 
-/// By origin.
+/// Adds up the portions by the origins of their lines.
 pub(crate) fn portions(picks: &[LinePick]) -> BTreeMap<Uuid, u32> {
     let mut portions = BTreeMap::new();
     picks.iter().for_each(|(line, count)| *portions.entry(line.origin).or_default() += count);
@@ -94,7 +109,7 @@ pub struct Order {
 pub struct Check {
     pub id: CheckId,
     pub lines: Vec<OrderLine>,
-    /// For lines that are added from now on.
+    /// Lines that are added from now on get these terms.
     pub terms: LineTerms,
     /// The equal parts in which it is paid, usually one. While there are any, it is locked.
     pub parts: Vec<CheckPart>,
@@ -105,7 +120,7 @@ pub struct Check {
 /// Each line has its own, so that it costs the same wherever it is moved.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LineTerms {
-    /// Of a per cent.
+    /// The unit is a hundredth of a per cent.
     pub discount_hundredths: u32,
     pub service: Option<ServiceCharge>,
 }
@@ -134,7 +149,7 @@ pub struct Portion {
     pub code: ItemCode,
     pub name: String,
     pub modifiers: Vec<String>,
-    /// With its modifiers.
+    /// The price includes the modifiers.
     pub price: Money,
     pub is_half: bool,
     pub vat: VatRate,
@@ -253,7 +268,7 @@ impl Check {
         !self.parts.is_empty()
     }
 
-    /// With the service charge.
+    /// The total includes the service charge.
     pub fn total(&self) -> Money {
         self.lines.iter().map(|line| line.sums.amount + line.sums.service).sum()
     }
@@ -271,7 +286,7 @@ impl Check {
         self.lines.iter().filter(|line| line.count > 0).map(|line| (line.id, line.count)).collect()
     }
 
-    /// With the index of each part.
+    /// Returns each claim with the index of its part.
     pub fn claims(&self) -> impl Iterator<Item = (usize, PaymentClaim)> {
         self.parts.iter().enumerate().filter_map(|(index, part)| match part {
             CheckPart::Claimed(claim) => Some((index, *claim)),

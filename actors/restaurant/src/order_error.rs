@@ -17,7 +17,7 @@ pub enum OrderError {
     NoHalves(String),
     TooFewChosen(String, u32),
     TooManyChosen(String, u32),
-    /// With the number of portions left.
+    /// The number says how many portions are left.
     Stopped(String, u32),
     /// It must be from one to this.
     BadNumber(u32),
@@ -51,7 +51,7 @@ impl OrderError {
         word_of(self)
     }
 
-    /// `l10n` are those of [`crate::words`].
+    /// `l10n` must come from [`crate::localizer`].
     pub fn message(&self, l10n: &Localizer) -> String {
         use OrderError::*;
         let (name, number) = match self {

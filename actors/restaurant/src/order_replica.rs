@@ -23,7 +23,7 @@ use tokio::sync::watch;
 use uuid::Uuid;
 
 use crate::command::{CheckHold, DecideTicket, OrderCommand, OrderResult, Request};
-use crate::decide::{DecisionContext, decide};
+use crate::decide::{DecidedCommand, DecisionContext, decide};
 use crate::event::{OrderEvent, OrderFact};
 use crate::floor::{Floor, FloorCounts};
 use crate::kitchen::{KitchenView, OutgoingTickets};
@@ -35,6 +35,7 @@ use crate::view::RestaurantView;
 use crate::wire::version;
 pub use claims::{ClaimCheck, CurrentMenu, EndClaim, Holds, PinClaim};
 use payments::RecentPayment;
+use sync::SyncFailure;
 
 /// Months of a busy till's commands.
 const FACTS_MAX: u64 = 500_000;
@@ -57,11 +58,30 @@ pub(crate) struct OrderReplicaPorts {
     pub(crate) views: watch::Sender<Arc<RestaurantView>>,
 }
 
+#[derive(Clone)]
+struct VersionedMenu {
+    content: Arc<Menu>,
+    version: Uuid,
+}
+
+impl VersionedMenu {
+    fn new(content: Arc<Menu>) -> VersionedMenu {
+        VersionedMenu { version: version(&content), content }
+    }
+}
+
+/// Holds what only the server knows: the whole stop list, and the state of its print queue.
+#[derive(Clone)]
+struct ServerKnowledge {
+    counts: FloorCounts,
+    kitchen: KitchenView,
+}
+
 pub struct OrderReplica {
     ports: OrderReplicaPorts,
     /// Its stop list holds this till's shares.
     floor: Floor,
-    menu: (Arc<Menu>, Uuid),
+    menu: VersionedMenu,
     /// The last command that each till has stored, this one included.
     seen: BTreeMap<TillId, u64>,
     holds: BTreeMap<ReceiptId, CheckHold>,
@@ -69,15 +89,15 @@ pub struct OrderReplica {
     payments: Vec<RecentPayment>,
     /// How many facts wait.
     unsent: u64,
-    /// What only the server knows; `None` while the desk decides alone.
-    online: Option<(FloorCounts, KitchenView)>,
+    /// It is `None` while the desk decides alone.
+    online: Option<ServerKnowledge>,
     /// Lines added offline and not yet reported. No other till can have sent them to the kitchen.
     private: BTreeSet<LineId>,
-    /// For the till's own queue.
+    /// These tickets wait for the till's own print queue.
     outgoing: OutgoingTickets,
     /// The version of that queue's routes.
     routing: Uuid,
-    /// For the server's queue.
+    /// These decisions wait for the server's print queue.
     decisions: Vec<(KitchenTicketId, Decision)>,
 }
 
@@ -88,7 +108,7 @@ impl OrderReplica {
         let holds: Vec<CheckHold> = store.records(RowKind::Hold, None).await?;
         Ok(OrderReplica {
             floor: store.floor().await?,
-            menu: (Arc::new(menu.clone()), version(&menu)),
+            menu: VersionedMenu::new(Arc::new(menu)),
             seen: store.only(RowKind::Seen).await?,
             holds: holds.into_iter().map(|hold| (hold.receipt, hold)).collect(),
             payments: store.records(RowKind::Payment, None).await?.into_iter().map(RecentPayment::new).collect(),
@@ -105,41 +125,45 @@ impl OrderReplica {
     async fn run(&mut self, request: Request) -> OrderResult {
         let outcome = match self.ask_server(&request).await {
             Ok(outcome) => outcome,
-            Err(is_in_doubt) => self.decide_alone(&request, is_in_doubt).await,
+            Err(failure) => self.decide_alone(&request, failure).await,
         };
         self.publish();
         outcome
     }
 
-    /// `is_in_doubt`: the server may have carried the request out, and only its answer is missing.
-    async fn decide_alone(&mut self, request: &Request, is_in_doubt: bool) -> OrderResult {
+    /// Carries out a request without the server, and keeps its events for it.
+    async fn decide_alone(&mut self, request: &Request, failure: SyncFailure) -> OrderResult {
+        let is_in_doubt = failure == SyncFailure::InDoubt;
         let is_full = self.unsent >= FACTS_MAX || self.outgoing.is_full();
-        if is_full
-            && matches!(
-                request.command,
-                OrderCommand::Open { .. } | OrderCommand::Add { .. } | OrderCommand::Repeat { .. }
-            )
-        {
+        let orders_more = matches!(
+            request.command,
+            OrderCommand::Open { .. } | OrderCommand::Add { .. } | OrderCommand::Repeat { .. }
+        );
+        if is_full && orders_more {
             return Err(OrderError::Backlog);
         }
-        let menu = &self.menu.0;
+        let menu = &self.menu.content;
         let at = self.ports.clock.now();
         let till = Some(self.ports.till);
         let decided =
             decide(&self.floor, DecisionContext { menu, at, till, sequence: None, seen: &self.seen }, request);
-        let (fact, order) = decided.map_err(|refusal| if is_in_doubt { OrderError::NoAnswer } else { refusal })?;
+        let DecidedCommand { fact, order } =
+            decided.map_err(|refusal| if is_in_doubt { OrderError::NoAnswer } else { refusal })?;
         if fact.events.is_empty() {
             return Ok(order);
         }
         let mut floor = self.floor.clone();
         let mut batch = WriteBatch::default();
-        let tickets = self.tickets_of(&fact, is_in_doubt);
-        fact.events.iter().for_each(|event| drop(floor.apply(event, 0)));
+        let tickets = self.tickets_of(&fact, failure);
+        for event in &fact.events {
+            floor.apply(event, 0);
+        }
         batch.floor(&self.floor, &mut floor, Some(Uuid::nil()));
         batch.put(RowKind::Fact, fact.id, &fact);
         batch.tickets(&self.outgoing.delivered, &tickets);
         self.ports.store.commit(batch).await?;
-        (self.floor, self.unsent) = (floor, self.unsent + 1);
+        self.floor = floor;
+        self.unsent += 1;
         self.outgoing.delivered.clear();
         for event in &fact.events {
             match event {
@@ -156,7 +180,7 @@ impl OrderReplica {
     }
 
     /// A ticket is marked as a repeat if the server can have printed it too, for this till or for another (I-R3).
-    fn tickets_of(&self, fact: &OrderFact, is_in_doubt: bool) -> Vec<KitchenTicket> {
+    fn tickets_of(&self, fact: &OrderFact, failure: SyncFailure) -> Vec<KitchenTicket> {
         let is_known = |id: &KitchenTicketId| {
             fact.events.iter().any(|event| {
                 matches!(event, OrderEvent::Told { line, by: 1.., tickets, .. } if tickets.contains(id) && !self.private.contains(line))
@@ -164,7 +188,8 @@ impl OrderReplica {
         };
         let marked = |event: &OrderEvent| match event {
             OrderEvent::Ticketed(ticket) => {
-                Some(KitchenTicket { is_repeat: is_in_doubt || is_known(&ticket.id), ..KitchenTicket::clone(ticket) })
+                let is_repeat = failure == SyncFailure::InDoubt || is_known(&ticket.id);
+                Some(KitchenTicket { is_repeat, ..KitchenTicket::clone(ticket) })
             }
             _ => None,
         };
@@ -180,12 +205,14 @@ impl OrderReplica {
     }
 
     fn publish(&self) {
-        let (counts, kitchen) =
-            self.online.clone().unwrap_or_else(|| (self.floor.counts.clone(), self.outgoing.kitchen.clone()));
+        let ServerKnowledge { counts, kitchen } = match &self.online {
+            Some(known) => known.clone(),
+            None => ServerKnowledge { counts: self.floor.counts.clone(), kitchen: self.outgoing.kitchen.clone() },
+        };
         let floor = Floor { orders: self.floor.orders.clone(), counts };
         let view = RestaurantView {
             floor,
-            menu: self.menu.0.clone(),
+            menu: self.menu.content.clone(),
             kitchen,
             is_online: self.online.is_some(),
             unsent: self.unsent,

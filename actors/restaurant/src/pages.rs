@@ -9,7 +9,7 @@ mod stop_list;
 use uuid::Uuid;
 use web::forms::{FormData, text};
 use web::page::{AppState, Page};
-use web::rights::Right::{ServeGuests, SetUpRestaurant, ViewSales};
+use web::rights::{ServeGuests, SetUpRestaurant, ViewSales};
 use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, MenuGroup, MenuItem, Pages};
 use web::texts::Texts;

@@ -7,8 +7,8 @@ pub mod sales;
 
 use db::QueryExt;
 use sea_orm::{DatabaseConnection, FromQueryResult};
-use web::report::{ReportArguments, ReportError, ReportScope, ReportSet, ReportSpec};
-use web::rights::Right;
+use web::report::{ReportArguments, ReportError, ReportScope, ReportSet, ReportSpec, not_too_many};
+use web::rights::ViewSales;
 
 pub(crate) use log::note;
 
@@ -29,7 +29,7 @@ pub static REPORTS: ReportSet<DatabaseConnection> = ReportSet {
 };
 
 const fn restaurant_spec(name: &'static str) -> ReportSpec {
-    ReportSpec::new(name, &[Right::ViewSales], ReportScope::OwnStore)
+    ReportSpec::new(name, &[ViewSales], ReportScope::OwnStore)
 }
 
 /// Fills in `IN_PERIOD`. Sales count on the business day of their receipt, and the rest on the day of the calendar.
@@ -41,5 +41,5 @@ async fn in_period<R: FromQueryResult + 'static>(
     let select = format!("{select} LIMIT {}", ROWS_MAX + 1).replace("IN_PERIOD", "day BETWEEN $1 AND $2");
     let days = [arguments.first_day().to_string().into(), arguments.last_day().to_string().into()];
     let rows = db::sql(select, days).fetch_rows(database).await?;
-    if rows.len() > ROWS_MAX { Err(ReportError::TooLong { rows_max: ROWS_MAX }) } else { Ok(rows) }
+    not_too_many(rows, ROWS_MAX)
 }

@@ -59,7 +59,7 @@ pub(crate) struct RestaurantPorts {
 pub struct RestaurantServer {
     ports: RestaurantPorts,
     floor: Floor,
-    /// Of the last accepted command.
+    /// This is the number of the last accepted command.
     sequence: u64,
     seen: BTreeMap<TillId, u64>,
     outgoing: OutgoingTickets,
@@ -89,6 +89,14 @@ struct Answered(Vec<KitchenTicketId>, Result<DeliveryResponse, String>);
 #[rtype(result = "Result<(), DbErr>")]
 pub(crate) struct RedoFact(pub(crate) OrderFact);
 
+/// Says which print queue gets the kitchen tickets of a fact.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PrintedBy {
+    Server,
+    /// The tickets are in a till's own queue, and reach the server from there.
+    Till,
+}
+
 /// One transaction in the making.
 struct PendingCommit {
     floor: Floor,
@@ -102,8 +110,7 @@ struct PendingCommit {
 }
 
 impl PendingCommit {
-    /// `is_printed`: its tickets are in a till's own queue, and come from there.
-    fn accept(&mut self, fact: &OrderFact, outcome: &OrderResult, is_printed: bool, now_ms: i64) {
+    fn accept(&mut self, fact: &OrderFact, outcome: &OrderResult, printed_by: PrintedBy, now_ms: i64) {
         self.sequence += 1;
         self.version = Some(fact.id);
         self.facts.push(fact.clone());
@@ -111,7 +118,9 @@ impl PendingCommit {
         for event in &fact.events {
             let incidents = self.floor.apply(event, self.sequence);
             reports::note(&mut self.batch, fact, event, &incidents);
-            if let (OrderEvent::Ticketed(ticket), false) = (event, is_printed) {
+            if let OrderEvent::Ticketed(ticket) = event
+                && printed_by == PrintedBy::Server
+            {
                 self.tickets.push(KitchenTicket::clone(ticket));
             }
         }
@@ -121,16 +130,15 @@ impl PendingCommit {
 impl RestaurantServer {
     pub(crate) async fn open(ports: RestaurantPorts) -> Result<RestaurantServer, StartError> {
         let store = &ports.store;
-        let loaded = async {
-            Ok((store.floor().await?, store.last_sequence().await?, store.records(RowKind::Ticket, None).await?))
-        };
-        let (floor, sequence, tickets) = loaded.await.map_err(|error: DbErr| StartError::new(error))?;
+        let floor = store.floor().await.map_err(StartError::new)?;
+        let sequence = store.last_sequence().await.map_err(StartError::new)?;
+        let tickets = store.records(RowKind::Ticket, None).await.map_err(StartError::new)?;
         let seen = BTreeMap::new();
         let outgoing = OutgoingTickets::of(tickets);
         Ok(RestaurantServer { ports, floor, sequence, seen, outgoing, routing: None, to_print: Notifier::new() })
     }
 
-    fn change(&self) -> PendingCommit {
+    fn begin_commit(&self) -> PendingCommit {
         PendingCommit {
             floor: self.floor.clone(),
             sequence: self.sequence,
@@ -162,10 +170,10 @@ impl RestaurantServer {
         let now_ms = self.ports.clock.now_ms();
         for fact in facts {
             if !matches!(self.ports.store.outcome(fact.id).await?, Some(Ok(_))) {
-                change.accept(fact, &Ok(None), true, now_ms);
+                change.accept(fact, &Ok(None), PrintedBy::Till, now_ms);
                 let cancellations = catch_up(&change.floor, self.context(change, &menu, None), fact);
                 if !cancellations.events.is_empty() {
-                    change.accept(&cancellations, &Ok(None), false, now_ms);
+                    change.accept(&cancellations, &Ok(None), PrintedBy::Server, now_ms);
                 }
             }
         }
@@ -189,9 +197,9 @@ impl RestaurantServer {
             }
             _ => decide(&change.floor, self.context(change, &menu, till), request),
         };
-        let outcome = decided.as_ref().map(|(_, order)| *order).map_err(OrderError::clone);
+        let outcome = decided.as_ref().map(|accepted| accepted.order).map_err(OrderError::clone);
         match decided {
-            Ok((fact, _)) => change.accept(&fact, &outcome, false, now_ms),
+            Ok(accepted) => change.accept(&accepted.fact, &outcome, PrintedBy::Server, now_ms),
             // Remembered, so that a late copy is not accepted after the waiter has been told no.
             Err(_) => change.batch.command(request.id, None, now_ms, &outcome),
         }
@@ -202,13 +210,14 @@ impl RestaurantServer {
         &mut self,
         PendingCommit { mut floor, sequence, tickets, mut batch, version, facts }: PendingCommit,
     ) -> Result<(), DbErr> {
-        if batch.0.is_empty() && tickets.is_empty() {
+        if batch.is_empty() && tickets.is_empty() {
             return Ok(());
         }
         batch.floor(&self.floor, &mut floor, version);
         batch.tickets(&self.outgoing.delivered, &tickets);
         self.ports.store.commit(batch).await.inspect_err(|error| tracing::error!(%error, "orders cannot be stored"))?;
-        (self.floor, self.sequence) = (floor, sequence);
+        self.floor = floor;
+        self.sequence = sequence;
         self.outgoing.delivered.clear();
         for fact in &facts {
             self.ports.trail.note(TrailAction::unlisted(Redo::step(REDO, fact)));
@@ -258,7 +267,11 @@ impl RestaurantServer {
                 .filter(|id| self.floor.orders.get(id).filter(is_shown).is_none())
                 .copied()
                 .collect(),
-            routing: self.routing.as_ref().filter(|(_, version)| *version != report.routing).map(|(it, _)| it.clone()),
+            routing: self
+                .routing
+                .as_ref()
+                .filter(|(_, version)| *version != report.routing)
+                .map(|(routing, _)| routing.clone()),
             counts: self.floor.counts.clone(),
             seen: self.seen.clone(),
             kitchen: self.outgoing.kitchen.clone(),
@@ -304,7 +317,7 @@ impl Actor for RestaurantServer {
 
 impl Handle<Request> for RestaurantServer {
     async fn handle(&mut self, request: Request, _: &Scope<RestaurantServer>) -> OrderResult {
-        let mut change = self.change();
+        let mut change = self.begin_commit();
         let outcome = self.take_request(&mut change, &request, None).await?;
         self.commit(change).await?;
         outcome
@@ -317,10 +330,12 @@ impl Handle<FromTill> for RestaurantServer {
         FromTill(till, mut report): FromTill,
         _: &Scope<RestaurantServer>,
     ) -> Result<OrderSyncResponse, OrderError> {
-        let mut change = self.change();
+        let mut change = self.begin_commit();
         self.take_facts(&mut change, &report.facts).await?;
         let has_tickets = !self.outgoing.is_full();
-        change.tickets.extend(std::mem::take(&mut report.tickets).into_iter().filter(|_| has_tickets));
+        if has_tickets {
+            change.tickets.append(&mut report.tickets);
+        }
         let mut outcome = None;
         if let Some(request) = &report.request {
             outcome = Some(if !report.has_named_taxes && self.claims_hidden_check(&change.floor, request) {
@@ -349,8 +364,8 @@ impl Handle<RedoFact> for RestaurantServer {
         if matches!(self.ports.store.outcome(fact.id).await?, Some(Ok(_))) {
             return Ok(());
         }
-        let mut change = self.change();
-        change.accept(&fact, &Ok(None), false, self.ports.clock.now_ms());
+        let mut change = self.begin_commit();
+        change.accept(&fact, &Ok(None), PrintedBy::Server, self.ports.clock.now_ms());
         // The print server drops the tickets that it knows. Any other may or may not have reached the kitchen.
         change.tickets.iter_mut().for_each(|ticket| ticket.is_repeat = true);
         // The trail has it already.
@@ -367,7 +382,9 @@ impl Handle<NextDelivery> for RestaurantServer {
 
 impl Handle<Answered> for RestaurantServer {
     async fn handle(&mut self, Answered(offered, answer): Answered, _: &Scope<RestaurantServer>) -> bool {
-        if let (Err(error), false) = (&answer, self.outgoing.kitchen.is_silent) {
+        if let Err(error) = &answer
+            && !self.outgoing.kitchen.is_silent
+        {
             tracing::error!(error, "kitchen tickets cannot be handed to the print server");
         }
         let answer = answer.ok();

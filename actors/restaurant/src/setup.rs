@@ -17,7 +17,7 @@ const NAME_CHARS_MAX: usize = 60;
 /// What fits a tile of the till's screen.
 const TABLE_CHARS_MAX: usize = 10;
 pub const COURSE_MAX: u8 = 9;
-/// Of one group in one dish.
+/// A dish takes at most this many modifiers from one group.
 const CHOICES_MAX: u32 = 20;
 /// A combo, a dish in it, that dish's sauce.
 const DEPTH_MAX: usize = 3;
@@ -90,7 +90,7 @@ pub struct Room {
 /// The service charge that orders at tables begin with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ServiceCharge {
-    /// Of a per cent.
+    /// The unit is a hundredth of a per cent.
     pub hundredths: u32,
     pub vat: VatRate,
 }

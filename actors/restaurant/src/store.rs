@@ -27,7 +27,7 @@ pub(crate) const ONLY: &str = "";
 pub(crate) enum RowKind {
     Order,
     Counts,
-    /// For the print server.
+    /// A ticket waits here for the print server.
     Ticket,
     /// At the server.
     Setup,
@@ -54,6 +54,10 @@ fn decode<T: DeserializeOwned>(body: &[u8]) -> Result<T, DbErr> {
 pub(crate) struct WriteBatch(pub(crate) Vec<RawSql>);
 
 impl WriteBatch {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     pub(crate) fn put(&mut self, kind: RowKind, id: impl Display, record: &impl Serialize) {
         let text = "INSERT INTO record (kind, id, body) VALUES ($1, $2, $3) \
                     ON CONFLICT (kind, id) DO UPDATE SET body = excluded.body";
@@ -69,7 +73,9 @@ impl WriteBatch {
         before.orders.keys().filter(|id| !after.orders.contains_key(id)).for_each(|id| self.delete(RowKind::Order, id));
         for (id, order) in &mut after.orders {
             if !before.orders.get(id).is_some_and(|old| Arc::ptr_eq(old, order)) {
-                version.into_iter().for_each(|version| Arc::make_mut(order).version = version);
+                if let Some(version) = version {
+                    Arc::make_mut(order).version = version;
+                }
                 self.put(RowKind::Order, id, order);
             }
         }
@@ -144,7 +150,7 @@ impl OrderStore {
     /// # Panics
     /// If that is not certain: the actor is then rebuilt from what the database really holds.
     pub(crate) async fn commit(&self, batch: WriteBatch) -> Result<(), DbErr> {
-        if batch.0.is_empty() {
+        if batch.is_empty() {
             return Ok(());
         }
         let transaction = self.0.begin().await?;

@@ -35,7 +35,7 @@ pub struct RestaurantHandle {
     pub put_setup: ActorRef<PutSetup>,
     pub views: watch::Receiver<Arc<RestaurantView>>,
     pub menu: watch::Receiver<Arc<PublishedMenu>>,
-    /// For reports.
+    /// Reports read from here.
     pub reader: DatabaseConnection,
     pub clock: Clock,
 }

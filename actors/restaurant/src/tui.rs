@@ -62,6 +62,23 @@ enum AfterOpening {
     MoveThere(Vec<LinePick>),
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum WaiterMode {
+    List,
+    /// The first dish will open this order.
+    NewOrder,
+    Order(OrderId),
+}
+
+impl WaiterMode {
+    fn order(self) -> Option<OrderId> {
+        match self {
+            WaiterMode::Order(id) => Some(id),
+            WaiterMode::List | WaiterMode::NewOrder => None,
+        }
+    }
+}
+
 #[derive(Clone, Debug)]
 pub struct WaiterScreen {
     language: Language,
@@ -70,10 +87,9 @@ pub struct WaiterScreen {
     figures: ScreenFormats,
     /// The till is set to work by order numbers even if there are tables.
     is_counter: bool,
-    /// Which order is shown, and `None` within it for the one that the first dish will open. `None`: the list.
-    order: Option<Option<OrderId>>,
+    mode: WaiterMode,
     entry: InputLine,
-    /// In the list of orders.
+    /// This order is selected in the list.
     listed: Option<OrderId>,
     /// Among the rows of the order's checks; `None` is the last.
     row: Option<usize>,
@@ -81,7 +97,7 @@ pub struct WaiterScreen {
     paid_check: Option<CheckId>,
     /// Among the dishes that are shown, while the keys are in the menu.
     dish: Option<usize>,
-    /// For the dishes that are added next; 0 is the whole table.
+    /// The dishes that are added next go to this seat; 0 is the whole table.
     seat: u8,
     course: Option<u8>,
     dialog: Option<WaiterDialog>,
@@ -98,7 +114,7 @@ impl WaiterScreen {
             kitchen_texts,
             figures: ScreenFormats::new(language),
             is_counter,
-            order: None,
+            mode: WaiterMode::List,
             entry: InputLine::default(),
             listed: None,
             row: None,
@@ -122,27 +138,32 @@ impl WaiterScreen {
     }
 
     fn current_order<'a>(&self, view: &'a RestaurantView) -> Option<&'a Order> {
-        view.floor.orders.get(&self.order??).map(|order| &**order)
+        view.floor.orders.get(&self.mode.order()?).map(|order| &**order)
     }
 
-    fn show(&mut self, order: Option<Option<OrderId>>) {
-        self.listed = order.flatten().or(self.order.flatten());
-        (self.order, self.row, self.dish, self.seat, self.course) = (order, None, None, 0, None);
-        (self.dialog, self.wants_list) = (None, false);
+    fn show(&mut self, mode: WaiterMode) {
+        self.listed = mode.order().or(self.mode.order());
+        self.mode = mode;
+        self.row = None;
+        self.dish = None;
+        self.seat = 0;
+        self.course = None;
+        self.dialog = None;
+        self.wants_list = false;
         self.entry.clear();
     }
 
     /// Leaves an order that has been paid or merged, here or elsewhere.
     pub fn follow(&mut self, view: &RestaurantView) {
         self.paid_check.take_if(|paid| view.floor.check(*paid).is_none_or(|(_, check)| !check.is_locked()));
-        if self.order.flatten().is_some() && self.current_order(view).is_none() {
+        if self.mode.order().is_some() && self.current_order(view).is_none() {
             let typed = self.entry.take();
-            self.show(None);
+            self.show(WaiterMode::List);
             // At a counter the next order may be half typed by the time the last one is settled.
             self.entry.set(if self.is_counter(view) { &typed } else { "" });
         }
-        if self.order.is_none() && self.is_counter(view) && !self.wants_list && !view.menu.dishes.is_empty() {
-            self.order = Some(None);
+        if self.mode == WaiterMode::List && self.is_counter(view) && !self.wants_list && !view.menu.dishes.is_empty() {
+            self.mode = WaiterMode::NewOrder;
         }
     }
 
@@ -152,7 +173,7 @@ impl WaiterScreen {
         self.paid_check = is_undivided.then_some(check);
         let is_last = |order: &Order| order.checks.len() == 1 && order.checks[0].parts.len() <= 1;
         if self.current_order(view).is_some_and(|order| order.checks[0].id == check && is_last(order)) {
-            self.show(None);
+            self.show(WaiterMode::List);
         }
     }
 
@@ -172,7 +193,7 @@ impl WaiterScreen {
 
     /// Whether a barcode should be sold on the cashier's screen instead of being typed here.
     pub fn is_idle(&self) -> bool {
-        self.order.flatten().is_none() && !self.is_asking()
+        self.mode.order().is_none() && !self.is_asking()
     }
 
     pub fn is_asking(&self) -> bool {
@@ -201,7 +222,7 @@ impl WaiterScreen {
                 self.dish = None;
                 None
             }
-            (None, code) if self.order.is_some() => self.key_in_order(view, code),
+            (None, code) if self.mode != WaiterMode::List => self.key_in_order(view, code),
             (None, code) => self.key_in_list(view, code),
         }
     }
@@ -224,12 +245,12 @@ impl WaiterScreen {
         let orders = listed(view);
         let at = orders.iter().position(|order| Some(order.head.id) == self.listed).unwrap_or(0);
         match code {
-            KeyCode::Enter if self.entry.is_empty() => self.show(Some(Some(orders.get(at)?.head.id))),
+            KeyCode::Enter if self.entry.is_empty() => self.show(WaiterMode::Order(orders.get(at)?.head.id)),
             KeyCode::Enter => {
                 let typed = self.entry.take();
                 return self.go_to(view, typed.trim());
             }
-            KeyCode::Char('+') | KeyCode::F(2) => self.show(Some(None)),
+            KeyCode::Char('+') | KeyCode::F(2) => self.show(WaiterMode::NewOrder),
             KeyCode::Esc => self.wants_list = false,
             KeyCode::F(8) => return self.offer_more(view),
             code => match moved(at, orders.len(), code) {
@@ -244,10 +265,10 @@ impl WaiterScreen {
     fn go_to(&mut self, view: &RestaurantView, typed: &str) -> Option<WaiterEffect> {
         let table = view.menu.table(typed);
         let is_meant = |order: &&Order| {
-            table.map_or(order.head.number.to_string() == typed, |it| order.head.table.as_ref() == Some(it))
+            table.map_or(order.head.number.to_string() == typed, |name| order.head.table.as_ref() == Some(name))
         };
         match (listed(view).into_iter().find(is_meant), table) {
-            (Some(order), _) => self.show(Some(Some(order.head.id))),
+            (Some(order), _) => self.show(WaiterMode::Order(order.head.id)),
             (None, Some(table)) => return self.open(WaiterDialog::Ask(WaiterPrompt::NewGuests(table.clone()))),
             (None, None) => return self.refused(&OrderError::NoTable(typed.to_owned())),
         }
@@ -282,15 +303,15 @@ impl WaiterScreen {
                 return Some(WaiterEffect::Run(OrderCommand::Move { picks, to: MoveTarget::Order(order) }));
             }
             (_, Some(order), AfterOpening::Add(wish)) => {
-                self.order = Some(Some(order));
+                self.mode = WaiterMode::Order(order);
                 return self.add(view, wish);
             }
-            (_, Some(order), AfterOpening::Show) => self.show(Some(Some(order))),
+            (_, Some(order), AfterOpening::Show) => self.show(WaiterMode::Order(order)),
             (OrderCommand::Add { .. } | OrderCommand::Repeat { .. }, ..) => self.select_newest(view),
             (OrderCommand::Send { .. } | OrderCommand::Fire { .. }, ..) => self.tell("done-sent"),
             (OrderCommand::Transfer { table, .. }, ..) => {
                 let there = view.menu.table(table).and_then(|table| view.floor.at_table(table).next());
-                self.show(there.map(|order| Some(order.head.id)));
+                self.show(there.map_or(WaiterMode::List, |order| WaiterMode::Order(order.head.id)));
                 self.tell("done-moved");
             }
             (OrderCommand::PreBill { check, .. }, ..) => {

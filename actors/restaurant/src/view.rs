@@ -43,7 +43,7 @@ impl KitchenStatus {
         ["ready", "has", "probably", "held", "on-its-way", "new", "lacks"][self as usize]
     }
 
-    /// `l10n` are those of [`crate::words`].
+    /// `l10n` must come from [`crate::localizer`].
     pub fn message(self, l10n: &Localizer) -> String {
         l10n.tr(&format!("light-{}", self.name()))
     }

@@ -6,8 +6,9 @@ use domain::money::Money;
 
 use super::{DecisionDraft, GUESTS_MAX, require_number, require_open, require_reason, require_text};
 use crate::event::{Destination, IncidentKind, LineLabel, OrderEvent, OrderIncident};
+use crate::floor::FoundLine;
 use crate::menu::DishChoice;
-use crate::order::{Check, LineId, LinePick, LineSums, LineTerms, Order, OrderId, OrderLine, Portion};
+use crate::order::{LineId, LinePick, LineSums, LineTerms, OrderId, OrderLine, Portion};
 use crate::order_error::OrderError;
 use crate::setup::COURSE_MAX;
 
@@ -42,7 +43,7 @@ impl DecisionDraft<'_> {
     }
 
     pub(super) fn repeat(&mut self, line: LineId, count: u32) -> Result<(), OrderError> {
-        let (order, check, line) = self.floor.line(line).ok_or(OrderError::Changed)?;
+        let FoundLine { order, check, line } = self.floor.line(line).ok_or(OrderError::Changed)?;
         self.add_portions(self.destination(order, Some(check.id)), line.portion.clone(), count, line.seat, line.course)
     }
 
@@ -84,20 +85,23 @@ impl DecisionDraft<'_> {
         if fits { Ok(()) } else { Err(OrderError::OrderFull) }
     }
 
-    /// A line that may be changed and has at least that many portions.
-    pub(super) fn picked(&self, (id, count): LinePick) -> Result<(&Order, &Check, &OrderLine), OrderError> {
-        let found =
-            self.floor.line(id).filter(|(.., line)| (1..=line.count).contains(&count)).ok_or(OrderError::Changed)?;
-        require_open(found.1).map(|()| found)
+    /// Finds a line that may be changed and has at least that many portions.
+    pub(super) fn picked(&self, (id, count): LinePick) -> Result<FoundLine<'_>, OrderError> {
+        let found = self.floor.line(id).ok_or(OrderError::Changed)?;
+        if !(1..=found.line.count).contains(&count) {
+            return Err(OrderError::Changed);
+        }
+        require_open(found.check)?;
+        Ok(found)
     }
 
-    pub(super) fn void(&mut self, picks: &[LinePick], reason: &str, is_wasted: bool) -> Result<(), OrderError> {
+    /// Portions that the kitchen already has are noted as an incident of this kind.
+    pub(super) fn void(&mut self, picks: &[LinePick], reason: &str, kind: IncidentKind) -> Result<(), OrderError> {
         for &(id, count) in picks {
-            let (order, _, line) = self.picked((id, count))?;
+            let FoundLine { order, line, .. } = self.picked((id, count))?;
             let about = LineLabel::of(&order.head, line);
             if line.sent > 0 {
                 require_reason(reason)?;
-                let kind = if is_wasted { IncidentKind::Waste } else { IncidentKind::Void };
                 let amount = Money::from_minor(line.portion.price.minor() * i64::from(count));
                 self.push(OrderEvent::Noted(OrderIncident {
                     amount,

@@ -7,17 +7,18 @@ use messages::v1::kitchen::OrderKind;
 use super::{DecisionDraft, GUESTS_MAX, require_open};
 use crate::command::MoveTarget;
 use crate::event::{Destination, OrderEvent};
-use crate::order::{CheckId, LineId, LinePick, OrderId, OrderLine, derived};
+use crate::floor::FoundLine;
+use crate::order::{CheckId, LinePick, OrderId, OrderLine, derived};
 use crate::order_error::OrderError;
 
 impl DecisionDraft<'_> {
     fn relocate(&mut self, picks: &[LinePick], to: &Destination, seats: u8) -> Result<(), OrderError> {
         self.require_own(self.order(to.head.id)?)?;
         for &pick in picks {
-            let (order, check, _) = self.picked(pick)?;
+            let FoundLine { order, check, line } = self.picked(pick)?;
             self.require_own(order)?;
             if check.id != to.check {
-                let split = LineId { piece: derived(self.fact.id, self.fact.events.len()).as_u64_pair().0, ..pick.0 };
+                let split = line.id.split(derived(self.fact.id, self.fact.events.len()));
                 self.push(OrderEvent::Moved { pick, split, to: to.clone(), seats });
             }
         }
@@ -25,7 +26,7 @@ impl DecisionDraft<'_> {
     }
 
     pub(super) fn move_lines(&mut self, picks: &[LinePick], target: MoveTarget) -> Result<(), OrderError> {
-        let (order, check, _) = self.picked(*picks.first().ok_or(OrderError::EmptyCheck)?)?;
+        let FoundLine { order, check, .. } = self.picked(*picks.first().ok_or(OrderError::EmptyCheck)?)?;
         let from = order.head.id;
         let place = order.head.place();
         let to = match target {
@@ -40,7 +41,8 @@ impl DecisionDraft<'_> {
             }
             MoveTarget::Order(id) => self.destination(self.order(id)?, None),
         };
-        let lines: Vec<OrderLine> = picks.iter().filter_map(|(id, _)| Some(self.floor.line(*id)?.2.clone())).collect();
+        let lines: Vec<OrderLine> =
+            picks.iter().filter_map(|(id, _)| Some(self.floor.line(*id)?.line.clone())).collect();
         self.relocate(picks, &to, 0)?;
         if from == to.head.id { Ok(()) } else { self.notify(to.head.id, &place, &lines) }
     }

@@ -11,6 +11,7 @@ use super::{DecisionDraft, require_number, require_open, require_reason, require
 use crate::bill;
 use crate::command::CheckPayment;
 use crate::event::{Destination, IncidentKind, OrderEvent, OrderIncident};
+use crate::floor::FoundClaim;
 use crate::order::{Check, CheckId, CheckPart, Order, PaymentClaim};
 use crate::order_error::OrderError;
 
@@ -24,7 +25,8 @@ impl DecisionDraft<'_> {
 
     /// Changes what a check costs, and notes by how much it became cheaper.
     fn cheapen(&mut self, id: CheckId, event: OrderEvent, kind: IncidentKind, reason: &str) -> Result<(), OrderError> {
-        let before = self.check(id)?.1.total();
+        let (_, check) = self.check(id)?;
+        let before = check.total();
         self.push(event);
         let (order, check) = self.check(id)?;
         let amount = before - check.total();
@@ -34,7 +36,8 @@ impl DecisionDraft<'_> {
     }
 
     pub(super) fn discount(&mut self, check: CheckId, hundredths: u32, reason: &str) -> Result<(), OrderError> {
-        require_open(self.own_check(check)?.1)?;
+        let (_, discounted) = self.own_check(check)?;
+        require_open(discounted)?;
         require_text(reason)?;
         if hundredths > 10_000 {
             return Err(OrderError::BadNumber(100));
@@ -43,14 +46,17 @@ impl DecisionDraft<'_> {
         self.cheapen(check, OrderEvent::Discounted { check, hundredths }, IncidentKind::Discount, reason.trim_end())
     }
 
-    pub(super) fn service(&mut self, id: CheckId, is_charged: bool, reason: &str) -> Result<(), OrderError> {
-        let check = self.own_check(id)?.1;
-        if is_charged {
-            require_open(check)?;
-            self.push(OrderEvent::Charged { check: id, service: self.context.menu.service });
-            return Ok(());
-        }
-        require_unpaid(check).and(require_reason(reason))?;
+    pub(super) fn charge_service(&mut self, id: CheckId) -> Result<(), OrderError> {
+        let (_, check) = self.own_check(id)?;
+        require_open(check)?;
+        self.push(OrderEvent::Charged { check: id, service: self.context.menu.service });
+        Ok(())
+    }
+
+    pub(super) fn waive_service(&mut self, id: CheckId, reason: &str) -> Result<(), OrderError> {
+        let (_, check) = self.own_check(id)?;
+        require_unpaid(check)?;
+        require_reason(reason)?;
         self.cheapen(id, OrderEvent::Charged { check: id, service: None }, IncidentKind::ServiceRefused, reason)
     }
 
@@ -67,7 +73,7 @@ impl DecisionDraft<'_> {
 
     pub(super) fn pre_bill(&mut self, id: CheckId, parts: u8, print: Option<Language>) -> Result<(), OrderError> {
         require_number(parts.into(), PARTS_MAX)?;
-        let check = self.own_check(id)?.1;
+        let (_, check) = self.own_check(id)?;
         // Printing it once more changes nothing.
         if check.parts.len() != usize::from(parts) || !check.is_prebilled {
             require_unpaid(check)?;
@@ -106,10 +112,12 @@ impl DecisionDraft<'_> {
 
     pub(super) fn claim(&mut self, id: CheckId, index: usize, receipt: ReceiptId) -> Result<(), OrderError> {
         let till = self.context.till.ok_or(OrderError::Changed)?;
-        if !self.own_check(id)?.1.is_locked() {
+        let (_, check) = self.own_check(id)?;
+        if !check.is_locked() {
             self.lock(id, 1, false)?;
         }
-        match self.check(id)?.1.parts.get(index) {
+        let (_, check) = self.check(id)?;
+        match check.parts.get(index) {
             Some(CheckPart::Due) => {}
             Some(CheckPart::Claimed(claim)) if claim.receipt == receipt => return Ok(()),
             Some(CheckPart::Claimed(claim)) => return Err(OrderError::BeingPaid(claim.till)),
@@ -121,7 +129,7 @@ impl DecisionDraft<'_> {
     }
 
     pub(super) fn pin(&mut self, receipt: ReceiptId) -> Result<(), OrderError> {
-        let (order, check, index, claim) = self.floor.claim(receipt).ok_or(OrderError::ClaimLost)?;
+        let FoundClaim { order, check, part: index, claim } = self.floor.claim(receipt).ok_or(OrderError::ClaimLost)?;
         if !claim.is_pinned {
             let former = order.former_homes.iter().map(|(till, since)| (*till, *since));
             self.require_seen(former.chain(order.head.home.map(|home| (home, claim.since))))?;

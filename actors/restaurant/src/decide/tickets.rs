@@ -93,8 +93,8 @@ impl DecisionDraft<'_> {
 
 /// Equal items are one row, but a cancellation never hides in an order.
 fn add(items: &mut Vec<TicketItem>, item: TicketItem) {
-    let is_same = |it: &&mut TicketItem| {
-        (it.count > 0) == (item.count > 0) && **it == TicketItem { count: it.count, ..item.clone() }
+    let is_same = |other: &&mut TicketItem| {
+        (other.count > 0) == (item.count > 0) && **other == TicketItem { count: other.count, ..item.clone() }
     };
     match items.iter_mut().find(is_same) {
         Some(same) => same.count += item.count,

@@ -9,6 +9,7 @@ use runtime::actor::{Handle, Scope};
 
 use super::OrderReplica;
 use crate::command::{CheckHold, CheckPayment, OrderCommand, Request, SoldDish};
+use crate::floor::FoundClaim;
 use crate::menu::Menu;
 use crate::order::{Check, CheckId, portions};
 use crate::order_error::OrderError;
@@ -92,9 +93,10 @@ impl Handle<ClaimCheck> for OrderReplica {
         if self.online.is_some() && self.floor.check(check).is_none() {
             self.sync().await;
         }
-        let part = self.floor.check(check).ok_or(OrderError::Changed)?.1.next_part();
+        let (_, unclaimed) = self.floor.check(check).ok_or(OrderError::Changed)?;
+        let part = unclaimed.next_part();
         self.run(Request::new("", OrderCommand::Claim { check, part, receipt })).await?;
-        let (order, check, part, _) = self.floor.claim(receipt).ok_or(OrderError::Changed)?;
+        let FoundClaim { order, check, part, .. } = self.floor.claim(receipt).ok_or(OrderError::Changed)?;
         let head = order.head.clone();
         let check = check.clone();
         let hold = CheckHold {
@@ -118,8 +120,8 @@ impl Handle<PinClaim> for OrderReplica {
             return Ok(());
         }
         // The receipt may have been made from an old copy, before the server was back.
-        let (_, check, ..) = self.floor.claim(receipt).ok_or(OrderError::ClaimLost)?;
-        if (portions(&check.picks()), check.parts.len()) != (portions(&hold.lines), hold.parts) {
+        let FoundClaim { check, .. } = self.floor.claim(receipt).ok_or(OrderError::ClaimLost)?;
+        if portions(&check.picks()) != portions(&hold.lines) || check.parts.len() != hold.parts {
             return Err(OrderError::ClaimLost);
         }
         self.hold(receipt, Some(CheckHold { is_pinned: true, ..hold })).await
@@ -162,6 +164,6 @@ impl Handle<Holds> for OrderReplica {
 
 impl Handle<CurrentMenu> for OrderReplica {
     async fn handle(&mut self, _: CurrentMenu, _: &Scope<OrderReplica>) -> Arc<Menu> {
-        self.menu.0.clone()
+        self.menu.content.clone()
     }
 }

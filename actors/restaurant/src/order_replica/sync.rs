@@ -1,6 +1,5 @@
 //! How a desk talks to its server: facts and its own tickets go up, changed orders come down.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use actix::Message;
@@ -8,8 +7,9 @@ use link::requests::{self, EncodedBody, Question, RequestError, Undecoded, decod
 use link::uplink::ASK_TIMEOUT;
 use messages::v1::kitchen::{HandOver, KitchenTicket, KitchenTicketId, SetRouting};
 use runtime::actor::{Handle, Scope};
+use sea_orm::DbErr;
 
-use super::OrderReplica;
+use super::{OrderReplica, ServerKnowledge, VersionedMenu};
 use crate::command::{OrderResult, Request};
 use crate::event::OrderFact;
 use crate::floor::Floor;
@@ -19,7 +19,7 @@ use crate::wire::{OrderSyncRequest, OrderSyncResponse, OrdersRpc, fitting, versi
 /// Other waiters' changes and the kitchen's light are at most this old.
 const SYNC_INTERVAL: Duration = Duration::from_millis(400);
 const FACTS_AT_ONCE: i64 = 50;
-/// Of requests in a row. A longer backlog goes on with the next tick, so that the waiter gets a turn.
+/// This limits the requests in a row. A longer backlog waits for the next tick, so that the waiter gets a turn.
 const ROUNDS_MAX: usize = 20;
 
 /// Sender: its own task, which says whether the server seems to be there. Answer: whether the desk is online now.
@@ -29,8 +29,14 @@ struct Tick {
     is_reachable: bool,
 }
 
-/// An exchange failed; true if the server may have got the report.
-type InDoubt = bool;
+/// Says how far a request got that the server has not answered.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum SyncFailure {
+    /// The server cannot have received it.
+    NotSent,
+    /// The server may have carried it out, and only the answer is missing.
+    InDoubt,
+}
 
 impl OrderReplica {
     pub(super) fn run_sync(&self, scope: &Scope<OrderReplica>) {
@@ -50,15 +56,14 @@ impl OrderReplica {
         });
     }
 
-    /// The server's decision, if the desk is online and stays so.
-    pub(super) async fn ask_server(&mut self, request: &Request) -> Result<OrderResult, InDoubt> {
+    /// Returns the server's decision, if the desk is online and stays so.
+    pub(super) async fn ask_server(&mut self, request: &Request) -> Result<OrderResult, SyncFailure> {
         if self.online.is_none() {
-            return Err(false);
+            return Err(SyncFailure::NotSent);
         }
-        self.catch_up(OrderSyncRequest { request: Some(request.clone()), ..OrderSyncRequest::default() })
-            .await?
-            .outcome
-            .ok_or(true)
+        let report = OrderSyncRequest { request: Some(request.clone()), ..OrderSyncRequest::default() };
+        let response = self.catch_up(report).await?;
+        response.outcome.ok_or(SyncFailure::InDoubt)
     }
 
     pub(super) async fn sync(&mut self) {
@@ -82,13 +87,9 @@ impl OrderReplica {
                 return;
             }
             taken = tickets.iter().map(|ticket| ticket.id).collect();
-            let news = self
-                .catch_up(OrderSyncRequest {
-                    tickets,
-                    decisions: std::mem::take(&mut decisions),
-                    ..OrderSyncRequest::default()
-                })
-                .await;
+            let report =
+                OrderSyncRequest { tickets, decisions: std::mem::take(&mut decisions), ..OrderSyncRequest::default() };
+            let news = self.catch_up(report).await;
             if taken.is_empty() || !news.is_ok_and(|news| news.has_tickets) {
                 return;
             }
@@ -104,35 +105,41 @@ impl OrderReplica {
             return Vec::new();
         }
         self.outgoing.delivered.clear();
-        fitting(
-            self.ports.printing.hand_over.ask(HandOver { taken }).await.ok().and_then(Result::ok).unwrap_or_default(),
-        )
+        match self.ports.printing.hand_over.ask(HandOver { taken }).await {
+            Ok(Ok(tickets)) => fitting(tickets),
+            _ => Vec::new(),
+        }
     }
 
-    async fn send_facts(&mut self) -> Result<(), InDoubt> {
+    async fn send_facts(&mut self) -> Result<(), SyncFailure> {
         let facts: Vec<OrderFact> =
-            self.ports.store.records(RowKind::Fact, Some(FACTS_AT_ONCE)).await.map_err(|_| false)?;
+            self.ports.store.records(RowKind::Fact, Some(FACTS_AT_ONCE)).await.map_err(|_| SyncFailure::NotSent)?;
         let report = OrderSyncRequest { facts: fitting(facts), has_more: true, ..OrderSyncRequest::default() };
         let mut batch = WriteBatch::default();
         self.private.clear();
         self.exchange(&report).await?;
         report.facts.iter().for_each(|fact| batch.delete(RowKind::Fact, fact.id));
-        self.ports.store.commit(batch).await.map_err(|_| true)?;
+        self.ports.store.commit(batch).await.map_err(|_| SyncFailure::InDoubt)?;
         self.unsent = if report.facts.is_empty() { 0 } else { self.unsent.saturating_sub(report.facts.len() as u64) };
         Ok(())
     }
 
-    async fn exchange(&self, report: &OrderSyncRequest) -> Result<OrderSyncResponse, InDoubt> {
+    async fn exchange(&self, report: &OrderSyncRequest) -> Result<OrderSyncResponse, SyncFailure> {
         let asked = self.ports.server.ask_within(ASK_TIMEOUT, Question::new::<OrdersRpc>(report)).await;
-        let answering = asked.map_err(|_| true)?.map_err(|error| error != RequestError::NoLine)?;
-        decode_answer::<OrdersRpc>(answering.within(ASK_TIMEOUT).await.map_err(|_| true)?).map_err(|_| true)
+        let pending = match asked {
+            Ok(Ok(pending)) => pending,
+            Ok(Err(RequestError::NoLine)) => return Err(SyncFailure::NotSent),
+            Ok(Err(_)) | Err(_) => return Err(SyncFailure::InDoubt),
+        };
+        let answer = pending.within(ASK_TIMEOUT).await.map_err(|_| SyncFailure::InDoubt)?;
+        decode_answer::<OrdersRpc>(answer).map_err(|_| SyncFailure::InDoubt)
     }
 
     /// Sends `report`, and asks on until it has all the news; only a whole picture is stored, so that a line which was
     /// moved is never in two orders. Returns the answer to the report itself. After an error the desk is offline.
-    async fn catch_up(&mut self, report: OrderSyncRequest) -> Result<OrderSyncResponse, InDoubt> {
+    async fn catch_up(&mut self, report: OrderSyncRequest) -> Result<OrderSyncResponse, SyncFailure> {
         let caught_up = self.fetch(report).await;
-        if let Some((_, kitchen)) = self.online.take_if(|_| caught_up.is_err()) {
+        if let Some(ServerKnowledge { kitchen, .. }) = self.online.take_if(|_| caught_up.is_err()) {
             tracing::warn!(till = %self.ports.till, "the restaurant server does not answer; the till goes on alone");
             self.outgoing.kitchen.board.states = kitchen.board.states;
             self.print_own().await;
@@ -140,17 +147,19 @@ impl OrderReplica {
         caught_up
     }
 
-    async fn fetch(&mut self, mut report: OrderSyncRequest) -> Result<OrderSyncResponse, InDoubt> {
+    async fn fetch(&mut self, mut report: OrderSyncRequest) -> Result<OrderSyncResponse, SyncFailure> {
         let mut floor = self.floor.clone();
         let mut menu = self.menu.clone();
         let mut first = None::<OrderSyncResponse>;
         for _ in 0..ROUNDS_MAX {
             report.orders = floor.orders.iter().map(|(id, order)| (*id, order.version)).collect();
-            (report.menu, report.routing) = (menu.1, self.routing);
+            report.menu = menu.version;
+            report.routing = self.routing;
             report.has_named_taxes = true;
             report.seen = self.seen.get(&self.ports.till).copied().unwrap_or(0);
             let exchanged = self.exchange(&std::mem::take(&mut report)).await;
-            let mut news = exchanged.map_err(|is_in_doubt| is_in_doubt || first.is_some())?;
+            // After the first round the server has the report, whatever happens to later ones.
+            let mut news = exchanged.map_err(|failure| if first.is_some() { SyncFailure::InDoubt } else { failure })?;
             first.get_or_insert(OrderSyncResponse {
                 outcome: news.outcome.take(),
                 has_tickets: news.has_tickets,
@@ -159,22 +168,26 @@ impl OrderReplica {
             floor.orders.retain(|id, _| !news.gone.contains(id));
             floor.orders.extend(news.orders.drain(..).map(|order| (order.head.id, order)));
             if let Some(new) = news.menu.take() {
-                menu = (Arc::clone(&new), version(&new));
+                menu = VersionedMenu::new(new);
             }
             if let Some(sequence) = news.sequence {
                 news.seen.insert(self.ports.till, sequence);
-                return self.keep(floor, menu, news).await.and(first).ok_or(true);
+                if let Err(error) = self.store_news(floor, menu, news).await {
+                    tracing::error!(%error, "orders cannot be stored");
+                    return Err(SyncFailure::InDoubt);
+                }
+                return first.ok_or(SyncFailure::InDoubt);
             }
         }
-        Err(true)
+        Err(SyncFailure::InDoubt)
     }
 
-    async fn keep(
+    async fn store_news(
         &mut self,
         mut floor: Floor,
-        menu: (Arc<crate::menu::Menu>, uuid::Uuid),
+        menu: VersionedMenu,
         news: OrderSyncResponse,
-    ) -> Option<()> {
+    ) -> Result<(), DbErr> {
         // Every till may be cut off at once, so each counts on its part of what is left.
         let tills = u32::try_from(news.seen.len()).unwrap_or(u32::MAX);
         floor.counts = news.counts.clone();
@@ -182,26 +195,25 @@ impl OrderReplica {
         floor.counts.stop_list.values_mut().for_each(|stock| stock.left = stock.left.div_ceil(tills));
         let mut batch = WriteBatch::default();
         batch.floor(&self.floor, &mut floor, None);
-        if menu.1 != self.menu.1 {
-            batch.put(RowKind::Menu, ONLY, &menu.0);
+        if menu.version != self.menu.version {
+            batch.put(RowKind::Menu, ONLY, &menu.content);
         }
-        if !batch.0.is_empty() {
+        if !batch.is_empty() {
             batch.put(RowKind::Seen, ONLY, &news.seen);
         }
-        self.ports
-            .store
-            .commit(batch)
-            .await
-            .inspect_err(|error| tracing::error!(%error, "orders cannot be stored"))
-            .ok()?;
-        (self.floor, self.menu, self.seen, self.online) = (floor, menu, news.seen, Some((news.counts, news.kitchen)));
+        self.ports.store.commit(batch).await?;
+
+        self.floor = floor;
+        self.menu = menu;
+        self.seen = news.seen;
+        self.online = Some(ServerKnowledge { counts: news.counts, kitchen: news.kitchen });
         if let Some(routing) = news.routing {
             let new = version(&routing);
             if self.ports.printing.routing.ask(SetRouting(routing)).await == Ok(Ok(())) {
                 self.routing = new;
             }
         }
-        Some(())
+        Ok(())
     }
 }
 

@@ -3,19 +3,21 @@
 use actix_web::web::Query;
 use askama::Template;
 use domain::ids::ItemCode;
+use serde::Deserialize;
 use uuid::Uuid;
 use web::body::FormBody;
-use web::forms::{FormData, text};
+use web::forms::FormData;
+use web::forms::lenient::{Lenient, parsed};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::rights::ServeGuests;
 use web::texts::Localizer;
 
-use super::phone::{self, back_to, order_named};
+use super::phone::{self, back_to};
 use super::{refused, run};
 use crate::command::OrderCommand;
 use crate::menu::{ChosenModifier, Dish, DishChoice, Menu};
-use crate::order::Order;
+use crate::order::{Order, OrderId};
 use crate::setup::{Modifier, ModifierGroup};
 use crate::tree::RestaurantHandle;
 
@@ -34,12 +36,31 @@ struct DishPage<'a> {
     order: &'a Order,
     dish: &'a Dish,
     groups: String,
-    form_data: &'a FormData,
+    form: &'a DishForm,
+    count: u32,
+    seat: u32,
+    course: u32,
 }
 
-impl DishPage<'_> {
-    fn typed(&self, name: &str, usual: u8) -> u32 {
-        text(self.form_data, name).parse().unwrap_or(usual.into())
+/// The names of the inputs for modifiers depend on the menu, so [`read_groups`] reads those.
+#[derive(Deserialize)]
+pub(super) struct DishForm {
+    #[serde(deserialize_with = "parsed")]
+    order: Option<OrderId>,
+    dish: String,
+    half: String,
+    note: String,
+    #[serde(deserialize_with = "parsed")]
+    count: Option<u32>,
+    #[serde(deserialize_with = "parsed")]
+    seat: Option<u32>,
+    #[serde(deserialize_with = "parsed")]
+    course: Option<u32>,
+}
+
+impl DishForm {
+    fn is_half(&self) -> bool {
+        self.half == "true"
     }
 }
 
@@ -64,12 +85,12 @@ fn render_groups(
     groups: &[String],
     way: &[&str],
     form_data: &FormData,
-    room: &mut usize,
+    inputs_left: &mut usize,
 ) -> askama::Result<String> {
     let mut html = String::new();
     for group in groups.iter().filter_map(|name| menu.groups.get(name)) {
-        let Some(left) = room.checked_sub(group.modifiers.len()) else { break };
-        *room = left;
+        let Some(left) = inputs_left.checked_sub(group.modifiers.len()) else { break };
+        *inputs_left = left;
         let field = field(way, &group.name);
         let mut modifiers = Vec::new();
         for modifier in &group.modifiers {
@@ -79,7 +100,7 @@ fn render_groups(
                 &modifier.groups,
                 &[way, &[&group.name, &modifier.name]].concat(),
                 form_data,
-                room,
+                inputs_left,
             )?;
             modifiers.push((modifier, form_data.contains(&(field.clone(), modifier.name.clone())), nested));
         }
@@ -93,8 +114,8 @@ fn read_groups(menu: &Menu, groups: &[String], way: &[&str], sent: &FormData) ->
     let mut chosen = Vec::new();
     for group in groups.iter().filter_map(|name| menu.groups.get(name)) {
         let field = field(way, &group.name);
-        for (_, name) in sent.iter().filter(|(it, name)| *it == field && !name.is_empty()).take(group.most as usize + 1)
-        {
+        let ticked = sent.iter().filter(|(input, name)| *input == field && !name.is_empty());
+        for (_, name) in ticked.take(group.most as usize + 1) {
             let nested = group
                 .modifiers
                 .iter()
@@ -107,43 +128,52 @@ fn read_groups(menu: &Menu, groups: &[String], way: &[&str], sent: &FormData) ->
     chosen
 }
 
-fn render(page: &WaiterPage, form_data: &FormData, refusal: Option<HttpError>) -> HttpResult {
+fn render(page: &WaiterPage, form: &Lenient<DishForm>, refusal: Option<HttpError>) -> HttpResult {
     let view = page.views.borrow().clone();
     let l10n = &page.l10n;
-    let order = order_named(form_data).and_then(|id| view.floor.orders.get(&id));
-    let found = order.zip(view.menu.dish(&ItemCode(text(form_data, "dish").to_owned())));
-    let (order, dish) = found.ok_or_else(|| HttpError::not_found(l10n.tr("refusal-changed")))?;
-    let groups = render_groups(l10n, &view.menu, &dish.groups, &[], form_data, &mut { INPUTS_MAX })
-        .map_err(HttpError::internal)?;
-    let said = refusal.as_ref().map(|refusal| refusal.message(l10n));
-    let body = DishPage { l10n, refusal: said, token: Uuid::now_v7(), order, dish, groups, form_data };
+    let gone = || HttpError::not_found(l10n.tr("refusal-changed"));
+    let order = form.order.and_then(|id| view.floor.orders.get(&id)).ok_or_else(gone)?;
+    let dish = view.menu.dish(&ItemCode(form.dish.clone())).ok_or_else(gone)?;
+
+    let mut inputs_left = INPUTS_MAX;
+    let groups = render_groups(l10n, &view.menu, &dish.groups, &[], &form.pairs, &mut inputs_left);
+    let body = DishPage {
+        l10n,
+        refusal: refusal.as_ref().map(|refusal| refusal.message(l10n)),
+        token: Uuid::now_v7(),
+        order,
+        dish,
+        groups: groups.map_err(HttpError::internal)?,
+        form,
+        count: form.count.unwrap_or(1),
+        seat: form.seat.unwrap_or(0),
+        course: form.course.unwrap_or(dish.course.into()),
+    };
     match &refusal {
         Some(refusal) => page.render_refused(&dish.name, phone::PATH, &body, refusal),
         None => page.render(&dish.name, phone::PATH, &body),
     }
 }
 
-pub(super) async fn page(page: WaiterPage, query: Query<FormData>) -> HttpResult {
+pub(super) async fn page(page: WaiterPage, query: Query<Lenient<DishForm>>) -> HttpResult {
     render(&page, &query, None)
 }
 
-pub(super) async fn add(page: WaiterPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+pub(super) async fn add(page: WaiterPage, FormBody(form): FormBody<Lenient<DishForm>>) -> HttpResult {
     let menu = page.views.borrow().menu.clone();
-    let code = ItemCode(text(&sent, "dish").to_owned());
-    let (Some(order), Some(dish)) = (order_named(&sent), menu.dish(&code)) else { return render(&page, &sent, None) };
-    let modifiers = read_groups(&menu, &dish.groups, &[], &sent);
-    let choice = DishChoice {
-        dish: code,
-        is_half: text(&sent, "half") == "true",
-        modifiers,
-        note: text(&sent, "note").to_owned(),
+    let code = ItemCode(form.dish.clone());
+    let (Some(order), Some(dish)) = (form.order, menu.dish(&code)) else { return render(&page, &form, None) };
+    let modifiers = read_groups(&menu, &dish.groups, &[], &form.pairs);
+    let command = OrderCommand::Add {
+        order,
+        check: None,
+        choice: DishChoice { dish: code, is_half: form.is_half(), modifiers, note: form.note.clone() },
+        count: form.count.unwrap_or(0),
+        seat: form.seat.and_then(|seat| seat.try_into().ok()).unwrap_or(0),
+        course: form.course.and_then(|course| course.try_into().ok()),
     };
-    let count = text(&sent, "count").parse().unwrap_or(0);
-    let seat = text(&sent, "seat").parse().unwrap_or(0);
-    let command =
-        OrderCommand::Add { order, check: None, choice, count, seat, course: text(&sent, "course").parse().ok() };
-    match run(&page, &sent, command).await {
+    match run(&page, &form.pairs, command).await {
         Ok(_) => Ok(back_to(Some(order), &dish.code.0)),
-        Err(refusal) => render(&page, &sent, Some(refused(&page, &refusal))),
+        Err(refusal) => render(&page, &form, Some(refused(&page, &refusal))),
     }
 }

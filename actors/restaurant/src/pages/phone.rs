@@ -7,11 +7,12 @@ use actix_web::HttpResponse;
 use actix_web::web::Query;
 use askama::Template;
 use messages::v1::kitchen::OrderKind;
+use serde::Deserialize;
 use uuid::Uuid;
 use web::address::escaped;
 use web::body::FormBody;
-use web::forms::{FormData, text};
-use web::http_error::HttpResult;
+use web::forms::lenient::{Lenient, parsed};
+use web::http_error::{HttpError, HttpResult};
 use web::live::Fragment;
 use web::page::Page;
 use web::page_layout::redirect;
@@ -75,12 +76,17 @@ struct LinesTemplate<'a> {
     order: &'a Order,
 }
 
-pub(super) fn order_named(form_data: &FormData) -> Option<OrderId> {
-    text(form_data, "order").parse().ok().map(OrderId)
+/// The address and the form have the same fields. The pressed button is read by [`command`].
+#[derive(Deserialize)]
+pub(super) struct PhoneForm {
+    #[serde(deserialize_with = "parsed")]
+    order: Option<OrderId>,
+    /// This is the code of the dish that is being added, or was added last.
+    add: String,
 }
 
 /// The part of the page that others change.
-fn changing(l10n: &Localizer, view: &RestaurantView, order: Option<OrderId>) -> askama::Result<String> {
+fn live_part(l10n: &Localizer, view: &RestaurantView, order: Option<OrderId>) -> askama::Result<String> {
     match order.map(|id| view.floor.orders.get(&id)) {
         Some(Some(order)) => return LinesTemplate { l10n, view, order }.render(),
         Some(None) => return Ok(l10n.tr("order-gone")),
@@ -98,16 +104,16 @@ fn changing(l10n: &Localizer, view: &RestaurantView, order: Option<OrderId>) -> 
         .floor
         .orders
         .values()
-        .filter(|order| order.head.table.as_ref().is_none_or(|it| view.menu.table(it).is_none()));
+        .filter(|order| order.head.table.as_ref().is_none_or(|table| view.menu.table(table).is_none()));
     let others: Vec<TableEntry<'_>> = others.map(|order| (order.head.place(), Some(&**order))).collect();
     rooms.extend((!others.is_empty()).then(|| (l10n.tr("tables-others"), others)));
     TablesTemplate { l10n, view, rooms }.render()
 }
 
-fn render(page: &WaiterPage, form_data: &FormData, refusal: Option<OrderError>) -> HttpResult {
+fn render(page: &WaiterPage, form: &PhoneForm, refusal: Option<OrderError>) -> HttpResult {
     let view: Arc<RestaurantView> = page.views.borrow().clone();
     let l10n = &page.l10n;
-    let order = order_named(form_data).and_then(|id| view.floor.orders.get(&id)).map(|order| &**order);
+    let order = form.order.and_then(|id| view.floor.orders.get(&id)).map(|order| &**order);
     let id = order.map(|order| order.head.id);
     let body = PhoneTemplate {
         l10n,
@@ -115,9 +121,9 @@ fn render(page: &WaiterPage, form_data: &FormData, refusal: Option<OrderError>) 
         refusal: refusal.as_ref().map(|refusal| refusal.message(l10n)),
         token: Uuid::now_v7(),
         order,
-        live: changing(l10n, &view, id).map_err(web::http_error::HttpError::internal)?,
+        live: live_part(l10n, &view, id).map_err(HttpError::internal)?,
         sections: grouped(&view.menu.dishes, |a, b| a.section == b.section),
-        last: text(form_data, "add"),
+        last: &form.add,
     };
     let title = order.map_or_else(|| l10n.tr("tables-title"), |order| bill::place(&order.head, l10n));
     let live = id.map_or_else(|| "/live/tables".to_owned(), |id| format!("/live/tables?order={id}"));
@@ -128,14 +134,14 @@ fn render(page: &WaiterPage, form_data: &FormData, refusal: Option<OrderError>) 
     Ok(answer)
 }
 
-pub(super) async fn page(page: WaiterPage, query: Query<FormData>) -> HttpResult {
+pub(super) async fn page(page: WaiterPage, query: Query<Lenient<PhoneForm>>) -> HttpResult {
     render(&page, &query, None)
 }
 
-pub(super) async fn live(page: WaiterPage, query: Query<FormData>) -> HttpResult {
-    let order = order_named(&query);
+pub(super) async fn live(page: WaiterPage, query: Query<Lenient<PhoneForm>>) -> HttpResult {
+    let order = query.order;
     page.stream(page.views.clone(), move |l10n, view| {
-        Vec::from_iter(changing(l10n, view, order).ok().map(|html| Fragment { name: "tables", html }))
+        Vec::from_iter(live_part(l10n, view, order).ok().map(|html| Fragment { name: "tables", html }))
     })
 }
 
@@ -144,9 +150,9 @@ pub(super) async fn style() -> HttpResponse {
 }
 
 /// The button that was pressed, by its name.
-fn command(page: &WaiterPage, sent: &FormData) -> Option<OrderCommand> {
-    let order = order_named(sent);
-    sent.iter().find_map(|(button, value)| {
+fn command(page: &WaiterPage, form: &Lenient<PhoneForm>) -> Option<OrderCommand> {
+    let order = form.order;
+    form.pairs.iter().find_map(|(button, value)| {
         let line = || {
             let (origin, piece) = value.split_once('.')?;
             Some(LineId { origin: origin.parse().ok()?, piece: piece.parse().ok()? })
@@ -179,12 +185,11 @@ fn command(page: &WaiterPage, sent: &FormData) -> Option<OrderCommand> {
     })
 }
 
-pub(super) async fn act(page: WaiterPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let command =
-        command(&page, &sent).ok_or_else(|| web::http_error::HttpError::bad_request(page.tr("no-such-button")))?;
-    match run(&page, &sent, command).await {
-        Ok(opened) => Ok(back_to(opened.or(order_named(&sent)), text(&sent, "add"))),
-        Err(refusal) => render(&page, &sent, Some(refusal)),
+pub(super) async fn act(page: WaiterPage, FormBody(form): FormBody<Lenient<PhoneForm>>) -> HttpResult {
+    let command = command(&page, &form).ok_or_else(|| HttpError::bad_request(page.tr("no-such-button")))?;
+    match run(&page, &form.pairs, command).await {
+        Ok(opened) => Ok(back_to(opened.or(form.order), &form.add)),
+        Err(refusal) => render(&page, &form, Some(refusal)),
     }
 }
 

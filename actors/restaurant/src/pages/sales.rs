@@ -2,7 +2,9 @@
 
 use actix_web::web::Query;
 use chrono::NaiveDate;
-use web::forms::{Field, FieldKind, Form, FormData, choice, text};
+use serde::Deserialize;
+use web::forms::lenient::Lenient;
+use web::forms::{Field, FieldKind, Form, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{PageLayout, Section};
@@ -16,27 +18,43 @@ pub(super) const PATH: &str = "/restaurant/sales";
 /// The address of this page leaves out the beginning that the names of all its reports share.
 const NAME_PREFIX: &str = "restaurant_";
 
+#[derive(Deserialize)]
+pub(super) struct RestaurantSalesQuery {
+    /// This is the short name of a report. If it is empty, the first report is shown.
+    by: String,
+    /// An empty day means today.
+    from: String,
+    to: String,
+    /// With a format, the report is sent as a file.
+    format: String,
+}
+
 fn short_name(spec: &ReportSpec) -> &'static str {
     spec.name.trim_start_matches(NAME_PREFIX)
 }
 
-pub(super) async fn page(page: Page<ViewSales, RestaurantHandle>, query: Query<FormData>) -> HttpResult {
+pub(super) async fn page(
+    page: Page<ViewSales, RestaurantHandle>,
+    query: Query<Lenient<RestaurantSalesQuery>>,
+) -> HttpResult {
     let l10n = &page.l10n;
     let unknown = |key: &str, given: &str| HttpError::bad_request(l10n.tr_with(key, [("given", given.into())]));
-    let day = |name: &str| match text(&query, name) {
+    let day = |typed: &str| match typed {
         "" => Ok(page.clock.now().date_naive()),
         given => given.parse::<NaiveDate>().map_err(|_| unknown("form-not-day", given)),
     };
-    let from = day("from")?;
-    let to = day("to")?;
-    let report = match text(&query, "by") {
+    let from = day(&query.from)?;
+    let to = day(&query.to)?;
+    let report = match query.by.as_str() {
         "" => REPORTS.reports[0],
         given => REPORTS.find(&format!("{NAME_PREFIX}{given}")).map_err(|_| unknown("form-not-choice", given))?,
     };
+
     let table = report.table(&page.reader, &ReportArguments::between(from, to)).await.map_err(HttpError::internal)?;
-    if !text(&query, "format").is_empty() {
-        return export::respond_off_thread("restaurant", text(&query, "format").to_owned(), table).await;
+    if !query.format.is_empty() {
+        return export::respond_off_thread("restaurant", query.format.clone(), table).await;
     }
+
     let name = short_name(&report.spec());
     let specs = REPORTS.reports.iter().map(|report| report.spec());
     let reports = specs.map(|spec| choice(short_name(&spec), spec.title(l10n))).collect();

@@ -8,9 +8,11 @@ use domain::money::plain_amount;
 use domain::validation::ValidationError;
 use domain::{require, validation_error};
 use messages::v1::settings::TaxRules;
+use serde::Deserialize;
 use serde_json::{Value, json};
 use web::body::FormBody;
-use web::forms::{self, Field, FieldKind, Form, FormData, button, cell, choice, rows_of, text};
+use web::forms::lenient::Lenient;
+use web::forms::{self, Field, FieldKind, Form, button, cell, choice, rows_of};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -26,6 +28,18 @@ use crate::tree::RestaurantHandle;
 pub(super) const PATH: &str = "/restaurant/menu";
 
 type SetupPage = Page<SetUpRestaurant, RestaurantHandle>;
+
+#[derive(Deserialize)]
+pub(super) struct RestaurantSetupQuery {
+    tab: String,
+    done: String,
+}
+
+/// The other fields depend on the tab, which reads and validates them.
+#[derive(Deserialize)]
+pub(super) struct RestaurantSetupForm {
+    tab: String,
+}
 
 /// A part of the set-up, with a page of its own.
 struct Tab {
@@ -61,8 +75,8 @@ const TABS: [Tab; 3] = [
 ];
 
 impl Tab {
-    fn named(form_data: &FormData) -> &'static Tab {
-        TABS.iter().find(|tab| tab.name == text(form_data, "tab")).unwrap_or(&TABS[0])
+    fn named(name: &str) -> &'static Tab {
+        TABS.iter().find(|tab| tab.name == name).unwrap_or(&TABS[0])
     }
 
     fn fields(&self, l10n: &Localizer) -> Vec<Field> {
@@ -88,15 +102,38 @@ impl Tab {
     }
 }
 
+/// Returns the set-up as its forms show it.
 fn values(setup: &RestaurantSetup, tax: &TaxRules) -> Value {
-    let entry = |it: &MenuEntry| json!({ "what": it.what, "station": it.station, "course": it.course, "half": it.half_percent, "groups": it.groups.join(", ") });
-    let group = |it: &ModifierGroup| json!({ "group": it.name, "least": it.least, "most": it.most, "free": it.free });
-    let modifier = |group: &ModifierGroup, Modifier { name, price, station, item, groups }: &Modifier| json!({ "group": group.name, "name": name, "price": price, "apart": station, "item": item, "nested": groups.join(", ") });
+    let entries = setup.entries.iter().map(|entry| {
+        json!({
+            "what": entry.what,
+            "station": entry.station,
+            "course": entry.course,
+            "half": entry.half_percent,
+            "groups": entry.groups.join(", "),
+        })
+    });
+    let mut groups = Vec::new();
+    let mut modifiers = Vec::new();
+    for group in &setup.groups {
+        groups.push(json!({ "group": group.name, "least": group.least, "most": group.most, "free": group.free }));
+        for modifier in &group.modifiers {
+            modifiers.push(json!({
+                "group": group.name,
+                "name": modifier.name,
+                "price": modifier.price,
+                "apart": modifier.station,
+                "item": modifier.item,
+                "nested": modifier.groups.join(", "),
+            }));
+        }
+    }
+    let rooms = setup.rooms.iter().map(|room| json!({ "room": room.name, "tables": ranges(&room.tables) }));
     json!({
-        "entries": Value::from_iter(setup.entries.iter().map(entry)),
-        "groups": Value::from_iter(setup.groups.iter().map(group)),
-        "modifiers": Value::from_iter(setup.groups.iter().flat_map(|it| it.modifiers.iter().map(move |one| modifier(it, one)))),
-        "rooms": Value::from_iter(setup.rooms.iter().map(|room| json!({ "room": room.name, "tables": ranges(&room.tables) }))),
+        "entries": Value::from_iter(entries),
+        "groups": groups,
+        "modifiers": modifiers,
+        "rooms": Value::from_iter(rooms),
         "service": setup.service.map(|service| service.hundredths),
         "vat": setup.service.map(|service| tax.chosen(service.vat, setup.service_tax_class.as_ref())),
     })
@@ -159,19 +196,24 @@ fn read_rooms(values: &Value, tax: &TaxRules, setup: &mut RestaurantSetup) -> Re
             let range =
                 name.split_once(['-', '–']).and_then(|(a, b)| plain_number(a.trim()).zip(plain_number(b.trim())));
             match range.filter(|(first, last)| first < last) {
-                Some((first, last)) => tables.extend((first..=last).take(TABLES_MAX + 1).map(|it| it.to_string())),
+                Some((first, last)) => {
+                    tables.extend((first..=last).take(TABLES_MAX + 1).map(|number| number.to_string()))
+                }
                 None => tables.push(name),
             }
             require!(tables.len() <= TABLES_MAX, "", "bad-many-tables", max = TABLES_MAX);
         }
         setup.rooms.push(Room { name: cell(row, "room").unwrap_or_default(), tables });
     }
-    let hundredths = values["service"].as_u64().and_then(|it| u32::try_from(it).ok()).filter(|it| *it > 0);
-    (setup.service, setup.service_tax_class) = (None, None);
+    let hundredths =
+        values["service"].as_u64().and_then(|number| u32::try_from(number).ok()).filter(|number| *number > 0);
+    setup.service = None;
+    setup.service_tax_class = None;
     if let Some(hundredths) = hundredths {
         let choice =
             tax.choose(values["vat"].as_str().unwrap_or_default()).ok_or_else(|| validation_error!("", "bad-vat"))?;
-        (setup.service, setup.service_tax_class) = (Some(ServiceCharge { hundredths, vat: choice.rate }), choice.class);
+        setup.service = Some(ServiceCharge { hundredths, vat: choice.rate });
+        setup.service_tax_class = choice.class;
     }
     Ok(())
 }
@@ -205,8 +247,12 @@ fn dishes(l10n: &Localizer, PublishedMenu { setup, menu, left_out, .. }: &Publis
         Section::new(l10n.tr("setup-menu")).table(l10n, &table.table(), &l10n.tr("setup-menu-none"), |_| None);
     let used: Vec<usize> =
         menu.dishes.iter().filter_map(|dish| Some(entry_of(setup, &dish.code, dish.section.as_ref())?.0)).collect();
-    let idle =
-        setup.entries.iter().enumerate().filter(|(index, _)| !used.contains(index)).map(|(_, it)| it.what.as_str());
+    let idle = setup
+        .entries
+        .iter()
+        .enumerate()
+        .filter(|(index, _)| !used.contains(index))
+        .map(|(_, entry)| entry.what.as_str());
     let facts = [
         (l10n.tr("setup-idle"), idle.collect::<Vec<_>>().join(", ")),
         (l10n.tr_with("setup-left-out", [("max", DISHES_MAX.into())]), left_out.join(", ")),
@@ -229,12 +275,13 @@ fn render(page: &SetupPage, tab: &Tab, flash: Flash) -> HttpResult {
     )
 }
 
-pub(super) async fn page(page: SetupPage, query: Query<FormData>) -> HttpResult {
-    render(&page, Tab::named(&query), Flash::done((text(&query, "done") == "save").then(|| page.tr("saved"))))
+pub(super) async fn page(page: SetupPage, query: Query<Lenient<RestaurantSetupQuery>>) -> HttpResult {
+    render(&page, Tab::named(&query.tab), Flash::done((query.done == "save").then(|| page.tr("saved"))))
 }
 
-pub(super) async fn save(page: SetupPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let tab = Tab::named(&sent);
+pub(super) async fn save(page: SetupPage, FormBody(form): FormBody<Lenient<RestaurantSetupForm>>) -> HttpResult {
+    let tab = Tab::named(&form.tab);
+    let sent = form.pairs;
     let l10n = &page.l10n;
     let mut setup = page.menu.borrow().setup.clone();
     let tax = page.menu.borrow().tax.clone();

@@ -1,8 +1,10 @@
 //! The stop list: what has run out, and what is about to.
 
 use domain::ids::ItemCode;
+use serde::Deserialize;
 use web::body::FormBody;
-use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, choice, text};
+use web::forms::lenient::Lenient;
+use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -50,17 +52,37 @@ fn render(page: &Page<ServeGuests, RestaurantHandle>, flash: Flash) -> HttpResul
     )
 }
 
+#[derive(Deserialize)]
+pub(super) struct StopListForm {
+    #[serde(rename = "do")]
+    action: StopListAction,
+    item: String,
+    left: String,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum StopListAction {
+    Lift,
+    #[serde(other)]
+    Stop,
+}
+
 pub(super) async fn change(
     page: Page<ServeGuests, RestaurantHandle>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(form): FormBody<Lenient<StopListForm>>,
 ) -> HttpResult {
-    let given = text(&sent, "left");
-    let Ok(left) = (text(&sent, ACTION) != "lift").then(|| given.parse()).transpose() else {
-        let refusal = HttpError::against_rules(page.l10n.tr_with("bad-number", [("given", given.into())]));
-        return render(&page, Flash::refused(refusal, sent));
+    let left = match form.action {
+        StopListAction::Lift => Ok(None),
+        StopListAction::Stop => form.left.parse().map(Some),
     };
-    match run(&page, &sent, OrderCommand::Stop { item: ItemCode(text(&sent, "item").to_owned()), left }).await {
+    let Ok(left) = left else {
+        let message = page.l10n.tr_with("bad-number", [("given", form.left.as_str().into())]);
+        return render(&page, Flash::refused(HttpError::against_rules(message), form.pairs));
+    };
+    let command = OrderCommand::Stop { item: ItemCode(form.item.clone()), left };
+    match run(&page, &form.pairs, command).await {
         Ok(_) => Ok(redirect(PATH)),
-        Err(refusal) => render(&page, Flash::refused(refused(&page, &refusal), sent)),
+        Err(refusal) => render(&page, Flash::refused(refused(&page, &refusal), form.pairs)),
     }
 }

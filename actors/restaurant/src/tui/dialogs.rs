@@ -6,7 +6,7 @@ use tui::entry::{amount, hundredths};
 use tui::key::KeyCode;
 
 use super::picker::ModifierPicker;
-use super::{AfterOpening, WaiterEffect, WaiterScreen, moved};
+use super::{AfterOpening, WaiterEffect, WaiterMode, WaiterScreen, moved};
 use crate::command::{MoveTarget, OrderCommand};
 use crate::order::{CheckId, LinePick, Order, OrderId, OrderRow};
 use crate::order_error::OrderError;
@@ -150,7 +150,7 @@ impl WaiterScreen {
         }
         // With a dish selected in the menu, the question is about that.
         if let Some(dish) =
-            self.dish_at().filter(|_| self.order.is_some()).and_then(|at| self.dishes(view).get(at).copied())
+            self.dish_at().filter(|_| self.mode != WaiterMode::List).and_then(|at| self.dishes(view).get(at).copied())
         {
             self.entry.clear();
             self.dish = None;

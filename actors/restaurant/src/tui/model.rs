@@ -7,7 +7,7 @@ use web::texts::Localizer;
 
 use super::dialogs::{ChoiceList, WaiterDialog, WaiterPrompt};
 use super::picker::ModifierPicker;
-use super::{WaiterScreen, listed, order};
+use super::{WaiterMode, WaiterScreen, listed, order};
 use crate::bill::{self, SERVICE_CODE};
 use crate::order::{Check, CheckPart, Order};
 use crate::view::{KitchenStatus, RestaurantView};
@@ -114,12 +114,14 @@ impl WaiterScreen {
     /// Puts this screen in front.
     pub fn cover(&self, view: &RestaurantView, now: DateTime<FixedOffset>, model: &mut ViewModel) {
         let l10n = self.localizer();
-        let (panes, keys, hint) = match self.order {
-            None => ([self.orders(view, now), self.tables(view)], &LIST_KEYS[..], "hint-list"),
-            Some(_) => ([self.lines(view), self.menu(view)], &ORDER_KEYS[..], "hint-order"),
+        let (panes, keys, hint) = match self.mode {
+            WaiterMode::List => ([self.orders(view, now), self.tables(view)], &LIST_KEYS[..], "hint-list"),
+            WaiterMode::NewOrder | WaiterMode::Order(_) => {
+                ([self.lines(view), self.menu(view)], &ORDER_KEYS[..], "hint-order")
+            }
         };
         model.cover = Some(model::Overlay::Panes(panes));
-        model.mode = l10n.tr(if self.order.is_some() { "mode-order" } else { "mode-orders" });
+        model.mode = l10n.tr(if self.mode == WaiterMode::List { "mode-orders" } else { "mode-order" });
         model.keys = keys.iter().map(|(key, text)| ((*key).to_owned(), l10n.tr(text))).collect();
         model.dialog = self.dialog.as_ref().map(|dialog| self.dialog(view, dialog));
         model.message = self.message.clone().or(model.message.take());
@@ -155,7 +157,7 @@ impl WaiterScreen {
             let free = room.tables.iter().filter(|table| view.floor.at_table(table).next().is_none());
             rows.push(heading(room.name.clone(), String::new()));
             let free = devices::printer::rows::wrap(
-                &free.map(|it| it.replace(' ', "_")).collect::<Vec<_>>().join(" "),
+                &free.map(|table| table.replace(' ', "_")).collect::<Vec<_>>().join(" "),
                 ROW_CHARS,
             );
             rows.extend(free.into_iter().map(|tables| row(format!(" {tables}"), String::new())));
@@ -164,7 +166,7 @@ impl WaiterScreen {
             rows.extend(
                 devices::printer::rows::wrap(&self.localizer().tr("no-menu"), ROW_CHARS)
                     .into_iter()
-                    .map(|it| row(it, String::new())),
+                    .map(|text| row(text, String::new())),
             );
         }
         Pane { title: heading(self.localizer().tr("free-tables"), String::new()), rows, foot: Vec::new() }

@@ -5,7 +5,7 @@ use tui::key::KeyCode;
 
 use super::dialogs::WaiterDialog;
 use super::picker::{DishRequest, ModifierPicker};
-use super::{AfterOpening, WaiterEffect, WaiterScreen, moved};
+use super::{AfterOpening, WaiterEffect, WaiterMode, WaiterScreen, moved};
 use crate::command::OrderCommand;
 use crate::menu::{Dish, DishChoice};
 use crate::order::{Check, Order, OrderRow};
@@ -15,8 +15,9 @@ use crate::view::RestaurantView;
 
 /// What is typed for a dish: `2*soup!no salt`, or `0.5*soup` for half a portion.
 pub(super) struct DishInput<'a> {
-    /// The count, and whether it is a half. `None` if the text before `*` is not a number.
-    portions: Option<(u32, bool)>,
+    /// It is `None` if the text before `*` is not a number.
+    count: Option<u32>,
+    is_half: bool,
     name: &'a str,
     note: &'a str,
 }
@@ -26,8 +27,8 @@ impl DishInput<'_> {
         let (dish, note) = text.split_once('!').unwrap_or((text, ""));
         let (portions, name) = dish.split_once('*').unwrap_or(("1", dish));
         let is_half = ["0.5", "0,5", ".5", ",5", "1/2"].contains(&portions.trim());
-        let portions = if is_half { Some((1, true)) } else { portions.trim().parse().ok().map(|count| (count, false)) };
-        DishInput { portions, name: name.trim(), note: note.trim() }
+        let count = if is_half { Some(1) } else { portions.trim().parse().ok() };
+        DishInput { count, is_half, name: name.trim(), note: note.trim() }
     }
 }
 
@@ -83,11 +84,11 @@ impl WaiterScreen {
             KeyCode::Right | KeyCode::Tab if self.dish.is_none() => self.dish = Some(0),
             KeyCode::Left | KeyCode::Tab => self.dish = None,
             KeyCode::Esc => {
-                self.show(None);
+                self.show(WaiterMode::List);
                 self.wants_list = true;
                 return order
                     .filter(|order| order.lines().next().is_none())
-                    .map(|it| WaiterEffect::Run(OrderCommand::Close { order: it.head.id }));
+                    .map(|empty| WaiterEffect::Run(OrderCommand::Close { order: empty.head.id }));
             }
             KeyCode::F(4) => {
                 let guests = order.map_or(1, |order| order.head.guests);
@@ -95,7 +96,8 @@ impl WaiterScreen {
             }
             KeyCode::F(5) => {
                 let next = self.course.map_or(1, |course| course + 1);
-                self.course = self.number().or((next <= 3).then_some(next)).filter(|it| (1..=COURSE_MAX).contains(it));
+                self.course =
+                    self.number().or((next <= 3).then_some(next)).filter(|course| (1..=COURSE_MAX).contains(course));
             }
             KeyCode::F(8) => return self.offer_more(view),
             KeyCode::F(_) | KeyCode::Delete => return self.act(view, order?, code),
@@ -127,9 +129,12 @@ impl WaiterScreen {
         let check = self.check(order);
         let command = match code {
             KeyCode::Char('+') | KeyCode::F(12) => return Some(WaiterEffect::Pay(check.id)),
-            KeyCode::Char('*') => OrderCommand::Repeat { line: self.selected(order)?.1.line().id, count: 1 },
+            KeyCode::Char('*') => {
+                let (_, row) = self.selected(order)?;
+                OrderCommand::Repeat { line: row.line().id, count: 1 }
+            }
             KeyCode::Char('-') | KeyCode::Delete => {
-                let row = self.selected(order)?.1;
+                let (_, row) = self.selected(order)?;
                 let picks = row.pick(self.number().unwrap_or(1));
                 if check.is_locked() {
                     return self.refused(&OrderError::Locked);
@@ -163,11 +168,11 @@ impl WaiterScreen {
         let at = self.dish_at()?;
         let dishes = self.dishes(view);
         let typed = self.entry.take();
-        let DishInput { portions, name, note } = DishInput::read(&typed);
+        let DishInput { count, is_half, name, note } = DishInput::read(&typed);
         // While the menu is browsed, the selection stays for the next dish.
         self.dish.take_if(|_| !name.is_empty());
         let Some(dish) = dishes.get(at) else { return self.refused(&OrderError::NotOnMenu(name.to_owned())) };
-        let Some((count, is_half)) = portions else { return self.refused(&OrderError::BadNumber(999)) };
+        let Some(count) = count else { return self.refused(&OrderError::BadNumber(999)) };
         if let Some(stock) = view.floor.counts.stop_list.get(&dish.code).filter(|stock| stock.left < count) {
             return self.refused(&OrderError::Stopped(dish.name.clone(), stock.left));
         }

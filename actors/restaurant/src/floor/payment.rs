@@ -1,0 +1,108 @@
+//! Applies the events that lock a check for its payment, and that pay it.
+
+use uuid::Uuid;
+
+use super::{Floor, FoundLine};
+use crate::bill::reprice;
+use crate::command::CheckPayment;
+use crate::event::{Destination, IncidentKind, OrderEvent, OrderIncident};
+use crate::order::{CheckPart, LineId, LinePick, derived, portions};
+
+impl Floor {
+    /// Makes the check what the till saw: `lines` come back to it, and its other lines go to another check.
+    pub(super) fn lock(
+        &mut self,
+        to: &Destination,
+        lines: &[LinePick],
+        parts: usize,
+        is_prebilled: bool,
+        sequence: u64,
+    ) -> Option<()> {
+        let id = to.check;
+        if self.check(id).is_some_and(|(_, check)| check.has_money()) {
+            return None;
+        }
+        if let Some(check) = self.check_mut(id) {
+            check.unlock();
+        }
+        let lines = self.trace(lines, |check| !check.has_money());
+        for (line, _) in &lines {
+            let billed = lines.iter().filter(|(other, _)| other == line).map(|(_, count)| count).sum();
+            self.split_surplus(*line, billed);
+            if self.line(*line).is_some_and(|found| found.check.id != id) {
+                self.relocate((*line, u32::MAX), *line, to, 0, sequence);
+            }
+        }
+        if lines.is_empty() {
+            return None;
+        }
+
+        let (_, check) = self.check(id)?;
+        let mut others = check.picks();
+        others.retain(|(line, _)| lines.iter().all(|(billed, _)| billed != line));
+        let check = self.check_mut(id)?;
+        check.parts = vec![CheckPart::Due; parts];
+        check.is_prebilled = is_prebilled;
+        for &(unbilled, count) in &others {
+            let line = self.take((unbilled, count), unbilled)?;
+            let other = self.destination(to, line.id.seed());
+            other.lines.push(line);
+            reprice(&mut other.lines);
+        }
+        if !others.is_empty() {
+            reprice(&mut self.check_mut(id)?.lines);
+        }
+        Some(())
+    }
+
+    /// Leaves `count` portions in a line, and makes another line of the rest.
+    fn split_surplus(&mut self, id: LineId, count: u32) -> Option<()> {
+        let FoundLine { check, line, .. } = self.line(id)?;
+        let check = check.id;
+        let surplus = line.count.checked_sub(count).filter(|surplus| *surplus > 0)?;
+        // A line's count never grows, so no two splits get one name.
+        let split = id.split(derived(id.seed(), line.count));
+        let rest = self.take((id, surplus), split)?;
+        self.check_mut(check)?.lines.push(rest);
+        Some(())
+    }
+
+    /// The lines leave with the last part, wherever they are by then.
+    pub(super) fn pay(&mut self, CheckPayment { hold, sold, .. }: &CheckPayment) -> Option<OrderIncident> {
+        let amount = sold.iter().map(|sold| sold.amount).sum();
+        let overpaid = OrderIncident { amount, ..OrderIncident::new(IncidentKind::Overpaid, hold.head.place()) };
+        if hold.parts > 1 {
+            let check = self.check_mut(hold.check).filter(|check| check.parts.len() == hold.parts);
+            let Some(check) =
+                check.filter(|check| check.parts.get(hold.part).is_some_and(|part| *part != CheckPart::Paid))
+            else {
+                self.change(&OrderEvent::Released(hold.receipt), 0);
+                return Some(overpaid);
+            };
+            check.parts[hold.part] = CheckPart::Paid;
+            if check.parts.iter().any(|part| *part != CheckPart::Paid) {
+                // The later parts are made from the check as it is now, so they will not show what this one paid for.
+                let owed = portions(&check.picks());
+                let is_owed = |(origin, count): (&Uuid, &u32)| owed.get(origin) >= Some(count);
+                return (!portions(&hold.lines).iter().all(is_owed)).then_some(overpaid);
+            }
+        }
+        let found = self.trace(&hold.lines, |check| check.id == hold.check || !check.has_money());
+        let mut places = vec![(hold.head.id, hold.check)];
+        for &(line, count) in &found {
+            places.extend(self.line(line).map(|found| (found.order.head.id, found.check.id)));
+            self.take((line, count), line);
+        }
+        for (order, check) in places {
+            if let Some(check) = self.check_mut(check).filter(|check| check.id == hold.check || !check.has_money()) {
+                check.parts = Vec::new();
+                check.is_prebilled = false;
+            }
+            if let Some(order) = self.order_mut(order) {
+                order.drop_if_empty(check);
+            }
+            self.remove_if_empty(order);
+        }
+        (portions(&found) != portions(&hold.lines)).then_some(overpaid)
+    }
+}
