@@ -4,10 +4,12 @@ mod printers;
 mod screen;
 mod tickets;
 
+use std::fmt::Display;
+
 use runtime::reference::SendError;
 use web::http_error::HttpError;
 use web::page::AppState;
-use web::rights::Right::{ServeGuests, SetUpRestaurant};
+use web::rights::{ServeGuests, SetUpRestaurant};
 use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, MenuGroup, MenuItem, Pages};
 use web::texts::{Localizer, Texts};
@@ -69,6 +71,6 @@ fn alarm(l10n: &Localizer, status: &SpoolerStatus) -> Option<Banner> {
 }
 
 /// The spooler's answer, for a page.
-pub(crate) fn ask_spooler<T>(asked: Result<Result<T, String>, SendError>) -> Result<T, HttpError> {
+pub(crate) fn ask_spooler<T>(asked: Result<Result<T, impl Display>, SendError>) -> Result<T, HttpError> {
     asked.map_err(|error| HttpError::busy(format!("The print server: {error}.")))?.map_err(HttpError::internal)
 }

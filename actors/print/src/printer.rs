@@ -21,7 +21,7 @@ use web::texts::Language;
 
 use crate::paper;
 use crate::queue::PrintOutcome;
-use crate::spooler::{Finished, HasWork, Spooler, SpoolerStatus, Take};
+use crate::spooler::{Finished, HasWork, PrintAttempt, Spooler, SpoolerStatus, Take};
 
 /// How often an idle or broken printer is checked.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
@@ -99,7 +99,8 @@ impl PrinterActor {
             tracing::warn!(printer = name, trouble = trouble.name(), "a kitchen printer is down");
         }
         self.trouble = trouble;
-        let (job, proof) = self.spooler.reference().ask(Take { printer: name.clone(), trouble }).await.ok()??;
+        let PrintAttempt { job, proof } =
+            self.spooler.reference().ask(Take { printer: name.clone(), trouble }).await.ok()??;
         let mut driver = driver.ok()?;
         let language = Language::with_code(&self.status.borrow().routing.language).unwrap_or_default();
         let document = paper::document(&job, &crate::localizer(language), printer.columns as usize);

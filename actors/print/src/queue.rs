@@ -83,7 +83,8 @@ impl PrintJob {
     #[must_use]
     pub fn unconfirmed(&self) -> PrintJob {
         let mut job = self.at_stage(TicketState::Queued);
-        (job.attempts, job.ticket.is_repeat) = (job.attempts + 1, true);
+        job.attempts += 1;
+        job.ticket.is_repeat = true;
         job
     }
 
@@ -94,19 +95,26 @@ impl PrintJob {
         if self.stage.is_final() { self } else { PrintJob { attempts: ATTEMPTS_MAX, ..self.unconfirmed() } }
     }
 
-    /// The ticket that a till offers its server, and the job if the till must hold it back meanwhile. Should the server
-    /// not confirm it, the till prints it after all, marked. `None` while it is being printed.
-    pub fn offered(&self, now_ms: i64) -> Option<(KitchenTicket, Option<PrintJob>)> {
+    /// Returns `None` while the job is being printed.
+    pub fn offered(&self, now_ms: i64) -> Option<HandOverOffer> {
         let ticket = self.ticket.clone();
         match self.stage {
             TicketState::Sending => None,
             TicketState::Queued => {
                 let marked = KitchenTicket { is_repeat: true, ..ticket.clone() };
-                Some((ticket, Some(PrintJob { ticket: marked, offered_until_ms: now_ms + OFFERED_MS, ..self.clone() })))
+                let held = PrintJob { ticket: marked, offered_until_ms: now_ms + OFFERED_MS, ..self.clone() };
+                Some(HandOverOffer { ticket, held_job: Some(held) })
             }
-            stage => Some((KitchenTicket { settled: Some(stage), ..ticket }, None)),
+            stage => Some(HandOverOffer { ticket: KitchenTicket { settled: Some(stage), ..ticket }, held_job: None }),
         }
     }
+}
+
+/// A till offers this ticket to its server.
+pub struct HandOverOffer {
+    pub ticket: KitchenTicket,
+    /// The till holds this job back meanwhile. If the server does not confirm, the till prints it after all, marked.
+    pub held_job: Option<PrintJob>,
 }
 
 /// An outlet that is down.
@@ -274,9 +282,13 @@ impl TicketQueue {
         match (touch, job.stage) {
             (ScreenAction::Seen, TicketState::Sending) => job.stage = TicketState::Shown,
             (ScreenAction::Bump, TicketState::Sending | TicketState::Shown) => {
-                (job.stage, job.bumped_ms) = (TicketState::Ready, Some(now_ms));
+                job.stage = TicketState::Ready;
+                job.bumped_ms = Some(now_ms);
             }
-            (ScreenAction::Recall, TicketState::Ready) => (job.stage, job.bumped_ms) = (TicketState::Shown, None),
+            (ScreenAction::Recall, TicketState::Ready) => {
+                job.stage = TicketState::Shown;
+                job.bumped_ms = None;
+            }
             (ScreenAction::Tick(item), _) if item < job.ticket.items.len() => {
                 if !job.ticked.remove(&item) {
                     job.ticked.insert(item);

@@ -2,7 +2,6 @@
 
 use std::path::PathBuf;
 
-use actix::Message;
 use db::trail::{Redo, TrailAction};
 use program::recovery::TrailWriter;
 
@@ -23,8 +22,3 @@ impl RecoveryPorts {
         self.trail.note(TrailAction::unlisted(Redo::step(REDO, job)));
     }
 }
-
-/// Sender: the recovery after a restore. Answer: an error is a sentence. Repeat: yes.
-#[derive(Debug, Message)]
-#[rtype(result = "Result<(), String>")]
-pub(crate) struct RedoJob(pub(crate) PrintJob);

@@ -18,7 +18,7 @@ use web::rights::ServeGuests;
 use crate::tree::PrintServer;
 
 pub(crate) const PATH: &str = "/api/v1/print/deliver";
-/// Of a request and of its answer.
+/// The limit holds for a request and for its answer.
 pub const BODY_BYTES_MAX: usize = 4 << 20;
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(3);
 const TOKEN_CHARS_MIN: usize = 16;
@@ -34,14 +34,21 @@ pub struct PrintSettings {
     pub admin_password: Option<String>,
 }
 
+#[derive(Debug, thiserror::Error)]
+pub enum PrintSettingsError {
+    #[error("[print] needs a `token` of at least {TOKEN_CHARS_MIN} letters and digits")]
+    BadToken,
+    #[error("[print] `server` must look like http://host:7810")]
+    BadServer,
+}
+
 impl PrintSettings {
-    /// The error is a sentence.
-    pub fn check(&self) -> Result<(), String> {
+    pub fn check(&self) -> Result<(), PrintSettingsError> {
         if self.token.len() < TOKEN_CHARS_MIN || !self.token.chars().all(|c| c.is_ascii_graphic()) {
-            return Err(format!("[print] needs a `token` of at least {TOKEN_CHARS_MIN} letters and digits"));
+            return Err(PrintSettingsError::BadToken);
         }
         match &self.server {
-            Some(_) if self.address().is_none() => Err("[print] `server` must look like http://host:7810".to_owned()),
+            Some(_) if self.address().is_none() => Err(PrintSettingsError::BadServer),
             _ => Ok(()),
         }
     }

@@ -47,7 +47,13 @@ pub fn check(routing: &Routing) -> Result<(), ValidationError> {
         if let Some(name) = &one.backup {
             let backup = outlet(routing, name);
             require!(backup.is_some(), "", "bad-no-outlet", name = name);
-            require!(backup.is_some_and(|it| it.backup.is_none()), "", "bad-backup", name = one.name, backup = name);
+            require!(
+                backup.is_some_and(|backup| backup.backup.is_none()),
+                "",
+                "bad-backup",
+                name = one.name,
+                backup = name
+            );
         }
     }
     for route in &routing.routes {

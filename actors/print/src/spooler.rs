@@ -9,7 +9,7 @@ use std::time::Duration;
 use actix::Message;
 use link::notifier::Notifier;
 use messages::v1::kitchen::{
-    DELIVERED_MAX, Decision, Deliver, DeliveryResponse, HandOver, KitchenBoard, KitchenTicket, KitchenTicketId,
+    DELIVERED_MAX, Decision, Deliver, DeliveryResponse, HandOver, KitchenBoard, KitchenTicket, KitchenTicketId, Outlet,
     OutletFault, Routing, SetRouting, TicketState,
 };
 use runtime::actor::{Actor, Handle, Scope};
@@ -21,7 +21,7 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::queue::{OutletOutage, PrintJob, PrintOutcome, QueueContext, ScreenAction, TicketQueue};
-use crate::recovery::{RecoveryPorts, RedoJob};
+use crate::recovery::RecoveryPorts;
 use crate::routing;
 use crate::store::{QueueStore, StoredQueue};
 
@@ -54,12 +54,17 @@ pub(crate) struct SpoolerPorts {
     pub(crate) recovery: Option<RecoveryPorts>,
 }
 
+struct PrinterOutage {
+    trouble: OutletFault,
+    since: Instant,
+}
+
 pub struct Spooler {
     ports: SpoolerPorts,
     queue: TicketQueue,
     last_position: i64,
     /// Printers that are down, and since when.
-    down: BTreeMap<String, (OutletFault, Instant)>,
+    down: BTreeMap<String, PrinterOutage>,
     /// When each screen last asked.
     heard: BTreeMap<String, Instant>,
     started: Instant,
@@ -72,10 +77,17 @@ pub struct Spooler {
 /// Sender: the printer's actor. Answer: the job, committed as being sent, and its number for the proof. Repeat: yes,
 /// but a job that was given and not finished then counts as unconfirmed.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Option<(PrintJob, u16)>")]
+#[rtype(result = "Option<PrintAttempt>")]
 pub(crate) struct Take {
     pub(crate) printer: String,
     pub(crate) trouble: Option<OutletFault>,
+}
+
+#[derive(Debug)]
+pub(crate) struct PrintAttempt {
+    pub(crate) job: PrintJob,
+    /// The printer sends this number back once the ticket has come out.
+    pub(crate) proof: u16,
 }
 
 /// Sender: the printer's actor. Answer: none. Repeat: yes.
@@ -94,17 +106,17 @@ pub(crate) struct HasWork(pub(crate) String);
 
 /// A screen is alive, and this was done on it.
 ///
-/// Sender: its page. Answer: its jobs, including new ones; an error is a sentence. Repeat: yes, except for a tick.
+/// Sender: its page. Answer: its jobs, including new ones. Repeat: yes, except for a tick.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<Vec<PrintJob>, String>")]
+#[rtype(result = "Result<Vec<PrintJob>, SpoolerError>")]
 pub struct Watch {
     pub screen: String,
     pub touches: Vec<(KitchenTicketId, ScreenAction)>,
 }
 
-/// Queue a ticket for one outlet, whatever the routes say. Sender: a page. Answer: an error is a sentence. Repeat: no.
+/// Queue a ticket for one outlet, whatever the routes say. Sender: a page. Answer: none, once it is stored. Repeat: no.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<(), String>")]
+#[rtype(result = "Result<(), SpoolerError>")]
 pub struct TestPrint {
     pub outlet: String,
     pub ticket: KitchenTicket,
@@ -112,16 +124,27 @@ pub struct TestPrint {
 
 /// Sender: a page. Answer: all flagged jobs, oldest first, and then up to this many of the newest. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
-#[rtype(result = "Result<Vec<(PrintJob, TicketState)>, String>")]
+#[rtype(result = "Result<Vec<(PrintJob, TicketState)>, SpoolerError>")]
 pub struct ListJobs(pub u32);
+
+/// Sender: the recovery after a restore. Answer: none, once it is stored. Repeat: yes.
+#[derive(Debug, Message)]
+#[rtype(result = "Result<(), SpoolerError>")]
+pub(crate) struct RedoJob(pub(crate) PrintJob);
 
 /// Publish the status. Sender: its own timer. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
 #[rtype(result = "()")]
 struct Look;
 
-fn sentence(error: DbErr) -> String {
-    format!("the print queue cannot be stored: {error}")
+#[derive(Debug, thiserror::Error)]
+pub enum SpoolerError {
+    #[error("the print queue cannot be stored: {0}")]
+    Database(DbErr),
+    #[error("there is no screen {0}")]
+    NoScreen(String),
+    #[error("the print queue is full")]
+    QueueFull,
 }
 
 impl Spooler {
@@ -140,20 +163,24 @@ impl Spooler {
         Ok(Spooler { ports, queue, last_position, down, heard, started: Instant::now(), proof })
     }
 
+    /// Returns `None` while the outlet works.
+    fn outage(&self, outlet: &Outlet) -> Option<OutletOutage> {
+        if outlet.printer.is_some() {
+            let outage = self.down.get(&outlet.name)?;
+            return Some(OutletOutage { trouble: outage.trouble, is_lasting: outage.since.elapsed() >= REROUTE_AFTER });
+        }
+        let silent_for = self.heard.get(&outlet.name).unwrap_or(&self.started).elapsed();
+        let down_for = silent_for.checked_sub(SCREEN_SILENT)?;
+        Some(OutletOutage { trouble: OutletFault::ScreenSilent, is_lasting: down_for >= REROUTE_AFTER })
+    }
+
     fn now(&self) -> QueueContext {
-        let down = self.queue.routing.outlets.iter().filter_map(|outlet| {
-            let (trouble, lasts) = if outlet.printer.is_some() {
-                self.down.get(&outlet.name).map(|(trouble, since)| (*trouble, since.elapsed()))?
-            } else {
-                let silent = self.heard.get(&outlet.name).unwrap_or(&self.started).elapsed();
-                (OutletFault::ScreenSilent, silent.checked_sub(SCREEN_SILENT)?)
-            };
-            Some((outlet.name.clone(), OutletOutage { trouble, is_lasting: lasts >= REROUTE_AFTER }))
-        });
+        let outlets = self.queue.routing.outlets.iter();
+        let down = outlets.filter_map(|outlet| self.outage(outlet).map(|outage| (outlet.name.clone(), outage)));
         QueueContext { ms: self.ports.clock.now_ms(), down: down.collect() }
     }
 
-    async fn commit(&mut self, jobs: Vec<PrintJob>) -> Result<(), String> {
+    async fn commit(&mut self, jobs: Vec<PrintJob>) -> Result<(), SpoolerError> {
         let is_news = |job: &&PrintJob| {
             self.queue.job(job.ticket.id).is_none_or(|known| known.stage.is_final() != job.stage.is_final())
         };
@@ -165,7 +192,7 @@ impl Spooler {
         Ok(())
     }
 
-    async fn store(&mut self, jobs: Vec<PrintJob>) -> Result<(), String> {
+    async fn store(&mut self, jobs: Vec<PrintJob>) -> Result<(), SpoolerError> {
         if jobs.is_empty() {
             return Ok(());
         }
@@ -176,7 +203,7 @@ impl Spooler {
             let stored = self.ports.store.load().await.expect("the print queue is readable");
             self.queue = stored.queue;
             self.last_position = stored.last_position;
-            return Err(sentence(error));
+            return Err(SpoolerError::Database(error));
         }
         if jobs.iter().any(|job| job.stage == TicketState::Queued) {
             self.ports.work.notify();
@@ -189,10 +216,10 @@ impl Spooler {
     async fn find(
         &self,
         ids: impl Iterator<Item = KitchenTicketId>,
-    ) -> Result<BTreeMap<KitchenTicketId, PrintJob>, String> {
+    ) -> Result<BTreeMap<KitchenTicketId, PrintJob>, SpoolerError> {
         let mut wanted: BTreeSet<KitchenTicketId> = ids.collect();
         let mut found: Vec<PrintJob> = self.queue.jobs().filter(|job| wanted.remove(&job.ticket.id)).cloned().collect();
-        found.extend(self.ports.store.find(&Vec::from_iter(wanted)).await.map_err(sentence)?);
+        found.extend(self.ports.store.find(&Vec::from_iter(wanted)).await.map_err(SpoolerError::Database)?);
         Ok(found.into_iter().map(|job| (job.ticket.id, job)).collect())
     }
 
@@ -201,7 +228,7 @@ impl Spooler {
         PrintJob::new(self.last_position, ticket)
     }
 
-    async fn queue_tickets(&mut self, tickets: Vec<KitchenTicket>) -> Result<(), String> {
+    async fn queue_tickets(&mut self, tickets: Vec<KitchenTicket>) -> Result<(), SpoolerError> {
         let mut known = self.find(tickets.iter().map(|ticket| ticket.id)).await?;
         let mut changed = Vec::new();
         for ticket in tickets {
@@ -219,12 +246,60 @@ impl Spooler {
         self.commit(changed).await
     }
 
-    async fn decide(&mut self, decisions: &[(KitchenTicketId, Decision)]) -> Result<(), String> {
+    async fn decide(&mut self, decisions: &[(KitchenTicketId, Decision)]) -> Result<(), SpoolerError> {
         let known = self.find(decisions.iter().map(|(id, _)| *id)).await?;
         let now = self.now();
         let decided =
             decisions.iter().filter_map(|(id, decision)| self.queue.decided(known.get(id)?, *decision, now.ms));
         self.commit(decided.collect()).await
+    }
+
+    async fn deliver(&mut self, deliver: Deliver) -> Result<DeliveryResponse, SpoolerError> {
+        let is_taken = self.queue.jobs().len() + deliver.tickets.len() <= JOBS_MAX;
+        if is_taken {
+            self.queue_tickets(deliver.tickets).await?;
+        }
+        self.decide(&deliver.decisions).await?;
+        let about = self.find(deliver.about.into_iter()).await?;
+        let now = self.now();
+        let brief = |(job, state): (&PrintJob, TicketState)| {
+            let mut ticket = KitchenTicket { slip: None, ..job.ticket.clone() };
+            ticket.items.truncate(FLAGGED_ITEMS_MAX);
+            ticket.items.iter_mut().for_each(|item| item.details.clear());
+            (ticket, state)
+        };
+        let SpoolerStatus { routing, troubles, flagged: flagged_count } = self.status();
+        let states = about.iter().map(|(id, job)| (*id, self.queue.state(job, &now))).collect();
+        let flagged = self.flagged(&now).take(FLAGGED_MAX).map(brief).collect();
+        Ok(DeliveryResponse { is_taken, board: KitchenBoard { states, flagged, flagged_count, troubles }, routing })
+    }
+
+    async fn set_routing(&mut self, routing: Routing) -> Result<(), SpoolerError> {
+        self.ports.store.put_routing(&routing).await.map_err(SpoolerError::Database)?;
+        self.down.retain(|name, _| routing::outlet(&routing, name) == routing::outlet(&self.queue.routing, name));
+        let displaced = self.queue.displaced_by(&routing);
+        self.queue.routing = routing;
+        self.publish();
+        self.ports.work.notify();
+        self.commit(displaced).await
+    }
+
+    async fn hand_over(&mut self, taken: Vec<KitchenTicketId>) -> Result<Vec<KitchenTicket>, SpoolerError> {
+        if !taken.is_empty() {
+            self.ports.store.forget(&taken).await.map_err(SpoolerError::Database)?;
+            self.queue.forget(&taken);
+        }
+        let stored = self.ports.store.oldest(DELIVERED_MAX as u32).await.map_err(SpoolerError::Database)?;
+        let jobs = stored.iter().map(|job| self.queue.job(job.ticket.id).unwrap_or(job));
+        let now_ms = self.ports.clock.now_ms();
+        let mut tickets = Vec::new();
+        let mut held = Vec::new();
+        for offer in jobs.filter_map(|job| job.offered(now_ms)) {
+            tickets.push(offer.ticket);
+            held.extend(offer.held_job);
+        }
+        self.commit(held).await?;
+        Ok(tickets)
     }
 
     fn flagged<'a>(&'a self, now: &'a QueueContext) -> impl Iterator<Item = (&'a PrintJob, TicketState)> {
@@ -279,28 +354,12 @@ impl Handle<Look> for Spooler {
 
 impl Handle<Deliver> for Spooler {
     async fn handle(&mut self, deliver: Deliver, _: &Scope<Spooler>) -> Result<DeliveryResponse, String> {
-        let is_taken = self.queue.jobs().len() + deliver.tickets.len() <= JOBS_MAX;
-        if is_taken {
-            self.queue_tickets(deliver.tickets).await?;
-        }
-        self.decide(&deliver.decisions).await?;
-        let about = self.find(deliver.about.into_iter()).await?;
-        let now = self.now();
-        let brief = |(job, state): (&PrintJob, TicketState)| {
-            let mut ticket = KitchenTicket { slip: None, ..job.ticket.clone() };
-            ticket.items.truncate(FLAGGED_ITEMS_MAX);
-            ticket.items.iter_mut().for_each(|item| item.details.clear());
-            (ticket, state)
-        };
-        let SpoolerStatus { routing, troubles, flagged: flagged_count } = self.status();
-        let states = about.iter().map(|(id, job)| (*id, self.queue.state(job, &now))).collect();
-        let flagged = self.flagged(&now).take(FLAGGED_MAX).map(brief).collect();
-        Ok(DeliveryResponse { is_taken, board: KitchenBoard { states, flagged, flagged_count, troubles }, routing })
+        self.deliver(deliver).await.map_err(|error| error.to_string())
     }
 }
 
 impl Handle<RedoJob> for Spooler {
-    async fn handle(&mut self, RedoJob(job): RedoJob, _: &Scope<Spooler>) -> Result<(), String> {
+    async fn handle(&mut self, RedoJob(job): RedoJob, _: &Scope<Spooler>) -> Result<(), SpoolerError> {
         let known = self.find([job.ticket.id].into_iter()).await?.into_values().next();
         let position = known.unwrap_or_else(|| self.new_job(job.ticket.clone())).position;
         self.store(vec![PrintJob { position, ..job.after_restore() }]).await
@@ -309,13 +368,7 @@ impl Handle<RedoJob> for Spooler {
 
 impl Handle<SetRouting> for Spooler {
     async fn handle(&mut self, SetRouting(routing): SetRouting, _: &Scope<Spooler>) -> Result<(), String> {
-        self.ports.store.put_routing(&routing).await.map_err(sentence)?;
-        self.down.retain(|name, _| routing::outlet(&routing, name) == routing::outlet(&self.queue.routing, name));
-        let displaced = self.queue.displaced_by(&routing);
-        self.queue.routing = routing;
-        self.publish();
-        self.ports.work.notify();
-        self.commit(displaced).await
+        self.set_routing(routing).await.map_err(|error| error.to_string())
     }
 }
 
@@ -326,17 +379,17 @@ impl Handle<HasWork> for Spooler {
 }
 
 impl Handle<Take> for Spooler {
-    async fn handle(&mut self, Take { printer, trouble }: Take, _: &Scope<Spooler>) -> Option<(PrintJob, u16)> {
+    async fn handle(&mut self, Take { printer, trouble }: Take, _: &Scope<Spooler>) -> Option<PrintAttempt> {
         self.commit(self.queue.abandoned(&printer)).await.ok()?;
         if let Some(trouble) = trouble {
-            self.down.entry(printer).or_insert((trouble, Instant::now())).0 = trouble;
+            self.down.entry(printer).or_insert(PrinterOutage { trouble, since: Instant::now() }).trouble = trouble;
             return None;
         }
         self.down.remove(&printer);
         let job = self.queue.next(&printer, &self.now()).next()?;
         self.commit(vec![job.clone()]).await.ok()?;
         self.proof = self.proof.wrapping_add(1);
-        Some((job, self.proof))
+        Some(PrintAttempt { job, proof: self.proof })
     }
 }
 
@@ -347,9 +400,13 @@ impl Handle<Finished> for Spooler {
 }
 
 impl Handle<Watch> for Spooler {
-    async fn handle(&mut self, Watch { screen, touches }: Watch, _: &Scope<Spooler>) -> Result<Vec<PrintJob>, String> {
+    async fn handle(
+        &mut self,
+        Watch { screen, touches }: Watch,
+        _: &Scope<Spooler>,
+    ) -> Result<Vec<PrintJob>, SpoolerError> {
         if routing::outlet(&self.queue.routing, &screen).is_none_or(|outlet| outlet.printer.is_some()) {
-            return Err(format!("there is no screen {screen}"));
+            return Err(SpoolerError::NoScreen(screen));
         }
         self.heard.insert(screen.clone(), Instant::now());
         let now = self.now();
@@ -360,9 +417,13 @@ impl Handle<Watch> for Spooler {
 }
 
 impl Handle<TestPrint> for Spooler {
-    async fn handle(&mut self, TestPrint { outlet, ticket }: TestPrint, _: &Scope<Spooler>) -> Result<(), String> {
+    async fn handle(
+        &mut self,
+        TestPrint { outlet, ticket }: TestPrint,
+        _: &Scope<Spooler>,
+    ) -> Result<(), SpoolerError> {
         if self.queue.jobs().len() >= JOBS_MAX {
-            return Err("the print queue is full".to_owned());
+            return Err(SpoolerError::QueueFull);
         }
         let job = PrintJob { only: Some(outlet), ..self.new_job(ticket) };
         self.commit(vec![job]).await
@@ -374,9 +435,9 @@ impl Handle<ListJobs> for Spooler {
         &mut self,
         ListJobs(count): ListJobs,
         _: &Scope<Spooler>,
-    ) -> Result<Vec<(PrintJob, TicketState)>, String> {
+    ) -> Result<Vec<(PrintJob, TicketState)>, SpoolerError> {
         let now = self.now();
-        let newest = self.ports.store.newest(count).await.map_err(sentence)?;
+        let newest = self.ports.store.newest(count).await.map_err(SpoolerError::Database)?;
         let newest = newest.iter().map(|job| self.queue.job(job.ticket.id).unwrap_or(job));
         let others = newest.map(|job| (job, self.queue.state(job, &now))).filter(|(_, state)| !state.is_flagged());
         Ok(self.flagged(&now).chain(others).map(|(job, state)| (job.clone(), state)).collect())
@@ -385,15 +446,6 @@ impl Handle<ListJobs> for Spooler {
 
 impl Handle<HandOver> for Spooler {
     async fn handle(&mut self, HandOver { taken }: HandOver, _: &Scope<Spooler>) -> Result<Vec<KitchenTicket>, String> {
-        if !taken.is_empty() {
-            self.ports.store.forget(&taken).await.map_err(sentence)?;
-            self.queue.forget(&taken);
-        }
-        let stored = self.ports.store.oldest(DELIVERED_MAX as u32).await.map_err(sentence)?;
-        let jobs = stored.iter().map(|job| self.queue.job(job.ticket.id).unwrap_or(job));
-        let now_ms = self.ports.clock.now_ms();
-        let (tickets, held): (Vec<_>, Vec<_>) = jobs.filter_map(|job| job.offered(now_ms)).unzip();
-        self.commit(held.into_iter().flatten().collect()).await?;
-        Ok(tickets)
+        self.hand_over(taken).await.map_err(|error| error.to_string())
     }
 }

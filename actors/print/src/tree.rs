@@ -15,9 +15,9 @@ use tokio::sync::watch;
 
 use crate::printer::PrinterActor;
 pub use crate::printer::QueueLocation;
-use crate::recovery::{self, RecoveryPorts, RedoJob};
+use crate::recovery::{self, RecoveryPorts};
 use crate::routing::PRINTERS_MAX;
-use crate::spooler::{Spooler, SpoolerPorts, SpoolerStatus};
+use crate::spooler::{RedoJob, Spooler, SpoolerPorts, SpoolerStatus};
 use crate::store::QueueStore;
 
 /// A ticket that is being printed gets its answer, so that an orderly stop causes no repeat.
@@ -43,7 +43,7 @@ pub fn register_at_store(context: &mut NodeContext, database: Database) -> Print
     let server = register_children(&mut context.tree, database, &context.clock, QueueLocation::Server, Some(ports));
     let spooler = server.spooler.reference();
     context.restore_steps.redo(recovery::REDO, async move |job| {
-        spooler.ask(RedoJob(job)).await?.map_err(std::io::Error::other)?;
+        spooler.ask(RedoJob(job)).await??;
         Ok(RedoOutcome::Done)
     });
     server

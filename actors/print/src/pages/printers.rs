@@ -6,10 +6,12 @@ use domain::validation_error;
 use messages::v1::kitchen::{
     KitchenPrinter, KitchenTicket, KitchenTicketId, OrderKind, Outlet, Route, Routing, SetRouting, TicketItem,
 };
+use serde::Deserialize;
 use serde_json::{Value, json};
 use uuid::Uuid;
 use web::body::FormBody;
-use web::forms::{self, ACTION, Field, FieldKind, Form, FormData, button, cell, choice, rows_of, text};
+use web::forms::lenient::Lenient;
+use web::forms::{self, Field, FieldKind, Form, FormData, button, cell, choice, rows_of};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
@@ -27,8 +29,30 @@ const COLUMNS: u32 = 42;
 
 type PrintersPage = Page<SetUpRestaurant, PrintServer>;
 
-pub(super) async fn page(page: PrintersPage, query: Query<FormData>) -> HttpResult {
-    render(&page, Flash::done((text(&query, "done") == "save").then(|| page.tr("saved"))))
+#[derive(Deserialize)]
+pub(super) struct PrintersQuery {
+    done: String,
+}
+
+/// The tables of outlets and routes are validated field by field, and then go through [`read`].
+#[derive(Deserialize)]
+pub(super) struct PrintersForm {
+    #[serde(rename = "do")]
+    action: PrintersAction,
+    /// This outlet gets the test print.
+    outlet: String,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum PrintersAction {
+    Test,
+    #[serde(other)]
+    Save,
+}
+
+pub(super) async fn page(page: PrintersPage, query: Query<Lenient<PrintersQuery>>) -> HttpResult {
+    render(&page, Flash::done((query.done == "save").then(|| page.tr("saved"))))
 }
 
 fn fields(l10n: &Localizer) -> Vec<Field> {
@@ -51,7 +75,8 @@ fn fields(l10n: &Localizer) -> Vec<Field> {
 fn form(l10n: &Localizer, routing: &Routing) -> Form {
     let outlet = |Outlet { name, printer, backup }: &Outlet| {
         let mut row = json!(printer);
-        (row["name"], row["backup"]) = (json!(name), json!(backup));
+        row["name"] = json!(name);
+        row["backup"] = json!(backup);
         row
     };
     let route = |Route { station, kind, hours, outlet, stale_minutes }: &Route| {
@@ -89,16 +114,24 @@ fn render(page: &PrintersPage, flash: Flash) -> HttpResult {
     )
 }
 
-pub(super) async fn change(page: PrintersPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
+pub(super) async fn change(page: PrintersPage, FormBody(form): FormBody<Lenient<PrintersForm>>) -> HttpResult {
+    match form.action {
+        PrintersAction::Test => print_test(page, &form.outlet).await,
+        PrintersAction::Save => save(page, form.pairs).await,
+    }
+}
+
+async fn print_test(page: PrintersPage, name: &str) -> HttpResult {
+    let routing = page.status.borrow().routing.clone();
+    let outlet = routing::outlet(&routing, name).ok_or_else(|| HttpError::not_found(page.tr("no-such-outlet")))?;
+    let ticket = test_ticket(&page, &routing, &outlet.name);
+    ask_spooler(page.spooler.reference().ask(TestPrint { outlet: outlet.name.clone(), ticket }).await)?;
+    Ok(redirect(tickets::PATH))
+}
+
+async fn save(page: PrintersPage, sent: FormData) -> HttpResult {
     let before = page.status.borrow().routing.clone();
     let l10n = &page.l10n;
-    if text(&sent, ACTION) == "test" {
-        let outlet = routing::outlet(&before, text(&sent, "outlet"));
-        let outlet = outlet.ok_or_else(|| HttpError::not_found(page.tr("no-such-outlet")))?.name.clone();
-        let ticket = test_ticket(&page, &before, &outlet);
-        ask_spooler(page.spooler.reference().ask(TestPrint { outlet, ticket }).await)?;
-        return Ok(redirect(tickets::PATH));
-    }
     if let Some(stale) = form(l10n, &before).stale(l10n, &sent) {
         return render(&page, stale);
     }
@@ -148,7 +181,7 @@ fn whole_address(typed: String) -> String {
     }
 }
 
-/// By its word in any language.
+/// Finds the kind by its word in any language.
 fn order_kind(typed: &str) -> Result<OrderKind, ValidationError> {
     let is_named = |kind: &OrderKind| {
         Language::ALL

@@ -6,9 +6,10 @@ use actix_web::http::header::{CACHE_CONTROL, ContentType};
 use actix_web::web::Query;
 use askama::Template;
 use messages::v1::kitchen::{KitchenTicketId, Routing, TicketItem, TicketState};
+use serde::Deserialize;
 use web::address::escaped;
 use web::body::FormBody;
-use web::forms::{FormData, text};
+use web::forms::lenient::Lenient;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{PageLayout, Section};
@@ -47,13 +48,19 @@ struct ScreenTemplate<'a> {
     name: &'a str,
 }
 
-fn known<'a>(page: &KitchenPage, name: &'a str) -> Result<&'a str, HttpError> {
+/// The other fields of a post are touches, in any number; see [`touch`].
+#[derive(Deserialize)]
+pub(super) struct ScreenForm {
+    name: String,
+}
+
+fn require_screen<'a>(page: &KitchenPage, name: &'a str) -> Result<&'a str, HttpError> {
     let is_screen = routing::outlet(&page.status.borrow().routing, name).is_some_and(|outlet| outlet.printer.is_none());
     if is_screen { Ok(name) } else { Err(HttpError::not_found(page.tr("no-such-outlet"))) }
 }
 
-pub(super) async fn page(page: KitchenPage, query: Query<FormData>) -> HttpResult {
-    let name = known(&page, text(&query, "name"))?;
+pub(super) async fn page(page: KitchenPage, query: Query<Lenient<ScreenForm>>) -> HttpResult {
+    let name = require_screen(&page, &query.name)?;
     page.render(name, PATH, &ScreenTemplate { l10n: &page.l10n, name })
 }
 
@@ -89,9 +96,9 @@ struct CardRow {
     is_ticked: bool,
 }
 
-pub(super) async fn watch(page: KitchenPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let screen = known(&page, text(&sent, "name"))?.to_owned();
-    let touches = sent.iter().filter_map(|(name, value)| touch(name, value)).take(CARDS_MAX + 1).collect();
+pub(super) async fn watch(page: KitchenPage, FormBody(form): FormBody<Lenient<ScreenForm>>) -> HttpResult {
+    let screen = require_screen(&page, &form.name)?.to_owned();
+    let touches = form.pairs.iter().filter_map(|(name, value)| touch(name, value)).take(CARDS_MAX + 1).collect();
     let jobs = ask_spooler(page.spooler.reference().ask(Watch { screen, touches }).await)?;
     let (mut bumped, open): (Vec<&PrintJob>, Vec<&PrintJob>) =
         jobs.iter().partition(|job| job.stage == TicketState::Ready);

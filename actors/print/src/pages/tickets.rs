@@ -1,8 +1,10 @@
 //! The page of tickets: those that wait for a person's decision, and what became of the latest.
 
 use messages::v1::kitchen::{Decision, Deliver, KitchenTicketId, TicketState};
+use serde::Deserialize;
 use web::body::FormBody;
-use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, choice, text};
+use web::forms::lenient::{Lenient, parsed};
+use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{PageLayout, ROWS_SHOWN, Section, redirect};
@@ -70,20 +72,43 @@ fn section(l10n: &Localizer, title: &str, jobs: &[ListedTicket], empty: &str) ->
     Section::new(l10n.tr(title)).table(l10n, &table.table(), &l10n.tr(empty), |_| None)
 }
 
-pub(super) async fn decide(page: Page<ServeGuests, PrintServer>, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let named =
-        sent.iter().filter(|(name, _)| name == "ticket").filter_map(|(_, id)| id.parse().ok().map(KitchenTicketId));
-    let named: Vec<KitchenTicketId> = named.collect();
+/// The field `ticket` is repeated for each chosen ticket, so it is read from the pairs.
+#[derive(Deserialize)]
+pub(super) struct DecisionForm {
+    #[serde(rename = "do")]
+    action: DecisionButton,
+    /// "Discard all" covers the jobs up to this position in the queue.
+    #[serde(deserialize_with = "parsed")]
+    up_to: Option<i64>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum DecisionButton {
+    Print,
+    Discard,
+    DiscardAll,
+    Again,
+    #[serde(other)]
+    Unknown,
+}
+
+pub(super) async fn decide(
+    page: Page<ServeGuests, PrintServer>,
+    FormBody(form): FormBody<Lenient<DecisionForm>>,
+) -> HttpResult {
+    let ids = form.pairs.iter().filter(|(name, _)| name == "ticket");
+    let named: Vec<KitchenTicketId> = ids.filter_map(|(_, id)| id.parse().ok().map(KitchenTicketId)).collect();
     // Only tickets that the visitor saw, and that are still flagged: somebody else may have decided meanwhile.
-    let up_to = text(&sent, "up_to").parse().unwrap_or(0);
+    let up_to = form.up_to.unwrap_or(0);
     let flagged = ask_spooler(page.spooler.reference().ask(ListJobs(0)).await)?.into_iter().map(|(job, _)| job);
     let flagged =
         flagged.filter(|job| named.contains(&job.ticket.id) || job.position <= up_to).map(|job| job.ticket.id);
-    let decisions = match text(&sent, ACTION) {
-        "print" => flagged.map(|id| (id, Decision::Print)).collect(),
-        "discard" | "discard_all" => flagged.map(|id| (id, Decision::Discard)).collect(),
-        "again" => named.iter().take(1).map(|id| (*id, Decision::Print)).collect(),
-        _ => return Err(HttpError::bad_request(page.tr("no-such-button"))),
+    let decisions = match form.action {
+        DecisionButton::Print => flagged.map(|id| (id, Decision::Print)).collect(),
+        DecisionButton::Discard | DecisionButton::DiscardAll => flagged.map(|id| (id, Decision::Discard)).collect(),
+        DecisionButton::Again => named.iter().take(1).map(|id| (*id, Decision::Print)).collect(),
+        DecisionButton::Unknown => return Err(HttpError::bad_request(page.tr("no-such-button"))),
     };
     ask_spooler(page.spooler.reference().ask(Deliver { decisions, ..Deliver::default() }).await)?;
     Ok(redirect(PATH))
