@@ -11,7 +11,7 @@ use crate::code::{self, CodeError, TicketGrant};
 use crate::programme::Programme;
 use crate::setup::Gate;
 
-/// Of one ticket: a pass with the most visits, and their exits.
+/// One ticket keeps enough scans for a pass with the most visits, and their exits.
 const SCANS_MAX: usize = 200;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -51,7 +51,7 @@ impl TicketUsage {
     }
 
     pub(crate) fn has(&self, scan: &GateScan) -> bool {
-        self.scans.iter().any(|it| it.nonce == scan.nonce)
+        self.scans.iter().any(|known| known.nonce == scan.nonce)
     }
 
     pub(crate) fn add(&mut self, scan: GateScan) {
@@ -60,22 +60,23 @@ impl TicketUsage {
         }
     }
 
-    /// Whether its entries allow `scan`.
+    /// Decides by the entries and exits so far. A scan that is reported again is allowed again.
     pub(crate) fn allows(&self, scan: &GateScan) -> GateVerdict {
+        let is_repeat = self.has(scan);
         let exits = self.scans.iter().filter(|scan| scan.is_exit).count();
         let entries = self.scans.len() - exits;
+        if scan.is_exit {
+            return if entries > exits || is_repeat { GateVerdict::Left } else { GateVerdict::NotInside };
+        }
+
         let visits = usize::from(self.grant.visits);
         let allowed = if visits == 0 { exits + 1 } else { visits };
-        match self.scans.iter().rfind(|scan| !scan.is_exit) {
-            _ if scan.is_exit && (entries > exits || self.has(scan)) => GateVerdict::Left,
-            _ if scan.is_exit => GateVerdict::NotInside,
-            Some(last) if !self.has(scan) && (entries >= allowed || self.scans.len() >= SCANS_MAX) => {
-                GateVerdict::Used(last.at, last.gate.clone())
-            }
-            _ => GateVerdict::Admitted(
-                (visits > 0).then(|| visits.saturating_sub(entries + usize::from(!self.has(scan)))),
-            ),
+        let is_used_up = !is_repeat && (entries >= allowed || self.scans.len() >= SCANS_MAX);
+        if is_used_up && let Some(last) = self.scans.iter().rfind(|scan| !scan.is_exit) {
+            return GateVerdict::Used(last.at, last.gate.clone());
         }
+        let entries_after = if is_repeat { entries } else { entries + 1 };
+        GateVerdict::Admitted((visits > 0).then(|| visits.saturating_sub(entries_after)))
     }
 }
 
@@ -83,7 +84,7 @@ impl TicketUsage {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum GateVerdict {
-    /// With the visits that a pass has left.
+    /// The number says how many visits a pass has left.
     Admitted(Option<usize>),
     Left,
     /// The ticket is genuine, but only its home gate, named here, knows whether it was used.
@@ -98,7 +99,7 @@ pub enum GateVerdict {
     Blocked,
     Early(NaiveDateTime),
     Late(NaiveDateTime),
-    /// With the hall.
+    /// The text names the ticket's hall.
     WrongGate(String),
     /// When and where.
     Used(NaiveDateTime, String),
@@ -123,7 +124,7 @@ impl GateVerdict {
         }
     }
 
-    /// The large answer, and its reason. `l10n` are those of [`crate::words`].
+    /// The large answer, and its reason. `l10n` must come from [`crate::localizer`].
     pub fn message(&self, l10n: &Localizer) -> [String; 2] {
         let (at, name) = match self {
             GateVerdict::Used(at, gate) => (Some(at), gate.clone()),
@@ -139,16 +140,23 @@ impl GateVerdict {
     }
 }
 
-/// Checks the signature. A machine that `is_cut_off` may lack the key of a new till.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum CodeReader {
+    Server,
+    /// A gate may be cut off, and then lacks the key of a new till.
+    Gate,
+}
+
+/// Checks the signature.
 pub(crate) fn read(
     code: &str,
     programme: &Programme,
-    is_cut_off: bool,
+    reader: CodeReader,
     now: VenueTime,
 ) -> Result<TicketGrant, GateVerdict> {
     match code::read(code, &programme.keys) {
         Ok(grant) => Ok(grant),
-        Err(CodeError::UnknownKey) if is_cut_off => Err(GateVerdict::NoLine),
+        Err(CodeError::UnknownKey) if reader == CodeReader::Gate => Err(GateVerdict::NoLine),
         Err(unread) => code::pretix::read(code, programme, now)
             .map_err(|verdict| if unread == CodeError::Foreign { verdict } else { GateVerdict::Forged }),
     }

@@ -89,7 +89,8 @@ pub fn read(code: &str, keys: &[TicketPublicKey]) -> Result<TicketGrant, CodeErr
     if !keys.any(|key| UnparsedPublicKey::new(&ED25519, key).verify(&signed, signature).is_ok()) {
         return Err(CodeError::Forged);
     }
-    let number = |at: usize, bytes: usize| payload[at..at + bytes].iter().fold(0, |sum, it| sum << 8 | u64::from(*it));
+    let number =
+        |at: usize, bytes: usize| payload[at..at + bytes].iter().fold(0, |sum, byte| sum << 8 | u64::from(*byte));
     let time = |at| DateTime::from_timestamp(number(at, 4) as i64 * 60, 0).unwrap_or_default().naive_utc();
     Ok(TicketGrant {
         id: number(4, 8),

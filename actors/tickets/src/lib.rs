@@ -28,6 +28,7 @@ pub mod pages;
 pub mod plan;
 pub mod programme;
 pub mod reports;
+pub mod rights;
 pub mod seats;
 mod server_sync;
 pub mod setup;

@@ -25,13 +25,13 @@ use crate::venue::bookings::Booking;
 use crate::wire::{ReceiptNeeds, TicketRequest, TicketsRpc};
 use crate::writer::WriterHandle;
 
-/// For one request, with all its tries.
+/// One request may take this long, with all its tries.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(4);
 const TRY_TIMEOUT: Duration = Duration::from_millis(1_500);
 const TRIES_MAX: usize = 8;
-/// For a gate to give up a ticket that is refunded (I-T9).
+/// A gate has this long to give up a ticket that is refunded (I-T9).
 const REVOKED_TIMEOUT: Duration = Duration::from_secs(5);
-/// For a gate to give up a ticket whose holder stands at another one.
+/// A gate has this long to give up a ticket whose holder stands at another one.
 pub(crate) const RECALLED_TIMEOUT: Duration = Duration::from_millis(1_500);
 pub(crate) const ASK_AGAIN_AFTER: Duration = Duration::from_millis(40);
 
@@ -74,7 +74,7 @@ impl BoxOfficeHandle {
         self.step(move |counter| counter.watch(session)).await?;
         self.notifier.notify();
         let is_there = |view: &Arc<ReplicaView>| {
-            !view.is_online || session.is_none() || view.map.as_ref().map(|it| it.0) == session
+            !view.is_online || session.is_none() || view.map.as_ref().map(|(shown, _)| *shown) == session
         };
         timeout(TRY_TIMEOUT, self.views.clone().wait_for(is_there)).await.ok();
         Ok(())
@@ -96,7 +96,8 @@ impl BoxOfficeHandle {
                 ticket.grant.id = rand::random();
                 ticket
             };
-            (wanted.added, wanted.booking) = (booking.tickets.into_iter().map(renewed).collect(), Some(number));
+            wanted.added = booking.tickets.into_iter().map(renewed).collect();
+            wanted.booking = Some(number);
         } else {
             wanted.added = self.counter.run(move |counter, now| counter.price(receipt, &order, now)).await?;
         }

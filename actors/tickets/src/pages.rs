@@ -1,6 +1,7 @@
 //! OpenShow's pages at the store server: the manager's, the ushers', and those for customers and agents.
 
 mod api;
+mod grid;
 mod halls;
 mod picture;
 mod public;
@@ -13,21 +14,19 @@ mod tills;
 mod usher;
 
 use actix_web::HttpResponse;
-use domain::money::plain_amount;
 use domain::validation::ValidationError;
-use serde::de::DeserializeOwned;
-use serde_json::{Map, Value};
-use web::forms::{self, Field, FieldKind, cell, choice};
+use serde_json::Value;
+use web::forms::{self, Field, FieldKind, choice};
 use web::http_error::HttpError;
 use web::page::{AppState, Page};
-use web::rights::ManageTickets;
-use web::rights::Right::{AdmitGuests, ManageTickets as Manage, ViewSales};
+use web::rights::ViewSales;
 use web::routes::{GuardedRoute, get, post};
 use web::site::{Banner, MenuGroup, MenuItem, Pages};
 use web::texts::{Localizer, Texts};
 
 use crate::VenueTime;
 use crate::reports::REPORTS;
+use crate::rights::{AdmitGuests, ManageTickets};
 use crate::ticket_error::TicketError;
 use crate::tree::TicketServer;
 use crate::venue::Venue;
@@ -36,9 +35,9 @@ type ManagerPage = Page<ManageTickets, TicketServer>;
 
 const MENU: [MenuItem; 6] = [
     MenuItem { href: usher::PATH, label: "gate-title", right: AdmitGuests, group: MenuGroup::Tickets },
-    MenuItem { href: schedule::PATH, label: "schedule-title", right: Manage, group: MenuGroup::Tickets },
-    MenuItem { href: halls::PATH, label: "halls-title", right: Manage, group: MenuGroup::Tickets },
-    MenuItem { href: setup::PATH, label: "setup-title", right: Manage, group: MenuGroup::Tickets },
+    MenuItem { href: schedule::PATH, label: "schedule-title", right: ManageTickets, group: MenuGroup::Tickets },
+    MenuItem { href: halls::PATH, label: "halls-title", right: ManageTickets, group: MenuGroup::Tickets },
+    MenuItem { href: setup::PATH, label: "setup-title", right: ManageTickets, group: MenuGroup::Tickets },
     MenuItem { href: sales::PATH, label: "sales-title", right: ViewSales, group: MenuGroup::Tickets },
     MenuItem { href: tills::PATH, label: "tills-title", right: AdmitGuests, group: MenuGroup::Tickets },
 ];
@@ -67,19 +66,19 @@ fn routes() -> Vec<GuardedRoute> {
         get(usher::PATH, Some(AdmitGuests), |route| route.to(usher::page)),
         post(usher::PATH, Some(AdmitGuests), |route| route.to(usher::scan)),
         post("/gate/frame", Some(AdmitGuests), |route| route.to(usher::frame)),
-        get(schedule::PATH, Some(Manage), |route| route.to(schedule::page)),
-        post(schedule::PATH, Some(Manage), |route| route.to(schedule::plan)),
-        get("/sessions/{id}", Some(Manage), |route| route.to(session::page)),
-        post("/sessions/{id}", Some(Manage), |route| route.to(session::act)),
-        get("/sessions/{id}/seats", Some(Manage), |route| route.to(session::seats)),
-        get(halls::PATH, Some(Manage), |route| route.to(halls::list)),
-        get("/halls/{id}", Some(Manage), |route| route.to(halls::page)),
-        post("/halls/{id}", Some(Manage), |route| route.to(halls::save)),
-        post("/halls/{id}/plan", Some(Manage), |route| route.to(halls::import)),
-        get(setup::PATH, Some(Manage), |route| route.to(setup::page)),
-        post(setup::PATH, Some(Manage), |route| route.to(setup::save)),
+        get(schedule::PATH, Some(ManageTickets), |route| route.to(schedule::page)),
+        post(schedule::PATH, Some(ManageTickets), |route| route.to(schedule::plan)),
+        get("/sessions/{id}", Some(ManageTickets), |route| route.to(session::page)),
+        post("/sessions/{id}", Some(ManageTickets), |route| route.to(session::act)),
+        get("/sessions/{id}/seats", Some(ManageTickets), |route| route.to(session::seats)),
+        get(halls::PATH, Some(ManageTickets), |route| route.to(halls::list)),
+        get("/halls/{id}", Some(ManageTickets), |route| route.to(halls::page)),
+        post("/halls/{id}", Some(ManageTickets), |route| route.to(halls::save)),
+        post("/halls/{id}/plan", Some(ManageTickets), |route| route.to(halls::import)),
+        get(setup::PATH, Some(ManageTickets), |route| route.to(setup::page)),
+        post(setup::PATH, Some(ManageTickets), |route| route.to(setup::save)),
         get(sales::PATH, Some(ViewSales), |route| route.to(sales::page)),
-        post(sales::PATH, Some(Manage), |route| route.to(sales::block)),
+        post(sales::PATH, Some(ManageTickets), |route| route.to(sales::block)),
         get(tills::PATH, Some(AdmitGuests), |route| route.to(tills::page)),
         post(tills::PATH, Some(AdmitGuests), |route| route.to(tills::act)),
         // Open to everybody, once the set-up allows it. Agents are known by their tokens.
@@ -127,75 +126,16 @@ impl TicketServer {
         l10n: &Localizer,
         step: impl FnOnce(&mut Venue, VenueTime) -> Result<T, ValidationError> + Send + 'static,
     ) -> Result<T, HttpError> {
-        self.run(l10n, |venue, now| Ok(step(venue, now))).await?.map_err(|invalid| mistaken(l10n, &invalid))
+        self.run(l10n, |venue, now| Ok(step(venue, now))).await?.map_err(|invalid| validation_refusal(l10n, &invalid))
     }
 }
 
-fn mistaken(l10n: &Localizer, invalid: &ValidationError) -> HttpError {
+fn validation_refusal(l10n: &Localizer, invalid: &ValidationError) -> HttpError {
     HttpError::against_rules(forms::explain(l10n, invalid))
 }
 
 fn read(l10n: &Localizer, fields: &[Field], sent: &forms::FormData) -> Result<Value, HttpError> {
     forms::read(l10n, fields, sent).map(Value::from).map_err(HttpError::against_rules)
-}
-
-/// How the text in a cell becomes JSON.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum CellKind {
-    Text,
-    Whole,
-    /// With a decimal point or comma.
-    Decimal,
-    /// Separated by commas.
-    List,
-}
-
-/// A table of inputs whose rows are structs: its name, and their fields.
-type InputGrid = (&'static str, &'static [(&'static str, CellKind)]);
-
-fn grid_field(l10n: &Localizer, (name, columns): InputGrid) -> Field {
-    let columns = columns.iter().map(|(column, _)| choice(*column, l10n.tr(&format!("column-{column}")))).collect();
-    let title = l10n.tr(&format!("grid-{name}"));
-    Field::new(name, &title, FieldKind::Rows(columns)).heading(title).help(l10n.tr(&format!("grid-{name}-help")))
-}
-
-/// Rows as a form shows them.
-fn grid_values(rows: &Value) -> Value {
-    let mut rows = rows.clone();
-    let cells = rows.as_array_mut().into_iter().flatten().filter_map(Value::as_object_mut).flat_map(Map::values_mut);
-    for cell in cells.filter(|cell| cell.is_array()) {
-        *cell = cell.as_array().into_iter().flatten().filter_map(Value::as_str).collect::<Vec<_>>().join(", ").into();
-    }
-    rows
-}
-
-fn read_grid<T: DeserializeOwned>(
-    l10n: &Localizer,
-    (name, columns): InputGrid,
-    values: &Value,
-) -> Result<Vec<T>, HttpError> {
-    let read = |(number, row): (usize, &Value)| {
-        let value = |text: String, is: CellKind| match is {
-            CellKind::Text => text.into(),
-            CellKind::Whole => {
-                text.trim_end_matches(['%', '+', ' ']).parse::<u32>().map_or(Value::from(text.as_str()), Value::from)
-            }
-            CellKind::Decimal => plain_amount(&text.replace([' ', '\u{a0}', '%'], "")).into(),
-            CellKind::List => text.split(',').map(str::trim).filter(|it| !it.is_empty()).collect(),
-        };
-        let cells =
-            columns.iter().filter_map(|(column, is)| Some(((*column).to_owned(), value(cell(row, column)?, *is))));
-        serde_json::from_value(cells.collect()).map_err(|error| {
-            let grid = l10n.tr(&format!("grid-{name}"));
-            let missing = columns.iter().find(|(column, _)| error.to_string() == format!("missing field `{column}`"));
-            let (key, column) = missing.map_or(("bad-row", ""), |(column, _)| ("bad-row-empty", column));
-            let column = l10n.tr(&format!("column-{column}"));
-            HttpError::against_rules(
-                l10n.tr_with(key, [("name", grid.into()), ("row", number.into()), ("column", column.into())]),
-            )
-        })
-    };
-    (1..).zip(forms::rows_of(values, name)).map(read).collect()
 }
 
 fn choices<S: AsRef<str>>(names: impl IntoIterator<Item = S>) -> FieldKind {

@@ -16,15 +16,15 @@ use serde::{Deserialize, Serialize};
 pub type SeatNo = u32;
 pub type HallId = u16;
 
-/// Of one hall, with standing places and the gaps of removed seats.
+/// A hall has at most this many, counting standing places and the gaps of removed seats.
 pub const SEATS_MAX: usize = 50_000;
 const ZONES_MAX: usize = 100;
-/// Of a row's or a seat's label.
+/// The limit holds for the label of a row and of a seat.
 const LABEL_CHARS_MAX: usize = 16;
 pub(crate) const NAME_CHARS_MAX: usize = 80;
 /// Coordinates are pixels, and a seat is 20 wide.
 pub(crate) const EXTENT_MAX: i32 = 100_000;
-/// For zones that bring no colour.
+/// Zones that bring no colour get one of these.
 const COLOURS: [&str; 6] = ["#2e9e8a", "#e0a100", "#7a6fe0", "#d8638a", "#3f8fd6", "#8aa83a"];
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -126,7 +126,7 @@ impl SeatingPlan {
         &self.zones[usize::from(seat.zone)]
     }
 
-    /// With their indexes. The zones of earlier versions stay in the list, and have no places.
+    /// Returns zones with their indexes. The zones of earlier versions stay in the list, and have no places.
     pub fn zones_in_use(&self) -> impl Iterator<Item = (u8, &PriceZone)> {
         (0..).zip(&self.zones).filter(|(at, _)| self.seats.iter().any(|seat| !seat.is_removed && seat.zone == *at))
     }
@@ -155,7 +155,7 @@ impl SeatingPlan {
         HallDesign { draft, standing, names, .. }: &HallDesign,
     ) -> Result<SeatingPlan, ValidationError> {
         let count = draft.rows.iter().map(Vec::len).sum::<usize>();
-        let count = standing.iter().fold(count, |count, it| count.saturating_add(it.places as usize));
+        let count = standing.iter().fold(count, |count, zone| count.saturating_add(zone.places as usize));
         require!(count > 0, "", "bad-no-seats");
         require!(count <= SEATS_MAX, "", "bad-many-seats", max = SEATS_MAX);
         let mut plan = SeatingPlan { runs: Vec::new(), captions: draft.captions.clone(), ..self.clone() };
@@ -171,8 +171,11 @@ impl SeatingPlan {
             Ok(number as SeatNo)
         };
         let zones: Vec<u8> = draft.zones.iter().map(|zone| plan.zone(zone, names)).collect::<Result<_, _>>()?;
-        let sections: Vec<usize> =
-            draft.sections.iter().map(|name| place_in(&mut plan.sections, |it| it == name, || name.clone())).collect();
+        let sections: Vec<usize> = draft
+            .sections
+            .iter()
+            .map(|name| place_in(&mut plan.sections, |known| known == name, || name.clone()))
+            .collect();
         require!(plan.sections.len() <= ZONES_MAX, "", "bad-many-zones", max = ZONES_MAX);
         for row in &draft.rows {
             let mut placed = Vec::new();
@@ -197,7 +200,7 @@ impl SeatingPlan {
     }
 
     fn zone(&mut self, zone: &PriceZone, names: &BTreeMap<String, String>) -> Result<u8, ValidationError> {
-        let at = place_in(&mut self.zones, |it| it.key == zone.key, PriceZone::default);
+        let at = place_in(&mut self.zones, |known| known.key == zone.key, PriceZone::default);
         let name = names.get(&zone.key).unwrap_or(&zone.name).clone();
         require!(at < ZONES_MAX, "", "bad-many-zones", max = ZONES_MAX);
         require!(is_plain(&name, NAME_CHARS_MAX), "", "bad-name", name = name, max = NAME_CHARS_MAX);
@@ -217,7 +220,9 @@ fn runs(mut row: Vec<(SeatNo, &Seat)>) -> Vec<Vec<SeatNo>> {
     let Some(one) = row.first().and_then(|(_, first)| farthest(first)) else { return Vec::new() };
     let other = farthest(one).unwrap_or(one);
     let (from, to) = if (one.x, one.y) < (other.x, other.y) { (one, other) } else { (other, one) };
-    row.sort_by_key(|(_, it)| i64::from(it.x) * i64::from(to.x - from.x) + i64::from(it.y) * i64::from(to.y - from.y));
+    row.sort_by_key(|(_, seat)| {
+        i64::from(seat.x) * i64::from(to.x - from.x) + i64::from(seat.y) * i64::from(to.y - from.y)
+    });
     let mut gaps: Vec<i64> = row.windows(2).map(|pair| distance_squared(pair[0].1, pair[1].1)).collect();
     gaps.sort_unstable();
     let usual = gaps.get(gaps.len().saturating_sub(1) / 2).copied().unwrap_or_default();

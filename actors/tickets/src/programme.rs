@@ -12,7 +12,7 @@ use crate::plan::HallId;
 use crate::setup::VenueSetup;
 use crate::ticket_error::{TicketError, ensure};
 
-/// From 1.
+/// Sessions are numbered from 1.
 pub type SessionId = u32;
 
 /// Times are the venue's local ones.
@@ -23,7 +23,7 @@ pub struct Session {
     pub starts: NaiveDateTime,
     pub ends: NaiveDateTime,
     pub scale: String,
-    /// For seasons.
+    /// Seasons choose their sessions by this name.
     pub series: String,
     pub is_cancelled: bool,
 }
@@ -38,7 +38,7 @@ impl Session {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HallHead {
     pub name: String,
-    /// Of its plan.
+    /// This is the version of the hall's plan.
     pub version: u64,
     pub zones: Vec<String>,
 }
@@ -60,8 +60,12 @@ impl Programme {
 
     /// The sessions that are on sale, the earliest first.
     pub fn coming(&self, now: VenueTime) -> Vec<(SessionId, &Session)> {
-        let mut coming: Vec<_> =
-            self.sessions.iter().filter(|(_, it)| it.is_on_sale(now)).map(|(id, it)| (*id, it)).collect();
+        let mut coming: Vec<_> = self
+            .sessions
+            .iter()
+            .filter(|(_, session)| session.is_on_sale(now))
+            .map(|(id, session)| (*id, session))
+            .collect();
         coming.sort_by_key(|(_, session)| (session.starts, session.hall));
         coming
     }

@@ -8,8 +8,8 @@ mod seat_history;
 
 use db::RawSql;
 use sea_orm::DatabaseConnection;
-use web::report::{ReportArguments, ReportError, ReportScope, ReportSet, ReportSpec};
-use web::rights::Right;
+use web::report::{ReportArguments, ReportScope, ReportSet, ReportSpec};
+use web::rights::ViewSales;
 
 pub(crate) use log::{RefundPayout, ReportLog, TicketIncident};
 pub use seat_history::history;
@@ -30,16 +30,12 @@ pub static REPORTS: ReportSet<DatabaseConnection> = ReportSet {
 };
 
 const fn ticket_spec(name: &'static str) -> ReportSpec {
-    ReportSpec::new(name, &[Right::ViewSales], ReportScope::OwnStore)
+    ReportSpec::new(name, &[ViewSales], ReportScope::OwnStore)
 }
 
-/// Binds the period's ends to `$1` and `$2`. It reads one row too many, so that [`within_limit`] sees a longer list.
+/// Binds the period's ends to `$1` and `$2`. It reads one row too many, so that a longer list is noticed.
 fn in_period(select: &str, arguments: &ReportArguments) -> RawSql {
     let start = arguments.first_day().to_string();
     let end = format!("{} 24", arguments.last_day());
     db::sql(format!("{select} LIMIT {}", ROWS_MAX + 1), [start.into(), end.into()])
-}
-
-fn within_limit<T>(rows: Vec<T>) -> Result<Vec<T>, ReportError> {
-    if rows.len() > ROWS_MAX { Err(ReportError::TooLong { rows_max: ROWS_MAX }) } else { Ok(rows) }
 }

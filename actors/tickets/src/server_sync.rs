@@ -15,7 +15,7 @@ use crate::wire::{TicketRequest, TicketSyncResponse};
 const TILL_INTERVAL: Duration = Duration::from_millis(500);
 /// A guest at another gate waits for this one to give the ticket up.
 const GATE_INTERVAL: Duration = Duration::from_millis(100);
-/// For a gate to say that it closes.
+/// A gate has this long to say that it closes.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub(crate) struct ServerSync {

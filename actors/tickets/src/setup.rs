@@ -74,7 +74,9 @@ impl Season {
     /// Series with their counts. What cannot be read is left out, and refused by [`VenueSetup::check`].
     pub fn groups(&self) -> Vec<(&str, u32)> {
         let groups = self.sessions.iter().filter_map(|text| text.split_once(' '));
-        groups.filter_map(|(count, series)| Some((series.trim(), count.parse().ok().filter(|it| *it > 0)?))).collect()
+        groups
+            .filter_map(|(count, series)| Some((series.trim(), count.parse().ok().filter(|count| *count > 0)?)))
+            .collect()
     }
 }
 
@@ -88,7 +90,7 @@ pub struct Pass {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tax_class: Option<TaxClassId>,
     pub visits: u8,
-    /// From the day of the sale, which is the first.
+    /// Days count from the day of the sale, which is the first.
     pub days: u32,
     pub hall: String,
 }
@@ -166,23 +168,23 @@ impl Default for VenueSetup {
     }
 }
 
-fn within(name: &str, number: u32, least: u32, most: u32) -> Result<(), ValidationError> {
+fn check_range(name: &str, number: u32, least: u32, most: u32) -> Result<(), ValidationError> {
     require!((least..=most).contains(&number), "", "bad-range", name = name, given = number, min = least, max = most);
     Ok(())
 }
 
-fn priced(name: &str, price: Money) -> Result<(), ValidationError> {
+fn check_price(name: &str, price: Money) -> Result<(), ValidationError> {
     let is_right = (Money::ZERO..=AMOUNT_MAX).contains(&price);
     require!(is_right, "", "bad-range", name = name, given = price, min = 0, max = AMOUNT_MAX);
     Ok(())
 }
 
-pub(crate) fn named(name: &str) -> Result<(), ValidationError> {
+pub(crate) fn check_name(name: &str) -> Result<(), ValidationError> {
     require!(is_plain(name, NAME_CHARS_MAX), "", "bad-name", name = name, max = NAME_CHARS_MAX);
     Ok(())
 }
 
-fn distinct(names: impl Iterator<Item = String>) -> Result<(), ValidationError> {
+fn check_distinct(names: impl Iterator<Item = String>) -> Result<(), ValidationError> {
     let mut seen = BTreeSet::new();
     for name in names {
         require!(seen.len() < ROWS_MAX, "", "bad-many-rows", max = ROWS_MAX);
@@ -196,6 +198,14 @@ impl VenueSetup {
         self.shows.iter().find(|show| show.name == name)
     }
 
+    pub(crate) fn season(&self, name: &str) -> Option<&Season> {
+        self.seasons.iter().find(|season| season.name == name)
+    }
+
+    pub(crate) fn pass(&self, name: &str) -> Option<&Pass> {
+        self.passes.iter().find(|pass| pass.name == name)
+    }
+
     /// The tariffs of a zone, the usual one first.
     pub fn tariffs(&self, scale: &str, zone: &str) -> Vec<&TicketPrice> {
         let of = |zone: &str| {
@@ -204,7 +214,7 @@ impl VenueSetup {
         Some(of(zone)).filter(|own| !own.is_empty()).unwrap_or_else(|| of(""))
     }
 
-    /// In per cent, `days` calendar days before the session's day.
+    /// Returns the refund in per cent, `days` calendar days before the session's day.
     pub fn refund(&self, show: &Show, days: i64) -> u32 {
         let rules = self.refunds.iter().filter(|rule| rule.rules == show.rules && i64::from(rule.days) <= days);
         rules.max_by_key(|rule| rule.days).map_or(if show.rules.is_empty() { 100 } else { 0 }, |rule| rule.percent)
@@ -226,50 +236,59 @@ impl VenueSetup {
     }
 
     pub(crate) fn check(&self) -> Result<(), ValidationError> {
-        distinct(self.shows.iter().map(|show| show.name.clone()))?;
-        distinct(self.prices.iter().map(|price| format!("{}, {}, {}", price.scale, price.zone, price.tariff)))?;
-        distinct(self.refunds.iter().map(|rule| format!("{}, {}", rule.rules, rule.days)))?;
-        distinct(
+        check_distinct(self.shows.iter().map(|show| show.name.clone()))?;
+        check_distinct(self.prices.iter().map(|price| format!("{}, {}, {}", price.scale, price.zone, price.tariff)))?;
+        check_distinct(self.refunds.iter().map(|rule| format!("{}, {}", rule.rules, rule.days)))?;
+        check_distinct(
             self.seasons
                 .iter()
                 .map(|season| season.name.clone())
                 .chain(self.passes.iter().map(|pass| pass.name.clone())),
         )?;
-        distinct(self.gates.iter().map(|gate| gate.name.clone()))?;
-        distinct(self.gates.iter().filter_map(|gate| gate.till.map(|till| till.to_string())))?;
+        check_distinct(self.gates.iter().map(|gate| gate.name.clone()))?;
+        check_distinct(self.gates.iter().filter_map(|gate| gate.till.map(|till| till.to_string())))?;
         for Show { name, minutes, rules, certificate, .. } in &self.shows {
-            named(name).and(within(name, *minutes, 1, MINUTES_MAX))?;
-            Some(certificate).filter(|it| !it.is_empty()).map_or(Ok(()), |it| named(it))?;
+            check_name(name)?;
+            check_range(name, *minutes, 1, MINUTES_MAX)?;
+            if !certificate.is_empty() {
+                check_name(certificate)?;
+            }
             require!(
-                rules.is_empty() || self.refunds.iter().any(|it| it.rules == *rules),
+                rules.is_empty() || self.refunds.iter().any(|rule| rule.rules == *rules),
                 "",
                 "bad-unknown",
                 name = rules
             );
         }
         for TicketPrice { scale, tariff, price, least, .. } in &self.prices {
-            named(scale).and(named(tariff)).and(priced(tariff, *price))?;
-            within(tariff, least.unwrap_or(1), 1, TICKETS_MAX as u32)?;
+            check_name(scale)?;
+            check_name(tariff)?;
+            check_price(tariff, *price)?;
+            check_range(tariff, least.unwrap_or(1), 1, TICKETS_MAX as u32)?;
         }
         for RefundRule { rules, percent, .. } in &self.refunds {
-            named(rules).and(within(rules, *percent, 0, 100))?;
+            check_name(rules)?;
+            check_range(rules, *percent, 0, 100)?;
         }
         for season @ Season { name, price, sessions, .. } in &self.seasons {
             let groups = season.groups();
             require!(!groups.is_empty() && groups.len() == sessions.len(), "", "bad-season", name = name);
-            distinct(groups.iter().map(|(series, _)| (*series).to_owned()))?;
-            named(name).and(priced(name, *price))?;
-            within(name, groups.iter().fold(0, |sum, (_, count)| count.saturating_add(sum)), 1, 100)?;
+            check_distinct(groups.iter().map(|(series, _)| (*series).to_owned()))?;
+            check_name(name)?;
+            check_price(name, *price)?;
+            check_range(name, groups.iter().fold(0, |sum, (_, count)| count.saturating_add(sum)), 1, 100)?;
         }
         for Pass { name, price, visits, days, .. } in &self.passes {
-            named(name).and(priced(name, *price)).and(within(name, (*visits).into(), 1, 100))?;
-            within(name, *days, 1, 3_660)?;
+            check_name(name)?;
+            check_price(name, *price)?;
+            check_range(name, (*visits).into(), 1, 100)?;
+            check_range(name, *days, 1, 3_660)?;
         }
-        self.gates.iter().try_for_each(|gate| named(&gate.name))?;
-        require!(self.pretix.iter().all(|it| crate::code::pretix::key(&it.key).is_some()), "", "bad-key");
+        self.gates.iter().try_for_each(|gate| check_name(&gate.name))?;
+        require!(self.pretix.iter().all(|event| crate::code::pretix::key(&event.key).is_some()), "", "bad-key");
         let minutes = [(self.hold_minutes, 1), (self.release_minutes, 0), (self.doors_minutes, 0)];
-        minutes.into_iter().try_for_each(|(minutes, least)| within("min", minutes, least, MINUTES_MAX))?;
-        within("h", self.collect_hours, 0, 366 * 24)?;
-        within("%", self.public_percent, 0, 100)
+        minutes.into_iter().try_for_each(|(minutes, least)| check_range("min", minutes, least, MINUTES_MAX))?;
+        check_range("h", self.collect_hours, 0, 366 * 24)?;
+        check_range("%", self.public_percent, 0, 100)
     }
 }

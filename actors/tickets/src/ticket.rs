@@ -21,7 +21,7 @@ use crate::ticket_error::{TicketError, ensure};
 /// Random, and never printed: people use the number.
 pub type TicketId = u64;
 
-/// In one receipt or reservation.
+/// One receipt or reservation has at most this many tickets.
 pub const TICKETS_MAX: usize = 500;
 const ORDER_PREFIX: &str = "tickets:";
 
@@ -76,7 +76,7 @@ pub struct Ticket {
     pub age: Option<u8>,
     pub hall: String,
     pub starts: NaiveDateTime,
-    /// Or the zone, in a hall of one section.
+    /// In a hall of one section, this is the zone.
     pub section: String,
     /// Both are empty for a standing place and a pass.
     pub row: String,
@@ -136,10 +136,11 @@ impl Ticket {
             Some(_) => (l10n.moment(self.starts), String::new()),
             None => (l10n.tr("ticket-until"), l10n.day((self.grant.until - TimeDelta::minutes(1)).date())),
         };
-        let visits = Some(self.grant.visits).filter(|it| *it > 0).map(|it| it.to_string()).unwrap_or_default();
+        let visits =
+            Some(self.grant.visits).filter(|count| *count > 0).map(|count| count.to_string()).unwrap_or_default();
         let facts = [("row", &self.row), ("seat", &self.seat), ("visits", &visits), ("gate", &self.gate)];
         let facts = facts.into_iter().filter(|(_, value)| !value.is_empty());
-        let hall = [self.hall.as_str(), &self.section].into_iter().filter(|it| !it.is_empty()).collect::<Vec<_>>();
+        let hall = [self.hall.as_str(), &self.section].into_iter().filter(|name| !name.is_empty()).collect::<Vec<_>>();
         let head = [(self.title.clone(), age), when, (hall.join(", "), String::new())];
         head.into_iter().chain(facts.map(|(key, value)| (l10n.tr(&format!("ticket-{key}")), value.clone()))).collect()
     }
@@ -157,7 +158,8 @@ impl Ticket {
         let zone = programme.zone_name(self.grant.hall, self.grant.zone);
         let gates = programme.setup.gates.iter().filter(|gate| gate.till.is_some() && gate.admits(&self.hall, zone));
         let gate = gates.clone().nth(among as usize % gates.count().max(1));
-        (self.grant.id, self.grant.home) = (rand::random(), gate.and_then(|gate| gate.till()));
+        self.grant.id = rand::random();
+        self.grant.home = gate.and_then(|gate| gate.till());
         Ticket { gate: gate.map(|gate| gate.name.clone()).unwrap_or_default(), ..self }
     }
 }
@@ -196,7 +198,7 @@ impl SeatPricing<'_> {
             age: show.age,
             hall: self.programme.hall_name(session.hall).to_owned(),
             starts: session.starts,
-            section: Some(plan.section_of(seat)).filter(|it| !it.is_empty()).unwrap_or(zone).to_owned(),
+            section: Some(plan.section_of(seat)).filter(|name| !name.is_empty()).unwrap_or(zone).to_owned(),
             row: seat.row.clone(),
             seat: seat.number.clone(),
             tariff: price.tariff.clone(),
@@ -211,7 +213,7 @@ impl SeatPricing<'_> {
 
     /// A ticket for each session, with an equal share of the price.
     pub(crate) fn season(&self, name: &str, sessions: &[SessionId], seat: SeatNo) -> Result<Vec<Ticket>, TicketError> {
-        let season = self.programme.setup.seasons.iter().find(|season| season.name == name);
+        let season = self.programme.setup.season(name);
         let season = season.ok_or_else(|| TicketError::NoPrice(name.to_owned()))?;
         let chosen: Vec<_> =
             sessions.iter().map(|id| self.programme.on_sale(*id, self.now)).collect::<Result<_, _>>()?;
@@ -234,7 +236,7 @@ impl SeatPricing<'_> {
     }
 
     pub(crate) fn pass(&self, name: &str) -> Result<Ticket, TicketError> {
-        let pass = self.programme.setup.passes.iter().find(|pass| pass.name == name);
+        let pass = self.programme.setup.pass(name);
         let found = pass.and_then(|pass| Some((pass, self.programme.hall_named(&pass.hall)?)));
         let (pass, hall) = found.ok_or_else(|| TicketError::NoPrice(name.to_owned()))?;
         let from = self.now.date_naive().and_time(NaiveTime::MIN);
@@ -263,7 +265,7 @@ impl SeatPricing<'_> {
 pub(crate) fn check_bundles(tickets: &[Ticket]) -> Result<(), TicketError> {
     tickets.iter().try_for_each(|ticket| {
         let Some((_, least)) = ticket.bundle else { return Ok(()) };
-        let count = tickets.iter().filter(|it| it.bundle == ticket.bundle).count();
+        let count = tickets.iter().filter(|other| other.bundle == ticket.bundle).count();
         ensure(count >= least as usize, TicketError::TooFew(ticket.tariff.clone(), least))
     })
 }

@@ -11,12 +11,12 @@ pub enum TicketError {
     NoSession,
     NotOnSale,
     NoSeat,
-    /// With the seat's name.
+    /// The text names the seat.
     SeatTaken(String),
-    /// With the name of the zone or tariff.
+    /// The text names the zone or tariff.
     NoPrice(String),
     NoneTogether(u32),
-    /// From one to this many.
+    /// There must be from one to this many seats.
     SeatCount(u32),
     /// A group's tariff or a season needs this many tickets.
     TooFew(String, u32),
@@ -51,7 +51,7 @@ impl TicketError {
         word_of(self)
     }
 
-    /// `l10n` are those of [`crate::words`].
+    /// `l10n` must come from [`crate::localizer`].
     pub fn message(&self, l10n: &Localizer) -> String {
         use TicketError::*;
         let (name, number) = match self {

@@ -34,14 +34,14 @@ const PAPERS_MAX: usize = 2_000;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 struct ReplicaState {
-    /// Of the key that signs this till's tickets.
+    /// The key that signs this till's tickets is made from this seed.
     seed: [u8; 32],
     last_number: u64,
     /// The server's versions that are stored here.
     allotment: u64,
     usages: u64,
     run: u64,
-    /// See [`Report::gate`](crate::wire::Report::gate).
+    /// See [`TicketSyncRequest::gate`](crate::wire::TicketSyncRequest::gate).
     gate: (u64, bool),
     /// The server knows that this gate decides alone, and has told it everything from before.
     is_open: bool,
@@ -59,7 +59,7 @@ pub struct PendingPrint {
 pub struct TicketReplica {
     own: SingleRecord<ReplicaState>,
     programme: SingleRecord<Arc<Programme>>,
-    /// With their versions.
+    /// Each plan comes with its version.
     plans: RecordTable<HallId, (u64, Arc<SeatingPlan>)>,
     /// Not sold yet.
     allotted: SingleRecord<SeatAllotment>,
@@ -70,7 +70,7 @@ pub struct TicketReplica {
     papers: RecordTable<u64, PendingPrint>,
     /// The tickets of the last sale.
     last: SingleRecord<Vec<PendingPrint>>,
-    /// Of the tickets whose home this gate is.
+    /// A gate keeps the usages of the tickets whose home it is.
     usages: RecordTable<TicketId, TicketUsage>,
     // The rest is not stored.
     is_online: bool,
@@ -90,7 +90,7 @@ pub struct ReplicaView {
     pub(crate) has_heard: bool,
     /// This till's seats that are in no receipt.
     pub allotted: SeatAllotment,
-    /// Of the session that a screen has asked for.
+    /// The map shows the session that a screen has asked for.
     pub map: Option<(SessionId, SeatMap)>,
     taken: BTreeMap<SessionId, u32>,
     pub holds: Vec<ReceiptId>,
@@ -105,12 +105,13 @@ impl ReplicaView {
         self.plans.get(&self.programme.sessions.get(&session)?.hall)
     }
 
-    /// For this till, whose own allotment is free. `None`: not known now.
+    /// This till's own allotment counts as free. Returns `None` if the state is not known now.
     pub fn state(&self, session: SessionId, seat: SeatNo) -> Option<SeatState> {
         if self.allotted.get(&session).is_some_and(|seats| seats.contains(&seat)) {
             return Some(SeatState::Free);
         }
-        self.map.as_ref().filter(|(of, _)| *of == session)?.1.state(seat)
+        let (_, map) = self.map.as_ref().filter(|(shown, _)| *shown == session)?;
+        map.state(seat)
     }
 
     /// How many seats this till can sell now.
@@ -186,12 +187,15 @@ impl TicketReplica {
 
     /// Asks the server for the states of that session's seats from now on.
     pub fn watch(&mut self, session: Option<SessionId>) {
-        (self.watching, self.map) = (session, None);
+        self.watching = session;
+        self.map = None;
     }
 
     /// [`ReplicaView::paper`] has come out.
     pub fn printed(&mut self) {
-        self.papers.keys().next().copied().map(|first| self.papers.remove(first));
+        if let Some(first) = self.papers.keys().next().copied() {
+            self.papers.remove(first);
+        }
     }
 
     /// Prints a copy of a ticket or, with `None`, of the last sale's. Returns how many.

@@ -38,11 +38,17 @@ pub struct TicketSettings {
     pub agents: BTreeMap<String, String>,
 }
 
+#[derive(Debug, thiserror::Error)]
+#[error("[tickets.agents] {agent} needs a token of at least {TOKEN_CHARS_MIN} characters")]
+pub struct ShortAgentToken {
+    agent: String,
+}
+
 /// How a running ticket server is reached.
 #[derive(Clone)]
 pub struct TicketServer {
     pub venue: WriterHandle<Venue>,
-    /// For reports.
+    /// Reports read from here.
     pub database: Database,
     /// After a restore, the tills that have yet to report their sales.
     pub(crate) awaited: watch::Receiver<Vec<TillId>>,
@@ -53,11 +59,11 @@ pub struct TicketServer {
     pub(crate) agents: Arc<BTreeMap<String, blake3::Hash>>,
 }
 
-/// `database` has the schema of `TicketsMigrator`. The error is a sentence about the settings.
-pub fn register(context: &mut NodeContext, database: Database) -> Result<TicketServer, String> {
+/// `database` has the schema of `TicketsMigrator`.
+pub fn register(context: &mut NodeContext, database: Database) -> Result<TicketServer, ShortAgentToken> {
     let TicketSettings { agents } = context.sections.get().cloned().unwrap_or_default();
     if let Some((name, _)) = agents.iter().find(|(_, token)| token.len() < TOKEN_CHARS_MIN) {
-        return Err(format!("[tickets.agents] {name} needs a token of at least {TOKEN_CHARS_MIN} characters"));
+        return Err(ShortAgentToken { agent: name.clone() });
     }
     let agents = Arc::new(agents.into_iter().map(|(name, token)| (name, blake3::hash(token.as_bytes()))).collect());
     let tree = context.tree.group("tickets", Strategy::OneForOne);

@@ -26,7 +26,7 @@ use crate::ticket_error::TicketError;
 use crate::ticket_replica::{PendingPrint, ReplicaView};
 use crate::venue::bookings::{Booking, BookingRequest};
 use crate::venue::sales::FoundTicket;
-use hall::HallView;
+use hall::{HallView, SeasonChoice};
 
 pub use session::{PrintTrigger, plugin};
 
@@ -42,7 +42,7 @@ pub enum BoxOfficeJob {
     Book(BookingRequest),
     /// `None`: the tickets of the last sale.
     Reprint(Option<Box<PendingPrint>>),
-    /// With the ticket's code.
+    /// The text is the ticket's code.
     Excuse(TicketId, String),
     Scan {
         code: String,
@@ -106,7 +106,7 @@ pub struct BoxOffice {
     figures: ScreenFormats,
     page: BoxOfficePage,
     entry: InputLine,
-    /// In the list of the page. By its content, since sessions come and go.
+    /// The selection is kept by its content, since sessions come and go.
     selected: Option<Offer>,
     dialog: Option<BoxOfficeDialog>,
     message: Option<ScreenMessage>,
@@ -157,7 +157,8 @@ impl BoxOffice {
 
     /// The chosen seats are in the receipt. The session stays selected for the next customer.
     pub fn added(&mut self) -> Option<BoxOfficeEffect> {
-        (self.page, self.dialog) = (BoxOfficePage::Offers, None);
+        self.page = BoxOfficePage::Offers;
+        self.dialog = None;
         self.entry.clear();
         Some(BoxOfficeEffect::Run(BoxOfficeJob::Watch(None)))
     }
@@ -167,12 +168,17 @@ impl BoxOffice {
         let programme = &view.programme;
         let typed = self.entry.as_str().to_lowercase();
         let fits = |text: String| typed.split_whitespace().all(|word| text.to_lowercase().contains(word));
-        let sessions = programme.coming(now).into_iter().filter(|(_, it)| match &self.page {
+        let sessions = programme.coming(now).into_iter().filter(|(_, session)| match &self.page {
             BoxOfficePage::Season(name, _) => {
                 let seasons = programme.setup.seasons.iter().filter(|season| season.name == *name);
-                seasons.flat_map(|season| season.groups()).any(|(series, _)| series == it.series)
+                seasons.flat_map(|season| season.groups()).any(|(series, _)| series == session.series)
             }
-            _ => fits(format!("{} {} {}", self.figures.day_and_time(it.starts), it.show, programme.hall_name(it.hall))),
+            _ => fits(format!(
+                "{} {} {}",
+                self.figures.day_and_time(session.starts),
+                session.show,
+                programme.hall_name(session.hall)
+            )),
         });
         let mut offers: Vec<Offer> = sessions.map(|(id, _)| Offer::Session(id)).collect();
         if matches!(self.page, BoxOfficePage::Offers) {
@@ -180,10 +186,13 @@ impl BoxOffice {
                 .setup
                 .seasons
                 .iter()
-                .filter(|it| fits(format!("{} {}", self.localizer().tr("season"), it.name)));
+                .filter(|season| fits(format!("{} {}", self.localizer().tr("season"), season.name)));
             offers.extend(seasons.map(|season| Offer::Season(season.name.clone())));
-            let passes =
-                programme.setup.passes.iter().filter(|it| fits(format!("{} {}", self.localizer().tr("pass"), it.name)));
+            let passes = programme
+                .setup
+                .passes
+                .iter()
+                .filter(|pass| fits(format!("{} {}", self.localizer().tr("pass"), pass.name)));
             offers.extend(passes.map(|pass| Offer::Pass(pass.name.clone())));
         }
         offers
@@ -191,8 +200,10 @@ impl BoxOffice {
 
     /// Without a selection: the first session that has not begun.
     fn at(&self, offers: &[Offer], view: &ReplicaView, now: VenueTime) -> usize {
-        let is_next =
-            |it: &Offer| matches!(it, Offer::Session(id) if view.programme.sessions[id].starts > now.naive_local());
+        let is_next = |offer: &Offer| match offer {
+            Offer::Session(id) => view.programme.sessions[id].starts > now.naive_local(),
+            Offer::Season(_) | Offer::Pass(_) => false,
+        };
         let selected = offers.iter().position(|offer| Some(offer) == self.selected.as_ref());
         selected.or_else(|| offers.iter().position(is_next)).unwrap_or(0)
     }
@@ -232,7 +243,7 @@ impl BoxOffice {
         let offers = self.offers(view, now);
         let typed = self.entry.as_str().trim().to_owned();
         let at = self.at(&offers, view, now);
-        let is_number = |text: &str| !text.is_empty() && text.bytes().all(|it| it.is_ascii_digit());
+        let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
         match (code, &mut self.page, offers.get(at)) {
             (KeyCode::Char(' '), BoxOfficePage::Season(_, chosen), Some(Offer::Session(id))) => {
                 if !chosen.remove(id) {
@@ -242,7 +253,7 @@ impl BoxOffice {
             }
             (KeyCode::Enter, BoxOfficePage::Season(name, chosen), _) => {
                 let first = *chosen.first()?;
-                let season = (name.clone(), chosen.iter().copied().collect());
+                let season = SeasonChoice { name: name.clone(), sessions: chosen.iter().copied().collect() };
                 self.open_hall(view, first, Some(season))
             }
             (KeyCode::F(7), ..) => Some(BoxOfficeEffect::Run(BoxOfficeJob::Reprint(None))),
@@ -253,7 +264,7 @@ impl BoxOffice {
                 Some(BoxOfficeEffect::Run(BoxOfficeJob::Bookings(self.entry.take())))
             }
             (KeyCode::Enter, ..)
-                if typed.split_once('-').is_some_and(|(till, it)| is_number(till) && is_number(it)) =>
+                if typed.split_once('-').is_some_and(|(till, number)| is_number(till) && is_number(number)) =>
             {
                 Some(BoxOfficeEffect::Run(BoxOfficeJob::Find(self.entry.take())))
             }
@@ -279,12 +290,12 @@ impl BoxOffice {
             Offer::Pass(name) => Some(BoxOfficeEffect::Add(TicketOrder::Pass(name.clone()))),
             Offer::Season(name) => {
                 // The first sessions of each series are proposed.
-                let season = view.programme.setup.seasons.iter().find(|season| season.name == *name)?;
+                let season = view.programme.setup.season(name)?;
                 let coming = view.programme.coming(now);
                 let first = |(series, count): (&'_ str, u32)| {
                     coming
                         .iter()
-                        .filter(|(_, it)| it.series == series)
+                        .filter(|(_, session)| session.series == series)
                         .map(|(id, _)| *id)
                         .take(count as usize)
                         .collect::<Vec<_>>()
@@ -299,7 +310,7 @@ impl BoxOffice {
         &mut self,
         view: &ReplicaView,
         session: SessionId,
-        season: Option<(String, Vec<SessionId>)>,
+        season: Option<SeasonChoice>,
     ) -> Option<BoxOfficeEffect> {
         let Some(plan) = view.plan(session) else { return self.refused(&TicketError::NeedsServer) };
         self.page = BoxOfficePage::Hall(Box::new(HallView::new(session, plan.clone(), season)));

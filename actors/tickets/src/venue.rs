@@ -62,7 +62,7 @@ struct VenueMachine {
     allotment: u64,
     /// Allotted seats that it must give back, each with the version that first left it out.
     recalled: BTreeMap<SeatRef, u64>,
-    /// See [`Report::gate`](crate::wire::Report::gate).
+    /// See [`TicketSyncRequest::gate`](crate::wire::TicketSyncRequest::gate).
     gate: (u64, bool),
     /// Who has asked to write it off.
     write_off: Option<String>,
@@ -70,12 +70,26 @@ struct VenueMachine {
     is_awaited: bool,
 }
 
+impl VenueMachine {
+    /// The epoch grows whenever the gate opens or closes.
+    fn gate_epoch(&self) -> u64 {
+        let (epoch, _) = self.gate;
+        epoch
+    }
+
+    /// An open gate admits its own tickets without asking.
+    fn is_open_gate(&self) -> bool {
+        let (_, is_open) = self.gate;
+        is_open
+    }
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 struct VenueCounters {
     session: SessionId,
     booking: BookingNo,
-    /// Of usages and allotments.
+    /// Usages and allotments take their versions from this counter.
     version: u64,
     /// The highest ticket number of each till.
     numbers: BTreeMap<TillId, u64>,
@@ -97,7 +111,7 @@ pub struct Venue {
     machines: RecordTable<TillId, VenueMachine>,
     // The rest is not stored.
     programme: Arc<Programme>,
-    /// For the tills of earlier releases.
+    /// The tills of earlier releases get this one.
     earlier_programme: Arc<Programme>,
     /// How many seats of each session are not free.
     taken: BTreeMap<SessionId, u32>,
@@ -111,7 +125,7 @@ pub struct Venue {
     log: ReportLog,
     /// The machines that have been told of this run.
     informed: BTreeSet<TillId>,
-    /// For the trail, after the next commit.
+    /// These go to the trail after the next commit.
     actions: Vec<TrailAction>,
     is_redoing: bool,
 }
@@ -201,7 +215,7 @@ impl Venue {
         self.halls.clone()
     }
 
-    /// With the number of seats that are not free.
+    /// Returns each session with the number of its seats that are not free.
     pub fn sessions(&self) -> impl Iterator<Item = (SessionId, &Session, u32)> {
         self.sessions.iter().map(|(id, session)| (*id, session, self.taken.get(id).copied().unwrap_or(0)))
     }
@@ -209,6 +223,10 @@ impl Venue {
     pub fn session(&self, id: SessionId) -> Result<(&Session, &Arc<SeatingPlan>), TicketError> {
         let session = self.sessions.get(&id).ok_or(TicketError::NoSession)?;
         Ok((session, &self.halls.get(&session.hall).ok_or(TicketError::NoSession)?.plan))
+    }
+
+    pub(crate) fn plan_of(&self, session: SessionId) -> Result<&Arc<SeatingPlan>, TicketError> {
+        self.session(session).map(|(_, plan)| plan)
     }
 
     fn slots(&self, session: SessionId) -> impl Iterator<Item = (&SeatRef, &SeatSlot)> {
@@ -231,7 +249,7 @@ impl Venue {
     }
 
     pub fn map(&self, session: SessionId) -> Result<SeatMap, TicketError> {
-        let seats = &self.session(session)?.1.seats;
+        let seats = &self.plan_of(session)?.seats;
         let mut letters: Vec<char> = seats.iter().map(|seat| if seat.is_removed { '-' } else { 'f' }).collect();
         for ((_, seat), slot) in self.slots(session).filter(|((_, seat), _)| !seats[*seat as usize].is_removed) {
             letters[*seat as usize] = self.state_of(slot).letter();
@@ -245,9 +263,10 @@ impl Venue {
 
     /// Refuses a seat that does not exist, or whose slot is not one that `may_take`.
     fn check_seat(&self, seat: SeatRef, may_take: impl FnOnce(SeatSlot) -> bool) -> Result<(), TicketError> {
-        let plan = self.session(seat.0)?.1;
-        plan.seat(seat.1).ok_or(TicketError::NoSeat)?;
-        if may_take(self.slot(seat)) { Ok(()) } else { Err(TicketError::SeatTaken(plan.name_of(seat.1))) }
+        let (session, number) = seat;
+        let plan = self.plan_of(session)?;
+        plan.seat(number).ok_or(TicketError::NoSeat)?;
+        if may_take(self.slot(seat)) { Ok(()) } else { Err(TicketError::SeatTaken(plan.name_of(number))) }
     }
 
     /// Every change of a seat goes through here, and into its history.
@@ -255,7 +274,8 @@ impl Venue {
         self.log.seat(now, seat, self.state_of(&slot), who);
         let is_taken = slot != SeatSlot::default();
         let was_taken = if is_taken { self.seats.insert(seat, slot) } else { self.seats.remove(seat) }.is_some();
-        let taken = self.taken.entry(seat.0).or_default();
+        let (session, _) = seat;
+        let taken = self.taken.entry(session).or_default();
         *taken = *taken + u32::from(is_taken) - u32::from(was_taken);
     }
 
@@ -273,7 +293,10 @@ impl Venue {
 
     fn forget_old(&mut self, now: VenueTime) {
         let oldest = now.naive_local() - KEPT;
-        self.sessions.iter().filter(|(_, it)| it.ends <= oldest).for_each(|(id, _)| self.log.forget_history(*id));
+        self.sessions
+            .iter()
+            .filter(|(_, session)| session.ends <= oldest)
+            .for_each(|(id, _)| self.log.forget_history(*id));
         self.sessions.retain(|_, session| session.ends > oldest);
         let live: BTreeSet<SessionId> = self.sessions.keys().copied().collect();
         self.seats.retain(|(session, _), _| live.contains(&session));

@@ -1,5 +1,6 @@
 //! What a till or a gate asks its server ([`TicketsRpc`]). Each answer is a `Result` with a
-//! [`TicketError`](crate::refusal::TicketError). Every request may be lost, repeated or late. Fields may only be added.
+//! [`TicketError`](crate::ticket_error::TicketError). Every request may be lost, repeated or late.
+//! Fields may only be added.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -44,13 +45,13 @@ pub enum TicketRequest {
     Quote(Vec<TicketId>),
     /// Answer: a [`GateVerdict`](crate::admission::GateVerdict). While that is `HomeAway`, asking again may change it.
     Scan { code: String, scan: GateScan },
-    /// By its code or its number. Answer: [`FoundTicket`](crate::venue::sales::FoundTicket).
+    /// Finds a ticket by its code or its number. Answer: [`FoundTicket`](crate::venue::sales::FoundTicket).
     Find(String),
     /// A supervisor allows a full refund. Answer: nothing.
     Excuse { ticket: TicketId, by: String },
     /// Answer: the [`Booking`](crate::venue::bookings::Booking).
     Book(BookingRequest),
-    /// By number or name. Answer: a few bookings.
+    /// Searches by number or name. Answer: a few bookings.
     Bookings(String),
 }
 
@@ -118,7 +119,7 @@ pub struct TicketSyncResponse {
     pub has_more: bool,
     /// What the server has stored of [`TicketSyncRequest::gate`].
     pub gate: (u64, bool),
-    /// Of the tickets that the server has from this till.
+    /// This is the highest ticket number that the server has from this till.
     pub last_number: u64,
     pub map: Option<(SessionId, SeatMap)>,
     /// Seats that are not free, of sessions that have any.

@@ -29,7 +29,7 @@ struct Payload {
     until: i64,
 }
 
-/// From Base64 of the key's PEM text, or of its SubjectPublicKeyInfo.
+/// Reads Base64 of the key's PEM text, or of its SubjectPublicKeyInfo.
 pub(crate) fn key(text: &str) -> Option<TicketPublicKey> {
     let mut bytes = BASE64.decode(text.as_bytes()).ok()?;
     if let Ok(pem) = std::str::from_utf8(&bytes) {

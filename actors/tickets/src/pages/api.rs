@@ -163,7 +163,7 @@ struct FreeSeat {
 async fn seats(server: Data<TicketServer>, request: HttpRequest, id: Path<SessionId>) -> JsonResult<SeatsOnSale> {
     answer(&server, &request, move |venue, channel, now| {
         let programme = venue.programme();
-        let plan = venue.session(*id)?.1;
+        let plan = venue.plan_of(*id)?;
         let scale = &programme.on_sale(*id, now)?.scale;
         let tariffs: Vec<_> = plan.zones.iter().map(|zone| programme.setup.tariffs(scale, &zone.name)).collect();
         let open = venue.open_to(*id, &channel)?.into_iter().map(|number| (number, &plan.seats[number as usize]));

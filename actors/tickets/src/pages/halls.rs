@@ -8,14 +8,16 @@ use askama::Template;
 use serde::Deserialize;
 use serde_json::json;
 use web::body::{self, BodyFormat, FormBody, JsonLimits, RequestBodyError};
-use web::forms::{Field, FieldKind, Form, FormData, button, cell, text};
+use web::forms::lenient::Lenient;
+use web::forms::{Field, FieldKind, Form, FormData, button, cell};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
 use web::texts::Localizer;
 
+use super::grid::{CellKind, InputGrid, grid_field, read_grid};
 use super::picture::PlanTemplate;
-use super::{CellKind, InputGrid, ManagerPage, grid_field, mistaken, read, read_grid};
+use super::{ManagerPage, read, validation_refusal};
 use crate::plan::pretix::{self, FILE_BYTES_MAX};
 use crate::plan::{HallDesign, HallId, SEATS_MAX, drawn};
 use crate::venue::Hall;
@@ -24,12 +26,18 @@ pub(super) const PATH: &str = "/halls";
 /// In an address, a hall that does not exist yet.
 const NEW: HallId = 0;
 
-const DRAWING: InputGrid = (
-    "drawing",
-    &[("row", CellKind::Text), ("seats", CellKind::Text), ("zone", CellKind::Text), ("section", CellKind::Text)],
-);
-const STANDING: InputGrid = ("standing", &[("zone", CellKind::Text), ("places", CellKind::Whole)]);
-const NAMES: InputGrid = ("names", &[("key", CellKind::Text), ("name", CellKind::Text)]);
+const DRAWING: InputGrid = InputGrid {
+    name: "drawing",
+    columns: &[
+        ("row", CellKind::Text),
+        ("seats", CellKind::Text),
+        ("zone", CellKind::Text),
+        ("section", CellKind::Text),
+    ],
+};
+const STANDING: InputGrid =
+    InputGrid { name: "standing", columns: &[("zone", CellKind::Text), ("places", CellKind::Whole)] };
+const NAMES: InputGrid = InputGrid { name: "names", columns: &[("key", CellKind::Text), ("name", CellKind::Text)] };
 
 #[derive(Deserialize)]
 struct NamedKey {
@@ -54,8 +62,8 @@ pub(super) async fn list(page: ManagerPage) -> HttpResult {
     let l10n = &page.l10n;
     let halls = Vec::from_iter(page.run(l10n, |venue, _| Ok(venue.halls())).await?);
     let table = ReportBuilder::new(&halls)
-        .text("hall", |(_, it)| it.design.name.clone())
-        .count("places", |(_, it)| it.plan.capacity());
+        .text("hall", |(_, hall)| hall.design.name.clone())
+        .count("places", |(_, hall)| hall.plan.capacity());
     let link = |row: usize| Some(format!("{PATH}/{}", halls[row].0));
     let mut list = Section::new(l10n.tr("halls-title")).table(l10n, &table.table(), &l10n.tr("halls-none"), link);
     list.links.push((l10n.tr("halls-draw"), format!("{PATH}/{NEW}")));
@@ -107,13 +115,31 @@ fn render(page: &ManagerPage, id: HallId, hall: &Hall, flash: Flash) -> HttpResu
     page.render_sheet(&title, PATH, &PageLayout { flash, sections, ..PageLayout::default() })
 }
 
-pub(super) async fn page(page: ManagerPage, id: Path<HallId>, query: Query<FormData>) -> HttpResult {
-    render(
-        &page,
-        *id,
-        &*hall(&page, *id).await?,
-        Flash::done((text(&query, "done") == "save").then(|| page.tr("saved"))),
-    )
+#[derive(Deserialize)]
+pub(super) struct HallQuery {
+    done: String,
+}
+
+pub(super) async fn page(page: ManagerPage, id: Path<HallId>, query: Query<Lenient<HallQuery>>) -> HttpResult {
+    let hall = hall(&page, *id).await?;
+    let done = (query.done == "save").then(|| page.tr("saved"));
+    render(&page, *id, &hall, Flash::done(done))
+}
+
+fn read_design(l10n: &Localizer, before: &HallDesign, sent: &FormData) -> Result<HallDesign, HttpError> {
+    let values = read(l10n, &fields(l10n, before), sent)?;
+    let mut design = before.clone();
+    design.name = cell(&values, "name").unwrap_or_default();
+    design.standing = read_grid(l10n, STANDING, &values)?;
+    if is_imported(&design) {
+        design.names = read_grid(l10n, NAMES, &values)?.into_iter().map(|NamedKey { key, name }| (key, name)).collect();
+        let has_unnamed_zone = design.names.values().any(|name| name.starts_with('#'));
+        design.draft.warnings.retain(|(key, _)| key != "warn-zones" || has_unnamed_zone);
+    } else {
+        design.drawing = read_grid(l10n, DRAWING, &values)?;
+        design.draft = drawn::draw(&design.drawing).map_err(|invalid| validation_refusal(l10n, &invalid))?;
+    }
+    Ok(design)
 }
 
 pub(super) async fn save(page: ManagerPage, id: Path<HallId>, FormBody(sent): FormBody<FormData>) -> HttpResult {
@@ -124,21 +150,7 @@ pub(super) async fn save(page: ManagerPage, id: Path<HallId>, FormBody(sent): Fo
         return render(&page, id, &hall, stale);
     }
     let saved = async {
-        let values = read(l10n, &fields(l10n, &hall.design), &sent)?;
-        let mut design = hall.design.clone();
-        (design.name, design.standing) =
-            (cell(&values, "name").unwrap_or_default(), read_grid(l10n, STANDING, &values)?);
-        if is_imported(&design) {
-            design.names =
-                read_grid(l10n, NAMES, &values)?.into_iter().map(|NamedKey { key, name }| (key, name)).collect();
-            design
-                .draft
-                .warnings
-                .retain(|(key, _)| key != "warn-zones" || design.names.values().any(|it| it.starts_with('#')));
-        } else {
-            design.drawing = read_grid(l10n, DRAWING, &values)?;
-            design.draft = drawn::draw(&design.drawing).map_err(|invalid| mistaken(l10n, &invalid))?;
-        }
+        let design = read_design(l10n, &hall.design, &sent)?;
         page.change(l10n, move |venue, now| venue.put_hall(Some(id), design, now)).await
     };
     match saved.await {
@@ -161,7 +173,7 @@ pub(super) async fn import(page: ManagerPage, id: Path<HallId>, request: HttpReq
             if matches!(error, RequestBodyError::TooManyBytes(_)) { too_large() } else { error.refusal() }
         })?;
         let read = actix_web::web::block(move || pretix::read(&bytes)).await.map_err(HttpError::internal)?;
-        let (name, draft) = read.map_err(|invalid| mistaken(l10n, &invalid))?;
+        let (name, draft) = read.map_err(|invalid| validation_refusal(l10n, &invalid))?;
         let name =
             Some(name.trim().to_owned()).filter(|name| !name.is_empty()).unwrap_or_else(|| l10n.tr("column-hall"));
         let put = page.change(l10n, move |venue, now| {

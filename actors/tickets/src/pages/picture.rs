@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use askama::Template;
-use web::forms::{FormData, text};
 use web::http_error::HttpError;
 use web::texts::Localizer;
 
@@ -28,10 +27,17 @@ pub(super) struct PlanTemplate<'a> {
     pub(super) states: &'a [SeatState],
     /// Whether seats that are not free can be chosen too.
     pub(super) is_for_manager: bool,
-    /// With the scale whose prices are shown.
+    /// The text names the scale whose prices are shown.
     pub(super) prices: Option<(&'a VenueSetup, &'a str)>,
     /// What a refused form had chosen.
     pub(super) chosen: &'a str,
+}
+
+struct PlanFrame {
+    left: i32,
+    top: i32,
+    width: i32,
+    height: i32,
 }
 
 impl PlanTemplate<'_> {
@@ -43,17 +49,20 @@ impl PlanTemplate<'_> {
         self.plan.runs.iter().flatten().map(|number| (*number, &self.plan.seats[*number as usize]))
     }
 
-    /// Left, top, width and height.
-    fn frame(&self) -> [i32; 4] {
-        let ends = |it: &Caption| [-1, 1].map(|side| (it.x + side * it.text.chars().count() as i32 * 5, it.y));
-        let points = || self.seats().map(|(_, it)| (it.x, it.y)).chain(self.plan.captions.iter().flat_map(ends));
-        let span = |of: fn((i32, i32)) -> i32| {
-            let least = points().map(of).min().unwrap_or(0) - MARGIN;
-            (least, points().map(of).max().unwrap_or(0) + MARGIN - least)
+    /// Returns the rectangle that holds all seats and captions, with a margin.
+    fn frame(&self) -> PlanFrame {
+        let captions = &self.plan.captions;
+        let ends = |caption: &Caption| {
+            let half_width = caption.text.chars().count() as i32 * 5;
+            [caption.x - half_width, caption.x + half_width]
         };
-        let (left, width) = span(|it| it.0);
-        let (top, height) = span(|it| it.1);
-        [left, top, width, height]
+        let xs = || self.seats().map(|(_, seat)| seat.x).chain(captions.iter().flat_map(ends));
+        let ys = || self.seats().map(|(_, seat)| seat.y).chain(captions.iter().map(|caption| caption.y));
+        let left = xs().min().unwrap_or(0) - MARGIN;
+        let right = xs().max().unwrap_or(0) + MARGIN;
+        let top = ys().min().unwrap_or(0) - MARGIN;
+        let bottom = ys().max().unwrap_or(0) + MARGIN;
+        PlanFrame { left, top, width: right - left, height: bottom - top }
     }
 
     fn row_labels(&self) -> Vec<(i32, i32, &str)> {
@@ -90,6 +99,7 @@ impl PlanTemplate<'_> {
     }
 }
 
-pub(super) fn chosen(sent: &FormData) -> BTreeSet<SeatNo> {
-    text(sent, SEATS).split(',').filter_map(|seat| seat.parse().ok()).collect()
+/// Reads the value of the input [`SEATS`].
+pub(super) fn chosen(list: &str) -> BTreeSet<SeatNo> {
+    list.split(',').filter_map(|seat| seat.parse().ok()).collect()
 }

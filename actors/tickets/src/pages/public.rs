@@ -5,8 +5,10 @@ use actix_web::web::{Data, Path};
 use actix_web::{HttpRequest, HttpResponse};
 use askama::Template;
 use domain::money::Money;
+use serde::Deserialize;
 use uuid::Uuid;
 use web::body::FormBody;
+use web::forms::lenient::{Lenient, parsed};
 use web::forms::{Field, FieldKind, Form, FormData, button, choice, text};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::redirect;
@@ -65,11 +67,12 @@ fn public_map(venue: &Venue, id: SessionId) -> Result<SeatMap, TicketError> {
 pub(super) async fn list(server: Data<TicketServer>, request: HttpRequest) -> HttpResult {
     let l10n = open(&server, &request).await?;
     let (programme, now) = server.run(&l10n, |venue, now| Ok((venue.programme(), now))).await?;
-    let sessions = programme.coming(now).into_iter().filter(|(_, it)| now.naive_local() < programme.setup.released(it));
+    let sessions =
+        programme.coming(now).into_iter().filter(|(_, session)| now.naive_local() < programme.setup.released(session));
     let table = TableOf::new(l10n.tr("book-title"), sessions.take(LISTED_MAX))
-        .text(l10n.tr("column-starts"), |(id, it)| Cell::link(l10n.moment(it.starts), format!("{PATH}/{id}")))
-        .text(l10n.tr("column-show"), |(_, it)| Cell::text(&it.show).tone("wide"))
-        .text(l10n.tr("column-hall"), |(_, it)| programme.hall_name(it.hall).to_owned());
+        .text(l10n.tr("column-starts"), |(id, session)| Cell::link(l10n.moment(session.starts), format!("{PATH}/{id}")))
+        .text(l10n.tr("column-show"), |(_, session)| Cell::text(&session.show).tone("wide"))
+        .text(l10n.tr("column-hall"), |(_, session)| programme.hall_name(session.hall).to_owned());
     render(&l10n, &l10n.tr("book-title"), None, &[table.or(l10n.tr("schedule-none")).to_string()])
 }
 
@@ -82,7 +85,7 @@ async fn render_session(
 ) -> HttpResult {
     let found = server.run(l10n, move |venue, now| {
         let programme = venue.programme();
-        let plan = venue.session(id)?.1.clone();
+        let plan = venue.plan_of(id)?.clone();
         Ok((programme.on_sale(id, now)?.clone(), plan, public_map(venue, id)?, programme))
     });
     let (session, plan, map, programme) = found.await?;
@@ -143,27 +146,39 @@ pub(super) async fn seats(server: Data<TicketServer>, request: HttpRequest, id: 
     Ok(HttpResponse::Ok().json(server.run(&l10n, move |venue, _| public_map(venue, *id)).await?))
 }
 
+#[derive(Deserialize)]
+pub(super) struct BookingForm {
+    #[serde(deserialize_with = "parsed")]
+    id: Option<Uuid>,
+    seats: String,
+    /// If no seats are chosen, this many of the best ones in `zone` are taken.
+    #[serde(deserialize_with = "parsed")]
+    count: Option<usize>,
+    zone: String,
+    tariff: String,
+    name: String,
+}
+
 pub(super) async fn book(
     server: Data<TicketServer>,
     request: HttpRequest,
     id: Path<SessionId>,
-    FormBody(sent): FormBody<FormData>,
+    FormBody(form): FormBody<Lenient<BookingForm>>,
 ) -> HttpResult {
     let l10n = open(&server, &request).await?;
-    let of = |name| text(&sent, name).to_owned();
-    let wish = BookingRequest {
-        id: of("id").parse().map_err(|_| HttpError::no_such_page())?,
+    let booking = BookingRequest {
+        id: form.id.ok_or_else(HttpError::no_such_page)?,
         session: *id,
-        seats: picture::chosen(&sent).into_iter().map(|seat| (seat, of("tariff"))).collect(),
-        count: of("count").parse().unwrap_or(0),
-        zone: of("zone"),
-        tariff: of("tariff"),
-        name: of("name"),
+        seats: picture::chosen(&form.seats).into_iter().map(|seat| (seat, form.tariff.clone())).collect(),
+        count: form.count.unwrap_or(0),
+        zone: form.zone.clone(),
+        tariff: form.tariff.clone(),
+        name: form.name.clone(),
         visitor: Some(web::client::address(&request)),
     };
-    match server.run(&l10n, move |venue, now| venue.book(wish, BookingChannel::Public, now)).await {
+    match server.run(&l10n, move |venue, now| venue.book(booking, BookingChannel::Public, now)).await {
         Ok(booking) => Ok(redirect(&format!("/booking/{}", booking.id))),
-        Err(refusal) => render_session(&server, &l10n, *id, &sent, Some(&refusal)).await,
+        Err(refusal) => render_session(&server, &l10n, *id, &form.pairs, Some(&refusal)).await,
     }
 }
 
@@ -178,7 +193,7 @@ pub(super) async fn booking(server: Data<TicketServer>, request: HttpRequest, id
         .text(l10n.tr("ticket"), |ticket| Cell::text(ticket.name(&l10n)).tone("wide"))
         .number(l10n.tr("column-price"), |ticket| l10n.money(ticket.price))
         .or(String::new());
-    table.totals = vec![l10n.tr("total"), l10n.money(booking.tickets.iter().map(|it| it.price).sum::<Money>())];
+    table.totals = vec![l10n.tr("total"), l10n.money(booking.tickets.iter().map(|ticket| ticket.price).sum::<Money>())];
     let cancel = button("cancel", l10n.tr("book-cancel")).asks(l10n.tr("book-cancel-sure"));
     let note = l10n.tr_with("book-done", [("name", booking.name.into()), ("time", l10n.moment(booking.until).into())]);
     let form =

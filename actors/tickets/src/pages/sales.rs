@@ -2,9 +2,11 @@
 
 use actix_web::web::Query;
 use chrono::NaiveDate;
+use serde::Deserialize;
 use web::address::escaped;
 use web::body::FormBody;
-use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, choice, text};
+use web::forms::lenient::Lenient;
+use web::forms::{Field, FieldKind, Form, button, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{PageLayout, Section, redirect};
@@ -19,6 +21,19 @@ use crate::tree::TicketServer;
 pub(super) const PATH: &str = "/tickets/sales";
 /// The address of this page leaves out the beginning that the names of all its reports share.
 const NAME_PREFIX: &str = "tickets_";
+
+#[derive(Deserialize)]
+pub(super) struct VenueSalesQuery {
+    /// This is the short name of a report. If it is empty, the first report is shown.
+    by: String,
+    /// An empty day means today.
+    from: String,
+    to: String,
+    /// With a format, the report is sent as a file.
+    format: String,
+    /// This is the number or the code of a ticket to look up.
+    ticket: String,
+}
 
 fn short_name(spec: &ReportSpec) -> &'static str {
     spec.name.trim_start_matches(NAME_PREFIX)
@@ -45,19 +60,20 @@ async fn ticket(page: &Page<ViewSales, TicketServer>, number: &str) -> Section {
     section
 }
 
-pub(super) async fn page(page: Page<ViewSales, TicketServer>, query: Query<FormData>) -> HttpResult {
+pub(super) async fn page(page: Page<ViewSales, TicketServer>, query: Query<Lenient<VenueSalesQuery>>) -> HttpResult {
     let l10n = &page.l10n;
     let unknown = |key: &str, given: &str| HttpError::bad_request(l10n.tr_with(key, [("given", given.into())]));
-    let day = |name: &str| match text(&query, name) {
+    let day = |typed: &str| match typed {
         "" => Ok(page.clock.now().date_naive()),
         given => given.parse::<NaiveDate>().map_err(|_| unknown("form-not-day", given)),
     };
-    let from = day("from")?;
-    let to = day("to")?;
-    let report = match text(&query, "by") {
+    let from = day(&query.from)?;
+    let to = day(&query.to)?;
+    let report = match query.by.as_str() {
         "" => REPORTS.reports[0],
         given => REPORTS.find(&format!("{NAME_PREFIX}{given}")).map_err(|_| unknown("form-not-choice", given))?,
     };
+
     let table = report.table(&page.database.reader, &ReportArguments::between(from, to)).await;
     let table = table.map_err(|error| match error {
         ReportError::TooLong { rows_max } => {
@@ -65,9 +81,10 @@ pub(super) async fn page(page: Page<ViewSales, TicketServer>, query: Query<FormD
         }
         other => HttpError::internal(other),
     })?;
-    if !text(&query, "format").is_empty() {
-        return export::respond_off_thread("tickets", text(&query, "format").to_owned(), table).await;
+    if !query.format.is_empty() {
+        return export::respond_off_thread("tickets", query.format.clone(), table).await;
     }
+
     let name = short_name(&report.spec());
     let specs = REPORTS.reports.iter().map(|report| report.spec());
     let reports = specs.map(|spec| choice(short_name(&spec), spec.title(l10n))).collect();
@@ -79,14 +96,29 @@ pub(super) async fn page(page: Page<ViewSales, TicketServer>, query: Query<FormD
     let section = Section::new(report.spec().title(l10n)).table(l10n, &table, &l10n.tr("sales-none"), |_| None);
     let mut section = section.totals(l10n, &table).files(&format!("{PATH}?by={name}&from={from}&to={to}"));
     section.filter = Some(Form::get(PATH, filter, l10n.tr("show")));
-    let mut sections = vec![section, ticket(&page, text(&query, "ticket")).await];
-    sections.rotate_left(usize::from(!text(&query, "ticket").is_empty()));
+    let ticket = ticket(&page, &query.ticket).await;
+    let sections = if query.ticket.is_empty() { vec![section, ticket] } else { vec![ticket, section] };
     page.render_sheet(&l10n.tr("sales-title"), PATH, &PageLayout { sections, ..PageLayout::default() })
 }
 
-pub(super) async fn block(page: ManagerPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let number = text(&sent, "ticket").to_owned();
-    let is_blocked = text(&sent, ACTION) == "block";
+#[derive(Deserialize)]
+pub(super) struct BlockForm {
+    #[serde(rename = "do")]
+    action: BlockAction,
+    ticket: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum BlockAction {
+    Block,
+    #[serde(other)]
+    Unblock,
+}
+
+pub(super) async fn block(page: ManagerPage, FormBody(form): FormBody<Lenient<BlockForm>>) -> HttpResult {
+    let number = form.ticket.clone();
+    let is_blocked = form.action == BlockAction::Block;
     let address = format!("{PATH}?ticket={}", escaped(&number));
     let blocked = page.run(&page.l10n, move |venue, now| {
         venue.block_ticket(venue.find(&number, now)?.sold.ticket.grant.id, is_blocked)

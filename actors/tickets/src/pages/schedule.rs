@@ -1,16 +1,23 @@
 //! The schedule: the sessions of a week, and a form that plans a show for weeks at once.
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
 use actix_web::web::Query;
 use chrono::{Datelike, Days, NaiveDate, NaiveTime};
+use serde::Deserialize;
 use web::body::FormBody;
-use web::forms::{Field, FieldKind, Form, FormData, button, cell, choice, rows_of, text};
+use web::forms::lenient::{Lenient, parsed};
+use web::forms::{Field, FieldKind, Form, FormData, button, cell, choice, rows_of};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
 use web::texts::Localizer;
 
 use super::{ManagerPage, choices, read};
-use crate::programme::Programme;
+use crate::plan::HallId;
+use crate::programme::{Programme, Session, SessionId};
+use crate::venue::Hall;
 use crate::venue::planning::SessionSeries;
 
 pub(super) const PATH: &str = "/sessions";
@@ -33,6 +40,31 @@ fn fields(l10n: &Localizer, programme: &Programme, today: NaiveDate) -> Vec<Fiel
     ]
 }
 
+struct ScheduleRow {
+    id: SessionId,
+    session: Session,
+    /// This many seats are not free.
+    taken: u32,
+}
+
+fn day_section(
+    l10n: &Localizer,
+    rows: &[ScheduleRow],
+    programme: &Programme,
+    halls: &BTreeMap<HallId, Arc<Hall>>,
+) -> Section {
+    let table = ReportBuilder::new(rows)
+        .text("starts", |row| format!("{}–{}", row.session.starts.format("%H:%M"), row.session.ends.format("%H:%M")))
+        .text("show", |row| mark_if_cancelled(l10n, &row.session, row.session.show.clone()))
+        .text("hall", |row| programme.hall_name(row.session.hall).to_owned())
+        .text("scale", |row| row.session.scale.clone())
+        .count("free", |row| halls[&row.session.hall].plan.capacity().saturating_sub(row.taken as usize));
+    let date = rows[0].session.starts.date();
+    let weekday = l10n.tr(&format!("weekday-{}", date.weekday().number_from_monday()));
+    let link = |index: usize| Some(format!("{PATH}/{}", rows[index].id));
+    Section::new(format!("{weekday}, {}", l10n.day(date))).table(l10n, &table.table(), "", link)
+}
+
 async fn render(page: &ManagerPage, from: Option<NaiveDate>, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
     let today = page.clock.now().date_naive();
@@ -40,30 +72,14 @@ async fn render(page: &ManagerPage, from: Option<NaiveDate>, flash: Flash) -> Ht
     let to = from.checked_add_days(Days::new(7)).unwrap_or(from);
     let found = page.run(l10n, move |venue, _| {
         let week = venue.sessions().filter(|(_, session, _)| (from..to).contains(&session.starts.date()));
-        Ok((week.map(|(id, it, taken)| (id, it.clone(), taken)).collect::<Vec<_>>(), venue.programme(), venue.halls()))
+        let rows = week.map(|(id, session, taken)| ScheduleRow { id, session: session.clone(), taken });
+        Ok((rows.collect::<Vec<_>>(), venue.programme(), venue.halls()))
     });
     let (mut sessions, programme, halls) = found.await?;
-    sessions.sort_by_key(|(_, session, _)| (session.starts, session.hall));
-    let mut sections = Vec::new();
-    for day in sessions.chunk_by(|a, b| a.1.starts.date() == b.1.starts.date()) {
-        let table = ReportBuilder::new(day)
-            .text("starts", |(_, it, _)| format!("{}–{}", it.starts.format("%H:%M"), it.ends.format("%H:%M")))
-            .text("show", |(_, it, _)| {
-                if it.is_cancelled {
-                    l10n.tr_with("cancelled", [("name", it.show.as_str().into())])
-                } else {
-                    it.show.clone()
-                }
-            })
-            .text("hall", |(_, it, _)| programme.hall_name(it.hall).to_owned())
-            .text("scale", |(_, it, _)| it.scale.clone())
-            .count("free", |(_, it, taken)| halls[&it.hall].plan.capacity().saturating_sub(*taken as usize));
-        let date = day[0].1.starts.date();
-        let title =
-            format!("{}, {}", l10n.tr(&format!("weekday-{}", date.weekday().number_from_monday())), l10n.day(date));
-        sections
-            .push(Section::new(title).table(l10n, &table.table(), "", |row| Some(format!("{PATH}/{}", day[row].0))));
-    }
+    sessions.sort_by_key(|row| (row.session.starts, row.session.hall));
+    let days = sessions.chunk_by(|a, b| a.session.starts.date() == b.session.starts.date());
+    let mut sections: Vec<Section> = days.map(|day| day_section(l10n, day, &programme, &halls)).collect();
+
     let mut head = Section::new(l10n.tr_with("schedule-week", [("day", l10n.day(from).into())]));
     head.filter = Some(Form::get(
         PATH,
@@ -82,54 +98,80 @@ async fn render(page: &ManagerPage, from: Option<NaiveDate>, flash: Flash) -> Ht
     page.render_sheet(&l10n.tr("schedule-title"), PATH, &PageLayout { flash, sections, ..PageLayout::default() })
 }
 
-pub(super) async fn page(page: ManagerPage, query: Query<FormData>) -> HttpResult {
-    let done = text(&query, "planned")
-        .parse::<u32>()
-        .ok()
-        .map(|it| page.l10n.tr_with("schedule-done", [("count", it.into())]));
-    render(&page, text(&query, "from").parse().ok(), Flash::done(done)).await
+#[derive(Deserialize)]
+pub(super) struct ScheduleQuery {
+    #[serde(deserialize_with = "parsed")]
+    from: Option<NaiveDate>,
+    /// This many sessions have just been planned.
+    #[serde(deserialize_with = "parsed")]
+    planned: Option<u32>,
+}
+
+pub(super) async fn page(page: ManagerPage, query: Query<Lenient<ScheduleQuery>>) -> HttpResult {
+    let done = query.planned.map(|count| page.l10n.tr_with("schedule-done", [("count", count.into())]));
+    render(&page, query.from, Flash::done(done)).await
+}
+
+struct SeriesForm {
+    from: NaiveDate,
+    series: SessionSeries,
+}
+
+fn read_series(l10n: &Localizer, programme: &Programme, sent: &FormData) -> Result<SeriesForm, HttpError> {
+    let values = read(l10n, &fields(l10n, programme, NaiveDate::MIN), sent)?;
+    let field = |name| cell(&values, name).unwrap_or_default();
+    let refused = |key: &str, given: &str| {
+        HttpError::against_rules(l10n.tr_with(key, [("name", given.into()), ("max", DAYS_MAX.into())]))
+    };
+
+    let mut times = Vec::new();
+    for typed in field("times").split([',', ' ', ';']).filter(|typed| !typed.is_empty()) {
+        let time = NaiveTime::parse_from_str(&typed.replace('.', ":"), "%H:%M");
+        times.push(time.map_err(|_| refused("bad-time", typed))?);
+    }
+
+    let from = field("from").parse::<NaiveDate>().ok().filter(|day| day.year() < 9_000);
+    let from = from.ok_or_else(|| refused("bad-run", ""))?;
+    let to = field("to").parse().unwrap_or(from);
+    let mut days: Vec<NaiveDate> = from.iter_days().take_while(|day| *day <= to).take(DAYS_MAX + 1).collect();
+    if days.len() > DAYS_MAX || times.len() > TIMES_MAX {
+        return Err(refused("bad-run", ""));
+    }
+    let weekdays: Vec<u32> = rows_of(&values, "weekdays").filter_map(|day| day.as_str()?.parse().ok()).collect();
+    if !weekdays.is_empty() {
+        days.retain(|day| weekdays.contains(&day.weekday().number_from_monday()));
+    }
+
+    let series = SessionSeries {
+        show: field("show"),
+        hall: programme.hall_named(&field("hall")).unwrap_or_default(),
+        scale: field("scale"),
+        series: field("series"),
+        starts: days.iter().flat_map(|day| times.iter().map(move |time| day.and_time(*time))).collect(),
+    };
+    Ok(SeriesForm { from, series })
 }
 
 pub(super) async fn plan(page: ManagerPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
     let l10n = &page.l10n;
     let planned = async {
         let programme = page.run(l10n, |venue, _| Ok(venue.programme())).await?;
-        let values = read(l10n, &fields(l10n, &programme, NaiveDate::MIN), &sent)?;
-        let of = |name| cell(&values, name).unwrap_or_default();
-        let day = |name| cell(&values, name)?.parse::<NaiveDate>().ok();
-        let refused = |key: &str, given: &str| {
-            HttpError::against_rules(l10n.tr_with(key, [("name", given.into()), ("max", DAYS_MAX.into())]))
-        };
-        let time = |text: &str| {
-            NaiveTime::parse_from_str(&text.replace('.', ":"), "%H:%M").map_err(|_| refused("bad-time", text))
-        };
-        let times: Vec<_> =
-            of("times").split([',', ' ', ';']).filter(|it| !it.is_empty()).map(time).collect::<Result<_, _>>()?;
-        let from = day("from").filter(|day| day.year() < 9_000).ok_or_else(|| refused("bad-run", ""))?;
-        let days: Vec<NaiveDate> =
-            from.iter_days().take_while(|it| *it <= day("to").unwrap_or(from)).take(DAYS_MAX + 1).collect();
-        if days.len() > DAYS_MAX || times.len() > TIMES_MAX {
-            return Err(refused("bad-run", ""));
-        }
-        let weekdays: Vec<_> =
-            rows_of(&values, "weekdays").filter_map(|day| day.as_str()?.parse::<u32>().ok()).collect();
-        let days = days
-            .into_iter()
-            .filter(|day| weekdays.is_empty() || weekdays.contains(&day.weekday().number_from_monday()));
-        let starts = days.flat_map(|day| times.iter().map(move |time| day.and_time(*time))).collect();
-        let hall = programme.hall_named(&of("hall")).unwrap_or_default();
-        let run = SessionSeries { show: of("show"), hall, scale: of("scale"), series: of("series"), starts };
+        let SeriesForm { from, series } = read_series(l10n, &programme, &sent)?;
         let clock = page.clock.clone();
-        Ok((from, page.change(l10n, move |venue, now| venue.plan(run, now, &clock)).await?.len()))
+        let ids = page.change(l10n, move |venue, now| venue.plan(series, now, &clock)).await?;
+        Ok(redirect(&format!("{PATH}?from={from}&planned={}", ids.len())))
     };
     match planned.await {
-        Ok((from, count)) => Ok(redirect(&format!("{PATH}?from={from}&planned={count}"))),
+        Ok(response) => Ok(response),
         Err(refusal) => render(&page, None, Flash::refused(refusal, sent)).await,
     }
 }
 
 /// "Hamlet, 2026-01-31 19:00".
-pub(super) fn title(l10n: &Localizer, session: &crate::programme::Session) -> String {
-    let title = format!("{}, {}", session.show, l10n.moment(session.starts));
+pub(super) fn title(l10n: &Localizer, session: &Session) -> String {
+    mark_if_cancelled(l10n, session, format!("{}, {}", session.show, l10n.moment(session.starts)))
+}
+
+fn mark_if_cancelled(l10n: &Localizer, session: &Session, title: String) -> String {
     if session.is_cancelled { l10n.tr_with("cancelled", [("name", title.into())]) } else { title }
 }

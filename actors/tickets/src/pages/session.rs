@@ -1,25 +1,88 @@
 //! One session: its sales live on the plan, blocks, quotas and allotments, its reservations, and a seat's history.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use actix_web::HttpResponse;
 use actix_web::web::{Path, Query};
 use domain::ids::TillId;
+use serde::Deserialize;
 use strum::VariantArray;
 use web::body::FormBody;
-use web::forms::{ACTION, Field, FieldKind, Form, FormData, button, choice, text};
+use web::forms::lenient::{Lenient, parsed};
+use web::forms::{Field, FieldKind, Form, button, choice, text};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::ReportBuilder;
+use web::texts::Localizer;
 
 use super::picture::{self, PlanTemplate, SEATS};
 use super::{ManagerPage, choices, schedule};
-use crate::plan::SeatNo;
-use crate::programme::SessionId;
+use crate::plan::{SeatNo, SeatingPlan};
+use crate::programme::{Programme, Session, SessionId};
 use crate::reports;
 use crate::seats::{SeatMark, SeatState};
 use crate::ticket_error::{TicketError, ensure};
-use crate::venue::bookings::BookingChannel;
+use crate::venue::bookings::{Booking, BookingChannel};
+use crate::venue::{Holdings, Venue};
+
+fn seats_form(page: &ManagerPage, here: &str, plan: &SeatingPlan, tills: &BTreeMap<TillId, Holdings>) -> Form {
+    let l10n = &page.l10n;
+    let named = |key: &str, name: String| {
+        choice(format!("{key}:{name}"), l10n.tr_with(&format!("session-for-{key}"), [("name", name.into())]))
+    };
+    let tills = tills.keys().map(|till| named("till", till.to_string()));
+    let agents = page.agents.keys().map(|agent| named("agent", agent.clone()));
+    let zones = std::iter::once(choice("", l10n.tr("session-chosen")))
+        .chain(plan.zones_in_use().map(|(_, zone)| choice(&zone.name, &zone.name)));
+    let fields = vec![
+        Field::new("zone", l10n.tr("session-which"), FieldKind::Choice(zones.collect())),
+        Field::new("count", l10n.tr("session-count"), FieldKind::Whole).optional(),
+        Field::new(
+            "for",
+            l10n.tr("session-for"),
+            FieldKind::Choice([named("nobody", String::new())].into_iter().chain(tills).chain(agents).collect()),
+        ),
+    ];
+    let buttons = ["keep", "release", "history"].map(|name| button(name, l10n.tr(&format!("session-{name}"))));
+    Form::post("", here, buttons.into()).hidden(SEATS, "").fields(fields)
+}
+
+fn bookings_section(l10n: &Localizer, here: &str, plan: &SeatingPlan, bookings: &[Booking]) -> Section {
+    let table = ReportBuilder::new(bookings)
+        .text("number", |booking| booking.number)
+        .text("customer", |booking| booking.name.clone())
+        .text("seats", |booking| {
+            booking.tickets.iter().map(|ticket| plan.name_of(ticket.grant.seat)).collect::<Vec<_>>().join(", ")
+        })
+        .text("until", |booking| l10n.moment(booking.until));
+    let mut reserved =
+        Section::new(l10n.tr("session-bookings")).table(l10n, &table.table(), &l10n.tr("none"), |_| None);
+    if bookings.iter().any(|booking| booking.channel == BookingChannel::Public) {
+        let cancel = |value, label| button(value, l10n.tr(label)).asks(l10n.tr("session-cancel-public-sure"));
+        reserved.forms.push(Form::post(
+            "",
+            here,
+            vec![
+                cancel("cancel_public", "session-cancel-public"),
+                cancel("cancel_all_public", "session-cancel-all-public"),
+            ],
+        ));
+    }
+
+    reserved
+}
+
+fn changes_section(l10n: &Localizer, here: &str, session: &Session, programme: &Programme) -> Section {
+    let mut changes = Section::new(l10n.tr("session-changes"));
+    let scale =
+        Field::new("scale", l10n.tr("column-scale"), choices(programme.setup.prices.iter().map(|price| &price.scale)));
+    changes
+        .forms
+        .push(Form::post("", here, vec![button("scale", l10n.tr("save"))]).fields(vec![scale.with(&session.scale)]));
+    let cancel = button("cancel", l10n.tr("session-cancel")).asks(l10n.tr("session-cancel-sure"));
+    changes.forms.push(Form::post("", here, vec![cancel]));
+    changes
+}
 
 async fn render(page: &ManagerPage, id: SessionId, seat: Option<SeatNo>, flash: Flash) -> HttpResult {
     let l10n = &page.l10n;
@@ -43,58 +106,16 @@ async fn render(page: &ManagerPage, id: SessionId, seat: Option<SeatNo>, flash: 
     seats.html =
         PlanTemplate { l10n, plan: &plan, live, states: SeatState::VARIANTS, is_for_manager: true, prices, chosen }
             .html()?;
-    let named = |key: &str, name: String| {
-        choice(format!("{key}:{name}"), l10n.tr_with(&format!("session-for-{key}"), [("name", name.into())]))
-    };
-    let tills = tills.keys().map(|till| named("till", till.to_string()));
-    let agents = page.agents.keys().map(|agent| named("agent", agent.clone()));
-    let zones = std::iter::once(choice("", l10n.tr("session-chosen")))
-        .chain(plan.zones_in_use().map(|(_, it)| choice(&it.name, &it.name)));
-    let fields = vec![
-        Field::new("zone", l10n.tr("session-which"), FieldKind::Choice(zones.collect())),
-        Field::new("count", l10n.tr("session-count"), FieldKind::Whole).optional(),
-        Field::new(
-            "for",
-            l10n.tr("session-for"),
-            FieldKind::Choice([named("nobody", String::new())].into_iter().chain(tills).chain(agents).collect()),
-        ),
-    ];
-    let buttons = ["keep", "release", "history"].map(|name| button(name, l10n.tr(&format!("session-{name}"))));
-    seats.forms.push(Form::post("", &here, buttons.into()).hidden(SEATS, "").fields(fields));
-
-    let table = ReportBuilder::new(&bookings)
-        .text("number", |booking| booking.number)
-        .text("customer", |booking| booking.name.clone())
-        .text("seats", |it| {
-            it.tickets.iter().map(|ticket| plan.name_of(ticket.grant.seat)).collect::<Vec<_>>().join(", ")
-        })
-        .text("until", |booking| l10n.moment(booking.until));
-    let mut reserved =
-        Section::new(l10n.tr("session-bookings")).table(l10n, &table.table(), &l10n.tr("none"), |_| None);
-    if bookings.iter().any(|booking| booking.channel == BookingChannel::Public) {
-        let cancel = |value, label| button(value, l10n.tr(label)).asks(l10n.tr("session-cancel-public-sure"));
-        reserved.forms.push(Form::post(
-            "",
-            &here,
-            vec![
-                cancel("cancel_public", "session-cancel-public"),
-                cancel("cancel_all_public", "session-cancel-all-public"),
-            ],
-        ));
-    }
-
-    let mut changes = Section::new(l10n.tr("session-changes"));
+    seats.forms.push(seats_form(page, &here, &plan, &tills));
     if session.scale.is_empty() {
         seats.note = l10n.tr("session-revived");
     }
-    let scale =
-        Field::new("scale", l10n.tr("column-scale"), choices(programme.setup.prices.iter().map(|price| &price.scale)));
-    changes
-        .forms
-        .push(Form::post("", &here, vec![button("scale", l10n.tr("save"))]).fields(vec![scale.with(&session.scale)]));
-    let cancel = button("cancel", l10n.tr("session-cancel")).asks(l10n.tr("session-cancel-sure"));
-    changes.forms.push(Form::post("", &here, vec![cancel]));
-    sections.extend([seats, reserved].into_iter().chain((!session.is_cancelled).then_some(changes)));
+    sections.push(seats);
+
+    sections.push(bookings_section(l10n, &here, &plan, &bookings));
+    if !session.is_cancelled {
+        sections.push(changes_section(l10n, &here, &session, &programme));
+    }
     page.render_sheet(
         &schedule::title(l10n, &session),
         schedule::PATH,
@@ -102,60 +123,114 @@ async fn render(page: &ManagerPage, id: SessionId, seat: Option<SeatNo>, flash: 
     )
 }
 
-pub(super) async fn page(page: ManagerPage, id: Path<SessionId>, query: Query<FormData>) -> HttpResult {
-    let done = text(&query, "done");
-    let done =
-        (!done.is_empty()).then(|| if done == "release" { page.tr("session-released") } else { page.tr("saved") });
-    render(&page, *id, text(&query, "seat").parse().ok(), Flash::done(done)).await
+#[derive(Deserialize)]
+pub(super) struct SessionQuery {
+    done: String,
+    /// The history of this seat is shown.
+    #[serde(deserialize_with = "parsed")]
+    seat: Option<SeatNo>,
+}
+
+pub(super) async fn page(page: ManagerPage, id: Path<SessionId>, query: Query<Lenient<SessionQuery>>) -> HttpResult {
+    let done = match query.done.as_str() {
+        "" => None,
+        "release" => Some(page.tr("session-released")),
+        _ => Some(page.tr("saved")),
+    };
+    render(&page, *id, query.seat, Flash::done(done)).await
 }
 
 pub(super) async fn seats(page: ManagerPage, id: Path<SessionId>) -> HttpResult {
     Ok(HttpResponse::Ok().json(page.run(&page.l10n, move |venue, _| venue.map(*id)).await?))
 }
 
-pub(super) async fn act(page: ManagerPage, id: Path<SessionId>, FormBody(sent): FormBody<FormData>) -> HttpResult {
+#[derive(Deserialize)]
+pub(super) struct SessionForm {
+    #[serde(rename = "do")]
+    action: SessionAction,
+    seats: String,
+    /// If no seats are chosen, up to `count` seats of this zone are meant.
+    zone: String,
+    #[serde(deserialize_with = "parsed")]
+    count: Option<usize>,
+    /// This is `till:NUMBER` or `agent:NAME`. Anything else blocks the seats.
+    #[serde(rename = "for")]
+    kept_for: String,
+    scale: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Deserialize, strum::IntoStaticStr)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+enum SessionAction {
+    Keep,
+    Release,
+    Scale,
+    CancelPublic,
+    CancelAllPublic,
+    Cancel,
+    #[serde(other)]
+    History,
+}
+
+impl SessionForm {
+    fn mark(&self, page: &ManagerPage) -> SeatMark {
+        match self.kept_for.split_once(':') {
+            Some(("till", till)) => till.parse().map_or(SeatMark::Blocked, |till| SeatMark::Allotted(TillId(till))),
+            Some(("agent", name)) if page.agents.contains_key(name) => SeatMark::Quota(name.to_owned()),
+            _ => SeatMark::Blocked,
+        }
+    }
+
+    /// Returns the chosen seats, or else those of the zone that the action can change. There is at least one.
+    fn meant_seats(&self, venue: &Venue, id: SessionId) -> Result<BTreeSet<SeatNo>, TicketError> {
+        let chosen = picture::chosen(&self.seats);
+        if !chosen.is_empty() {
+            return Ok(chosen);
+        }
+        let plan = venue.plan_of(id)?;
+        let map = venue.map(id)?;
+        let is_in_zone = |seat: &SeatNo| plan.seat(*seat).is_some_and(|seat| plan.zone_of(seat).name == self.zone);
+        let can_change = |seat: &SeatNo| match map.state(*seat) {
+            None | Some(SeatState::Sold) => false,
+            Some(SeatState::Free) => self.action == SessionAction::Keep,
+            Some(_) => self.action != SessionAction::Keep,
+        };
+        let fitting = (0..plan.seats.len() as SeatNo).filter(is_in_zone).filter(can_change);
+        let seats: BTreeSet<SeatNo> = fitting.take(self.count.unwrap_or(usize::MAX)).collect();
+        ensure(!seats.is_empty(), TicketError::NoSeat)?;
+        Ok(seats)
+    }
+}
+
+pub(super) async fn act(
+    page: ManagerPage,
+    id: Path<SessionId>,
+    FormBody(sent): FormBody<Lenient<SessionForm>>,
+) -> HttpResult {
     let id = *id;
     let by = page.principal.name.clone();
-    let form = sent.clone();
-    let mark = match text(&sent, "for").split_once(':').unwrap_or_default() {
-        ("till", till) => till.parse().map_or(SeatMark::Blocked, |till| SeatMark::Allotted(TillId(till))),
-        ("agent", name) if page.agents.contains_key(name) => SeatMark::Quota(name.to_owned()),
-        _ => SeatMark::Blocked,
-    };
+    let form = sent.value;
+    let mark = form.mark(&page);
     let done = page.run(&page.l10n, move |venue, now| {
-        let action = text(&form, ACTION);
-        let zone = text(&form, "zone");
-        let plan = venue.session(id)?.1.clone();
-        let map = venue.map(id)?;
-        let mut seats = picture::chosen(&form);
-        if seats.is_empty() {
-            let is_meant = |seat: &SeatNo| {
-                let is_of_zone = plan.seat(*seat).is_some_and(|seat| plan.zone_of(seat).name == zone);
-                is_of_zone
-                    && map.state(*seat).is_some_and(|state| {
-                        state != SeatState::Sold && (state == SeatState::Free) == (action == "keep")
-                    })
-            };
-            let count = text(&form, "count").parse().unwrap_or(usize::MAX);
-            seats = (0..plan.seats.len() as SeatNo).filter(is_meant).take(count).collect::<BTreeSet<_>>();
+        // An unknown session is refused first, whatever the action.
+        venue.session(id)?;
+        match form.action {
+            SessionAction::Keep => venue.mark(id, &form.meant_seats(venue, id)?, &mark, &by, now)?,
+            SessionAction::Release => venue.unmark(id, &form.meant_seats(venue, id)?, &by, now),
+            SessionAction::Scale => venue.set_scale(id, form.scale, now)?,
+            SessionAction::CancelPublic => venue.cancel_public_bookings(Some(id), &by, now)?,
+            SessionAction::CancelAllPublic => venue.cancel_public_bookings(None, &by, now)?,
+            SessionAction::Cancel => venue.cancel_session(id, &by, now)?,
+            SessionAction::History => {
+                let seats = form.meant_seats(venue, id)?;
+                return Ok(format!("seat={}", seats.first().unwrap_or(&0)));
+            }
         }
-        ensure(
-            !seats.is_empty() || ["scale", "cancel", "cancel_public", "cancel_all_public"].contains(&action),
-            TicketError::NoSeat,
-        )?;
-        match action {
-            "keep" => venue.mark(id, &seats, &mark, &by, now)?,
-            "release" => venue.unmark(id, &seats, &by, now),
-            "scale" => venue.set_scale(id, text(&form, "scale").to_owned(), now)?,
-            "cancel_public" => venue.cancel_public_bookings(Some(id), &by, now)?,
-            "cancel_all_public" => venue.cancel_public_bookings(None, &by, now)?,
-            "cancel" => venue.cancel_session(id, &by, now)?,
-            _ => return Ok(format!("seat={}", seats.first().unwrap_or(&0))),
-        }
-        Ok(format!("done={action}"))
+        Ok(format!("done={}", <&str>::from(form.action)))
     });
     match done.await {
         Ok(query) => Ok(redirect(&format!("{}/{id}?{query}", schedule::PATH))),
-        Err(refusal) => render(&page, id, None, Flash::refused(refusal, sent)).await,
+        Err(refusal) => render(&page, id, None, Flash::refused(refusal, sent.pairs)).await,
     }
 }

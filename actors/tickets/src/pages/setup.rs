@@ -3,20 +3,35 @@
 use actix_web::web::Query;
 use messages::v1::settings::TaxRules;
 use program::taxes::read_tax_rules;
+use serde::Deserialize;
 use serde_json::{Value, json};
 use web::body::FormBody;
-use web::forms::{Field, FieldKind, Form, FormData, button, text};
+use web::forms::lenient::Lenient;
+use web::forms::{Field, FieldKind, Form, FormData, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::texts::Localizer;
 
-use super::CellKind::{Decimal, List, Text, Whole};
-use super::{InputGrid, ManagerPage, grid_field, grid_values, read, read_grid, taxes};
-use crate::setup::VenueSetup;
+use super::grid::CellKind::{Decimal, List, Text, Whole};
+use super::grid::{InputGrid, grid_field, grid_values, read_grid};
+use super::{ManagerPage, read, taxes};
+use crate::setup::{Gate, Pass, PretixEvent, RefundRule, Season, Show, TicketPrice, VenueSetup};
 
 pub(super) const PATH: &str = "/tickets/setup";
 /// The grids with a column for tax.
 const TAXED_GRIDS: [&str; 2] = ["shows", "passes"];
+
+#[derive(Deserialize)]
+pub(super) struct VenueSetupQuery {
+    tab: String,
+    done: String,
+}
+
+/// The other fields depend on the tab, which reads and validates them.
+#[derive(Deserialize)]
+pub(super) struct VenueSetupForm {
+    tab: String,
+}
 
 /// A part of the set-up, with a page of its own. Names are those of the fields of [`VenueSetup`].
 struct Tab {
@@ -31,9 +46,9 @@ const TABS: [Tab; 4] = [
         name: "shows",
         address: PATH,
         grids: &[
-            (
-                "shows",
-                &[
+            InputGrid {
+                name: "shows",
+                columns: &[
                     ("name", Text),
                     ("minutes", Whole),
                     ("vat", Decimal),
@@ -41,28 +56,31 @@ const TABS: [Tab; 4] = [
                     ("certificate", Text),
                     ("rules", Text),
                 ],
-            ),
-            ("refunds", &[("rules", Text), ("days", Whole), ("percent", Whole)]),
+            },
+            InputGrid { name: "refunds", columns: &[("rules", Text), ("days", Whole), ("percent", Whole)] },
         ],
         numbers: &[],
     },
     Tab {
         name: "prices",
         address: "/tickets/setup?tab=prices",
-        grids: &[(
-            "prices",
-            &[("scale", Text), ("zone", Text), ("tariff", Text), ("price", Decimal), ("least", Whole)],
-        )],
+        grids: &[InputGrid {
+            name: "prices",
+            columns: &[("scale", Text), ("zone", Text), ("tariff", Text), ("price", Decimal), ("least", Whole)],
+        }],
         numbers: &["hold_minutes", "release_minutes", "public_percent", "visitor_seats", "collect_hours"],
     },
     Tab {
         name: "seasons",
         address: "/tickets/setup?tab=seasons",
         grids: &[
-            ("seasons", &[("name", Text), ("price", Decimal), ("sessions", List), ("zone", Text)]),
-            (
-                "passes",
-                &[
+            InputGrid {
+                name: "seasons",
+                columns: &[("name", Text), ("price", Decimal), ("sessions", List), ("zone", Text)],
+            },
+            InputGrid {
+                name: "passes",
+                columns: &[
                     ("name", Text),
                     ("price", Decimal),
                     ("vat", Decimal),
@@ -70,7 +88,7 @@ const TABS: [Tab; 4] = [
                     ("days", Whole),
                     ("hall", Text),
                 ],
-            ),
+            },
         ],
         numbers: &[],
     },
@@ -78,16 +96,16 @@ const TABS: [Tab; 4] = [
         name: "gates",
         address: "/tickets/setup?tab=gates",
         grids: &[
-            ("gates", &[("name", Text), ("till", Whole), ("admits", List)]),
-            ("pretix", &[("key", Text), ("products", List), ("hall", Text)]),
+            InputGrid { name: "gates", columns: &[("name", Text), ("till", Whole), ("admits", List)] },
+            InputGrid { name: "pretix", columns: &[("key", Text), ("products", List), ("hall", Text)] },
         ],
         numbers: &["doors_minutes"],
     },
 ];
 
 impl Tab {
-    fn named(form_data: &FormData) -> &'static Tab {
-        TABS.iter().find(|tab| tab.name == text(form_data, "tab")).unwrap_or(&TABS[0])
+    fn named(name: &str) -> &'static Tab {
+        TABS.iter().find(|tab| tab.name == name).unwrap_or(&TABS[0])
     }
 
     fn fields(&self, l10n: &Localizer) -> Vec<Field> {
@@ -107,7 +125,9 @@ impl Tab {
     fn form(&self, l10n: &Localizer, setup: &VenueSetup, tax: &TaxRules) -> Form {
         let mut values = json!(setup);
         TAXED_GRIDS.iter().for_each(|name| taxes::show_classes(tax, &mut values[name]));
-        self.grids.iter().for_each(|(name, _)| values[name] = grid_values(&values[name]));
+        for grid in self.grids {
+            values[grid.name] = grid_values(&values[grid.name]);
+        }
         let form = Form::post("", PATH, vec![button("save", l10n.tr("save"))]).hidden("tab", self.name);
         form.fields(self.fields(l10n)).editing(&values)
     }
@@ -117,20 +137,20 @@ impl Tab {
         let mut values = read(l10n, &self.fields(l10n), sent)?;
         for grid in self.grids {
             let mut classes = Vec::new();
-            if TAXED_GRIDS.contains(&grid.0) {
-                classes = taxes::read_classes(l10n, tax, &mut values[grid.0])?;
+            if TAXED_GRIDS.contains(&grid.name) {
+                classes = taxes::read_classes(l10n, tax, &mut values[grid.name])?;
             }
-            values[grid.0] = match grid.0 {
-                "shows" => json!(read_grid::<crate::setup::Show>(l10n, *grid, &values)?),
-                "refunds" => json!(read_grid::<crate::setup::RefundRule>(l10n, *grid, &values)?),
-                "prices" => json!(read_grid::<crate::setup::TicketPrice>(l10n, *grid, &values)?),
-                "seasons" => json!(read_grid::<crate::setup::Season>(l10n, *grid, &values)?),
-                "passes" => json!(read_grid::<crate::setup::Pass>(l10n, *grid, &values)?),
-                "gates" => json!(read_grid::<crate::setup::Gate>(l10n, *grid, &values)?),
-                _ => json!(read_grid::<crate::setup::PretixEvent>(l10n, *grid, &values)?),
+            values[grid.name] = match grid.name {
+                "shows" => json!(read_grid::<Show>(l10n, *grid, &values)?),
+                "refunds" => json!(read_grid::<RefundRule>(l10n, *grid, &values)?),
+                "prices" => json!(read_grid::<TicketPrice>(l10n, *grid, &values)?),
+                "seasons" => json!(read_grid::<Season>(l10n, *grid, &values)?),
+                "passes" => json!(read_grid::<Pass>(l10n, *grid, &values)?),
+                "gates" => json!(read_grid::<Gate>(l10n, *grid, &values)?),
+                _ => json!(read_grid::<PretixEvent>(l10n, *grid, &values)?),
             };
             for (index, class) in classes.into_iter().enumerate() {
-                values[grid.0][index]["tax_class"] = json!(class);
+                values[grid.name][index]["tax_class"] = json!(class);
             }
         }
         Ok(values)
@@ -150,19 +170,20 @@ fn render(page: &ManagerPage, tab: &Tab, setup: &VenueSetup, tax: &TaxRules, fla
     page.render_sheet(&l10n.tr("setup-title"), PATH, &layout)
 }
 
-pub(super) async fn page(page: ManagerPage, query: Query<FormData>) -> HttpResult {
+pub(super) async fn page(page: ManagerPage, query: Query<Lenient<VenueSetupQuery>>) -> HttpResult {
     let programme = page.run(&page.l10n, |venue, _| Ok(venue.programme())).await?;
     render(
         &page,
-        Tab::named(&query),
+        Tab::named(&query.tab),
         &programme.setup,
         &tax_rules(&page).await?,
-        Flash::done((text(&query, "done") == "save").then(|| page.tr("saved"))),
+        Flash::done((query.done == "save").then(|| page.tr("saved"))),
     )
 }
 
-pub(super) async fn save(page: ManagerPage, FormBody(sent): FormBody<FormData>) -> HttpResult {
-    let tab = Tab::named(&sent);
+pub(super) async fn save(page: ManagerPage, FormBody(form): FormBody<Lenient<VenueSetupForm>>) -> HttpResult {
+    let tab = Tab::named(&form.tab);
+    let sent = form.pairs;
     let l10n = &page.l10n;
     let setup = &page.run(l10n, |venue, _| Ok(venue.programme())).await?.setup;
     let tax = &tax_rules(&page).await?;
@@ -173,12 +194,11 @@ pub(super) async fn save(page: ManagerPage, FormBody(sent): FormBody<FormData>) 
         let changed = tab.read(l10n, &sent, tax)?;
         let put = page.change(l10n, move |venue, now| {
             let mut all = json!(venue.programme().setup);
-            changed
-                .as_object()
-                .into_iter()
-                .flatten()
-                .filter(|(_, value)| !value.is_null())
-                .for_each(|(name, value)| all[name] = value.clone());
+            for (name, value) in changed.as_object().into_iter().flatten() {
+                if !value.is_null() {
+                    all[name] = value.clone();
+                }
+            }
             venue.put_setup(serde_json::from_value(all).expect("each part has been read as its type"), now)
         });
         put.await

@@ -11,16 +11,16 @@ use uuid::Uuid;
 use web::body::Json;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::rights::AdmitGuests;
 use web::texts::Localizer;
 
 use crate::admission::{GateScan, GateVerdict};
 use crate::office::{ASK_AGAIN_AFTER, RECALLED_TIMEOUT};
 use crate::plan::NAME_CHARS_MAX;
+use crate::rights::AdmitGuests;
 use crate::tree::TicketServer;
 
 pub(super) const PATH: &str = "/gate";
-/// Of a camera's picture, which comes as a square of one byte for each pixel.
+/// A camera's picture comes as a square of one byte for each pixel.
 const FRAME_SIDE_MAX: usize = 720;
 
 type UsherPage = Page<AdmitGuests, TicketServer>;
@@ -85,16 +85,12 @@ pub(super) async fn scan(
 }
 
 #[derive(Deserialize)]
-pub(super) struct UsherTemplate {
+pub(super) struct FrameQuery {
     side: usize,
 }
 
 /// Finds the QR code in a picture. It is done here because most browsers cannot.
-pub(super) async fn frame(
-    _: UsherPage,
-    Query(UsherTemplate { side }): Query<UsherTemplate>,
-    body: Payload,
-) -> HttpResult {
+pub(super) async fn frame(_: UsherPage, Query(FrameQuery { side }): Query<FrameQuery>, body: Payload) -> HttpResult {
     let pixels = body.to_bytes_limited(FRAME_SIDE_MAX * FRAME_SIDE_MAX).await.ok().and_then(Result::ok);
     let pixels = pixels.filter(|pixels| side > 0 && side.checked_mul(side) == Some(pixels.len()));
     let pixels = pixels

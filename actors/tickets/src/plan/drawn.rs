@@ -40,7 +40,8 @@ pub fn draw(rows: &[DrawnRow]) -> Result<PlanDraft, ValidationError> {
     for DrawnRow { row, seats, zone: own_zone, section: own_section } in rows {
         if !own_section.is_empty() && own_section != section {
             require!(is_plain(own_section, NAME_CHARS_MAX), "", "bad-name", name = own_section, max = NAME_CHARS_MAX);
-            (section, line) = (own_section, line + 1);
+            section = own_section;
+            line += 1;
             draft.captions.push(Caption { text: section.to_owned(), x: 0, y: line * ROW_PITCH });
         }
         zone = if own_zone.is_empty() { zone } else { own_zone };
@@ -58,9 +59,9 @@ pub fn draw(rows: &[DrawnRow]) -> Result<PlanDraft, ValidationError> {
                 continue;
             }
             let new = || PriceZone { key: zone.to_owned(), name: zone.to_owned(), colour: String::new() };
-            let zone = u8::try_from(place_in(&mut draft.zones, |it| it.key == zone, new));
+            let zone = u8::try_from(place_in(&mut draft.zones, |known| known.key == zone, new));
             let zone = zone.map_err(|_| validation_error!("", "bad-many-zones", max = super::ZONES_MAX))?;
-            let at = place_in(&mut draft.sections, |it| it == section, || section.to_owned());
+            let at = place_in(&mut draft.sections, |known| known == section, || section.to_owned());
             let seat = |(place, number): (i32, &String)| Seat {
                 id: crate::digest(&(section, &row, number)),
                 section: at as u16,

@@ -71,8 +71,9 @@ fn pixels(offsets: [Option<Position>; 3]) -> (i32, i32) {
 }
 
 fn zone(number: usize, Category { name, color }: &Category) -> PriceZone {
-    let is_colour =
-        |it: &String| it.len() == 7 && it.starts_with('#') && it[1..].bytes().all(|it| it.is_ascii_hexdigit());
+    let is_colour = |text: &String| {
+        text.len() == 7 && text.starts_with('#') && text[1..].bytes().all(|byte| byte.is_ascii_hexdigit())
+    };
     let is_readable = is_plain(name, NAME_CHARS_MAX) && uuid::Uuid::try_parse(name).is_err();
     PriceZone {
         key: name.chars().take(NAME_CHARS_MAX).collect(),
@@ -113,7 +114,7 @@ pub fn read(bytes: &[u8]) -> Result<(String, PlanDraft), ValidationError> {
     let mut warnings: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for section in &file.zones {
         let name = plain_name(section.name.as_deref());
-        let at = place_in(&mut draft.sections, |it| *it == name, || name.clone()) as u16;
+        let at = place_in(&mut draft.sections, |known| *known == name, || name.clone()) as u16;
         draft.captions.extend(section.areas.iter().flatten().filter_map(|area| caption(section, area)));
         for row in &section.rows {
             let mut seats = Vec::new();
@@ -122,7 +123,7 @@ pub fn read(bytes: &[u8]) -> Result<(String, PlanDraft), ValidationError> {
                 let number = seat_number.trim().to_owned();
                 let (x, y) = pixels([section.position, row.position, Some(*position)]);
                 let named = format!("{label}-{number}");
-                let zone = file.categories.iter().position(|it| it.name == *category);
+                let zone = file.categories.iter().position(|known| known.name == *category);
                 let zone =
                     zone.ok_or_else(|| validation_error!("", "bad-category", name = named, given = category))? as u8;
                 require!(!number.is_empty(), "", "bad-no-number", name = label);

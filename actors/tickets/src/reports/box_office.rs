@@ -5,9 +5,10 @@ use domain::money::Money;
 use sea_orm::{DatabaseConnection, FromQueryResult};
 use web::report::{
     Report, ReportArguments, ReportCell, ReportColumn, ReportFuture, ReportResult, ReportSpec, ReportTable,
+    not_too_many,
 };
 
-use super::{in_period, ticket_spec, within_limit};
+use super::{ROWS_MAX, in_period, ticket_spec};
 
 const BOX_OFFICE: &str = "SELECT iif(count > 0, 'sale', 'refund') AS what, at, title, certificate, hall,
     substr(starts, 1, 16) AS start_minute, section, row_label, seat_label, tariff, series, number, amount,
@@ -46,7 +47,7 @@ impl Report<DatabaseConnection> for BoxOfficeReport {
 
 /// This report is long, so its texts are moved into the cells, where a `ReportBuilder` would copy them.
 async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
-    let rows: Vec<BoxOfficeRow> = within_limit(in_period(BOX_OFFICE, arguments).fetch_rows(database).await?)?;
+    let rows: Vec<BoxOfficeRow> = not_too_many(in_period(BOX_OFFICE, arguments).fetch_rows(database).await?, ROWS_MAX)?;
     let texts = [
         "what",
         "time",

@@ -2,9 +2,9 @@
 
 use db::QueryExt;
 use sea_orm::{DatabaseConnection, FromQueryResult};
-use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec};
+use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec, not_too_many};
 
-use super::{in_period, ticket_spec, within_limit};
+use super::{ROWS_MAX, in_period, ticket_spec};
 
 const INCIDENTS: &str = "SELECT at, what, who, about FROM incident WHERE at BETWEEN $1 AND $2 ORDER BY rowid DESC";
 
@@ -29,7 +29,7 @@ impl Report<DatabaseConnection> for TicketIncidentsReport {
 }
 
 async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
-    let rows: Vec<IncidentRow> = within_limit(in_period(INCIDENTS, arguments).fetch_rows(database).await?)?;
+    let rows: Vec<IncidentRow> = not_too_many(in_period(INCIDENTS, arguments).fetch_rows(database).await?, ROWS_MAX)?;
     Ok(ReportBuilder::new(rows)
         .text("time", |row| row.at.clone())
         .word("what", |row| row.what.clone())

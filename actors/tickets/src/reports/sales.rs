@@ -2,9 +2,9 @@
 
 use db::QueryExt;
 use sea_orm::{DatabaseConnection, FromQueryResult};
-use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec};
+use web::report::{Report, ReportArguments, ReportBuilder, ReportFuture, ReportResult, ReportSpec, not_too_many};
 
-use super::{in_period, ticket_spec, within_limit};
+use super::{ROWS_MAX, in_period, ticket_spec};
 
 const SUMS: &str = "SUM(count > 0) AS sold, SUM(count < 0) AS refunded, SUM(MAX(amount, 0)) AS sales,
     -SUM(MIN(amount, 0)) AS refunds, SUM(amount) AS net";
@@ -61,7 +61,7 @@ impl Report<DatabaseConnection> for TicketSalesReport {
 impl TicketSalesReport {
     async fn read_table(&self, database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
         let select = in_period(&self.select.replace("SUMS", SUMS), arguments);
-        let rows: Vec<SumsRow> = within_limit(select.fetch_rows(database).await?)?;
+        let rows: Vec<SumsRow> = not_too_many(select.fetch_rows(database).await?, ROWS_MAX)?;
         let mut report = ReportBuilder::new(rows).text(self.column, |row| row.label.clone());
         if self.name == BY_SESSION.name {
             report = report

@@ -4,7 +4,7 @@ use domain::ids::TillId;
 
 use super::{FACTS_MAX, TicketReplica, push};
 use crate::VenueTime;
-use crate::admission::{self, GateLight, GateScan, GateVerdict, TicketUsage};
+use crate::admission::{self, CodeReader, GateLight, GateScan, GateVerdict, TicketUsage};
 use crate::code::TicketGrant;
 use crate::wire::TicketFact;
 
@@ -17,7 +17,7 @@ pub enum GateDecision {
 
 impl TicketReplica {
     pub fn judge(&mut self, till: TillId, code: &str, scan: &GateScan, now: VenueTime) -> GateDecision {
-        let grant = match admission::read(code, &self.programme, true, now) {
+        let grant = match admission::read(code, &self.programme, CodeReader::Gate, now) {
             Ok(grant) => grant,
             Err(verdict) => return GateDecision::Elsewhere(verdict),
         };
@@ -44,7 +44,7 @@ impl TicketReplica {
     /// The usher lets a guest pass on amber.
     pub fn wave_through(&mut self, code: &str, scan: GateScan, now: VenueTime) -> GateVerdict {
         let verdict = if scan.is_exit { GateVerdict::Left } else { GateVerdict::Admitted(None) };
-        match admission::read(code, &self.programme, true, now) {
+        match admission::read(code, &self.programme, CodeReader::Gate, now) {
             Ok(grant) if self.facts.len() < FACTS_MAX => self.pass(grant, scan),
             _ => {}
         }
@@ -53,7 +53,7 @@ impl TicketReplica {
 
     /// Remembers what the server has allowed, so that the ticket is refused here even if the line fails next.
     pub fn remember(&mut self, code: &str, scan: GateScan, now: VenueTime) {
-        if let Ok(grant) = admission::read(code, &self.programme, true, now) {
+        if let Ok(grant) = admission::read(code, &self.programme, CodeReader::Gate, now) {
             let usage = self.usages.or_insert(grant.id, || TicketUsage::new(grant));
             usage.recalled.get_or_insert(0);
             usage.add(scan);
@@ -67,8 +67,10 @@ impl TicketReplica {
 
     /// A gate that stops in order closes, so that the others admit its tickets without it.
     pub fn open_gate(&mut self, is_open: bool) {
-        if self.own.gate.1 != is_open {
-            (self.own.gate, self.own.is_open) = ((self.own.gate.0 + 1, is_open), false);
+        let (epoch, was_open) = self.own.gate;
+        if was_open != is_open {
+            self.own.gate = (epoch + 1, is_open);
+            self.own.is_open = false;
         }
     }
 }

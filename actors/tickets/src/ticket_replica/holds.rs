@@ -40,9 +40,9 @@ pub struct ReceiptTickets {
 
 #[derive(Clone, Debug)]
 pub enum ReceiptEnding {
-    /// With what was paid for each ticket.
+    /// The map says what was paid for each ticket.
     Sale(BTreeMap<TicketId, Money>),
-    /// With what was refunded.
+    /// The map says what was refunded for each ticket.
     Return(BTreeMap<TicketId, Money>),
     Cancelled,
     /// The till has no trace of the receipt.
@@ -56,7 +56,10 @@ impl TicketReplica {
 
     /// The tickets that an order comes to. Those of a booking come from the server instead.
     pub fn price(&self, receipt: ReceiptId, order: &TicketOrder, now: VenueTime) -> Result<Vec<Ticket>, TicketError> {
-        let plan = |session| Some(&*self.plans.get(&self.programme.sessions.get(&session)?.hall)?.1);
+        let plan = |session| {
+            let hall = self.programme.sessions.get(&session)?.hall;
+            self.plans.get(&hall).map(|(_, plan)| plan.as_ref())
+        };
         let pricing = SeatPricing { programme: &self.programme, plan: &plan, party: crate::digest(&receipt), now };
         let sized =
             |count: usize| ensure((1..=TICKETS_MAX).contains(&count), TicketError::SeatCount(TICKETS_MAX as u32));
@@ -95,7 +98,10 @@ impl TicketReplica {
             if let Some(seat) = ticket.place() {
                 let taken = TicketError::SeatTaken(format!("{}-{}", ticket.row, ticket.seat));
                 ensure(seats.insert(seat) && !others.contains(&seat), taken)?;
-                hold.own.extend(self.allotted.get(&seat.0).is_some_and(|own| own.contains(&seat.1)).then_some(seat));
+                let (session, number) = seat;
+                if self.allotted.get(&session).is_some_and(|own| own.contains(&number)) {
+                    hold.own.insert(seat);
+                }
             }
             hold.tickets.push(ticket);
         }
@@ -116,7 +122,8 @@ impl TicketReplica {
         hold.refunds = wanted.refunds;
         if !is_settled {
             declared.epoch += 1;
-            (hold.declared, hold.is_granted) = (declared.clone(), false);
+            hold.declared = declared.clone();
+            hold.is_granted = false;
         }
         if self.holds.get(&receipt) != Some(&hold) {
             self.holds.insert(receipt, hold);
@@ -125,7 +132,9 @@ impl TicketReplica {
     }
 
     pub fn granted(&mut self, receipt: ReceiptId, epoch: u32) {
-        self.holds.get_mut(receipt).into_iter().for_each(|hold| hold.is_granted = hold.declared.epoch == epoch);
+        if let Some(hold) = self.holds.get_mut(receipt) {
+            hold.is_granted = hold.declared.epoch == epoch;
+        }
     }
 
     /// Numbers and signs the tickets of a closed sale. The seats are this till's by then, so no server is needed.

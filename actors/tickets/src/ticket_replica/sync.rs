@@ -6,10 +6,10 @@ use chrono::TimeDelta;
 
 use super::{TicketReplica, push};
 use crate::VenueTime;
+use crate::admission::TicketUsage;
 use crate::code::Signer;
 use crate::plan::{HallId, SeatingPlan};
-use crate::ticket::Ticket;
-use crate::wire::{TicketFact, TicketSyncRequest, TicketSyncResponse, fitting};
+use crate::wire::{SeatAllotment, TicketFact, TicketSyncRequest, TicketSyncResponse, fitting};
 
 /// As long as a link keeps documents for a node that has lost its database.
 const REPORTED_KEPT: TimeDelta = TimeDelta::days(35);
@@ -33,7 +33,8 @@ impl TicketReplica {
     }
 
     pub fn lost_line(&mut self) {
-        (self.is_online, self.map) = (false, None);
+        self.is_online = false;
+        self.map = None;
     }
 
     /// The server has taken the first `reported` facts. Returns whether to report again at once.
@@ -55,42 +56,57 @@ impl TicketReplica {
             self.report_again(now);
         }
         let is_urgent = news.allotment.is_some() || !news.usages.is_empty() || !self.facts.is_empty();
-        if let Some((version, mut seats)) = news.allotment {
-            // The server does not know of these sales yet.
-            let sold = self
-                .facts
-                .values()
-                .flat_map(|fact| if let TicketFact::Ended { sold, .. } = fact { &sold[..] } else { &[] });
-            for (session, seat) in sold.map(|(ticket, _)| ticket).filter_map(Ticket::place) {
-                seats.entry(session).or_default().remove(&seat);
-            }
-            (own.allotment, *self.allotted) = (version, seats);
+        if let Some((version, seats)) = news.allotment {
+            own.allotment = version;
+            self.replace_allotment(seats);
         }
-        for mut usage in news.usages {
-            self.usages
-                .get(&usage.grant.id)
-                .into_iter()
-                .flat_map(|usage| &usage.scans)
-                .for_each(|scan| usage.add(scan.clone()));
-            self.usages.insert(usage.grant.id, usage);
+        for usage in news.usages {
+            self.merge_usage(usage);
         }
         own.usages = news.usages_to;
         if news.last_number > own.last_number {
             // This database is new or restored. By its new key the server knows not to trust it with its old seats.
-            (own.last_number, own.seed) = (news.last_number, rand::random());
+            own.last_number = news.last_number;
+            own.seed = rand::random();
             self.allotted.clear();
         }
-        if news.gate.0 >= own.gate.0 && news.gate != own.gate {
+        let (server_epoch, _) = news.gate;
+        let (own_epoch, wants_open) = own.gate;
+        if server_epoch >= own_epoch && news.gate != own.gate {
             // It was written off, or has lost its database.
-            (own.gate.0, own.is_open) = (news.gate.0 + 1, false);
+            own.gate = (server_epoch + 1, wants_open);
+            own.is_open = false;
         }
-        own.is_open |= own.gate.1 && news.gate == own.gate && !news.has_more;
+        own.is_open |= wants_open && news.gate == own.gate && !news.has_more;
         if own != *self.own {
             *self.own = own;
         }
-        (self.is_online, self.map, self.taken) = (true, news.map, news.taken);
+        self.is_online = true;
+        self.map = news.map;
+        self.taken = news.taken;
         self.has_heard = true;
         is_urgent
+    }
+
+    /// Leaves out the seats of sales that the server does not know yet.
+    fn replace_allotment(&mut self, mut seats: SeatAllotment) {
+        for fact in self.facts.values() {
+            let TicketFact::Ended { sold, .. } = fact else { continue };
+            for (session, seat) in sold.iter().filter_map(|(ticket, _)| ticket.place()) {
+                seats.entry(session).or_default().remove(&seat);
+            }
+        }
+        *self.allotted = seats;
+    }
+
+    /// Takes the server's state of a ticket, and keeps the scans that only this gate knows.
+    fn merge_usage(&mut self, mut usage: TicketUsage) {
+        if let Some(known) = self.usages.get(&usage.grant.id) {
+            for scan in &known.scans {
+                usage.add(scan.clone());
+            }
+        }
+        self.usages.insert(usage.grant.id, usage);
     }
 
     fn keep_reported(&mut self, fact: TicketFact, now: VenueTime) {

@@ -18,15 +18,27 @@ use crate::ticket_replica::ReplicaView;
 pub(super) type SeatRow = Vec<(usize, SeatNo)>;
 
 #[derive(Clone, Debug)]
+pub(super) struct SeasonChoice {
+    pub(super) name: String,
+    pub(super) sessions: Vec<SessionId>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct HallCursor {
+    pub(super) line: usize,
+    /// This counts the seats of the line, not its columns.
+    place: usize,
+}
+
+#[derive(Clone, Debug)]
 pub(super) struct HallView {
     pub(super) session: SessionId,
     /// The season that is being sold, with its sessions.
-    pub(super) season: Option<(String, Vec<SessionId>)>,
+    pub(super) season: Option<SeasonChoice>,
     pub(super) plan: Arc<SeatingPlan>,
     pub(super) lines: Vec<SeatRow>,
-    /// A line, and a place in it.
-    pub(super) cursor: (usize, usize),
-    /// With their tariffs.
+    pub(super) cursor: HallCursor,
+    /// Each seat comes with its tariff.
     pub(super) chosen: Vec<(SeatNo, String)>,
     /// Where the best seats are looked for; `None`: anywhere.
     pub(super) zone: Option<u8>,
@@ -42,7 +54,7 @@ fn lines(plan: &SeatingPlan) -> Vec<SeatRow> {
     let pitch = gaps.get(gaps.len() / 2).map_or(26, |gap| *gap.max(&8));
     let placed = plan.runs.iter().map(|run| {
         let count = run.len() as i64;
-        let sum = |of: fn(&Seat) -> i32| run.iter().map(|it| i64::from(of(seat(it)))).sum::<i64>();
+        let sum = |of: fn(&Seat) -> i32| run.iter().map(|number| i64::from(of(seat(number)))).sum::<i64>();
         let left = sum(|seat| seat.x) / count - (count - 1) * pitch / 2;
         (sum(|seat| seat.y) / count, (left + pitch / 4).div_euclid(pitch), run)
     });
@@ -59,15 +71,19 @@ fn lines(plan: &SeatingPlan) -> Vec<SeatRow> {
             lines.extend(line_y.replace(y).filter(|line_y| y - line_y > 2 * pitch).map(|_| SeatRow::new()));
             lines.push(SeatRow::new());
         }
-        lines.last_mut().into_iter().for_each(|line| line.extend((from..).zip(run.iter().copied())));
+        if let Some(line) = lines.last_mut() {
+            line.extend((from..).zip(run.iter().copied()));
+        }
     }
     // A court or a stage in the middle takes no more room than a wide aisle.
     let used: BTreeSet<usize> = lines.iter().flatten().map(|(column, _)| *column).collect();
-    let mut before = (0, 0);
+    let mut previous = 0;
+    let mut narrowed = 0;
     let mut moved_to = BTreeMap::new();
     for column in used {
-        before = (column, before.1 + (column - before.0).min(3));
-        moved_to.insert(column, before.1);
+        narrowed += (column - previous).min(3);
+        moved_to.insert(column, narrowed);
+        previous = column;
     }
     lines.iter_mut().flatten().for_each(|(column, _)| *column = moved_to[column]);
     lines.iter_mut().for_each(|line| line.sort_unstable());
@@ -75,19 +91,15 @@ fn lines(plan: &SeatingPlan) -> Vec<SeatRow> {
 }
 
 impl HallView {
-    pub(super) fn new(
-        session: SessionId,
-        plan: Arc<SeatingPlan>,
-        season: Option<(String, Vec<SessionId>)>,
-    ) -> HallView {
+    pub(super) fn new(session: SessionId, plan: Arc<SeatingPlan>, season: Option<SeasonChoice>) -> HallView {
         let lines = lines(&plan);
         let line = (lines.len() / 2..lines.len()).find(|at| !lines[*at].is_empty()).unwrap_or(0);
-        let cursor = (line, lines.get(line).map_or(0, |line| line.len() / 2));
+        let cursor = HallCursor { line, place: lines.get(line).map_or(0, |line| line.len() / 2) };
         HallView { session, season, plan, lines, cursor, chosen: Vec::new(), zone: None }
     }
 
     pub(super) fn under_cursor(&self) -> Option<(usize, SeatNo)> {
-        self.lines.get(self.cursor.0)?.get(self.cursor.1).copied()
+        self.lines.get(self.cursor.line)?.get(self.cursor.place).copied()
     }
 
     pub(super) fn tariffs<'a>(&self, view: &'a ReplicaView, zone: u8) -> Vec<&'a TicketPrice> {
@@ -101,7 +113,7 @@ impl HallView {
 
     pub(super) fn order(&self) -> TicketOrder {
         match self.season.clone() {
-            Some((name, sessions)) => {
+            Some(SeasonChoice { name, sessions }) => {
                 TicketOrder::Season { name, sessions, seats: self.chosen.iter().map(|(seat, _)| *seat).collect() }
             }
             None => TicketOrder::Seats { session: self.session, seats: self.chosen.clone() },
@@ -121,16 +133,11 @@ impl HallView {
         if !(1..=TICKETS_MAX).contains(&count) {
             return Err(TicketError::SeatCount(TICKETS_MAX as u32));
         }
-        let season = view
-            .programme
-            .setup
-            .seasons
-            .iter()
-            .find(|season| self.season.as_ref().is_some_and(|(name, _)| *name == season.name));
+        let season = self.season.as_ref().and_then(|choice| view.programme.setup.season(&choice.name));
         let is_wanted = |zone: u8| {
             let is_of_season = season
                 .is_none_or(|season| season.zone.is_empty() || season.zone == self.plan.zones[usize::from(zone)].name);
-            is_of_season && self.zone.is_none_or(|it| it == zone) && !self.tariffs(view, zone).is_empty()
+            is_of_season && self.zone.is_none_or(|wanted| wanted == zone) && !self.tariffs(view, zone).is_empty()
         };
         let wanted: Vec<bool> = (0..self.plan.zones.len() as u8).map(is_wanted).collect();
         let is_free = |seat| view.state(self.session, seat) == Some(SeatState::Free);
@@ -142,10 +149,25 @@ impl HallView {
         })?;
         self.chosen.clear();
         found.seats.iter().try_for_each(|seat| self.take(view, *seat))?;
-        let place =
-            |(at, line): (usize, &SeatRow)| Some((at, line.iter().position(|(_, seat)| *seat == found.seats[0])?));
-        self.cursor = self.lines.iter().enumerate().find_map(place).unwrap_or(self.cursor);
+        self.move_to_seat(found.seats[0]);
         Ok(found.leaves_one)
+    }
+
+    /// The cursor stays where it is for a standing place.
+    fn move_to_seat(&mut self, wanted: SeatNo) {
+        for (line, seats) in self.lines.iter().enumerate() {
+            if let Some(place) = seats.iter().position(|(_, seat)| *seat == wanted) {
+                self.cursor = HallCursor { line, place };
+                return;
+            }
+        }
+    }
+
+    fn move_to_line(&mut self, line: usize, near_column: usize) {
+        let places = self.lines[line].iter().enumerate();
+        if let Some((place, _)) = places.min_by_key(|(_, (column, _))| column.abs_diff(near_column)) {
+            self.cursor = HallCursor { line, place };
+        }
     }
 
     /// The tariff after that of the chosen seat `at`.
@@ -157,9 +179,9 @@ impl HallView {
     }
 
     pub(super) fn press(&mut self, view: &ReplicaView, code: KeyCode) -> Result<(), TicketError> {
-        let (line, place) = self.cursor;
+        let HallCursor { line, place } = self.cursor;
         let (column, seat) = self.under_cursor().unzip();
-        let chosen = self.chosen.iter().position(|(it, _)| Some(*it) == seat);
+        let chosen = self.chosen.iter().position(|(chosen, _)| Some(*chosen) == seat);
         let last = self.lines.get(line).map_or(0, |line| line.len().saturating_sub(1));
         match (code, seat, chosen) {
             (KeyCode::Char(' '), _, Some(at)) => drop(self.chosen.remove(at)),
@@ -179,16 +201,16 @@ impl HallView {
             }
             (KeyCode::F(4), ..) => {
                 let tariff = self.next_tariff(view, 0).ok_or(TicketError::NoSeat)?;
-                self.chosen.iter_mut().for_each(|(_, it)| it.clone_from(&tariff));
+                self.chosen.iter_mut().for_each(|(_, old)| old.clone_from(&tariff));
             }
             (KeyCode::F(5), ..) => {
                 let mut zones = self.plan.zones_in_use().map(|(zone, _)| zone);
                 self.zone = zones.find(|zone| Some(*zone) > self.zone && !self.tariffs(view, *zone).is_empty());
             }
-            (KeyCode::Left, ..) => self.cursor.1 = place.saturating_sub(1),
-            (KeyCode::Right, ..) => self.cursor.1 = last.min(place + 1),
-            (KeyCode::Home, ..) => self.cursor.1 = 0,
-            (KeyCode::End, ..) => self.cursor.1 = last,
+            (KeyCode::Left, ..) => self.cursor.place = place.saturating_sub(1),
+            (KeyCode::Right, ..) => self.cursor.place = last.min(place + 1),
+            (KeyCode::Home, ..) => self.cursor.place = 0,
+            (KeyCode::End, ..) => self.cursor.place = last,
             (KeyCode::Up | KeyCode::Down, Some(_), _) => {
                 let has_seats = |at: &usize| !self.lines[*at].is_empty();
                 let to = if code == KeyCode::Up {
@@ -196,10 +218,9 @@ impl HallView {
                 } else {
                     (line + 1..self.lines.len()).find(has_seats)
                 };
-                let nearest = |to: usize| {
-                    (0..self.lines[to].len()).min_by_key(|at| self.lines[to][*at].0.abs_diff(column.unwrap_or(0)))
-                };
-                self.cursor = to.zip(to.and_then(nearest)).unwrap_or(self.cursor);
+                if let Some(to) = to {
+                    self.move_to_line(to, column.unwrap_or(0));
+                }
             }
             _ => {}
         }

@@ -74,7 +74,8 @@ impl BoxOffice {
     }
 
     fn frame(&self, cover: Overlay, keys: Keys, [mode, hint]: [String; 2], model: &mut ViewModel) {
-        (model.cover, model.mode) = (Some(cover), mode);
+        model.cover = Some(cover);
+        model.mode = mode;
         model.keys = keys.iter().map(|(key, text)| ((*key).to_owned(), self.localizer().tr(text))).collect();
         model.dialog = self.dialog.as_ref().map(|dialog| self.dialog(dialog));
         let (text, hint) =
@@ -98,8 +99,10 @@ impl BoxOffice {
     pub fn cover_gate(&self, view: &ReplicaView, gate: &str, now: VenueTime, model: &mut ViewModel) {
         let l10n = self.localizer();
         let of_tickets = crate::localizer(self.language).with_formats(self.figures.formats());
-        let verdict =
-            self.verdict.as_ref().filter(|(_, it, at)| it.light() != GateLight::Green || now - *at < GREEN_LIFETIME);
+        let verdict = self
+            .verdict
+            .as_ref()
+            .filter(|(_, verdict, at)| verdict.light() != GateLight::Green || now - *at < GREEN_LIFETIME);
         let cover = match verdict {
             None => Overlay::Answer(Tone::Plain, vec![l10n.tr("gate-ready")]),
             Some((code, verdict, _)) => {
@@ -130,8 +133,10 @@ impl BoxOffice {
         };
         let mode = if self.is_exit { l10n.tr("mode-exit") } else { l10n.tr("mode-entry") };
         self.frame(cover, GATE_KEYS, [mode, String::new()], model);
-        (model.mood, model.message) = (if self.is_exit { FrameMode::Return } else { FrameMode::Sale }, None);
-        (model.place, model.document) = (l10n.tr_with("gate", [("name", gate.into())]), self.figures.time(now.time()));
+        model.mood = if self.is_exit { FrameMode::Return } else { FrameMode::Sale };
+        model.message = None;
+        model.place = l10n.tr_with("gate", [("name", gate.into())]);
+        model.document = self.figures.time(now.time());
     }
 
     fn list(&self, view: &ReplicaView, now: VenueTime) -> Pane {
@@ -166,18 +171,11 @@ impl BoxOffice {
                     )
                 }
                 Offer::Season(name) => {
-                    let price = programme
-                        .setup
-                        .seasons
-                        .iter()
-                        .filter(|season| season.name == *name)
-                        .map(|season| season.price)
-                        .sum();
+                    let price = programme.setup.season(name).map(|season| season.price).unwrap_or_default();
                     (format!("{}  {name}", l10n.tr("season")), self.money(price), Tone::Plain)
                 }
                 Offer::Pass(name) => {
-                    let price =
-                        programme.setup.passes.iter().filter(|pass| pass.name == *name).map(|pass| pass.price).sum();
+                    let price = programme.setup.pass(name).map(|pass| pass.price).unwrap_or_default();
                     (format!("{}  {name}", l10n.tr("pass")), self.money(price), Tone::Plain)
                 }
             };
@@ -187,13 +185,8 @@ impl BoxOffice {
         rows.extend((rows.is_empty() && self.entry.is_empty()).then(|| row(l10n.tr("no-sessions"), String::new())));
         let title = match &self.page {
             BoxOfficePage::Season(name, _) => {
-                let needs = programme
-                    .setup
-                    .seasons
-                    .iter()
-                    .filter(|season| season.name == *name)
-                    .map(|season| season.sessions.join(", "));
-                format!("{name}: {}", needs.collect::<String>())
+                let needs = programme.setup.season(name).map(|season| season.sessions.join(", "));
+                format!("{name}: {}", needs.unwrap_or_default())
             }
             _ => l10n.tr("sessions"),
         };
@@ -208,7 +201,7 @@ impl BoxOffice {
         let seat = |(column, seat): &(usize, SeatNo)| {
             let zone = hall.zone_of(*seat);
             let (sign, zone) = match view.state(hall.session, *seat) {
-                _ if hall.chosen.iter().any(|(it, _)| it == seat) => ('●', None),
+                _ if hall.chosen.iter().any(|(chosen, _)| chosen == seat) => ('●', None),
                 Some(SeatState::Free) if is_priced[usize::from(zone)] => ('○', Some(zone)),
                 Some(SeatState::Sold) => ('×', None),
                 Some(SeatState::Held | SeatState::Paying) => ('~', None),
@@ -218,53 +211,18 @@ impl BoxOffice {
             SeatShown { column: *column, sign, zone }
         };
         // Blocks side by side may have different rows: the label is that of the seat nearest to the cursor.
-        let cursor = (hall.cursor.0, hall.under_cursor().map_or(0, |(column, _)| column));
+        let cursor_column = hall.under_cursor().map_or(0, |(column, _)| column);
+        let cursor = (hall.cursor.line, cursor_column);
         let line = |line: &Vec<(usize, SeatNo)>| {
-            let nearest = line.iter().min_by_key(|(column, _)| column.abs_diff(cursor.1));
+            let nearest = line.iter().min_by_key(|(column, _)| column.abs_diff(cursor_column));
             (
-                nearest.map(|(_, it)| plan.seats[*it as usize].row.clone()).unwrap_or_default(),
+                nearest.map(|(_, seat)| plan.seats[*seat as usize].row.clone()).unwrap_or_default(),
                 line.iter().map(seat).collect(),
             )
         };
         let lines = hall.lines.iter().map(line).collect();
 
-        let price = |seat: SeatNo, tariff: Option<&String>| {
-            hall.tariffs(view, hall.zone_of(seat))
-                .into_iter()
-                .find(|price| tariff.is_none_or(|tariff| price.tariff == *tariff))
-        };
-        let here = hall.under_cursor().map(|(_, seat)| {
-            let tariff = hall.chosen.iter().find(|(it, _)| *it == seat).map(|(_, tariff)| tariff);
-            let price = price(seat, tariff).filter(|_| hall.season.is_none());
-            let price =
-                price.map(|price| format!("  {} {}", price.tariff, self.money(price.price))).unwrap_or_default();
-            format!("{}  {}{price}", plan.name_of(seat), plan.zones[usize::from(hall.zone_of(seat))].name)
-        });
-        let zone = hall
-            .zone
-            .map(|zone| l10n.tr_with("best-in", [("name", plan.zones[usize::from(zone)].name.as_str().into())]));
-        let mut tariffs: BTreeMap<&str, usize> = BTreeMap::new();
-        hall.chosen
-            .iter()
-            .for_each(|(_, tariff)| *tariffs.entry(hall.season.as_ref().map_or(tariff, |it| &it.0)).or_default() += 1);
-        let tariffs: Vec<String> = tariffs.iter().map(|(tariff, count)| format!("{count} × {tariff}")).collect();
-        let mut names: Vec<String> = hall.chosen.iter().map(|(seat, _)| plan.name_of(*seat)).collect();
-        names.dedup();
-        let season = view
-            .programme
-            .setup
-            .seasons
-            .iter()
-            .find(|season| hall.season.as_ref().is_some_and(|(name, _)| *name == season.name));
-        let total = hall
-            .chosen
-            .iter()
-            .filter_map(|(seat, it)| season.map(|season| season.price).or_else(|| Some(price(*seat, Some(it))?.price)));
-        let choice =
-            if names.is_empty() { String::new() } else { format!("{}: {}", tariffs.join(", "), names.join(", ")) };
-        let foot =
-            vec![row(here.unwrap_or_default(), zone.unwrap_or_default()), heading(choice, self.money(total.sum()))];
-
+        let foot = self.hall_foot(view, hall);
         let title = view.programme.sessions.get(&hall.session).map(|session| {
             format!(
                 "{}  {}  {}",
@@ -275,6 +233,44 @@ impl BoxOffice {
         });
         let title = heading(title.unwrap_or_default(), format!("{} {}", l10n.tr("free"), view.free(hall.session)));
         Overlay::Hall { pane: Pane { title, rows: Vec::new(), foot }, lines, cursor }
+    }
+
+    /// Describes the seat under the cursor, and the chosen seats with their total.
+    fn hall_foot(&self, view: &ReplicaView, hall: &HallView) -> Vec<PaneRow> {
+        let l10n = self.localizer();
+        let plan = &hall.plan;
+        let price = |seat: SeatNo, tariff: Option<&String>| {
+            hall.tariffs(view, hall.zone_of(seat))
+                .into_iter()
+                .find(|price| tariff.is_none_or(|tariff| price.tariff == *tariff))
+        };
+        let here = hall.under_cursor().map(|(_, seat)| {
+            let tariff = hall.chosen.iter().find(|(chosen, _)| *chosen == seat).map(|(_, tariff)| tariff);
+            let price = price(seat, tariff).filter(|_| hall.season.is_none());
+            let price =
+                price.map(|price| format!("  {} {}", price.tariff, self.money(price.price))).unwrap_or_default();
+            format!("{}  {}{price}", plan.name_of(seat), plan.zones[usize::from(hall.zone_of(seat))].name)
+        });
+        let zone = hall
+            .zone
+            .map(|zone| l10n.tr_with("best-in", [("name", plan.zones[usize::from(zone)].name.as_str().into())]));
+
+        let mut tariffs: BTreeMap<&str, usize> = BTreeMap::new();
+        for (_, tariff) in &hall.chosen {
+            let name = hall.season.as_ref().map_or(tariff, |season| &season.name);
+            *tariffs.entry(name).or_default() += 1;
+        }
+        let tariffs: Vec<String> = tariffs.iter().map(|(tariff, count)| format!("{count} × {tariff}")).collect();
+        let mut names: Vec<String> = hall.chosen.iter().map(|(seat, _)| plan.name_of(*seat)).collect();
+        names.dedup();
+        let season = hall.season.as_ref().and_then(|choice| view.programme.setup.season(&choice.name));
+        let total = hall.chosen.iter().filter_map(|(seat, tariff)| {
+            season.map(|season| season.price).or_else(|| Some(price(*seat, Some(tariff))?.price))
+        });
+        let choice =
+            if names.is_empty() { String::new() } else { format!("{}: {}", tariffs.join(", "), names.join(", ")) };
+
+        vec![row(here.unwrap_or_default(), zone.unwrap_or_default()), heading(choice, self.money(total.sum()))]
     }
 
     fn dialog(&self, dialog: &BoxOfficeDialog) -> model::Dialog {
@@ -290,7 +286,7 @@ impl BoxOffice {
         let (title, rows, foot) = match dialog {
             BoxOfficeDialog::Help => (
                 l10n.tr("key-help"),
-                HELP.iter().map(|(key, it)| pair(((*key).to_owned(), l10n.tr(it)))).collect(),
+                HELP.iter().map(|(key, text)| pair(((*key).to_owned(), l10n.tr(text)))).collect(),
                 "foot-close",
             ),
             BoxOfficeDialog::Ticket(found) => {

@@ -135,7 +135,8 @@ impl BoxOfficeSession {
             BoxOfficeEffect::Bell => return Some(PluginEffect::Bell),
             BoxOfficeEffect::Add(order) => TillCommand::Scan { data: order.code(), quantity: None },
             BoxOfficeEffect::Refund(found) => {
-                (self.refunding, self.is_switched) = (Some(found.sold.ticket.grant.id), false);
+                self.refunding = Some(found.sold.ticket.grant.id);
+                self.is_switched = false;
                 TillCommand::FindSale { text: found.sold.issue.receipt.to_string() }
             }
             BoxOfficeEffect::Run(job @ (BoxOfficeJob::Reprint(_) | BoxOfficeJob::Excuse(..))) => {

@@ -13,14 +13,14 @@ use super::Venue;
 use super::recovery::VenueChange;
 use crate::VenueTime;
 use crate::best::best;
-use crate::plan::{NAME_CHARS_MAX, PriceZone, SeatNo};
+use crate::plan::{NAME_CHARS_MAX, PriceZone, SeatNo, SeatingPlan};
 use crate::programme::SessionId;
 use crate::seats::{BookingNo, SeatMark, SeatSlot};
 use crate::setup::TicketPrice;
 use crate::ticket::{SeatPricing, TICKETS_MAX, Ticket, check_bundles};
 use crate::ticket_error::{TicketError, ensure};
 
-/// In one order of the public page.
+/// One order of the public page has at most this many seats.
 pub const PUBLIC_SEATS_MAX: usize = 10;
 const FOUND_MAX: usize = 9;
 /// So that the first ones are not taken for a count of seats or a row.
@@ -72,81 +72,97 @@ pub struct Booking {
 impl Venue {
     pub fn book(
         &mut self,
-        wish: BookingRequest,
+        request: BookingRequest,
         channel: BookingChannel,
         now: VenueTime,
     ) -> Result<Booking, TicketError> {
-        if let Ok(booking) = self.booking(wish.id) {
+        if let Ok(booking) = self.booking(request.id) {
             return Ok(booking);
         }
-        ensure(!self.ended.contains_key(&wish.id), TicketError::NoBooking)?;
-        ensure(is_plain(&wish.name, NAME_CHARS_MAX), TicketError::BadName(NAME_CHARS_MAX as u32))?;
-        let session = self.programme.on_sale(wish.session, now)?;
-        let plan = self.session(wish.session)?.1;
+        ensure(!self.ended.contains_key(&request.id), TicketError::NoBooking)?;
+        ensure(is_plain(&request.name, NAME_CHARS_MAX), TicketError::BadName(NAME_CHARS_MAX as u32))?;
+        let session = self.programme.on_sale(request.session, now)?;
+        let plan = self.plan_of(request.session)?;
         self.require_reports()?;
-        let visitor = wish.visitor.as_ref().filter(|_| channel == BookingChannel::Public).map(crate::digest);
+        let visitor = request.visitor.as_ref().filter(|_| channel == BookingChannel::Public).map(crate::digest);
         let until =
             if visitor.is_some() { self.setup.collected_by(session, now) } else { self.setup.released(session) };
         ensure(now.naive_local() < until, TicketError::NotOnSale)?;
-        let count = if wish.seats.is_empty() { wish.count } else { wish.seats.len() };
+
+        let count = if request.seats.is_empty() { request.count } else { request.seats.len() };
         let most = if channel == BookingChannel::Public { PUBLIC_SEATS_MAX } else { TICKETS_MAX };
         ensure((1..=most).contains(&count), TicketError::SeatCount(most as u32))?;
         if channel == BookingChannel::Public {
-            let public = self
-                .bookings
-                .values()
-                .filter(|booking| booking.channel == BookingChannel::Public)
-                .flat_map(|booking| &booking.tickets);
-            let reserved = public.filter(|ticket| ticket.grant.session == wish.session).count();
-            ensure(
-                (reserved + count) * 100 <= plan.capacity() * self.setup.public_percent as usize,
-                TicketError::QuotaUsed,
-            )?;
-            let held = self
-                .bookings
-                .values()
-                .filter(|booking| visitor.is_some() && booking.visitor == visitor)
-                .map(|booking| booking.tickets.len());
-            let limit = self.setup.visitor_seats;
-            ensure(limit == 0 || held.sum::<usize>() + count <= limit as usize, TicketError::VisitorLimit(limit))?;
+            self.check_public_share(request.session, plan, count)?;
+            self.check_visitor_limit(visitor, count)?;
         }
+
         let open = SeatSlot { mark: quota_of(&channel), taker: None };
-        let is_wanted = |PriceZone { name: zone, .. }: &PriceZone| {
-            let has_tariff = |it: &&TicketPrice| wish.tariff.is_empty() || it.tariff == wish.tariff;
-            (wish.zone.is_empty() || wish.zone == *zone)
-                && self.setup.tariffs(&session.scale, zone).iter().any(has_tariff)
+        let seats = if request.seats.is_empty() {
+            let found = self.best_seats(&request, &session.scale, plan, &open)?;
+            found.into_iter().map(|seat| (seat, request.tariff.clone())).collect()
+        } else {
+            request.seats
         };
-        let mut seats = wish.seats.clone();
-        if seats.is_empty() {
-            let wanted: Vec<bool> = plan.zones.iter().map(is_wanted).collect();
-            let found = best(
-                plan,
-                count,
-                |seat| self.slot((wish.session, seat)) == open,
-                |seat| wanted[usize::from(seat.zone)],
-            );
-            seats = found
-                .ok_or(TicketError::NoneTogether(count as u32))?
-                .seats
-                .into_iter()
-                .map(|it| (it, wish.tariff.clone()))
-                .collect();
-        }
         let pricing =
-            SeatPricing { programme: &self.programme, plan: &|_| Some(plan), party: crate::digest(&wish.id), now };
+            SeatPricing { programme: &self.programme, plan: &|_| Some(plan), party: crate::digest(&request.id), now };
         let mut tickets = Vec::new();
         let mut seen = BTreeSet::new();
         for (seat, tariff) in &seats {
-            self.check_seat((wish.session, *seat), |slot| slot == open && seen.insert(*seat))?;
-            tickets.push(pricing.seat((wish.session, *seat), tariff)?);
+            self.check_seat((request.session, *seat), |slot| slot == open && seen.insert(*seat))?;
+            tickets.push(pricing.seat((request.session, *seat), tariff)?);
         }
         check_bundles(&tickets)?;
 
         self.counters.booking = self.counters.booking.max(NUMBERS_FROM) + 1;
-        let booking =
-            Booking { number: self.counters.booking, id: wish.id, name: wish.name, channel, until, tickets, visitor };
+        let booking = Booking {
+            number: self.counters.booking,
+            id: request.id,
+            name: request.name,
+            channel,
+            until,
+            tickets,
+            visitor,
+        };
         self.put_booking(booking.clone(), now);
         Ok(booking)
+    }
+
+    /// The public page may reserve only a part of each session.
+    fn check_public_share(&self, session: SessionId, plan: &SeatingPlan, count: usize) -> Result<(), TicketError> {
+        let public = self.bookings.values().filter(|booking| booking.channel == BookingChannel::Public);
+        let tickets = public.flat_map(|booking| &booking.tickets);
+        let reserved = tickets.filter(|ticket| ticket.grant.session == session).count();
+        ensure((reserved + count) * 100 <= plan.capacity() * self.setup.public_percent as usize, TicketError::QuotaUsed)
+    }
+
+    fn check_visitor_limit(&self, visitor: Option<u64>, count: usize) -> Result<(), TicketError> {
+        let limit = self.setup.visitor_seats;
+        if limit == 0 {
+            return Ok(());
+        }
+        let own = self.bookings.values().filter(|booking| visitor.is_some() && booking.visitor == visitor);
+        let held: usize = own.map(|booking| booking.tickets.len()).sum();
+        ensure(held + count <= limit as usize, TicketError::VisitorLimit(limit))
+    }
+
+    /// Chooses among the seats whose slot is `open`, in the zone and with the tariff that were asked for.
+    fn best_seats(
+        &self,
+        request: &BookingRequest,
+        scale: &str,
+        plan: &SeatingPlan,
+        open: &SeatSlot,
+    ) -> Result<Vec<SeatNo>, TicketError> {
+        let has_tariff = |price: &&TicketPrice| request.tariff.is_empty() || price.tariff == request.tariff;
+        let is_wanted = |zone: &PriceZone| {
+            let is_named = request.zone.is_empty() || request.zone == zone.name;
+            is_named && self.setup.tariffs(scale, &zone.name).iter().any(has_tariff)
+        };
+        let wanted_zones: Vec<bool> = plan.zones.iter().map(is_wanted).collect();
+        let is_open = |seat| self.slot((request.session, seat)) == *open;
+        let found = best(plan, request.count, is_open, |seat| wanted_zones[usize::from(seat.zone)]);
+        found.map(|found| found.seats).ok_or(TicketError::NoneTogether(request.count as u32))
     }
 
     pub(super) fn put_booking(&mut self, booking: Booking, now: VenueTime) {
@@ -164,8 +180,9 @@ impl Venue {
 
     /// The reservations from the public page, of one session or of all.
     fn public_bookings(&self, session: Option<SessionId>) -> Vec<Uuid> {
-        let is_meant =
-            |it: &&Booking| it.tickets.iter().any(|ticket| session.is_none_or(|id| ticket.grant.session == id));
+        let is_meant = |booking: &&Booking| {
+            booking.tickets.iter().any(|ticket| session.is_none_or(|id| ticket.grant.session == id))
+        };
         self.bookings
             .values()
             .filter(|booking| booking.channel == BookingChannel::Public)
@@ -192,7 +209,7 @@ impl Venue {
         self.bookings.values().filter(is_of).cloned().collect()
     }
 
-    /// By number, or by a part of the name.
+    /// Searches by number, or by a part of the name.
     pub(super) fn find_bookings(&self, text: &str) -> Vec<Booking> {
         if let Some(booking) = text.parse().ok().and_then(|number| self.bookings.get(&number)) {
             return vec![booking.clone()];
@@ -236,8 +253,9 @@ impl Venue {
         }
         let sessions =
             self.programme.sessions.iter().filter(|(_, session)| self.setup.released(session) <= now.naive_local());
-        let quotas =
-            sessions.flat_map(|(id, _)| self.slots(*id)).filter(|(_, it)| matches!(it.mark, Some(SeatMark::Quota(_))));
+        let quotas = sessions
+            .flat_map(|(id, _)| self.slots(*id))
+            .filter(|(_, slot)| matches!(slot.mark, Some(SeatMark::Quota(_))));
         for (seat, taker) in Vec::from_iter(quotas.map(|(seat, slot)| (*seat, slot.taker))) {
             self.put(seat, SeatSlot { mark: None, taker }, "", now);
         }
@@ -245,7 +263,7 @@ impl Venue {
 
     /// The seats of a session that a channel may reserve.
     pub fn open_to(&self, session: SessionId, channel: &BookingChannel) -> Result<Vec<SeatNo>, TicketError> {
-        let plan = self.session(session)?.1;
+        let plan = self.plan_of(session)?;
         let open = SeatSlot { mark: quota_of(channel), taker: None };
         let seats = 0..plan.seats.len() as SeatNo;
         Ok(seats.filter(|seat| plan.seat(*seat).is_some() && self.slot((session, *seat)) == open).collect())

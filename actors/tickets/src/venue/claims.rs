@@ -26,13 +26,14 @@ impl Venue {
         let id = declared.claim;
         let mine = Some(SeatHolder::Claim(declared.claim));
         let before = self.claims.get(&id).map(|claim| (claim.till, claim.declared.clone()));
-        let is_stale = before.as_ref().is_some_and(|(owner, it)| *owner != till || it.epoch > declared.epoch);
+        let is_stale = before.as_ref().is_some_and(|(owner, known)| *owner != till || known.epoch > declared.epoch);
         ensure(!is_stale && !self.ended.contains_key(&id), TicketError::ClaimLost)?;
         let most = declared.seats.len().max(declared.refunds.len());
         ensure(most <= TICKETS_MAX, TicketError::SeatCount(TICKETS_MAX as u32))?;
         for seat in declared.seats.iter().filter(|seat| self.slot(**seat).taker != mine) {
             self.require_reports()?;
-            self.programme.on_sale(seat.0, now)?;
+            let (session, _) = *seat;
+            self.programme.on_sale(session, now)?;
             self.check_seat(*seat, |SeatSlot { mark, taker }| match mark {
                 Some(SeatMark::Reserved(booking)) => taker.is_none() && declared.bookings.contains(&booking),
                 mark => taker.is_none() && mark.is_none(),

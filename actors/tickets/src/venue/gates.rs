@@ -1,9 +1,9 @@
 //! Admission at the server: tickets that come to another gate than their home, and what the gates have done alone.
 
-use super::Venue;
 use super::recovery::VenueChange;
+use super::{Venue, VenueMachine};
 use crate::VenueTime;
-use crate::admission::{self, GateLight, GateScan, GateVerdict, TicketUsage};
+use crate::admission::{self, CodeReader, GateLight, GateScan, GateVerdict, TicketUsage};
 use crate::code::TicketGrant;
 use crate::reports::TicketIncident;
 use crate::setup::Gate;
@@ -33,13 +33,13 @@ impl Venue {
         grant.home.is_some_and(|home| {
             let has_given_up =
                 recalled.zip(self.acknowledged.get(&home)).is_some_and(|(asked, stored)| *stored >= asked);
-            self.machines.get(&home).is_some_and(|machine| machine.gate.1) && !has_given_up
+            self.machines.get(&home).is_some_and(VenueMachine::is_open_gate) && !has_given_up
         })
     }
 
     /// A gate that is not in the set-up admits to every hall.
     pub fn scan(&mut self, code: &str, scan: GateScan, now: VenueTime) -> GateVerdict {
-        let grant = match admission::read(code, &self.programme, false, now) {
+        let grant = match admission::read(code, &self.programme, CodeReader::Server, now) {
             Ok(grant) => grant,
             Err(verdict) => return verdict,
         };
@@ -72,7 +72,7 @@ impl Venue {
 
     /// An usher has let a guest in on amber.
     pub fn wave_through(&mut self, code: &str, scan: GateScan, now: VenueTime) -> GateVerdict {
-        match (self.scan(code, scan.clone(), now), admission::read(code, &self.programme, false, now)) {
+        match (self.scan(code, scan.clone(), now), admission::read(code, &self.programme, CodeReader::Server, now)) {
             (GateVerdict::HomeAway(_), Ok(grant)) => {
                 let verdict = if scan.is_exit { GateVerdict::Left } else { GateVerdict::Admitted(None) };
                 self.scanned(grant, GateScan { at: now.naive_local(), ..scan }, now);

@@ -17,7 +17,7 @@ use crate::ticket_error::{TicketError, ensure};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Holdings {
     pub allotted: usize,
-    /// Of those, asked back.
+    /// This many of the allotted seats have been asked back.
     pub recalled: usize,
     pub paying: usize,
     pub is_open_gate: bool,
@@ -96,7 +96,7 @@ impl Venue {
                 allotted: self.allotted(*till).count(),
                 recalled: self.allotted(*till).filter(|seat| machine.recalled.contains_key(seat)).count(),
                 paying: paying.map(|claim| claim.declared.seats.len()).sum(),
-                is_open_gate: machine.gate.1,
+                is_open_gate: machine.is_open_gate(),
                 write_off: machine.write_off.clone(),
             };
             (*till, holdings)
@@ -106,7 +106,9 @@ impl Venue {
 
     /// The first of two people who take from a lost till all that it holds. `None` withdraws the request.
     pub fn ask_write_off(&mut self, till: TillId, by: Option<String>) {
-        self.machines.get_mut(till).into_iter().for_each(|machine| machine.write_off.clone_from(&by));
+        if let Some(machine) = self.machines.get_mut(till) {
+            machine.write_off = by;
+        }
     }
 
     /// The second. Whatever that till has sold and not reported may now be sold again.
@@ -123,7 +125,7 @@ impl Venue {
         *machine = VenueMachine {
             keys: machine.keys.clone(),
             allotment,
-            gate: (machine.gate.0 + 1, false),
+            gate: (machine.gate_epoch() + 1, false),
             ..VenueMachine::default()
         };
         let freed = seats.len() + claims.iter().map(|(_, seats)| seats).sum::<usize>();

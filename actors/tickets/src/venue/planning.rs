@@ -13,7 +13,7 @@ use crate::VenueTime;
 use crate::plan::{HallDesign, HallId, SeatNo};
 use crate::programme::{Programme, Session, SessionId};
 use crate::seats::{SeatMark, SeatSlot};
-use crate::setup::{VenueSetup, named};
+use crate::setup::{VenueSetup, check_name};
 use crate::ticket_error::TicketError;
 
 /// It travels to the tills in one answer. That is about 6,000 coming sessions.
@@ -53,24 +53,14 @@ impl Venue {
         setup.check()?;
         for session in self.sessions.values().filter(|session| session.is_on_sale(now) && !session.scale.is_empty()) {
             require!(setup.show(&session.show).is_some(), "", "bad-in-use", name = session.show);
-            require!(setup.prices.iter().any(|it| it.scale == session.scale), "", "bad-in-use", name = session.scale);
+            require!(
+                setup.prices.iter().any(|price| price.scale == session.scale),
+                "",
+                "bad-in-use",
+                name = session.scale
+            );
         }
-        let halls = || self.programme.halls.values();
-        let is_zone = |name: &String| halls().any(|hall| hall.zones.contains(name));
-        let is_hall = |name: &String| halls().any(|hall| hall.name == *name);
-        let zones = setup.prices.iter().map(|price| &price.zone).chain(setup.seasons.iter().map(|season| &season.zone));
-        let unknown = (zones.filter(|name| !name.is_empty() && !is_zone(name)))
-            .chain(
-                setup
-                    .passes
-                    .iter()
-                    .map(|pass| &pass.hall)
-                    .chain(setup.pretix.iter().map(|event| &event.hall))
-                    .filter(|it| !is_hall(it)),
-            )
-            .chain(setup.gates.iter().flat_map(|gate| &gate.admits).filter(|name| !is_hall(name) && !is_zone(name)))
-            .next();
-        if let Some(name) = unknown {
+        if let Some(name) = self.unknown_place(&setup) {
             return Err(validation_error!("", "bad-unknown", name = name));
         }
         let setup = Arc::new(setup);
@@ -81,6 +71,20 @@ impl Venue {
         Ok(())
     }
 
+    /// Returns the first hall or zone that the set-up names and the venue lacks.
+    fn unknown_place<'a>(&self, setup: &'a VenueSetup) -> Option<&'a String> {
+        let is_zone = |name: &String| self.programme.halls.values().any(|hall| hall.zones.contains(name));
+        let is_hall = |name: &String| self.programme.hall_named(name).is_some();
+        let zones = setup.prices.iter().map(|price| &price.zone).chain(setup.seasons.iter().map(|season| &season.zone));
+        let halls = setup.passes.iter().map(|pass| &pass.hall).chain(setup.pretix.iter().map(|event| &event.hall));
+        let at_gates = setup.gates.iter().flat_map(|gate| &gate.admits);
+
+        let unknown_zones = zones.filter(|name| !name.is_empty() && !is_zone(name));
+        let unknown_halls = halls.filter(|name| !is_hall(name));
+        let unknown_at_gates = at_gates.filter(|name| !is_hall(name) && !is_zone(name));
+        unknown_zones.chain(unknown_halls).chain(unknown_at_gates).next()
+    }
+
     /// Adds a hall, or gives one a new plan, which all its sessions then use (I-T10).
     pub fn put_hall(
         &mut self,
@@ -88,18 +92,18 @@ impl Venue {
         design: HallDesign,
         now: VenueTime,
     ) -> Result<HallId, ValidationError> {
-        named(&design.name)?;
+        check_name(&design.name)?;
         let id = id.filter(|id| self.halls.contains_key(id)).unwrap_or(self.halls.len() as HallId + 1);
         require!(usize::from(id) <= HALLS_MAX, "", "bad-many-rows", max = HALLS_MAX);
         require!(
-            self.programme.hall_named(&design.name).is_none_or(|it| it == id),
+            self.programme.hall_named(&design.name).is_none_or(|named| named == id),
             "",
             "bad-twice",
             name = design.name
         );
         let before = self.halls.get(&id).cloned().unwrap_or_default();
         let plan = before.plan.redesigned(&design)?;
-        let sessions = self.sessions.iter().filter(|(_, it)| it.hall == id && it.is_on_sale(now));
+        let sessions = self.sessions.iter().filter(|(_, session)| session.hall == id && session.is_on_sale(now));
         let dropped = sessions.flat_map(|(id, _)| self.slots(*id)).filter(|((_, seat), _)| plan.seat(*seat).is_none());
         let (blocked, needed): (Vec<_>, Vec<_>) = dropped.partition(|(_, slot)| slot.mark == Some(SeatMark::Blocked));
         let needed: std::collections::BTreeSet<SeatNo> = needed.iter().map(|((_, seat), _)| *seat).collect();
@@ -124,7 +128,9 @@ impl Venue {
         let zones: Vec<_> = zones.filter(|(old, _)| !is_shared(old)).collect();
         let hall = [(&before.design.name, &after.design.name)];
         let follow = |name: &mut String, renamed: &[(&String, &String)]| {
-            renamed.iter().find(|(old, _)| *old == name).into_iter().for_each(|(_, new)| name.clone_from(new));
+            if let Some((_, new)) = renamed.iter().find(|(old, _)| *old == name) {
+                name.clone_from(new);
+            }
         };
         let VenueSetup { prices, seasons, passes, pretix, gates, .. } = Arc::make_mut(&mut self.setup);
         let of_zones =
@@ -145,9 +151,11 @@ impl Venue {
     ) -> Result<Vec<SessionId>, ValidationError> {
         let minutes = self.setup.show(&show).ok_or_else(|| validation_error!("", "bad-unknown", name = show))?.minutes;
         require!(self.halls.contains_key(&hall), "", "bad-unknown", name = hall);
-        require!(self.setup.prices.iter().any(|it| it.scale == scale), "", "bad-unknown", name = scale);
+        require!(self.setup.prices.iter().any(|price| price.scale == scale), "", "bad-unknown", name = scale);
         require!(!starts.is_empty(), "", "bad-no-sessions");
-        Some(&series).filter(|it| !it.is_empty()).map_or(Ok(()), |it| named(it))?;
+        if !series.is_empty() {
+            check_name(&series)?;
+        }
         let mut programme = Programme::clone(&self.programme);
         let first = self.counters.session + 1;
         require!(starts.len() * 100 <= PROGRAMME_BYTES_MAX, "", "bad-programme-full");
@@ -180,7 +188,7 @@ impl Venue {
         Ok(ids)
     }
 
-    /// For seats that are sold from now on.
+    /// The scale applies to seats that are sold from now on.
     pub fn set_scale(&mut self, id: SessionId, scale: String, now: VenueTime) -> Result<(), TicketError> {
         let is_known = self.setup.prices.iter().any(|price| price.scale == scale);
         crate::ticket_error::ensure(is_known, TicketError::NoPrice(scale.clone()))?;

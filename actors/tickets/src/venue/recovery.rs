@@ -117,7 +117,7 @@ impl Venue {
                 action("reserved", &format!("{number} {name}")).with_details(&seats)
             }
             VenueChange::Marked { session, seats, mark } => {
-                let names = seats.iter().filter_map(|seat| Some(self.session(*session).ok()?.1.name_of(*seat)));
+                let names = seats.iter().filter_map(|seat| Some(self.plan_of(*session).ok()?.name_of(*seat)));
                 action(if mark.is_some() { "blocked" } else { "changed" }, &title(session))
                     .with_details(&Vec::from_iter(names).join("; "))
             }
@@ -204,8 +204,11 @@ impl Venue {
 
     fn put_session_back(&mut self, id: SessionId, session: Session, now: VenueTime) -> bool {
         self.counters.session = self.counters.session.max(id);
-        let overlaps = |it: &Session| {
-            !it.is_cancelled && it.hall == session.hall && it.starts < session.ends && session.starts < it.ends
+        let overlaps = |other: &Session| {
+            !other.is_cancelled
+                && other.hall == session.hall
+                && other.starts < session.ends
+                && session.starts < other.ends
         };
         let is_new = !self.sessions.contains_key(&id);
         if is_new && (!self.halls.contains_key(&session.hall) || self.sessions.values().any(overlaps)) {
@@ -258,17 +261,18 @@ impl Venue {
 
     pub(super) fn known_seat_of(&self, ticket: &Ticket) -> Option<SeatRef> {
         let (id, seat) = ticket.place()?;
-        let is_same = |it: &Session| it.hall == ticket.grant.hall && it.starts == ticket.starts;
-        let planned_again = || self.sessions.iter().find(|(_, it)| is_same(it) && !it.is_cancelled).map(|(id, _)| *id);
+        let is_same = |session: &Session| session.hall == ticket.grant.hall && session.starts == ticket.starts;
+        let planned_again =
+            || self.sessions.iter().find(|(_, session)| is_same(session) && !session.is_cancelled).map(|(id, _)| *id);
         let id = Some(id).filter(|id| self.sessions.get(id).is_some_and(is_same)).or_else(planned_again)?;
-        self.session(id).ok()?.1.seat(seat).map(|_| (id, seat))
+        self.plan_of(id).ok()?.seat(seat).map(|_| (id, seat))
     }
 
     /// Gives these new sessions the tickets that were reported while their hall was missing.
     pub(super) fn seat_sold_tickets(&mut self, sessions: std::ops::RangeInclusive<SessionId>, now: VenueTime) {
         let live = self.tickets.values().filter(|sold| sold.refunded_by.is_none());
         let seats = live.filter_map(|sold| Some((self.known_seat_of(&sold.ticket)?, sold.ticket.grant.id)));
-        for (seat, id) in Vec::from_iter(seats.filter(|(seat, _)| sessions.contains(&seat.0))) {
+        for (seat, id) in Vec::from_iter(seats.filter(|((session, _), _)| sessions.contains(session))) {
             self.put(seat, SeatSlot { mark: None, taker: Some(SeatHolder::Ticket(id)) }, "", now);
         }
     }

@@ -37,12 +37,12 @@ pub struct SoldTicket {
 pub struct FoundTicket {
     pub sold: SoldTicket,
     pub scans: Vec<GateScan>,
-    /// In per cent.
+    /// The refund is given in per cent.
     pub refund: Result<u32, TicketError>,
 }
 
 impl FoundTicket {
-    /// Facts with their labels. `l10n` are those of [`crate::words`].
+    /// Facts with their labels. `l10n` must come from [`crate::localizer`].
     pub fn rows(&self, l10n: &Localizer) -> Vec<(String, String)> {
         let SoldTicket { ticket, issue, bar, .. } = &self.sold;
         let sold = format!("{}, {}", l10n.money(issue.paid), l10n.moment(issue.at));
@@ -110,7 +110,9 @@ impl Venue {
             }
             if bar.is_none() {
                 self.put(seat, SeatSlot { mark: None, taker: Some(SeatHolder::Ticket(id)) }, &who(till), now);
-                slot.mark.into_iter().for_each(|mark| self.prune_booking(&mark, now));
+                if let Some(mark) = &slot.mark {
+                    self.prune_booking(mark, now);
+                }
             }
         }
         let last = self.counters.numbers.entry(till).or_default();
@@ -124,13 +126,16 @@ impl Venue {
 
     fn refund(&mut self, till: TillId, id: TicketId, amount: Money, now: VenueTime) {
         let Some(sold) = self.tickets.get_mut(id).filter(|sold| sold.refunded_by.is_none()) else { return };
-        (sold.refunded_by, sold.refunding) = (Some(till), None);
+        sold.refunded_by = Some(till);
+        sold.refunding = None;
         let SoldTicket { ticket, issue, .. } = sold.clone();
         if let Some(scan) = self.scans(id).first().filter(|_| !self.is_owed(&self.tickets[&id])).cloned() {
             self.log.incident(now, TicketIncident::AdmittedRevoked, &scan.gate, ticket.logged_name());
         }
         let seat = self.known_seat_of(&ticket).filter(|seat| self.slot(*seat).taker == Some(SeatHolder::Ticket(id)));
-        seat.into_iter().for_each(|seat| self.put(seat, SeatSlot::default(), &who(till), now));
+        if let Some(seat) = seat {
+            self.put(seat, SeatSlot::default(), &who(till), now);
+        }
         let certificate = self.setup.show(&ticket.title).map_or("", |show| &show.certificate);
         self.log.refund(&ticket, &issue, certificate, RefundPayout { till, amount, at: now }, seat);
         self.tell_gates(id);
@@ -177,7 +182,8 @@ impl Venue {
     pub(super) fn check_refund(&self, id: TicketId, till: TillId, claim: Uuid) -> Result<(), TicketError> {
         let sold = self.tickets.get(&id).ok_or(TicketError::NoTicket)?;
         // A till knows its own returns. It may be ending an exchange, or trying a cancelled return again.
-        let is_other = |it: Uuid| it != claim && self.claims.get(&it).is_some_and(|claim| claim.till != till);
+        let is_other =
+            |holder: Uuid| holder != claim && self.claims.get(&holder).is_some_and(|claim| claim.till != till);
         ensure(
             sold.refunded_by.is_none_or(|by| by == till) && !sold.refunding.is_some_and(is_other),
             TicketError::Refunded,
@@ -221,7 +227,7 @@ impl Venue {
         Ok(())
     }
 
-    /// For a ticket that was lost or stolen. It keeps its seat.
+    /// Blocks a ticket that was lost or stolen, or unblocks it. It keeps its seat.
     pub fn block_ticket(&mut self, id: TicketId, is_blocked: bool) -> Result<(), TicketError> {
         let sold = self.tickets.get_mut(id).ok_or(TicketError::NoTicket)?;
         sold.bar = sold.bar.filter(|bar| *bar != BarReason::Blocked).or(is_blocked.then_some(BarReason::Blocked));
@@ -230,10 +236,12 @@ impl Venue {
         Ok(())
     }
 
-    /// By its code, or by its number such as "2-117".
+    /// Finds a ticket by its code, or by its number such as "2-117".
     pub fn find(&self, text: &str, now: VenueTime) -> Result<FoundTicket, TicketError> {
-        let number =
-            text.trim().split_once('-').and_then(|(till, it)| Some((TillId(till.parse().ok()?), it.parse().ok()?)));
+        let number = text
+            .trim()
+            .split_once('-')
+            .and_then(|(till, number)| Some((TillId(till.parse().ok()?), number.parse().ok()?)));
         let sold = match number {
             Some(number) => self.tickets.values().find(|ticket| (ticket.issue.till, ticket.issue.number) == number),
             None => code::read(text, &self.programme.keys).ok().and_then(|grant| self.tickets.get(&grant.id)),

@@ -12,7 +12,7 @@ use crate::plan::{HallId, SeatNo, SeatingPlan};
 use crate::ticket_error::TicketError;
 use crate::wire::{SeatAllotment, TicketFact, TicketRequest, TicketSyncRequest, TicketSyncResponse, fitting};
 
-/// Of one machine. Tickets that were signed with an older key no longer admit.
+/// A machine keeps this many keys. Tickets that were signed with an older key no longer admit.
 const KEYS_MAX: usize = 8;
 /// A till whose database is lost cannot say which of its seats it has sold, so it never gives them back.
 const NEVER: u64 = u64::MAX;
@@ -40,7 +40,9 @@ impl Venue {
         let SeatingPlan { sections, zones, seats, runs, .. } = &*hall.plan;
         let mut part = SeatingPlan { seats: fitting(seats.iter().skip(from as usize)), ..SeatingPlan::default() };
         if from == 0 {
-            (part.sections, part.zones, part.runs) = (sections.clone(), zones.clone(), runs.clone());
+            part.sections = sections.clone();
+            part.zones = zones.clone();
+            part.runs = runs.clone();
         }
         Ok((hall.version, seats.len(), part))
     }
@@ -53,7 +55,7 @@ impl Venue {
         let lost: Vec<_> = self.allotted(till).filter(|_| !keys.is_empty()).map(|seat| (seat, NEVER)).collect();
         let version = self.next_version();
         let machine = self.machines.or_insert(till, VenueMachine::default);
-        machine.keys.retain(|it| *it != key);
+        machine.keys.retain(|known| *known != key);
         machine.keys.drain(..machine.keys.len().saturating_sub(KEYS_MAX - 1));
         machine.keys.push(key);
         machine.recalled.extend(lost);
@@ -92,7 +94,8 @@ impl Venue {
             let acknowledged = self.acknowledged.entry(till).or_default();
             *acknowledged = usages_from.max(*acknowledged);
             self.take_back(till, allotment, &report.busy, now);
-            if report.gate.0 > self.machines[&till].gate.0 {
+            let (reported_epoch, _) = report.gate;
+            if reported_epoch > self.machines[&till].gate_epoch() {
                 self.machines.or_insert(till, VenueMachine::default).gate = report.gate;
             }
         }
@@ -124,7 +127,7 @@ impl Venue {
                 .taken
                 .iter()
                 .filter(|(id, _)| self.programme.sessions.contains_key(id))
-                .map(|(id, it)| (*id, *it))
+                .map(|(id, count)| (*id, *count))
                 .collect(),
         })
     }

@@ -1,0 +1,2 @@
+right-AdmitGuests = admit guests
+right-ManageTickets = manage tickets

@@ -1,0 +1,2 @@
+right-AdmitGuests = контроль билетов
+right-ManageTickets = управление билетами

@@ -1,0 +1,2 @@
+right-AdmitGuests = контроль квитків
+right-ManageTickets = керування квитками

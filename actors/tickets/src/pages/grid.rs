@@ -1,0 +1,85 @@
+//! Shows lists of structs as tables of inputs, and reads them back.
+
+use domain::money::plain_amount;
+use serde::de::DeserializeOwned;
+use serde_json::{Map, Value};
+use web::forms::{self, Field, FieldKind, cell, choice};
+use web::http_error::HttpError;
+use web::texts::Localizer;
+
+/// How the text in a cell becomes JSON.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum CellKind {
+    Text,
+    Whole,
+    /// The number may have a decimal point or comma.
+    Decimal,
+    /// The members are separated by commas.
+    List,
+}
+
+impl CellKind {
+    fn read(self, text: String) -> Value {
+        match self {
+            CellKind::Text => text.into(),
+            CellKind::Whole => match text.trim_end_matches(['%', '+', ' ']).parse::<u32>() {
+                Ok(number) => number.into(),
+                Err(_) => text.into(),
+            },
+            CellKind::Decimal => plain_amount(&text.replace([' ', '\u{a0}', '%'], "")).into(),
+            CellKind::List => text.split(',').map(str::trim).filter(|name| !name.is_empty()).collect(),
+        }
+    }
+}
+
+/// Describes a table of inputs whose rows are structs.
+#[derive(Clone, Copy)]
+pub(super) struct InputGrid {
+    pub(super) name: &'static str,
+    /// Each column is named after a field of the struct.
+    pub(super) columns: &'static [(&'static str, CellKind)],
+}
+
+pub(super) fn grid_field(l10n: &Localizer, InputGrid { name, columns }: InputGrid) -> Field {
+    let columns = columns.iter().map(|(column, _)| choice(*column, l10n.tr(&format!("column-{column}")))).collect();
+    let title = l10n.tr(&format!("grid-{name}"));
+    Field::new(name, &title, FieldKind::Rows(columns)).heading(title).help(l10n.tr(&format!("grid-{name}-help")))
+}
+
+/// Rows as a form shows them.
+pub(super) fn grid_values(rows: &Value) -> Value {
+    let mut rows = rows.clone();
+    let cells = rows.as_array_mut().into_iter().flatten().filter_map(Value::as_object_mut).flat_map(Map::values_mut);
+    for cell in cells.filter(|cell| cell.is_array()) {
+        *cell = cell.as_array().into_iter().flatten().filter_map(Value::as_str).collect::<Vec<_>>().join(", ").into();
+    }
+    rows
+}
+
+pub(super) fn read_grid<T: DeserializeOwned>(
+    l10n: &Localizer,
+    grid: InputGrid,
+    values: &Value,
+) -> Result<Vec<T>, HttpError> {
+    let mut rows = Vec::new();
+    for (number, typed) in (1..).zip(forms::rows_of(values, grid.name)) {
+        let row = serde_json::from_value(read_cells(grid, typed));
+        rows.push(row.map_err(|error| row_refusal(l10n, grid, number, &error))?);
+    }
+    Ok(rows)
+}
+
+/// Empty cells are left out.
+fn read_cells(grid: InputGrid, row: &Value) -> Value {
+    grid.columns.iter().filter_map(|(column, kind)| cell(row, column).map(|text| (*column, kind.read(text)))).collect()
+}
+
+fn row_refusal(l10n: &Localizer, grid: InputGrid, number: usize, error: &serde_json::Error) -> HttpError {
+    let mut columns = grid.columns.iter().map(|(column, _)| *column);
+    let missing = columns.find(|column| error.to_string() == format!("missing field `{column}`"));
+    let key = if missing.is_some() { "bad-row-empty" } else { "bad-row" };
+    let title = l10n.tr(&format!("grid-{}", grid.name));
+    let column = l10n.tr(&format!("column-{}", missing.unwrap_or_default()));
+    let arguments = [("name", title.into()), ("row", number.into()), ("column", column.into())];
+    HttpError::against_rules(l10n.tr_with(key, arguments))
+}

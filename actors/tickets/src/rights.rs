@@ -1,0 +1,8 @@
+//! The rights that only this feature asks for, and the roles that have them besides `hq_admin`.
+
+web::declare_rights! {
+    /// Scan tickets at a gate.
+    AdmitGuests { position: 170, roles: [StoreAdmin, Waiter] },
+    /// Change halls, sessions, ticket prices and gates; block and allot seats.
+    ManageTickets { position: 180, roles: [StoreAdmin] },
+}
