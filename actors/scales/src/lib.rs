@@ -26,6 +26,7 @@ pub mod planner;
 pub mod reconciler;
 mod records;
 pub mod requests;
+pub mod rights;
 pub mod settings;
 pub mod shelf_labels;
 pub mod shop;

@@ -14,13 +14,14 @@ use tokio::sync::watch;
 use web::http_error::HttpError;
 use web::page::AppState;
 use web::page_layout::Section;
-use web::rights::Right::{OperateScales, ViewStores};
+use web::rights::ViewStores;
 use web::routes::{BodyLimits, GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::table::Table;
 use web::texts::{Localizer, Texts};
 
 use crate::StoreScales;
+use crate::rights::OperateScales;
 use crate::shop::ShopNow;
 
 /// For the whole store server: nothing there takes JSON, and the largest form holds a restaurant's modifiers.
@@ -30,7 +31,7 @@ pub const LIMITS: BodyLimits = BodyLimits { json_bytes_max: 16 * 1024, form_byte
 #[derive(Clone)]
 pub struct ScalesState {
     pub store: StoreId,
-    /// Of the store's catalogue.
+    /// This reads the store's catalogue.
     pub reader: DatabaseConnection,
     /// Gives an item the price that a document sets for this store.
     pub put_price_on: Arc<dyn Fn(&mut messages::v1::catalogue::Item) + Send + Sync>,
@@ -86,6 +87,7 @@ fn busy(l10n: &Localizer) -> impl Fn(SendError) -> HttpError {
 /// A part of a page: a table under its caption, and where to go from it.
 fn part(table: Table, links: Vec<(String, String)>) -> Section {
     let mut part = Section::new(table.caption.clone());
-    (part.table, part.links) = (Some(table), links);
+    part.table = Some(table);
+    part.links = links;
     part
 }

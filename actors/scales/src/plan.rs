@@ -26,7 +26,7 @@ pub struct ScalePlan {
     pub weight_unit: WeightUnit,
     /// The scale's capacity.
     pub items_max: usize,
-    /// By PLU.
+    /// The key is the PLU.
     pub items: BTreeMap<u32, Article>,
     /// Pairs of key and PLU.
     pub hot_keys: Vec<(u16, u32)>,

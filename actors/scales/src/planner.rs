@@ -13,7 +13,7 @@ use domain::barcode::in_store::InStoreRules;
 use domain::ids::{ItemCode, StoreId};
 use link::datasets::{DatasetRow, DatasetSource};
 use link::notifier::{Notifier, POLL_INTERVAL};
-use messages::codec::from_body;
+use messages::codec::{BodyError, from_body};
 use messages::v1::catalogue::{BARCODE_RULES, BarcodeRule, ITEMS, Item};
 use messages::v1::scales::Scales;
 use messages::v1::settings::{SettingsSection, TILL_SETTINGS};
@@ -127,7 +127,8 @@ impl Planner {
         }
         let version = self.read[DATASETS.len() - 1];
         if self.is_new || self.goods.read != self.read {
-            (self.goods.version, self.goods.read) = (version, self.read);
+            self.goods.version = version;
+            self.goods.read = self.read;
             self.show();
             self.is_new = false;
         }
@@ -171,7 +172,12 @@ impl Planner {
             _ => Ok(()),
         };
         if let Err(error) = taken {
-            tracing::error!(dataset, key, error, "dataset row cannot be read: keeping its previous value");
+            tracing::error!(
+                dataset,
+                key,
+                error = error.to_string(),
+                "dataset row cannot be read: keeping its previous value"
+            );
         }
     }
 
@@ -192,11 +198,11 @@ impl Planner {
 }
 
 /// `None` if the row was deleted.
-fn read<T: DeserializeOwned>(change: &DatasetRow) -> Result<Option<T>, String> {
+fn read<T: DeserializeOwned>(change: &DatasetRow) -> Result<Option<T>, BodyError> {
     if change.deleted {
         return Ok(None);
     }
-    from_body(&change.body).map(Some).map_err(|error| error.to_string())
+    from_body(&change.body).map(Some)
 }
 
 impl Actor for Planner {
@@ -235,28 +241,27 @@ impl Handle<Look> for Planner {
 }
 
 impl Handle<OutdatedLabels> for Planner {
-    async fn handle(&mut self, message: OutdatedLabels, _: &Scope<Planner>) -> Result<Vec<ItemCode>, String> {
-        self.labels.outdated(&message.after, message.limit).await.map_err(|error| error.to_string())
+    async fn handle(&mut self, message: OutdatedLabels, _: &Scope<Planner>) -> Result<Vec<ItemCode>, DbErr> {
+        self.labels.outdated(&message.after, message.limit).await
     }
 }
 
 impl Handle<HangLabels> for Planner {
-    async fn handle(&mut self, message: HangLabels, _: &Scope<Planner>) -> Result<(), String> {
-        let hung = self.labels.hang(&message.items, message.version).await;
-        hung.map_err(|error| error.to_string())?;
-        self.count_labels().await.map_err(|error| error.to_string())
+    async fn handle(&mut self, message: HangLabels, _: &Scope<Planner>) -> Result<(), DbErr> {
+        self.labels.hang(&message.items, message.version).await?;
+        self.count_labels().await
     }
 }
 
 impl Handle<CloseChange> for Planner {
-    async fn handle(&mut self, message: CloseChange, _: &Scope<Planner>) -> Result<(), String> {
-        self.labels.close(message.version).await.map_err(|error| error.to_string())?;
-        self.count_labels().await.map_err(|error| error.to_string())
+    async fn handle(&mut self, message: CloseChange, _: &Scope<Planner>) -> Result<(), DbErr> {
+        self.labels.close(message.version).await?;
+        self.count_labels().await
     }
 }
 
 impl Handle<LabelsChangedSince> for Planner {
-    async fn handle(&mut self, message: LabelsChangedSince, _: &Scope<Planner>) -> Result<bool, String> {
-        self.labels.changed_since(&message.items, message.version).await.map_err(|error| error.to_string())
+    async fn handle(&mut self, message: LabelsChangedSince, _: &Scope<Planner>) -> Result<bool, DbErr> {
+        self.labels.changed_since(&message.items, message.version).await
     }
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use actix::Message;
 use devices::label_scale::{LabelScaleError, ScaleTotal};
 use domain::ids::ItemCode;
+use sea_orm::DbErr;
 use serde::Deserialize;
 
 use crate::plan::ScalePlan;
@@ -45,7 +46,7 @@ pub struct Do {
 #[derive(Debug)]
 pub enum ScaleCommandError {
     NoClock,
-    NotSaved(sea_orm::DbErr),
+    NotSaved(DbErr),
 }
 
 /// Read this PLU from the scale, along with the expected article as its protocol would store it (empty if none is
@@ -78,7 +79,7 @@ pub struct ScaleAssortment {
 
 /// List items that need a new shelf label, starting after this code. Sender: pages. Repeat: yes.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<Vec<ItemCode>, String>")]
+#[rtype(result = "Result<Vec<ItemCode>, DbErr>")]
 pub struct OutdatedLabels {
     pub after: String,
     pub limit: u64,
@@ -86,7 +87,7 @@ pub struct OutdatedLabels {
 
 /// These items' labels, printed at this catalogue version, were put up. Sender: pages. Repeat: yes.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<(), String>")]
+#[rtype(result = "Result<(), DbErr>")]
 pub struct HangLabels {
     pub items: Vec<ItemCode>,
     pub version: u64,
@@ -94,14 +95,14 @@ pub struct HangLabels {
 
 /// All changes up to this version are complete. Sender: the shop watch. Repeat: yes.
 #[derive(Clone, Copy, Debug, Message)]
-#[rtype(result = "Result<(), String>")]
+#[rtype(result = "Result<(), DbErr>")]
 pub struct CloseChange {
     pub version: u64,
 }
 
 /// Did the label of one of these change after this version of the catalogue? Sender: pages. Repeat: yes.
 #[derive(Clone, Debug, Message)]
-#[rtype(result = "Result<bool, String>")]
+#[rtype(result = "Result<bool, DbErr>")]
 pub struct LabelsChangedSince {
     pub items: Vec<ItemCode>,
     pub version: u64,

@@ -30,20 +30,27 @@ pub struct ScaleSetting {
 
 const SCALE_NAME_CHARS_MAX: usize = 40;
 
+#[derive(Debug, thiserror::Error)]
+pub enum ScaleSettingError {
+    #[error(
+        "\"{name}\" is not the name of a scale: 1 to {SCALE_NAME_CHARS_MAX} small letters, digits and dashes are expected"
+    )]
+    BadName { name: String },
+    #[error("the password of the scale {name} must have four digits")]
+    BadPassword { name: String },
+}
+
 impl ScaleSetting {
     /// Validate the entry and build the keeper's settings.
-    pub fn scale(&self) -> Result<ScaleSettings, String> {
+    pub fn scale(&self) -> Result<ScaleSettings, ScaleSettingError> {
         let is_plain = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
         if self.name.is_empty() || self.name.len() > SCALE_NAME_CHARS_MAX || !self.name.chars().all(is_plain) {
-            return Err(format!(
-                "\"{}\" is not the name of a scale: 1 to {SCALE_NAME_CHARS_MAX} small letters, digits and dashes are expected",
-                self.name
-            ));
+            return Err(ScaleSettingError::BadName { name: self.name.clone() });
         }
         let password = match self.password.as_deref().map(str::as_bytes) {
             None => None,
             Some(&[a, b, c, d]) if [a, b, c, d].iter().all(u8::is_ascii_digit) => Some([a, b, c, d]),
-            Some(_) => return Err(format!("the password of the scale {} must have four digits", self.name)),
+            Some(_) => return Err(ScaleSettingError::BadPassword { name: self.name.clone() }),
         };
         Ok(ScaleSettings {
             name: self.name.clone(),

@@ -79,19 +79,24 @@ pub struct ShopWatch {
 #[rtype(result = "()")]
 struct Look;
 
+struct CatalogueProgress {
+    version: u64,
+    /// The planner has read all datasets to their ends.
+    is_planned: bool,
+}
+
 impl ShopWatch {
     pub fn new(ports: ShopPorts) -> ShopWatch {
         ShopWatch { ports, tills: Vec::new() }
     }
 
-    /// The store's catalogue version, and whether the planner has read all datasets.
-    async fn catalogue(&self) -> Result<(u64, bool), DbErr> {
+    async fn catalogue(&self) -> Result<CatalogueProgress, DbErr> {
         let mut heads = [0; DATASETS.len()];
         for (head, dataset) in heads.iter_mut().zip(DATASETS) {
             *head = self.ports.source.head(dataset).await?;
         }
         let [.., items] = heads;
-        Ok((items, self.ports.goods.borrow().read == heads))
+        Ok(CatalogueProgress { version: items, is_planned: self.ports.goods.borrow().read == heads })
     }
 
     /// Publishes nothing if a part of the state cannot be read, so that the last snapshot expires.
@@ -99,7 +104,7 @@ impl ShopWatch {
         if !refresh_peers(&self.ports.links, &mut self.tills).await {
             return;
         }
-        let (version, is_planned) = match self.catalogue().await {
+        let CatalogueProgress { version, is_planned } = match self.catalogue().await {
             Ok(catalogue) => catalogue,
             Err(error) => return tracing::warn!(%error, "the catalogue version cannot be read"),
         };

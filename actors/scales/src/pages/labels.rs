@@ -17,12 +17,12 @@ use web::forms::{self, FormData};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, redirect};
-use web::rights::OperateScales;
 use web::table::{Cell, TableOf};
 use web::texts::Localizer;
 
 use super::{ScalesState, busy, part};
 use crate::requests::{HangLabels, LabelsChangedSince, OutdatedLabels};
+use crate::rights::OperateScales;
 
 pub const PATH: &str = "/labels";
 pub const TITLE: &str = "labels-menu";
@@ -46,12 +46,18 @@ async fn items(page: &LabelsPage, codes: &[ItemCode]) -> Result<Vec<Item>, HttpE
     Ok(items)
 }
 
-/// The next items that need a new label, and the catalogue version they were read at.
-async fn outdated(page: &LabelsPage, limit: usize) -> Result<(Vec<Item>, u64), HttpError> {
+struct OutdatedItems {
+    items: Vec<Item>,
+    /// The items were read at this version of the catalogue.
+    version: u64,
+}
+
+/// Returns the next items that need a new label.
+async fn outdated(page: &LabelsPage, limit: usize) -> Result<OutdatedItems, HttpError> {
     let version = page.scales.goods.borrow().version;
     let asked = OutdatedLabels { after: String::new(), limit: limit as u64 };
     let codes = page.scales.outdated_labels.ask(asked).await.map_err(busy(&page.l10n))?.map_err(HttpError::internal)?;
-    Ok((items(page, &codes).await?, version))
+    Ok(OutdatedItems { items: items(page, &codes).await?, version })
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -65,7 +71,7 @@ pub async fn page(page: LabelsPage, query: Query<LabelsQuery>) -> HttpResult {
 }
 
 async fn render(page: &LabelsPage, flash: Flash) -> HttpResult {
-    let (items, _) = outdated(page, ROWS_MAX).await?;
+    let OutdatedItems { items, .. } = outdated(page, ROWS_MAX).await?;
     let l10n = &page.l10n;
     let labels = page.shop.borrow().coherence.labels;
     let before = |item: &Item| item.past_prices.first().map(|past| l10n.money(past.price));
@@ -132,7 +138,7 @@ impl LabelsTemplate<'_> {
 
 /// The next sheet of labels, to be printed by the browser.
 pub async fn next_sheet(page: LabelsPage) -> HttpResult {
-    let (items, version) = outdated(&page, SHEET_LABELS).await?;
+    let OutdatedItems { items, version } = outdated(&page, SHEET_LABELS).await?;
     let drawn = LabelSheet { version, codes: items.into_iter().map(|item| item.code).collect() };
     Ok(redirect(&format!("{PATH}/sheet{}", drawn.address())))
 }

@@ -35,9 +35,21 @@ struct FiguresTemplate<'a> {
     now: &'a ShopNow,
 }
 
+/// This line stands above the figures.
+struct PricesVerdict {
+    class: &'static str,
+    text: String,
+}
+
+struct ShareFigure {
+    title: String,
+    link: &'static str,
+    value: String,
+    note: String,
+}
+
 impl FiguresTemplate<'_> {
-    /// The class and the text of the line above the figures.
-    fn verdict(&self) -> (&'static str, String) {
+    fn verdict(&self) -> PricesVerdict {
         let l10n = self.l10n;
         let now = self.now;
         let Coherence { tills, scales, labels, .. } = now.coherence;
@@ -56,23 +68,25 @@ impl FiguresTemplate<'_> {
         } else if !silent.is_empty() {
             l10n.tr_with("prices-unconfirmed", [("names", silent.join(", ").into())])
         } else {
-            return ("done", l10n.tr_with("prices-same", shares));
+            return PricesVerdict { class: "done", text: l10n.tr_with("prices-same", shares) };
         };
-        ("warning", warning)
+        PricesVerdict { class: "warning", text: warning }
     }
 
-    /// The title, link, value and note of each figure.
-    fn shares(&self) -> [(String, &'static str, String, String); 3] {
+    fn shares(&self) -> [ShareFigure; 3] {
         let l10n = self.l10n;
         let coherence = self.now.coherence;
         let figure = |title, link, share: CorrectShare, is_known: bool| {
-            let (value, note) = match share.of - share.right {
-                _ if !is_known || !self.now.is_current() => (l10n.tr("state-unknown"), String::new()),
-                0 if share.of == 0 => (share.to_string(), String::new()),
-                0 => (share.to_string(), l10n.tr("share-whole")),
-                left => (share.to_string(), l10n.tr_with("share-left", [("left", l10n.count(left).into())])),
+            let title = l10n.tr(title);
+            if !is_known || !self.now.is_current() {
+                return ShareFigure { title, link, value: l10n.tr("state-unknown"), note: String::new() };
+            }
+            let note = match share.of - share.right {
+                0 if share.of == 0 => String::new(),
+                0 => l10n.tr("share-whole"),
+                left => l10n.tr_with("share-left", [("left", l10n.count(left).into())]),
             };
-            (l10n.tr(title), link, value, note)
+            ShareFigure { title, link, value: share.to_string(), note }
         };
         [
             figure("prices-tills", "#tills", coherence.tills, true),

@@ -12,7 +12,7 @@ use domain::quantity::Quantity;
 use serde::Deserialize;
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
-use web::rights::{Right, ViewStores};
+use web::rights::ViewStores;
 use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
@@ -22,6 +22,7 @@ use crate::pages::{ScalesState, busy};
 use crate::plan::{Article, ScalePlan};
 use crate::reconciler::ReadBackResult;
 use crate::requests::ReadBack;
+use crate::rights::OperateScales;
 
 /// The weight in the label preview.
 const SHOWN_WEIGHT: Quantity = Quantity::from_thousandths(500);
@@ -65,8 +66,8 @@ pub async fn page(
     query: Query<ArticleQuery>,
 ) -> HttpResult {
     let (name, plu) = path.into_inner();
-    if query.read && !page.may(Right::OperateScales) {
-        return Err(HttpError::right_missing(&page.principal, Right::OperateScales));
+    if query.read && !page.may(OperateScales) {
+        return Err(HttpError::right_missing(&page.principal, OperateScales));
     }
     let l10n = &page.l10n;
     let (article, _) = wanted(&page, &name, plu).await?;

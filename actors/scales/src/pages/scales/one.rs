@@ -4,11 +4,12 @@ use actix_web::web::{Path, Query};
 use runtime::node::ChildRef;
 use serde::Deserialize;
 use web::body::FormBody;
+use web::forms::lenient::Lenient;
 use web::forms::{self, FormData, button};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
-use web::rights::{OperateScales, Right, ViewStores};
+use web::rights::ViewStores;
 use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
 
@@ -16,6 +17,7 @@ use super::{PATH, last_contact, last_failure, reasons, state};
 use crate::keeper::ScaleKeeper;
 use crate::pages::{ScalesState, busy, part};
 use crate::requests::{Do, ScaleAssortment, ScaleCommand, ScaleCommandError, ShowShelf, Totals};
+use crate::rights::OperateScales;
 use crate::view::ScaleView;
 
 /// Most articles on one page of goods.
@@ -76,7 +78,7 @@ async fn render<R>(page: &Page<R, ScalesState>, name: &str, flash: Flash) -> Htt
     let scale = page.shop.borrow().scales.get(name).cloned().unwrap_or_default();
     let l10n = &page.l10n;
     let address = format!("{PATH}/{name}");
-    let may_act = page.may(Right::OperateScales);
+    let may_act = page.may(OperateScales);
     let mut links = vec![(l10n.tr("scale-goods"), format!("{address}/goods"))];
     if may_act {
         links.push((l10n.tr("scale-totals"), format!("{address}/totals")));
@@ -127,8 +129,18 @@ pub async fn page(page: Page<ViewStores, ScalesState>, name: Path<String>, query
     render(&page, &name, Flash::done(done)).await
 }
 
-pub async fn act(page: Page<OperateScales, ScalesState>, name: Path<String>, form: FormBody<FormData>) -> HttpResult {
-    let given = forms::text(&form, forms::ACTION);
+#[derive(Deserialize)]
+pub struct ScaleCommandForm {
+    #[serde(rename = "do")]
+    command: String,
+}
+
+pub async fn act(
+    page: Page<OperateScales, ScalesState>,
+    name: Path<String>,
+    form: FormBody<Lenient<ScaleCommandForm>>,
+) -> HttpResult {
+    let given = form.command.as_str();
     let refusal = match ScaleCommand::named(given) {
         None => HttpError::bad_request(page.l10n.tr_with("do-unknown", [("given", given.into())])),
         Some(command) => match keeper(&page, &name)?.reference().ask(Do { command }).await {

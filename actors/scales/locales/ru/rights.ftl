@@ -1,0 +1,1 @@
+right-OperateScales = работа с весами

@@ -1,0 +1,1 @@
+right-OperateScales = робота з вагами
