@@ -8,19 +8,21 @@ use sea_orm::Iterable;
 use serde::{Deserialize, Serialize};
 use trade::receipts::StoredReceiptKind;
 use web::body::Json;
-use web::rights::Right;
+use web::rights::ViewSales;
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonError, JsonResponse, JsonResult, get, post};
 
+use crate::LoadedReceipt;
 use crate::ReceiptsPage;
+use crate::rights::MailReceipts;
 use crate::view::{ReceiptPath, find, send};
 
 pub(crate) fn routes() -> [GuardedRoute; 2] {
     let routes = [
-        get("/api/v1/receipts/{store}/{till}/{sequence}", Some(Right::ViewSales), receipt, "One receipt."),
+        get("/api/v1/receipts/{store}/{till}/{sequence}", Some(ViewSales), receipt, "One receipt."),
         post(
             "/api/v1/receipts/{store}/{till}/{sequence}/mail",
-            Some(Right::MailReceipts),
+            Some(MailReceipts),
             mail,
             "Queue a sale or a return as a mail.",
         )
@@ -41,8 +43,8 @@ struct FoundReceipt {
 }
 
 async fn receipt(page: ReceiptsPage, number: Path<ReceiptPath>) -> JsonResult<FoundReceipt> {
-    let (state, receipt) = find(&page, &number).await?;
-    Ok(JsonResponse::ok(&FoundReceipt { state: state.as_str(), receipt }))
+    let LoadedReceipt { kind, receipt } = find(&page, &number).await?;
+    Ok(JsonResponse::ok(&FoundReceipt { state: kind.as_str(), receipt }))
 }
 
 #[derive(Deserialize, JsonSchema)]

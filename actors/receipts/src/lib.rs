@@ -4,7 +4,10 @@
 
 mod api;
 mod list;
+mod query;
+pub mod rights;
 mod search;
+mod tables;
 mod view;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,13 +24,16 @@ use program::feature::{NodeContext, Registration};
 use program::recovery::FeatureRecovery;
 use runtime::clock::Clock;
 use sea_orm::{DatabaseConnection, DbErr};
+use trade::receipts::StoredReceiptKind;
 use web::address::escaped;
 use web::http_error::HttpError;
 use web::page::{AppState, Page};
-use web::rights::{Right, ViewSales};
+use web::rights::ViewSales;
 use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::{Language, Localizer, Texts};
+
+use crate::rights::MailReceipts;
 
 /// A mail that was sent stays sent.
 pub const RECOVERY: FeatureRecovery = FeatureRecovery {
@@ -41,7 +47,7 @@ pub const RECOVERY: FeatureRecovery = FeatureRecovery {
 static TEXTS: LazyLock<Texts> = web::locales!("receipts.ftl");
 const PATH: &str = "/receipts";
 const MENU: [MenuItem; 1] =
-    [MenuItem { href: PATH, label: "menu-receipts", right: Right::ViewSales, group: MenuGroup::Sales }];
+    [MenuItem { href: PATH, label: "menu-receipts", right: ViewSales, group: MenuGroup::Sales }];
 
 /// Lays a receipt out as a till does. Takes the name of who prints it, and the number of the copy.
 pub type ReceiptRenderer = fn(&ReceiptText, &Directory, &Receipt, String, Option<u32>) -> Vec<String>;
@@ -68,19 +74,19 @@ impl AppState for ReceiptsState {
 type ReceiptsPage = Page<ViewSales, ReceiptsState>;
 
 pub fn register(context: &mut NodeContext, print: ReceiptRenderer, mail: Option<MailSender>) -> Registration {
-    let archive = ReceiptsState {
+    let state = ReceiptsState {
         reader: context.database.reader.clone(),
         clock: context.clock.clone(),
         directory: context.directory.clone(),
         print,
         mail,
     };
-    Ok(Some(Pages::new(&MENU, routes, archive)))
+    Ok(Some(Pages::new(&MENU, routes, state)))
 }
 
 fn routes() -> Vec<GuardedRoute> {
-    let right = Some(Right::ViewSales);
-    let to_mail = Some(Right::MailReceipts);
+    let right = Some(ViewSales);
+    let to_mail = Some(MailReceipts);
     let pages = [
         get(PATH, right, |route| route.to(list::page)).for_stores(),
         get("/receipts/{store}/{till}/{sequence}", right, |route| route.to(view::page)).for_stores(),
@@ -89,7 +95,23 @@ fn routes() -> Vec<GuardedRoute> {
     pages.into_iter().chain(api::routes()).collect()
 }
 
-/// As people say it: "S1/2-117".
+struct LoadedReceipt {
+    /// Only this tells whether the receipt was cancelled or parked.
+    kind: StoredReceiptKind,
+    receipt: Receipt,
+}
+
+impl LoadedReceipt {
+    fn number(&self) -> String {
+        number(self.receipt.store.as_str(), self.receipt.till, self.receipt.sequence)
+    }
+
+    fn address(&self) -> String {
+        address(self.receipt.store.as_str(), self.receipt.till, self.receipt.sequence)
+    }
+}
+
+/// Returns a receipt's number as people say it: "S1/2-117".
 fn number(store: &str, till: impl std::fmt::Display, sequence: impl std::fmt::Display) -> String {
     format!("{store}/{till}-{sequence}")
 }
@@ -106,7 +128,7 @@ fn label(l10n: &Localizer, name: &str) -> String {
 struct OperatorNames(BTreeMap<String, String>);
 
 impl OperatorNames {
-    async fn of<'a>(
+    async fn load<'a>(
         db: &DatabaseConnection,
         numbers: impl IntoIterator<Item = &'a str>,
     ) -> Result<OperatorNames, DbErr> {
@@ -115,7 +137,7 @@ impl OperatorNames {
     }
 
     /// "Anna Ivanova (1)", or the number of somebody who is not on the list.
-    fn called(&self, number: &str) -> String {
+    fn name_and_number(&self, number: &str) -> String {
         self.0.get(number).map_or_else(|| number.to_owned(), |name| format!("{name} ({number})"))
     }
 }

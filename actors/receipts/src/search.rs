@@ -10,7 +10,7 @@ use domain::item::search_form;
 use domain::money::Money;
 use domain::tender::TenderKind;
 use domain::vat::VatRate;
-use futures_util::TryStreamExt;
+use futures_util::{StreamExt, TryStreamExt, stream};
 use messages::codec::{BodyError, from_body};
 use messages::v1::receipt::{Receipt, ReceiptLine};
 use sea_orm::{DatabaseConnection, DbErr};
@@ -19,6 +19,8 @@ use trade::receipts::{self, ReceiptKey, StoredReceiptKind};
 use trade::sales::{self, SalesSubject};
 use trade::search::{DayReceipts, ReceiptCriteria};
 use uuid::Uuid;
+
+use crate::LoadedReceipt;
 
 /// A page has this many, and more if they have the same moment as the last.
 const FOUND_ENOUGH: usize = 50;
@@ -32,15 +34,17 @@ pub(crate) const FILE_BUDGET: u64 = 20_000;
 const WINDOW_COST: u64 = 100;
 /// This many rows are ruled out by their columns in the time of reading one receipt.
 const SKIPPED_PER_READ: u64 = 4;
-/// Of a window, which is larger than asked only if receipts share a moment.
+/// A window has more rows than were asked for only if receipts share a moment.
 const ROWS_MAX: u64 = 20_000;
+/// The database reads faster than we decompress. Taking rows one by one would wake its thread for each.
+const ROWS_AT_ONCE: usize = 400;
 
 pub(crate) const KINDS: [&str; 8] =
     ["closed", "sale", "return", "return_without_receipt", "cancelled", "parked", "with_voids", "with_discounts"];
 
 #[derive(Clone, Debug)]
 pub(crate) enum ItemFilter {
-    /// Of an item in the catalogue.
+    /// An item in the catalogue has this code.
     Code(String),
     /// A code, or words that a name has.
     Text(String),
@@ -55,7 +59,7 @@ pub(crate) struct ReceiptFilter {
     pub(crate) till: Option<u32>,
     pub(crate) shift: Option<u32>,
     /// By the till's clock, both included. An end before the start is on the next day.
-    pub(crate) times: Option<(NaiveTime, NaiveTime)>,
+    pub(crate) times: Option<RangeInclusive<NaiveTime>>,
     /// One of [`KINDS`], or empty.
     pub(crate) kind: &'static str,
     pub(crate) total: Option<Money>,
@@ -78,8 +82,8 @@ pub(crate) struct SearchCursor {
 }
 
 pub(crate) struct SearchResults {
-    /// Each with its stored kind, newest first.
-    pub(crate) receipts: Vec<(StoredReceiptKind, Receipt)>,
+    /// The newest comes first.
+    pub(crate) receipts: Vec<LoadedReceipt>,
     /// `None` if all days were searched.
     pub(crate) next: Option<SearchCursor>,
     /// The numbers of the receipts that were passed over because they cannot be read.
@@ -114,6 +118,11 @@ struct LineName {
     name: String,
 }
 
+fn is_within(times: &RangeInclusive<NaiveTime>, time: NaiveTime) -> bool {
+    let crosses_midnight = times.end() < times.start();
+    if crosses_midnight { *times.start() <= time || time <= *times.end() } else { times.contains(&time) }
+}
+
 fn has_words(code: &str, name: &str, words: &str) -> bool {
     let text = search_form(&[code, name].join(" "));
     words.split(' ').all(|word| text.contains(word))
@@ -143,7 +152,7 @@ impl ReceiptFilter {
             "parked" => &[StoredReceiptKind::Parked],
             _ => &[],
         };
-        let times = self.times.map(|(from, to)| from..=to);
+        let times = self.times.clone();
         ReceiptCriteria { till: self.till.map(TillId), shift: self.shift, total: self.total, times, kinds }
     }
 
@@ -177,9 +186,7 @@ impl ReceiptFilter {
             _ => true,
         };
         is_kind
-            && self
-                .times
-                .is_none_or(|(from, to)| if from <= to { from <= at && at <= to } else { from <= at || at <= to })
+            && self.times.as_ref().is_none_or(|times| is_within(times, at))
             && self.cashiers.as_ref().is_none_or(|cashiers| cashiers.contains(&receipt.operator.0))
             && self.customer.as_ref().is_none_or(|customer| receipt.customer.as_ref() == Some(customer))
             && self.card.as_ref().is_none_or(|end| proofs.any(|proof| proof.card.ends_with(end)))
@@ -209,7 +216,8 @@ async fn read_window(
     from_ms: i64,
 ) -> Result<SearchWindow, DbErr> {
     let texts = receipt_filter.texts();
-    let mut rows = receipts.stream(db, from_ms, &receipt_filter.criteria(), ROWS_MAX);
+    let rows = receipts.stream(db, from_ms, &receipt_filter.criteria(), ROWS_MAX);
+    let mut rows = rows.ready_chunks(ROWS_AT_ONCE).flat_map(stream::iter);
     let mut window = SearchWindow::default();
     while let Some(row) = rows.try_next().await? {
         window.rows_read += 1;
@@ -268,7 +276,7 @@ pub(crate) async fn search(
             match body.and_then(|body| from_body(&body)) {
                 Ok(receipt) if receipt_filter.holds_for(&receipt) => {
                     last_ms = at_ms;
-                    found.receipts.push((kind, receipt));
+                    found.receipts.push(LoadedReceipt { kind, receipt });
                 }
                 Ok(_) => {}
                 Err(error) => {

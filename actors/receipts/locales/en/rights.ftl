@@ -1,0 +1,1 @@
+right-MailReceipts = mail receipts

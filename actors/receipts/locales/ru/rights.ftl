@@ -1,0 +1,1 @@
+right-MailReceipts = отправка чеков по почте

@@ -1,0 +1,1 @@
+right-MailReceipts = надсилання чеків поштою

@@ -1,0 +1,165 @@
+//! The fields of the search form, and the filter that they describe.
+
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
+use chrono::{Days, NaiveDate, NaiveTime, TimeDelta};
+use domain::item::{Item, search_form};
+use domain::tender::TenderKind;
+use domain::validation::ValidationError;
+use domain::{require, validation_error};
+use link::datasets::read::{by_keys, scan};
+use messages::v1::catalogue::{ITEMS, OPERATORS, Operator};
+use sea_orm::{DatabaseConnection, DbErr};
+use serde::Deserialize;
+use sheets::cell::{self, DateOrder};
+use sheets::{DecimalMark, excerpt};
+use web::rights::StoreScope;
+
+use crate::search::{ItemFilter, KINDS, ReceiptFilter, SearchCursor};
+
+/// A search without a first day goes back this far.
+const DEFAULT_PERIOD: Days = Days::new(30);
+/// People remember a time only roughly.
+const TIME_TOLERANCE: TimeDelta = TimeDelta::minutes(5);
+
+/// Every field holds what was typed, and is empty if nothing was.
+#[derive(Deserialize)]
+pub(crate) struct ReceiptSearchQuery {
+    /// A receipt's number or uid leads straight to that receipt.
+    pub(crate) number: String,
+    /// A format asks for a file in place of the page.
+    pub(crate) format: String,
+    pub(crate) store: String,
+    from: String,
+    to: String,
+    time: String,
+    hour: String,
+    till: String,
+    shift: String,
+    kind: String,
+    total: String,
+    item: String,
+    cashier: String,
+    card: String,
+    customer: String,
+    tender: String,
+    vat: String,
+    group: String,
+    /// A further page starts on this day, before the moment `before` in milliseconds.
+    day: String,
+    before: String,
+}
+
+pub(crate) struct ReceiptSearch {
+    pub(crate) filter: ReceiptFilter,
+    pub(crate) start: SearchCursor,
+}
+
+impl ReceiptSearchQuery {
+    /// Checks the fields that need no database. [`Self::resolve_names`] adds the others.
+    pub(crate) fn validate(&self, today: NaiveDate) -> Result<ReceiptSearch, ValidationError> {
+        let parse_day = |text: &str| cell::date(text, DateOrder::Unknown);
+        let parse_number = |text: &str| cell::whole(text, u32::MAX);
+        let parse_total = |text: &str| cell::money(text, DecimalMark::Unknown).map(|total| total.abs());
+
+        // A business day may be ahead of this server's calendar.
+        let tomorrow = today.succ_opt().unwrap_or(today);
+        let to = parse_optional("to", &self.to, parse_day)?.unwrap_or(tomorrow);
+        let default_from = to.min(today).checked_sub_days(DEFAULT_PERIOD).unwrap_or(to);
+        let from = parse_optional("from", &self.from, parse_day)?.unwrap_or(default_from);
+        require!(from <= to, "from", "bad-days");
+
+        let hour = parse_optional("hour", &self.hour, |text| cell::whole(text, 23))?;
+        let filter = ReceiptFilter {
+            from,
+            till: parse_optional("till", &self.till, parse_number)?,
+            shift: parse_optional("shift", &self.shift, parse_number)?,
+            times: parse_optional("time", &self.time, parse_times)?.or(hour.and_then(whole_hour)),
+            kind: KINDS.into_iter().find(|kind| *kind == self.kind).unwrap_or_default(),
+            total: parse_optional("total", &self.total, parse_total)?,
+            card: non_empty(&self.card).map(|card| card.trim_start_matches(['*', ' ']).to_owned()),
+            customer: non_empty(&self.customer).map(str::to_owned),
+            tender: TenderKind::ALL.iter().copied().find(|kind| kind.name() == self.tender),
+            vat: parse_optional("vat", &self.vat, |text| text.parse().or_else(|_| cell::vat(text)))?,
+            group: non_empty(&self.group).map(str::to_owned),
+            ..ReceiptFilter::default()
+        };
+        let start = SearchCursor {
+            day: parse_optional("day", &self.day, parse_day)?.unwrap_or(to).min(to),
+            before_ms: self.before.parse().unwrap_or(i64::MAX),
+        };
+        Ok(ReceiptSearch { filter, start })
+    }
+
+    /// Adds the store, the cashier and the item to `filter`. The caller has checked that a chosen store is visible.
+    pub(crate) async fn resolve_names(
+        &self,
+        db: &DatabaseConnection,
+        visible: &StoreScope,
+        filter: &mut ReceiptFilter,
+    ) -> Result<(), DbErr> {
+        filter.stores = match non_empty(&self.store) {
+            Some(store) => Some(vec![store.to_owned()]),
+            None => visible.only().map(|stores| stores.into_iter().map(str::to_owned).collect()),
+        };
+        if let Some(cashier) = non_empty(&self.cashier) {
+            filter.cashiers = Some(cashier_numbers(db, cashier).await?);
+        }
+        if let Some(item) = non_empty(&self.item) {
+            filter.goods = Some(item_filter(db, item).await?);
+        }
+        Ok(())
+    }
+}
+
+fn non_empty(text: &str) -> Option<&str> {
+    (!text.is_empty()).then_some(text)
+}
+
+fn parse_optional<T>(
+    field: &str,
+    text: &str,
+    parse: impl FnOnce(&str) -> Result<T, ValidationError>,
+) -> Result<Option<T>, ValidationError> {
+    non_empty(text).map(parse).transpose().map_err(|error| error.within(field, "."))
+}
+
+/// Reads a time such as "13:05", or a range such as "13:00-14:30" that includes all of its last minute.
+fn parse_times(text: &str) -> Result<RangeInclusive<NaiveTime>, ValidationError> {
+    let parse_time = |part: &str| {
+        NaiveTime::parse_from_str(&part.trim().replace('.', ":"), "%H:%M")
+            .map_err(|_| validation_error!("", "bad-time", given = excerpt(text)))
+    };
+    let rest_of_minute = TimeDelta::seconds(59);
+    if let Some((from, to)) = text.split_once(['-', '–']) {
+        return Ok(parse_time(from)?..=parse_time(to)? + rest_of_minute);
+    }
+    let time = parse_time(text)?;
+    Ok(time - TIME_TOLERANCE..=time + TIME_TOLERANCE + rest_of_minute)
+}
+
+fn whole_hour(hour: u32) -> Option<RangeInclusive<NaiveTime>> {
+    Some(NaiveTime::from_hms_opt(hour, 0, 0)?..=NaiveTime::from_hms_opt(hour, 59, 59)?)
+}
+
+/// `typed` is a cashier's number or a part of a name.
+async fn cashier_numbers(db: &DatabaseConnection, typed: &str) -> Result<BTreeSet<String>, DbErr> {
+    let mut numbers = BTreeSet::from([typed.to_owned()]);
+    if typed.bytes().all(|byte| byte.is_ascii_digit()) {
+        return Ok(numbers);
+    }
+    let name = search_form(typed);
+    scan(db, OPERATORS, |number, operator: Operator| {
+        if search_form(&operator.name).contains(&name) {
+            numbers.insert(number);
+        }
+    })
+    .await?;
+    Ok(numbers)
+}
+
+async fn item_filter(db: &DatabaseConnection, typed: &str) -> Result<ItemFilter, DbErr> {
+    let is_code = !by_keys::<Item>(db, ITEMS, [typed]).await?.is_empty();
+    Ok(if is_code { ItemFilter::Code(typed.to_owned()) } else { ItemFilter::Text(search_form(typed)) })
+}
