@@ -8,7 +8,7 @@ use db::{Executor, QueryExt};
 use domain::money::Money;
 use domain::quantity::Quantity;
 use messages::codec::from_body;
-use sea_orm::{DbErr, FromQueryResult};
+use sea_orm::{DbErr, FromQueryResult, QueryResult};
 
 use crate::rows::{unreadable, values};
 use crate::rules::{MovementEffect, MovementKey, MovementType, StockBalance, StockMovement, StockValue};
@@ -35,10 +35,10 @@ pub(crate) struct StoredMovement {
     pub(super) checkpoint: Option<Vec<u8>>,
 }
 
-#[derive(FromQueryResult)]
+const COLUMNS: &str = "at_ms, till, number, line, kind, day, place, given, expires, about, cost_average, cost_fifo, \
+                       quantity, average, fifo, shortfall_average, shortfall_fifo, balance";
+
 struct MovementRow {
-    store: String,
-    item: String,
     at_ms: i64,
     till: i64,
     number: i64,
@@ -59,6 +59,40 @@ struct MovementRow {
     balance: Option<Vec<u8>>,
 }
 
+/// Late receipts read so many of these rows that finding each of the [`COLUMNS`] by its name would slow posting down.
+impl FromQueryResult for MovementRow {
+    fn from_query_result(row: &QueryResult, _prefix: &str) -> Result<MovementRow, DbErr> {
+        Ok(MovementRow {
+            at_ms: row.try_get_by_index(0)?,
+            till: row.try_get_by_index(1)?,
+            number: row.try_get_by_index(2)?,
+            line: row.try_get_by_index(3)?,
+            kind: row.try_get_by_index(4)?,
+            day: row.try_get_by_index(5)?,
+            place: row.try_get_by_index(6)?,
+            given: row.try_get_by_index(7)?,
+            expires: row.try_get_by_index(8)?,
+            about: row.try_get_by_index(9)?,
+            cost_average: row.try_get_by_index(10)?,
+            cost_fifo: row.try_get_by_index(11)?,
+            quantity: row.try_get_by_index(12)?,
+            average: row.try_get_by_index(13)?,
+            fifo: row.try_get_by_index(14)?,
+            shortfall_average: row.try_get_by_index(15)?,
+            shortfall_fifo: row.try_get_by_index(16)?,
+            balance: row.try_get_by_index(17)?,
+        })
+    }
+}
+
+#[derive(FromQueryResult)]
+struct DocumentMovementRow {
+    #[sea_orm(nested)]
+    movement: MovementRow,
+    store: String,
+    item: String,
+}
+
 impl StoredMovement {
     pub(super) fn add_to(self, row: &mut Vec<sea_orm::Value>) {
         let StockMovement { store, item, key, kind, day, place, quantity, cost, expires, about } = self.movement;
@@ -71,11 +105,11 @@ impl StoredMovement {
         row.push(self.checkpoint.into());
     }
 
-    fn from_row(row: MovementRow) -> Result<StoredMovement, DbErr> {
+    fn from_row(store: String, item: String, row: MovementRow) -> Result<StoredMovement, DbErr> {
         let value = |average, fifo| StockValue { average: Money::from_minor(average), fifo: Money::from_minor(fifo) };
         let movement = StockMovement {
-            store: row.store,
-            item: row.item,
+            store,
+            item,
             key: MovementKey { at_ms: row.at_ms, till: row.till, number: row.number, line: row.line },
             kind: row.kind.parse().map_err(unreadable)?,
             day: row.day,
@@ -94,14 +128,23 @@ impl StoredMovement {
     }
 }
 
-/// `filter` follows `WHERE`.
-async fn read(db: &dyn Executor, filter: &str, values: Vec<sea_orm::Value>) -> Result<Vec<StoredMovement>, DbErr> {
-    let text = format!("SELECT * FROM stock_movement WHERE {filter}");
-    db::sql(text, values).fetch_rows(db).await?.into_iter().map(StoredMovement::from_row).collect()
+/// `rest` follows the conditions on store and item, and its `values` begin with `$3`.
+async fn of_item(
+    db: &dyn Executor,
+    store: &str,
+    item: &str,
+    rest: &str,
+    values: Vec<sea_orm::Value>,
+) -> Result<Vec<StoredMovement>, DbErr> {
+    let text = format!("SELECT {COLUMNS} FROM stock_movement WHERE store = $1 AND item = $2 {rest}");
+    let rows = db::sql(text, values![store, item].into_iter().chain(values)).fetch_rows(db).await?;
+    rows.into_iter().map(|row| StoredMovement::from_row(store.to_owned(), item.to_owned(), row)).collect()
 }
 
 pub(crate) async fn of_document(db: &dyn Executor, id: i64) -> Result<Vec<StoredMovement>, DbErr> {
-    read(db, "till = 0 AND number = $1", values![id]).await
+    let text = format!("SELECT {COLUMNS}, store, item FROM stock_movement WHERE till = 0 AND number = $1");
+    let rows: Vec<DocumentMovementRow> = db::sql(text, values![id]).fetch_rows(db).await?;
+    rows.into_iter().map(|row| StoredMovement::from_row(row.store, row.item, row.movement)).collect()
 }
 
 pub(crate) async fn newest_of_item(
@@ -110,9 +153,8 @@ pub(crate) async fn newest_of_item(
     item: &str,
     limit: usize,
 ) -> Result<Vec<StoredMovement>, DbErr> {
-    let filter =
-        format!("store = $1 AND item = $2 ORDER BY at_ms DESC, till DESC, number DESC, line DESC LIMIT {limit}");
-    read(db, &filter, values![store, item]).await
+    let order = format!("ORDER BY at_ms DESC, till DESC, number DESC, line DESC LIMIT {limit}");
+    of_item(db, store, item, &order, Vec::new()).await
 }
 
 /// Returns how much of the item the books had in one place just before `at_ms`.
@@ -144,11 +186,11 @@ pub(super) async fn since_checkpoint(
     item: &str,
     at_ms: i64,
 ) -> Result<MovementTail, DbErr> {
-    let filter = "store = $1 AND item = $2 AND at_ms >= COALESCE(( \
+    let filter = "AND at_ms >= COALESCE(( \
             SELECT k.at_ms FROM stock_movement k \
             WHERE k.store = $1 AND k.item = $2 AND k.at_ms < $3 AND k.balance IS NOT NULL ORDER BY k.at_ms DESC LIMIT 1 \
         ), $4) ORDER BY at_ms, till, number, line";
-    let mut rows = read(db, filter, values![store, item, at_ms, i64::MIN]).await?;
+    let mut rows = of_item(db, store, item, filter, values![at_ms, i64::MIN]).await?;
     let reversed = rows
         .iter()
         .filter(|row| row.movement.kind == MovementType::Reversal)
