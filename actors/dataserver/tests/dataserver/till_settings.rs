@@ -136,7 +136,7 @@ async fn what_cannot_be_is_refused_in_a_sentence() {
 #[test]
 fn a_field_that_is_left_out_has_its_default() {
     for kind in sections::SECTIONS {
-        assert_eq!(kind.json(&kind.body("\u{feff}{}\r\n").unwrap()), Ok(kind.defaults()), "{}", kind.name);
+        assert_eq!(kind.json(&kind.body("\u{feff}{}\r\n").unwrap()).unwrap(), kind.defaults(), "{}", kind.name);
         assert_eq!(kind.body("{} {}").unwrap_err().key, "bad-json");
     }
 }
