@@ -27,7 +27,7 @@ const LATE_MS: i64 = 3_600_000;
 const WAITING_MAX: usize = 20_000;
 /// A long document is worked through in steps of so many, which bounds its memory.
 pub(crate) const ITEMS_AT_ONCE: usize = 1_000;
-/// In the sums of days.
+/// The sums of days list corrections to the cost of goods that left a negative stock under this kind.
 pub(crate) const SHORTFALL: &str = "shortfall";
 
 /// Why movements are booked.
@@ -39,7 +39,24 @@ pub(crate) enum PostingCause {
     Rebuild,
 }
 
-/// What is added to the sums of a day.
+/// Names one row of the sums of days.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct DayKey {
+    day: NaiveDate,
+    kind: &'static str,
+    item: String,
+    about: String,
+}
+
+/// These changes are added to the store's value, and to its counts of items above and below zero.
+#[derive(Default)]
+struct StoreTotals {
+    value: StockValue,
+    in_stock: i64,
+    negative: i64,
+}
+
+/// These changes are added to the sums of a day.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 struct DaySums {
     quantity: Quantity,
@@ -56,9 +73,8 @@ pub(crate) struct StorePosting<'a> {
     movements: Vec<sea_orm::Value>,
     balances: Vec<sea_orm::Value>,
     revaluations: Vec<sea_orm::Value>,
-    days: BTreeMap<(NaiveDate, &'static str, String, String), DaySums>,
-    /// Of the store: its value, and how many items are in stock and negative.
-    totals: (StockValue, i64, i64),
+    days: BTreeMap<DayKey, DaySums>,
+    totals: StoreTotals,
     /// Transfers and productions whose outgoing value has changed.
     sources: BTreeSet<i64>,
 }
@@ -86,19 +102,30 @@ pub(crate) async fn balances(
 
 impl<'a> StorePosting<'a> {
     pub(crate) fn new(change: &'a StockTransaction, store: &'a str, cause: PostingCause) -> StorePosting<'a> {
-        let (movements, balances, revaluations, days, totals, sources) = Default::default();
-        StorePosting { change, store, cause, movements, balances, revaluations, days, totals, sources }
+        StorePosting {
+            change,
+            store,
+            cause,
+            movements: Vec::new(),
+            balances: Vec::new(),
+            revaluations: Vec::new(),
+            days: BTreeMap::new(),
+            totals: StoreTotals::default(),
+            sources: BTreeSet::new(),
+        }
     }
 
     fn day(&mut self, day: NaiveDate, kind: &'static str, item: &str, about: &str) -> &mut DaySums {
         let first_open = self.change.closed.and_then(|closed| closed.succ_opt()).unwrap_or(day);
-        self.days.entry((day.max(first_open), kind, item.to_owned(), about.to_owned())).or_default()
+        let key = DayKey { day: day.max(first_open), kind, item: item.to_owned(), about: about.to_owned() };
+        self.days.entry(key).or_default()
     }
 
-    /// What a line of a receipt brought in, without VAT. Negative for a return.
+    /// Adds the revenue of a receipt's line, without VAT. It is negative for a return.
     pub(crate) fn sold(&mut self, day: NaiveDate, kind: MovementType, item: &str, quantity: Quantity, revenue: Money) {
         let sums = self.day(day, kind.into(), item, "");
-        (sums.sold, sums.revenue) = (sums.sold + quantity, sums.revenue + revenue);
+        sums.sold = sums.sold + quantity;
+        sums.revenue += revenue;
     }
 
     /// A movement with a known key replaces the cost of that one. Returns the documents on which others must follow.
@@ -126,14 +153,14 @@ impl<'a> StorePosting<'a> {
     async fn flush(&mut self) -> Result<(), DbErr> {
         let store = self.store;
         let mut days = Vec::new();
-        for ((day, kind, item, about), sums) in
+        for (DayKey { day, kind, item, about }, sums) in
             take(&mut self.days).into_iter().filter(|(_, sums)| *sums != DaySums::default())
         {
             days.extend(values![store, day, kind, item, about, sums.quantity.thousandths()]);
             days.extend(values![sums.value.average.minor(), sums.value.fifo.minor()]);
             days.extend(values![sums.sold.thousandths(), sums.revenue.minor()]);
         }
-        let (value, in_stock, negative) = take(&mut self.totals);
+        let StoreTotals { value, in_stock, negative } = take(&mut self.totals);
         let totals = values![store, value.average.minor(), value.fifo.minor(), in_stock, negative];
         let all = [
             (&stored::MOVEMENT, take(&mut self.movements)),
@@ -173,7 +200,8 @@ impl<'a> StorePosting<'a> {
             }
             let was = known.as_ref().map(|known| known.effect);
             if let Some(was) = was.filter(|was| *was != effect && !is_void) {
-                (revalued, difference) = (revalued + 1, difference + effect.total() - was.total());
+                revalued += 1;
+                difference = difference + effect.total() - was.total();
             }
             if was != Some(effect) {
                 self.add_to_sums(&row.movement, was.unwrap_or_default(), effect);
@@ -201,7 +229,7 @@ impl<'a> StorePosting<'a> {
                 fifo.minor()
             ]);
         }
-        self.keep(item, &before, &balance);
+        self.record_balance(item, &before, &balance);
         Ok(())
     }
 
@@ -218,14 +246,13 @@ impl<'a> StorePosting<'a> {
         }
     }
 
-    fn keep(&mut self, item: &str, before: &StockBalance, balance: &StockBalance) {
+    fn record_balance(&mut self, item: &str, before: &StockBalance, balance: &StockBalance) {
         let quantity = balance.quantity();
         let had = before.quantity();
         let value = balance.value();
-        let (total, in_stock, negative) = &mut self.totals;
-        *total = *total + value - before.value();
-        *in_stock += i64::from(quantity.is_positive()) - i64::from(had.is_positive());
-        *negative += i64::from(quantity < Quantity::ZERO) - i64::from(had < Quantity::ZERO);
+        self.totals.value = self.totals.value + value - before.value();
+        self.totals.in_stock += i64::from(quantity.is_positive()) - i64::from(had.is_positive());
+        self.totals.negative += i64::from(quantity < Quantity::ZERO) - i64::from(had < Quantity::ZERO);
         self.balances.extend(values![
             self.store,
             item,
