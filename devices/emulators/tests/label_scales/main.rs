@@ -368,7 +368,10 @@ async fn a_scale_is_told_what_to_do_in_words() {
     let mut pair = pairs(4000).remove(0);
     let items = goods(&*pair.driver, 5);
     pair.driver.upload(&items).await.expect("an upload");
-    let tell = |word: &str, rest: &str| pair.scale.obey(word, rest).map(|said| said.map(|value| value.to_string()));
+    let tell = |word: &str, rest: &str| {
+        let answer = pair.scale.obey(word, rest)?;
+        Some(answer.map(|value| value.to_string()).map_err(|error| error.to_string()))
+    };
     let says = |word: &str, rest: &str, part: &str| tell(word, rest).expect(word).expect(word).contains(part);
     assert!(says("weigh", "3 0.535", "\"barcode\":\"2210003005355\""));
     assert!(says("weigh", "3 0.535", "<text"));
