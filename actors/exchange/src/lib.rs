@@ -27,6 +27,7 @@ mod inbox;
 pub mod journal;
 pub mod pages;
 pub mod partner;
+pub mod rights;
 pub mod serve;
 pub mod settings;
 pub mod soap;

@@ -20,7 +20,6 @@ use web::live::Fragment;
 use web::page::AppState;
 use web::page_layout::{Flash, PageLayout, Section, redirect};
 use web::report::export::attachment;
-use web::rights::{OperateExchange, Right};
 use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::table::Table;
@@ -29,6 +28,7 @@ use web::texts::{Localizer, Texts};
 use crate::batch::ExportPeriod;
 use crate::journal::{EntryKind, ExchangeEntry, ExchangeState};
 use crate::partner::{Exchange, Partner};
+use crate::rights::OperateExchange;
 use crate::{formats, serve};
 
 const PATH: &str = "/exchange";
@@ -37,7 +37,7 @@ const ENTRY: &str = "/exchange/entry";
 const FILE: &str = "/exchange/file";
 const LIVE: &str = "/exchange/live";
 const MENU: [MenuItem; 1] =
-    [MenuItem { href: PATH, label: "exchange-title", right: Right::OperateExchange, group: MenuGroup::Connections }];
+    [MenuItem { href: PATH, label: "exchange-title", right: OperateExchange, group: MenuGroup::Connections }];
 /// Journal entries on one page.
 const ENTRIES_MAX: usize = 50;
 /// An open page polls the database, because another process may be doing the work.
@@ -59,7 +59,7 @@ pub fn pages(exchange: Exchange) -> Pages {
 }
 
 fn routes() -> Vec<GuardedRoute> {
-    let right = Some(Right::OperateExchange);
+    let right = Some(OperateExchange);
     let mut routes = vec![
         get(PATH, right, |route| route.to(overview)),
         get(LIVE, right, |route| route.to(live)),

@@ -37,20 +37,35 @@ impl ExchangeSettings {
     }
 }
 
-impl TryFrom<BTreeMap<String, PartnerSettings>> for ExchangeSettings {
-    type Error = String;
+/// A partner's settings are wrong, or clash with those of another.
+#[derive(Debug, thiserror::Error)]
+pub enum PartnerSettingsError {
+    #[error("partner \"{name}\": {error:#}")]
+    Invalid { name: String, error: anyhow::Error },
+    #[error("partners \"{other}\" and \"{name}\" have the same user")]
+    SameUser { other: String, name: String },
+    #[error("partners \"{other}\" and \"{name}\" both have {address} in `allow_from`")]
+    SameAddress { other: String, name: String, address: IpAddr },
+}
 
-    fn try_from(partners: BTreeMap<String, PartnerSettings>) -> Result<ExchangeSettings, String> {
+impl TryFrom<BTreeMap<String, PartnerSettings>> for ExchangeSettings {
+    type Error = PartnerSettingsError;
+
+    fn try_from(partners: BTreeMap<String, PartnerSettings>) -> Result<ExchangeSettings, PartnerSettingsError> {
         let mut users = BTreeMap::new();
         let mut callers = BTreeMap::new();
         for (name, partner) in &partners {
-            partner.check(name).map_err(|error| format!("partner \"{name}\": {error:#}"))?;
+            partner.check(name).map_err(|error| PartnerSettingsError::Invalid { name: name.clone(), error })?;
             if let Some(other) = partner.user.as_ref().and_then(|user| users.insert((&partner.format, user), name)) {
-                return Err(format!("partners \"{other}\" and \"{name}\" have the same user"));
+                return Err(PartnerSettingsError::SameUser { other: other.clone(), name: name.clone() });
             }
             for address in &partner.allow_from {
                 if let Some(other) = callers.insert(address.to_canonical(), name).filter(|other| *other != name) {
-                    return Err(format!("partners \"{other}\" and \"{name}\" both have {address} in `allow_from`"));
+                    return Err(PartnerSettingsError::SameAddress {
+                        other: other.clone(),
+                        name: name.clone(),
+                        address: *address,
+                    });
                 }
             }
         }

@@ -28,13 +28,19 @@ pub(crate) fn date(text: &str) -> Option<NaiveDate> {
 #[serde(try_from = "String")]
 pub(crate) struct FileEncoding(pub(crate) &'static Encoding);
 
-impl TryFrom<String> for FileEncoding {
-    type Error = String;
+#[derive(Debug, thiserror::Error)]
+#[error("encoding: expected a name such as windows-1251 or utf-8, found \"{label}\"")]
+pub(crate) struct UnsupportedEncoding {
+    label: String,
+}
 
-    fn try_from(label: String) -> Result<FileEncoding, String> {
+impl TryFrom<String> for FileEncoding {
+    type Error = UnsupportedEncoding;
+
+    fn try_from(label: String) -> Result<FileEncoding, UnsupportedEncoding> {
         match Encoding::for_label(label.as_bytes()) {
             Some(encoding) if encoding.is_single_byte() || encoding == encoding_rs::UTF_8 => Ok(FileEncoding(encoding)),
-            _ => Err(format!("encoding: expected a name such as windows-1251 or utf-8, found \"{label}\"")),
+            _ => Err(UnsupportedEncoding { label }),
         }
     }
 }

@@ -14,7 +14,7 @@ use uuid::Uuid;
 
 use super::{in_time, insert, schema};
 use crate::format::FormatSink;
-use crate::formats::mapped::fields::{Cells, RecordKind};
+use crate::formats::mapped::fields::{Cells, MappedCellError, RecordKind};
 use crate::formats::mapped::tables::ColumnType;
 use crate::journal::ExchangeState;
 use crate::partner::Partner;
@@ -166,7 +166,7 @@ pub(super) fn read(input: File, sink: &mut dyn FormatSink) -> anyhow::Result<()>
         let (id, row) = row?;
         let cell = |field: &str| match fields.iter().zip(&row).find(|(name, _)| **name == field) {
             Some((_, text)) if text.chars().count() > CELL_CHARS_MAX => {
-                Err(format!("over {CELL_CHARS_MAX} characters"))
+                Err(MappedCellError::TooLong { chars_max: CELL_CHARS_MAX })
             }
             found => Ok(found.map(|(_, text)| text.clone()).unwrap_or_default()),
         };

@@ -8,7 +8,7 @@ use messages::v1::exchange::{ImportRecord, ItemChange, PriceChange};
 use rust_decimal::Decimal;
 
 use super::Frontol;
-use super::lines::{FrontolLine, LineResult};
+use super::lines::{FrontolLine, FrontolLineError, LineResult};
 use crate::format::FormatSink;
 
 /// Product types without a marking code on each piece: plain goods, spirits, lottery tickets, draught beer.
@@ -36,7 +36,7 @@ impl<'a> GoodsReader<'a> {
 
     pub(super) fn add_rate(&mut self, line: &FrontolLine) -> LineResult<()> {
         if line.field(4) == "1" {
-            return Err("a tax of a fixed amount is not supported".to_owned());
+            return Err(FrontolLineError::FixedTax);
         }
         // Exempt goods have a rate of 0 too: only the name or the printer's tax number tells them apart.
         let is_exempt = line.field(6) == "4" || sheets::cell::vat(line.field(2)) == Ok(VatRate::None);
@@ -60,7 +60,7 @@ impl<'a> GoodsReader<'a> {
         // Frontol knows no quoting, so a `;` inside a quoted name would move another field into the price.
         let is_open = line.field(3).starts_with('"') && line.field(3).matches('"').count() % 2 == 1;
         if code.starts_with('"') || is_open && line.field(4).ends_with('"') && !line.field(4).starts_with('"') {
-            return Err("fields must not be quoted: write a ; in a name as ¤".to_owned());
+            return Err(FrontolLineError::QuotedField);
         }
         let flags: Vec<&str> = line.field(8).split(',').map(str::trim).collect();
         let flag = |number: usize| flags.get(number - 1).filter(|flag| !flag.is_empty()).map(|flag| *flag == "1");
@@ -135,7 +135,7 @@ impl<'a> GoodsReader<'a> {
         sink: &mut dyn FormatSink,
     ) -> LineResult<Option<ImportRecord>> {
         if !line.field(3).is_empty() {
-            return Err("a price for one size or colour is not supported".to_owned());
+            return Err(FrontolLineError::VariantPrice);
         }
         let item = ItemChange { dated_prices: vec![change], ..ItemChange::of(line.required(1, "item")?) };
         Ok(self.is_wanted(line, 2, sink)?.then(|| item.into()))
@@ -187,9 +187,7 @@ impl<'a> GoodsReader<'a> {
 /// A pack's barcode is refused: the till would sell the whole pack at the price of one piece.
 fn barcodes(line: &FrontolLine, field: usize, factor_field: usize) -> LineResult<Vec<String>> {
     match line.optional::<Decimal>(factor_field, "barcode factor")? {
-        Some(factor) if !factor.is_zero() && factor != Decimal::ONE => {
-            Err(format!("a barcode for {factor} units is not supported"))
-        }
+        Some(factor) if !factor.is_zero() && factor != Decimal::ONE => Err(FrontolLineError::PackBarcode { factor }),
         // A spreadsheet's 4,6E+12 would become the barcodes 4 and 6E+12.
         _ if line.field(field).contains("E+") => Err(line.invalid(field, "barcodes")),
         _ => {

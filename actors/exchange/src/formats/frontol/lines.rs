@@ -5,20 +5,52 @@ use std::io::{BufRead, Read, Seek};
 use std::str::FromStr;
 
 use chrono::{NaiveDateTime, NaiveTime};
+use domain::limits::{LINES_MAX, TENDERS_MAX};
 use encoding_rs::Encoding;
 use messages::v1::exchange::ImportWarning;
+use rust_decimal::Decimal;
 use sheets::excerpt;
 
 use crate::values::{self, date};
 
 const LINE_BYTES_MAX: u64 = 64 << 10;
 
-/// The error is the reason why a line is skipped.
-pub(super) type LineResult<T> = Result<T, String>;
+/// A line, or the receipt that it belongs to, is skipped for these reasons.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum FrontolLineError {
+    #[error("field {field} ({name}) is empty")]
+    EmptyField { field: usize, name: &'static str },
+    #[error("field {field} ({name}) is invalid: \"{excerpt}\"")]
+    InvalidField { field: usize, name: &'static str, excerpt: String },
+    #[error("data before the first $$$ command")]
+    NoCommand,
+    #[error("a group needs a code and a name")]
+    IncompleteGroup,
+    #[error("fields must not be quoted: write a ; in a name as ¤")]
+    QuotedField,
+    #[error("a tax of a fixed amount is not supported")]
+    FixedTax,
+    #[error("a price for one size or colour is not supported")]
+    VariantPrice,
+    #[error("a barcode for {factor} units is not supported")]
+    PackBarcode { factor: Decimal },
+    #[error("tax group {group} is not in the option tax_groups")]
+    UnknownTaxGroup { group: u32 },
+    #[error("payment code {code} is not in the option payments")]
+    UnknownPayment { code: u32 },
+    #[error("more than {LINES_MAX} items or {TENDERS_MAX} payments")]
+    ReceiptTooLong,
+    #[error("the void matches no item")]
+    UnmatchedVoid,
+    #[error(transparent)]
+    Unbalanced(anyhow::Error),
+}
+
+pub(super) type LineResult<T> = Result<T, FrontolLineError>;
 
 pub(super) struct LineReader<'a> {
     input: Box<dyn BufRead + 'a>,
-    /// Of lines that are not valid UTF-8.
+    /// Lines that are not valid UTF-8 are read in this encoding.
     encoding: &'static Encoding,
     number: u64,
     previous_width: usize,
@@ -31,6 +63,11 @@ pub(super) struct FrontolLine {
     ends: Vec<usize>,
 }
 
+struct TrimmedLine {
+    text: String,
+    has_break: bool,
+}
+
 impl<'a> LineReader<'a> {
     pub(super) fn from_start(mut file: &'a File, encoding: &'static Encoding) -> anyhow::Result<LineReader<'a>> {
         file.rewind()?;
@@ -40,12 +77,12 @@ impl<'a> LineReader<'a> {
     /// A line of the file's header.
     pub(super) fn heading(&mut self) -> anyhow::Result<String> {
         let line = self.read()?.ok_or_else(|| ImportWarning::new(self.number, "the file ends inside its header"))?;
-        Ok(line.0)
+        Ok(line.text)
     }
 
     /// The next line that is neither empty nor a comment.
     pub(super) fn next(&mut self) -> anyhow::Result<Option<FrontolLine>> {
-        while let Some((text, has_break)) = self.read()? {
+        while let Some(TrimmedLine { text, has_break }) = self.read()? {
             if text.is_empty() || text.starts_with("//") {
                 continue;
             }
@@ -62,8 +99,7 @@ impl<'a> LineReader<'a> {
         Ok(None)
     }
 
-    /// A trimmed line, and whether a line break ends it.
-    fn read(&mut self) -> anyhow::Result<Option<(String, bool)>> {
+    fn read(&mut self) -> anyhow::Result<Option<TrimmedLine>> {
         let mut bytes = Vec::new();
         self.number += 1;
         let length = self.input.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', &mut bytes)?;
@@ -77,7 +113,7 @@ impl<'a> LineReader<'a> {
         let text =
             String::from_utf8(bytes).unwrap_or_else(|other| self.encoding.decode(other.as_bytes()).0.into_owned());
         let trimmed = text.trim_matches(|letter: char| letter.is_whitespace() || letter == '\x1a');
-        Ok((length > 0).then(|| (trimmed.to_owned(), text.ends_with(['\n', '\r']))))
+        Ok((length > 0).then(|| TrimmedLine { text: trimmed.to_owned(), has_break: text.ends_with(['\n', '\r']) }))
     }
 }
 
@@ -92,16 +128,16 @@ impl FrontolLine {
         Some(self.field(field).replace('¤', ";")).filter(|text| !text.is_empty())
     }
 
-    pub(super) fn required(&self, field: usize, name: &str) -> LineResult<String> {
+    pub(super) fn required(&self, field: usize, name: &'static str) -> LineResult<String> {
         self.text(field).ok_or_else(|| self.invalid(field, name))
     }
 
     /// With a decimal comma or point.
-    pub(super) fn number<T: FromStr>(&self, field: usize, name: &str) -> LineResult<T> {
+    pub(super) fn number<T: FromStr>(&self, field: usize, name: &'static str) -> LineResult<T> {
         values::number(self.field(field)).ok_or_else(|| self.invalid(field, name))
     }
 
-    pub(super) fn optional<T: FromStr>(&self, field: usize, name: &str) -> LineResult<Option<T>> {
+    pub(super) fn optional<T: FromStr>(&self, field: usize, name: &'static str) -> LineResult<Option<T>> {
         (!self.field(field).is_empty()).then(|| self.number(field, name)).transpose()
     }
 
@@ -112,10 +148,10 @@ impl FrontolLine {
         Ok(day.and_time(time))
     }
 
-    pub(super) fn invalid(&self, field: usize, name: &str) -> String {
+    pub(super) fn invalid(&self, field: usize, name: &'static str) -> FrontolLineError {
         match self.field(field) {
-            "" => format!("field {field} ({name}) is empty"),
-            text => format!("field {field} ({name}) is invalid: \"{}\"", excerpt(text)),
+            "" => FrontolLineError::EmptyField { field, name },
+            text => FrontolLineError::InvalidField { field, name, excerpt: excerpt(text) },
         }
     }
 }

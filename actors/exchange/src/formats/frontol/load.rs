@@ -10,7 +10,7 @@ use sheets::excerpt;
 
 use super::clients::ClientReader;
 use super::goods::GoodsReader;
-use super::lines::{FrontolLine, LineReader, LineResult};
+use super::lines::{FrontolLine, FrontolLineError, LineReader, LineResult};
 use super::{Frontol, LOAD_FILE, NEW, PROCESSED};
 use crate::format::FormatSink;
 
@@ -47,7 +47,7 @@ pub(super) fn read(options: &Frontol, file: &File, sink: &mut dyn FormatSink) ->
         let kept = match command {
             "ADDQUANTITY" if line.field(17) == "0" => match line.text(1).zip(line.text(3)) {
                 Some((id, name)) => return sink.record(number, ImportRecord::Group { id, name }),
-                None => Err("a group needs a code and a name".to_owned()),
+                None => Err(FrontolLineError::IncompleteGroup),
             },
             "ADDTAXRATES" => goods.add_rate(line),
             "ADDTAXGROUPRATES" => goods.add_tax_group(line),
@@ -64,7 +64,7 @@ pub(super) fn read(options: &Frontol, file: &File, sink: &mut dyn FormatSink) ->
         Ok(())
     })?;
 
-    let mut handler: Option<Handler> = Some(|_, _| Err("data before the first $$$ command".to_owned()));
+    let mut handler: Option<Handler> = Some(|_, _| Err(FrontolLineError::NoCommand));
     let mut load = LoadFileReader { goods, clients, sink };
     walk(options, file, |command, number, line| {
         let Some(line) = line else {

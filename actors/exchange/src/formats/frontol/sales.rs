@@ -16,7 +16,7 @@ use sheets::excerpt;
 use uuid::Uuid;
 
 use super::Frontol;
-use super::lines::{FrontolLine, LineReader, LineResult};
+use super::lines::{FrontolLine, FrontolLineError, LineReader, LineResult};
 use super::transactions::{CANCELLED, CLOSED, FISCALISED, ITEM, OPENED, PAYMENT, TAX, VOID};
 use crate::foreign;
 use crate::format::FormatSink;
@@ -128,8 +128,7 @@ impl PartialReceipt {
                     let group = line.number(10, "tax group")?;
                     taxed.vat = line.number::<Money>(12, "tax")?.abs();
                     let rate = options.rate_of(group).or(taxed.vat.is_zero().then_some(VatRate::None));
-                    taxed.vat_rate =
-                        rate.ok_or_else(|| format!("tax group {group} is not in the option tax_groups"))?;
+                    taxed.vat_rate = rate.ok_or(FrontolLineError::UnknownTaxGroup { group })?;
                 }
             }
             PAYMENT | EXACT_PAYMENT => {
@@ -143,7 +142,7 @@ impl PartialReceipt {
             _ => {}
         }
         if self.lines.len() > LINES_MAX || self.payments.len() > TENDERS_MAX + 1 {
-            return Err(format!("more than {LINES_MAX} items or {TENDERS_MAX} payments"));
+            return Err(FrontolLineError::ReceiptTooLong);
         }
         Ok(())
     }
@@ -157,7 +156,7 @@ impl PartialReceipt {
         }
         let larger =
             |line: &&mut ReceiptLine| is_same(line) && line.quantity > void.quantity && line.amount >= void.amount;
-        let line = self.lines.iter_mut().rfind(larger).ok_or("the void matches no item")?;
+        let line = self.lines.iter_mut().rfind(larger).ok_or(FrontolLineError::UnmatchedVoid)?;
         line.quantity = line.quantity - void.quantity;
         line.amount -= void.amount;
         line.discount -= void.discount;
@@ -194,7 +193,8 @@ impl PartialReceipt {
             ..foreign::receipt(uid, store, at, line.field(7))
         };
         if !cancelled {
-            self.settle(&mut receipt, line.number::<Money>(12, "total")?.abs()).map_err(|error| error.to_string())?;
+            self.settle(&mut receipt, line.number::<Money>(12, "total")?.abs())
+                .map_err(FrontolLineError::Unbalanced)?;
         }
         Ok(ForeignReceipt { workstation: workplace.clone(), cancelled, receipt: foreign::totalled(receipt) })
     }
@@ -258,6 +258,6 @@ fn tender(options: &Frontol, line: &FrontolLine) -> LineResult<TenderKind> {
         (None, 1 | 9) => Ok(TenderKind::Card),
         (None, 3) => Ok(TenderKind::Prepaid),
         (None, 6 | 8) => Ok(TenderKind::Gift),
-        (None, _) => Err(format!("payment code {code} is not in the option payments")),
+        (None, _) => Err(FrontolLineError::UnknownPayment { code }),
     }
 }

@@ -27,12 +27,36 @@ pub(crate) enum RecordKind {
 /// One row. An empty cell leaves its field unchanged.
 pub(crate) struct Cells<'a> {
     /// The text of a field, or why it has none.
-    pub(crate) cell: &'a dyn Fn(&str) -> Result<String, String>,
+    pub(crate) cell: &'a dyn Fn(&str) -> Result<String, MappedCellError>,
     /// The decimal mark of a sheet; `None` if a program wrote the numbers, so that `1.299` is not 1299.
     pub(crate) decimals: Option<DecimalMark>,
     pub(crate) dates: DateOrder,
     /// The only one that amounts may mention; `None` takes any.
     pub(crate) currency: Option<&'a str>,
+}
+
+/// A cell is filled, but its value cannot be used.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum MappedCellError {
+    #[error("{}", explain(.0))]
+    Invalid(ValidationError),
+    #[error("over {chars_max} characters")]
+    TooLong { chars_max: usize },
+    #[error("expected a text or a number, found an object")]
+    Object,
+    #[error("the number {number} has lost digits: write it in quotes")]
+    InexactNumber { number: serde_json::Number },
+}
+
+/// A row is skipped for these reasons.
+#[derive(Debug, thiserror::Error)]
+enum RowError {
+    #[error("{field}: {reason}")]
+    Cell { field: &'static str, reason: MappedCellError },
+    #[error("the code is missing")]
+    MissingCode,
+    #[error("a card or a phone is required")]
+    MissingCardOrPhone,
 }
 
 pub(super) fn explain(invalid: &ValidationError) -> String {
@@ -56,9 +80,13 @@ impl RecordKind {
     }
 
     pub(crate) fn read(self, cells: &Cells<'_>, line: u64, sink: &mut dyn FormatSink) -> anyhow::Result<()> {
-        match if self == RecordKind::Items { cells.item() } else { cells.customer() } {
+        let record = match self {
+            RecordKind::Items => cells.item(),
+            RecordKind::Customers => cells.customer(),
+        };
+        match record {
             Ok(record) => sink.record(line, record),
-            Err(reason) => self.skip(cells, line, &reason, sink),
+            Err(reason) => self.skip(cells, line, &reason.to_string(), sink),
         }
     }
 
@@ -77,23 +105,27 @@ impl RecordKind {
 }
 
 impl Cells<'_> {
-    fn get<T>(&self, field: &str, parse: impl Fn(&str) -> Result<T, ValidationError>) -> Result<Option<T>, String> {
+    fn get<T>(
+        &self,
+        field: &'static str,
+        parse: impl Fn(&str) -> Result<T, ValidationError>,
+    ) -> Result<Option<T>, RowError> {
         let value = (self.cell)(field).and_then(|text| match text.trim() {
             "" => Ok(None),
-            text => parse(text).map(Some).map_err(|invalid| explain(&invalid)),
+            text => parse(text).map(Some).map_err(MappedCellError::Invalid),
         });
-        value.map_err(|reason| format!("{field}: {reason}"))
+        value.map_err(|reason| RowError::Cell { field, reason })
     }
 
-    fn text(&self, field: &str) -> Result<Option<String>, String> {
+    fn text(&self, field: &'static str) -> Result<Option<String>, RowError> {
         self.get(field, |text| cell::text(text).map(Cow::into_owned))
     }
 
-    fn code(&self, field: &str) -> Result<Option<String>, String> {
+    fn code(&self, field: &'static str) -> Result<Option<String>, RowError> {
         self.get(field, |text| cell::code(text).map(Cow::into_owned))
     }
 
-    fn whole<T: TryFrom<u32> + Into<u32>>(&self, field: &str, max: T) -> Result<Option<T>, String> {
+    fn whole<T: TryFrom<u32> + Into<u32>>(&self, field: &'static str, max: T) -> Result<Option<T>, RowError> {
         let max = max.into();
         Ok(self.get(field, |text| cell::whole(text, max))?.and_then(|number| number.try_into().ok()))
     }
@@ -107,7 +139,7 @@ impl Cells<'_> {
         }
     }
 
-    fn money(&self, field: &str) -> Result<Option<Money>, String> {
+    fn money(&self, field: &'static str) -> Result<Option<Money>, RowError> {
         self.get(field, |text| {
             self.price(text)?.exact().ok_or_else(|| validation_error!("", "bad-amount", given = text))
         })
@@ -119,8 +151,8 @@ impl Cells<'_> {
         stated.in_unit(Unit::Kilogram).map(|_| stated)
     }
 
-    fn item(&self) -> Result<ImportRecord, String> {
-        let code = self.code("code")?.ok_or("the code is missing")?;
+    fn item(&self) -> Result<ImportRecord, RowError> {
+        let code = self.code("code")?.ok_or(RowError::MissingCode)?;
         if self.get("deleted", cell::flag)? == Some(true) {
             return Ok(ImportRecord::RemoveItem { code });
         }
@@ -146,7 +178,7 @@ impl Cells<'_> {
         Ok(item.into())
     }
 
-    fn customer(&self) -> Result<ImportRecord, String> {
+    fn customer(&self) -> Result<ImportRecord, RowError> {
         let date = |field| self.get(field, |text| cell::date(text, self.dates));
         let customer = CustomerChange {
             cards: self.get("cards", cell::barcodes)?.unwrap_or_default(),
@@ -159,7 +191,7 @@ impl Cells<'_> {
             valid_until: date("valid_until")?,
         };
         if customer.cards.is_empty() && customer.phone.is_none() {
-            return Err("a card or a phone is required".to_owned());
+            return Err(RowError::MissingCardOrPhone);
         }
         Ok(ImportRecord::Customer(Box::new(customer)))
     }

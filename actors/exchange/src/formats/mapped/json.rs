@@ -12,7 +12,7 @@ use serde::de::{self, DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqA
 use serde_json::Value;
 use sheets::cell::DateOrder;
 
-use super::fields::Cells;
+use super::fields::{Cells, MappedCellError};
 use super::tables::{ColumnType, ExportTable, HEAD};
 use super::{ExportColumn, Mapping};
 use crate::batch::ExportBatch;
@@ -121,7 +121,7 @@ fn members(columns: &[ExportColumn<'_>], row: &[String]) -> String {
 }
 
 /// The text at a path such as `prices.0.value`. The values of a whole list are joined by `|`.
-fn find(value: &Value, path: &str) -> Result<String, String> {
+fn find(value: &Value, path: &str) -> Result<String, MappedCellError> {
     let (step, rest) = if value.get(path).is_some() { (path, "") } else { path.split_once('.').unwrap_or((path, "")) };
     match (value, step.parse::<usize>()) {
         (Value::Array(_), Ok(index)) => find(&value[index], rest),
@@ -130,12 +130,12 @@ fn find(value: &Value, path: &str) -> Result<String, String> {
         }
         (Value::Null, _) => Ok(String::new()),
         _ if !path.is_empty() => find(&value[step], rest),
-        (Value::Object(_), _) => Err("expected a text or a number, found an object".to_owned()),
+        (Value::Object(_), _) => Err(MappedCellError::Object),
         (Value::String(text), _) => Ok(text.clone()),
         (Value::Bool(flag), _) => Ok(flag.to_string()),
         (Value::Number(number), _) => Some(number.to_string())
             .filter(|text| !text.contains('e') && text.find('.').is_none_or(|digits| digits <= EXACT_DIGITS_MAX))
-            .ok_or_else(|| format!("the number {number} has lost digits: write it in quotes")),
+            .ok_or_else(|| MappedCellError::InexactNumber { number: number.clone() }),
     }
 }
 

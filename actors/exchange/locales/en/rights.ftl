@@ -1,0 +1,1 @@
+right-OperateExchange = operate the exchange

@@ -1,0 +1,1 @@
+right-OperateExchange = управление обменом
