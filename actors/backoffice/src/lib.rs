@@ -27,6 +27,7 @@ pub mod pages;
 mod parked;
 pub mod rebuild;
 pub mod reports;
+pub mod rights;
 pub mod summing;
 pub mod tills;
 pub mod today;

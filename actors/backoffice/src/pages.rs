@@ -21,13 +21,14 @@ use sea_orm::DatabaseConnection;
 use tokio::sync::watch;
 use web::page::AppState;
 use web::report::ReportArguments;
-use web::rights::Right::{OperateNode, ViewOverview, ViewSales, ViewStores};
+use web::rights::{OperateNode, ViewSales, ViewStores};
 use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::texts::Texts;
 
 use crate::now::TradeNow;
 use crate::reports::REPORTS;
+use crate::rights::ViewOverview;
 
 /// What the pages of the head office are drawn from.
 #[derive(Clone)]

@@ -21,7 +21,7 @@ pub mod weekdays;
 
 use sea_orm::DatabaseConnection;
 use web::report::{ReportScope, ReportSet, ReportSpec};
-use web::rights::Right;
+use web::rights::ViewSales;
 
 pub static REPORTS: ReportSet<DatabaseConnection> = ReportSet {
     heading: None,
@@ -47,5 +47,5 @@ pub static REPORTS: ReportSet<DatabaseConnection> = ReportSet {
 
 /// These reports keep to the visitor's stores by filtering with [`rows::within`].
 const fn trade_spec(name: &'static str) -> ReportSpec {
-    ReportSpec::new(name, &[Right::ViewSales], ReportScope::AllowedStores)
+    ReportSpec::new(name, &[ViewSales], ReportScope::AllowedStores)
 }

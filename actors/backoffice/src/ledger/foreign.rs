@@ -5,7 +5,7 @@
 
 use std::collections::HashMap;
 
-use chrono::Datelike;
+use chrono::{Datelike, NaiveDate};
 use db::database::Database;
 use db::{Executor, QueryExt};
 use domain::ids::TillId;
@@ -17,16 +17,33 @@ use migrations::trade::receipt::{Column, Entity};
 use sea_orm::{ColumnTrait, DbBackend, DbErr, EntityTrait, FromQueryResult, QueryFilter, QuerySelect};
 use uuid::{Uuid, Version};
 
-use super::check;
+use super::check::{self, InvalidDocument};
 use super::page::LedgerBatch;
 use super::tills::TillStates;
 
-/// Receipts of one transaction.
+/// One transaction books this many receipts.
 const BATCH_RECEIPTS: usize = 500;
-/// Of a text that becomes part of a key.
+/// A text that becomes part of a key may be this long.
 const KEY_BYTES_MAX: usize = 512;
 /// Keeps two importing processes from giving one number twice. The key is arbitrary.
 const LOCK: &str = "SELECT pg_advisory_xact_lock(5065495436903579649)";
+
+/// A receipt is left out of the books for these reasons.
+#[derive(Debug, thiserror::Error)]
+enum SkipReason<'a> {
+    #[error("it is already booked with a total of {0}")]
+    OtherTotal(Money),
+    #[error("its business day is {0}")]
+    BadBusinessDay(NaiveDate),
+    #[error("till {workstation} of {store} is ours, and sends its receipts itself")]
+    OwnTill { workstation: &'a str, store: &'a str },
+    #[error("a text has a null character, or a code has more than {KEY_BYTES_MAX} bytes")]
+    BadText,
+    #[error("its lines are not numbered in order")]
+    LinesOutOfOrder,
+    #[error(transparent)]
+    Invalid(#[from] InvalidDocument),
+}
 
 /// Book the new receipts of a file, or only count them.
 pub async fn take(database: &Database, feed: &mut dyn RecordFeed, preview: bool) -> Result<ImportCounts, IntakeError> {
@@ -80,8 +97,8 @@ async fn book(
                 counts.unchanged += 1;
                 continue;
             }
-            Some(booked) => Err(format!("it is already booked with a total of {}", Money::from_minor(*booked))),
-            None => number(&mut foreign, &tills).and_then(|()| validate(&foreign.receipt, foreign.cancelled)),
+            Some(booked) => Err(SkipReason::OtherTotal(Money::from_minor(*booked))),
+            None => number_and_validate(&mut foreign, &tills),
         };
         if let Err(why) = checked {
             counts.skipped += 1;
@@ -107,35 +124,40 @@ async fn book(
     transaction.commit().await
 }
 
-fn number(ForeignReceipt { workstation, receipt, .. }: &mut ForeignReceipt, tills: &TillStates) -> Result<(), String> {
+fn number_and_validate<'a>(foreign: &'a mut ForeignReceipt, tills: &TillStates) -> Result<(), SkipReason<'a>> {
+    let ForeignReceipt { workstation, receipt, cancelled } = foreign;
     let store = receipt.store.as_str();
     let till = till_of(workstation);
     // A store's export can overtake its link, which would then find the id taken and hold back the till's documents.
     let has_our_id = receipt.uid.0.get_version() == Some(Version::SortRand);
     if has_our_id && workstation.parse().is_ok_and(|own| tills.is_own(store, own)) || tills.is_own(store, till.0) {
-        return Err(format!("till {workstation} of {store} is ours, and sends its receipts itself"));
+        return Err(SkipReason::OwnTill { workstation, store: receipt.store.as_str() });
     }
     receipt.sequence = tills.last_sequence(store, till.0.into()).unsigned_abs() + 1;
     receipt.till = till;
+    validate(receipt)?;
+    if !*cancelled {
+        check::sums(receipt)?;
+    }
     Ok(())
 }
 
-/// The checks of our own receipts, and what our tills never get wrong but a database would refuse.
-fn validate(receipt: &Receipt, cancelled: bool) -> Result<(), String> {
+/// Checks the same bounds as for our own receipts, and what our tills never get wrong but a database would refuse.
+fn validate(receipt: &Receipt) -> Result<(), SkipReason<'static>> {
     let of_lines = receipt.lines.iter().flat_map(|line| line.mark.iter().chain([&line.code.0]));
     let device = receipt.fiscal.as_ref().map(|fiscal| &fiscal.device);
     let mut keys = of_lines.chain(&receipt.customer).chain(device).chain([&receipt.operator.0]);
     if keys.any(|key| key.len() > KEY_BYTES_MAX || key.contains('\0'))
         || receipt.lines.iter().any(|line| line.name.contains('\0'))
     {
-        return Err(format!("a text has a null character, or a code has more than {KEY_BYTES_MAX} bytes"));
+        return Err(SkipReason::BadText);
     }
     if !(1970..=9999).contains(&receipt.business_day.year()) {
-        return Err(format!("its business day is {}", receipt.business_day));
+        return Err(SkipReason::BadBusinessDay(receipt.business_day));
     }
     if !receipt.lines.is_sorted_by(|a, b| a.line < b.line) {
-        return Err("its lines are not numbered in order".to_owned());
+        return Err(SkipReason::LinesOutOfOrder);
     }
-    let sums = || if cancelled { Ok(()) } else { check::sums(receipt) };
-    check::bounds(receipt).and_then(|()| sums()).map_err(|wrong| wrong.to_string())
+    check::bounds(receipt)?;
+    Ok(())
 }

@@ -8,7 +8,7 @@ use serde_json::json;
 use web::openapi::operation::OperationDoc;
 use web::page::Page;
 use web::report::ReportParameter;
-use web::rights::{Right, ViewSales};
+use web::rights::ViewSales;
 use web::routes::GuardedRoute;
 use web::routes::api::{JsonResponse, JsonResult, get};
 
@@ -19,7 +19,7 @@ use super::query::ReportQuery;
 const OPEN_PARAMETER: &str = "kind";
 
 pub(super) fn route() -> GuardedRoute {
-    get("/api/v1/reports/{name}", Some(Right::ViewSales), report, "A report, as rows or as a file.")
+    get("/api/v1/reports/{name}", Some(ViewSales), report, "A report, as rows or as a file.")
         .documented(describe_reports)
         .for_stores()
 }

@@ -4,8 +4,10 @@ use actix_web::web::Query;
 use chrono::{Days, NaiveDate};
 use domain::money::Money;
 use futures_util::try_join;
+use serde::Deserialize;
 use web::address::with_query;
-use web::forms::{Field, FieldKind, Form, FormData, choice, text};
+use web::forms::lenient::Lenient;
+use web::forms::{Field, FieldKind, Form, choice};
 use web::http_error::{HttpError, HttpResult};
 use web::page::Page;
 use web::page_layout::{PageLayout, Section};
@@ -29,17 +31,11 @@ pub(super) fn address(store: &str, day: Option<NaiveDate>) -> String {
 /// The sum of a column in the first `rows` rows.
 fn sum(hours: &ReportTable, column: &str, rows: usize) -> i64 {
     let cells = hours.column(column).into_iter().flat_map(|at| hours.rows.iter().take(rows).map(move |row| &row[at]));
-    cells
-        .map(
-            |cell| {
-                if let ReportCell::Money(amount) = cell {
-                    amount.minor()
-                } else {
-                    cell.to_string().parse().unwrap_or(0)
-                }
-            },
-        )
-        .sum()
+    let number = |cell: &ReportCell| match cell {
+        ReportCell::Money(amount) => amount.minor(),
+        _ => cell.to_string().parse().unwrap_or(0),
+    };
+    cells.map(number).sum()
 }
 
 /// A day that is not over is compared up to its last hour with a receipt.
@@ -80,17 +76,26 @@ fn filter(page: &Page<ViewSales, TradeState>, store: &str, day: NaiveDate, today
     section
 }
 
-pub async fn page(page: Page<ViewSales, TradeState>, query: Query<FormData>) -> HttpResult {
+#[derive(Deserialize)]
+pub struct DayQuery {
+    /// An empty code stands for all stores that the user may see.
+    store: String,
+    /// An empty day stands for today.
+    day: String,
+}
+
+pub async fn page(page: Page<ViewSales, TradeState>, query: Query<Lenient<DayQuery>>) -> HttpResult {
     let l10n = &page.l10n;
-    let store = text(&query, "store");
-    let typed = text(&query, "day");
+    let store = query.store.as_str();
+    let typed = query.day.as_str();
     let refused = |error| refused_in(l10n, error);
     let stores = match store {
         "" => page.principal.stores.clone(),
-        code => page
-            .principal
-            .require_store(code)
-            .and(code.parse().map(|id| StoreScope(vec![id])).or(Err(HttpError::no_such_page())))?,
+        code => {
+            page.principal.require_store(code)?;
+            let id = code.parse().map_err(|_| HttpError::no_such_page())?;
+            StoreScope(vec![id])
+        }
     };
     let today = page.now.borrow().stores.iter().filter(|store| stores.has(&store.code)).map(|store| store.day).max();
     let today = today.unwrap_or_else(|| page.clock.now().date_naive());
@@ -147,7 +152,10 @@ pub async fn page(page: Page<ViewSales, TradeState>, query: Query<FormData>) -> 
         figures.extend(page.site.figures(l10n.language(), &stores));
     }
     let called = if day == today { l10n.tr("day-menu") } else { l10n.day(day) };
-    let title =
-        [directory.store_name(store), &called].into_iter().filter(|it| !it.is_empty()).collect::<Vec<_>>().join(": ");
+    let title = [directory.store_name(store), &called]
+        .into_iter()
+        .filter(|part| !part.is_empty())
+        .collect::<Vec<_>>()
+        .join(": ");
     page.render_sheet(&title, PATH, &PageLayout { figures, sections, ..PageLayout::default() })
 }

@@ -14,7 +14,7 @@ use web::body::FormBody;
 use web::http_error::{HttpError, HttpResult};
 use web::page::{AppState, Page};
 use web::page_layout::redirect;
-use web::rights::{CloseDays, Right, ViewStores};
+use web::rights::ViewStores;
 use web::routes::{GuardedRoute, get, post};
 use web::site::{MenuGroup, MenuItem, Pages};
 use web::table::{Cell, Table, TableOf};
@@ -22,6 +22,7 @@ use web::texts::{Localizer, Texts};
 
 use super::TEXTS;
 use crate::days::{self, CloseError, ClosedDay, TillDaySales, TillNow, TillOfDay};
+use crate::rights::CloseDays;
 
 const PATH: &str = "/days";
 /// Days that the page shows: over a month, so that a till that was away for weeks is seen coming back.
@@ -48,14 +49,10 @@ pub fn pages(days: BusinessDaysState) -> Pages {
     Pages::new(&MENU, routes, days)
 }
 
-const MENU: [MenuItem; 1] =
-    [MenuItem { href: PATH, label: "days-menu", right: Right::ViewStores, group: MenuGroup::Sales }];
+const MENU: [MenuItem; 1] = [MenuItem { href: PATH, label: "days-menu", right: ViewStores, group: MenuGroup::Sales }];
 
 fn routes() -> Vec<GuardedRoute> {
-    vec![
-        get(PATH, Some(Right::ViewStores), |route| route.to(page)),
-        post(PATH, Some(Right::CloseDays), |route| route.to(close)),
-    ]
+    vec![get(PATH, Some(ViewStores), |route| route.to(page)), post(PATH, Some(CloseDays), |route| route.to(close))]
 }
 
 #[derive(Template)]
@@ -89,7 +86,7 @@ async fn body<R>(page: &Page<R, BusinessDaysState>) -> Result<DaysTemplate<'_>, 
     let closed = days::newest(reader, &page.store, DAYS_MAX).await.map_err(HttpError::internal)?;
     Ok(DaysTemplate {
         l10n,
-        may_close: page.may(Right::CloseDays),
+        may_close: page.may(CloseDays),
         next: days::first_open(reader, &page.store).await.map_err(HttpError::internal)?.map(|day| day.to_string()),
         refusal: None,
         done: None,

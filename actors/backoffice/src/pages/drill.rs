@@ -33,6 +33,12 @@ pub(super) fn receipts(arguments: &ReportArguments, mut pairs: Vec<(&str, String
     with_query(RECEIPTS, pairs.iter().map(|(name, value)| (*name, value.as_str())))
 }
 
+/// The parts are the receipt's store, till and number.
+fn receipt_address<'a>(parts: impl Iterator<Item = &'a str>) -> String {
+    let parts: Vec<_> = parts.map(escaped).collect();
+    format!("{RECEIPTS}/{}", parts.join("/"))
+}
+
 /// In the report of cashiers these columns lead to their own receipts.
 const KINDS: [(&str, &str); 3] = [
     ("hand_discounts", "with_discounts"),
@@ -50,17 +56,16 @@ pub(super) fn link_rows(table: &mut Table, report: &str, made: &ReportTable, arg
     let Some((name, linked)) = LINKED.into_iter().find_map(|name| Some((name, made.column(name)?))) else { return };
     for (drawn, row) in table.rows.iter_mut().zip(&made.rows) {
         let cell = |name: &str| made.column(name).map(|column| row[column].to_string());
-        let one = |parts: &[&str]| {
-            format!("{RECEIPTS}/{}", parts.iter().map(|part| escaped(part)).collect::<Vec<_>>().join("/"))
-        };
+
         drawn[linked].link = match name {
-            "number" => ["store", "till", "number"]
-                .map(cell)
-                .into_iter()
-                .collect::<Option<Vec<_>>>()
-                .filter(|parts| parts.iter().all(|part| !part.is_empty()))
-                .map(|it| one(&[&it[0], &it[1], &it[2]])),
-            "receipt" => cell(name).filter(|it| it.contains('/')).map(|it| one(&it.split('/').collect::<Vec<_>>())),
+            "number" => match ["store", "till", "number"].map(cell) {
+                [Some(store), Some(till), Some(number)] => {
+                    let parts = [store.as_str(), &till, &number];
+                    (!parts.contains(&"")).then(|| receipt_address(parts.into_iter()))
+                }
+                _ => None,
+            },
+            "receipt" => cell(name).filter(|key| key.contains('/')).map(|key| receipt_address(key.split('/'))),
             _ => {
                 let mut pairs: Vec<_> =
                     KEYS.into_iter().filter_map(|(column, name)| Some((name, cell(column)?))).collect();
@@ -69,7 +74,7 @@ pub(super) fn link_rows(table: &mut Table, report: &str, made: &ReportTable, arg
                     pairs.retain(|(name, _)| *name != "cashier");
                 }
                 // Grouped by till, the key is "S1/2".
-                if let Some((store, till)) = cell("till").as_ref().and_then(|it| it.split_once('/')) {
+                if let Some((store, till)) = cell("till").as_ref().and_then(|key| key.split_once('/')) {
                     pairs = vec![("store", store.to_owned()), ("till", till.to_owned())];
                 }
                 pairs.extend(cell("vat").filter(|_| made.column("vat") == Some(0)).map(|rate| ("vat", rate)));

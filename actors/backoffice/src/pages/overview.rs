@@ -10,7 +10,7 @@ use web::charts;
 use web::http_error::HttpResult;
 use web::live::Fragment;
 use web::page::Page;
-use web::rights::{Right, ViewOverview};
+use web::rights::ViewSales;
 use web::site::Site;
 use web::table::{Cell, Table, TableOf};
 use web::texts::Localizer;
@@ -20,6 +20,7 @@ use super::{TradeState, day, incidents};
 use crate::days::TillDaySales;
 use crate::now::TradeNow;
 use crate::now::view::{ChainView, ContactStatus, StoreView};
+use crate::rights::ViewOverview;
 
 pub const PATH: &str = "/";
 pub const LIVE: &str = "/live/overview";
@@ -67,7 +68,7 @@ fn fragments(l10n: &Localizer, now: &TradeNow, site: &Site, principal: &Principa
         warning(l10n, &site.clock, now),
         drawn("figures", FiguresTemplate { figures: figures(l10n, now).into_iter().chain(others).collect() }.render()),
         drawn("hours", hours(l10n, now).render()),
-        drawn("stores", stores(l10n, now, principal.may(Right::ViewSales)).render()),
+        drawn("stores", stores(l10n, now, principal.may(ViewSales)).render()),
     ]
 }
 
@@ -163,7 +164,7 @@ pub async fn page(page: Page<ViewOverview, TradeState>) -> HttpResult {
     let l10n = &page.l10n;
     let now = page.now.borrow().clone();
     let [warning, figures, hours, stores] = fragments(l10n, &now, &page.site, &page.principal).map(|part| part.html);
-    let body = OverviewTemplate { l10n, warning, figures, hours, stores, sees_sales: page.may(Right::ViewSales) };
+    let body = OverviewTemplate { l10n, warning, figures, hours, stores, sees_sales: page.may(ViewSales) };
     page.render_live(&page.tr("overview-menu"), PATH, LIVE, &body)
 }
 

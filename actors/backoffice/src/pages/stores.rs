@@ -10,7 +10,7 @@ use web::http_error::{HttpError, HttpResult};
 use web::live::Fragment;
 use web::page::Page;
 use web::page_layout::{ROWS_SHOWN, redirect};
-use web::rights::{OperateNode, Right, StoreScope, ViewStores};
+use web::rights::{OperateNode, StoreScope, ViewStores};
 use web::table::{Cell, Table, TableOf};
 use web::texts::{Localizer, NOTHING};
 
@@ -189,7 +189,7 @@ pub async fn page(page: Page<ViewStores, TradeState>) -> HttpResult {
         warning,
         stores,
         tills,
-        operates: page.may(Right::OperateNode) && page.principal.stores.is_all(),
+        operates: page.may(OperateNode) && page.principal.stores.is_all(),
     };
     page.render_live(&page.tr("stores-menu"), PATH, LIVE, &body)
 }

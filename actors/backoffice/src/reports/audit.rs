@@ -6,9 +6,10 @@ use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, QueryFilt
 use uuid::Uuid;
 use web::report::{
     Report, ReportArguments, ReportBuilder, ReportColumn, ReportFuture, ReportParameter, ReportResult, ReportSpec,
+    not_too_many,
 };
 
-use super::rows::{DOCUMENTS_MAX, local_ms, not_too_many, numbers, text, within, word};
+use super::rows::{DOCUMENTS_MAX, local_ms, numbers, text, within, word};
 use super::trade_spec;
 
 const KIND: ReportParameter = ReportParameter {

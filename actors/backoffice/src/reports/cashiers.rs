@@ -7,9 +7,11 @@ use db::QueryExt;
 use futures_util::try_join;
 use sea_orm::sea_query::{Expr, Query, SelectStatement};
 use sea_orm::{DatabaseConnection, FromQueryResult};
-use web::report::{Report, ReportArguments, ReportBuilder, ReportError, ReportFuture, ReportResult, ReportSpec};
+use web::report::{
+    Report, ReportArguments, ReportBuilder, ReportError, ReportFuture, ReportResult, ReportSpec, not_too_many,
+};
 
-use super::rows::{DOCUMENTS_MAX, not_too_many, operator_names, within};
+use super::rows::{DOCUMENTS_MAX, operator_names, within};
 use super::trade_spec;
 
 #[derive(Default, FromQueryResult)]

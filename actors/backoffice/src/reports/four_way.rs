@@ -14,10 +14,12 @@ use messages::v1::receipt::Receipt;
 use migrations::trade::shift;
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, FromQueryResult};
-use web::report::{Report, ReportArguments, ReportError, ReportFuture, ReportParameter, ReportResult, ReportSpec};
+use web::report::{
+    Report, ReportArguments, ReportError, ReportFuture, ReportParameter, ReportResult, ReportSpec, not_too_many,
+};
 
 use super::reconcile;
-use super::rows::{DOCUMENTS_MAX, not_too_many, of_shifts, read_of, shifts, within};
+use super::rows::{DOCUMENTS_MAX, of_shifts, read_of, shifts, within};
 use super::trade_spec;
 use crate::find_receipt::is_closed;
 

@@ -11,9 +11,9 @@ use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, DatabaseConnection, EntityTrait, FromQueryResult, QueryFilter, QuerySelect};
 use serde::Deserialize;
 use uuid::Uuid;
-use web::report::{ReportArguments, ReportBuilder, ReportColumn, ReportError, ReportTable};
+use web::report::{ReportArguments, ReportBuilder, ReportColumn, ReportError, ReportTable, not_too_many};
 
-use super::rows::{DOCUMENTS_MAX, local, not_too_many, read, within};
+use super::rows::{DOCUMENTS_MAX, local, read, within};
 
 #[derive(FromQueryResult)]
 struct ReceiptColumns {

@@ -4,6 +4,8 @@
 mod sums;
 
 use db::{QueryExt, SelectExt};
+use domain::ids::ReceiptId;
+use domain::money::Money;
 use messages::v1::document::ShiftTotals;
 use messages::v1::receipt::Receipt;
 use migrations::trade::receipt::{Column as ReceiptColumn, Entity, Model};
@@ -14,13 +16,13 @@ use web::report::{Report, ReportArguments, ReportColumn, ReportError, ReportFutu
 use super::rows::{of_shifts, read_of, shifts, text, word};
 use super::trade_spec;
 use crate::find_receipt::is_closed;
-use crate::ledger::check;
+use crate::ledger::check::{self, InvalidDocument};
 use sums::ShiftSums;
 
 /// Receipts read at a time.
 const PAGE_ROWS: u64 = 1_000;
 /// Most findings that are reported for one shift; more would only repeat that it is wrong.
-const TOLD_MAX: usize = 50;
+const FINDINGS_MAX: usize = 50;
 
 const OK: &str = "ok";
 const MISSING: &str = "missing";
@@ -46,11 +48,11 @@ impl Report<DatabaseConnection> for ReconcileReport {
 async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) -> ReportResult {
     let mut rows = Vec::new();
     for shift in shifts(database, arguments, Condition::all().add(shift::Column::ClosedMs.is_not_null())).await? {
-        let (receipts, mut findings) = check_shift(database, &shift).await?;
+        let CheckedShift { receipts, mut findings } = check_shift(database, &shift).await?;
         if findings.is_empty() {
             findings.push(Finding { number: String::new(), text: OK.to_owned() });
         }
-        findings.truncate(TOLD_MAX);
+        findings.truncate(FINDINGS_MAX);
         rows.extend(findings.into_iter().map(|finding| (shift.clone(), receipts, finding)));
     }
     let result = |found: &str| if [OK, MISSING].contains(&found) { word(found) } else { text(found) };
@@ -63,7 +65,7 @@ async fn read_table(database: &DatabaseConnection, arguments: &ReportArguments) 
 
 /// The numbers of the shift's receipts that are missing or wrong. Without any, the ones that are missing are its last.
 pub(super) async fn suspects(database: &DatabaseConnection, shift: &shift::Model) -> Result<Vec<String>, ReportError> {
-    let findings = check_shift(database, shift).await?.1;
+    let findings = check_shift(database, shift).await?.findings;
     let numbers =
         Vec::from_iter(findings.into_iter().map(|finding| finding.number).filter(|number| !number.is_empty()));
     if !numbers.is_empty() {
@@ -76,8 +78,12 @@ pub(super) async fn suspects(database: &DatabaseConnection, shift: &shift::Model
     Ok(vec![format!("{}…", last.unwrap_or(0) + 1)])
 }
 
-/// The shift's receipt count and findings.
-async fn check_shift(database: &DatabaseConnection, shift: &shift::Model) -> Result<(i64, Vec<Finding>), ReportError> {
+struct CheckedShift {
+    receipts: i64,
+    findings: Vec<Finding>,
+}
+
+async fn check_shift(database: &DatabaseConnection, shift: &shift::Model) -> Result<CheckedShift, ReportError> {
     let mut findings = Vec::new();
     let mut sums = ShiftSums::default();
     let mut receipts = 0;
@@ -105,8 +111,8 @@ async fn check_shift(database: &DatabaseConnection, shift: &shift::Model) -> Res
             match Receipt::from_stored(&row.body) {
                 Ok(receipt) => {
                     sums.add(&row.kind, &receipt);
-                    if let Err(text) = check_receipt(&row, &receipt) {
-                        wrong(text);
+                    if let Err(error) = check_receipt(&row, &receipt) {
+                        wrong(error.to_string());
                     }
                 }
                 Err(error) => wrong(error.to_string()),
@@ -119,7 +125,7 @@ async fn check_shift(database: &DatabaseConnection, shift: &shift::Model) -> Res
     let totals: ShiftTotals = read_of(shift, shift.totals.as_deref().unwrap_or_default())?;
     let differing = sums.differences(&totals).into_iter();
     findings.extend(differing.map(|text| Finding { number: String::new(), text }));
-    Ok((receipts, findings))
+    Ok(CheckedShift { receipts, findings })
 }
 
 /// The till's previous receipt number in any shift; zero if none is stored.
@@ -144,15 +150,28 @@ fn missing(before: i64, number: i64) -> Option<Finding> {
     Some(Finding { number, text: MISSING.to_owned() })
 }
 
+/// A stored receipt disagrees with its row or with itself.
+#[derive(Debug, thiserror::Error)]
+enum StoredReceiptError {
+    #[error("its body is that of receipt {uid} with number {sequence}")]
+    OtherBody { uid: ReceiptId, sequence: u64 },
+    #[error("its row says {row}, its body {body}")]
+    OtherTotal { row: Money, body: Money },
+    #[error(transparent)]
+    Invalid(#[from] InvalidDocument),
+}
+
 /// Check a stored receipt for internal consistency.
-fn check_receipt(row: &Model, receipt: &Receipt) -> Result<(), String> {
+fn check_receipt(row: &Model, receipt: &Receipt) -> Result<(), StoredReceiptError> {
     if receipt.uid.0 != row.uid || receipt.sequence != u64::try_from(row.sequence).unwrap_or(0) {
-        return Err(format!("its body is that of receipt {} with number {}", receipt.uid, receipt.sequence));
+        return Err(StoredReceiptError::OtherBody { uid: receipt.uid, sequence: receipt.sequence });
     }
     if receipt.total.minor() != row.total {
-        let stored = domain::money::Money::from_minor(row.total);
-        return Err(format!("its row says {stored}, its body {}", receipt.total));
+        return Err(StoredReceiptError::OtherTotal { row: Money::from_minor(row.total), body: receipt.total });
     }
-    let sums = || if is_closed(&row.kind) { check::sums(receipt) } else { Ok(()) };
-    check::bounds(receipt).and_then(|()| sums()).map_err(|wrong| wrong.to_string())
+    check::bounds(receipt)?;
+    if is_closed(&row.kind) {
+        check::sums(receipt)?;
+    }
+    Ok(())
 }

@@ -14,7 +14,7 @@ use sea_orm::sea_query::Expr;
 use sea_orm::{ColumnTrait, Condition, DatabaseConnection, EntityTrait, ExprTrait, QueryFilter, QuerySelect};
 use serde::de::DeserializeOwned;
 use uuid::Uuid;
-use web::report::{ReportArguments, ReportBuilder, ReportCell, ReportError};
+use web::report::{ReportArguments, ReportBuilder, ReportCell, ReportError, not_too_many};
 
 use super::paging;
 use crate::find_receipt::{ReceiptNumberRow, select_numbers};
@@ -77,10 +77,6 @@ pub(super) fn within(arguments: &ReportArguments) -> Condition {
         .add_option(arguments.store.as_deref().map(|code| store.eq(code)))
         .add_option(arguments.allowed.only().map(|codes| Expr::col("store").is_in(codes)))
         .add(paging::condition(&arguments.part))
-}
-
-pub(super) fn not_too_many<T>(rows: Vec<T>, rows_max: usize) -> Result<Vec<T>, ReportError> {
-    if rows.len() > rows_max { Err(ReportError::TooLong { rows_max }) } else { Ok(rows) }
 }
 
 pub(super) fn read<T: DeserializeOwned>(what: impl FnOnce() -> String, body: &[u8]) -> Result<T, ReportError> {

@@ -10,10 +10,10 @@ use messages::v1::catalogue::ITEMS;
 use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{Condition, DatabaseConnection, DbErr, ExprTrait, FromQueryResult};
 use serde::Deserialize;
-use web::report::{ReportArguments, ReportError};
+use web::report::{ReportArguments, ReportError, not_too_many};
 use web::rights::StoreScope;
 
-use super::rows::{not_too_many, within};
+use super::rows::within;
 
 /// A report with more rows than this is of no use to a person, and would fill the memory of a node.
 const ROWS_MAX: usize = 200_000;

@@ -8,10 +8,10 @@ use sea_orm::sea_query::{Expr, Query};
 use sea_orm::{DatabaseConnection, FromQueryResult};
 use web::report::{
     Report, ReportArguments, ReportBuilder, ReportCell, ReportColumn, ReportError, ReportFuture, ReportResult,
-    ReportSpec,
+    ReportSpec, not_too_many,
 };
 
-use super::rows::{DOCUMENTS_MAX, not_too_many, within};
+use super::rows::{DOCUMENTS_MAX, within};
 use super::trade_spec;
 
 /// Amounts are in minor units.

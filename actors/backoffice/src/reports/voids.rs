@@ -8,10 +8,10 @@ use migrations::trade::voided_line::{Column as VoidColumn, Entity};
 use sea_orm::{ColumnTrait, DatabaseConnection, EntityTrait, ExprTrait, FromQueryResult, QueryFilter, QuerySelect};
 use web::report::{
     ColumnKind, Report, ReportArguments, ReportBuilder, ReportCell, ReportColumn, ReportFuture, ReportResult,
-    ReportSpec,
+    ReportSpec, not_too_many,
 };
 
-use super::rows::{DOCUMENTS_MAX, local_ms, not_too_many, operator_names, within};
+use super::rows::{DOCUMENTS_MAX, local_ms, operator_names, within};
 use super::trade_spec;
 
 pub struct VoidsReport;

@@ -1,0 +1,2 @@
+right-ViewOverview = view the overview
+right-CloseDays = close business days

@@ -1,0 +1,2 @@
+right-ViewOverview = просмотр сводки
+right-CloseDays = закрытие операционных дней

@@ -1,0 +1,2 @@
+right-ViewOverview = перегляд зведення
+right-CloseDays = закриття операційних днів

@@ -1,0 +1,7 @@
+//! The rights that only this feature asks for, and the roles that have them besides `hq_admin`.
+
+web::declare_rights! {
+    ViewOverview { position: 10, roles: [HqAnalyst, Operator, StoreAdmin] },
+    /// Close a store's business days.
+    CloseDays { position: 110, roles: [StoreAdmin] },
+}
