@@ -81,7 +81,7 @@ fn needs(before: &OpenReceipt, after: &OpenReceipt, input: &ReceiptInput) -> Vec
             let discounted = after.live_lines().filter(|live| line.is_none_or(|line| live.number == line));
             return vec![(
                 RightRequest::Discount { hundredths },
-                discounted.map(|it| it.discount() - it.promoted()).sum(),
+                discounted.map(|live| live.discount() - live.promoted()).sum(),
             )];
         }
         ReceiptInput::ChangePrice { price, .. } => Some((RightRequest::Right(TillRight::ChangePrice), *price)),

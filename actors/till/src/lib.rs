@@ -80,8 +80,8 @@ pub use recovery::TillRestore;
 pub use refitting::{Refit, ShiftBar};
 pub use remote::RemoteOrder;
 pub use settings::{
-    DeviceFactory, ParticipantFactory, Peripherals, PrinterFactory, SagaStep, ScaleFactory, StepHook, TerminalFactory,
-    TillPorts, TillSettings, TrainingGround, UnknownOperators, ViewSender, views,
+    DeviceFactory, NotAStep, ParticipantFactory, Peripherals, PrinterFactory, SagaStep, ScaleFactory, StepHook,
+    TerminalFactory, TillPorts, TillSettings, TrainingGround, UnknownOperators, ViewSender, views,
 };
 pub use till::{ShowTill, Till, TillMonitorView};
 pub use till_state::TillState;

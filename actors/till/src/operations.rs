@@ -82,7 +82,9 @@ async fn doubt_about_clock(till_state: &TillState) -> Option<TillPrompt> {
         ask::<StoreTimeRpc>(till_state.upstream.as_ref(), &NilBody, DAY_DEADLINE).await;
     let now = till_state.now();
     let other = match at_store {
-        Some(at_store) => Some(at_store.with_timezone(now.offset())).filter(|it| (*it - now).abs() > CLOCKS_DIFFER_MAX),
+        Some(at_store) => {
+            Some(at_store.with_timezone(now.offset())).filter(|time| (*time - now).abs() > CLOCKS_DIFFER_MAX)
+        }
         None => till_state.entry_ahead_of_clock(),
     };
     Some(TillPrompt::Clock { till: to_the_minute(now), other: to_the_minute(other?), is_set_back: at_store.is_none() })

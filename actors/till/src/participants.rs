@@ -167,6 +167,7 @@ impl Participants {
             let Some((slip, one)) = self.all.iter_mut().find_map(|one| Some((one.paper()?, one))) else { return false };
             let printed = devices.print_with_code(till_state, &slip).await;
             if let (Err(error), false) = (&printed, self.is_printer_down) {
+                let error = error.to_string();
                 tracing::warn!(till = %till_state.settings.till, error, "papers wait for the printer");
             }
             self.is_printer_down = printed.is_err();

@@ -123,7 +123,7 @@ impl Till {
         loop {
             let Some(sale) = self.sale().filter(|sale| self.may_be_promoted(sale)) else { return Ok(None) };
             let (basket, outcome) = self.outcome(sale, intent);
-            let is_held = |it: &PromotionUse| sale.claims().holds(ClaimKind::Promotion, &it.key);
+            let is_held = |usage: &PromotionUse| sale.claims().holds(ClaimKind::Promotion, &usage.key);
             let mut wanted =
                 taken(&rules, &outcome).map(|promotion| (promotion, uses(promotion, sale, &basket.occasion)));
             let Some((promotion, uses)) = wanted.find(|(_, uses)| !uses.iter().all(is_held)) else {
@@ -287,7 +287,8 @@ pub(crate) fn quote(
 
 /// The promotions that need the head office's answer, barred.
 fn counted(rules: &PromotionRules) -> Vec<(u32, PromotionVerdict)> {
-    let is_counted = |it: &&Promotion| !it.limits.unchecked && !it.uses(Default::default(), "").is_empty();
+    let is_counted =
+        |promotion: &&Promotion| !promotion.limits.unchecked && !promotion.uses(Default::default(), "").is_empty();
     rules.promotions.iter().filter(is_counted).map(|promotion| (promotion.id, PromotionVerdict::Unchecked)).collect()
 }
 

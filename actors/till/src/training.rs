@@ -2,6 +2,7 @@
 //!
 //! After a crash in training the real till comes back: training is not restored.
 
+use std::io;
 use std::sync::Arc;
 
 use db::database::Database;
@@ -11,6 +12,8 @@ use domain::sale_error::SaleError;
 use messages::v1::document::AuditKind;
 use messages::v1::till::{TillCommand, TillError, TillReply};
 use migrations::TillMigrator;
+use runtime::spec::StartError;
+use sea_orm::DbErr;
 
 use crate::settings::{DeviceFactory, Peripherals, TillPorts, TillSettings, TrainingGround};
 use crate::store::TillChanges;
@@ -38,7 +41,7 @@ impl Training {
 
     fn clear(&self) {
         if let Some(ground) = &self.ground
-            && let Err(error) = empty(ground)
+            && let Err(error) = remove_folder(ground)
         {
             tracing::warn!(%error, "cannot empty the training folder");
         }
@@ -67,8 +70,9 @@ impl Till {
         // The same cancel key must stop the simulated terminals.
         let counter =
             Peripherals { cancel: self.devices.cancel.clone(), training: None, ..ground.counter.as_ref().clone() };
-        let mut till =
-            training_till(till_state, ground, counter).await.map_err(|reason| TillError::NotStored { reason })?;
+        let mut till = training_till(till_state, ground, counter)
+            .await
+            .map_err(|error| TillError::NotStored { reason: error.to_string() })?;
         if till.devices.printer.is_some() && self.devices.printer.is_some() {
             // A printer takes one connection at a time.
             till.devices.printer.clone_from(&self.devices.printer);
@@ -89,11 +93,28 @@ impl Till {
     }
 }
 
-async fn training_till(till_state: &TillState, ground: &TrainingGround, counter: Peripherals) -> Result<Till, String> {
-    empty(ground)?;
-    std::fs::create_dir_all(&ground.folder).map_err(|error| error.to_string())?;
+/// The training till could not be set up.
+#[derive(Debug, thiserror::Error)]
+enum TrainingError {
+    #[error(transparent)]
+    Folder(#[from] io::Error),
+    #[error(transparent)]
+    Database(#[from] DbErr),
+    #[error(transparent)]
+    Start(#[from] StartError),
+    #[error(transparent)]
+    SignOn(#[from] TillError),
+}
+
+async fn training_till(
+    till_state: &TillState,
+    ground: &TrainingGround,
+    counter: Peripherals,
+) -> Result<Till, TrainingError> {
+    remove_folder(ground)?;
+    std::fs::create_dir_all(&ground.folder)?;
     let file = ground.folder.join("training.sqlite");
-    let database = Database::open_sqlite::<TillMigrator>(&file).await.map_err(|error| error.to_string())?;
+    let database = Database::open_sqlite::<TillMigrator>(&file).await?;
     let settings = TillSettings { training: true, on_step: None, ..till_state.settings.clone() };
     let no_device: DeviceFactory = Arc::new(|| Box::new(NoFiscalDevice));
     let ports = TillPorts {
@@ -110,18 +131,18 @@ async fn training_till(till_state: &TillState, ground: &TrainingGround, counter:
         participants: Vec::new(),
         licence: None,
     };
-    let mut till = Till::open(settings, ports).await.map_err(|error| error.to_string())?;
+    let mut till = Till::open(settings, ports).await?;
     if let Some(operator) = till_state.status().operator.clone() {
         let signed_on = TillChanges::of(vec![JournalRecord::SignedOn(operator)]);
-        till.till_state.commit(signed_on).await.map_err(|error| error.to_string())?;
+        till.till_state.commit(signed_on).await?;
     }
     Ok(till)
 }
 
-fn empty(ground: &TrainingGround) -> Result<(), String> {
+fn remove_folder(ground: &TrainingGround) -> io::Result<()> {
     match std::fs::remove_dir_all(&ground.folder) {
         Ok(()) => Ok(()),
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(()),
-        Err(error) => Err(error.to_string()),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+        Err(error) => Err(error),
     }
 }

@@ -28,6 +28,15 @@ const LISTED: u64 = 20;
 const PRINT_TIMEOUT: Duration = Duration::from_secs(15);
 const NO_PRINTER: &str = "the till has no receipt printer";
 
+/// A paper with a QR code did not come out.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum CodePrintError {
+    #[error("{NO_PRINTER}")]
+    NoPrinter,
+    #[error(transparent)]
+    Printer(#[from] PrinterError),
+}
+
 pub(crate) async fn list_receipts(till_state: &TillState) -> Result<TillReply, TillError> {
     till_state.signed_on()?;
     let receipts = store::last_closed(&till_state.database.reader, LISTED).await.map_err(not_read)?;
@@ -71,12 +80,12 @@ impl Devices {
         rows::document(&slip.rows, code, till_state.section::<ReceiptText>().columns as usize)
     }
 
-    /// For a paper that is worthless without its QR code, which needs a receipt printer. The error is a sentence.
-    pub(crate) async fn print_with_code(&mut self, till_state: &TillState, slip: &Slip) -> Result<(), String> {
-        let printer = self.printer.as_ref().ok_or(NO_PRINTER)?;
+    /// Prints a paper that is worthless without its QR code, which needs a receipt printer.
+    pub(crate) async fn print_with_code(&mut self, till_state: &TillState, slip: &Slip) -> Result<(), CodePrintError> {
+        let printer = self.printer.as_ref().ok_or(CodePrintError::NoPrinter)?;
         let printed =
             printer.submit(PrinterJob { document: self.slip_document(till_state, slip), ..PrinterJob::default() });
-        printed.await.map_err(|error| error.to_string())
+        Ok(printed.await?)
     }
 
     /// Opens the drawer and prints, once the receipt is stored. A restart does not repeat this. A fault of the printer

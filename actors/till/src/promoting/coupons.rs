@@ -30,9 +30,9 @@ impl Till {
         let store = self.till_state.settings.store.clone();
         let code = code.trim().to_uppercase();
         let coupon_of = coupon::promotion_of(&code);
-        let is_meant = |it: &&Promotion| match coupon_of {
-            Some(_) => it.asks("coupon") && coupon::is_genuine(it, &code),
-            None => it.names("code", &code),
+        let is_meant = |promotion: &&Promotion| match coupon_of {
+            Some(_) => promotion.asks("coupon") && coupon::is_genuine(promotion, &code),
+            None => promotion.names("code", &code),
         };
         if !rules.promotions.iter().any(|promotion| is_meant(&promotion)) {
             return if coupon_of.is_some() { Err(refused(SaleError::CouponUnknown)) } else { Ok(None) };

@@ -33,7 +33,8 @@ impl Till {
         let withheld = withheld(found, &earlier_returns(&self.till_state, found).await?);
 
         for line in &mut lines {
-            let now = back.iter().filter(|it| it.of_line == Some(line.line)).map(|line| line.quantity).sum();
+            let now =
+                back.iter().filter(|returned| returned.of_line == Some(line.line)).map(|line| line.quantity).sum();
             line.returned = line.returned + now;
         }
         let gone: BTreeMap<u32, Quantity> = lines.iter().map(|line| (line.line, line.returned)).collect();
