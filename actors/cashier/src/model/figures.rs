@@ -62,7 +62,8 @@ fn closed(
     let label = texts.tr(if is_sale && cash.is_zero() { "change" } else { "cash-back" });
     let saved = (is_sale && receipt.promoted().is_positive())
         .then(|| pair(texts, "saves", receipt.discount + receipt.rounding));
-    let coupon = receipt.promotions.iter().any(|it| !it.coupons.is_empty()).then(|| texts.tr("coupon-printed"));
+    let coupon =
+        receipt.promotions.iter().any(|promotion| !promotion.coupons.is_empty()).then(|| texts.tr("coupon-printed"));
     let mut notes = saved.into_iter().chain(coupon).chain(accounts(receipt, texts));
     let [first, second, third, fourth] = std::array::from_fn(|_| notes.next().unwrap_or_default());
     (
