@@ -92,13 +92,14 @@ impl RunCommand for MachineCommand {
     }
 }
 
-fn duration(text: &str) -> Result<Duration, String> {
+fn duration(text: &str) -> anyhow::Result<Duration> {
+    let invalid = || anyhow::anyhow!("\"{text}\" is not a time such as 60s, 5m or 1h");
     let (digits, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()));
-    let number: u64 = digits.parse().map_err(|_| format!("\"{text}\" is not a time such as 60s, 5m or 1h"))?;
+    let number: u64 = digits.parse().map_err(|_| invalid())?;
     match unit {
         "" | "s" => Ok(Duration::from_secs(number)),
         "m" => Ok(Duration::from_secs(60 * number)),
         "h" => Ok(Duration::from_secs(3600 * number)),
-        _ => Err(format!("\"{text}\" is not a time such as 60s, 5m or 1h")),
+        _ => Err(invalid()),
     }
 }

@@ -2,18 +2,19 @@
 
 use std::fmt::Write as _;
 
-use domain::ledger::{AccountId, AccountKind};
 use domain::money::Money;
 use domain::numbers::NumberSet;
 use domain::receipt::account::MovementKind;
 use domain::tender::Wallet;
 use messages::v1::accounts::AccountOperation;
 use processing::machine::root::Root;
+use processing::rules::ledger::{AccountId, AccountKind};
 use trade::feed::{self, FeedPage};
 
 use super::customers::{self, CAMPAIGN, CUSTOMERS};
 use crate::chain::Chain;
 use crate::chain::accounts::{MONEY, POINTS};
+use crate::closing_check::ClosingCheck;
 
 /// Receipts read at a time.
 const PAGE: usize = 500;
@@ -42,7 +43,7 @@ impl AccountSums {
 }
 
 /// Lines for the summary, and whether the receipts and the book agree.
-pub(super) async fn of(chain: &Chain) -> anyhow::Result<(String, bool)> {
+pub(super) async fn reconcile(chain: &Chain) -> anyhow::Result<ClosingCheck> {
     let (sums, with_card) = receipts(chain).await?;
     let book = chain.hq()?.accounts().ask(Vec::new(), |root, _| booked(root)).await?;
     let mut text = format!("\n{:<22}{:>16}{:>16}\n", "customers' accounts", "receipts", "book");
@@ -61,7 +62,7 @@ pub(super) async fn of(chain: &Chain) -> anyhow::Result<(String, bool)> {
         customers::card(1),
         customers::card(CUSTOMERS)
     )?;
-    Ok((text, sums == book))
+    Ok(ClosingCheck { text, passed: sums == book })
 }
 
 /// Sums of all receipts at the head office, including those of tills in other processes, and how many had a customer.

@@ -22,6 +22,7 @@ use tokio::time::sleep;
 
 use super::shopper::DemoPace;
 use crate::chain::Chain;
+use crate::closing_check::ClosingCheck;
 
 pub use menu::{items, setup};
 
@@ -98,7 +99,7 @@ impl Cafe {
     }
 
     /// Sends the waiters home. Returns what became of the tickets, and whether the kitchen has them all.
-    pub(super) async fn close(&self) -> anyhow::Result<(String, bool)> {
+    pub(super) async fn close(&self) -> anyhow::Result<ClosingCheck> {
         self.busy.iter().for_each(JoinHandle::abort);
         self.printers.iter().for_each(|(device, _)| device.set_fault(InjectedFault::None));
         sleep(CLOSING).await;
@@ -110,7 +111,7 @@ impl Cafe {
             "\nKitchen tickets: {}, of which {rerouted} went to the backup printer and {waiting} still wait.\n",
             jobs.len()
         );
-        Ok((text, waiting == 0))
+        Ok(ClosingCheck { text, passed: waiting == 0 })
     }
 }
 

@@ -9,6 +9,7 @@ pub mod emulated_devices;
 pub mod hq;
 pub mod look;
 mod options;
+mod refusal;
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -23,7 +24,7 @@ use domain::ids::{StoreId, TillId};
 use emulators::shtrih::EmulatorHandle;
 use futures_util::future::{BoxFuture, FutureExt};
 use hq_node::node::HqNode;
-use link::admit::Admit;
+use link::admit::{Admit, TokenRefusal};
 use link::apply::Peer;
 use link::transport::Dial;
 use link::transport::memory::MemoryHub;
@@ -42,6 +43,7 @@ use tokio_util::sync::CancellationToken;
 use emulated_devices::EmulatedDevices;
 
 pub use options::ChainOptions;
+pub use refusal::ChainRefusal;
 
 /// The name of the head office in this process's network and in [`ChainOptions`].
 pub const HQ: &str = "hq";
@@ -56,9 +58,9 @@ const REVIVE_DEADLINE: Duration = Duration::from_secs(60);
 struct OneToken(String);
 
 impl Admit for OneToken {
-    fn admit<'a>(&'a self, peer: &'a Peer, token: &'a str) -> BoxFuture<'a, Result<(), String>> {
+    fn admit<'a>(&'a self, peer: &'a Peer, token: &'a str) -> BoxFuture<'a, Result<(), TokenRefusal>> {
         let right = token == self.0;
-        let answer = if right { Ok(()) } else { Err(format!("{} is not admitted: check its token", peer.name)) };
+        let answer = if right { Ok(()) } else { Err(TokenRefusal::WrongSharedToken { name: peer.name.clone() }) };
         std::future::ready(answer).boxed()
     }
 }
@@ -308,9 +310,9 @@ impl Chain {
     }
 
     /// Let a till die when it next reaches `step`.
-    pub fn crash_till_at(&mut self, store: &StoreId, till: TillId, step: &str) -> Result<(), String> {
-        let step = step.parse::<SagaStep>().map_err(|error| error.to_string())?;
-        let place = self.till_place(store, till).map_err(|error| error.to_string())?;
+    pub fn crash_till_at(&mut self, store: &StoreId, till: TillId, step: &str) -> Result<(), ChainRefusal> {
+        let step = step.parse::<SagaStep>().map_err(ChainRefusal::UnknownStep)?;
+        let place = self.till_place(store, till)?;
         *place.dies_at.lock().unwrap_or_else(PoisonError::into_inner) = Some(step);
         Ok(())
     }
@@ -390,21 +392,21 @@ impl Chain {
         self.stop_hq().await;
     }
 
-    fn place(&self, store: &StoreId) -> anyhow::Result<&StorePlace> {
-        self.stores.get(store).ok_or_else(|| anyhow::anyhow!("there is no store {store}"))
+    fn place(&self, store: &StoreId) -> Result<&StorePlace, ChainRefusal> {
+        self.stores.get(store).ok_or_else(|| ChainRefusal::UnknownStore(store.clone()))
     }
 
-    fn place_mut(&mut self, store: &StoreId) -> anyhow::Result<&mut StorePlace> {
-        self.stores.get_mut(store).ok_or_else(|| anyhow::anyhow!("there is no store {store}"))
+    fn place_mut(&mut self, store: &StoreId) -> Result<&mut StorePlace, ChainRefusal> {
+        self.stores.get_mut(store).ok_or_else(|| ChainRefusal::UnknownStore(store.clone()))
     }
 
-    fn till_place(&self, store: &StoreId, till: TillId) -> anyhow::Result<&TillPlace> {
-        self.place(store)?.tills.get(&till).ok_or_else(|| anyhow::anyhow!("there is no till {store}/{till}"))
+    fn till_place(&self, store: &StoreId, till: TillId) -> Result<&TillPlace, ChainRefusal> {
+        self.place(store)?.tills.get(&till).ok_or_else(|| ChainRefusal::UnknownTill { store: store.clone(), till })
     }
 
-    fn till_place_mut(&mut self, store: &StoreId, till: TillId) -> anyhow::Result<&mut TillPlace> {
+    fn till_place_mut(&mut self, store: &StoreId, till: TillId) -> Result<&mut TillPlace, ChainRefusal> {
         let tills = &mut self.place_mut(store)?.tills;
-        tills.get_mut(&till).ok_or_else(|| anyhow::anyhow!("there is no till {store}/{till}"))
+        tills.get_mut(&till).ok_or_else(|| ChainRefusal::UnknownTill { store: store.clone(), till })
     }
 
     fn till_thread(&self, store: &StoreId, till: TillId) -> anyhow::Result<&NodeThread<TillNode>> {

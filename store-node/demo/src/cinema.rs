@@ -28,6 +28,7 @@ use tokio::time::sleep;
 use super::goods;
 use super::shopper::DemoPace;
 use crate::chain::Chain;
+use crate::closing_check::ClosingCheck;
 
 pub use bill::{GATE, halls, items, setup};
 
@@ -94,7 +95,7 @@ impl Cinema {
     }
 
     /// Sends the customers home. Returns what was sold, and whether no seat was sold twice.
-    pub(super) async fn close(&self) -> anyhow::Result<(String, bool)> {
+    pub(super) async fn close(&self) -> anyhow::Result<ClosingCheck> {
         self.busy.iter().for_each(JoinHandle::abort);
         sleep(CLOSING).await;
         let counted = self.server.venue.run(|venue, _| {
@@ -109,7 +110,7 @@ impl Cinema {
         let text = format!(
             "\nTickets: {live}, for {seats} seats. The gate admitted {admitted} guests and turned {refused} away.\n"
         );
-        Ok((text, live == seats))
+        Ok(ClosingCheck { text, passed: live == seats })
     }
 }
 
@@ -144,7 +145,11 @@ impl Cashier {
 
     /// Sells until the task is dropped.
     async fn work(mut self, till: TillId, hand_out: impl Fn()) {
-        let Some((operator, _, pin, _)) = goods::operators().into_iter().nth(till.0 as usize - 1) else { return };
+        let Some(goods::DemoOperator { number: operator, pin, .. }) =
+            goods::operators().into_iter().nth(till.0 as usize - 1)
+        else {
+            return;
+        };
         loop {
             // The demonstration keeps its data, so it may find a receipt or a shift of another day.
             self.key(TillCommand::Cancel).await;

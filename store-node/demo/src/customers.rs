@@ -47,17 +47,16 @@ pub(super) fn gift_card(random: u64) -> String {
 }
 
 /// Publish the rules, and open the customers that do not exist from an earlier run.
-pub(super) async fn open(chain: &Chain) -> Result<(), String> {
+pub(super) async fn open(chain: &Chain) -> anyhow::Result<()> {
     let gift = Item {
         gift_card: true,
         ..Item::new(ItemCode(GIFT_ITEM.to_owned()), "Gift card".to_owned(), GIFT_PRICE, VatRate::None)
     };
     chain.put_items(vec![gift]).await?;
     chain.put_till_settings("loyalty".to_owned(), None, LOYALTY.to_owned()).await?;
-    let failed = |error: anyhow::Error| format!("{error:#}");
     for (n, number) in (0..).zip(1..=CUSTOMERS) {
         let card = card(number);
-        if chain.customer_accounts(&card).await.map_err(failed)?.is_ok() {
+        if chain.customer_accounts(&card).await?.is_ok() {
             continue;
         }
         let new = ScriptCustomer {
@@ -67,7 +66,7 @@ pub(super) async fn open(chain: &Chain) -> Result<(), String> {
             prepaid: number.is_multiple_of(3).then_some(PREPAID),
             ..ScriptCustomer::default()
         };
-        chain.open_customer(new).await.map_err(failed)??;
+        chain.open_customer(new).await??;
     }
     Ok(())
 }

@@ -114,15 +114,21 @@ pub(super) fn barcode_rules() -> Vec<BarcodeRule> {
     }]
 }
 
-/// Number, name, PIN, role.
-pub(super) fn operators() -> Vec<(OperatorNumber, &'static str, &'static str, OperatorRole)> {
+pub(super) struct DemoOperator {
+    pub(super) number: OperatorNumber,
+    pub(super) name: &'static str,
+    pub(super) pin: &'static str,
+    pub(super) role: OperatorRole,
+}
+
+pub(super) fn operators() -> Vec<DemoOperator> {
     [
         ("1", "Anna Ivanova", "1111", OperatorRole::Cashier),
         ("2", "Pavel Smirnov", "2222", OperatorRole::SeniorCashier),
         ("9", "Olga Petrova", "9999", OperatorRole::StoreAdmin),
     ]
     .into_iter()
-    .map(|(number, name, pin, role)| (OperatorNumber(number.to_owned()), name, pin, role))
+    .map(|(number, name, pin, role)| DemoOperator { number: OperatorNumber(number.to_owned()), name, pin, role })
     .collect()
 }
 

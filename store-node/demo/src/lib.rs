@@ -9,6 +9,7 @@ mod accounts;
 pub mod cafe;
 pub mod chain;
 pub mod cinema;
+mod closing_check;
 mod customers;
 mod deliveries;
 mod goods;
@@ -42,6 +43,7 @@ use till::records::{self, EndedReceipt};
 use web::ops::OpsToken;
 
 use crate::chain::{Chain, ChainOptions, HQ};
+use crate::closing_check::ClosingCheck;
 use shopper::DemoPace;
 use third_party::ThirdParty;
 
@@ -193,10 +195,10 @@ pub async fn run(
     name_stores(&chain, stores).await?;
     match &third_party {
         Some(third_party) => third_party.send_goods(&items, SETTLE_DEADLINE).await?,
-        None => chain.put_items(items).await.map_err(anyhow::Error::msg)?,
+        None => chain.put_items(items).await?,
     }
     let taking = third_party.clone().map(|third_party| actix::spawn(third_party.work()));
-    fill(&chain).await.map_err(|text| anyhow::anyhow!(text))?;
+    fill(&chain).await?;
     offers::publish(&chain).await?;
     if is_retail && third_party.is_none() {
         deliveries::enter(&chain, stores).await?;
@@ -259,15 +261,15 @@ pub async fn run(
     if Invitation::find().is_ok_and(|found| found.ops_token == invitation.ops_token) {
         std::fs::remove_file(Invitation::file()).ok();
     }
-    let (of_product, is_accounted) = match (&cafe, &cinema) {
+    let product = match (&cafe, &cinema) {
         (Some(cafe), _) => cafe.close().await?,
         (_, Some(cinema)) => cinema.close().await?,
-        _ => (String::new(), true),
+        _ => ClosingCheck { text: String::new(), passed: true },
     };
-    let (text, same) = summary::of(&chain, third_party.as_ref(), SETTLE_DEADLINE).await?;
-    print!("{of_product}{text}");
+    let sales = summary::reconcile(&chain, third_party.as_ref(), SETTLE_DEADLINE).await?;
+    print!("{}{}", product.text, sales.text);
     chain.stop().await;
-    Ok(if same && is_accounted { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    Ok(if sales.passed && product.passed { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
 /// Announces the first receipt: from then on the pages have something to show.
@@ -284,12 +286,12 @@ async fn tell_first_receipt(till: Database) {
     }
 }
 
-async fn fill(chain: &Chain) -> Result<(), String> {
+async fn fill(chain: &Chain) -> anyhow::Result<()> {
     chain.put_items(goods::particular_items()).await?;
     for rule in goods::barcode_rules() {
         chain.put_barcode_rule(rule).await?;
     }
-    for (number, name, pin, role) in goods::operators() {
+    for goods::DemoOperator { number, name, pin, role } in goods::operators() {
         chain.put_operator(number, name.to_owned(), pin.to_owned(), role, None).await?;
     }
     customers::open(chain).await

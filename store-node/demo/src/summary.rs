@@ -10,16 +10,17 @@ use till::records;
 
 use super::third_party::ThirdParty;
 use crate::chain::Chain;
+use crate::closing_check::ClosingCheck;
 
 /// Receipts read from a till at a time.
 const PAGE: u64 = 500;
 
 /// The summary, and whether the tills and every back-office agree.
-pub(super) async fn of(
+pub(super) async fn reconcile(
     chain: &Chain,
     third_party: Option<&ThirdParty>,
     settle_within: Duration,
-) -> anyhow::Result<(String, bool)> {
+) -> anyhow::Result<ClosingCheck> {
     let settled = chain.settle(settle_within).await;
     let mut receipts = 0_u64;
     let mut net = Money::ZERO;
@@ -50,7 +51,7 @@ pub(super) async fn of(
         net += sum;
     }
     let args = BTreeMap::from([("by".to_owned(), serde_json::Value::from("till"))]);
-    let rows = chain.report("sales", &args, None, None).await?.map_err(|text| anyhow::anyhow!(text))?;
+    let rows = chain.report("sales", &args, None, None).await??;
     // Tills in other processes may have joined; they are not compared.
     let ours: Vec<String> = chain.tills().iter().map(|(store, till)| format!("{store}/{till}")).collect();
     let mut hq_receipts = 0_u64;
@@ -70,9 +71,9 @@ pub(super) async fn of(
         writeln!(text, "{:<12}{taken:>10}{taken_net:>16}", "third party")?;
         third_party_agrees = Some((taken, taken_net) == (receipts, net));
     }
-    let (accounts, booked) = super::accounts::of(chain).await?;
-    text.push_str(&accounts);
-    let same = settled.is_ok() && booked && (receipts, net) == (hq_receipts, hq_net);
+    let accounts = super::accounts::reconcile(chain).await?;
+    text.push_str(&accounts.text);
+    let same = settled.is_ok() && accounts.passed && (receipts, net) == (hq_receipts, hq_net);
     let verdict =
         if same { "The head office agrees with the tills." } else { "THE HEAD OFFICE DOES NOT AGREE WITH THE TILLS." };
     writeln!(text, "{verdict}")?;
@@ -81,5 +82,5 @@ pub(super) async fn of(
         Some(false) => writeln!(text, "THE THIRD-PARTY BACK-OFFICE DOES NOT AGREE WITH THE TILLS.")?,
         None => {}
     }
-    Ok((text, same && third_party_agrees != Some(false)))
+    Ok(ClosingCheck { text, passed: same && third_party_agrees != Some(false) })
 }

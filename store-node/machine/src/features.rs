@@ -53,7 +53,8 @@ pub fn all() -> Vec<Feature<StoreDeps>> {
         Feature::after_links(fleet::RECOVERY, managing::store::fleet),
         Feature::new(access::RECOVERY, |context, deps: &StoreDeps| {
             access::register_at_store(context, deps.upstream.clone())
-        }),
+        })
+        .rights(hq_node::rights::all()),
         Feature::new(backups::RECOVERY, backups).section::<backups::schedule::BackupSchedule>("backup"),
     ]
 }

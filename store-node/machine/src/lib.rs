@@ -23,3 +23,5 @@ pub mod ticketing;
 pub mod training;
 pub mod tree;
 pub mod window;
+
+pub use hq_node::rights;

@@ -331,12 +331,16 @@ pub fn read(file: &Path) -> Result<StoreSettings, SettingsError> {
     if settings.roles.contains(&MachineRole::Print) && settings.own_print().is_none() {
         return missing("print");
     }
-    settings.sections.get::<PrintSettings>().map_or(Ok(()), PrintSettings::check).map_err(wrong)?;
+    settings
+        .sections
+        .get::<PrintSettings>()
+        .map_or(Ok(()), PrintSettings::check)
+        .map_err(|error| wrong(error.to_string()))?;
     settings.check_nodes().map_err(|reason| SettingsError::new(file, reason))?;
     settings.server_location().map_err(|source| SettingsError::new(file, source))?;
     let mut names = BTreeSet::new();
     for scale in settings.server.iter().flat_map(|server| &server.scales) {
-        scale.scale().map_err(wrong)?;
+        scale.scale().map_err(|error| wrong(error.to_string()))?;
         if !names.insert(scale.name.clone()) || !names.insert(scale.address.to_string()) {
             return Err(wrong(format!("the scale \"{}\" has the name or the address of another one", scale.name)));
         }

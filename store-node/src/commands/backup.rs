@@ -62,7 +62,7 @@ pub(super) async fn restore(StoreRestoreArgs { from, replace_till, config }: Sto
 async fn restore_data(from: &Path, config: &Path, whole_till: WholeTill) -> anyhow::Result<()> {
     let settings = settings::read(config)?;
     let claims = run::claims(&settings)?;
-    let report = commands::restore(&settings.machine()?, from, whole_till).await?;
+    let report = commands::run_restore(&settings.machine()?, from, whole_till, &machine::rights::all()).await?;
     // The claims are lock files next to the databases, and have moved with their folders.
     drop(claims);
     let accounts = nodes::store_folder(&settings.data, &settings.store).join(processing::FILE);

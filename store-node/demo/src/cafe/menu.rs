@@ -67,7 +67,7 @@ fn group(name: &str, [least, most, free]: [u32; 3], modifiers: Vec<Modifier>) ->
 pub fn setup() -> RestaurantSetup {
     let room = |name: &str, tables: std::ops::RangeInclusive<u32>| Room {
         name: name.to_owned(),
-        tables: tables.map(|it| it.to_string()).collect(),
+        tables: tables.map(|table| table.to_string()).collect(),
     };
     RestaurantSetup {
         entries: vec![

@@ -38,7 +38,7 @@ struct Waiter {
 
 /// Serves until the task is dropped.
 pub async fn work(till: TillNode, number: TillId, pace: DemoPace) {
-    let (Some(desk), Some((operator, name, pin, _))) =
+    let (Some(desk), Some(goods::DemoOperator { number: operator, name, pin, .. })) =
         (till.desk.clone(), goods::operators().into_iter().nth(number.0 as usize - 1))
     else {
         return;

@@ -1,18 +1,19 @@
 //! Customer accounts of a chain: opening them at the root, reading them, and waiting until nodes agree.
 
 use domain::ids::StoreId;
-use domain::ledger::transfer::LotTerms;
-use domain::ledger::{AccountId, AccountKind};
 use domain::money::Money;
 use domain::tender::Wallet;
-use hq_node::{campaigns, tiers};
+use hq_node::tiers;
+use processing::campaigns;
 use processing::machine::customer::{Card, CardState, Customer, CustomerWallet, kind_of};
 use processing::machine::derived;
 use processing::machine::root::{DeskAction, DeskRequest, Root};
 use processing::machine::subordinate::limits::pin_of;
+use processing::rules::ledger::transfer::LotTerms;
+use processing::rules::ledger::{AccountId, AccountKind};
 use serde_json::{Value, json};
 
-use super::Chain;
+use super::{Chain, ChainRefusal};
 
 /// The programme of points that scripts use.
 pub const POINTS: u32 = 1;
@@ -36,16 +37,16 @@ pub struct ScriptCustomer {
 
 impl Chain {
     /// Open a customer at the root. The inner error says what is wrong with the request.
-    pub async fn open_customer(&self, new: ScriptCustomer) -> anyhow::Result<Result<(), String>> {
+    pub async fn open_customer(&self, new: ScriptCustomer) -> anyhow::Result<Result<(), ChainRefusal>> {
         let opened = self.hq()?.accounts().ask(Vec::new(), move |root, now| open(root, &new, now)).await?;
         Ok(opened)
     }
 
     /// A customer's wallets at the root, one row each.
-    pub async fn customer_accounts(&self, card: &str) -> anyhow::Result<Result<Value, String>> {
+    pub async fn customer_accounts(&self, card: &str) -> anyhow::Result<Result<Value, ChainRefusal>> {
         let card = card.to_owned();
         let work = move |root: &mut Root, _| {
-            let customer = root.owner_of_number(&card).ok_or_else(|| format!("the card {card} is not known"))?.clone();
+            let customer = root.owner_of_number(&card).ok_or_else(|| ChainRefusal::UnknownCard(card.clone()))?.clone();
             let rows = customer.wallets.iter().map(|held| {
                 let account = customer.account(held.wallet, held.asset);
                 let pending = AccountId::wallet(AccountKind::BonusPending, held.asset, customer.owner);
@@ -112,7 +113,7 @@ impl Chain {
     }
 }
 
-fn open(root: &mut Root, new: &ScriptCustomer, now: processing::machine::InputTime) -> Result<(), String> {
+fn open(root: &mut Root, new: &ScriptCustomer, now: processing::machine::InputTime) -> Result<(), ChainRefusal> {
     let wallets = [
         (Wallet::Points, POINTS, new.points),
         (Wallet::Gift, MONEY, new.gift),
@@ -136,7 +137,7 @@ fn open(root: &mut Root, new: &ScriptCustomer, now: processing::machine::InputTi
         tax_certificate: new.tax_certificate.clone(),
         ..Customer::default()
     };
-    let owner = root.open_customer(customer).map_err(|error| error.to_string())?;
+    let owner = root.open_customer(customer).map_err(ChainRefusal::BadCustomer)?;
     for (wallet, asset, sum) in wallets {
         if wallet == Wallet::Credit || !sum.is_positive() {
             continue;
@@ -148,7 +149,7 @@ fn open(root: &mut Root, new: &ScriptCustomer, now: processing::machine::InputTi
         };
         let operation = derived(now, &[b"opening", &account.0.to_le_bytes()]);
         let by = domain::ids::OperatorNumber("script".to_owned());
-        root.ask(&DeskRequest { operation, by, reference: 0, what }, now).map_err(|error| error.to_string())?;
+        root.ask(&DeskRequest { operation, by, reference: 0, what }, now).map_err(ChainRefusal::BadOpeningBalance)?;
     }
     Ok(())
 }

@@ -20,7 +20,7 @@ use emulators::shtrih;
 use emulators::zvt::{self, TerminalHandle, TerminalSettings};
 use till::{Peripherals, TerminalFactory};
 
-use super::Chain;
+use super::{Chain, ChainRefusal};
 
 /// How long an emulated terminal may stay silent.
 const TERMINAL_DEADLINE: Duration = Duration::from_secs(1);
@@ -72,9 +72,9 @@ fn quick_terminal(handle: TerminalHandle) -> TerminalFactory {
 
 impl Chain {
     /// Make one of a till's emulated devices fail, or put something on its scale (`weight:0.475`).
-    pub fn set_fault(&self, store: &StoreId, till: TillId, device: &str, fault: &str) -> Result<(), String> {
-        let place = self.till_place(store, till).map_err(|error| error.to_string())?;
-        let read = |known: &[&str]| InjectedFault::of(fault, known).map_err(|error| error.to_string());
+    pub fn set_fault(&self, store: &StoreId, till: TillId, device: &str, fault: &str) -> Result<(), ChainRefusal> {
+        let place = self.till_place(store, till)?;
+        let read = |known: &[&str]| InjectedFault::of(fault, known).map_err(ChainRefusal::UnknownFault);
         match device {
             "fiscal" => place.emulator.set_fault(read(shtrih::FAULTS)?),
             "terminal" => place.desk.card_terminal.set_fault(read(zvt::FAULTS)?),
@@ -82,13 +82,13 @@ impl Chain {
             "printer" => place.desk.printer.set_fault(read(escpos::FAULTS)?),
             "scale" => match (fault, fault.strip_prefix("weight:")) {
                 (_, Some(weight)) => {
-                    place.desk.scale.put(weight.parse::<Quantity>().map_err(|error| error.to_string())?);
+                    place.desk.scale.put(weight.parse::<Quantity>().map_err(ChainRefusal::BadWeight)?);
                 }
                 ("stable", _) => place.desk.scale.set_stable(true),
                 ("unstable", _) => place.desk.scale.set_stable(false),
                 _ => place.desk.scale.set_fault(read(scale::FAULTS)?),
             },
-            other => return Err(format!("this version does not emulate \"{other}\"")),
+            other => return Err(ChainRefusal::UnknownDevice(other.to_owned())),
         }
         Ok(())
     }

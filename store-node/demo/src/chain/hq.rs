@@ -13,7 +13,7 @@ use machine::node_thread::NodeThread;
 use messages::v1::catalogue::{BarcodeRule, Item, OperatorRole};
 use runtime::reference::SendError;
 
-use super::{Chain, HQ};
+use super::{Chain, ChainRefusal, HQ};
 
 /// The display name of the head office.
 const NAME: &str = "Head office";
@@ -53,7 +53,7 @@ impl Chain {
 
     pub fn hq(&self) -> anyhow::Result<&HqNode> {
         let thread = self.hq.as_ref();
-        thread.map(NodeThread::handle).ok_or_else(|| anyhow::anyhow!("the head office is elsewhere"))
+        thread.map(NodeThread::handle).ok_or_else(|| ChainRefusal::HqElsewhere.into())
     }
 
     pub(super) fn hq_database(&self) -> Option<Database> {
@@ -68,16 +68,16 @@ impl Chain {
         }
     }
 
-    pub async fn put_items(&self, items: Vec<Item>) -> Result<(), String> {
-        said(self.changes()?.put_items.ask(PutItems { items }).await)
+    pub async fn put_items(&self, items: Vec<Item>) -> Result<(), ChainRefusal> {
+        published(self.publisher()?.put_items.ask(PutItems { items }).await)
     }
 
-    pub async fn remove_item(&self, code: ItemCode) -> Result<(), String> {
-        said(self.changes()?.remove_items.ask(RemoveItems { codes: vec![code] }).await)
+    pub async fn remove_item(&self, code: ItemCode) -> Result<(), ChainRefusal> {
+        published(self.publisher()?.remove_items.ask(RemoveItems { codes: vec![code] }).await)
     }
 
-    pub async fn put_barcode_rule(&self, rule: BarcodeRule) -> Result<(), String> {
-        said(self.changes()?.put_barcode_rules.ask(PutBarcodeRules { rules: vec![rule] }).await)
+    pub async fn put_barcode_rule(&self, rule: BarcodeRule) -> Result<(), ChainRefusal> {
+        published(self.publisher()?.put_barcode_rules.ask(PutBarcodeRules { rules: vec![rule] }).await)
     }
 
     pub async fn put_operator(
@@ -87,26 +87,32 @@ impl Chain {
         pin: String,
         role: OperatorRole,
         card: Option<String>,
-    ) -> Result<(), String> {
+    ) -> Result<(), ChainRefusal> {
         let operators = vec![NewOperator { number, name, pin: Some(pin), role, card, stores: None }];
-        said(self.changes()?.put_operators.ask(PutOperators { operators }).await)
+        published(self.publisher()?.put_operators.ask(PutOperators { operators }).await)
     }
 
     /// Set a section of the tills' settings, for the chain or for one store.
-    pub async fn put_till_settings(&self, section: String, store: Option<StoreId>, json: String) -> Result<(), String> {
+    pub async fn put_till_settings(
+        &self,
+        section: String,
+        store: Option<StoreId>,
+        json: String,
+    ) -> Result<(), ChainRefusal> {
         let put = PutTillSettings { key: SettingsKey { section, store }, json };
-        said(self.changes()?.put_till_settings.ask(put).await)
+        published(self.publisher()?.put_till_settings.ask(put).await)
     }
 
-    fn changes(&self) -> Result<PublisherHandle, String> {
-        self.hq().map(HqNode::changes).map_err(|error| error.to_string())
+    fn publisher(&self) -> Result<PublisherHandle, ChainRefusal> {
+        let thread = self.hq.as_ref().ok_or(ChainRefusal::HqElsewhere)?;
+        Ok(thread.handle().changes())
     }
 }
 
-fn said(answer: Result<Result<PublishSummary, PublishError>, SendError>) -> Result<(), String> {
+fn published(answer: Result<Result<PublishSummary, PublishError>, SendError>) -> Result<(), ChainRefusal> {
     match answer {
         Ok(Ok(_)) => Ok(()),
-        Ok(Err(refused)) => Err(refused.to_string()),
-        Err(error) => Err(format!("the head office: {error}")),
+        Ok(Err(refused)) => Err(ChainRefusal::NotPublished(refused)),
+        Err(error) => Err(ChainRefusal::HqUnreachable(error)),
     }
 }

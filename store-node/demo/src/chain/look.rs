@@ -16,7 +16,7 @@ use serde_json::Value;
 use till::{ShowTill, records};
 use web::report::ReportArguments;
 
-use super::Chain;
+use super::{Chain, ChainRefusal};
 
 /// How often a state is checked while waiting for it.
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
@@ -146,10 +146,11 @@ impl Chain {
         args: &BTreeMap<String, Value>,
         store: Option<&StoreId>,
         till: Option<TillId>,
-    ) -> anyhow::Result<Result<Value, String>> {
+    ) -> anyhow::Result<Result<Value, ChainRefusal>> {
+        let needs = |needed| ChainRefusal::ReportNeeds { report: name.to_owned(), needed };
         if name == "shift" {
             let (Some(store), Some(till)) = (store, till) else {
-                return Ok(Err("the report \"shift\" needs a store and a till".to_owned()));
+                return Ok(Err(needs("a store and a till")));
             };
             let totals = records::shift(&self.till(store, till)?.database).await?;
             let rows: Vec<Value> = totals.iter().map(serde_json::to_value).collect::<Result<_, _>>()?;
@@ -157,30 +158,30 @@ impl Chain {
         }
         if name == "account" {
             let Some(card) = args.get("card").and_then(Value::as_str) else {
-                return Ok(Err("the report \"account\" needs a card".to_owned()));
+                return Ok(Err(needs("a card")));
             };
             return self.customer_accounts(card).await;
         }
         let report = match reports::REPORTS.find(name) {
             Ok(report) => report,
-            Err(error) => return Ok(Err(error.to_string())),
+            Err(error) => return Ok(Err(ChainRefusal::Report(error))),
         };
         let database = if name == reports::sales::STORE_SALES.name {
-            let Some(store) = store else { return Ok(Err(format!("the report \"{name}\" needs a store"))) };
+            let Some(store) = store else { return Ok(Err(needs("a store"))) };
             self.store(store)?.database.clone()
         } else {
             match self.hq_database() {
                 Some(database) => database,
-                None => return Ok(Err("the head office is elsewhere: ask it there".to_owned())),
+                None => return Ok(Err(ChainRefusal::ReportElsewhere)),
             }
         };
         let arguments = match arguments(args) {
             Ok(arguments) => arguments,
-            Err(text) => return Ok(Err(text)),
+            Err(refusal) => return Ok(Err(refusal)),
         };
         match report.run(&database.reader, &arguments).await {
             Ok(table) => Ok(Ok(web::report::render::json(&table))),
-            Err(error) => Ok(Err(error.to_string())),
+            Err(error) => Ok(Err(ChainRefusal::Report(error))),
         }
     }
 }
@@ -190,11 +191,12 @@ fn agrees(line: &UplinkStatus, wanted: &BTreeMap<&'static str, u64>) -> bool {
         && wanted.iter().all(|(dataset, version)| line.datasets.get(dataset).is_some_and(|has| has >= version))
 }
 
-fn arguments(args: &BTreeMap<String, Value>) -> Result<ReportArguments, String> {
+fn arguments(args: &BTreeMap<String, Value>) -> Result<ReportArguments, ChainRefusal> {
     let mut arguments = ReportArguments::default();
     for (name, value) in args {
-        let text = value.as_str().ok_or_else(|| format!("\"{name}\" of a report must be text"))?;
-        let day = || text.parse().map_err(|_| format!("\"{name}\": \"{text}\" is not a day like 2026-01-31"));
+        let text = value.as_str().ok_or_else(|| ChainRefusal::ArgumentNotText { name: name.clone() })?;
+        let day =
+            || text.parse().map_err(|_| ChainRefusal::ArgumentNotADay { name: name.clone(), text: text.to_owned() });
         match name.as_str() {
             "by" => arguments.by = Some(text.to_owned()),
             "from" => arguments.from = Some(day()?),

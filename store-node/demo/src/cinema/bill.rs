@@ -130,11 +130,12 @@ pub(super) fn fill(venue: &mut Venue, now: VenueTime) -> Result<(), ValidationEr
             3 => ("Theatre", "Drama", vec![19 * 60]),
             _ => ("Theatre", "Ballet", vec![19 * 60]),
         };
-        let is_new = |starts: &_| venue.sessions().all(|(_, it, _)| it.hall != hall || it.starts != *starts);
+        let is_new =
+            |starts: &_| venue.sessions().all(|(_, session, _)| session.hall != hall || session.starts != *starts);
         let starts = minutes
             .into_iter()
-            .map(|it| midnight + TimeDelta::minutes(it))
-            .filter(|it| *it > now.naive_local() && is_new(it));
+            .map(|minute| midnight + TimeDelta::minutes(minute))
+            .filter(|start| *start > now.naive_local() && is_new(start));
         let starts = starts.filter(|_| day < 2 || at >= 3).collect();
         let run =
             SessionSeries { show: show.to_owned(), hall, scale: scale.to_owned(), series: series.to_owned(), starts };

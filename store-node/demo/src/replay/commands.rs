@@ -155,5 +155,5 @@ fn returned(lines: &[ReturnLineAct]) -> Vec<ReturnLine> {
 }
 
 fn sum(counted: &super::script::ScriptCount) -> Result<CountedCash, OperationError> {
-    counted.counted().map_err(|text| refuse("bad_count", text))
+    counted.counted().map_err(|error| refuse("bad_count", error.to_string()))
 }

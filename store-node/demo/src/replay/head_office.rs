@@ -88,19 +88,19 @@ impl Runner {
                     kind: *kind,
                 };
                 self.catalogue_changed = true;
-                self.chain().put_barcode_rule(rule).await.map_err(|text| refuse("bad_barcode_rule", text))
+                self.chain().put_barcode_rule(rule).await.map_err(|error| refuse("bad_barcode_rule", error.to_string()))
             }
             ScriptAction::Operator { number, name, pin, role, card } => {
                 self.catalogue_changed = true;
                 self.pins.insert(number.clone(), pin.clone());
                 let put =
                     self.chain().put_operator(number.clone(), name.clone(), pin.clone(), *role, card.clone()).await;
-                put.map_err(|text| refuse("bad_operator", text))
+                put.map_err(|error| refuse("bad_operator", error.to_string()))
             }
             ScriptAction::Settings { section, value, r#for } => {
                 self.catalogue_changed = true;
                 let put = self.chain().put_till_settings(section.clone(), r#for.clone(), value.to_string()).await;
-                put.map_err(|text| refuse("bad_settings", text))
+                put.map_err(|error| refuse("bad_settings", error.to_string()))
             }
             ScriptAction::Account(AccountAct { card, name, pin, tax_certificate, opening }) => {
                 let OpeningBalances { points, gift, prepaid, credit } = opening.clone();
@@ -115,7 +115,7 @@ impl Runner {
                     credit,
                 };
                 match self.chain().open_customer(new).await {
-                    Ok(opened) => opened.map_err(|text| refuse("bad_account", text)),
+                    Ok(opened) => opened.map_err(|error| refuse("bad_account", error.to_string())),
                     Err(error) => Err(OperationError::Node(error)),
                 }
             }
@@ -149,8 +149,8 @@ impl Runner {
         let done = match (deleted, is_priced) {
             (true, _) => self.chain().remove_item(item.code.clone()).await,
             (false, true) => self.chain().put_items(vec![item.clone()]).await,
-            (false, false) => Err(format!("item {}: price and vat are needed", item.code)),
+            (false, false) => return Err(refuse("bad_item", format!("item {}: price and vat are needed", item.code))),
         };
-        done.map_err(|text| refuse("bad_item", text))
+        done.map_err(|error| refuse("bad_item", error.to_string()))
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use domain::money::Money;
+use domain::money::{Money, NotMoney};
 use domain::quantity::Quantity;
 use domain::tender::TenderKind;
 use messages::v1::document::DenominationCount;
@@ -23,17 +23,21 @@ pub enum ScriptCount {
     Pieces(BTreeMap<String, u32>),
 }
 
+#[derive(Debug, thiserror::Error)]
+#[error("counted: {0}")]
+pub struct BadDenomination(NotMoney);
+
 impl ScriptCount {
     /// The total that was counted.
-    pub fn counted(&self) -> Result<till::CountedCash, String> {
+    pub fn counted(&self) -> Result<till::CountedCash, BadDenomination> {
         match self {
             ScriptCount::Amount(amount) => Ok(till::CountedCash::from(*amount)),
             ScriptCount::Pieces(pieces) => {
                 let piece = |(worth, count): (&String, &u32)| {
-                    let worth: Money = worth.parse().map_err(|error| format!("counted: {error}"))?;
+                    let worth: Money = worth.parse().map_err(BadDenomination)?;
                     Ok(DenominationCount { worth, count: *count })
                 };
-                let pieces = pieces.iter().map(piece).collect::<Result<Vec<_>, String>>()?;
+                let pieces = pieces.iter().map(piece).collect::<Result<Vec<_>, BadDenomination>>()?;
                 let worth = |pieces: &DenominationCount| {
                     let count = Quantity::from_thousandths(i64::from(pieces.count) * 1000);
                     domain::rounding::line_amount(pieces.worth, count)

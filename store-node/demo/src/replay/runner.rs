@@ -180,7 +180,9 @@ impl Runner {
             }
             ScriptAction::Device { device, fault } => {
                 let (store, till) = self.place(operation).await?;
-                self.chain.set_fault(&store, till, device, fault).map_err(|text| refuse("bad_fault", text))?;
+                self.chain
+                    .set_fault(&store, till, device, fault)
+                    .map_err(|error| refuse("bad_fault", error.to_string()))?;
                 Ok(Map::new())
             }
             ScriptAction::Settle {} => {
@@ -189,7 +191,7 @@ impl Runner {
             }
             ScriptAction::Report { name, args } => {
                 let rows = self.chain.report(name, args, operation.store.as_ref(), operation.till).await;
-                let rows = rows?.map_err(|text| refuse("bad_report", text))?;
+                let rows = rows?.map_err(|error| refuse("bad_report", error.to_string()))?;
                 Ok(Map::from_iter([("rows".to_owned(), rows)]))
             }
             ScriptAction::Keys { text } => self.keys(operation, text).await,
@@ -270,7 +272,9 @@ impl Runner {
             }
             (ScriptNode::Till, Some(step)) => {
                 let (store, till) = self.place(operation).await?;
-                self.chain.crash_till_at(&store, till, step).map_err(|text| refuse("no_such_step", text))?;
+                self.chain
+                    .crash_till_at(&store, till, step)
+                    .map_err(|error| refuse("no_such_step", error.to_string()))?;
             }
             (ScriptNode::Store | ScriptNode::Hq, Some(_)) => {
                 return Err(refuse("no_such_step", "the steps of \"when\" are those of a till"));

@@ -371,7 +371,7 @@ impl<R: BufRead> ScriptReader<R> {
         let act = serde_json::from_value::<ScriptAction>(Value::Object(fields))
             .map_err(|error| self.refuse(error.to_string()))?;
         if let ScriptAction::Count { counted } | ScriptAction::CloseShift { counted: Some(counted) } = &act {
-            counted.counted().map_err(|reason| self.refuse(reason))?;
+            counted.counted().map_err(|error| self.refuse(error.to_string()))?;
         }
         let operation = ScriptOperation {
             n: self.n,
