@@ -70,8 +70,7 @@ impl MarginRule {
 
     /// The price of goods that cost `cost`, with `vat` in it.
     pub fn price(&self, cost: Money, vat: VatRate) -> Money {
-        let margin: Money = self.margin.to_string().parse().expect("a percentage has two decimals, like money");
-        let net = share(cost, 10_000, (10_000 - margin.minor()).max(100));
+        let net = share(cost, 10_000, (10_000 - self.margin.hundredths()).max(100));
         let gross = net + vat.added_to(net);
         self.ending.map_or(gross, |ending| with_ending(gross, ending))
     }

@@ -37,7 +37,7 @@ fixed_point!(Percent, NotPercent, "a percentage", "12.5");
 impl Percent {
     pub const ALL: Percent = Percent(10_000);
 
-    pub(crate) fn hundredths(self) -> i64 {
+    pub fn hundredths(self) -> i64 {
         self.0
     }
 

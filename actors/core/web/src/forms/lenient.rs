@@ -32,7 +32,7 @@ impl<T> Deref for Lenient<T> {
 
 impl<'de, T: DeserializeOwned> Deserialize<'de> for Lenient<T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Lenient<T>, D::Error> {
-        let pairs = without_zeros(FormData::deserialize(deserializer)?);
+        let pairs = FormData::deserialize(deserializer)?;
         let value = T::deserialize(Record(&trimmed(&pairs))).map_err(D::Error::custom)?;
         Ok(Lenient { value, pairs })
     }
@@ -52,14 +52,6 @@ where
     let mut rows = Vec::<T>::deserialize(deserializer)?;
     rows.retain(|row| *row != T::default());
     Ok(rows)
-}
-
-/// PostgreSQL takes no text with a zero in it.
-pub(crate) fn without_zeros(mut pairs: FormData) -> FormData {
-    for text in pairs.iter_mut().flat_map(|(name, value)| [name, value]).filter(|text| text.contains('\0')) {
-        *text = text.replace('\0', " ");
-    }
-    pairs
 }
 
 struct Input<'a> {
@@ -202,10 +194,10 @@ mod tests {
 
     #[test]
     fn odd_input_is_read_and_not_refused() {
-        let sent = "name=+a%00b%00&name=c&is_urgent=on&version=x&lines.other=1\
+        let sent = "name=+a%00b+&name=c&is_urgent=on&version=x&lines.other=1\
             &lines.item=&lines.count=+&lines.item=&lines.count=2&lines.item=tea";
         let order: Lenient<Order> = serde_urlencoded::from_str(sent).expect("it is read");
-        assert_eq!((&*order.name, &*order.note, order.is_urgent, order.version), ("a b", "", true, None));
+        assert_eq!((&*order.name, &*order.note, order.is_urgent, order.version), ("a\0b", "", true, None));
         let lines = Vec::from_iter(order.lines.iter().map(|line| [&*line.item, &*line.count]));
         assert_eq!(lines, [["", "2"], ["tea", ""]]);
     }

@@ -19,7 +19,6 @@ pub(super) use self::server::{unframed, unframed_sheet};
 use crate::authentication::Principal;
 use crate::body::BufferedBody;
 use crate::forms::FormData;
-use crate::forms::lenient::without_zeros;
 use crate::http_error::{HttpError, HttpResult};
 use crate::layout;
 use crate::page_layout::{Html, redirect};
@@ -44,7 +43,7 @@ pub struct RelayedRequest {
 
 impl RelayedRequest {
     pub fn new(site: &Site, principal: &Principal, request: &HttpRequest, body: &BufferedBody) -> RelayedRequest {
-        let pairs = |encoded: &[u8]| without_zeros(serde_urlencoded::from_bytes(encoded).unwrap_or_default());
+        let pairs = |encoded: &[u8]| serde_urlencoded::from_bytes(encoded).unwrap_or_default();
         // The head office knows a path only as its route spells it, without needless escapes.
         let fixed_path = request.match_pattern().filter(|pattern| !pattern.contains('{'));
         RelayedRequest {
